@@ -6,11 +6,10 @@ use super::document::PolicyKind;
 use super::json::Json;
 use super::keys;
 use super::malformed::Malformed;
-use super::operator::{Comparison, Operator, Set};
+use super::operator::{Comparison, Operator, Set, TypedValue};
 use super::pattern::{MatchResult, Pattern, Syntax};
 use super::request::Context;
 use super::statement::Effect;
-use super::typed::TypedValue;
 
 /// A condition.
 #[derive(Debug, Clone, PartialEq)]

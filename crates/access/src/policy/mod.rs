@@ -25,7 +25,6 @@ mod resource;
 mod shared_providers;
 mod statement;
 mod text;
-mod typed;
 
 pub use decision::{Decision, Denial, Layer, Policies, Position, decide};
 pub use document::{Policy, PolicyKind};
