@@ -1,11 +1,10 @@
 //! Implements openraft's network.
 
 use super::codec::{self, Undecodable};
-use super::snapshot::{Snapshot, SnapshotData};
+use super::snapshot::{self, Snapshot, SnapshotData};
 use super::types::{LogId, Types, Vote};
-use crate::blocking::run_blocking;
 use crate::connections::{ConnectionKind, PeerClient, PeerConnections};
-use crate::limits::{CALL_TIME_MIN, SNAPSHOT_INSTALL_TIME_MAX, SNAPSHOT_PIECE_BYTES, STREAM_STALL_MAX};
+use crate::limits::{CALL_TIME_MIN, STREAM_STALL_MAX};
 use crate::{Member, wire};
 use futures::{Stream, StreamExt as _};
 use openraft::OptionalSend;
@@ -121,53 +120,6 @@ impl Peer {
         let (connections, peer) = (Arc::clone(&self.network.connections), self.member.node_id);
         Ok(Some(Answers { answers, sent, received: 0, connections, peer }))
     }
-
-    async fn send_snapshot(
-        &self,
-        vote: Vote,
-        snapshot: Snapshot,
-    ) -> Result<wire::SnapshotResponse, StreamingError<Types>> {
-        let SnapshotData::Current { id, bytes } = snapshot.snapshot else {
-            return Err(StreamingError::Closed(ReplicationClosed::new("only a snapshot at rest is sent")));
-        };
-        let info = self.network.engine.current_snapshot().ok().flatten();
-        let Some(info) = info.filter(|info| info.id == id) else {
-            return Err(StreamingError::Network(NetworkError::from_string("the snapshot was replaced by a newer one")));
-        };
-        tracing::info!(peer = self.member.node_id, id, bytes, "sending a snapshot");
-        let first = wire::SnapshotPiece {
-            header: Some(self.header()),
-            vote: Some(codec::vote(&vote)),
-            id: id.clone(),
-            state: prost::Message::decode(info.meta.as_slice()).ok(),
-            ..Default::default()
-        };
-        let pieces = pieces(Arc::clone(&self.network.engine), id);
-        let stream = futures::stream::iter([first]).chain(pieces);
-        let mut client = self.client(ConnectionKind::Snapshot);
-        let sent = timeout(SNAPSHOT_INSTALL_TIME_MAX, client.install_snapshot(stream)).await;
-        let answer =
-            sent.map_err(|_| StreamingError::Network(NetworkError::from_string("a snapshot took too long")))?;
-        match answer {
-            Ok(response) => Ok(response.into_inner()),
-            Err(status) => Err(StreamingError::Unreachable(Unreachable::new(&status))),
-        }
-    }
-}
-
-/// The bytes of a snapshot. Ends early on a read error, and the receiver refuses the incomplete snapshot.
-fn pieces(engine: Arc<dyn Engine>, id: String) -> impl Stream<Item = wire::SnapshotPiece> + Send + 'static {
-    futures::stream::unfold(Some(0), move |offset| {
-        let (engine, id) = (Arc::clone(&engine), id.clone());
-        async move {
-            let offset = offset?;
-            let read = run_blocking(&engine, move |engine| engine.read_snapshot(&id, offset, SNAPSHOT_PIECE_BYTES));
-            let bytes = read.await.ok()?.ok()??;
-            let next = (!bytes.is_empty()).then_some(offset + bytes.len() as u64);
-            let piece = wire::SnapshotPiece { bytes: bytes.into(), last: next.is_none(), ..Default::default() };
-            Some((piece, next))
-        }
-    })
 }
 
 /// State of the requests on one stream.
@@ -326,9 +278,10 @@ impl RaftNetworkV2<Types> for Peer {
         cancel: impl Future<Output = ReplicationClosed> + OptionalSend + 'static,
         _option: RPCOption,
     ) -> Result<SnapshotResponse<Types>, StreamingError<Types>> {
+        let Network { connections, engine } = &self.network;
         let answer = tokio::select! {
             closed = cancel => return Err(StreamingError::Closed(closed)),
-            answer = self.send_snapshot(vote, snapshot) => answer?,
+            answer = snapshot::send(engine, connections, &self.member, vote, snapshot) => answer?,
         };
         let vote = codec::read_vote(answer.vote).map_err(|error| StreamingError::Network(NetworkError::new(&error)))?;
         Ok(SnapshotResponse::new(vote))

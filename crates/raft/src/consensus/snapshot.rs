@@ -1,16 +1,20 @@
-//! Implements openraft's snapshots. Their bytes stay in the engine.
+//! Builds snapshots, and sends them to followers that are behind the log. Their bytes stay in the engine.
 
 use super::applied_state::AppliedState;
-use super::types::{LeaderId, Types};
+use super::codec;
+use super::types::{LeaderId, Types, Vote};
 use crate::blocking::run_blocking;
+use crate::connections::{ConnectionKind, PeerConnections};
 use crate::disk_space::DiskSpaces;
-use crate::limits::SNAPSHOT_AGAIN;
-use crate::{Fatal, Member, rng};
+use crate::limits::{SNAPSHOT_AGAIN, SNAPSHOT_INSTALL_TIME_MAX, SNAPSHOT_PIECE_BYTES};
+use crate::{Fatal, Member, rng, wire};
+use futures::{Stream, StreamExt as _};
+use openraft::errors::{NetworkError, ReplicationClosed, StreamingError, Unreachable};
 use openraft::storage::RaftSnapshotBuilder;
 use std::io;
 use std::sync::Arc;
 use store::{Engine, SnapshotInfo, StoreError};
-use tokio::time::sleep;
+use tokio::time::{sleep, timeout};
 
 /// A snapshot in the engine.
 #[derive(Debug, Clone, PartialEq, Eq)]
@@ -66,4 +70,52 @@ impl RaftSnapshotBuilder<Types> for Builder {
         tracing::info!(id = info.id, bytes = info.bytes, "built a snapshot");
         described(info, &self.fatal)
     }
+}
+
+/// Sends the current snapshot to a peer. Returns its answer after it has installed the snapshot.
+pub(super) async fn send(
+    engine: &Arc<dyn Engine>,
+    connections: &PeerConnections,
+    peer: &Member,
+    vote: Vote,
+    snapshot: Snapshot,
+) -> Result<wire::SnapshotResponse, StreamingError<Types>> {
+    let SnapshotData::Current { id, bytes } = snapshot.snapshot else {
+        return Err(StreamingError::Closed(ReplicationClosed::new("only a snapshot at rest is sent")));
+    };
+    let info = engine.current_snapshot().ok().flatten();
+    let Some(info) = info.filter(|info| info.id == id) else {
+        return Err(StreamingError::Network(NetworkError::from_string("the snapshot was replaced by a newer one")));
+    };
+    tracing::info!(peer = peer.node_id, id, bytes, "sending a snapshot");
+    let first = wire::SnapshotPiece {
+        header: Some(connections.header(peer.node_id)),
+        vote: Some(codec::vote(&vote)),
+        id: id.clone(),
+        state: prost::Message::decode(info.meta.as_slice()).ok(),
+        ..Default::default()
+    };
+    let stream = futures::stream::iter([first]).chain(pieces(Arc::clone(engine), id));
+    let mut client = connections.client(peer, ConnectionKind::Snapshot);
+    let sent = timeout(SNAPSHOT_INSTALL_TIME_MAX, client.install_snapshot(stream)).await;
+    let answer = sent.map_err(|_| StreamingError::Network(NetworkError::from_string("a snapshot took too long")))?;
+    match answer {
+        Ok(response) => Ok(response.into_inner()),
+        Err(status) => Err(StreamingError::Unreachable(Unreachable::new(&status))),
+    }
+}
+
+/// The bytes of a snapshot. Ends early on a read error, and the receiver refuses the incomplete snapshot.
+fn pieces(engine: Arc<dyn Engine>, id: String) -> impl Stream<Item = wire::SnapshotPiece> + Send + 'static {
+    futures::stream::unfold(Some(0), move |offset| {
+        let (engine, id) = (Arc::clone(&engine), id.clone());
+        async move {
+            let offset = offset?;
+            let read = run_blocking(&engine, move |engine| engine.read_snapshot(&id, offset, SNAPSHOT_PIECE_BYTES));
+            let bytes = read.await.ok()?.ok()??;
+            let next = (!bytes.is_empty()).then_some(offset + bytes.len() as u64);
+            let piece = wire::SnapshotPiece { bytes: bytes.into(), last: next.is_none(), ..Default::default() };
+            Some((piece, next))
+        }
+    })
 }
