@@ -69,7 +69,7 @@ fn lib_and_mod_files_are_short() {
 fn no_stub_and_no_unused_code_is_left() {
     for path in rust_files(&checkout().join("crates")) {
         let text = product(&path);
-        for word in ["todo!(", "unimplemented!(", "allow(dead_code)", "allow(unused"] {
+        for word in ["todo!(", "unimplemented!(", "allow(dead_code", "allow(unused"] {
             assert!(!text.contains(word), "{} holds {word}", path.display());
         }
     }

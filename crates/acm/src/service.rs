@@ -7,7 +7,6 @@ use crate::{AcmError, PublicCertificates};
 use access::Denied;
 use acme::Network;
 use acmpca::AcmPca;
-use events::Recorder;
 use futures::lock::Mutex;
 use kms::Kms;
 use operation::{Call, Conditions, Decided, Host, Meter, Permit, Resource, Tag, one, tag};
@@ -20,8 +19,6 @@ pub struct Acm {
     pub(crate) host: Host,
     pub(crate) kms: Arc<Kms>,
     pub(crate) pca: Arc<AcmPca>,
-    #[allow(dead_code, reason = "for ACME servers")]
-    pub(crate) recorder: Arc<dyn Recorder>,
     pub(crate) acme: Settings,
     pub(crate) meter: Arc<dyn Meter>,
     /// `None` if there is no issuer of public certificates. Development clusters have their own.
@@ -44,14 +41,12 @@ impl Decided for Permitted {
 }
 
 impl Acm {
-    /// The service on `host`. Its keys are those of `kms`, its private certificates come from `pca`. Calls by other services go to
-    /// `recorder`.
-    pub fn new(host: Host, kms: Arc<Kms>, pca: Arc<AcmPca>, recorder: Arc<dyn Recorder>) -> Self {
+    /// The service on `host`. Its keys are those of `kms`, its private certificates come from `pca`.
+    pub fn new(host: Host, kms: Arc<Kms>, pca: Arc<AcmPca>) -> Self {
         Self {
             host,
             kms,
             pca,
-            recorder,
             acme: Settings::default(),
             meter: Arc::new(()),
             public: None,

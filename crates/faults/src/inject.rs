@@ -4,9 +4,7 @@ use crate::Bug;
 use rand::rngs::StdRng;
 use rand::{RngCore as _, SeedableRng as _};
 use std::cell::RefCell;
-use std::collections::BTreeSet;
 use std::io::Write as _;
-use std::sync::Mutex;
 use std::sync::atomic::{AtomicBool, AtomicU64, Ordering};
 
 /// The bugs to plant in a process: names of [`Bug::ALL`], separated by commas.
@@ -25,7 +23,6 @@ pub const CRASH_SAID: &str = "crashed at the point";
 
 static PLANTED: AtomicU64 = AtomicU64::new(0);
 static NEXT_VERSION: AtomicBool = AtomicBool::new(false);
-static PASSED: Mutex<BTreeSet<&'static str>> = Mutex::new(BTreeSet::new());
 
 thread_local! {
     static DICE: RefCell<Option<StdRng>> = const { RefCell::new(None) };
@@ -84,17 +81,11 @@ fn crash_at(name: &str, before: u64) {
 }
 
 pub(crate) fn pass(name: &'static str) {
-    PASSED.lock().expect("nobody panics while holding this").insert(name);
     let _: Option<()> = fail::eval(name, |_| ());
 }
 
 pub(crate) fn is_skipped(step: &str) -> bool {
     fail::eval(step, |_| ()).is_some()
-}
-
-/// The points that this process has passed so far.
-pub fn points_passed() -> Vec<&'static str> {
-    PASSED.lock().expect("nobody panics while holding this").iter().copied().collect()
 }
 
 /// Seeds this thread's random numbers. `None` removes the seed.

@@ -12,7 +12,7 @@ pub use bug::Bug;
 #[cfg(feature = "inject")]
 pub use inject::{
     BUG_VARIABLE, CRASH_SAID, CRASH_VARIABLE, NEXT_VERSION_VARIABLE, SKIP_VARIABLE, SLOW_VARIABLE,
-    arm_from_environment, dice, plant, points_passed, sow,
+    arm_from_environment, dice, plant, sow,
 };
 
 /// True if this build can inject faults.

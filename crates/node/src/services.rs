@@ -130,13 +130,13 @@ pub(crate) fn start(
     let ssm = Ssm::new(host.clone(), kms.clone(), secrets.clone());
     let ssm = Arc::new(ssm.with_catalogue(Arc::new(ConfiguredCatalogue::new(config))));
     let buckets = Arc::new(ConfiguredBuckets::new(config));
-    let acmpca = AcmPca::new(host.clone(), kms.clone(), recorder.clone()).with_buckets(buckets.clone());
+    let acmpca = AcmPca::new(host.clone(), kms.clone(), recorder).with_buckets(buckets.clone());
     let acmpca = Arc::new(acmpca.with_meter(cloudwatch.clone()));
     let ram = Arc::new(Ram::new(host.clone(), kms.clone(), ssm.clone(), acmpca.clone()));
     let network = ChallengeNetwork::new(&config.acme, config.seal == SealConfig::Dev);
     let revocation =
         RevocationSite { host: host.clone(), pca: acmpca.clone(), clock: clock.clone(), region: config.region() };
-    let acm = Acm::new(host.clone(), kms.clone(), acmpca.clone(), recorder).with_meter(cloudwatch.clone());
+    let acm = Acm::new(host.clone(), kms.clone(), acmpca.clone()).with_meter(cloudwatch.clone());
     let acm = Arc::new(
         acm.with_acme(Arc::new(network), config.site_url(acme_site::PATH)).with_public(public_certificates(config)),
     );
