@@ -8,10 +8,10 @@ use crate::tables::state::{ApproveDomainCommand, Domain};
 use crate::tables::{self, CertificateRecord};
 use crate::validation::mailboxes;
 use crate::{Acm, AcmError, Mailer};
-use operation::{Call, Fault, ServiceError as _};
+use operation::{Call, Fault};
 use prost::Message as _;
 use proto::acm::v1::{CertificateStatus, DomainStatus};
-use replica::{AccountId, Applied, Command, Refusal, RequestId, Timestamp, View, Writes, kind};
+use replica::{AccountId, Applied, Command, Refusal, Timestamp, View, Writes, kind};
 
 /// The scope of links among the tokens of the vault.
 const SCOPE: [&str; 2] = ["acm", "approval"];
@@ -53,9 +53,7 @@ impl Acm {
     /// # Errors
     /// As [`Self::approval`].
     pub async fn approve(&self, token: &str) -> Result<(), Fault> {
-        let (id, command) = (RequestId(crypto::random_bytes()), self.open_link(token)?);
-        let reply = replica::propose(&*self.host.replica, id, vec![], command).await.map_err(AcmError::from)?;
-        Ok(reply.map_err(|refusal| AcmError::of_refusal(&refusal))?)
+        Ok(self.host.propose_without_call::<_, AcmError>(self.open_link(token)?).await?)
     }
 
     fn open_link(&self, token: &str) -> Result<ApproveDomainCommand, AcmError> {

@@ -7,9 +7,9 @@ use crate::tables::state::{FollowCertificateCommand, RecordExportCommand};
 use crate::tables::{self, CertificateRecord};
 use crate::{Acm, AcmError};
 use crypto::Secret;
-use operation::{Call, Fault, ServiceError as _};
+use operation::{Call, Fault};
 use proto::acm::v1::CertificateType;
-use replica::{AccountId, Arn, Command, Timestamp, View, cluster};
+use replica::{AccountId, Arn, Timestamp, View, cluster};
 
 /// A certificate with its private key.
 pub struct NodeCertificate {
@@ -59,20 +59,22 @@ impl Acm {
         };
         if record.exported_at == 0 && record.origin() != CertificateType::Imported {
             let (id, issued_at) = (record.id.clone(), record.issued_at);
-            self.propose_alone(RecordExportCommand { account: account.clone(), id, issued_at }).await?;
+            self.host
+                .propose_without_call::<_, AcmError>(RecordExportCommand { account: account.clone(), id, issued_at })
+                .await?;
         }
         if !record.is_followed_by(node, false, now) {
             let follower = node.to_owned();
-            self.propose_alone(FollowCertificateCommand { account, id: record.id, follower, stops: false }).await?;
+            self.host
+                .propose_without_call::<_, AcmError>(FollowCertificateCommand {
+                    account,
+                    id: record.id,
+                    follower,
+                    stops: false,
+                })
+                .await?;
         }
         Ok(())
-    }
-
-    /// Proposes a command without a caller.
-    async fn propose_alone<C: Command>(&self, command: C) -> Result<C::Reply, AcmError> {
-        let id = replica::RequestId(crypto::random_bytes());
-        let outcome = replica::propose(&*self.host.replica, id, vec![], command).await?;
-        outcome.map_err(|refusal| AcmError::of_refusal(&refusal))
     }
 }
 

@@ -8,9 +8,9 @@ use crate::validation::dns_record;
 use crate::{Acm, AcmError, pem};
 use async_trait::async_trait;
 use crypto::Secret;
-use operation::{Call, ServiceError as _};
+use operation::Call;
 use proto::acm::v1::{FailureReason, RevocationReason, ValidationMethod};
-use replica::{Applied, Arn, Command, Refusal, RequestId, Timestamp, View, Writes, kind};
+use replica::{Applied, Arn, Command, Refusal, Timestamp, View, Writes, kind};
 use std::sync::Arc;
 
 /// Public certificates are for servers alone: <https://docs.aws.amazon.com/acm/latest/userguide/acm-concepts.html#concept-acm-cert>.
@@ -160,9 +160,7 @@ impl Acm {
                 let account = server.register().await.map_err(internal)?;
                 let account = self.host.vault.seal_access_key(ISSUER_OWNER, directory, account.expose_secret())?;
                 let issuer = IssuerRecord { format: FORMAT, directory: directory.to_owned(), account };
-                let (id, command) = (RequestId(crypto::random_bytes()), KeepIssuerCommand { issuer: Some(issuer) });
-                let reply = replica::propose(&*self.host.replica, id, vec![], command).await?;
-                reply.map_err(|refusal| AcmError::of_refusal(&refusal))?
+                self.host.propose_without_call::<_, AcmError>(KeepIssuerCommand { issuer: Some(issuer) }).await?
             }
         };
         Ok(self.host.vault.open_access_key(&kept.account, ISSUER_OWNER, directory)?)

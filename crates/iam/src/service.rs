@@ -2,8 +2,8 @@
 
 use crate::error::IamError;
 use crate::{Identities, IdentityProviders};
-use operation::{Call, Host, Permit, Resource, ServiceError as _};
-use replica::{Arn, Command, Region, RequestId, View};
+use operation::{Call, Host, Permit, Resource};
+use replica::{Arn, Command, Region, View};
 use std::sync::Arc;
 
 /// Accounts, identities and their policies, and temporary credentials.
@@ -86,8 +86,6 @@ impl Iam {
 
     /// Proposes an operator's command. Access to the operator's socket authorizes it, not a policy.
     pub(crate) async fn propose<C: Command>(&self, command: C) -> Result<C::Reply, IamError> {
-        let id = RequestId(crypto::random_bytes());
-        let result = replica::propose(&*self.host.replica, id, vec![], command).await?;
-        result.map_err(|refusal| IamError::of_refusal(&refusal))
+        self.host.propose_without_call(command).await
     }
 }

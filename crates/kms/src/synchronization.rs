@@ -17,12 +17,10 @@ use crate::tables::{self, KeyOrigin, KeyRecord, KeyState, MaterialCause, Materia
 use crate::{Kms, KmsError, key_due, key_event, limits};
 use access::quota::{self, Quota};
 use crypto::MULTI_REGION_PREFIX;
-use operation::{Fault, FaultKind, Host, RegionAnswer, Unsent};
+use operation::{Fault, FaultKind, RegionAnswer, Unsent};
 use prost::Message as _;
 use replica::due::{self, Due};
-use replica::{
-    AccountId, Applied, Command, Refusal, Region, RequestId, Timestamp, Unavailable, View, Writes, cluster, kind,
-};
+use replica::{AccountId, Applied, Command, Refusal, Region, Timestamp, Unavailable, View, Writes, cluster, kind};
 use std::sync::Arc;
 
 /// Updates the outdated related keys.
@@ -56,7 +54,7 @@ impl Kms {
             return Ok(false);
         };
         let command = self.update_related(command).await?;
-        propose(&self.host, command).await?;
+        self.host.propose_without_call::<_, KmsError>(command).await?;
         Ok(true)
     }
 
@@ -212,12 +210,6 @@ pub(crate) fn unsent(view: &dyn View, now: Timestamp) -> Vec<Unsent> {
         _ => None,
     };
     due::until(view, now, limits::UNSENT_MAX).into_iter().filter_map(of_due).flatten().collect()
-}
-
-/// Proposes a command without a caller.
-pub(crate) async fn propose<C: Command>(host: &Host, command: C) -> Result<C::Reply, KmsError> {
-    let reply = replica::propose(&*host.replica, RequestId(crypto::random_bytes()), vec![], command).await?;
-    reply.map_err(|refusal| <KmsError as operation::ServiceError>::of_refusal(&refusal))
 }
 
 impl Command for SynchronizeKeyCommand {

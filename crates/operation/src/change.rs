@@ -3,7 +3,7 @@
 
 use crate::{Call, Host, ServiceError};
 use access::{CallerKind, Permit};
-use replica::{Command, ProposeError, Unavailable, View};
+use replica::{Command, ProposeError, RequestId, Unavailable, View};
 use std::future::{Future, ready};
 
 /// Decisions for one change, before the caller gets an error about concurrent changes.
@@ -59,6 +59,15 @@ impl Host {
         command: C,
     ) -> Result<C::Reply, E> {
         let result = replica::propose(&*self.replica, call.attempt, permit.into_access(), command).await?;
+        result.map_err(|refusal| E::of_refusal(&refusal))
+    }
+
+    /// Proposes a command that no signed call asked for, such as that of a background job. It needs no permission.
+    ///
+    /// # Errors
+    /// The refusal of apply, or the failure of the proposal.
+    pub async fn propose_without_call<C: Command, E: ServiceError>(&self, command: C) -> Result<C::Reply, E> {
+        let result = replica::propose(&*self.replica, RequestId(crypto::random_bytes()), Vec::new(), command).await?;
         result.map_err(|refusal| E::of_refusal(&refusal))
     }
 

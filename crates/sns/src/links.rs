@@ -8,9 +8,9 @@ use crate::tables::state::{ConfirmSubscriptionCommand, UnsubscribeCommand};
 use crate::tables::{SubscriptionKey, SubscriptionRecord};
 use crate::{Sns, SnsError, subscription};
 use crypto::CryptoError;
-use operation::{Fault, ServiceError as _};
+use operation::Fault;
 use prost::Message as _;
-use replica::{Command, RequestId, cluster};
+use replica::{Command, cluster};
 
 /// The scope of confirmations among the tokens of the vault.
 const SCOPE: [&str; 2] = ["sns", "confirm"];
@@ -105,8 +105,6 @@ impl Sns {
     }
 
     async fn propose<C: Command<Reply = ()>>(&self, command: C) -> Result<(), Fault> {
-        let id = RequestId(crypto::random_bytes());
-        let reply = replica::propose(&*self.host.replica, id, Vec::new(), command).await.map_err(SnsError::from)?;
-        Ok(reply.map_err(|refusal| SnsError::of_refusal(&refusal))?)
+        Ok(self.host.propose_without_call::<_, SnsError>(command).await?)
     }
 }

@@ -8,8 +8,7 @@ use crate::{Sns, SnsError};
 use base64::Engine as _;
 use base64::engine::general_purpose::STANDARD as BASE64;
 use crypto::{CryptoError, KeyIdentity, NotificationKey};
-use operation::ServiceError as _;
-use replica::{Applied, Command, Partition, Refusal, Region, RequestId, Timestamp, View, Writes, cluster, kind};
+use replica::{Applied, Command, Partition, Refusal, Region, Timestamp, View, Writes, cluster, kind};
 
 /// The name of the key in place of a key id.
 const KEY_ID: &str = "sns-notifications";
@@ -41,9 +40,7 @@ impl Sns {
         let NotificationKey { sealed, certificate } =
             self.host.vault.new_notification_key(&identity(&region), &name, now.as_secs()).await?;
         let signer = SignerRecord { format: FORMAT, sealed_key: sealed, certificate };
-        let (id, command) = (RequestId(crypto::random_bytes()), SetSignerCommand { signer: Some(signer) });
-        let set = replica::propose(&*self.host.replica, id, Vec::new(), command).await?;
-        set.map_err(|refusal| SnsError::of_refusal(&refusal))?;
+        self.host.propose_without_call::<_, SnsError>(SetSignerCommand { signer: Some(signer) }).await?;
         // Another node may have been faster.
         Ok(tables::signer(&*self.host.read().await?).expect("the command has set it"))
     }

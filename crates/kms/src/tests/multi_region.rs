@@ -5,7 +5,6 @@ use crate::operations::{
     create_key, decrypt, disable_key, enable_key_rotation, generate_mac, get_key_rotation_status, replicate_key,
     rotate_key_on_demand, schedule_key_deletion, update_primary_region,
 };
-use crate::synchronization::propose;
 use crate::tables::state::{ForgetReplicaCommand, ReplicaSettings, ReplicateKeyCommand, UpdatePrimaryRegionCommand};
 use crate::tables::{self, KeyRecord};
 use expect_test::{Expect, expect};
@@ -44,7 +43,7 @@ pub(super) fn record(test: &TestKms, key: &str) -> KeyRecord {
 
 /// Commits one step of a change, like a node that dies after it.
 fn commit<C: Command>(test: &TestKms, command: C) {
-    block_on(propose(&test.service().host, command)).expect("applied");
+    block_on(test.service().host.propose_without_call::<_, crate::KmsError>(command)).expect("applied");
 }
 
 pub(super) fn opens(test: &TestKms, blob: &[u8]) -> bool {
