@@ -9,7 +9,7 @@
 //! <https://docs.aws.amazon.com/acm/latest/userguide/acm-limits.html>,
 //! <https://docs.aws.amazon.com/AmazonCloudWatch/latest/monitoring/cloudwatch_limits.html>
 
-use replica::{AccountId, Key, KeyReader, Table, View, Writes, scan_all};
+use replica::{AccountId, Key, KeyReader, Table, View, Writes, get_number, scan_all};
 use std::fmt;
 use std::ops::RangeInclusive;
 use std::str::FromStr;
@@ -252,7 +252,7 @@ pub fn set_profile(writes: &mut Writes, profile: Profile) {
 
 /// The account's limit: the one that an operator set, or else the profile's.
 pub fn limit(view: &(impl View + ?Sized), account: &AccountId, quota: Quota) -> u64 {
-    number(view, limit_row(account, quota)).unwrap_or_else(|| quota.number(profile(view)))
+    get_number(view, &limit_row(account, quota)).unwrap_or_else(|| quota.number(profile(view)))
 }
 
 /// Sets the account's limit. `None` restores the profile's. A limit below the current use removes nothing.
@@ -265,7 +265,7 @@ pub fn set_limit(writes: &mut Writes, account: &AccountId, quota: Quota, limit: 
 
 /// The account's use of a counted quota.
 pub fn used(view: &(impl View + ?Sized), account: &AccountId, quota: Quota) -> u64 {
-    number(view, use_row(account, quota)).unwrap_or_default()
+    get_number(view, &use_row(account, quota)).unwrap_or_default()
 }
 
 /// Every account's use of a counted quota.
@@ -283,7 +283,7 @@ pub fn uses(view: &(impl View + ?Sized), quota: Quota) -> Vec<(AccountId, u64)> 
 pub fn standings(view: &(impl View + ?Sized), account: &AccountId) -> Vec<Usage> {
     let profile = profile(view);
     let standing = |quota: Quota| {
-        let own = number(view, limit_row(account, quota));
+        let own = get_number(view, &limit_row(account, quota));
         let used = quota.is_counted().then(|| used(view, account, quota));
         Usage { quota, used, limit: own.unwrap_or_else(|| quota.number(profile)), is_own: own.is_some() }
     };
@@ -323,11 +323,6 @@ pub fn give_back(view: &(impl View + ?Sized), writes: &mut Writes, account: &Acc
 fn put_use(writes: &mut Writes, account: &AccountId, quota: Quota, count: u64) {
     assert!(quota.is_counted(), "{} is not counted", quota.name());
     writes.put(use_row(account, quota), count.to_be_bytes());
-}
-
-fn number(view: &(impl View + ?Sized), row: Key) -> Option<u64> {
-    let bytes = view.get(row.as_bytes())?;
-    Some(u64::from_be_bytes(bytes.as_slice().try_into().expect("a quota's row is eight bytes")))
 }
 
 fn profile_row() -> Key {

@@ -2,7 +2,7 @@
 
 use crate::metric::Metric;
 use prost::Message as _;
-use replica::{AccountId, Key, KeyReader, Table, View, Writes, get_message, scan_all};
+use replica::{AccountId, Key, KeyReader, Table, View, Writes, get_message, get_number, scan_all};
 
 /// The messages on disk.
 #[allow(missing_docs)]
@@ -90,7 +90,7 @@ pub(crate) fn metrics_row() -> Key {
 
 /// The number of an account's metrics.
 pub(crate) fn metric_count(view: &(impl View + ?Sized), account: &AccountId) -> u64 {
-    number(view, &metric_count_row(account))
+    get_number(view, &metric_count_row(account)).unwrap_or_default()
 }
 
 /// The row of [`metric_count`].
@@ -100,18 +100,12 @@ pub(crate) fn metric_count_row(account: &AccountId) -> Key {
 
 /// The time until which the values of an account take up its rate of writes, in milliseconds since the Unix epoch.
 pub(crate) fn writes_until(view: &(impl View + ?Sized), account: &AccountId) -> u64 {
-    number(view, &writes_until_row(account))
+    get_number(view, &writes_until_row(account)).unwrap_or_default()
 }
 
 /// The row of [`writes_until`].
 pub(crate) fn writes_until_row(account: &AccountId) -> Key {
     metric_count_row(account).text("writes-until")
-}
-
-/// The number in a row; 0 without a row.
-fn number(view: &(impl View + ?Sized), row: &Key) -> u64 {
-    let bytes = view.get(row.as_bytes());
-    bytes.map_or(0, |bytes| u64::from_be_bytes(bytes.as_slice().try_into().expect("a number is eight bytes")))
 }
 
 /// The row of an alarm.
@@ -137,7 +131,7 @@ pub(crate) fn read_alarm(row: &[u8]) -> AlarmRecord {
 
 /// How often an alarm got a configuration. The leader evaluates new ones at once.
 pub(crate) fn configurations(view: &(impl View + ?Sized)) -> u64 {
-    number(view, &Key::cluster(Table::AlarmConfigurations))
+    get_number(view, &Key::cluster(Table::AlarmConfigurations)).unwrap_or_default()
 }
 
 /// Counts a configuration.

@@ -3,7 +3,9 @@
 use crate::bus::DEFAULT;
 use prost::Message;
 use replica::delivery::Progress;
-use replica::{AccountId, Key, KeyReader, Table, Timestamp, View, Writes, due, get_message, scan_all, scan_lazily};
+use replica::{
+    AccountId, Key, KeyReader, Table, Timestamp, View, Writes, due, get_message, get_number, scan_all, scan_lazily,
+};
 
 /// The messages as they are on disk.
 #[allow(missing_docs)]
@@ -204,8 +206,7 @@ pub(crate) fn target_key(account: &AccountId, rule: &RuleRecord, record: &Target
 
 /// Returns the position of the last event that was matched with the rules.
 pub(crate) fn routed(view: &(impl View + ?Sized)) -> u64 {
-    let bytes = view.get(Key::cluster(Table::EventsRouted).as_bytes());
-    bytes.map_or(0, |bytes| u64::from_be_bytes(bytes.try_into().expect("a position has eight bytes")))
+    get_number(view, &Key::cluster(Table::EventsRouted)).unwrap_or_default()
 }
 
 /// Sets [`routed`].

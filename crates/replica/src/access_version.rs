@@ -1,14 +1,11 @@
 //! Access versions: a number per account, raised by every change of a credential, policy or grant. An envelope contains the
 //! versions that its authorization used. Apply refuses it if one has changed, so no command is applied with outdated permissions.
 
-use crate::{AccountId, Key, Table, View, Writes};
+use crate::{AccountId, Key, Table, View, Writes, get_number};
 
 /// The account's access version; 0 before the first change.
 pub fn read(view: &(impl View + ?Sized), account: &AccountId) -> u64 {
-    match view.get(key(account).as_bytes()) {
-        Some(bytes) => u64::from_be_bytes(bytes.as_slice().try_into().expect("an access version is eight bytes")),
-        None => 0,
-    }
+    get_number(view, &key(account)).unwrap_or_default()
 }
 
 /// Raises the account's access version. Every command that changes permissions calls this in apply.

@@ -1,7 +1,7 @@
 //! The cluster's own records: its identity, its keyring version, and the time of the last applied entry.
 
 use crate::command::{Applied, Command, Refusal, kind};
-use crate::{Key, Region, Table, Timestamp, View, Writes, get_message};
+use crate::{Key, Region, Table, Timestamp, View, Writes, get_message, get_number};
 use std::sync::LazyLock;
 
 pub use crate::envelope::state::{
@@ -64,12 +64,7 @@ pub fn keyring(view: &(impl View + ?Sized)) -> Option<KeyringRecord> {
 
 /// The time of the last applied entry; the epoch before the first.
 pub fn last_applied_at(view: &(impl View + ?Sized)) -> Timestamp {
-    match view.get(setting("applied_at").as_bytes()) {
-        Some(bytes) => Timestamp::from_millis(u64::from_be_bytes(
-            bytes.as_slice().try_into().expect("the applied time is eight bytes"),
-        )),
-        None => Timestamp::default(),
-    }
+    Timestamp::from_millis(get_number(view, &setting("applied_at")).unwrap_or_default())
 }
 
 /// The cluster's time when a node's clock shows `clock`. They differ only in a development cluster whose time was advanced.
@@ -79,8 +74,7 @@ pub fn time(view: &(impl View + ?Sized), clock: Timestamp) -> Timestamp {
 
 /// Milliseconds by which the cluster's time is ahead of the nodes' clocks.
 pub fn ahead(view: &(impl View + ?Sized)) -> u64 {
-    let bytes = view.get(setting("ahead").as_bytes());
-    bytes.map_or(0, |bytes| u64::from_be_bytes(bytes.as_slice().try_into().expect("a duration is eight bytes")))
+    get_number(view, &setting("ahead")).unwrap_or_default()
 }
 
 pub(crate) fn set_ahead(writes: &mut Writes, millis: u64) {

@@ -43,7 +43,7 @@ pub use overlay::Overlay;
 pub use sealed::SealedRows;
 pub use tables::Table;
 pub use time::{Clock, Timestamp};
-pub use view::{Row, View, get_message, scan_all, scan_lazily};
+pub use view::{Row, View, get_message, get_number, scan_all, scan_lazily};
 pub use writes::{SharedRows, Write, Writes, is_under_auth_revision};
 
 use async_trait::async_trait;

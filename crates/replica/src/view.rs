@@ -61,6 +61,15 @@ pub fn get_message<M: prost::Message + Default>(view: &(impl View + ?Sized), key
     Some(M::decode(bytes.as_slice()).expect("a table's row decodes as the record that its key names"))
 }
 
+/// The number stored at `key`, in big-endian order.
+///
+/// # Panics
+/// If the row does not have eight bytes. Only this state machine writes the tables, so that is a bug.
+pub fn get_number(view: &(impl View + ?Sized), key: &Key) -> Option<u64> {
+    let bytes = view.get(key.as_bytes())?;
+    Some(u64::from_be_bytes(bytes.as_slice().try_into().expect("a row with a number has eight bytes")))
+}
+
 /// The rows with `prefix`, read in pieces when the iterator needs them. For rows that can be large together, and for counting.
 pub fn scan_lazily(view: &(impl View + ?Sized), prefix: Key) -> impl Iterator<Item = Row> {
     const PIECE_ROWS: usize = 64;

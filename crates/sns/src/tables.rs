@@ -5,7 +5,8 @@ use operation::SealedRecords;
 use prost::Message as _;
 use replica::delivery::Progress;
 use replica::{
-    AccountId, Command, Key, KeyReader, Region, SealedRows, Table, Timestamp, View, Writes, due, get_message, scan_all,
+    AccountId, Command, Key, KeyReader, Region, SealedRows, Table, Timestamp, View, Writes, due, get_message,
+    get_number, scan_all,
 };
 
 /// The messages as they are on disk.
@@ -39,11 +40,9 @@ pub(crate) fn put_topic(writes: &mut Writes, account: &AccountId, record: &Topic
 
 /// Returns the number of an account's topics.
 pub(crate) fn topic_count(view: &dyn View, account: &AccountId) -> u64 {
-    match view.get(Key::of(Table::SnsTopicCounts, account).as_bytes()) {
-        Some(bytes) => u64::from_be_bytes(bytes.try_into().expect("a count has eight bytes")),
-        // The first versions did not store it.
-        None => scan_all(view, topics_of(account).as_bytes()).len() as u64,
-    }
+    let stored = get_number(view, &Key::of(Table::SnsTopicCounts, account));
+    // The first versions did not store it.
+    stored.unwrap_or_else(|| scan_all(view, topics_of(account).as_bytes()).len() as u64)
 }
 
 /// Sets [`topic_count`].
@@ -64,8 +63,7 @@ pub(crate) fn delete_topic(view: &dyn View, writes: &mut Writes, account: &Accou
 
 /// Returns the position of a topic's last message in the event log; 0 without one.
 pub(crate) fn last_message(view: &(impl View + ?Sized), account: &AccountId, topic: &str) -> u64 {
-    let bytes = view.get(last_message_row(account, topic).as_bytes());
-    bytes.map_or(0, |bytes| u64::from_be_bytes(bytes.try_into().expect("a position has eight bytes")))
+    get_number(view, &last_message_row(account, topic)).unwrap_or_default()
 }
 
 /// Sets [`last_message`].

@@ -7,7 +7,7 @@ use acme::AccountKey;
 use crypto::RecordOwner;
 use operation::{Region, SealedRecords};
 use prost::Message as _;
-use replica::{AccountId, Key, KeyReader, SealedRows, Table, View, Writes, get_message};
+use replica::{AccountId, Key, KeyReader, SealedRows, Table, View, Writes, get_message, get_number};
 
 /// A name that a record is found by, within its endpoint.
 #[derive(Debug, Clone, PartialEq, Eq)]
@@ -140,8 +140,7 @@ fn count_row(place: &AcmePlace) -> Key {
 
 /// For the place of an order, the number of its account's orders. For that of an account, the number of its endpoint's accounts.
 pub(crate) fn count(view: &(impl View + ?Sized), place: &AcmePlace) -> u64 {
-    view.get(count_row(place).as_bytes())
-        .map_or(0, |row| u64::from_be_bytes(row.try_into().expect("a count has eight bytes")))
+    get_number(view, &count_row(place)).unwrap_or_default()
 }
 
 /// Stores the number that [`count`] returns.

@@ -3,7 +3,7 @@
 //! AWS sends them to an SQS queue: <https://docs.aws.amazon.com/eventbridge/latest/userguide/eb-rule-dlq.html>
 
 use super::UndeliveredRecord;
-use crate::{AccountId, Key, KeyReader, Table, Timestamp, View, Writes, get_message};
+use crate::{AccountId, Key, KeyReader, Table, Timestamp, View, Writes, get_message, get_number};
 use prost::Message as _;
 use std::collections::BTreeMap;
 
@@ -41,9 +41,7 @@ pub fn add_undelivered(
         return;
     }
     let next = rows(account).number(0);
-    let number = view
-        .get(next.as_bytes())
-        .map_or(0, |bytes| u64::from_be_bytes(bytes.try_into().expect("a number has eight bytes")));
+    let number = get_number(view, &next).unwrap_or_default();
     let mut end = number;
     for Undelivered { attempts, cause, event } in events {
         let record = UndeliveredRecord {
