@@ -17,8 +17,8 @@ impl EventBridge {
         let scope = ["events", listing, call.caller.account.as_str()];
         let pages = self.host.pages(&scope);
         let from = pages.start(token, EventsError::parameter("NextToken"))?;
-        let mut rest = entries.into_iter().skip_while(|(name, _)| name.as_bytes() < from.as_slice());
-        let page = rest.by_ref().take(page::limit(asked, PAGE_MAX, PAGE_MAX)).map(|(_, entry)| entry).collect();
-        Ok((page, pages.marker(rest.next().map(|(name, _)| name.into_bytes()))?))
+        let limit = page::limit(asked, PAGE_MAX, PAGE_MAX);
+        let (page, next) = page::cut(entries, |(name, _)| name.as_bytes(), &from, limit);
+        Ok((page.into_iter().map(|(_, entry)| entry).collect(), pages.marker(next)?))
     }
 }

@@ -50,9 +50,8 @@ impl Iam {
         let from =
             pages.start(range.marker.as_deref(), IamError::Validation { reason: "Invalid Marker.".to_owned() })?;
         let limit = page::limit(range.max_items, PAGE_DEFAULT, PAGE_MAX);
-        let mut entries = entries(from.clone()).skip_while(|(key, _)| *key < from);
-        let listed = entries.by_ref().take(limit).map(|(_, entry)| entry).collect();
-        Ok(Page { entries: listed, marker: pages.marker(entries.next().map(|(key, _)| key))? })
+        let (listed, next) = page::cut(entries(from.clone()), |(key, _)| key, &from, limit);
+        Ok(Page { entries: listed.into_iter().map(|(_, entry)| entry).collect(), marker: pages.marker(next)? })
     }
 
     /// Like [`Self::page`], for a short list, sorted by name.

@@ -55,6 +55,19 @@ pub fn limit(asked: Option<i32>, default: usize, max: usize) -> usize {
     asked.and_then(|asked| usize::try_from(asked).ok()).filter(|asked| *asked > 0).unwrap_or(default).min(max)
 }
 
+/// Cuts a page out of a list that is sorted by `key`: up to `limit` entries from the key `from` on. Also returns the first key of the
+/// next page.
+pub fn cut<T>(
+    sorted: impl IntoIterator<Item = T>,
+    key: impl Fn(&T) -> &[u8],
+    from: &[u8],
+    limit: usize,
+) -> (Vec<T>, Option<Vec<u8>>) {
+    let mut rest = sorted.into_iter().skip_while(|entry| key(entry) < from);
+    let page = rest.by_ref().take(limit).collect();
+    (page, rest.next().map(|entry| key(&entry).to_vec()))
+}
+
 /// Up to `limit` rows with `prefix`, from the row `from` on.
 pub fn read(view: &dyn View, prefix: &Key, from: &[u8], limit: usize) -> Page {
     let mut rows = view.scan(prefix.as_bytes(), from, limit + 1);

@@ -21,8 +21,8 @@ impl Ram {
         let pages = self.host.pages(&scope);
         let from = pages.start(token, RamError::InvalidNextToken)?;
         entries.sort_by(|(a, _), (b, _)| a.cmp(b));
-        let mut rest = entries.into_iter().skip_while(|(name, _)| name.as_bytes() < from.as_slice());
-        let page = rest.by_ref().take(page::limit(asked, PAGE_MAX, PAGE_MAX)).map(|(_, entry)| entry).collect();
-        Ok((page, pages.marker(rest.next().map(|(name, _)| name.into_bytes()))?))
+        let limit = page::limit(asked, PAGE_MAX, PAGE_MAX);
+        let (page, next) = page::cut(entries, |(name, _)| name.as_bytes(), &from, limit);
+        Ok((page.into_iter().map(|(_, entry)| entry).collect(), pages.marker(next)?))
     }
 }

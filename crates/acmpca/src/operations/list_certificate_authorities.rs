@@ -26,9 +26,7 @@ pub(crate) async fn run(
     let mut listed = if is_own { own(&*view, &call) } else { shared(&pca, &*view, &call) };
     // At most some hundreds, so that a page is cut out of all.
     listed.sort_by(|a, b| a.id().cmp(b.id()));
-    listed.retain(|authority| authority.id().as_bytes() >= from.as_slice());
-    let next = listed.get(limit).map(|authority| authority.id().as_bytes().to_vec());
-    listed.truncate(limit);
+    let (listed, next) = page::cut(listed, |authority| authority.id().as_bytes(), &from, limit);
     let now = call.time(&*view);
     Ok(ListCertificateAuthoritiesResponse {
         next_token: pages.marker(next)?,

@@ -21,8 +21,6 @@ pub(crate) async fn run(pca: Arc<AcmPca>, call: Call, request: ListTagsRequest) 
     let (authority, _) = pca.find(&*view, &call, "acm-pca:ListTags", &name, &|_| None)?;
     let mut listed = authority.record.tags;
     listed.sort_by(|a, b| a.key.cmp(&b.key));
-    listed.retain(|tag| tag.key.as_bytes() >= from.as_slice());
-    let next = listed.get(limit).map(|tag| tag.key.as_bytes().to_vec());
-    listed.truncate(limit);
+    let (listed, next) = page::cut(listed, |tag| tag.key.as_bytes(), &from, limit);
     Ok(ListTagsResponse { next_token: pages.marker(next)?, tags: tag::shown(&listed) })
 }

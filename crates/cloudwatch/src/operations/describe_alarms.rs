@@ -26,11 +26,11 @@ pub(crate) async fn run(
     let scope = ["monitoring", "DescribeAlarms", account.as_str()];
     let pages = cloudwatch.host.pages(&scope);
     let from = pages.start(request.next_token.as_deref(), CloudWatchError::InvalidNextToken)?;
-    let alarms = tables::alarms(&*view, account).into_iter();
-    let mut rest = alarms.filter(|alarm| alarm.name.as_bytes() >= from.as_slice() && is_wanted(alarm, &request));
+    let wanted = tables::alarms(&*view, account).into_iter().filter(|alarm| is_wanted(alarm, &request));
     let limit = page::limit(request.max_records, ALARMS_PAGE_DEFAULT, ALARMS_PAGE_MAX);
-    let metric_alarms = rest.by_ref().take(limit).map(|alarm| alarm.shown(&call.region, account)).collect();
-    let next_token = pages.marker(rest.next().map(|alarm| alarm.name.into_bytes()))?;
+    let (alarms, next) = page::cut(wanted, |alarm| alarm.name.as_bytes(), &from, limit);
+    let metric_alarms = alarms.into_iter().map(|alarm| alarm.shown(&call.region, account)).collect();
+    let next_token = pages.marker(next)?;
     Ok(DescribeAlarmsResponse { metric_alarms, next_token, ..DescribeAlarmsResponse::default() })
 }
 

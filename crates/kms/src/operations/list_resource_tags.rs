@@ -21,10 +21,8 @@ pub(crate) async fn run(
     let from = pages.start(request.marker.as_deref(), KmsError::InvalidMarker)?;
 
     let mut tags = key.record.tags;
-    tags.retain(|tag| tag.key.as_bytes() >= from.as_slice());
     tags.sort_by(|a, b| a.key.cmp(&b.key));
-    let next = tags.get(limit).map(|tag| tag.key.clone().into_bytes());
-    tags.truncate(limit);
+    let (tags, next) = page::cut(tags, |tag| tag.key.as_bytes(), &from, limit);
     Ok(ListResourceTagsResponse {
         tags: tag::shown(&tags),
         truncated: Some(next.is_some()),
