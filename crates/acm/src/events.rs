@@ -8,6 +8,7 @@ use crate::shown::key_pair_origin;
 use crate::tables::CertificateRecord;
 use proto::Enumeration as _;
 use proto::acm::v1::{CertificateType, FailureReason, RenewalStatus, ValidationMethod};
+use proto::{RFC_3339, format_time};
 use replica::event_log;
 use replica::{AccountId, Arn, Timestamp, View, Writes};
 use serde_json::{Value, json};
@@ -67,7 +68,7 @@ pub(crate) fn revoked(
 ) {
     let mut detail = about(record);
     detail["CertificateType"] = json!(record.origin().aws_name());
-    detail["CertificateExpirationDate"] = json!(time(record.not_after));
+    detail["CertificateExpirationDate"] = json!(format_time(record.not_after, RFC_3339));
     detail["Exportable"] = json!(record.is_exportable());
     emit(view, writes, at, account, record, "ACM Certificate Revoked", &detail);
 }
@@ -115,11 +116,6 @@ fn days_to_expiry(record: &CertificateRecord, at: Timestamp) -> u64 {
     record.not_after.saturating_sub(at.as_millis()) / DAY_MILLIS
 }
 
-fn time(millis: u64) -> String {
-    let time = jiff::Timestamp::from_millisecond(i64::try_from(millis).unwrap_or_default());
-    time.map(|time| time.strftime("%Y-%m-%dT%H:%M:%SZ").to_string()).unwrap_or_default()
-}
-
 /// The members of every event.
 fn about(record: &CertificateRecord) -> Value {
     let certificate = record.certificate();
@@ -141,8 +137,8 @@ fn about(record: &CertificateRecord) -> Value {
 fn in_full(record: &CertificateRecord, at: Timestamp) -> Value {
     let mut detail = about(record);
     detail["CertificateType"] = json!(record.origin().aws_name());
-    detail["CertificateCreatedDate"] = json!(time(record.created_at));
-    detail["CertificateExpirationDate"] = json!(time(record.not_after));
+    detail["CertificateCreatedDate"] = json!(format_time(record.created_at, RFC_3339));
+    detail["CertificateExpirationDate"] = json!(format_time(record.not_after, RFC_3339));
     detail["InUse"] = json!(record.is_in_use(at));
     detail["Exported"] = json!(record.exported_at != 0);
     if let Some(method) = ValidationMethod::try_from(record.validation_method).ok().filter(|method| *method as i32 != 0)

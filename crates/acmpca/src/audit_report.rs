@@ -7,7 +7,6 @@ use crate::authority::colons;
 use crate::limits::REPORT_BYTES_MAX;
 use crate::tables::{self, IssuedRecord};
 use async_trait::async_trait;
-use chrono::{DateTime, Datelike, Timelike};
 use pki::Certificate;
 use prost::Message as _;
 use proto::Enumeration as _;
@@ -116,14 +115,5 @@ fn line(values: &[Option<String>; 11], format: Format) -> String {
 }
 
 fn time(seconds: u64) -> String {
-    let at = seconds.try_into().ok().and_then(|seconds| DateTime::from_timestamp(seconds, 0)).unwrap_or_default();
-    format!(
-        "{:04}-{:02}-{:02}T{:02}:{:02}:{:02}+0000",
-        at.year(),
-        at.month(),
-        at.day(),
-        at.hour(),
-        at.minute(),
-        at.second()
-    )
+    proto::format_time(seconds.saturating_mul(1_000), "%Y-%m-%dT%H:%M:%S+0000")
 }

@@ -7,7 +7,6 @@ use crate::tables::{Digest, LogFile, TrailRecord};
 use crypto::sha256;
 use flate2::Compression;
 use flate2::write::GzEncoder;
-use jiff::Timestamp;
 use replica::{AccountId, Region};
 use serde_json::{Value, json};
 use std::io::Write as _;
@@ -124,10 +123,9 @@ pub(crate) fn gzip(text: &str) -> Vec<u8> {
 
 /// A time such as `2026-11-21T18:49:03Z`, from seconds since 1970.
 pub(crate) fn iso_time(seconds: u64) -> String {
-    written(seconds, "%Y-%m-%dT%H:%M:%SZ")
+    written(seconds, proto::RFC_3339)
 }
 
 fn written(seconds: u64, form: &str) -> String {
-    let at = i64::try_from(seconds).ok().and_then(|seconds| Timestamp::from_second(seconds).ok());
-    at.unwrap_or(Timestamp::MAX).strftime(form).to_string()
+    proto::format_time(seconds.saturating_mul(1_000), form)
 }

@@ -10,7 +10,6 @@ use crate::tables::state::SetAlarmStateCommand;
 use crate::tables::{self, AlarmConfiguration, AlarmRecord, AlarmState};
 use proto::Enumeration as _;
 use proto::cloudwatch::v1::{HistoryItemType, StateValue, Statistic};
-use proto::timestamp;
 use replica::{AccountId, Applied, Command, Refusal, Timestamp, View, Writes, event_log, kind};
 use serde_json::{Value, json};
 
@@ -113,7 +112,5 @@ fn in_event(state: &AlarmState) -> Value {
 
 /// A time as in AWS's event: `2019-10-02T17:04:40.985+0000`.
 pub(crate) fn iso_8601(millis: u64) -> String {
-    let time = timestamp(millis);
-    let time = jiff::Timestamp::new(time.seconds, time.nanos).unwrap_or_default();
-    time.strftime("%Y-%m-%dT%H:%M:%S.%3f+0000").to_string()
+    proto::format_time(millis, "%Y-%m-%dT%H:%M:%S.%3f+0000")
 }

@@ -320,8 +320,7 @@ fn relation(configuration: &AlarmConfiguration) -> &'static str {
 }
 
 fn date(minute: u64) -> String {
-    let time = jiff::Timestamp::from_second(i64::try_from(minute * 60).unwrap_or_default()).unwrap_or_default();
-    time.strftime("%d/%m/%y %H:%M:%S").to_string()
+    proto::format_time(minute * MINUTE_MILLIS, "%d/%m/%y %H:%M:%S")
 }
 
 #[cfg(test)]

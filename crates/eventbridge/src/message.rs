@@ -22,22 +22,15 @@ pub(crate) fn event(region: &Region, position: u64, event: &EventRecord) -> Stri
     format!("{},\"detail\":{}}}", head.trim_end_matches('}'), event.detail)
 }
 
-/// Formats a time in milliseconds, with a precision of seconds. Applications choose the time of their events: the last hours of the year
-/// 9999 become jiff's last second.
+/// Formats a time in milliseconds, with a precision of seconds.
 pub(crate) fn time(millis: u64) -> String {
-    let time = jiff::Timestamp::from_second((millis / 1_000).cast_signed()).unwrap_or(jiff::Timestamp::MAX);
-    time.strftime("%Y-%m-%dT%H:%M:%SZ").to_string()
+    proto::format_time(millis, proto::RFC_3339)
 }
 
 #[cfg(test)]
 mod tests {
     use super::*;
     use replica::Timestamp;
-
-    #[test]
-    fn an_event_always_has_a_time() {
-        assert_eq!([1_999, 253_402_300_799_000].map(time), ["1970-01-01T00:00:01Z", "9999-12-30T22:00:00Z"]);
-    }
 
     #[test]
     fn an_event_has_the_envelope_of_eventbridge() {

@@ -93,8 +93,6 @@ fn undelivered_row(document: &Value) -> [String; 5] {
 ///
 /// <https://docs.aws.amazon.com/eventbridge/latest/ref/overiew-event-structure.html>
 fn envelope(event: &FollowEventsResponse) -> Result<Value> {
-    // Applications choose the time of their events.
-    let time = jiff::Timestamp::from_second(i64::try_from(event.at / 1_000)?).unwrap_or(jiff::Timestamp::MAX);
     let detail = proto::read_document(event.detail.as_bytes()).context("the detail of an event is JSON")?;
     Ok(json!({
         "version": "0",
@@ -102,7 +100,7 @@ fn envelope(event: &FollowEventsResponse) -> Result<Value> {
         "detail-type": event.detail_type,
         "source": event.source,
         "account": event.account,
-        "time": time.strftime("%Y-%m-%dT%H:%M:%SZ").to_string(),
+        "time": proto::format_time(event.at, proto::RFC_3339),
         "region": event.region,
         "resources": event.resources,
         "detail": detail,
@@ -123,7 +121,7 @@ mod tests {
 
     #[test]
     fn an_event_can_have_any_time() {
-        for (at, expected) in [(1_999, "1970-01-01T00:00:01Z"), (253_402_300_799_000, "9999-12-30T22:00:00Z")] {
+        for (at, expected) in [(1_999, "1970-01-01T00:00:01Z"), (253_402_300_799_000, "9999-12-31T23:59:59Z")] {
             let event = FollowEventsResponse { at, detail: "{}".to_owned(), ..FollowEventsResponse::default() };
             assert_eq!(envelope(&event).expect("an event")["time"], expected);
         }

@@ -29,4 +29,4 @@ pub use messages::{
 pub use model::Model;
 pub use operation::{HttpBinding, Operation, OperationInfo, ServiceInfo, has_output, operations, service, services};
 pub use prost_types::Timestamp;
-pub use time::{maybe_timestamp, timestamp};
+pub use time::{RFC_3339, format_time, maybe_timestamp, timestamp};

@@ -1,6 +1,10 @@
-//! Times in messages.
+//! Times in messages and in texts.
 
+use jiff::{SignedDuration, civil};
 use prost_types::Timestamp;
+
+/// The pattern of [`format_time`] for RFC 3339 in whole seconds: `2019-10-02T17:04:40Z`.
+pub const RFC_3339: &str = "%Y-%m-%dT%H:%M:%SZ";
 
 /// The message for a time in milliseconds since the Unix epoch.
 pub fn timestamp(millis: u64) -> Timestamp {
@@ -12,4 +16,29 @@ pub fn timestamp(millis: u64) -> Timestamp {
 /// Like [`timestamp`], for a time that may not exist: `None` for 0.
 pub fn maybe_timestamp(millis: u64) -> Option<Timestamp> {
     (millis != 0).then(|| timestamp(millis))
+}
+
+/// Writes a time in milliseconds since the Unix epoch by a `strftime` pattern, in UTC. Times after the year 9999 become its last moment.
+pub fn format_time(millis: u64, pattern: &str) -> String {
+    // jiff's own timestamps end a day earlier. Certificates that never expire name the last second (RFC 5280, 4.1.2.5).
+    let since = SignedDuration::from_millis(i64::try_from(millis).unwrap_or(i64::MAX));
+    civil::date(1970, 1, 1).at(0, 0, 0, 0).saturating_add(since).strftime(pattern).to_string()
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+
+    #[test]
+    fn times_are_written_up_to_the_end_of_the_year_9999() {
+        for (millis, pattern, expected) in [
+            (0, RFC_3339, "1970-01-01T00:00:00Z"),
+            (1_570_035_880_985, RFC_3339, "2019-10-02T17:04:40Z"),
+            (1_570_035_880_005, "%H:%M:%S.%3f", "17:04:40.005"),
+            (253_402_300_799_000, RFC_3339, "9999-12-31T23:59:59Z"),
+            (u64::MAX, RFC_3339, "9999-12-31T23:59:59Z"),
+        ] {
+            assert_eq!(format_time(millis, pattern), expected);
+        }
+    }
 }

@@ -3,7 +3,6 @@
 //! <https://docs.aws.amazon.com/sns/latest/dg/sns-message-and-json-formats.html>,
 //! <https://docs.aws.amazon.com/sns/latest/dg/sns-verify-signature-of-message.html>
 
-use jiff::Timestamp;
 use replica::event_log::EventRecord;
 use serde_json::{Map, Value, json};
 
@@ -85,8 +84,7 @@ pub(crate) fn canonical(members: &[(&'static str, String)]) -> String {
 
 /// Formats a time in milliseconds.
 pub(crate) fn time(millis: u64) -> String {
-    let time = Timestamp::from_millisecond(i64::try_from(millis).unwrap_or_default()).unwrap_or_default();
-    format!("{}.{:03}Z", time.strftime("%Y-%m-%dT%H:%M:%S"), millis % 1_000)
+    proto::format_time(millis, "%Y-%m-%dT%H:%M:%S.%3fZ")
 }
 
 #[cfg(test)]
