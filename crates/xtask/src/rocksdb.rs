@@ -27,8 +27,9 @@ const PROCESSOR_TIME: Duration = Duration::from_secs(15 * 60);
 /// Polling interval.
 const POLL: Duration = Duration::from_millis(200);
 
-/// The flags of librocksdb-sys on Linux with the feature `lz4`, and RocksDB's own `-O2`.
-const FLAGS: [&str; 19] = [
+/// The flags of librocksdb-sys on Linux with the feature `lz4`, and RocksDB's own `-O2`. Its counters for each thread are left out:
+/// nothing reads them, and they are updated in every comparison of two keys.
+const FLAGS: [&str; 21] = [
     "-O2",
     "-std=c++20",
     "-fPIC",
@@ -38,6 +39,8 @@ const FLAGS: [&str; 19] = [
     "-include",
     "cstdint",
     "-DNDEBUG=1",
+    "-DNPERF_CONTEXT",
+    "-DNIOSTATS_CONTEXT",
     "-DLZ4=1",
     "-DHAVE_ALIGNED_NEW",
     "-DHAVE_UINT128_EXTENSION",
