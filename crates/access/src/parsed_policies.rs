@@ -2,10 +2,11 @@
 
 use crate::limits::PARSED_POLICY_BYTES_MAX;
 use crate::policy::{Policy, PolicyKind};
+use foldhash::fast::RandomState;
 use std::collections::HashMap;
 use std::sync::{Arc, Mutex, PoisonError};
 
-type ByText = HashMap<Box<str>, Arc<Policy>>;
+type ByText = HashMap<Box<str>, Arc<Policy>, RandomState>;
 
 /// Parses and caches policies.
 #[derive(Default)]
@@ -44,7 +45,7 @@ impl Entries {
             *self = Self::default();
         }
         if !self.by_kind.iter().any(|(found, _)| *found == kind) {
-            self.by_kind.push((kind, ByText::new()));
+            self.by_kind.push((kind, ByText::default()));
         }
         let by_text = self.by_kind.iter_mut().find(|(found, _)| *found == kind).map(|(_, by_text)| by_text);
         if by_text.expect("added above").insert(text.into(), policy.clone()).is_none() {

@@ -3,6 +3,7 @@
 //! Libraries such as Moka evict in the background and keep removed values for a while. Here, an evicted value is dropped and
 //! wiped before the call returns.
 
+use foldhash::fast::RandomState;
 use std::collections::{BTreeMap, HashMap};
 use std::sync::{Arc, Mutex, PoisonError};
 use std::time::{Duration, Instant};
@@ -15,7 +16,7 @@ pub(crate) struct Cache<V> {
 }
 
 struct Inner<V> {
-    values: HashMap<Arc<[u8]>, Entry<V>>,
+    values: HashMap<Arc<[u8]>, Entry<V>, RandomState>,
     /// The keys with their insertion times, oldest first.
     order: BTreeMap<u64, (Arc<[u8]>, Instant)>,
     next: u64,
@@ -30,7 +31,7 @@ impl<V> Cache<V> {
     /// An empty cache.
     pub(crate) fn new(entries_max: usize, age_max: Duration) -> Self {
         assert!(entries_max > 0, "a cache holds something");
-        let inner = Inner { values: HashMap::new(), order: BTreeMap::new(), next: 0 };
+        let inner = Inner { values: HashMap::default(), order: BTreeMap::new(), next: 0 };
         Self { entries_max, age_max, inner: Mutex::new(inner) }
     }
 

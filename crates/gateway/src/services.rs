@@ -4,6 +4,7 @@ use crate::Site;
 use crate::metrics::OperationMetrics;
 use crate::server::request::Target;
 use access::{Credentials, Rates, Verifier};
+use foldhash::fast::RandomState;
 use operation::{Meter, Offer, Offers};
 use replica::{Region, Replica};
 use std::collections::HashMap;
@@ -20,7 +21,7 @@ pub struct Services {
     pub(crate) rates: Option<Arc<Rates>>,
     /// Measures the calls of accounts, if set.
     pub(crate) meter: Option<Arc<dyn Meter>>,
-    operations: HashMap<(&'static str, &'static str), BuiltOperation>,
+    operations: HashMap<(&'static str, &'static str), BuiltOperation, RandomState>,
     /// By the first part of their paths.
     pub(crate) sites: HashMap<&'static str, Arc<dyn Site>>,
 }
@@ -49,7 +50,7 @@ impl Services {
             identities,
             rates: None,
             meter: None,
-            operations: HashMap::new(),
+            operations: HashMap::default(),
             sites: HashMap::new(),
         }
     }

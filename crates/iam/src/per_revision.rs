@@ -4,6 +4,7 @@
 //! whose read barrier is after a revocation never uses data from before it.
 
 use crate::limits::{REMEMBERED_BYTES_MAX, REMEMBERED_MAX};
+use foldhash::fast::RandomState;
 use replica::View;
 use std::collections::HashMap;
 use std::sync::{Arc, Mutex, MutexGuard, PoisonError};
@@ -17,13 +18,13 @@ pub(crate) struct PerRevision<T> {
 
 struct Entries<T> {
     auth_revision: u64,
-    by_name: HashMap<String, Arc<T>>,
+    by_name: HashMap<String, Arc<T>, RandomState>,
     bytes: usize,
 }
 
 impl<T> PerRevision<T> {
     pub(crate) fn new(memory_bytes: fn(&T) -> usize) -> Self {
-        let entries = Entries { auth_revision: 0, by_name: HashMap::new(), bytes: 0 };
+        let entries = Entries { auth_revision: 0, by_name: HashMap::default(), bytes: 0 };
         Self { entries: Mutex::new(entries), memory_bytes }
     }
 

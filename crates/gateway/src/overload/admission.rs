@@ -12,6 +12,7 @@
 //! The bound by free slots is the dynamic threshold of shared buffers (Choudhury and Hahne, 1998).
 
 use crate::limits::{self, Limits};
+use foldhash::fast::RandomState;
 use replica::AccountId;
 use std::collections::{HashMap, VecDeque};
 use std::sync::{Arc, Mutex, MutexGuard, PoisonError};
@@ -64,7 +65,7 @@ struct State {
     running: usize,
     waiting: usize,
     /// Tenants with running or waiting calls.
-    tenants: HashMap<Tenant, TenantCalls>,
+    tenants: HashMap<Tenant, TenantCalls, RandomState>,
     /// Tenants with waiting calls, each once. The first one is next.
     round_robin: VecDeque<Tenant>,
     /// Access keys of accounts that were throttled recently.
@@ -92,7 +93,7 @@ impl Admission {
             shared_until: None,
             running: 0,
             waiting: 0,
-            tenants: HashMap::new(),
+            tenants: HashMap::default(),
             round_robin: VecDeque::new(),
             throttled: HashMap::new(),
         };

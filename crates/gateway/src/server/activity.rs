@@ -4,6 +4,7 @@
 //! no window could keep a connection, and every response on it, for ever.
 
 use crate::limits::{self, Limits};
+use foldhash::fast::RandomState;
 use std::collections::HashMap;
 use std::sync::{Arc, Mutex, MutexGuard, PoisonError};
 use std::time::Duration;
@@ -26,7 +27,7 @@ struct State {
     /// The time when the last request finished, or when the connection began.
     quiet_since: Instant,
     /// Deadlines for reading the responses that are being sent, by the number of their request.
-    answers: HashMap<u64, Instant>,
+    answers: HashMap<u64, Instant, RandomState>,
 }
 
 /// One request, until the peer has read its response.
@@ -48,7 +49,7 @@ pub(crate) enum End {
 impl Activity {
     /// Creates the state of a connection that begins now.
     pub fn new(limits: &Limits) -> Arc<Self> {
-        let state = State { begun: 0, open: 0, quiet_since: Instant::now(), answers: HashMap::new() };
+        let state = State { begun: 0, open: 0, quiet_since: Instant::now(), answers: HashMap::default() };
         Arc::new(Self { idle_time: limits.idle_time, answer_time: limits.answer_time, state: Mutex::new(state) })
     }
 
