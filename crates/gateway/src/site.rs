@@ -6,6 +6,7 @@ use crate::failure::Failure;
 use crate::overload::admission::Tenant;
 use crate::overload::refusal_rate::{RefusedCaller, Unanswered};
 use crate::server::request::RawRequest;
+use crate::wire::headers::insert_request_id;
 use crate::wire::status;
 use crate::{Gateway, Services};
 use async_trait::async_trait;
@@ -163,7 +164,7 @@ fn written(answer: SiteAnswer, request_id: &str) -> Response<Body> {
     *response.status_mut() = StatusCode::from_u16(answer.status).expect("a site answers with a status of HTTP");
     let headers = response.headers_mut();
     headers.insert(header::CACHE_CONTROL, HeaderValue::from_static("no-store"));
-    headers.insert("x-amzn-requestid", HeaderValue::from_str(request_id).expect("a UUID is plain text"));
+    insert_request_id(headers, request_id);
     if !answer.content_type.is_empty() {
         headers.insert(header::CONTENT_TYPE, HeaderValue::from_static(answer.content_type));
     }

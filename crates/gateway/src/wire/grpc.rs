@@ -92,8 +92,7 @@ pub(super) fn written(answer: Answer) -> Response<Body> {
         }
         Err(failure) => refusal(answer.target.service(), &failure).into_http(),
     };
-    let request_id = HeaderValue::from_str(&answer.request_id).expect("a UUID is plain text");
-    response.headers_mut().insert("x-amzn-requestid", request_id);
+    headers::insert_request_id(response.headers_mut(), &answer.request_id);
     headers::insert_soft_denials(response.headers_mut(), &answer.soft_denials);
     response
 }

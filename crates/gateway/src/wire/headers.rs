@@ -5,9 +5,17 @@ use http::{HeaderMap, HeaderValue, header};
 /// Inserts the id of the request, and forbids caching, because the response may be a plaintext.
 pub(crate) fn insert(headers: &mut HeaderMap, content_type: &'static str, request_id: &str) {
     headers.insert(header::CONTENT_TYPE, HeaderValue::from_static(content_type));
-    headers.insert("x-amzn-requestid", HeaderValue::from_str(request_id).expect("a UUID is plain text"));
+    insert_request_id(headers, request_id);
     let nobody_keeps_it = HeaderValue::from_static("no-cache, no-store, must-revalidate, private");
     headers.insert(header::CACHE_CONTROL, nobody_keeps_it);
+}
+
+/// Inserts the id of the request.
+pub(crate) fn insert_request_id(headers: &mut HeaderMap, request_id: &str) {
+    let mut value = HeaderValue::from_str(request_id).expect("a UUID is plain text");
+    // HTTP/2 then keeps it out of its table of headers, which every later response would search for an id that never repeats.
+    value.set_sensitive(true);
+    headers.insert("x-amzn-requestid", value);
 }
 
 /// Inserts the denials of policies that are not enforced, with an action and an ARN in each header.

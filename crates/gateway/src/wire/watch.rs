@@ -2,7 +2,7 @@
 //! authorized and recorded. For each later message the operation runs again, after the last message, and checks the caller's
 //! permission again. While a stream is far behind, each run counts as a call of the account.
 
-use super::grpc;
+use super::{grpc, headers};
 use crate::failure::Failure;
 use crate::overload::admission::Tenant;
 use crate::overload::network_limit::NetworkPermit;
@@ -131,8 +131,7 @@ pub(super) async fn answer(gateway: &Arc<Gateway>, raw: Box<RawRequest>) -> Resu
     });
     let mut response = Response::new(Body::new(StreamBody::new(Box::pin(frames))));
     response.headers_mut().insert(header::CONTENT_TYPE, tonic::metadata::GRPC_CONTENT_TYPE);
-    let request_id = HeaderValue::from_str(&answer.request_id).expect("a UUID is plain text");
-    response.headers_mut().insert("x-amzn-requestid", request_id);
+    headers::insert_request_id(response.headers_mut(), &answer.request_id);
     Ok(response)
 }
 
