@@ -3,8 +3,9 @@
 //! They have the form of all other lines, but do not go through `tracing`. Its subscribers buffer lines, and do not report a line
 //! that cannot be written.
 
-use crate::record::{LINE_BYTES_TYPICAL, write_text, write_timestamp};
+use crate::record::{LINE_BYTES_TYPICAL, write_timestamp};
 use crate::{NotRecorded, Record, Recorder};
+use proto::walk::write_json_text;
 use replica::Clock;
 use std::io;
 use std::sync::Arc;
@@ -63,7 +64,7 @@ impl LogRecorder {
                 line.extend_from_slice(br#"{"timestamp":""#);
                 write_timestamp(&mut line, self.clock.now(), FRACTION_DIGITS);
                 line.extend_from_slice(br#"","level":"INFO","record":"#);
-                write_text(&mut line, std::str::from_utf8(json).expect("JSON is text"));
+                write_json_text(&mut line, std::str::from_utf8(json).expect("JSON is text"));
                 line.extend_from_slice(br#","target":"audit"}"#);
             }
         }

@@ -9,6 +9,7 @@ use access::{CallerKind, Session};
 use jiff::fmt::temporal::DateTimePrinter;
 use operation::{Call, Fault};
 use proto::Encoded;
+use proto::walk::write_json_text;
 use replica::{Region, Timestamp};
 use serde_json::Value;
 use std::borrow::Cow;
@@ -408,7 +409,7 @@ impl<'a> Object<'a> {
     }
 
     fn text(&mut self, name: &'static str, value: &str) {
-        write_text(self.member(name), value);
+        write_json_text(self.member(name), value);
     }
 
     /// Writes a text that needs no escapes, such as an id that this node generated.
@@ -427,11 +428,6 @@ impl<'a> Object<'a> {
     fn end(self) {
         self.out.push(b'}');
     }
-}
-
-/// Appends `text` as JSON.
-pub(crate) fn write_text(out: &mut Vec<u8>, text: &str) {
-    serde_json::to_writer(out, text).expect("a Vec takes every byte");
 }
 
 /// Appends a time in ISO 8601 and UTC, to the second.

@@ -19,6 +19,7 @@ pub use read_cbor::cbor_to_json;
 pub use read_json::{DEPTH_MAX, DecodeError, read_json};
 pub use render::java_hash;
 pub use write_cbor::{map as cbor_map, text as cbor_text};
+pub use write_json::write_json_text;
 pub use write_xml::{element, escape};
 
 pub(crate) use check::check;

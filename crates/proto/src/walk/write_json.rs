@@ -125,7 +125,7 @@ impl Writer<'_> {
     }
 
     fn text(&mut self, text: &str) {
-        self.json(text);
+        write_json_text(self.out, text);
     }
 
     /// JSON has no numbers for some values: see `read_json`.
@@ -162,5 +162,33 @@ impl Writer<'_> {
         }
         #[allow(clippy::cast_precision_loss, reason = "2^53 ms are 285 thousand years")]
         self.json(&(millis as f64 / 1000.0));
+    }
+}
+
+/// Appends a text as JSON.
+pub fn write_json_text(out: &mut Vec<u8>, text: &str) {
+    // Nearly no text needs an escape. Without an early exit, the compiler checks 16 bytes at a time. serde_json checks each byte.
+    let needs_escape = |byte: u8| byte < b' ' || byte == b'"' || byte == b'\\';
+    if text.bytes().fold(false, |found, byte| found | needs_escape(byte)) {
+        return serde_json::to_writer(out, text).expect("a Vec takes every byte");
+    }
+    out.push(b'"');
+    out.extend_from_slice(text.as_bytes());
+    out.push(b'"');
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+
+    #[test]
+    fn texts_are_escaped_as_by_serde_json() {
+        for letter in ('\0'..='\u{ff}').chain(['\u{2028}', '🔑']) {
+            for before in [0, 15, 16, 70] {
+                let (text, mut out) = (format!("{}{letter}b", "a".repeat(before)), Vec::new());
+                write_json_text(&mut out, &text);
+                assert_eq!(out, serde_json::to_vec(&text).expect("a text"));
+            }
+        }
     }
 }
