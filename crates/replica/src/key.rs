@@ -25,7 +25,11 @@ impl Key {
 
     /// A key under an account.
     pub fn of(table: Table, account: &AccountId) -> Self {
-        Self::cluster(table).bytes(account.as_bytes())
+        let mut key = Self::cluster(table);
+        // Digits need no escapes.
+        key.0.extend_from_slice(account.as_bytes());
+        key.0.extend_from_slice(&[ESCAPE, END]);
+        key
     }
 
     /// Appends a text part.

@@ -113,7 +113,8 @@ fn search(whole: &str, value: &str, unicode: bool) -> Option<Verdict> {
 }
 
 fn nests(value: &str) -> bool {
-    value.split_once("{{").is_some_and(|(_, rest)| rest.contains("}}"))
+    // `contains` searches many bytes at a time, and `split_once` does not.
+    value.contains("{{") && value.split_once("{{").is_some_and(|(_, rest)| rest.contains("}}"))
 }
 
 #[cfg(test)]

@@ -111,8 +111,9 @@ fn credential(authorization: &[u8]) -> Option<&str> {
     const NAME: &[u8] = b"Credential=";
     let parameters = authorization.strip_prefix(b"AWS4-HMAC-SHA256 ").unwrap_or(authorization);
     let start = parameters.windows(NAME.len()).position(|part| part == NAME)? + NAME.len();
-    let credential = parameters[start..].split(|byte| matches!(byte, b',' | b' ')).next()?;
-    std::str::from_utf8(credential).ok().filter(|text| text.is_ascii())
+    let rest = &parameters[start..];
+    let end = memchr::memchr2(b',', b' ', rest).unwrap_or(rest.len());
+    std::str::from_utf8(&rest[..end]).ok().filter(|text| text.is_ascii())
 }
 
 /// Reads the parts of `AKID/20150830/us-east-1/kms/aws4_request`.
