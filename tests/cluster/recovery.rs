@@ -14,6 +14,8 @@ const WRITERS: usize = 6;
 const TIMEOUT: Duration = Duration::from_secs(60);
 /// How often the lost nodes may return. An election that follows once may be that of a busy machine.
 const RETURNS_MAX: usize = 5;
+/// Number of writes that a node without a leader has to refuse. Each waits for longer than an election takes.
+const REFUSED_WRITES: usize = 2;
 
 #[tokio::test(flavor = "multi_thread")]
 async fn the_last_node_continues_the_cluster_and_the_lost_ones_are_refused() -> Result<()> {
@@ -76,9 +78,19 @@ async fn the_last_node_continues_the_cluster_and_the_lost_ones_are_refused() -> 
     }
     ensure!(!had_voice, "each time that the lost nodes return, the cluster elects a leader");
 
+    // A lost node remembers that it is out, when no node of the recovered cluster can tell it. It does not vote for one that never knew.
+    std::fs::remove_file(cluster.zones()[leader].data.join("removed"))?;
+    let recovered = [last, 3, 4];
+    recovered.into_iter().try_for_each(|number| cluster.kill(number))?;
+    [leader, paused].into_iter().try_for_each(|number| cluster.run(number))?;
+    acknowledges_nothing(&cluster, paused).await?;
+    for _ in 0..REFUSED_WRITES {
+        refuses_a_write(&cluster, leader).await?;
+    }
+    [leader, paused].into_iter().for_each(|number| cluster.retire(number));
+
     // The recovered node starts again, as any other.
-    cluster.kill(last)?;
-    cluster.run(last)?;
+    recovered.into_iter().try_for_each(|number| cluster.run(number))?;
     cluster.wait_ready(last)
 }
 
@@ -152,18 +164,23 @@ fn change_seal(cluster: &Cluster, number: usize) -> Result<()> {
 
 /// Writes to a lost node until it knows that it is out. A client would lose what the node acknowledges.
 async fn acknowledges_nothing(cluster: &Cluster, lost: usize) -> Result<()> {
-    let (client, begun) = (cluster.client_at(lost), Instant::now());
+    let begun = Instant::now();
     let is_out = || Some(cluster.status(lost).ok()?.reason?.contains("was removed"));
     while is_out() != Some(true) {
         ensure!(begun.elapsed() < TIMEOUT, "node {lost} does not know that it is out");
-        let request = PutParameterRequest {
-            name: Some(format!("/lost/{lost}")),
-            value: Some("lost".into()),
-            r#type: Some(ParameterType::String.into()),
-            ..Default::default()
-        };
-        ensure!(client.ssm().put_parameter(request).await.is_err(), "node {lost} acknowledged a write");
+        refuses_a_write(cluster, lost).await?;
     }
+    Ok(())
+}
+
+async fn refuses_a_write(cluster: &Cluster, lost: usize) -> Result<()> {
+    let request = PutParameterRequest {
+        name: Some(format!("/lost/{lost}")),
+        value: Some("lost".into()),
+        r#type: Some(ParameterType::String.into()),
+        ..Default::default()
+    };
+    ensure!(cluster.client_at(lost).ssm().put_parameter(request).await.is_err(), "node {lost} acknowledged a write");
     Ok(())
 }
 

@@ -291,10 +291,12 @@ impl Supervisor {
             Some(_) => recovery::finish(&self.config, &self.folder, &member).await.map(|()| false)?,
             None => member.was_removed_while_away().await,
         };
+        self.serve_member(member.clone(), ports.clients.filter(|_| !is_removed));
         if is_removed {
-            tracing::error!("this node was removed from the cluster: the clients' port stays closed");
+            tracing::error!("this node was removed from the cluster: it neither votes nor serves clients");
+            // Its vote could elect another lost node that does not know of the recovery.
+            member.node.shutdown().await;
         }
-        self.serve_member(member, ports.clients.filter(|_| !is_removed));
         Ok(())
     }
 

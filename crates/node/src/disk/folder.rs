@@ -90,6 +90,11 @@ impl Folder {
         root.join("quarantine.json")
     }
 
+    /// Exists after a peer has reported the removal of the node with this data folder.
+    pub fn removal_in(root: &Path) -> PathBuf {
+        root.join("removed")
+    }
+
     /// The known peers.
     pub fn known_peers(&self) -> PathBuf {
         Self::known_peers_in(&self.root)

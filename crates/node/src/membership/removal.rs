@@ -1,6 +1,7 @@
 //! Removes nodes permanently. The command revokes the node's certificate at once; the leader then takes the node out of the
 //! membership.
 
+use crate::disk::folder::Folder;
 use crate::member::Member;
 use crate::messages::v1::{RemoveNode, ReportRequest, VotersStanding};
 use crate::peers::dial::dial;
@@ -88,13 +89,35 @@ impl Member {
         })
     }
 
-    /// Asks the other nodes whether this one was removed while it was away. Lost nodes of a recovered cluster may be a majority of the
-    /// former one, and clients would lose what these acknowledge.
+    /// True if a peer has reported this node's removal, before this start or now. Lost nodes of a recovered cluster may be a majority
+    /// of the former one, and clients would lose what these acknowledge.
     pub(crate) async fn was_removed_while_away(&self) -> bool {
+        let noted = std::fs::read_to_string(Folder::removal_in(&self.data_dir));
+        if noted.is_ok_and(|noted| noted == self.removal_note()) {
+            self.removal_reported.store(true, Ordering::Release);
+            return true;
+        }
         let others = self.others_or_admitted();
         let refusals: FuturesUnordered<_> = others.iter().map(|other| refusal_of(self, other)).collect();
         let removed = refusals.any(|refusal| ready(refusal == Some(Code::PermissionDenied)));
-        tokio::time::timeout(limits::REMOVAL_ANSWER_TIMEOUT, removed).await.unwrap_or(false)
+        let is_removed = tokio::time::timeout(limits::REMOVAL_ANSWER_TIMEOUT, removed).await.unwrap_or(false);
+        if is_removed {
+            self.note_removal();
+        }
+        is_removed
+    }
+
+    /// Records that a peer has reported this node's removal. The file keeps the node out after a restart, when no peer may answer.
+    fn note_removal(&self) {
+        if let Err(cause) = Folder::replace(&Folder::removal_in(&self.data_dir), self.removal_note().as_bytes()) {
+            tracing::error!(%cause, "the node will not know of its removal after a restart");
+        }
+        self.removal_reported.store(true, Ordering::Release);
+    }
+
+    /// The content of the file. It no longer applies after a rebuild or a recovery, which change the number or the incarnation.
+    fn removal_note(&self) -> String {
+        format!("node {} incarnation {}\n", self.identity.node, self.identity.incarnation)
     }
 
     /// Records that a node is removed; the leader then takes it out of the membership.
@@ -130,20 +153,24 @@ pub(crate) async fn learn_of_removal(member: Arc<Member>) {
             () = tokio::time::sleep(limits::REMOVAL_CHECK_INTERVAL) => {}
             () = member.stopping().cancelled() => return,
         }
+        if member.removal_reported.load(Ordering::Acquire) && member.leads() {
+            // Lost nodes may elect each other. A leader would run the jobs of the former cluster, such as backups and rotations.
+            return member.node.shutdown().await;
+        }
         let is_ready = member.node.status().ready;
         let silent =
             || member.node.voters().into_iter().flat_map(|voters| voters.dead).map(|dead| dead.member).collect();
         for peer in if is_ready { silent() } else { member.others_or_admitted() } {
             if member.is_removed() {
-                return;
+                break;
             }
             match refusal_of(&member, &peer).await {
                 Some(Code::PermissionDenied) => {
                     tracing::error!(peer = peer.name, "this node was removed from the cluster");
-                    member.removal_reported.store(true, Ordering::Release);
+                    member.note_removal();
                     if is_ready {
                         // The other nodes of the former incarnation elect no leader without asking, too.
-                        member.node.shutdown().await;
+                        return member.node.shutdown().await;
                     }
                 }
                 Some(Code::Unauthenticated) if !told => {
