@@ -71,6 +71,21 @@ async fn a_reset_empties_every_region_and_account_on_every_node() -> Result<()> 
     Ok(())
 }
 
+/// The first zone serves a new Region before the last zone has joined it.
+#[tokio::test(flavor = "multi_thread")]
+async fn a_reset_empties_a_region_that_has_just_started() -> Result<()> {
+    let dev = Dev::start_in("")?;
+    let first = dev.json_client(0, REGIONS[1], ACCOUNT)?;
+    let put = || first.call("ssm", "PutParameter", json!({"Name": "/early", "Value": "1", "Type": "String"}));
+    let before = put().await?;
+    ensure!(before.is_ok(), "{before:?}");
+    let answer = reset(&dev.zone_endpoint(2)?, Some("1")).await?;
+    ensure!(answer.0 == 200, "{answer:?}");
+    let after = put().await?;
+    ensure!(after.is_ok(), "the parameter is still there: {after:?}");
+    Ok(())
+}
+
 #[tokio::test(flavor = "multi_thread")]
 async fn a_write_that_races_with_a_reset_is_complete_or_absent() -> Result<()> {
     let dev = Dev::start()?;

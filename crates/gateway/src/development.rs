@@ -81,7 +81,11 @@ impl Call {
     }
 
     fn time_max(self, gateway: &Gateway) -> Duration {
-        if self == Self::AdvanceTime { limits::ADVANCE_TIME } else { gateway.limits.call_time }
+        match self {
+            Self::Reset => limits::RESET_TIME,
+            Self::GetTime => gateway.limits.call_time,
+            Self::AdvanceTime => limits::ADVANCE_TIME,
+        }
     }
 }
 

@@ -231,6 +231,9 @@ pub(crate) const UNKNOWN_OPERATION_CHARS_MAX: usize = 128;
 /// Maximum length of an unauthenticated access key id in its record, in characters. AWS has the same limit.
 pub(crate) const ACCESS_KEY_ID_CHARS_MAX: usize = 128;
 
+/// Maximum time for a reset of a development cluster. It may wait for a Region that is starting, for up to 50 s.
+pub(crate) const RESET_TIME: Duration = Duration::from_secs(60);
+
 /// Maximum time for advancing the clock of a development cluster. Each command that becomes due takes some milliseconds. A rotation whose
 /// database is down has about 13 a day. Shorter than the idle timeout of connections.
 pub(crate) const ADVANCE_TIME: Duration = Duration::from_secs(4 * 60);

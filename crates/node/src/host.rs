@@ -43,6 +43,7 @@ impl Host {
         stop: &CancellationToken,
     ) -> Result<Self, NodeError> {
         let client_port = ClientPort::new(config.clone(), clock.clone(), recorder)?;
+        config.regions.iter().for_each(|hosted| client_port.region_requests.set_starting(&hosted.region, true));
         let open =
             |(place, config)| Supervisor::open(config, place == 0, client_port.clone(), clock.clone(), stop.clone());
         let supervisors: Vec<_> =
@@ -82,6 +83,7 @@ impl Host {
         let own = config.of_each_region().pop().expect("the Region that was added");
         let (client_port, clock) = (self.client_port.clone(), self.clock.clone());
         let supervisor = Supervisor::open(own, false, client_port, clock, self.stop.clone())?;
+        self.client_port.region_requests.set_starting(&supervisor.config.region, true);
         nodes.supervisors.push(supervisor.clone());
         nodes.config = config;
         Ok(Some(supervisor))
@@ -92,6 +94,7 @@ impl Host {
         let mut nodes = self.nodes();
         nodes.supervisors.retain(|supervisor| supervisor.config.region != region);
         nodes.config.regions.retain(|hosted| hosted.region != region);
+        self.client_port.region_requests.set_starting(region, false);
     }
 
     /// Why this process should get no requests; `None` when it is ready. A Region that starts on first use counts once it is

@@ -16,7 +16,7 @@ use crate::threads::Threads;
 use crate::{Config, NodeError, advance, aws_regions, cluster_api, keys::client_tls, limits, ports, reset, services};
 use acm::Acm;
 use gateway::{Development, Gateway, Readiness, Services, StartRegion};
-use operation::{Fault, NoRegion, RegionAnswer, RegionCommand, Regions, receive};
+use operation::{Fault, FaultKind, NoRegion, RegionAnswer, RegionCommand, Regions, receive};
 use replica::{Clock, Region, Replica as _, Timestamp, Unavailable, cluster};
 use std::sync::{Arc, OnceLock, PoisonError, RwLock, Weak};
 use std::time::Duration;
@@ -196,6 +196,15 @@ impl ClientPort {
         self.members.read().unwrap_or_else(PoisonError::into_inner).clone()
     }
 
+    /// The members of all Regions of this process. Waits for Regions that are starting, because other zones may serve them already.
+    async fn all_members(&self) -> Result<Vec<Arc<Member>>, Fault> {
+        self.region_requests.wait_all_served(limits::REGION_START_TIMEOUT).await.map_err(|region| {
+            let text = format!("{region} has not started in this zone. `lockstep status` has the reason.");
+            Fault::new(FaultKind::Unavailable, "ServiceUnavailableException", text)
+        })?;
+        Ok(self.members())
+    }
+
     /// The member of a Region that is served.
     fn member_of(&self, region: &Region) -> Option<Arc<Member>> {
         self.members().into_iter().find(|member| member.identity.region == region.as_str())
@@ -257,7 +266,7 @@ impl Readiness for ClientPort {
 #[tonic::async_trait]
 impl Development for ClientPort {
     async fn reset(&self) -> Result<(), Fault> {
-        let members = self.members();
+        let members = self.all_members().await?;
         let resets = members.iter().map(|member| reset::reset(member));
         futures::future::join_all(resets).await.into_iter().collect()
     }
@@ -268,11 +277,11 @@ impl Development for ClientPort {
     }
 
     async fn advance(&self, by: Duration) -> Result<(), Fault> {
+        let members = self.all_members().await?;
         let to = self.time().await?.plus_millis(u64::try_from(by.as_millis()).unwrap_or(u64::MAX));
         if to.millis_since(self.clock.now()) > limits::TIME_AHEAD_MILLIS_MAX {
             return Err(Fault::validation("The time of a cluster can be at most 1000 years ahead."));
         }
-        let members = self.members();
         let advancing = members.iter().map(|member| advance::advance(member, to));
         futures::future::join_all(advancing).await.into_iter().collect()
     }

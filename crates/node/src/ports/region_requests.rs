@@ -11,6 +11,8 @@ use tokio::time::timeout;
 pub(crate) struct RegionRequests {
     /// Requested and not served yet. `lockstep dev` is the only receiver.
     requested: watch::Sender<BTreeSet<String>>,
+    /// Regions whose node exists in this process and is not served yet.
+    starting: watch::Sender<BTreeSet<String>>,
     served: watch::Sender<BTreeSet<String>>,
 }
 
@@ -38,9 +40,24 @@ impl RegionRequests {
         is_served
     }
 
+    /// Records that this process has got a node of a Region, or has given it up.
+    pub(crate) fn set_starting(&self, region: &str, is_starting: bool) {
+        self.starting.send_if_modified(|starting| match is_starting {
+            true => starting.insert(region.to_owned()),
+            false => starting.remove(region),
+        });
+    }
+
+    /// Waits until every Region with a node in this process is served. Returns one that is not, when `wait_max` passed first.
+    pub(crate) async fn wait_all_served(&self, wait_max: Duration) -> Result<(), String> {
+        let _ = timeout(wait_max, self.starting.subscribe().wait_for(BTreeSet::is_empty)).await;
+        self.starting.borrow().first().cloned().map_or(Ok(()), Err)
+    }
+
     /// Records that a Region is served from now on.
     pub(crate) fn set_served(&self, region: &str) {
         self.served.send_if_modified(|served| served.insert(region.to_owned()));
+        self.set_starting(region, false);
         self.withdraw(region);
     }
 
