@@ -79,6 +79,8 @@ pub struct NodeStatus {
     pub version: Option<String>,
     /// True if its disk is full. The node is then read-only.
     pub disk_full: bool,
+    /// True if it knows that it was removed from its cluster.
+    pub removed: bool,
     /// SHA-256 of the certificate of the cluster's CA. Peer clusters identify this cluster by it.
     pub ca_fingerprint: Option<String>,
     /// The feature level of the cluster. It rises when every node knows the next one.
@@ -232,6 +234,7 @@ fn describe(answer: StatusResponse) -> NodeStatus {
         metrics: Some(answer.metrics),
         version: Some(answer.version),
         disk_full: answer.disk_full,
+        removed: answer.removed,
         // Versions that do not name one know the first.
         known_feature_level: Some(answer.feature_level.max(1)),
         other_regions: answer.other_regions.into_iter().map(other_region).collect(),

@@ -209,7 +209,7 @@ impl Port {
         let status = match status {
             CallerStatus::Removed => {
                 refused("removed");
-                Status::permission_denied("the node was removed from the cluster")
+                Status::permission_denied("the asking node was removed from the cluster")
             }
             _ => {
                 refused("no_certificate");

@@ -36,10 +36,17 @@ pub fn as_table(nodes: &[NodeStatus]) -> String {
 /// nodes in a Region, the node with the highest term counts.
 pub fn summary(nodes: &[NodeStatus]) -> Vec<String> {
     let regions: BTreeSet<&String> = nodes.iter().filter_map(|node| node.region.as_ref()).collect();
-    let mut lines = Vec::new();
+    let advice = |node: &NodeStatus| {
+        let name = &node.name;
+        format!(
+            "{name} was removed. If `lockstep status` on another node shows a working cluster without it, stop it and empty its data folder."
+        )
+    };
+    let mut lines: Vec<String> = nodes.iter().filter(|node| node.removed).map(advice).collect();
     for region in &regions {
         let is_of_region = |node: &&NodeStatus| node.region.as_ref() == Some(*region) && node.role.is_some();
-        let of_region: Vec<&NodeStatus> = nodes.iter().filter(is_of_region).collect();
+        // A removed node only knows how its cluster was.
+        let of_region: Vec<&NodeStatus> = nodes.iter().filter(is_of_region).filter(|node| !node.removed).collect();
         let says = of_region.iter().max_by_key(|node| (node.failures_survivable.is_some(), node.term));
         let Some(says) = says else { continue };
         let cluster = if regions.len() > 1 { format!("{region}: the cluster") } else { "The cluster".to_owned() };
@@ -47,7 +54,10 @@ pub fn summary(nodes: &[NodeStatus]) -> Vec<String> {
         let has_majority_without = |missing: usize| says.voters.is_none_or(|voters| missing * 2 < voters);
         lines.push(match says.failures_survivable {
             Some(_) if !has_majority_without(dead) => {
-                format!("{cluster} has lost its majority and answers no requests. Start the dead nodes.")
+                format!(
+                    "{cluster} has lost its majority and answers no requests. Start the dead nodes. If their data is lost, see \
+                     `lockstep operator recover --help`."
+                )
             }
             Some(_) if !has_majority_without(dead + full) => {
                 format!("{cluster} takes no changes. Make room on the full disks.")
@@ -138,7 +148,10 @@ mod tests {
         assert_eq!(summary(&[NodeStatus::default()]), [""; 0]);
         assert_eq!(summary(&[node(1, Some(2), &[])]), ["The cluster survives 2 more failures of voters."]);
         let stopped = NodeStatus { voters: Some(3), ..node(1, Some(0), &[2, 3]) };
+        let removed = NodeStatus { name: "n".into(), removed: true, ..stopped.clone() };
         assert!(summary(&[stopped])[0].starts_with("The cluster has lost its majority"));
+        let advice = "n was removed. If `lockstep status` on another node shows a working cluster without it, stop it and empty its data folder.";
+        assert_eq!(summary(&[removed]), [advice]);
         let full = NodeStatus { voters: Some(3), disk_full: true, ..node(1, Some(0), &[]) };
         assert!(summary(&[full.clone(), full])[0].starts_with("The cluster takes no changes"));
         let resealing = NodeStatus { records_to_reseal: Some(7), ..node(1, Some(2), &[]) };

@@ -351,7 +351,7 @@ fn readmission(old: NodeId, public_key_hash: &[u8; 32]) -> Vec<u8> {
 }
 
 fn removed() -> Status {
-    Status::permission_denied("the node was removed from the cluster")
+    Status::permission_denied("the asking node was removed from the cluster")
 }
 
 fn refusal(cause: &CryptoError) -> Status {
