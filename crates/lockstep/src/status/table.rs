@@ -90,7 +90,8 @@ pub fn summary(nodes: &[NodeStatus]) -> Vec<String> {
 /// Describes the last scheduled backup.
 fn last_backup(backup: &LastBackup) -> String {
     let millis = i64::try_from(backup.saved_at_ms).unwrap_or_default();
-    let time = jiff::Timestamp::from_millisecond(millis).unwrap_or_default().strftime("%Y-%m-%d %H:%M:%S UTC");
+    // With its milliseconds, so that `restore --at` selects this backup and not the one before.
+    let time = jiff::Timestamp::from_millisecond(millis).unwrap_or_default();
     match &backup.drill_failure {
         Some(failure) => format!("The last backup, of {time}, cannot be restored: {failure}."),
         None if backup.is_drilled => format!("The last backup is of {time}. It was restored for a test."),
@@ -159,9 +160,9 @@ mod tests {
         let deleted = NodeStatus { keys_to_shred: Some(2), ..node(1, Some(2), &[]) };
         assert!(summary(&[deleted])[1].ends_with("may still open: 2."));
         let failure = Some("a chunk is damaged".to_owned());
-        let last_backup = Some(LastBackup { saved_at_ms: 1_000, is_drilled: true, drill_failure: failure });
+        let last_backup = Some(LastBackup { saved_at_ms: 1_440, is_drilled: true, drill_failure: failure });
         let shown = summary(&[NodeStatus { last_backup, ..node(1, Some(2), &[]) }]);
-        assert_eq!(shown[1], "The last backup, of 1970-01-01 00:00:01 UTC, cannot be restored: a chunk is damaged.");
+        assert_eq!(shown[1], "The last backup, of 1970-01-01T00:00:01.44Z, cannot be restored: a chunk is damaged.");
         let other = |region: &str, changes, behind_ms, failure: Option<&str>| OtherRegion {
             region: region.into(),
             changes,
