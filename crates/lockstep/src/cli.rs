@@ -350,7 +350,7 @@ pub struct Status {
     /// only themselves.
     #[arg(long, env = "LOCKSTEP_NODE")]
     pub node: Vec<PathBuf>,
-    /// Shows only this node, not its cluster. For health checks.
+    /// Shows only this node, not its cluster. With `--ready`, it is a health check.
     #[arg(long)]
     pub local: bool,
     /// Exits with code 3 also if a node answers but is not ready, or does not vote yet. With `--local`, only if it is not ready.
@@ -555,7 +555,8 @@ pub enum Task {
     /// Renews the node's key and certificate for links to other nodes. The node also renews them automatically before they
     /// expire.
     RenewCertificate,
-    /// Replaces the cluster's CA, and every node's key and certificate. Needed after a theft of a node's disk and seal.
+    /// Replaces the cluster's CA, and every node's key and certificate. Needed after a theft of a node's disk and seal. Clients that
+    /// trust the cluster's ca.pem fail until they have the new one.
     RotateCa,
     /// Saves the cluster to a file, inspects the file, or restores a cluster from it.
     Snapshot {

@@ -98,7 +98,11 @@ async fn ask(socket: &Path, task: &Task) -> Result<Answer> {
             let renewed = node.renew_certificate(RenewNodeCertificateRequest {}).await.map_err(refused)?;
             let ends_at = renewed.into_inner().ends_at;
             let time = jiff::Timestamp::from_second(i64::try_from(ends_at)?)?;
-            Ok(Answer::value(json!({ "ends_at": ends_at }), time, "The new certificate ends then."))
+            Ok(Answer::value(
+                json!({ "ends_at": ends_at }),
+                time,
+                "This is when the node's new certificate for peers expires.",
+            ))
         }
         Task::RotateCa => rotate_ca(&mut node).await,
         Task::Snapshot { task } => snapshot::run(&mut node, task).await,
@@ -141,6 +145,7 @@ async fn rotate_ca(node: &mut AdminClient) -> Result<Answer> {
         let down: Vec<String> = rotated.waiting_for.iter().map(|node| format!("node {node}")).collect();
         explanation += &format!(" It waits for {}.", down.join(", "));
     }
+    explanation += " Clients that trust the former ca.pem now need the new one: `lockstep server --init` writes it.";
     let document = json!({ "ends_at": rotated.ends_at, "waiting_for": rotated.waiting_for });
     Ok(Answer::value(document, time, explanation))
 }

@@ -276,7 +276,7 @@ fn filling(secret: &Value, policy: &Value, value: &Value) -> Vec<(&'static str, 
 }
 
 fn text(fault: Fault) -> String {
-    format!("{}: {}", fault.code, fault.message)
+    if fault.message.is_empty() { fault.code.to_owned() } else { format!("{}: {}", fault.code, fault.message) }
 }
 
 /// These members of a document, as far as it has them.
