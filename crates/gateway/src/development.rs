@@ -55,7 +55,7 @@ enum Call {
 impl Call {
     fn of(head: &Parts) -> Option<Self> {
         match (&head.method, head.uri.path()) {
-            (&Method::POST, "/_lockstep/reset") => Some(Self::Reset),
+            (_, "/_lockstep/reset") => Some(Self::Reset),
             (&Method::GET, "/_lockstep/clock") => Some(Self::GetTime),
             (&Method::POST, "/_lockstep/clock") => Some(Self::AdvanceTime),
             _ => None,
@@ -128,6 +128,9 @@ fn refusal(call: Call, raw: &RawRequest) -> Option<(StatusCode, Fault)> {
     if !raw.peer.ip.is_loopback() || !origin_check::names_this_machine(&raw.head) {
         let message = format!("{} is for callers on this machine.", raw.head.uri.path());
         return Some((StatusCode::FORBIDDEN, denied(message)));
+    }
+    if call == Call::Reset && raw.head.method != Method::POST {
+        return Some((StatusCode::METHOD_NOT_ALLOWED, denied("/_lockstep/reset needs the method POST.".to_owned())));
     }
     let header = call.header().filter(|header| raw.header(*header) != Some("1"))?;
     let message = format!("{} needs the header {header}: 1.", raw.head.uri.path());

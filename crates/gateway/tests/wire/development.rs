@@ -32,7 +32,9 @@ async fn a_development_cluster_is_reset_by_any_request_with_the_header() {
         check(&world, request(RESET, header), expected).await;
     }
     assert_eq!(world.last_record(), "Unknown  lockstep.amazonaws.com Reset AccessDeniedException");
-    for line in ["GET /_lockstep/reset HTTP/1.1", "POST /_lockstep/reset/ HTTP/1.1", "POST /_lockstep HTTP/1.1"] {
+    let expected = expect!["405 AccessDeniedException: /_lockstep/reset needs the method POST."];
+    check(&world, request("GET /_lockstep/reset HTTP/1.1", Some("1")), expected).await;
+    for line in ["POST /_lockstep/reset/ HTTP/1.1", "POST /_lockstep HTTP/1.1"] {
         let answer = world.send(request(line, Some("1"))).await.summary();
         assert!(answer.starts_with("404 UnknownOperationException: Lockstep does not offer /_lockstep"), "{answer}");
     }
