@@ -88,12 +88,14 @@ pub(crate) fn check_scope(is_organization: Option<bool>) -> Result<(), CloudTrai
     if is_organization == Some(true) { Err(CloudTrailError::NoOrganization) } else { Ok(()) }
 }
 
-/// Checks a key prefix. AWS keeps it without the slash at its end.
+/// Checks a key prefix. AWS keeps it without the slash at its end. Prefixes below `lockstep/` are refused: the cluster's backups are
+/// there, and a trail's folder could take the name of one of their files.
 pub(crate) fn parse_prefix(prefix: &str) -> Result<String, CloudTrailError> {
     let prefix = prefix.strip_suffix('/').unwrap_or(prefix);
     let is_valid =
         |part: &str| !["", ".", ".."].contains(&part) && !part.contains(|c: char| c.is_control() || c == '\\');
-    match prefix.is_empty() || (prefix.chars().count() <= PREFIX_CHARS_MAX && prefix.split('/').all(is_valid)) {
+    let is_free = !prefix.starts_with("lockstep/") && prefix.chars().count() <= PREFIX_CHARS_MAX;
+    match prefix.is_empty() || (is_free && prefix.split('/').all(is_valid)) {
         true => Ok(prefix.to_owned()),
         false => Err(CloudTrailError::InvalidPrefix),
     }
@@ -137,10 +139,16 @@ mod tests {
 
     #[test]
     fn a_prefix_stays_in_its_bucket() {
-        for (prefix, expected) in [("", Some("")), ("a", Some("a")), ("a/b/", Some("a/b")), ("a b", Some("a b"))] {
+        for (prefix, expected) in [
+            ("", Some("")),
+            ("a", Some("a")),
+            ("a/b/", Some("a/b")),
+            ("a b", Some("a b")),
+            ("lockstep/", Some("lockstep")),
+        ] {
             assert_eq!(parse_prefix(prefix).ok().as_deref(), expected);
         }
-        for prefix in ["/a", "a//b", "..", "a/../b", "a\n", &"x".repeat(201)] {
+        for prefix in ["/a", "a//b", "..", "a/../b", "a\n", "lockstep/us-east-1/index.json", &"x".repeat(201)] {
             assert_eq!(parse_prefix(prefix), Err(CloudTrailError::InvalidPrefix), "{prefix}");
         }
     }
