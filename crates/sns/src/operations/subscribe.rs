@@ -53,6 +53,8 @@ pub(crate) async fn run(sns: Arc<Sns>, call: Call, request: SubscribeRequest) ->
         endpoint,
         settings: (!request.attributes.is_empty()).then_some(settings),
         was_authenticated: !needs_confirmation(&protocol),
+        // The link of a message has only the subscription's ARN, which lists show, too.
+        keeps_strangers_out: !needs_confirmation(&protocol),
         protocol,
         ..SubscriptionRecord::default()
     };

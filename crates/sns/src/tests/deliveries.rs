@@ -151,6 +151,8 @@ fn a_function_gets_messages_as_from_aws() {
     let record = &event["Records"][0];
     assert_eq!((function.as_str(), &record["EventSource"]), (FUNCTION, &json!("aws:sns")));
     assert_eq!(record["EventSubscriptionArn"], arn);
+    let unsigned = test.follow(Action::Unsubscribe, &format!("/unsubscribe/{arn}"));
+    assert!(unsigned.is_err(), "a link ends the subscription of a function");
     let mut names: Vec<&str> = record["Sns"].as_object().expect("a message").keys().map(String::as_str).collect();
     names.sort_unstable();
     let expected = [
