@@ -117,8 +117,19 @@ pub(crate) fn listed(region: &Region, key: &SubscriptionKey, record: Subscriptio
         topic_arn: Some(key.topic(region).arn.to_string()),
         owner: Some(record.owner),
         protocol: Some(record.protocol),
-        endpoint: Some(record.endpoint),
+        endpoint: Some(without_password(&record.endpoint)),
     }
+}
+
+/// Returns an endpoint as AWS shows it: `****` stands for the password of a URL.
+pub(crate) fn without_password(endpoint: &str) -> String {
+    let hidden = || {
+        let (scheme, rest) = endpoint.split_once("://")?;
+        let (login, _) = rest.split(['/', '?', '#']).next()?.rsplit_once('@')?;
+        let (user, _) = login.split_once(':')?;
+        Some(format!("{scheme}://{user}:****{}", &rest[login.len()..]))
+    };
+    hidden().unwrap_or_else(|| endpoint.to_owned())
 }
 
 #[cfg(test)]
@@ -132,6 +143,18 @@ mod tests {
         let url = |bytes: usize| format!("https://{}", "a".repeat(bytes - "https://".len()));
         assert_eq!(check_endpoint("https", &url(ENDPOINT_BYTES_MAX), false), Ok(()));
         assert!(check_endpoint("https", &url(ENDPOINT_BYTES_MAX + 1), false).is_err());
+    }
+
+    #[test]
+    fn the_password_of_a_url_is_not_shown() {
+        for (endpoint, expected) in [
+            ("https://ann:p:w@d@a.example:8443/x?y=@", "https://ann:****@a.example:8443/x?y=@"),
+            ("https://ann@a.example:8443/", "https://ann@a.example:8443/"),
+            ("https://a.example:8443/to/b@c", "https://a.example:8443/to/b@c"),
+            ("ann@a.example", "ann@a.example"),
+        ] {
+            assert_eq!(without_password(endpoint), expected);
+        }
     }
 
     #[test]

@@ -24,7 +24,7 @@ pub(crate) async fn run(
         ("Owner", record.owner),
         ("SubscriptionPrincipal", record.principal),
         ("Protocol", record.protocol),
-        ("Endpoint", record.endpoint),
+        ("Endpoint", subscription::without_password(&record.endpoint)),
         ("PendingConfirmation", is_pending.to_string()),
         ("ConfirmationWasAuthenticated", record.was_authenticated.to_string()),
     ];

@@ -121,8 +121,8 @@ impl<'a> Plan<'a> {
 
 /// Members with secrets that the model does not mark: service, structure, member. GetParameter repeats the whole
 /// response of Secrets Manager in SourceResult. Events and messages of applications can contain anything, and CloudTrail hides them.
-/// A code of an MFA device that was refused may still be valid.
-const ALSO_SENSITIVE: [(&str, &str, &str); 15] = [
+/// A code of an MFA device that was refused may still be valid. The URL of an endpoint can contain a password.
+const ALSO_SENSITIVE: [(&str, &str, &str); 17] = [
     ("ssm", "Parameter", "SourceResult"),
     ("sts", "AssumeRoleRequest", "TokenCode"),
     ("sts", "GetSessionTokenRequest", "TokenCode"),
@@ -132,6 +132,8 @@ const ALSO_SENSITIVE: [(&str, &str, &str); 15] = [
     ("iam", "ResyncMFADeviceRequest", "AuthenticationCode2"),
     ("events", "PutEventsRequestEntry", "Detail"),
     ("events", "Target", "Input"),
+    ("events", "TestEventPatternRequest", "Event"),
+    ("sns", "SubscribeInput", "Endpoint"),
     ("sns", "PublishInput", "Message"),
     ("sns", "PublishInput", "MessageAttributes"),
     ("sns", "PublishInput", "Subject"),

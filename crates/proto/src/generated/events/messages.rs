@@ -463,7 +463,7 @@ impl Model for v1::TagResourceResponse {
 static TEST_EVENT_PATTERN_REQUEST: Message = Message {
     members: &[
         Member::one("EventPattern", 1, Kind::Text(&EVENT_PATTERN)).required(),
-        Member::one("Event", 2, Kind::Text(&ANY_TEXT)).required(),
+        Member::one("Event", 2, Kind::Text(&ANY_TEXT)).required().hidden(),
     ],
 };
 impl Model for v1::TestEventPatternRequest {

@@ -260,7 +260,7 @@ static SUBSCRIBE_REQUEST: Message = Message {
     members: &[
         Member::one("TopicArn", 1, Kind::Text(&ANY_TEXT)).required(),
         Member::one("Protocol", 2, Kind::Text(&ANY_TEXT)).required(),
-        Member::one("Endpoint", 3, Kind::Text(&ANY_TEXT)),
+        Member::one("Endpoint", 3, Kind::Text(&ANY_TEXT)).hidden(),
         Member::map("Attributes", 4, Kind::Text(&ANY_TEXT)),
         Member::one("ReturnSubscriptionArn", 5, Kind::Truth),
     ],
