@@ -177,7 +177,8 @@ impl<'a> Record<'a> {
         object.plain("eventVersion", EVENT_VERSION);
         self.write_identity(&mut object, owner.is_some());
         write_time(object.member("eventTime"), at);
-        let _ = write!(object.member("eventSource"), "\"{}.amazonaws.com\"", event.service);
+        let source = object.member("eventSource");
+        ["\"", event.service, ".amazonaws.com\""].iter().for_each(|part| source.extend_from_slice(part.as_bytes()));
         object.text("eventName", event.operation);
         object.plain("awsRegion", region.as_str());
         self.write_source(&mut object);

@@ -194,15 +194,13 @@ fn check_coverage(authorization: &Authorization, request: &SignedRequest, is_pre
             return not_signed(name);
         }
     }
-    let sent = request.single("x-amz-content-sha256")?;
-    let required = matches!(request.payload, super::PayloadHash::Unsigned);
+    let Some(sent) = request.single("x-amz-content-sha256")? else {
+        let is_required = request.payload == super::PayloadHash::Unsigned;
+        return if is_required { not_signed("x-amz-content-sha256") } else { Ok(()) };
+    };
     let mut found = Vec::with_capacity(64);
     request.payload.write(&mut found);
-    match sent {
-        Some(sent) if sent.as_bytes() != found => Err(AuthError::Mismatch),
-        None if required => not_signed("x-amz-content-sha256"),
-        _ => Ok(()),
-    }
+    if sent.as_bytes() == found { Ok(()) } else { Err(AuthError::Mismatch) }
 }
 
 /// Compares in constant time.

@@ -4,15 +4,17 @@
 use crate::limits;
 use crate::server::request::RawRequest;
 use crate::wire::codec::Form;
+use http::HeaderName;
 use replica::{Attempt, RequestId};
 
 /// The headers with an SDK's invocation id. The SDK for PHP has its own one.
-const INVOCATION_IDS: [&str; 2] = ["amz-sdk-invocation-id", "aws-sdk-invocation-id"];
+static INVOCATION_IDS: [HeaderName; 2] =
+    [HeaderName::from_static("amz-sdk-invocation-id"), HeaderName::from_static("aws-sdk-invocation-id")];
 
 /// Derives the id from the access key, the operation, the SDK's invocation id, the body, and the path and the query string if members
 /// can be there. The id is random if the SDK sends no invocation id.
 pub(super) fn attempt(access_key_id: &str, raw: &RawRequest, service: &str, operation: &str) -> Attempt {
-    let invocation = INVOCATION_IDS.into_iter().find_map(|name| raw.header(name));
+    let invocation = INVOCATION_IDS.iter().find_map(|name| raw.header(name));
     let Some(invocation) = invocation.filter(|id| !id.is_empty() && id.len() <= limits::INVOCATION_ID_BYTES_MAX) else {
         return RequestId(*uuid::Uuid::new_v4().as_bytes()).into();
     };

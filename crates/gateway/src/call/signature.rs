@@ -9,12 +9,15 @@ use crate::services::Services;
 use crate::wire::codec::Form;
 use crate::wire::vault;
 use access::{AuthError, Caller, PayloadHash, SignedRequest, Verifier};
-use http::header;
 use http::request::Parts;
+use http::{HeaderName, header};
 use operation::Fault;
 use replica::{Region, Timestamp, View, cluster};
 use std::borrow::Cow;
 use std::sync::Arc;
+
+/// The header with the payload's hash.
+static PAYLOAD_HASH: HeaderName = HeaderName::from_static("x-amz-content-sha256");
 
 /// The value that a client sends in place of the payload's hash if it does not sign the payload.
 const UNSIGNED_PAYLOAD: &str = "UNSIGNED-PAYLOAD";
@@ -150,7 +153,7 @@ fn headers(raw: &RawRequest) -> Vec<(&str, &[u8])> {
 /// Only gRPC requests may have an unsigned payload, and only over TLS or, in a development cluster, on loopback.
 fn payload(raw: &RawRequest, view: &dyn View) -> PayloadHash {
     let peer = raw.peer;
-    let unsigned = raw.header("x-amz-content-sha256") == Some(UNSIGNED_PAYLOAD);
+    let unsigned = raw.header(&PAYLOAD_HASH) == Some(UNSIGNED_PAYLOAD);
     if unsigned && raw.form == Form::Protobuf && (peer.tls || (peer.ip.is_loopback() && cluster::is_dev(view))) {
         return PayloadHash::Unsigned;
     }

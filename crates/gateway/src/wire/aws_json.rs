@@ -11,11 +11,14 @@ use crate::overload::refusal_rate::Unanswered;
 use crate::server::request::{RawRequest, Target, text};
 use bytes::Bytes;
 use http::request::Parts;
-use http::{HeaderValue, Method, Response, StatusCode, header};
+use http::{HeaderName, HeaderValue, Method, Response, StatusCode, header};
 use http_body_util::Full;
 use serde_json::{Map, Value};
 use std::sync::Arc;
 use tonic::body::Body;
+
+/// The header that names the operation.
+static TARGET: HeaderName = HeaderName::from_static("x-amz-target");
 
 /// The content types of requests. The response has the same type.
 const CONTENT_TYPES: [&str; 2] = ["application/x-amz-json-1.1", "application/x-amz-json-1.0"];
@@ -68,7 +71,7 @@ fn content_type(head: &Parts) -> Option<&'static str> {
 
 /// Reads a target such as `TrentService.Encrypt`.
 fn named(head: &Parts) -> Target {
-    let named = text(&head.headers, "x-amz-target").unwrap_or_default();
+    let named = text(&head.headers, &TARGET).unwrap_or_default();
     let Some((prefix, operation)) = named.rsplit_once('.') else { return Target::unknown(named) };
     let spoken = |info: &&proto::ServiceInfo| info.is_target(prefix);
     match proto::services().into_iter().chain([&proto::cluster::SERVICE]).find(spoken) {

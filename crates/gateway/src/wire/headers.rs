@@ -1,6 +1,8 @@
 //! Headers of every HTTP response.
 
-use http::{HeaderMap, HeaderValue, header};
+use http::{HeaderMap, HeaderName, HeaderValue, header};
+
+static REQUEST_ID: HeaderName = HeaderName::from_static("x-amzn-requestid");
 
 /// Inserts the id of the request, and forbids caching, because the response may be a plaintext.
 pub(crate) fn insert(headers: &mut HeaderMap, content_type: &'static str, request_id: &str) {
@@ -15,7 +17,7 @@ pub(crate) fn insert_request_id(headers: &mut HeaderMap, request_id: &str) {
     let mut value = HeaderValue::from_str(request_id).expect("a UUID is plain text");
     // HTTP/2 then keeps it out of its table of headers, which every later response would search for an id that never repeats.
     value.set_sensitive(true);
-    headers.insert("x-amzn-requestid", value);
+    headers.insert(&REQUEST_ID, value);
 }
 
 /// Inserts the denials of policies that are not enforced, with an action and an ARN in each header.
