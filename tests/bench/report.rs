@@ -118,9 +118,9 @@ impl Report {
         self.tasks.push(task);
     }
 
-    /// Writes the document.
+    /// Writes the document. Its last section stays as it is.
     pub(crate) fn write(&self, path: &Path) -> Result<()> {
-        let mut text = HEAD.to_owned();
+        let mut text = format!("# Figures\n\nWritten by one run of `cargo xtask bench`, on {}.\n{HEAD}", machine()?);
         for row in &self.rows {
             writeln!(text, "{}", self.line(row))?;
         }
@@ -139,6 +139,8 @@ impl Report {
         for task in &self.tasks {
             writeln!(text, "{}", task.line())?;
         }
+        let former = std::fs::read_to_string(path).unwrap_or_default();
+        text.extend(former.find(KEPT_HEAD).map(|start| &former[start..]));
         Ok(std::fs::write(path, text)?)
     }
 
@@ -174,9 +176,7 @@ impl Task {
 }
 
 const HEAD: &str = "\
-# Figures
-
-Written by `cargo xtask bench`, on one machine that runs the load as well. The columns stand in the order of their worth:
+The same machine runs the load. The first columns depend least on it:
 
 1. Thousands of instructions that one node executes per call, counted by callgrind. They repeat to one percent on any machine. They do not
    include what a node does without calls, nor the blocks of the audit trail, which it makes once a minute. `cargo xtask bench --only audit`
@@ -208,6 +208,17 @@ machines are network namespaces on one computer, and the cluster is almost empty
 | task | commands | median | worst |
 | --- | ---: | ---: | ---: |
 ";
+
+/// The heading of the figures that other commands measure.
+const KEPT_HEAD: &str = "\n## Build and tests\n";
+
+/// Describes this machine's processor.
+fn machine() -> Result<String> {
+    let processors = std::fs::read_to_string("/proc/cpuinfo")?;
+    let model = processors.lines().find_map(|line| line.strip_prefix("model name")?.split_once(": "));
+    let cores = std::thread::available_parallelism()?;
+    Ok(format!("{cores} cores of {}", model.map_or(std::env::consts::ARCH, |(_, model)| model)))
+}
 
 /// Returns the target of a figure, and whether it was missed.
 fn aim(figure: f64, most: Option<f64>) -> String {

@@ -6,10 +6,11 @@ use crate::etcd::Etcd;
 use crate::many_entries;
 use crate::report::{Report, Row, median, worst};
 use crate::signed::Nodes;
-use anyhow::{Context, Result};
+use anyhow::{Context, Result, ensure};
 use proto::ssm::v1::{GetParametersByPathRequest, GetParametersByPathResponse, ParameterType, PutParameterRequest};
+use std::collections::BTreeSet;
 use std::time::{Duration, Instant};
-use tests::{ACCOUNT, Cluster};
+use tests::{ACCOUNT, Cluster, Dev};
 
 const PER_PATH: usize = 10;
 const WRITERS: usize = 64;
@@ -21,16 +22,13 @@ const BY_PATH: &str = "/lockstep.ssm.v1.SsmService/GetParametersByPath";
 const SETTLES: Duration = Duration::from_secs(10);
 const IDLE: Duration = Duration::from_secs(30);
 
-/// Measures the resources of three nodes without calls.
+const TWELVE_REGIONS: &str = "us-east-1,us-east-2,us-west-1,us-west-2,eu-west-1,eu-west-2,eu-west-3,eu-central-1,eu-north-1,\
+                              ap-south-1,ap-east-1,sa-east-1";
+
+/// Measures the resources of three nodes without calls, with one Region and with twelve.
 pub(crate) async fn idle(report: &mut Report) -> Result<()> {
     let cluster = Cluster::start()?;
-    tokio::time::sleep(SETTLES).await;
-    let idle = async {
-        tokio::time::sleep(IDLE).await;
-        Ok(IDLE.as_secs())
-    };
-    let cost = Servers::of(&cluster).cost(idle).await?;
-    let resident = cluster.pids().into_iter().map(resident_mib).collect::<Result<Vec<f64>>>()?;
+    let (cost, resident) = without_calls(cluster.pids()).await?;
     report.note(format!(
         "three idle nodes: {:.1} % of a core (target 2 %), {:.0} context switches a second, {:.0} MiB resident per node \
          (target 60)",
@@ -38,7 +36,31 @@ pub(crate) async fn idle(report: &mut Report) -> Result<()> {
         cost.switches,
         median(resident)
     ));
+    drop(cluster);
+    let dev = Dev::start_in(TWELVE_REGIONS)?;
+    let status = dev.status()?;
+    let nodes = status["nodes"].as_array().context("the nodes")?;
+    let pids: BTreeSet<u32> = nodes.iter().filter_map(|node| node["pid"].as_u64()?.try_into().ok()).collect();
+    ensure!(pids.len() == 3, "three zones have the processes {pids:?}");
+    let (cost, resident) = without_calls(pids.into_iter().collect()).await?;
+    report.note(format!(
+        "twelve Regions in a development cluster of three nodes, idle: {:.1} % of a core (target 5 %), {:.0} MiB resident in all \
+         nodes (target 600)",
+        cost.processor_us / 1e4,
+        resident.iter().sum::<f64>()
+    ));
     Ok(())
+}
+
+/// Returns the cost of one idle second for these processes, and the memory of each in MiB.
+async fn without_calls(pids: Vec<u32>) -> Result<(Cost, Vec<f64>)> {
+    tokio::time::sleep(SETTLES).await;
+    let idle = async {
+        tokio::time::sleep(IDLE).await;
+        Ok(IDLE.as_secs())
+    };
+    let cost = Servers::yardstick(pids.clone()).cost(idle).await?;
+    Ok((cost, pids.into_iter().map(resident_mib).collect::<Result<_>>()?))
 }
 
 /// Measures one cluster that grows.
