@@ -57,15 +57,13 @@ pub(crate) async fn issue(report: &mut Report) -> Result<()> {
         let request = Request::json(&cluster.zones()[0].endpoint, &authority.request("EndEntityCertificate", 30));
         let request = request.signed(&cluster, "acm-pca", Some("ACMPrivateCA.IssueCertificate"));
         beside_library(report, &cluster, what, &request, &bare).await?;
-        if let Some(bao) = &bao {
-            let (servers, calls) = (Servers::of(&cluster), calls(report));
-            let (signing, mut costs, mut its_costs) = (bao.signing(kind.0, kind.1, &authority.csr)?, vec![], vec![]);
-            for _ in 0..report.rounds() {
-                costs.push(servers.cost(request.send(calls)).await?);
-                its_costs.push(bao.servers().cost(signing.send(calls)).await?);
-            }
-            report.row(row(what, &costs, "OpenBao", &its_costs));
+        let (servers, calls) = (Servers::of(&cluster), calls(report));
+        let (signing, mut costs, mut its_costs) = (bao.signing(kind.0, kind.1, &authority.csr)?, vec![], vec![]);
+        for _ in 0..report.rounds() {
+            costs.push(servers.cost(request.send(calls)).await?);
+            its_costs.push(bao.servers().cost(signing.send(calls)).await?);
         }
+        report.row(row(what, &costs, "OpenBao", &its_costs));
     }
     Ok(())
 }
