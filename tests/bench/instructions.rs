@@ -1,4 +1,4 @@
-//! Instructions that one node executes per call, counted by valgrind's callgrind. On a busy machine they vary by one
+//! Instructions that one node executes per call, counted by valgrind's callgrind. On a busy machine they vary by a few
 //! percent, while a throughput varies by a third. valgrind has no SHA instructions, so about 40,000 instructions of a
 //! signed call are SHA-256 in software.
 

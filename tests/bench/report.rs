@@ -178,9 +178,9 @@ impl Task {
 const HEAD: &str = "\
 The same machine runs the load. The first columns depend least on it:
 
-1. Thousands of instructions that one node executes per call, counted by callgrind. They repeat to one percent on any machine. They do not
-   include what a node does without calls, nor the blocks of the audit trail, which it makes once a minute. `cargo xtask bench --only audit`
-   measures these.
+1. Thousands of instructions that one node executes per call, counted by callgrind. They repeat to about two percent on any machine, and
+   to five for writes. They do not include what a node does without calls, nor the blocks of the audit trail, which it makes once a minute.
+   `cargo xtask bench --only audit` measures these.
 2. Processor time of all servers per call in microseconds, and its ratio to the yardstick's in the same run. The median of five
    rounds of three seconds that alternate with the yardstick's.
 3. Calls per second in the same rounds. They move with the machine, its disk and its load.
