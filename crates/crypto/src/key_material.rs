@@ -5,7 +5,7 @@ use crate::envelope::Nonce;
 use crate::locked::LockedKey;
 use crate::purpose::Purpose;
 use crate::record::Owner;
-use crate::{CryptoError, KeyIdentity, Secret, Vault, blob, random};
+use crate::{CryptoError, KeyIdentity, Secret, Vault, ciphertext_blob, random};
 use std::collections::BTreeMap;
 use std::sync::Arc;
 use std::time::Instant;
@@ -35,7 +35,7 @@ impl Vault {
         plaintext: &[u8],
     ) -> Result<Vec<u8>, CryptoError> {
         let material = self.material(sealed, identity)?;
-        blob::encrypt(self.sealing, &material, identity, context, &Nonce::random(), plaintext)
+        ciphertext_blob::encrypt(self.sealing, &material, identity, context, &Nonce::random(), plaintext)
     }
 
     /// Decrypts a blob under sealed key material.
@@ -51,7 +51,7 @@ impl Vault {
         blob: &[u8],
     ) -> Result<Secret, CryptoError> {
         let material = self.material(sealed, identity)?;
-        blob::decrypt(self.sealing, &material, identity, context, blob).ok_or(CryptoError::InvalidCiphertext)
+        ciphertext_blob::decrypt(self.sealing, &material, identity, context, blob).ok_or(CryptoError::InvalidCiphertext)
     }
 
     /// The opened material, from the cache or from its record.

@@ -10,11 +10,11 @@
 mod access_key;
 mod aead;
 mod backup_key;
-mod blob;
 mod bound;
 mod cache;
 mod certificate;
 mod certificate_key;
+mod ciphertext_blob;
 mod envelope;
 mod error;
 mod file;
@@ -56,9 +56,9 @@ mod web_key;
 
 pub use access_key::{SigningKey, WeakSigningKey};
 pub use backup_key::{BackupKey, open_backup_keys, seal_backup_keys, wrapped_backup_keys};
-pub use blob::{BlobHeader, KeyIdentity, MULTI_REGION_PREFIX, parse_blob};
 pub use certificate::{CertificateAuthority, NodeKeyPair};
 pub use certificate_key::{CertificateKey, certificate_request, decrypt_private_key, encrypt_private_key};
+pub use ciphertext_blob::{BlobHeader, KeyIdentity, MULTI_REGION_PREFIX, parse_blob};
 pub use error::CryptoError;
 pub use hash::{
     certificate_thumbprint, digest, hmac_sha256, is_equal, mongodb_password_digest, mysql_password_hash, sha256,

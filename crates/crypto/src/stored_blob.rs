@@ -8,8 +8,8 @@
 
 use crate::KeyIdentity;
 use crate::aead::TAG_BYTES;
-use crate::blob::{HEADER_BYTES, STORED_SUITE, SUITE_AT, parse_blob};
 use crate::bound::Bound;
+use crate::ciphertext_blob::{HEADER_BYTES, STORED_SUITE, SUITE_AT, parse_blob};
 use crate::hash::sha256;
 use std::collections::BTreeMap;
 

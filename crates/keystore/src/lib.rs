@@ -4,12 +4,12 @@
 mod connections;
 mod limits;
 mod module;
+mod pkcs11_seal;
 mod proxy;
 mod proxy_metrics;
-mod seal_module;
 mod signature;
 mod stores;
 
 pub use module::SecurityModule;
-pub use seal_module::SealModule;
+pub use pkcs11_seal::SealModule;
 pub use stores::Stores;

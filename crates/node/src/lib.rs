@@ -75,7 +75,7 @@ pub use disk::folder::Folder;
 pub use error::NodeError;
 pub use keys::seal::make_seal_key;
 pub use messages::v1;
-pub use peers::token::JoinToken;
+pub use peers::join_token::JoinToken;
 pub use process::hardening::{die_with_parent, harden};
 pub use process::logging::{Logging, start as start_logging};
 pub use process::run::serve;

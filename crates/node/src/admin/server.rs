@@ -19,7 +19,7 @@ use crate::messages::v1::{
     SetQuotaProfileRequest, SetQuotaProfileResponse, SetQuotaRequest, SetQuotaResponse, ShredRequest, ShredResponse,
     StatusRequest, StatusResponse, TransferRequest, TransferResponse,
 };
-use crate::peers::token::{self, JoinToken};
+use crate::peers::join_token::{self, JoinToken};
 use crate::start::bootstrap::BootstrapOptions;
 use crate::supervisor::Supervisor;
 use crate::{Folder, Hosted, NodeError, backup, backup::catalogue, limits, membership::status, peers::records};
@@ -411,7 +411,7 @@ impl Member {
         let (dev, region, secret) = (self.identity.dev, self.identity.region.clone(), crypto::random_bytes());
         let token = JoinToken { peers, ca_fingerprint, secret, dev, region, nodes };
         for secret in token.secrets() {
-            let command = MakeToken { token_id: token::id(&secret), expires_at: expires_at.as_millis(), replaces };
+            let command = MakeToken { token_id: join_token::id(&secret), expires_at: expires_at.as_millis(), replaces };
             self.propose(command).await?;
         }
         Ok(CreateJoinTokenResponse { token: token.to_text(), expires_at: expires_at.as_millis() })

@@ -1,8 +1,8 @@
 //! The other nodes: their addresses and keys, and calls to them.
 
 pub(crate) mod dial;
+pub(crate) mod join_token;
 pub(crate) mod known_peers;
 pub(crate) mod leadership;
 pub(crate) mod member_keys;
 pub(crate) mod records;
-pub(crate) mod token;

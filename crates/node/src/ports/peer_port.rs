@@ -16,8 +16,8 @@ use crate::messages::v1::{
 };
 use crate::peer_clusters::port::{PATHS, RegionPort};
 use crate::peers::dial::dial;
+use crate::peers::join_token;
 use crate::peers::known_peers::KnownPeers;
-use crate::peers::token;
 use crate::peers::{leadership, records};
 use crate::recovery_claim::{RecoveryClaim, begun_by};
 use crate::rotation::{certificate, new_keyring};
@@ -64,7 +64,7 @@ impl PeerService for PeerPort {
     async fn admit(&self, request: Request<AdmitRequest>) -> Result<Response<AdmitResponse>, Status> {
         let request = request.into_inner();
         let now = self.clock.now();
-        let token_id = token::id(&request.secret);
+        let token_id = join_token::id(&request.secret);
         // The log decides on the token. This spares it the strangers that have none.
         drop(self.node()?.read().await.map_err(|cause| Status::unavailable(cause.to_string()))?);
         if records::token(&self.node()?.local(), &token_id).is_none() {
