@@ -3,14 +3,13 @@
 //! <https://docs.aws.amazon.com/acm/latest/userguide/supported-events.html>
 
 use crate::certificate::Certificate;
-use crate::limits::DAY_MILLIS;
 use crate::shown::key_pair_origin;
 use crate::tables::CertificateRecord;
 use proto::Enumeration as _;
 use proto::acm::v1::{CertificateType, FailureReason, RenewalStatus, ValidationMethod};
 use proto::{RFC_3339, format_time};
-use replica::event_log;
 use replica::{AccountId, Arn, Timestamp, View, Writes};
+use replica::{DAY_MILLIS, event_log};
 use serde_json::{Value, json};
 
 /// Days before the expiry at which AWS sends events about a failing renewal.

@@ -2,12 +2,12 @@
 //! later.
 
 use crate::events;
-use crate::limits::{DAY_MILLIS, EVENTS_MOVED_MAX};
+use crate::limits::EVENTS_MOVED_MAX;
 use crate::renewal::is_being_renewed;
 use crate::tables::state::{MoveExpiryEventsCommand, TellExpiryCommand};
 use crate::tables::{self, AccountRecord, CertificateRecord};
 use proto::acm::v1::{CertificateType, RenewalStatus};
-use replica::{AccountId, Applied, Command, Refusal, Timestamp, View, Writes, due, kind};
+use replica::{AccountId, Applied, Command, DAY_MILLIS, Refusal, Timestamp, View, Writes, due, kind};
 
 /// A certificate, and how many days before its end the events begin.
 type Watched<'a> = (&'a CertificateRecord, u32);

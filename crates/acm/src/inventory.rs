@@ -1,9 +1,8 @@
 //! When certificates end, for metrics.
 
-use crate::limits::{DAY_MILLIS, HOUR_MILLIS};
 use crate::tables::{self, CertificateRecord};
 use operation::Countdown;
-use replica::{AccountId, Arn, Timestamp, View, cluster};
+use replica::{AccountId, Arn, DAY_MILLIS, HOUR_MILLIS, Timestamp, View, cluster};
 
 /// Certificates that are read at a time.
 const ROWS_PIECE: usize = 64;

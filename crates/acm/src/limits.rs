@@ -2,6 +2,8 @@
 //!
 //! Quotas: <https://docs.aws.amazon.com/acm/latest/userguide/acm-limits.html>; quotas are counted in `access::quota`.
 
+use replica::{DAY_MILLIS, HOUR_MILLIS};
+
 /// Maximum size of an imported private key, in bytes of PEM.
 pub(crate) const PRIVATE_KEY_BYTES_MAX: usize = 5_120;
 /// Maximum length of the URL of an OCSP responder in an imported certificate, in characters.
@@ -10,10 +12,6 @@ pub(crate) const OCSP_URL_CHARS_MAX: usize = 1_000;
 pub(crate) const CHAIN_CERTIFICATES_MAX: usize = 100;
 /// Maximum length of a common name, in characters (RFC 5280, upper bounds).
 pub(crate) const COMMON_NAME_CHARS_MAX: usize = 64;
-/// A day, in milliseconds.
-pub(crate) const DAY_MILLIS: u64 = 24 * HOUR_MILLIS;
-/// An hour, in milliseconds.
-pub(crate) const HOUR_MILLIS: u64 = 60 * 60 * 1_000;
 /// How long an idempotency token counts.
 pub(crate) const TOKEN_MILLIS: u64 = HOUR_MILLIS;
 /// Default number of days before the expiry at which the events begin.

@@ -2,10 +2,10 @@
 //!
 //! <https://docs.aws.amazon.com/acm/latest/userguide/managed-renewal.html>
 
-use crate::limits::{DAY_MILLIS, RENEWAL_DAYS};
+use crate::limits::RENEWAL_DAYS;
 use crate::tables::CertificateRecord;
 use proto::acm::v1::{CertificateStatus, CertificateType, RenewalEligibility, RenewalStatus};
-use replica::Timestamp;
+use replica::{DAY_MILLIS, Timestamp};
 
 impl CertificateRecord {
     /// True if the certificate is renewed automatically, because its private key was exported since it was last issued. ACME

@@ -12,8 +12,6 @@ pub(crate) const CERTIFICATES_PARTITIONED_MAX: u64 = 100_000_000;
 pub(crate) const TOKEN_MILLIS: u64 = 5 * 60 * 1_000;
 /// Days in which a deleted authority can be restored, by default.
 pub(crate) const RESTORE_DAYS_DEFAULT: i32 = 30;
-/// A day, in milliseconds.
-pub(crate) const DAY_MILLIS: u64 = 24 * 60 * 60 * 1_000;
 /// A certificate is valid from this time before it is issued, for clocks that are late: 60 minutes.
 pub(crate) const BACKDATED_SECONDS: u64 = 60 * 60;
 /// Longest validity of certificates of an authority for short-lived ones, in seconds: 7 days.

@@ -5,7 +5,7 @@
 
 use crate::CloudWatch;
 use crate::alarm_state::iso_8601;
-use crate::limits::{EVALUATED_HOURS_MAX, EVALUATION_DELAY_MILLIS, EVALUATION_SPARE_PERIODS, MINUTE_MILLIS};
+use crate::limits::{EVALUATED_HOURS_MAX, EVALUATION_DELAY_MILLIS, EVALUATION_SPARE_PERIODS};
 use crate::series::Periods;
 use crate::summary::Summary;
 use crate::tables::state::SetAlarmStateCommand;
@@ -13,7 +13,7 @@ use crate::tables::{self, AlarmConfiguration, AlarmRecord};
 use access::quota::{self, Quota};
 use proto::Enumeration as _;
 use proto::cloudwatch::v1::{ComparisonOperator, StateValue, Statistic};
-use replica::{AccountId, RequestId, Timestamp, View};
+use replica::{AccountId, MINUTE_MILLIS, RequestId, Timestamp, View};
 use serde_json::json;
 use std::collections::BTreeMap;
 use std::future::poll_fn;

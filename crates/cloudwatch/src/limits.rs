@@ -2,8 +2,6 @@
 //!
 //! <https://docs.aws.amazon.com/AmazonCloudWatch/latest/monitoring/cloudwatch_limits.html>
 
-/// A minute, in milliseconds: the shortest period of a data point.
-pub(crate) const MINUTE_MILLIS: u64 = 60 * 1_000;
 /// An hour, in minutes. A row has the data points of an hour.
 pub(crate) const HOUR_MINUTES: u64 = 60;
 /// How long data points are kept, in hours: 15 days.

@@ -7,14 +7,14 @@
 //! <https://docs.aws.amazon.com/privateca/latest/userguide/PcaCloudWatch.html>
 
 use crate::CloudWatch;
-use crate::limits::{MEASURED_MAX, MEASURED_SECONDS, MINUTE_MILLIS, RECORDED_METRICS_MAX};
+use crate::limits::{MEASURED_MAX, MEASURED_SECONDS, RECORDED_METRICS_MAX};
 use crate::metric::Metric;
 use crate::summary::Summary;
 use crate::tables::state::{MetricPoints, Point, PutPointsCommand};
 use operation::{AnsweredCall, Meter, Sample};
 use proto::Enumeration as _;
 use proto::cloudwatch::v1::StandardUnit;
-use replica::{AccountId, Arn, ProposeError, RequestId, Unavailable, View, cluster};
+use replica::{AccountId, Arn, MINUTE_MILLIS, ProposeError, RequestId, Unavailable, View, cluster};
 use std::collections::HashMap;
 use std::collections::hash_map::Entry;
 use std::sync::{Mutex, MutexGuard, PoisonError};

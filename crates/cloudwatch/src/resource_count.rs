@@ -3,14 +3,14 @@
 //! <https://docs.aws.amazon.com/secretsmanager/latest/userguide/monitoring-cloudwatch.html>
 
 use crate::CloudWatch;
-use crate::limits::{HOUR_MINUTES, MINUTE_MILLIS, RECORDED_METRICS_MAX};
+use crate::limits::{HOUR_MINUTES, RECORDED_METRICS_MAX};
 use crate::metric::Metric;
 use crate::summary::Summary;
 use crate::tables;
 use crate::tables::state::{MetricPoints, Point, PutPointsCommand};
 use access::quota::{self, Quota};
 use proto::cloudwatch::v1::StandardUnit;
-use replica::{AccountId, RequestId, View};
+use replica::{AccountId, MINUTE_MILLIS, RequestId, View};
 use std::sync::atomic::Ordering;
 
 impl CloudWatch {

@@ -1,14 +1,14 @@
 //! The statistics of a metric in each period of a time range: from the tables, from this node's memory and from countdowns.
 
 use crate::CloudWatch;
-use crate::limits::{HOUR_MINUTES, MINUTE_MILLIS, RETENTION_HOURS};
+use crate::limits::{HOUR_MINUTES, RETENTION_HOURS};
 use crate::metric::Metric;
 use crate::summary::Summary;
 use crate::tables::{self, state::Point};
 use operation::Countdown;
 use proto::Enumeration as _;
 use proto::cloudwatch::v1::StandardUnit;
-use replica::{AccountId, Timestamp, View};
+use replica::{AccountId, MINUTE_MILLIS, Timestamp, View};
 use std::collections::BTreeMap;
 use std::ops::Range;
 

@@ -5,8 +5,8 @@
 
 use crate::CloudWatchError;
 use crate::limits::{
-    HOUR_MINUTES, METRICS_MAX, MINUTE_MILLIS, MINUTES_KEPT_HOURS, RETENTION_HOURS, SWEPT_HOURS_MAX, SWEPT_METRICS_MAX,
-    UNITS_MAX, WRITES_AHEAD_MILLIS_MAX, WRITTEN_BYTES_PER_MILLI,
+    HOUR_MINUTES, METRICS_MAX, MINUTES_KEPT_HOURS, RETENTION_HOURS, SWEPT_HOURS_MAX, SWEPT_METRICS_MAX, UNITS_MAX,
+    WRITES_AHEAD_MILLIS_MAX, WRITTEN_BYTES_PER_MILLI,
 };
 use crate::metric::Metric;
 use crate::points;
@@ -14,7 +14,8 @@ use crate::tables::state::{MetricPoints, Point, PutPointsCommand};
 use crate::tables::{self, FORMAT, HourRecord, MetricRecord};
 use prost::Message as _;
 use replica::{
-    AccountId, Applied, Command, Key, Overlay, Refusal, Row, Timestamp, View, Write, Writes, get_message, kind,
+    AccountId, Applied, Command, Key, MINUTE_MILLIS, Overlay, Refusal, Row, Timestamp, View, Write, Writes,
+    get_message, kind,
 };
 use std::collections::BTreeMap;
 

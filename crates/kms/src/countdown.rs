@@ -60,11 +60,10 @@ fn countdown(view: &dyn View, account: &AccountId, key: &KeyRecord) -> Option<Co
 #[cfg(test)]
 mod tests {
     use super::*;
-    use crate::limits::DAY_MILLIS;
     use crate::operations::import_key_material;
     use crate::tests::{ACCOUNT, OTHER_ACCOUNT, TestKms};
     use proto::kms::v1::{ImportKeyMaterialRequest, KeySpec, KeyUsageType};
-    use replica::Table;
+    use replica::{DAY_MILLIS, Table};
     use testkit::Watched;
 
     #[test]

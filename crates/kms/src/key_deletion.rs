@@ -209,7 +209,7 @@ mod tests {
             tables::put_key(writes, &account, &KeyRecord { grants: GRANTS, ..record });
         });
         test.schedule_deletion(&key, 7);
-        let due = test.now().plus_millis(7 * crate::limits::DAY_MILLIS);
+        let due = test.now().plus_millis(7 * replica::DAY_MILLIS);
         for left in [Some(GRANTS_DELETED_MAX + 1), Some(1), None] {
             assert_eq!(test.run_due(due), 1);
             assert_eq!(tables::key(&test.tables(), &account, &key).map(|record| record.grants), left);
@@ -228,7 +228,7 @@ mod tests {
         let test = TestKms::new();
         let key = test.create_key();
         test.schedule_deletion(&key, 7);
-        test.pass_millis(7 * crate::limits::DAY_MILLIS - 1);
+        test.pass_millis(7 * replica::DAY_MILLIS - 1);
         assert!(test.describe(&key).deletion_date.is_some());
         let early = due_now(&test, &key).apply(test.now(), &test.tables());
         assert_eq!(early, Ok(Writes::new().into()));

@@ -61,11 +61,10 @@ pub(crate) fn rotated(
 
 #[cfg(test)]
 mod tests {
-    use crate::limits::DAY_MILLIS;
     use crate::operations::import_key_material;
     use crate::tests::TestKms;
     use proto::kms::v1::{ImportKeyMaterialRequest, KeySpec, KeyUsageType};
-    use replica::event_log;
+    use replica::{DAY_MILLIS, event_log};
     use serde_json::{Value, json};
 
     /// The logged events of a key, oldest first, with their details.

@@ -166,9 +166,9 @@ fn disabled(record: KeyRecord) -> KeyRecord {
 #[cfg(test)]
 mod tests {
     use super::*;
-    use crate::limits::DAY_MILLIS;
     use crate::tests::{ACCOUNT, TestKms, context};
     use proto::kms::v1::GrantOperation;
+    use replica::DAY_MILLIS;
 
     fn restore(test: &TestKms, command: &RestoreKeyCommand) -> bool {
         let applied = command.clone().apply(test.now(), &test.tables()).expect("never refused");

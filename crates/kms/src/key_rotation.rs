@@ -3,12 +3,11 @@
 //! <https://docs.aws.amazon.com/kms/latest/developerguide/rotating-keys-enable-disable.html>. The leader generates the
 //! new material when the rotation is due. Apply decides whether the rotation is still wanted.
 
-use crate::limits::DAY_MILLIS;
 use crate::tables::state::RotateKeyCommand;
 use crate::tables::{self, KeyRecord, KeyState, MaterialCause, Rotation};
 use crate::{Kms, key_due, key_event, material};
 use operation::Fault;
-use replica::{AccountId, Applied, Command, Refusal, Timestamp, View, Writes, cluster, due, kind};
+use replica::{AccountId, Applied, Command, DAY_MILLIS, Refusal, Timestamp, View, Writes, cluster, due, kind};
 use std::sync::Arc;
 
 /// Generates the new material, and records the rotation. If the key does not rotate at this time any more, the command stays without

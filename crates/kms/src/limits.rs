@@ -2,6 +2,7 @@
 //!
 //! Quotas: <https://docs.aws.amazon.com/kms/latest/developerguide/limits.html>
 
+use replica::DAY_MILLIS;
 use std::ops::RangeInclusive;
 
 /// Longest key policy, in bytes; AWS's model allows more.
@@ -67,8 +68,6 @@ pub(crate) const KEY_STORES_MAX: usize = 10;
 pub(crate) const IMPORT_TOKEN_MILLIS: u64 = DAY_MILLIS;
 /// Maximum days until imported material expires, if it expires.
 pub(crate) const IMPORT_VALID_DAYS_MAX: u64 = 365;
-/// A day, in milliseconds.
-pub(crate) const DAY_MILLIS: u64 = 24 * 60 * 60 * 1_000;
 /// Keys whose last use a node keeps in memory, about 300 bytes each. When it is full, uses of further keys are lost
 /// until the next write.
 pub(crate) const USES_NOTED_MAX: usize = 50_000;

@@ -4,14 +4,14 @@
 
 use crate::key_name::{AliasPath, KeyName};
 use crate::key_spec::KeyKind;
-use crate::limits::{DAY_MILLIS, FIRST_MATERIAL, ROTATION_PERIOD_DAYS_DEFAULT};
+use crate::limits::{FIRST_MATERIAL, ROTATION_PERIOD_DAYS_DEFAULT};
 use crate::material::put_new_key;
 use crate::operations::create_key::new_key_id;
 use crate::tables::state::{CreateManagedKeyCommand, CreateManagedKeyReply};
 use crate::tables::{self, AliasRecord, FORMAT, KeyRecord, KeyState, Rotation};
 use crate::{Kms, KmsError};
 use operation::{Call, Permit};
-use replica::{AccountId, Applied, Arn, Command, Refusal, Region, Timestamp, View, Writes, kind};
+use replica::{AccountId, Applied, Arn, Command, DAY_MILLIS, Refusal, Region, Timestamp, View, Writes, kind};
 
 /// A service that has an AWS managed key. Services of AWS that Lockstep does not have are here, too, because programs look up their
 /// aliases.

@@ -5,11 +5,10 @@
 
 use crate::KmsError;
 use crate::key_name::KeyPath;
-use crate::limits::DAY_MILLIS;
 use crate::tables::state::ReplicaSettings;
 use crate::tables::{KeyOrigin, KeyRecord, KeyState, MultiRegion, Replica};
 use proto::kms::v1::{MultiRegionConfiguration, MultiRegionKey, MultiRegionKeyType};
-use replica::{AccountId, Region, Timestamp};
+use replica::{AccountId, DAY_MILLIS, Region, Timestamp};
 
 impl MultiRegion {
     /// A new primary key without replicas.

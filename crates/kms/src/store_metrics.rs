@@ -4,11 +4,10 @@
 
 use crate::Kms;
 use crate::key::UsableKey;
-use crate::limits::DAY_MILLIS;
 use crate::tables::KeyStoreRecord;
 use operation::Sample;
 use proto::Enumeration as _;
-use replica::{AccountId, Timestamp};
+use replica::{AccountId, DAY_MILLIS, Timestamp};
 
 impl Kms {
     /// Adds the days since an external key store got its credential.

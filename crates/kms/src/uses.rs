@@ -3,11 +3,11 @@
 use crate::Kms;
 use crate::key::UsableKey;
 use crate::key_name::KeyPath;
-use crate::limits::{DAY_MILLIS, RECORDED_USES_MAX, USE_RECORDED_SECONDS, USES_NOTED_MAX};
+use crate::limits::{RECORDED_USES_MAX, USE_RECORDED_SECONDS, USES_NOTED_MAX};
 use crate::tables::state::{KeyUse, RecordKeyUsesCommand};
 use crate::tables::{self, FORMAT, KeyUseRecord};
 use operation::{Call, Notes, one};
-use replica::{AccountId, Applied, Command, Refusal, RequestId, Timestamp, View, Writes, kind};
+use replica::{AccountId, Applied, Command, DAY_MILLIS, Refusal, RequestId, Timestamp, View, Writes, kind};
 
 /// The last uses that this node saw, by key id, with the owner of each key.
 pub(crate) struct Uses(Notes<String, (AccountId, KeyUseRecord)>);

@@ -42,7 +42,7 @@ pub use machine::{AppliedEntry, DryRun, Follower, Machine};
 pub use overlay::Overlay;
 pub use sealed::SealedRows;
 pub use tables::Table;
-pub use time::{Clock, Timestamp};
+pub use time::{Clock, DAY_MILLIS, HOUR_MILLIS, MINUTE_MILLIS, Timestamp};
 pub use view::{Row, View, get_message, get_number, scan_all, scan_lazily};
 pub use writes::{SharedRows, Write, Writes, is_under_auth_revision};
 

@@ -8,7 +8,7 @@
 //! because it also reads the LSM tree's tombstones of dropped rows.
 
 use crate::envelope::state::{AccountMinute, QueuedRequest, RequestQueue, RequestRecord};
-use crate::{AccountId, Key, Outcome, RequestId, Table, Timestamp, View, Writes, get_message};
+use crate::{AccountId, Key, MINUTE_MILLIS, Outcome, RequestId, Table, Timestamp, View, Writes, get_message};
 
 /// How long an outcome is kept, in milliseconds. Longer than SDKs retry a call.
 pub const KEPT_MILLIS: u64 = 5 * 60 * 1000;
@@ -18,7 +18,6 @@ pub const KEPT_PER_ACCOUNT_MAX: u64 = 200_000;
 const SWEEP_EVERY: u64 = 16;
 /// Maximum number of outcomes that one sweep drops. Larger than [`SWEEP_EVERY`], so that sweeps keep up with new outcomes.
 const DROPPED_PER_SWEEP: usize = 64;
-const MINUTE_MILLIS: u64 = 60 * 1000;
 
 /// The outcome of an earlier proposal with this id.
 pub(crate) fn outcome(view: &dyn View, id: RequestId) -> Option<Outcome> {

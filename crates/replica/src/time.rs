@@ -1,5 +1,12 @@
 //! Timestamps of replicated state. They come from the leader's clock, with which it stamps every entry.
 
+/// A minute in milliseconds.
+pub const MINUTE_MILLIS: u64 = 60 * 1_000;
+/// An hour in milliseconds.
+pub const HOUR_MILLIS: u64 = 60 * MINUTE_MILLIS;
+/// A day in milliseconds.
+pub const DAY_MILLIS: u64 = 24 * HOUR_MILLIS;
+
 /// A moment in milliseconds since the Unix epoch, UTC.
 #[derive(Debug, Clone, Copy, PartialEq, Eq, PartialOrd, Ord, Hash, Default)]
 pub struct Timestamp(u64);

@@ -3,6 +3,8 @@
 //! Quotas: <https://docs.aws.amazon.com/secretsmanager/latest/userguide/reference_limits.html>. Those per account or
 //! secret are in `access::quota`.
 
+use replica::DAY_MILLIS;
+
 /// Longest value, in bytes. AWS's model limits the characters.
 pub(crate) const VALUE_BYTES_MAX: usize = 65_536;
 /// Random characters at the end of an ARN.
@@ -18,10 +20,6 @@ pub(crate) const VERSION_AGE_MIN_MILLIS: u64 = DAY_MILLIS;
 pub(crate) const YOUNG_VERSIONS_MAX: u64 = 24 * 6;
 /// Ids of deleted versions that a secret keeps, to tell them from unknown ones.
 pub(crate) const DELETED_VERSIONS_MAX: usize = 100;
-/// A day, in milliseconds.
-pub(crate) const DAY_MILLIS: u64 = 24 * HOUR_MILLIS;
-/// An hour, in milliseconds.
-pub(crate) const HOUR_MILLIS: u64 = 60 * 60 * 1_000;
 /// Shortest time between scheduled rotations, in hours.
 pub(crate) const ROTATION_HOURS_MIN: u64 = 4;
 /// Longest time between rotations by a `rate()` expression in hours.

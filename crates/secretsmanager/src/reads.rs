@@ -8,12 +8,12 @@
 //! them recorded per second.
 
 use crate::SecretsManager;
-use crate::limits::{DAY_MILLIS, NOTED_SECRETS_MAX, READ_RECORDS_BYTES_MAX, RECORDED_SECRETS_MAX};
+use crate::limits::{NOTED_SECRETS_MAX, READ_RECORDS_BYTES_MAX, RECORDED_SECRETS_MAX};
 use crate::tables::state::{RecordReadsCommand, SecretReads, Version};
 use crate::tables::{self, SecretRecord};
 use crypto::random_bytes;
 use prost::Message;
-use replica::{AccountId, Applied, Command, Refusal, RequestId, Timestamp, View, Writes, kind};
+use replica::{AccountId, Applied, Command, DAY_MILLIS, Refusal, RequestId, Timestamp, View, Writes, kind};
 use std::collections::BTreeMap;
 use std::ops::Bound;
 use std::sync::{Mutex, MutexGuard, PoisonError};

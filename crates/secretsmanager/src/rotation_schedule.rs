@@ -3,11 +3,11 @@
 //! <https://docs.aws.amazon.com/secretsmanager/latest/userguide/rotate-secrets_schedule.html>
 
 use crate::SecretsError;
-use crate::limits::{DAY_MILLIS, HOUR_MILLIS, ROTATION_DAYS_MAX, ROTATION_HOURS_MAX, ROTATION_HOURS_MIN};
+use crate::limits::{ROTATION_DAYS_MAX, ROTATION_HOURS_MAX, ROTATION_HOURS_MIN};
 use crate::tables::state::RotationRules;
 use operation::cron;
 use proto::secretsmanager::v1::RotationRulesType;
-use replica::Timestamp;
+use replica::{DAY_MILLIS, HOUR_MILLIS, Timestamp};
 
 /// The time in which a rotation may start. Here it starts when the window opens.
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]

@@ -10,7 +10,7 @@ use super::date::{self, SignedDate};
 use super::presigned::Presigned;
 use super::request::SignedRequest;
 use crate::{AuthError, Caller, Credentials, Found, limits};
-use replica::{Region, Timestamp, View, cluster};
+use replica::{MINUTE_MILLIS, Region, Timestamp, View, cluster};
 use std::sync::Arc;
 
 /// Verifies signatures for one Region.
@@ -155,7 +155,6 @@ impl Verifier {
 }
 
 fn check_freshness(signed_at: &SignedDate, now: Timestamp, age_minutes_max: u64) -> Result<(), AuthError> {
-    const MINUTE_MILLIS: u64 = 60 * 1000;
     let (signed, at) = (|| signed_at.basic().to_owned(), signed_at.timestamp());
     let earliest = Timestamp::from_millis(now.as_millis().saturating_sub(age_minutes_max * MINUTE_MILLIS));
     let latest = now.plus_millis(limits::CLOCK_SKEW_MINUTES_MAX * MINUTE_MILLIS);

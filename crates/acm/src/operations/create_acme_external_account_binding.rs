@@ -11,10 +11,8 @@ use operation::{Call, Permit, Resource, one, tag};
 use proto::acm::v1::{
     CreateAcmeExternalAccountBindingRequest, CreateAcmeExternalAccountBindingResponse, Expiration, TimeType,
 };
-use replica::{Arn, Timestamp, View};
+use replica::{Arn, MINUTE_MILLIS, Timestamp, View};
 use std::sync::Arc;
-
-const MINUTE_MILLIS: u64 = 60 * 1000;
 
 /// Runs the operation.
 pub(crate) async fn run(

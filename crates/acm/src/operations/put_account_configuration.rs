@@ -68,11 +68,12 @@ impl Command for PutAccountConfigurationCommand {
 #[cfg(test)]
 mod tests {
     use super::*;
-    use crate::limits::{DAY_MILLIS, EVENTS_MOVED_MAX};
+    use crate::limits::EVENTS_MOVED_MAX;
     use crate::tables::CertificateRecord;
     use crate::tables::state::{MoveExpiryEventsCommand, TellExpiryCommand};
     use prost::Message as _;
     use proto::acm::v1::{CertificateStatus, CertificateType};
+    use replica::DAY_MILLIS;
     use replica::due::{self, Due};
     use replica::testing::Tables;
     use testkit::ACCOUNT;

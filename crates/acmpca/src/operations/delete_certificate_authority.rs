@@ -3,7 +3,7 @@
 //! <https://docs.aws.amazon.com/privateca/latest/APIReference/API_DeleteCertificateAuthority.html>
 
 use crate::authority_arn::AuthorityArn;
-use crate::limits::{DAY_MILLIS, RESTORE_DAYS_DEFAULT, ROWS_REMOVED_MAX};
+use crate::limits::{RESTORE_DAYS_DEFAULT, ROWS_REMOVED_MAX};
 use crate::tables::state::{DeleteAuthorityCommand, RemoveAuthorityCommand};
 use crate::tables::{self, AuthorityRecord};
 use crate::{AcmPca, Authority, PcaError, sharing};
@@ -11,7 +11,7 @@ use operation::Call;
 use proto::acmpca::v1::{
     CertificateAuthorityStatus as Status, DeleteCertificateAuthorityRequest, DeleteCertificateAuthorityResponse,
 };
-use replica::{AccountId, Applied, Command, Refusal, Timestamp, View, Writes, due, kind};
+use replica::{AccountId, Applied, Command, DAY_MILLIS, Refusal, Timestamp, View, Writes, due, kind};
 use std::sync::Arc;
 
 /// Runs the operation.

@@ -1,8 +1,9 @@
 //! Authorities from their first day to their last.
 
 use super::kit::{ACCOUNT, TestPca, csr, parsed};
-use crate::limits::{CHAIN_CERTIFICATES_MAX, DAY_MILLIS};
+use crate::limits::CHAIN_CERTIFICATES_MAX;
 use expect_test::expect;
+use replica::DAY_MILLIS;
 use serde_json::json;
 
 #[test]

@@ -2,14 +2,14 @@
 //!
 //! <https://docs.aws.amazon.com/AmazonCloudWatch/latest/APIReference/API_ListMetrics.html>
 
-use crate::limits::{HOUR_MINUTES, LIST_PAGE_MAX, MINUTE_MILLIS, RECENT_HOURS, RETENTION_HOURS};
+use crate::limits::{HOUR_MINUTES, LIST_PAGE_MAX, RECENT_HOURS, RETENTION_HOURS};
 use crate::metric::Metric;
 use crate::tables::{self, MetricRecord};
 use crate::{CloudWatch, CloudWatchError};
 use operation::{Call, Countdown};
 use prost::Message as _;
 use proto::cloudwatch::v1::{DimensionFilter, ListMetricsRequest, ListMetricsResponse};
-use replica::View;
+use replica::{MINUTE_MILLIS, View};
 use std::collections::BTreeMap;
 use std::sync::Arc;
 

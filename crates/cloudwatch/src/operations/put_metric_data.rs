@@ -2,7 +2,7 @@
 //!
 //! <https://docs.aws.amazon.com/AmazonCloudWatch/latest/APIReference/API_PutMetricData.html>
 
-use crate::limits::{AGE_MINUTES_MAX, AHEAD_MINUTES_MAX, DATA_MAX, MINUTE_MILLIS, VALUE_MAX, VALUES_MAX};
+use crate::limits::{AGE_MINUTES_MAX, AHEAD_MINUTES_MAX, DATA_MAX, VALUE_MAX, VALUES_MAX};
 use crate::metric::Metric;
 use crate::summary::Summary;
 use crate::tables::state::{MetricPoints, Point, PutPointsCommand};
@@ -11,7 +11,7 @@ use operation::{Call, one};
 use proto::cloudwatch::v1::{
     Dimension, MetricDatum, PutMetricDataRequest, PutMetricDataResponse, StandardUnit, StatisticSet,
 };
-use replica::View;
+use replica::{MINUTE_MILLIS, View};
 use std::sync::Arc;
 
 pub(crate) async fn run(

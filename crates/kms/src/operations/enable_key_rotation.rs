@@ -4,14 +4,14 @@
 
 use crate::key::Key;
 use crate::key_state::Needs;
-use crate::limits::{DAY_MILLIS, ROTATION_PERIOD_DAYS, ROTATION_PERIOD_DAYS_DEFAULT};
+use crate::limits::{ROTATION_PERIOD_DAYS, ROTATION_PERIOD_DAYS_DEFAULT};
 use crate::multi_region::{check_shared, revised};
 use crate::tables::state::EnableKeyRotationCommand;
 use crate::tables::{KeyRecord, Rotation};
 use crate::{Kms, KmsError, key_due, key_state};
 use operation::{Call, one};
 use proto::kms::v1::{EnableKeyRotationRequest, EnableKeyRotationResponse};
-use replica::{Applied, Command, Refusal, Timestamp, View, Writes, kind};
+use replica::{Applied, Command, DAY_MILLIS, Refusal, Timestamp, View, Writes, kind};
 use std::sync::Arc;
 
 pub(crate) async fn run(

@@ -10,7 +10,7 @@ use crate::key::{Key, moment};
 use crate::key_name::{KeyName, KeyPath};
 use crate::key_spec::KeyKind;
 use crate::key_state::{self, Needs};
-use crate::limits::{DAY_MILLIS, IMPORT_VALID_DAYS_MAX};
+use crate::limits::IMPORT_VALID_DAYS_MAX;
 use crate::symmetric::key_identity;
 use crate::tables::MaterialRecord;
 use crate::tables::state::{ImportKeyMaterialCommand, ImportKeyMaterialReply, NewMaterial};
@@ -19,7 +19,7 @@ use crypto::CryptoError;
 use operation::{Call, one};
 use proto::Enumeration;
 use proto::kms::v1::{ExpirationModelType, ImportKeyMaterialRequest, ImportKeyMaterialResponse, ImportType};
-use replica::{Applied, Command, Refusal, Timestamp, View, kind};
+use replica::{Applied, Command, DAY_MILLIS, Refusal, Timestamp, View, kind};
 use std::sync::Arc;
 
 pub(crate) async fn run(

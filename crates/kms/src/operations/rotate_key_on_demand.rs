@@ -101,12 +101,12 @@ impl Command for RotateKeyOnDemandCommand {
 #[cfg(test)]
 mod tests {
     use super::*;
-    use crate::limits::DAY_MILLIS;
     use crate::operations::{decrypt, generate_data_key};
     use crate::tables::state::NewMaterial;
     use crate::tests::{ACCOUNT, TestKms, context};
     use expect_test::{Expect, expect};
     use proto::kms::v1::{DataKeySpec, DecryptRequest, GenerateDataKeyRequest};
+    use replica::DAY_MILLIS;
 
     fn request(key_id: &str) -> RotateKeyOnDemandRequest {
         RotateKeyOnDemandRequest { key_id: Some(key_id.to_owned()) }

@@ -4,7 +4,7 @@
 
 use crate::key::Key;
 use crate::key_state::Needs;
-use crate::limits::{DAY_MILLIS, DELETION_WINDOW_DAYS, DELETION_WINDOW_DAYS_DEFAULT};
+use crate::limits::{DELETION_WINDOW_DAYS, DELETION_WINDOW_DAYS_DEFAULT};
 use crate::multi_region::await_replicas;
 use crate::tables::state::{ScheduleKeyDeletionCommand, ScheduleKeyDeletionReply};
 use crate::tables::{KeyRecord, KeyState};
@@ -12,7 +12,7 @@ use crate::{Kms, KmsError, key_due, key_state, record_details};
 use operation::{Call, one};
 use proto::kms::v1::{KeyState as PublicState, ScheduleKeyDeletionRequest, ScheduleKeyDeletionResponse};
 use proto::timestamp;
-use replica::{Applied, Command, Refusal, Timestamp, View, Writes, kind};
+use replica::{Applied, Command, DAY_MILLIS, Refusal, Timestamp, View, Writes, kind};
 use std::sync::Arc;
 
 pub(crate) async fn run(

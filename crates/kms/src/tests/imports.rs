@@ -3,7 +3,6 @@
 //! <https://docs.aws.amazon.com/kms/latest/developerguide/importing-keys.html>
 
 use super::{ACCOUNT, TestKms, context};
-use crate::limits::DAY_MILLIS;
 use crate::operations::{
     create_key, decrypt, delete_imported_key_material, enable_key_rotation, get_parameters_for_import,
     import_key_material, list_key_rotations, rotate_key_on_demand,
@@ -14,6 +13,7 @@ use proto::kms::v1::{
     ExpirationModelType, GetParametersForImportRequest, ImportKeyMaterialRequest, ImportType, IncludeKeyMaterial,
     KeySpec, KeyState, KeyUsageType, ListKeyRotationsRequest, OriginType, RotateKeyOnDemandRequest, WrappingKeySpec,
 };
+use replica::DAY_MILLIS;
 
 impl TestKms {
     /// Creates a key without material; returns its id.

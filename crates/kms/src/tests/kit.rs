@@ -2,7 +2,6 @@
 
 use super::key_stores::TestStores;
 use crate::Kms;
-use crate::limits::DAY_MILLIS;
 use crate::operations::{create_key, describe_key, encrypt, get_public_key, replicate_key};
 use access::Rates;
 use futures::executor::block_on;
@@ -12,6 +11,7 @@ use proto::kms::v1::{
     KeyUsageType, ReplicateKeyRequest,
 };
 use regex::Regex;
+use replica::DAY_MILLIS;
 use std::collections::BTreeMap;
 use std::ops::Deref;
 use std::sync::Arc;

@@ -3,9 +3,9 @@
 use super::TestKms;
 use super::imports::expiring;
 use super::multi_region::replicated;
-use crate::limits::DAY_MILLIS;
 use crate::operations::import_key_material;
 use proto::kms::v1::{KeySpec, KeyUsageType};
+use replica::DAY_MILLIS;
 
 /// The names and keys of the records without a call.
 fn service_events(test: &TestKms) -> Vec<(String, String)> {

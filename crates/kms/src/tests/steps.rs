@@ -1,7 +1,6 @@
 //! Steps and queries that tests share.
 
 use super::{ACCOUNT, TestKms};
-use crate::limits::DAY_MILLIS;
 use crate::operations::{
     cancel_key_deletion, create_alias, create_grant, describe_key, disable_key, enable_key, enable_key_rotation,
     get_key_rotation_status, list_aliases, list_key_rotations, list_resource_tags, put_key_policy,
@@ -16,6 +15,7 @@ use proto::kms::v1::{
     IncludeKeyMaterial, ListAliasesRequest, ListKeyRotationsRequest, ListResourceTagsRequest, PutKeyPolicyRequest,
     RotateKeyOnDemandRequest, ScheduleKeyDeletionRequest, Tag, TagResourceRequest,
 };
+use replica::DAY_MILLIS;
 
 impl TestKms {
     /// Shares keys with another account through RAM, with permission to encrypt.

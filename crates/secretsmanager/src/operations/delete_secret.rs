@@ -2,7 +2,7 @@
 //!
 //! <https://docs.aws.amazon.com/secretsmanager/latest/apireference/API_DeleteSecret.html>
 
-use crate::limits::{DAY_MILLIS, RECOVERY_WINDOW_DAYS_MAX, RECOVERY_WINDOW_DAYS_MIN};
+use crate::limits::{RECOVERY_WINDOW_DAYS_MAX, RECOVERY_WINDOW_DAYS_MIN};
 use crate::secret_event::{self, DELETION_DONE, DELETION_STARTED};
 use crate::secret_id::{SecretId, arn_of_record};
 use crate::service::{Changed, Permitted};
@@ -13,7 +13,7 @@ use access::quota::{self, Quota};
 use operation::{Call, Fault, one};
 use proto::maybe_timestamp;
 use proto::secretsmanager::v1::{DeleteSecretRequest, DeleteSecretResponse};
-use replica::{AccountId, Applied, Command, Refusal, Timestamp, View, Writes, cluster, due, kind};
+use replica::{AccountId, Applied, Command, DAY_MILLIS, Refusal, Timestamp, View, Writes, cluster, due, kind};
 use std::sync::Arc;
 
 pub(crate) async fn run(

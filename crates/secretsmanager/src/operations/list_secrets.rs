@@ -57,7 +57,6 @@ fn order(request: &ListSecretsRequest) -> Order {
 #[cfg(test)]
 mod tests {
     use super::*;
-    use crate::limits::DAY_MILLIS;
     use crate::operations::{delete_secret, get_secret_value, tag_resource, untag_resource};
     use crate::tests::{OTHER_ACCOUNT, TOKEN_2, TestSecrets};
     use futures::executor::block_on;
@@ -65,7 +64,7 @@ mod tests {
         DeleteSecretRequest, Filter, FilterNameStringType, GetSecretValueRequest, Tag, TagResourceRequest,
         UntagResourceRequest,
     };
-    use replica::Timestamp;
+    use replica::{DAY_MILLIS, Timestamp};
 
     fn sorted(by: SortByType, order: SortOrderType) -> ListSecretsRequest {
         ListSecretsRequest { sort_by: Some(by.into()), sort_order: Some(order.into()), ..Default::default() }

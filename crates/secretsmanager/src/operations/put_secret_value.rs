@@ -385,7 +385,7 @@ mod tests {
         let record = SecretRecord { name: "a".to_owned(), suffix: "AAAAAA".to_owned(), ..SecretRecord::default() };
         tables::put_secret(&mut writes, &account, None, &record);
         tables.commit(&writes);
-        let day = crate::limits::DAY_MILLIS;
+        let day = replica::DAY_MILLIS;
         let mut put = |id: &str, stages: &[&str], at| {
             let reply = tables.apply(Timestamp::from_millis(at), command(id, stages));
             let kept = |id: &&str| tables::version(&tables, &account, "a", id).is_some();
