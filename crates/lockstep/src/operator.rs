@@ -126,14 +126,22 @@ async fn ask(socket: &Path, task: &Task) -> Result<Answer> {
             Ok(Answer::value(json!({ "node_id": node_id, "replaces": replaces }), node_id, explanation))
         }
         Task::Recover { yes } => recover::run(&mut node, socket, *yes).await,
-        Task::Remove { id, force } => {
-            node.remove(RemoveRequest { node_id: *id, force: *force }).await.map_err(refused)?;
-            Ok(Answer::done(json!({ "removed": id }), format!("Node {id} was removed from the cluster permanently.")))
-        }
+        Task::Remove { id, force } => remove(&mut node, *id, *force).await,
         Task::SealKey { .. } | Task::CryptoInventory { .. } | Task::Upgrade { .. } => {
             unreachable!("these tasks do not ask a single node")
         }
     }
+}
+
+/// Removes a node, and names those that were admitted in its place.
+async fn remove(node: &mut AdminClient, id: u64, force: bool) -> Result<Answer> {
+    let removed = node.remove(RemoveRequest { node_id: id, force }).await.map_err(refused)?.into_inner();
+    let mut explanation = format!("Node {id} was removed from the cluster permanently.");
+    for successor in &removed.successor_ids {
+        explanation +=
+            &format!("\nNode {successor} was admitted in its place, and stays. If it is not yours, remove it, too.");
+    }
+    Ok(Answer::done(json!({ "removed": id, "successors": removed.successor_ids }), explanation))
 }
 
 /// Replaces the cluster's CA.

@@ -74,6 +74,8 @@ pub struct NodeStatus {
     pub dead_voters: Vec<DeadVoter>,
     /// The members of the cluster, as far as this node knows.
     pub members: Vec<MemberStatus>,
+    /// Nodes that were admitted, and that the leader has not reached yet.
+    pub admitted: Vec<MemberStatus>,
     pub endpoint: Option<String>,
     pub metrics: Option<String>,
     pub version: Option<String>,
@@ -149,7 +151,8 @@ pub fn run(arguments: &cli::Status) -> Result<ExitCode> {
         Output::Json => say_json(&serde_json::json!({ "nodes": nodes })),
         Output::Table => {
             say(&as_table(&nodes));
-            summary(&nodes).iter().for_each(|line| say(line));
+            // The lines contain texts of other nodes, which must not erase a line.
+            summary(&nodes).iter().for_each(|line| say(&line.replace(char::is_control, " ")));
         }
     }
     // A node that has joined answers clients before it votes.
@@ -287,6 +290,7 @@ fn with_membership(status: NodeStatus, membership: Membership) -> NodeStatus {
         feature_level: Some(membership.feature_level.max(1)),
         voters: Some(membership.members.iter().filter(|member| member.voter).count()),
         members: membership.members.into_iter().map(member).collect(),
+        admitted: membership.admitted.into_iter().map(member).collect(),
         ..status
     }
 }

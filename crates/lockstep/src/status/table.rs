@@ -1,6 +1,6 @@
 //! The status of nodes as a table, and the number of failures that each cluster survives.
 
-use super::{LastBackup, NodeStatus, OtherRegion};
+use super::{LastBackup, MemberStatus, NodeStatus, OtherRegion};
 use crate::output::table;
 use std::collections::BTreeSet;
 
@@ -74,6 +74,7 @@ pub fn summary(nodes: &[NodeStatus]) -> Vec<String> {
             };
             format!("Dead: node {} {} in {}, {silent}.", dead.id, dead.name, dead.zone)
         }));
+        lines.extend(says.admitted.iter().map(unreached));
         lines.extend(says.other_regions.iter().map(behind));
         if let Some(left @ 1..) = says.records_to_reseal {
             lines.push(format!("Records under older epochs of the keyring, which the leader seals anew: {left}."));
@@ -85,6 +86,13 @@ pub fn summary(nodes: &[NodeStatus]) -> Vec<String> {
         }
     }
     lines
+}
+
+/// Describes a node that is joining, or that a thief hides.
+fn unreached(MemberStatus { id, name, peers, .. }: &MemberStatus) -> String {
+    format!(
+        "Admitted, and not reached by the leader: node {id} {name} at {peers}. If it is not yours: `lockstep operator remove {id}`."
+    )
 }
 
 /// Describes the last scheduled backup.
@@ -155,6 +163,9 @@ mod tests {
         assert_eq!(summary(&[removed]), [advice]);
         let full = NodeStatus { voters: Some(3), disk_full: true, ..node(1, Some(0), &[]) };
         assert!(summary(&[full.clone(), full])[0].starts_with("The cluster takes no changes"));
+        let hidden = MemberStatus { id: 7, name: "n".into(), zone: "z".into(), peers: "h:1".into(), voter: false };
+        let admitting = NodeStatus { admitted: vec![hidden], ..node(1, Some(2), &[]) };
+        assert!(summary(&[admitting])[1].starts_with("Admitted, and not reached by the leader: node 7 n at h:1."));
         let resealing = NodeStatus { records_to_reseal: Some(7), ..node(1, Some(2), &[]) };
         assert!(summary(&[resealing])[1].ends_with("seals anew: 7."));
         let deleted = NodeStatus { keys_to_shred: Some(2), ..node(1, Some(2), &[]) };

@@ -196,7 +196,7 @@ impl AdminService for Admin {
     async fn remove(&self, request: Request<RemoveRequest>) -> Result<Response<RemoveResponse>, Status> {
         let RemoveRequest { node_id, force } = request.into_inner();
         self.member()?.remove(NodeId(node_id), force).await.map_err(refusal)?;
-        Ok(Response::new(RemoveResponse {}))
+        Ok(Response::new(RemoveResponse { successor_ids: self.member()?.successors(NodeId(node_id)).await }))
     }
 
     async fn list_quotas(&self, request: Request<ListQuotasRequest>) -> Result<Response<ListQuotasResponse>, Status> {

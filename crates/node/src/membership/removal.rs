@@ -3,7 +3,7 @@
 
 use crate::disk::folder::Folder;
 use crate::member::Member;
-use crate::messages::v1::{RemoveNode, ReportRequest, VotersStanding};
+use crate::messages::v1::{NodeRecord, RemoveNode, ReportRequest, VotersStanding};
 use crate::peers::dial::dial;
 use crate::peers::records::{self, command, node_key, refusal};
 use crate::{NodeError, limits};
@@ -11,7 +11,7 @@ use futures::StreamExt as _;
 use futures::future::ready;
 use futures::stream::FuturesUnordered;
 use raft::PeerName;
-use replica::{Applied, Command, NodeId, Refusal, Timestamp, View, Writes};
+use replica::{Applied, Command, NodeId, Refusal, Replica as _, Timestamp, View, Writes};
 use std::sync::Arc;
 use std::sync::atomic::Ordering;
 use tonic::Code;
@@ -55,6 +55,17 @@ impl Member {
         }
         self.propose_removal(node).await?;
         self.wait_until_out(node).await
+    }
+
+    /// The nodes that were admitted in the place of a removed node. A thief of its key can have made them by a rebuild.
+    pub(crate) async fn successors(&self, removed: NodeId) -> Vec<u64> {
+        if removed != self.identity.node {
+            // The removal has succeeded, also if the barrier fails.
+            let _ = self.node.read().await.map(drop);
+        }
+        let nodes = records::nodes(&self.node.local());
+        let follows = |node: &&NodeRecord| node.belongs() && records::place(&nodes, node.replaces).contains(&removed.0);
+        nodes.iter().filter(follows).map(|node| node.node_id).collect()
     }
 
     /// Returns the voters as the leader sees them. Unlike a status request, it waits for the end of an election.
@@ -405,6 +416,11 @@ mod tests {
         }
     }
 
+    async fn unreached(admin: &mut AdminClient) -> Vec<u64> {
+        let status = admin.status(StatusRequest {}).await.expect("answered").into_inner();
+        status.membership.expect("a member").admitted.iter().map(|node| node.node_id).collect()
+    }
+
     #[tokio::test(flavor = "multi_thread")]
     async fn a_stolen_disk_and_seal_are_useless_after_the_nodes_removal() {
         let temp = tempfile::tempdir().expect("temp");
@@ -430,20 +446,36 @@ mod tests {
         let living = calls(&first, cluster, 1, stolen.forged(1)).await;
         assert!(living.iter().all(|(_, code)| *code == Code::Unauthenticated), "a living member: {living:?}");
 
-        one.admin.remove(RemoveRequest { node_id: 2, force: false }).await.expect("removed");
+        // The thief gets a second number, and stays out of the leader's reach. The operator sees it.
+        let name = PeerName { node: NodeId(1), cluster }.to_string();
+        let mut peer = dial(&first.listen.peers.to_string(), &name, own()).await.expect("a handshake");
+        let request = ReadmitRequest {
+            certificate_request: NodeKeyPair::generate().expect("a key").certificate_request().expect("a request"),
+            name: second.name.clone(),
+            zone: second.zone.clone(),
+            peer_address: "127.0.0.1:1".to_owned(),
+            client_address: "127.0.0.1:1".to_owned(),
+            ..ReadmitRequest::default()
+        };
+        let hidden = peer.readmit(request).await.expect("admitted").into_inner().node_id;
+        let removed = one.admin.remove(RemoveRequest { node_id: 2, force: false }).await.expect("removed");
+        assert_eq!(removed.into_inner().successor_ids, [hidden]);
+        assert_eq!(unreached(&mut one.admin).await, [hidden]);
+        one.admin.remove(RemoveRequest { node_id: hidden, force: false }).await.expect("removed");
+        assert_eq!(unreached(&mut one.admin).await, [0; 0]);
+
         let after = calls(&first, cluster, 2, own()).await;
         assert!(after.iter().all(|(_, code)| *code == Code::PermissionDenied), "itself: {after:?}");
         // A living member, the removed node with another key, and nodes that never were.
         for (node, expected) in [
             (1, Code::Unauthenticated),
             (2, Code::PermissionDenied),
-            (3, Code::Unauthenticated),
+            (hidden + 1, Code::Unauthenticated),
             (99, Code::Unauthenticated),
         ] {
             let came = calls(&first, cluster, node, stolen.forged(node)).await;
             assert!(came.iter().all(|(_, code)| *code == expected), "as node {node}: {came:?}");
         }
-        let name = PeerName { node: NodeId(1), cluster }.to_string();
         let mut peer = dial(&first.listen.peers.to_string(), &name, own()).await.expect("a handshake");
         let certificate_request = stolen.keys.certificate_request().expect("a request");
         let request = AdmitRequest { secret: vec![7; 32], certificate_request, ..AdmitRequest::default() };

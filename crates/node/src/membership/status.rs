@@ -4,10 +4,11 @@ use crate::backup::catalogue;
 use crate::keys::keyring;
 use crate::member::Member;
 use crate::messages::v1::{
-    Backup, BackupRecord, Member as MemberStatus, Membership, OtherRegion, PeerStatus, StatusRequest, StatusResponse,
+    Backup, BackupRecord, Member as MemberStatus, Membership, NodeRecord, OtherRegion, PeerStatus, StatusRequest,
+    StatusResponse,
 };
 use crate::peer_clusters::PeerClusters;
-use crate::peers::dial::dial;
+use crate::peers::{dial::dial, records};
 use crate::services::sealed;
 use crate::{NodeError, limits};
 use crypto::sha256;
@@ -35,6 +36,10 @@ pub(crate) fn membership(member: &Member) -> Membership {
     };
     let voters = status.voters.iter().map(describe(true));
     let learners = status.learners.iter().map(describe(false));
+    let members: Vec<MemberStatus> = voters.chain(learners).collect();
+    let is_outside = |node: &NodeRecord| node.belongs() && members.iter().all(|known| known.node_id != node.node_id);
+    let outside = records::nodes(&member.node.local()).into_iter().filter(is_outside);
+    let admitted = outside.map(|node| describe(false)(&records::to_member(&node))).collect();
     Membership {
         cluster_id: member.cluster().to_string(),
         node_id: member.identity.node.0,
@@ -46,7 +51,8 @@ pub(crate) fn membership(member: &Member) -> Membership {
         keyring_held: member.keyring.held().map_or(0, |held| held.version),
         keyring_needed: keyring::committed(&member.node.local()).map_or(0, |needed| needed.status.version),
         dev: member.identity.dev,
-        members: voters.chain(learners).collect(),
+        members,
+        admitted,
         chain: hex::encode(status.chain),
         voters: None,
         records_to_reseal: sealed::records_left(&member.node.local()),

@@ -90,7 +90,7 @@ async fn nodes_with(member: &Member, epoch: u32) -> Vec<String> {
     let nodes = records::nodes(&member.node.local()).into_iter().filter(|node| node.belongs());
     let silent_holds = !faults::planted(faults::Bug::ShredUnasked);
     let holding = nodes.filter(|node| oldest_stored(node.node_id).map_or(silent_holds, |oldest| oldest <= epoch));
-    holding.map(|node| node.name).collect()
+    holding.map(|node| format!("{} (node {})", node.name, node.node_id)).collect()
 }
 
 fn still_held(nodes: &[String]) -> NodeError {
