@@ -32,6 +32,7 @@ pub use regions::{Hosted, PeerCluster};
 pub use rotation::RotationFunction;
 pub use seal::{KmsSeal, SealConfig, Seals};
 pub use value::ConfigError;
+pub(crate) use value::check_admission;
 
 use crate::limits;
 use keystore::SecurityModule;

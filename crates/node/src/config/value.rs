@@ -1,6 +1,7 @@
 //! Why a configuration is refused, and the checks that several sections share.
 
 use crate::limits;
+use crate::messages::v1::AdmitNode;
 use std::path::{Path, PathBuf};
 
 /// Length of a DNS name, in bytes (RFC 1035).
@@ -60,6 +61,16 @@ pub(super) fn label(field: &'static str, text: &str) -> Result<(), ConfigError> 
         return Err(value(field, text, "1 to 63 of a-z, 0-9 and -, with a letter or digit at both ends"));
     }
     Ok(())
+}
+
+/// Checks the names and addresses that another node claims. They become paths in buckets, and lines on terminals.
+pub(crate) fn check_admission(node: &AdmitNode) -> Result<(), ConfigError> {
+    label("name", &node.name)?;
+    label("zone", &node.zone)?;
+    let is_plain = |text: &str| text.bytes().all(|byte| byte.is_ascii_graphic());
+    let strange =
+        [&node.peer_address, &node.client_address].into_iter().find(|text| !is_address(text) || !is_plain(text));
+    strange.map_or(Ok(()), |text| Err(value("listen", text, "host:port")))
 }
 
 pub(super) fn absolute(field: &'static str, path: &Path) -> Result<(), ConfigError> {

@@ -457,6 +457,12 @@ mod tests {
             client_address: "127.0.0.1:1".to_owned(),
             ..ReadmitRequest::default()
         };
+        for strange in [
+            ReadmitRequest { name: "../a".to_owned(), ..request.clone() },
+            ReadmitRequest { peer_address: "\x1b[2K:1".to_owned(), ..request.clone() },
+        ] {
+            assert_eq!(peer.readmit(strange).await.expect_err("no name of a node").code(), Code::InvalidArgument);
+        }
         let hidden = peer.readmit(request).await.expect("admitted").into_inner().node_id;
         let removed = one.admin.remove(RemoveRequest { node_id: 2, force: false }).await.expect("removed");
         assert_eq!(removed.into_inner().successor_ids, [hidden]);

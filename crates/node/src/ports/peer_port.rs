@@ -86,7 +86,7 @@ impl PeerService for PeerPort {
             public_key_hash: public_key_hash.to_vec(),
             client_address: request.client_address,
         };
-        let node_id = NodeId(self.agree(command).await?.node_id);
+        let node_id = self.number(command).await?;
         faults::point("node.admit.numbered");
         let response = self.sign(node_id, &request.certificate_request, public_key_hash, now).await?;
         tracing::info!(node = %node_id, name = request.name, zone = request.zone, "admitted a node");
@@ -111,7 +111,7 @@ impl PeerService for PeerPort {
             public_key_hash: public_key_hash.to_vec(),
             client_address: request.client_address,
         };
-        let node_id = NodeId(self.agree(command).await?.node_id);
+        let node_id = self.number(command).await?;
         let response = self.sign(node_id, &request.certificate_request, public_key_hash, now).await?;
         tracing::warn!(%old, new = %node_id, name = request.name, "admitted a node that is rebuilt");
         Ok(Response::new(response))
@@ -294,6 +294,12 @@ impl PeerPort {
             )));
         }
         Ok(())
+    }
+
+    /// Gives a node its number.
+    async fn number(&self, node: AdmitNode) -> Result<NodeId, Status> {
+        crate::config::check_admission(&node).map_err(|cause| Status::invalid_argument(cause.to_string()))?;
+        Ok(NodeId(self.agree(node).await?.node_id))
     }
 
     async fn agree<C: Command>(&self, command: C) -> Result<C::Reply, Status> {
