@@ -4,6 +4,7 @@
 //! <https://docs.aws.amazon.com/ram/latest/userguide/shareable.html>
 
 use crate::limits::ASSOCIATIONS_PER_CALL_MAX;
+use crate::share::Share;
 use crate::tables::state::NewResource;
 use crate::{Ram, RamError, permission};
 use operation::share::SharedResource;
@@ -69,7 +70,6 @@ impl Ram {
         permissions: &[String],
     ) -> Result<(Permit, Vec<NewResource>), RamError> {
         check_number(arns.len())?;
-        let call = call.through("ram", 0);
         let mut resources = Vec::new();
         for text in arns {
             let arn: Arn = text.parse().map_err(|_| RamError::MalformedArn { text: text.clone() })?;
@@ -78,12 +78,7 @@ impl Ram {
             if arn.account() != call.caller.account.as_str() {
                 return Err(RamError::NotPermitted(format!("You can't share {text}, which another account owns.")));
             }
-            let answer = match kind {
-                ResourceType::Parameter => self.ssm.permit_sharing(view, &call, text),
-                ResourceType::Key => self.kms.permit_sharing(view, &call, text).map_err(Fault::from),
-                ResourceType::CertificateAuthority => self.pca.permit_sharing(view, &call, text).map_err(Fault::from),
-            };
-            let (own, resource) = answer.map_err(|fault| RamError::of_resource(text, fault))?;
+            let (own, resource) = self.permit_sharing(view, call, kind, text)?;
             permit = permit.and(own);
             let permission = permission::of_type(kind, permissions);
             resources.push(NewResource {
@@ -93,6 +88,41 @@ impl Ram {
             });
         }
         Ok((permit, resources))
+    }
+
+    /// Authorizes further principals of a share, which changes the policy of each resource in it.
+    pub(crate) fn permit_principals(
+        &self,
+        view: &dyn View,
+        call: &Call,
+        mut permit: Permit,
+        share: &Share,
+    ) -> Result<Permit, RamError> {
+        for (resource, _) in share.resources(view) {
+            let arn = resource.arn(&call.region).to_string();
+            match self.permit_sharing(view, call, ResourceType::of(&resource), &arn) {
+                // The caller has the right, but the resource could not be added now, such as a deleted private CA.
+                Err(RamError::InvalidParameter(_)) => {}
+                permitted => permit = permit.and(permitted?.0),
+            }
+        }
+        Ok(permit)
+    }
+
+    fn permit_sharing(
+        &self,
+        view: &dyn View,
+        call: &Call,
+        kind: ResourceType,
+        arn: &str,
+    ) -> Result<(Permit, SharedResource), RamError> {
+        let call = call.through("ram", 0);
+        let answer = match kind {
+            ResourceType::Parameter => self.ssm.permit_sharing(view, &call, arn),
+            ResourceType::Key => self.kms.permit_sharing(view, &call, arn).map_err(Fault::from),
+            ResourceType::CertificateAuthority => self.pca.permit_sharing(view, &call, arn).map_err(Fault::from),
+        };
+        answer.map_err(|fault| RamError::of_resource(arn, fault))
     }
 }
 

@@ -28,6 +28,7 @@ pub(crate) async fn run(
     let conditions = |key: &str| requested(&resource_arns, &principals, key);
     let decide = |view: &dyn View| {
         let (share, permit) = ram.changeable_share(view, &call, "ram:AssociateResourceShare", &arn, &conditions)?;
+        let permit = if principals.is_empty() { permit } else { ram.permit_principals(view, &call, permit, &share)? };
         let record = share.record;
         let (permit, resources) = ram.permit_resources(view, &call, permit, &resource_arns, &record.permissions)?;
         let command = AssociateCommand {

@@ -185,6 +185,7 @@ fn no_change_comes_in_under_an_ended_share() {
 fn sharing_needs_the_right_to_change_the_resources_policy() {
     let test = TestRam::new();
     let create = json!({"name": "s", "resourceArns": [PARAMETER]});
+    let invite = json!({"resourceShareArn": test.share(OTHER_ACCOUNT), "principals": ["777788889999"]});
     let allow = |actions: &str| {
         format!(
             r#"{{"Version": "2012-10-17", "Statement": {{"Effect": "Allow", "Action": {actions}, "Resource": "*"}}}}"#
@@ -196,11 +197,17 @@ fn sharing_needs_the_right_to_change_the_resources_policy() {
         (r#"["ram:*", "ssm:PutResourcePolicy"]"#, Ok(())),
     ] {
         let ann = test.create_principal(ACCOUNT, "user/ann", &[&allow(actions)]);
-        assert_eq!(
-            test.ram(&test.call_by(&ann), "CreateResourceShare", create.clone()).map(drop),
-            expected,
-            "{actions}"
-        );
+        for (operation, body) in [("CreateResourceShare", &create), ("AssociateResourceShare", &invite)] {
+            let answer = test.ram(&test.call_by(&ann), operation, body.clone());
+            assert_eq!(answer.map(drop), expected, "{operation} with {actions}");
+        }
+    }
+    // Under the default key, the parameter cannot be added to a share any more. It stays in this one.
+    let put = json!({"Name": "/a", "Value": "v", "Type": "SecureString", "Overwrite": true});
+    test.ssm(&test.call(ACCOUNT), "PutParameter", put).expect("put");
+    let bob = test.create_principal(ACCOUNT, "user/bob", &[&allow(r#""ram:*""#)]);
+    for (call, expected) in [(test.call_by(&bob), Err("AccessDeniedException")), (test.call(ACCOUNT), Ok(()))] {
+        assert_eq!(test.ram(&call, "AssociateResourceShare", invite.clone()).map(drop), expected);
     }
 }
 
