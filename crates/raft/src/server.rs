@@ -22,9 +22,9 @@ use std::collections::VecDeque;
 use std::convert::Infallible;
 use std::error::Error;
 use std::io;
-use std::net::SocketAddr;
+use std::net::{IpAddr, SocketAddr};
 use std::pin::pin;
-use std::sync::{Arc, OnceLock};
+use std::sync::{Arc, Mutex, OnceLock, PoisonError};
 use std::time::Duration;
 use tokio::net::TcpListener;
 use tokio::sync::Semaphore;
@@ -101,7 +101,7 @@ pub fn serve_listener(
         open_paths: extra.open_paths,
         other_clusters_paths: extra.other_clusters_paths,
         members: Arc::new(Semaphore::new(CONNECTIONS_MAX)),
-        unauthenticated: Arc::new(Semaphore::new(UNAUTHENTICATED_CONNECTIONS_MAX)),
+        unauthenticated: Arc::default(),
         shutdown,
     };
     Box::pin(port.accept_from(door))
@@ -115,8 +115,7 @@ struct Port {
     other_clusters_paths: &'static [&'static str],
     /// Slots for connections of members and of other clusters.
     members: Arc<Semaphore>,
-    /// Slots for connections without a certificate.
-    unauthenticated: Arc<Semaphore>,
+    unauthenticated: Arc<Mutex<Unauthenticated>>,
     shutdown: CancellationToken,
 }
 
@@ -150,25 +149,30 @@ impl Port {
                 return;
             }
         };
-        let is_known = matches!(caller.status(), CallerStatus::Member(_) | CallerStatus::OtherCluster);
-        let places = if is_known { &self.members } else { &self.unauthenticated };
-        let Ok(place) = Arc::clone(places).try_acquire_owned() else {
-            return refused(if is_known { "too_many" } else { "too_many_unauthenticated" });
-        };
-        tokio::spawn(async move {
-            let served = match is_known {
-                true => self.serve(stream, (caller, from), member_limits()).await,
-                false => {
-                    timeout(UNAUTHENTICATED_TIME_MAX, self.serve(stream, (caller, from), unauthenticated_limits()))
-                        .await
-                        .unwrap_or_else(|_| Err("a connection without a certificate is closed after a while".into()))
-                }
-            };
+        let ended = move |served: Result<(), BoxError>| {
             if let Err(error) = served {
                 tracing::debug!(%from, %error, "a peer's connection ended");
             }
-            drop(place);
+        };
+        if matches!(caller.status(), CallerStatus::Member(_) | CallerStatus::OtherCluster) {
+            let Ok(place) = Arc::clone(&self.members).try_acquire_owned() else { return refused("too_many") };
+            tokio::spawn(async move {
+                ended(self.serve(stream, (caller, from), member_limits()).await);
+                drop(place);
+            });
+            return;
+        }
+        let connections = Arc::clone(&self.unauthenticated);
+        let connection = tokio::spawn(async move {
+            let served =
+                timeout(UNAUTHENTICATED_TIME_MAX, self.serve(stream, (caller, from), unauthenticated_limits()));
+            ended(
+                served
+                    .await
+                    .unwrap_or_else(|_| Err("a connection without a certificate is closed after a while".into())),
+            );
         });
+        connections.lock().unwrap_or_else(PoisonError::into_inner).add(from.ip(), connection.abort_handle());
     }
 
     async fn serve(&self, stream: Connection, caller: (Caller, SocketAddr), limits: Http2) -> Result<(), BoxError> {
@@ -242,6 +246,26 @@ impl Handshakes {
     }
 }
 
+/// Connections without a member's certificate, oldest first. Beyond the limit, the address with the most connections loses its oldest
+/// one, so that one stranger cannot keep nodes from joining.
+#[derive(Default)]
+struct Unauthenticated(Vec<(IpAddr, AbortHandle)>);
+
+impl Unauthenticated {
+    fn add(&mut self, from: IpAddr, connection: AbortHandle) {
+        self.0.retain(|(_, other)| !other.is_finished());
+        self.0.push((from, connection));
+        if self.0.len() <= UNAUTHENTICATED_CONNECTIONS_MAX {
+            return;
+        }
+        let of_address = |at: &usize| self.0.iter().filter(|(address, _)| *address == self.0[*at].0).count();
+        // Of equal elements, `max_by_key` returns the last.
+        let oldest = (0..self.0.len()).rev().max_by_key(of_address).expect("the list is full");
+        self.0.remove(oldest).1.abort();
+        refused("too_many_unauthenticated");
+    }
+}
+
 fn refused(reason: &'static str) {
     metrics::counter!("lockstep_raft_peers_refused_total", "reason" => reason).increment(1);
 }
@@ -275,4 +299,23 @@ fn passing(error: &io::Error) -> bool {
     use io::ErrorKind as K;
     matches!(error.kind(), K::ConnectionAborted | K::ConnectionReset | K::Interrupted | K::OutOfMemory)
         || error.raw_os_error().is_some_and(|code| [23, 24].contains(&code)) // ENFILE, EMFILE
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+
+    #[tokio::test]
+    async fn a_stranger_with_many_connections_displaces_only_its_own() {
+        let (node, stranger) = (IpAddr::from([127, 0, 0, 1]), IpAddr::from([127, 0, 0, 2]));
+        let (mut connections, mut tasks) = (Unauthenticated::default(), Vec::new());
+        for from in [node].into_iter().chain([stranger; UNAUTHENTICATED_CONNECTIONS_MAX]).chain([node]) {
+            let task = tokio::spawn(std::future::pending::<()>());
+            connections.add(from, task.abort_handle());
+            tasks.push(task);
+        }
+        tokio::task::yield_now().await;
+        let closed: Vec<_> = (0..tasks.len()).filter(|at| tasks[*at].is_finished()).collect();
+        assert_eq!(closed, [1, 2]);
+    }
 }
