@@ -39,7 +39,10 @@ pub(crate) fn refused(refused: &Refusal) -> String {
              member: lockstep server --init prints one again"
                 .to_owned()
         }
-        refusal::NAME_TAKEN => format!("a node named {named} belongs to the cluster; remove it first"),
+        refusal::NAME_TAKEN => format!(
+            "a node named {named} belongs to the cluster. Give this one another name and zone in its configuration, or take that \
+             node's place with a token of `lockstep operator replace`"
+        ),
         refusal::NO_SUCH_NODE => format!("there is no node {named}"),
         refusal::PLACE_TAKEN => {
             let by = refused.args.get(1).map_or("", String::as_str);

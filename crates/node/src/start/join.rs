@@ -102,18 +102,18 @@ async fn request_admission(
         client_address: config.listen.clients.to_string(),
         feature_level: feature_level::newest(),
     };
-    let mut last = NodeError::Refused("the token names no peer".to_owned());
+    let (mut refused, mut unreached) = (None, NodeError::Refused("the token names no peer".to_owned()));
     for address in &token.peers {
-        let admitted = match dial(address, ANY_MEMBER, tls.clone()).await {
-            Ok(mut peer) => admit(&mut peer, address, token, &request, clock).await,
-            Err(cause) => Err(explain_clock(cause, clock.now())),
-        };
-        match admitted {
-            Ok(response) => return Ok((address.clone(), response)),
-            Err(cause) => last = cause,
+        match dial(address, ANY_MEMBER, tls.clone()).await {
+            Ok(mut peer) => match admit(&mut peer, address, token, &request, clock).await {
+                Ok(response) => return Ok((address.clone(), response)),
+                Err(cause) => refused = Some(cause),
+            },
+            Err(cause) => unreached = explain_clock(cause, clock.now()),
         }
     }
-    Err(last)
+    // A member that is down is not the reason if another one has answered.
+    Err(refused.unwrap_or(unreached))
 }
 
 /// Tries the secrets of the token one after the other: some may have admitted other nodes.
