@@ -50,11 +50,15 @@ async fn the_last_node_continues_the_cluster_and_the_lost_ones_are_refused() -> 
     let reason = status.reason.context("a reason")?;
     ensure!(["no leader is known", "no majority of the voters answers"].contains(&reason.as_str()), "{reason}");
 
+    let saved_before = cluster.operator(last, &["backup", "list"])?["backups"].as_array().context("backups")?.len();
     let recovered = cluster.operator(last, &["recover", "--yes"])?;
     ensure!(recovered["incarnation_id"].as_str().is_some_and(|id| id.len() == 32), "{recovered}");
     let moment = backup["saved_at"].as_str().context("a time")?;
     let found = cluster.operator(last, &["restore", "--parameter", "/before", "--at", moment])?;
     ensure!(found["resources"][0]["outcome"] == "unchanged", "a backup from before the recovery: {found}");
+    until("the recovered cluster has its own backup", TIMEOUT, || {
+        (cluster.operator(last, &["backup", "list"]).ok()?["backups"].as_array()?.len() > saved_before).then_some(())
+    })?;
     cluster.retire(leader);
     cluster.retire(paused);
     for number in [3, 4] {

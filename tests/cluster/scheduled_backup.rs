@@ -152,7 +152,14 @@ async fn the_pages_commands_bring_back_a_secret_a_parameter_a_key_and_everything
     restored.kill(0)?;
     let moment = last["saved_at"].as_str().context("a time")?;
     let again = restore_everything(&cluster, &options, &["--at", moment])?;
-    check(&again.client(0), "second", &key, blob).await
+    check(&again.client(0), "second", &key, blob).await?;
+    run(&again, 0, &now)?;
+    // The abandoned cluster comes back. Its backups must not become those that the next restore finds.
+    restored.run(0)?;
+    restored.wait_ready(0)?;
+    let told = run(&restored, 0, &now).err().context("two clusters share the bucket")?;
+    ensure!(format!("{told:#}").contains("was restored or recovered from this one"), "{told:#}");
+    run(&again, 0, &now).map(drop)
 }
 
 /// A node without `[backup]` saves none when it leads, and reports that.

@@ -126,7 +126,9 @@ pub(super) fn restored(made: &RestoreSnapshotResponse) -> Answer {
         "applied": made.applied,
         "chain": made.chain,
     });
-    Answer::fields(document, "The credentials of the saved cluster work here. Further nodes join by token.")
+    let explanation = "The credentials of the saved cluster work here. Further nodes join by token. Empty the data folders of the \
+                       former nodes before they start again: they would be a second cluster with the same keys.";
+    Answer::fields(document, explanation)
 }
 
 fn described(found: &Inspection) -> Value {

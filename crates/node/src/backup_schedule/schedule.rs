@@ -23,6 +23,10 @@ use tokio::time::{Instant, sleep};
 /// A follower reports its failure after as many in a row.
 const FOLLOWER_FAILURES: u32 = 3;
 
+/// The failure of a cluster whose nodes came back after a restore or a recovery. A later restore would return its state otherwise.
+const SUPERSEDED: &str =
+    "another cluster was restored or recovered from this one, and uses the bucket. Only one of them may run";
+
 struct Schedule {
     member: Arc<Member>,
     /// Without a folder: each incarnation has its own.
@@ -141,7 +145,9 @@ impl Schedule {
         if let Some(last) = last.filter(|last| last.drilled_at == 0) {
             return self.drill(last).await;
         }
-        if last.is_none_or(|last| last.saved_at + millis(self.every) <= now || last.saved_at < state.asked_at) {
+        let is_due = |last: &BackupRecord| last.saved_at + millis(self.every) <= now || last.saved_at < state.asked_at;
+        // A recovered cluster claims the bucket at once, before its lost nodes can come back.
+        if last.is_none_or(|last| is_due(last) || last.folder != folder(&self.member)) {
             return self.save(last, now.max(state.asked_at)).await;
         }
         Ok(())
@@ -201,11 +207,16 @@ impl Schedule {
         let (cluster_id, found) = (self.member.cluster().to_string(), self.bucket.index().await?);
         if let Some(other) = found.as_ref().filter(|index| index.cluster_id != cluster_id) {
             return Err(format!(
-                "the bucket has the backups of cluster {}; use another one, or delete them",
+                "the bucket has the backups of cluster {}. Restore that cluster to an empty node, or use another bucket",
                 other.cluster_id
             ));
         }
         let (folder, members) = (folder(&self.member), self.member.node.members());
+        let has_saved = catalogue::backups(&self.member.node.local()).iter().any(|one| one.folder == folder);
+        let is_listed = |index: &Index| index.former.iter().any(|former| former.folder == folder);
+        if found.as_ref().is_some_and(|index| index.folder != folder && (has_saved || is_listed(index))) {
+            return Err(SUPERSEDED.to_owned());
+        }
         let mut nodes: Vec<String> = members.into_iter().map(|member| member.name).collect();
         nodes.sort();
         let (mut former, mut useless) = (Vec::new(), None);
