@@ -240,6 +240,14 @@ groups:
           summary: "no backup of the last day is complete"
           runbook: "https://lockstep.example:8443/console/deploy/runbook.md#backups-fail"
 
+      - alert: LockstepBackupFails
+        expr: sum by (job) (increase(lockstep_backup_failures_total[5m])) > 0
+        for: 30m
+        labels: { severity: warning }
+        annotations:
+          summary: "a node cannot save a backup, or does not find the last one"
+          runbook: "https://lockstep.example:8443/console/deploy/runbook.md#backups-fail"
+
       - alert: LockstepBackupUseless
         expr: max by (job) (lockstep_backup_drill_failed) == 1
         labels: { severity: critical }

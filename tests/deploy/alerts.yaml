@@ -165,3 +165,16 @@ tests:
         eval_time: 180m
         exp_samples:
           - { labels: '{alertname="LockstepBackupOld", severity="warning"}', value: 1 }
+
+  # A failure of ten minutes, and then one that lasts.
+  - name: a backup cannot be saved
+    interval: 1m
+    input_series:
+      - { series: 'up{job="lockstep",instance="a",zone="a"}', values: 1x100 }
+      - { series: 'lockstep_backup_failures_total{job="lockstep",instance="a",zone="a"}', values: 0+5x10 50x9 55+5x80 }
+    promql_expr_test:
+      - { expr: 'count by (alertname) (ALERTS{alertstate="firing"})', eval_time: 45m, exp_samples: [] }
+      - expr: count by (alertname, severity) (ALERTS{alertstate="firing"})
+        eval_time: 55m
+        exp_samples:
+          - { labels: '{alertname="LockstepBackupFails", severity="warning"}', value: 1 }

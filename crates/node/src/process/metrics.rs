@@ -48,6 +48,7 @@ pub(crate) fn recorder() -> PrometheusHandle {
             .expect("nobody else in this process records metrics");
         // Prometheus sees an increase only from a known value.
         metrics::counter!("lockstep_panics_total").increment(0);
+        metrics::counter!("lockstep_backup_failures_total").increment(0);
         recorder
     };
     RECORDER.get_or_init(install).clone()
