@@ -163,7 +163,7 @@ impl Supervisor {
 
     /// Why this node has no member, and what to do.
     pub(crate) fn without_member(&self) -> String {
-        let empty = || "this node belongs to no cluster; use init or join".to_owned();
+        let empty = || "this node belongs to no cluster; use init, join or restore".to_owned();
         self.start_failure().map_or_else(empty, |failure| failure.reason())
     }
 

@@ -7,7 +7,7 @@ use crate::output::{note, print};
 use anyhow::{Result, bail};
 use node::admin::AdminClient;
 use node::v1::{CreateJoinTokenRequest, InitRequest, JoinRequest, Membership, Phase, StatusRequest, StatusResponse};
-use node::{Config, JoinToken};
+use node::{Config, JoinToken, SealConfig};
 use std::path::Path;
 use std::time::Duration;
 use tokio::time::{Instant, sleep};
@@ -92,6 +92,7 @@ async fn init(node: &mut AdminClient, arguments: &Server, config: &Config) -> Re
     note(&format!("This is node {} of the cluster. Run this on {machines}, within an hour:\n", membership.node_id));
     let install = if arguments.install { " --install" } else { "" };
     print(&format!("lockstep server{install} --join {token}"))?;
+    remind_of_seal_keys(config);
     let data = config.data_dir.display();
     note(&format!(
         "\nAn access key for account {account}:\n\n\
@@ -129,8 +130,20 @@ async fn join(node: &mut AdminClient, path: &Path, config: &Config, token: &str)
             membership.node_id,
             membership.members.len()
         ));
+        remind_of_seal_keys(config);
     }
     Ok(())
+}
+
+fn remind_of_seal_keys(config: &Config) {
+    for seal in config.seal.iter() {
+        if let SealConfig::File { path } = seal {
+            note(&format!(
+                "\nKeep a copy of {} in another place. It opens this node's data and the backups.",
+                path.display()
+            ));
+        }
+    }
 }
 
 /// Returns the node's status once it is empty, or a member that knows its cluster.

@@ -60,10 +60,12 @@ pub(crate) async fn restore_resources(
         Wanted::All => return moments.restore_all().await.map_err(NodeError::Refused),
     };
     moments.record(kind, name, &outcome).map_err(NodeError::Refused)?;
-    let from = super::time(moments.saved_at.as_millis());
+    let (account, from) = (&moments.account, super::time(moments.saved_at.as_millis()));
     let refused = |cause: String| {
         let cause = cause.trim_end_matches('.');
-        format!("{kind} {name}, from the backup of {from}: {cause}. For an earlier one, use --at")
+        format!(
+            "{kind} {name} of account {account}, from the backup of {from}: {cause}. --account and --at choose others"
+        )
     };
     let outcome = outcome.map_err(|cause| NodeError::Refused(refused(cause)))?;
     Ok(vec![restored(kind, name, Ok(outcome))])
