@@ -52,7 +52,7 @@ impl Place {
     }
 
     fn init(&self) -> Result<(Started, String)> {
-        let mut started = self.start(&["--init", "--region", "eu-central-1"], &[])?;
+        let mut started = self.start(&["--init", "--region", "eu-central-1", "--account", "444455556666"], &[])?;
         let token = until("the command for other machines", TIMEOUT, || started.token())?;
         ensure!(started.process.is_running(), "{}", started.said());
         let token = token.with_context(|| started.said())?;
@@ -90,9 +90,11 @@ fn every_step_can_be_repeated_and_every_failure_says_what_to_do() -> Result<()> 
 
     // A port in use: the command is repeated once it is free.
     let taken = TcpListener::bind(format!("{}:8443", a.address))?;
-    let said = a.ends(&["--init", "--region", "eu-central-1"], &[], false)?;
+    let said = a.ends(&["--init", "--region", "eu-central-1", "--account", "444455556666"], &[], false)?;
     ensure!(said.contains("a port is in use; end the program") && said.contains("lockstep.toml"), "{said}");
     drop(taken);
+    let said = a.ends(&["--init"], &[], false)?;
+    ensure!(said.contains("this node is empty. To create a new cluster, name its account"), "{said}");
     let (_first, token) = a.init()?;
 
     // A wrong clock, by 1,798 seconds and by two days. The token stays valid. A slow answer makes the difference some seconds shorter.
@@ -119,11 +121,19 @@ fn every_step_can_be_repeated_and_every_failure_says_what_to_do() -> Result<()> 
     // Every command again.
     let said = a.ends(&["--init", "--region", "eu-central-1"], &[], true)?;
     ensure!(said.contains("belongs to a cluster already") && said.contains("lockstep server --join "), "{said}");
-    ensure!(said.contains("credential create --account 000000000000 "), "{said}");
+    ensure!(said.contains("credential create --account 444455556666 "), "{said}");
     let said = a.ends(&["--init", "--region", "eu-central-1", "--account", "111122223333"], &[], false)?;
-    ensure!(said.contains("a cluster with the account 000000000000 already"), "{said}");
+    ensure!(said.contains("a cluster with the account 444455556666 already"), "{said}");
     let said = b.ends(&["--join", &token], &[], true)?;
     ensure!(said.contains("belongs to the cluster already"), "{said}");
+
+    // A name that is taken. The last member that the token names does not answer.
+    let line = a.ends(&["--init"], &[], true)?;
+    let later = line.lines().find_map(|line| line.strip_prefix("lockstep server --join ")).context("a token")?;
+    third.process.kill()?;
+    let twin = Place { name: "zone-a", ..place("zone-e") };
+    let said = twin.ends(&["--join", later], &[], false)?;
+    ensure!(said.contains("a node named zone-a belongs to the cluster"), "{said}");
 
     // A token that is used up, and one that is damaged.
     let said = d.ends(&["--join", &token], &[], false)?;
@@ -145,7 +155,6 @@ fn every_step_can_be_repeated_and_every_failure_says_what_to_do() -> Result<()> 
     // It does not bring a removed node back.
     let data = a.folder.join("data").display().to_string();
     lockstep(&["operator", "remove", "3", "--node", &data, "--output", "json"])?;
-    third.process.kill()?;
     let said = c.ends(&["--join", &token], &[], false)?;
     ensure!(said.contains("was removed from its cluster. Stop it, empty its data folder"), "{said}");
     Ok(())

@@ -4,7 +4,7 @@ use super::files;
 use crate::cli::{Machine, Server};
 use crate::operator::refused;
 use crate::output::{note, print};
-use anyhow::{Result, bail};
+use anyhow::{Context as _, Result, bail};
 use node::admin::AdminClient;
 use node::v1::{CreateJoinTokenRequest, InitRequest, JoinRequest, Membership, Phase, StatusRequest, StatusResponse};
 use node::{Config, JoinToken, SealConfig};
@@ -16,8 +16,6 @@ use tokio::time::{Instant, sleep};
 const STARTS_WITHIN: Duration = Duration::from_secs(60);
 /// Pause between two looks at the node.
 const LOOKS_EVERY: Duration = Duration::from_millis(100);
-/// The default account of a cluster.
-const ACCOUNT: &str = "000000000000";
 
 /// Initializes the node as requested on the command line.
 ///
@@ -66,7 +64,9 @@ async fn init(node: &mut AdminClient, arguments: &Server, config: &Config) -> Re
     let Machine { account: given, nodes, .. } = &arguments.machine;
     let account = match settled(node).await?.membership {
         None => {
-            let account = given.clone().unwrap_or_else(|| ACCOUNT.to_owned());
+            // Without an account, the operator expects a cluster: one that was restored or recovered.
+            let advice = "this node is empty. To create a new cluster, name its account: --account 111122223333";
+            let account = given.clone().context(advice)?;
             let request = InitRequest { account: account.clone(), without_credential: true, ..InitRequest::default() };
             node.init(request).await.map_err(refused)?;
             account
