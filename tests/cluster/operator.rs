@@ -4,8 +4,12 @@ use anyhow::{Context as _, Result, ensure};
 use proto::kms::v1::{CreateKeyRequest, EncryptRequest, ListKeysRequest};
 use rustix::process::Signal;
 use serde_json::{Value, json};
+use std::collections::BTreeSet;
+use std::process::Command;
 use std::time::{Duration, Instant};
-use tests::{Cluster, Dev, Options, lockstep, metrics, revoke_under_load, series, until, until_async};
+use tests::{
+    ACCOUNT, Cluster, Dev, Options, lockstep, metrics, program, revoke_under_load, series, until, until_async,
+};
 use tonic::Code;
 
 #[tokio::test(flavor = "multi_thread")]
@@ -35,6 +39,7 @@ async fn a_disabled_access_key_is_refused_by_every_node_at_once() -> Result<()> 
 
 #[tokio::test(flavor = "multi_thread")]
 async fn an_account_gets_its_first_users() -> Result<()> {
+    const MISTYPED: &str = "111122223334";
     let cluster = Cluster::start_with(Options { nodes: 1, ..Options::default() })?;
     let text = |document: &serde_json::Value, name: &str| document[name].as_str().unwrap_or_default().to_owned();
     let account = text(&cluster.operator(0, &["account", "create"])?, "account");
@@ -47,6 +52,23 @@ async fn an_account_gets_its_first_users() -> Result<()> {
         ensure!(refused == expected, "{options:?}: {refused:?}");
     }
     ensure!(cluster.operator(0, &["user", "create", "Ann", "--account", &account]).is_err(), "the name is taken");
+
+    let made = cluster.operator(0, &["user", "create", "ann"])?;
+    ensure!(made["account"] == ACCOUNT, "the default is not the cluster's account: {}", made["account"]);
+    for (account, is_new) in [(account.as_str(), false), (MISTYPED, true)] {
+        let mut command = Command::new(program());
+        command
+            .args(["operator", "user", "create", "cat", "--account", account, "--node"])
+            .arg(&cluster.zones()[0].data);
+        let said = String::from_utf8(command.output()?.stderr)?;
+        ensure!(said.contains("is an access key") && said.contains("was unknown") == is_new, "{said}");
+    }
+    let listed = cluster.operator(0, &["account", "list"])?;
+    ensure!(listed["accounts"] == json!(BTreeSet::from([ACCOUNT, MISTYPED, &account])), "{listed}");
+    ensure!(
+        cluster.operator(0, &["quota", "--account", ACCOUNT, "profile", "aws"]).is_err(),
+        "a profile is for all accounts"
+    );
     Ok(())
 }
 

@@ -463,7 +463,7 @@ impl Operator {
         let makes_credential = matches!(
             self.task,
             Task::Init { dev: false, .. }
-                | Task::Account { .. }
+                | Task::Account { task: AccountTask::Create }
                 | Task::User { .. }
                 | Task::Credential { task: CredentialTask::Create { .. } }
         );
@@ -512,7 +512,7 @@ pub enum Task {
         #[arg(long)]
         token_file: Option<PathBuf>,
     },
-    /// Creates accounts.
+    /// Creates and lists accounts.
     Account {
         #[command(subcommand)]
         task: AccountTask,
@@ -529,7 +529,7 @@ pub enum Task {
     },
     /// Shows an account's quotas and its use of them, or sets quotas.
     Quota {
-        /// The account, twelve digits. The default is 000000000000.
+        /// The account, twelve digits. The default is the one with which the cluster was made.
         #[arg(long)]
         account: Option<String>,
         #[command(subcommand)]
@@ -653,6 +653,8 @@ pub enum SealTask {
 pub enum AccountTask {
     /// Creates an account with a new number, and an access key for its root user. Prints the secret once.
     Create,
+    /// Lists the accounts that have had an access key or a policy.
+    List,
 }
 
 #[derive(Subcommand)]
@@ -667,9 +669,9 @@ pub enum UserTask {
     Create {
         /// The name.
         name: String,
-        /// The account, twelve digits.
-        #[arg(long, default_value = "000000000000")]
-        account: String,
+        /// The account, twelve digits. The default is the one with which the cluster was made.
+        #[arg(long)]
+        account: Option<String>,
         /// Attaches the policy AdministratorAccess. By default, the new user has no rights.
         #[arg(long)]
         admin: bool,
@@ -680,15 +682,15 @@ pub enum UserTask {
 pub enum CredentialTask {
     /// Creates an access key for the root user of an account. Prints the secret once.
     Create {
-        /// The account, twelve digits.
-        #[arg(long, default_value = "000000000000")]
-        account: String,
+        /// The account, twelve digits. The default is the one with which the cluster was made.
+        #[arg(long)]
+        account: Option<String>,
     },
     /// Lists the access keys of an account's root user, without their secrets.
     List {
-        /// The account, twelve digits.
-        #[arg(long, default_value = "000000000000")]
-        account: String,
+        /// The account, twelve digits. The default is the one with which the cluster was made.
+        #[arg(long)]
+        account: Option<String>,
     },
     /// Disables an access key on every node at once. This is the first step after a leak.
     Disable {

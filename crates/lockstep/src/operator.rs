@@ -1,5 +1,6 @@
 //! `lockstep operator`: commands for the owner of a node's data folder. They use the admin socket in that folder.
 
+mod account;
 mod answer;
 mod backup;
 mod credential;
@@ -13,6 +14,7 @@ mod upgrade;
 use crate::cli::{AccountTask, Operator, SealTask, SnapshotTask, Task, UpgradeTask, UserTask};
 use crate::output::note;
 use crate::status::{operated, operated_regions};
+use account::Account;
 use answer::Answer;
 use anyhow::{Context as _, Result, anyhow, bail};
 use node::admin::AdminClient;
@@ -73,8 +75,10 @@ async fn ask(socket: &Path, task: &Task) -> Result<Answer> {
             Ok(Answer::value(json!({ "cluster_id": cluster_id, "node_id": node_id }), node_id, explanation))
         }
         Task::Account { task: AccountTask::Create } => credential::create(&mut node, "").await,
+        Task::Account { task: AccountTask::List } => account::list(&mut node).await,
         Task::User { task: UserTask::Create { name, account, admin } } => {
-            credential::create_user(&mut node, account, name, *admin).await
+            let account = Account::choose(&mut node, account.as_deref()).await?;
+            Ok(account.warn_if_new(credential::create_user(&mut node, &account.id, name, *admin).await?))
         }
         Task::Credential { task } => credential::run(&mut node, task).await,
         Task::Quota { account, task } => quota::run(&mut node, account.as_deref(), task.as_ref()).await,

@@ -1,5 +1,6 @@
 //! `lockstep operator credential`: the access keys of root users.
 
+use super::account::Account;
 use super::answer::Answer;
 use super::refused;
 use crate::cli::CredentialTask;
@@ -18,11 +19,15 @@ pub(super) const SHOWN_ONCE: &str = "The secret access key is shown only once. K
 /// Runs one task.
 pub(super) async fn run(node: &mut AdminClient, task: &CredentialTask) -> Result<Answer> {
     match task {
-        CredentialTask::Create { account } => create(node, account).await,
+        CredentialTask::Create { account } => {
+            let account = Account::choose(node, account.as_deref()).await?;
+            Ok(account.warn_if_new(create(node, &account.id).await?))
+        }
         CredentialTask::List { account } => {
-            let request = ListCredentialsRequest { account: account.clone() };
+            let account = Account::choose(node, account.as_deref()).await?;
+            let request = ListCredentialsRequest { account: account.id.clone() };
             let listed = node.list_credentials(request).await.map_err(refused)?.into_inner().credentials;
-            Ok(list(account, &listed))
+            Ok(account.warn_if_new(list(&account.id, &listed)))
         }
         CredentialTask::Disable { access_key_id } => {
             change(node, access_key_id, CredentialChange::Disable, "disabled").await
@@ -40,8 +45,7 @@ pub(super) async fn run(node: &mut AdminClient, task: &CredentialTask) -> Result
 pub(super) async fn create(node: &mut AdminClient, account: &str) -> Result<Answer> {
     let request = CreateRootCredentialRequest { account: account.to_owned() };
     let made = node.create_root_credential(request).await.map_err(refused)?.into_inner();
-    let made = made.credential.context("the node sent no credential")?;
-    Ok(Answer::fields(document(&made), SHOWN_ONCE))
+    shown(made.credential)
 }
 
 /// Creates a user with an access key.
@@ -49,8 +53,13 @@ pub(super) async fn create_user(node: &mut AdminClient, account: &str, name: &st
     let (account, name) = (account.to_owned(), name.to_owned());
     let request = CreateUserRequest { account, name, is_administrator: is_admin };
     let made = node.create_user(request).await.map_err(refused)?.into_inner();
-    let made = made.credential.context("the node sent no credential")?;
-    Ok(Answer::fields(document(&made), SHOWN_ONCE))
+    shown(made.credential)
+}
+
+/// The answer with a new access key. Its explanation names the account, because `--output env` does not.
+fn shown(made: Option<Credential>) -> Result<Answer> {
+    let made = made.context("the node sent no credential")?;
+    Ok(Answer::fields(document(&made), format!("This is an access key of account {}. {SHOWN_ONCE}", made.account)))
 }
 
 /// Returns a new access key as a document.

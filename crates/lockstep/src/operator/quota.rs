@@ -1,32 +1,37 @@
 //! `lockstep operator quota`: an account's quotas and its use of them.
 
+use super::account::Account;
 use super::answer::Answer;
 use super::refused;
 use crate::cli::QuotaTask;
 use crate::output::table;
-use anyhow::{Result, bail};
+use anyhow::{Result, ensure};
 use node::admin::AdminClient;
 use node::v1::{ListQuotasRequest, ListQuotasResponse, SetQuotaProfileRequest, SetQuotaRequest};
 use serde_json::{Value, json};
 
-/// The default account.
-const ACCOUNT_DEFAULT: &str = "000000000000";
-
 /// Runs one task, or shows the quotas of `account`.
 pub(super) async fn run(node: &mut AdminClient, account: Option<&str>, task: Option<&QuotaTask>) -> Result<Answer> {
-    let account = shown(account, task)?;
+    // An operator could take an account before a task for the account of the task.
+    ensure!(
+        account.is_none() || task.is_none(),
+        "--account belongs after set or reset; a profile applies to all accounts"
+    );
     match task {
         None => {
-            let request = ListQuotasRequest { account: account.to_owned() };
-            let document = document(account, &node.list_quotas(request).await.map_err(refused)?.into_inner());
+            let account = Account::choose(node, account).await?;
+            let request = ListQuotasRequest { account: account.id.clone() };
+            let document = document(&account.id, &node.list_quotas(request).await.map_err(refused)?.into_inner());
             let columns = columns(&document);
-            Ok(Answer::value(document, columns, ""))
+            Ok(account.warn_if_new(Answer::value(document, columns, "")))
         }
         Some(QuotaTask::Set { account, name, number }) => {
+            let chosen = Account::choose(node, Some(account)).await?;
             let request = SetQuotaRequest { account: account.clone(), name: name.clone(), limit: Some(*number) };
             node.set_quota(request).await.map_err(refused)?;
             let explanation = format!("Account {account} may have {number} of {name} from now on.");
-            Ok(Answer::done(json!({ "account": account, "quota": name, "limit": number }), explanation))
+            Ok(chosen
+                .warn_if_new(Answer::done(json!({ "account": account, "quota": name, "limit": number }), explanation)))
         }
         Some(QuotaTask::Reset { account, name }) => {
             let request = SetQuotaRequest { account: account.clone(), name: name.clone(), limit: None };
@@ -40,14 +45,6 @@ pub(super) async fn run(node: &mut AdminClient, account: Option<&str>, task: Opt
             Ok(Answer::done(json!({ "profile": profile }), explanation))
         }
     }
-}
-
-/// Returns the account to show. An account before a task is refused, because a user could take it for the account of the task.
-fn shown<'a>(account: Option<&'a str>, task: Option<&QuotaTask>) -> Result<&'a str> {
-    if account.is_some() && task.is_some() {
-        bail!("--account belongs after set or reset; a profile applies to all accounts");
-    }
-    Ok(account.unwrap_or(ACCOUNT_DEFAULT))
 }
 
 fn document(account: &str, listed: &ListQuotasResponse) -> Value {
@@ -75,19 +72,6 @@ fn columns(document: &Value) -> String {
 mod tests {
     use super::*;
     use node::v1::QuotaStanding;
-
-    #[test]
-    fn an_account_that_a_task_does_not_look_at_is_refused() {
-        let profile = QuotaTask::Profile { profile: "aws".to_owned() };
-        for (account, task, expected) in [
-            (None, None, Some(ACCOUNT_DEFAULT)),
-            (Some("111122223333"), None, Some("111122223333")),
-            (None, Some(&profile), Some(ACCOUNT_DEFAULT)),
-            (Some("111122223333"), Some(&profile), None),
-        ] {
-            assert_eq!(shown(account, task).ok(), expected);
-        }
-    }
 
     #[test]
     fn people_see_use_limit_and_who_set_it() {

@@ -1,10 +1,11 @@
-//! Access keys of accounts' roots, for the operator.
+//! Accounts and the access keys of their roots, for the operator.
 
 use crate::NodeError;
 use crate::member::Member;
-use crate::messages::v1::{CreateUserRequest, Credential, CredentialChange, ListedCredential};
+use crate::messages::v1::{CreateUserRequest, Credential, CredentialChange, ListAccountsResponse, ListedCredential};
 use iam::{CredentialStatus, IamError, RootCredential};
-use replica::AccountId;
+use replica::{AccountId, ProposeError, Replica as _, access_version, cluster};
+use std::collections::BTreeSet;
 use std::error::Error as _;
 use std::ops::Range;
 
@@ -32,6 +33,15 @@ impl Member {
                 return Ok(account);
             }
         }
+    }
+
+    /// The accounts of the cluster.
+    pub(crate) async fn list_accounts(&self) -> Result<ListAccountsResponse, NodeError> {
+        let view = self.node.read().await.map_err(ProposeError::from)?;
+        let first = cluster::record(&*view).unwrap_or_default().default_account;
+        let known = access_version::accounts(&*view).into_iter().map(|account| account.to_string());
+        let accounts: BTreeSet<String> = known.chain([first.clone()]).collect();
+        Ok(ListAccountsResponse { first, accounts: accounts.into_iter().collect(), dev: self.identity.dev })
     }
 
     /// Makes a user of an account with an access key.

@@ -8,16 +8,16 @@ use crate::messages::v1::{
     CreateJoinTokenResponse, CreateRootCredentialRequest, CreateRootCredentialResponse, CreateUserRequest,
     CreateUserResponse, ExplainDenialRequest, ExplainDenialResponse, FollowEventsRequest, FollowEventsResponse,
     FollowRegionRequestsRequest, FollowRegionRequestsResponse, GiveShareRequest, GiveShareResponse, InitRequest,
-    InitResponse, JoinRequest, JoinResponse, ListBackupsRequest, ListBackupsResponse, ListCredentialsRequest,
-    ListCredentialsResponse, ListKeysRequest, ListKeysResponse, ListPeersRequest, ListPeersResponse, ListQuotasRequest,
-    ListQuotasResponse, ListSealsRequest, ListSealsResponse, ListUndeliveredEventsRequest,
-    ListUndeliveredEventsResponse, MakeToken, MigrateSealsRequest, MigrateSealsResponse, NodeRecord, RebuildRequest,
-    RebuildResponse, RecoverRequest, RecoverResponse, RemoveRequest, RemoveResponse, RenewNodeCertificateRequest,
-    RenewNodeCertificateResponse, RestoreBackupRequest, RestoreResourcesRequest, RestoreResourcesResponse,
-    RestoreSnapshotRequest, RestoreSnapshotResponse, RotateClusterCaRequest, RotateClusterCaResponse,
-    RotateKeyringRequest, RotateKeyringResponse, RunBackupRequest, RunBackupResponse, SaveSnapshotRequest,
-    SetQuotaProfileRequest, SetQuotaProfileResponse, SetQuotaRequest, SetQuotaResponse, ShredRequest, ShredResponse,
-    StatusRequest, StatusResponse, TransferRequest, TransferResponse,
+    InitResponse, JoinRequest, JoinResponse, ListAccountsRequest, ListAccountsResponse, ListBackupsRequest,
+    ListBackupsResponse, ListCredentialsRequest, ListCredentialsResponse, ListKeysRequest, ListKeysResponse,
+    ListPeersRequest, ListPeersResponse, ListQuotasRequest, ListQuotasResponse, ListSealsRequest, ListSealsResponse,
+    ListUndeliveredEventsRequest, ListUndeliveredEventsResponse, MakeToken, MigrateSealsRequest, MigrateSealsResponse,
+    NodeRecord, RebuildRequest, RebuildResponse, RecoverRequest, RecoverResponse, RemoveRequest, RemoveResponse,
+    RenewNodeCertificateRequest, RenewNodeCertificateResponse, RestoreBackupRequest, RestoreResourcesRequest,
+    RestoreResourcesResponse, RestoreSnapshotRequest, RestoreSnapshotResponse, RotateClusterCaRequest,
+    RotateClusterCaResponse, RotateKeyringRequest, RotateKeyringResponse, RunBackupRequest, RunBackupResponse,
+    SaveSnapshotRequest, SetQuotaProfileRequest, SetQuotaProfileResponse, SetQuotaRequest, SetQuotaResponse,
+    ShredRequest, ShredResponse, StatusRequest, StatusResponse, TransferRequest, TransferResponse,
 };
 use crate::peers::join_token::{self, JoinToken};
 use crate::start::bootstrap::BootstrapOptions;
@@ -139,6 +139,13 @@ impl AdminService for Admin {
     async fn create_user(&self, request: Request<CreateUserRequest>) -> Result<Response<CreateUserResponse>, Status> {
         let credential = self.member()?.create_user(request.get_ref()).await.map_err(refusal)?;
         Ok(Response::new(CreateUserResponse { credential: Some(credential) }))
+    }
+
+    async fn list_accounts(
+        &self,
+        _request: Request<ListAccountsRequest>,
+    ) -> Result<Response<ListAccountsResponse>, Status> {
+        Ok(Response::new(self.member()?.list_accounts().await.map_err(refusal)?))
     }
 
     async fn list_credentials(
