@@ -11,8 +11,9 @@ use proto::ssm::v1::{
 };
 use serde_json::Value;
 use std::path::{Path, PathBuf};
+use std::process::Command;
 use std::time::Duration;
-use tests::{Cluster, Options, checkout, lockstep, until};
+use tests::{Cluster, Options, checkout, lockstep, program, until};
 
 const SEAL: [u8; 32] = [7; 32];
 /// Time limit for each step, on a busy machine.
@@ -162,11 +163,17 @@ async fn the_pages_commands_bring_back_a_secret_a_parameter_a_key_and_everything
     run(&again, 0, &now).map(drop)
 }
 
-/// A node without `[backup]` saves none when it leads, and reports that.
+/// A node without `[backup]` is named by the status. It saves none when it leads, and reports that.
 fn lead_without_schedule(cluster: &mut Cluster, number: usize) -> Result<()> {
     let config = std::fs::read_to_string(&cluster.zones()[number].config)?;
     restart_with(cluster, number, &config.replace("[backup]\nbucket = \"backups\"\n", ""))?;
     let other = (number + 1) % 3;
+    until("the status names the difference", TIMEOUT, || {
+        let output =
+            Command::new(program()).args(["status", "--node"]).arg(&cluster.zones()[other].data).output().ok()?;
+        let said = String::from_utf8_lossy(&output.stdout);
+        (said.matches("All nodes need the same").count() == 1 && said.contains("the same `backup`")).then_some(())
+    })?;
     until("the leader has no schedule", TIMEOUT, || {
         // Another node may lead again before the backup begins.
         cluster.make_leader(number).ok()?;

@@ -1,5 +1,6 @@
 //! `lockstep status`: shows the status of nodes. A single node reports its whole cluster.
 
+mod mistakes;
 mod peers;
 mod spare;
 mod table;
@@ -8,10 +9,11 @@ use crate::cli;
 use crate::dev::{Layout, registry};
 use crate::output::{Output, note, say, say_json};
 use anyhow::{Context as _, Result, ensure};
+pub use mistakes::mistakes;
 use node::NodeError;
 use node::v1::{Membership, Phase, StatusRequest, StatusResponse};
 use serde::Serialize;
-use std::collections::BTreeSet;
+use std::collections::{BTreeMap, BTreeSet};
 use std::io::ErrorKind;
 use std::os::unix::net::UnixStream;
 use std::path::{Path, PathBuf};
@@ -91,6 +93,9 @@ pub struct NodeStatus {
     pub known_feature_level: Option<u32>,
     /// The Regions to which this Region sends changes.
     pub other_regions: Vec<OtherRegion>,
+    /// A hash of each option that all nodes need alike.
+    #[serde(skip)]
+    pub shared_options: BTreeMap<String, Vec<u8>>,
 }
 
 /// The replication lag of another Region.
@@ -238,6 +243,7 @@ fn describe(answer: StatusResponse) -> NodeStatus {
         version: Some(answer.version),
         disk_full: answer.disk_full,
         removed: answer.removed,
+        shared_options: answer.shared_options.into_iter().collect(),
         // Versions that do not name one know the first.
         known_feature_level: Some(answer.feature_level.max(1)),
         other_regions: answer.other_regions.into_iter().map(other_region).collect(),

@@ -39,8 +39,26 @@ use keystore::SecurityModule;
 use replica::Region;
 use rotators::{DatabaseRotator, WebhookRotator};
 use serde::{Deserialize, Serialize};
+use serde_json::Map;
 use std::path::{Path, PathBuf};
 use value::{absolute, is_url, label, value};
+
+/// Options that may differ between the nodes of a cluster.
+const OWN_OPTIONS: [&str; 13] = [
+    "name",
+    "zone",
+    "data_dir",
+    "buckets",
+    "public_parameters",
+    "listen",
+    "tls",
+    "seal",
+    "limits",
+    "process",
+    "log",
+    "traces",
+    "regions",
+];
 
 /// The file that `lockstep server --config` reads.
 #[derive(Debug, Clone, PartialEq, Eq, Serialize, Deserialize)]
@@ -159,6 +177,16 @@ impl Config {
         let text =
             std::fs::read_to_string(path).map_err(|cause| ConfigError::Unreadable { path: path.to_owned(), cause })?;
         Self::parse(&text, path)
+    }
+
+    /// A hash of each option that all nodes need alike. Otherwise, the cluster's behaviour depends on the node that leads or answers.
+    pub(crate) fn shared_options(&self) -> impl Iterator<Item = (String, Vec<u8>)> {
+        // Only a path that is not UTF-8 cannot be serialized.
+        let mut options = serde_json::to_value(self).and_then(serde_json::from_value::<Map<_, _>>).unwrap_or_default();
+        options.retain(|name, _| !OWN_OPTIONS.contains(&name.as_str()));
+        options.insert("request_rates".to_owned(), self.limits.request_rates.into());
+        options.insert("audit_days".to_owned(), self.limits.audit_days.into());
+        options.into_iter().map(|(name, value)| (name, crypto::sha256(value.to_string().as_bytes()).to_vec()))
     }
 
     /// Checks a text that was read from `path`.

@@ -441,6 +441,7 @@ impl Supervisor {
             certificate_ends_at: self.member().map_or(0, |member| member.own_identity.certificate_ends_at()),
             feature_level: feature_level::newest(),
             warning: self.warning(),
+            shared_options: self.config.shared_options().collect(),
             removed: self.member().is_some_and(|member| member.is_removed()),
         }
     }

@@ -3,7 +3,8 @@
 use super::files;
 use crate::cli::{Machine, Server};
 use crate::operator::refused;
-use crate::output::{note, print};
+use crate::output::{complain, note, print};
+use crate::status::{Named, ask_cluster, mistakes};
 use anyhow::{Context as _, Result, bail};
 use node::admin::AdminClient;
 use node::v1::{CreateJoinTokenRequest, InitRequest, JoinRequest, Membership, Phase, StatusRequest, StatusResponse};
@@ -131,8 +132,16 @@ async fn join(node: &mut AdminClient, path: &Path, config: &Config, token: &str)
             membership.members.len()
         ));
         remind_of_seal_keys(config);
+        warn_of_mistakes(config).await;
     }
     Ok(())
+}
+
+/// Compares this node with the other members. A written configuration lacks what their operator has added, such as backups.
+async fn warn_of_mistakes(config: &Config) {
+    let socket = node::Folder::admin_socket_in(&config.data_dir);
+    let nodes = ask_cluster(&Named { name: config.name.clone(), zone: config.zone.clone(), socket }).await;
+    mistakes(&nodes.iter().collect::<Vec<_>>()).iter().for_each(|line| complain(line));
 }
 
 fn remind_of_seal_keys(config: &Config) {

@@ -1,6 +1,6 @@
 //! The status of nodes as a table, and the number of failures that each cluster survives.
 
-use super::{LastBackup, MemberStatus, NodeStatus, OtherRegion};
+use super::{LastBackup, MemberStatus, NodeStatus, OtherRegion, mistakes};
 use crate::output::table;
 use std::collections::BTreeSet;
 
@@ -74,6 +74,7 @@ pub fn summary(nodes: &[NodeStatus]) -> Vec<String> {
             };
             format!("Dead: node {} {} in {}, {silent}.", dead.id, dead.name, dead.zone)
         }));
+        lines.extend(mistakes(&of_region));
         lines.extend(says.admitted.iter().map(unreached));
         lines.extend(says.other_regions.iter().map(behind));
         if let Some(left @ 1..) = says.records_to_reseal {
