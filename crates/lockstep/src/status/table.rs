@@ -4,6 +4,10 @@ use super::{LastBackup, MemberStatus, NodeStatus, OtherRegion, mistakes};
 use crate::output::table;
 use std::collections::BTreeSet;
 
+/// Advice if another node does not answer the asked one.
+const SILENT: &str = "A quarantined or sealed node does not answer its peers either: run `lockstep status` on its machine. If that is \
+                      gone, see `lockstep operator replace --help`.";
+
 /// Returns a table with one row per node.
 pub fn as_table(nodes: &[NodeStatus]) -> String {
     let heading = ["ZONE", "NODE", "ID", "PID", "HEALTH", "ROLE", "TERM", "APPLIED", "LAG", "ENDPOINT", "METRICS"];
@@ -51,6 +55,9 @@ pub fn summary(nodes: &[NodeStatus]) -> Vec<String> {
         let Some(says) = says else { continue };
         let cluster = if regions.len() > 1 { format!("{region}: the cluster") } else { "The cluster".to_owned() };
         let (dead, full) = (says.dead_voters.len(), of_region.iter().filter(|node| node.disk_full).count());
+        let is_silent =
+            |id| nodes.iter().any(|node| node.region == says.region && node.id == Some(id) && node.pid.is_none());
+        let silent = says.members.iter().filter(|member| member.voter && is_silent(member.id)).count();
         let has_majority_without = |missing: usize| says.voters.is_none_or(|voters| missing * 2 < voters);
         lines.push(match says.failures_survivable {
             Some(_) if !has_majority_without(dead) => {
@@ -62,6 +69,9 @@ pub fn summary(nodes: &[NodeStatus]) -> Vec<String> {
             Some(_) if !has_majority_without(dead + full) => {
                 format!("{cluster} takes no changes. Make room on the full disks.")
             }
+            None if !has_majority_without(silent) => format!(
+                "{cluster} has no majority that this node reaches. If the other nodes are lost, see `lockstep operator recover --help`."
+            ),
             None => format!("{cluster} has no leader that answers: the failures that it survives are unknown."),
             Some(0) => format!("{cluster} survives no further failure of a voter."),
             Some(1) => format!("{cluster} survives one more failure of a voter."),
@@ -74,6 +84,9 @@ pub fn summary(nodes: &[NodeStatus]) -> Vec<String> {
             };
             format!("Dead: node {} {} in {}, {silent}.", dead.id, dead.name, dead.zone)
         }));
+        if silent > 0 {
+            lines.push(SILENT.to_owned());
+        }
         lines.extend(mistakes(&of_region));
         lines.extend(says.admitted.iter().map(unreached));
         lines.extend(says.other_regions.iter().map(behind));
@@ -190,6 +203,15 @@ mod tests {
             "c lacks 2 changes, the oldest made 61 s ago. It does not answer: h:1: refused.",
         ];
         assert_eq!(shown[1..], expected);
+        let voter =
+            |id| MemberStatus { id, name: "n".into(), zone: format!("z{id}"), peers: "h:1".into(), voter: true };
+        let alone = NodeStatus { voters: Some(3), members: (1..=3).map(voter).collect(), ..node(1, None, &[]) };
+        let silent = |id| NodeStatus { id: Some(id), region: Some("r".into()), ..NodeStatus::default() };
+        let shown = summary(&[alone, silent(2), silent(3)]);
+        assert!(
+            shown[0].starts_with("The cluster has no majority that this node reaches") && shown[1] == SILENT,
+            "{shown:?}"
+        );
         let unknown = "The cluster has no leader that answers: the failures that it survives are unknown.";
         assert_eq!(summary(&[node(1, None, &[])]), [unknown]);
         assert_eq!(
