@@ -22,7 +22,7 @@ pub fn run(arguments: &cli::Server) -> Result<ExitCode> {
     }
     let config = node::Config::load(&arguments.config)?;
     if arguments.check {
-        node::check(&config)?;
+        node::check(&config)?.iter().for_each(|warning| output::complain(warning));
         output::say(toml::to_string(&config)?.trim_end());
         return Ok(ExitCode::SUCCESS);
     }

@@ -30,6 +30,11 @@ impl ConfiguredBuckets {
         self.syslog.iter().find(|known| known.name == bucket)
     }
 
+    /// Checks that the folder of a bucket exists. A server is not asked.
+    pub(crate) fn check(&self, bucket: &str) -> Result<(), String> {
+        if self.s3(bucket).is_some() { Ok(()) } else { self.folders.existing(bucket).map(drop) }
+    }
+
     pub(crate) async fn write(
         &self,
         bucket: &str,

@@ -1,14 +1,16 @@
 //! Checks a configuration without running its node: whether the files that it names can be used.
 
+use crate::buckets::ConfiguredBuckets;
 use crate::keys::{client_tls, seal::open_key_file};
 use crate::{Config, NodeError, SealConfig};
 
-/// Opens the certificate of the clients' port, its key, and the seal. Changes nothing.
+/// Opens the certificate of the clients' port, its key, and the seal. Changes nothing. Returns a warning for each fault with which
+/// the node would start, but fail later.
 ///
 /// # Errors
 /// The error that would stop the node when it starts.
-pub fn check(config: &Config) -> Result<(), NodeError> {
-    client_tls::server(config)?;
+pub fn check(config: &Config) -> Result<Vec<String>, NodeError> {
+    let expired = client_tls::server(config)?.and_then(|(_, certificate)| certificate.expiry_warning());
     for seal in config.seal.iter() {
         if let SealConfig::File { path } = seal {
             open_key_file(path)?;
@@ -20,5 +22,6 @@ pub fn check(config: &Config) -> Result<(), NodeError> {
         };
         read.map_or(Ok(()), |path| std::fs::File::open(path).map(drop).map_err(NodeError::file("cannot read", path)))?;
     }
-    Ok(())
+    let unusable = config.backup.as_ref().and_then(|backup| ConfiguredBuckets::new(config).check(&backup.bucket).err());
+    Ok(expired.into_iter().chain(unusable.map(|cause| format!("the bucket for backups: {cause}"))).collect())
 }

@@ -31,7 +31,7 @@ impl Folders {
     }
 
     /// The folder of an existing bucket. A missing one is not created: its disk may not be mounted.
-    fn existing(&self, bucket: &str) -> Result<PathBuf, String> {
+    pub(super) fn existing(&self, bucket: &str) -> Result<PathBuf, String> {
         let folder = self.folder(bucket).ok_or("there is no such bucket")?;
         if self.all_exist || folder.is_dir() {
             return Ok(folder);

@@ -3,9 +3,10 @@
 //! Certificate Manager comes from [`crate::keys::own_certificate`].
 
 use crate::config::TlsVersion;
-use crate::{Config, NodeError, keys::expiry, limits};
+use crate::{Config, NodeError, SystemClock, keys::expiry, limits};
 use arc_swap::ArcSwapOption;
 use crypto::Secret;
+use replica::Clock as _;
 use rustls::crypto::{CryptoProvider, aws_lc_rs};
 use rustls::pki_types::pem::PemObject as _;
 use rustls::pki_types::{CertificateDer, PrivateKeyDer, PrivatePkcs8KeyDer, pem};
@@ -92,6 +93,14 @@ impl ClientCertificate {
         expiry::ends_at(self.shown.load_full()?.cert.first()?)
     }
 
+    /// A line for the operator if the certificate of the files has expired.
+    pub(crate) fn expiry_warning(&self) -> Option<String> {
+        let [path, _] = self.files.as_ref()?;
+        let ends_at = self.ends_at().filter(|ends_at| *ends_at <= SystemClock.now().as_secs())?;
+        let time = jiff::Timestamp::from_second(ends_at.cast_signed()).unwrap_or_default();
+        Some(format!("the certificate for clients in {} expired at {time}", path.display()))
+    }
+
     /// Reads the files again if they have changed, or if `asked`.
     fn reload(&self, asked: bool) {
         let Some(files) = &self.files else { return };
@@ -135,6 +144,7 @@ pub(crate) async fn follow(certificate: Arc<OnceLock<Arc<ClientCertificate>>>, s
             return;
         }
     };
+    let mut told = None;
     loop {
         let asked = tokio::select! {
             _ = hang_up.recv() => true,
@@ -145,6 +155,11 @@ pub(crate) async fn follow(certificate: Arc<OnceLock<Arc<ClientCertificate>>>, s
             // Files may lie on a disk that is slow.
             let _ = tokio::task::spawn_blocking(move || certificate.reload(asked)).await;
         }
+        let warning = certificate.get().and_then(|certificate| certificate.expiry_warning());
+        if let Some(warning) = warning.as_ref().filter(|_| warning != told) {
+            tracing::error!("{warning}");
+        }
+        told = warning;
     }
 }
 
@@ -188,14 +203,18 @@ mod tests {
     use crypto::{DevSeal, KeyringFile, NodeKeyPair, Vault};
 
     fn certificate(folder: &Path, keys: &NodeKeyPair) -> String {
+        signed_at(folder, keys, 1_800_000_000)
+    }
+
+    fn signed_at(folder: &Path, keys: &NodeKeyPair, seconds: u64) -> String {
         let vault = Vault::locked();
         let seal = DevSeal::open(folder, true).expect("a dev seal");
         let file = KeyringFile { path: folder.join("keyring"), region: "r".into(), cluster_id: "c".into() };
         vault.generate(&seal, &file).expect("generated");
-        let ca = vault.new_ca("c", 1_800_000_000).expect("a CA");
+        let ca = vault.new_ca("c", seconds).expect("a CA");
         let request = keys.certificate_request().expect("a request");
         let names = ["kms.example".to_owned()];
-        let der = vault.sign_node_certificate(&ca, "c", &request, &names, 1_800_000_000).expect("signed");
+        let der = vault.sign_node_certificate(&ca, "c", &request, &names, seconds).expect("signed");
         format!("-----BEGIN CERTIFICATE-----\n{}\n-----END CERTIFICATE-----\n", BASE64_STANDARD.encode(der))
     }
 
@@ -301,6 +320,21 @@ mod tests {
             folder.join("key"),
         );
         Config::parse(&text, Path::new("t.toml")).expect("valid")
+    }
+
+    #[test]
+    fn the_check_warns_of_an_expired_certificate() {
+        for (seconds, warnings) in [(SystemClock.now().as_secs(), 0), (1_500_000_000, 1)] {
+            let (temp, keys) = (tempfile::tempdir().expect("temp"), NodeKeyPair::generate().expect("keys"));
+            std::fs::write(temp.path().join("cert"), signed_at(temp.path(), &keys, seconds)).expect("written");
+            std::fs::write(temp.path().join("key"), keys.private_key_pem().expose_secret()).expect("written");
+            let found = crate::check(&in_folder(temp.path(), "")).expect("the node starts");
+            assert_eq!(
+                found.iter().filter(|warning| warning.contains("expired at 2018-")).count(),
+                warnings,
+                "{found:?}"
+            );
+        }
     }
 
     #[test]
