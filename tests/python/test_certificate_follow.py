@@ -127,6 +127,13 @@ def test_the_files_are_written_once(wire, certificate, tmp_path):
     assert not described(wire, certificate).get("InUseBy")
 
 
+def test_once_waits_for_a_requested_certificate(wire, authority, tmp_path):
+    for number in range(3):
+        arn = wire.acm.RequestCertificate(DomainName=NAME, CertificateAuthorityArn=authority)["CertificateArn"]
+        written = once(arn, tmp_path / str(number))
+        assert written.returncode == 0, written.stderr
+
+
 def test_refusals_end_the_command(wire, certificate, tmp_path, unique):
     iam = service()
     iam.CreateUser(UserName=unique)

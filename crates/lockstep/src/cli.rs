@@ -204,7 +204,7 @@ pub struct FollowCertificate {
     /// Names this machine in the certificate's InUseBy. The machine's name and the folder by default.
     #[arg(long)]
     pub name: Option<String>,
-    /// Writes the files once and ends.
+    /// Writes the files once and ends. Waits up to 30 seconds for a certificate that is not issued yet.
     #[arg(long)]
     pub once: bool,
     #[command(flatten)]

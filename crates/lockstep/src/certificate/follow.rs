@@ -15,11 +15,15 @@ use std::process::ExitCode;
 use std::time::Duration;
 use tokio::process::Command;
 use tokio::signal::unix::{SignalKind, signal};
+use tokio::time::Instant;
 use tonic::{Code, Status};
 
 /// Pauses after failures. Each is twice as long as the one before.
 const PAUSE_MIN: Duration = Duration::from_secs(1);
 const PAUSE_MAX: Duration = Duration::from_secs(5 * 60);
+
+/// Time that `--once` waits for a requested certificate.
+const ISSUE_TIME_MAX: Duration = Duration::from_secs(30);
 
 /// Time of the command. A command that hangs would keep the next certificate away.
 const COMMAND_TIME_MAX: Duration = Duration::from_secs(5 * 60);
@@ -39,7 +43,7 @@ pub fn run(arguments: &FollowCertificate) -> Result<ExitCode> {
     runtime.block_on(async {
         let files = Files::open(&arguments.out).with_context(|| arguments.out.display().to_string())?;
         let follower = Follower { client: arguments.caller.client()?, files, arguments };
-        if arguments.once { follower.update().await } else { follower.follow().await }
+        if arguments.once { follower.update_once().await } else { follower.follow().await }
     })?;
     Ok(ExitCode::SUCCESS)
 }
@@ -62,6 +66,20 @@ impl Follower<'_> {
         // If this fails, the lease ends by itself.
         let _ = tokio::time::timeout(STOP_TIME_MAX, versions.stop()).await;
         ended
+    }
+
+    /// Updates the files, and waits for a certificate that is just being issued.
+    async fn update_once(&self) -> Result<()> {
+        let deadline = Instant::now() + ISSUE_TIME_MAX;
+        let is_pending = |cause: &anyhow::Error| {
+            cause.downcast_ref::<CallError>().is_some_and(|cause| cause.is("RequestInProgress"))
+        };
+        loop {
+            match self.update().await {
+                Err(cause) if is_pending(&cause) && Instant::now() < deadline => tokio::time::sleep(PAUSE_MIN).await,
+                outcome => return outcome,
+            }
+        }
     }
 
     /// Updates the files for each version of the certificate. Returns only if the cluster refuses the first one.
