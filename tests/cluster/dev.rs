@@ -91,6 +91,22 @@ fn a_command_runs_with_its_cluster_and_gives_the_exit_code() -> Result<()> {
     Ok(())
 }
 
+#[test]
+fn the_cause_of_a_failed_rotation_is_printed() -> Result<()> {
+    let template = "Resources: {S: {Type: AWS::SecretsManager::Secret, Properties: {Name: s, SecretString: a}}, \
+        R: {Type: AWS::SecretsManager::RotationSchedule, Properties: {SecretId: {Ref: S}, RotationRules: {AutomaticallyAfterDays: 30}, \
+        RotationLambdaARN: 'arn:aws:lambda:us-east-1:000000000000:function:mine'}}}";
+    let script = "for n in $(seq 600); do grep -q 'rotation function failed' said && exit; sleep 0.1; done";
+    let folder = scratch();
+    std::fs::write(folder.path().join("app.yaml"), template)?;
+    let mut command = Command::new(program());
+    command.args(["dev", "--port", "0", "--nodes", "1", "--seed", "app.yaml", "--", "sh", "-c", script]);
+    command.current_dir(folder.path()).stderr(std::fs::File::create(folder.path().join("said"))?).output()?;
+    let said = std::fs::read_to_string(folder.path().join("said"))?;
+    ensure!(said.matches("rotation function failed").count() == 1 && said.contains("--rotation-function"), "{said}");
+    Ok(())
+}
+
 async fn put(dev: &Dev, name: &str, value: &str) -> Result<()> {
     let mut request = PutParameterRequest { name: Some(name.into()), value: Some(value.into()), ..Default::default() };
     request.set_type(ParameterType::String);

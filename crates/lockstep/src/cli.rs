@@ -85,7 +85,7 @@ pub struct Dev {
     /// `soft` allows calls that policies deny. At the end it prints the missing rights, as policies to copy.
     #[arg(long, value_enum, default_value = "enforced")]
     pub policies: PolicyMode,
-    /// The URL of the function that rotates secrets, for every function ARN. It must answer Lambda's Invoke, as
+    /// The URL of the function that rotates secrets, for every function ARN of the secret's account. It must answer Lambda's Invoke, as
     /// http://127.0.0.1:9000/2015-03-31/functions/function/invocations does.
     #[arg(long, value_name = "URL")]
     pub rotation_function: Option<String>,

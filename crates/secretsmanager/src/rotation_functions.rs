@@ -10,6 +10,10 @@ use replica::{AccountId, Arn, Timestamp, View, cluster};
 use serde_json::json;
 use std::sync::Arc;
 
+/// The cause in the log if a rotation has a function that the nodes cannot call.
+const UNKNOWN_FUNCTION: &str = "the nodes' configuration names no function with this ARN. In a development cluster, \
+                                --rotation-function serves the ARNs of the secret's own account";
+
 /// For configurations without rotation functions. Secrets then do not rotate.
 pub(crate) struct NoFunctions;
 
@@ -58,7 +62,7 @@ impl SecretsManager {
         // A development cluster accepts unknown functions. The URL for all functions does not serve those of other accounts.
         let is_known = self.functions.knows(&rotation.function, &account_of(&arn));
         let answer = match secret {
-            Ok(_) if !is_known => Err("the nodes' configuration names no function with this ARN".to_owned()),
+            Ok(_) if !is_known => Err(UNKNOWN_FUNCTION.to_owned()),
             Ok(secret) => self.functions.invoke(&rotation.function, event.to_string().into_bytes(), &secret).await,
             Err(cause) => Err(cause),
         };

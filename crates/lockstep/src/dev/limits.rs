@@ -31,6 +31,10 @@ pub const ENDS_WITHIN: Duration = Duration::from_secs(10);
 pub const LOG_BYTES_MAX: u64 = 64 << 20;
 /// Interval between two checks of the log's size.
 pub const LOG_LOOK: Duration = Duration::from_secs(10);
+/// Interval between two looks for failed rotations in the logs.
+pub const ROTATION_FAILURES_LOOK: Duration = Duration::from_secs(1);
+/// Number of different failures of rotations that are printed. Nobody may read the pipe of standard error.
+pub const ROTATION_FAILURES_MAX: usize = 100;
 /// The end of a log that is read if a zone does not start, in bytes.
 pub const LOG_BYTES_SHOWN: u64 = 64 << 10;
 /// Number of its lines that are shown.

@@ -12,6 +12,7 @@ mod proxy;
 mod ready;
 mod regions;
 pub mod registry;
+mod rotation_failures;
 mod run;
 mod signals;
 mod startup;

@@ -6,6 +6,7 @@ use super::layout::Layout;
 use super::proxy::Proxy;
 use super::ready::Ready;
 use super::regions::RegionStarter;
+use super::rotation_failures::RotationFailures;
 use super::signals::EndSignals;
 use super::zones::{ZoneProcess, signal};
 use super::{command, event_webhooks, limits, missing_rights, ports, registry, startup, welcome, zones};
@@ -52,10 +53,15 @@ async fn cluster(arguments: &Dev, folder: &ClusterFolder, seed: Option<StackFile
     let mut processes = Vec::new();
     let ready = arguments.ready_file.as_deref();
     forget_ready(ready)?; // left by a killed command
-    let outcome = live(arguments, folder, &layout, listener, &endpoint, &mut processes, seed.as_ref()).await;
+    let mut failures = RotationFailures::new(&layout);
+    let outcome = tokio::select! {
+        outcome = live(arguments, folder, &layout, listener, &endpoint, &mut processes, seed.as_ref()) => outcome,
+        never = failures.follow() => match never {},
+    };
     forget_ready(ready)?;
     futures::future::join_all(processes.into_iter().map(ZoneProcess::end)).await;
     end_revived(&layout).await;
+    failures.print();
     if layout.soft_policies {
         // More Regions may have started since.
         say(&missing_rights::text(&Layout::read(&folder.data).unwrap_or(layout)));
