@@ -9,6 +9,7 @@ import urllib.error
 import urllib.request
 
 import pytest
+from conftest import make_client
 from cryptography.exceptions import InvalidSignature
 from databases import certify
 from domain_owner import Mailboxes
@@ -78,6 +79,9 @@ def test_signed_messages_arrive_in_their_order(wire, topic, receiver):
     wait_for(lambda: receiver.messages[-1]["Type"] == "UnsubscribeConfirmation")
     urllib.request.urlopen(receiver.messages[-1]["SubscribeURL"], timeout=30).close()
     assert is_confirmed(wire, subscription)
+    # The owner finds out who has used the link.
+    cloudtrail, attributes = make_client("cloudtrail"), [{"AttributeKey": "ResourceName", "AttributeValue": subscription}]
+    wait_for(lambda: "Unsubscribe" in [event["EventName"] for event in cloudtrail.lookup_events(LookupAttributes=attributes)["Events"]])
 
 
 def test_messages_arrive_over_tls(wire, topic, tmp_path):

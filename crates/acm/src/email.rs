@@ -11,7 +11,7 @@ use crate::{Acm, AcmError, Mailer};
 use operation::{Call, Fault};
 use prost::Message as _;
 use proto::acm::v1::{CertificateStatus, DomainStatus};
-use replica::{AccountId, Applied, Command, Refusal, Timestamp, View, Writes, kind};
+use replica::{AccountId, Applied, Arn, Command, Refusal, Timestamp, View, Writes, cluster, kind};
 
 /// The scope of links among the tokens of the vault.
 const SCOPE: [&str; 2] = ["acm", "approval"];
@@ -23,8 +23,8 @@ pub struct Approval {
     pub domain: String,
     /// The AWS account that requested the certificate.
     pub account: String,
-    /// The id of the certificate.
-    pub certificate_id: String,
+    /// The ARN of the certificate.
+    pub arn: String,
     /// All names of the certificate.
     pub names: Vec<String>,
 }
@@ -44,8 +44,9 @@ impl Acm {
         let view = self.host.read().await?;
         let record = tables::certificate(&*view, &account, &command.id);
         let record = record.filter(|record| is_wanted(record, &command)).ok_or_else(no_link)?;
-        let (account, names) = (command.account, record.names);
-        Ok(Approval { domain: command.domain, account, certificate_id: command.id, names })
+        let arn =
+            Arn::new("acm", &cluster::region(&*view), &account, format!("certificate/{}", command.id)).to_string();
+        Ok(Approval { domain: command.domain, account: command.account, arn, names: record.names })
     }
 
     /// Approves the certificate of a link.

@@ -85,6 +85,8 @@ pub struct Record<'a> {
     owners: Vec<&'a str>,
     /// `sharedEventID`, if there are owners: the same in the records of all accounts.
     shared_id: Uuid,
+    /// The account of a link's resource.
+    link_account: Option<&'a str>,
 }
 
 /// `eventType` of calls.
@@ -103,7 +105,7 @@ impl<'a> Record<'a> {
     pub fn of(call: &'a Call, event: Event<'a>) -> Self {
         let (owners, shared_id) = (Vec::new(), Uuid::nil());
         let caller = Caller::Authenticated(call);
-        Self { caller, event, event_id: call.event_id, event_type: API_CALL, owners, shared_id }
+        Self { caller, event, event_id: call.event_id, event_type: API_CALL, owners, shared_id, link_account: None }
     }
 
     /// Adds the accounts of the resources that the call used. Other accounts than the caller's get a record of their own, as on AWS. They
@@ -134,7 +136,15 @@ impl<'a> Record<'a> {
     pub fn of_unauthenticated(call: &'a UnauthenticatedCall, event: Event<'a>) -> Self {
         let (owners, shared_id) = (Vec::new(), Uuid::nil());
         let caller = Caller::Unauthenticated(call);
-        Self { caller, event, event_id: Uuid::new_v4(), event_type: API_CALL, owners, shared_id }
+        Self { caller, event, event_id: Uuid::new_v4(), event_type: API_CALL, owners, shared_id, link_account: None }
+    }
+
+    /// Names the resource of a link that works without a signature, and gives the record to the resource's account.
+    #[must_use]
+    pub fn of_link(mut self, resource: Option<&'a Resource<'a>>) -> Self {
+        self.link_account = resource.map(|resource| &*resource.account_id);
+        self.event.resources.extend(resource.cloned());
+        self
     }
 
     /// The Region that answers.
@@ -234,9 +244,11 @@ impl<'a> Record<'a> {
         match self.caller {
             Caller::Authenticated(call) => call.caller.account.as_str(),
             // A provider belongs to the account whose roles its users assume.
-            Caller::Unauthenticated(_) => {
-                self.web_identity_user().and_then(|user| user.provider.split(':').nth(4)).unwrap_or_default()
-            }
+            Caller::Unauthenticated(_) => self
+                .web_identity_user()
+                .and_then(|user| user.provider.split(':').nth(4))
+                .or(self.link_account)
+                .unwrap_or_default(),
         }
     }
 

@@ -11,7 +11,7 @@ use crate::wire::status;
 use crate::{Gateway, Services};
 use async_trait::async_trait;
 use bytes::Bytes;
-use events::{Event, Record, UnauthenticatedCall};
+use events::{Event, Record, Resource, UnauthenticatedCall};
 use http::request::Parts;
 use http::uri::Authority;
 use http::{HeaderValue, Method, Response, StatusCode, header};
@@ -42,6 +42,8 @@ pub struct SiteAnswer {
     pub operation: &'static str,
     /// The error, for its record.
     pub error: Option<Fault>,
+    /// The resource of a valid link. Its account gets the record.
+    pub resource: Option<Resource<'static>>,
     /// The HTTP status.
     pub status: u16,
     /// Empty without a body.
@@ -94,6 +96,7 @@ async fn process(gateway: &Gateway, raw: &RawRequest) -> Result<Response<Body>, 
         Ok(answer) => answer,
         Err(failure) => SiteAnswer {
             operation: "Unknown",
+            resource: None,
             status: status::query(None, &failure).as_u16(),
             content_type: "text/plain; charset=utf-8",
             headers: Vec::new(),
@@ -153,7 +156,8 @@ fn recorded(
     };
     let (operation, error) = (answer.operation, answer.error.as_ref());
     let event = Event { service, operation, request: None, answer: None, resources: Vec::new(), error };
-    gateway.recorder.record(&Record::of_unauthenticated(&caller, event)).map_err(|cause| {
+    let record = Record::of_unauthenticated(&caller, event).of_link(answer.resource.as_ref());
+    gateway.recorder.record(&record).map_err(|cause| {
         tracing::error!(%cause, "an answer was withheld");
         crate::metrics::withheld();
     })

@@ -3,6 +3,7 @@
 
 use acm::{Acm, Approval};
 use async_trait::async_trait;
+use events::Resource;
 use gateway::{Site, SiteAnswer, SiteRequest};
 use http::Method;
 use operation::{Fault, FaultKind};
@@ -25,20 +26,21 @@ impl Site for ApprovalSite {
         if request.method != Method::POST {
             return page("GetCertificateApproval", approval.map(|approval| question(&approval)));
         }
+        let certificate = approval.as_ref().ok().map(|approval| resource("AWS::ACM::Certificate", &approval.arn));
         let approved = match approval {
             Ok(approval) => self.0.approve(&request.path).await.map(|()| thanks(&approval)),
             Err(fault) => Err(fault),
         };
-        page("ApproveCertificate", approved)
+        SiteAnswer { resource: certificate, ..page("ApproveCertificate", approved) }
     }
 }
 
-/// Domain names, accounts and ids have no characters that HTML reserves.
-fn question(Approval { domain, account, certificate_id, names }: &Approval) -> String {
+/// Domain names, accounts and ARNs have no characters that HTML reserves.
+fn question(Approval { domain, account, arn, names }: &Approval) -> String {
     let names = names.join(", ");
     format!(
         "<h1>Approve a certificate for {domain}?</h1>\n<dl><dt>Names<dd>{names}<dt>AWS account<dd>{account}\
-         <dt>Certificate<dd>{certificate_id}</dl>\n<p>Approve only if you know of this request.</p>\n\
+         <dt>Certificate<dd>{arn}</dl>\n<p>Approve only if you know of this request.</p>\n\
          <form method=\"post\"><button>I approve</button></form>"
     )
 }
@@ -59,6 +61,12 @@ fn page(operation: &'static str, content: Result<String, Fault>) -> SiteAnswer {
     html("Certificate approval", operation, status, error, &content)
 }
 
+/// The resource of a link, for its record.
+pub(crate) fn resource(kind: &'static str, arn: &str) -> Resource<'static> {
+    let account_id = arn.split(':').nth(4).unwrap_or_default().to_owned().into();
+    Resource { account_id, kind, arn: arn.to_owned().into() }
+}
+
 /// A page for people.
 pub(crate) fn html(
     title: &str,
@@ -70,6 +78,7 @@ pub(crate) fn html(
     let head = format!("<!doctype html>\n<html lang=\"en\"><meta charset=\"utf-8\"><title>{title}</title>\n");
     SiteAnswer {
         operation,
+        resource: None,
         error,
         status,
         content_type: "text/html; charset=utf-8",

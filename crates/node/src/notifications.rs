@@ -2,7 +2,7 @@
 //! confirm or end a subscription.
 
 use crate::Config;
-use crate::approvals::html;
+use crate::approvals::{html, resource};
 use crate::config::Notifications;
 use crate::rotation_functions::{self, ConfiguredFunctions};
 use crate::sending::{accepted, failure, in_order};
@@ -111,11 +111,12 @@ impl NotificationSite {
         if link.is_mail && !is_agreed {
             return page("GetSubscription", 200, None, &question(&link));
         }
-        match self.0.follow_link(&link).await {
+        let answer = match self.0.follow_link(&link).await {
             Ok(()) if link.is_mail => page(operation, 200, None, "<h1>Done</h1>\n<p>Thank you.</p>"),
             Ok(()) => done(operation, &link),
             Err(fault) => refused(operation, fault),
-        }
+        };
+        SiteAnswer { resource: Some(resource("AWS::SNS::Subscription", &link.subscription)), ..answer }
     }
 }
 
@@ -140,7 +141,7 @@ fn done(operation: &'static str, link: &Link) -> SiteAnswer {
         "<{operation}Response xmlns=\"http://sns.amazonaws.com/doc/2010-03-31/\">{result}</{operation}Response>"
     );
     let (content_type, headers) = ("text/xml", Vec::new());
-    SiteAnswer { operation, error: None, status: 200, content_type, headers, body: body.into_bytes() }
+    SiteAnswer { operation, resource: None, error: None, status: 200, content_type, headers, body: body.into_bytes() }
 }
 
 fn refused(operation: &'static str, fault: Fault) -> SiteAnswer {
@@ -167,5 +168,13 @@ fn certificate(found: Option<String>) -> SiteAnswer {
         return html("Certificate", operation, 404, Some(fault), "<h1>There is no such page</h1>");
     };
     let (content_type, headers) = ("application/x-pem-file", Vec::new());
-    SiteAnswer { operation, error: None, status: 200, content_type, headers, body: certificate.into_bytes() }
+    SiteAnswer {
+        operation,
+        resource: None,
+        error: None,
+        status: 200,
+        content_type,
+        headers,
+        body: certificate.into_bytes(),
+    }
 }

@@ -119,7 +119,7 @@ fn unescaped(path: &str) -> String {
 fn answer(operation: &'static str, content_type: &'static str, outcome: Result<Vec<u8>, Fault>) -> SiteAnswer {
     let headers = Vec::new();
     match outcome {
-        Ok(body) => SiteAnswer { operation, error: None, status: 200, content_type, headers, body },
+        Ok(body) => SiteAnswer { operation, resource: None, error: None, status: 200, content_type, headers, body },
         Err(fault) => {
             let status = match fault.kind {
                 FaultKind::NotFound => 404,
@@ -127,7 +127,7 @@ fn answer(operation: &'static str, content_type: &'static str, outcome: Result<V
                 _ => 503,
             };
             let (content_type, body) = ("text/plain; charset=utf-8", fault.message.clone().into_bytes());
-            SiteAnswer { operation, error: Some(fault), status, content_type, headers, body }
+            SiteAnswer { operation, resource: None, error: Some(fault), status, content_type, headers, body }
         }
     }
 }

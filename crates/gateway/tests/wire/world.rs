@@ -118,6 +118,7 @@ impl Site for ToySite {
     async fn answer(&self, request: SiteRequest) -> SiteAnswer {
         SiteAnswer {
             operation: "GetPage",
+            resource: None,
             error: (request.path != "here").then(|| Fault::validation("There is no such page.")),
             status: if request.path == "here" { 200 } else { 404 },
             content_type: "text/plain",

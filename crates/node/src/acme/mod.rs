@@ -32,7 +32,7 @@ impl Site for AcmeSite {
         let Answer { status, content_type, headers, body, problem } = answer;
         let error = problem.map(|problem| Fault::new(kind(status), problem.name(), problem.detail));
         let body = if method == Method::Head { Vec::new() } else { body };
-        SiteAnswer { operation: operation(method, path), error, status, content_type, headers, body }
+        SiteAnswer { operation: operation(method, path), resource: None, error, status, content_type, headers, body }
     }
 }
 
