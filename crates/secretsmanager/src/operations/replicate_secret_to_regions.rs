@@ -4,13 +4,15 @@
 //! the replicas to the secret's record. [`crate::synchronization`] creates them.
 
 use crate::secret_id::SecretId;
+use crate::secret_value::{account_of, is_default_key};
 use crate::service::{Changed, Permitted};
-use crate::stages::{self, CURRENT};
+use crate::stages::CURRENT;
+use crate::tables::SecretRecord;
 use crate::tables::state::{ReplicateSecretCommand, Replication, ReplicationReply};
 use crate::{SecretsError, SecretsManager, replication, tables};
 use operation::{Call, one};
 use proto::secretsmanager::v1::{ReplicateSecretToRegionsRequest, ReplicateSecretToRegionsResponse};
-use replica::{AccountId, Applied, Command, Refusal, Timestamp, View, Writes, kind};
+use replica::{AccountId, Applied, Arn, Command, Refusal, Timestamp, View, Writes, kind};
 use std::sync::Arc;
 
 pub(crate) async fn run(
@@ -38,7 +40,11 @@ async fn command(
     replication: Option<Replication>,
     found: Permitted,
 ) -> Result<(ReplicateSecretCommand, Permitted), SecretsError> {
-    secrets.check_readable(call, id, &found).await?;
+    let view = secrets.host.read().await?;
+    // If the secret was deleted meanwhile, apply does not find it, and the request starts over.
+    if let Ok(present) = tables::same_secret(&*view, id.account(), &found.record.name, &found.record.suffix) {
+        secrets.check_readable(&*view, call, &found.arn, &present).await?;
+    }
     let (name, suffix) = (found.record.name.clone(), found.record.suffix.clone());
     Ok((ReplicateSecretCommand { account: id.account().to_string(), name, suffix, replication }, found))
 }
@@ -57,19 +63,30 @@ pub(crate) fn condition(replication: Option<&Replication>, key: &str) -> Option<
 }
 
 impl SecretsManager {
-    /// Refuses a caller who cannot decrypt the secret. The replica could otherwise be encrypted with a key that this
-    /// caller may use.
-    async fn check_readable(&self, call: &Call, id: &SecretId, found: &Permitted) -> Result<(), SecretsError> {
-        let view = self.host.read().await?;
-        // If the secret was deleted meanwhile, apply does not find it, and the request starts over.
-        let Ok(record) = tables::same_secret(&*view, id.account(), &found.record.name, &found.record.suffix) else {
-            return Ok(());
-        };
-        match stages::holder(&record.versions, CURRENT).filter(|version| !version.lacks_value) {
-            Some(version) => {
-                self.read_version(&*view, call, &found.arn, &record.name, &version.version_id).await.map(drop)
+    /// Refuses a caller who may not decrypt every version, or those that the secret's key will encrypt. The service would copy them
+    /// under a key of this caller's choice. A version without a label counts, because it can get one.
+    pub(crate) async fn check_readable(
+        &self,
+        view: &dyn View,
+        call: &Call,
+        arn: &Arn,
+        record: &SecretRecord,
+    ) -> Result<(), SecretsError> {
+        let versions: Vec<_> = record.versions.iter().filter(|version| !version.lacks_value).collect();
+        for version in &versions {
+            let is_needed = !record.is_replica() && version.stages.iter().any(|stage| stage == CURRENT);
+            match self.read_version(view, call, arn, &record.name, &version.version_id).await {
+                // KMS has permitted the call, but the key is disabled or deleted.
+                Err(SecretsError::NotDecrypted { store_failed: false, .. }) if !is_needed => {}
+                read => drop(read?),
             }
-            None => Ok(()),
+        }
+        if !versions.is_empty() || is_default_key(&record.kms_key_id, call, &account_of(arn)) {
+            return Ok(());
+        }
+        match self.probe_key(view, call, arn, &record.kms_key_id).await {
+            Err(denied @ SecretsError::Denied(_)) => Err(denied),
+            _ => Ok(()),
         }
     }
 }

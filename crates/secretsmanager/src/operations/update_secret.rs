@@ -112,6 +112,10 @@ impl ValidRequest {
             // Apply does not find the deleted one, and the request starts over.
             if let Ok(present) = tables::same_secret(&*view, self.id.account(), &record.name, &record.suffix) {
                 changes_key |= self.key_id.is_some() && has_other_key(&*view, call, arn, &present, key_id);
+                if changes_key && present.is_replica() {
+                    // The next value of the primary secret arrives under the new key, without a caller's rights.
+                    secrets.check_readable(&*view, call, arn, &present).await?;
+                }
                 if changes_key {
                     secrets.probe_key(&*view, call, arn, key_id).await?;
                     resealed = secrets.reseal(&*view, call, arn, record, key_id).await?;

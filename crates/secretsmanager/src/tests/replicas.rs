@@ -392,14 +392,54 @@ fn a_caller_needs_the_key_of_the_secret() {
     let request =
         proto::secretsmanager::v1::CreateSecretRequest { kms_key_id: Some(key), ..create_request("b", TOKEN, "v") };
     two.us.run(crate::operations::create_secret::run, request).expect("made");
+    let replicate = |id: &str| {
+        without_keys(
+            &two.us,
+            "ReplicateSecretToRegions",
+            json!({"SecretId": id, "AddReplicaRegions": [{"Region": EU}]}),
+        )
+    };
+    assert_eq!(replicate("b"), Err("AccessDeniedException"));
+    replicate("a").expect("the service's key is everybody's");
+}
+
+/// Runs an operation as a user who has all rights of Secrets Manager, and none of KMS.
+fn without_keys(test: &TestSecrets, operation: &str, body: Value) -> Result<(), &'static str> {
     let allow =
         r#"{"Version": "2012-10-17", "Statement": {"Effect": "Allow", "Action": "secretsmanager:*", "Resource": "*"}}"#;
-    let user = two.us.create_principal(ACCOUNT, "user/ann", &[allow]);
-    let replicate = |id: &str| {
-        let body = json!({"SecretId": id, "AddReplicaRegions": [{"Region": EU}]});
-        let call = two.us.call_by(&user);
-        testkit::one::<SecretsManager>("ReplicateSecretToRegions", &two.us.service(), call, body)
-    };
-    assert_eq!(replicate("b").expect_err("the key is another's").code, "AccessDeniedException");
-    replicate("a").expect("the service's key is everybody's");
+    let call = test.call_by(&test.create_principal(ACCOUNT, "user/ann", &[allow]));
+    testkit::one::<SecretsManager>(operation, &test.service(), call, body).map(drop).map_err(|fault| fault.code)
+}
+
+#[test]
+fn a_replica_gives_nobody_a_value_that_a_key_keeps_from_them() {
+    const DENIED: Result<(), &str> = Err("AccessDeniedException");
+    let two = Two::new();
+    let (key, default_key) = (two.us.create_key(), "alias/aws/secretsmanager");
+    let replicate = |id: &str| json!({"SecretId": id, "AddReplicaRegions": [{"Region": EU}]});
+    call(&two.us, "CreateSecret", json!({"Name": "empty", "KmsKeyId": key})).expect("made");
+    assert_eq!(without_keys(&two.us, "ReplicateSecretToRegions", replicate("empty")), DENIED, "later values");
+
+    let create = json!({"Name": "b", "KmsKeyId": key, "SecretString": "kept", "ClientRequestToken": TOKEN});
+    call(&two.us, "CreateSecret", create).expect("made");
+    let update =
+        json!({"SecretId": "b", "KmsKeyId": default_key, "SecretString": "own", "ClientRequestToken": TOKEN_2});
+    without_keys(&two.us, "UpdateSecret", update).expect("the former value stays under its key");
+    assert_eq!(without_keys(&two.us, "ReplicateSecretToRegions", replicate("b")), DENIED, "a former value");
+    two.us.kms("DisableKey", json!({"KeyId": key}));
+    assert_eq!(
+        without_keys(&two.us, "ReplicateSecretToRegions", replicate("b")),
+        DENIED,
+        "the key may be enabled again"
+    );
+    call(&two.us, "ReplicateSecretToRegions", replicate("b")).expect("the owner may use the key");
+
+    let key = two.eu.create_key();
+    call(&two.us, "ReplicateSecretToRegions", json!({"AddReplicaRegions": [{"Region": EU, "KmsKeyId": key}]}))
+        .expect("begun");
+    two.settle();
+    let update = json!({"SecretId": "a", "KmsKeyId": default_key});
+    assert_eq!(without_keys(&two.eu, "UpdateSecret", update.clone()), DENIED, "later values of a replica");
+    two.eu.kms("DisableKey", json!({"KeyId": key}));
+    call(&two.eu, "UpdateSecret", update).expect("a replica can leave a disabled key");
 }
