@@ -7,4 +7,4 @@ pub(crate) mod recovery;
 pub(crate) mod removal;
 pub(crate) mod status;
 pub(crate) mod transfer;
-pub(crate) mod voters;
+pub(crate) mod voter_health;

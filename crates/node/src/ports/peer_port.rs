@@ -21,7 +21,7 @@ use crate::peers::known_peers::KnownPeers;
 use crate::peers::{leadership, records};
 use crate::recovery_claim::{RecoveryClaim, begun_by};
 use crate::rotation::{certificate, new_keyring};
-use crate::{NodeError, keys::keyring, limits, membership::voters};
+use crate::{NodeError, keys::keyring, limits, membership::voter_health};
 use crypto::{CryptoError, KeyHash, KeyringStatus, Ticket, Vault, sha256};
 use raft::{Caller, CallerStatus, ExtraRoutes, NodeSlot, PeerName, SharedTls};
 use replica::{Clock, Command, NodeId, Refusal, Replica as _, RequestId, Timestamp, cluster, feature_level};
@@ -165,7 +165,7 @@ impl PeerService for PeerPort {
             node_id: self.identity.node.0,
             keyring_version: held.map_or(0, |held| held.version),
             keyring_hash: held.map_or_else(Vec::new, |held| held.hash.to_vec()),
-            voters: self.slot.node().and_then(|node| node.voters()).map(voters::standing),
+            voters: self.slot.node().and_then(|node| node.voters()).map(voter_health::standing),
             feature_level: feature_level::newest(),
         }))
     }
