@@ -6,7 +6,7 @@ use std::path::PathBuf;
 use tests::checkout;
 
 /// Number of questions in ARCHITECTURE.md.
-const QUESTIONS: usize = 17;
+const QUESTIONS: usize = 19;
 
 fn read(page: &str) -> String {
     std::fs::read_to_string(checkout().join(page)).expect(page)

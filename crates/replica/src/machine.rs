@@ -2,7 +2,7 @@
 
 use crate::{
     Applied, Command, Envelope, Malformed, Outcome, RequestId, SealedRows, Timestamp, View, Writes, access_version,
-    advance, cluster, event_log, feature_level, fence, requests, reset, sealed, shredding, table_size,
+    advance, cluster, deduplication, event_log, feature_level, fence, reset, sealed, shredding, table_size,
 };
 use std::collections::BTreeMap;
 
@@ -93,7 +93,7 @@ impl Machine {
         let (mut writes, outcome) = self.count_sealed(view, writes, outcome);
         cluster::set_applied_at(&mut writes, at);
         if !starts_over(&outcome) {
-            requests::remember(view, &mut writes, at, proposal.account(), proposal.id, &outcome);
+            deduplication::remember(view, &mut writes, at, proposal.account(), proposal.id, &outcome);
         }
         Ok(AppliedEntry { writes, outcome })
     }
@@ -150,7 +150,7 @@ fn time(view: &dyn View, envelope: &Envelope) -> Timestamp {
 
 /// The outcome of an earlier entry with the same proposal.
 fn earlier_outcome(view: &dyn View, id: RequestId) -> Option<Outcome> {
-    requests::outcome(view, id).filter(|_| !faults::planted(faults::Bug::RepeatProposals))
+    deduplication::outcome(view, id).filter(|_| !faults::planted(faults::Bug::RepeatProposals))
 }
 
 /// True if the proposer tries again with the same id, after a new authorization or a new read of the tables. Then the outcome is

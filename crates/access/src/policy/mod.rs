@@ -22,9 +22,9 @@ mod principal;
 mod public;
 mod request;
 mod resource;
+mod rewrite;
 mod shared_providers;
 mod statement;
-mod text;
 
 pub use decision::{Decision, Denial, Layer, Policies, Position, decide};
 pub use document::{Policy, PolicyKind};
@@ -33,8 +33,8 @@ pub use json::items;
 pub use malformed::Malformed;
 pub use principal::{Principal, PrincipalKind};
 pub use request::{Keys, Request};
+pub use rewrite::{PolicyText, Pretty};
 pub use statement::{Effect, Mismatch};
-pub use text::{PolicyText, Pretty};
 
 #[cfg(test)]
 mod tests;

@@ -1,10 +1,10 @@
 //! The secrets of a node: its identity, its seal, its keyring, and the TLS that is made of them.
 
+pub(crate) mod client_certificate;
 pub(crate) mod client_tls;
 pub(crate) mod expiry;
 pub(crate) mod identity;
 pub(crate) mod keyring;
-pub(crate) mod own_certificate;
 pub(crate) mod own_identity;
 pub(crate) mod peer_tls;
 pub(crate) mod seal;

@@ -5,8 +5,8 @@
 use crate::audit::AuditRecorder;
 use crate::config::Tls;
 use crate::home::Home;
+use crate::keys::client_certificate::OwnCertificate;
 use crate::keys::client_tls::ClientCertificate;
-use crate::keys::own_certificate::OwnCertificate;
 use crate::member::Member;
 use crate::peer_clusters::PeerClusters;
 use crate::ports::region_requests::RegionRequests;
