@@ -64,6 +64,27 @@ def test_an_account_reads_a_parameter_after_it_accepted(wire, parameter, unique)
     assert code_of(wire.ram.DeleteResourceShare, resourceShareArn=share) == UNKNOWN
 
 
+def test_an_account_sees_the_resources_before_it_accepts(wire, parameter, unique):
+    other, account = other_account(wire)
+    key = create_key(wire)["Arn"]
+    share = create(wire, unique, resourceArns=[parameter, key], principals=[account])
+    named = {"resourceShareInvitationArn": invitation(other, share)["resourceShareInvitationArn"]}
+    pending = other.ram.ListPendingInvitationResources
+    resources = pending(**named)["resources"]
+    assert [(one["arn"], one["type"], one["resourceShareArn"]) for one in resources] == [
+        (key, "kms:Key", share), (parameter, "ssm:Parameter", share)]
+    first = pending(**named, maxResults=1)
+    last = pending(**named, maxResults=1, nextToken=first["nextToken"])
+    assert (first["resources"], last) == (resources[:1], {"resources": resources[1:]})
+    assert pending(**named, resourceRegionScope="GLOBAL")["resources"] == []
+    assert code_of(other.ssm.GetParameter, Name=parameter) == "AccessDeniedException"
+
+    assert code_of(pending, resourceShareInvitationArn=share) == "MalformedArnException"
+    assert code_of(wire.ram.ListPendingInvitationResources, **named) == "ResourceShareInvitationArnNotFoundException"
+    other.ram.RejectResourceShareInvitation(**named)
+    assert code_of(pending, **named) == "ResourceShareInvitationAlreadyRejectedException"
+
+
 def test_history_is_a_permission_of_its_own(wire, parameter, unique):
     other, account = other_account(wire)
     permission = "arn:aws:ram::aws:permission/AWSRAMPermissionSSMParameterReadOnlyWithHistory"

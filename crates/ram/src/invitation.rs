@@ -18,6 +18,12 @@ fn arn(region: &Region, owner: &AccountId, invitation_id: &str) -> Arn {
     Arn::new("ram", region, owner, format!("resource-share-invitation/{invitation_id}"))
 }
 
+/// Reads the ARN of an invitation in a request.
+fn parse(named: &str) -> Result<Arn, RamError> {
+    let is_one = |arn: &Arn| arn.service() == "ram" && arn.resource().starts_with("resource-share-invitation/");
+    named.parse().ok().filter(is_one).ok_or_else(|| RamError::MalformedArn { text: named.to_owned() })
+}
+
 /// An invitation in the wire format. `None` for a principal that needed none.
 pub(crate) fn shown(region: &Region, share: &Share, principal: &PrincipalRecord) -> Option<ResourceShareInvitation> {
     let status = match principal.invitation() {
@@ -72,6 +78,24 @@ impl Ram {
         self.host.permit(view, call, action, resource, conditions)
     }
 
+    /// The invitation with this ARN that the caller's account received, with its share, and the permission to do `action`.
+    pub(crate) fn permitted_invitation(
+        &self,
+        view: &dyn View,
+        call: &Call,
+        action: &'static str,
+        named: &str,
+    ) -> Result<(Share, PrincipalRecord, Permit), RamError> {
+        let parsed = parse(named)?;
+        let conditions = |key: &str| if key == "ram:ShareOwnerAccountId" { one(parsed.account()) } else { None };
+        let permit = self.permit_received(view, call, action, &parsed, &conditions)?;
+        let is_named =
+            |(share, one): &(Share, PrincipalRecord)| arn(&call.region, &share.owner, &one.invitation_id) == parsed;
+        let found = received(view, &call.caller.account).into_iter().find(is_named);
+        let (share, principal) = found.ok_or_else(|| RamError::UnknownInvitation { arn: named.to_owned() })?;
+        Ok((share, principal, permit))
+    }
+
     /// Accepts or rejects an invitation that the caller's account received, and returns the updated invitation.
     pub(crate) async fn answer_invitation(
         &self,
@@ -80,17 +104,9 @@ impl Ram {
         named: &str,
         accepts: bool,
     ) -> Result<ResourceShareInvitation, RamError> {
-        let parsed: Arn = named.parse().map_err(|_| RamError::MalformedArn { text: named.to_owned() })?;
-        if !(parsed.service() == "ram" && parsed.resource().starts_with("resource-share-invitation/")) {
-            return Err(RamError::MalformedArn { text: named.to_owned() });
-        }
-        let conditions = |key: &str| if key == "ram:ShareOwnerAccountId" { one(parsed.account()) } else { None };
+        let parsed = parse(named)?;
         let decide = |view: &dyn View| {
-            let permit = self.permit_received(view, call, action, &parsed, &conditions)?;
-            let is_named =
-                |(share, one): &(Share, PrincipalRecord)| arn(&call.region, &share.owner, &one.invitation_id) == parsed;
-            let found = received(view, &call.caller.account).into_iter().find(is_named);
-            let (share, principal) = found.ok_or_else(|| RamError::UnknownInvitation { arn: named.to_owned() })?;
+            let (share, principal, permit) = self.permitted_invitation(view, call, action, named)?;
             check_open(&principal, named)?;
             let command = AnswerInvitationCommand {
                 account: share.owner.to_string(),
@@ -110,7 +126,7 @@ impl Ram {
 }
 
 /// Refuses an invitation that is no longer pending.
-fn check_open(principal: &PrincipalRecord, arn: &str) -> Result<(), RamError> {
+pub(crate) fn check_open(principal: &PrincipalRecord, arn: &str) -> Result<(), RamError> {
     let arn = arn.to_owned();
     match principal.invitation() {
         InvitationState::Pending => Ok(()),

@@ -8,8 +8,8 @@ use crate::{Ram, RamError};
 use operation::share::{ShareId, SharedResource};
 use operation::{Call, tag};
 use proto::ram::v1::{
-    ResourceOwner, ResourceShare, ResourceShareAssociation, ResourceShareAssociationStatus,
-    ResourceShareAssociationType, ResourceShareFeatureSet, ResourceShareStatus,
+    Resource, ResourceOwner, ResourceRegionScope, ResourceShare, ResourceShareAssociation,
+    ResourceShareAssociationStatus, ResourceShareAssociationType, ResourceShareFeatureSet, ResourceShareStatus,
 };
 use proto::timestamp;
 use replica::{AccountId, Arn, Refusal, Region, Timestamp, View};
@@ -85,6 +85,21 @@ impl Share {
             feature_set: Some(feature_set.into()),
             ..ResourceShare::default()
         }
+    }
+
+    /// The share's resources in the wire format.
+    pub(crate) fn shown_resources(&self, view: &dyn View, region: &Region) -> Vec<Resource> {
+        let arn = self.arn(region);
+        let shown = self.resources(view).into_iter().map(|(resource, at)| Resource {
+            arn: Some(resource.arn(region).to_string()),
+            r#type: Some(ResourceType::of(&resource).name().to_owned()),
+            resource_share_arn: Some(arn.clone()),
+            creation_time: Some(timestamp(at.as_millis())),
+            last_updated_time: Some(timestamp(at.as_millis())),
+            resource_region_scope: Some(ResourceRegionScope::Regional.into()),
+            ..Resource::default()
+        });
+        shown.collect()
     }
 
     /// The association of a resource in the wire format.

@@ -2,14 +2,10 @@
 //!
 //! <https://docs.aws.amazon.com/ram/latest/APIReference/API_ListResources.html>
 
-use crate::resource::ResourceType;
 use crate::share::{Share, with_arns};
 use crate::{Ram, RamError};
 use operation::Call;
-use proto::ram::v1::{
-    ListResourcesRequest, ListResourcesResponse, Resource, ResourceRegionScope, ResourceRegionScopeFilter,
-};
-use proto::timestamp;
+use proto::ram::v1::{ListResourcesRequest, ListResourcesResponse, Resource, ResourceRegionScopeFilter};
 use std::sync::Arc;
 
 pub(crate) async fn run(
@@ -30,19 +26,7 @@ pub(crate) async fn run(
             && (request.resource_arns.is_empty() || request.resource_arns.iter().any(|arn| arn == one.arn()))
             && request.resource_region_scope() != ResourceRegionScopeFilter::Global
     };
-    let of_share = |share: &Share| {
-        let (arn, resources) = (share.arn(region), share.resources(&*view).into_iter());
-        let shown = resources.map(move |(resource, at)| Resource {
-            arn: Some(resource.arn(region).to_string()),
-            r#type: Some(ResourceType::of(&resource).name().to_owned()),
-            resource_share_arn: Some(arn.clone()),
-            creation_time: Some(timestamp(at.as_millis())),
-            last_updated_time: Some(timestamp(at.as_millis())),
-            resource_region_scope: Some(ResourceRegionScope::Regional.into()),
-            ..Resource::default()
-        });
-        shown.collect::<Vec<_>>()
-    };
+    let of_share = |share: &Share| share.shown_resources(&*view, region);
     let found = shares.iter().filter(has_principal).flat_map(of_share).filter(is_wanted);
     let entries = found.map(|one| (format!("{} {}", one.arn(), one.resource_share_arn()), one));
     let (size, token) = (request.max_results, request.next_token.as_deref());

@@ -9,6 +9,7 @@ pub(crate) mod get_permission;
 pub(crate) mod get_resource_share_associations;
 pub(crate) mod get_resource_share_invitations;
 pub(crate) mod get_resource_shares;
+pub(crate) mod list_pending_invitation_resources;
 pub(crate) mod list_permissions;
 pub(crate) mod list_principals;
 pub(crate) mod list_resource_share_permissions;

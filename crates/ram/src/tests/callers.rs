@@ -22,7 +22,7 @@ fn body(operation: &str, share: &str, invitation: &str) -> Value {
         "UpdateResourceShare" => json!({"resourceShareArn": share, "name": "m"}),
         "TagResource" => json!({"resourceShareArn": share, "tags": [{"key": "k", "value": "v"}]}),
         "UntagResource" => json!({"resourceShareArn": share, "tagKeys": ["k"]}),
-        "AcceptResourceShareInvitation" | "RejectResourceShareInvitation" => {
+        "AcceptResourceShareInvitation" | "RejectResourceShareInvitation" | "ListPendingInvitationResources" => {
             json!({"resourceShareInvitationArn": invitation})
         }
         "GetPermission" => json!({"permissionArn": PERMISSION}),
@@ -42,13 +42,13 @@ fn call_each(test: &TestRam, call: &dyn Fn() -> Call) -> Answers {
 fn strangers_find_nothing_and_change_nothing() {
     let test = TestRam::new();
     let answers = call_each(&test, &|| test.call("777788889999"));
-    assert_eq!(answers.len(), 18);
+    assert_eq!(answers.len(), 19);
     for (operation, answer) in answers {
         assert!(
             !format!("{answer:?}").contains(PARAMETER) || operation == "CreateResourceShare",
             "{operation} {answer:?}"
         );
-        let is_about_share = operation == "ListResourceSharePermissions";
+        let is_about_share = matches!(operation, "ListResourceSharePermissions" | "ListPendingInvitationResources");
         let lists = !is_about_share && (operation.starts_with("Get") || operation.starts_with("List"));
         assert_eq!(answer.is_ok(), lists, "{operation} {answer:?}");
     }

@@ -196,6 +196,7 @@ const SHARES: &[&str] = &[
     "GetResourceShareAssociations",
     "GetResourceShareInvitations",
     "GetResourceShares",
+    "ListPendingInvitationResources",
     "ListPermissions",
     "ListPrincipals",
     "ListResourceSharePermissions",

@@ -31,16 +31,16 @@ impl Enumeration for v1::ResourceOwner {
     const NAMES: &'static [&'static str] = &["", "SELF", "OTHER-ACCOUNTS"];
 }
 
+impl Enumeration for v1::ResourceRegionScopeFilter {
+    const NAMES: &'static [&'static str] = &["", "ALL", "REGIONAL", "GLOBAL"];
+}
+
 impl Enumeration for v1::PermissionTypeFilter {
     const NAMES: &'static [&'static str] = &["", "ALL", "AWS_MANAGED", "CUSTOMER_MANAGED"];
 }
 
 impl Enumeration for v1::PermissionStatus {
     const NAMES: &'static [&'static str] = &["", "ATTACHABLE", "UNATTACHABLE", "DELETING", "DELETED", "DEPRECATED"];
-}
-
-impl Enumeration for v1::ResourceRegionScopeFilter {
-    const NAMES: &'static [&'static str] = &["", "ALL", "REGIONAL", "GLOBAL"];
 }
 
 impl Enumeration for v1::ResourceShareInvitationStatus {

@@ -226,6 +226,28 @@ impl Model for v1::GetResourceSharesResponse {
     const MODEL: &'static Message = &GET_RESOURCE_SHARES_RESPONSE;
 }
 
+static LIST_PENDING_INVITATION_RESOURCES_REQUEST: Message = Message {
+    members: &[
+        Member::one("resourceShareInvitationArn", 1, Kind::Text(&ANY_TEXT)).required(),
+        Member::one("nextToken", 2, Kind::Text(&ANY_TEXT)).hidden(),
+        Member::one("maxResults", 3, Kind::Integer(&MAX_RESULTS)),
+        Member::one("resourceRegionScope", 4, Kind::Enumeration(v1::ResourceRegionScopeFilter::NAMES)),
+    ],
+};
+impl Model for v1::ListPendingInvitationResourcesRequest {
+    const MODEL: &'static Message = &LIST_PENDING_INVITATION_RESOURCES_REQUEST;
+}
+
+static LIST_PENDING_INVITATION_RESOURCES_RESPONSE: Message = Message {
+    members: &[
+        Member::list("resources", 1, Kind::Structure(&RESOURCE), Length::any()).written_empty(),
+        Member::one("nextToken", 2, Kind::Text(&ANY_TEXT)).hidden(),
+    ],
+};
+impl Model for v1::ListPendingInvitationResourcesResponse {
+    const MODEL: &'static Message = &LIST_PENDING_INVITATION_RESOURCES_RESPONSE;
+}
+
 static LIST_PERMISSIONS_REQUEST: Message = Message {
     members: &[
         Member::one("resourceType", 1, Kind::Text(&ANY_TEXT)),
@@ -550,6 +572,23 @@ impl Model for v1::ResourceSharePermissionDetail {
     const MODEL: &'static Message = &RESOURCE_SHARE_PERMISSION_DETAIL;
 }
 
+static RESOURCE: Message = Message {
+    members: &[
+        Member::one("arn", 1, Kind::Text(&ANY_TEXT)),
+        Member::one("type", 2, Kind::Text(&ANY_TEXT)),
+        Member::one("resourceShareArn", 3, Kind::Text(&ANY_TEXT)),
+        Member::one("resourceGroupArn", 4, Kind::Text(&ANY_TEXT)),
+        Member::one("status", 5, Kind::Enumeration(v1::ResourceStatus::NAMES)),
+        Member::one("statusMessage", 6, Kind::Text(&ANY_TEXT)),
+        Member::one("creationTime", 7, Kind::Time),
+        Member::one("lastUpdatedTime", 8, Kind::Time),
+        Member::one("resourceRegionScope", 9, Kind::Enumeration(v1::ResourceRegionScope::NAMES)),
+    ],
+};
+impl Model for v1::Resource {
+    const MODEL: &'static Message = &RESOURCE;
+}
+
 static PERMISSION_TEMPLATE_PARAMETER: Message = Message {
     members: &[
         Member::one("name", 1, Kind::Text(&ANY_TEXT)),
@@ -600,23 +639,6 @@ static PRINCIPAL: Message = Message {
 };
 impl Model for v1::Principal {
     const MODEL: &'static Message = &PRINCIPAL;
-}
-
-static RESOURCE: Message = Message {
-    members: &[
-        Member::one("arn", 1, Kind::Text(&ANY_TEXT)),
-        Member::one("type", 2, Kind::Text(&ANY_TEXT)),
-        Member::one("resourceShareArn", 3, Kind::Text(&ANY_TEXT)),
-        Member::one("resourceGroupArn", 4, Kind::Text(&ANY_TEXT)),
-        Member::one("status", 5, Kind::Enumeration(v1::ResourceStatus::NAMES)),
-        Member::one("statusMessage", 6, Kind::Text(&ANY_TEXT)),
-        Member::one("creationTime", 7, Kind::Time),
-        Member::one("lastUpdatedTime", 8, Kind::Time),
-        Member::one("resourceRegionScope", 9, Kind::Enumeration(v1::ResourceRegionScope::NAMES)),
-    ],
-};
-impl Model for v1::Resource {
-    const MODEL: &'static Message = &RESOURCE;
 }
 
 #[cfg(test)]

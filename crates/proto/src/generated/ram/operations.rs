@@ -14,7 +14,7 @@ pub(crate) static SERVICE: ServiceInfo = ServiceInfo {
     operations: &OPERATIONS,
 };
 
-static OPERATIONS: [OperationInfo; 18] = [
+static OPERATIONS: [OperationInfo; 19] = [
     OperationInfo {
         name: "AcceptResourceShareInvitation",
         has_output: true,
@@ -63,6 +63,11 @@ static OPERATIONS: [OperationInfo; 18] = [
         name: "GetResourceShares",
         has_output: true,
         http: Some(HttpBinding { method: "POST", path: "/getresourceshares", query: &[] }),
+    },
+    OperationInfo {
+        name: "ListPendingInvitationResources",
+        has_output: true,
+        http: Some(HttpBinding { method: "POST", path: "/listpendinginvitationresources", query: &[] }),
     },
     OperationInfo {
         name: "ListPermissions",
@@ -167,6 +172,12 @@ impl Operation for v1::GetResourceSharesRequest {
     type Output = v1::GetResourceSharesResponse;
     const SERVICE: &'static str = "ram";
     const NAME: &'static str = "GetResourceShares";
+}
+
+impl Operation for v1::ListPendingInvitationResourcesRequest {
+    type Output = v1::ListPendingInvitationResourcesResponse;
+    const SERVICE: &'static str = "ram";
+    const NAME: &'static str = "ListPendingInvitationResources";
 }
 
 impl Operation for v1::ListPermissionsRequest {
