@@ -24,7 +24,8 @@ use anyhow::{Result, bail};
 const USAGE: &str = "\
 cargo xtask <command>
   dev [options]      build, then start a cluster of three zones on loopback (options: lockstep dev --help)
-  test [options]     every test of the repository, with the real clients (options go to cargo test)
+  test [options]     every test of the repository, with the real clients (options go to cargo test;
+                     --no-faulty: without the build with crash points and planted bugs, whose tests then fail)
   verify             only reads: fmt, generated code, licences, clippy, tests
   package [options]  a Python wheel, an npm package and a Debian package with the binary
                      (--binary FILE: this one instead of a build for release; --out FOLDER)
@@ -60,6 +61,10 @@ fn main() -> Result<()> {
         Some("simulate") => simulate::simulate(&rest),
         Some("fuzz") => fuzz::fuzz(&rest),
         Some("bench") => tasks::bench(&rest),
-        _ => bail!("{USAGE}"),
+        None | Some("help" | "--help") => {
+            environment::note(USAGE);
+            Ok(())
+        }
+        Some(other) => bail!("unknown command {other}\n{USAGE}"),
     }
 }
