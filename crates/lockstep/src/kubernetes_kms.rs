@@ -191,6 +191,10 @@ mod tests {
         let served = listen(&socket).unwrap();
         assert_eq!(listen(&socket).unwrap_err().to_string(), "another process serves this socket");
         drop(served);
+        // A process that another test starts has a copy of the listener until its program runs.
+        for _ in (0..1_000).take_while(|_| std::os::unix::net::UnixStream::connect(&socket).is_ok()) {
+            tokio::time::sleep(std::time::Duration::from_millis(10)).await;
+        }
         listen(&socket).unwrap();
         std::fs::write(&file, "mine").unwrap();
         assert_eq!(listen(&file).unwrap_err().to_string(), "the file exists and is not a socket");
