@@ -60,11 +60,11 @@ async fn after_the_runbooks_steps_a_stolen_node_gets_nothing() -> Result<()> {
     cluster.run(3)?;
     let steps = steps(id)?;
     let first: Vec<&str> = steps.iter().map(|step| step[0].as_str()).collect();
-    ensure!(first == ["replace", "remove", "shred", "rotate-ca"], "{steps:?}");
+    ensure!(first == ["remove", "shred", "rotate-ca", "token"], "{steps:?}");
     for step in &steps {
         let words: Vec<&str> = step.iter().map(String::as_str).collect();
         let answer = cluster.operator(other, &words)?;
-        if step[0] == "replace" {
+        if step[0] == "token" {
             cluster.operator(3, &["join", "--token", answer["token"].as_str().context("a token")?])?;
             // Followers vote, and so does a leader.
             let votes = |role: &str| ["follower", "leader"].contains(&role);

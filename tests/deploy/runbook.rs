@@ -148,9 +148,9 @@ fn recover(runbook: &mut Commands, first: &Machine) -> Result<()> {
     ensure!(rows(&said) == 2, "{said}");
 
     let id = id(&new)?;
-    runbook.run_with(first, "operator replace --id 3", "3", &id)?;
     runbook.run_with(first, "operator remove 3", "3", &id)?;
-    runbook.run(first, "operator rotate-ca").map(drop)
+    runbook.run(first, "operator rotate-ca")?;
+    runbook.run(first, "operator token").map(drop)
 }
 
 /// Number of nodes that vote, in the last table of `lockstep status`.
