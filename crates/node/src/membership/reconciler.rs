@@ -39,7 +39,7 @@ enum Step {
 
 /// Runs on every node and acts on the leader.
 pub(crate) async fn run(member: Arc<Member>) {
-    let (mut trigger, mut told, mut idle) = (member.trigger(), String::new(), limits::RECONCILE_INTERVAL);
+    let (mut trigger, mut told, mut idle) = (member.trigger(), Vec::new(), limits::RECONCILE_INTERVAL);
     while trigger.next(limits::RECONCILE_INTERVAL, idle).await {
         let steps = if member.leads() { next_steps(&member) } else { Vec::new() };
         // A peer may not be ready yet: try again soon.
@@ -48,15 +48,17 @@ pub(crate) async fn run(member: Arc<Member>) {
         // In the order of the answers, so that a node that does not answer delays no other.
         let taken = asked.then(|(step, asked)| take(&member, step, asked));
         let mut taken = pin!(taken);
+        // A step that fails in every round is logged once.
+        let before = std::mem::take(&mut told);
         while let Some((step, outcome)) = taken.next().await {
             let now = match outcome {
                 Ok(()) => format!("{step:?}"),
                 Err(cause) => format!("{step:?}: {cause}"),
             };
-            if now != told {
+            if !before.contains(&now) {
                 tracing::info!(step = now, "membership");
-                told = now;
             }
+            told.push(now);
         }
     }
 }
