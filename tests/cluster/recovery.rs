@@ -157,7 +157,7 @@ async fn back_up_and_restore(cluster: &Cluster, number: usize) -> Result<()> {
 }
 
 /// Gives a running node another seal. The recovery starts the node anew in the same process.
-fn change_seal(cluster: &Cluster, number: usize) -> Result<()> {
+pub(crate) fn change_seal(cluster: &Cluster, number: usize) -> Result<()> {
     let (config, key) = (&cluster.zones()[number].config, cluster.folder().join("changed.key"));
     lockstep(&["operator", "seal-key", key.to_str().context("a path in UTF-8")?, "--output", "json"])?;
     let text = std::fs::read_to_string(config)?;

@@ -152,7 +152,7 @@ async fn the_pages_commands_bring_back_a_secret_a_parameter_a_key_and_everything
     // It was the wrong moment: the backups from before the restore are still there.
     restored.kill(0)?;
     let moment = last["saved_at"].as_str().context("a time")?;
-    let again = restore_everything(&cluster, &options, &["--at", moment])?;
+    let mut again = restore_everything(&cluster, &options, &["--at", moment])?;
     check(&again.client(0), "second", &key, blob).await?;
     run(&again, 0, &now)?;
     // The abandoned cluster comes back. Its backups must not become those that the next restore finds.
@@ -160,7 +160,15 @@ async fn the_pages_commands_bring_back_a_secret_a_parameter_a_key_and_everything
     restored.wait_ready(0)?;
     let told = run(&restored, 0, &now).err().context("two clusters share the bucket")?;
     ensure!(format!("{told:#}").contains("was restored or recovered from this one"), "{told:#}");
-    run(&again, 0, &now).map(drop)
+    restored.kill(0)?;
+    // With a new seal, the former key opens only the backups from before the restores.
+    crate::recovery::change_seal(&again, 0)?;
+    run(&again, 0, &now)?;
+    again.kill(0)?;
+    let told =
+        restore_everything(&cluster, &options, &[]).err().context("an older state is restored without a word")?;
+    ensure!(format!("{told:#}").contains("opens only backups from before the last restore"), "{told:#}");
+    Ok(())
 }
 
 /// A node without `[backup]` is named by the status. It saves none when it leads, and reports that.
