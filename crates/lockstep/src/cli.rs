@@ -316,7 +316,8 @@ pub const JOIN_TOKEN: &str = "LOCKSTEP_JOIN_TOKEN";
 /// Settings of a new node, for `--init` and `--join`. Clap does not enforce `requires = "init"` beside `--join`.
 #[derive(Args)]
 pub struct Machine {
-    /// The account of the cluster, twelve digits. Without it, `--init` creates no cluster, and only prints the command for further machines.
+    /// The account of the cluster, twelve digits. A new cluster needs it. On a member, `--init` only prints the command for further
+    /// machines.
     #[arg(long, requires = "init", conflicts_with = "join", value_parser = account)]
     pub account: Option<String>,
     /// The Region of the cluster. The default is AWS_REGION, then AWS_DEFAULT_REGION.
