@@ -21,7 +21,7 @@ use std::sync::{Arc, Mutex, MutexGuard, PoisonError};
 use tokio::sync::Semaphore;
 
 /// Length of an AES key.
-pub(crate) const KEY_BYTES: u64 = 32;
+const KEY_BYTES: u64 = 32;
 pub(crate) const IV_BYTES: usize = 12;
 pub(crate) const TAG_BYTES: usize = 16;
 
@@ -96,18 +96,9 @@ impl Modules {
 
     /// Generates a key that does not leave the module.
     pub(crate) async fn add_key(&self, request: &StoreRequest<'_>, key_id: &str) -> Result<(), StoreFailure> {
-        let template = vec![
-            Attribute::Label(label(key_id)),
-            Attribute::Token(true),
-            Attribute::Private(true),
-            Attribute::Sensitive(true),
-            Attribute::Extractable(false),
-            Attribute::Encrypt(true),
-            Attribute::Decrypt(true),
-            Attribute::ValueLen(KEY_BYTES.into()),
-        ];
+        let label = label(key_id);
         let generate = move |module: &Module, session: &Session| {
-            session.generate_key(&Mechanism::AesKeyGen, &template).map(drop).map_err(|cause| module.failure(cause))
+            generate_key(session, &label).map(drop).map_err(|cause| module.failure(cause))
         };
         self.run(request, generate).await
     }
@@ -321,6 +312,21 @@ pub(crate) fn library(path: &Path) -> Result<Pkcs11, Error> {
 /// The label of a key in its token.
 fn label(key_id: &str) -> Vec<u8> {
     format!("lockstep/{key_id}").into_bytes()
+}
+
+/// Generates an AES key that does not leave the module.
+pub(crate) fn generate_key(session: &Session, label: &[u8]) -> Result<ObjectHandle, Error> {
+    let template = [
+        Attribute::Label(label.to_vec()),
+        Attribute::Token(true),
+        Attribute::Private(true),
+        Attribute::Sensitive(true),
+        Attribute::Extractable(false),
+        Attribute::Encrypt(true),
+        Attribute::Decrypt(true),
+        Attribute::ValueLen(KEY_BYTES.into()),
+    ];
+    session.generate_key(&Mechanism::AesKeyGen, &template)
 }
 
 /// Encrypts with AES-256-GCM.

@@ -1,10 +1,9 @@
 //! The key of a node's seal in a PKCS#11 token. It never leaves the token, and only encrypts the keys of the seal.
 
 use crate::limits::MODULE_TIMEOUT;
-use crate::module::{IV_BYTES, KEY_BYTES, TAG_BYTES, decrypt, encrypt, library};
+use crate::module::{IV_BYTES, TAG_BYTES, decrypt, encrypt, generate_key, library};
 use crypto::{Secret, StoreCiphertext};
 use cryptoki::error::{Error, RvError};
-use cryptoki::mechanism::Mechanism;
 use cryptoki::object::{Attribute, ObjectClass, ObjectHandle};
 use cryptoki::session::{Session, UserType};
 use cryptoki::types::AuthPin;
@@ -46,7 +45,7 @@ impl SealModule {
         self.run(move |module, session| {
             let key = match module.keys(session)?.first() {
                 Some(key) => *key,
-                None => module.generate(session)?,
+                None => generate_key(session, module.key.as_bytes())?,
             };
             let StoreCiphertext { iv, ciphertext, tag, .. } = encrypt(session, key, BINDING, &plaintext)?;
             Ok([&iv[..], &tag, &ciphertext].concat())
@@ -131,19 +130,5 @@ impl SealModule {
     fn keys(&self, session: &Session) -> Result<Vec<ObjectHandle>, Error> {
         session
             .find_objects(&[Attribute::Class(ObjectClass::SECRET_KEY), Attribute::Label(self.key.clone().into_bytes())])
-    }
-
-    fn generate(&self, session: &Session) -> Result<ObjectHandle, Error> {
-        let template = [
-            Attribute::Label(self.key.clone().into_bytes()),
-            Attribute::Token(true),
-            Attribute::Private(true),
-            Attribute::Sensitive(true),
-            Attribute::Extractable(false),
-            Attribute::Encrypt(true),
-            Attribute::Decrypt(true),
-            Attribute::ValueLen(KEY_BYTES.into()),
-        ];
-        session.generate_key(&Mechanism::AesKeyGen, &template)
     }
 }
