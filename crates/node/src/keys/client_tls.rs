@@ -1,6 +1,6 @@
 //! The configured certificate of the clients' port. It is read at the start, when its files change, and on SIGHUP. Open
 //! connections continue; new ones get the new certificate. An unusable pair is rejected, and the former one stays. A certificate of
-//! Certificate Manager comes from [`crate::keys::client_certificate`].
+//! Certificate Manager comes from [`crate::keys::client_port_certificate`].
 
 use crate::config::TlsVersion;
 use crate::{Config, NodeError, SystemClock, keys::expiry, limits};

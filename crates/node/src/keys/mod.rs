@@ -1,6 +1,6 @@
 //! The secrets of a node: its identity, its seal, its keyring, and the TLS that is made of them.
 
-pub(crate) mod client_certificate;
+pub(crate) mod client_port_certificate;
 pub(crate) mod client_tls;
 pub(crate) mod expiry;
 pub(crate) mod identity;

@@ -5,7 +5,7 @@
 use crate::audit::AuditRecorder;
 use crate::config::Tls;
 use crate::home::Home;
-use crate::keys::client_certificate::OwnCertificate;
+use crate::keys::client_port_certificate::OwnCertificate;
 use crate::keys::client_tls::ClientCertificate;
 use crate::member::Member;
 use crate::peer_clusters::PeerClusters;
