@@ -154,19 +154,29 @@ async fn the_pages_commands_bring_back_a_secret_a_parameter_a_key_and_everything
     let moment = last["saved_at"].as_str().context("a time")?;
     let mut again = restore_everything(&cluster, &options, &["--at", moment])?;
     check(&again.client(0), "second", &key, blob).await?;
-    run(&again, 0, &now)?;
+    no_older_state_returns(&cluster, &options, &mut restored, &mut again)
+}
+
+/// After a second restore, neither the abandoned cluster nor a former seal key brings back an older state unasked.
+fn no_older_state_returns(
+    lost: &Cluster,
+    options: &Options,
+    abandoned: &mut Cluster,
+    again: &mut Cluster,
+) -> Result<()> {
+    let now = command("backup now", "", "")?;
+    run(again, 0, &now)?;
     // The abandoned cluster comes back. Its backups must not become those that the next restore finds.
-    restored.run(0)?;
-    restored.wait_ready(0)?;
-    let told = run(&restored, 0, &now).err().context("two clusters share the bucket")?;
+    abandoned.run(0)?;
+    abandoned.wait_ready(0)?;
+    let told = run(abandoned, 0, &now).err().context("two clusters share the bucket")?;
     ensure!(format!("{told:#}").contains("was restored or recovered from this one"), "{told:#}");
-    restored.kill(0)?;
+    abandoned.kill(0)?;
     // With a new seal, the former key opens only the backups from before the restores.
-    crate::recovery::change_seal(&again, 0)?;
-    run(&again, 0, &now)?;
+    crate::recovery::change_seal(again, 0)?;
+    run(again, 0, &now)?;
     again.kill(0)?;
-    let told =
-        restore_everything(&cluster, &options, &[]).err().context("an older state is restored without a word")?;
+    let told = restore_everything(lost, options, &[]).err().context("an older state is restored without a word")?;
     ensure!(format!("{told:#}").contains("opens only backups from before the last restore"), "{told:#}");
     Ok(())
 }
