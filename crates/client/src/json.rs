@@ -10,6 +10,7 @@ use crate::{Client, Credentials};
 use bytes::Bytes;
 use http::{HeaderValue, Request, StatusCode, header};
 use http_body_util::{BodyExt as _, Full, Limited};
+use percent_encoding::{AsciiSet, NON_ALPHANUMERIC, utf8_percent_encode};
 use proto::ServiceInfo;
 use serde_json::{Value, json};
 use std::sync::atomic::Ordering;
@@ -196,15 +197,8 @@ fn write_members(out: &mut String, name: &str, value: &Value) {
 }
 
 fn write_pair(out: &mut String, name: &str, value: &str) {
-    out.push('&');
-    out.push_str(name);
-    out.push('=');
-    for byte in value.bytes() {
-        match byte {
-            b'A'..=b'Z' | b'a'..=b'z' | b'0'..=b'9' | b'-' | b'_' | b'.' | b'~' => out.push(char::from(byte)),
-            _ => out.push_str(&format!("%{byte:02X}")),
-        }
-    }
+    const ESCAPED: &AsciiSet = &NON_ALPHANUMERIC.remove(b'-').remove(b'.').remove(b'_').remove(b'~');
+    out.extend(["&", name, "="].into_iter().chain(utf8_percent_encode(value, ESCAPED)));
 }
 
 #[cfg(test)]

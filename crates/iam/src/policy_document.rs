@@ -7,6 +7,7 @@ use crate::tables::state::{InlinePolicy, TrustPolicy};
 use crate::{Iam, IamError, tables};
 use access::Directory as _;
 use access::policy::{Malformed, Policy, PolicyKind, PolicyText};
+use percent_encoding::{AsciiSet, NON_ALPHANUMERIC, utf8_percent_encode};
 use replica::{AccountId, Arn, Partition, View};
 
 /// The length for AWS's quotas, without white space.
@@ -80,14 +81,8 @@ fn compact(document: &str) -> Result<String, IamError> {
 
 /// A document as responses contain it: percent-encoded (RFC 3986). Clients decode it.
 pub(crate) fn escaped(document: &str) -> String {
-    let mut escaped = String::with_capacity(document.len() * 2);
-    for byte in document.bytes() {
-        match byte {
-            b'A'..=b'Z' | b'a'..=b'z' | b'0'..=b'9' | b'-' | b'.' | b'_' | b'~' => escaped.push(byte.into()),
-            _ => escaped += &format!("%{byte:02X}"),
-        }
-    }
-    escaped
+    const ESCAPED: &AsciiSet = &NON_ALPHANUMERIC.remove(b'-').remove(b'.').remove(b'_').remove(b'~');
+    utf8_percent_encode(document, ESCAPED).collect()
 }
 
 /// A trust policy as AWS returns it: an account is named by the ARN of its root user, also if the request had the account id.

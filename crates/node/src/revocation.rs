@@ -9,6 +9,7 @@ use base64::prelude::BASE64_STANDARD;
 use gateway::{Site, SiteAnswer, SiteRequest};
 use http::Method;
 use operation::{Fault, FaultKind, Host};
+use percent_encoding::percent_decode_str;
 use replica::{AccountId, Clock, Region, cluster};
 use std::collections::BTreeMap;
 use std::sync::{Arc, Mutex, PoisonError};
@@ -96,7 +97,10 @@ impl Site for RevocationSite {
         // RFC 6960, appendix A: the request is the body of a POST or the end of the path.
         let sent = match request.method {
             Method::POST => Ok(request.body.to_vec()),
-            _ => BASE64_STANDARD.decode(unescaped(&request.path)).map_err(|_| not_found("There is no such page.")),
+            _ => {
+                let base64: Vec<u8> = percent_decode_str(&request.path).collect();
+                BASE64_STANDARD.decode(base64).map_err(|_| not_found("There is no such page."))
+            }
         };
         let status = match sent {
             Ok(sent) => self.status(&sent).await,
@@ -108,12 +112,6 @@ impl Site for RevocationSite {
 
 fn not_found(message: &str) -> Fault {
     Fault::new(FaultKind::NotFound, "ResourceNotFoundException", message)
-}
-
-/// Base64 in a path: clients escape what URLs reserve.
-fn unescaped(path: &str) -> String {
-    let escaped = [("%2B", "+"), ("%2b", "+"), ("%2F", "/"), ("%2f", "/"), ("%3D", "="), ("%3d", "=")];
-    escaped.iter().fold(path.to_owned(), |path, (from, to)| path.replace(from, to))
 }
 
 fn answer(operation: &'static str, content_type: &'static str, outcome: Result<Vec<u8>, Fault>) -> SiteAnswer {

@@ -11,9 +11,9 @@ use aws_sigv4::http_request::{
 };
 use aws_sigv4::sign::v4;
 use http::{Method, Request, Response, StatusCode};
+use percent_encoding::{AsciiSet, NON_ALPHANUMERIC, utf8_percent_encode};
 use replica::Clock as _;
 use std::error::Error;
-use std::fmt::Write as _;
 use std::time::{Duration, SystemTime, UNIX_EPOCH};
 
 type Failure = Box<dyn Error + Send + Sync>;
@@ -115,14 +115,8 @@ fn request(
 
 /// A key as it is in a path.
 fn escaped(key: &str) -> String {
-    key.bytes().fold(String::new(), |mut path, byte| {
-        match byte {
-            b'/' | b'-' | b'_' | b'.' | b'~' => path.push(byte.into()),
-            _ if byte.is_ascii_alphanumeric() => path.push(byte.into()),
-            _ => write!(path, "%{byte:02X}").expect("a text takes all characters"),
-        }
-        path
-    })
+    const ESCAPED: &AsciiSet = &NON_ALPHANUMERIC.remove(b'-').remove(b'.').remove(b'_').remove(b'~').remove(b'/');
+    utf8_percent_encode(key, ESCAPED).collect()
 }
 
 #[cfg(test)]

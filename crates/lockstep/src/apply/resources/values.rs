@@ -1,5 +1,6 @@
 //! Code that all types share: members of requests and answers, tags and policies.
 
+use percent_encoding::percent_decode_str;
 use serde_json::{Map, Value, json};
 use template::{Edit, Found, Wanted};
 
@@ -40,22 +41,8 @@ pub(super) fn added_tags(edit: &Edit, names: [&str; 2]) -> Value {
 /// Parses a policy from an answer of AWS. It is a text of JSON, which IAM percent-encodes.
 pub(super) fn policy(text: &Value) -> Value {
     let text = text.as_str().unwrap_or_default();
-    let decoded = if text.starts_with('%') { percent_decoded(text) } else { text.to_owned() };
+    let decoded = if text.starts_with('%') { percent_decode_str(text).decode_utf8_lossy() } else { text.into() };
     serde_json::from_str(&decoded).unwrap_or_default()
-}
-
-/// <https://www.rfc-editor.org/rfc/rfc3986#section-2.1>
-fn percent_decoded(text: &str) -> String {
-    let mut bytes = Vec::new();
-    let mut rest = text;
-    while let Some((before, after)) = rest.split_once('%') {
-        bytes.extend(before.bytes());
-        let code = after.get(..2).and_then(|digits| u8::from_str_radix(digits, 16).ok());
-        bytes.push(code.unwrap_or(b'%'));
-        rest = if code.is_some() { &after[2..] } else { after };
-    }
-    bytes.extend(rest.bytes());
-    String::from_utf8_lossy(&bytes).into_owned()
 }
 
 #[cfg(test)]
@@ -68,7 +55,6 @@ mod tests {
             assert_eq!(policy(&json!(text)), json!({ "a": "é%41" }), "{text}");
         }
         assert_eq!(policy(&Value::Null), Value::Null);
-        assert_eq!(percent_decoded("%7"), "%7");
     }
 
     #[test]
