@@ -1,12 +1,15 @@
 //! One connection to one server, and the requests that it carries.
 
 use crate::{HttpError, tls};
-use http::uri::PathAndQuery;
+use base64::Engine as _;
+use base64::prelude::BASE64_STANDARD;
+use http::uri::{Authority, PathAndQuery};
 use http::{HeaderValue, Request, Response, Uri, header};
 use http_body_util::{BodyExt as _, Full, Limited};
 use hyper::body::Bytes;
 use hyper::client::conn::http1::{self, SendRequest};
 use hyper_util::rt::TokioIo;
+use percent_encoding::percent_decode_str;
 use rustls::ClientConfig;
 use rustls::pki_types::ServerName;
 use std::net::{IpAddr, SocketAddr};
@@ -97,7 +100,8 @@ impl Connection {
     }
 }
 
-/// Sends a request to its URL on a new connection. Adds the header `Host`.
+/// Sends a request to its URL on a new connection. Adds the header `Host`. A user and a password in the URL become the header
+/// `Authorization`, unless the request has one.
 ///
 /// # Errors
 /// As [`Connection::open`] and [`Connection::send`]
@@ -121,10 +125,25 @@ pub async fn send_within(
 ) -> Result<Response<Vec<u8>>, HttpError> {
     let url = request.uri().clone();
     let mut connection = Connection::open_within(&url, tls, is_allowed).await?;
-    let host = url.authority().and_then(|authority| HeaderValue::from_str(authority.as_str()).ok());
-    request.headers_mut().insert(header::HOST, host.ok_or_else(|| HttpError::Url(url.to_string()))?);
+    let mut host = url.authority().map_or("", Authority::as_str);
+    if let Some((login, server)) = host.rsplit_once('@') {
+        request.headers_mut().entry(header::AUTHORIZATION).or_insert_with(|| basic_authorization(login));
+        host = server;
+    }
+    request.headers_mut().insert(header::HOST, HeaderValue::from_str(host).map_err(|_| HttpError::Url(host.into()))?);
     *request.uri_mut() = url.path_and_query().cloned().unwrap_or_else(|| PathAndQuery::from_static("/")).into();
     connection.send(request, answer_bytes_max).await
+}
+
+/// The header of RFC 7617 for `user:password` of a URL. The password may be missing.
+fn basic_authorization(login: &str) -> HeaderValue {
+    let mut pair: Vec<u8> = percent_decode_str(login).collect();
+    if !login.contains(':') {
+        pair.push(b':');
+    }
+    let mut value = HeaderValue::try_from(format!("Basic {}", BASE64_STANDARD.encode(pair))).expect("base64 is ASCII");
+    value.set_sensitive(true);
+    value
 }
 
 #[cfg(test)]
@@ -159,6 +178,17 @@ mod tests {
         let request = answer(&format!("{server}/a?b=c"), 1024).await.expect("an answer");
         let host = server.trim_start_matches("http://");
         assert_eq!(request, format!("GET /a?b=c HTTP/1.1\r\nhost: {host}\r\n\r\n"));
+    }
+
+    #[tokio::test]
+    async fn a_login_in_the_url_is_sent_as_basic_authentication() {
+        // The first one is the example of RFC 7617.
+        for (login, expected) in [("Aladdin:open%20sesame", "QWxhZGRpbjpvcGVuIHNlc2FtZQ=="), ("token", "dG9rZW46")] {
+            let server = echo().await;
+            let host = server.trim_start_matches("http://");
+            let request = answer(&format!("http://{login}@{host}/"), 1024).await.expect("an answer");
+            assert_eq!(request, format!("GET / HTTP/1.1\r\nauthorization: Basic {expected}\r\nhost: {host}\r\n\r\n"));
+        }
     }
 
     #[tokio::test]

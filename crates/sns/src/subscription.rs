@@ -121,13 +121,14 @@ pub(crate) fn listed(region: &Region, key: &SubscriptionKey, record: Subscriptio
     }
 }
 
-/// Returns an endpoint as AWS shows it: `****` stands for the password of a URL.
+/// Returns an endpoint as AWS shows it: `****` stands for the password of a URL. A user without a password is often a token, and
+/// is hidden, too.
 pub(crate) fn without_password(endpoint: &str) -> String {
     let hidden = || {
         let (scheme, rest) = endpoint.split_once("://")?;
         let (login, _) = rest.split(['/', '?', '#']).next()?.rsplit_once('@')?;
-        let (user, _) = login.split_once(':')?;
-        Some(format!("{scheme}://{user}:****{}", &rest[login.len()..]))
+        let user = login.trim_end_matches(':').split_once(':').map(|(user, _)| format!("{user}:"));
+        Some(format!("{scheme}://{}****{}", user.unwrap_or_default(), &rest[login.len()..]))
     };
     hidden().unwrap_or_else(|| endpoint.to_owned())
 }
@@ -149,7 +150,8 @@ mod tests {
     fn the_password_of_a_url_is_not_shown() {
         for (endpoint, expected) in [
             ("https://ann:p:w@d@a.example:8443/x?y=@", "https://ann:****@a.example:8443/x?y=@"),
-            ("https://ann@a.example:8443/", "https://ann@a.example:8443/"),
+            ("https://token@a.example:8443/", "https://****@a.example:8443/"),
+            ("https://token:@a.example/", "https://****@a.example/"),
             ("https://a.example:8443/to/b@c", "https://a.example:8443/to/b@c"),
             ("ann@a.example", "ann@a.example"),
         ] {
