@@ -156,6 +156,11 @@ def test_calls_are_recorded_as_those_of_kms(vault, unique):
     assert events["CreateAlias"]["userIdentity"]["accessKeyId"] == os.environ["AWS_ACCESS_KEY_ID"]
     assert vault.token not in json.dumps(events)
 
+    with pytest.raises(hvac.exceptions.InvalidRequest):
+        vault.secrets.transit.delete_key(unique)
+    attributes = [{"AttributeKey": "EventName", "AttributeValue": "ScheduleKeyDeletion"}]
+    wait_for(lambda: trail.lookup_events(LookupAttributes=attributes)["Events"], lambda events: f"{unique} may not be deleted" in str(events))
+
 
 def test_requests_without_a_valid_token_are_refused(vault):
     url = f"{ENDPOINT}/v1/transit/keys/a"

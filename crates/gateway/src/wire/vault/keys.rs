@@ -94,11 +94,12 @@ impl Calls<'_> {
     pub(super) async fn delete_key(&mut self, alias: &str, sent: Result<(), Failure>) -> Result<Value, Ended> {
         let metadata = self.metadata(alias, sent).await?;
         let id = &metadata["KeyId"];
-        if !self.is_deletable(id).await? {
-            let text = "The key may not be deleted. Set deletion_allowed at its path /config";
-            return Err(Failure::serialization(text).into());
-        }
-        self.kms("ScheduleKeyDeletion", json!({ "KeyId": id })).await?;
+        let request = if self.is_deletable(id).await? {
+            Ok(json!({ "KeyId": id }))
+        } else {
+            Err(Failure::serialization(format!("{alias} may not be deleted. Set deletion_allowed at its path /config")))
+        };
+        self.call(("kms", "ScheduleKeyDeletion"), request).await?;
         self.kms("DeleteAlias", json!({ "AliasName": alias })).await?;
         Ok(Value::Null)
     }
