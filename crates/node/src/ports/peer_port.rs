@@ -140,6 +140,8 @@ impl PeerService for PeerPort {
         let name = PeerName { node: NodeId(node_id), cluster: self.identity.cluster };
         let ticket = self.vault.open_ticket(&name.to_string(), &ticket).map_err(|cause| match cause {
             CryptoError::Damaged => Status::permission_denied("the ticket is not the node's, or too old"),
+            // Random bytes look like this, too.
+            CryptoError::EpochMissing => refusal(&CryptoError::KeyringStale),
             cause => refusal(&cause),
         })?;
         if let Err(refused) = self.check_ticket(&ticket, name, from).await {
