@@ -142,6 +142,7 @@ async fn the_pages_commands_bring_back_a_secret_a_parameter_a_key_and_everything
     (0..3).try_for_each(|number| cluster.kill(number))?;
     // As if the node had been down since the first backup. The others have the keys of the later ones.
     std::fs::write(keys, stale)?;
+    the_key_of_a_node_that_was_down_is_refused(&cluster, &options)?;
     let text = std::fs::read_to_string(checkout().join("docs/backup.md"))?;
     ensure!(text.contains("\nlockstep operator restore\n"), "the page does not say how to restore everything");
     let mut restored = restore_everything(&cluster, &options, &[])?;
@@ -155,6 +156,15 @@ async fn the_pages_commands_bring_back_a_secret_a_parameter_a_key_and_everything
     let mut again = restore_everything(&cluster, &options, &["--at", moment])?;
     check(&again.client(0), "second", &key, blob).await?;
     no_older_state_returns(&cluster, &options, &mut restored, &mut again)
+}
+
+/// The seal opens only the keys of zone-a, which lack the last backup.
+fn the_key_of_a_node_that_was_down_is_refused(lost: &Cluster, options: &Options) -> Result<()> {
+    let others = [keys_of(lost, "zone-b")?, keys_of(lost, "zone-c")?];
+    others.iter().try_for_each(|(path, content)| std::fs::write(path, [content.as_slice(), b"closed"].concat()))?;
+    let told = restore_everything(lost, options, &[]).err().context("an older state is restored without a word")?;
+    ensure!(format!("{told:#}").contains("needs the key that one of zone-b, zone-c had"), "{told:#}");
+    Ok(others.iter().try_for_each(|(path, content)| std::fs::write(path, content))?)
 }
 
 /// After a second restore, neither the abandoned cluster nor a former seal key brings back an older state unasked.
@@ -177,7 +187,7 @@ fn no_older_state_returns(
     run(again, 0, &now)?;
     again.kill(0)?;
     let told = restore_everything(lost, options, &[]).err().context("an older state is restored without a word")?;
-    ensure!(format!("{told:#}").contains("opens only backups from before the last restore"), "{told:#}");
+    ensure!(format!("{told:#}").contains("opens only older backups"), "{told:#}");
     Ok(())
 }
 

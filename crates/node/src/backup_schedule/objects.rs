@@ -3,6 +3,7 @@
 //! ```text
 //! lockstep/<region>/index.json                           where the newest incarnation has its backups, and which nodes have keys
 //! lockstep/<region>/<cluster>-<incarnation>/keys/<node>  keys of all backups that have not expired, sealed by the node's seal
+//!                                          /last         the time of the last backup, for a node whose seal opens only older ones
 //!                                          /backups/<n>  the manifest of a backup
 //!                                          /rows/<id>    a chunk of rows
 //! ```
@@ -12,6 +13,9 @@ use crate::{Config, limits};
 use raft::{ClusterId, Incarnation};
 use serde::{Deserialize, Serialize};
 use std::sync::Arc;
+
+/// The object with the time of the last backup.
+const LAST: &str = "last";
 
 /// The objects of one cluster and incarnation.
 #[derive(Clone)]
@@ -95,6 +99,15 @@ impl Objects {
     pub(super) async fn set_index(&self, index: &Index) -> Result<(), String> {
         let bytes = serde_json::to_vec_pretty(index).expect("texts serialise");
         self.buckets.write(&self.bucket, &self.index_path(), bytes, &[]).await.map_err(self.failed("write", "index"))
+    }
+
+    /// The time of the last backup in this folder, in milliseconds since the Unix epoch. `None` if it is missing or damaged.
+    pub(super) async fn last(&self) -> Result<Option<u64>, String> {
+        Ok(self.find(LAST).await?.and_then(|bytes| str::from_utf8(&bytes).ok()?.parse().ok()))
+    }
+
+    pub(super) async fn set_last(&self, saved_at: u64) -> Result<(), String> {
+        self.put(LAST, saved_at.to_string().into_bytes()).await
     }
 
     fn index_path(&self) -> String {

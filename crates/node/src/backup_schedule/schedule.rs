@@ -135,6 +135,8 @@ impl Schedule {
             self.write_keys(&backups).await?;
             if !self.member.leads() {
                 self.refuse_other_bucket(backups.last()).await?;
+            } else if let Some(last) = backups.last() {
+                self.objects().set_last(last.saved_at).await?;
             }
             *kept = Some(keys);
         }
