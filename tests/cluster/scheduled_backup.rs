@@ -179,6 +179,9 @@ fn no_older_state_returns(
     // The abandoned cluster comes back. Its backups must not become those that the next restore finds.
     abandoned.run(0)?;
     abandoned.wait_ready(0)?;
+    let failure = || Some(abandoned.document(0).ok()?["backup_failure"].as_str()?.to_owned());
+    let shown = until("the status warns before a backup is due", TIMEOUT, failure)?;
+    ensure!(shown.contains("was restored or recovered from this one"), "{shown}");
     let told = run(abandoned, 0, &now).err().context("two clusters share the bucket")?;
     ensure!(format!("{told:#}").contains("was restored or recovered from this one"), "{told:#}");
     abandoned.kill(0)?;

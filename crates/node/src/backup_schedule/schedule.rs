@@ -136,6 +136,7 @@ impl Schedule {
             if !self.member.leads() {
                 self.refuse_other_bucket(backups.last()).await?;
             } else if let Some(last) = backups.last() {
+                self.own_index().await?; // a superseded cluster says so when it starts
                 self.objects().set_last(last.saved_at).await?;
             }
             *kept = Some(keys);
@@ -203,23 +204,28 @@ impl Schedule {
         added.map_err(|cause| cause.to_string())
     }
 
-    /// Writes the index, and deletes the keys of nodes that have gone. The backups of another cluster in the same place may be the only
-    /// ones that it has.
-    async fn claim_index(&self, now: u64) -> Result<(), String> {
-        let (cluster_id, found) = (self.member.cluster().to_string(), self.bucket.index().await?);
-        if let Some(other) = found.as_ref().filter(|index| index.cluster_id != cluster_id) {
+    /// Reads the index, unless the bucket belongs to another cluster. Its backups there may be the only ones that it has.
+    async fn own_index(&self) -> Result<Option<Index>, String> {
+        let Some(index) = self.bucket.index().await? else { return Ok(None) };
+        if index.cluster_id != self.member.cluster().to_string() {
             return Err(format!(
                 "the bucket has the backups of cluster {}. Restore that cluster to an empty node, or use another bucket",
-                other.cluster_id
+                index.cluster_id
             ));
         }
-        let (folder, members) = (folder(&self.member), self.member.node.members());
+        let folder = folder(&self.member);
         let has_saved = catalogue::backups(&self.member.node.local()).iter().any(|one| one.folder == folder);
-        let is_listed = |index: &Index| index.former.iter().any(|former| former.folder == folder);
-        if found.as_ref().is_some_and(|index| index.folder != folder && (has_saved || is_listed(index))) {
+        if index.folder != folder && (has_saved || index.former.iter().any(|former| former.folder == folder)) {
             return Err(SUPERSEDED.to_owned());
         }
-        let mut nodes: Vec<String> = members.into_iter().map(|member| member.name).collect();
+        Ok(Some(index))
+    }
+
+    /// Writes the index, and deletes the keys of nodes that have gone.
+    async fn claim_index(&self, now: u64) -> Result<(), String> {
+        let (cluster_id, folder, found) =
+            (self.member.cluster().to_string(), folder(&self.member), self.own_index().await?);
+        let mut nodes: Vec<String> = self.member.node.members().into_iter().map(|member| member.name).collect();
         nodes.sort();
         let (mut former, mut useless) = (Vec::new(), None);
         if let Some(index) = &found {
