@@ -23,7 +23,8 @@ pub(super) async fn run(node: &mut AdminClient, account: Option<&str>, task: Opt
             let request = ListQuotasRequest { account: account.id.clone() };
             let document = document(&account.id, &node.list_quotas(request).await.map_err(refused)?.into_inner());
             let columns = columns(&document);
-            Ok(account.warn_if_new(Answer::value(document, columns, "")))
+            let explanation = format!("These are the quotas of account {}.", account.id);
+            Ok(account.warn_if_new(Answer::value(document, columns, explanation)))
         }
         Some(QuotaTask::Set { account, name, number }) => {
             let chosen = Account::choose(node, Some(account)).await?;
