@@ -73,7 +73,7 @@ mod tests {
     fn apply_refuses_with_an_error_and_the_proposer_gets_it_back() {
         for (error, expected) in [
             (ToyError::Gone(3, "x".to_owned()), Refusal::new(1, ["3".to_owned(), "x".to_owned()])),
-            (ToyError::Moved, Refusal::new(7, []).starting_over()),
+            (ToyError::Moved, Refusal { starts_over: true, ..Refusal::new(7, []) }),
         ] {
             let refusal = Refusal::from(error.clone());
             assert_eq!(refusal, expected);

@@ -92,13 +92,6 @@ impl Refusal {
     pub fn new(kind: u32, args: impl IntoIterator<Item = String>) -> Self {
         Self { kind, args: args.into_iter().collect(), starts_over: false }
     }
-
-    /// The same refusal, after which the proposer reads the tables again and repeats the proposal with the same id. The refusal
-    /// is not stored. So a call takes effect once, however often it starts over or an SDK repeats it.
-    #[must_use]
-    pub fn starting_over(self) -> Self {
-        Self { starts_over: true, ..self }
-    }
 }
 
 /// A command that cannot be decoded.

@@ -98,7 +98,7 @@ pub fn cargo_for_tests(subcommand: &str) -> Result<Command> {
 /// reuse them. With `--package lockstep`, most of them would be compiled again.
 pub fn build_product() -> Result<()> {
     if !program("lockstep")?.exists() {
-        note("first build: about 14 minutes on two cores; later builds take seconds");
+        note("first build: about 14 minutes on two cores; later builds compile only what has changed");
     }
     run(cargo_for_tests("build")?.args(["--release", "--workspace", "--bin", "lockstep"]))
 }
