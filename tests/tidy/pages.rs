@@ -68,7 +68,7 @@ fn files_with(words: &[&str], without: &[String]) -> BTreeSet<PathBuf> {
             // References in texts name services.
             || path.starts_with("crates/client/src/references.rs")
             // A restore of single resources calls the operations of their services.
-            || path.starts_with("crates/node/src/backup_schedule")
+            || path.starts_with("crates/node/src/backup")
             // The tests fetch a client of each.
             || path.starts_with("crates/xtask/src/sdks.rs")
             || path.components().any(|part| part.as_os_str() == "tests")

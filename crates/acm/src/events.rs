@@ -3,7 +3,7 @@
 //! <https://docs.aws.amazon.com/acm/latest/userguide/supported-events.html>
 
 use crate::certificate::Certificate;
-use crate::shown::key_pair_origin;
+use crate::responses::key_pair_origin;
 use crate::tables::CertificateRecord;
 use proto::Enumeration as _;
 use proto::acm::v1::{CertificateType, FailureReason, RenewalStatus, ValidationMethod};

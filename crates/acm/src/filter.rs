@@ -3,8 +3,8 @@
 //! <https://docs.aws.amazon.com/acm/latest/APIReference/API_CertificateFilterStatement.html>
 
 use crate::limits::FILTER_DEPTH_MAX;
+use crate::responses::{acme_endpoint, key_pair_origin};
 use crate::service::arn_of;
-use crate::shown::{acme_endpoint, key_pair_origin};
 use crate::tables::CertificateRecord;
 use crate::{AcmError, certificate::Certificate};
 use operation::Call;

@@ -1,9 +1,9 @@
 //! The leader's part of issuing: it validates the domains, draws a key pair, and asks the authority.
 
 use crate::certificate::Certificate;
-use crate::certify::PrivateCa;
 use crate::issuing;
 use crate::limits::PRIVATE_VALIDITY_DAYS;
+use crate::private_ca_calls::PrivateCa;
 use crate::tables::state::{AdvanceCertificateCommand, AdvanceOutcome, Domain, IssuedCertificate};
 use crate::tables::{self, CertificateRecord};
 use crate::{Acm, AcmError};

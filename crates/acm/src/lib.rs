@@ -4,12 +4,12 @@
 
 mod acme;
 mod certificate;
-mod certify;
-mod development;
-mod email;
+mod development_ca;
+mod domain_validation;
+mod email_validation;
 mod error;
 mod events;
-mod expiry;
+mod expiry_events;
 mod filter;
 mod follow;
 mod inventory;
@@ -21,22 +21,22 @@ mod names;
 mod node_certificate;
 mod operations;
 mod pem;
+mod private_ca_calls;
 mod private_key;
-mod public;
+mod public_issuer;
 mod quota;
 mod rates;
 mod record;
 mod renewal;
+mod responses;
 mod service;
-mod shown;
 mod tables;
 #[cfg(test)]
 mod tests;
-mod validation;
 
 pub use self::acme::AcmeBackend;
-pub use self::public::{AcmeIssuer, Issuer, Mailer, Order, PublicCertificates};
-pub use email::Approval;
+pub use self::public_issuer::{AcmeIssuer, Issuer, Mailer, Order, PublicCertificates};
+pub use email_validation::Approval;
 use error::AcmError;
 pub use inventory::days_to_expiry;
 pub use node_certificate::NodeCertificate;

@@ -1,7 +1,7 @@
 //! The service and its dependencies.
 
 use crate::acme::Settings;
-use crate::shown::key_pair_origin;
+use crate::responses::key_pair_origin;
 use crate::tables::{self, CertificateRecord};
 use crate::{AcmError, PublicCertificates};
 use access::Denied;

@@ -1,7 +1,7 @@
 //! The records of this service and the keys of their rows.
 
 use crate::limits::DAYS_BEFORE_EXPIRY_DEFAULT;
-use crate::{AcmError, expiry, issuing};
+use crate::{AcmError, expiry_events, issuing};
 use crypto::RecordOwner;
 use operation::{Region, SealedRecords};
 use prost::Message as _;
@@ -95,7 +95,7 @@ pub(crate) fn put_certificate(
 ) {
     issuing::reschedule(writes, account, former, Some(record));
     let days = days_before_expiry(view, account);
-    expiry::reschedule(writes, account, former.map(|former| (former, days)), Some((record, days)));
+    expiry_events::reschedule(writes, account, former.map(|former| (former, days)), Some((record, days)));
     writes.put_message(certificate_rows(account).text(&record.id), record);
 }
 
@@ -107,7 +107,7 @@ pub(crate) fn delete_certificate(
     record: &CertificateRecord,
 ) {
     issuing::reschedule(writes, account, Some(record), None);
-    expiry::reschedule(writes, account, Some((record, days_before_expiry(view, account))), None);
+    expiry_events::reschedule(writes, account, Some((record, days_before_expiry(view, account))), None);
     if !record.request_hash.is_empty() {
         writes.delete(request_row(account, &record.request_hash));
     }

@@ -2,7 +2,7 @@
 
 use crate::authority_arn::AuthorityArn;
 use crate::tables::{self, AuthorityRecord};
-use crate::{PcaError, revocation};
+use crate::{PcaError, revocation_settings};
 use crypto::KeyPairSpec;
 use operation::Call;
 use pki::{Certificate, Extension, SigningAlgorithm};
@@ -121,13 +121,13 @@ impl Authority {
     fn revocation(&self, serial: Vec<u8>, record: &tables::RevokedRecord) -> Revocation {
         let reason = RevocationReason::try_from(record.reason).unwrap_or(RevocationReason::AwsUnspecified);
         let (revoked_at, not_after) = (Timestamp::from_millis(record.revoked_at), record.not_after);
-        Revocation { serial, revoked_at, reason: revocation::reason_code(reason), not_after }
+        Revocation { serial, revoked_at, reason: revocation_settings::reason_code(reason), not_after }
     }
 
     /// The URL of a certificate's revocation list. `None` if the authority has no list. [`Self::partition`] distinguishes
     /// partitioned lists.
     pub fn revocation_list_url(&self, region: &Region, serial: &[u8]) -> Option<String> {
-        revocation::list_url(&self.revocation_configuration(), region, self.id(), self.partition(serial))
+        revocation_settings::list_url(&self.revocation_configuration(), region, self.id(), self.partition(serial))
     }
 
     /// The partition of the revocation list that a certificate belongs to; `None` for an authority with one complete list.
@@ -140,9 +140,9 @@ impl Authority {
     /// The extensions of certificates that name the revocation list and the OCSP responder.
     pub(crate) fn revocation_extensions(&self, region: &Region, serial: &[u8]) -> Vec<Extension> {
         let configuration = self.revocation_configuration();
-        let omitted = configuration.crl_configuration.as_ref().is_some_and(revocation::omits_extension);
+        let omitted = configuration.crl_configuration.as_ref().is_some_and(revocation_settings::omits_extension);
         let list = self.revocation_list_url(region, serial).filter(|_| !omitted);
-        let responder = revocation::responder_url(&configuration, region);
+        let responder = revocation_settings::responder_url(&configuration, region);
         let built = "the URLs of an authority were checked when they were set";
         let list = list.map(|url| pki::revocation_list(&url).expect(built));
         let responder = responder.map(|url| pki::ocsp_responder(&url).expect(built));

@@ -9,18 +9,18 @@ mod authority;
 mod authority_arn;
 mod authority_event;
 mod error;
+mod idempotency_token;
 mod inner_calls;
 mod limits;
 mod operations;
 mod rates;
-mod responder;
-mod revocation;
+mod revocation_responder;
+mod revocation_settings;
 mod service;
 mod sharing;
 mod tables;
 #[cfg(test)]
 mod tests;
-mod token;
 mod validity;
 
 pub use audit_report::Buckets;

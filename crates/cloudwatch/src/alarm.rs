@@ -1,4 +1,4 @@
-//! An alarm: its ARN, its permissions, and its form in responses. [`crate::evaluation`] decides its state, and
+//! An alarm: its ARN, its permissions, and its form in responses. [`crate::alarm_evaluation`] decides its state, and
 //! [`crate::alarm_state`] changes it.
 
 use crate::metric::Metric;

@@ -3,8 +3,8 @@
 //! <https://docs.aws.amazon.com/AmazonCloudWatch/latest/monitoring/cloudwatch-and-eventbridge.html>
 
 use crate::CloudWatchError;
-use crate::actions;
 use crate::alarm;
+use crate::alarm_actions;
 use crate::alarm_history::AlarmHistory;
 use crate::tables::state::SetAlarmStateCommand;
 use crate::tables::{self, AlarmConfiguration, AlarmRecord, AlarmState};
@@ -33,7 +33,7 @@ impl Command for SetAlarmStateCommand {
         record.state = Some(state);
         if is_new {
             record_change(view, &mut writes, at, &account, &record, &former);
-            actions::schedule(&mut writes, at, &account, &record, former.value);
+            alarm_actions::schedule(&mut writes, at, &account, &record, former.value);
         }
         writes.put_message(tables::alarm_row(&account, &record.name), &record);
         Ok(writes.into())

@@ -1,30 +1,30 @@
 //! CloudWatch: metrics of the other services and of callers, and alarms.
 //!
 //! Follows <https://docs.aws.amazon.com/AmazonCloudWatch/latest/APIReference/>. Data points are rows of the cluster's tables:
-//! [`store`] has their life. Each node counts the calls that it answers ([`measured`]), and adds them to these rows twice a minute.
-//! Metrics that count down to an expiry are computed when they are read. The leader evaluates the alarms ([`evaluation`])
-//! and publishes new states to topics of SNS ([`actions`]).
+//! [`point_retention`] adds and expires them. Each node counts the calls that it answers ([`measurements`]), and adds them to these rows
+//! twice a minute. Metrics that count down to an expiry are computed when they are read. The leader evaluates the alarms
+//! ([`alarm_evaluation`]) and publishes new states to topics of SNS ([`alarm_actions`]).
 
-mod actions;
 mod alarm;
+mod alarm_actions;
 mod alarm_configuration;
+mod alarm_evaluation;
 mod alarm_history;
 mod alarm_message;
 mod alarm_state;
+mod dynamic_label;
 mod error;
-mod evaluation;
-mod label;
 mod limits;
-mod measured;
+mod measurements;
 mod metric;
 mod operations;
+mod point_retention;
 mod points;
 mod rates;
 mod region_name;
 mod resource_count;
 mod series;
 mod service;
-mod store;
 mod summary;
 mod tables;
 #[cfg(test)]

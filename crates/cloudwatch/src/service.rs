@@ -1,7 +1,7 @@
 //! The service and its dependencies.
 
-use crate::evaluation::Evaluated;
-use crate::measured::Measured;
+use crate::alarm_evaluation::Evaluated;
+use crate::measurements::Measured;
 use operation::{CountdownsOf, Host};
 use replica::{Clock, Timestamp, cluster};
 use sns::Sns;

@@ -15,7 +15,7 @@ use std::collections::BTreeMap;
 
 const MAGIC: &[u8; 3] = b"LSK";
 const SUITE: u8 = 1;
-/// The suite of blobs that a custom key store has encrypted. See `stored_blob`.
+/// The suite of blobs that a custom key store has encrypted. See `key_store_blob`.
 pub(crate) const STORED_SUITE: u8 = 2;
 const MULTI_REGION: u8 = 0x80;
 /// The prefix of the ids of multi-Region keys.

@@ -12,25 +12,28 @@ mod aead;
 mod backup_key;
 mod bound;
 mod cache;
-mod certificate;
 mod certificate_key;
 mod ciphertext_blob;
+mod cluster_ca;
 mod envelope;
 mod error;
 mod file;
 mod hash;
-mod import;
 mod kdf;
+mod key_import;
 mod key_material;
 mod key_pair;
+mod key_store_blob;
 mod keyring;
 mod keyring_file;
+mod keyring_transfer;
 mod limits;
 mod locked;
 mod mac;
 mod notification_key;
 mod one_time_code;
 mod p256;
+mod pagination_token;
 mod purpose;
 mod random;
 mod record;
@@ -41,14 +44,11 @@ mod scram;
 mod sdk_message;
 mod seal;
 mod secret;
-mod session;
-mod snapshot;
-mod stored_blob;
+mod session_token;
+mod snapshot_proof;
 #[cfg(test)]
 mod testing;
 mod ticket;
-mod token;
-mod transfer;
 mod value;
 mod vault;
 mod voucher;
@@ -56,23 +56,28 @@ mod web_key;
 
 pub use access_key::{SigningKey, WeakSigningKey};
 pub use backup_key::{BackupKey, open_backup_keys, seal_backup_keys, wrapped_backup_keys};
-pub use certificate::{CertificateAuthority, NodeKeyPair};
 pub use certificate_key::{CertificateKey, certificate_request, decrypt_private_key, encrypt_private_key};
 pub use ciphertext_blob::{BlobHeader, KeyIdentity, MULTI_REGION_PREFIX, parse_blob};
+pub use cluster_ca::{CertificateAuthority, NodeKeyPair};
 pub use error::CryptoError;
 pub use hash::{
     certificate_thumbprint, digest, hmac_sha256, is_equal, mongodb_password_digest, mysql_password_hash, sha256,
 };
-pub use import::{ImportParameters, ImportToken, ImportedMaterial, MaterialKind, WrappingAlgorithm, wrap_key_material};
+pub use key_import::{
+    ImportParameters, ImportToken, ImportedMaterial, MaterialKind, WrappingAlgorithm, wrap_key_material,
+};
 pub use key_pair::{
     KeyPairSpec, Message, SealedKeyPair, Sha, SignatureScheme, draw_key_pair, encapsulate, encrypt_oaep, verify,
 };
+pub use key_store_blob::{StoreCiphertext, store_binding};
 pub use keyring::KeyringStatus;
 pub use keyring_file::KeyringFile;
+pub use keyring_transfer::{Expected, TransferSecret};
 pub use locked::{LockedMemory, locked_memory, reserve_locked_memory};
 pub use mac::MacHash;
 pub use notification_key::NotificationKey;
 pub use one_time_code::time_step;
+pub use pagination_token::is_token;
 pub use random::{random, random_bytes};
 pub use record::record_epoch;
 pub use reseal::RecordOwner;
@@ -82,11 +87,8 @@ pub use seal::{
     DevSeal, DrawnKeySeal, KeyFileSeal, RootKey, RootSeal, Seal, Share, SharesKey, SharesSeal, Stanza, stanzas,
 };
 pub use secret::Secret;
-pub use session::SessionToken;
-pub use stored_blob::{StoreCiphertext, store_binding};
+pub use session_token::SessionToken;
 pub use ticket::Ticket;
-pub use token::is_token;
-pub use transfer::{Expected, TransferSecret};
 pub use vault::{NextKeyring, Vault};
 pub use voucher::{KeyHash, NamedKey, Voucher, certified_key_hash};
 pub use web_key::{WebCurve, WebKey};

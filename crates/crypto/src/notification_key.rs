@@ -4,7 +4,7 @@
 //! SHA-1, so this file has the padding and the private operation. The latter takes the same time for every key and message.
 //! <https://docs.aws.amazon.com/sns/latest/dg/sns-verify-signature-of-message.html>
 
-use crate::certificate::{common_name, new_serial, set_validity};
+use crate::cluster_ca::{common_name, new_serial, set_validity};
 use crate::key_material::with_owner;
 use crate::key_pair::{KeyPairSpec, Message, Sha, SignatureScheme};
 use crate::limits::CA_CERTIFICATE_LIFETIME;

@@ -8,7 +8,7 @@
 //! parcel:     "LSKP" | format u8 | epoch u32 | X25519 public key 32 | envelope of the material
 //! ```
 //! The epoch is that of the receiving Region's keyring. The public key in a parcel is drawn for each parcel. The envelope's key
-//! is derived as in [`crate::transfer`]. The envelope is bound to both headers and to the identity of the key in the receiving
+//! is derived as in [`crate::keyring_transfer`]. The envelope is bound to both headers and to the identity of the key in the receiving
 //! Region. Values of services have their own parcels: [`crate::region_value`].
 
 use crate::bound::Bound;
@@ -16,8 +16,8 @@ use crate::envelope::{self, Nonce, OVERHEAD_BYTES, Sealing};
 use crate::kdf::{self, SALT_BYTES};
 use crate::key_material::with_owner;
 use crate::keyring::Keyring;
+use crate::keyring_transfer::{PUBLIC_KEY_BYTES, shared_key};
 use crate::purpose::Purpose;
-use crate::transfer::{PUBLIC_KEY_BYTES, shared_key};
 use crate::{CryptoError, KeyIdentity, Secret, Vault};
 use aws_lc_rs::agreement::{PrivateKey, X25519};
 

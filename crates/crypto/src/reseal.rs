@@ -5,7 +5,7 @@ use crate::kdf::{self, SALT_BYTES};
 use crate::keyring::Keyring;
 use crate::purpose::Purpose;
 use crate::record::{HEADER_BYTES, Owner, record_epoch};
-use crate::{CryptoError, KeyIdentity, Vault, backup_key, certificate, key_material};
+use crate::{CryptoError, KeyIdentity, Vault, backup_key, cluster_ca, key_material};
 
 /// Length of a sealed record with empty content.
 const RECORD_BYTES_MIN: usize = HEADER_BYTES + OVERHEAD_BYTES;
@@ -54,7 +54,7 @@ impl Vault {
             RecordOwner::AccessKey { account, access_key_id } => {
                 again(&Owner { purpose: Purpose::AccessKey, names: &[account.as_str(), access_key_id] })
             }
-            RecordOwner::Authority { cluster_id } => again(&certificate::owner(&[cluster_id.as_str()])),
+            RecordOwner::Authority { cluster_id } => again(&cluster_ca::owner(&[cluster_id.as_str()])),
             RecordOwner::BackupKey { backup } => backup_key::with_owner(*backup, again),
         }
     }

@@ -1,11 +1,11 @@
 //! Tickets: a node's root key, sealed under the cluster's keyring. The node keeps its ticket on disk, and cannot open it by itself.
 //! After a restart, another node opens the ticket and returns the root key.
 //!
-//! The root key is returned as a keyring is transferred: encrypted for one request, in addition to TLS ([`crate::transfer`]).
+//! The root key is returned as a keyring is transferred: encrypted for one request, in addition to TLS ([`crate::keyring_transfer`]).
 
+use crate::keyring_transfer::{TransferSecret, open_root_key, root_key_reply};
 use crate::purpose::Purpose;
 use crate::record::Owner;
-use crate::transfer::{TransferSecret, open_root_key, root_key_reply};
 use crate::{CryptoError, RootKey, Secret, Vault};
 
 /// An opened ticket.

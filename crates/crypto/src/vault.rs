@@ -1,7 +1,7 @@
 //! The vault: the opened keyring, its changes, and the caches of opened keys.
 //!
-//! Operations that use the keyring are in the files of their subject, such as `key_material`, `access_key`, `token`,
-//! `certificate` and `transfer`.
+//! Operations that use the keyring are in the files of their subject, such as `key_material`, `access_key`, `pagination_token`,
+//! `cluster_ca` and `keyring_transfer`.
 
 use crate::cache::Cache;
 use crate::envelope::Sealing;

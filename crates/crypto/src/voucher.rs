@@ -3,7 +3,7 @@
 //! A voucher is a self-signed certificate of the vouching key (X.509, RFC 5280). It contains the names of both nodes, and as its
 //! subject the hash of the other node's key. It is sent in the TLS handshake, after the node's own certificate.
 
-use crate::certificate::{NodeKeyPair, is_p256, new_serial};
+use crate::cluster_ca::{NodeKeyPair, is_p256, new_serial};
 use crate::{CryptoError, sha256};
 use aws_lc_rs::signature::{ECDSA_P256_SHA256_ASN1, UnparsedPublicKey};
 use rcgen::{CertificateParams, DistinguishedName, DnType, PublicKeyData as _};

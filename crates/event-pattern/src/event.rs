@@ -1,9 +1,9 @@
 //! An event, prepared for matching.
 
+use crate::condition::Value;
 use crate::json::{Malformed, Reader, Token, steps};
 use crate::members::Members;
 use crate::number::Number;
-use crate::test::Value;
 
 /// A JSON object. A dot in a name separates levels: `{"a.b": 1}` equals `{"a": {"b": 1}}`.
 #[derive(Debug, Clone, PartialEq, Eq)]

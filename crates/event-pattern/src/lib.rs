@@ -5,13 +5,13 @@
 //! number of steps.
 
 mod address;
+mod condition;
 mod event;
 mod json;
 mod members;
 mod number;
 mod parse;
 mod pattern;
-mod test;
 mod wildcard;
 
 pub use event::Event;

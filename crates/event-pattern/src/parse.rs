@@ -1,10 +1,10 @@
 //! The parser of patterns, with AWS's error texts.
 
 use crate::address::Block;
+use crate::condition::Test;
 use crate::json::{Malformed, Reader, Token, steps};
 use crate::number::{Number, Range};
 use crate::pattern::{Conditions, Pattern, Tests};
-use crate::test::Test;
 use crate::wildcard::Wildcard;
 
 const ONE_KEY: &str = "Only one key allowed in match expression";

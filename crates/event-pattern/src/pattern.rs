@@ -1,10 +1,10 @@
 //! A pattern, and matching it with an event.
 
+use crate::condition::{Test, Value};
 use crate::event::{Event, Node};
 use crate::json::Malformed;
 use crate::members::Members;
 use crate::parse;
-use crate::test::{Test, Value};
 use std::cell::Cell;
 
 /// Maximum number of steps for one event. An event that needs more does not match. A step takes up to ten nanoseconds, like the

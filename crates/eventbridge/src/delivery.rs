@@ -2,15 +2,15 @@
 //!
 //! <https://docs.aws.amazon.com/eventbridge/latest/userguide/eb-rule-retry-policy.html>
 
-use crate::copies::{Copies, is_copied};
+use crate::copy_limit::{Copies, is_copied};
 use crate::forwarding::TargetBus;
-use crate::input::Origin;
 use crate::limits::{COPIED_BYTES_MAX, FILLED_BYTES_MAX};
 use crate::rule::Selection;
 use crate::tables::state::{DeliverEventsCommand, ForwardEventsCommand, NewEvent};
 use crate::tables::{self, TargetKey, TargetRecord, TargetSettings};
+use crate::target_input::Origin;
 use crate::targets::Message;
-use crate::{EventBridge, bus, input, message, routing};
+use crate::{EventBridge, bus, message, routing, target_input};
 use operation::Fault;
 use replica::delivery::{Batch, Failure, Outcome, RetryPolicy, Sent, add_undelivered};
 use replica::event_log::EventRecord;
@@ -110,7 +110,7 @@ fn next(view: &dyn View, command: &DeliverEventsCommand, copies: &Copies) -> Opt
     let batch = Batch::read(view, &key.account, &progress, |position, event, left| {
         let text = selected(position, &event, left)?;
         let origin = Origin { rule_arn: &rule_arn, rule: &key.rule, time: &message::time(event.logged_at()) };
-        let body = input::body(settings, &text, &origin, room.get());
+        let body = target_input::body(settings, &text, &origin, room.get());
         // After an event without room, later ones are not sent either.
         room.set(body.as_ref().map_or(0, |body| room.get().saturating_sub(body.len())));
         let id = message_id(&operation::event_id(&region, position, &event), &key);

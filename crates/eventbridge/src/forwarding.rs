@@ -7,7 +7,7 @@
 //!
 //! <https://docs.aws.amazon.com/eventbridge/latest/userguide/eb-bus-to-bus.html>
 
-use crate::calls::chunks;
+use crate::call_events::chunks;
 use crate::tables::state::{ForwardEventsCommand, ForwardEventsReply, NewEvent};
 use crate::{EventBridge, EventsError, bus};
 use access::{Caller, CallerKind, one};

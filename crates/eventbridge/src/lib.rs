@@ -2,16 +2,15 @@
 //!
 //! Follows <https://docs.aws.amazon.com/eventbridge/latest/APIReference/>. The leader matches the events of the event log with the
 //! rules, and delivers them to each target in order. A target can be another bus ([`forwarding`]). The leader also adds the calls that rules
-//! select to that log ([`calls`]). Schedules add events for their own rule ([`schedule`]).
+//! select to that log ([`call_events`]). Schedules add events for their own rule ([`schedule`]).
 
 mod bus;
 mod bus_policy;
-mod calls;
-mod copies;
+mod call_events;
+mod copy_limit;
 mod delivery;
 mod error;
 mod forwarding;
-mod input;
 mod json_path;
 mod limits;
 mod listing;
@@ -23,6 +22,7 @@ mod schedule;
 mod service;
 mod tables;
 mod tags;
+mod target_input;
 mod targets;
 #[cfg(test)]
 mod tests;

@@ -4,7 +4,7 @@
 
 use crate::limits::RULES_BYTES_MAX;
 use crate::tables::{self, RuleRecord};
-use crate::{EventBridge, EventsError, bus, calls, schedule};
+use crate::{EventBridge, EventsError, bus, call_events, schedule};
 use access::{Permit, Resource, one};
 use event_pattern::{Event, Pattern};
 use operation::{Call, Conditions, tag};
@@ -62,9 +62,9 @@ impl Selection {
         if let Some(rule) = schedule::rule_of(event) {
             return rule == self.rule;
         }
-        let is_excluded = event.detail_type == calls::DETAIL_TYPE
+        let is_excluded = event.detail_type == call_events::DETAIL_TYPE
             && !event.is_forwarded()
-            && (!self.takes_calls || !self.takes_reads && calls::is_read(&event.detail));
+            && (!self.takes_calls || !self.takes_reads && call_events::is_read(&event.detail));
         let Some(pattern) = self.pattern.as_ref().filter(|_| !is_excluded) else { return false };
         let (matches, steps) = parsed.map_or((true, 0), |parsed| pattern.matches_in_steps(parsed));
         *left = left.saturating_sub(steps);
@@ -77,7 +77,7 @@ fn names_calls(pattern: &str) -> bool {
     let members = proto::read_document(pattern.as_bytes()).unwrap_or_default();
     let Some(tests) = members.get("detail-type") else { return false };
     let pattern = Pattern::parse(&json!({"detail-type": tests}).to_string());
-    let event = Event::parse(&json!({"detail-type": calls::DETAIL_TYPE}).to_string());
+    let event = Event::parse(&json!({"detail-type": call_events::DETAIL_TYPE}).to_string());
     matches!((pattern, event), (Ok(pattern), Ok(event)) if pattern.matches(&event))
 }
 

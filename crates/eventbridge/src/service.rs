@@ -1,6 +1,6 @@
 //! The service, and methods that operations share.
 
-use crate::copies::Copies;
+use crate::copy_limit::Copies;
 use crate::targets::Targets;
 use crate::{EventsError, tables};
 use cloudtrail::Trails;

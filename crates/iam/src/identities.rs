@@ -7,10 +7,10 @@ mod session;
 mod tests;
 
 use crate::known_key::{KeySigner, KnownKey};
+use crate::last_use::Uses;
 use crate::per_revision::PerRevision;
 use crate::tables;
 use crate::unique_id::is_drawn;
-use crate::uses::Uses;
 use access::policy::{self, Decision, Policies, PolicyKind, Principal, PrincipalKind, Request};
 use access::{Caller, CallerKind, Conditions, Credentials, DenialReport, Directory, Found, ParsedPolicies, Rights};
 use crypto::Vault;

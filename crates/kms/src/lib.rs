@@ -7,10 +7,10 @@ mod algorithm;
 mod alias;
 mod ciphertext;
 mod conditions;
-mod countdown;
 mod custom_key_store;
 mod encryption;
 mod error;
+mod expiry_metric;
 mod grant;
 mod imported_key;
 mod inner_calls;
@@ -27,6 +27,7 @@ mod key_rotation;
 mod key_spec;
 mod key_state;
 mod key_stores;
+mod last_use;
 mod limits;
 mod managed_key;
 mod material;
@@ -53,7 +54,6 @@ mod tables;
 mod tags;
 #[cfg(test)]
 mod tests;
-mod uses;
 
 pub use ciphertext::is_of_another_key;
 pub use error::KmsError;
@@ -92,7 +92,7 @@ impl Service for Kms {
     }
 
     fn countdowns(view: &dyn View, account: &AccountId, resource: Option<&str>) -> Vec<Countdown> {
-        countdown::countdowns(view, account, resource)
+        expiry_metric::countdowns(view, account, resource)
     }
 
     fn jobs(self: &Arc<Self>, jobs: &mut Jobs) {

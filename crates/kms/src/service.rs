@@ -1,6 +1,6 @@
 //! The service and its dependencies.
 
-use crate::uses::Uses;
+use crate::last_use::Uses;
 use crate::{KeyStores, KmsError};
 use access::Rates;
 use events::Recorder;

@@ -1,6 +1,6 @@
 //! The inventory of KMS keys, for audits: a list for the operator, and gauges for each key spec.
 
-use crate::backup::catalogue;
+use crate::backup_catalogue;
 use crate::member::Member;
 use crate::messages::v1::{BackupRecord, InventoryKey, ListKeysResponse};
 use crate::{NodeError, limits};
@@ -74,8 +74,9 @@ fn deleted_key(key: DeletedKey) -> InventoryKey {
 fn in_backups_until(view: &(impl View + ?Sized), key: &DeletedKey, now: u64) -> Option<u64> {
     let is_before = |backup: &BackupRecord| key.shredded_at == 0 || backup.saved_at < key.shredded_at;
     // The last complete backup stays after its retention, until there is a later one.
-    let backups = catalogue::backups(view).into_iter().filter(is_before).map(|backup| backup.expires_at.max(now));
-    let expired_at = catalogue::state(view).expired_at;
+    let backups =
+        backup_catalogue::backups(view).into_iter().filter(is_before).map(|backup| backup.expires_at.max(now));
+    let expired_at = backup_catalogue::state(view).expired_at;
     let began_at = shredding::last_run(view).filter(|run| run.ended_at > 0).map_or(0, |run| run.began_at);
     let last = backups.max().or((expired_at > began_at).then_some(expired_at))?;
     // The run under way may have begun before the expiry. Another one follows it.

@@ -8,7 +8,7 @@
 
 // The process, and its operator's end.
 pub mod admin;
-mod check;
+mod config_check;
 mod process;
 
 // Every node of the process, and each from its empty folder to a running member.
@@ -21,26 +21,27 @@ mod supervisor;
 mod accounts;
 mod acme;
 mod advance;
-mod approvals;
 mod audit_upkeep;
-pub mod backup;
-mod backup_schedule;
+mod backup;
+mod backup_catalogue;
 mod buckets;
 mod cluster_api;
+mod domain_approval_page;
 mod due_queue;
 mod event_targets;
 mod home;
 mod identity_copy;
 mod key_inventory;
 mod membership;
-mod notifications;
 mod public_parameters;
 mod reset;
-mod revocation;
+mod revocation_port;
 mod rotation;
 mod rotation_functions;
 mod sending;
 mod services;
+pub mod snapshot_file;
+mod sns_endpoints;
 
 // The state of a member.
 mod audit;
@@ -64,13 +65,13 @@ mod error;
 mod limits;
 mod messages;
 
-pub use check::check;
 pub use clock::SystemClock;
 pub use config::{
     Acme, Backup, Config, ConfigError, EventWebhook, Hosted, KmsSeal, Limits, Listen, Log, LogFormat, Notifications,
     Process, ProviderKeys, PublicCertificates, RotationFunction, SealConfig, Seals, Tls, TlsVersion, Traces,
     is_aws_region,
 };
+pub use config_check::check;
 pub use disk::folder::Folder;
 pub use error::NodeError;
 pub use keys::seal::make_seal_key;

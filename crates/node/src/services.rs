@@ -1,17 +1,17 @@
 //! The list of services, and how they start. A new service is a row of [`SERVICES`] and a line of [`start`].
 
 use crate::acme::{self as acme_site, AcmeSite, ChallengeNetwork};
-use crate::approvals::{self, ApprovalSite};
 use crate::audit::Records;
-use crate::backup::catalogue;
+use crate::backup_catalogue;
 use crate::buckets::ConfiguredBuckets;
 use crate::config::SealConfig;
+use crate::domain_approval_page::{self, ApprovalSite};
 use crate::event_targets::ConfiguredTargets;
 use crate::member::Member;
-use crate::notifications::{self, ConfiguredEndpoints, NotificationSite};
 use crate::public_parameters::ConfiguredCatalogue;
-use crate::revocation::RevocationSite;
+use crate::revocation_port::RevocationSite;
 use crate::rotation_functions::ConfiguredFunctions;
+use crate::sns_endpoints::{self, ConfiguredEndpoints, NotificationSite};
 use crate::{Config, SystemClock};
 use access::Rates;
 use acm::{Acm, AcmeBackend, Issuer, Mailer, PublicCertificates};
@@ -65,7 +65,7 @@ pub(crate) fn machine() -> Machine {
     machine.register::<crate::messages::v1::RotateCa>();
     machine.register::<crate::messages::v1::SetAuditKey>();
     machine.register::<crate::messages::v1::NameAuditBlock>();
-    catalogue::register(&mut machine);
+    backup_catalogue::register(&mut machine);
     for service in SERVICES {
         (service.register)(&mut machine);
     }
@@ -116,7 +116,7 @@ pub(crate) fn start(
     let (clock, vault) = (Arc::new(SystemClock), host.vault.clone());
     let functions = Arc::new(ConfiguredFunctions::new(config));
     let endpoints = Arc::new(ConfiguredEndpoints::new(config, functions.clone()));
-    let sns = Arc::new(Sns::new(host.clone(), endpoints, config.site_url(notifications::PATH)));
+    let sns = Arc::new(Sns::new(host.clone(), endpoints, config.site_url(sns_endpoints::PATH)));
     let countdowns = SERVICES.map(|service| service.countdowns);
     let cloudwatch = Arc::new(CloudWatch::new(host.clone(), sns.clone(), clock.clone(), countdowns));
     let (modules, proxies) = (&config.security_modules, &config.key_store_proxies);
@@ -162,8 +162,8 @@ pub(crate) fn served(region: Region, replica: Arc<dyn Replica>, served: Served, 
     let services = Services::new(region, replica, home.host().replica.clone(), home.identities().clone());
     let services = services.with(served.offers).with(home.offers()).metered(served.meter);
     let services = services.with_site(acme_site::PATH, Arc::new(served.acme));
-    let services = services.with_site(approvals::PATH, Arc::new(served.approvals));
-    services.with_site(notifications::PATH, Arc::new(served.notifications))
+    let services = services.with_site(domain_approval_page::PATH, Arc::new(served.approvals));
+    services.with_site(sns_endpoints::PATH, Arc::new(served.notifications))
 }
 
 /// The issuer of public certificates that the configuration names.
@@ -174,6 +174,6 @@ fn public_certificates(config: &Config) -> Option<PublicCertificates> {
     Some(PublicCertificates {
         issuer: authority.or_else(acme)?,
         mailer: public.mail.clone().map(|server| Arc::new(server) as Arc<dyn Mailer>),
-        approval_url: config.site_url(approvals::PATH) + "/",
+        approval_url: config.site_url(domain_approval_page::PATH) + "/",
     })
 }

@@ -4,7 +4,7 @@
 //! folder has an identity starts as a member.
 
 use crate::audit_upkeep::deliver;
-use crate::backup_schedule::{self, Moments, RestoreLog, SnapshotFile, Wanted};
+use crate::backup::{self, Moments, RestoreLog, SnapshotFile, Wanted};
 use crate::disk::quarantine::Finding;
 use crate::disk::space::{self, Space};
 use crate::keys::identity::Identity;
@@ -381,7 +381,7 @@ impl Supervisor {
             let advice = "--secret, --parameter, --key and --account restore single resources of a running cluster";
             return Err(NodeError::Refused(format!("this node belongs to a cluster already: {advice}")));
         }
-        let (found, seal) = backup_schedule::find(&self.config, &self.shares, at).await?;
+        let (found, seal) = backup::find(&self.config, &self.shares, at).await?;
         let SnapshotFile { file, failure } = found.into_snapshot_file(&*seal)?;
         self.restore_file(force, BufReader::new(file)).await.map_err(|cause| failure.explain(cause))
     }
@@ -546,7 +546,7 @@ impl Supervisor {
             Some(Resource::Key(id)) => Wanted::Key(id),
             None => Wanted::All,
         };
-        let (past, past_vault, saved_at) = backup_schedule::open_past(member, &self.config, request.at).await?;
+        let (past, past_vault, saved_at) = backup::open_past(member, &self.config, request.at).await?;
         // The operator decides, and not the policies: some let only their applications use a secret or key.
         let home = Arc::new(self.client_port.home.clone());
         let authority = Authority::new(home, Arc::new(SoftPolicies::new(Box::new(|_, _| {}))));
@@ -574,7 +574,7 @@ impl Supervisor {
             now: &offers(present),
             log,
         };
-        let resources = backup_schedule::restore_resources(&moments, wanted).await?;
+        let resources = backup::restore_resources(&moments, wanted).await?;
         Ok(RestoreResourcesResponse { saved_at: saved_at.as_millis(), resources })
     }
 

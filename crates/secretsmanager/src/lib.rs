@@ -4,17 +4,18 @@
 //! Regions.
 
 mod cross_account_replica;
-mod draw;
 mod error;
 mod filter;
 mod inner_calls;
+mod last_accessed;
 mod limits;
 mod listing;
 mod operations;
+mod random_characters;
 mod rates;
-mod reads;
 mod replica_link;
 mod replication;
+mod request_token;
 mod rotated_secret;
 mod rotation;
 mod rotation_functions;
@@ -32,7 +33,6 @@ mod tables;
 mod tags;
 #[cfg(test)]
 mod tests;
-mod token;
 
 use error::SecretsError;
 pub use service::SecretsManager;

@@ -1,7 +1,7 @@
 //! The service and its dependencies.
 
 use crate::SecretsError;
-use crate::reads::Reads;
+use crate::last_accessed::Reads;
 use crate::rotation_functions::NoFunctions;
 use crate::secret_id::{SecretId, arn_of, arn_of_record};
 use crate::tables::{self, SecretRecord};

@@ -3,9 +3,9 @@
 //! <https://docs.aws.amazon.com/systems-manager/latest/userguide/monitoring-systems-manager-event-examples.html>
 
 use crate::data_type;
-use crate::inline_policy::{InlinePolicy, InlinePolicyType, type_name};
 use crate::parameter::public_type;
 use crate::parameter_name::arn_of;
+use crate::parameter_policy::{InlinePolicy, InlinePolicyType, type_name};
 use crate::tables::ParameterRecord;
 use proto::Enumeration as _;
 use replica::{AccountId, Timestamp, View, Writes, event_log};

@@ -4,12 +4,12 @@
 //! <https://docs.aws.amazon.com/systems-manager/latest/APIReference/API_ParametersFilter.html>.
 
 use crate::SsmError;
+use crate::listing::{Span, in_order};
 use crate::parameter::public_type;
 use crate::path::ParameterPath;
 use crate::selector::Found;
 use crate::tables::{ParameterRecord, canonical};
 use crate::tier;
-use crate::walk::{Span, in_order};
 use proto::Enumeration;
 use proto::ssm::v1::{ParameterStringFilter, ParametersFilter, ParametersFilterKey};
 use replica::{AccountId, View};

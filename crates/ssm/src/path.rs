@@ -2,9 +2,9 @@
 
 use crate::SsmError;
 use crate::limits::LEVELS_MAX;
+use crate::listing::Span;
 use crate::parameter_name::is_level;
 use crate::public_parameter::is_public;
-use crate::walk::Span;
 use replica::{AccountId, Arn, Region};
 
 /// AWS's message for an invalid path, with AWS's backslashes.

@@ -1,8 +1,8 @@
 //! Enforces the policies of parameters when they are due. The due queue holds one command per parameter with policies.
 
 use crate::change_event;
-use crate::inline_policy::{InlinePolicyType, next_due};
 use crate::operations::delete_parameters::delete_one;
+use crate::parameter_policy::{InlinePolicyType, next_due};
 use crate::tables::state::EnforcePoliciesCommand;
 use crate::tables::{self, ParameterRecord};
 use replica::{AccountId, Applied, Command, Refusal, Timestamp, View, Writes, due, kind};

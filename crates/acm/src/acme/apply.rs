@@ -2,7 +2,7 @@
 
 use crate::acme::limits::{ACCOUNTS_MAX, ENDPOINTS_MAX, ORDERS_PER_ACCOUNT_MAX, PURGED_ROWS, RECORDS_PER_ENDPOINT_MAX};
 use crate::acme::tables::{self, Name};
-use crate::acme::{AcmeError, attend, certificate};
+use crate::acme::{AcmeError, certificate, due_jobs};
 use crate::tables::state::{
     AcmeKind, AcmePlace, AcmeRecord, AcmeRecordReply, AttendAcmeRecordCommand, DeleteAcmeRecordCommand,
     PurgeAcmeEndpointCommand, PutAcmeRecordCommand,
@@ -105,7 +105,7 @@ fn put(
         tables::put_count(writes, place, count);
     }
     certificate::follow_order(view, writes, at, place, (former, &record));
-    attend::reschedule(writes, place, former, Some(&record));
+    due_jobs::reschedule(writes, place, former, Some(&record));
     writes.put_message(place.row(), &record);
     Ok(record)
 }
@@ -125,7 +125,7 @@ fn delete(view: &dyn View, writes: &mut Writes, at: Timestamp, place: &AcmePlace
         }
         _ => {}
     }
-    attend::reschedule(writes, place, Some(record), None);
+    due_jobs::reschedule(writes, place, Some(record), None);
     writes.delete(place.row());
 }
 

@@ -1,11 +1,11 @@
 //! The backend of the cluster's ACME servers: the records of the endpoints, and their private CAs.
 
 use crate::Acm;
-use crate::acme::attend::order_due_at;
+use crate::acme::due_jobs::order_due_at;
 use crate::acme::issue::problem;
 use crate::acme::limits::NONCE_MILLIS;
 use crate::acme::tables::{self, Name};
-use crate::acme::{AcmeError, approval, new_record};
+use crate::acme::{AcmeError, allowed_names, new_record};
 use crate::tables::state::acme_record::Content;
 use crate::tables::state::{AcmeKind, AcmePlace, AcmeRecord, AcmeRecordReply, PutAcmeRecordCommand};
 use acme::{
@@ -280,7 +280,7 @@ impl Backend for AcmeBackend {
                 account_id: account.account_id.clone(),
                 created_at: now,
                 expires_at: now + ORDER_MILLIS,
-                authorizations: approval::authorize(view, endpoint, names.clone(), draw_token)?,
+                authorizations: allowed_names::authorize(view, endpoint, names.clone(), draw_token)?,
                 replaces: replaces.clone().unwrap_or_default(),
                 ..Order::default()
             };
@@ -327,7 +327,7 @@ impl Backend for AcmeBackend {
             let algorithm = settings.check_key(csr)?;
             // The domain validations may have been deleted since the order was made.
             let named = |one: &acme::Authorization| Identifier { name: one.name.clone(), wildcard: one.wildcard };
-            approval::authorize(&*view, endpoint, order.authorizations.iter().map(named).collect(), String::new)?;
+            allowed_names::authorize(&*view, endpoint, order.authorizations.iter().map(named).collect(), String::new)?;
             let call = self.acm.role_call(&*view, endpoint, account, request, now)?;
             self.acm.check_may_issue(&*view, &call, order, algorithm, &settings.certificate_tags)?;
             (call, settings.authority)

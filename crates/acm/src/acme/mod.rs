@@ -4,21 +4,21 @@
 //! CA issues the certificates: the endpoint's tag `lockstep:certificate-authority` names it. Without the tag, development clusters use
 //! their issuer of public certificates. As in AWS, a name needs no challenge once its domain validation has found the DNS record.
 
+mod allowed_names;
 mod apply;
-mod approval;
-mod attend;
-mod authority;
 mod backend;
 mod certificate;
+mod due_jobs;
 mod error;
 mod find;
 mod issue;
 pub(crate) mod limits;
+mod private_ca_calls;
+pub(crate) mod responses;
 mod settings;
-pub(crate) mod shown;
 pub(crate) mod tables;
 
-pub(crate) use approval::scope;
+pub(crate) use allowed_names::scope;
 pub use backend::AcmeBackend;
 pub(crate) use certificate::check_has_key;
 pub(crate) use error::AcmeError;

@@ -4,7 +4,7 @@
 //! <https://docs.aws.amazon.com/acm/latest/APIReference/API_CreateAcmeExternalAccountBinding.html>
 
 use crate::Acm;
-use crate::acme::{AcmeError, SERVICE, new_record, shown};
+use crate::acme::{AcmeError, SERVICE, new_record, responses};
 use crate::tables::state::acme_record::Content;
 use crate::tables::state::{AcmeBindingContent, AcmeKind, AcmePlace};
 use operation::{Call, Permit, Resource, one, tag};
@@ -41,7 +41,7 @@ pub(crate) async fn run(
     let place = AcmePlace::within(call.caller.account.as_str(), &endpoint_id, AcmeKind::Binding, &id);
     let permit = |view: &dyn View| Ok(find(view)?.permit.and(pass_role(&acm, view, &call, request.role_arn())?));
     let (place, record) = acm.acme_create(&call, &place, &record, permit).await?;
-    let external_account_binding = Some(shown::binding(&call.region, &place, record));
+    let external_account_binding = Some(responses::binding(&call.region, &place, record));
     Ok(CreateAcmeExternalAccountBindingResponse { external_account_binding })
 }
 

@@ -3,7 +3,7 @@
 //! <https://docs.aws.amazon.com/acm/latest/APIReference/API_DescribeAcmeDomainValidation.html>
 
 use crate::Acm;
-use crate::acme::{AcmeError, shown};
+use crate::acme::{AcmeError, responses};
 use operation::Call;
 use proto::acm::v1::{DescribeAcmeDomainValidationRequest, DescribeAcmeDomainValidationResponse};
 use std::sync::Arc;
@@ -22,6 +22,6 @@ pub(crate) async fn run(
         request.acme_domain_validation_arn.as_deref(),
         &|_| None,
     )?;
-    let shown = shown::domain(&call.region, &found.place, found.record()?.clone());
+    let shown = responses::domain(&call.region, &found.place, found.record()?.clone());
     Ok(DescribeAcmeDomainValidationResponse { acme_domain_validation: Some(shown) })
 }

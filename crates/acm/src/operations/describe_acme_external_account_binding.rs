@@ -3,7 +3,7 @@
 //! <https://docs.aws.amazon.com/acm/latest/APIReference/API_DescribeAcmeExternalAccountBinding.html>
 
 use crate::Acm;
-use crate::acme::{AcmeError, shown};
+use crate::acme::{AcmeError, responses};
 use operation::Call;
 use proto::acm::v1::{DescribeAcmeExternalAccountBindingRequest, DescribeAcmeExternalAccountBindingResponse};
 use std::sync::Arc;
@@ -22,6 +22,6 @@ pub(crate) async fn run(
         request.acme_external_account_binding_arn.as_deref(),
         &|_| None,
     )?;
-    let shown = shown::binding(&call.region, &found.place, found.record()?.clone());
+    let shown = responses::binding(&call.region, &found.place, found.record()?.clone());
     Ok(DescribeAcmeExternalAccountBindingResponse { external_account_binding: Some(shown) })
 }

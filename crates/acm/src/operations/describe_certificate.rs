@@ -2,7 +2,7 @@
 //!
 //! <https://docs.aws.amazon.com/acm/latest/APIReference/API_DescribeCertificate.html>
 
-use crate::{Acm, AcmError, shown};
+use crate::{Acm, AcmError, responses};
 use operation::Call;
 use proto::acm::v1::{DescribeCertificateRequest, DescribeCertificateResponse};
 use std::sync::Arc;
@@ -15,6 +15,6 @@ pub(crate) async fn run(
 ) -> Result<DescribeCertificateResponse, AcmError> {
     let view = acm.host.read().await?;
     let found = acm.readable(&*view, &call, "acm:DescribeCertificate", request.certificate_arn.as_deref())?;
-    let detail = shown::detail(&acm, &*view, call.time(&*view), &found.arn, &found.record);
+    let detail = responses::detail(&acm, &*view, call.time(&*view), &found.arn, &found.record);
     Ok(DescribeCertificateResponse { certificate: Some(detail) })
 }

@@ -3,7 +3,7 @@
 //! <https://docs.aws.amazon.com/acm/latest/APIReference/API_ListAcmeAccounts.html>
 
 use crate::Acm;
-use crate::acme::{AcmeError, shown, tables};
+use crate::acme::{AcmeError, responses, tables};
 use crate::tables::state::AcmeKind;
 use operation::Call;
 use proto::acm::v1::{ListAcmeAccountsRequest, ListAcmeAccountsResponse};
@@ -22,6 +22,6 @@ pub(crate) async fn run(
     let rows = tables::rows(&call.caller.account, &found.place.endpoint_id, AcmeKind::Account);
     let asked = (request.max_results, request.next_token.as_deref());
     let (page, next_token) = acm.acme_page(&*view, (&call, "ListAcmeAccounts"), &rows, asked)?;
-    let show = |(place, record)| shown::account_summary(acm.shown_account(&call.region, &place, record));
+    let show = |(place, record)| responses::account_summary(acm.shown_account(&call.region, &place, record));
     Ok(ListAcmeAccountsResponse { acme_accounts: page.into_iter().map(show).collect(), next_token })
 }

@@ -3,7 +3,7 @@
 //! <https://docs.aws.amazon.com/acm/latest/APIReference/API_ListAcmeDomainValidations.html>
 
 use crate::Acm;
-use crate::acme::{AcmeError, shown, tables};
+use crate::acme::{AcmeError, responses, tables};
 use crate::tables::state::AcmeKind;
 use operation::Call;
 use proto::acm::v1::{ListAcmeDomainValidationsRequest, ListAcmeDomainValidationsResponse};
@@ -24,6 +24,6 @@ pub(crate) async fn run(
     let rows = tables::rows(&call.caller.account, &found.place.endpoint_id, AcmeKind::Domain);
     let asked = (request.max_results, request.next_token.as_deref());
     let (page, next_token) = acm.acme_page(&*view, (&call, "ListAcmeDomainValidations"), &rows, asked)?;
-    let show = |(place, record)| shown::domain_summary(shown::domain(&call.region, &place, record));
+    let show = |(place, record)| responses::domain_summary(responses::domain(&call.region, &place, record));
     Ok(ListAcmeDomainValidationsResponse { acme_domain_validations: page.into_iter().map(show).collect(), next_token })
 }

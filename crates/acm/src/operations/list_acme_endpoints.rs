@@ -3,7 +3,7 @@
 //! <https://docs.aws.amazon.com/acm/latest/APIReference/API_ListAcmeEndpoints.html>
 
 use crate::Acm;
-use crate::acme::{AcmeError, shown, tables};
+use crate::acme::{AcmeError, responses, tables};
 use operation::Call;
 use proto::acm::v1::{ListAcmeEndpointsRequest, ListAcmeEndpointsResponse};
 use std::sync::Arc;
@@ -19,6 +19,6 @@ pub(crate) async fn run(
     let rows = tables::endpoint_rows(&call.caller.account);
     let asked = (request.max_results, request.next_token.as_deref());
     let (page, next_token) = acm.acme_page(&*view, (&call, "ListAcmeEndpoints"), &rows, asked)?;
-    let show = |(place, record)| shown::endpoint_summary(acm.shown_endpoint(&call.region, &place, record));
+    let show = |(place, record)| responses::endpoint_summary(acm.shown_endpoint(&call.region, &place, record));
     Ok(ListAcmeEndpointsResponse { acme_endpoints: page.into_iter().map(show).collect(), next_token })
 }

@@ -3,7 +3,7 @@
 //! <https://docs.aws.amazon.com/acm/latest/APIReference/API_ListAcmeExternalAccountBindings.html>
 
 use crate::Acm;
-use crate::acme::{AcmeError, shown, tables};
+use crate::acme::{AcmeError, responses, tables};
 use crate::tables::state::AcmeKind;
 use operation::Call;
 use proto::acm::v1::{ListAcmeExternalAccountBindingsRequest, ListAcmeExternalAccountBindingsResponse};
@@ -27,7 +27,7 @@ pub(crate) async fn run(
     let rows = tables::rows(&call.caller.account, &found.place.endpoint_id, AcmeKind::Binding);
     let asked = (request.max_results, request.next_token.as_deref());
     let (page, next_token) = acm.acme_page(&*view, (&call, "ListAcmeExternalAccountBindings"), &rows, asked)?;
-    let show = |(place, record)| shown::binding_summary(shown::binding(&call.region, &place, record));
+    let show = |(place, record)| responses::binding_summary(responses::binding(&call.region, &place, record));
     Ok(ListAcmeExternalAccountBindingsResponse {
         external_account_bindings: page.into_iter().map(show).collect(),
         next_token,

@@ -5,7 +5,7 @@
 use crate::limits::LIST_PAGE_MAX;
 use crate::tables::CertificateRecord;
 use crate::tables::state::Domain;
-use crate::{Acm, AcmError, validation};
+use crate::{Acm, AcmError, domain_validation};
 use operation::{Call, page};
 use proto::acm::v1::{
     DnsValidationChallenge, DomainValidationSummary, EmailValidationChallenge, ListCertificateDomainValidationsRequest,
@@ -48,11 +48,11 @@ fn summary(
     let mut challenge = ValidationChallenge::default();
     if record.validation_method == i32::from(ValidationMethod::Email) {
         challenge.email_validation_challenge = Some(EmailValidationChallenge {
-            validation_emails: validation::mailboxes(&domain.validation_domain),
+            validation_emails: domain_validation::mailboxes(&domain.validation_domain),
             validation_domain: Some(domain.validation_domain.clone()),
         });
     } else {
-        let resource_record = Some(validation::dns_record(view, acm.challenge_zone(), account, &domain.name));
+        let resource_record = Some(domain_validation::dns_record(view, acm.challenge_zone(), account, &domain.name));
         challenge.dns_validation_challenge = Some(DnsValidationChallenge { resource_record });
     }
     let active = ValidationConfiguration {

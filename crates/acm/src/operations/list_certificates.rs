@@ -8,7 +8,7 @@ use crate::limits::LIST_PAGE_MAX;
 use crate::listing::{self, Placed};
 use crate::service::arn_of;
 use crate::tables::{self, CertificateRecord};
-use crate::{Acm, AcmError, shown};
+use crate::{Acm, AcmError, responses};
 use crypto::sha256;
 use operation::{Call, page};
 use prost::Message as _;
@@ -45,7 +45,7 @@ pub(crate) async fn run(
     let limit = page::limit(request.max_items, LIST_PAGE_MAX, LIST_PAGE_MAX);
     let (ids, next) = listing::page(selected.map(place).collect(), is_descending, &from, limit);
     let records = ids.iter().filter_map(|id| tables::certificate(&*view, account, id));
-    let summary = |record: CertificateRecord| shown::summary(at, &arn_of(&call, &record.id), &record);
+    let summary = |record: CertificateRecord| responses::summary(at, &arn_of(&call, &record.id), &record);
     Ok(ListCertificatesResponse {
         certificate_summary_list: records.map(summary).collect(),
         next_token: pages.marker(next)?,
@@ -56,7 +56,7 @@ fn is_selected(request: &ListCertificatesRequest, at: Timestamp, record: &Certif
     let includes = |list: &[i32], value: i32| list.is_empty() || list.contains(&value);
     let is_of_origin = match request.certificate_key_pair_origins.as_slice() {
         [] => !record.is_of_acme(),
-        origins => origins.contains(&shown::key_pair_origin(record).into()),
+        origins => origins.contains(&responses::key_pair_origin(record).into()),
     };
     is_of_origin
         && includes(&request.certificate_statuses, record.status_at(at).into())

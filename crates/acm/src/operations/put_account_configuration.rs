@@ -5,7 +5,7 @@
 use crate::limits::TOKEN_MILLIS;
 use crate::tables::state::PutAccountConfigurationCommand;
 use crate::tables::{self, AccountRecord, FORMAT};
-use crate::{Acm, AcmError, expiry};
+use crate::{Acm, AcmError, expiry_events};
 use operation::Call;
 use proto::acm::v1::{PutAccountConfigurationRequest, PutAccountConfigurationResponse};
 use replica::{AccountId, Applied, Command, Refusal, Timestamp, View, Writes, kind};
@@ -51,7 +51,7 @@ impl Command for PutAccountConfigurationCommand {
                 let text = "The configuration is being updated. Wait for the previous update to finish and try again.";
                 return Err(AcmError::Conflict(text.to_owned()).into());
             }
-            moves_events = expiry::move_events(view, &mut writes, at, &account, (had, has), "");
+            moves_events = expiry_events::move_events(view, &mut writes, at, &account, (had, has), "");
         }
         let record = AccountRecord {
             format: FORMAT,

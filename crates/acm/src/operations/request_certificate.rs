@@ -4,11 +4,11 @@
 //! certificates that the configuration names.
 
 use crate::limits::{COMMON_NAME_CHARS_MAX, TOKEN_MILLIS};
+use crate::responses::key_pair_origin;
 use crate::service::arn_of;
-use crate::shown::key_pair_origin;
 use crate::tables::state::{CertificateReply, Domain, RequestCertificateCommand};
 use crate::tables::{self, CertificateRecord, FORMAT, RequestRecord};
-use crate::{Acm, AcmError, quota, validation};
+use crate::{Acm, AcmError, domain_validation, quota};
 use access::quota::Quota;
 use crypto::sha256;
 use operation::{Call, Permit, one, tag};
@@ -145,7 +145,7 @@ fn domains(
         if !names.iter().any(|own| own.eq_ignore_ascii_case(name)) {
             return Err(invalid(format!("The domain {name} is not in the certificate.")));
         }
-        if !validation::covers(validation_domain, name) {
+        if !domain_validation::covers(validation_domain, name) {
             return Err(invalid(format!(
                 "The validation domain {validation_domain} must be the domain {name} or a superdomain of it."
             )));

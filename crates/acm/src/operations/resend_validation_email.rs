@@ -6,7 +6,7 @@
 use crate::renewal::is_being_renewed;
 use crate::tables::state::{Domain, ResendEmailCommand};
 use crate::tables::{self, CertificateRecord};
-use crate::{Acm, AcmError, validation};
+use crate::{Acm, AcmError, domain_validation};
 use operation::Call;
 use proto::acm::v1::{
     CertificateStatus, ResendValidationEmailRequest, ResendValidationEmailResponse, ValidationMethod,
@@ -33,7 +33,7 @@ pub(crate) async fn run(
         let Some(domain) = record.domains.iter().find(|domain| domain.name.eq_ignore_ascii_case(name)) else {
             return invalid(format!("The domain {name} is not in the certificate."));
         };
-        if !validation::covers(&validation_domain, name) {
+        if !domain_validation::covers(&validation_domain, name) {
             return invalid(format!(
                 "The validation domain {validation_domain} must be the domain {name} or a superdomain of it."
             ));

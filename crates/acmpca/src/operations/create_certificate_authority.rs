@@ -9,7 +9,7 @@ use crate::limits::{AUTHORITIES_MAX, CONFIGURATION_BYTES_MAX};
 use crate::service::SERVICE;
 use crate::tables::state::{CreateAuthorityCommand, CreateAuthorityReply};
 use crate::tables::{self, AuthorityRecord, FORMAT};
-use crate::{AcmPca, PcaError, revocation, token};
+use crate::{AcmPca, PcaError, idempotency_token, revocation_settings};
 use crypto::KeyPairSpec;
 use kms::DrawnKey;
 use operation::{Call, Permit, Resource, tag};
@@ -42,7 +42,7 @@ pub(crate) async fn run(
         format: FORMAT,
         tags: tags.clone(),
         configuration: configuration.encode_to_vec(),
-        revocation: revocation::checked(request.revocation_configuration.clone())?.encode_to_vec(),
+        revocation: revocation_settings::checked(request.revocation_configuration.clone())?.encode_to_vec(),
         r#type: request.certificate_authority_type().into(),
         status: CertificateAuthorityStatus::PendingCertificate.into(),
         usage_mode: request.usage_mode.unwrap_or(CertificateAuthorityUsageMode::GeneralPurpose.into()),
@@ -137,7 +137,7 @@ impl Command for CreateAuthorityCommand {
     fn apply(self, at: Timestamp, view: &dyn View) -> Result<Applied<CreateAuthorityReply>, Refusal> {
         let account: AccountId = self.account.parse().expect("a command names an account");
         let mut writes = Writes::new();
-        if let Some(made) = token::made_before(view, &account, "", &self.token) {
+        if let Some(made) = idempotency_token::made_before(view, &account, "", &self.token) {
             let authority_id = String::from_utf8(made).expect("the id of an authority is text");
             return Ok(Applied { writes, reply: CreateAuthorityReply { authority_id } });
         }
@@ -157,7 +157,7 @@ impl Command for CreateAuthorityCommand {
         tables::put_names(&mut writes, &account, &record);
         AuthorityEvent::Creation.emit(view, &mut writes, at, &account, &record.authority_id);
         let authority_id = record.authority_id;
-        token::remember(&mut writes, &account, ("", &self.token), authority_id.as_bytes(), at);
+        idempotency_token::remember(&mut writes, &account, ("", &self.token), authority_id.as_bytes(), at);
         Ok(Applied { writes, reply: CreateAuthorityReply { authority_id } })
     }
 }

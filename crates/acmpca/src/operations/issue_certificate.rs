@@ -11,7 +11,7 @@ use crate::limits::{
 };
 use crate::tables::state::{IssueCertificateCommand, IssueCertificateReply};
 use crate::tables::{self, AuthorityRecord, FORMAT, IssuedRecord};
-use crate::{AcmPca, Authority, NAMES_NOT_PERMITTED, PcaError, token, validity};
+use crate::{AcmPca, Authority, NAMES_NOT_PERMITTED, PcaError, idempotency_token, validity};
 use operation::{Call, Permit, one};
 use pki::{Certificate, Content, Issuer, Request, SigningAlgorithm, Template};
 use prost::Message as _;
@@ -196,7 +196,7 @@ impl Command for IssueCertificateCommand {
     fn apply(self, at: Timestamp, view: &dyn View) -> Result<Applied<IssueCertificateReply>, Refusal> {
         let (account, mut record): (AccountId, _) = tables::named(view, &self.account, &self.authority_id)?;
         let mut writes = Writes::new();
-        if let Some(serial) = token::made_before(view, &account, &self.authority_id, &self.token) {
+        if let Some(serial) = idempotency_token::made_before(view, &account, &self.authority_id, &self.token) {
             return Ok(Applied { writes, reply: IssueCertificateReply { serial } });
         }
         check_state(&record, self.is_own, at)?;
@@ -214,7 +214,7 @@ impl Command for IssueCertificateCommand {
         writes.put_message(row, &IssuedRecord { issued_at: at.as_millis(), ..new });
         record.issued += 1;
         tables::put_authority(&mut writes, &account, &record);
-        token::remember(&mut writes, &account, (&self.authority_id, &self.token), &self.serial, at);
+        idempotency_token::remember(&mut writes, &account, (&self.authority_id, &self.token), &self.serial, at);
         AuthorityEvent::Issuance(&self.serial).emit(view, &mut writes, at, &account, &self.authority_id);
         Ok(Applied { writes, reply: IssueCertificateReply { serial: self.serial } })
     }

@@ -6,7 +6,7 @@ use crate::authority_arn::AuthorityArn;
 use crate::authority_event::AuthorityEvent;
 use crate::tables::state::RevokeCertificateCommand;
 use crate::tables::{self, FORMAT, RevokedRecord};
-use crate::{AcmPca, Authority, PcaError, revocation};
+use crate::{AcmPca, Authority, PcaError, revocation_settings};
 use operation::{Call, Sample};
 use pki::Certificate;
 use proto::acmpca::v1::{CertificateAuthorityStatus as Status, RevokeCertificateRequest, RevokeCertificateResponse};
@@ -32,7 +32,7 @@ pub(crate) async fn run(
     };
     pca.change(&call, "acm-pca:RevokeCertificate", &name, &|_| None, command).await?;
     let record = tables::authority(&*pca.host.replica.local(), &name.account, &name.id);
-    if record.is_some_and(|record| revocation::has_list(&record)) {
+    if record.is_some_and(|record| revocation_settings::has_list(&record)) {
         pca.meter.add(Sample {
             account: name.account.clone(),
             namespace: "AWS/ACMPrivateCA",
@@ -89,7 +89,7 @@ impl Command for RevokeCertificateCommand {
         let mut writes = Writes::new();
         writes.put_message(tables::revoked_rows(&account, &self.authority_id).bytes(&self.serial), &revoked);
         AuthorityEvent::Revocation(&self.serial).emit(view, &mut writes, at, &account, &self.authority_id);
-        if revocation::has_list(&record) {
+        if revocation_settings::has_list(&record) {
             AuthorityEvent::ListGeneration.emit(view, &mut writes, at, &account, &self.authority_id);
         }
         Ok(writes.into())

@@ -5,7 +5,7 @@
 
 use crate::authority_arn::AuthorityArn;
 use crate::tables::state::UpdateAuthorityCommand;
-use crate::{AcmPca, Authority, PcaError, revocation, tables};
+use crate::{AcmPca, Authority, PcaError, revocation_settings, tables};
 use operation::Call;
 use prost::Message as _;
 use proto::acmpca::v1::{
@@ -24,7 +24,7 @@ pub(crate) async fn run(
     if request.status.is_some() && ![Status::Active, Status::Disabled].contains(&request.status()) {
         return Err(PcaError::InvalidArgs("The status can only be changed to ACTIVE or DISABLED.".to_owned()));
     }
-    let revocation = request.revocation_configuration.clone().map(|given| revocation::checked(Some(given)));
+    let revocation = request.revocation_configuration.clone().map(|given| revocation_settings::checked(Some(given)));
     let revocation = revocation.transpose()?.map(|configuration| configuration.encode_to_vec());
     let command = |_: &dyn View, _: &Authority| {
         Ok(UpdateAuthorityCommand {

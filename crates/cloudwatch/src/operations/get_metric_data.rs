@@ -6,7 +6,7 @@ use crate::limits::{PAGE_HOURS_MAX, PAGE_POINTS_MAX, QUERIES_MAX};
 use crate::metric::Metric;
 use crate::series::Periods;
 use crate::summary::Summary;
-use crate::{CloudWatch, CloudWatchError, label, time};
+use crate::{CloudWatch, CloudWatchError, dynamic_label, time};
 use operation::Call;
 use proto::Enumeration as _;
 use proto::cloudwatch::v1::{
@@ -155,7 +155,7 @@ fn page(
             by_minute.entry(minute).and_modify(|former| *former = former.and(summary)).or_insert(summary);
         }
         let mut points: Vec<_> = by_minute.iter().map(|(minute, all)| (*minute, all.get(query.statistic))).collect();
-        let label = label::filled(query.label, |name| property(call, query, name), &points);
+        let label = dynamic_label::filled(query.label, |name| property(call, query, name), &points);
         if request.scan_by() != ScanBy::TimestampAscending {
             points.reverse();
         }

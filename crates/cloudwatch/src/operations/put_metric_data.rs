@@ -6,7 +6,7 @@ use crate::limits::{AGE_MINUTES_MAX, AHEAD_MINUTES_MAX, DATA_MAX, VALUE_MAX, VAL
 use crate::metric::Metric;
 use crate::summary::Summary;
 use crate::tables::state::{MetricPoints, Point, PutPointsCommand};
-use crate::{CloudWatch, CloudWatchError, store, time};
+use crate::{CloudWatch, CloudWatchError, point_retention, time};
 use operation::{Call, one};
 use proto::cloudwatch::v1::{
     Dimension, MetricDatum, PutMetricDataRequest, PutMetricDataResponse, StandardUnit, StatisticSet,
@@ -25,7 +25,7 @@ pub(crate) async fn run(
         let permit = cloudwatch.host.permit_any(view, &call, "cloudwatch:PutMetricData", &condition)?;
         let now = call.time(view);
         // Apply checks it again. A refusal of a repeated call would enter the log.
-        store::check_rate(view, &call.caller.account, now)?;
+        point_retention::check_rate(view, &call.caller.account, now)?;
         Ok::<_, CloudWatchError>((permit, command(&call, &request, now.as_millis() / MINUTE_MILLIS)?))
     };
     cloudwatch.host.change(&call, decide).await?;

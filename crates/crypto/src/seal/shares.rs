@@ -7,13 +7,13 @@
 //! share:      "lockstep-share-"  hex(format u8 | needed u8 | start of the public key 4 | number u8 | share 32 | checksum 4)
 //! wrapped:    format u8 | X25519 public key 32 | envelope
 //! ```
-//! The envelope's key is derived as in [`crate::transfer`].
+//! The envelope's key is derived as in [`crate::keyring_transfer`].
 
 use crate::bound::Bound;
 use crate::envelope::{self, Nonce, Sealing};
+use crate::keyring_transfer::{PUBLIC_KEY_BYTES, shared_key};
 use crate::purpose::Purpose;
 use crate::random::Dice;
-use crate::transfer::{PUBLIC_KEY_BYTES, shared_key};
 use crate::{CryptoError, Seal, Secret, sha256};
 use aws_lc_rs::agreement::{PrivateKey, X25519};
 use std::fmt;

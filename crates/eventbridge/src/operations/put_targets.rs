@@ -6,7 +6,7 @@ use crate::forwarding::{SERVICE, TargetBus};
 use crate::limits::{TARGETS_BYTES_MAX, TARGETS_MAX};
 use crate::tables::state::{InputTransformer, PutTargetsCommand};
 use crate::tables::{FORMAT, TargetKey, TargetRecord, TargetSettings};
-use crate::{EventBridge, EventsError, bus, input, rule, tables};
+use crate::{EventBridge, EventsError, bus, rule, tables, target_input};
 use operation::{Call, Resource, one};
 use prost::Message as _;
 use proto::events::v1::{PutTargetsRequest, PutTargetsResponse, Target};
@@ -87,7 +87,7 @@ impl EventBridge {
             parameters,
             put_by: bus::other_account(call, owner),
         };
-        input::check(&settings)?;
+        target_input::check(&settings)?;
         Ok(settings)
     }
 

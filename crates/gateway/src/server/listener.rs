@@ -1,9 +1,9 @@
 //! Accepts connections, limits their number, and lets them finish at shutdown.
 
 use crate::overload::network_limit::NetworkPermit;
-use crate::server::activity::{Activity, End};
 use crate::server::request::Peer;
 use crate::server::router;
+use crate::server::timeouts::{Activity, End};
 use crate::{Gateway, limits, metrics};
 use hyper::service::service_fn;
 use hyper_util::rt::{TokioExecutor, TokioIo, TokioTimer};

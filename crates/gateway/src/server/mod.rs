@@ -1,11 +1,11 @@
 //! Connections and requests, before authentication.
 
-mod activity;
 mod body;
 pub(crate) mod listener;
 pub(crate) mod origin_check;
 pub(crate) mod request;
 pub(crate) mod request_guard;
 mod router;
+mod timeouts;
 
 pub use router::Route;

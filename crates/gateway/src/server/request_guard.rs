@@ -3,7 +3,7 @@
 use crate::overload::admission::Slot;
 use crate::overload::network_limit::NetworkPermit;
 use crate::overload::request_memory::Reservation;
-use crate::server::activity::Exchange;
+use crate::server::timeouts::Exchange;
 use bytes::Bytes;
 use http::Response;
 use http_body::{Frame, SizeHint};

@@ -2,7 +2,7 @@
 //!
 //! <https://docs.aws.amazon.com/IAM/latest/APIReference/API_AddClientIDToOpenIDConnectProvider.html>
 
-use crate::provider::Change;
+use crate::oidc_provider::Change;
 use crate::{Iam, IamError};
 use operation::Call;
 use proto::iam::v1::{AddClientIdToOpenIdConnectProviderRequest, AddClientIdToOpenIdConnectProviderResponse};

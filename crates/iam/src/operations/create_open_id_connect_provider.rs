@@ -6,7 +6,7 @@
 use crate::limits::PROVIDERS_PER_ACCOUNT_MAX;
 use crate::tables::state::CreateProviderCommand;
 use crate::tables::{self, FORMAT, ProviderRecord};
-use crate::{Iam, IamError, provider, table_size, tags};
+use crate::{Iam, IamError, oidc_provider, table_size, tags};
 use operation::{Call, Resource};
 use proto::iam::v1::{CreateOpenIdConnectProviderRequest, CreateOpenIdConnectProviderResponse};
 use replica::{AccountId, Applied, Command, Refusal, Table, Timestamp, View, Writes, kind};
@@ -19,9 +19,9 @@ pub(crate) async fn run(
 ) -> Result<CreateOpenIdConnectProviderResponse, IamError> {
     let account = &call.caller.account;
     let provider = ProviderRecord {
-        url: provider::parse_url(request.url)?,
-        client_ids: provider::parse_client_ids(request.client_id_list)?,
-        thumbprints: provider::parse_thumbprints(request.thumbprint_list)?,
+        url: oidc_provider::parse_url(request.url)?,
+        client_ids: oidc_provider::parse_client_ids(request.client_id_list)?,
+        thumbprints: oidc_provider::parse_thumbprints(request.thumbprint_list)?,
         tags: tags::parse(request.tags)?,
         ..ProviderRecord::default()
     };
@@ -33,7 +33,7 @@ pub(crate) async fn run(
         Ok((permit, CreateProviderCommand { account: account.to_string(), provider: Some(provider.clone()) }))
     };
     iam.change(&call, decide).await?;
-    let (open_id_connect_provider_arn, tags) = (Some(arn.to_string()), provider::shown_tags(provider.tags));
+    let (open_id_connect_provider_arn, tags) = (Some(arn.to_string()), oidc_provider::shown_tags(provider.tags));
     Ok(CreateOpenIdConnectProviderResponse { open_id_connect_provider_arn, tags })
 }
 
@@ -59,11 +59,11 @@ impl Command for CreateProviderCommand {
 #[cfg(test)]
 mod tests {
     use super::*;
+    use crate::oidc_provider::Change;
     use crate::operations::{
         delete_open_id_connect_provider, get_open_id_connect_provider, list_open_id_connect_providers,
         update_open_id_connect_provider_thumbprint,
     };
-    use crate::provider::Change;
     use crate::tables::state::{ChangeProviderCommand, DeleteProviderCommand, UpdateThumbprintsCommand};
     use crate::tables::{TagKeyList, TagList};
     use crate::testing::Cluster;

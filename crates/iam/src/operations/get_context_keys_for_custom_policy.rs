@@ -3,7 +3,7 @@
 //!
 //! <https://docs.aws.amazon.com/IAM/latest/APIReference/API_GetContextKeysForCustomPolicy.html>
 
-use crate::simulation::parse_all;
+use crate::policy_simulation::parse_all;
 use crate::{Iam, IamError};
 use access::policy::Policy;
 use operation::Call;

@@ -4,7 +4,7 @@
 //! <https://docs.aws.amazon.com/IAM/latest/APIReference/API_GetContextKeysForPrincipalPolicy.html>
 
 use super::get_context_keys_for_custom_policy::context_keys;
-use crate::simulation::parse_all;
+use crate::policy_simulation::parse_all;
 use crate::{Iam, IamError};
 use operation::Call;
 use proto::iam::v1::{GetContextKeysForPrincipalPolicyRequest, GetContextKeysForPrincipalPolicyResponse};

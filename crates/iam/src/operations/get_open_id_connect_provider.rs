@@ -2,7 +2,7 @@
 //!
 //! <https://docs.aws.amazon.com/IAM/latest/APIReference/API_GetOpenIDConnectProvider.html>
 
-use crate::provider::shown_tags;
+use crate::oidc_provider::shown_tags;
 use crate::user::timestamp;
 use crate::{Iam, IamError};
 use operation::Call;

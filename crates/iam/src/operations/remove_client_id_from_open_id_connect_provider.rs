@@ -2,7 +2,7 @@
 //!
 //! <https://docs.aws.amazon.com/IAM/latest/APIReference/API_RemoveClientIDFromOpenIDConnectProvider.html>
 
-use crate::provider::Change;
+use crate::oidc_provider::Change;
 use crate::{Iam, IamError};
 use operation::Call;
 use proto::iam::v1::{RemoveClientIdFromOpenIdConnectProviderRequest, RemoveClientIdFromOpenIdConnectProviderResponse};

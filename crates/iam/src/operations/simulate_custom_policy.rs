@@ -2,7 +2,7 @@
 //!
 //! <https://docs.aws.amazon.com/IAM/latest/APIReference/API_SimulateCustomPolicy.html>
 
-use crate::simulation::{Actor, SOMEBODY, Simulated, invalid};
+use crate::policy_simulation::{Actor, SOMEBODY, Simulated, invalid};
 use crate::{Iam, IamError, tables};
 use operation::Call;
 use proto::iam::v1::{SimulateCustomPolicyRequest, SimulateCustomPolicyResponse};

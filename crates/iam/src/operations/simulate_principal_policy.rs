@@ -4,8 +4,8 @@
 //! <https://docs.aws.amazon.com/IAM/latest/APIReference/API_SimulatePrincipalPolicy.html>
 
 use crate::entity::{Entity, EntityName};
+use crate::policy_simulation::{Actor, SOMEBODY, Simulated, Source, invalid};
 use crate::policy_source::{PolicyName, PolicySource, named_policies};
-use crate::simulation::{Actor, SOMEBODY, Simulated, Source, invalid};
 use crate::{Iam, IamError, aws_managed, managed_policy};
 use access::Rights;
 use access::policy::Policy;

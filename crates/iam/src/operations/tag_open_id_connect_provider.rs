@@ -2,7 +2,7 @@
 //!
 //! <https://docs.aws.amazon.com/IAM/latest/APIReference/API_TagOpenIDConnectProvider.html>
 
-use crate::provider::Change;
+use crate::oidc_provider::Change;
 use crate::tables::TagList;
 use crate::{Iam, IamError, tags};
 use operation::Call;

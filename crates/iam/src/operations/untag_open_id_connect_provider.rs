@@ -2,7 +2,7 @@
 //!
 //! <https://docs.aws.amazon.com/IAM/latest/APIReference/API_UntagOpenIDConnectProvider.html>
 
-use crate::provider::Change;
+use crate::oidc_provider::Change;
 use crate::tables::TagKeyList;
 use crate::{Iam, IamError};
 use operation::Call;

@@ -3,7 +3,7 @@
 //! <https://docs.aws.amazon.com/IAM/latest/APIReference/API_UpdateOpenIDConnectProviderThumbprint.html>
 
 use crate::tables::{self, state::UpdateThumbprintsCommand};
-use crate::{Iam, IamError, provider};
+use crate::{Iam, IamError, oidc_provider};
 use operation::Call;
 use proto::iam::v1::{UpdateOpenIdConnectProviderThumbprintRequest, UpdateOpenIdConnectProviderThumbprintResponse};
 use replica::{AccountId, Applied, Command, Refusal, Timestamp, View, Writes, kind};
@@ -14,7 +14,7 @@ pub(crate) async fn run(
     call: Call,
     request: UpdateOpenIdConnectProviderThumbprintRequest,
 ) -> Result<UpdateOpenIdConnectProviderThumbprintResponse, IamError> {
-    let thumbprints = provider::parse_thumbprints(request.thumbprint_list)?;
+    let thumbprints = oidc_provider::parse_thumbprints(request.thumbprint_list)?;
     let arn = request.open_id_connect_provider_arn.as_deref();
     let decide = |view: &dyn View| {
         let (permit, provider) =

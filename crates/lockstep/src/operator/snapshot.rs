@@ -5,7 +5,7 @@ use super::refused;
 use crate::cli::SnapshotTask;
 use anyhow::{Context as _, Result, bail};
 use node::admin::AdminClient;
-use node::backup::{Inspection, Lineage, inspect, lineage};
+use node::snapshot_file::{Inspection, Lineage, inspect, lineage};
 use node::v1::{RestoreSnapshotRequest, RestoreSnapshotResponse, SaveSnapshotRequest};
 use serde_json::{Value, json};
 use std::fs::{File, Metadata, OpenOptions, TryLockError};

@@ -22,7 +22,7 @@ use crate::messages::v1::{
 use crate::peers::join_token::{self, JoinToken};
 use crate::start::bootstrap::BootstrapOptions;
 use crate::supervisor::Supervisor;
-use crate::{Folder, Hosted, NodeError, backup, backup::catalogue, limits, membership::status, peers::records};
+use crate::{Folder, Hosted, NodeError, backup_catalogue, limits, membership::status, peers::records, snapshot_file};
 use crypto::sha256;
 use futures::StreamExt as _;
 use futures::stream::{self, BoxStream};
@@ -242,13 +242,13 @@ impl AdminService for Admin {
         Ok(Response::new(SetQuotaProfileResponse {}))
     }
 
-    type SaveSnapshotStream = backup::Pieces;
+    type SaveSnapshotStream = snapshot_file::Pieces;
 
     async fn save_snapshot(
         &self,
         _request: Request<SaveSnapshotRequest>,
     ) -> Result<Response<Self::SaveSnapshotStream>, Status> {
-        let pieces = backup::save(self.member()?.clone()).await.map_err(refusal)?;
+        let pieces = snapshot_file::save(self.member()?.clone()).await.map_err(refusal)?;
         Ok(Response::new(pieces))
     }
 
@@ -274,7 +274,7 @@ impl AdminService for Admin {
         &self,
         _request: Request<ListBackupsRequest>,
     ) -> Result<Response<ListBackupsResponse>, Status> {
-        let backups = catalogue::backups(&self.member()?.node.local()).into_iter().map(status::backup);
+        let backups = backup_catalogue::backups(&self.member()?.node.local()).into_iter().map(status::backup);
         Ok(Response::new(ListBackupsResponse { backups: backups.collect() }))
     }
 

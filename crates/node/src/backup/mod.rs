@@ -1,19 +1,24 @@
-//! Snapshot files: the whole content of a cluster at one moment, sealed as it is on disk. `docs/backup.md` is for operators.
+//! Backups that the leader saves by a schedule, their drills, and restores from them. `backup_catalogue` has their records.
 
-pub(crate) mod catalogue;
-mod command;
-mod form;
-mod inspect;
-mod living;
-mod read;
+mod chunks;
+mod cluster_restore;
+mod drill;
+mod objects;
+mod open_backup;
+mod past_replica;
+mod resource_restore;
+mod restore_record;
 mod save;
-#[cfg(test)]
-mod tests;
-mod write;
+mod schedule;
+mod scratch_database;
 
-pub use inspect::{Inspection, Lineage, inspect, lineage};
-pub(crate) use living::{Found, look_at, refuse_over_the_living};
-pub use read::BackupError;
-pub(crate) use read::Reader;
-pub(crate) use save::{Pieces, begin, save};
-pub(crate) use write::Writer;
+pub(crate) use cluster_restore::{SnapshotFile, find};
+pub(crate) use past_replica::open_past;
+pub(crate) use resource_restore::{Moments, Wanted, restore_resources};
+pub(crate) use restore_record::RestoreLog;
+pub(crate) use schedule::run;
+
+/// Formats a time in milliseconds by RFC 3339.
+fn time(millis: u64) -> String {
+    jiff::Timestamp::from_millisecond(millis.cast_signed()).unwrap_or_default().to_string()
+}

@@ -1,7 +1,6 @@
 //! Recovery of a cluster that has lost its majority permanently: the state of the surviving node, and the first command of the
 //! new incarnation.
 
-use crate::backup::{Found, look_at};
 use crate::keys::keyring;
 use crate::member::Member;
 use crate::membership::removal::refusal_of;
@@ -9,6 +8,7 @@ use crate::messages::v1::{ClaimRecoveryRequest, IncarnationRecord, NodeRecord, R
 use crate::peers::dial::dial;
 use crate::peers::records::{self, command, node_key, refusal};
 use crate::recovery_claim::begun_by;
+use crate::snapshot_file::{Found, look_at};
 use crate::{NodeError, limits};
 use futures::future::join_all;
 use raft::PeerName;

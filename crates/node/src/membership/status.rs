@@ -1,6 +1,6 @@
 //! The status of a node and of its peers, for `lockstep status`.
 
-use crate::backup::catalogue;
+use crate::backup_catalogue;
 use crate::keys::keyring;
 use crate::member::Member;
 use crate::messages::v1::{
@@ -56,8 +56,8 @@ pub(crate) fn membership(member: &Member) -> Membership {
         chain: hex::encode(status.chain),
         voters: None,
         records_to_reseal: sealed::records_left(&member.node.local()),
-        last_backup: catalogue::backups(&member.node.local()).pop().map(backup),
-        backup_failure: catalogue::state(&member.node.local()).failure,
+        last_backup: backup_catalogue::backups(&member.node.local()).pop().map(backup),
+        backup_failure: backup_catalogue::state(&member.node.local()).failure,
         ca_fingerprint: if ca_certificate.is_empty() { String::new() } else { hex::encode(sha256(&ca_certificate)) },
         ca_certificate,
         feature_level: feature_level::of(&member.node.local()),

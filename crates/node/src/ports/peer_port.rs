@@ -20,7 +20,7 @@ use crate::peers::join_token;
 use crate::peers::known_peers::KnownPeers;
 use crate::peers::{leadership, records};
 use crate::recovery_claim::{RecoveryClaim, begun_by};
-use crate::rotation::{certificate, new_keyring};
+use crate::rotation::{new_keyring, node_certificate};
 use crate::{NodeError, keys::keyring, limits, membership::voter_health};
 use crypto::{CryptoError, KeyHash, KeyringStatus, Ticket, Vault, sha256};
 use raft::{Caller, CallerStatus, ExtraRoutes, NodeSlot, PeerName, SharedTls};
@@ -340,7 +340,7 @@ impl PeerPort {
     /// A certificate of the cluster for the key of `request`, under the name of `node` and whatever the request says.
     fn certificate(&self, node: NodeId, request: &[u8], now: Timestamp) -> Result<Vec<u8>, Status> {
         let view = self.node()?.local();
-        certificate::sign(&*view, &self.vault, PeerName { node, cluster: self.identity.cluster }, request, now)
+        node_certificate::sign(&*view, &self.vault, PeerName { node, cluster: self.identity.cluster }, request, now)
             .map_err(|cause| refusal(&cause))
     }
 }

@@ -3,7 +3,7 @@
 //! Names are `lockstep_*` in base units; labels never hold an id of a key, an account or a caller. The exception are certificates, which an
 //! alert has to name, with the days that AWS counts.
 
-use crate::backup::catalogue;
+use crate::backup_catalogue;
 use crate::host::Host;
 use crate::supervisor::Supervisor;
 use crate::{due_queue, limits, process::hardening};
@@ -154,9 +154,9 @@ fn measure_region(supervisor: &Supervisor, labels: Vec<Label>) {
     let needed = crate::keys::keyring::committed(&member.node.local()).map_or(0, |needed| needed.status.version);
     gauge("lockstep_keyring_committed_version", needed as f64);
     gauge("lockstep_due_oldest_seconds", due_queue::overdue_seconds(&*member.node.local(), member.time()));
-    let backups = catalogue::backups(&member.node.local());
+    let backups = backup_catalogue::backups(&member.node.local());
     let age = |at: u64| member.time().millis_since(Timestamp::from_millis(at)) as f64 / 1_000.0;
-    let complete = backups.iter().rfind(|backup| catalogue::is_complete(backup));
+    let complete = backups.iter().rfind(|backup| backup_catalogue::is_complete(backup));
     // Without any complete backup it is infinite. With 0, the alert would end when the last backup expires.
     let backup_age = match (&supervisor.config.backup, complete) {
         (None, _) => 0.0,

@@ -6,7 +6,7 @@
 use crate::member::Member;
 use crate::messages::v1::{NodeRecord, RotateCa, RotateClusterCaResponse};
 use crate::peers::records::{self, command, refusal};
-use crate::{NodeError, limits, rotation::certificate};
+use crate::{NodeError, limits, rotation::node_certificate};
 use replica::{Applied, Command, Key, Refusal, Replica as _, Table, Timestamp, View, Writes, cluster};
 use tokio::time::{Instant, sleep};
 
@@ -38,7 +38,7 @@ impl Member {
         let former = cluster::record(&self.node.local()).map(|cluster| cluster.ca_certificate).unwrap_or_default();
         let ca = self.vault.new_ca(&self.cluster().to_string(), self.clock.now().as_secs());
         let ca = ca.map_err(NodeError::crypto("making the cluster's CA"))?;
-        let (_, ends_at) = certificate::life(&ca.certificate_der).ok_or_else(certificate::unreadable)?;
+        let (_, ends_at) = node_certificate::life(&ca.certificate_der).ok_or_else(node_certificate::unreadable)?;
         let command =
             RotateCa { former_certificate: former, ca_certificate: ca.certificate_der, ca_key_sealed: ca.sealed_key };
         self.propose(command).await?;

@@ -5,7 +5,7 @@
 use crate::keys::client_tls::ClientCertificate;
 use crate::limits;
 use crate::member::Member;
-use crate::rotation::certificate::is_old;
+use crate::rotation::node_certificate::is_old;
 use crypto::{CertificateAuthority, CryptoError, NodeKeyPair};
 use replica::Replica as _;
 use replica::cluster::{self, ClusterRecord};

@@ -1,9 +1,9 @@
 //! Shreds deleted keys: afterwards no copy of their material can be opened, in any log, snapshot or file.
 //!
-//! A run adds an epoch to the keyring, and retires all epochs before it (`retirement`). It ends when no node has them on its disk. The
+//! A run adds an epoch to the keyring, and retires all epochs before it (`epoch_retirement`). It ends when no node has them on its disk. The
 //! leader keeps no state between steps, so a new leader continues the run.
 
-use crate::backup::catalogue;
+use crate::backup_catalogue;
 use crate::member::Member;
 use crate::membership::status;
 use crate::messages::v1::ShredResponse;
@@ -41,7 +41,7 @@ async fn step(member: &Member) -> Result<(), NodeError> {
     let (last, keyring, waits, expired) = {
         let view = member.node.local();
         let (last, waits) = (shredding::last_run(&view), !shredding::waiting(&view, 1).is_empty());
-        let expired = catalogue::state(&view).expired_at > last.as_ref().map_or(0, |last| last.began_at);
+        let expired = backup_catalogue::state(&view).expired_at > last.as_ref().map_or(0, |last| last.began_at);
         (last, cluster::keyring(&view).unwrap_or_default(), waits, expired)
     };
     let Some(run) = last.filter(|run| run.ended_at == 0) else {

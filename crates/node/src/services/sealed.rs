@@ -4,7 +4,7 @@
 
 use super::SERVICES;
 use crate::audit_upkeep::key;
-use crate::backup::catalogue;
+use crate::backup_catalogue;
 use crate::messages::v1::AuditKeyRecord;
 use crypto::RecordOwner;
 use operation::SealedRecords;
@@ -18,7 +18,7 @@ pub(crate) fn kinds() -> Vec<SealedRecords> {
     let own = SealedRecords { rows: SealedRows { prefix: cluster::record_row(), epochs }, records: authority };
     let epochs = |row: &[u8]| crypto::record_epoch(&audit_key(row).sealed).into_iter().collect();
     let audit = SealedRecords { rows: SealedRows { prefix: key::key_row(), epochs }, records: audit_records };
-    [own, audit, catalogue::sealed()]
+    [own, audit, backup_catalogue::sealed()]
         .into_iter()
         .chain(SERVICES.iter().flat_map(|service| (service.sealed)()))
         .collect()

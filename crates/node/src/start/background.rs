@@ -6,8 +6,8 @@ use crate::keys::keyring;
 use crate::member::Member;
 use crate::membership::{feature_level, reconciler, removal};
 use crate::peers::known_peers;
-use crate::rotation::{certificate, retirement, seals, shredding};
-use crate::{Config, Folder, backup_schedule, due_queue, key_inventory, limits};
+use crate::rotation::{epoch_retirement, node_certificate, seals, shredding};
+use crate::{Config, Folder, backup, due_queue, key_inventory, limits};
 use operation::Jobs;
 use replica::Replica as _;
 use std::sync::Arc;
@@ -26,19 +26,19 @@ pub(crate) fn start(member: &Arc<Member>, config: &Config, jobs: Jobs) {
     member.share_rates(); // before the first caller
     member.tasks.spawn(share_rates(member.clone()));
     member.tasks.spawn(keep_keyring_current(member.clone()));
-    member.tasks.spawn(retirement::retire_epochs(member.clone(), config.region()));
+    member.tasks.spawn(epoch_retirement::retire_epochs(member.clone(), config.region()));
     member.tasks.spawn(shredding::shred_deleted_keys(member.clone()));
     member.tasks.spawn(reconciler::run(member.clone()));
     member.tasks.spawn(removal::learn_of_removal(member.clone()));
     member.tasks.spawn(feature_level::run(member.clone()));
     member.tasks.spawn(wipe_idle_keys(member.clone()));
     member.tasks.spawn(key_inventory::count_keys(member.clone()));
-    member.tasks.spawn(certificate::keep_valid(member.clone()));
+    member.tasks.spawn(node_certificate::keep_valid(member.clone()));
     member.tasks.spawn(seals::keep_ticket(member.clone()));
     let retention = sign::Retention { days: config.limits.audit_days, bytes: config.limits.audit_bytes };
     member.tasks.spawn(sign::run(member.clone(), config.region(), retention));
     member.tasks.spawn(copy::run(member.clone(), config.region()));
-    member.tasks.spawn(backup_schedule::run(member.clone(), config.clone()));
+    member.tasks.spawn(backup::run(member.clone(), config.clone()));
     assert!(member.jobs.set(jobs).is_ok(), "services start once");
     member.tasks.spawn(due_queue::run_jobs(member.clone()));
 }

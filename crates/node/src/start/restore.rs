@@ -5,13 +5,13 @@
 //! new CA and a new node id. As with a bootstrap, it is a member once its identity is on disk; a failed restore leaves an empty
 //! folder, and a crash leaves the bootstrap marker.
 
-use crate::backup::{self, BackupError, Reader};
 use crate::disk::database;
 use crate::keys::identity::{Identity, wrap_key};
 use crate::keys::keyring::Keyring;
 use crate::keys::seal::{self, GivenShares};
 use crate::member::{Member, raft_member};
 use crate::messages::v1::{BackupHead, RestoreCluster, RestoreSnapshotRequest};
+use crate::snapshot_file::{self, BackupError, Reader};
 use crate::start::bootstrap::new_authority;
 use crate::start::local_state::{LocalState, require_loopback};
 use crate::start::member;
@@ -77,7 +77,7 @@ pub(crate) async fn restore(
     };
     let opened = refuse_what_cannot_be(config, folder, &saved, shares).await?;
     if !force {
-        backup::refuse_over_the_living(saved.cluster, &saved.standing, &config.peers_advertised()).await?;
+        snapshot_file::refuse_over_the_living(saved.cluster, &saved.standing, &config.peers_advertised()).await?;
     }
     all_or_nothing(folder, create(config, folder, peers, clock, (saved, opened, reader))).await
 }

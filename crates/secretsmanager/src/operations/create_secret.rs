@@ -9,7 +9,7 @@ use crate::secret_value::{SecretValue, is_default_key, key_condition};
 use crate::service::given;
 use crate::tables::state::{CreateSecretCommand, CreateSecretReply, NewVersion, Replication, Version};
 use crate::tables::{self, FORMAT, SecretRecord};
-use crate::{SecretsError, SecretsManager, draw, replication, stages, tags, token};
+use crate::{SecretsError, SecretsManager, random_characters, replication, request_token, stages, tags};
 use access::Denied;
 use access::quota::{self, Quota};
 use operation::{Call, Permit, Resource, Tag, one, tag};
@@ -23,7 +23,7 @@ pub(crate) async fn run(
     request: CreateSecretRequest,
 ) -> Result<CreateSecretResponse, SecretsError> {
     let request = ValidRequest::parse(request, &call)?;
-    let suffix = draw::suffix();
+    let suffix = random_characters::suffix();
     let arn = arn_of(&call.region, &call.caller.account, &format!("{}-{suffix}", request.name.as_str()));
     let permit = secrets.host.decide(|view| request.authorize(&secrets, view, &call, &arn)).await?;
     let version = request.seal(&secrets, &call, &arn, &permit).await?;
@@ -69,7 +69,7 @@ impl ValidRequest {
         let replication =
             replication::parse(request.add_replica_regions, request.force_overwrite_replica_secret, call)?;
         let first = match SecretValue::parse(request.secret_string, request.secret_binary)? {
-            Some(value) => Some((token::required(request.client_request_token)?, value)),
+            Some(value) => Some((request_token::required(request.client_request_token)?, value)),
             None => None,
         };
         Ok(Self {

@@ -3,7 +3,7 @@
 //! <https://docs.aws.amazon.com/secretsmanager/latest/apireference/API_GetRandomPassword.html>
 
 use crate::limits::PASSWORD_CHARS_DEFAULT;
-use crate::{SecretsError, SecretsManager, draw};
+use crate::{SecretsError, SecretsManager, random_characters};
 use crypto::Secret;
 use operation::Call;
 use proto::secretsmanager::v1::{GetRandomPasswordRequest, GetRandomPasswordResponse};
@@ -47,10 +47,10 @@ fn draw_password(request: &GetRandomPasswordRequest) -> Result<Secret, SecretsEr
         return Err(SecretsError::invalid("Password length is too short based on the required types."));
     }
     let mut password = Vec::with_capacity(length);
-    password.extend(required.iter().map(|alphabet| draw::pick(alphabet)));
-    password.extend((password.len()..length).map(|_| draw::pick(&all)));
+    password.extend(required.iter().map(|alphabet| random_characters::pick(alphabet)));
+    password.extend((password.len()..length).map(|_| random_characters::pick(&all)));
     for last in (1..password.len()).rev() {
-        password.swap(last, draw::below(last + 1));
+        password.swap(last, random_characters::below(last + 1));
     }
     Ok(Secret::new(password))
 }

@@ -1,7 +1,7 @@
 //! GetSecretValue: the value of a version, in plaintext.
 //!
 //! <https://docs.aws.amazon.com/secretsmanager/latest/apireference/API_GetSecretValue.html>. Reads do not go through
-//! the log. [`crate::reads`] notes them for LastAccessedDate.
+//! the log. [`crate::last_accessed`] notes them for LastAccessedDate.
 
 use crate::secret_id::SecretId;
 use crate::secret_value::{SecretValue, account_of};

@@ -13,7 +13,7 @@ use crate::service::{Changed, Permitted};
 use crate::stages::CURRENT;
 use crate::tables::state::{NewVersion, PutSecretValueCommand, PutSecretValueReply, SeenKey, Version};
 use crate::tables::{self, SecretRecord};
-use crate::{SecretsError, SecretsManager, rotation, stages, token};
+use crate::{SecretsError, SecretsManager, request_token, rotation, stages};
 use access::quota::{self, Quota};
 use operation::Call;
 use proto::secretsmanager::v1::{PutSecretValueRequest, PutSecretValueResponse};
@@ -56,7 +56,7 @@ impl ValidRequest {
         let value = SecretValue::parse(request.secret_string, request.secret_binary)?.ok_or_else(|| {
             SecretsError::InvalidRequest("You must provide either SecretString or SecretBinary.".to_owned())
         })?;
-        let token = token::required(request.client_request_token)?;
+        let token = request_token::required(request.client_request_token)?;
         let rotation_token = request.rotation_token.unwrap_or_default();
         Ok(Self { id, token, value, stages: request.version_stages, rotation_token })
     }

@@ -9,7 +9,7 @@ use crate::secret_id::{SecretId, arn_of_record};
 use crate::service::{Changed, Permitted};
 use crate::tables::state::{RotateSecretCommand, RotationRules, RotationRun};
 use crate::tables::{self, SecretRecord};
-use crate::{SecretsError, SecretsManager, rotation, rotation_schedule, stages, token};
+use crate::{SecretsError, SecretsManager, request_token, rotation, rotation_schedule, stages};
 use operation::{Call, Resource, Tag, one};
 use proto::secretsmanager::v1::{ExternalSecretRotationMetadataItem, RotateSecretRequest, RotateSecretResponse};
 use replica::{AccountId, Applied, Arn, Command, Refusal, Timestamp, View, Writes, cluster, kind};
@@ -23,7 +23,7 @@ pub(crate) async fn run(
     let id = SecretId::parse(request.secret_id.as_deref().unwrap_or_default(), &call)?;
     let partner_metadata: Vec<Tag> = request.external_secret_rotation_metadata.into_iter().map(metadata).collect();
     let partner_role = request.external_secret_rotation_role_arn.unwrap_or_default();
-    let version_id = token::required(request.client_request_token)?;
+    let version_id = request_token::required(request.client_request_token)?;
     let rules = request.rotation_rules.map(rotation_schedule::parse).transpose()?;
     let (function, immediately) = (request.rotation_lambda_arn, request.rotate_immediately.unwrap_or(true));
     let find = |view: &dyn View| find(&secrets, view, &call, &id, function.as_deref(), rules.as_ref(), immediately);

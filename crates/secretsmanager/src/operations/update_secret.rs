@@ -21,7 +21,7 @@ use crate::service::{Changed, Permitted};
 use crate::stages::{self, CURRENT, PENDING, PREVIOUS};
 use crate::tables::state::{NewVersion, SeenKey, UpdateSecretCommand, Version};
 use crate::tables::{self, SecretRecord};
-use crate::{SecretsError, SecretsManager, token};
+use crate::{SecretsError, SecretsManager, request_token};
 use operation::{Call, one};
 use proto::secretsmanager::v1::{UpdateSecretRequest, UpdateSecretResponse};
 use replica::{AccountId, Applied, Arn, Command, Refusal, Timestamp, View, Writes, kind};
@@ -63,7 +63,7 @@ impl ValidRequest {
     fn parse(request: UpdateSecretRequest, call: &Call) -> Result<Self, SecretsError> {
         let id = SecretId::parse(request.secret_id.as_deref().unwrap_or_default(), call)?;
         let new = match SecretValue::parse(request.secret_string, request.secret_binary)? {
-            Some(value) => Some((token::required(request.client_request_token)?, value)),
+            Some(value) => Some((request_token::required(request.client_request_token)?, value)),
             None => None,
         };
         let key_id = request.kms_key_id;

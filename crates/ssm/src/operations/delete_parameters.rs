@@ -4,8 +4,8 @@
 //! <https://docs.aws.amazon.com/systems-manager/latest/APIReference/API_DeleteParameters.html>
 
 use crate::change_event::{self, Change};
-use crate::inline_policy::next_due;
 use crate::parameter_name::ParameterName;
+use crate::parameter_policy::next_due;
 use crate::tables::state::{DeleteParametersCommand, DeleteParametersReply};
 use crate::tier::quota_of;
 use crate::{Ssm, SsmError, image_search, policy_enforcement, sharing, tables};

@@ -6,11 +6,11 @@
 
 use crate::filter::Filters;
 use crate::limits::PAGE_MAX;
+use crate::listing::{Walked, page_token, walk};
 use crate::parameter::{public_type, public_version};
 use crate::parameter_name::arn_of;
 use crate::tables::{ParameterRecord, ParameterType};
-use crate::walk::{Walked, page_token, walk};
-use crate::{Ssm, SsmError, inline_policy, sharing, tier};
+use crate::{Ssm, SsmError, parameter_policy, sharing, tier};
 use operation::share::shared_with;
 use operation::{Call, page};
 use proto::ssm::v1::{DescribeParametersRequest, DescribeParametersResponse, ParameterMetadata};
@@ -82,7 +82,7 @@ fn described(parameter: ParameterRecord, arn: &Arn) -> ParameterMetadata {
         allowed_pattern: kept(version.allowed_pattern),
         version: Some(public_version(version.version)),
         tier: Some(tier::public(version.advanced).into()),
-        policies: inline_policy::public(&version.policies),
+        policies: parameter_policy::public(&version.policies),
         data_type: Some(version.data_type),
     }
 }

@@ -3,11 +3,11 @@
 //! <https://docs.aws.amazon.com/systems-manager/latest/APIReference/API_GetParameterHistory.html>
 
 use crate::limits::PAGE_MAX;
+use crate::listing::page_token;
 use crate::parameter::{public_type, public_version};
 use crate::selector::{Reference, Selector};
 use crate::tables::{self, ParameterRecord, ParameterType, VersionRecord};
-use crate::walk::page_token;
-use crate::{Ssm, SsmError, inline_policy, tier};
+use crate::{Ssm, SsmError, parameter_policy, tier};
 use operation::{Call, page};
 use prost::Message;
 use proto::ssm::v1::{GetParameterHistoryRequest, GetParameterHistoryResponse, ParameterHistory};
@@ -82,7 +82,7 @@ fn shown(parameter: &ParameterRecord, version: VersionRecord, value: String) -> 
         version: Some(public_version(version.version)),
         labels: labels.map(|(label, _)| label.clone()).collect(),
         tier: Some(tier::public(version.advanced).into()),
-        policies: inline_policy::public(&version.policies),
+        policies: parameter_policy::public(&version.policies),
         data_type: Some(version.data_type),
     }
 }

@@ -3,7 +3,7 @@
 //!
 //! <https://docs.aws.amazon.com/systems-manager/latest/APIReference/API_GetParameters.html>
 
-use crate::named::Named;
+use crate::requested_name::Named;
 use crate::{Ssm, SsmError};
 use operation::Call;
 use proto::ssm::v1::{GetParametersRequest, GetParametersResponse};

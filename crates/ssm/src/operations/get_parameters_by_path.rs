@@ -4,9 +4,9 @@
 
 use crate::filter::Filters;
 use crate::limits::PATH_PAGE_MAX;
+use crate::listing::{Walked, page_token, walk};
 use crate::parameter_name::arn_of;
 use crate::path::ParameterPath;
-use crate::walk::{Walked, page_token, walk};
 use crate::{Ssm, SsmError};
 use operation::{Call, page};
 use proto::ssm::v1::{GetParametersByPathRequest, GetParametersByPathResponse};

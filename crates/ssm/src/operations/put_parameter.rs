@@ -9,17 +9,17 @@
 
 mod apply;
 
-use crate::inline_policy::InlinePolicy;
 use crate::limits::STANDARD_VALUE_BYTES_MAX;
 use crate::parameter::{public_version, stored_type};
 use crate::parameter_name::ParameterName;
+use crate::parameter_policy::InlinePolicy;
 use crate::secure_string::DEFAULT_KEY;
 use crate::service_setting::DEFAULT_TIER;
 use crate::tables::state::{Inherited, InlinePolicies, PutParameterCommand};
 use crate::tables::{ParameterType, VersionRecord};
 use crate::tier::RequestedTier;
 use crate::value::PatternChecked;
-use crate::{Ssm, SsmError, data_type, inline_policy, tier, value};
+use crate::{Ssm, SsmError, data_type, parameter_policy, tier, value};
 use operation::{Call, Decided, Permit, Tag, one, tag};
 use proto::ssm::v1::{PutParameterRequest, PutParameterResponse};
 use replica::{Timestamp, View};
@@ -108,7 +108,7 @@ impl ValidRequest {
             allowed_pattern: request.allowed_pattern,
             data_type: request.data_type,
             tags: tag::parse(request.tags)?,
-            policies: request.policies.as_deref().map(inline_policy::parse).transpose()?,
+            policies: request.policies.as_deref().map(parameter_policy::parse).transpose()?,
             policies_as_given: request.policies,
             pattern_checked: PatternChecked::default(),
         })
@@ -202,7 +202,7 @@ impl ValidRequest {
                  use the advanced-parameter tier.",
             ));
         }
-        inline_policy::check_future(policies, now)
+        parameter_policy::check_future(policies, now)
     }
 
     fn settle_type(&self, existing: Option<&VersionRecord>) -> Result<ParameterType, SsmError> {

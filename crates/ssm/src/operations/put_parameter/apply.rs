@@ -1,7 +1,7 @@
 //! The command of PutParameter.
 
 use crate::change_event::{self, Change};
-use crate::inline_policy::{self, next_due};
+use crate::parameter_policy::{self, next_due};
 use crate::service_setting::DEFAULT_TIER;
 use crate::tables::state::{PutParameterCommand, PutParameterReply};
 use crate::tables::{self, FORMAT, ParameterRecord, VersionRecord};
@@ -128,7 +128,7 @@ impl PutParameterCommand {
     fn version(self, version: u64, at: Timestamp, former: &VersionRecord) -> VersionRecord {
         let kept = |member: Option<String>, former: &str| member.unwrap_or_else(|| former.to_owned());
         let mut policies = self.policies.map_or_else(|| former.policies.clone(), |given| given.list);
-        inline_policy::restart(&mut policies, at);
+        parameter_policy::restart(&mut policies, at);
         let former_data_type = if former.data_type.is_empty() { data_type::TEXT } else { &former.data_type };
         VersionRecord {
             format: FORMAT,

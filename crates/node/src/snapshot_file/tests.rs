@@ -1,6 +1,6 @@
 //! A snapshot file reads as it was written, its head is pinned, and every change of it is found and placed.
 
-use super::form::FRAME_BYTES;
+use super::format::FRAME_BYTES;
 use super::write::Writer;
 use super::{BackupError, Reader, inspect};
 use crate::messages::v1::BackupHead;

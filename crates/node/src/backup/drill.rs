@@ -2,7 +2,7 @@
 
 use super::open_backup::OpenBackup;
 use super::save::measure;
-use super::scratch::{Scratch, ScratchPlace};
+use super::scratch_database::{Scratch, ScratchPlace};
 use crate::messages::v1::BackupRecord;
 use crate::services::sealed;
 use raft::SavedState;

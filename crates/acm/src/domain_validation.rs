@@ -4,7 +4,7 @@
 
 use crate::tables::CertificateRecord;
 use crate::tables::state::{AdvanceOutcome, Domain};
-use crate::{Acm, AcmError, email};
+use crate::{Acm, AcmError, email_validation};
 use crypto::sha256;
 use futures::future::join_all;
 use operation::Call;
@@ -63,7 +63,7 @@ impl Acm {
         }
         let Some(mailer) = &public.mailer else { return Ok(outcome) };
         let now = call.time(&*self.host.replica.local()).as_millis();
-        for domain in open.iter().filter(|domain| email::is_due(record, domain, now)) {
+        for domain in open.iter().filter(|domain| email_validation::is_due(record, domain, now)) {
             if self.send_emails(&**mailer, &public.approval_url, call, record, domain).await? {
                 outcome.mailed.push(domain.name.clone());
             }

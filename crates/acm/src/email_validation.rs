@@ -3,10 +3,10 @@
 //! <https://docs.aws.amazon.com/acm/latest/userguide/email-validation.html>. The link contains the sealed command, so it needs no
 //! stored record. A new keyring makes older links invalid; ResendValidationEmail sends new ones.
 
+use crate::domain_validation::mailboxes;
 use crate::limits::REMINDER_MILLIS;
 use crate::tables::state::{ApproveDomainCommand, Domain};
 use crate::tables::{self, CertificateRecord};
-use crate::validation::mailboxes;
 use crate::{Acm, AcmError, Mailer};
 use operation::{Call, Fault};
 use prost::Message as _;

@@ -1,7 +1,7 @@
 //! Calls of an endpoint to its private CA: issues and revokes the certificates of its orders.
 
 use crate::Acm;
-use crate::certify::PrivateCa;
+use crate::private_ca_calls::PrivateCa;
 use crate::tables::state::AcmePlace;
 use acme::{CertificateId, Endpoint, Order, SigningRequest};
 use operation::{Call, Fault, FaultKind, Sample};

@@ -1,6 +1,6 @@
 //! Writes a snapshot file as a stream.
 
-use super::form::{CHECK_BYTES, FRAME_BYTES, FRAME_HEAD_BYTES, MAGIC, kind};
+use super::format::{CHECK_BYTES, FRAME_BYTES, FRAME_HEAD_BYTES, MAGIC, kind};
 use crate::messages::v1::BackupHead;
 use crypto::sha256;
 use prost::Message as _;

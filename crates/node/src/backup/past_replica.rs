@@ -2,8 +2,8 @@
 
 use super::objects::Objects;
 use super::open_backup::OpenBackup;
-use super::scratch::{Scratch, ScratchPlace};
-use crate::backup::catalogue;
+use super::scratch_database::{Scratch, ScratchPlace};
+use crate::backup_catalogue;
 use crate::member::Member;
 use crate::{Config, NodeError};
 use async_trait::async_trait;
@@ -40,7 +40,7 @@ pub(crate) async fn open_past(
     config: &Config,
     at: Option<u64>,
 ) -> Result<(Arc<Past>, Arc<Vault>, Timestamp), NodeError> {
-    let backups = catalogue::backups(&member.node.local());
+    let backups = backup_catalogue::backups(&member.node.local());
     let none = backups.first().map_or_else(
         || "there is no backup yet".to_owned(),
         |first| format!("there is no backup of that time: the first is of {}", super::time(first.saved_at)),

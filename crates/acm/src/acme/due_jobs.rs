@@ -5,7 +5,7 @@ use crate::acme::limits::{
     CHALLENGE_ATTEMPTS_MAX, CHALLENGE_PAUSE_MILLIS, DOMAIN_INTERVAL_MILLIS, DOMAIN_MILLIS, DOMAIN_RECHECK_MILLIS,
     KEPT_MILLIS, LOCKS_PER_GROUP, OWNER_GROUPS,
 };
-use crate::acme::shown::resource_record;
+use crate::acme::responses::resource_record;
 use crate::acme::tables;
 use crate::tables::state::acme_record::Content;
 use crate::tables::state::{AcmeDomainContent, AcmeKind, AcmePlace, AcmeRecord, AttendAcmeRecordCommand};

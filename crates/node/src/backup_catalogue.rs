@@ -1,4 +1,4 @@
-//! The scheduled backups in the tables, with their keys. The schedule itself is in `backup_schedule`.
+//! The scheduled backups in the tables, with their keys. The schedule itself is in `backup`.
 
 use crate::messages::v1::{
     AddBackup, AskForBackup, AskForBackupReply, BackupRecord, BackupState, ExpireBackup, RecordDrill,

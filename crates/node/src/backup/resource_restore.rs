@@ -3,7 +3,7 @@
 //! Secrets and parameters are read and written by the operations of their services. A value becomes a new version, so the present
 //! one stays in the history. KMS keys are copied by a command of `kms`, because no operation returns their material.
 
-use super::past::Past;
+use super::past_replica::Past;
 use super::restore_record::RestoreLog;
 use crate::NodeError;
 use crate::member::Member;

@@ -3,7 +3,7 @@
 //!
 //! <https://docs.aws.amazon.com/privateca/latest/userguide/revocation-setup.html>
 
-use crate::{AcmPca, Authority, PcaError, revocation, tables};
+use crate::{AcmPca, Authority, PcaError, revocation_settings, tables};
 use pki::ocsp::{self, Refusal, Status, StatusRequest};
 use pki::{Certificate, Malformed, RevocationList, Revoked};
 use proto::acmpca::v1::{CertificateAuthorityStatus, CrlType};
@@ -48,7 +48,7 @@ impl AcmPca {
         let is_partitioned = lists.crl_type() == CrlType::Partitioned;
         let partition = possible_ids(path).next().and_then(|part| u8::from_str_radix(part, 16).ok());
         let partition = partition.filter(|_| is_partitioned);
-        let url = revocation::list_url(&configuration, region, authority.id(), partition);
+        let url = revocation_settings::list_url(&configuration, region, authority.id(), partition);
         let is_there = url.as_ref().is_some_and(|url| url.ends_with(path)) && is_partitioned == partition.is_some();
         let (Some(certificate), true) = (authority.certificate(), is_there && publishes_revocations(&authority, now))
         else {

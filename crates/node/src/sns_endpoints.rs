@@ -2,8 +2,8 @@
 //! confirm or end a subscription.
 
 use crate::Config;
-use crate::approvals::{html, resource};
 use crate::config::Notifications;
+use crate::domain_approval_page::{html, resource};
 use crate::rotation_functions::{self, ConfiguredFunctions};
 use crate::sending::{accepted, failure, in_order};
 use acm::Mailer as _;

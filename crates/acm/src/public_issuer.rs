@@ -1,10 +1,10 @@
 //! The issuer of public certificates: an ACME server, or a private CA in its place.
 
-use crate::certify::{Issued, PrivateCa};
+use crate::domain_validation::dns_record;
 use crate::limits::PUBLIC_VALIDITY_DAYS;
+use crate::private_ca_calls::{Issued, PrivateCa};
 use crate::tables::state::KeepIssuerCommand;
 use crate::tables::{self, CertificateRecord, FORMAT, ISSUER_OWNER, IssuerRecord};
-use crate::validation::dns_record;
 use crate::{Acm, AcmError, pem};
 use async_trait::async_trait;
 use crypto::Secret;

@@ -30,8 +30,8 @@ pub(super) const HEAD_FORMAT: u32 = 1;
 
 /// Kinds of frames. Append-only.
 pub(super) mod kind {
-    pub(in crate::backup) const HEAD: u8 = 1;
-    pub(in crate::backup) const KEYRING: u8 = 2;
-    pub(in crate::backup) const ROWS: u8 = 3;
-    pub(in crate::backup) const TAIL: u8 = 4;
+    pub(in crate::snapshot_file) const HEAD: u8 = 1;
+    pub(in crate::snapshot_file) const KEYRING: u8 = 2;
+    pub(in crate::snapshot_file) const ROWS: u8 = 3;
+    pub(in crate::snapshot_file) const TAIL: u8 = 4;
 }

@@ -1,7 +1,7 @@
 //! The issuer of public certificates in a development cluster: a root authority that is made when the first one is requested.
 
-use crate::certify::PrivateCa;
 use crate::limits::REAUTHORIZATIONS_MAX;
+use crate::private_ca_calls::PrivateCa;
 use crate::{Acm, AcmError};
 use access::{Caller, CallerKind};
 use base64::Engine as _;

@@ -1,6 +1,6 @@
 //! Reads a snapshot file as a stream. A frame is used after its check, and the file after its tail.
 
-use super::form::{CHECK_BYTES, FRAME_BYTES_MAX, FRAME_HEAD_BYTES, HEAD_FORMAT, MAGIC, kind};
+use super::format::{CHECK_BYTES, FRAME_BYTES_MAX, FRAME_HEAD_BYTES, HEAD_FORMAT, MAGIC, kind};
 use crate::messages::v1::BackupHead;
 use crypto::{Vault, sha256};
 use prost::Message as _;

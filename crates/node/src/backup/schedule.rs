@@ -4,8 +4,8 @@ use super::drill::drill;
 use super::objects::{FormerFolder, Index, Objects, folder_of, keys_of, manifest_of, rows_of};
 use super::open_backup::OpenBackup;
 use super::save::save;
-use super::scratch::{self, ScratchPlace};
-use crate::backup::catalogue;
+use super::scratch_database::{self, ScratchPlace};
+use crate::backup_catalogue;
 use crate::member::Member;
 use crate::membership::status;
 use crate::messages::v1::{
@@ -41,7 +41,7 @@ struct Schedule {
 
 /// Runs on every node until it stops.
 pub(crate) async fn run(member: Arc<Member>, config: Config) {
-    scratch::remove_leftovers(&config.data_dir);
+    scratch_database::remove_leftovers(&config.data_dir);
     let Some(backup) = &config.backup else { return without_schedule(&member).await };
     let Some(bucket) = Objects::new(&config, String::new()) else { return };
     let schedule = Schedule {
@@ -88,7 +88,7 @@ async fn without_schedule(member: &Member) {
             sleep(limits::BACKUP_RETRY).await;
             let is_expected = member.leads() && member.unready().is_none() && {
                 let view = member.node.local();
-                !catalogue::backups(&view).is_empty() || catalogue::state(&view).asked_at > 0
+                !backup_catalogue::backups(&view).is_empty() || backup_catalogue::state(&view).asked_at > 0
             };
             if is_expected {
                 let name = member.node.status().member.name;
@@ -102,7 +102,7 @@ async fn without_schedule(member: &Member) {
 
 /// Has every node show a failure, also one of a follower. Texts of servers differ each time, so that one an hour is enough.
 async fn report(member: &Member, failure: String) {
-    let state = catalogue::state(&member.node.local());
+    let state = backup_catalogue::state(&member.node.local());
     let age = member.time().as_millis().saturating_sub(state.failed_at);
     let is_recent = state.failed_at >= state.asked_at && age < millis(limits::BACKUP_REPORT_INTERVAL);
     let is_known = !state.failure.is_empty() && is_recent;
@@ -128,7 +128,7 @@ impl Schedule {
         }
         let (backups, state) = {
             let view = self.member.node.local();
-            (catalogue::backups(&view), catalogue::state(&view))
+            (backup_catalogue::backups(&view), backup_catalogue::state(&view))
         };
         let keys = (backups.iter().map(|backup| backup.saved_at).collect::<Vec<_>>(), self.member.seal.stanzas());
         if kept.as_ref() != Some(&keys) {
@@ -214,7 +214,7 @@ impl Schedule {
             ));
         }
         let folder = folder(&self.member);
-        let has_saved = catalogue::backups(&self.member.node.local()).iter().any(|one| one.folder == folder);
+        let has_saved = backup_catalogue::backups(&self.member.node.local()).iter().any(|one| one.folder == folder);
         if index.folder != folder && (has_saved || index.former.iter().any(|former| former.folder == folder)) {
             return Err(SUPERSEDED.to_owned());
         }
@@ -237,7 +237,8 @@ impl Schedule {
             } else {
                 let (folder, nodes, expires_at) = (index.folder.clone(), index.nodes.clone(), now + millis(self.keep));
                 // After a recovery, this node has written the keys of these backups to the new folder, and they expire there.
-                let is_recovered = catalogue::backups(&self.member.node.local()).iter().any(|one| one.folder == folder);
+                let is_recovered =
+                    backup_catalogue::backups(&self.member.node.local()).iter().any(|one| one.folder == folder);
                 useless = is_recovered.then(|| (self.bucket.in_folder(folder.clone()), nodes.clone()));
                 former.push(FormerFolder { folder, nodes, expires_at });
             }
@@ -281,8 +282,10 @@ impl Schedule {
 
     /// Deletes a backup that has expired, if any. False if this has to be tried again later.
     async fn delete_expired(&self) -> bool {
-        let (backups, now) = (catalogue::backups(&self.member.node.local()), self.member.time().as_millis());
-        let Some(at) = catalogue::next_expired(&backups, now).filter(|_| self.member.leads()) else { return true };
+        let (backups, now) = (backup_catalogue::backups(&self.member.node.local()), self.member.time().as_millis());
+        let Some(at) = backup_catalogue::next_expired(&backups, now).filter(|_| self.member.leads()) else {
+            return true;
+        };
         let deleted = self.expire(&backups, at, now).await;
         if let Err(cause) = &deleted {
             metrics::counter!("lockstep_backup_failures_total").increment(1);
@@ -368,7 +371,7 @@ impl Member {
         loop {
             let (last, state) = {
                 let view = self.node.local();
-                (catalogue::backups(&view).pop(), catalogue::state(&view))
+                (backup_catalogue::backups(&view).pop(), backup_catalogue::state(&view))
             };
             if let Some(backup) = last.filter(|last| last.saved_at >= asked_at && last.drilled_at > 0) {
                 return Ok(status::backup(backup));

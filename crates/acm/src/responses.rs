@@ -4,7 +4,7 @@ use crate::certificate::Certificate;
 use crate::limits::LISTED_NAMES_MAX;
 use crate::tables::CertificateRecord;
 use crate::tables::state::Domain;
-use crate::{Acm, validation};
+use crate::{Acm, domain_validation};
 use proto::acm::v1::{
     CertificateDetail, CertificateKeyPairOrigin, CertificateOptions, CertificateSummary,
     CertificateTransparencyLoggingPreference, CertificateType, DomainValidation, DomainValidationMethodUpdateSummary,
@@ -160,8 +160,9 @@ fn validated(
         validation_domain: text(&domain.validation_domain),
         validation_status: given(domain.status),
         validation_method: given(record.validation_method),
-        resource_record: is_by_dns.then(|| validation::dns_record(view, acm.challenge_zone(), account, &domain.name)),
-        validation_emails: if is_by_mail { validation::mailboxes(&domain.validation_domain) } else { vec![] },
+        resource_record: is_by_dns
+            .then(|| domain_validation::dns_record(view, acm.challenge_zone(), account, &domain.name)),
+        validation_emails: if is_by_mail { domain_validation::mailboxes(&domain.validation_domain) } else { vec![] },
         ..DomainValidation::default()
     }
 }
