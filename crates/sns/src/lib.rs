@@ -28,6 +28,7 @@ pub use endpoints::{Endpoints, Outgoing};
 pub use links::{Action, Link};
 pub use publishing::ServiceMessage;
 pub use service::Sns;
+pub use subscription::without_password;
 
 use error::SnsError;
 use operation::{Jobs, Offers, Operations, Rate, Region, SealedRecords, Service};

@@ -35,6 +35,10 @@ pub(crate) fn check_endpoint(protocol: &str, endpoint: &str, is_dev: bool) -> Re
     if endpoint.len() > ENDPOINT_BYTES_MAX {
         return Err(SnsError::invalid("Endpoint Reason: It is too long"));
     }
+    // AWS sends a user and a password only over TLS.
+    if protocol == "http" && !is_dev && split_login(endpoint).is_some() {
+        return Err(SnsError::invalid("Endpoint Reason: A user and a password need https"));
+    }
     let is_arn = |service: &str| endpoint.parse().is_ok_and(|arn: Arn| arn.service() == service);
     let (fits, reason) = match protocol {
         "http" | "https" => (
@@ -123,14 +127,19 @@ pub(crate) fn listed(region: &Region, key: &SubscriptionKey, record: Subscriptio
 
 /// Returns an endpoint as AWS shows it: `****` stands for the password of a URL. A user without a password is often a token, and
 /// is hidden, too.
-pub(crate) fn without_password(endpoint: &str) -> String {
-    let hidden = || {
-        let (scheme, rest) = endpoint.split_once("://")?;
-        let (login, _) = rest.split(['/', '?', '#']).next()?.rsplit_once('@')?;
-        let user = login.trim_end_matches(':').split_once(':').map(|(user, _)| format!("{user}:"));
-        Some(format!("{scheme}://{}****{}", user.unwrap_or_default(), &rest[login.len()..]))
-    };
-    hidden().unwrap_or_else(|| endpoint.to_owned())
+pub fn without_password(endpoint: &str) -> String {
+    let Some((scheme, login, rest)) = split_login(endpoint) else { return endpoint.to_owned() };
+    match login.trim_end_matches(':').split_once(':') {
+        Some((user, _)) => format!("{scheme}://{user}:****{rest}"),
+        None => format!("{scheme}://****{rest}"),
+    }
+}
+
+/// Splits a URL into its scheme, its user and password, and the rest from `@` on. `None` if it has no user.
+fn split_login(url: &str) -> Option<(&str, &str, &str)> {
+    let (scheme, rest) = url.split_once("://")?;
+    let (login, _) = rest.split(['/', '?', '#']).next()?.rsplit_once('@')?;
+    Some((scheme, login, &rest[login.len()..]))
 }
 
 #[cfg(test)]
@@ -164,6 +173,8 @@ mod tests {
         for (protocol, endpoint, expected) in [
             ("https", "https://example.com/a", None),
             ("http", "https://example.com/a", Some("Endpoint must match the specified protocol")),
+            ("https", "https://ann:word@example.com/a", None),
+            ("http", "http://ann:word@example.com/a", Some("Endpoint Reason: A user and a password need https")),
             ("email", "ann@example.com", None),
             ("email", "ann", Some("Email address")),
             ("email-json", "a@b, c@d", Some("Email address")),

@@ -56,7 +56,7 @@ fn document(record: UndeliveredRecord) -> String {
         "event": event,
     });
     for (name, value) in record.receiver {
-        document[name] = value.into();
+        document[&name] = if name == "ENDPOINT" { sns::without_password(&value) } else { value }.into();
     }
     document.to_string()
 }
@@ -76,4 +76,16 @@ fn read(member: &Member, after: u64) -> (Option<u64>, Vec<FollowEventsResponse>)
     let events = event_log::read(&*view, after, limits::EVENTS_AT_A_TIME);
     let last = events.last().map(|(position, _)| *position);
     (last, events.into_iter().filter(|(_, event)| !event.is_message()).map(public).collect())
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+
+    #[test]
+    fn an_undelivered_message_does_not_show_the_password_of_its_endpoint() {
+        let receiver = [("ENDPOINT".to_owned(), "https://ann:hunter2@a.example/".to_owned())].into();
+        let shown = document(UndeliveredRecord { receiver, ..UndeliveredRecord::default() });
+        assert!(shown.contains(r#""ENDPOINT":"https://ann:****@a.example/""#), "{shown}");
+    }
 }
