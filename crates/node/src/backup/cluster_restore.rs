@@ -64,7 +64,7 @@ pub(crate) async fn find(
     let former = index.former.into_iter().rev().map(|former| (former.folder, former.nodes));
     let folders: Vec<_> = iter::once((index.folder, index.nodes)).chain(former).collect();
     // A node that was down lacks the keys of later backups, and a restored cluster those from before the restore.
-    let (mut keys, mut closed) = (BTreeMap::new(), Vec::new());
+    let (mut keys, mut closed, mut opens_newest) = (BTreeMap::new(), Vec::new(), false);
     let nodes = folders.iter().flat_map(|(folder, nodes)| nodes.iter().map(move |node| (folder, node)));
     for (folder, node) in nodes.collect::<Vec<_>>() {
         let Some(sealed) = objects.in_folder(folder.clone()).find(&keys_of(node)).await.map_err(refused)? else {
@@ -75,7 +75,10 @@ pub(crate) async fn find(
             learned => learned.map(|()| String::new())?,
         };
         match open_backup_keys(&*seal, &sealed) {
-            Ok(opened) => keys.extend(opened),
+            Ok(opened) => {
+                opens_newest |= *folder == folders[0].0;
+                keys.extend(opened);
+            }
             Err(_) => closed.push((folder, format!("{node}{reason}"))),
         }
     }
@@ -88,17 +91,16 @@ pub(crate) async fn find(
     }
     let others: Vec<_> =
         closed.into_iter().filter(|(folder, _)| **folder == folders[0].0).map(|(_, node)| node).collect();
-    if at.is_none()
-        && !others.is_empty()
-        && let Some((&older, _)) = keys.last_key_value()
-        && let Some(last) = objects.in_folder(folders[0].0.clone()).last().await.map_err(refused)?
-        && older < last
-    {
-        let (older, last, others) = (time(older), time(last), others.join(", "));
-        return Err(refused(format!(
-            "this node's seal opens only older backups. The one of {last} needs the key that one of {others} had then. To go back \
-             anyway, use --at {older}"
-        )));
+    if let Some((&opened, _)) = keys.last_key_value().filter(|_| at.is_none() && !others.is_empty()) {
+        let last = objects.in_folder(folders[0].0.clone()).last().await.map_err(refused)?;
+        if !opens_newest || last.is_some_and(|last| opened < last) {
+            return Err(refused(format!(
+                "this node's seal opens only older backups. The last one needs the key that one of {} had then. To go back anyway, \
+                 use --at {}",
+                others.join(", "),
+                time(opened)
+            )));
+        }
     }
     let first = keys.first_key_value().map(|(saved_at, _)| format!(": the first is of {}", time(*saved_at)));
     let key = keys.into_iter().rfind(|(saved_at, _)| at.is_none_or(|at| *saved_at <= at));

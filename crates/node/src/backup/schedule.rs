@@ -39,6 +39,16 @@ struct Schedule {
     scratch: ScratchPlace,
 }
 
+/// A node writes its keys again when this changes.
+#[derive(PartialEq, Eq)]
+struct KeysState {
+    /// The times of the backups.
+    backups: Vec<u64>,
+    seals: Vec<Stanza>,
+    /// The leader also checks the index, and writes the time of the last backup.
+    leads: bool,
+}
+
 /// Runs on every node until it stops.
 pub(crate) async fn run(member: Arc<Member>, config: Config) {
     scratch_database::remove_leftovers(&config.data_dir);
@@ -121,8 +131,8 @@ impl Schedule {
         self.bucket.in_folder(folder(&self.member))
     }
 
-    /// Runs the tasks that are due. `kept` has the backups whose keys this node has written, and the seals that open them.
-    async fn next(&self, kept: &mut Option<(Vec<u64>, Vec<Stanza>)>) -> Result<(), String> {
+    /// Runs the tasks that are due. `kept` is the state for which this node last wrote its keys.
+    async fn next(&self, kept: &mut Option<KeysState>) -> Result<(), String> {
         if self.member.unready().is_some() {
             return Ok(());
         }
@@ -130,10 +140,14 @@ impl Schedule {
             let view = self.member.node.local();
             (backup_catalogue::backups(&view), backup_catalogue::state(&view))
         };
-        let keys = (backups.iter().map(|backup| backup.saved_at).collect::<Vec<_>>(), self.member.seal.stanzas());
+        let keys = KeysState {
+            backups: backups.iter().map(|backup| backup.saved_at).collect(),
+            seals: self.member.seal.stanzas(),
+            leads: self.member.leads(),
+        };
         if kept.as_ref() != Some(&keys) {
             self.write_keys(&backups).await?;
-            if !self.member.leads() {
+            if !keys.leads {
                 self.refuse_other_bucket(backups.last()).await?;
             } else if let Some(last) = backups.last() {
                 self.own_index().await?; // a superseded cluster says so when it starts
