@@ -255,6 +255,17 @@ def test_a_share_has_a_permission_for_each_type(wire, parameter, unique):
         "ssm:Parameter": (history, False), "kms:Key": ("AWSRAMPermissionKMSKeySymmetricEncryption", True)}
 
 
+def test_resource_types_are_listed(wire):
+    found = wire.ram.ListResourceTypes()["resourceTypes"]
+    assert [(one["resourceType"], one["serviceName"], one["resourceRegionScope"]) for one in found] == [
+        ("acm-pca:CertificateAuthority", "acm-pca", "REGIONAL"), ("kms:Key", "kms", "REGIONAL"),
+        ("ssm:Parameter", "ssm", "REGIONAL")]
+    first = wire.ram.ListResourceTypes(maxResults=2)
+    assert first["resourceTypes"] + wire.ram.ListResourceTypes(nextToken=first["nextToken"])["resourceTypes"] == found
+    assert wire.ram.ListResourceTypes(resourceRegionScope="GLOBAL")["resourceTypes"] == []
+    assert code_of(wire.ram.ListResourceTypes, nextToken="x") == "InvalidNextTokenException"
+
+
 def test_permissions_show_their_actions(wire):
     found = wire.ram.ListPermissions(resourceType="ssm:Parameter")["permissions"]
     assert [(one["name"], one["isResourceTypeDefault"], one["status"]) for one in found] == [

@@ -23,6 +23,9 @@ pub(crate) enum ResourceType {
 }
 
 impl ResourceType {
+    /// Every type that can be shared.
+    pub(crate) const ALL: [Self; 3] = [Self::Parameter, Self::Key, Self::CertificateAuthority];
+
     /// The type of a shared resource.
     pub(crate) fn of(resource: &SharedResource) -> Self {
         match resource.service.as_str() {
@@ -48,6 +51,15 @@ impl ResourceType {
             Self::Parameter => "ssm:Parameter",
             Self::Key => "kms:Key",
             Self::CertificateAuthority => "acm-pca:CertificateAuthority",
+        }
+    }
+
+    /// AWS's name of its service, such as `ssm`.
+    pub(crate) fn service(self) -> &'static str {
+        match self {
+            Self::Parameter => "ssm",
+            Self::Key => "kms",
+            Self::CertificateAuthority => "acm-pca",
         }
     }
 }

@@ -13,6 +13,7 @@ pub(crate) mod list_pending_invitation_resources;
 pub(crate) mod list_permissions;
 pub(crate) mod list_principals;
 pub(crate) mod list_resource_share_permissions;
+pub(crate) mod list_resource_types;
 pub(crate) mod list_resources;
 pub(crate) mod promote_resource_share_created_from_policy;
 pub(crate) mod reject_resource_share_invitation;

@@ -26,7 +26,7 @@ fn body(operation: &str, share: &str, invitation: &str) -> Value {
             json!({"resourceShareInvitationArn": invitation})
         }
         "GetPermission" => json!({"permissionArn": PERMISSION}),
-        "GetResourceShareInvitations" => json!({}),
+        "GetResourceShareInvitations" | "ListResourceTypes" => json!({}),
         "GetResourceShareAssociations" => json!({"associationType": "PRINCIPAL"}),
         _ => json!({"resourceOwner": "SELF"}),
     }
@@ -42,7 +42,7 @@ fn call_each(test: &TestRam, call: &dyn Fn() -> Call) -> Answers {
 fn strangers_find_nothing_and_change_nothing() {
     let test = TestRam::new();
     let answers = call_each(&test, &|| test.call("777788889999"));
-    assert_eq!(answers.len(), 19);
+    assert_eq!(answers.len(), 20);
     for (operation, answer) in answers {
         assert!(
             !format!("{answer:?}").contains(PARAMETER) || operation == "CreateResourceShare",
@@ -86,6 +86,7 @@ fn questions_name_action_resource_and_condition_keys() {
         let arn = created["resourceShare"]["resourceShareArn"].clone();
         test.run_by(ACCOUNT, "DeleteResourceShare", json!({"resourceShareArn": arn})).expect("deleted");
         test.run_by(ACCOUNT, "ListResources", json!({"resourceOwner": "SELF"})).expect("listed");
+        test.run_by(ACCOUNT, "ListResourceTypes", json!({})).expect("listed");
         test.run_by(ACCOUNT, "GetPermission", json!({"permissionArn": PERMISSION})).expect("found");
     });
     let hide = |line: String| match line.split_once("resource-share/") {
@@ -97,6 +98,7 @@ fn questions_name_action_resource_and_condition_keys() {
         ssm:PutResourcePolicy arn:aws:ssm:us-east-1:111122223333:parameter/a
         ram:DeleteResourceShare arn:aws:ram:us-east-1:111122223333:resource-share/<id> ram:ResourceShareName=t ram:AllowsExternalPrincipals=true aws:ResourceTag/team=x
         ram:ListResources arn:aws:ram:us-east-1:111122223333:*
+        ram:ListResourceTypes arn:aws:ram:us-east-1:111122223333:*
         ram:GetPermission arn:aws:ram::aws:permission/AWSRAMPermissionKMSKeySymmetricEncryption ram:PermissionArn=arn:aws:ram::aws:permission/AWSRAMPermissionKMSKeySymmetricEncryption ram:PermissionResourceType=kms:Key"#]].assert_eq(&asked.into_iter().map(hide).collect::<Vec<_>>().join("\n"));
     assert!(share.starts_with("arn:aws:ram:us-east-1:111122223333:resource-share/"));
 }

@@ -200,6 +200,7 @@ const SHARES: &[&str] = &[
     "ListPermissions",
     "ListPrincipals",
     "ListResourceSharePermissions",
+    "ListResourceTypes",
     "ListResources",
     "PromoteResourceShareCreatedFromPolicy",
     "RejectResourceShareInvitation",

@@ -320,6 +320,28 @@ impl Model for v1::ListResourceSharePermissionsResponse {
     const MODEL: &'static Message = &LIST_RESOURCE_SHARE_PERMISSIONS_RESPONSE;
 }
 
+static LIST_RESOURCE_TYPES_REQUEST: Message = Message {
+    members: &[
+        Member::one("nextToken", 1, Kind::Text(&ANY_TEXT)).hidden(),
+        Member::one("maxResults", 2, Kind::Integer(&MAX_RESULTS)),
+        Member::one("resourceRegionScope", 3, Kind::Enumeration(v1::ResourceRegionScopeFilter::NAMES)),
+    ],
+};
+impl Model for v1::ListResourceTypesRequest {
+    const MODEL: &'static Message = &LIST_RESOURCE_TYPES_REQUEST;
+}
+
+static LIST_RESOURCE_TYPES_RESPONSE: Message = Message {
+    members: &[
+        Member::list("resourceTypes", 1, Kind::Structure(&SERVICE_NAME_AND_RESOURCE_TYPE), Length::any())
+            .written_empty(),
+        Member::one("nextToken", 2, Kind::Text(&ANY_TEXT)).hidden(),
+    ],
+};
+impl Model for v1::ListResourceTypesResponse {
+    const MODEL: &'static Message = &LIST_RESOURCE_TYPES_RESPONSE;
+}
+
 static LIST_RESOURCES_REQUEST: Message = Message {
     members: &[
         Member::one("resourceOwner", 1, Kind::Enumeration(v1::ResourceOwner::NAMES)).required(),
@@ -639,6 +661,17 @@ static PRINCIPAL: Message = Message {
 };
 impl Model for v1::Principal {
     const MODEL: &'static Message = &PRINCIPAL;
+}
+
+static SERVICE_NAME_AND_RESOURCE_TYPE: Message = Message {
+    members: &[
+        Member::one("resourceType", 1, Kind::Text(&ANY_TEXT)),
+        Member::one("serviceName", 2, Kind::Text(&ANY_TEXT)),
+        Member::one("resourceRegionScope", 3, Kind::Enumeration(v1::ResourceRegionScope::NAMES)),
+    ],
+};
+impl Model for v1::ServiceNameAndResourceType {
+    const MODEL: &'static Message = &SERVICE_NAME_AND_RESOURCE_TYPE;
 }
 
 #[cfg(test)]

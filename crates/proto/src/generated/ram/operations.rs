@@ -14,7 +14,7 @@ pub(crate) static SERVICE: ServiceInfo = ServiceInfo {
     operations: &OPERATIONS,
 };
 
-static OPERATIONS: [OperationInfo; 19] = [
+static OPERATIONS: [OperationInfo; 20] = [
     OperationInfo {
         name: "AcceptResourceShareInvitation",
         has_output: true,
@@ -83,6 +83,11 @@ static OPERATIONS: [OperationInfo; 19] = [
         name: "ListResourceSharePermissions",
         has_output: true,
         http: Some(HttpBinding { method: "POST", path: "/listresourcesharepermissions", query: &[] }),
+    },
+    OperationInfo {
+        name: "ListResourceTypes",
+        has_output: true,
+        http: Some(HttpBinding { method: "POST", path: "/listresourcetypes", query: &[] }),
     },
     OperationInfo {
         name: "ListResources",
@@ -196,6 +201,12 @@ impl Operation for v1::ListResourceSharePermissionsRequest {
     type Output = v1::ListResourceSharePermissionsResponse;
     const SERVICE: &'static str = "ram";
     const NAME: &'static str = "ListResourceSharePermissions";
+}
+
+impl Operation for v1::ListResourceTypesRequest {
+    type Output = v1::ListResourceTypesResponse;
+    const SERVICE: &'static str = "ram";
+    const NAME: &'static str = "ListResourceTypes";
 }
 
 impl Operation for v1::ListResourcesRequest {
