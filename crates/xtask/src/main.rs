@@ -20,13 +20,15 @@ mod softhsm;
 mod tasks;
 
 use anyhow::{Result, bail};
+use std::process::ExitCode;
 
 const USAGE: &str = "\
 cargo xtask <command>
   dev [options]      build, then start a cluster of three zones on loopback (options: lockstep dev --help)
   test [options]     every test of the repository, with the real clients (options go to cargo test;
                      --no-faulty: without the build with crash points and planted bugs, whose tests then fail)
-  verify             only reads: fmt, generated code, licences, clippy, tests
+  lint               only reads: fmt, generated code, licences, clippy
+  verify             lint, then test
   package [options]  a Python wheel, an npm package and a Debian package with the binary
                      (--binary FILE: this one instead of a build for release; --out FOLDER)
   env                prints the variables that plain cargo needs: eval \"$(cargo xtask env)\"
@@ -43,14 +45,22 @@ cargo xtask <command>
   bench [options]    measures, and writes docs/benchmarks.md
                      (--only PART: one part, which writes nothing; --quick: short rounds)";
 
-fn main() -> Result<()> {
+fn main() -> ExitCode {
+    let Err(error) = run() else { return ExitCode::SUCCESS };
+    // Without a backtrace, which would hide the message of the compiler or the test above it.
+    environment::note(&format!("{error:#}"));
+    ExitCode::FAILURE
+}
+
+fn run() -> Result<()> {
     let mut arguments = std::env::args().skip(1);
     let command = arguments.next();
     let rest: Vec<String> = arguments.collect();
     match command.as_deref() {
         Some("dev") => tasks::dev(&rest),
         Some("test") => tasks::test(&rest),
-        Some("verify") => tasks::verify(),
+        Some("lint") => tasks::lint(),
+        Some("verify") => tasks::lint().and_then(|()| tasks::test(&[])),
         Some("fix") => tasks::fix(),
         Some("package") => package::package(&rest),
         Some("env") => tasks::env(),

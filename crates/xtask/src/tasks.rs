@@ -143,21 +143,20 @@ pub fn env() -> Result<()> {
     Ok(())
 }
 
-/// Checks formatting, generated code, licences, lints and tests. Changes nothing.
-pub fn verify() -> Result<()> {
+/// Checks formatting, generated code, licences and lints. Changes nothing.
+pub fn lint() -> Result<()> {
     let mut times = Times::default();
     times.take("fmt", || run(plain_cargo("fmt")?.args(["--all", "--check"])))?;
     times.take("generated code", || generate::generate(&generate::model_folder()?, true))?;
     times.take("deny", deny)?;
-    times.take("build", || beside_fetching(build))?;
     times.take("clippy", || {
         run(cargo("clippy")?.args(["--release", "--workspace", "--all-targets", "--", "-D", "warnings"]))
     })?;
     times.print();
-    test(&[])
+    Ok(())
 }
 
-/// Fixes what `verify` reports, if a program can do it.
+/// Fixes what `lint` reports, if a program can do it.
 pub fn fix() -> Result<()> {
     generate::generate(&generate::model_folder()?, false)?;
     run(cargo("clippy")?.args(["--release", "--workspace", "--all-targets", "--fix", "--allow-dirty"]))?;
