@@ -45,12 +45,13 @@ fn top_level(list: &str) -> Vec<&str> {
     items
 }
 
-/// Repeatedly removes the modules that use none of the remaining ones. The remaining modules form a circle or use one.
+/// Repeatedly removes the modules that use none of the remaining ones, or that none of them uses. The remaining modules form circles.
 fn circle(mut uses: BTreeMap<String, BTreeSet<String>>) -> BTreeMap<String, BTreeSet<String>> {
     loop {
         let left: BTreeSet<String> = uses.keys().cloned().collect();
         uses.values_mut().for_each(|used| used.retain(|name| left.contains(name)));
-        uses.retain(|_, used| !used.is_empty());
+        let is_used: BTreeSet<String> = uses.values().flatten().cloned().collect();
+        uses.retain(|name, used| !used.is_empty() && is_used.contains(name));
         if uses.len() == left.len() {
             return uses;
         }
@@ -87,7 +88,13 @@ fn a_circle_is_found_through_a_third_module() {
         circle(uses(&[("a", "use crate::{b::{x, a}, c};"), ("b", "crate::c::f()"), ("c", "// crate::a")])).is_empty()
     );
     assert_eq!(
-        circle(uses(&[("a", "use crate::b;"), ("b", "use crate::{X, c::{d}};"), ("c", "crate::a::f()")])).len(),
+        circle(uses(&[
+            ("a", "use crate::b;"),
+            ("b", "use crate::{X, c::{d}};"),
+            ("c", "crate::a::f()"),
+            ("e", "use crate::a;")
+        ]))
+        .len(),
         3
     );
 }
