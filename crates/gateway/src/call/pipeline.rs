@@ -111,11 +111,12 @@ impl Gateway {
         let unknown = || Failure::unknown_operation(&raw.target);
         let Target::Known { service, operation } = raw.target else { return Err(unknown()) };
         let built = built.ok_or_else(unknown)?;
-        let members = raw.members()?;
+        // A token does not cover the body, so the record of a refused request of Vault's API can name its caller.
+        let members = if raw.form == Form::Vault { raw.members() } else { Ok(raw.members()?) };
         if !signature::is_needed(&raw.target) {
             let call = self.enter_unsigned(trace, raw).await?;
             return self
-                .execute(services, built, (raw.form, members), &call, (&mut trace.request, &mut trace.soft_denials))
+                .execute(services, built, (raw.form, members?), &call, (&mut trace.request, &mut trace.soft_denials))
                 .await;
         }
         let authenticating = telemetry::within(|| telemetry::span!("authenticate"));
@@ -132,7 +133,7 @@ impl Gateway {
             }
         }
         self.enter(call, raw).await?;
-        let members = raw.decompressed(members)?;
+        let members = raw.decompressed(members?)?;
         self.execute(services, built, (raw.form, members), call, (&mut trace.request, &mut trace.soft_denials)).await
     }
 
