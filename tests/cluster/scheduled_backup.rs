@@ -163,7 +163,7 @@ fn the_key_of_a_node_that_was_down_is_refused(lost: &Cluster, options: &Options)
     let others = [keys_of(lost, "zone-b")?, keys_of(lost, "zone-c")?];
     others.iter().try_for_each(|(path, content)| std::fs::write(path, [content.as_slice(), b"closed"].concat()))?;
     let told = restore_everything(lost, options, &[]).err().context("an older state is restored without a word")?;
-    ensure!(format!("{told:#}").contains("needs the key that one of zone-b, zone-c had"), "{told:#}");
+    ensure!(format!("{told:#}").contains("may open it: zone-b, zone-c."), "{told:#}");
     Ok(others.iter().try_for_each(|(path, content)| std::fs::write(path, content))?)
 }
 
@@ -190,7 +190,7 @@ fn no_older_state_returns(
     run(again, 0, &now)?;
     again.kill(0)?;
     let told = restore_everything(lost, options, &[]).err().context("an older state is restored without a word")?;
-    ensure!(format!("{told:#}").contains("opens only older backups"), "{told:#}");
+    ensure!(format!("{told:#}").contains("does not open the last backup"), "{told:#}");
     Ok(())
 }
 

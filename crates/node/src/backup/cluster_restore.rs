@@ -94,9 +94,10 @@ pub(crate) async fn find(
     if let Some((&opened, _)) = keys.last_key_value().filter(|_| at.is_none() && !others.is_empty()) {
         let last = objects.in_folder(folders[0].0.clone()).last().await.map_err(refused)?;
         if !opens_newest || last.is_some_and(|last| opened < last) {
+            let of = last.map(|last| format!(", of {}", time(last))).unwrap_or_default();
             return Err(refused(format!(
-                "this node's seal opens only older backups. The last one needs the key that one of {} had then. To go back anyway, \
-                 use --at {}",
+                "this node's seal does not open the last backup{of}. The keys of these nodes may open it: {}. To restore an earlier \
+                 backup anyway, use --at {}",
                 others.join(", "),
                 time(opened)
             )));
