@@ -6,7 +6,7 @@ use super::audit::{Caller, Trace};
 use super::run_to_end::RunToEnd;
 use super::signature::Claimed;
 use super::{idempotency, signature, soft_denials, spans};
-use crate::failure::Failure;
+use crate::failure::{Failure, SERIALIZATION};
 use crate::overload::admission::Tenant;
 use crate::overload::network::Network;
 use crate::overload::refusal_rate::{RefusedCaller, Unanswered};
@@ -111,8 +111,11 @@ impl Gateway {
         let unknown = || Failure::unknown_operation(&raw.target);
         let Target::Known { service, operation } = raw.target else { return Err(unknown()) };
         let built = built.ok_or_else(unknown)?;
-        // A token does not cover the body, so the record of a refused request of Vault's API can name its caller.
-        let members = if raw.form == Form::Vault { raw.members() } else { Ok(raw.members()?) };
+        let members = match raw.members() {
+            // A token does not cover the body, so the record can name the caller. The port's limits still refuse at once.
+            Err(failure) if raw.form == Form::Vault && failure.fault.code == SERIALIZATION => Err(failure),
+            members => Ok(members?),
+        };
         if !signature::is_needed(&raw.target) {
             let call = self.enter_unsigned(trace, raw).await?;
             return self
