@@ -15,14 +15,14 @@ def attribute(key, value):
     return {"LookupAttributes": [{"AttributeKey": key, "AttributeValue": value}]}
 
 
-def recorded(wire, count, text="", **search):
+def recorded(wire, count, text="", or_more=False, **search):
     """The events of a search whose records contain the text, as soon as there are so many. Another node has them within seconds."""
     def found():
         events = flatten(wire.cloudtrail.pages("LookupEvents", StartTime=BEGUN, **search))
         return [event for event in events if text in event["CloudTrailEvent"]]
 
     events = wait_for(found, lambda events: len(events) >= count)
-    assert len(events) == count, [event["EventName"] for event in events]
+    assert or_more or len(events) == count, [event["EventName"] for event in events]
     return events
 
 
@@ -90,7 +90,8 @@ def test_a_call_that_one_service_makes_through_another_names_it(wire, unique):
     name = f"/events/{unique}"
     wire.ssm.PutParameter(Name=name, Value="canary-value", Type="SecureString")
     (put,) = recorded(wire, 1, name, **attribute("EventName", "PutParameter"))
-    (encrypt,) = recorded(wire, 1, name, **attribute("EventSource", "kms.amazonaws.com"))
+    # A write that starts over encrypts again, for example after another test has changed a policy of the account.
+    encrypt, *_ = recorded(wire, 1, name, or_more=True, **attribute("EventSource", "kms.amazonaws.com"))
     assert json.loads(encrypt["CloudTrailEvent"])["userIdentity"]["invokedBy"] == "ssm.amazonaws.com"
     assert "canary-value" not in str([put, encrypt])
     assert code_of(wire.ssm.LabelParameterVersion, Name=name, ParameterVersion=9, Labels=["x"]) == "ParameterVersionNotFound"
