@@ -91,9 +91,10 @@ def test_a_call_that_one_service_makes_through_another_names_it(wire, unique):
     wire.ssm.PutParameter(Name=name, Value="canary-value", Type="SecureString")
     (put,) = recorded(wire, 1, name, **attribute("EventName", "PutParameter"))
     # A write that starts over encrypts again, for example after another test has changed a policy of the account.
-    encrypt, *_ = recorded(wire, 1, name, or_more=True, **attribute("EventSource", "kms.amazonaws.com"))
-    assert json.loads(encrypt["CloudTrailEvent"])["userIdentity"]["invokedBy"] == "ssm.amazonaws.com"
-    assert "canary-value" not in str([put, encrypt])
+    encrypts = recorded(wire, 1, name, or_more=True, **attribute("EventSource", "kms.amazonaws.com"))
+    for encrypt in encrypts:
+        assert json.loads(encrypt["CloudTrailEvent"])["userIdentity"]["invokedBy"] == "ssm.amazonaws.com"
+    assert "canary-value" not in str([put, encrypts])
     assert code_of(wire.ssm.LabelParameterVersion, Name=name, ParameterVersion=9, Labels=["x"]) == "ParameterVersionNotFound"
     wire.ssm.DeleteParameter(Name=name)
     found = recorded(wire, 3, **attribute("ResourceName", name))

@@ -42,7 +42,7 @@ fn call_each(test: &TestRam, call: &dyn Fn() -> Call) -> Answers {
 fn strangers_find_nothing_and_change_nothing() {
     let test = TestRam::new();
     let answers = call_each(&test, &|| test.call("777788889999"));
-    assert!(!answers.is_empty());
+    assert_eq!(answers.len(), 20);
     for (operation, answer) in answers {
         assert!(
             !format!("{answer:?}").contains(PARAMETER) || operation == "CreateResourceShare",
