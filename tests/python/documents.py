@@ -13,6 +13,8 @@ ROOT = pathlib.Path(__file__).resolve().parents[2]
 PROGRAM = pathlib.Path(os.environ["LOCKSTEP_TEST_PROGRAM"])
 #: A code block, also inside of a list.
 FENCED = re.compile(r"^( *)```(\w*)\n(.*?)^\1```$", re.MULTILINE | re.DOTALL)
+#: A command whose comment names the exit code that it must have.
+EXITS = re.compile(r"^(\S[^#\n]*?) +# exits with code (\d+)\b.*$", re.MULTILINE)
 #: Stand-ins that parse their options and do nothing. A shell that finds only them skips all other commands.
 PARSERS = {
     "lockstep": f'#!/bin/sh\nexec {PROGRAM} "$@" --help >/dev/null\n',
@@ -65,6 +67,7 @@ def shell(script, folder, **variables):
     path = os.pathsep.join([str(PROGRAM.parent), os.path.dirname(sys.executable), os.environ["PATH"]])
     environment = {**os.environ, "PATH": path, "AWS_ENDPOINT_URL": os.environ["LOCKSTEP_ENDPOINT"], "AWS_REGION": region,
                    "AWS_DEFAULT_REGION": region, "AWS_PAGER": "", "HOME": str(folder), **variables}
+    script = EXITS.sub(r"\1 && exit 1 || test $? = \2", script)
     ran = subprocess.run(["bash", "-euc", script], cwd=folder, env=environment, capture_output=True, text=True,
                          timeout=PROGRAM_SECONDS_MAX)
     assert ran.returncode == 0, f"{script}\n{ran.stdout}{ran.stderr}"
@@ -79,5 +82,6 @@ def parse(script, folder):
         for name, text in PARSERS.items():
             (parsers / name).write_text(text)
             (parsers / name).chmod(0o755)
+    script = EXITS.sub(r"\1", script)
     # Without `-u`: the variables come from commands that did not run.
     shell(f"set +u\ncommand_not_found_handle() {{ :; }}\nPATH={parsers}\n{script}", folder)

@@ -25,6 +25,7 @@ ENDLESS = ["dev", "server", "mirror", "certificate follow", "events --follow", "
 #: Blocks that do not run here: the page, a line of the block or nothing for the whole page, and the test that runs it or the reason.
 ELSEWHERE = [
     ("deploy/runbook.md", "", "tests/deploy/runbook.rs"),
+    ("docs/access-control.md", "enable-mfa-device", "it needs the codes of a device. test_iam_mfa_devices.py has the same calls"),
     ("docs/audit.md", "create-trail", "tests/python/test_trail_delivery.py"),
     ("docs/audit.md", "validate-logs", "tests/python/test_trail_delivery.py"),
     ("docs/backup.md", "operator backup now", "tests/cluster/scheduled_backup.rs"),
@@ -34,7 +35,6 @@ ELSEWHERE = [
     ("docs/grpc.md", "import grpc", "its messages are generated from protos. protos.py has the same interceptor"),
     ("docs/import.md", "", "tests/python/test_import.py"),
     ("docs/kubernetes.md", "helm install", "tests/python/test_helm.py"),
-    ("docs/operators.md", "enable-mfa-device", "it needs the codes of a device. test_iam_mfa_devices.py has the same calls"),
     ("docs/operators.md", "operator credential create", "tests/deploy/readme.rs"),
     ("docs/operators.md", "operator replace", "tests/deploy/readme.rs"),
     ("docs/operators.md", "operator recover", "tests/deploy/readme.rs"),
@@ -148,6 +148,13 @@ def test_a_command_that_does_not_exist_is_found(tmp_path):
     for command in ("lockstep operator resurrect", "lockstep status --redy", "aws kms create-key --descripton x", "aws kms encrypt"):
         with pytest.raises(AssertionError):
             parse(command, tmp_path)
+
+
+def test_a_documented_exit_code_is_checked(tmp_path):
+    shell("(exit 3)    # exits with code 3: a reason", tmp_path)
+    for command in ("true", "false"):
+        with pytest.raises(AssertionError):
+            shell(f"{command}    # exits with code 3\ntrue", tmp_path)
 
 
 def test_every_command_of_the_program_is_documented():
