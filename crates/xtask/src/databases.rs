@@ -32,7 +32,7 @@ pub fn fetch() -> Result<Option<(&'static str, PathBuf)>> {
     fs::create_dir_all(&programs)?;
     for server in SERVERS {
         if let Err(cause) = prepare(&server, &folder.join(server.0), &programs) {
-            note(&format!("no {}, so that rotations are not tested: {cause:#}", server.0));
+            note(&format!("no {}, so the tests of rotations fail: {cause:#}", server.0));
             return Ok(None);
         }
     }

@@ -14,10 +14,12 @@ mod generate;
 mod package;
 mod progress;
 mod rocksdb;
+mod script_linters;
 mod sdks;
 mod simulate;
 mod softhsm;
 mod tasks;
+mod terraform;
 
 use anyhow::{Result, bail};
 use std::process::ExitCode;
@@ -27,7 +29,8 @@ cargo xtask <command>
   dev [options]      build, then start a cluster of three zones on loopback (options: lockstep dev --help)
   test [options]     every test of the repository, with the real clients (options go to cargo test;
                      --no-faulty: without the build with crash points and planted bugs, whose tests then fail)
-  lint               only reads: fmt, generated code, licences, clippy
+  lint               only reads: fmt, generated code, licences, lint-scripts, clippy
+  lint-scripts       only ruff and mypy for Python, oxlint and tsc for JavaScript (tests/lint lists the exempt files)
   verify             lint, then test
   package [options]  a Python wheel, an npm package and a Debian package with the binary
                      (--binary FILE: this one instead of a build for release; --out FOLDER)
@@ -60,6 +63,7 @@ fn run() -> Result<()> {
         Some("dev") => tasks::dev(&rest),
         Some("test") => tasks::test(&rest),
         Some("lint") => tasks::lint(),
+        Some("lint-scripts") => script_linters::lint(),
         Some("verify") => tasks::lint().and_then(|()| tasks::test(&[])),
         Some("fix") => tasks::fix(),
         Some("package") => package::package(&rest),

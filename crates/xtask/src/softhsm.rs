@@ -20,7 +20,7 @@ pub fn fetch() -> Result<Vec<(&'static str, OsString)>> {
             ("SOFTHSM2_CONF", folder.join("softhsm2.conf").into()),
         ]),
         Err(cause) => {
-            note(&format!("no SoftHSM, so that security modules are not tested: {cause:#}"));
+            note(&format!("no SoftHSM, so the tests of security modules fail: {cause:#}"));
             Ok(Vec::new())
         }
     }

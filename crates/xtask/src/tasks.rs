@@ -11,8 +11,10 @@ use crate::environment::{
     program, python, run, scratch,
 };
 use crate::generate;
+use crate::script_linters;
 use crate::sdks;
 use crate::softhsm;
+use crate::terraform;
 use anyhow::{Context, Result, bail, ensure};
 use std::path::PathBuf;
 use std::process::Command;
@@ -43,14 +45,32 @@ pub fn test(arguments: &[String]) -> Result<()> {
     } else {
         times.take("faulty build", || build_faulty(cargo_for_tests))?;
     }
-    let outcome = times.take("tests", || run(&mut tests));
-    let notes = coverage::keep(&notes)?;
-    outcome?;
-    if arguments.is_empty() {
-        times.take("coverage", || coverage::report(&notes, false))?;
+    with_terraform(&mut tests, |tests| {
+        let outcome = times.take("tests", || run(tests));
+        let notes = coverage::keep(&notes)?;
+        outcome?;
+        if arguments.is_empty() {
+            times.take("coverage", || coverage::report(&notes, false))?;
+        }
+        times.print();
+        Ok(())
+    })
+}
+
+/// Gives `cargo test` the plugins of Terraform, and calls `work`. If Terraform is absent, its tests are left out, and the
+/// last line after `work` says so.
+fn with_terraform(tests: &mut Command, work: impl FnOnce(&mut Command) -> Result<()>) -> Result<()> {
+    match terraform::plugins() {
+        Ok(plugins) => work(tests.env(terraform::PLUGINS_VARIABLE, plugins)),
+        Err(cause) => {
+            if !tests.get_args().any(|word| word == "--") {
+                tests.arg("--");
+            }
+            let outcome = work(tests.args(["--skip", terraform::TESTS]));
+            note(&format!("Terraform did not run: {cause}"));
+            outcome
+        }
     }
-    times.print();
-    Ok(())
 }
 
 /// Prints the table of operations, from a conformance run or from its saved notes.
@@ -70,8 +90,8 @@ pub fn coverage(arguments: &[String]) -> Result<()> {
             let mut times = Times::default();
             let (mut tests, notes) = tests(&mut times)?;
             times.take("build", build_product)?;
-            let outcome =
-                times.take("conformance", || run(tests.args(["--package", "tests", "--test", "conformance"])));
+            tests.args(["--package", "tests", "--test", "conformance"]);
+            let outcome = times.take("conformance", || with_terraform(&mut tests, run));
             let notes = coverage::keep(&notes)?;
             outcome?;
             times.print();
@@ -143,12 +163,13 @@ pub fn env() -> Result<()> {
     Ok(())
 }
 
-/// Checks formatting, generated code, licences and lints. Changes nothing.
+/// Checks formatting, generated code, licences, and the lints of Python, JavaScript and Rust. Changes nothing.
 pub fn lint() -> Result<()> {
     let mut times = Times::default();
     times.take("fmt", || run(plain_cargo("fmt")?.args(["--all", "--check"])))?;
     times.take("generated code", || generate::generate(&generate::model_folder()?, true))?;
     times.take("deny", deny)?;
+    times.take("Python and JavaScript", script_linters::lint)?;
     times.take("clippy", || {
         run(cargo("clippy")?.args(["--release", "--workspace", "--all-targets", "--", "-D", "warnings"]))
     })?;
