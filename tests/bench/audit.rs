@@ -36,8 +36,8 @@ pub(crate) async fn trail(report: &mut Report) -> Result<()> {
     }
     let [whole, without_trail, without_records] = &costs;
     report.note(format!(
-        "the audit trail adds {} to an Encrypt at a follower, three nodes together (target 5 %). With the making of the record and \
-         its line in the log: {}",
+        "the audit trail adds {} to an Encrypt at a follower, three nodes together. Including the creation of the record and \
+         its log line: {}",
         added(without_trail, whole),
         added(without_records, whole)
     ));

@@ -17,8 +17,6 @@ const ROUNDS: usize = 21;
 const DECISIONS: [u32; 2] = [10_000, 10];
 /// The longest policy of a key, in bytes.
 const POLICY_BYTES_MAX: usize = 32_768;
-/// The target for the slowest policy.
-const NANOSECONDS_MAX: f64 = 1e6;
 
 /// The slowest known conditions: operator and key, value, and the request's values of the key. The first wildcards
 /// search a long text for something that it does not contain.
@@ -51,12 +49,11 @@ pub(crate) fn on_encrypt(report: &mut Report) -> Result<()> {
     let nanoseconds: Vec<f64> = cases.iter().map(Case::nanoseconds).collect();
     let slow = STATEMENTS.len()..cases.len();
     let slowest = slow.max_by(|one, other| nanoseconds[*one].total_cmp(&nanoseconds[*other])).context("slow cases")?;
-    let named = STATEMENTS.iter().map(|statements| format!("a key policy of {statements} statements"));
-    let aimed = std::iter::repeat_n(None, STATEMENTS.len()).chain([Some(NANOSECONDS_MAX)]);
-    let named = named.chain(["the slowest known key policy of 32 KB".to_owned()]);
-    for ((number, what), most) in (0..STATEMENTS.len()).chain([slowest]).zip(named).zip(aimed) {
+    let named = STATEMENTS.iter().map(|statements| format!("statements: {statements}"));
+    let named = named.chain(["the slowest known one, of 32 KB".to_owned()]);
+    for (number, what) in (0..STATEMENTS.len()).chain([slowest]).zip(named) {
         let instructions = instructions(number, cases[number].decisions)?;
-        report.decision(Decision { what, instructions, nanoseconds: nanoseconds[number], most });
+        report.decision(Decision { what, instructions, nanoseconds: nanoseconds[number] });
     }
     Ok(())
 }

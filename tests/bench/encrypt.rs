@@ -24,11 +24,11 @@ const PLAINTEXT: [u8; 256] = [7; 256];
 pub(crate) async fn one_node(report: &mut Report) -> Result<()> {
     let cluster = Cluster::start_with(Options { nodes: 1, processor: Some(0), ..Options::default() })?;
     let (endpoint, key) = (&cluster.zones()[0].endpoint, make_key(&cluster).await?);
-    for (what, kind, request, target) in [
-        (GRPC, Kind::Grpc, Request::grpc(endpoint, PATH, &message(&key)).signed(&cluster, "kms", None), 2.3),
-        (JSON, Kind::Json, Request::json(endpoint, &json(&key)).signed(&cluster, "kms", Some(TARGET)), 4.5),
+    for (what, kind, request) in [
+        (GRPC, Kind::Grpc, Request::grpc(endpoint, PATH, &message(&key)).signed(&cluster, "kms", None)),
+        (JSON, Kind::Json, Request::json(endpoint, &json(&key)).signed(&cluster, "kms", Some(TARGET))),
     ] {
-        beside_echo(report, &cluster, (what, "1 node, 1 core"), &request, (kind, Some(target))).await?;
+        beside_echo(report, &cluster, (what, "1 node, 1 core"), &request, kind).await?;
     }
     Ok(())
 }
@@ -39,7 +39,7 @@ pub(crate) async fn three_nodes(report: &mut Report) -> Result<()> {
     let key = make_key(&cluster).await?;
     let request = at_a_follower(&cluster, &key)?;
     let row = ("Encrypt 256 B, gRPC, at a follower", "3 nodes, 2 cores");
-    beside_echo(report, &cluster, row, &request, (Kind::Grpc, None)).await
+    beside_echo(report, &cluster, row, &request, Kind::Grpc).await
 }
 
 /// Returns the signed request to a follower of three nodes.
@@ -53,7 +53,7 @@ async fn beside_echo(
     cluster: &Cluster,
     (what, nodes): (&str, &'static str),
     request: &Request,
-    (kind, target): (Kind, Option<f64>),
+    kind: Kind,
 ) -> Result<()> {
     let echo = Echo::start(kind, &["taskset", "-c", "0"].map(str::to_owned))?;
     let (servers, yardstick, plain) = (Servers::of(cluster), echo.servers(), echo.request());
@@ -69,7 +69,6 @@ async fn beside_echo(
         cost: Cost::median(&costs),
         yardstick: kind.name(),
         yardstick_cost: Cost::median(&echoes),
-        target,
     });
     Ok(())
 }

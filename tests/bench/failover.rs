@@ -38,8 +38,8 @@ pub(crate) async fn leader_kill(report: &mut Report) -> Result<()> {
     }
     let trials = ours.len();
     report.note(format!(
-        "leader kill -9 to the next acknowledged write at a survivor, under load, 3 nodes, {trials} trials in turn: \
-         median {:.2} s (target 0.7 s), p99 {:.2} s (target 1.5 s); etcd at its defaults: median {:.2} s, p99 {:.2} s",
+        "leader kill -9 to the next acknowledged write at a survivor, under load, 3 nodes, {trials} trials: \
+         median {:.2} s, p99 {:.2} s; etcd at its defaults: median {:.2} s, p99 {:.2} s",
         median(ours.clone()),
         worst(&ours),
         median(theirs.clone()),
@@ -73,8 +73,8 @@ pub(crate) async fn transfer(report: &mut Report) -> Result<()> {
         }
     }
     report.note(format!(
-        "planned transfer under load, 3 nodes, {} trials: longest time between two acknowledged writes, of which one is \
-         begun every {} ms: median {:.0} ms, worst {:.0} ms (target 100 ms); as long without a hand-over: median {:.0} ms, \
+        "planned transfer under load, 3 nodes, {} trials: longest gap between acknowledged writes, with one \
+         write every {} ms: median {:.0} ms, worst {:.0} ms; without a transfer: median {:.0} ms, \
          worst {:.0} ms",
         gaps.len(),
         PROBE_EVERY.as_millis(),

@@ -23,7 +23,7 @@ const BLOCK: &str = "trail::archive::Archive::seal";
 /// Time limit for callgrind to write its counts.
 const DUMPED: Duration = Duration::from_secs(60);
 
-/// Counts the instructions of the operations with a target, and of the bare echoes.
+/// Counts the instructions of Encrypt, PutParameter and GetParameter, and of the bare echoes.
 pub(crate) async fn per_call(report: &mut Report) -> Result<()> {
     for kind in [Kind::Grpc, Kind::Json] {
         let folder = scratch();

@@ -97,7 +97,6 @@ fn row(what: &str, costs: &[Cost], yardstick: &'static str, yardstick_costs: &[C
         cost: Cost::median(costs),
         yardstick,
         yardstick_cost: Cost::median(yardstick_costs),
-        target: None,
     }
 }
 
@@ -120,7 +119,6 @@ pub(crate) async fn create(report: &mut Report) -> Result<()> {
         cost: Cost::median(&costs),
         yardstick: "etcd put",
         yardstick_cost: Cost::median(&puts),
-        target: None,
     });
     Ok(())
 }

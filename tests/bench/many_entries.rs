@@ -47,7 +47,6 @@ pub(crate) async fn listings(report: &mut Report) -> Result<()> {
             cost: Cost::median(&costs),
             yardstick: if report.is_quick() { "the same with 100" } else { "the same with 1000" },
             yardstick_cost: Cost::median(&yardstick),
-            target: Some(1.1),
         });
     }
     Ok(())

@@ -33,8 +33,8 @@ pub(crate) async fn three_nodes(report: &mut Report) -> Result<()> {
         gets.push(nodes.cost::<_, GetParameterResponse>(GET_PATH, get_request, report.round()).await?);
         etcd_gets.push(etcd.get(report.round()).await?);
     }
-    for (what, costs, yardstick, etcd, target) in
-        [(PUT, puts, "etcd put", etcd_puts, 1.2), (GET, gets, "etcd linearizable get", etcd_gets, 1.0)]
+    for (what, costs, yardstick, etcd) in
+        [(PUT, puts, "etcd put", etcd_puts), (GET, gets, "etcd linearizable get", etcd_gets)]
     {
         report.row(Row {
             what: what.to_owned(),
@@ -42,7 +42,6 @@ pub(crate) async fn three_nodes(report: &mut Report) -> Result<()> {
             cost: Cost::median(&costs),
             yardstick,
             yardstick_cost: Cost::median(&etcd),
-            target: Some(target),
         });
     }
     report.note(format!("fsync of 4 KiB in the same run: {:.0} per second", median(fsyncs)));
@@ -86,8 +85,7 @@ pub(crate) async fn follower_down(report: &mut Report) -> Result<()> {
     }
     let (whole, without) = (Cost::median(&whole).rate, Cost::median(&without).rate);
     report.note(format!(
-        "PutParameter with one follower down, 3 nodes, 2 cores: {without:.0} a second, with all nodes {whole:.0}: {:.2} \
-         (target 0.9)",
+        "PutParameter with one follower down, 3 nodes, 2 cores: {without:.0} a second, with all nodes {whole:.0}, a ratio of {:.2}",
         without / whole
     ));
     Ok(())

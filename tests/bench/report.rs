@@ -2,23 +2,14 @@
 
 use crate::cost::Cost;
 use anyhow::Result;
-use std::collections::BTreeMap;
 use std::fmt::Write as _;
 use std::path::Path;
 use std::time::Duration;
 
-/// Targets for the instructions per call, in thousands. GetParameter and PutParameter are measured on one node.
-const INSTRUCTIONS_MAX: [(&str, f64); 4] = [
-    (crate::encrypt::GRPC, 170.0),
-    (crate::encrypt::JSON, 130.0),
-    (crate::parameters::GET, 160.0),
-    (crate::parameters::PUT, 300.0),
-];
-
 /// The results, and the duration of each round.
 pub(crate) struct Report {
-    /// Thousands of instructions per call, by the name of the row.
-    instructions: BTreeMap<&'static str, f64>,
+    /// Calls, each with its thousands of instructions.
+    instructions: Vec<(&'static str, f64)>,
     decisions: Vec<Decision>,
     rows: Vec<Row>,
     notes: Vec<String>,
@@ -38,8 +29,6 @@ pub(crate) struct Row {
     pub(crate) yardstick: &'static str,
     /// The median of the yardstick's rounds.
     pub(crate) yardstick_cost: Cost,
-    /// The target for the ratio of processor times; `None` if there is none.
-    pub(crate) target: Option<f64>,
 }
 
 /// The cost of a decision by the policy engine.
@@ -48,8 +37,6 @@ pub(crate) struct Decision {
     pub(crate) what: String,
     pub(crate) instructions: f64,
     pub(crate) nanoseconds: f64,
-    /// The target for the time, in nanoseconds; `None` if there is none.
-    pub(crate) most: Option<f64>,
 }
 
 /// A task of an operator.
@@ -63,7 +50,7 @@ pub(crate) struct Task {
 
 impl Report {
     pub(crate) fn new(quick: bool) -> Self {
-        let instructions = BTreeMap::new();
+        let instructions = Vec::new();
         Self { instructions, decisions: Vec::new(), rows: Vec::new(), notes: Vec::new(), tasks: Vec::new(), quick }
     }
 
@@ -91,12 +78,12 @@ impl Report {
     #[allow(clippy::print_stdout, reason = "the figures are what the command is for")]
     pub(crate) fn instructions(&mut self, what: &'static str, thousands: f64) {
         println!("{what}: {thousands:.1} thousand instructions per call");
-        self.instructions.insert(what, thousands);
+        self.instructions.push((what, thousands));
     }
 
     #[allow(clippy::print_stdout, reason = "the figures are what the command is for")]
     pub(crate) fn row(&mut self, row: Row) {
-        println!("{}", self.line(&row));
+        println!("{}", row.line());
         self.rows.push(row);
     }
 
@@ -118,20 +105,14 @@ impl Report {
         self.tasks.push(task);
     }
 
-    /// Writes the document. Its last section stays as it is.
+    /// Writes the document. The sections from [`KEPT_HEAD`] on stay as they are.
     pub(crate) fn write(&self, path: &Path) -> Result<()> {
-        let mut text = format!("# Figures\n\nWritten by one run of `cargo xtask bench`, on {}.\n{HEAD}", machine()?);
+        let mut text =
+            format!("# Benchmarks\n\n`cargo xtask bench` writes this page. Hardware: {}.\n{HEAD}", machine()?);
         for row in &self.rows {
-            writeln!(text, "{}", self.line(row))?;
+            writeln!(text, "{}", row.line())?;
         }
-        text.push_str(DECISIONS_HEAD);
-        for decision in &self.decisions {
-            writeln!(text, "{}", decision.line())?;
-        }
-        text.push('\n');
-        for (yardstick, thousands) in self.instructions.iter().filter(|(what, _)| what.ends_with("echo")) {
-            writeln!(text, "- {yardstick}: {thousands:.0} thousand instructions per call")?;
-        }
+        text.push_str(NOTES_HEAD);
         for note in &self.notes {
             writeln!(text, "- {note}")?;
         }
@@ -139,32 +120,38 @@ impl Report {
         for task in &self.tasks {
             writeln!(text, "{}", task.line())?;
         }
+        text.push_str(INSTRUCTIONS_HEAD);
+        for (what, thousands) in &self.instructions {
+            // The names of rows end with the number of callers, which does not apply here.
+            writeln!(text, "| {} | {thousands:.0} |", what.trim_end_matches(", 64 callers"))?;
+        }
+        text.push_str(DECISIONS_HEAD);
+        for decision in &self.decisions {
+            writeln!(text, "{}", decision.line())?;
+        }
         let former = std::fs::read_to_string(path).unwrap_or_default();
         text.extend(former.find(KEPT_HEAD).map(|start| &former[start..]));
         Ok(std::fs::write(path, text)?)
     }
+}
 
-    fn line(&self, row: &Row) -> String {
-        let Row { what, nodes, cost, yardstick, yardstick_cost, target } = row;
-        let instructions = self.instructions.get(what.as_str()).map_or_else(String::new, |thousands| {
-            let most = INSTRUCTIONS_MAX.iter().find(|(name, _)| name == what).map(|(_, most)| *most);
-            format!("{thousands:.0}{}", aim(*thousands, most))
-        });
-        let ratio = cost.processor_us / yardstick_cost.processor_us;
+impl Row {
+    fn line(&self) -> String {
+        let Self { what, nodes, cost, yardstick, yardstick_cost } = self;
         let (processor, of_yardstick) = (cost.processor_us, yardstick_cost.processor_us);
-        let ratio = format!("{ratio:.2}{}", aim(ratio, *target));
         let (rate, yardstick_rate, counts) = (cost.rate, yardstick_cost.rate, cost.counts());
+        let ratio = processor / of_yardstick;
         format!(
-            "| {what} | {instructions} | {processor:.0} | {yardstick} | {of_yardstick:.1} | {ratio} | {rate:.0} | \
-             {yardstick_rate:.0} | {nodes} | {counts} |"
+            "| {what} | {rate:.0} | {processor:.0} | {yardstick} | {yardstick_rate:.0} | {of_yardstick:.1} | {ratio:.2} | \
+             {nodes} | {counts} |"
         )
     }
 }
 
 impl Decision {
     fn line(&self) -> String {
-        let Self { what, instructions, nanoseconds, most } = self;
-        format!("| {what} | {instructions:.0} | {nanoseconds:.0}{} |", aim(*nanoseconds, *most))
+        let Self { what, instructions, nanoseconds } = self;
+        format!("| {what} | {instructions:.0} | {nanoseconds:.0} |")
     }
 }
 
@@ -176,40 +163,50 @@ impl Task {
 }
 
 const HEAD: &str = "\
-The same machine runs the load. The first columns depend least on it:
+The same machine generates the load. [Request rates](limits.md#request-rates) are turned off. Every read passes a read barrier, and every write is
+fsynced by a majority.
 
-1. Thousands of instructions that one node executes per call, counted by callgrind. They repeat to about two percent on any machine, and
-   to five for writes. They do not include what a node does without calls, nor the blocks of the audit trail, which it makes once a minute.
-   `cargo xtask bench --only audit` measures these.
-2. Processor time of all servers per call in microseconds, and its ratio to the yardstick's in the same run. The median of five
-   rounds of three seconds that alternate with the yardstick's.
-3. Calls per second in the same rounds. They move with the machine, its disk and its load.
+## Throughput
 
-Every answer comes from behind a read barrier, and a majority has fsynced every write. [profiles.md](profiles.md) says where the
-time goes in rows that miss their aim.
+Each operation alternates with a baseline, such as etcd or OpenBao, for five rounds of three seconds. The table has the medians. CPU time is that of all
+servers together, per call. Its ratio to the baseline's depends less on the machine than the calls per second do.
 
-| operation | instructions, thousands | processor time, µs | yardstick | its time, µs | ratio | per second | yardstick's | nodes | counts |
-| --- | --- | --- | --- | --- | --- | --- | --- | --- | --- |
+| operation | calls per second | CPU time, µs | baseline | its calls per second | its CPU time, µs | CPU ratio | setup | counters |
+| --- | ---: | ---: | --- | ---: | ---: | ---: | --- | --- |
 ";
 
-const DECISIONS_HEAD: &str = "
-The policy engine decides whether a user with one statement may encrypt:
-
-| decided by | instructions | nanoseconds |
-| --- | --- | --- |
-";
+const NOTES_HEAD: &str = "\n## Failover, memory and scale\n\n";
 
 const TASKS_HEAD: &str = "
 ## Cluster lifecycle
 
-The time of an operator's commands, from the start of the first one until the new or repaired nodes have acknowledged a write. The
-machines are network namespaces on one computer, and the cluster is almost empty. Five rounds:
+The time from the start of an operator's first command until the new or repaired nodes have acknowledged a write. The machines are network
+namespaces on one computer, and the cluster is almost empty. Five rounds:
 
 | task | commands | median | worst |
 | --- | ---: | ---: | ---: |
 ";
 
-/// The heading of the figures that other commands measure.
+const INSTRUCTIONS_HEAD: &str = "
+## Instructions per call
+
+`cargo xtask bench --only instructions` counts the instructions of one node with callgrind. The counts repeat within about 2 % on any machine, and
+within 5 % for writes. They exclude the work of an idle node, and the blocks of the audit trail, which a node signs once a minute.
+
+| call | instructions, thousands |
+| --- | ---: |
+";
+
+const DECISIONS_HEAD: &str = "
+## Policy evaluation
+
+The policy engine alone decides whether a user with one statement may encrypt:
+
+| key policy | instructions | nanoseconds |
+| --- | ---: | ---: |
+";
+
+/// The first heading of the sections that the benchmark does not write.
 const KEPT_HEAD: &str = "\n## Build and tests\n";
 
 /// Describes this machine's processor.
@@ -218,15 +215,6 @@ fn machine() -> Result<String> {
     let model = processors.lines().find_map(|line| line.strip_prefix("model name")?.split_once(": "));
     let cores = std::thread::available_parallelism()?;
     Ok(format!("{cores} cores of {}", model.map_or(std::env::consts::ARCH, |(_, model)| model)))
-}
-
-/// Returns the target of a figure, and whether it was missed.
-fn aim(figure: f64, most: Option<f64>) -> String {
-    match most {
-        Some(most) if figure <= most => format!(" (aim {most})"),
-        Some(most) => format!(" (aim {most}, missed)"),
-        None => String::new(),
-    }
 }
 
 /// Returns the median.

@@ -38,8 +38,7 @@ pub(crate) async fn from_file(report: &mut Report) -> Result<()> {
     }
     report.note(format!(
         "a snapshot file of {:.0} MiB, {} rows, {parameters} parameters of 4 to 8 KiB: saved and read back in {save_seconds:.1} s; \
-         restored on an empty node until it answers, {} rounds: median {:.1} s, at worst {:.1} s, which is {:.0} s per GiB \
-         (target 60)",
+         restored on an empty node until it answers, {} rounds: median {:.1} s, at worst {:.1} s, which is {:.0} s per GiB",
         gib * 1024.0,
         saved["rows"],
         seconds.len(),

@@ -36,7 +36,7 @@ pub(crate) async fn three_nodes(report: &mut Report) -> Result<()> {
         ("GetSecretValue 256 B, gRPC, 64 callers", secrets, "etcd linearizable get", &etcd_gets),
     ] {
         let (cost, yardstick_cost) = (Cost::median(&costs), Cost::median(etcd));
-        report.row(Row { what: what.to_owned(), nodes: NODES, cost, yardstick, yardstick_cost, target: None });
+        report.row(Row { what: what.to_owned(), nodes: NODES, cost, yardstick, yardstick_cost });
     }
     Ok(())
 }

@@ -30,8 +30,7 @@ pub(crate) async fn idle(report: &mut Report) -> Result<()> {
     let cluster = Cluster::start()?;
     let (cost, resident) = without_calls(cluster.pids()).await?;
     report.note(format!(
-        "three idle nodes: {:.1} % of a core (target 2 %), {:.0} context switches a second, {:.0} MiB resident per node \
-         (target 60)",
+        "three idle nodes: {:.1} % of a core, {:.0} context switches a second, {:.0} MiB resident per node",
         cost.processor_us / 1e4,
         cost.switches,
         median(resident)
@@ -44,8 +43,8 @@ pub(crate) async fn idle(report: &mut Report) -> Result<()> {
     ensure!(pids.len() == 3, "three zones have the processes {pids:?}");
     let (cost, resident) = without_calls(pids.into_iter().collect()).await?;
     report.note(format!(
-        "twelve Regions in a development cluster of three nodes, idle: {:.1} % of a core (target 5 %), {:.0} MiB resident in all \
-         nodes (target 600)",
+        "twelve Regions in a development cluster of three nodes, idle: {:.1} % of a core, {:.0} MiB resident in all \
+         nodes",
         cost.processor_us / 1e4,
         resident.iter().sum::<f64>()
     ));
@@ -86,7 +85,6 @@ pub(crate) async fn by_parameters(report: &mut Report) -> Result<()> {
             cost,
             yardstick: "the same with the fewest parameters",
             yardstick_cost,
-            target: Some(1.1),
         });
     }
     weigh(report, &mut cluster, &etcd, most)
@@ -119,7 +117,7 @@ pub(crate) async fn million(report: &mut Report) -> Result<()> {
     let seconds = restart_seconds(report, &mut cluster)?;
     report.note(format!(
         "with {most} parameters of 256 B: {:.0} MiB resident per node; a follower that is started again answers after \
-         {:.2} s, at worst {:.2} s (target 5 s)",
+         {:.2} s, at worst {:.2} s",
         median(resident),
         median(seconds.clone()),
         worst(&seconds)
