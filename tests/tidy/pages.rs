@@ -59,6 +59,26 @@ fn each_question_of_a_newcomer_has_a_file() {
     }
 }
 
+#[test]
+fn the_index_lists_each_decision_record_by_its_title() {
+    let index = read("docs/decisions/README.md");
+    let files = std::fs::read_dir(checkout().join("docs/decisions")).expect("the directory of the records");
+    let names = files.map(|file| file.expect("a file").file_name().to_string_lossy().into_owned());
+    let entry = |name: String| {
+        let text = read(&format!("docs/decisions/{name}"));
+        let (_, title) = text.lines().next().and_then(|line| line.split_once(". ")).expect("a number and a title");
+        format!("- [{title}]({name})")
+    };
+    let records: BTreeSet<String> = names.filter(|name| name != "README.md").map(entry).collect();
+    let listed: BTreeSet<String> = index.lines().filter(|line| line.starts_with("- [")).map(str::to_owned).collect();
+    let (missing, stale): (Vec<_>, Vec<_>) =
+        (records.difference(&listed).collect(), listed.difference(&records).collect());
+    assert!(
+        missing.is_empty() && stale.is_empty(),
+        "docs/decisions/README.md lacks {missing:#?} and must not have {stale:#?}"
+    );
+}
+
 /// Returns the sources below `crates` whose code contains one of the words. Omits generated sources and the crates in `without`.
 fn files_with(words: &[&str], without: &[String]) -> BTreeSet<PathBuf> {
     let root = checkout();
