@@ -14,7 +14,7 @@ const SERVICES = {
   sts: { version: '2011-06-15' },
 };
 /// Members whose values are never shown in a command line.
-const HIDDEN = { Plaintext: 'fileb://plaintext', SecretString: 'file://secret', Value: 'file://value', Message: 'fileb://message' };
+const HIDDEN = { Plaintext: 'fileb://plaintext', SecretString: 'file://secret', SecretBinary: 'fileb://secret', Value: 'file://value', Message: 'fileb://message' };
 /// A node without a leader answers 503, and a dead node does not answer. Other nodes take over within seconds.
 const PATIENCE_MS = 15_000;
 
@@ -28,6 +28,16 @@ export class Refusal extends Error {
     super(message || code);
     Object.assign(this, { code, status, service, operation, id });
   }
+}
+
+/// An error in a text that somebody typed.
+export class InputError extends Error {}
+
+/// Returns a value whose strings UTF-8 can hold. The browser would replace half of a surrogate pair with U+FFFD.
+function wellFormed(value) {
+  if (value && typeof value === 'object') Object.entries(value).flat().forEach(wellFormed);
+  else if (typeof value === 'string' && !value.isWellFormed()) throw new InputError('The text has half of a surrogate pair, which UTF-8 cannot store.');
+  return value;
 }
 
 /// Keeps a secret access key as a key that signs but cannot be read.
@@ -81,6 +91,7 @@ async function signed(service, headers, body) {
 /// line, and `signal` ends it. A call is repeated under the same invocation id, so that it changes nothing twice.
 export async function call(service, operation, input = {}, { quiet = false, patient = true, signal } = {}) {
   const { target, version } = SERVICES[service];
+  wellFormed(input);
   const headers = target
     ? { 'content-type': 'application/x-amz-json-1.1', 'x-amz-target': `${target}.${operation}` }
     : { 'content-type': 'application/x-www-form-urlencoded', accept: 'application/json' };
@@ -181,12 +192,12 @@ function commandLine(service, operation, input) {
   return [...words, '--region', session.region, '--endpoint-url', location.origin].join(' ');
 }
 
-export const toBase64 = (value) => btoa(Array.from(text.encode(value), (byte) => String.fromCharCode(byte)).join(''));
+export const toBase64 = (value) => btoa(Array.from(text.encode(wellFormed(value)), (byte) => String.fromCharCode(byte)).join(''));
 /// The text in base64; `undefined` if the bytes are not text.
 export function fromBase64(value) {
   const bytes = Uint8Array.from(atob(value), (letter) => letter.charCodeAt(0));
   try {
-    return new TextDecoder('utf-8', { fatal: true }).decode(bytes);
+    return new TextDecoder('utf-8', { fatal: true, ignoreBOM: true }).decode(bytes);
   } catch {
     return undefined;
   }

@@ -3,6 +3,7 @@
 import { all, call, session } from './aws.js';
 import { go, refresh } from './app.js';
 import { denials } from './may.js';
+import { indented, isJson } from './json_text.js';
 import { editor } from './policy.js';
 import { ask, button, check, copyable, copyButton, empty, eventsOf, facts, field, filter, form, h, head, link, notice, section, state, table, tabs, time, to, wide } from './ui.js';
 
@@ -70,7 +71,7 @@ async function newKey(UserName) {
   ask('New access key', 'I have saved it', [h('p', {}, 'Save it now. The secret access key is not shown again.'), h('code', { class: 'secret', tabindex: '0' }, lines), h('div', {}, copyButton(lines, 'both lines', 'Copy'))], undefined, { closed: refresh });
 }
 
-const shownDocument = (text) => h('pre', { class: 'secret', tabindex: '0' }, JSON.stringify(JSON.parse(decoded(text)), null, 2));
+const shownDocument = (text) => h('pre', { class: 'secret', tabindex: '0' }, indented(decoded(text)));
 const decoded = (text) => (text.startsWith('%') ? decodeURIComponent(text) : text);
 
 /// The access keys of a user, with their last use.
@@ -161,7 +162,7 @@ function newPolicy() {
     await go(to('iam', 'policies', Policy.Arn));
   };
   const crumbs = [['Users and roles', to('iam')], ['Policies', to('iam', 'policies')]];
-  return [head('Create policy', { crumbs }), h('div', { class: 'stack narrow' }, name, h('div', { class: 'label' }, 'Policy document'), editor(JSON.stringify(EXAMPLE), { save, text: 'Create policy' }))];
+  return [head('Create policy', { crumbs }), h('div', { class: 'stack narrow' }, name, h('div', { class: 'label' }, 'Policy document'), editor(JSON.stringify(EXAMPLE, null, 2), { save, text: 'Create policy' }))];
 }
 
 async function policy(PolicyArn) {
@@ -238,9 +239,5 @@ function statement(text, { StartPosition, EndPosition }) {
   const at = ({ Line, Column }) => lines.slice(0, Line - 1).reduce((sum, line) => sum + line.length + 1, 0) + Column - 1;
   const found = text.slice(at(StartPosition), at(EndPosition)).trim();
   const part = found.startsWith('{') ? found : `{${found}`;
-  try {
-    return h('pre', { class: 'secret', tabindex: '0' }, JSON.stringify(JSON.parse(part), null, 2));
-  } catch {
-    return h('pre', { class: 'secret', tabindex: '0' }, part);
-  }
+  return h('pre', { class: 'secret', tabindex: '0' }, isJson(part) ? indented(part) : part);
 }

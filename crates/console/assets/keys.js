@@ -1,9 +1,10 @@
 // Keys of KMS: the list, a new key, and the page of a key.
 
-import { all, call, fromBase64, session, toBase64 } from './aws.js';
+import { all, call, fromBase64, Refusal, session, toBase64 } from './aws.js';
 import { go, refresh } from './app.js';
 import { denials } from './may.js';
-import { arrow, ask, box, button, callerOf, check, copyable, empty, eventsOf, facts, field, filter, form, h, head, link, nameOf, notice, problem, section, show, state, table, tabs, time, to, wide } from './ui.js';
+import { setText, textOf } from './text_box.js';
+import { arrow, ask, box, button, callerOf, check, copyable, descriptionField, empty, eventsOf, facts, field, filter, form, h, head, InputError, link, nameOf, notice, problem, section, show, state, table, tabs, time, to, wide } from './ui.js';
 
 const USES = { ENCRYPT_DECRYPT: 'Encrypt and decrypt', SIGN_VERIFY: 'Sign and verify', GENERATE_VERIFY_MAC: 'Generate and verify MAC', KEY_AGREEMENT: 'Key agreement' };
 const STATES = {
@@ -101,7 +102,7 @@ function create() {
     form('Create key', work, [
       h('fieldset', {}, h('legend', {}, 'Key usage'), h('div', { class: 'choices' }, choices)),
       field('Alias', 'alias', { ...ALIAS, hint: 'A name for applications, such as orders. You can point it to another key later.' }),
-      field('Description', 'description', { maxlength: 8192 }),
+      descriptionField(8192),
       rotation,
       h('details', {}, h('summary', {}, 'More options'), h('div', { class: 'stack' }, h('label', {}, 'Key spec', specs), check('Multi-Region key', 'everywhere', { hint: 'You can replicate it to other Regions. This cannot be changed later.' }))),
     ], { cancel: link('Cancel', to('keys')) }),
@@ -200,16 +201,24 @@ function states(key, why) {
 function tryOut(key, why, used) {
   const KeyId = key.KeyId;
   const isSecret = key.KeyUsage === 'ENCRYPT_DECRYPT';
-  const left = h('textarea', { 'aria-label': 'Text', placeholder: 'Text', spellcheck: 'false', maxlength: 4096 });
+  const left = h('textarea', { 'aria-label': 'Text', placeholder: 'Text', spellcheck: 'false' });
   const right = h('textarea', { 'aria-label': isSecret ? 'Ciphertext' : 'Signature', placeholder: isSecret ? 'Ciphertext, base64' : 'Signature, base64', spellcheck: 'false' });
   const context = h('input', { 'aria-label': 'Encryption context', placeholder: 'team=orders, table=cards', spellcheck: 'false' });
   const algorithm = (key.EncryptionAlgorithms ?? key.SigningAlgorithms ?? key.MacAlgorithms)[0];
   const pairs = () => {
     const list = context.value.split(',').map((pair) => pair.trim()).filter(Boolean);
-    return list.length ? { EncryptionContext: Object.fromEntries(list.map((pair) => [pair.split('=')[0].trim(), pair.split('=').slice(1).join('=').trim()])) } : {};
+    const entries = list.map((pair) => [pair.split('=')[0].trim(), pair.split('=').slice(1).join('=').trim()]);
+    if (list.some((pair) => !pair.includes('='))) throw new InputError('Each pair of the encryption context is of the form key=value. A value cannot have a comma here.');
+    if (new Map(entries).size < entries.length) throw new InputError('A key of the encryption context is there twice.');
+    return list.length ? { EncryptionContext: Object.fromEntries(entries) } : {};
   };
   const chosen = algorithm === 'SYMMETRIC_DEFAULT' ? pairs : () => ({ EncryptionAlgorithm: algorithm });
-  const message = () => toBase64(left.value);
+  const message = () => toBase64(textOf(left));
+  const decrypt = async () => {
+    const text = fromBase64((await call('kms', 'Decrypt', { KeyId, CiphertextBlob: right.value.trim(), ...chosen() })).Plaintext);
+    setText(left, text ?? '');
+    if (text === undefined) throw new Refusal('Not shown', 'The plaintext is not text in UTF-8. The command below returns it in base64.');
+  };
   const verify = async (operation, input) => {
     await call('kms', operation, { KeyId, Message: message(), ...input });
     notice('The signature is valid.');
@@ -217,7 +226,7 @@ function tryOut(key, why, used) {
   const runs = {
     ENCRYPT_DECRYPT: [
       ['Encrypt', 'Encrypt', async () => (right.value = (await call('kms', 'Encrypt', { KeyId, Plaintext: message(), ...chosen() })).CiphertextBlob)],
-      ['Decrypt', 'Decrypt', async () => (left.value = fromBase64((await call('kms', 'Decrypt', { KeyId, CiphertextBlob: right.value.trim(), ...chosen() })).Plaintext) ?? 'The plaintext is not a text.')],
+      ['Decrypt', 'Decrypt', decrypt],
     ],
     SIGN_VERIFY: [
       ['Sign', 'Sign', async () => (right.value = (await call('kms', 'Sign', { KeyId, Message: message(), SigningAlgorithm: algorithm })).Signature)],

@@ -1,9 +1,10 @@
 // Parameters of Parameter Store: folders, a new parameter, the page of a parameter, and import of files.
 
-import { all, call } from './aws.js';
+import { all, call, Refusal } from './aws.js';
 import { go, refresh } from './app.js';
 import { denials } from './may.js';
-import { ask, button, check, copyable, difference, empty, eventsOf, facts, field, filter, form, h, head, icon, InputError, link, notice, reveal, section, state, table, time, to, wide } from './ui.js';
+import { setText } from './text_box.js';
+import { ask, button, check, copyable, descriptionField, difference, empty, eventsOf, facts, field, filter, form, h, head, icon, link, notice, reveal, section, show, state, table, time, to, wide } from './ui.js';
 
 const FOLDER = 'M1.5 4.5v8h13v-7H8L6.5 3.5h-5Z';
 const CHEVRON = 'M6 4l4 4-4 4';
@@ -97,7 +98,7 @@ function create(path) {
       field('Name', 'name', { required: true, value: path, class: 'mono', pattern: '[a-zA-Z0-9_.\\-\\/]*[a-zA-Z0-9_.\\-]', hint: 'Slashes make folders, such as /shop/web/url.' }),
       typeChoice(),
       field('Value', 'value', { lines: true, required: true }),
-      field('Description', 'description', { maxlength: 1024 }),
+      descriptionField(1024),
     ], { cancel: link('Cancel', folder(path)) }),
   ];
 }
@@ -111,9 +112,14 @@ async function detail(name) {
   const isSecret = current.Type === 'SecureString';
   const value = async () => (await call('ssm', 'GetParameter', { Name: name, WithDecryption: true })).Parameter.Value;
   const change = async () => {
-    const before = isSecret ? await value() : current.Value;
-    ask('Edit value', 'Save as a new version', [field('Value', 'value', { lines: true, required: true, value: before })], async ({ value }) => {
-      await call('ssm', 'PutParameter', { Name: name, Value: value, Type: current.Type, Overwrite: true });
+    const { Parameter: before } = await call('ssm', 'GetParameter', { Name: name, WithDecryption: true });
+    ask('Edit value', 'Save as a new version', [field('Value', 'value', { lines: true, required: true, value: before.Value })], async ({ value }) => {
+      const { Parameter: latest } = await call('ssm', 'GetParameter', { Name: name }, { quiet: true });
+      if (latest.Version !== before.Version || latest.LastModifiedDate !== before.LastModifiedDate) {
+        throw new Refusal('Not stored', 'The parameter got another value while you edited it. Cancel, and edit the new value.');
+      }
+      // The account's default tier would apply without one. Type, key, description, pattern and policies stay.
+      await call('ssm', 'PutParameter', { Name: name, Value: value, Tier: current.Tier, Overwrite: true });
       await refresh();
     });
   };
@@ -158,69 +164,26 @@ function timeline(Name, versions, isSecret, why) {
   return h('ol', { class: 'line' }, versions.map(item));
 }
 
-/// Reads files of settings: .env, JSON, or YAML of nested names. Returns pairs of a path and a text. An error names the line.
-export function parse(text) {
-  if (text.trim().startsWith('{')) return flat(json(text));
-  const isYaml = !/^\s*(export\s+)?[\w.]+\s*=/m.test(text);
-  return isYaml ? yaml(text) : env(text);
-}
-
-function json(text) {
-  try {
-    return JSON.parse(text);
-  } catch (cause) {
-    throw new InputError(`This is not JSON: ${cause.message}`);
-  }
-}
-
-/// The lines with content: pairs of a line and its number.
-const numbered = (text) => text.split(/\r?\n/).map((line, index) => [line, index + 1]).filter(([line]) => !/^\s*(#|$)/.test(line));
-
-function flat(value, path = []) {
-  if (Array.isArray(value) && value.every((item) => typeof item !== 'object')) return [[path.join('/'), value.join(',')]];
-  if (value === null || typeof value !== 'object') return [[path.join('/'), String(value ?? '')]];
-  return Object.entries(value).flatMap(([name, below]) => flat(below, [...path, name]));
-}
-
-const unquoted = (text) => {
-  const quoted = text.match(/^(["'])(.*)\1\s*(#.*)?$/s);
-  if (!quoted) return text.replace(/\s+#.*$/, '').trim();
-  return quoted[1] === '"' ? quoted[2].replace(/\\([nt"\\])/g, (_, letter) => ({ n: '\n', t: '\t' })[letter] ?? letter) : quoted[2];
-};
-
-function env(text) {
-  return numbered(text).map(([line, number]) => {
-    const [, name, value] = line.match(/^\s*(?:export\s+)?([^=]*?)\s*=\s*(.*)$/) ?? [];
-    if (name === undefined) throw new InputError(`Line ${number} has no "=". Each line is of the form NAME=value.`);
-    if (!/^[\w.-]+$/.test(name)) throw new InputError(`Line ${number} has no valid name before "=". A name has letters, digits and . _ -`);
-    return [name, unquoted(value)];
-  });
-}
-
-/// Nested names with plain values. Anything else of YAML is refused, so that nothing is read wrongly.
-function yaml(text) {
-  const [pairs, open] = [[], []];
-  const lines = numbered(text).filter(([line]) => !line.startsWith('---'));
-  lines.forEach(([line, number]) => {
-    const [, indent, name, value] = line.match(/^( *)("[^"]+"|'[^']+'|[\w./-]+):(?: +(.*))?$/) ?? [];
-    if (!name || /^[&*!|>[{]/.test(value ?? '')) throw new InputError(`Line ${number} is not of the form "name: value" or NAME=value. Use JSON for lists and long texts.`);
-    while (open.length && open.at(-1)[0] >= indent.length) open.pop();
-    const path = [...open.map(([, parent]) => parent), unquoted(name)];
-    if (value && !value.startsWith('#')) pairs.push([path.join('/'), unquoted(value)]);
-    else open.push([indent.length, unquoted(name)]);
-  });
-  return pairs;
-}
-
-function importPage(path) {
+async function importPage(path) {
+  const { decode, parse } = await import('./settings_file.js');
   const place = h('div', { class: 'stack' });
   const text = field('Settings', 'text', { lines: true, required: true, rows: 10, hint: 'The content of a .env, JSON or YAML file. Nested names become folders.' });
-  const open = async (event) => {
-    text.querySelector('textarea').value = await event.target.files[0].text();
+  const open = async ({ target: { files: [file], form } }) => {
+    if (!file) return;
+    const area = text.querySelector('textarea');
+    place.replaceChildren();
+    setText(area, '');
+    try {
+      setText(area, decode(new Uint8Array(await file.arrayBuffer())));
+      show(form);
+    } catch (cause) {
+      show(form, cause);
+    }
   };
   const preview = async ({ text, folder: below, secret, overwrite }) => {
     place.replaceChildren();
-    const pairs = parse(text).map(([name, value]) => [`${below.replace(/\/?$/, '/')}${name}`, value]);
+    const settings = parse(text).map(([name, value]) => [`${below.replace(/\/?$/, '/')}${name}`, value]);
+    const pairs = settings.filter(([, value]) => value);
     const marks = pairs.map(() => h('span', { class: 'muted' }, 'Not stored yet'));
     const store = async () => {
       let failed = 0;
@@ -232,7 +195,8 @@ function importPage(path) {
       }
       notice(failed ? `${failed} of ${pairs.length} were refused.` : `${pairs.length} parameters are stored.`);
     };
-    const rows = pairs.map(([name, value], index) => [h('code', {}, name), secret ? '••••••' : h('code', {}, value.slice(0, 80)), marks[index]]);
+    const rows = pairs.map(([name, value], index) => [h('code', {}, name), secret ? '••••••' : h('code', {}, value.length > 80 ? `${value.slice(0, 80)}…` : value), marks[index]]);
+    for (const [name] of settings.filter(([, value]) => !value)) rows.push([h('code', {}, name), '', state('warn', 'Left out: a parameter cannot be empty')]);
     place.replaceChildren(table('Settings to import', ['Name', 'Value', 'State'], rows), h('div', { class: 'row' }, button(`Store ${pairs.length} parameters`, store, { kind: 'primary', place }), link('Open the folder', folder(below.replace(/\/?$/, '/')))));
   };
   return [

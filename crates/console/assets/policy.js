@@ -1,5 +1,7 @@
 // An editor for policies, with findings while somebody types.
 
+import { indented, isJson } from './json_text.js';
+import { setText, textOf } from './text_box.js';
 import { button, h } from './ui.js';
 
 const ACTION = /^(\*|[a-z0-9-]+:[A-Za-z0-9*?]+)$/;
@@ -46,24 +48,26 @@ export function findings(text, service) {
 }
 
 /// The editor. `save` gets the text; without it the policy is only shown.
-/// An empty editor offers `example`.
+/// An empty editor offers `example`. The editor has the policy as it is stored, until the user formats it.
 export function editor(document, { service, save, text: action = 'Save policy', example }) {
-  const text = document && JSON.stringify(JSON.parse(document), null, 2);
+  const text = save ? document : indented(document);
   const area = h('textarea', { 'aria-label': 'Policy', rows: Math.min(Math.max(text.split('\n').length + 1, 8), 32), spellcheck: 'false', value: text, readonly: !save, 'aria-describedby': 'findings' });
   const shown = h('ul', { id: 'findings', 'aria-live': 'polite', class: 'stack near' });
-  const insert = h('button', { type: 'button', class: 'slim', onclick: () => fill(example) }, 'Insert an example');
+  const insert = h('button', { type: 'button', class: 'slim', onclick: () => fill(JSON.stringify(example)) }, 'Insert an example');
+  const format = h('button', { type: 'button', class: 'slim', onclick: () => fill(textOf(area)) }, 'Format');
   const check = () => {
     insert.hidden = !example || Boolean(area.value.trim());
-    const found = area.value.trim() && save ? findings(area.value, service) : [];
+    format.hidden = !save || !isJson(textOf(area));
+    const found = area.value.trim() && save ? findings(textOf(area), service) : [];
     const items = found.map(([kind, what]) => h('li', { class: `finding ${kind}` }, what));
     shown.replaceChildren(...(items.length || !area.value.trim() || !save ? items : [h('li', { class: 'finding good' }, 'No findings')]));
   };
   const fill = (policy) => {
-    area.value = JSON.stringify(policy, null, 2);
+    setText(area, indented(policy));
     area.rows = area.value.split('\n').length + 1;
     check();
   };
   area.addEventListener('input', check);
   check();
-  return [area, h('div', {}, insert), shown, save && h('div', {}, button(action, () => save(area.value), { kind: 'primary' }))];
+  return [area, h('div', {}, insert, format), shown, save && h('div', {}, button(action, () => save(textOf(area)), { kind: 'primary' }))];
 }

@@ -1,10 +1,10 @@
 // Secrets of Secrets Manager: the list, a new secret, and the page of a secret.
 
-import { all, call, now } from './aws.js';
+import { all, call, now, Refusal } from './aws.js';
 import { go, refresh, refreshLater } from './app.js';
 import { denials } from './may.js';
-import { shownValue, valueFields } from './secret_value.js';
-import { ask, button, copyable, empty, eventsOf, facts, field, filter, form, h, head, link, notice, reveal, section, state, table, tabs, time, to, wide } from './ui.js';
+import { binaryFields, shownValue, valueFields } from './secret_value.js';
+import { ask, button, copyable, descriptionField, empty, eventsOf, facts, field, filter, form, h, head, link, notice, reveal, section, state, table, tabs, time, to, wide } from './ui.js';
 
 export function page([name, part]) {
   if (!name) return list();
@@ -46,7 +46,7 @@ function create() {
     form('Store', work, [
       field('Name', 'name', { required: true, pattern: '[a-zA-Z0-9\\/_+=.@\\-]+', maxlength: 512, placeholder: 'shop/database', hint: 'With slashes, a policy can name all secrets that begin with shop/.' }),
       fields,
-      field('Description', 'description', { maxlength: 2048 }),
+      descriptionField(2048),
       h('details', {}, h('summary', {}, 'More options'), field('Encryption key', 'key', { placeholder: 'alias/aws/secretsmanager', class: 'mono', hint: 'An alias, ID or ARN. To share the secret with other accounts, use a customer managed key.' })),
     ], { cancel: link('Cancel', to('secrets')) }),
   ];
@@ -82,7 +82,7 @@ async function detail(name, part) {
   const read = (VersionId) => async () => {
     const answer = await call('secretsmanager', 'GetSecretValue', { SecretId, VersionId });
     retrieved.replaceChildren('Today');
-    return answer.SecretString ?? `${answer.SecretBinary} (base64)`;
+    return answer;
   };
   return [
     ...top,
@@ -99,17 +99,38 @@ async function detail(name, part) {
   ];
 }
 
+/// The hidden value of the version that `read` fetches. Bytes are shown and copied in base64.
+function revealed(read, label) {
+  let isBinary;
+  const value = async () => {
+    const { SecretString, SecretBinary } = await read();
+    isBinary = SecretString === undefined;
+    return SecretString ?? SecretBinary;
+  };
+  return reveal(value, { label, shown: (text) => (isBinary ? h('div', {}, shownValue(text), h('small', { class: 'hint' }, 'Binary, in base64')) : shownValue(text)) });
+}
+
 function currentValue(SecretId, read, why) {
   const change = async () => {
-    const [fields, value] = valueFields(await read()().catch(() => ''));
-    ask('Edit secret value', 'Store', [fields], async () => {
-      await call('secretsmanager', 'PutSecretValue', { SecretId, SecretString: value(), ClientRequestToken: crypto.randomUUID() });
+    const before = await read()().catch((cause) => {
+      if (!/^(AccessDenied|ResourceNotFound|DecryptionFailure)/.test(cause.code)) throw cause;
+      return { isUnread: !cause.code.startsWith('ResourceNotFound') };
+    });
+    const isBinary = before.SecretBinary !== undefined;
+    const [fields, value] = isBinary ? binaryFields(before.SecretBinary) : valueFields(before.SecretString ?? '');
+    ask('Edit secret value', 'Store', [before.isUnread && h('p', {}, 'You cannot read the current value. What you store replaces all of it.'), fields], async () => {
+      const input = { SecretId, [isBinary ? 'SecretBinary' : 'SecretString']: value(), ClientRequestToken: crypto.randomUUID() };
+      const { VersionIdsToStages = {} } = await call('secretsmanager', 'DescribeSecret', { SecretId }, { quiet: true });
+      if (before.VersionId && !VersionIdsToStages[before.VersionId]?.includes('AWSCURRENT')) {
+        throw new Refusal('Not stored', 'The secret got another value while you edited it. Cancel, and edit the new value.');
+      }
+      await call('secretsmanager', 'PutSecretValue', input);
       notice('Applications get the new value from now on.');
       await refresh();
     });
   };
   const denied = why['secretsmanager:GetSecretValue'];
-  return [denied ? h('p', { class: 'muted' }, denied) : reveal(read(), { shown: shownValue }), h('div', {}, button('Edit…', change, { why: why['secretsmanager:PutSecretValue'] }))];
+  return [denied ? h('p', { class: 'muted' }, denied) : revealed(read()), h('div', {}, button('Edit…', change, { why: why['secretsmanager:PutSecretValue'] }))];
 }
 
 function timeline(SecretId, versions, read, why) {
@@ -124,7 +145,7 @@ function timeline(SecretId, versions, read, why) {
     const stages = VersionStages.map((stage) => h('span', { class: `tag ${isCurrent ? 'on' : ''}` }, stage));
     return h('li', { class: isCurrent && 'on' },
       h('div', { class: 'row' }, stages, time(CreatedDate), h('code', { class: 'muted wider' }, VersionId)),
-      !isCurrent && h('div', { class: 'row' }, !why['secretsmanager:GetSecretValue'] && reveal(read(VersionId), { label: 'Retrieve', shown: shownValue }), button('Make current', promote(VersionId), { kind: 'slim', why: why['secretsmanager:UpdateSecretVersionStage'] })));
+      !isCurrent && h('div', { class: 'row' }, !why['secretsmanager:GetSecretValue'] && revealed(read(VersionId), 'Retrieve'), button('Make current', promote(VersionId), { kind: 'slim', why: why['secretsmanager:UpdateSecretVersionStage'] })));
   };
   const [staged, others] = [true, false].map((isStaged) => versions.filter((one) => (one.VersionStages?.length > 0) === isStaged).sort((a, b) => b.CreatedDate - a.CreatedDate));
   const line = (list) => h('ol', { class: 'line' }, list.map(item));
@@ -160,12 +181,14 @@ function rotation(secret, runs, why) {
     await refresh();
   };
   const [, partition, , , region, account] = secret.ARN.match(/^arn:([^:]+):(([^:]+)):([^:]+):(\d+)/) ?? [];
+  const { ScheduleExpression, Duration } = secret.RotationRules ?? {};
   const start = () =>
     ask(secret.RotationEnabled ? 'Edit rotation' : 'Set up rotation', 'Save and rotate', [
       field('Rotation function', 'lambda', { lines: true, rows: 2, required: true, class: 'short', value: secret.RotationLambdaARN ?? `arn:${partition}:lambda:${region}:${account}:function:lockstep-databases`, hint: 'lockstep-databases changes the passwords of databases. The secret then needs the keys engine, host, username and password.' }),
-      field('Days between rotations', 'days', { type: 'number', min: 1, max: 1000, value: secret.RotationRules?.AutomaticallyAfterDays ?? 30, required: true }),
-    ], async ({ lambda, days }) => {
-      await call('secretsmanager', 'RotateSecret', { SecretId, RotationLambdaARN: lambda.trim(), RotationRules: { AutomaticallyAfterDays: Number(days) }, ClientRequestToken: crypto.randomUUID() });
+      ScheduleExpression ? field('Schedule', 'schedule', { required: true, class: 'mono', value: ScheduleExpression, hint: 'A rate() or cron() expression.' }) : field('Days between rotations', 'days', { type: 'number', min: 1, max: 1000, value: secret.RotationRules?.AutomaticallyAfterDays ?? 30, required: true }),
+    ], async ({ lambda, days, schedule }) => {
+      const RotationRules = { ...(schedule ? { ScheduleExpression: schedule } : { AutomaticallyAfterDays: Number(days) }), Duration };
+      await call('secretsmanager', 'RotateSecret', { SecretId, RotationLambdaARN: lambda.trim(), RotationRules, ClientRequestToken: crypto.randomUUID() });
       notice('The rotation has begun.');
       await refresh();
     });

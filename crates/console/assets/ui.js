@@ -1,7 +1,12 @@
 // The parts that pages are made of. Texts become text nodes, so that no value can become markup.
 
-import { now, Refusal } from './aws.js';
+import { InputError, now, Refusal } from './aws.js';
 import { explain, split } from './may.js';
+import { guardTransfers, setText, textOf } from './text_box.js';
+
+export { InputError };
+
+guardTransfers((input, reason) => (input.form ? show(input.form, new InputError(reason)) : notice(reason, 8000)));
 
 const SVG = 'http://www.w3.org/2000/svg';
 const SVG_TAGS = new Set(['svg', 'path', 'circle', 'rect', 'line']);
@@ -12,6 +17,7 @@ export function h(tag, attributes, ...children) {
   for (const [name, value] of Object.entries(attributes ?? {})) {
     if (value === undefined || value === null || value === false) continue;
     if (typeof value === 'function') element.addEventListener(name.slice(2), value);
+    else if (name === 'value' && tag === 'textarea') setText(element, value);
     else if (name === 'value' || name === 'checked') element[name] = value;
     else element.setAttribute(name, value === true ? '' : value);
   }
@@ -55,9 +61,6 @@ const HELP = [
   [/Disabled/, 'Enable the key first.'],
   [/InvalidCiphertext/, 'The text is not a ciphertext of this key, or the encryption context differs.'],
 ];
-
-/// An error in a text that somebody typed.
-export class InputError extends Error {}
 
 /// An error in AWS's words, with what helps. Its title is the error's code, or says what failed.
 export function problem(cause, title) {
@@ -185,13 +188,18 @@ export function show(place, cause) {
 }
 
 /// A labelled field; `attributes` are those of its input, or `options` makes it a choice.
-export function field(label, name, { hint, options, lines, ...attributes } = {}) {
+export function field(label, name, { hint, options, lines, maxlength, ...attributes } = {}) {
   const tag = options ? 'select' : lines ? 'textarea' : 'input';
   const plain = { autocomplete: 'off', spellcheck: 'false', autocapitalize: 'off' };
   const choices = options?.map((option) => (Array.isArray(option) ? option : [option, option])).map(([value, text]) => h('option', { value, selected: value === attributes.value }, text));
   const input = h(tag, { name, ...(options ? {} : plain), ...attributes }, choices ?? []);
+  // The attribute `maxlength` would cut a pasted text.
+  if (maxlength) input.addEventListener('input', () => input.setCustomValidity([...input.value].length > maxlength ? `Use at most ${maxlength} characters.` : ''));
   return h('label', {}, h('span', {}, label), input, hint && h('small', {}, hint));
 }
+
+/// A field for a description, which can have several lines.
+export const descriptionField = (maxlength) => field('Description', 'description', { lines: true, rows: 1, class: 'short', maxlength });
 
 export const check = (label, name, { hint, ...attributes } = {}) =>
   h('label', { class: 'check' }, h('input', { type: 'checkbox', name, ...attributes }), h('span', {}, label, hint && h('small', { class: 'hint' }, hint)));
@@ -202,7 +210,8 @@ export function form(submit, work, content, { kind = 'primary', cancel } = {}) {
     event.preventDefault();
     const target = event.currentTarget;
     if (target.getAttribute('aria-busy')) return;
-    const values = Object.fromEntries([...new FormData(target)].map(([name, value]) => [name, value === '' ? undefined : value]));
+    const typed = [...target.querySelectorAll('textarea[name], input[name]:not([type])')].map((box) => [box.name, textOf(box)]);
+    const values = Object.fromEntries([...new FormData(target), ...typed].map(([name, value]) => [name, value === '' ? undefined : value]));
     target.setAttribute('aria-busy', 'true');
     show(target);
     try {

@@ -26,11 +26,15 @@ pub(crate) const FILES: &[(&str, &str, &str)] = files! {
     "cluster.js": SCRIPT,
     "document.js": SCRIPT,
     "iam.js": SCRIPT,
+    "json_text.js": SCRIPT,
     "keys.js": SCRIPT,
     "parameters.js": SCRIPT,
     "policy.js": SCRIPT,
+    "secret_pairs.js": SCRIPT,
     "secret_value.js": SCRIPT,
     "secrets.js": SCRIPT,
+    "settings_file.js": SCRIPT,
+    "text_box.js": SCRIPT,
     "trail.js": SCRIPT,
 };
 

@@ -33,7 +33,8 @@ mod tests {
     /// The longest page, with all scripts that it loads, in bytes.
     const PAGE_BYTES_MAX: usize = 100_000;
     /// Files that every page loads, and the editor of policies.
-    const SHARED: [&str; 7] = ["console.css", "icon.svg", "app.js", "aws.js", "may.js", "policy.js", "ui.js"];
+    const SHARED: [&str; 9] =
+        ["console.css", "icon.svg", "app.js", "aws.js", "json_text.js", "may.js", "policy.js", "text_box.js", "ui.js"];
 
     fn frame() -> String {
         let cluster = Cluster { regions: vec!["us-east-1", "a\"<b"], is_for_development: true };
