@@ -177,6 +177,10 @@ pub struct Exec {
     /// The path. Can be repeated. If two paths have the same variable, the later path counts.
     #[arg(long, required = true)]
     pub path: Vec<String>,
+    /// Lets a parameter set this variable, although it chooses the code that the command loads, such as PATH, LD_PRELOAD or NODE_OPTIONS.
+    /// Can be repeated.
+    #[arg(long, value_name = "NAME")]
+    pub allow_variable: Vec<String>,
     #[command(flatten)]
     pub caller: Caller,
     /// The command and its arguments. `lockstep exec` returns its exit code.

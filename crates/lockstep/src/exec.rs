@@ -1,6 +1,7 @@
 //! `lockstep exec`: runs a command with parameters as environment variables.
 
 use crate::cli::Exec;
+use crate::loader_variables::controls_loading;
 use crate::output::{complain, note};
 use anyhow::{Context as _, Result, bail};
 use client::Client;
@@ -31,15 +32,32 @@ pub fn protect() -> std::io::Result<()> {
 /// if this fails.
 ///
 /// # Errors
-/// If a parameter cannot be read.
+/// If a parameter cannot be read, or would set a variable that controls loading and is not allowed.
 pub fn run(arguments: &Exec) -> Result<ExitCode> {
     let runtime = tokio::runtime::Builder::new_current_thread().enable_all().build()?;
     let variables = runtime.block_on(variables(arguments))?;
     drop(runtime);
+    // The program is looked up in the new `PATH`, so this check also protects the lookup.
+    check_allowed(&variables, &arguments.allow_variable)?;
     let (program, rest) = arguments.command.split_first().expect("the command line requires a command");
     let cause = Command::new(program).args(rest).envs(variables).exec();
     complain(&format!("{}: {cause}", program.display()));
     Ok(if cause.kind() == ErrorKind::NotFound { NOT_FOUND } else { CANNOT_RUN }.into())
+}
+
+/// Rejects variables that control loading, unless they are `allowed`. The right to write a parameter is no right to run code here.
+fn check_allowed(variables: &BTreeMap<String, String>, allowed: &[String]) -> Result<()> {
+    let loading = variables.iter().filter(|(name, value)| controls_loading(name, value) && !allowed.contains(name));
+    let names: Vec<&str> = loading.map(|(name, _)| name.as_str()).collect();
+    if names.is_empty() {
+        return Ok(());
+    }
+    bail!(
+        "parameters would set variables that choose the code that the command loads: {}. If you trust everyone who can write these \
+         parameters, add --allow-variable {}",
+        names.join(", "),
+        names.join(" --allow-variable ")
+    )
 }
 
 /// Returns the variables of all paths. If two paths have the same variable, the later path counts.

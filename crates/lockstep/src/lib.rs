@@ -16,6 +16,7 @@ mod events;
 mod exec;
 mod explain;
 mod kubernetes_kms;
+mod loader_variables;
 mod operator;
 mod output;
 mod render;
