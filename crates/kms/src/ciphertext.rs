@@ -1,5 +1,6 @@
 //! Finds the key that encrypted a ciphertext.
 
+use crate::encryption::Encryption;
 use crate::key::UsableKey;
 use crate::key_name::{KeyName, KeyPath};
 use crate::{KmsError, tables};
@@ -24,9 +25,25 @@ pub(crate) fn key_path(
     Ok(KeyPath::new(&call.region, &owner, &header.key_id))
 }
 
-/// The key that a request names beside the ciphertext, if `usable` accepts it. As in AWS, a key id without an account can
-/// also be that of another account's key, if that key encrypted the ciphertext.
+/// The key that a request names beside the ciphertext, if `usable` accepts it. As in AWS, another key than that of a symmetric
+/// ciphertext is incorrect, whatever its usage and spec are.
 pub(crate) fn named_key(
+    view: &dyn View,
+    call: &Call,
+    key_id: &str,
+    (blob, encryption): (&[u8], &Encryption<'_>),
+    usable: impl Fn(&KeyName) -> Result<UsableKey, KmsError>,
+) -> Result<UsableKey, KmsError> {
+    let found = key_of_any_account(view, call, key_id, blob, usable);
+    // These errors follow the authorization, so the caller may know the key.
+    let is_unfit = matches!(found, Err(KmsError::IncompatibleUsage { .. } | KmsError::IncompatibleAlgorithm { .. }));
+    let is_incorrect = is_unfit && encryption.oaep().is_none() && is_of_another_key(view, call, key_id, blob);
+    if is_incorrect { Err(KmsError::IncorrectKey) } else { found }
+}
+
+/// The key that `key_id` names, if `usable` accepts it. As in AWS, a key id without an account can also be that of another account's
+/// key, if that key encrypted the ciphertext.
+fn key_of_any_account(
     view: &dyn View,
     call: &Call,
     key_id: &str,

@@ -149,10 +149,17 @@ impl Key {
         })
     }
 
-    /// Refuses a key without scheduled rotation: imported material cannot be generated here.
+    /// Rejects a key that cannot rotate now. As in AWS, the origin is checked first, then the state, then the spec.
+    pub(crate) fn check_rotates_now(&self) -> Result<(), KmsError> {
+        self.check_not_stored()?;
+        self.check_state(Needs::Use)?;
+        self.check_rotates()
+    }
+
+    /// Rejects a key whose rotation cannot be scheduled now: imported material cannot be generated here.
     pub(crate) fn check_rotates_on_schedule(&self) -> Result<(), KmsError> {
-        self.check_rotates()?;
-        self.check_generated()
+        self.check_generated()?;
+        self.check_rotates_now()
     }
 
     /// Refuses a key whose material is imported or in a custom key store.

@@ -38,7 +38,7 @@ pub(crate) async fn decrypt(
     let key = match request.key_id.as_deref() {
         Some(key_id) => {
             let usable = |name: &KeyName| kms.cipher_key(view, call, ACTION, name, &encryption);
-            ciphertext::named_key(view, call, key_id, blob, usable)?
+            ciphertext::named_key(view, call, key_id, (blob, &encryption), usable)?
         }
         None => key_of_ciphertext(kms, view, call, &encryption, blob)?,
     };

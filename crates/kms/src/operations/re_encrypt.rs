@@ -73,12 +73,14 @@ fn keys(
         _ => encryption.condition(key),
     };
 
-    let usable = |name: &KeyName| {
+    let usable = |name: &KeyName| -> Result<UsableKey, KmsError> {
         let arn = resolved(view, call, name);
-        kms.usable_key(view, call, from.action(FROM), name, &|key| condition(&from, &arn, key))
+        let key = kms.usable_key(view, call, from.action(FROM), name, &|key| condition(&from, &arn, key))?;
+        from.check(&key)?;
+        Ok(key)
     };
     let source = match (request.source_key_id.as_deref(), blob) {
-        (Some(key_id), Some(blob)) => ciphertext::named_key(view, call, key_id, blob, usable)?,
+        (Some(key_id), Some(blob)) => ciphertext::named_key(view, call, key_id, (blob, &from), usable)?,
         (Some(key_id), None) => usable(&KeyName::parse(key_id, call)?)?,
         (None, Some(blob)) => {
             from.check_unnamed_key("SourceKeyId")?;
@@ -87,7 +89,6 @@ fn keys(
         }
         (None, None) => return Err(absent("sourceKeyId")),
     };
-    from.check(&source)?;
     let (action, source_arn) = (to.action("kms:ReEncryptTo"), &source.key().arn);
     let destination = kms.usable_key(view, call, action, &destination_name, &|key| condition(&to, source_arn, key))?;
     to.check(&destination)?;

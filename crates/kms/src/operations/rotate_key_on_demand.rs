@@ -25,7 +25,7 @@ pub(crate) async fn run(
 ) -> Result<RotateKeyOnDemandResponse, KmsError> {
     let shared_material_id = kms.check_replicas(&call, request.key_id.as_deref()).await?;
     let command = |key: Key| {
-        key.check_rotates()?;
+        key.check_rotates_now()?;
         let is_imported = key.check_imported().is_ok();
         let draw = || kms.draw_next(&call.region, &key.account, &key.record);
         let material = if is_imported { None } else { Some(draw()?) };
