@@ -68,7 +68,8 @@ fn assume(
     }
 
     let seconds = role.session_seconds(request.duration_seconds)?;
-    if matches!(caller.kind, CallerKind::Role { .. }) && seconds > CHAINED_SESSION_SECONDS_MAX {
+    // AWS counts all temporary credentials as role chaining, also those of GetSessionToken.
+    if former.is_some() && seconds > CHAINED_SESSION_SECONDS_MAX {
         let reason =
             "The requested DurationSeconds exceeds the 1 hour session limit for roles assumed by role chaining";
         return Err(IamError::Validation { reason: reason.to_owned() });
