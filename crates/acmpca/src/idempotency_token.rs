@@ -5,6 +5,15 @@ use crate::tables::state::{ForgetTokenCommand, TokenRecord};
 use crate::tables::{self, FORMAT};
 use replica::{AccountId, Applied, Command, Refusal, Timestamp, View, Writes, due, get_message, kind};
 
+/// Returns the token of a request as commands have it. Apply keeps tokens by authority, so those of other accounts than its `owner` get
+/// the caller's account. The owner cannot send such a token: it is longer than the 36 characters that requests may have.
+pub(crate) fn of_caller(token: Option<&str>, caller: &AccountId, owner: &AccountId) -> String {
+    match token.unwrap_or_default() {
+        token if token.is_empty() || caller == owner => token.to_owned(),
+        token => format!("{caller}/{}", hex::encode(crypto::sha256(token.as_bytes()))),
+    }
+}
+
 /// The id that the first request with the token created. `None` for a new token, or without a token.
 pub(crate) fn made_before(view: &dyn View, account: &AccountId, authority_id: &str, token: &str) -> Option<Vec<u8>> {
     let row = tables::token_rows(account, authority_id).text(token);

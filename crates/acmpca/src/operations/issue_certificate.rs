@@ -126,7 +126,11 @@ impl<'a> Wanted<'a> {
                 template_arn: self.template_arn.to_owned(),
             }),
             is_own: self.template.is_root,
-            token: self.request.idempotency_token.clone().unwrap_or_default(),
+            token: idempotency_token::of_caller(
+                self.request.idempotency_token.as_deref(),
+                &call.caller.account,
+                authority.account(),
+            ),
             issuer_hash: crypto::sha256(&authority.record.certificate).to_vec(),
         })
     }
