@@ -79,7 +79,6 @@ def test_what_does_not_belong_together_is_refused(wire, domain):
     certificate, key = SUBORDINATE.server(domain)
     chain = SUBORDINATE.chain
     for arguments, text in [
-        (parts(certificate, key), "Provided certificate is not a valid self signed."),
         (parts(certificate, curve_key(), *chain), "The private key does not match"),
         (parts(certificate, key, *reversed(chain)), "Could not validate the certificate with the certificate chain."),
         (parts(certificate, key, certificate, *chain), "Unable to validate certificate chain."),
@@ -105,7 +104,7 @@ def test_a_certificate_is_replaced_under_its_arn(wire, arn, domain):
         "ValidationException",
         "New certificate has a key of EC_prime256v1 which is different from RSA_2048 in the current certificate.")
     tagged = {**newer, "Tags": [{"Key": "a"}]}
-    assert code_of(wire.acm.ImportCertificate, CertificateArn=arn, **tagged) == "InvalidParameterException"
+    assert code_of(wire.acm.ImportCertificate, CertificateArn=arn, **tagged) == "ValidationException"
     unknown = arn.split("certificate/")[0] + UNKNOWN
     assert code_of(wire.acm.ImportCertificate, CertificateArn=unknown, **newer) == "ResourceNotFoundException"
 

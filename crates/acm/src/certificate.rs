@@ -1,17 +1,13 @@
 //! Reads the fields of an X.509 certificate (RFC 5280) that this service returns.
 
 use crypto::KeyPairSpec;
-use pki::{Signed, SigningAlgorithm};
+use pki::{Signed, Unverified};
 use proto::acm::v1::{ExtendedKeyUsageName, KeyAlgorithm, KeyUsageName};
 use std::net::Ipv4Addr;
-use x509_parser::asn1_rs::Oid;
+use x509_parser::asn1_rs::Tag;
 use x509_parser::extensions::{GeneralName, ParsedExtension};
-use x509_parser::oid_registry::{
-    OID_EC_P256, OID_NIST_EC_P384, OID_NIST_EC_P521, OID_PKCS1_SHA256WITHRSA, OID_PKCS1_SHA384WITHRSA,
-    OID_PKCS1_SHA512WITHRSA, OID_PKIX_ACCESS_DESCRIPTOR_OCSP, OID_SIG_ECDSA_WITH_SHA256, OID_SIG_ECDSA_WITH_SHA384,
-    OID_SIG_ECDSA_WITH_SHA512,
-};
-use x509_parser::prelude::{FromDer, X509Certificate, X509Name, X509Version};
+use x509_parser::oid_registry::{OID_EC_P256, OID_NIST_EC_P384, OID_NIST_EC_P521, OID_PKIX_ACCESS_DESCRIPTOR_OCSP};
+use x509_parser::prelude::{AttributeTypeAndValue, FromDer, X509Certificate, X509Name, X509Version};
 use x509_parser::public_key::PublicKey;
 
 /// A certificate that was read, and its DER.
@@ -20,8 +16,18 @@ pub(crate) struct Certificate<'a>(X509Certificate<'a>, &'a [u8]);
 impl<'a> Certificate<'a> {
     /// Reads DER of version 3; `None` for anything else.
     pub(crate) fn read(der: &'a [u8]) -> Option<Self> {
+        Self::read_any_version(der).filter(|certificate| certificate.version() == 3)
+    }
+
+    /// Reads DER, also of the versions that only a chain may have.
+    pub(crate) fn read_any_version(der: &'a [u8]) -> Option<Self> {
         let (rest, certificate) = X509Certificate::from_der(der).ok()?;
-        (rest.is_empty() && certificate.version() == X509Version::V3).then_some(Self(certificate, der))
+        (rest.is_empty() && certificate.version().0 <= X509Version::V3.0).then_some(Self(certificate, der))
+    }
+
+    /// The version of X.509: 1, 2 or 3.
+    pub(crate) fn version(&self) -> u32 {
+        self.0.version().0 + 1
     }
 
     pub(crate) fn subject(&self) -> &X509Name<'_> {
@@ -102,6 +108,11 @@ impl<'a> Certificate<'a> {
         self.0.public_key().raw
     }
 
+    /// Whether its key is a point of a curve in the compressed form.
+    pub(crate) fn has_compressed_key(&self) -> bool {
+        matches!(self.0.public_key().parsed(), Ok(PublicKey::EC(point)) if matches!(point.data(), [2 | 3, ..]))
+    }
+
     /// `None` for a key that this service does not take.
     pub(crate) fn key_algorithm(&self) -> Option<KeyAlgorithm> {
         let key = self.0.public_key();
@@ -131,11 +142,8 @@ impl<'a> Certificate<'a> {
 
     /// Such as `SHA256WITHRSA`; the number of an algorithm that has no such name here.
     pub(crate) fn signature_algorithm(&self) -> String {
-        let oid = &self.0.signature_algorithm.algorithm;
-        SIGNATURES
-            .into_iter()
-            .find(|(known, _)| known == oid)
-            .map_or_else(|| oid.to_id_string(), |(_, name)| name.to_owned())
+        let name = Signed::read(self.1).ok().and_then(|signed| signed.algorithm_name());
+        name.map_or_else(|| self.0.signature_algorithm.algorithm.to_id_string(), str::to_owned)
     }
 
     pub(crate) fn key_usages(&self) -> Vec<KeyUsageName> {
@@ -195,38 +203,45 @@ impl<'a> Certificate<'a> {
         known.chain(other).collect()
     }
 
-    /// Whether its issuer's name is its own, and its own key signed it.
-    pub(crate) fn is_self_signed(&self) -> bool {
-        self.0.issuer().as_raw() == self.0.subject().as_raw() && self.is_signed_by(self)
+    /// Whether it names the subject of `issuer` as its issuer. Case and the types of strings do not count (RFC 5280, 7.1).
+    pub(crate) fn names_as_issuer(&self, issuer: &Certificate<'_>) -> bool {
+        let (named, subject) = (self.0.issuer(), issuer.0.subject());
+        named.as_raw() == subject.as_raw() || parts(named).is_some_and(|named| Some(named) == parts(subject))
     }
 
-    /// Whether `issuer` is an authority that issued it.
-    pub(crate) fn is_issued_by(&self, issuer: &Certificate<'_>) -> bool {
-        issuer.0.is_ca() && self.0.issuer().as_raw() == issuer.0.subject().as_raw() && self.is_signed_by(issuer)
+    /// Whether it may issue certificates. A root of version 1 has no extension that could say so.
+    pub(crate) fn is_authority(&self) -> bool {
+        self.0.is_ca() || (self.version() == 1 && self.names_as_issuer(self))
     }
 
-    fn is_signed_by(&self, issuer: &Certificate<'_>) -> bool {
+    /// Verifies its signature with the key of `issuer`.
+    pub(crate) fn verify(&self, issuer: &Certificate<'_>) -> Result<(), Unverified> {
         // The signature covers only one of the two names of its algorithm (RFC 5280, 4.1.1.2).
-        let has_one_algorithm = self.0.signature_algorithm == self.0.tbs_certificate.signature;
-        let is_supported = SigningAlgorithm::named(&self.signature_algorithm()).is_some();
-        let signed = Signed::read(self.1).ok().filter(|_| has_one_algorithm && is_supported);
-        let key = pki::PublicKey::from_der(issuer.public_key()).ok();
-        signed.zip(key).is_some_and(|(signed, key)| signed.is_signed_by(&key))
+        if self.0.signature_algorithm != self.0.tbs_certificate.signature {
+            return Err(Unverified::Invalid);
+        }
+        Signed::read(self.1)?.verify(issuer.public_key())
     }
 }
 
-/// Algorithms of signatures with AWS's names. Every elliptic curve supports every hash: OpenSSL signs with SHA-256 by default.
-const SIGNATURES: [(Oid<'static>, &str); 6] = [
-    (OID_PKCS1_SHA256WITHRSA, "SHA256WITHRSA"),
-    (OID_PKCS1_SHA384WITHRSA, "SHA384WITHRSA"),
-    (OID_PKCS1_SHA512WITHRSA, "SHA512WITHRSA"),
-    (OID_SIG_ECDSA_WITH_SHA256, "SHA256WITHECDSA"),
-    (OID_SIG_ECDSA_WITH_SHA384, "SHA384WITHECDSA"),
-    (OID_SIG_ECDSA_WITH_SHA512, "SHA512WITHECDSA"),
-];
+/// The types of a name's attributes, with their values in lower case. `None` if a value is no string.
+fn parts(name: &X509Name<'_>) -> Option<Vec<(String, String)>> {
+    let attributes = name.iter_attributes();
+    attributes.map(|one| Some((one.attr_type().to_id_string(), text_of(Some(one))?.to_lowercase()))).collect()
+}
 
-fn text_of(attribute: Option<&x509_parser::x509::AttributeTypeAndValue<'_>>) -> Option<String> {
-    attribute?.as_str().ok().map(str::to_owned)
+/// The value of an attribute. Older authorities write characters such as `*` as TeletexString or BMPString.
+fn text_of(attribute: Option<&AttributeTypeAndValue<'_>>) -> Option<String> {
+    let attribute = attribute?;
+    let bytes = attribute.as_slice();
+    match attribute.attr_value().tag() {
+        Tag::T61String => Some(bytes.iter().copied().map(char::from).collect()),
+        Tag::BmpString => {
+            let units = bytes.chunks(2).map(|pair| pair.try_into().ok().map(u16::from_be_bytes));
+            String::from_utf16(&units.collect::<Option<Vec<u16>>>()?).ok()
+        }
+        _ => attribute.as_str().ok().map(str::to_owned),
+    }
 }
 
 fn millis(seconds: i64) -> u64 {

@@ -14,7 +14,7 @@ use serde_json::{Value, json};
 /// The account that the authority belongs to. Not 000000000000: clients without an account would see the authority in their
 /// lists.
 const ACCOUNT: &str = "509509509509";
-const NAME: &str = "Lockstep Development";
+pub(crate) const NAME: &str = "Lockstep Development";
 /// As of AWS's public certificates with the default key algorithm.
 const ALGORITHM: &str = "SHA256WITHRSA";
 

@@ -9,7 +9,7 @@ use crypto::sha256;
 use futures::future::join_all;
 use operation::Call;
 use proto::acm::v1::{RecordType, ResourceRecord, ValidationMethod};
-use replica::{AccountId, View, cluster};
+use replica::{AccountId, View, cluster, feature_level};
 
 /// The mailboxes of a domain that get e-mails.
 const MAILBOXES: [&str; 5] = ["administrator", "hostmaster", "postmaster", "webmaster", "admin"];
@@ -82,13 +82,24 @@ impl Acm {
     }
 }
 
-/// The mailboxes for the e-mails about a domain.
+/// The mailboxes for the e-mails about a domain. Those of `*.example.com` are at `example.com`.
 pub(crate) fn mailboxes(validation_domain: &str) -> Vec<String> {
+    let validation_domain = validation_domain.strip_prefix("*.").unwrap_or(validation_domain);
     MAILBOXES.iter().map(|mailbox| format!("{mailbox}@{validation_domain}")).collect()
+}
+
+/// A validation domain for e-mails as records have it. During an upgrade it is no wildcard: a leader of version 0.1.0 would send to
+/// `admin@*.example.com`.
+pub(crate) fn recorded(view: &dyn View, validation_domain: &str) -> String {
+    let is_upgrading = feature_level::of(view) < feature_level::newest();
+    validation_domain.strip_prefix("*.").filter(|_| is_upgrading).unwrap_or(validation_domain).to_owned()
 }
 
 /// True if e-mails to `validation_domain` can validate `domain`. It must be the same domain or a parent.
 pub(crate) fn covers(validation_domain: &str, domain: &str) -> bool {
+    if validation_domain.eq_ignore_ascii_case(domain) {
+        return true;
+    }
     let domain = domain.strip_prefix("*.").unwrap_or(domain).to_ascii_lowercase();
     let above = validation_domain.to_ascii_lowercase();
     domain == above || above.contains('.') && domain.strip_suffix(&above).is_some_and(|rest| rest.ends_with('.'))

@@ -4,6 +4,7 @@
 
 mod acme;
 mod certificate;
+mod chain;
 mod development_ca;
 mod domain_validation;
 mod email_validation;

@@ -1,13 +1,15 @@
 //! Certificates in PEM (RFC 7468), as requests have them and answers show them.
 
-use rustls_pki_types::CertificateDer;
-use rustls_pki_types::pem::PemObject;
+use pki::Malformed;
 
-/// The certificates of a text, in DER. `None` if it has none, or one cannot be decoded.
+/// The certificates of a text, in DER. There is at least one.
+pub(crate) fn parse(text: &[u8]) -> Result<Vec<Vec<u8>>, Malformed> {
+    pki::find_in_pem(text, "CERTIFICATE")
+}
+
+/// As [`parse`], without the cause of a failure.
 pub(crate) fn read(text: &[u8]) -> Option<Vec<Vec<u8>>> {
-    let read = |certificate: Result<CertificateDer<'_>, _>| certificate.ok().map(|der| der.to_vec());
-    let certificates: Option<Vec<Vec<u8>>> = CertificateDer::pem_slice_iter(text).map(read).collect();
-    certificates.filter(|certificates| !certificates.is_empty())
+    parse(text).ok()
 }
 
 /// Writes certificates one after the other.

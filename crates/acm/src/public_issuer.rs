@@ -5,12 +5,12 @@ use crate::limits::PUBLIC_VALIDITY_DAYS;
 use crate::private_ca_calls::{Issued, PrivateCa};
 use crate::tables::state::KeepIssuerCommand;
 use crate::tables::{self, CertificateRecord, FORMAT, ISSUER_OWNER, IssuerRecord};
-use crate::{Acm, AcmError, pem};
+use crate::{Acm, AcmError, development_ca, pem};
 use async_trait::async_trait;
 use crypto::Secret;
 use operation::Call;
 use proto::acm::v1::{FailureReason, RevocationReason, ValidationMethod};
-use replica::{Applied, Arn, Command, Refusal, Timestamp, View, Writes, kind};
+use replica::{Applied, Arn, Command, Refusal, Timestamp, View, Writes, cluster, kind};
 use std::sync::Arc;
 
 /// Public certificates are for servers alone: <https://docs.aws.amazon.com/acm/latest/userguide/acm-concepts.html#concept-acm-cert>.
@@ -71,6 +71,18 @@ pub trait Mailer: Send + Sync {
 }
 
 impl Acm {
+    /// The issuer that DescribeCertificate shows until there is a certificate. For an ACME server, it is the host.
+    pub(crate) fn public_issuer_name(&self, view: &dyn View) -> Option<String> {
+        match self.public.as_ref().map(|public| &public.issuer) {
+            None => cluster::is_dev(view).then(|| development_ca::NAME.to_owned()),
+            Some(Issuer::Acme(server)) => server.directory().split('/').nth(2)?.rsplit('@').next().map(str::to_owned),
+            Some(Issuer::Authority(arn)) => {
+                let subject = self.pca.authority(view, &cluster::region(view), arn.as_str())?.configuration().subject?;
+                subject.organization.or(subject.common_name)
+            }
+        }
+    }
+
     /// Refuses a request for a public certificate that this cluster cannot issue.
     pub(crate) fn check_public(&self, method: ValidationMethod) -> Result<(), AcmError> {
         let refused = |text: &str| Err(AcmError::InvalidParameter(text.to_owned()));

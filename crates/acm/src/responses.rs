@@ -92,6 +92,7 @@ pub(crate) fn detail(
     };
     match record.certificate() {
         Some(certificate) => with_certificate(detail, &certificate),
+        None if is_public => CertificateDetail { issuer: acm.public_issuer_name(view), ..detail },
         None => detail,
     }
 }
@@ -119,7 +120,7 @@ fn options(record: &CertificateRecord) -> CertificateOptions {
     let disabled = CertificateTransparencyLoggingPreference::Disabled.into();
     CertificateOptions {
         certificate_transparency_logging_preference: given(record.logging_preference).or(Some(disabled)),
-        export: Some(record.export_option().into()).filter(|_| record.origin() != CertificateType::Imported),
+        export: Some(record.export_option().into()),
         ..CertificateOptions::default()
     }
 }

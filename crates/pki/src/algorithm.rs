@@ -21,8 +21,8 @@ pub struct SigningAlgorithm {
     spec: Option<KeyPairSpec>,
 }
 
-const RSA_PSS: ObjectIdentifier = ObjectIdentifier::new_unwrap("1.2.840.113549.1.1.10");
-const MGF1: ObjectIdentifier = ObjectIdentifier::new_unwrap("1.2.840.113549.1.1.8");
+pub(crate) const RSA_PSS: ObjectIdentifier = ObjectIdentifier::new_unwrap("1.2.840.113549.1.1.10");
+pub(crate) const MGF1: ObjectIdentifier = ObjectIdentifier::new_unwrap("1.2.840.113549.1.1.8");
 
 const fn row(
     name: &'static str,
@@ -49,6 +49,9 @@ const ALL: [SigningAlgorithm; 12] = [
     row("ML_DSA_87", SignatureScheme::MlDsa, "2.16.840.1.101.3.4.3.19", Some(KeyPairSpec::MlDsa87)),
 ];
 
+/// Only for verification.
+const ECDSA_SHA1: SigningAlgorithm = row("SHA1WITHECDSA", SignatureScheme::Ecdsa(Sha::Sha1), "1.2.840.10045.4.1", None);
+
 /// `RSASSA-PSS-params` of RFC 4055, with none of its SHA-1 defaults.
 #[derive(Sequence)]
 struct PssParameters {
@@ -66,13 +69,9 @@ impl SigningAlgorithm {
         ALL.into_iter().find(|algorithm| algorithm.name == name)
     }
 
-    /// The algorithm of a signature.
-    pub(crate) fn identified(identifier: &AlgorithmIdentifierOwned) -> Option<Self> {
-        let is_it = |algorithm: &Self| {
-            algorithm.oid == identifier.oid
-                && (algorithm.oid != RSA_PSS || algorithm.identifier().parameters == identifier.parameters)
-        };
-        ALL.into_iter().find(is_it)
+    /// The algorithm of a signature, if its object identifier alone names it. Those of RSASSA-PSS differ in their parameters.
+    pub(crate) fn identified(oid: ObjectIdentifier) -> Option<Self> {
+        ALL.into_iter().chain([ECDSA_SHA1]).find(|algorithm| algorithm.oid == oid && oid != RSA_PSS)
     }
 
     /// True if keys of this spec support the algorithm. As in AWS, every elliptic curve supports every hash.

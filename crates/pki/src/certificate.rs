@@ -1,6 +1,7 @@
 //! Certificates that exist: read from PEM or DER, and asked.
 
-use crate::{Malformed, PublicKey, Signed};
+use crate::pem_reader::from_pem;
+use crate::{Malformed, PublicKey, Signed, Unverified};
 use base64::Engine as _;
 use base64::engine::general_purpose::STANDARD as BASE64;
 use der::Decode;
@@ -105,6 +106,11 @@ impl Certificate {
         seconds(self.parsed.tbs_certificate().validity().not_after)
     }
 
+    /// Whether it is of X.509 version 3. Earlier versions have no extensions.
+    pub fn is_version_3(&self) -> bool {
+        self.parsed.tbs_certificate().version() == x509_cert::Version::V3
+    }
+
     /// Its extensions.
     pub fn extensions(&self) -> &[Extension] {
         self.parsed.tbs_certificate().extensions().map_or(&[], Vec::as_slice)
@@ -127,10 +133,25 @@ impl Certificate {
         self.extension().map(|(_, constraints)| constraints)
     }
 
-    /// Whether another certificate's key has signed this one, and it names that one's subject as its issuer.
+    /// Checks that it names another certificate's subject as its issuer, and that this one's key has signed it. SHA-1 is accepted only
+    /// in the signature of a root on itself, on which no trust depends.
+    ///
+    /// # Errors
+    /// [`Unverified`]
+    pub fn check_issued_by(&self, issuer: &Self) -> Result<(), Unverified> {
+        if self.issuer() != issuer.subject() {
+            return Err(Unverified::Invalid);
+        }
+        let signed = Signed::read(&self.der)?;
+        if let Some(name) = signed.algorithm_name().filter(|name| name.starts_with("SHA1") && self != issuer) {
+            return Err(Malformed::new(format!("The signature algorithm {name} is accepted only for a root.")).into());
+        }
+        signed.verify(issuer.public_key.der())
+    }
+
+    /// As [`Self::check_issued_by`], without the cause.
     pub fn is_issued_by(&self, issuer: &Self) -> bool {
-        let signed = Signed::from_der(&self.der);
-        self.issuer() == issuer.subject() && signed.is_ok_and(|signed| signed.is_signed_by(&issuer.public_key))
+        self.check_issued_by(issuer).is_ok()
     }
 
     /// Whether its own key has signed it.
@@ -163,24 +184,4 @@ pub fn pem(label: &str, der: &[u8]) -> String {
         pem.push('\n');
     }
     pem + "-----END " + label + "-----\n"
-}
-
-/// The contents of the sections of a PEM file. Text between sections is skipped. Sections with other labels are refused.
-pub(crate) fn from_pem(text: &[u8], labels: &[&str]) -> Result<Vec<Vec<u8>>, Malformed> {
-    let text = std::str::from_utf8(text).map_err(|_| Malformed::new("The text is not PEM."))?;
-    let (mut found, mut open): (_, Option<(&str, String)>) = (Vec::new(), None);
-    for line in text.lines().map(str::trim) {
-        let label = |begin: &str| line.strip_prefix(begin)?.strip_suffix("-----");
-        match (&mut open, label("-----BEGIN "), label("-----END ")) {
-            (None, Some(label), _) if labels.contains(&label) => open = Some((label, String::new())),
-            (None, None, None) => {}
-            (Some((label, body)), None, Some(end)) if *label == end => {
-                found.push(BASE64.decode(body).map_err(|_| Malformed::new("The PEM text is not valid base64."))?);
-                open = None;
-            }
-            (Some((_, body)), None, None) => body.push_str(line),
-            _ => return Err(Malformed::new("The PEM text has another section than expected.")),
-        }
-    }
-    if open.is_some() { Err(Malformed::new("The PEM text is incomplete.")) } else { Ok(found) }
 }

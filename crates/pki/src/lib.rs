@@ -12,12 +12,14 @@ mod general_name;
 mod name;
 mod name_constraints;
 pub mod ocsp;
+mod pem_reader;
 mod public_key;
 mod request;
 mod signed;
 mod template;
 #[cfg(test)]
 mod tests;
+mod verification;
 
 pub use algorithm::SigningAlgorithm;
 pub use certificate::{BasicConstraints, Certificate, pem};
@@ -25,10 +27,12 @@ pub use content::{Content, Issuer, Validity};
 pub use crl::{RevocationList, Revoked};
 pub use extension::{ocsp_responder, of_authority as authority_extensions, revocation_list};
 pub use name::{rfc2253, subject};
+pub use pem_reader::find_in_pem;
 pub use public_key::PublicKey;
 pub use request::Request;
 pub use signed::{Signed, Unsigned};
 pub use template::Template;
+pub use verification::Unverified;
 pub use x509_cert::ext::Extension;
 pub use x509_cert::name::Name;
 
@@ -41,6 +45,11 @@ impl Malformed {
     pub(crate) fn new(text: impl Into<String>) -> Self {
         Self(text.into())
     }
+}
+
+/// Returns an object identifier for an error, with its name if it has a known one.
+pub(crate) fn oid_name(oid: der::asn1::ObjectIdentifier) -> String {
+    der::oid::db::DB.by_oid(&oid).map_or_else(|| oid.to_string(), |name| format!("{name} ({oid})"))
 }
 
 /// Of values that were built here.

@@ -1,6 +1,6 @@
 //! Public keys of certificates and requests.
 
-use crate::Malformed;
+use crate::{Malformed, oid_name};
 use crypto::KeyPairSpec;
 use der::asn1::{ObjectIdentifier, UintRef};
 use der::{Decode, Encode, Sequence};
@@ -15,7 +15,7 @@ pub struct PublicKey {
     der: Vec<u8>,
 }
 
-const RSA: ObjectIdentifier = ObjectIdentifier::new_unwrap("1.2.840.113549.1.1.1");
+pub(crate) const RSA: ObjectIdentifier = ObjectIdentifier::new_unwrap("1.2.840.113549.1.1.1");
 const ELLIPTIC: ObjectIdentifier = ObjectIdentifier::new_unwrap("1.2.840.10045.2.1");
 
 /// Kinds of keys with the identifier of the algorithm or of the curve.
@@ -32,9 +32,9 @@ const SPECS: [(&str, KeyPairSpec, usize); 8] = [
 
 /// `RSAPublicKey` of RFC 8017.
 #[derive(Sequence)]
-struct RsaPublicKey<'a> {
-    modulus: UintRef<'a>,
-    exponent: UintRef<'a>,
+pub(crate) struct RsaPublicKey<'a> {
+    pub(crate) modulus: UintRef<'a>,
+    pub(crate) exponent: UintRef<'a>,
 }
 
 impl PublicKey {
@@ -47,15 +47,17 @@ impl PublicKey {
     }
 
     pub(crate) fn of(info: SubjectPublicKeyInfoOwned) -> Result<Self, Malformed> {
-        let unsupported = || Malformed::new("The algorithm of the public key is not supported.");
+        let unsupported = |oid| Malformed::new(format!("A public key of the kind {} is not supported.", oid_name(oid)));
+        let unnamed = || Malformed::new("The public key must name its curve. Explicit parameters are not supported.");
         let algorithm = &info.algorithm;
         let (spec, bits) = if algorithm.oid == RSA {
-            rsa(info.subject_public_key.as_bytes().ok_or_else(unsupported)?)?
+            let key = info.subject_public_key.as_bytes().ok_or_else(|| Malformed::new("The public key is damaged."))?;
+            RsaPublicKey::from_der(key)?.size()?
         } else {
             let curve = algorithm.parameters.as_ref().and_then(|curve| curve.decode_as::<ObjectIdentifier>().ok());
-            let id = if algorithm.oid == ELLIPTIC { curve.ok_or_else(unsupported)? } else { algorithm.oid };
+            let id = if algorithm.oid == ELLIPTIC { curve.ok_or_else(unnamed)? } else { algorithm.oid };
             let known = SPECS.into_iter().find(|(known, ..)| ObjectIdentifier::new_unwrap(known) == id);
-            known.map(|(_, spec, bits)| (spec, bits)).ok_or_else(unsupported)?
+            known.map(|(_, spec, bits)| (spec, bits)).ok_or_else(|| unsupported(id))?
         };
         let der = info.to_der()?;
         Ok(Self { spec, bits, info, der })
@@ -96,16 +98,18 @@ impl PublicKey {
     }
 }
 
-fn rsa(key: &[u8]) -> Result<(KeyPairSpec, usize), Malformed> {
-    let key = RsaPublicKey::from_der(key)?;
-    let modulus = key.modulus.as_bytes();
-    let zeros = modulus.first().map_or(0, |first| first.leading_zeros());
-    let bits = modulus.len() * 8 - usize::try_from(zeros).expect("at most eight");
-    match bits {
-        ..2048 => Err(Malformed::new("An RSA key must have at least 2048 bits.")),
-        2048..3072 => Ok((KeyPairSpec::Rsa2048, bits)),
-        3072..4096 => Ok((KeyPairSpec::Rsa3072, bits)),
-        4096..=8192 => Ok((KeyPairSpec::Rsa4096, bits)),
-        _ => Err(Malformed::new("An RSA key must have at most 8192 bits.")),
+impl RsaPublicKey<'_> {
+    /// Returns the spec and the size in bits, if that size is supported.
+    pub(crate) fn size(&self) -> Result<(KeyPairSpec, usize), Malformed> {
+        let modulus = self.modulus.as_bytes();
+        let zeros = modulus.first().map_or(0, |first| first.leading_zeros());
+        let bits = modulus.len() * 8 - usize::try_from(zeros).expect("at most eight");
+        match bits {
+            ..2048 => Err(Malformed::new("An RSA key must have at least 2048 bits.")),
+            2048..3072 => Ok((KeyPairSpec::Rsa2048, bits)),
+            3072..4096 => Ok((KeyPairSpec::Rsa3072, bits)),
+            4096..=8192 => Ok((KeyPairSpec::Rsa4096, bits)),
+            _ => Err(Malformed::new("An RSA key must have at most 8192 bits.")),
+        }
     }
 }

@@ -1,7 +1,8 @@
 //! Certificate signing requests (PKCS#10, RFC 2986).
 
-use crate::certificate::{from_pem, pem};
-use crate::{Malformed, PublicKey, Signed, SigningAlgorithm, Unsigned};
+use crate::certificate::pem;
+use crate::pem_reader::from_pem;
+use crate::{Malformed, PublicKey, Signed, SigningAlgorithm, Unsigned, Unverified};
 use der::asn1::SetOfVec;
 use der::{Decode, Encode};
 use x509_cert::attr::Attribute;
@@ -44,9 +45,10 @@ impl Request {
     pub fn from_der(der: &[u8]) -> Result<Self, Malformed> {
         let CertReq { info, .. } = CertReq::from_der(der)?;
         let public_key = PublicKey::of(info.public_key)?;
-        if !Signed::from_der(der)?.is_signed_by(&public_key) {
-            return Err(Malformed::new("The signature of the request is not valid."));
-        }
+        Signed::from_der(der)?.verify(public_key.der()).map_err(|cause| match cause {
+            Unverified::Unsupported(cause) => cause,
+            Unverified::Invalid => Malformed::new("The signature of the request is not valid."),
+        })?;
         let mut extensions: Vec<Extension> = Vec::new();
         for attribute in info.attributes.iter().filter(|attribute| attribute.oid == EXTENSION_REQUEST) {
             for value in attribute.values.iter() {

@@ -1,6 +1,7 @@
 //! The envelope that certificates, requests, revocation lists and OCSP answers have in common (RFC 5280, 4.1.1).
 
-use crate::{Malformed, PublicKey, SigningAlgorithm};
+use crate::verification::Verifier;
+use crate::{Malformed, SigningAlgorithm, Unverified};
 use crypto::KeyPairSpec;
 use der::asn1::{Any, BitString};
 use der::{Decode, Encode, Sequence};
@@ -24,11 +25,19 @@ impl Signed {
         Ok(Self::from_der(der)?)
     }
 
-    /// Whether `key` has signed it. False for algorithms that are not known here, such as those with SHA-1.
-    pub fn is_signed_by(&self, key: &PublicKey) -> bool {
-        let (Some(signature), Ok(content)) = (self.signature.as_bytes(), self.content.to_der()) else { return false };
-        let algorithm = SigningAlgorithm::identified(&self.algorithm);
-        algorithm.is_some_and(|algorithm| algorithm.verifies(key, &content, signature))
+    /// Verifies the signature with a SubjectPublicKeyInfo in DER.
+    ///
+    /// # Errors
+    /// [`Unverified`]
+    pub fn verify(&self, key: &[u8]) -> Result<(), Unverified> {
+        let verifier = Verifier::of(&self.algorithm)?;
+        let signature = self.signature.as_bytes().ok_or(Unverified::Invalid)?;
+        verifier.verify(key, &self.content.to_der().map_err(Malformed::from)?, signature)
+    }
+
+    /// The algorithm of the signature, such as `SHA256WITHRSA`. `None` if it is not supported.
+    pub fn algorithm_name(&self) -> Option<&'static str> {
+        Verifier::of(&self.algorithm).ok().map(|verifier| verifier.name())
     }
 }
 

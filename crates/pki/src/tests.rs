@@ -1,6 +1,6 @@
 //! Tests that build and read certificates. The scenarios of Private CA compare them with OpenSSL.
 
-use crate::certificate::from_pem;
+use crate::pem_reader::from_pem;
 use crate::{
     Certificate, Content, Issuer, Malformed, PublicKey, Request, SigningAlgorithm, Template, Validity, subject,
 };

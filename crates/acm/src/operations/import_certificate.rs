@@ -5,11 +5,11 @@
 //! <https://docs.aws.amazon.com/acm/latest/userguide/import-reimport.html>. RSA keys of 1,024 bits are refused.
 
 use crate::certificate::Certificate;
-use crate::limits::{CHAIN_CERTIFICATES_MAX, LISTED_NAMES_MAX, OCSP_URL_CHARS_MAX, PRIVATE_KEY_BYTES_MAX};
+use crate::limits::{LISTED_NAMES_MAX, OCSP_URL_CHARS_MAX, PRIVATE_KEY_BYTES_MAX};
 use crate::service::{Permitted, arn_of};
 use crate::tables::state::{CertificateReply, ImportCertificateCommand, IssuedCertificate};
 use crate::tables::{self, CertificateRecord, FORMAT};
-use crate::{Acm, AcmError, events, pem, quota};
+use crate::{Acm, AcmError, chain, events, pem, quota};
 use crypto::{CertificateKey, Secret};
 use operation::{Call, Permit, Tag, tag};
 use proto::Enumeration as _;
@@ -61,40 +61,26 @@ impl Import {
     fn parse(request: ImportCertificateRequest, now: Timestamp) -> Result<Self, AcmError> {
         let tags = tag::parse(request.tags)?;
         if !tags.is_empty() && request.certificate_arn.is_some() {
-            return Err(AcmError::InvalidParameter("Tagging is not permitted on re-import.".to_owned()));
+            return Err(AcmError::validation("Tagging is not permitted on re-import."));
         }
-        let text = request.certificate.unwrap_or_default();
-        let mut certificates = pem::read(&text).ok_or_else(not_pem)?;
-        if certificates.len() > 1 {
-            return Err(AcmError::validation(
-                "The certificate field contains more than one certificate. You can specify only one certificate in this \
-                 field.",
-            ));
-        }
-        let der = certificates.remove(0);
-        let certificate = Certificate::read(&der).ok_or_else(not_pem)?;
-        let key = read_key(Secret::new(request.private_key.unwrap_or_default().into()))?;
+        let der = read_certificate(&request.certificate.unwrap_or_default())?;
+        let damaged =
+            || AcmError::validation("Unable to parse certificate. The PEM section is not an X.509 certificate.");
+        let certificate = Certificate::read_any_version(&der).ok_or_else(damaged)?;
+        let algorithm = check_certificate(&certificate, now)?;
+        let key = read_key(&Secret::new(request.private_key.unwrap_or_default().into()))?;
         if certificate.public_key() != key.public_key {
             return Err(AcmError::validation("The private key does not match the public key of the certificate."));
         }
-        let chain = match request.certificate_chain {
-            Some(text) => pem::read(&text)
-                .ok_or_else(|| AcmError::validation("The certificate chain provided is not in a valid PEM format."))?,
+        let mut chain = match request.certificate_chain {
+            Some(text) => pem::parse(&text).map_err(|cause| chain::not_pem(&cause.0))?,
             None => vec![],
         };
-        check_chain(&certificate, &chain)?;
-        if !(certificate.not_before()..certificate.not_after()).contains(&now.as_millis()) {
-            return Err(AcmError::validation("The certificate is not valid at the present time."));
+        // GetCertificate returns a certificate without a chain as its own chain.
+        if matches!(chain.as_slice(), [only] if *only == der) {
+            chain.clear();
         }
-        if certificate.issuer().iter().next().is_none() {
-            return Err(AcmError::validation("The Issuer field of the certificate must not be empty."));
-        }
-        if certificate.ocsp_url_chars() > OCSP_URL_CHARS_MAX {
-            return Err(AcmError::validation(format!(
-                "The OCSP authority URL of the certificate must not exceed {OCSP_URL_CHARS_MAX} characters."
-            )));
-        }
-        let algorithm = certificate.key_algorithm().ok_or_else(unsupported_key)?;
+        chain::check(&certificate, &chain)?;
         Ok(Self { certificate: der, key, chain, tags, algorithm })
     }
 
@@ -168,66 +154,86 @@ impl Import {
     }
 }
 
-fn not_pem() -> AcmError {
-    AcmError::validation("Unable to parse certificate. Please ensure the certificate is in PEM format.")
+/// Returns the one certificate of a text, in DER.
+fn read_certificate(text: &[u8]) -> Result<Vec<u8>, AcmError> {
+    let mut certificates = pem::parse(text).map_err(|cause| not_pem(&cause.0))?;
+    if certificates.len() > 1 {
+        return Err(AcmError::validation(
+            "The certificate field contains more than one certificate. You can specify only one certificate in this \
+             field.",
+        ));
+    }
+    Ok(certificates.remove(0))
 }
 
-fn unsupported_key() -> AcmError {
-    AcmError::validation("The private key is not supported.")
+fn not_pem(cause: &str) -> AcmError {
+    AcmError::validation(format!(
+        "Unable to parse certificate. Please ensure the certificate is in PEM format. {cause}"
+    ))
 }
 
-fn read_key(pem: Secret) -> Result<CertificateKey, AcmError> {
-    let is_encrypted = |text: &[u8]| {
-        let text = String::from_utf8_lossy(text);
-        text.contains("BEGIN ENCRYPTED PRIVATE KEY") || text.contains("Proc-Type: 4,ENCRYPTED")
-    };
-    if pem.expose_secret().len() > PRIVATE_KEY_BYTES_MAX {
-        return Err(AcmError::validation("The private key must be no larger than 5120 bytes."));
-    }
-    if is_encrypted(pem.expose_secret()) {
-        return Err(AcmError::validation("Your private key should not be encrypted."));
-    }
-    CertificateKey::read_pem(&pem).map_err(|_| unsupported_key())
-}
-
-/// Each certificate of the chain must have issued the one before it. Without a chain, the certificate is its own issuer.
-fn check_chain(certificate: &Certificate<'_>, chain: &[Vec<u8>]) -> Result<(), AcmError> {
-    if chain.is_empty() {
-        return if certificate.is_self_signed() { Ok(()) } else { Err(not_self_signed()) };
-    }
-    if chain.len() > CHAIN_CERTIFICATES_MAX {
+/// Checks the rules for the certificate alone. Returns the algorithm of its key.
+fn check_certificate(certificate: &Certificate<'_>, now: Timestamp) -> Result<KeyAlgorithm, AcmError> {
+    if certificate.version() != 3 {
         return Err(AcmError::validation(format!(
-            "The certificate chain has more than {CHAIN_CERTIFICATES_MAX} certificates."
+            "The certificate is of X.509 version {}. Only version 3 can be imported: issue it with an extension, such as \
+             subjectAltName.",
+            certificate.version()
         )));
     }
-    let mut former = None;
-    for (index, der) in chain.iter().enumerate() {
-        let issuer = Certificate::read(der)
-            .ok_or_else(|| AcmError::validation("The certificate chain provided is not in a valid PEM format."))?;
-        let issued = former.as_ref().unwrap_or(certificate);
-        if !issued.is_issued_by(&issuer) {
-            return Err(invalid_chain(index, &issuer, certificate));
-        }
-        former = Some(issuer);
+    let outside = |what: &str, millis: u64| {
+        let time = proto::format_time(millis, proto::RFC_3339);
+        AcmError::validation(format!("The certificate is not valid at the present time. It {what} {time}."))
+    };
+    if now.as_millis() < certificate.not_before() {
+        return Err(outside("is valid from", certificate.not_before()));
     }
-    Ok(())
+    if now.as_millis() >= certificate.not_after() {
+        return Err(outside("expired at", certificate.not_after()));
+    }
+    if certificate.issuer().iter().next().is_none() {
+        return Err(AcmError::validation("The Issuer field of the certificate must not be empty."));
+    }
+    if certificate.ocsp_url_chars() > OCSP_URL_CHARS_MAX {
+        return Err(AcmError::validation(format!(
+            "The OCSP authority URL of the certificate must not exceed {OCSP_URL_CHARS_MAX} characters."
+        )));
+    }
+    if certificate.has_compressed_key() {
+        return Err(unsupported_key("The public key of the certificate is a compressed point."));
+    }
+    let algorithm = certificate.key_algorithm().filter(|algorithm| *algorithm != KeyAlgorithm::Rsa1024);
+    algorithm.ok_or_else(|| {
+        unsupported_key(
+            "The key of the certificate must be an rsaEncryption key of 2048, 3072 or 4096 bits, or on one of the named \
+             curves P-256, P-384 and P-521.",
+        )
+    })
 }
 
-fn not_self_signed() -> AcmError {
-    AcmError::validation(
-        "Provided certificate is not a valid self signed. Please provide either a valid self-signed certificate or \
-         certificate chain.",
-    )
+fn unsupported_key(cause: &str) -> AcmError {
+    AcmError::validation(format!("The private key is not supported. {cause}"))
 }
 
-fn invalid_chain(index: usize, issuer: &Certificate<'_>, certificate: &Certificate<'_>) -> AcmError {
-    if index == 0 && issuer.public_key() != certificate.public_key() {
-        return AcmError::validation("Could not validate the certificate with the certificate chain.");
+fn read_key(pem: &Secret) -> Result<CertificateKey, AcmError> {
+    const BYTE_ORDER_MARK: &[u8] = "\u{feff}".as_bytes();
+    let text = pem.expose_secret();
+    let contains = |part: &str| text.windows(part.len()).any(|window| window == part.as_bytes());
+    if text.len() > PRIVATE_KEY_BYTES_MAX {
+        return Err(AcmError::validation("The private key must be no larger than 5120 bytes."));
     }
-    AcmError::validation(format!(
-        "Unable to validate certificate chain. The certificate chain must start with the immediate signing certificate, \
-         followed by any intermediaries in order. The index within the chain of the invalid certificate is: {index}"
-    ))
+    if contains("BEGIN ENCRYPTED PRIVATE KEY") || contains("Proc-Type: 4,ENCRYPTED") {
+        return Err(AcmError::validation("Your private key should not be encrypted."));
+    }
+    let lines = text.strip_prefix(BYTE_ORDER_MARK).unwrap_or(text).split(|byte| *byte == b'\n');
+    let lines: Vec<&[u8]> = lines.map(<[u8]>::trim_ascii).collect();
+    CertificateKey::read_pem(&Secret::new(lines.join(&b'\n'))).map_err(|_| {
+        let has_key = ["BEGIN PRIVATE KEY", "BEGIN RSA PRIVATE KEY", "BEGIN EC PRIVATE KEY"].into_iter().any(contains);
+        unsupported_key(match has_key {
+            true => "It is damaged, or of another algorithm than the key of the certificate.",
+            false => "It must be PEM with a section PRIVATE KEY, RSA PRIVATE KEY or EC PRIVATE KEY.",
+        })
+    })
 }
 
 impl Command for ImportCertificateCommand {

@@ -30,6 +30,12 @@ pub(crate) async fn run(
     if let Ok(method @ (ValidationMethod::Dns | ValidationMethod::Email)) = certificate.validation_method.try_into() {
         acm.check_public(method)?;
     }
+    if certificate.validation_method == i32::from(ValidationMethod::Email) {
+        let view = acm.host.replica.local();
+        for domain in &mut certificate.domains {
+            domain.validation_domain = domain_validation::recorded(&*view, &domain.validation_domain);
+        }
+    }
     let permit = match certificate.authority.is_empty() {
         true => acm.host.decide(|view| authorize(&acm, view, &call, &certificate)).await?,
         false => authorize_private(&acm, &call, &mut certificate).await?,
@@ -119,7 +125,7 @@ fn parse(request: RequestCertificateRequest) -> Result<CertificateRecord, AcmErr
     Ok(CertificateRecord {
         id: operation::random_uuid().to_string(),
         r#type: if is_private { CertificateType::Private } else { CertificateType::AmazonIssued }.into(),
-        domains: if is_private { vec![] } else { domains(&names, &request.domain_validation_options, method)? },
+        domains: if is_private { vec![] } else { domains(&names, &request.domain_validation_options)? },
         domain_name,
         names,
         key_algorithm: algorithm.into(),
@@ -133,12 +139,8 @@ fn parse(request: RequestCertificateRequest) -> Result<CertificateRecord, AcmErr
     })
 }
 
-/// One entry for each name, with the domain whose mailboxes can approve it. For DNS, AWS shows the name itself there.
-fn domains(
-    names: &[String],
-    options: &[DomainValidationOption],
-    method: ValidationMethod,
-) -> Result<Vec<Domain>, AcmError> {
+/// One entry for each name, with the domain whose mailboxes can approve it. As in AWS, the default is the name itself, also a wildcard.
+fn domains(names: &[String], options: &[DomainValidationOption]) -> Result<Vec<Domain>, AcmError> {
     let invalid = |text: String| AcmError::InvalidDomainValidation(text);
     for option in options {
         let (name, validation_domain) = (option.domain_name(), option.validation_domain());
@@ -153,8 +155,7 @@ fn domains(
     }
     let domain = |name: &String| {
         let option = options.iter().find(|option| option.domain_name().eq_ignore_ascii_case(name));
-        let own = name.strip_prefix("*.").filter(|_| method == ValidationMethod::Email).unwrap_or(name);
-        let validation_domain = option.map_or(own, |option| option.validation_domain()).to_ascii_lowercase();
+        let validation_domain = option.map_or(name.as_str(), |option| option.validation_domain()).to_ascii_lowercase();
         Domain { name: name.clone(), validation_domain, status: DomainStatus::PendingValidation.into(), mailed_at: 0 }
     };
     Ok(names.iter().map(domain).collect())

@@ -42,7 +42,7 @@ pub(crate) async fn run(
             account: call.caller.account.to_string(),
             id: record.id.clone(),
             domain: domain.name.clone(),
-            validation_domain: validation_domain.clone(),
+            validation_domain: domain_validation::recorded(&*acm.host.replica.local(), &validation_domain),
         })
     };
     if is_development {

@@ -60,29 +60,24 @@ fn a_certificate_with_another_key_or_chain_is_refused() {
     let server = subordinate.server(NAME, &[DigitalSignature]);
     check(
         &test,
-        server.import(&[]),
-        expect![
-            "ValidationException: Provided certificate is not a valid self signed. Please provide either a valid self-signed certificate or certificate chain."
-        ],
-    );
-    check(
-        &test,
         server.import(&[&root, &subordinate]),
-        expect!["ValidationException: Could not validate the certificate with the certificate chain."],
+        expect![[
+            r#"ValidationException: Could not validate the certificate with the certificate chain. The issuer of "CN=www.example.com" is "CN=Test Subordinate", but "CN=Test Root" follows it."#
+        ]],
     );
     check(
         &test,
         server.import(&[&server, &subordinate]),
         expect![
-            "ValidationException: Unable to validate certificate chain. The certificate chain must start with the immediate signing certificate, followed by any intermediaries in order. The index within the chain of the invalid certificate is: 0"
+            "ValidationException: Unable to validate certificate chain. The certificate chain must start with the immediate signing certificate, followed by any intermediaries in order. The index within the chain of the invalid certificate is: 0. The chain must not contain the certificate itself."
         ],
     );
     check(
         &test,
         server.import(&[&subordinate, &other]),
-        expect![
-            "ValidationException: Unable to validate certificate chain. The certificate chain must start with the immediate signing certificate, followed by any intermediaries in order. The index within the chain of the invalid certificate is: 1"
-        ],
+        expect![[
+            r#"ValidationException: Unable to validate certificate chain. The certificate chain must start with the immediate signing certificate, followed by any intermediaries in order. The index within the chain of the invalid certificate is: 1. The key of "CN=Test Root" has not signed "CN=Test Subordinate"."#
+        ]],
     );
     let foreign_key = ImportCertificateRequest { private_key: other.import(&[]).private_key, ..root.import(&[]) };
     check(
@@ -99,7 +94,12 @@ fn a_certificate_with_another_key_or_chain_is_refused() {
         ],
     );
     for (text, expected) in [
-        ("no PEM", expect!["ValidationException: The private key is not supported."]),
+        (
+            "no PEM",
+            expect![
+                "ValidationException: The private key is not supported. It must be PEM with a section PRIVATE KEY, RSA PRIVATE KEY or EC PRIVATE KEY."
+            ],
+        ),
         (
             "-----BEGIN ENCRYPTED PRIVATE KEY-----",
             expect!["ValidationException: Your private key should not be encrypted."],
@@ -116,7 +116,8 @@ fn a_certificate_with_another_key_or_chain_is_refused() {
     // The certificate ends with the year 2023.
     let call = Call { received_at: Timestamp::from_millis(1_710_000_000_000), ..test.call(ACCOUNT) };
     let expired: Result<ImportCertificateResponse, _> = test.run_as(&call, import_certificate::run, root.import(&[]));
-    expect!["The certificate is not valid at the present time."].assert_eq(&expired.expect_err("expired").message);
+    expect!["The certificate is not valid at the present time. It expired at 2024-01-01T00:00:00Z."]
+        .assert_eq(&expired.expect_err("expired").message);
     assert_eq!(crate::tables::certificates(&test.tables(), &ACCOUNT.parse().expect("an account")).count(), 0);
 }
 
@@ -124,7 +125,8 @@ fn a_certificate_with_another_key_or_chain_is_refused() {
 fn a_certificate_with_any_wrong_byte_is_not_valid() {
     let root = Issuer::root();
     let mut der = root.params.self_signed(&root.key).expect("a certificate").der().to_vec();
-    let is_valid = |der: &[u8]| Certificate::read(der).is_some_and(|certificate| certificate.is_self_signed());
+    let is_valid =
+        |der: &[u8]| Certificate::read(der).is_some_and(|certificate| certificate.verify(&certificate).is_ok());
     assert!(is_valid(&der));
     for place in 0..der.len() {
         der[place] ^= 1;
@@ -156,7 +158,7 @@ fn a_certificate_is_replaced_by_one_that_can_do_the_same() {
         ],
     );
     let tagged = ImportCertificateRequest { tags: vec![tag], ..onto(issue(&[DigitalSignature, KeyAgreement])) };
-    check(&test, tagged, expect!["InvalidParameterException: Tagging is not permitted on re-import."]);
+    check(&test, tagged, expect!["ValidationException: Tagging is not permitted on re-import."]);
     assert_eq!(test.describe(&arn), described);
 }
 

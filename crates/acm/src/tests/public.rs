@@ -149,6 +149,7 @@ fn a_certificate_waits_for_its_dns_record_and_so_does_its_renewal() {
     assert_eq!(options[0]["ResourceRecord"], options[1]["ResourceRecord"]);
     assert_eq!(options[0]["ResourceRecord"]["Name"], "_acme-challenge.example.com.");
     assert_eq!(options[1]["ValidationDomain"], "*.example.com");
+    assert_eq!(detail["Issuer"], "acme.example");
 
     world.add_record(&detail);
     test.pass_millis(10_000);
@@ -296,11 +297,12 @@ fn an_issuer_that_fails_is_asked_again_soon_and_then_less_often() {
 fn owners_of_domains_approve_by_e_mail() {
     let (test, world) = test(true);
     let arn = request(&test, "EMAIL");
-    assert_eq!(described(&test, &arn)["DomainValidationOptions"][1]["ValidationDomain"], "example.com");
+    assert_eq!(described(&test, &arn)["DomainValidationOptions"][1]["ValidationDomain"], "*.example.com");
     test.pass_millis(0);
     let emails = std::mem::take(&mut *world.emails.lock().expect("a lock"));
     assert_eq!(emails.len(), 2, "one for each name");
     assert!(emails[0].0.contains(&"hostmaster@example.com".to_owned()) && emails[0].0.len() == 5);
+    assert_eq!(emails[0].0, emails[1].0, "a wildcard has the mailboxes of its parent");
 
     let resend = |domain: &str, validation_domain: &str| {
         let body = json!({"CertificateArn": arn, "Domain": domain, "ValidationDomain": validation_domain});

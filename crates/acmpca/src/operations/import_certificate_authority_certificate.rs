@@ -7,7 +7,7 @@ use crate::limits::{CHAIN_BYTES_MAX, CHAIN_CERTIFICATES_MAX};
 use crate::tables::state::ImportAuthorityCertificateCommand;
 use crate::{AcmPca, Authority, PcaError, tables};
 use operation::Call;
-use pki::{Certificate, Request};
+use pki::{Certificate, Request, Unverified};
 use proto::acmpca::v1::{
     CertificateAuthorityStatus as Status, ImportCertificateAuthorityCertificateRequest,
     ImportCertificateAuthorityCertificateResponse,
@@ -101,11 +101,12 @@ fn check(
             return mismatch("The certificate violates the path length constraint of a certificate in the chain.");
         }
         let issuer = path.get(below + 1).copied().unwrap_or(one);
-        if !one.is_issued_by(issuer) {
-            return mismatch(
-                "Each certificate must be signed by the next one in the chain, and the last one by itself.",
-            );
-        }
+        one.check_issued_by(issuer).map_err(|cause| match cause {
+            Unverified::Unsupported(cause) => PcaError::MalformedCertificate(cause.to_string()),
+            Unverified::Invalid => PcaError::CertificateMismatch(
+                "Each certificate must be signed by the next one in the chain, and the last one by itself.".to_owned(),
+            ),
+        })?;
         if one.not_after() > issuer.not_after() {
             return mismatch("The certificate is valid for longer than the certificate that signed it.");
         }
@@ -116,6 +117,9 @@ fn check(
 /// The rules for certificates of all authorities.
 fn check_authority(certificate: &Certificate, now: Timestamp) -> Result<(), PcaError> {
     let malformed = |message: &str| Err(PcaError::MalformedCertificate(message.to_owned()));
+    if !certificate.is_version_3() {
+        return malformed("The certificates of authorities must be of X.509 version 3.");
+    }
     if !certificate.basic_constraints().is_some_and(|found| found.is_critical && found.is_authority) {
         return malformed("The basic constraints must be critical, and say that the certificate is a CA's.");
     }

@@ -1,0 +1,68 @@
+//! Checks that an imported certificate and its chain belong together. No root is trusted here, so the chain may end anywhere.
+//!
+//! <https://docs.aws.amazon.com/acm/latest/userguide/troubleshoot-import.html>. Errors start with AWS's message, and the cause follows.
+
+use crate::AcmError;
+use crate::certificate::Certificate;
+use crate::limits::CHAIN_CERTIFICATES_MAX;
+use pki::Unverified;
+
+/// Checks that each certificate of the chain has issued the one before it. Without a chain, only a certificate that names itself as its
+/// issuer can be verified.
+pub(crate) fn check(certificate: &Certificate<'_>, chain: &[Vec<u8>]) -> Result<(), AcmError> {
+    if chain.is_empty() && certificate.names_as_issuer(certificate) {
+        return certificate.verify(certificate).map_err(|cause| {
+            AcmError::validation(format!(
+                "Provided certificate is not a valid self signed. Please provide either a valid self-signed certificate or \
+                 certificate chain. {cause}"
+            ))
+        });
+    }
+    if chain.len() > CHAIN_CERTIFICATES_MAX {
+        return Err(AcmError::validation(format!(
+            "The certificate chain has more than {CHAIN_CERTIFICATES_MAX} certificates."
+        )));
+    }
+    let mut previous = None;
+    for (index, der) in chain.iter().enumerate() {
+        let unreadable = || not_pem(&format!("The section with the index {index} is not an X.509 certificate."));
+        let issuer = Certificate::read_any_version(der).ok_or_else(unreadable)?;
+        let is_own_key = issuer.public_key() == certificate.public_key();
+        check_link(previous.as_ref().unwrap_or(certificate), &issuer).map_err(|cause| match (index, is_own_key) {
+            (0, false) => {
+                AcmError::validation(format!("Could not validate the certificate with the certificate chain. {cause}"))
+            }
+            (_, true) => out_of_order("The chain must not contain the certificate itself.", index),
+            (_, false) => out_of_order(&cause, index),
+        })?;
+        previous = Some(issuer);
+    }
+    Ok(())
+}
+
+/// The error for a chain that cannot be read.
+pub(crate) fn not_pem(cause: &str) -> AcmError {
+    AcmError::validation(format!("The certificate chain provided is not in a valid PEM format. {cause}"))
+}
+
+/// Checks that `issuer` has issued a certificate. The error is the cause, for the caller.
+fn check_link(issued: &Certificate<'_>, issuer: &Certificate<'_>) -> Result<(), String> {
+    let (name, issuer_name) = (issued.subject(), issuer.subject());
+    if !issued.names_as_issuer(issuer) {
+        return Err(format!("The issuer of \"{name}\" is \"{}\", but \"{issuer_name}\" follows it.", issued.issuer()));
+    }
+    if !issuer.is_authority() {
+        return Err(format!("The basic constraints of \"{issuer_name}\" do not say that it is a CA."));
+    }
+    issued.verify(issuer).map_err(|cause| match cause {
+        Unverified::Invalid => format!("The key of \"{issuer_name}\" has not signed \"{name}\"."),
+        Unverified::Unsupported(cause) => format!("The signature of \"{name}\" cannot be verified. {cause}"),
+    })
+}
+
+fn out_of_order(cause: &str, index: usize) -> AcmError {
+    AcmError::validation(format!(
+        "Unable to validate certificate chain. The certificate chain must start with the immediate signing certificate, \
+         followed by any intermediaries in order. The index within the chain of the invalid certificate is: {index}. {cause}"
+    ))
+}

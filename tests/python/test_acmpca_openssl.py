@@ -1,0 +1,82 @@
+"""Private CA accepts the requests and the certificates that OpenSSL produces, and each rejection names its cause."""
+
+import pytest
+from authorities import create, issue, root, verify
+from openssl_pki import AUTHORITY, LAYOUTS, PSS, key, request, run, self_signed, version_1
+from wires import Aws, refusal
+
+WIRE = Aws()
+EC = ("EC_prime256v1", "SHA256WITHECDSA")
+
+
+@pytest.fixture(scope="module")
+def top():
+    return root(WIRE, *EC)
+
+
+@pytest.fixture(scope="module")
+def subordinate():
+    """The ARN of a subordinate authority, and its signing request."""
+    arn = create(WIRE, "SUBORDINATE", *EC)
+    return arn, WIRE.pca.GetCertificateAuthorityCsr(CertificateAuthorityArn=arn)["Csr"].encode()
+
+
+@pytest.mark.parametrize(("kind", "options"), [
+    ("rsa", PSS),
+    ("rsa", f"{PSS} -sigopt rsa_pss_saltlen:max -sha512"),
+    ("rsa", f"{PSS} -sigopt rsa_pss_saltlen:20 -sha384"),
+    ("rsa", "-sha1"),
+    ("P-256", "-sha1"),
+    ("P-384", "-newhdr -text"),
+    ("P-521", "-sha384"),
+    ("ed25519", ""),
+])
+def test_a_request_is_accepted_with_its_own_signature_only(top, tmp_path, kind, options):
+    csr = request(key(kind), options=options)
+    assert verify(tmp_path, issue(WIRE, top, csr)) == "www.example.com"
+    der = run("req -in csr -outform DER", csr=csr).replace(b"www.example", b"xxx.example")
+    assert refusal(issue, wire=WIRE, authority=top, csr=run("req -in csr -inform DER", csr=der)) == (
+        "MalformedCSRException", "Malformed CSR. The signature of the request is not valid.")
+
+
+@pytest.mark.parametrize("layout", LAYOUTS)
+def test_the_layout_of_a_request_does_not_count(top, tmp_path, layout):
+    assert verify(tmp_path, issue(WIRE, top, LAYOUTS[layout](request(key("P-256"))))) == "www.example.com"
+
+
+def test_a_rejected_request_names_the_cause(top):
+    for csr, expected in [
+        (request(key("rsa"), options="-md5"), "The signature algorithm md5WithRSAEncryption"),
+        (request(key("rsa"), options=f"{PSS} -sha1"), "must use SHA-256, SHA-384 or SHA-512"),
+        (request(key("rsa1024")), "at least 2048 bits"),
+        (request(key("rsa-pss")), "1.2.840.113549.1.1.10"),
+        (request(key("brainpoolP256r1")), "1.3.36.3.3.2.8.1.1.7"),
+        (request(key("explicit")), "must name its curve"),
+        (request(key("P-256"), options="-outform DER"), "The data is binary"),
+        (key("P-256"), "a section PRIVATE KEY where CERTIFICATE REQUEST is expected"),
+    ]:
+        code, message = refusal(issue, wire=WIRE, authority=top, csr=csr)
+        assert code == "MalformedCSRException" and expected in message, message
+
+
+@pytest.mark.parametrize(("kind", "own_options", "options"), [("rsa", PSS, PSS), ("rsa", "-sha1", ""), ("ed25519", "", "")])
+def test_an_authority_can_be_below_a_root_of_openssl(subordinate, tmp_path, kind, own_options, options):
+    arn, csr = subordinate
+    usage = "\nkeyUsage=critical,keyCertSign,cRLSign"
+    outside = self_signed(kind, own_options, extensions=AUTHORITY + usage)
+    WIRE.pca.ImportCertificateAuthorityCertificate(
+        CertificateAuthorityArn=arn, Certificate=outside.sign(csr, AUTHORITY + usage, options, days=45),
+        CertificateChain=LAYOUTS["byte order marks"](outside.certificate))
+    assert verify(tmp_path, issue(WIRE, arn, request(key("P-256")))) == "www.example.com"
+
+
+def test_a_rejected_certificate_of_an_authority_names_the_cause(subordinate):
+    arn, csr = subordinate
+    for outside, options, expected in [
+        (self_signed("rsa"), "-sha1", "SHA1WITHRSA is accepted only for a root"),
+        (self_signed("rsa"), "-sha224", "sha224WithRSAEncryption"),
+        (version_1("old-root"), "", "X.509 version 3"),
+    ]:
+        code, message = refusal(WIRE.pca.ImportCertificateAuthorityCertificate, CertificateAuthorityArn=arn,
+                                Certificate=outside.sign(csr, AUTHORITY, options), CertificateChain=outside.certificate)
+        assert code == "MalformedCertificateException" and expected in message, message
