@@ -11,14 +11,14 @@ use pki::Certificate;
 use prost::Message as _;
 use proto::Enumeration as _;
 use proto::acmpca::v1::{AuditReportResponseFormat as Format, RevocationReason};
-use replica::{Table, View};
+use replica::{AccountId, Table, View};
 use serde_json::{Map, Value};
 
 /// Stores audit reports. Replaces AWS's buckets.
 #[async_trait]
 pub trait Buckets: Send + Sync + 'static {
-    /// Whether there is a bucket of this name.
-    fn knows(&self, bucket: &str) -> bool;
+    /// Whether there is a bucket of this name that the account may write to.
+    fn knows(&self, bucket: &str, account: &AccountId) -> bool;
 
     /// Writes an object.
     ///
@@ -32,7 +32,7 @@ pub(crate) struct NoBuckets;
 
 #[async_trait]
 impl Buckets for NoBuckets {
-    fn knows(&self, _bucket: &str) -> bool {
+    fn knows(&self, _bucket: &str, _account: &AccountId) -> bool {
         false
     }
 

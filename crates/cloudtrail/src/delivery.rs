@@ -9,7 +9,7 @@ use crate::operations::get_event_selectors::matched;
 use crate::service::BucketKind;
 use crate::tables::state::{AddDigestKeyCommand, DeliverCommand};
 use crate::tables::{self, DeliveryRecord, Digest, DigestKeyRecord, FORMAT, LogFile, TrailRecord};
-use crate::{CloudTrail, advanced_selectors};
+use crate::{CloudTrail, advanced_selectors, settings};
 use crypto::{KeyPairSpec, Message, Sha, SignatureScheme, sha256};
 use futures::FutureExt as _;
 use replica::{AccountId, Applied, Command, Refusal, Region, RequestId, Timestamp, View, Writes, cluster, kind};
@@ -88,6 +88,13 @@ impl CloudTrail {
     ) -> Result<bool, String> {
         let trail = place.trail;
         let kind = self.buckets.kind(&trail.bucket).ok_or("there is no such bucket")?;
+        // The trail may be older than the configuration, or than the rules for prefixes.
+        if !self.buckets.admits(&trail.bucket, place.account) {
+            return Err("the bucket is limited to other accounts".to_owned());
+        }
+        if kind == BucketKind::Objects && settings::is_foreign(&trail.key_prefix, place.account) {
+            return Err("the key prefix is below the objects of another account".to_owned());
+        }
         let after = next.blocks.iter().filter_map(|(name, block)| Some((name.parse::<TrailName>().ok()?, *block)));
         let since = trail.periods.first().and_then(|period| i64::try_from(period.from).ok()).unwrap_or_default();
         let signed = self.trails.signed(place.account.to_string(), after.collect(), since, FILE_BYTES).await;

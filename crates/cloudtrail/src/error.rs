@@ -77,11 +77,18 @@ pub(crate) enum CloudTrailError {
         /// The name in the request.
         bucket: String,
     },
+    /// The operator has limited the bucket to other accounts.
+    #[error("Incorrect S3 bucket policy is detected for bucket: {bucket}")]
+    #[aws(State, "InsufficientS3BucketPolicyException")]
+    BucketOfOthers {
+        /// The name in the request.
+        bucket: String,
+    },
     /// The request names no bucket.
     #[error("Bucket name is blank!")]
     #[aws(Invalid, "InvalidS3BucketNameException")]
     BlankBucket,
-    /// The key prefix is too long, or would lead out of the bucket.
+    /// The key prefix is too long, would lead out of the bucket, or is below the objects of another account.
     #[error("The specified S3 prefix is not valid.")]
     #[aws(Invalid, "InvalidS3PrefixException")]
     InvalidPrefix,

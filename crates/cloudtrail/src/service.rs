@@ -4,7 +4,7 @@ use crate::tables::{self, TrailRecord};
 use crate::{CloudTrailError, trail_name};
 use async_trait::async_trait;
 use operation::{Call, Host, Permit, Resource, tag};
-use replica::{Arn, Command, View};
+use replica::{AccountId, Arn, Command, View};
 use std::collections::BTreeMap;
 use std::io;
 use std::sync::Arc;
@@ -46,6 +46,9 @@ pub enum BucketKind {
 pub trait Buckets: Send + Sync + 'static {
     /// The kind of data that a bucket accepts. `None` if there is no such bucket.
     fn kind(&self, bucket: &str) -> Option<BucketKind>;
+
+    /// Returns true if the operator allows the account to write to the bucket.
+    fn admits(&self, bucket: &str, account: &AccountId) -> bool;
 
     /// Writes an object with metadata.
     ///
@@ -134,12 +137,13 @@ impl CloudTrail {
         self.host.change(call, decide).await
     }
 
-    /// Refuses a bucket that the operator has not configured.
-    pub(crate) fn check_bucket(&self, bucket: &str) -> Result<(), CloudTrailError> {
+    /// Rejects a bucket that the operator has not configured for the account.
+    pub(crate) fn check_bucket(&self, bucket: &str, account: &AccountId) -> Result<(), CloudTrailError> {
         match self.buckets.kind(bucket) {
             _ if bucket.is_empty() => Err(CloudTrailError::BlankBucket),
             None => Err(CloudTrailError::NoBucket { bucket: bucket.to_owned() }),
-            Some(_) => Ok(()),
+            Some(_) if self.buckets.admits(bucket, account) => Ok(()),
+            Some(_) => Err(CloudTrailError::BucketOfOthers { bucket: bucket.to_owned() }),
         }
     }
 }

@@ -7,7 +7,7 @@ use crate::tables::state::AwsOnlySettings;
 use crate::{CloudTrailError, trail_name};
 use operation::Call;
 use proto::cloudtrail::v1::Trail;
-use replica::{Arn, View};
+use replica::{AccountId, Arn, View};
 
 /// The settings for features that only AWS has, in a request of CreateTrail or UpdateTrail.
 macro_rules! aws_only {
@@ -90,15 +90,25 @@ pub(crate) fn check_scope(is_organization: Option<bool>) -> Result<(), CloudTrai
 
 /// Checks a key prefix. AWS keeps it without the slash at its end. Prefixes below `lockstep/` are refused: the cluster's backups are
 /// there, and a trail's folder could take the name of one of their files.
-pub(crate) fn parse_prefix(prefix: &str) -> Result<String, CloudTrailError> {
+pub(crate) fn parse_prefix(prefix: &str, account: &AccountId) -> Result<String, CloudTrailError> {
     let prefix = prefix.strip_suffix('/').unwrap_or(prefix);
     let is_valid =
         |part: &str| !["", ".", ".."].contains(&part) && !part.contains(|c: char| c.is_control() || c == '\\');
     let is_free = !prefix.starts_with("lockstep/") && prefix.chars().count() <= PREFIX_CHARS_MAX;
-    match prefix.is_empty() || (is_free && prefix.split('/').all(is_valid)) {
+    match prefix.is_empty() || (is_free && !is_foreign(prefix, account) && prefix.split('/').all(is_valid)) {
         true => Ok(prefix.to_owned()),
         false => Err(CloudTrailError::InvalidPrefix),
     }
+}
+
+/// Returns true for a prefix below the log files of another account, or below the audit reports of a certificate authority. Case is ignored,
+/// as some file systems ignore it.
+pub(crate) fn is_foreign(prefix: &str, account: &AccountId) -> bool {
+    let prefix = prefix.to_ascii_lowercase();
+    let parts = prefix.split('/');
+    let is_other = |part: &str| part.parse::<AccountId>().is_ok_and(|owner| owner != *account);
+    prefix.starts_with("audit-report/")
+        || parts.clone().zip(parts.skip(1)).any(|(parent, part)| parent == "awslogs" && is_other(part))
 }
 
 /// A trail of the caller's account in AWS's form.
@@ -139,6 +149,7 @@ mod tests {
 
     #[test]
     fn a_prefix_stays_in_its_bucket() {
+        let account = testkit::ACCOUNT.parse().expect("an account");
         for (prefix, expected) in [
             ("", Some("")),
             ("a", Some("a")),
@@ -146,10 +157,10 @@ mod tests {
             ("a b", Some("a b")),
             ("lockstep/", Some("lockstep")),
         ] {
-            assert_eq!(parse_prefix(prefix).ok().as_deref(), expected);
+            assert_eq!(parse_prefix(prefix, &account).ok().as_deref(), expected);
         }
         for prefix in ["/a", "a//b", "..", "a/../b", "a\n", "lockstep/us-east-1/index.json", &"x".repeat(201)] {
-            assert_eq!(parse_prefix(prefix), Err(CloudTrailError::InvalidPrefix), "{prefix}");
+            assert_eq!(parse_prefix(prefix, &account), Err(CloudTrailError::InvalidPrefix), "{prefix}");
         }
     }
 }

@@ -14,7 +14,9 @@ use crate::{EventBridge, bus, message, routing, target_input};
 use operation::Fault;
 use replica::delivery::{Batch, Failure, Outcome, RetryPolicy, Sent, add_undelivered};
 use replica::event_log::EventRecord;
-use replica::{AccountId, Applied, Command, Refusal, Region, Timestamp, View, Writes, cluster, due, kind};
+use replica::{
+    AccountId, Applied, Arn, Command, Partition, Refusal, Region, Timestamp, View, Writes, cluster, due, kind,
+};
 use std::cell::Cell;
 use std::collections::BTreeMap;
 use std::fmt::Write as _;
@@ -61,16 +63,16 @@ impl EventBridge {
     /// up their events.
     async fn send(&self, account: &AccountId, arn: &str, messages: Vec<Option<Message>>) -> Sent {
         let messages: Vec<Message> = messages.into_iter().map_while(|message| message).collect();
-        if messages.is_empty() {
+        let Some(first) = messages.first() else {
             let cause = format!("the filled template has more than {FILLED_BYTES_MAX} bytes");
             return Sent { delivered: 0, failure: Some(Failure { cause, is_refused: true }) };
-        }
+        };
         if is_copied(arn) {
             self.copies.add(account, messages.iter().map(|message| message.body.len()));
         }
         let mut sent = self.targets.send(arn, &messages).await;
         if let Some(failure) = &mut sent.failure {
-            failure.is_refused |= !self.targets.knows(arn) && self.host.is_dev();
+            failure.is_refused |= !self.targets.knows(arn, first.sender.account()) && self.host.is_dev();
         }
         sent
     }
@@ -106,7 +108,7 @@ fn next(view: &dyn View, command: &DeliverEventsCommand, copies: &Copies) -> Opt
         let forward = ForwardEventsCommand { account, rule_arn, role_arn, ..ForwardEventsCommand::default() };
         return Some(Next::Events(target.region, forward, batch));
     }
-    let room = Cell::new(FILLED_BYTES_MAX);
+    let (room, sender) = (Cell::new(FILLED_BYTES_MAX), sender(view, &key, settings));
     let batch = Batch::read(view, &key.account, &progress, |position, event, left| {
         let text = selected(position, &event, left)?;
         let origin = Origin { rule_arn: &rule_arn, rule: &key.rule, time: &message::time(event.logged_at()) };
@@ -114,9 +116,18 @@ fn next(view: &dyn View, command: &DeliverEventsCommand, copies: &Copies) -> Opt
         // After an event without room, later ones are not sent either.
         room.set(body.as_ref().map_or(0, |body| room.get().saturating_sub(body.len())));
         let id = message_id(&operation::event_id(&region, position, &event), &key);
-        Some((body.map(|body| Message { id, body }), text.len()))
+        Some((body.map(|body| Message { id, sender: sender.clone(), body }), text.len()))
     });
     Some(Next::Messages(settings.arn.clone(), batch))
+}
+
+/// Returns the sender of a target's messages. The ARN of a rule has the account of its bus, so it must not stand for a target that another
+/// account has put there.
+fn sender(view: &dyn View, key: &TargetKey, settings: &TargetSettings) -> Arn {
+    match settings.put_by.parse::<AccountId>() {
+        Ok(other) => other.root_arn(&Partition::of(&cluster::region(view))),
+        Err(_) => key.rule_arn(view),
+    }
 }
 
 /// Returns the id of an event for one target. Every attempt has the same id.

@@ -9,8 +9,8 @@ use replica::{Arn, View};
 /// The targets of rules.
 #[async_trait]
 pub trait Targets: Send + Sync {
-    /// Returns true if the ARN is a known target.
-    fn knows(&self, arn: &str) -> bool;
+    /// Returns true if the ARN is a known target that the account may use.
+    fn knows(&self, arn: &str, account: &str) -> bool;
 
     /// Returns the caller's permission to use a target directly, such as `SNS:Publish` for a topic. `None` if the target has no such
     /// permission.
@@ -28,6 +28,8 @@ pub trait Targets: Send + Sync {
 pub struct Message {
     /// The id. Every attempt to deliver the event to the target has the same one.
     pub id: String,
+    /// The rule, or the root of another account that has put the target on it. The account in this ARN has chosen the body.
+    pub sender: Arn,
     /// JSON.
     pub body: String,
 }

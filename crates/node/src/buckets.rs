@@ -5,21 +5,28 @@ mod s3;
 mod syslog;
 
 use crate::Config;
-use crate::config::{S3Bucket, SyslogBucket};
+use crate::config::{LocalBucket, S3Bucket, SyslogBucket, admits};
 use async_trait::async_trait;
 use cloudtrail::BucketKind;
 use folders::Folders;
+use replica::AccountId;
 
 /// The buckets of the configuration.
 pub(crate) struct ConfiguredBuckets {
     folders: Folders,
+    local: Vec<LocalBucket>,
     s3: Vec<S3Bucket>,
     syslog: Vec<SyslogBucket>,
 }
 
 impl ConfiguredBuckets {
     pub(crate) fn new(config: &Config) -> Self {
-        Self { folders: Folders::of(config), s3: config.s3_buckets.clone(), syslog: config.syslog_buckets.clone() }
+        Self {
+            folders: Folders::of(config),
+            local: config.local_buckets.clone(),
+            s3: config.s3_buckets.clone(),
+            syslog: config.syslog_buckets.clone(),
+        }
     }
 
     fn s3(&self, bucket: &str) -> Option<&S3Bucket> {
@@ -28,6 +35,24 @@ impl ConfiguredBuckets {
 
     fn syslog(&self, bucket: &str) -> Option<&SyslogBucket> {
         self.syslog.iter().find(|known| known.name == bucket)
+    }
+
+    fn local(&self, bucket: &str) -> Option<&LocalBucket> {
+        self.local.iter().find(|known| known.name == bucket)
+    }
+
+    /// Returns true if the account may write to the bucket. Names are unique among all kinds of entries.
+    fn serves(&self, bucket: &str, account: &AccountId) -> bool {
+        let accounts = self.local(bucket).map(|local| local.accounts.as_slice());
+        let accounts = accounts.or_else(|| self.s3(bucket)?.accounts.as_deref());
+        admits(accounts.or_else(|| self.syslog(bucket)?.accounts.as_deref()), account.as_str())
+    }
+
+    /// Returns the directories that are buckets without an entry in the configuration.
+    pub(crate) fn directories_for_every_account(&self) -> Vec<String> {
+        let has_entry =
+            |name: &str| self.local(name).is_some() || self.s3(name).is_some() || self.syslog(name).is_some();
+        self.folders.names().into_iter().filter(|name| !has_entry(name)).collect()
     }
 
     /// Checks that the folder of a bucket exists. A server is not asked.
@@ -74,6 +99,10 @@ impl cloudtrail::Buckets for ConfiguredBuckets {
         }
     }
 
+    fn admits(&self, bucket: &str, account: &AccountId) -> bool {
+        self.serves(bucket, account)
+    }
+
     async fn put(
         &self,
         bucket: &str,
@@ -91,8 +120,9 @@ impl cloudtrail::Buckets for ConfiguredBuckets {
 
 #[async_trait]
 impl acmpca::Buckets for ConfiguredBuckets {
-    fn knows(&self, bucket: &str) -> bool {
-        self.syslog(bucket).is_none() && (self.s3(bucket).is_some() || self.folders.has(bucket))
+    fn knows(&self, bucket: &str, account: &AccountId) -> bool {
+        let exists = self.syslog(bucket).is_none() && (self.s3(bucket).is_some() || self.folders.has(bucket));
+        exists && self.serves(bucket, account)
     }
 
     async fn put(&self, bucket: &str, key: &str, body: Vec<u8>) -> Result<(), String> {

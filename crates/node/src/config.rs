@@ -2,6 +2,7 @@
 //!
 //! Unknown fields are refused: a misspelt limit must not silently be the default.
 
+mod accounts;
 mod acme;
 mod backup;
 mod buckets;
@@ -19,9 +20,10 @@ mod seal;
 mod tests;
 mod value;
 
+pub(crate) use accounts::admits;
 pub use acme::Acme;
 pub use backup::Backup;
-pub use buckets::{S3Bucket, SyslogBucket};
+pub use buckets::{LocalBucket, S3Bucket, SyslogBucket};
 pub use event_command::EventCommand;
 pub use event_webhook::EventWebhook;
 pub use network::{Listen, Tls, TlsVersion};
@@ -117,6 +119,9 @@ pub struct Config {
     /// them. Without it, the cluster has its own and gives them to no other.
     #[serde(default, skip_serializing_if = "Option::is_none")]
     pub identities_from: Option<String>,
+    /// Limits directories in `buckets` to some accounts. A directory without an entry serves every account.
+    #[serde(default, skip_serializing_if = "Vec::is_empty")]
+    pub local_buckets: Vec<LocalBucket>,
     /// Buckets on servers with S3's API.
     #[serde(default, skip_serializing_if = "Vec::is_empty")]
     pub s3_buckets: Vec<S3Bucket>,
@@ -289,6 +294,7 @@ impl Config {
         self.validate_event_webhooks()?;
         self.validate_event_commands()?;
         self.notifications.iter().try_for_each(Notifications::validate)?;
+        self.validate_accounts()?;
         self.validate_acme()?;
         self.public_certificates.iter().try_for_each(|public| public.validate(&self.region))?;
         self.key_store_proxies.iter().try_for_each(|host| key_stores::validate_proxy(host))?;

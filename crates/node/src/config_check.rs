@@ -5,7 +5,7 @@ use crate::keys::{client_tls, seal::open_key_file};
 use crate::{Config, NodeError, SealConfig};
 
 /// Opens the certificate of the clients' port, its key, and the seal. Changes nothing. Returns a warning for each fault with which
-/// the node would start, but fail later.
+/// the node would start, but fail later, and for each webhook, function and bucket that serves every account.
 ///
 /// # Errors
 /// The error that would stop the node when it starts.
@@ -22,6 +22,17 @@ pub fn check(config: &Config) -> Result<Vec<String>, NodeError> {
         };
         read.map_or(Ok(()), |path| std::fs::File::open(path).map(drop).map_err(NodeError::file("cannot read", path)))?;
     }
-    let unusable = config.backup.as_ref().and_then(|backup| ConfiguredBuckets::new(config).check(&backup.bucket).err());
-    Ok(expired.into_iter().chain(unusable.map(|cause| format!("the bucket for backups: {cause}"))).collect())
+    let buckets = ConfiguredBuckets::new(config);
+    let unusable = config.backup.as_ref().and_then(|backup| buckets.check(&backup.bucket).err());
+    let mut warnings = Vec::from_iter(expired);
+    warnings.extend(unusable.map(|cause| format!("the bucket for backups: {cause}")));
+    for entry in config.entries_for_every_account() {
+        warnings.push(format!("warning: {entry} serves every account: limit it with `accounts`"));
+    }
+    for name in buckets.directories_for_every_account() {
+        warnings.push(format!(
+            "warning: the directory {name:?} in `buckets` serves every account: limit it with `accounts` in [[local_buckets]]"
+        ));
+    }
+    Ok(warnings)
 }

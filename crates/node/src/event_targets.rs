@@ -1,7 +1,7 @@
 //! Sends events to the targets of rules: webhooks, functions that answer Lambda's Invoke, commands on the node, and topics of SNS.
 
 use crate::Config;
-use crate::config::{EventCommand, EventWebhook};
+use crate::config::{EventCommand, EventWebhook, admits};
 use crate::rotation_functions::{self, ConfiguredFunctions};
 use crate::sending::{accepted, failure, in_order};
 use access::Denied;
@@ -41,31 +41,32 @@ impl ConfiguredTargets {
         Self { host, webhooks, commands, functions, topics }
     }
 
-    /// Returns the target of an ARN, in any Region. Only a command belongs to one account.
-    fn find(&self, text: &str) -> Option<Target<'_>> {
+    /// Returns the target of an ARN, in any Region, if the configuration offers it to the account `sender`.
+    fn find(&self, text: &str, sender: &str) -> Option<Target<'_>> {
         let arn: Arn = text.parse().ok()?;
         match arn.service() {
             "events" => {
                 let name = arn.resource().strip_prefix("api-destination/")?;
-                self.webhooks.iter().find(|webhook| webhook.name == name).map(Target::Webhook)
+                let webhook = self.webhooks.iter().find(|webhook| webhook.name == name)?;
+                admits(webhook.accounts.as_deref(), sender).then_some(Target::Webhook(webhook))
             }
             "ssm" => {
-                let name = arn.resource().strip_prefix("document/")?;
+                let name = arn.resource().strip_prefix("document/").filter(|_| arn.account() == sender)?;
                 let is_it = |command: &&EventCommand| command.name == name && command.account == arn.account();
                 self.commands.iter().find(is_it).map(Target::Command)
             }
-            "lambda" => self.functions.url(text).map(Target::Function),
+            "lambda" => self.functions.url(text, sender).map(Target::Function),
             "sns" => arn.account().parse().ok().map(Target::Topic),
             _ => None,
         }
     }
 
     async fn send_one(&self, arn: &str, message: &Message) -> Result<(), Failure> {
-        match self.find(arn) {
+        match self.find(arn, message.sender.account()) {
             Some(Target::Webhook(webhook)) => {
                 let EventWebhook { url, key, ca, .. } = webhook;
                 let webhook = Webhook { url, key, ca: ca.as_deref() };
-                let answer = webhook.post(&message.id, message.body.clone()).await;
+                let answer = webhook.post(&message.id, message.sender.as_str(), message.body.clone()).await;
                 accepted(answer.map_err(|cause| failure(cause, false))?.status())
             }
             Some(Target::Command(command)) => {
@@ -96,12 +97,12 @@ impl ConfiguredTargets {
 
 #[async_trait]
 impl Targets for ConfiguredTargets {
-    fn knows(&self, arn: &str) -> bool {
-        self.find(arn).is_some()
+    fn knows(&self, arn: &str, account: &str) -> bool {
+        self.find(arn, account).is_some()
     }
 
     fn permit(&self, view: &dyn View, call: &Call, arn: &Arn) -> Result<Option<Permit>, Denied> {
-        match self.find(arn.as_str()) {
+        match self.find(arn.as_str(), call.caller.account.as_str()) {
             Some(Target::Function(_)) => {
                 self.host.permit(view, call, "lambda:InvokeFunction", Resource::untagged(arn), &|_| None).map(Some)
             }
@@ -122,6 +123,7 @@ async fn run(command: &EventCommand, message: &Message) -> std::io::Result<()> {
         .args(&command.arguments)
         .env_clear()
         .env("LOCKSTEP_EVENT_ID", &message.id)
+        .env("LOCKSTEP_EVENT_SENDER", message.sender.as_str())
         .stdin(Stdio::piped())
         .stdout(Stdio::null())
         .stderr(Stdio::null())
@@ -149,10 +151,11 @@ mod tests {
             program: "/bin/sh".into(),
             arguments: vec!["-c".to_owned(), script.to_owned()],
         };
-        let message = Message { id: "i".to_owned(), body: "{}".to_owned() };
-        let script = format!("{{ /bin/cat; echo $LOCKSTEP_EVENT_ID; }} > {}", file.display());
+        let sender = "arn:aws:events:us-east-1:111122223333:rule/r";
+        let message = Message { id: "i".to_owned(), sender: sender.parse().expect("an ARN"), body: "{}".to_owned() };
+        let script = format!("{{ /bin/cat; echo $LOCKSTEP_EVENT_ID $LOCKSTEP_EVENT_SENDER; }} > {}", file.display());
         run(&command(&script), &message).await.expect("it accepts the event");
-        assert_eq!(std::fs::read_to_string(file).expect("written"), "{}i\n");
+        assert_eq!(std::fs::read_to_string(file).expect("written"), format!("{{}}i {sender}\n"));
         assert_eq!(run(&command("exit 3"), &message).await.expect_err("refused").to_string(), "exit status: 3");
     }
 }

@@ -2,7 +2,7 @@
 //!
 //! <https://docs.aws.amazon.com/lambda/latest/api/API_Invoke.html>
 
-use crate::config::RotationFunction;
+use crate::config::{RotationFunction, admits};
 use crate::{Config, limits};
 use async_trait::async_trait;
 use http::{Request, header};
@@ -53,6 +53,15 @@ enum Inside<'a> {
     Webhook(&'a WebhookRotator),
 }
 
+impl Inside<'_> {
+    fn accounts(&self) -> Option<&[String]> {
+        match self {
+            Self::Database(rotator) => rotator.accounts.as_deref(),
+            Self::Webhook(rotator) => rotator.accounts.as_deref(),
+        }
+    }
+}
+
 impl ConfiguredFunctions {
     pub(crate) fn new(config: &Config) -> Self {
         Self {
@@ -63,10 +72,11 @@ impl ConfiguredFunctions {
         }
     }
 
-    /// The URL of a function that runs elsewhere.
-    pub(crate) fn url(&self, arn: &str) -> Option<&str> {
+    /// The URL of a function that runs elsewhere, if its entry serves the account.
+    pub(crate) fn url(&self, arn: &str, account: &str) -> Option<&str> {
         let find = |name: &str| self.elsewhere.iter().find(|function| function.arn == name);
-        find(arn).or_else(|| find("*")).map(|function| function.url.as_str())
+        let function = find(arn).or_else(|| find("*"))?;
+        admits(function.accounts.as_deref(), account).then_some(function.url.as_str())
     }
 
     /// The function inside of the node that an ARN names, in any Region and account.
@@ -84,7 +94,10 @@ impl Functions for ConfiguredFunctions {
     /// Functions inside of the node have those of a role in the secret's account.
     fn knows(&self, arn: &str, account: &AccountId) -> bool {
         let is_own = || arn.parse().is_ok_and(|arn: Arn| arn.account() == account.as_str());
-        self.inside(arn).is_some() || (is_own() && self.url(arn).is_some())
+        match self.inside(arn) {
+            Some(rotator) => admits(rotator.accounts(), account.as_str()),
+            None => is_own() && self.url(arn, account.as_str()).is_some(),
+        }
     }
 
     fn role(&self, arn: &str) -> Option<String> {
@@ -95,13 +108,14 @@ impl Functions for ConfiguredFunctions {
     }
 
     async fn invoke(&self, arn: &str, event: Vec<u8>, secret: &dyn RotatedSecret) -> Result<(), String> {
-        let _place = self.running.enter(&account_of(&event)).await;
+        let account = account_of(&event);
+        let _place = self.running.enter(&account).await;
         match self.inside(arn) {
             Some(Inside::Database(rotator)) => return rotator.run(&event, secret).await,
             Some(Inside::Webhook(rotator)) => return rotator.run(&event, secret).await,
             None => {}
         }
-        let url = self.url(arn).ok_or("the configuration does not have this function")?;
+        let url = self.url(arn, &account).ok_or("the configuration does not have this function")?;
         let answer = tokio::time::timeout(limits::ROTATION_FUNCTION_TIMEOUT, post(url, event)).await;
         answer.map_err(|_| "it did not answer in time".to_owned())?.map_err(|cause| cause.to_string())
     }
@@ -144,8 +158,10 @@ mod tests {
 
     #[test]
     fn a_function_elsewhere_is_for_its_own_account() {
-        let function = |arn: &str| RotationFunction { arn: arn.to_owned(), url: "http://localhost".to_owned() };
-        let inside = DatabaseRotator { function: "inside".to_owned(), role: None, hosts: Vec::new(), ca: None };
+        let function =
+            |arn: &str| RotationFunction { arn: arn.to_owned(), url: "http://localhost".to_owned(), accounts: None };
+        let inside =
+            DatabaseRotator { function: "inside".to_owned(), role: None, hosts: Vec::new(), ca: None, accounts: None };
         let own = "arn:aws:lambda:us-east-1:111122223333:function:rotate";
         for configured in [own, "*"] {
             let (elsewhere, databases) = (vec![function(configured)], vec![inside.clone()]);

@@ -2,7 +2,7 @@
 //! confirm or end a subscription.
 
 use crate::Config;
-use crate::config::Notifications;
+use crate::config::{Notifications, admits};
 use crate::domain_approval_page::{html, resource};
 use crate::rotation_functions::{self, ConfiguredFunctions};
 use crate::sending::{accepted, failure, in_order};
@@ -26,10 +26,11 @@ pub(crate) struct ConfiguredEndpoints {
 
 #[async_trait]
 impl Endpoints for ConfiguredEndpoints {
-    fn check(&self, protocol: &str, endpoint: &str) -> Result<(), String> {
+    fn check(&self, account: &str, protocol: &str, endpoint: &str) -> Result<(), String> {
         let (is_allowed, reason) = match protocol {
+            "lambda" => (self.functions.url(endpoint, account).is_some(), "does not have this function"),
+            _ if !admits(self.notifications.accounts.as_deref(), account) => (false, "does not allow this account"),
             "email" | "email-json" => (self.notifications.mail.is_some(), "has no mail server"),
-            "lambda" => (self.functions.url(endpoint).is_some(), "does not have this function"),
             _ => {
                 let url: Option<Uri> = endpoint.parse().ok();
                 let host = url.as_ref().and_then(Uri::host);
@@ -39,8 +40,12 @@ impl Endpoints for ConfiguredEndpoints {
         if is_allowed { Ok(()) } else { Err(format!("The configuration of the cluster {reason}")) }
     }
 
-    async fn send(&self, messages: &mut (dyn Iterator<Item = Result<Outgoing, Failure>> + Send)) -> Sent {
-        in_order(messages, |message| self.send_one(message)).await
+    async fn send(
+        &self,
+        account: &str,
+        messages: &mut (dyn Iterator<Item = Result<Outgoing, Failure>> + Send),
+    ) -> Sent {
+        in_order(messages, |message| self.send_one(account, message)).await
     }
 }
 
@@ -49,9 +54,10 @@ impl ConfiguredEndpoints {
         Self { notifications: config.notifications.clone().unwrap_or_default(), functions }
     }
 
-    async fn send_one(&self, message: Result<Outgoing, Failure>) -> Result<(), Failure> {
+    async fn send_one(&self, account: &str, message: Result<Outgoing, Failure>) -> Result<(), Failure> {
         // The configuration may have changed since the subscription.
-        let check = |protocol, endpoint: &str| self.check(protocol, endpoint).map_err(|cause| failure(cause, false));
+        let check =
+            |protocol, endpoint: &str| self.check(account, protocol, endpoint).map_err(|cause| failure(cause, false));
         match message? {
             Outgoing::Request { url, headers, body } => {
                 check("https", &url)?;
@@ -65,7 +71,7 @@ impl ConfiguredEndpoints {
             }
             Outgoing::Invocation { function, event } => {
                 check("lambda", &function)?;
-                let url = self.functions.url(&function).expect("there is such a function");
+                let url = self.functions.url(&function, account).expect("there is such a function");
                 let answer = rotation_functions::post(url, event.into_bytes()).await;
                 answer.map_err(|cause| failure(cause.to_string(), false))
             }

@@ -31,6 +31,9 @@ pub struct DatabaseRotator {
     /// Certificate authorities for the databases, as a PEM file. The system's if there is none.
     #[serde(default, skip_serializing_if = "Option::is_none")]
     pub ca: Option<PathBuf>,
+    /// The accounts whose secrets it rotates. Every account if there is no list.
+    #[serde(default, skip_serializing_if = "Option::is_none")]
+    pub accounts: Option<Vec<String>>,
 }
 
 impl DatabaseRotator {
@@ -79,7 +82,7 @@ mod tests {
     #[test]
     fn only_allowed_hosts_are_connected_to() {
         let hosts = ["db.example.com", "*.internal"].map(str::to_owned).to_vec();
-        let rotator = DatabaseRotator { function: "rotate".to_owned(), role: None, hosts, ca: None };
+        let rotator = DatabaseRotator { function: "rotate".to_owned(), role: None, hosts, ca: None, accounts: None };
         for (host, allowed) in [
             ("db.example.com", true),
             ("a.internal", true),

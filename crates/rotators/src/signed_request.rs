@@ -7,8 +7,12 @@ use crypto::{Secret, hmac_sha256};
 use http::uri::Scheme;
 use http::{Request, Response, header};
 use http_client::{authorities, trusting};
+use percent_encoding::{AsciiSet, CONTROLS, utf8_percent_encode};
 use std::path::Path;
 use std::time::SystemTime;
+
+/// Characters that are percent-encoded in a `webhook-id`. A dot ends the id in the signed string, and `@` starts the sender.
+const RESERVED: &AsciiSet = &CONTROLS.add(b' ').add(b'%').add(b'.').add(b'@');
 
 /// A service that receives signed requests.
 #[derive(Debug, Clone, Copy)]
@@ -22,11 +26,12 @@ pub struct Webhook<'a> {
 }
 
 impl Webhook<'_> {
-    /// Sends a JSON document. A repeated request has the same id.
+    /// Sends a JSON document for the resource with the ARN `sender`. A retry has the same id.
     ///
     /// # Errors
     /// Why there is no answer, for the operator.
-    pub async fn post(&self, id: &str, body: String) -> Result<Response<Vec<u8>>, String> {
+    pub async fn post(&self, id: &str, sender: &str, body: String) -> Result<Response<Vec<u8>>, String> {
+        let id = &webhook_id(id, sender);
         let timestamp = SystemTime::UNIX_EPOCH.elapsed().map_or(0, |elapsed| elapsed.as_secs());
         let request = Request::post(self.url)
             .header(header::CONTENT_TYPE, "application/json")
@@ -61,6 +66,11 @@ pub async fn send(request: Request<Vec<u8>>, ca: Option<&Path>) -> Result<Respon
     answer.map_err(|cause| format!("{host}: {cause}"))
 }
 
+/// Returns `ID@SENDER`. Callers can choose the whole body, so the id is the only signed part that can name the sender.
+fn webhook_id(id: &str, sender: &str) -> String {
+    format!("{}@{}", utf8_percent_encode(id, RESERVED), utf8_percent_encode(sender, RESERVED))
+}
+
 fn sign(key: &Secret, id: &str, timestamp: u64, body: &str) -> String {
     format!("v1,{}", BASE64.encode(hmac_sha256(key.expose_secret(), format!("{id}.{timestamp}.{body}").as_bytes())))
 }
@@ -74,6 +84,12 @@ mod tests {
         let request = Request::post("http://ann:hunter2@127.0.0.1:1/hunter2?token=hunter2").body(Vec::new());
         let cause = send(request.expect("a request"), None).await.expect_err("nobody listens");
         assert!(cause.starts_with("127.0.0.1: ") && !cause.contains("hunter2"), "{cause}");
+    }
+
+    #[test]
+    fn an_id_cannot_name_another_sender() {
+        let id = webhook_id("a@arn:aws:iam::1:root.1\n%", "arn:aws:events:us-east-1:2:rule/b.c");
+        assert_eq!(id, "a%40arn:aws:iam::1:root%2E1%0A%25@arn:aws:events:us-east-1:2:rule/b%2Ec");
     }
 
     /// The example of the specification.

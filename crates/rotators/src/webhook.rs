@@ -26,6 +26,9 @@ pub struct WebhookRotator {
     /// Certificate authorities for the service, as a PEM file. The system's if there is none.
     #[serde(default, skip_serializing_if = "Option::is_none")]
     pub ca: Option<PathBuf>,
+    /// The accounts whose secrets it rotates. Every account if there is no list.
+    #[serde(default, skip_serializing_if = "Option::is_none")]
+    pub accounts: Option<Vec<String>>,
 }
 
 impl WebhookRotator {
@@ -67,12 +70,12 @@ impl WebhookRotator {
         event["CurrentValue"] = json!(text(&secret.current().await?));
         event["PreviousValue"] = json!(secret.previous().await?.as_ref().map(text));
         event["NewValue"] = json!(pending.map(text));
-        self.post(&id, event.to_string()).await
+        self.post(&id, event["SecretId"].as_str().unwrap_or_default(), event.to_string()).await
     }
 
-    async fn post(&self, id: &str, body: String) -> Result<Secret, String> {
+    async fn post(&self, id: &str, secret_arn: &str, body: String) -> Result<Secret, String> {
         let webhook = Webhook { url: &self.url, key: &self.key, ca: self.ca.as_deref() };
-        let answer = webhook.post(id, body).await?;
+        let answer = webhook.post(id, secret_arn, body).await?;
         // The body may contain a secret.
         let status = answer.status();
         if status.is_success() {

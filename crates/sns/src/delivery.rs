@@ -61,10 +61,10 @@ impl Sns {
         record: &SubscriptionRecord,
         messages: &mut (dyn Iterator<Item = Result<Outgoing, Failure>> + Send),
     ) -> Sent {
-        let mut sent = self.endpoints.send(messages).await;
+        let mut sent = self.endpoints.send(&record.owner, messages).await;
         if let Some(failure) = &mut sent.failure {
             failure.is_refused |=
-                self.endpoints.check(&record.protocol, &record.endpoint).is_err() && self.host.is_dev();
+                self.endpoints.check(&record.owner, &record.protocol, &record.endpoint).is_err() && self.host.is_dev();
         }
         sent
     }

@@ -6,15 +6,16 @@ use replica::delivery::{Failure, Sent};
 /// The endpoints of subscriptions.
 #[async_trait]
 pub trait Endpoints: Send + Sync {
-    /// Checks that the operator allows an endpoint: an address for the protocols `email` and `email-json`, the ARN of a function for
+    /// Checks that the operator allows an account to subscribe an endpoint: an address for the protocols `email` and `email-json`, the ARN of a function for
     /// `lambda`, or else a URL.
     ///
     /// # Errors
     /// The reason, for the caller.
-    fn check(&self, protocol: &str, endpoint: &str) -> Result<(), String>;
+    fn check(&self, account: &str, protocol: &str, endpoint: &str) -> Result<(), String>;
 
-    /// Sends messages in sequence. Stops at the first failure, or after some seconds. A message may fail before it is sent.
-    async fn send(&self, messages: &mut (dyn Iterator<Item = Result<Outgoing, Failure>> + Send)) -> Sent;
+    /// Sends the messages of an account's subscription in sequence. Stops at the first failure, or after some seconds. A message may fail before it is sent.
+    async fn send(&self, account: &str, messages: &mut (dyn Iterator<Item = Result<Outgoing, Failure>> + Send))
+    -> Sent;
 }
 
 /// A message for one endpoint.

@@ -37,7 +37,7 @@ pub(crate) async fn run(
             return Err(PcaError::InvalidState("is not in a valid state for creating an audit report.".to_owned()));
         }
         check_pause(&authority.record, now)?;
-        if !pca.buckets.knows(&bucket) {
+        if !pca.buckets.knows(&bucket, &call.caller.account) {
             return Err(PcaError::NotFound(format!("S3 bucket {bucket}.")));
         }
         let report = audit_report::write(&*view, &authority, format);

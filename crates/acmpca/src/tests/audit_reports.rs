@@ -8,6 +8,7 @@ use futures::executor::block_on;
 use futures::future::join;
 use operation::Call;
 use proto::acmpca::v1::{AuditReportResponseFormat as Format, CreateCertificateAuthorityAuditReportRequest};
+use replica::AccountId;
 use std::future::poll_fn;
 use std::sync::Arc;
 use std::sync::atomic::{AtomicUsize, Ordering};
@@ -19,7 +20,7 @@ struct SlowBucket(AtomicUsize);
 
 #[async_trait]
 impl Buckets for SlowBucket {
-    fn knows(&self, _bucket: &str) -> bool {
+    fn knows(&self, _bucket: &str, _account: &AccountId) -> bool {
         true
     }
 

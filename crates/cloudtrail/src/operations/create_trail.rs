@@ -24,7 +24,7 @@ pub(crate) async fn run(
         format: FORMAT,
         name,
         bucket: request.s3_bucket_name.clone().unwrap_or_default(),
-        key_prefix: parse_prefix(request.s3_key_prefix.as_deref().unwrap_or_default())?,
+        key_prefix: parse_prefix(request.s3_key_prefix.as_deref().unwrap_or_default(), &call.caller.account)?,
         has_global_events: request.include_global_service_events.unwrap_or(true),
         is_multi_region: request.is_multi_region_trail.unwrap_or_default(),
         is_validated: request.enable_log_file_validation.unwrap_or_default(),
@@ -37,7 +37,7 @@ pub(crate) async fn run(
     let decide = |view: &dyn View| {
         let (actions, resource) = (["cloudtrail:CreateTrail", "cloudtrail:AddTags"], Resource::untagged(&arn));
         let permit = cloudtrail.host.permit_new(view, &call, actions, resource, &trail.tags, &|_| None)?;
-        cloudtrail.check_bucket(&trail.bucket)?;
+        cloudtrail.check_bucket(&trail.bucket, &call.caller.account)?;
         let aws_only = trail.aws_only.clone().map(|settings| settings.with_key_arn(view, &call));
         let trail = Some(TrailRecord { aws_only, ..trail.clone() });
         Ok((permit, CreateTrailCommand { account: call.caller.account.to_string(), trail }))

@@ -22,10 +22,11 @@ pub(crate) async fn run(
     let arn = trail_name::named(&call, request.name.as_deref())?;
     let aws_only = aws_only!(request).accepted(cloudtrail.host.is_dev())?;
     check_scope(request.is_organization_trail)?;
-    let key_prefix = request.s3_key_prefix.as_deref().map(parse_prefix).transpose()?;
+    let key_prefix =
+        request.s3_key_prefix.as_deref().map(|prefix| parse_prefix(prefix, &call.caller.account)).transpose()?;
     let decide = |view: &dyn View| {
         let (trail, permit) = cloudtrail.find(view, &call, "cloudtrail:UpdateTrail", &arn)?;
-        request.s3_bucket_name.iter().try_for_each(|bucket| cloudtrail.check_bucket(bucket))?;
+        request.s3_bucket_name.iter().try_for_each(|bucket| cloudtrail.check_bucket(bucket, &call.caller.account))?;
         let command = UpdateTrailCommand {
             account: call.caller.account.to_string(),
             name: trail.name,

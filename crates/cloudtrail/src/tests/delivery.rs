@@ -3,7 +3,7 @@
 use super::kit::{Object, TestCloudTrail};
 use crate::digest::signed_text;
 use crate::limits::{DELIVERY_MILLIS, DIGEST_MILLIS, SETTLE_MILLIS};
-use crate::tables::Digest;
+use crate::tables::{self, Digest, TrailRecord};
 use crate::tests::kit::TestBuckets;
 use crypto::{KeyPairSpec, Message, Sha, SignatureScheme, sha256};
 use flate2::read::GzDecoder;
@@ -165,4 +165,29 @@ fn syslog_gets_single_records() {
     assert_eq!(test.deliver(), []);
     let sent = test.buckets.sent.lock().unwrap().clone();
     assert!(sent.len() == 1 && sent[0].contains("\"eventID\":\"1\""), "{sent:?}");
+}
+
+#[test]
+fn an_existing_trail_waits_while_its_bucket_or_prefix_is_of_another_account() {
+    let test = started(json!({}));
+    test.record("1", &at(1, 0), ACCOUNT);
+    test.seal();
+    let attempt = || {
+        test.pass_millis(DELIVERY_MILLIS);
+        let causes: String = test.deliver().into_iter().map(|failed| failed.cause).collect();
+        (causes, delivered(&test.buckets))
+    };
+    test.buckets.is_closed.store(true, Ordering::Relaxed);
+    assert_eq!(attempt(), ("the bucket is limited to other accounts".to_owned(), String::new()));
+    test.buckets.is_closed.store(false, Ordering::Relaxed);
+
+    // Version 0.1.0 has stored such prefixes.
+    let account = ACCOUNT.parse().expect("an account");
+    let trail = tables::trail(&test.tables(), &account, "t-1").expect("a trail");
+    let trail = TrailRecord { key_prefix: format!("AWSLogs/{OTHER_ACCOUNT}"), ..trail };
+    test.commit(|writes| writes.put_message(tables::trail_row(&account, "t-1"), &trail));
+    assert_eq!(attempt(), ("the key prefix is below the objects of another account".to_owned(), String::new()));
+
+    test.run_json("UpdateTrail", json!({"Name": "t-1", "S3KeyPrefix": "own"})).expect("updated");
+    assert_eq!(attempt(), (String::new(), "1".to_owned()));
 }

@@ -5,6 +5,7 @@ use async_trait::async_trait;
 use futures::executor::block_on;
 use kms::Kms;
 use operation::Service as _;
+use replica::AccountId;
 use serde_json::{Value, json};
 use std::collections::BTreeMap;
 use std::io;
@@ -48,6 +49,8 @@ pub(super) struct TestBuckets {
     pub(super) objects: Mutex<BTreeMap<String, Object>>,
     pub(super) sent: Mutex<Vec<String>>,
     pub(super) is_down: AtomicBool,
+    /// The buckets admit no account.
+    pub(super) is_closed: AtomicBool,
     /// Objects of this account cause a panic.
     pub(super) defect_of: Mutex<Option<&'static str>>,
 }
@@ -66,6 +69,10 @@ impl Buckets for TestBuckets {
             "siem" => Some(BucketKind::Records),
             _ => None,
         }
+    }
+
+    fn admits(&self, _bucket: &str, _account: &AccountId) -> bool {
+        !self.is_closed.load(Ordering::Relaxed)
     }
 
     async fn put(

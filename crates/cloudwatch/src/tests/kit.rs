@@ -27,11 +27,15 @@ struct NoEndpoints;
 
 #[async_trait]
 impl Endpoints for NoEndpoints {
-    fn check(&self, _protocol: &str, _endpoint: &str) -> Result<(), String> {
+    fn check(&self, _account: &str, _protocol: &str, _endpoint: &str) -> Result<(), String> {
         Ok(())
     }
 
-    async fn send(&self, _messages: &mut (dyn Iterator<Item = Result<Outgoing, Failure>> + Send)) -> Sent {
+    async fn send(
+        &self,
+        _account: &str,
+        _messages: &mut (dyn Iterator<Item = Result<Outgoing, Failure>> + Send),
+    ) -> Sent {
         Sent::default()
     }
 }

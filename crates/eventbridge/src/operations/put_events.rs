@@ -13,6 +13,9 @@ use replica::{AccountId, Applied, Command, Refusal, Timestamp, View, Writes, kin
 use std::collections::BTreeMap;
 use std::sync::Arc;
 
+/// The sources of the events that only Lockstep has. Like those that start with `aws.`, they are not for callers.
+const RESERVED_SOURCES: [&str; 2] = ["lockstep.backup", "lockstep.kms"];
+
 /// Runs the operation.
 pub(crate) async fn run(
     events: Arc<EventBridge>,
@@ -113,7 +116,7 @@ fn checked(
         let text = "Parameter DetailType is not valid. Reason: DetailType is too long.";
         return Err(("InvalidArgument", text.to_owned()));
     }
-    if entry.source().starts_with("aws.") {
+    if entry.source().starts_with("aws.") || RESERVED_SOURCES.contains(&entry.source()) {
         return Err(("NotAuthorizedForSourceException", "Not authorized for the source.".to_owned()));
     }
     // The parser of event-pattern is stricter than serde_json.

@@ -92,7 +92,7 @@ impl EventBridge {
     }
 
     fn check_known(&self, call: &Call, arn: &Arn) -> Result<(), EventsError> {
-        if call.owns(arn) && self.targets.knows(arn.as_str()) {
+        if call.owns(arn) && self.targets.knows(arn.as_str(), call.caller.account.as_str()) {
             return Ok(());
         }
         Err(EventsError::invalid(format!(

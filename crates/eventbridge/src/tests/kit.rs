@@ -34,7 +34,7 @@ pub(crate) struct Webhook {
 
 #[async_trait]
 impl Targets for Webhook {
-    fn knows(&self, arn: &str) -> bool {
+    fn knows(&self, arn: &str, _account: &str) -> bool {
         [TARGET, FUNCTION].contains(&arn)
     }
 

@@ -22,8 +22,11 @@ pub fn add(layout: &Layout, asked: &[String]) -> Result<()> {
         let mut config = Config::load(&zone.config)?;
         for text in asked {
             let (name, url) = text.split_once('=').context("--event-webhook is given as NAME=URL")?;
+            let previous = config.event_webhooks.iter().find(|known| known.name == name);
+            let accounts = previous.and_then(|known| known.accounts.clone());
             config.event_webhooks.retain(|known| known.name != name);
-            let webhook = EventWebhook { name: name.to_owned(), url: url.to_owned(), key: key.clone(), ca: None };
+            let webhook =
+                EventWebhook { name: name.to_owned(), url: url.to_owned(), key: key.clone(), ca: None, accounts };
             config.event_webhooks.push(webhook);
         }
         let text = toml::to_string(&config)?;

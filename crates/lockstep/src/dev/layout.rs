@@ -290,13 +290,13 @@ fn traces(collector: Option<&String>) -> Option<Traces> {
 
 /// Returns one function for every ARN.
 fn rotation_functions(url: Option<&String>) -> Vec<RotationFunction> {
-    url.map(|url| RotationFunction { arn: "*".to_owned(), url: url.clone() }).into_iter().collect()
+    url.map(|url| RotationFunction { arn: "*".to_owned(), url: url.clone(), accounts: None }).into_iter().collect()
 }
 
 /// Returns the function `lockstep-databases`, for databases on this machine.
 fn database_rotator() -> DatabaseRotator {
     let hosts = LOCAL_HOSTS.map(str::to_owned).to_vec();
-    DatabaseRotator { function: "lockstep-databases".to_owned(), role: None, hosts, ca: None }
+    DatabaseRotator { function: "lockstep-databases".to_owned(), role: None, hosts, ca: None, accounts: None }
 }
 
 impl Zone {
@@ -357,6 +357,7 @@ impl Zone {
                 hosts: LOCAL_HOSTS.map(str::to_owned).to_vec(),
                 ..Notifications::default()
             }),
+            local_buckets: Vec::new(),
             s3_buckets: Vec::new(),
             syslog_buckets: Vec::new(),
             // The ports of Pebble, because a developer's web server has no privileges.

@@ -30,6 +30,15 @@ impl Folders {
         self.existing(bucket).is_ok()
     }
 
+    /// The names of the buckets that exist, sorted.
+    pub(super) fn names(&self) -> Vec<String> {
+        let entries = self.root.iter().filter_map(|root| std::fs::read_dir(root).ok()).flatten().flatten();
+        let mut names: Vec<String> = entries.filter_map(|entry| entry.file_name().into_string().ok()).collect();
+        names.retain(|name| self.has(name));
+        names.sort();
+        names
+    }
+
     /// The folder of an existing bucket. A missing one is not created: its disk may not be mounted.
     pub(super) fn existing(&self, bucket: &str) -> Result<PathBuf, String> {
         let folder = self.folder(bucket).ok_or("there is no such bucket")?;

@@ -135,6 +135,7 @@ mod tests {
             url: "http://127.0.0.1:9000/".to_owned(),
             region: "us-east-1".to_owned(),
             credentials,
+            accounts: None,
         };
         let now = UNIX_EPOCH + Duration::from_secs(1_440_938_160);
         let signed = request(&bucket, (Method::PUT, "a b/ü"), b"x".to_vec(), &[("signature", "ab".to_owned())], now)

@@ -1,9 +1,19 @@
-//! Buckets that are not folders.
+//! The entries for buckets: directories, servers with S3's API, and syslog servers.
 
 use super::Config;
 use super::value::{ConfigError, absolute, is_address, value};
 use serde::{Deserialize, Serialize};
 use std::path::PathBuf;
+
+/// A directory in `buckets` that only some accounts can use.
+#[derive(Debug, Clone, PartialEq, Eq, Serialize, Deserialize)]
+#[serde(deny_unknown_fields)]
+pub struct LocalBucket {
+    /// The name of the directory.
+    pub name: String,
+    /// The accounts that can write trails and audit reports to it.
+    pub accounts: Vec<String>,
+}
 
 /// A bucket on a server with S3's API.
 #[derive(Debug, Clone, PartialEq, Eq, Serialize, Deserialize)]
@@ -17,6 +27,9 @@ pub struct S3Bucket {
     pub region: String,
     /// A file with an access key, of the form of `~/.aws/credentials`.
     pub credentials: PathBuf,
+    /// The accounts that can write trails and audit reports to it. Every account if there is no list.
+    #[serde(default, skip_serializing_if = "Option::is_none")]
+    pub accounts: Option<Vec<String>>,
 }
 
 /// A syslog server in place of a bucket.
@@ -27,11 +40,15 @@ pub struct SyslogBucket {
     pub name: String,
     /// Host and TCP port.
     pub address: String,
+    /// The accounts whose trails can use it. Every account if there is no list.
+    #[serde(default, skip_serializing_if = "Option::is_none")]
+    pub accounts: Option<Vec<String>>,
 }
 
 impl Config {
     pub(super) fn validate_buckets(&self) -> Result<(), ConfigError> {
-        let names = self.s3_buckets.iter().map(|bucket| &bucket.name);
+        let local = self.local_buckets.iter().map(|bucket| &bucket.name);
+        let names = local.chain(self.s3_buckets.iter().map(|bucket| &bucket.name));
         let mut seen = Vec::new();
         for name in names.chain(self.syslog_buckets.iter().map(|bucket| &bucket.name)) {
             let is_valid = |b: u8| b.is_ascii_lowercase() || b.is_ascii_digit() || b == b'-' || b == b'.';

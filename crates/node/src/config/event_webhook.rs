@@ -18,12 +18,15 @@ pub struct EventWebhook {
     /// Authorities of the service's certificate, as a PEM file; the system's if there is none.
     #[serde(default, skip_serializing_if = "Option::is_none")]
     pub ca: Option<PathBuf>,
+    /// The accounts that can have it as a target. Every account if there is no list.
+    #[serde(default, skip_serializing_if = "Option::is_none")]
+    pub accounts: Option<Vec<String>>,
 }
 
 impl Config {
     pub(super) fn validate_event_webhooks(&self) -> Result<(), ConfigError> {
         let mut names = Vec::new();
-        for EventWebhook { name, url, key, ca } in &self.event_webhooks {
+        for EventWebhook { name, url, key, ca, .. } in &self.event_webhooks {
             let is_of_name = |b: u8| b.is_ascii_alphanumeric() || b"-_.".contains(&b);
             if name.is_empty() || !name.bytes().all(is_of_name) || names.contains(&name) {
                 return Err(value("event_webhooks.name", name, "a name that no other webhook has"));

@@ -19,6 +19,9 @@ pub struct Notifications {
     /// Sends e-mails. Without it, no e-mail address can be subscribed.
     #[serde(default, skip_serializing_if = "Option::is_none")]
     pub mail: Option<MailServer>,
+    /// The accounts that can subscribe web servers and e-mail addresses. Every account if there is no list.
+    #[serde(default, skip_serializing_if = "Option::is_none")]
+    pub accounts: Option<Vec<String>>,
 }
 
 impl Notifications {

@@ -13,6 +13,9 @@ pub struct RotationFunction {
     pub arn: String,
     /// An `http` URL that answers Lambda's Invoke, such as that of AWS's runtime interface emulator.
     pub url: String,
+    /// The accounts that can use it, each by ARNs of its own account. Every account if there is no list.
+    #[serde(default, skip_serializing_if = "Option::is_none")]
+    pub accounts: Option<Vec<String>>,
 }
 
 impl Config {
@@ -37,7 +40,7 @@ impl Config {
 }
 
 pub(super) fn validate_function(function: &RotationFunction) -> Result<(), ConfigError> {
-    let RotationFunction { arn, url } = function;
+    let RotationFunction { arn, url, .. } = function;
     if arn != "*" && !arn.starts_with("arn:") {
         return Err(value("rotation_functions.arn", arn, "the ARN of a function, or *"));
     }

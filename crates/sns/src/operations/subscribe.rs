@@ -37,10 +37,10 @@ pub(crate) async fn run(sns: Arc<Sns>, call: Call, request: SubscribeRequest) ->
     attributes::check(&settings, &protocol)?;
     if !is_dev {
         let invalid = |reason| SnsError::invalid(format!("Endpoint Reason: {reason}"));
-        sns.endpoints.check(&protocol, &endpoint).map_err(invalid)?;
+        sns.endpoints.check(call.caller.account.as_str(), &protocol, &endpoint).map_err(invalid)?;
     }
     // A development cluster accepts functions that only AWS has. It never calls them, so the caller needs no permission for them.
-    let function = function.filter(|_| sns.endpoints.check(&protocol, &endpoint).is_ok());
+    let function = function.filter(|_| sns.endpoints.check(call.caller.account.as_str(), &protocol, &endpoint).is_ok());
     let principal = match &call.caller.kind {
         CallerKind::Role { role } => role,
         _ => &call.caller.arn,

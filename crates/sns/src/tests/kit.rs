@@ -27,11 +27,15 @@ pub(crate) struct Receivers {
 
 #[async_trait]
 impl Endpoints for Receivers {
-    fn check(&self, _protocol: &str, endpoint: &str) -> Result<(), String> {
+    fn check(&self, _account: &str, _protocol: &str, endpoint: &str) -> Result<(), String> {
         if endpoint.contains("internal") { Err("no".to_owned()) } else { Ok(()) }
     }
 
-    async fn send(&self, messages: &mut (dyn Iterator<Item = Result<Outgoing, Failure>> + Send)) -> Sent {
+    async fn send(
+        &self,
+        _account: &str,
+        messages: &mut (dyn Iterator<Item = Result<Outgoing, Failure>> + Send),
+    ) -> Sent {
         let failure = self.failure.lock().unwrap_or_else(PoisonError::into_inner).clone();
         let mut sent = Sent::default();
         for message in messages {
