@@ -2,61 +2,15 @@
 //!
 //! The tests call every operation that the server offers. For each member that names a resource, they try every form of
 //! the name. Operations and members come from AWS's model, so a new operation needs no line here. A member without a
-//! kind in `members.rs` fails the test.
+//! kind in `requests/members.rs` fails the test.
 
-mod account;
-mod members;
+mod forms;
 
-use account::Account;
-use anyhow::{Context, Result, anyhow, bail, ensure};
-use members::{Form, Kind};
-use proto::ServiceInfo;
-use serde_json::{Map, Value, json};
+use crate::requests::{Account, Kind, Operation};
+use anyhow::{Context, Result, anyhow, ensure};
+use forms::Form;
+use serde_json::{Value, json};
 use tests::Refusal;
-
-/// An implemented operation.
-struct Operation {
-    service: &'static ServiceInfo,
-    name: &'static str,
-    /// The names of its members, and the kind of resource that each names.
-    members: Vec<(String, Kind)>,
-}
-
-impl Operation {
-    fn of(service: &'static ServiceInfo, name: &'static str) -> Result<Self> {
-        let classified = |(member, might_name): (String, bool)| match members::kind(service.name, &member) {
-            Some(kind) => Ok((member, kind)),
-            None if !might_name => Ok((member, Kind::Plain)),
-            None => bail!("members.rs does not classify {member} of {name}"),
-        };
-        let members = members::members(service, name).into_iter().map(classified).collect::<Result<_>>()?;
-        Ok(Self { service, name, members })
-    }
-
-    /// Returns a valid request for resources of `own`. `foreign` replaces one member.
-    fn body(&self, own: &Account, foreign: Option<(&str, &Value)>) -> Value {
-        let mut body = Map::new();
-        let is_foreign_ciphertext = self
-            .members
-            .iter()
-            .any(|(name, kind)| *kind == Kind::Ciphertext && foreign.is_some_and(|(f, _)| f == name));
-        for (name, kind) in &self.members {
-            let value = match (foreign, kind) {
-                (Some((member, value)), _) if member == name => Some(value.clone()),
-                (_, Kind::Plain) => members::filler(self.name, name, own),
-                // A ciphertext contains its key. A request with another key id would be refused for that reason.
-                (_, Kind::Key) if is_foreign_ciphertext && name != "DestinationKeyId" => None,
-                (_, kind) => Some(members::own(self.name, *kind, own)),
-            };
-            body.extend(value.map(|value| (name.clone(), value)));
-        }
-        Value::Object(body)
-    }
-
-    async fn call(&self, caller: &Account, body: &Value) -> Result<Result<Value, Refusal>> {
-        caller.call(self.service.name, self.name, body).await
-    }
-}
 
 /// Returns the operations on resources that the server offers. IAM and STS use AWS Query and name identities. Their own
 /// scenarios call them between accounts.
@@ -82,7 +36,7 @@ async fn try_form(operation: &Operation, member: &str, form: &Form, owner: &Acco
     match &answer {
         Ok(_) => ensure!(form.may_succeed || lists_as_missing(&answer), "{what} succeeds: {told}"),
         Err(Refusal { code, .. }) => {
-            let is_awss = form.codes.contains(&code.as_str()) || members::is_of_operation(operation.name, code);
+            let is_awss = form.codes.contains(&code.as_str()) || forms::is_of_operation(operation.name, code);
             ensure!(is_awss, "{what}: {told}, not {:?}", form.codes);
         }
     }
@@ -131,7 +85,7 @@ async fn no_operation_reaches_a_resource_of_another_account() -> Result<()> {
     for operation in built(&other).await? {
         other.is_kms = operation.service.name == "kms";
         for (member, kind) in &operation.members {
-            for form in members::forms(operation.service.name, *kind, &owner) {
+            for form in forms::forms(operation.service.name, *kind, &owner) {
                 tried += 1;
                 let outcome = try_form(&operation, member, &form, &owner, &other).await;
                 failures.extend(outcome.err().map(|cause| format!("{cause:#}")));

@@ -2,6 +2,7 @@
 //! that followers are tested like the leader.
 
 mod cross_account;
+mod requests;
 mod wycheproof;
 
 use anyhow::{Context, Result};

@@ -256,7 +256,7 @@ class Random:
 
 def pem(name):
     """Returns a file that the tests between accounts also import."""
-    folder = pathlib.Path(__file__).parents[1] / "conformance/cross_account/certificate"
+    folder = pathlib.Path(__file__).parents[1] / "conformance/requests/certificate"
     return base64.b64encode((folder / f"{name}.pem").read_bytes()).decode()
 
 

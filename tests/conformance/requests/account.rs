@@ -10,7 +10,7 @@ use std::sync::atomic::{AtomicUsize, Ordering};
 use tests::{Cluster, JsonClient, Refusal};
 
 /// Codes for an operation that is not implemented.
-const UNKNOWN: [&str; 2] = ["UnknownOperationException", "InvalidAction"];
+pub(crate) const UNKNOWN: [&str; 2] = ["UnknownOperationException", "InvalidAction"];
 
 /// Spec and usage of a key, an operation, its request, and the member of the response that another operation of the key needs.
 const SPECIAL_KEYS: [(&str, &str, &str, &str, &str); 4] = [
