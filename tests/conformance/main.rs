@@ -3,6 +3,7 @@
 
 mod cross_account;
 mod requests;
+mod sweeps;
 mod wycheproof;
 
 use anyhow::{Context, Result};

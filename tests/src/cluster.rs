@@ -77,6 +77,8 @@ pub struct Options {
     pub request_rates: bool,
     /// Saves scheduled backups to the folder `buckets/backups`.
     pub backups: bool,
+    /// Lets topics deliver to endpoints on 127.0.0.1.
+    pub notifications: bool,
 }
 
 /// Options of a single node.
@@ -112,6 +114,7 @@ impl Default for Options {
             sealing_off: false,
             request_rates: false,
             backups: false,
+            notifications: false,
         }
     }
 }
@@ -468,6 +471,9 @@ impl Zone {
         if options.backups {
             std::fs::create_dir_all(buckets.join("backups"))?;
             text += "[backup]\nbucket = \"backups\"\n";
+        }
+        if options.notifications {
+            text += "[notifications]\nhosts = [\"127.0.0.1\"]\n";
         }
         if options.trace {
             text += "[log]\nfilter = \"trace\"\n";

@@ -1,0 +1,62 @@
+//! The audit record of a call that a Deny stopped has CloudTrail's code, and names the resource by its stored ARN.
+
+use super::fixture::USER;
+use super::plan::Request;
+use anyhow::{Result, ensure};
+use serde::Deserialize;
+use serde_json::Value;
+use std::collections::{BTreeMap, BTreeSet};
+use std::process::Command;
+use tests::Cluster;
+
+/// The ARNs that were denied, by account and operation.
+#[derive(Default)]
+pub(super) struct Denied(BTreeMap<(String, String), BTreeSet<String>>);
+
+#[derive(Deserialize)]
+#[serde(rename_all = "camelCase")]
+struct Record {
+    event_source: String,
+    event_name: String,
+    recipient_account_id: String,
+    error_code: String,
+    #[serde(default)]
+    resources: Vec<Value>,
+}
+
+impl Denied {
+    pub(super) fn add(&mut self, account: &str, request: &Request, arn: &str) {
+        self.0.entry((account.to_owned(), request.label())).or_default().insert(arn.to_owned());
+    }
+
+    /// Returns one finding for each operation with a wrong record.
+    pub(super) fn check_records(&self, cluster: &Cluster) -> Result<Vec<String>> {
+        let (mut findings, mut checked) = (BTreeMap::new(), BTreeSet::new());
+        for record in denials(cluster)? {
+            let service = record.event_source.trim_end_matches(".amazonaws.com");
+            let key = (record.recipient_account_id, format!("{service}:{}", record.event_name));
+            let Some(denied) = self.0.get(&key) else { continue };
+            let named: Vec<&str> = record.resources.iter().filter_map(|resource| resource["ARN"].as_str()).collect();
+            if record.error_code != "AccessDenied" {
+                findings
+                    .insert(service.to_owned(), format!("AUDIT {service} records a denial as {}", record.error_code));
+            }
+            if !named.iter().any(|arn| denied.contains(*arn)) {
+                let finding = format!("AUDIT {} names {named:?}, not {denied:?}", key.1);
+                findings.insert(key.1.clone(), finding);
+            }
+            checked.insert(key.1);
+        }
+        ensure!(checked.len() > 200, "only {} operations have the record of a denial", checked.len());
+        Ok(findings.into_values().collect())
+    }
+}
+
+/// Returns the records of the user's own calls that were explicitly denied, as one node has them.
+fn denials(cluster: &Cluster) -> Result<Vec<Record>> {
+    let output = Command::new(tests::program()).args(["audit", "print"]).arg(&cluster.zones()[0].data).output()?;
+    ensure!(output.status.success(), "failed to print the records: {}", String::from_utf8_lossy(&output.stderr));
+    let (records, user) = (String::from_utf8(output.stdout)?, format!(r#""userName":"{USER}""#));
+    let is_denial = |line: &&str| line.contains("explicit deny") && line.contains(&user) && !line.contains("invokedBy");
+    records.lines().filter(is_denial).map(|line| Ok(serde_json::from_str(line)?)).collect()
+}

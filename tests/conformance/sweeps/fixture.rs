@@ -1,0 +1,146 @@
+//! An account with resources of every service, and the user who must not reach them.
+
+use super::caller::Caller;
+use super::plan::{Plan, Resource, Step};
+use super::subscriber::Subscriber;
+use crate::requests::Account;
+use anyhow::{Context, Result, anyhow};
+use serde_json::{Value, json};
+use std::collections::BTreeMap;
+use tests::Cluster;
+
+/// The name of the user who makes the calls of a sweep.
+pub(super) const USER: &str = "sweeper";
+
+/// The resources of one account, and its callers.
+pub(super) struct Fixture {
+    pub(super) account: Account,
+    pub(super) root: Caller,
+    /// Has no policy until [`Self::deny`].
+    pub(super) user: Caller,
+    /// The values of the placeholders in `requests.toml`.
+    values: BTreeMap<String, String>,
+    /// The user's policy.
+    policy: Value,
+}
+
+impl Fixture {
+    /// Creates everything in the account with this number.
+    pub(super) async fn create(
+        cluster: &Cluster,
+        plan: &Plan,
+        subscriber: &mut Subscriber,
+        number: usize,
+    ) -> Result<Self> {
+        let (id, other_id) = (format!("4444{number:08}"), format!("5555{number:08}"));
+        let mut account = Account::new(cluster, &id, "canary")?;
+        account.fill().await?;
+        let root_of = |id: &str| cluster.credential_of(id).map(|(key, secret)| Caller::new(cluster, (&key, &secret)));
+        let (root, other) = (root_of(&id)?, root_of(&other_id)?);
+        must(&root, "iam:CreateUser", &json!({"UserName": USER})).await?;
+        let key = must(&root, "iam:CreateAccessKey", &json!({"UserName": USER})).await?;
+        let key = (string(&key, "/AccessKey/AccessKeyId")?, string(&key, "/AccessKey/SecretAccessKey")?);
+        let mut values = values_of(&account);
+        let further = [("region", cluster.region()), ("other_account", &other_id), ("endpoint", &subscriber.url)];
+        values.extend(further.map(|(name, value)| (name.to_owned(), value.to_owned())));
+        let user = Caller::new(cluster, (&key.0, &key.1));
+        let mut fixture = Self { account, root, user, values, policy: Value::Null };
+        for step in &plan.setup {
+            fixture.run(step, &other, subscriber).await?;
+        }
+        Ok(fixture)
+    }
+
+    async fn run(&mut self, step: &Step, other: &Caller, subscriber: &mut Subscriber) -> Result<()> {
+        let caller = if step.by_other_account { other } else { &self.root };
+        let request = self.expand(&step.request);
+        let response = must(caller, &step.call, &request).await?;
+        for (name, pointer) in &step.keep {
+            self.values.insert(name.clone(), string(&response, pointer)?);
+        }
+        if step.call == "sns:Subscribe" {
+            let token = subscriber.token(&string(&request, "/TopicArn")?).await?;
+            self.values.insert("confirmation".to_owned(), token);
+        }
+        Ok(())
+    }
+
+    /// Allows the user everything but this resource.
+    pub(super) async fn deny(&mut self, resource: &Resource) -> Result<()> {
+        let mut deny = json!({"Effect": "Deny", "Action": "*", "Resource": resource.denied});
+        if let Some(key) = &resource.condition_key {
+            deny["Condition"] = json!({"StringEquals": {key.as_str(): resource.names[0]}});
+        }
+        let allow = json!({"Effect": "Allow", "Action": "*", "Resource": "*"});
+        let policy = json!({"Version": "2012-10-17", "Statement": [allow, deny]});
+        if policy != self.policy {
+            let put = json!({"UserName": USER, "PolicyName": "sweep", "PolicyDocument": policy.to_string()});
+            must(&self.root, "iam:PutUserPolicy", &put).await?;
+            self.policy = policy;
+        }
+        Ok(())
+    }
+
+    /// Replaces the placeholders in all strings of a value.
+    pub(super) fn expand(&self, value: &Value) -> Value {
+        match value {
+            Value::String(text) => json!(self.expand_string(text)),
+            Value::Array(items) => items.iter().map(|item| self.expand(item)).collect(),
+            Value::Object(members) => members.iter().map(|(name, value)| (name.clone(), self.expand(value))).collect(),
+            other => other.clone(),
+        }
+    }
+
+    /// Replaces each `<name>` by its value, and `<new>` by an unused name.
+    pub(super) fn expand_string(&self, text: &str) -> String {
+        let Some((before, rest)) = text.split_once('<') else { return text.to_owned() };
+        let (name, after) = rest.split_once('>').expect("a placeholder has an end");
+        let value = if name == "new" { Some(self.account.new_name()) } else { self.values.get(name).cloned() };
+        let value = value.unwrap_or_else(|| panic!("<{name}> has no value"));
+        format!("{before}{value}{}", self.expand_string(after))
+    }
+}
+
+/// Returns the placeholders for the resources that the account has created itself.
+fn values_of(account: &Account) -> BTreeMap<String, String> {
+    let mut values = BTreeMap::new();
+    let mut add = |name: &str, value: &str| values.insert(name.to_owned(), value.to_owned());
+    add("account", &account.id);
+    add("value", &account.value());
+    add("key", &account.key_arn);
+    add("key_id", &account.key_id);
+    add("alias", &account.alias);
+    add("ciphertext", &account.ciphertext);
+    add("parameter", &account.parameter_arn);
+    add("parameter_name", &account.parameter);
+    add("secret", &account.secret_arn);
+    add("secret_name", &account.secret_name);
+    add("secret_version", &account.version_id);
+    add("certificate", &account.certificate_arn);
+    add("authority", &account.authority.arn);
+    add("issued", &account.authority.certificate_arn);
+    add("acme_endpoint", &account.acme.endpoint);
+    add("acme_domain", &account.acme.domain);
+    add("acme_binding", &account.acme.binding);
+    add("acme_role", &account.acme.role);
+    add("trail", &account.trail_arn());
+    add("trail_name", &account.trail);
+    add("alarm", &account.alarm_arn());
+    add("events", &account.events_arn(""));
+    for (usage, key) in &account.special_keys {
+        add(&format!("key_{usage}"), &key.arn);
+    }
+    values
+}
+
+/// Calls an operation such as `iam:CreateUser`, which has to succeed.
+async fn must(caller: &Caller, label: &str, body: &Value) -> Result<Value> {
+    let (service, name) = label.split_once(':').context("a service and an operation")?;
+    let service = proto::service(service).with_context(|| format!("the service of {label}"))?;
+    let operation = service.operations.iter().find(|operation| operation.name == name).context(label.to_owned())?;
+    caller.call(service, operation, body).await?.map_err(|error| anyhow!("{label} failed: {error:?}"))
+}
+
+fn string(value: &Value, pointer: &str) -> Result<String> {
+    value.pointer(pointer).and_then(Value::as_str).map(str::to_owned).with_context(|| format!("{pointer} in {value}"))
+}

@@ -1,0 +1,58 @@
+//! The expected errors, and the exceptions to what the sweeps demand. `rules.toml` describes each list.
+
+use super::caller::Outcome;
+use anyhow::{Context, Result};
+use serde::Deserialize;
+use serde::de::DeserializeOwned;
+use std::collections::BTreeMap;
+
+/// The contents of `rules.toml`.
+#[derive(Deserialize)]
+#[serde(deny_unknown_fields)]
+pub(super) struct Rules {
+    pub(super) needs_no_permission: Patterns,
+    pub(super) not_authorized_on: Patterns,
+    pub(super) creates: Patterns,
+    pub(super) ignores_unknown: Patterns,
+    pub(super) volatile_reads: Patterns,
+    pub(super) volatile_members: Vec<String>,
+    denials: BTreeMap<String, Patterns>,
+    rejections: BTreeMap<String, Patterns>,
+}
+
+/// Patterns of operations such as `kms:Encrypt`, or of members such as `kms:Encrypt/KeyId`. `*` matches any characters.
+#[derive(Deserialize)]
+pub(super) struct Patterns(Vec<String>);
+
+impl Rules {
+    pub(super) fn read() -> Result<Self> {
+        read_toml("rules.toml")
+    }
+
+    /// Returns true if authorization denied the call.
+    pub(super) fn is_denial(&self, label: &str, outcome: &Outcome) -> bool {
+        outcome.as_ref().is_err_and(|error| self.denials.get(&error.code).is_some_and(|of| of.has(label)))
+    }
+
+    /// Returns true for the code of a name that is malformed or names nothing.
+    pub(super) fn rejects_name(&self, label: &str, code: &str) -> bool {
+        self.rejections.get(code).is_some_and(|of| of.has(label))
+    }
+}
+
+impl Patterns {
+    pub(super) fn has(&self, label: &str) -> bool {
+        self.0.iter().any(|pattern| matches(pattern, label))
+    }
+}
+
+fn matches(pattern: &str, text: &str) -> bool {
+    let Some((prefix, pattern)) = pattern.split_once('*') else { return pattern == text };
+    text.strip_prefix(prefix).is_some_and(|rest| (0..=rest.len()).any(|skipped| matches(pattern, &rest[skipped..])))
+}
+
+/// Reads a file of this directory.
+pub(super) fn read_toml<T: DeserializeOwned>(name: &str) -> Result<T> {
+    let path = tests::checkout().join("tests/conformance/sweeps").join(name);
+    toml::from_str(&std::fs::read_to_string(path)?).with_context(|| format!("failed to parse {name}"))
+}
