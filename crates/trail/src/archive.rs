@@ -76,6 +76,16 @@ impl Archive {
         Ok(Self { root: root.to_owned(), cluster: cluster.to_owned(), own, journal, trails, sealing })
     }
 
+    /// Checks that no later version wrote the trails in `root`. Changes nothing, and leaves other faults to [`Archive::open`].
+    ///
+    /// # Errors
+    /// [`io::ErrorKind::Unsupported`], with both formats.
+    pub fn check_format(root: &Path) -> io::Result<()> {
+        let trails = fs::read_dir(root).into_iter().flatten().flatten();
+        let mut errors = trails.filter_map(|trail| Store::read_newest(&trail.path()).err());
+        errors.find(|cause| cause.kind() == io::ErrorKind::Unsupported).map_or(Ok(()), Err)
+    }
+
     /// The folder.
     pub fn folder(&self) -> &Path {
         &self.root

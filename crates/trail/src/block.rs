@@ -83,10 +83,11 @@ impl Head {
     /// Reads both lines; `None` at the end of the input.
     pub(crate) fn read(input: &mut impl BufRead) -> io::Result<Option<Self>> {
         let Some(line) = read_line(input)? else { return Ok(None) };
+        check_format(&line)?;
         let signature = read_line(input)?.ok_or(io::ErrorKind::UnexpectedEof)?;
         let header: Header = serde_json::from_slice(&line).map_err(io::Error::other)?;
         if header.format != FORMAT {
-            return Err(io::Error::other(format!("blocks of format {} are not known", header.format)));
+            return Err(io::Error::other("a block has no format"));
         }
         let length = (line.len() + signature.len() + 2) as u64;
         let signature = BASE64_STANDARD.decode(signature).map_err(io::Error::other)?;
@@ -117,6 +118,23 @@ impl Head {
     /// True if `records` are the ones that the header was signed for.
     pub(crate) fn is_of(&self, records: &[u8]) -> bool {
         hex::encode(sha256(records)) == self.header.sha256
+    }
+}
+
+/// Rejects the header of a later format, whose other members may differ, with [`io::ErrorKind::Unsupported`].
+fn check_format(header: &[u8]) -> io::Result<()> {
+    #[derive(Deserialize)]
+    struct Format {
+        format: u32,
+    }
+    match serde_json::from_slice(header) {
+        Ok(Format { format }) if format > FORMAT => {
+            let text = format!(
+                "a block has format {format}, and this version reads formats up to {FORMAT}: install a version that reads it"
+            );
+            Err(io::Error::new(io::ErrorKind::Unsupported, text))
+        }
+        _ => Ok(()),
     }
 }
 

@@ -66,8 +66,7 @@ impl Store {
     /// Reads the index. A block that was not written whole is cut off: its records are still in the journal.
     pub(crate) fn open(folder: &Path) -> io::Result<Self> {
         fs::create_dir_all(folder)?;
-        let mut store =
-            Self { folder: folder.to_owned(), entries: Vec::new(), last: Link::default(), has_ended: false };
+        let mut store = Self::empty(folder);
         let files = numbered(folder, EXTENSION)?;
         for (place, file) in files.iter().enumerate() {
             let whole = store.read_file(*file)?;
@@ -78,12 +77,27 @@ impl Store {
         Ok(store)
     }
 
+    /// Reads the newest file, and changes nothing. Fails with [`io::ErrorKind::Unsupported`] for a block of a later format.
+    pub(crate) fn read_newest(folder: &Path) -> io::Result<()> {
+        numbered(folder, EXTENSION)?.last().map_or(Ok(()), |file| Self::empty(folder).read_file(*file).map(drop))
+    }
+
+    fn empty(folder: &Path) -> Self {
+        Self { folder: folder.to_owned(), entries: Vec::new(), last: Link::default(), has_ended: false }
+    }
+
     /// Adds the blocks of a file to the index. Returns the length of those that are whole.
     fn read_file(&mut self, file: u64) -> io::Result<u64> {
         let opened = File::open(self.path(file))?;
         let length = opened.metadata()?.len();
         let (mut input, mut offset) = (BufReader::new(opened), 0);
-        while let Ok(Some(head)) = Head::read(&mut input) {
+        loop {
+            let head = match Head::read(&mut input) {
+                Ok(Some(head)) => head,
+                // A block of a later format is not torn, and must not be cut off.
+                Err(cause) if cause.kind() == io::ErrorKind::Unsupported => return Err(cause),
+                Ok(None) | Err(_) => break,
+            };
             let entry = Entry::new(file, offset, &head);
             let is_last = entry.end() == length;
             if entry.end() > length || (is_last && !head.is_of(&head.read_records(&mut input)?)) {
