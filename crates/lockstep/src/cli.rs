@@ -354,7 +354,7 @@ pub struct Status {
     pub data: Option<PathBuf>,
     /// A node's data folder, or its admin socket. Can be repeated. A single node reports its whole cluster, several nodes report
     /// only themselves.
-    #[arg(long, env = "LOCKSTEP_NODE")]
+    #[arg(long, alias = "socket", env = "LOCKSTEP_NODE")]
     pub node: Vec<PathBuf>,
     /// Shows only this node, not its cluster. With `--ready`, it is a health check.
     #[arg(long)]
@@ -451,7 +451,7 @@ pub struct Operator {
     /// The node to ask: its data folder or its admin socket, or the folder of a development cluster. The default is
     /// /var/lib/lockstep. On a machine without that folder, it is the development cluster at AWS_ENDPOINT_URL, then the one that was
     /// started last.
-    #[arg(long, global = true, env = "LOCKSTEP_NODE")]
+    #[arg(long, alias = "socket", global = true, env = "LOCKSTEP_NODE")]
     pub node: Option<PathBuf>,
     /// The form of the result on standard output. Explanations go to standard error.
     #[arg(long, value_enum, global = true, default_value = "text")]
@@ -848,12 +848,20 @@ mod tests {
     }
 
     #[test]
+    fn status_accepts_the_legacy_flag_socket() {
+        let command = Cli::try_parse_from(["lockstep", "status", "--socket", "D"]).map(|cli| cli.command);
+        assert!(matches!(command, Ok(Command::Status(status)) if status.node == [PathBuf::from("D")]));
+    }
+
+    #[test]
     fn the_node_is_named_at_any_place() {
         for line in [
             "lockstep operator --node D quota set --account 111122223333 kms-keys 7",
             "lockstep operator quota --node D set --account 111122223333 kms-keys 7",
             "lockstep operator quota set --account 111122223333 kms-keys 7 --node D",
             "lockstep operator quota --account 111122223333 --node D",
+            "lockstep operator --socket D token",
+            "lockstep operator token --socket D",
         ] {
             match Cli::try_parse_from(line.split(' ')).map(|cli| cli.command) {
                 Ok(Command::Operator(operator)) => assert_eq!(operator.node, Some(PathBuf::from("D")), "{line}"),

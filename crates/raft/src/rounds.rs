@@ -94,6 +94,8 @@ impl<T: Clone + Send + 'static> Rounds<T> {
                 (std::mem::take(&mut state.gathering), std::mem::replace(&mut state.span, Span::none()))
             };
             metrics::histogram!("lockstep_raft_read_round_callers").record(callers.len() as f64);
+            // The name in the legacy release.
+            metrics::histogram!("lockstep_raft_read_round_riders").record(callers.len() as f64);
             let asked = Instant::now();
             let answer = (self.ask)().instrument(span).await;
             {
