@@ -8,7 +8,9 @@ use std::process::Command;
 /// The archive of each release.
 pub fn recordings() -> Result<Vec<PathBuf>> {
     let entries = std::fs::read_dir(checkout().join("tests/golden"))?;
-    let archives = entries.map(|entry| Ok(entry?.path())).collect::<Result<Vec<_>>>()?;
+    let mut archives = entries.map(|entry| Ok(entry?.path())).collect::<Result<Vec<_>>>()?;
+    // The directory `legacy` has an archive with other contents: see `tests/cluster/legacy.rs`.
+    archives.retain(|path| path.is_file());
     ensure!(!archives.is_empty(), "no release is recorded: cargo xtask record");
     Ok(archives)
 }

@@ -89,6 +89,8 @@ fn files_with(words: &[&str], without: &[String]) -> BTreeSet<PathBuf> {
             || path.starts_with("crates/client/src/references.rs")
             // A restore of single resources calls the operations of their services.
             || path.starts_with("crates/node/src/backup")
+            // Its commands are frozen.
+            || path.starts_with("crates/legacy")
             // The tests fetch a client of each.
             || path.starts_with("crates/xtask/src/sdks.rs")
             || path.components().any(|part| part.as_os_str() == "tests")

@@ -94,7 +94,8 @@ fn this_version_reads_the_messages_of_each_release() {
     let package = std::env::var_os("CARGO_MANIFEST_DIR").expect("cargo runs the tests");
     let checkout = Path::new(&package).join("../..");
     let archives = std::fs::read_dir(checkout.join("tests/golden")).expect("tests/golden");
-    let archives: Vec<PathBuf> = archives.map(|entry| entry.expect("an entry").path()).collect();
+    let archives: Vec<PathBuf> =
+        archives.map(|entry| entry.expect("an entry").path()).filter(|path| path.is_file()).collect();
     assert!(!archives.is_empty(), "no release is recorded: cargo xtask record");
     for archive in archives {
         let folder = temporary("recorded-messages");

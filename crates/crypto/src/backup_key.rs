@@ -25,6 +25,9 @@ const KEY_BYTES: usize = 8 + 32;
 pub struct BackupKey(LockedKey);
 
 impl BackupKey {
+    /// The first bytes of an encrypted object, and of the sealed keys of backups. The last byte of each is its format.
+    pub const MAGICS: [&[u8]; 2] = [OBJECT_MAGIC, KEYS_MAGIC];
+
     /// Draws a key.
     pub fn draw() -> Self {
         Self(LockedKey::new(&Zeroizing::new(random_bytes())))

@@ -63,6 +63,12 @@ impl Keyring {
         Self { version: self.version + 1, fingerprint_key: self.fingerprint_key.clone(), domain_keys }
     }
 
+    /// Removes the keys that versions after `version` added. Only right if none of those versions removed an epoch.
+    pub(crate) fn roll_back(&mut self, version: u64) {
+        self.domain_keys.retain(|_, key| key.since <= version);
+        self.version = self.version.min(version);
+    }
+
     /// Adds a new epoch to every bucket.
     pub(crate) fn add_epoch(&mut self) {
         let (epoch, since) = (self.newest_epoch() + 1, self.version);

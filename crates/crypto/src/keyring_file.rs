@@ -33,9 +33,23 @@ pub struct KeyringFile {
 }
 
 impl KeyringFile {
+    /// The first bytes of the file. The last one is its format.
+    pub const MAGIC: &[u8] = MAGIC;
+
     /// The part of a keyring's file that its seal has wrapped. `None` if this is no keyring's file.
     pub fn wrapped_key(bytes: &[u8]) -> Option<&[u8]> {
         split(bytes).map(|(_, wrapped, _)| wrapped)
+    }
+
+    /// Rewrites a file of commit 40f41c3 under `seal`, without the epochs of versions after `committed`. That release stored a version
+    /// in this file before the cluster committed it, and sealed nothing under it until then. Durable on return.
+    ///
+    /// # Errors
+    /// [`CryptoError::KeyringMissing`], [`CryptoError::KeyringDamaged`], and errors of the seal and the file.
+    pub fn migrate(&self, seal: &dyn Seal, committed: u64) -> Result<(), CryptoError> {
+        let mut keyring = self.read(seal)?;
+        keyring.roll_back(committed);
+        self.replace(seal, &keyring)
     }
 
     /// Writes the first keyring. Fails if the file exists.

@@ -55,6 +55,8 @@ pub(crate) const SERVICES: [Declared; 11] = [
 /// Every command.
 pub(crate) fn machine() -> Machine {
     let mut machine = Machine::new();
+    machine.succeed(legacy::PREDECESSOR);
+    machine.register::<legacy::MigrateTables>();
     machine.register::<crate::messages::v1::AdmitNode>();
     machine.register::<crate::messages::v1::RemoveNode>();
     machine.register::<crate::messages::v1::RestoreCluster>();

@@ -22,7 +22,7 @@ use crate::start::local_state::LocalState;
 use crate::start::rebuild::{REBUILD, REPLACE_INSTEAD, rebuild, resume};
 use crate::start::recovery;
 use crate::start::restore::{pump, restore};
-use crate::start::{background, member};
+use crate::start::{background, formats, member, migration};
 use crate::{
     Config, Folder, NodeError, disk::quarantine, identity_copy, limits, membership::status, ports, services,
     soft_policies,
@@ -32,6 +32,7 @@ use operation::Host;
 use raft::{DiskSpace, Incarnation};
 use replica::{AccountId, Clock, Replica as _, feature_level};
 use std::io::{BufReader, Read};
+use std::sync::atomic::{AtomicBool, Ordering};
 use std::sync::{Arc, OnceLock, PoisonError, Weak};
 use std::time::Duration;
 use tokio::net::TcpListener;
@@ -49,6 +50,8 @@ pub(crate) struct Supervisor {
     is_first: bool,
     client_port: Arc<ClientPort>,
     member: OnceLock<Arc<Member>>,
+    /// True while the member's services wait for its migration.
+    is_migrating: AtomicBool,
     /// Why the folder's member does not run.
     start_failure: std::sync::Mutex<Option<StartFailure>>,
     /// The shares that people gave to unseal the node.
@@ -120,6 +123,7 @@ impl Supervisor {
             is_first,
             client_port,
             member,
+            is_migrating: AtomicBool::new(false),
             start_failure,
             shares: GivenShares::default(),
             starting,
@@ -141,6 +145,7 @@ impl Supervisor {
     /// Why this node should get no requests; `None` when it is ready.
     pub(crate) fn unready(&self) -> Option<String> {
         match (self.member(), self.start_failure()) {
+            (Some(_), _) if self.is_migrating.load(Ordering::Acquire) => Some(migration::UNREADY.to_owned()),
             (Some(member), _) => member.unready().or_else(|| self.client_port.closed()),
             (None, Some(start_failure)) => Some(start_failure.reason()),
             (None, None) if self.phase() == Phase::Starting => Some("the node is starting".to_owned()),
@@ -261,9 +266,11 @@ impl Supervisor {
     }
 
     async fn start_member(&self) -> Result<(), NodeError> {
-        if self.folder.bootstrap_marker().exists() {
+        if self.folder.bootstrap_marker().exists() || migration::has_bootstrap_marker(&self.folder) {
             return Err(self.interrupted_bootstrap());
         }
+        let database = formats::check(&self.config, &self.folder)?;
+        migration::lift_false_quarantine(&self.folder, &database)?;
         let Some(identity) = self.identity()? else {
             tracing::info!(socket = %self.folder.admin_socket().display(), "the node is empty, and waits for init or join");
             return Ok(());
@@ -287,10 +294,17 @@ impl Supervisor {
         };
         let ports = self.take_ports().await?;
         let member = member::start(&self.config, state, ports.peers, self.clock.clone()).await?;
+        if recovers.is_some() && migration::is_pending(&member) {
+            migration::run(&member).await;
+        }
         let is_removed = match recovers {
             Some(_) => recovery::finish(&self.config, &self.folder, &member).await.map(|()| false)?,
             None => member.was_removed_while_away().await,
         };
+        if recovers.is_none() && !is_removed && migration::is_pending(&member) {
+            self.serve_after_migration(member, ports.clients);
+            return Ok(());
+        }
         self.serve_member(member.clone(), ports.clients.filter(|_| !is_removed));
         if is_removed {
             tracing::error!("this node was removed from the cluster: it neither votes nor serves clients");
@@ -499,10 +513,35 @@ impl Supervisor {
     }
 
     fn serve_member(&self, member: Arc<Member>, port: Option<ReservedPort>) {
+        self.adopt(&member);
+        self.start_services(member, port);
+    }
+
+    /// The migration needs a majority. Meanwhile the node responds to its operator, who may have to recover the cluster.
+    fn serve_after_migration(&self, member: Arc<Member>, port: Option<ReservedPort>) {
+        self.is_migrating.store(true, Ordering::Release);
+        self.adopt(&member);
+        let (this, stop, tasks) = (self.me.clone(), self.stop.clone(), member.tasks.clone());
+        tasks.spawn(async move {
+            let is_done = stop.run_until_cancelled(migration::run(&member)).await.is_some();
+            let Some(this) = this.upgrade().filter(|_| is_done) else { return };
+            let is_removed = member.is_removed();
+            this.start_services(member.clone(), port.filter(|_| !is_removed));
+            this.is_migrating.store(false, Ordering::Release);
+            if is_removed {
+                member.node.shutdown().await;
+            }
+        });
+    }
+
+    fn adopt(&self, member: &Arc<Member>) {
         assert!(self.member.set(member.clone()).is_ok(), "one start at a time makes one member");
         self.shares.forget();
         let this = self.me.clone();
         let _ = member.status.set(Box::new(move || this.upgrade().map(|supervisor| supervisor.status())));
+    }
+
+    fn start_services(&self, member: Arc<Member>, port: Option<ReservedPort>) {
         let host = self.host_of(&member);
         let (regions, recorder) = (self.client_port.other_regions(), self.client_port.recorder());
         recorder.add(self.config.region(), member.audit.clone());

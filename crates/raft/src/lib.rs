@@ -36,7 +36,7 @@ mod wire;
 pub use caller::{Caller, CallerStatus};
 pub use changes::Changes;
 pub use config::{Config, Eviction, Parts, Timing};
-pub use consensus::{SavedState, continue_alone};
+pub use consensus::{SavedState, StoredFormat, continue_alone, stored_formats};
 pub use disk_space::DiskSpace;
 pub use fatal::Fatal;
 pub use incarnation::Incarnation;

@@ -24,6 +24,8 @@ pub mod kind {
     pub const ADVANCE_TIME: u32 = 8;
     /// `replica::feature_level::RaiseFeatureLevel`
     pub const RAISE_FEATURE_LEVEL: u32 = 9;
+    /// `legacy::MigrateTables`
+    pub const MIGRATE_TABLES: u32 = 10;
     /// `replica::shredding::BeginShred`
     pub const BEGIN_SHRED: u32 = 20;
     /// `replica::shredding::EndShred`
@@ -110,6 +112,9 @@ pub enum Malformed {
         /// Its level.
         level: u32,
     },
+    /// The tables are those of an earlier release, and are not migrated yet.
+    #[error("the command {0} needs migrated tables")]
+    NotMigrated(u32),
     /// The body does not decode.
     #[error("a command of kind {0} does not decode")]
     Body(u32),

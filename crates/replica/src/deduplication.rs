@@ -27,7 +27,7 @@ pub(crate) fn outcome(view: &dyn View, id: RequestId) -> Option<Outcome> {
 }
 
 /// Stores an outcome under its account, and drops old ones. Proposals of the cluster itself have no account and share one queue.
-pub(crate) fn remember(
+pub fn remember(
     view: &dyn View,
     writes: &mut Writes,
     at: Timestamp,

@@ -9,9 +9,6 @@ pub(crate) mod state {
     include!(concat!(env!("OUT_DIR"), "/lockstep.replica.v1.rs"));
 }
 
-/// Format number of [`Envelope`].
-const FORMAT: u32 = 1;
-
 /// A command to propose.
 #[derive(Debug, Clone, PartialEq, Eq)]
 pub struct Proposal {
@@ -57,6 +54,9 @@ pub struct Envelope {
 }
 
 impl Envelope {
+    /// The format number in the encoding.
+    pub const FORMAT: u32 = 1;
+
     /// Encodes the envelope as it is.
     pub fn encode(&self) -> Vec<u8> {
         self.encode_for_log(self.stamped_at, self.traceparent.clone())
@@ -66,7 +66,7 @@ impl Envelope {
     pub fn encode_for_log(&self, stamped_at: Timestamp, traceparent: String) -> Vec<u8> {
         let access = self.proposal.access.iter();
         state::Envelope {
-            format: FORMAT,
+            format: Self::FORMAT,
             request_id: self.proposal.id.0.to_vec(),
             origin: self.origin.0,
             stamped_at: stamped_at.as_millis(),
@@ -86,7 +86,7 @@ impl Envelope {
     /// [`Malformed::Envelope`]
     pub fn decode(bytes: &[u8]) -> Result<Self, Malformed> {
         let message = state::Envelope::decode(bytes).map_err(|_| Malformed::Envelope)?;
-        if message.format != FORMAT {
+        if message.format != Self::FORMAT {
             return Err(Malformed::Envelope);
         }
         let id = message.request_id.try_into().map_err(|_| Malformed::Envelope)?;

@@ -1,8 +1,9 @@
 //! The state machine: the list of commands, and the function that applies a log entry.
 
 use crate::{
-    Applied, Command, Envelope, Malformed, Outcome, RequestId, SealedRows, Timestamp, View, Writes, access_version,
-    advance, cluster, deduplication, event_log, feature_level, fence, reset, sealed, shredding, table_size,
+    Applied, Command, Envelope, Malformed, Outcome, Proposal, RequestId, SealedRows, Timestamp, View, Writes,
+    access_version, advance, cluster, deduplication, event_log, feature_level, fence, kind, reset, sealed, shredding,
+    table_size,
 };
 use std::collections::BTreeMap;
 
@@ -29,6 +30,15 @@ pub enum DryRun {
 /// Adds rows to the writes of an entry, such as an index. Depends on its arguments only.
 pub type Follower = fn(&dyn View, Timestamp, &mut Writes);
 
+/// The state machine of an earlier release. It applies every entry up to and including [`kind::MIGRATE_TABLES`].
+#[derive(Clone, Copy)]
+pub struct Predecessor {
+    /// Returns true if it applies this proposal on these tables.
+    pub handles: fn(&Proposal, &dyn View) -> bool,
+    /// As [`Machine::apply`].
+    pub apply: fn(&Envelope, &dyn View) -> Result<AppliedEntry, Malformed>,
+}
+
 type ErasedApply = fn(&[u8], Timestamp, &dyn View) -> Result<(Writes, Outcome), Malformed>;
 
 /// The commands that a binary knows.
@@ -38,6 +48,7 @@ pub struct Machine {
     commands: BTreeMap<u32, (u32, ErasedApply)>,
     sealed: Vec<SealedRows>,
     followers: Vec<Follower>,
+    predecessor: Option<Predecessor>,
 }
 
 impl Machine {
@@ -77,6 +88,11 @@ impl Machine {
         self.followers.push(follower);
     }
 
+    /// Continues the log and the tables of an earlier release.
+    pub fn succeed(&mut self, predecessor: Predecessor) {
+        self.predecessor = Some(predecessor);
+    }
+
     /// Applies one entry to `view`. The same envelope on the same view gives the same bytes on every node.
     ///
     /// # Errors
@@ -84,6 +100,9 @@ impl Machine {
     /// that do.
     pub fn apply(&self, envelope: &Envelope, view: &dyn View) -> Result<AppliedEntry, Malformed> {
         let proposal = &envelope.proposal;
+        if let Some(predecessor) = self.predecessor_for(proposal, view) {
+            return (predecessor.apply)(envelope, view);
+        }
         if let Some(outcome) = earlier_outcome(view, proposal.id) {
             return Ok(AppliedEntry { writes: Writes::new(), outcome });
         }
@@ -104,6 +123,13 @@ impl Machine {
     /// # Errors
     /// As [`Self::apply`].
     pub fn dry_run(&self, envelope: &Envelope, view: &dyn View) -> Result<DryRun, Malformed> {
+        // The predecessor would ignore fields that it does not know.
+        if self.predecessor_for(&envelope.proposal, view).is_some() {
+            return match envelope.proposal.kind {
+                kind::MIGRATE_TABLES => Ok(DryRun::Accepted),
+                other => Err(Malformed::NotMigrated(other)),
+            };
+        }
         if let Some(outcome) = earlier_outcome(view, envelope.proposal.id) {
             return Ok(DryRun::Repeated(outcome));
         }
@@ -113,6 +139,10 @@ impl Machine {
             Outcome::Reply(_) => DryRun::Accepted,
             Outcome::Refused(_) | Outcome::Reauthorize => DryRun::Refused(outcome),
         })
+    }
+
+    fn predecessor_for(&self, proposal: &Proposal, view: &dyn View) -> Option<Predecessor> {
+        self.predecessor.filter(|predecessor| (predecessor.handles)(proposal, view))
     }
 
     fn decide(&self, envelope: &Envelope, at: Timestamp, view: &dyn View) -> Result<(Writes, Outcome), Malformed> {

@@ -1,6 +1,9 @@
 //! Checksums that detect damaged and misplaced data, but not an attacker's changes: rapidhash, version 3. The results are the
 //! same on every machine.
+//!
+//! Commit 40f41c3 used SHA-256. Its checksums stay valid, so that its values need no rewrite.
 
+use aws_lc_rs::digest::{Context, SHA256};
 use rapidhash::v3::rapidhash_v3;
 
 /// Length of a checksum in bytes.
@@ -10,6 +13,25 @@ pub(crate) const LENGTH: usize = 8;
 pub(crate) fn of(place: &[u8], value: &[u8]) -> [u8; LENGTH] {
     // Rotated, so that place and value cannot change roles.
     (rapidhash_v3(place).rotate_left(32) ^ rapidhash_v3(value)).to_be_bytes()
+}
+
+/// The checksum of commit 40f41c3.
+pub(crate) fn legacy(place: &[u8], value: &[u8]) -> [u8; LENGTH] {
+    let mut context = Context::new(&SHA256);
+    context.update(&(place.len() as u64).to_be_bytes());
+    context.update(place);
+    context.update(value);
+    *context.finish().as_ref().first_chunk().expect("SHA-256 is longer than a checksum")
+}
+
+/// Returns true if `checksum` is either checksum of the value.
+pub(crate) fn matches(place: &[u8], value: &[u8], checksum: &[u8]) -> bool {
+    of(place, value) == checksum || legacy(place, value) == checksum
+}
+
+/// Returns true for a value behind its [`legacy`] checksum.
+pub(crate) fn is_legacy(place: &[u8], sealed: &[u8]) -> bool {
+    sealed.split_at_checked(LENGTH).is_some_and(|(checksum, value)| legacy(place, value) == checksum)
 }
 
 /// Puts the checksum in front of a value.
@@ -23,7 +45,7 @@ pub(crate) fn seal(place: &[u8], value: &[u8]) -> Vec<u8> {
 /// Returns the value behind its checksum, or `None` if the checksum is wrong.
 pub(crate) fn open<'a>(place: &[u8], sealed: &'a [u8]) -> Option<&'a [u8]> {
     let (checksum, value) = sealed.split_at_checked(LENGTH)?;
-    (of(place, value) == checksum).then_some(value)
+    matches(place, value, checksum).then_some(value)
 }
 
 #[cfg(test)]

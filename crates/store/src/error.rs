@@ -29,6 +29,16 @@ pub enum StoreError {
         /// The damaged part.
         what: String,
     },
+    /// A later version wrote the data. It is not damaged.
+    #[error("{what} has format {found}, and this version reads formats up to {known}: install a version that reads it")]
+    UnknownFormat {
+        /// The part with that format.
+        what: &'static str,
+        /// Its format.
+        found: u64,
+        /// The newest format that this version reads.
+        known: u64,
+    },
     /// The received snapshot is invalid. Nothing has changed, and it can be received again.
     #[error("the received snapshot is rejected: {cause}")]
     Rejected {

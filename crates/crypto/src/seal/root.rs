@@ -93,6 +93,9 @@ struct Held {
 }
 
 impl RootSeal {
+    /// The first byte of a secret that this seal wraps: its format.
+    pub const FORMAT: u8 = FORMAT;
+
     /// A seal with this root key, which the seals of `stanzas` open. The `direct` seals open secrets of format 1.
     ///
     /// # Errors

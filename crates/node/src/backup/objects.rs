@@ -9,6 +9,7 @@
 //! ```
 
 use crate::buckets::ConfiguredBuckets;
+use crate::error::UnknownFormat;
 use crate::{Config, limits};
 use raft::{ClusterId, Incarnation};
 use serde::{Deserialize, Serialize};
@@ -66,7 +67,12 @@ impl Objects {
 
     /// Reads an object; `None` if there is none.
     pub(super) async fn find(&self, name: &str) -> Result<Option<Vec<u8>>, String> {
-        self.buckets.read(&self.bucket, &self.path(name)).await.map_err(self.failed("read", name))
+        let object = self.buckets.read(&self.bucket, &self.path(name)).await.map_err(self.failed("read", name))?;
+        for magic in crypto::BackupKey::MAGICS {
+            let checked = UnknownFormat::check_magic(self.path(name), object.as_deref().unwrap_or_default(), magic);
+            checked.map_err(|unknown| unknown.to_string())?;
+        }
+        Ok(object)
     }
 
     pub(super) async fn get(&self, name: &str) -> Result<Vec<u8>, String> {

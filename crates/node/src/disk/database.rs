@@ -5,7 +5,7 @@
 use crate::{Config, Folder, NodeError, SealConfig, limits};
 use std::sync::Arc;
 use store::Engine;
-use store::rocks::{LostEntries, RocksEngine, RocksOptions};
+use store::rocks::{LostEntries, Preview, RocksEngine, RocksOptions};
 
 /// The record in the database that names its owner.
 const OWNER_RECORD: &str = "owner";
@@ -15,8 +15,7 @@ const OWNER_RECORD: &str = "owner";
 /// # Errors
 /// [`NodeError::Quarantine`] when synced log entries are missing, [`NodeError::Store`].
 pub(crate) fn open(config: &Config, folder: &Folder) -> Result<Arc<dyn Engine>, NodeError> {
-    let options = if config.seal == SealConfig::Dev { limits::DEV_ENGINE } else { RocksOptions::default() };
-    let engine = RocksEngine::open(&folder.database(), &options)?;
+    let engine = RocksEngine::open(&folder.database(), &options(config))?;
     if let Some(LostEntries { synced, found }) = engine.lost_entries() {
         let found = found.map_or_else(|| "nothing".to_owned(), |found| format!("entry {found}"));
         return Err(distrusted(&format!("was synced up to entry {synced} and holds {found} now")));
@@ -43,6 +42,18 @@ pub(crate) fn open_owned(config: &Config, folder: &Folder, owners: &[Vec<u8>]) -
 /// member names its owner.
 pub(crate) fn claim(engine: &dyn Engine, owner: &[u8]) -> Result<(), NodeError> {
     Ok(engine.put_record(OWNER_RECORD, owner, true)?)
+}
+
+/// Reads one row, and the values that name formats. Changes nothing on disk.
+///
+/// # Errors
+/// [`NodeError::Store`] for a database of a later format.
+pub(crate) fn preview(config: &Config, folder: &Folder, row: &[u8]) -> Result<Preview, NodeError> {
+    Ok(store::rocks::preview(&folder.database(), &options(config), row)?)
+}
+
+fn options(config: &Config) -> RocksOptions {
+    if config.seal == SealConfig::Dev { limits::DEV_ENGINE } else { RocksOptions::default() }
 }
 
 fn distrusted(what: &str) -> NodeError {

@@ -11,7 +11,7 @@ use serde::{Deserialize, Serialize};
 use std::path::Path;
 
 /// The format of the file.
-const FORMAT: u32 = 1;
+pub(crate) const FORMAT: u32 = 1;
 
 /// The reason for a quarantine.
 #[derive(Debug, Clone, PartialEq, Eq, Serialize, Deserialize)]

@@ -11,7 +11,7 @@ use serde::{Deserialize, Serialize};
 use std::path::Path;
 
 /// The format of the file.
-const FORMAT: u32 = 1;
+pub(crate) const FORMAT: u32 = 1;
 /// Context of the private key's wrapping.
 const KEY_PURPOSE: &[u8] = b"lockstep node key";
 

@@ -85,9 +85,23 @@ impl Keyring {
         }
     }
 
-    /// Adopts the keyring of a snapshot file, and seals it with this node's seals. On an empty node.
-    pub(crate) fn take_over(&self, sealed: &[u8]) -> Result<(), NodeError> {
+    /// Migrates a file of the legacy release to the version `committed` at most. Leaves any other file as it is.
+    pub(crate) fn migrate(&self, committed: u64) -> Result<(), NodeError> {
+        if !std::fs::read(&self.file.path).is_ok_and(|file| is_legacy(&file)) {
+            return Ok(());
+        }
+        match self.file.migrate(&*self.seal, committed) {
+            // The node fetches a damaged keyring from a peer.
+            Ok(()) | Err(CryptoError::KeyringDamaged) => Ok(()),
+            Err(cause) => Err(NodeError::crypto("migrating the keyring")(cause)),
+        }
+    }
+
+    /// Adopts the keyring of a snapshot file whose tables have the version `committed`, and seals it with this node's seals. On an
+    /// empty node.
+    pub(crate) fn take_over(&self, sealed: &[u8], committed: u64) -> Result<(), NodeError> {
         Folder::replace(&self.file.path, sealed)?;
+        self.migrate(committed)?;
         self.vault.load(&*self.seal, &self.file).map_err(NodeError::crypto("opening the keyring"))?;
         self.rewrite()
     }
@@ -240,6 +254,11 @@ impl Keyring {
         let found = std::fs::metadata(&self.file.path).ok()?;
         Some(FileMark { inode: found.ino(), bytes: found.len(), modified: found.modified().ok() })
     }
+}
+
+/// Returns true for a keyring's file of the legacy release. Its key is not under a root key.
+pub(crate) fn is_legacy(file: &[u8]) -> bool {
+    KeyringFile::wrapped_key(file).is_some_and(|wrapped| crypto::stanzas(wrapped).is_none())
 }
 
 /// The committed version; `None` before the cluster's first entry is applied here.

@@ -271,7 +271,7 @@ mod tests {
     #[test]
     fn a_peer_cluster_is_known_by_the_ca_that_signed_its_certificate() {
         let ((ca, shown), (other_ca, other)) = (cluster(1), cluster(2));
-        let mut roster = MemberKeys::without_tables(ClusterId([9; 16]), KnownPeers::default());
+        let mut roster = MemberKeys::without_tables(ClusterId([9; 16]), &[], KnownPeers::default());
         let status = |roster: &Arc<MemberKeys>, chain: &[CertificateDer<'_>]| identify(roster, chain).status();
         assert_eq!(status(&roster, &shown), CallerStatus::Unknown, "the configuration names no cluster");
         Arc::get_mut(&mut roster).expect("not shared").peer_cas = vec![sha256(&ca.certificate_der)];

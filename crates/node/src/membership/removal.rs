@@ -370,7 +370,7 @@ mod tests {
         }
 
         fn tls(&self, identity: &Identity, keys: &NodeKeyPair) -> Arc<rustls::ClientConfig> {
-            let roster = MemberKeys::without_tables(identity.cluster, self.members.clone());
+            let roster = MemberKeys::without_tables(identity.cluster, &identity.ca_certificate, self.members.clone());
             peer_tls::member(identity, keys, &roster).expect("TLS").client
         }
     }

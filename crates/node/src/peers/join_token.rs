@@ -3,6 +3,7 @@
 //! A token names peers to ask and the CA's fingerprint, so that an empty node can authenticate the cluster. Its secret is random.
 //! The tables hold the secret's hash: the keys on a node's disk cannot make another token.
 
+use crate::error::UnknownFormat;
 use crate::messages::v1::JoinTokenText;
 use crate::{NodeError, limits};
 use base64::prelude::{BASE64_URL_SAFE_NO_PAD, Engine as _};
@@ -77,17 +78,28 @@ impl JoinToken {
     /// Parses the text.
     ///
     /// # Errors
-    /// [`NodeError::Refused`]
+    /// [`NodeError::Refused`]; [`NodeError::UnknownFormat`] for a token of a later version.
     pub fn parse(text: &str) -> Result<Self, NodeError> {
-        Self::from_text(text.trim()).ok_or_else(|| NodeError::Refused("this is not a join token".to_owned()))
+        let malformed = || NodeError::Refused("this is not a join token".to_owned());
+        let message = Self::decode(text.trim()).ok_or_else(malformed)?;
+        UnknownFormat::check("the join token", message.format, FORMAT)?;
+        if message.format == 1 {
+            let text =
+                format!("the join token has format 1, and this version needs format {FORMAT}: create a new token");
+            return Err(NodeError::Refused(text));
+        }
+        Self::from_message(message).ok_or_else(malformed)
     }
 
-    fn from_text(text: &str) -> Option<Self> {
+    fn decode(text: &str) -> Option<JoinTokenText> {
         if text.len() > limits::JOIN_TOKEN_BYTES_MAX {
             return None;
         }
         let bytes = BASE64_URL_SAFE_NO_PAD.decode(text.strip_prefix(PREFIX)?).ok()?;
-        let message = JoinTokenText::decode(bytes.as_slice()).ok()?;
+        JoinTokenText::decode(bytes.as_slice()).ok()
+    }
+
+    fn from_message(message: JoinTokenText) -> Option<Self> {
         if message.format != FORMAT || message.peers.is_empty() {
             return None;
         }
@@ -116,11 +128,11 @@ mod tests {
         let text = token.to_text();
         assert!(JoinToken::parse(&format!(" {text}\n")).expect("parsed") == token, "white space around it is nothing");
         for damaged in ["", PREFIX, &text[1..], &text[..text.len() - 4], &format!("{text}!")] {
-            assert!(JoinToken::from_text(damaged).is_none(), "{damaged}");
+            assert!(JoinToken::parse(damaged).is_err(), "{damaged}");
         }
-        assert!(JoinToken::from_text(&format!("{PREFIX}{}", "A".repeat(limits::JOIN_TOKEN_BYTES_MAX))).is_none());
+        assert!(JoinToken::parse(&format!("{PREFIX}{}", "A".repeat(limits::JOIN_TOKEN_BYTES_MAX))).is_err());
         let greedy = JoinToken { nodes: limits::JOIN_TOKEN_NODES_MAX + 1, ..token };
-        assert!(JoinToken::from_text(&greedy.to_text()).is_none());
+        assert!(JoinToken::parse(&greedy.to_text()).is_err());
     }
 
     #[test]

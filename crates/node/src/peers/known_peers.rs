@@ -12,8 +12,8 @@ use std::path::{Path, PathBuf};
 use std::sync::Arc;
 use tokio_util::sync::CancellationToken;
 
-/// The format of the file.
-const FORMAT: u32 = 2;
+/// The format of the file. Format 1 has only ids and addresses.
+pub(crate) const FORMAT: u32 = 2;
 
 /// A peer.
 #[derive(Debug, Clone, PartialEq, Eq, Serialize, Deserialize)]
@@ -22,7 +22,8 @@ pub(crate) struct KnownPeer {
     pub(crate) node_id: u64,
     /// `host:port`.
     pub(crate) address: String,
-    /// SHA-256 of its public key, hexadecimal; two while it renews its key.
+    /// SHA-256 of its public key, hexadecimal; two while it renews its key, and none for a legacy member that has not registered it.
+    #[serde(default)]
     pub(crate) keys: Vec<String>,
 }
 
@@ -30,8 +31,10 @@ pub(crate) struct KnownPeer {
 #[derive(Debug, Clone, Default, PartialEq, Eq, Serialize, Deserialize)]
 pub(crate) struct KnownPeers {
     /// Time of the last applied entry, in milliseconds since 1970.
+    #[serde(default)]
     pub(crate) as_of: u64,
     /// The highest node id that was given by then.
+    #[serde(default)]
     pub(crate) last_node: u64,
     /// The members.
     pub(crate) peers: Vec<KnownPeer>,
@@ -48,10 +51,12 @@ impl KnownPeers {
     /// Reads the members from the tables.
     pub(crate) fn of_tables(view: &(impl View + ?Sized)) -> Self {
         let nodes = records::nodes(view);
+        // The keys in legacy tables may be outdated.
+        let has_keys = !legacy::is_legacy(view);
         let known = |node: &NodeRecord| KnownPeer {
             node_id: node.node_id,
             address: node.peer_address.clone(),
-            keys: node.key_hashes().iter().map(hex::encode).collect(),
+            keys: node.key_hashes().iter().filter(|_| has_keys).map(hex::encode).collect(),
         };
         Self {
             as_of: cluster::last_applied_at(view).as_millis(),
@@ -96,7 +101,7 @@ impl KnownPeers {
     pub(crate) fn read(path: &Path) -> Self {
         let file = std::fs::read(path).ok();
         let file = file.and_then(|bytes| serde_json::from_slice::<KnownPeersFile>(&bytes).ok());
-        file.filter(|file| file.format == FORMAT).map(|file| file.known).unwrap_or_default()
+        file.filter(|file| (1..=FORMAT).contains(&file.format)).map(|file| file.known).unwrap_or_default()
     }
 
     /// Replaces the file.
@@ -140,7 +145,7 @@ mod tests {
         let known = KnownPeers { as_of: 5, last_node: 3, peers };
         known.write(&path).expect("written");
         assert_eq!(KnownPeers::read(&path), known);
-        std::fs::write(&path, "{\"format\":1,\"as_of\":0,\"last_node\":0,\"peers\":[]}").expect("written");
-        assert_eq!(KnownPeers::read(&path), KnownPeers::default());
+        std::fs::write(&path, r#"{"format":1,"peers":[{"node_id":2,"address":"h:1"}]}"#).expect("written");
+        assert_eq!(KnownPeers::read(&path).peers, [KnownPeer { keys: Vec::new(), ..known.peers[0].clone() }]);
     }
 }

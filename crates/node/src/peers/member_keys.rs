@@ -6,14 +6,17 @@
 //! A node that was down knows older keys than its peers have, and does not know nodes that joined meanwhile. Such a peer adds
 //! vouchers to its certificate: its former key vouches for its next one, and the member that admitted a node vouches for that
 //! node's first key. The chain of vouchers must end at a key that this node knows.
+//!
+//! Members of the legacy release are the exception. The CA's signature authenticates each of them until it registers its key, in its
+//! first start with this version.
 
 use crate::peers::known_peers::KnownPeers;
-use crate::peers::records;
-use crypto::{KeyHash, NamedKey, Voucher, certified_key_hash};
+use crate::peers::{issuer, records};
+use crypto::{KeyHash, NamedKey, Voucher, certified_key_hash, sha256};
 use raft::{Caller, CallerStatus, ClusterId, EngineView, Fatal, PeerName};
 use replica::{NodeId, cluster};
 use rustls::pki_types::CertificateDer;
-use std::sync::Arc;
+use std::sync::{Arc, OnceLock};
 use store::Engine;
 
 /// Longest chain of vouchers: a node may miss this many renewals. Each voucher is verified in the handshake.
@@ -22,6 +25,8 @@ pub(crate) const VOUCHERS_MAX: usize = 16;
 /// The members' keys, as far as this node knows them.
 pub(crate) struct MemberKeys {
     cluster: ClusterId,
+    /// Fingerprint of the CA in this node's identity.
+    own_ca: [u8; 32],
     /// `None` on a node whose tables are missing or damaged.
     tables: Option<(Arc<dyn Engine>, Fatal)>,
     /// From the file of known peers, or from the answer that admitted this node. Valid until the tables are as new.
@@ -33,6 +38,7 @@ pub(crate) struct MemberKeys {
 /// A known node.
 struct Known {
     belongs: bool,
+    /// Empty for a legacy member that has not registered its key.
     keys: Vec<Vec<u8>>,
 }
 
@@ -42,6 +48,10 @@ struct Shown {
     key: KeyHash,
     /// Newest first.
     vouchers: Vec<(Owned, Owned)>,
+    /// The peer's certificate and its CA's.
+    certificates: Vec<CertificateDer<'static>>,
+    /// The result of [`issuer::fingerprint`], once it was needed.
+    issuer: OnceLock<Option<[u8; 32]>>,
 }
 
 /// A node and its key, on either side of a voucher.
@@ -51,17 +61,18 @@ impl MemberKeys {
     /// For a node with tables. `peer_cas` are the fingerprints of the CAs of peer clusters.
     pub(crate) fn new(
         cluster: ClusterId,
+        ca_certificate: &[u8],
         engine: Arc<dyn Engine>,
         fatal: Fatal,
         told: KnownPeers,
         peer_cas: Vec<[u8; 32]>,
     ) -> Arc<Self> {
-        Arc::new(Self { cluster, tables: Some((engine, fatal)), told, peer_cas })
+        Arc::new(Self { cluster, own_ca: sha256(ca_certificate), tables: Some((engine, fatal)), told, peer_cas })
     }
 
     /// For a node without tables.
-    pub(crate) fn without_tables(cluster: ClusterId, told: KnownPeers) -> Arc<Self> {
-        Arc::new(Self { cluster, tables: None, told, peer_cas: Vec::new() })
+    pub(crate) fn without_tables(cluster: ClusterId, ca_certificate: &[u8], told: KnownPeers) -> Arc<Self> {
+        Arc::new(Self { cluster, own_ca: sha256(ca_certificate), tables: None, told, peer_cas: Vec::new() })
     }
 
     /// Identifies the owner of a certificate chain. The result follows later changes of the tables.
@@ -83,6 +94,9 @@ impl MemberKeys {
                 Some(known) if !known.belongs && at.0 == shown.name => return CallerStatus::Removed,
                 Some(known) if !known.belongs => return CallerStatus::Unknown,
                 Some(known) if known.keys.iter().any(|key| *key == at.1) => return CallerStatus::Member(shown.name),
+                Some(known) if known.keys.is_empty() && shown.issuer() == Some(self.ca()) => {
+                    return CallerStatus::Member(shown.name);
+                }
                 _ => {}
             }
             // Only a known node itself may vouch for its next key.
@@ -95,7 +109,7 @@ impl MemberKeys {
     fn known(&self, node: NodeId) -> Option<Known> {
         let view = self.tables.as_ref().map(|(engine, fatal)| EngineView::new(engine.view(), fatal));
         let reached = view.as_ref().map(|view| cluster::last_applied_at(view).as_millis());
-        if reached.is_none_or(|reached| reached < self.told.as_of) {
+        if reached.is_none_or(|reached| reached == 0 || reached < self.told.as_of) {
             let contact = self.told.peers.iter().find(|contact| contact.node_id == node.0);
             let keys = contact.map(|contact| contact.keys.iter().filter_map(|key| hex::decode(key).ok()).collect());
             // An id that was given by then and is not listed was removed.
@@ -103,8 +117,24 @@ impl MemberKeys {
             return (belongs || node.0 <= self.told.last_node)
                 .then(|| Known { belongs, keys: keys.unwrap_or_default() });
         }
-        let record = records::node(&view?, node)?;
-        Some(Known { belongs: record.belongs(), keys: record.key_hashes() })
+        let view = view?;
+        let record = records::node(&view, node);
+        if legacy::is_legacy(&view) {
+            // The recorded keys may be outdated, and nodes that joined later have no vouchers.
+            return Some(Known { belongs: record.is_none_or(|record| record.belongs()), keys: Vec::new() });
+        }
+        record.map(|record| Known { belongs: record.belongs(), keys: record.key_hashes() })
+    }
+
+    /// Fingerprint of the cluster's CA. After a rotation, the previous CA authenticates nobody.
+    fn ca(&self) -> [u8; 32] {
+        let view = self.tables.as_ref().map(|(engine, fatal)| EngineView::new(engine.view(), fatal));
+        // Tables that lag may have the CA from before a restore.
+        let is_current = |view: &EngineView<'_>| {
+            !legacy::is_legacy(view) && cluster::last_applied_at(view).as_millis() >= self.told.as_of
+        };
+        let record = view.filter(is_current).and_then(|view| cluster::record(&view));
+        record.map_or(self.own_ca, |record| sha256(&record.ca_certificate))
     }
 }
 
@@ -118,7 +148,13 @@ impl Shown {
         };
         // The chain may contain the CA's certificate, which is not a voucher.
         let vouchers = others.iter().take(VOUCHERS_MAX + 1).filter_map(read).collect();
-        Some(Self { name: PeerName::in_certificate(own)?, key: certified_key_hash(own)?, vouchers })
+        let (name, key) = (PeerName::in_certificate(own)?, certified_key_hash(own)?);
+        let certificates = chain.iter().take(2).map(|der| der.clone().into_owned()).collect();
+        Some(Self { name, key, vouchers, certificates, issuer: OnceLock::new() })
+    }
+
+    fn issuer(&self) -> Option<[u8; 32]> {
+        *self.issuer.get_or_init(|| issuer::fingerprint(&self.certificates))
     }
 }
 
@@ -150,7 +186,7 @@ mod tests {
         };
         // Nodes 1 and 3 belong to the cluster, 2 was removed.
         let told = KnownPeers { as_of: 1, last_node: 3, peers: vec![contact(1, &keys[1]), contact(3, &keys[3])] };
-        let roster = MemberKeys::without_tables(CLUSTER, told);
+        let roster = MemberKeys::without_tables(CLUSTER, &[], told);
         let v = |by: usize, as_node, of, key: usize| voucher(&keys[by], as_node, of, &keys[key]);
         let member = |node| CallerStatus::Member(name(node));
         let rows = [

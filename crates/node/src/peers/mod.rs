@@ -1,6 +1,7 @@
 //! The other nodes: their addresses and keys, and calls to them.
 
 pub(crate) mod dial;
+mod issuer;
 pub(crate) mod join_token;
 pub(crate) mod known_peers;
 pub(crate) mod leadership;

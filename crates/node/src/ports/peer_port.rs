@@ -420,7 +420,7 @@ mod tests {
             vouchers: Vec::new(),
             key_wrapped: wrap_key(&*seal, &keys).expect("wrapped"),
         };
-        let member_keys = MemberKeys::without_tables(CLUSTER, KnownPeers::default());
+        let member_keys = MemberKeys::without_tables(CLUSTER, &[], KnownPeers::default());
         let tls = Arc::new(SharedTls::new(peer_tls::member(&identity, &keys, &member_keys).expect("TLS")));
         let own_identity = OwnIdentity::new(seal, folder.identity(), identity.clone());
         PeerPort {

@@ -8,6 +8,7 @@ use super::machine;
 use crypto::sha256;
 use replica::testing::Tables;
 use replica::{Envelope, Machine};
+use std::collections::BTreeSet;
 use std::path::{Path, PathBuf};
 use std::process::Command;
 use store::Engine as _;
@@ -65,6 +66,19 @@ fn replay(machine: &Machine, log: &[(u64, Vec<u8>)]) -> [u8; 32] {
     chain
 }
 
+/// Nodes stop at different applied indexes, and must reach the same tables from each.
+#[test]
+fn the_legacy_log_replays_to_its_chain_hash() {
+    let package = std::env::var_os("CARGO_MANIFEST_DIR").expect("cargo runs the tests");
+    let (log, state) = log_of(&Path::new(&package).join("../../tests/golden/legacy/40f41c3.tar.gz"));
+    assert_eq!(log.len() as u64, state.applied() + 1, "the archive lacks entries");
+    assert_eq!(hex::encode(replay(&machine(), &log)), hex::encode(state.chain()));
+    let envelopes = log.iter().filter_map(|(_, envelope)| Envelope::decode(envelope).ok());
+    let kinds: BTreeSet<u32> = envelopes.map(|envelope| envelope.proposal.kind).collect();
+    let expected = [1..=2, 4..=4, 100..=100, 103..=104, 200..=216, 300..=305, 400..=408, 900..=901];
+    assert_eq!(kinds, expected.into_iter().flatten().collect());
+}
+
 #[test]
 fn the_log_of_each_release_replays_to_its_chain_hash() {
     // Cargo sets the variable for each run. Several checkouts may share a build folder.
@@ -72,7 +86,7 @@ fn the_log_of_each_release_replays_to_its_chain_hash() {
     let archives = std::fs::read_dir(Path::new(&package).join("../../tests/golden"))
         .expect("tests/golden")
         .map(|entry| entry.expect("an entry").path());
-    let archives: Vec<PathBuf> = archives.collect();
+    let archives: Vec<PathBuf> = archives.filter(|path| path.is_file()).collect();
     assert!(!archives.is_empty(), "no release is recorded: cargo xtask record");
     for archive in archives {
         let (log, state) = log_of(&archive);

@@ -15,8 +15,10 @@
 //! The checks form a chain: each one locates damage, and the last one covers everything. The proof protects against a changed
 //! file with new checks.
 
-/// First bytes of every snapshot file; the last one is the format's version. Version 1 had no proof and is not read.
+/// First bytes of every snapshot file; the last one is the format's version.
 pub(super) const MAGIC: &[u8; 8] = b"LOCKBAK\x02";
+/// First bytes of a file of commit 40f41c3. Its tail has no proof.
+pub(super) const LEGACY_MAGIC: &[u8; 8] = b"LOCKBAK\x01";
 /// The length of a check, in bytes.
 pub(super) const CHECK_BYTES: usize = 32;
 /// The length of a frame's head, in bytes.

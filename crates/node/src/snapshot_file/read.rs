@@ -1,6 +1,8 @@
 //! Reads a snapshot file as a stream. A frame is used after its check, and the file after its tail.
 
-use super::format::{CHECK_BYTES, FRAME_BYTES_MAX, FRAME_HEAD_BYTES, HEAD_FORMAT, MAGIC, kind};
+use super::format::{CHECK_BYTES, FRAME_BYTES_MAX, FRAME_HEAD_BYTES, HEAD_FORMAT, LEGACY_MAGIC, MAGIC, kind};
+use crate::error::UnknownFormat;
+use crate::keys::keyring;
 use crate::messages::v1::BackupHead;
 use crypto::{Vault, sha256};
 use prost::Message as _;
@@ -22,6 +24,9 @@ pub enum BackupError {
     /// The checks are correct, but the proof is not.
     #[error("the snapshot file was changed after it was saved: its checksums fit, its proof does not")]
     Changed,
+    /// A later version saved the file.
+    #[error(transparent)]
+    UnknownFormat(#[from] UnknownFormat),
     /// It cannot be read.
     #[error("the snapshot file cannot be read: {0}")]
     Unreadable(#[from] std::io::Error),
@@ -45,6 +50,8 @@ pub(crate) struct Reader<R> {
     /// The keyring's file, sealed.
     pub(crate) keyring: Vec<u8>,
     proof: Option<Proof>,
+    /// True for a file of the legacy release, which has no proof.
+    is_legacy: bool,
 }
 
 /// The content of the tail.
@@ -61,17 +68,25 @@ impl<R: Read> Reader<R> {
     pub(crate) fn begin(mut source: R) -> Result<Self, BackupError> {
         let mut magic = [0; MAGIC.len()];
         take(&mut source, &mut magic, 0)?;
-        ensure(magic == *MAGIC, 0, "it does not begin like one of a version known here")?;
-        let mut frames = Frames { source, position: MAGIC.len() as u64, check: sha256(MAGIC) };
+        UnknownFormat::check_magic("the snapshot file", &magic, MAGIC)?;
+        ensure([MAGIC, LEGACY_MAGIC].contains(&&magic), 0, "it does not begin like a snapshot file")?;
+        let mut frames = Frames { source, position: MAGIC.len() as u64, check: sha256(&magic) };
         let at = frames.position;
         let head = BackupHead::decode(frames.next_of(kind::HEAD)?.as_slice());
-        let strange = |_| damaged(at, "its head is none of a version known here");
+        let strange = |_| damaged(at, "its head is malformed");
         let head = head.map_err(|_| strange(()))?;
-        ensure(head.format == HEAD_FORMAT, at, "its head is none of a version known here")?;
+        let saved_by = format!("in the snapshot file of version {}", head.version);
+        UnknownFormat::check(format_args!("the head {saved_by}"), head.format, HEAD_FORMAT)?;
+        for stored in raft::stored_formats(&head.standing, &[]) {
+            UnknownFormat::check(format_args!("{} {saved_by}", stored.what), stored.found, stored.known)?;
+        }
+        ensure(head.format == HEAD_FORMAT, at, "its head is malformed")?;
         let cluster = head.cluster_id.as_slice().try_into().map(ClusterId).map_err(|_| strange(()))?;
         let incarnation = Incarnation::from_wire(&head.incarnation_id).map_err(|_| strange(()))?;
         let standing = SavedState::read(&head.standing).ok_or_else(|| strange(()))?;
         let keyring = frames.next_of(kind::KEYRING)?;
+        // Only legacy files have such a keyring. So nobody can strip the proof from a later file by changing its format.
+        let is_legacy = magic == *LEGACY_MAGIC && keyring::is_legacy(&keyring);
         let Frames { source, position, check } = frames;
         Ok(Self {
             source,
@@ -85,6 +100,7 @@ impl<R: Read> Reader<R> {
             standing,
             keyring,
             proof: None,
+            is_legacy,
         })
     }
 
@@ -117,6 +133,12 @@ impl<R: Read> Reader<R> {
     /// [`BackupError::Changed`]
     pub(crate) fn verify(&self, vault: &Vault) -> Result<(), BackupError> {
         let proof = self.proof.as_ref().ok_or(BackupError::Changed)?;
+        if self.is_legacy {
+            tracing::warn!(
+                "the snapshot file has format 1 and no proof: its checksums detect damage, but not tampering"
+            );
+            return Ok(());
+        }
         vault.verify_snapshot(&proof.check, &proof.sealed).map_err(|_| BackupError::Changed)
     }
 

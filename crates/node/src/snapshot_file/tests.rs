@@ -89,6 +89,7 @@ fn every_changed_byte_and_every_other_length_is_found_and_placed() {
             let frame = frames.iter().rev().find(|frame| **frame <= position).expect("a frame");
             assert_eq!(at, *frame as u64, "{what} {position}");
         }
+        Err(BackupError::UnknownFormat(_)) if position == 7 => {}
         other => panic!("{what} {position}: {:?}", other.map(|_| "taken")),
     };
     // Every byte outside the rows' values, and some bytes inside them.
@@ -163,6 +164,17 @@ fn a_file_that_was_changed_and_summed_anew_is_found() {
     ] {
         let changed = written_with(head, rows, |_| proof.clone());
         assert!(matches!(verified(&changed), Err(BackupError::Changed)), "{what}");
+    }
+}
+
+#[test]
+fn a_later_format_is_named_and_not_called_damage() {
+    let mut later = written(&[]);
+    later[7] = 3;
+    let later_head = written_with(&BackupHead { format: 4, ..head() }, &[], |_| Vec::new());
+    for (file, found, known) in [(later, "has format 3", "up to 2"), (later_head, "has format 4", "up to 1")] {
+        let message = read(&file).expect_err("rejected").to_string();
+        assert!(message.contains(found) && message.contains(known) && !message.contains("damaged"), "{message}");
     }
 }
 

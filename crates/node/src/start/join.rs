@@ -48,8 +48,12 @@ pub(crate) async fn join(
     let members = KnownPeers::of_admission(&admitted);
     let (identity, needed) = identity(config, &token, admitted, wrap_key(&*seal, &keys)?)?;
     let keyring = Arc::new(Keyring::new(config, folder, identity.cluster, identity.dev, seal.clone())?);
-    let tls =
-        peer_tls::member(&identity, &keys, &MemberKeys::without_tables(identity.cluster, members.clone()))?.client;
+    let tls = peer_tls::member(
+        &identity,
+        &keys,
+        &MemberKeys::without_tables(identity.cluster, &identity.ca_certificate, members.clone()),
+    )?
+    .client;
     let mut named = members.named(identity.cluster);
     // Ask the member that admitted the node first: it has applied the admission.
     named.sort_by_key(|(peer, _)| *peer != address);

@@ -1,8 +1,8 @@
 //! Starts Raft and the peers' port of a member. Its services and its own tasks come later: bootstrap and restore first make a
 //! cluster of it.
 
-use super::background;
 use super::local_state::LocalState;
+use super::{background, formats};
 use crate::audit::Audit;
 use crate::config::PeerCluster;
 use crate::disk::quarantine;
@@ -22,7 +22,7 @@ use crypto::Vault;
 use iam::{Iam, Identities};
 use operation::Host;
 use raft::{EngineView, Eviction, Node, NodeSlot, Parts, SharedTls, Timing};
-use replica::{Clock, View, feature_level};
+use replica::{Clock, feature_level};
 use std::sync::atomic::AtomicBool;
 use std::sync::{Arc, Mutex};
 use std::time::Duration;
@@ -42,13 +42,20 @@ pub(crate) async fn start(
 ) -> Result<Arc<Member>, NodeError> {
     let LocalState { identity, engine, seal, keyring } = state;
     let fatal = quarantine::fatal(&config.data_dir);
-    refuse_newer_state(&EngineView::new(engine.view(), &fatal))?;
+    formats::check_feature_level(feature_level::of(&EngineView::new(engine.view(), &fatal)))?;
     let vault = keyring.vault();
     let keys = unwrap_key(&*seal, &identity.key_wrapped)?;
     let own_identity = OwnIdentity::new(seal.clone(), Folder::identity_in(&config.data_dir), identity.clone());
     let known_peers = KnownPeers::read(&Folder::known_peers_in(&config.data_dir));
     let peer_cas = config.peer_clusters.iter().map(PeerCluster::ca_fingerprint).collect();
-    let member_keys = MemberKeys::new(identity.cluster, engine.clone(), fatal.clone(), known_peers, peer_cas);
+    let member_keys = MemberKeys::new(
+        identity.cluster,
+        &identity.ca_certificate,
+        engine.clone(),
+        fatal.clone(),
+        known_peers,
+        peer_cas,
+    );
     let tls = Arc::new(SharedTls::new(peer_tls::member(&identity, &keys, &member_keys)?));
     expiry::record("node", &identity.certificate);
     expiry::record("cluster", &identity.ca_certificate);
@@ -105,18 +112,6 @@ pub(crate) async fn start(
     serve_peers(&member, peers, config.home_of_identities() == Some(config.region()));
     background::watch_disk(&member, config);
     Ok(member)
-}
-
-/// An older version would apply commands differently from the other nodes.
-fn refuse_newer_state(view: &impl View) -> Result<(), NodeError> {
-    let (level, known) = (feature_level::of(view), feature_level::newest());
-    if level <= known {
-        return Ok(());
-    }
-    let text = format!(
-        "the cluster uses feature level {level}, and this version knows {known}: install that of the other nodes"
-    );
-    Err(NodeError::Refused(text))
 }
 
 /// Starts Raft on its own threads.

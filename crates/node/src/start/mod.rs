@@ -2,9 +2,11 @@
 
 pub(crate) mod background;
 pub(crate) mod bootstrap;
+pub(crate) mod formats;
 pub(crate) mod join;
 pub(crate) mod local_state;
 pub(crate) mod member;
+pub(crate) mod migration;
 pub(crate) mod new_cluster;
 pub(crate) mod rebuild;
 pub(crate) mod recovery;

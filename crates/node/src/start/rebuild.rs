@@ -42,7 +42,12 @@ pub(crate) async fn rebuild(
     }
     let seal = seal::open(config, folder, old.dev, shares).await?;
     let old_keys = unwrap_key(&*seal, &old.key_wrapped)?;
-    let old_tls = peer_tls::member(&old, &old_keys, &MemberKeys::without_tables(old.cluster, peers.clone()))?.client;
+    let old_tls = peer_tls::member(
+        &old,
+        &old_keys,
+        &MemberKeys::without_tables(old.cluster, &old.ca_certificate, peers.clone()),
+    )?
+    .client;
     let keys = own_key(&folder.joining_key(), &*seal)?;
     let request = ReadmitRequest {
         certificate_request: keys.certificate_request().map_err(NodeError::crypto("asking for a certificate"))?,
@@ -56,8 +61,12 @@ pub(crate) async fn rebuild(
     let members = KnownPeers::of_admission(&admitted);
     let (identity, needed) = identity(&old, admitted, wrap_key(&*seal, &keys)?)?;
     let keyring = Arc::new(Keyring::new(config, folder, identity.cluster, identity.dev, seal.clone())?);
-    let new_tls =
-        peer_tls::member(&identity, &keys, &MemberKeys::without_tables(identity.cluster, members.clone()))?.client;
+    let new_tls = peer_tls::member(
+        &identity,
+        &keys,
+        &MemberKeys::without_tables(identity.cluster, &identity.ca_certificate, members.clone()),
+    )?
+    .client;
     keyring.fetch_admitted(&needed, &members.named(identity.cluster), &new_tls).await?;
     members.write(&folder.known_peers())?;
     // A start after this line continues with the new id. Before it, a start finds the old id and the quarantine.

@@ -14,12 +14,12 @@ use crate::messages::v1::{BackupHead, RestoreCluster, RestoreSnapshotRequest};
 use crate::snapshot_file::{self, BackupError, Reader};
 use crate::start::bootstrap::new_authority;
 use crate::start::local_state::{LocalState, require_loopback};
-use crate::start::member;
 use crate::start::new_cluster::{all_or_nothing, end_on_failure, propose_first};
+use crate::start::{formats, member};
 use crate::{Config, Folder, NodeError, limits};
 use crypto::{KeyringFile, NodeKeyPair, RootSeal, Vault};
 use raft::{ClusterId, Incarnation, PeerName, SavedState};
-use replica::{Clock, NodeId};
+use replica::{Clock, NodeId, Replica as _};
 use std::io::{self, BufWriter, Read, Write};
 use std::sync::Arc;
 use store::{Engine, SnapshotWriter};
@@ -97,6 +97,7 @@ async fn refuse_what_cannot_be(
     if head.dev {
         require_loopback(config)?;
     }
+    formats::check_keyring("the keyring in the snapshot file", &saved.keyring)?;
     let seal = seal::new(config, head.dev).await?;
     let wrapped = KeyringFile::wrapped_key(&saved.keyring).unwrap_or_default();
     let reason = match seal::learn(config, shares, &seal, wrapped).await {
@@ -174,7 +175,7 @@ async fn start_incarnation(
     let (node, incarnation) = (NodeId(head.next_node), Incarnation::drawn(crypto::random_bytes()));
     let sealed = keyring;
     let keyring = Arc::new(Keyring::new(config, folder, cluster, head.dev, seal.clone())?);
-    keyring.take_over(&sealed)?;
+    keyring.take_over(&sealed, head.keyring_needed)?;
     seal.forget_former();
     let keys = NodeKeyPair::generate().map_err(NodeError::crypto("making the node's key"))?;
     let name = PeerName { node, cluster };
@@ -211,6 +212,10 @@ async fn start_incarnation(
 
 /// Makes a cluster of one member.
 async fn first_step(folder: &Folder, member: Arc<Member>, command: RestoreCluster) -> Result<(), NodeError> {
+    let is_legacy = legacy::is_legacy(&member.node.local());
+    if is_legacy {
+        propose_first(&member, legacy::MigrateTables {}).await?;
+    }
     propose_first(&member, command).await?;
     faults::point("node.restore.founded");
     // A failed join leaves this file. With it, a node that lost its identity would look empty.

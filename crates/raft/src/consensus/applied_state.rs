@@ -7,7 +7,7 @@ use aws_lc_rs::digest;
 use prost::Message as _;
 
 /// Format number of [`wire::AppliedState`].
-const FORMAT: u32 = 1;
+pub(super) const FORMAT: u32 = 1;
 
 /// The last applied entry, and the state derived from all entries up to it.
 #[derive(Debug, Clone, Default, PartialEq, Eq)]

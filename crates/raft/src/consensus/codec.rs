@@ -8,7 +8,7 @@ use prost::Message as _;
 use std::collections::{BTreeMap, BTreeSet};
 
 /// Format number of [`wire::Entry`].
-const ENTRY_FORMAT: u32 = 1;
+pub(super) const ENTRY_FORMAT: u32 = 1;
 
 /// A message that does not decode.
 #[derive(Debug, Clone, Copy, PartialEq, Eq, thiserror::Error)]

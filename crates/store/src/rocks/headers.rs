@@ -62,6 +62,16 @@ pub(super) fn check(database: &Path) -> Result<(), StoreError> {
     Ok(())
 }
 
+/// Returns true if RocksDB can read the logs of a closed database as they are.
+pub(super) fn are_readable(database: &Path) -> bool {
+    let Ok(entries) = fs::read_dir(database) else { return false };
+    entries.flatten().all(|entry| {
+        let name = entry.file_name().to_string_lossy().into_owned();
+        let is_log = name.ends_with(".log") || name.starts_with("MANIFEST-");
+        !is_log || look(&entry.path()).is_ok_and(|found| found.is_none())
+    })
+}
+
 /// Finds the first header of a recycled record.
 fn look(path: &Path) -> Result<Option<Found>, StoreError> {
     let failed = StoreError::during::<std::io::Error>;

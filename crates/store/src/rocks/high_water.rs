@@ -98,7 +98,7 @@ fn read_slot(file: &File, slot: u64) -> Option<(u64, Option<u64>)> {
     let mut bytes = [0; SLOT_BYTES];
     file.read_exact_at(&mut bytes, slot * SLOT_DISTANCE_BYTES).ok()?;
     let (value, sum) = bytes.split_at(16);
-    if checksum::of(PLACE, value) != sum {
+    if !checksum::matches(PLACE, value, sum) {
         return None;
     }
     let (writes, position) = value.split_at(8);

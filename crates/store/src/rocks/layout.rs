@@ -4,6 +4,9 @@ use std::path::{Path, PathBuf};
 
 /// Version of all formats below, stored in the record [`own_key::FORM`].
 pub(super) const FORM: u64 = 1;
+/// The version of a database of commit 40f41c3 once a later program has opened it: it has both kinds of checksums. Its record keeps the
+/// legacy checksum, so that the legacy program rejects the database by this number, instead of reporting damage.
+pub(super) const FORM_MIXED: u64 = 0;
 
 /// Column families.
 pub(super) mod family {

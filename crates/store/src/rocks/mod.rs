@@ -22,6 +22,7 @@ mod layout;
 mod log;
 mod open;
 mod options;
+mod preview;
 mod records;
 mod snapshots;
 mod tables;
@@ -30,6 +31,7 @@ mod tests;
 
 pub use engine::{LostEntries, RocksEngine};
 pub use options::RocksOptions;
+pub use preview::{Preview, preview};
 
 /// A database whose column families can be created and dropped while it is in use.
 type Db = rocksdb::DBWithThreadMode<rocksdb::MultiThreaded>;

@@ -5,7 +5,7 @@ use std::fs;
 use std::path::Path;
 use std::sync::Arc;
 
-use rocksdb::{Cache, ColumnFamilyDescriptor, Options, WriteBatch};
+use rocksdb::{Cache, ColumnFamilyDescriptor, Options};
 
 use super::high_water::HighWater;
 use super::layout::{self, Current, Folder, family, own_key};
@@ -14,8 +14,8 @@ use super::options::RocksOptions;
 use super::records::SyncedRecords;
 use super::snapshots::Snapshots;
 use super::tables::Tables;
-use super::{Db, files, headers, records};
-use crate::StoreError;
+use super::{Db, files, headers, preview, records};
+use crate::{StoreError, checksum};
 
 /// The parts of an engine.
 pub(super) struct Opened {
@@ -77,15 +77,18 @@ fn named(cause: &rocksdb::Error) -> StoreError {
 }
 
 fn check_form(db: &Db) -> Result<(), StoreError> {
-    match records::get_number(db, own_key::FORM)? {
-        Some(layout::FORM) => Ok(()),
-        Some(form) => Err(StoreError::engine("open the database", format!("its form is {form}, unknown here"))),
-        None => {
-            let mut batch = WriteBatch::default();
-            records::put(&mut batch, own_key::FORM, &layout::FORM.to_be_bytes());
-            db.write_opt(batch, &records::synced()).map_err(StoreError::during("write a record"))
+    let place = own_key::FORM.as_bytes();
+    let stored = db.get(place).map_err(StoreError::during("read a record"))?.unwrap_or_default();
+    preview::check_form(&stored)?;
+    let next = match records::get_number(db, own_key::FORM)? {
+        None => checksum::seal(place, &layout::FORM.to_be_bytes()),
+        Some(layout::FORM) if checksum::is_legacy(place, &stored) => {
+            let form = layout::FORM_MIXED.to_be_bytes();
+            [checksum::legacy(place, &form), form].concat()
         }
-    }
+        Some(_) => return Ok(()),
+    };
+    db.put_opt(place, next, &records::synced()).map_err(StoreError::during("write a record"))
 }
 
 fn read_current(db: &Db) -> Result<Current, StoreError> {

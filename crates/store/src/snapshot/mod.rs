@@ -14,7 +14,7 @@ mod read;
 mod tests;
 mod write;
 
-pub(crate) use read::{SnapshotReader, check};
+pub(crate) use read::{SnapshotReader, check, check_format};
 pub use write::SnapshotWriter;
 
 /// First bytes of every snapshot. The last one is the version of the format.

@@ -17,6 +17,16 @@ pub(crate) fn check<R: Read>(source: R, id: &str) -> Result<SnapshotInfo, StoreE
     Ok(SnapshotInfo { id: reader.id, meta: reader.meta, bytes })
 }
 
+/// Rejects the first bytes of a snapshot in a later format.
+pub(crate) fn check_format(magic: [u8; 8]) -> Result<(), StoreError> {
+    let ([name @ .., found], [expected @ .., known]) = (magic, *MAGIC);
+    if name == expected && found > known {
+        let what = "the snapshot of the database";
+        return Err(StoreError::UnknownFormat { what, found: found.into(), known: known.into() });
+    }
+    Ok(())
+}
+
 /// Reads a snapshot frame by frame.
 pub(crate) struct SnapshotReader<R> {
     source: R,

@@ -25,7 +25,8 @@ pub(super) async fn redeem(data_dir: &Path, identity: &Identity) -> Result<RootK
     let peers = KnownPeers::read(&Folder::known_peers_in(data_dir));
     let named = peers.named(identity.cluster);
     let tls = Arc::new(
-        peer_tls::sealed(&MemberKeys::without_tables(identity.cluster, peers)).map_err(|cause| cause.to_string())?,
+        peer_tls::sealed(&MemberKeys::without_tables(identity.cluster, &identity.ca_certificate, peers))
+            .map_err(|cause| cause.to_string())?,
     );
     let mut last = "the node knows no other node".to_owned();
     for (address, name) in named {

@@ -3,3 +3,4 @@
 mod damage;
 mod form;
 mod install;
+mod preview;
