@@ -36,3 +36,4 @@ mod snapshot;
 mod theft;
 mod traces;
 mod unknown_format;
+mod upgrade;

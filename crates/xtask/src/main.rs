@@ -20,6 +20,7 @@ mod simulate;
 mod softhsm;
 mod tasks;
 mod terraform;
+mod upgrade;
 
 use anyhow::{Result, bail};
 use std::process::ExitCode;
@@ -40,6 +41,7 @@ cargo xtask <command>
   coverage [options] the conformance run, then which operations it saw work on both wires, held against docs/operations.md
                      (--write: write it there; --from FILE: the notes of a run instead of a run)
   record             records in tests/golden what this version writes, so that later versions have to read it
+  upgrade-test       upgrades a cluster of the previous release under load, node by node; builds that release once
   chaos [options]    faults against real processes under load, all invariants checked after each run
                      (--minutes M, --seed S, --scenario F1,F7, --cycles N; --list says what there is)
   simulate [options] whole clusters in one process under faults that a seed draws, repeatably
@@ -71,6 +73,7 @@ fn run() -> Result<()> {
         Some("generate") => generate::generate(&generate::model_folder()?, rest.iter().any(|word| word == "--check")),
         Some("coverage") => tasks::coverage(&rest),
         Some("record") => tasks::record(),
+        Some("upgrade-test") => upgrade::upgrade_test(),
         Some("chaos") => chaos::chaos(&rest),
         Some("simulate") => simulate::simulate(&rest),
         Some("fuzz") => fuzz::fuzz(&rest),
