@@ -3,7 +3,9 @@
 import datetime
 import json
 
+import botocore.exceptions
 import pytest
+from conftest import make_client
 from waiting import wait_for
 from wires import ACCOUNT, code_of, create_key, flatten, other_account
 
@@ -112,6 +114,36 @@ def test_the_deletion_of_a_secret_has_events_of_its_own(wire, unique):
     assert sorted(event["EventName"] for event in events) == names
     record = json.loads(events[0]["CloudTrailEvent"])
     assert (record["userIdentity"]["accountId"], record["additionalEventData"]) == (ACCOUNT, {"SecretId": arn})
+
+
+def test_a_failed_call_is_recorded_with_the_code_of_cloudtrail(wire, unique):
+    iam, kms, sns = (make_client(service) for service in ("iam", "kms", "sns"))
+    iam.create_user(UserName=unique)
+    key = iam.create_access_key(UserName=unique)["AccessKey"]
+
+    def denied(service):
+        return make_client(service, key["AccessKeyId"], key["SecretAccessKey"])
+
+    topic = f"arn:aws:sns:{sns.meta.region_name}:{ACCOUNT}:{unique}"
+    expected = []
+    for call, arguments, code, recorded_code in [
+        (denied("kms").list_keys, {}, "AccessDeniedException", "AccessDenied"),
+        (denied("iam").list_users, {}, "AccessDenied", "AccessDenied"),
+        (denied("sns").list_topics, {}, "AuthorizationError", "AccessDenied"),
+        (iam.get_role, {"RoleName": unique}, "NoSuchEntity", "NoSuchEntityException"),
+        (sns.get_topic_attributes, {"TopicArn": topic}, "NotFound", "NotFoundException"),
+        (kms.describe_key, {"KeyId": f"alias/{unique}"}, "NotFoundException", "NotFoundException"),
+    ]:
+        with pytest.raises(botocore.exceptions.ClientError) as raised:
+            call(**arguments)
+        response = raised.value.response
+        assert response["Error"]["Code"] == code
+        expected.append((raised.value.operation_name, response, recorded_code))
+    for operation, response, recorded_code in expected:
+        (event,) = recorded(wire, 1, response["ResponseMetadata"]["RequestId"], **attribute("EventName", operation))
+        record = json.loads(event["CloudTrailEvent"])
+        assert record["errorCode"] == recorded_code
+        assert record["errorMessage"] == response["Error"]["Message"].split(" Encoded authorization")[0]
 
 
 def test_pages_follow_each_other(wire, unique):

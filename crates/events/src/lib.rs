@@ -3,6 +3,7 @@
 //! If the [`Recorder`] cannot store a [`Record`], the node withholds the answer. Records omit secret members, which AWS's model
 //! marks.
 
+mod error_code;
 mod kms_members;
 mod log;
 mod memory;

@@ -193,7 +193,7 @@ impl<'a> Record<'a> {
         object.plain("awsRegion", region.as_str());
         self.write_source(&mut object);
         if let Some(fault) = event.error {
-            object.plain("errorCode", fault.code);
+            object.plain("errorCode", &crate::error_code::recorded(event.service, fault.code));
             if !fault.message.is_empty() {
                 // The encoded authorization message is only for the caller, and too long for a record.
                 let (message, _) = fault.message.split_once(access::MESSAGE_PREFIX).unwrap_or((&fault.message, ""));

@@ -106,7 +106,10 @@ async fn forms_with_metrics_may_be_compressed_and_have_a_thousand() {
     let (plain, packed) = (form("PutMetricData"), compressed(&form("PutMetricData")));
     assert_eq!(send("monitoring", plain.as_bytes(), "identity").await, "400 InvalidParameterValue: 1000 metrics");
     assert_eq!(send("monitoring", &packed, "gzip").await, "400 InvalidParameterValue: 1000 metrics");
-    assert_eq!(world.last_record(), "Root AKIDEXAMPLE monitoring.amazonaws.com PutMetricData InvalidParameterValue");
+    assert_eq!(
+        world.last_record(),
+        "Root AKIDEXAMPLE monitoring.amazonaws.com PutMetricData InvalidParameterValueException"
+    );
     assert!(send("monitoring", b"Action=PutMetricData", "gzip").await.starts_with("400 MalformedInput"));
     for (service, body) in [("monitoring", compressed(&form("DeleteAlarms"))), ("iam", packed)] {
         let refusal = "415 UnsupportedMediaTypeException: Encoded request bodies are not accepted.";

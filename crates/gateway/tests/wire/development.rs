@@ -31,7 +31,7 @@ async fn a_development_cluster_is_reset_by_any_request_with_the_header() {
         let expected = Expect { data: refused, ..expect![""] };
         check(&world, request(RESET, header), expected).await;
     }
-    assert_eq!(world.last_record(), "Unknown  lockstep.amazonaws.com Reset AccessDeniedException");
+    assert_eq!(world.last_record(), "Unknown  lockstep.amazonaws.com Reset AccessDenied");
     let expected = expect!["405 AccessDeniedException: /_lockstep/reset needs the method POST."];
     check(&world, request("GET /_lockstep/reset HTTP/1.1", Some("1")), expected).await;
     for line in ["POST /_lockstep/reset/ HTTP/1.1", "POST /_lockstep HTTP/1.1"] {

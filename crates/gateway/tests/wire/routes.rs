@@ -158,7 +158,7 @@ async fn every_route_of_a_development_cluster_refuses_web_pages() {
             let found = ask(&mut sender, &world, route, &[("origin", "http://evil.example")]).await;
             if is_dev {
                 let is_refused = match route {
-                    Route::Json | Route::Cbor => world.last_record().ends_with("AccessDeniedException"),
+                    Route::Json | Route::Cbor => world.last_record().ends_with("AccessDenied"),
                     _ => ["403", "grpc 7"].contains(&found.as_str()),
                 };
                 assert!(is_refused, "{route:?}: {found}");
@@ -179,7 +179,7 @@ async fn other_sites_can_only_link_to_pages_of_a_development_cluster() {
             let found = ask(&mut sender, &world, route, &[("sec-fetch-site", site)]).await;
             let is_expected = match route {
                 Route::Probe | Route::Console | Route::Site => found == "200",
-                Route::Json | Route::Cbor => world.last_record().ends_with("AccessDeniedException"),
+                Route::Json | Route::Cbor => world.last_record().ends_with("AccessDenied"),
                 _ => ["403", "grpc 7"].contains(&found.as_str()),
             };
             assert!(is_expected, "{route:?} of {site}: {found}");
