@@ -3,6 +3,7 @@
 
 use crate::acme::check_has_key;
 use crate::operations::get_certificate::check_issued;
+use crate::private_key::KeyPermit;
 use crate::tables::state::{FollowCertificateCommand, RecordExportCommand};
 use crate::tables::{self, CertificateRecord};
 use crate::{Acm, AcmError};
@@ -41,7 +42,7 @@ impl Acm {
         }
         let key = tables::key(&*view, &account, &record.id).expect("an issued certificate has a key");
         let call = Call::by_service("acm", &cluster::region(&*view), account, now);
-        let private_key = self.open_key(&*view, &call, arn, &key).await?;
+        let private_key = self.open_key(&*view, &call, &KeyPermit::of_configuration(arn), &key).await?;
         let version = record.version();
         let chain = [vec![record.certificate], key.chain].concat();
         Ok(Some(NodeCertificate { version, chain, private_key }))

@@ -4,6 +4,7 @@
 //! The service itself uses that key, so callers need no permission of KMS.
 //! <https://docs.aws.amazon.com/acm/latest/userguide/data-protection.html#kms>
 
+use crate::service::Permitted;
 use crate::tables::state::CertificateKey;
 use crate::{Acm, AcmError};
 use crypto::Secret;
@@ -14,6 +15,16 @@ use std::collections::BTreeMap;
 
 /// The AWS managed key.
 const KEY: &str = "alias/aws/acm";
+
+/// The proof that the private key of one certificate may be decrypted. The key is bound to its ARN, so the permit decrypts no other.
+pub(crate) struct KeyPermit(Arn);
+
+impl KeyPermit {
+    /// The permit for the certificate that the operator names in the nodes' configuration.
+    pub(crate) fn of_configuration(arn: &Arn) -> Self {
+        Self(arn.clone())
+    }
+}
 
 /// A call of the service for the caller's account.
 fn as_service(call: &Call) -> Call {
@@ -52,12 +63,24 @@ impl Acm {
         Ok(CertificateKey { sealed, data_key: wrapped.into(), chain })
     }
 
-    /// Opens the private key of a certificate, as of `view`.
+    /// Authorizes ExportCertificate.
+    pub(crate) fn permit_export(
+        &self,
+        view: &dyn View,
+        call: &Call,
+        arn: Option<&str>,
+    ) -> Result<(Permitted, KeyPermit), AcmError> {
+        let found = self.permitted(view, call, "acm:ExportCertificate", arn, &|_| None)?;
+        let permit = KeyPermit(found.arn.clone());
+        Ok((found, permit))
+    }
+
+    /// Decrypts the private key of the permitted certificate, as of `view`.
     pub(crate) async fn open_key(
         &self,
         view: &dyn View,
         call: &Call,
-        arn: &Arn,
+        KeyPermit(arn): &KeyPermit,
         key: &CertificateKey,
     ) -> Result<Secret, AcmError> {
         let request = DecryptRequest {

@@ -19,6 +19,7 @@ mod path;
 mod policy_enforcement;
 mod public_parameter;
 mod rates;
+mod read_permit;
 mod referenced_secret;
 mod requested_name;
 mod resource_policy;

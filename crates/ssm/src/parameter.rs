@@ -1,5 +1,6 @@
 //! Parameters in the wire format.
 
+use crate::read_permit::ReadPermit;
 use crate::selector::Found;
 use crate::tables::{ParameterType, VersionRecord};
 use crate::{Ssm, SsmError};
@@ -8,21 +9,21 @@ use base64::engine::general_purpose::STANDARD as BASE64;
 use operation::Call;
 use proto::ssm::v1::Parameter;
 use proto::timestamp;
-use replica::{Arn, View};
+use replica::View;
 
 impl Ssm {
-    /// The parameter `arn` with its value. SecureStrings are returned as plaintext if `decrypted`, otherwise as base64
+    /// The parameter with its value. SecureStrings are returned as plaintext if `decrypted`, otherwise as base64
     /// ciphertext.
     pub(crate) async fn show(
         &self,
         view: &dyn View,
         call: &Call,
-        arn: &Arn,
+        permit: &ReadPermit,
         found: &Found,
         decrypted: bool,
     ) -> Result<Parameter, SsmError> {
         let Found { parameter, version, selector } = found;
-        let value = self.value(view, call, arn, version, decrypted).await?;
+        let value = self.value(view, call, permit, version, decrypted).await?;
         Ok(Parameter {
             name: Some(parameter.name.clone()),
             r#type: Some(public_type(version.r#type()).into()),
@@ -31,7 +32,7 @@ impl Ssm {
             selector: selector.clone(),
             source_result: None,
             last_modified_date: Some(timestamp(version.modified_at)),
-            arn: Some(arn.to_string()),
+            arn: Some(permit.arn().to_string()),
             data_type: Some(version.data_type.clone()),
         })
     }
@@ -41,13 +42,13 @@ impl Ssm {
         &self,
         view: &dyn View,
         call: &Call,
-        arn: &Arn,
+        permit: &ReadPermit,
         version: &VersionRecord,
         decrypted: bool,
     ) -> Result<String, SsmError> {
         match (version.r#type(), decrypted) {
             // Boxed, so that reads of other parameters do not copy and wipe the state of a decryption.
-            (ParameterType::SecureString, true) => Box::pin(self.decrypt(view, call, arn, version)).await,
+            (ParameterType::SecureString, true) => Box::pin(self.decrypt(view, call, permit, version)).await,
             (ParameterType::SecureString, false) => Ok(BASE64.encode(&version.value)),
             _ => Ok(String::from_utf8(version.value.clone()).expect("values in the clear are text")),
         }

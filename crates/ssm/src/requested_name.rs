@@ -1,6 +1,7 @@
 //! Names in GetParameter and GetParameters. They name a parameter or a secret of Secrets Manager.
 
 use crate::public_parameter::is_public;
+use crate::read_permit::ReadPermit;
 use crate::referenced_secret::SecretReference;
 use crate::selector::Reference;
 use crate::tables::ParameterRecord;
@@ -40,11 +41,9 @@ impl Named {
         view: &dyn View,
         call: &Call,
         action: &'static str,
-    ) -> Result<Option<ParameterRecord>, SsmError> {
+    ) -> Result<Option<(ParameterRecord, ReadPermit)>, SsmError> {
         match self {
-            Self::Parameter(Reference { account, name, .. }) => {
-                ssm.readable_parameter(view, call, action, account, name)
-            }
+            Self::Parameter(reference) => ssm.permit_read(view, call, action, reference),
             Self::Secret(reference) => {
                 ssm.check(view, call, action, &reference.arn(call), &|_| None)?;
                 Ok(None)
@@ -72,13 +71,14 @@ impl Ssm {
         view: &dyn View,
         call: &Call,
         named: &Named,
-        parameter: Option<ParameterRecord>,
+        parameter: Option<(ParameterRecord, ReadPermit)>,
         decrypted: bool,
     ) -> Result<Parameter, SsmError> {
         match named {
             Named::Parameter(reference) => {
-                let found = reference.find(view, parameter)?;
-                let shown = self.show(view, call, &reference.arn(&call.region), &found, decrypted).await?;
+                let (parameter, permit) = parameter.ok_or(SsmError::ParameterNotFound)?;
+                let found = reference.find(view, Some(parameter))?;
+                let shown = self.show(view, call, &permit, &found, decrypted).await?;
                 let name = reference.asked_name().map(str::to_owned).or(shown.name);
                 Ok(Parameter { name, ..shown })
             }

@@ -5,6 +5,7 @@
 //!
 //! <https://docs.aws.amazon.com/kms/latest/developerguide/services-parameter-store.html>
 
+use crate::read_permit::ReadPermit;
 use crate::tables::VersionRecord;
 use crate::tables::state::EnvelopedValue;
 use crate::{Ssm, SsmError};
@@ -93,14 +94,15 @@ impl Ssm {
         Ok(self.host.vault.seal_message(&key, &encrypted, &request.encryption_context, value.as_bytes())?)
     }
 
-    /// Decrypts the value of the parameter `arn`, with the keys and permissions in `view`.
+    /// Decrypts a value of the permitted parameter, with the keys and permissions in `view`.
     pub(crate) async fn decrypt(
         &self,
         view: &dyn View,
         call: &Call,
-        arn: &Arn,
+        permit: &ReadPermit,
         version: &VersionRecord,
     ) -> Result<String, SsmError> {
+        let arn = permit.arn();
         let plaintext = if !version.advanced {
             self.decrypt_blob(view, call, arn, version.value.clone()).await?
         } else if let Some(encrypted) = EncryptedDataKey::of_message(&version.value) {

@@ -29,21 +29,21 @@ pub(crate) async fn run(
     }
     let arn = request.certificate_arn.as_deref();
     let find = |view: &dyn View| {
-        let found = acm.permitted(view, &call, "acm:ExportCertificate", arn, &|_| None)?;
+        let (found, key_permit) = acm.permit_export(view, &call, arn)?;
         check_exportable(&found.record)?;
-        Ok::<_, AcmError>(found)
+        Ok::<_, AcmError>((found.permit, (found.record.id, key_permit)))
     };
-    let found = acm.host.decide(find).await?;
+    let (permit, (id, key_permit)) = acm.host.decide(find).await?;
     let view = acm.host.read().await?;
     let account = &call.caller.account;
-    let record = tables::existing(&*view, account, &found.record.id)?;
+    let record = tables::existing(&*view, account, &id)?;
     let key = tables::key(&*view, account, &record.id).expect("an issued certificate has a key");
-    let private_key = acm.open_key(&*view, &call, &found.arn, &key).await?;
+    let private_key = acm.open_key(&*view, &call, &key_permit, &key).await?;
     drop(view);
     let private_key = crypto::encrypt_private_key(&private_key, &passphrase)?;
     let command =
         RecordExportCommand { account: account.to_string(), id: record.id.clone(), issued_at: record.issued_at };
-    acm.host.propose::<_, AcmError>(&call, found.permit, command).await?;
+    acm.host.propose::<_, AcmError>(&call, permit, command).await?;
     Ok(ExportCertificateResponse {
         certificate: Some(pem::write([&record.certificate])),
         certificate_chain: (!key.chain.is_empty()).then(|| pem::write(&key.chain)),

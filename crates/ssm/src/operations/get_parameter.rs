@@ -198,10 +198,15 @@ mod tests {
         let stolen = crate::tables::parameter(&test.tables(), &account, "/a").expect("there");
         let version = stolen.newest.expect("newest");
         let call = test.call(ACCOUNT);
-        let other = replica::Arn::new("ssm", &call.region, &account, "parameter/b");
+        test.put("/b", ParameterType::SecureString, "other");
         let (ssm, tables) = (test.service(), test.tables());
-        assert!(block_on(ssm.decrypt(&tables, &call, &other, &version)).is_err());
-        let own = replica::Arn::new("ssm", &call.region, &account, "parameter/a");
-        assert_eq!(block_on(ssm.decrypt(&tables, &call, &own, &version)), Ok("secret".to_owned()));
+        let decrypt_as = |name: &str| {
+            let reference = crate::selector::Reference::parse(name, &call).expect("a name");
+            let found = ssm.permit_read(&tables, &call, "ssm:GetParameter", &reference).expect("permitted");
+            let (_, permit) = found.expect("there");
+            block_on(ssm.decrypt(&tables, &call, &permit, &version))
+        };
+        assert!(decrypt_as("/b").is_err());
+        assert_eq!(decrypt_as("/a"), Ok("secret".to_owned()));
     }
 }

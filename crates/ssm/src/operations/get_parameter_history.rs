@@ -29,8 +29,8 @@ pub(crate) async fn run(
     let arn = reference.arn(&call.region);
     let view = ssm.read(&call).await?;
     let account = &reference.account;
-    let found = ssm.readable_parameter(&view, &call, "ssm:GetParameterHistory", account, &reference.name)?;
-    let parameter = found.ok_or(SsmError::ParameterNotFound)?;
+    let found = ssm.permit_read(&view, &call, "ssm:GetParameterHistory", &reference)?;
+    let (parameter, permit) = found.ok_or(SsmError::ParameterNotFound)?;
 
     let scope = ["ssm", "GetParameterHistory", call.caller.account.as_str(), &arn.to_string()];
     let pages = ssm.host.pages(&scope);
@@ -41,7 +41,7 @@ pub(crate) async fn run(
     let decrypted = request.with_decryption.unwrap_or_default();
     let mut parameters = Vec::with_capacity(versions.len());
     for version in versions {
-        let value = ssm.value(&view, &call, &arn, &version, decrypted).await?;
+        let value = ssm.value(&view, &call, &permit, &version, decrypted).await?;
         parameters.push(shown(&parameter, version, value));
     }
     Ok(GetParameterHistoryResponse { parameters, next_token: pages.marker(next)? })

@@ -5,7 +5,6 @@
 use crate::filter::Filters;
 use crate::limits::PATH_PAGE_MAX;
 use crate::listing::{Walked, page_token, walk};
-use crate::parameter_name::arn_of;
 use crate::path::ParameterPath;
 use crate::{Ssm, SsmError};
 use operation::{Call, page};
@@ -20,9 +19,9 @@ pub(crate) async fn run(
     let path = ParameterPath::parse(request.path.as_deref().unwrap_or_default())?;
     let filters = Filters::of_path(&request.parameter_filters)?;
     let recursive = request.recursive.unwrap_or_default();
-    let (region, account) = (&call.region, &call.caller.account);
+    let account = &call.caller.account;
     let view = ssm.read(&call).await?;
-    ssm.check_path(&view, &call, &path, recursive)?;
+    let path_permit = ssm.permit_path(&view, &call, &path, recursive)?;
 
     let depth = if recursive { "all" } else { "one" };
     let scope = ["ssm", "GetParametersByPath", account.as_str(), path.as_str(), depth, filters.as_str()];
@@ -35,9 +34,9 @@ pub(crate) async fn run(
     let decrypted = request.with_decryption.unwrap_or_default();
     let mut answer = GetParametersByPathResponse::default();
     for parameter in parameters {
-        let arn = arn_of(region, account, &parameter.name);
+        let permit = path_permit.below(&parameter);
         let found = filters.show(&view, account, parameter);
-        answer.parameters.push(ssm.show(&view, &call, &arn, &found, decrypted).await?);
+        answer.parameters.push(ssm.show(&view, &call, &permit, &found, decrypted).await?);
     }
     answer.next_token = pages.marker(next)?;
     Ok(answer)
