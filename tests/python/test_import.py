@@ -86,7 +86,7 @@ def stored(source, unique):
     """Parameters and secrets in the source, with all that they can have."""
     ssm, secrets = source.client("ssm"), source.client("secretsmanager")
     for number in range(3):
-        ssm.put_parameter(Name=f"/{unique}/password", Type="SecureString", Value=f"p{number}", Overwrite=True, Description=str(number))
+        ssm.put_parameter(Name=f"/{unique}/password", Type="SecureString", Value=f"p{number}", Overwrite=True, Description=["0", "1", ""][number])
     ssm.label_parameter_version(Name=f"/{unique}/password", ParameterVersion=2, Labels=["prod", "blue"])
     ssm.label_parameter_version(Name=f"/{unique}/password", ParameterVersion=3, Labels=["next"])
     policies = '[{"Type":"NoChangeNotification","Version":"1.0","Attributes":{"After":"20","Unit":"Days"}}]'
@@ -97,7 +97,8 @@ def stored(source, unique):
     secrets.put_secret_value(SecretId=name, SecretString="s1")
     secrets.put_secret_value(SecretId=name, SecretBinary=b"\x00\xff", VersionStages=["AWSPENDING"])
     secrets.put_resource_policy(SecretId=name, ResourcePolicy=(
-        '{"Version":"2012-10-17","Statement":[{"Effect":"Deny","Principal":"*","Action":"secretsmanager:DeleteSecret","Resource":"*"}]}'))
+        '{"Version":"2012-10-17","Statement":[{"Effect":"Deny","Principal":"*","Action":"secretsmanager:DeleteSecret","Resource":"*",\r\n'
+        ' "Condition": {"NumericNotEquals": {"aws:EpochTime": [1.10, 123456789012345678901]}}}]}'))
     return [f"/{unique}/password", f"/{unique}/hosts"], name
 
 

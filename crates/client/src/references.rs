@@ -9,6 +9,7 @@
 //! <https://docs.aws.amazon.com/AWSCloudFormation/latest/UserGuide/dynamic-references.html>
 
 use crate::{CallError, Client};
+use serde_json::value::RawValue;
 use serde_json::{Value, json};
 use std::collections::BTreeMap;
 use zeroize::Zeroizing;
@@ -97,12 +98,21 @@ impl Client {
                 let secret = text_of(answer["SecretString"].take());
                 let secret = secret.ok_or_else(|| invalid("the secret is binary and has no text"))?;
                 let Some(json_key) = json_key else { return Ok(secret) };
-                let members: Value = serde_json::from_str(&secret).map_err(|_| invalid("the secret is no JSON"))?;
-                let member = members.get(json_key).cloned().ok_or_else(|| invalid("the secret has no such key"))?;
-                Ok(text_of(member.clone()).unwrap_or_else(|| Zeroizing::new(member.to_string())))
+                member(&secret, json_key).map_err(invalid)
             }
         }
     }
+}
+
+/// Returns the content of a string in a JSON object, and any other member as it is written. `Value` would round numbers.
+fn member(secret: &str, key: &str) -> Result<Zeroizing<String>, &'static str> {
+    serde_json::from_str::<&RawValue>(secret).map_err(|_| "the secret is no JSON")?;
+    let members: BTreeMap<String, &RawValue> = serde_json::from_str(secret).unwrap_or_default();
+    let written = members.get(key).ok_or("the secret has no such key")?.get();
+    if !written.starts_with('"') {
+        return Ok(Zeroizing::new(written.to_owned()));
+    }
+    serde_json::from_str(written).map(Zeroizing::new).map_err(|_| "the value has half of a surrogate pair")
 }
 
 /// Appends to a secret text. If the text has to move in memory, the old copy is erased.

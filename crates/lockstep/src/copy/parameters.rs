@@ -25,8 +25,17 @@ pub async fn compare(route: &Route, metadata: &Value) -> Result<Comparison> {
     };
     let next = known.last().map_or(1, |last| number(last) + 1);
     let mut steps: Vec<Step> = Vec::new();
+    let mut previous = known.last();
     for version in &wanted[new..] {
-        steps.push(step("version", "PutParameter", put(version, route.key.as_deref())));
+        let mut request = put(version, route.key.as_deref());
+        // A version inherits these unless the request clears them.
+        for member in ["Description", "AllowedPattern"] {
+            if previous.is_some_and(|previous| !text(previous, member).is_empty()) {
+                request[member] = text(version, member).into();
+            }
+        }
+        steps.push(step("version", "PutParameter", request));
+        previous = Some(version);
     }
     if let (Some(last), Some(policies)) = (steps.last_mut(), policies(metadata)) {
         last.request["Policies"] = policies.into();

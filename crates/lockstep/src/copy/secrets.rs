@@ -100,16 +100,16 @@ async fn policy_step(route: &Route, name: &str, known: Option<&Value>) -> Result
         None => (false, false),
         Some(known) if known["DeletedDate"].is_null() => {
             let found = policy(&route.to, name).await?;
-            (!found.is_null(), found == wanted)
+            (!found.is_empty(), is_same_policy(&found, &wanted))
         }
         // The policy of a deleted secret cannot be read, and applies again when the secret is restored.
         Some(_) => (true, false),
     };
-    if wanted.is_null() {
+    if wanted.is_empty() {
         let deleted = || step("removed policy", "DeleteResourcePolicy", json!({ "SecretId": name }));
         return Ok((has_policy && route.marks).then(deleted));
     }
-    let put = || step("policy", "PutResourcePolicy", json!({ "SecretId": name, "ResourcePolicy": wanted.to_string() }));
+    let put = || step("policy", "PutResourcePolicy", json!({ "SecretId": name, "ResourcePolicy": wanted }));
     Ok((!is_same).then(put))
 }
 
@@ -201,13 +201,16 @@ async fn value(server: &AwsClient, name: &str, id: &str) -> Result<Value> {
     Ok(request)
 }
 
-/// The resource policy as JSON; null if there is none.
-async fn policy(server: &AwsClient, name: &str) -> Result<Value> {
+/// The resource policy as it is written; empty if there is none.
+async fn policy(server: &AwsClient, name: &str) -> Result<String> {
     let answer = server.call("secretsmanager", "GetResourcePolicy", &json!({ "SecretId": name })).await?;
-    match text(&answer, "ResourcePolicy") {
-        "" => Ok(Value::Null),
-        policy => Ok(serde_json::from_str(policy)?),
-    }
+    Ok(text(&answer, "ResourcePolicy").to_owned())
+}
+
+/// Ignores white space, because a server may format the policies that it stores.
+fn is_same_policy(one: &str, other: &str) -> bool {
+    let parse = |policy: &str| serde_json::from_str::<Value>(policy).ok();
+    one == other || parse(one).is_some_and(|one| Some(one) == parse(other))
 }
 
 fn create(wanted: &Value, key: Option<&str>) -> Value {

@@ -5,7 +5,9 @@
 use super::{added_tags, members, tags, wanted_tags, with};
 use crate::apply::accounts::Account;
 use anyhow::{Context as _, Result, ensure};
+use serde_json::value::RawValue;
 use serde_json::{Map, Value, json};
+use std::collections::BTreeMap;
 use template::{Attribute, Attributes, Edit, Found, Wanted};
 use uuid::Uuid;
 
@@ -62,9 +64,19 @@ async fn generate(account: &Account, mut how: Map<String, Value>) -> Result<Valu
     let (key, template) = (how.remove("GenerateStringKey"), how.remove("SecretStringTemplate"));
     let password = account.call(SERVICE, "GetRandomPassword", how.into()).await?["RandomPassword"].take();
     let (Some(Value::String(key)), Some(Value::String(template))) = (key, template) else { return Ok(password) };
-    let object: Map<String, Value> =
-        serde_json::from_str(&template).ok().context("SecretStringTemplate is not a JSON object")?;
-    Ok(Value::String(Value::Object(with(object, &key, password)).to_string()))
+    with_member(&template, &key, &password).map(Value::String).context("SecretStringTemplate is not a JSON object")
+}
+
+/// Sets a member of a JSON object, and keeps every other byte. `Value` would round its numbers.
+fn with_member(object: &str, name: &str, value: &Value) -> Option<String> {
+    let members: BTreeMap<String, &RawValue> = serde_json::from_str(object).ok()?;
+    if let Some(written) = members.get(name).map(|written| written.get()) {
+        let start = written.as_ptr().addr() - object.as_ptr().addr();
+        return Some(format!("{}{value}{}", &object[..start], &object[start + written.len()..]));
+    }
+    let (before, after) = object.split_at(object.rfind('}')?);
+    let comma = if members.is_empty() { "" } else { "," };
+    Some(format!("{before}{comma}{}:{value}{after}", Value::from(name)))
 }
 
 pub(super) async fn change(account: &Account, name: &str, edits: &[Edit]) -> Result<()> {
@@ -102,6 +114,18 @@ fn attributes(secret: &Value) -> Attributes {
 #[cfg(test)]
 mod tests {
     use super::*;
+
+    #[test]
+    fn setting_a_member_keeps_every_other_byte() {
+        for (object, expected) in [
+            ("{}", Some(r#"{"p":"x"}"#)),
+            (r#"{"id": 1.10, "a": {"p": 1}} "#, Some(r#"{"id": 1.10, "a": {"p": 1},"p":"x"} "#)),
+            (r#"{"p": null, "id": 1e3}"#, Some(r#"{"p": "x", "id": 1e3}"#)),
+            ("[{}]", None),
+        ] {
+            assert_eq!(with_member(object, "p", &json!("x")).as_deref(), expected, "{object}");
+        }
+    }
 
     #[test]
     fn a_secret_is_rotated_when_its_first_rotation_has_ended() {
