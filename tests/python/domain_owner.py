@@ -36,8 +36,10 @@ class Dns:
                     answer = owner.answer(self.rfile.read(int.from_bytes(length, "big")))
                     self.wfile.write(len(answer).to_bytes(2, "big") + answer)
 
-        self.servers = [socketserver.ThreadingUDPServer(("127.0.0.1", port), Datagram),
-                        socketserver.ThreadingTCPServer(("127.0.0.1", port), Stream)]
+        class StreamServer(socketserver.ThreadingTCPServer):
+            allow_reuse_address = True  # connections of the port's previous owner stay in TIME_WAIT for a minute
+
+        self.servers = [socketserver.ThreadingUDPServer(("127.0.0.1", port), Datagram), StreamServer(("127.0.0.1", port), Stream)]
         for server in self.servers:
             server.daemon_threads = True
             threading.Thread(target=server.serve_forever, daemon=True).start()

@@ -25,6 +25,7 @@ PORTS = owned()
 
 def free_port():
     for port in PORTS:
-        with contextlib.suppress(OSError), socket.create_server((HOST, port)):
+        with contextlib.suppress(OSError), socket.create_server((HOST, port)), socket.socket(type=socket.SOCK_DGRAM) as udp:
+            udp.bind((HOST, port))
             return port
     raise AssertionError("other programs have every port")

@@ -57,6 +57,7 @@ def pebble(folder, domains):
     process = subprocess.Popen(command, env={**os.environ, "PEBBLE_VA_NOSLEEP": "1", "PEBBLE_WFE_NONCEREJECT": "0"})
     try:
         wait_for(lambda: fetch(folder, f"https://localhost:{ACME_PORT}/dir"))
+        wait_for(lambda: fetch(folder, f"https://localhost:{ROOTS_PORT}/roots/0"))
         yield f"https://localhost:{ROOTS_PORT}"
     finally:
         process.terminate()

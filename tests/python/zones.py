@@ -33,9 +33,11 @@ def process_of(place):
 def has_ended(process_id):
     try:
         state = pathlib.Path(f"/proc/{process_id}/stat").read_text().rsplit(")", 1)[1].split()[0]
+        threads = os.listdir(f"/proc/{process_id}/task")
     except (FileNotFoundError, ProcessLookupError):
         return True
-    return state == "Z"  # its parent has not asked yet how it ended
+    # Its parent has not asked yet how it ended. Its ports and locks are free only when the last thread has ended, too.
+    return state == "Z" and len(threads) == 1
 
 
 def kill(place):
