@@ -151,9 +151,10 @@ fn configure(config: &Path, seals: &str) -> Result<()> {
     Ok(std::fs::write(config, text + seals)?)
 }
 
-/// A token of SoftHSM. Returns its configuration; `None` without SoftHSM.
-fn token(folder: &Path) -> Result<Option<(PathBuf, PathBuf)>> {
-    let Some(library) = std::env::var_os("LOCKSTEP_TEST_SOFTHSM").map(PathBuf::from) else { return Ok(None) };
+/// A token of SoftHSM. Returns the library and its configuration.
+fn token(folder: &Path) -> Result<(PathBuf, PathBuf)> {
+    let library = std::env::var_os("LOCKSTEP_TEST_SOFTHSM").context("no SoftHSM: run `cargo xtask test`")?;
+    let library = PathBuf::from(library);
     let (tokens, configuration) = (folder.join("tokens"), folder.join("softhsm2.conf"));
     std::fs::create_dir(&tokens)?;
     std::fs::write(&configuration, format!("directories.tokendir = {}\nlog.level = ERROR\n", tokens.display()))?;
@@ -174,17 +175,15 @@ fn token(folder: &Path) -> Result<Option<(PathBuf, PathBuf)>> {
         .arg(&library)
         .output()?;
     ensure!(made.status.success(), "{}", String::from_utf8_lossy(&made.stderr));
-    Ok(Some((library, configuration)))
+    Ok((library, configuration))
 }
 
 #[tokio::test(flavor = "multi_thread")]
 async fn a_node_changes_to_each_documented_seal_without_a_stop() -> Result<()> {
     let mut cluster = Cluster::prepare(&Options { nodes: 1, ..Options::default() })?;
     let folder = cluster.folder().to_owned();
-    let token = token(&folder)?;
-    if let Some((_, configuration)) = &token {
-        cluster.environment(0).push(("SOFTHSM2_CONF".to_owned(), configuration.display().to_string()));
-    }
+    let (library, configuration) = token(&folder)?;
+    cluster.environment(0).push(("SOFTHSM2_CONF".to_owned(), configuration.display().to_string()));
     cluster.run(0)?;
     cluster.operator(0, &["init", "--account", tests::ACCOUNT])?;
     cluster.wait_ready(0)?;
@@ -212,11 +211,10 @@ async fn a_node_changes_to_each_documented_seal_without_a_stop() -> Result<()> {
     let credentials = "[default]\naws_access_key_id = anyone\naws_secret_access_key = anything\n";
     let set = Shares::make("3", "5")?;
     let new_key = folder.join("new.key").display().to_string();
-    let library = token.as_ref().map(|(library, _)| library.display().to_string()).unwrap_or_default();
     let places = [
         ("/etc/lockstep/seal.key", new_key),
         ("lockstep-shares-…", set.public_key.clone()),
-        ("/usr/lib/softhsm/libsofthsm2.so", library),
+        ("/usr/lib/softhsm/libsofthsm2.so", library.display().to_string()),
         ("/etc/lockstep/seal.pin", file("pin", "seal-pin\n")?),
         ("https://kms.eu-central-1.amazonaws.com", kms.endpoint()?.to_owned()),
         ("eu-central-1", "us-east-1".to_owned()),
@@ -229,10 +227,6 @@ async fn a_node_changes_to_each_documented_seal_without_a_stop() -> Result<()> {
     let commands = blocks("sh")?.into_iter().find(|block| block.contains("seal migrate")).context("the commands")?;
     let mut kinds = Vec::new();
     for block in blocks("toml")? {
-        if block.contains("pkcs11") && token.is_none() {
-            eprintln!("the seal pkcs11 was not tested: LOCKSTEP_TEST_SOFTHSM does not name SoftHSM");
-            continue;
-        }
         configure(&config, &here(&block))?;
         let mut answer = Value::Null;
         for command in commands.lines() {
@@ -258,12 +252,7 @@ async fn a_node_changes_to_each_documented_seal_without_a_stop() -> Result<()> {
         }
         cluster.wait_ready(0).with_context(|| block.clone())?;
     }
-    ensure!(
-        kinds.iter().map(String::as_str).eq(["file", "shares", "peers", "pkcs11", "kms"]
-            .into_iter()
-            .filter(|kind| *kind != "pkcs11" || token.is_some())),
-        "{kinds:?}"
-    );
+    ensure!(kinds == ["file", "shares", "peers", "pkcs11", "kms"], "{kinds:?}");
 
     // The node waits for its KMS, and starts by itself.
     let (credentials, away) = (folder.join("credentials"), folder.join("credentials.away"));

@@ -195,9 +195,9 @@ class Visitors:
             thread.join()
 
 
-@pytest.mark.skipif(not NGINX, reason="there is no nginx")
 def test_nginx_serves_through_a_renewal(wire, certificate, tmp_path):
     tls, configuration = tmp_path / "tls", tmp_path / "nginx.conf"
+    assert NGINX, "there is no nginx: run `cargo xtask test`"
     port = free_port()
     user = "user root;" if os.getuid() == 0 else ""
     configuration.write_text(CONFIGURATION.format(folder=tmp_path, port=port, user=user))

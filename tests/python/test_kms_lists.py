@@ -38,19 +38,10 @@ def lists(request):
     }
 
 
-def skip_if_not_built(wire, operation):
-    try:
-        wire.call("kms", operation)
-    except wires.Refused as refused:
-        if refused.code == wires.UNKNOWN_OPERATION:
-            pytest.skip(f"{operation} is not built")
-
-
 @pytest.mark.parametrize("operation", LISTS)
 def test_each_entry_comes_once_in_pages_of_any_size(lists, operation):
     wire, rows = lists
     arguments, name, expected = rows[operation]
-    skip_if_not_built(wire, operation)
     pages = list(wire.kms.pages(operation, SIZE, **arguments))
     assert all(len(page) <= SIZE for page in pages)
     found = [entry[name] if name else entry for entry in flatten(pages)]
@@ -62,6 +53,5 @@ def test_each_entry_comes_once_in_pages_of_any_size(lists, operation):
 def test_a_marker_that_no_answer_had_is_refused(lists, operation):
     wire, rows = lists
     arguments, _, _ = rows[operation]
-    skip_if_not_built(wire, operation)
     refused = refusal(wire.call, service="kms", operation=operation, Marker="nonsense", **arguments)
     assert refused[0] == "InvalidMarkerException"

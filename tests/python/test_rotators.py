@@ -26,8 +26,7 @@ over_one_wire = pytest.mark.parametrize("wire", [Aws], ids=["aws"], indirect=Tru
 
 @pytest.fixture(scope="module", params=[PostgreSql, MariaDb, Redis], ids=lambda server: server.engine)
 def database(request, tmp_path_factory):
-    if not PROGRAMS.exists():
-        pytest.skip("the databases could not be fetched")
+    assert PROGRAMS.exists(), "there are no databases: run `cargo xtask test`"
     server = request.param(tmp_path_factory.mktemp("database"), os.environ["LOCKSTEP_DATABASE_CA"])
     yield server
     server.stop()

@@ -2,6 +2,7 @@
 
 use crate::{ACCOUNT, Cluster};
 use anyhow::{Context, Result, bail};
+use std::io::Write as _;
 use std::path::PathBuf;
 use std::process::Command;
 
@@ -17,7 +18,7 @@ pub struct Pytest<'a> {
     pub environment: &'a [(&'a str, &'a str)],
 }
 
-/// Runs a script of tests/python. Fails if the script fails.
+/// Runs a script of tests/python, and prints its summary. Fails if one of its tests fails or is skipped.
 pub fn pytest(cluster: &Cluster, run: &Pytest<'_>) -> Result<()> {
     start(cluster.region(), cluster.credentials(), run)
 }
@@ -37,10 +38,21 @@ fn start(region: &str, (access_key_id, secret): (&str, &str), run: &Pytest<'_>) 
     command.envs(run.environment.iter().copied());
     command.env("AWS_ACCESS_KEY_ID", access_key_id).env("AWS_SECRET_ACCESS_KEY", secret);
     let output = command.output().context("python cannot be started")?;
+    let printed = String::from_utf8_lossy(&output.stdout);
     if !output.status.success() {
-        bail!("{}\n{}{}", run.script, String::from_utf8_lossy(&output.stdout), String::from_utf8_lossy(&output.stderr));
+        bail!("{}\n{printed}{}", run.script, String::from_utf8_lossy(&output.stderr));
     }
-    Ok(())
+    // Servers of a script can print after pytest has ended.
+    let summary = printed.lines().rev().find(|line| line.contains(" passed") && line.contains(" in "));
+    let summary = summary.with_context(|| format!("{}: no test passed\n{printed}", run.script))?;
+    let others = run.arguments.iter().filter(|word| word.ends_with(".py")).count();
+    let others = if others == 0 { String::new() } else { format!(" and {others} more") };
+    report(&format!("pytest {}{others}: {summary}", run.script))
+}
+
+/// Prints a line even if the test passes. The test harness captures only `eprintln!` and its like.
+pub(crate) fn report(line: &str) -> Result<()> {
+    Ok(std::io::stderr().write_all(format!("{line}\n").as_bytes())?)
 }
 
 /// Returns the Python environment with the AWS clients, which `LOCKSTEP_TEST_PYTHON` names.

@@ -369,12 +369,9 @@ mod tests {
 
     const PASSWORD: &str = "lockstep-pin";
 
-    /// SoftHSM with the token that `cargo xtask test` makes. `None` without it.
-    fn modules() -> Option<(Arc<Vault>, Modules)> {
-        let Some(library) = std::env::var_os("LOCKSTEP_TEST_SOFTHSM") else {
-            eprintln!("security modules were not tested: LOCKSTEP_TEST_SOFTHSM does not name SoftHSM");
-            return None;
-        };
+    /// SoftHSM with the token that `cargo xtask test` makes.
+    fn modules() -> (Arc<Vault>, Modules) {
+        let library = std::env::var_os("LOCKSTEP_TEST_SOFTHSM").expect("no SoftHSM: run `cargo xtask test`");
         let config = SecurityModule {
             cluster_id: "cluster-abcdefghijk".to_owned(),
             account: ACCOUNT.to_owned(),
@@ -382,7 +379,7 @@ mod tests {
             token: "lockstep".to_owned(),
         };
         let vault = Arc::new(open_vault());
-        Some((vault.clone(), Modules::new(vault, &[config])))
+        (vault.clone(), Modules::new(vault, &[config]))
     }
 
     fn store(vault: &Vault, account: &str, password: &str) -> KeyStore {
@@ -394,7 +391,7 @@ mod tests {
 
     #[tokio::test]
     async fn a_key_of_a_module_encrypts_and_survives_a_restart_of_the_module() {
-        let Some((vault, modules)) = modules() else { return };
+        let (vault, modules) = modules();
         let (store, call) = (store(&vault, ACCOUNT, PASSWORD), call_of(ACCOUNT));
         let request = StoreRequest { store: &store, call: &call, operation: "Encrypt", key: None };
         modules.connect(&request).await.expect("connected");
@@ -456,7 +453,7 @@ mod tests {
 
     #[tokio::test]
     async fn a_module_serves_its_account_with_the_right_password() {
-        let Some((vault, modules)) = modules() else { return };
+        let (vault, modules) = modules();
         for (account, password, expected) in [
             (ACCOUNT, PASSWORD, Ok(())),
             (ACCOUNT, "another-pin", Err(StoreFailure::WrongPassword)),

@@ -33,7 +33,7 @@ impl ClusterFolder {
         let data = std::path::absolute(asked)?;
         let made = DirBuilder::new().recursive(true).mode(0o700).create(&data);
         made.with_context(|| format!("cannot make the folder {}", data.display()))?;
-        refuse_anothers(&data)?;
+        refuse_anothers(&data, rustix::process::geteuid().as_raw())?;
         Ok(Self { data, ephemeral: false })
     }
 
@@ -66,8 +66,8 @@ impl ClusterFolder {
 
 /// Refuses another user's folder. Its owner could place links there, and this command would write to their targets. Root is
 /// trusted, because it owns mounted folders in containers.
-fn refuse_anothers(data: &Path) -> Result<()> {
-    let (owner, own) = (std::fs::metadata(data)?.uid(), rustix::process::geteuid().as_raw());
+fn refuse_anothers(data: &Path, own: u32) -> Result<()> {
+    let owner = std::fs::metadata(data)?.uid();
     if ![own, 0].contains(&owner) {
         bail!("{} belongs to user {owner}, and this command runs as user {own}", data.display());
     }
@@ -106,12 +106,15 @@ mod tests {
     #[test]
     fn a_folder_of_another_user_is_refused() {
         let temp = tempfile::tempdir().expect("temp");
-        // Only root can change the owner of a folder. Other users skip this test.
-        if std::os::unix::fs::chown(temp.path(), Some(4_242), None).is_err() {
-            return;
+        let mut owner = rustix::process::geteuid().as_raw();
+        if owner == 0 {
+            // Root's directories are trusted.
+            owner = 4_242;
+            std::os::unix::fs::chown(temp.path(), Some(owner), None).expect("root may");
         }
-        let refused = ClusterFolder::open(Some(temp.path())).err().expect("another's").to_string();
-        assert!(refused.contains("belongs to user 4242"), "{refused}");
+        refuse_anothers(temp.path(), owner).expect("its own");
+        let refused = refuse_anothers(temp.path(), owner + 1).expect_err("another's").to_string();
+        assert!(refused.contains(&format!("belongs to user {owner},")), "{refused}");
     }
 
     #[test]

@@ -26,9 +26,14 @@ impl Folder {
     /// [`NodeError::InUse`] when another process owns it, [`NodeError::Folder`] when others may enter it or it is another
     /// user's.
     pub fn open(root: &Path) -> Result<Self, NodeError> {
+        Self::open_as(root, rustix::process::geteuid().as_raw())
+    }
+
+    /// Opens the directory for the user with the id `own`.
+    fn open_as(root: &Path, own: u32) -> Result<Self, NodeError> {
         DirBuilder::new().recursive(true).mode(0o700).create(root).map_err(NodeError::file("cannot create", root))?;
         let found = std::fs::metadata(root).map_err(NodeError::file("cannot read", root))?;
-        let (mode, owner, own) = (found.permissions().mode(), found.uid(), rustix::process::geteuid().as_raw());
+        let (mode, owner) = (found.permissions().mode(), found.uid());
         let refuse = |reason| Err(NodeError::Folder { path: root.to_owned(), reason });
         if mode & 0o077 != 0 {
             return refuse(format!("its mode is {:o}; it must be 700, for it holds keys", mode & 0o777));
@@ -226,11 +231,8 @@ mod tests {
         let temp = tempfile::tempdir().expect("temp");
         let root = temp.path().join("data");
         drop(Folder::open(&root).expect("new"));
-        // Only root can give a folder away, and only root could open another's.
-        if std::os::unix::fs::chown(&root, Some(4_242), None).is_err() {
-            return;
-        }
-        let refused = Folder::open(&root).expect_err("another's").to_string();
+        let other = rustix::process::geteuid().as_raw() + 1;
+        let refused = Folder::open_as(&root, other).expect_err("another's").to_string();
         assert!(refused.contains("run the node as that user"), "{refused}");
     }
 
