@@ -127,3 +127,25 @@ fn tsc(scripts: &Scripts, files: &[&Path]) -> Result<()> {
     fs::remove_dir_all(&copy)?;
     outcome
 }
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+
+    #[test]
+    fn new_files_are_linted_and_only_source_is_typed() {
+        let root = std::env::temp_dir().join(format!("lockstep-xtask-scripts-{}", std::process::id()));
+        for file in ["a/old.py", "a/new.py", "a/new.js", "tests/new.py", "tests/new.cjs", "node_modules/a.js", "a.rs"] {
+            fs::create_dir_all(root.join(file).parent().unwrap()).unwrap();
+            fs::write(root.join(file), "").unwrap();
+        }
+        let scripts = Scripts::find(&root, "# A comment.\na/old.py\n").unwrap();
+        assert_eq!(scripts.linted(PYTHON), ["a/new.py", "tests/new.py"].map(Path::new));
+        assert_eq!(scripts.typed(PYTHON), [Path::new("a/new.py")]);
+        assert_eq!(scripts.linted(JAVASCRIPT), ["a/new.js", "tests/new.cjs"].map(Path::new));
+        assert_eq!(scripts.typed(JAVASCRIPT), [Path::new("a/new.js")]);
+        let error = Scripts::find(&root, "a/deleted.py").err().unwrap().to_string();
+        assert!(error.contains("a/deleted.py"), "{error}");
+        fs::remove_dir_all(root).unwrap();
+    }
+}
