@@ -34,3 +34,49 @@ pub(crate) fn recorded(service: &str, code: &'static str) -> Cow<'static, str> {
         has_query_codes && !code.ends_with("Exception") && proto::errors::lookup(service, code).is_some();
     if is_shortened { format!("{code}Exception").into() } else { code.into() }
 }
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+
+    #[test]
+    fn a_denial_is_access_denied_in_every_service() {
+        for service in proto::services() {
+            assert_eq!(recorded(service.name, "AccessDeniedException"), "AccessDenied", "{}", service.name);
+        }
+        assert_eq!(recorded("sns", "AuthorizationError"), "AccessDenied");
+    }
+
+    #[test]
+    fn other_errors_have_their_name_in_the_model() {
+        for (service, code, expected) in [
+            // As in published records.
+            ("iam", "NoSuchEntity", "NoSuchEntityException"),
+            ("iam", "MalformedPolicyDocument", "MalformedPolicyDocumentException"),
+            ("kms", "IncorrectKeyException", "IncorrectKeyException"),
+            ("sns", "NotFound", "NotFoundException"),
+            // By the same rule.
+            ("iam", "DeleteConflict", "DeleteConflictException"),
+            ("iam", "InvalidAuthenticationCode", "InvalidAuthenticationCodeException"),
+            ("iam", "ReportNotPresent", "CredentialReportNotPresentException"),
+            ("monitoring", "InvalidParameterValue", "InvalidParameterValueException"),
+            ("monitoring", "LimitExceeded", "LimitExceededFault"),
+            ("monitoring", "ResourceNotFound", "ResourceNotFound"),
+            ("ssm", "ParameterAlreadyExists", "ParameterAlreadyExists"),
+            ("sts", "ExpiredTokenException", "ExpiredTokenException"),
+            ("sts", "InvalidIdentityToken", "InvalidIdentityTokenException"),
+            // No model has these.
+            ("iam", "InvalidClientTokenId", "InvalidClientTokenId"),
+            ("secretsmanager", "FunctionFailed", "FunctionFailed"),
+        ] {
+            assert_eq!(recorded(service, code), expected, "{service}");
+        }
+    }
+
+    #[test]
+    fn irregular_names_are_those_of_errors_in_the_model() {
+        for (service, code, _) in IRREGULAR_NAMES {
+            assert!(proto::errors::lookup(service, code).is_some(), "{service} {code}");
+        }
+    }
+}
