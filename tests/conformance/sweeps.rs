@@ -125,6 +125,6 @@ async fn call_with_deny(sweep: &mut Sweep, case: &Case, denied: &mut audit::Deni
 fn summary(outcome: &Outcome) -> String {
     match outcome {
         Ok(response) => format!("succeeded with {:.160}", response.to_string()),
-        Err(error) => format!("{}: {:.240}", error.code, error.message),
+        Err(error) => format!("{}: {:.240}", error.code, error.message.replace('\n', " ")),
     }
 }

@@ -20,6 +20,7 @@ struct Record {
     event_name: String,
     recipient_account_id: String,
     error_code: String,
+    error_message: String,
     #[serde(default)]
     resources: Vec<Value>,
 }
@@ -41,7 +42,9 @@ impl Denied {
                 findings
                     .insert(service.to_owned(), format!("AUDIT {service} records a denial as {}", record.error_code));
             }
-            if !named.iter().any(|arn| denied.contains(*arn)) {
+            // The denial of another action, such as the use of a key by Parameter Store, has a record of its own.
+            let is_own_action = record.error_message.contains(&format!(":{}", record.event_name));
+            if is_own_action && !named.iter().any(|arn| denied.contains(*arn)) {
                 let finding = format!("AUDIT {} names {named:?}, not {denied:?}", key.1);
                 findings.insert(key.1.clone(), finding);
             }
