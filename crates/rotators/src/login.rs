@@ -3,7 +3,9 @@
 //! <https://docs.aws.amazon.com/secretsmanager/latest/userguide/reference_secret_json_structure.html>
 
 use crypto::Secret;
-use serde_json::{Map, Value};
+use serde_json::Value;
+use serde_json::value::RawValue;
+use std::collections::BTreeMap;
 
 /// Suffix of the name of the second user.
 const CLONE: &str = "_clone";
@@ -27,19 +29,19 @@ pub(crate) struct Login {
     pub(crate) masterarn: Option<String>,
     /// False only if the secret says so.
     pub(crate) ssl: bool,
-    /// The whole secret, with the members that are not read here.
-    document: Map<String, Value>,
+    /// The whole secret as it is written, with the members that are not read here.
+    document: String,
 }
 
 impl Login {
     /// Reads a secret. Errors never contain any of its data.
     pub(crate) fn parse(secret: &Secret) -> Result<Self, String> {
-        let document: Map<String, Value> =
-            serde_json::from_slice(secret.expose_secret()).map_err(|_| "the secret is no JSON object".to_owned())?;
-        let optional = |name: &str| match document.get(name) {
-            None | Some(Value::Null) => None,
-            Some(Value::String(text)) => Some(text.clone()),
-            Some(other) => Some(other.to_string()),
+        let document = std::str::from_utf8(secret.expose_secret()).unwrap_or_default();
+        let members = members(document).ok_or_else(|| "the secret is no JSON object".to_owned())?;
+        let optional = |name: &str| match members.get(name)?.get() {
+            "null" => None,
+            string if string.starts_with('"') => serde_json::from_str::<String>(string).ok(),
+            other => Some(other.to_owned()),
         };
         let required = |name: &str| {
             optional(name).filter(|text| !text.is_empty()).ok_or_else(|| format!("the secret has no member {name}"))
@@ -54,16 +56,18 @@ impl Login {
             dbname: optional("dbname").filter(|name| !name.is_empty()),
             masterarn: optional("masterarn").filter(|arn| !arn.is_empty()),
             ssl: optional("ssl").is_none_or(|ssl| !ssl.eq_ignore_ascii_case("false")),
-            document,
+            document: document.to_owned(),
         })
     }
 
-    /// Returns the same secret with another user and password.
+    /// Returns the same secret with another user and password. Every other byte stays.
     pub(crate) fn with(&self, username: &str, password: &str) -> Secret {
         let mut document = self.document.clone();
-        document.insert("username".to_owned(), username.into());
-        document.insert("password".to_owned(), password.into());
-        Secret::new(Value::Object(document).to_string().into_bytes())
+        if username != self.username {
+            replace(&mut document, "username", username);
+        }
+        replace(&mut document, "password", password);
+        Secret::new(document.into_bytes())
     }
 
     /// Returns the other one of two alternating users: `app_clone` after `app`, and `app` after `app_clone`.
@@ -77,10 +81,22 @@ impl Login {
     }
 }
 
+/// Returns the members of a JSON object as they are written. `Value` would round their numbers.
+fn members(document: &str) -> Option<BTreeMap<String, &RawValue>> {
+    serde_json::from_str(document).ok()
+}
+
+fn replace(document: &mut String, name: &str, value: &str) {
+    let written = members(document).and_then(|members| members.get(name).copied());
+    let written = written.expect("`Login::parse` requires this member").get();
+    let start = written.as_ptr().addr() - document.as_ptr().addr();
+    let place = start..start + written.len();
+    document.replace_range(place, &Value::from(value).to_string());
+}
+
 #[cfg(test)]
 mod tests {
     use super::*;
-    use serde_json::json;
 
     fn parse(text: &str) -> Result<Login, String> {
         Login::parse(&Secret::new(text.as_bytes().to_vec()))
@@ -94,9 +110,18 @@ mod tests {
         assert_eq!(login.alternate(), "app_clone");
         let next = Login::parse(&login.with("app_clone", "2")).expect("a login");
         assert_eq!((next.alternate().as_str(), next.password.as_str()), ("app", "2"));
-        assert_eq!(next.document["team"], json!({"a": 1}));
+        assert!(next.document.ends_with(r#""team":{"a":1}}"#));
         assert!(next.is_beside(&login));
         assert!(!parse(&text.replace("\"db\"", "\"other\"")).expect("a login").is_beside(&login));
+    }
+
+    #[test]
+    fn a_new_password_keeps_every_other_byte() {
+        let before = r#" { "id": 12345678901234567890123, "v": [1.10, 1e3], "v": "\u00e9\/", "engine": "postgres",
+            "host": "db", "username": "\u0061pp", "old": {"password": "1"}, "password" : "#;
+        let login = parse(&format!("{before}\"1\" }}\r\n")).expect("a login");
+        let next = login.with("app", "a\"b");
+        assert_eq!(String::from_utf8_lossy(next.expose_secret()), format!("{before}\"a\\\"b\" }}\r\n"));
     }
 
     #[test]
