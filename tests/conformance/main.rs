@@ -26,6 +26,9 @@ fn cluster() -> Result<Arc<Cluster>> {
 /// These scenarios need a development cluster, for two Regions or for an identity provider on this machine.
 const IN_DEV: [&str; 3] = ["test_kms_multi_region.py", "test_secretsmanager_replicas.py", "test_sts_web_identity.py"];
 
+/// This scenario's proxy has no TLS. Only development clusters accept that.
+const EXTERNAL_KEY_STORES: &str = "test_kms_custom_key_stores.py";
+
 /// Runs the scenarios of a service, each over AWS JSON and over gRPC. They record the operations that they saw, for
 /// `cargo xtask coverage`.
 fn scenarios(service: &str, node: usize) -> Result<()> {
@@ -33,7 +36,8 @@ fn scenarios(service: &str, node: usize) -> Result<()> {
     let mut scripts = Vec::new();
     for entry in std::fs::read_dir(tests::checkout().join("tests/python"))? {
         let name = entry?.file_name().to_string_lossy().into_owned();
-        if name.starts_with(&prefix) && name.ends_with(".py") && !IN_DEV.contains(&name.as_str()) {
+        let is_in_dev = IN_DEV.contains(&name.as_str()) || name == EXTERNAL_KEY_STORES;
+        if name.starts_with(&prefix) && name.ends_with(".py") && !is_in_dev {
             scripts.push(name);
         }
     }
@@ -198,13 +202,9 @@ fn kms_answers_alike_on_both_wires() -> Result<()> {
     scenarios("kms", 0)
 }
 
-/// The scenario's proxy has no TLS. Only development clusters accept that.
 #[test]
 fn keys_are_used_in_an_external_key_store() -> Result<()> {
-    let dev = Dev::start()?;
-    let script = "test_kms_custom_key_stores.py";
-    let run = Pytest { script, endpoint: dev.endpoint()?, arguments: &[], environment: &[] };
-    pytest_in_dev("us-east-1", &run)
+    conform_in_dev(EXTERNAL_KEY_STORES, &Dev::start()?)
 }
 
 #[test]
@@ -264,6 +264,18 @@ fn people_use_the_console() -> Result<()> {
     let script = "test_console.py";
     let run = Pytest { script, endpoint: dev.endpoint()?, arguments: &[], environment: &environment };
     pytest_in_dev("us-east-1", &run)
+}
+
+#[test]
+fn editors_and_importers_keep_every_byte() -> Result<()> {
+    let dev = Dev::start_with(&["--account", tests::ACCOUNT])?;
+    conform_in_dev("test_command_line_values.py", &dev)?;
+    conform_in_dev("test_console_values.py", &dev)
+}
+
+#[test]
+fn skips_fail_and_free_ports_are_free() -> Result<()> {
+    conform("test_harness.py", 0)
 }
 
 #[test]
@@ -492,12 +504,15 @@ fn ansible_changes_keys_and_secrets_once() -> Result<()> {
     conform("test_clients_ansible.py", 2)
 }
 
+/// Without Terraform, `cargo xtask test` leaves out the tests whose names begin with `terraform_applies_`, and says so.
+fn require_terraform() -> Result<()> {
+    let plugins = std::env::var_os("TF_PLUGIN_DIR");
+    plugins.map(drop).context("TF_PLUGIN_DIR does not name a directory with Terraform's AWS provider")
+}
+
 #[test]
 fn terraform_applies_changes_and_destroys() -> Result<()> {
-    if std::env::var_os("TF_PLUGIN_DIR").is_none() {
-        eprintln!("Terraform was not tested: TF_PLUGIN_DIR does not name a folder with its AWS provider");
-        return Ok(());
-    }
+    require_terraform()?;
     conform("test_clients_terraform.py", 0)?;
     conform("test_clients_terraform_authorities.py", 0)?;
     conform("test_clients_terraform_identities.py", 0)?;
@@ -509,10 +524,7 @@ fn terraform_applies_changes_and_destroys() -> Result<()> {
 
 #[test]
 fn terraform_applies_certificates() -> Result<()> {
-    if std::env::var_os("TF_PLUGIN_DIR").is_none() {
-        eprintln!("Terraform was not tested: TF_PLUGIN_DIR does not name a folder with its AWS provider");
-        return Ok(());
-    }
+    require_terraform()?;
     conform_in_dev("test_terraform_certificates.py", &Dev::start()?)
 }
 

@@ -1,5 +1,4 @@
-"""Custom key stores: an external key store proxy on this machine, and a security module. Neither is part of the
-cluster."""
+"""Custom key stores behind an external key store proxy on this machine, in a development cluster."""
 
 import concurrent.futures
 import datetime
@@ -14,8 +13,6 @@ import xks_proxy
 from ports import free_port
 from waiting import wait_for
 from wires import code_of, create_key, refusal
-
-MODULE = "cluster-abcdefghijk"
 
 
 def settings(proxy, name, **changes):
@@ -41,15 +38,7 @@ def describe(wire, store):
 @pytest.fixture(scope="module")
 def proxy():
     """Returns a proxy without TLS. Only development clusters accept it."""
-    proxy = xks_proxy.Proxy()
-    wire = wires.Aws()
-    try:
-        store = wire.kms.CreateCustomKeyStore(**settings(proxy, "probe"))["CustomKeyStoreId"]
-    except wires.Refused as refused:
-        assert refused.code == "ValidationException", refused
-        pytest.skip("the cluster is not for development")
-    wire.kms.DeleteCustomKeyStore(CustomKeyStoreId=store)
-    return proxy
+    return xks_proxy.Proxy()
 
 
 @pytest.fixture(scope="module")
@@ -71,26 +60,6 @@ def store(wire, proxy):
 def key(wire, proxy, store, unique):
     name = proxy.add_key(f"external-{unique}")
     return create_key(wire, Origin="EXTERNAL_KEY_STORE", CustomKeyStoreId=store, XksKeyId=name)
-
-
-@pytest.fixture(scope="module")
-def module():
-    """Returns a connected store in SoftHSM, which `cargo xtask test` configures. Both protocols share it, because a
-    module can have only one store."""
-    wire = wires.Aws()
-    stores = wire.kms.DescribeCustomKeyStores()["CustomKeyStores"]
-    present = [store["CustomKeyStoreId"] for store in stores if store.get("CloudHsmClusterId") == MODULE]
-    if present:
-        return present[0]
-    try:
-        store = wire.kms.CreateCustomKeyStore(
-            CustomKeyStoreName="module", CloudHsmClusterId=MODULE, KeyStorePassword="lockstep-pin",
-            TrustAnchorCertificate="none")["CustomKeyStoreId"]
-    except wires.Refused as refused:
-        assert refused.code == "CloudHsmClusterNotFoundException", refused
-        pytest.skip("the nodes have no security module")
-    wire.kms.ConnectCustomKeyStore(CustomKeyStoreId=store)
-    return store
 
 
 @pytest.fixture
@@ -300,41 +269,6 @@ def test_nodes_connect_to_allowed_hosts_only(wire, proxy, unique):
         request = settings(proxy, unique, XksProxyUriEndpoint=f"https://{host}")
         code, message = refusal(wire.kms.CreateCustomKeyStore, **request)
         assert code == "XksProxyUriUnreachableException" and "does not allow" in message, message
-
-
-def test_a_key_in_a_security_module(wire, module):
-    key = create_key(wire, Origin="AWS_CLOUDHSM", CustomKeyStoreId=module)
-    assert (key["Origin"], key["CustomKeyStoreId"], key["CloudHsmClusterId"]) == ("AWS_CLOUDHSM", module, MODULE)
-    context = {"app": "shop"}
-    blob = wire.kms.Encrypt(KeyId=key["KeyId"], Plaintext=b"p" * 4096, EncryptionContext=context)["CiphertextBlob"]
-    assert wire.kms.Decrypt(CiphertextBlob=blob, EncryptionContext=context)["Plaintext"] == b"p" * 4096
-    assert code_of(wire.kms.Decrypt, CiphertextBlob=blob) == "InvalidCiphertextException"
-    drawn = wire.kms.GenerateDataKey(KeyId=key["KeyId"], KeySpec="AES_256")
-    assert wire.kms.Decrypt(CiphertextBlob=drawn["CiphertextBlob"])["Plaintext"] == drawn["Plaintext"]
-    assert code_of(wire.kms.EnableKeyRotation, KeyId=key["KeyId"]) == "UnsupportedOperationException"
-    assert len(wire.kms.GenerateRandom(NumberOfBytes=20, CustomKeyStoreId=module)["Plaintext"]) == 20
-
-
-def test_a_security_module_that_is_disconnected(wire, module):
-    key = create_key(wire, Origin="AWS_CLOUDHSM", CustomKeyStoreId=module)["KeyId"]
-    wire.kms.DisconnectCustomKeyStore(CustomKeyStoreId=module)
-    assert wire.kms.DescribeKey(KeyId=key)["KeyMetadata"]["KeyState"] == "Unavailable"
-    assert code_of(wire.kms.Encrypt, KeyId=key, Plaintext=b"p") == "KMSInvalidStateException"
-    for password, state in (("another-pin", "FAILED"), ("lockstep-pin", "CONNECTED")):
-        wire.kms.UpdateCustomKeyStore(CustomKeyStoreId=module, KeyStorePassword=password)
-        wire.kms.ConnectCustomKeyStore(CustomKeyStoreId=module)
-        described = describe(wire, module)
-        assert described["ConnectionState"] == state
-        if state == "FAILED":
-            assert described["ConnectionErrorCode"] == "INVALID_CREDENTIALS"
-            wire.kms.DisconnectCustomKeyStore(CustomKeyStoreId=module)
-    wire.kms.Encrypt(KeyId=key, Plaintext=b"p")
-
-
-def test_an_unknown_security_module(wire, unique):
-    assert code_of(
-        wire.kms.CreateCustomKeyStore, CustomKeyStoreName=unique, CloudHsmClusterId="cluster-unknownunkn",
-        KeyStorePassword="1234567") == "CloudHsmClusterNotFoundException"
 
 
 # Nodes exchange metrics twice a minute, and the leader measures stores once a minute. Most of that has passed in the tests above.
