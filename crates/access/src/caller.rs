@@ -1,5 +1,6 @@
 //! Authenticated callers.
 
+use crate::Rights;
 use crate::policy::Policy;
 use replica::{AccountId, Partition, Timestamp};
 use std::sync::Arc;
@@ -19,6 +20,8 @@ pub struct Caller {
     pub access_key_id: String,
     /// The session, for temporary credentials.
     pub session: Option<Session>,
+    /// Rights that deferred work brings along, in place of those in this cluster's tables. `None` for every signed request.
+    pub carried: Option<Arc<Rights>>,
 }
 
 /// Kinds of callers.
@@ -42,8 +45,8 @@ pub enum CallerKind {
     },
     /// A user of an identity provider, who has no role yet. The caller's ARN is the provider's.
     WebIdentity,
-    /// A service that calls on behalf of an account, such as `acm` to renew a certificate. It has the rights of the root, and the
-    /// resource decides which services it accepts.
+    /// A service that calls for an account, such as `cloudwatch` to publish an alarm. Policies see the service principal, so the
+    /// resource's policy must allow it. See also [`Caller::delegate`].
     Service,
     /// The sender of a request that needs no signature. Has no rights.
     Anonymous,
@@ -94,6 +97,7 @@ impl Caller {
             kind,
             account,
             session: None,
+            carried: None,
         })
     }
 }
@@ -101,9 +105,15 @@ impl Caller {
 impl Caller {
     /// A service, such as `acm.amazonaws.com`, that calls on behalf of `account`.
     pub fn service(principal: &str, account: AccountId, partition: &Partition) -> Arc<Self> {
-        let mut caller = Self::root(CallerKind::Service, account, partition, "");
-        Arc::make_mut(&mut caller).user_id = principal.to_owned();
-        caller
+        let root = Arc::unwrap_or_clone(Self::root(CallerKind::Service, account, partition, ""));
+        Arc::new(Self { arn: principal.to_owned(), user_id: principal.to_owned(), ..root })
+    }
+
+    /// A service to which `account` has delegated its rights, as AWS does with a grant or a service-linked role. A Deny of the
+    /// account or of the service applies. Only for work that was authorized when a caller set it up.
+    pub fn delegate(principal: &str, account: AccountId, partition: &Partition) -> Arc<Self> {
+        let root = Arc::unwrap_or_clone(Self::root(CallerKind::Service, account, partition, ""));
+        Arc::new(Self { user_id: principal.to_owned(), carried: Some(Rights::of_root()), ..root })
     }
 
     /// The sender of a request that needs no signature.
@@ -115,6 +125,7 @@ impl Caller {
             user_id: String::new(),
             access_key_id: String::new(),
             session: None,
+            carried: None,
         }
     }
 

@@ -94,7 +94,9 @@ impl Evaluator {
 /// `id` is the unique id of the user or role whose rights the caller has.
 fn principal<'a>(caller: &'a Caller, id: &'a str, tags: &'a [(String, String)]) -> Principal<'a> {
     let kind = match &caller.kind {
-        CallerKind::Root | CallerKind::DevRoot | CallerKind::Service => PrincipalKind::Root,
+        CallerKind::Root | CallerKind::DevRoot => PrincipalKind::Root,
+        CallerKind::Service if caller.carried.is_some() => PrincipalKind::Delegate { service: &caller.user_id },
+        CallerKind::Service => PrincipalKind::Service,
         CallerKind::User => PrincipalKind::User,
         CallerKind::Role { role } => PrincipalKind::RoleSession { role },
         CallerKind::FederatedUser { user } => PrincipalKind::FederatedUser { user, user_id: id },

@@ -107,6 +107,8 @@ impl AcmPca {
             let (caller, resource) = (call.caller.user_id.clone(), name.arn.to_string());
             return Err(Denied::Policy { caller, action, resource, because, message: None });
         }
+        // The policy of an authority names accounts. At AWS, Certificate Manager has a service-linked role in each.
+        let call = &call.clone().delegated();
         let tag = |key: &str| tag::values(&record?.tags, key);
         let policy = record.map(|record| record.policy.as_str()).filter(|text| !text.is_empty());
         let policy = policy.map(|text| ResourcePolicy { kind: PolicyKind::Resource, text });

@@ -10,15 +10,19 @@
 use crate::call_events::chunks;
 use crate::tables::state::{ForwardEventsCommand, ForwardEventsReply, NewEvent};
 use crate::{EventBridge, EventsError, bus};
-use access::{Caller, CallerKind, one};
-use operation::{Call, Fault, NoRegion};
+use access::policy::PolicyKind;
+use access::{Caller, CallerKind, Denied, ResourcePolicy, one};
+use operation::{Call, Fault, NoRegion, Permit, Resource};
 use replica::delivery::{Failure, Sent};
 use replica::event_log::EventRecord;
 use replica::{AccountId, Applied, Arn, Command, Partition, Refusal, Region, Timestamp, View, Writes, cluster, kind};
+use serde_json::json;
 use std::sync::Arc;
 
 /// The service to which callers pass the roles of targets.
 pub(crate) const SERVICE: &str = "events.amazonaws.com";
+/// The action that sends events to a bus.
+const PUT_EVENTS: &str = "events:PutEvents";
 /// The name of the sessions of targets' roles.
 const SESSION: &str = "events";
 
@@ -57,6 +61,25 @@ impl TargetBus {
 }
 
 impl EventBridge {
+    /// Returns the permission to make a bus the target of a rule without a role. Deliveries then have the rights of the caller's
+    /// account, so the caller must be allowed to put events there. Each delivery checks the policy of another account's bus.
+    pub(crate) fn permit_forwarding(&self, view: &dyn View, call: &Call, target: &TargetBus) -> Result<Permit, Denied> {
+        let conditions = |key: &str| if key == "events:eventBusInvocation" { one(true) } else { None };
+        let is_own = target.owner == call.caller.account;
+        if is_own && target.region == call.region {
+            let bus = (&target.owner, target.name.as_str());
+            return self.permitted_bus(view, call, PUT_EVENTS, bus, &conditions).map(|(_, permit)| permit);
+        }
+        // With a policy that admits the account, the caller's own policies decide.
+        let principal = json!({"AWS": call.caller.account.as_str()});
+        let statement = json!({"Effect": "Allow", "Principal": principal, "Action": PUT_EVENTS, "Resource": "*"});
+        let text = json!({"Statement": statement}).to_string();
+        let policy = (!is_own).then_some(ResourcePolicy { kind: PolicyKind::Resource, text: &text });
+        let arn = bus::arn(&target.region, &target.owner, &target.name);
+        let there = Call { region: target.region.clone(), ..call.clone() };
+        self.host.permit(view, &there, PUT_EVENTS, Resource { policy, ..Resource::untagged(&arn) }, &conditions)
+    }
+
     /// Sends events of an account's rule to the bus in `region`. Returns those that the caller adds to this Region's event log.
     pub(crate) async fn forward(
         self: &Arc<Self>,
@@ -115,7 +138,8 @@ impl EventBridge {
         let region = cluster::region(view);
         let own = Call::by_service("events", &region, account.clone(), view.applied_at());
         if role_arn.is_empty() {
-            return Ok(own);
+            // The policies of buses name the sending account. PutTargets has checked its caller.
+            return Ok(own.delegated());
         }
         let conditions = |key: &str| match key {
             "aws:SourceArn" => one(rule_arn),
@@ -135,6 +159,7 @@ impl EventBridge {
             kind: CallerKind::Role { role: role_arn.clone() },
             account,
             session: None,
+            carried: None,
         };
         Ok(Call { caller: Arc::new(caller), via: None, ..own })
     }
@@ -151,7 +176,7 @@ impl EventBridge {
         };
         let owner: AccountId = event.owner.parse().map_err(|_| EventsError::parameter("EventBusName"))?;
         let bus = (&owner, event.bus.as_str());
-        let (found, _) = self.permitted_bus(view, call, "events:PutEvents", bus, &conditions)?;
+        let (found, _) = self.permitted_bus(view, call, PUT_EVENTS, bus, &conditions)?;
         found.map(drop).ok_or_else(|| EventsError::UnknownBus { name: event.bus.clone() })
     }
 }

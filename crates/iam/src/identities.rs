@@ -102,12 +102,14 @@ impl Credentials for Identities {
 
 impl Directory for Identities {
     fn rights(&self, view: &dyn View, caller: &Caller) -> Option<Arc<Rights>> {
+        if caller.carried.is_some() {
+            return caller.carried.clone();
+        }
         let long_term = caller.session.as_ref().map_or(&caller.access_key_id, |session| &session.issued_by);
         match &caller.kind {
             CallerKind::Anonymous => None,
             // Only the resource's policy decides.
-            CallerKind::WebIdentity => Some(Arc::default()),
-            CallerKind::Service => Some(Rights::of_root()),
+            CallerKind::WebIdentity | CallerKind::Service => Some(Arc::default()),
             CallerKind::Root => {
                 let key = self.known_key(view, long_term)?;
                 (key.is_active() && key.caller.arn == caller.arn).then(Rights::of_root)

@@ -56,7 +56,7 @@ impl ConfiguredTargets {
                 self.commands.iter().find(is_it).map(Target::Command)
             }
             "lambda" => self.functions.url(text, sender).map(Target::Function),
-            "sns" => arn.account().parse().ok().map(Target::Topic),
+            "sns" => sender.parse().ok().map(Target::Topic),
             _ => None,
         }
     }

@@ -1,10 +1,11 @@
 //! Work that a service does without a caller: preparing due commands, accepting commands of other Regions, and tasks
 //! once per second, on every node or on the leader.
 
-use crate::Fault;
+use crate::{Call, Fault};
+use access::{Caller, CallerKind};
 use futures::FutureExt as _;
 use replica::due::Due;
-use replica::{Command, Region, Timestamp, View};
+use replica::{Command, Partition, Region, Timestamp, View};
 use std::collections::{BTreeMap, BTreeSet};
 use std::future::Future;
 use std::panic::AssertUnwindSafe;
@@ -34,6 +35,18 @@ pub struct Sending {
     /// The resource whose change other Regions get. Changes of a resource are sent one after the other, also those of different commands.
     /// `None` for messages to receivers outside of the clusters.
     pub resource: Option<String>,
+}
+
+impl Call {
+    /// The call of a service with the rights of its account; see [`Caller::delegate`]. The call of a user stays as it is.
+    #[must_use]
+    pub fn delegated(self) -> Self {
+        if self.caller.kind != CallerKind::Service {
+            return self;
+        }
+        let caller = Caller::delegate(&self.caller.user_id, self.caller.account.clone(), &Partition::of(&self.region));
+        Self { caller, ..self }
+    }
 }
 
 /// A function of a service `S` that completes a `C` before it is proposed.

@@ -169,5 +169,6 @@ fn caller(secrets: &SecretsManager, view: &dyn View, secret: &Arn, role: Option<
         kind: CallerKind::Role { role: arn },
         account,
         session: None,
+        carried: None,
     })
 }

@@ -6,7 +6,7 @@
 use crate::limits::{ATTRIBUTE_NAME_CHARS_MAX, MESSAGE_BYTES_MAX, SUBJECT_CHARS_MAX};
 use crate::tables::state::{NewMessage, PublishCommand, PublishReply};
 use crate::topic::TopicName;
-use crate::{Sns, SnsError, notification};
+use crate::{Sns, SnsError, notification, tables};
 use access::Denied;
 use base64::Engine as _;
 use base64::engine::general_purpose::STANDARD as BASE64;
@@ -198,8 +198,13 @@ impl Sns {
         let mut call = Call::by_service(service, &region, account.clone(), now);
         call.attempt = RequestId(id).into();
         let message = NewMessage { id: uuid::Builder::from_random_bytes(id).into_uuid().to_string(), ..message };
-        self.publish(&call, &topic, vec![message]).await?;
-        Ok(())
+        let published = self.publish(&call, &topic, vec![message]).await;
+        // A missing topic has no policy that admits the service. Its own account may learn the cause.
+        let is_missing = || tables::topic(&*self.host.replica.local(), account, &topic.name).is_none();
+        match published {
+            Err(SnsError::Denied(_)) if topic.account == *account && is_missing() => Err(SnsError::UnknownTopic),
+            published => published.map(drop),
+        }
     }
 }
 

@@ -44,7 +44,7 @@ impl TestIdentities {
                 (CallerKind::Role { role: arn.to_string() }, session, format!("{id}:s"))
             }
         };
-        Caller { account, kind, arn, user_id, access_key_id: "AKIAUSER".to_owned(), session: None }
+        Caller { account, kind, arn, user_id, access_key_id: "AKIAUSER".to_owned(), session: None, carried: None }
     }
 
     fn find(&self, arn: &Arn) -> Option<Arc<Rights>> {
@@ -58,6 +58,9 @@ impl TestIdentities {
 
 impl Directory for TestIdentities {
     fn rights(&self, _view: &dyn View, caller: &Caller) -> Option<Arc<Rights>> {
+        if caller.carried.is_some() {
+            return caller.carried.clone();
+        }
         let (arn, id) = match &caller.kind {
             CallerKind::Root | CallerKind::DevRoot => {
                 return (caller.access_key_id == caller.account.as_str()).then(Rights::of_root);

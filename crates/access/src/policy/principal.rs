@@ -12,7 +12,7 @@ use super::statement::Effect;
 /// The principal of a request.
 #[derive(Debug, Clone, Copy)]
 pub struct Principal<'a> {
-    /// Its account. Empty for a service and for an identity provider.
+    /// Its account, or the account that a service calls for. Empty for an identity provider, and for a service that assumes a role.
     pub account: &'a str,
     /// The kind.
     pub kind: PrincipalKind<'a>,
@@ -46,6 +46,11 @@ pub enum PrincipalKind<'a> {
     },
     /// An AWS service on its own behalf.
     Service,
+    /// An AWS service with the rights of an account's root. A Deny of the service applies, too.
+    Delegate {
+        /// The service's name, such as `acm.amazonaws.com`.
+        service: &'a str,
+    },
     /// A user of an identity provider, before assuming a role.
     IdentityProvider,
 }
@@ -54,7 +59,7 @@ impl Principal<'_> {
     /// True if it is an account's root, or a session of one.
     pub(super) fn has_rights_of_root(&self) -> bool {
         match self.kind {
-            PrincipalKind::Root => true,
+            PrincipalKind::Root | PrincipalKind::Delegate { .. } => true,
             PrincipalKind::FederatedUser { user, .. } => is_root(user, self.account),
             _ => false,
         }
@@ -63,6 +68,16 @@ impl Principal<'_> {
     /// True if it belongs to an account.
     pub(super) fn has_account(&self) -> bool {
         !matches!(self.kind, PrincipalKind::Service | PrincipalKind::IdentityProvider)
+    }
+
+    /// True if an Allow of `*` applies. The default policies of topics and of AWS managed keys admit services in this way.
+    fn is_among_everyone(&self) -> bool {
+        self.has_account() || (self.kind == PrincipalKind::Service && !self.account.is_empty())
+    }
+
+    /// The service that uses the rights of an account.
+    fn delegate(&self) -> Option<Identity<'_>> {
+        if let PrincipalKind::Delegate { service } = self.kind { Some(Identity::Service(service)) } else { None }
     }
 
     /// The value of a condition key about the principal.
@@ -82,7 +97,7 @@ impl Principal<'_> {
             // AWS compares the role, not its session.
             ("aws:PrincipalArn", Kind::RoleSession { role }) => role,
             ("aws:PrincipalArn", _) => self.arn,
-            ("aws:PrincipalType", Kind::Root) => "Account",
+            ("aws:PrincipalType", Kind::Root | Kind::Delegate { .. }) => "Account",
             ("aws:PrincipalType", Kind::User) => "User",
             ("aws:PrincipalType", Kind::RoleSession { .. }) => "AssumedRole",
             ("aws:PrincipalType", Kind::FederatedUser { .. }) => "FederatedUser",
@@ -105,7 +120,7 @@ impl Principal<'_> {
             _ => None,
         };
         let itself = match self.kind {
-            Kind::Root => None,
+            Kind::Root | Kind::Delegate { .. } => None,
             Kind::User | Kind::RoleSession { .. } | Kind::FederatedUser { .. } => {
                 Some(Identity::Itself { arn: self.arn, id: Some(self.user_id) })
             }
@@ -228,7 +243,7 @@ impl PrincipalElement {
         let named = |identity| self.names.iter().any(|name| *name == Name::Everyone || name.means(identity));
         let applies = match (self.negated, effect) {
             (false, Effect::Allow) => return self.allowed(principal),
-            (false, Effect::Deny) => principal.identities().any(named),
+            (false, Effect::Deny) => principal.identities().chain(principal.delegate()).any(named),
             // An account in the list excludes all its principals. A service needs an explicit Allow.
             (true, Effect::Allow) => principal.has_account() && !principal.identities().any(named),
             // A principal is exempt only if its account, its role and its session are all named, and never if it has a permissions
@@ -240,7 +255,7 @@ impl PrincipalElement {
 
     fn allowed(&self, principal: &Principal<'_>) -> Option<NamedAs> {
         let named_as = |name: &Name| match name {
-            Name::Everyone => principal.has_account().then_some(NamedAs::Itself),
+            Name::Everyone => principal.is_among_everyone().then_some(NamedAs::Itself),
             name => principal
                 .identities()
                 .filter(|identity| name.means(*identity))
@@ -273,8 +288,9 @@ impl Name {
 
 impl Identity<'_> {
     fn named_as(self, principal: &Principal<'_>) -> NamedAs {
+        let is_root = matches!(principal.kind, PrincipalKind::Root | PrincipalKind::Delegate { .. });
         match self {
-            Identity::Account(_) if principal.kind == PrincipalKind::Root => NamedAs::Itself,
+            Identity::Account(_) if is_root => NamedAs::Itself,
             Identity::Account(_) => NamedAs::Account,
             Identity::Entity { .. } => NamedAs::Entity,
             Identity::Itself { .. } | Identity::Service(_) | Identity::Provider(_) => NamedAs::Itself,

@@ -96,6 +96,7 @@ impl Acm {
                 provider: None,
                 mfa_at: None,
             }),
+            carried: None,
         };
         Ok(Call {
             attempt: replica::RequestId(request).into(),

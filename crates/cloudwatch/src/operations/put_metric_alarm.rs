@@ -41,7 +41,7 @@ pub(crate) async fn run(
     let name = request.alarm_name();
     let decide = |view: &dyn View| {
         let mut permit = cloudwatch.permit_alarm(view, &call, "cloudwatch:PutMetricAlarm", name, &conditions)?;
-        // Alarms publish with the rights of the account's root. So the caller must be allowed to publish directly.
+        // The default policy of a topic admits every alarm of its account. So the caller must be allowed to publish directly.
         for topic in &topics {
             let account = &call.caller.account;
             permit = permit.and(cloudwatch.topics.permit_publish(view, &call, account, topic.resource())?);

@@ -30,6 +30,8 @@ pub(crate) async fn run(
     let roles: Vec<Arn> = roles.filter(|role: &Arn| role.account() == call.caller.account.as_str()).collect();
     let own = arns.iter().filter_map(|arn| arn.parse().ok());
     let own: Vec<Arn> = own.filter(|arn: &Arn| call.owns(arn)).collect();
+    let without_role = targets.iter().filter(|target| target.role_arn.is_empty());
+    let buses: Vec<TargetBus> = without_role.filter_map(|target| TargetBus::parse(&target.arn)).collect();
     let conditions = |key: &str| (key == "events:TargetArn").then(|| arns.clone());
     let passed = |key: &str| if key == "iam:PassedToService" { one(SERVICE) } else { None };
     let decide = |view: &dyn View| {
@@ -38,7 +40,10 @@ pub(crate) async fn run(
         for role in &roles {
             events.host.check(view, &call, "iam:PassRole", Resource::untagged(role), &passed)?;
         }
-        // Deliveries have the rights of the account's root. So the caller must be allowed to use the target directly.
+        // A rule must not give its caller a target that the caller may not use directly.
+        for target in &buses {
+            permit = permit.and(events.permit_forwarding(view, &call, target)?);
+        }
         for target in &own {
             if let Some(direct) = events.targets.permit(view, &call, target)? {
                 permit = permit.and(direct);

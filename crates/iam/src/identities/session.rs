@@ -50,6 +50,7 @@ impl Identities {
             user_id: claims.user_id,
             access_key_id: access_key_id.to_owned(),
             session: Some(session),
+            carried: None,
         })
     }
 }

@@ -259,7 +259,7 @@ impl Moments<'_> {
         let prepared = offer.read(Body::Json(&request));
         let prepared = prepared.map_err(|_| Fault::validation(format!("{operation} does not take this resource")))?;
         let call = Call::by_service("backup", &self.region, self.account.clone(), self.member.clock.now());
-        let answer = prepared.run(call).await?;
+        let answer = prepared.run(call.delegated()).await?;
         Ok(proto::read_document(&answer.json()).expect("an answer is JSON"))
     }
 }

@@ -47,6 +47,8 @@ fn applies(effect: &str, element: &str, names: &str, principal: &Principal<'_>) 
 #[test]
 fn a_principal_matches_its_own_names_and_those_of_its_role_and_account() {
     let root = principal(PrincipalKind::Root, ROOT, ACCOUNT);
+    let for_account = Principal { account: ACCOUNT, ..service() };
+    let delegate = principal(PrincipalKind::Delegate { service: "ec2.amazonaws.com" }, ROOT, ACCOUNT);
     let aws = |name: &str| format!(r#"{{"AWS": ["{OTHER_ACCOUNT}", "{name}"]}}"#);
     for (names, caller, allowed, denied) in [
         (r#""*""#.to_owned(), alice(&[]), true, true),
@@ -78,6 +80,13 @@ fn a_principal_matches_its_own_names_and_those_of_its_role_and_account() {
         (r#"{"Service": "ec2.amazonaws.com"}"#.to_owned(), service(), true, true),
         (r#"{"Service": "ssm.amazonaws.com"}"#.to_owned(), service(), false, false),
         (r#"{"Federated": "ec2.amazonaws.com"}"#.to_owned(), service(), false, false),
+        // A service that calls for an account is not that account.
+        (aws("*"), for_account, true, true),
+        (aws(ROOT), for_account, false, false),
+        (r#"{"Service": "ec2.amazonaws.com"}"#.to_owned(), for_account, true, true),
+        (aws(ROOT), delegate, true, true),
+        (r#"{"Service": "ec2.amazonaws.com"}"#.to_owned(), delegate, false, true),
+        (r#"{"Service": "ssm.amazonaws.com"}"#.to_owned(), delegate, false, false),
         (
             r#"{"CanonicalUser": "79a59df900b949e55d96a1e698fbacedfd6e09d98eacf8f8d5218e7cd47ef2be"}"#.to_owned(),
             root,
