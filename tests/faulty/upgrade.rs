@@ -12,6 +12,8 @@ use tests::{Cluster, Load, program, until};
 
 /// Number of writers.
 const WRITERS: usize = 8;
+/// The highest feature level that this version knows.
+const LEVEL: u64 = 2;
 /// Time limit for each step, on a busy machine.
 const TIMEOUT: Duration = Duration::from_secs(60);
 
@@ -47,7 +49,7 @@ async fn an_upgrade_fails_no_call_and_raises_the_feature_level_at_its_end() -> R
     let order = until("a plan for three nodes, the leader last", TIMEOUT, || {
         let leader = cluster.leader()?;
         let planned = plan(&cluster, leader).ok()?;
-        let is_ready = planned["in_the_way"] == serde_json::json!([]) && planned["feature_level"] == 1;
+        let is_ready = planned["in_the_way"] == serde_json::json!([]) && planned["feature_level"] == LEVEL;
         let place = |name: &Value| cluster.zones().iter().position(|zone| *name == zone.name);
         let order: Vec<usize> = planned["order"].as_array()?.iter().filter_map(place).collect();
         (is_ready && order.len() == 3 && order[2] == leader).then_some(order)
@@ -59,11 +61,11 @@ async fn an_upgrade_fails_no_call_and_raises_the_feature_level_at_its_end() -> R
     restart_as(&mut cluster, order[0], &former, false)?;
     for number in &order {
         let level = until("a plan", TIMEOUT, || plan(&cluster, *number).ok()?["feature_level"].as_u64())?;
-        ensure!(level == 1, "the level rose too early");
+        ensure!(level == LEVEL, "the level rose too early");
         load.progress(50).await?;
         restart_as(&mut cluster, *number, &next, true)?;
     }
-    let has_risen = || (plan(&cluster, 0).ok()?["feature_level"] == 2).then_some(());
+    let has_risen = || (plan(&cluster, 0).ok()?["feature_level"] == LEVEL + 1).then_some(());
     until("the feature level rises", TIMEOUT, has_risen)?;
     load.progress(50).await?;
     let (acknowledged, refused) = load.stop().await?;
@@ -85,6 +87,6 @@ async fn an_upgrade_fails_no_call_and_raises_the_feature_level_at_its_end() -> R
     let _ = cluster.run(0);
     until("the former version ends", TIMEOUT, || cluster.exit(0))?;
     let log = std::fs::read_to_string(&cluster.zones()[0].log)?;
-    ensure!(log.contains("uses feature level 2, and this version knows 1"), "{log}");
+    ensure!(log.contains(&format!("uses feature level {}, and this version knows {LEVEL}", LEVEL + 1)), "{log}");
     Ok(())
 }

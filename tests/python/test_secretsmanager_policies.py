@@ -160,7 +160,7 @@ def test_another_account_uses_a_secret_that_is_open_to_it(wire, name):
     wire.secrets.UpdateSecret(SecretId=name, KmsKeyId="alias/aws/secretsmanager")
     assert other.secrets.GetSecretValue(SecretId=arn)["SecretString"] == "two", "the former key still opens it"
     wire.secrets.PutSecretValue(SecretId=name, SecretString="three")
-    assert refusal(other.secrets.GetSecretValue, SecretId=arn) == NO_KEY
+    assert code_of(other.secrets.GetSecretValue, SecretId=arn) == "InvalidRequestException"
     wire.secrets.DeleteResourcePolicy(SecretId=name)
     assert refusal(other.secrets.GetSecretValue, SecretId=arn) == stranger
 

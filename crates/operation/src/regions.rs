@@ -5,9 +5,13 @@
 //! Region's public key, which is in every answer.
 
 use crate::Jobs;
+use access::{Caller, Rights};
 use async_trait::async_trait;
 use crypto::Vault;
-use replica::{Command, Outcome, Proposal, Refusal, Region, Replica, RequestId, Unavailable};
+use futures::future::BoxFuture;
+use replica::{Command, Outcome, Proposal, Refusal, Region, Replica, RequestId, Unavailable, View};
+use std::sync::Arc;
+use std::time::Duration;
 
 /// A command for another Region.
 #[derive(Debug, Clone, PartialEq, Eq)]
@@ -43,6 +47,16 @@ pub trait Regions: Send + Sync + 'static {
     /// [`NoRegion`]
     async fn apply_at_once(&self, region: &Region, command: RegionCommand) -> Result<RegionAnswer, NoRegion> {
         self.apply(region, command).await
+    }
+
+    /// Runs `sending` for at most `timeout`. It sends changes that are also in the due queue, so it may be cancelled at any point.
+    /// Without a clock, the due queue alone sends them.
+    async fn wait_for(&self, _sending: BoxFuture<'_, ()>, _timeout: Duration) {}
+
+    /// The current rights of a caller, for work in another Region, whose cluster may not know the caller. `None` if the caller's
+    /// credential is no longer valid.
+    fn rights_to_carry(&self, _view: &dyn View, _caller: &Caller) -> Option<Arc<Rights>> {
+        None
     }
 
     /// Sends a question about identities to the home cluster in a Region. Only peer clusters answer.

@@ -12,8 +12,10 @@ pub use crate::envelope::state::RaiseFeatureLevel;
 
 /// The first level. Clusters and nodes that do not name one have it.
 pub const FIRST: u32 = 1;
+/// From this level on, secrets record the caller who asked for a replica, and the access key that wrote a version.
+pub const CALLERS_OF_SECRETS: u32 = 2;
 /// The highest level that this version knows.
-const NEWEST: u32 = 1;
+const NEWEST: u32 = 2;
 
 /// The highest level that this node knows.
 pub fn newest() -> u32 {

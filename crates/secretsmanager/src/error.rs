@@ -196,6 +196,12 @@ pub(crate) enum SecretsError {
     #[error("{0}")]
     #[aws(State, "InvalidRequestException")]
     InvalidRequest(String),
+    /// Only the secret's own account can use its AWS managed key.
+    #[error(
+        "You can't access a secret from a different AWS account if you encrypt the secret with the default KMS service key."
+    )]
+    #[aws(State, "InvalidRequestException")]
+    DefaultKeyAcrossAccounts,
     /// AWS offers this; this cluster does not.
     #[error("{what} is not supported by this cluster.")]
     #[aws(Invalid, "InvalidParameterException")]

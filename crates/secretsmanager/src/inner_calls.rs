@@ -117,7 +117,8 @@ impl SecretsManager {
         Ok(self.recorder.record(&Record::of_service_event(&call, event))?)
     }
 
-    fn record(
+    /// Records a call that the gateway does not see, about the secret `arn`.
+    pub(crate) fn record(
         &self,
         call: &Call,
         operation: &'static str,

@@ -4,6 +4,7 @@
 //! Regions.
 
 mod cross_account_replica;
+mod decrypt_permit;
 mod error;
 mod filter;
 mod inner_calls;
@@ -13,9 +14,11 @@ mod listing;
 mod operations;
 mod random_characters;
 mod rates;
+mod replica_authorization;
 mod replica_link;
 mod replication;
 mod request_token;
+mod requester;
 mod rotated_secret;
 mod rotation;
 mod rotation_functions;

@@ -4,6 +4,7 @@
 //! secret are in `access::quota`.
 
 use replica::DAY_MILLIS;
+use std::time::Duration;
 
 /// Longest value, in bytes. AWS's model limits the characters.
 pub(crate) const VALUE_BYTES_MAX: usize = 65_536;
@@ -59,6 +60,10 @@ pub(crate) const RECORDED_SECRETS_MAX: usize = 200;
 pub(crate) const REPLICA_VALUES_BYTES_MAX: usize = 100 * 1_024;
 /// Maximum time for a message to another Region to arrive, in milliseconds. Longer than all timeouts on its way.
 pub(crate) const MESSAGE_UNDER_WAY_MILLIS: u64 = 120_000;
+/// Longest wait of a write for its replicas. Terraform reads a replica right after it has written the primary secret.
+pub(crate) const REPLICA_WAIT: Duration = Duration::from_secs(2);
+/// Characters of a requester's `User-Agent` that are stored. CloudTrail keeps as many.
+pub(crate) const USER_AGENT_CHARS_MAX: usize = 1_024;
 /// Maximum number of changes counted that other Regions have not received.
 pub(crate) const UNSENT_MAX: usize = 1_000;
 /// The default length of a generated password, in characters.

@@ -1,13 +1,17 @@
 //! Ends the link between a primary secret and a replica. RemoveRegionsFromReplication deletes the replica in its
 //! Region. StopReplicationToReplica removes it from the record of the primary secret.
 
-use crate::limits::MESSAGE_UNDER_WAY_MILLIS;
+use crate::limits::{MESSAGE_UNDER_WAY_MILLIS, REPLICA_WAIT};
 use crate::operations::delete_secret::remove;
+use crate::secret_id::arn_of_record;
 use crate::synchronization::in_other_region;
 use crate::tables::state::{Replica, SendUnlinkCommand, UnlinkReplicaCommand};
 use crate::tables::{self, SecretRecord};
 use crate::{SecretsError, SecretsManager};
-use operation::{Fault, NoRegion, ServiceError as _, apply_in};
+use futures::FutureExt as _;
+use futures::future::join_all;
+use operation::{Fault, NoRegion, Region, ServiceError as _, apply_in};
+use proto::secretsmanager::v1::RemoveRegionsFromReplicationRequest;
 use replica::{AccountId, Applied, Command, Refusal, Timestamp, Unavailable, View, Writes, cluster, due, kind};
 use std::sync::Arc;
 
@@ -34,15 +38,57 @@ impl SecretsManager {
         Err(in_other_region(error))
     }
 
-    /// Checks a command from another Region.
+    /// Sends the messages of removed replicas within the call that removed them. After a failure, the due queue continues.
+    pub(crate) async fn wait_for_unlinks(&self, account: &AccountId, unlinks: Vec<UnlinkReplicaCommand>) {
+        let mut sending = Vec::new();
+        for unlink in unlinks {
+            sending.push(self.unlink_now(account, unlink));
+        }
+        self.regions.wait_for(Box::pin(join_all(sending).map(drop)), REPLICA_WAIT).await;
+    }
+
+    async fn unlink_now(&self, account: &AccountId, unlink: UnlinkReplicaCommand) {
+        let Ok(record) = self.host.read().await.map(|view| tables::secret(&*view, account, &unlink.name)) else {
+            return;
+        };
+        // The retry of a call gets the first reply, and removes no replica that was added since.
+        let is_same = |replica: &Replica| (&replica.region, replica.since) == (&unlink.region, unlink.since);
+        if !record.is_some_and(|record| record.replicas().iter().any(is_same)) {
+            let region: Region = unlink.region.parse().expect("a record names Regions");
+            let _ = apply_in(&*self.regions, &region, &unlink).await;
+        }
+    }
+
+    /// Checks a command from another Region, and records the deletion of a replica.
     pub(crate) async fn accept_unlink(
         self: Arc<Self>,
-        command: UnlinkReplicaCommand,
+        mut command: UnlinkReplicaCommand,
     ) -> Result<UnlinkReplicaCommand, Fault> {
-        match command.account.parse::<AccountId>() {
-            Ok(_) => Ok(command),
-            Err(_) => Err(Fault::validation("The command names no account.")),
-        }
+        let account: AccountId =
+            command.account.parse().map_err(|_| Fault::validation("The command names no account."))?;
+        let requester = command.requester.take();
+        let view = self.host.read().await?;
+        let region = cluster::region(&*view);
+        let record = tables::same_secret(&*view, &account, &command.name, &command.suffix).ok();
+        let Some(record) = record.filter(|record| command.deletes(&region, record)) else { return Ok(command) };
+        let arn = arn_of_record(&region, &account, &record);
+        let call = requester.and_then(|requester| requester.call(&region, None));
+        let call = call.unwrap_or_else(|| self.own_call(&*view, &account, view.applied_at().as_millis()));
+        let request = RemoveRegionsFromReplicationRequest {
+            secret_id: Some(arn.to_string()),
+            remove_replica_regions: vec![region.to_string()],
+        };
+        let call = call.through("secretsmanager", 0);
+        self.record(&call, "RemoveRegionsFromReplication", &request, Some(arn.as_str()), None)?;
+        Ok(command)
+    }
+}
+
+impl UnlinkReplicaCommand {
+    /// True if `record` of `region` is the replica whose link ends.
+    fn deletes(&self, region: &Region, record: &SecretRecord) -> bool {
+        let is_linked = record.origin.as_ref().is_some_and(|origin| origin.since <= self.since);
+        self.region == region.as_str() && record.is_replica() && is_linked
     }
 }
 
@@ -68,9 +114,9 @@ impl Command for UnlinkReplicaCommand {
         let Ok(record) = tables::same_secret(view, &account, &self.name, &self.suffix) else {
             return Ok(writes.into());
         };
-        if self.region == cluster::region(view).as_str() {
-            let is_linked = record.origin.as_ref().is_some_and(|origin| origin.since <= self.since);
-            if record.is_replica() && is_linked {
+        let region = cluster::region(view);
+        if self.region == region.as_str() {
+            if self.deletes(&region, &record) {
                 remove(view, &mut writes, at, &account, &record);
             }
             return Ok(writes.into());

@@ -7,17 +7,21 @@ use crate::limits::SUFFIX_CHARS;
 use crate::operations::delete_secret::cancel_removal;
 use crate::secret_id::{SecretName, arn_of_record};
 use crate::secret_value::SecretValue;
-use crate::synchronization::lasting_failure;
-use crate::tables::state::{NewVersion, ReplicaOrigin, UpdateSecretReplicaCommand, UpdateSecretReplicaReply, Version};
+use crate::synchronization::{FAILED, lasting_failure};
+use crate::tables::state::{
+    NewVersion, ReplicaOrigin, Requester, UpdateSecretReplicaCommand, UpdateSecretReplicaReply, Version,
+};
 use crate::tables::{self, FORMAT, SecretRecord};
-use crate::{SecretsError, SecretsManager, stages};
+use crate::{SecretsError, SecretsManager, requester, stages};
+use access::Denied;
 use access::quota::{self, Quota};
-use operation::{Fault, Region, Resource};
+use operation::{Call, Fault, Region, Resource};
+use proto::secretsmanager::v1::{DeleteSecretRequest, ReplicaRegionType, ReplicateSecretToRegionsRequest};
 use replica::{AccountId, Applied, Command, Refusal, Timestamp, View, Writes, access_version, cluster, kind};
 use std::sync::Arc;
 
 impl SecretsManager {
-    /// Checks a command from another Region, and seals its values under the replica's key.
+    /// Checks and records a command from another Region, and seals its values under the replica's key.
     pub(crate) async fn accept_replica(
         self: Arc<Self>,
         mut command: UpdateSecretReplicaCommand,
@@ -25,46 +29,142 @@ impl SecretsManager {
         let region = cluster::region(&*self.host.replica.local());
         let (account, mut secret) = check(&command, &region)
             .ok_or_else(|| Fault::validation("The command is not about a replica in this Region."))?;
-        command.failure = String::new();
-        if !command.versions.is_empty() {
-            let present = tables::secret(&*self.host.read().await?, &account, &secret.name);
-            if let Some(present) = present.filter(|present| is_linked(present, &secret)) {
-                secret.kms_key_id = present.kms_key_id;
+        let (requester, rights) = (command.requester.take(), command.rights.take());
+        let (present, own_call, pins) = {
+            let view = self.host.read().await?;
+            let own_call = self.own_call(&*view, &account, secret.changed_at);
+            (tables::secret(&*view, &account, &secret.name), own_call, requester::is_stored(&*view))
+        };
+        let found = command.find(&region, &secret, present.as_ref()).ok();
+        let own = if let Some(Present::Replica(own)) = found { Some(own) } else { None };
+        let replaced = if let Some(Present::Other(other)) = found { Some(other) } else { None };
+        if let Some(own) = own.filter(|_| !command.versions.is_empty()) {
+            secret.kms_key_id.clone_from(&own.kms_key_id);
+        }
+        let (sent, overwrite) = (std::mem::take(&mut command.versions), command.overwrite);
+        let writes = Updated::new(Timestamp::default(), own, secret.clone(), &sent).changes(own, &sent);
+        // Apply replaces no secret but the one that is authorized here.
+        command.overwrite &= replaced.is_some();
+        command.replaces = pins.then(|| replaced.map(|other| other.suffix.clone()).unwrap_or_default());
+        let read = |requester: Requester| requester.call(&region, Some(rights?.read()?));
+        let requester = requester.filter(|_| own.is_none()).map(read);
+        if matches!(requester, Some(None)) {
+            let failure = format!("Replication failed: The Region {region} cannot read the caller's permissions.");
+            return Ok(UpdateSecretReplicaCommand { secret: Some(secret), failure, ..command });
+        }
+        let update = Update {
+            account,
+            secret: &secret,
+            present: present.as_ref(),
+            replaced,
+            overwrite,
+            writes,
+            own_call,
+            requester: requester.flatten(),
+        };
+        let prepared = match command.failure.strip_prefix(FAILED).filter(|_| update.requester.is_some()) {
+            // The Region of the primary secret has already denied the requester.
+            Some(text) => Err(Denied::Reworded { text: text.to_owned(), message: None }.into()),
+            None => self.prepare_update(&update, sent).await,
+        };
+        match prepared {
+            Ok(versions) => {
+                if writes && found.is_some() {
+                    self.record_update(&update, None)?;
+                }
+                (command.versions, command.failure) = (versions, String::new());
             }
-            let versions = std::mem::take(&mut command.versions);
-            match self.seal_versions(&region, &account, &secret, versions).await {
-                Ok(versions) => command.versions = versions,
-                Err(error) => command.failure = lasting_failure(error)?,
+            Err(error) => {
+                command.failure = lasting_failure(error.clone())?;
+                self.record_update(&update, Some(&Fault::from(error)))?;
             }
         }
         Ok(UpdateSecretReplicaCommand { secret: Some(secret), ..command })
     }
 
-    /// Opens the values that another Region sealed for this one, and seals them under the replica's key.
-    async fn seal_versions(
+    /// Authorizes a new replica. Then decrypts the values that another Region sealed for this one, and seals them under the
+    /// replica's key.
+    async fn prepare_update(
         &self,
-        region: &Region,
-        account: &AccountId,
-        secret: &SecretRecord,
-        versions: Vec<NewVersion>,
+        update: &Update<'_>,
+        sent: Vec<NewVersion>,
     ) -> Result<Vec<NewVersion>, SecretsError> {
-        let arn = arn_of_record(region, account, secret);
-        let (call, permit) = {
+        let Update { account, secret, own_call, .. } = update;
+        let (arn, key_id) = (arn_of_record(&own_call.region, account, secret), secret.kms_key_id.as_str());
+        let permit = {
             let view = self.host.read().await?;
-            let call = self.own_call(&*view, account, secret.changed_at);
+            if let (Some(call), Some(other)) = (&update.requester, update.replaced) {
+                self.check_replacement(&*view, call, (account, other), secret, update.overwrite)?;
+            }
             let action = "secretsmanager:ReplicateSecretToRegions";
-            let permit = self.host.permit(&*view, &call, action, Resource::untagged(&arn), &|_| None)?;
-            (call, permit)
+            self.host.permit(&*view, own_call, action, Resource::untagged(&arn), &|_| None)?
         };
-        self.prepare_key(&call, account, &secret.kms_key_id, &permit).await?;
+        let creator = update.requester.as_ref().filter(|_| update.writes);
+        if sent.is_empty() && creator.is_none() {
+            return Ok(sent);
+        }
+        self.prepare_key(own_call, account, key_id, &permit).await?;
         let view = self.host.read().await?;
+        if let Some(call) = creator {
+            self.check_creation(&*view, call, (account, *secret), update.overwrite).await?;
+        }
         let mut sealed = Vec::new();
-        for version in versions {
+        for version in sent {
             let value = SecretValue::from_region(&self.host.vault, &arn, &version)?;
-            sealed.push(self.seal(&*view, &call, &arn, &version.version_id, &secret.kms_key_id, &value).await?);
+            sealed.push(self.seal(&*view, own_call, &arn, &version.version_id, key_id, &value).await?);
         }
         Ok(sealed)
     }
+
+    /// Records a new replica as a call of its requester, and any other update as an event of the service. A secret that the
+    /// replica replaces gets a record of its deletion.
+    fn record_update(&self, update: &Update<'_>, error: Option<&Fault>) -> Result<(), SecretsError> {
+        let Update { account, secret, own_call, .. } = update;
+        let region = &own_call.region;
+        let arn = arn_of_record(region, account, secret);
+        let replaced = update.replaced.map(|other| arn_of_record(region, account, other));
+        let call = || update.requester.as_ref().unwrap_or(own_call).through("secretsmanager", 0);
+        if let Some(replaced) = replaced.as_ref().filter(|_| error.is_none()) {
+            let request = DeleteSecretRequest {
+                secret_id: Some(replaced.to_string()),
+                force_delete_without_recovery: Some(true),
+                ..DeleteSecretRequest::default()
+            };
+            self.record(&call(), "DeleteSecret", &request, Some(replaced.as_str()), None)?;
+        }
+        if update.requester.is_none() {
+            let name = if error.is_some() { "ReplicationFailed" } else { "ReplicationSucceeded" };
+            return self.record_event(region, own_call.received_at, name, &arn, error);
+        }
+        let replica =
+            ReplicaRegionType { region: Some(region.to_string()), kms_key_id: Some(secret.kms_key_id.clone()) };
+        let request = ReplicateSecretToRegionsRequest {
+            secret_id: Some(arn.to_string()),
+            add_replica_regions: vec![replica],
+            force_overwrite_replica_secret: Some(update.overwrite),
+        };
+        // The owner of a secret must find the failed attempts on it.
+        let resource =
+            update.present.filter(|_| error.is_some()).map_or(arn, |other| arn_of_record(region, account, other));
+        self.record(&call(), "ReplicateSecretToRegions", &request, Some(resource.as_str()), error)
+    }
+}
+
+/// What a command from another Region will do.
+struct Update<'a> {
+    account: AccountId,
+    /// The new state of the replica.
+    secret: &'a SecretRecord,
+    /// The secret that has the replica's name.
+    present: Option<&'a SecretRecord>,
+    /// The same, if a new replica replaces it.
+    replaced: Option<&'a SecretRecord>,
+    overwrite: bool,
+    /// False if the command only asks which values the replica lacks, or is outdated.
+    writes: bool,
+    own_call: Call,
+    /// The call that asked for a new replica. `None` if the replica exists, or if its primary secret has no requester.
+    requester: Option<Call>,
 }
 
 /// The account and secret of a command, if they are valid for a replica in this Region.
@@ -83,7 +183,7 @@ fn is_linked(present: &SecretRecord, secret: &SecretRecord) -> bool {
 }
 
 /// The secret that already has the name of a replica in its Region.
-#[derive(Debug)]
+#[derive(Debug, Clone, Copy)]
 enum Present<'a> {
     Nothing,
     /// The replica itself.
@@ -161,6 +261,9 @@ impl Command for UpdateSecretReplicaCommand {
                     let failure = format!("Replication failed: {}", SecretsError::SecretQuota);
                     return answer(Writes::new(), UpdateSecretReplicaReply { failure, ..Default::default() });
                 }
+            }
+            Present::Other(other) if self.replaces.as_ref().is_some_and(|suffix| *suffix != other.suffix) => {
+                return Err(SecretsError::Contended.into());
             }
             // The replica replaces the other secret in the quota.
             Present::Other(other) => {

@@ -3,9 +3,10 @@
 //! KMS generates the data key with the caller's permissions, through this service. The key is bound to the secret's ARN
 //! and version: <https://docs.aws.amazon.com/secretsmanager/latest/userguide/security-encryption.html>.
 
+use crate::decrypt_permit::DecryptPermit;
 use crate::limits::VALUE_BYTES_MAX;
-use crate::tables::state::{NewVersion, Sealed};
-use crate::{SecretsError, SecretsManager};
+use crate::tables::state::{NewVersion, Sealed, Version};
+use crate::{SecretsError, SecretsManager, requester, tables};
 use access::Permit;
 use crypto::{Secret, Vault, sha256};
 use operation::{Call, one};
@@ -122,6 +123,18 @@ pub(crate) fn is_under_another_key(view: &dyn View, call: &Call, arn: &Arn, key_
     kms::is_of_another_key(view, call, &named(key_id, call, &account_of(arn)), &sealed.data_key)
 }
 
+/// Rejects a caller of another account if `key_id` names the default key of the secret `arn`, by its alias or by its id.
+fn check_shareable(view: &dyn View, call: &Call, arn: &Arn, key_id: &str) -> Result<(), SecretsError> {
+    if arn.account() == call.caller.account.as_str() {
+        return Ok(());
+    }
+    let owner = account_of(arn);
+    let target = |key_id: &str| kms::target_arn(view, call, &named(key_id, call, &owner));
+    let is_default =
+        is_default_key(key_id, call, &owner) || target(key_id).is_some_and(|key| Some(key) == target(DEFAULT_KEY));
+    if is_default { Err(SecretsError::DefaultKeyAcrossAccounts) } else { Ok(()) }
+}
+
 /// A call to another service for the caller. `step` distinguishes the inner calls of one call.
 fn inner(call: &Call, step: u8) -> Call {
     call.through("secretsmanager", step)
@@ -155,6 +168,60 @@ impl SecretsManager {
         Ok(())
     }
 
+    /// Tests whether the caller can use a key for the replica `arn`. As in AWS, a customer managed key also needs `kms:Encrypt`:
+    /// <https://docs.aws.amazon.com/secretsmanager/latest/apireference/API_ReplicateSecretToRegions.html>.
+    pub(crate) async fn probe_replica_key(
+        &self,
+        view: &dyn View,
+        call: &Call,
+        arn: &Arn,
+        key_id: &str,
+    ) -> Result<(), SecretsError> {
+        let (data_key, _) = self.data_key(view, call, arn, PROBE, key_id).await?;
+        if !is_default_key(key_id, call, &account_of(arn)) {
+            self.wrap_key(view, call, arn, PROBE, key_id, &data_key).await?;
+        }
+        Ok(())
+    }
+
+    /// Tests whether the caller can decrypt the data key of a version of the secret `arn`. The value stays encrypted.
+    pub(crate) async fn probe_version(
+        &self,
+        view: &dyn View,
+        call: &Call,
+        arn: &Arn,
+        name: &str,
+        version: &Version,
+    ) -> Result<(), SecretsError> {
+        self.version_key(view, call, arn, name, version).await.map(drop)
+    }
+
+    /// Decrypts the data key of a version of the secret `arn`. Returns it with the stored value. The version must exist in `view`.
+    async fn version_key(
+        &self,
+        view: &dyn View,
+        call: &Call,
+        arn: &Arn,
+        name: &str,
+        version: &Version,
+    ) -> Result<(Secret, Sealed), SecretsError> {
+        let id = version.version_id.as_str();
+        let row = tables::version(view, &account_of(arn), name, id).and_then(|row| row.value);
+        let mut sealed =
+            row.ok_or_else(|| SecretsError::Internal { cause: format!("{arn} lacks a version's value") })?;
+        let (wrapped, former) = (std::mem::take(&mut sealed.data_key), std::mem::take(&mut sealed.former_data_key));
+        let data_key = match check_shareable(view, call, arn, &version.kms_key_id) {
+            Ok(()) => self.open_data_key(view, call, arn, id, wrapped, former).await?,
+            Err(error) if former.is_empty() => return Err(error),
+            // The key that the secret had before still decrypts the version.
+            Err(error) => match self.unwrap_key(view, call, arn, id, former).await {
+                Err(SecretsError::Denied(_) | SecretsError::NotDecrypted { .. }) => return Err(error),
+                decrypted => decrypted?,
+            },
+        };
+        Ok((data_key, sealed))
+    }
+
     /// Seals the value of a version of the secret `arn`, with the keys and permissions in `view`.
     pub(crate) async fn seal(
         &self,
@@ -167,7 +234,9 @@ impl SecretsManager {
     ) -> Result<NewVersion, SecretsError> {
         let (data_key, wrapped) = self.data_key(view, call, arn, version_id, key_id).await?;
         let sealed = self.host.vault.seal_value(&data_key, &context(arn, version_id), value.bytes.expose_secret())?;
-        let value = Some(Sealed { value: sealed, data_key: wrapped, binary: value.binary, ..Sealed::default() });
+        let written_by = if requester::is_stored(view) { call.caller.access_key_id.clone() } else { String::new() };
+        let value =
+            Some(Sealed { value: sealed, data_key: wrapped, binary: value.binary, written_by, ..Sealed::default() });
         Ok(NewVersion { version_id: version_id.to_owned(), value })
     }
 
@@ -182,8 +251,36 @@ impl SecretsManager {
         key_id: &str,
         sealed: Sealed,
     ) -> Result<NewVersion, SecretsError> {
-        let former_data_key = sealed.data_key.clone();
-        let data_key = self.open_data_key(view, call, arn, version_id, sealed.data_key, sealed.former_data_key).await?;
+        let (wrapped, former) = (sealed.data_key.clone(), sealed.former_data_key.clone());
+        let data_key = self.open_data_key(view, call, arn, version_id, wrapped.clone(), former).await?;
+        let data_key = self.wrap_key(view, call, arn, version_id, key_id, &data_key).await?;
+        let value = Some(Sealed { data_key, former_data_key: wrapped, ..sealed });
+        Ok(NewVersion { version_id: version_id.to_owned(), value })
+    }
+
+    /// Decrypts the value of a version, with the keys and permissions in `view`. The version must exist in `view`.
+    pub(crate) async fn read_version(
+        &self,
+        view: &dyn View,
+        call: &Call,
+        permit: &DecryptPermit<'_>,
+    ) -> Result<SecretValue, SecretsError> {
+        let (arn, version_id) = (permit.arn(), permit.version().version_id.as_str());
+        let (data_key, sealed) = self.version_key(view, call, arn, permit.name(), permit.version()).await?;
+        let bytes = self.host.vault.open_value(&data_key, &context(arn, version_id), &sealed.value)?;
+        Ok(SecretValue { bytes, binary: sealed.binary })
+    }
+
+    /// Encrypts a data key under a KMS key.
+    async fn wrap_key(
+        &self,
+        view: &dyn View,
+        call: &Call,
+        arn: &Arn,
+        version_id: &str,
+        key_id: &str,
+        data_key: &Secret,
+    ) -> Result<Vec<u8>, SecretsError> {
         let request = EncryptRequest {
             key_id: Some(named(key_id, call, &account_of(arn)).into_owned()),
             plaintext: Some(data_key.expose_secret().to_vec().into()),
@@ -191,23 +288,7 @@ impl SecretsManager {
             ..EncryptRequest::default()
         };
         let answer = self.kms.encrypt(view, &inner(call, 3), &request).await.map_err(SecretsError::of_encryption)?;
-        let data_key = answer.ciphertext_blob.expect("Encrypt answers a ciphertext").into();
-        let value = Some(Sealed { value: sealed.value, data_key, binary: sealed.binary, former_data_key });
-        Ok(NewVersion { version_id: version_id.to_owned(), value })
-    }
-
-    /// Opens the value of a version of the secret `arn`, with the keys and permissions in `view`.
-    pub(crate) async fn open(
-        &self,
-        view: &dyn View,
-        call: &Call,
-        arn: &Arn,
-        version_id: &str,
-        sealed: Sealed,
-    ) -> Result<SecretValue, SecretsError> {
-        let data_key = self.open_data_key(view, call, arn, version_id, sealed.data_key, sealed.former_data_key).await?;
-        let bytes = self.host.vault.open_value(&data_key, &context(arn, version_id), &sealed.value)?;
-        Ok(SecretValue { bytes, binary: sealed.binary })
+        Ok(answer.ciphertext_blob.expect("Encrypt answers a ciphertext").into())
     }
 
     /// Generates a data key; returns it in plaintext and encrypted.
@@ -219,6 +300,7 @@ impl SecretsManager {
         version_id: &str,
         key_id: &str,
     ) -> Result<(Secret, Vec<u8>), SecretsError> {
+        check_shareable(view, call, arn, key_id)?;
         let request = GenerateDataKeyRequest {
             key_id: Some(named(key_id, call, &account_of(arn)).into_owned()),
             key_spec: Some(DataKeySpec::Aes256.into()),

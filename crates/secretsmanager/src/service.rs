@@ -4,6 +4,8 @@ use crate::SecretsError;
 use crate::last_accessed::Reads;
 use crate::rotation_functions::NoFunctions;
 use crate::secret_id::{SecretId, arn_of, arn_of_record};
+use crate::secret_value::account_of;
+use crate::tables::state::ReplicateSecretCommand;
 use crate::tables::{self, SecretRecord};
 use access::policy::PolicyKind;
 use access::{Denied, ResourcePolicy};
@@ -75,11 +77,11 @@ impl SecretsManager {
     }
 
     /// A call without a caller, for a change at the cluster's time `changed_at`. It may use the same keys as the
-    /// account's root user.
+    /// account's root user, so it only copies values to replicas that a caller was permitted to add.
     pub(crate) fn own_call(&self, view: &dyn View, account: &AccountId, changed_at: u64) -> Call {
         // The time without the cluster's clock offset.
         let clock = Timestamp::from_millis(changed_at.saturating_sub(cluster::ahead(view)));
-        Call::by_service("secretsmanager", &cluster::region(view), account.clone(), clock)
+        Call::by_service("secretsmanager", &cluster::region(view), account.clone(), clock).delegated()
     }
 
     /// Refuses a caller who may not do `action`, which names no secret, such as `secretsmanager:ListSecrets`.
@@ -135,8 +137,43 @@ impl SecretsManager {
         })
     }
 
+    /// Rejects a caller who may not do `action` to a secret with this record in the Region of the call. The error names the secret
+    /// without its suffix, which the caller may not know.
+    pub(crate) fn check_record(
+        &self,
+        view: &dyn View,
+        call: &Call,
+        action: &'static str,
+        (account, record): (&AccountId, &SecretRecord),
+        conditions: &Conditions<'_>,
+    ) -> Result<(), SecretsError> {
+        let id = SecretId::parse(arn_of_record(&call.region, account, record).as_str(), call)?;
+        let checked = ask_about(call, &id, Some(record), conditions, |resource, conditions| {
+            self.host.check(view, call, action, resource, conditions)
+        });
+        let own = *account == call.caller.account;
+        let shown = |denied: Denied| if own { denied } else { denied.across_accounts(id.named()) };
+        Ok(checked.map_err(|denied| shown(denied).about(arn_of(&call.region, account, &record.name).as_str()))?)
+    }
+
+    /// Like [`Self::check_record`], but only an explicit Deny rejects the caller.
+    pub(crate) fn check_not_denied(
+        &self,
+        view: &dyn View,
+        call: &Call,
+        action: &'static str,
+        (account, record): (&AccountId, &SecretRecord),
+        conditions: &Conditions<'_>,
+    ) -> Result<(), SecretsError> {
+        let id = SecretId::parse(arn_of_record(&call.region, account, record).as_str(), call)?;
+        let is_denied = ask_about(call, &id, Some(record), conditions, |resource, conditions| {
+            Ok(self.host.denies(view, call, action, resource, conditions))
+        })?;
+        if is_denied { self.check_record(view, call, action, (account, record), conditions) } else { Ok(()) }
+    }
+
     /// Finds a secret and proposes a change to it; see [`operation::change`]. This node's tables may show a secret that
-    /// was deleted and created again, so a command that does not find the secret starts over.
+    /// was deleted and created again, so a command that does not find the secret starts over. Then it waits for the secret's replicas.
     pub(crate) async fn change<C: Command>(
         &self,
         call: &Call,
@@ -161,11 +198,14 @@ impl SecretsManager {
             let command = command(found);
             async {
                 let (command, Permitted { record, arn, permit }) = command.await?;
-                Ok((permit, command, (arn.to_string(), record.name)))
+                Ok((permit, command, (arn, !record.replicas().is_empty(), record.name)))
             }
         };
-        let ((arn, name), reply) = self.host.change_from(call, first, find, prepare).await?;
-        Ok(Changed { arn, name, reply })
+        let ((arn, had_replicas, name), reply) = self.host.change_from(call, first, find, prepare).await?;
+        if had_replicas || C::KIND == ReplicateSecretCommand::KIND {
+            self.wait_for_replicas(&account_of(&arn), &name).await;
+        }
+        Ok(Changed { arn: arn.to_string(), name, reply })
     }
 }
 

@@ -6,22 +6,30 @@
 //! 2. Its preparation has each such Region apply an [`UpdateSecretReplicaCommand`]. The Region answers which values it lacks, and gets
 //!    them sealed to its public key.
 //! 3. The command then records which replicas have the revision, and why others do not.
+//!
+//! The call that made the change takes the same steps, so that a reachable Region has the change before the response.
 
-use crate::limits::REPLICA_VALUES_BYTES_MAX;
+use crate::decrypt_permit::DecryptPermit;
+use crate::limits::{REPLICA_VALUES_BYTES_MAX, REPLICA_WAIT};
 use crate::replication::{self, replica_record};
 use crate::secret_id::arn_of_record;
 use crate::tables::state::{
-    NewVersion, Replica, SendUnlinkCommand, SynchronizeSecretCommand, SynchronizedReplica, UpdateSecretReplicaCommand,
-    UpdateSecretReplicaReply,
+    NewVersion, Replica, RequesterRights, SendUnlinkCommand, SynchronizeSecretCommand, SynchronizedReplica,
+    UpdateSecretReplicaCommand, UpdateSecretReplicaReply,
 };
 use crate::tables::{self, SecretRecord};
-use crate::{SecretsError, SecretsManager};
+use crate::{SecretsError, SecretsManager, requester};
 use access::Denied;
+use futures::FutureExt as _;
+use futures::future::join_all;
 use operation::{Fault, FaultKind, NoRegion, Region, RegionAnswer, ServiceError as _, Unsent, apply_in};
 use prost::Message as _;
 use replica::due::{self, Due};
 use replica::{AccountId, Applied, Command, Refusal, Timestamp, Unavailable, View, Writes, cluster, kind};
 use std::sync::Arc;
+
+/// The start of AWS's StatusMessage for a failed replica.
+pub(crate) const FAILED: &str = "Replication failed: ";
 
 /// Marks a failure as one of another Region, so that the due queue continues with this Region's other commands.
 pub(crate) fn in_other_region(error: SecretsError) -> Fault {
@@ -32,10 +40,11 @@ pub(crate) fn in_other_region(error: SecretsError) -> Fault {
 /// attempt may succeed; they are returned as errors.
 pub(crate) fn lasting_failure(error: SecretsError) -> Result<String, SecretsError> {
     match error {
-        SecretsError::Denied(Denied::Reworded { .. })
+        SecretsError::Denied(Denied::Policy { .. } | Denied::Reworded { .. })
+        | SecretsError::DefaultKeyAcrossAccounts
         | SecretsError::InvalidKey { .. }
         | SecretsError::NotEncrypted { .. }
-        | SecretsError::NotDecrypted { .. } => Ok(format!("Replication failed: {error}")),
+        | SecretsError::NotDecrypted { .. } => Ok(format!("{FAILED}{error}")),
         error => Err(error),
     }
 }
@@ -46,15 +55,37 @@ impl SecretsManager {
         self: Arc<Self>,
         command: SynchronizeSecretCommand,
     ) -> Result<SynchronizeSecretCommand, Fault> {
+        self.update_replicas(command).await
+    }
+
+    /// Updates the replicas of a secret within the call that changed it. After a failure or [`REPLICA_WAIT`], the due queue continues.
+    pub(crate) async fn wait_for_replicas(&self, account: &AccountId, name: &str) {
+        self.regions.wait_for(Box::pin(self.synchronize_now(account, name).map(drop)), REPLICA_WAIT).await;
+    }
+
+    async fn synchronize_now(&self, account: &AccountId, name: &str) -> Result<(), Fault> {
+        let record = tables::secret(&*self.host.read().await?, account, name);
+        let Some(command) = record.and_then(|record| replication::synchronization(account, &record)) else {
+            return Ok(());
+        };
+        let command = self.update_replicas(command).await?;
+        Ok(self.host.propose_without_call::<_, SecretsError>(command).await?)
+    }
+
+    /// Updates the outdated replicas at the same time, and adds the results to the command.
+    async fn update_replicas(&self, command: SynchronizeSecretCommand) -> Result<SynchronizeSecretCommand, Fault> {
         let account: AccountId = command.account.parse().expect("a command names an account");
         let (region, record) = {
             let view = self.host.read().await?;
             (cluster::region(&*view), tables::same_secret(&*view, &account, &command.name, &command.suffix))
         };
         let Ok(record) = record else { return Ok(command) };
-        let (mut synchronized, mut failure) = (Vec::new(), None);
+        let (mut updates, mut synchronized, mut failure) = (Vec::new(), Vec::new(), None);
         for replica in record.outdated_replicas() {
-            match self.update_replica(&region, &account, &record, replica).await {
+            updates.push(self.update_replica(&region, &account, &record, replica));
+        }
+        for updated in join_all(updates).await {
+            match updated {
                 Ok(done) => synchronized.push(done),
                 Err(error) => failure = Some(error),
             }
@@ -81,13 +112,37 @@ impl SecretsManager {
             secret: Some(replica_record(region, record, replica)),
             create: !replica.created,
             overwrite: replica.overwrite,
-            versions: Vec::new(),
-            failure: String::new(),
+            requester: replica.requester.clone(),
+            ..UpdateSecretReplicaCommand::default()
         };
         let failed = |failure| {
             let reply = UpdateSecretReplicaReply { failure, ..UpdateSecretReplicaReply::default() };
             Ok(outcome(record, replica, reply))
         };
+        if let Some(requester) = &replica.requester {
+            let view = self.host.read().await?;
+            let call = requester.call(region, None);
+            let rights = call.as_ref().and_then(|call| self.regions.rights_to_carry(&*view, &call.caller));
+            let (Some(call), Some(rights)) = (call, rights) else {
+                return failed(format!(
+                    "Replication failed: The credentials of {} are no longer valid.",
+                    requester.arn
+                ));
+            };
+            command.rights = Some(RequesterRights::of(&rights));
+            // A Region of version 0.1.0 ignores the requester, so the checks that need none of its tables are made here, too.
+            let checked = self.check_addition(&*view, &call, (account, record), replica);
+            drop(view);
+            if let Err(error) = checked {
+                let failure = lasting_failure(error)?;
+                // The Region creates nothing, but records the attempt.
+                let attempt = UpdateSecretReplicaCommand { create: false, failure: failure.clone(), ..command };
+                if matches!(apply_in(&*self.regions, &there, &attempt).await, Err(NoRegion::Unavailable)) {
+                    return Err(Unavailable::NoLeader.into());
+                }
+                return failed(failure);
+            }
+        }
         // Every round except the first sends at least one version.
         for _ in 0..=record.versions.len() {
             let answer = match apply_in(&*self.regions, &there, &command).await {
@@ -122,12 +177,14 @@ impl SecretsManager {
         record: &SecretRecord,
         version_ids: &[String],
     ) -> Result<Vec<NewVersion>, SecretsError> {
-        let (arn, replica_arn) = (arn_of_record(region, account, record), arn_of_record(there, account, record));
+        let replica_arn = arn_of_record(there, account, record);
         let view = self.host.read().await?;
         let call = self.own_call(&*view, account, record.changed_at);
         let (mut versions, mut bytes) = (Vec::new(), 0);
         for version_id in version_ids {
-            let value = self.read_version(&*view, &call, &arn, &record.name, version_id).await?;
+            let permit =
+                DecryptPermit::for_replicas(region, account, record, version_id).ok_or(SecretsError::Contended)?;
+            let value = self.read_version(&*view, &call, &permit).await?;
             let version = value.seal_for_region(&self.host.vault, &replica_arn, version_id, region_key)?;
             bytes += version.encoded_len();
             if bytes > REPLICA_VALUES_BYTES_MAX && !versions.is_empty() {
@@ -189,7 +246,7 @@ impl Command for SynchronizeSecretCommand {
         }
         if let Some(record) = record {
             let mut changed = record.clone();
-            synchronized.into_iter().for_each(|replica| note(&mut changed, replica));
+            synchronized.into_iter().for_each(|replica| note(view, &mut changed, replica));
             if changed != record {
                 tables::put_secret(&mut writes, &account, Some(&record), &changed);
             }
@@ -199,13 +256,22 @@ impl Command for SynchronizeSecretCommand {
 }
 
 /// Records the result for a replica, unless it was removed meanwhile.
-fn note(record: &mut SecretRecord, done: SynchronizedReplica) {
+fn note(view: &dyn View, record: &mut SecretRecord, done: SynchronizedReplica) {
     let Some(replication) = &mut record.replication else { return };
     let is_same = |replica: &Replica| (&replica.region, replica.since) == (&done.region, done.since);
     if done.gone {
         replication.replicas.retain(|replica| !is_same(replica));
     } else if let Some(replica) = replication.replicas.iter_mut().find(|replica| is_same(replica)) {
         replica.created |= done.failure.is_empty();
+        if replica.requester.is_some() {
+            // Only the first attempt may overwrite. A later one could meet another secret, or rights that the caller did not have.
+            replica.overwrite = false;
+            replica.requester.take_if(|_| replica.created);
+        }
+        // Calls update replicas beside the due queue, so an older result can arrive last.
+        if done.revision < replica.revision && requester::is_stored(view) {
+            return;
+        }
         replica.revision = replica.revision.max(done.revision);
         (replica.failure, replica.kms_key_id) = (done.failure, done.kms_key_id);
     }

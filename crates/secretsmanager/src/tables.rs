@@ -346,7 +346,13 @@ mod tests {
                 "080112016e1a064162436445662201642a016b32060a016112016238014002480350045a120a01761080d095ffbc311a017322016b28066005680770017a017082010167"
             ],
         );
-        let value = Some(Sealed { value: vec![1], data_key: vec![2], binary: true, former_data_key: vec![3] });
+        let value = Some(Sealed {
+            value: vec![1],
+            data_key: vec![2],
+            binary: true,
+            former_data_key: vec![3],
+            ..Sealed::default()
+        });
         check(&VersionRecord { format: FORMAT, value }, expect!["0801120b0a01011201021801220103"]);
     }
 

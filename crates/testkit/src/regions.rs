@@ -1,9 +1,10 @@
 //! Several Regions in one test.
 
 use crate::caller::TestIdentities;
+use access::{Caller, Directory as _, Rights};
 use async_trait::async_trait;
 use operation::{Host, Jobs, NoRegion, RegionAnswer, RegionCommand, Regions, receive};
-use replica::Region;
+use replica::{Region, View};
 use std::collections::{BTreeMap, BTreeSet};
 use std::sync::{Arc, Mutex, MutexGuard, PoisonError};
 
@@ -65,5 +66,9 @@ impl Regions for TestRegions {
         let (host, jobs) = self.find(region)?;
         self.lock().sent.push(command.body.clone());
         receive(&*host.replica, &host.vault, &jobs, command).await.map_err(|_| NoRegion::Unavailable)
+    }
+
+    fn rights_to_carry(&self, view: &dyn View, caller: &Caller) -> Option<Arc<Rights>> {
+        self.identities.rights(view, caller)
     }
 }

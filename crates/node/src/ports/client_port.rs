@@ -14,10 +14,12 @@ use crate::rotation::server_certificate::ServerCertificate;
 use crate::services::Served;
 use crate::threads::Threads;
 use crate::{Config, NodeError, advance, aws_regions, cluster_api, keys::client_tls, limits, ports, reset, services};
+use access::{Caller, Directory as _, Rights};
 use acm::Acm;
+use futures::future::BoxFuture;
 use gateway::{Development, Gateway, Readiness, Services, StartRegion};
 use operation::{Fault, FaultKind, NoRegion, RegionAnswer, RegionCommand, Regions, receive};
-use replica::{Clock, Region, Replica as _, Timestamp, Unavailable, cluster};
+use replica::{Clock, Region, Replica as _, Timestamp, Unavailable, View, cluster};
 use std::sync::{Arc, OnceLock, PoisonError, RwLock, Weak};
 use std::time::Duration;
 use tokio::net::TcpListener;
@@ -314,6 +316,14 @@ impl Regions for OtherRegions {
     async fn apply_at_once(&self, region: &Region, command: RegionCommand) -> Result<RegionAnswer, NoRegion> {
         let answer = tokio::time::timeout(limits::REGION_ANSWERS_AT_ONCE, self.apply(region, command)).await;
         answer.unwrap_or(Err(NoRegion::Unavailable))
+    }
+
+    async fn wait_for(&self, sending: BoxFuture<'_, ()>, timeout: Duration) {
+        let _ = tokio::time::timeout(timeout, sending).await;
+    }
+
+    fn rights_to_carry(&self, view: &dyn View, caller: &Caller) -> Option<Arc<Rights>> {
+        self.0.upgrade()?.home.rights(view, caller)
     }
 
     async fn ask(&self, region: &Region, question: Vec<u8>) -> Result<Vec<u8>, NoRegion> {

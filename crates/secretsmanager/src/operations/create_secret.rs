@@ -4,7 +4,7 @@
 //! are created afterwards. Replicas of other accounts' secrets are not supported.
 
 use crate::operations::replicate_secret_to_regions;
-use crate::secret_id::{SecretName, arn_of, arn_of_record};
+use crate::secret_id::{SecretName, arn_of};
 use crate::secret_value::{SecretValue, is_default_key, key_condition};
 use crate::service::given;
 use crate::tables::state::{CreateSecretCommand, CreateSecretReply, NewVersion, Replication, Version};
@@ -26,6 +26,7 @@ pub(crate) async fn run(
     let suffix = random_characters::suffix();
     let arn = arn_of(&call.region, &call.caller.account, &format!("{}-{suffix}", request.name.as_str()));
     let permit = secrets.host.decide(|view| request.authorize(&secrets, view, &call, &arn)).await?;
+    let replication = request.replicas(&secrets, &call, &suffix).await?;
     let version = request.seal(&secrets, &call, &arn, &permit).await?;
     let command = CreateSecretCommand {
         account: call.caller.account.to_string(),
@@ -35,14 +36,18 @@ pub(crate) async fn run(
         kms_key_id: request.key_id.clone().unwrap_or_default(),
         tags: request.tags.clone(),
         version,
-        replication: request.replication.clone(),
+        replication,
         partner: request.partner.clone(),
     };
-    match secrets.host.propose(&call, permit, command).await {
-        Ok(reply) => Ok(request.answer(&call, reply)),
-        Err(SecretsError::AlreadyExists { .. }) => Ok(request.answer_again(&secrets, &call).await?),
-        Err(error) => Err(error),
+    let response = match secrets.host.propose(&call, permit, command).await {
+        Ok(reply) => request.answer(&call, reply),
+        Err(SecretsError::AlreadyExists { .. }) => request.answer_again(&secrets, &call).await?,
+        Err(error) => return Err(error),
+    };
+    if request.replication.is_some() {
+        secrets.wait_for_replicas(&call.caller.account, request.name.as_str()).await;
     }
+    Ok(response)
 }
 
 /// A request that passed all checks that need no table.
@@ -112,6 +117,26 @@ impl ValidRequest {
         Ok(permit)
     }
 
+    /// The replicas for the command, with their requester.
+    async fn replicas(
+        &self,
+        secrets: &SecretsManager,
+        call: &Call,
+        suffix: &str,
+    ) -> Result<Option<Replication>, SecretsError> {
+        let Some(replication) = self.replication.clone() else { return Ok(None) };
+        let record = SecretRecord {
+            name: self.name.as_str().to_owned(),
+            suffix: suffix.to_owned(),
+            description: self.description.clone(),
+            tags: self.tags.clone(),
+            partner: self.partner.clone(),
+            ..SecretRecord::default()
+        };
+        let view = secrets.host.read().await?;
+        secrets.with_requester(&*view, call, (&call.caller.account, &record), replication).map(Some)
+    }
+
     /// Tests the key, unless it is the default one, and seals the first version. Apply checks whether the name is taken,
     /// because a retry by an SDK finds the secret that it created itself.
     async fn seal(
@@ -144,25 +169,24 @@ impl ValidRequest {
             arn: Some(arn.to_string()),
             name: Some(name.to_owned()),
             version_id: Some(reply.version_id).filter(|version| !version.is_empty()),
-            // No replica has been created yet.
+            // As in AWS, the response has the status `InProgress`, although the replicas may already exist.
             replication_status: replication::statuses(self.replication.clone().map(begun).as_ref()),
         }
     }
 
     /// Called if the name is taken. Succeeds if an equal request created the secret: it then has a version with this
-    /// token and value.
+    /// token and value. A caller who may not compare the values learns only that the name is taken.
     async fn answer_again(&self, secrets: &SecretsManager, call: &Call) -> Result<CreateSecretResponse, SecretsError> {
         let taken = || SecretsError::AlreadyExists { name: self.name.as_str().to_owned() };
         let view = secrets.host.read().await?;
         let account = &call.caller.account;
         let record = tables::secret(&*view, account, self.name.as_str()).ok_or_else(taken)?;
         let (token, value) = self.first.as_ref().ok_or_else(taken)?;
-        let arn = arn_of_record(&call.region, account, &record);
-        match secrets.holds_already(&*view, call, &arn, &record, token, value).await? {
-            Some(true) => Ok(self.answer(call, CreateSecretReply { suffix: record.suffix, version_id: token.clone() })),
-            Some(false) => Err(SecretsError::TokenInUse { token: token.clone(), arn: arn.to_string() }),
-            None => Err(taken()),
+        let permit = secrets.permit_retry(&*view, call, account, &record, token).ok_or_else(taken)?;
+        if !secrets.read_version(&*view, call, &permit).await?.is(value) {
+            return Err(SecretsError::TokenInUse { token: token.clone(), arn: permit.arn().to_string() });
         }
+        Ok(self.answer(call, CreateSecretReply { suffix: record.suffix.clone(), version_id: token.clone() }))
     }
 }
 

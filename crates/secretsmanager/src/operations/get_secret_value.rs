@@ -4,16 +4,14 @@
 //! the log. [`crate::last_accessed`] notes them for LastAccessedDate.
 
 use crate::secret_id::SecretId;
-use crate::secret_value::{SecretValue, account_of};
-use crate::service::Permitted;
 use crate::stages::{self, CURRENT};
+use crate::tables::SecretRecord;
 use crate::tables::state::Version;
-use crate::tables::{self, SecretRecord};
 use crate::{SecretsError, SecretsManager};
-use operation::{Call, one};
+use operation::Call;
 use proto::maybe_timestamp;
 use proto::secretsmanager::v1::{GetSecretValueRequest, GetSecretValueResponse};
-use replica::{Arn, View};
+use replica::View;
 use std::sync::Arc;
 
 pub(crate) async fn run(
@@ -33,65 +31,20 @@ pub(crate) async fn get(
     request: &GetSecretValueRequest,
 ) -> Result<GetSecretValueResponse, SecretsError> {
     let id = SecretId::parse(request.secret_id.as_deref().unwrap_or_default(), call)?;
-    let conditions = |key: &str| condition(request, key);
-    let found = secrets.readable(view, call, "secretsmanager:GetSecretValue", &id, &conditions)?.live()?;
-    let Permitted { record, arn, .. } = found;
-    let version = select(&record, request.version_id.as_deref(), request.version_stage.as_deref())?;
-    let value = secrets.read_version(view, call, &arn, &record.name, &version.version_id).await?;
-    let (secret_string, secret_binary) = value.into_members()?;
-    secrets.reads.note(id.account(), &record, version, call.time(view));
+    let found = secrets.permit_read(view, call, &id, request)?;
+    let (record, permit) = (found.record(), found.permit()?);
+    let (secret_string, secret_binary) = secrets.read_version(view, call, &permit).await?.into_members()?;
+    let version = permit.version();
+    secrets.reads.note(id.account(), record, version, call.time(view));
     Ok(GetSecretValueResponse {
-        arn: Some(arn.to_string()),
+        arn: Some(permit.arn().to_string()),
         version_id: Some(version.version_id.clone()),
         secret_binary: secret_binary.map(Into::into),
         secret_string,
         version_stages: stages::shown(version.stages.clone()),
         created_date: maybe_timestamp(version.created_at),
-        name: Some(record.name),
+        name: Some(record.name.clone()),
     })
-}
-
-impl SecretsManager {
-    /// Decrypts the value of a version of the secret `arn`. The version must exist in `view`.
-    pub(crate) async fn read_version(
-        &self,
-        view: &dyn View,
-        call: &Call,
-        arn: &Arn,
-        name: &str,
-        version_id: &str,
-    ) -> Result<SecretValue, SecretsError> {
-        let row = tables::version(view, &account_of(arn), name, version_id).and_then(|row| row.value);
-        let sealed = row.ok_or_else(|| SecretsError::Internal { cause: format!("{arn} lacks a version's value") })?;
-        self.open(view, call, arn, version_id, sealed).await
-    }
-
-    /// Whether the secret's version with this token has this value; `None` if there is no such version.
-    pub(crate) async fn holds_already(
-        &self,
-        view: &dyn View,
-        call: &Call,
-        arn: &Arn,
-        record: &SecretRecord,
-        token: &str,
-        value: &SecretValue,
-    ) -> Result<Option<bool>, SecretsError> {
-        if stages::version(&record.versions, token).is_none_or(|version| version.lacks_value) {
-            return Ok(None);
-        }
-        let stored = self.read_version(view, call, arn, &record.name, token).await?;
-        Ok(Some(stored.is(value)))
-    }
-}
-
-/// The label is only in the context if the request names it, not for `AWSCURRENT` by default:
-/// <https://github.com/aws/aws-cli/issues/5031>.
-fn condition(request: &GetSecretValueRequest, key: &str) -> Option<Vec<String>> {
-    match key {
-        "secretsmanager:VersionId" => request.version_id.as_ref().and_then(one),
-        "secretsmanager:VersionStage" => request.version_stage.as_ref().and_then(one),
-        _ => None,
-    }
 }
 
 /// The version that a request selects by id, by label, by both, or by neither.
@@ -122,6 +75,7 @@ pub(crate) fn select<'a>(
 mod tests {
     use super::*;
     use crate::operations::create_secret;
+    use crate::tables;
     use crate::tests::{ACCOUNT, TOKEN, TOKEN_2, TestSecrets, create_request};
     use expect_test::{Expect, expect};
     use proto::secretsmanager::v1::CreateSecretRequest;
@@ -246,13 +200,12 @@ mod tests {
         let (call, tables) = (test.call(ACCOUNT), test.tables());
         let stolen = tables::version(&tables, &call.caller.account, "a", TOKEN).and_then(|row| row.value);
         let stolen = stolen.expect("a value");
-        let arn = |name: &str| {
-            let record = test.record(name).expect("made");
-            crate::secret_id::arn_of_record(&call.region, &call.caller.account, &record)
-        };
+        test.put("a", TOKEN_2, "other");
         let opens = |name: &str, version: &str| {
-            futures::executor::block_on(test.service().open(&tables, &call, &arn(name), version, stolen.clone()))
-                .is_ok()
+            test.commit(|writes| {
+                tables::put_version(writes, &call.caller.account, name, version, Some(stolen.clone()))
+            });
+            test.run(run, request(name, Some(version), None)).is_ok()
         };
         assert_eq!([opens("a", TOKEN), opens("b", TOKEN), opens("a", TOKEN_2)], [true, false, false]);
 

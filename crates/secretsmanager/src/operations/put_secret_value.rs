@@ -4,7 +4,8 @@
 //!
 //! The value is sealed for the secret's current ARN and key. If either has changed, apply refuses and the request
 //! starts over. If a version with the token exists, its value is decrypted and compared: an equal value is a success
-//! that changes nothing. Nothing derived from a value, not even a digest, is stored for this comparison.
+//! that changes nothing. [`crate::decrypt_permit`] says who may compare. Nothing derived from a value, not even a
+//! digest, is stored for this comparison.
 
 use crate::secret_event::ROTATION_ABANDONED;
 use crate::secret_id::{SecretId, arn_of_record};
@@ -100,16 +101,15 @@ impl ValidRequest {
     ) -> Result<Changed<PutSecretValueReply>, SecretsError> {
         let view = secrets.host.read().await?;
         let Permitted { record, arn, .. } = self.find(secrets, &*view, call)?;
-        match secrets.holds_already(&*view, call, &arn, &record, &self.token, &self.value).await? {
-            Some(true) => {
-                let version = stages::version(&record.versions, &self.token).expect("it was just read");
-                let reply = PutSecretValueReply { stages: version.stages.clone() };
-                Ok(Changed { arn: arn.to_string(), name: record.name, reply })
-            }
-            Some(false) => Err(SecretsError::TokenInUse { token: self.token.clone(), arn: arn.to_string() }),
-            // The version was deleted meanwhile, to make room.
-            None => Err(SecretsError::Contended),
+        // The version may have been deleted meanwhile, to make room.
+        let version = stages::version(&record.versions, &self.token).ok_or(SecretsError::Contended)?;
+        let in_use = || SecretsError::TokenInUse { token: self.token.clone(), arn: arn.to_string() };
+        let permit = secrets.permit_retry(&*view, call, self.id.account(), &record, &self.token).ok_or_else(in_use)?;
+        if !secrets.read_version(&*view, call, &permit).await?.is(&self.value) {
+            return Err(in_use());
         }
+        let reply = PutSecretValueReply { stages: version.stages.clone() };
+        Ok(Changed { arn: arn.to_string(), name: record.name.clone(), reply })
     }
 }
 

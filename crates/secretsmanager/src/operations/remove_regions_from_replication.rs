@@ -2,12 +2,12 @@
 //!
 //! <https://docs.aws.amazon.com/secretsmanager/latest/apireference/API_RemoveRegionsFromReplication.html>
 
+use crate::replica_authorization::REMOVE;
 use crate::secret_id::SecretId;
-use crate::service::Changed;
-use crate::tables::SecretRecord;
-use crate::tables::state::{RemoveReplicasCommand, ReplicationReply, UnlinkReplicaCommand};
-use crate::{SecretsError, SecretsManager, replica_link, replication, tables};
-use operation::Call;
+use crate::service::Permitted;
+use crate::tables::state::{RemoveReplicasCommand, Replica, ReplicationReply, Requester, UnlinkReplicaCommand};
+use crate::{SecretsError, SecretsManager, replica_link, replication, requester, tables};
+use operation::{Call, Permit};
 use proto::secretsmanager::v1::{RemoveRegionsFromReplicationRequest, RemoveRegionsFromReplicationResponse};
 use replica::{AccountId, Applied, Command, Refusal, Timestamp, View, Writes, kind};
 use std::sync::Arc;
@@ -18,17 +18,65 @@ pub(crate) async fn run(
     request: RemoveRegionsFromReplicationRequest,
 ) -> Result<RemoveRegionsFromReplicationResponse, SecretsError> {
     let id = SecretId::parse(request.secret_id.as_deref().unwrap_or_default(), &call)?;
-    let action = "secretsmanager:RemoveRegionsFromReplication";
-    let find = |view: &dyn View| secrets.permitted(view, &call, action, &id, &|_| None)?.changeable();
-    let command = |record: &SecretRecord| RemoveReplicasCommand {
-        account: id.account().to_string(),
-        name: record.name.clone(),
-        suffix: record.suffix.clone(),
-        regions: request.remove_replica_regions.clone(),
-    };
-    let Changed { arn, reply, .. } = secrets.change(&call, find, command).await?;
+    let find = |view: &dyn View| secrets.permitted(view, &call, REMOVE, &id, &|_| None)?.changeable();
+    let prepare = |found| command(&secrets, &call, id.account(), &request.remove_replica_regions, found);
+    let first = secrets.host.decide(find).await?;
+    let (Removed { arn, unlinks }, reply) = secrets.host.change_from(&call, first, find, prepare).await?;
+    secrets.wait_for_unlinks(id.account(), unlinks).await;
     let replication_status = replication::statuses(reply.replication.as_ref());
     Ok(RemoveRegionsFromReplicationResponse { arn: Some(arn), replication_status })
+}
+
+/// The secret, and the messages that the command schedules for the Regions of its replicas.
+struct Removed {
+    arn: String,
+    unlinks: Vec<UnlinkReplicaCommand>,
+}
+
+/// The command, if the caller may delete each replica in its Region.
+async fn command(
+    secrets: &SecretsManager,
+    call: &Call,
+    account: &AccountId,
+    regions: &[String],
+    found: Permitted,
+) -> Result<(Permit, RemoveReplicasCommand, Removed), SecretsError> {
+    let view = secrets.host.read().await?;
+    // If the secret was deleted meanwhile, apply does not find it, and the request starts over.
+    let record = tables::same_secret(&*view, account, &found.record.name, &found.record.suffix).unwrap_or(found.record);
+    let mut command = RemoveReplicasCommand {
+        account: account.to_string(),
+        name: record.name.clone(),
+        suffix: record.suffix.clone(),
+        requester: requester::is_stored(&*view).then(|| Requester::of(call).for_record()),
+        ..RemoveReplicasCommand::default()
+    };
+    let mut unlinks = Vec::new();
+    for replica in record.replicas().iter().filter(|replica| regions.contains(&replica.region)) {
+        // A caller whom the Region has denied the replica must be able to withdraw the request.
+        let can_be_abandoned = !replica.created && !replica.failure.is_empty() && requester::is_stored(&*view);
+        match secrets.check_removal(&*view, call, (account, &record), replica) {
+            Ok(()) => unlinks.push(command.unlink(replica)),
+            Err(_) if can_be_abandoned => command.abandoned.push(replica.region.clone()),
+            Err(error) => return Err(error),
+        }
+        command.regions.push(replica.region.clone());
+    }
+    Ok((found.permit, command, Removed { arn: found.arn.to_string(), unlinks }))
+}
+
+impl RemoveReplicasCommand {
+    /// The message for the Region of a replica.
+    fn unlink(&self, replica: &Replica) -> UnlinkReplicaCommand {
+        UnlinkReplicaCommand {
+            account: self.account.clone(),
+            name: self.name.clone(),
+            suffix: self.suffix.clone(),
+            region: replica.region.clone(),
+            since: replica.since,
+            requester: self.requester.clone(),
+        }
+    }
 }
 
 impl Command for RemoveReplicasCommand {
@@ -40,14 +88,9 @@ impl Command for RemoveReplicasCommand {
         let record = tables::changeable_secret(view, &account, &self.name, &self.suffix)?;
         let mut writes = Writes::new();
         for replica in record.replicas().iter().filter(|replica| self.regions.contains(&replica.region)) {
-            let unlink = UnlinkReplicaCommand {
-                account: self.account.clone(),
-                name: self.name.clone(),
-                suffix: self.suffix.clone(),
-                region: replica.region.clone(),
-                since: replica.since,
-            };
-            replica_link::unlink(&mut writes, at, &replica.region, &unlink);
+            if !self.abandoned.contains(&replica.region) {
+                replica_link::unlink(&mut writes, at, &replica.region, &self.unlink(replica));
+            }
         }
         let mut changed = replica_link::without(&record, |replica| self.regions.contains(&replica.region));
         if changed != record {

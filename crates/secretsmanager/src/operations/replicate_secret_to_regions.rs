@@ -45,6 +45,8 @@ async fn command(
     if let Ok(present) = tables::same_secret(&*view, id.account(), &found.record.name, &found.record.suffix) {
         secrets.check_readable(&*view, call, &found.arn, &present).await?;
     }
+    let with_requester = |new| secrets.with_requester(&*view, call, (id.account(), &found.record), new);
+    let replication = replication.map(with_requester).transpose()?;
     let (name, suffix) = (found.record.name.clone(), found.record.suffix.clone());
     Ok((ReplicateSecretCommand { account: id.account().to_string(), name, suffix, replication }, found))
 }
@@ -75,10 +77,10 @@ impl SecretsManager {
         let versions: Vec<_> = record.versions.iter().filter(|version| !version.lacks_value).collect();
         for version in &versions {
             let is_needed = !record.is_replica() && version.stages.iter().any(|stage| stage == CURRENT);
-            match self.read_version(view, call, arn, &record.name, &version.version_id).await {
+            match self.probe_version(view, call, arn, &record.name, version).await {
                 // KMS has permitted the call, but the key is disabled or deleted.
                 Err(SecretsError::NotDecrypted { store_failed: false, .. }) if !is_needed => {}
-                read => drop(read?),
+                probed => probed?,
             }
         }
         if !versions.is_empty() || is_default_key(&record.kms_key_id, call, &account_of(arn)) {

@@ -44,6 +44,7 @@ async fn tell_primary(secrets: &SecretsManager, region: &Region, account: &Accou
         suffix: replica.suffix.clone(),
         region: region.to_string(),
         since: origin.since,
+        requester: None,
     };
     let primary = origin.primary_region.parse().expect("a record names Regions");
     let command = RegionCommand { kind: UnlinkReplicaCommand::KIND, body: unlink.encode_to_vec() };
@@ -63,8 +64,14 @@ impl Command for PromoteReplicaCommand {
         };
         let mut writes = Writes::new();
         let (since, region) = (origin.since, region.to_string());
-        let unlink =
-            UnlinkReplicaCommand { account: self.account, name: self.name, suffix: self.suffix, region, since };
+        let unlink = UnlinkReplicaCommand {
+            account: self.account,
+            name: self.name,
+            suffix: self.suffix,
+            region,
+            since,
+            requester: None,
+        };
         replica_link::unlink(&mut writes, at, &origin.primary_region, &unlink);
         let promoted = SecretRecord {
             origin: Some(ReplicaOrigin { primary_region: String::new(), ..origin }),

@@ -149,11 +149,17 @@ impl ValidRequest {
         key_id: &str,
     ) -> Result<Option<NewVersion>, SecretsError> {
         let Some((token, value)) = &self.new else { return Ok(None) };
-        match secrets.holds_already(view, call, arn, record, token, value).await? {
-            Some(true) => Ok(None),
-            Some(false) => Err(SecretsError::TokenInUse { token: token.clone(), arn: arn.to_string() }),
-            None => secrets.seal(view, call, arn, token, key_id, value).await.map(Some),
+        let in_use = || SecretsError::TokenInUse { token: token.clone(), arn: arn.to_string() };
+        if let Some(permit) = secrets.permit_retry(view, call, self.id.account(), record, token) {
+            let is_same = secrets.read_version(view, call, &permit).await?.is(value);
+            return if is_same { Ok(None) } else { Err(in_use()) };
         }
+        // The log recognizes the retry of an SDK without a comparison. Apply rejects any other request with this token.
+        let is_taken = stages::version(&record.versions, token).is_some_and(|version| !version.lacks_value);
+        if is_taken && !call.attempt.is_repeat {
+            return Err(in_use());
+        }
+        secrets.seal(view, call, arn, token, key_id, value).await.map(Some)
     }
 }
 

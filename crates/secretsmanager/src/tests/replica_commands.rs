@@ -23,6 +23,7 @@ fn commands_and_records_are_pinned() {
         failure: text("f"),
         created: true,
         overwrite: true,
+        requester: None,
     };
     let replication = Some(Replication { region: text("o"), revision: 3, replicas: vec![replica] });
     let replicate = ReplicateSecretCommand {
@@ -37,8 +38,13 @@ fn commands_and_records_are_pinned() {
         "0a180a016f10031a110a017212016b180120022a016630013801",
     );
     let regions = vec![region.clone()];
-    let remove =
-        RemoveReplicasCommand { account: account.clone(), name: name.clone(), suffix: suffix.clone(), regions };
+    let remove = RemoveReplicasCommand {
+        account: account.clone(),
+        name: name.clone(),
+        suffix: suffix.clone(),
+        regions,
+        ..Default::default()
+    };
     check(&remove, "0a016112016e1a0173220172");
     let done = SynchronizedReplica {
         region: region.clone(),
@@ -66,6 +72,7 @@ fn commands_and_records_are_pinned() {
         overwrite: true,
         versions: vec![NewVersion { version_id: text("v"), value: None }],
         failure: text("f"),
+        ..Default::default()
     };
     check(
         &update,
@@ -76,7 +83,7 @@ fn commands_and_records_are_pinned() {
     check(&reply, "0a01761201661a016b2001");
     let promote = PromoteReplicaCommand { account: account.clone(), name: name.clone(), suffix: suffix.clone() };
     check(&promote, "0a016112016e1a0173");
-    let unlink = UnlinkReplicaCommand { account, name, suffix, region: region.clone(), since: 6 };
+    let unlink = UnlinkReplicaCommand { account, name, suffix, region: region.clone(), since: 6, requester: None };
     check(&unlink, "0a016112016e1a01732201722806");
     check(
         &SendUnlinkCommand { unlink: Some(unlink), to: region, due_at: 8 },

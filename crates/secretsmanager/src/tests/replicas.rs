@@ -3,11 +3,13 @@
 use super::{ACCOUNT, TOKEN, TOKEN_2, TOKEN_3, TestSecrets, create_request, open_to};
 use crate::SecretsManager;
 use crate::limits::MESSAGE_UNDER_WAY_MILLIS;
-use crate::replication::synchronization;
+use crate::replication::{replica_record, synchronization};
 use crate::tables;
+use crate::tables::state::UpdateSecretReplicaCommand;
 use futures::executor::block_on;
 use operation::{Fault, Jobs, Sending, Service as _};
-use replica::{AccountId, due};
+use replica::cluster::{self, ClusterRecord};
+use replica::{AccountId, Command as _, due, feature_level};
 use serde_json::{Value, json};
 use std::sync::Arc;
 use testkit::TestRegions;
@@ -28,6 +30,17 @@ impl Two {
         let (us, eu) = (TestSecrets::in_region(US, &regions), TestSecrets::in_region(EU, &regions));
         us.create("a", "1");
         Self { regions, us, eu }
+    }
+
+    /// At the newest feature level. [`Self::new`] is at the first one, like a cluster during its upgrade from 0.1.0.
+    fn upgraded() -> Self {
+        let two = Self::new();
+        for test in [&two.us, &two.eu] {
+            let born = cluster::record(&test.tables()).expect("a cluster is born");
+            let record = ClusterRecord { feature_level: feature_level::newest(), ..born };
+            test.commit(|writes| writes.put_message(cluster::record_row(), &record));
+        }
+        two
     }
 
     /// With a replica.
@@ -442,4 +455,67 @@ fn a_replica_gives_nobody_a_value_that_a_key_keeps_from_them() {
     assert_eq!(without_keys(&two.eu, "UpdateSecret", update.clone()), DENIED, "later values of a replica");
     two.eu.kms("DisableKey", json!({"KeyId": key}));
     call(&two.eu, "UpdateSecret", update).expect("a replica can leave a disabled key");
+}
+
+/// Asks for a replica that overwrites, as a user who may do everything except to the `denied` resource. Returns the user's ARN.
+fn overwrite_as_user(two: &Two, denied: &str) -> Result<String, &'static str> {
+    let allow = json!({"Effect": "Allow", "Action": "*", "Resource": "*"});
+    let deny = json!({"Effect": "Deny", "Action": "*", "Resource": denied});
+    let policy = json!({"Version": "2012-10-17", "Statement": [allow, deny]}).to_string();
+    let user = two.us.create_principal(ACCOUNT, "user/ann", &[&policy]);
+    let body = json!({"SecretId": "a", "AddReplicaRegions": [{"Region": EU}], "ForceOverwriteReplicaSecret": true});
+    let requested =
+        testkit::one::<SecretsManager>("ReplicateSecretToRegions", &two.us.service(), two.us.call_by(&user), body);
+    requested.map(|_| user).map_err(|fault| fault.code)
+}
+
+#[test]
+fn a_region_that_was_down_authorizes_the_caller_when_it_is_back() {
+    for (is_denied, is_deleted, value, text) in [
+        (false, false, "1", "InSync"),
+        (true, false, "other", "with an explicit deny in an identity-based policy"),
+        (false, true, "other", "are no longer valid."),
+    ] {
+        let two = Two::upgraded();
+        let other = two.eu.create("a", "other");
+        two.regions.set_down(EU, true);
+        let user = overwrite_as_user(&two, if is_denied { &other } else { "arn:aws:s3:::none" }).expect("begun");
+        two.settle();
+        assert_eq!(status(&two.us), "eu-west-1 InProgress -");
+        if is_deleted {
+            two.us.delete_principal(&user);
+        }
+        two.regions.set_down(EU, false);
+        two.settle();
+        assert!(status(&two.us).contains(text), "{}", status(&two.us));
+        assert_eq!(read(&two.eu, "AWSCURRENT").as_deref(), Some(value));
+        assert!(!two.eu.written_anywhere("AKIAUSER"), "the requester does not enter the log of the other Region");
+    }
+}
+
+#[test]
+fn during_an_upgrade_the_caller_is_checked_at_once_and_not_stored() {
+    let two = Two::new();
+    let denied = overwrite_as_user(&two, "arn:aws:secretsmanager:eu-west-1:*:secret:a-*");
+    assert_eq!(denied, Err("AccessDeniedException"));
+    let user = overwrite_as_user(&two, "arn:aws:s3:::none").expect("begun");
+    two.settle();
+    assert_eq!(status(&two.us), "eu-west-1 InSync Replication succeeded");
+    assert!(!two.us.written_anywhere(&user), "nodes of 0.1.0 would write other bytes");
+}
+
+#[test]
+fn no_secret_is_replaced_but_the_one_that_was_authorized() {
+    let two = Two::upgraded();
+    two.eu.create("a", "authorized");
+    call(&two.us, "CreateSecret", json!({"Name": "empty", "AddReplicaRegions": [{"Region": EU}]})).expect("made");
+    let record = tables::SecretRecord { name: "a".to_owned(), ..two.us.record("empty").expect("there") };
+    let secret = Some(replica_record(&US.parse().expect("a Region"), &record, &record.replicas()[0]));
+    let (account, create, overwrite) = (ACCOUNT.to_owned(), true, true);
+    let command = UpdateSecretReplicaCommand { account, secret, create, overwrite, ..Default::default() };
+    let accepted = block_on(two.eu.service().accept_replica(command)).expect("accepted");
+    assert!(accepted.clone().apply(two.eu.now(), &two.eu.tables()).is_ok());
+    call(&two.eu, "DeleteSecret", json!({"ForceDeleteWithoutRecovery": true})).expect("deleted");
+    two.eu.create("a", "another");
+    assert!(accepted.apply(two.eu.now(), &two.eu.tables()).is_err());
 }

@@ -77,7 +77,13 @@ fn another_account_needs_the_key_too() {
     // The AWS managed key can only be used by its own account.
     run(&test, ACCOUNT, "UpdateSecret", json!({"SecretId": "a", "KmsKeyId": ""})).expect("updated");
     for answer in [read(), put()] {
-        assert_eq!(answer.expect_err("the owner's key").message, "Access to KMS is not allowed");
+        let fault = answer.expect_err("the owner's key");
+        assert_eq!(fault.code, "InvalidRequestException");
+        assert!(
+            fault.message.starts_with("You can't access a secret from a different AWS account"),
+            "{}",
+            fault.message
+        );
     }
     for key_id in ["", "alias/mine", "alias/aws/secretsmanager"] {
         assert_eq!(update(key_id).expect_err("no ARN").code, "InvalidParameterException", "{key_id}");

@@ -1,0 +1,153 @@
+//! The caller of deferred work, as records and messages carry it to another Region.
+//!
+//! The record has the caller, the session and the condition keys of the call. The policies of the user or role are read when the
+//! work is sent, so that a revocation also stops work that waits for a Region.
+
+use crate::limits::USER_AGENT_CHARS_MAX;
+use crate::tables::state::{Requester, RequesterKind, RequesterRights, RequesterSession};
+use access::policy::{Policy, PolicyKind};
+use access::{Caller, CallerKind, Rights, Session};
+use operation::{Call, Region, Tag};
+use replica::{AccountId, Timestamp, View, feature_level};
+use std::sync::Arc;
+
+/// True if every node of the cluster stores the callers of secrets.
+pub(crate) fn is_stored(view: &dyn View) -> bool {
+    feature_level::of(view) >= feature_level::CALLERS_OF_SECRETS
+}
+
+impl Requester {
+    /// The requester of a call.
+    pub(crate) fn of(call: &Call) -> Self {
+        let caller = &call.caller;
+        let (kind, entity) = match &caller.kind {
+            CallerKind::Root => (RequesterKind::Root, ""),
+            CallerKind::DevRoot => (RequesterKind::DevRoot, ""),
+            CallerKind::User => (RequesterKind::User, ""),
+            CallerKind::Role { role } => (RequesterKind::Role, role.as_str()),
+            CallerKind::FederatedUser { user } => (RequesterKind::FederatedUser, user.as_str()),
+            CallerKind::WebIdentity | CallerKind::Service | CallerKind::Anonymous => (RequesterKind::Unspecified, ""),
+        };
+        Self {
+            account: caller.account.to_string(),
+            kind: kind.into(),
+            entity: entity.to_owned(),
+            arn: caller.arn.clone(),
+            user_id: caller.user_id.clone(),
+            access_key_id: caller.access_key_id.clone(),
+            session: caller.session.as_ref().map(RequesterSession::of),
+            request_id: call.request_id.clone(),
+            received_at: call.received_at.as_millis(),
+            source_ip: call.source_ip.to_string(),
+            user_agent: call.user_agent.chars().take(USER_AGENT_CHARS_MAX).collect(),
+            secure_transport: call.secure_transport,
+        }
+    }
+
+    /// The requester without what only an authorization needs. It is enough for an audit record.
+    pub(crate) fn for_record(self) -> Self {
+        let small = |session| RequesterSession { policies: Vec::new(), tags: Vec::new(), ..session };
+        Self { session: self.session.map(small), user_agent: String::new(), ..self }
+    }
+
+    /// The call as if it had been made in `region`, with the `carried` rights or else those in this cluster's tables. `None` if this
+    /// version cannot read the requester.
+    pub(crate) fn call(&self, region: &Region, carried: Option<Arc<Rights>>) -> Option<Call> {
+        let kind = match self.kind() {
+            RequesterKind::Root => CallerKind::Root,
+            RequesterKind::DevRoot => CallerKind::DevRoot,
+            RequesterKind::User => CallerKind::User,
+            RequesterKind::Role => CallerKind::Role { role: self.entity.clone() },
+            RequesterKind::FederatedUser => CallerKind::FederatedUser { user: self.entity.clone() },
+            RequesterKind::Unspecified => return None,
+        };
+        let session = match &self.session {
+            Some(session) => Some(session.read()?),
+            None => None,
+        };
+        let account: AccountId = self.account.parse().ok()?;
+        let (arn, user_id, access_key_id) = (self.arn.clone(), self.user_id.clone(), self.access_key_id.clone());
+        let own = Call::by_service("secretsmanager", region, account.clone(), Timestamp::from_millis(self.received_at));
+        Some(Call {
+            request_id: self.request_id.clone(),
+            caller: Arc::new(Caller { account, kind, arn, user_id, access_key_id, session, carried }),
+            source_ip: self.source_ip.parse().ok()?,
+            user_agent: self.user_agent.clone(),
+            secure_transport: self.secure_transport,
+            via: None,
+            ..own
+        })
+    }
+}
+
+impl RequesterSession {
+    fn of(session: &Session) -> Self {
+        Self {
+            issued_by: session.issued_by.clone(),
+            issued_at: session.issued_at.as_millis(),
+            expires_at: session.expires_at.as_millis(),
+            is_limited: session.policies.is_some(),
+            policies: texts(session.policies.as_deref().unwrap_or_default()),
+            tags: tags(&session.tags),
+            source_identity: session.source_identity.clone(),
+            provider: session.provider.clone(),
+            mfa_at: session.mfa_at.map(|at| at.as_millis()),
+        }
+    }
+
+    fn read(&self) -> Option<Session> {
+        Some(Session {
+            issued_by: self.issued_by.clone(),
+            issued_at: Timestamp::from_millis(self.issued_at),
+            expires_at: Timestamp::from_millis(self.expires_at),
+            policies: self.is_limited.then_some(policies(&self.policies)?),
+            tags: pairs(&self.tags),
+            transitive_tag_keys: Vec::new(),
+            source_identity: self.source_identity.clone(),
+            provider: self.provider.clone(),
+            mfa_at: self.mfa_at.map(Timestamp::from_millis),
+        })
+    }
+}
+
+impl RequesterRights {
+    /// The rights for a message.
+    pub(crate) fn of(rights: &Rights) -> Self {
+        Self {
+            id: rights.id.clone(),
+            policies: texts(&rights.policies),
+            policy_names: rights.policy_names.clone(),
+            boundary: rights.boundary.as_ref().map(|policy| policy.text().to_owned()),
+            boundary_name: rights.boundary_name.clone(),
+            tags: tags(&rights.tags),
+        }
+    }
+
+    /// `None` if this version cannot parse one of the policies. Ignoring it could lose a Deny.
+    pub(crate) fn read(&self) -> Option<Arc<Rights>> {
+        Some(Arc::new(Rights {
+            id: self.id.clone(),
+            policies: policies(&self.policies)?,
+            policy_names: self.policy_names.clone(),
+            boundary: policies(self.boundary.as_slice())?.pop(),
+            boundary_name: self.boundary_name.clone(),
+            tags: pairs(&self.tags),
+        }))
+    }
+}
+
+fn texts(policies: &[Arc<Policy>]) -> Vec<String> {
+    policies.iter().map(|policy| policy.text().to_owned()).collect()
+}
+
+fn policies(texts: &[String]) -> Option<Vec<Arc<Policy>>> {
+    texts.iter().map(|text| Policy::parse(PolicyKind::Identity, text).ok().map(Arc::new)).collect()
+}
+
+fn tags(pairs: &[(String, String)]) -> Vec<Tag> {
+    pairs.iter().map(|(key, value)| Tag { key: key.clone(), value: value.clone() }).collect()
+}
+
+fn pairs(tags: &[Tag]) -> Vec<(String, String)> {
+    tags.iter().map(|tag| (tag.key.clone(), tag.value.clone())).collect()
+}
