@@ -24,7 +24,12 @@ fn cluster() -> Result<Arc<Cluster>> {
 }
 
 /// These scenarios need a development cluster, for two Regions or for an identity provider on this machine.
-const IN_DEV: [&str; 3] = ["test_kms_multi_region.py", "test_secretsmanager_replicas.py", "test_sts_web_identity.py"];
+const IN_DEV: [&str; 4] = [
+    "test_kms_multi_region.py",
+    "test_replica_permissions.py",
+    "test_secretsmanager_replicas.py",
+    "test_sts_web_identity.py",
+];
 
 /// This scenario's proxy has no TLS. Only development clusters accept that.
 const EXTERNAL_KEY_STORES: &str = "test_kms_custom_key_stores.py";

@@ -36,7 +36,7 @@ def test_an_auditor_finds_each_use_of_a_key(wire):
     assert code_of(wire.kms.Decrypt, CiphertextBlob=blob) == "InvalidCiphertextException"
     wire.kms.DisableKey(KeyId=key["KeyId"])
 
-    events = recorded(wire, 4, **attribute("ResourceName", key["Arn"]))
+    events = recorded(wire, 5, **attribute("ResourceName", key["Arn"]))
     assert {event["EventName"] for event in events} >= {"CreateKey", "Encrypt", "Decrypt", "DisableKey"}
     (encrypt,) = [event for event in events if event["EventName"] == "Encrypt"]
     assert (encrypt["EventSource"], encrypt["ReadOnly"], encrypt["Username"]) == ("kms.amazonaws.com", "true", "root")
@@ -60,12 +60,12 @@ def test_the_owner_of_a_key_sees_its_use_by_another_account(wire):
     other, account = other_account(wire)
     allowed = {"Effect": "Allow", "Principal": {"AWS": [ACCOUNT, account]}, "Action": "kms:*", "Resource": "*"}
     key = create_key(wire, Policy=json.dumps({"Version": "2012-10-17", "Statement": [allowed]}))["Arn"]
-    other.kms.Encrypt(KeyId=key, Plaintext=b"x")
+    blob = other.kms.Encrypt(KeyId=key, Plaintext=b"x")["CiphertextBlob"]
     # A call that fails is only in the caller's trail. A description that names the key is no use of it.
-    assert code_of(other.kms.Decrypt, KeyId=key, CiphertextBlob=b"x") == "InvalidCiphertextException"
+    assert code_of(other.kms.Decrypt, KeyId=key, CiphertextBlob=blob, EncryptionContext={"a": "b"}) == "InvalidCiphertextException"
     create_key(other, Description=key)
     search = attribute("ResourceName", key)
-    (own,) = [event for event in recorded(other, 3, **search) if event["EventName"] == "Encrypt"]
+    (own,) = [event for event in recorded(other, 2, **search) if event["EventName"] == "Encrypt"]
     (seen,) = [event for event in recorded(wire, 2, **search) if event["EventName"] == "Encrypt"]
     seen, own = json.loads(seen["CloudTrailEvent"]), json.loads(own["CloudTrailEvent"])
     assert (seen["userIdentity"]["type"], seen["userIdentity"]["accountId"]) == ("AWSAccount", account)

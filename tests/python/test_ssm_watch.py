@@ -2,6 +2,7 @@
 
 import importlib
 import os
+import time
 
 import grpc
 import protos
@@ -75,6 +76,19 @@ def test_refusals_are_those_of_get_parameters_by_path(unique):
     messages = watch(f"/watch/{unique}", **access_key)
     assert not next(messages).changes
     iam.DeleteUserPolicy(UserName=unique, PolicyName="p")
+    with pytest.raises(grpc.RpcError) as refused:
+        list(messages)
+    assert protos.error_of(refused.value)[0] == "AccessDeniedException"
+
+
+def test_a_stream_ends_with_the_time_that_its_policy_allows(unique):
+    iam = service()
+    iam.CreateUser(UserName=unique)
+    key = iam.CreateAccessKey(UserName=unique)["AccessKey"]
+    until = {"aws:CurrentTime": str(int(time.time()) + 6)}
+    iam.PutUserPolicy(UserName=unique, PolicyName="p", PolicyDocument=policy("ssm:GetParametersByPath", DateLessThan=until))
+    messages = watch(f"/watch/{unique}", access_key=key["AccessKeyId"], secret_key=key["SecretAccessKey"])
+    assert not next(messages).changes
     with pytest.raises(grpc.RpcError) as refused:
         list(messages)
     assert protos.error_of(refused.value)[0] == "AccessDeniedException"

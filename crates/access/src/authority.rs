@@ -3,8 +3,8 @@
 //! An operation asks a [`Question`] with AWS's action, resource and condition keys. [`Policies`] answer it.
 
 use crate::policy::{Decision, Denial, Layer, Policy, PolicyKind, Position};
-use crate::{Caller, DenialReport, Denied};
-use replica::{AccessVersion, AccountId, Arn, View, access_version};
+use crate::{Caller, DenialReport, Denied, ResourceArn, resource_types};
+use replica::{AccessVersion, Arn, View, access_version};
 use std::sync::{Arc, LazyLock};
 
 /// The rights of callers. The crate `iam` implements it.
@@ -93,7 +93,7 @@ pub struct Question<'a> {
 #[derive(Clone, Copy)]
 pub struct Resource<'a> {
     /// Its ARN. Ends in `*` for an action without a resource, such as `kms:ListKeys`.
-    pub arn: &'a Arn,
+    pub arn: &'a ResourceArn,
     /// Looks up the values of its tags by key. Returns `None` also if the resource does not exist.
     pub tag: &'a TagLookup<'a>,
     /// Its policy, if it has one.
@@ -127,12 +127,18 @@ pub fn one(value: impl ToString) -> Option<Vec<String>> {
 
 impl<'a> Resource<'a> {
     /// A resource without tags and policy, or one that does not exist.
-    pub fn untagged(arn: &'a Arn) -> Self {
+    pub fn untagged(arn: &'a ResourceArn) -> Self {
         Self { arn, tag: &|_| None, policy: None, shared: None, grantee: None }
     }
 }
 
 impl Question<'_> {
+    /// A Deny on the resource would not hold if an operation asked about another type of resource.
+    fn assert_resource_type(&self) {
+        let (action, kind) = (self.action, self.resource.arn.kind());
+        assert!(resource_types(action).contains(&kind), "the table of actions does not list {kind:?} for {action}");
+    }
+
     /// True if the caller may not call IAM at all, whatever policies allow. See [`Caller::may_call_iam`].
     fn is_of_unproven_session(&self) -> bool {
         self.action.starts_with("iam:") && !self.caller.may_call_iam()
@@ -206,11 +212,13 @@ impl Authority {
 
     /// True if a policy explicitly denies the request.
     pub fn denies(&self, view: &dyn View, question: &Question<'_>) -> bool {
+        question.assert_resource_type();
         let report = |rights: Arc<Rights>| self.policies.report(question, &rights);
         self.directory.rights(view, question.caller).and_then(report).is_some_and(|report| report.is_explicit)
     }
 
     fn decide(&self, view: &dyn View, question: &Question<'_>) -> Result<Arc<Rights>, Denied> {
+        question.assert_resource_type();
         let rights = self.directory.rights(view, question.caller).ok_or(Denied::Credential)?;
         if question.is_of_unproven_session() {
             return Err(Denied::Credential);
@@ -261,7 +269,7 @@ impl Authority {
         let version = self.directory.access_version(view, question.caller);
         let mut seen = vec![AccessVersion { account: question.caller.account.clone(), version }];
         // The owner's access version covers the resource's policy.
-        if let Ok(account) = question.resource.arn.account().parse::<AccountId>()
+        if let Some(account) = question.resource.arn.owner()
             && account != question.caller.account
         {
             seen.push(AccessVersion { version: access_version::read(view, &account), account });
@@ -312,9 +320,9 @@ impl Permit {
 #[cfg(test)]
 mod tests {
     use super::*;
-    use crate::{CallerKind, Evaluator, Session};
+    use crate::{CallerKind, Evaluator, ResourceType, Session};
     use replica::testing::Tables;
-    use replica::{Partition, Region, Timestamp, Writes};
+    use replica::{AccountId, Partition, Region, Timestamp, Writes};
 
     const ACTION: &str = "kms:Encrypt";
 
@@ -344,7 +352,7 @@ mod tests {
     }
 
     fn authorize(caller: &Caller, rights: Option<Rights>, owner: &str) -> Result<Permit, Denied> {
-        let key = Arn::new("kms", &region(), &account(owner), "key/k");
+        let key = ResourceArn::new(ResourceType::Key, &region(), &account(owner), "k");
         authority(rights).permit(&Tables::default(), &question(caller, &key))
     }
 
@@ -352,14 +360,14 @@ mod tests {
         Authority::new(Arc::new(All(rights)), Arc::new(Evaluator::default()))
     }
 
-    fn question<'a>(caller: &'a Caller, key: &'a Arn) -> Question<'a> {
+    fn question<'a>(caller: &'a Caller, key: &'a ResourceArn) -> Question<'a> {
         Question { caller, action: ACTION, resource: Resource::untagged(key), conditions: &|_| None }
     }
 
     #[test]
     fn a_condition_key_is_of_the_caller_the_resource_or_the_request() {
         let (mut caller, key) =
-            (caller(CallerKind::Root), Arn::new("kms", &region(), &account("444455556666"), "key/k"));
+            (caller(CallerKind::Root), ResourceArn::new(ResourceType::Key, &region(), &account("444455556666"), "k"));
         caller.session = Some(Session {
             issued_by: "AKIDEXAMPLE".to_owned(),
             issued_at: Timestamp::from_millis(7_000),
@@ -405,7 +413,7 @@ mod tests {
             ("iam", "aws:ResourceTag/team", true),
             ("kms", "secretsmanager:ResourceTag/team", false),
         ] {
-            let arn = Arn::new(service, &region(), &account("111122223333"), "x");
+            let arn = ResourceArn::all(service, &region(), &account("111122223333"), "*");
             let resource = Resource { tag: &|_| one("a"), ..Resource::untagged(&arn) };
             let question = Question { resource, ..question(&caller, &arn) };
             assert_eq!(question.condition(key).is_some(), expected, "{service} {key}");
@@ -414,7 +422,7 @@ mod tests {
 
     #[test]
     fn a_permit_records_whether_tags_and_aliases_count() {
-        let arn = Arn::new("kms", &region(), &account("111122223333"), "key/k");
+        let arn = ResourceArn::new(ResourceType::Key, &region(), &account("111122223333"), "k");
         let document = |condition: &str| {
             let rest = format!(r#""Action": "*", "Resource": "*", "Condition": {{"StringLike": {{{condition}}}}}"#);
             (
@@ -481,6 +489,14 @@ mod tests {
     }
 
     #[test]
+    #[should_panic(expected = "the table of actions does not list All for kms:Encrypt")]
+    fn an_action_on_a_resource_cannot_be_authorized_on_a_pattern() {
+        let (caller, all) =
+            (caller(CallerKind::Root), ResourceArn::all("kms", &region(), &account("111122223333"), "*"));
+        let _ = authority(Some(Rights::default())).check(&Tables::default(), &question(&caller, &all));
+    }
+
+    #[test]
     fn a_denial_has_the_text_of_aws() {
         let denied =
             authorize(&caller(CallerKind::Root), Some(Rights::default()), "444455556666").expect_err("another account");
@@ -535,7 +551,7 @@ mod tests {
         let mut tables = Tables::default();
         for version in 0..3 {
             for resource_account in [&owner, &other] {
-                let key = Arn::new("kms", &region(), resource_account, "key/k");
+                let key = ResourceArn::new(ResourceType::Key, &region(), resource_account, "k");
                 let resource = Resource { policy, ..Resource::untagged(&key) };
                 let rights = Question { resource, ..question(&caller, &key) };
                 let permit = authority.permit(&tables, &rights);

@@ -118,8 +118,8 @@ fn with_session_tags(own: &[(String, String)], session: &[(String, String)]) -> 
 mod tests {
     use super::*;
     use crate::policy::{Policy, PolicyKind};
-    use crate::{Resource, ResourcePolicy, Session};
-    use replica::{Arn, Partition, Region, Timestamp};
+    use crate::{Resource, ResourceArn, ResourcePolicy, ResourceType, Session};
+    use replica::{Partition, Region, Timestamp};
     use std::sync::Arc;
 
     const OWNER: &str = "111122223333";
@@ -129,7 +129,7 @@ mod tests {
         let region: Region = "us-east-1".parse().expect("a Region");
         let account = caller.parse().expect("an account");
         let caller = Caller::root(CallerKind::Root, account, &Partition::of(&region), "AKIDEXAMPLE");
-        let key = Arn::new("kms", &region, &OWNER.parse().expect("an account"), "key/k");
+        let key = ResourceArn::new(ResourceType::Key, &region, &OWNER.parse().expect("an account"), "k");
         let policy = policy.map(|text| ResourcePolicy { kind: PolicyKind::Key, text });
         let resource = Resource { policy, ..Resource::untagged(&key) };
         let question = Question { caller: &caller, action: "kms:Encrypt", resource, conditions: &|_| None };
@@ -179,7 +179,7 @@ mod tests {
         let tag = |value: &str| ("team".to_owned(), value.to_owned());
         let role = CallerKind::Role { role: format!("arn:aws:iam::{OWNER}:role/r") };
         let region: Region = "us-east-1".parse().expect("a Region");
-        let key = Arn::new("kms", &region, &OWNER.parse().expect("an account"), "key/k");
+        let key = ResourceArn::new(ResourceType::Key, &region, &OWNER.parse().expect("an account"), "k");
         for (policy, session_policies, session_tags, expected) in [
             (&all, None, vec![], true),
             (&all, Some(vec![]), vec![], false),

@@ -1,6 +1,7 @@
 //! Authentication and authorization: signatures, callers, permissions. This crate uses no HTTP, disk or wall clock, and sees no
 //! secret access keys.
 
+mod actions;
 mod authority;
 mod caller;
 mod credentials;
@@ -12,11 +13,14 @@ mod parsed_policies;
 pub mod policy;
 pub mod quota;
 mod rates;
+mod resource_arn;
+mod resource_type;
 mod sigv4;
 mod soft_policies;
 pub mod tag;
 mod web_token;
 
+pub use actions::resource_types;
 pub use authority::{
     Authority, Conditions, Directory, Permit, Policies, Question, Resource, ResourcePolicy, Rights, TagLookup,
     credential_stands, one,
@@ -28,6 +32,8 @@ pub use denied::Denied;
 pub use evaluator::Evaluator;
 pub use parsed_policies::ParsedPolicies;
 pub use rates::{Exceeded, RaisedRateOf, Rate, RateOf, Rates};
+pub use resource_arn::ResourceArn;
+pub use resource_type::ResourceType;
 pub use sigv4::{AuthError, BearerToken, PayloadHash, SignedRequest, Verified, Verifier};
 pub use soft_policies::{DenialObserver, SoftPolicies};
 pub use tag::{Tag, TagRule};

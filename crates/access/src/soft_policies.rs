@@ -35,8 +35,8 @@ impl Policies for SoftPolicies {
 #[cfg(test)]
 mod tests {
     use super::*;
-    use crate::{Caller, CallerKind, Resource};
-    use replica::{Arn, Partition, Region};
+    use crate::{Caller, CallerKind, Resource, ResourceArn, ResourceType};
+    use replica::{Partition, Region};
     use std::sync::{Arc, Mutex};
 
     #[test]
@@ -49,7 +49,7 @@ mod tests {
         let seen = reported.clone();
         let policies =
             SoftPolicies::new(Box::new(move |question: &Question<'_>, _| seen.lock().unwrap().push(question.action)));
-        let arn = Arn::new("kms", &region, &"111122223333".parse().expect("an account"), "key/k");
+        let arn = ResourceArn::new(ResourceType::Key, &region, &"111122223333".parse().expect("an account"), "k");
         for (kind, action) in [(CallerKind::Root, "kms:Encrypt"), (CallerKind::User, "kms:Decrypt")] {
             let caller = caller(kind);
             let question =

@@ -91,7 +91,7 @@ pub(crate) fn mailboxes(validation_domain: &str) -> Vec<String> {
 /// A validation domain for e-mails as records have it. During an upgrade it is no wildcard: a leader of version 0.1.0 would send to
 /// `admin@*.example.com`.
 pub(crate) fn recorded(view: &dyn View, validation_domain: &str) -> String {
-    let is_upgrading = feature_level::of(view) < feature_level::newest();
+    let is_upgrading = feature_level::of(view) == feature_level::FIRST;
     validation_domain.strip_prefix("*.").filter(|_| is_upgrading).unwrap_or(validation_domain).to_owned()
 }
 

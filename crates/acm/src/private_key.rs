@@ -71,7 +71,7 @@ impl Acm {
         arn: Option<&str>,
     ) -> Result<(Permitted, KeyPermit), AcmError> {
         let found = self.permitted(view, call, "acm:ExportCertificate", arn, &|_| None)?;
-        let permit = KeyPermit(found.arn.clone());
+        let permit = KeyPermit(found.arn.clone().into());
         Ok((found, permit))
     }
 

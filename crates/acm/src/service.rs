@@ -9,7 +9,7 @@ use acme::Network;
 use acmpca::AcmPca;
 use futures::lock::Mutex;
 use kms::Kms;
-use operation::{Call, Conditions, Decided, Host, Meter, Permit, Resource, Tag, one, tag};
+use operation::{Call, Conditions, Decided, Host, Meter, Permit, Resource, ResourceArn, ResourceType, Tag, one, tag};
 use proto::Enumeration as _;
 use replica::{Arn, Command, View};
 use std::sync::Arc;
@@ -30,7 +30,7 @@ pub struct Acm {
 /// A certificate that the caller may read, or with a [`Permit`] change.
 pub(crate) struct Permitted<P = Permit> {
     pub(crate) record: CertificateRecord,
-    pub(crate) arn: Arn,
+    pub(crate) arn: ResourceArn,
     pub(crate) permit: P,
 }
 
@@ -107,7 +107,7 @@ impl Acm {
         tags: &[Tag],
         conditions: &Conditions<'_>,
     ) -> Result<Permit, Denied> {
-        let (actions, arn) = ([action, "acm:AddTagsToCertificate"], arn_of(call, "*"));
+        let (actions, arn) = ([action, "acm:AddTagsToCertificate"], call.all_resources("acm", "certificate/*"));
         self.host.permit_new(view, call, actions, Resource::untagged(&arn), tags, conditions)
     }
 
@@ -127,8 +127,8 @@ impl Acm {
 }
 
 /// The ARN of a certificate.
-pub(crate) fn arn_of(call: &Call, id: &str) -> Arn {
-    Arn::new("acm", &call.region, &call.caller.account, format!("certificate/{id}"))
+pub(crate) fn arn_of(call: &Call, id: &str) -> ResourceArn {
+    call.own_resource(ResourceType::Certificate, id)
 }
 
 /// The value of a condition key that AWS takes from the certificate for this action.
@@ -155,12 +155,16 @@ fn resolve<P>(
     let given = given.unwrap_or_default();
     let invalid = || AcmError::InvalidArn { arn: given.to_owned() };
     let arn: Arn = given.parse().map_err(|_| invalid())?;
-    let id = arn.resource().strip_prefix("certificate/").filter(|_| arn.service() == "acm").ok_or_else(invalid)?;
-    let is_own = arn.account() == call.caller.account.as_str();
-    let record = call.owns(&arn).then(|| tables::certificate(view, &call.caller.account, id)).flatten();
+    if arn.service() != "acm" || !arn.resource().starts_with("certificate/") {
+        return Err(invalid());
+    }
+    let not_found = || AcmError::NotFound { arn: given.to_owned() };
+    let arn = ResourceArn::parse(ResourceType::Certificate, &call.region, given).ok_or_else(not_found)?;
+    let is_own = call.owns(&arn);
+    let record = is_own.then(|| tables::certificate(view, &call.caller.account, arn.name())).flatten();
     let tag = |key: &str| tag::values(&record.as_ref()?.tags, key);
     let permit = ask(Resource { tag: &tag, ..Resource::untagged(&arn) }, record.as_ref());
     let permit = permit.map_err(|denied| if is_own { denied } else { denied.across_accounts(&arn) })?;
-    let record = record.ok_or_else(|| AcmError::NotFound { arn: given.to_owned() })?;
+    let record = record.ok_or_else(not_found)?;
     Ok(Permitted { record, arn, permit })
 }

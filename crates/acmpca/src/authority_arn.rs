@@ -1,22 +1,20 @@
 //! Names of authorities and certificates.
 
 use crate::PcaError;
-use operation::Call;
-use replica::{AccountId, Arn, Region};
+use operation::{Call, ResourceArn, ResourceType};
+use replica::{AccountId, Region};
 
 /// The name of an authority of this Region. Whether there is one is not known.
 #[derive(Debug, Clone, PartialEq, Eq)]
 pub(crate) struct AuthorityArn {
     pub(crate) account: AccountId,
     pub(crate) id: String,
-    pub(crate) arn: Arn,
+    pub(crate) arn: ResourceArn,
 }
-
-const PREFIX: &str = "certificate-authority/";
 
 impl AuthorityArn {
     pub(crate) fn new(region: &Region, account: &AccountId, id: &str) -> Self {
-        let arn = Arn::new("acm-pca", region, account, format!("{PREFIX}{id}"));
+        let arn = ResourceArn::new(ResourceType::CertificateAuthority, region, account, id);
         Self { account: account.clone(), id: id.to_owned(), arn }
     }
 
@@ -24,10 +22,9 @@ impl AuthorityArn {
     pub(crate) fn parse(text: Option<&str>, call: &Call) -> Result<Self, PcaError> {
         let text = text.unwrap_or_default();
         let parse = || {
-            let arn: Arn = text.parse().ok()?;
-            let id = arn.resource().strip_prefix(PREFIX)?;
-            let name = Self::new(&call.region, &arn.account().parse().ok()?, id);
-            (name.arn == arn && uuid::Uuid::try_parse(id).is_ok()).then_some(name)
+            let arn = ResourceArn::parse(ResourceType::CertificateAuthority, &call.region, text)?;
+            uuid::Uuid::try_parse(arn.name()).ok()?;
+            Some(Self { account: arn.owner()?, id: arn.name().to_owned(), arn })
         };
         parse().ok_or(PcaError::InvalidArn)
     }
@@ -35,6 +32,17 @@ impl AuthorityArn {
     /// The ARN of a certificate of the authority.
     pub(crate) fn certificate(&self, serial: &[u8]) -> String {
         format!("{}/certificate/{}", self.arn, hex::encode(serial))
+    }
+
+    /// Adds a certificate of the authority to the audit record of a call.
+    pub(crate) fn audit_certificate(&self, call: &Call, serial: &[u8]) {
+        let name = format!("{}/certificate/{}", self.id, hex::encode(serial));
+        call.details.add_resource(&ResourceArn::new(
+            ResourceType::IssuedCertificate,
+            &call.region,
+            &self.account,
+            &name,
+        ));
     }
 
     /// The serial number of a certificate of the authority.

@@ -8,7 +8,7 @@ use crate::authority::Authority;
 use crate::authority_arn::AuthorityArn;
 use crate::operations::{get_certificate, issue_certificate, revoke_certificate};
 use crate::{AcmPca, PcaError};
-use events::{Event, Record, Resource};
+use events::{Event, Record};
 use operation::{Call, Fault};
 use proto::acmpca::v1::{
     GetCertificateRequest, GetCertificateResponse, IssueCertificateRequest, IssueCertificateResponse,
@@ -29,7 +29,7 @@ impl AcmPca {
         request: IssueCertificateRequest,
     ) -> Result<IssueCertificateResponse, Fault> {
         let answer = issue_certificate::run(self.clone(), call.clone(), request.clone()).await;
-        self.record(call, &request, request.certificate_authority_arn(), answer)
+        self.record(call, &request, answer)
     }
 
     /// Gets a certificate with its chain as GetCertificate does.
@@ -42,7 +42,7 @@ impl AcmPca {
         request: GetCertificateRequest,
     ) -> Result<GetCertificateResponse, Fault> {
         let answer = get_certificate::run(self.clone(), call.clone(), request.clone()).await;
-        self.record(call, &request, request.certificate_authority_arn(), answer)
+        self.record(call, &request, answer)
     }
 
     /// Revokes a certificate as RevokeCertificate does.
@@ -55,7 +55,7 @@ impl AcmPca {
         request: RevokeCertificateRequest,
     ) -> Result<RevokeCertificateResponse, Fault> {
         let answer = revoke_certificate::run(self.clone(), call.clone(), request.clone()).await;
-        self.record(call, &request, request.certificate_authority_arn(), answer)
+        self.record(call, &request, answer)
     }
 
     /// The authority that `arn` names. Checks no permission: the caller must not see any of its data before another
@@ -70,26 +70,20 @@ impl AcmPca {
         &self,
         call: &Call,
         request: &Rq,
-        arn: &str,
         answer: Result<Rq::Output, PcaError>,
     ) -> Result<Rq::Output, Fault> {
         let answer = answer.map_err(Fault::from);
         let encoded = Encoded::of(request);
-        let authority = AuthorityArn::parse(Some(arn), call).ok().map(|name| Resource {
-            account_id: name.account.to_string().into(),
-            kind: "AWS::ACMPCA::CertificateAuthority",
-            arn: name.arn.to_string().into(),
-        });
-        let owner = authority.as_ref().map(|authority| authority.account_id.to_string());
+        let used = call.details.take_resources();
         let event = Event {
             service: Rq::SERVICE,
             operation: Rq::NAME,
             request: Some(&encoded),
             answer: None,
-            resources: authority.into_iter().collect(),
+            resources: Vec::new(),
             error: answer.as_ref().err(),
         };
-        self.recorder.record(&Record::of(call, event).with_owners(owner.as_deref())).map_err(PcaError::from)?;
+        self.recorder.record(&Record::with_resources(call, event, &used)).map_err(PcaError::from)?;
         answer
     }
 }

@@ -19,6 +19,7 @@ mod revocation_settings;
 mod service;
 mod sharing;
 mod tables;
+mod template_arn;
 #[cfg(test)]
 mod tests;
 mod validity;

@@ -2,9 +2,8 @@
 
 use crate::audit_report::{Buckets, NoBuckets};
 use crate::authority_arn::AuthorityArn;
-use crate::operations::issue_certificate::DEFAULT_TEMPLATE;
 use crate::tables::AuthorityRecord;
-use crate::{Authority, PcaError, sharing, tables};
+use crate::{Authority, PcaError, sharing, tables, template_arn};
 use access::policy::PolicyKind;
 use access::{CallerKind, Denied, ResourcePolicy};
 use events::Recorder;
@@ -61,7 +60,8 @@ impl AcmPca {
     pub fn permit_issuing(&self, view: &dyn View, call: &Call, arn: &str) -> Result<Option<Permit>, Denied> {
         let Ok(name) = AuthorityArn::parse(Some(arn), call) else { return Ok(None) };
         let record = tables::authority(view, &name.account, &name.id);
-        let template = |key: &str| if key == "acm-pca:TemplateArn" { one(DEFAULT_TEMPLATE) } else { None };
+        let template =
+            |key: &str| if key == "acm-pca:TemplateArn" { one(template_arn::default(&call.region)) } else { None };
         let permit = |action| self.ask(view, call, action, &name, record.as_ref(), &template);
         Ok(Some(permit("acm-pca:IssueCertificate")?.and(permit("acm-pca:GetCertificate")?)))
     }

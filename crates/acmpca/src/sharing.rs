@@ -3,7 +3,7 @@
 //! <https://docs.aws.amazon.com/privateca/latest/userguide/pca-ram.html>
 
 use crate::authority_arn::AuthorityArn;
-use crate::{AcmPca, PcaError, tables};
+use crate::{AcmPca, PcaError, tables, template_arn};
 use operation::share::SharedResource;
 use operation::{Call, Permit, Principal};
 use replica::{AccountId, View};
@@ -15,7 +15,9 @@ pub(crate) fn resource(account: &AccountId, authority_id: &str) -> SharedResourc
 
 /// The policy that the authority has from its shares, as authorization reads it. `None` if it is not shared.
 pub(crate) fn policy(view: &dyn View, name: &AuthorityArn) -> Option<String> {
-    resource(&name.account, &name.id).policy(view, |principal| principal.id.clone())
+    let text = resource(&name.account, &name.id).policy(view, |principal| principal.id.clone())?;
+    // Shares store the ARNs of templates in the partition `aws`.
+    Some(text.replace(&template_arn::prefix("aws"), &template_arn::prefix(name.arn.partition())))
 }
 
 /// True if the resource is an authority that is not deleted.

@@ -1,9 +1,9 @@
 //! The service and its dependencies.
 
+use crate::CloudTrailError;
 use crate::tables::{self, TrailRecord};
-use crate::{CloudTrailError, trail_name};
 use async_trait::async_trait;
-use operation::{Call, Host, Permit, Resource, tag};
+use operation::{Call, Host, Permit, Resource, ResourceArn, ResourceType, tag};
 use replica::{AccountId, Arn, Command, View};
 use std::collections::BTreeMap;
 use std::io;
@@ -90,8 +90,9 @@ impl CloudTrail {
         action: &'static str,
         arn: &Arn,
     ) -> Result<(TrailRecord, Permit), CloudTrailError> {
-        let name = arn.resource().strip_prefix("trail/").unwrap_or_default();
-        let is_own = *arn == trail_name::arn(call, name);
+        let unknown = || no_trail(arn.as_str(), call.caller.account.as_str());
+        let arn = &ResourceArn::parse(ResourceType::Trail, &call.region, arn.as_str()).ok_or_else(unknown)?;
+        let (name, is_own) = (arn.name(), call.owns(arn));
         let record = tables::trail(view, &call.caller.account, name).filter(|_| is_own);
         let tag = |key: &str| tag::values(&record.as_ref()?.tags, key);
         let resource = Resource { tag: &tag, ..Resource::untagged(arn) };

@@ -4,7 +4,7 @@
 
 use crate::CloudTrailError;
 use crate::limits::NAME_CHARS;
-use operation::Call;
+use operation::{Call, ResourceArn, ResourceType};
 use replica::Arn;
 use std::net::Ipv4Addr;
 
@@ -37,15 +37,15 @@ pub(crate) fn parse(name: &str) -> Result<String, CloudTrailError> {
 }
 
 /// The ARN of the caller's trail.
-pub(crate) fn arn(call: &Call, name: &str) -> Arn {
-    Arn::new("cloudtrail", &call.region, &call.caller.account, format!("trail/{name}"))
+pub(crate) fn arn(call: &Call, name: &str) -> ResourceArn {
+    call.own_resource(ResourceType::Trail, name)
 }
 
 /// The ARN that a request names, by a name or an ARN. The account may have no such trail.
 pub(crate) fn named(call: &Call, text: Option<&str>) -> Result<Arn, CloudTrailError> {
     let text = text.unwrap_or_default();
     if !text.starts_with("arn:") {
-        return Ok(arn(call, &parse(text)?));
+        return Ok(arn(call, &parse(text)?).into());
     }
     let invalid = || CloudTrailError::InvalidArn { arn: text.to_owned() };
     let named: Arn = text.parse().map_err(|_| invalid())?;

@@ -4,15 +4,15 @@
 use crate::metric::Metric;
 use crate::tables::{self, AlarmConfiguration, AlarmRecord, AlarmState};
 use crate::{CloudWatch, CloudWatchError};
-use operation::{Call, Conditions, Permit, Resource, tag};
+use operation::{Call, Conditions, Permit, Resource, ResourceArn, ResourceType, tag};
 use prost::Message as _;
 use proto::cloudwatch::v1::{MetricAlarm, StandardUnit};
 use proto::timestamp;
-use replica::{AccountId, Arn, Region, View};
+use replica::{AccountId, Region, View};
 
 /// The ARN of an alarm.
-pub(crate) fn arn(region: &Region, account: &AccountId, name: &str) -> Arn {
-    Arn::new("cloudwatch", region, account, format!("alarm:{name}"))
+pub(crate) fn arn(region: &Region, account: &AccountId, name: &str) -> ResourceArn {
+    ResourceArn::new(ResourceType::Alarm, region, account, name)
 }
 
 /// The name in an ARN of an alarm of the caller's account.
@@ -20,12 +20,8 @@ pub(crate) fn arn(region: &Region, account: &AccountId, name: &str) -> Arn {
 /// # Errors
 /// If the ARN is malformed, or if it names something else.
 pub(crate) fn name_in(call: &Call, text: &str) -> Result<String, CloudWatchError> {
-    let parsed: Option<Arn> = text.parse().ok();
-    let name = parsed.as_ref().and_then(|arn| arn.resource().strip_prefix("alarm:"));
-    match name {
-        Some(name) if arn(&call.region, &call.caller.account, name).as_str() == text => Ok(name.to_owned()),
-        _ => Err(CloudWatchError::invalid("ResourceARN", text)),
-    }
+    let own = ResourceArn::parse(ResourceType::Alarm, &call.region, text).filter(|arn| call.owns(arn));
+    own.map(|arn| arn.name().to_owned()).ok_or_else(|| CloudWatchError::invalid("ResourceARN", text))
 }
 
 impl CloudWatch {
@@ -48,7 +44,7 @@ impl CloudWatch {
         call: &Call,
         action: &'static str,
     ) -> Result<(), CloudWatchError> {
-        let all = arn(&call.region, &call.caller.account, "*");
+        let all = call.all_resources("cloudwatch", "alarm:*");
         Ok(self.host.check(view, call, action, Resource::untagged(&all), &|_| None)?)
     }
 

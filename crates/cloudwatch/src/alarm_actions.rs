@@ -52,11 +52,13 @@ impl CloudWatch {
         let region = cluster::region(&*self.host.replica.local());
         let message = AlarmMessage { region: &region, account: &account, alarm, former: command.former_state };
         let text = message.json().to_string();
+        let source = crate::alarm::arn(&region, &account, &alarm.name);
         let mut results = Vec::new();
         for topic in topics(alarm) {
             let published = self.topics.publish_for_service(ServiceMessage {
                 service: "cloudwatch",
                 account: &account,
+                source: &source,
                 topic,
                 id: &text,
                 subject: Some(message.subject()),

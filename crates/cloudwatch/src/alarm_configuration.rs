@@ -78,7 +78,7 @@ pub(crate) fn emit(
         if let Some(former) = former {
             detail["previousConfiguration"] = in_event(region, account, former);
         }
-        (alarm::arn(region, account, &alarm.name), detail.to_string())
+        (alarm::arn(region, account, &alarm.name).into(), detail.to_string())
     });
 }
 

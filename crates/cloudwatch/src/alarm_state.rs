@@ -57,7 +57,7 @@ fn record_change(
     let data = json!({"version": "1.0", "oldState": in_history(former), "newState": in_history(record.state())});
     AlarmHistory::of(view, account, at).add(writes, &record.name, HistoryItemType::StateUpdate, summary, &data);
     event_log::emit(view, writes, at, "aws.cloudwatch", "CloudWatch Alarm State Change", |region| {
-        (alarm::arn(region, account, &record.name), detail(record, former).to_string())
+        (alarm::arn(region, account, &record.name).into(), detail(record, former).to_string())
     });
 }
 

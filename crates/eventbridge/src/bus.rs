@@ -6,7 +6,7 @@ use crate::tables::{self, BusRecord};
 use crate::{EventBridge, EventsError};
 use access::policy::PolicyKind;
 use access::{Denied, Permit, Resource, ResourcePolicy};
-use operation::{Call, Conditions, tag};
+use operation::{Call, Conditions, ResourceArn, ResourceType, tag};
 use proto::events::v1::{CreateEventBusResponse, DeadLetterConfig, LogConfig};
 use replica::{AccountId, Arn, Region, View};
 
@@ -14,8 +14,8 @@ use replica::{AccountId, Arn, Region, View};
 pub(crate) const DEFAULT: &str = "default";
 
 /// Returns the ARN of a bus.
-pub(crate) fn arn(region: &Region, account: &AccountId, name: &str) -> Arn {
-    Arn::new("events", region, account, format!("event-bus/{name}"))
+pub(crate) fn arn(region: &Region, account: &AccountId, name: &str) -> ResourceArn {
+    ResourceArn::new(ResourceType::EventBus, region, account, name)
 }
 
 /// Returns the account and the name of a bus, given by name or ARN. Without a value, it is the caller's default bus.
@@ -28,9 +28,8 @@ pub(crate) fn owner_and_name(call: &Call, given: Option<&str>) -> Result<(Accoun
         return Ok((call.caller.account.clone(), given.to_owned()));
     }
     let parse = || {
-        let (owner, name) = given.split_once(":event-bus/")?;
-        let owner: AccountId = owner.rsplit(':').next()?.parse().ok()?;
-        (arn(&call.region, &owner, name).as_str() == given).then(|| (owner, name.to_owned()))
+        let arn = ResourceArn::parse(ResourceType::EventBus, &call.region, given)?;
+        Some((arn.owner()?, arn.name().to_owned()))
     };
     parse().ok_or_else(|| EventsError::UnknownBus { name: given.to_owned() })
 }

@@ -16,7 +16,6 @@ use operation::{Call, Fault, NoRegion, Permit, Resource};
 use replica::delivery::{Failure, Sent};
 use replica::event_log::EventRecord;
 use replica::{AccountId, Applied, Arn, Command, Partition, Refusal, Region, Timestamp, View, Writes, cluster, kind};
-use serde_json::json;
 use std::sync::Arc;
 
 /// The service to which callers pass the roles of targets.
@@ -71,12 +70,11 @@ impl EventBridge {
             return self.permitted_bus(view, call, PUT_EVENTS, bus, &conditions).map(|(_, permit)| permit);
         }
         // With a policy that admits the account, the caller's own policies decide.
-        let principal = json!({"AWS": call.caller.account.as_str()});
-        let statement = json!({"Effect": "Allow", "Principal": principal, "Action": PUT_EVENTS, "Resource": "*"});
-        let text = json!({"Statement": statement}).to_string();
+        let text = operation::policy_for_account(&call.caller.account, PUT_EVENTS);
         let policy = (!is_own).then_some(ResourcePolicy { kind: PolicyKind::Resource, text: &text });
         let arn = bus::arn(&target.region, &target.owner, &target.name);
-        let there = Call { region: target.region.clone(), ..call.clone() };
+        // The owner of the bus has not allowed anything yet, and gets no audit record.
+        let there = Call { region: target.region.clone(), details: operation::Details::default(), ..call.clone() };
         self.host.permit(view, &there, PUT_EVENTS, Resource { policy, ..Resource::untagged(&arn) }, &conditions)
     }
 
@@ -115,7 +113,7 @@ impl EventBridge {
         let view = self.host.read().await?;
         let refusal = match self.sending_call(&*view, account, &command) {
             Ok(call) => {
-                let refused = |event: &NewEvent| self.check_sent(&*view, &call, &command.rule_arn, event).err();
+                let refused = |event: &NewEvent| self.check_sent(&*view, &call, event).err();
                 command.events.iter().enumerate().find_map(|(place, event)| Some((place, refused(event)?)))
             }
             Err(cause) => Some((0, cause)),
@@ -137,15 +135,12 @@ impl EventBridge {
         let ForwardEventsCommand { role_arn, rule_arn, .. } = command;
         let region = cluster::region(view);
         let own = Call::by_service("events", &region, account.clone(), view.applied_at());
+        let own = Call { source_arn: rule_arn.parse().ok(), ..own };
         if role_arn.is_empty() {
             // The policies of buses name the sending account. PutTargets has checked its caller.
             return Ok(own.delegated());
         }
-        let conditions = |key: &str| match key {
-            "aws:SourceArn" => one(rule_arn),
-            "aws:SourceAccount" => one(&account),
-            _ => None,
-        };
+        let conditions = |key: &str| if key.starts_with("aws:Source") { own.condition(view, key) } else { None };
         let authority = &self.host.authority;
         let role = role_arn.parse().ok().filter(|role: &Arn| role.account() == account.as_str());
         let role = role.filter(|role| authority.trusts(view, role, SERVICE, &conditions));
@@ -165,13 +160,11 @@ impl EventBridge {
     }
 
     /// Checks that a bus exists and accepts an event of a rule.
-    fn check_sent(&self, view: &dyn View, call: &Call, rule_arn: &str, event: &NewEvent) -> Result<(), EventsError> {
+    fn check_sent(&self, view: &dyn View, call: &Call, event: &NewEvent) -> Result<(), EventsError> {
         let conditions = |key: &str| match key {
             "events:source" => one(&event.source),
             "events:detail-type" => one(&event.detail_type),
             "events:eventBusInvocation" => one(true),
-            "aws:SourceArn" => one(rule_arn),
-            "aws:SourceAccount" => one(&call.caller.account),
             _ => None,
         };
         let owner: AccountId = event.owner.parse().map_err(|_| EventsError::parameter("EventBusName"))?;

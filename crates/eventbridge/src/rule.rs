@@ -7,16 +7,16 @@ use crate::tables::{self, RuleRecord};
 use crate::{EventBridge, EventsError, bus, call_events, schedule};
 use access::{Permit, Resource, one};
 use event_pattern::{Event, Pattern};
-use operation::{Call, Conditions, tag};
+use operation::{Call, Conditions, ResourceArn, ResourceType, tag};
 use proto::events::v1::RuleState;
 use replica::event_log::EventRecord;
-use replica::{AccountId, Arn, Region, Table, View, Writes, table_size};
+use replica::{AccountId, Region, Table, View, Writes, table_size};
 use serde_json::json;
 
 /// Returns the ARN of a rule. It contains the bus unless that is the default bus.
-pub(crate) fn arn(region: &Region, account: &AccountId, bus: &str, name: &str) -> Arn {
-    let resource = if bus == bus::DEFAULT { format!("rule/{name}") } else { format!("rule/{bus}/{name}") };
-    Arn::new("events", region, account, resource)
+pub(crate) fn arn(region: &Region, account: &AccountId, bus: &str, name: &str) -> ResourceArn {
+    let name = if bus == bus::DEFAULT { name.to_owned() } else { format!("{bus}/{name}") };
+    ResourceArn::new(ResourceType::Rule, region, account, &name)
 }
 
 /// Returns the state of a rule for a response.

@@ -1,10 +1,11 @@
 //! The service, and methods that operations share.
 
 use crate::copy_limit::Copies;
+use crate::forwarding::SERVICE;
 use crate::targets::Targets;
 use crate::{EventsError, tables};
 use cloudtrail::Trails;
-use operation::{Call, Host, Permit, Regions, Resource};
+use operation::{Call, Host, Permit, Regions, Resource, ResourceArn, ResourceType, one};
 use replica::{Arn, Command, View};
 use std::sync::atomic::AtomicU64;
 use std::sync::{Arc, Mutex};
@@ -45,10 +46,18 @@ impl EventBridge {
         view: &dyn View,
         call: &Call,
         action: &'static str,
-        resource: &str,
+        resource: &'static str,
     ) -> Result<(), EventsError> {
-        let any = Arn::new("events", &call.region, &call.caller.account, resource);
+        let any = call.all_resources("events", resource);
         Ok(self.host.check(view, call, action, Resource::untagged(&any), &|_| None)?)
+    }
+
+    /// Checks that the caller may pass a role of its account to this service. No other string is ever assumed as a role.
+    pub(crate) fn check_pass_role(&self, view: &dyn View, call: &Call, role_arn: &str) -> Result<(), EventsError> {
+        let role = ResourceArn::parse(ResourceType::Role, &call.region, role_arn);
+        let Some(role) = role.filter(|role| role.account() == call.caller.account.as_str()) else { return Ok(()) };
+        let passed = |key: &str| if key == "iam:PassedToService" { one(SERVICE) } else { None };
+        Ok(self.host.check(view, call, "iam:PassRole", Resource::untagged(&role), &passed)?)
     }
 
     /// Decides on a command and proposes it; see [`Host::change`].
@@ -64,6 +73,6 @@ impl EventBridge {
 impl tables::TargetKey {
     /// Returns the ARN of the target's rule.
     pub(crate) fn rule_arn(&self, view: &dyn View) -> Arn {
-        crate::rule::arn(&replica::cluster::region(view), &self.account, &self.bus, &self.rule)
+        crate::rule::arn(&replica::cluster::region(view), &self.account, &self.bus, &self.rule).into()
     }
 }

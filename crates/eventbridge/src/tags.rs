@@ -71,8 +71,8 @@ impl EventBridge {
         let parts: Vec<&str> = arn.resource().split('/').collect();
         let (bus, rule) = match (arn.service(), parts.as_slice()) {
             ("events", ["event-bus", bus]) => (*bus, ""),
-            ("events", ["rule", rule]) => (bus::DEFAULT, *rule),
-            ("events", ["rule", bus, rule]) => (*bus, *rule),
+            ("events", ["rule", rule]) if !rule.is_empty() => (bus::DEFAULT, *rule),
+            ("events", ["rule", bus, rule]) if !rule.is_empty() => (*bus, *rule),
             _ => return Err(EventsError::arn(text)),
         };
         if !call.owns(&arn) {

@@ -3,6 +3,7 @@
 //! If the [`Recorder`] cannot store a [`Record`], the node withholds the answer. Records omit secret members, which AWS's model
 //! marks.
 
+mod call_resources;
 mod error_code;
 mod kms_members;
 mod log;
@@ -14,7 +15,7 @@ mod stored_record;
 
 pub use log::{LineFormat, LogRecorder};
 pub use memory::MemoryRecorder;
-pub use read_only::is_read_only;
+pub use read_only::{has_response, is_read_only};
 pub use record::{Event, Record, Resource, UnauthenticatedCall};
 pub use recorder::{NotRecorded, Recorder};
 pub use stored_record::{Members, StoredRecord, StoredResource, UserIdentity};

@@ -30,6 +30,14 @@ pub fn is_read_only(operation: &str) -> bool {
     READ_ONLY_PREFIXES.iter().any(|prefix| operation.starts_with(prefix))
 }
 
+/// True if the record of the operation has `responseElements`: those of changes, and the access key id of temporary credentials,
+/// so that their calls can be traced back.
+pub fn has_response(operation: &str) -> bool {
+    !is_read_only(operation)
+        || operation.starts_with("AssumeRole")
+        || ["GetFederationToken", "GetSessionToken"].contains(&operation)
+}
+
 #[cfg(test)]
 mod tests {
     use super::*;

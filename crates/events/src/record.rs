@@ -579,6 +579,7 @@ mod tests {
             source_ip: "192.0.2.7".parse().unwrap(),
             user_agent: "aws-cli/2".to_owned(),
             secure_transport: true,
+            source_arn: None,
             via: None,
             details: Details::default(),
         }

@@ -4,8 +4,8 @@ use crate::session::Issued;
 use crate::tables::{self, RoleRecord, SessionClaims, SessionKind};
 use crate::{Iam, IamError};
 use access::policy::PolicyKind;
-use access::{Conditions, ResourcePolicy, TagLookup, tag};
-use operation::{Call, Resource};
+use access::{Conditions, Denied, ResourcePolicy, TagLookup, tag};
+use operation::{Call, Resource, ResourceArn, ResourceType};
 use proto::sts::v1::AssumedRoleUser;
 use replica::{AccountId, Arn, Partition, View};
 
@@ -33,8 +33,9 @@ impl AssumableRole {
         let account: AccountId = parsed.account().parse().map_err(|_| invalid())?;
         // Role names are unique without their paths and regardless of case. Still, only the exact ARN may name a role:
         // policies match the ARN in the request.
-        let is_named =
-            |role: &RoleRecord| tables::entity_arn(partition, &account, "role", &role.path, &role.name) == parsed;
+        let is_named = |role: &RoleRecord| {
+            tables::entity_arn(partition, &account, ResourceType::Role, &role.path, &role.name) == parsed
+        };
         let name = parsed.resource().strip_prefix("role/").and_then(|rest| rest.rsplit('/').next());
         let record = name.and_then(|name| tables::role(view, &account, name)).filter(is_named);
         Ok(Self { arn: parsed, account, record })
@@ -55,7 +56,11 @@ impl AssumableRole {
         let text = self.record.as_ref().map_or("", |role| &role.trust_policy);
         let lookup: &TagLookup<'_> = &|key| tag::values(&self.record.as_ref()?.tags, key);
         let policy = Some(ResourcePolicy { kind: PolicyKind::Trust, text });
-        let resource = Resource { tag: lookup, policy, ..Resource::untagged(&self.arn) };
+        let Some(arn) = ResourceArn::parse(ResourceType::Role, &call.region, self.arn.as_str()) else {
+            let (caller, resource) = (call.caller.arn.clone(), self.arn.to_string());
+            return Err(Denied::Policy { caller, action, resource, because: String::new(), message: None }.into());
+        };
+        let resource = Resource { tag: lookup, policy, ..Resource::untagged(&arn) };
         iam.host.check(view, call, action, resource, conditions).map_err(|denied| denied.without_reason())?;
         // A development cluster may allow requests that policies deny.
         if self.record.is_none() {

@@ -15,12 +15,12 @@ pub(crate) use policies::attached_policy;
 use crate::tables::{self, GroupRecord, PolicySet, PolicyUse, RoleRecord, UserRecord, named_key};
 use crate::{Iam, IamError};
 use access::{Conditions, Permit, Tag, tag};
-use operation::{Call, Resource, one};
-use replica::{AccountId, Arn, Key, Partition, Table, View, Writes};
+use operation::{Call, Resource, ResourceArn, ResourceType, one};
+use replica::{AccountId, Key, Partition, Table, View, Writes};
 
 /// An entity in a request. Only an authorized caller may find out whether it exists.
 pub(crate) struct Named {
-    pub arn: Arn,
+    pub arn: ResourceArn,
     pub entity: Result<Entity, IamError>,
 }
 
@@ -64,6 +64,14 @@ impl EntityName {
     pub(crate) fn as_str(&self) -> &str {
         match self {
             Self::User(name) | Self::Group(name) | Self::Role(name) => name,
+        }
+    }
+
+    fn resource_type(&self) -> ResourceType {
+        match self {
+            Self::User(_) => ResourceType::User,
+            Self::Group(_) => ResourceType::Group,
+            Self::Role(_) => ResourceType::Role,
         }
     }
 
@@ -184,9 +192,9 @@ impl Entity {
         of_each!(self, record => &record.path)
     }
 
-    pub(crate) fn arn(&self, partition: &Partition, account: &AccountId) -> Arn {
+    pub(crate) fn arn(&self, partition: &Partition, account: &AccountId) -> ResourceArn {
         let name = self.name();
-        tables::entity_arn(partition, account, name.kind(), self.path(), name.as_str())
+        tables::entity_arn(partition, account, name.resource_type(), self.path(), name.as_str())
     }
 
     pub(crate) fn into_policies(self) -> PolicySet {
@@ -257,7 +265,7 @@ impl Iam {
         let arn = match &entity {
             // Names match regardless of case. Policies compare the stored spelling.
             Ok(entity) => entity.arn(partition, account),
-            Err(_) => tables::entity_arn(partition, account, name.kind(), "/", name.as_str()),
+            Err(_) => tables::entity_arn(partition, account, name.resource_type(), "/", name.as_str()),
         };
         Named { arn, entity }
     }

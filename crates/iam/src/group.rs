@@ -7,14 +7,15 @@ use crate::limits::GROUPS_PER_USER_MAX;
 use crate::tables::{self, GroupRecord, SetMembershipCommand, UserRecord, named_key};
 use crate::user::{no_such_user, timestamp};
 use crate::{Iam, IamError, listing};
-use operation::Call;
+use operation::{Call, ResourceType};
 use proto::iam::v1::Group;
 use replica::{AccountId, Applied, Command, Refusal, Table, Timestamp, View, Writes, access_version, kind};
 
 impl Iam {
     /// The group in the wire format.
     pub(crate) fn public_group(&self, account: &AccountId, group: GroupRecord) -> Group {
-        let arn = tables::entity_arn(&self.identities.partition, account, "group", &group.path, &group.name);
+        let arn =
+            tables::entity_arn(&self.identities.partition, account, ResourceType::Group, &group.path, &group.name);
         Group {
             path: Some(group.path),
             group_name: Some(group.name),
@@ -40,6 +41,7 @@ impl Iam {
         let decide = |view: &dyn View| {
             let named = self.named(view, call, &group);
             let permit = self.permit(view, call, action, &named, &|_| None)?;
+            call.details.add_resource(&self.named(view, call, &EntityName::User(user.clone())).arn);
             let (account, group, user) = (call.caller.account.to_string(), group.as_str().to_owned(), user.clone());
             Ok((permit, SetMembershipCommand { account, group, user, is_member }))
         };

@@ -9,12 +9,10 @@ use crate::tables::state::{SetProfileRoleCommand, TagInstanceProfileCommand};
 use crate::tables::{self, InstanceProfileRecord, TagKeyList, TagList, named_key};
 use crate::user::timestamp;
 use crate::{Iam, IamError, tags};
-use operation::{Call, Conditions, Permit, Resource, one, tag};
+use operation::{Call, Conditions, Permit, Resource, ResourceArn, ResourceType, one, tag};
 use prost::Message as _;
 use proto::iam::v1::{InstanceProfile, Role};
-use replica::{
-    AccountId, Applied, Arn, Command, Key, Refusal, Table, Timestamp, View, Writes, get_message, kind, scan_all,
-};
+use replica::{AccountId, Applied, Command, Key, Refusal, Table, Timestamp, View, Writes, get_message, kind, scan_all};
 
 pub(crate) use crate::tables::state::tag_instance_profile_command::Change;
 
@@ -54,8 +52,8 @@ pub(crate) fn put(writes: &mut Writes, account: &AccountId, profile: &InstancePr
 
 impl Iam {
     /// The ARN of an instance profile.
-    pub(crate) fn profile_arn(&self, account: &AccountId, path: &str, name: &str) -> Arn {
-        tables::entity_arn(&self.identities.partition, account, "instance-profile", path, name)
+    pub(crate) fn profile_arn(&self, account: &AccountId, path: &str, name: &str) -> ResourceArn {
+        tables::entity_arn(&self.identities.partition, account, ResourceType::InstanceProfile, path, name)
     }
 
     /// The instance profile in a request, if the caller may do `action`. Only an authorized caller finds out whether it
@@ -104,6 +102,7 @@ impl Iam {
                 let conditions = |key: &str| if key == "iam:PassedToService" { one(PASSED_TO) } else { None };
                 named.ask(|role| self.host.check(view, call, "iam:PassRole", role, &conditions))?;
             }
+            call.details.add_resource(&named.arn);
             let (account, profile) = (call.caller.account.to_string(), profile?.name);
             let role = named.entity?.name().as_str().to_owned();
             Ok((permit, SetProfileRoleCommand { account, profile, role, is_member }))

@@ -1,7 +1,7 @@
 //! Pagination with `Marker`, `MaxItems` and `IsTruncated`.
 
 use crate::limits::{PAGE_DEFAULT, PAGE_MAX};
-use crate::tables::{self, GroupRecord, InstanceProfileRecord, RoleRecord, UserRecord};
+use crate::tables::{GroupRecord, InstanceProfileRecord, RoleRecord, UserRecord};
 use crate::{Iam, IamError};
 use operation::{Call, Resource, page};
 use proto::iam::v1::Tag;
@@ -144,7 +144,7 @@ impl Iam {
     ) -> Result<Page<R>, IamError> {
         let account = &call.caller.account;
         let prefix = path_prefix.unwrap_or_else(|| "/".to_owned());
-        let arn = tables::entity_arn(&self.identities.partition, account, R::KIND, &prefix, "");
+        let arn = self.all(account, &[R::KIND, &prefix].concat());
         self.host.check(view, call, action, Resource::untagged(&arn), &|_| None)?;
         let record = |(row, value): Row| (row, R::decode(value.as_slice()).expect("a row holds what its table is for"));
         self.page(call, [action, &prefix], range, |from| {

@@ -5,7 +5,7 @@
 use crate::tables::{self, ChangePolicyCommand, PolicyRecord, PolicyUse, PolicyVersion, TagKeyList, TagList};
 use crate::user::timestamp;
 use crate::{Iam, IamError, aws_managed, tags};
-use operation::{Call, Conditions, Permit, Resource, tag};
+use operation::{Call, Conditions, Permit, Resource, ResourceArn, ResourceType, tag};
 use proto::iam::v1::{self as api, PolicyUsageType};
 use replica::{AccountId, Applied, Arn, Command, Refusal, Timestamp, View, Writes, access_version, kind};
 use std::borrow::Cow;
@@ -36,13 +36,15 @@ impl Iam {
         arn: &str,
         conditions: &Conditions<'_>,
     ) -> Result<(Permit, Cow<'static, PolicyRecord>), IamError> {
-        let parsed = parse_arn(arn)?;
+        parse_arn(arn)?;
+        let not_found = || IamError::PolicyNotFound { arn: arn.to_owned() };
+        let parsed = resource(call, arn).ok_or_else(not_found)?;
         let policy = tables::usable_policy(view, &call.caller.account, arn);
         let tag = |key: &str| tag::values(&policy.as_ref()?.tags, key);
         let resource = Resource { tag: &tag, ..Resource::untagged(&parsed) };
         let permit = self.host.permit(view, call, action, resource, conditions);
         let permit = permit.map_err(|denied| denied.about(&format!("policy {arn}")))?;
-        Ok((permit, policy.ok_or_else(|| IamError::PolicyNotFound { arn: arn.to_owned() })?))
+        Ok((permit, policy.ok_or_else(not_found)?))
     }
 
     /// Like [`Self::managed_policy`], for a change. AWS managed policies cannot be changed.
@@ -172,6 +174,16 @@ impl PolicyUse {
             PolicyUsageType::Unspecified => true,
         }
     }
+}
+
+/// The managed policy that an ARN names, a customer's or AWS's. `None` if no policy of this partition can have the ARN.
+pub(crate) fn resource(call: &Call, arn: &str) -> Option<ResourceArn> {
+    let of_aws = || {
+        let name = arn.split_once(":policy/")?.1;
+        let built = ResourceArn::aws_managed(ResourceType::Policy, &replica::Partition::of(&call.region), name);
+        (built.as_str() == arn).then_some(built)
+    };
+    ResourceArn::parse(ResourceType::Policy, &call.region, arn).or_else(of_aws)
 }
 
 /// The ARN of a managed policy in a request.

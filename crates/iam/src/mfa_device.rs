@@ -9,10 +9,10 @@ use crate::tables::{self, MfaDeviceRecord, TagKeyList, TagList, mfa_device_key, 
 use crate::user::no_such_user;
 use crate::{Iam, IamError, tags};
 use crypto::{RecordOwner, time_step};
-use operation::{Call, Conditions, Permit, Resource, SealedRecords, tag};
+use operation::{Call, Conditions, Permit, Resource, ResourceArn, ResourceType, SealedRecords, tag};
 use prost::Message as _;
 use replica::{
-    AccountId, Applied, Arn, Command, Key, KeyReader, Refusal, Region, SealedRows, Table, Timestamp, View, Writes,
+    AccountId, Applied, Command, Key, KeyReader, Refusal, Region, SealedRows, Table, Timestamp, View, Writes,
     get_message, kind, scan_all, table_size,
 };
 
@@ -96,9 +96,11 @@ impl Iam {
     ) -> Result<(Permit, MfaDeviceRecord), IamError> {
         let account = &call.caller.account;
         let device = find(view, account, serial_number);
-        let own = serial_number.parse().ok().filter(|arn: &Arn| arn.account() == account.as_str());
+        let own = ResourceArn::parse(ResourceType::MfaDevice, &call.region, serial_number)
+            .filter(|arn| arn.account() == account.as_str());
         // Hardware devices have no ARN.
-        let other = || tables::entity_arn(&self.identities.partition, account, "mfa", "/", serial_number);
+        let other =
+            || tables::entity_arn(&self.identities.partition, account, ResourceType::MfaDevice, "/", serial_number);
         let arn = own.unwrap_or_else(other);
         let tag = |key: &str| tag::values(&device.as_ref().ok()?.tags, key);
         let resource = Resource { tag: &tag, ..Resource::untagged(&arn) };
@@ -122,6 +124,9 @@ impl Iam {
         let user = named.entity?.into_user().name;
         let (account, device) = (call.caller.account.to_string(), shown.serial_number.clone());
         let sealed = find(view, &call.caller.account, &device)?.sealed_seed;
+        if let Some(arn) = ResourceArn::parse(ResourceType::MfaDevice, &call.region, &device) {
+            call.details.add_resource(&arn);
+        }
         let now = time_step(call.received_at.as_secs());
         let steps = now.saturating_sub(MFA_STEPS_SEARCHED)..=now + MFA_STEPS_SEARCHED;
         let codes = [shown.codes[0].as_str(), shown.codes[1].as_str()];

@@ -6,7 +6,7 @@ use crate::limits::{CLIENT_IDS_PER_PROVIDER_MAX, THUMBPRINTS_PER_PROVIDER_MAX};
 use crate::tables::state::ChangeProviderCommand;
 use crate::tables::{self, ProviderRecord, TagKeyList, TagList};
 use crate::{Iam, IamError, tags};
-use operation::{Call, Conditions, Permit, Resource, Tag, tag};
+use operation::{Call, Conditions, Permit, Resource, ResourceArn, ResourceType, Tag, tag};
 use replica::{AccountId, Applied, Arn, Command, Refusal, Timestamp, View, Writes, kind};
 
 pub(crate) use crate::tables::state::change_provider_command::Change;
@@ -20,8 +20,8 @@ pub(crate) struct NamedProvider {
 
 impl Iam {
     /// The ARN of the provider with this URL, given without its scheme.
-    pub(crate) fn provider_arn(&self, account: &AccountId, url: &str) -> Arn {
-        Arn::global("iam", &self.identities.partition, account, format!("oidc-provider/{url}"))
+    pub(crate) fn provider_arn(&self, account: &AccountId, url: &str) -> ResourceArn {
+        ResourceArn::global(ResourceType::OidcProvider, &self.identities.partition, account, url)
     }
 
     /// The provider in a request, if the caller may do `action`.
@@ -37,17 +37,20 @@ impl Iam {
         conditions: &Conditions<'_>,
     ) -> Result<(Permit, NamedProvider), IamError> {
         let (text, account) = (arn.unwrap_or_default(), &call.caller.account);
-        let arn: Option<Arn> = text.parse().ok();
-        let url = arn.as_ref().and_then(|arn| arn.resource().strip_prefix("oidc-provider/"));
-        let (Some(arn), Some(url)) = (&arn, url) else {
+        if !text.parse().is_ok_and(|arn: Arn| arn.resource().starts_with("oidc-provider/")) {
             return Err(IamError::InvalidInput { reason: format!("Invalid ARN: {text}") });
-        };
-        let own = *arn == self.provider_arn(account, url);
+        }
+        let unknown = || IamError::NoSuchProvider { arn: text.to_owned() };
+        let arn = &ResourceArn::parse(ResourceType::OidcProvider, &call.region, text).ok_or_else(unknown)?;
+        let (url, own) = (arn.name(), arn.account() == account.as_str());
         let record = if own { tables::provider(view, account, url) } else { None };
         let tag = |key: &str| tag::values(&record.as_ref()?.tags, key);
         let permit =
             self.host.permit(view, call, action, Resource { tag: &tag, ..Resource::untagged(arn) }, conditions)?;
-        let record = record.ok_or_else(|| IamError::NoSuchProvider { arn: text.to_owned() });
+        if !own {
+            return Err(unknown());
+        }
+        let record = record.ok_or_else(unknown);
         Ok((permit, NamedProvider { url: url.to_owned(), record }))
     }
 

@@ -3,7 +3,7 @@
 use crate::tables::{self, RoleRecord};
 use crate::user::{boundary, timestamp};
 use crate::{Iam, policy_document, tags};
-use operation::Call;
+use operation::{Call, ResourceType};
 use proto::iam::v1::{Role, RoleLastUsed};
 use replica::View;
 
@@ -175,7 +175,7 @@ impl Iam {
     /// The role as lists show it, without tags and permissions boundary.
     pub(crate) fn listed_role(&self, call: &Call, role: RoleRecord) -> Role {
         let partition = &self.identities.partition;
-        let arn = tables::entity_arn(partition, &call.caller.account, "role", &role.path, &role.name);
+        let arn = tables::entity_arn(partition, &call.caller.account, ResourceType::Role, &role.path, &role.name);
         let view = self.host.replica.local();
         let trust_policy = self.host.shown_policy(&*view, call, &role.trust_policy, &role.trust_policy_as_given);
         let trust_policy = policy_document::with_account_arns(partition, trust_policy);

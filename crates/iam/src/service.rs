@@ -2,8 +2,8 @@
 
 use crate::error::IamError;
 use crate::{Identities, IdentityProviders};
-use operation::{Call, Host, Permit, Resource};
-use replica::{Arn, Command, Region, View};
+use operation::{Call, Host, Permit, Resource, ResourceArn};
+use replica::{Command, Region, View};
 use std::sync::Arc;
 
 /// Accounts, identities and their policies, and temporary credentials.
@@ -55,7 +55,7 @@ impl Iam {
     /// # Errors
     /// [`IamError::Denied`]
     pub(crate) fn check_account(&self, view: &dyn View, call: &Call, action: &'static str) -> Result<(), IamError> {
-        Ok(self.host.check(view, call, action, Resource::untagged(&self.whole_account(call)), &|_| None)?)
+        Ok(self.host.check(view, call, action, Resource::untagged(&self.all(&call.caller.account, "*")), &|_| None)?)
     }
 
     /// Like [`Self::check_account`], for a change.
@@ -68,11 +68,12 @@ impl Iam {
         call: &Call,
         action: &'static str,
     ) -> Result<Permit, IamError> {
-        Ok(self.host.permit(view, call, action, Resource::untagged(&self.whole_account(call)), &|_| None)?)
+        Ok(self.host.permit(view, call, action, Resource::untagged(&self.all(&call.caller.account, "*")), &|_| None)?)
     }
 
-    fn whole_account(&self, call: &Call) -> Arn {
-        Arn::global("iam", &self.identities.partition, &call.caller.account, "*")
+    /// Stands in for the resource of an action that has none: `*`, or the path of a listing.
+    pub(crate) fn all(&self, account: &replica::AccountId, pattern: &str) -> ResourceArn {
+        ResourceArn::all_global("iam", &self.identities.partition, account, pattern)
     }
 
     /// Refuses changes of identities in a cluster that has only a copy.

@@ -2,6 +2,7 @@
 
 use crate::{IamError, aws_managed};
 use crypto::RecordOwner;
+use operation::{ResourceArn, ResourceType};
 use replica::{
     AccountId, Arn, Key, KeyReader, Partition, Region, SealedRows, Table, View, Writes, cluster, get_message, scan_all,
 };
@@ -208,13 +209,19 @@ pub(crate) fn put_policy_use(
 }
 
 /// The ARN of a user, group, role or policy. `kind` is the prefix of the resource.
-pub(crate) fn entity_arn(partition: &Partition, account: &AccountId, kind: &str, path: &str, name: &str) -> Arn {
-    Arn::global("iam", partition, account, format!("{kind}{path}{name}"))
+pub(crate) fn entity_arn(
+    partition: &Partition,
+    account: &AccountId,
+    kind: ResourceType,
+    path: &str,
+    name: &str,
+) -> ResourceArn {
+    ResourceArn::global(kind, partition, account, &[path.strip_prefix('/').unwrap_or(path), name].concat())
 }
 
 /// The ARN of a user.
-pub(crate) fn user_arn(partition: &Partition, account: &AccountId, user: &UserRecord) -> Arn {
-    entity_arn(partition, account, "user", &user.path, &user.name)
+pub(crate) fn user_arn(partition: &Partition, account: &AccountId, user: &UserRecord) -> ResourceArn {
+    entity_arn(partition, account, ResourceType::User, &user.path, &user.name)
 }
 
 /// The account's record.

@@ -245,6 +245,7 @@ pub(crate) fn call(kind: CallerKind, owner: &str, access_key_id: &str) -> Call {
         source_ip: IpAddr::V4(Ipv4Addr::LOCALHOST),
         user_agent: String::new(),
         secure_transport: false,
+        source_arn: None,
         via: None,
         details: Default::default(),
     }

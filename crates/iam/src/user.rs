@@ -4,7 +4,7 @@ use crate::entity::EntityName;
 use crate::tables::{self, UserRecord};
 use crate::{Iam, IamError, tags};
 use access::CallerKind;
-use operation::{Call, Permit, Resource};
+use operation::{Call, Permit, Resource, ResourceType};
 use proto::iam::v1::{AttachedPermissionsBoundary, PermissionsBoundaryAttachmentType, User};
 use replica::{AccountId, View};
 
@@ -55,7 +55,7 @@ impl Iam {
         subject: &Subject,
     ) -> Result<(Permit, Option<UserRecord>), IamError> {
         let Subject::User(name) = subject else {
-            let arn = call.caller.account.root_arn(&self.identities.partition);
+            let arn = call.own_resource(ResourceType::Root, "");
             return Ok((self.host.permit(view, call, action, Resource::untagged(&arn), &|_| None)?, None));
         };
         let named = self.named(view, call, &EntityName::User(name.clone()));

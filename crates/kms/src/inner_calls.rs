@@ -6,13 +6,13 @@
 use crate::key_name::KeyName;
 use crate::operations::{decrypt, encrypt, generate_data_key};
 use crate::{Kms, KmsError, managed_key};
-use events::{Event, Record, Resource};
+use events::{Event, Record};
 use operation::{Call, Fault, Permit};
 use proto::kms::v1::{
     DecryptRequest, DecryptResponse, EncryptRequest, EncryptResponse, GenerateDataKeyRequest, GenerateDataKeyResponse,
 };
 use proto::{Encoded, Model};
-use replica::{Arn, View};
+use replica::View;
 
 impl Kms {
     /// Creates the AWS managed key of the calling service if `key_id` is its alias and the key does not exist yet.
@@ -40,14 +40,13 @@ impl Kms {
         request: &EncryptRequest,
     ) -> Result<EncryptResponse, KmsError> {
         let answer = encrypt::encrypt(self, view, call, request).await;
-        let touched = answer.as_ref().ok().and_then(|answer| answer.key_id.clone());
         // Without the plaintext, which must not be copied into the record.
         let shown = EncryptRequest {
             key_id: request.key_id.clone(),
             encryption_context: request.encryption_context.clone(),
             ..EncryptRequest::default()
         };
-        self.record_use(call, "Encrypt", request.key_id.as_deref(), &shown, touched, &answer)?;
+        self.record_use(call, "Encrypt", &shown, &answer)?;
         answer
     }
 
@@ -62,13 +61,12 @@ impl Kms {
         request: &DecryptRequest,
     ) -> Result<DecryptResponse, KmsError> {
         let answer = decrypt::decrypt(self, view, call, request).await;
-        let touched = answer.as_ref().ok().and_then(|answer| answer.key_id.clone());
         let shown = DecryptRequest {
             key_id: request.key_id.clone(),
             encryption_context: request.encryption_context.clone(),
             ..DecryptRequest::default()
         };
-        self.record_use(call, "Decrypt", request.key_id.as_deref(), &shown, touched, &answer)?;
+        self.record_use(call, "Decrypt", &shown, &answer)?;
         answer
     }
 
@@ -83,8 +81,7 @@ impl Kms {
         request: &GenerateDataKeyRequest,
     ) -> Result<GenerateDataKeyResponse, KmsError> {
         let answer = generate_data_key::generate(self, view, call, request).await;
-        let touched = answer.as_ref().ok().and_then(|answer| answer.key_id.clone());
-        self.record_use(call, "GenerateDataKey", request.key_id.as_deref(), request, touched, &answer)?;
+        self.record_use(call, "GenerateDataKey", request, &answer)?;
         answer
     }
 
@@ -92,30 +89,21 @@ impl Kms {
         &self,
         call: &Call,
         operation: &str,
-        key_id: Option<&str>,
         request: &impl Model,
-        touched: Option<String>,
         answer: &Result<T, KmsError>,
     ) -> Result<(), KmsError> {
         let fault = answer.as_ref().err().map(|error| Fault::from(error.clone()));
-        let named = || KeyName::parse(key_id?, call).ok().map(|name| name.arn().clone());
-        let arn = touched.and_then(|arn| arn.parse().ok()).or_else(named);
-        let key = arn.filter(|arn: &Arn| arn.resource().starts_with("key/")).map(|arn| Resource {
-            account_id: arn.account().to_owned().into(),
-            kind: "AWS::KMS::Key",
-            arn: arn.to_string().into(),
-        });
-        let owner = key.as_ref().map(|key| key.account_id.to_string());
+        let used = call.details.take_resources();
         let request = Encoded::of(request);
         let event = Event {
             service: "kms",
             operation,
             request: Some(&request),
             answer: None,
-            resources: key.into_iter().collect(),
+            resources: Vec::new(),
             error: fault.as_ref(),
         };
-        Ok(self.recorder.record(&Record::of(call, event).with_owners(owner.as_deref()))?)
+        Ok(self.recorder.record(&Record::with_resources(call, event, &used))?)
     }
 }
 
@@ -136,7 +124,7 @@ mod tests {
     }
 
     fn permit(test: &TestKms, call: &Call) -> Permit {
-        let any = replica::Arn::new("ssm", &call.region, &call.caller.account, "*");
+        let any = call.own_resource(operation::ResourceType::Parameter, "a");
         let kms = test.service();
         let any = operation::Resource::untagged(&any);
         kms.host.permit(&test.tables(), call, "ssm:PutParameter", any, &|_| None).expect("permitted")

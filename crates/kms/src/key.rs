@@ -9,14 +9,14 @@ use crate::{Kms, KmsError, conditions, key_policy, sharing};
 use access::policy::PolicyKind;
 use access::{Denied, ResourcePolicy};
 use crypto::KeyPairSpec;
-use operation::{Call, Conditions, Permit, Resource, tag};
+use operation::{Call, Conditions, Permit, Resource, ResourceArn, tag};
 use proto::kms::v1::{
     CustomerMasterKeySpec, EncapsulationAlgorithmSpec, EncryptionAlgorithmSpec, ExpirationModelType,
     KeyAgreementAlgorithmSpec, KeyManagerType, KeyMetadata, MacAlgorithmSpec, OriginType, SigningAlgorithmSpec,
     XksKeyConfigurationType,
 };
 use proto::{Enumeration, maybe_timestamp, timestamp};
-use replica::{AccountId, Arn, Command, Timestamp, View};
+use replica::{AccountId, Command, Timestamp, View};
 
 /// A key that exists.
 #[derive(Debug, Clone)]
@@ -24,7 +24,7 @@ pub(crate) struct Key {
     /// The owner.
     pub(crate) account: AccountId,
     /// The key's ARN.
-    pub(crate) arn: Arn,
+    pub(crate) arn: ResourceArn,
     /// Its record.
     pub(crate) record: KeyRecord,
     /// The custom key store that it is in.
@@ -270,14 +270,14 @@ impl Kms {
 
     /// Refuses a caller who may not do `action`, which names no key, such as `kms:ListKeys`.
     pub(crate) fn check_any(&self, view: &dyn View, call: &Call, action: &'static str) -> Result<(), KmsError> {
-        let any_key = Arn::new("kms", &call.region, &call.caller.account, "*");
+        let any_key = call.all_resources("kms", "*");
         let conditions = |condition: &str| conditions::of_call(call, condition);
         Ok(self.host.check(view, call, action, Resource::untagged(&any_key), &conditions)?)
     }
 
     /// The permission for a change that names no key, such as `kms:CreateCustomKeyStore`.
     pub(crate) fn permit_any(&self, view: &dyn View, call: &Call, action: &'static str) -> Result<Permit, KmsError> {
-        let any_key = Arn::new("kms", &call.region, &call.caller.account, "*");
+        let any_key = call.all_resources("kms", "*");
         let conditions = |condition: &str| conditions::of_call(call, condition);
         Ok(self.host.permit(view, call, action, Resource::untagged(&any_key), &conditions)?)
     }
@@ -380,6 +380,9 @@ impl Kms {
             ask(Resource { grantee: grantee.as_deref(), ..resource }, conditions)
         };
         let answer = ask_about(view, call, name, key.as_ref(), conditions, ask);
+        if name.alias().is_some() && (own || answer.is_ok()) {
+            call.details.add_resource(name.arn());
+        }
         let answer = answer.map_err(|denied| if own { denied } else { denied.undisclosed() })?;
         Ok((key.ok_or_else(|| name.not_found())?, answer))
     }

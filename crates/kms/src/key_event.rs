@@ -33,7 +33,7 @@ pub(crate) fn emit(
         KeyEvent::Deletion => ("KMS CMK Deletion", json!({ "key-id": key_id })),
     };
     event_log::emit(view, writes, at, "aws.kms", detail_type, |region| {
-        (KeyPath::new(region, account, key_id).arn, detail.to_string())
+        (KeyPath::new(region, account, key_id).arn.into(), detail.to_string())
     });
 }
 

@@ -3,7 +3,7 @@
 //! Forms: <https://docs.aws.amazon.com/kms/latest/developerguide/concepts.html#key-id>
 
 use crate::{KmsError, tables};
-use operation::Call;
+use operation::{Call, ResourceArn, ResourceType};
 use replica::{AccountId, Arn, Partition, Region, View};
 
 /// A key, named by its id.
@@ -14,7 +14,7 @@ pub(crate) struct KeyPath {
     /// A UUID in lower case, or `mrk-` and 32 hexadecimal digits.
     pub(crate) key_id: String,
     /// The key's ARN.
-    pub(crate) arn: Arn,
+    pub(crate) arn: ResourceArn,
 }
 
 /// An alias.
@@ -25,7 +25,7 @@ pub(crate) struct AliasPath {
     /// With its prefix `alias/`.
     pub(crate) name: String,
     /// The alias's ARN.
-    pub(crate) arn: Arn,
+    pub(crate) arn: ResourceArn,
 }
 
 /// A well-formed name of a key in this Region. The key may not exist.
@@ -39,19 +39,19 @@ pub(crate) enum KeyName {
 
 /// Returns the ARN of the key or alias that a text of `caller` names. `None` if it names none in this Region.
 pub fn key_arn(text: &str, region: &Region, caller: &AccountId) -> Option<Arn> {
-    KeyName::read(text, region, caller).ok().map(|name| name.arn().clone())
+    KeyName::read(text, region, caller).ok().map(|name| name.arn().clone().into())
 }
 
 /// Returns the ARN of the key that a request names, also by an alias. `None` if there is no such alias.
 pub fn target_arn(view: &dyn View, call: &Call, key_id: &str) -> Option<Arn> {
     let name = KeyName::parse(key_id, call).ok()?;
-    name.target(view, &call.region).map(|path| path.arn)
+    name.target(view, &call.region).map(|path| path.arn.into())
 }
 
 impl KeyPath {
     /// The key `key_id` of `account`.
     pub(crate) fn new(region: &Region, account: &AccountId, key_id: &str) -> Self {
-        let arn = Arn::new("kms", region, account, ["key/", key_id].concat());
+        let arn = ResourceArn::new(ResourceType::Key, region, account, key_id);
         Self { account: account.clone(), key_id: key_id.to_owned(), arn }
     }
 
@@ -75,7 +75,7 @@ impl KeyPath {
 impl AliasPath {
     /// The alias `name`, with its prefix, of `account`.
     pub(crate) fn new(region: &Region, account: &AccountId, name: &str) -> Self {
-        let arn = Arn::new("kms", region, account, name);
+        let arn = ResourceArn::new(ResourceType::Alias, region, account, name.strip_prefix("alias/").unwrap_or(name));
         Self { account: account.clone(), name: name.to_owned(), arn }
     }
 }
@@ -124,7 +124,7 @@ impl KeyName {
     }
 
     /// The name as an ARN.
-    pub(crate) fn arn(&self) -> &Arn {
+    pub(crate) fn arn(&self) -> &ResourceArn {
         match self {
             Self::Key(path) => &path.arn,
             Self::Alias(path) => &path.arn,

@@ -17,7 +17,7 @@ use crate::tables::state::NewKey;
 use crate::tables::{self, KeyRecord};
 use crate::{Kms, KmsError, key_deletion};
 use events::{Event, Record, Resource};
-use operation::{Call, Fault};
+use operation::{Call, Fault, ResourceArn};
 use prost::Message as _;
 use proto::Encoded;
 use proto::kms::v1::{KeySpec, KeyUsageType, SignRequest};
@@ -112,23 +112,18 @@ impl Kms {
     fn record_signature(
         &self,
         call: &Call,
-        arn: &Arn,
+        arn: &ResourceArn,
         request: &SignRequest,
         answer: &Result<Vec<u8>, KmsError>,
     ) -> Result<(), KmsError> {
         let fault = answer.as_ref().err().map(|error| Fault::from(error.clone()));
         let request = Encoded::of(request);
-        let key = Resource {
-            account_id: arn.account().to_owned().into(),
-            kind: "AWS::KMS::Key",
-            arn: arn.to_string().into(),
-        };
         let event = Event {
             service: "kms",
             operation: "Sign",
             request: Some(&request),
             answer: None,
-            resources: vec![key],
+            resources: Resource::of(arn).into_iter().collect(),
             error: fault.as_ref(),
         };
         Ok(self.recorder.record(&Record::of(call, event).with_owners([arn.account()]))?)

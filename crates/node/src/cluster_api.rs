@@ -3,12 +3,12 @@
 use crate::member::Member;
 use crate::membership::status;
 use crate::messages::v1::{Member as MemberRecord, StatusResponse};
-use operation::{Call, Fault, FaultKind, Offers, Operations, Resource};
+use operation::{Call, Fault, FaultKind, Offers, Operations, Resource, ResourceType};
 use proto::cluster::v1::{
     ClusterNode, DescribeClusterRequest, DescribeClusterResponse, ListQuotasRequest, ListQuotasResponse, QuotaUse,
     RegionLag,
 };
-use replica::{Arn, Replica as _, View, cluster};
+use replica::{Replica as _, View, cluster};
 use std::sync::{Arc, Weak};
 
 /// The operations on a Region's cluster. They refer weakly to its member, which outlives the gateway.
@@ -37,7 +37,7 @@ impl ClusterApi {
     async fn check(&self, call: &Call, action: &'static str) -> Result<(), Fault> {
         let home = self.home.upgrade().ok_or_else(stopping)?;
         let host = home.iam.host();
-        let arn = Arn::new("lockstep", &call.region, &call.caller.account, "cluster");
+        let arn = call.own_resource(ResourceType::Cluster, "");
         let check = |view: &dyn View| host.check(view, call, action, Resource::untagged(&arn), &|_| None);
         if check(&*host.replica.local()).is_ok() {
             return Ok(());

@@ -7,7 +7,7 @@ use crate::sending::{accepted, failure, in_order};
 use access::Denied;
 use async_trait::async_trait;
 use eventbridge::{Message, Targets};
-use operation::{Call, Host, Permit, Resource};
+use operation::{Call, Host, Permit};
 use replica::delivery::{Failure, Sent};
 use replica::{AccountId, Arn, View};
 use rotators::Webhook;
@@ -82,6 +82,7 @@ impl ConfiguredTargets {
                 let event = ServiceMessage {
                     service: "events",
                     account,
+                    source: &message.sender,
                     topic: arn,
                     id,
                     subject: None,
@@ -103,9 +104,7 @@ impl Targets for ConfiguredTargets {
 
     fn permit(&self, view: &dyn View, call: &Call, arn: &Arn) -> Result<Option<Permit>, Denied> {
         match self.find(arn.as_str(), call.caller.account.as_str()) {
-            Some(Target::Function(_)) => {
-                self.host.permit(view, call, "lambda:InvokeFunction", Resource::untagged(arn), &|_| None).map(Some)
-            }
+            Some(Target::Function(_)) => self.host.permit_function(view, call, arn).map(Some),
             Some(Target::Topic(account)) => self.topics.permit_publish(view, call, &account, arn.resource()).map(Some),
             // The operator has decided who can have them as targets.
             Some(Target::Webhook(_) | Target::Command(_)) | None => Ok(None),

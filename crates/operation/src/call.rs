@@ -1,7 +1,7 @@
 //! The data of one call, as determined by the gateway.
 
 use crate::Details;
-use access::{Caller, one};
+use access::{Caller, CallerKind, Conditions, ResourceArn, ResourceType, one};
 use replica::{AccountId, Arn, Attempt, Partition, Region, RequestId, Timestamp, View, cluster};
 use std::net::IpAddr;
 use std::sync::Arc;
@@ -30,6 +30,8 @@ pub struct Call {
     pub secure_transport: bool,
     /// The service that makes the call for the caller, such as `ssm.us-east-1.amazonaws.com`; `None` for a direct call.
     pub via: Option<String>,
+    /// The resource for which a service calls, such as the rule that delivers an event. `None` for the calls of users.
+    pub source_arn: Option<Arn>,
     /// Members that the operation adds to the call's audit record.
     pub details: Details,
 }
@@ -61,19 +63,47 @@ impl Call {
             user_agent: principal,
             secure_transport: true,
             via: Some(format!("{service}.{region}.amazonaws.com")),
+            source_arn: None,
             details: Details::default(),
         }
     }
 
-    /// True for the ARN of a resource in the caller's account and in the Region of the call.
+    /// True for the ARN of a resource in the caller's account and in the partition and Region of the call.
     pub fn owns(&self, arn: &Arn) -> bool {
-        arn.account() == self.caller.account.as_str() && arn.region() == self.region.as_str()
+        arn.account() == self.caller.account.as_str()
+            && arn.region() == self.region.as_str()
+            && arn.partition() == Partition::of(&self.region).as_str()
+    }
+
+    /// The resource with this name in the caller's account; see [`ResourceArn::new`].
+    pub fn own_resource(&self, kind: ResourceType, name: &str) -> ResourceArn {
+        ResourceArn::new(kind, &self.region, &self.caller.account, name)
+    }
+
+    /// Stands in for the resource of an action that has none; see [`ResourceArn::all`].
+    pub fn all_resources(&self, service: &str, pattern: &'static str) -> ResourceArn {
+        ResourceArn::all(service, &self.region, &self.caller.account, pattern)
+    }
+
+    /// The function that an ARN names: in the ARN's Region, and in the call's. Functions inside the nodes run under both.
+    pub fn function_arns(&self, function: &Arn) -> [ResourceArn; 2] {
+        let name = function.resource().strip_prefix("function:").unwrap_or(function.resource());
+        let region = function.region().parse().unwrap_or_else(|_| self.region.clone());
+        let account = function.account().parse().unwrap_or_else(|_| self.caller.account.clone());
+        [&region, &self.region].map(|region| ResourceArn::new(ResourceType::Function, region, &account, name))
     }
 
     /// The cluster's time when the call arrived. A development cluster can have its time advanced. All stored data then
     /// uses this time, not the nodes' clocks.
     pub fn time(&self, view: &dyn View) -> Timestamp {
         cluster::time(view, self.received_at)
+    }
+
+    /// The values of a condition key: those of the `operation`, or else of the call. No operation can set `aws:Source*`, because
+    /// policies trust these keys to identify a service's own calls.
+    pub(crate) fn condition_with(&self, view: &dyn View, operation: &Conditions<'_>, key: &str) -> Option<Vec<String>> {
+        let own = if key.starts_with("aws:Source") { None } else { operation(key) };
+        own.or_else(|| self.condition(view, key))
     }
 
     /// The values of a condition key that is the same in all services.
@@ -84,6 +114,11 @@ impl Call {
             // Date conditions also accept seconds.
             "aws:CurrentTime" | "aws:EpochTime" => one(self.time(view).as_secs()),
             "aws:SourceIp" => one(self.source_ip),
+            "aws:SourceArn" => one(self.source_arn.as_ref()?),
+            "aws:SourceAccount" | "aws:SourceOwner" => {
+                let is_by_service = self.caller.kind == CallerKind::Service || self.source_arn.is_some();
+                one(is_by_service.then_some(&self.caller.account)?)
+            }
             "aws:SecureTransport" => one(self.secure_transport),
             "aws:ViaAWSService" => one(self.via.is_some()),
             "aws:RequestedRegion" => one(&self.region),

@@ -1,15 +1,28 @@
 //! Values and resources that operations add to the audit records of their calls.
 
+use access::ResourceArn;
 use std::sync::{Arc, Mutex, MutexGuard, PoisonError};
 
-/// Values and resources for an audit record that neither the request nor the answer contains. All clones of a call share them.
+/// Maximum number of resources in an audit record.
+const RESOURCES_MAX: usize = 50;
+
+/// A resource of a call.
+#[derive(Debug, Clone, PartialEq, Eq)]
+pub struct UsedResource {
+    /// The ARN that policies saw.
+    pub arn: ResourceArn,
+    /// False if the caller was denied.
+    pub is_permitted: bool,
+}
+
+/// The resources of a call, and values that neither its request nor its response contains. All clones of a call share them.
 #[derive(Debug, Clone, Default)]
 pub struct Details(Arc<Added>);
 
 #[derive(Debug, Default)]
 struct Added {
     values: Mutex<Vec<(&'static str, String)>>,
-    resources: Mutex<Vec<String>>,
+    resources: Mutex<Vec<UsedResource>>,
 }
 
 impl Details {
@@ -28,16 +41,35 @@ impl Details {
         self.0.values.lock().unwrap_or_else(PoisonError::into_inner)
     }
 
-    /// Adds a resource that the caller may use, by its ARN, such as the key of a grant token.
-    pub fn add_resource(&self, arn: String) {
+    /// Adds a resource that a permitted call uses, such as the alias of a key. [`crate::Host`] adds those that it authorizes.
+    pub fn add_resource(&self, arn: &ResourceArn) {
+        self.add(arn, true);
+    }
+
+    /// Adds the resource that the call has created. It replaces a provisional ARN of the same type, on which the call was authorized.
+    pub fn set_created(&self, arn: &ResourceArn) {
+        self.resources().retain(|used| used.arn.kind() != arn.kind());
+        self.add(arn, true);
+    }
+
+    /// Removes and returns the resources that were added since the last audit record.
+    pub fn take_resources(&self) -> Vec<UsedResource> {
+        std::mem::take(&mut *self.resources())
+    }
+
+    pub(crate) fn add(&self, arn: &ResourceArn, is_permitted: bool) {
+        if arn.kind().audit_name().is_none() {
+            return;
+        }
         let mut resources = self.resources();
-        if !resources.contains(&arn) {
-            resources.push(arn);
+        if let Some(known) = resources.iter_mut().find(|used| used.arn == *arn) {
+            known.is_permitted |= is_permitted;
+        } else if resources.len() < RESOURCES_MAX {
+            resources.push(UsedResource { arn: arn.clone(), is_permitted });
         }
     }
 
-    /// The ARNs of all added resources.
-    pub fn resources(&self) -> MutexGuard<'_, Vec<String>> {
+    fn resources(&self) -> MutexGuard<'_, Vec<UsedResource>> {
         self.0.resources.lock().unwrap_or_else(PoisonError::into_inner)
     }
 }

@@ -1,7 +1,7 @@
 //! The shared dependencies of all services.
 
 use crate::{Call, tag};
-use access::{Authority, Conditions, Denied, Permit, Question, Resource, Tag};
+use access::{Authority, Conditions, Denied, Permit, Question, Resource, ResourceArn, Tag};
 use crypto::Vault;
 use replica::{Arn, Replica, Unavailable, View, cluster};
 use std::sync::Arc;
@@ -46,8 +46,10 @@ impl Host {
         conditions: &Conditions<'_>,
     ) -> Result<(), Denied> {
         let _span = telemetry::within(|| telemetry::span!("authorize", action)).entered();
-        let conditions = &|key: &str| conditions(key).or_else(|| call.condition(view, key));
-        self.authority.check(view, &Question { caller: &call.caller, action, resource, conditions })
+        let conditions = &|key: &str| call.condition_with(view, conditions, key);
+        let checked = self.authority.check(view, &Question { caller: &call.caller, action, resource, conditions });
+        audit(call, resource.arn, checked.is_ok());
+        checked
     }
 
     /// True if a policy explicitly denies the call.
@@ -59,7 +61,7 @@ impl Host {
         resource: Resource<'_>,
         conditions: &Conditions<'_>,
     ) -> bool {
-        let conditions = &|key: &str| conditions(key).or_else(|| call.condition(view, key));
+        let conditions = &|key: &str| call.condition_with(view, conditions, key);
         self.authority.denies(view, &Question { caller: &call.caller, action, resource, conditions })
     }
 
@@ -76,8 +78,21 @@ impl Host {
         conditions: &Conditions<'_>,
     ) -> Result<Permit, Denied> {
         let _span = telemetry::within(|| telemetry::span!("authorize", action)).entered();
-        let conditions = &|key: &str| conditions(key).or_else(|| call.condition(view, key));
-        self.authority.permit(view, &Question { caller: &call.caller, action, resource, conditions })
+        let conditions = &|key: &str| call.condition_with(view, conditions, key);
+        let permit = self.authority.permit(view, &Question { caller: &call.caller, action, resource, conditions });
+        audit(call, resource.arn, permit.is_ok());
+        permit
+    }
+
+    /// The permission to have a function invoked. A Deny on the function in this Region holds whichever Region the ARN names.
+    ///
+    /// # Errors
+    /// [`Denied`]
+    pub fn permit_function(&self, view: &dyn View, call: &Call, function: &Arn) -> Result<Permit, Denied> {
+        const ACTION: &str = "lambda:InvokeFunction";
+        let [given, local] = call.function_arns(function);
+        let is_denied = given != local && self.denies(view, call, ACTION, Resource::untagged(&local), &|_| None);
+        self.permit(view, call, ACTION, Resource::untagged(if is_denied { &local } else { &given }), &|_| None)
     }
 
     /// The permission to create a resource with these tags. The first action creates it. Tags need the second action, too.
@@ -123,8 +138,16 @@ impl Host {
     }
 }
 
+/// Adds an authorized resource to the call's audit record. Another account's resource is left out if it was denied, because its ARN
+/// would show that it exists: the key of an alias, or the suffix of a secret.
+fn audit(call: &Call, arn: &ResourceArn, is_permitted: bool) {
+    if is_permitted || arn.owner().is_none_or(|owner| owner == call.caller.account) {
+        call.details.add(arn, is_permitted);
+    }
+}
+
 /// The ARN that stands for all resources of the action's service.
-fn any(call: &Call, action: &str) -> Arn {
+fn any(call: &Call, action: &str) -> ResourceArn {
     let (service, _) = action.split_once(':').expect("an action begins with its service");
-    Arn::new(service, &call.region, &call.caller.account, "*")
+    call.all_resources(service, "*")
 }

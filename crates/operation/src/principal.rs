@@ -45,6 +45,14 @@ impl AcceptedPolicy {
     }
 }
 
+/// A resource-based policy that leaves the decision about `action` to the policies of `account`. It stands for a consent that the
+/// owner of the resource gave in another way, such as an invitation.
+pub fn policy_for_account(account: &AccountId, action: &'static str) -> String {
+    format!(
+        r#"{{"Statement":{{"Effect":"Allow","Principal":{{"AWS":"{account}"}},"Action":"{action}","Resource":"*"}}}}"#
+    )
+}
+
 impl Call {
     /// Parses a principal in this call's partition: an ARN or an account id. The principal may not exist.
     pub fn principal_arn(&self, name: &str) -> Option<Arn> {

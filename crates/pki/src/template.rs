@@ -38,18 +38,19 @@ const DEFAULT: &str = "EndEntityCertificate";
 const PATH_LENGTH_MAX: u8 = 3;
 
 impl Template {
-    /// The template with this ARN, such as `arn:aws:acm-pca:::template/EndEntityCertificate/V1`. `None` if there is no such one.
+    /// The template with this ARN, such as `arn:aws:acm-pca:::template/EndEntityCertificate/V1`. `None` if there is none. A template
+    /// has one name, because policies compare it as a string.
     pub fn parse(arn: Option<&str>) -> Option<Self> {
         let name = match arn {
             None => DEFAULT,
             Some(arn) => {
                 let (partition, name) = arn.strip_prefix("arn:")?.split_once(":acm-pca:::template/")?;
-                name.strip_suffix("/V1").filter(|_| partition.starts_with("aws"))?
+                name.strip_suffix("/V1").filter(|_| ["aws", "aws-cn", "aws-us-gov"].contains(&partition))?
             }
         };
         let (base, takes_api, takes_csr) = passthrough(name);
         let (base, path_length) = match base.rsplit_once("_PathLen") {
-            Some((base, length)) => (base, Some(length.parse().ok().filter(|length| *length <= PATH_LENGTH_MAX)?)),
+            Some((base, length)) => (base, Some((0..=PATH_LENGTH_MAX).find(|known| known.to_string() == length)?)),
             None => (base, None),
         };
         let template = Self::base(base, path_length)?;

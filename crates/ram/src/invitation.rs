@@ -8,20 +8,22 @@ use crate::tables::{self, InvitationState, PrincipalRecord, ShareRecord};
 use crate::{Ram, RamError};
 use access::policy::PolicyKind;
 use access::{Denied, ResourcePolicy};
-use operation::{Call, Conditions, Permit, Resource, one};
+use operation::{Call, Conditions, Permit, Resource, ResourceArn, ResourceType, one};
 use proto::ram::v1::{ResourceShareInvitation, ResourceShareInvitationStatus};
 use proto::timestamp;
 use replica::{AccountId, Applied, Arn, Command, Refusal, Region, Timestamp, View, Writes, due, kind};
 
 /// The ARN of an invitation to a share of `owner`.
-fn arn(region: &Region, owner: &AccountId, invitation_id: &str) -> Arn {
-    Arn::new("ram", region, owner, format!("resource-share-invitation/{invitation_id}"))
+fn arn(region: &Region, owner: &AccountId, invitation_id: &str) -> ResourceArn {
+    ResourceArn::new(ResourceType::ShareInvitation, region, owner, invitation_id)
 }
 
 /// Reads the ARN of an invitation in a request.
-fn parse(named: &str) -> Result<Arn, RamError> {
+fn parse(call: &Call, named: &str) -> Result<ResourceArn, RamError> {
     let is_one = |arn: &Arn| arn.service() == "ram" && arn.resource().starts_with("resource-share-invitation/");
-    named.parse().ok().filter(is_one).ok_or_else(|| RamError::MalformedArn { text: named.to_owned() })
+    named.parse().ok().filter(is_one).ok_or_else(|| RamError::MalformedArn { text: named.to_owned() })?;
+    let arn = ResourceArn::parse(ResourceType::ShareInvitation, &call.region, named);
+    arn.ok_or_else(|| RamError::UnknownInvitation { arn: named.to_owned() })
 }
 
 /// An invitation in the wire format. `None` for a principal that needed none.
@@ -66,13 +68,11 @@ impl Ram {
         view: &dyn View,
         call: &Call,
         action: &'static str,
-        arn: &Arn,
+        arn: &ResourceArn,
         conditions: &Conditions<'_>,
     ) -> Result<Permit, Denied> {
-        let receiver = &call.caller.account;
-        let policy = format!(
-            r#"{{"Statement":{{"Effect":"Allow","Principal":{{"AWS":"{receiver}"}},"Action":"{action}","Resource":"*"}}}}"#
-        );
+        call.details.add_resource(arn);
+        let policy = operation::policy_for_account(&call.caller.account, action);
         let policy = ResourcePolicy { kind: PolicyKind::Resource, text: &policy };
         let resource = Resource { policy: Some(policy), ..Resource::untagged(arn) };
         self.host.permit(view, call, action, resource, conditions)
@@ -86,7 +86,7 @@ impl Ram {
         action: &'static str,
         named: &str,
     ) -> Result<(Share, PrincipalRecord, Permit), RamError> {
-        let parsed = parse(named)?;
+        let parsed = parse(call, named)?;
         let conditions = |key: &str| if key == "ram:ShareOwnerAccountId" { one(parsed.account()) } else { None };
         let permit = self.permit_received(view, call, action, &parsed, &conditions)?;
         let is_named =
@@ -104,7 +104,7 @@ impl Ram {
         named: &str,
         accepts: bool,
     ) -> Result<ResourceShareInvitation, RamError> {
-        let parsed = parse(named)?;
+        let parsed = parse(call, named)?;
         let decide = |view: &dyn View| {
             let (share, principal, permit) = self.permitted_invitation(view, call, action, named)?;
             check_open(&principal, named)?;

@@ -91,6 +91,10 @@ impl Ram {
                 return Err(RamError::NotPermitted(format!("You can't share {text}, which another account owns.")));
             }
             let (own, resource) = self.permit_sharing(view, call, kind, text)?;
+            // Policies have seen the request's string in `ram:ResourceArn`.
+            if resource.arn(&call.region) != arn {
+                return Err(RamError::MalformedArn { text: text.clone() });
+            }
             permit = permit.and(own);
             let permission = permission::of_type(kind, permissions);
             resources.push(NewResource {

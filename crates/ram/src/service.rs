@@ -1,11 +1,11 @@
 //! The service and its dependencies.
 
-use crate::share::Share;
+use crate::share::{self, Share};
 use crate::{RamError, tables};
 use acmpca::AcmPca;
 use kms::Kms;
 use operation::{Call, Conditions, Host, Permit, Resource, one, tag};
-use replica::{Arn, Command, View};
+use replica::{Command, View};
 use ssm::Ssm;
 use std::sync::Arc;
 
@@ -32,11 +32,9 @@ impl Ram {
         arn: &str,
         conditions: &Conditions<'_>,
     ) -> Result<(Share, Permit), RamError> {
-        let parsed: Arn = arn.parse().map_err(|_| RamError::MalformedShareArn)?;
-        let share_id = parsed.resource().strip_prefix("resource-share/").filter(|_| parsed.service() == "ram");
-        let share_id = share_id.ok_or(RamError::MalformedShareArn)?;
+        let parsed = share::parse_arn(call, arn)?;
         // Only the caller's own shares are looked up, so that the response does not reveal other shares.
-        let own = call.owns(&parsed).then(|| self.own_share(view, call, share_id)).flatten();
+        let own = call.owns(&parsed).then(|| self.own_share(view, call, parsed.name())).flatten();
         let record = own.as_ref().map(|share| &share.record);
         let tag = |key: &str| tag::values(&record?.tags, key);
         let conditions = |key: &str| match key {

@@ -6,7 +6,7 @@ use crate::resource::{self, ResourceType};
 use crate::tables::{self, InvitationState, PrincipalRecord, ShareRecord};
 use crate::{Ram, RamError};
 use operation::share::{ShareId, SharedResource};
-use operation::{Call, tag};
+use operation::{Call, ResourceArn, tag};
 use proto::ram::v1::{
     Resource, ResourceOwner, ResourceRegionScope, ResourceShare, ResourceShareAssociation,
     ResourceShareAssociationStatus, ResourceShareAssociationType, ResourceShareFeatureSet, ResourceShareStatus,
@@ -188,8 +188,18 @@ pub(crate) fn received(view: &dyn View, account: &AccountId) -> impl Iterator<It
 }
 
 /// The ARN that stands for all shares of the caller's account, in policies for CreateResourceShare and GetResourceShares.
-pub(crate) fn all(call: &Call) -> Arn {
-    Arn::new("ram", &call.region, &call.caller.account, "resource-share/*")
+pub(crate) fn all(call: &Call) -> ResourceArn {
+    call.all_resources("ram", "resource-share/*")
+}
+
+/// Validates the ARN of a share in a request. The share may not exist.
+pub(crate) fn parse_arn(call: &Call, text: &str) -> Result<ResourceArn, RamError> {
+    let is_share = |arn: Arn| arn.service() == "ram" && arn.resource().starts_with("resource-share/");
+    if !text.parse().is_ok_and(is_share) {
+        return Err(RamError::MalformedShareArn);
+    }
+    let arn = ResourceArn::parse(operation::ResourceType::Share, &call.region, text);
+    arn.ok_or_else(|| RamError::UnknownShare { arn: text.to_owned() })
 }
 
 /// The shares with these ARNs, or all if `arns` is empty.

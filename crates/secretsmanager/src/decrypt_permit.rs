@@ -9,16 +9,16 @@ use crate::service::Permitted;
 use crate::tables::state::Version;
 use crate::tables::{self, SecretRecord};
 use crate::{SecretsError, SecretsManager, stages};
-use operation::{Call, Region, one};
+use operation::{Call, Region, ResourceArn, one};
 use proto::secretsmanager::v1::GetSecretValueRequest;
-use replica::{AccountId, Arn, View};
+use replica::{AccountId, View};
 
 /// The action that reads a value.
 pub(crate) const READ: &str = "secretsmanager:GetSecretValue";
 
 /// The proof that the value of one version may be decrypted.
 pub(crate) struct DecryptPermit<'a> {
-    arn: Arn,
+    arn: ResourceArn,
     name: &'a str,
     version: &'a Version,
 }
@@ -43,7 +43,7 @@ impl<'a> DecryptPermit<'a> {
     }
 
     /// The secret's ARN.
-    pub(crate) fn arn(&self) -> &Arn {
+    pub(crate) fn arn(&self) -> &ResourceArn {
         &self.arn
     }
 

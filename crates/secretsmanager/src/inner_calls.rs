@@ -37,8 +37,7 @@ impl SecretsManager {
         request: &GetSecretValueRequest,
         answer: &Result<GetSecretValueResponse, Fault>,
     ) -> Result<(), SecretsError> {
-        let arn = answer.as_ref().ok().and_then(|answer| answer.arn.as_deref());
-        self.record(call, "GetSecretValue", request, arn, answer.as_ref().err())
+        self.record(call, "GetSecretValue", request, answer.as_ref().err())
     }
 
     /// Records a change by a function that runs inside the node, then returns its result.
@@ -47,11 +46,10 @@ impl SecretsManager {
         call: &Call,
         operation: &'static str,
         request: &impl Model,
-        arn: &str,
         answer: Result<T, SecretsError>,
     ) -> Result<T, Fault> {
         let answer = answer.map_err(Fault::from);
-        self.record(call, operation, request, Some(arn), answer.as_ref().err())?;
+        self.record(call, operation, request, answer.as_ref().err())?;
         answer
     }
 
@@ -123,20 +121,19 @@ impl SecretsManager {
         call: &Call,
         operation: &'static str,
         request: &impl Model,
-        arn: Option<&str>,
         error: Option<&Fault>,
     ) -> Result<(), SecretsError> {
         let message = Encoded::of(request);
-        let secret = arn.and_then(|arn| arn.parse::<Arn>().ok());
+        let used = call.details.take_resources();
         let event = Event {
             service: "secretsmanager",
             operation,
             request: Some(&message),
             answer: None,
-            resources: secret.iter().map(resource).collect(),
+            resources: Vec::new(),
             error,
         };
-        Ok(self.recorder.record(&Record::of(call, event).with_owners(secret.as_ref().map(Arn::account)))?)
+        Ok(self.recorder.record(&Record::with_resources(call, event, &used))?)
     }
 }
 

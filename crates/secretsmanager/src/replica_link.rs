@@ -79,7 +79,8 @@ impl SecretsManager {
             remove_replica_regions: vec![region.to_string()],
         };
         let call = call.through("secretsmanager", 0);
-        self.record(&call, "RemoveRegionsFromReplication", &request, Some(arn.as_str()), None)?;
+        call.details.add_resource(&arn);
+        self.record(&call, "RemoveRegionsFromReplication", &request, None)?;
         Ok(command)
     }
 }

@@ -49,6 +49,7 @@ impl RotatedSecret {
             source_ip: Ipv4Addr::LOCALHOST.into(),
             user_agent: "secretsmanager.amazonaws.com".to_owned(),
             secure_transport: true,
+            source_arn: None,
             via: None,
             details: Details::default(),
         };
@@ -113,7 +114,7 @@ impl operation::RotatedSecret for RotatedSecret {
         };
         let call = self.next_call();
         let answer = put_secret_value::run(self.secrets.clone(), call.clone(), request.clone()).await;
-        match self.secrets.recorded(&call, "PutSecretValue", &request, &self.arn, answer) {
+        match self.secrets.recorded(&call, "PutSecretValue", &request, answer) {
             // A former leader has already written a value, which stays.
             Err(fault) if fault.code == "ResourceExistsException" => Ok(()),
             answer => answer.map(drop).map_err(|fault| cause(&fault)),
@@ -134,7 +135,7 @@ impl operation::RotatedSecret for RotatedSecret {
         let call = self.next_call();
         let (secrets, token) = (self.secrets.clone(), self.run.token.clone());
         let answer = update_secret_version_stage::run_for_rotation(secrets, call.clone(), request.clone(), token).await;
-        let answer = self.secrets.recorded(&call, "UpdateSecretVersionStage", &request, &self.arn, answer);
+        let answer = self.secrets.recorded(&call, "UpdateSecretVersionStage", &request, answer);
         answer.map(drop).map_err(|fault| cause(&fault))
     }
 

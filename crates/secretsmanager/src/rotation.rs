@@ -16,7 +16,8 @@ use crate::tables::state::{
 use crate::tables::{self, SecretRecord};
 use crate::{SecretsError, secret_event};
 use access::quota::{self, Quota};
-use replica::{AccountId, Applied, Arn, Command, Refusal, Timestamp, View, Writes, due, kind};
+use operation::ResourceArn;
+use replica::{AccountId, Applied, Command, Refusal, Timestamp, View, Writes, due, kind};
 
 /// Whether a version has AWSPENDING, but not AWSCURRENT.
 pub(crate) fn is_pending(versions: &[Version]) -> bool {
@@ -301,7 +302,10 @@ pub(crate) fn event_of(
 }
 
 /// The rotation, its run and the secret's ARN for a step; `None` if the step is outdated.
-pub(crate) fn current_step(view: &dyn View, command: &RunRotationStepCommand) -> Option<(Rotation, RotationRun, Arn)> {
+pub(crate) fn current_step(
+    view: &dyn View,
+    command: &RunRotationStepCommand,
+) -> Option<(Rotation, RotationRun, ResourceArn)> {
     let account: AccountId = command.account.parse().expect("a command names an account");
     let record = tables::changeable_secret(view, &account, &command.name, &command.suffix).ok()?;
     let is_meant =

@@ -27,7 +27,7 @@ pub(crate) fn emit(
     name: &str,
 ) {
     event_log::emit(view, writes, at, "aws.secretsmanager", "AWS Service Event via CloudTrail", |region| {
-        let arn = arn_of_record(region, account, record);
+        let arn: replica::Arn = arn_of_record(region, account, record).into();
         let detail = json!({
             "eventSource": "secretsmanager.amazonaws.com",
             "eventName": name,

@@ -5,8 +5,8 @@
 use crate::SecretsError;
 use crate::limits::SUFFIX_CHARS;
 use crate::tables::{self, SecretRecord};
-use operation::Call;
-use replica::{AccountId, Arn, Partition, Region, View};
+use operation::{Call, ResourceArn, ResourceType};
+use replica::{AccountId, Region, View};
 
 /// The name of a new secret.
 #[derive(Debug, Clone, PartialEq, Eq)]
@@ -47,7 +47,7 @@ pub(crate) struct SecretId {
     given: String,
     account: AccountId,
     /// The resource for the authorization if the secret does not exist.
-    named: Arn,
+    named: ResourceArn,
     /// Empty for an ARN that cannot belong to a secret in this Region.
     name: String,
     /// The random suffix of a complete ARN.
@@ -73,16 +73,9 @@ impl SecretId {
         if !text.starts_with("arn:") {
             return of_own(text);
         }
-        let parsed = text.parse::<Arn>().ok().filter(|arn| {
-            arn.service() == "secretsmanager"
-                && arn.partition() == Partition::of(&call.region).as_str()
-                && arn.region() == call.region.as_str()
-        });
-        let Some(named) = parsed else { return of_own("") };
-        match (named.account().parse(), named.resource().strip_prefix("secret:").map(split_suffix)) {
-            (Ok(account), Some((name, suffix))) => Self { given: text.to_owned(), account, named, name, suffix },
-            _ => of_own(""),
-        }
+        let Some(named) = ResourceArn::parse(ResourceType::Secret, &call.region, text) else { return of_own("") };
+        let (account, (name, suffix)) = (named.owner().expect("it was parsed"), split_suffix(named.name()));
+        Self { given: text.to_owned(), account, named, name, suffix }
     }
 
     /// The name or ARN in the request.
@@ -96,7 +89,7 @@ impl SecretId {
     }
 
     /// The ARN for the response if the secret does not exist.
-    pub(crate) fn named(&self) -> &Arn {
+    pub(crate) fn named(&self) -> &ResourceArn {
         &self.named
     }
 
@@ -122,13 +115,13 @@ fn split_suffix(resource: &str) -> (String, Option<String>) {
     }
 }
 
-/// The ARN of a secret, or of a pattern such as `*`.
-pub(crate) fn arn_of(region: &Region, account: &AccountId, name_and_suffix: &str) -> Arn {
-    Arn::new("secretsmanager", region, account, format!("secret:{name_and_suffix}"))
+/// The ARN of a secret.
+pub(crate) fn arn_of(region: &Region, account: &AccountId, name_and_suffix: &str) -> ResourceArn {
+    ResourceArn::new(ResourceType::Secret, region, account, name_and_suffix)
 }
 
 /// The ARN of an existing secret.
-pub(crate) fn arn_of_record(region: &Region, account: &AccountId, record: &SecretRecord) -> Arn {
+pub(crate) fn arn_of_record(region: &Region, account: &AccountId, record: &SecretRecord) -> ResourceArn {
     arn_of(region, account, &format!("{}-{}", record.name, record.suffix))
 }
 

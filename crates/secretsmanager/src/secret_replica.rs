@@ -15,7 +15,7 @@ use crate::tables::{self, FORMAT, SecretRecord};
 use crate::{SecretsError, SecretsManager, requester, stages};
 use access::Denied;
 use access::quota::{self, Quota};
-use operation::{Call, Fault, Region, Resource};
+use operation::{Call, Fault, Region, Resource, ResourceArn};
 use proto::secretsmanager::v1::{DeleteSecretRequest, ReplicaRegionType, ReplicateSecretToRegionsRequest};
 use replica::{AccountId, Applied, Command, Refusal, Timestamp, View, Writes, access_version, cluster, kind};
 use std::sync::Arc;
@@ -123,14 +123,18 @@ impl SecretsManager {
         let region = &own_call.region;
         let arn = arn_of_record(region, account, secret);
         let replaced = update.replaced.map(|other| arn_of_record(region, account, other));
-        let call = || update.requester.as_ref().unwrap_or(own_call).through("secretsmanager", 0);
+        let call = |resource: &ResourceArn| {
+            let call = update.requester.as_ref().unwrap_or(own_call).through("secretsmanager", 0);
+            call.details.add_resource(resource);
+            call
+        };
         if let Some(replaced) = replaced.as_ref().filter(|_| error.is_none()) {
             let request = DeleteSecretRequest {
                 secret_id: Some(replaced.to_string()),
                 force_delete_without_recovery: Some(true),
                 ..DeleteSecretRequest::default()
             };
-            self.record(&call(), "DeleteSecret", &request, Some(replaced.as_str()), None)?;
+            self.record(&call(replaced), "DeleteSecret", &request, None)?;
         }
         if update.requester.is_none() {
             let name = if error.is_some() { "ReplicationFailed" } else { "ReplicationSucceeded" };
@@ -146,7 +150,7 @@ impl SecretsManager {
         // The owner of a secret must find the failed attempts on it.
         let resource =
             update.present.filter(|_| error.is_some()).map_or(arn, |other| arn_of_record(region, account, other));
-        self.record(&call(), "ReplicateSecretToRegions", &request, Some(resource.as_str()), error)
+        self.record(&call(&resource), "ReplicateSecretToRegions", &request, error)
     }
 }
 

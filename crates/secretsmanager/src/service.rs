@@ -11,8 +11,8 @@ use access::policy::PolicyKind;
 use access::{Denied, ResourcePolicy};
 use events::Recorder;
 use kms::Kms;
-use operation::{Call, Conditions, Decided, Functions, Host, Permit, Regions, Resource, one, tag};
-use replica::{AccountId, Arn, Command, Timestamp, View, cluster};
+use operation::{Call, Conditions, Decided, Functions, Host, Permit, Regions, Resource, ResourceArn, one, tag};
+use replica::{AccountId, Command, Timestamp, View, cluster};
 use std::future::{Future, ready};
 use std::sync::Arc;
 
@@ -29,7 +29,7 @@ pub struct SecretsManager {
 /// A secret that the caller may read, or may change if there is a [`Permit`].
 pub(crate) struct Permitted<P = Permit> {
     pub(crate) record: SecretRecord,
-    pub(crate) arn: Arn,
+    pub(crate) arn: ResourceArn,
     pub(crate) permit: P,
 }
 
@@ -86,7 +86,7 @@ impl SecretsManager {
 
     /// Refuses a caller who may not do `action`, which names no secret, such as `secretsmanager:ListSecrets`.
     pub(crate) fn check_any(&self, view: &dyn View, call: &Call, action: &'static str) -> Result<(), SecretsError> {
-        let any = arn_of(&call.region, &call.caller.account, "*");
+        let any = call.all_resources("secretsmanager", "secret:*");
         Ok(self.host.check(view, call, action, Resource::untagged(&any), &|_| None)?)
     }
 
@@ -225,8 +225,6 @@ fn resolve<P>(
     let permit = answer.map_err(shown)?;
     let record = record.ok_or(SecretsError::SecretNotFound)?;
     let arn = arn_of_record(&call.region, id.account(), &record);
-    // The answers to TagResource and UntagResource, and all errors, have no ARN.
-    call.details.add_resource(arn.to_string());
     Ok(Permitted { arn, record, permit })
 }
 

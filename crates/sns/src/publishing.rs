@@ -123,6 +123,8 @@ pub struct ServiceMessage<'a> {
     pub service: &'a str,
     /// The account that the service acts for. The topic may be another account's, if its policy allows that.
     pub account: &'a AccountId,
+    /// The alarm or rule that sends the message: `aws:SourceArn`.
+    pub source: &'a replica::Arn,
     /// The ARN of the topic.
     pub topic: &'a str,
     /// Two messages with the same id are one.
@@ -183,7 +185,7 @@ impl Sns {
     }
 
     async fn publish_unsigned(&self, message: ServiceMessage<'_>) -> Result<(), SnsError> {
-        let ServiceMessage { service, account, topic, id, subject, message, mail } = message;
+        let ServiceMessage { service, account, source, topic, id, subject, message, mail } = message;
         let (region, now) = {
             let view = self.host.replica.local();
             (cluster::region(&*view), view.applied_at())
@@ -197,6 +199,7 @@ impl Sns {
         let id: [u8; 16] = hash[..16].try_into().expect("a hash has 32 bytes");
         let mut call = Call::by_service(service, &region, account.clone(), now);
         call.attempt = RequestId(id).into();
+        call.source_arn = Some(source.clone());
         let message = NewMessage { id: uuid::Builder::from_random_bytes(id).into_uuid().to_string(), ..message };
         let published = self.publish(&call, &topic, vec![message]).await;
         // A missing topic has no policy that admits the service. Its own account may learn the cause.

@@ -3,8 +3,8 @@
 use crate::SnsError;
 use crate::endpoints::Endpoints;
 use access::{Denied, Resource};
-use operation::{Call, Conditions, Host, Permit};
-use replica::{Arn, Command, View};
+use operation::{Call, Host, Permit};
+use replica::{Command, View};
 use std::sync::Arc;
 
 /// SNS of one cluster.
@@ -23,22 +23,7 @@ impl Sns {
 
     /// Returns the permission for an action without a resource.
     pub(crate) fn permit_any(&self, view: &dyn View, call: &Call, action: &'static str) -> Result<Permit, Denied> {
-        let any = Arn::new("sns", &call.region, &call.caller.account, "*");
-        self.permit(view, call, action, Resource::untagged(&any), &|_| None)
-    }
-
-    /// Returns the permission for an action on a resource.
-    pub(crate) fn permit(
-        &self,
-        view: &dyn View,
-        call: &Call,
-        action: &'static str,
-        resource: Resource<'_>,
-        conditions: &Conditions<'_>,
-    ) -> Result<Permit, Denied> {
-        // Policies that AWS writes itself compare this key with the owner of the topic.
-        let owner = |key: &str| (key == "aws:SourceOwner").then(|| vec![call.caller.account.to_string()]);
-        self.host.permit(view, call, action, resource, &|key: &str| conditions(key).or_else(|| owner(key)))
+        self.host.permit(view, call, action, Resource::untagged(&call.all_resources("sns", "*")), &|_| None)
     }
 
     /// Decides on a command and proposes it; see [`Host::change`].

@@ -4,19 +4,19 @@
 
 use crate::limits::{GROUP_ID_CHARS_MAX, NAME_CHARS_MAX};
 use crate::tables::state::TopicAttributes;
-use crate::tables::{self, TopicRecord};
+use crate::tables::{self, SubscriptionKey, TopicRecord};
 use crate::{Sns, SnsError};
 use access::policy::PolicyKind;
 use access::{Denied, Resource, ResourcePolicy};
-use operation::{Call, Conditions, Permit, tag};
-use replica::{AccountId, Arn, Region, View};
+use operation::{Call, Conditions, Permit, ResourceArn, ResourceType, policy_for_account, tag};
+use replica::{AccountId, Region, View};
 
 /// The name of a topic.
 #[derive(Debug, Clone, PartialEq, Eq)]
 pub(crate) struct TopicName {
     pub account: AccountId,
     pub name: String,
-    pub arn: Arn,
+    pub arn: ResourceArn,
 }
 
 /// The end of the names of FIFO topics. Only development clusters have some.
@@ -26,7 +26,7 @@ const SEQUENCE_NUMBER_MIN: u64 = 10_000_000_000_000_000_000;
 
 impl TopicName {
     pub(crate) fn new(region: &Region, account: &AccountId, name: &str) -> Self {
-        let arn = Arn::new("sns", region, account, name);
+        let arn = ResourceArn::new(ResourceType::Topic, region, account, name);
         Self { account: account.clone(), name: name.to_owned(), arn }
     }
 
@@ -85,10 +85,9 @@ impl TopicName {
             let reason = format!("{member} Reason: An ARN must have at least 6 elements, not {parts}");
             return Err(SnsError::invalid(reason));
         }
-        let arn: Option<Arn> = text.parse().ok();
-        let named = arn.filter(|arn| !arn.resource().contains([':', '/']));
-        let name = named.and_then(|arn| Some(Self::new(region, &arn.account().parse().ok()?, arn.resource())));
-        name.filter(|name| name.arn.as_str() == text).ok_or_else(|| SnsError::invalid(member))
+        let arn = ResourceArn::parse(ResourceType::Topic, region, text).filter(|arn| !arn.name().contains([':', '/']));
+        let name = arn.and_then(|arn| Some(Self { account: arn.owner()?, name: arn.name().to_owned(), arn }));
+        name.ok_or_else(|| SnsError::invalid(member))
     }
 }
 
@@ -121,15 +120,29 @@ impl Sns {
         conditions: &Conditions<'_>,
     ) -> Result<(Option<TopicRecord>, Permit), Denied> {
         let topic = tables::topic(view, &name.account, &name.name);
-        let tag = |key: &str| tag::values(&topic.as_ref()?.tags, key);
-        let default = topic.as_ref().filter(|topic| topic.policy.is_empty()).map(|_| default_policy(name));
-        let text = topic.as_ref().map(|topic| default.as_deref().unwrap_or(&topic.policy));
-        let policy = text.map(|text| ResourcePolicy { kind: PolicyKind::Resource, text });
-        let resource = Resource { tag: &tag, policy, ..Resource::untagged(&name.arn) };
-        let permit = self.permit(view, call, action, resource, conditions);
-        let is_own = name.account == call.caller.account;
-        let permit = permit.map_err(|denied| if is_own { denied } else { denied.across_accounts(&name.arn) })?;
+        let ask = |resource: Resource<'_>| self.host.permit(view, call, action, resource, conditions);
+        let permit = ask_about(call, name, topic.as_ref(), ask)?;
         Ok((topic, permit))
+    }
+
+    /// Returns the permission for `action` on a subscription, which is authorized on its topic. Another account needs no Allow in the
+    /// topic's policy: the caller of this method checks that it owns the subscription, or has the token of its confirmation.
+    pub(crate) fn permit_subscription(
+        &self,
+        view: &dyn View,
+        call: &Call,
+        action: &'static str,
+        key: &SubscriptionKey,
+    ) -> Result<Permit, Denied> {
+        let name = key.topic(&call.region);
+        let is_own = name.account == call.caller.account;
+        // A Deny in the topic's policy must not show strangers that the topic exists.
+        let topic = tables::topic(view, &name.account, &name.name).filter(|_| is_own || key.get(view).is_some());
+        let consent = (!is_own).then(|| policy_for_account(&call.caller.account, action));
+        let shared = consent.as_deref().map(|text| ResourcePolicy { kind: PolicyKind::Resource, text });
+        ask_about(call, &name, topic.as_ref(), |resource| {
+            self.host.permit(view, call, action, Resource { shared, ..resource }, &|_| None)
+        })
     }
 
     /// Returns true for a FIFO topic that does not derive the deduplication ids of messages from their content.
@@ -166,7 +179,24 @@ impl TopicRecord {
     }
 }
 
-/// Returns the policy of a topic without one. As on AWS, it allows these actions to every user and role of the owner's account.
+/// Authorizes a request about a topic, with its policy and tags.
+fn ask_about(
+    call: &Call,
+    name: &TopicName,
+    topic: Option<&TopicRecord>,
+    ask: impl FnOnce(Resource<'_>) -> Result<Permit, Denied>,
+) -> Result<Permit, Denied> {
+    let tag = |key: &str| tag::values(&topic?.tags, key);
+    let default = topic.filter(|topic| topic.policy.is_empty()).map(|_| default_policy(name));
+    let text = topic.map(|topic| default.as_deref().unwrap_or(&topic.policy));
+    let policy = text.map(|text| ResourcePolicy { kind: PolicyKind::Resource, text });
+    let permit = ask(Resource { tag: &tag, policy, ..Resource::untagged(&name.arn) });
+    permit
+        .map_err(|denied| if name.account == call.caller.account { denied } else { denied.across_accounts(&name.arn) })
+}
+
+/// Returns the policy of a topic without one. It admits services that call for the owner's account. Users and roles need a policy of
+/// their own, because their calls have no `aws:SourceOwner`.
 fn default_policy(name: &TopicName) -> String {
     let actions = [
         "SNS:GetTopicAttributes",

@@ -111,7 +111,7 @@ fn emit(
     detail_type: &str,
     detail: String,
 ) {
-    event_log::emit(view, writes, at, SOURCE, detail_type, |region| (arn_of(region, account, name), detail));
+    event_log::emit(view, writes, at, SOURCE, detail_type, |region| (arn_of(region, account, name).into(), detail));
 }
 
 #[cfg(test)]

@@ -6,7 +6,8 @@ use crate::SsmError;
 use crate::limits::{LEVELS_MAX, NAME_WITH_ARN_CHARS_MAX};
 use crate::public_parameter::is_public;
 use crate::tables::canonical;
-use replica::{AccountId, Arn, Region};
+use operation::{ResourceArn, ResourceType};
+use replica::{AccountId, Region};
 
 /// AWS's message for a name with invalid characters or a reserved prefix.
 const FORM: &str = "Parameter name: can't be prefixed with \"ssm\" (case-insensitive). If formed as a path, it can consist \
@@ -83,15 +84,19 @@ impl ParameterName {
     }
 
     /// The parameter's ARN, which is the same for `x` and `/x`.
-    pub(crate) fn arn(&self, region: &Region, account: &AccountId) -> Arn {
+    pub(crate) fn arn(&self, region: &Region, account: &AccountId) -> ResourceArn {
         arn_of(region, account, &self.0)
     }
 }
 
 /// The ARN of the parameter that is stored under `name`.
-pub(crate) fn arn_of(region: &Region, account: &AccountId, name: &str) -> Arn {
-    let resource = ["parameter", &*canonical(name)].concat();
-    if is_public(name) { Arn::public("ssm", region, resource) } else { Arn::new("ssm", region, account, resource) }
+pub(crate) fn arn_of(region: &Region, account: &AccountId, name: &str) -> ResourceArn {
+    let (kind, levels) = (ResourceType::Parameter, name.strip_prefix('/').unwrap_or(name));
+    if is_public(name) {
+        ResourceArn::public(kind, region, levels)
+    } else {
+        ResourceArn::new(kind, region, account, levels)
+    }
 }
 
 /// A name with several levels must begin with a slash.

@@ -5,7 +5,8 @@ use crate::limits::LEVELS_MAX;
 use crate::listing::Span;
 use crate::parameter_name::is_level;
 use crate::public_parameter::is_public;
-use replica::{AccountId, Arn, Region};
+use operation::{ResourceArn, ResourceType};
+use replica::{AccountId, Region};
 
 /// AWS's message for an invalid path, with AWS's backslashes.
 const FORM: &str = "The parameter doesn't meet the parameter name requirements. The parameter name must begin with a \
@@ -61,15 +62,15 @@ impl ParameterPath {
     }
 
     /// The resources for the authorization of calls with this path: as it was given, and without a slash at its end.
-    pub(crate) fn arns(&self, region: &Region, account: &AccountId) -> [Arn; 2] {
+    pub(crate) fn arns(&self, region: &Region, account: &AccountId) -> [ResourceArn; 2] {
         let bare = self.text.strip_suffix('/').filter(|name| !name.is_empty()).unwrap_or("/");
         let given = if self.given_with_slash { self.text.as_str() } else { bare };
         [given, bare].map(|name| {
-            let resource = format!("parameter{name}");
+            let (kind, levels) = (ResourceType::Parameter, &name[1..]);
             if is_public(&self.text) {
-                Arn::public("ssm", region, resource)
+                ResourceArn::public(kind, region, levels)
             } else {
-                Arn::new("ssm", region, account, resource)
+                ResourceArn::new(kind, region, account, levels)
             }
         })
     }
@@ -145,7 +146,7 @@ mod tests {
             ("/aws/service", "parameter/aws/service", "parameter/aws/service"),
         ] {
             let arns = ParameterPath::parse(text).expect("a path").arns(&region, &account);
-            assert_eq!(arns.each_ref().map(Arn::resource), [given, bare]);
+            assert_eq!(arns.each_ref().map(|arn| arn.resource()), [given, bare]);
         }
     }
 }

@@ -7,18 +7,18 @@ use crate::path::ParameterPath;
 use crate::selector::Reference;
 use crate::tables::ParameterRecord;
 use crate::{Ssm, SsmError};
-use operation::Call;
-use replica::{Arn, View};
+use operation::{Call, ResourceArn};
+use replica::View;
 
 /// The proof that the caller may read one parameter. A SecureString is bound to its ARN, so the permit decrypts no other.
-pub(crate) struct ReadPermit(Arn);
+pub(crate) struct ReadPermit(ResourceArn);
 
 /// The proof that the caller may read the parameters below a path.
 pub(crate) struct PathPermit<'a>(&'a Call);
 
 impl ReadPermit {
     /// The parameter's ARN.
-    pub(crate) fn arn(&self) -> &Arn {
+    pub(crate) fn arn(&self) -> &ResourceArn {
         &self.0
     }
 }

@@ -7,10 +7,9 @@ use crate::selector::split;
 use crate::{Ssm, SsmError};
 use base64::Engine as _;
 use base64::engine::general_purpose::STANDARD as BASE64;
-use operation::{Call, Fault, FaultKind};
+use operation::{Call, Fault, FaultKind, ResourceArn, ResourceType};
 use proto::secretsmanager::v1::{GetSecretValueRequest, GetSecretValueResponse};
 use proto::ssm::v1::{Parameter, ParameterType};
-use replica::Arn;
 use serde_json::{Value, json};
 
 /// The prefix of their names.
@@ -39,8 +38,8 @@ impl SecretReference {
     }
 
     /// The resource for the authorization in this service, before Secrets Manager is called.
-    pub(crate) fn arn(&self, call: &Call) -> Arn {
-        Arn::new("ssm", &call.region, &call.caller.account, format!("parameter{PREFIX}{}", self.secret))
+    pub(crate) fn arn(&self, call: &Call) -> ResourceArn {
+        call.own_resource(ResourceType::Parameter, &self.name()[1..])
     }
 
     fn name(&self) -> String {

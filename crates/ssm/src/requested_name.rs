@@ -8,7 +8,7 @@ use crate::tables::ParameterRecord;
 use crate::{Ssm, SsmError};
 use operation::Call;
 use proto::ssm::v1::Parameter;
-use replica::{Arn, View};
+use replica::View;
 
 /// The resource behind a name.
 #[derive(Debug, Clone, PartialEq, Eq)]
@@ -59,7 +59,7 @@ impl Ssm {
         let named = Named::parse(text, call);
         if matches!(named, Err(SsmError::Validation(_))) {
             let view = self.read(call).await?;
-            let any = Arn::new("ssm", &call.region, &call.caller.account, "*");
+            let any = call.all_resources("ssm", "*");
             self.check(&view, call, action, &any, &|_| None)?;
         }
         named

@@ -6,7 +6,7 @@ use crate::SsmError;
 use crate::parameter_name::ParameterName;
 use crate::public_parameter::is_public;
 use crate::tables::{self, ParameterRecord, VersionRecord};
-use operation::Call;
+use operation::{Call, ResourceArn};
 use replica::{AccountId, Arn, Partition, Region, View};
 
 /// The selected version.
@@ -93,7 +93,7 @@ impl Reference {
     }
 
     /// The parameter's ARN.
-    pub(crate) fn arn(&self, region: &Region) -> Arn {
+    pub(crate) fn arn(&self, region: &Region) -> ResourceArn {
         self.name.arn(region, &self.account)
     }
 
@@ -128,7 +128,7 @@ pub fn parameter_arn(text: &str, region: &Region, caller: &AccountId) -> Option<
         Selector::Version(number) => Some(number.to_string()),
         Selector::Label(label) => Some(label.clone()),
     };
-    Some((reference.arn(region), selector))
+    Some((reference.arn(region).into(), selector))
 }
 
 /// The name, with its leading slash, and the selector.

@@ -9,8 +9,8 @@ use crate::{SsmError, sharing};
 use access::policy::PolicyKind;
 use access::{Denied, ResourcePolicy};
 use kms::Kms;
-use operation::{Call, Conditions, Host, Permit, Resource, one, tag};
-use replica::{AccountId, Arn, Command, View};
+use operation::{Call, Conditions, Host, Permit, Resource, ResourceArn, one, tag};
+use replica::{AccountId, Command, View};
 use secretsmanager::SecretsManager;
 use std::sync::Arc;
 
@@ -47,7 +47,7 @@ impl Ssm {
         view: &dyn View,
         call: &Call,
         action: &'static str,
-        arn: &Arn,
+        arn: &ResourceArn,
         conditions: &Conditions<'_>,
     ) -> Result<(), SsmError> {
         Ok(self.host.check(view, call, action, Resource::untagged(arn), conditions)?)

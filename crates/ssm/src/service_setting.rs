@@ -6,10 +6,10 @@
 use crate::tables::state::{ServiceSettingRecord, UpdateServiceSettingCommand};
 use crate::tables::{self, FORMAT};
 use crate::{Ssm, SsmError};
-use operation::{Call, Resource};
+use operation::{Call, Resource, ResourceArn, ResourceType};
 use proto::ssm::v1::ServiceSetting;
 use proto::timestamp;
-use replica::{AccountId, Applied, Arn, Command, Refusal, Timestamp, View, Writes, cluster, kind};
+use replica::{AccountId, Applied, Command, Refusal, Timestamp, View, Writes, cluster, kind};
 
 /// A service setting of this service.
 #[derive(Debug)]
@@ -37,8 +37,8 @@ impl Setting {
         settings.into_iter().find(is_meant).ok_or_else(|| SsmError::ServiceSettingNotFound { id: id.to_owned() })
     }
 
-    fn arn(&self, call: &Call) -> Arn {
-        Arn::new("ssm", &call.region, &call.caller.account, format!("servicesetting{}", self.id))
+    fn arn(&self, call: &Call) -> ResourceArn {
+        call.own_resource(ResourceType::ServiceSetting, self.id.trim_start_matches('/'))
     }
 
     /// The current value.

@@ -104,6 +104,7 @@ pub fn call_of(account: &str) -> Call {
         source_ip: [127, 0, 0, 1].into(),
         user_agent: String::new(),
         secure_transport: false,
+        source_arn: None,
         via: None,
         details: Default::default(),
     }

@@ -84,8 +84,9 @@ impl Sweep {
     /// Fails if there are findings.
     pub(super) fn finish(self) -> Result<()> {
         let (requests, calls) = (self.requests.len(), self.calls + self.fixture.user.calls());
-        println!("{requests} requests, {calls} calls, {} accounts", self.fixtures);
-        ensure!(self.findings.is_empty(), "{} findings:\n{}", self.findings.len(), self.findings.join("\n"));
+        let (findings, accounts) = (self.findings, self.fixtures);
+        let totals = format!("{requests} requests, {calls} calls, {accounts} accounts");
+        ensure!(findings.is_empty(), "{} findings in {totals}:\n{}", findings.len(), findings.join("\n"));
         Ok(())
     }
 }

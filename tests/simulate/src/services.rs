@@ -106,6 +106,7 @@ fn call(attempt: Attempt, received_at: Timestamp) -> Call {
         source_ip: [127, 0, 0, 1].into(),
         user_agent: String::new(),
         secure_transport: true,
+        source_arn: None,
         via: None,
         details: Default::default(),
     }

@@ -8,7 +8,7 @@ use crate::tables::state::acme_record::Content;
 use crate::tables::state::{
     AcmeKind, AcmePlace, AcmeRecord, AcmeRecordReply, DeleteAcmeRecordCommand, PutAcmeRecordCommand,
 };
-use operation::{Call, Conditions, Permit, Resource, Tag, page, tag};
+use operation::{Call, Conditions, Permit, Resource, ResourceArn, ResourceType, Tag, page, tag};
 use replica::{Arn, Key, View};
 
 /// Records of a listing, and the token of the next page.
@@ -17,7 +17,7 @@ pub(crate) type RecordPage = (Vec<(AcmePlace, AcmeRecord)>, Option<String>);
 /// The record that a request names, and the permission for the request.
 pub(crate) struct Found {
     pub(crate) place: AcmePlace,
-    pub(crate) arn: Arn,
+    pub(crate) arn: ResourceArn,
     record: Option<AcmeRecord>,
     pub(crate) permit: Permit,
 }
@@ -45,14 +45,22 @@ impl Found {
 
 impl AcmePlace {
     /// The ARN of an endpoint, a domain validation or a binding.
-    pub(crate) fn arn(&self, region: &replica::Region) -> Arn {
-        let endpoint = format!("acme-endpoint/{}", self.endpoint_id);
-        let resource = match self.kind() {
+    pub(crate) fn arn(&self, region: &replica::Region) -> ResourceArn {
+        let endpoint = self.endpoint_id.clone();
+        let name = match self.kind() {
             AcmeKind::Domain => format!("{endpoint}/acme-domain-validation/{}", self.id),
             AcmeKind::Binding => format!("{endpoint}/acme-external-account-binding/{}", self.id),
             _ => endpoint,
         };
-        Arn::new("acm", region, &self.account(), resource)
+        ResourceArn::new(self.resource_type(), region, &self.account(), &name)
+    }
+
+    fn resource_type(&self) -> ResourceType {
+        match self.kind() {
+            AcmeKind::Domain => ResourceType::AcmeDomainValidation,
+            AcmeKind::Binding => ResourceType::AcmeBinding,
+            _ => ResourceType::AcmeEndpoint,
+        }
     }
 
     fn of(arn: &Arn) -> Option<Self> {
@@ -82,9 +90,12 @@ impl Acm {
         let given = arn.unwrap_or_default();
         let invalid = || AcmeError::invalid(format!("The ARN {given} is not valid."));
         let arn: Arn = given.parse().map_err(|_| invalid())?;
-        let place = AcmePlace::of(&arn).ok_or_else(invalid)?;
-        let is_own = arn.account() == call.caller.account.as_str();
-        let record = call.owns(&arn).then(|| tables::record(view, &place)).flatten();
+        let fits = |place: &AcmePlace| access::resource_types(action).contains(&place.resource_type());
+        let place = AcmePlace::of(&arn).filter(fits).ok_or_else(invalid)?;
+        let arn = ResourceArn::parse(place.resource_type(), &call.region, given);
+        let arn = arn.ok_or_else(|| AcmeError::NotFound { name: given.to_owned() })?;
+        let is_own = call.owns(&arn);
+        let record = is_own.then(|| tables::record(view, &place)).flatten();
         let tag = |key: &str| tag::values(&record.as_ref()?.tags, key);
         let resource = Resource { tag: &tag, ..Resource::untagged(&arn) };
         let permit = self.host.permit(view, call, action, resource, conditions);
@@ -105,7 +116,9 @@ impl Acm {
             Ok((permit(view)?, command))
         };
         let AcmeRecordReply { place, record } = self.host.change::<_, AcmeError>(call, decide).await?;
-        Ok((place.expect("a reply has its place"), record.expect("a reply has its record")))
+        let place = place.expect("a reply has its place");
+        call.details.set_created(&place.arn(&call.region));
+        Ok((place, record.expect("a reply has its record")))
     }
 
     /// Changes the record that a request names.
@@ -135,7 +148,7 @@ impl Acm {
     ) -> Result<(), AcmeError> {
         let decide = |view: &dyn View| {
             let found = self.acme_found(view, call, action, arn, &|_| None)?;
-            // An ARN of another account or Region names no record, even if a record has the same id.
+            // An ARN of another account names no record, even if a record has the same id.
             let endpoint_id = if call.owns(&found.arn) { found.place.endpoint_id.clone() } else { String::new() };
             let place = AcmePlace { owner: call.caller.account.to_string(), endpoint_id, ..found.place };
             Ok((found.permit, DeleteAcmeRecordCommand { place: Some(place) }))

@@ -125,7 +125,7 @@ impl Acm {
             "acm:CertificateTransparencyLogging" | "acm:Export" => access::one("ENABLED"),
             _ => None,
         };
-        self.check_role(view, call, "acm:RequestCertificate", ("*", &[]), &conditions)?;
+        self.check_role(view, call, "acm:RequestCertificate", (None, &[]), &conditions)?;
         if tags.is_empty() {
             return Ok(());
         }
@@ -133,7 +133,7 @@ impl Acm {
             "acm:CertificateKeyPairOrigin" => access::one("ACME"),
             _ => tag::condition(tags, key),
         };
-        self.check_role(view, call, "acm:AddTagsToCertificate", ("*", tags), &conditions)
+        self.check_role(view, call, "acm:AddTagsToCertificate", (None, tags), &conditions)
     }
 
     /// Refuses the revocation of an order's certificate if the role of the ACME account does not allow it.
@@ -142,7 +142,7 @@ impl Acm {
             "acm:CertificateKeyPairOrigin" => access::one("ACME"),
             _ => None,
         };
-        self.check_role(view, call, "acm:RevokeCertificate", (&order.order_id, &[]), &conditions)
+        self.check_role(view, call, "acm:RevokeCertificate", (Some(&order.order_id), &[]), &conditions)
     }
 
     fn check_role(
@@ -150,10 +150,11 @@ impl Acm {
         view: &dyn View,
         call: &Call,
         action: &'static str,
-        (certificate, tags): (&str, &[Tag]),
+        (certificate, tags): (Option<&str>, &[Tag]),
         conditions: &Conditions<'_>,
     ) -> Result<(), Problem> {
-        let arn = Arn::new("acm", &call.region, &call.caller.account, format!("certificate/{certificate}"));
+        let arn = certificate
+            .map_or_else(|| call.all_resources("acm", "certificate/*"), |id| crate::service::arn_of(call, id));
         let denied = |_| Problem::new(Kind::Unauthorized, format!("The role of this account does not allow {action}."));
         let tag = |key: &str| tag::values(tags, key);
         let resource = Resource { tag: &tag, ..Resource::untagged(&arn) };

@@ -7,11 +7,11 @@ use crate::Acm;
 use crate::acme::{AcmeError, SERVICE, new_record, responses};
 use crate::tables::state::acme_record::Content;
 use crate::tables::state::{AcmeBindingContent, AcmeKind, AcmePlace};
-use operation::{Call, Permit, Resource, one, tag};
+use operation::{Call, Permit, Resource, ResourceArn, ResourceType, one, tag};
 use proto::acm::v1::{
     CreateAcmeExternalAccountBindingRequest, CreateAcmeExternalAccountBindingResponse, Expiration, TimeType,
 };
-use replica::{Arn, MINUTE_MILLIS, Timestamp, View};
+use replica::{MINUTE_MILLIS, Timestamp, View};
 use std::sync::Arc;
 
 /// Runs the operation.
@@ -50,7 +50,7 @@ pub(crate) async fn run(
 /// <https://docs.aws.amazon.com/acm/latest/userguide/security-iam-acme.html>
 fn pass_role(acm: &Acm, view: &dyn View, call: &Call, role: &str) -> Result<Permit, AcmeError> {
     let refused = || AcmeError::invalid(format!("{SERVICE} cannot assume the role {role}."));
-    let arn: Arn = role.parse().map_err(|_| refused())?;
+    let arn = ResourceArn::parse(ResourceType::Role, &call.region, role).ok_or_else(refused)?;
     let conditions = |key: &str| if key == "iam:PassedToService" { one(SERVICE) } else { None };
     let permit = acm.host.permit(view, call, "iam:PassRole", Resource::untagged(&arn), &conditions)?;
     let is_own = arn.account() == call.caller.account.as_str();

@@ -42,10 +42,10 @@ pub(crate) async fn run(
         }
     };
     let command = import.command(&acm, &call, &arn, given.is_some(), &permit).await?;
-    acm.host
-        .propose::<_, AcmError>(&call, permit, command)
-        .await
-        .map(|reply| ImportCertificateResponse { certificate_arn: Some(arn_of(&call, &reply.id).to_string()) })
+    let reply = acm.host.propose::<_, AcmError>(&call, permit, command).await?;
+    let arn = arn_of(&call, &reply.id);
+    call.details.set_created(&arn);
+    Ok(ImportCertificateResponse { certificate_arn: Some(arn.to_string()) })
 }
 
 /// A certificate that may be imported.

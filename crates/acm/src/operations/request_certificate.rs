@@ -44,7 +44,9 @@ pub(crate) async fn run(
     let command =
         RequestCertificateCommand { account: call.caller.account.to_string(), certificate: Some(certificate) };
     let reply = acm.host.propose::<_, AcmError>(&call, permit, command).await?;
-    Ok(RequestCertificateResponse { certificate_arn: Some(arn_of(&call, &reply.id).to_string()) })
+    let arn = arn_of(&call, &reply.id);
+    call.details.set_created(&arn);
+    Ok(RequestCertificateResponse { certificate_arn: Some(arn.to_string()) })
 }
 
 fn authorize(acm: &Acm, view: &dyn View, call: &Call, wanted: &CertificateRecord) -> Result<Permit, AcmError> {

@@ -50,7 +50,7 @@ pub(crate) async fn run(
         ..AuthorityRecord::default()
     };
     // As in AWS, the resource is `certificate-authority/*`.
-    let arn = AuthorityArn::new(&call.region, &call.caller.account, "*").arn;
+    let arn = call.all_resources(SERVICE, "certificate-authority/*");
     // The new authority has the tags of the request.
     let tag = |tag_key: &str| tag::values(&tags, tag_key);
     let resource = Resource { tag: &tag, ..Resource::untagged(&arn) };
@@ -74,6 +74,7 @@ pub(crate) async fn run(
     let first = with_command(permit);
     let reply = pca.host.change_reauthorized(&call, first, |view| decide(view).map(with_command)).await?;
     let name = AuthorityArn::new(&call.region, &call.caller.account, &reply.authority_id);
+    call.details.set_created(&name.arn);
     Ok(CreateCertificateAuthorityResponse { certificate_authority_arn: Some(name.arn.to_string()) })
 }
 

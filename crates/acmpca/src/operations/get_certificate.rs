@@ -26,6 +26,7 @@ pub(crate) async fn run(
         return Err(PcaError::InvalidState(message));
     }
     let issued = tables::issued(&*view, &name.account, &name.id, &serial).ok_or_else(PcaError::no_certificate)?;
+    name.audit_certificate(&call, &serial);
     let certificate = Certificate::from_der(&issued.certificate).expect("an issued certificate is one");
     let issuers = [&authority.record.certificate].into_iter().chain(&authority.record.chain);
     let chain = (!certificate.is_self_signed()).then(|| shown_pem(issuers.map(Vec::as_slice)));

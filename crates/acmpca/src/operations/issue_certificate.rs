@@ -23,9 +23,6 @@ use proto::acmpca::v1::{
 use replica::{AccountId, Applied, Command, Refusal, Timestamp, View, Writes, kind};
 use std::sync::Arc;
 
-/// The template of a request that names none.
-pub(crate) const DEFAULT_TEMPLATE: &str = "arn:aws:acm-pca:::template/EndEntityCertificate/V1";
-
 /// Runs the operation.
 pub(crate) async fn run(
     pca: Arc<AcmPca>,
@@ -33,8 +30,8 @@ pub(crate) async fn run(
     request: IssueCertificateRequest,
 ) -> Result<IssueCertificateResponse, PcaError> {
     let name = AuthorityArn::parse(request.certificate_authority_arn.as_deref(), &call)?;
-    let wanted = Wanted::parse(&request)?;
-    let conditions = |key: &str| if key == "acm-pca:TemplateArn" { one(wanted.template_arn) } else { None };
+    let wanted = Wanted::parse(&request, &call)?;
+    let conditions = |key: &str| if key == "acm-pca:TemplateArn" { one(&wanted.template_arn) } else { None };
     let decide = |view: &dyn View| -> Result<_, PcaError> {
         let (authority, permit) = pca.find(view, &call, "acm-pca:IssueCertificate", &name, &conditions)?;
         check_state(&authority.record, wanted.template.is_root, call.time(view))?;
@@ -47,6 +44,7 @@ pub(crate) async fn run(
     };
     let first = pca.host.decide(&decide).await?;
     let ((), reply) = pca.host.change_from(&call, first, decide, prepare).await?;
+    name.audit_certificate(&call, &reply.serial);
     Ok(IssueCertificateResponse { certificate_arn: Some(name.certificate(&reply.serial)) })
 }
 
@@ -55,23 +53,24 @@ struct Wanted<'a> {
     request: &'a IssueCertificateRequest,
     csr: Request,
     template: Template,
-    template_arn: &'a str,
+    template_arn: String,
     /// `None` for the algorithm of the authority. Only other services leave it out.
     algorithm: Option<SigningAlgorithm>,
 }
 
 impl<'a> Wanted<'a> {
-    fn parse(request: &'a IssueCertificateRequest) -> Result<Self, PcaError> {
+    fn parse(request: &'a IssueCertificateRequest, call: &Call) -> Result<Self, PcaError> {
         let invalid = |message: &str| PcaError::InvalidArgs(message.to_owned());
         let csr = Request::from_pem(request.csr()).map_err(|cause| PcaError::MalformedCsr(cause.to_string()))?;
-        let template = Template::parse(request.template_arn.as_deref());
+        let template = crate::template_arn::parse(request.template_arn.as_deref(), &call.region);
+        let (template, template_arn) = template.ok_or_else(|| invalid("The template ARN is not valid."))?;
         let unsupported = || invalid("SM2 is not supported in this Region.");
         let algorithm = |_| SigningAlgorithm::named(request.signing_algorithm().aws_name()).ok_or_else(unsupported);
         Ok(Self {
             request,
             csr,
-            template: template.ok_or_else(|| invalid("The template ARN is not valid."))?,
-            template_arn: request.template_arn.as_deref().unwrap_or(DEFAULT_TEMPLATE),
+            template,
+            template_arn,
             algorithm: request.signing_algorithm.map(algorithm).transpose()?,
         })
     }
@@ -123,7 +122,7 @@ impl<'a> Wanted<'a> {
                 certificate,
                 issued_at: 0,
                 requested_by: requester(call),
-                template_arn: self.template_arn.to_owned(),
+                template_arn: self.template_arn.clone(),
             }),
             is_own: self.template.is_root,
             token: idempotency_token::of_caller(

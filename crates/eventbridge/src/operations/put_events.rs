@@ -82,12 +82,7 @@ impl EventBridge {
             let account = call.caller.account.to_string();
             Ok((permit.expect("there is a bus"), PutEventsCommand { account, events: accepted.clone() }))
         };
-        self.change(call, decide).await?;
-        // The owner of each bus gets an audit record.
-        for (owner, name) in buses.keys() {
-            call.details.add_resource(bus::arn(&call.region, owner, name).to_string());
-        }
-        Ok(())
+        self.change(call, decide).await
     }
 }
 

@@ -61,6 +61,7 @@ pub(crate) async fn run(
             events.permitted_rule(view, &call, action, (&owner, &bus, &name), &conditions).map(|(_, permit)| permit)
         };
         let permit = tags::permit_new("events:PutRule", &tags, permit)?;
+        events.check_pass_role(view, &call, &record.role_arn)?;
         Ok((permit, PutRuleCommand { account: owner.to_string(), rule: Some(record.clone()) }))
     };
     events.change(&call, decide).await?;

@@ -2,12 +2,12 @@
 //!
 //! <https://docs.aws.amazon.com/eventbridge/latest/APIReference/API_PutTargets.html>
 
-use crate::forwarding::{SERVICE, TargetBus};
+use crate::forwarding::TargetBus;
 use crate::limits::{TARGETS_BYTES_MAX, TARGETS_MAX};
 use crate::tables::state::{InputTransformer, PutTargetsCommand};
 use crate::tables::{FORMAT, TargetKey, TargetRecord, TargetSettings};
 use crate::{EventBridge, EventsError, bus, rule, tables, target_input};
-use operation::{Call, Resource, one};
+use operation::Call;
 use prost::Message as _;
 use proto::events::v1::{PutTargetsRequest, PutTargetsResponse, Target};
 use replica::delivery::Progress;
@@ -26,20 +26,15 @@ pub(crate) async fn run(
     let arns: Vec<String> = targets.iter().filter_map(|target| target.arn.clone()).collect();
     let targets = targets.into_iter().map(|target| events.settings(&call, &owner, target));
     let targets = targets.collect::<Result<Vec<_>, _>>()?;
-    let roles = targets.iter().filter_map(|target| target.role_arn.parse().ok());
-    let roles: Vec<Arn> = roles.filter(|role: &Arn| role.account() == call.caller.account.as_str()).collect();
     let own = arns.iter().filter_map(|arn| arn.parse().ok());
     let own: Vec<Arn> = own.filter(|arn: &Arn| call.owns(arn)).collect();
     let without_role = targets.iter().filter(|target| target.role_arn.is_empty());
     let buses: Vec<TargetBus> = without_role.filter_map(|target| TargetBus::parse(&target.arn)).collect();
     let conditions = |key: &str| (key == "events:TargetArn").then(|| arns.clone());
-    let passed = |key: &str| if key == "iam:PassedToService" { one(SERVICE) } else { None };
     let decide = |view: &dyn View| {
         let rule = (&owner, bus.as_str(), name.as_str());
         let (found, mut permit) = events.permitted_rule(view, &call, "events:PutTargets", rule, &conditions)?;
-        for role in &roles {
-            events.host.check(view, &call, "iam:PassRole", Resource::untagged(role), &passed)?;
-        }
+        targets.iter().try_for_each(|target| events.check_pass_role(view, &call, &target.role_arn))?;
         // A rule must not give its caller a target that the caller may not use directly.
         for target in &buses {
             permit = permit.and(events.permit_forwarding(view, &call, target)?);

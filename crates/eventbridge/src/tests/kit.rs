@@ -6,7 +6,7 @@ use access::Denied;
 use async_trait::async_trait;
 use cloudtrail::Trails;
 use futures::executor::block_on;
-use operation::{Call, Host, Permit, Resource, Service as _};
+use operation::{Call, Host, Permit, Service as _};
 use replica::delivery::{Failure, Sent, UndeliveredRecord};
 use replica::event_log::EventRecord;
 use replica::{Arn, Timestamp, View};
@@ -42,7 +42,7 @@ impl Targets for Webhook {
         if arn.as_str() != FUNCTION {
             return Ok(None);
         }
-        self.host.permit(view, call, "lambda:InvokeFunction", Resource::untagged(arn), &|_| None).map(Some)
+        self.host.permit_function(view, call, arn).map(Some)
     }
 
     async fn send(&self, _arn: &str, messages: &[Message]) -> Sent {

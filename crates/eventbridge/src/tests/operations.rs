@@ -267,7 +267,8 @@ fn an_audit_record_names_the_buses_that_got_events() {
     // A malformed event needs no permission, so the other account must not get a record of it.
     let entries = json!({"Entries": [entry(ACCOUNT, "{}"), entry(OTHER_ACCOUNT, "none")]});
     test.run_as_call(&call, "PutEvents", entries).expect("put");
-    assert_eq!(*call.details.resources(), [bus(ACCOUNT)]);
+    let used = call.details.take_resources();
+    assert_eq!(used.iter().map(|used| used.arn.to_string()).collect::<Vec<_>>(), [bus(ACCOUNT)]);
 }
 
 #[test]

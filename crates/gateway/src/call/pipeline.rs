@@ -18,7 +18,7 @@ use crate::{Gateway, Services, limits, metrics};
 use bytes::Bytes;
 use events::UnauthenticatedCall;
 use futures::FutureExt as _;
-use operation::{Call, Fault, FaultKind, Prepared};
+use operation::{Call, Details, Fault, FaultKind, Prepared};
 use proto::Encoded;
 use replica::RequestId;
 use std::panic::AssertUnwindSafe;
@@ -127,7 +127,7 @@ impl Gateway {
         let caller = verifying.instrument(authenticating).await?;
         faults::point("gateway.call.verified");
         let attempt = idempotency::attempt(&caller.access_key_id, raw, service, operation);
-        let call = trace.caller.authenticate(caller, attempt, raw.peer.tls);
+        let call = trace.caller.authenticate(caller, attempt, raw.peer.tls, trace.details.clone());
         if let Some(rates) = &services.rates {
             let (account, now) = (&call.caller.account, call.received_at);
             let admitted = rates.admit(account, service, operation, now);
@@ -166,7 +166,8 @@ impl Gateway {
     async fn enter_unsigned(&self, trace: &Trace, raw: &RawRequest) -> Result<Call, Failure> {
         let slot = self.admission.enter(Tenant::Unauthenticated).await.map_err(|_| Failure::throttled())?;
         assert!(raw.guard.replace_slot(Some(slot)).is_none(), "a call enters once");
-        Ok(trace.caller.unsigned_call(RequestId(*uuid::Uuid::new_v4().as_bytes()).into(), raw.peer.tls))
+        let attempt = RequestId(*uuid::Uuid::new_v4().as_bytes()).into();
+        Ok(trace.caller.unsigned_call(attempt, raw.peer.tls, trace.details.clone()))
     }
 
     /// Waits for a slot among the running calls of the caller's account. The call keeps the slot until its response has
@@ -211,7 +212,12 @@ impl Gateway {
             user_agent: raw.header(http::header::USER_AGENT).unwrap_or_default().to_owned(),
             access_key_id: access_key_id.map(|id| shortened(id).to_owned()),
         };
-        Trace { caller: Caller::Unauthenticated(call), request: None, soft_denials: Vec::new() }
+        Trace {
+            caller: Caller::Unauthenticated(call),
+            request: None,
+            soft_denials: Vec::new(),
+            details: Details::default(),
+        }
     }
 }
 

@@ -1,6 +1,6 @@
 //! The streams of the operations Watch and FollowCertificate. The first message is the response of an ordinary call: authenticated,
 //! authorized and recorded. For each later message the operation runs again, after the last message, and checks the caller's
-//! permission again. While a stream is far behind, each run counts as a call of the account.
+//! credentials and permission again. While a stream is far behind, each run counts as a call of the account.
 
 use super::{grpc, headers};
 use crate::failure::Failure;
@@ -9,6 +9,7 @@ use crate::overload::network_limit::NetworkPermit;
 use crate::overload::refusal_rate::Unanswered;
 use crate::server::request::{RawRequest, Target};
 use crate::{Gateway, limits};
+use access::AuthError;
 use bytes::Bytes;
 use futures::stream;
 use http::{HeaderMap, HeaderValue, Response, header};
@@ -172,8 +173,13 @@ impl Changes {
         let built = built.ok_or_else(|| unavailable("the Region is not served"))?;
         let body = operation::Body::Protobuf(self.request.encode().into());
         let prepared = built.offer.read(body).map_err(|_| Failure::internal())?;
-        // It proposes a new change, not a repetition of the first one.
-        let call = Call { attempt: RequestId(*uuid::Uuid::new_v4().as_bytes()).into(), ..(*self.call).clone() };
+        let received_at = self.gateway.clock.now();
+        if self.call.caller.session.as_ref().is_some_and(|session| session.expires_at <= received_at) {
+            return Err(Fault::from(AuthError::ExpiredToken).into());
+        }
+        // A new call: policies see the present time, and a change is not a retry of the first one.
+        let attempt = RequestId(*uuid::Uuid::new_v4().as_bytes()).into();
+        let call = Call { attempt, received_at, ..(*self.call).clone() };
         let answer = prepared.run(call).await?;
         Ok(grpc::framed(answer.protobuf()).into())
     }

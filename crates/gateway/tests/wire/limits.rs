@@ -50,6 +50,24 @@ async fn a_stream_of_changes_counts_as_a_call_only_while_it_is_behind() {
 }
 
 #[tokio::test]
+async fn a_stream_ends_when_its_credentials_expire() {
+    let world = World::new().await;
+    let connection = Connection::open(&world).await;
+    let path = "/lockstep.ssm.watch.v1.WatchService/Watch";
+    let request = WatchRequest { path: Some("/".to_owned()), ..Default::default() };
+    let signing = Signing { path, access_key_id: crate::world::TEMPORARY_KEY_ID, ..Signing::of("ssm") };
+    let expire = async {
+        until("the stream looks for changes", async || world.toy.waiting.load(Ordering::SeqCst) == 1).await;
+        world.clock.ahead_millis.store(1_000, Ordering::SeqCst);
+        world.toy.gate.add_permits(1_000);
+    };
+    let stream = tokio::time::timeout(Duration::from_secs(60), connection.call(path, &request, Some(signing)));
+    let (ended, ()) = tokio::join!(stream, expire);
+    let ended = format!("{:?}", ended.expect("the stream ends"));
+    assert!(ended.contains("The security token included in the request is expired"), "{ended}");
+}
+
+#[tokio::test]
 async fn a_call_that_takes_too_long_is_answered_in_time() {
     let world = World::with(Limits { call_time: Duration::from_millis(50), ..Limits::default() }, false).await;
     expect!["503 ServiceUnavailableException: The service is temporarily unavailable. Try again."]

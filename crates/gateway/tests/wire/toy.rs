@@ -1,6 +1,6 @@
 //! A service with an operation for each kind of result.
 
-use operation::{Call, Fault, FaultKind, Operations, Rate, Region};
+use operation::{Call, Fault, FaultKind, Operations, Rate, Region, ResourceType};
 use proto::watch::v1::{WatchRequest, WatchResponse};
 use proto::{cloudwatch, iam, kms, ram, ssm, sts};
 use std::sync::Arc;
@@ -24,6 +24,10 @@ impl Toy {
 }
 
 pub const KEY_ARN: &str = "arn:aws:kms:us-east-1:111122223333:key/1234abcd-12ab-34cd-56ef-1234567890ab";
+
+fn use_key(call: &Call) {
+    call.details.add_resource(&call.own_resource(ResourceType::Key, KEY_ARN.rsplit('/').next().unwrap()));
+}
 
 /// Allows five calls per second of each operation.
 #[expect(clippy::unnecessary_wraps)] // the signature is the services'
@@ -62,7 +66,8 @@ async fn put_metric_data(
 }
 
 /// "Encrypts" by reversing the plaintext.
-async fn encrypt(_: Arc<Toy>, _: Call, request: kms::v1::EncryptRequest) -> Result<kms::v1::EncryptResponse, Fault> {
+async fn encrypt(_: Arc<Toy>, call: Call, request: kms::v1::EncryptRequest) -> Result<kms::v1::EncryptResponse, Fault> {
+    use_key(&call);
     let backwards: Vec<u8> = request.plaintext.unwrap_or_default().iter().rev().copied().collect();
     let (key_id, blob) = (Some(KEY_ARN.to_owned()), Some(backwards.into()));
     Ok(kms::v1::EncryptResponse { key_id, ciphertext_blob: blob, ..Default::default() })
@@ -84,6 +89,7 @@ async fn create_key(
     call: Call,
     _: kms::v1::CreateKeyRequest,
 ) -> Result<kms::v1::CreateKeyResponse, Fault> {
+    use_key(&call);
     let metadata = kms::v1::KeyMetadata {
         arn: Some(KEY_ARN.to_owned()),
         description: Some(format!("{:?}", call.attempt.id)),

@@ -2,7 +2,7 @@
 
 use crate::signing;
 use crate::toy::{self, Toy};
-use access::{Caller, CallerKind, Credentials, Found, RateOf, Rates, Signer, SignerUnavailable};
+use access::{Caller, CallerKind, Credentials, Found, RateOf, Rates, Session, Signer, SignerUnavailable};
 use async_trait::async_trait;
 use events::MemoryRecorder;
 use gateway::{Development, Gateway, Limits, Readiness, Services, Site, SiteAnswer, SiteRequest, StartRegion};
@@ -19,6 +19,8 @@ use tokio::sync::oneshot;
 use tokio::task::JoinHandle;
 
 pub const ACCESS_KEY_ID: &str = "AKIDEXAMPLE";
+/// A temporary access key, which expires a second after [`TIME`].
+pub const TEMPORARY_KEY_ID: &str = "ASIAEXAMPLE";
 pub const SECRET: &str = "wJalrXUtnFEMI/K7MDENG+bPxRfiCYEXAMPLEKEY";
 pub const REGION: &str = "us-east-1";
 /// Served on the same port.
@@ -38,6 +40,7 @@ pub struct World {
     pub other_replica: Arc<Follower>,
     pub recorder: Arc<MemoryRecorder>,
     pub ready: Arc<Ready>,
+    pub clock: Arc<ManualClock>,
     pub stop: Option<oneshot::Sender<()>>,
     pub served: JoinHandle<std::io::Result<()>>,
 }
@@ -85,7 +88,8 @@ impl World {
             let services = rates.into_iter().fold(services, Services::rated);
             services.with(operation::offers(toy.clone(), toy::operations)).with_site("toy", Arc::new(ToySite))
         };
-        let gateway = Gateway::builder(Arc::new(Fixed), recorder.clone(), ready.clone());
+        let clock = Arc::<ManualClock>::default();
+        let gateway = Gateway::builder(clock.clone(), recorder.clone(), ready.clone());
         let gateway = regions.iter().fold(gateway.limits(limits), |gateway, region| gateway.region(services(region)));
         let gateway = if dev { gateway.for_development(ready.clone()).start_regions(ready.clone()) } else { gateway };
         let gateway = gateway.build();
@@ -93,7 +97,7 @@ impl World {
         let address = listener.local_addr().unwrap();
         let (stop, stopped) = oneshot::channel();
         let served = tokio::spawn(gateway.serve(listener, tls, async { stopped.await.unwrap_or(()) }));
-        Self { address, toy, replica, other_replica, recorder, ready, stop: Some(stop), served }
+        Self { address, toy, replica, other_replica, recorder, ready, clock, stop: Some(stop), served }
     }
 
     /// Returns the caller, the operation and the result in the newest record.
@@ -225,11 +229,15 @@ impl Replica for Follower {
     }
 }
 
-struct Fixed;
+/// Stands at [`TIME`] until a test advances it.
+#[derive(Default)]
+pub struct ManualClock {
+    pub ahead_millis: AtomicU64,
+}
 
-impl Clock for Fixed {
+impl Clock for ManualClock {
     fn now(&self) -> Timestamp {
-        Timestamp::from_millis(TIME_MILLIS)
+        Timestamp::from_millis(TIME_MILLIS + self.ahead_millis.load(Ordering::SeqCst))
     }
 }
 
@@ -238,12 +246,23 @@ struct OneKey;
 impl Credentials for OneKey {
     fn find(&self, view: &dyn View, access_key_id: &str, session_token: Option<&str>) -> Found {
         let is_born = replica::cluster::record(view).is_some();
-        if !is_born || access_key_id != ACCESS_KEY_ID || session_token.is_some() {
+        if !is_born || ![ACCESS_KEY_ID, TEMPORARY_KEY_ID].contains(&access_key_id) || session_token.is_some() {
             return Found::Unknown;
         }
         let region: Region = REGION.parse().unwrap();
         let account = "111122223333".parse().unwrap();
-        let caller = Caller::root(CallerKind::Root, account, &Partition::of(&region), access_key_id);
+        let mut caller = Caller::root(CallerKind::Root, account, &Partition::of(&region), access_key_id);
+        Arc::make_mut(&mut caller).session = (access_key_id == TEMPORARY_KEY_ID).then(|| Session {
+            issued_by: ACCESS_KEY_ID.to_owned(),
+            issued_at: Timestamp::from_millis(TIME_MILLIS),
+            expires_at: Timestamp::from_millis(TIME_MILLIS + 1_000),
+            policies: None,
+            tags: Vec::new(),
+            transitive_tag_keys: Vec::new(),
+            source_identity: None,
+            provider: None,
+            mfa_at: None,
+        });
         Found::Key { caller, signer: Box::new(OneKey) }
     }
 }

@@ -43,6 +43,12 @@ impl Iam {
             let named = self.named(view, call, &name);
             let conditions = |key: &str| change.condition(key).or_else(|| named.condition(action, key));
             let permit = self.permit(view, call, action, &named, &conditions)?;
+            if let Change::AttachPolicy(arn) | Change::DetachPolicy(arn) | Change::SetBoundary(arn) = &change
+                && let Some(policy) = managed_policy::resource(call, arn)
+                    .filter(|policy| policy.owner().is_none_or(|owner| owner == *account))
+            {
+                call.details.add_resource(&policy);
+            }
             let entity = Some(EntityRef { entity: Some(named.entity?.name()) });
             let change = match &change {
                 Change::PutPolicy(policy) => Change::PutPolicy(policy_document::inline(policy)?),

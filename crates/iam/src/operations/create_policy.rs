@@ -6,7 +6,7 @@ use crate::limits::POLICIES_PER_ACCOUNT_MAX;
 use crate::tables::{self, CreatePolicyCommand, CreatedPolicyVersion, FORMAT, PolicyRecord, PolicyVersion};
 use crate::unique_id::IdKind;
 use crate::{Iam, IamError, policy_document, table_size, tags};
-use operation::{Call, Resource};
+use operation::{Call, Resource, ResourceType};
 use proto::iam::v1::{self as api, CreatePolicyRequest, CreatePolicyResponse};
 use replica::{AccountId, Applied, Command, Refusal, Table, Timestamp, View, Writes, kind};
 use std::sync::Arc;
@@ -18,7 +18,7 @@ pub(crate) async fn run(
 ) -> Result<CreatePolicyResponse, IamError> {
     let account = &call.caller.account;
     let (name, path) = (request.policy_name.unwrap_or_default(), request.path.unwrap_or_else(|| "/".to_owned()));
-    let arn = tables::entity_arn(&iam.identities.partition, account, "policy", &path, &name);
+    let arn = tables::entity_arn(&iam.identities.partition, account, ResourceType::Policy, &path, &name);
     let document = request.policy_document.unwrap_or_default();
     let mut policy = PolicyRecord {
         format: FORMAT,

@@ -7,7 +7,7 @@ use crate::limits::{MFA_DEVICES_PER_ACCOUNT_MAX, SERIAL_NUMBER_CHARACTERS_MAX};
 use crate::tables::state::{CreateMfaDeviceCommand, CreatedMfaDevice};
 use crate::tables::{self, FORMAT, MfaDeviceRecord};
 use crate::{Iam, IamError, mfa_device, qr_code, table_size, tags};
-use operation::{Call, Resource};
+use operation::{Call, Resource, ResourceType};
 use proto::iam::v1::{CreateVirtualMfaDeviceRequest, CreateVirtualMfaDeviceResponse, VirtualMfaDevice};
 use replica::{AccountId, Applied, Command, Refusal, Table, Timestamp, View, Writes, kind};
 use std::sync::Arc;
@@ -20,7 +20,7 @@ pub(crate) async fn run(
     let account = &call.caller.account;
     let path = request.path.unwrap_or_else(|| "/".to_owned());
     let name = request.virtual_mfa_device_name.unwrap_or_default();
-    let arn = tables::entity_arn(&iam.identities.partition, account, "mfa", &path, &name);
+    let arn = tables::entity_arn(&iam.identities.partition, account, ResourceType::MfaDevice, &path, &name);
     let serial_number = arn.as_str();
     if serial_number.len() > SERIAL_NUMBER_CHARACTERS_MAX {
         let reason = format!(

@@ -7,9 +7,8 @@ use crate::identities::DENIAL_SCOPE;
 use crate::{Iam, IamError};
 use access::DenialReport;
 use crypto::CryptoError;
-use operation::{Call, Resource};
+use operation::{Call, Resource, ResourceArn};
 use proto::sts::v1::{DecodeAuthorizationMessageRequest, DecodeAuthorizationMessageResponse};
-use replica::Arn;
 use std::sync::Arc;
 
 pub(crate) async fn run(
@@ -18,7 +17,7 @@ pub(crate) async fn run(
     request: DecodeAuthorizationMessageRequest,
 ) -> Result<DecodeAuthorizationMessageResponse, IamError> {
     let (view, account) = (iam.host.read().await?, &call.caller.account);
-    let any = Arn::global("sts", &iam.identities.partition, account, "*");
+    let any = ResourceArn::all_global("sts", &iam.identities.partition, account, "*");
     iam.host.check(&*view, &call, "sts:DecodeAuthorizationMessage", Resource::untagged(&any), &|_| None)?;
     let report = iam.denial_report(&request.encoded_message.unwrap_or_default())?;
     if report.account() != account.as_str() {
@@ -52,7 +51,7 @@ mod tests {
 
     /// The encoded message of a denied kms:Encrypt by `caller`.
     fn message(cluster: &Cluster, caller: &Caller, owner: &str) -> Option<String> {
-        let key = Arn::new("kms", &region(), &account(owner), "key/k");
+        let key = ResourceArn::new(operation::ResourceType::Key, &region(), &account(owner), "k");
         let mut call = call(CallerKind::Root, OWNER, "");
         call.caller = Arc::new(caller.clone());
         let conditions = |key: &str| if key == "kms:EncryptionContext:dept" { one("secret") } else { None };

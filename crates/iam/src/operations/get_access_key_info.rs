@@ -4,9 +4,8 @@
 
 use crate::{Iam, IamError, tables};
 use access::Found;
-use operation::{Call, Resource};
+use operation::{Call, Resource, ResourceArn};
 use proto::sts::v1::{GetAccessKeyInfoRequest, GetAccessKeyInfoResponse};
-use replica::Arn;
 use std::sync::Arc;
 
 /// Temporary access keys are not stored, so only the caller's own is known.
@@ -16,7 +15,7 @@ pub(crate) async fn run(
     request: GetAccessKeyInfoRequest,
 ) -> Result<GetAccessKeyInfoResponse, IamError> {
     let (view, caller) = (iam.host.read().await?, &*call.caller);
-    let any = Arn::global("sts", &iam.identities.partition, &caller.account, "*");
+    let any = ResourceArn::all_global("sts", &iam.identities.partition, &caller.account, "*");
     iam.host.check(&*view, &call, "sts:GetAccessKeyInfo", Resource::untagged(&any), &|_| None)?;
     let id = request.access_key_id.unwrap_or_default();
     let own = (id == caller.access_key_id).then(|| caller.account.clone());

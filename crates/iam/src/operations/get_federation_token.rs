@@ -7,9 +7,8 @@ use super::get_session_token::session_seconds;
 use crate::session::session_tags;
 use crate::tables::{SessionClaims, SessionKind};
 use crate::{Iam, IamError};
-use operation::{Call, Resource, tag};
+use operation::{Call, Resource, ResourceArn, ResourceType, tag};
 use proto::sts::v1::{FederatedUser, GetFederationTokenRequest, GetFederationTokenResponse};
-use replica::Arn;
 use std::sync::Arc;
 
 pub(crate) async fn run(
@@ -23,7 +22,7 @@ pub(crate) async fn run(
     }
     let (view, account) = (iam.host.read().await?, &caller.account);
     let name = request.name.unwrap_or_default();
-    let arn = Arn::global("sts", &iam.identities.partition, account, format!("federated-user/{name}"));
+    let arn = ResourceArn::global(ResourceType::FederatedUser, &iam.identities.partition, account, &name);
     let tags = session_tags(request.tags)?;
     let seconds = session_seconds(&caller.kind, request.duration_seconds);
     let conditions = |key: &str| tag::condition(&tags, key);
@@ -75,7 +74,7 @@ mod tests {
         let (encrypt, decrypt) = (only("kms:Encrypt"), only("kms:Decrypt"));
         let cluster = Cluster::born(false).await;
         let region = crate::testing::region();
-        let key = Arn::new("kms", &region, &crate::testing::account(OWNER), "key/k");
+        let key = ResourceArn::new(operation::ResourceType::Key, &region, &crate::testing::account(OWNER), "k");
         for (own, policy, allowed) in [
             (ALLOW_ALL, Some(ALLOW_ALL), true),
             (ALLOW_ALL, Some(encrypt.as_str()), true),

@@ -5,11 +5,10 @@
 use crate::operations::delete_service_linked_role::task_scope;
 use crate::{Iam, IamError};
 use crypto::CryptoError;
-use operation::{Call, Resource};
+use operation::{Call, Resource, ResourceArn, ResourceType};
 use proto::iam::v1::{
     DeletionTaskStatusType, GetServiceLinkedRoleDeletionStatusRequest, GetServiceLinkedRoleDeletionStatusResponse,
 };
-use replica::Arn;
 use std::sync::Arc;
 
 const ACTION: &str = "iam:GetServiceLinkedRoleDeletionStatus";
@@ -22,7 +21,12 @@ pub(crate) async fn run(
     let id = request.deletion_task_id.unwrap_or_default();
     let (role, token) = id.strip_prefix("task").and_then(|rest| rest.rsplit_once('/')).unwrap_or_default();
     let (view, account) = (iam.host.read().await?, &call.caller.account);
-    let arn = Arn::global("iam", &iam.identities.partition, account, format!("role{role}"));
+    let arn = ResourceArn::global(
+        ResourceType::Role,
+        &iam.identities.partition,
+        account,
+        role.strip_prefix('/').unwrap_or(role),
+    );
     iam.host.check(&*view, &call, ACTION, Resource::untagged(&arn), &|_| None)?;
     iam.host.vault.open_token(&task_scope(&call, role), token).map_err(|error| match error {
         CryptoError::InvalidCiphertext => IamError::NoSuchDeletion { id: id.clone() },

@@ -18,7 +18,7 @@ pub(crate) async fn run(
     _request: ListOpenIdConnectProvidersRequest,
 ) -> Result<ListOpenIdConnectProvidersResponse, IamError> {
     let (view, account) = (iam.host.read().await?, &call.caller.account);
-    let any = iam.provider_arn(account, "*");
+    let any = iam.all(account, "oidc-provider/*");
     iam.host.check(&*view, &call, "iam:ListOpenIDConnectProviders", Resource::untagged(&any), &|_| None)?;
     let entry = |(_, row): Row| {
         let provider = ProviderRecord::decode(row.as_slice()).expect("a row of IamProviders is a provider");

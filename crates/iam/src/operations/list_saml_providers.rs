@@ -2,7 +2,7 @@
 //!
 //! <https://docs.aws.amazon.com/IAM/latest/APIReference/API_ListSAMLProviders.html>
 
-use crate::{Iam, IamError, tables};
+use crate::{Iam, IamError};
 use operation::{Call, Resource};
 use proto::iam::v1::{ListSamlProvidersRequest, ListSamlProvidersResponse};
 use std::sync::Arc;
@@ -13,7 +13,7 @@ pub(crate) async fn run(
     _request: ListSamlProvidersRequest,
 ) -> Result<ListSamlProvidersResponse, IamError> {
     let (view, account) = (iam.host.read().await?, &call.caller.account);
-    let any = tables::entity_arn(&iam.identities.partition, account, "saml-provider", "/", "*");
+    let any = iam.all(account, "saml-provider/*");
     iam.host.check(&*view, &call, "iam:ListSAMLProviders", Resource::untagged(&any), &|_| None)?;
     Ok(ListSamlProvidersResponse { saml_provider_list: vec![] })
 }

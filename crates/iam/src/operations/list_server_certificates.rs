@@ -4,7 +4,7 @@
 //! <https://docs.aws.amazon.com/IAM/latest/APIReference/API_ListServerCertificates.html>
 
 use crate::listing::Range;
-use crate::{Iam, IamError, tables};
+use crate::{Iam, IamError};
 use operation::{Call, Resource};
 use proto::iam::v1::{ListServerCertificatesRequest, ListServerCertificatesResponse, ServerCertificateMetadata};
 use std::sync::Arc;
@@ -17,13 +17,7 @@ pub(crate) async fn run(
     request: ListServerCertificatesRequest,
 ) -> Result<ListServerCertificatesResponse, IamError> {
     let (view, account) = (iam.host.read().await?, &call.caller.account);
-    let any = tables::entity_arn(
-        &iam.identities.partition,
-        account,
-        "server-certificate",
-        request.path_prefix.as_deref().unwrap_or("/"),
-        "",
-    );
+    let any = iam.all(account, &["server-certificate", request.path_prefix.as_deref().unwrap_or("/")].concat());
     iam.host.check(&*view, &call, ACTION, Resource::untagged(&any), &|_| None)?;
     let range = Range { marker: request.marker, max_items: request.max_items };
     let none: Vec<ServerCertificateMetadata> = Vec::new();

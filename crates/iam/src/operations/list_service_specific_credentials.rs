@@ -4,7 +4,7 @@
 //! <https://docs.aws.amazon.com/IAM/latest/APIReference/API_ListServiceSpecificCredentials.html>
 
 use crate::listing::Range;
-use crate::{Iam, IamError, tables};
+use crate::{Iam, IamError};
 use operation::{Call, Resource};
 use proto::iam::v1::{
     ListServiceSpecificCredentialsRequest, ListServiceSpecificCredentialsResponse, ServiceSpecificCredentialMetadata,
@@ -20,7 +20,7 @@ pub(crate) async fn run(
 ) -> Result<ListServiceSpecificCredentialsResponse, IamError> {
     if request.all_users == Some(true) {
         let (view, account) = (iam.host.read().await?, &call.caller.account);
-        let any = tables::entity_arn(&iam.identities.partition, account, "user", "/", "*");
+        let any = iam.all(account, "user/*");
         iam.host.check(&*view, &call, ACTION, Resource::untagged(&any), &|_| None)?;
     } else {
         iam.user_without_sign_in(&call, ACTION, request.user_name).await?;

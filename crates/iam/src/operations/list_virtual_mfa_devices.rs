@@ -19,7 +19,7 @@ pub(crate) async fn run(
     request: ListVirtualMfaDevicesRequest,
 ) -> Result<ListVirtualMfaDevicesResponse, IamError> {
     let (view, account) = (iam.host.read().await?, &call.caller.account);
-    let any = tables::entity_arn(&iam.identities.partition, account, "mfa", "/", "");
+    let any = iam.all(account, "mfa/");
     iam.host.check(&*view, &call, ACTION, Resource::untagged(&any), &|_| None)?;
     let (listed, is_assigned) = match request.assignment_status() {
         AssignmentStatusType::Assigned => ("assigned", Some(true)),

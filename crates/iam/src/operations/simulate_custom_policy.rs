@@ -4,7 +4,7 @@
 
 use crate::policy_simulation::{Actor, SOMEBODY, Simulated, invalid};
 use crate::{Iam, IamError, tables};
-use operation::Call;
+use operation::{Call, ResourceType};
 use proto::iam::v1::{SimulateCustomPolicyRequest, SimulateCustomPolicyResponse};
 use std::sync::Arc;
 
@@ -22,7 +22,7 @@ pub(crate) async fn run(
     }
     let simulated = Simulated {
         has_caller: false,
-        actor: Actor::user(tables::entity_arn(partition, account, "user", "/", SOMEBODY)),
+        actor: Actor::user(tables::entity_arn(partition, account, ResourceType::User, "/", SOMEBODY).into()),
         identity: Vec::new(),
         boundary: None,
         service_control: Vec::new(),

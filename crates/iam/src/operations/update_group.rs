@@ -7,7 +7,7 @@ use crate::limits::RENAMED_BYTES_MAX;
 use crate::tables::state::RenameGroupCommand;
 use crate::tables::{self, GroupRecord, PolicyUse, named_key};
 use crate::{Iam, IamError, group};
-use operation::{Call, Resource};
+use operation::{Call, Resource, ResourceType};
 use prost::Message as _;
 use proto::iam::v1::{UpdateGroupRequest, UpdateGroupResponse};
 use replica::{AccountId, Applied, Command, Refusal, Table, Timestamp, View, Writes, access_version, kind};
@@ -28,7 +28,7 @@ pub(crate) async fn run(
         let new_name = request.new_group_name.clone().unwrap_or_else(|| group.name.clone());
         let new_path = request.new_path.clone().unwrap_or(group.path);
         // The caller also needs the permission for the new name.
-        let arn = tables::entity_arn(&iam.identities.partition, account, "group", &new_path, &new_name);
+        let arn = tables::entity_arn(&iam.identities.partition, account, ResourceType::Group, &new_path, &new_name);
         iam.host.check(view, &call, ACTION, Resource::untagged(&arn), &|_| None)?;
         if new_name != group.name {
             let members = group::members(view, account, &group.name, Vec::new());

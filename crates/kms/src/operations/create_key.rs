@@ -22,7 +22,7 @@ use proto::Enumeration;
 use proto::kms::v1::{
     CreateKeyRequest, CreateKeyResponse, CustomerMasterKeySpec, KeySpec, KeyUsageType, MultiRegionKeyType, OriginType,
 };
-use replica::{Applied, Arn, Command, Refusal, Region, Timestamp, View, Writes, cluster, kind};
+use replica::{Applied, Command, Refusal, Region, Timestamp, View, Writes, cluster, kind};
 use std::sync::Arc;
 
 /// The permissions to create a key, and to give it tags.
@@ -35,7 +35,7 @@ pub(crate) async fn run(kms: Arc<Kms>, call: Call, request: CreateKeyRequest) ->
     let bypass = request.bypass_policy_lockout_safety_check.unwrap_or_default();
     let is_multi_region = request.multi_region.unwrap_or_default();
     let tags = tags::parse(request.tags)?;
-    let any_key = Arn::new("kms", &call.region, &call.caller.account, "*");
+    let any_key = call.all_resources("kms", "*");
     // The new key has the tags of the request.
     let tag = |tag_key: &str| tag::values(&tags, tag_key);
     let resource = Resource { tag: &tag, ..Resource::untagged(&any_key) };
@@ -89,7 +89,9 @@ pub(crate) async fn run(kms: Arc<Kms>, call: Call, request: CreateKeyRequest) ->
     // A retry by an SDK returns the key of the first attempt, not the one just generated.
     let record = reply.key.expect("a created key is in the reply");
     record_details::note_new_key(&call, &record);
-    Ok(CreateKeyResponse { key_metadata: Some(key(&*kms.host.replica.local(), record).metadata()) })
+    let key = key(&*kms.host.replica.local(), record);
+    call.details.set_created(&key.arn);
+    Ok(CreateKeyResponse { key_metadata: Some(key.metadata()) })
 }
 
 impl Kms {

@@ -19,7 +19,6 @@ pub(crate) async fn run(
         let former = alias::target(view, &call, &alias);
         let keys: Vec<_> = former.iter().collect();
         let permit = kms.permit_alias(view, &call, "kms:DeleteAlias", &alias, &keys)?;
-        keys.iter().for_each(|key| call.details.add_resource(key.arn.to_string()));
         // Apply reports a missing alias, because this call may be a retry of the one that deleted it.
         let command = DeleteAliasCommand {
             account: alias.account.to_string(),

@@ -7,8 +7,9 @@ use crate::limits::{LIST_GRANTS_PAGE_DEFAULT, LIST_GRANTS_PAGE_MAX};
 use crate::symmetric::absent;
 use crate::{Kms, KmsError, conditions, grant, tables};
 use operation::page::{self, Page};
-use operation::{Call, Resource};
+use operation::{Call, Resource, ResourceArn};
 use proto::kms::v1::{ListRetirableGrantsRequest, ListRetirableGrantsResponse};
+use replica::Partition;
 use std::sync::Arc;
 
 const ACTION: &str = "kms:ListRetirableGrants";
@@ -30,6 +31,8 @@ pub(crate) async fn run(
     let unknown = || KmsError::InvalidPrincipal { arn: name.to_owned() };
     // The principal is the resource. The error must not reveal which principals another account has.
     let arn = call.principal_arn(name).ok_or_else(unknown)?;
+    let owner = arn.account().parse().map_err(|_| unknown())?;
+    let arn = ResourceArn::all_global(arn.service(), &Partition::of(&call.region), &owner, arn.resource());
     let conditions = |condition: &str| conditions::of_call(&call, condition);
     let allowed = kms.host.check(&*view, &call, ACTION, Resource::untagged(&arn), &conditions);
     allowed

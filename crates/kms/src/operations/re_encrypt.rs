@@ -9,9 +9,9 @@ use crate::key::UsableKey;
 use crate::key_name::KeyName;
 use crate::symmetric::{absent, check_dry_run, ignores_ciphertext};
 use crate::{Kms, KmsError, grant};
-use operation::{Call, one};
+use operation::{Call, ResourceArn, one};
 use proto::kms::v1::{ReEncryptRequest, ReEncryptResponse};
-use replica::{Arn, View};
+use replica::View;
 use std::sync::Arc;
 
 /// The permission to use the source key.
@@ -68,7 +68,7 @@ fn keys(
     let (from, to) = encryptions(request)?;
     let destination_name = KeyName::parse(request.destination_key_id.as_deref().unwrap_or_default(), call)?;
     let destination_arn = resolved(view, call, &destination_name);
-    let condition = |encryption: &Encryption<'_>, source: &Arn, key: &str| match key {
+    let condition = |encryption: &Encryption<'_>, source: &ResourceArn, key: &str| match key {
         "kms:ReEncryptOnSameKey" => one(*source == destination_arn),
         _ => encryption.condition(key),
     };
@@ -96,7 +96,7 @@ fn keys(
 }
 
 /// The ARN of the key behind a name. An unknown alias gives its own ARN.
-fn resolved(view: &dyn View, call: &Call, name: &KeyName) -> Arn {
+fn resolved(view: &dyn View, call: &Call, name: &KeyName) -> ResourceArn {
     name.target(view, &call.region).map_or_else(|| name.arn().clone(), |path| path.arn)
 }
 

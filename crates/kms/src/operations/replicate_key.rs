@@ -16,7 +16,7 @@ use crate::{Kms, KmsError, conditions, key_due, key_state, tags};
 use operation::{Call, Permit, Resource, Tag, one, tag};
 use proto::Enumeration as _;
 use proto::kms::v1::{KeyMetadata, KeyState, MultiRegionKeyType, ReplicateKeyRequest, ReplicateKeyResponse};
-use replica::{Applied, Arn, Command, Refusal, Timestamp, View, Writes, kind};
+use replica::{Applied, Command, Refusal, Timestamp, View, Writes, kind};
 use std::sync::Arc;
 
 pub(crate) async fn run(
@@ -81,7 +81,7 @@ impl ValidRequest {
 
     /// The initial settings of the replica, checked as CreateKey would in its Region. Users and roles are global.
     fn settings(&self, kms: &Kms, there: &Call, view: &dyn View, key: &Key) -> Result<ReplicaSettings, KmsError> {
-        let any_key = Arn::new("kms", &there.region, &there.caller.account, "*");
+        let any_key = there.all_resources("kms", "*");
         let conditions = |condition: &str| self.condition(there, key, condition);
         let resource = Resource::untagged(&any_key);
         kms.host.permit_new(view, there, create_key::ACTIONS, resource, &self.tags, &conditions).map(drop)?;
@@ -113,6 +113,7 @@ impl ValidRequest {
 /// As in AWS, the response has the state `Creating`, although the replica may already be enabled.
 fn answer(kms: &Kms, there: &Call, path: &KeyPath, record: KeyRecord) -> ReplicateKeyResponse {
     let KeyPath { account, arn, .. } = KeyPath::new(&there.region, &path.account, &path.key_id);
+    there.details.add_resource(&arn);
     let key = Key { account, arn, record, store: None };
     let metadata = KeyMetadata { key_state: Some(KeyState::Creating.into()), enabled: Some(false), ..key.metadata() };
     ReplicateKeyResponse {

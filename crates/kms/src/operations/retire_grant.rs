@@ -45,7 +45,6 @@ pub(crate) async fn run(
         error => error,
     })?;
     call.details.set("grantId", named.grant_id);
-    call.details.add_resource(path.arn.to_string());
     Ok(RetireGrantResponse {})
 }
 

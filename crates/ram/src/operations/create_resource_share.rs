@@ -54,6 +54,7 @@ pub(crate) async fn run(
         Ok((permit, CreateShareCommand { account, share: Some(share), resources, policy_id: String::new() }))
     };
     let record = ram.change(&call, decide).await?.share.expect("the answer has the share");
+    call.details.set_created(&call.own_resource(operation::ResourceType::Share, &record.share_id));
     let resource_share = Some(Share::new(&call.caller.account, record).shown(&call));
     Ok(CreateResourceShareResponse { resource_share, client_token })
 }
@@ -85,10 +86,18 @@ pub(crate) fn requested(resources: &[String], principals: &[String], key: &str) 
     let values = match key {
         "ram:ResourceArn" => resources.to_vec(),
         "ram:RequestedResourceType" => resource::requested_types(resources),
-        "ram:Principal" => principals.to_vec(),
+        "ram:Principal" => {
+            principals.iter().map(|name| account_of_root(name).unwrap_or_else(|| name.clone())).collect()
+        }
         _ => Vec::new(),
     };
     (!values.is_empty()).then_some(values)
+}
+
+/// The account of a root's ARN. Policies see an account by its id, however the request spells it.
+fn account_of_root(principal: &str) -> Option<String> {
+    let arn = principal.parse::<replica::Arn>().ok().filter(|arn| arn.resource() == "root")?;
+    Some(arn.account().to_owned())
 }
 
 impl Command for CreateShareCommand {

@@ -71,7 +71,7 @@ impl Ram {
         arn: &Arn,
         conditions: &Conditions<'_>,
     ) -> Result<(Share, Permit), RamError> {
-        let permit = self.permit_received(view, call, ACTION, arn, conditions)?;
+        let permit = self.permit_received(view, call, ACTION, &share::parse_arn(call, arn.as_str())?, conditions)?;
         let arn = arn.to_string();
         let mut open = self.shares(view, call, ResourceOwner::OtherAccounts).into_iter();
         let share = open.find(|share| share.arn(&call.region) == arn).ok_or(RamError::UnknownShare { arn })?;

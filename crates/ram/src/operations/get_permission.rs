@@ -4,12 +4,12 @@
 
 use crate::permission::{self, Permission, VERSION};
 use crate::{Ram, RamError};
-use operation::{Call, Resource, one};
+use operation::{Call, Resource, ResourceArn, one};
 use proto::ram::v1::{
     GetPermissionRequest, GetPermissionResponse, PermissionFeatureSet, PermissionStatus, PermissionType,
     ResourceSharePermissionDetail,
 };
-use replica::{Arn, Partition};
+use replica::Partition;
 use serde_json::json;
 use std::sync::Arc;
 
@@ -20,7 +20,7 @@ pub(crate) async fn run(
 ) -> Result<GetPermissionResponse, RamError> {
     let (text, partition) = (request.permission_arn.unwrap_or_default(), Partition::of(&call.region));
     let permission = permission::find(&text, &partition)?;
-    let arn: Arn = text.parse().expect("a permission has a valid ARN");
+    let arn = ResourceArn::aws_managed(operation::ResourceType::SharePermission, &partition, permission.name);
     let conditions = |key: &str| match key {
         "ram:PermissionArn" => one(&arn),
         "ram:PermissionResourceType" => one(permission.kind.name()),

@@ -12,7 +12,7 @@ use crate::tables::{self, FORMAT, SecretRecord};
 use crate::{SecretsError, SecretsManager, random_characters, replication, request_token, stages, tags};
 use access::Denied;
 use access::quota::{self, Quota};
-use operation::{Call, Permit, Resource, Tag, one, tag};
+use operation::{Call, Permit, Resource, ResourceArn, Tag, one, tag};
 use proto::secretsmanager::v1::{CreateSecretRequest, CreateSecretResponse};
 use replica::{Applied, Arn, Command, Refusal, Timestamp, View, Writes, kind};
 use std::sync::Arc;
@@ -93,7 +93,7 @@ impl ValidRequest {
         secrets: &SecretsManager,
         view: &dyn View,
         call: &Call,
-        arn: &Arn,
+        arn: &ResourceArn,
     ) -> Result<Permit, SecretsError> {
         let conditions = |key: &str| match key {
             "secretsmanager:Name" => one(self.name.as_str()),
@@ -165,6 +165,7 @@ impl ValidRequest {
     fn answer(&self, call: &Call, reply: CreateSecretReply) -> CreateSecretResponse {
         let name = self.name.as_str();
         let arn = arn_of(&call.region, &call.caller.account, &format!("{name}-{}", reply.suffix));
+        call.details.set_created(&arn);
         CreateSecretResponse {
             arn: Some(arn.to_string()),
             name: Some(name.to_owned()),

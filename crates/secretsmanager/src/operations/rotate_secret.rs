@@ -10,7 +10,7 @@ use crate::service::{Changed, Permitted};
 use crate::tables::state::{RotateSecretCommand, RotationRules, RotationRun};
 use crate::tables::{self, SecretRecord};
 use crate::{SecretsError, SecretsManager, request_token, rotation, rotation_schedule, stages};
-use operation::{Call, Resource, Tag, one};
+use operation::{Call, Tag, one};
 use proto::secretsmanager::v1::{ExternalSecretRotationMetadataItem, RotateSecretRequest, RotateSecretResponse};
 use replica::{AccountId, Applied, Arn, Command, Refusal, Timestamp, View, Writes, cluster, kind};
 use std::sync::Arc;
@@ -67,7 +67,7 @@ fn find(
     immediately: bool,
 ) -> Result<Permitted, SecretsError> {
     let conditions = |key: &str| match key {
-        "secretsmanager:RotationLambdaARN" => one(function?),
+        "secretsmanager:RotationLambdaARN" => Some(spellings(secrets, call, id, function?)),
         "secretsmanager:RotateImmediately" => one(immediately),
         "secretsmanager:ModifyRotationRules" => one(rules.is_some()),
         _ => None,
@@ -83,8 +83,15 @@ fn find(
         return if is_accepted { Ok(found) } else { Err(SecretsError::FunctionNotInvocable) };
     }
     // The function may use other secrets, such as that of a database's administrator.
-    let invocation = secrets.host.permit(view, call, "lambda:InvokeFunction", Resource::untagged(&arn), &|_| None)?;
+    let invocation = secrets.host.permit_function(view, call, &arn)?;
     Ok(Permitted { permit: found.permit.and(invocation), ..found })
+}
+
+/// The ARN of a function as it was given and, if that differs, as it is written in this Region. A condition holds for both.
+fn spellings(secrets: &SecretsManager, call: &Call, id: &SecretId, function: &str) -> Vec<String> {
+    let known = function.parse::<Arn>().ok().filter(|_| secrets.functions.knows(function, id.account()));
+    let local = known.map(|arn| call.function_arns(&arn)[1].to_string()).filter(|local| local != function);
+    std::iter::once(function.to_owned()).chain(local).collect()
 }
 
 impl Command for RotateSecretCommand {

@@ -24,7 +24,7 @@ pub(crate) async fn run(
     let keeps_strangers_out = request.authenticate_on_unsubscribe.is_some_and(|text| text.eq_ignore_ascii_case("true"));
     let decide = |view: &dyn View| {
         // The token is the permission of the endpoint's owner, who may have another account than the topic.
-        let permit = sns.permit_any(view, &call, "SNS:ConfirmSubscription")?;
+        let permit = sns.permit_subscription(view, &call, "SNS:ConfirmSubscription", &key)?;
         let key = Some(key.clone());
         Ok((permit, ConfirmSubscriptionCommand { key, was_authenticated: true, keeps_strangers_out }))
     };

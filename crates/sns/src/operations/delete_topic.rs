@@ -5,7 +5,6 @@
 use crate::tables::state::DeleteTopicCommand;
 use crate::topic::TopicName;
 use crate::{Sns, SnsError, tables};
-use access::Resource;
 use operation::Call;
 use proto::sns::v1::{DeleteTopicRequest, DeleteTopicResponse};
 use replica::{AccountId, Applied, Command, Refusal, Timestamp, View, Writes, access_version, kind};
@@ -19,13 +18,7 @@ pub(crate) async fn run(
 ) -> Result<DeleteTopicResponse, SnsError> {
     let topic = TopicName::parse(request.topic_arn.as_deref(), "TopicArn", &call.region)?;
     let decide = |view: &dyn View| {
-        let permit = match sns.permitted_topic(view, &call, "SNS:DeleteTopic", &topic, &|_| None) {
-            Ok((_, permit)) => permit,
-            Err(SnsError::UnknownTopic) => {
-                sns.permit(view, &call, "SNS:DeleteTopic", Resource::untagged(&topic.arn), &|_| None)?
-            }
-            Err(error) => return Err(error),
-        };
+        let (_, permit) = sns.permit_topic(view, &call, "SNS:DeleteTopic", &topic, &|_| None)?;
         Ok((permit, DeleteTopicCommand { account: topic.account.to_string(), name: topic.name.clone() }))
     };
     sns.change(&call, decide).await?;

@@ -15,7 +15,7 @@ pub(crate) async fn run(
 ) -> Result<GetSubscriptionAttributesResponse, SnsError> {
     let key = subscription::parse(request.subscription_arn.as_deref(), &call.region)?;
     let view = sns.host.read().await?;
-    let _permit = sns.permit_any(&*view, &call, "SNS:GetSubscriptionAttributes")?;
+    let _permit = sns.permit_subscription(&*view, &call, "SNS:GetSubscriptionAttributes", &key)?;
     let record = sns.own_subscription(&*view, &call, &key)?;
     let (is_pending, shown) = (record.is_pending(), attributes::shown(&record.settings()));
     let attributes = [

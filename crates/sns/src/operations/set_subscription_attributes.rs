@@ -20,7 +20,7 @@ pub(crate) async fn run(
     let key = subscription::parse(request.subscription_arn.as_deref(), &call.region)?;
     let (name, value) = (request.attribute_name.unwrap_or_default(), request.attribute_value.unwrap_or_default());
     let decide = |view: &dyn View| {
-        let permit = sns.permit_any(view, &call, "SNS:SetSubscriptionAttributes")?;
+        let permit = sns.permit_subscription(view, &call, "SNS:SetSubscriptionAttributes", &key)?;
         let record = sns.own_subscription(view, &call, &key)?;
         let former = record.settings();
         let mut settings = former.clone();

@@ -8,7 +8,7 @@ use crate::tables::state::{ExpireSubscriptionCommand, SubscribeCommand, Subscrib
 use crate::tables::{self, FORMAT, SubscriptionKey, SubscriptionRecord, SubscriptionSettings};
 use crate::topic::TopicName;
 use crate::{Sns, SnsError, attributes};
-use access::{CallerKind, Resource, one};
+use access::{CallerKind, one};
 use operation::Call;
 use proto::sns::v1::{SubscribeRequest, SubscribeResponse};
 use replica::delivery::Progress;
@@ -66,8 +66,7 @@ pub(crate) async fn run(sns: Arc<Sns>, call: Call, request: SubscribeRequest) ->
     let decide = |view: &dyn View| {
         let (_, mut permit) = sns.permitted_topic(view, &call, "SNS:Subscribe", &topic, &conditions)?;
         if let Some(function) = &function {
-            let function = Resource::untagged(function);
-            permit = permit.and(sns.host.permit(view, &call, "lambda:InvokeFunction", function, &|_| None)?);
+            permit = permit.and(sns.host.permit_function(view, &call, function)?);
         }
         let (account, topic) = (topic.account.to_string(), topic.name.clone());
         Ok((permit, SubscribeCommand { account, topic, subscription: Some(subscription.clone()) }))

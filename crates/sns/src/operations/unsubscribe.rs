@@ -19,7 +19,7 @@ pub(crate) async fn run(
 ) -> Result<UnsubscribeResponse, SnsError> {
     let key = subscription::parse(request.subscription_arn.as_deref(), &call.region)?;
     let decide = |view: &dyn View| {
-        let permit = sns.permit_any(view, &call, "SNS:Unsubscribe")?;
+        let permit = sns.permit_subscription(view, &call, "SNS:Unsubscribe", &key)?;
         match sns.own_subscription(view, &call, &key) {
             Ok(record) if record.is_pending() => {
                 return Err(SnsError::invalid("Cannot unsubscribe a subscription that is pending confirmation"));

@@ -325,6 +325,7 @@ fn messages_of_other_services_are_published_once() {
         let message = ServiceMessage {
             service: "events",
             account: &account.parse().expect("an account"),
+            source: &format!("arn:aws:events:us-east-1:{account}:rule/r").parse().expect("an ARN"),
             topic,
             id,
             subject: Some("s".to_owned()),

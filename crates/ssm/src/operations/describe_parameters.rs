@@ -26,7 +26,7 @@ pub(crate) async fn run(
     let filters = Filters::of_description(&request.filters, &request.parameter_filters)?;
     let (region, account) = (&call.region, &call.caller.account);
     let view = ssm.read(&call).await?;
-    let any = Arn::new("ssm", region, account, "*");
+    let any = call.all_resources("ssm", "*");
     ssm.check(&view, &call, "ssm:DescribeParameters", &any, &|_| None)?;
     let is_shared = request.shared.unwrap_or_default();
     let owners = if is_shared { "shared" } else { "own" };

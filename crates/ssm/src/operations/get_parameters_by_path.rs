@@ -35,6 +35,7 @@ pub(crate) async fn run(
     let mut answer = GetParametersByPathResponse::default();
     for parameter in parameters {
         let permit = path_permit.below(&parameter);
+        call.details.add_resource(permit.arn());
         let found = filters.show(&view, account, parameter);
         answer.parameters.push(ssm.show(&view, &call, &permit, &found, decrypted).await?);
     }
