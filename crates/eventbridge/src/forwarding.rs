@@ -9,10 +9,10 @@
 
 use crate::call_events::chunks;
 use crate::tables::state::{ForwardEventsCommand, ForwardEventsReply, NewEvent};
-use crate::{EventBridge, EventsError, bus};
+use crate::{EventBridge, EventsError, bus, tables};
 use access::policy::PolicyKind;
-use access::{Caller, CallerKind, Denied, ResourcePolicy, one};
-use operation::{Call, Fault, NoRegion, Permit, Resource};
+use access::{Caller, CallerKind, ResourcePolicy, one};
+use operation::{Call, Fault, NoRegion, Permit, Resource, tag};
 use replica::delivery::{Failure, Sent};
 use replica::event_log::EventRecord;
 use replica::{AccountId, Applied, Arn, Command, Partition, Refusal, Region, Timestamp, View, Writes, cluster, kind};
@@ -61,21 +61,32 @@ impl TargetBus {
 
 impl EventBridge {
     /// Returns the permission to make a bus the target of a rule without a role. Deliveries then have the rights of the caller's
-    /// account, so the caller must be allowed to put events there. Each delivery checks the policy of another account's bus.
-    pub(crate) fn permit_forwarding(&self, view: &dyn View, call: &Call, target: &TargetBus) -> Result<Permit, Denied> {
-        let conditions = |key: &str| if key == "events:eventBusInvocation" { one(true) } else { None };
-        let is_own = target.owner == call.caller.account;
-        if is_own && target.region == call.region {
-            let bus = (&target.owner, target.name.as_str());
-            return self.permitted_bus(view, call, PUT_EVENTS, bus, &conditions).map(|(_, permit)| permit);
-        }
-        // With a policy that admits the account, the caller's own policies decide.
-        let text = operation::policy_for_account(&call.caller.account, PUT_EVENTS);
-        let policy = (!is_own).then_some(ResourcePolicy { kind: PolicyKind::Resource, text: &text });
+    /// account, so the caller must be allowed to put events there. This Region cannot see the Deny of a bus in another Region,
+    /// so only a root user may have such a target: nobody else has the account's rights.
+    pub(crate) fn permit_forwarding(
+        &self,
+        view: &dyn View,
+        call: &Call,
+        target: &TargetBus,
+    ) -> Result<Permit, EventsError> {
         let arn = bus::arn(&target.region, &target.owner, &target.name);
-        // The owner of the bus has not allowed anything yet, and gets no audit record.
-        let there = Call { region: target.region.clone(), details: operation::Details::default(), ..call.clone() };
-        self.host.permit(view, &there, PUT_EVENTS, Resource { policy, ..Resource::untagged(&arn) }, &conditions)
+        let (is_own, is_here) = (target.owner == call.caller.account, target.region == call.region);
+        let is_root = matches!(call.caller.kind, CallerKind::Root | CallerKind::DevRoot);
+        if !is_here && !is_root {
+            return Err(EventsError::invalid(format!("RoleArn is required for target {arn}.")));
+        }
+        // Each delivery checks the Deny of a root, and the Allow of another account's bus.
+        let found = (is_here && (is_own || !is_root)).then(|| tables::bus(view, &target.owner, &target.name)).flatten();
+        let consent = (!is_own).then(|| operation::policy_for_account(&call.caller.account, PUT_EVENTS));
+        let shared = consent.as_deref().map(|text| ResourcePolicy { kind: PolicyKind::Resource, text });
+        let tag = |key: &str| tag::values(&found.as_ref()?.tags, key);
+        let resource = Resource { tag: &tag, policy: bus::policy(found.as_ref()), shared, ..Resource::untagged(&arn) };
+        // Another account has not allowed anything yet, and gets no audit record.
+        let details = if is_own { call.details.clone() } else { operation::Details::default() };
+        let there = Call { region: target.region.clone(), details, ..call.clone() };
+        let conditions = |key: &str| if key == "events:eventBusInvocation" { one(true) } else { None };
+        let permit = self.host.permit(view, &there, PUT_EVENTS, resource, &conditions);
+        Ok(permit.map_err(|denied| bus::for_caller(denied, call, &arn))?)
     }
 
     /// Sends events of an account's rule to the bus in `region`. Returns those that the caller adds to this Region's event log.
