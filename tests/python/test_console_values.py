@@ -151,7 +151,9 @@ def test_a_generated_password_replaces_only_the_password(user, rng, unique, numb
     ("hunter2", PASSWORD, None),
     ('{"a_pass":"1","b_pass":"2"}', None, "both hold a password"),
     ("user=app\npassword=x", None, "more than a password"),
-], ids=["no-password", "only-a-password", "two-passwords", "other-text"])
+    ("Server=db;Uid=sa;Pwd=x", None, "more than a password"),
+    ("admin:hunter2", None, "more than a password"),
+], ids=["no-password", "only-a-password", "two-passwords", "other-text", "connection-string", "login"])
 def test_a_generated_password_replaces_nothing_else(user, unique, stored, expected, reason):
     edit_secret(user, unique, SecretString=stored)
     user.generate()

@@ -6,8 +6,8 @@ import { Pairs, withPassword } from './secret_pairs.js';
 import { insertText, setText, textOf } from './text_box.js';
 import { button, facts, h, InputError, show } from './ui.js';
 
-/// A text that can be a password as a whole. JSON, a URL or several words hold more than that.
-const PASSWORD = /^(?![{["]|.*:\/\/)\S*$/;
+/// Anything else may have several parts, such as `user:password` or a connection string.
+const PASSWORD = /^[\p{L}\p{N}]*$/u;
 
 export function shownValue(value) {
   const entries = isObject(value) ? split(value).entries : [];
@@ -58,7 +58,7 @@ export function valueFields(current = '{"username":"","password":""}') {
     if (isText && area.selectionStart < area.selectionEnd) insertText(area, RandomPassword);
     else if (isObject(text)) display(withPassword(text, RandomPassword), isText);
     else if (PASSWORD.test(text)) setText(area, RandomPassword);
-    else throw new InputError('The text holds more than a password. Select the part to replace.');
+    else throw new InputError('The text may hold more than a password. Select the part to replace.');
   };
   const choice = (name, asText) => h('label', { class: 'check' }, h('input', { type: 'radio', name: 'kind', checked: asText === isText, onchange: () => change(asText) }), name);
   const fields = h('fieldset', {}, h('legend', {}, 'Secret value'), h('div', { class: 'row far' }, choice('Key/value pairs', false), choice('Plaintext', true)), place);
