@@ -6,7 +6,7 @@
 //! - `All` beside a type: the request can also name no resource, such as the import of a new certificate, or tags of a new key.
 //! - `Alias` beside `Key`: an alias without a key is authorized by its own ARN.
 //! - `Root` beside `User`: the root user has credentials, too.
-//! - PutPermission and RemovePermission are authorized on their event bus.
+//! - PutPermission and RemovePermission are authorized on their event bus, and ListRules of another account on the rules of its bus.
 
 use crate::ResourceType;
 use crate::ResourceType::*;
@@ -51,7 +51,8 @@ const ACTIONS: &[(&str, &[ResourceType], &str)] = &[
     ("cloudwatch", &[Alarm, All], "\
         DeleteAlarms DescribeAlarmHistory DescribeAlarms DisableAlarmActions EnableAlarmActions"),
     ("cloudwatch", &[All], "DescribeAlarmsForMetric GetMetricData GetMetricStatistics ListMetrics PutMetricData"),
-    ("events", &[All], "ListEventBuses ListRuleNamesByTarget ListRules TestEventPattern"),
+    ("events", &[All], "ListEventBuses ListRuleNamesByTarget TestEventPattern"),
+    ("events", &[All, Rule], "ListRules"),
     ("events", &[EventBus], "\
         CreateEventBus DeleteEventBus DescribeEventBus PutEvents PutPermission RemovePermission UpdateEventBus"),
     ("events", &[EventBus, Rule], "ListTagsForResource TagResource UntagResource"),
