@@ -24,9 +24,10 @@ fn cluster() -> Result<Arc<Cluster>> {
 }
 
 /// These scenarios need a development cluster, for two Regions or for an identity provider on this machine.
-const IN_DEV: [&str; 4] = [
+const IN_DEV: [&str; 5] = [
     "test_kms_multi_region.py",
     "test_replica_permissions.py",
+    "test_rotation_permissions.py",
     "test_secretsmanager_replicas.py",
     "test_sts_web_identity.py",
 ];

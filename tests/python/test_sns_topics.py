@@ -83,11 +83,11 @@ def test_subscriptions_are_checked(wire, topic):
     wire.sns.Unsubscribe(SubscriptionArn=subscription)
 
 
-def test_users_of_the_account_may_publish_by_the_default_policy(wire, topic, unique):
+def test_the_default_policy_admits_no_user(wire, topic, unique):
     service().CreateUser(UserName=unique)
     key = service().CreateAccessKey(UserName=unique)["AccessKey"]
     user = type(wire)(key["SecretAccessKey"], key["AccessKeyId"])
-    assert "MessageId" in user.sns.Publish(TopicArn=topic, Message="m")
+    assert code_of(user.sns.Publish, TopicArn=topic, Message="m") == "AuthorizationError"
     assert code_of(user.sns.ListTopics) == "AuthorizationError"
 
 

@@ -127,7 +127,9 @@ mod tests {
         let any = call.own_resource(operation::ResourceType::Parameter, "a");
         let kms = test.service();
         let any = operation::Resource::untagged(&any);
-        kms.host.permit(&test.tables(), call, "ssm:PutParameter", any, &|_| None).expect("permitted")
+        // The outer call has an audit record of its own.
+        let outer = Call { details: operation::Details::default(), ..call.clone() };
+        kms.host.permit(&test.tables(), &outer, "ssm:PutParameter", any, &|_| None).expect("permitted")
     }
 
     #[test]

@@ -236,6 +236,13 @@ impl<S> TestService<S> {
         self.commit(|writes| writes.put_message(cluster::record_row(), &record));
     }
 
+    /// Raises the cluster to the newest feature level. It starts at the first one, like a cluster during its upgrade from 0.1.0.
+    pub fn finish_upgrade(&self) {
+        let born = cluster::record(&self.tables()).expect("a cluster is born");
+        let record = ClusterRecord { feature_level: replica::feature_level::newest(), ..born };
+        self.commit(|writes| writes.put_message(cluster::record_row(), &record));
+    }
+
     /// Sets a quota of the calling account.
     pub fn set_limit(&self, quota: Quota, limit: u64) {
         let account = ACCOUNT.parse().expect("an account");

@@ -294,8 +294,16 @@ fn an_issuer_that_fails_is_asked_again_soon_and_then_less_often() {
 }
 
 #[test]
+fn during_an_upgrade_the_validation_domain_is_no_wildcard() {
+    let (test, _) = test(true);
+    let arn = request(&test, "EMAIL");
+    assert_eq!(described(&test, &arn)["DomainValidationOptions"][1]["ValidationDomain"], "example.com");
+}
+
+#[test]
 fn owners_of_domains_approve_by_e_mail() {
     let (test, world) = test(true);
+    test.finish_upgrade();
     let arn = request(&test, "EMAIL");
     assert_eq!(described(&test, &arn)["DomainValidationOptions"][1]["ValidationDomain"], "*.example.com");
     test.pass_millis(0);

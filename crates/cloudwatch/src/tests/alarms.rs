@@ -186,12 +186,12 @@ fn only_callers_who_may_publish_to_a_topic_make_it_an_action() {
         let alarm = alarm(json!({"OKActions": [topic]}));
         testkit::one("PutMetricAlarm", &test.service(), test.call_by(&ann), alarm).map(drop)
     };
-    assert_eq!(put(json!("cloudwatch:*"), TOPIC), Ok(()), "its default policy allows this to all users of the account");
-    // A topic without such a policy.
-    let closed = TOPIC.replace(":t", ":closed");
-    let denied = put(json!("cloudwatch:*"), &closed).expect_err("denied");
-    assert!(denied.message.contains("SNS:Publish"), "{denied:?}");
-    assert_eq!(put(json!(["cloudwatch:*", "sns:Publish"]), &closed), Ok(()));
+    // A topic with the default policy, and one that does not exist yet.
+    for topic in [TOPIC, &TOPIC.replace(":t", ":later")] {
+        let denied = put(json!("cloudwatch:*"), topic).expect_err("denied");
+        assert!(denied.message.contains("SNS:Publish"), "{denied:?}");
+        assert_eq!(put(json!(["cloudwatch:*", "sns:Publish"]), topic), Ok(()));
+    }
 }
 
 /// AWS's managed policies allow DescribeAlarms for `alarm:*`, and AmazonEMRServicePolicy_v2 for alarms with certain names.

@@ -455,7 +455,7 @@ mod tests {
             zone: second.zone.clone(),
             peer_address: "127.0.0.1:1".to_owned(),
             client_address: "127.0.0.1:1".to_owned(),
-            ..ReadmitRequest::default()
+            feature_level: replica::feature_level::newest(),
         };
         for strange in [
             ReadmitRequest { name: "../a".to_owned(), ..request.clone() },

@@ -8,8 +8,7 @@ use crate::tables;
 use crate::tables::state::UpdateSecretReplicaCommand;
 use futures::executor::block_on;
 use operation::{Fault, Jobs, Sending, Service as _};
-use replica::cluster::{self, ClusterRecord};
-use replica::{AccountId, Command as _, due, feature_level};
+use replica::{AccountId, Command as _, due};
 use serde_json::{Value, json};
 use std::sync::Arc;
 use testkit::TestRegions;
@@ -35,11 +34,8 @@ impl Two {
     /// At the newest feature level. [`Self::new`] is at the first one, like a cluster during its upgrade from 0.1.0.
     fn upgraded() -> Self {
         let two = Self::new();
-        for test in [&two.us, &two.eu] {
-            let born = cluster::record(&test.tables()).expect("a cluster is born");
-            let record = ClusterRecord { feature_level: feature_level::newest(), ..born };
-            test.commit(|writes| writes.put_message(cluster::record_row(), &record));
-        }
+        two.us.finish_upgrade();
+        two.eu.finish_upgrade();
         two
     }
 

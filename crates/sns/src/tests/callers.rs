@@ -75,7 +75,7 @@ fn questions_name_action_resource_and_condition_keys() {
         SNS:CreateTopic arn:aws:sns:us-east-1:111122223333:u aws:TagKeys=k
         SNS:TagResource arn:aws:sns:us-east-1:111122223333:u aws:TagKeys=k
         SNS:DeleteTopic arn:aws:sns:us-east-1:111122223333:u
-        SNS:GetSubscriptionAttributes arn:aws:sns:us-east-1:111122223333:*
+        SNS:GetSubscriptionAttributes arn:aws:sns:us-east-1:111122223333:t
         SNS:GetTopicAttributes arn:aws:sns:us-east-1:111122223333:t
         SNS:ListSubscriptions arn:aws:sns:us-east-1:111122223333:*
         SNS:ListSubscriptionsByTopic arn:aws:sns:us-east-1:111122223333:t
@@ -84,11 +84,11 @@ fn questions_name_action_resource_and_condition_keys() {
         SNS:Publish arn:aws:sns:us-east-1:111122223333:t
         SNS:Publish arn:aws:sns:us-east-1:111122223333:t
         SNS:RemovePermission arn:aws:sns:us-east-1:111122223333:t
-        SNS:SetSubscriptionAttributes arn:aws:sns:us-east-1:111122223333:*
+        SNS:SetSubscriptionAttributes arn:aws:sns:us-east-1:111122223333:t
         SNS:SetTopicAttributes arn:aws:sns:us-east-1:111122223333:t
         SNS:Subscribe arn:aws:sns:us-east-1:111122223333:t sns:Protocol=https sns:Endpoint=https://example.com/a
         SNS:TagResource arn:aws:sns:us-east-1:111122223333:t aws:TagKeys=k
-        SNS:Unsubscribe arn:aws:sns:us-east-1:111122223333:*
+        SNS:Unsubscribe arn:aws:sns:us-east-1:111122223333:t
         SNS:UntagResource arn:aws:sns:us-east-1:111122223333:t aws:TagKeys=k"#]]
     .assert_eq(&asked.join("\n"));
 }

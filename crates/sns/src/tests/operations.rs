@@ -8,6 +8,8 @@ use replica::{Command as _, Table};
 use serde_json::{Value, json};
 use testkit::Watched;
 
+const ALL_OF_SNS: &str = r#"{"Statement": {"Effect": "Allow", "Action": "sns:*", "Resource": "*"}}"#;
+
 #[track_caller]
 fn refused(test: &TestSns, operation: &str, body: Value, expected: &str) {
     let before = test.state();
@@ -41,24 +43,14 @@ fn a_topic_is_created_once() {
 }
 
 #[test]
-fn the_default_policy_is_for_all_users_of_the_account() {
+fn the_default_policy_admits_no_user() {
     let test = TestSns::with_topic();
-    let user = |account: &str| test.create_principal(account, "user/ann", &[]);
-    let (own, other) = (user(ACCOUNT), user(OTHER_ACCOUNT));
-    let run = |user: &str, operation, body| test.run_as_call(&test.call_by(user), operation, body).is_ok();
-    let publish = |user: &str| run(user, "Publish", json!({"TopicArn": TOPIC, "Message": "m"}));
-    let set = |policy: &str| {
-        let set = json!({"TopicArn": TOPIC, "AttributeName": "Policy", "AttributeValue": policy});
-        test.run_by_root("SetTopicAttributes", set).expect("set");
+    let publish = |account: &str, policies: &[&str]| {
+        let user = test.create_principal(account, "user/ann", policies);
+        test.run_as_call(&test.call_by(&user), "Publish", json!({"TopicArn": TOPIC, "Message": "m"})).is_ok()
     };
-    assert_eq!((publish(&own), publish(&other)), (true, false));
-    assert!(run(&own, "GetTopicAttributes", json!({"TopicArn": TOPIC})));
-    assert!(!run(&own, "ListTagsForResource", json!({"ResourceArn": TOPIC})), "the policy does not name it");
-    let closed = json!({"Effect": "Allow", "Principal": {"Service": "events.amazonaws.com"}, "Action": "sns:Publish", "Resource": TOPIC});
-    set(&json!({"Version": "2012-10-17", "Statement": [closed]}).to_string());
-    assert!(!publish(&own));
-    set("");
-    assert!(publish(&own));
+    assert_eq!((publish(ACCOUNT, &[]), publish(OTHER_ACCOUNT, &[])), (false, false));
+    assert_eq!((publish(ACCOUNT, &[ALL_OF_SNS]), publish(OTHER_ACCOUNT, &[ALL_OF_SNS])), (true, false));
 }
 
 /// An answer of AWS: <https://github.com/hashicorp/terraform/issues/12740>.
@@ -167,7 +159,7 @@ fn attributes_are_shown() {
 fn a_subscription_names_the_user_or_role_that_subscribed() {
     let test = TestSns::with_topic();
     for name in ["user/ann", "role/app"] {
-        let principal = test.create_principal(ACCOUNT, name, &[]);
+        let principal = test.create_principal(ACCOUNT, name, &[ALL_OF_SNS]);
         let endpoint = format!("{URL}/{name}");
         let subscription =
             json!({"TopicArn": TOPIC, "Protocol": "https", "Endpoint": endpoint, "ReturnSubscriptionArn": true});
@@ -435,13 +427,13 @@ fn only_callers_who_may_invoke_a_function_subscribe_it() {
         let subscription = json!({"TopicArn": TOPIC, "Protocol": "lambda", "Endpoint": endpoint});
         test.run_as_call(&test.call_by(&ann), "Subscribe", subscription).map(drop)
     };
-    let denied = subscribe("f", &[]).expect_err("denied");
+    let denied = subscribe("f", &[ALL_OF_SNS]).expect_err("denied");
     assert!(denied.starts_with("AuthorizationError: ") && denied.contains("lambda:InvokeFunction"), "{denied}");
     let invoke = r#"{"Statement": {"Effect": "Allow", "Action": "lambda:InvokeFunction", "Resource": "*"}}"#;
-    assert_eq!(subscribe("f", &[invoke]), Ok(()));
+    assert_eq!(subscribe("f", &[ALL_OF_SNS, invoke]), Ok(()));
     test.become_dev();
     // The kit does not have this function.
-    assert_eq!(subscribe("internal", &[]), Ok(()));
+    assert_eq!(subscribe("internal", &[ALL_OF_SNS]), Ok(()));
 }
 
 #[test]
@@ -451,12 +443,12 @@ fn the_policy_of_a_topic_says_whose_rules_publish_there() {
     let account: replica::AccountId = ACCOUNT.parse().expect("an account");
     let may_publish =
         |topic: &str| test.service().permit_publish(&test.tables(), &test.call_by(&ann), &account, topic).is_ok();
-    assert_eq!((may_publish("t"), may_publish("gone")), (true, false));
-    let closed = json!({"Effect": "Allow", "Principal": {"Service": "events.amazonaws.com"}, "Action": "sns:Publish", "Resource": TOPIC});
-    let policy = json!({"Version": "2012-10-17", "Statement": [closed]}).to_string();
+    assert_eq!((may_publish("t"), may_publish("gone")), (false, false));
+    let open = json!({"Effect": "Allow", "Principal": {"AWS": ann}, "Action": "sns:Publish", "Resource": TOPIC});
+    let policy = json!({"Version": "2012-10-17", "Statement": [open]}).to_string();
     let set = json!({"TopicArn": TOPIC, "AttributeName": "Policy", "AttributeValue": policy});
     test.run_by_root("SetTopicAttributes", set).expect("set");
-    assert!(!may_publish("t"));
+    assert_eq!((may_publish("t"), may_publish("gone")), (true, false));
 }
 
 #[test]
