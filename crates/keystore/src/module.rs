@@ -85,9 +85,10 @@ impl Modules {
             module.idle().clear();
             *module.refused() = None;
             let session = module.open_session()?;
+            let logins = logins();
             // Fails if the user is not logged in.
             let _ = session.logout();
-            module.log_in(&session, &login)?;
+            module.log_in(&logins, &session, &login)?;
             module.idle().push(session);
             Ok(())
         };
@@ -220,13 +221,13 @@ impl Module {
             }
         }
         let session = self.open_session()?;
-        self.log_in(&session, login)?;
+        self.log_in(&logins(), &session, login)?;
         let answer = job(self, &session);
         self.idle().push(session);
         answer
     }
 
-    fn log_in(&self, session: &Session, login: &Login) -> Result<(), StoreFailure> {
+    fn log_in(&self, _: &Logins, session: &Session, login: &Login) -> Result<(), StoreFailure> {
         log_in_once(&self.refused, &login.attempt, || match session.login(UserType::User, Some(&login.password)) {
             Ok(()) | Err(Error::Pkcs11(RvError::UserAlreadyLoggedIn, _)) => Ok(()),
             Err(cause) => Err(self.failure(cause)),
@@ -273,6 +274,18 @@ impl Module {
     fn refused(&self) -> MutexGuard<'_, Option<Vec<u8>>> {
         self.refused.lock().unwrap_or_else(PoisonError::into_inner)
     }
+}
+
+/// The right to log in or out.
+pub(crate) struct Logins {
+    _held: MutexGuard<'static, ()>,
+}
+
+/// Waits until no other thread logs in or out. A login holds for the whole process, and a token accepts any password while its user
+/// is logged in: a login between another thread's logout and login would let a wrong password pass.
+pub(crate) fn logins() -> Logins {
+    static LOGINS: Mutex<()> = Mutex::new(());
+    Logins { _held: LOGINS.lock().unwrap_or_else(PoisonError::into_inner) }
 }
 
 /// Logs in, unless the module refused the same attempt before.
@@ -369,6 +382,9 @@ mod tests {
 
     const PASSWORD: &str = "lockstep-pin";
 
+    /// Tests share one library, whose sessions one of them closes.
+    static TOKEN: tokio::sync::Mutex<()> = tokio::sync::Mutex::const_new(());
+
     /// SoftHSM with the token that `cargo xtask test` makes.
     fn modules() -> (Arc<Vault>, Modules) {
         let library = std::env::var_os("LOCKSTEP_TEST_SOFTHSM").expect("no SoftHSM: run `cargo xtask test`");
@@ -391,6 +407,7 @@ mod tests {
 
     #[tokio::test]
     async fn a_key_of_a_module_encrypts_and_survives_a_restart_of_the_module() {
+        let _alone = TOKEN.lock().await;
         let (vault, modules) = modules();
         let (store, call) = (store(&vault, ACCOUNT, PASSWORD), call_of(ACCOUNT));
         let request = StoreRequest { store: &store, call: &call, operation: "Encrypt", key: None };
@@ -452,7 +469,26 @@ mod tests {
     }
 
     #[tokio::test]
+    async fn a_wrong_password_is_rejected_while_others_log_in() {
+        let _alone = TOKEN.lock().await;
+        let connect = |password: &'static str| async move {
+            let (vault, modules) = modules();
+            let (store, call) = (store(&vault, ACCOUNT, password), call_of(ACCOUNT));
+            let request = StoreRequest { store: &store, call: &call, operation: "ConnectCustomKeyStore", key: None };
+            let mut results = Vec::new();
+            for _ in 0..200 {
+                results.push(modules.connect(&request).await);
+            }
+            results.dedup();
+            results
+        };
+        let (right, wrong) = tokio::join!(connect(PASSWORD), connect("another-pin"));
+        assert_eq!((right, wrong), (vec![Ok(())], vec![Err(StoreFailure::WrongPassword)]));
+    }
+
+    #[tokio::test]
     async fn a_module_serves_its_account_with_the_right_password() {
+        let _alone = TOKEN.lock().await;
         let (vault, modules) = modules();
         for (account, password, expected) in [
             (ACCOUNT, PASSWORD, Ok(())),

@@ -1,7 +1,7 @@
 //! The key of a node's seal in a PKCS#11 token. It never leaves the token, and only encrypts the keys of the seal.
 
 use crate::limits::MODULE_TIMEOUT;
-use crate::module::{IV_BYTES, TAG_BYTES, decrypt, encrypt, generate_key, library};
+use crate::module::{IV_BYTES, TAG_BYTES, decrypt, encrypt, generate_key, library, logins};
 use crypto::{Secret, StoreCiphertext};
 use cryptoki::error::{Error, RvError};
 use cryptoki::object::{Attribute, ObjectClass, ObjectHandle};
@@ -97,6 +97,7 @@ impl SealModule {
     /// wrong PINs, and a sealed node tries its seals every few seconds.
     fn log_in(&self, session: &Session, text: Zeroizing<String>) -> Result<(), String> {
         static REFUSED: Mutex<BTreeMap<String, Zeroizing<String>>> = Mutex::new(BTreeMap::new());
+        let _logins = logins();
         // Held during the login, so that two attempts at once are one.
         let mut refused = REFUSED.lock().unwrap_or_else(PoisonError::into_inner);
         if refused.get(&self.token) == Some(&text) {
