@@ -1,28 +1,37 @@
-//! The modules of `node` have no circular dependencies, not even through a third module.
+//! The modules of `node` have no circular dependencies, not even through a third module, and none uses a directory above its own.
 
 use crate::sources::{product, rust_files};
 use std::collections::{BTreeMap, BTreeSet};
 use tests::checkout;
 
-/// Names that the crate's root exports from a folder, for paths such as `crate::Folder`.
-const EXPORTED: &[(&str, &str)] = &[("Folder", "disk")];
+/// The directories of the crate, from the top.
+const LAYERS: [&str; 5] = ["process", "lifecycle", "tasks", "state", "base"];
 
-/// Returns the modules of the crate that a source names, by the first part of their paths.
+/// Names that the crate's root exports from a module, for paths such as `crate::Folder`.
+const EXPORTED: &[(&str, &str)] = &[("Folder", "state::disk")];
+
+/// Returns the modules of the crate that a source names, as `directory::module`.
 fn used(source: &str) -> BTreeSet<String> {
     let code: String = source.lines().filter(|line| !line.trim_start().starts_with("//")).collect();
     let mut names = BTreeSet::new();
-    for path in code.split("crate::").skip(1) {
-        let list = match path.strip_prefix('{') {
-            Some(list) => top_level(list),
-            None => vec![path],
-        };
-        for item in list {
-            let name: String = item.trim().chars().take_while(|char| char.is_alphanumeric() || *char == '_').collect();
-            let exported = EXPORTED.iter().find(|(export, _)| *export == name);
-            names.insert(exported.map_or(name, |(_, module)| (*module).to_owned()));
+    for (name, rest) in code.split("crate::").skip(1).flat_map(first_parts) {
+        match rest.strip_prefix("::").filter(|_| LAYERS.contains(&name)) {
+            Some(rest) => names.extend(first_parts(rest).into_iter().map(|(module, _)| format!("{name}::{module}"))),
+            None => {
+                let exported = EXPORTED.iter().find(|(export, _)| *export == name);
+                names.insert(exported.map_or(name, |(_, module)| module).to_owned());
+            }
         }
     }
     names
+}
+
+/// Returns the first part of a path with its rest, or those of each path of a list in braces.
+fn first_parts(path: &str) -> Vec<(&str, &str)> {
+    let items = path.strip_prefix('{').map_or_else(|| vec![path], top_level).into_iter().map(str::trim);
+    items
+        .map(|item| item.split_at(item.find(|c: char| !c.is_alphanumeric() && c != '_').unwrap_or(item.len())))
+        .collect()
 }
 
 /// Returns the items of a list in braces, without its opening brace.
@@ -64,13 +73,20 @@ fn the_modules_of_node_form_no_circle() {
     let mut uses: BTreeMap<String, BTreeSet<String>> = BTreeMap::new();
     for path in rust_files(&root) {
         let place = path.strip_prefix(&root).expect("a file of the crate").with_extension("");
-        let module = place.iter().next().and_then(|name| name.to_str()).expect("a name").to_owned();
+        let parts: Vec<_> = place.iter().take(2).map(|name| name.to_string_lossy()).collect();
+        let module = parts.join("::");
         if module != "lib" {
             let others = used(&product(&path)).into_iter().filter(|name| *name != module);
             uses.entry(module.clone()).or_default().extend(others);
         }
     }
-    assert!(uses["supervisor"].contains("start"), "the sources are read wrongly: {uses:?}");
+    assert!(uses["lifecycle::supervisor"].contains("lifecycle::start"), "the sources are read wrongly: {uses:?}");
+    let layer = |module: &str| LAYERS.iter().position(|layer| module.starts_with(&format!("{layer}::")));
+    for (module, used) in &uses {
+        assert!(layer(module).is_some(), "{module} is in none of {LAYERS:?}");
+        let above: Vec<_> = used.iter().filter(|used| layer(used).is_some() && layer(used) < layer(module)).collect();
+        assert!(above.is_empty(), "{module} uses {above:?}");
+    }
     let circle = circle(uses);
     assert!(circle.is_empty(), "modules that use each other: {circle:?}");
 }

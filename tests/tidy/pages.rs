@@ -88,7 +88,7 @@ fn files_with(words: &[&str], without: &[String]) -> BTreeSet<PathBuf> {
             // References in texts name services.
             || path.starts_with("crates/client/src/references.rs")
             // A restore of single resources calls the operations of their services.
-            || path.starts_with("crates/node/src/backup")
+            || path.starts_with("crates/node/src/tasks/backup")
             // Its commands are frozen.
             || path.starts_with("crates/legacy")
             // The tests fetch a client of each.

@@ -2,7 +2,7 @@
 
 use super::traces::TraceExport;
 use crate::Config;
-use crate::config::{Log, LogFormat};
+use crate::base::config::{Log, LogFormat};
 use events::{LineFormat, LogRecorder};
 use replica::Clock;
 use std::io::{self, Write as _};

@@ -3,10 +3,12 @@
 //! Names are `lockstep_*` in base units; labels never hold an id of a key, an account or a caller. The exception are certificates, which an
 //! alert has to name, with the days that AWS counts.
 
-use crate::backup_catalogue;
-use crate::host::Host;
-use crate::supervisor::Supervisor;
-use crate::{due_queue, limits, process::hardening};
+use crate::base::limits;
+use crate::lifecycle::host::Host;
+use crate::lifecycle::supervisor::Supervisor;
+use crate::process::hardening;
+use crate::tasks::backup_catalogue;
+use crate::tasks::due_queue;
 use axum::Router;
 use axum::extract::State;
 use axum::http::{StatusCode, header};
@@ -151,7 +153,7 @@ fn measure_region(supervisor: &Supervisor, labels: Vec<Label>) {
     gauge("lockstep_raft_voters", status.voters.len() as f64);
     gauge("lockstep_raft_learners", status.learners.len() as f64);
     gauge("lockstep_keyring_version", member.keyring.held().map_or(0, |held| held.version) as f64);
-    let needed = crate::keys::keyring::committed(&member.node.local()).map_or(0, |needed| needed.status.version);
+    let needed = crate::state::keys::keyring::committed(&member.node.local()).map_or(0, |needed| needed.status.version);
     gauge("lockstep_keyring_committed_version", needed as f64);
     gauge("lockstep_due_oldest_seconds", due_queue::overdue_seconds(&*member.node.local(), member.time()));
     let backups = backup_catalogue::backups(&member.node.local());

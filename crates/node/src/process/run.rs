@@ -1,9 +1,12 @@
 //! The life of a process: ports and folders are opened, members started, and everything is drained in the end.
 
 use super::{hardening, logging, metrics};
-use crate::audit::AuditRecorder;
-use crate::host::Host;
-use crate::{Config, NodeError, SystemClock, admin, limits, ports};
+use crate::base::limits;
+use crate::lifecycle::host::Host;
+use crate::lifecycle::ports;
+use crate::process::admin;
+use crate::state::audit::AuditRecorder;
+use crate::{Config, NodeError, SystemClock};
 use std::sync::Arc;
 use tokio::time::{Instant, sleep};
 use tokio_util::sync::CancellationToken;

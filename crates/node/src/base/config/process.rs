@@ -1,0 +1,123 @@
+//! The sections `[limits]`, `[process]`, `[log]` and `[traces]`.
+
+use super::Config;
+use super::value::{ConfigError, bounded, is_url, value};
+use crate::base::limits;
+use serde::{Deserialize, Serialize};
+
+/// Bounds that an operator may move.
+#[derive(Debug, Clone, PartialEq, Eq, Serialize, Deserialize)]
+#[serde(deny_unknown_fields, default)]
+pub struct Limits {
+    /// Connections of clients at one time.
+    pub connections: usize,
+    /// How long a stopping node waits for answers under way, in milliseconds.
+    pub drain_ms: u64,
+    /// A snapshot is taken after this many log entries; a restart replays at most as many.
+    pub snapshot_entries: u64,
+    /// How many log entries that a snapshot covers are kept, for followers that are a little behind.
+    pub log_tail_entries: u64,
+    /// Time between the leader's heartbeats, in milliseconds. A leader that is gone is replaced after four to seven of them.
+    pub heartbeat_ms: u64,
+    /// Whether accounts are held to AWS's request rates.
+    pub request_rates: bool,
+    /// With less room than this on the disk, in bytes, the node takes no changes.
+    pub disk_reserve_bytes: u64,
+    /// How long audit records are kept, in days.
+    pub audit_days: u64,
+    /// How much room audit records may take, in bytes.
+    pub audit_bytes: u64,
+}
+
+/// Limits and protections of the process.
+#[derive(Debug, Clone, Default, PartialEq, Eq, Serialize, Deserialize)]
+#[serde(deny_unknown_fields, default)]
+pub struct Process {
+    /// Do not start where the memory of keys cannot be locked, instead of warning.
+    pub require_locked_memory: bool,
+}
+
+/// How the node logs, to standard error.
+#[derive(Debug, Clone, PartialEq, Eq, Serialize, Deserialize)]
+#[serde(deny_unknown_fields, default)]
+pub struct Log {
+    /// For people or for machines.
+    pub format: LogFormat,
+    /// A filter such as `info` or `info,raft=debug`.
+    pub filter: String,
+}
+
+/// How the node exports traces of calls, by OTLP over gRPC.
+#[derive(Debug, Clone, PartialEq, Eq, Serialize, Deserialize)]
+#[serde(deny_unknown_fields)]
+pub struct Traces {
+    /// The URL of the collector, in clear: one on the same machine, or in a private network.
+    pub collector: String,
+    /// One of this many calls is traced. All nodes need the same number, so that they trace the same calls.
+    #[serde(default = "every_call")]
+    pub one_in: u32,
+}
+
+fn every_call() -> u32 {
+    1
+}
+
+/// The form of a log line.
+#[derive(Debug, Clone, Copy, PartialEq, Eq, Serialize, Deserialize)]
+#[serde(rename_all = "lowercase")]
+pub enum LogFormat {
+    /// For people.
+    Text,
+    /// One JSON object a line.
+    Json,
+}
+
+impl Default for Limits {
+    fn default() -> Self {
+        Self {
+            connections: limits::CONNECTIONS_DEFAULT,
+            drain_ms: limits::DRAIN_MILLIS_DEFAULT,
+            snapshot_entries: raft::SNAPSHOT_EVERY,
+            log_tail_entries: raft::LOG_TAIL_KEPT,
+            heartbeat_ms: limits::HEARTBEAT_MILLIS.0,
+            request_rates: true,
+            disk_reserve_bytes: limits::DISK_RESERVE_DEFAULT,
+            audit_days: limits::AUDIT_DAYS_DEFAULT,
+            audit_bytes: limits::AUDIT_BYTES_DEFAULT,
+        }
+    }
+}
+
+impl Default for Log {
+    fn default() -> Self {
+        // openraft logs a warning for each heartbeat that a dead peer does not answer, twenty times a second. Metrics and status
+        // show the same fact. `raft_inner` logs an error for each message to a node that is stopping, and `management` one for each
+        // attempt to change the membership while another change waits for a majority.
+        let filter = "info,openraft=error,openraft::raft::raft_inner=off,openraft::raft::api::management=off";
+        Self { format: LogFormat::Text, filter: filter.to_owned() }
+    }
+}
+
+impl Config {
+    pub(super) fn validate_process(&self) -> Result<(), ConfigError> {
+        bounded("limits.connections", self.limits.connections as u64, 1, limits::CONNECTIONS_MAX as u64)?;
+        bounded("limits.drain_ms", self.limits.drain_ms, 0, limits::DRAIN_MILLIS_MAX)?;
+        bounded("limits.snapshot_entries", self.limits.snapshot_entries, 100, limits::LOG_ENTRIES_MAX)?;
+        bounded("limits.disk_reserve_bytes", self.limits.disk_reserve_bytes, 0, limits::DISK_RESERVE_MAX)?;
+        bounded("limits.audit_days", self.limits.audit_days, 1, limits::AUDIT_DAYS_MAX)?;
+        bounded("limits.audit_bytes", self.limits.audit_bytes, limits::AUDIT_BYTES.0, limits::AUDIT_BYTES.1)?;
+        bounded("limits.log_tail_entries", self.limits.log_tail_entries, 0, limits::LOG_ENTRIES_MAX)?;
+        let (_, heartbeat_min, heartbeat_max) = limits::HEARTBEAT_MILLIS;
+        bounded("limits.heartbeat_ms", self.limits.heartbeat_ms, heartbeat_min, heartbeat_max)?;
+        if let Some(Traces { collector, one_in }) = &self.traces {
+            if !collector.starts_with("http://") || !is_url(collector) {
+                return Err(value("traces.collector", collector, "a URL that starts with http://"));
+            }
+            bounded("traces.one_in", u64::from(*one_in), 1, u64::from(u32::MAX))?;
+        }
+        if self.log.filter.parse::<tracing_subscriber::EnvFilter>().is_err() {
+            return Err(value("log.filter", &self.log.filter, "a filter such as info or info,raft=debug"));
+        }
+        Ok(())
+    }
+}

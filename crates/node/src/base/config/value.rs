@@ -1,0 +1,103 @@
+//! Why a configuration is refused, and the checks that several sections share.
+
+use crate::base::limits;
+use crate::base::messages::v1::AdmitNode;
+use std::path::{Path, PathBuf};
+
+/// Length of a DNS name, in bytes (RFC 1035).
+const DNS_NAME_BYTES_MAX: usize = 253;
+
+/// Why a configuration is not taken. The texts are for the operator who wrote it.
+#[derive(Debug, thiserror::Error)]
+pub enum ConfigError {
+    /// The file cannot be read.
+    #[error("{path}: {cause}")]
+    Unreadable {
+        /// The file.
+        path: PathBuf,
+        /// The system's words.
+        cause: std::io::Error,
+    },
+    /// It is not TOML, or not of this shape.
+    #[error("{path}: {cause}")]
+    Shape {
+        /// The file.
+        path: PathBuf,
+        /// The parser's words, with line and column.
+        cause: Box<toml::de::Error>,
+    },
+    /// A value is out of its range.
+    #[error("{field} is {value:?}, but must be {rule}")]
+    Value {
+        /// Such as `listen.peers`.
+        field: &'static str,
+        /// The rejected text.
+        value: String,
+        /// The expected form.
+        rule: String,
+    },
+}
+
+pub(super) fn value(field: &'static str, value: &str, rule: impl Into<String>) -> ConfigError {
+    ConfigError::Value { field, value: value.to_owned(), rule: rule.into() }
+}
+
+/// Whether this is `host:port`, with a port that is not 0.
+pub(super) fn is_address(text: &str) -> bool {
+    text.rsplit_once(':')
+        .is_some_and(|(host, port)| !host.is_empty() && port.parse::<u16>().is_ok_and(|port| port != 0))
+}
+
+/// Whether this is a DNS name or an IP address.
+pub(super) fn is_host(text: &str) -> bool {
+    text.parse::<std::net::IpAddr>().is_ok()
+        || text.split('.').all(|part| label("", &part.to_ascii_lowercase()).is_ok()) && text.len() <= DNS_NAME_BYTES_MAX
+}
+
+pub(super) fn label(field: &'static str, text: &str) -> Result<(), ConfigError> {
+    let letters = text.bytes().all(|b| b.is_ascii_lowercase() || b.is_ascii_digit() || b == b'-');
+    let inside = !text.starts_with('-') && !text.ends_with('-');
+    if text.is_empty() || text.len() > limits::LABEL_BYTES_MAX || !letters || !inside {
+        return Err(value(field, text, "1 to 63 of a-z, 0-9 and -, with a letter or digit at both ends"));
+    }
+    Ok(())
+}
+
+/// Checks the names and addresses that another node claims. They become paths in buckets, and lines on terminals.
+pub(crate) fn check_admission(node: &AdmitNode) -> Result<(), ConfigError> {
+    label("name", &node.name)?;
+    label("zone", &node.zone)?;
+    let is_plain = |text: &str| text.bytes().all(|byte| byte.is_ascii_graphic());
+    let strange =
+        [&node.peer_address, &node.client_address].into_iter().find(|text| !is_address(text) || !is_plain(text));
+    strange.map_or(Ok(()), |text| Err(value("listen", text, "host:port")))
+}
+
+pub(super) fn absolute(field: &'static str, path: &Path) -> Result<(), ConfigError> {
+    if !path.is_absolute() {
+        return Err(value(field, &path.to_string_lossy(), "an absolute path"));
+    }
+    Ok(())
+}
+
+pub(super) fn is_url(url: &str) -> bool {
+    let is_http = |url: http::Uri| matches!(url.scheme_str(), Some("http" | "https")) && url.host().is_some();
+    url.parse().is_ok_and(is_http)
+}
+
+pub(super) fn bounded(field: &'static str, number: u64, min: u64, max: u64) -> Result<(), ConfigError> {
+    if !(min..=max).contains(&number) {
+        return Err(value(field, &number.to_string(), format!("from {min} to {max}")));
+    }
+    Ok(())
+}
+
+/// Returns true for an `https` URL, and for `http` on this machine.
+pub(super) fn is_safe_webhook(url: &str) -> bool {
+    let is_safe = |url: http::Uri| match (url.scheme_str(), url.host()) {
+        (Some("https"), Some(_)) => true,
+        (Some("http"), Some(host)) => host == "localhost" || host == "127.0.0.1",
+        _ => false,
+    };
+    url.parse().is_ok_and(is_safe)
+}

@@ -1,0 +1,129 @@
+//! The nodes of a process: one supervisor for each Region, behind one clients' port. A server cluster serves one Region. A
+//! development cluster may serve several, each with its own data folder, keyring, Raft group and admin socket.
+
+use crate::lifecycle::ports::client_port::ClientPort;
+use crate::lifecycle::supervisor::Supervisor;
+use crate::state::audit::AuditRecorder;
+use crate::{Config, Hosted, NodeError};
+use futures::future::{join_all, try_join_all};
+use replica::Clock;
+use std::sync::{Arc, Mutex, MutexGuard, PoisonError};
+use tokio_util::sync::CancellationToken;
+use tokio_util::task::TaskTracker;
+
+/// Every node of a process.
+pub(crate) struct Host {
+    nodes: Mutex<Nodes>,
+    pub(crate) client_port: Arc<ClientPort>,
+    clock: Arc<dyn Clock>,
+    stop: CancellationToken,
+    /// Admin sockets and the metrics port: they answer until the nodes have ended.
+    pub(crate) tasks: TaskTracker,
+    /// Cancelled when the nodes have ended.
+    pub(crate) ended: CancellationToken,
+}
+
+/// The configuration, and a supervisor for each of its Regions, in the same order; never empty.
+struct Nodes {
+    config: Config,
+    supervisors: Vec<Arc<Supervisor>>,
+    /// How many of them were in the configuration when the process started.
+    configured: usize,
+}
+
+impl Host {
+    /// Opens the data folder of every Region.
+    ///
+    /// # Errors
+    /// As [`crate::Folder::open`].
+    pub(crate) fn open(
+        config: Config,
+        clock: Arc<dyn Clock>,
+        recorder: Arc<AuditRecorder>,
+        stop: &CancellationToken,
+    ) -> Result<Self, NodeError> {
+        let client_port = ClientPort::new(config.clone(), clock.clone(), recorder)?;
+        config.regions.iter().for_each(|hosted| client_port.region_requests.set_starting(&hosted.region, true));
+        let open =
+            |(place, config)| Supervisor::open(config, place == 0, client_port.clone(), clock.clone(), stop.clone());
+        let supervisors: Vec<_> =
+            config.of_each_region().into_iter().enumerate().map(open).collect::<Result<_, _>>()?;
+        let nodes = Mutex::new(Nodes { config, configured: supervisors.len(), supervisors });
+        let (tasks, ended) = (TaskTracker::new(), CancellationToken::new());
+        Ok(Self { nodes, client_port, clock, stop: stop.clone(), tasks, ended })
+    }
+
+    /// The supervisor of each Region, the first Region's first.
+    pub(crate) fn supervisors(&self) -> Vec<Arc<Supervisor>> {
+        self.nodes().supervisors.clone()
+    }
+
+    fn nodes(&self) -> MutexGuard<'_, Nodes> {
+        self.nodes.lock().unwrap_or_else(PoisonError::into_inner)
+    }
+
+    /// Starts the nodes in the data folders.
+    ///
+    /// # Errors
+    /// When a member cannot start, and waiting would not help.
+    pub(crate) async fn restart(&self) -> Result<(), NodeError> {
+        try_join_all(self.supervisors().iter().map(|supervisor| supervisor.restart())).await.map(drop)
+    }
+
+    /// Opens the data folder of one more Region. `None` when the process has that Region.
+    ///
+    /// # Errors
+    /// When this is no development cluster, or the Region shares a folder or a port with another one.
+    pub(crate) fn add_region(&self, hosted: Hosted) -> Result<Option<Arc<Supervisor>>, NodeError> {
+        let mut nodes = self.nodes();
+        if nodes.supervisors.iter().any(|supervisor| supervisor.config.region == hosted.region) {
+            return Ok(None);
+        }
+        let config = nodes.config.with_region(hosted).map_err(|cause| NodeError::Refused(cause.to_string()))?;
+        let own = config.of_each_region().pop().expect("the Region that was added");
+        let (client_port, clock) = (self.client_port.clone(), self.clock.clone());
+        let supervisor = Supervisor::open(own, false, client_port, clock, self.stop.clone())?;
+        self.client_port.region_requests.set_starting(&supervisor.config.region, true);
+        nodes.supervisors.push(supervisor.clone());
+        nodes.config = config;
+        Ok(Some(supervisor))
+    }
+
+    /// Forgets a Region that did not start.
+    pub(crate) fn remove_region(&self, region: &str) {
+        let mut nodes = self.nodes();
+        nodes.supervisors.retain(|supervisor| supervisor.config.region != region);
+        nodes.config.regions.retain(|hosted| hosted.region != region);
+        self.client_port.region_requests.set_starting(region, false);
+    }
+
+    /// Why this process should get no requests; `None` when it is ready. A Region that starts on first use counts once it is
+    /// served.
+    pub(crate) fn unready(&self) -> Option<String> {
+        let (supervisors, configured) = {
+            let nodes = self.nodes();
+            (nodes.supervisors.clone(), nodes.configured)
+        };
+        let is_served = |region: &str| self.client_port.region_requests.is_served(region);
+        let counted = supervisors.iter().enumerate();
+        let mut counted = counted.filter(|(place, node)| *place < configured || is_served(&node.config.region));
+        let (region, reason) = counted.find_map(|(_, node)| Some((node.config.region.clone(), node.unready()?)))?;
+        Some(if supervisors.len() == 1 { reason } else { format!("{region}: {reason}") })
+    }
+
+    /// Restarts the nodes of this process.
+    pub(crate) fn stop(&self) {
+        self.stop.cancel();
+    }
+
+    /// Stops everything: hands leadership over, then closes the clients' port, then ends Raft and the peers' ports.
+    pub(crate) async fn end(&self) {
+        let supervisors = self.supervisors();
+        join_all(supervisors.iter().map(|supervisor| supervisor.drain())).await;
+        self.client_port.close().await;
+        join_all(supervisors.iter().map(|supervisor| supervisor.end())).await;
+        self.ended.cancel();
+        self.tasks.close();
+        self.tasks.wait().await;
+    }
+}

@@ -1,0 +1,366 @@
+//! The clients' port of a process: one gateway in front of every Region that the process hosts. It opens with the first Region.
+//! Further ones are served from the moment at which they are ready: those of the configuration, and in a development cluster those
+//! that callers name.
+
+use crate::base::config::Tls;
+use crate::base::{aws_regions, limits};
+use crate::lifecycle::ports;
+use crate::lifecycle::ports::region_requests::RegionRequests;
+use crate::state::audit::AuditRecorder;
+use crate::state::keys::client_port_certificate::OwnCertificate;
+use crate::state::keys::client_tls;
+use crate::state::keys::client_tls::ClientCertificate;
+use crate::state::member::Member;
+use crate::state::peer_clusters::PeerClusters;
+use crate::state::threads::Threads;
+use crate::tasks::home::Home;
+use crate::tasks::rotation::server_certificate::ServerCertificate;
+use crate::tasks::services::Served;
+use crate::tasks::{advance, cluster_api, reset, services};
+use crate::{Config, NodeError};
+use access::{Caller, Directory as _, Rights};
+use acm::Acm;
+use futures::future::BoxFuture;
+use gateway::{Development, Gateway, Readiness, Services, StartRegion};
+use operation::{Fault, FaultKind, NoRegion, RegionAnswer, RegionCommand, Regions, receive};
+use replica::{Clock, Region, Replica as _, Timestamp, Unavailable, View, cluster};
+use std::sync::{Arc, OnceLock, PoisonError, RwLock, Weak};
+use std::time::Duration;
+use tokio::net::TcpListener;
+use tokio::sync::SetOnce;
+use tokio_util::sync::CancellationToken;
+use tokio_util::task::TaskTracker;
+
+/// The clients' port, closed until the process's first Region is there.
+pub(crate) struct ClientPort {
+    config: Config,
+    clock: Arc<dyn Clock>,
+    recorder: Arc<AuditRecorder>,
+    /// Set once the port is open. The port's task owns the gateway, which itself refers to this value.
+    gateway: SetOnce<Weak<Gateway>>,
+    pub(crate) home: Home,
+    /// The members of the Regions that are served, the first Region's first.
+    members: RwLock<Vec<Arc<Member>>>,
+    pub(crate) region_requests: RegionRequests,
+    pub(crate) peer_clusters: PeerClusters,
+    /// The certificate that clients see, once the port is open.
+    certificate: Arc<OnceLock<Arc<ClientCertificate>>>,
+    /// Why the port failed.
+    failure: OnceLock<String>,
+    /// Calls run here.
+    threads: Threads,
+    stop: CancellationToken,
+    tasks: TaskTracker,
+}
+
+/// The bound port. It is bound before any step that cannot be undone.
+pub(crate) struct ReservedPort {
+    listener: TcpListener,
+    tls: Option<Arc<rustls::ServerConfig>>,
+    certificate: Option<Arc<ClientCertificate>>,
+    /// Of revocation lists and OCSP.
+    revocation: Option<TcpListener>,
+}
+
+impl ClientPort {
+    /// A closed port.
+    ///
+    /// # Errors
+    /// When the system has no more threads.
+    pub(crate) fn new(
+        config: Config,
+        clock: Arc<dyn Clock>,
+        recorder: Arc<AuditRecorder>,
+    ) -> Result<Arc<Self>, NodeError> {
+        let (certificate, stop, tasks) = (Arc::default(), CancellationToken::new(), TaskTracker::new());
+        let peer_clusters = PeerClusters::new(&config);
+        tasks.spawn(client_tls::follow(Arc::clone(&certificate), stop.clone()));
+        Ok(Arc::new(Self {
+            threads: Threads::of_callers()?,
+            config,
+            clock,
+            recorder,
+            gateway: SetOnce::new(),
+            home: Home::default(),
+            members: RwLock::default(),
+            region_requests: RegionRequests::default(),
+            peer_clusters,
+            certificate,
+            failure: OnceLock::new(),
+            stop,
+            tasks,
+        }))
+    }
+
+    /// Records every answer.
+    pub(crate) fn recorder(&self) -> Arc<AuditRecorder> {
+        self.recorder.clone()
+    }
+
+    /// Binds the port.
+    ///
+    /// # Errors
+    /// [`NodeError::Listen`], and a defect of the configured certificate.
+    pub(crate) async fn reserve(&self) -> Result<ReservedPort, NodeError> {
+        let (tls, certificate) = client_tls::server(&self.config)?.unzip();
+        let listener = ports::listen("clients", self.config.listen.clients).await?;
+        let revocation = match self.config.listen.revocation {
+            Some(address) => Some(ports::listen("revocation", address).await?),
+            None => None,
+        };
+        Ok(ReservedPort { listener, tls, certificate, revocation })
+    }
+
+    /// Serves the process's first Region: opens the port.
+    pub(crate) fn open(self: &Arc<Self>, member: Arc<Member>, served: Served, port: ReservedPort) {
+        let ReservedPort { listener, tls, certificate, revocation } = port;
+        let listener = self.threads.adopt(listener);
+        if let Some(listener) = revocation {
+            self.open_revocation(&member, &served, listener);
+        }
+        let acm = served.acm.clone();
+        let gateway = self.gateway(member.identity.dev, self.services(&member, served, &member));
+        self.home.set(member.clone());
+        self.serve_member(member.clone());
+        assert!(self.gateway.set(Arc::downgrade(&gateway)).is_ok(), "the port opens once");
+        if let Some(certificate) = certificate {
+            self.follow_certificate(acm, member, certificate.clone());
+            let _ = self.certificate.set(certificate);
+        }
+        let (this, stop) = (self.clone(), self.stop.clone());
+        self.threads.spawn(self.tasks.track_future(async move {
+            let served = async { gateway.serve(listener?, tls, stop.cancelled_owned()).await };
+            if let Err(cause) = served.await {
+                let _ = this.failure.set(format!("the clients' port failed: {cause}"));
+            }
+        }));
+    }
+
+    /// Keeps the clients' certificate current, if it is one of the cluster's CA or of Certificate Manager.
+    fn follow_certificate(&self, acm: Arc<Acm>, member: Arc<Member>, shown: Arc<ClientCertificate>) {
+        let Some(tls) = &self.config.tls else { return };
+        if tls.certificate == Tls::OF_CLUSTER {
+            let certificate = ServerCertificate { member, names: self.config.names_for_clients(), shown };
+            self.tasks.spawn(certificate.follow(self.stop.clone()));
+            return;
+        }
+        let Some(arn) = tls.arn() else { return };
+        let arn = arn.parse().expect("validate parsed the ARN");
+        let certificate = OwnCertificate { arn, node: self.config.name.clone(), acm, clock: self.clock.clone(), shown };
+        self.tasks.spawn(certificate.follow(self.stop.clone()));
+    }
+
+    /// Serves the revocation lists and OCSP of the first Region.
+    fn open_revocation(self: &Arc<Self>, member: &Member, served: &Served, listener: TcpListener) {
+        let region = member.identity.region.parse().expect("a member has a Region");
+        let (replica, identities) = (member.node.clone(), member.iam.identities().clone());
+        let services = Services::new(region, replica.clone(), replica, identities);
+        let builder = Gateway::builder(self.clock.clone(), self.recorder.clone(), self.clone());
+        let gateway = builder.region(services).only(served.revocation.clone()).build();
+        let (listener, stop) = (self.threads.adopt(listener), self.stop.clone());
+        self.threads.spawn(self.tasks.track_future(async move {
+            let ended = async { gateway.serve(listener?, None, stop.cancelled_owned()).await };
+            if let Err(cause) = ended.await {
+                tracing::error!(%cause, "the port of revocation lists failed");
+            }
+        }));
+    }
+
+    /// Serves a further Region, as soon as the port is open and the Region's member is ready.
+    pub(crate) fn add(self: &Arc<Self>, member: Arc<Member>, served: Served) {
+        let this = self.clone();
+        let served = async move {
+            let gateway = this.gateway.wait().await;
+            let home = this.home.member().expect("the port opens with the first Region");
+            let mut trigger = member.trigger();
+            while member.unready().is_some() || advance::follow(&member, home).await.is_err() {
+                trigger.next(limits::REGION_READY_INTERVAL, limits::RECONCILE_INTERVAL).await;
+            }
+            if let Some(gateway) = gateway.upgrade() {
+                gateway.add_region(this.services(&member, served, home));
+                this.serve_member(member);
+            }
+        };
+        let stop = self.stop.clone();
+        self.tasks.spawn(async move { stop.run_until_cancelled(served).await });
+    }
+
+    fn services(&self, member: &Arc<Member>, served: Served, home: &Arc<Member>) -> Services {
+        let region = member.identity.region.parse().expect("a member has a Region");
+        let services = services::served(region, member.node.clone(), served, &home.iam);
+        let services = services.with(cluster_api::offers(member, home));
+        if self.config.limits.request_rates { services.rated(member.rates.clone()) } else { services }
+    }
+
+    fn serve_member(&self, member: Arc<Member>) {
+        let region = member.identity.region.clone();
+        self.members.write().unwrap_or_else(PoisonError::into_inner).push(member);
+        self.region_requests.set_served(&region);
+    }
+
+    fn members(&self) -> Vec<Arc<Member>> {
+        self.members.read().unwrap_or_else(PoisonError::into_inner).clone()
+    }
+
+    /// The members of all Regions of this process. Waits for Regions that are starting, because other zones may serve them already.
+    async fn all_members(&self) -> Result<Vec<Arc<Member>>, Fault> {
+        self.region_requests.wait_all_served(limits::REGION_START_TIMEOUT).await.map_err(|region| {
+            let text = format!("{region} has not started in this zone. `lockstep status` has the reason.");
+            Fault::new(FaultKind::Unavailable, "ServiceUnavailableException", text)
+        })?;
+        Ok(self.members())
+    }
+
+    /// The member of a Region that is served.
+    fn member_of(&self, region: &Region) -> Option<Arc<Member>> {
+        self.members().into_iter().find(|member| member.identity.region == region.as_str())
+    }
+
+    fn gateway(self: &Arc<Self>, for_development: bool, services: Services) -> Arc<Gateway> {
+        let limits = gateway::Limits {
+            connections_max: self.config.limits.connections,
+            drain_time: Duration::from_millis(self.config.limits.drain_ms),
+            ..gateway::Limits::default()
+        };
+        let builder = Gateway::builder(self.clock.clone(), self.recorder.clone(), self.clone());
+        let builder = builder.limits(limits).region(services);
+        if !for_development {
+            return builder.build();
+        }
+        builder.for_development(self.clone()).start_regions(self.clone()).build()
+    }
+
+    /// The reason why the port is closed; `None` when it is open. Does not cover the Regions behind it.
+    pub(crate) fn closed(&self) -> Option<String> {
+        match self.gateway.get() {
+            None => Some("the clients' port is closed: the first Region of this process has not started".to_owned()),
+            Some(_) if self.certificate.get().is_some_and(|certificate| !certificate.is_there()) => {
+                Some("the node has no certificate for clients yet".to_owned())
+            }
+            Some(_) => self.failure.get().cloned(),
+        }
+    }
+
+    /// When the certificate for clients expires, in seconds since 1970. `None` without TLS.
+    pub(crate) fn certificate_ends_at(&self) -> Option<u64> {
+        self.certificate.get()?.ends_at()
+    }
+
+    /// The first Region that the configuration names and the port does not serve yet.
+    fn missing(&self) -> Option<&str> {
+        let configured = self.config.regions.iter().map(|hosted| hosted.region.as_str());
+        configured.into_iter().find(|region| !self.region_requests.is_served(region))
+    }
+
+    /// Closes the port. Returns when the calls under way are answered.
+    pub(crate) async fn close(&self) {
+        self.stop.cancel();
+        self.tasks.close();
+        self.tasks.wait().await;
+        self.threads.end().await;
+    }
+}
+
+impl Readiness for ClientPort {
+    fn ready(&self) -> Result<(), String> {
+        let missing = || self.missing().map(|region| format!("{region} is starting"));
+        let unready = || self.members().iter().find_map(|member| member.unready());
+        self.closed().or_else(missing).or_else(unready).map_or(Ok(()), Err)
+    }
+}
+
+#[tonic::async_trait]
+impl Development for ClientPort {
+    async fn reset(&self) -> Result<(), Fault> {
+        let members = self.all_members().await?;
+        let resets = members.iter().map(|member| reset::reset(member));
+        futures::future::join_all(resets).await.into_iter().collect()
+    }
+
+    async fn time(&self) -> Result<Timestamp, Fault> {
+        let home = self.home.member().ok_or(Unavailable::NoLeader)?;
+        Ok(cluster::time(&home.node.read().await?, self.clock.now()))
+    }
+
+    async fn advance(&self, by: Duration) -> Result<(), Fault> {
+        let members = self.all_members().await?;
+        let to = self.time().await?.plus_millis(u64::try_from(by.as_millis()).unwrap_or(u64::MAX));
+        if to.millis_since(self.clock.now()) > limits::TIME_AHEAD_MILLIS_MAX {
+            return Err(Fault::validation("The time of a cluster can be at most 1000 years ahead."));
+        }
+        let advancing = members.iter().map(|member| advance::advance(member, to));
+        futures::future::join_all(advancing).await.into_iter().collect()
+    }
+}
+
+#[tonic::async_trait]
+impl StartRegion for ClientPort {
+    async fn start_region(&self, name: &str) -> Result<(), Fault> {
+        let is_configured = self.config.regions.iter().any(|hosted| hosted.region == name);
+        let starts = is_configured || (aws_regions::has(name) && self.region_requests.request(name));
+        if !starts {
+            return Ok(());
+        }
+        match self.region_requests.wait_served(name, limits::REGION_START_TIMEOUT).await {
+            true => Ok(()),
+            false => Err(Unavailable::NoLeader.into()),
+        }
+    }
+}
+
+/// The other Regions for the services, which the port itself keeps: it would never end if they kept the port.
+struct OtherRegions(Weak<ClientPort>);
+
+#[tonic::async_trait]
+impl Regions for OtherRegions {
+    async fn apply(&self, region: &Region, command: RegionCommand) -> Result<RegionAnswer, NoRegion> {
+        self.0.upgrade().ok_or(NoRegion::Unavailable)?.apply_in(region, command).await
+    }
+
+    async fn apply_at_once(&self, region: &Region, command: RegionCommand) -> Result<RegionAnswer, NoRegion> {
+        let answer = tokio::time::timeout(limits::REGION_ANSWERS_AT_ONCE, self.apply(region, command)).await;
+        answer.unwrap_or(Err(NoRegion::Unavailable))
+    }
+
+    async fn wait_for(&self, sending: BoxFuture<'_, ()>, timeout: Duration) {
+        let _ = tokio::time::timeout(timeout, sending).await;
+    }
+
+    fn rights_to_carry(&self, view: &dyn View, caller: &Caller) -> Option<Arc<Rights>> {
+        self.0.upgrade()?.home.rights(view, caller)
+    }
+
+    async fn ask(&self, region: &Region, question: Vec<u8>) -> Result<Vec<u8>, NoRegion> {
+        let port = self.0.upgrade().ok_or(NoRegion::Unavailable)?;
+        let link = port.peer_clusters.link(region).ok_or(NoRegion::Disabled)?;
+        let home = port.home.member().ok_or(NoRegion::Unavailable)?;
+        link.copy_identities(&home.own_identity, question).await
+    }
+}
+
+impl ClientPort {
+    /// Access to other Regions, for the services.
+    pub(crate) fn other_regions(self: &Arc<Self>) -> Arc<dyn Regions> {
+        Arc::new(OtherRegions(Arc::downgrade(self)))
+    }
+
+    async fn apply_in(&self, region: &Region, command: RegionCommand) -> Result<RegionAnswer, NoRegion> {
+        if let Some(link) = self.peer_clusters.link(region) {
+            let home = self.home.member().ok_or(NoRegion::Unavailable)?;
+            return link.apply(&home.own_identity, command).await;
+        }
+        let member = match self.member_of(region) {
+            Some(member) => member,
+            None => {
+                self.start_region(region.as_str()).await.map_err(|_| NoRegion::Unavailable)?;
+                let absent = if aws_regions::has(region.as_str()) { NoRegion::Disabled } else { NoRegion::Unknown };
+                self.member_of(region).ok_or(absent)?
+            }
+        };
+        let jobs = member.jobs.get().ok_or(NoRegion::Unavailable)?;
+        receive(&*member.node, &member.vault, jobs, command).await.map_err(|cause| {
+            tracing::warn!(%region, ?cause, "a Region did not apply a command of another one");
+            NoRegion::Unavailable
+        })
+    }
+}

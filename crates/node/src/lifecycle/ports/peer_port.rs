@@ -1,0 +1,497 @@
+//! This node's API for its peers, beside Raft: admission, the keyring, its data.
+//!
+//! Everything but admission and the opening of a ticket needs the certificate of a member.
+
+use crate::NodeError;
+use crate::base::limits;
+use crate::base::messages::v1::peer_service_server::{PeerService, PeerServiceServer};
+use crate::base::messages::v1::{
+    AdmitNode, AdmitRequest, AdmitResponse, ClaimRecoveryRequest, ClaimRecoveryResponse, CopyAuditTrailRequest,
+    CopyAuditTrailResponse, FetchKeyringRequest, FetchKeyringResponse, HandOverRequest, HandOverResponse, MakeToken,
+    NodeRecord, OpenTicketRequest, OpenTicketResponse, ReadmitRequest, ReportRequest, ReportResponse, StatusRequest,
+    StatusResponse, TakeKeyringRequest, TakeKeyringResponse,
+};
+use crate::state::audit::Audit;
+use crate::state::keys::identity::Identity;
+use crate::state::keys::keyring;
+use crate::state::keys::keyring::Keyring;
+use crate::state::keys::own_identity::OwnIdentity;
+use crate::state::member::StatusSlot;
+use crate::state::peer_clusters::port::{PATHS, RegionPort};
+use crate::state::peers::dial::dial;
+use crate::state::peers::join_token;
+use crate::state::peers::known_peers::KnownPeers;
+use crate::state::peers::{leadership, records};
+use crate::state::recovery_claim::{RecoveryClaim, begun_by};
+use crate::tasks::membership::voter_health;
+use crate::tasks::rotation::{new_keyring, node_certificate};
+use crypto::{CryptoError, KeyHash, KeyringStatus, Ticket, Vault, sha256};
+use raft::{Caller, CallerStatus, ExtraRoutes, NodeSlot, PeerName, SharedTls};
+use replica::{Clock, Command, NodeId, Refusal, Replica as _, RequestId, Timestamp, cluster, feature_level};
+use std::net::{IpAddr, SocketAddr};
+use std::sync::{Arc, Mutex, PoisonError};
+use tonic::{Request, Response, Status};
+use trail::{Piece, TrailName};
+
+/// The calls that need no certificate: those of a joining node, and of a sealed one.
+const OPEN_PATHS: [&str; 2] = ["/lockstep.node.v1.PeerService/Admit", "/lockstep.node.v1.PeerService/OpenTicket"];
+
+/// The services on the peers' port beside Raft.
+pub(crate) fn routes(port: PeerPort, other_clusters: RegionPort) -> ExtraRoutes {
+    let service = PeerServiceServer::new(port).max_decoding_message_size(limits::PEER_MESSAGE_BYTES_MAX);
+    ExtraRoutes {
+        routes: tonic::service::Routes::new(service).add_service(other_clusters.server()),
+        open_paths: &OPEN_PATHS,
+        other_clusters_paths: &PATHS,
+    }
+}
+
+/// Answers peers.
+pub(crate) struct PeerPort {
+    pub(crate) identity: Identity,
+    pub(crate) slot: NodeSlot,
+    pub(crate) vault: Arc<Vault>,
+    pub(crate) keyring: Arc<Keyring>,
+    pub(crate) tls: Arc<SharedTls>,
+    pub(crate) own_identity: Arc<OwnIdentity>,
+    pub(crate) clock: Arc<dyn Clock>,
+    pub(crate) status: StatusSlot,
+    pub(crate) audit: Arc<Audit>,
+    /// Why a ticket was refused last.
+    pub(crate) ticket_refusal: Mutex<Option<String>>,
+    pub(crate) recovery: Arc<RecoveryClaim>,
+}
+
+#[tonic::async_trait]
+impl PeerService for PeerPort {
+    async fn admit(&self, request: Request<AdmitRequest>) -> Result<Response<AdmitResponse>, Status> {
+        let request = request.into_inner();
+        let now = self.clock.now();
+        let token_id = join_token::id(&request.secret);
+        // The log decides on the token. This spares it the strangers that have none.
+        drop(self.node()?.read().await.map_err(|cause| Status::unavailable(cause.to_string()))?);
+        if records::token(&self.node()?.local(), &token_id).is_none() {
+            let refused = Refusal::new(records::refusal::TOKEN_SPENT, []);
+            return Err(Status::permission_denied(records::refused(&refused)));
+        }
+        if request.region != self.identity.region {
+            let text =
+                format!("this cluster serves {}, the node is configured for {}", self.identity.region, request.region);
+            return Err(Status::failed_precondition(text));
+        }
+        self.refuse_older_version(request.feature_level)?;
+        let public_key_hash = public_key_hash(&request.certificate_request)?;
+        let command = AdmitNode {
+            token_id,
+            name: request.name.clone(),
+            zone: request.zone.clone(),
+            peer_address: request.peer_address,
+            public_key_hash: public_key_hash.to_vec(),
+            client_address: request.client_address,
+        };
+        let node_id = self.number(command).await?;
+        faults::point("node.admit.numbered");
+        let response = self.sign(node_id, &request.certificate_request, public_key_hash, now).await?;
+        tracing::info!(node = %node_id, name = request.name, zone = request.zone, "admitted a node");
+        Ok(Response::new(response))
+    }
+
+    async fn readmit(&self, request: Request<ReadmitRequest>) -> Result<Response<AdmitResponse>, Status> {
+        let old = self.member(&request)?;
+        let request = request.into_inner();
+        let now = self.clock.now();
+        self.refuse_older_version(request.feature_level)?;
+        let public_key_hash = public_key_hash(&request.certificate_request)?;
+        let token_id = readmission(old, &public_key_hash);
+        let time = cluster::time(&self.node()?.local(), now);
+        let expires_at = time.plus_millis(limits::JOIN_TOKEN_VALID_MAX.as_millis() as u64).as_millis();
+        self.agree(MakeToken { token_id: token_id.clone(), expires_at, replaces: old.0 }).await?;
+        let command = AdmitNode {
+            token_id,
+            name: request.name.clone(),
+            zone: request.zone,
+            peer_address: request.peer_address,
+            public_key_hash: public_key_hash.to_vec(),
+            client_address: request.client_address,
+        };
+        let node_id = self.number(command).await?;
+        let response = self.sign(node_id, &request.certificate_request, public_key_hash, now).await?;
+        tracing::warn!(%old, new = %node_id, name = request.name, "admitted a node that is rebuilt");
+        Ok(Response::new(response))
+    }
+
+    async fn fetch_keyring(
+        &self,
+        request: Request<FetchKeyringRequest>,
+    ) -> Result<Response<FetchKeyringResponse>, Status> {
+        self.certified(&request)?;
+        // Behind a read barrier: a removed node gets it from no other node, however far that one lags.
+        drop(self.node()?.read().await.map_err(|cause| Status::unavailable(cause.to_string()))?);
+        let peer = self.member(&request)?;
+        if !self.keyring.is_current(&*self.node()?.local()) {
+            return Err(Status::unavailable("this node does not hold the committed keyring either"));
+        }
+        let FetchKeyringRequest { transfer, version } = request.get_ref();
+        let transfer = self.vault.transfer_reply(transfer, *version).map_err(|cause| refusal(&cause))?;
+        tracing::info!(node = %peer, "handed the keyring to a peer");
+        Ok(Response::new(FetchKeyringResponse { transfer }))
+    }
+
+    async fn open_ticket(&self, request: Request<OpenTicketRequest>) -> Result<Response<OpenTicketResponse>, Status> {
+        let from = request.extensions().get::<SocketAddr>().map(SocketAddr::ip);
+        let OpenTicketRequest { node_id, ticket, transfer } = request.into_inner();
+        let name = PeerName { node: NodeId(node_id), cluster: self.identity.cluster };
+        let ticket = self.vault.open_ticket(&name.to_string(), &ticket).map_err(|cause| match cause {
+            CryptoError::Damaged => Status::permission_denied("the ticket is not the node's, or too old"),
+            // Random bytes look like this, too.
+            CryptoError::EpochMissing => refusal(&CryptoError::KeyringStale),
+            cause => refusal(&cause),
+        })?;
+        if let Err(refused) = self.check_ticket(&ticket, name, from).await {
+            let cause = format!("{name}: {}", refused.message());
+            // A sealed node asks every few seconds.
+            let former = self.ticket_refusal.lock().unwrap_or_else(PoisonError::into_inner).replace(cause.clone());
+            if former.as_ref() != Some(&cause) {
+                tracing::warn!(cause, from = ?from, "refused to unseal a node");
+            }
+            return Err(refused);
+        }
+        let transfer = ticket.reply(&transfer).map_err(|cause| refusal(&cause))?;
+        tracing::warn!(node = %name.node, "unsealed a node");
+        metrics::counter!("lockstep_nodes_unsealed_total").increment(1);
+        Ok(Response::new(OpenTicketResponse { transfer }))
+    }
+
+    async fn report(&self, request: Request<ReportRequest>) -> Result<Response<ReportResponse>, Status> {
+        // A node that has just joined answers too, before it has applied who its peers are.
+        self.certified(&request)?;
+        let held = self.keyring.held();
+        Ok(Response::new(ReportResponse {
+            node_id: self.identity.node.0,
+            keyring_version: held.map_or(0, |held| held.version),
+            keyring_hash: held.map_or_else(Vec::new, |held| held.hash.to_vec()),
+            voters: self.slot.node().and_then(|node| node.voters()).map(voter_health::standing),
+            feature_level: feature_level::newest(),
+        }))
+    }
+
+    async fn status(&self, request: Request<StatusRequest>) -> Result<Response<StatusResponse>, Status> {
+        self.certified(&request)?;
+        let status = self.status.get().and_then(|source| source());
+        status.map(Response::new).ok_or_else(|| Status::unavailable("the node is starting"))
+    }
+
+    async fn take_keyring(
+        &self,
+        request: Request<TakeKeyringRequest>,
+    ) -> Result<Response<TakeKeyringResponse>, Status> {
+        let from = PeerName { node: self.member(&request)?, cluster: self.identity.cluster };
+        let TakeKeyringRequest { version, hash } = request.into_inner();
+        let hash = hash.try_into().map_err(|_| Status::invalid_argument("a keyring's hash has 32 bytes"))?;
+        let (next, tls) = (KeyringStatus { version, hash }, self.tls.get().client.clone());
+        new_keyring::take(&self.keyring, self.node()?, &from, next, &tls)
+            .await
+            .map_err(|cause| Status::failed_precondition(cause.to_string()))?;
+        Ok(Response::new(TakeKeyringResponse {}))
+    }
+
+    async fn hand_over(&self, request: Request<HandOverRequest>) -> Result<Response<HandOverResponse>, Status> {
+        self.member(&request)?;
+        let to = Some(request.get_ref().node_id).filter(|id| *id != 0).map(NodeId);
+        let leader = leadership::hand_over(self.node()?, to)
+            .await
+            .map_err(|cause| Status::failed_precondition(cause.to_string()))?;
+        Ok(Response::new(HandOverResponse { leader_id: leader.0 }))
+    }
+
+    async fn copy_audit_trail(
+        &self,
+        request: Request<CopyAuditTrailRequest>,
+    ) -> Result<Response<CopyAuditTrailResponse>, Status> {
+        self.member(&request)?;
+        let CopyAuditTrailRequest { trail, block, offset } = request.into_inner();
+        let piece = if trail.is_empty() {
+            None
+        } else {
+            let trail = trail.parse().map_err(Status::invalid_argument)?;
+            let piece = self.audit.read(trail, block, offset).await;
+            piece.map_err(|cause| Status::internal(cause.to_string()))?
+        };
+        let (blocks, lines) = match piece {
+            Some(Piece::Blocks(blocks)) => (blocks, Vec::new()),
+            Some(Piece::Lines { lines, .. }) => (Vec::new(), lines),
+            None => (Vec::new(), Vec::new()),
+        };
+        let archive = &self.audit.archive;
+        let trails = archive.names().iter().map(TrailName::to_string).collect();
+        Ok(Response::new(CopyAuditTrailResponse { own: archive.own().to_string(), trails, blocks, lines }))
+    }
+
+    async fn claim_recovery(
+        &self,
+        request: Request<ClaimRecoveryRequest>,
+    ) -> Result<Response<ClaimRecoveryResponse>, Status> {
+        let peer = self.member(&request)?;
+        if let Err(other) = self.recovery.grant(peer) {
+            return Err(Status::failed_precondition(begun_by(&self.node()?.local(), other)));
+        }
+        tracing::warn!(node = %peer, "a node recovers the cluster");
+        Ok(Response::new(ClaimRecoveryResponse {}))
+    }
+}
+
+impl PeerPort {
+    fn node(&self) -> Result<&Arc<raft::Node>, Status> {
+        self.slot.node().ok_or_else(|| Status::unavailable("the node is starting"))
+    }
+
+    /// Refuses a node that does not know the cluster's feature level.
+    fn refuse_older_version(&self, known: u32) -> Result<(), Status> {
+        let level = feature_level::of(&*self.node()?.local());
+        if level <= known.max(feature_level::FIRST) {
+            return Ok(());
+        }
+        let text = format!(
+            "this cluster uses feature level {level}, and the node's version knows {known}: install that of the other nodes"
+        );
+        Err(Status::failed_precondition(text))
+    }
+
+    /// The member at the other end.
+    fn certified<T>(&self, request: &Request<T>) -> Result<NodeId, Status> {
+        match request.extensions().get().map(Caller::status) {
+            Some(CallerStatus::Member(peer)) if peer.cluster == self.identity.cluster => Ok(peer.node),
+            Some(CallerStatus::Removed) => Err(removed()),
+            _ => Err(Status::unauthenticated("this call needs a member's certificate")),
+        }
+    }
+
+    /// The same, once the tables say that the node belongs to the cluster.
+    fn member<T>(&self, request: &Request<T>) -> Result<NodeId, Status> {
+        let peer = self.certified(request)?;
+        match records::node(&self.node()?.local(), peer) {
+            Some(record) if record.belongs() => Ok(peer),
+            Some(_) => Err(removed()),
+            None => Err(Status::unavailable("this node has not applied the peer's admission yet; ask another")),
+        }
+    }
+
+    /// Decides if a ticket may be answered. It proves that the caller has the node's disk. The node itself must not run, and the call
+    /// must come from its address.
+    async fn check_ticket(&self, ticket: &Ticket, name: PeerName, from: Option<IpAddr>) -> Result<(), Status> {
+        let age = self.clock.now().as_secs().saturating_sub(ticket.made_at);
+        if age > limits::TICKET_VALID.as_secs() {
+            return Err(Status::permission_denied("the ticket is too old"));
+        }
+        // Informs this node of a removal. Without a majority the node uses its own tables: the others may be sealed, too.
+        let _ = self.node()?.read().await.map(drop);
+        let record = records::node(&self.node()?.local(), name.node).filter(NodeRecord::belongs).ok_or_else(removed)?;
+        let address = record.peer_address;
+        // The connection alone proves the node's key. A busy node has the usual time for it. Without a running node, the address refuses
+        // the connection at once.
+        let (called, tls) = (name.to_string(), self.tls.get().client.clone());
+        if dial(&address, &called, tls).await.is_ok() {
+            return Err(Status::permission_denied("the node runs and is not sealed: somebody has a copy of its disk"));
+        }
+        if !comes_from(from, &address).await {
+            return Err(Status::permission_denied(format!(
+                "the ticket does not come from the node's address {address}"
+            )));
+        }
+        Ok(())
+    }
+
+    /// Gives a node its number.
+    async fn number(&self, node: AdmitNode) -> Result<NodeId, Status> {
+        crate::base::config::check_admission(&node).map_err(|cause| Status::invalid_argument(cause.to_string()))?;
+        Ok(NodeId(self.agree(node).await?.node_id))
+    }
+
+    async fn agree<C: Command>(&self, command: C) -> Result<C::Reply, Status> {
+        let reply = replica::propose(&**self.node()?, RequestId(crypto::random_bytes()), vec![], command)
+            .await
+            .map_err(|cause| Status::unavailable(cause.to_string()))?;
+        reply.map_err(|refused| Status::permission_denied(records::refused(&refused)))
+    }
+
+    async fn sign(&self, node: NodeId, request: &[u8], key: KeyHash, now: Timestamp) -> Result<AdmitResponse, Status> {
+        let name = PeerName { node, cluster: self.identity.cluster };
+        let vouchers = self.own_identity.vouch_for(name, key).await;
+        let view = self.node()?.local();
+        let (Some(cluster), Some(needed)) = (cluster::record(&view), keyring::committed(&view)) else {
+            return Err(Status::unavailable("this node has not applied the cluster's birth yet; ask another"));
+        };
+        let members = KnownPeers::of_tables(&view);
+        Ok(AdmitResponse {
+            cluster_id: self.identity.cluster.0.to_vec(),
+            node_id: node.0,
+            certificate: self.certificate(node, request, now)?,
+            ca_certificate: cluster.ca_certificate,
+            dev: cluster.dev,
+            keyring_version: needed.status.version,
+            keyring_hash: needed.status.hash.to_vec(),
+            keyring_oldest_epoch: needed.oldest_epoch,
+            incarnation: self.identity.incarnation.to_wire(),
+            vouchers: vouchers.map_err(|cause: NodeError| Status::internal(cause.to_string()))?,
+            members: members.known_members(),
+            members_as_of: members.as_of,
+            last_node: members.last_node,
+            now: self.clock.now().as_millis(),
+        })
+    }
+
+    /// A certificate of the cluster for the key of `request`, under the name of `node` and whatever the request says.
+    fn certificate(&self, node: NodeId, request: &[u8], now: Timestamp) -> Result<Vec<u8>, Status> {
+        let view = self.node()?.local();
+        node_certificate::sign(&*view, &self.vault, PeerName { node, cluster: self.identity.cluster }, request, now)
+            .map_err(|cause| refusal(&cause))
+    }
+}
+
+/// True if a caller has this address. A port for IPv4 and IPv6 sees `127.0.0.1` as `::ffff:127.0.0.1`.
+async fn comes_from(from: Option<IpAddr>, address: &str) -> bool {
+    let from = from.map(|from| from.to_canonical());
+    let mut own = tokio::net::lookup_host(address).await.into_iter().flatten();
+    own.any(|own| Some(own.ip().to_canonical()) == from)
+}
+
+/// Replaces a token: a repeated request with the same key comes from the same node.
+fn readmission(old: NodeId, public_key_hash: &[u8; 32]) -> Vec<u8> {
+    let whole = sha256(&[b"readmission".as_slice(), &old.0.to_be_bytes(), public_key_hash].concat());
+    whole[..16].to_vec()
+}
+
+fn removed() -> Status {
+    Status::permission_denied("the asking node was removed from the cluster")
+}
+
+fn refusal(cause: &CryptoError) -> Status {
+    match cause {
+        CryptoError::Locked => Status::unavailable("this node is sealed; ask another"),
+        CryptoError::KeyringStale => Status::unavailable("this node does not hold that version of the keyring"),
+        CryptoError::Malformed => Status::invalid_argument("the request is malformed"),
+        other => Status::internal(other.to_string()),
+    }
+}
+
+/// By which the same node is known when it asks again.
+fn public_key_hash(certificate_request: &[u8]) -> Result<[u8; 32], Status> {
+    use x509_parser::prelude::{FromDer as _, X509CertificationRequest};
+    let (_, parsed) = X509CertificationRequest::from_der(certificate_request)
+        .map_err(|_| Status::invalid_argument("the certificate request is malformed"))?;
+    Ok(sha256(parsed.certification_request_info.subject_pki.raw))
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+    use crate::state::peers::member_keys::MemberKeys;
+    use crate::state::{keys::identity::wrap_key, keys::peer_tls};
+    use crate::{Config, Folder, SystemClock};
+    use crypto::{DevSeal, NodeKeyPair};
+    use raft::{ClusterId, Incarnation};
+    use std::path::Path;
+    use tonic::Code;
+
+    const CLUSTER: ClusterId = ClusterId([7; 16]);
+
+    /// A port without a node behind it.
+    fn port(folder: &Path) -> PeerPort {
+        let text = format!(
+            "name = \"a\"\nzone = \"a\"\nregion = \"us-east-1\"\ndata_dir = {folder:?}\n[seal]\nkind = \"dev\"\n\
+             [listen]\nclients = \"127.0.0.1:1\"\npeers = \"127.0.0.1:2\"\nmetrics = \"127.0.0.1:3\"\n"
+        );
+        let config = Config::parse(&text, Path::new("t.toml")).expect("valid");
+        let folder = Folder::open(&config.data_dir).expect("free");
+        let seal = Arc::new(DevSeal::open(folder.root(), true).expect("a dev seal"));
+        let keyring = Arc::new(Keyring::new(&config, &folder, CLUSTER, true, seal.clone()).expect("a keyring"));
+        keyring.generate().expect("generated");
+        let (vault, keys) = (keyring.vault(), NodeKeyPair::generate().expect("a key pair"));
+        let ca = vault.new_ca(&CLUSTER.to_string(), 1_800_000_000).expect("a CA");
+        let name = PeerName { node: NodeId(1), cluster: CLUSTER }.to_string();
+        let request = keys.certificate_request().expect("a request");
+        let certificate = vault
+            .sign_node_certificate(&ca, &CLUSTER.to_string(), &request, &[name], 1_800_000_000)
+            .expect("a certificate");
+        let identity = Identity {
+            cluster: CLUSTER,
+            node: NodeId(1),
+            incarnation: Incarnation::default(),
+            region: config.region,
+            dev: true,
+            ca_certificate: ca.certificate_der,
+            certificate,
+            vouchers: Vec::new(),
+            key_wrapped: wrap_key(&*seal, &keys).expect("wrapped"),
+        };
+        let member_keys = MemberKeys::without_tables(CLUSTER, &[], KnownPeers::default());
+        let tls = Arc::new(SharedTls::new(peer_tls::member(&identity, &keys, &member_keys).expect("TLS")));
+        let own_identity = OwnIdentity::new(seal, folder.identity(), identity.clone());
+        PeerPort {
+            identity,
+            slot: NodeSlot::new(),
+            vault,
+            keyring,
+            tls,
+            own_identity,
+            clock: Arc::new(SystemClock),
+            status: StatusSlot::default(),
+            audit: Audit::open(folder.root(), &CLUSTER.to_string(), 1, raft::Fatal::abort()).expect("a trail"),
+            ticket_refusal: Mutex::default(),
+            recovery: Arc::default(),
+        }
+    }
+
+    fn from<T>(message: T, peer: Option<CallerStatus>) -> Request<T> {
+        let mut request = Request::new(message);
+        if let Some(peer) = peer {
+            request.extensions_mut().insert(Caller::fixed(peer));
+        }
+        request
+    }
+
+    #[tokio::test]
+    async fn a_sealed_node_is_known_by_its_address() {
+        for (from, expected) in
+            [("127.0.0.1", true), ("::ffff:127.0.0.1", true), ("127.0.0.2", false), ("::ffff:127.0.0.2", false)]
+        {
+            let from = from.parse().expect("an address");
+            assert_eq!(comes_from(Some(from), "127.0.0.1:8444").await, expected, "{from}");
+        }
+        assert!(!comes_from(None, "127.0.0.1:8444").await);
+    }
+
+    #[tokio::test]
+    async fn without_a_certificate_of_the_cluster_nothing_is_answered() {
+        let temp = tempfile::tempdir().expect("temp");
+        let peers = port(&temp.path().join("a"));
+        let node = |cluster| Some(CallerStatus::Member(PeerName { node: NodeId(2), cluster }));
+        for (peer, expected) in [
+            (None, Code::Unauthenticated),
+            (Some(CallerStatus::Unknown), Code::Unauthenticated),
+            (Some(CallerStatus::Removed), Code::PermissionDenied),
+            (Some(CallerStatus::OtherCluster), Code::Unauthenticated),
+            (node(ClusterId([8; 16])), Code::Unauthenticated),
+            (node(CLUSTER), Code::Ok),
+        ] {
+            let report = peers.report(from(ReportRequest {}, peer)).await;
+            assert_eq!(report.map_or_else(|status| status.code(), |_| Code::Ok), expected, "report, {peer:?}");
+            // The holder of a certificate is looked up in the tables, which this port does not have.
+            let expected = if expected == Code::Ok { Code::Unavailable } else { expected };
+            let fetched = peers.fetch_keyring(from(FetchKeyringRequest::default(), peer)).await;
+            assert_eq!(fetched.expect_err("refused").code(), expected, "fetch, {peer:?}");
+            let taken = peers.take_keyring(from(TakeKeyringRequest::default(), peer)).await;
+            assert_eq!(taken.expect_err("refused").code(), expected, "take, {peer:?}");
+            let asked = peers.status(from(StatusRequest {}, peer)).await;
+            assert_eq!(asked.expect_err("refused").code(), expected, "status, {peer:?}");
+            let handed = peers.hand_over(from(HandOverRequest::default(), peer)).await;
+            assert_eq!(handed.expect_err("refused").code(), expected, "hand over, {peer:?}");
+            let readmitted = peers.readmit(from(ReadmitRequest::default(), peer)).await;
+            assert_eq!(readmitted.expect_err("refused").code(), expected, "readmit, {peer:?}");
+            let copied = peers.copy_audit_trail(from(CopyAuditTrailRequest::default(), peer)).await;
+            assert_eq!(copied.expect_err("refused").code(), expected, "copy, {peer:?}");
+            let claimed = peers.claim_recovery(from(ClaimRecoveryRequest {}, peer)).await;
+            assert_eq!(claimed.expect_err("refused").code(), expected, "claim, {peer:?}");
+        }
+    }
+}

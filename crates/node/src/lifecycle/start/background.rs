@@ -1,0 +1,88 @@
+//! The background tasks of a member.
+
+use crate::base::limits;
+use crate::state::disk::{scrub, space, space::Space};
+use crate::state::keys::keyring;
+use crate::state::member::Member;
+use crate::state::peers::known_peers;
+use crate::tasks::audit_upkeep::{copy, sign};
+use crate::tasks::membership::{feature_level, reconciler, removal};
+use crate::tasks::rotation::{epoch_retirement, node_certificate, seals, shredding};
+use crate::tasks::{backup, due_queue, key_inventory};
+use crate::{Config, Folder};
+use operation::Jobs;
+use replica::Replica as _;
+use std::sync::Arc;
+
+/// Starts the tasks that look after the disk.
+pub(super) fn watch_disk(member: &Member, config: &Config) {
+    let (node, stop) = (member.node.clone(), member.stop.clone());
+    let path = Folder::known_peers_in(&config.data_dir);
+    member.tasks.spawn(scrub::run(member.engine.clone(), member.fatal.clone(), stop.clone()));
+    member.tasks.spawn(space::watch(node.clone(), Space::new(config), stop.clone()));
+    member.tasks.spawn(known_peers::keep_current(node, member.identity.node, path, stop));
+}
+
+/// Starts the tasks that need a cluster, and the `jobs` of the services.
+pub(crate) fn start(member: &Arc<Member>, config: &Config, jobs: Jobs) {
+    member.share_rates(); // before the first caller
+    member.tasks.spawn(share_rates(member.clone()));
+    member.tasks.spawn(keep_keyring_current(member.clone()));
+    member.tasks.spawn(epoch_retirement::retire_epochs(member.clone(), config.region()));
+    member.tasks.spawn(shredding::shred_deleted_keys(member.clone()));
+    member.tasks.spawn(reconciler::run(member.clone()));
+    member.tasks.spawn(removal::learn_of_removal(member.clone()));
+    member.tasks.spawn(feature_level::run(member.clone()));
+    member.tasks.spawn(wipe_idle_keys(member.clone()));
+    member.tasks.spawn(key_inventory::count_keys(member.clone()));
+    member.tasks.spawn(node_certificate::keep_valid(member.clone()));
+    member.tasks.spawn(seals::keep_ticket(member.clone()));
+    let retention = sign::Retention { days: config.limits.audit_days, bytes: config.limits.audit_bytes };
+    member.tasks.spawn(sign::run(member.clone(), config.region(), retention));
+    member.tasks.spawn(copy::run(member.clone(), config.region()));
+    member.tasks.spawn(backup::run(member.clone(), config.clone()));
+    assert!(member.jobs.set(jobs).is_ok(), "services start once");
+    member.tasks.spawn(due_queue::run_jobs(member.clone()));
+}
+
+/// Opens the committed keyring, or fetches it from a peer.
+async fn keep_keyring_current(member: Arc<Member>) {
+    let (mut trigger, mut reported) = (member.trigger(), String::new());
+    loop {
+        let committed = keyring::committed(&member.node.local());
+        let outcome = match committed {
+            Some(committed) => {
+                let found = member.keyring.look(committed, &member.others_or_admitted(), &member.client_tls()).await;
+                found.and_then(|()| member.keyring.remove_leftovers(&committed))
+            }
+            None => member.keyring.open_own(),
+        };
+        let failure = outcome.err().map_or_else(String::new, |cause| cause.to_string());
+        if !failure.is_empty() && failure != reported {
+            tracing::warn!(cause = failure, "the node is not ready: its keyring is not the committed one");
+        }
+        let idle = if failure.is_empty() { limits::IDLE_INTERVAL } else { limits::RECONCILE_INTERVAL };
+        reported = failure;
+        if !trigger.next(limits::RECONCILE_INTERVAL, idle).await {
+            return;
+        }
+    }
+}
+
+/// Adjusts this node's share of the request rates to the number of voters.
+async fn share_rates(member: Arc<Member>) {
+    let mut trigger = member.trigger();
+    while trigger.next(limits::RECONCILE_INTERVAL, limits::IDLE_INTERVAL).await {
+        member.share_rates();
+    }
+}
+
+/// Wipes opened keys that are not in use, also on a node without traffic.
+async fn wipe_idle_keys(member: Arc<Member>) {
+    loop {
+        tokio::select! {
+            () = tokio::time::sleep(limits::KEY_SWEEP_INTERVAL) => member.vault.sweep(),
+            () = member.stopping().cancelled() => return,
+        }
+    }
+}

@@ -1,0 +1,77 @@
+//! Rejects a data directory that a later version wrote, before anything in it changes. It is not damaged, and must not be quarantined.
+
+use crate::base::error::UnknownFormat;
+use crate::state::disk::{database, quarantine};
+use crate::state::keys::identity;
+use crate::state::peers::known_peers;
+use crate::{Config, Folder, NodeError};
+use base64::prelude::{BASE64_STANDARD, Engine as _};
+use crypto::{KeyringFile, RootSeal};
+use prost::Message as _;
+use replica::cluster::{self, ClusterRecord};
+use replica::feature_level;
+use serde_json::Value;
+use std::path::Path;
+use store::rocks::Preview;
+
+/// Checks every format in the data directory. Ignores damage, which the start reports afterwards.
+///
+/// # Errors
+/// [`NodeError::UnknownFormat`], [`NodeError::Store`], [`NodeError::File`] and [`NodeError::Refused`], each with the versions.
+pub(crate) fn check(config: &Config, folder: &Folder) -> Result<Preview, NodeError> {
+    check_json(&folder.quarantine(), quarantine::FORMAT)?;
+    check_json(&folder.known_peers(), known_peers::FORMAT)?;
+    let identity = check_json(&folder.identity(), identity::FORMAT)?;
+    let key = identity["key_wrapped"].as_str().and_then(|key| BASE64_STANDARD.decode(key).ok());
+    check_wrapped(&folder.identity(), &key.unwrap_or_default())?;
+    for path in [folder.keyring(), folder.keyring().with_extension("next")] {
+        check_keyring(path.display(), &std::fs::read(&path).unwrap_or_default())?;
+    }
+    let audit = Folder::audit_in(folder.root());
+    trail::Archive::check_format(&audit).map_err(NodeError::file("cannot open the audit trail in", &audit))?;
+    let preview = database::preview(config, folder, cluster::record_row().as_bytes())?;
+    let (meta, entry) =
+        (preview.meta.as_deref().unwrap_or_default(), preview.last_entry.as_deref().unwrap_or_default());
+    for stored in raft::stored_formats(meta, entry) {
+        UnknownFormat::check(stored.what, stored.found, stored.known)?;
+    }
+    let cluster = ClusterRecord::decode(preview.row.as_deref().unwrap_or_default()).unwrap_or_default();
+    check_feature_level(cluster.feature_level)?;
+    Ok(preview)
+}
+
+/// An older version would apply commands differently from the other nodes.
+///
+/// # Errors
+/// [`NodeError::Refused`]
+pub(crate) fn check_feature_level(level: u32) -> Result<(), NodeError> {
+    let known = feature_level::newest();
+    if level <= known {
+        return Ok(());
+    }
+    let text = format!(
+        "the cluster uses feature level {level}, and this version knows {known}: install that of the other nodes"
+    );
+    Err(NodeError::Refused(text))
+}
+
+/// Checks the formats of a keyring's file and of the key in it.
+///
+/// # Errors
+/// [`UnknownFormat`]
+pub(crate) fn check_keyring(name: impl std::fmt::Display, file: &[u8]) -> Result<(), UnknownFormat> {
+    UnknownFormat::check_magic(&name, file, KeyringFile::MAGIC)?;
+    let wrapped = KeyringFile::wrapped_key(file).unwrap_or_default();
+    UnknownFormat::check_magic(format_args!("the key in {name}"), wrapped, &[RootSeal::FORMAT])
+}
+
+fn check_wrapped(path: &Path, wrapped: &[u8]) -> Result<(), UnknownFormat> {
+    UnknownFormat::check_magic(format_args!("the key in {}", path.display()), wrapped, &[RootSeal::FORMAT])
+}
+
+/// Returns the content of the file; null if it is missing or no JSON.
+fn check_json(path: &Path, known: u32) -> Result<Value, UnknownFormat> {
+    let content: Value = serde_json::from_slice(&std::fs::read(path).unwrap_or_default()).unwrap_or_default();
+    UnknownFormat::check(path.display(), content["format"].as_u64().unwrap_or_default(), known)?;
+    Ok(content)
+}

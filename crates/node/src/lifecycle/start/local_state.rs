@@ -1,0 +1,77 @@
+//! The state on a member's own disk, opened before it runs.
+
+use crate::state::disk::database;
+use crate::state::keys::identity::Identity;
+use crate::state::keys::keyring::Keyring;
+use crate::state::keys::seal::{self, GivenShares};
+use crate::{Config, Folder, NodeError};
+use crypto::RootSeal;
+use std::sync::Arc;
+use store::Engine;
+
+/// A member's identity, database and keyring. Restart, bootstrap, join, rebuild and restore each prepare one.
+pub(crate) struct LocalState {
+    pub(crate) identity: Identity,
+    pub(crate) engine: Arc<dyn Engine>,
+    pub(crate) seal: Arc<RootSeal>,
+    pub(crate) keyring: Arc<Keyring>,
+}
+
+impl LocalState {
+    /// Opens a member's data folder.
+    ///
+    /// # Errors
+    /// [`NodeError::Quarantine`] when the database is not this node's: a disk that was wiped or swapped must not vote under the
+    /// old id. [`NodeError::Refused`] when the configuration does not fit the cluster. [`NodeError::Sealed`].
+    pub(crate) async fn from_disk(
+        config: &Config,
+        folder: &Folder,
+        identity: Identity,
+        shares: &GivenShares,
+    ) -> Result<Self, NodeError> {
+        refuse_other_cluster(config, &identity)?;
+        let seal = seal::open(config, folder, identity.dev, shares).await?;
+        let engine = database::open_owned(config, folder, &[identity.mark()])?;
+        Self::with_engine(config, folder, identity, seal, engine)
+    }
+
+    /// The same with an open seal and an open database.
+    ///
+    /// # Errors
+    /// When the keyring cannot be read.
+    pub(crate) fn with_engine(
+        config: &Config,
+        folder: &Folder,
+        identity: Identity,
+        seal: Arc<RootSeal>,
+        engine: Arc<dyn Engine>,
+    ) -> Result<Self, NodeError> {
+        let keyring = Arc::new(Keyring::new(config, folder, identity.cluster, identity.dev, seal.clone())?);
+        Ok(Self { identity, engine, seal, keyring })
+    }
+}
+
+/// Refuses a configuration that does not fit the node's cluster.
+///
+/// # Errors
+/// [`NodeError::Refused`]
+pub(crate) fn refuse_other_cluster(config: &Config, identity: &Identity) -> Result<(), NodeError> {
+    if identity.region != config.region {
+        let text = format!("the node is of {}, its configuration says {}", identity.region, config.region);
+        return Err(NodeError::Refused(text));
+    }
+    if identity.dev { require_loopback(config) } else { Ok(()) }
+}
+
+/// A dev cluster accepts unknown callers, so it must listen on loopback alone: at its bootstrap, and after every edit of the
+/// configuration.
+///
+/// # Errors
+/// [`NodeError::Refused`]
+pub(crate) fn require_loopback(config: &Config) -> Result<(), NodeError> {
+    if config.loopback_only() {
+        return Ok(());
+    }
+    let text = "a dev cluster trusts every caller; every address under [listen] must be a loopback address";
+    Err(NodeError::Refused(text.to_owned()))
+}

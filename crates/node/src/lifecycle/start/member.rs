@@ -1,0 +1,177 @@
+//! Starts Raft and the peers' port of a member. Its services and its own tasks come later: bootstrap and restore first make a
+//! cluster of it.
+
+use super::local_state::LocalState;
+use super::{background, formats};
+use crate::base::config::PeerCluster;
+use crate::lifecycle::ports::{self, peer_port, peer_port::PeerPort};
+use crate::state::audit::Audit;
+use crate::state::disk::quarantine;
+use crate::state::identity_providers::ProviderKeyCache;
+use crate::state::keys::identity::{Identity, unwrap_key};
+use crate::state::keys::own_identity::OwnIdentity;
+use crate::state::keys::{expiry, peer_tls};
+use crate::state::member::{Member, raft_member};
+use crate::state::peer_clusters::port::RegionPort;
+use crate::state::peers::known_peers::KnownPeers;
+use crate::state::peers::member_keys::MemberKeys;
+use crate::state::soft_policies;
+use crate::state::threads::Threads;
+use crate::tasks::services;
+use crate::{Config, Folder, NodeError, SealConfig};
+use access::Authority;
+use crypto::Vault;
+use iam::{Iam, Identities};
+use operation::Host;
+use raft::{EngineView, Eviction, Node, NodeSlot, Parts, SharedTls, Timing};
+use replica::{Clock, feature_level};
+use std::sync::atomic::AtomicBool;
+use std::sync::{Arc, Mutex};
+use std::time::Duration;
+use tokio::net::TcpListener;
+use tokio_util::sync::CancellationToken;
+use tokio_util::task::TaskTracker;
+
+/// Starts a member. When it returns, its log moves and peers reach it at `peers`.
+///
+/// # Errors
+/// When the state on disk cannot be read.
+pub(crate) async fn start(
+    config: &Config,
+    state: LocalState,
+    peers: TcpListener,
+    clock: Arc<dyn Clock>,
+) -> Result<Arc<Member>, NodeError> {
+    let LocalState { identity, engine, seal, keyring } = state;
+    let fatal = quarantine::fatal(&config.data_dir);
+    formats::check_feature_level(feature_level::of(&EngineView::new(engine.view(), &fatal)))?;
+    let vault = keyring.vault();
+    let keys = unwrap_key(&*seal, &identity.key_wrapped)?;
+    let own_identity = OwnIdentity::new(seal.clone(), Folder::identity_in(&config.data_dir), identity.clone());
+    let known_peers = KnownPeers::read(&Folder::known_peers_in(&config.data_dir));
+    let peer_cas = config.peer_clusters.iter().map(PeerCluster::ca_fingerprint).collect();
+    let member_keys = MemberKeys::new(
+        identity.cluster,
+        &identity.ca_certificate,
+        engine.clone(),
+        fatal.clone(),
+        known_peers,
+        peer_cas,
+    );
+    let tls = Arc::new(SharedTls::new(peer_tls::member(&identity, &keys, &member_keys)?));
+    expiry::record("node", &identity.certificate);
+    expiry::record("cluster", &identity.ca_certificate);
+    let audit = Audit::open(&config.data_dir, &identity.cluster.to_string(), identity.node.0, fatal.clone())?;
+    let evicted = vault.clone();
+    let parts = Parts {
+        engine: engine.clone(),
+        machine: Arc::new(services::machine()),
+        clock: clock.clone(),
+        transport: tls.clone(),
+        evict: Arc::new(move |eviction| evict(&evicted, eviction)),
+        fatal: fatal.clone(),
+    };
+    let threads = Threads::of_consensus()?;
+    let peers = threads.adopt(peers).map_err(ports::failed("peers", config.listen.peers))?;
+    let node = start_raft(&threads, raft_config(config, &identity), parts).await?;
+    let identities = Arc::new(Identities::new(vault.clone(), &config.region()));
+    let authority = Authority::new(identities.clone(), soft_policies::policies(config));
+    let host = Host { replica: node.clone(), authority, vault: vault.clone() };
+    let identity_providers =
+        Arc::new(ProviderKeyCache::new(&config.identity_providers, config.seal == SealConfig::Dev));
+    let copied_from = config.home_of_identities().filter(|home| *home != config.region());
+    let iam = Arc::new(Iam::new(host, identities, identity_providers).copied_from(copied_from));
+    let member = Arc::new(Member {
+        identity,
+        node,
+        vault,
+        keyring,
+        tls,
+        iam,
+        clock,
+        jobs: Arc::default(),
+        rates: Arc::new(services::rates(config.region())),
+        key_counts: Mutex::default(),
+        rotating: tokio::sync::Mutex::new(()),
+        engine,
+        fatal,
+        audit,
+        own_identity,
+        seal,
+        seals: Mutex::new(config.seal.clone()),
+        data_dir: config.data_dir.clone(),
+        member_keys,
+        saving: Arc::default(),
+        status: Arc::default(),
+        draining: AtomicBool::new(false),
+        recovery: Arc::default(),
+        removal_reported: AtomicBool::new(false),
+        stop: CancellationToken::new(),
+        tasks: TaskTracker::new(),
+        peer_port_failure: Arc::default(),
+        threads,
+    });
+    serve_peers(&member, peers, config.home_of_identities() == Some(config.region()));
+    background::watch_disk(&member, config);
+    Ok(member)
+}
+
+/// Starts Raft on its own threads.
+async fn start_raft(threads: &Threads, config: raft::Config, parts: Parts) -> Result<Arc<Node>, NodeError> {
+    let started = threads.spawn(Node::start(config, parts)).await;
+    let started = started.map_err(|cause| NodeError::Refused(format!("Raft did not start: {cause}")))?;
+    if started.is_err() {
+        threads.end().await; // releases the database
+    }
+    Ok(started?)
+}
+
+fn raft_config(config: &Config, identity: &Identity) -> raft::Config {
+    raft::Config {
+        snapshot_every: config.limits.snapshot_entries,
+        log_tail_kept: config.limits.log_tail_entries,
+        incarnation: identity.incarnation,
+        timing: Timing::of_heartbeat(Duration::from_millis(config.limits.heartbeat_ms)),
+        ..raft::Config::new(identity.cluster, raft_member(config, identity.node))
+    }
+}
+
+fn evict(vault: &Vault, eviction: Eviction<'_>) {
+    match eviction {
+        Eviction::One(sealed) => vault.evict(sealed),
+        Eviction::All => vault.evict_all(),
+    }
+}
+
+fn serve_peers(member: &Member, listener: TcpListener, is_home: bool) {
+    let slot = NodeSlot::new();
+    slot.attach(member.node.clone());
+    let port = PeerPort {
+        identity: member.identity.clone(),
+        slot: slot.clone(),
+        vault: member.vault.clone(),
+        keyring: member.keyring.clone(),
+        tls: member.tls.clone(),
+        own_identity: member.own_identity.clone(),
+        clock: member.clock.clone(),
+        status: member.status.clone(),
+        audit: member.audit.clone(),
+        ticket_refusal: Mutex::default(),
+        recovery: member.recovery.clone(),
+    };
+    let other_clusters = RegionPort {
+        region: member.identity.region.clone(),
+        slot: slot.clone(),
+        vault: member.vault.clone(),
+        jobs: member.jobs.clone(),
+        iam: member.iam.clone(),
+        is_home,
+    };
+    let routes = peer_port::routes(port, other_clusters);
+    let (tls, stop, failure) = (member.tls.clone(), member.stop.clone(), member.peer_port_failure.clone());
+    member.threads.spawn(member.tasks.track_future(async move {
+        if let Err(cause) = raft::serve_peers(listener, tls, slot, routes, stop).await {
+            let _ = failure.set(format!("the peers' port failed: {cause}"));
+        }
+    }));
+}

@@ -1,0 +1,84 @@
+//! The common part of bootstrap and restore: either the cluster is complete, or the folder is empty again.
+
+use crate::base::limits;
+use crate::state::member::Member;
+use crate::state::peers::records;
+use crate::{Folder, NodeError};
+use replica::{Attempt, Command, ProposeError, RequestId, Unavailable};
+use std::future::Future;
+use std::sync::Arc;
+use tokio::time::{Instant, sleep};
+
+/// Runs `work`, which makes a cluster in the folder. Removes everything that it wrote when it fails. The folder has the bootstrap
+/// marker meanwhile: after a crash the node refuses to start on it.
+///
+/// # Errors
+/// Those of `work`.
+pub(crate) async fn all_or_nothing<T>(
+    folder: &Folder,
+    work: impl Future<Output = Result<T, NodeError>>,
+) -> Result<T, NodeError> {
+    Folder::replace(&folder.bootstrap_marker(), b"")?;
+    let done = work.await;
+    if done.is_err()
+        && let Err(cause) = empty(folder)
+    {
+        tracing::error!(%cause, "a failed bootstrap left files that cannot be removed: empty the data folder");
+    }
+    done
+}
+
+/// Removes the marker last: without it, the other files would look like a node's.
+fn empty(folder: &Folder) -> Result<(), NodeError> {
+    Folder::remove_summed(&folder.identity())?;
+    Folder::remove(&folder.keyring())?;
+    Folder::remove(&folder.known_peers())?;
+    Folder::remove_folder(&folder.database())?;
+    Folder::remove(&folder.bootstrap_marker())
+}
+
+/// Runs the first steps of a cluster on its first member. Ends the member and closes its database when they fail.
+///
+/// # Errors
+/// Those of `steps`.
+pub(crate) async fn end_on_failure<T>(
+    member: Arc<Member>,
+    steps: impl Future<Output = Result<T, NodeError>>,
+) -> Result<(Arc<Member>, T), NodeError> {
+    let cause = match steps.await {
+        Ok(done) => return Ok((member, done)),
+        Err(cause) => cause,
+    };
+    member.end().await;
+    let database = Arc::downgrade(&member.engine);
+    drop(member);
+    // Reads under way hold the database a moment longer.
+    let deadline = Instant::now() + limits::BOOTSTRAP_TIMEOUT;
+    while database.strong_count() > 0 && Instant::now() < deadline {
+        sleep(limits::ADMISSION_RETRY).await;
+    }
+    Err(cause)
+}
+
+/// Proposes one of a cluster's first commands. Retries it under the same id while the node is busy or elects itself.
+///
+/// # Errors
+/// When apply refuses the command, the disk is full, or the command fails for a minute.
+pub(crate) async fn propose_first<C: Command + Clone>(member: &Member, command: C) -> Result<C::Reply, NodeError> {
+    let id = RequestId(crypto::random_bytes());
+    let deadline = Instant::now() + limits::FIRST_COMMAND_TIMEOUT;
+    let mut attempt = Attempt { id, is_repeat: false };
+    loop {
+        let cause = match replica::propose(&*member.node, attempt, vec![], command.clone()).await {
+            Ok(reply) => return reply.map_err(|refused| NodeError::Refused(records::refused(&refused))),
+            Err(cause) => cause,
+        };
+        let is_passing = |why| matches!(why, Unavailable::NoLeader | Unavailable::Unknown | Unavailable::Overloaded);
+        match cause {
+            ProposeError::Unavailable(why) if is_passing(why) && Instant::now() < deadline => {}
+            cause => return Err(cause.into()),
+        }
+        sleep(limits::ADMISSION_RETRY).await;
+        attempt.is_repeat = true;
+    }
+}

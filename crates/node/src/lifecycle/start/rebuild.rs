@@ -1,0 +1,179 @@
+//! Rebuild: replaces a quarantined node's data by its peers'.
+//!
+//! The node authenticates with its old certificate and gets a new id. Once it has caught up, one change of the membership replaces
+//! the old id by the new one. The old database is removed only after the new identity is on disk. A rebuild that a crash interrupts
+//! continues at the next start, or can be repeated: the node keeps the key that it asked with, and the same key gets the same id.
+
+use crate::base::limits;
+use crate::base::messages::v1::{AdmitResponse, ReadmitRequest};
+use crate::lifecycle::start::join::own_key;
+use crate::lifecycle::start::local_state::LocalState;
+use crate::state::disk::database;
+use crate::state::disk::quarantine::{self, Finding};
+use crate::state::keys::identity::{Identity, unwrap_key, wrap_key};
+use crate::state::keys::keyring::{Keyring, needed_to_join};
+use crate::state::keys::peer_tls;
+use crate::state::keys::seal::{self, GivenShares};
+use crate::state::peers::dial::dial;
+use crate::state::peers::known_peers::KnownPeers;
+use crate::state::peers::member_keys::MemberKeys;
+use crate::{Config, Folder, NodeError};
+use crypto::{Expected, RootSeal};
+use raft::{ClusterId, Incarnation};
+use replica::{NodeId, feature_level};
+use rustls::ClientConfig;
+use std::sync::Arc;
+use tokio::time::{Instant, sleep};
+use tonic::Code;
+
+/// Prepares the disk: new identity, current keyring, empty database.
+///
+/// # Errors
+/// When no peer admits the node, or the disk fails. The rebuild can be repeated then.
+pub(crate) async fn rebuild(
+    config: &Config,
+    folder: &Folder,
+    finding: Finding,
+    shares: &GivenShares,
+) -> Result<LocalState, NodeError> {
+    let old = Identity::read(&folder.identity())?.ok_or_else(unknown)?;
+    let peers = KnownPeers::read(&folder.known_peers());
+    if peers.peers.is_empty() {
+        return Err(NodeError::Refused("this node knows no peer's address any longer. ".to_owned() + REPLACE_INSTEAD));
+    }
+    let seal = seal::open(config, folder, old.dev, shares).await?;
+    let old_keys = unwrap_key(&*seal, &old.key_wrapped)?;
+    let old_tls = peer_tls::member(
+        &old,
+        &old_keys,
+        &MemberKeys::without_tables(old.cluster, &old.ca_certificate, peers.clone()),
+    )?
+    .client;
+    let keys = own_key(&folder.joining_key(), &*seal)?;
+    let request = ReadmitRequest {
+        certificate_request: keys.certificate_request().map_err(NodeError::crypto("asking for a certificate"))?,
+        name: config.name.clone(),
+        zone: config.zone.clone(),
+        peer_address: config.peers_advertised(),
+        client_address: config.listen.clients.to_string(),
+        feature_level: feature_level::newest(),
+    };
+    let admitted = request_readmission(&peers.named(old.cluster), &old_tls, &request).await?;
+    let members = KnownPeers::of_admission(&admitted);
+    let (identity, needed) = identity(&old, admitted, wrap_key(&*seal, &keys)?)?;
+    let keyring = Arc::new(Keyring::new(config, folder, identity.cluster, identity.dev, seal.clone())?);
+    let new_tls = peer_tls::member(
+        &identity,
+        &keys,
+        &MemberKeys::without_tables(identity.cluster, &identity.ca_certificate, members.clone()),
+    )?
+    .client;
+    keyring.fetch_admitted(&needed, &members.named(identity.cluster), &new_tls).await?;
+    members.write(&folder.known_peers())?;
+    // A start after this line continues with the new id. Before it, a start finds the old id and the quarantine.
+    quarantine::write(folder.root(), &finding.rebuilt_as(identity.node))?;
+    faults::point("node.rebuild.announced");
+    identity.write(&folder.identity())?;
+    faults::point("node.rebuild.identified");
+    tracing::warn!(old = %old.node, new = %identity.node, "the node is rebuilt under a new id");
+    finish(config, folder, identity, seal, keyring)
+}
+
+/// The last step, which may be repeated: creates the new identity's database and ends the quarantine.
+///
+/// # Errors
+/// When the disk fails.
+pub(crate) fn finish(
+    config: &Config,
+    folder: &Folder,
+    identity: Identity,
+    seal: Arc<RootSeal>,
+    keyring: Arc<Keyring>,
+) -> Result<LocalState, NodeError> {
+    Folder::remove_folder(&folder.database())?;
+    faults::point("node.rebuild.emptied");
+    let engine = database::open(config, folder)?;
+    database::claim(&*engine, &identity.mark())?;
+    Folder::remove(&folder.quarantine())?;
+    Folder::remove(&folder.joining_key())?;
+    Ok(LocalState { identity, engine, seal, keyring })
+}
+
+/// Continues a rebuild that a crash interrupted.
+///
+/// # Errors
+/// As [`finish`].
+pub(crate) async fn resume(
+    config: &Config,
+    folder: &Folder,
+    identity: Identity,
+    shares: &GivenShares,
+) -> Result<LocalState, NodeError> {
+    tracing::warn!(node = %identity.node, "continuing an interrupted rebuild");
+    let seal = seal::open(config, folder, identity.dev, shares).await?;
+    let keyring = Arc::new(Keyring::new(config, folder, identity.cluster, identity.dev, seal.clone())?);
+    finish(config, folder, identity, seal, keyring)
+}
+
+/// Advice for an operator whose node is quarantined.
+pub(crate) const REBUILD: &str = "Rebuild the node from its peers: lockstep operator rebuild";
+
+/// Advice for an operator whose node cannot be rebuilt.
+pub(crate) const REPLACE_INSTEAD: &str = "Stop the node, empty its data folder, and start it. Then join with a token that \
+     lockstep operator replace prints on another node";
+
+fn unknown() -> NodeError {
+    NodeError::Refused(format!("the node has lost its identity. {REPLACE_INSTEAD}"))
+}
+
+/// Asks the peers in turn until one admits the node, or one refuses permanently.
+async fn request_readmission(
+    peers: &[(String, String)],
+    tls: &Arc<ClientConfig>,
+    request: &ReadmitRequest,
+) -> Result<AdmitResponse, NodeError> {
+    let deadline = Instant::now() + limits::ADMISSION_TIMEOUT;
+    loop {
+        let mut last = unknown();
+        for (address, name) in peers {
+            let admitted = match dial(address, name, tls.clone()).await {
+                Ok(mut client) => client.readmit(request.clone()).await,
+                Err(cause) => {
+                    last = cause;
+                    continue;
+                }
+            };
+            match admitted {
+                Ok(response) => return Ok(response.into_inner()),
+                Err(status) if status.code() == Code::PermissionDenied => {
+                    return Err(NodeError::peer(address, status.message()));
+                }
+                Err(status) => last = NodeError::peer(address, status.message()),
+            }
+        }
+        if Instant::now() >= deadline {
+            return Err(last);
+        }
+        sleep(limits::ADMISSION_RETRY).await;
+    }
+}
+
+/// This node's identity with its new id and certificate, and the keyring that it must hold.
+fn identity(old: &Identity, admitted: AdmitResponse, key_wrapped: Vec<u8>) -> Result<(Identity, Expected), NodeError> {
+    let unexpected = || NodeError::Refused("the answer does not come from this node's cluster".to_owned());
+    let needed = needed_to_join(&admitted).ok_or_else(unexpected)?;
+    let cluster = ClusterId(admitted.cluster_id.try_into().map_err(|_| unexpected())?);
+    if cluster != old.cluster || admitted.dev != old.dev {
+        return Err(unexpected());
+    }
+    let identity = Identity {
+        node: NodeId(admitted.node_id),
+        incarnation: Incarnation::from_wire(&admitted.incarnation).map_err(|_| unexpected())?,
+        ca_certificate: admitted.ca_certificate,
+        certificate: admitted.certificate,
+        vouchers: admitted.vouchers,
+        key_wrapped,
+        ..old.clone()
+    };
+    Ok((identity, needed))
+}

@@ -1,0 +1,85 @@
+//! Recovery: makes a cluster of one surviving node.
+//!
+//! The operator's decision is on disk before the node stops. The next start takes the steps below, and a start after a crash repeats them:
+//! 1. The log gets a membership with this node alone.
+//! 2. The database and the identity file name the new incarnation.
+//! 3. The node elects itself, and applies its whole log.
+//! 4. A command removes the other nodes. The decision is deleted then, and clients are served.
+
+use crate::base::messages::v1::RecoverCluster;
+use crate::lifecycle::start::local_state::{LocalState, refuse_other_cluster};
+use crate::lifecycle::start::new_cluster::propose_first;
+use crate::state::disk::{database, quarantine};
+use crate::state::keys::identity::Identity;
+use crate::state::keys::seal::{self, GivenShares};
+use crate::state::member::{Member, raft_member};
+use crate::{Config, Folder, NodeError};
+use raft::Incarnation;
+use std::sync::Arc;
+
+/// Records the decision to recover. Durable on return.
+///
+/// # Errors
+/// [`NodeError::File`]
+pub(crate) fn decide(folder: &Folder) -> Result<Incarnation, NodeError> {
+    let incarnation = Incarnation::drawn(crypto::random_bytes());
+    Folder::replace(&folder.recovery(), incarnation.to_string().as_bytes())?;
+    faults::point("node.recovery.decided");
+    Ok(incarnation)
+}
+
+/// Returns the incarnation to begin; `None` if no recovery was decided or it is complete.
+///
+/// # Errors
+/// If the file is damaged.
+pub(crate) fn decided(folder: &Folder) -> Result<Option<Incarnation>, NodeError> {
+    let path = folder.recovery();
+    let text = match std::fs::read_to_string(&path) {
+        Err(cause) if cause.kind() == std::io::ErrorKind::NotFound => return Ok(None),
+        read => read.map_err(NodeError::file("cannot read", &path))?,
+    };
+    let damaged =
+        |_| NodeError::Folder { path, reason: "this is no incarnation: delete the file, and recover again".to_owned() };
+    text.parse().map(Some).map_err(damaged)
+}
+
+/// Prepares the disk for the new incarnation.
+///
+/// # Errors
+/// As [`LocalState::from_disk`].
+pub(crate) async fn prepare(
+    config: &Config,
+    folder: &Folder,
+    identity: Identity,
+    incarnation: Incarnation,
+    shares: &GivenShares,
+) -> Result<LocalState, NodeError> {
+    refuse_other_cluster(config, &identity)?;
+    let seal = seal::open(config, folder, identity.dev, shares).await?;
+    let recovered = Identity { incarnation, ..identity.clone() };
+    let engine = database::open_owned(config, folder, &[identity.mark(), recovered.mark()])?;
+    raft::continue_alone(&engine, &quarantine::fatal(folder.root()), &raft_member(config, identity.node))?;
+    faults::point("node.recovery.alone");
+    database::claim(&*engine, &recovered.mark())?;
+    faults::point("node.recovery.claimed");
+    recovered.write(&folder.identity())?;
+    faults::point("node.recovery.identified");
+    LocalState::with_engine(config, folder, recovered, seal, engine)
+}
+
+/// Removes the other nodes, and ends the recovery.
+///
+/// # Errors
+/// If the command fails for a minute.
+pub(crate) async fn finish(config: &Config, folder: &Folder, member: &Arc<Member>) -> Result<(), NodeError> {
+    let command = RecoverCluster {
+        incarnation_id: member.identity.incarnation.to_wire(),
+        node_id: member.identity.node.0,
+        peer_address: config.peers_advertised(),
+        client_address: config.listen.clients.to_string(),
+    };
+    propose_first(member, command).await?;
+    faults::point("node.recovery.agreed");
+    tracing::warn!(incarnation = %member.identity.incarnation, "the cluster continues with this node alone");
+    Folder::remove(&folder.recovery())
+}

@@ -1,0 +1,294 @@
+//! Restore: makes a cluster of one empty node from a snapshot file.
+//!
+//! The file's head, its keyring and its former cluster are checked before anything is written. The rows are loaded aside, and
+//! become the tables once the whole file and its proof are verified. The node continues the cluster in a new incarnation, with a
+//! new CA and a new node id. As with a bootstrap, it is a member once its identity is on disk; a failed restore leaves an empty
+//! folder, and a crash leaves the bootstrap marker.
+
+use crate::base::limits;
+use crate::base::messages::v1::{BackupHead, RestoreCluster, RestoreSnapshotRequest};
+use crate::lifecycle::start::bootstrap::new_authority;
+use crate::lifecycle::start::local_state::{LocalState, require_loopback};
+use crate::lifecycle::start::new_cluster::{all_or_nothing, end_on_failure, propose_first};
+use crate::lifecycle::start::{formats, member};
+use crate::state::disk::database;
+use crate::state::keys::identity::{Identity, wrap_key};
+use crate::state::keys::keyring::Keyring;
+use crate::state::keys::seal::{self, GivenShares};
+use crate::state::member::{Member, raft_member};
+use crate::tasks::snapshot_file::{self, BackupError, Reader};
+use crate::{Config, Folder, NodeError};
+use crypto::{KeyringFile, NodeKeyPair, RootSeal, Vault};
+use raft::{ClusterId, Incarnation, PeerName, SavedState};
+use replica::{Clock, NodeId, Replica as _};
+use std::io::{self, BufWriter, Read, Write};
+use std::sync::Arc;
+use store::{Engine, SnapshotWriter};
+use tokio::net::TcpListener;
+use tokio::sync::mpsc;
+use tonic::Streaming;
+
+/// Pieces of the file that wait to be read.
+const PIECES_WAITING_MAX: usize = 4;
+/// Rows go to the engine in pieces of this many bytes.
+const LOAD_BYTES: usize = 1 << 20;
+
+/// The first member of a restored cluster, not serving clients yet, and what the file says of itself.
+pub(crate) struct Restored {
+    pub(crate) member: Arc<Member>,
+    pub(crate) rows: u64,
+    pub(crate) applied: u64,
+    pub(crate) chain: [u8; 32],
+    pub(crate) saved_at: u64,
+}
+
+/// The content of the file's head.
+struct Saved {
+    head: BackupHead,
+    cluster: ClusterId,
+    standing: SavedState,
+    keyring: Vec<u8>,
+}
+
+/// The seal, and the vault that it opens.
+struct Opened {
+    seal: Arc<RootSeal>,
+    /// With the keyring of the file.
+    vault: Vault,
+}
+
+/// Restores a snapshot file.
+///
+/// # Errors
+/// [`NodeError`]. The folder is empty again then.
+pub(crate) async fn restore(
+    config: &Config,
+    folder: &Folder,
+    peers: TcpListener,
+    clock: Arc<dyn Clock>,
+    (force, shares): (bool, &GivenShares),
+    file: impl Read + Send + 'static,
+) -> Result<Restored, NodeError> {
+    let mut reader = blocking(move || Ok(Reader::begin(file)?)).await?;
+    let saved = Saved {
+        head: std::mem::take(&mut reader.head),
+        cluster: reader.cluster,
+        standing: reader.standing.clone(),
+        keyring: std::mem::take(&mut reader.keyring),
+    };
+    let opened = refuse_what_cannot_be(config, folder, &saved, shares).await?;
+    if !force {
+        snapshot_file::refuse_over_the_living(saved.cluster, &saved.standing, &config.peers_advertised()).await?;
+    }
+    all_or_nothing(folder, create(config, folder, peers, clock, (saved, opened, reader))).await
+}
+
+/// Checks that this node can restore the file, before anything is written.
+async fn refuse_what_cannot_be(
+    config: &Config,
+    folder: &Folder,
+    saved: &Saved,
+    shares: &GivenShares,
+) -> Result<Opened, NodeError> {
+    let head = &saved.head;
+    if head.region != config.region {
+        let text = format!("the file is of {}, the node's configuration says {}", head.region, config.region);
+        return Err(NodeError::Refused(text));
+    }
+    if head.dev {
+        require_loopback(config)?;
+    }
+    formats::check_keyring("the keyring in the snapshot file", &saved.keyring)?;
+    let seal = seal::new(config, head.dev).await?;
+    let wrapped = KeyringFile::wrapped_key(&saved.keyring).unwrap_or_default();
+    let reason = match seal::learn(config, shares, &seal, wrapped).await {
+        Err(NodeError::Sealed(reason)) => format!(" ({reason})"),
+        learned => learned.map(|()| String::new())?,
+    };
+    let vault = Keyring::open_saved(config, folder, saved.cluster, seal.as_ref(), &saved.keyring)?;
+    let vault = vault.ok_or_else(|| {
+        let text = format!(
+            "this node's seal does not open the keyring in the file: it was sealed by the seal of {}; give this node a \
+             seal with the same key{reason}",
+            head.saved_by
+        );
+        NodeError::Refused(text)
+    })?;
+    Ok(Opened { seal, vault })
+}
+
+async fn create<R: Read + Send + 'static>(
+    config: &Config,
+    folder: &Folder,
+    peers: TcpListener,
+    clock: Arc<dyn Clock>,
+    (saved, Opened { seal, vault }, reader): (Saved, Opened, Reader<R>),
+) -> Result<Restored, NodeError> {
+    faults::point("node.restore.begun");
+    let first = raft_member(config, NodeId(saved.head.next_node));
+    let (applied, chain, saved_at) = (saved.standing.applied(), saved.standing.chain(), saved.head.saved_at);
+    let loading = load(database::open(config, folder)?, reader, vault, saved.standing.clone(), first);
+    let (engine, rows) = loading.await?;
+    faults::point("node.restore.loaded");
+    let member = start_incarnation(config, folder, peers, clock, (saved, seal, engine)).await?;
+    Ok(Restored { member, rows, applied, chain, saved_at })
+}
+
+/// Loads every row aside, and makes them the tables once the file and its proof are verified.
+async fn load<R: Read + Send + 'static>(
+    engine: Arc<dyn Engine>,
+    mut reader: Reader<R>,
+    vault: Vault,
+    standing: SavedState,
+    first: raft::Member,
+) -> Result<(Arc<dyn Engine>, u64), NodeError> {
+    blocking(move || {
+        let id = hex::encode(crypto::random_bytes::<16>());
+        engine.begin_receive(&id)?;
+        let sink = BufWriter::with_capacity(LOAD_BYTES, EngineSink(&*engine));
+        let failed = |cause: io::Error| NodeError::Refused(format!("the rows could not be loaded: {cause}"));
+        let mut writer = SnapshotWriter::begin(sink, &id, &standing.refounded(&first)).map_err(failed)?;
+        while let Some(rows) = reader.rows()? {
+            // Backups lack the keys of backups, which are counted. An epoch with a counted record is never retired.
+            for (key, value) in rows.into_iter().filter(|(key, _)| !replica::sealed::is_counts(key)) {
+                writer.row(&key, &value).map_err(failed)?;
+            }
+        }
+        reader.verify(&vault)?;
+        writer.end().map_err(failed)?;
+        standing.begin_term(&*engine, &first)?;
+        let installed = engine.install_received()?;
+        tracing::info!(bytes = installed.bytes, rows = reader.rows_read(), "the tables of the file are loaded");
+        Ok((engine, reader.rows_read()))
+    })
+    .await
+}
+
+/// Starts the new incarnation on the loaded tables.
+async fn start_incarnation(
+    config: &Config,
+    folder: &Folder,
+    peers: TcpListener,
+    clock: Arc<dyn Clock>,
+    (saved, seal, engine): (Saved, Arc<RootSeal>, Arc<dyn Engine>),
+) -> Result<Arc<Member>, NodeError> {
+    let Saved { head, cluster, keyring, .. } = saved;
+    let (node, incarnation) = (NodeId(head.next_node), Incarnation::drawn(crypto::random_bytes()));
+    let sealed = keyring;
+    let keyring = Arc::new(Keyring::new(config, folder, cluster, head.dev, seal.clone())?);
+    keyring.take_over(&sealed, head.keyring_needed)?;
+    seal.forget_former();
+    let keys = NodeKeyPair::generate().map_err(NodeError::crypto("making the node's key"))?;
+    let name = PeerName { node, cluster };
+    let (ca, certificate) = new_authority(&keyring.vault(), name, &keys, clock.now().as_secs())?;
+    let identity = Identity {
+        cluster,
+        node,
+        incarnation,
+        region: config.region.clone(),
+        dev: head.dev,
+        ca_certificate: ca.certificate_der.clone(),
+        certificate,
+        vouchers: Vec::new(),
+        key_wrapped: wrap_key(&*seal, &keys)?,
+    };
+    database::claim(&*engine, &identity.mark())?;
+    let member = member::start(config, LocalState { identity, engine, seal, keyring }, peers, clock).await?;
+    let command = RestoreCluster {
+        incarnation_id: incarnation.to_wire(),
+        saved_at: head.saved_at,
+        ca_certificate: ca.certificate_der,
+        ca_key_sealed: ca.sealed_key,
+        node_id: node.0,
+        name: config.name.clone(),
+        zone: config.zone.clone(),
+        peer_address: config.peers_advertised(),
+        client_address: config.listen.clients.to_string(),
+        public_key_hash: keys.public_key_hash().to_vec(),
+    };
+    let (member, ()) = end_on_failure(member.clone(), first_step(folder, member, command)).await?;
+    tracing::info!(%cluster, %incarnation, %node, saved_at = head.saved_at, "a cluster is restored");
+    Ok(member)
+}
+
+/// Makes a cluster of one member.
+async fn first_step(folder: &Folder, member: Arc<Member>, command: RestoreCluster) -> Result<(), NodeError> {
+    let is_legacy = legacy::is_legacy(&member.node.local());
+    if is_legacy {
+        propose_first(&member, legacy::MigrateTables {}).await?;
+    }
+    propose_first(&member, command).await?;
+    faults::point("node.restore.founded");
+    // A failed join leaves this file. With it, a node that lost its identity would look empty.
+    Folder::remove(&folder.joining_key())?;
+    member.identity.write(&folder.identity())?;
+    Folder::remove(&folder.bootstrap_marker())
+}
+
+async fn blocking<T: Send + 'static>(
+    work: impl FnOnce() -> Result<T, NodeError> + Send + 'static,
+) -> Result<T, NodeError> {
+    let done = tokio::task::spawn_blocking(work).await;
+    done.unwrap_or_else(|_| Err(NodeError::Refused("the node failed; see its log".to_owned())))
+}
+
+impl From<BackupError> for NodeError {
+    fn from(cause: BackupError) -> Self {
+        Self::Refused(cause.to_string())
+    }
+}
+
+/// Passes the pieces to a blocking thread, a few at a time.
+pub(crate) fn pump(mut pieces: Streaming<RestoreSnapshotRequest>) -> PieceSource {
+    let (sender, receiver) = mpsc::channel(PIECES_WAITING_MAX);
+    tokio::spawn(async move {
+        loop {
+            let next = tokio::time::timeout(limits::SNAPSHOT_STALL_TIMEOUT, pieces.message()).await;
+            let piece = match next {
+                Err(_) => Err("the file stopped coming"),
+                Ok(Err(_)) => Err("the operator hung up"),
+                Ok(Ok(None)) => return,
+                Ok(Ok(Some(piece))) => Ok(piece.bytes),
+            };
+            let over = piece.is_err();
+            if sender.send(piece).await.is_err() || over {
+                return;
+            }
+        }
+    });
+    PieceSource { receiver, piece: Vec::new(), at: 0 }
+}
+
+/// The file from the operator, for a blocking thread.
+pub(crate) struct PieceSource {
+    receiver: mpsc::Receiver<Result<Vec<u8>, &'static str>>,
+    piece: Vec<u8>,
+    at: usize,
+}
+
+impl Read for PieceSource {
+    fn read(&mut self, bytes: &mut [u8]) -> io::Result<usize> {
+        while self.at == self.piece.len() {
+            let Some(piece) = self.receiver.blocking_recv() else { return Ok(0) };
+            (self.piece, self.at) = (piece.map_err(io::Error::other)?, 0);
+        }
+        let count = bytes.len().min(self.piece.len() - self.at);
+        bytes[..count].copy_from_slice(&self.piece[self.at..self.at + count]);
+        self.at += count;
+        Ok(count)
+    }
+}
+
+/// Writes into the snapshot that the engine receives.
+struct EngineSink<'a>(&'a dyn Engine);
+
+impl Write for EngineSink<'_> {
+    fn write(&mut self, bytes: &[u8]) -> io::Result<usize> {
+        self.0.receive(bytes).map_err(io::Error::other)?;
+        Ok(bytes.len())
+    }
+
+    fn flush(&mut self) -> io::Result<()> {
+        Ok(())
+    }
+}

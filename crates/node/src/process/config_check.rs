@@ -1,0 +1,38 @@
+//! Checks a configuration without running its node: whether the files that it names can be used.
+
+use crate::state::keys::{client_tls, seal::open_key_file};
+use crate::tasks::buckets::ConfiguredBuckets;
+use crate::{Config, NodeError, SealConfig};
+
+/// Opens the certificate of the clients' port, its key, and the seal. Changes nothing. Returns a warning for each fault with which
+/// the node would start, but fail later, and for each webhook, function and bucket that serves every account.
+///
+/// # Errors
+/// The error that would stop the node when it starts.
+pub fn check(config: &Config) -> Result<Vec<String>, NodeError> {
+    let expired = client_tls::server(config)?.and_then(|(_, certificate)| certificate.expiry_warning());
+    for seal in config.seal.iter() {
+        if let SealConfig::File { path } = seal {
+            open_key_file(path)?;
+        }
+        let read = match seal {
+            SealConfig::Pkcs11(module) => Some(&module.pin),
+            SealConfig::Kms(kms) => Some(&kms.credentials),
+            _ => None,
+        };
+        read.map_or(Ok(()), |path| std::fs::File::open(path).map(drop).map_err(NodeError::file("cannot read", path)))?;
+    }
+    let buckets = ConfiguredBuckets::new(config);
+    let unusable = config.backup.as_ref().and_then(|backup| buckets.check(&backup.bucket).err());
+    let mut warnings = Vec::from_iter(expired);
+    warnings.extend(unusable.map(|cause| format!("the bucket for backups: {cause}")));
+    for entry in config.entries_for_every_account() {
+        warnings.push(format!("warning: {entry} serves every account: limit it with `accounts`"));
+    }
+    for name in buckets.directories_for_every_account() {
+        warnings.push(format!(
+            "warning: the directory {name:?} in `buckets` serves every account: limit it with `accounts` in [[local_buckets]]"
+        ));
+    }
+    Ok(warnings)
+}

@@ -1,0 +1,159 @@
+//! The audit trail of a node: every record goes into it, and into the log, before its answer is sent.
+
+use crate::base::limits;
+use crate::{Folder, NodeError};
+use async_trait::async_trait;
+use cloudtrail::Trails;
+use events::{LogRecorder, NotRecorded, Record, Recorder};
+use raft::Fatal;
+use replica::Region;
+use std::collections::BTreeMap;
+use std::io;
+use std::path::Path;
+use std::sync::{Arc, PoisonError, RwLock};
+use std::time::Duration;
+use tokio::sync::{Notify, watch};
+use tokio::time::Instant;
+use tokio_util::sync::CancellationToken;
+use trail::{Archive, JOURNAL_BYTES_MAX, Page, Piece, Place, Query, Signed, TrailName};
+
+/// The trails that one Region's node has: its own, and copies of its peers'.
+pub(crate) struct Audit {
+    pub(crate) archive: Archive,
+    /// Ends the process when a sync fails. The next one would succeed, although records are lost.
+    fatal: Fatal,
+    /// Wakes the task that makes blocks.
+    full: Notify,
+    /// Changes when peers can get more.
+    grown: watch::Sender<()>,
+    /// Cancelled when peers should not wait any longer.
+    pub(crate) ended: CancellationToken,
+}
+
+impl Audit {
+    /// Opens the trails in a data folder.
+    ///
+    /// # Errors
+    /// When they cannot be read.
+    pub(crate) fn open(data_dir: &Path, cluster: &str, node: u64, fatal: Fatal) -> Result<Arc<Self>, NodeError> {
+        let folder = Folder::audit_in(data_dir);
+        let archive = Archive::open(&folder, cluster, node, crypto::random_bytes());
+        let archive = archive.map_err(NodeError::file("cannot open the audit trail in", &folder))?;
+        let (full, grown, ended) = (Notify::new(), watch::Sender::new(()), CancellationToken::new());
+        Ok(Arc::new(Self { archive, fatal, full, grown, ended }))
+    }
+
+    fn append(&self, line: &[u8]) -> io::Result<()> {
+        if self.archive.append(line)? >= JOURNAL_BYTES_MAX {
+            self.full.notify_one();
+        }
+        Ok(())
+    }
+
+    /// Waits for `pause`, or until the journal must not grow further.
+    pub(crate) async fn wait(&self, pause: Duration) {
+        let _ = tokio::time::timeout(pause, self.full.notified()).await;
+    }
+
+    /// Wakes the peers that wait for new records.
+    pub(crate) fn set_grown(&self) {
+        self.grown.send_replace(());
+    }
+
+    /// Runs disk work on `archive` on a thread for it.
+    pub(crate) async fn run<T: Send + 'static>(
+        self: &Arc<Self>,
+        work: impl FnOnce(&Archive) -> io::Result<T> + Send + 'static,
+    ) -> io::Result<T> {
+        let audit = self.clone();
+        let done = tokio::task::spawn_blocking(move || work(&audit.archive)).await.map_err(io::Error::other)?;
+        if let Some(cause) = done.as_ref().err().filter(|cause| trail::is_failed_sync(cause)) {
+            self.fatal.end(format_args!("the audit trail: {cause}"));
+        }
+        done
+    }
+
+    /// Returns the records after a position in a trail. Waits for new ones for a while if this node writes the trail.
+    ///
+    /// # Errors
+    /// When it cannot be read.
+    pub(crate) async fn read(self: &Arc<Self>, trail: TrailName, block: u64, offset: u64) -> io::Result<Option<Piece>> {
+        let mut grown = self.grown.subscribe();
+        let deadline = Instant::now() + limits::AUDIT_COPY_WAIT;
+        loop {
+            grown.mark_unchanged();
+            let name = trail.clone();
+            let piece = self.run(move |archive| archive.read(&name, block, offset)).await?;
+            if piece.is_some() || trail != *self.archive.own() || self.ended.is_cancelled() {
+                return Ok(piece);
+            }
+            tokio::select! {
+                _ = grown.changed() => {}
+                () = self.ended.cancelled() => return Ok(None),
+                () = tokio::time::sleep_until(deadline) => return Ok(None),
+            }
+        }
+    }
+}
+
+/// The records that CloudTrail searches.
+pub(crate) struct Records(pub(crate) Arc<Audit>);
+
+#[async_trait]
+impl Trails for Records {
+    async fn search(&self, query: Query, from: Option<Place>, limit: usize) -> io::Result<Page> {
+        self.0.run(move |archive| archive.search(&query, from, limit)).await
+    }
+
+    async fn signed(
+        &self,
+        account: String,
+        after: BTreeMap<TrailName, u64>,
+        since: i64,
+        bytes_max: usize,
+    ) -> io::Result<Signed> {
+        self.0.run(move |archive| archive.signed(&account, after, since, bytes_max)).await
+    }
+}
+
+/// Keeps every record of a process: in the trail of its Region, and in the log.
+pub(crate) struct AuditRecorder {
+    log: LogRecorder,
+    trails: RwLock<Vec<(Region, Arc<Audit>)>>,
+}
+
+impl AuditRecorder {
+    /// Without a Region.
+    pub(crate) fn new(log: LogRecorder) -> Self {
+        Self { log, trails: RwLock::default() }
+    }
+
+    /// Keeps the records of a Region from now on. A member that starts again replaces the former one.
+    pub(crate) fn add(&self, region: Region, audit: Arc<Audit>) {
+        let mut trails = self.trails.write().unwrap_or_else(PoisonError::into_inner);
+        trails.retain(|(other, _)| *other != region);
+        trails.push((region, audit));
+    }
+}
+
+impl Recorder for AuditRecorder {
+    fn record(&self, record: &Record<'_>) -> Result<(), NotRecorded> {
+        if faults::skipped("audit.record") {
+            return Ok(());
+        }
+        let mut line = record.to_json();
+        self.log.write(&line)?;
+        if faults::skipped("audit.trail") {
+            return Ok(());
+        }
+        line.push(b'\n');
+        for copy in record.for_owners() {
+            line.extend(copy);
+            line.push(b'\n');
+        }
+        let trails = self.trails.read().unwrap_or_else(PoisonError::into_inner);
+        let audit = trails.iter().find(|(region, _)| region == record.region());
+        let (_, audit) = audit.ok_or_else(|| NotRecorded(format!("{} has no audit trail", record.region())))?;
+        audit.append(&line).map_err(|cause| NotRecorded(cause.to_string()))
+    }
+}

@@ -1,0 +1,62 @@
+//! The database in the data folder, and its owner.
+//!
+//! A node without its log must not vote again under its old id. The database therefore names its owner.
+
+use crate::base::limits;
+use crate::{Config, Folder, NodeError, SealConfig};
+use std::sync::Arc;
+use store::Engine;
+use store::rocks::{LostEntries, Preview, RocksEngine, RocksOptions};
+
+/// The record in the database that names its owner.
+const OWNER_RECORD: &str = "owner";
+
+/// Opens the database of a data folder. Creates it when there is none.
+///
+/// # Errors
+/// [`NodeError::Quarantine`] when synced log entries are missing, [`NodeError::Store`].
+pub(crate) fn open(config: &Config, folder: &Folder) -> Result<Arc<dyn Engine>, NodeError> {
+    let engine = RocksEngine::open(&folder.database(), &options(config))?;
+    if let Some(LostEntries { synced, found }) = engine.lost_entries() {
+        let found = found.map_or_else(|| "nothing".to_owned(), |found| format!("entry {found}"));
+        return Err(distrusted(&format!("was synced up to entry {synced} and holds {found} now")));
+    }
+    Ok(Arc::new(engine))
+}
+
+/// Opens the database of a member. It must have one of the `owners`: there are several during a recovery.
+///
+/// # Errors
+/// As [`open`]; [`NodeError::Quarantine`] also when the database is gone or belongs to another node.
+pub(crate) fn open_owned(config: &Config, folder: &Folder, owners: &[Vec<u8>]) -> Result<Arc<dyn Engine>, NodeError> {
+    if !folder.database().exists() {
+        return Err(distrusted("is gone"));
+    }
+    let engine = open(config, folder)?;
+    if !engine.record(OWNER_RECORD)?.is_some_and(|owner| owners.contains(&owner)) {
+        return Err(distrusted("belongs to another node, or lost its first records"));
+    }
+    Ok(engine)
+}
+
+/// Records the owner in the database. Durable on return. Must come before the identity file, so that the database of every
+/// member names its owner.
+pub(crate) fn claim(engine: &dyn Engine, owner: &[u8]) -> Result<(), NodeError> {
+    Ok(engine.put_record(OWNER_RECORD, owner, true)?)
+}
+
+/// Reads one row, and the values that name formats. Changes nothing on disk.
+///
+/// # Errors
+/// [`NodeError::Store`] for a database of a later format.
+pub(crate) fn preview(config: &Config, folder: &Folder, row: &[u8]) -> Result<Preview, NodeError> {
+    Ok(store::rocks::preview(&folder.database(), &options(config), row)?)
+}
+
+fn options(config: &Config) -> RocksOptions {
+    if config.seal == SealConfig::Dev { limits::DEV_ENGINE } else { RocksOptions::default() }
+}
+
+fn distrusted(what: &str) -> NodeError {
+    NodeError::Quarantine(format!("the node's database {what}"))
+}

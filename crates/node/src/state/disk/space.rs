@@ -1,0 +1,160 @@
+//! Free space on the disk of a data folder, and a reserve for a full disk.
+//!
+//! The reserve is an allocated file. The node deletes it when there is no space for its own files, and creates it again later.
+//! Its size never counts as free. A dev node has no reserve, since many share a machine.
+
+use crate::base::limits;
+use crate::{Config, Folder, NodeError, SealConfig};
+use raft::{DiskSpace, Node};
+use rustix::fs::{FallocateFlags, fallocate, statvfs};
+use std::fs::OpenOptions;
+use std::os::unix::fs::OpenOptionsExt as _;
+use std::path::{Path, PathBuf};
+use std::sync::Arc;
+use tokio_util::sync::CancellationToken;
+
+/// The free space of one data folder.
+#[derive(Debug)]
+pub(crate) struct Space {
+    root: PathBuf,
+    /// Required free space, and the size of the reserve, in bytes; 0 switches the check off.
+    threshold: u64,
+    has_reserve: bool,
+}
+
+impl Space {
+    pub(crate) fn new(config: &Config) -> Self {
+        let threshold = config.limits.disk_reserve_bytes;
+        let has_reserve = threshold > 0 && config.seal != SealConfig::Dev;
+        Self { root: config.data_dir.clone(), threshold, has_reserve }
+    }
+
+    /// Classifies the free space. After a shortage, a quarter more than the threshold is required, so that the result does not
+    /// flap.
+    pub(crate) fn look(&self, former: DiskSpace) -> DiskSpace {
+        match free(&self.root) {
+            Some(free) => judge(free.saturating_sub(self.owed()), self.threshold, former),
+            None => former,
+        }
+    }
+
+    /// Creates the reserve when there is space for it, and deletes it when there is hardly any left.
+    pub(crate) fn tend(&self, room: DiskSpace) {
+        if !self.has_reserve {
+            return;
+        }
+        match (room, free(&self.root)) {
+            (DiskSpace::Enough, _) if self.owed() > 0 => self.make(),
+            (DiskSpace::Critical, Some(free)) if free < self.threshold / 4 => self.give_up(),
+            _ => {}
+        }
+    }
+
+    /// Deletes the reserve: the node may need its space to start.
+    pub(crate) fn give_up(&self) {
+        let path = Folder::reserve_in(&self.root);
+        if path.exists() {
+            tracing::warn!(path = %path.display(), "the disk is full: the reserve is given up");
+            if let Err(cause) = Folder::remove(&path) {
+                tracing::error!(%cause, "the reserve cannot be given up");
+            }
+        }
+    }
+
+    fn make(&self) {
+        let path = Folder::reserve_in(&self.root);
+        if let Err(cause) = allocate(&path, self.threshold) {
+            tracing::debug!(%cause, "no reserve could be made");
+            let _ = Folder::remove(&path);
+        }
+    }
+
+    /// The part of the free space that belongs to a missing reserve.
+    fn owed(&self) -> u64 {
+        let held = std::fs::metadata(Folder::reserve_in(&self.root)).map_or(0, |file| file.len());
+        if self.has_reserve { self.threshold.saturating_sub(held) } else { 0 }
+    }
+}
+
+fn judge(room: u64, threshold: u64, former: DiskSpace) -> DiskSpace {
+    let enough = match former {
+        DiskSpace::Enough => threshold,
+        DiskSpace::Low | DiskSpace::Critical => threshold.saturating_add(threshold / 4),
+    };
+    match room {
+        room if room >= enough => DiskSpace::Enough,
+        room if room >= threshold / 2 => DiskSpace::Low,
+        _ => DiskSpace::Critical,
+    }
+}
+
+fn free(root: &Path) -> Option<u64> {
+    size_and_free(root).map(|(_, free)| free)
+}
+
+/// Size and free space of the disk with a folder, in bytes.
+pub(crate) fn size_and_free(folder: &Path) -> Option<(u64, u64)> {
+    let disk = statvfs(folder).ok()?;
+    Some((disk.f_blocks.saturating_mul(disk.f_frsize), disk.f_bavail.saturating_mul(disk.f_frsize)))
+}
+
+fn allocate(path: &Path, bytes: u64) -> Result<(), NodeError> {
+    let file = OpenOptions::new().create(true).truncate(true).write(true).mode(0o600).open(path);
+    let file = file.map_err(NodeError::file("cannot create", path))?;
+    let allocated = fallocate(&file, FallocateFlags::empty(), 0, bytes);
+    allocated.map_err(|cause| NodeError::file("cannot reserve", path)(cause.into()))
+}
+
+/// Reports the free space to Raft until `stop`.
+pub(crate) async fn watch(node: Arc<Node>, space: Space, stop: CancellationToken) {
+    let mut room = DiskSpace::Enough;
+    loop {
+        room = space.look(room);
+        space.tend(room);
+        node.set_disk_space(room);
+        metrics::gauge!("lockstep_disk_full").set(f64::from(u8::from(room != DiskSpace::Enough)));
+        tokio::select! {
+            () = tokio::time::sleep(limits::DISK_SPACE_INTERVAL) => {}
+            () = stop.cancelled() => return,
+        }
+    }
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+
+    #[test]
+    fn free_space_is_judged_by_the_threshold_and_the_former_state() {
+        use DiskSpace::{Critical, Enough, Low};
+        for (room, former, expected) in [
+            (100, Enough, Enough),
+            (99, Enough, Low),
+            (50, Enough, Low),
+            (49, Enough, Critical),
+            (0, Low, Critical),
+            (50, Critical, Low),
+            (124, Low, Low),
+            (124, Critical, Low),
+            (125, Low, Enough),
+            (125, Critical, Enough),
+        ] {
+            assert_eq!(judge(room, 100, former), expected, "{room} after {former:?}");
+        }
+        assert_eq!(judge(0, 0, Low), Enough, "nothing is looked after");
+    }
+
+    #[test]
+    fn the_reserve_takes_room_and_gives_it_back() {
+        let temp = tempfile::tempdir().expect("temp");
+        let space = Space { root: temp.path().to_owned(), threshold: 1 << 20, has_reserve: true };
+        let reserve = Folder::reserve_in(temp.path());
+        assert_eq!(space.owed(), 1 << 20);
+        space.tend(DiskSpace::Low);
+        assert!(!reserve.exists());
+        space.tend(DiskSpace::Enough);
+        assert_eq!((std::fs::metadata(&reserve).expect("made").len(), space.owed()), (1 << 20, 0));
+        space.give_up();
+        assert!(!reserve.exists());
+    }
+}

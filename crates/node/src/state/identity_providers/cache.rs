@@ -1,0 +1,187 @@
+//! Remembers the keys of identity providers.
+
+use super::fetch;
+use super::tls::Roots;
+use crate::base::config::ProviderKeys;
+use crate::base::limits;
+use access::WebKeySet;
+use async_trait::async_trait;
+use iam::{IdentityProviders, ProviderError};
+use std::collections::HashMap;
+use std::net::IpAddr;
+use std::path::PathBuf;
+use std::sync::{Arc, Mutex, PoisonError};
+use tokio::time::Instant;
+
+/// Remembers the keys of each provider for some minutes.
+pub(crate) struct ProviderKeyCache {
+    /// By URL, without its scheme.
+    files: HashMap<String, PathBuf>,
+    roots: Roots,
+    /// Which addresses a provider may have. Every account can create providers.
+    is_allowed: fn(IpAddr) -> bool,
+    slots: Mutex<HashMap<Source, Slot>>,
+}
+
+/// URL and thumbprints. Accounts share a provider's keys only if they trust the same certificates.
+type Source = (String, Vec<String>);
+
+/// Locked while the keys are read, so that callers who need them at the same time wait for one answer.
+type Slot = Arc<tokio::sync::Mutex<Option<Answer>>>;
+
+/// A provider's response.
+struct Answer {
+    keys: Result<Arc<WebKeySet>, ProviderError>,
+    /// When it answered these keys.
+    at: Instant,
+    /// When it was asked last.
+    asked_at: Instant,
+}
+
+impl ProviderKeyCache {
+    /// Takes keys from these files, or else from the provider. Providers on this machine are only for development clusters.
+    pub fn new(files: &[ProviderKeys], is_dev: bool) -> Self {
+        let without_scheme = |url: &str| url.trim_start_matches("https://").to_owned();
+        let files = files.iter().map(|keys| (without_scheme(&keys.url), keys.keys.clone())).collect();
+        let is_allowed: fn(IpAddr) -> bool = if is_dev { |_| true } else { http_client::is_remote };
+        Self { files, roots: Roots::default(), is_allowed, slots: Mutex::default() }
+    }
+
+    fn slot(&self, source: Source) -> Slot {
+        let mut slots = self.slots.lock().unwrap_or_else(PoisonError::into_inner);
+        // A full cache starts anew: few clusters know as many providers.
+        if slots.len() >= limits::PROVIDERS_CACHED_MAX && !slots.contains_key(&source) {
+            slots.clear();
+        }
+        slots.entry(source).or_default().clone()
+    }
+
+    async fn read(&self, url: &str, thumbprints: &[String]) -> Result<Arc<WebKeySet>, ProviderError> {
+        let read = async {
+            match self.files.get(url) {
+                Some(path) => {
+                    tokio::fs::read(path).await.map_err(|cause| (ProviderError::Unreachable, cause.to_string()))
+                }
+                None => fetch::key_set(url, self.roots.trusting(thumbprints), self.is_allowed).await,
+            }
+        };
+        let document = tokio::time::timeout(limits::PROVIDER_TIMEOUT, read)
+            .await
+            .unwrap_or_else(|_| Err((ProviderError::Unreachable, "it did not answer in time".to_owned())));
+        let keys = document.and_then(|document| {
+            let no_key_set = || (ProviderError::Unreachable, "the document is no key set".to_owned());
+            WebKeySet::parse(&document).ok_or_else(no_key_set)
+        });
+        keys.map(Arc::new).map_err(|(error, cause)| {
+            tracing::warn!(provider = url, cause, "the keys of an identity provider could not be read");
+            error
+        })
+    }
+}
+
+#[async_trait]
+impl IdentityProviders for ProviderKeyCache {
+    async fn keys(
+        &self,
+        url: &str,
+        thumbprints: &[String],
+        key_id: Option<&str>,
+    ) -> Result<Arc<WebKeySet>, ProviderError> {
+        let slot = self.slot((url.to_owned(), thumbprints.to_vec()));
+        let mut known = slot.lock().await;
+        if let Some(answer) = known.as_ref().filter(|answer| answer.is_fresh(key_id)) {
+            return answer.keys.clone();
+        }
+        let answer = Answer::new(self.read(url, thumbprints).await, known.take());
+        known.insert(answer).keys.clone()
+    }
+}
+
+impl Answer {
+    /// The keys after another request to the provider. A forged token is enough to cause such a request. So if the provider does
+    /// not answer, its former keys stay valid until they are old.
+    fn new(keys: Result<Arc<WebKeySet>, ProviderError>, former: Option<Self>) -> Self {
+        let now = Instant::now();
+        let is_young = |former: &Self| former.keys.is_ok() && former.at.elapsed() < limits::PROVIDER_KEYS_AGE_MAX;
+        match former.filter(|former| keys.is_err() && is_young(former)) {
+            Some(former) => Self { asked_at: now, ..former },
+            None => Self { keys, at: now, asked_at: now },
+        }
+    }
+
+    /// True if the provider need not be asked again. A provider that has a new key, or did not answer, is asked again soon, but
+    /// not for every forged token.
+    fn is_fresh(&self, key_id: Option<&str>) -> bool {
+        let has_key = self.keys.as_ref().is_ok_and(|keys| keys.has(key_id));
+        match has_key {
+            true => self.at.elapsed() < limits::PROVIDER_KEYS_AGE_MAX,
+            false => self.asked_at.elapsed() < limits::PROVIDER_RETRY_PAUSE,
+        }
+    }
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+    use std::time::Duration;
+
+    fn key_set(id: &str) -> String {
+        format!(r#"{{"keys": [{{"kty": "RSA", "n": "AQ", "e": "AQ", "kid": "{id}"}}]}}"#)
+    }
+
+    #[test]
+    fn a_provider_is_asked_again_for_a_new_key_and_after_some_minutes() {
+        let keys = || Ok(Arc::new(WebKeySet::parse(key_set("1").as_bytes()).expect("a key set")));
+        let (pause, age_max) = (limits::PROVIDER_RETRY_PAUSE, limits::PROVIDER_KEYS_AGE_MAX);
+        let second = Duration::from_secs(1);
+        for (keys, key_id, age, expected) in [
+            (keys(), "1", age_max - second, true),
+            (keys(), "1", age_max, false),
+            (keys(), "2", pause - second, true),
+            (keys(), "2", pause, false),
+            (Err(ProviderError::Unreachable), "1", pause - second, true),
+            (Err(ProviderError::Unreachable), "1", pause, false),
+        ] {
+            let at = Instant::now().checked_sub(age).expect("the machine runs for a while");
+            let answer = Answer { keys, at, asked_at: at };
+            assert_eq!(answer.is_fresh(Some(key_id)), expected, "{key_id} after {age:?}");
+        }
+    }
+
+    #[test]
+    fn former_keys_count_while_the_provider_does_not_answer() {
+        let keys = Arc::new(WebKeySet::parse(key_set("1").as_bytes()).expect("a key set"));
+        for (age, counts) in [(limits::PROVIDER_KEYS_AGE_MAX / 2, true), (limits::PROVIDER_KEYS_AGE_MAX, false)] {
+            let at = Instant::now().checked_sub(age).expect("the machine runs for a while");
+            let former = Answer { keys: Ok(keys.clone()), at, asked_at: at };
+            let answer = Answer::new(Err(ProviderError::Unreachable), Some(former));
+            assert_eq!(answer.keys.is_ok(), counts, "after {age:?}");
+            assert!(answer.is_fresh(Some("2")), "it was asked just now");
+        }
+    }
+
+    #[tokio::test]
+    async fn keys_come_from_the_file_of_the_configuration() {
+        let folder = tempfile::tempdir().expect("a folder");
+        let file = |name: &str| ProviderKeys { url: format!("https://{name}"), keys: folder.path().join(name) };
+        std::fs::write(folder.path().join("a"), key_set("1")).expect("written");
+        std::fs::write(folder.path().join("b"), "none").expect("written");
+        let cache = ProviderKeyCache::new(&["a", "b", "c"].map(file), false);
+        for (url, expected) in
+            [("a", Ok(true)), ("b", Err(ProviderError::Unreachable)), ("c", Err(ProviderError::Unreachable))]
+        {
+            let keys = cache.keys(url, &[], Some("1")).await;
+            assert_eq!(keys.map(|keys| keys.has(Some("1"))), expected, "{url}");
+        }
+    }
+
+    #[tokio::test]
+    async fn a_provider_on_this_machine_is_not_asked() {
+        let listener = std::net::TcpListener::bind("127.0.0.1:0").expect("a port");
+        listener.set_nonblocking(true).expect("set");
+        let url = listener.local_addr().expect("bound").to_string();
+        let answer = ProviderKeyCache::new(&[], false).keys(&url, &[], None).await;
+        assert_eq!(answer, Err(ProviderError::Unreachable));
+        assert!(listener.accept().is_err(), "the node has connected to its own machine");
+    }
+}

@@ -1,0 +1,53 @@
+//! The certificate of the clients' port, where it is one of this cluster's Certificate Manager. This node's tables have it, so that a node
+//! starts without the others.
+
+use crate::base::limits;
+use crate::state::keys::client_tls::ClientCertificate;
+use acm::Acm;
+use operation::Fault;
+use replica::{Arn, Clock};
+use std::sync::Arc;
+use tokio_util::sync::CancellationToken;
+
+/// The certificate, and the node that shows it.
+pub(crate) struct OwnCertificate {
+    pub(crate) arn: Arn,
+    /// The node's name.
+    pub(crate) node: String,
+    pub(crate) acm: Arc<Acm>,
+    pub(crate) clock: Arc<dyn Clock>,
+    pub(crate) shown: Arc<ClientCertificate>,
+}
+
+impl OwnCertificate {
+    /// Shows each version of the certificate, until `stop`.
+    pub(crate) async fn follow(self, stop: CancellationToken) {
+        let (mut version, mut reported) = (0, String::new());
+        loop {
+            let outcome = self.look(&mut version).await;
+            let failure = outcome.err().map_or_else(String::new, |fault| format!("{}: {}", fault.code, fault.message));
+            if !failure.is_empty() && failure != reported {
+                tracing::warn!(cause = failure, certificate = %self.arn, "the clients' certificate cannot be followed");
+            }
+            reported = failure;
+            tokio::select! {
+                () = tokio::time::sleep(limits::CLIENT_CERTIFICATE_INTERVAL) => {}
+                () = stop.cancelled() => return,
+            }
+        }
+    }
+
+    async fn look(&self, version: &mut i64) -> Result<(), Fault> {
+        let now = self.clock.now();
+        if let Some(new) = self.acm.node_certificate(&self.arn, *version, now).await? {
+            match self.shown.show(new.chain, &new.private_key) {
+                Ok(()) => tracing::info!(certificate = %self.arn, "clients see a new certificate"),
+                Err(cause) => {
+                    tracing::error!(%cause, "the certificate for clients cannot be used; the one before stays")
+                }
+            }
+            *version = new.version;
+        }
+        self.acm.hold_certificate(&self.arn, &self.node, now).await
+    }
+}

@@ -1,0 +1,118 @@
+//! Fetches a version of the keyring from a peer, and checks it against the replicated state.
+
+use super::Keyring;
+use crate::NodeError;
+use crate::base::limits;
+use crate::base::messages::v1::{AdmitResponse, FetchKeyringRequest};
+use crate::state::peers::dial::dial;
+use crypto::{Expected, KeyringStatus, TransferSecret};
+use raft::{Member, PeerName};
+use rustls::ClientConfig;
+use std::sync::Arc;
+
+impl Keyring {
+    /// Asks the peers in turn.
+    pub(super) async fn fetch(
+        &self,
+        needed: &Expected,
+        lack: &str,
+        peers: &[Member],
+        tls: &Arc<ClientConfig>,
+    ) -> Result<(), NodeError> {
+        let mut last = NodeError::Refused(format!("{lack}, and there is no other node to fetch it from"));
+        for peer in peers {
+            let name = PeerName { node: peer.id(), cluster: self.cluster }.to_string();
+            match self.fetch_from(needed, &peer.peer_addr, &name, tls).await {
+                Ok(()) => {
+                    let version = needed.status.version;
+                    tracing::warn!(version, peer = peer.name, lack, "the keyring came from a peer");
+                    return Ok(());
+                }
+                Err(cause) => last = cause,
+            }
+        }
+        Err(last)
+    }
+
+    /// Fetches the keyring for a node that was just admitted, from the first of `peers` (address and name) that has it. Durable
+    /// on return.
+    ///
+    /// # Errors
+    /// The last peer's error, after [`limits::ADMISSION_TIMEOUT`].
+    pub(crate) async fn fetch_admitted(
+        &self,
+        needed: &Expected,
+        peers: &[(String, String)],
+        tls: &Arc<ClientConfig>,
+    ) -> Result<(), NodeError> {
+        let deadline = tokio::time::Instant::now() + limits::ADMISSION_TIMEOUT;
+        loop {
+            let mut last = NodeError::Refused("there is no peer to ask for the keyring".to_owned());
+            for (address, name) in peers {
+                match self.fetch_from(needed, address, name, tls).await {
+                    Ok(()) => return Ok(()),
+                    Err(cause) => last = cause,
+                }
+            }
+            if tokio::time::Instant::now() >= deadline {
+                return Err(last);
+            }
+            tokio::time::sleep(limits::ADMISSION_RETRY).await;
+        }
+    }
+
+    /// Fetches the committed keyring from a peer. Durable on return.
+    async fn fetch_from(
+        &self,
+        needed: &Expected,
+        address: &str,
+        name: &str,
+        tls: &Arc<ClientConfig>,
+    ) -> Result<(), NodeError> {
+        let (secret, reply) = ask(needed, address, name, tls).await?;
+        let taken = self.vault.accept_transfer(secret, &reply, needed, &*self.seal, &self.file);
+        taken.map_err(NodeError::crypto("taking over the keyring"))?;
+        faults::point("node.keyring.fetched");
+        self.remember(self.mark());
+        Ok(())
+    }
+
+    /// Fetches the next version from the peer that made it, and stores it beside the committed one. Durable on return.
+    pub(crate) async fn fetch_next(
+        &self,
+        next: &Expected,
+        address: &str,
+        name: &str,
+        tls: &Arc<ClientConfig>,
+        is_announced: impl FnOnce() -> bool,
+    ) -> Result<(), NodeError> {
+        let (secret, reply) = ask(next, address, name, tls).await?;
+        let store = || self.vault.accept_next(secret, &reply, next, &*self.seal, &self.file);
+        if !self.store_announced(is_announced, store)? {
+            return Err(NodeError::Refused("another version was announced meanwhile".to_owned()));
+        }
+        faults::point("node.keyring.taken");
+        Ok(())
+    }
+}
+
+/// Asks a peer for one version of the keyring. Returns the secret that opens the answer, and the answer.
+async fn ask(
+    wanted: &Expected,
+    address: &str,
+    name: &str,
+    tls: &Arc<ClientConfig>,
+) -> Result<(TransferSecret, Vec<u8>), NodeError> {
+    let mut client = dial(address, name, tls.clone()).await?;
+    let (secret, transfer) = TransferSecret::new().map_err(NodeError::crypto("asking for the keyring"))?;
+    let reply = client.fetch_keyring(FetchKeyringRequest { transfer, version: wanted.status.version }).await;
+    let reply = reply.map_err(|status| NodeError::peer(address, status.message()))?;
+    Ok((secret, reply.into_inner().transfer))
+}
+
+/// The keyring that an admitted node must hold; `None` when the answer names none.
+pub(crate) fn needed_to_join(admitted: &AdmitResponse) -> Option<Expected> {
+    let hash = admitted.keyring_hash.as_slice().try_into().ok()?;
+    let status = KeyringStatus { version: admitted.keyring_version, hash };
+    Some(Expected { status, oldest_epoch: admitted.keyring_oldest_epoch })
+}

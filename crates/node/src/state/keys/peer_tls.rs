@@ -1,0 +1,286 @@
+//! TLS of the links between nodes. Only TLS 1.3.
+//!
+//! Both ends of a link between members present a certificate, and are authenticated by its key ([`MemberKeys`]). A joining node
+//! has no certificate yet: it authenticates the cluster by the CA's fingerprint from the token, and may make one call without a
+//! certificate. Nodes of clusters in different Regions authenticate each other by the CA's fingerprint from the configuration.
+
+use crate::NodeError;
+use crate::state::keys::identity::Identity;
+use crate::state::peers::member_keys::MemberKeys;
+use crypto::{NodeKeyPair, sha256};
+use raft::{Caller, CallerStatus, PeerName, PeerTls};
+use rustls::client::danger::{HandshakeSignatureValid, ServerCertVerified, ServerCertVerifier};
+use rustls::client::{WantsClientCert, WebPkiServerVerifier};
+use rustls::crypto::{CryptoProvider, WebPkiSupportedAlgorithms, aws_lc_rs, verify_tls13_signature};
+use rustls::pki_types::{CertificateDer, PrivateKeyDer, PrivatePkcs8KeyDer, ServerName, UnixTime};
+use rustls::server::WebPkiClientVerifier;
+use rustls::server::danger::{ClientCertVerified, ClientCertVerifier};
+use rustls::version::TLS13;
+use rustls::{
+    ClientConfig, ConfigBuilder, DigitallySignedStruct, DistinguishedName, Error, RootCertStore, ServerConfig,
+    SignatureScheme,
+};
+use std::fmt;
+use std::sync::Arc;
+
+/// gRPC needs HTTP/2.
+const ALPN: &[u8] = b"h2";
+
+/// Both ends of a member's links.
+pub(crate) fn member(identity: &Identity, keys: &NodeKeyPair, roster: &Arc<MemberKeys>) -> Result<PeerTls, NodeError> {
+    let chain = chain(identity);
+    let provider = provider();
+    let verifier = Arc::new(AnyClient { algorithms: provider.signature_verification_algorithms });
+    let mut server = ServerConfig::builder_with_provider(provider)
+        .with_protocol_versions(&[&TLS13])?
+        .with_client_cert_verifier(verifier)
+        .with_single_cert(chain.clone(), private_key(keys))?;
+    let mut client = trusting(Trust::Members(roster.clone()))?.with_client_auth_cert(chain, private_key(keys))?;
+    server.alpn_protocols = vec![ALPN.to_vec()];
+    client.alpn_protocols = vec![ALPN.to_vec()];
+    let roster = roster.clone();
+    let identify: raft::Identify = Arc::new(move |chain| identify(&roster, chain));
+    Ok(PeerTls { server: Arc::new(server), identify, client: Arc::new(client) })
+}
+
+/// Identifies a caller: a member by its key, a node of a peer cluster by its CA.
+fn identify(roster: &Arc<MemberKeys>, chain: &[CertificateDer<'_>]) -> Caller {
+    let caller = roster.identify(chain);
+    let is_of_peer = || roster.peer_cas.iter().any(|ca| is_signed_by(*ca, chain));
+    let is_other = caller.status() == CallerStatus::Unknown && is_of_peer();
+    if is_other { Caller::fixed(CallerStatus::OtherCluster) } else { caller }
+}
+
+/// For a call to another cluster, which knows this one by its CA.
+pub(crate) fn to_cluster(
+    identity: &Identity,
+    keys: &NodeKeyPair,
+    ca_fingerprint: [u8; 32],
+) -> Result<ClientConfig, NodeError> {
+    let client = trusting(Trust::Ca(ca_fingerprint))?;
+    let mut config = client.with_client_auth_cert(chain(identity), private_key(keys))?;
+    config.alpn_protocols = vec![ALPN.to_vec()];
+    Ok(config)
+}
+
+/// The certificates that a node shows. They include the CA for those that know only its fingerprint.
+fn chain(identity: &Identity) -> Vec<CertificateDer<'static>> {
+    let own = [&identity.certificate, &identity.ca_certificate].into_iter().chain(&identity.vouchers);
+    own.map(|der| CertificateDer::from(der.clone())).collect()
+}
+
+/// Whether the first certificate is a client's, valid now, and signed by the CA with this fingerprint.
+fn is_signed_by(ca_fingerprint: [u8; 32], chain: &[CertificateDer<'_>]) -> bool {
+    let Some((own, others)) = chain.split_first() else { return false };
+    let Ok(roots) = pinned(others, ca_fingerprint) else { return false };
+    let verifier = WebPkiClientVerifier::builder_with_provider(Arc::new(roots), provider()).build();
+    verifier.is_ok_and(|verifier| verifier.verify_client_cert(own, &[], UnixTime::now()).is_ok())
+}
+
+/// The CA with this fingerprint, among the certificates that a peer shows.
+fn pinned(shown: &[CertificateDer<'_>], ca_fingerprint: [u8; 32]) -> Result<RootCertStore, Error> {
+    let found = shown.iter().find(|certificate| sha256(certificate) == ca_fingerprint);
+    let ca = found.ok_or_else(|| Error::General("the peer is not of the expected cluster".to_owned()))?;
+    let mut roots = RootCertStore::empty();
+    roots.add(ca.clone().into_owned())?;
+    Ok(roots)
+}
+
+/// For a joining node, which knows the cluster by its CA's fingerprint.
+pub(crate) fn joining(ca_fingerprint: [u8; 32]) -> Result<ClientConfig, NodeError> {
+    let mut config = trusting(Trust::Ca(ca_fingerprint))?.with_no_client_auth();
+    config.alpn_protocols = vec![ALPN.to_vec()];
+    Ok(config)
+}
+
+/// For a sealed node, which cannot use its own key yet. It knows the members' keys.
+pub(crate) fn sealed(roster: &Arc<MemberKeys>) -> Result<ClientConfig, NodeError> {
+    let mut config = trusting(Trust::Members(roster.clone()))?.with_no_client_auth();
+    config.alpn_protocols = vec![ALPN.to_vec()];
+    Ok(config)
+}
+
+/// For a probe that only reads the peer's certificate and sends nothing.
+pub(crate) fn looking() -> Result<ClientConfig, NodeError> {
+    let mut config = trusting(Trust::Anyone)?.with_no_client_auth();
+    config.alpn_protocols = vec![ALPN.to_vec()];
+    Ok(config)
+}
+
+fn trusting(trust: Trust) -> Result<ConfigBuilder<ClientConfig, WantsClientCert>, NodeError> {
+    let provider = provider();
+    let verifier = Stranger { trust, algorithms: provider.signature_verification_algorithms };
+    let builder = ClientConfig::builder_with_provider(provider).with_protocol_versions(&[&TLS13])?;
+    // rustls calls every verifier but the web's PKI dangerous. This one is stricter for a CA.
+    Ok(builder.dangerous().with_custom_certificate_verifier(Arc::new(verifier)))
+}
+
+fn private_key(keys: &NodeKeyPair) -> PrivateKeyDer<'static> {
+    PrivateKeyDer::Pkcs8(PrivatePkcs8KeyDer::from(keys.private_key_der().expose_secret().to_vec()))
+}
+
+fn provider() -> Arc<CryptoProvider> {
+    Arc::new(aws_lc_rs::default_provider())
+}
+
+/// How a client authenticates its peer.
+enum Trust {
+    /// By the key of the member that is called.
+    Members(Arc<MemberKeys>),
+    /// By a signature of the CA with this fingerprint, under any name: a joining node does not care which member answers.
+    Ca([u8; 32]),
+    /// Not at all. The caller sends nothing, and checks the certificate afterwards.
+    Anyone,
+}
+
+/// The methods that both verifiers have in common: the peer has to prove that it has its certificate's key. Only in TLS 1.3.
+macro_rules! signatures {
+    () => {
+        fn verify_tls12_signature(
+            &self,
+            _message: &[u8],
+            _certificate: &CertificateDer<'_>,
+            _signature: &DigitallySignedStruct,
+        ) -> Result<HandshakeSignatureValid, Error> {
+            Err(Error::General("only TLS 1.3 is spoken".to_owned()))
+        }
+
+        fn verify_tls13_signature(
+            &self,
+            message: &[u8],
+            certificate: &CertificateDer<'_>,
+            signature: &DigitallySignedStruct,
+        ) -> Result<HandshakeSignatureValid, Error> {
+            verify_tls13_signature(message, certificate, signature, &self.algorithms)
+        }
+
+        fn supported_verify_schemes(&self) -> Vec<SignatureScheme> {
+            self.algorithms.supported_schemes()
+        }
+    };
+}
+
+/// Authenticates the server, which also has to prove that it has its certificate's key.
+struct Stranger {
+    trust: Trust,
+    algorithms: WebPkiSupportedAlgorithms,
+}
+
+impl ServerCertVerifier for Stranger {
+    fn verify_server_cert(
+        &self,
+        end_entity: &CertificateDer<'_>,
+        intermediates: &[CertificateDer<'_>],
+        server_name: &ServerName<'_>,
+        _ocsp_response: &[u8],
+        now: UnixTime,
+    ) -> Result<ServerCertVerified, Error> {
+        let fingerprint = match &self.trust {
+            Trust::Ca(fingerprint) => *fingerprint,
+            Trust::Members(roster) => return verify_member(roster, end_entity, intermediates, server_name),
+            Trust::Anyone => return Ok(ServerCertVerified::assertion()),
+        };
+        let roots = pinned(intermediates, fingerprint)?;
+        let verifier = WebPkiServerVerifier::builder_with_provider(Arc::new(roots), provider())
+            .build()
+            .map_err(|cause| Error::General(cause.to_string()))?;
+        let name = own_name(end_entity)?;
+        verifier.verify_server_cert(end_entity, &[], &name, &[], now)
+    }
+
+    signatures!();
+}
+
+impl fmt::Debug for Stranger {
+    fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
+        f.debug_struct("Stranger").finish_non_exhaustive()
+    }
+}
+
+fn verify_member(
+    roster: &Arc<MemberKeys>,
+    end_entity: &CertificateDer<'_>,
+    intermediates: &[CertificateDer<'_>],
+    called: &ServerName<'_>,
+) -> Result<ServerCertVerified, Error> {
+    let chain: Vec<_> = std::iter::once(end_entity).chain(intermediates).cloned().collect();
+    match roster.identify(&chain).status() {
+        CallerStatus::Member(name) if called.to_str() == name.to_string() => Ok(ServerCertVerified::assertion()),
+        _ => Err(Error::General("the key that the peer shows is not that of the member that was called".to_owned())),
+    }
+}
+
+/// Accepts every certificate whose key the client proves to have. [`MemberKeys`] identifies its owner later; an unknown client
+/// may still ask to be admitted.
+#[derive(Debug)]
+struct AnyClient {
+    algorithms: WebPkiSupportedAlgorithms,
+}
+
+impl ClientCertVerifier for AnyClient {
+    fn client_auth_mandatory(&self) -> bool {
+        false
+    }
+
+    fn root_hint_subjects(&self) -> &[DistinguishedName] {
+        &[]
+    }
+
+    fn verify_client_cert(
+        &self,
+        _end_entity: &CertificateDer<'_>,
+        _intermediates: &[CertificateDer<'_>],
+        _now: UnixTime,
+    ) -> Result<ClientCertVerified, Error> {
+        Ok(ClientCertVerified::assertion())
+    }
+
+    signatures!();
+}
+
+/// The name that a member's certificate carries, which must be a peer's.
+fn own_name(certificate: &CertificateDer<'_>) -> Result<ServerName<'static>, Error> {
+    let refused = || Error::General("the peer's certificate names no member".to_owned());
+    let name = PeerName::in_certificate(certificate).ok_or_else(refused)?;
+    ServerName::try_from(name.to_string()).map_err(|_| refused())
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+    use crate::state::peers::known_peers::KnownPeers;
+    use crypto::{CertificateAuthority, DevSeal, KeyringFile, Vault};
+    use raft::ClusterId;
+    use replica::{Clock as _, NodeId};
+
+    /// A CA, and the chain that a node of its cluster shows.
+    fn cluster(id: u8) -> (CertificateAuthority, Vec<CertificateDer<'static>>) {
+        let temp = tempfile::tempdir().expect("temp");
+        let (vault, seal) = (Vault::locked(), DevSeal::open(temp.path(), true).expect("a dev seal"));
+        let file = KeyringFile { path: temp.path().join("keyring"), region: "r".into(), cluster_id: "c".into() };
+        vault.generate(&seal, &file).expect("generated");
+        let (name, now) =
+            (PeerName { node: NodeId(1), cluster: ClusterId([id; 16]) }, crate::SystemClock.now().as_secs());
+        let ca = vault.new_ca("c", now).expect("a CA");
+        let request = NodeKeyPair::generate().and_then(|keys| keys.certificate_request()).expect("a request");
+        let own = vault.sign_node_certificate(&ca, "c", &request, &[name.to_string()], now).expect("signed");
+        let chain = [own, ca.certificate_der.clone()].map(CertificateDer::from).to_vec();
+        (ca, chain)
+    }
+
+    #[test]
+    fn a_peer_cluster_is_known_by_the_ca_that_signed_its_certificate() {
+        let ((ca, shown), (other_ca, other)) = (cluster(1), cluster(2));
+        let mut roster = MemberKeys::without_tables(ClusterId([9; 16]), &[], KnownPeers::default());
+        let status = |roster: &Arc<MemberKeys>, chain: &[CertificateDer<'_>]| identify(roster, chain).status();
+        assert_eq!(status(&roster, &shown), CallerStatus::Unknown, "the configuration names no cluster");
+        Arc::get_mut(&mut roster).expect("not shared").peer_cas = vec![sha256(&ca.certificate_der)];
+        assert_eq!(status(&roster, &shown), CallerStatus::OtherCluster);
+        // The fingerprint alone proves nothing: the CA has to have signed the certificate.
+        let borrowed = vec![other[0].clone(), shown[1].clone()];
+        let forged = vec![shown[0].clone(), CertificateDer::from(other_ca.certificate_der)];
+        for chain in [other, borrowed, forged, shown[..1].to_vec(), Vec::new()] {
+            assert_eq!(status(&roster, &chain), CallerStatus::Unknown);
+        }
+    }
+}

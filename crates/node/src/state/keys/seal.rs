@@ -1,0 +1,476 @@
+//! Opens a node's seal and vault as configured.
+//!
+//! The secrets on the node's disk are encrypted under its root key. Each configured seal wraps the root key, and opens it after a
+//! restart ([`RootSeal`]). The other nodes can open it, too: [`ticket`].
+
+use crate::base::config::{SealConfig, Seals};
+use crate::base::messages::v1::SealStanding;
+use crate::state::keys::identity::{Identity, unwrap_key};
+use crate::{Config, Folder, NodeError};
+use crypto::{
+    CryptoError, DevSeal, DrawnKeySeal, KeyFileSeal, KeyringFile, RootKey, RootSeal, Seal, SharesKey, Stanza, Vault,
+    stanzas,
+};
+use std::path::Path;
+use std::sync::Arc;
+
+mod kms;
+mod shares;
+pub(crate) mod ticket;
+
+pub(crate) use shares::{GivenShares, Progress};
+
+/// The reason why a seal does not open the node, if only its configuration has it.
+const NOT_MIGRATED: &str =
+    "the node's secrets have no such seal: use lockstep operator seal migrate once the node runs";
+
+/// See [`Vault::unsealed_for_tests`].
+const SEALING_OFF: &str = "LOCKSTEP_TEST_SEALING_OFF";
+
+/// Creates the key file of a seal, with mode 0600. Never replaces one.
+///
+/// # Errors
+/// [`NodeError::File`]
+pub fn make_seal_key(path: &Path) -> Result<(), NodeError> {
+    KeyFileSeal::make(path).map_err(|cause| match cause {
+        CryptoError::File { kind, .. } => NodeError::file("cannot make", path)(kind.into()),
+        cause => NodeError::crypto("making the seal's key")(cause),
+    })
+}
+
+/// Opens the key file of a seal.
+///
+/// # Errors
+/// [`NodeError::Folder`], with what to do.
+pub(crate) fn open_key_file(path: &Path) -> Result<KeyFileSeal, NodeError> {
+    KeyFileSeal::open(path).map_err(|cause| NodeError::Folder { path: path.to_owned(), reason: cause.to_string() })
+}
+
+/// Opens the seal of a node with the secrets in its data folder. A node without any gets a new root key. `dev` is true for a dev
+/// cluster; the dev seal protects nothing and is allowed only there.
+///
+/// # Errors
+/// [`NodeError::Sealed`] when no seal opens the root key yet. [`NodeError::Refused`] for a dev seal elsewhere, and
+/// [`NodeError::Crypto`] when the only seal cannot be used.
+pub(crate) async fn open(
+    config: &Config,
+    folder: &Folder,
+    dev: bool,
+    shares: &GivenShares,
+) -> Result<Arc<RootSeal>, NodeError> {
+    refuse_dev(config, dev)?;
+    let direct = direct_seals(config)?;
+    let identity = Identity::read(&folder.identity()).ok().flatten();
+    let mut found: Vec<(Vec<Stanza>, RootKey)> = Vec::new();
+    let secrets = secrets(folder, identity.as_ref());
+    for secret in &secrets {
+        let Some(held) = stanzas(secret).filter(|held| found.iter().all(|(known, _)| known != held)) else { continue };
+        match open_root(config, shares, &held, identity.as_ref()).await {
+            Ok(root) => found.push((held, root)),
+            Err(cause) if found.is_empty() => return Err(cause),
+            // After an interrupted change of the seals, the identity's root key opens the file.
+            Err(cause) => tracing::warn!(%cause, "a file of this node has other seals than its identity"),
+        }
+    }
+    let is_format_1 = found.is_empty() && !secrets.is_empty();
+    if is_format_1 && direct.is_empty() && !is_configured(&config.seal, "file") {
+        return Err(NodeError::Sealed(unconfigured("file")));
+    }
+    let mut found = found.into_iter();
+    let Some((held, root)) = found.next() else { return new(config, dev).await };
+    let seal = RootSeal::new(root, &held, direct).map_err(NodeError::crypto("opening the seal"))?;
+    found.for_each(|(_, root)| seal.add_former(root));
+    Ok(Arc::new(seal))
+}
+
+/// The seal of a new node.
+///
+/// # Errors
+/// As [`open`], and when one of the seals cannot be used.
+pub(crate) async fn new(config: &Config, dev: bool) -> Result<Arc<RootSeal>, NodeError> {
+    refuse_dev(config, dev)?;
+    let direct = direct_seals(config)?;
+    let root = RootKey::draw();
+    let stanzas = wrap_all(&config.seal, &config.data_dir, &root).await?;
+    Ok(Arc::new(RootSeal::new(root, &stanzas, direct).map_err(NodeError::crypto("making the seal"))?))
+}
+
+/// Has each seal wrap a root key.
+///
+/// # Errors
+/// When one of the seals cannot be used.
+pub(crate) async fn wrap_all(seals: &Seals, data_dir: &Path, root: &RootKey) -> Result<Vec<Stanza>, NodeError> {
+    let mut stanzas = Vec::new();
+    for seal in seals.iter().filter(|seal| **seal != SealConfig::Peers) {
+        let wrapped = wrap(seal, data_dir, root).await;
+        stanzas.push(wrapped.map_err(|cause| NodeError::Refused(format!("the seal {}: {cause}", seal.kind())))?);
+    }
+    Ok(stanzas)
+}
+
+/// Also opens a secret of another node, such as the keyring in a snapshot file, if one of this node's seals does.
+///
+/// # Errors
+/// [`NodeError::Sealed`]
+pub(crate) async fn learn(
+    config: &Config,
+    shares: &GivenShares,
+    seal: &RootSeal,
+    secret: &[u8],
+) -> Result<(), NodeError> {
+    if let Some(stanzas) = stanzas(secret) {
+        seal.add_former(open_root(config, shares, &stanzas, None).await?);
+    }
+    Ok(())
+}
+
+/// The sets of shares that open this node: those on its disk, and those of its configuration.
+pub(crate) fn shares_keys(config: &Config, folder: &Folder) -> Vec<SharesKey> {
+    let identity = Identity::read(&folder.identity()).ok().flatten();
+    let held = secrets(folder, identity.as_ref()).into_iter().filter_map(|secret| stanzas(&secret)).flatten();
+    let configured = config.seal.iter().filter_map(|seal| match seal {
+        SealConfig::Shares { public_key } => public_key.parse().ok(),
+        _ => None,
+    });
+    held.filter_map(|stanza| shares_key(&stanza)).chain(configured).collect()
+}
+
+/// The set of shares that a stanza is for.
+pub(crate) fn shares_key(stanza: &Stanza) -> Option<SharesKey> {
+    std::str::from_utf8(&stanza.detail).ok()?.parse().ok()
+}
+
+/// Refuses the dev seal outside of dev clusters.
+pub(crate) fn refuse_dev(config: &Config, dev: bool) -> Result<(), NodeError> {
+    if dev || config.seal != SealConfig::Dev {
+        return Ok(());
+    }
+    let reason = "the seal `dev` protects nothing and is for dev clusters; configure [seal] kind = \"file\"";
+    Err(NodeError::Refused(reason.to_owned()))
+}
+
+/// The seals whose key is a file. They open secrets of format 1. A file that cannot be read counts only when there is no other seal.
+fn direct_seals(config: &Config) -> Result<Vec<Box<dyn Seal>>, NodeError> {
+    let mut direct: Vec<Box<dyn Seal>> = Vec::new();
+    for seal in config.seal.iter() {
+        match local(seal, &config.data_dir) {
+            Ok(seal) => direct.extend(seal),
+            Err(cause) if config.seal == *seal => return Err(cause),
+            Err(cause) => tracing::warn!(%cause, seal = seal.kind(), "one of the node's seals cannot be used"),
+        }
+    }
+    Ok(direct)
+}
+
+fn local(seal: &SealConfig, data_dir: &Path) -> Result<Option<Box<dyn Seal>>, NodeError> {
+    Ok(match seal {
+        SealConfig::Dev => {
+            Some(Box::new(DevSeal::open(data_dir, true).map_err(NodeError::crypto("opening the dev seal"))?))
+        }
+        SealConfig::File { path } => Some(Box::new(open_key_file(path)?)),
+        _ => None,
+    })
+}
+
+/// The wrapped secrets on the node's disk, the identity's first: nothing works without it.
+fn secrets(folder: &Folder, identity: Option<&Identity>) -> Vec<Vec<u8>> {
+    let read = |path: &Path| std::fs::read(path).ok();
+    let keyring = read(&folder.keyring()).and_then(|bytes| Some(KeyringFile::wrapped_key(&bytes)?.to_vec()));
+    let own = identity.map(|identity| identity.key_wrapped.clone());
+    [own, read(&folder.joining_key()), keyring].into_iter().flatten().collect()
+}
+
+/// Opens a root key by the first seal that does.
+async fn open_root(
+    config: &Config,
+    shares: &GivenShares,
+    stanzas: &[Stanza],
+    identity: Option<&Identity>,
+) -> Result<RootKey, NodeError> {
+    let mut reasons = Vec::new();
+    for seal in config.seal.iter() {
+        let opened = match (seal, identity) {
+            (SealConfig::Peers, None) | (SealConfig::Shares { .. }, _) => continue,
+            (SealConfig::Peers, Some(identity)) => ticket::redeem(&config.data_dir, identity).await.and_then(|root| {
+                let fits = opens(&root, stanzas, identity);
+                fits.then_some(root).ok_or_else(|| "a node returned another key".to_owned())
+            }),
+            (seal, _) => unwrap(seal, &config.data_dir, stanzas).await,
+        };
+        match opened {
+            Ok(root) => {
+                tracing::info!(seal = seal.kind(), "the node's secrets are open");
+                return Ok(root);
+            }
+            Err(cause) => reasons.push(format!("{}: {cause}", seal.kind())),
+        }
+    }
+    for stanza in stanzas {
+        let Some(key) = shares_key(stanza) else {
+            if !is_configured(&config.seal, &stanza.kind) {
+                reasons.push(unconfigured(&stanza.kind));
+            }
+            continue;
+        };
+        if let Some(root) = shares.seal().and_then(|seal| stanza.open(&*seal).ok()) {
+            tracing::info!("enough shares were given: the node's secrets are open");
+            return Ok(root);
+        }
+        let Progress { given, needed } = shares.progress(&key);
+        reasons.push(format!("{given} of {needed} shares were given: use lockstep operator unseal"));
+    }
+    Err(NodeError::Sealed(reasons.join("; ")))
+}
+
+/// True if the configuration has a seal of this kind.
+fn is_configured(seals: &Seals, kind: &str) -> bool {
+    seals.iter().any(|seal| seal.kind() == kind)
+}
+
+/// Advice for a seal that was taken out of the configuration without a migration.
+fn unconfigured(kind: &str) -> String {
+    format!(
+        "{kind}: this seal opens the node and is not in the configuration: put it back, start the node, and change its seals by \
+         lockstep operator seal migrate"
+    )
+}
+
+/// True if a root key opens the node's identity.
+fn opens(root: &RootKey, stanzas: &[Stanza], identity: &Identity) -> bool {
+    let seal = RootSeal::new(root.clone(), stanzas, Vec::new());
+    seal.is_ok_and(|seal| unwrap_key(&seal, &identity.key_wrapped).is_ok())
+}
+
+async fn wrap(seal: &SealConfig, data_dir: &Path, root: &RootKey) -> Result<Stanza, String> {
+    let text = |cause: CryptoError| cause.to_string();
+    let (wrapping, detail): (Box<dyn Seal>, _) = match seal {
+        SealConfig::Shares { public_key } => {
+            let key: SharesKey = public_key.parse().map_err(text)?;
+            (Box::new(key.seal()), public_key.clone().into_bytes())
+        }
+        SealConfig::Pkcs11(module) => {
+            let (wrapping, key) = DrawnKeySeal::draw(seal.kind());
+            (Box::new(wrapping), module.encrypt(&key).await?)
+        }
+        SealConfig::Kms(kms) => {
+            let (wrapping, key) = DrawnKeySeal::draw(seal.kind());
+            (Box::new(wrapping), kms::encrypt(kms, &key).await?)
+        }
+        SealConfig::Dev | SealConfig::File { .. } | SealConfig::Peers => {
+            (local(seal, data_dir).map_err(|cause| cause.to_string())?.ok_or("it wraps nothing")?, Vec::new())
+        }
+    };
+    root.stanza(seal.kind(), &*wrapping, detail).map_err(text)
+}
+
+/// Opens a root key by one seal of the configuration.
+///
+/// # Errors
+/// The reason, for the operator.
+pub(crate) async fn unwrap(seal: &SealConfig, data_dir: &Path, stanzas: &[Stanza]) -> Result<RootKey, String> {
+    let mut last = NOT_MIGRATED.to_owned();
+    for stanza in stanzas.iter().filter(|stanza| stanza.kind == seal.kind()) {
+        match unwrap_stanza(seal, data_dir, stanza).await {
+            Ok(root) => return Ok(root),
+            Err(cause) => last = cause,
+        }
+    }
+    Err(last)
+}
+
+async fn unwrap_stanza(seal: &SealConfig, data_dir: &Path, stanza: &Stanza) -> Result<RootKey, String> {
+    let text = |cause: CryptoError| match cause {
+        CryptoError::Damaged => "the node's secrets were sealed with another key".to_owned(),
+        cause => cause.to_string(),
+    };
+    let key = match seal {
+        SealConfig::Pkcs11(module) => module.decrypt(&stanza.detail).await?,
+        SealConfig::Kms(kms) => kms::decrypt(kms, &stanza.detail).await?,
+        SealConfig::Shares { .. } => return Err("it needs people".to_owned()),
+        SealConfig::Dev | SealConfig::File { .. } | SealConfig::Peers => {
+            let seal = local(seal, data_dir).map_err(|cause| cause.to_string())?.ok_or("it opens nothing")?;
+            return stanza.open(&*seal).map_err(text);
+        }
+    };
+    DrawnKeySeal::with(seal.kind(), &key).and_then(|seal| stanza.open(&seal)).map_err(text)
+}
+
+/// The stanzas of the node's identity. Empty on a node without one, and for secrets of format 1.
+pub(crate) fn stanzas_on_disk(folder: &Folder) -> Vec<Stanza> {
+    let identity = Identity::read(&folder.identity()).ok().flatten();
+    identity.and_then(|identity| stanzas(&identity.key_wrapped)).unwrap_or_default()
+}
+
+/// Tries each seal except shares, which people keep.
+pub(crate) async fn standing(seals: &Seals, data_dir: &Path, stanzas: &[Stanza]) -> Vec<SealStanding> {
+    let mut standing = Vec::new();
+    for seal in seals.iter() {
+        let (opens, detail) = match seal {
+            SealConfig::Peers => ticket::describe(data_dir),
+            SealConfig::Shares { public_key } => describe_shares(public_key, stanzas),
+            seal => match unwrap(seal, data_dir, stanzas).await {
+                Ok(_) => (true, String::new()),
+                Err(cause) => (false, cause),
+            },
+        };
+        standing.push(SealStanding { kind: seal.kind().to_owned(), opens, detail });
+    }
+    standing.extend(stanzas.iter().filter(|stanza| !is_configured(seals, &stanza.kind)).map(|stanza| SealStanding {
+        kind: stanza.kind.clone(),
+        opens: false,
+        detail: "it is not in the configuration: use lockstep operator seal migrate once the node runs".to_owned(),
+    }));
+    standing
+}
+
+/// Whether the shares with this public key open the node.
+fn describe_shares(public_key: &str, stanzas: &[Stanza]) -> (bool, String) {
+    let configured: Option<SharesKey> = public_key.parse().ok();
+    match configured.filter(|key| stanzas.iter().any(|stanza| shares_key(stanza) == Some(*key))) {
+        Some(SharesKey { needed, total, .. }) => (true, format!("with {needed} of {total} shares")),
+        None => (false, NOT_MIGRATED.to_owned()),
+    }
+}
+
+/// A locked vault. A test may switch sealing off in a dev cluster, to prove that its search for secrets finds one.
+pub(crate) fn vault(dev: bool) -> Result<Vault, NodeError> {
+    if std::env::var_os(SEALING_OFF).is_none() {
+        return Ok(Vault::locked());
+    }
+    tracing::error!("sealing is switched off for a test: this node keeps its secrets in clear");
+    Vault::unsealed_for_tests(dev).map_err(NodeError::crypto("switching sealing off"))
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+    use crate::state::keys::identity::wrap_key;
+    use crypto::NodeKeyPair;
+    use raft::{ClusterId, Incarnation};
+    use replica::NodeId;
+
+    const CLUSTER: ClusterId = ClusterId([7; 16]);
+
+    fn config(folder: &Path, seals: &str) -> Config {
+        let text = format!(
+            "name = \"a\"\nzone = \"a\"\nregion = \"us-east-1\"\ndata_dir = {:?}\n[listen]\nclients = \"127.0.0.1:1\"\n\
+             peers = \"127.0.0.1:2\"\nmetrics = \"127.0.0.1:3\"\n{seals}",
+            folder.join("data")
+        );
+        Config::parse(&text, Path::new("t.toml")).expect("valid")
+    }
+
+    fn identity(seal: &dyn Seal) -> Identity {
+        Identity {
+            cluster: CLUSTER,
+            node: NodeId(1),
+            incarnation: Incarnation::default(),
+            region: "us-east-1".to_owned(),
+            dev: false,
+            ca_certificate: vec![1],
+            certificate: vec![2],
+            vouchers: Vec::new(),
+            key_wrapped: wrap_key(seal, &NodeKeyPair::generate().expect("a key")).expect("wrapped"),
+        }
+    }
+
+    #[test]
+    fn a_missing_key_file_is_named_with_a_remedy() {
+        let temp = tempfile::tempdir().expect("temp");
+        let path = temp.path().join("seal.key");
+        let refused = open_key_file(&path).err().expect("missing").to_string();
+        assert!(refused.contains("its key file is missing. Put its copy back"), "{refused}");
+    }
+
+    #[tokio::test]
+    async fn files_without_stanzas_open_with_the_key_file() {
+        let temp = tempfile::tempdir().expect("temp");
+        let key = temp.path().join("seal.key");
+        make_seal_key(&key).expect("made");
+        let config = config(temp.path(), &format!("[seal]\nkind = \"file\"\npath = {key:?}\n"));
+        let folder = Folder::open(&config.data_dir).expect("free");
+        // As nodes wrote them before there were root keys.
+        let direct = KeyFileSeal::open(&key).expect("a seal");
+        let identity = identity(&direct);
+        identity.write(&folder.identity()).expect("written");
+        let file = KeyringFile { path: folder.keyring(), region: "us-east-1".into(), cluster_id: CLUSTER.to_string() };
+        let status = Vault::locked().generate(&direct, &file).expect("generated");
+        let set = SharesKey::split(2, 3).expect("shares").0;
+        let without = self::config(temp.path(), &format!("[seal]\nkind = \"shares\"\npublic_key = \"{set}\"\n"));
+        let sealed = open(&without, &folder, false, &GivenShares::default()).await.map(drop).expect_err("no key file");
+        assert!(sealed.to_string().contains("file: this seal opens the node and is not in the"), "{sealed}");
+        // The second start finds a keyring with stanzas beside an identity without.
+        for start in 1..=3 {
+            let seal = open(&config, &folder, false, &GivenShares::default()).await.expect("open");
+            unwrap_key(&*seal, &identity.key_wrapped).unwrap_or_else(|cause| panic!("start {start}: {cause}"));
+            let vault = Vault::locked();
+            assert_eq!(vault.load(&*seal, &file), Ok(status), "start {start}");
+            vault.rewrite(&*seal, &file).expect("written");
+        }
+    }
+
+    #[tokio::test]
+    async fn a_node_opens_with_any_of_its_seals_and_reports_the_others_faults() {
+        let temp = tempfile::tempdir().expect("temp");
+        let keys = ["a.key", "b.key"].map(|name| temp.path().join(name));
+        keys.iter().for_each(|key| make_seal_key(key).expect("made"));
+        let [one, two] = keys.each_ref().map(|key| format!("[[seal]]\nkind = \"file\"\npath = {key:?}\n"));
+        let both = config(temp.path(), &format!("{one}{two}"));
+        let folder = Folder::open(&both.data_dir).expect("free");
+        let shares = GivenShares::default();
+        let identity = identity(&*new(&both, false).await.expect("new"));
+        identity.write(&folder.identity()).expect("written");
+        std::fs::remove_file(&keys[0]).expect("removed");
+        let seal = open(&both, &folder, false, &shares).await.expect("the other file opens it");
+        unwrap_key(&*seal, &identity.key_wrapped).expect("the node's key");
+        let standing = standing(&both.seal, &both.data_dir, &seal.stanzas()).await;
+        assert_eq!(standing.iter().map(|seal| seal.opens).collect::<Vec<_>>(), [false, true], "{standing:?}");
+        make_seal_key(&keys[0]).expect("another key");
+        let refused = open(&config(temp.path(), &one), &folder, false, &shares).await.map(drop);
+        let text = refused.expect_err("no seal opens it").to_string();
+        assert_eq!(text, "the node is sealed: file: the node's secrets were sealed with another key");
+        // The operator has edited the configuration and not migrated.
+        let set = SharesKey::split(2, 3).expect("shares").0;
+        let edited = config(temp.path(), &format!("[seal]\nkind = \"shares\"\npublic_key = \"{set}\"\n"));
+        let refused = open(&edited, &folder, false, &shares).await.map(drop).expect_err("no seal opens it").to_string();
+        assert!(
+            refused.contains("file: this seal opens the node and is not in the configuration: put it"),
+            "{refused}"
+        );
+    }
+
+    #[tokio::test]
+    async fn only_shares_of_the_set_that_sealed_a_node_open_it() {
+        let temp = tempfile::tempdir().expect("temp");
+        let [own, other] = [(); 2].map(|()| {
+            let set = SharesKey::split(2, 3).expect("shares").0;
+            config(temp.path(), &format!("[seal]\nkind = \"shares\"\npublic_key = \"{set}\"\n"))
+        });
+        let stanzas = new(&own, false).await.expect("new").stanzas();
+        for (configured, opens, detail) in [(own, true, "with 2 of 3 shares"), (other, false, NOT_MIGRATED)] {
+            let [found] = &standing(&configured.seal, &configured.data_dir, &stanzas).await[..] else {
+                panic!("one seal")
+            };
+            assert_eq!((found.opens, found.detail.as_str()), (opens, detail));
+        }
+    }
+
+    #[tokio::test]
+    async fn after_an_interrupted_change_the_new_seals_open_every_file() {
+        let temp = tempfile::tempdir().expect("temp");
+        let keys = ["a.key", "b.key"].map(|name| temp.path().join(name));
+        keys.iter().for_each(|key| make_seal_key(key).expect("made"));
+        let [old, new] = keys.map(|key| config(temp.path(), &format!("[seal]\nkind = \"file\"\npath = {key:?}\n")));
+        let folder = Folder::open(&old.data_dir).expect("free");
+        let seal = super::new(&old, false).await.expect("new");
+        let file = KeyringFile { path: folder.keyring(), region: "us-east-1".into(), cluster_id: CLUSTER.to_string() };
+        let status = Vault::locked().generate(&*seal, &file).expect("generated");
+        // The first step has reached the identity alone.
+        let mut both = wrap_all(&new.seal, &new.data_dir, &seal.root()).await.expect("wrapped");
+        both.extend(seal.stanzas());
+        seal.replace(seal.root(), &both).expect("replaced");
+        identity(&*seal).write(&folder.identity()).expect("written");
+        let again = open(&new, &folder, false, &GivenShares::default()).await.expect("open");
+        assert_eq!(Vault::locked().load(&*again, &file), Ok(status));
+    }
+}

@@ -1,0 +1,77 @@
+//! Tickets: with one, a sealed node gets its root key from another node of its cluster.
+//!
+//! A ticket is the node's root key, sealed under the cluster's keyring. It is on the node's disk, in a file of its own. The other nodes
+//! open it if the node does not run, and the request comes from its address.
+
+use crate::base::config::{SealConfig, Seals};
+use crate::base::messages::v1::OpenTicketRequest;
+use crate::state::keys::identity::Identity;
+use crate::state::keys::peer_tls;
+use crate::state::peers::dial::dial;
+use crate::state::peers::known_peers::KnownPeers;
+use crate::state::peers::member_keys::MemberKeys;
+use crate::{Folder, NodeError};
+use crypto::{RootKey, RootSeal, TransferSecret, Vault};
+use raft::PeerName;
+use std::path::Path;
+use std::sync::Arc;
+
+/// Asks the peers in turn for the root key of this node.
+///
+/// # Errors
+/// The last peer's reason, for the operator.
+pub(super) async fn redeem(data_dir: &Path, identity: &Identity) -> Result<RootKey, String> {
+    let ticket = std::fs::read(Folder::ticket_in(data_dir)).map_err(|_| "the node has no ticket".to_owned())?;
+    let peers = KnownPeers::read(&Folder::known_peers_in(data_dir));
+    let named = peers.named(identity.cluster);
+    let tls = Arc::new(
+        peer_tls::sealed(&MemberKeys::without_tables(identity.cluster, &identity.ca_certificate, peers))
+            .map_err(|cause| cause.to_string())?,
+    );
+    let mut last = "the node knows no other node".to_owned();
+    for (address, name) in named {
+        let (secret, transfer) = TransferSecret::new().map_err(|cause| cause.to_string())?;
+        let request = OpenTicketRequest { node_id: identity.node.0, ticket: ticket.clone(), transfer };
+        let answer = match dial(&address, &name, tls.clone()).await {
+            Ok(mut peer) => {
+                peer.open_ticket(request).await.map_err(|status| NodeError::peer(&address, status.message()))
+            }
+            Err(cause) => Err(cause),
+        };
+        match answer.map(|answer| secret.open_root_key(&answer.into_inner().transfer)) {
+            Ok(Ok(root)) => return Ok(root),
+            Ok(Err(cause)) => last = cause.to_string(),
+            Err(cause) => last = cause.to_string(),
+        }
+    }
+    Err(last)
+}
+
+/// Replaces the ticket of this node. Removes it if the seals do not include the peers.
+///
+/// # Errors
+/// [`NodeError::Crypto`] while the vault is locked, [`NodeError::File`].
+pub(crate) fn renew(
+    seals: &Seals,
+    data_dir: &Path,
+    name: PeerName,
+    vault: &Vault,
+    seal: &RootSeal,
+    now_seconds: u64,
+) -> Result<(), NodeError> {
+    let path = Folder::ticket_in(data_dir);
+    if !seals.iter().any(|seal| *seal == SealConfig::Peers) {
+        return Folder::remove(&path);
+    }
+    let ticket = vault.make_ticket(&name.to_string(), &seal.root(), now_seconds);
+    Folder::replace(&path, &ticket.map_err(NodeError::crypto("making the node's ticket"))?)
+}
+
+/// Whether the node has a ticket, and since when.
+pub(super) fn describe(data_dir: &Path) -> (bool, String) {
+    let made = std::fs::metadata(Folder::ticket_in(data_dir)).and_then(|found| found.modified());
+    match made.map(jiff::Timestamp::try_from) {
+        Ok(Ok(made)) => (true, format!("with the ticket of {}", made.strftime("%F %H:%M UTC"))),
+        _ => (false, "the node has no ticket".to_owned()),
+    }
+}

@@ -1,0 +1,204 @@
+//! A running member of a cluster: its parts, and the methods that its tasks and services call. `start` builds it.
+
+use crate::NodeError;
+use crate::base::config::Seals;
+use crate::base::limits;
+use crate::base::messages::v1::StatusResponse;
+use crate::state::audit::Audit;
+use crate::state::keys::identity::Identity;
+use crate::state::keys::keyring::Keyring;
+use crate::state::keys::own_identity::OwnIdentity;
+use crate::state::peers::leadership::hand_over;
+use crate::state::peers::member_keys::MemberKeys;
+use crate::state::peers::records;
+use crate::state::recovery_claim::RecoveryClaim;
+use crate::state::threads::Threads;
+use crate::state::trigger::Trigger;
+use access::Rates;
+use crypto::{RootSeal, Vault};
+use iam::Iam;
+use kms::KeyCounts;
+use operation::Jobs;
+use raft::{ClusterId, DiskSpace, Fatal, Node, Role, SharedTls};
+use replica::{Clock, Command, NodeId, Replica as _, RequestId, Timestamp, cluster};
+use std::path::PathBuf;
+use std::sync::atomic::{AtomicBool, Ordering};
+use std::sync::{Arc, Mutex, OnceLock};
+use store::Engine;
+use tokio_util::sync::CancellationToken;
+use tokio_util::task::TaskTracker;
+
+/// Answers a peer that asks for this node's status. Empty until the supervisor has taken the member.
+pub(crate) type StatusSlot = Arc<OnceLock<StatusSource>>;
+/// `None` once the node has stopped.
+pub(crate) type StatusSource = Box<dyn Fn() -> Option<StatusResponse> + Send + Sync>;
+
+/// A running member of a cluster.
+pub(crate) struct Member {
+    pub(crate) identity: Identity,
+    pub(crate) node: Arc<Node>,
+    pub(crate) vault: Arc<Vault>,
+    pub(crate) keyring: Arc<Keyring>,
+    pub(crate) tls: Arc<SharedTls>,
+    pub(crate) iam: Arc<Iam>,
+    pub(crate) clock: Arc<dyn Clock>,
+    /// The jobs of the services, once these run.
+    pub(crate) jobs: Arc<OnceLock<Jobs>>,
+    pub(crate) rates: Arc<Rates>,
+    /// The KMS keys, as last counted.
+    pub(crate) key_counts: Mutex<KeyCounts>,
+    /// Held while this node changes the keyring.
+    pub(crate) rotating: tokio::sync::Mutex<()>,
+    pub(crate) engine: Arc<dyn Engine>,
+    /// Ends the process when the disk fails.
+    pub(crate) fatal: Fatal,
+    pub(crate) audit: Arc<Audit>,
+    pub(crate) own_identity: Arc<OwnIdentity>,
+    pub(crate) seal: Arc<RootSeal>,
+    /// The seals that open this node, or may.
+    pub(crate) seals: Mutex<Seals>,
+    pub(crate) data_dir: PathBuf,
+    pub(crate) member_keys: Arc<MemberKeys>,
+    /// Held while a snapshot is saved for the operator.
+    pub(crate) saving: Arc<tokio::sync::Mutex<()>>,
+    pub(crate) status: StatusSlot,
+    pub(crate) draining: AtomicBool,
+    /// The survivor that recovers the cluster.
+    pub(crate) recovery: Arc<RecoveryClaim>,
+    /// Set once a peer has reported this node's removal: a node that was away does not get the log entry that removes it.
+    pub(crate) removal_reported: AtomicBool,
+    pub(crate) stop: CancellationToken,
+    pub(crate) tasks: TaskTracker,
+    /// Why the peers' port failed.
+    pub(crate) peer_port_failure: Arc<OnceLock<String>>,
+    /// Raft and the peers' port run here.
+    pub(crate) threads: Threads,
+}
+
+impl Member {
+    /// Why this node should get no requests; `None` when it is ready.
+    pub(crate) fn unready(&self) -> Option<String> {
+        if self.draining.load(Ordering::Acquire) {
+            return Some("the node is stopping".to_owned());
+        }
+        if let Some(reason) = self.peer_port_failure.get() {
+            return Some(reason.clone());
+        }
+        if self.is_removed() {
+            return Some("the node was removed from the cluster".to_owned());
+        }
+        let status = self.node.status();
+        if !status.hears_quorum {
+            let is_leader = status.role == Role::Leader;
+            return Some(if is_leader { "no majority of the voters answers" } else { "no leader is known" }.to_owned());
+        }
+        if self.node.disk_space() == DiskSpace::Critical && status.applied < status.committed {
+            return Some("the disk is full: the node takes no log and falls behind".to_owned());
+        }
+        if !status.ready {
+            return Some("the node is catching up".to_owned());
+        }
+        if !self.keyring.is_current(&self.node.local()) {
+            return Some("the node does not hold the committed keyring".to_owned());
+        }
+        None
+    }
+
+    /// The cluster's time, which apply compares with what is due.
+    pub(crate) fn time(&self) -> Timestamp {
+        cluster::time(&self.node.local(), self.clock.now())
+    }
+
+    /// True if this node is the leader.
+    pub(crate) fn leads(&self) -> bool {
+        self.node.leader() == Some(self.identity.node)
+    }
+
+    /// True if this node was removed from the cluster, as far as it knows.
+    pub(crate) fn is_removed(&self) -> bool {
+        self.removal_reported.load(Ordering::Acquire) || records::is_removed(&*self.node.local(), self.identity.node)
+    }
+
+    /// The client's end of links to peers.
+    pub(crate) fn client_tls(&self) -> Arc<rustls::ClientConfig> {
+        self.tls.get().client.clone()
+    }
+
+    /// The cluster that this node belongs to.
+    pub(crate) fn cluster(&self) -> ClusterId {
+        self.identity.cluster
+    }
+
+    /// The other members.
+    pub(crate) fn others(&self) -> Vec<raft::Member> {
+        let me = self.identity.node;
+        self.node.members().into_iter().filter(|member| member.id() != me).collect()
+    }
+
+    /// The other members. Before this node knows the membership, the nodes that the tables list as admitted.
+    pub(crate) fn others_or_admitted(&self) -> Vec<raft::Member> {
+        let others = self.others();
+        if !others.is_empty() {
+            return others;
+        }
+        let nodes = records::nodes(&self.node.local());
+        let belongs = nodes.iter().filter(|node| node.belongs() && node.node_id != self.identity.node.0);
+        belongs.map(records::to_member).collect()
+    }
+
+    /// Proposes a command, and waits until it is applied.
+    ///
+    /// # Errors
+    /// [`NodeError::Propose`], and [`NodeError::Refused`] when apply refuses.
+    pub(crate) async fn propose<C: Command>(&self, command: C) -> Result<C::Reply, NodeError> {
+        let reply = replica::propose(&*self.node, RequestId(crypto::random_bytes()), vec![], command).await?;
+        reply.map_err(|refused| NodeError::Refused(records::refused(&refused)))
+    }
+
+    /// Gives this node its share of the accounts' request rates.
+    pub(crate) fn share_rates(&self) {
+        self.rates.share_among(self.node.status().voters.len());
+    }
+
+    /// Wakes a task that follows this node's state.
+    pub(crate) fn trigger(&self) -> Trigger {
+        Trigger::new(&self.node, self.stop.clone())
+    }
+
+    /// Cancelled when the node is told to stop.
+    pub(crate) fn stopping(&self) -> &CancellationToken {
+        &self.stop
+    }
+
+    /// The first step of the shutdown: the node is not ready any longer, and hands leadership over.
+    pub(crate) async fn hand_over_and_drain(&self) {
+        self.draining.store(true, Ordering::Release);
+        if self.leads() && !self.others().is_empty() {
+            match tokio::time::timeout(limits::HAND_OVER_TIMEOUT, hand_over(&self.node, None)).await {
+                Ok(Ok(leader)) => tracing::info!(%leader, "handed leadership over"),
+                Ok(Err(cause)) => tracing::warn!(%cause, "leadership could not be handed over"),
+                Err(_) => tracing::warn!("no other node took leadership in time"),
+            }
+        }
+    }
+
+    /// The last step of the shutdown, after the last client: ends Raft, then the peers' port.
+    pub(crate) async fn end(&self) {
+        self.stop.cancel();
+        self.node.shutdown().await;
+        self.tasks.close();
+        self.tasks.wait().await;
+        self.threads.end().await;
+    }
+}
+
+/// The node as Raft's membership holds it.
+pub(crate) fn raft_member(config: &crate::Config, id: NodeId) -> raft::Member {
+    raft::Member {
+        node_id: id.0,
+        name: config.name.clone(),
+        zone: config.zone.clone(),
+        peer_addr: config.peers_advertised(),
+        client_addr: config.listen.clients.to_string(),
+    }
+}

@@ -1,0 +1,13 @@
+//! The state of a member.
+
+pub(crate) mod audit;
+pub(crate) mod disk;
+pub(crate) mod identity_providers;
+pub(crate) mod keys;
+pub(crate) mod member;
+pub(crate) mod peer_clusters;
+pub(crate) mod peers;
+pub(crate) mod recovery_claim;
+pub(crate) mod soft_policies;
+pub(crate) mod threads;
+pub(crate) mod trigger;

@@ -1,0 +1,215 @@
+//! Calls to a peer cluster.
+
+use crate::NodeError;
+use crate::base::config::PeerCluster;
+use crate::base::limits;
+use crate::base::messages::v1::region_service_client::RegionServiceClient;
+use crate::base::messages::v1::{ApplyInRegionRequest, ApplyInRegionResponse, CopyIdentitiesRequest};
+use crate::state::keys::identity::unwrap_key;
+use crate::state::keys::own_identity::OwnIdentity;
+use crate::state::keys::peer_tls;
+use crate::state::peers::dial::{ANY_MEMBER, channel};
+use operation::{NoRegion, RegionAnswer, RegionCommand};
+use replica::Outcome;
+use std::future::Future;
+use std::sync::{Arc, Mutex, MutexGuard, PoisonError};
+use std::time::Duration;
+use tokio::time::{Instant, timeout};
+use tonic::transport::Channel;
+use tonic::{Code, Response, Status};
+
+/// The link to one peer cluster. It stays at a node that answers.
+pub(crate) struct Link {
+    cluster: PeerCluster,
+    state: Mutex<State>,
+}
+
+type Client = RegionServiceClient<Channel>;
+
+struct State {
+    /// The number of the address to call next.
+    address: usize,
+    /// Connected to that address.
+    client: Option<Client>,
+    /// Why the last call got no answer.
+    failure: Option<String>,
+    /// The refusal that was logged last. Calls are repeated.
+    refusal: String,
+    /// No call before this time, so that commands for a cluster that is down do not delay others.
+    closed_until: Instant,
+    pause: Duration,
+}
+
+/// Why a node of the peer cluster did not answer a call.
+enum Failed {
+    /// Another node may do it.
+    Node(NodeError),
+    /// No node will.
+    Call(String),
+}
+
+impl Failed {
+    fn of(address: &str, status: &Status) -> Self {
+        match status.code() {
+            // Out of range: the message is too long.
+            Code::FailedPrecondition | Code::InvalidArgument | Code::OutOfRange => {
+                Self::Call(status.message().to_owned())
+            }
+            _ => Self::Node(NodeError::peer(address, status.message())),
+        }
+    }
+}
+
+impl Link {
+    /// Opens no connection yet.
+    pub(crate) fn new(cluster: PeerCluster) -> Self {
+        let (closed_until, pause) = (Instant::now(), limits::LINK_PAUSE.0);
+        let state = State { address: 0, client: None, failure: None, refusal: String::new(), closed_until, pause };
+        Self { cluster, state: Mutex::new(state) }
+    }
+
+    /// Why the cluster does not answer; `None` if it did, or was never called.
+    pub(crate) fn failure(&self) -> Option<String> {
+        self.lock().failure.clone()
+    }
+
+    /// Sends a command to the cluster, which applies it.
+    pub(crate) async fn apply(&self, own: &OwnIdentity, command: RegionCommand) -> Result<RegionAnswer, NoRegion> {
+        let RegionCommand { kind, body } = command;
+        let request = ApplyInRegionRequest { region: self.cluster.region.clone(), kind, body };
+        let send = |mut client: Client| {
+            let request = request.clone();
+            async move { client.apply(request).await }
+        };
+        let ApplyInRegionResponse { outcome, region_key } = self.call(own, send).await?;
+        let outcome = Outcome::decode(&outcome).map_err(|cause| {
+            tracing::warn!(region = self.cluster.region, kind, %cause, "a peer cluster gave a malformed answer");
+            NoRegion::Unavailable
+        })?;
+        Ok(RegionAnswer { outcome, region_key })
+    }
+
+    /// Asks the cluster for its identities.
+    pub(crate) async fn copy_identities(&self, own: &OwnIdentity, question: Vec<u8>) -> Result<Vec<u8>, NoRegion> {
+        let request = CopyIdentitiesRequest { region: self.cluster.region.clone(), question };
+        let send = |mut client: Client| {
+            let request = request.clone();
+            async move { client.copy_identities(request).await }
+        };
+        Ok(self.call(own, send).await?.answer)
+    }
+
+    /// Makes a call. Tries each node of the cluster once.
+    async fn call<T, F, Fut>(&self, own: &OwnIdentity, send: F) -> Result<T, NoRegion>
+    where
+        F: Fn(Client) -> Fut + Send + Sync,
+        Fut: Future<Output = Result<Response<T>, Status>> + Send,
+    {
+        if Instant::now() < self.lock().closed_until {
+            return Err(NoRegion::Unavailable);
+        }
+        let answered = timeout(limits::PEER_CALL_TIMEOUT, self.try_nodes(own, send)).await;
+        let answered = answered.unwrap_or_else(|_| Err(Failed::Node(NodeError::peer("a node", "no answer in time"))));
+        match answered {
+            Ok(answer) => {
+                self.opened();
+                Ok(answer)
+            }
+            Err(Failed::Call(cause)) => {
+                self.opened();
+                if std::mem::replace(&mut self.lock().refusal, cause.clone()) != cause {
+                    tracing::warn!(region = self.cluster.region, cause, "a peer cluster refuses a call");
+                }
+                Err(NoRegion::Unavailable)
+            }
+            Err(Failed::Node(cause)) => {
+                self.closed(&cause);
+                Err(NoRegion::Unavailable)
+            }
+        }
+    }
+
+    async fn try_nodes<T, F, Fut>(&self, own: &OwnIdentity, send: F) -> Result<T, Failed>
+    where
+        F: Fn(Client) -> Fut + Send + Sync,
+        Fut: Future<Output = Result<Response<T>, Status>> + Send,
+    {
+        let mut last = Err(Failed::Node(NodeError::Refused("the configuration names no node".to_owned())));
+        for _ in &self.cluster.addresses {
+            let address = self.lock().address;
+            last = self.try_node(own, &send).await;
+            if !matches!(last, Err(Failed::Node(_))) {
+                break;
+            }
+            let mut state = self.lock();
+            // Many calls can fail at one node. Only the first of them goes on to the next node.
+            if state.address == address {
+                state.client = None;
+                state.address = (address + 1) % self.cluster.addresses.len();
+            }
+        }
+        last
+    }
+
+    async fn try_node<T, F, Fut>(&self, own: &OwnIdentity, send: &F) -> Result<T, Failed>
+    where
+        F: Fn(Client) -> Fut + Send + Sync,
+        Fut: Future<Output = Result<Response<T>, Status>> + Send,
+    {
+        let (address, client) = {
+            let state = self.lock();
+            (&self.cluster.addresses[state.address], state.client.clone())
+        };
+        let client = match client {
+            Some(client) => client,
+            None => self.connect(own, address).await.map_err(Failed::Node)?,
+        };
+        let answer = send(client.clone()).await.map_err(|status| Failed::of(address, &status))?;
+        self.lock().client = Some(client);
+        Ok(answer.into_inner())
+    }
+
+    /// Connects with the present certificate of this node.
+    async fn connect(&self, own: &OwnIdentity, address: &str) -> Result<Client, NodeError> {
+        let tls = {
+            let identity = own.lock().await;
+            let keys = unwrap_key(&*own.seal, &identity.key_wrapped)?;
+            peer_tls::to_cluster(&identity, &keys, self.cluster.ca_fingerprint())?
+        };
+        let client = RegionServiceClient::new(channel(address, ANY_MEMBER, Arc::new(tls)).await?);
+        Ok(client.max_decoding_message_size(limits::REGION_MESSAGE_BYTES_MAX))
+    }
+
+    fn opened(&self) {
+        let mut state = self.lock();
+        if state.failure.take().is_some() {
+            tracing::info!(region = self.cluster.region, "a peer cluster answers again");
+        }
+        state.pause = limits::LINK_PAUSE.0;
+    }
+
+    fn closed(&self, cause: &NodeError) {
+        let mut state = self.lock();
+        if state.failure.is_none() {
+            tracing::warn!(region = self.cluster.region, %cause, "a peer cluster does not answer");
+        }
+        state.failure = Some(cause.to_string());
+        state.closed_until = Instant::now() + state.pause;
+        state.pause = (state.pause * 2).min(limits::LINK_PAUSE.1);
+    }
+
+    fn lock(&self) -> MutexGuard<'_, State> {
+        self.state.lock().unwrap_or_else(PoisonError::into_inner)
+    }
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+
+    #[test]
+    fn a_message_that_is_too_long_does_not_close_the_link() {
+        assert!(matches!(Failed::of("a:1", &Status::out_of_range("9 MB")), Failed::Call(_)));
+        assert!(matches!(Failed::of("a:1", &Status::unavailable("no leader")), Failed::Node(_)));
+    }
+}

@@ -1,0 +1,174 @@
+//! The tables of nodes and join tokens.
+
+use crate::base::messages::v1::{NodeRecord, TokenRecord};
+use replica::{Key, NodeId, Refusal, Table, View, Writes, get_message, scan_all};
+use std::iter::successors;
+
+/// Numbers of the refusals of this crate's commands.
+pub(crate) mod refusal {
+    /// The token was never made, has admitted another node, or has expired.
+    pub(crate) const TOKEN_SPENT: u32 = 1;
+    /// A node of this name belongs to the cluster.
+    pub(crate) const NAME_TAKEN: u32 = 2;
+    /// There is no such node.
+    pub(crate) const NO_SUCH_NODE: u32 = 3;
+    /// The cluster's last node cannot be removed.
+    pub(crate) const LAST_NODE: u32 = 4;
+    /// Another node replaces that one already.
+    pub(crate) const PLACE_TAKEN: u32 = 5;
+    /// The tables do not match the restore command.
+    pub(crate) const NOT_TO_BE_RESTORED: u32 = 6;
+    /// The node has another key, or a renewal is under way.
+    pub(crate) const OTHER_KEY: u32 = 7;
+    /// The cluster has another CA: it was rotated meanwhile.
+    pub(crate) const OTHER_CA: u32 = 8;
+    /// The cluster has a key for audit trails.
+    pub(crate) const HAS_AUDIT_KEY: u32 = 9;
+    /// There is no such backup, or it has not expired yet.
+    pub(crate) const NO_SUCH_BACKUP: u32 = 40;
+    /// Another leader has saved or deleted a backup meanwhile.
+    pub(crate) const OTHER_BACKUP: u32 = 41;
+}
+
+/// The text of a refusal, for the operator.
+pub(crate) fn refused(refused: &Refusal) -> String {
+    let named = refused.args.first().map_or("", String::as_str);
+    match refused.kind {
+        refusal::TOKEN_SPENT => {
+            "the join token has admitted its nodes already, has expired, or is none of this cluster's. Make another one on a \
+             member: lockstep server --init prints one again"
+                .to_owned()
+        }
+        refusal::NAME_TAKEN => format!(
+            "a node named {named} belongs to the cluster. Give this one another name and zone in its configuration, or take that \
+             node's place with a token of `lockstep operator replace`"
+        ),
+        refusal::NO_SUCH_NODE => format!("there is no node {named}"),
+        refusal::PLACE_TAKEN => {
+            let by = refused.args.get(1).map_or("", String::as_str);
+            format!("node {by} is to take the place of node {named} already; remove it first")
+        }
+        refusal::LAST_NODE => "the last node cannot be removed".to_owned(),
+        refusal::NOT_TO_BE_RESTORED => "the tables of the file do not match its head".to_owned(),
+        refusal::OTHER_KEY => format!("the cluster knows node {named} by another key"),
+        refusal::HAS_AUDIT_KEY => "another node has made the key for audit trails meanwhile".to_owned(),
+        refusal::OTHER_CA => "another node has rotated the CA meanwhile".to_owned(),
+        refusal::NO_SUCH_BACKUP => "there is no such backup any more".to_owned(),
+        refusal::OTHER_BACKUP => "another leader has saved a backup meanwhile".to_owned(),
+        other => format!("refused, for the reason {other}"),
+    }
+}
+
+/// The numbers of this crate's commands. Append-only.
+pub(crate) mod command {
+    use replica::kind;
+
+    /// [`crate::base::messages::v1::AdmitNode`]
+    pub(crate) const ADMIT_NODE: u32 = kind::NODE;
+    /// [`crate::base::messages::v1::RemoveNode`]
+    pub(crate) const REMOVE_NODE: u32 = kind::NODE + 1;
+    /// [`crate::base::messages::v1::RestoreCluster`]
+    pub(crate) const RESTORE_CLUSTER: u32 = kind::NODE + 2;
+    /// [`crate::base::messages::v1::MakeToken`]
+    pub(crate) const MAKE_TOKEN: u32 = kind::NODE + 3;
+    /// [`crate::base::messages::v1::RenewNodeKey`]
+    pub(crate) const RENEW_NODE_KEY: u32 = kind::NODE + 4;
+    /// [`crate::base::messages::v1::SettleNodeKey`]
+    pub(crate) const SETTLE_NODE_KEY: u32 = kind::NODE + 5;
+    /// [`crate::base::messages::v1::RotateCa`]
+    pub(crate) const ROTATE_CA: u32 = kind::NODE + 6;
+    /// [`crate::base::messages::v1::SetAuditKey`]
+    pub(crate) const SET_AUDIT_KEY: u32 = kind::NODE + 7;
+    /// [`crate::base::messages::v1::NameAuditBlock`]
+    pub(crate) const NAME_AUDIT_BLOCK: u32 = kind::NODE + 8;
+    /// [`crate::base::messages::v1::RecoverCluster`]
+    pub(crate) const RECOVER_CLUSTER: u32 = kind::NODE + 9;
+    /// [`crate::base::messages::v1::AskForBackup`]
+    pub(crate) const ASK_FOR_BACKUP: u32 = kind::NODE + 40;
+    /// [`crate::base::messages::v1::AddBackup`]
+    pub(crate) const ADD_BACKUP: u32 = kind::NODE + 41;
+    /// [`crate::base::messages::v1::ReportBackupFailure`]
+    pub(crate) const REPORT_BACKUP_FAILURE: u32 = kind::NODE + 42;
+    /// [`crate::base::messages::v1::RecordDrill`]
+    pub(crate) const RECORD_DRILL: u32 = kind::NODE + 43;
+    /// [`crate::base::messages::v1::ExpireBackup`]
+    pub(crate) const EXPIRE_BACKUP: u32 = kind::NODE + 44;
+}
+
+/// The row of a node.
+pub(crate) fn node_key(node: NodeId) -> Key {
+    Key::cluster(Table::Nodes).number(node.0)
+}
+
+/// The row of a token.
+pub(crate) fn token_key(token_id: &[u8]) -> Key {
+    Key::cluster(Table::JoinTokens).bytes(token_id)
+}
+
+/// A node by its id, removed nodes included.
+pub(crate) fn node(view: &(impl View + ?Sized), node: NodeId) -> Option<NodeRecord> {
+    get_message(view, node_key(node).as_bytes())
+}
+
+/// A join token by its id.
+pub(crate) fn token(view: &(impl View + ?Sized), token_id: &[u8]) -> Option<TokenRecord> {
+    get_message(view, token_key(token_id).as_bytes())
+}
+
+/// Removes the tokens that have admitted no node yet, when the cluster gets a new CA. A new node refuses a token of the former CA, but a
+/// thief who has it would not.
+pub(crate) fn revoke_tokens(writes: &mut Writes, view: &dyn View) {
+    for (key, value) in scan_all(view, Key::cluster(Table::JoinTokens).as_bytes()) {
+        let token: TokenRecord =
+            prost::Message::decode(value.as_slice()).expect("a row of the tokens is a token's record");
+        if token.node_id == 0 {
+            writes.delete(key);
+        }
+    }
+}
+
+/// Every node in the order of ids, removed nodes included.
+pub(crate) fn nodes(view: &(impl View + ?Sized)) -> Vec<NodeRecord> {
+    let rows = scan_all(view, Key::cluster(Table::Nodes).as_bytes());
+    let decode = |(_, value): (Vec<u8>, Vec<u8>)| {
+        prost::Message::decode(value.as_slice()).expect("a row of the nodes is a node's record")
+    };
+    rows.into_iter().map(decode).collect()
+}
+
+/// The predecessors of a node that replaces `replaced` (0 for none), newest first. One of them may still belong to the cluster,
+/// or vote, when its successor is replaced in turn.
+pub(crate) fn place(nodes: &[NodeRecord], replaced: u64) -> Vec<u64> {
+    let before = |id: &u64| nodes.iter().find(|node| node.node_id == *id).map(|node| node.replaces);
+    // Ids rise, so the chain ends.
+    successors(Some(replaced), before).take_while(|id| *id != 0).collect()
+}
+
+/// True if the node was removed from the cluster.
+pub(crate) fn is_removed(view: &(impl View + ?Sized), node: NodeId) -> bool {
+    self::node(view, node).is_some_and(|record| !record.belongs())
+}
+
+impl NodeRecord {
+    /// True if the node belongs to the cluster.
+    pub(crate) fn belongs(&self) -> bool {
+        self.removed_at == 0
+    }
+
+    /// Hashes of the node's valid keys: one, or two during a renewal.
+    pub(crate) fn key_hashes(&self) -> Vec<Vec<u8>> {
+        let hashes = [&self.public_key_hash, &self.former_key_hash];
+        hashes.into_iter().filter(|hash| !hash.is_empty()).cloned().collect()
+    }
+}
+
+/// The node as the membership holds it.
+pub(crate) fn to_member(record: &NodeRecord) -> raft::Member {
+    raft::Member {
+        node_id: record.node_id,
+        name: record.name.clone(),
+        zone: record.zone.clone(),
+        peer_addr: record.peer_address.clone(),
+        client_addr: record.client_address.clone(),
+    }
+}

@@ -1,0 +1,103 @@
+//! Accounts and the access keys of their roots, for the operator.
+
+use crate::NodeError;
+use crate::base::messages::v1::{
+    CreateUserRequest, Credential, CredentialChange, ListAccountsResponse, ListedCredential,
+};
+use crate::state::member::Member;
+use iam::{CredentialStatus, IamError, RootCredential};
+use replica::{AccountId, ProposeError, Replica as _, access_version, cluster};
+use std::collections::BTreeSet;
+use std::error::Error as _;
+use std::ops::Range;
+
+/// Numbers of new accounts.
+const ACCOUNTS: Range<u64> = 100_000_000_000..1_000_000_000_000;
+
+/// <https://docs.aws.amazon.com/IAM/latest/APIReference/API_CreateUser.html>
+const USER_NAME_CHARS_MAX: usize = 64;
+
+impl Member {
+    /// Makes an access key for the root of an account.
+    pub(crate) async fn root_credential(&self, account: &AccountId) -> Result<Credential, NodeError> {
+        let made = self.iam.create_root_credential(account).await.map_err(refused)?;
+        Ok(credential(account, &made))
+    }
+
+    /// The number of an account that does not exist.
+    pub(crate) async fn new_account(&self) -> Result<AccountId, NodeError> {
+        loop {
+            let random = u64::from_be_bytes(crypto::random_bytes());
+            // AWS's numbers have no leading zero.
+            let number = ACCOUNTS.start + random % (ACCOUNTS.end - ACCOUNTS.start);
+            let account = number.to_string().parse().expect("a number of twelve digits");
+            if self.iam.list_credentials(&account).await.map_err(refused)?.is_empty() {
+                return Ok(account);
+            }
+        }
+    }
+
+    /// The accounts of the cluster.
+    pub(crate) async fn list_accounts(&self) -> Result<ListAccountsResponse, NodeError> {
+        let view = self.node.read().await.map_err(ProposeError::from)?;
+        let first = cluster::record(&*view).unwrap_or_default().default_account;
+        let known = access_version::accounts(&*view).into_iter().map(|account| account.to_string());
+        let accounts: BTreeSet<String> = known.chain([first.clone()]).collect();
+        Ok(ListAccountsResponse { first, accounts: accounts.into_iter().collect(), dev: self.identity.dev })
+    }
+
+    /// Makes a user of an account with an access key.
+    pub(crate) async fn create_user(&self, request: &CreateUserRequest) -> Result<Credential, NodeError> {
+        let CreateUserRequest { account, name, is_administrator } = request;
+        let account = account.parse().map_err(|_| NodeError::Refused("an account is twelve digits".to_owned()))?;
+        let is_letter = |byte: u8| byte.is_ascii_alphanumeric() || b"_+=,.@-".contains(&byte);
+        if !(1..=USER_NAME_CHARS_MAX).contains(&name.len()) || !name.bytes().all(is_letter) {
+            let rule = format!("a user's name has 1 to {USER_NAME_CHARS_MAX} letters, digits and _+=,.@-");
+            return Err(NodeError::Refused(rule));
+        }
+        let made = self.iam.create_user(&account, name, *is_administrator).await.map_err(refused)?;
+        Ok(credential(&account, &made))
+    }
+
+    /// The reasons of a denial as JSON, from the encoded message in its text.
+    pub(crate) fn explain_denial(&self, message: &str) -> Result<String, NodeError> {
+        self.iam.denial_report(message).map(|report| report.to_json()).map_err(refused)
+    }
+
+    /// The access keys of the root of an account.
+    pub(crate) async fn list_credentials(&self, account: &AccountId) -> Result<Vec<ListedCredential>, NodeError> {
+        let listed = self.iam.list_credentials(account).await.map_err(refused)?;
+        let told = listed.into_iter().map(|credential| ListedCredential {
+            access_key_id: credential.access_key_id,
+            active: credential.status == CredentialStatus::Active,
+            created_at: credential.created_at.as_millis(),
+        });
+        Ok(told.collect())
+    }
+
+    /// Enables, disables or deletes an access key, on every node on return. Returns the key's account.
+    pub(crate) async fn change_credential(&self, id: &str, change: CredentialChange) -> Result<AccountId, NodeError> {
+        let owner = self.iam.owner(id).await.map_err(refused)?;
+        let changed = match change {
+            CredentialChange::Unspecified => return Err(NodeError::Refused("the change is not named".to_owned())),
+            CredentialChange::Enable => self.iam.set_credential_status(&owner, id, CredentialStatus::Active).await,
+            CredentialChange::Disable => self.iam.set_credential_status(&owner, id, CredentialStatus::Inactive).await,
+            CredentialChange::Delete => self.iam.delete_credential(&owner, id).await,
+        };
+        changed.map(|()| owner).map_err(refused)
+    }
+}
+
+fn credential(account: &AccountId, made: &RootCredential) -> Credential {
+    let secret = std::str::from_utf8(made.secret.expose_secret()).expect("a secret access key is ASCII");
+    Credential {
+        account: account.to_string(),
+        access_key_id: made.access_key_id.to_string(),
+        secret_access_key: secret.to_owned(),
+    }
+}
+
+fn refused(error: IamError) -> NodeError {
+    let cause = error.source().map(ToString::to_string);
+    NodeError::Refused(cause.unwrap_or_else(|| error.to_string()))
+}

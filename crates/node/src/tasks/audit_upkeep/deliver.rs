@@ -1,0 +1,26 @@
+//! Delivery of the accounts' trails to their buckets, by the leader.
+
+use crate::base::limits;
+use crate::state::member::Member;
+use cloudtrail::{CloudTrail, Undelivered};
+use futures::FutureExt as _;
+use replica::Region;
+use std::panic::AssertUnwindSafe;
+use std::sync::Arc;
+
+/// Runs until the node stops.
+pub(crate) async fn run(member: Arc<Member>, cloudtrail: Arc<CloudTrail>, region: Region) {
+    let delivering = async {
+        loop {
+            tokio::time::sleep(limits::JOB_INTERVAL).await;
+            if member.leads() {
+                // The process's hook counts the panic and logs its place.
+                let delivered = AssertUnwindSafe(cloudtrail.deliver(&region, member.clock.now())).catch_unwind().await;
+                for Undelivered { account, trail, cause } in delivered.unwrap_or_default() {
+                    tracing::warn!(%account, trail, cause, "a trail was not delivered");
+                }
+            }
+        }
+    };
+    member.stopping().run_until_cancelled(delivering).await;
+}

@@ -1,0 +1,150 @@
+//! The key that signs audit trails, and the last block of each trail as the log names it.
+
+use crate::NodeError;
+use crate::base::messages::v1::{AuditBlockRecord, AuditKeyRecord, NameAuditBlock, SetAuditKey};
+use crate::state::member::Member;
+use crate::state::peers::records::{command, refusal};
+use crypto::{KeyIdentity, KeyPairSpec, Message, Sha, SignatureScheme, Vault};
+use prost::Message as _;
+use replica::{
+    Applied, Command, Key, KeyReader, Partition, ProposeError, Refusal, Region, Replica as _, Table, Timestamp, View,
+    Writes, get_message, scan_all,
+};
+use std::io;
+use trail::{Link, Links};
+
+/// The row with the key.
+pub(crate) fn key_row() -> Key {
+    Key::cluster(Table::AuditTrails).text("key")
+}
+
+fn block_rows() -> Key {
+    Key::cluster(Table::AuditTrails).text("block")
+}
+
+/// The context that the private key is sealed under. No KMS key has such an id.
+pub(crate) fn identity(region: &Region) -> KeyIdentity {
+    KeyIdentity {
+        partition: Partition::of(region).as_str().to_owned(),
+        region: region.to_string(),
+        account: String::new(),
+        key_id: "audit-trail".to_owned(),
+        material_version: 1,
+    }
+}
+
+/// The last block of each trail that the log names.
+pub(crate) fn named_blocks(view: &(impl View + ?Sized)) -> Links {
+    let rows = scan_all(view, block_rows().as_bytes());
+    let link = |(key, value): (Vec<u8>, Vec<u8>)| {
+        let mut key = KeyReader::new(&key, Table::AuditTrails)?;
+        let name = key.text().and_then(|_| key.text())?.parse().ok()?;
+        let AuditBlockRecord { number, sha256 } = AuditBlockRecord::decode(value.as_slice()).ok()?;
+        Some((name, Link { number, sha256: hex::encode(sha256) }))
+    };
+    rows.into_iter().filter_map(link).collect()
+}
+
+/// Signs the header of a block.
+pub(crate) fn sign(vault: &Vault, region: &Region, key: &AuditKeyRecord, header: &[u8]) -> io::Result<Vec<u8>> {
+    let scheme = SignatureScheme::Ecdsa(Sha::Sha256);
+    let signed = vault.sign(&key.sealed, &identity(region), KeyPairSpec::P256, scheme, Message::Raw(header));
+    signed.map_err(io::Error::other)
+}
+
+impl Command for SetAuditKey {
+    const KIND: u32 = command::SET_AUDIT_KEY;
+    type Reply = ();
+
+    fn apply(self, _at: Timestamp, view: &dyn View) -> Result<Applied, Refusal> {
+        if view.get(key_row().as_bytes()).is_some() {
+            return Err(Refusal::new(refusal::HAS_AUDIT_KEY, []));
+        }
+        let mut writes = Writes::new();
+        writes.put_message(key_row(), &self.key.unwrap_or_default());
+        Ok(writes.into())
+    }
+}
+
+impl Command for NameAuditBlock {
+    const KIND: u32 = command::NAME_AUDIT_BLOCK;
+    type Reply = ();
+
+    fn apply(self, _at: Timestamp, view: &dyn View) -> Result<Applied, Refusal> {
+        let (key, block) = (block_rows().text(&self.trail), self.block.unwrap_or_default());
+        let named: Option<AuditBlockRecord> = get_message(view, key.as_bytes());
+        let mut writes = Writes::new();
+        // A late command does not go back.
+        if named.is_none_or(|named| named.number < block.number) {
+            writes.put_message(key, &block);
+        }
+        Ok(writes.into())
+    }
+}
+
+impl Member {
+    /// The key that signs audit trails. The first node that needs it makes it.
+    pub(crate) async fn audit_key(&self, region: &Region) -> Result<AuditKeyRecord, NodeError> {
+        if let Some(key) = get_message(&*self.node.local(), key_row().as_bytes()) {
+            return Ok(key);
+        }
+        let made = self.vault.new_key_pair(&identity(region), KeyPairSpec::P256);
+        let made = made.map_err(NodeError::crypto("making the key for audit trails"))?;
+        let key = AuditKeyRecord { sealed: made.sealed, public_key: made.public_key };
+        let outcome = self.propose(SetAuditKey { key: Some(key) }).await;
+        let view = self.node.read().await.map_err(ProposeError::from)?;
+        let failure = || outcome.err().unwrap_or_else(|| NodeError::Refused("the cluster has no key yet".to_owned()));
+        get_message(&*view, key_row().as_bytes()).ok_or_else(failure)
+    }
+
+    /// Names a block in the log.
+    pub(crate) async fn name_audit_block(&self, trail: String, block: &Link) -> Result<(), NodeError> {
+        let sha256 = hex::decode(&block.sha256).unwrap_or_default();
+        let block = Some(AuditBlockRecord { number: block.number, sha256 });
+        self.propose(NameAuditBlock { trail, block }).await
+    }
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+    use replica::testing::Tables;
+
+    fn name(trail: &str, number: u64) -> NameAuditBlock {
+        let block = Some(AuditBlockRecord { number, sha256: vec![u8::try_from(number).expect("small"); 2] });
+        NameAuditBlock { trail: trail.to_owned(), block }
+    }
+
+    #[test]
+    fn the_log_names_the_last_block_of_each_trail() {
+        let mut tables = Tables::default();
+        for command in [name("1-00000001", 3), name("2-00000001", 4), name("1-00000001", 5), name("1-00000001", 4)] {
+            tables.apply(Timestamp::from_millis(1), command).expect("named");
+        }
+        let named =
+            named_blocks(&tables).into_iter().map(|(trail, link)| (trail.to_string(), link.number, link.sha256));
+        let expected = [("1-00000001", 5, "0505"), ("2-00000001", 4, "0404")];
+        assert_eq!(
+            named.collect::<Vec<_>>(),
+            expected.map(|(trail, number, sha)| (trail.to_owned(), number, sha.to_owned()))
+        );
+    }
+
+    #[test]
+    fn a_cluster_keeps_its_first_key() {
+        let mut tables = Tables::default();
+        let set = |byte| SetAuditKey { key: Some(AuditKeyRecord { sealed: vec![byte], public_key: vec![byte] }) };
+        tables.apply(Timestamp::from_millis(1), set(1)).expect("set");
+        let second = tables.apply(Timestamp::from_millis(1), set(2));
+        assert_eq!(second, Err(Refusal::new(refusal::HAS_AUDIT_KEY, [])));
+        let kept: AuditKeyRecord = get_message(&tables, key_row().as_bytes()).expect("a key");
+        assert_eq!(kept.sealed, [1]);
+    }
+
+    #[test]
+    fn the_bytes_of_both_commands_are_pinned() {
+        let key = AuditKeyRecord { sealed: vec![1], public_key: vec![2] };
+        assert_eq!(hex::encode(SetAuditKey { key: Some(key) }.encode_to_vec()), "0a060a0101120102");
+        assert_eq!(hex::encode(name("1-a", 3).encode_to_vec()), "0a03312d611206080312020303");
+    }
+}

@@ -1,0 +1,39 @@
+//! Ends the trails of removed nodes: their last records were not signed yet.
+
+use super::copy::{connect, copy};
+use super::key::{named_blocks, sign};
+use crate::NodeError;
+use crate::state::member::Member;
+use crate::state::peers::records::is_removed;
+use replica::{NodeId, Region, Replica as _};
+use std::sync::Arc;
+use trail::TrailName;
+
+/// Signs the last records of each removed node, once every other member has sent its copy of them.
+pub(super) async fn end_trails(member: &Arc<Member>, region: &Region) -> Result<(), NodeError> {
+    let archive = &member.audit.archive;
+    if member.is_removed() {
+        return Ok(());
+    }
+    for trail in archive.names() {
+        let is_lost = trail != *archive.own() && is_removed(&*member.node.local(), NodeId(trail.node()));
+        if is_lost && !archive.has_ended(&trail) {
+            end(member, region.clone(), trail).await?;
+        }
+    }
+    Ok(())
+}
+
+async fn end(member: &Arc<Member>, region: Region, trail: TrailName) -> Result<(), NodeError> {
+    for peer in member.others() {
+        let mut client = connect(member, &peer).await?;
+        while copy(member, &mut client, &peer, &trail).await? {}
+    }
+    let (key, others) = (member.audit_key(&region).await?, named_blocks(&*member.node.local()));
+    let vault = member.vault.clone();
+    let ended = member.audit.run(move |archive| {
+        let sign = |header: &[u8]| sign(&vault, &region, &key, header);
+        archive.end(&trail, &others, &sign)
+    });
+    ended.await.map_err(NodeError::file("cannot write an audit trail to", member.audit.archive.folder()))
+}

@@ -1,0 +1,144 @@
+//! Signs the records of this node's trail, block by block, and deletes old ones.
+
+use super::key::{named_blocks, sign};
+use crate::NodeError;
+use crate::base::limits;
+use crate::state::member::Member;
+use replica::{Region, Replica as _};
+use std::io::ErrorKind;
+use std::sync::Arc;
+use std::time::Duration;
+use tokio::time::Instant;
+use trail::{Archive, BLOCK_BYTES, Links, Removed};
+
+/// How long records are kept, and in how many bytes.
+#[derive(Debug, Clone, Copy)]
+pub(crate) struct Retention {
+    pub(crate) days: u64,
+    pub(crate) bytes: u64,
+}
+
+/// Looks after this node's trail until the node stops. Ends it then, so that the next start knows that nothing is missing.
+pub(crate) async fn run(member: Arc<Member>, region: Region, retention: Retention) {
+    let mut upkeep =
+        Upkeep { member, region, retention, has_key: false, named: None, retained: None, reported: String::new() };
+    let (audit, stop) = (upkeep.member.audit.clone(), upkeep.member.stop.clone());
+    while stop.run_until_cancelled(audit.wait(limits::AUDIT_SYNC_INTERVAL)).await.is_some() {
+        let failure = upkeep.pass().await.err().map_or_else(String::new, |cause| cause.to_string());
+        if !failure.is_empty() && failure != upkeep.reported {
+            tracing::warn!(cause = failure, "the audit trail waits for its signature");
+        }
+        upkeep.reported = failure;
+    }
+    if let Err(cause) = upkeep.seal(true).await {
+        tracing::warn!(%cause, "the audit trail is signed after the next start");
+    }
+    audit.ended.cancel();
+}
+
+struct Upkeep {
+    member: Arc<Member>,
+    region: Region,
+    retention: Retention,
+    /// True once the cluster's public key is beside the trails.
+    has_key: bool,
+    /// When this node last named a block in the log, and its number.
+    named: Option<(Instant, u64)>,
+    /// When old records were last looked for.
+    retained: Option<Instant>,
+    /// The last failure that was logged.
+    reported: String,
+}
+
+impl Upkeep {
+    async fn pass(&mut self) -> Result<(), NodeError> {
+        let audit = self.member.audit.clone();
+        let has_records = if audit.archive.is_due(BLOCK_BYTES, limits::AUDIT_BLOCK_AGE) {
+            self.seal(false).await?;
+            true
+        } else {
+            audit.archive.has_unsynced() && audit.run(|archive| archive.sync()).await.map_err(self.failed())?
+        };
+        if has_records {
+            audit.set_grown();
+        }
+        if !self.has_key && (has_records || audit.archive.names().len() > 1) {
+            // Before the first block: a node that stops may have no leader, and an auditor needs the key for the copies.
+            let key = self.member.audit_key(&self.region).await?;
+            let write = move |archive: &Archive| trail::write_public_key(archive.folder(), &key.public_key);
+            audit.run(write).await.map_err(self.failed())?;
+            self.has_key = true;
+        }
+        if is_past(self.retained, limits::AUDIT_RETENTION_INTERVAL) {
+            self.retained = Some(Instant::now());
+            self.retain().await?;
+        }
+        self.name_last().await
+    }
+
+    /// Makes blocks of all records; `last` before the node ends.
+    async fn seal(&self, last: bool) -> Result<(), NodeError> {
+        if !self.member.audit.archive.is_due(1, Duration::MAX) {
+            let close = |archive: &Archive| archive.close(&Links::new(), &|_| Err(ErrorKind::Other.into()));
+            return if last { self.member.audit.run(close).await.map_err(self.failed()) } else { Ok(()) };
+        }
+        let (member, region) = (self.member.clone(), self.region.clone());
+        let key = tokio::time::timeout(limits::AUDIT_KEY_TIMEOUT, member.audit_key(&region)).await;
+        let key = key.map_err(|_| NodeError::Refused("the key for audit trails was not made in time".to_owned()))??;
+        let mut others = named_blocks(&member.node.local());
+        others.remove(member.audit.archive.own());
+        let (audit, vault) = (member.audit.clone(), member.vault.clone());
+        let sealed = audit.run(move |archive| {
+            let sign = |header: &[u8]| sign(&vault, &region, &key, header);
+            if last { archive.close(&others, &sign) } else { archive.seal(&others, &sign) }
+        });
+        sealed.await.map_err(self.failed())
+    }
+
+    /// Names the last block in the log, once a minute.
+    async fn name_last(&mut self) -> Result<(), NodeError> {
+        let archive = &self.member.audit.archive;
+        let last = archive.last();
+        let is_new = self.named.map_or(0, |(_, number)| number) < last.number;
+        if is_new && is_past(self.named.map(|(at, _)| at), limits::AUDIT_NAME_INTERVAL) {
+            self.named = Some((Instant::now(), self.named.map_or(0, |(_, number)| number)));
+            self.member.name_audit_block(archive.own().to_string(), &last).await?;
+            self.named = Some((Instant::now(), last.number));
+        }
+        Ok(())
+    }
+
+    async fn retain(&self) -> Result<(), NodeError> {
+        let Retention { days, bytes } = self.retention;
+        let now = i64::try_from(self.member.clock.now().as_secs()).unwrap_or(i64::MAX);
+        let oldest = now.saturating_sub(i64::try_from(days * 24 * 3_600).unwrap_or(i64::MAX));
+        let removed =
+            self.member.audit.run(move |archive| archive.retain(oldest, bytes)).await.map_err(self.failed())?;
+        let (early, old): (Vec<Removed>, Vec<Removed>) = removed.into_iter().partition(|removed| removed.is_early);
+        if let Some(last) = old.last() {
+            tracing::info!(until = %time(last.to), files = old.len(), days, "old audit records were deleted");
+        }
+        if let Some(last) = early.last() {
+            tracing::warn!(
+                until = %time(last.to),
+                files = early.len(),
+                bytes,
+                "audit records were deleted before their time: they take more than limits.audit_bytes"
+            );
+        }
+        Ok(())
+    }
+
+    fn failed(&self) -> impl FnOnce(std::io::Error) -> NodeError {
+        NodeError::file("cannot write the audit trail in", self.member.audit.archive.folder())
+    }
+}
+
+/// A time in ISO 8601, from seconds since 1970.
+fn time(seconds: i64) -> jiff::Timestamp {
+    jiff::Timestamp::from_second(seconds).unwrap_or_default()
+}
+
+fn is_past(last: Option<Instant>, interval: Duration) -> bool {
+    last.is_none_or(|last| last.elapsed() >= interval)
+}

@@ -1,0 +1,354 @@
+//! Restores single resources of an account from a backup, into the running cluster.
+//!
+//! Secrets and parameters are read and written by the operations of their services. A value becomes a new version, so the present
+//! one stays in the history. KMS keys are copied by a command of `kms`, because no operation returns their material.
+
+use super::past_replica::Past;
+use super::restore_record::RestoreLog;
+use crate::NodeError;
+use crate::base::messages::v1::RestoredResource;
+use crate::state::member::Member;
+use crypto::{RecordOwner, Vault};
+use kms::RestoredKey;
+use operation::{Body, Call, Fault, Offers};
+use replica::{AccountId, Region, Replica as _, RequestId, Timestamp};
+use serde_json::{Map, Value, json};
+
+/// Rows of a page when a whole account is restored.
+const PAGE: u64 = 50;
+
+/// The resources to restore.
+pub(crate) enum Wanted {
+    /// A secret, by name or ARN.
+    Secret(String),
+    /// A parameter, by name.
+    Parameter(String),
+    /// A KMS key, by id, ARN or alias.
+    Key(String),
+    /// Every key, secret and parameter of the account.
+    All,
+}
+
+/// The operations of all services, on the tables of the backup and on the present ones.
+pub(crate) struct Moments<'a> {
+    pub(crate) member: &'a Member,
+    pub(crate) account: AccountId,
+    pub(crate) region: Region,
+    pub(crate) past: &'a Past,
+    /// When the backup was saved.
+    pub(crate) saved_at: Timestamp,
+    /// With the keyring of the backup.
+    pub(crate) past_vault: &'a Vault,
+    pub(crate) then: &'a Offers,
+    pub(crate) now: &'a Offers,
+    pub(crate) log: RestoreLog<'a>,
+}
+
+/// Restores resources. Returns what happened to each.
+///
+/// # Errors
+/// When the backup has no such resource, or it cannot be restored. With [`Wanted::All`], the other resources are restored anyway, and
+/// the answer has the errors. Also when the audit record cannot be kept.
+pub(crate) async fn restore_resources(
+    moments: &Moments<'_>,
+    wanted: Wanted,
+) -> Result<Vec<RestoredResource>, NodeError> {
+    let (kind, name, outcome) = match &wanted {
+        Wanted::Key(id) => ("key", id, moments.restore_key(id).await),
+        Wanted::Parameter(name) => ("parameter", name, moments.restore_parameter(name).await),
+        Wanted::Secret(name) => ("secret", name, moments.restore_secret(name).await),
+        Wanted::All => return moments.restore_all().await.map_err(NodeError::Refused),
+    };
+    moments.record(kind, name, &outcome).map_err(NodeError::Refused)?;
+    let (account, from) = (&moments.account, super::time(moments.saved_at.as_millis()));
+    let refused = |cause: String| {
+        let cause = cause.trim_end_matches('.');
+        format!(
+            "{kind} {name} of account {account}, from the backup of {from}: {cause}. --account and --at choose others"
+        )
+    };
+    let outcome = outcome.map_err(|cause| NodeError::Refused(refused(cause)))?;
+    Ok(vec![restored(kind, name, Ok(outcome))])
+}
+
+fn restored(kind: &str, name: &str, outcome: Result<&str, String>) -> RestoredResource {
+    let failed = outcome.is_err();
+    let outcome = outcome.map_or_else(|cause| cause, str::to_owned);
+    RestoredResource { kind: kind.to_owned(), name: name.to_owned(), outcome, failed }
+}
+
+/// The key of parameters that name none. Every caller who can read the parameter can use it.
+const DEFAULT_KEY: &str = "alias/aws/ssm";
+
+/// The outcome for a resource that did not change since the backup.
+const UNCHANGED: &str = "unchanged";
+const RESTORED: &str = "restored";
+/// Its function and its replicas may have gone, too.
+const RESTORED_ALONE: &str = "restored, without its rotation and replicas";
+
+impl Moments<'_> {
+    /// Keys first, since secrets and parameters may be encrypted with them.
+    async fn restore_all(&self) -> Result<Vec<RestoredResource>, String> {
+        let mut all = Vec::new();
+        let keys = kms::customer_keys(&*self.past.local(), &self.account);
+        for id in keys {
+            all.push(self.recorded("key", &id, self.restore_key(&id).await)?);
+        }
+        for name in self.names("secretsmanager", "ListSecrets", "SecretList").await? {
+            all.push(self.recorded("secret", &name, self.restore_secret(&name).await)?);
+        }
+        for name in self.names("ssm", "DescribeParameters", "Parameters").await? {
+            all.push(self.recorded("parameter", &name, self.restore_parameter(&name).await)?);
+        }
+        if all.is_empty() {
+            return Err(format!("the backup has no keys, secrets or parameters of the account {}", self.account));
+        }
+        Ok(all)
+    }
+
+    fn recorded(&self, kind: &str, name: &str, outcome: Result<&str, String>) -> Result<RestoredResource, String> {
+        self.record(kind, name, &outcome)?;
+        Ok(restored(kind, name, outcome))
+    }
+
+    /// Keeps an audit record, unless nothing had to be changed.
+    fn record(&self, kind: &str, name: &str, outcome: &Result<&str, String>) -> Result<(), String> {
+        match outcome {
+            Ok(done) if *done == UNCHANGED => Ok(()),
+            Ok(_) => self.log.record(kind, name, None),
+            Err(cause) => self.log.record(kind, name, Some(cause)),
+        }
+    }
+
+    /// The names of all resources that an operation listed at that time.
+    async fn names(&self, service: &str, operation: &str, member: &str) -> Result<Vec<String>, String> {
+        let (mut names, mut request) = (Vec::new(), json!({ "MaxResults": PAGE }));
+        loop {
+            let page = self.then(service, operation, &request).await.map_err(text)?;
+            let listed = page[member].as_array().into_iter().flatten();
+            names.extend(listed.filter_map(|one| Some(one["Name"].as_str()?.to_owned())));
+            if page["NextToken"].is_null() {
+                return Ok(names);
+            }
+            request["NextToken"] = page["NextToken"].clone();
+        }
+    }
+
+    async fn restore_secret(&self, id: &str) -> Result<&'static str, String> {
+        let request = json!({ "SecretId": id });
+        let then = self.then("secretsmanager", "DescribeSecret", &request).await.map_err(text)?;
+        let value = match self.then("secretsmanager", "GetSecretValue", &request).await {
+            Ok(value) => pick(&value, &["SecretString", "SecretBinary"]),
+            Err(fault) if fault.code == "ResourceNotFoundException" => json!({}), // it never had a value
+            Err(fault) => return Err(text(fault)),
+        };
+        let policy = self.then("secretsmanager", "GetResourcePolicy", &request).await.map_err(text)?;
+        match self.now("secretsmanager", "DescribeSecret", &request).await {
+            Ok(now) => {
+                if !now["DeletedDate"].is_null() {
+                    self.now("secretsmanager", "RestoreSecret", &request).await.map_err(text)?;
+                }
+                let current = self.now("secretsmanager", "GetSecretValue", &request).await;
+                // An earlier restore ends before the value if the policy is refused.
+                let is_empty = current.as_ref().is_err_and(|fault| fault.code == "ResourceNotFoundException");
+                let is_current = |current: Value| pick(&current, &["SecretString", "SecretBinary"]) == value;
+                if value == json!({}) || current.is_ok_and(is_current) {
+                    return Ok(if now["DeletedDate"].is_null() { UNCHANGED } else { RESTORED });
+                }
+                let present = self.now("secretsmanager", "GetResourcePolicy", &request).await.map_err(text)?;
+                let needs_policy = is_empty && present["ResourcePolicy"].is_null();
+                let policy = if needs_policy { policy } else { Value::Null };
+                self.fill(&request, &policy, &value).await?;
+            }
+            Err(fault) if fault.code == "ResourceNotFoundException" => {
+                let settings = pick(&then, &["Name", "Description", "KmsKeyId", "Tags"]);
+                let create = merged([&settings, &json!({ "ClientRequestToken": uuid() })]);
+                self.now("secretsmanager", "CreateSecret", &create).await.map_err(text)?;
+                self.fill(&json!({ "SecretId": then["Name"] }), &policy, &value).await?;
+                let has_replicas = then["ReplicationStatus"].as_array().is_some_and(|replicas| !replicas.is_empty());
+                if has_replicas || then["RotationEnabled"] == true {
+                    return Ok(RESTORED_ALONE);
+                }
+            }
+            Err(fault) => return Err(text(fault)),
+        }
+        Ok(RESTORED)
+    }
+
+    /// Makes the calls of [`filling`].
+    async fn fill(&self, secret: &Value, policy: &Value, value: &Value) -> Result<(), String> {
+        for (operation, request) in filling(secret, policy, value) {
+            self.now("secretsmanager", operation, &request).await.map_err(text)?;
+        }
+        Ok(())
+    }
+
+    async fn restore_parameter(&self, name: &str) -> Result<&'static str, String> {
+        let request = json!({ "Name": name, "WithDecryption": true });
+        let then = self.then("ssm", "GetParameter", &request).await.map_err(text)?["Parameter"].take();
+        let value = pick(&then, &["Name", "Value", "Type"]);
+        let filter = json!({ "ParameterFilters": [{ "Key": "Name", "Values": [value["Name"]] }] });
+        let described = self.then("ssm", "DescribeParameters", &filter).await.map_err(text)?;
+        let described = &described["Parameters"][0];
+        match self.now("ssm", "GetParameter", &request).await {
+            Ok(now) if pick(&now["Parameter"], &["Name", "Value", "Type"]) == value => return Ok(UNCHANGED),
+            Ok(_) => {
+                let present = self.now("ssm", "DescribeParameters", &filter).await.map_err(text)?;
+                let settings = settings_of_value(&present["Parameters"][0], described);
+                let put = merged([&value, &settings, &json!({ "Overwrite": true })]);
+                self.now("ssm", "PutParameter", &put).await.map_err(text)?;
+            }
+            Err(fault) if fault.code == "ParameterNotFound" => {
+                let settings = pick(described, &["Description", "KeyId", "Tier", "AllowedPattern", "DataType"]);
+                let tags = json!({ "ResourceType": "Parameter", "ResourceId": value["Name"] });
+                let tags = self.then("ssm", "ListTagsForResource", &tags).await.map_err(text)?;
+                let tags = pick(&json!({ "Tags": tags["TagList"] }), &["Tags"]);
+                let create = |policies: &Value| merged([&value, &settings, &tags, policies]);
+                let created = self.now("ssm", "PutParameter", &create(&policies(described, true))).await;
+                match created {
+                    // The parameter has expired since. It is restored to stay.
+                    Err(fault) if fault.code == "InvalidPolicyAttributeException" => {
+                        self.now("ssm", "PutParameter", &create(&policies(described, false))).await.map_err(text)?
+                    }
+                    created => created.map_err(text)?,
+                };
+            }
+            Err(fault) => return Err(text(fault)),
+        }
+        Ok(RESTORED)
+    }
+
+    async fn restore_key(&self, name: &str) -> Result<&'static str, String> {
+        let saved = kms::saved_key(&*self.past.local(), &self.account, name);
+        let saved = saved.ok_or("the backup has no such key")?;
+        if saved.is_multi_region() {
+            let present = kms::saved_key(&*self.member.node.local(), &self.account, name);
+            return match present {
+                Some(key) if !key.is_pending_deletion() => Ok(UNCHANGED),
+                _ => Err("multi-Region keys are restored from another Region, by ReplicateKey".to_owned()),
+            };
+        }
+        let vault = &self.member.vault;
+        let seal = |owner: &RecordOwner, record: &[u8]| vault.reseal_from(self.past_vault, owner, record).ok();
+        let commands = saved.sealed_for(&self.region, seal).ok_or("the keyring in the backup does not open it")?;
+        let mut outcome = UNCHANGED;
+        for command in commands {
+            let id = RequestId(crypto::random_bytes());
+            let proposed = replica::propose(&*self.member.node, id, vec![], command).await;
+            let reply = proposed.map_err(|cause| cause.to_string())?;
+            let reply = reply.map_err(|refusal| format!("refused, for the reason {}", refusal.kind))?;
+            match RestoredKey::of(&reply) {
+                RestoredKey::Unchanged => break,
+                RestoredKey::Restored => outcome = "restored, disabled",
+            }
+        }
+        Ok(outcome)
+    }
+
+    async fn then(&self, service: &str, operation: &str, request: &Value) -> Result<Value, Fault> {
+        self.call(self.then, service, operation, request).await
+    }
+
+    async fn now(&self, service: &str, operation: &str, request: &Value) -> Result<Value, Fault> {
+        self.call(self.now, service, operation, request).await
+    }
+
+    async fn call(&self, offers: &Offers, service: &str, operation: &str, request: &Value) -> Result<Value, Fault> {
+        let offer = offers.iter().find(|offer| offer.name() == (service, operation)).expect("the operation is built");
+        let request = serde_json::to_vec(request).expect("a value is JSON");
+        let prepared = offer.read(Body::Json(&request));
+        let prepared = prepared.map_err(|_| Fault::validation(format!("{operation} does not take this resource")))?;
+        let call = Call::by_service("backup", &self.region, self.account.clone(), self.member.clock.now());
+        let answer = prepared.run(call.delegated()).await?;
+        Ok(proto::read_document(&answer.json()).expect("an answer is JSON"))
+    }
+}
+
+/// The calls that give a secret its policy and its value. The policy comes first, because it may deny access to the value. It is refused
+/// if it names a deleted user or role.
+fn filling(secret: &Value, policy: &Value, value: &Value) -> Vec<(&'static str, Value)> {
+    let mut calls = Vec::new();
+    if !policy["ResourcePolicy"].is_null() {
+        calls.push(("PutResourcePolicy", merged([secret, &pick(policy, &["ResourcePolicy"])])));
+    }
+    if *value != json!({}) {
+        calls.push(("PutSecretValue", merged([secret, &json!({ "ClientRequestToken": uuid() }), value])));
+    }
+    calls
+}
+
+fn text(fault: Fault) -> String {
+    if fault.message.is_empty() { fault.code.to_owned() } else { format!("{}: {}", fault.code, fault.message) }
+}
+
+/// These members of a document, as far as it has them.
+fn pick(document: &Value, names: &[&str]) -> Value {
+    let there = names.iter().filter(|name| !document[**name].is_null());
+    there.map(|name| ((*name).to_owned(), document[*name].clone())).collect::<Map<_, _>>().into()
+}
+
+/// The settings that a former value needs in an existing parameter. Somebody may have created this one again, without the key that only
+/// some callers can use, or with a tier for shorter values.
+fn settings_of_value(present: &Value, described: &Value) -> Value {
+    let has_own_key = present["KeyId"].as_str().is_some_and(|key| key != DEFAULT_KEY);
+    let key = if has_own_key { json!({}) } else { pick(described, &["KeyId"]) };
+    let tier = if described["Tier"] == "Advanced" { pick(described, &["Tier"]) } else { json!({}) };
+    merged([&key, &tier])
+}
+
+/// The policies of a described parameter, as PutParameter takes them. Notifications about an expiration go with it.
+fn policies(described: &Value, expires: bool) -> Value {
+    let policies = described["Policies"].as_array().into_iter().flatten();
+    let kept = policies.filter(|policy| expires || policy["PolicyType"] == "NoChangeNotification");
+    let texts: Vec<&str> = kept.filter_map(|policy| policy["PolicyText"].as_str()).collect();
+    if texts.is_empty() { json!({}) } else { json!({ "Policies": format!("[{}]", texts.join(",")) }) }
+}
+
+fn merged<'a>(documents: impl IntoIterator<Item = &'a Value>) -> Value {
+    let members = documents.into_iter().filter_map(Value::as_object).flatten();
+    members.map(|(name, value)| (name.clone(), value.clone())).collect::<Map<_, _>>().into()
+}
+
+/// A token for one change.
+fn uuid() -> String {
+    hex::encode(crypto::random_bytes::<16>())
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+
+    #[test]
+    fn a_secret_gets_its_policy_before_its_value() {
+        let (secret, none) = (json!({ "SecretId": "a" }), json!({}));
+        let (policy, value) = (json!({ "Name": "a", "ResourcePolicy": "{}" }), json!({ "SecretString": "1" }));
+        for (policy, value, expected) in [
+            (&policy, &value, vec!["PutResourcePolicy", "PutSecretValue"]),
+            (&none, &value, vec!["PutSecretValue"]),
+            (&Value::Null, &value, vec!["PutSecretValue"]),
+            (&policy, &none, vec!["PutResourcePolicy"]),
+        ] {
+            let calls = filling(&secret, policy, value);
+            assert!(
+                calls.iter().all(|(_, request)| request["SecretId"] == "a" && request["Name"].is_null()),
+                "{calls:?}"
+            );
+            assert_eq!(calls.into_iter().map(|(operation, _)| operation).collect::<Vec<_>>(), expected);
+        }
+    }
+
+    #[test]
+    fn a_former_value_keeps_its_key_in_a_parameter_that_was_created_again() {
+        let secure = |key: &str, tier: &str| json!({ "KeyId": key, "Tier": tier, "Description": "d" });
+        let (plain, own) = (json!({ "Tier": "Standard" }), secure("alias/own", "Standard"));
+        for (present, former, expected) in [
+            (&plain, &own, json!({ "KeyId": "alias/own" })),
+            (&secure(DEFAULT_KEY, "Standard"), &own, json!({ "KeyId": "alias/own" })),
+            (&secure("alias/other", "Standard"), &own, json!({})),
+            (&plain, &secure("alias/own", "Advanced"), json!({ "KeyId": "alias/own", "Tier": "Advanced" })),
+            (&own, &plain, json!({})),
+        ] {
+            assert_eq!(settings_of_value(present, former), expected, "{present} from {former}");
+        }
+    }
+}

@@ -1,0 +1,403 @@
+//! The schedule. The leader saves, drills and deletes backups. Every node keeps an object with the keys of all backups.
+
+use super::drill::drill;
+use super::objects::{FormerFolder, Index, Objects, folder_of, keys_of, manifest_of, rows_of};
+use super::open_backup::OpenBackup;
+use super::save::save;
+use super::scratch_database::{self, ScratchPlace};
+use crate::base::limits;
+use crate::base::messages::v1::{
+    AddBackup, AskForBackup, Backup, BackupRecord, ExpireBackup, RecordDrill, ReportBackupFailure,
+};
+use crate::state::member::Member;
+use crate::tasks::backup_catalogue;
+use crate::tasks::membership::status;
+use crate::{Config, NodeError};
+use crypto::Stanza;
+use replica::{Region, Replica as _};
+use std::collections::BTreeSet;
+use std::sync::Arc;
+use std::time::Duration;
+use tokio::runtime::Handle;
+use tokio::time::{Instant, sleep};
+
+/// A follower reports its failure after as many in a row.
+const FOLLOWER_FAILURES: u32 = 3;
+
+/// The failure of a cluster whose nodes came back after a restore or a recovery. A later restore would return its state otherwise.
+const SUPERSEDED: &str =
+    "another cluster was restored or recovered from this one, and uses the bucket. Only one of them may run";
+
+struct Schedule {
+    member: Arc<Member>,
+    /// Without a folder: each incarnation has its own.
+    bucket: Objects,
+    region: Region,
+    /// Between two backups, and until a backup expires.
+    every: Duration,
+    keep: Duration,
+    /// For the drill's database.
+    scratch: ScratchPlace,
+}
+
+/// A node writes its keys again when this changes.
+#[derive(PartialEq, Eq)]
+struct KeysState {
+    /// The times of the backups.
+    backups: Vec<u64>,
+    seals: Vec<Stanza>,
+    /// The leader also checks the index, and writes the time of the last backup.
+    leads: bool,
+}
+
+/// Runs on every node until it stops.
+pub(crate) async fn run(member: Arc<Member>, config: Config) {
+    scratch_database::remove_leftovers(&config.data_dir);
+    let Some(backup) = &config.backup else { return without_schedule(&member).await };
+    let Some(bucket) = Objects::new(&config, String::new()) else { return };
+    let schedule = Schedule {
+        member: member.clone(),
+        bucket,
+        region: config.region(),
+        every: Duration::from_secs(60 * backup.every_minutes),
+        keep: Duration::from_secs(24 * 60 * 60 * backup.keep_days),
+        scratch: ScratchPlace::drill(&config),
+    };
+    let work = async {
+        let (mut kept, mut deletes_from, mut told, mut failures) = (None, Instant::now(), String::new(), 0);
+        loop {
+            sleep(limits::BACKUP_INTERVAL).await;
+            let done = schedule.next(&mut kept).await;
+            // Apart from the saves: a bucket that deletes nothing must not prevent them.
+            if deletes_from <= Instant::now() && !schedule.delete_expired().await {
+                deletes_from = Instant::now() + limits::BACKUP_DELETION_RETRY;
+            }
+            let Err(cause) = done else {
+                failures = 0;
+                continue;
+            };
+            failures += 1;
+            metrics::counter!("lockstep_backup_failures_total").increment(1);
+            if cause != told {
+                tracing::warn!(cause, "the backups are behind");
+                told.clone_from(&cause);
+            }
+            // Only a failure of the leader is one of the backup. An operator may wait for that.
+            if member.leads() || failures >= FOLLOWER_FAILURES {
+                report(&schedule.member, cause).await;
+            }
+            sleep(limits::BACKUP_RETRY).await;
+        }
+    };
+    member.stopping().run_until_cancelled(work).await;
+}
+
+/// Reports a leader that lacks the schedule of the other nodes: the backups end while it leads.
+async fn without_schedule(member: &Member) {
+    let work = async {
+        loop {
+            sleep(limits::BACKUP_RETRY).await;
+            let is_expected = member.leads() && member.unready().is_none() && {
+                let view = member.node.local();
+                !backup_catalogue::backups(&view).is_empty() || backup_catalogue::state(&view).asked_at > 0
+            };
+            if is_expected {
+                let name = member.node.status().member.name;
+                report(member, format!("{name} has no [backup] in its configuration, and all nodes need the same"))
+                    .await;
+            }
+        }
+    };
+    member.stopping().run_until_cancelled(work).await;
+}
+
+/// Has every node show a failure, also one of a follower. Texts of servers differ each time, so that one an hour is enough.
+async fn report(member: &Member, failure: String) {
+    let state = backup_catalogue::state(&member.node.local());
+    let age = member.time().as_millis().saturating_sub(state.failed_at);
+    let is_recent = state.failed_at >= state.asked_at && age < millis(limits::BACKUP_REPORT_INTERVAL);
+    let is_known = !state.failure.is_empty() && is_recent;
+    if !is_known {
+        let _ = member.propose(ReportBackupFailure { failure }).await;
+    }
+}
+
+/// The folder of this node's cluster.
+fn folder(member: &Member) -> String {
+    folder_of(member.cluster(), member.identity.incarnation)
+}
+
+impl Schedule {
+    fn objects(&self) -> Objects {
+        self.bucket.in_folder(folder(&self.member))
+    }
+
+    /// Runs the tasks that are due. `kept` is the state for which this node last wrote its keys.
+    async fn next(&self, kept: &mut Option<KeysState>) -> Result<(), String> {
+        if self.member.unready().is_some() {
+            return Ok(());
+        }
+        let (backups, state) = {
+            let view = self.member.node.local();
+            (backup_catalogue::backups(&view), backup_catalogue::state(&view))
+        };
+        let keys = KeysState {
+            backups: backups.iter().map(|backup| backup.saved_at).collect(),
+            seals: self.member.seal.stanzas(),
+            leads: self.member.leads(),
+        };
+        if kept.as_ref() != Some(&keys) {
+            self.write_keys(&backups).await?;
+            if !keys.leads {
+                self.refuse_other_bucket(backups.last()).await?;
+            } else if let Some(last) = backups.last() {
+                self.own_index().await?; // a superseded cluster says so when it starts
+                self.objects().set_last(last.saved_at).await?;
+            }
+            *kept = Some(keys);
+        }
+        if !self.member.leads() {
+            return Ok(());
+        }
+        let (last, now) = (backups.last(), self.member.time().as_millis());
+        if let Some(last) = last.filter(|last| last.drilled_at == 0) {
+            return self.drill(last).await;
+        }
+        let is_due = |last: &BackupRecord| last.saved_at + millis(self.every) <= now || last.saved_at < state.asked_at;
+        // A recovered cluster claims the bucket at once, before its lost nodes can come back.
+        if last.is_none_or(|last| is_due(last) || last.folder != folder(&self.member)) {
+            return self.save(last, now.max(state.asked_at)).await;
+        }
+        Ok(())
+    }
+
+    /// Replaces this node's object with the keys of all backups that have not expired.
+    async fn write_keys(&self, backups: &[BackupRecord]) -> Result<(), String> {
+        let open = |backup: &BackupRecord| {
+            let key = self.member.vault.open_backup_key(backup.saved_at, &backup.key_sealed);
+            key.map(|key| (backup.saved_at, key)).map_err(|cause| format!("the key of a backup: {cause}"))
+        };
+        let keys = backups.iter().map(open).collect::<Result<Vec<_>, _>>()?;
+        let sealed = self.member.keyring.seal_backup_keys(&keys).map_err(|cause| cause.to_string())?;
+        self.objects().put(&keys_of(&self.member.node.status().member.name), sealed).await
+    }
+
+    /// Refuses a folder that the nodes do not share: the backups would be spread over them, and each would lack the others' keys.
+    async fn refuse_other_bucket(&self, last: Option<&BackupRecord>) -> Result<(), String> {
+        let Some(last) = last else { return Ok(()) };
+        let (objects, name) = (self.bucket.in_folder(last.folder.clone()), manifest_of(last.saved_at));
+        if objects.find(&name).await?.is_some() {
+            return Ok(());
+        }
+        let node = self.member.node.status().member.name;
+        let saved_by = &last.saved_by;
+        Err(format!(
+            "the bucket of {node} lacks the last backup, which {saved_by} saved: all nodes need the same bucket"
+        ))
+    }
+
+    async fn save(&self, last: Option<&BackupRecord>, now: u64) -> Result<(), String> {
+        self.claim_index(now).await?;
+        let (member, objects, runtime) = (self.member.clone(), self.objects(), Handle::current());
+        // Chunks of a backup that could not be restored are not used again, nor those in another folder.
+        let former = match last.filter(|last| last.drill_failure.is_empty() && last.folder == objects.folder) {
+            Some(last) => self.open(last).await.ok(),
+            None => None,
+        };
+        // A new leader, or one that was paused, may lack writes that were acknowledged before `now`.
+        self.member.node.read().await.map(drop).map_err(|cause| cause.to_string())?;
+        let (keep, place) = (millis(self.keep), objects.clone());
+        let saving = tokio::task::spawn_blocking(move || save(&member, &objects, former, now, keep, &runtime));
+        let (backup, written) = saving.await.map_err(|_| "the save failed; see the log".to_owned())??;
+        faults::point("node.backup.saved");
+        tracing::info!(rows = backup.rows, bytes = backup.bytes, new_bytes = backup.new_bytes, "saved a backup");
+        let former = last.map_or(0, |last| last.saved_at);
+        let added = self.member.propose(AddBackup { backup: Some(backup), former }).await;
+        if let Err(NodeError::Refused(_)) = &added {
+            place.discard(&written).await;
+        }
+        added.map_err(|cause| cause.to_string())
+    }
+
+    /// Reads the index, unless the bucket belongs to another cluster. Its backups there may be the only ones that it has.
+    async fn own_index(&self) -> Result<Option<Index>, String> {
+        let Some(index) = self.bucket.index().await? else { return Ok(None) };
+        if index.cluster_id != self.member.cluster().to_string() {
+            return Err(format!(
+                "the bucket has the backups of cluster {}. Restore that cluster to an empty node, or use another bucket",
+                index.cluster_id
+            ));
+        }
+        let folder = folder(&self.member);
+        let has_saved = backup_catalogue::backups(&self.member.node.local()).iter().any(|one| one.folder == folder);
+        if index.folder != folder && (has_saved || index.former.iter().any(|former| former.folder == folder)) {
+            return Err(SUPERSEDED.to_owned());
+        }
+        Ok(Some(index))
+    }
+
+    /// Writes the index, and deletes the keys of nodes that have gone.
+    async fn claim_index(&self, now: u64) -> Result<(), String> {
+        let (cluster_id, folder, found) =
+            (self.member.cluster().to_string(), folder(&self.member), self.own_index().await?);
+        let mut nodes: Vec<String> = self.member.node.members().into_iter().map(|member| member.name).collect();
+        nodes.sort();
+        let (mut former, mut useless) = (Vec::new(), None);
+        if let Some(index) = &found {
+            let is_other = |known: &&FormerFolder| known.folder != folder && known.folder != index.folder;
+            former.extend(index.former.iter().filter(is_other).cloned());
+            if index.folder == folder {
+                let gone: Vec<_> = index.nodes.iter().filter(|node| !nodes.contains(node)).cloned().collect();
+                delete_keys(&self.objects(), &gone).await?;
+            } else {
+                let (folder, nodes, expires_at) = (index.folder.clone(), index.nodes.clone(), now + millis(self.keep));
+                // After a recovery, this node has written the keys of these backups to the new folder, and they expire there.
+                let is_recovered =
+                    backup_catalogue::backups(&self.member.node.local()).iter().any(|one| one.folder == folder);
+                useless = is_recovered.then(|| (self.bucket.in_folder(folder.clone()), nodes.clone()));
+                former.push(FormerFolder { folder, nodes, expires_at });
+            }
+        }
+        for expired in former.iter().filter(|former| former.expires_at <= now) {
+            delete_keys(&self.bucket.in_folder(expired.folder.clone()), &expired.nodes).await?;
+        }
+        former.retain(|former| former.expires_at > now);
+        let index = Index { cluster_id, dev: self.member.identity.dev, folder, nodes, former };
+        if found.as_ref() != Some(&index) {
+            self.bucket.set_index(&index).await?;
+        }
+        match useless {
+            Some((objects, nodes)) => delete_keys(&objects, &nodes).await,
+            None => Ok(()),
+        }
+    }
+
+    async fn drill(&self, record: &BackupRecord) -> Result<(), String> {
+        let mut restored = self.restore_for_test(record).await;
+        if restored.is_err() {
+            sleep(limits::BACKUP_RETRY).await; // the bucket may have been away for a moment
+            restored = self.restore_for_test(record).await;
+        }
+        let failure = restored.err().unwrap_or_default();
+        if !failure.is_empty() {
+            tracing::error!(failure, "a backup cannot be restored");
+        }
+        faults::point("node.backup.drilled");
+        let drilled = self.member.propose(RecordDrill { saved_at: record.saved_at, failure }).await;
+        drilled.map_err(|cause| cause.to_string())
+    }
+
+    async fn restore_for_test(&self, record: &BackupRecord) -> Result<(), String> {
+        let backup = self.open(record).await?;
+        let (record, region, place) = (record.clone(), self.region.clone(), self.scratch.clone());
+        let (runtime, stop) = (Handle::current(), self.member.stopping().clone());
+        let drilling = tokio::task::spawn_blocking(move || drill(&backup, &record, &region, &place, &runtime, &stop));
+        drilling.await.unwrap_or_else(|_| Err("the drill failed; see the log".to_owned()))
+    }
+
+    /// Deletes a backup that has expired, if any. False if this has to be tried again later.
+    async fn delete_expired(&self) -> bool {
+        let (backups, now) = (backup_catalogue::backups(&self.member.node.local()), self.member.time().as_millis());
+        let Some(at) = backup_catalogue::next_expired(&backups, now).filter(|_| self.member.leads()) else {
+            return true;
+        };
+        let deleted = self.expire(&backups, at, now).await;
+        if let Err(cause) = &deleted {
+            metrics::counter!("lockstep_backup_failures_total").increment(1);
+            tracing::warn!(cause, "an expired backup cannot be deleted yet");
+        }
+        deleted.is_ok()
+    }
+
+    /// Deletes the objects that no other backup uses, and then the key. After a while, the key is deleted even if the bucket does not
+    /// answer.
+    async fn expire(&self, backups: &[BackupRecord], at: usize, now: u64) -> Result<(), String> {
+        let expired = &backups[at];
+        let overdue = Duration::from_millis(now.saturating_sub(expired.expires_at));
+        let give_up = |cause: String| {
+            if overdue < limits::BACKUP_DELETION_TIMEOUT {
+                return Err(cause);
+            }
+            tracing::warn!(cause, "objects of an expired backup stay in the bucket");
+            Ok(())
+        };
+        self.delete_objects(backups, at).await.or_else(give_up)?;
+        let rest: Vec<_> = backups.iter().filter(|backup| backup.saved_at != expired.saved_at).cloned().collect();
+        self.replace_keys(&rest).await.or_else(give_up)?;
+        faults::point("node.backup.expiring");
+        let expired = self.member.propose(ExpireBackup { saved_at: expired.saved_at }).await;
+        expired.map_err(|cause| cause.to_string())
+    }
+
+    async fn delete_objects(&self, backups: &[BackupRecord], at: usize) -> Result<(), String> {
+        let expired = &backups[at];
+        let (objects, name) = (self.bucket.in_folder(expired.folder.clone()), manifest_of(expired.saved_at));
+        if objects.find(&name).await?.is_none() {
+            return Ok(()); // a former attempt was cut short behind the last object
+        }
+        // A chunk that neither the backup before nor the next one has is in no other.
+        let mut used = BTreeSet::new();
+        let (before, next) = (at.checked_sub(1).and_then(|at| backups.get(at)), backups.get(at + 1));
+        for other in [before, next].into_iter().flatten() {
+            used.extend(self.open(other).await?.manifest.chunks.into_iter().map(|chunk| chunk.name));
+        }
+        for chunk in self.open(expired).await?.manifest.chunks {
+            if !used.contains(&chunk.name) {
+                objects.delete(&rows_of(&chunk.name)).await?;
+            }
+        }
+        objects.delete(&name).await
+    }
+
+    /// Deletes the objects with keys of the other nodes, because that of a node that is down would keep the expired one. The nodes that run
+    /// write theirs anew when the backup has expired. This node's comes first, so that there is always one.
+    async fn replace_keys(&self, rest: &[BackupRecord]) -> Result<(), String> {
+        self.write_keys(rest).await?;
+        let others: Vec<_> = self.member.others().into_iter().map(|member| member.name).collect();
+        delete_keys(&self.objects(), &others).await
+    }
+
+    async fn open(&self, record: &BackupRecord) -> Result<OpenBackup, String> {
+        let key = self.member.vault.open_backup_key(record.saved_at, &record.key_sealed);
+        let key = key.map_err(|cause| format!("the key of a backup: {cause}"))?;
+        OpenBackup::open(self.bucket.in_folder(record.folder.clone()), record.saved_at, key).await
+    }
+}
+
+/// Deletes the keys that these nodes have sealed.
+async fn delete_keys(objects: &Objects, nodes: &[String]) -> Result<(), String> {
+    for node in nodes {
+        objects.delete(&keys_of(node)).await?;
+    }
+    Ok(())
+}
+
+fn millis(duration: Duration) -> u64 {
+    u64::try_from(duration.as_millis()).expect("a year fits")
+}
+
+impl Member {
+    /// Asks the leader for a backup, and waits until it was restored for a test.
+    ///
+    /// # Errors
+    /// When no backup can be saved.
+    pub(crate) async fn run_backup(&self) -> Result<Backup, NodeError> {
+        let (begun, asked_at) = (Instant::now(), self.propose(AskForBackup {}).await?.asked_at);
+        loop {
+            let (last, state) = {
+                let view = self.node.local();
+                (backup_catalogue::backups(&view).pop(), backup_catalogue::state(&view))
+            };
+            if let Some(backup) = last.filter(|last| last.saved_at >= asked_at && last.drilled_at > 0) {
+                return Ok(status::backup(backup));
+            }
+            if state.failed_at >= asked_at && !state.failure.is_empty() {
+                return Err(NodeError::Refused(state.failure));
+            }
+            if begun.elapsed() >= limits::BACKUP_TIMEOUT {
+                return Err(NodeError::Refused("the backup takes long, and goes on; see `lockstep status`".to_owned()));
+            }
+            sleep(limits::RECONCILE_INTERVAL).await;
+        }
+    }
+}

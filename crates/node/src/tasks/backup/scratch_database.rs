@@ -1,0 +1,139 @@
+//! A temporary database with the rows of a backup. It has no keyring on disk, so its files are worth as little as the node's own
+//! without theirs.
+
+use super::chunks::rows;
+use super::open_backup::OpenBackup;
+use crate::base::limits;
+use crate::state::disk::space;
+use crate::{Config, Folder};
+use raft::{EngineView, Fatal};
+use std::io::{self, BufWriter, Write};
+use std::path::{Path, PathBuf};
+use store::rocks::RocksEngine;
+use store::{Engine, SnapshotWriter, TableView};
+use tokio::runtime::Handle;
+use tokio_util::sync::CancellationToken;
+
+/// Rows go to the engine in pieces of this many bytes.
+const LOAD_BYTES: usize = 1 << 20;
+
+/// The folders below a node's data folder.
+const DRILL: &str = "drill";
+const PAST: &str = "past";
+
+/// Where a temporary database is, beside the node's own.
+#[derive(Clone)]
+pub(super) struct ScratchPlace {
+    folder: PathBuf,
+    /// Free space that the node itself needs, in bytes.
+    reserve: u64,
+}
+
+impl ScratchPlace {
+    pub(super) fn drill(config: &Config) -> Self {
+        Self { folder: config.data_dir.join(DRILL), reserve: config.limits.disk_reserve_bytes }
+    }
+
+    pub(super) fn past(config: &Config) -> Self {
+        Self { folder: config.data_dir.join(PAST), ..Self::drill(config) }
+    }
+
+    /// Refuses to fill the disk, because the node could not write then. The engine copies the received bytes once more.
+    fn refuse_full_disk(&self, received: u64) -> Result<(), String> {
+        let free = space::size_and_free(&self.folder).map_or(u64::MAX, |(_, free)| free);
+        let needed = received.saturating_add(self.reserve.saturating_add(self.reserve / 4));
+        if free >= needed { Ok(()) } else { Err("the disk has too little space for the restored tables".to_owned()) }
+    }
+}
+
+/// Deletes the temporary databases of a killed process.
+pub(super) fn remove_leftovers(data_dir: &Path) {
+    for name in [DRILL, PAST] {
+        if let Err(cause) = Folder::remove_folder(&data_dir.join(name)) {
+            tracing::warn!(%cause, "a temporary database stays on the disk");
+        }
+    }
+}
+
+/// The database. Dropping it deletes its files.
+pub(super) struct Scratch {
+    /// `None` only during `drop`.
+    engine: Option<RocksEngine>,
+    folder: PathBuf,
+    fatal: Fatal,
+}
+
+impl Scratch {
+    /// Loads a backup into a new database. Runs on a blocking thread.
+    pub(super) fn load(
+        backup: &OpenBackup,
+        place: &ScratchPlace,
+        runtime: &Handle,
+        stop: &CancellationToken,
+    ) -> Result<Self, String> {
+        let text = |cause: &dyn std::fmt::Display| format!("the temporary database: {cause}");
+        let folder = place.folder.clone();
+        Folder::remove_folder(&folder).map_err(|cause| text(&cause))?;
+        let engine = RocksEngine::open(&folder, &limits::DEV_ENGINE).map_err(|cause| text(&cause))?;
+        // An error ends the call that reads, and not the node.
+        let fatal = Fatal::hook(|reason| tracing::error!(reason, "a temporary database failed"));
+        let scratch = Self { engine: Some(engine), folder, fatal };
+        let engine = scratch.engine();
+        let id = hex::encode(crypto::random_bytes::<16>());
+        engine.begin_receive(&id).map_err(|cause| text(&cause))?;
+        let sink = BufWriter::with_capacity(LOAD_BYTES, Sink(engine));
+        let mut writer = SnapshotWriter::begin(sink, &id, &backup.head().standing).map_err(|cause| text(&cause))?;
+        let mut received = 0;
+        for chunk in &backup.manifest.chunks {
+            if stop.is_cancelled() {
+                return Err("the node is stopping".to_owned());
+            }
+            let chunk = runtime.block_on(backup.rows(chunk))?;
+            received += chunk.len() as u64;
+            place.refuse_full_disk(received)?;
+            for (key, value) in rows(&chunk).ok_or("a chunk of rows is malformed")? {
+                writer.row(&key, &value).map_err(|cause| text(&cause))?;
+            }
+        }
+        writer.end().map_err(|cause| text(&cause))?;
+        engine.install_received().map_err(|cause| text(&cause))?;
+        Ok(scratch)
+    }
+
+    fn engine(&self) -> &RocksEngine {
+        self.engine.as_ref().expect("it is there until it is dropped")
+    }
+
+    /// The tables of that time.
+    pub(super) fn tables(&self) -> Box<dyn TableView + '_> {
+        self.engine().view()
+    }
+
+    /// The same, as services read them.
+    pub(super) fn view(&self) -> EngineView<'_> {
+        EngineView::new(self.tables(), &self.fatal)
+    }
+}
+
+impl Drop for Scratch {
+    fn drop(&mut self) {
+        drop(self.engine.take());
+        if let Err(cause) = Folder::remove_folder(&self.folder) {
+            tracing::warn!(%cause, "a temporary database stays on the disk");
+        }
+    }
+}
+
+/// Writes into the snapshot that the engine receives.
+struct Sink<'a>(&'a RocksEngine);
+
+impl Write for Sink<'_> {
+    fn write(&mut self, bytes: &[u8]) -> io::Result<usize> {
+        self.0.receive(bytes).map_err(io::Error::other)?;
+        Ok(bytes.len())
+    }
+
+    fn flush(&mut self) -> io::Result<()> {
+        Ok(())
+    }
+}

@@ -1,0 +1,252 @@
+//! The scheduled backups in the tables, with their keys. The schedule itself is in `backup`.
+
+use crate::base::messages::v1::{
+    AddBackup, AskForBackup, AskForBackupReply, BackupRecord, BackupState, ExpireBackup, RecordDrill,
+    ReportBackupFailure,
+};
+use crate::state::peers::records::{command, refusal};
+use crypto::RecordOwner;
+use operation::SealedRecords;
+use prost::Message as _;
+use replica::event_log;
+use replica::{
+    Applied, Arn, Command, Key, Machine, Refusal, Region, SealedRows, Table, Timestamp, View, Writes, cluster,
+    get_message, scan_all,
+};
+
+/// Every backup that has not expired, oldest first.
+pub(crate) fn backups(view: &(impl View + ?Sized)) -> Vec<BackupRecord> {
+    scan_all(view, Key::cluster(Table::Backups).as_bytes()).iter().map(|(_, row)| decode(row)).collect()
+}
+
+/// The state of the schedule.
+pub(crate) fn state(view: &(impl View + ?Sized)) -> BackupState {
+    get_message(view, state_row().as_bytes()).unwrap_or_default()
+}
+
+/// True if a backup was restored for a test, and was complete.
+pub(crate) fn is_complete(backup: &BackupRecord) -> bool {
+    backup.drilled_at > 0 && backup.drill_failure.is_empty()
+}
+
+/// The position of the next backup to delete. The last complete one stays until there is a later one, also after its retention.
+pub(crate) fn next_expired(backups: &[BackupRecord], now: u64) -> Option<usize> {
+    let last_complete = backups.iter().rposition(is_complete);
+    (0..backups.len()).find(|at| backups[*at].expires_at <= now && Some(*at) != last_complete)
+}
+
+/// True for a row that snapshot files and backups contain: every one outside of the catalogue. With the keys in the catalogue, they
+/// would open backups that have expired.
+pub(crate) fn is_saved(key: &[u8]) -> bool {
+    let is_in = |table: Table| key.first() == Some(&(table as u8));
+    let is_lost = is_in(Table::SsmParameterVersions) && faults::planted(faults::Bug::LoseRows);
+    !(is_in(Table::Backups) || is_lost)
+}
+
+/// The keys of the backups, for the rotation of the keyring.
+pub(crate) fn sealed() -> SealedRecords {
+    let epochs = |row: &[u8]| crypto::record_epoch(&decode(row).key_sealed).into_iter().collect();
+    let records = |_: &Region, _: &[u8], row: &[u8]| {
+        let BackupRecord { saved_at, key_sealed, .. } = decode(row);
+        vec![(RecordOwner::BackupKey { backup: saved_at }, key_sealed)]
+    };
+    SealedRecords { rows: SealedRows { prefix: Key::cluster(Table::Backups), epochs }, records }
+}
+
+/// Registers the commands.
+pub(crate) fn register(machine: &mut Machine) {
+    machine.register::<AskForBackup>();
+    machine.register::<AddBackup>();
+    machine.register::<ReportBackupFailure>();
+    machine.register::<RecordDrill>();
+    machine.register::<ExpireBackup>();
+}
+
+fn row(saved_at: u64) -> Key {
+    Key::cluster(Table::Backups).number(saved_at)
+}
+
+fn state_row() -> Key {
+    Key::cluster(Table::Settings).text("backup")
+}
+
+fn decode(row: &[u8]) -> BackupRecord {
+    BackupRecord::decode(row).expect("a row of backups is one")
+}
+
+fn backup(view: &dyn View, saved_at: u64) -> Result<BackupRecord, Refusal> {
+    get_message(view, row(saved_at).as_bytes()).ok_or_else(|| Refusal::new(refusal::NO_SUCH_BACKUP, []))
+}
+
+impl Command for AskForBackup {
+    const KIND: u32 = command::ASK_FOR_BACKUP;
+    type Reply = AskForBackupReply;
+
+    fn apply(self, at: Timestamp, view: &dyn View) -> Result<Applied<AskForBackupReply>, Refusal> {
+        let asked_at = at.as_millis();
+        let mut writes = Writes::new();
+        writes.put_message(state_row(), &BackupState { asked_at, ..state(view) });
+        Ok(Applied { writes, reply: AskForBackupReply { asked_at } })
+    }
+}
+
+impl Command for AddBackup {
+    const KIND: u32 = command::ADD_BACKUP;
+    type Reply = ();
+
+    fn apply(self, _at: Timestamp, view: &dyn View) -> Result<Applied, Refusal> {
+        // A leader that was paused may have used objects that the next one has deleted.
+        if backups(view).last().map_or(0, |last| last.saved_at) != self.former {
+            return Err(Refusal::new(refusal::OTHER_BACKUP, []));
+        }
+        let backup = self.backup.unwrap_or_default();
+        let mut writes = Writes::new();
+        writes.put_message(row(backup.saved_at), &backup);
+        writes.put_message(state_row(), &BackupState { failure: String::new(), failed_at: 0, ..state(view) });
+        Ok(writes.into())
+    }
+}
+
+impl Command for ReportBackupFailure {
+    const KIND: u32 = command::REPORT_BACKUP_FAILURE;
+    type Reply = ();
+
+    fn apply(self, at: Timestamp, view: &dyn View) -> Result<Applied, Refusal> {
+        let mut writes = Writes::new();
+        emit(view, &mut writes, at, "Backup Failed", at.as_millis(), &self.failure);
+        let state = BackupState { failure: self.failure, failed_at: at.as_millis(), ..state(view) };
+        writes.put_message(state_row(), &state);
+        Ok(writes.into())
+    }
+}
+
+impl Command for RecordDrill {
+    const KIND: u32 = command::RECORD_DRILL;
+    type Reply = ();
+
+    fn apply(self, at: Timestamp, view: &dyn View) -> Result<Applied, Refusal> {
+        let backup = backup(view, self.saved_at)?;
+        let what = if self.failure.is_empty() { "Backup Drill Succeeded" } else { "Backup Drill Failed" };
+        let mut writes = Writes::new();
+        emit(view, &mut writes, at, what, self.saved_at, &self.failure);
+        let drilled = BackupRecord { drilled_at: at.as_millis().max(1), drill_failure: self.failure, ..backup };
+        writes.put_message(row(self.saved_at), &drilled);
+        Ok(writes.into())
+    }
+}
+
+impl Command for ExpireBackup {
+    const KIND: u32 = command::EXPIRE_BACKUP;
+    type Reply = ();
+
+    fn apply(self, at: Timestamp, view: &dyn View) -> Result<Applied, Refusal> {
+        if backup(view, self.saved_at)?.expires_at > at.as_millis() {
+            return Err(Refusal::new(refusal::NO_SUCH_BACKUP, []));
+        }
+        let mut writes = Writes::new();
+        writes.delete(row(self.saved_at));
+        writes.put_message(state_row(), &BackupState { expired_at: at.as_millis(), ..state(view) });
+        Ok(writes.into())
+    }
+}
+
+/// Emits an event of the cluster's first account.
+fn emit(view: &dyn View, writes: &mut Writes, at: Timestamp, what: &str, saved_at: u64, failure: &str) {
+    let account = cluster::record(view).map(|cluster| cluster.default_account).unwrap_or_default();
+    let Ok(account) = account.parse() else { return };
+    let detail = serde_json::json!({ "saved-at": saved_at, "failure": failure }).to_string();
+    event_log::emit(view, writes, at, "lockstep.backup", what, |region| {
+        (Arn::new("lockstep", region, &account, format!("backup/{saved_at}")), detail)
+    });
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+    use replica::cluster::{Birth, ClusterRecord};
+    use replica::testing::Tables;
+
+    fn born() -> Tables {
+        let mut tables = Tables::default();
+        let cluster = ClusterRecord {
+            partition: "aws".to_owned(),
+            region: "us-east-1".to_owned(),
+            default_account: "111122223333".to_owned(),
+            ..ClusterRecord::default()
+        };
+        apply(&mut tables, 1, Birth { cluster: Some(cluster), keyring: None }).expect("born");
+        tables
+    }
+
+    fn apply<C: Command>(tables: &mut Tables, at: u64, command: C) -> Result<C::Reply, u32> {
+        tables.apply(Timestamp::from_millis(at), command).map_err(|refusal| refusal.kind)
+    }
+
+    #[test]
+    fn a_backup_is_added_drilled_and_expires_with_its_key() {
+        let mut tables = born();
+        let saved = BackupRecord { saved_at: 5, expires_at: 20, key_sealed: vec![7; 9], ..BackupRecord::default() };
+        apply(&mut tables, 6, ReportBackupFailure { failure: "full".to_owned() }).expect("reported");
+        assert_eq!((state(&tables).failure.as_str(), state(&tables).failed_at), ("full", 6));
+        apply(&mut tables, 7, AddBackup { backup: Some(saved.clone()), former: 0 }).expect("added");
+        let late = BackupRecord { saved_at: 6, ..saved.clone() };
+        let refused = apply(&mut tables, 7, AddBackup { backup: Some(late), former: 0 });
+        assert_eq!(refused, Err(refusal::OTHER_BACKUP), "a paused leader");
+        assert_eq!((backups(&tables), state(&tables)), (vec![saved], BackupState::default()));
+        apply(&mut tables, 8, RecordDrill { saved_at: 5, failure: "a row is missing".to_owned() }).expect("drilled");
+        let drilled = &backups(&tables)[0];
+        assert_eq!((drilled.drilled_at, drilled.drill_failure.as_str()), (8, "a row is missing"));
+        assert_eq!(apply(&mut tables, 19, ExpireBackup { saved_at: 5 }), Err(refusal::NO_SUCH_BACKUP), "too early");
+        assert_eq!(apply(&mut tables, 20, ExpireBackup { saved_at: 5 }), Ok(()));
+        assert_eq!((backups(&tables).len(), state(&tables).expired_at), (0, 20));
+        assert_eq!(apply(&mut tables, 21, RecordDrill::default()), Err(refusal::NO_SUCH_BACKUP));
+    }
+
+    #[test]
+    fn the_last_complete_backup_outlives_its_retention() {
+        let backup = |number: u64, drill: Option<&str>| BackupRecord {
+            saved_at: number,
+            expires_at: 10 * number,
+            drilled_at: u64::from(drill.is_some()),
+            drill_failure: drill.unwrap_or_default().to_owned(),
+            ..BackupRecord::default()
+        };
+        for (drills, now, expected) in [
+            (&[Some(""), Some("")][..], 9, None),
+            (&[Some(""), Some("")], 10, Some(0)),
+            (&[Some("")], 99, None),
+            (&[Some(""), None], 99, Some(1)),
+            (&[Some(""), Some("damaged")], 99, Some(1)),
+            (&[Some(""), Some("damaged")], 10, None),
+            (&[Some("damaged")], 99, Some(0)),
+            (&[], 99, None),
+        ] {
+            let backups: Vec<_> = (1..).zip(drills).map(|(number, drill)| backup(number, *drill)).collect();
+            assert_eq!(next_expired(&backups, now), expected, "{drills:?} at {now}");
+        }
+    }
+
+    #[test]
+    fn records_are_pinned() {
+        let record = BackupRecord {
+            saved_at: 1,
+            expires_at: 2,
+            key_sealed: vec![3],
+            applied: 4,
+            chain: vec![5],
+            content: vec![6],
+            rows: 7,
+            bytes: 8,
+            new_bytes: 9,
+            saved_by: "a".to_owned(),
+            drilled_at: 11,
+            drill_failure: "b".to_owned(),
+            folder: "c".to_owned(),
+        };
+        let expected = "080110021a010320042a01053201063807400848095201 61580b6201626a0163".replace(' ', "");
+        assert_eq!(hex::encode(record.encode_to_vec()), expected);
+        assert_eq!(row(1).as_bytes(), [15, 0, 0, 0, 0, 0, 0, 0, 1]);
+        let state = BackupState { asked_at: 1, failure: "f".to_owned(), failed_at: 3, expired_at: 4 };
+        assert_eq!(hex::encode(state.encode_to_vec()), "080112016618032004");
+    }
+}

@@ -1,0 +1,131 @@
+//! Destinations that replace S3's buckets: folders, buckets of a server with S3's API, and syslog.
+
+mod folders;
+mod s3;
+mod syslog;
+
+use crate::Config;
+use crate::base::config::{LocalBucket, S3Bucket, SyslogBucket, admits};
+use async_trait::async_trait;
+use cloudtrail::BucketKind;
+use folders::Folders;
+use replica::AccountId;
+
+/// The buckets of the configuration.
+pub(crate) struct ConfiguredBuckets {
+    folders: Folders,
+    local: Vec<LocalBucket>,
+    s3: Vec<S3Bucket>,
+    syslog: Vec<SyslogBucket>,
+}
+
+impl ConfiguredBuckets {
+    pub(crate) fn new(config: &Config) -> Self {
+        Self {
+            folders: Folders::of(config),
+            local: config.local_buckets.clone(),
+            s3: config.s3_buckets.clone(),
+            syslog: config.syslog_buckets.clone(),
+        }
+    }
+
+    fn s3(&self, bucket: &str) -> Option<&S3Bucket> {
+        self.s3.iter().find(|known| known.name == bucket)
+    }
+
+    fn syslog(&self, bucket: &str) -> Option<&SyslogBucket> {
+        self.syslog.iter().find(|known| known.name == bucket)
+    }
+
+    fn local(&self, bucket: &str) -> Option<&LocalBucket> {
+        self.local.iter().find(|known| known.name == bucket)
+    }
+
+    /// Returns true if the account may write to the bucket. Names are unique among all kinds of entries.
+    fn serves(&self, bucket: &str, account: &AccountId) -> bool {
+        let accounts = self.local(bucket).map(|local| local.accounts.as_slice());
+        let accounts = accounts.or_else(|| self.s3(bucket)?.accounts.as_deref());
+        admits(accounts.or_else(|| self.syslog(bucket)?.accounts.as_deref()), account.as_str())
+    }
+
+    /// Returns the directories that are buckets without an entry in the configuration.
+    pub(crate) fn directories_for_every_account(&self) -> Vec<String> {
+        let has_entry =
+            |name: &str| self.local(name).is_some() || self.s3(name).is_some() || self.syslog(name).is_some();
+        self.folders.names().into_iter().filter(|name| !has_entry(name)).collect()
+    }
+
+    /// Checks that the folder of a bucket exists. A server is not asked.
+    pub(crate) fn check(&self, bucket: &str) -> Result<(), String> {
+        if self.s3(bucket).is_some() { Ok(()) } else { self.folders.existing(bucket).map(drop) }
+    }
+
+    pub(crate) async fn write(
+        &self,
+        bucket: &str,
+        key: &str,
+        body: Vec<u8>,
+        metadata: &[(&'static str, String)],
+    ) -> Result<(), String> {
+        match self.s3(bucket) {
+            Some(bucket) => s3::put(bucket, key, body, metadata).await,
+            None => self.folders.put(bucket, key, body, metadata).await,
+        }
+    }
+
+    /// Reads an object; `None` if there is none.
+    pub(crate) async fn read(&self, bucket: &str, key: &str) -> Result<Option<Vec<u8>>, String> {
+        match self.s3(bucket) {
+            Some(bucket) => s3::get(bucket, key).await,
+            None => self.folders.get(bucket, key).await,
+        }
+    }
+
+    /// Deletes an object, if it exists.
+    pub(crate) async fn delete(&self, bucket: &str, key: &str) -> Result<(), String> {
+        match self.s3(bucket) {
+            Some(bucket) => s3::delete(bucket, key).await,
+            None => self.folders.delete(bucket, key).await,
+        }
+    }
+}
+
+#[async_trait]
+impl cloudtrail::Buckets for ConfiguredBuckets {
+    fn kind(&self, bucket: &str) -> Option<BucketKind> {
+        match self.syslog(bucket) {
+            Some(_) => Some(BucketKind::Records),
+            None => (self.s3(bucket).is_some() || self.folders.has(bucket)).then_some(BucketKind::Objects),
+        }
+    }
+
+    fn admits(&self, bucket: &str, account: &AccountId) -> bool {
+        self.serves(bucket, account)
+    }
+
+    async fn put(
+        &self,
+        bucket: &str,
+        key: &str,
+        body: Vec<u8>,
+        metadata: &[(&'static str, String)],
+    ) -> Result<(), String> {
+        self.write(bucket, key, body, metadata).await
+    }
+
+    async fn send(&self, bucket: &str, records: Vec<String>) -> Result<(), String> {
+        syslog::send(self.syslog(bucket).ok_or("there is no such bucket")?, &records).await
+    }
+}
+
+#[async_trait]
+impl acmpca::Buckets for ConfiguredBuckets {
+    fn knows(&self, bucket: &str, account: &AccountId) -> bool {
+        let exists = self.syslog(bucket).is_none() && (self.s3(bucket).is_some() || self.folders.has(bucket));
+        exists && self.serves(bucket, account)
+    }
+
+    async fn put(&self, bucket: &str, key: &str, body: Vec<u8>) -> Result<(), String> {
+        self.write(bucket, key, body, &[]).await
+    }
+}

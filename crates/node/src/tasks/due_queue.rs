@@ -1,0 +1,453 @@
+//! Runs the jobs of the services. The leader proposes the commands of the due queue when their time has come.
+//!
+//! A new leader continues where the last one died. Two leaders may propose the same command: apply checks whether it is still
+//! due.
+
+use crate::base::limits;
+use crate::state::member::Member;
+use futures::FutureExt as _;
+use operation::{FaultKind, Jobs, Sending};
+use replica::due::{self, Due};
+use replica::{Outcome, Proposal, Replica, RequestId, Timestamp, Unavailable, View};
+use std::collections::{BTreeMap, VecDeque};
+use std::panic::AssertUnwindSafe;
+use std::sync::{Arc, Mutex, PoisonError};
+use std::time::Duration;
+use tokio::sync::{OwnedSemaphorePermit, Semaphore};
+
+/// Runs until the node stops. Only the leader reads the due queue; every node runs the repeated jobs.
+pub(crate) async fn run_jobs(member: Arc<Member>) {
+    let jobs = member.jobs.get().expect("the services run");
+    // A task of its own: these jobs can compute for some time between two waits.
+    member.tasks.spawn(run_slow_jobs(member.clone()));
+    let leads = || member.leads();
+    let passes = async {
+        let mut timer = Timer::default();
+        let slow = SlowCommands::default();
+        loop {
+            tokio::time::sleep(limits::JOB_INTERVAL).await;
+            if leads() {
+                jobs.run_led().await;
+                let beside = |row| slow.start(&member, row);
+                for _ in 0..limits::DUE_BATCHES_MAX {
+                    if !timer.pass(&*member.node, jobs, member.time(), leads, beside).await {
+                        break;
+                    }
+                }
+            } else {
+                timer = Timer::default();
+            }
+        }
+    };
+    // Also in the middle of a pass: without a quorum, each row takes seconds.
+    member.stopping().run_until_cancelled(futures::future::join(passes, repeat(jobs, limits::JOB_INTERVAL))).await;
+}
+
+/// Runs the leader's slow jobs until the node stops.
+async fn run_slow_jobs(member: Arc<Member>) {
+    let jobs = member.jobs.get().expect("the services run");
+    let rounds = async {
+        loop {
+            tokio::time::sleep(limits::JOB_INTERVAL).await;
+            if member.leads() {
+                jobs.run_led_slow().await;
+            }
+        }
+    };
+    member.stopping().run_until_cancelled(rounds).await;
+}
+
+/// Runs the repeated jobs after every pause.
+async fn repeat(jobs: &Jobs, pause: Duration) {
+    loop {
+        tokio::time::sleep(pause).await;
+        jobs.run_repeated().await;
+    }
+}
+
+/// Delay of the oldest due row, in seconds; 0 when nothing is due.
+#[allow(clippy::cast_precision_loss, reason = "a gauge is a float")]
+pub(crate) fn overdue_seconds(view: &(impl View + ?Sized), now: Timestamp) -> f64 {
+    let oldest = due::until(view, now, 1);
+    oldest.first().map_or(0.0, |due| now.millis_since(due.at) as f64 / 1_000.0)
+}
+
+/// The commands whose preparation takes longer than the queue may wait.
+#[derive(Clone, Default)]
+struct SlowCommands {
+    queues: Arc<Queues>,
+    slots: Arc<Slots>,
+    failures: Arc<Failures>,
+}
+
+/// The number and the body of a command, or the resource whose changes it sends.
+type QueueKey = (Option<u32>, Vec<u8>);
+
+/// The rows that run or wait, oldest first. Other Regions get the changes of a resource one after the other. A change that fails is sent
+/// again after the later ones, because its Region may be down while others are not. So a Region can get them in another order.
+#[derive(Default)]
+struct Queues(Mutex<BTreeMap<QueueKey, VecDeque<Due>>>);
+
+impl Queues {
+    /// Adds a row, unless its command is in the queue. Returns true if it is the first one.
+    fn push(&self, key: QueueKey, row: Due) -> bool {
+        let mut queues = self.0.lock().unwrap_or_else(PoisonError::into_inner);
+        let queue = queues.entry(key).or_default();
+        if queue.iter().any(|other| (other.kind, &other.body) == (row.kind, &row.body)) {
+            return false;
+        }
+        queue.push_back(row);
+        queue.len() == 1
+    }
+
+    /// Removes the first row of a queue. Returns the next one.
+    fn pop(&self, key: &QueueKey) -> Option<Due> {
+        let mut queues = self.0.lock().unwrap_or_else(PoisonError::into_inner);
+        let queue = queues.get_mut(key)?;
+        queue.pop_front();
+        let next = queue.front().cloned();
+        if next.is_none() {
+            queues.remove(key);
+        }
+        next
+    }
+}
+
+/// The kinds of data that slow commands send. Each has its own limit.
+#[derive(Debug, Clone, Copy, PartialEq, Eq, PartialOrd, Ord)]
+enum Traffic {
+    /// Messages to receivers outside of the clusters.
+    Messages,
+    /// Changes of resources, to other Regions.
+    Changes,
+}
+
+/// Limits how much each account sends at a time. Messages and changes have separate limits, because receivers of messages can be slow.
+#[derive(Default)]
+struct Slots(Mutex<BTreeMap<(String, Traffic), Arc<Semaphore>>>);
+
+impl Slots {
+    /// Waits until an account may begin to send. The slot is free again when it is dropped.
+    async fn take(&self, account: String, traffic: Traffic) -> OwnedSemaphorePermit {
+        let slots = {
+            let mut accounts = self.0.lock().unwrap_or_else(PoisonError::into_inner);
+            let slots = accounts.entry((account, traffic));
+            slots.or_insert_with(|| Arc::new(Semaphore::new(limits::DELIVERIES_MAX))).clone()
+        };
+        slots.acquire_owned().await.expect("the slots are never closed")
+    }
+}
+
+fn queue_key(row: &Due, sending: Option<&Sending>) -> QueueKey {
+    match sending {
+        Some(Sending { account, resource: Some(resource) }) => (None, format!("{account} {resource}").into_bytes()),
+        _ => (Some(row.kind), row.body.clone()),
+    }
+}
+
+impl SlowCommands {
+    fn start(&self, member: &Arc<Member>, row: Due) {
+        let sending = member.jobs.get().expect("the services run").sending(row.kind, &row.body);
+        let key = queue_key(&row, sending.as_ref());
+        if !self.queues.push(key.clone(), row.clone()) {
+            return;
+        }
+        let (slow, member) = (self.clone(), member.clone());
+        tokio::spawn(async move {
+            let mut next = Some(row);
+            while let Some(row) = next {
+                slow.run(&member, row).await;
+                next = slow.queues.pop(&key);
+            }
+        });
+    }
+
+    /// Proposes a command once it has a slot. Pauses if it failed.
+    async fn run(&self, member: &Member, row: Due) {
+        let jobs = member.jobs.get().expect("the services run");
+        let (at, kind, sending) = (row.at, row.kind, jobs.sending(row.kind, &row.body));
+        let is_change = sending.as_ref().is_some_and(|sending| sending.resource.is_some());
+        let proposing = async {
+            let _slot = match sending {
+                Some(sending) => {
+                    let traffic = if is_change { Traffic::Changes } else { Traffic::Messages };
+                    Some(self.slots.take(sending.account, traffic).await)
+                }
+                None => None,
+            };
+            // The row stays due for the next leader.
+            if member.leads() { propose(&*member.node, jobs, row).await } else { Ok(()) }
+        };
+        let proposing = AssertUnwindSafe(proposing).catch_unwind();
+        let has_pause = match member.stopping().run_until_cancelled(proposing).await {
+            Some(Ok(Ok(()))) => {
+                self.failures.forget(kind);
+                false
+            }
+            Some(Ok(Err(Undone::Unavailable(cause) | Undone::Failed(cause)))) => {
+                self.failures.log_once(kind, at, cause);
+                // The links to other Regions have pauses of their own.
+                !is_change
+            }
+            _ => true,
+        };
+        if has_pause {
+            member.stopping().run_until_cancelled(tokio::time::sleep(limits::SLOW_COMMAND_PAUSE)).await;
+        }
+    }
+}
+
+/// The last failure logged for each kind of command.
+#[derive(Default)]
+struct Failures(Mutex<BTreeMap<u32, String>>);
+
+impl Failures {
+    /// Logs a failure once: the row is tried again every second.
+    fn log_once(&self, kind: u32, at: Timestamp, cause: String) {
+        let mut last = self.0.lock().unwrap_or_else(PoisonError::into_inner);
+        if last.get(&kind) != Some(&cause) {
+            tracing::warn!(kind, due_at = at.as_millis(), cause, "a due command failed");
+            last.insert(kind, cause);
+        }
+    }
+
+    fn forget(&self, kind: u32) {
+        self.0.lock().unwrap_or_else(PoisonError::into_inner).remove(&kind);
+    }
+}
+
+/// The leader's position in the queue.
+#[derive(Default)]
+struct Timer {
+    /// The last row that was read, while there may be more behind it. Rows that failed are tried again after the last row, so
+    /// that they block no others.
+    last: Option<Due>,
+    failures: Failures,
+}
+
+/// Why a row is still due.
+#[derive(Debug)]
+pub(crate) enum Undone {
+    /// The cluster does not commit at present: the rows behind this one would fail as well.
+    Unavailable(String),
+    /// This row alone failed.
+    Failed(String),
+}
+
+impl Timer {
+    /// Proposes the next rows: up to a batch, and until the cluster does not commit. Slow commands are left to `beside`. Returns true
+    /// if there may be more rows that can be proposed now.
+    async fn pass(
+        &mut self,
+        replica: &dyn Replica,
+        jobs: &Jobs,
+        now: Timestamp,
+        leads: impl Fn() -> bool,
+        beside: impl Fn(Due),
+    ) -> bool {
+        let rows = self.next_rows(&*replica.local(), now);
+        let more = rows.len() == limits::DUE_BATCH;
+        for row in rows {
+            if !leads() {
+                return false;
+            }
+            self.last = Some(row.clone());
+            if jobs.is_slow(row.kind) {
+                beside(row);
+                continue;
+            }
+            let (at, kind) = (row.at, row.kind);
+            // The process's hook counts the panic and logs its place.
+            let attempt = AssertUnwindSafe(propose(replica, jobs, row)).catch_unwind().await;
+            match attempt.unwrap_or_else(|_| Err(Undone::Failed("it panicked".to_owned()))) {
+                Ok(()) => self.failures.forget(kind),
+                Err(Undone::Failed(cause)) => self.failures.log_once(kind, at, cause),
+                Err(Undone::Unavailable(cause)) => {
+                    self.failures.log_once(kind, at, cause);
+                    return false;
+                }
+            }
+        }
+        if !more {
+            self.last = None;
+        }
+        more
+    }
+
+    fn next_rows(&self, view: &dyn View, now: Timestamp) -> Vec<Due> {
+        match &self.last {
+            Some(last) => due::behind(view, last, now, limits::DUE_BATCH),
+            None => due::until(view, now, limits::DUE_BATCH),
+        }
+    }
+}
+
+pub(crate) async fn propose(replica: &dyn Replica, jobs: &Jobs, due: Due) -> Result<(), Undone> {
+    let kind = due.kind;
+    let body = jobs.prepare(due).await.map_err(|fault| {
+        let cause = format!("{}: {}", fault.code, fault.message);
+        if fault.kind == FaultKind::Unavailable { Undone::Unavailable(cause) } else { Undone::Failed(cause) }
+    })?;
+    let proposal = Proposal { id: RequestId(crypto::random_bytes()), is_repeat: false, access: Vec::new(), kind, body };
+    faults::point("node.due_queue.proposing");
+    match replica.propose(proposal).await {
+        Ok(Outcome::Reply(_)) => Ok(()),
+        Ok(Outcome::Refused(refusal)) => Err(Undone::Failed(format!("refused with {refusal:?}"))),
+        Ok(Outcome::Reauthorize) => Err(Undone::Failed("it carried a permission".to_owned())),
+        Err(cause @ Unavailable::Poison) => Err(Undone::Failed(cause.to_string())),
+        Err(cause) => Err(Undone::Unavailable(cause.to_string())),
+    }
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+    use prost::Message as _;
+    use replica::cluster::{Birth, ClusterRecord};
+    use replica::testing::Tables;
+    use replica::{Command as _, Writes};
+
+    const NOW: Timestamp = Timestamp::from_millis(10_000);
+
+    /// A queue from which nothing goes, as when every command fails.
+    struct Stuck {
+        tables: Tables,
+        answer: Result<Outcome, Unavailable>,
+        /// The times of the rows that were proposed.
+        asked: Mutex<Vec<u64>>,
+    }
+
+    impl Stuck {
+        /// Rows that are due at 1, 2 and so on.
+        fn new(rows: u64, answer: Result<Outcome, Unavailable>) -> Self {
+            let (mut tables, mut writes) = (Tables::default(), Writes::new());
+            for at in 1..=rows {
+                due::schedule(&mut writes, Timestamp::from_millis(at), &command(at));
+            }
+            tables.commit(&writes);
+            Self { tables, answer, asked: Mutex::default() }
+        }
+
+        fn asked(&self) -> Vec<u64> {
+            std::mem::take(&mut self.asked.lock().unwrap())
+        }
+    }
+
+    #[tonic::async_trait]
+    impl Replica for Stuck {
+        fn local(&self) -> Box<dyn View + '_> {
+            Box::new(self.tables.clone())
+        }
+
+        async fn read<'a>(&'a self) -> Result<Box<dyn View + 'a>, Unavailable> {
+            Ok(self.local())
+        }
+
+        async fn propose(&self, proposal: Proposal) -> Result<Outcome, Unavailable> {
+            self.asked.lock().unwrap().push(number(&Birth::decode(proposal.body.as_slice()).unwrap()));
+            self.answer.clone()
+        }
+    }
+
+    fn command(number: u64) -> Birth {
+        let cluster = ClusterRecord { incarnation: number, ..ClusterRecord::default() };
+        Birth { cluster: Some(cluster), keyring: None }
+    }
+
+    fn number(command: &Birth) -> u64 {
+        command.cluster.as_ref().unwrap().incarnation
+    }
+
+    #[tokio::test]
+    async fn rows_that_fail_do_not_starve_those_behind_them() {
+        let (all, once) = (150, limits::DUE_BATCH as u64);
+        let (stuck, mut timer) = (Stuck::new(all, Err(Unavailable::Poison)), Timer::default());
+        for (expected, has_more) in [(1..=once, true), (once + 1..=all, false), (1..=once, true)] {
+            assert_eq!(timer.pass(&stuck, &Jobs::new(), NOW, || true, |_| {}).await, has_more);
+            assert_eq!(stuck.asked(), expected.collect::<Vec<_>>());
+        }
+    }
+
+    #[tokio::test]
+    async fn a_pass_ends_when_nothing_can_be_committed() {
+        for lost in [Unavailable::NoLeader, Unavailable::Unknown, Unavailable::Overloaded] {
+            let (stuck, mut timer) = (Stuck::new(3, Err(lost)), Timer::default());
+            for expected in [1, 2, 3] {
+                timer.pass(&stuck, &Jobs::new(), NOW, || true, |_| {}).await;
+                assert_eq!(stuck.asked(), [expected]);
+            }
+        }
+        let (stuck, led) = (Stuck::new(3, Ok(Outcome::Reply(Vec::new()))), Mutex::new(2));
+        let leads = || {
+            let mut led = led.lock().unwrap();
+            *led -= 1;
+            *led >= 0
+        };
+        Timer::default().pass(&stuck, &Jobs::new(), NOW, leads, |_| {}).await;
+        assert_eq!(stuck.asked(), [1, 2]);
+    }
+
+    #[tokio::test]
+    async fn an_account_has_a_limited_number_of_deliveries() {
+        let slots = Slots::default();
+        let take = |account: &str| slots.take(account.to_owned(), Traffic::Messages).now_or_never();
+        let mut taken: Vec<_> = (0..limits::DELIVERIES_MAX).map(|_| take("a").expect("a slot")).collect();
+        assert!(take("a").is_none() && take("b").is_some());
+        assert!(
+            slots.take("a".to_owned(), Traffic::Changes).now_or_never().is_some(),
+            "changes do not wait for messages"
+        );
+        taken.pop();
+        assert!(take("a").is_some());
+    }
+
+    #[test]
+    fn changes_of_a_resource_are_sent_in_their_order() {
+        let mut jobs = Jobs::new();
+        let resource = |command: Birth| ("a".to_owned(), format!("resource {}", number(&command) / 10));
+        jobs.add_replication(Arc::new(()), resource, |_, command: Birth| async { Ok(command) });
+        let row = |revision: u64| Due { at: NOW, kind: Birth::KIND, body: command(revision).encode_to_vec() };
+        let key = |row: &Due| queue_key(row, jobs.sending(row.kind, &row.body).as_ref());
+        let queues = Queues::default();
+        let begun = [11, 12, 11, 21, 13].map(|revision| queues.push(key(&row(revision)), row(revision)));
+        assert_eq!(begun, [true, false, false, true, false]);
+        let key = key(&row(11));
+        assert_eq!([(); 3].map(|()| queues.pop(&key)), [Some(row(12)), Some(row(13)), None]);
+        assert!(queues.push(key, row(11)), "it failed, and is tried again");
+    }
+
+    #[tokio::test]
+    async fn a_row_that_panics_ends_nothing() {
+        let mut jobs = Jobs::new();
+        jobs.add(Arc::new(()), |_: Arc<()>, command: Birth| async move {
+            assert!(number(&command) != 2, "a defect");
+            Ok(command)
+        });
+        let (stuck, mut timer) = (Stuck::new(3, Ok(Outcome::Reply(Vec::new()))), Timer::default());
+        for _ in 0..2 {
+            timer.pass(&stuck, &jobs, NOW, || true, |_| {}).await;
+            assert_eq!(stuck.asked(), [1, 3]);
+        }
+    }
+
+    #[tokio::test]
+    async fn a_repeated_job_that_panics_runs_again() {
+        let (mut jobs, runs) = (Jobs::new(), Arc::new(tokio::sync::Semaphore::new(0)));
+        jobs.repeat(runs.clone(), |runs| async move {
+            runs.add_permits(1);
+            assert!(runs.is_closed(), "a defect");
+        });
+        tokio::select! {
+            () = repeat(&jobs, Duration::from_millis(1)) => {}
+            twice = runs.acquire_many(2) => drop(twice.unwrap()),
+        }
+    }
+
+    #[test]
+    fn the_queue_is_as_late_as_its_oldest_row() {
+        let late = |rows, now| overdue_seconds(&Stuck::new(rows, Err(Unavailable::NoLeader)).tables, now);
+        assert_eq!(late(0, NOW), 0.0);
+        assert_eq!(late(3, Timestamp::from_millis(0)), 0.0);
+        assert_eq!(late(3, Timestamp::from_millis(2_501)), 2.5);
+    }
+}

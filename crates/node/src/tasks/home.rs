@@ -1,0 +1,51 @@
+//! The home Region of a process: its first one. Identities live there, as IAM belongs to no Region.
+//!
+//! The other Regions of a development cluster look into the home Region's tables. The gateway lets a call to them join a read
+//! barrier of the home Region first, so that they see every revocation that was answered before the call began.
+
+use crate::state::member::Member;
+use access::{Caller, Conditions, DenialReport, Directory, Rights};
+use replica::{Arn, Replica as _, View};
+use std::sync::{Arc, OnceLock};
+
+/// The member of the home Region, once it runs.
+#[derive(Clone, Default)]
+pub(crate) struct Home(Arc<OnceLock<Arc<Member>>>);
+
+impl Home {
+    /// Sets the member.
+    ///
+    /// # Panics
+    /// When it was set before.
+    pub(crate) fn set(&self, member: Arc<Member>) {
+        assert!(self.0.set(member).is_ok(), "a process has one first Region");
+    }
+
+    /// The member; `None` while it does not run.
+    pub(crate) fn member(&self) -> Option<&Arc<Member>> {
+        self.0.get()
+    }
+}
+
+/// For the services of other Regions.
+impl Directory for Home {
+    fn rights(&self, _view: &dyn View, caller: &Caller) -> Option<Arc<Rights>> {
+        let member = self.member()?;
+        member.iam.identities().rights(&*member.node.local(), caller)
+    }
+
+    fn principal_id(&self, _view: &dyn View, arn: &Arn) -> Option<String> {
+        let member = self.member()?;
+        member.iam.identities().principal_id(&*member.node.local(), arn)
+    }
+
+    fn trusts(&self, _view: &dyn View, role: &Arn, service: &str, conditions: &Conditions<'_>) -> bool {
+        let trusts =
+            |member: &Arc<Member>| member.iam.identities().trusts(&*member.node.local(), role, service, conditions);
+        self.member().is_some_and(trusts)
+    }
+
+    fn seal_report(&self, report: &DenialReport) -> Option<String> {
+        self.member()?.iam.identities().seal_report(report)
+    }
+}

@@ -1,0 +1,47 @@
+//! Copies identities from the cluster that is their home ([`iam::Copier`]). The leader does it.
+
+use crate::Config;
+use crate::base::limits;
+use crate::state::member::Member;
+use iam::{Copier, CopyError};
+use operation::{NoRegion, Regions};
+use replica::Region;
+use std::sync::Arc;
+
+/// Starts the task, if the configuration names another cluster as the home.
+pub(crate) fn start(member: &Arc<Member>, regions: Arc<dyn Regions>, config: &Config) {
+    if let Some(home) = config.home_of_identities().filter(|home| *home != config.region()) {
+        member.tasks.spawn(run(member.clone(), regions, home));
+    }
+}
+
+async fn run(member: Arc<Member>, regions: Arc<dyn Regions>, home: Region) {
+    let copying = async {
+        loop {
+            tokio::time::sleep(limits::COPY_INTERVAL).await;
+            if member.leads() {
+                lead(&member, Copier::new(member.iam.clone(), regions.clone(), home.clone())).await;
+            }
+        }
+    };
+    member.stopping().run_until_cancelled(copying).await;
+}
+
+/// Keeps the copy current until another node leads.
+async fn lead(member: &Member, mut copier: Copier) {
+    let mut reported = String::new();
+    while member.leads() {
+        let failure = match copier.step().await {
+            Ok(true) => continue,
+            Ok(false) => String::new(),
+            // The link logs why it has no answer.
+            Err(CopyError::Home(NoRegion::Unavailable)) => reported.clone(),
+            Err(cause) => cause.to_string(),
+        };
+        if !failure.is_empty() && failure != reported {
+            tracing::warn!(cause = failure, "the copy of the identities is not current");
+        }
+        reported = failure;
+        tokio::time::sleep(limits::COPY_INTERVAL).await;
+    }
+}

@@ -1,0 +1,43 @@
+//! Raises the cluster's feature level at the end of an upgrade: when every node knows the next level.
+
+use crate::NodeError;
+use crate::base::limits;
+use crate::base::messages::v1::{NodeRecord, ReportRequest};
+use crate::state::member::Member;
+use crate::state::peers::dial::dial;
+use crate::state::peers::records;
+use futures::future::try_join_all;
+use raft::PeerName;
+use replica::feature_level::{self, RaiseFeatureLevel};
+use replica::{NodeId, Replica as _};
+use std::sync::Arc;
+
+/// Runs on every node and acts on the leader.
+pub(crate) async fn run(member: Arc<Member>) {
+    let mut trigger = member.trigger();
+    while trigger.next(limits::IDLE_INTERVAL, limits::IDLE_INTERVAL).await {
+        let next = feature_level::of(&member.node.local()) + 1;
+        if next > feature_level::newest() || !member.leads() || !is_known_to_all(&member, next).await {
+            continue;
+        }
+        match member.propose(RaiseFeatureLevel { level: next }).await {
+            Ok(()) => tracing::info!(level = next, "every node has the new version: the feature level rises"),
+            Err(cause) => tracing::warn!(%cause, "the feature level cannot rise"),
+        }
+    }
+}
+
+/// Asks every node. One that does not answer may come back with an older version.
+async fn is_known_to_all(member: &Member, level: u32) -> bool {
+    let nodes = records::nodes(&member.node.local());
+    let others = nodes.iter().filter(|node| node.belongs() && node.node_id != member.identity.node.0);
+    let known = try_join_all(others.map(|node| known_to(member, node))).await;
+    known.is_ok_and(|known| known.into_iter().all(|known| known >= level))
+}
+
+async fn known_to(member: &Member, node: &NodeRecord) -> Result<u32, NodeError> {
+    let name = PeerName { node: NodeId(node.node_id), cluster: member.cluster() };
+    let mut peer = dial(&node.peer_address, &name.to_string(), member.client_tls()).await?;
+    let report = peer.report(ReportRequest {}).await.map_err(|status| NodeError::peer(&node.name, status.message()))?;
+    Ok(report.into_inner().feature_level.max(feature_level::FIRST))
+}

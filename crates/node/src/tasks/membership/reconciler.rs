@@ -1,0 +1,243 @@
+//! Reconciles Raft's membership with the table of nodes. An admitted node becomes a learner once it answers and holds the
+//! committed keyring. A learner becomes a voter once it has caught up and still holds it. A removed node leaves the membership. A
+//! node that replaces another takes its vote in the same change; the other is removed then.
+//!
+//! The reconciler keeps no state. The leader compares tables and membership and takes the next step, so a new leader continues
+//! where the last one died.
+
+use crate::NodeError;
+use crate::base::limits;
+use crate::base::messages::v1::{NodeRecord, ReportRequest};
+use crate::state::keys::keyring;
+use crate::state::member::Member;
+use crate::state::peers::dial::dial;
+use crate::state::peers::leadership::hand_over;
+use crate::state::peers::records;
+use futures::StreamExt as _;
+use futures::stream::FuturesUnordered;
+use raft::PeerName;
+use replica::{NodeId, Replica as _};
+use std::pin::pin;
+use std::sync::Arc;
+
+/// One change of the membership.
+#[derive(Debug, Clone, PartialEq, Eq)]
+enum Step {
+    /// Removes a node from the membership.
+    Remove(NodeId),
+    /// Hands leadership over: this node is to be removed.
+    Yield,
+    /// Completes a change that a former leader began.
+    Settle,
+    /// Adds a node without a vote.
+    AddLearner(NodeId),
+    /// Gives a learner a vote.
+    Promote(NodeId),
+    /// Gives a learner the vote of another node.
+    Replace { new: NodeId, old: NodeId },
+    /// Marks a replaced node as removed.
+    Retire(NodeId),
+}
+
+/// Runs on every node and acts on the leader.
+pub(crate) async fn run(member: Arc<Member>) {
+    let (mut trigger, mut told, mut idle) = (member.trigger(), Vec::new(), limits::RECONCILE_INTERVAL);
+    while trigger.next(limits::RECONCILE_INTERVAL, idle).await {
+        let steps = if member.leads() { next_steps(&member) } else { Vec::new() };
+        // A peer may not be ready yet: try again soon.
+        idle = if steps.is_empty() { limits::IDLE_INTERVAL } else { limits::RECONCILE_INTERVAL };
+        let asked: FuturesUnordered<_> = steps.into_iter().map(|step| ask_first(&member, step)).collect();
+        // In the order of the answers, so that a node that does not answer delays no other.
+        let taken = asked.then(|(step, asked)| take(&member, step, asked));
+        let mut taken = pin!(taken);
+        // A step that fails in every round is logged once.
+        let before = std::mem::take(&mut told);
+        while let Some((step, outcome)) = taken.next().await {
+            let now = match outcome {
+                Ok(()) => format!("{step:?}"),
+                Err(cause) => format!("{step:?}: {cause}"),
+            };
+            if !before.contains(&now) {
+                tracing::info!(step = now, "membership");
+            }
+            told.push(now);
+        }
+    }
+}
+
+/// Compares the table of nodes with the membership.
+fn next_steps(member: &Member) -> Vec<Step> {
+    let status = member.node.status();
+    if status.is_changing {
+        return vec![Step::Settle];
+    }
+    let voters: Vec<NodeId> = status.voters.iter().map(raft::Member::id).collect();
+    let learners: Vec<NodeId> = status.learners.iter().map(raft::Member::id).collect();
+    steps(&records::nodes(&member.node.local()), &voters, &learners, member.identity.node)
+}
+
+fn steps(nodes: &[NodeRecord], voters: &[NodeId], learners: &[NodeId], me: NodeId) -> Vec<Step> {
+    let belonging = || nodes.iter().filter(|node| node.belongs());
+    // A node with a vote has replaced the one that it was admitted for.
+    let has_place_of = |by: &NodeRecord, id: NodeId| records::place(nodes, by.replaces).contains(&id.0);
+    let replaced = |id| belonging().any(|by| voters.contains(&NodeId(by.node_id)) && has_place_of(by, id));
+    let step = |record: &NodeRecord| {
+        let id = NodeId(record.node_id);
+        let (votes, learns) = (voters.contains(&id), learners.contains(&id));
+        match (record.belongs(), votes || learns) {
+            (true, _) if replaced(id) => Some(Step::Retire(id)),
+            (false, true) if id == me => Some(Step::Yield),
+            (false, true) => Some(Step::Remove(id)),
+            (true, false) => Some(Step::AddLearner(id)),
+            (true, true) if learns => Some(vote(record, nodes, voters)),
+            _ => None,
+        }
+    };
+    nodes.iter().filter_map(step).collect()
+}
+
+/// A learner gets the vote of the node that it replaces, or a new one. The only voter keeps its vote until there is a second one.
+fn vote(record: &NodeRecord, nodes: &[NodeRecord], voters: &[NodeId]) -> Step {
+    let new = NodeId(record.node_id);
+    let belongs = |id: u64| nodes.iter().any(|node| node.node_id == id && node.belongs());
+    let mut place = records::place(nodes, record.replaces).into_iter();
+    match place.find(|id| belongs(*id) && voters.contains(&NodeId(*id))) {
+        Some(old) if voters.len() > 1 => Step::Replace { new, old: NodeId(old) },
+        _ => Step::Promote(new),
+    }
+}
+
+/// Checks the precondition of a step: a new learner holds the keyring, and a new voter has also caught up.
+async fn ask_first(member: &Member, step: Step) -> (Step, Result<(), NodeError>) {
+    let ready = async {
+        match step {
+            Step::AddLearner(id) => holds_keyring(member, id).await,
+            Step::Promote(id) | Step::Replace { new: id, .. } => {
+                holds_keyring(member, id).await?;
+                Ok(member.node.wait_caught_up(id, limits::CATCH_UP_TIMEOUT).await?)
+            }
+            Step::Remove(_) | Step::Yield | Step::Settle | Step::Retire(_) => Ok(()),
+        }
+    };
+    let ready = tokio::time::timeout(limits::CATCH_UP_TIMEOUT, ready).await;
+    (step, ready.unwrap_or_else(|_| Err(NodeError::Refused("the node does not answer".to_owned()))))
+}
+
+async fn take(member: &Member, step: Step, asked: Result<(), NodeError>) -> (Step, Result<(), NodeError>) {
+    let taken = match asked {
+        Ok(()) => act(member, &step).await,
+        refused => refused,
+    };
+    (step, taken)
+}
+
+async fn act(member: &Member, step: &Step) -> Result<(), NodeError> {
+    let node = &member.node;
+    match *step {
+        Step::Remove(id) => node.remove(id).await?,
+        // Once the successor has caught up: until then this node leads as well as any.
+        Step::Replace { old, .. } if old == member.identity.node => drop(hand_over(node, None).await?),
+        Step::Yield => drop(hand_over(node, None).await?),
+        Step::Settle => node.settle().await?,
+        Step::AddLearner(id) => {
+            let record = records::node(&node.local(), id);
+            let record = record.ok_or_else(|| NodeError::Refused(format!("node {id} was never admitted")))?;
+            faults::point("node.reconciler.adding");
+            node.add_learner(records::to_member(&record)).await?;
+        }
+        Step::Promote(id) => {
+            faults::point("node.reconciler.promoting");
+            node.promote(id).await?;
+        }
+        Step::Replace { new, old } => {
+            faults::point("node.reconciler.replacing");
+            node.replace(new, old).await?;
+            faults::point("node.reconciler.retiring");
+            member.propose_removal(old).await?;
+        }
+        Step::Retire(id) => member.propose_removal(id).await?,
+    }
+    Ok(())
+}
+
+/// Asks the node for the keyring on its disk. A voter must hold the committed one: otherwise a majority of voters might not have
+/// it.
+async fn holds_keyring(member: &Member, id: NodeId) -> Result<(), NodeError> {
+    let (record, needed) = {
+        let view = member.node.local();
+        (records::node(&view, id), keyring::committed(&view))
+    };
+    let (Some(record), Some(needed)) = (record, needed) else {
+        return Err(NodeError::Refused(format!("node {id} was never admitted")));
+    };
+    let name = PeerName { node: id, cluster: member.cluster() };
+    let mut peer = dial(&record.peer_address, &name.to_string(), member.client_tls()).await?;
+    let report = peer.report(ReportRequest {}).await;
+    let report = report.map_err(|status| NodeError::peer(&record.name, status.message()))?.into_inner();
+    if report.node_id != id.0 || !keyring::may_vote(report.keyring_version, &report.keyring_hash, &needed.status) {
+        return Err(NodeError::peer(&record.name, "it does not hold the committed keyring"));
+    }
+    Ok(())
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+
+    /// Rows: node, whether it was removed.
+    fn check(nodes: &[(u64, bool)], voters: &[u64], learners: &[u64], expected: &[Step]) {
+        let nodes: Vec<_> = nodes.iter().map(|&(node, removed)| (node, removed, 0)).collect();
+        check_places(&nodes, voters, learners, expected);
+    }
+
+    /// Rows: node, whether it was removed, whom it replaces.
+    fn check_places(nodes: &[(u64, bool, u64)], voters: &[u64], learners: &[u64], expected: &[Step]) {
+        let record = |&(node_id, removed, replaces): &(u64, bool, u64)| NodeRecord {
+            node_id,
+            removed_at: u64::from(removed),
+            replaces,
+            ..NodeRecord::default()
+        };
+        let nodes: Vec<NodeRecord> = nodes.iter().map(record).collect();
+        let ids = |ids: &[u64]| ids.iter().copied().map(NodeId).collect::<Vec<_>>();
+        assert_eq!(steps(&nodes, &ids(voters), &ids(learners), NodeId(1)), expected);
+    }
+
+    #[test]
+    fn the_membership_follows_the_tables() {
+        let id = NodeId;
+        check(&[(1, false)], &[1], &[], &[]);
+        check(&[(1, false), (2, false)], &[1], &[], &[Step::AddLearner(id(2))]);
+        check(&[(1, false), (2, false)], &[1], &[2], &[Step::Promote(id(2))]);
+        check(&[(1, false), (2, false)], &[1, 2], &[], &[]);
+        check(&[(1, false), (2, true)], &[1, 2], &[], &[Step::Remove(id(2))]);
+        check(&[(1, false), (2, true)], &[1], &[2], &[Step::Remove(id(2))]);
+        check(&[(1, false), (2, true)], &[1], &[], &[]);
+        check(&[(1, true), (2, false)], &[1, 2], &[], &[Step::Yield]);
+        check(&[(1, false), (2, false), (3, false)], &[1], &[3], &[Step::AddLearner(id(2)), Step::Promote(id(3))]);
+    }
+    #[test]
+    fn a_place_is_taken_in_one_change_and_its_former_owner_goes() {
+        let id = NodeId;
+        let of_three = [(1, false, 0), (2, false, 0), (3, false, 0), (4, false, 3)];
+        let replace = |new, old| Step::Replace { new: id(new), old: id(old) };
+        check_places(&of_three, &[1, 2, 3], &[], &[Step::AddLearner(id(4))]);
+        check_places(&of_three, &[1, 2, 3], &[4], &[replace(4, 3)]);
+        check_places(&of_three, &[1, 2, 4], &[], &[Step::Retire(id(3))]);
+        let retired = [(1, false, 0), (2, false, 0), (3, true, 0), (4, false, 3)];
+        check_places(&retired, &[1, 2, 4], &[], &[]);
+        check_places(&retired, &[1, 2], &[4], &[Step::Promote(id(4))]); // it was removed by an operator meanwhile
+        check_places(&[(1, false, 0), (2, false, 1)], &[1], &[2], &[Step::Promote(id(2))]);
+        check_places(&[(1, false, 0), (2, false, 1)], &[1, 2], &[], &[Step::Retire(id(1))]);
+        // One that died before it had the place is replaced in turn.
+        let again = [(1, false, 0), (2, false, 0), (3, false, 0), (4, false, 3), (5, false, 4)];
+        check_places(&again, &[1, 2, 3], &[4, 5], &[replace(4, 3), replace(5, 3)]);
+        check_places(&again, &[1, 2, 5], &[4], &[Step::Retire(id(3)), Step::Retire(id(4))]);
+        check_places(
+            &[(1, false, 0), (2, false, 1), (3, false, 2)],
+            &[1],
+            &[2, 3],
+            &[Step::Promote(id(2)), Step::Promote(id(3))],
+        );
+    }
+}

@@ -1,0 +1,154 @@
+//! The status of a node and of its peers, for `lockstep status`.
+
+use crate::NodeError;
+use crate::base::limits;
+use crate::base::messages::v1::{
+    Backup, BackupRecord, Member as MemberStatus, Membership, NodeRecord, OtherRegion, PeerStatus, StatusRequest,
+    StatusResponse,
+};
+use crate::state::keys::keyring;
+use crate::state::member::Member;
+use crate::state::peer_clusters::PeerClusters;
+use crate::state::peers::{dial::dial, records};
+use crate::tasks::backup_catalogue;
+use crate::tasks::services::sealed;
+use crypto::sha256;
+use futures::future::join_all;
+use raft::PeerName;
+use replica::cluster::ClusterRecord;
+use replica::{Region, Replica as _, Timestamp, cluster, feature_level, shredding};
+use std::collections::BTreeMap;
+
+/// The status of this member's cluster.
+pub(crate) fn membership(member: &Member) -> Membership {
+    let status = member.node.status();
+    let applied = status.applied.unwrap_or(0);
+    let ClusterRecord { ca_certificate, default_account, .. } =
+        cluster::record(&member.node.local()).unwrap_or_default();
+    let known = status.last_log.max(status.committed).unwrap_or(0);
+    let describe = |voter: bool| {
+        move |member: &raft::Member| MemberStatus {
+            node_id: member.node_id,
+            name: member.name.clone(),
+            zone: member.zone.clone(),
+            peer_address: member.peer_addr.clone(),
+            voter,
+        }
+    };
+    let voters = status.voters.iter().map(describe(true));
+    let learners = status.learners.iter().map(describe(false));
+    let members: Vec<MemberStatus> = voters.chain(learners).collect();
+    let is_outside = |node: &NodeRecord| node.belongs() && members.iter().all(|known| known.node_id != node.node_id);
+    let outside = records::nodes(&member.node.local()).into_iter().filter(is_outside);
+    let admitted = outside.map(|node| describe(false)(&records::to_member(&node))).collect();
+    Membership {
+        cluster_id: member.cluster().to_string(),
+        node_id: member.identity.node.0,
+        role: status.role.as_str().to_owned(),
+        term: status.term,
+        leader_id: status.leader.map_or(0, |leader| leader.0),
+        applied,
+        lag: known.saturating_sub(applied),
+        keyring_held: member.keyring.held().map_or(0, |held| held.version),
+        keyring_needed: keyring::committed(&member.node.local()).map_or(0, |needed| needed.status.version),
+        dev: member.identity.dev,
+        members,
+        admitted,
+        chain: hex::encode(status.chain),
+        voters: None,
+        records_to_reseal: sealed::records_left(&member.node.local()),
+        last_backup: backup_catalogue::backups(&member.node.local()).pop().map(backup),
+        backup_failure: backup_catalogue::state(&member.node.local()).failure,
+        ca_fingerprint: if ca_certificate.is_empty() { String::new() } else { hex::encode(sha256(&ca_certificate)) },
+        ca_certificate,
+        feature_level: feature_level::of(&member.node.local()),
+        incarnation: member.identity.incarnation.to_string(),
+        keyring_oldest_epoch: member.keyring.oldest_epoch_stored().unwrap_or(0),
+        keys_to_shred: shredding::waiting(&member.node.local(), limits::DELETED_KEYS_COUNTED).len() as u64,
+        account: default_account,
+    }
+}
+
+/// Warns of a clock that is off, and of a certificate for clients that has expired. `clock_off` is how far the clock is behind, in
+/// milliseconds; `certificate_ends_at` is in seconds since 1970.
+pub(crate) fn warning(clock_off: Option<i64>, certificate_ends_at: Option<u64>, now: Timestamp) -> String {
+    let clock = clock_off.map(|millis| {
+        let side = if millis > 0 { "behind" } else { "ahead of" };
+        format!("the clock is {} s {side} the cluster's", millis.unsigned_abs() / 1_000)
+    });
+    let is_expired = certificate_ends_at.is_some_and(|ends_at| ends_at <= now.as_millis() / 1_000);
+    let certificate = is_expired.then(|| "the certificate for clients has expired".to_owned());
+    clock.into_iter().chain(certificate).collect::<Vec<_>>().join("; ")
+}
+
+/// A scheduled backup as operators see it.
+pub(crate) fn backup(record: BackupRecord) -> Backup {
+    let BackupRecord { saved_at, expires_at, applied, rows, bytes, new_bytes, .. } = record;
+    let BackupRecord { saved_by, drilled_at, drill_failure, chain, .. } = record;
+    let chain = hex::encode(chain);
+    Backup { saved_at, expires_at, applied, rows, bytes, new_bytes, saved_by, drilled_at, drill_failure, chain }
+}
+
+/// How far other Regions are behind: those of peer clusters, and others that lack a change.
+pub(crate) fn other_regions(member: &Member, peer_clusters: &PeerClusters) -> Vec<OtherRegion> {
+    let (view, now) = (member.node.local(), member.time());
+    let mut regions: BTreeMap<Region, OtherRegion> = BTreeMap::new();
+    for (region, link) in peer_clusters.links() {
+        let failure = link.failure().unwrap_or_default();
+        regions.insert(region.clone(), OtherRegion { failure, ..OtherRegion::default() });
+    }
+    for unsent in member.jobs.get().map(|jobs| jobs.unsent(&view, now)).unwrap_or_default() {
+        let behind = regions.entry(unsent.region).or_default();
+        behind.changes += 1;
+        behind.behind_ms = behind.behind_ms.max(now.millis_since(unsent.since));
+    }
+    for copy in iam::copies(&view) {
+        // A former peer cluster stays in the tables.
+        if let (Some(behind), Some(since)) = (regions.get_mut(&copy.region), copy.behind_since) {
+            behind.changes += copy.changes;
+            behind.behind_ms = behind.behind_ms.max(now.millis_since(since));
+        }
+    }
+    regions.into_iter().map(|(region, behind)| OtherRegion { region: region.to_string(), ..behind }).collect()
+}
+
+/// The status of the other members. All are asked at once; for one that does not answer, the reason is returned.
+pub(crate) async fn of_peers(member: &Member) -> Vec<PeerStatus> {
+    let ask = |peer: raft::Member| async move {
+        let node_id = peer.node_id;
+        let failure = match tokio::time::timeout(limits::PEER_STATUS_TIMEOUT, of_peer(member, &peer)).await {
+            Ok(Ok(status)) => return PeerStatus { node_id, status: Some(status), failure: String::new() },
+            Ok(Err(cause)) => cause.to_string(),
+            Err(_) => format!("{}: no answer within {} s", peer.peer_addr, limits::PEER_STATUS_TIMEOUT.as_secs()),
+        };
+        PeerStatus { node_id, status: None, failure }
+    };
+    join_all(member.others().into_iter().map(ask)).await
+}
+
+async fn of_peer(member: &Member, peer: &raft::Member) -> Result<StatusResponse, NodeError> {
+    let name = PeerName { node: peer.id(), cluster: member.cluster() };
+    let mut client = dial(&peer.peer_addr, &name.to_string(), member.client_tls()).await?;
+    let answer = client.status(StatusRequest {}).await;
+    Ok(answer.map_err(|status| NodeError::peer(&peer.peer_addr, status.message()))?.into_inner())
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+
+    #[test]
+    fn a_ready_node_warns_of_its_clock_and_certificate() {
+        let expired = "the certificate for clients has expired";
+        let rows = [
+            (None, None, ""),
+            (None, Some(101), ""),
+            (None, Some(100), expired),
+            (Some(3_600_000), Some(101), "the clock is 3600 s behind the cluster's"),
+            (Some(-2_500), Some(1), "the clock is 2 s ahead of the cluster's; the certificate for clients has expired"),
+        ];
+        for (clock_off, ends_at, expected) in rows {
+            assert_eq!(warning(clock_off, ends_at, Timestamp::from_millis(100_000)), expected);
+        }
+    }
+}

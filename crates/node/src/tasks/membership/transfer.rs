@@ -1,0 +1,36 @@
+//! Handing leadership over, from whichever member the operator asks.
+
+use crate::NodeError;
+use crate::base::messages::v1::HandOverRequest;
+use crate::state::member::Member;
+use crate::state::peers::dial::dial;
+use crate::state::peers::leadership::hand_over;
+use raft::PeerName;
+use replica::{NodeId, Replica as _};
+
+impl Member {
+    /// Hands leadership to `to`, or for `None` to the voter with the least lag. Returns the new leader.
+    ///
+    /// # Errors
+    /// When no leader is known, or it refuses.
+    pub(crate) async fn transfer(&self, to: Option<NodeId>) -> Result<NodeId, NodeError> {
+        if self.node.leader().is_none() {
+            // A read waits for the end of an election.
+            let _ = self.node.read().await;
+        }
+        let leader = self.node.leader().ok_or_else(|| NodeError::Refused("no leader is known".to_owned()))?;
+        if Some(leader) == to {
+            return Ok(leader);
+        }
+        if leader == self.identity.node {
+            return Ok(hand_over(&self.node, to).await?);
+        }
+        let found = self.others().into_iter().find(|member| member.id() == leader);
+        let found = found.ok_or_else(|| NodeError::Refused("the leader is not a known member".to_owned()))?;
+        let name = PeerName { node: leader, cluster: self.cluster() };
+        let mut peer = dial(&found.peer_addr, &name.to_string(), self.client_tls()).await?;
+        let reply = peer.hand_over(HandOverRequest { node_id: to.map_or(0, |to| to.0) }).await;
+        let reply = reply.map_err(|status| NodeError::peer(&found.name, status.message()))?;
+        Ok(NodeId(reply.into_inner().leader_id))
+    }
+}

@@ -1,0 +1,32 @@
+//! Empties one Region of a development cluster.
+
+use crate::base::limits;
+use crate::state::member::Member;
+use operation::Fault;
+use replica::reset::Reset;
+use replica::{Attempt, ProposeError, Replica as _, RequestId, Unavailable};
+
+/// Deletes everything that clients have stored. On return, this node's tables and caches hold nothing of it; other nodes show the
+/// same behind a read barrier.
+///
+/// Retries while the cluster elects a leader, because callers such as curl do not. The gateway limits the total time.
+pub(crate) async fn reset(member: &Member) -> Result<(), Fault> {
+    let mut attempt = Attempt::from(RequestId(crypto::random_bytes()));
+    let reply = loop {
+        match replica::propose(&*member.node, attempt, vec![], Reset {}).await {
+            Ok(Ok(reply)) => break reply,
+            Ok(Err(refusal)) => {
+                tracing::error!(?refusal, "a development cluster refused to be emptied");
+                return Err(Unavailable::Poison.into());
+            }
+            Err(ProposeError::Unavailable(Unavailable::NoLeader | Unavailable::Unknown)) => {}
+            Err(ProposeError::Unavailable(cause)) => return Err(cause.into()),
+            Err(ProposeError::Reauthorize) => return Err(Unavailable::Unknown.into()),
+        }
+        tokio::time::sleep(limits::ADMISSION_RETRY).await;
+        attempt.is_repeat = true;
+    };
+    tracing::info!(rows = reply.rows, region = member.identity.region, "emptied");
+    member.node.read().await?;
+    Ok(())
+}

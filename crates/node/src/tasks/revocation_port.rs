@@ -1,0 +1,154 @@
+//! Revocation lists and OCSP, for everybody: on a port of their own and in clear, because clients that check a certificate cannot trust
+//! one to do so. Both are signed by their authority.
+
+use crate::base::limits;
+use acmpca::AcmPca;
+use async_trait::async_trait;
+use base64::Engine as _;
+use base64::prelude::BASE64_STANDARD;
+use gateway::{Site, SiteAnswer, SiteRequest};
+use http::Method;
+use operation::{Fault, FaultKind, Host};
+use percent_encoding::percent_decode_str;
+use replica::{AccountId, Clock, Region, cluster};
+use std::collections::BTreeMap;
+use std::sync::{Arc, Mutex, PoisonError};
+use tokio::sync::{OwnedSemaphorePermit, Semaphore, SemaphorePermit};
+
+/// CRLs and OCSP responses of a Region's private CAs.
+pub(crate) struct RevocationSite {
+    pub(crate) host: Host,
+    pub(crate) pca: Arc<AcmPca>,
+    pub(crate) clock: Arc<dyn Clock>,
+    pub(crate) region: Region,
+}
+
+/// Revocation lists are built one after another. A list of a million revocations takes a core for seconds, and anybody can ask.
+static BUILDING: Semaphore = Semaphore::const_new(1);
+
+/// The requests for lists of each account.
+static ACCOUNTS: Mutex<BTreeMap<AccountId, Requests>> = Mutex::new(BTreeMap::new());
+
+/// The requests for lists of an account. Their number is limited, because each holds a slot that all unauthenticated callers share.
+#[derive(Clone)]
+struct Requests {
+    /// One permit for each request that runs or waits.
+    open: Arc<Semaphore>,
+    /// For the only request that waits for [`BUILDING`]. So the lists of an account delay a list of another account once.
+    next: Arc<Semaphore>,
+}
+
+impl Requests {
+    fn new() -> Self {
+        Self { open: Arc::new(Semaphore::new(limits::REVOCATION_LISTS_MAX)), next: Arc::new(Semaphore::new(1)) }
+    }
+}
+
+/// The permits of a request while it builds a list.
+struct Turn {
+    _open: OwnedSemaphorePermit,
+    _next: OwnedSemaphorePermit,
+    _building: SemaphorePermit<'static>,
+}
+
+/// Waits until a list of this account can be built. Returns a fault at once if too many requests for its lists run or wait.
+async fn turn_of(owner: AccountId) -> Result<Turn, Fault> {
+    const OPEN: &str = "the semaphores are never closed";
+    let requests = {
+        let mut accounts = ACCOUNTS.lock().unwrap_or_else(PoisonError::into_inner);
+        accounts.entry(owner).or_insert_with(Requests::new).clone()
+    };
+    let open = requests.open.try_acquire_owned();
+    let open = open.map_err(|_| Fault::new(FaultKind::Exhausted, "ThrottlingException", "Rate exceeded"))?;
+    let next = requests.next.acquire_owned().await.expect(OPEN);
+    Ok(Turn { _open: open, _next: next, _building: BUILDING.acquire().await.expect(OPEN) })
+}
+
+impl RevocationSite {
+    /// The revocation list at a path; `None` if there is none.
+    async fn list(&self, path: &str) -> Result<Option<Vec<u8>>, Fault> {
+        let owner = self.pca.owner_of_revocation_list(&*self.host.read().await?, path);
+        let Some(owner) = owner else { return Ok(None) };
+        let _turn = turn_of(owner).await?;
+        let view = self.host.read().await?;
+        let now = cluster::time(&*view, self.clock.now());
+        Ok(self.pca.revocation_list(&*view, &self.region, now, path)?)
+    }
+
+    async fn status(&self, request: &[u8]) -> Result<Vec<u8>, Fault> {
+        let view = self.host.read().await?;
+        let now = cluster::time(&*view, self.clock.now());
+        Ok(self.pca.certificate_status(&*view, &self.region, now, request))
+    }
+}
+
+#[async_trait]
+impl Site for RevocationSite {
+    fn service(&self) -> &'static str {
+        "acm-pca"
+    }
+
+    async fn answer(&self, request: SiteRequest) -> SiteAnswer {
+        if request.method != Method::POST && request.path.ends_with(".crl") {
+            let found = self.list(&request.path).await;
+            let found = found.and_then(|list| list.ok_or_else(|| not_found("There is no such revocation list.")));
+            return answer("GetRevocationList", "application/pkix-crl", found);
+        }
+        // RFC 6960, appendix A: the request is the body of a POST or the end of the path.
+        let sent = match request.method {
+            Method::POST => Ok(request.body.to_vec()),
+            _ => {
+                let base64: Vec<u8> = percent_decode_str(&request.path).collect();
+                BASE64_STANDARD.decode(base64).map_err(|_| not_found("There is no such page."))
+            }
+        };
+        let status = match sent {
+            Ok(sent) => self.status(&sent).await,
+            Err(fault) => Err(fault),
+        };
+        answer("GetCertificateStatus", "application/ocsp-response", status)
+    }
+}
+
+fn not_found(message: &str) -> Fault {
+    Fault::new(FaultKind::NotFound, "ResourceNotFoundException", message)
+}
+
+fn answer(operation: &'static str, content_type: &'static str, outcome: Result<Vec<u8>, Fault>) -> SiteAnswer {
+    let headers = Vec::new();
+    match outcome {
+        Ok(body) => SiteAnswer { operation, resource: None, error: None, status: 200, content_type, headers, body },
+        Err(fault) => {
+            let status = match fault.kind {
+                FaultKind::NotFound => 404,
+                FaultKind::Internal => 500,
+                _ => 503,
+            };
+            let (content_type, body) = ("text/plain; charset=utf-8", fault.message.clone().into_bytes());
+            SiteAnswer { operation, resource: None, error: Some(fault), status, content_type, headers, body }
+        }
+    }
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+    use futures::FutureExt as _;
+
+    #[tokio::test]
+    async fn the_lists_of_an_account_delay_another_account_once() {
+        let turn = |account: &str| Box::pin(turn_of(account.parse().expect("an account")));
+        let running = turn("111122223333").await.expect("the first one");
+        let (mut next, mut other) = (turn("111122223333"), turn("444455556666"));
+        assert!(next.as_mut().now_or_never().is_none() && other.as_mut().now_or_never().is_none());
+        let mut waiting: Vec<_> = (2..limits::REVOCATION_LISTS_MAX).map(|_| turn("111122223333")).collect();
+        assert!(waiting.iter_mut().all(|request| request.as_mut().now_or_never().is_none()));
+        let refused = turn("111122223333").now_or_never().expect("it does not wait");
+        assert!(refused.is_err(), "others need the slots");
+        drop(waiting);
+        drop(running);
+        assert!(next.as_mut().now_or_never().is_none(), "the other account is first");
+        assert!(other.as_mut().now_or_never().is_some());
+        assert!(next.as_mut().now_or_never().is_some());
+    }
+}

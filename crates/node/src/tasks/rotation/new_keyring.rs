@@ -1,0 +1,158 @@
+//! New versions of the keyring: with one more epoch, or without retired ones.
+//!
+//! The log announces a version, a majority of the voters store it beside the committed one, and the log commits it. Each node
+//! replaces its file when it applies the commit. A node that was down fetches the version then. An interrupted change has sealed
+//! nothing; the next change draws a new version.
+
+use crate::NodeError;
+use crate::base::limits;
+use crate::base::messages::v1::TakeKeyringRequest;
+use crate::state::keys::keyring;
+use crate::state::member::Member;
+use crate::state::peers::dial::dial;
+use crate::state::peers::records;
+use crypto::{Expected, KeyringStatus};
+use raft::PeerName;
+use replica::cluster::{self, AnnounceKeyring, AnnouncedKeyring, CommitKeyring};
+use replica::{Command, Replica as _, RequestId};
+use tokio::time::{Instant, sleep};
+
+impl Member {
+    /// Adds an epoch to the keyring. New records are sealed under it from then on. Returns the new version.
+    ///
+    /// # Errors
+    /// When no majority stores it, or the keyring has too many epochs.
+    pub(crate) async fn rotate_keyring(&self) -> Result<u64, NodeError> {
+        let begun = Instant::now();
+        loop {
+            let made = if self.has_room_for_epoch() { self.change_keyring(true).await? } else { None };
+            if let Some(version) = made {
+                return Ok(version);
+            }
+            if begun.elapsed() >= limits::ROTATION_TIMEOUT {
+                let text = "the keyring is being changed, or records of older epochs are still being sealed anew; see \
+                            `lockstep status`, and try again";
+                return Err(NodeError::Refused(text.to_owned()));
+            }
+            sleep(limits::RECONCILE_INTERVAL).await;
+        }
+    }
+
+    /// Removes retired epochs from the keyring.
+    pub(crate) async fn drop_retired_epochs(&self) -> Result<(), NodeError> {
+        self.change_keyring(false).await.map(drop)
+    }
+
+    fn has_room_for_epoch(&self) -> bool {
+        let keyring = cluster::keyring(&self.node.local()).unwrap_or_default();
+        keyring.newest_epoch.saturating_sub(keyring.oldest_epoch) + 1 < limits::EPOCHS_MAX
+    }
+
+    /// Draws, announces, distributes and commits the next version. Returns `None` when another node changed the keyring at the
+    /// same time.
+    async fn change_keyring(&self, new_epoch: bool) -> Result<Option<u64>, NodeError> {
+        let _one = self.rotating.lock().await;
+        let committed = self.committed_keyring().await?;
+        let next = self.keyring.draw_after(&committed, new_epoch)?;
+        let status = next.status();
+        let (version, hash) = (status.version, status.hash.to_vec());
+        let keyring = Some(AnnouncedKeyring { version, hash: hash.clone(), newest_epoch: next.newest_epoch() });
+        if !self.agree_on_keyring(AnnounceKeyring { keyring }).await? {
+            return Ok(None);
+        }
+        faults::point("node.rotation.announced");
+        // This node may not have applied its own announcement yet.
+        drop(self.node.read().await.map_err(replica::ProposeError::from)?);
+        if !self.keyring.keep_next(next, || is_announced(&self.node, &status))? {
+            return Ok(None);
+        }
+        faults::point("node.rotation.prepared");
+        let stored = self.spread_to_majority(&status).await;
+        faults::point("node.rotation.spread");
+        // Nodes store only the last announced version.
+        if self.announced_keyring().await? != Some(status) {
+            return Ok(None);
+        }
+        let held = stored?;
+        if !self.agree_on_keyring(CommitKeyring { hash }).await? {
+            return Ok(None);
+        }
+        faults::point("node.rotation.committed");
+        self.keyring.adopt(&Expected { status, ..committed })?;
+        tracing::info!(version, held, "a new version of the keyring is committed");
+        Ok(Some(version))
+    }
+
+    async fn committed_keyring(&self) -> Result<Expected, NodeError> {
+        let view = self.node.read().await.map_err(replica::ProposeError::from)?;
+        keyring::committed(&view).ok_or_else(|| NodeError::Refused("the cluster has no keyring yet".to_owned()))
+    }
+
+    async fn announced_keyring(&self) -> Result<Option<KeyringStatus>, NodeError> {
+        let view = self.node.read().await.map_err(replica::ProposeError::from)?;
+        Ok(keyring::announced(&view).map(|announced| announced.status))
+    }
+
+    /// Proposes a change of the keyring. False when another node changed it meanwhile.
+    async fn agree_on_keyring<C: Command>(&self, command: C) -> Result<bool, NodeError> {
+        let reply = replica::propose(&*self.node, RequestId(crypto::random_bytes()), vec![], command).await?;
+        Ok(reply.is_ok())
+    }
+
+    /// Sends the next version to every other voter. Returns the number of voters that hold it.
+    async fn spread_to_majority(&self, next: &KeyringStatus) -> Result<usize, NodeError> {
+        let voters = self.node.status().voters;
+        let others: Vec<_> = voters.iter().filter(|voter| voter.id() != self.identity.node).collect();
+        let taken = futures::future::join_all(others.iter().map(|voter| self.spread(next, voter))).await;
+        let mut held = usize::from(others.len() < voters.len());
+        for (voter, outcome) in others.iter().zip(taken) {
+            match outcome {
+                Ok(()) => held += 1,
+                Err(cause) => tracing::warn!(peer = voter.name, %cause, "a node did not store the new keyring"),
+            }
+        }
+        if held <= voters.len() / 2 {
+            let text = format!("{held} of {} nodes have the new keyring; a majority is needed", voters.len());
+            return Err(NodeError::Refused(text));
+        }
+        Ok(held)
+    }
+
+    async fn spread(&self, next: &KeyringStatus, voter: &raft::Member) -> Result<(), NodeError> {
+        let name = PeerName { node: voter.id(), cluster: self.cluster() };
+        let mut peer = dial(&voter.peer_addr, &name.to_string(), self.client_tls()).await?;
+        let request = TakeKeyringRequest { version: next.version, hash: next.hash.to_vec() };
+        let taken = peer.take_keyring(request).await;
+        taken.map_err(|status| NodeError::peer(&voter.name, status.message()))?;
+        Ok(())
+    }
+}
+
+/// Stores the next version of the keyring on behalf of the peer that made it, if the log announces that version.
+pub(crate) async fn take(
+    keyring: &keyring::Keyring,
+    node: &raft::Node,
+    from: &PeerName,
+    next: KeyringStatus,
+    tls: &std::sync::Arc<rustls::ClientConfig>,
+) -> Result<(), NodeError> {
+    let (peer, committed, announced) = {
+        // This node may not have applied the announcement yet.
+        let view = node.read().await.map_err(replica::ProposeError::from)?;
+        (records::node(&view, from.node), keyring::committed(&view), keyring::announced(&view))
+    };
+    let (Some(peer), Some(committed)) = (peer, committed) else {
+        return Err(NodeError::Refused("this node does not know the peer, or the cluster's keyring".to_owned()));
+    };
+    let Some(announced) = announced.filter(|announced| announced.status == next) else {
+        return Err(NodeError::Refused("this is not the version that was announced last".to_owned()));
+    };
+    keyring.adopt(&committed)?;
+    let name = from.to_string();
+    keyring.fetch_next(&announced, &peer.peer_address, &name, tls, || is_announced(node, &next)).await
+}
+
+/// True if this node's tables announce this version of the keyring last.
+fn is_announced(node: &raft::Node, next: &KeyringStatus) -> bool {
+    keyring::announced(&node.local()).is_some_and(|announced| announced.status == *next)
+}

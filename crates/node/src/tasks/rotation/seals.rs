@@ -1,0 +1,93 @@
+//! Changes of a node's seals, and the ticket with which other nodes unseal it.
+//!
+//! The steps of a change. After the first file is written, the new seals open the node, also after a crash:
+//! 1. The new seals wrap the present root key, too. All files are written with these stanzas.
+//! 2. The new seals wrap another root key. All files are written under it. The former seals open none of them.
+
+use crate::base::config::Seals;
+use crate::base::limits;
+use crate::base::messages::v1::MigrateSealsResponse;
+use crate::state::keys::identity::{Identity, unwrap_key, wrap_key};
+use crate::state::keys::seal::{self, ticket};
+use crate::state::member::Member;
+use crate::{Config, NodeError};
+use crypto::{RootKey, Stanza};
+use std::path::Path;
+use std::sync::{Arc, PoisonError};
+use tokio::time::Instant;
+
+impl Member {
+    /// The seals that open this node.
+    pub(crate) fn seals(&self) -> Seals {
+        self.seals.lock().unwrap_or_else(PoisonError::into_inner).clone()
+    }
+
+    /// Seals this node's secrets with the seals of a configuration file.
+    ///
+    /// # Errors
+    /// When the file is not this node's, or one of the seals cannot be used. Nothing has changed then.
+    pub(crate) async fn migrate_seals(&self, config: &Path) -> Result<MigrateSealsResponse, NodeError> {
+        let config = Config::load(config).map_err(|cause| NodeError::Refused(cause.to_string()))?;
+        if config.data_dir != self.data_dir {
+            let text = format!("this is the configuration of the node in {}", config.data_dir.display());
+            return Err(NodeError::Refused(text));
+        }
+        seal::refuse_dev(&config, self.identity.dev)?;
+        let mut own = self.own_identity.lock().await;
+        let (present, next) = (self.seal.root(), RootKey::draw());
+        let mut both = seal::wrap_all(&config.seal, &self.data_dir, &present).await?;
+        let stanzas = seal::wrap_all(&config.seal, &self.data_dir, &next).await?;
+        both.extend(self.seal.stanzas());
+        for (root, stanzas) in [(present, both), (next, stanzas)] {
+            self.write_all_files(&mut own, root, &stanzas).map_err(|cause| {
+                NodeError::Refused(format!(
+                    "{cause}. Some files may have the new seals already: keep the former ones, too, and repeat the command"
+                ))
+            })?;
+        }
+        *self.seals.lock().unwrap_or_else(PoisonError::into_inner) = config.seal.clone();
+        self.renew_ticket()?;
+        self.seal.forget_former();
+        let kinds: Vec<_> = config.seal.iter().map(|seal| seal.kind().to_owned()).collect();
+        tracing::info!(seals = kinds.join(", "), "the node has other seals");
+        Ok(MigrateSealsResponse { kinds })
+    }
+
+    fn write_all_files(&self, own: &mut Identity, root: RootKey, stanzas: &[Stanza]) -> Result<(), NodeError> {
+        self.seal.replace(root, stanzas).map_err(NodeError::crypto("changing the seals"))?;
+        let keys = unwrap_key(&*self.seal, &own.key_wrapped)?;
+        let resealed = Identity { key_wrapped: wrap_key(&*self.seal, &keys)?, ..own.clone() };
+        resealed.write(&self.own_identity.path)?;
+        faults::point("node.seals.identity");
+        *own = resealed;
+        self.keyring.rewrite()?;
+        faults::point("node.seals.keyring");
+        Ok(())
+    }
+
+    fn renew_ticket(&self) -> Result<(), NodeError> {
+        let (name, now) = (self.identity.name(), self.clock.now().as_secs());
+        ticket::renew(&self.seals(), &self.data_dir, name, &self.vault, &self.seal, now)
+    }
+}
+
+/// Renews the ticket once a day and after each change of the keyring, until the node stops.
+pub(crate) async fn keep_ticket(member: Arc<Member>) {
+    let (mut trigger, mut renewed, mut told) = (member.trigger(), None, String::new());
+    loop {
+        let keyring = member.vault.status();
+        let is_current = |(of, at): (_, Instant)| of == keyring && at.elapsed() < limits::TICKET_RENEWAL;
+        if keyring.is_some() && !renewed.is_some_and(is_current) {
+            let failure = member.renew_ticket().err().map_or_else(String::new, |cause| cause.to_string());
+            if failure.is_empty() {
+                renewed = Some((keyring, Instant::now()));
+            } else if failure != told {
+                tracing::warn!(cause = failure, "the ticket of this node could not be renewed");
+            }
+            told = failure;
+        }
+        if !trigger.next(limits::RECONCILE_INTERVAL, limits::IDLE_INTERVAL).await {
+            return;
+        }
+    }
+}

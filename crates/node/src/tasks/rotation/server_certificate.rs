@@ -1,0 +1,76 @@
+//! The certificate that clients see where the cluster's own CA signs it: `[tls] certificate = "cluster"`.
+//!
+//! Every member has the CA's key, so each node signs for itself. Key and certificate are in memory only, and new after each start.
+
+use crate::base::limits;
+use crate::state::keys::client_tls::ClientCertificate;
+use crate::state::member::Member;
+use crate::tasks::rotation::node_certificate::is_old;
+use crypto::{CertificateAuthority, CryptoError, NodeKeyPair};
+use replica::Replica as _;
+use replica::cluster::{self, ClusterRecord};
+use std::sync::Arc;
+use tokio_util::sync::CancellationToken;
+
+/// The certificate, and the node that shows it.
+pub(crate) struct ServerCertificate {
+    pub(crate) member: Arc<Member>,
+    /// DNS names and IP addresses.
+    pub(crate) names: Vec<String>,
+    pub(crate) shown: Arc<ClientCertificate>,
+}
+
+/// The certificate issued last, and its CA (DER).
+struct Issued {
+    certificate: Vec<u8>,
+    ca_certificate: Vec<u8>,
+}
+
+impl ServerCertificate {
+    /// Issues a certificate at the start, before the former one ends, and after a rotation of the CA, until `stop`.
+    pub(crate) async fn follow(self, stop: CancellationToken) {
+        let (mut issued, mut reported): (Option<Issued>, String) = (None, String::new());
+        loop {
+            let failure = self.look(&mut issued).err().unwrap_or_default();
+            // The keyring opens some moments after the start.
+            if !failure.is_empty() && failure != reported && issued.is_some() {
+                tracing::warn!(cause = failure, "the clients' certificate cannot be renewed");
+            }
+            reported = failure;
+            let pause = if issued.is_some() { limits::CLIENT_CERTIFICATE_INTERVAL } else { limits::RECONCILE_INTERVAL };
+            tokio::select! {
+                () = tokio::time::sleep(pause) => {}
+                () = stop.cancelled() => return,
+            }
+        }
+    }
+
+    fn look(&self, issued: &mut Option<Issued>) -> Result<(), String> {
+        let record =
+            cluster::record(&self.member.node.local()).ok_or("the node has not applied the cluster's birth yet")?;
+        let is_current = |issued: &Issued| {
+            issued.ca_certificate == record.ca_certificate && !is_old(&issued.certificate, self.member.clock.now())
+        };
+        if issued.as_ref().is_some_and(is_current) {
+            return Ok(());
+        }
+        let (keys, certificate) = self.issue(&record).map_err(|cause| cause.to_string())?;
+        let chain = vec![certificate.clone(), record.ca_certificate.clone()];
+        self.shown.show(chain, &keys.private_key_der()).map_err(|cause| cause.to_string())?;
+        tracing::info!(names = self.names.join(" "), "clients see a new certificate of the cluster's CA");
+        *issued = Some(Issued { certificate, ca_certificate: record.ca_certificate });
+        Ok(())
+    }
+
+    fn issue(&self, record: &ClusterRecord) -> Result<(NodeKeyPair, Vec<u8>), CryptoError> {
+        let keys = NodeKeyPair::generate()?;
+        let ca = CertificateAuthority {
+            certificate_der: record.ca_certificate.clone(),
+            sealed_key: record.ca_key_sealed.clone(),
+        };
+        let (cluster, now) = (self.member.cluster().to_string(), self.member.clock.now().as_secs());
+        let request = keys.certificate_request()?;
+        let certificate = self.member.vault.sign_server_certificate(&ca, &cluster, &request, &self.names, now)?;
+        Ok((keys, certificate))
+    }
+}

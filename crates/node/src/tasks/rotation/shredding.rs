@@ -1,0 +1,149 @@
+//! Shreds deleted keys: afterwards no copy of their material can be opened, in any log, snapshot or file.
+//!
+//! A run adds an epoch to the keyring, and retires all epochs before it (`epoch_retirement`). It ends when no node has them on its disk. The
+//! leader keeps no state between steps, so a new leader continues the run.
+
+use crate::NodeError;
+use crate::base::limits;
+use crate::base::messages::v1::ShredResponse;
+use crate::state::member::Member;
+use crate::state::peers::records;
+use crate::tasks::backup_catalogue;
+use crate::tasks::membership::status;
+use replica::shredding::{self, BeginShred, EndShred, ShredRun};
+use replica::{Command, Replica as _, RequestId, Timestamp, cluster};
+use std::sync::Arc;
+use std::time::Duration;
+use tokio::time::{Instant, sleep};
+
+/// Runs on every node until it stops, and acts on the leader.
+pub(crate) async fn shred_deleted_keys(member: Arc<Member>) {
+    let steps = async {
+        let (mut trigger, mut last, mut told) = (member.trigger(), String::new(), String::new());
+        while trigger.next(limits::RECONCILE_INTERVAL, limits::IDLE_INTERVAL).await {
+            let ended = if member.leads() { step(&member).await } else { Ok(()) };
+            let failure = ended.err().map_or_else(String::new, |cause| cause.to_string());
+            // Nodes replace their keyring a moment after the leader. Only a failure that repeats is one.
+            let repeats = !failure.is_empty() && failure == last;
+            if repeats && failure != told {
+                tracing::warn!(cause = failure, "deleted keys are not shredded yet");
+                told.clone_from(&failure);
+            }
+            if repeats {
+                sleep(limits::RETIREMENT_RETRY).await;
+            }
+            last = failure;
+        }
+    };
+    member.stopping().run_until_cancelled(steps).await;
+}
+
+async fn step(member: &Member) -> Result<(), NodeError> {
+    let (last, keyring, waits, expired) = {
+        let view = member.node.local();
+        let (last, waits) = (shredding::last_run(&view), !shredding::waiting(&view, 1).is_empty());
+        let expired = backup_catalogue::state(&view).expired_at > last.as_ref().map_or(0, |last| last.began_at);
+        (last, cluster::keyring(&view).unwrap_or_default(), waits, expired)
+    };
+    let Some(run) = last.filter(|run| run.ended_at == 0) else {
+        let (now, last) = (member.time(), last.as_ref());
+        let is_due = (waits && is_due(last, now, limits::SHRED_INTERVAL))
+            || (expired && is_due(last, now, limits::BACKUP_SHRED_INTERVAL));
+        if is_due {
+            propose(member, BeginShred { at_once: false }).await?;
+        }
+        return Ok(());
+    };
+    if keyring.newest_epoch <= run.epoch {
+        return member.rotate_keyring().await.map(drop);
+    }
+    // The retirement is at work.
+    if keyring.oldest_epoch <= run.epoch || member.vault.oldest_epoch() <= Some(run.epoch) {
+        return Ok(());
+    }
+    let holding = nodes_with(member, run.epoch).await;
+    if !holding.is_empty() {
+        return Err(still_held(&holding));
+    }
+    faults::point("node.shredding.gone");
+    while propose(member, EndShred { began_at: run.began_at }).await?.more {}
+    tracing::info!(epoch = run.epoch, "deleted keys are shredded");
+    Ok(())
+}
+
+/// The first deletion begins a run, and later ones wait until the last run is old enough: every run seals all records anew.
+fn is_due(last: Option<&ShredRun>, now: Timestamp, interval: Duration) -> bool {
+    let age = |last: &ShredRun| u128::from(now.millis_since(Timestamp::from_millis(last.began_at)));
+    last.is_none_or(|last| age(last) >= interval.as_millis())
+}
+
+/// The names of the nodes that may have this epoch, or an older one, on their disks.
+async fn nodes_with(member: &Member, epoch: u32) -> Vec<String> {
+    let answers = status::of_peers(member).await;
+    let oldest_stored = |node_id: u64| {
+        if node_id == member.identity.node.0 {
+            return member.keyring.oldest_epoch_stored();
+        }
+        let answer = answers.iter().find(|peer| peer.node_id == node_id)?;
+        let membership = answer.status.as_ref()?.membership.as_ref()?;
+        Some(membership.keyring_oldest_epoch).filter(|oldest| *oldest > 0)
+    };
+    let nodes = records::nodes(&member.node.local()).into_iter().filter(|node| node.belongs());
+    let silent_holds = !faults::planted(faults::Bug::ShredUnasked);
+    let holding = nodes.filter(|node| oldest_stored(node.node_id).map_or(silent_holds, |oldest| oldest <= epoch));
+    holding.map(|node| format!("{} (node {})", node.name, node.node_id)).collect()
+}
+
+fn still_held(nodes: &[String]) -> NodeError {
+    let names = nodes.join(", ");
+    NodeError::Refused(format!("{names} may still have a keyring that opens them: start the node, or remove it"))
+}
+
+async fn propose<C: Command>(member: &Member, command: C) -> Result<C::Reply, NodeError> {
+    let reply = replica::propose(&*member.node, RequestId(crypto::random_bytes()), vec![], command).await?;
+    reply.map_err(|_| NodeError::Refused("the run was extended meanwhile".to_owned()))
+}
+
+impl Member {
+    /// Shreds everything that was deleted until now, and waits for the end of the run.
+    ///
+    /// # Errors
+    /// When a node may still have a keyring that opens it. The run goes on.
+    pub(crate) async fn shred(&self) -> Result<ShredResponse, NodeError> {
+        let begun = Instant::now();
+        let began_at = propose(self, BeginShred { at_once: true }).await?.began_at;
+        faults::point("node.shredding.begun");
+        loop {
+            let run = shredding::last_run(&self.node.local()).filter(|run| run.began_at >= began_at);
+            if let Some(run) = run.as_ref().filter(|run| run.ended_at > 0) {
+                return Ok(ShredResponse { shredded_at: run.ended_at });
+            }
+            if begun.elapsed() >= limits::SHRED_TIMEOUT {
+                let oldest = cluster::keyring(&self.node.local()).unwrap_or_default().oldest_epoch;
+                let holding = match run {
+                    Some(run) if run.epoch < oldest => nodes_with(self, run.epoch).await,
+                    _ => Vec::new(), // every node still needs the old epochs
+                };
+                let going_on =
+                    || NodeError::Refused("the run goes on; see `lockstep status` and the leader's log".to_owned());
+                return Err(if holding.is_empty() { going_on() } else { still_held(&holding) });
+            }
+            sleep(limits::RECONCILE_INTERVAL).await;
+        }
+    }
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+
+    #[test]
+    fn the_first_deletion_begins_a_run_and_later_ones_wait() {
+        let interval = 100;
+        let is_due = |last: Option<&ShredRun>, now| is_due(last, now, Duration::from_millis(interval));
+        let last = ShredRun { began_at: 5, ended_at: 7, ..ShredRun::default() };
+        assert!(is_due(None, Timestamp::from_millis(1)));
+        assert!(!is_due(Some(&last), Timestamp::from_millis(4 + interval)));
+        assert!(is_due(Some(&last), Timestamp::from_millis(5 + interval)));
+    }
+}

@@ -1,0 +1,68 @@
+//! Sends messages to servers outside of the cluster, one after the other.
+
+use crate::base::limits;
+use http::StatusCode;
+use replica::delivery::{Failure, Sent};
+use std::time::Instant;
+
+/// Sends messages in sequence. Stops at the first failure, or after some seconds.
+pub(crate) async fn in_order<M, F: Future<Output = Result<(), Failure>>>(
+    messages: impl Iterator<Item = M>,
+    send: impl Fn(M) -> F,
+) -> Sent {
+    let (begin, mut sent) = (Instant::now(), Sent::default());
+    for message in messages {
+        let late = || failure("it did not answer in time", false);
+        let sending = tokio::time::timeout(limits::EVENT_TARGET_TIMEOUT, send(message));
+        if let Err(failure) = sending.await.unwrap_or_else(|_| Err(late())) {
+            sent.failure = Some(failure);
+            return sent;
+        }
+        sent.delivered += 1;
+        if begin.elapsed() > limits::EVENT_DELIVERY_TIME {
+            return sent;
+        }
+    }
+    sent
+}
+
+/// Classifies the status of a response. Some client errors are temporary.
+pub(crate) fn accepted(status: StatusCode) -> Result<(), Failure> {
+    const PASSING: [u16; 6] = [401, 403, 408, 409, 425, 429];
+    if status.is_success() {
+        return Ok(());
+    }
+    let is_refused = status.is_client_error() && !PASSING.contains(&status.as_u16());
+    Err(failure(format!("it answered {status}"), is_refused))
+}
+
+pub(crate) fn failure(cause: impl Into<String>, is_refused: bool) -> Failure {
+    Failure { cause: cause.into(), is_refused }
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+
+    #[test]
+    fn only_an_answer_about_the_message_ends_its_attempts() {
+        for (status, expected) in [(200, None), (204, None), (302, Some(false)), (400, Some(true)), (401, Some(false))]
+        {
+            let answer = accepted(StatusCode::from_u16(status).expect("a status"));
+            assert_eq!(answer.err().map(|failure| failure.is_refused), expected, "{status}");
+        }
+        for status in [408, 429, 500, 503] {
+            assert_eq!(
+                accepted(StatusCode::from_u16(status).expect("a status")).map_err(|failure| failure.is_refused),
+                Err(false)
+            );
+        }
+    }
+
+    #[tokio::test]
+    async fn a_failure_holds_up_the_messages_behind_it() {
+        let send = |number| std::future::ready(if number == 2 { Err(failure("no", false)) } else { Ok(()) });
+        let sent = in_order([1, 2, 3].into_iter(), send);
+        assert_eq!(sent.await, Sent { delivered: 1, failure: Some(failure("no", false)) });
+    }
+}

@@ -1,0 +1,181 @@
+//! The list of services, and how they start. A new service is a row of [`SERVICES`] and a line of [`start`].
+
+use crate::base::config::SealConfig;
+use crate::state::audit::Records;
+use crate::state::member::Member;
+use crate::tasks::acme::{self as acme_site, AcmeSite, ChallengeNetwork};
+use crate::tasks::backup_catalogue;
+use crate::tasks::buckets::ConfiguredBuckets;
+use crate::tasks::domain_approval_page::{self, ApprovalSite};
+use crate::tasks::event_targets::ConfiguredTargets;
+use crate::tasks::public_parameters::ConfiguredCatalogue;
+use crate::tasks::revocation_port::RevocationSite;
+use crate::tasks::rotation_functions::ConfiguredFunctions;
+use crate::tasks::sns_endpoints::{self, ConfiguredEndpoints, NotificationSite};
+use crate::{Config, SystemClock};
+use access::Rates;
+use acm::{Acm, AcmeBackend, Issuer, Mailer, PublicCertificates};
+use acme::Server;
+use acmpca::AcmPca;
+use cloudtrail::CloudTrail;
+use cloudwatch::CloudWatch;
+use eventbridge::EventBridge;
+use events::Recorder;
+use gateway::Services;
+use iam::Iam;
+use keystore::Stores;
+use kms::Kms;
+use operation::{Declared, Host, Jobs, Meter, Offers, Regions, Running, Service as _};
+use ram::Ram;
+use replica::{Machine, Region, Replica};
+use secretsmanager::SecretsManager;
+use sns::Sns;
+use ssm::Ssm;
+use std::sync::Arc;
+
+#[cfg(test)]
+mod recorded_logs;
+pub(crate) mod sealed;
+
+/// Every service.
+pub(crate) const SERVICES: [Declared; 11] = [
+    Declared::of::<Iam>(),
+    Declared::of::<Kms>(),
+    Declared::of::<SecretsManager>(),
+    Declared::of::<Ssm>(),
+    Declared::of::<Ram>(),
+    Declared::of::<AcmPca>(),
+    Declared::of::<Acm>(),
+    Declared::of::<CloudTrail>(),
+    Declared::of::<EventBridge>(),
+    Declared::of::<Sns>(),
+    Declared::of::<CloudWatch>(),
+];
+
+/// Every command.
+pub(crate) fn machine() -> Machine {
+    let mut machine = Machine::new();
+    machine.succeed(legacy::PREDECESSOR);
+    machine.register::<legacy::MigrateTables>();
+    machine.register::<crate::base::messages::v1::AdmitNode>();
+    machine.register::<crate::base::messages::v1::RemoveNode>();
+    machine.register::<crate::base::messages::v1::RestoreCluster>();
+    machine.register::<crate::base::messages::v1::RecoverCluster>();
+    machine.register::<crate::base::messages::v1::MakeToken>();
+    machine.register::<crate::base::messages::v1::RenewNodeKey>();
+    machine.register::<crate::base::messages::v1::SettleNodeKey>();
+    machine.register::<crate::base::messages::v1::RotateCa>();
+    machine.register::<crate::base::messages::v1::SetAuditKey>();
+    machine.register::<crate::base::messages::v1::NameAuditBlock>();
+    backup_catalogue::register(&mut machine);
+    for service in SERVICES {
+        (service.register)(&mut machine);
+    }
+    for kind in sealed::kinds() {
+        machine.seals(kind.rows);
+    }
+    machine
+}
+
+/// How often an account may call each service's operations.
+pub(crate) fn rates(region: Region) -> Rates {
+    let raised = SERVICES.map(|service| (service.name, service.raised_rate));
+    Rates::new(region, SERVICES.map(|service| (service.name, service.rate))).with_raised(raised)
+}
+
+/// The services of a Region that clients can call.
+pub(crate) struct Served {
+    /// All operations but those of `iam`.
+    offers: Offers,
+    acme: AcmeSite,
+    approvals: ApprovalSite,
+    notifications: NotificationSite,
+    /// For the certificate of the clients' port.
+    pub(crate) acm: Arc<Acm>,
+    meter: Arc<dyn Meter>,
+    /// For [`crate::base::config::Listen::revocation`].
+    pub(crate) revocation: Arc<RevocationSite>,
+    /// For the delivery of trails.
+    pub(crate) cloudtrail: Arc<CloudTrail>,
+}
+
+impl Served {
+    /// The operations, for calls without a client.
+    pub(crate) fn into_offers(self) -> Offers {
+        self.offers
+    }
+}
+
+/// Starts the services of one Region on `host`. Returns the services that clients can call, and the jobs of all services.
+pub(crate) fn start(
+    host: Host,
+    regions: Arc<dyn Regions>,
+    member: &Member,
+    recorder: Arc<dyn Recorder>,
+    config: &Config,
+) -> (Served, Jobs) {
+    // Proxies refuse signatures of another time, so that this is the system's clock, whatever the node's own is.
+    let (clock, vault) = (Arc::new(SystemClock), host.vault.clone());
+    let functions = Arc::new(ConfiguredFunctions::new(config));
+    let endpoints = Arc::new(ConfiguredEndpoints::new(config, functions.clone()));
+    let sns = Arc::new(Sns::new(host.clone(), endpoints, config.site_url(sns_endpoints::PATH)));
+    let countdowns = SERVICES.map(|service| service.countdowns);
+    let cloudwatch = Arc::new(CloudWatch::new(host.clone(), sns.clone(), clock.clone(), countdowns));
+    let (modules, proxies) = (&config.security_modules, &config.key_store_proxies);
+    let stores = Arc::new(Stores::new(vault, clock.clone(), cloudwatch.clone(), modules, proxies));
+    let kms = Kms::new(host.clone(), recorder.clone(), regions.clone()).with_key_stores(stores);
+    let kms = kms.with_meter(cloudwatch.clone());
+    let kms = Arc::new(if config.limits.request_rates { kms.with_rates(member.rates.clone()) } else { kms });
+    let secrets = SecretsManager::new(host.clone(), kms.clone(), recorder.clone(), regions.clone())
+        .with_functions(functions.clone());
+    let secrets = Arc::new(secrets);
+    let ssm = Ssm::new(host.clone(), kms.clone(), secrets.clone());
+    let ssm = Arc::new(ssm.with_catalogue(Arc::new(ConfiguredCatalogue::new(config))));
+    let buckets = Arc::new(ConfiguredBuckets::new(config));
+    let acmpca = AcmPca::new(host.clone(), kms.clone(), recorder).with_buckets(buckets.clone());
+    let acmpca = Arc::new(acmpca.with_meter(cloudwatch.clone()));
+    let ram = Arc::new(Ram::new(host.clone(), kms.clone(), ssm.clone(), acmpca.clone()));
+    let network = ChallengeNetwork::new(&config.acme, config.seal == SealConfig::Dev);
+    let revocation =
+        RevocationSite { host: host.clone(), pca: acmpca.clone(), clock: clock.clone(), region: config.region() };
+    let acm = Acm::new(host.clone(), kms.clone(), acmpca.clone()).with_meter(cloudwatch.clone());
+    let acm = Arc::new(
+        acm.with_acme(Arc::new(network), config.site_url(acme_site::PATH)).with_public(public_certificates(config)),
+    );
+    let acme = AcmeSite(Server::new(Arc::new(AcmeBackend::new(acm.clone(), clock.clone()))));
+    let targets = Arc::new(ConfiguredTargets::new(host.clone(), config, functions, sns.clone()));
+    let events = Arc::new(EventBridge::new(host.clone(), regions, targets, Records(member.audit.clone())));
+
+    let cloudtrail = Arc::new(CloudTrail::new(host, Records(member.audit.clone()), buckets));
+
+    let running = Running::default().with(&kms).with(&secrets).with(&ssm).with(&ram);
+    let running = running.with(&acmpca).with(&acm).with(&cloudtrail).with(&events).with(&sns).with(&cloudwatch);
+    let Running { mut names, offers, mut jobs } = running;
+    names.insert(0, Iam::NAME);
+    member.iam.jobs(&mut jobs);
+    assert_eq!(names, SERVICES.map(|service| service.name), "every service runs");
+    let (approvals, notifications) = (ApprovalSite(acm.clone()), NotificationSite(sns));
+    let revocation = Arc::new(revocation);
+    (Served { offers, acme, approvals, notifications, acm, meter: cloudwatch, revocation, cloudtrail }, jobs)
+}
+
+/// The gateway's view of a Region: its own operations, and the home Region's identities.
+pub(crate) fn served(region: Region, replica: Arc<dyn Replica>, served: Served, home: &Arc<Iam>) -> Services {
+    let services = Services::new(region, replica, home.host().replica.clone(), home.identities().clone());
+    let services = services.with(served.offers).with(home.offers()).metered(served.meter);
+    let services = services.with_site(acme_site::PATH, Arc::new(served.acme));
+    let services = services.with_site(domain_approval_page::PATH, Arc::new(served.approvals));
+    services.with_site(sns_endpoints::PATH, Arc::new(served.notifications))
+}
+
+/// The issuer of public certificates that the configuration names.
+fn public_certificates(config: &Config) -> Option<PublicCertificates> {
+    let public = config.public_certificates.as_ref()?;
+    let authority = public.authority().map(Issuer::Authority);
+    let acme = || public.acme_server().map(|server| Issuer::Acme(Arc::new(server)));
+    Some(PublicCertificates {
+        issuer: authority.or_else(acme)?,
+        mailer: public.mail.clone().map(|server| Arc::new(server) as Arc<dyn Mailer>),
+        approval_url: config.site_url(domain_approval_page::PATH) + "/",
+    })
+}

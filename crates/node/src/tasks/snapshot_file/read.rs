@@ -1,0 +1,231 @@
+//! Reads a snapshot file as a stream. A frame is used after its check, and the file after its tail.
+
+use super::format::{CHECK_BYTES, FRAME_BYTES_MAX, FRAME_HEAD_BYTES, HEAD_FORMAT, LEGACY_MAGIC, MAGIC, kind};
+use crate::base::error::UnknownFormat;
+use crate::base::messages::v1::BackupHead;
+use crate::state::keys::keyring;
+use crypto::{Vault, sha256};
+use prost::Message as _;
+use raft::{ClusterId, Incarnation, SavedState};
+use std::io::{ErrorKind, Read};
+use store::Row;
+
+/// Why a snapshot file is rejected.
+#[derive(Debug, thiserror::Error)]
+pub enum BackupError {
+    /// The file is damaged.
+    #[error("the snapshot file is damaged at byte {at}: {reason}")]
+    Damaged {
+        /// Where the damaged part begins.
+        at: u64,
+        /// The first fault found.
+        reason: &'static str,
+    },
+    /// The checks are correct, but the proof is not.
+    #[error("the snapshot file was changed after it was saved: its checksums fit, its proof does not")]
+    Changed,
+    /// A later version saved the file.
+    #[error(transparent)]
+    UnknownFormat(#[from] UnknownFormat),
+    /// It cannot be read.
+    #[error("the snapshot file cannot be read: {0}")]
+    Unreadable(#[from] std::io::Error),
+}
+
+/// Reads a file frame by frame.
+pub(crate) struct Reader<R> {
+    source: R,
+    position: u64,
+    check: [u8; CHECK_BYTES],
+    rows: u64,
+    last_key: Option<Vec<u8>>,
+    /// What the file is.
+    pub(crate) head: BackupHead,
+    /// The cluster that it was saved from.
+    pub(crate) cluster: ClusterId,
+    /// The cluster's incarnation.
+    pub(crate) incarnation: Incarnation,
+    /// Raft's position in the tables.
+    pub(crate) standing: SavedState,
+    /// The keyring's file, sealed.
+    pub(crate) keyring: Vec<u8>,
+    proof: Option<Proof>,
+    /// True for a file of the legacy release, which has no proof.
+    is_legacy: bool,
+}
+
+/// The content of the tail.
+struct Proof {
+    check: [u8; CHECK_BYTES],
+    sealed: Vec<u8>,
+}
+
+impl<R: Read> Reader<R> {
+    /// Reads everything before the rows.
+    ///
+    /// # Errors
+    /// [`BackupError`]
+    pub(crate) fn begin(mut source: R) -> Result<Self, BackupError> {
+        let mut magic = [0; MAGIC.len()];
+        take(&mut source, &mut magic, 0)?;
+        UnknownFormat::check_magic("the snapshot file", &magic, MAGIC)?;
+        ensure([MAGIC, LEGACY_MAGIC].contains(&&magic), 0, "it does not begin like a snapshot file")?;
+        let mut frames = Frames { source, position: MAGIC.len() as u64, check: sha256(&magic) };
+        let at = frames.position;
+        let head = BackupHead::decode(frames.next_of(kind::HEAD)?.as_slice());
+        let strange = |_| damaged(at, "its head is malformed");
+        let head = head.map_err(|_| strange(()))?;
+        let saved_by = format!("in the snapshot file of version {}", head.version);
+        UnknownFormat::check(format_args!("the head {saved_by}"), head.format, HEAD_FORMAT)?;
+        for stored in raft::stored_formats(&head.standing, &[]) {
+            UnknownFormat::check(format_args!("{} {saved_by}", stored.what), stored.found, stored.known)?;
+        }
+        ensure(head.format == HEAD_FORMAT, at, "its head is malformed")?;
+        let cluster = head.cluster_id.as_slice().try_into().map(ClusterId).map_err(|_| strange(()))?;
+        let incarnation = Incarnation::from_wire(&head.incarnation_id).map_err(|_| strange(()))?;
+        let standing = SavedState::read(&head.standing).ok_or_else(|| strange(()))?;
+        let keyring = frames.next_of(kind::KEYRING)?;
+        // Only legacy files have such a keyring. So nobody can strip the proof from a later file by changing its format.
+        let is_legacy = magic == *LEGACY_MAGIC && keyring::is_legacy(&keyring);
+        let Frames { source, position, check } = frames;
+        Ok(Self {
+            source,
+            position,
+            check,
+            rows: 0,
+            last_key: None,
+            head,
+            cluster,
+            incarnation,
+            standing,
+            keyring,
+            proof: None,
+            is_legacy,
+        })
+    }
+
+    /// The next rows, ascending; `None` after the tail was verified.
+    ///
+    /// # Errors
+    /// [`BackupError`]
+    pub(crate) fn rows(&mut self) -> Result<Option<Vec<Row>>, BackupError> {
+        let at = self.position;
+        let mut frames = Frames { source: &mut self.source, position: at, check: self.check };
+        let (kind, payload) = frames.next()?;
+        let before = std::mem::replace(&mut self.check, frames.check);
+        self.position = frames.position;
+        match kind {
+            kind::ROWS => self.split(&payload, at).map(Some),
+            kind::TAIL => {
+                let (rows, sealed) = payload.split_first_chunk().ok_or_else(|| damaged(at, "its tail is too short"))?;
+                ensure(*rows == self.rows.to_be_bytes(), at, "its number of rows is wrong")?;
+                self.proof = Some(Proof { check: before, sealed: sealed.to_vec() });
+                let more = self.source.read(&mut [0])?;
+                ensure(more == 0, self.position, "it goes on after its end").map(|()| None)
+            }
+            _ => Err(damaged(at, "a frame is of an unknown kind")),
+        }
+    }
+
+    /// Verifies the proof that a node saved exactly this content. `vault` has the file's keyring.
+    ///
+    /// # Errors
+    /// [`BackupError::Changed`]
+    pub(crate) fn verify(&self, vault: &Vault) -> Result<(), BackupError> {
+        let proof = self.proof.as_ref().ok_or(BackupError::Changed)?;
+        if self.is_legacy {
+            tracing::warn!(
+                "the snapshot file has format 1 and no proof: its checksums detect damage, but not tampering"
+            );
+            return Ok(());
+        }
+        vault.verify_snapshot(&proof.check, &proof.sealed).map_err(|_| BackupError::Changed)
+    }
+
+    /// Bytes read so far; the size of the file at its end.
+    pub(crate) fn bytes(&self) -> u64 {
+        self.position
+    }
+
+    /// Rows read so far.
+    pub(crate) fn rows_read(&self) -> u64 {
+        self.rows
+    }
+
+    /// The hash over everything that was read.
+    pub(crate) fn hash(&self) -> [u8; CHECK_BYTES] {
+        self.check
+    }
+
+    fn split(&mut self, payload: &[u8], at: u64) -> Result<Vec<Row>, BackupError> {
+        let mut rest = payload;
+        let mut rows: Vec<Row> = Vec::new();
+        while !rest.is_empty() {
+            let key = pull_text(&mut rest, at)?;
+            let value = pull_text(&mut rest, at)?;
+            let before = rows.last().map(|(key, _)| key).or(self.last_key.as_ref());
+            ensure(before.is_none_or(|before| *before < key), at, "its rows are not ascending")?;
+            rows.push((key, value));
+        }
+        self.rows += rows.len() as u64;
+        self.last_key = rows.last().map(|(key, _)| key.clone()).or(self.last_key.take());
+        Ok(rows)
+    }
+}
+
+/// The chain of frames.
+struct Frames<R> {
+    source: R,
+    position: u64,
+    check: [u8; CHECK_BYTES],
+}
+
+impl<R: Read> Frames<R> {
+    fn next(&mut self) -> Result<(u8, Vec<u8>), BackupError> {
+        let at = self.position;
+        let mut head = [0; FRAME_HEAD_BYTES];
+        take(&mut self.source, &mut head, at)?;
+        let [kind, length @ ..] = head;
+        let length = u32::from_be_bytes(length) as usize;
+        ensure(length <= FRAME_BYTES_MAX, at, "a frame is too long")?;
+        let mut frame = [self.check.as_slice(), &head].concat();
+        let payload = frame.len();
+        frame.resize(payload + length, 0);
+        take(&mut self.source, &mut frame[payload..], at)?;
+        let mut check = [0; CHECK_BYTES];
+        take(&mut self.source, &mut check, at)?;
+        ensure(sha256(&frame) == check, at, "a frame does not match its checksum")?;
+        self.position += (FRAME_HEAD_BYTES + length + CHECK_BYTES) as u64;
+        self.check = check;
+        Ok((kind, frame.split_off(payload)))
+    }
+
+    fn next_of(&mut self, expected: u8) -> Result<Vec<u8>, BackupError> {
+        let at = self.position;
+        let (kind, payload) = self.next()?;
+        ensure(kind == expected, at, "its first frames are not a head and a keyring").map(|()| payload)
+    }
+}
+
+fn take(source: &mut impl Read, bytes: &mut [u8], at: u64) -> Result<(), BackupError> {
+    source.read_exact(bytes).map_err(|cause| match cause.kind() {
+        ErrorKind::UnexpectedEof => damaged(at, "it ends early"),
+        _ => BackupError::Unreadable(cause),
+    })
+}
+
+fn pull_text(rest: &mut &[u8], at: u64) -> Result<Vec<u8>, BackupError> {
+    let short = || damaged(at, "a length in it points past its frame");
+    let (length, tail) = rest.split_first_chunk::<4>().ok_or_else(short)?;
+    let (text, tail) = tail.split_at_checked(u32::from_be_bytes(*length) as usize).ok_or_else(short)?;
+    *rest = tail;
+    Ok(text.to_vec())
+}
+
+fn ensure(holds: bool, at: u64, reason: &'static str) -> Result<(), BackupError> {
+    if holds { Ok(()) } else { Err(damaged(at, reason)) }
+}
+
+fn damaged(at: u64, reason: &'static str) -> BackupError {
+    BackupError::Damaged { at, reason }
+}

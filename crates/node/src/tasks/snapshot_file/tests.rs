@@ -1,0 +1,196 @@
+//! A snapshot file reads as it was written, its head is pinned, and every change of it is found and placed.
+
+use super::format::FRAME_BYTES;
+use super::write::Writer;
+use super::{BackupError, Reader, inspect};
+use crate::base::messages::v1::BackupHead;
+use crypto::{KeyFileSeal, KeyringFile, Vault};
+use raft::SavedState;
+use store::Row;
+
+/// A standing at entry 7 of term 3, as `raft` writes it.
+fn standing() -> Vec<u8> {
+    hex::decode(format!("080112080a0408031002100722002a20{}3005", "07".repeat(32))).expect("hexadecimal")
+}
+
+fn head() -> BackupHead {
+    BackupHead {
+        format: 1,
+        cluster_id: vec![0xab; 16],
+        incarnation: 1,
+        region: "eu-central-1".to_owned(),
+        saved_at: 1_800_000_000_000,
+        saved_by: "zone-a".to_owned(),
+        version: "0".to_owned(),
+        standing: standing(),
+        keyring_held: 2,
+        keyring_needed: 2,
+        next_node: 4,
+        ..BackupHead::default()
+    }
+}
+
+fn written(rows: &[Row]) -> Vec<u8> {
+    written_with(&head(), rows, |_| b"proof".to_vec())
+}
+
+fn written_with(head: &BackupHead, rows: &[Row], prove: impl FnOnce(&[u8; 32]) -> Vec<u8>) -> Vec<u8> {
+    let mut writer = Writer::begin(Vec::new(), head, b"sealed").expect("memory");
+    for (key, value) in rows {
+        writer.row(key, value).expect("memory");
+    }
+    let (bytes, count, length) = writer.end(|hash| Ok(prove(hash))).expect("memory");
+    assert_eq!((count, length), (rows.len() as u64, bytes.len() as u64));
+    bytes
+}
+
+fn read(bytes: &[u8]) -> Result<(BackupHead, Vec<u8>, Vec<Row>), BackupError> {
+    let mut reader = Reader::begin(bytes)?;
+    let mut rows = Vec::new();
+    while let Some(more) = reader.rows()? {
+        rows.extend(more);
+    }
+    assert_eq!((reader.bytes(), reader.rows_read()), (bytes.len() as u64, rows.len() as u64));
+    Ok((reader.head, reader.keyring, rows))
+}
+
+fn row(key: &str, value: &[u8]) -> Row {
+    (key.as_bytes().to_vec(), value.to_vec())
+}
+
+#[test]
+fn a_written_snapshot_is_read_back() {
+    let large = vec![7; 3 * FRAME_BYTES];
+    for rows in [
+        vec![],
+        vec![row("", b"")],
+        vec![row("a", b"1"), row("a\0", b""), row("b", &large), row("c", b"2"), row("d", &large)],
+        (0..5_000).map(|n| row(&format!("{n:05}"), &[9; 40])).collect(),
+    ] {
+        let (found, keyring, read) = read(&written(&rows)).expect("whole");
+        assert_eq!((found, keyring.as_slice()), (head(), &b"sealed"[..]));
+        assert!(read == rows);
+    }
+}
+
+#[test]
+fn every_changed_byte_and_every_other_length_is_found_and_placed() {
+    let rows: Vec<Row> = (0..3).map(|n| row(&format!("key {n}"), &[n; 40_000])).collect();
+    let good = written(&rows);
+    // Where each frame begins.
+    let mut frames = vec![0, 8];
+    while let Some(length) = good.get(frames[frames.len() - 1] + 1..frames[frames.len() - 1] + 5) {
+        let length = u32::from_be_bytes(length.try_into().expect("four bytes")) as usize;
+        frames.push(frames[frames.len() - 1] + 5 + length + 32);
+    }
+    assert_eq!((frames.len(), frames.last()), (7, Some(&good.len())), "head, keyring, two of rows, tail");
+    let placed = |bytes: &[u8], position: usize, what: &str| match read(bytes) {
+        Err(BackupError::Damaged { at, .. }) => {
+            let frame = frames.iter().rev().find(|frame| **frame <= position).expect("a frame");
+            assert_eq!(at, *frame as u64, "{what} {position}");
+        }
+        Err(BackupError::UnknownFormat(_)) if position == 7 => {}
+        other => panic!("{what} {position}: {:?}", other.map(|_| "taken")),
+    };
+    // Every byte outside the rows' values, and some bytes inside them.
+    for position in
+        (0..good.len()).filter(|at| *at < 400 || at % 97 == 0 || frames.iter().any(|f| f.abs_diff(*at) < 80))
+    {
+        let mut bad = good.clone();
+        bad[position] ^= 1 << (position % 8);
+        placed(&bad, position, "byte");
+        placed(&good[..position], position, "cut at");
+    }
+    placed(&[&good[..], b"x"].concat(), good.len(), "longer than");
+}
+
+#[test]
+fn frames_of_another_file_do_not_pass() {
+    let (one, other) = (written(&[row("a", b"1")]), written(&[row("a", b"2")]));
+    assert_eq!(one.len(), other.len());
+    let tail = one.len() - (5 + 8 + 5 + 32);
+    let mixed = [&one[..tail], &other[tail..]].concat();
+    assert!(matches!(read(&mixed), Err(BackupError::Damaged { at, .. }) if at == tail as u64));
+    for rows in [[row("b", b"1"), row("a", b"2")], [row("a", b"1"), row("a", b"2")]] {
+        assert!(matches!(read(&written(&rows)), Err(BackupError::Damaged { .. })), "rows out of order");
+    }
+}
+
+/// Magic; head, keyring, rows and tail with their checks.
+const GOLDEN: &[&str] = &[
+    "4c4f434b42414b02",
+    "010000007008011210abababababababababababababababab18012a0c65752d63656e7472616c2d313880a0f1c2b1344206",
+    "7a6f6e652d614a01305232080112080a0408031002100722002a200707070707070707070707070707070707070707070707",
+    "0707070707070707073005580260026804",
+    "419fcbb78f3667789448bd773d787945aa7763653126dd901d82d14bedd0f2eb",
+    "02000000067365616c6564",
+    "3a690c31ed503a68d466e4d9f3293e70e55d6047606affa7d278f2ade76f60c3",
+    "030000000a00000001610000000131",
+    "e1cbb8ec482fa3ce26f4884e4a927823cca0285aebd2e1820439eaea56d30ea3",
+    "040000000d000000000000000170726f6f66",
+    "2cffa61a302c7ecaf9ac3bf689cd005b716ce229e715ebe8e5a393ce3df28933",
+];
+
+#[test]
+fn form_2_is_pinned() {
+    assert_eq!(hex::encode(written(&[row("a", b"1")])), GOLDEN.concat());
+}
+
+#[test]
+fn a_file_that_was_changed_and_summed_anew_is_found() {
+    let temp = tempfile::tempdir().expect("temp");
+    let key = temp.path().join("seal.key");
+    KeyFileSeal::make(&key).expect("made");
+    let file = KeyringFile { path: temp.path().join("keyring"), region: "r".to_owned(), cluster_id: "c".to_owned() };
+    let vault = Vault::locked();
+    vault.generate(&KeyFileSeal::open(&key).expect("a seal"), &file).expect("a keyring");
+    let verified = |bytes: &[u8]| {
+        let mut reader = Reader::begin(bytes).expect("a head");
+        while reader.rows().expect("every checksum fits").is_some() {}
+        reader.verify(&vault)
+    };
+    let rows = [row("a", b"1"), row("b", b"2")];
+    let mut proof = Vec::new();
+    let good = written_with(&head(), &rows, |hash| {
+        proof = vault.prove_snapshot(hash).expect("open");
+        proof.clone()
+    });
+    verified(&good).expect("as it was saved");
+    let dev = BackupHead { dev: true, ..head() };
+    for (what, head, rows) in [
+        ("another head", &dev, &rows[..]),
+        ("another value", &head(), &[row("a", b"1"), row("b", b"3")]),
+        ("a row less", &head(), &rows[..1]),
+    ] {
+        let changed = written_with(head, rows, |_| proof.clone());
+        assert!(matches!(verified(&changed), Err(BackupError::Changed)), "{what}");
+    }
+}
+
+#[test]
+fn a_later_format_is_named_and_not_called_damage() {
+    let mut later = written(&[]);
+    later[7] = 3;
+    let later_head = written_with(&BackupHead { format: 4, ..head() }, &[], |_| Vec::new());
+    for (file, found, known) in [(later, "has format 3", "up to 2"), (later_head, "has format 4", "up to 1")] {
+        let message = read(&file).expect_err("rejected").to_string();
+        assert!(message.contains(found) && message.contains(known) && !message.contains("damaged"), "{message}");
+    }
+}
+
+#[test]
+fn an_inspection_lists_the_files_content() {
+    let temp = tempfile::tempdir().expect("temp");
+    let path = temp.path().join("file");
+    let rows: Vec<Row> = [&[1, 1][..], &[48, 1], &[48, 2], &[181], &[200]].map(|key| (key.to_vec(), vec![1])).into();
+    let bytes = written(&rows);
+    std::fs::write(&path, &bytes).expect("written");
+    let found = inspect(&path).expect("whole");
+    assert_eq!(found.cluster_id, "ab".repeat(16));
+    assert_eq!((found.applied, found.term, found.chain), (7, 3, "07".repeat(32)));
+    assert_eq!((found.rows, found.bytes, found.keyring_version), (5, bytes.len() as u64, 2));
+    let tables: Vec<(&str, u64)> = found.tables.iter().map(|(name, count)| (name.as_str(), *count)).collect();
+    assert_eq!(tables, [("AlarmConfigurations", 1), ("Settings", 1), ("SsmParameters", 2), ("table 200", 1)]);
+    assert_eq!(found.sha256, hex::encode(&bytes[bytes.len() - 32..]));
+    assert!(SavedState::read(&[]).is_none());
+}
