@@ -70,7 +70,7 @@ impl Rights {
         let name = match layer {
             Layer::Identity => self.policy_names.get(policy)?,
             Layer::Boundary => &self.boundary_name,
-            Layer::ServiceControl | Layer::Resource | Layer::Session => return None,
+            Layer::Endpoint | Layer::ServiceControl | Layer::Resource | Layer::Session => return None,
         };
         Some(name.as_str()).filter(|name| name.starts_with("arn:"))
     }
@@ -87,6 +87,8 @@ pub struct Question<'a> {
     pub resource: Resource<'a>,
     /// The condition keys of the request.
     pub conditions: &'a Conditions<'a>,
+    /// The policy of the VPC endpoint at which the request arrived.
+    pub endpoint_policy: Option<&'a Policy>,
 }
 
 /// The resource of an action.
@@ -361,7 +363,13 @@ mod tests {
     }
 
     fn question<'a>(caller: &'a Caller, key: &'a ResourceArn) -> Question<'a> {
-        Question { caller, action: ACTION, resource: Resource::untagged(key), conditions: &|_| None }
+        Question {
+            caller,
+            action: ACTION,
+            resource: Resource::untagged(key),
+            conditions: &|_| None,
+            endpoint_policy: None,
+        }
     }
 
     #[test]

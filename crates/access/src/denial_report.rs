@@ -226,6 +226,7 @@ fn policy_name(question: &Question<'_>, rights: &Rights, result: &StatementResul
         Layer::Identity => rights.policy_names.get(position.policy).map(|name| cut(name)).unwrap_or_default(),
         Layer::Boundary => cut(&rights.boundary_name),
         Layer::Resource => cut(question.resource.arn.as_str()),
+        Layer::Endpoint => position.layer.to_string(),
         Layer::Session | Layer::ServiceControl => format!("{} {}", position.layer, position.policy + 1),
     }
 }

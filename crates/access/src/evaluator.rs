@@ -1,6 +1,6 @@
 //! Answers questions with the policies of the caller and of the resource.
 
-use crate::policy::{self, Decision, Denial, Keys, Layer, Principal, PrincipalKind, Request};
+use crate::policy::{self, Decision, Denial, Keys, Layer, Policy, Principal, PrincipalKind, Request};
 use crate::{Caller, CallerKind, DenialReport, ParsedPolicies, Policies, Question, Rights};
 use std::cell::RefCell;
 use std::collections::BTreeMap;
@@ -36,7 +36,7 @@ impl Policies for Evaluator {
         let resource = question.resource.policy.and_then(|policy| self.parsed.get(policy.kind, policy.text));
         let session = question.caller.session.as_ref().and_then(|session| session.policies.as_deref());
         let own = rights.policies.iter().chain(&rights.boundary).chain(session.unwrap_or_default());
-        own.chain(&resource).any(|policy| policy.depends_on_resource())
+        own.chain(&resource).map(|policy| &**policy).chain(question.endpoint_policy).any(Policy::depends_on_resource)
     }
 }
 
@@ -83,6 +83,7 @@ impl Evaluator {
             boundary: rights.boundary.as_deref(),
             session: session.and_then(|session| session.policies.as_deref()),
             service_control: &[],
+            endpoint: question.endpoint_policy,
             resource: resource.as_deref(),
             shared: shared.as_deref(),
             grantee: question.resource.grantee,
@@ -132,7 +133,8 @@ mod tests {
         let key = ResourceArn::new(ResourceType::Key, &region, &OWNER.parse().expect("an account"), "k");
         let policy = policy.map(|text| ResourcePolicy { kind: PolicyKind::Key, text });
         let resource = Resource { policy, ..Resource::untagged(&key) };
-        let question = Question { caller: &caller, action: "kms:Encrypt", resource, conditions: &|_| None };
+        let question =
+            Question { caller: &caller, action: "kms:Encrypt", resource, conditions: &|_| None, endpoint_policy: None };
         evaluator.decide(&question, &Rights::default())
     }
 
@@ -207,7 +209,13 @@ mod tests {
             let arn = format!("arn:aws:sts::{OWNER}:assumed-role/r/s");
             let caller = Caller { arn, session: Some(session), ..(*root).clone() };
             let resource = Resource::untagged(&key);
-            let question = Question { caller: &caller, action: "kms:Encrypt", resource, conditions: &|_| None };
+            let question = Question {
+                caller: &caller,
+                action: "kms:Encrypt",
+                resource,
+                conditions: &|_| None,
+                endpoint_policy: None,
+            };
             let rights = Rights { policies: vec![policy.clone()], tags: vec![tag("a")], ..Rights::default() };
             let decision = Evaluator::default().decide(&question, &rights);
             assert_eq!(decision == Decision::Allowed, expected, "{session_policies:?} {session_tags:?}");

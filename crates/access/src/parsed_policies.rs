@@ -41,7 +41,7 @@ impl Entries {
 
     fn put(&mut self, kind: PolicyKind, text: &str, policy: &Arc<Policy>) {
         let bytes = policy.memory_bytes();
-        if self.bytes + bytes > PARSED_POLICY_BYTES_MAX {
+        if self.bytes + bytes > crate::memory::fit(PARSED_POLICY_BYTES_MAX) {
             *self = Self::default();
         }
         if !self.by_kind.iter().any(|(found, _)| *found == kind) {

@@ -52,8 +52,13 @@ mod tests {
         let arn = ResourceArn::new(ResourceType::Key, &region, &"111122223333".parse().expect("an account"), "k");
         for (kind, action) in [(CallerKind::Root, "kms:Encrypt"), (CallerKind::User, "kms:Decrypt")] {
             let caller = caller(kind);
-            let question =
-                Question { caller: &caller, action, resource: Resource::untagged(&arn), conditions: &|_| None };
+            let question = Question {
+                caller: &caller,
+                action,
+                resource: Resource::untagged(&arn),
+                conditions: &|_| None,
+                endpoint_policy: None,
+            };
             assert_eq!(policies.decide(&question, &Rights::default()), Decision::Allowed);
         }
         assert_eq!(*reported.lock().unwrap(), ["kms:Decrypt"]);

@@ -13,7 +13,7 @@ mod record;
 mod recorder;
 mod stored_record;
 
-pub use log::{LineFormat, LogRecorder};
+pub use log::{LineFormat, LogLines};
 pub use memory::MemoryRecorder;
 pub use read_only::{has_response, is_read_only};
 pub use record::{Event, Record, Resource, UnauthenticatedCall};

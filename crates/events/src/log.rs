@@ -1,13 +1,10 @@
 //! Records as lines of the structured log.
 //!
-//! They have the form of all other lines, but do not go through `tracing`. Its subscribers buffer lines, and do not report a line
-//! that cannot be written.
+//! They have the form of all other lines, but do not go through `tracing`: no filter applies to them, and they are JSON already.
 
 use crate::record::{LINE_BYTES_TYPICAL, write_timestamp};
-use crate::{NotRecorded, Record, Recorder};
 use proto::walk::write_json_text;
 use replica::Clock;
-use std::io;
 use std::sync::Arc;
 
 /// `tracing` writes the time of a line in microseconds.
@@ -22,37 +19,20 @@ pub enum LineFormat {
     Json,
 }
 
-/// Writes a whole line, or fails.
-type Write = Box<dyn Fn(&[u8]) -> io::Result<()> + Send + Sync>;
-
-/// Writes one line per record, under the target `audit`, with the whole record as JSON in the field `record`.
-pub struct LogRecorder {
+/// Formats one line per record, under the target `audit`, with the whole record as JSON in the field `record`.
+pub struct LogLines {
     format: LineFormat,
     clock: Arc<dyn Clock>,
-    write: Write,
 }
 
-impl LogRecorder {
-    /// `write` gets each whole line with its line end. It must fail if the log does not contain the line afterwards.
-    pub fn new<W>(format: LineFormat, clock: Arc<dyn Clock>, write: W) -> Self
-    where
-        W: Fn(&[u8]) -> io::Result<()> + Send + Sync + 'static,
-    {
-        Self { format, clock, write: Box::new(write) }
+impl LogLines {
+    /// Lines of this format, with the time of `clock`.
+    pub fn new(format: LineFormat, clock: Arc<dyn Clock>) -> Self {
+        Self { format, clock }
     }
 
-    /// Writes the line of a record that is already JSON.
-    ///
-    /// # Errors
-    /// [`NotRecorded`] if the log does not contain the line.
-    pub fn write(&self, json: &[u8]) -> Result<(), NotRecorded> {
-        let line = self.line(json);
-        faults::point("events.line.writing");
-        (self.write)(&line).map_err(|cause| NotRecorded(cause.to_string()))
-    }
-
-    /// Returns the line with its line end, in the form of `tracing`.
-    fn line(&self, json: &[u8]) -> Vec<u8> {
+    /// Returns the line of a record that is already JSON, with its line end, in the form of `tracing`.
+    pub fn line(&self, json: &[u8]) -> Vec<u8> {
         let mut line = Vec::with_capacity(LINE_BYTES_TYPICAL);
         match self.format {
             LineFormat::Text => {
@@ -73,20 +53,12 @@ impl LogRecorder {
     }
 }
 
-impl Recorder for LogRecorder {
-    fn record(&self, record: &Record<'_>) -> Result<(), NotRecorded> {
-        self.write(&record.to_json())
-    }
-}
-
 #[cfg(test)]
 mod tests {
     use super::*;
-    use crate::{Event, UnauthenticatedCall};
+    use crate::{Event, Record, UnauthenticatedCall};
     use replica::Timestamp;
     use serde_json::Value;
-    use std::io::Write as _;
-    use std::sync::Mutex;
 
     struct Fixed;
 
@@ -102,6 +74,7 @@ mod tests {
             received_at: Fixed.now(),
             region: "us-east-1".parse().unwrap(),
             source_ip: "192.0.2.7".parse().unwrap(),
+            endpoint: None,
             user_agent: "says \"x\"\n".to_owned(),
             access_key_id: None,
         }
@@ -114,14 +87,7 @@ mod tests {
     }
 
     fn line(format: LineFormat, record: &Record<'_>) -> String {
-        let written = Arc::new(Mutex::new(Vec::new()));
-        let log = written.clone();
-        let recorder = LogRecorder::new(format, Arc::new(Fixed), move |line: &[u8]| {
-            log.lock().unwrap().extend_from_slice(line);
-            Ok(())
-        });
-        recorder.record(record).unwrap();
-        String::from_utf8(written.lock().unwrap().clone()).unwrap()
+        String::from_utf8(LogLines::new(format, Arc::new(Fixed)).line(&record.to_json())).unwrap()
     }
 
     #[test]
@@ -140,16 +106,5 @@ mod tests {
             serde_json::json!({"timestamp": "2026-11-21T18:49:03.217000Z", "level": "INFO", "record": json, "target": "audit"})
         );
         assert_eq!(line.lines().count(), 1);
-    }
-
-    #[test]
-    fn a_log_that_takes_no_line_is_noticed() {
-        for format in [LineFormat::Text, LineFormat::Json] {
-            let recorder = LogRecorder::new(format, Arc::new(Fixed), |line: &[u8]| {
-                std::fs::OpenOptions::new().write(true).open("/dev/full")?.write_all(line)
-            });
-            let NotRecorded(cause) = recorder.record(&record(&refused())).unwrap_err();
-            assert!(cause.contains("No space left on device"), "{cause}");
-        }
     }
 }

@@ -5,7 +5,7 @@
 
 use crate::is_read_only;
 use crate::kms_members::{self, Added};
-use access::{CallerKind, Session};
+use access::{CallerKind, Session, VpcEndpoint};
 use jiff::fmt::temporal::DateTimePrinter;
 use operation::{Call, Fault};
 use proto::Encoded;
@@ -15,6 +15,7 @@ use serde_json::Value;
 use std::borrow::Cow;
 use std::io::Write as _;
 use std::net::IpAddr;
+use std::sync::Arc;
 use uuid::Uuid;
 
 /// Enough for nine of ten lines, so that their memory is allocated once.
@@ -67,6 +68,8 @@ pub struct UnauthenticatedCall {
     pub region: Region,
     /// As [`Call::source_ip`].
     pub source_ip: IpAddr,
+    /// As [`Call::endpoint`].
+    pub endpoint: Option<Arc<VpcEndpoint>>,
     /// As [`Call::user_agent`].
     pub user_agent: String,
     /// The access key that the request names, if it names one.
@@ -217,6 +220,13 @@ impl<'a> Record<'a> {
         object.plain("recipientAccountId", owner.unwrap_or_else(|| self.account()));
         if !self.owners.is_empty() {
             object.plain("sharedEventID", self.shared_id.hyphenated().encode_lower(&mut Uuid::encode_buffer()));
+        }
+        let endpoint = match self.caller {
+            Caller::Authenticated(call) => call.endpoint.as_ref().filter(|_| call.via.is_none()),
+            Caller::Unauthenticated(call) => call.endpoint.as_ref(),
+        };
+        if let Some(endpoint) = endpoint {
+            object.text("vpcEndpointId", &endpoint.id);
         }
         object.plain("eventCategory", "Management");
         object.end();
@@ -577,6 +587,7 @@ mod tests {
             region,
             received_at: Timestamp::from_millis(1_795_286_943_217),
             source_ip: "192.0.2.7".parse().unwrap(),
+            endpoint: None,
             user_agent: "aws-cli/2".to_owned(),
             secure_transport: true,
             source_arn: None,
@@ -869,6 +880,7 @@ mod tests {
             received_at: call.received_at,
             region: call.region,
             source_ip: call.source_ip,
+            endpoint: None,
             user_agent: "x".repeat(10_000),
             access_key_id: Some("AKIDOTHER".to_owned()),
         };

@@ -61,6 +61,9 @@ pub struct StoredRecord {
     /// The same in the records of both accounts, if the call used a resource of another account.
     #[serde(rename = "sharedEventID", default, skip_serializing_if = "Option::is_none")]
     pub shared_event_id: Option<String>,
+    /// The VPC endpoint at which the call arrived.
+    #[serde(default, skip_serializing_if = "Option::is_none")]
+    pub vpc_endpoint_id: Option<String>,
     /// `Management`.
     pub event_category: String,
 }

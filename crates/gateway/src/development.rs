@@ -203,6 +203,7 @@ fn recorded(
         received_at: gateway.clock.now(),
         region: gateway.services(None).region.clone(),
         source_ip: raw.peer.ip,
+        endpoint: raw.peer.endpoint.clone(),
         user_agent: raw.header("user-agent").unwrap_or_default().to_owned(),
         access_key_id: None,
     };

@@ -10,14 +10,17 @@ use crate::overload::request_memory::RequestMemory;
 use crate::overload::throttle_delay::ThrottleDelay;
 use crate::regions::{Regions, StartRegion};
 use crate::server::listener;
-use crate::{Development, Limits, Readiness, Services, Site, limits, metrics};
+use crate::server::rejections::Rejections;
+use crate::{Development, Limits, Proxies, Readiness, Services, Site, limits, metrics};
+use access::VpcEndpoint;
 use events::Recorder;
 use futures::future::BoxFuture;
 use operation::Fault;
 use replica::{Clock, Partition, Region};
 use std::future::Future;
 use std::io;
-use std::sync::Arc;
+use std::sync::{Arc, PoisonError, RwLock};
+use std::time::Duration;
 use tokio::net::TcpListener;
 
 /// The signing name of IAM. AWS runs IAM once per partition. The first Region of a process has the identities.
@@ -28,7 +31,10 @@ pub struct Gateway {
     pub(crate) clock: Arc<dyn Clock>,
     pub(crate) recorder: Arc<dyn Recorder>,
     pub(crate) readiness: Arc<dyn Readiness>,
+    /// The limits at the start. Those that can change are in `port` and `connections`.
     pub(crate) limits: Limits,
+    port: RwLock<Arc<Port>>,
+    pub(crate) rejections: Rejections,
     /// Never empty.
     regions: Regions,
     /// Starts Regions on first use. Only in a development cluster.
@@ -45,6 +51,19 @@ pub struct Gateway {
     pub(crate) development: Option<Arc<dyn Development>>,
     /// Answers every request.
     pub(crate) only_site: Option<Arc<dyn Site>>,
+}
+
+/// The options of the ports that can change while the gateway serves.
+pub(crate) struct Port {
+    pub proxies: Proxies,
+    pub idle_time: Duration,
+    pub drain_time: Duration,
+}
+
+impl Port {
+    fn new(limits: &Limits, proxies: Proxies) -> Arc<Self> {
+        Arc::new(Self { proxies, idle_time: limits.idle_time, drain_time: limits.drain_time })
+    }
 }
 
 impl Gateway {
@@ -74,10 +93,39 @@ impl Gateway {
         shutdown: impl Future<Output = ()> + Send,
     ) -> io::Result<()> {
         tokio::select! {
-            served = listener::serve(&self, listener, tls, shutdown) => served,
+            served = listener::serve(&self, listener, tls, None, shutdown) => served,
             never = health::follow(&self) => match never {},
             never = concurrency_limit::adapt(&self) => match never {},
         }
+    }
+
+    /// Serves the port of a VPC endpoint, beside [`Self::serve`].
+    ///
+    /// # Errors
+    /// If the listener fails.
+    pub async fn serve_endpoint(
+        self: Arc<Self>,
+        listener: TcpListener,
+        tls: Option<Arc<rustls::ServerConfig>>,
+        endpoint: VpcEndpoint,
+        shutdown: impl Future<Output = ()> + Send,
+    ) -> io::Result<()> {
+        listener::serve(&self, listener, tls, Some(Arc::new(endpoint)), shutdown).await
+    }
+
+    /// Sets the trusted proxies, the numbers of connections, and the idle and drain times. Open connections stay.
+    pub fn reconfigure(&self, limits: &Limits, proxies: Proxies) {
+        self.connections.set_bounds(limits.of_connections());
+        *self.port.write().unwrap_or_else(PoisonError::into_inner) = Port::new(limits, proxies);
+    }
+
+    /// Returns true if a connection was recently rejected because the node had no room for it.
+    pub fn is_saturated(&self) -> bool {
+        self.rejections.is_saturated()
+    }
+
+    pub(crate) fn port(&self) -> Arc<Port> {
+        self.port.read().unwrap_or_else(PoisonError::into_inner).clone()
     }
 
     /// Returns true for a development cluster, which accepts unknown callers.
@@ -200,15 +248,14 @@ impl Builder {
             throttle_delay: ThrottleDelay::new(),
             refusal_rate: RefusalRate::default(),
             request_memory: RequestMemory::new(self.limits.requests_bytes_max),
-            connections: NetworkLimit::new(
-                "lockstep_connections",
-                self.limits.per_network(self.limits.connections_max),
-            ),
+            connections: NetworkLimit::new("lockstep_connections", self.limits.of_connections()),
             introspection: Introspection::new(&self.limits),
             change_streams: NetworkLimit::new(
                 "lockstep_change_streams",
-                self.limits.per_network(limits::CHANGE_STREAMS_MAX),
+                self.limits.of_streams(limits::CHANGE_STREAMS_MAX),
             ),
+            port: RwLock::new(Port::new(&self.limits, Proxies::default())),
+            rejections: Rejections::new(),
             clock: self.clock,
             recorder: self.recorder,
             readiness: self.readiness,

@@ -64,7 +64,7 @@ impl Introspection {
         Self {
             reporter,
             routes,
-            watches: NetworkLimit::new("lockstep_health_watches", limits.per_network(limits::WATCHES_MAX)),
+            watches: NetworkLimit::new("lockstep_health_watches", limits.of_streams(limits::WATCHES_MAX)),
             reflections: NetworkLimit::new("lockstep_reflection_streams", reflections),
         }
     }
@@ -84,7 +84,7 @@ impl Introspection {
             path if path.starts_with("/grpc.reflection.") => Some(&self.reflections),
             _ => None,
         };
-        let permit = limit.map(|limit| limit.acquire(peer.network()).ok_or_else(Failure::throttled)).transpose();
+        let permit = limit.map(|limit| limit.acquire(peer.network()).map_err(|_| Failure::throttled())).transpose();
         let response = match body.and_then(|body| Ok((body, permit?))) {
             Err(failure) => grpc::refusal(None, &failure).into_http(),
             Ok((body, permit)) => {

@@ -6,13 +6,13 @@ use std::time::Duration;
 /// Limits that an operator may change. The defaults are tested.
 #[derive(Debug, Clone, PartialEq, Eq)]
 pub struct Limits {
-    /// Maximum number of connections, on one port.
+    /// Maximum number of connections, on all ports.
     pub connections_max: usize,
-    /// Maximum number of connections from one IPv4 address or one /64 of IPv6. Also of health watches.
+    /// Maximum number of connections from one IPv4 address or one /64 of IPv6.
     pub connections_per_network_max: usize,
     /// Whether loopback is exempt from [`Limits::connections_per_network_max`]: all local clients share one address.
     pub loopback_exempt: bool,
-    /// Idle timeout of HTTP/2 connections.
+    /// Idle timeout of connections. A load balancer must close its idle connections first, and most do after a minute.
     pub idle_time: Duration,
     /// Timeout for reading a response. The longest responses have one megabyte.
     pub answer_time: Duration,
@@ -34,11 +34,11 @@ impl Default for Limits {
     fn default() -> Self {
         Self {
             connections_max: 10_000,
-            connections_per_network_max: 256,
+            connections_per_network_max: 4_096,
             loopback_exempt: true,
             idle_time: Duration::from_secs(5 * 60),
             answer_time: Duration::from_secs(2 * 60),
-            requests_bytes_max: 128 * 1024 * 1024,
+            requests_bytes_max: access::memory::fit(128 * 1024 * 1024),
             calls_max: 1_024,
             // More calls at once made no node faster; see decision 17.
             calls_per_account_max: 128,
@@ -50,9 +50,15 @@ impl Default for Limits {
 }
 
 impl Limits {
-    /// Returns bounds of `total`, and for one network as many as it may have connections.
-    pub(crate) fn per_network(&self, total: usize) -> Bounds {
-        Bounds { total, per_network: self.connections_per_network_max, loopback_exempt: self.loopback_exempt }
+    /// Returns the bounds of connections.
+    pub(crate) fn of_connections(&self) -> Bounds {
+        let (total, per_network) = (self.connections_max, self.connections_per_network_max);
+        Bounds { total, per_network, loopback_exempt: self.loopback_exempt }
+    }
+
+    /// Returns bounds of `total` streams. One network gets a quarter of them, and no more than it may have connections.
+    pub(crate) fn of_streams(&self, total: usize) -> Bounds {
+        Bounds { total, per_network: self.connections_per_network_max.min(total / 4), ..self.of_connections() }
     }
 }
 
@@ -167,8 +173,11 @@ pub(crate) const BODY_GRACE: Duration = Duration::from_secs(5);
 /// Minimum average speed of a body after [`BODY_GRACE`], in bytes per second.
 pub(crate) const BODY_BYTES_PER_SECOND_MIN: u64 = 1024;
 
-/// Timeout for the head of a request, and therefore for an idle HTTP/1.1 connection. Clients open another one.
-pub(crate) const HEAD_TIME: Duration = Duration::from_secs(5);
+/// Shortest time between two log lines about rejected connections of one kind.
+pub(crate) const REJECTIONS_LOG_INTERVAL: Duration = Duration::from_secs(10);
+
+/// How long a node reports that it had no room for a connection: longer than the interval of a scrape.
+pub(crate) const SATURATED_TIME: Duration = Duration::from_secs(60);
 
 /// Timeout for the first request of a connection. gRPC clients that connect in advance connect again.
 pub(crate) const FIRST_REQUEST_TIME: Duration = Duration::from_secs(20);
@@ -176,7 +185,7 @@ pub(crate) const FIRST_REQUEST_TIME: Duration = Duration::from_secs(20);
 /// Time after which a connection is closed if its peer does not acknowledge sent data (TCP_USER_TIMEOUT).
 pub(crate) const UNREAD_TIME: Duration = Duration::from_secs(20);
 
-/// Timeout of a TLS handshake.
+/// Timeout of a PROXY header, and of a TLS handshake.
 pub(crate) const HANDSHAKE_TIME: Duration = Duration::from_secs(5);
 
 /// Maximum number of header lines of a request. SDKs send about 15.

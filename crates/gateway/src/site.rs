@@ -151,6 +151,7 @@ fn recorded(
         received_at: gateway.clock.now(),
         region: services.region.clone(),
         source_ip: raw.peer.ip,
+        endpoint: raw.peer.endpoint.clone(),
         user_agent: raw.header(header::USER_AGENT).unwrap_or_default().to_owned(),
         access_key_id: None,
     };

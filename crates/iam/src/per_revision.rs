@@ -60,7 +60,8 @@ impl<T> Entries<T> {
         if auth_revision < self.auth_revision {
             return; // the cache already belongs to a newer revision
         }
-        let is_full = self.by_name.len() >= REMEMBERED_MAX || self.bytes + bytes > REMEMBERED_BYTES_MAX;
+        let is_full =
+            self.by_name.len() >= REMEMBERED_MAX || self.bytes + bytes > access::memory::fit(REMEMBERED_BYTES_MAX);
         if auth_revision > self.auth_revision || is_full {
             self.by_name.clear();
             self.bytes = 0;

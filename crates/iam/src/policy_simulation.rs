@@ -339,7 +339,7 @@ impl<'a> Simulation<'a> {
         let is_shown = |layer: Layer| match layer {
             Layer::Identity | Layer::Resource => true,
             Layer::Boundary => effect == Some(Effect::Deny),
-            Layer::ServiceControl | Layer::Session => false,
+            Layer::Endpoint | Layer::ServiceControl | Layer::Session => false,
         };
         let counts =
             applied().filter(|statement| Some(statement.effect) == effect && is_shown(statement.position.layer));
@@ -360,7 +360,7 @@ impl<'a> Simulation<'a> {
             Layer::Identity => self.simulated.identity.get(position.policy),
             Layer::Resource => self.resource_policy.as_ref(),
             Layer::Boundary => self.simulated.boundary.as_ref(),
-            Layer::ServiceControl | Layer::Session => None,
+            Layer::Endpoint | Layer::ServiceControl | Layer::Session => None,
         }?;
         let (start, end) = source.places().get(position.statement)?;
         Some(api::Statement {

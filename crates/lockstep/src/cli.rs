@@ -547,6 +547,8 @@ pub enum Task {
         #[arg(long)]
         region: Option<String>,
     },
+    /// Has the node read its configuration again, as SIGHUP does. Exits with code 3 if a change needs a restart.
+    Reload,
     /// Transfers leadership to another node.
     Transfer {
         /// The id of the new leader. The default is the node with the least lag.

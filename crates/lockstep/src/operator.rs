@@ -12,7 +12,7 @@ mod snapshot;
 mod upgrade;
 
 use crate::cli::{AccountTask, Operator, SealTask, SnapshotTask, Task, UpgradeTask, UserTask};
-use crate::output::note;
+use crate::output::{note, table};
 use crate::status::{operated, operated_regions};
 use account::Account;
 use answer::Answer;
@@ -23,6 +23,7 @@ use node::v1::{
     CreateJoinTokenRequest, InitRequest, JoinRequest, JoinResponse, RebuildRequest, RebuildResponse, RemoveRequest,
     RenewNodeCertificateRequest, RotateClusterCaRequest, RotateKeyringRequest, ShredRequest, TransferRequest,
 };
+use node::v1::{ReloadRequest, ReloadResponse};
 use serde_json::json;
 use std::io::{IsTerminal as _, Read as _};
 use std::path::Path;
@@ -82,6 +83,7 @@ async fn ask(socket: &Path, task: &Task) -> Result<Answer> {
         }
         Task::Credential { task } => credential::run(&mut node, task).await,
         Task::Quota { account, task } => quota::run(&mut node, account.as_deref(), task.as_ref()).await,
+        Task::Reload => reload(&mut node).await,
         Task::Transfer { to } => {
             let request = TransferRequest { node_id: to.unwrap_or(0) };
             let leader = node.transfer(request).await.map_err(refused)?.into_inner().leader_id;
@@ -135,6 +137,16 @@ async fn ask(socket: &Path, task: &Task) -> Result<Answer> {
             unreachable!("these tasks do not ask a single node")
         }
     }
+}
+
+/// Reloads the node's configuration, and lists the options that differ.
+async fn reload(node: &mut AdminClient) -> Result<Answer> {
+    let ReloadResponse { reloaded, need_restart } = node.reload(ReloadRequest {}).await.map_err(refused)?.into_inner();
+    let taken = reloaded.iter().map(|name| [name.clone(), "reloaded".to_owned()]);
+    let text = table(&[], taken.chain(need_restart.iter().map(|name| [name.clone(), "needs a restart".to_owned()])));
+    let explanation = if text.is_empty() { "The node runs with the options of its file already." } else { "" };
+    let answer = Answer::value(json!({ "reloaded": reloaded, "need_restart": need_restart }), text, explanation);
+    Ok(if need_restart.is_empty() { answer } else { answer.with_finding() })
 }
 
 /// Removes a node, and names those that were admitted in its place.

@@ -2,6 +2,7 @@
 
 use crate::{cli, output, setup, systemd};
 use anyhow::{Context as _, Result, bail};
+use std::path::Path;
 use std::process::ExitCode;
 use tokio::signal::unix::{SignalKind, signal};
 use tokio_util::sync::CancellationToken;
@@ -26,11 +27,11 @@ pub fn run(arguments: &cli::Server) -> Result<ExitCode> {
         output::say(toml::to_string(&config)?.trim_end());
         return Ok(ExitCode::SUCCESS);
     }
-    serve(config, async { Ok(()) })
+    serve(config, &arguments.config, async { Ok(()) })
 }
 
 /// Runs a node, and `first_steps` beside it. The node ends if these fail.
-pub fn serve(config: node::Config, first_steps: impl Future<Output = Result<()>>) -> Result<ExitCode> {
+pub fn serve(config: node::Config, path: &Path, first_steps: impl Future<Output = Result<()>>) -> Result<ExitCode> {
     let runtime = tokio::runtime::Builder::new_multi_thread().enable_all().build()?;
     let _logging = {
         let _runtime = runtime.enter();
@@ -57,7 +58,7 @@ pub fn serve(config: node::Config, first_steps: impl Future<Output = Result<()>>
             done
         };
         let served = async {
-            let served = node::serve(config, stop.clone(), systemd::started).await;
+            let served = node::serve(config, Some(path), stop.clone(), systemd::started).await;
             stop.cancel();
             served
         };

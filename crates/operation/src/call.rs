@@ -1,7 +1,7 @@
 //! The data of one call, as determined by the gateway.
 
 use crate::Details;
-use access::{Caller, CallerKind, Conditions, ResourceArn, ResourceType, one};
+use access::{Caller, CallerKind, Conditions, ResourceArn, ResourceType, VpcEndpoint, one};
 use replica::{AccountId, Arn, Attempt, Partition, Region, RequestId, Timestamp, View, cluster};
 use std::net::IpAddr;
 use std::sync::Arc;
@@ -24,6 +24,8 @@ pub struct Call {
     pub received_at: Timestamp,
     /// The client's IP address.
     pub source_ip: IpAddr,
+    /// The VPC endpoint at which the call arrived; `None` on the main port.
+    pub endpoint: Option<Arc<VpcEndpoint>>,
     /// The `User-Agent`; empty if there is none.
     pub user_agent: String,
     /// Whether the connection uses TLS.
@@ -60,6 +62,7 @@ impl Call {
             region: region.clone(),
             received_at,
             source_ip: [127, 0, 0, 1].into(),
+            endpoint: None,
             user_agent: principal,
             secure_transport: true,
             via: Some(format!("{service}.{region}.amazonaws.com")),
@@ -113,7 +116,11 @@ impl Call {
         match key {
             // Date conditions also accept seconds.
             "aws:CurrentTime" | "aws:EpochTime" => one(self.time(view).as_secs()),
-            "aws:SourceIp" => one(self.source_ip),
+            // As on AWS, a call through an endpoint has its address under another key.
+            "aws:SourceIp" if self.endpoint.is_none() => one(self.source_ip),
+            "aws:VpcSourceIp" if self.endpoint.is_some() => one(self.source_ip),
+            "aws:SourceVpce" => one(&self.endpoint.as_ref()?.id),
+            "aws:SourceVpc" => one(&self.endpoint.as_ref()?.vpc),
             "aws:SourceArn" => one(self.source_arn.as_ref()?),
             "aws:SourceAccount" | "aws:SourceOwner" => {
                 let is_by_service = self.caller.kind == CallerKind::Service || self.source_arn.is_some();

@@ -47,7 +47,7 @@ impl Host {
     ) -> Result<(), Denied> {
         let _span = telemetry::within(|| telemetry::span!("authorize", action)).entered();
         let conditions = &|key: &str| call.condition_with(view, conditions, key);
-        let checked = self.authority.check(view, &Question { caller: &call.caller, action, resource, conditions });
+        let checked = self.authority.check(view, &question(call, action, resource, conditions));
         audit(call, resource.arn, checked.is_ok());
         checked
     }
@@ -62,7 +62,7 @@ impl Host {
         conditions: &Conditions<'_>,
     ) -> bool {
         let conditions = &|key: &str| call.condition_with(view, conditions, key);
-        self.authority.denies(view, &Question { caller: &call.caller, action, resource, conditions })
+        self.authority.denies(view, &question(call, action, resource, conditions))
     }
 
     /// Like [`Self::check`], for a change. The command is proposed with the returned permission.
@@ -79,7 +79,7 @@ impl Host {
     ) -> Result<Permit, Denied> {
         let _span = telemetry::within(|| telemetry::span!("authorize", action)).entered();
         let conditions = &|key: &str| call.condition_with(view, conditions, key);
-        let permit = self.authority.permit(view, &Question { caller: &call.caller, action, resource, conditions });
+        let permit = self.authority.permit(view, &question(call, action, resource, conditions));
         audit(call, resource.arn, permit.is_ok());
         permit
     }
@@ -136,6 +136,18 @@ impl Host {
     ) -> Result<Permit, Denied> {
         self.permit(view, call, action, Resource::untagged(&any(call, action)), conditions)
     }
+}
+
+/// The endpoint's policy judges what the client asked for, and not the calls that a service makes for it.
+fn question<'a>(
+    call: &'a Call,
+    action: &'static str,
+    resource: Resource<'a>,
+    conditions: &'a Conditions<'a>,
+) -> Question<'a> {
+    let endpoint = call.endpoint.as_deref().filter(|_| call.via.is_none());
+    let endpoint_policy = endpoint.and_then(|endpoint| endpoint.policy.as_ref());
+    Question { caller: &call.caller, action, resource, conditions, endpoint_policy }
 }
 
 /// Adds an authorized resource to the call's audit record. Another account's resource is left out if it was denied, because its ARN

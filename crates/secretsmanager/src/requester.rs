@@ -6,7 +6,7 @@
 use crate::limits::USER_AGENT_CHARS_MAX;
 use crate::tables::state::{Requester, RequesterKind, RequesterRights, RequesterSession};
 use access::policy::{Policy, PolicyKind};
-use access::{Caller, CallerKind, Rights, Session};
+use access::{Caller, CallerKind, Rights, Session, VpcEndpoint};
 use operation::{Call, Region, Tag};
 use replica::{AccountId, Timestamp, View, feature_level};
 use std::sync::Arc;
@@ -41,6 +41,8 @@ impl Requester {
             source_ip: call.source_ip.to_string(),
             user_agent: call.user_agent.chars().take(USER_AGENT_CHARS_MAX).collect(),
             secure_transport: call.secure_transport,
+            endpoint_id: call.endpoint.as_ref().map(|endpoint| endpoint.id.clone()).unwrap_or_default(),
+            vpc: call.endpoint.as_ref().map(|endpoint| endpoint.vpc.clone()).unwrap_or_default(),
         }
     }
 
@@ -68,7 +70,9 @@ impl Requester {
         let account: AccountId = self.account.parse().ok()?;
         let (arn, user_id, access_key_id) = (self.arn.clone(), self.user_id.clone(), self.access_key_id.clone());
         let own = Call::by_service("secretsmanager", region, account.clone(), Timestamp::from_millis(self.received_at));
+        let endpoint = || Arc::new(VpcEndpoint { id: self.endpoint_id.clone(), vpc: self.vpc.clone(), policy: None });
         Some(Call {
+            endpoint: (!self.endpoint_id.is_empty()).then(endpoint),
             request_id: self.request_id.clone(),
             caller: Arc::new(Caller { account, kind, arn, user_id, access_key_id, session, carried }),
             source_ip: self.source_ip.parse().ok()?,

@@ -26,6 +26,8 @@ pub struct Policies<'a> {
     /// Service control policies of the principal's account: a list for the root of the organization, for each unit
     /// below it, and for the account. Each must allow.
     pub service_control: &'a [Vec<Arc<Policy>>],
+    /// The policy of the VPC endpoint at which the request arrived. It must allow.
+    pub endpoint: Option<&'a Policy>,
     /// The policy of the resource: of a key, of a secret, or a role's trust policy.
     pub resource: Option<&'a Policy>,
     /// The policy by which AWS RAM shares the resource with other accounts.
@@ -67,6 +69,8 @@ pub struct Position {
 /// Types of policies, in the order in which they are evaluated.
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]
 pub enum Layer {
+    /// [`Policies::endpoint`].
+    Endpoint,
     /// [`Policies::service_control`].
     ServiceControl,
     /// [`Policies::resource`].
@@ -89,6 +93,7 @@ pub fn decide(request: &Request<'_>, policies: &Policies<'_>) -> Decision {
 
 fn evaluate(context: &Context<'_>, policies: &Policies<'_>) -> Result<(), Denial> {
     let Request { principal, resource_account, .. } = context.request;
+    let endpoint = search(context, Layer::Endpoint, 0, policies.endpoint.into_iter())?;
     let mut control = true;
     let mut searched = 0;
     for level in policies.service_control {
@@ -103,6 +108,7 @@ fn evaluate(context: &Context<'_>, policies: &Policies<'_>) -> Result<(), Denial
     let refuse_unless = |allowed: bool, layer| if allowed { Ok(()) } else { Err(Denial::Implicit(layer)) };
     let grant = policies.grantee.and_then(|grantee| grantee_names(grantee, principal));
     let named_as = resource.max(grant);
+    refuse_unless(endpoint.is_some() || policies.endpoint.is_none(), Layer::Endpoint)?;
     if !principal.has_account() {
         return refuse_unless(named_as.is_some(), Layer::Resource);
     }
@@ -168,6 +174,7 @@ impl Denial {
 impl fmt::Display for Layer {
     fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
         f.write_str(match self {
+            Self::Endpoint => "VPC endpoint policy",
             Self::ServiceControl => "service control policy",
             Self::Resource => "resource-based policy",
             Self::Identity => "identity-based policy",

@@ -47,6 +47,7 @@ pub fn explain<'p>(request: &Request<'_>, policies: &Policies<'p>) -> Explanatio
             }
         }
     };
+    read(Layer::Endpoint, &mut policies.endpoint.into_iter());
     read(Layer::ServiceControl, &mut policies.service_control.iter().flatten().map(Arc::as_ref));
     read(Layer::Resource, &mut policies.resource.into_iter().chain(policies.shared));
     read(Layer::Identity, &mut policies.identity.iter().map(Arc::as_ref));

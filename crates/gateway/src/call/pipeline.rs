@@ -209,6 +209,7 @@ impl Gateway {
             received_at: self.clock.now(),
             region: services.region.clone(),
             source_ip: raw.peer.ip,
+            endpoint: raw.peer.endpoint.clone(),
             user_agent: raw.header(http::header::USER_AGENT).unwrap_or_default().to_owned(),
             access_key_id: access_key_id.map(|id| shortened(id).to_owned()),
         };

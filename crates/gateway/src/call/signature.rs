@@ -152,7 +152,7 @@ fn headers(raw: &RawRequest) -> Vec<(&str, &[u8])> {
 
 /// Only gRPC requests may have an unsigned payload, and only over TLS or, in a development cluster, on loopback.
 fn payload(raw: &RawRequest, view: &dyn View) -> PayloadHash {
-    let peer = raw.peer;
+    let peer = &raw.peer;
     let unsigned = raw.header(&PAYLOAD_HASH) == Some(UNSIGNED_PAYLOAD);
     if unsigned && raw.form == Form::Protobuf && (peer.tls || (peer.ip.is_loopback() && cluster::is_dev(view))) {
         return PayloadHash::Unsigned;

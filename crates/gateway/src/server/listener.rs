@@ -1,19 +1,22 @@
 //! Accepts connections, limits their number, and lets them finish at shutdown.
 
-use crate::overload::network_limit::NetworkPermit;
+use crate::overload::network_limit::{Full, NetworkPermit};
+use crate::server::rejections::Rejection;
 use crate::server::request::Peer;
-use crate::server::router;
 use crate::server::timeouts::{Activity, End};
-use crate::{Gateway, limits, metrics};
+use crate::server::{proxy_protocol, router};
+use crate::{Gateway, limits};
+use access::VpcEndpoint;
 use hyper::service::service_fn;
 use hyper_util::rt::{TokioExecutor, TokioIo, TokioTimer};
 use hyper_util::server::conn::auto::Builder;
 use rustls::ServerConfig;
 use std::future::Future;
 use std::io;
-use std::net::SocketAddr;
+use std::net::IpAddr;
 use std::pin::pin;
 use std::sync::Arc;
+use std::time::Duration;
 use tokio::io::{AsyncRead, AsyncWrite};
 use tokio::net::{TcpListener, TcpStream};
 use tokio::sync::watch;
@@ -24,6 +27,7 @@ pub(crate) async fn serve(
     gateway: &Arc<Gateway>,
     listener: TcpListener,
     tls: Option<Arc<ServerConfig>>,
+    endpoint: Option<Arc<VpcEndpoint>>,
     shutdown: impl Future<Output = ()> + Send,
 ) -> io::Result<()> {
     let tls = tls.map(|config| TlsAcceptor::from(offering_both(&config)));
@@ -35,19 +39,22 @@ pub(crate) async fn serve(
             accepted = listener.accept() => accepted,
         };
         match accepted {
-            Ok((stream, from)) => admit(gateway, stream, from, tls.clone(), receiver.clone()),
+            Ok((stream, from)) => {
+                let peer = Peer { ip: from.ip().to_canonical(), tls: tls.is_some(), endpoint: endpoint.clone() };
+                admit(gateway, stream, peer, tls.clone(), receiver.clone());
+            }
             Err(cause) if is_of_one_connection(&cause) => {}
             Err(cause) => {
                 // Out of file descriptors. The open connections must still be served, and one of them will free its descriptor.
-                tracing::warn!(%cause, "a connection could not be accepted");
+                gateway.rejections.add(Rejection::Accept, None, Some(&cause));
                 tokio::time::sleep(limits::ACCEPT_RETRY_DELAY).await;
             }
         }
     }
     drop((listener, receiver));
     closing.send_replace(true);
-    if tokio::time::timeout(gateway.limits.drain_time, closing.closed()).await.is_err() {
-        tracing::warn!("connections were still busy at the end of the drain time");
+    if tokio::time::timeout(gateway.port().drain_time, closing.closed()).await.is_err() {
+        tracing::warn!("closed busy connections at the end of [limits] drain_ms");
     }
     Ok(())
 }
@@ -68,29 +75,65 @@ fn is_of_one_connection(cause: &io::Error) -> bool {
 fn admit(
     gateway: &Arc<Gateway>,
     stream: TcpStream,
-    from: SocketAddr,
+    mut peer: Peer,
     tls: Option<TlsAcceptor>,
     closing: watch::Receiver<bool>,
 ) {
-    let peer = Peer { ip: from.ip().to_canonical(), tls: tls.is_some() };
-    let Some(permit) = gateway.connections.acquire(peer.network()) else {
-        metrics::connection_refused();
-        return; // dropped, and so closed
+    let port = gateway.port();
+    let is_proxy = port.proxies.trusts(peer.ip);
+    let permit =
+        if is_proxy { gateway.connections.acquire_for_proxy() } else { gateway.connections.acquire(peer.network()) };
+    let mut permit = match permit {
+        Ok(permit) => permit,
+        Err(full) => return reject(gateway, full, peer.ip), // dropped, and so closed
     };
     let _ = stream.set_nodelay(true); // fails if the connection is closed, and then the first read fails too
     let unread_millis = u32::try_from(limits::UNREAD_TIME.as_millis()).expect("a small constant");
     let _ = rustix::net::sockopt::set_tcp_user_timeout(&stream, unread_millis);
-    let gateway = gateway.clone();
+    let (gateway, mut stream) = (gateway.clone(), stream);
     tokio::spawn(async move {
+        if is_proxy && port.proxies.proxy_protocol {
+            let header = proxy_protocol::read(&mut stream);
+            let Some(client) = in_time(&gateway, Rejection::ProxyHeader, peer.ip, header).await else { return };
+            peer.ip = client.unwrap_or(peer.ip);
+            if !port.proxies.trusts(peer.ip)
+                && let Err(full) = permit.assign(peer.network())
+            {
+                return reject(&gateway, full, peer.ip);
+            }
+        }
         match tls {
             None => serve_connection(gateway, stream, peer, permit, closing).await,
             Some(acceptor) => {
-                let handshake = tokio::time::timeout(limits::HANDSHAKE_TIME, acceptor.accept(stream)).await;
-                let Ok(Ok(stream)) = handshake else { return };
+                let handshake = in_time(&gateway, Rejection::Handshake, peer.ip, acceptor.accept(stream)).await;
+                let Some(stream) = handshake else { return };
                 serve_connection(gateway, stream, peer, permit, closing).await;
             }
         }
     });
+}
+
+fn reject(gateway: &Gateway, full: Full, from: IpAddr) {
+    let rejection = if full == Full::Total { Rejection::Total } else { Rejection::PerAddress };
+    gateway.rejections.add(rejection, Some(from), None);
+}
+
+/// Runs a step that precedes the first request, and reports its failure. Health checks connect and hang up, which is no failure.
+async fn in_time<T>(
+    gateway: &Gateway,
+    rejection: Rejection,
+    from: IpAddr,
+    step: impl Future<Output = io::Result<T>>,
+) -> Option<T> {
+    let done = tokio::time::timeout(limits::HANDSHAKE_TIME, step).await;
+    let cause = match done.unwrap_or_else(|_| Err(io::ErrorKind::TimedOut.into())) {
+        Ok(value) => return Some(value),
+        Err(cause) => cause,
+    };
+    if cause.kind() != io::ErrorKind::UnexpectedEof && !is_of_one_connection(&cause) {
+        gateway.rejections.add(rejection, Some(from), Some(&cause));
+    }
+    None
 }
 
 /// Serves HTTP/1.1 or HTTP/2, as the client chooses, until either side ends the connection.
@@ -103,9 +146,10 @@ async fn serve_connection<S>(
 ) where
     S: AsyncRead + AsyncWrite + Unpin + Send + 'static,
 {
-    let activity = Activity::new(&gateway.limits);
-    let service = service_fn(|request| router::answer(gateway.clone(), peer, activity.begin(), request));
-    let builder = builder();
+    let idle_time = gateway.port().idle_time;
+    let activity = Activity::new(idle_time, gateway.limits.answer_time);
+    let service = service_fn(|request| router::answer(gateway.clone(), peer.clone(), activity.begin(), request));
+    let builder = builder(idle_time);
     let mut connection = pin!(builder.serve_connection(TokioIo::new(stream), service));
     let mut is_closing = false;
     loop {
@@ -126,12 +170,13 @@ async fn serve_connection<S>(
     }
 }
 
-fn builder() -> Builder<TokioExecutor> {
+fn builder(idle_time: Duration) -> Builder<TokioExecutor> {
     let mut builder = Builder::new(TokioExecutor::new());
     builder
         .http1()
         .timer(TokioTimer::new())
-        .header_read_timeout(limits::HEAD_TIME)
+        // It runs between requests, too. A slow head costs no more than an idle connection.
+        .header_read_timeout(idle_time)
         // The number of headers is not set: `HEADERS_MAX` is the default, with which the parser is faster.
         .max_buf_size(limits::HEAD_BYTES_MAX);
     builder

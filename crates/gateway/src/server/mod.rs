@@ -1,11 +1,16 @@
 //! Connections and requests, before authentication.
 
 mod body;
+mod forwarded;
 pub(crate) mod listener;
 pub(crate) mod origin_check;
+mod proxies;
+mod proxy_protocol;
+pub(crate) mod rejections;
 pub(crate) mod request;
 pub(crate) mod request_guard;
 mod router;
 mod timeouts;
 
+pub use proxies::Proxies;
 pub use router::Route;

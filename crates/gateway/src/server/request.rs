@@ -6,6 +6,7 @@ use crate::overload::network::Network;
 use crate::server::request_guard::RequestGuard;
 use crate::wire::codec::Form;
 use crate::wire::{aws_query, rest_json};
+use access::VpcEndpoint;
 use bytes::Bytes;
 use flate2::read::GzDecoder;
 use http::header::AsHeaderName;
@@ -18,18 +19,20 @@ use std::sync::{Arc, OnceLock};
 /// The only encoding of a body that some operations accept.
 pub(crate) const GZIP: &str = "gzip";
 
-/// The other end of a connection.
-#[derive(Debug, Clone, Copy, PartialEq, Eq)]
+/// The client: the other end of a connection, or the one that a trusted proxy names.
+#[derive(Debug, Clone)]
 pub(crate) struct Peer {
     /// Its address.
     pub ip: IpAddr,
     /// True if the connection uses TLS.
     pub tls: bool,
+    /// The VPC endpoint whose port it called.
+    pub endpoint: Option<Arc<VpcEndpoint>>,
 }
 
 impl Peer {
     /// Returns the network for the limits per network.
-    pub fn network(self) -> Network {
+    pub fn network(&self) -> Network {
         Network::of(self.ip)
     }
 }

@@ -7,7 +7,7 @@ use crate::overload::request_memory::Reservation;
 use crate::server::request::{GZIP, Peer, RawRequest, Target, text};
 use crate::server::request_guard::{self, RequestGuard};
 use crate::server::timeouts::Exchange;
-use crate::server::{body, origin_check};
+use crate::server::{body, forwarded, origin_check};
 use crate::wire::codec::Form;
 use crate::wire::envelope::Envelope;
 use crate::wire::{aws_json, aws_query, grpc, rest_json, rpc_cbor, vault};
@@ -138,6 +138,7 @@ pub(crate) async fn answer(
     request: Request<Incoming>,
 ) -> Result<Response<Body>, Unanswered> {
     let (head, incoming) = request.into_parts();
+    let peer = forwarded::client(&gateway, peer, &head.headers);
     let is_grpc = is_grpc(&head);
     if is_grpc && head.version != Version::HTTP_2 {
         let mut response = Response::new(Body::empty());
@@ -149,7 +150,7 @@ pub(crate) async fn answer(
     let target = route.target(&head);
     let mut guard = RequestGuard::new(exchange);
     let bytes_max = route.body_bytes_max(&target);
-    let admitted = gateway.admit(&head, &target, peer, incoming).await;
+    let admitted = gateway.admit(&head, &target, &peer, incoming).await;
     if route == Route::Reflection {
         let body = admitted.map(|(memory, body)| {
             guard.memory = Some(memory);
@@ -196,7 +197,7 @@ impl Gateway {
         &self,
         head: &Parts,
         target: &Target,
-        peer: Peer,
+        peer: &Peer,
         body: Incoming,
     ) -> Result<(Reservation, Incoming), Failure> {
         if head.headers.len() > limits::HEADERS_MAX {

@@ -3,7 +3,7 @@
 //! hyper has a timeout for the next request of HTTP/1.1, but none for HTTP/2. There a peer that answers pings but opens
 //! no window could keep a connection, and every response on it, for ever.
 
-use crate::limits::{self, Limits};
+use crate::limits;
 use foldhash::fast::RandomState;
 use std::collections::HashMap;
 use std::sync::{Arc, Mutex, MutexGuard, PoisonError};
@@ -48,9 +48,9 @@ pub(crate) enum End {
 
 impl Activity {
     /// Creates the state of a connection that begins now.
-    pub fn new(limits: &Limits) -> Arc<Self> {
+    pub fn new(idle_time: Duration, answer_time: Duration) -> Arc<Self> {
         let state = State { begun: 0, open: 0, quiet_since: Instant::now(), answers: HashMap::default() };
-        Arc::new(Self { idle_time: limits.idle_time, answer_time: limits.answer_time, state: Mutex::new(state) })
+        Arc::new(Self { idle_time, answer_time, state: Mutex::new(state) })
     }
 
     /// Counts a request that begins now.
@@ -96,7 +96,7 @@ impl Activity {
 }
 
 impl Exchange {
-    /// Records that the response is being sent. From now on the peer has [`Limits::answer_time`] to read it.
+    /// Records that the response is being sent. From now on the peer has [`crate::Limits::answer_time`] to read it.
     pub fn answered(&self) {
         let until = Instant::now() + self.activity.answer_time;
         self.activity.lock().answers.insert(self.number, until);
@@ -129,7 +129,7 @@ mod tests {
 
     #[tokio::test]
     async fn a_connection_ends_when_it_is_idle_or_an_answer_is_not_read() {
-        let activity = Activity::new(&Limits { idle_time: IDLE, answer_time: ANSWER, ..Limits::default() });
+        let activity = Activity::new(IDLE, ANSWER);
         let long = activity.begin();
         let waits = tokio::time::timeout(3 * IDLE, activity.end()).await;
         assert!(waits.is_err(), "a request that is not answered yet, such as a watch, keeps it");

@@ -103,7 +103,7 @@ impl Request {
 
 /// Answers a request for a stream.
 pub(super) async fn answer(gateway: &Arc<Gateway>, raw: Box<RawRequest>) -> Result<Response<Body>, Unanswered> {
-    let Some(permit) = gateway.change_streams.acquire(raw.peer.network()) else {
+    let Ok(permit) = gateway.change_streams.acquire(raw.peer.network()) else {
         return Ok(grpc::refusal(raw.target.service(), &Failure::throttled()).into_http());
     };
     let (target, guard) = (raw.target.clone(), raw.guard.clone());

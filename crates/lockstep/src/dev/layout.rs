@@ -334,7 +334,10 @@ impl Zone {
             backup: None,
             public_parameters: Some(self.public_parameters()),
             machine_images: layout.machine_images.clone(),
+            endpoints: Vec::new(),
             listen: Listen {
+                trusted_proxies: Vec::new(),
+                proxy_protocol: false,
                 clients: self.clients,
                 peers: self.peers,
                 peers_advertised: None,

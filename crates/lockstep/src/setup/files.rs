@@ -73,7 +73,7 @@ fn text(settings: &Settings, folder: &Path, data: &Path) -> String {
     let private = if address.is_loopback() { *address } else { IpAddr::from(Ipv4Addr::LOCALHOST) };
     format!(
         "# This node's configuration. `lockstep server` wrote it once and does not change it. Changes take effect\n\
-         # when the node starts. Every option: https://{}/console/deploy/lockstep.toml\n\
+         # with `lockstep operator reload`, or when the node starts. Every option: https://{}/console/deploy/lockstep.toml\n\
          name = {}\nzone = {}\nregion = {}\ndata_dir = {}\n\n\
          [listen]\nclients = {}\npeers = {}\nmetrics = {}\n\n\
          # The cluster's own CA signs the certificate that clients see. They trust {}.\n[tls]\ncertificate = \"cluster\"\n\n\

@@ -59,7 +59,7 @@ fn without_token(mut arguments: impl Iterator<Item = OsString>) -> Vec<OsString>
 /// Runs the node in this process, and begins its life once it answers. A node that cannot begin ends.
 fn in_foreground(arguments: &Server, config: Config) -> Result<ExitCode> {
     let steps = begin(arguments, &config, arguments.join.as_deref());
-    server::serve(config.clone(), steps).map_err(|cause| advise(cause, &arguments.config))
+    server::serve(config.clone(), &arguments.config, steps).map_err(|cause| advise(cause, &arguments.config))
 }
 
 #[cfg(test)]

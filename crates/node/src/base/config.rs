@@ -6,6 +6,7 @@ mod accounts;
 mod acme;
 mod backup;
 mod buckets;
+mod endpoints;
 mod event_command;
 mod event_webhook;
 mod key_stores;
@@ -14,6 +15,7 @@ mod notifications;
 mod process;
 mod public_certificates;
 mod regions;
+mod reload;
 mod rotation;
 mod seal;
 #[cfg(test)]
@@ -24,6 +26,7 @@ pub(crate) use accounts::admits;
 pub use acme::Acme;
 pub use backup::Backup;
 pub use buckets::{LocalBucket, S3Bucket, SyslogBucket};
+pub use endpoints::Endpoint;
 pub use event_command::EventCommand;
 pub use event_webhook::EventWebhook;
 pub use network::{Listen, Tls, TlsVersion};
@@ -31,6 +34,7 @@ pub use notifications::Notifications;
 pub use process::{Limits, Log, LogFormat, Process, Traces};
 pub use public_certificates::PublicCertificates;
 pub use regions::{Hosted, PeerCluster};
+pub(crate) use reload::LiveConfig;
 pub use rotation::RotationFunction;
 pub use seal::{KmsSeal, SealConfig, Seals};
 pub use value::ConfigError;
@@ -46,13 +50,14 @@ use std::path::{Path, PathBuf};
 use value::{absolute, is_url, label, value};
 
 /// Options that may differ between the nodes of a cluster.
-const OWN_OPTIONS: [&str; 13] = [
+const OWN_OPTIONS: [&str; 14] = [
     "name",
     "zone",
     "data_dir",
     "buckets",
     "public_parameters",
     "listen",
+    "endpoints",
     "tls",
     "seal",
     "limits",
@@ -92,6 +97,9 @@ pub struct Config {
     pub machine_images: Option<String>,
     /// Where clients and peers reach it.
     pub listen: Listen,
+    /// VPC endpoints: further ports for clients, which policies can require.
+    #[serde(default, skip_serializing_if = "Vec::is_empty")]
+    pub endpoints: Vec<Endpoint>,
     /// The certificate of the clients' port. Without one the port serves plain HTTP, on loopback only.
     #[serde(default, skip_serializing_if = "Option::is_none")]
     pub tls: Option<Tls>,
@@ -256,7 +264,8 @@ impl Config {
         let own =
             [self.listen.clients, self.listen.peers, self.listen.metrics].into_iter().chain(self.listen.revocation);
         let further = self.regions.iter().map(|hosted| hosted.peers);
-        own.chain(further).all(|address| address.ip().is_loopback())
+        let endpoints = self.endpoints.iter().map(|endpoint| endpoint.listen);
+        own.chain(further).chain(endpoints).all(|address| address.ip().is_loopback())
     }
 
     fn validate(&self) -> Result<(), ConfigError> {
@@ -269,6 +278,8 @@ impl Config {
         self.validate_seals()?;
         self.buckets.iter().try_for_each(|path| absolute("buckets", path))?;
         self.validate_addresses()?;
+        self.validate_proxies()?;
+        self.validate_endpoints()?;
         self.validate_tls()?;
         self.validate_regions()?;
         self.validate_peer_clusters()?;
@@ -300,6 +311,16 @@ impl Config {
         self.key_store_proxies.iter().try_for_each(|host| key_stores::validate_proxy(host))?;
         self.security_modules.iter().try_for_each(key_stores::validate_module)?;
         self.validate_process()
+    }
+}
+
+#[cfg(test)]
+impl Config {
+    /// The smallest valid configuration.
+    pub(crate) fn for_tests() -> Self {
+        let text = "name = \"a\"\nzone = \"a\"\nregion = \"us-east-1\"\ndata_dir = \"/data\"\n[seal]\nkind = \"dev\"\n\
+                    [listen]\nclients = \"127.0.0.1:1\"\npeers = \"127.0.0.1:2\"\nmetrics = \"127.0.0.1:3\"\n";
+        Self::parse(text, Path::new("t.toml")).expect("valid")
     }
 }
 

@@ -9,6 +9,27 @@ pub const LABEL_BYTES_MAX: usize = 63;
 pub const CONNECTIONS_DEFAULT: usize = 10_000;
 /// Highest number of client connections that may be configured: below the usual hard limit of open files.
 pub const CONNECTIONS_MAX: usize = 200_000;
+/// Default number of connections from one address: enough for a load balancer that is not listed as a trusted proxy.
+pub const CONNECTIONS_PER_ADDRESS_DEFAULT: usize = 4_096;
+/// Default, minimum and maximum of `[limits] idle_timeout_ms`. Load balancers close idle connections after 60 s by default.
+pub const IDLE_MILLIS: (u64, u64, u64) = (300_000, 1_000, 24 * 3_600_000);
+/// Open files that clients cannot use up: 256 of the database, and those of peers, audit trails and the metrics port. With a low
+/// limit it is half of all.
+pub const FILES_RESERVED: u64 = 1_024;
+/// The memory that the sizes of caches and buffers are chosen for, in bytes. Under a lower limit they shrink in proportion.
+pub const MEMORY_BYTES_FULL: u64 = 1 << 30;
+/// Memory of one idle connection with TLS and its share of the buffers of busy ones, in bytes.
+pub const CONNECTION_BYTES: u64 = 96 << 10;
+/// Log lines that wait for standard error, in bytes: a second of audit records on a busy node. Further ones are dropped.
+pub const LOG_QUEUE_BYTES: usize = 8 << 20;
+/// The latest log lines that are kept for a support bundle, in bytes.
+pub const LOG_RECENT_BYTES: usize = 1 << 20;
+/// A process that ends waits this long for its log.
+pub const LOG_FLUSH_TIMEOUT: Duration = Duration::from_secs(1);
+/// How long a node reports that log lines were lost: longer than the interval of a scrape.
+pub const LOG_LOSS_TIME: Duration = Duration::from_secs(60);
+/// Pause before the next write to a standard error that is non-blocking and full.
+pub const LOG_RETRY: Duration = Duration::from_millis(10);
 /// Default time that a stopping node waits for calls under way.
 pub const DRAIN_MILLIS_DEFAULT: u64 = 5_000;
 /// Longest drain time that may be configured: service managers kill after 90 s.
@@ -282,6 +303,11 @@ pub(crate) const TRACES_TIMEOUT: Duration = Duration::from_secs(5);
 /// Requests for revocation lists of one account that run or wait. Each holds one of the slots that all unauthenticated callers share. By
 /// default, there are 128.
 pub(crate) const REVOCATION_LISTS_MAX: usize = 16;
+
+/// Least and most connections to the port of revocation lists. The least are a part of [`FILES_RESERVED`].
+pub(crate) const REVOCATION_CONNECTIONS: (usize, usize) = (64, 10_000);
+/// Idle timeout there. Its clients fetch one list.
+pub(crate) const REVOCATION_IDLE_TIME: Duration = Duration::from_secs(5);
 
 /// Time to check one challenge of an ACME client.
 pub const CHALLENGE_TIMEOUT: Duration = Duration::from_secs(5);

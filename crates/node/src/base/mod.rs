@@ -6,4 +6,7 @@ pub(crate) mod clock;
 pub(crate) mod config;
 pub(crate) mod error;
 pub(crate) mod limits;
+pub(crate) mod log_writer;
 pub(crate) mod messages;
+pub(crate) mod problems;
+pub(crate) mod resources;

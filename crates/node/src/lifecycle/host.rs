@@ -1,12 +1,14 @@
 //! The nodes of a process: one supervisor for each Region, behind one clients' port. A server cluster serves one Region. A
 //! development cluster may serve several, each with its own data folder, keyring, Raft group and admin socket.
 
+use crate::base::messages::v1::ReloadResponse;
+use crate::base::problems::Found;
 use crate::lifecycle::ports::client_port::ClientPort;
 use crate::lifecycle::supervisor::Supervisor;
-use crate::state::audit::AuditRecorder;
-use crate::{Config, Hosted, NodeError};
+use crate::{Config, ConfigError, Hosted, NodeError};
 use futures::future::{join_all, try_join_all};
 use replica::Clock;
+use std::path::{Path, PathBuf};
 use std::sync::{Arc, Mutex, MutexGuard, PoisonError};
 use tokio_util::sync::CancellationToken;
 use tokio_util::task::TaskTracker;
@@ -14,6 +16,8 @@ use tokio_util::task::TaskTracker;
 /// Every node of a process.
 pub(crate) struct Host {
     nodes: Mutex<Nodes>,
+    /// The file of the configuration.
+    pub(crate) config_path: Option<PathBuf>,
     pub(crate) client_port: Arc<ClientPort>,
     clock: Arc<dyn Clock>,
     stop: CancellationToken,
@@ -31,6 +35,14 @@ struct Nodes {
     configured: usize,
 }
 
+impl Nodes {
+    /// The configuration with the seals that open the node now: an operator may have migrated them.
+    fn running(&self) -> Config {
+        let seal = self.supervisors[0].member().map_or_else(|| self.config.seal.clone(), |member| member.seals());
+        Config { seal, ..self.config.clone() }
+    }
+}
+
 impl Host {
     /// Opens the data folder of every Region.
     ///
@@ -38,11 +50,11 @@ impl Host {
     /// As [`crate::Folder::open`].
     pub(crate) fn open(
         config: Config,
+        path: Option<&Path>,
         clock: Arc<dyn Clock>,
-        recorder: Arc<AuditRecorder>,
         stop: &CancellationToken,
     ) -> Result<Self, NodeError> {
-        let client_port = ClientPort::new(config.clone(), clock.clone(), recorder)?;
+        let client_port = ClientPort::new(config.clone(), clock.clone())?;
         config.regions.iter().for_each(|hosted| client_port.region_requests.set_starting(&hosted.region, true));
         let open =
             |(place, config)| Supervisor::open(config, place == 0, client_port.clone(), clock.clone(), stop.clone());
@@ -50,12 +62,40 @@ impl Host {
             config.of_each_region().into_iter().enumerate().map(open).collect::<Result<_, _>>()?;
         let nodes = Mutex::new(Nodes { config, configured: supervisors.len(), supervisors });
         let (tasks, ended) = (TaskTracker::new(), CancellationToken::new());
-        Ok(Self { nodes, client_port, clock, stop: stop.clone(), tasks, ended })
+        Ok(Self { nodes, config_path: path.map(Path::to_owned), client_port, clock, stop: stop.clone(), tasks, ended })
     }
 
     /// The supervisor of each Region, the first Region's first.
     pub(crate) fn supervisors(&self) -> Vec<Arc<Supervisor>> {
         self.nodes().supervisors.clone()
+    }
+
+    /// The configuration that the process runs with now.
+    pub(crate) fn config(&self) -> Config {
+        self.nodes().running()
+    }
+
+    /// Takes over the options of `file` that need no restart: all of them, or none.
+    ///
+    /// # Errors
+    /// If they do not fit the options that stay.
+    pub(crate) fn reload(&self, file: &Config) -> Result<ReloadResponse, ConfigError> {
+        let mut nodes = self.nodes();
+        let running = nodes.running();
+        nodes.config = running.reloaded(file)?;
+        for (supervisor, own) in nodes.supervisors.iter().zip(nodes.config.of_each_region()) {
+            supervisor.reconfigure(own);
+        }
+        self.client_port.reconfigure(file)?;
+        Ok(ReloadResponse {
+            reloaded: running.differences(&nodes.config),
+            need_restart: nodes.config.differences(file),
+        })
+    }
+
+    /// The problems of all Regions. Of each kind, that of the first Region that has one.
+    pub(crate) fn problems(&self) -> Found {
+        self.supervisors().iter().rev().flat_map(|supervisor| supervisor.problems()).collect()
     }
 
     fn nodes(&self) -> MutexGuard<'_, Nodes> {
@@ -76,14 +116,14 @@ impl Host {
     /// When this is no development cluster, or the Region shares a folder or a port with another one.
     pub(crate) fn add_region(&self, hosted: Hosted) -> Result<Option<Arc<Supervisor>>, NodeError> {
         let mut nodes = self.nodes();
-        if nodes.supervisors.iter().any(|supervisor| supervisor.config.region == hosted.region) {
+        if nodes.supervisors.iter().any(|supervisor| supervisor.config().region == hosted.region) {
             return Ok(None);
         }
         let config = nodes.config.with_region(hosted).map_err(|cause| NodeError::Refused(cause.to_string()))?;
         let own = config.of_each_region().pop().expect("the Region that was added");
         let (client_port, clock) = (self.client_port.clone(), self.clock.clone());
         let supervisor = Supervisor::open(own, false, client_port, clock, self.stop.clone())?;
-        self.client_port.region_requests.set_starting(&supervisor.config.region, true);
+        self.client_port.region_requests.set_starting(&supervisor.config().region, true);
         nodes.supervisors.push(supervisor.clone());
         nodes.config = config;
         Ok(Some(supervisor))
@@ -92,7 +132,7 @@ impl Host {
     /// Forgets a Region that did not start.
     pub(crate) fn remove_region(&self, region: &str) {
         let mut nodes = self.nodes();
-        nodes.supervisors.retain(|supervisor| supervisor.config.region != region);
+        nodes.supervisors.retain(|supervisor| supervisor.config().region != region);
         nodes.config.regions.retain(|hosted| hosted.region != region);
         self.client_port.region_requests.set_starting(region, false);
     }
@@ -106,8 +146,8 @@ impl Host {
         };
         let is_served = |region: &str| self.client_port.region_requests.is_served(region);
         let counted = supervisors.iter().enumerate();
-        let mut counted = counted.filter(|(place, node)| *place < configured || is_served(&node.config.region));
-        let (region, reason) = counted.find_map(|(_, node)| Some((node.config.region.clone(), node.unready()?)))?;
+        let mut counted = counted.filter(|(place, node)| *place < configured || is_served(&node.config().region));
+        let (region, reason) = counted.find_map(|(_, node)| Some((node.config().region.clone(), node.unready()?)))?;
         Some(if supervisors.len() == 1 { reason } else { format!("{region}: {reason}") })
     }
 

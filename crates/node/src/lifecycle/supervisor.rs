@@ -3,12 +3,14 @@
 //! An empty node has its admin socket and the metrics port alone. It never votes and never makes a cluster by itself. A node whose
 //! folder has an identity starts as a member.
 
-use crate::base::limits;
+use crate::base::config::LiveConfig;
 use crate::base::messages::v1::{
     GiveShareResponse, InitResponse, JoinResponse, ListSealsResponse, OtherRegion, Phase, RebuildResponse,
     RecoveryPlan, RestoreResourcesRequest, RestoreResourcesResponse, RestoreSnapshotRequest, RestoreSnapshotResponse,
     StatusResponse, restore_resources_request::Resource,
 };
+use crate::base::problems::{Found, Problem};
+use crate::base::{limits, log_writer};
 use crate::lifecycle::ports;
 use crate::lifecycle::ports::client_port::{ClientPort, ReservedPort};
 use crate::lifecycle::start::bootstrap::{BootstrapOptions, bootstrap};
@@ -44,7 +46,7 @@ use tonic::Streaming;
 /// Runs the node of one Region in this process: empty at first, then a member.
 pub(crate) struct Supervisor {
     me: Weak<Self>,
-    pub(crate) config: Config,
+    config: LiveConfig,
     pub(crate) folder: Folder,
     pub(crate) clock: Arc<dyn Clock>,
     /// True for the first Region of the process, which opens the clients' port.
@@ -118,7 +120,7 @@ impl Supervisor {
         let start_failure = std::sync::Mutex::default();
         Ok(Arc::new_cyclic(|me| Self {
             me: me.clone(),
-            config,
+            config: LiveConfig::new(config),
             folder,
             clock,
             is_first,
@@ -133,9 +135,19 @@ impl Supervisor {
         }))
     }
 
+    /// The configuration that the node runs with now.
+    pub(crate) fn config(&self) -> Arc<Config> {
+        self.config.get()
+    }
+
+    /// Takes over a reloaded configuration.
+    pub(crate) fn reconfigure(&self, config: Config) {
+        self.config.set(config);
+    }
+
     async fn take_ports(&self) -> Result<Ports, NodeError> {
         let clients = if self.is_first { Some(self.client_port.reserve().await?) } else { None };
-        Ok(Ports { clients, peers: ports::listen("peers", self.config.listen.peers).await? })
+        Ok(Ports { clients, peers: ports::listen("peers", self.config().listen.peers).await? })
     }
 
     /// The running member; `None` on an empty or failed node.
@@ -200,7 +212,7 @@ impl Supervisor {
         }
         if cause.is_full() {
             tracing::error!(%cause, "the node does not start: the disk is full");
-            Space::new(&self.config).give_up();
+            Space::new(&self.config()).give_up();
             self.set_start_failure(Some(StartFailure::DiskFull));
             return Ok(());
         }
@@ -246,7 +258,7 @@ impl Supervisor {
         if self.member().is_some() {
             return Err(NodeError::Refused("this node is not sealed".to_owned()));
         }
-        let progress = self.shares.give(&seal::shares_keys(&self.config, &self.folder), share)?;
+        let progress = self.shares.give(&seal::shares_keys(&self.config(), &self.folder), share)?;
         if matches!(self.start_failure(), Some(StartFailure::Sealed(_))) {
             self.start_again().await?;
         }
@@ -258,9 +270,9 @@ impl Supervisor {
     pub(crate) async fn seals(&self) -> ListSealsResponse {
         let (seals, stanzas) = match self.member() {
             Some(member) => (member.seals(), member.seal.stanzas()),
-            None => (self.config.seal.clone(), seal::stanzas_on_disk(&self.folder)),
+            None => (self.config().seal.clone(), seal::stanzas_on_disk(&self.folder)),
         };
-        let seals = seal::standing(&seals, &self.config.data_dir, &stanzas).await;
+        let seals = seal::standing(&seals, &self.config().data_dir, &stanzas).await;
         let is_open = self.member().is_some();
         let reason = self.start_failure().map(|failure| failure.reason()).unwrap_or_default();
         ListSealsResponse { is_open, reason, seals }
@@ -270,7 +282,7 @@ impl Supervisor {
         if self.folder.bootstrap_marker().exists() || migration::has_bootstrap_marker(&self.folder) {
             return Err(self.interrupted_bootstrap());
         }
-        let database = formats::check(&self.config, &self.folder)?;
+        let database = formats::check(&self.config(), &self.folder)?;
         migration::lift_false_quarantine(&self.folder, &database)?;
         let Some(identity) = self.identity()? else {
             tracing::info!(socket = %self.folder.admin_socket().display(), "the node is empty, and waits for init or join");
@@ -283,23 +295,23 @@ impl Supervisor {
         let recovers = recovery::decided(&self.folder)?;
         let state = match quarantine::read(&self.folder)? {
             None => match recovers {
-                None => LocalState::from_disk(&self.config, &self.folder, identity, &self.shares).await?,
+                None => LocalState::from_disk(&self.config(), &self.folder, identity, &self.shares).await?,
                 Some(incarnation) => {
-                    recovery::prepare(&self.config, &self.folder, identity, incarnation, &self.shares).await?
+                    recovery::prepare(&self.config(), &self.folder, identity, incarnation, &self.shares).await?
                 }
             },
             Some(finding) if finding.is_of_rebuilt(identity.node) => {
-                resume(&self.config, &self.folder, identity, &self.shares).await?
+                resume(&self.config(), &self.folder, identity, &self.shares).await?
             }
             Some(finding) => return Err(NodeError::Quarantine(finding.what)),
         };
         let ports = self.take_ports().await?;
-        let member = member::start(&self.config, state, ports.peers, self.clock.clone()).await?;
+        let member = member::start(&self.config(), state, ports.peers, self.clock.clone()).await?;
         if recovers.is_some() && migration::is_pending(&member) {
             migration::run(&member).await;
         }
         let is_removed = match recovers {
-            Some(_) => recovery::finish(&self.config, &self.folder, &member).await.map(|()| false)?,
+            Some(_) => recovery::finish(&self.config(), &self.folder, &member).await.map(|()| false)?,
             None => member.was_removed_while_away().await,
         };
         if recovers.is_none() && !is_removed && migration::is_pending(&member) {
@@ -344,9 +356,9 @@ impl Supervisor {
         };
         let old = self.identity().map_err(|cause| NodeError::Refused(format!("{cause}. {REPLACE_INSTEAD}")))?;
         let ports = self.take_ports().await?;
-        let state = rebuild(&self.config, &self.folder, finding, &self.shares).await?;
+        let state = rebuild(&self.config(), &self.folder, finding, &self.shares).await?;
         let node_id = state.identity.node.0;
-        let member = member::start(&self.config, state, ports.peers, self.clock.clone()).await?;
+        let member = member::start(&self.config(), state, ports.peers, self.clock.clone()).await?;
         self.set_start_failure(None);
         self.serve_member(member, ports.clients);
         Ok(RebuildResponse { node_id, replaces: old.map_or(0, |old| old.node.0) })
@@ -356,11 +368,11 @@ impl Supervisor {
     pub(crate) async fn init(&self, options: BootstrapOptions) -> Result<InitResponse, NodeError> {
         let _one = self.claim_empty_node().await?;
         let ports = self.take_ports().await?;
-        let made = bootstrap(&self.config, &self.folder, ports.peers, self.clock.clone(), options).await?;
+        let made = bootstrap(&self.config(), &self.folder, ports.peers, self.clock.clone(), options).await?;
         let response = InitResponse {
             cluster_id: made.member.cluster().to_string(),
             node_id: made.member.identity.node.0,
-            region: self.config.region.clone(),
+            region: self.config().region.clone(),
             root_credential: made.root_credential,
         };
         self.serve_member(made.member, ports.clients);
@@ -371,7 +383,7 @@ impl Supervisor {
     pub(crate) async fn join(&self, token: &str) -> Result<JoinResponse, NodeError> {
         let _one = self.claim_empty_node().await?;
         let ports = self.take_ports().await?;
-        let member = join(&self.config, &self.folder, ports.peers, self.clock.clone(), token, &self.shares).await?;
+        let member = join(&self.config(), &self.folder, ports.peers, self.clock.clone(), token, &self.shares).await?;
         let response = JoinResponse { cluster_id: member.cluster().to_string(), node_id: member.identity.node.0 };
         self.serve_member(member, ports.clients);
         Ok(response)
@@ -396,7 +408,7 @@ impl Supervisor {
             let advice = "--secret, --parameter, --key and --account restore single resources of a running cluster";
             return Err(NodeError::Refused(format!("this node belongs to a cluster already: {advice}")));
         }
-        let (found, seal) = backup::find(&self.config, &self.shares, at).await?;
+        let (found, seal) = backup::find(&self.config(), &self.shares, at).await?;
         let SnapshotFile { file, failure } = found.into_snapshot_file(&*seal)?;
         self.restore_file(force, BufReader::new(file)).await.map_err(|cause| failure.explain(cause))
     }
@@ -410,12 +422,12 @@ impl Supervisor {
         let ports = self.take_ports().await?;
         let clock = self.clock.clone();
         let given = (force, &self.shares);
-        let restored = restore(&self.config, &self.folder, ports.peers, clock, given, file).await?;
+        let restored = restore(&self.config(), &self.folder, ports.peers, clock, given, file).await?;
         let Identity { cluster, incarnation, node, region, .. } = restored.member.identity.clone();
         let account = replica::cluster::record(&restored.member.node.local()).unwrap_or_default().default_account;
         self.serve_member(restored.member, ports.clients);
         if let Ok(account) = account.parse() {
-            let (recorder, region, now) = (self.client_port.recorder(), self.config.region(), self.clock.now());
+            let (recorder, region, now) = (self.client_port.recorder(), self.config().region(), self.clock.now());
             let log = RestoreLog { recorder: &*recorder, region, account, now };
             log.record_cluster()
                 .map_err(|cause| NodeError::Refused(format!("the cluster is restored and runs, but {cause}")))?;
@@ -435,15 +447,16 @@ impl Supervisor {
     /// The node's status.
     pub(crate) fn status(&self) -> StatusResponse {
         let unready = self.unready();
-        let scheme = if self.config.tls.is_some() { "https" } else { "http" };
-        let (disk_bytes, disk_free_bytes) = space::size_and_free(&self.config.data_dir).unwrap_or_default();
+        let problems: Vec<String> = self.problems().into_values().collect();
+        let scheme = if self.config().tls.is_some() { "https" } else { "http" };
+        let (disk_bytes, disk_free_bytes) = space::size_and_free(&self.config().data_dir).unwrap_or_default();
         StatusResponse {
-            name: self.config.name.clone(),
-            zone: self.config.zone.clone(),
-            region: self.config.region.clone(),
+            name: self.config().name.clone(),
+            zone: self.config().zone.clone(),
+            region: self.config().region.clone(),
             pid: std::process::id(),
-            endpoint: format!("{scheme}://{}", self.config.listen.clients),
-            metrics: format!("http://{}", self.config.listen.metrics),
+            endpoint: format!("{scheme}://{}", self.config().listen.clients),
+            metrics: format!("http://{}", self.config().listen.metrics),
             phase: self.phase().into(),
             ready: unready.is_none(),
             reason: unready.unwrap_or_default(),
@@ -455,16 +468,18 @@ impl Supervisor {
             disk_free_bytes,
             certificate_ends_at: self.member().map_or(0, |member| member.own_identity.certificate_ends_at()),
             feature_level: feature_level::newest(),
-            warning: self.warning(),
-            shared_options: self.config.shared_options().collect(),
+            warning: problems.join("; "),
+            shared_options: self.config().shared_options().collect(),
             removed: self.member().is_some_and(|member| member.is_removed()),
         }
     }
 
-    /// What an operator has to mend although the node may be ready. Empty if there is nothing.
-    fn warning(&self) -> String {
-        let clock_off = self.member().and_then(|member| member.node.clock_off());
-        status::warning(clock_off, self.client_port.certificate_ends_at(), self.clock.now())
+    /// What an operator has to fix although the node may be ready.
+    pub(crate) fn problems(&self) -> Found {
+        let mut found = self.client_port.problems();
+        found.extend(log_writer::stderr().problem().map(|text| (Problem::Log, text)));
+        found.extend(self.member().map(|member| status::problems(member)).unwrap_or_default());
+        found
     }
 
     fn other_regions(&self, member: &Member) -> Vec<OtherRegion> {
@@ -545,11 +560,11 @@ impl Supervisor {
     fn start_services(&self, member: Arc<Member>, port: Option<ReservedPort>) {
         let host = self.host_of(&member);
         let (regions, recorder) = (self.client_port.other_regions(), self.client_port.recorder());
-        recorder.add(self.config.region(), member.audit.clone());
+        recorder.add(self.config().region(), member.audit.clone());
         let (served, jobs) = services::start(host, regions.clone(), &member, recorder, &self.config);
         background::start(&member, &self.config, jobs);
-        member.tasks.spawn(deliver::run(member.clone(), served.cloudtrail.clone(), self.config.region()));
-        identity_copy::start(&member, regions, &self.config);
+        member.tasks.spawn(deliver::run(member.clone(), served.cloudtrail.clone(), self.config().region()));
+        identity_copy::start(&member, regions, &self.config());
         match port {
             Some(port) => self.client_port.open(member, served, port),
             None => self.client_port.add(member, served),
@@ -563,7 +578,7 @@ impl Supervisor {
             return host;
         }
         let home = Arc::new(self.client_port.home.clone());
-        Host { authority: Authority::new(home, soft_policies::policies(&self.config)), ..host }
+        Host { authority: Authority::new(home, soft_policies::policies(&self.config())), ..host }
     }
 
     /// Restores resources of an account from a scheduled backup. The services run once more, on its tables.
@@ -586,7 +601,7 @@ impl Supervisor {
             Some(Resource::Key(id)) => Wanted::Key(id),
             None => Wanted::All,
         };
-        let (past, past_vault, saved_at) = backup::open_past(member, &self.config, request.at).await?;
+        let (past, past_vault, saved_at) = backup::open_past(member, &self.config(), request.at).await?;
         // The operator decides, and not the policies: some let only their applications use a secret or key.
         let home = Arc::new(self.client_port.home.clone());
         let authority = Authority::new(home, Arc::new(SoftPolicies::new(Box::new(|_, _| {}))));
@@ -599,14 +614,14 @@ impl Supervisor {
         let recorder = self.client_port.recorder();
         let log = RestoreLog {
             recorder: &*recorder,
-            region: self.config.region(),
+            region: self.config().region(),
             account: account.clone(),
             now: self.clock.now(),
         };
         let moments = Moments {
             member,
             account,
-            region: self.config.region(),
+            region: self.config().region(),
             past: &past,
             saved_at,
             past_vault: &past_vault,
@@ -638,7 +653,6 @@ impl Supervisor {
 mod tests {
     use super::*;
     use crate::SystemClock;
-    use crate::state::audit::AuditRecorder;
     use std::path::Path;
 
     #[tokio::test]
@@ -651,8 +665,7 @@ mod tests {
         );
         let config = Config::parse(&text, Path::new("t.toml")).unwrap();
         let clock = Arc::new(SystemClock);
-        let recorder = Arc::new(AuditRecorder::new(crate::process::logging::audit(&config.log, clock.clone())));
-        let port = ClientPort::new(config.clone(), clock.clone(), recorder).unwrap();
+        let port = ClientPort::new(config.clone(), clock.clone()).unwrap();
         let supervisor = Supervisor::open(config, true, port, clock, CancellationToken::new()).unwrap();
         assert_eq!(supervisor.unready().as_deref(), Some("the node is starting"));
         supervisor.restart().await.unwrap();

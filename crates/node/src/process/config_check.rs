@@ -22,6 +22,9 @@ pub fn check(config: &Config) -> Result<Vec<String>, NodeError> {
         };
         read.map_or(Ok(()), |path| std::fs::File::open(path).map(drop).map_err(NodeError::file("cannot read", path)))?;
     }
+    for endpoint in &config.endpoints {
+        endpoint.load().map_err(|cause| NodeError::Refused(cause.to_string()))?;
+    }
     let buckets = ConfiguredBuckets::new(config);
     let unusable = config.backup.as_ref().and_then(|backup| buckets.check(&backup.bucket).err());
     let mut warnings = Vec::from_iter(expired);

@@ -2,65 +2,67 @@
 
 use super::traces::TraceExport;
 use crate::Config;
-use crate::base::config::{Log, LogFormat};
-use events::{LineFormat, LogRecorder};
-use replica::Clock;
-use std::io::{self, Write as _};
-use std::sync::Arc;
+use crate::base::config::LogFormat;
+use crate::base::{limits, log_writer};
+use std::sync::OnceLock;
 use tracing_subscriber::layer::SubscriberExt as _;
 use tracing_subscriber::util::SubscriberInitExt as _;
-use tracing_subscriber::{EnvFilter, Layer as _, Registry};
+use tracing_subscriber::{EnvFilter, Layer as _, Registry, reload};
 
-/// The running export of traces, if the configuration has one. Drop it before the runtime ends.
+/// Replaces the filter of the process's log.
+static FILTER: OnceLock<reload::Handle<EnvFilter, Registry>> = OnceLock::new();
+
+/// The running log and export of traces. Drop it before the runtime ends: that writes what is left.
 pub struct Logging {
     _traces: Option<TraceExport>,
+}
+
+impl Drop for Logging {
+    fn drop(&mut self) {
+        log_writer::stderr().flush(limits::LOG_FLUSH_TIMEOUT);
+    }
 }
 
 /// Starts logging and the export of traces for the whole process. A second call changes nothing. Traces need a runtime.
 pub fn start(config: &Config) -> Logging {
     let traces = config.traces.as_ref().map(|traces| TraceExport::new(traces, config)).transpose();
-    // A second start in one process, as in tests, keeps the first logger.
-    let _is_first = match &traces {
-        Ok(Some(traces)) => {
-            let lines = tracing_subscriber::fmt::layer::<Registry>().with_writer(io::stderr).with_ansi(false);
-            let lines = match config.log.format {
-                LogFormat::Text => lines.boxed(),
-                LogFormat::Json => lines.json().flatten_event(true).boxed(),
-            };
-            let lines = lines.with_filter(EnvFilter::new(&config.log.filter));
-            tracing_subscriber::registry().with(lines).with(traces.layer()).try_init().is_ok()
-        }
-        _ => {
-            let lines = tracing_subscriber::fmt().with_env_filter(EnvFilter::new(&config.log.filter));
-            let lines = lines.with_writer(io::stderr).with_ansi(false);
-            match config.log.format {
-                LogFormat::Text => lines.try_init().is_ok(),
-                LogFormat::Json => lines.json().flatten_event(true).try_init().is_ok(),
-            }
-        }
+    let (filter, handle) = reload::Layer::new(EnvFilter::new(&config.log.filter));
+    let lines = tracing_subscriber::fmt::layer::<Registry>().with_writer(log_writer::stderr).with_ansi(false);
+    let lines = match config.log.format {
+        LogFormat::Text => lines.boxed(),
+        LogFormat::Json => lines.json().flatten_event(true).boxed(),
     };
+    let started = match &traces {
+        Ok(Some(traces)) => {
+            tracing_subscriber::registry().with(lines.with_filter(filter)).with(traces.layer()).try_init()
+        }
+        // A filter of the whole subscriber costs less than that of one layer.
+        _ => tracing_subscriber::registry().with(lines.and_then(filter)).try_init(),
+    };
+    // A second start in one process, as in tests, keeps the first logger.
+    if started.is_ok() {
+        let _ = FILTER.set(handle);
+    }
     if let Err(cause) = &traces {
-        tracing::error!(%cause, "traces are not exported");
+        tracing::error!(%cause, "failed to start the export of traces");
     }
     Logging { _traces: traces.ok().flatten() }
 }
 
-/// The audit trail. It shares standard error with other lines, and no filter applies to it.
-pub(crate) fn audit(log: &Log, clock: Arc<dyn Clock>) -> LogRecorder {
-    let format = match log.format {
-        LogFormat::Text => LineFormat::Text,
-        LogFormat::Json => LineFormat::Json,
-    };
-    // Both write under one lock, so that lines do not mix.
-    LogRecorder::new(format, clock, |line| io::stderr().lock().write_all(line))
+/// Replaces the filter of the log.
+pub(crate) fn set_filter(filter: &str) {
+    if let Some(Err(cause)) = FILTER.get().map(|handle| handle.reload(EnvFilter::new(filter))) {
+        tracing::error!(%cause, "failed to change the log filter");
+    }
 }
 
 #[cfg(test)]
 mod tests {
-    use super::*;
     use crate::SystemClock;
-    use events::{Event, Record, Recorder as _, UnauthenticatedCall};
-    use std::sync::Mutex;
+    use events::{Event, LineFormat, LogLines, Record, UnauthenticatedCall};
+    use replica::Clock as _;
+    use std::io;
+    use std::sync::{Arc, Mutex};
 
     fn refused() -> UnauthenticatedCall {
         UnauthenticatedCall {
@@ -68,6 +70,7 @@ mod tests {
             received_at: SystemClock.now(),
             region: "us-east-1".parse().unwrap(),
             source_ip: "192.0.2.7".parse().unwrap(),
+            endpoint: None,
             user_agent: "says \"x\"".to_owned(),
             access_key_id: None,
         }
@@ -97,11 +100,7 @@ mod tests {
         let json = String::from_utf8(json).unwrap();
         for format in [LineFormat::Text, LineFormat::Json] {
             let ours = written(|log| {
-                let recorder = LogRecorder::new(format, Arc::new(SystemClock), move |line: &[u8]| {
-                    log.lock().unwrap().extend_from_slice(line);
-                    Ok(())
-                });
-                recorder.record(&record).unwrap();
+                log.lock().unwrap().extend(LogLines::new(format, Arc::new(SystemClock)).line(json.as_bytes()));
             });
             let others = written(|log| {
                 let writer = move || Shared(log.clone());

@@ -3,7 +3,8 @@
 //! Names are `lockstep_*` in base units; labels never hold an id of a key, an account or a caller. The exception are certificates, which an
 //! alert has to name, with the days that AWS counts.
 
-use crate::base::limits;
+use crate::base::problems::Problem;
+use crate::base::{limits, log_writer, resources};
 use crate::lifecycle::host::Host;
 use crate::lifecycle::supervisor::Supervisor;
 use crate::process::hardening;
@@ -117,9 +118,10 @@ fn certificates(host: &Host) -> String {
 }
 
 async fn ready(State(host): State<Arc<Host>>) -> (StatusCode, String) {
+    let warnings: String = host.problems().values().flat_map(|text| ["warning: ", text, "\n"]).collect();
     match host.unready() {
-        None => (StatusCode::OK, "ready\n".to_owned()),
-        Some(reason) => (StatusCode::SERVICE_UNAVAILABLE, format!("{reason}\n")),
+        None => (StatusCode::OK, format!("ready\n{warnings}")),
+        Some(reason) => (StatusCode::SERVICE_UNAVAILABLE, format!("{reason}\n{warnings}")),
     }
 }
 
@@ -127,12 +129,18 @@ async fn ready(State(host): State<Arc<Host>>) -> (StatusCode, String) {
 fn measure(host: &Host) {
     metrics::gauge!("lockstep_ready").set(f64::from(u8::from(host.unready().is_none())));
     metrics::gauge!("lockstep_build_info", "version" => env!("CARGO_PKG_VERSION")).set(1.0);
+    let problems = host.problems();
+    for problem in Problem::ALL {
+        let is_present = problems.contains_key(problem);
+        metrics::gauge!("lockstep_problem", "problem" => problem.label()).set(f64::from(u8::from(is_present)));
+    }
+    metrics::counter!("lockstep_log_lines_lost_total").absolute(log_writer::stderr().lost_lines());
     let supervisors = host.supervisors();
     let (first, further) = supervisors.split_first().expect("a process hosts a Region");
     measure_process(first);
     measure_region(first, Vec::new());
     for supervisor in further {
-        measure_region(supervisor, vec![Label::new("region", supervisor.config.region.clone())]);
+        measure_region(supervisor, vec![Label::new("region", supervisor.config().region.clone())]);
     }
 }
 
@@ -160,7 +168,7 @@ fn measure_region(supervisor: &Supervisor, labels: Vec<Label>) {
     let age = |at: u64| member.time().millis_since(Timestamp::from_millis(at)) as f64 / 1_000.0;
     let complete = backups.iter().rfind(|backup| backup_catalogue::is_complete(backup));
     // Without any complete backup it is infinite. With 0, the alert would end when the last backup expires.
-    let backup_age = match (&supervisor.config.backup, complete) {
+    let backup_age = match (&supervisor.config().backup, complete) {
         (None, _) => 0.0,
         (Some(_), None) => f64::INFINITY,
         (Some(_), Some(backup)) => age(backup.saved_at),
@@ -180,6 +188,9 @@ fn measure_region(supervisor: &Supervisor, labels: Vec<Label>) {
 #[allow(clippy::cast_precision_loss, reason = "a gauge is a float")]
 fn measure_process(supervisor: &Supervisor) {
     hardening::measure();
+    if let Some(bytes) = resources::memory_limit() {
+        metrics::gauge!("lockstep_memory_limit_bytes").set(bytes as f64);
+    }
     if let Some(bytes) = resident_bytes() {
         metrics::gauge!("process_resident_memory_bytes").set(bytes as f64);
     }

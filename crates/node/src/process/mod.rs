@@ -5,5 +5,6 @@ pub(crate) mod config_check;
 pub(crate) mod hardening;
 pub(crate) mod logging;
 pub(crate) mod metrics;
+mod reload;
 pub(crate) mod run;
 mod traces;

@@ -1,34 +1,41 @@
 //! The life of a process: ports and folders are opened, members started, and everything is drained in the end.
 
-use super::{hardening, logging, metrics};
+use super::{hardening, metrics, reload};
 use crate::base::limits;
+use crate::base::resources;
 use crate::lifecycle::host::Host;
 use crate::lifecycle::ports;
 use crate::process::admin;
-use crate::state::audit::AuditRecorder;
 use crate::{Config, NodeError, SystemClock};
+use std::path::Path;
 use std::sync::Arc;
+use tokio::signal::unix::{Signal, SignalKind, signal};
 use tokio::time::{Instant, sleep};
 use tokio_util::sync::CancellationToken;
 
 /// Runs a node until `stop`, and drains it then. A node that recovers its cluster starts anew in between. `started` is called once the
 /// data folder's content runs: a member, or an empty node that waits for init or join. A member may not be ready yet, since it may have no
-/// leader.
+/// leader. `path` is the file of `config`, which SIGHUP reloads.
 ///
 /// # Errors
 /// [`NodeError`] when it cannot start. A failure of a running node is logged, and ends the process where the node must not go
 /// on.
 pub async fn serve(
     mut config: Config,
+    path: Option<&Path>,
     stop: CancellationToken,
     started: impl FnOnce() + Send,
 ) -> Result<(), NodeError> {
     metrics::recorder();
     hardening::guard_memory(&config)?;
+    resources::adapt();
+    let hang_up = signal(SignalKind::hangup());
+    let mut hang_up = hang_up.map_err(|cause| NodeError::Refused(format!("failed to handle SIGHUP: {cause}")))?;
     let (mut started, mut ended_at) = (Some(started), None::<Instant>);
     loop {
         let life = stop.child_token();
-        let outcome = run(&mut config, &life, || started.take().into_iter().for_each(|started| started())).await;
+        let started = || started.take().into_iter().for_each(|started| started());
+        let outcome = run(&mut config, (path, &mut hang_up), &life, started).await;
         if stop.is_cancelled() {
             return outcome;
         }
@@ -44,11 +51,14 @@ pub async fn serve(
     }
 }
 
-async fn run(config: &mut Config, stop: &CancellationToken, started: impl FnOnce() + Send) -> Result<(), NodeError> {
+async fn run(
+    config: &mut Config,
+    (path, hang_up): (Option<&Path>, &mut Signal),
+    stop: &CancellationToken,
+    started: impl FnOnce() + Send,
+) -> Result<(), NodeError> {
     let listener = ports::listen("metrics", config.listen.metrics).await?;
-    let clock = Arc::new(SystemClock);
-    let recorder = Arc::new(AuditRecorder::new(logging::audit(&config.log, clock.clone())));
-    let host = Arc::new(Host::open(config.clone(), clock, recorder, stop)?);
+    let host = Arc::new(Host::open(config.clone(), path, Arc::new(SystemClock), stop)?);
     // Ends the host's tasks however this function returns.
     let _guard = host.ended.clone().drop_guard();
     for supervisor in host.supervisors() {
@@ -58,12 +68,13 @@ async fn run(config: &mut Config, stop: &CancellationToken, started: impl FnOnce
     let outcome = host.restart().await;
     if outcome.is_ok() {
         started();
-        stop.cancelled().await;
-        tracing::info!("stopping");
-        // An operator may have migrated the seals: the next start needs the present ones.
-        if let Some(member) = host.supervisors().first().and_then(|first| first.member()) {
-            config.seal = member.seals();
+        while stop.run_until_cancelled(hang_up.recv()).await.is_some() {
+            // The log and the node's status have the result.
+            let _ = reload::reload(&host);
         }
+        tracing::info!("stopping");
+        // The next start needs the options that were reloaded, and the seals that were migrated.
+        *config = host.config();
     }
     host.end().await;
     outcome

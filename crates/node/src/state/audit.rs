@@ -1,12 +1,13 @@
-//! The audit trail of a node: every record goes into it, and into the log, before its answer is sent.
+//! The audit trail of a node: every record goes into it before its response is sent. The log may get a copy.
 
-use crate::base::limits;
+use crate::base::config::{LiveConfig, LogFormat};
+use crate::base::{limits, log_writer};
 use crate::{Folder, NodeError};
 use async_trait::async_trait;
 use cloudtrail::Trails;
-use events::{LogRecorder, NotRecorded, Record, Recorder};
+use events::{LineFormat, LogLines, NotRecorded, Record, Recorder};
 use raft::Fatal;
-use replica::Region;
+use replica::{Clock, Region};
 use std::collections::BTreeMap;
 use std::io;
 use std::path::Path;
@@ -118,14 +119,19 @@ impl Trails for Records {
 
 /// Keeps every record of a process: in the trail of its Region, and in the log.
 pub(crate) struct AuditRecorder {
-    log: LogRecorder,
+    config: LiveConfig,
+    lines: LogLines,
     trails: RwLock<Vec<(Region, Arc<Audit>)>>,
 }
 
 impl AuditRecorder {
     /// Without a Region.
-    pub(crate) fn new(log: LogRecorder) -> Self {
-        Self { log, trails: RwLock::default() }
+    pub(crate) fn new(config: LiveConfig, clock: Arc<dyn Clock>) -> Self {
+        let format = match config.get().log.format {
+            LogFormat::Text => LineFormat::Text,
+            LogFormat::Json => LineFormat::Json,
+        };
+        Self { config, lines: LogLines::new(format, clock), trails: RwLock::default() }
     }
 
     /// Keeps the records of a Region from now on. A member that starts again replaces the former one.
@@ -142,7 +148,10 @@ impl Recorder for AuditRecorder {
             return Ok(());
         }
         let mut line = record.to_json();
-        self.log.write(&line)?;
+        faults::point("node.audit.writing");
+        if self.config.get().log.audit {
+            log_writer::stderr().write_record(&self.lines.line(&line));
+        }
         if faults::skipped("audit.trail") {
             return Ok(());
         }

@@ -4,6 +4,7 @@ use crate::NodeError;
 use crate::base::config::Seals;
 use crate::base::limits;
 use crate::base::messages::v1::StatusResponse;
+use crate::base::problems::Problems;
 use crate::state::audit::Audit;
 use crate::state::keys::identity::Identity;
 use crate::state::keys::keyring::Keyring;
@@ -62,6 +63,8 @@ pub(crate) struct Member {
     /// Held while a snapshot is saved for the operator.
     pub(crate) saving: Arc<tokio::sync::Mutex<()>>,
     pub(crate) status: StatusSlot,
+    /// What this member's tasks have found.
+    pub(crate) problems: Problems,
     pub(crate) draining: AtomicBool,
     /// The survivor that recovers the cluster.
     pub(crate) recovery: Arc<RecoveryClaim>,

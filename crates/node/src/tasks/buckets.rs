@@ -5,7 +5,7 @@ mod s3;
 mod syslog;
 
 use crate::Config;
-use crate::base::config::{LocalBucket, S3Bucket, SyslogBucket, admits};
+use crate::base::config::{LiveConfig, LocalBucket, S3Bucket, SyslogBucket, admits};
 use async_trait::async_trait;
 use cloudtrail::BucketKind;
 use folders::Folders;
@@ -90,17 +90,27 @@ impl ConfiguredBuckets {
     }
 }
 
+/// The buckets that the configuration has at each moment.
+pub(crate) struct LiveBuckets(pub(crate) LiveConfig);
+
+impl LiveBuckets {
+    fn now(&self) -> ConfiguredBuckets {
+        ConfiguredBuckets::new(&self.0.get())
+    }
+}
+
 #[async_trait]
-impl cloudtrail::Buckets for ConfiguredBuckets {
+impl cloudtrail::Buckets for LiveBuckets {
     fn kind(&self, bucket: &str) -> Option<BucketKind> {
-        match self.syslog(bucket) {
+        let now = self.now();
+        match now.syslog(bucket) {
             Some(_) => Some(BucketKind::Records),
-            None => (self.s3(bucket).is_some() || self.folders.has(bucket)).then_some(BucketKind::Objects),
+            None => (now.s3(bucket).is_some() || now.folders.has(bucket)).then_some(BucketKind::Objects),
         }
     }
 
     fn admits(&self, bucket: &str, account: &AccountId) -> bool {
-        self.serves(bucket, account)
+        self.now().serves(bucket, account)
     }
 
     async fn put(
@@ -110,22 +120,21 @@ impl cloudtrail::Buckets for ConfiguredBuckets {
         body: Vec<u8>,
         metadata: &[(&'static str, String)],
     ) -> Result<(), String> {
-        self.write(bucket, key, body, metadata).await
+        self.now().write(bucket, key, body, metadata).await
     }
 
     async fn send(&self, bucket: &str, records: Vec<String>) -> Result<(), String> {
-        syslog::send(self.syslog(bucket).ok_or("there is no such bucket")?, &records).await
+        syslog::send(self.now().syslog(bucket).ok_or("there is no such bucket")?, &records).await
     }
 }
 
 #[async_trait]
-impl acmpca::Buckets for ConfiguredBuckets {
+impl acmpca::Buckets for LiveBuckets {
     fn knows(&self, bucket: &str, account: &AccountId) -> bool {
-        let exists = self.syslog(bucket).is_none() && (self.s3(bucket).is_some() || self.folders.has(bucket));
-        exists && self.serves(bucket, account)
+        cloudtrail::Buckets::kind(self, bucket) == Some(BucketKind::Objects) && self.now().serves(bucket, account)
     }
 
     async fn put(&self, bucket: &str, key: &str, body: Vec<u8>) -> Result<(), String> {
-        self.write(bucket, key, body, &[]).await
+        self.now().write(bucket, key, body, &[]).await
     }
 }

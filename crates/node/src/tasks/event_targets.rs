@@ -1,7 +1,6 @@
 //! Sends events to the targets of rules: webhooks, functions that answer Lambda's Invoke, commands on the node, and topics of SNS.
 
-use crate::Config;
-use crate::base::config::{EventCommand, EventWebhook, admits};
+use crate::base::config::{EventCommand, EventWebhook, LiveConfig, admits};
 use crate::tasks::rotation_functions::{self, ConfiguredFunctions};
 use crate::tasks::sending::{accepted, failure, in_order};
 use access::Denied;
@@ -20,40 +19,39 @@ use tokio::process::Command;
 /// The targets of the configuration, and all topics.
 pub(crate) struct ConfiguredTargets {
     host: Host,
-    webhooks: Vec<EventWebhook>,
-    commands: Vec<EventCommand>,
+    config: LiveConfig,
     functions: Arc<ConfiguredFunctions>,
     topics: Arc<Sns>,
 }
 
-enum Target<'a> {
-    Webhook(&'a EventWebhook),
-    Command(&'a EventCommand),
+enum Target {
+    Webhook(EventWebhook),
+    Command(EventCommand),
     /// The URL of a function.
-    Function(&'a str),
+    Function(String),
     /// A topic, for the account that the rule belongs to.
     Topic(AccountId),
 }
 
 impl ConfiguredTargets {
-    pub(crate) fn new(host: Host, config: &Config, functions: Arc<ConfiguredFunctions>, topics: Arc<Sns>) -> Self {
-        let (webhooks, commands) = (config.event_webhooks.clone(), config.event_commands.clone());
-        Self { host, webhooks, commands, functions, topics }
+    pub(crate) fn new(host: Host, config: LiveConfig, functions: Arc<ConfiguredFunctions>, topics: Arc<Sns>) -> Self {
+        Self { host, config, functions, topics }
     }
 
     /// Returns the target of an ARN, in any Region, if the configuration offers it to the account `sender`.
-    fn find(&self, text: &str, sender: &str) -> Option<Target<'_>> {
+    fn find(&self, text: &str, sender: &str) -> Option<Target> {
+        let config = self.config.get();
         let arn: Arn = text.parse().ok()?;
         match arn.service() {
             "events" => {
                 let name = arn.resource().strip_prefix("api-destination/")?;
-                let webhook = self.webhooks.iter().find(|webhook| webhook.name == name)?;
-                admits(webhook.accounts.as_deref(), sender).then_some(Target::Webhook(webhook))
+                let webhook = config.event_webhooks.iter().find(|webhook| webhook.name == name)?;
+                admits(webhook.accounts.as_deref(), sender).then(|| Target::Webhook(webhook.clone()))
             }
             "ssm" => {
                 let name = arn.resource().strip_prefix("document/").filter(|_| arn.account() == sender)?;
                 let is_it = |command: &&EventCommand| command.name == name && command.account == arn.account();
-                self.commands.iter().find(is_it).map(Target::Command)
+                config.event_commands.iter().find(is_it).cloned().map(Target::Command)
             }
             "lambda" => self.functions.url(text, sender).map(Target::Function),
             "sns" => sender.parse().ok().map(Target::Topic),
@@ -64,16 +62,16 @@ impl ConfiguredTargets {
     async fn send_one(&self, arn: &str, message: &Message) -> Result<(), Failure> {
         match self.find(arn, message.sender.account()) {
             Some(Target::Webhook(webhook)) => {
-                let EventWebhook { url, key, ca, .. } = webhook;
+                let EventWebhook { url, key, ca, .. } = &webhook;
                 let webhook = Webhook { url, key, ca: ca.as_deref() };
                 let answer = webhook.post(&message.id, message.sender.as_str(), message.body.clone()).await;
                 accepted(answer.map_err(|cause| failure(cause, false))?.status())
             }
             Some(Target::Command(command)) => {
-                run(command, message).await.map_err(|cause| failure(cause.to_string(), false))
+                run(&command, message).await.map_err(|cause| failure(cause.to_string(), false))
             }
             Some(Target::Function(url)) => {
-                let answer = rotation_functions::post(url, message.body.clone().into_bytes()).await;
+                let answer = rotation_functions::post(&url, message.body.clone().into_bytes()).await;
                 answer.map_err(|cause| failure(cause.to_string(), false))
             }
             Some(Target::Topic(account)) => {

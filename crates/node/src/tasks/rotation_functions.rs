@@ -2,8 +2,7 @@
 //!
 //! <https://docs.aws.amazon.com/lambda/latest/api/API_Invoke.html>
 
-use crate::Config;
-use crate::base::config::{RotationFunction, admits};
+use crate::base::config::{LiveConfig, admits};
 use crate::base::limits;
 use async_trait::async_trait;
 use http::{Request, header};
@@ -17,9 +16,7 @@ use tokio::sync::{OwnedSemaphorePermit, Semaphore};
 
 /// The functions of the configuration.
 pub(crate) struct ConfiguredFunctions {
-    elsewhere: Vec<RotationFunction>,
-    databases: Vec<DatabaseRotator>,
-    webhooks: Vec<WebhookRotator>,
+    config: LiveConfig,
     running: Running,
 }
 
@@ -49,12 +46,12 @@ fn account_of(event: &[u8]) -> String {
 }
 
 /// A function inside of the node.
-enum Inside<'a> {
-    Database(&'a DatabaseRotator),
-    Webhook(&'a WebhookRotator),
+enum Inside {
+    Database(DatabaseRotator),
+    Webhook(WebhookRotator),
 }
 
-impl Inside<'_> {
+impl Inside {
     fn accounts(&self) -> Option<&[String]> {
         match self {
             Self::Database(rotator) => rotator.accounts.as_deref(),
@@ -64,28 +61,26 @@ impl Inside<'_> {
 }
 
 impl ConfiguredFunctions {
-    pub(crate) fn new(config: &Config) -> Self {
-        Self {
-            elsewhere: config.rotation_functions.clone(),
-            databases: config.database_rotators.clone(),
-            webhooks: config.webhook_rotators.clone(),
-            running: Running::default(),
-        }
+    pub(crate) fn new(config: LiveConfig) -> Self {
+        Self { config, running: Running::default() }
     }
 
     /// The URL of a function that runs elsewhere, if its entry serves the account.
-    pub(crate) fn url(&self, arn: &str, account: &str) -> Option<&str> {
-        let find = |name: &str| self.elsewhere.iter().find(|function| function.arn == name);
+    pub(crate) fn url(&self, arn: &str, account: &str) -> Option<String> {
+        let config = self.config.get();
+        let find = |name: &str| config.rotation_functions.iter().find(|function| function.arn == name);
         let function = find(arn).or_else(|| find("*"))?;
-        admits(function.accounts.as_deref(), account).then_some(function.url.as_str())
+        admits(function.accounts.as_deref(), account).then(|| function.url.clone())
     }
 
     /// The function inside of the node that an ARN names, in any Region and account.
-    fn inside(&self, arn: &str) -> Option<Inside<'_>> {
+    fn inside(&self, arn: &str) -> Option<Inside> {
+        let config = self.config.get();
         let arn: Arn = arn.parse().ok().filter(|arn: &Arn| arn.service() == "lambda")?;
         let name = arn.resource().strip_prefix("function:")?;
-        let database = self.databases.iter().find(|rotator| rotator.function == name).map(Inside::Database);
-        database.or_else(|| self.webhooks.iter().find(|rotator| rotator.function == name).map(Inside::Webhook))
+        let database = config.database_rotators.iter().find(|rotator| rotator.function == name);
+        let webhook = config.webhook_rotators.iter().find(|rotator| rotator.function == name);
+        database.cloned().map(Inside::Database).or_else(|| webhook.cloned().map(Inside::Webhook))
     }
 }
 
@@ -103,8 +98,8 @@ impl Functions for ConfiguredFunctions {
 
     fn role(&self, arn: &str) -> Option<String> {
         match self.inside(arn)? {
-            Inside::Database(rotator) => rotator.role.clone(),
-            Inside::Webhook(rotator) => rotator.role.clone(),
+            Inside::Database(rotator) => rotator.role,
+            Inside::Webhook(rotator) => rotator.role,
         }
     }
 
@@ -117,7 +112,7 @@ impl Functions for ConfiguredFunctions {
             None => {}
         }
         let url = self.url(arn, &account).ok_or("the configuration does not have this function")?;
-        let answer = tokio::time::timeout(limits::ROTATION_FUNCTION_TIMEOUT, post(url, event)).await;
+        let answer = tokio::time::timeout(limits::ROTATION_FUNCTION_TIMEOUT, post(&url, event)).await;
         answer.map_err(|_| "it did not answer in time".to_owned())?.map_err(|cause| cause.to_string())
     }
 }
@@ -137,6 +132,7 @@ pub(crate) async fn post(url: &str, event: Vec<u8>) -> Result<(), Box<dyn Error 
 #[cfg(test)]
 mod tests {
     use super::*;
+    use crate::{Config, RotationFunction};
     use futures::FutureExt as _;
 
     #[tokio::test]
@@ -166,8 +162,11 @@ mod tests {
         let own = "arn:aws:lambda:us-east-1:111122223333:function:rotate";
         for configured in [own, "*"] {
             let (elsewhere, databases) = (vec![function(configured)], vec![inside.clone()]);
-            let functions =
-                ConfiguredFunctions { elsewhere, databases, webhooks: Vec::new(), running: Running::default() };
+            let functions = ConfiguredFunctions::new(LiveConfig::new(Config {
+                rotation_functions: elsewhere,
+                database_rotators: databases,
+                ..Config::for_tests()
+            }));
             for (arn, account, expected) in [
                 (own, "111122223333", true),
                 (own, "444455556666", false),

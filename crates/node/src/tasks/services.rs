@@ -1,11 +1,11 @@
 //! The list of services, and how they start. A new service is a row of [`SERVICES`] and a line of [`start`].
 
-use crate::base::config::SealConfig;
+use crate::base::config::{LiveConfig, SealConfig};
 use crate::state::audit::Records;
 use crate::state::member::Member;
 use crate::tasks::acme::{self as acme_site, AcmeSite, ChallengeNetwork};
 use crate::tasks::backup_catalogue;
-use crate::tasks::buckets::ConfiguredBuckets;
+use crate::tasks::buckets::LiveBuckets;
 use crate::tasks::domain_approval_page::{self, ApprovalSite};
 use crate::tasks::event_targets::ConfiguredTargets;
 use crate::tasks::public_parameters::ConfiguredCatalogue;
@@ -112,11 +112,12 @@ pub(crate) fn start(
     regions: Arc<dyn Regions>,
     member: &Member,
     recorder: Arc<dyn Recorder>,
-    config: &Config,
+    live: &LiveConfig,
 ) -> (Served, Jobs) {
+    let config = &*live.get();
     // Proxies refuse signatures of another time, so that this is the system's clock, whatever the node's own is.
     let (clock, vault) = (Arc::new(SystemClock), host.vault.clone());
-    let functions = Arc::new(ConfiguredFunctions::new(config));
+    let functions = Arc::new(ConfiguredFunctions::new(live.clone()));
     let endpoints = Arc::new(ConfiguredEndpoints::new(config, functions.clone()));
     let sns = Arc::new(Sns::new(host.clone(), endpoints, config.site_url(sns_endpoints::PATH)));
     let countdowns = SERVICES.map(|service| service.countdowns);
@@ -131,7 +132,7 @@ pub(crate) fn start(
     let secrets = Arc::new(secrets);
     let ssm = Ssm::new(host.clone(), kms.clone(), secrets.clone());
     let ssm = Arc::new(ssm.with_catalogue(Arc::new(ConfiguredCatalogue::new(config))));
-    let buckets = Arc::new(ConfiguredBuckets::new(config));
+    let buckets = Arc::new(LiveBuckets(live.clone()));
     let acmpca = AcmPca::new(host.clone(), kms.clone(), recorder).with_buckets(buckets.clone());
     let acmpca = Arc::new(acmpca.with_meter(cloudwatch.clone()));
     let ram = Arc::new(Ram::new(host.clone(), kms.clone(), ssm.clone(), acmpca.clone()));
@@ -143,7 +144,7 @@ pub(crate) fn start(
         acm.with_acme(Arc::new(network), config.site_url(acme_site::PATH)).with_public(public_certificates(config)),
     );
     let acme = AcmeSite(Server::new(Arc::new(AcmeBackend::new(acm.clone(), clock.clone()))));
-    let targets = Arc::new(ConfiguredTargets::new(host.clone(), config, functions, sns.clone()));
+    let targets = Arc::new(ConfiguredTargets::new(host.clone(), live.clone(), functions, sns.clone()));
     let events = Arc::new(EventBridge::new(host.clone(), regions, targets, Records(member.audit.clone())));
 
     let cloudtrail = Arc::new(CloudTrail::new(host, Records(member.audit.clone()), buckets));

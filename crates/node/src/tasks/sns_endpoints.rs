@@ -71,8 +71,9 @@ impl ConfiguredEndpoints {
             }
             Outgoing::Invocation { function, event } => {
                 check("lambda", &function)?;
-                let url = self.functions.url(&function, account).expect("there is such a function");
-                let answer = rotation_functions::post(url, event.into_bytes()).await;
+                let url = self.functions.url(&function, account);
+                let url = url.ok_or_else(|| failure("the configuration does not have this function", false))?;
+                let answer = rotation_functions::post(&url, event.into_bytes()).await;
                 answer.map_err(|cause| failure(cause.to_string(), false))
             }
             Outgoing::Mail { to, subject, text } => {

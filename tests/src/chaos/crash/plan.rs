@@ -70,7 +70,7 @@ pub fn plan() -> Vec<(&'static str, Step)> {
         ("crypto.file.replaced", Rotate),
         ("crypto.keyring.promoted", Rotate),
         ("crypto.keyring.written", Rotate),
-        ("events.line.writing", Follow),
+        ("node.audit.writing", Follow),
         ("gateway.answer.recorded", Follow),
         ("gateway.call.done", Lead),
         ("gateway.call.verified", Follow),

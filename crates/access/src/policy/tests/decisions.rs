@@ -108,6 +108,7 @@ fn check(name: &str, policies: &[&str], expected: &str) {
     let request =
         Request { principal: &principal, action: "kms:Encrypt", resource: KEY, resource_account: owner, keys: &keys };
     let policies_of_request = Policies {
+        endpoint: None,
         identity: &identities,
         boundary: boundary.as_deref(),
         session: sessions.as_deref(),

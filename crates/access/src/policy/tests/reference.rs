@@ -38,6 +38,7 @@ fn compare(line: &str) -> (u64, u64) {
     let kind = if given["is_key"] == true { PolicyKind::Key } else { PolicyKind::Resource };
     let resource = some("resource").map(|policy| super::parse(kind, &policy.to_string()));
     let policies = Policies {
+        endpoint: None,
         identity: &identities,
         boundary: boundary.as_deref(),
         session: session.as_deref(),

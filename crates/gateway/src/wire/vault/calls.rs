@@ -49,7 +49,7 @@ impl Calls<'_> {
         let RawRequest { head, peer, guard, .. } = self.raw;
         drop(guard.replace_slot(None)); // the call before this one has ended
         let (target, body) = (Target::Known { service, operation }, request.map(|request| request.to_string().into()));
-        let raw = RawRequest::new((head.clone(), *peer), Form::Vault, target, body, guard.clone());
+        let raw = RawRequest::new((head.clone(), peer.clone()), Form::Vault, target, body, guard.clone());
         let answer = self.gateway.answer(raw).await?;
         self.request_id = answer.request_id;
         Ok(serde_json::from_slice(&answer.outcome?).expect("an answer in JSON"))

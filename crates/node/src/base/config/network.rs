@@ -2,9 +2,10 @@
 
 use super::Config;
 use super::value::{ConfigError, absolute, is_host, value};
+use ipnet::IpNet;
 use replica::Arn;
 use serde::{Deserialize, Serialize};
-use std::net::SocketAddr;
+use std::net::{IpAddr, SocketAddr};
 use std::path::{Path, PathBuf};
 
 /// The node's addresses. Ports are named explicitly: peers and clients have them written down.
@@ -27,6 +28,25 @@ pub struct Listen {
     /// Serves plain HTTP to other machines too, because a mesh or a proxy on this machine encrypts the traffic.
     #[serde(default, skip_serializing_if = "std::ops::Not::not")]
     pub clients_in_clear: bool,
+    /// Addresses and networks of load balancers, such as `10.0.0.0/24`. Their `X-Forwarded-For` names the client.
+    #[serde(default, skip_serializing_if = "Vec::is_empty")]
+    pub trusted_proxies: Vec<String>,
+    /// Connections of trusted proxies must begin with a PROXY header, version 1 or 2. It names the client.
+    #[serde(default, skip_serializing_if = "std::ops::Not::not")]
+    pub proxy_protocol: bool,
+}
+
+impl Listen {
+    /// The trusted proxies, parsed.
+    pub(crate) fn proxies(&self) -> gateway::Proxies {
+        let trusted = self.trusted_proxies.iter().map(|text| network(text).expect("validate parsed the network"));
+        gateway::Proxies { trusted: trusted.collect(), proxy_protocol: self.proxy_protocol }
+    }
+}
+
+/// Parses a network, or a single address.
+fn network(text: &str) -> Option<IpNet> {
+    text.parse().ok().or_else(|| Some(text.parse::<IpAddr>().ok()?.to_canonical().into()))
 }
 
 /// The certificate that clients see.
@@ -70,8 +90,24 @@ pub enum TlsVersion {
 }
 
 impl Config {
+    pub(super) fn validate_proxies(&self) -> Result<(), ConfigError> {
+        let Listen { trusted_proxies, proxy_protocol, .. } = &self.listen;
+        if let Some(text) = trusted_proxies.iter().find(|text| network(text).is_none()) {
+            return Err(value("listen.trusted_proxies", text, "an IP address, or a network such as 10.0.0.0/24"));
+        }
+        if *proxy_protocol && trusted_proxies.is_empty() {
+            return Err(value("listen.proxy_protocol", "true", "absent without listen.trusted_proxies"));
+        }
+        Ok(())
+    }
+
+    /// The addresses for clients, each with the name of its option.
+    fn client_addresses(&self) -> impl Iterator<Item = (&'static str, SocketAddr)> {
+        let endpoints = self.endpoints.iter().map(|endpoint| ("endpoints.listen", endpoint.listen));
+        [("listen.clients", self.listen.clients)].into_iter().chain(endpoints)
+    }
+
     pub(super) fn validate_tls(&self) -> Result<(), ConfigError> {
-        let Listen { clients, clients_in_clear, .. } = self.listen;
         if let Some(name) = self.tls.iter().flat_map(|tls| &tls.names).find(|name| !is_host(name)) {
             return Err(value("tls.names", name, "a DNS name or an IP address"));
         }
@@ -87,10 +123,11 @@ impl Config {
                 let rule = "\"cluster\", the ARN of a certificate in this Region, or a file with [tls] key";
                 if is_own { Ok(()) } else { Err(value("tls.certificate", &tls.certificate, rule)) }
             }
-            None if clients.ip().is_loopback() || clients_in_clear => Ok(()),
+            None if self.listen.clients_in_clear => Ok(()),
             None => {
                 let rule = "a loopback address without [tls], for secrets would travel in clear";
-                Err(value("listen.clients", &clients.to_string(), rule))
+                let exposed = self.client_addresses().find(|(_, address)| !address.ip().is_loopback());
+                exposed.map_or(Ok(()), |(field, address)| Err(value(field, &address.to_string(), rule)))
             }
         }
     }
@@ -99,8 +136,8 @@ impl Config {
     pub(crate) fn names_for_clients(&self) -> Vec<String> {
         let advertised = self.peers_advertised();
         let advertised = advertised.rsplit_once(':').map(|(host, _)| host.trim_matches(['[', ']']).to_owned());
-        let listens = self.listen.clients.ip();
-        let own = [self.name.clone()].into_iter().chain((!listens.is_unspecified()).then(|| listens.to_string()));
+        let listens = self.client_addresses().map(|(_, address)| address.ip()).filter(|ip| !ip.is_unspecified());
+        let own = [self.name.clone()].into_iter().chain(listens.map(|ip| ip.to_string()));
         let local = ["localhost", "127.0.0.1", "::1"].map(str::to_owned);
         let mut names = Vec::new();
         for name in own
@@ -116,9 +153,9 @@ impl Config {
     }
 
     pub(super) fn validate_addresses(&self) -> Result<(), ConfigError> {
-        let Listen { clients, peers, metrics, revocation, .. } = self.listen;
-        let own = [("listen.clients", clients), ("listen.peers", peers), ("listen.metrics", metrics)];
-        let own = own.into_iter().chain(revocation.map(|address| ("listen.revocation", address)));
+        let Listen { peers, metrics, revocation, .. } = self.listen;
+        let own = self.client_addresses().chain([("listen.peers", peers), ("listen.metrics", metrics)]);
+        let own = own.chain(revocation.map(|address| ("listen.revocation", address)));
         let mut taken = Vec::new();
         for (field, address) in own {
             if address.port() == 0 {

@@ -11,6 +11,10 @@ use serde::{Deserialize, Serialize};
 pub struct Limits {
     /// Connections of clients at one time.
     pub connections: usize,
+    /// Connections from one IPv4 address or one /64 of IPv6. Loopback and trusted proxies are exempt.
+    pub connections_per_address: usize,
+    /// How long an idle connection stays open, in milliseconds. Keep it above the idle timeout of a load balancer.
+    pub idle_timeout_ms: u64,
     /// How long a stopping node waits for answers under way, in milliseconds.
     pub drain_ms: u64,
     /// A snapshot is taken after this many log entries; a restart replays at most as many.
@@ -19,7 +23,7 @@ pub struct Limits {
     pub log_tail_entries: u64,
     /// Time between the leader's heartbeats, in milliseconds. A leader that is gone is replaced after four to seven of them.
     pub heartbeat_ms: u64,
-    /// Whether accounts are held to AWS's request rates.
+    /// Whether accounts are held to their request rates.
     pub request_rates: bool,
     /// With less room than this on the disk, in bytes, the node takes no changes.
     pub disk_reserve_bytes: u64,
@@ -45,6 +49,8 @@ pub struct Log {
     pub format: LogFormat,
     /// A filter such as `info` or `info,raft=debug`.
     pub filter: String,
+    /// Whether the log has a copy of each audit record. The signed trail has them in any case.
+    pub audit: bool,
 }
 
 /// How the node exports traces of calls, by OTLP over gRPC.
@@ -76,6 +82,8 @@ impl Default for Limits {
     fn default() -> Self {
         Self {
             connections: limits::CONNECTIONS_DEFAULT,
+            connections_per_address: limits::CONNECTIONS_PER_ADDRESS_DEFAULT,
+            idle_timeout_ms: limits::IDLE_MILLIS.0,
             drain_ms: limits::DRAIN_MILLIS_DEFAULT,
             snapshot_entries: raft::SNAPSHOT_EVERY,
             log_tail_entries: raft::LOG_TAIL_KEPT,
@@ -94,13 +102,16 @@ impl Default for Log {
         // show the same fact. `raft_inner` logs an error for each message to a node that is stopping, and `management` one for each
         // attempt to change the membership while another change waits for a majority.
         let filter = "info,openraft=error,openraft::raft::raft_inner=off,openraft::raft::api::management=off";
-        Self { format: LogFormat::Text, filter: filter.to_owned() }
+        Self { format: LogFormat::Text, filter: filter.to_owned(), audit: true }
     }
 }
 
 impl Config {
     pub(super) fn validate_process(&self) -> Result<(), ConfigError> {
         bounded("limits.connections", self.limits.connections as u64, 1, limits::CONNECTIONS_MAX as u64)?;
+        let per_address = self.limits.connections_per_address as u64;
+        bounded("limits.connections_per_address", per_address, 1, limits::CONNECTIONS_MAX as u64)?;
+        bounded("limits.idle_timeout_ms", self.limits.idle_timeout_ms, limits::IDLE_MILLIS.1, limits::IDLE_MILLIS.2)?;
         bounded("limits.drain_ms", self.limits.drain_ms, 0, limits::DRAIN_MILLIS_MAX)?;
         bounded("limits.snapshot_entries", self.limits.snapshot_entries, 100, limits::LOG_ENTRIES_MAX)?;
         bounded("limits.disk_reserve_bytes", self.limits.disk_reserve_bytes, 0, limits::DISK_RESERVE_MAX)?;

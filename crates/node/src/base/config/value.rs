@@ -38,6 +38,15 @@ pub enum ConfigError {
     },
 }
 
+impl ConfigError {
+    /// The error in one line, without the line of the file that the parser quotes.
+    pub(crate) fn without_quotation(&self) -> String {
+        let Self::Shape { path, cause } = self else { return self.to_string() };
+        let text = cause.to_string();
+        format!("{}: {}: {}", path.display(), text.lines().next().unwrap_or_default(), cause.message())
+    }
+}
+
 pub(super) fn value(field: &'static str, value: &str, rule: impl Into<String>) -> ConfigError {
     ConfigError::Value { field, value: value.to_owned(), rule: rule.into() }
 }

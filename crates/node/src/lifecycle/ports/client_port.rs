@@ -2,7 +2,9 @@
 //! Further ones are served from the moment at which they are ready: those of the configuration, and in a development cluster those
 //! that callers name.
 
-use crate::base::config::Tls;
+use crate::base::config::{ConfigError, LiveConfig, Tls};
+use crate::base::problems::{Found, Problem, Problems};
+use crate::base::resources;
 use crate::base::{aws_regions, limits};
 use crate::lifecycle::ports;
 use crate::lifecycle::ports::region_requests::RegionRequests;
@@ -18,10 +20,10 @@ use crate::tasks::rotation::server_certificate::ServerCertificate;
 use crate::tasks::services::Served;
 use crate::tasks::{advance, cluster_api, reset, services};
 use crate::{Config, NodeError};
-use access::{Caller, Directory as _, Rights};
+use access::{Caller, Directory as _, Rights, VpcEndpoint};
 use acm::Acm;
 use futures::future::BoxFuture;
-use gateway::{Development, Gateway, Readiness, Services, StartRegion};
+use gateway::{Development, Gateway, Proxies, Readiness, Services, StartRegion};
 use operation::{Fault, FaultKind, NoRegion, RegionAnswer, RegionCommand, Regions, receive};
 use replica::{Clock, Region, Replica as _, Timestamp, Unavailable, View, cluster};
 use std::sync::{Arc, OnceLock, PoisonError, RwLock, Weak};
@@ -33,9 +35,13 @@ use tokio_util::task::TaskTracker;
 
 /// The clients' port, closed until the process's first Region is there.
 pub(crate) struct ClientPort {
-    config: Config,
+    config: LiveConfig,
     clock: Arc<dyn Clock>,
     recorder: Arc<AuditRecorder>,
+    /// Problems of the whole process.
+    pub(crate) problems: Problems,
+    /// The gateway of revocation lists.
+    revocation: OnceLock<Weak<Gateway>>,
     /// Set once the port is open. The port's task owns the gateway, which itself refers to this value.
     gateway: SetOnce<Weak<Gateway>>,
     pub(crate) home: Home,
@@ -60,6 +66,7 @@ pub(crate) struct ReservedPort {
     certificate: Option<Arc<ClientCertificate>>,
     /// Of revocation lists and OCSP.
     revocation: Option<TcpListener>,
+    endpoints: Vec<(TcpListener, VpcEndpoint)>,
 }
 
 impl ClientPort {
@@ -67,19 +74,18 @@ impl ClientPort {
     ///
     /// # Errors
     /// When the system has no more threads.
-    pub(crate) fn new(
-        config: Config,
-        clock: Arc<dyn Clock>,
-        recorder: Arc<AuditRecorder>,
-    ) -> Result<Arc<Self>, NodeError> {
+    pub(crate) fn new(config: Config, clock: Arc<dyn Clock>) -> Result<Arc<Self>, NodeError> {
         let (certificate, stop, tasks) = (Arc::default(), CancellationToken::new(), TaskTracker::new());
         let peer_clusters = PeerClusters::new(&config);
         tasks.spawn(client_tls::follow(Arc::clone(&certificate), stop.clone()));
+        let config = LiveConfig::new(config);
         Ok(Arc::new(Self {
             threads: Threads::of_callers()?,
+            recorder: Arc::new(AuditRecorder::new(config.clone(), clock.clone())),
             config,
             clock,
-            recorder,
+            problems: Problems::default(),
+            revocation: OnceLock::new(),
             gateway: SetOnce::new(),
             home: Home::default(),
             members: RwLock::default(),
@@ -92,6 +98,69 @@ impl ClientPort {
         }))
     }
 
+    fn config(&self) -> Arc<Config> {
+        self.config.get()
+    }
+
+    /// Takes over the options of `file` that need no restart.
+    ///
+    /// # Errors
+    /// As [`Config::reloaded`].
+    pub(crate) fn reconfigure(&self, file: &Config) -> Result<(), ConfigError> {
+        self.config.set(self.config().reloaded(file)?);
+        self.configure_gateways();
+        Ok(())
+    }
+
+    fn configure_gateways(&self) {
+        let (limits, proxies) = (self.limits(), self.config().listen.proxies());
+        if let Some(gateway) = self.revocation.get().and_then(Weak::upgrade) {
+            // Everybody may reach this port, so it gets only what the clients' port leaves.
+            let (both, _) = resources::connections(limits.connections_max + limits::REVOCATION_CONNECTIONS.1);
+            let connections_max = (both - limits.connections_max).max(limits::REVOCATION_CONNECTIONS.0);
+            let limits = gateway::Limits {
+                connections_max,
+                connections_per_network_max: connections_max.div_ceil(4),
+                idle_time: limits::REVOCATION_IDLE_TIME,
+                ..limits
+            };
+            gateway.reconfigure(&limits, Proxies { proxy_protocol: false, ..proxies.clone() });
+        }
+        if let Some(gateway) = self.gateway.get().and_then(Weak::upgrade) {
+            #[allow(clippy::cast_precision_loss, reason = "a gauge is a float")]
+            metrics::gauge!("lockstep_connections_max").set(limits.connections_max as f64);
+            gateway.reconfigure(&limits, proxies);
+        }
+    }
+
+    fn limits(&self) -> gateway::Limits {
+        let configured = &self.config().limits;
+        gateway::Limits {
+            connections_max: resources::connections(configured.connections).0,
+            connections_per_network_max: configured.connections_per_address,
+            idle_time: Duration::from_millis(configured.idle_timeout_ms),
+            drain_time: Duration::from_millis(configured.drain_ms),
+            ..gateway::Limits::default()
+        }
+    }
+
+    /// The problems of the process and of its port.
+    pub(crate) fn problems(&self) -> Found {
+        let mut found = self.problems.found();
+        let ends_at = self.certificate.get().and_then(|certificate| certificate.ends_at());
+        if ends_at.is_some_and(|ends_at| ends_at <= self.clock.now().as_secs()) {
+            found.insert(Problem::ClientCertificate, "the certificate for clients has expired".to_owned());
+        }
+        if self.gateway.get().and_then(Weak::upgrade).is_some_and(|gateway| gateway.is_saturated()) {
+            let (count, fix) = resources::connections(self.config().limits.connections);
+            found.insert(
+                Problem::Connections,
+                format!("clients were rejected at the limit of {count} connections: {fix}"),
+            );
+        }
+        found
+    }
+
     /// Records every answer.
     pub(crate) fn recorder(&self) -> Arc<AuditRecorder> {
         self.recorder.clone()
@@ -102,18 +171,23 @@ impl ClientPort {
     /// # Errors
     /// [`NodeError::Listen`], and a defect of the configured certificate.
     pub(crate) async fn reserve(&self) -> Result<ReservedPort, NodeError> {
-        let (tls, certificate) = client_tls::server(&self.config)?.unzip();
-        let listener = ports::listen("clients", self.config.listen.clients).await?;
-        let revocation = match self.config.listen.revocation {
+        let (tls, certificate) = client_tls::server(&self.config())?.unzip();
+        let listener = ports::listen("clients", self.config().listen.clients).await?;
+        let revocation = match self.config().listen.revocation {
             Some(address) => Some(ports::listen("revocation", address).await?),
             None => None,
         };
-        Ok(ReservedPort { listener, tls, certificate, revocation })
+        let mut endpoints = Vec::new();
+        for endpoint in &self.config().endpoints {
+            let loaded = endpoint.load().map_err(|cause| NodeError::Refused(cause.to_string()))?;
+            endpoints.push((ports::listen("an endpoint", endpoint.listen).await?, loaded));
+        }
+        Ok(ReservedPort { listener, tls, certificate, revocation, endpoints })
     }
 
     /// Serves the process's first Region: opens the port.
     pub(crate) fn open(self: &Arc<Self>, member: Arc<Member>, served: Served, port: ReservedPort) {
-        let ReservedPort { listener, tls, certificate, revocation } = port;
+        let ReservedPort { listener, tls, certificate, revocation, endpoints } = port;
         let listener = self.threads.adopt(listener);
         if let Some(listener) = revocation {
             self.open_revocation(&member, &served, listener);
@@ -127,9 +201,26 @@ impl ClientPort {
             self.follow_certificate(acm, member, certificate.clone());
             let _ = self.certificate.set(certificate);
         }
-        let (this, stop) = (self.clone(), self.stop.clone());
+        self.configure_gateways();
+        let configured = self.config().limits.connections;
+        if let (count, fix) = resources::connections(configured)
+            && count < configured
+        {
+            tracing::warn!(count, configured, "lowered the limit of connections: {fix}");
+        }
+        for (listener, endpoint) in endpoints {
+            let (listener, gateway, tls) = (self.threads.adopt(listener), gateway.clone(), tls.clone());
+            let stop = self.stop.clone().cancelled_owned();
+            self.serve(async move { gateway.serve_endpoint(listener?, tls, endpoint, stop).await });
+        }
+        let stop = self.stop.clone().cancelled_owned();
+        self.serve(async move { gateway.serve(listener?, tls, stop).await });
+    }
+
+    /// Runs a listener. Its failure makes the node unready.
+    fn serve(self: &Arc<Self>, served: impl Future<Output = std::io::Result<()>> + Send + 'static) {
+        let this = self.clone();
         self.threads.spawn(self.tasks.track_future(async move {
-            let served = async { gateway.serve(listener?, tls, stop.cancelled_owned()).await };
             if let Err(cause) = served.await {
                 let _ = this.failure.set(format!("the clients' port failed: {cause}"));
             }
@@ -138,15 +229,16 @@ impl ClientPort {
 
     /// Keeps the clients' certificate current, if it is one of the cluster's CA or of Certificate Manager.
     fn follow_certificate(&self, acm: Arc<Acm>, member: Arc<Member>, shown: Arc<ClientCertificate>) {
-        let Some(tls) = &self.config.tls else { return };
+        let Some(tls) = self.config().tls.clone() else { return };
         if tls.certificate == Tls::OF_CLUSTER {
-            let certificate = ServerCertificate { member, names: self.config.names_for_clients(), shown };
+            let certificate = ServerCertificate { member, config: self.config.clone(), shown };
             self.tasks.spawn(certificate.follow(self.stop.clone()));
             return;
         }
         let Some(arn) = tls.arn() else { return };
         let arn = arn.parse().expect("validate parsed the ARN");
-        let certificate = OwnCertificate { arn, node: self.config.name.clone(), acm, clock: self.clock.clone(), shown };
+        let certificate =
+            OwnCertificate { arn, node: self.config().name.clone(), acm, clock: self.clock.clone(), shown };
         self.tasks.spawn(certificate.follow(self.stop.clone()));
     }
 
@@ -157,6 +249,7 @@ impl ClientPort {
         let services = Services::new(region, replica.clone(), replica, identities);
         let builder = Gateway::builder(self.clock.clone(), self.recorder.clone(), self.clone());
         let gateway = builder.region(services).only(served.revocation.clone()).build();
+        let _ = self.revocation.set(Arc::downgrade(&gateway));
         let (listener, stop) = (self.threads.adopt(listener), self.stop.clone());
         self.threads.spawn(self.tasks.track_future(async move {
             let ended = async { gateway.serve(listener?, None, stop.cancelled_owned()).await };
@@ -189,7 +282,7 @@ impl ClientPort {
         let region = member.identity.region.parse().expect("a member has a Region");
         let services = services::served(region, member.node.clone(), served, &home.iam);
         let services = services.with(cluster_api::offers(member, home));
-        if self.config.limits.request_rates { services.rated(member.rates.clone()) } else { services }
+        if self.config().limits.request_rates { services.rated(member.rates.clone()) } else { services }
     }
 
     fn serve_member(&self, member: Arc<Member>) {
@@ -217,13 +310,8 @@ impl ClientPort {
     }
 
     fn gateway(self: &Arc<Self>, for_development: bool, services: Services) -> Arc<Gateway> {
-        let limits = gateway::Limits {
-            connections_max: self.config.limits.connections,
-            drain_time: Duration::from_millis(self.config.limits.drain_ms),
-            ..gateway::Limits::default()
-        };
         let builder = Gateway::builder(self.clock.clone(), self.recorder.clone(), self.clone());
-        let builder = builder.limits(limits).region(services);
+        let builder = builder.limits(self.limits()).region(services);
         if !for_development {
             return builder.build();
         }
@@ -241,15 +329,15 @@ impl ClientPort {
         }
     }
 
-    /// When the certificate for clients expires, in seconds since 1970. `None` without TLS.
-    pub(crate) fn certificate_ends_at(&self) -> Option<u64> {
-        self.certificate.get()?.ends_at()
-    }
-
     /// The first Region that the configuration names and the port does not serve yet.
-    fn missing(&self) -> Option<&str> {
-        let configured = self.config.regions.iter().map(|hosted| hosted.region.as_str());
-        configured.into_iter().find(|region| !self.region_requests.is_served(region))
+    fn missing(&self) -> Option<String> {
+        let config = self.config();
+        config
+            .regions
+            .iter()
+            .map(|hosted| &hosted.region)
+            .find(|region| !self.region_requests.is_served(region))
+            .cloned()
     }
 
     /// Closes the port. Returns when the calls under way are answered.
@@ -296,7 +384,7 @@ impl Development for ClientPort {
 #[tonic::async_trait]
 impl StartRegion for ClientPort {
     async fn start_region(&self, name: &str) -> Result<(), Fault> {
-        let is_configured = self.config.regions.iter().any(|hosted| hosted.region == name);
+        let is_configured = self.config().regions.iter().any(|hosted| hosted.region == name);
         let starts = is_configured || (aws_regions::has(name) && self.region_requests.request(name));
         if !starts {
             return Ok(());

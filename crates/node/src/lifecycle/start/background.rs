@@ -1,5 +1,6 @@
 //! The background tasks of a member.
 
+use crate::base::config::LiveConfig;
 use crate::base::limits;
 use crate::state::disk::{scrub, space, space::Space};
 use crate::state::keys::keyring;
@@ -24,7 +25,8 @@ pub(super) fn watch_disk(member: &Member, config: &Config) {
 }
 
 /// Starts the tasks that need a cluster, and the `jobs` of the services.
-pub(crate) fn start(member: &Arc<Member>, config: &Config, jobs: Jobs) {
+pub(crate) fn start(member: &Arc<Member>, live: &LiveConfig, jobs: Jobs) {
+    let config = live.get();
     member.share_rates(); // before the first caller
     member.tasks.spawn(share_rates(member.clone()));
     member.tasks.spawn(keep_keyring_current(member.clone()));
@@ -37,10 +39,9 @@ pub(crate) fn start(member: &Arc<Member>, config: &Config, jobs: Jobs) {
     member.tasks.spawn(key_inventory::count_keys(member.clone()));
     member.tasks.spawn(node_certificate::keep_valid(member.clone()));
     member.tasks.spawn(seals::keep_ticket(member.clone()));
-    let retention = sign::Retention { days: config.limits.audit_days, bytes: config.limits.audit_bytes };
-    member.tasks.spawn(sign::run(member.clone(), config.region(), retention));
+    member.tasks.spawn(sign::run(member.clone(), live.clone()));
     member.tasks.spawn(copy::run(member.clone(), config.region()));
-    member.tasks.spawn(backup::run(member.clone(), config.clone()));
+    member.tasks.spawn(backup::run(member.clone(), live.clone()));
     assert!(member.jobs.set(jobs).is_ok(), "services start once");
     member.tasks.spawn(due_queue::run_jobs(member.clone()));
 }

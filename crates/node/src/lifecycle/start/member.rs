@@ -4,6 +4,7 @@
 use super::local_state::LocalState;
 use super::{background, formats};
 use crate::base::config::PeerCluster;
+use crate::base::problems::Problems;
 use crate::lifecycle::ports::{self, peer_port, peer_port::PeerPort};
 use crate::state::audit::Audit;
 use crate::state::disk::quarantine;
@@ -103,6 +104,7 @@ pub(crate) async fn start(
         member_keys,
         saving: Arc::default(),
         status: Arc::default(),
+        problems: Problems::default(),
         draining: AtomicBool::new(false),
         recovery: Arc::default(),
         removal_reported: AtomicBool::new(false),

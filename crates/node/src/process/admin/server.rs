@@ -18,9 +18,11 @@ use crate::base::messages::v1::{
     SaveSnapshotRequest, SetQuotaProfileRequest, SetQuotaProfileResponse, SetQuotaRequest, SetQuotaResponse,
     ShredRequest, ShredResponse, StatusRequest, StatusResponse, TransferRequest, TransferResponse,
 };
+use crate::base::messages::v1::{ReloadRequest, ReloadResponse};
 use crate::lifecycle::host::Host;
 use crate::lifecycle::start::bootstrap::BootstrapOptions;
 use crate::lifecycle::supervisor::Supervisor;
+use crate::process::reload;
 use crate::state::member::Member;
 use crate::state::peers::join_token::{self, JoinToken};
 use crate::state::peers::records;
@@ -266,7 +268,7 @@ impl AdminService for Admin {
     }
 
     async fn run_backup(&self, _request: Request<RunBackupRequest>) -> Result<Response<RunBackupResponse>, Status> {
-        if self.supervisor.config.backup.is_none() {
+        if self.supervisor.config().backup.is_none() {
             return Err(Status::failed_precondition("this node has no [backup] configured"));
         }
         let backup = self.member()?.run_backup().await.map_err(refusal)?;
@@ -348,6 +350,10 @@ impl AdminService for Admin {
         Ok(Response::new(super::events::undelivered(self.member()?.clone()).boxed()))
     }
 
+    async fn reload(&self, _request: Request<ReloadRequest>) -> Result<Response<ReloadResponse>, Status> {
+        Ok(Response::new(reload::reload(&self.host).map_err(refusal)?))
+    }
+
     async fn add_region(&self, request: Request<AddRegionRequest>) -> Result<Response<AddRegionResponse>, Status> {
         let (host, hosted) = (self.host.clone(), hosted(request.into_inner())?);
         finish(async move {
@@ -357,7 +363,7 @@ impl AdminService for Admin {
                 failed => failed,
             };
             if started.is_err() {
-                host.remove_region(&supervisor.config.region);
+                host.remove_region(&supervisor.config().region);
             }
             started.map(|()| AddRegionResponse {})
         })

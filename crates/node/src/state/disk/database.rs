@@ -54,7 +54,15 @@ pub(crate) fn preview(config: &Config, folder: &Folder, row: &[u8]) -> Result<Pr
 }
 
 fn options(config: &Config) -> RocksOptions {
-    if config.seal == SealConfig::Dev { limits::DEV_ENGINE } else { RocksOptions::default() }
+    if config.seal == SealConfig::Dev {
+        return limits::DEV_ENGINE;
+    }
+    // No smaller than in a development cluster, where it is tested.
+    let (full, least) = (RocksOptions::default(), limits::DEV_ENGINE);
+    RocksOptions {
+        block_cache_bytes: access::memory::fit(full.block_cache_bytes).max(least.block_cache_bytes),
+        memtables_bytes: access::memory::fit(full.memtables_bytes).max(least.memtables_bytes),
+    }
 }
 
 fn distrusted(what: &str) -> NodeError {

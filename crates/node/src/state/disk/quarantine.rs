@@ -4,6 +4,7 @@
 //! written beside the database, so that it survives restarts. The node then serves its admin socket and the metrics port alone,
 //! and waits to be rebuilt from its peers.
 
+use crate::base::{limits, log_writer};
 use crate::{Folder, NodeError};
 use raft::Fatal;
 use replica::{Clock as _, NodeId};
@@ -86,7 +87,11 @@ pub(crate) fn note(root: &Path, what: &str) {
 /// Ends the process of a node that must not go on. Writes a finding first when the disk is the reason.
 pub(crate) fn fatal(root: &Path) -> Fatal {
     let root = root.to_owned();
-    Fatal::abort().on_distrust(move |what| note(&root, what))
+    let abort = |_: &str| {
+        log_writer::stderr().flush(limits::LOG_FLUSH_TIMEOUT);
+        std::process::abort()
+    };
+    Fatal::hook(abort).on_distrust(move |what| note(&root, what))
 }
 
 #[cfg(test)]

@@ -2,6 +2,7 @@
 
 use super::key::{named_blocks, sign};
 use crate::NodeError;
+use crate::base::config::{Limits, LiveConfig};
 use crate::base::limits;
 use crate::state::member::Member;
 use replica::{Region, Replica as _};
@@ -11,17 +12,11 @@ use std::time::Duration;
 use tokio::time::Instant;
 use trail::{Archive, BLOCK_BYTES, Links, Removed};
 
-/// How long records are kept, and in how many bytes.
-#[derive(Debug, Clone, Copy)]
-pub(crate) struct Retention {
-    pub(crate) days: u64,
-    pub(crate) bytes: u64,
-}
-
 /// Looks after this node's trail until the node stops. Ends it then, so that the next start knows that nothing is missing.
-pub(crate) async fn run(member: Arc<Member>, region: Region, retention: Retention) {
+pub(crate) async fn run(member: Arc<Member>, config: LiveConfig) {
+    let region = config.get().region();
     let mut upkeep =
-        Upkeep { member, region, retention, has_key: false, named: None, retained: None, reported: String::new() };
+        Upkeep { member, region, config, has_key: false, named: None, retained: None, reported: String::new() };
     let (audit, stop) = (upkeep.member.audit.clone(), upkeep.member.stop.clone());
     while stop.run_until_cancelled(audit.wait(limits::AUDIT_SYNC_INTERVAL)).await.is_some() {
         let failure = upkeep.pass().await.err().map_or_else(String::new, |cause| cause.to_string());
@@ -39,7 +34,7 @@ pub(crate) async fn run(member: Arc<Member>, region: Region, retention: Retentio
 struct Upkeep {
     member: Arc<Member>,
     region: Region,
-    retention: Retention,
+    config: LiveConfig,
     /// True once the cluster's public key is beside the trails.
     has_key: bool,
     /// When this node last named a block in the log, and its number.
@@ -109,7 +104,7 @@ impl Upkeep {
     }
 
     async fn retain(&self) -> Result<(), NodeError> {
-        let Retention { days, bytes } = self.retention;
+        let Limits { audit_days: days, audit_bytes: bytes, .. } = self.config.get().limits;
         let now = i64::try_from(self.member.clock.now().as_secs()).unwrap_or(i64::MAX);
         let oldest = now.saturating_sub(i64::try_from(days * 24 * 3_600).unwrap_or(i64::MAX));
         let removed =

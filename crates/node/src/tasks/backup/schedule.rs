@@ -5,6 +5,7 @@ use super::objects::{FormerFolder, Index, Objects, folder_of, keys_of, manifest_
 use super::open_backup::OpenBackup;
 use super::save::save;
 use super::scratch_database::{self, ScratchPlace};
+use crate::base::config::LiveConfig;
 use crate::base::limits;
 use crate::base::messages::v1::{
     AddBackup, AskForBackup, Backup, BackupRecord, ExpireBackup, RecordDrill, ReportBackupFailure,
@@ -51,53 +52,63 @@ struct KeysState {
 }
 
 /// Runs on every node until it stops.
-pub(crate) async fn run(member: Arc<Member>, config: Config) {
-    scratch_database::remove_leftovers(&config.data_dir);
-    let Some(backup) = &config.backup else { return without_schedule(&member).await };
-    let Some(bucket) = Objects::new(&config, String::new()) else { return };
+pub(crate) async fn run(member: Arc<Member>, live: LiveConfig) {
+    scratch_database::remove_leftovers(&live.get().data_dir);
+    let work = async {
+        loop {
+            let config = live.get();
+            run_until(&member, &config, || !Arc::ptr_eq(&config, &live.get())).await;
+        }
+    };
+    member.stopping().run_until_cancelled(work).await;
+}
+
+/// Follows the schedule of a configuration until that `is_reloaded`.
+async fn run_until(member: &Arc<Member>, config: &Config, is_reloaded: impl Fn() -> bool) {
+    let (Some(backup), Some(bucket)) = (&config.backup, Objects::new(config, String::new())) else {
+        return without_schedule(member, is_reloaded).await;
+    };
     let schedule = Schedule {
         member: member.clone(),
         bucket,
         region: config.region(),
         every: Duration::from_secs(60 * backup.every_minutes),
         keep: Duration::from_secs(24 * 60 * 60 * backup.keep_days),
-        scratch: ScratchPlace::drill(&config),
+        scratch: ScratchPlace::drill(config),
     };
-    let work = async {
-        let (mut kept, mut deletes_from, mut told, mut failures) = (None, Instant::now(), String::new(), 0);
-        loop {
-            sleep(limits::BACKUP_INTERVAL).await;
-            let done = schedule.next(&mut kept).await;
-            // Apart from the saves: a bucket that deletes nothing must not prevent them.
-            if deletes_from <= Instant::now() && !schedule.delete_expired().await {
-                deletes_from = Instant::now() + limits::BACKUP_DELETION_RETRY;
-            }
-            let Err(cause) = done else {
-                failures = 0;
-                continue;
-            };
-            failures += 1;
-            metrics::counter!("lockstep_backup_failures_total").increment(1);
-            if cause != told {
-                tracing::warn!(cause, "the backups are behind");
-                told.clone_from(&cause);
-            }
-            // Only a failure of the leader is one of the backup. An operator may wait for that.
-            if member.leads() || failures >= FOLLOWER_FAILURES {
-                report(&schedule.member, cause).await;
-            }
-            sleep(limits::BACKUP_RETRY).await;
+    let (mut kept, mut deletes_from, mut told, mut failures) = (None, Instant::now(), String::new(), 0);
+    while !is_reloaded() {
+        sleep(limits::BACKUP_INTERVAL).await;
+        let done = schedule.next(&mut kept).await;
+        // Apart from the saves: a bucket that deletes nothing must not prevent them.
+        if deletes_from <= Instant::now() && !schedule.delete_expired().await {
+            deletes_from = Instant::now() + limits::BACKUP_DELETION_RETRY;
         }
-    };
-    member.stopping().run_until_cancelled(work).await;
+        let Err(cause) = done else {
+            failures = 0;
+            continue;
+        };
+        failures += 1;
+        metrics::counter!("lockstep_backup_failures_total").increment(1);
+        if cause != told {
+            tracing::warn!(cause, "the backups are behind");
+            told.clone_from(&cause);
+        }
+        // Only a failure of the leader is one of the backup. An operator may wait for that.
+        if member.leads() || failures >= FOLLOWER_FAILURES {
+            report(&schedule.member, cause).await;
+        }
+        sleep(limits::BACKUP_RETRY).await;
+    }
 }
 
 /// Reports a leader that lacks the schedule of the other nodes: the backups end while it leads.
-async fn without_schedule(member: &Member) {
-    let work = async {
-        loop {
-            sleep(limits::BACKUP_RETRY).await;
-            let is_expected = member.leads() && member.unready().is_none() && {
+async fn without_schedule(member: &Member, is_reloaded: impl Fn() -> bool) {
+    let mut checked_at = Instant::now();
+    while !is_reloaded() {
+        if checked_at.elapsed() >= limits::BACKUP_RETRY && member.leads() && member.unready().is_none() {
+            checked_at = Instant::now();
+            let is_expected = {
                 let view = member.node.local();
                 !backup_catalogue::backups(&view).is_empty() || backup_catalogue::state(&view).asked_at > 0
             };
@@ -107,8 +118,8 @@ async fn without_schedule(member: &Member) {
                     .await;
             }
         }
-    };
-    member.stopping().run_until_cancelled(work).await;
+        sleep(limits::BACKUP_INTERVAL).await;
+    }
 }
 
 /// Has every node show a failure, also one of a follower. Texts of servers differ each time, so that one an hour is enough.

@@ -311,7 +311,7 @@ mod tests {
 
     async fn start(config: &Config) -> Running {
         let stop = CancellationToken::new();
-        let ended = tokio::spawn(crate::serve(config.clone(), stop.clone(), || {}));
+        let ended = tokio::spawn(crate::serve(config.clone(), None, stop.clone(), || {}));
         loop {
             match crate::process::admin::connect(&Folder::admin_socket_in(&config.data_dir)).await {
                 Ok(admin) => return Running { admin, stop, ended },

@@ -6,6 +6,7 @@ use crate::base::messages::v1::{
     Backup, BackupRecord, Member as MemberStatus, Membership, NodeRecord, OtherRegion, PeerStatus, StatusRequest,
     StatusResponse,
 };
+use crate::base::problems::{Found, Problem};
 use crate::state::keys::keyring;
 use crate::state::member::Member;
 use crate::state::peer_clusters::PeerClusters;
@@ -16,7 +17,7 @@ use crypto::sha256;
 use futures::future::join_all;
 use raft::PeerName;
 use replica::cluster::ClusterRecord;
-use replica::{Region, Replica as _, Timestamp, cluster, feature_level, shredding};
+use replica::{Region, Replica as _, cluster, feature_level, shredding};
 use std::collections::BTreeMap;
 
 /// The status of this member's cluster.
@@ -69,16 +70,17 @@ pub(crate) fn membership(member: &Member) -> Membership {
     }
 }
 
-/// Warns of a clock that is off, and of a certificate for clients that has expired. `clock_off` is how far the clock is behind, in
-/// milliseconds; `certificate_ends_at` is in seconds since 1970.
-pub(crate) fn warning(clock_off: Option<i64>, certificate_ends_at: Option<u64>, now: Timestamp) -> String {
-    let clock = clock_off.map(|millis| {
-        let side = if millis > 0 { "behind" } else { "ahead of" };
-        format!("the clock is {} s {side} the cluster's", millis.unsigned_abs() / 1_000)
-    });
-    let is_expired = certificate_ends_at.is_some_and(|ends_at| ends_at <= now.as_millis() / 1_000);
-    let certificate = is_expired.then(|| "the certificate for clients has expired".to_owned());
-    clock.into_iter().chain(certificate).collect::<Vec<_>>().join("; ")
+/// What an operator has to fix although the member may be ready.
+pub(crate) fn problems(member: &Member) -> Found {
+    let mut found = member.problems.found();
+    found.extend(member.node.clock_off().map(|millis| (Problem::ClockSkew, clock_skew(millis))));
+    found
+}
+
+/// Describes a clock that is `millis` behind the cluster's.
+fn clock_skew(millis: i64) -> String {
+    let side = if millis > 0 { "behind" } else { "ahead of" };
+    format!("the clock is {} s {side} the cluster's", millis.unsigned_abs() / 1_000)
 }
 
 /// A scheduled backup as operators see it.
@@ -138,17 +140,8 @@ mod tests {
     use super::*;
 
     #[test]
-    fn a_ready_node_warns_of_its_clock_and_certificate() {
-        let expired = "the certificate for clients has expired";
-        let rows = [
-            (None, None, ""),
-            (None, Some(101), ""),
-            (None, Some(100), expired),
-            (Some(3_600_000), Some(101), "the clock is 3600 s behind the cluster's"),
-            (Some(-2_500), Some(1), "the clock is 2 s ahead of the cluster's; the certificate for clients has expired"),
-        ];
-        for (clock_off, ends_at, expected) in rows {
-            assert_eq!(warning(clock_off, ends_at, Timestamp::from_millis(100_000)), expected);
-        }
+    fn a_skewed_clock_is_described_with_its_direction() {
+        assert_eq!(clock_skew(3_600_000), "the clock is 3600 s behind the cluster's");
+        assert_eq!(clock_skew(-2_500), "the clock is 2 s ahead of the cluster's");
     }
 }

@@ -2,6 +2,7 @@
 //!
 //! Every member has the CA's key, so each node signs for itself. Key and certificate are in memory only, and new after each start.
 
+use crate::base::config::LiveConfig;
 use crate::base::limits;
 use crate::state::keys::client_tls::ClientCertificate;
 use crate::state::member::Member;
@@ -15,19 +16,20 @@ use tokio_util::sync::CancellationToken;
 /// The certificate, and the node that shows it.
 pub(crate) struct ServerCertificate {
     pub(crate) member: Arc<Member>,
-    /// DNS names and IP addresses.
-    pub(crate) names: Vec<String>,
+    /// Has the certificate's names.
+    pub(crate) config: LiveConfig,
     pub(crate) shown: Arc<ClientCertificate>,
 }
 
-/// The certificate issued last, and its CA (DER).
+/// The certificate issued last and its CA (DER), and its names.
 struct Issued {
+    names: Vec<String>,
     certificate: Vec<u8>,
     ca_certificate: Vec<u8>,
 }
 
 impl ServerCertificate {
-    /// Issues a certificate at the start, before the former one ends, and after a rotation of the CA, until `stop`.
+    /// Issues a certificate at the start, before the former one ends, after a rotation of the CA and after a change of its names, until `stop`.
     pub(crate) async fn follow(self, stop: CancellationToken) {
         let (mut issued, mut reported): (Option<Issued>, String) = (None, String::new());
         loop {
@@ -48,21 +50,24 @@ impl ServerCertificate {
     fn look(&self, issued: &mut Option<Issued>) -> Result<(), String> {
         let record =
             cluster::record(&self.member.node.local()).ok_or("the node has not applied the cluster's birth yet")?;
+        let names = self.config.get().names_for_clients();
         let is_current = |issued: &Issued| {
-            issued.ca_certificate == record.ca_certificate && !is_old(&issued.certificate, self.member.clock.now())
+            issued.names == names
+                && issued.ca_certificate == record.ca_certificate
+                && !is_old(&issued.certificate, self.member.clock.now())
         };
         if issued.as_ref().is_some_and(is_current) {
             return Ok(());
         }
-        let (keys, certificate) = self.issue(&record).map_err(|cause| cause.to_string())?;
+        let (keys, certificate) = self.issue(&record, &names).map_err(|cause| cause.to_string())?;
         let chain = vec![certificate.clone(), record.ca_certificate.clone()];
         self.shown.show(chain, &keys.private_key_der()).map_err(|cause| cause.to_string())?;
-        tracing::info!(names = self.names.join(" "), "clients see a new certificate of the cluster's CA");
-        *issued = Some(Issued { certificate, ca_certificate: record.ca_certificate });
+        tracing::info!(names = names.join(" "), "issued a TLS certificate for clients");
+        *issued = Some(Issued { names, certificate, ca_certificate: record.ca_certificate });
         Ok(())
     }
 
-    fn issue(&self, record: &ClusterRecord) -> Result<(NodeKeyPair, Vec<u8>), CryptoError> {
+    fn issue(&self, record: &ClusterRecord, names: &[String]) -> Result<(NodeKeyPair, Vec<u8>), CryptoError> {
         let keys = NodeKeyPair::generate()?;
         let ca = CertificateAuthority {
             certificate_der: record.ca_certificate.clone(),
@@ -70,7 +75,7 @@ impl ServerCertificate {
         };
         let (cluster, now) = (self.member.cluster().to_string(), self.member.clock.now().as_secs());
         let request = keys.certificate_request()?;
-        let certificate = self.member.vault.sign_server_certificate(&ca, &cluster, &request, &self.names, now)?;
+        let certificate = self.member.vault.sign_server_certificate(&ca, &cluster, &request, names, now)?;
         Ok((keys, certificate))
     }
 }

@@ -1,0 +1,71 @@
+//! Problems that an operator has to fix although the node may be ready. Each is in `status`, `/readyz` and the metric
+//! `lockstep_problem`, and has an alert with a section in the runbook.
+
+use std::collections::BTreeMap;
+use std::sync::{Mutex, PoisonError};
+
+/// A kind of problem.
+#[derive(Debug, Clone, Copy, PartialEq, Eq, PartialOrd, Ord)]
+pub(crate) enum Problem {
+    /// This node's clock differs from those of its peers.
+    ClockSkew,
+    /// The certificate for clients has expired.
+    ClientCertificate,
+    /// Clients are rejected for lack of connections.
+    Connections,
+    /// Log lines are lost.
+    Log,
+    /// The configuration file is invalid, or needs a restart.
+    Configuration,
+}
+
+impl Problem {
+    pub(crate) const ALL: &[Self] =
+        &[Self::ClockSkew, Self::ClientCertificate, Self::Connections, Self::Log, Self::Configuration];
+
+    /// The label of the metric.
+    pub(crate) fn label(self) -> &'static str {
+        match self {
+            Self::ClockSkew => "clock_skew",
+            Self::ClientCertificate => "client_certificate",
+            Self::Connections => "connections",
+            Self::Log => "log",
+            Self::Configuration => "configuration",
+        }
+    }
+}
+
+/// Present problems, each with a line that names the fix.
+pub(crate) type Found = BTreeMap<Problem, String>;
+
+/// The problems that background tasks have found.
+#[derive(Debug, Default)]
+pub(crate) struct Problems(Mutex<Found>);
+
+impl Problems {
+    /// Sets or ends a problem. Logs its beginning and its end.
+    pub(crate) fn set(&self, problem: Problem, text: Option<String>) {
+        let mut found = self.0.lock().unwrap_or_else(PoisonError::into_inner);
+        match text {
+            Some(text) => {
+                if found.insert(problem, text.clone()).is_none() {
+                    tracing::warn!(problem = problem.label(), "{text}");
+                }
+            }
+            None => {
+                if found.remove(&problem).is_some() {
+                    tracing::info!(problem = problem.label(), "the problem has ended");
+                }
+            }
+        }
+    }
+
+    /// Ends a problem without a log line.
+    pub(crate) fn forget(&self, problem: Problem) {
+        self.0.lock().unwrap_or_else(PoisonError::into_inner).remove(&problem);
+    }
+
+    pub(crate) fn found(&self) -> Found {
+        self.0.lock().unwrap_or_else(PoisonError::into_inner).clone()
+    }
+}
