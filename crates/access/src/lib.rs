@@ -33,7 +33,7 @@ pub use denial_report::{DenialReport, MESSAGE_PREFIX, ReportedStatement};
 pub use denied::Denied;
 pub use evaluator::Evaluator;
 pub use parsed_policies::ParsedPolicies;
-pub use rates::{Exceeded, RaisedRateOf, Rate, RateOf, Rates};
+pub use rates::{Exceeded, NamedRate, Rate, RateOf, RateUse, Rates};
 pub use resource_arn::ResourceArn;
 pub use resource_type::ResourceType;
 pub use sigv4::{AuthError, BearerToken, PayloadHash, SignedRequest, Verified, Verifier};

@@ -1,16 +1,17 @@
 //! Request rates: the number of calls that an account may make per second.
 //!
-//! Each node enforces its share of a limit without asking the others: the limit divided by the number of serving nodes. A share
-//! is a token bucket, stored as the time at which it will be full again (the generic cell rate algorithm, ITU-T I.371). No
-//! library is used, because time is an argument here and shares change with the membership.
+//! Every node has a bucket with the whole rate, and takes from it both its own calls and those that the other nodes report. So a
+//! client of one node gets the whole rate, and no call waits for another node.
+
+mod bucket;
 
 use crate::limits::{RATED_ACCOUNTS_MAX, RATES_SWEEP_MILLIS};
-use replica::{AccountId, Region, Timestamp, View};
+use bucket::{Bucket, Pace};
+use replica::{AccountId, Region, Timestamp};
 use std::collections::BTreeMap;
-use std::sync::atomic::{AtomicU64, Ordering};
-use std::sync::{Mutex, PoisonError};
+use std::sync::atomic::{AtomicBool, AtomicU64, Ordering};
+use std::sync::{Mutex, MutexGuard, PoisonError};
 
-const NANOS_PER_SECOND: u64 = 1_000_000_000;
 const NANOS_PER_MILLI: u64 = 1_000_000;
 
 /// The rate of a bucket: a number of calls in a number of seconds. Several operations can share a bucket.
@@ -36,17 +37,47 @@ impl Rate {
 /// Returns the rate of an operation from the Region and the operation's name. `None` means no limit.
 pub type RateOf = fn(&Region, &'static str) -> Option<Rate>;
 
-/// Returns the higher rate that an account has chosen for an operation, from the account and the operation's name.
-pub type RaisedRateOf = fn(&dyn View, &AccountId, &'static str) -> Option<Rate>;
+/// A rate with its service.
+#[derive(Debug, Clone, Copy, PartialEq, Eq)]
+pub struct NamedRate {
+    /// The service's signing name.
+    pub service: &'static str,
+    /// The default.
+    pub rate: Rate,
+}
+
+impl NamedRate {
+    /// The name for operators, such as `kms:symmetric`.
+    pub fn name(&self) -> String {
+        format!("{}:{}", self.service, self.rate.bucket)
+    }
+}
+
+/// Calls that one node has admitted, for the others.
+#[derive(Debug, Clone, PartialEq, Eq)]
+pub struct RateUse {
+    /// The account.
+    pub account: AccountId,
+    /// [`NamedRate::name`]
+    pub name: String,
+    /// The resource that has the limit. Empty for a limit of the account.
+    pub resource: String,
+    /// Number of calls.
+    pub calls: u64,
+}
 
 /// Enforces the request rates of one Region on one node.
 pub struct Rates {
     region: Region,
     services: Vec<(&'static str, RateOf)>,
-    raised: Vec<(&'static str, RaisedRateOf)>,
+    /// By name.
+    known: BTreeMap<String, NamedRate>,
+    is_enabled: AtomicBool,
     /// Never 0.
     nodes: AtomicU64,
     accounts: Mutex<Accounts>,
+    /// Called when [`Rates::take_uses`] has something to return.
+    on_use: Box<dyn Fn() + Send + Sync>,
 }
 
 /// An account exceeds its rate: ThrottlingException with [`Rate::refusal`].
@@ -58,13 +89,68 @@ impl Rates {
     /// The rates of `services` in `region`, for a single node until [`Rates::share_among`] is called.
     pub fn new(region: Region, services: impl IntoIterator<Item = (&'static str, RateOf)>) -> Self {
         let services = services.into_iter().collect();
-        Self { region, services, raised: Vec::new(), nodes: AtomicU64::new(1), accounts: Mutex::default() }
+        Self {
+            region,
+            services,
+            known: BTreeMap::new(),
+            is_enabled: AtomicBool::new(true),
+            nodes: AtomicU64::new(1),
+            accounts: Mutex::default(),
+            on_use: Box::new(|| {}),
+        }
     }
 
-    /// Adds the higher rates that accounts can choose.
+    /// Adds the list of all rates, for operators and other nodes. `on_use` is called when there are calls to report to those.
     #[must_use]
-    pub fn with_raised(self, services: impl IntoIterator<Item = (&'static str, RaisedRateOf)>) -> Self {
-        Self { raised: services.into_iter().collect(), ..self }
+    pub fn shared(self, all: impl IntoIterator<Item = NamedRate>, on_use: impl Fn() + Send + Sync + 'static) -> Self {
+        Self { known: all.into_iter().map(|named| (named.name(), named)).collect(), on_use: Box::new(on_use), ..self }
+    }
+
+    /// All rates with their defaults, by name.
+    pub fn known(&self) -> &BTreeMap<String, NamedRate> {
+        &self.known
+    }
+
+    /// Switches all rates on or off.
+    pub fn set_enabled(&self, is_enabled: bool) {
+        self.is_enabled.store(is_enabled, Ordering::Relaxed);
+    }
+
+    /// False if all rates are switched off.
+    pub fn is_enabled(&self) -> bool {
+        self.is_enabled.load(Ordering::Relaxed)
+    }
+
+    /// Replaces the rates that operators have set: the account, the rate's name, and calls per second.
+    pub fn set_own_rates(&self, own: impl IntoIterator<Item = (AccountId, String, u64)>) {
+        let mut rates: BTreeMap<AccountId, BTreeMap<_, _>> = BTreeMap::new();
+        for (account, name, calls) in own {
+            // Another version may know other rates.
+            if let Some(NamedRate { service, rate }) = self.known.get(&name) {
+                rates.entry(account).or_default().insert((*service, rate.bucket), calls.max(1));
+            }
+        }
+        self.accounts().own_rates = rates;
+    }
+
+    /// Returns the calls that the other nodes have not been told of.
+    pub fn take_uses(&self) -> Vec<RateUse> {
+        let Accounts { buckets, to_report, .. } = &mut *self.accounts();
+        let take = |(account, key): (AccountId, Key)| {
+            let calls = buckets.get_mut(&account)?.get_mut(&key)?.take_unreported();
+            Some(RateUse { account, name: format!("{}:{}", key.0, key.1), resource: key.2, calls })
+        };
+        to_report.drain(..).filter_map(take).collect()
+    }
+
+    /// Counts calls that another node has admitted.
+    pub fn add_use(&self, used: RateUse, now: Timestamp) {
+        let Some(NamedRate { service, rate }) = self.known.get(&used.name) else { return };
+        let (mut accounts, now) = (self.accounts(), nanos(now));
+        let pace = Pace::of(accounts.rate(&used.account, service, *rate), self.nodes.load(Ordering::Relaxed));
+        if let Some(bucket) = accounts.bucket(&used.account, (service, rate.bucket, used.resource), now) {
+            bucket.add_use(pace, used.calls, now);
+        }
     }
 
     /// Sets the number of nodes that share the limits, including this one.
@@ -118,71 +204,70 @@ impl Rates {
         if self.take(owner, service, resource, rate, now) { Ok(()) } else { Err(Exceeded(rate.refusal)) }
     }
 
-    /// As [`Rates::admit`], with the higher rate that the account has chosen. Returns false if it has none. Called when the
-    /// ordinary rate is exceeded.
-    pub fn admit_raised(
-        &self,
-        view: &dyn View,
-        account: &AccountId,
-        service: &'static str,
-        operation: &'static str,
-        now: Timestamp,
-    ) -> bool {
-        let raised = self.raised.iter().find(|(name, _)| *name == service);
-        let rate = raised.and_then(|(_, rate_of)| rate_of(view, account, operation));
-        rate.is_some_and(|rate| self.take(account, service, "", rate, now))
-    }
-
     /// `resource` is empty for a limit of the account's calls.
     fn take(&self, account: &AccountId, service: &'static str, resource: &str, rate: Rate, now: Timestamp) -> bool {
-        let share = Share::of(rate, self.nodes.load(Ordering::Relaxed));
-        let now = now.as_millis().saturating_mul(NANOS_PER_MILLI);
-        let mut accounts = self.accounts.lock().unwrap_or_else(PoisonError::into_inner);
-        let bucket = accounts.bucket(account, (service, rate.bucket, resource.to_owned()), now);
-        bucket.is_some_and(|full_at| share.take(full_at, now))
+        if !self.is_enabled() {
+            return true;
+        }
+        let (mut accounts, now) = (self.accounts(), nanos(now));
+        let rate = accounts.rate(account, service, rate);
+        let pace = Pace::of(rate, self.nodes.load(Ordering::Relaxed));
+        let key = || (service, rate.bucket, resource.to_owned());
+        let Some(bucket) = accounts.bucket(account, key(), now) else { return false };
+        if !bucket.take(pace, now) {
+            if bucket.is_log_due(now) {
+                drop(accounts);
+                log_throttled(account, NamedRate { service, rate });
+            }
+            return false;
+        }
+        if bucket.is_report_due(pace) {
+            accounts.to_report.push((account.clone(), key()));
+            (self.on_use)();
+        }
+        true
+    }
+
+    fn accounts(&self) -> MutexGuard<'_, Accounts> {
+        self.accounts.lock().unwrap_or_else(PoisonError::into_inner)
     }
 }
 
-/// One node's share of a limit, in nanoseconds.
-struct Share {
-    /// Time per call.
-    interval: u64,
-    /// Maximum burst.
-    capacity: u64,
+fn nanos(at: Timestamp) -> u64 {
+    at.as_millis().saturating_mul(NANOS_PER_MILLI)
 }
 
-impl Share {
-    /// An equal part of the limit, but at least one call per second, or the whole limit if it is lower.
-    fn of(limit: Rate, nodes: u64) -> Self {
-        let whole = limit.seconds * NANOS_PER_SECOND / limit.calls;
-        let interval = whole.saturating_mul(nodes).min(whole.max(NANOS_PER_SECOND));
-        Self { interval, capacity: interval.max(NANOS_PER_SECOND) }
-    }
-
-    /// Takes one call from the bucket. Returns false if it is empty. `full_at` is the time at which the bucket is full again.
-    fn take(&self, full_at: &mut u64, now: u64) -> bool {
-        // The clamp keeps a clock that was set back from locking an account out.
-        let from = (*full_at).clamp(now, now.saturating_add(self.capacity));
-        let next = from.saturating_add(self.interval);
-        let is_there = next - now <= self.capacity;
-        *full_at = if is_there { next } else { from };
-        is_there
-    }
+fn log_throttled(account: &AccountId, named: NamedRate) {
+    let (name, Rate { calls, seconds, .. }) = (named.name(), named.rate);
+    tracing::warn!(
+        "throttled account {account} at {calls} calls in {seconds} s. To raise the rate: lockstep operator rate set --account {account} \
+         {name} CALLS_PER_SECOND"
+    );
 }
 
-/// A service, the name of one of its buckets, and the resource that it limits. An empty text allocates no memory.
-type Bucket = (&'static str, &'static str, String);
+/// A service, the name of one of its buckets, and the resource that it limits. An empty string allocates no memory.
+type Key = (&'static str, &'static str, String);
 
-/// The buckets of recent callers, with the time at which each is full again.
+/// The buckets of recent callers.
 #[derive(Default)]
 struct Accounts {
-    buckets: BTreeMap<AccountId, BTreeMap<Bucket, u64>>,
+    buckets: BTreeMap<AccountId, BTreeMap<Key, Bucket>>,
+    /// Calls per second that operators have set, by service and bucket.
+    own_rates: BTreeMap<AccountId, BTreeMap<(&'static str, &'static str), u64>>,
+    /// The buckets whose calls the other nodes should learn of.
+    to_report: Vec<(AccountId, Key)>,
     swept_at: u64,
 }
 
 impl Accounts {
+    /// The account's own rate, or else the `default`.
+    fn rate(&self, account: &AccountId, service: &'static str, default: Rate) -> Rate {
+        let own = self.own_rates.get(account).and_then(|own| own.get(&(service, default.bucket)));
+        own.map_or(default, |&calls| Rate { calls, seconds: 1, ..default })
+    }
+
     /// The account's bucket. `None` if there are too many accounts.
-    fn bucket(&mut self, account: &AccountId, bucket: Bucket, now: u64) -> Option<&mut u64> {
+    fn bucket(&mut self, account: &AccountId, key: Key, now: u64) -> Option<&mut Bucket> {
         if !self.buckets.contains_key(account) {
             self.make_room(now);
             if self.buckets.len() >= RATED_ACCOUNTS_MAX {
@@ -194,7 +279,7 @@ impl Accounts {
             true => self.buckets.get_mut(account)?,
             false => self.buckets.entry(account.clone()).or_default(),
         };
-        Some(of_account.entry(bucket).or_insert(now))
+        Some(of_account.entry(key).or_default())
     }
 
     /// Drops accounts whose buckets are all full again: a new bucket has the same state. Not on every call, because it takes
@@ -203,7 +288,7 @@ impl Accounts {
         let since = now.abs_diff(self.swept_at);
         if self.buckets.len() >= RATED_ACCOUNTS_MAX && since >= RATES_SWEEP_MILLIS * NANOS_PER_MILLI {
             self.swept_at = now;
-            self.buckets.retain(|_, buckets| buckets.values().any(|full_at| *full_at > now));
+            self.buckets.retain(|_, buckets| buckets.values().any(|bucket| !bucket.is_full(now)));
         }
     }
 }
@@ -230,7 +315,8 @@ mod tests {
         let services: [(_, RateOf); 2] = [("one", rate_of), ("other", rate_of)];
         let rates = Rates::new("us-west-1".parse().expect("a Region"), services);
         rates.share_among(nodes);
-        rates
+        let all = ["Read", "Often", "Create"].map(|operation| rate_of(&rates.region, operation).expect("a rate"));
+        rates.shared(all.map(|rate| NamedRate { service: "one", rate }), || {})
     }
 
     /// The number of admitted calls out of `calls` at `millis`.
@@ -260,23 +346,60 @@ mod tests {
     }
 
     #[test]
-    fn a_node_holds_its_share() {
-        check(2, "Write", 20, &[20, 20]);
-        check(3, "Often", 666, &[667, 667, 666]);
-        check(3, "Create", 1, &[2, 2, 1, 2]);
-        // At least one per second, unless the whole limit is less.
-        check(9, "Create", 1, &[1, 1, 1]);
-        check(9, "Seldom", 1, &[0, 0, 0, 1, 0]);
+    fn a_client_of_one_node_gets_the_whole_rate() {
+        check(3, "Write", 40, &[40, 40]);
+        check(9, "Create", 5, &[5, 5, 5]);
+    }
+
+    /// Offers each of `nodes` nodes as many calls as `demand` says, every 10 ms for a minute. Nodes report every 50 ms. Returns the
+    /// calls admitted in each step.
+    fn simulate(nodes: usize, operation: &'static str, demand: impl Fn(usize, u64) -> usize) -> Vec<usize> {
+        let cluster: Vec<Rates> = (0..nodes).map(|_| rates(nodes)).collect();
+        let step = |millis: u64| {
+            let admit = |(node, rates)| admitted(rates, operation, millis, demand(node, millis));
+            let count = cluster.iter().enumerate().map(admit).sum();
+            for (from, rates) in cluster.iter().enumerate().filter(|_| millis % 50 == 40) {
+                for used in rates.take_uses() {
+                    let others = cluster.iter().enumerate().filter(|(node, _)| *node != from);
+                    others.for_each(|(_, to)| {
+                        to.add_use(used.clone(), Timestamp::from_millis(1_700_000_000_000 + millis))
+                    });
+                }
+            }
+            count
+        };
+        (0..60_000).step_by(10).map(step).collect()
     }
 
     #[test]
-    fn the_share_follows_the_membership() {
-        let rates = rates(2);
-        assert_eq!(admitted(&rates, "Write", 0, 100), 20);
-        rates.share_among(1);
-        assert_eq!(admitted(&rates, "Write", 1_000, 100), 40);
-        rates.share_among(0);
-        assert_eq!(admitted(&rates, "Write", 2_000, 100), 40, "there is always one node: this one");
+    fn all_nodes_together_stay_within_a_fifth_above_the_rate() {
+        type Demand = fn(usize, u64) -> bool;
+        let demands: [(&str, Demand); 4] = [
+            ("everywhere", |_, _| true),
+            ("moving", |node, millis| millis / 1_700 % 3 == node as u64),
+            ("in bursts", |_, millis| millis % 3_000 < 100),
+            ("a pause, then everywhere", |node, millis| {
+                (node == 0 && millis % 15_000 < 8_900) || millis % 15_000 >= 9_900
+            }),
+        ];
+        for (nodes, operation, rate) in [(3, "Create", 5), (3, "Read", 40), (5, "Read", 40), (7, "Read", 40)] {
+            for (name, demand) in demands {
+                let steps = simulate(nodes, operation, |node, millis| if demand(node, millis) { rate } else { 0 });
+                let most = steps.windows(1_000).map(|window| window.iter().sum::<usize>()).max().expect("a minute");
+                assert!(most <= 12 * rate, "{nodes} nodes, {name}: {most} calls in 10 s at {rate} per second");
+                let total: usize = steps.iter().sum();
+                assert!(name == "in bursts" || total >= 55 * rate, "{nodes} nodes, {name}: {total} calls in a minute");
+            }
+        }
+    }
+
+    #[test]
+    fn calls_far_below_the_rate_are_not_reported() {
+        let rates = rates(3);
+        assert_eq!((admitted(&rates, "Often", 0, 99), rates.take_uses()), (99, vec![]));
+        admitted(&rates, "Often", 0, 2);
+        let used = RateUse { account: account(1), name: "one:Often".to_owned(), resource: String::new(), calls: 101 };
+        assert_eq!((rates.take_uses(), rates.take_uses()), (vec![used], vec![]));
     }
 
     #[test]
@@ -299,17 +422,15 @@ mod tests {
     }
 
     #[test]
-    fn a_raised_rate_serves_those_who_have_chosen_it() {
-        let raised: RaisedRateOf = |_, chooser, operation| {
-            (*chooser == account(1) && operation == "Read").then(|| Rate::per_second("raised", 1_000))
-        };
-        let (rates, view) = (rates(1).with_raised([("one", raised)]), replica::testing::Tables::default());
-        let now = Timestamp::from_millis(1_700_000_000_000);
-        let admitted = |number, operation| {
-            let admit = |_: &usize| rates.admit_raised(&view, &account(number), "one", operation, now);
-            (0..2_000).filter(admit).count()
-        };
-        assert_eq!((admitted(1, "Read"), admitted(1, "Write"), admitted(2, "Read")), (1_000, 0, 0));
+    fn an_operators_rate_holds_for_one_account() {
+        let rates = rates(1);
+        let own = |number, name: &str, calls| (account(number), name.to_owned(), calls);
+        rates.set_own_rates([own(1, "one:data", 1_000), own(2, "one:Create", 1), own(1, "one:unknown", 1)]);
+        assert_eq!([admitted(&rates, "Read", 0, 2_000), admitted(&rates, "Create", 0, 2_000)], [1_000, 5]);
+        rates.set_own_rates([]);
+        assert_eq!(admitted(&rates, "Read", 1_000, 2_000), 40);
+        rates.set_enabled(false);
+        assert_eq!(admitted(&rates, "Read", 1_000, 2_000), 2_000);
     }
 
     #[test]

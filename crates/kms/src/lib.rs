@@ -91,6 +91,10 @@ impl Service for Kms {
         rates::rate(region, operation)
     }
 
+    fn inner_rates() -> Vec<Rate> {
+        rates::inner()
+    }
+
     fn countdowns(view: &dyn View, account: &AccountId, resource: Option<&str>) -> Vec<Countdown> {
         expiry_metric::countdowns(view, account, resource)
     }

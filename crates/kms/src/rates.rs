@@ -1,4 +1,4 @@
-//! AWS's request rates, for the profile `classic`.
+//! The default request rates, which are AWS's.
 //!
 //! <https://docs.aws.amazon.com/kms/latest/developerguide/requests-per-second.html>. The gateway counts each call by
 //! [`rate`] before it reads the request. The limits per key spec and custom key store are counted later, when the
@@ -11,7 +11,7 @@ use crypto::KeyPairSpec;
 use operation::{Call, Rate, Region, Service as _};
 
 /// Cryptographic operations with the keys of one custom key store.
-const OF_KEY_STORE: Rate = Rate { refusal: REFUSAL, ..Rate::per_second("custom key store", 1_800) };
+const OF_KEY_STORE: Rate = Rate { refusal: REFUSAL, ..Rate::per_second("custom-key-store", 1_800) };
 const REFUSAL: &str = "You have exceeded the rate at which you may call KMS. Reduce the frequency of your calls.";
 
 /// Every operation has a limit. The default is 5 calls per second.
@@ -28,7 +28,7 @@ pub(crate) fn rate(region: &Region, operation: &'static str) -> Option<Rate> {
         | "VerifyMac" => Rate::per_second("symmetric", symmetric(region)),
         // The sum of the limits of all key specs.
         "Sign" | "Verify" | "DeriveSharedSecret" | "Encapsulate" | "Decapsulate" => {
-            Rate::per_second("asymmetric", 1_300)
+            Rate::per_second("asymmetric", 3_000)
         }
         "GenerateDataKeyPair" | "GenerateDataKeyPairWithoutPlaintext" => Rate::per_second("GenerateDataKeyPair", 100),
         "DescribeKey" | "GetPublicKey" | "ListResourceTags" => Rate::per_second(operation, 2_000),
@@ -45,13 +45,22 @@ pub(crate) fn rate(region: &Region, operation: &'static str) -> Option<Rate> {
     Some(Rate { refusal: REFUSAL, ..rate })
 }
 
+/// The rates of key specs and of custom key stores.
+pub(crate) fn inner() -> Vec<Rate> {
+    use KeyPairSpec::*;
+    // The other specs share the rates of these.
+    let specs = [Rsa2048, Rsa3072, Rsa4096, P256, P384, P521, Secp256k1, MlDsa44];
+    let of_specs = specs.into_iter().flat_map(|spec| [of_key_pair(spec), of_data_key_pair(spec)]);
+    of_specs.chain([OF_KEY_STORE]).collect()
+}
+
 /// Cryptographic operations with a key pair. AWS documents no limit for ML-DSA and ML-KEM; they get that of RSA.
 const fn of_key_pair(spec: KeyPairSpec) -> Rate {
     use KeyPairSpec::*;
     let rate = match spec {
-        Rsa2048 | Rsa3072 | Rsa4096 => Rate::per_second("RSA", 500),
-        P256 | P384 | P521 | Secp256k1 | Ed25519 => Rate::per_second("ECC", 300),
-        MlDsa44 | MlDsa65 | MlDsa87 | MlKem512 | MlKem768 | MlKem1024 => Rate::per_second("ML", 500),
+        Rsa2048 | Rsa3072 | Rsa4096 => Rate::per_second("RSA", 1_000),
+        P256 | P384 | P521 | Secp256k1 | Ed25519 => Rate::per_second("ECC", 1_000),
+        MlDsa44 | MlDsa65 | MlDsa87 | MlKem512 | MlKem768 | MlKem1024 => Rate::per_second("ML", 1_000),
     };
     Rate { refusal: REFUSAL, ..rate }
 }
@@ -60,14 +69,14 @@ const fn of_key_pair(spec: KeyPairSpec) -> Rate {
 const fn of_data_key_pair(spec: KeyPairSpec) -> Rate {
     use KeyPairSpec::*;
     let rate = match spec {
-        Rsa2048 => Rate::per_second("RSA_2048 pairs", 1),
-        Rsa3072 => Rate { seconds: 2, ..Rate::per_second("RSA_3072 pairs", 1) },
-        Rsa4096 => Rate { seconds: 10, ..Rate::per_second("RSA_4096 pairs", 1) },
-        P384 => Rate::per_second("ECC_NIST_P384 pairs", 10),
-        P521 => Rate::per_second("ECC_NIST_P521 pairs", 5),
-        P256 => Rate::per_second("ECC_NIST_P256 pairs", 25),
-        Secp256k1 => Rate::per_second("ECC_SECG_P256K1 pairs", 25),
-        Ed25519 | MlDsa44 | MlDsa65 | MlDsa87 | MlKem512 | MlKem768 | MlKem1024 => Rate::per_second("other pairs", 25),
+        Rsa2048 => Rate::per_second("RSA_2048-pairs", 1),
+        Rsa3072 => Rate { seconds: 2, ..Rate::per_second("RSA_3072-pairs", 1) },
+        Rsa4096 => Rate { seconds: 10, ..Rate::per_second("RSA_4096-pairs", 1) },
+        P384 => Rate::per_second("ECC_NIST_P384-pairs", 10),
+        P521 => Rate::per_second("ECC_NIST_P521-pairs", 5),
+        P256 => Rate::per_second("ECC_NIST_P256-pairs", 25),
+        Secp256k1 => Rate::per_second("ECC_SECG_P256K1-pairs", 25),
+        Ed25519 | MlDsa44 | MlDsa65 | MlDsa87 | MlKem512 | MlKem768 | MlKem1024 => Rate::per_second("other-pairs", 25),
     };
     Rate { refusal: REFUSAL, ..rate }
 }
@@ -107,9 +116,9 @@ impl Kms {
 /// The shared limit of cryptographic operations with symmetric keys.
 fn symmetric(region: &Region) -> u64 {
     match region.as_str() {
-        "us-east-1" | "us-west-2" | "eu-west-1" => 50_000,
-        "us-east-2" | "ap-southeast-1" | "ap-southeast-2" | "ap-northeast-1" | "eu-central-1" | "eu-west-2" => 10_000,
-        _ => 5_500,
+        "us-east-1" | "us-west-2" | "eu-west-1" => 100_000,
+        "us-east-2" | "ap-southeast-1" | "ap-southeast-2" | "ap-northeast-1" | "eu-central-1" | "eu-west-2" => 20_000,
+        _ => 10_000,
     }
 }
 
@@ -143,9 +152,9 @@ mod tests {
             let request = SignRequest { key_id, message, signing_algorithm, ..SignRequest::default() };
             admitted(|| test.run(sign::run, request.clone()).map(drop))
         };
-        assert_eq!(sign(KeySpec::EccNistP256, SigningAlgorithmSpec::EcdsaSha256), 300);
+        assert_eq!(sign(KeySpec::EccNistP256, SigningAlgorithmSpec::EcdsaSha256), 1_000);
         assert_eq!(sign(KeySpec::EccNistEdwards25519, SigningAlgorithmSpec::Ed25519Sha512), 0, "the same limit");
-        assert_eq!(sign(KeySpec::MlDsa44, SigningAlgorithmSpec::MlDsaShake256), 500);
+        assert_eq!(sign(KeySpec::MlDsa44, SigningAlgorithmSpec::MlDsaShake256), 1_000);
 
         let key_id = Some(test.create_key());
         for (spec, expected) in [
@@ -195,10 +204,10 @@ mod tests {
     #[test]
     fn the_limits_are_awss() {
         for (region, operation, bucket, calls) in [
-            ("us-east-1", "Encrypt", "symmetric", 50_000),
-            ("eu-central-1", "GenerateRandom", "symmetric", 10_000),
-            ("eu-south-1", "ReEncrypt", "symmetric", 5_500),
-            ("us-east-1", "Verify", "asymmetric", 1_300),
+            ("us-east-1", "Encrypt", "symmetric", 100_000),
+            ("eu-central-1", "GenerateRandom", "symmetric", 20_000),
+            ("eu-south-1", "ReEncrypt", "symmetric", 10_000),
+            ("us-east-1", "Verify", "asymmetric", 3_000),
             ("us-east-1", "GenerateDataKeyPairWithoutPlaintext", "GenerateDataKeyPair", 100),
             ("us-east-1", "CreateKey", "CreateKey", 5),
             ("us-east-1", "TagResource", "TagResource", 10),

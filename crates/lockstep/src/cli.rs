@@ -541,6 +541,14 @@ pub enum Task {
         #[command(subcommand)]
         task: Option<QuotaTask>,
     },
+    /// Shows an account's request rates, or sets them.
+    Rate {
+        /// The account, twelve digits. The default is the one with which the cluster was made.
+        #[arg(long)]
+        account: Option<String>,
+        #[command(subcommand)]
+        task: Option<RateTask>,
+    },
     /// Lists the KMS keys of all accounts for audits: algorithm, age, last use, and resistance to quantum computers.
     CryptoInventory {
         /// The Region to list. The default is every Region of a development cluster. A server has one Region.
@@ -749,6 +757,28 @@ pub enum SnapshotTask {
         /// that is deleted or disabled in one cluster still works in the other.
         #[arg(long)]
         force: bool,
+    },
+}
+
+#[derive(Subcommand)]
+pub enum RateTask {
+    /// Sets one request rate of an account, for all nodes together.
+    Set {
+        /// The account, twelve digits. The default is the one with which the cluster was made.
+        #[arg(long)]
+        account: Option<String>,
+        /// The rate, such as kms:symmetric. `lockstep operator rate` lists the names.
+        name: String,
+        /// The limit.
+        calls_per_second: u64,
+    },
+    /// Restores the default.
+    Reset {
+        /// The account, twelve digits. The default is the one with which the cluster was made.
+        #[arg(long)]
+        account: Option<String>,
+        /// The rate, such as kms:symmetric.
+        name: String,
     },
 }
 

@@ -6,6 +6,7 @@ mod backup;
 mod credential;
 mod inventory;
 mod quota;
+mod rate;
 mod recover;
 mod seal;
 mod snapshot;
@@ -83,6 +84,7 @@ async fn ask(socket: &Path, task: &Task) -> Result<Answer> {
         }
         Task::Credential { task } => credential::run(&mut node, task).await,
         Task::Quota { account, task } => quota::run(&mut node, account.as_deref(), task.as_ref()).await,
+        Task::Rate { account, task } => rate::run(&mut node, account.as_deref(), task.as_ref()).await,
         Task::Reload => reload(&mut node).await,
         Task::Transfer { to } => {
             let request = TransferRequest { node_id: to.unwrap_or(0) };

@@ -1,7 +1,7 @@
 //! The interface of a service to the program that runs, tests or restores all services.
 
 use crate::{Call, Countdown, CountdownsOf, Fault, Jobs, Offers};
-use access::{RaisedRateOf, Rate, RateOf};
+use access::{Rate, RateOf};
 use crypto::RecordOwner;
 use replica::{AccountId, Machine, Region, SealedRows, View};
 use std::sync::Arc;
@@ -26,9 +26,9 @@ pub trait Service: Send + Sync + Sized + 'static {
         None
     }
 
-    /// The higher rate limit of an operation, if the account has enabled it.
-    fn raised_rate(_view: &dyn View, _account: &AccountId, _operation: &'static str) -> Option<Rate> {
-        None
+    /// The rates that the service itself enforces, when an operation knows its resource.
+    fn inner_rates() -> Vec<Rate> {
+        Vec::new()
     }
 
     /// Adds its work without a caller.
@@ -79,10 +79,12 @@ pub struct Declared {
     pub name: &'static str,
     /// [`Service::register`]
     pub register: fn(&mut Machine),
+    /// The names of the operations in [`Service::operations`].
+    pub operations: fn() -> Vec<&'static str>,
     /// [`Service::rate`]
     pub rate: RateOf,
-    /// [`Service::raised_rate`]
-    pub raised_rate: RaisedRateOf,
+    /// [`Service::inner_rates`]
+    pub inner_rates: fn() -> Vec<Rate>,
     /// [`Service::countdowns`]
     pub countdowns: CountdownsOf,
     /// [`Service::sealed`]
@@ -95,11 +97,25 @@ impl Declared {
         Self {
             name: S::NAME,
             register: S::register,
+            operations: || {
+                let mut names = Names(Vec::new());
+                S::operations(&mut names);
+                names.0
+            },
             rate: S::rate,
-            raised_rate: S::raised_rate,
+            inner_rates: S::inner_rates,
             countdowns: S::countdowns,
             sealed: S::sealed,
         }
+    }
+}
+
+/// A list that keeps only the names of operations.
+struct Names(Vec<&'static str>);
+
+impl<S: Send + Sync + 'static> Operations<S> for Names {
+    fn add<Rq: proto::Operation, E, F, Fut>(&mut self, _run: F) {
+        self.0.push(Rq::NAME);
     }
 }
 

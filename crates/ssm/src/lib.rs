@@ -44,7 +44,7 @@ pub use service::Ssm;
 pub use sharing::{ParameterPolicy, end_policy, is_shareable};
 
 use operation::{Jobs, Offers, Operations, Rate, Region, Service};
-use replica::{AccountId, Machine, View};
+use replica::Machine;
 use std::sync::Arc;
 
 impl Service for Ssm {
@@ -65,10 +65,6 @@ impl Service for Ssm {
 
     fn rate(region: &Region, operation: &'static str) -> Option<Rate> {
         rates::rate(region, operation)
-    }
-
-    fn raised_rate(view: &dyn View, account: &AccountId, operation: &'static str) -> Option<Rate> {
-        rates::raised_rate(view, account, operation)
     }
 
     fn jobs(self: &Arc<Self>, jobs: &mut Jobs) {

@@ -25,8 +25,8 @@ pub(crate) static DEFAULT_TIER: Setting = Setting {
     values: &["Standard", "Advanced", "Intelligent-Tiering"],
 };
 
-/// Whether the account has the higher request rates.
-pub(crate) static HIGH_THROUGHPUT: Setting =
+/// Has no effect: every account has the higher request rates.
+static HIGH_THROUGHPUT: Setting =
     Setting { id: "/ssm/parameter-store/high-throughput-enabled", values: &["false", "true"] };
 
 impl Setting {

@@ -129,11 +129,7 @@ impl Gateway {
         let attempt = idempotency::attempt(&caller.access_key_id, raw, service, operation);
         let call = trace.caller.authenticate(caller, attempt, raw.peer.tls, trace.details.clone());
         if let Some(rates) = &services.rates {
-            let (account, now) = (&call.caller.account, call.received_at);
-            let admitted = rates.admit(account, service, operation, now);
-            if admitted.is_err() && !rates.admit_raised(&*services.replica.local(), account, service, operation, now) {
-                admitted?;
-            }
+            rates.admit(&call.caller.account, service, operation, call.received_at)?;
         }
         self.enter(call, raw).await?;
         let members = raw.decompressed(members?)?;

@@ -309,6 +309,17 @@ pub(crate) const REVOCATION_CONNECTIONS: (usize, usize) = (64, 10_000);
 /// Idle timeout there. Its clients fetch one list.
 pub(crate) const REVOCATION_IDLE_TIME: Duration = Duration::from_secs(5);
 
+/// The highest request rate that an operator may set: more than any cluster serves.
+pub(crate) const CALLS_PER_SECOND_MAX: u64 = 10_000_000;
+/// Shortest pause between two reports of admitted calls to the other nodes.
+pub(crate) const RATE_REPORT_INTERVAL: Duration = Duration::from_millis(50);
+/// The pause after a report that failed.
+pub(crate) const RATE_REPORT_RETRY: Duration = Duration::from_millis(500);
+/// Rates in one report, which has to fit [`PEER_MESSAGE_BYTES_MAX`].
+pub(crate) const RATE_USES_PER_REPORT: usize = 1_000;
+/// Reports that wait for one peer. Further ones are dropped.
+pub(crate) const RATE_REPORTS_WAITING_MAX: usize = 32;
+
 /// Time to check one challenge of an ACME client.
 pub const CHALLENGE_TIMEOUT: Duration = Duration::from_secs(5);
 /// Longest answer to such a check, in bytes. A key authorization has 76.

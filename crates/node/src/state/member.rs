@@ -21,11 +21,12 @@ use iam::Iam;
 use kms::KeyCounts;
 use operation::Jobs;
 use raft::{ClusterId, DiskSpace, Fatal, Node, Role, SharedTls};
-use replica::{Clock, Command, NodeId, Replica as _, RequestId, Timestamp, cluster};
+use replica::{Clock, Command, NodeId, Replica as _, RequestId, Timestamp, cluster, feature_level};
 use std::path::PathBuf;
 use std::sync::atomic::{AtomicBool, Ordering};
 use std::sync::{Arc, Mutex, OnceLock};
 use store::Engine;
+use tokio::sync::Notify;
 use tokio_util::sync::CancellationToken;
 use tokio_util::task::TaskTracker;
 
@@ -46,6 +47,8 @@ pub(crate) struct Member {
     /// The jobs of the services, once these run.
     pub(crate) jobs: Arc<OnceLock<Jobs>>,
     pub(crate) rates: Arc<Rates>,
+    /// Wakes the task that reports admitted calls to the other nodes.
+    pub(crate) rate_uses: Arc<Notify>,
     /// The KMS keys, as last counted.
     pub(crate) key_counts: Mutex<KeyCounts>,
     /// Held while this node changes the keyring.
@@ -154,13 +157,13 @@ impl Member {
     /// # Errors
     /// [`NodeError::Propose`], and [`NodeError::Refused`] when apply refuses.
     pub(crate) async fn propose<C: Command>(&self, command: C) -> Result<C::Reply, NodeError> {
+        if feature_level::of(&self.node.local()) < C::LEVEL {
+            let text =
+                "this needs the present version on every node: finish the upgrade (lockstep operator upgrade plan)";
+            return Err(NodeError::Refused(text.to_owned()));
+        }
         let reply = replica::propose(&*self.node, RequestId(crypto::random_bytes()), vec![], command).await?;
         reply.map_err(|refused| NodeError::Refused(records::refused(&refused)))
-    }
-
-    /// Gives this node its share of the accounts' request rates.
-    pub(crate) fn share_rates(&self) {
-        self.rates.share_among(self.node.status().voters.len());
     }
 
     /// Wakes a task that follows this node's state.

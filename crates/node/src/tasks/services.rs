@@ -13,7 +13,7 @@ use crate::tasks::revocation_port::RevocationSite;
 use crate::tasks::rotation_functions::ConfiguredFunctions;
 use crate::tasks::sns_endpoints::{self, ConfiguredEndpoints, NotificationSite};
 use crate::{Config, SystemClock};
-use access::Rates;
+use access::{NamedRate, Rates};
 use acm::{Acm, AcmeBackend, Issuer, Mailer, PublicCertificates};
 use acme::Server;
 use acmpca::AcmPca;
@@ -32,6 +32,7 @@ use secretsmanager::SecretsManager;
 use sns::Sns;
 use ssm::Ssm;
 use std::sync::Arc;
+use tokio::sync::Notify;
 
 #[cfg(test)]
 mod recorded_logs;
@@ -67,6 +68,7 @@ pub(crate) fn machine() -> Machine {
     machine.register::<crate::base::messages::v1::RotateCa>();
     machine.register::<crate::base::messages::v1::SetAuditKey>();
     machine.register::<crate::base::messages::v1::NameAuditBlock>();
+    machine.register::<crate::base::messages::v1::SetRate>();
     backup_catalogue::register(&mut machine);
     for service in SERVICES {
         (service.register)(&mut machine);
@@ -77,10 +79,25 @@ pub(crate) fn machine() -> Machine {
     machine
 }
 
-/// How often an account may call each service's operations.
-pub(crate) fn rates(region: Region) -> Rates {
-    let raised = SERVICES.map(|service| (service.name, service.raised_rate));
-    Rates::new(region, SERVICES.map(|service| (service.name, service.rate))).with_raised(raised)
+/// How often an account may call each service's operations. `uses` is notified when the other nodes should learn of calls.
+pub(crate) fn rates(region: Region, uses: Arc<Notify>) -> Rates {
+    let inner = |service: Declared| {
+        (service.inner_rates)().into_iter().map(move |rate| NamedRate { service: service.name, rate })
+    };
+    let all =
+        rates_of_operations(&region).into_iter().map(|(_, rate)| rate).chain(SERVICES.into_iter().flat_map(inner));
+    Rates::new(region, SERVICES.map(|service| (service.name, service.rate))).shared(all, move || uses.notify_one())
+}
+
+/// The operations that have a rate.
+pub(crate) fn rates_of_operations(region: &Region) -> Vec<(&'static str, NamedRate)> {
+    let mut rates = Vec::new();
+    for Declared { name: service, rate, operations, .. } in SERVICES {
+        for operation in operations() {
+            rates.extend(rate(region, operation).map(|rate| (operation, NamedRate { service, rate })));
+        }
+    }
+    rates
 }
 
 /// The services of a Region that clients can call.
@@ -126,7 +143,7 @@ pub(crate) fn start(
     let stores = Arc::new(Stores::new(vault, clock.clone(), cloudwatch.clone(), modules, proxies));
     let kms = Kms::new(host.clone(), recorder.clone(), regions.clone()).with_key_stores(stores);
     let kms = kms.with_meter(cloudwatch.clone());
-    let kms = Arc::new(if config.limits.request_rates { kms.with_rates(member.rates.clone()) } else { kms });
+    let kms = Arc::new(kms.with_rates(member.rates.clone()));
     let secrets = SecretsManager::new(host.clone(), kms.clone(), recorder.clone(), regions.clone())
         .with_functions(functions.clone());
     let secrets = Arc::new(secrets);

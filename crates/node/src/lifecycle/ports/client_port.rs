@@ -281,8 +281,7 @@ impl ClientPort {
     fn services(&self, member: &Arc<Member>, served: Served, home: &Arc<Member>) -> Services {
         let region = member.identity.region.parse().expect("a member has a Region");
         let services = services::served(region, member.node.clone(), served, &home.iam);
-        let services = services.with(cluster_api::offers(member, home));
-        if self.config().limits.request_rates { services.rated(member.rates.clone()) } else { services }
+        services.with(cluster_api::offers(member, home)).rated(member.rates.clone())
     }
 
     fn serve_member(&self, member: Arc<Member>) {

@@ -11,6 +11,7 @@ use crate::base::messages::v1::{
     NodeRecord, OpenTicketRequest, OpenTicketResponse, ReadmitRequest, ReportRequest, ReportResponse, StatusRequest,
     StatusResponse, TakeKeyringRequest, TakeKeyringResponse,
 };
+use crate::base::messages::v1::{RateUse, ReportRateUsesRequest, ReportRateUsesResponse};
 use crate::state::audit::Audit;
 use crate::state::keys::identity::Identity;
 use crate::state::keys::keyring;
@@ -25,6 +26,7 @@ use crate::state::peers::{leadership, records};
 use crate::state::recovery_claim::{RecoveryClaim, begun_by};
 use crate::tasks::membership::voter_health;
 use crate::tasks::rotation::{new_keyring, node_certificate};
+use access::Rates;
 use crypto::{CryptoError, KeyHash, KeyringStatus, Ticket, Vault, sha256};
 use raft::{Caller, CallerStatus, ExtraRoutes, NodeSlot, PeerName, SharedTls};
 use replica::{Clock, Command, NodeId, Refusal, Replica as _, RequestId, Timestamp, cluster, feature_level};
@@ -60,6 +62,7 @@ pub(crate) struct PeerPort {
     /// Why a ticket was refused last.
     pub(crate) ticket_refusal: Mutex<Option<String>>,
     pub(crate) recovery: Arc<RecoveryClaim>,
+    pub(crate) rates: Arc<Rates>,
 }
 
 #[tonic::async_trait]
@@ -225,6 +228,19 @@ impl PeerService for PeerPort {
         let archive = &self.audit.archive;
         let trails = archive.names().iter().map(TrailName::to_string).collect();
         Ok(Response::new(CopyAuditTrailResponse { own: archive.own().to_string(), trails, blocks, lines }))
+    }
+
+    async fn report_rate_uses(
+        &self,
+        request: Request<ReportRateUsesRequest>,
+    ) -> Result<Response<ReportRateUsesResponse>, Status> {
+        self.certified(&request)?;
+        let now = self.clock.now();
+        for RateUse { account, name, resource, calls } in request.into_inner().uses {
+            let account = account.parse().map_err(|_| Status::invalid_argument("an account is twelve digits"))?;
+            self.rates.add_use(access::RateUse { account, name, resource, calls }, now);
+        }
+        Ok(Response::new(ReportRateUsesResponse {}))
     }
 
     async fn claim_recovery(
@@ -439,6 +455,7 @@ mod tests {
             audit: Audit::open(folder.root(), &CLUSTER.to_string(), 1, raft::Fatal::abort()).expect("a trail"),
             ticket_refusal: Mutex::default(),
             recovery: Arc::default(),
+            rates: Arc::new(Rates::new("us-east-1".parse().expect("a Region"), [])),
         }
     }
 
@@ -490,6 +507,8 @@ mod tests {
             assert_eq!(readmitted.expect_err("refused").code(), expected, "readmit, {peer:?}");
             let copied = peers.copy_audit_trail(from(CopyAuditTrailRequest::default(), peer)).await;
             assert_eq!(copied.expect_err("refused").code(), expected, "copy, {peer:?}");
+            let reported = peers.report_rate_uses(from(ReportRateUsesRequest::default(), peer)).await;
+            assert_eq!(reported.is_ok(), expected == Code::Unavailable, "rates, {peer:?}");
             let claimed = peers.claim_recovery(from(ClaimRecoveryRequest {}, peer)).await;
             assert_eq!(claimed.expect_err("refused").code(), expected, "claim, {peer:?}");
         }

@@ -6,6 +6,7 @@ use crate::state::disk::{scrub, space, space::Space};
 use crate::state::keys::keyring;
 use crate::state::member::Member;
 use crate::state::peers::known_peers;
+use crate::tasks::accounts::rate_sharing;
 use crate::tasks::audit_upkeep::{copy, sign};
 use crate::tasks::membership::{feature_level, reconciler, removal};
 use crate::tasks::rotation::{epoch_retirement, node_certificate, seals, shredding};
@@ -27,8 +28,7 @@ pub(super) fn watch_disk(member: &Member, config: &Config) {
 /// Starts the tasks that need a cluster, and the `jobs` of the services.
 pub(crate) fn start(member: &Arc<Member>, live: &LiveConfig, jobs: Jobs) {
     let config = live.get();
-    member.share_rates(); // before the first caller
-    member.tasks.spawn(share_rates(member.clone()));
+    rate_sharing::start(member, live);
     member.tasks.spawn(keep_keyring_current(member.clone()));
     member.tasks.spawn(epoch_retirement::retire_epochs(member.clone(), config.region()));
     member.tasks.spawn(shredding::shred_deleted_keys(member.clone()));
@@ -67,14 +67,6 @@ async fn keep_keyring_current(member: Arc<Member>) {
         if !trigger.next(limits::RECONCILE_INTERVAL, idle).await {
             return;
         }
-    }
-}
-
-/// Adjusts this node's share of the request rates to the number of voters.
-async fn share_rates(member: Arc<Member>) {
-    let mut trigger = member.trigger();
-    while trigger.next(limits::RECONCILE_INTERVAL, limits::IDLE_INTERVAL).await {
-        member.share_rates();
     }
 }
 

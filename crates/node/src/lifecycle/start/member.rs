@@ -82,6 +82,7 @@ pub(crate) async fn start(
         Arc::new(ProviderKeyCache::new(&config.identity_providers, config.seal == SealConfig::Dev));
     let copied_from = config.home_of_identities().filter(|home| *home != config.region());
     let iam = Arc::new(Iam::new(host, identities, identity_providers).copied_from(copied_from));
+    let rate_uses = Arc::<tokio::sync::Notify>::default();
     let member = Arc::new(Member {
         identity,
         node,
@@ -91,7 +92,8 @@ pub(crate) async fn start(
         iam,
         clock,
         jobs: Arc::default(),
-        rates: Arc::new(services::rates(config.region())),
+        rates: Arc::new(services::rates(config.region(), rate_uses.clone())),
+        rate_uses,
         key_counts: Mutex::default(),
         rotating: tokio::sync::Mutex::new(()),
         engine,
@@ -160,6 +162,7 @@ fn serve_peers(member: &Member, listener: TcpListener, is_home: bool) {
         audit: member.audit.clone(),
         ticket_refusal: Mutex::default(),
         recovery: member.recovery.clone(),
+        rates: member.rates.clone(),
     };
     let other_clusters = RegionPort {
         region: member.identity.region.clone(),

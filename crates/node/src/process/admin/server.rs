@@ -18,7 +18,9 @@ use crate::base::messages::v1::{
     SaveSnapshotRequest, SetQuotaProfileRequest, SetQuotaProfileResponse, SetQuotaRequest, SetQuotaResponse,
     ShredRequest, ShredResponse, StatusRequest, StatusResponse, TransferRequest, TransferResponse,
 };
-use crate::base::messages::v1::{ReloadRequest, ReloadResponse};
+use crate::base::messages::v1::{
+    ListRatesRequest, ListRatesResponse, ReloadRequest, ReloadResponse, SetRateRequest, SetRateResponse,
+};
 use crate::lifecycle::host::Host;
 use crate::lifecycle::start::bootstrap::BootstrapOptions;
 use crate::lifecycle::supervisor::Supervisor;
@@ -245,6 +247,17 @@ impl AdminService for Admin {
     ) -> Result<Response<SetQuotaProfileResponse>, Status> {
         self.member()?.set_quota_profile(&request.get_ref().profile).await.map_err(refusal)?;
         Ok(Response::new(SetQuotaProfileResponse {}))
+    }
+
+    async fn list_rates(&self, request: Request<ListRatesRequest>) -> Result<Response<ListRatesResponse>, Status> {
+        let account = parse_account(&request.get_ref().account)?;
+        Ok(Response::new(self.member()?.list_rates(&account).await.map_err(refusal)?))
+    }
+
+    async fn set_rate(&self, request: Request<SetRateRequest>) -> Result<Response<SetRateResponse>, Status> {
+        let SetRateRequest { account, name, calls_per_second } = request.into_inner();
+        self.member()?.set_rate(&parse_account(&account)?, &name, calls_per_second).await.map_err(refusal)?;
+        Ok(Response::new(SetRateResponse {}))
     }
 
     type SaveSnapshotStream = snapshot_file::Pieces;

@@ -2,3 +2,5 @@
 
 mod credentials;
 mod quotas;
+pub(crate) mod rate_sharing;
+mod rates;

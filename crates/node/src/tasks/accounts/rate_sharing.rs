@@ -1,0 +1,75 @@
+//! Keeps this node's request rates in step with the tables and with the other nodes. A report that is lost is not sent again: an
+//! account then gets more than its rate for a moment.
+
+use crate::base::config::LiveConfig;
+use crate::base::limits;
+use crate::base::messages::v1::{RateUse, ReportRateUsesRequest};
+use crate::state::member::Member;
+use crate::state::peers::dial::{Peer, dial};
+use raft::PeerName;
+use std::collections::BTreeMap;
+use std::sync::Arc;
+use tokio::sync::mpsc;
+
+/// Starts the tasks. The rates hold when it returns.
+pub(crate) fn start(member: &Arc<Member>, config: &LiveConfig) {
+    let refresh = {
+        let (member, config) = (member.clone(), config.clone());
+        move || {
+            member.rates.set_enabled(config.get().limits.request_rates);
+            member.refresh_rates();
+        }
+    };
+    refresh();
+    let mut trigger = member.trigger();
+    member.tasks.spawn(async move {
+        while trigger.next(limits::RECONCILE_INTERVAL, limits::IDLE_INTERVAL).await {
+            refresh();
+        }
+    });
+    member.tasks.spawn(member.stop.clone().run_until_cancelled_owned(report(member.clone())));
+}
+
+/// Sends every other node the calls that this one has admitted. Each has a task of its own, so that a dead one delays nobody.
+async fn report(member: Arc<Member>) {
+    let mut links = BTreeMap::new();
+    loop {
+        member.rate_uses.notified().await;
+        let encode = |used: access::RateUse| {
+            let access::RateUse { account, name, resource, calls } = used;
+            RateUse { account: account.to_string(), name, resource, calls }
+        };
+        let (uses, others): (Vec<_>, _) = (member.rates.take_uses().into_iter().map(encode).collect(), member.others());
+        links.retain(|(id, address), _| others.iter().any(|peer| peer.node_id == *id && peer.peer_addr == *address));
+        for peer in others {
+            let link = links.entry((peer.node_id, peer.peer_addr.clone())).or_insert_with(|| {
+                let (link, reports) = mpsc::channel(limits::RATE_REPORTS_WAITING_MAX);
+                member.tasks.spawn(member.stop.clone().run_until_cancelled_owned(send(member.clone(), peer, reports)));
+                link
+            });
+            for uses in uses.chunks(limits::RATE_USES_PER_REPORT) {
+                let _ = link.try_send(ReportRateUsesRequest { uses: uses.to_vec() });
+            }
+        }
+        tokio::time::sleep(limits::RATE_REPORT_INTERVAL).await;
+    }
+}
+
+async fn send(member: Arc<Member>, peer: raft::Member, mut reports: mpsc::Receiver<ReportRateUsesRequest>) {
+    let name = PeerName { node: peer.id(), cluster: member.cluster() }.to_string();
+    let mut connection: Option<Peer> = None;
+    while let Some(report) = reports.recv().await {
+        if connection.is_none() {
+            connection = dial(&peer.peer_addr, &name, member.client_tls()).await.ok();
+        }
+        if let Some(open) = &mut connection
+            && open.report_rate_uses(report).await.is_ok()
+        {
+            continue;
+        }
+        // The peer is down, or of a version without reports. Old calls would throttle new ones.
+        connection = None;
+        tokio::time::sleep(limits::RATE_REPORT_RETRY).await;
+        while reports.try_recv().is_ok() {}
+    }
+}
