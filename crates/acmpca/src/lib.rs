@@ -30,7 +30,7 @@ pub use error::{NAMES_NOT_PERMITTED, PcaError};
 pub use service::AcmPca;
 pub use sharing::is_shareable;
 
-use operation::{Offers, Operations, Rate, Region, Service};
+use operation::{Jobs, Offers, Operations, Rate, Region, Service};
 use replica::Machine;
 use std::sync::Arc;
 
@@ -51,5 +51,9 @@ impl Service for AcmPca {
 
     fn rate(region: &Region, operation: &'static str) -> Option<Rate> {
         rates::rate(region, operation)
+    }
+
+    fn jobs(self: &Arc<Self>, jobs: &mut Jobs) {
+        jobs.mark_irreversible::<tables::state::RemoveAuthorityCommand>();
     }
 }

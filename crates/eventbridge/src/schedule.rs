@@ -117,11 +117,20 @@ impl Command for EmitScheduledEventCommand {
     fn apply(self, at: Timestamp, view: &dyn View) -> Result<Applied, Refusal> {
         let account: AccountId = self.account.parse().expect("a command names an account");
         let (mut writes, due_at) = (Writes::new(), Timestamp::from_millis(self.due_at));
+        let found = tables::rule(view, &account, bus::DEFAULT, &self.rule).filter(|rule| rule.due_at == self.due_at);
         if at < due_at {
+            // After the cluster's time was set back, the next event may be far in the future.
+            let was_set_back =
+                replica::trusted_time::record(view).is_some_and(|time| time.set_back_from > at.as_millis());
+            if let Some(former) = found.filter(|_| was_set_back) {
+                let due_at = Some(next(&former.schedule, at, at)).filter(|next| *next > 0).unwrap_or(self.due_at);
+                let record = RuleRecord { due_at: due_at.min(self.due_at), ..former.clone() };
+                replace(&mut writes, &account, Some(&former), Some(&record));
+                tables::put_rule(&mut writes, &account, &record);
+            }
             return Ok(writes.into());
         }
         due::cancel(&mut writes, due_at, &self);
-        let found = tables::rule(view, &account, bus::DEFAULT, &self.rule).filter(|rule| rule.due_at == self.due_at);
         let Some(former) = found else { return Ok(writes.into()) };
         let record = RuleRecord { due_at: next(&former.schedule, due_at, at), ..former };
         replace(&mut writes, &account, None, Some(&record));

@@ -103,6 +103,8 @@ impl Service for Kms {
         jobs.add(self.clone(), key_rotation::prepare);
         jobs.add(self.clone(), key_deletion::prepare);
         jobs.add(self.clone(), material_expiry::prepare);
+        jobs.mark_irreversible::<tables::state::DeleteKeyCommand>();
+        jobs.mark_irreversible::<tables::state::ExpireKeyMaterialCommand>();
         let key = |command: ReportReplicaDeletionCommand| (command.account, command.key_id);
         jobs.add_replication(self.clone(), key, replica_deletion::prepare);
         let key = |command: SynchronizeKeyCommand| (command.account, command.key_id);

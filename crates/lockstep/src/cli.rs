@@ -557,6 +557,11 @@ pub enum Task {
     },
     /// Has the node read its configuration again, as SIGHUP does. Exits with code 3 if a change needs a restart.
     Reload,
+    /// Shows the cluster's time. Exits with code 3 while deletions and expiries wait because clocks have jumped.
+    Time {
+        #[command(subcommand)]
+        task: Option<TimeTask>,
+    },
     /// Transfers leadership to another node.
     Transfer {
         /// The id of the new leader. The default is the node with the least lag.
@@ -758,6 +763,14 @@ pub enum SnapshotTask {
         #[arg(long)]
         force: bool,
     },
+}
+
+#[derive(Subcommand)]
+pub enum TimeTask {
+    /// Confirms that the clocks are right after a jump or a long downtime. Deletions and expiries that are due run at once.
+    Confirm,
+    /// Sets the cluster's time back to the clocks, after they were ahead and have been corrected.
+    Reset,
 }
 
 #[derive(Subcommand)]

@@ -10,6 +10,7 @@ mod rate;
 mod recover;
 mod seal;
 mod snapshot;
+mod time;
 mod upgrade;
 
 use crate::cli::{AccountTask, Operator, SealTask, SnapshotTask, Task, UpgradeTask, UserTask};
@@ -85,6 +86,7 @@ async fn ask(socket: &Path, task: &Task) -> Result<Answer> {
         Task::Credential { task } => credential::run(&mut node, task).await,
         Task::Quota { account, task } => quota::run(&mut node, account.as_deref(), task.as_ref()).await,
         Task::Rate { account, task } => rate::run(&mut node, account.as_deref(), task.as_ref()).await,
+        Task::Time { task } => time::run(&mut node, task.as_ref()).await,
         Task::Reload => reload(&mut node).await,
         Task::Transfer { to } => {
             let request = TransferRequest { node_id: to.unwrap_or(0) };

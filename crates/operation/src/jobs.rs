@@ -87,6 +87,8 @@ pub struct Jobs {
     sending: BTreeMap<u32, Box<SendingOf>>,
     /// The numbers of commands that make up for all missed times at once.
     catching_up: BTreeSet<u32>,
+    /// The numbers of commands that destroy data.
+    irreversible: BTreeSet<u32>,
     repeated: Vec<Box<Repeated>>,
     led: Vec<Box<Repeated>>,
     /// The leader's tasks that run beside the due queue.
@@ -175,6 +177,16 @@ impl Jobs {
     /// Whether one run of this kind of command makes up for all missed times.
     pub fn catches_up(&self, kind: u32) -> bool {
         self.catching_up.contains(&kind)
+    }
+
+    /// Marks a due `C` as one that destroys data. It waits while the cluster's time is in doubt: see [`replica::trusted_time`].
+    pub fn mark_irreversible<C: Command>(&mut self) {
+        self.irreversible.insert(C::KIND);
+    }
+
+    /// Whether this kind of command destroys data.
+    pub fn is_irreversible(&self, kind: u32) -> bool {
+        self.irreversible.contains(&kind)
     }
 
     /// Accepts `C` from other Regions. `prepare` checks it, and seals its secrets with this Region's keyring.

@@ -39,4 +39,8 @@ impl Service for Ram {
     fn offers(self: &Arc<Self>) -> Offers {
         operation::offers(self.clone(), Self::operations)
     }
+
+    fn jobs(self: &Arc<Self>, jobs: &mut operation::Jobs) {
+        jobs.mark_irreversible::<tables::state::ExpireInvitationCommand>();
+    }
 }

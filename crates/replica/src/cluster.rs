@@ -18,6 +18,8 @@ pub mod refusal {
     pub const EPOCH_IN_USE: u32 = 3;
     /// The feature level does not follow the cluster's.
     pub const LEVEL_NOT_NEXT: u32 = 4;
+    /// The time cannot be set back before the begin of a shred run that has not ended.
+    pub const SHRED_UNDER_WAY: u32 = 5;
 }
 
 /// The cluster's record; `None` before birth.
@@ -98,7 +100,14 @@ pub(crate) fn is_applied_at(key: &[u8]) -> bool {
     key == ROW.as_bytes()
 }
 
-fn setting(name: &str) -> Key {
+/// Makes sure that the newest epoch does not seal since a time after `at`.
+pub(crate) fn set_back_keyring(writes: &mut Writes, view: &dyn View, at: Timestamp) {
+    if let Some(current) = keyring(view).filter(|current| current.sealing_since > at.as_millis()) {
+        writes.put_message(setting("keyring"), &KeyringRecord { sealing_since: at.as_millis(), ..current });
+    }
+}
+
+pub(crate) fn setting(name: &str) -> Key {
     Key::cluster(Table::Settings).text(name)
 }
 

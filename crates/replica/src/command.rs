@@ -26,6 +26,12 @@ pub mod kind {
     pub const RAISE_FEATURE_LEVEL: u32 = 9;
     /// `legacy::MigrateTables`
     pub const MIGRATE_TABLES: u32 = 10;
+    /// `replica::trusted_time::TickTime`
+    pub const TICK_TIME: u32 = 11;
+    /// `replica::trusted_time::ConfirmTime`
+    pub const CONFIRM_TIME: u32 = 12;
+    /// `replica::trusted_time::ResetTime`
+    pub const RESET_TIME: u32 = 13;
     /// `replica::shredding::BeginShred`
     pub const BEGIN_SHRED: u32 = 20;
     /// `replica::shredding::EndShred`
@@ -66,7 +72,7 @@ pub trait Command: prost::Message + Default + Send + 'static {
     type Reply: prost::Message + Default + 'static;
 
     /// Returns the change, or refuses it. Depends on its arguments only: no clock, random numbers or I/O. `at` never decreases
-    /// from one entry to the next.
+    /// from one entry to the next, except by an operator's [`crate::trusted_time::ResetTime`].
     ///
     /// # Errors
     /// A refusal is an ordinary answer. It changes nothing, and is the same on every node.

@@ -8,7 +8,9 @@
 //! because it also reads the LSM tree's tombstones of dropped rows.
 
 use crate::envelope::state::{AccountMinute, QueuedRequest, RequestQueue, RequestRecord};
-use crate::{AccountId, Key, MINUTE_MILLIS, Outcome, RequestId, Table, Timestamp, View, Writes, get_message};
+use crate::{
+    AccountId, Key, MINUTE_MILLIS, Outcome, RequestId, Table, Timestamp, View, Writes, get_message, trusted_time,
+};
 
 /// How long an outcome is kept, in milliseconds. Longer than SDKs retry a call.
 pub const KEPT_MILLIS: u64 = 5 * 60 * 1000;
@@ -67,9 +69,11 @@ fn sweep(
     let before = minutes;
     let oldest: Option<AccountMinute> = get_message(view, nth_minute(minutes.first).as_bytes());
     if let Some(AccountMinute { account, minute }) = oldest
-        && at.millis_since(Timestamp::from_millis((minute + 1) * MINUTE_MILLIS)) > KEPT_MILLIS
+        && at.millis_since(end_of(view, minute, at)) > KEPT_MILLIS
     {
-        let is_expired = |stored_at: u64| stored_at / MINUTE_MILLIS <= minute;
+        // After the time was set back, the outcomes behind those of a future minute are newer, with an earlier time.
+        let earliest = if minute * MINUTE_MILLIS > at.as_millis() { at.as_millis() + 1 } else { 0 };
+        let is_expired = |stored_at: u64| stored_at >= earliest && stored_at / MINUTE_MILLIS <= minute;
         let dropped = if account == own.0 {
             drop_oldest(view, writes, &account, own.1, DROPPED_PER_SWEEP, is_expired)
         } else {
@@ -93,6 +97,13 @@ fn sweep(
     if minutes != before {
         writes.put_message(self::minutes(), &minutes);
     }
+}
+
+/// When a minute ended. One that is in the future ended when the time was set back.
+fn end_of(view: &dyn View, minute: u64, at: Timestamp) -> Timestamp {
+    let is_future = minute * MINUTE_MILLIS > at.as_millis();
+    let set_back = is_future.then(|| trusted_time::record(view)).flatten().filter(|record| record.set_back > 0);
+    Timestamp::from_millis(set_back.map_or((minute + 1) * MINUTE_MILLIS, |record| record.set_back_to))
 }
 
 /// Drops the oldest outcomes of an account while `is_old` holds for their time in milliseconds, at most `limit`. Returns

@@ -16,6 +16,8 @@ pub const FIRST: u32 = 1;
 pub const CALLERS_OF_SECRETS: u32 = 2;
 /// From this level on, operators can set the request rates of accounts.
 pub const RATES_OF_ACCOUNTS: u32 = 2;
+/// From this level on, the cluster notices jumps of its clocks, and its time can be set back.
+pub const TRUSTED_TIME: u32 = 2;
 /// The highest level that this version knows.
 const NEWEST: u32 = 2;
 

@@ -29,6 +29,7 @@ pub mod table_size;
 pub mod tables;
 pub mod testing;
 mod time;
+pub mod trusted_time;
 mod view;
 mod writes;
 

@@ -3,7 +3,7 @@
 use crate::{
     Applied, Command, Envelope, Malformed, Outcome, Proposal, RequestId, SealedRows, Timestamp, View, Writes,
     access_version, advance, cluster, deduplication, event_log, feature_level, fence, kind, reset, sealed, shredding,
-    table_size,
+    table_size, trusted_time,
 };
 use std::collections::BTreeMap;
 
@@ -61,6 +61,9 @@ impl Machine {
         machine.register::<feature_level::RaiseFeatureLevel>();
         machine.register::<reset::Reset>();
         machine.register::<advance::AdvanceTime>();
+        machine.register::<trusted_time::TickTime>();
+        machine.register::<trusted_time::ConfirmTime>();
+        machine.register::<trusted_time::ResetTime>();
         machine.register::<fence::Fence>();
         machine.register::<sealed::Reseal>();
         machine.register::<sealed::RetireEpochs>();
@@ -110,6 +113,8 @@ impl Machine {
         let (mut writes, outcome) = self.decide(envelope, at, view)?;
         event_log::append(view, &mut writes);
         let (mut writes, outcome) = self.count_sealed(view, writes, outcome);
+        // Only a reset that took effect sets the time back.
+        let at = if matches!(outcome, Outcome::Reply(_)) { at } else { at.max(cluster::last_applied_at(view)) };
         cluster::set_applied_at(&mut writes, at);
         if !starts_over(&outcome) {
             deduplication::remember(view, &mut writes, at, proposal.account(), proposal.id, &outcome);
@@ -173,9 +178,10 @@ impl Machine {
     }
 }
 
-/// The time of an entry. It never decreases from one entry to the next.
+/// The time of an entry. It never decreases from one entry to the next, unless an operator resets it.
 fn time(view: &dyn View, envelope: &Envelope) -> Timestamp {
-    cluster::time(view, envelope.stamped_at).max(cluster::last_applied_at(view))
+    let stamped = cluster::time(view, envelope.stamped_at);
+    if envelope.proposal.kind == kind::RESET_TIME { stamped } else { stamped.max(cluster::last_applied_at(view)) }
 }
 
 /// The outcome of an earlier entry with the same proposal.

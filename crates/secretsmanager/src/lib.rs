@@ -68,6 +68,7 @@ impl Service for SecretsManager {
         jobs.add_slow(self.clone(), SecretsManager::run_rotation_step);
         jobs.add(self.clone(), SecretsManager::draw_rotation);
         jobs.add(self.clone(), operations::delete_secret::prepare_removal);
+        jobs.mark_irreversible::<tables::state::RemoveSecretCommand>();
         let secret = |command: SynchronizeSecretCommand| (command.account, command.name);
         jobs.add_replication(self.clone(), secret, SecretsManager::synchronize);
         let secret = |command: SendUnlinkCommand| {

@@ -69,5 +69,6 @@ impl Service for Ssm {
 
     fn jobs(self: &Arc<Self>, jobs: &mut Jobs) {
         jobs.add_slow(self.clone(), Ssm::find_image);
+        jobs.mark_irreversible::<tables::state::EnforcePoliciesCommand>();
     }
 }

@@ -9,6 +9,10 @@ use std::sync::{Mutex, PoisonError};
 pub(crate) enum Problem {
     /// This node's clock differs from those of its peers.
     ClockSkew,
+    /// Irreversible work waits, because the time is in doubt.
+    ClusterTime,
+    /// The cluster's CA is not valid at this node's time.
+    ClusterCa,
     /// The certificate for clients has expired.
     ClientCertificate,
     /// Clients are rejected for lack of connections.
@@ -20,13 +24,22 @@ pub(crate) enum Problem {
 }
 
 impl Problem {
-    pub(crate) const ALL: &[Self] =
-        &[Self::ClockSkew, Self::ClientCertificate, Self::Connections, Self::Log, Self::Configuration];
+    pub(crate) const ALL: &[Self] = &[
+        Self::ClockSkew,
+        Self::ClusterTime,
+        Self::ClusterCa,
+        Self::ClientCertificate,
+        Self::Connections,
+        Self::Log,
+        Self::Configuration,
+    ];
 
     /// The label of the metric.
     pub(crate) fn label(self) -> &'static str {
         match self {
             Self::ClockSkew => "clock_skew",
+            Self::ClusterTime => "cluster_time",
+            Self::ClusterCa => "cluster_ca",
             Self::ClientCertificate => "client_certificate",
             Self::Connections => "connections",
             Self::Log => "log",

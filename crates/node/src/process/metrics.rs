@@ -166,7 +166,8 @@ fn measure_region(supervisor: &Supervisor, labels: Vec<Label>) {
     gauge("lockstep_due_oldest_seconds", due_queue::overdue_seconds(&*member.node.local(), member.time()));
     let backups = backup_catalogue::backups(&member.node.local());
     let age = |at: u64| member.time().millis_since(Timestamp::from_millis(at)) as f64 / 1_000.0;
-    let complete = backups.iter().rfind(|backup| backup_catalogue::is_complete(backup));
+    let is_future = |at: u64| replica::trusted_time::is_future(&member.node.local(), at, member.time());
+    let complete = backups.iter().rfind(|backup| backup_catalogue::is_complete(backup) && !is_future(backup.saved_at));
     // Without any complete backup it is infinite. With 0, the alert would end when the last backup expires.
     let backup_age = match (&supervisor.config().backup, complete) {
         (None, _) => 0.0,

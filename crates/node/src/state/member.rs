@@ -21,6 +21,7 @@ use iam::Iam;
 use kms::KeyCounts;
 use operation::Jobs;
 use raft::{ClusterId, DiskSpace, Fatal, Node, Role, SharedTls};
+use replica::trusted_time::{self, Hold};
 use replica::{Clock, Command, NodeId, Replica as _, RequestId, Timestamp, cluster, feature_level};
 use std::path::PathBuf;
 use std::sync::atomic::{AtomicBool, Ordering};
@@ -113,6 +114,11 @@ impl Member {
     /// The cluster's time, which apply compares with what is due.
     pub(crate) fn time(&self) -> Timestamp {
         cluster::time(&self.node.local(), self.clock.now())
+    }
+
+    /// Why irreversible work has to wait; `None` if it may run.
+    pub(crate) fn hold(&self) -> Option<Hold> {
+        trusted_time::hold(&self.node.local(), self.time())
     }
 
     /// True if this node is the leader.

@@ -11,12 +11,35 @@ use prost::Message as _;
 use replica::event_log;
 use replica::{
     Applied, Arn, Command, Key, Machine, Refusal, Region, SealedRows, Table, Timestamp, View, Writes, cluster,
-    get_message, scan_all,
+    feature_level, get_message, scan_all, trusted_time,
 };
 
-/// Every backup that has not expired, oldest first.
+/// Every backup that has not expired, in the order in which they were saved. Their times can have another, after a clock was wrong.
 pub(crate) fn backups(view: &(impl View + ?Sized)) -> Vec<BackupRecord> {
-    scan_all(view, Key::cluster(Table::Backups).as_bytes()).iter().map(|(_, row)| decode(row)).collect()
+    let mut backups: Vec<_> =
+        scan_all(view, Key::cluster(Table::Backups).as_bytes()).iter().map(|(_, row)| decode(row)).collect();
+    if has_trusted_time(view) {
+        backups.sort_by_key(|backup| backup.applied);
+    }
+    backups
+}
+
+/// True if backups go on while the cluster's time is wrong.
+pub(crate) fn has_trusted_time(view: &(impl View + ?Sized)) -> bool {
+    feature_level::of(view) >= feature_level::TRUSTED_TIME
+}
+
+/// True if the backup was saved after an operator's request.
+pub(crate) fn follows(backup: &BackupRecord, asked_at: u64) -> bool {
+    asked_at <= if backup.asked_at == 0 { backup.saved_at } else { backup.asked_at }
+}
+
+/// The position of a backup that a wrong clock has dated in the future, once a later one is complete. A restore would take it for the
+/// newest, and it would outlive its retention.
+pub(crate) fn next_misdated(view: &(impl View + ?Sized), backups: &[BackupRecord], now: Timestamp) -> Option<usize> {
+    let is_future = |backup: &BackupRecord| trusted_time::is_future(view, backup.saved_at, now);
+    let replacement = backups.iter().rposition(|backup| is_complete(backup) && !is_future(backup))?;
+    backups[..replacement].iter().position(is_future)
 }
 
 /// The state of the schedule.
@@ -83,7 +106,7 @@ impl Command for AskForBackup {
     type Reply = AskForBackupReply;
 
     fn apply(self, at: Timestamp, view: &dyn View) -> Result<Applied<AskForBackupReply>, Refusal> {
-        let asked_at = at.as_millis();
+        let asked_at = at.as_millis().max(if has_trusted_time(view) { state(view).asked_at + 1 } else { 0 });
         let mut writes = Writes::new();
         writes.put_message(state_row(), &BackupState { asked_at, ..state(view) });
         Ok(Applied { writes, reply: AskForBackupReply { asked_at } })
@@ -114,7 +137,8 @@ impl Command for ReportBackupFailure {
     fn apply(self, at: Timestamp, view: &dyn View) -> Result<Applied, Refusal> {
         let mut writes = Writes::new();
         emit(view, &mut writes, at, "Backup Failed", at.as_millis(), &self.failure);
-        let state = BackupState { failure: self.failure, failed_at: at.as_millis(), ..state(view) };
+        let failed_at = at.as_millis().max(if has_trusted_time(view) { state(view).asked_at } else { 0 });
+        let state = BackupState { failure: self.failure, failed_at, ..state(view) };
         writes.put_message(state_row(), &state);
         Ok(writes.into())
     }
@@ -140,7 +164,9 @@ impl Command for ExpireBackup {
     type Reply = ();
 
     fn apply(self, at: Timestamp, view: &dyn View) -> Result<Applied, Refusal> {
-        if backup(view, self.saved_at)?.expires_at > at.as_millis() {
+        // `at` may be the wrong time itself, so a time that was never trusted is enough.
+        let is_misdated = trusted_time::is_future(view, self.saved_at, Timestamp::default());
+        if backup(view, self.saved_at)?.expires_at > at.as_millis() && !is_misdated {
             return Err(Refusal::new(refusal::NO_SUCH_BACKUP, []));
         }
         let mut writes = Writes::new();
@@ -242,8 +268,9 @@ mod tests {
             drilled_at: 11,
             drill_failure: "b".to_owned(),
             folder: "c".to_owned(),
+            asked_at: 14,
         };
-        let expected = "080110021a010320042a01053201063807400848095201 61580b6201626a0163".replace(' ', "");
+        let expected = "080110021a010320042a01053201063807400848095201 61580b6201626a0163700e".replace(' ', "");
         assert_eq!(hex::encode(record.encode_to_vec()), expected);
         assert_eq!(row(1).as_bytes(), [15, 0, 0, 0, 0, 0, 0, 0, 1]);
         let state = BackupState { asked_at: 1, failure: "f".to_owned(), failed_at: 3, expired_at: 4 };

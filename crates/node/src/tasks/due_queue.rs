@@ -8,7 +8,7 @@ use crate::state::member::Member;
 use futures::FutureExt as _;
 use operation::{FaultKind, Jobs, Sending};
 use replica::due::{self, Due};
-use replica::{Outcome, Proposal, Replica, RequestId, Timestamp, Unavailable, View};
+use replica::{Outcome, Proposal, Replica, RequestId, Timestamp, Unavailable, View, trusted_time};
 use std::collections::{BTreeMap, VecDeque};
 use std::panic::AssertUnwindSafe;
 use std::sync::{Arc, Mutex, PoisonError};
@@ -29,8 +29,11 @@ pub(crate) async fn run_jobs(member: Arc<Member>) {
             if leads() {
                 jobs.run_led().await;
                 let beside = |row| slow.start(&member, row);
+                timer.pull_forward(&*member.node.local(), jobs, member.time(), beside);
                 for _ in 0..limits::DUE_BATCHES_MAX {
-                    if !timer.pass(&*member.node, jobs, member.time(), leads, beside).await {
+                    // The time of entries may be ahead of this clock, and rows are due by that.
+                    let (now, is_held) = (member.time().max(member.node.local().applied_at()), member.hold().is_some());
+                    if !timer.pass(&*member.node, jobs, (now, is_held), leads, beside).await {
                         break;
                     }
                 }
@@ -68,6 +71,9 @@ async fn repeat(jobs: &Jobs, pause: Duration) {
 /// Delay of the oldest due row, in seconds; 0 when nothing is due.
 #[allow(clippy::cast_precision_loss, reason = "a gauge is a float")]
 pub(crate) fn overdue_seconds(view: &(impl View + ?Sized), now: Timestamp) -> f64 {
+    if trusted_time::hold(view, now).is_some() {
+        return 0.0; // the hold has an alert of its own
+    }
     let oldest = due::until(view, now, 1);
     oldest.first().map_or(0.0, |due| now.millis_since(due.at) as f64 / 1_000.0)
 }
@@ -223,6 +229,8 @@ struct Timer {
     /// that they block no others.
     last: Option<Due>,
     failures: Failures,
+    /// The step back of the cluster's time for which this leader has pulled rows forward.
+    pulled_for: u64,
 }
 
 /// Why a row is still due.
@@ -235,13 +243,29 @@ pub(crate) enum Undone {
 }
 
 impl Timer {
+    /// After the cluster's time was set back, retries of deliveries and the events of schedules are due in the future. Starts each of
+    /// them once: a delivery is tried, and a schedule finds its next time again.
+    fn pull_forward(&mut self, view: &dyn View, jobs: &Jobs, now: Timestamp, beside: impl Fn(Due)) {
+        let record = trusted_time::record(view).filter(|record| record.set_back_from > now.as_millis());
+        let Some(record) = record.filter(|record| record.set_back != self.pulled_for) else { return };
+        self.pulled_for = record.set_back;
+        let (mut last, end) = (Due { at: now, kind: u32::MAX, body: Vec::new() }, Timestamp::from_millis(u64::MAX));
+        while let rows = due::behind(view, &last, end, limits::DUE_BATCH)
+            && let Some(next) = rows.last().cloned()
+        {
+            let repeats = |row: &Due| jobs.catches_up(row.kind) || jobs.sending(row.kind, &row.body).is_some();
+            rows.into_iter().filter(repeats).for_each(&beside);
+            last = next;
+        }
+    }
+
     /// Proposes the next rows: up to a batch, and until the cluster does not commit. Slow commands are left to `beside`. Returns true
-    /// if there may be more rows that can be proposed now.
+    /// if there may be more rows that can be proposed now. While the time `is_held`, irreversible commands stay in the queue.
     async fn pass(
         &mut self,
         replica: &dyn Replica,
         jobs: &Jobs,
-        now: Timestamp,
+        (now, is_held): (Timestamp, bool),
         leads: impl Fn() -> bool,
         beside: impl Fn(Due),
     ) -> bool {
@@ -252,6 +276,9 @@ impl Timer {
                 return false;
             }
             self.last = Some(row.clone());
+            if is_held && jobs.is_irreversible(row.kind) {
+                continue;
+            }
             if jobs.is_slow(row.kind) {
                 beside(row);
                 continue;
@@ -363,7 +390,7 @@ mod tests {
         let (all, once) = (150, limits::DUE_BATCH as u64);
         let (stuck, mut timer) = (Stuck::new(all, Err(Unavailable::Poison)), Timer::default());
         for (expected, has_more) in [(1..=once, true), (once + 1..=all, false), (1..=once, true)] {
-            assert_eq!(timer.pass(&stuck, &Jobs::new(), NOW, || true, |_| {}).await, has_more);
+            assert_eq!(timer.pass(&stuck, &Jobs::new(), (NOW, false), || true, |_| {}).await, has_more);
             assert_eq!(stuck.asked(), expected.collect::<Vec<_>>());
         }
     }
@@ -373,7 +400,7 @@ mod tests {
         for lost in [Unavailable::NoLeader, Unavailable::Unknown, Unavailable::Overloaded] {
             let (stuck, mut timer) = (Stuck::new(3, Err(lost)), Timer::default());
             for expected in [1, 2, 3] {
-                timer.pass(&stuck, &Jobs::new(), NOW, || true, |_| {}).await;
+                timer.pass(&stuck, &Jobs::new(), (NOW, false), || true, |_| {}).await;
                 assert_eq!(stuck.asked(), [expected]);
             }
         }
@@ -383,7 +410,7 @@ mod tests {
             *led -= 1;
             *led >= 0
         };
-        Timer::default().pass(&stuck, &Jobs::new(), NOW, leads, |_| {}).await;
+        Timer::default().pass(&stuck, &Jobs::new(), (NOW, false), leads, |_| {}).await;
         assert_eq!(stuck.asked(), [1, 2]);
     }
 
@@ -425,7 +452,7 @@ mod tests {
         });
         let (stuck, mut timer) = (Stuck::new(3, Ok(Outcome::Reply(Vec::new()))), Timer::default());
         for _ in 0..2 {
-            timer.pass(&stuck, &jobs, NOW, || true, |_| {}).await;
+            timer.pass(&stuck, &jobs, (NOW, false), || true, |_| {}).await;
             assert_eq!(stuck.asked(), [1, 3]);
         }
     }

@@ -10,7 +10,7 @@ use crate::tasks::accounts::rate_sharing;
 use crate::tasks::audit_upkeep::{copy, sign};
 use crate::tasks::membership::{feature_level, reconciler, removal};
 use crate::tasks::rotation::{epoch_retirement, node_certificate, seals, shredding};
-use crate::tasks::{backup, due_queue, key_inventory};
+use crate::tasks::{backup, cluster_time, due_queue, key_inventory, problem_watch};
 use crate::{Config, Folder};
 use operation::Jobs;
 use replica::Replica as _;
@@ -35,6 +35,8 @@ pub(crate) fn start(member: &Arc<Member>, live: &LiveConfig, jobs: Jobs) {
     member.tasks.spawn(reconciler::run(member.clone()));
     member.tasks.spawn(removal::learn_of_removal(member.clone()));
     member.tasks.spawn(feature_level::run(member.clone()));
+    member.tasks.spawn(cluster_time::tick(member.clone()));
+    member.tasks.spawn(problem_watch::run(member.clone()));
     member.tasks.spawn(wipe_idle_keys(member.clone()));
     member.tasks.spawn(key_inventory::count_keys(member.clone()));
     member.tasks.spawn(node_certificate::keep_valid(member.clone()));

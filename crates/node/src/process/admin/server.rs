@@ -18,6 +18,7 @@ use crate::base::messages::v1::{
     SaveSnapshotRequest, SetQuotaProfileRequest, SetQuotaProfileResponse, SetQuotaRequest, SetQuotaResponse,
     ShredRequest, ShredResponse, StatusRequest, StatusResponse, TransferRequest, TransferResponse,
 };
+use crate::base::messages::v1::{ChangeTimeRequest, GetTimeRequest, GetTimeResponse};
 use crate::base::messages::v1::{
     ListRatesRequest, ListRatesResponse, ReloadRequest, ReloadResponse, SetRateRequest, SetRateResponse,
 };
@@ -365,6 +366,14 @@ impl AdminService for Admin {
 
     async fn reload(&self, _request: Request<ReloadRequest>) -> Result<Response<ReloadResponse>, Status> {
         Ok(Response::new(reload::reload(&self.host).map_err(refusal)?))
+    }
+
+    async fn get_time(&self, _request: Request<GetTimeRequest>) -> Result<Response<GetTimeResponse>, Status> {
+        Ok(Response::new(self.member()?.describe_time()))
+    }
+
+    async fn change_time(&self, request: Request<ChangeTimeRequest>) -> Result<Response<GetTimeResponse>, Status> {
+        Ok(Response::new(self.member()?.change_time(request.into_inner()).await.map_err(refusal)?))
     }
 
     async fn add_region(&self, request: Request<AddRegionRequest>) -> Result<Response<AddRegionResponse>, Status> {

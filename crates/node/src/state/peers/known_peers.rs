@@ -7,7 +7,7 @@ use crate::state::peers::records;
 use crate::state::trigger::Trigger;
 use crate::{Folder, NodeError};
 use raft::{ClusterId, Node, PeerName};
-use replica::{NodeId, Replica as _, View, cluster};
+use replica::{NodeId, Replica as _, View, trusted_time};
 use serde::{Deserialize, Serialize};
 use std::path::{Path, PathBuf};
 use std::sync::Arc;
@@ -31,7 +31,7 @@ pub(crate) struct KnownPeer {
 /// The members at one moment.
 #[derive(Debug, Clone, Default, PartialEq, Eq, Serialize, Deserialize)]
 pub(crate) struct KnownPeers {
-    /// Time of the last applied entry, in milliseconds since 1970.
+    /// The [`trusted_time::position`] of the tables.
     #[serde(default)]
     pub(crate) as_of: u64,
     /// The highest node id that was given by then.
@@ -60,7 +60,7 @@ impl KnownPeers {
             keys: node.key_hashes().iter().filter(|_| has_keys).map(hex::encode).collect(),
         };
         Self {
-            as_of: cluster::last_applied_at(view).as_millis(),
+            as_of: trusted_time::position(view),
             last_node: nodes.last().map_or(0, |node| node.node_id),
             peers: nodes.iter().filter(|node| node.belongs()).map(known).collect(),
         }

@@ -14,7 +14,7 @@ use crate::state::peers::known_peers::KnownPeers;
 use crate::state::peers::{issuer, records};
 use crypto::{KeyHash, NamedKey, Voucher, certified_key_hash, sha256};
 use raft::{Caller, CallerStatus, ClusterId, EngineView, Fatal, PeerName};
-use replica::{NodeId, cluster};
+use replica::{NodeId, cluster, trusted_time};
 use rustls::pki_types::CertificateDer;
 use std::sync::{Arc, OnceLock};
 use store::Engine;
@@ -108,7 +108,7 @@ impl MemberKeys {
 
     fn known(&self, node: NodeId) -> Option<Known> {
         let view = self.tables.as_ref().map(|(engine, fatal)| EngineView::new(engine.view(), fatal));
-        let reached = view.as_ref().map(|view| cluster::last_applied_at(view).as_millis());
+        let reached = view.as_ref().map(trusted_time::position);
         if reached.is_none_or(|reached| reached == 0 || reached < self.told.as_of) {
             let contact = self.told.peers.iter().find(|contact| contact.node_id == node.0);
             let keys = contact.map(|contact| contact.keys.iter().filter_map(|key| hex::decode(key).ok()).collect());
@@ -130,9 +130,8 @@ impl MemberKeys {
     fn ca(&self) -> [u8; 32] {
         let view = self.tables.as_ref().map(|(engine, fatal)| EngineView::new(engine.view(), fatal));
         // Tables that lag may have the CA from before a restore.
-        let is_current = |view: &EngineView<'_>| {
-            !legacy::is_legacy(view) && cluster::last_applied_at(view).as_millis() >= self.told.as_of
-        };
+        let is_current =
+            |view: &EngineView<'_>| !legacy::is_legacy(view) && trusted_time::position(view) >= self.told.as_of;
         let record = view.filter(is_current).and_then(|view| cluster::record(&view));
         record.map_or(self.own_ca, |record| sha256(&record.ca_certificate))
     }

@@ -107,6 +107,8 @@ impl Upkeep {
         let Limits { audit_days: days, audit_bytes: bytes, .. } = self.config.get().limits;
         let now = i64::try_from(self.member.clock.now().as_secs()).unwrap_or(i64::MAX);
         let oldest = now.saturating_sub(i64::try_from(days * 24 * 3_600).unwrap_or(i64::MAX));
+        // While the time is in doubt, only the limit of bytes holds.
+        let oldest = if self.member.hold().is_some() { 0 } else { oldest };
         let removed =
             self.member.audit.run(move |archive| archive.retain(oldest, bytes)).await.map_err(self.failed())?;
         let (early, old): (Vec<Removed>, Vec<Removed>) = removed.into_iter().partition(|removed| removed.is_early);

@@ -64,6 +64,7 @@ fn write(
     cutter.end().map_or(Ok(()), |chunk| writing.add(&chunk))?;
     let Writing { chunks, new_bytes, written, .. } = writing;
     let record = BackupRecord {
+        asked_at: 0,
         saved_at,
         expires_at: saved_at + keep_millis,
         key_sealed: member.vault.seal_backup_key(saved_at, &key).map_err(|cause| cause.to_string())?,

@@ -15,9 +15,9 @@ use crate::tasks::backup_catalogue;
 use crate::tasks::membership::status;
 use crate::{Config, NodeError};
 use crypto::Stanza;
-use replica::{Region, Replica as _};
+use replica::{Region, Replica as _, trusted_time};
 use std::collections::BTreeSet;
-use std::sync::Arc;
+use std::sync::{Arc, Mutex, PoisonError};
 use std::time::Duration;
 use tokio::runtime::Handle;
 use tokio::time::{Instant, sleep};
@@ -39,6 +39,8 @@ struct Schedule {
     keep: Duration,
     /// For the drill's database.
     scratch: ScratchPlace,
+    /// When this node last saved a backup, or began the schedule.
+    saved: Mutex<Instant>,
 }
 
 /// A node writes its keys again when this changes.
@@ -75,6 +77,7 @@ async fn run_until(member: &Arc<Member>, config: &Config, is_reloaded: impl Fn()
         every: Duration::from_secs(60 * backup.every_minutes),
         keep: Duration::from_secs(24 * 60 * 60 * backup.keep_days),
         scratch: ScratchPlace::drill(config),
+        saved: Mutex::new(Instant::now()),
     };
     let (mut kept, mut deletes_from, mut told, mut failures) = (None, Instant::now(), String::new(), 0);
     while !is_reloaded() {
@@ -170,16 +173,32 @@ impl Schedule {
         if !self.member.leads() {
             return Ok(());
         }
-        let (last, now) = (backups.last(), self.member.time().as_millis());
-        if let Some(last) = last.filter(|last| last.drilled_at == 0) {
-            return self.drill(last).await;
+        match backups.last() {
+            Some(last) if last.drilled_at == 0 => self.drill(last).await,
+            Some(last) if !self.is_due(last, state.asked_at) => Ok(()),
+            _ => self.save(&backups, state.asked_at).await,
         }
-        let is_due = |last: &BackupRecord| last.saved_at + millis(self.every) <= now || last.saved_at < state.asked_at;
-        // A recovered cluster claims the bucket at once, before its lost nodes can come back.
-        if last.is_none_or(|last| is_due(last) || last.folder != folder(&self.member)) {
-            return self.save(last, now.max(state.asked_at)).await;
+    }
+
+    fn is_due(&self, last: &BackupRecord, asked_at: u64) -> bool {
+        let now = self.member.time();
+        last.saved_at + millis(self.every) <= now.as_millis()
+            || !backup_catalogue::follows(last, asked_at)
+            // A recovered cluster claims the bucket at once, before its lost nodes can come back.
+            || last.folder != folder(&self.member)
+            || trusted_time::is_future(&self.member.node.local(), last.saved_at, now)
+            // The clocks were set back.
+            || (last.saved_at > now.as_millis() && self.saved.lock().unwrap_or_else(PoisonError::into_inner).elapsed() >= self.every)
+    }
+
+    /// The time of the next backup, which is also its number, and the request that it follows.
+    fn next_times(&self, backups: &[BackupRecord], asked_at: u64) -> (u64, u64) {
+        let (view, now) = (self.member.node.local(), self.member.time());
+        if !backup_catalogue::has_trusted_time(&view) {
+            return (now.as_millis().max(asked_at), 0);
         }
-        Ok(())
+        let times = backups.iter().map(|backup| backup.saved_at).filter(|at| !trusted_time::is_future(&view, *at, now));
+        (now.as_millis().max(times.max().map_or(0, |last| last + 1)), asked_at.max(1))
     }
 
     /// Replaces this node's object with the keys of all backups that have not expired.
@@ -207,7 +226,8 @@ impl Schedule {
         ))
     }
 
-    async fn save(&self, last: Option<&BackupRecord>, now: u64) -> Result<(), String> {
+    async fn save(&self, backups: &[BackupRecord], asked_at: u64) -> Result<(), String> {
+        let (last, (now, asked_at)) = (backups.last(), self.next_times(backups, asked_at));
         self.claim_index(now).await?;
         let (member, objects, runtime) = (self.member.clone(), self.objects(), Handle::current());
         // Chunks of a backup that could not be restored are not used again, nor those in another folder.
@@ -223,7 +243,8 @@ impl Schedule {
         faults::point("node.backup.saved");
         tracing::info!(rows = backup.rows, bytes = backup.bytes, new_bytes = backup.new_bytes, "saved a backup");
         let former = last.map_or(0, |last| last.saved_at);
-        let added = self.member.propose(AddBackup { backup: Some(backup), former }).await;
+        let added = self.member.propose(AddBackup { backup: Some(BackupRecord { asked_at, ..backup }), former }).await;
+        *self.saved.lock().unwrap_or_else(PoisonError::into_inner) = Instant::now();
         if let Err(NodeError::Refused(_)) = &added {
             place.discard(&written).await;
         }
@@ -269,6 +290,8 @@ impl Schedule {
                 former.push(FormerFolder { folder, nodes, expires_at });
             }
         }
+        // While the time is in doubt, nothing expires.
+        let now = if self.member.hold().is_some() { 0 } else { now };
         for expired in former.iter().filter(|former| former.expires_at <= now) {
             delete_keys(&self.bucket.in_folder(expired.folder.clone()), &expired.nodes).await?;
         }
@@ -308,8 +331,11 @@ impl Schedule {
 
     /// Deletes a backup that has expired, if any. False if this has to be tried again later.
     async fn delete_expired(&self) -> bool {
-        let (backups, now) = (backup_catalogue::backups(&self.member.node.local()), self.member.time().as_millis());
-        let Some(at) = backup_catalogue::next_expired(&backups, now).filter(|_| self.member.leads()) else {
+        let (backups, time) = (backup_catalogue::backups(&self.member.node.local()), self.member.time());
+        let now = time.as_millis();
+        let expired = backup_catalogue::next_expired(&backups, now).filter(|_| self.member.hold().is_none());
+        let next = backup_catalogue::next_misdated(&self.member.node.local(), &backups, time).or(expired);
+        let Some(at) = next.filter(|_| self.member.leads()) else {
             return true;
         };
         let deleted = self.expire(&backups, at, now).await;
@@ -399,7 +425,7 @@ impl Member {
                 let view = self.node.local();
                 (backup_catalogue::backups(&view).pop(), backup_catalogue::state(&view))
             };
-            if let Some(backup) = last.filter(|last| last.saved_at >= asked_at && last.drilled_at > 0) {
+            if let Some(backup) = last.filter(|last| backup_catalogue::follows(last, asked_at) && last.drilled_at > 0) {
                 return Ok(status::backup(backup));
             }
             if state.failed_at >= asked_at && !state.failure.is_empty() {

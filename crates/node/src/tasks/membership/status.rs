@@ -6,12 +6,13 @@ use crate::base::messages::v1::{
     Backup, BackupRecord, Member as MemberStatus, Membership, NodeRecord, OtherRegion, PeerStatus, StatusRequest,
     StatusResponse,
 };
-use crate::base::problems::{Found, Problem};
+use crate::base::problems::Found;
 use crate::state::keys::keyring;
 use crate::state::member::Member;
 use crate::state::peer_clusters::PeerClusters;
 use crate::state::peers::{dial::dial, records};
 use crate::tasks::backup_catalogue;
+use crate::tasks::problem_watch;
 use crate::tasks::services::sealed;
 use crypto::sha256;
 use futures::future::join_all;
@@ -72,15 +73,8 @@ pub(crate) fn membership(member: &Member) -> Membership {
 
 /// What an operator has to fix although the member may be ready.
 pub(crate) fn problems(member: &Member) -> Found {
-    let mut found = member.problems.found();
-    found.extend(member.node.clock_off().map(|millis| (Problem::ClockSkew, clock_skew(millis))));
-    found
-}
-
-/// Describes a clock that is `millis` behind the cluster's.
-fn clock_skew(millis: i64) -> String {
-    let side = if millis > 0 { "behind" } else { "ahead of" };
-    format!("the clock is {} s {side} the cluster's", millis.unsigned_abs() / 1_000)
+    problem_watch::check(member);
+    member.problems.found()
 }
 
 /// A scheduled backup as operators see it.
@@ -133,15 +127,4 @@ async fn of_peer(member: &Member, peer: &raft::Member) -> Result<StatusResponse,
     let mut client = dial(&peer.peer_addr, &name.to_string(), member.client_tls()).await?;
     let answer = client.status(StatusRequest {}).await;
     Ok(answer.map_err(|status| NodeError::peer(&peer.peer_addr, status.message()))?.into_inner())
-}
-
-#[cfg(test)]
-mod tests {
-    use super::*;
-
-    #[test]
-    fn a_skewed_clock_is_described_with_its_direction() {
-        assert_eq!(clock_skew(3_600_000), "the clock is 3600 s behind the cluster's");
-        assert_eq!(clock_skew(-2_500), "the clock is 2 s ahead of the cluster's");
-    }
 }

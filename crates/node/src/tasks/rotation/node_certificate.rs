@@ -170,11 +170,11 @@ pub(crate) fn sign(
     vault.sign_node_certificate(&ca, &name.cluster.to_string(), request, &[name.to_string()], now.as_secs())
 }
 
-/// True when less than a third of the certificate's life is left.
+/// True when less than a third of the certificate's life is left, or when a wrong clock has dated it in the future.
 pub(crate) fn is_old(certificate: &[u8], now: Timestamp) -> bool {
     life(certificate).is_some_and(|(begins_at, ends_at)| {
         let (life, left) = (ends_at.saturating_sub(begins_at), ends_at.saturating_sub(now.as_secs()));
-        left < life / 3
+        left < life / 3 || now.as_secs() < begins_at
     })
 }
 

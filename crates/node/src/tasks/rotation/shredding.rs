@@ -49,7 +49,7 @@ async fn step(member: &Member) -> Result<(), NodeError> {
         let (now, last) = (member.time(), last.as_ref());
         let is_due = (waits && is_due(last, now, limits::SHRED_INTERVAL))
             || (expired && is_due(last, now, limits::BACKUP_SHRED_INTERVAL));
-        if is_due {
+        if is_due && member.hold().is_none() {
             propose(member, BeginShred { at_once: false }).await?;
         }
         return Ok(());
@@ -73,7 +73,7 @@ async fn step(member: &Member) -> Result<(), NodeError> {
 
 /// The first deletion begins a run, and later ones wait until the last run is old enough: every run seals all records anew.
 fn is_due(last: Option<&ShredRun>, now: Timestamp, interval: Duration) -> bool {
-    let age = |last: &ShredRun| u128::from(now.millis_since(Timestamp::from_millis(last.began_at)));
+    let age = |last: &ShredRun| u128::from(now.as_millis().abs_diff(last.began_at));
     last.is_none_or(|last| age(last) >= interval.as_millis())
 }
 

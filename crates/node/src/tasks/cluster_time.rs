@@ -1,0 +1,102 @@
+//! The leader's ticks of the cluster's time, and the operator's commands for it. See [`replica::trusted_time`].
+
+use crate::NodeError;
+use crate::base::limits;
+use crate::base::messages::v1::{ChangeTimeRequest, GetTimeResponse, TimeChange};
+use crate::state::member::Member;
+use replica::trusted_time::{self, ConfirmTime, Hold, ResetTime, TICK_MILLIS, TickTime};
+use replica::{DAY_MILLIS, HOUR_MILLIS, MINUTE_MILLIS, Replica as _, View as _, feature_level, shredding};
+use std::sync::Arc;
+use tokio::time::Instant;
+
+/// Ticks while this node leads, until it stops.
+pub(crate) async fn tick(member: Arc<Member>) {
+    let (mut trigger, mut since) = (member.trigger(), Instant::now());
+    while !member.identity.dev && trigger.next(limits::RECONCILE_INTERVAL, limits::IDLE_INTERVAL).await {
+        let elapsed = u64::try_from(since.elapsed().as_millis()).unwrap_or(u64::MAX).min(2 * TICK_MILLIS);
+        let (is_known, is_due) = {
+            let view = member.node.local();
+            (feature_level::of(&view) >= feature_level::TRUSTED_TIME, trusted_time::needs_tick(&view, member.time()))
+        };
+        // A tick would make a time in the future trusted.
+        let is_ahead = matches!(member.hold(), Some(Hold::Ahead { .. }));
+        if !member.leads() || !is_known || is_ahead {
+            since = Instant::now();
+        } else if is_due
+            && member
+                .stopping()
+                .run_until_cancelled(member.propose(TickTime { elapsed }))
+                .await
+                .is_some_and(|done| done.is_ok())
+        {
+            since = Instant::now();
+        }
+    }
+}
+
+/// Describes a hold, and names the fix.
+pub(crate) fn describe(hold: Hold) -> String {
+    match hold {
+        Hold::Jumped { by, left } => format!(
+            "the clocks jumped ahead by {}, or the cluster was down that long: deletions and expiries wait for {}. If the time is \
+             right: lockstep operator time confirm",
+            duration(by),
+            duration(left)
+        ),
+        Hold::Ahead { by } => format!(
+            "cluster time is {} ahead of the clocks: deletions and expiries wait. If the clocks are right: lockstep operator time reset",
+            duration(by)
+        ),
+    }
+}
+
+fn duration(millis: u64) -> String {
+    let in_unit = |unit: u64, name: &str| format!("{} {name}", (millis + unit / 2) / unit);
+    match millis {
+        _ if millis >= 2 * DAY_MILLIS => in_unit(DAY_MILLIS, "days"),
+        _ if millis >= 2 * HOUR_MILLIS => in_unit(HOUR_MILLIS, "hours"),
+        _ => in_unit(MINUTE_MILLIS, "minutes"),
+    }
+}
+
+impl Member {
+    /// This node's clock, the cluster's time, and why irreversible work waits.
+    pub(crate) fn describe_time(&self) -> GetTimeResponse {
+        let now = self.time();
+        GetTimeResponse {
+            clock: self.clock.now().as_millis(),
+            cluster_time: now.max(self.node.local().applied_at()).as_millis(),
+            hold: self.hold().map(describe).unwrap_or_default(),
+        }
+    }
+
+    /// Confirms the clocks after a jump, or sets the cluster's time back to them.
+    ///
+    /// # Errors
+    /// [`NodeError::Refused`] if the change does not fit the state of the time, or this node's clock is off.
+    pub(crate) async fn change_time(&self, request: ChangeTimeRequest) -> Result<GetTimeResponse, NodeError> {
+        let refuse = |text: &str| Err(NodeError::Refused(text.to_owned()));
+        drop(self.node.read().await.map_err(replica::ProposeError::from)?);
+        if self.node.clock_off().is_some() {
+            return refuse("this node's clock differs from the leader's: set the clocks first");
+        }
+        let is_ahead =
+            self.node.local().applied_at() > self.time().plus_millis(limits::CLOCK_DIFFERENCE_MAX.as_secs() * 1_000);
+        match (request.change(), self.hold()) {
+            (TimeChange::Confirm, Some(hold @ Hold::Ahead { .. })) => return refuse(&describe(hold)),
+            (TimeChange::Confirm, Some(Hold::Jumped { .. })) => self.propose(ConfirmTime {}).await?,
+            (TimeChange::Confirm, None) => {}
+            (TimeChange::Reset, _) if !is_ahead => return refuse("cluster time is not ahead of the clocks"),
+            (TimeChange::Reset, _) => {
+                let run = shredding::run_under_way(&self.node.local());
+                if run.is_some_and(|run| run.began_at > self.time().as_millis()) {
+                    return refuse("a shred run is under way: finish it with lockstep operator shred, and try again");
+                }
+                self.propose(ResetTime {}).await?;
+            }
+            (TimeChange::Unspecified, _) => return refuse("the request names no change"),
+        }
+        drop(self.node.read().await.map_err(replica::ProposeError::from)?);
+        Ok(self.describe_time())
+    }
+}

@@ -1,0 +1,234 @@
+//! Keeps wrong clocks from destroying data. Nodes compare their clocks only with each other, so all of them can be wrong together.
+//!
+//! The leader ticks every few minutes. A gap of more than [`JUMP_MILLIS`] since the last tick is a jump, or a time in which the cluster
+//! was down: nobody can tell. Irreversible work then waits until the cluster has run for [`WAIT_MILLIS`] by monotonic clocks, or an
+//! operator confirms the time. The gap itself is the signal, so no deletion can come before its detection.
+//!
+//! The time of entries does not decrease. If the clocks go back, it stands still until an operator resets it.
+
+use crate::cluster::{self, refusal, setting};
+use crate::{Applied, Command, DAY_MILLIS, MINUTE_MILLIS, Refusal, Timestamp, View, Writes};
+use crate::{feature_level, get_message, kind, shredding};
+
+pub use crate::envelope::state::{ConfirmTime, ResetTime, TickTime, TimeRecord};
+
+/// Interval of the leader's ticks.
+pub const TICK_MILLIS: u64 = 5 * MINUTE_MILLIS;
+/// The longest gap that is no jump: a restart of all machines.
+pub const JUMP_MILLIS: u64 = 30 * MINUTE_MILLIS;
+/// How long irreversible work waits after a jump: long enough for an operator to see the alert.
+pub const WAIT_MILLIS: u64 = DAY_MILLIS;
+
+/// Why irreversible work waits. All in milliseconds.
+#[derive(Debug, Clone, Copy, PartialEq, Eq)]
+pub enum Hold {
+    /// The clocks have jumped ahead, or the cluster was down.
+    Jumped {
+        /// The size of the gap.
+        by: u64,
+        /// The running time until the hold ends.
+        left: u64,
+    },
+    /// The time of the last entry is ahead of the clocks.
+    Ahead {
+        /// The difference.
+        by: u64,
+    },
+}
+
+/// The record; `None` before the first tick.
+pub fn record(view: &(impl View + ?Sized)) -> Option<TimeRecord> {
+    get_message(view, setting("time").as_bytes())
+}
+
+/// Why irreversible work has to wait when the cluster's time seems to be `now`; `None` if it may run. It never waits in a development
+/// cluster, whose time is advanced on purpose.
+pub fn hold(view: &(impl View + ?Sized), now: Timestamp) -> Option<Hold> {
+    let ahead = cluster::last_applied_at(view).millis_since(now);
+    let hold = match record(view) {
+        _ if ahead > JUMP_MILLIS => Hold::Ahead { by: ahead },
+        Some(record) if record.has_gap(now) => {
+            let waited = if record.is_same_jump(now) { record.waited } else { 0 };
+            Hold::Jumped {
+                by: (now.as_millis() - record.trusted_at).saturating_sub(waited),
+                left: WAIT_MILLIS - waited,
+            }
+        }
+        _ => return None,
+    };
+    (!cluster::is_dev(view)).then_some(hold)
+}
+
+/// True if the leader should tick at once: for the first time, or to begin the wait after a jump.
+pub fn needs_tick(view: &(impl View + ?Sized), now: Timestamp) -> bool {
+    record(view)
+        .is_none_or(|record| now.as_millis().saturating_sub(record.trusted_at.max(record.ticked_at)) >= TICK_MILLIS)
+}
+
+/// True for a time that wrong clocks gave: it is after both `now` and every time that was trusted.
+pub fn is_future(view: &(impl View + ?Sized), at: u64, now: Timestamp) -> bool {
+    record(view).is_some_and(|record| at > record.trusted_at.max(now.as_millis()) + JUMP_MILLIS)
+}
+
+/// The time of the last entry, as if it had never been set back. Of two states of the tables, the later one has the higher position.
+pub fn position(view: &(impl View + ?Sized)) -> u64 {
+    cluster::last_applied_at(view).as_millis() + record(view).map_or(0, |record| record.set_back)
+}
+
+impl TimeRecord {
+    fn has_gap(&self, now: Timestamp) -> bool {
+        now.as_millis().saturating_sub(self.trusted_at) > JUMP_MILLIS
+    }
+
+    fn is_same_jump(&self, now: Timestamp) -> bool {
+        self.ticked_at.abs_diff(now.as_millis()) <= JUMP_MILLIS
+    }
+
+    fn trusting(self, at: Timestamp) -> Self {
+        Self { trusted_at: at.as_millis(), ticked_at: 0, waited: 0, ..self }
+    }
+
+    fn write(&self) -> Writes {
+        let mut writes = Writes::new();
+        writes.put_message(setting("time"), self);
+        writes
+    }
+}
+
+impl Command for TickTime {
+    const KIND: u32 = kind::TICK_TIME;
+    const LEVEL: u32 = feature_level::TRUSTED_TIME;
+    type Reply = ();
+
+    fn apply(self, at: Timestamp, view: &dyn View) -> Result<Applied, Refusal> {
+        let found = record(view);
+        let Some(record) = found.filter(|record| record.has_gap(at)) else {
+            return Ok(found.unwrap_or_default().trusting(at).write().into());
+        };
+        // Both clocks have to agree, so the ticks of two leaders do not count twice.
+        let elapsed = self.elapsed.min(at.as_millis().saturating_sub(record.ticked_at));
+        let waited = if record.is_same_jump(at) { record.waited + elapsed } else { 0 };
+        let waiting = TimeRecord { ticked_at: at.as_millis(), waited, ..record };
+        Ok(if waited >= WAIT_MILLIS { record.trusting(at) } else { waiting }.write().into())
+    }
+}
+
+impl Command for ConfirmTime {
+    const KIND: u32 = kind::CONFIRM_TIME;
+    const LEVEL: u32 = feature_level::TRUSTED_TIME;
+    type Reply = ();
+
+    fn apply(self, at: Timestamp, view: &dyn View) -> Result<Applied, Refusal> {
+        Ok(record(view).unwrap_or_default().trusting(at).write().into())
+    }
+}
+
+impl Command for ResetTime {
+    const KIND: u32 = kind::RESET_TIME;
+    const LEVEL: u32 = feature_level::TRUSTED_TIME;
+    type Reply = ();
+
+    /// `at` is the leader's clock, also if that is behind the last entry.
+    fn apply(self, at: Timestamp, view: &dyn View) -> Result<Applied, Refusal> {
+        // A run covers the keys that were deleted before its time.
+        if shredding::run_under_way(view).is_some_and(|run| run.began_at > at.as_millis()) {
+            return Err(Refusal::new(refusal::SHRED_UNDER_WAY, []));
+        }
+        let (mut record, from) = (record(view).unwrap_or_default().trusting(at), cluster::last_applied_at(view));
+        if from > at {
+            record.set_back += from.millis_since(at);
+            (record.set_back_from, record.set_back_to) = (from.as_millis(), at.as_millis());
+        }
+        let mut writes = record.write();
+        cluster::set_back_keyring(&mut writes, view, at);
+        Ok(writes.into())
+    }
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+    use crate::testing::Tables;
+    use crate::{Envelope, HOUR_MILLIS, Machine, NodeId, Outcome, Proposal, RequestId, deduplication};
+
+    const START: u64 = 1_800_000_000_000;
+    const MONTH: u64 = 30 * DAY_MILLIS;
+
+    /// A cluster that has ticked at [`START`].
+    struct Cluster(Tables, u128);
+
+    impl Cluster {
+        fn new() -> Self {
+            let mut cluster = Self(Tables::default(), 0);
+            cluster.apply(0, &TickTime { elapsed: 0 });
+            cluster
+        }
+
+        /// Applies a command that a leader stamped `after` the start.
+        fn apply<C: Command>(&mut self, after: u64, command: &C) -> RequestId {
+            self.1 += 1;
+            let id = RequestId(self.1.to_be_bytes());
+            let proposal =
+                Proposal { id, is_repeat: false, access: vec![], kind: C::KIND, body: command.encode_to_vec() };
+            let stamped_at = Timestamp::from_millis(START + after);
+            let envelope = Envelope { proposal, origin: NodeId(1), stamped_at, traceparent: String::new() };
+            let applied = Machine::new().apply(&envelope, &self.0).unwrap();
+            assert!(matches!(applied.outcome, Outcome::Reply(_)));
+            self.0.commit(&applied.writes);
+            id
+        }
+
+        fn tick(&mut self, after: u64) -> RequestId {
+            self.apply(after, &TickTime { elapsed: TICK_MILLIS })
+        }
+
+        fn hold(&self, after: u64) -> Option<Hold> {
+            hold(&self.0, Timestamp::from_millis(START + after))
+        }
+    }
+
+    #[test]
+    fn a_jump_holds_work_for_a_day_of_running_time() {
+        let mut cluster = Cluster::new();
+        assert_eq!(cluster.hold(JUMP_MILLIS), None);
+        for step in 0..=WAIT_MILLIS / TICK_MILLIS {
+            let now = MONTH + step * TICK_MILLIS;
+            assert!(matches!(cluster.hold(now), Some(Hold::Jumped { .. })), "before tick {step}");
+            cluster.tick(now);
+            cluster.tick(now); // a second leader
+        }
+        assert_eq!(cluster.hold(MONTH + WAIT_MILLIS), None);
+    }
+
+    #[test]
+    fn neither_a_fast_clock_nor_a_second_jump_shortens_the_wait() {
+        let mut cluster = Cluster::new();
+        for step in 0..100 {
+            cluster.apply(MONTH + step * JUMP_MILLIS, &TickTime { elapsed: 1_000 });
+        }
+        let now = MONTH + 99 * JUMP_MILLIS;
+        assert_eq!(cluster.hold(now), Some(Hold::Jumped { by: now - 99_000, left: WAIT_MILLIS - 99_000 }));
+        cluster.tick(2 * MONTH);
+        assert_eq!(cluster.hold(2 * MONTH), Some(Hold::Jumped { by: 2 * MONTH, left: WAIT_MILLIS }));
+        cluster.apply(2 * MONTH, &ConfirmTime {});
+        assert_eq!(cluster.hold(2 * MONTH), None);
+    }
+
+    #[test]
+    fn an_operator_sets_the_time_back() {
+        let mut cluster = Cluster::new();
+        let future = cluster.tick(MONTH);
+        assert_eq!(cluster.hold(HOUR_MILLIS), Some(Hold::Ahead { by: MONTH - HOUR_MILLIS }));
+        assert!(is_future(&cluster.0, START + MONTH, Timestamp::from_millis(START)));
+        assert!(!is_future(&cluster.0, START, Timestamp::from_millis(0)), "a clock in the past proves nothing");
+        let before = position(&cluster.0);
+        cluster.apply(HOUR_MILLIS, &ResetTime {});
+        assert_eq!((cluster.hold(HOUR_MILLIS), cluster.0.applied_at().as_millis()), (None, START + HOUR_MILLIS));
+        assert_eq!(position(&cluster.0), before);
+
+        // Outcomes are kept for their usual time, and then dropped.
+        let ids: Vec<_> = (1..=20).map(|minute| cluster.tick(HOUR_MILLIS + minute * MINUTE_MILLIS)).collect();
+        let is_kept = |id: &RequestId| deduplication::outcome(&cluster.0, *id).is_some();
+        assert!(!is_kept(&future) && !is_kept(&ids[0]) && ids[14..].iter().all(is_kept));
+    }
+}
