@@ -607,9 +607,13 @@ pub enum Task {
         /// code is 3 if one of them could not be.
         #[arg(long)]
         account: Option<String>,
-        /// Restores an empty node even if a majority of the saved cluster still answers.
+        /// Restores an empty node even if a majority of the saved cluster still answers. That cluster then stops: it learns of the
+        /// restore from the bucket.
         #[arg(long, conflicts_with_all = ["resource", "account"])]
         force: bool,
+        /// Keeps the cluster's CA, so that clients keep their ca.pem. Not after a theft of a node's disk and seal.
+        #[arg(long, conflicts_with_all = ["resource", "account"])]
+        keep_ca: bool,
     },
     /// Rebuilds a quarantined node from its peers, after its disk was damaged or rolled back.
     Rebuild,
@@ -734,7 +738,7 @@ pub enum CredentialTask {
 pub enum BackupTask {
     /// Saves a backup at once, and restores it for a test.
     Now,
-    /// Lists the backups that have not expired.
+    /// Lists the backups in the bucket, also on an empty node. Exits with code 3 if one is missing there.
     List,
 }
 
@@ -762,6 +766,9 @@ pub enum SnapshotTask {
         /// that is deleted or disabled in one cluster still works in the other.
         #[arg(long)]
         force: bool,
+        /// Keeps the cluster's CA, so that clients keep their ca.pem. Not after a theft of a node's disk and seal.
+        #[arg(long)]
+        keep_ca: bool,
     },
 }
 

@@ -20,6 +20,7 @@ use account::Account;
 use answer::Answer;
 use anyhow::{Context as _, Result, anyhow, bail};
 use node::admin::AdminClient;
+use node::v1::RestoreBackupRequest;
 use node::v1::restore_resources_request::Resource;
 use node::v1::{
     CreateJoinTokenRequest, InitRequest, JoinRequest, JoinResponse, RebuildRequest, RebuildResponse, RemoveRequest,
@@ -119,13 +120,15 @@ async fn ask(socket: &Path, task: &Task) -> Result<Answer> {
         Task::Seal { task } => seal::run(&mut node, task).await,
         Task::Unseal => seal::unseal(&mut node).await,
         Task::Backup { task } => backup::run(&mut node, task).await,
-        Task::Restore { at, secret, parameter, key, account, force } => {
+        Task::Restore { at, secret, parameter, key, account, force, keep_ca } => {
             let secret = secret.clone().map(Resource::Secret);
             let parameter = parameter.clone().map(Resource::Parameter);
             let resource = secret.or(parameter).or_else(|| key.clone().map(Resource::Key));
             let at = at.map(|at| u64::try_from(at.as_millisecond())).transpose()?;
             match (resource, account) {
-                (None, None) => backup::restore_all(&mut node, at, *force).await,
+                (None, None) => {
+                    backup::restore_all(&mut node, RestoreBackupRequest { at, force: *force, keep_ca: *keep_ca }).await
+                }
                 (resource, account) => backup::restore(&mut node, at, account.as_deref(), resource).await,
             }
         }

@@ -7,7 +7,9 @@ use crate::output::table;
 use anyhow::{Context as _, Result, bail};
 use node::admin::AdminClient;
 use node::v1::restore_resources_request::Resource;
-use node::v1::{Backup, ListBackupsRequest, RestoreBackupRequest, RestoreResourcesRequest, RunBackupRequest};
+use node::v1::{
+    Backup, ListBackupsRequest, ListBackupsResponse, RestoreBackupRequest, RestoreResourcesRequest, RunBackupRequest,
+};
 use serde_json::{Value, json};
 
 /// Runs a task with a node.
@@ -22,9 +24,13 @@ pub(super) async fn run(node: &mut AdminClient, task: &BackupTask) -> Result<Ans
             Ok(Answer::fields(described(&backup), "The backup was restored for a test, and is complete."))
         }
         BackupTask::List => {
-            let backups = node.list_backups(ListBackupsRequest {}).await.map_err(refused)?.into_inner().backups;
+            let listed = node.list_backups(ListBackupsRequest {}).await.map_err(refused)?.into_inner();
+            let ListBackupsResponse { backups, without_catalogue } = listed;
+            let known = |count: u64| if without_catalogue { "-".to_owned() } else { count.to_string() };
             let row = |backup: &Backup| {
                 let drill = match (backup.drilled_at, backup.drill_failure.as_str()) {
+                    _ if backup.missing => "missing from the bucket",
+                    _ if without_catalogue => "-",
                     (0, _) => "not yet",
                     (_, "") => "complete",
                     (_, failure) => failure,
@@ -32,23 +38,24 @@ pub(super) async fn run(node: &mut AdminClient, task: &BackupTask) -> Result<Ans
                 [
                     time(backup.saved_at),
                     time(backup.expires_at),
-                    backup.rows.to_string(),
+                    known(backup.rows),
                     backup.bytes.to_string(),
-                    backup.new_bytes.to_string(),
+                    known(backup.new_bytes),
                     drill.to_owned(),
                 ]
             };
             let text = table(&["SAVED", "EXPIRES", "ROWS", "BYTES", "NEW BYTES", "DRILL"], backups.iter().map(row));
             let document = json!({ "backups": backups.iter().map(described).collect::<Vec<_>>() });
-            Ok(Answer::value(document, text, ""))
+            let answer = Answer::value(document, text, "");
+            Ok(if backups.iter().any(|backup| backup.missing) { answer.with_finding() } else { answer })
         }
     }
 }
 
 /// Restores everything to an empty node.
-pub(super) async fn restore_all(node: &mut AdminClient, at: Option<u64>, force: bool) -> Result<Answer> {
-    let made = node.restore_backup(RestoreBackupRequest { at, force }).await.map_err(refused)?.into_inner();
-    Ok(snapshot::restored(&made))
+pub(super) async fn restore_all(node: &mut AdminClient, request: RestoreBackupRequest) -> Result<Answer> {
+    let made = node.restore_backup(request).await.map_err(refused)?.into_inner();
+    Ok(snapshot::restored(&made, request.keep_ca))
 }
 
 /// Restores a resource, or all of an account, into the running cluster.
@@ -83,6 +90,7 @@ fn described(backup: &Backup) -> Value {
         "bytes": backup.bytes,
         "new_bytes": backup.new_bytes,
         "saved_by": backup.saved_by,
+        "missing": backup.missing,
         "drilled_at": (backup.drilled_at > 0).then(|| time(backup.drilled_at)),
         "drill_failure": (!backup.drill_failure.is_empty()).then_some(&backup.drill_failure),
     })

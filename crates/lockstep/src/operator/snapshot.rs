@@ -21,7 +21,7 @@ const PIECE_BYTES: usize = 256 * 1024;
 pub async fn run(node: &mut AdminClient, task: &SnapshotTask) -> Result<Answer> {
     match task {
         SnapshotTask::Save { file, replace } => save(node, file, *replace).await,
-        SnapshotTask::Restore { file, force } => restore(node, file, *force).await,
+        SnapshotTask::Restore { file, force, keep_ca } => restore(node, file, *force, *keep_ca).await,
         SnapshotTask::Inspect { file } => describe(file),
     }
 }
@@ -95,14 +95,14 @@ fn reason_to_keep(former: &Lineage, new: &Lineage) -> Option<String> {
     is_later.then(|| format!("it holds entry {}, and this node has applied {}", former.applied, new.applied))
 }
 
-async fn restore(node: &mut AdminClient, path: &Path, force: bool) -> Result<Answer> {
+async fn restore(node: &mut AdminClient, path: &Path, force: bool, keep_ca: bool) -> Result<Answer> {
     if !std::fs::metadata(path).with_context(|| path.display().to_string())?.is_file() {
         bail!("{} is no regular file, and is read twice: save it to one first", path.display());
     }
     // This check shows the operator the error in a damaged file.
     inspect(path).with_context(|| path.display().to_string())?;
     let file = File::open(path).with_context(|| path.display().to_string())?;
-    let first = RestoreSnapshotRequest { force, ..RestoreSnapshotRequest::default() };
+    let first = RestoreSnapshotRequest { force, keep_ca, ..RestoreSnapshotRequest::default() };
     let pieces = futures::stream::unfold(file, |mut file| async move {
         let mut bytes = Vec::with_capacity(PIECE_BYTES);
         // The node detects a file that ends early.
@@ -111,11 +111,11 @@ async fn restore(node: &mut AdminClient, path: &Path, force: bool) -> Result<Ans
         more.then_some((RestoreSnapshotRequest { bytes, ..RestoreSnapshotRequest::default() }, file))
     });
     let request = futures::StreamExt::chain(futures::stream::iter([first]), pieces);
-    Ok(restored(&node.restore_snapshot(request).await.map_err(refused)?.into_inner()))
+    Ok(restored(&node.restore_snapshot(request).await.map_err(refused)?.into_inner(), keep_ca))
 }
 
 /// Describes a restored cluster.
-pub(super) fn restored(made: &RestoreSnapshotResponse) -> Answer {
+pub(super) fn restored(made: &RestoreSnapshotResponse, has_kept_ca: bool) -> Answer {
     let document = json!({
         "cluster_id": made.cluster_id,
         "incarnation_id": made.incarnation,
@@ -126,8 +126,11 @@ pub(super) fn restored(made: &RestoreSnapshotResponse) -> Answer {
         "applied": made.applied,
         "chain": made.chain,
     });
-    let explanation = "The credentials of the saved cluster work here. Further nodes join by token. Empty the data folders of the \
-                       former nodes before they start again: they would be a second cluster with the same keys.";
+    let ca = if has_kept_ca { "" } else { " Clients need the new ca.pem: `lockstep server --init` writes it." };
+    let explanation = format!(
+        "The credentials of the saved cluster work here.{ca} Further nodes join by token. Empty the data folders of the former nodes \
+         before they start again: without a shared bucket, they would be a second cluster with the same keys."
+    );
     Answer::fields(document, explanation)
 }
 

@@ -176,6 +176,16 @@ pub const BACKUP_DISCARD_TIMEOUT: Duration = Duration::from_secs(5);
 pub const BACKUP_TIMEOUT: Duration = Duration::from_secs(10 * 60);
 /// Shortest time between two shred runs for keys of expired backups.
 pub const BACKUP_SHRED_INTERVAL: Duration = Duration::from_secs(24 * 60 * 60);
+/// Interval at which a node looks into the bucket: whether its cluster was superseded, and whether the last backup is there.
+pub const BUCKET_CHECK_INTERVAL: Duration = Duration::from_secs(5);
+/// Interval at which the leader looks for every object of every backup.
+pub const BUCKET_FULL_CHECK_INTERVAL: Duration = Duration::from_secs(60 * 60);
+/// Requests at a time for that.
+pub const BUCKET_REQUESTS_MAX: usize = 16;
+/// Time for the bucket to say whether the cluster was superseded. A start waits for it.
+pub const SUPERSESSION_TIMEOUT: Duration = Duration::from_secs(3);
+/// A node that has announced its recovery in the bucket waits this long for another node's announcement.
+pub const RECOVERY_SETTLE_TIME: Duration = Duration::from_secs(1);
 /// Time for one connection attempt to a peer.
 pub const CONNECT_TIMEOUT: Duration = Duration::from_secs(2);
 /// First and longest pause after a call that a peer cluster did not answer.

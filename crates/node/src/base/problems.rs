@@ -13,6 +13,10 @@ pub(crate) enum Problem {
     ClusterTime,
     /// The cluster's CA is not valid at this node's time.
     ClusterCa,
+    /// Another cluster was restored or recovered from this one.
+    Superseded,
+    /// The bucket lacks backups.
+    BackupMissing,
     /// The certificate for clients has expired.
     ClientCertificate,
     /// Clients are rejected for lack of connections.
@@ -28,6 +32,8 @@ impl Problem {
         Self::ClockSkew,
         Self::ClusterTime,
         Self::ClusterCa,
+        Self::Superseded,
+        Self::BackupMissing,
         Self::ClientCertificate,
         Self::Connections,
         Self::Log,
@@ -40,6 +46,8 @@ impl Problem {
             Self::ClockSkew => "clock_skew",
             Self::ClusterTime => "cluster_time",
             Self::ClusterCa => "cluster_ca",
+            Self::Superseded => "superseded",
+            Self::BackupMissing => "backup_missing",
             Self::ClientCertificate => "client_certificate",
             Self::Connections => "connections",
             Self::Log => "log",

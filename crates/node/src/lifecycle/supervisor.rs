@@ -4,6 +4,7 @@
 //! folder has an identity starts as a member.
 
 use crate::base::config::LiveConfig;
+use crate::base::messages::v1::ListBackupsResponse;
 use crate::base::messages::v1::{
     GiveShareResponse, InitResponse, JoinResponse, ListSealsResponse, OtherRegion, Phase, RebuildResponse,
     RecoveryPlan, RestoreResourcesRequest, RestoreResourcesResponse, RestoreSnapshotRequest, RestoreSnapshotResponse,
@@ -18,7 +19,7 @@ use crate::lifecycle::start::join::join;
 use crate::lifecycle::start::local_state::LocalState;
 use crate::lifecycle::start::rebuild::{REBUILD, REPLACE_INSTEAD, rebuild, resume};
 use crate::lifecycle::start::recovery;
-use crate::lifecycle::start::restore::{pump, restore};
+use crate::lifecycle::start::restore::{RestoreOptions, pump, restore};
 use crate::lifecycle::start::{background, formats, member, migration};
 use crate::state::disk::quarantine::Finding;
 use crate::state::disk::space::{self, Space};
@@ -314,24 +315,34 @@ impl Supervisor {
             Some(_) => recovery::finish(&self.config(), &self.folder, &member).await.map(|()| false)?,
             None => member.was_removed_while_away().await,
         };
-        if recovers.is_none() && !is_removed && migration::is_pending(&member) {
+        let is_excluded = is_removed || member.is_superseded(&self.config()).await;
+        if recovers.is_none() && !is_excluded && migration::is_pending(&member) {
             self.serve_after_migration(member, ports.clients);
             return Ok(());
         }
-        self.serve_member(member.clone(), ports.clients.filter(|_| !is_removed));
+        self.serve_member(member.clone(), ports.clients.filter(|_| !is_excluded));
         if is_removed {
             tracing::error!("this node was removed from the cluster: it neither votes nor serves clients");
+        }
+        if is_excluded {
             // Its vote could elect another lost node that does not know of the recovery.
             member.node.shutdown().await;
         }
         Ok(())
     }
 
+    /// Reports what a recovery on this node keeps and loses.
+    pub(crate) async fn plan_recovery(&self) -> Result<(&Arc<Member>, RecoveryPlan), NodeError> {
+        let member = self.member().ok_or_else(|| NodeError::Refused(self.without_member()))?;
+        member.reject_second_recovery(&self.config()).await?;
+        Ok((member, member.plan_recovery().await?))
+    }
+
     /// Makes this member continue the cluster alone, from its next start on.
     pub(crate) async fn recover(&self) -> Result<(RecoveryPlan, Incarnation), NodeError> {
-        let member = self.member().ok_or_else(|| NodeError::Refused(self.without_member()))?;
-        let plan = member.plan_recovery().await?;
+        let (member, plan) = self.plan_recovery().await?;
         member.claim_recovery(&plan.answering).await?;
+        member.announce_recovery(&self.config()).await.inspect_err(|_| member.recovery.withdraw())?;
         Ok((plan, recovery::decide(&self.folder)?))
     }
 
@@ -392,17 +403,17 @@ impl Supervisor {
     /// Makes a cluster of this empty node from a snapshot file of the operator.
     pub(crate) async fn restore(
         &self,
-        force: bool,
+        options: RestoreOptions,
         pieces: Streaming<RestoreSnapshotRequest>,
     ) -> Result<RestoreSnapshotResponse, NodeError> {
-        self.restore_file(force, pump(pieces)).await
+        self.restore_file(options, pump(pieces)).await
     }
 
     /// Makes a cluster of this empty node from the last scheduled backup that was saved at `at` or before.
     pub(crate) async fn restore_backup(
         &self,
         at: Option<u64>,
-        force: bool,
+        options: RestoreOptions,
     ) -> Result<RestoreSnapshotResponse, NodeError> {
         if self.member().is_some_and(|member| !member.is_removed()) {
             let advice = "--secret, --parameter, --key and --account restore single resources of a running cluster";
@@ -410,18 +421,26 @@ impl Supervisor {
         }
         let (found, seal) = backup::find(&self.config(), &self.shares, at).await?;
         let SnapshotFile { file, failure } = found.into_snapshot_file(&*seal)?;
-        self.restore_file(force, BufReader::new(file)).await.map_err(|cause| failure.explain(cause))
+        self.restore_file(options, BufReader::new(file)).await.map_err(|cause| failure.explain(cause))
+    }
+
+    /// The scheduled backups, as the bucket has them.
+    pub(crate) async fn list_backups(&self) -> Result<ListBackupsResponse, NodeError> {
+        match self.member() {
+            Some(member) => member.list_backups(&self.config()).await,
+            None => backup::presence::list_bucket(&self.config(), &self.shares).await,
+        }
     }
 
     async fn restore_file(
         &self,
-        force: bool,
+        options: RestoreOptions,
         file: impl Read + Send + 'static,
     ) -> Result<RestoreSnapshotResponse, NodeError> {
         let _one = self.claim_empty_node().await?;
         let ports = self.take_ports().await?;
         let clock = self.clock.clone();
-        let given = (force, &self.shares);
+        let given = (options, &self.shares);
         let restored = restore(&self.config(), &self.folder, ports.peers, clock, given, file).await?;
         let Identity { cluster, incarnation, node, region, .. } = restored.member.identity.clone();
         let account = replica::cluster::record(&restored.member.node.local()).unwrap_or_default().default_account;
@@ -447,7 +466,8 @@ impl Supervisor {
     /// The node's status.
     pub(crate) fn status(&self) -> StatusResponse {
         let unready = self.unready();
-        let problems: Vec<String> = self.problems().into_values().collect();
+        let problems: Vec<String> =
+            self.problems().into_values().filter(|text| Some(text) != unready.as_ref()).collect();
         let scheme = if self.config().tls.is_some() { "https" } else { "http" };
         let (disk_bytes, disk_free_bytes) = space::size_and_free(&self.config().data_dir).unwrap_or_default();
         StatusResponse {

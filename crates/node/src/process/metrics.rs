@@ -118,8 +118,10 @@ fn certificates(host: &Host) -> String {
 }
 
 async fn ready(State(host): State<Arc<Host>>) -> (StatusCode, String) {
-    let warnings: String = host.problems().values().flat_map(|text| ["warning: ", text, "\n"]).collect();
-    match host.unready() {
+    let (unready, problems) = (host.unready(), host.problems());
+    let others = problems.values().filter(|text| Some(*text) != unready.as_ref());
+    let warnings: String = others.flat_map(|text| ["warning: ", text, "\n"]).collect();
+    match unready {
         None => (StatusCode::OK, format!("ready\n{warnings}")),
         Some(reason) => (StatusCode::SERVICE_UNAVAILABLE, format!("{reason}\n{warnings}")),
     }
@@ -166,8 +168,10 @@ fn measure_region(supervisor: &Supervisor, labels: Vec<Label>) {
     gauge("lockstep_due_oldest_seconds", due_queue::overdue_seconds(&*member.node.local(), member.time()));
     let backups = backup_catalogue::backups(&member.node.local());
     let age = |at: u64| member.time().millis_since(Timestamp::from_millis(at)) as f64 / 1_000.0;
-    let is_future = |at: u64| replica::trusted_time::is_future(&member.node.local(), at, member.time());
-    let complete = backups.iter().rfind(|backup| backup_catalogue::is_complete(backup) && !is_future(backup.saved_at));
+    let is_usable = |at: u64| {
+        !replica::trusted_time::is_future(&member.node.local(), at, member.time()) && !member.is_backup_missing(at)
+    };
+    let complete = backups.iter().rfind(|backup| backup_catalogue::is_complete(backup) && is_usable(backup.saved_at));
     // Without any complete backup it is infinite. With 0, the alert would end when the last backup expires.
     let backup_age = match (&supervisor.config().backup, complete) {
         (None, _) => 0.0,

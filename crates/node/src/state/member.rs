@@ -23,6 +23,7 @@ use operation::Jobs;
 use raft::{ClusterId, DiskSpace, Fatal, Node, Role, SharedTls};
 use replica::trusted_time::{self, Hold};
 use replica::{Clock, Command, NodeId, Replica as _, RequestId, Timestamp, cluster, feature_level};
+use std::collections::BTreeSet;
 use std::path::PathBuf;
 use std::sync::atomic::{AtomicBool, Ordering};
 use std::sync::{Arc, Mutex, OnceLock};
@@ -74,6 +75,10 @@ pub(crate) struct Member {
     pub(crate) recovery: Arc<RecoveryClaim>,
     /// Set once a peer has reported this node's removal: a node that was away does not get the log entry that removes it.
     pub(crate) removal_reported: AtomicBool,
+    /// Set once the bucket has shown that another incarnation has replaced this one. With the advice for the operator.
+    pub(crate) superseded: OnceLock<String>,
+    /// The times of the backups that the bucket lacks, as far as this node has found as the leader.
+    pub(crate) missing_backups: Mutex<BTreeSet<u64>>,
     pub(crate) stop: CancellationToken,
     pub(crate) tasks: TaskTracker,
     /// Why the peers' port failed.
@@ -93,6 +98,9 @@ impl Member {
         }
         if self.is_removed() {
             return Some("the node was removed from the cluster".to_owned());
+        }
+        if let Some(reason) = self.superseded.get() {
+            return Some(reason.clone());
         }
         let status = self.node.status();
         if !status.hears_quorum {

@@ -81,6 +81,14 @@ impl ConfiguredBuckets {
         }
     }
 
+    /// Returns true if an object exists.
+    pub(crate) async fn has(&self, bucket: &str, key: &str) -> Result<bool, String> {
+        match self.s3(bucket) {
+            Some(bucket) => s3::has(bucket, key).await,
+            None => self.folders.has_object(bucket, key).await,
+        }
+    }
+
     /// Deletes an object, if it exists.
     pub(crate) async fn delete(&self, bucket: &str, key: &str) -> Result<(), String> {
         match self.s3(bucket) {

@@ -20,17 +20,13 @@ pub(crate) async fn tick(member: Arc<Member>) {
         };
         // A tick would make a time in the future trusted.
         let is_ahead = matches!(member.hold(), Some(Hold::Ahead { .. }));
-        if !member.leads() || !is_known || is_ahead {
-            since = Instant::now();
-        } else if is_due
-            && member
-                .stopping()
-                .run_until_cancelled(member.propose(TickTime { elapsed }))
-                .await
-                .is_some_and(|done| done.is_ok())
-        {
-            since = Instant::now();
+        if member.leads() && is_known && !is_ahead {
+            let tick = member.stopping().run_until_cancelled(member.propose(TickTime { elapsed }));
+            if !is_due || !matches!(tick.await, Some(Ok(()))) {
+                continue;
+            }
         }
+        since = Instant::now();
     }
 }
 

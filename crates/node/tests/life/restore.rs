@@ -22,7 +22,11 @@ async fn saved(config: &Config) -> Vec<u8> {
 }
 
 async fn restore(node: &Running, file: &[u8]) -> Result<u64, String> {
-    let pieces = file.chunks(1 << 18).map(|piece| RestoreSnapshotRequest { bytes: piece.to_vec(), force: false });
+    let pieces = file.chunks(1 << 18).map(|piece| RestoreSnapshotRequest {
+        keep_ca: false,
+        bytes: piece.to_vec(),
+        force: false,
+    });
     let pieces: Vec<_> = std::iter::once(RestoreSnapshotRequest::default()).chain(pieces).collect();
     let restored = node.admin().await.restore_snapshot(futures::stream::iter(pieces)).await;
     restored.map(|restored| restored.into_inner().node_id).map_err(|status| status.message().to_owned())

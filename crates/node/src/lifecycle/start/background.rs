@@ -44,6 +44,8 @@ pub(crate) fn start(member: &Arc<Member>, live: &LiveConfig, jobs: Jobs) {
     member.tasks.spawn(sign::run(member.clone(), live.clone()));
     member.tasks.spawn(copy::run(member.clone(), config.region()));
     member.tasks.spawn(backup::run(member.clone(), live.clone()));
+    member.tasks.spawn(backup::presence::watch(member.clone(), live.clone()));
+    member.tasks.spawn(backup::supersession::watch(member.clone(), live.clone()));
     assert!(member.jobs.set(jobs).is_ok(), "services start once");
     member.tasks.spawn(due_queue::run_jobs(member.clone()));
 }

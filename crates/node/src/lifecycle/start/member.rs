@@ -110,6 +110,8 @@ pub(crate) async fn start(
         draining: AtomicBool::new(false),
         recovery: Arc::default(),
         removal_reported: AtomicBool::new(false),
+        superseded: std::sync::OnceLock::new(),
+        missing_backups: Mutex::default(),
         stop: CancellationToken::new(),
         tasks: TaskTracker::new(),
         peer_port_failure: Arc::default(),

@@ -2,7 +2,7 @@
 //!
 //! The file's head, its keyring and its former cluster are checked before anything is written. The rows are loaded aside, and
 //! become the tables once the whole file and its proof are verified. The node continues the cluster in a new incarnation, with a
-//! new CA and a new node id. As with a bootstrap, it is a member once its identity is on disk; a failed restore leaves an empty
+//! new node id and, unless the operator keeps it, a new CA. As with a bootstrap, it is a member once its identity is on disk; a failed restore leaves an empty
 //! folder, and a crash leaves the bootstrap marker.
 
 use crate::base::limits;
@@ -11,16 +11,17 @@ use crate::lifecycle::start::bootstrap::new_authority;
 use crate::lifecycle::start::local_state::{LocalState, require_loopback};
 use crate::lifecycle::start::new_cluster::{all_or_nothing, end_on_failure, propose_first};
 use crate::lifecycle::start::{formats, member};
-use crate::state::disk::database;
+use crate::state::disk::{database, quarantine};
 use crate::state::keys::identity::{Identity, wrap_key};
 use crate::state::keys::keyring::Keyring;
 use crate::state::keys::seal::{self, GivenShares};
 use crate::state::member::{Member, raft_member};
+use crate::tasks::rotation::node_certificate;
 use crate::tasks::snapshot_file::{self, BackupError, Reader};
 use crate::{Config, Folder, NodeError};
-use crypto::{KeyringFile, NodeKeyPair, RootSeal, Vault};
-use raft::{ClusterId, Incarnation, PeerName, SavedState};
-use replica::{Clock, NodeId, Replica as _};
+use crypto::{CertificateAuthority, KeyringFile, NodeKeyPair, RootSeal, Vault};
+use raft::{ClusterId, EngineView, Incarnation, PeerName, SavedState};
+use replica::{Clock, NodeId, Replica as _, Timestamp, View};
 use std::io::{self, BufWriter, Read, Write};
 use std::sync::Arc;
 use store::{Engine, SnapshotWriter};
@@ -42,12 +43,23 @@ pub(crate) struct Restored {
     pub(crate) saved_at: u64,
 }
 
+/// The operator's choices.
+#[derive(Debug, Clone, Copy)]
+pub(crate) struct RestoreOptions {
+    /// Restores although the saved cluster may run.
+    pub(crate) force: bool,
+    /// Keeps the CA of the saved cluster, which its clients trust.
+    pub(crate) keep_ca: bool,
+}
+
 /// The content of the file's head.
 struct Saved {
     head: BackupHead,
     cluster: ClusterId,
     standing: SavedState,
     keyring: Vec<u8>,
+    /// See [`RestoreOptions::keep_ca`].
+    keep_ca: bool,
 }
 
 /// The seal, and the vault that it opens.
@@ -66,7 +78,7 @@ pub(crate) async fn restore(
     folder: &Folder,
     peers: TcpListener,
     clock: Arc<dyn Clock>,
-    (force, shares): (bool, &GivenShares),
+    (RestoreOptions { force, keep_ca }, shares): (RestoreOptions, &GivenShares),
     file: impl Read + Send + 'static,
 ) -> Result<Restored, NodeError> {
     let mut reader = blocking(move || Ok(Reader::begin(file)?)).await?;
@@ -75,6 +87,7 @@ pub(crate) async fn restore(
         cluster: reader.cluster,
         standing: reader.standing.clone(),
         keyring: std::mem::take(&mut reader.keyring),
+        keep_ca,
     };
     let opened = refuse_what_cannot_be(config, folder, &saved, shares).await?;
     if !force {
@@ -172,7 +185,7 @@ async fn start_incarnation(
     clock: Arc<dyn Clock>,
     (saved, seal, engine): (Saved, Arc<RootSeal>, Arc<dyn Engine>),
 ) -> Result<Arc<Member>, NodeError> {
-    let Saved { head, cluster, keyring, .. } = saved;
+    let Saved { head, cluster, keyring, keep_ca, .. } = saved;
     let (node, incarnation) = (NodeId(head.next_node), Incarnation::drawn(crypto::random_bytes()));
     let sealed = keyring;
     let keyring = Arc::new(Keyring::new(config, folder, cluster, head.dev, seal.clone())?);
@@ -180,7 +193,16 @@ async fn start_incarnation(
     seal.forget_former();
     let keys = NodeKeyPair::generate().map_err(NodeError::crypto("making the node's key"))?;
     let name = PeerName { node, cluster };
-    let (ca, certificate) = new_authority(&keyring.vault(), name, &keys, clock.now().as_secs())?;
+    let (ca, certificate) = match keep_ca {
+        true => saved_authority(
+            &EngineView::new(engine.view(), &quarantine::fatal(folder.root())),
+            &keyring.vault(),
+            name,
+            &keys,
+            clock.now(),
+        )?,
+        false => new_authority(&keyring.vault(), name, &keys, clock.now().as_secs())?,
+    };
     let identity = Identity {
         cluster,
         node,
@@ -209,6 +231,23 @@ async fn start_incarnation(
     let (member, ()) = end_on_failure(member.clone(), first_step(folder, member, command)).await?;
     tracing::info!(%cluster, %incarnation, %node, saved_at = head.saved_at, "a cluster is restored");
     Ok(member)
+}
+
+/// The CA in the loaded tables, and the first node's certificate under it. The nodes of the saved cluster stay out all the same:
+/// members know each other by their keys.
+fn saved_authority(
+    view: &dyn View,
+    vault: &Vault,
+    first: PeerName,
+    keys: &NodeKeyPair,
+    now: Timestamp,
+) -> Result<(CertificateAuthority, Vec<u8>), NodeError> {
+    let record = replica::cluster::record(view).unwrap_or_default();
+    let request = keys.certificate_request().map_err(NodeError::crypto("asking for a certificate"))?;
+    let certificate = node_certificate::sign(view, vault, first, &request, now).map_err(|cause| {
+        NodeError::Refused(format!("failed to use the saved CA: {cause}. Restore without --keep-ca"))
+    })?;
+    Ok((CertificateAuthority { certificate_der: record.ca_certificate, sealed_key: record.ca_key_sealed }, certificate))
 }
 
 /// Makes a cluster of one member.

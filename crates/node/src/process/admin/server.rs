@@ -24,12 +24,13 @@ use crate::base::messages::v1::{
 };
 use crate::lifecycle::host::Host;
 use crate::lifecycle::start::bootstrap::BootstrapOptions;
+use crate::lifecycle::start::restore::RestoreOptions;
 use crate::lifecycle::supervisor::Supervisor;
 use crate::process::reload;
 use crate::state::member::Member;
 use crate::state::peers::join_token::{self, JoinToken};
 use crate::state::peers::records;
-use crate::tasks::{backup_catalogue, membership::status, snapshot_file};
+use crate::tasks::{membership::status, snapshot_file};
 use crate::{Folder, Hosted, NodeError};
 use crypto::sha256;
 use futures::StreamExt as _;
@@ -115,7 +116,7 @@ impl AdminService for Admin {
 
     async fn recover(&self, request: Request<RecoverRequest>) -> Result<Response<RecoverResponse>, Status> {
         if !request.get_ref().confirmed {
-            let plan = self.member()?.plan_recovery().await.map_err(refusal)?;
+            let (_, plan) = self.supervisor.plan_recovery().await.map_err(refusal)?;
             return Ok(Response::new(RecoverResponse { plan: Some(plan), incarnation: String::new() }));
         }
         let (plan, incarnation) = self.supervisor.recover().await.map_err(refusal)?;
@@ -276,9 +277,9 @@ impl AdminService for Admin {
         request: Request<Streaming<RestoreSnapshotRequest>>,
     ) -> Result<Response<RestoreSnapshotResponse>, Status> {
         let (supervisor, mut pieces) = (self.supervisor.clone(), request.into_inner());
-        let force = pieces.message().await?.is_some_and(|first| first.force);
+        let RestoreSnapshotRequest { force, keep_ca, .. } = pieces.message().await?.unwrap_or_default();
         // Continues when the operator hangs up, as a bootstrap does.
-        finish(async move { supervisor.restore(force, pieces).await }).await
+        finish(async move { supervisor.restore(RestoreOptions { force, keep_ca }, pieces).await }).await
     }
 
     async fn run_backup(&self, _request: Request<RunBackupRequest>) -> Result<Response<RunBackupResponse>, Status> {
@@ -293,16 +294,15 @@ impl AdminService for Admin {
         &self,
         _request: Request<ListBackupsRequest>,
     ) -> Result<Response<ListBackupsResponse>, Status> {
-        let backups = backup_catalogue::backups(&self.member()?.node.local()).into_iter().map(status::backup);
-        Ok(Response::new(ListBackupsResponse { backups: backups.collect() }))
+        Ok(Response::new(self.supervisor.list_backups().await.map_err(refusal)?))
     }
 
     async fn restore_backup(
         &self,
         request: Request<RestoreBackupRequest>,
     ) -> Result<Response<RestoreSnapshotResponse>, Status> {
-        let (supervisor, RestoreBackupRequest { at, force }) = (self.supervisor.clone(), request.into_inner());
-        finish(async move { supervisor.restore_backup(at, force).await }).await
+        let (supervisor, RestoreBackupRequest { at, force, keep_ca }) = (self.supervisor.clone(), request.into_inner());
+        finish(async move { supervisor.restore_backup(at, RestoreOptions { force, keep_ca }).await }).await
     }
 
     async fn restore_resources(

@@ -95,6 +95,11 @@ impl Folder {
         root.join("quarantine.json")
     }
 
+    /// Exists after the node with this data folder has read in the bucket that its cluster was superseded.
+    pub fn supersession_in(root: &Path) -> PathBuf {
+        root.join("superseded")
+    }
+
     /// Exists after a peer has reported the removal of the node with this data folder.
     pub fn removal_in(root: &Path) -> PathBuf {
         root.join("removed")

@@ -7,7 +7,7 @@ use super::time;
 use crate::state::keys::seal::{self, GivenShares};
 use crate::tasks::snapshot_file::Writer;
 use crate::{Config, NodeError};
-use crypto::{RootSeal, Seal, open_backup_keys, wrapped_backup_keys};
+use crypto::{BackupKey, RootSeal, Seal, open_backup_keys, wrapped_backup_keys};
 use std::collections::BTreeMap;
 use std::io::{self, BufWriter, ErrorKind, PipeReader, PipeWriter};
 use std::iter;
@@ -46,6 +46,75 @@ fn unusable(saved_at: u64, cause: &str) -> NodeError {
     ))
 }
 
+/// The keys of backups that the seal of a new node opens.
+pub(super) struct Keys {
+    /// By the time of their backups.
+    pub(super) opened: BTreeMap<u64, BackupKey>,
+    /// The directories of the incarnations, newest first. Never empty.
+    places: Vec<Objects>,
+    /// The nodes of the newest incarnation whose keys stay closed.
+    closed: Vec<String>,
+    /// True if the keys of one of its nodes were opened.
+    opens_newest: bool,
+    seal: Arc<RootSeal>,
+}
+
+impl Keys {
+    /// Reads the keys of every node. `None` if the bucket has no backups of this Region.
+    ///
+    /// # Errors
+    /// When the bucket cannot be read, or no node's keys open with the seals.
+    pub(super) async fn read(config: &Config, shares: &GivenShares) -> Result<Option<Self>, NodeError> {
+        let refused = NodeError::Refused;
+        let objects = Objects::new(config, String::new());
+        let objects = objects.ok_or_else(|| refused("this node has no [backup] configured".to_owned()))?;
+        let Some(index) = objects.index().await.map_err(refused)? else { return Ok(None) };
+        let seal = seal::new(config, index.dev).await?;
+        let former = index.former.into_iter().rev().map(|former| (former.folder, former.nodes));
+        let folders: Vec<_> = iter::once((index.folder, index.nodes)).chain(former).collect();
+        // A node that was down lacks the keys of later backups, and a restored cluster those from before the restore.
+        let (mut keys, mut closed, mut opens_newest) = (BTreeMap::new(), Vec::new(), false);
+        let nodes = folders.iter().flat_map(|(folder, nodes)| nodes.iter().map(move |node| (folder, node)));
+        for (folder, node) in nodes.collect::<Vec<_>>() {
+            let Some(sealed) = objects.in_folder(folder.clone()).find(&keys_of(node)).await.map_err(refused)? else {
+                continue;
+            };
+            let reason =
+                match seal::learn(config, shares, &seal, wrapped_backup_keys(&sealed).unwrap_or_default()).await {
+                    Err(NodeError::Sealed(reason)) => format!(" ({reason})"),
+                    learned => learned.map(|()| String::new())?,
+                };
+            match open_backup_keys(&*seal, &sealed) {
+                Ok(opened) => {
+                    opens_newest |= *folder == folders[0].0;
+                    keys.extend(opened);
+                }
+                Err(_) => closed.push((folder, format!("{node}{reason}"))),
+            }
+        }
+        if keys.is_empty() && !closed.is_empty() {
+            let closed = closed.into_iter().map(|(_, node)| node).collect::<Vec<_>>().join(", ");
+            let text = format!(
+                "this node's seal does not open the backups; give this node a seal with the key of one of {closed}"
+            );
+            return Err(refused(text));
+        }
+        let closed = closed.into_iter().filter(|(folder, _)| **folder == folders[0].0).map(|(_, node)| node).collect();
+        let places = folders.iter().map(|(folder, _)| objects.in_folder(folder.clone())).collect();
+        Ok(Some(Self { opened: keys, places, closed, opens_newest, seal }))
+    }
+
+    /// The directory of a backup. Those from before a recovery are in that of a previous incarnation.
+    pub(super) async fn place_of(&self, saved_at: u64) -> Result<Objects, NodeError> {
+        for place in &self.places {
+            if place.has(&manifest_of(saved_at)).await.map_err(NodeError::Refused)? {
+                return Ok(place.clone());
+            }
+        }
+        Ok(self.places[0].clone())
+    }
+}
+
 /// Finds the last backup that was saved at `at` or before. Returns the seal of this new node with it.
 ///
 /// # Errors
@@ -56,43 +125,11 @@ pub(crate) async fn find(
     at: Option<u64>,
 ) -> Result<(Found, Arc<RootSeal>), NodeError> {
     let refused = NodeError::Refused;
-    let objects = Objects::new(config, String::new());
-    let objects = objects.ok_or_else(|| refused("this node has no [backup] configured".to_owned()))?;
-    let index = objects.index().await.map_err(refused)?;
-    let index = index.ok_or_else(|| refused("the bucket has no backups of this Region".to_owned()))?;
-    let seal = seal::new(config, index.dev).await?;
-    let former = index.former.into_iter().rev().map(|former| (former.folder, former.nodes));
-    let folders: Vec<_> = iter::once((index.folder, index.nodes)).chain(former).collect();
-    // A node that was down lacks the keys of later backups, and a restored cluster those from before the restore.
-    let (mut keys, mut closed, mut opens_newest) = (BTreeMap::new(), Vec::new(), false);
-    let nodes = folders.iter().flat_map(|(folder, nodes)| nodes.iter().map(move |node| (folder, node)));
-    for (folder, node) in nodes.collect::<Vec<_>>() {
-        let Some(sealed) = objects.in_folder(folder.clone()).find(&keys_of(node)).await.map_err(refused)? else {
-            continue;
-        };
-        let reason = match seal::learn(config, shares, &seal, wrapped_backup_keys(&sealed).unwrap_or_default()).await {
-            Err(NodeError::Sealed(reason)) => format!(" ({reason})"),
-            learned => learned.map(|()| String::new())?,
-        };
-        match open_backup_keys(&*seal, &sealed) {
-            Ok(opened) => {
-                opens_newest |= *folder == folders[0].0;
-                keys.extend(opened);
-            }
-            Err(_) => closed.push((folder, format!("{node}{reason}"))),
-        }
-    }
-    if keys.is_empty() && !closed.is_empty() {
-        let closed = closed.into_iter().map(|(_, node)| node).collect::<Vec<_>>().join(", ");
-        let text = format!(
-            "this node's seal does not open the backups; give this node a seal with the key of one of {closed}"
-        );
-        return Err(refused(text));
-    }
-    let others: Vec<_> =
-        closed.into_iter().filter(|(folder, _)| **folder == folders[0].0).map(|(_, node)| node).collect();
+    let found = Keys::read(config, shares).await?;
+    let mut found = found.ok_or_else(|| refused("the bucket has no backups of this Region".to_owned()))?;
+    let (keys, others, opens_newest) = (std::mem::take(&mut found.opened), &found.closed, found.opens_newest);
     if let Some((&opened, _)) = keys.last_key_value().filter(|_| at.is_none() && !others.is_empty()) {
-        let last = objects.in_folder(folders[0].0.clone()).last().await.map_err(refused)?;
+        let last = found.places[0].last().await.map_err(refused)?;
         if !opens_newest || last.is_some_and(|last| opened < last) {
             let of = last.map(|last| format!(", of {}", time(last))).unwrap_or_default();
             return Err(refused(format!(
@@ -107,18 +144,9 @@ pub(crate) async fn find(
     let key = keys.into_iter().rfind(|(saved_at, _)| at.is_none_or(|at| *saved_at <= at));
     let none = || refused(format!("there is no backup of that time{}", first.unwrap_or_default()));
     let (saved_at, key) = key.ok_or_else(none)?;
-    // The backups from before a recovery are in a former folder.
-    let (name, mut place) = (manifest_of(saved_at), objects.in_folder(folders[0].0.clone()));
-    for (folder, _) in &folders {
-        let candidate = objects.in_folder(folder.clone());
-        if candidate.find(&name).await.map_err(refused)?.is_some() {
-            place = candidate;
-            break;
-        }
-    }
-    let opened = OpenBackup::open(place, saved_at, key).await;
+    let opened = OpenBackup::open(found.place_of(saved_at).await?, saved_at, key).await;
     let backup = opened.map_err(|cause| unusable(saved_at, &cause))?;
-    Ok((Found { backup, saved_at }, seal))
+    Ok((Found { backup, saved_at }, found.seal))
 }
 
 impl Found {

@@ -6,11 +6,13 @@ mod drill;
 mod objects;
 mod open_backup;
 mod past_replica;
+pub(crate) mod presence;
 mod resource_restore;
 mod restore_record;
 mod save;
 mod schedule;
 mod scratch_database;
+pub(crate) mod supersession;
 
 pub(crate) use cluster_restore::{SnapshotFile, find};
 pub(crate) use past_replica::open_past;

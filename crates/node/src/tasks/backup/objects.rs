@@ -4,6 +4,7 @@
 //! lockstep/<region>/index.json                           where the newest incarnation has its backups, and which nodes have keys
 //! lockstep/<region>/<cluster>-<incarnation>/keys/<node>  keys of all backups that have not expired, sealed by the node's seal
 //!                                          /last         the time of the last backup, for a node whose seal opens only older ones
+//!                                          /superseded   exists after a restore or recovery has replaced this incarnation
 //!                                          /backups/<n>  the manifest of a backup
 //!                                          /rows/<id>    a chunk of rows
 //! ```
@@ -76,6 +77,10 @@ impl Objects {
         Ok(object)
     }
 
+    pub(super) async fn has(&self, name: &str) -> Result<bool, String> {
+        self.buckets.has(&self.bucket, &self.path(name)).await.map_err(self.failed("read", name))
+    }
+
     pub(super) async fn get(&self, name: &str) -> Result<Vec<u8>, String> {
         let found = self.find(name).await?;
         found.ok_or_else(|| format!("the bucket {} has no {}", self.bucket, self.path(name)))
@@ -117,17 +122,17 @@ impl Objects {
         self.put(LAST, saved_at.to_string().into_bytes()).await
     }
 
-    fn index_path(&self) -> String {
+    pub(super) fn index_path(&self) -> String {
         format!("lockstep/{}/index.json", self.region)
     }
 
-    fn path(&self, name: &str) -> String {
+    pub(super) fn path(&self, name: &str) -> String {
         format!("lockstep/{}/{}/{name}", self.region, self.folder)
     }
 
     fn failed(&self, verb: &'static str, name: &str) -> impl FnOnce(String) -> String {
         let place = format!("{} in the bucket {}", name, self.bucket);
-        move |cause| format!("cannot {verb} {place}: {cause}")
+        move |cause| format!("failed to {verb} {place}: {cause}")
     }
 }
 

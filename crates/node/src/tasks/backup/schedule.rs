@@ -5,6 +5,7 @@ use super::objects::{FormerFolder, Index, Objects, folder_of, keys_of, manifest_
 use super::open_backup::OpenBackup;
 use super::save::save;
 use super::scratch_database::{self, ScratchPlace};
+use super::supersession;
 use crate::base::config::LiveConfig;
 use crate::base::limits;
 use crate::base::messages::v1::{
@@ -186,6 +187,7 @@ impl Schedule {
             || !backup_catalogue::follows(last, asked_at)
             // A recovered cluster claims the bucket at once, before its lost nodes can come back.
             || last.folder != folder(&self.member)
+            || self.member.is_backup_missing(last.saved_at)
             || trusted_time::is_future(&self.member.node.local(), last.saved_at, now)
             // The clocks were set back.
             || (last.saved_at > now.as_millis() && self.saved.lock().unwrap_or_else(PoisonError::into_inner).elapsed() >= self.every)
@@ -231,7 +233,9 @@ impl Schedule {
         self.claim_index(now).await?;
         let (member, objects, runtime) = (self.member.clone(), self.objects(), Handle::current());
         // Chunks of a backup that could not be restored are not used again, nor those in another folder.
-        let former = match last.filter(|last| last.drill_failure.is_empty() && last.folder == objects.folder) {
+        let former = match last.filter(|last| {
+            last.drill_failure.is_empty() && last.folder == objects.folder && !member.is_backup_missing(last.saved_at)
+        }) {
             Some(last) => self.open(last).await.ok(),
             None => None,
         };
@@ -283,6 +287,7 @@ impl Schedule {
                 delete_keys(&self.objects(), &gone).await?;
             } else {
                 let (folder, nodes, expires_at) = (index.folder.clone(), index.nodes.clone(), now + millis(self.keep));
+                supersession::mark(&self.bucket.in_folder(folder.clone()), &self.member).await?;
                 // After a recovery, this node has written the keys of these backups to the new folder, and they expire there.
                 let is_recovered =
                     backup_catalogue::backups(&self.member.node.local()).iter().any(|one| one.folder == folder);
@@ -375,7 +380,15 @@ impl Schedule {
         // A chunk that neither the backup before nor the next one has is in no other.
         let mut used = BTreeSet::new();
         let (before, next) = (at.checked_sub(1).and_then(|at| backups.get(at)), backups.get(at + 1));
-        for other in [before, next].into_iter().flatten() {
+        // Behind a neighbour that is gone, any backup may have it.
+        let mut others: Vec<_> = [before, next].into_iter().flatten().collect();
+        if others.iter().any(|other| self.member.is_backup_missing(other.saved_at)) {
+            others = backups
+                .iter()
+                .filter(|other| *other != expired && !self.member.is_backup_missing(other.saved_at))
+                .collect();
+        }
+        for other in others {
             used.extend(self.open(other).await?.manifest.chunks.into_iter().map(|chunk| chunk.name));
         }
         for chunk in self.open(expired).await?.manifest.chunks {

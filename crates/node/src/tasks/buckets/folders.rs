@@ -81,6 +81,11 @@ impl Folders {
         }
     }
 
+    /// Returns true if an object exists.
+    pub(super) async fn has_object(&self, bucket: &str, key: &str) -> Result<bool, String> {
+        tokio::fs::try_exists(self.existing(bucket)?.join(key)).await.map_err(|cause| cause.to_string())
+    }
+
     /// Deletes an object, if it exists.
     pub(super) async fn delete(&self, bucket: &str, key: &str) -> Result<(), String> {
         let path = self.existing(bucket)?.join(key);

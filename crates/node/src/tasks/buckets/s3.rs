@@ -1,4 +1,4 @@
-//! PutObject, GetObject and DeleteObject of S3, for buckets on another server.
+//! PutObject, GetObject, HeadObject and DeleteObject of S3, for buckets on another server.
 //!
 //! <https://docs.aws.amazon.com/AmazonS3/latest/API/API_PutObject.html>. Requests have the bucket in their path, as every server with S3's
 //! API takes them.
@@ -43,6 +43,15 @@ pub(super) async fn get(bucket: &S3Bucket, key: &str) -> Result<Option<Vec<u8>>,
         return Ok(None);
     }
     accepted(&answer).map(|()| Some(answer.into_body()))
+}
+
+/// Returns true if an object exists.
+///
+/// # Errors
+/// Why that is unknown.
+pub(super) async fn has(bucket: &S3Bucket, key: &str) -> Result<bool, String> {
+    let answer = send(bucket, (Method::HEAD, key), Vec::new(), &[], limits::BUCKET_OBJECT_BYTES_MAX).await?;
+    if answer.status() == StatusCode::NOT_FOUND { Ok(false) } else { accepted(&answer).map(|()| true) }
 }
 
 /// Deletes an object, if it exists.

@@ -6,7 +6,7 @@ use crate::base::messages::v1::{
     Backup, BackupRecord, Member as MemberStatus, Membership, NodeRecord, OtherRegion, PeerStatus, StatusRequest,
     StatusResponse,
 };
-use crate::base::problems::Found;
+use crate::base::problems::{Found, Problem};
 use crate::state::keys::keyring;
 use crate::state::member::Member;
 use crate::state::peer_clusters::PeerClusters;
@@ -74,7 +74,9 @@ pub(crate) fn membership(member: &Member) -> Membership {
 /// What an operator has to fix although the member may be ready.
 pub(crate) fn problems(member: &Member) -> Found {
     problem_watch::check(member);
-    member.problems.found()
+    let mut found = member.problems.found();
+    found.extend(member.superseded.get().map(|reason| (Problem::Superseded, reason.clone())));
+    found
 }
 
 /// A scheduled backup as operators see it.
@@ -82,7 +84,19 @@ pub(crate) fn backup(record: BackupRecord) -> Backup {
     let BackupRecord { saved_at, expires_at, applied, rows, bytes, new_bytes, .. } = record;
     let BackupRecord { saved_by, drilled_at, drill_failure, chain, .. } = record;
     let chain = hex::encode(chain);
-    Backup { saved_at, expires_at, applied, rows, bytes, new_bytes, saved_by, drilled_at, drill_failure, chain }
+    Backup {
+        saved_at,
+        expires_at,
+        applied,
+        rows,
+        bytes,
+        new_bytes,
+        saved_by,
+        drilled_at,
+        drill_failure,
+        chain,
+        missing: false,
+    }
 }
 
 /// How far other Regions are behind: those of peer clusters, and others that lack a change.

@@ -1,0 +1,139 @@
+//! Stops the nodes of a cluster that a restore or a recovery has replaced. Otherwise they would acknowledge writes that the new
+//! cluster never gets, and honour credentials that it has revoked.
+//!
+//! The two clusters may share nothing but the bucket. The successor leaves an object in the directory of the previous incarnation.
+//! A node looks for it before it serves clients, and while it runs. It serves if the bucket does not respond, unless it has seen
+//! the object before.
+
+use super::objects::{Objects, folder_of};
+use crate::base::config::LiveConfig;
+use crate::base::limits;
+use crate::state::member::Member;
+use crate::{Config, Folder, NodeError};
+use serde::{Deserialize, Serialize};
+use std::sync::Arc;
+use tokio::time::{sleep, timeout};
+
+/// The object, in the directory of the previous incarnation.
+const MARKER: &str = "superseded";
+
+/// The node that continues the cluster.
+#[derive(Debug, Default, PartialEq, Eq, Serialize, Deserialize)]
+struct Successor {
+    node_id: u64,
+    name: String,
+}
+
+impl Successor {
+    fn of(member: &Member) -> Self {
+        Self { node_id: member.identity.node.0, name: member.node.status().member.name }
+    }
+}
+
+/// Marks the incarnation in the directory of `objects` as replaced by that of `member`.
+pub(super) async fn mark(objects: &Objects, member: &Member) -> Result<(), String> {
+    objects.put(MARKER, serde_json::to_vec(&Successor::of(member)).expect("a string and a number serialize")).await
+}
+
+fn own_objects(member: &Member, config: &Config) -> Option<Objects> {
+    Objects::new(config, folder_of(member.cluster(), member.identity.incarnation))
+}
+
+/// The successor of the incarnation in the directory of `objects`, if it has one.
+async fn successor(objects: &Objects) -> Result<Option<Successor>, String> {
+    let read = async {
+        if let Some(marker) = objects.find(MARKER).await? {
+            return Ok(Some(serde_json::from_slice(&marker).unwrap_or_default()));
+        }
+        // Version 0.1.0 leaves no object.
+        let index =
+            objects.index().await?.filter(|index| index.former.iter().any(|former| former.folder == objects.folder));
+        Ok(index.map(|index| Successor { node_id: 0, name: index.nodes.join(", ") }))
+    };
+    timeout(limits::SUPERSESSION_TIMEOUT, read).await.unwrap_or_else(|_| Err("the bucket did not respond".to_owned()))
+}
+
+fn reason(objects: &Objects, successor: &Successor) -> String {
+    format!(
+        "another cluster was restored or recovered from this one (by {}), and uses the bucket. This node neither votes nor serves \
+         clients: empty its data directory, and join that cluster. To go on with this cluster instead, stop the other, delete {} and {} \
+         from the bucket, and restart",
+        successor.name,
+        objects.path(MARKER),
+        objects.index_path()
+    )
+}
+
+impl Member {
+    /// Returns true if another incarnation has replaced this node's. The node is not ready from then on, and the caller stops Raft.
+    pub(crate) async fn is_superseded(&self, config: &Config) -> bool {
+        let Some(objects) = own_objects(self, config) else { return false };
+        let note = Folder::supersession_in(&self.data_dir);
+        let found = match successor(&objects).await {
+            Ok(None) => {
+                let _ = note.exists().then(|| Folder::remove(&note));
+                return false;
+            }
+            Ok(Some(successor)) => {
+                let reason = reason(&objects, &successor);
+                if let Err(cause) = Folder::replace(&note, format!("{}\n{reason}", objects.folder).as_bytes()) {
+                    tracing::error!(%cause, "failed to record that the cluster was superseded");
+                }
+                reason
+            }
+            Err(_) => match std::fs::read_to_string(&note).unwrap_or_default().split_once('\n') {
+                Some((folder, reason)) if folder == objects.folder => reason.to_owned(),
+                _ => return false,
+            },
+        };
+        tracing::error!("{found}");
+        let _ = self.superseded.set(found);
+        true
+    }
+
+    /// Rejects a recovery if the bucket knows of another one, or of a restore. A bucket that does not respond prevents nothing.
+    ///
+    /// # Errors
+    /// [`NodeError::Refused`]
+    pub(crate) async fn reject_second_recovery(&self, config: &Config) -> Result<(), NodeError> {
+        let Some(objects) = own_objects(self, config) else { return Ok(()) };
+        match successor(&objects).await {
+            Ok(Some(other)) if other != Successor::of(self) => Err(NodeError::Refused(reason(&objects, &other))),
+            Ok(_) => Ok(()),
+            Err(cause) => self.superseded.get().map_or_else(
+                || {
+                    tracing::warn!(cause, "failed to check the bucket for another recovery");
+                    Ok(())
+                },
+                |reason| Err(NodeError::Refused(reason.clone())),
+            ),
+        }
+    }
+
+    /// Announces this node's recovery in the bucket. Of two nodes that do so at once, the later one goes on.
+    ///
+    /// # Errors
+    /// As [`Self::reject_second_recovery`].
+    pub(crate) async fn announce_recovery(&self, config: &Config) -> Result<(), NodeError> {
+        let Some(objects) = own_objects(self, config) else { return Ok(()) };
+        self.reject_second_recovery(config).await?;
+        if !matches!(timeout(limits::SUPERSESSION_TIMEOUT, mark(&objects, self)).await, Ok(Ok(()))) {
+            tracing::warn!("failed to announce the recovery in the bucket: the next backup does");
+        }
+        sleep(limits::RECOVERY_SETTLE_TIME).await;
+        self.reject_second_recovery(config).await
+    }
+}
+
+/// Stops Raft once the cluster is superseded.
+pub(crate) async fn watch(member: Arc<Member>, config: LiveConfig) {
+    let superseded = async {
+        while member.superseded.get().is_none() {
+            sleep(limits::BUCKET_CHECK_INTERVAL).await;
+            member.is_superseded(&config.get()).await;
+        }
+    };
+    if member.stopping().run_until_cancelled(superseded).await.is_some() {
+        member.node.shutdown().await;
+    }
+}
