@@ -236,16 +236,9 @@ impl Module {
 
     /// Opens a session that may create keys.
     fn open_session(&self) -> Result<Session, StoreFailure> {
-        let open = || {
-            let library = library(&self.config.library)?;
-            for slot in library.get_slots_with_initialized_token()? {
-                if library.get_token_info(slot)?.label().trim_end() == self.config.token {
-                    return library.open_rw_session(slot).map(Some);
-                }
-            }
-            Ok(None)
-        };
-        open().map_err(|cause| self.failure(cause))?.ok_or(StoreFailure::ModuleInactive)
+        open_session(&self.config.library, &self.config.token)
+            .map_err(|cause| self.failure(cause))?
+            .ok_or(StoreFailure::ModuleInactive)
     }
 
     /// Returns the keys with a label, in any order. There are two if the module's answer to the first generation was lost, because
@@ -306,8 +299,38 @@ fn log_in_once(
     answer
 }
 
+/// Opens a session with the token of this label, which may create keys. `None` if there is no such token.
+///
+/// Some libraries list their tokens only when they are initialized. So one that has not had a session yet is initialized again.
+pub(crate) fn open_session(path: &Path, token: &str) -> Result<Option<Session>, Error> {
+    /// True for a library that has had a session. Until then, the lock is held for each use: no call may run beside `C_Finalize`.
+    static IS_IN_USE: Mutex<BTreeMap<PathBuf, Arc<Mutex<bool>>>> = Mutex::new(BTreeMap::new());
+    let open = || {
+        let library = library(path)?;
+        for slot in library.get_slots_with_initialized_token()? {
+            if library.get_token_info(slot)?.label().trim_end() == token {
+                return library.open_rw_session(slot).map(Some);
+            }
+        }
+        Ok(None)
+    };
+    let is_in_use =
+        IS_IN_USE.lock().unwrap_or_else(PoisonError::into_inner).entry(path.to_owned()).or_default().clone();
+    let mut is_in_use = is_in_use.lock().unwrap_or_else(PoisonError::into_inner);
+    if *is_in_use {
+        drop(is_in_use);
+        return open();
+    }
+    let session = match open() {
+        Ok(None) | Err(_) => library(path)?.finalize().and_then(|()| open())?,
+        found => found?,
+    };
+    *is_in_use = session.is_some();
+    Ok(session)
+}
+
 /// Returns the initialized library at a path. A process may initialize it only once, and nodes of several Regions share it.
-pub(crate) fn library(path: &Path) -> Result<Pkcs11, Error> {
+fn library(path: &Path) -> Result<Pkcs11, Error> {
     static LIBRARIES: Mutex<BTreeMap<PathBuf, Pkcs11>> = Mutex::new(BTreeMap::new());
     let mut libraries = LIBRARIES.lock().unwrap_or_else(PoisonError::into_inner);
     let library = match libraries.get(path) {

@@ -1,7 +1,7 @@
 //! The key of a node's seal in a PKCS#11 token. It never leaves the token, and only encrypts the keys of the seal.
 
 use crate::limits::MODULE_TIMEOUT;
-use crate::module::{IV_BYTES, TAG_BYTES, decrypt, encrypt, generate_key, library, logins};
+use crate::module::{IV_BYTES, TAG_BYTES, decrypt, encrypt, generate_key, logins, open_session};
 use crypto::{Secret, StoreCiphertext};
 use cryptoki::error::{Error, RvError};
 use cryptoki::object::{Attribute, ObjectClass, ObjectHandle};
@@ -82,7 +82,7 @@ impl SealModule {
         let work = tokio::task::spawn_blocking(move || {
             let text = std::fs::read_to_string(&module.pin).map(Zeroizing::new);
             let text = text.map_err(|cause| format!("{}: {cause}", module.pin.display()))?;
-            let session = module.open_session().map_err(|cause| cause.to_string())?;
+            let session = open_session(&module.library, &module.token).map_err(|cause| cause.to_string())?;
             let session = session.ok_or_else(|| format!("the module has no token {}", module.token))?;
             module.log_in(&session, text)?;
             job(&module, &session).map_err(|cause| cause.to_string())
@@ -116,16 +116,6 @@ impl SealModule {
                 Err(cause.to_string())
             }
         }
-    }
-
-    fn open_session(&self) -> Result<Option<Session>, Error> {
-        let library = library(&self.library)?;
-        for slot in library.get_slots_with_initialized_token()? {
-            if library.get_token_info(slot)?.label().trim_end() == self.token {
-                return library.open_rw_session(slot).map(Some);
-            }
-        }
-        Ok(None)
     }
 
     fn keys(&self, session: &Session) -> Result<Vec<ObjectHandle>, Error> {

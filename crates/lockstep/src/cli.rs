@@ -624,6 +624,12 @@ pub enum Task {
         #[arg(long)]
         yes: bool,
     },
+    /// Tells a node where the others are, after all of them got new addresses. They learn the rest from it.
+    Reconnect {
+        /// The new `peers` address of each other node, as HOST:PORT.
+        #[arg(required = true)]
+        addresses: Vec<String>,
+    },
     /// Prepares an upgrade.
     Upgrade {
         #[command(subcommand)]

@@ -88,6 +88,17 @@ async fn ask(socket: &Path, task: &Task) -> Result<Answer> {
         Task::Quota { account, task } => quota::run(&mut node, account.as_deref(), task.as_ref()).await,
         Task::Rate { account, task } => rate::run(&mut node, account.as_deref(), task.as_ref()).await,
         Task::Time { task } => time::run(&mut node, task.as_ref()).await,
+        Task::Reconnect { addresses } => {
+            let found =
+                node.reconnect(node::v1::ReconnectRequest { addresses: addresses.clone() }).await.map_err(refused)?;
+            let members = &found.get_ref().members;
+            let text = table(&[], members.iter().map(|member| [member.name.clone(), member.peer_address.clone()]));
+            let described = members.iter().map(
+                |member| json!({ "node_id": member.node_id, "name": member.name, "peer_address": member.peer_address }),
+            );
+            let explanation = "The nodes exchange their addresses now. `lockstep status` shows when they are ready.";
+            Ok(Answer::value(json!({ "members": described.collect::<Vec<_>>() }), text, explanation))
+        }
         Task::Reload => reload(&mut node).await,
         Task::Transfer { to } => {
             let request = TransferRequest { node_id: to.unwrap_or(0) };

@@ -55,6 +55,8 @@ pub(crate) struct PeerConnections {
     /// Free disk space of this node and its peers.
     pub(crate) disk_spaces: Arc<DiskSpaces>,
     channels: Mutex<BTreeMap<(u64, String, ConnectionKind), Channel>>,
+    /// Members that have moved: the address in the membership, and the one at which they were found.
+    moved: Mutex<BTreeMap<u64, (String, String)>>,
     /// The runtime that drives all connections.
     runtime: Handle,
 }
@@ -72,6 +74,7 @@ impl PeerConnections {
             disk_history: Arc::default(),
             disk_spaces: Arc::default(),
             channels: Mutex::default(),
+            moved: Mutex::default(),
             runtime: Handle::current(),
         }
     }
@@ -90,12 +93,28 @@ impl PeerConnections {
 
     /// A client for `member`. It connects on the first call.
     pub(crate) fn client(&self, member: &Member, class: ConnectionKind) -> PeerClient {
-        let key = (member.node_id, member.peer_addr.clone(), class);
+        let address = self.address_of(member);
+        let key = (member.node_id, address.clone(), class);
         let mut channels = self.channels.lock().unwrap_or_else(PoisonError::into_inner);
-        let channel = channels.entry(key).or_insert_with(|| self.open(member)).clone();
+        let channel = channels.entry(key).or_insert_with(|| self.open(member.id(), address)).clone();
         RaftPeerClient::new(channel)
             .max_decoding_message_size(MESSAGE_BYTES_MAX)
             .max_encoding_message_size(MESSAGE_BYTES_MAX)
+    }
+
+    /// The address at which a member is called.
+    pub(crate) fn address_of(&self, member: &Member) -> String {
+        let moved = self.moved.lock().unwrap_or_else(PoisonError::into_inner);
+        let found = moved.get(&member.node_id).filter(|(recorded, _)| *recorded == member.peer_addr);
+        found.map_or(&member.peer_addr, |(_, address)| address).clone()
+    }
+
+    /// Calls `member` at `address`, for as long as the membership has its present one.
+    pub(crate) fn redirect(&self, member: &Member, address: String) {
+        self.moved
+            .lock()
+            .unwrap_or_else(PoisonError::into_inner)
+            .insert(member.node_id, (member.peer_addr.clone(), address));
     }
 
     /// Drops every connection. Each closes after its last call.
@@ -118,10 +137,10 @@ impl PeerConnections {
         }
     }
 
-    fn open(&self, member: &Member) -> Channel {
+    fn open(&self, node: NodeId, address: String) -> Channel {
         let dialer = Arc::new(Dialer {
-            address: member.peer_addr.clone(),
-            peer: PeerName { node: member.id(), cluster: self.cluster },
+            address,
+            peer: PeerName { node, cluster: self.cluster },
             transport: Arc::clone(&self.transport),
             pause: Mutex::new(Pause { until: Instant::now(), next: RECONNECT_PAUSE.0 }),
         });

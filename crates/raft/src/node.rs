@@ -177,9 +177,26 @@ impl Node {
         Box::pin(self.consensus.transfer_leader(to))
     }
 
-    /// Every member, voters and learners.
+    /// Every member, voters and learners, with the address at which this node calls it. [`Node::status`] has the membership's.
     pub fn members(&self) -> Vec<Member> {
-        self.consensus.observed().borrow().members.values().cloned().collect()
+        let called = |member: &Member| Member { peer_addr: self.connections.address_of(member), ..member.clone() };
+        self.consensus.observed().borrow().members.values().map(called).collect()
+    }
+
+    /// Calls a member at another address, until the membership has a new one for it. Needs no leader. Connections authenticate the
+    /// member, so a wrong address only makes it unreachable.
+    pub fn redirect(&self, node: NodeId, address: String) {
+        if let Some(member) = self.consensus.observed().borrow().members.get(&node.0) {
+            self.connections.redirect(member, address);
+        }
+    }
+
+    /// Changes the addresses of a member in the membership. On the leader.
+    ///
+    /// # Errors
+    /// As [`Node::add_learner`], and [`ManageError::NoSuchMember`].
+    pub fn update_member(&self, member: Member) -> BoxFuture<'_, Result<(), ManageError>> {
+        Box::pin(self.consensus.update_member(member, CHANGE_TIME_MAX))
     }
 
     /// The leader that this node knows.

@@ -18,6 +18,8 @@ pub const CALLERS_OF_SECRETS: u32 = 2;
 pub const RATES_OF_ACCOUNTS: u32 = 2;
 /// From this level on, the cluster notices jumps of its clocks, and its time can be set back.
 pub const TRUSTED_TIME: u32 = 2;
+/// From this level on, nodes can change their addresses.
+pub const MOVING_NODES: u32 = 2;
 /// The highest level that this version knows.
 const NEWEST: u32 = 2;
 

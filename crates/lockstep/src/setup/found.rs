@@ -5,12 +5,12 @@ use crate::output::note;
 use anyhow::{Context as _, Result, bail};
 use node::JoinToken;
 use std::io::{IsTerminal as _, stdin};
-use std::net::{IpAddr, ToSocketAddrs as _, UdpSocket};
+use std::net::{IpAddr, SocketAddr, ToSocketAddrs as _, UdpSocket};
 
 /// Length of a node's name, in bytes: a DNS label.
 const NAME_BYTES_MAX: usize = 63;
-/// An address for documentation (RFC 5737). The route to it is the route to other networks; nothing is sent there.
-const ELSEWHERE: &str = "192.0.2.1:9";
+/// Addresses for documentation (RFC 5737, RFC 3849). The route to them is the route to other networks; nothing is sent there.
+const ELSEWHERE: [&str; 2] = ["192.0.2.1:9", "[2001:db8::1]:9"];
 
 /// The settings of a new node.
 pub struct Settings {
@@ -43,7 +43,7 @@ impl Settings {
             Some(address) => address,
             None => match token {
                 Some(token) => token.peers().iter().find_map(|peer| route_to(peer)),
-                None => route_to(ELSEWHERE),
+                None => ELSEWHERE.into_iter().find_map(route_to),
             }
             .or_else(|| ask("The IP address of this machine for clients and other nodes:")?.parse().ok())
             .context("this machine has no route to other machines: give its address by --address")?,
@@ -70,11 +70,14 @@ fn label(host_name: &str) -> Option<String> {
 
 /// Returns the address from which this machine reaches another one.
 fn route_to(peer: &str) -> Option<IpAddr> {
-    let peer = peer.to_socket_addrs().ok()?.next()?;
-    let any = if peer.is_ipv4() { "0.0.0.0:0" } else { "[::]:0" };
-    let socket = UdpSocket::bind(any).ok()?;
-    socket.connect(peer).ok()?;
-    socket.local_addr().ok().map(|own| own.ip())
+    let source = |peer: SocketAddr| {
+        let socket = UdpSocket::bind(if peer.is_ipv4() { "0.0.0.0:0" } else { "[::]:0" }).ok()?;
+        socket.connect(peer).ok()?;
+        // A link-local address needs its interface, and reaches no other zone.
+        Some(socket.local_addr().ok()?.ip())
+            .filter(|own| !matches!(own, IpAddr::V6(own) if own.is_unicast_link_local()))
+    };
+    peer.to_socket_addrs().ok()?.find_map(source)
 }
 
 /// Asks on the terminal. `None` without a terminal or an answer.

@@ -38,7 +38,7 @@ pub(crate) use reload::LiveConfig;
 pub use rotation::RotationFunction;
 pub use seal::{KmsSeal, SealConfig, Seals};
 pub use value::ConfigError;
-pub(crate) use value::check_admission;
+pub(crate) use value::{check_address, check_admission};
 
 use crate::base::limits;
 use keystore::SecurityModule;

@@ -41,6 +41,9 @@ pub enum NodeError {
     /// No seal opens the node's secrets yet.
     #[error("the node is sealed: {0}")]
     Sealed(String),
+    /// The data directory is a copy of that of a running node.
+    #[error("{0}")]
+    Clone(String),
     /// A port cannot be bound.
     #[error("cannot listen on {address} for {what}: {cause}")]
     Listen {

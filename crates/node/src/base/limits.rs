@@ -81,6 +81,8 @@ pub const DISK_FULL_RETRY: Duration = Duration::from_secs(1);
 pub const UNSEAL_RETRY: Duration = Duration::from_secs(2);
 /// Time for a request to the KMS of a seal.
 pub const SEAL_TIMEOUT: Duration = Duration::from_secs(5);
+/// Interval at which a running node tries its seals. For a KMS, each try is one Decrypt.
+pub const SEAL_CHECK_INTERVAL: Duration = Duration::from_secs(30);
 /// How long other nodes open a ticket. A running node has a new one every day, so that an old copy of its disk has none that opens.
 pub const TICKET_VALID: Duration = Duration::from_secs(7 * 24 * 60 * 60);
 /// Age at which a ticket is replaced.
@@ -211,6 +213,8 @@ pub const RECOVERY_CLAIM: Duration = Duration::from_secs(10 * 60);
 pub const RECOVERY_READ_TIMEOUT: Duration = Duration::from_secs(2);
 /// A node without a leader asks its peers this often whether it was removed.
 pub const REMOVAL_CHECK_INTERVAL: Duration = Duration::from_secs(1);
+/// A node that has moved, or has no leader, tells its peers its address this often.
+pub const ANNOUNCEMENT_INTERVAL: Duration = Duration::from_secs(1);
 /// A starting node waits this long for the others to say whether it was removed: a round trip between zones takes milliseconds.
 pub const REMOVAL_ANSWER_TIMEOUT: Duration = Duration::from_secs(1);
 /// Length of a message between peers other than Raft's, in bytes: a certificate request or a keyring.

@@ -17,6 +17,8 @@ pub(crate) enum Problem {
     Superseded,
     /// The bucket lacks backups.
     BackupMissing,
+    /// One of the node's seals would not open it.
+    Seal,
     /// The certificate for clients has expired.
     ClientCertificate,
     /// Clients are rejected for lack of connections.
@@ -34,6 +36,7 @@ impl Problem {
         Self::ClusterCa,
         Self::Superseded,
         Self::BackupMissing,
+        Self::Seal,
         Self::ClientCertificate,
         Self::Connections,
         Self::Log,
@@ -48,6 +51,7 @@ impl Problem {
             Self::ClusterCa => "cluster_ca",
             Self::Superseded => "superseded",
             Self::BackupMissing => "backup_missing",
+            Self::Seal => "seal",
             Self::ClientCertificate => "client_certificate",
             Self::Connections => "connections",
             Self::Log => "log",

@@ -26,6 +26,7 @@ use crate::state::disk::space::{self, Space};
 use crate::state::keys::identity::Identity;
 use crate::state::keys::seal::{self, GivenShares};
 use crate::state::member::Member;
+use crate::state::peers::clone_check;
 use crate::state::{disk::quarantine, soft_policies};
 use crate::tasks::audit_upkeep::deliver;
 use crate::tasks::backup::{self, Moments, RestoreLog, SnapshotFile, Wanted};
@@ -33,7 +34,7 @@ use crate::tasks::{identity_copy, membership::status, services};
 use crate::{Config, Folder, NodeError};
 use access::{Authority, SoftPolicies};
 use operation::Host;
-use raft::{DiskSpace, Incarnation};
+use raft::{DiskSpace, EngineView, Incarnation};
 use replica::{AccountId, Clock, Replica as _, feature_level};
 use std::io::{BufReader, Read};
 use std::sync::atomic::{AtomicBool, Ordering};
@@ -76,13 +77,15 @@ enum StartFailure {
     DiskFull,
     /// Until one of the node's seals opens its secrets.
     Sealed(String),
+    /// Until the next start. Retries would take the original's place during its restart.
+    Clone(String),
 }
 
 impl StartFailure {
     /// The pause before the next attempt to start; `None` if that would not help.
     fn retry(&self) -> Option<Duration> {
         match self {
-            StartFailure::Quarantined(..) => None,
+            StartFailure::Quarantined(..) | StartFailure::Clone(_) => None,
             StartFailure::DiskFull => Some(limits::DISK_FULL_RETRY),
             StartFailure::Sealed(_) => Some(limits::UNSEAL_RETRY),
         }
@@ -92,7 +95,7 @@ impl StartFailure {
         match self {
             StartFailure::Quarantined(finding, advice) => format!("quarantined: {}. {advice}", finding.what),
             StartFailure::DiskFull => "the disk is full: the node starts when there is room".to_owned(),
-            StartFailure::Sealed(reason) => reason.clone(),
+            StartFailure::Sealed(reason) | StartFailure::Clone(reason) => reason.clone(),
         }
     }
 }
@@ -211,6 +214,11 @@ impl Supervisor {
             self.set_start_failure(Some(StartFailure::Quarantined(finding, advice)));
             return Ok(());
         }
+        if let NodeError::Clone(reason) = cause {
+            tracing::error!("{reason}");
+            self.set_start_failure(Some(StartFailure::Clone(reason)));
+            return Ok(());
+        }
         if cause.is_full() {
             tracing::error!(%cause, "the node does not start: the disk is full");
             Space::new(&self.config()).give_up();
@@ -306,6 +314,9 @@ impl Supervisor {
             }
             Some(finding) => return Err(NodeError::Quarantine(finding.what)),
         };
+        let fatal = quarantine::fatal(self.folder.root());
+        let is_original = clone_check::check(&state.identity, &EngineView::new(state.engine.view(), &fatal));
+        is_original.await?;
         let ports = self.take_ports().await?;
         let member = member::start(&self.config(), state, ports.peers, self.clock.clone()).await?;
         if recovers.is_some() && migration::is_pending(&member) {
@@ -363,11 +374,16 @@ impl Supervisor {
         let busy = |_| NodeError::Refused("a rebuild is under way already".to_owned());
         let _one = self.starting.try_lock().map_err(busy)?;
         let Some(StartFailure::Quarantined(finding, _)) = self.start_failure() else {
-            return Err(NodeError::Refused("this node is not quarantined: there is nothing to rebuild".to_owned()));
+            return Err(NodeError::Refused(match self.start_failure() {
+                Some(StartFailure::Clone(reason)) => reason,
+                _ => "this node is not quarantined: there is nothing to rebuild".to_owned(),
+            }));
         };
         let old = self.identity().map_err(|cause| NodeError::Refused(format!("{cause}. {REPLACE_INSTEAD}")))?;
-        let ports = self.take_ports().await?;
+        // The ports are tried first, and are closed while the peers check that this node does not run.
+        drop(self.take_ports().await?);
         let state = rebuild(&self.config(), &self.folder, finding, &self.shares).await?;
+        let ports = self.take_ports().await?;
         let node_id = state.identity.node.0;
         let member = member::start(&self.config(), state, ports.peers, self.clock.clone()).await?;
         self.set_start_failure(None);
@@ -514,7 +530,9 @@ impl Supervisor {
             Some(_) if self.stop.is_cancelled() => Phase::Draining,
             Some(_) => Phase::Member,
             None if self.is_quarantined() => Phase::Quarantined,
-            None if matches!(self.start_failure(), Some(StartFailure::DiskFull)) => Phase::Starting,
+            None if matches!(self.start_failure(), Some(StartFailure::DiskFull | StartFailure::Clone(_))) => {
+                Phase::Starting
+            }
             None if matches!(self.start_failure(), Some(StartFailure::Sealed(_))) => Phase::Sealed,
             None if !self.folder_read.initialized() || self.starting.try_lock().is_err() => Phase::Starting,
             None => Phase::Empty,

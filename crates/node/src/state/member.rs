@@ -105,7 +105,13 @@ impl Member {
         let status = self.node.status();
         if !status.hears_quorum {
             let is_leader = status.role == Role::Leader;
-            return Some(if is_leader { "no majority of the voters answers" } else { "no leader is known" }.to_owned());
+            let reason = if is_leader { "no majority of the voters answers" } else { "no leader is known" };
+            let own = &status.member;
+            let has_moved =
+                status.voters.iter().any(|voter| voter.id() == own.id() && voter.peer_addr != own.peer_addr);
+            let advice =
+                ". This node has a new address. If all have, give it theirs: lockstep operator reconnect HOST:PORT...";
+            return Some([reason, if has_moved { advice } else { "" }].concat());
         }
         if self.node.disk_space() == DiskSpace::Critical && status.applied < status.committed {
             return Some("the disk is full: the node takes no log and falls behind".to_owned());

@@ -69,6 +69,7 @@ pub(crate) fn machine() -> Machine {
     machine.register::<crate::base::messages::v1::SetAuditKey>();
     machine.register::<crate::base::messages::v1::NameAuditBlock>();
     machine.register::<crate::base::messages::v1::SetRate>();
+    machine.register::<crate::base::messages::v1::MoveNode>();
     backup_catalogue::register(&mut machine);
     for service in SERVICES {
         (service.register)(&mut machine);

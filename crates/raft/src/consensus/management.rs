@@ -32,6 +32,16 @@ impl Consensus {
         self.change(change, true, |now| now.members.contains_key(&node), Instant::now() + wait_max).await
     }
 
+    /// openraft warns that a wrong address could let one process vote as two members. Here every call names its receiver, which checks it.
+    pub(crate) async fn update_member(&self, member: Member, wait_max: Duration) -> Result<(), ManageError> {
+        if !self.observed().borrow().members.contains_key(&member.node_id) {
+            return Err(ManageError::NoSuchMember(member.id()));
+        }
+        let change = ChangeMembers::SetNodes(BTreeMap::from([(member.node_id, member.clone())]));
+        self.change(change, true, |now| now.members.get(&member.node_id) == Some(&member), Instant::now() + wait_max)
+            .await
+    }
+
     pub(crate) async fn promote(&self, node: NodeId, wait_max: Duration) -> Result<(), ManageError> {
         let change = ChangeMembers::AddVoterIds(BTreeSet::from([node.0]));
         self.change(change, true, |now| now.voters.contains(&node.0), Instant::now() + wait_max).await

@@ -76,10 +76,13 @@ pub(super) fn label(field: &'static str, text: &str) -> Result<(), ConfigError> 
 pub(crate) fn check_admission(node: &AdmitNode) -> Result<(), ConfigError> {
     label("name", &node.name)?;
     label("zone", &node.zone)?;
-    let is_plain = |text: &str| text.bytes().all(|byte| byte.is_ascii_graphic());
-    let strange =
-        [&node.peer_address, &node.client_address].into_iter().find(|text| !is_address(text) || !is_plain(text));
-    strange.map_or(Ok(()), |text| Err(value("listen", text, "host:port")))
+    [&node.peer_address, &node.client_address].into_iter().try_for_each(|address| check_address(address))
+}
+
+/// Checks an address that another node claims.
+pub(crate) fn check_address(text: &str) -> Result<(), ConfigError> {
+    let is_plain = text.len() <= 2 * DNS_NAME_BYTES_MAX && text.bytes().all(|byte| byte.is_ascii_graphic());
+    if is_plain && is_address(text) { Ok(()) } else { Err(value("listen", text, "host:port")) }
 }
 
 pub(super) fn absolute(field: &'static str, path: &Path) -> Result<(), ConfigError> {

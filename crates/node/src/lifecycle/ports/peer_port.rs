@@ -4,6 +4,7 @@
 
 use crate::NodeError;
 use crate::base::limits;
+use crate::base::messages::v1::MemberAddresses;
 use crate::base::messages::v1::peer_service_server::{PeerService, PeerServiceServer};
 use crate::base::messages::v1::{
     AdmitNode, AdmitRequest, AdmitResponse, ClaimRecoveryRequest, ClaimRecoveryResponse, CopyAuditTrailRequest,
@@ -19,11 +20,13 @@ use crate::state::keys::keyring::Keyring;
 use crate::state::keys::own_identity::OwnIdentity;
 use crate::state::member::StatusSlot;
 use crate::state::peer_clusters::port::{PATHS, RegionPort};
-use crate::state::peers::dial::dial;
+use crate::state::peers::clone_check;
+use crate::state::peers::dial::answers;
 use crate::state::peers::join_token;
 use crate::state::peers::known_peers::KnownPeers;
 use crate::state::peers::{leadership, records};
 use crate::state::recovery_claim::{RecoveryClaim, begun_by};
+use crate::tasks::membership::addresses::AddressBook;
 use crate::tasks::membership::voter_health;
 use crate::tasks::rotation::{new_keyring, node_certificate};
 use access::Rates;
@@ -105,6 +108,9 @@ impl PeerService for PeerPort {
         let now = self.clock.now();
         self.refuse_older_version(request.feature_level)?;
         let public_key_hash = public_key_hash(&request.certificate_request)?;
+        if let Some(address) = self.running_at(old).await? {
+            return Err(Status::permission_denied(clone_check::advice(old, &address)));
+        }
         let token_id = readmission(old, &public_key_hash);
         let time = cluster::time(&self.node()?.local(), now);
         let expires_at = time.plus_millis(limits::JOIN_TOKEN_VALID_MAX.as_millis() as u64).as_millis();
@@ -230,6 +236,14 @@ impl PeerService for PeerPort {
         Ok(Response::new(CopyAuditTrailResponse { own: archive.own().to_string(), trails, blocks, lines }))
     }
 
+    async fn exchange_addresses(&self, request: Request<MemberAddresses>) -> Result<Response<MemberAddresses>, Status> {
+        self.member(&request)?;
+        let book =
+            AddressBook { node: self.node()?, cluster: self.identity.cluster, tls: self.tls.get().client.clone() };
+        book.merge(request.get_ref()).await;
+        Ok(Response::new(book.list()))
+    }
+
     async fn report_rate_uses(
         &self,
         request: Request<ReportRateUsesRequest>,
@@ -303,18 +317,28 @@ impl PeerPort {
         let _ = self.node()?.read().await.map(drop);
         let record = records::node(&self.node()?.local(), name.node).filter(NodeRecord::belongs).ok_or_else(removed)?;
         let address = record.peer_address;
-        // The connection alone proves the node's key. A busy node has the usual time for it. Without a running node, the address refuses
-        // the connection at once.
-        let (called, tls) = (name.to_string(), self.tls.get().client.clone());
-        if dial(&address, &called, tls).await.is_ok() {
+        if self.running_at(name.node).await?.is_some() {
             return Err(Status::permission_denied("the node runs and is not sealed: somebody has a copy of its disk"));
         }
         if !comes_from(from, &address).await {
             return Err(Status::permission_denied(format!(
-                "the ticket does not come from the node's address {address}"
+                "the ticket comes from {}, and not from the node's address {address}. A node that has moved needs another seal for \
+                 one start",
+                from.map_or_else(|| "an unknown address".to_owned(), |from| from.to_canonical().to_string())
             )));
         }
         Ok(())
+    }
+
+    /// The address at which a node runs now. A busy node has the usual time to respond; without one, the connection fails at once.
+    async fn running_at(&self, id: NodeId) -> Result<Option<String>, Status> {
+        let node = self.node()?;
+        let called = node.members().into_iter().find(|member| member.id() == id).map(|member| member.peer_addr);
+        let Some(address) = called.or_else(|| Some(records::node(&node.local(), id)?.peer_address)) else {
+            return Ok(None);
+        };
+        let (name, tls) = (PeerName { node: id, cluster: self.identity.cluster }, self.tls.get().client.clone());
+        Ok(answers(&address, name, &tls).await.then_some(address))
     }
 
     /// Gives a node its number.
@@ -509,6 +533,8 @@ mod tests {
             assert_eq!(copied.expect_err("refused").code(), expected, "copy, {peer:?}");
             let reported = peers.report_rate_uses(from(ReportRateUsesRequest::default(), peer)).await;
             assert_eq!(reported.is_ok(), expected == Code::Unavailable, "rates, {peer:?}");
+            let exchanged = peers.exchange_addresses(from(MemberAddresses::default(), peer)).await;
+            assert_eq!(exchanged.expect_err("refused").code(), expected, "addresses, {peer:?}");
             let claimed = peers.claim_recovery(from(ClaimRecoveryRequest {}, peer)).await;
             assert_eq!(claimed.expect_err("refused").code(), expected, "claim, {peer:?}");
         }

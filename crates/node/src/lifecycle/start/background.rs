@@ -8,7 +8,7 @@ use crate::state::member::Member;
 use crate::state::peers::known_peers;
 use crate::tasks::accounts::rate_sharing;
 use crate::tasks::audit_upkeep::{copy, sign};
-use crate::tasks::membership::{feature_level, reconciler, removal};
+use crate::tasks::membership::{addresses, feature_level, reconciler, removal};
 use crate::tasks::rotation::{epoch_retirement, node_certificate, seals, shredding};
 use crate::tasks::{backup, cluster_time, due_queue, key_inventory, problem_watch};
 use crate::{Config, Folder};
@@ -34,6 +34,7 @@ pub(crate) fn start(member: &Arc<Member>, live: &LiveConfig, jobs: Jobs) {
     member.tasks.spawn(shredding::shred_deleted_keys(member.clone()));
     member.tasks.spawn(reconciler::run(member.clone()));
     member.tasks.spawn(removal::learn_of_removal(member.clone()));
+    member.tasks.spawn(addresses::keep_current(member.clone()));
     member.tasks.spawn(feature_level::run(member.clone()));
     member.tasks.spawn(cluster_time::tick(member.clone()));
     member.tasks.spawn(problem_watch::run(member.clone()));
@@ -41,6 +42,7 @@ pub(crate) fn start(member: &Arc<Member>, live: &LiveConfig, jobs: Jobs) {
     member.tasks.spawn(key_inventory::count_keys(member.clone()));
     member.tasks.spawn(node_certificate::keep_valid(member.clone()));
     member.tasks.spawn(seals::keep_ticket(member.clone()));
+    member.tasks.spawn(seals::check(member.clone()));
     member.tasks.spawn(sign::run(member.clone(), live.clone()));
     member.tasks.spawn(copy::run(member.clone(), config.region()));
     member.tasks.spawn(backup::run(member.clone(), live.clone()));

@@ -22,6 +22,7 @@ use crate::base::messages::v1::{ChangeTimeRequest, GetTimeRequest, GetTimeRespon
 use crate::base::messages::v1::{
     ListRatesRequest, ListRatesResponse, ReloadRequest, ReloadResponse, SetRateRequest, SetRateResponse,
 };
+use crate::base::messages::v1::{ReconnectRequest, ReconnectResponse};
 use crate::lifecycle::host::Host;
 use crate::lifecycle::start::bootstrap::BootstrapOptions;
 use crate::lifecycle::start::restore::RestoreOptions;
@@ -366,6 +367,11 @@ impl AdminService for Admin {
 
     async fn reload(&self, _request: Request<ReloadRequest>) -> Result<Response<ReloadResponse>, Status> {
         Ok(Response::new(reload::reload(&self.host).map_err(refusal)?))
+    }
+
+    async fn reconnect(&self, request: Request<ReconnectRequest>) -> Result<Response<ReconnectResponse>, Status> {
+        let members = self.member()?.reconnect(&request.get_ref().addresses).await.map_err(refusal)?;
+        Ok(Response::new(ReconnectResponse { members }))
     }
 
     async fn get_time(&self, _request: Request<GetTimeRequest>) -> Result<Response<GetTimeResponse>, Status> {

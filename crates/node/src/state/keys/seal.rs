@@ -191,7 +191,7 @@ async fn open_root(
     for seal in config.seal.iter() {
         let opened = match (seal, identity) {
             (SealConfig::Peers, None) | (SealConfig::Shares { .. }, _) => continue,
-            (SealConfig::Peers, Some(identity)) => ticket::redeem(&config.data_dir, identity).await.and_then(|root| {
+            (SealConfig::Peers, Some(identity)) => ticket::redeem(config, identity).await.and_then(|root| {
                 let fits = opens(&root, stanzas, identity);
                 fits.then_some(root).ok_or_else(|| "a node returned another key".to_owned())
             }),

@@ -4,10 +4,12 @@ use crate::NodeError;
 use crate::base::limits;
 use crate::base::messages::v1::peer_service_client::PeerServiceClient;
 use hyper_util::rt::TokioIo;
+use raft::PeerName;
 use rustls::ClientConfig;
 use rustls::pki_types::ServerName;
+use std::net::IpAddr;
 use std::sync::Arc;
-use tokio::net::TcpStream;
+use tokio::net::{TcpSocket, TcpStream};
 use tokio_rustls::TlsConnector;
 use tonic::transport::{Channel, Endpoint};
 use tower::service_fn;
@@ -23,18 +25,59 @@ pub(crate) type Peer = PeerServiceClient<Channel>;
 /// # Errors
 /// [`NodeError::Peer`]
 pub(crate) async fn dial(address: &str, name: &str, tls: Arc<ClientConfig>) -> Result<Peer, NodeError> {
-    let channel = channel(address, name, tls).await?;
+    dial_from(None, address, name, tls).await
+}
+
+/// As [`dial`], from the IP address `source` if this machine has it. The system chooses by the route otherwise.
+///
+/// # Errors
+/// [`NodeError::Peer`]
+pub(crate) async fn dial_from(
+    source: Option<IpAddr>,
+    address: &str,
+    name: &str,
+    tls: Arc<ClientConfig>,
+) -> Result<Peer, NodeError> {
+    let channel = channel_from(source, address, name, tls).await?;
     Ok(PeerServiceClient::new(channel).max_decoding_message_size(limits::PEER_MESSAGE_BYTES_MAX))
 }
 
+/// Returns true if the node `name` runs at `address`. The connection alone proves its key.
+pub(crate) async fn answers(address: &str, name: PeerName, tls: &Arc<ClientConfig>) -> bool {
+    channel(address, &name.to_string(), tls.clone()).await.is_ok()
+}
+
+async fn connect(source: Option<IpAddr>, address: &str) -> std::io::Result<TcpStream> {
+    if let Some(source) = source {
+        for target in tokio::net::lookup_host(address).await?.filter(|target| target.is_ipv4() == source.is_ipv4()) {
+            let socket = if source.is_ipv4() { TcpSocket::new_v4() } else { TcpSocket::new_v6() }?;
+            if socket.bind((source, 0).into()).is_ok()
+                && let Ok(stream) = socket.connect(target).await
+            {
+                return Ok(stream);
+            }
+        }
+    }
+    TcpStream::connect(address).await
+}
+
 pub(crate) async fn channel(address: &str, name: &str, tls: Arc<ClientConfig>) -> Result<Channel, NodeError> {
+    channel_from(None, address, name, tls).await
+}
+
+async fn channel_from(
+    source: Option<IpAddr>,
+    address: &str,
+    name: &str,
+    tls: Arc<ClientConfig>,
+) -> Result<Channel, NodeError> {
     let name = ServerName::try_from(name.to_owned()).map_err(|cause| NodeError::peer(address, cause))?;
     let connector = TlsConnector::from(tls);
     let target = address.to_owned();
     let connect = service_fn(move |_| {
         let (connector, target, name) = (connector.clone(), target.clone(), name.clone());
         async move {
-            let stream = TcpStream::connect(&target).await?;
+            let stream = self::connect(source, &target).await?;
             stream.set_nodelay(true)?;
             Ok::<_, std::io::Error>(TokioIo::new(connector.connect(name, stream).await?))
         }

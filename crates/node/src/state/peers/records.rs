@@ -85,6 +85,8 @@ pub(crate) mod command {
     pub(crate) const RECOVER_CLUSTER: u32 = kind::NODE + 9;
     /// [`crate::base::messages::v1::SetRate`]
     pub(crate) const SET_RATE: u32 = kind::NODE + 10;
+    /// [`crate::base::messages::v1::MoveNode`]
+    pub(crate) const MOVE_NODE: u32 = kind::NODE + 11;
     /// [`crate::base::messages::v1::AskForBackup`]
     pub(crate) const ASK_FOR_BACKUP: u32 = kind::NODE + 40;
     /// [`crate::base::messages::v1::AddBackup`]

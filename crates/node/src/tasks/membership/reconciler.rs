@@ -16,7 +16,7 @@ use crate::state::peers::records;
 use futures::StreamExt as _;
 use futures::stream::FuturesUnordered;
 use raft::PeerName;
-use replica::{NodeId, Replica as _};
+use replica::{NodeId, Replica as _, feature_level};
 use std::pin::pin;
 use std::sync::Arc;
 
@@ -37,6 +37,8 @@ enum Step {
     Replace { new: NodeId, old: NodeId },
     /// Marks a replaced node as removed.
     Retire(NodeId),
+    /// Copies the addresses of a node that has moved.
+    Update(NodeId),
 }
 
 /// Runs on every node and acts on the leader.
@@ -73,7 +75,19 @@ fn next_steps(member: &Member) -> Vec<Step> {
     }
     let voters: Vec<NodeId> = status.voters.iter().map(raft::Member::id).collect();
     let learners: Vec<NodeId> = status.learners.iter().map(raft::Member::id).collect();
-    steps(&records::nodes(&member.node.local()), &voters, &learners, member.identity.node)
+    let nodes = records::nodes(&member.node.local());
+    let mut next = steps(&nodes, &voters, &learners, member.identity.node);
+    let has_moved = |known: &&raft::Member| {
+        let record = nodes.iter().find(|node| node.node_id == known.node_id && node.belongs());
+        record
+            .is_some_and(|record| record.peer_address != known.peer_addr || record.client_address != known.client_addr)
+    };
+    if feature_level::of(&member.node.local()) >= feature_level::MOVING_NODES {
+        next.extend(
+            status.voters.iter().chain(&status.learners).filter(has_moved).map(|known| Step::Update(known.id())),
+        );
+    }
+    next
 }
 
 fn steps(nodes: &[NodeRecord], voters: &[NodeId], learners: &[NodeId], me: NodeId) -> Vec<Step> {
@@ -116,7 +130,7 @@ async fn ask_first(member: &Member, step: Step) -> (Step, Result<(), NodeError>)
                 holds_keyring(member, id).await?;
                 Ok(member.node.wait_caught_up(id, limits::CATCH_UP_TIMEOUT).await?)
             }
-            Step::Remove(_) | Step::Yield | Step::Settle | Step::Retire(_) => Ok(()),
+            Step::Remove(_) | Step::Yield | Step::Settle | Step::Retire(_) | Step::Update(_) => Ok(()),
         }
     };
     let ready = tokio::time::timeout(limits::CATCH_UP_TIMEOUT, ready).await;
@@ -156,6 +170,11 @@ async fn act(member: &Member, step: &Step) -> Result<(), NodeError> {
             member.propose_removal(old).await?;
         }
         Step::Retire(id) => member.propose_removal(id).await?,
+        Step::Update(id) => {
+            let record = records::node(&node.local(), id).filter(NodeRecord::belongs);
+            let record = record.ok_or_else(|| NodeError::Refused(format!("node {id} was removed")))?;
+            node.update_member(records::to_member(&record)).await?;
+        }
     }
     Ok(())
 }

@@ -6,7 +6,8 @@
 
 use crate::base::config::Seals;
 use crate::base::limits;
-use crate::base::messages::v1::MigrateSealsResponse;
+use crate::base::messages::v1::{MigrateSealsResponse, SealStanding};
+use crate::base::problems::Problem;
 use crate::state::keys::identity::{Identity, unwrap_key, wrap_key};
 use crate::state::keys::seal::{self, ticket};
 use crate::state::member::Member;
@@ -69,6 +70,24 @@ impl Member {
         let (name, now) = (self.identity.name(), self.clock.now().as_secs());
         ticket::renew(&self.seals(), &self.data_dir, name, &self.vault, &self.seal, now)
     }
+}
+
+/// Tries each seal from time to time, until the node stops. A running node needs none, so a broken one would show only at the next start.
+pub(crate) async fn check(member: Arc<Member>) {
+    let rounds = async {
+        loop {
+            tokio::time::sleep(limits::SEAL_CHECK_INTERVAL).await;
+            let tried = seal::standing(&member.seals(), &member.data_dir, &member.seal.stanzas()).await;
+            let describe = |seal: SealStanding| {
+                let SealStanding { kind, detail, .. } = seal;
+                format!(
+                    "the seal {kind} would not open this node after a restart: {detail}. See lockstep operator seal status"
+                )
+            };
+            member.problems.set(Problem::Seal, tried.into_iter().find(|seal| !seal.opens).map(describe));
+        }
+    };
+    member.stopping().run_until_cancelled(rounds).await;
 }
 
 /// Renews the ticket once a day and after each change of the keyring, until the node stops.

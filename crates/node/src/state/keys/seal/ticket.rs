@@ -7,20 +7,22 @@ use crate::base::config::{SealConfig, Seals};
 use crate::base::messages::v1::OpenTicketRequest;
 use crate::state::keys::identity::Identity;
 use crate::state::keys::peer_tls;
-use crate::state::peers::dial::dial;
+use crate::state::peers::dial::dial_from;
 use crate::state::peers::known_peers::KnownPeers;
 use crate::state::peers::member_keys::MemberKeys;
-use crate::{Folder, NodeError};
+use crate::{Config, Folder, NodeError};
 use crypto::{RootKey, RootSeal, TransferSecret, Vault};
 use raft::PeerName;
+use std::net::IpAddr;
 use std::path::Path;
 use std::sync::Arc;
 
 /// Asks the peers in turn for the root key of this node.
 ///
 /// # Errors
-/// The last peer's reason, for the operator.
-pub(super) async fn redeem(data_dir: &Path, identity: &Identity) -> Result<RootKey, String> {
+/// The reason of each peer, for the operator.
+pub(super) async fn redeem(config: &Config, identity: &Identity) -> Result<RootKey, String> {
+    let (data_dir, source) = (&config.data_dir, own_address(config).await);
     let ticket = std::fs::read(Folder::ticket_in(data_dir)).map_err(|_| "the node has no ticket".to_owned())?;
     let peers = KnownPeers::read(&Folder::known_peers_in(data_dir));
     let named = peers.named(identity.cluster);
@@ -28,11 +30,11 @@ pub(super) async fn redeem(data_dir: &Path, identity: &Identity) -> Result<RootK
         peer_tls::sealed(&MemberKeys::without_tables(identity.cluster, &identity.ca_certificate, peers))
             .map_err(|cause| cause.to_string())?,
     );
-    let mut last = "the node knows no other node".to_owned();
+    let mut reasons = Vec::new();
     for (address, name) in named {
         let (secret, transfer) = TransferSecret::new().map_err(|cause| cause.to_string())?;
         let request = OpenTicketRequest { node_id: identity.node.0, ticket: ticket.clone(), transfer };
-        let answer = match dial(&address, &name, tls.clone()).await {
+        let answer = match dial_from(source, &address, &name, tls.clone()).await {
             Ok(mut peer) => {
                 peer.open_ticket(request).await.map_err(|status| NodeError::peer(&address, status.message()))
             }
@@ -40,11 +42,20 @@ pub(super) async fn redeem(data_dir: &Path, identity: &Identity) -> Result<RootK
         };
         match answer.map(|answer| secret.open_root_key(&answer.into_inner().transfer)) {
             Ok(Ok(root)) => return Ok(root),
-            Ok(Err(cause)) => last = cause.to_string(),
-            Err(cause) => last = cause.to_string(),
+            Ok(Err(cause)) => reasons.push(cause.to_string()),
+            Err(cause) => reasons.push(cause.to_string()),
         }
     }
-    Err(last)
+    Err(if reasons.is_empty() { "the node knows no other node".to_owned() } else { reasons.join(", and ") })
+}
+
+/// The IP address from which the peers expect the ticket. On a machine with several, the route may choose another.
+async fn own_address(config: &Config) -> Option<IpAddr> {
+    let listens = Some(config.listen.peers.ip()).filter(|ip| !ip.is_unspecified());
+    match listens {
+        Some(ip) => Some(ip),
+        None => Some(tokio::net::lookup_host(config.peers_advertised()).await.ok()?.next()?.ip()),
+    }
 }
 
 /// Replaces the ticket of this node. Removes it if the seals do not include the peers.

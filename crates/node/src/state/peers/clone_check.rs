@@ -1,0 +1,35 @@
+//! Detects a copy of a node's data directory, such as in a cloned VM, while the original runs. Both would vote as the same member.
+
+use crate::NodeError;
+use crate::state::keys::identity::Identity;
+use crate::state::keys::peer_tls;
+use crate::state::peers::dial::answers;
+use crate::state::peers::known_peers::KnownPeers;
+use crate::state::peers::member_keys::MemberKeys;
+use crate::state::peers::records;
+use replica::{NodeId, View};
+use std::sync::Arc;
+
+/// Checks that no process with this node's key runs at the address in its tables. Call it before the peers' port is bound.
+///
+/// # Errors
+/// [`NodeError::Clone`]
+pub(crate) fn check(identity: &Identity, view: &dyn View) -> impl Future<Output = Result<(), NodeError>> + use<> {
+    let (name, record) = (identity.name(), records::node(view, identity.node));
+    let roster = MemberKeys::without_tables(identity.cluster, &identity.ca_certificate, KnownPeers::of_tables(view));
+    async move {
+        let Some(address) = record.map(|record| record.peer_address) else { return Ok(()) };
+        match answers(&address, name, &Arc::new(peer_tls::sealed(&roster)?)).await {
+            true => Err(NodeError::Clone(advice(name.node, &address))),
+            false => Ok(()),
+        }
+    }
+}
+
+/// Tells the operator of a copy what to do.
+pub(crate) fn advice(node: NodeId, address: &str) -> String {
+    format!(
+        "node {node} runs at {address}, and this is a copy of its data directory. To add a node, empty the directory, choose another \
+         name and zone, and join with a token. To move the node, stop it there, and restart this one"
+    )
+}
