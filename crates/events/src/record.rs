@@ -90,6 +90,8 @@ pub struct Record<'a> {
     shared_id: Uuid,
     /// The account of a link's resource.
     link_account: Option<&'a str>,
+    /// The operator who made the call on a node.
+    operator: Option<&'a str>,
 }
 
 /// `eventType` of calls.
@@ -108,7 +110,16 @@ impl<'a> Record<'a> {
     pub fn of(call: &'a Call, event: Event<'a>) -> Self {
         let (owners, shared_id) = (Vec::new(), Uuid::nil());
         let caller = Caller::Authenticated(call);
-        Self { caller, event, event_id: call.event_id, event_type: API_CALL, owners, shared_id, link_account: None }
+        Self {
+            caller,
+            event,
+            event_id: call.event_id,
+            event_type: API_CALL,
+            owners,
+            shared_id,
+            link_account: None,
+            operator: None,
+        }
     }
 
     /// Adds the accounts of the resources that the call used. Other accounts than the caller's get a record of their own, as on AWS. They
@@ -135,11 +146,25 @@ impl<'a> Record<'a> {
         Self { event_type: SERVICE_EVENT, ..Self::of(call, event) }
     }
 
+    /// The record of a command of an `operator`, who is a user of the node's machine. The account of `call` gets it.
+    pub fn of_operator(call: &'a Call, operator: &'a str, event: Event<'a>) -> Self {
+        Self { operator: Some(operator), ..Self::of(call, event) }
+    }
+
     /// The record of a call that was refused before its signature was verified.
     pub fn of_unauthenticated(call: &'a UnauthenticatedCall, event: Event<'a>) -> Self {
         let (owners, shared_id) = (Vec::new(), Uuid::nil());
         let caller = Caller::Unauthenticated(call);
-        Self { caller, event, event_id: Uuid::new_v4(), event_type: API_CALL, owners, shared_id, link_account: None }
+        Self {
+            caller,
+            event,
+            event_id: Uuid::new_v4(),
+            event_type: API_CALL,
+            owners,
+            shared_id,
+            link_account: None,
+            operator: None,
+        }
     }
 
     /// Names the resource of a link that works without a signature, and gives the record to the resource's account.
@@ -276,6 +301,11 @@ impl<'a> Record<'a> {
     /// Writes the caller. Another account learns only the account and the unique id.
     fn write_identity(&self, object: &mut Object<'_>, is_of_other_account: bool) {
         let mut identity = Object::begin(object.member("userIdentity"));
+        if let Some(operator) = self.operator {
+            identity.plain("type", "Operator");
+            identity.text("principalId", operator);
+            return identity.end();
+        }
         match self.caller {
             Caller::Authenticated(Call { caller, via, .. }) => {
                 if is_of_other_account && caller.kind != CallerKind::Service {

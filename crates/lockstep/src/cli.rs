@@ -630,6 +630,11 @@ pub enum Task {
         #[arg(required = true)]
         addresses: Vec<String>,
     },
+    /// Writes the node's configuration, status, metrics and recent log lines to an archive, without secrets.
+    SupportBundle {
+        /// The file to create. The default is lockstep-support-TIME.tar.gz.
+        file: Option<PathBuf>,
+    },
     /// Prepares an upgrade.
     Upgrade {
         #[command(subcommand)]

@@ -10,6 +10,7 @@ mod rate;
 mod recover;
 mod seal;
 mod snapshot;
+mod support_bundle;
 mod time;
 mod upgrade;
 
@@ -99,6 +100,7 @@ async fn ask(socket: &Path, task: &Task) -> Result<Answer> {
             let explanation = "The nodes exchange their addresses now. `lockstep status` shows when they are ready.";
             Ok(Answer::value(json!({ "members": described.collect::<Vec<_>>() }), text, explanation))
         }
+        Task::SupportBundle { file } => support_bundle::run(&mut node, file.as_deref()).await,
         Task::Reload => reload(&mut node).await,
         Task::Transfer { to } => {
             let request = TransferRequest { node_id: to.unwrap_or(0) };

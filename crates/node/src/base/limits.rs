@@ -107,6 +107,10 @@ pub const CLOCK_DIFFERENCE_MAX: Duration = Duration::from_secs(2);
 pub const JOIN_TOKEN_BYTES_MAX: usize = 8 * 1024;
 /// Keep-alive of an operator's command that waits for its node. A paused node is noticed after twice this time.
 pub const ADMIN_KEEP_ALIVE: Duration = Duration::from_secs(5);
+/// Length of a value in the audit record of an operator's command, in characters: the name of a parameter.
+pub const OPERATOR_VALUE_CHARS_MAX: usize = 2_048;
+/// The audit record of a join waits this long for the first log entries, which name the account.
+pub const FIRST_ENTRIES_TIMEOUT: Duration = Duration::from_secs(5);
 /// Length of a Unix socket's path, in bytes (unix(7)).
 pub const SOCKET_PATH_BYTES_MAX: usize = 107;
 /// Threads of the consensus: one applies while the other sends heartbeats.

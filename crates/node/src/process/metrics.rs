@@ -99,10 +99,15 @@ async fn answer(router: Router, stream: TcpStream) {
 }
 
 async fn render(State(host): State<Arc<Host>>) -> impl IntoResponse {
-    measure(&host);
+    ([(header::CONTENT_TYPE, "text/plain; version=0.0.4")], text(&host))
+}
+
+/// All metrics, in Prometheus's text format.
+pub(crate) fn text(host: &Host) -> String {
+    measure(host);
     let recorder = recorder();
     recorder.run_upkeep();
-    ([(header::CONTENT_TYPE, "text/plain; version=0.0.4")], recorder.render() + &certificates(&host))
+    recorder.render() + &certificates(host)
 }
 
 /// The days until the end of each certificate of Certificate Manager. They are written here, because the recorder would keep those of

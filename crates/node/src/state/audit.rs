@@ -142,6 +142,13 @@ impl AuditRecorder {
     }
 }
 
+impl AuditRecorder {
+    /// True once the Region has a trail.
+    pub(crate) fn has_trail(&self, region: &Region) -> bool {
+        self.trails.read().unwrap_or_else(PoisonError::into_inner).iter().any(|(other, _)| other == region)
+    }
+}
+
 impl Recorder for AuditRecorder {
     fn record(&self, record: &Record<'_>) -> Result<(), NotRecorded> {
         if faults::skipped("audit.record") {

@@ -1,8 +1,10 @@
 //! The admin socket, for local operators: everybody who may enter the data folder.
 
+mod audit;
 mod client;
 mod events;
 mod server;
+mod support_bundle;
 
 pub use client::{AdminClient, connect};
 pub(crate) use server::serve;

@@ -1,5 +1,7 @@
 //! Serves the admin socket.
 
+use super::audit::{Audited, Entry};
+use super::support_bundle;
 use crate::base::limits;
 use crate::base::messages::v1::admin_service_server::{AdminService, AdminServiceServer};
 use crate::base::messages::v1::{
@@ -19,6 +21,9 @@ use crate::base::messages::v1::{
     ShredRequest, ShredResponse, StatusRequest, StatusResponse, TransferRequest, TransferResponse,
 };
 use crate::base::messages::v1::{ChangeTimeRequest, GetTimeRequest, GetTimeResponse};
+use crate::base::messages::v1::{
+    GetSupportBundleRequest, GetSupportBundleResponse, restore_resources_request::Resource,
+};
 use crate::base::messages::v1::{
     ListRatesRequest, ListRatesResponse, ReloadRequest, ReloadResponse, SetRateRequest, SetRateResponse,
 };
@@ -65,8 +70,9 @@ pub(crate) fn serve(host: &Arc<Host>, supervisor: Arc<Supervisor>) -> Result<(),
     std::fs::set_permissions(&path, std::fs::Permissions::from_mode(0o600))
         .map_err(NodeError::file("cannot protect", &path))?;
     let ended = host.ended.clone().cancelled_owned();
+    let service = AdminServiceServer::new(Admin { host: host.clone(), supervisor: supervisor.clone() });
     let server = tonic::transport::Server::builder()
-        .add_service(AdminServiceServer::new(Admin { host: host.clone(), supervisor }))
+        .add_service(Audited { service, host: host.clone(), supervisor })
         .serve_with_incoming_shutdown(UnixListenerStream::new(listener), ended);
     host.tasks.spawn(async move {
         if let Err(cause) = server.await {
@@ -80,22 +86,21 @@ pub(crate) fn serve(host: &Arc<Host>, supervisor: Arc<Supervisor>) -> Result<(),
 #[tonic::async_trait]
 impl AdminService for Admin {
     async fn init(&self, request: Request<InitRequest>) -> Result<Response<InitResponse>, Status> {
-        let InitRequest { dev, account, without_credential } = request.into_inner();
-        let account = parse_account(&account)?;
-        let supervisor = self.supervisor.clone();
-        // A bootstrap continues when the operator hangs up: half of one is useless.
-        finish(async move { supervisor.init(BootstrapOptions { dev, account, without_credential }).await }).await
+        let (entry, InitRequest { dev, account, without_credential }) = Entry::split(request);
+        let options = BootstrapOptions { dev, account: parse_account(&account)?, without_credential };
+        let made = self.supervisor.init(options).await.map_err(refusal)?;
+        if let Some(credential) = &made.root_credential {
+            entry.set("accessKeyId", &credential.access_key_id);
+        }
+        Ok(Response::new(made))
     }
 
     async fn join(&self, request: Request<JoinRequest>) -> Result<Response<JoinResponse>, Status> {
-        let token = request.into_inner().token;
-        let supervisor = self.supervisor.clone();
-        finish(async move { supervisor.join(&token).await }).await
+        respond(self.supervisor.join(&request.get_ref().token).await)
     }
 
     async fn give_share(&self, request: Request<GiveShareRequest>) -> Result<Response<GiveShareResponse>, Status> {
-        let supervisor = self.supervisor.clone();
-        finish(async move { supervisor.give_share(&request.get_ref().share).await }).await
+        respond(self.supervisor.give_share(&request.get_ref().share).await)
     }
 
     async fn list_seals(&self, _request: Request<ListSealsRequest>) -> Result<Response<ListSealsResponse>, Status> {
@@ -106,23 +111,26 @@ impl AdminService for Admin {
         &self,
         request: Request<MigrateSealsRequest>,
     ) -> Result<Response<MigrateSealsResponse>, Status> {
-        let member = self.member()?.clone();
-        finish(async move { member.migrate_seals(request.get_ref().config.as_ref()).await }).await
+        let (entry, MigrateSealsRequest { config }) = Entry::split(request);
+        let migrated = self.member()?.migrate_seals(config.as_ref()).await.map_err(refusal)?;
+        entry.set("seals", migrated.kinds.join(" "));
+        Ok(Response::new(migrated))
     }
 
     async fn rebuild(&self, _request: Request<RebuildRequest>) -> Result<Response<RebuildResponse>, Status> {
-        let supervisor = self.supervisor.clone();
-        finish(async move { supervisor.rebuild().await }).await
+        respond(self.supervisor.rebuild().await)
     }
 
     async fn recover(&self, request: Request<RecoverRequest>) -> Result<Response<RecoverResponse>, Status> {
-        if !request.get_ref().confirmed {
+        let (entry, RecoverRequest { confirmed }) = Entry::split(request);
+        if !confirmed {
+            entry.dry_run();
             let (_, plan) = self.supervisor.plan_recovery().await.map_err(refusal)?;
             return Ok(Response::new(RecoverResponse { plan: Some(plan), incarnation: String::new() }));
         }
         let (plan, incarnation) = self.supervisor.recover().await.map_err(refusal)?;
-        // The socket closes after this answer.
-        self.host.stop();
+        // The socket closes after this response.
+        entry.set("incarnation", incarnation).restart_afterwards();
         Ok(Response::new(RecoverResponse { plan: Some(plan), incarnation: incarnation.to_string() }))
     }
 
@@ -130,24 +138,34 @@ impl AdminService for Admin {
         &self,
         request: Request<CreateJoinTokenRequest>,
     ) -> Result<Response<CreateJoinTokenResponse>, Status> {
-        let response = self.member()?.join_token(request.into_inner()).await.map_err(refusal)?;
-        Ok(Response::new(response))
+        let (entry, request) = Entry::split(request);
+        entry.set("nodes", request.nodes.max(1)).set("replaces", request.replaces);
+        respond(self.member()?.join_token(request).await)
     }
 
     async fn create_root_credential(
         &self,
         request: Request<CreateRootCredentialRequest>,
     ) -> Result<Response<CreateRootCredentialResponse>, Status> {
-        let account = match request.get_ref().account.as_str() {
+        let (entry, request) = Entry::split(request);
+        let account = match request.account.as_str() {
             "" => self.member()?.new_account().await.map_err(refusal)?,
             account => parse_account(account)?,
         };
+        entry.account(&account);
         let credential = self.member()?.root_credential(&account).await.map_err(refusal)?;
+        entry.set("accessKeyId", &credential.access_key_id);
         Ok(Response::new(CreateRootCredentialResponse { credential: Some(credential) }))
     }
 
     async fn create_user(&self, request: Request<CreateUserRequest>) -> Result<Response<CreateUserResponse>, Status> {
-        let credential = self.member()?.create_user(request.get_ref()).await.map_err(refusal)?;
+        let (entry, request) = Entry::split(request);
+        entry
+            .account(&parse_account(&request.account)?)
+            .set("userName", &request.name)
+            .set("admin", request.is_administrator);
+        let credential = self.member()?.create_user(&request).await.map_err(refusal)?;
+        entry.set("accessKeyId", &credential.access_key_id);
         Ok(Response::new(CreateUserResponse { credential: Some(credential) }))
     }
 
@@ -171,10 +189,12 @@ impl AdminService for Admin {
         &self,
         request: Request<ChangeCredentialRequest>,
     ) -> Result<Response<ChangeCredentialResponse>, Status> {
-        let request = request.get_ref();
-        let changed = self.member()?.change_credential(&request.access_key_id, request.change()).await;
-        let account = changed.map_err(refusal)?.to_string();
-        Ok(Response::new(ChangeCredentialResponse { account }))
+        let (entry, request) = Entry::split(request);
+        entry.set("change", request.change().as_str_name().trim_start_matches("CREDENTIAL_CHANGE_"));
+        let account =
+            self.member()?.change_credential(&request.access_key_id, request.change()).await.map_err(refusal)?;
+        entry.account(&account).set("accessKeyId", &request.access_key_id);
+        Ok(Response::new(ChangeCredentialResponse { account: account.to_string() }))
     }
 
     async fn status(&self, _request: Request<StatusRequest>) -> Result<Response<StatusResponse>, Status> {
@@ -190,11 +210,9 @@ impl AdminService for Admin {
     }
 
     async fn transfer(&self, request: Request<TransferRequest>) -> Result<Response<TransferResponse>, Status> {
-        let leader = self
-            .member()?
-            .transfer(Some(request.get_ref().node_id).filter(|id| *id != 0).map(NodeId))
-            .await
-            .map_err(refusal)?;
+        let (entry, TransferRequest { node_id }) = Entry::split(request);
+        let leader = self.member()?.transfer(Some(node_id).filter(|id| *id != 0).map(NodeId)).await.map_err(refusal)?;
+        entry.set("leaderId", leader);
         Ok(Response::new(TransferResponse { leader_id: leader.0 }))
     }
 
@@ -211,7 +229,8 @@ impl AdminService for Admin {
     }
 
     async fn remove(&self, request: Request<RemoveRequest>) -> Result<Response<RemoveResponse>, Status> {
-        let RemoveRequest { node_id, force } = request.into_inner();
+        let (entry, RemoveRequest { node_id, force }) = Entry::split(request);
+        entry.set("nodeId", node_id).set("force", force);
         self.member()?.remove(NodeId(node_id), force).await.map_err(refusal)?;
         Ok(Response::new(RemoveResponse { successor_ids: self.member()?.successors(NodeId(node_id)).await }))
     }
@@ -238,8 +257,9 @@ impl AdminService for Admin {
     }
 
     async fn set_quota(&self, request: Request<SetQuotaRequest>) -> Result<Response<SetQuotaResponse>, Status> {
-        let SetQuotaRequest { account, name, limit } = request.into_inner();
+        let (entry, SetQuotaRequest { account, name, limit }) = Entry::split(request);
         let account = parse_account(&account)?;
+        entry.account(&account).set("name", &name).set("limit", or_default(limit));
         self.member()?.set_quota(&account, &name, limit).await.map_err(refusal)?;
         Ok(Response::new(SetQuotaResponse {}))
     }
@@ -248,7 +268,9 @@ impl AdminService for Admin {
         &self,
         request: Request<SetQuotaProfileRequest>,
     ) -> Result<Response<SetQuotaProfileResponse>, Status> {
-        self.member()?.set_quota_profile(&request.get_ref().profile).await.map_err(refusal)?;
+        let (entry, SetQuotaProfileRequest { profile }) = Entry::split(request);
+        entry.set("profile", &profile);
+        self.member()?.set_quota_profile(&profile).await.map_err(refusal)?;
         Ok(Response::new(SetQuotaProfileResponse {}))
     }
 
@@ -258,8 +280,10 @@ impl AdminService for Admin {
     }
 
     async fn set_rate(&self, request: Request<SetRateRequest>) -> Result<Response<SetRateResponse>, Status> {
-        let SetRateRequest { account, name, calls_per_second } = request.into_inner();
-        self.member()?.set_rate(&parse_account(&account)?, &name, calls_per_second).await.map_err(refusal)?;
+        let (entry, SetRateRequest { account, name, calls_per_second }) = Entry::split(request);
+        let account = parse_account(&account)?;
+        entry.account(&account).set("name", &name).set("callsPerSecond", or_default(calls_per_second));
+        self.member()?.set_rate(&account, &name, calls_per_second).await.map_err(refusal)?;
         Ok(Response::new(SetRateResponse {}))
     }
 
@@ -277,10 +301,10 @@ impl AdminService for Admin {
         &self,
         request: Request<Streaming<RestoreSnapshotRequest>>,
     ) -> Result<Response<RestoreSnapshotResponse>, Status> {
-        let (supervisor, mut pieces) = (self.supervisor.clone(), request.into_inner());
+        let (entry, mut pieces) = Entry::split(request);
         let RestoreSnapshotRequest { force, keep_ca, .. } = pieces.message().await?.unwrap_or_default();
-        // Continues when the operator hangs up, as a bootstrap does.
-        finish(async move { supervisor.restore(RestoreOptions { force, keep_ca }, pieces).await }).await
+        entry.set("force", force).set("keepCa", keep_ca);
+        respond(self.supervisor.restore(RestoreOptions { force, keep_ca }, pieces).await)
     }
 
     async fn run_backup(&self, _request: Request<RunBackupRequest>) -> Result<Response<RunBackupResponse>, Status> {
@@ -302,16 +326,24 @@ impl AdminService for Admin {
         &self,
         request: Request<RestoreBackupRequest>,
     ) -> Result<Response<RestoreSnapshotResponse>, Status> {
-        let (supervisor, RestoreBackupRequest { at, force, keep_ca }) = (self.supervisor.clone(), request.into_inner());
-        finish(async move { supervisor.restore_backup(at, RestoreOptions { force, keep_ca }).await }).await
+        let (entry, RestoreBackupRequest { at, force, keep_ca }) = Entry::split(request);
+        entry.set("at", or_default(at)).set("force", force).set("keepCa", keep_ca);
+        respond(self.supervisor.restore_backup(at, RestoreOptions { force, keep_ca }).await)
     }
 
     async fn restore_resources(
         &self,
         request: Request<RestoreResourcesRequest>,
     ) -> Result<Response<RestoreResourcesResponse>, Status> {
-        let (supervisor, member) = (self.supervisor.clone(), self.member()?.clone());
-        finish(async move { supervisor.restore_resources(&member, request.into_inner()).await }).await
+        let (entry, request) = Entry::split(request);
+        entry.set("at", or_default(request.at)).set("account", &request.account);
+        match &request.resource {
+            Some(Resource::Secret(name)) => entry.set("secret", name),
+            Some(Resource::Parameter(name)) => entry.set("parameter", name),
+            Some(Resource::Key(id)) => entry.set("key", id),
+            None => &entry,
+        };
+        respond(self.supervisor.restore_resources(self.member()?, request).await)
     }
 
     async fn renew_certificate(
@@ -365,12 +397,16 @@ impl AdminService for Admin {
         Ok(Response::new(super::events::undelivered(self.member()?.clone()).boxed()))
     }
 
-    async fn reload(&self, _request: Request<ReloadRequest>) -> Result<Response<ReloadResponse>, Status> {
-        Ok(Response::new(reload::reload(&self.host).map_err(refusal)?))
+    async fn reload(&self, request: Request<ReloadRequest>) -> Result<Response<ReloadResponse>, Status> {
+        let reloaded = reload::reload(&self.host).map_err(refusal)?;
+        Entry::split(request).0.set("reloaded", reloaded.reloaded.join(" "));
+        Ok(Response::new(reloaded))
     }
 
     async fn reconnect(&self, request: Request<ReconnectRequest>) -> Result<Response<ReconnectResponse>, Status> {
-        let members = self.member()?.reconnect(&request.get_ref().addresses).await.map_err(refusal)?;
+        let (entry, ReconnectRequest { addresses }) = Entry::split(request);
+        entry.set("addresses", addresses.join(" "));
+        let members = self.member()?.reconnect(&addresses).await.map_err(refusal)?;
         Ok(Response::new(ReconnectResponse { members }))
     }
 
@@ -379,23 +415,26 @@ impl AdminService for Admin {
     }
 
     async fn change_time(&self, request: Request<ChangeTimeRequest>) -> Result<Response<GetTimeResponse>, Status> {
-        Ok(Response::new(self.member()?.change_time(request.into_inner()).await.map_err(refusal)?))
+        let (entry, request) = Entry::split(request);
+        entry.set("change", request.change().as_str_name().trim_start_matches("TIME_CHANGE_"));
+        respond(self.member()?.change_time(request).await)
+    }
+
+    async fn get_support_bundle(
+        &self,
+        _request: Request<GetSupportBundleRequest>,
+    ) -> Result<Response<GetSupportBundleResponse>, Status> {
+        Ok(Response::new(support_bundle::collect(&self.host, &self.supervisor).await))
     }
 
     async fn add_region(&self, request: Request<AddRegionRequest>) -> Result<Response<AddRegionResponse>, Status> {
-        let (host, hosted) = (self.host.clone(), hosted(request.into_inner())?);
-        finish(async move {
-            let Some(supervisor) = host.add_region(hosted)? else { return Ok(AddRegionResponse {}) };
-            let started = match supervisor.restart().await {
-                Ok(()) => serve(&host, supervisor.clone()),
-                failed => failed,
-            };
-            if started.is_err() {
-                host.remove_region(&supervisor.config().region);
-            }
-            started.map(|()| AddRegionResponse {})
-        })
-        .await
+        let added = self.host.add_region(hosted(request.into_inner())?).map_err(refusal)?;
+        let Some(supervisor) = added else { return Ok(Response::new(AddRegionResponse {})) };
+        let started = supervisor.restart().await.and_then(|()| serve(&self.host, supervisor.clone()));
+        if started.is_err() {
+            self.host.remove_region(&supervisor.config().region);
+        }
+        respond(started.map(|()| AddRegionResponse {}))
     }
 }
 
@@ -411,11 +450,13 @@ impl Admin {
     }
 }
 
-async fn finish<T: Send + 'static>(
-    work: impl Future<Output = Result<T, NodeError>> + Send + 'static,
-) -> Result<Response<T>, Status> {
-    let done = tokio::spawn(work).await.map_err(|_| Status::internal("the node failed; see its log"))?;
+fn respond<T>(done: Result<T, NodeError>) -> Result<Response<T>, Status> {
     done.map(Response::new).map_err(refusal)
+}
+
+/// An optional number, for an audit record.
+fn or_default(number: Option<u64>) -> String {
+    number.map_or_else(|| "default".to_owned(), |number| number.to_string())
 }
 
 fn parse_account(text: &str) -> Result<AccountId, Status> {
@@ -423,7 +464,7 @@ fn parse_account(text: &str) -> Result<AccountId, Status> {
 }
 
 fn refusal(cause: NodeError) -> Status {
-    tracing::warn!(%cause, "refused an operator");
+    tracing::warn!(%cause, "an operator command failed");
     Status::failed_precondition(cause.to_string())
 }
 
