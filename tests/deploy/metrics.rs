@@ -99,6 +99,11 @@ async fn every_metric_that_is_named_is_shown() -> Result<()> {
         ensure!(begun.elapsed() < MEASURED_WITHIN, "{complaints:#?}");
         tokio::time::sleep(Duration::from_millis(100)).await;
     }
+    let page = cluster.folder().join("metrics");
+    std::fs::write(&page, tests::metrics(&cluster.zones()[cluster.wait_leader()?].metrics).await?)?;
+    let mut promtool = reader("promtool", "LOCKSTEP_TEST_PROMTOOL")?;
+    let output = promtool.args(["check", "metrics"]).stdin(std::fs::File::open(page)?).output()?;
+    ensure!(output.status.success(), "{}", String::from_utf8_lossy(&output.stderr));
     // The check detects an unknown metric and an unknown label.
     ensure!(complaint(&shown, "lockstep_raedy == 0")?.is_some());
     ensure!(complaint(&shown, "lockstep_requests_total{status=\"500\"}")?.is_some());

@@ -99,3 +99,20 @@ fn every_conformance_script_runs() {
         names.filter(|name| name.starts_with("test_") && name.ends_with(".py") && !runs(name)).collect();
     assert!(forgotten.is_empty(), "no test runs {forgotten:?}");
 }
+
+#[test]
+fn every_metric_is_in_the_reference() {
+    let reference = std::fs::read_to_string(checkout().join("docs/metrics.md")).expect("the reference");
+    let mut names = Vec::new();
+    for path in rust_files(&checkout().join("crates")).iter().filter(|path| !path.ends_with("metrics/catalogue.rs")) {
+        let text = product(path);
+        let literals = text.split("\"lockstep_").skip(1).filter_map(|rest| rest.split('"').next());
+        let is_name = |rest: &&str| rest.bytes().all(|byte| byte.is_ascii_lowercase() || byte == b'_');
+        if text.contains("metrics::") || text.contains("NetworkLimit::new") {
+            names.extend(literals.filter(is_name).map(|rest| format!("`lockstep_{rest}`")));
+        }
+    }
+    assert!(names.len() > 80, "{names:?}");
+    names.retain(|name| !reference.contains(name));
+    assert!(names.is_empty(), "add {names:?} to crates/node/src/process/metrics/catalogue.rs");
+}

@@ -3,6 +3,8 @@
 //! Names are `lockstep_*` in base units; labels never hold an id of a key, an account or a caller. The exception are certificates, which an
 //! alert has to name, with the days that AWS counts.
 
+mod catalogue;
+
 use crate::base::problems::Problem;
 use crate::base::{limits, log_writer, resources};
 use crate::lifecycle::host::Host;
@@ -49,6 +51,7 @@ pub(crate) fn recorder() -> PrometheusHandle {
             .expect("there are bounds")
             .install_recorder()
             .expect("nobody else in this process records metrics");
+        catalogue::describe();
         // Prometheus sees an increase only from a known value.
         metrics::counter!("lockstep_panics_total").increment(0);
         metrics::counter!("lockstep_backup_failures_total").increment(0);
@@ -113,7 +116,7 @@ pub(crate) fn text(host: &Host) -> String {
 /// The days until the end of each certificate of Certificate Manager. They are written here, because the recorder would keep those of
 /// deleted certificates.
 fn certificates(host: &Host) -> String {
-    let mut text = "# TYPE lockstep_acm_certificate_days_to_expiry gauge\n".to_owned();
+    let mut text = catalogue::gauge_header("lockstep_acm_certificate_days_to_expiry");
     for member in host.supervisors().iter().filter_map(|supervisor| supervisor.member()) {
         for (arn, days) in acm::days_to_expiry(&*member.node.local(), member.time(), limits::CERTIFICATE_GAUGES_MAX) {
             let _ = writeln!(text, "lockstep_acm_certificate_days_to_expiry{{certificate=\"{arn}\"}} {days}");
