@@ -134,7 +134,7 @@ async fn a_damaged_keyring_is_replaced_by_that_of_a_peer() -> Result<()> {
     cluster.run(2)?;
     cluster.wait_ready(2)?;
     let log = std::fs::read_to_string(&cluster.zones()[2].log)?;
-    ensure!(log.contains("the keyring came from a peer"), "nothing was said of it");
+    ensure!(log.contains("fetched the keyring from a peer"), "nothing was said of it");
     all_nodes_hold(&cluster, &written).await
 }
 

@@ -10,7 +10,7 @@ const WRITERS: usize = 8;
 /// Time limit for a transfer, on a busy machine.
 const TIMEOUT: Duration = Duration::from_secs(60);
 /// The log message of a leader that is stopped.
-const HANDED_OVER: &str = "handed leadership over";
+const HANDED_OVER: &str = "transferred leadership";
 
 #[tokio::test(flavor = "multi_thread")]
 async fn restarting_every_node_in_turn_fails_no_call() -> Result<()> {

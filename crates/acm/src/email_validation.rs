@@ -87,7 +87,7 @@ impl Acm {
             record.domain_name, domain.name, command.account, call.region, record.id
         );
         let sent = mailer.send(&mailboxes(&domain.validation_domain), &subject, &text).await;
-        Ok(sent.inspect_err(|cause| tracing::warn!(cause, "an e-mail about a certificate was not sent")).is_ok())
+        Ok(sent.inspect_err(|cause| tracing::warn!(cause, "failed to send a certificate e-mail")).is_ok())
     }
 }
 

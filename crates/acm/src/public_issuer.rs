@@ -128,7 +128,7 @@ impl Acm {
         };
         let account = match self.issuer_account(&**server).await {
             Err(AcmError::Internal { cause }) => {
-                tracing::warn!(cause, "the ACME server was not asked for a certificate");
+                tracing::warn!(cause, "failed to start an ACME order");
                 return Ok(Err(FailureReason::Unspecified));
             }
             account => account?,

@@ -80,7 +80,7 @@ impl CloudWatch {
             for command in self.changes(&account, now, minute, round).await {
                 let id = RequestId(crypto::random_bytes());
                 if let Err(cause) = replica::propose(&*self.host.replica, id, vec![], command).await {
-                    tracing::warn!(%cause, "the state of an alarm could not be changed");
+                    tracing::warn!(%cause, "failed to change an alarm's state");
                     // Evaluates all of them again.
                     *self.evaluated() = Evaluated::default();
                     return;

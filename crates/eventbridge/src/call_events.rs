@@ -40,7 +40,7 @@ impl EventBridge {
         for account in accounts {
             let rules = rules.remove(&account).unwrap_or_default();
             if let Err(cause) = self.log_calls_of(&region, &account, &rules).await {
-                tracing::warn!(%account, cause, "calls were not sent to rules");
+                tracing::warn!(%account, cause, "failed to send API call events to rules");
             }
         }
     }

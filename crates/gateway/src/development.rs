@@ -172,7 +172,7 @@ async fn ended(
         Ok(Err(_)) => Err(Failure::out_of_time().fault),
         Err(cause) => {
             // Not the cause itself: the payload of a panic may hold secrets.
-            tracing::error!(panicked = cause.is_panic(), call = call.name(), "a call ended early");
+            tracing::error!(panicked = cause.is_panic(), call = call.name(), "a call was aborted");
             Err(Failure::internal().fault)
         }
     }
@@ -216,7 +216,7 @@ fn recorded(
         error,
     };
     gateway.recorder.record(&Record::of_unauthenticated(&caller, event)).map_err(|cause| {
-        tracing::error!(%cause, "an answer was withheld");
+        tracing::error!(%cause, "failed to write the audit record; withheld the response");
         crate::metrics::withheld();
         Failure::internal()
     })

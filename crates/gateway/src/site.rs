@@ -159,7 +159,7 @@ fn recorded(
     let event = Event { service, operation, request: None, answer: None, resources: Vec::new(), error };
     let record = Record::of_unauthenticated(&caller, event).of_link(answer.resource.as_ref());
     gateway.recorder.record(&record).map_err(|cause| {
-        tracing::error!(%cause, "an answer was withheld");
+        tracing::error!(%cause, "failed to write the audit record; withheld the response");
         crate::metrics::withheld();
     })
 }

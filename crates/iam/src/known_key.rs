@@ -85,7 +85,7 @@ impl Signer for KeySigner {
             Ok(key) => Ok(key.sign(text)),
             Err(cause) => {
                 let access_key_id = &self.key.caller.access_key_id;
-                tracing::error!(access_key_id, %cause, "an access key's secret cannot be decrypted");
+                tracing::error!(access_key_id, %cause, "failed to decrypt a secret access key");
                 Err(SignerUnavailable)
             }
         }

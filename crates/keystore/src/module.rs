@@ -249,7 +249,7 @@ impl Module {
     }
 
     fn failure(&self, cause: Error) -> StoreFailure {
-        tracing::warn!(cluster_id = self.config.cluster_id, %cause, "a security module failed");
+        tracing::warn!(cluster_id = self.config.cluster_id, %cause, "a PKCS#11 call failed");
         match cause {
             Error::Pkcs11(RvError::PinIncorrect | RvError::PinInvalid | RvError::PinLenRange, _) => {
                 StoreFailure::WrongPassword

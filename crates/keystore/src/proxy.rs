@@ -217,7 +217,7 @@ impl Proxies {
         self.metrics.add_request(request, path, took, exception);
         answer.inspect_err(|cause| {
             let (store, operation) = (&request.store.id, request.operation);
-            tracing::warn!(store, endpoint, operation, ?cause, "an external key store proxy failed");
+            tracing::warn!(store, endpoint, operation, ?cause, "a call to an external key store proxy failed");
         })
     }
 
@@ -243,7 +243,7 @@ impl Proxies {
             SERVICE,
         );
         let key = key.map_err(|cause| {
-            tracing::error!(store = store.id, %cause, "the secret of a key store does not open");
+            tracing::error!(store = store.id, %cause, "failed to decrypt the credential of a key store");
             StoreFailure::WrongCredential
         })?;
         let uri: Uri = endpoint.parse().map_err(|_| StoreFailure::Unreachable)?;

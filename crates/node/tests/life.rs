@@ -398,5 +398,5 @@ async fn an_empty_node_refuses_a_dev_seal_and_join_tokens() {
     Running::start(&cut_short).end().await;
     std::fs::write(cut_short.data_dir.join("bootstrap.pending"), "").expect("written");
     let refusal = Running::refused_start(&cut_short).await;
-    assert!(refusal.contains("cut short"), "{refusal}");
+    assert!(refusal.contains("bootstrap was interrupted"), "{refusal}");
 }

@@ -78,7 +78,8 @@ impl AcmeServer {
         self.zone.add(&answers).await?;
         let chain = finish(&mut order, &wanted.request).await;
         let removed = self.zone.delete(&answers).await;
-        let _ = removed.inspect_err(|cause| tracing::warn!(%cause, "the answers to ACME challenges stay in the DNS"));
+        let _ =
+            removed.inspect_err(|cause| tracing::warn!(%cause, "failed to delete the DNS records of ACME challenges"));
         chain
     }
 }
@@ -184,7 +185,7 @@ impl AcmeIssuer for AcmeServer {
     async fn issue(&self, account: &Secret, order: &Order) -> Result<String, FailureReason> {
         self.order(account, order).await.map_err(|cause| {
             let names: Vec<&str> = order.names.iter().map(|(name, _)| name.as_str()).collect();
-            tracing::warn!(%cause, ?names, "the ACME server issued no certificate");
+            tracing::warn!(%cause, ?names, "failed to get a certificate from the ACME server");
             failure_reason(&cause)
         })
     }

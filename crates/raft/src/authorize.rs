@@ -28,7 +28,7 @@ impl Node {
             let (from, to) = header.map_or((0, 0), |header| (header.from, header.to));
             // Only numbers and lengths, so that a caller cannot flood the log.
             let cluster_id_bytes = header.map_or(0, |header| header.cluster_id.len());
-            tracing::warn!(reason, ?status, from, to, cluster_id_bytes, "refused a call of a peer");
+            tracing::warn!(reason, ?status, from, to, cluster_id_bytes, "rejected a call from a peer");
             Status::permission_denied(reason)
         };
         let name = match status {

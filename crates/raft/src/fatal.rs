@@ -41,9 +41,9 @@ impl Fatal {
     /// Ends the node. If the hook returns, the returned error stops the consensus.
     pub(crate) fn error(&self, reason: impl fmt::Display) -> io::Error {
         let reason = reason.to_string();
-        tracing::error!(reason, "the node cannot go on");
+        tracing::error!(reason, "fatal error; stopping the node");
         (self.end)(&reason);
-        io::Error::other(format!("the node cannot go on: {reason}"))
+        io::Error::other(format!("fatal error: {reason}"))
     }
 
     /// Ends the node because its disk failed.

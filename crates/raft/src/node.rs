@@ -249,10 +249,10 @@ impl Node {
         let (me, clocks) = (self.id().0, &self.connections.clocks);
         let ClockCheck::Off(millis) = clocks.check(me, &observed.voters) else { return };
         let Some(to) = clocks.best_peer(me, &observed.voters) else { return };
-        tracing::error!(behind_millis = millis, to, "this leader's clock is off: handing over");
+        tracing::error!(behind_millis = millis, to, "transferring leadership: this node's clock is skewed");
         metrics::counter!("lockstep_raft_clock_handovers_total").increment(1);
         if let Err(error) = self.consensus.transfer_leader(NodeId(to)).await {
-            tracing::warn!(%error, to, "could not hand over");
+            tracing::warn!(%error, to, "failed to transfer leadership");
         }
     }
 
@@ -318,9 +318,9 @@ impl Node {
         let (me, connections) = (self.id().0, &self.connections);
         let takes = |id: &&u64| **id != me && connections.clocks.hears(**id) && !connections.disk_spaces.is_full(**id);
         let Some(to) = observed.voters.iter().find(takes).copied() else { return };
-        tracing::error!(to, "this leader's disk is full: handing over");
+        tracing::error!(to, "transferring leadership: this node's disk is full");
         if let Err(error) = self.consensus.transfer_leader(NodeId(to)).await {
-            tracing::warn!(%error, to, "could not hand over");
+            tracing::warn!(%error, to, "failed to transfer leadership");
         }
     }
 

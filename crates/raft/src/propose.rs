@@ -75,10 +75,14 @@ impl Node {
     fn dry_run(&self, envelope: &Envelope, view: &dyn View) -> Result<DryRun, Unavailable> {
         let (kind, bytes) = (envelope.proposal.kind, envelope.proposal.body.len());
         match catch_unwind(AssertUnwindSafe(|| self.parts.machine.dry_run(envelope, view))) {
-            _ if bytes > COMMAND_BYTES_MAX => tracing::error!(kind, bytes, "a command was too large for the log"),
+            _ if bytes > COMMAND_BYTES_MAX => {
+                tracing::error!(kind, bytes, "rejected a command: it is too large for the Raft log")
+            }
             Ok(Ok(result)) => return Ok(result),
-            Ok(Err(malformed)) => tracing::error!(kind, %malformed, "a command was kept from the log"),
-            Err(_) => tracing::error!(kind, "a command panicked in its dry run and was kept from the log"),
+            Ok(Err(malformed)) => {
+                tracing::error!(kind, %malformed, "rejected a command before it reached the Raft log")
+            }
+            Err(_) => tracing::error!(kind, "rejected a command: it panicked in its dry run"),
         }
         metrics::counter!("lockstep_raft_poison_total").increment(1);
         Err(Unavailable::Poison)

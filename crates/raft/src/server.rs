@@ -128,7 +128,7 @@ impl Port {
                 accepted = door.accept() => match accepted {
                     Ok(accepted) => accepted,
                     Err(error) if passing(&error) => {
-                        tracing::warn!(%error, "could not accept a peer's connection");
+                        tracing::warn!(%error, "failed to accept a peer's connection");
                         sleep(ACCEPT_PAUSE).await;
                         continue;
                     }

@@ -72,11 +72,11 @@ impl Node {
         let votes = |node: NodeId| status.voters.iter().any(|voter| voter.node_id == node.0);
         let heard = status.peers.iter().filter(|peer| votes(peer.node) && self.connections.clocks.hears(peer.node.0));
         let Some(best) = heard.max_by_key(|peer| peer.matched) else { return };
-        tracing::error!(to = %best.node, "this leader's disk is slow: handing over");
+        tracing::error!(to = %best.node, "transferring leadership: this node's disk is slow");
         metrics::counter!("lockstep_raft_slow_disk_handovers_total").increment(1);
         syncs.hand_over(now);
         if let Err(error) = self.consensus.transfer_leader(best.node).await {
-            tracing::warn!(%error, to = %best.node, "could not hand over");
+            tracing::warn!(%error, to = %best.node, "failed to transfer leadership");
         }
     }
 }

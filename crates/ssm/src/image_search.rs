@@ -89,7 +89,7 @@ impl Ssm {
         let search = waiting(&*self.host.read().await?, &account, &command.name);
         let id = search.and_then(|search| String::from_utf8(search.put?.value).ok()).unwrap_or_default();
         let answer = if data_type::is_image(&id) { self.catalogue.has_image(&id).await } else { Ok(false) };
-        let found = answer.inspect_err(|cause| tracing::warn!(id, cause, "a machine image could not be looked up"));
+        let found = answer.inspect_err(|cause| tracing::warn!(id, cause, "failed to look up a machine image"));
         Ok(FindImageCommand { found: Some(found.unwrap_or(false)), ..command })
     }
 }

@@ -191,7 +191,7 @@ impl Gateway {
         }
         let answer = outcome.as_ref().map(|(_, answer)| answer);
         if let Err(cause) = trace.record(&raw.target, answer, |record| self.recorder.record(record)) {
-            tracing::error!(%cause, "an answer was withheld");
+            tracing::error!(%cause, "failed to write the audit record; withheld the response");
             metrics::withheld();
             return Err(Failure::internal());
         }

@@ -79,7 +79,7 @@ impl Problems {
             }
             None => {
                 if found.remove(&problem).is_some() {
-                    tracing::info!(problem = problem.label(), "the problem has ended");
+                    tracing::info!(problem = problem.label(), "the problem is resolved");
                 }
             }
         }

@@ -220,7 +220,7 @@ impl Supervisor {
             return Ok(());
         }
         if cause.is_full() {
-            tracing::error!(%cause, "the node does not start: the disk is full");
+            tracing::error!(%cause, "failed to start the node: the disk is full");
             Space::new(&self.config()).give_up();
             self.set_start_failure(Some(StartFailure::DiskFull));
             return Ok(());
@@ -561,8 +561,7 @@ impl Supervisor {
     }
 
     fn interrupted_bootstrap(&self) -> NodeError {
-        let reason =
-            "making a cluster was cut short here, and nothing of it can be used; empty the folder and begin again";
+        let reason = "cluster bootstrap was interrupted: empty the data directory and start again";
         NodeError::Folder { path: self.folder.root().to_owned(), reason: reason.to_owned() }
     }
 

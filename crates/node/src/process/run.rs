@@ -47,7 +47,7 @@ pub async fn serve(
             }
             failed => return failed,
         }
-        tracing::info!("starting anew");
+        tracing::info!("restarting");
     }
 }
 

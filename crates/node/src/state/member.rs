@@ -201,9 +201,9 @@ impl Member {
         self.draining.store(true, Ordering::Release);
         if self.leads() && !self.others().is_empty() {
             match tokio::time::timeout(limits::HAND_OVER_TIMEOUT, hand_over(&self.node, None)).await {
-                Ok(Ok(leader)) => tracing::info!(%leader, "handed leadership over"),
-                Ok(Err(cause)) => tracing::warn!(%cause, "leadership could not be handed over"),
-                Err(_) => tracing::warn!("no other node took leadership in time"),
+                Ok(Ok(leader)) => tracing::info!(%leader, "transferred leadership"),
+                Ok(Err(cause)) => tracing::warn!(%cause, "failed to transfer leadership"),
+                Err(_) => tracing::warn!("timed out transferring leadership"),
             }
         }
     }

@@ -82,7 +82,7 @@ impl Denials {
         let line = serde_json::to_string(&denial).expect("texts serialise");
         let file = OpenOptions::new().create(true).append(true).open(&self.path);
         if let Err(cause) = file.and_then(|mut file| writeln!(file, "{line}")) {
-            tracing::warn!(%cause, "a denial is missing in the summary");
+            tracing::warn!(%cause, "failed to add a denial to the policy summary");
         }
     }
 }

@@ -45,7 +45,7 @@ async fn run_due(member: &Member, to: Timestamp) -> Result<usize, Fault> {
         reach(member, due.at).await?;
         match due_queue::propose(&*member.node, jobs, due.clone()).await {
             Ok(()) => succeeded += 1,
-            Err(Undone::Failed(cause)) => tracing::warn!(kind = due.kind, cause, "a due command failed"),
+            Err(Undone::Failed(cause)) => tracing::warn!(kind = due.kind, cause, "failed to run a scheduled command"),
             Err(Undone::Unavailable(_)) => return Err(Unavailable::NoLeader.into()),
         }
         last = Some(due);
@@ -61,7 +61,7 @@ async fn reach(member: &Member, to: Timestamp) -> Result<(), Fault> {
     match replica::propose(&*member.node, id, vec![], command).await {
         Ok(Ok(())) => Ok(()),
         Ok(Err(refusal)) => {
-            tracing::error!(?refusal, "a development cluster refused to advance its time");
+            tracing::error!(?refusal, "failed to advance the time of the development cluster");
             Err(Unavailable::Poison.into())
         }
         Err(ProposeError::Unavailable(cause)) => Err(cause.into()),

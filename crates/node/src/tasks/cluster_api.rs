@@ -124,7 +124,7 @@ async fn quotas(api: Arc<ClusterApi>, call: Call, _: ListQuotasRequest) -> Resul
     api.check(&call, "lockstep:ListQuotas").await?;
     let member = api.member.upgrade().ok_or_else(stopping)?;
     let listed = member.list_quotas(&call.caller.account).await.map_err(|cause| {
-        tracing::warn!(%cause, "quotas could not be read");
+        tracing::warn!(%cause, "failed to read quotas");
         stopping()
     })?;
     let quotas = listed.quotas.into_iter().map(|quota| QuotaUse {

@@ -212,7 +212,7 @@ impl Failures {
     fn log_once(&self, kind: u32, at: Timestamp, cause: String) {
         let mut last = self.0.lock().unwrap_or_else(PoisonError::into_inner);
         if last.get(&kind) != Some(&cause) {
-            tracing::warn!(kind, due_at = at.as_millis(), cause, "a due command failed");
+            tracing::warn!(kind, due_at = at.as_millis(), cause, "failed to run a scheduled command");
             last.insert(kind, cause);
         }
     }

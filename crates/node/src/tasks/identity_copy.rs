@@ -39,7 +39,7 @@ async fn lead(member: &Member, mut copier: Copier) {
             Err(cause) => cause.to_string(),
         };
         if !failure.is_empty() && failure != reported {
-            tracing::warn!(cause = failure, "the copy of the identities is not current");
+            tracing::warn!(cause = failure, "failed to copy identities from the managing cluster");
         }
         reported = failure;
         tokio::time::sleep(limits::COPY_INTERVAL).await;

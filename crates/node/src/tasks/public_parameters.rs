@@ -91,7 +91,7 @@ impl LastRead {
         let document = std::fs::read(path).map_err(|cause| cause.to_string());
         match document.and_then(|document| PublicParameters::parse(&document)) {
             Ok(parameters) => self.parameters = Arc::new(parameters),
-            Err(cause) => tracing::warn!(path = %path.display(), cause, "the public parameters cannot be read"),
+            Err(cause) => tracing::warn!(path = %path.display(), cause, "failed to read the public parameters"),
         }
     }
 }

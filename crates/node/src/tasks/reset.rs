@@ -16,7 +16,7 @@ pub(crate) async fn reset(member: &Member) -> Result<(), Fault> {
         match replica::propose(&*member.node, attempt, vec![], Reset {}).await {
             Ok(Ok(reply)) => break reply,
             Ok(Err(refusal)) => {
-                tracing::error!(?refusal, "a development cluster refused to be emptied");
+                tracing::error!(?refusal, "failed to reset the development cluster");
                 return Err(Unavailable::Poison.into());
             }
             Err(ProposeError::Unavailable(Unavailable::NoLeader | Unavailable::Unknown)) => {}

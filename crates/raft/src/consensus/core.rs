@@ -164,7 +164,7 @@ impl Consensus {
     pub(crate) async fn shutdown(&self) {
         self.stopping.cancel();
         if let Err(error) = self.raft.shutdown().await {
-            tracing::warn!(%error, "the consensus did not stop cleanly");
+            tracing::warn!(%error, "failed to stop Raft cleanly");
         }
     }
 }

@@ -180,7 +180,7 @@ impl Consensus {
             Err(StoreError::Full { .. }) => return Err(Status::resource_exhausted(DISK_FULL)),
             Err(error) => return Err(stopped(self.fatal.disk(&error))),
         };
-        tracing::warn!(id, refused, "refused a snapshot of a peer");
+        tracing::warn!(id, refused, "rejected a snapshot from a peer");
         metrics::counter!("lockstep_raft_snapshots_refused_total").increment(1);
         Err(Status::data_loss(format!("the snapshot is refused: {refused}")))
     }

@@ -59,7 +59,7 @@ impl RaftSnapshotBuilder<Types> for Builder {
             match built.map_err(io::Error::other)? {
                 Ok(info) => break info,
                 Err(StoreError::Full { .. }) => {
-                    tracing::warn!("the disk is too full for a snapshot; the log is kept longer");
+                    tracing::warn!("failed to build a snapshot: the disk is full; keeping the log");
                     sleep(SNAPSHOT_AGAIN).await;
                 }
                 Err(error) => return Err(self.fatal.disk(&error)),

@@ -45,7 +45,7 @@ impl<T: Send + 'static> Drop for Flusher<T> {
         let Some(thread) = self.thread.take() else { return };
         // A callback may drop the last handle of the engine on this thread. The thread cannot wait for itself, and ends anyway.
         if thread.thread().id() != std::thread::current().id() && thread.join().is_err() {
-            tracing::error!("the flusher ended in a panic");
+            tracing::error!("the Raft log's flusher panicked");
         }
     }
 }
@@ -84,7 +84,7 @@ fn run_round<T>(round: Vec<Job<T>>, sync: &mut impl FnMut(T) -> Result<(), Store
 /// After a failed sync, the content of the disk is unknown. A second sync may succeed although the kernel has dropped the failed
 /// pages. So nothing is acknowledged any more.
 fn refuse_all<T>(jobs: &Receiver<Job<T>>, error: &StoreError) {
-    tracing::error!(%error, "the log cannot be synced; nothing is acknowledged any more");
+    tracing::error!(%error, "failed to sync the Raft log; no longer acknowledging writes");
     for job in jobs {
         (job.done)(Err(error.clone()));
     }

@@ -100,7 +100,7 @@ impl Snapshots {
         let name = family::tables(generation);
         let dropped = self.db.cf_handle(&name).map_or(Ok(()), |_| self.drop_family(&name));
         if let Err(error) = dropped.and(files::remove(&self.folder.received())) {
-            tracing::warn!(%error, "remains of a rejected snapshot could not be removed");
+            tracing::warn!(%error, "failed to delete the files of a rejected snapshot");
         }
     }
 

@@ -7,7 +7,7 @@ use crate::{ACCOUNT, until};
 use anyhow::{Context as _, Result, ensure};
 
 /// The node's message about an unfinished cluster.
-const CUT_SHORT: &str = "making a cluster was cut short here";
+const CUT_SHORT: &str = "cluster bootstrap was interrupted";
 
 /// The node crashes while it creates a cluster, refuses the folder, and starts again in an empty one.
 pub(super) fn begin(run: &mut ChaosRun, crash: Crash, spare: usize) -> Result<usize> {

@@ -254,7 +254,7 @@ impl ClientPort {
         self.threads.spawn(self.tasks.track_future(async move {
             let ended = async { gateway.serve(listener?, None, stop.cancelled_owned()).await };
             if let Err(cause) = ended.await {
-                tracing::error!(%cause, "the port of revocation lists failed");
+                tracing::error!(%cause, "failed to serve the revocation port");
             }
         }));
     }
@@ -446,7 +446,7 @@ impl ClientPort {
         };
         let jobs = member.jobs.get().ok_or(NoRegion::Unavailable)?;
         receive(&*member.node, &member.vault, jobs, command).await.map_err(|cause| {
-            tracing::warn!(%region, ?cause, "a Region did not apply a command of another one");
+            tracing::warn!(%region, ?cause, "failed to apply a command from another Region");
             NoRegion::Unavailable
         })
     }

@@ -125,7 +125,7 @@ impl PeerService for PeerPort {
         };
         let node_id = self.number(command).await?;
         let response = self.sign(node_id, &request.certificate_request, public_key_hash, now).await?;
-        tracing::warn!(%old, new = %node_id, name = request.name, "admitted a node that is rebuilt");
+        tracing::warn!(%old, new = %node_id, name = request.name, "admitted a rebuilt node");
         Ok(Response::new(response))
     }
 
@@ -142,7 +142,7 @@ impl PeerService for PeerPort {
         }
         let FetchKeyringRequest { transfer, version } = request.get_ref();
         let transfer = self.vault.transfer_reply(transfer, *version).map_err(|cause| refusal(&cause))?;
-        tracing::info!(node = %peer, "handed the keyring to a peer");
+        tracing::info!(node = %peer, "sent the keyring to a peer");
         Ok(Response::new(FetchKeyringResponse { transfer }))
     }
 
@@ -161,7 +161,7 @@ impl PeerService for PeerPort {
             // A sealed node asks every few seconds.
             let former = self.ticket_refusal.lock().unwrap_or_else(PoisonError::into_inner).replace(cause.clone());
             if former.as_ref() != Some(&cause) {
-                tracing::warn!(cause, from = ?from, "refused to unseal a node");
+                tracing::warn!(cause, from = ?from, "rejected a request to unseal a node");
             }
             return Err(refused);
         }
@@ -265,7 +265,7 @@ impl PeerService for PeerPort {
         if let Err(other) = self.recovery.grant(peer) {
             return Err(Status::failed_precondition(begun_by(&self.node()?.local(), other)));
         }
-        tracing::warn!(node = %peer, "a node recovers the cluster");
+        tracing::warn!(node = %peer, "a peer is recovering the cluster");
         Ok(Response::new(ClaimRecoveryResponse {}))
     }
 }

@@ -88,7 +88,7 @@ async fn create(
     let birth = Birth { cluster: Some(record), keyring: Some(keyring) };
     let steps = first_steps(config, folder, &options, member.clone(), birth);
     let (member, root_credential) = end_on_failure(member, steps).await?;
-    tracing::info!(%cluster, region = config.region, dev = options.dev, "a new cluster is up");
+    tracing::info!(%cluster, region = config.region, dev = options.dev, "bootstrapped a new cluster");
     Ok(NewCluster { member, root_credential })
 }
 

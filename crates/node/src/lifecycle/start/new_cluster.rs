@@ -23,7 +23,7 @@ pub(crate) async fn all_or_nothing<T>(
     if done.is_err()
         && let Err(cause) = empty(folder)
     {
-        tracing::error!(%cause, "a failed bootstrap left files that cannot be removed: empty the data folder");
+        tracing::error!(%cause, "failed to remove the files of a failed bootstrap: empty the data directory");
     }
     done
 }

@@ -75,7 +75,7 @@ pub(crate) async fn rebuild(
     faults::point("node.rebuild.announced");
     identity.write(&folder.identity())?;
     faults::point("node.rebuild.identified");
-    tracing::warn!(old = %old.node, new = %identity.node, "the node is rebuilt under a new id");
+    tracing::warn!(old = %old.node, new = %identity.node, "rebuilding the node under a new id");
     finish(config, folder, identity, seal, keyring)
 }
 

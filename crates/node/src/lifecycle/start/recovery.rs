@@ -80,6 +80,6 @@ pub(crate) async fn finish(config: &Config, folder: &Folder, member: &Arc<Member
     };
     propose_first(member, command).await?;
     faults::point("node.recovery.agreed");
-    tracing::warn!(incarnation = %member.identity.incarnation, "the cluster continues with this node alone");
+    tracing::warn!(incarnation = %member.identity.incarnation, "recovered the cluster with this node as its only member");
     Folder::remove(&folder.recovery())
 }

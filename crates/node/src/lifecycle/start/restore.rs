@@ -171,7 +171,7 @@ async fn load<R: Read + Send + 'static>(
         writer.end().map_err(failed)?;
         standing.begin_term(&*engine, &first)?;
         let installed = engine.install_received()?;
-        tracing::info!(bytes = installed.bytes, rows = reader.rows_read(), "the tables of the file are loaded");
+        tracing::info!(bytes = installed.bytes, rows = reader.rows_read(), "loaded the tables of the snapshot");
         Ok((engine, reader.rows_read()))
     })
     .await
@@ -229,7 +229,7 @@ async fn start_incarnation(
         public_key_hash: keys.public_key_hash().to_vec(),
     };
     let (member, ()) = end_on_failure(member.clone(), first_step(folder, member, command)).await?;
-    tracing::info!(%cluster, %incarnation, %node, saved_at = head.saved_at, "a cluster is restored");
+    tracing::info!(%cluster, %incarnation, %node, saved_at = head.saved_at, "restored a cluster");
     Ok(member)
 }
 

@@ -76,7 +76,7 @@ pub(crate) fn serve(host: &Arc<Host>, supervisor: Arc<Supervisor>) -> Result<(),
         .serve_with_incoming_shutdown(UnixListenerStream::new(listener), ended);
     host.tasks.spawn(async move {
         if let Err(cause) = server.await {
-            tracing::error!(%cause, "the admin socket failed");
+            tracing::error!(%cause, "failed to serve the admin socket");
         }
         let _ = Folder::remove(&path);
     });

@@ -74,13 +74,13 @@ pub(crate) fn write(root: &Path, finding: &Finding) -> Result<(), NodeError> {
 
 /// Writes a finding, unless there is an earlier one.
 pub(crate) fn note(root: &Path, what: &str) {
-    tracing::error!(what, "the node's disk cannot be trusted: quarantine");
+    tracing::error!(what, "quarantined the node: its data is damaged or outdated");
     if Folder::quarantine_in(root).exists() {
         return;
     }
     if let Err(cause) = write(root, &Finding::new(what)) {
         // The next start finds the damage again.
-        tracing::error!(%cause, "the finding could not be written down");
+        tracing::error!(%cause, "failed to write quarantine.json");
     }
 }
 

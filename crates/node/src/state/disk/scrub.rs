@@ -25,7 +25,7 @@ pub(crate) async fn run(engine: Arc<dyn Engine>, fatal: Fatal, stop: Cancellatio
                 metrics::counter!("lockstep_scrubs_total").increment(1);
             }
             Ok(Err(cause)) => drop(fatal.disk(&cause)),
-            Err(cause) => tracing::error!(%cause, "a scrub did not end"),
+            Err(cause) => tracing::error!(%cause, "failed to scrub the database"),
         }
     }
 }

@@ -54,9 +54,9 @@ impl Space {
     pub(crate) fn give_up(&self) {
         let path = Folder::reserve_in(&self.root);
         if path.exists() {
-            tracing::warn!(path = %path.display(), "the disk is full: the reserve is given up");
+            tracing::warn!(path = %path.display(), "the disk is full: deleted the reserve file");
             if let Err(cause) = Folder::remove(&path) {
-                tracing::error!(%cause, "the reserve cannot be given up");
+                tracing::error!(%cause, "failed to delete the reserve file");
             }
         }
     }

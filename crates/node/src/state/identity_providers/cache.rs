@@ -73,7 +73,7 @@ impl ProviderKeyCache {
             WebKeySet::parse(&document).ok_or_else(no_key_set)
         });
         keys.map(Arc::new).map_err(|(error, cause)| {
-            tracing::warn!(provider = url, cause, "the keys of an identity provider could not be read");
+            tracing::warn!(provider = url, cause, "failed to fetch the keys of an identity provider");
             error
         })
     }

@@ -27,7 +27,7 @@ impl OwnCertificate {
             let outcome = self.look(&mut version).await;
             let failure = outcome.err().map_or_else(String::new, |fault| format!("{}: {}", fault.code, fault.message));
             if !failure.is_empty() && failure != reported {
-                tracing::warn!(cause = failure, certificate = %self.arn, "the clients' certificate cannot be followed");
+                tracing::warn!(cause = failure, certificate = %self.arn, "failed to check the TLS certificate for changes");
             }
             reported = failure;
             tokio::select! {
@@ -41,9 +41,9 @@ impl OwnCertificate {
         let now = self.clock.now();
         if let Some(new) = self.acm.node_certificate(&self.arn, *version, now).await? {
             match self.shown.show(new.chain, &new.private_key) {
-                Ok(()) => tracing::info!(certificate = %self.arn, "clients see a new certificate"),
+                Ok(()) => tracing::info!(certificate = %self.arn, "loaded a new TLS certificate"),
                 Err(cause) => {
-                    tracing::error!(%cause, "the certificate for clients cannot be used; the one before stays")
+                    tracing::error!(%cause, "failed to reload the TLS certificate; keeping the previous one")
                 }
             }
             *version = new.version;

@@ -113,12 +113,12 @@ impl ClientCertificate {
         }
         let outcome = match pair(files) {
             Ok(pair) => {
-                tracing::info!("clients see the certificate as its files are now");
+                tracing::info!("reloaded the TLS certificate");
                 self.shown.store(Some(Arc::new(pair)));
                 "taken"
             }
             Err(cause) => {
-                tracing::error!(%cause, "the certificate for clients cannot be used; the one before stays");
+                tracing::error!(%cause, "failed to reload the TLS certificate; keeping the previous one");
                 "refused"
             }
         };
@@ -142,7 +142,7 @@ pub(crate) async fn follow(certificate: Arc<OnceLock<Arc<ClientCertificate>>>, s
     let mut hang_up = match signal(SignalKind::hangup()) {
         Ok(hang_up) => hang_up,
         Err(cause) => {
-            tracing::error!(%cause, "SIGHUP cannot be listened to; a certificate for clients is read at the start only");
+            tracing::error!(%cause, "failed to register the SIGHUP handler for the TLS certificate");
             return;
         }
     };

@@ -230,7 +230,7 @@ impl Keyring {
         match self.vault.load_committed(&*self.seal, &self.file, &needed.status) {
             Ok(found) => {
                 if held != Some(found) {
-                    tracing::info!(version = found.version, "the keyring is open");
+                    tracing::info!(version = found.version, "opened the keyring");
                 }
                 self.remember(mark);
                 Ok(None)

@@ -156,7 +156,7 @@ fn direct_seals(config: &Config) -> Result<Vec<Box<dyn Seal>>, NodeError> {
         match local(seal, &config.data_dir) {
             Ok(seal) => direct.extend(seal),
             Err(cause) if config.seal == *seal => return Err(cause),
-            Err(cause) => tracing::warn!(%cause, seal = seal.kind(), "one of the node's seals cannot be used"),
+            Err(cause) => tracing::warn!(%cause, seal = seal.kind(), "failed to use one of the node's seals"),
         }
     }
     Ok(direct)
@@ -199,7 +199,7 @@ async fn open_root(
         };
         match opened {
             Ok(root) => {
-                tracing::info!(seal = seal.kind(), "the node's secrets are open");
+                tracing::info!(seal = seal.kind(), "unsealed the node");
                 return Ok(root);
             }
             Err(cause) => reasons.push(format!("{}: {cause}", seal.kind())),
@@ -213,7 +213,7 @@ async fn open_root(
             continue;
         };
         if let Some(root) = shares.seal().and_then(|seal| stanza.open(&*seal).ok()) {
-            tracing::info!("enough shares were given: the node's secrets are open");
+            tracing::info!("unsealed the node with shares");
             return Ok(root);
         }
         let Progress { given, needed } = shares.progress(&key);

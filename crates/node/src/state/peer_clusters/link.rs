@@ -83,7 +83,7 @@ impl Link {
         };
         let ApplyInRegionResponse { outcome, region_key } = self.call(own, send).await?;
         let outcome = Outcome::decode(&outcome).map_err(|cause| {
-            tracing::warn!(region = self.cluster.region, kind, %cause, "a peer cluster gave a malformed answer");
+            tracing::warn!(region = self.cluster.region, kind, %cause, "received a malformed response from a peer cluster");
             NoRegion::Unavailable
         })?;
         Ok(RegionAnswer { outcome, region_key })
@@ -118,7 +118,7 @@ impl Link {
             Err(Failed::Call(cause)) => {
                 self.opened();
                 if std::mem::replace(&mut self.lock().refusal, cause.clone()) != cause {
-                    tracing::warn!(region = self.cluster.region, cause, "a peer cluster refuses a call");
+                    tracing::warn!(region = self.cluster.region, cause, "a peer cluster rejected a call");
                 }
                 Err(NoRegion::Unavailable)
             }
@@ -183,7 +183,7 @@ impl Link {
     fn opened(&self) {
         let mut state = self.lock();
         if state.failure.take().is_some() {
-            tracing::info!(region = self.cluster.region, "a peer cluster answers again");
+            tracing::info!(region = self.cluster.region, "reached a peer cluster again");
         }
         state.pause = limits::LINK_PAUSE.0;
     }
@@ -191,7 +191,7 @@ impl Link {
     fn closed(&self, cause: &NodeError) {
         let mut state = self.lock();
         if state.failure.is_none() {
-            tracing::warn!(region = self.cluster.region, %cause, "a peer cluster does not answer");
+            tracing::warn!(region = self.cluster.region, %cause, "failed to reach a peer cluster");
         }
         state.failure = Some(cause.to_string());
         state.closed_until = Instant::now() + state.pause;

@@ -122,7 +122,7 @@ pub(crate) async fn keep_current(node: Arc<Node>, me: NodeId, path: PathBuf, sto
         if now.as_of >= written.as_of && !now.peers.is_empty() && now.peers != written.peers {
             match now.write(&path) {
                 Ok(()) => written = now,
-                Err(cause) => tracing::warn!(%cause, "the peers' addresses could not be written down"),
+                Err(cause) => tracing::warn!(%cause, "failed to save the peers' addresses"),
             }
         }
         // A node that has just joined may lose its database before it knows its peers.

@@ -57,7 +57,9 @@ impl ChallengeNetwork {
             builder.options_mut().cache_size = 0;
             builder.build()
         });
-        let resolver = resolver.inspect_err(|cause| tracing::warn!(%cause, "ACME challenges have no DNS")).ok();
+        let resolver = resolver
+            .inspect_err(|cause| tracing::warn!(%cause, "failed to configure the DNS resolver for ACME challenges"))
+            .ok();
         Self { config: config.clone(), resolver, tls: any_certificate(), is_dev }
     }
 

@@ -33,7 +33,7 @@ pub(crate) async fn run(member: Arc<Member>, region: Region) {
             None | Some(Ok(()) | Err(NodeError::Peer { .. })) => reported = false,
             Some(Err(cause)) => {
                 if !reported {
-                    tracing::warn!(%cause, "the audit trail of a removed node waits for its signature");
+                    tracing::warn!(%cause, "failed to sign the audit trail of a removed node; retrying");
                 }
                 reported = true;
             }
@@ -51,7 +51,7 @@ async fn copy_from(member: Arc<Member>, peer: raft::Member, stop: CancellationTo
             let Err(cause) = follow(&member, &peer).await;
             // A peer that is down is in the status already.
             if !reported && !matches!(cause, NodeError::Peer { .. }) {
-                tracing::warn!(%cause, peer = peer.name, "the audit trail of a peer is not copied");
+                tracing::warn!(%cause, peer = peer.name, "failed to copy the audit trail of a peer");
                 reported = true;
             }
             tokio::time::sleep(limits::AUDIT_COPY_RETRY).await;

@@ -17,7 +17,7 @@ pub(crate) async fn run(member: Arc<Member>, cloudtrail: Arc<CloudTrail>, region
                 // The process's hook counts the panic and logs its place.
                 let delivered = AssertUnwindSafe(cloudtrail.deliver(&region, member.clock.now())).catch_unwind().await;
                 for Undelivered { account, trail, cause } in delivered.unwrap_or_default() {
-                    tracing::warn!(%account, trail, cause, "a trail was not delivered");
+                    tracing::warn!(%account, trail, cause, "failed to deliver a trail");
                 }
             }
         }

@@ -21,12 +21,12 @@ pub(crate) async fn run(member: Arc<Member>, config: LiveConfig) {
     while stop.run_until_cancelled(audit.wait(limits::AUDIT_SYNC_INTERVAL)).await.is_some() {
         let failure = upkeep.pass().await.err().map_or_else(String::new, |cause| cause.to_string());
         if !failure.is_empty() && failure != upkeep.reported {
-            tracing::warn!(cause = failure, "the audit trail waits for its signature");
+            tracing::warn!(cause = failure, "failed to sign the audit trail; retrying");
         }
         upkeep.reported = failure;
     }
     if let Err(cause) = upkeep.seal(true).await {
-        tracing::warn!(%cause, "the audit trail is signed after the next start");
+        tracing::warn!(%cause, "failed to sign the audit trail; retrying after the next start");
     }
     audit.ended.cancel();
 }
@@ -113,14 +113,14 @@ impl Upkeep {
             self.member.audit.run(move |archive| archive.retain(oldest, bytes)).await.map_err(self.failed())?;
         let (early, old): (Vec<Removed>, Vec<Removed>) = removed.into_iter().partition(|removed| removed.is_early);
         if let Some(last) = old.last() {
-            tracing::info!(until = %time(last.to), files = old.len(), days, "old audit records were deleted");
+            tracing::info!(until = %time(last.to), files = old.len(), days, "deleted expired audit records");
         }
         if let Some(last) = early.last() {
             tracing::warn!(
                 until = %time(last.to),
                 files = early.len(),
                 bytes,
-                "audit records were deleted before their time: they take more than limits.audit_bytes"
+                "deleted audit records before their retention ended: they exceed [limits] audit_bytes"
             );
         }
         Ok(())

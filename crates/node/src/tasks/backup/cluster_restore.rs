@@ -167,7 +167,7 @@ impl Found {
                 // The reader has ended, for a reason of its own.
                 Err(failed) if failed.kind() == ErrorKind::BrokenPipe => {}
                 Err(failed) => {
-                    tracing::error!(cause = %failed, "the backup could not be read");
+                    tracing::error!(cause = %failed, "failed to read the backup");
                     let _ = cause.set(failed.to_string());
                 }
                 Ok(()) => {}

@@ -95,7 +95,7 @@ async fn run_until(member: &Arc<Member>, config: &Config, is_reloaded: impl Fn()
         failures += 1;
         metrics::counter!("lockstep_backup_failures_total").increment(1);
         if cause != told {
-            tracing::warn!(cause, "the backups are behind");
+            tracing::warn!(cause, "failed to save or find the latest backup");
             told.clone_from(&cause);
         }
         // Only a failure of the leader is one of the backup. An operator may wait for that.
@@ -319,7 +319,7 @@ impl Schedule {
         }
         let failure = restored.err().unwrap_or_default();
         if !failure.is_empty() {
-            tracing::error!(failure, "a backup cannot be restored");
+            tracing::error!(failure, "failed to verify a backup: it cannot be restored");
         }
         faults::point("node.backup.drilled");
         let drilled = self.member.propose(RecordDrill { saved_at: record.saved_at, failure }).await;
@@ -346,7 +346,7 @@ impl Schedule {
         let deleted = self.expire(&backups, at, now).await;
         if let Err(cause) = &deleted {
             metrics::counter!("lockstep_backup_failures_total").increment(1);
-            tracing::warn!(cause, "an expired backup cannot be deleted yet");
+            tracing::warn!(cause, "failed to delete an expired backup; retrying");
         }
         deleted.is_ok()
     }
@@ -360,7 +360,7 @@ impl Schedule {
             if overdue < limits::BACKUP_DELETION_TIMEOUT {
                 return Err(cause);
             }
-            tracing::warn!(cause, "objects of an expired backup stay in the bucket");
+            tracing::warn!(cause, "failed to delete the objects of an expired backup");
             Ok(())
         };
         self.delete_objects(backups, at).await.or_else(give_up)?;

@@ -50,7 +50,7 @@ impl ScratchPlace {
 pub(super) fn remove_leftovers(data_dir: &Path) {
     for name in [DRILL, PAST] {
         if let Err(cause) = Folder::remove_folder(&data_dir.join(name)) {
-            tracing::warn!(%cause, "a temporary database stays on the disk");
+            tracing::warn!(%cause, "failed to delete a temporary database");
         }
     }
 }
@@ -76,7 +76,7 @@ impl Scratch {
         Folder::remove_folder(&folder).map_err(|cause| text(&cause))?;
         let engine = RocksEngine::open(&folder, &limits::DEV_ENGINE).map_err(|cause| text(&cause))?;
         // An error ends the call that reads, and not the node.
-        let fatal = Fatal::hook(|reason| tracing::error!(reason, "a temporary database failed"));
+        let fatal = Fatal::hook(|reason| tracing::error!(reason, "failed to use a temporary database"));
         let scratch = Self { engine: Some(engine), folder, fatal };
         let engine = scratch.engine();
         let id = hex::encode(crypto::random_bytes::<16>());
@@ -119,7 +119,7 @@ impl Drop for Scratch {
     fn drop(&mut self) {
         drop(self.engine.take());
         if let Err(cause) = Folder::remove_folder(&self.folder) {
-            tracing::warn!(%cause, "a temporary database stays on the disk");
+            tracing::warn!(%cause, "failed to delete a temporary database");
         }
     }
 }

@@ -21,8 +21,8 @@ pub(crate) async fn run(member: Arc<Member>) {
             continue;
         }
         match member.propose(RaiseFeatureLevel { level: next }).await {
-            Ok(()) => tracing::info!(level = next, "every node has the new version: the feature level rises"),
-            Err(cause) => tracing::warn!(%cause, "the feature level cannot rise"),
+            Ok(()) => tracing::info!(level = next, "raised the feature level: every node has the new version"),
+            Err(cause) => tracing::warn!(%cause, "failed to raise the feature level"),
         }
     }
 }

@@ -44,7 +44,7 @@ impl Member {
         let command =
             RotateCa { former_certificate: former, ca_certificate: ca.certificate_der, ca_key_sealed: ca.sealed_key };
         self.propose(command).await?;
-        tracing::warn!(ends_at, "the cluster has a new CA");
+        tracing::warn!(ends_at, "rotated the cluster's CA");
         let waiting_for = self.wait_for_new_keys(&nodes).await?;
         Ok(RotateClusterCaResponse { ends_at, waiting_for })
     }

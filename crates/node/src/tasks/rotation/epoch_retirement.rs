@@ -25,7 +25,7 @@ pub(crate) async fn retire_epochs(member: Arc<Member>, region: Region) {
             let now = ended.err().map_or_else(String::new, |cause| cause.to_string());
             if !now.is_empty() {
                 if now != told {
-                    tracing::warn!(cause = now, "older epochs of the keyring stay for now");
+                    tracing::warn!(cause = now, "failed to retire old keyring epochs; retrying");
                 }
                 sleep(limits::RETIREMENT_RETRY).await; // each attempt may read every row
             }
@@ -63,7 +63,7 @@ async fn retire(member: &Arc<Member>, region: &Region) -> Result<(), NodeError> 
         let retired = replica::propose(&*member.node, RequestId(crypto::random_bytes()), vec![], command).await?;
         retired.map_err(|_| NodeError::Refused("records are still sealed under them".to_owned()))?;
         faults::point("node.retirement.agreed");
-        tracing::info!(oldest_epoch, "older epochs of the keyring are retired");
+        tracing::info!(oldest_epoch, "retired old keyring epochs");
     }
     if member.vault.oldest_epoch() < Some(keyring.oldest_epoch.max(oldest_epoch)) {
         member.drop_retired_epochs().await?;

@@ -79,7 +79,7 @@ impl Member {
         }
         faults::point("node.rotation.committed");
         self.keyring.adopt(&Expected { status, ..committed })?;
-        tracing::info!(version, held, "a new version of the keyring is committed");
+        tracing::info!(version, held, "committed a new keyring version");
         Ok(Some(version))
     }
 
@@ -108,7 +108,7 @@ impl Member {
         for (voter, outcome) in others.iter().zip(taken) {
             match outcome {
                 Ok(()) => held += 1,
-                Err(cause) => tracing::warn!(peer = voter.name, %cause, "a node did not store the new keyring"),
+                Err(cause) => tracing::warn!(peer = voter.name, %cause, "failed to send the new keyring to a node"),
             }
         }
         if held <= voters.len() / 2 {

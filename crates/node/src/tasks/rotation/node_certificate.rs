@@ -50,7 +50,7 @@ impl Member {
         expiry::record("node", &renewed.certificate);
         expiry::record("cluster", &renewed.ca_certificate);
         metrics::counter!("lockstep_certificate_renewals_total").increment(1);
-        tracing::info!(ends_at, "the node has a new certificate");
+        tracing::info!(ends_at, "renewed the node's certificate");
         self.own_identity.set_certificate_ends_at(ends_at);
         *own = renewed;
         Ok(ends_at)
@@ -141,7 +141,7 @@ pub(crate) async fn keep_valid(member: Arc<Member>) {
             };
             let now = outcome.err().map_or_else(String::new, |cause| cause.to_string());
             if !now.is_empty() && now != told {
-                tracing::warn!(cause = now, "the node's certificate could not be renewed");
+                tracing::warn!(cause = now, "failed to renew the node's certificate");
             }
             let (pause, idle) = match now.as_str() {
                 "" => (limits::CERTIFICATE_INTERVAL, limits::CERTIFICATE_IDLE_INTERVAL),

@@ -101,7 +101,7 @@ pub(crate) async fn keep_ticket(member: Arc<Member>) {
             if failure.is_empty() {
                 renewed = Some((keyring, Instant::now()));
             } else if failure != told {
-                tracing::warn!(cause = failure, "the ticket of this node could not be renewed");
+                tracing::warn!(cause = failure, "failed to renew this node's unseal ticket");
             }
             told = failure;
         }

@@ -36,7 +36,7 @@ impl ServerCertificate {
             let failure = self.look(&mut issued).err().unwrap_or_default();
             // The keyring opens some moments after the start.
             if !failure.is_empty() && failure != reported && issued.is_some() {
-                tracing::warn!(cause = failure, "the clients' certificate cannot be renewed");
+                tracing::warn!(cause = failure, "failed to renew the TLS certificate");
             }
             reported = failure;
             let pause = if issued.is_some() { limits::CLIENT_CERTIFICATE_INTERVAL } else { limits::RECONCILE_INTERVAL };

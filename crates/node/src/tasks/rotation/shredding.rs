@@ -26,7 +26,7 @@ pub(crate) async fn shred_deleted_keys(member: Arc<Member>) {
             // Nodes replace their keyring a moment after the leader. Only a failure that repeats is one.
             let repeats = !failure.is_empty() && failure == last;
             if repeats && failure != told {
-                tracing::warn!(cause = failure, "deleted keys are not shredded yet");
+                tracing::warn!(cause = failure, "failed to shred deleted keys; retrying");
                 told.clone_from(&failure);
             }
             if repeats {
@@ -67,7 +67,7 @@ async fn step(member: &Member) -> Result<(), NodeError> {
     }
     faults::point("node.shredding.gone");
     while propose(member, EndShred { began_at: run.began_at }).await?.more {}
-    tracing::info!(epoch = run.epoch, "deleted keys are shredded");
+    tracing::info!(epoch = run.epoch, "shredded deleted keys");
     Ok(())
 }
 

@@ -52,7 +52,7 @@ pub(crate) async fn save(member: Arc<Member>) -> Result<Pieces, NodeError> {
         match write(&member, sink) {
             Ok((rows, bytes)) => tracing::info!(rows, bytes, "saved a snapshot for the operator"),
             Err(cause) => {
-                tracing::warn!(%cause, "a snapshot could not be saved");
+                tracing::warn!(%cause, "failed to save a snapshot");
                 // Not awaited: an operator who reads nothing must not block the next save.
                 runtime.spawn(async move { sender.send(Err(Status::aborted(cause.to_string()))).await });
             }

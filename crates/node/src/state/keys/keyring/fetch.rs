@@ -25,7 +25,7 @@ impl Keyring {
             match self.fetch_from(needed, &peer.peer_addr, &name, tls).await {
                 Ok(()) => {
                     let version = needed.status.version;
-                    tracing::warn!(version, peer = peer.name, lack, "the keyring came from a peer");
+                    tracing::warn!(version, peer = peer.name, lack, "fetched the keyring from a peer");
                     return Ok(());
                 }
                 Err(cause) => last = cause,
