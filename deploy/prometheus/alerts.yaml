@@ -90,7 +90,7 @@ groups:
         expr: increase(lockstep_answers_withheld_total[15m]) > 0
         labels: { severity: critical }
         annotations:
-          summary: "{{ $labels.zone }} cannot write its audit lines: its callers get errors instead of answers"
+          summary: "{{ $labels.zone }} cannot write its audit trail: its callers get errors instead of responses"
           runbook: "https://lockstep.example:8443/console/deploy/runbook.md#answers-withheld"
 
       - alert: LockstepConnectionsRefused
@@ -254,3 +254,66 @@ groups:
         annotations:
           summary: "the last backup was saved, and cannot be restored"
           runbook: "https://lockstep.example:8443/console/deploy/runbook.md#backups-fail"
+
+  # `lockstep status` has the details of each. The problems clock_skew and client_certificate have their alerts above.
+  - name: lockstep-problems
+    rules:
+      - alert: LockstepTimeInDoubt
+        expr: lockstep_problem{problem="cluster_time"} == 1
+        labels: { severity: critical }
+        annotations:
+          summary: "deletions and expiries wait: the clocks have jumped, or the cluster was down"
+          runbook: "https://lockstep.example:8443/console/deploy/runbook.md#time-in-doubt"
+
+      - alert: LockstepClusterCaInvalid
+        expr: lockstep_problem{problem="cluster_ca"} == 1
+        labels: { severity: critical }
+        annotations:
+          summary: "the cluster's CA is not valid: clients reject it"
+          runbook: "https://lockstep.example:8443/console/deploy/runbook.md#time-in-doubt"
+
+      - alert: LockstepSuperseded
+        expr: lockstep_problem{problem="superseded"} == 1
+        labels: { severity: critical }
+        annotations:
+          summary: "{{ $labels.zone }} belongs to a cluster that a restore or a recovery has replaced"
+          runbook: "https://lockstep.example:8443/console/deploy/runbook.md#superseded"
+
+      - alert: LockstepBackupMissing
+        expr: lockstep_problem{problem="backup_missing"} == 1
+        labels: { severity: critical }
+        annotations:
+          summary: "backups have disappeared from the bucket"
+          runbook: "https://lockstep.example:8443/console/deploy/runbook.md#backups-fail"
+
+      - alert: LockstepSealBroken
+        expr: lockstep_problem{problem="seal"} == 1
+        for: 2m
+        labels: { severity: critical }
+        annotations:
+          summary: "a seal would not open {{ $labels.zone }} after a restart"
+          runbook: "https://lockstep.example:8443/console/deploy/runbook.md#broken-seal"
+
+      - alert: LockstepLogLinesLost
+        expr: lockstep_problem{problem="log"} == 1
+        for: 5m
+        labels: { severity: warning }
+        annotations:
+          summary: "{{ $labels.zone }} loses log lines"
+          runbook: "https://lockstep.example:8443/console/deploy/runbook.md#lost-log-lines"
+
+      - alert: LockstepConfigurationNotApplied
+        expr: lockstep_problem{problem="configuration"} == 1
+        for: 15m
+        labels: { severity: warning }
+        annotations:
+          summary: "the configuration of {{ $labels.zone }} is invalid, or needs a restart"
+          runbook: "https://lockstep.example:8443/console/deploy/runbook.md#change-the-configuration"
+
+      - alert: LockstepConnectionLimit
+        expr: lockstep_problem{problem="connections"} == 1
+        for: 5m
+        labels: { severity: warning }
+        annotations:
+          summary: "{{ $labels.zone }} is at its limit of connections"
+          runbook: "https://lockstep.example:8443/console/deploy/runbook.md#too-many-connections"

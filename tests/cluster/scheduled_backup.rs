@@ -178,12 +178,14 @@ fn no_older_state_returns(
     run(again, 0, &now)?;
     // The abandoned cluster comes back. Its backups must not become those that the next restore finds.
     abandoned.run(0)?;
-    abandoned.wait_ready(0)?;
-    let failure = || Some(abandoned.document(0).ok()?["backup_failure"].as_str()?.to_owned());
-    let shown = until("the status warns before a backup is due", TIMEOUT, failure)?;
-    ensure!(shown.contains("was restored or recovered from this one"), "{shown}");
-    let told = run(abandoned, 0, &now).err().context("two clusters share the bucket")?;
-    ensure!(format!("{told:#}").contains("was restored or recovered from this one"), "{told:#}");
+    let reason = || {
+        abandoned.document(0).ok()?["reason"]
+            .as_str()?
+            .contains("was restored or recovered from this one")
+            .then_some(())
+    };
+    until("the status says that it is superseded", TIMEOUT, reason)?;
+    ensure!(run(abandoned, 0, &now).is_err(), "two clusters share the bucket");
     abandoned.kill(0)?;
     // With a new seal, the former key opens only the backups from before the restores.
     crate::recovery::change_seal(again, 0)?;

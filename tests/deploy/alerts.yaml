@@ -178,3 +178,19 @@ tests:
         eval_time: 55m
         exp_samples:
           - { labels: '{alertname="LockstepBackupFails", severity="warning"}', value: 1 }
+
+  - name: a ready node has problems
+    interval: 1m
+    input_series:
+      - { series: 'up{job="lockstep",instance="a",zone="a"}', values: 1x30 }
+      - { series: 'lockstep_problem{job="lockstep",instance="a",zone="a",problem="seal"}', values: 0x5 1x25 }
+      - { series: 'lockstep_problem{job="lockstep",instance="a",zone="a",problem="cluster_time"}', values: 0x5 1x25 }
+      - { series: 'lockstep_problem{job="lockstep",instance="a",zone="a",problem="superseded"}', values: 0x30 }
+      # A restart that follows a reload within minutes wakes nobody.
+      - { series: 'lockstep_problem{job="lockstep",instance="a",zone="a",problem="configuration"}', values: 0x5 1x25 }
+    promql_expr_test:
+      - expr: count by (alertname, severity) (ALERTS{alertstate="firing"})
+        eval_time: 10m
+        exp_samples:
+          - { labels: '{alertname="LockstepSealBroken", severity="critical"}', value: 1 }
+          - { labels: '{alertname="LockstepTimeInDoubt", severity="critical"}', value: 1 }

@@ -101,6 +101,11 @@ fn operate(runbook: &mut Commands, first: &Machine, second: &Machine) -> Result<
     let (save, restore) = snapshots.rsplit_once('\n').context("three commands")?;
     ensure!(at_home(first, save)?.contains("sha256") && restore.contains("snapshot restore"), "{snapshots}");
     runbook.run(first, "operator backup now")?;
+    for command in ["operator reload", "operator support-bundle", "operator time"] {
+        runbook.run(first, command)?;
+    }
+    let reconnect = runbook.take("operator reconnect")?;
+    at_home(first, &reconnect.replace("10.0.0.", "10.77.0."))?;
     runbook.run(first, "operator rotate-keyring")?;
     runbook.run(first, "operator shred")?;
     at_home(

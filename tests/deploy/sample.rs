@@ -25,6 +25,9 @@ pub(crate) fn place(folder: &Path, text: &str) -> Result<Place> {
     names.push(("/etc/lockstep/seal.key", seal.display().to_string()));
     names.push(("/etc/lockstep/tls/certificate.pem", certificate.display().to_string()));
     names.push(("/etc/lockstep/tls/key.pem", key.display().to_string()));
+    let policy = folder.join("endpoint.json");
+    std::fs::write(&policy, r#"{"Statement": {"Effect": "Allow", "Principal": "*", "Action": "*", "Resource": "*"}}"#)?;
+    names.push(("/etc/lockstep/endpoint.json", policy.display().to_string()));
     Place::new(folder, "node", text, &names)
 }
 
@@ -104,8 +107,12 @@ fn the_sample_is_taken_as_it_is_and_with_every_option() -> Result<()> {
             let (table, field) = name.split_once('.').unwrap_or(("", &name));
             let found = if table.is_empty() { &effective[field] } else { &effective[table][field] };
             let moved = value.as_str().is_some_and(|text| text.contains("10.0.0.1") || text.starts_with('/'));
+            let moved_entry = name == "endpoints" && found[0]["id"] == value[0]["id"];
             let left_out = found.is_null() && value == Value::Bool(false);
-            ensure!(moved && found.is_string() || left_out || *found == value, "{name} is {value}, became {found}");
+            ensure!(
+                moved && found.is_string() || moved_entry || left_out || *found == value,
+                "{name} is {value}, became {found}"
+            );
         }
     }
     Ok(())

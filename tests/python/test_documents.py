@@ -35,6 +35,7 @@ ELSEWHERE = [
     ("docs/grpc.md", "import grpc", "its messages are generated from protos. protos.py has the same interceptor"),
     ("docs/import.md", "", "tests/python/test_import.py"),
     ("docs/kubernetes.md", "helm install", "tests/python/test_helm.py"),
+    ("docs/load-balancers.md", "", "tests/interop/load_balancers.rs"),
     ("docs/operators.md", "operator credential create", "tests/deploy/readme.rs"),
     ("docs/operators.md", "operator replace", "tests/deploy/readme.rs"),
     ("docs/operators.md", "operator recover", "tests/deploy/readme.rs"),

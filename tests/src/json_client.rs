@@ -15,8 +15,7 @@ use std::time::{Duration, SystemTime};
 const ATTEMPTS_MAX: u32 = 10;
 /// Pause between two attempts.
 const PAUSE: Duration = Duration::from_millis(100);
-/// A connection that was idle for this long is not used again. Nodes close idle connections after five seconds, and a request that is sent
-/// at that moment gets no response.
+/// A connection that was idle for this long is not used again. A request that is sent just as the node closes it gets no response.
 const IDLE_MAX: Duration = Duration::from_secs(1);
 
 /// Calls one node with one access key.

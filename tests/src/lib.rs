@@ -34,7 +34,7 @@ pub use metrics::{metrics, series};
 pub use node::node_test;
 pub use node_status::NodeStatus;
 pub use ports::free_ports;
-pub use process::{Process, program, scratch};
+pub use process::{Process, program, raise_open_files, scratch};
 pub use python::{Pytest, pytest, pytest_in_dev, python};
 pub use recordings::{recordings, unpack};
 pub use reset::{advance, reset};

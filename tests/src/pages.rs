@@ -5,9 +5,19 @@ use anyhow::{Context as _, Result};
 
 /// Returns the blocks of shell commands in a page.
 pub fn commands(page: &str) -> Result<Vec<String>> {
+    code_blocks(page, "sh")
+}
+
+/// Returns the blocks of a page in one language, without the indentation of a list.
+pub fn code_blocks(page: &str, language: &str) -> Result<Vec<String>> {
     let text = std::fs::read_to_string(checkout().join(page))?;
-    let blocks = text.split("```").skip(1).step_by(2).filter_map(|block| block.strip_prefix("sh\n"));
-    Ok(blocks.map(|block| block.trim().to_owned()).collect())
+    let blocks =
+        text.split("```").skip(1).step_by(2).filter_map(|block| block.strip_prefix(language)?.strip_prefix('\n'));
+    let outdent = |block: &str| {
+        let indentation = &block[block.trim_end_matches(' ').len()..];
+        block.replace(&format!("\n{indentation}"), "\n").trim().to_owned()
+    };
+    Ok(blocks.map(outdent).collect())
 }
 
 /// Returns the first block of a page that contains `line`.

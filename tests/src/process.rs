@@ -1,7 +1,7 @@
 //! One process under test. Signals go to its process id.
 
 use anyhow::{Context, Result};
-use rustix::process::{Pid, Signal, kill_process};
+use rustix::process::{Pid, Resource, Rlimit, Signal, getrlimit, kill_process, setrlimit};
 use std::fs::File;
 use std::path::{Path, PathBuf};
 use std::process::{Child, Command, ExitStatus, Stdio};
@@ -91,4 +91,10 @@ pub fn program() -> PathBuf {
 /// Creates a temporary folder, which is deleted when dropped.
 pub fn scratch() -> tempfile::TempDir {
     tempfile::Builder::new().prefix("lockstep-test-").tempdir().expect("a temporary folder can be made")
+}
+
+/// Raises this process's limit of open files as far as it may.
+pub fn raise_open_files() -> Result<()> {
+    let maximum = getrlimit(Resource::Nofile).maximum;
+    Ok(setrlimit(Resource::Nofile, Rlimit { current: maximum, maximum })?)
 }

@@ -20,7 +20,8 @@ pub const NETWORKS: &[Tool] =
     &[Tool("ip", "iproute2", "-V"), Tool("tc", "iproute2", "-V"), Tool("nft", "nftables", "-V")];
 
 /// Servers that scenarios start.
-pub const SERVERS: &[Tool] = &[Tool("pebble", "pebble", "-h"), Tool("nginx", "nginx", "-v")];
+pub const SERVERS: &[Tool] =
+    &[Tool("pebble", "pebble", "-h"), Tool("nginx", "nginx", "-v"), Tool("haproxy", "haproxy", "-v")];
 
 /// Programs of the benchmark.
 pub const BENCHMARK: &[Tool] = &[

@@ -28,11 +28,12 @@ use std::process::ExitCode;
 const USAGE: &str = "\
 cargo xtask <command>
   dev [options]      build, then start a cluster of three zones on loopback (options: lockstep dev --help)
-  test [options]     every test of the repository, with the real clients (options go to cargo test;
+  test [options]     the tests of the repository, with the real clients (options go to cargo test;
                      --no-faulty: without the build with crash points and planted bugs, whose tests then fail)
+  interop [options]  the tests with other people's servers, and of incidents in production (options go to cargo test)
   lint               only reads: fmt, generated code, licences, lint-scripts, clippy
   lint-scripts       only ruff and mypy for Python, oxlint and tsc for JavaScript (tests/lint lists the exempt files)
-  verify             lint, then test
+  verify             lint, test and interop
   package [options]  a Python wheel, an npm package and a Debian package with the binary
                      (--binary FILE: this one instead of a build for release; --out FOLDER)
   env                prints the variables that plain cargo needs: eval \"$(cargo xtask env)\"
@@ -66,7 +67,8 @@ fn run() -> Result<()> {
         Some("test") => tasks::test(&rest),
         Some("lint") => tasks::lint(),
         Some("lint-scripts") => script_linters::lint(),
-        Some("verify") => tasks::lint().and_then(|()| tasks::test(&[])),
+        Some("verify") => tasks::lint().and_then(|()| tasks::test(&[])).and_then(|()| tasks::interop(&[])),
+        Some("interop") => tasks::interop(&rest),
         Some("fix") => tasks::fix(),
         Some("package") => package::package(&rest),
         Some("env") => tasks::env(),

@@ -1,4 +1,4 @@
-//! I7: every response has a record in the log of some node, and in its audit trail. An error's record has its code. A call that was
+//! I7: every response has a record in the audit trail of some node. An error's record has its code. A call that was
 //! sent twice may have two records.
 
 use super::history::{Answer, Outcome, Record};
@@ -11,9 +11,6 @@ use std::fs;
 use std::path::Path;
 use std::process::{Command, Output};
 
-/// Precedes each record in the log.
-const RECORD: &str = " audit: record=";
-
 /// Number of records by error code. The code of a success is empty.
 type Counts = BTreeMap<String, usize>;
 
@@ -24,12 +21,6 @@ struct Recorded<'a> {
     event_id: Cow<'a, str>,
     #[serde(borrow, default)]
     error_code: Cow<'a, str>,
-}
-
-/// Returns the responses without a record in any log, counted by error code.
-pub fn invariant_every_answer_is_recorded(logs: &[String], history: &[Record]) -> Vec<String> {
-    let lines = logs.iter().flat_map(|log| log.lines());
-    missing(&count(lines.filter_map(|line| Some(line.split_once(RECORD)?.1))), history, "logs")
 }
 
 /// Returns the responses without a record in any of these data folders, whose nodes have ended, and what
@@ -44,7 +35,7 @@ pub fn invariant_every_answer_is_in_a_trail(folders: &[&Path], history: &[Record
         ensure!(printed.status.success(), "audit print: {}", String::from_utf8_lossy(&printed.stderr));
         trails.push(String::from_utf8(printed.stdout).context("records are text")?);
     }
-    Ok(missing(&count(trails.iter().flat_map(|trail| trail.lines())), history, "audit trails"))
+    Ok(missing(&count(trails.iter().flat_map(|trail| trail.lines())), history))
 }
 
 /// Returns what `lockstep audit verify` finds in the data folder of a node.
@@ -76,7 +67,7 @@ fn audit(task: &str, folder: &Path) -> Result<Output> {
     Command::new(program()).args(["audit", task]).arg(folder).output().context("lockstep cannot be started")
 }
 
-fn missing(recorded: &Counts, history: &[Record], place: &str) -> Vec<String> {
+fn missing(recorded: &Counts, history: &[Record]) -> Vec<String> {
     let mut answered: BTreeMap<&str, usize> = BTreeMap::new();
     for record in history {
         match &record.outcome {
@@ -90,7 +81,7 @@ fn missing(recorded: &Counts, history: &[Record], place: &str) -> Vec<String> {
     let lacking = answered.into_iter().filter(|(code, count)| recorded.get(*code).copied().unwrap_or(0) < *count);
     lacking
         .map(|(code, count)| {
-            format!("I7: {count} answers of code '{code}' have too few records in the {place}: {recorded:?}")
+            format!("I7: {count} answers of code '{code}' have too few records in the audit trails: {recorded:?}")
         })
         .collect()
 }
@@ -128,9 +119,7 @@ mod tests {
     #[test]
     fn an_answer_without_a_record_is_found() {
         let refused = || answered(Answer::Refused("DisabledException".to_owned()));
-        let line = |id: u8, error: &str| {
-            format!("2026-11-21T18:49:03.217000Z  INFO audit: record={{\"eventID\":\"{id}\"{error}}}\n")
-        };
+        let line = |id: u8, error: &str| format!("{{\"eventID\":\"{id}\"{error}}}\n");
         let (good, bad) = (line(1, ""), line(2, ",\"errorCode\":\"DisabledException\""));
         for (log, history, found) in [
             (String::new(), vec![], 0),
@@ -142,7 +131,7 @@ mod tests {
             (bad[..bad.len() - 4].to_owned(), vec![refused()], 1),
             (String::new(), vec![answered(Answer::Refused("opened to something else".to_owned()))], 0),
         ] {
-            let missing = invariant_every_answer_is_recorded(std::slice::from_ref(&log), &history);
+            let missing = missing(&count(log.lines()), &history);
             assert_eq!(missing.len(), found, "{log}: {missing:?}");
         }
     }

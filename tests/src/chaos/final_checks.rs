@@ -1,9 +1,6 @@
 //! The end of a run: restarts every node, stops the load, reads everything back from every node, and checks all invariants.
 
-use super::audit::{
-    are_trails_copied, invariant_every_answer_is_in_a_trail, invariant_every_answer_is_recorded,
-    invariant_trails_are_whole,
-};
+use super::audit::{are_trails_copied, invariant_every_answer_is_in_a_trail, invariant_trails_are_whole};
 use super::events::{invariant_each_change_has_an_event, read_events};
 use super::grpc_caller::GrpcCaller;
 use super::history::{Answer, Call, History, Outcome, Record, Resource};
@@ -178,10 +175,6 @@ impl ChaosRun {
 
     fn judge(&mut self, pool: &ResourcePool, report: &mut Report) {
         let records = self.history.records();
-        let log =
-            |zone: &crate::Zone| String::from_utf8_lossy(&std::fs::read(&zone.log).unwrap_or_default()).into_owned();
-        let logs: Vec<String> = self.cluster.zones().iter().map(log).collect();
-        self.violations.extend(invariant_every_answer_is_recorded(&logs, &records));
         self.violations.extend(invariant_linearizable(&records));
         self.violations.extend(invariant_no_use_after_disable(&records));
         let ciphertexts = pool.ciphertexts();

@@ -1,0 +1,96 @@
+//! What nodes learn from the bucket: that their cluster was replaced, and that backups are gone.
+
+use crate::node::{
+    SOON, client, edit, finding, get, metric, page, put, rejection, reports, resolves, single, stop_all,
+};
+use anyhow::{Context as _, Result, ensure};
+use tests::{Cluster, Options, until};
+
+const SEAL: Option<[u8; 32]> = Some([7; 32]);
+
+/// Starts an empty node with the bucket and the seal of `other`.
+fn empty_node_beside(other: &Cluster) -> Result<Cluster> {
+    let mut empty = Cluster::prepare(&Options { seal: SEAL, backups: true, ..single() })?;
+    empty.take_credentials(other);
+    let buckets = |cluster: &Cluster| cluster.folder().join("buckets").display().to_string();
+    edit(&empty, 0, &buckets(&empty), &buckets(other))?;
+    empty.run(0)?;
+    Ok(empty)
+}
+
+#[tokio::test(flavor = "multi_thread")]
+async fn the_old_nodes_serve_nothing_after_a_restore_elsewhere() -> Result<()> {
+    let mut old = Cluster::start_with(Options { seal: SEAL, backups: true, ..Options::default() })?;
+    put(&client(&old, 0), "/before").await?;
+    let saved = old.operator(0, &["backup", "now"])?;
+    let ca = old.document(0)?["ca_fingerprint"].take();
+    stop_all(&mut old)?;
+
+    let new = empty_node_beside(&old)?;
+    let listed = new.operator(0, &["backup", "list"])?;
+    let last = listed["backups"].as_array().and_then(|backups| backups.last()).context("a backup")?;
+    ensure!(last["saved_at"] == saved["saved_at"], "an empty node lists {listed}");
+    new.operator(0, &["restore", "--keep-ca"])?;
+    new.wait_ready(0)?;
+    ensure!(ca.is_string() && new.document(0)?["ca_fingerprint"] == ca, "clients need another CA");
+    get(&client(&new, 0), "/before").await?;
+
+    (0..3).try_for_each(|number| old.run(number))?;
+    ensure!(put(&client(&old, 0), "/lost").await.is_err(), "the old cluster takes writes");
+    for number in 0..3 {
+        reports(&old, number, "superseded", "empty its data directory")?;
+        ensure!(page(&old, number, "/readyz")?.0 == 503);
+    }
+    // With the same CA, the old nodes are still no members.
+    put(&client(&new, 0), "/after").await?;
+    ensure!(new.status(0)?.voters == 1);
+    Ok(())
+}
+
+#[tokio::test(flavor = "multi_thread")]
+async fn a_running_cluster_stops_when_it_is_restored_by_force() -> Result<()> {
+    let old = Cluster::start_with(Options { seal: SEAL, backups: true, ..single() })?;
+    old.operator(0, &["backup", "now"])?;
+    let new = empty_node_beside(&old)?;
+    new.operator(0, &["restore", "--force"])?;
+    reports(&old, 0, "superseded", "restored or recovered from this one")?;
+    ensure!(put(&client(&old, 0), "/lost").await.is_err(), "the old cluster takes writes");
+    ensure!(new.document(0)?["ca_fingerprint"] != old.document(0)?["ca_fingerprint"]);
+    Ok(())
+}
+
+#[test]
+fn a_second_recovery_is_rejected_by_the_bucket_or_by_the_first() -> Result<()> {
+    for backups in [true, false] {
+        let mut cluster = Cluster::start_with(Options { backups, ..Options::default() })?;
+        cluster.kill(1)?;
+        cluster.kill(2)?;
+        until("the recovery", SOON, || cluster.operator(0, &["recover", "--yes"]).ok())?;
+        cluster.wait_ready(0)?;
+        if backups {
+            cluster.kill(0)?;
+        }
+        cluster.run(1)?;
+        until("the node has started", SOON, || cluster.status(1).ok())?;
+        let said = rejection(&cluster, 1, &["recover", "--yes"])?;
+        let reason = if backups { "restored or recovered from this one (by zone-a)" } else { "has removed this node" };
+        ensure!(said.contains(reason), "{said}");
+    }
+    Ok(())
+}
+
+#[test]
+fn an_emptied_bucket_is_reported_and_gets_a_new_backup() -> Result<()> {
+    let cluster = Cluster::start_with(Options { seal: SEAL, backups: true, ..single() })?;
+    let lost = cluster.operator(0, &["backup", "now"])?;
+    std::fs::remove_dir_all(cluster.folder().join("buckets/backups/lockstep"))?;
+    let listed = finding(&cluster, 0, &["backup", "list"])?;
+    let mut backups = listed["backups"].as_array().context("backups")?.iter();
+    ensure!(backups.any(|backup| backup["saved_at"] == lost["saved_at"] && backup["missing"] == true), "{listed}");
+    reports(&cluster, 0, "backup_missing", "lockstep operator backup now")?;
+    until("a new backup", SOON, || metric(&cluster, 0, "lockstep_backup_age_seconds").ok()?.is_finite().then_some(()))?;
+    cluster.operator(0, &["backup", "now"])?;
+    resolves(&cluster, 0, "backup_missing")?;
+    let new = empty_node_beside(&cluster)?;
+    new.operator(0, &["restore", "--force"]).map(drop)
+}

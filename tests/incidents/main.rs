@@ -1,0 +1,14 @@
+//! What goes wrong in production, on real processes. A node that cannot do its job has to say so, and name the fix. `cargo xtask
+//! interop` runs these tests.
+
+mod addresses;
+mod bucket;
+mod clocks;
+mod log;
+mod node;
+mod operators;
+mod proxies;
+mod rates;
+mod reload;
+mod resources;
+mod seals;

@@ -1,0 +1,60 @@
+//! An account gets its whole rate at any node, and no more at all of them together.
+
+use crate::node::{client, logs, put};
+use anyhow::{Context as _, Result, ensure};
+use futures::future::try_join_all;
+use serde_json::json;
+use std::time::{Duration, Instant};
+use tests::{ACCOUNT, Cluster, JsonClient, Options};
+
+const RATE: f64 = 30.0;
+const WINDOW: Duration = Duration::from_secs(10);
+
+/// Calls for the time of the window, at twice the rate at most. Returns the number of calls, and of those that succeeded.
+async fn offer(client: JsonClient) -> Result<(f64, f64)> {
+    let (begun, mut calls, mut allowed) = (Instant::now(), 0.0, 0.0);
+    let mut ticks = tokio::time::interval(Duration::from_secs_f64(0.5 / RATE));
+    while begun.elapsed() < WINDOW {
+        ticks.tick().await;
+        calls += 1.0;
+        match client.call("ssm", "GetParameter", json!({"Name": "/p"})).await? {
+            Ok(_) => allowed += 1.0,
+            Err(refusal) => ensure!(refusal.code == "ThrottlingException", "{refusal:?}"),
+        }
+    }
+    Ok((calls, allowed))
+}
+
+#[tokio::test(flavor = "multi_thread")]
+async fn shares_follow_demand() -> Result<()> {
+    let cluster = Cluster::start_with(Options { request_rates: true, ..Options::default() })?;
+    put(&client(&cluster, 0), "/p").await?;
+    let rate = |name: &str| {
+        let listed = cluster.operator(1, &["rate"])?;
+        let rates = listed["rates"].as_array().context("rates")?;
+        Ok::<_, anyhow::Error>(
+            rates.iter().find(|rate| rate["name"] == name).context("the rate")?["calls_per_second"].clone(),
+        )
+    };
+    for (name, expected) in
+        [("ssm:GetParameter", 10_000.0), ("kms:symmetric", 20_000.0), ("kms:RSA", 1_000.0), ("kms:ECC", 1_000.0)]
+    {
+        ensure!(rate(name)? == expected, "{name}");
+    }
+    cluster.operator(0, &["rate", "set", "ssm:GetParameter", &RATE.to_string()])?;
+    ensure!(rate("ssm:GetParameter")? == RATE);
+
+    // A slow machine may offer fewer calls than the rate.
+    let (calls, allowed) = offer(client(&cluster, 2)).await?;
+    let limit = RATE * WINDOW.as_secs_f64();
+    ensure!(allowed >= 0.8 * calls.min(limit), "one node allowed {allowed} of {calls} calls");
+
+    let begun = Instant::now();
+    let allowed: f64 =
+        try_join_all((0..3).map(|number| offer(client(&cluster, number)))).await?.iter().map(|counts| counts.1).sum();
+    ensure!(allowed <= 1.2 * RATE * begun.elapsed().as_secs_f64(), "three nodes allowed {allowed} calls");
+    logs(&cluster, 2, &format!("lockstep operator rate set --account {ACCOUNT} ssm:GetParameter"))?;
+    cluster.operator(2, &["rate", "reset", "ssm:GetParameter"])?;
+    ensure!(rate("ssm:GetParameter")? == 10_000.0);
+    Ok(())
+}

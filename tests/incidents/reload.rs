@@ -1,0 +1,75 @@
+//! The configuration changes while the node runs. `proxies` and `tests/interop` reload proxies and TLS names.
+
+use crate::node::{
+    SOON, call, client, edit, finding, log, logs, metric, put, records, rejection, reports, resolves, single,
+};
+use anyhow::{Result, ensure};
+use rustix::process::Signal;
+use serde_json::json;
+use std::os::unix::fs::PermissionsExt as _;
+use tests::{ACCOUNT, Cluster, until};
+
+#[tokio::test(flavor = "multi_thread")]
+async fn sighup_applies_the_log_limits_targets_and_buckets() -> Result<()> {
+    let cluster = Cluster::start_with(single())?;
+    let client = client(&cluster, 0);
+    put(&client, "/logged").await?;
+    logs(&cluster, 0, "/logged")?;
+    let (program, delivered) = (cluster.folder().join("page"), cluster.folder().join("delivered"));
+    std::fs::write(&program, format!("#!/bin/sh\nexec /bin/cat >{}\n", delivered.display()))?;
+    std::fs::set_permissions(&program, std::fs::Permissions::from_mode(0o700))?;
+    let added = format!(
+        "[log]\naudit = false\nfilter = \"info,gateway=debug\"\n[backup]\nbucket = \"reports\"\n\
+         [[event_commands]]\nname = \"page\"\naccount = \"{ACCOUNT}\"\nprogram = {program:?}\n[limits]\nconnections = 77\n"
+    );
+    edit(&cluster, 0, "[limits]\n", &added)?;
+    cluster.signal(0, Signal::HUP)?;
+    logs(&cluster, 0, "reloaded the configuration")?;
+
+    ensure!((metric(&cluster, 0, "lockstep_connections_max")? - 77.0).abs() < 0.5);
+    put(&client, "/not-logged").await?;
+    records(&client, "PutParameter", 2).await?;
+    cluster.operator(0, &["backup", "now"])?;
+    let pattern = json!({"source": ["test"]}).to_string();
+    call(&client, "events", "PutRule", json!({"Name": "r", "EventPattern": pattern})).await?;
+    let target = json!({"Id": "t", "Arn": format!("arn:aws:ssm:{}:{ACCOUNT}:document/page", cluster.region())});
+    call(&client, "events", "PutTargets", json!({"Rule": "r", "Targets": [target]})).await?;
+    call(
+        &client,
+        "events",
+        "PutEvents",
+        json!({"Entries": [{"Source": "test", "DetailType": "reloaded", "Detail": "{}"}]}),
+    )
+    .await?;
+    until("the command runs", SOON, || {
+        std::fs::read_to_string(&delivered).ok().filter(|event| event.contains("reloaded"))
+    })?;
+    ensure!(!log(&cluster, 0).contains("/not-logged"), "the log still has audit records");
+
+    edit(&cluster, 0, "info,gateway=debug", "trace")?;
+    ensure!(cluster.operator(0, &["reload"])?["reloaded"] == json!(["log.filter"]));
+    logs(&cluster, 0, "TRACE")
+}
+
+#[tokio::test(flavor = "multi_thread")]
+async fn a_mistake_changes_nothing_and_other_options_are_named() -> Result<()> {
+    let cluster = Cluster::start_with(single())?;
+    let before = metric(&cluster, 0, "lockstep_connections_max")?;
+    edit(&cluster, 0, "[limits]\n", "[limits]\nconnections = 77\npassword = \"hunter2\n")?;
+    let said = rejection(&cluster, 0, &["reload"])?;
+    reports(&cluster, 0, "configuration", "kept the previous one")?;
+    ensure!(!(said + &log(&cluster, 0)).contains("hunter2"), "the line is quoted");
+    ensure!((metric(&cluster, 0, "lockstep_connections_max")? - before).abs() < 0.5);
+
+    edit(&cluster, 0, "password = \"hunter2\n", "heartbeat_ms = 200\n")?;
+    let changes = finding(&cluster, 0, &["reload"])?;
+    ensure!(
+        changes == json!({"reloaded": ["limits.connections"], "need_restart": ["limits.heartbeat_ms"]}),
+        "{changes}"
+    );
+    reports(&cluster, 0, "configuration", "restart the node to apply the changes of limits.heartbeat_ms")?;
+    edit(&cluster, 0, "heartbeat_ms = 200\n", "")?;
+    cluster.operator(0, &["reload"])?;
+    resolves(&cluster, 0, "configuration")?;
+    put(&client(&cluster, 0), "/after").await
+}

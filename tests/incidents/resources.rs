@@ -1,0 +1,89 @@
+//! The system limits a node's open files or its memory (F29).
+
+use crate::node::{SOON, call, client, logs, metric, put, reports, single};
+use anyhow::{Context as _, Result, ensure};
+use futures::{StreamExt as _, TryStreamExt as _, stream};
+use serde_json::json;
+use std::net::TcpStream;
+use tests::{Cluster, NodeOptions, Options, raise_open_files, until};
+
+fn wrapped(words: &[&str]) -> NodeOptions {
+    NodeOptions { wrapper: words.iter().map(|word| (*word).to_owned()).collect(), ..NodeOptions::default() }
+}
+
+fn connect(cluster: &Cluster, count: usize) -> Result<Vec<TcpStream>> {
+    raise_open_files()?;
+    let address = cluster.zones()[0].endpoint.trim_start_matches("http://");
+    Ok((0..count).map(|_| TcpStream::connect(address)).collect::<Result<_, _>>()?)
+}
+
+#[tokio::test(flavor = "multi_thread")]
+async fn connections_leave_files_for_the_database() -> Result<()> {
+    let mut cluster = Cluster::start_with(Options {
+        each: vec![wrapped(&["prlimit", "--nofile=1024:1024"])],
+        backups: true,
+        ..single()
+    })?;
+    let client = client(&cluster, 0);
+    let idle = connect(&cluster, 1_100)?;
+    reports(&cluster, 0, "connections", "raise the hard limit of open files")?;
+    ensure!(metric(&cluster, 0, "lockstep_connection_failures_total{reason=\"limit\"}")? > 0.0);
+    cluster.operator(0, &["backup", "now"])?;
+    drop(idle);
+    until("the connections are closed", SOON, || {
+        (metric(&cluster, 0, "lockstep_connections").ok()? < 10.0).then_some(())
+    })?;
+    put(&client, "/after").await?;
+    logs(&cluster, 0, "rejected")?;
+    ensure!(crate::node::log(&cluster, 0).matches("rejected").count() < 20, "each connection has a log line");
+    ensure!(cluster.terminate(0)?);
+    Ok(())
+}
+
+#[tokio::test(flavor = "multi_thread")]
+async fn a_low_soft_limit_of_files_is_raised() -> Result<()> {
+    let cluster = Cluster::start_with(Options { each: vec![wrapped(&["prlimit", "--nofile=1024:4096"])], ..single() })?;
+    let _idle = connect(&cluster, 1_100)?;
+    put(&client(&cluster, 0), "/beside").await?;
+    ensure!(metric(&cluster, 0, "lockstep_connections_refused_total")? == 0.0);
+    ensure!(metric(&cluster, 0, "lockstep_connections_max")? > 3_000.0);
+    Ok(())
+}
+
+/// A test may not create cgroups. So the nodes read their limit from files in place of the kernel's, and the test compares their peak
+/// resident memory with it.
+#[tokio::test(flavor = "multi_thread")]
+async fn nodes_store_and_serve_more_data_than_their_256_mib() -> Result<()> {
+    const LIMIT_KIB: u64 = 256 * 1_024;
+    const SECRETS: usize = 4_500;
+    let script = format!(
+        "mount -t tmpfs none /sys/fs/cgroup; mkdir /sys/fs/cgroup/memory\n\
+         echo {} | tee /sys/fs/cgroup/memory.max >/sys/fs/cgroup/memory/memory.limit_in_bytes; exec \"$@\"",
+        LIMIT_KIB * 1_024
+    );
+    let each = vec![wrapped(&["unshare", "--map-root-user", "--mount", "sh", "-ec", &script, "sh"]); 3];
+    let cluster = Cluster::start_with(Options { each, ..Options::default() })?;
+    let (clients, value) = ([0, 1, 2].map(|number| client(&cluster, number)), "v".repeat(64_000));
+    let (clients, value) = (&clients, &value);
+    let create = |n: usize| async move {
+        let body = json!({"Name": format!("s{n}"), "SecretString": value, "ClientRequestToken": format!("{n:032}")});
+        call(&clients[n % 3], "secretsmanager", "CreateSecret", body).await.map(drop)
+    };
+    stream::iter(0..SECRETS).map(create).buffer_unordered(32).try_collect::<()>().await?;
+    let read = |n: usize| async move {
+        let secret =
+            call(&clients[0], "secretsmanager", "GetSecretValue", json!({"SecretId": format!("s{n}")})).await?;
+        ensure!(secret["SecretString"] == *value);
+        Ok(())
+    };
+    stream::iter(0..SECRETS).map(read).buffer_unordered(32).try_collect::<()>().await?;
+    for pid in cluster.pids() {
+        let status = std::fs::read_to_string(format!("/proc/{pid}/status"))?;
+        let peak = status
+            .lines()
+            .find_map(|line| line.strip_prefix("VmHWM:")?.trim().strip_suffix(" kB"))
+            .context("a peak")?;
+        ensure!(peak.parse::<u64>()? < LIMIT_KIB, "{status}");
+    }
+    Ok(())
+}
