@@ -59,8 +59,12 @@ async fn the_last_node_continues_the_cluster_and_the_lost_ones_are_refused() -> 
     until("the recovered cluster has its own backup", TIMEOUT, || {
         (cluster.operator(last, &["backup", "list"]).ok()?["backups"].as_array()?.len() > saved_before).then_some(())
     })?;
-    cluster.retire(leader);
-    cluster.retire(paused);
+    for number in [leader, paused] {
+        cluster.retire(number);
+        // Without the bucket, only the recovered nodes can tell them. `tests/incidents` has the other case.
+        let config = &cluster.zones()[number].config;
+        std::fs::write(config, std::fs::read_to_string(config)?.replace("[backup]\nbucket = \"backups\"\n", ""))?;
+    }
     for number in [3, 4] {
         cluster.run(number)?;
         cluster.join(number, last)?;

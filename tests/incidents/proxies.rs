@@ -1,6 +1,6 @@
 //! Whose word counts for the address of a client, and VPC endpoints.
 
-use crate::node::{SOON, call, client, edit, metric, records, single, start_all, stop_all};
+use crate::node::{SOON, call, client, edit, finding, metric, records, rejection, single, start_all, stop_all};
 use anyhow::{Result, ensure};
 use client::{Credentials, Scope, Signing, sign};
 use serde_json::json;
@@ -129,5 +129,11 @@ async fn a_policy_can_require_the_endpoint_of_the_manual() -> Result<()> {
         let refusal = client.call("secretsmanager", operation, secret.clone()).await?.expect_err("a denial");
         ensure!(refusal.code == "AccessDeniedException" && refusal.message.contains(reason), "{refusal:?}");
     }
+
+    ensure!(cluster.operator(0, &["reload"])?["need_restart"] == json!([]));
+    std::fs::write(&policy, std::fs::read_to_string(&policy)?.replace("secretsmanager", "ssm"))?;
+    ensure!(finding(&cluster, 0, &["reload"])?["need_restart"] == json!(["endpoints.policy"]));
+    std::fs::write(&policy, "{")?;
+    ensure!(rejection(&cluster, 0, &["reload"])?.contains("endpoints.policy"));
     Ok(())
 }

@@ -1,6 +1,6 @@
 //! An account gets its whole rate at any node, and no more at all of them together.
 
-use crate::node::{client, logs, put};
+use crate::node::{client, logs, put, rejection};
 use anyhow::{Context as _, Result, ensure};
 use futures::future::try_join_all;
 use serde_json::json;
@@ -41,6 +41,7 @@ async fn shares_follow_demand() -> Result<()> {
     {
         ensure!(rate(name)? == expected, "{name}");
     }
+    ensure!(rejection(&cluster, 0, &["rate", "set", "kms:Encrypt", "5"])?.contains("shares kms:symmetric"));
     cluster.operator(0, &["rate", "set", "ssm:GetParameter", &RATE.to_string()])?;
     ensure!(rate("ssm:GetParameter")? == RATE);
 

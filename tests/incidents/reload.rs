@@ -26,6 +26,7 @@ async fn sighup_applies_the_log_limits_targets_and_buckets() -> Result<()> {
     cluster.signal(0, Signal::HUP)?;
     logs(&cluster, 0, "reloaded the configuration")?;
 
+    ensure!(records(&client, "Reload", 1).await?[0]["userIdentity"]["principalId"] == "signal");
     ensure!((metric(&cluster, 0, "lockstep_connections_max")? - 77.0).abs() < 0.5);
     put(&client, "/not-logged").await?;
     records(&client, "PutParameter", 2).await?;
@@ -48,7 +49,13 @@ async fn sighup_applies_the_log_limits_targets_and_buckets() -> Result<()> {
 
     edit(&cluster, 0, "info,gateway=debug", "trace")?;
     ensure!(cluster.operator(0, &["reload"])?["reloaded"] == json!(["log.filter"]));
-    logs(&cluster, 0, "TRACE")
+    logs(&cluster, 0, "TRACE")?;
+
+    edit(&cluster, 0, "\"trace\"", "\"inof\"")?;
+    edit(&cluster, 0, "\"reports\"", "\"nowhere\"")?;
+    let warnings = cluster.operator(0, &["reload"])?["warnings"].to_string();
+    ensure!(warnings.contains("log.filter has no level") && warnings.contains("nowhere"), "{warnings}");
+    Ok(())
 }
 
 #[tokio::test(flavor = "multi_thread")]
@@ -62,9 +69,21 @@ async fn a_mistake_changes_nothing_and_other_options_are_named() -> Result<()> {
     ensure!((metric(&cluster, 0, "lockstep_connections_max")? - before).abs() < 0.5);
 
     edit(&cluster, 0, "password = \"hunter2\n", "heartbeat_ms = 200\n")?;
+    for url in ["htps://ann:hunter2@host/hunter2?hunter2", "ann:hunter2@host/hunter2"] {
+        let entry = format!("[[rotation_functions]]\narn = \"*\"\nurl = \"{url}\"\n[limits]");
+        edit(&cluster, 0, "[limits]", &entry)?;
+        let said = rejection(&cluster, 0, &["reload"])?;
+        let recorded = json!(records(&client(&cluster, 0), "Reload", 2).await?);
+        ensure!(
+            said.contains("rotation_functions.url")
+                && !format!("{said}{recorded}{}", log(&cluster, 0)).contains("hunter2"),
+            "{said}"
+        );
+        edit(&cluster, 0, &entry, "[limits]")?;
+    }
     let changes = finding(&cluster, 0, &["reload"])?;
     ensure!(
-        changes == json!({"reloaded": ["limits.connections"], "need_restart": ["limits.heartbeat_ms"]}),
+        changes == json!({"reloaded": ["limits.connections"], "need_restart": ["limits.heartbeat_ms"], "warnings": []}),
         "{changes}"
     );
     reports(&cluster, 0, "configuration", "restart the node to apply the changes of limits.heartbeat_ms")?;

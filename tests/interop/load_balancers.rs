@@ -40,7 +40,7 @@ async fn no_call_fails_behind_haproxy_and_nginx() -> Result<()> {
 
     site.configure_nodes()?;
     let config = site.file("deploy/haproxy.cfg")?.replace("    user haproxy\n    group haproxy\n", "");
-    site.put("/etc/haproxy/haproxy.cfg", &config)?;
+    site.put("/etc/haproxy/haproxy.cfg", &config.replace("/dev/log", "stderr"))?;
     site.put("/etc/haproxy/lockstep-ca.pem", &site.authority)?;
     site.balancer.run(&format!(
         "{} -D -p /var/haproxy.pid -f /etc/haproxy/haproxy.cfg >/var/haproxy.log 2>&1",

@@ -265,7 +265,7 @@ def test_a_proxy_that_stops_in_the_middle(wire, proxy, unique):
 
 
 def test_nodes_connect_to_allowed_hosts_only(wire, proxy, unique):
-    for host in ("169.254.169.254", "xks.example.com"):
+    for host in ("127.0.0.2", "xks.invalid"):
         request = settings(proxy, unique, XksProxyUriEndpoint=f"https://{host}")
         code, message = refusal(wire.kms.CreateCustomKeyStore, **request)
         assert code == "XksProxyUriUnreachableException" and "does not allow" in message, message

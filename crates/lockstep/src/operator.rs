@@ -161,11 +161,19 @@ async fn ask(socket: &Path, task: &Task) -> Result<Answer> {
 
 /// Reloads the node's configuration, and lists the options that differ.
 async fn reload(node: &mut AdminClient) -> Result<Answer> {
-    let ReloadResponse { reloaded, need_restart } = node.reload(ReloadRequest {}).await.map_err(refused)?.into_inner();
+    let ReloadResponse { reloaded, need_restart, warnings } =
+        node.reload(ReloadRequest {}).await.map_err(refused)?.into_inner();
     let taken = reloaded.iter().map(|name| [name.clone(), "reloaded".to_owned()]);
     let text = table(&[], taken.chain(need_restart.iter().map(|name| [name.clone(), "needs a restart".to_owned()])));
     let explanation = if text.is_empty() { "The node runs with the options of its file already." } else { "" };
-    let answer = Answer::value(json!({ "reloaded": reloaded, "need_restart": need_restart }), text, explanation);
+    for warning in &warnings {
+        note(&format!("warning: {warning}"));
+    }
+    let answer = Answer::value(
+        json!({ "reloaded": reloaded, "need_restart": need_restart, "warnings": warnings }),
+        text,
+        explanation,
+    );
     Ok(if need_restart.is_empty() { answer } else { answer.with_finding() })
 }
 

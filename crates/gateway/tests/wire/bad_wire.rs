@@ -58,10 +58,10 @@ fn signed_head(world: &World, body: &str, framing: &str) -> String {
 #[tokio::test]
 async fn heads_that_come_slowly_or_not_at_all_end_their_connection() {
     let world = World::new().await;
-    // Sent once, sent repeatedly, and the maximum time until the connection ends: after 5 or 20 seconds, and later on a busy machine.
+    // Sent once, sent repeatedly, and the maximum time until the connection ends: after 20 seconds, and later on a busy machine.
     let rows: [(&[u8], &[u8], u64); 5] = [
-        (b"POST / HTTP/1.1\r\nhost: x\r\n", b"x: y\r\n", 15),
-        (b"POST / HTTP/1.1\r\nhost: x\r\nx: ", b"y", 15),
+        (b"POST / HTTP/1.1\r\nhost: x\r\n", b"x: y\r\n", 40),
+        (b"POST / HTTP/1.1\r\nhost: x\r\nx: ", b"y", 40),
         (b"", b"", 40),
         (b"PRI * HT", b"", 40),
         (b"PRI * HTTP/2.0\r\n\r\nSM\r\n\r\n\0\0\0\x04\0\0\0\0\0", b"", 40),
@@ -211,7 +211,7 @@ async fn header_lists_of_http2_are_bounded() {
 
 #[tokio::test]
 async fn idle_connections_take_places_and_nothing_else() {
-    let limits = Limits { loopback_exempt: false, ..Limits::default() };
+    let limits = Limits { loopback_exempt: false, connections_per_network_max: 256, ..Limits::default() };
     let world = World::with(limits, false).await;
     let mut held = Vec::new();
     for _ in 0..2_000 {

@@ -9,4 +9,5 @@ pub(crate) mod limits;
 pub(crate) mod log_writer;
 pub(crate) mod messages;
 pub(crate) mod problems;
+pub(crate) mod redaction;
 pub(crate) mod resources;

@@ -82,6 +82,7 @@ impl Host {
     pub(crate) fn reload(&self, file: &Config) -> Result<ReloadResponse, ConfigError> {
         let mut nodes = self.nodes();
         let running = nodes.running();
+        let policies = self.client_port.has_other_policies(file)?.then(|| "endpoints.policy".to_owned());
         nodes.config = running.reloaded(file)?;
         for (supervisor, own) in nodes.supervisors.iter().zip(nodes.config.of_each_region()) {
             supervisor.reconfigure(own);
@@ -89,7 +90,8 @@ impl Host {
         self.client_port.reconfigure(file)?;
         Ok(ReloadResponse {
             reloaded: running.differences(&nodes.config),
-            need_restart: nodes.config.differences(file),
+            need_restart: nodes.config.differences(file).into_iter().chain(policies).collect(),
+            warnings: Vec::new(),
         })
     }
 

@@ -3,6 +3,7 @@
 use crate::state::keys::{client_tls, seal::open_key_file};
 use crate::tasks::buckets::ConfiguredBuckets;
 use crate::{Config, NodeError, SealConfig};
+use tracing::level_filters::LevelFilter;
 
 /// Opens the certificate of the clients' port, its key, and the seal. Changes nothing. Returns a warning for each fault with which
 /// the node would start, but fail later, and for each webhook, function and bucket that serves every account.
@@ -26,9 +27,8 @@ pub fn check(config: &Config) -> Result<Vec<String>, NodeError> {
         endpoint.load().map_err(|cause| NodeError::Refused(cause.to_string()))?;
     }
     let buckets = ConfiguredBuckets::new(config);
-    let unusable = config.backup.as_ref().and_then(|backup| buckets.check(&backup.bucket).err());
     let mut warnings = Vec::from_iter(expired);
-    warnings.extend(unusable.map(|cause| format!("the bucket for backups: {cause}")));
+    warnings.extend(doubts(config));
     for entry in config.entries_for_every_account() {
         warnings.push(format!("warning: {entry} serves every account: limit it with `accounts`"));
     }
@@ -38,4 +38,13 @@ pub fn check(config: &Config) -> Result<Vec<String>, NodeError> {
         ));
     }
     Ok(warnings)
+}
+
+/// Valid options that are probably mistakes, of those that a reload can change.
+pub(super) fn doubts(config: &Config) -> Vec<String> {
+    let unusable = config.backup.as_ref().and_then(|backup| ConfiguredBuckets::new(config).check(&backup.bucket).err());
+    let has_level = config.log.filter.split(',').any(|part| part.trim().parse::<LevelFilter>().is_ok());
+    let silent =
+        (!has_level).then(|| "log.filter has no level for all modules, such as info: it hides their errors".to_owned());
+    unusable.map(|cause| format!("the bucket for backups: {cause}")).into_iter().chain(silent).collect()
 }

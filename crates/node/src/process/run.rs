@@ -69,8 +69,7 @@ async fn run(
     if outcome.is_ok() {
         started();
         while stop.run_until_cancelled(hang_up.recv()).await.is_some() {
-            // The log and the node's status have the result.
-            let _ = reload::reload(&host);
+            admin::record_hang_up(&host, &reload::reload(&host)).await;
         }
         tracing::info!("stopping");
         // The next start needs the options that were reloaded, and the seals that were migrated.

@@ -2,6 +2,7 @@
 
 use crate::base::limits;
 use crate::base::messages::v1::AdmitNode;
+use crate::base::redaction::cut_urls;
 use std::path::{Path, PathBuf};
 
 /// Length of a DNS name, in bytes (RFC 1035).
@@ -43,12 +44,15 @@ impl ConfigError {
     pub(crate) fn without_quotation(&self) -> String {
         let Self::Shape { path, cause } = self else { return self.to_string() };
         let text = cause.to_string();
-        format!("{}: {}: {}", path.display(), text.lines().next().unwrap_or_default(), cause.message())
+        format!("{}: {}: {}", path.display(), text.lines().next().unwrap_or_default(), cut_urls(cause.message()))
     }
 }
 
 pub(super) fn value(field: &'static str, value: &str, rule: impl Into<String>) -> ConfigError {
-    ConfigError::Value { field, value: value.to_owned(), rule: rule.into() }
+    // A URL may have a password, also if its scheme is missing.
+    let is_broken_url = field.ends_with("url") && !value.contains("://") && value.contains(['@', '/', '?']);
+    let value = if is_broken_url { "[redacted]".to_owned() } else { cut_urls(value) };
+    ConfigError::Value { field, value, rule: rule.into() }
 }
 
 /// Whether this is `host:port`, with a port that is not 0.
@@ -82,7 +86,7 @@ pub(crate) fn check_admission(node: &AdmitNode) -> Result<(), ConfigError> {
 /// Checks an address that another node claims.
 pub(crate) fn check_address(text: &str) -> Result<(), ConfigError> {
     let is_plain = text.len() <= 2 * DNS_NAME_BYTES_MAX && text.bytes().all(|byte| byte.is_ascii_graphic());
-    if is_plain && is_address(text) { Ok(()) } else { Err(value("listen", text, "host:port")) }
+    if is_plain && is_address(text) { Ok(()) } else { Err(value("the address", text, "host:port")) }
 }
 
 pub(super) fn absolute(field: &'static str, path: &Path) -> Result<(), ConfigError> {

@@ -57,6 +57,8 @@ pub(crate) struct ClientPort {
     threads: Threads,
     stop: CancellationToken,
     tasks: TaskTracker,
+    /// The VPC endpoints, with the policies that they serve with.
+    endpoints: OnceLock<Vec<VpcEndpoint>>,
 }
 
 /// The bound port. It is bound before any step that cannot be undone.
@@ -92,6 +94,7 @@ impl ClientPort {
             region_requests: RegionRequests::default(),
             peer_clusters,
             certificate,
+            endpoints: OnceLock::new(),
             failure: OnceLock::new(),
             stop,
             tasks,
@@ -100,6 +103,16 @@ impl ClientPort {
 
     fn config(&self) -> Arc<Config> {
         self.config.get()
+    }
+
+    /// True if the policy file of an endpoint has changed since the start.
+    ///
+    /// # Errors
+    /// If one cannot be read, so that the next start would fail.
+    pub(crate) fn has_other_policies(&self, file: &Config) -> Result<bool, ConfigError> {
+        let loaded: Vec<_> = file.endpoints.iter().map(|endpoint| endpoint.load()).collect::<Result<_, _>>()?;
+        let differs = |own: &VpcEndpoint| loaded.iter().any(|other| other.id == own.id && other.policy != own.policy);
+        Ok(self.endpoints.get().is_some_and(|endpoints| endpoints.iter().any(differs)))
     }
 
     /// Takes over the options of `file` that need no restart.
@@ -208,6 +221,7 @@ impl ClientPort {
         {
             tracing::warn!(count, configured, "lowered the limit of connections: {fix}");
         }
+        let _ = self.endpoints.set(endpoints.iter().map(|(_, endpoint)| endpoint.clone()).collect());
         for (listener, endpoint) in endpoints {
             let (listener, gateway, tls) = (self.threads.adopt(listener), gateway.clone(), tls.clone());
             let stop = self.stop.clone().cancelled_owned();

@@ -1,7 +1,9 @@
 //! Records operator commands in the audit trail. It wraps the whole admin service, so a new command is recorded unless
 //! [`READ_ONLY`] lists it. A command runs to its end when the operator hangs up, and its response is sent after its record.
 
+use crate::NodeError;
 use crate::base::limits;
+use crate::base::messages::v1::ReloadResponse;
 use crate::lifecycle::host::Host;
 use crate::lifecycle::supervisor::Supervisor;
 use events::{Event, NotRecorded, Record, Recorder as _};
@@ -67,6 +69,11 @@ impl Entry {
         self.set("account", account)
     }
 
+    /// Names the options of a reload.
+    pub(super) fn set_reloaded(&self, response: &ReloadResponse) {
+        self.set("reloaded", response.reloaded.join(" ")).set("needRestart", response.need_restart.join(" "));
+    }
+
     /// Says that the command only looked.
     pub(super) fn dry_run(&self) {
         self.0.is_dry_run.store(true, Ordering::Relaxed);
@@ -127,6 +134,18 @@ where
         Box::pin(async {
             Ok(task.await.unwrap_or_else(|_| Status::internal("the node failed; see its log").into_http()))
         })
+    }
+}
+
+/// Records a reload by SIGHUP. The sender of a signal is unknown.
+pub(crate) async fn record_hang_up(host: &Arc<Host>, outcome: &Result<ReloadResponse, NodeError>) {
+    let entry = Entry::default();
+    let failure = outcome.as_ref().map(|response| entry.set_reloaded(response)).err();
+    let audited = Audited { service: (), host: host.clone(), supervisor: host.supervisors()[0].clone() };
+    if let Err(cause) =
+        audited.record("Reload", "signal", &entry, failure.map(|cause| Status::unknown(cause.to_string()))).await
+    {
+        tracing::error!(%cause, "failed to record a reload");
     }
 }
 

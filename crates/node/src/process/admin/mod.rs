@@ -6,5 +6,6 @@ mod events;
 mod server;
 mod support_bundle;
 
+pub(crate) use audit::record_hang_up;
 pub use client::{AdminClient, connect};
 pub(crate) use server::serve;

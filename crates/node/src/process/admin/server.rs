@@ -399,7 +399,7 @@ impl AdminService for Admin {
 
     async fn reload(&self, request: Request<ReloadRequest>) -> Result<Response<ReloadResponse>, Status> {
         let reloaded = reload::reload(&self.host).map_err(refusal)?;
-        Entry::split(request).0.set("reloaded", reloaded.reloaded.join(" "));
+        Entry::split(request).0.set_reloaded(&reloaded);
         Ok(Response::new(reloaded))
     }
 

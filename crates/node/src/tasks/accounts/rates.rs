@@ -53,7 +53,14 @@ impl Member {
     /// Sets one rate of an account, in calls per second. `None` restores the default.
     pub(crate) async fn set_rate(&self, account: &AccountId, name: &str, calls: Option<u64>) -> Result<(), NodeError> {
         if !self.rates.known().contains_key(name) {
-            return Err(NodeError::Refused(format!("there is no rate {name:?}: `lockstep operator rate` lists them")));
+            let operations =
+                services::rates_of_operations(&self.identity.region.parse().expect("a member has a Region"));
+            let shared = operations.iter().find(|(operation, of)| format!("{}:{operation}", of.service) == name);
+            let advice = shared.map_or_else(
+                || "`lockstep operator rate` lists them".to_owned(),
+                |(_, of)| format!("that operation shares {}", of.name()),
+            );
+            return Err(NodeError::Refused(format!("there is no rate {name:?}: {advice}")));
         }
         if calls.is_some_and(|calls| !(1..=limits::CALLS_PER_SECOND_MAX).contains(&calls)) {
             return Err(NodeError::Refused(format!(

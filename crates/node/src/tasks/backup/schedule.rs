@@ -224,7 +224,7 @@ impl Schedule {
         let node = self.member.node.status().member.name;
         let saved_by = &last.saved_by;
         Err(format!(
-            "the bucket of {node} lacks the last backup, which {saved_by} saved: all nodes need the same bucket"
+            "the bucket of {node} lacks the last backup, which {saved_by} saved: it was deleted, or the nodes do not have the same bucket"
         ))
     }
 

@@ -407,11 +407,11 @@ mod tests {
         came
     }
 
-    async fn both_vote(admin: &mut AdminClient) {
+    async fn vote(admin: &mut AdminClient, voters: usize) {
         loop {
             let status = admin.status(StatusRequest {}).await.expect("answered").into_inner();
             let members = status.membership.map(|membership| membership.members).unwrap_or_default();
-            if status.ready && members.iter().filter(|member| member.voter).count() == 2 {
+            if status.ready && members.iter().filter(|member| member.voter).count() == voters {
                 return;
             }
             tokio::time::sleep(limits::RECONCILE_INTERVAL).await;
@@ -434,11 +434,15 @@ mod tests {
             .expect("born");
         let token = one.admin.create_join_token(CreateJoinTokenRequest::default()).await.expect("made");
         two.admin.join(JoinRequest { token: token.into_inner().token }).await.expect("joined");
-        both_vote(&mut two.admin).await;
+        vote(&mut two.admin, 2).await;
+        let mut three = start(&node(temp.path(), "third")).await;
+        let token = one.admin.create_join_token(CreateJoinTokenRequest::default()).await.expect("made");
+        three.admin.join(JoinRequest { token: token.into_inner().token }).await.expect("joined");
+        vote(&mut two.admin, 3).await;
         end(two).await;
         let stolen = Stolen::from(&second).await;
         let mut two = start(&second).await;
-        both_vote(&mut two.admin).await;
+        vote(&mut two.admin, 3).await;
 
         let own = || stolen.tls(&stolen.identity, &stolen.keys);
         let cluster = stolen.identity.cluster;
@@ -465,7 +469,12 @@ mod tests {
         ] {
             assert_eq!(peer.readmit(strange).await.expect_err("no name of a node").code(), Code::InvalidArgument);
         }
+        let rejected = peer.readmit(request.clone()).await.expect_err("the original runs");
+        assert!(rejected.message().contains("this is a copy"), "{rejected}");
+        end(two).await;
         let hidden = peer.readmit(request).await.expect("admitted").into_inner().node_id;
+        let mut two = start(&second).await;
+        vote(&mut two.admin, 3).await;
         let removed = one.admin.remove(RemoveRequest { node_id: 2, force: false }).await.expect("removed");
         assert_eq!(removed.into_inner().successor_ids, [hidden]);
         assert_eq!(unreached(&mut one.admin).await, [hidden]);
@@ -495,7 +504,8 @@ mod tests {
             reason = two.admin.status(StatusRequest {}).await.expect("it runs on").into_inner().reason;
             tokio::time::sleep(limits::RECONCILE_INTERVAL).await;
         }
-        end(two).await;
-        end(one).await;
+        for running in [two, three, one] {
+            end(running).await;
+        }
     }
 }
