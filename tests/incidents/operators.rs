@@ -30,7 +30,7 @@ async fn commands_that_change_or_reveal_something_are_recorded() -> Result<()> {
         &["credential", "disable", &id],
         &["credential", "delete", &id],
         &["token"],
-        &["quota", "set", "kms-keys", "5"],
+        &["quota", "set", "--account", OTHER, "kms-keys", "5"],
         &["rate", "set", "kms:symmetric", "5"],
         &["rotate-keyring"],
         &["snapshot", "save", &file],

@@ -21,12 +21,12 @@ use crate::lifecycle::start::rebuild::{REBUILD, REPLACE_INSTEAD, rebuild, resume
 use crate::lifecycle::start::recovery;
 use crate::lifecycle::start::restore::{RestoreOptions, pump, restore};
 use crate::lifecycle::start::{background, formats, member, migration};
+use crate::state::clone_check;
 use crate::state::disk::quarantine::Finding;
 use crate::state::disk::space::{self, Space};
 use crate::state::keys::identity::Identity;
 use crate::state::keys::seal::{self, GivenShares};
 use crate::state::member::Member;
-use crate::state::peers::clone_check;
 use crate::state::{disk::quarantine, soft_policies};
 use crate::tasks::audit_upkeep::deliver;
 use crate::tasks::backup::{self, Moments, RestoreLog, SnapshotFile, Wanted};

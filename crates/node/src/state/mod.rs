@@ -1,6 +1,7 @@
 //! The state of a member.
 
 pub(crate) mod audit;
+pub(crate) mod clone_check;
 pub(crate) mod disk;
 pub(crate) mod identity_providers;
 pub(crate) mod keys;

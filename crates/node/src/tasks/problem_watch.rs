@@ -2,9 +2,9 @@
 
 use crate::base::limits;
 use crate::base::problems::Problem;
+use crate::state::keys::expiry;
 use crate::state::member::Member;
 use crate::tasks::cluster_time;
-use crate::tasks::rotation::node_certificate::life;
 use replica::{Replica as _, cluster};
 use std::sync::Arc;
 
@@ -23,7 +23,7 @@ pub(crate) fn check(member: &Member) {
     // With old tables or a clock that is off, this node cannot judge the cluster's time.
     let can_judge = skew.is_none() && member.node.status().ready;
     member.problems.set(Problem::ClusterTime, member.hold().filter(|_| can_judge).map(cluster_time::describe));
-    let validity = cluster::record(&member.node.local()).and_then(|cluster| life(&cluster.ca_certificate));
+    let validity = cluster::record(&member.node.local()).and_then(|cluster| expiry::validity(&cluster.ca_certificate));
     let invalid =
         validity.filter(|_| can_judge).and_then(|validity| invalid_ca(validity, member.clock.now().as_secs()));
     member.problems.set(Problem::ClusterCa, invalid);

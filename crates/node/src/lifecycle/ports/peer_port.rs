@@ -14,13 +14,13 @@ use crate::base::messages::v1::{
 };
 use crate::base::messages::v1::{RateUse, ReportRateUsesRequest, ReportRateUsesResponse};
 use crate::state::audit::Audit;
+use crate::state::clone_check;
 use crate::state::keys::identity::Identity;
 use crate::state::keys::keyring;
 use crate::state::keys::keyring::Keyring;
 use crate::state::keys::own_identity::OwnIdentity;
 use crate::state::member::StatusSlot;
 use crate::state::peer_clusters::port::{PATHS, RegionPort};
-use crate::state::peers::clone_check;
 use crate::state::peers::dial::answers;
 use crate::state::peers::join_token;
 use crate::state::peers::known_peers::KnownPeers;

@@ -14,3 +14,10 @@ pub(crate) fn ends_at(der: &[u8]) -> Option<u64> {
     let (_, certificate) = x509_parser::parse_x509_certificate(der).ok()?;
     u64::try_from(certificate.validity().not_after.timestamp()).ok()
 }
+
+/// Begin and end of a certificate's validity, in seconds since 1970.
+pub(crate) fn validity(der: &[u8]) -> Option<(u64, u64)> {
+    let (_, parsed) = x509_parser::parse_x509_certificate(der).ok()?;
+    let seconds = |time: x509_parser::time::ASN1Time| u64::try_from(time.timestamp()).ok();
+    Some((seconds(parsed.validity().not_before)?, seconds(parsed.validity().not_after)?))
+}

@@ -1,6 +1,5 @@
 //! The other nodes: their addresses and keys, and calls to them.
 
-pub(crate) mod clone_check;
 pub(crate) mod dial;
 mod issuer;
 pub(crate) mod join_token;

@@ -463,15 +463,15 @@ mod tests {
             client_address: "127.0.0.1:1".to_owned(),
             feature_level: replica::feature_level::newest(),
         };
+        let rejected = peer.readmit(request.clone()).await.expect_err("the original runs");
+        assert!(rejected.message().contains("this is a copy"), "{rejected}");
+        end(two).await;
         for strange in [
             ReadmitRequest { name: "../a".to_owned(), ..request.clone() },
             ReadmitRequest { peer_address: "\x1b[2K:1".to_owned(), ..request.clone() },
         ] {
             assert_eq!(peer.readmit(strange).await.expect_err("no name of a node").code(), Code::InvalidArgument);
         }
-        let rejected = peer.readmit(request.clone()).await.expect_err("the original runs");
-        assert!(rejected.message().contains("this is a copy"), "{rejected}");
-        end(two).await;
         let hidden = peer.readmit(request).await.expect("admitted").into_inner().node_id;
         let mut two = start(&second).await;
         vote(&mut two.admin, 3).await;

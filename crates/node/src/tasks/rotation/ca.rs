@@ -6,6 +6,7 @@
 use crate::NodeError;
 use crate::base::limits;
 use crate::base::messages::v1::{NodeRecord, RotateCa, RotateClusterCaResponse};
+use crate::state::keys::expiry;
 use crate::state::member::Member;
 use crate::state::peers::records::{self, command, refusal};
 use crate::tasks::rotation::node_certificate;
@@ -40,7 +41,7 @@ impl Member {
         let former = cluster::record(&self.node.local()).map(|cluster| cluster.ca_certificate).unwrap_or_default();
         let ca = self.vault.new_ca(&self.cluster().to_string(), self.clock.now().as_secs());
         let ca = ca.map_err(NodeError::crypto("making the cluster's CA"))?;
-        let (_, ends_at) = node_certificate::life(&ca.certificate_der).ok_or_else(node_certificate::unreadable)?;
+        let (_, ends_at) = expiry::validity(&ca.certificate_der).ok_or_else(node_certificate::unreadable)?;
         let command =
             RotateCa { former_certificate: former, ca_certificate: ca.certificate_der, ca_key_sealed: ca.sealed_key };
         self.propose(command).await?;

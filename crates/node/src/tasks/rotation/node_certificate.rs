@@ -33,7 +33,7 @@ impl Member {
         self.settle(&own).await?;
         let keys = NodeKeyPair::generate().map_err(NodeError::crypto("making the node's key"))?;
         let renewed = self.renewed(&own, &keys).await?;
-        let (_, ends_at) = life(&renewed.certificate).ok_or_else(unreadable)?;
+        let (_, ends_at) = expiry::validity(&renewed.certificate).ok_or_else(unreadable)?;
         let both_ends = peer_tls::member(&renewed, &keys, &self.member_keys)?;
         faults::point("node.renewal.signed");
         let command = RenewNodeKey {
@@ -172,17 +172,10 @@ pub(crate) fn sign(
 
 /// True when less than a third of the certificate's life is left, or when a wrong clock has dated it in the future.
 pub(crate) fn is_old(certificate: &[u8], now: Timestamp) -> bool {
-    life(certificate).is_some_and(|(begins_at, ends_at)| {
+    expiry::validity(certificate).is_some_and(|(begins_at, ends_at)| {
         let (life, left) = (ends_at.saturating_sub(begins_at), ends_at.saturating_sub(now.as_secs()));
         left < life / 3 || now.as_secs() < begins_at
     })
-}
-
-/// Begin and end of a certificate's validity, in seconds since 1970.
-pub(crate) fn life(certificate: &[u8]) -> Option<(u64, u64)> {
-    let (_, parsed) = x509_parser::parse_x509_certificate(certificate).ok()?;
-    let seconds = |time: x509_parser::time::ASN1Time| u64::try_from(time.timestamp()).ok();
-    Some((seconds(parsed.validity().not_before)?, seconds(parsed.validity().not_after)?))
 }
 
 pub(crate) fn unreadable() -> NodeError {
