@@ -204,6 +204,11 @@ fn grpcio_gets_statuses_and_signs_messages() -> Result<()> {
 }
 
 #[test]
+fn stock_clients_call_with_bearer_tokens() -> Result<()> {
+    conform("test_grpc_tokens.py", 1)
+}
+
+#[test]
 fn kms_answers_alike_on_both_wires() -> Result<()> {
     scenarios("kms", 0)
 }

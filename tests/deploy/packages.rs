@@ -42,6 +42,8 @@ fn by_dpkg(package: &Path, folder: &Path) -> Result<PathBuf> {
         "README.md",
         "deploy/lockstep.toml",
         "deploy/runbook.md",
+        "deploy/haproxy.cfg",
+        "deploy/nginx.conf",
         "deploy/public-parameters.json",
         "deploy/prometheus/alerts.yaml",
         "docs/backup.md",
@@ -63,6 +65,16 @@ async fn each_package_brings_a_cluster_of_three_zones() -> Result<()> {
     run(package.env("CARGO_MANIFEST_DIR", checkout().join("crates/xtask")))?;
     let version = printed(["--version"])?;
     let version = version.trim().strip_prefix("lockstep ").context("a version")?;
+    let protos =
+        Command::new("tar").arg("-tf").arg(packages.join(format!("lockstep-protos-{version}.tar.gz"))).output()?;
+    for name in
+        ["LICENSE", "buf.yaml", "service_config.json", "lockstep/kms/v1/service.proto", "exchange/v1/exchange.proto"]
+    {
+        ensure!(
+            String::from_utf8_lossy(&protos.stdout).contains(&format!("{version}/{name}\n")),
+            "the protos lack {name}"
+        );
+    }
     for (kind, install) in [("whl", by_pip as Install), ("tgz", by_npm), ("deb", by_dpkg)] {
         let files = std::fs::read_dir(&packages)?.collect::<std::io::Result<Vec<_>>>()?;
         let file = files.iter().map(std::fs::DirEntry::path).find(|path| path.extension().is_some_and(|it| it == kind));

@@ -1,5 +1,6 @@
 //! The README's cluster behind Debian's HAProxy and nginx, with the files of `deploy/` and the steps of `docs/load-balancers.md`.
 
+use crate::production;
 use anyhow::{Context as _, Result, ensure};
 use client::Client;
 use futures::{StreamExt as _, TryStreamExt as _, stream};
@@ -11,13 +12,12 @@ use std::sync::atomic::{AtomicBool, AtomicUsize, Ordering};
 use std::time::Duration;
 use tests::chaos::net::{self, Network};
 use tests::pages::{block, code_blocks};
-use tests::{Machine, checkout, raise_open_files, series, tool, until, until_more};
+use tests::{Machine, checkout, raise_open_files, series, tool, until_more};
 use tokio::task::JoinHandle;
 
 const PAGE: &str = "docs/load-balancers.md";
 const CONFIG: &str = "/etc/lockstep/lockstep.toml";
 const CONNECTIONS: usize = 2_000;
-const SOON: Duration = Duration::from_secs(60);
 /// The address of the test in its network.
 const CLIENT: &str = "10.77.0.254";
 
@@ -73,11 +73,7 @@ async fn no_call_fails_behind_haproxy_and_nginx() -> Result<()> {
 
 impl Site {
     fn start() -> Result<Self> {
-        let names = ["zone-a", "zone-b", "zone-c"].into_iter().enumerate();
-        let nodes: Vec<_> = names.map(|(number, name)| Machine::start(number, name, true)).collect::<Result<_>>()?;
-        let commands = block("README.md", "lockstep server --install --init")?;
-        let join = nodes[0].run(commands.lines().next().context("a command")?)?;
-        nodes[1..].iter().try_for_each(|node| node.run(&join).map(drop))?;
+        let nodes = production::start()?;
         let key = serde_json::from_str(&nodes[0].run("lockstep operator credential create --output json")?)?;
         let authority = nodes[0].run("cat /etc/lockstep/ca.pem")?;
         Ok(Self { nodes, balancer: Machine::start(3, "balancer", false)?, key, authority })
@@ -124,15 +120,13 @@ impl Site {
         let load = Load::start(self, name)?;
         for node in &self.nodes {
             load.progress().await?;
-            node.run("systemctl restart lockstep; until lockstep status --ready; do sleep 0.1; done")?;
+            production::systemctl(node, "restart")?;
         }
         load.progress().await?;
-        let leads = |node: &&Machine| node.run("lockstep status --local").is_ok_and(|said| said.contains(" leader "));
-        let leader = until("a leader", SOON, || self.nodes.iter().find(leads))?;
-        leader.run("kill -9 $(cat /var/lib/lockstep.pid)")?;
+        let leader = production::kill_leader(&self.nodes)?;
         load.progress().await?;
         load.stop().await?;
-        leader.run("systemctl start lockstep; until lockstep status --ready; do sleep 0.1; done").map(drop)
+        production::systemctl(leader, "start")
     }
 
     fn run_the_pages_client(&self) -> Result<()> {

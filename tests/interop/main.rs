@@ -1,3 +1,5 @@
-//! Lockstep with other people's servers. `cargo xtask interop` runs these tests.
+//! Lockstep with other people's servers and libraries. `cargo xtask interop` runs these tests.
 
+mod grpc_clients;
 mod load_balancers;
+mod production;

@@ -32,7 +32,9 @@ ELSEWHERE = [
     ("docs/backup.md", "operator restore --secret", "tests/cluster/scheduled_backup.rs"),
     ("docs/backup.md", "operator restore\n", "tests/cluster/scheduled_backup.rs"),
     ("docs/certificates.md", "certbot", "certbot and the cluster would need fixed ports. test_clients_certbot.py chooses them"),
-    ("docs/grpc.md", "import grpc", "its messages are generated from protos. protos.py has the same interceptor"),
+    ("docs/grpc.md", "grpcurl", "grpcurl is not in Debian. test_grpc_tokens.py makes the same call with grpcio"),
+    ("docs/grpc.md", "import grpc", "tests/interop/grpc_clients.rs"),
+    ("docs/grpc.md", "grpc_tools.protoc", "tests/interop/grpc_clients.rs"),
     ("docs/import.md", "", "tests/python/test_import.py"),
     ("docs/kubernetes.md", "helm install", "tests/python/test_helm.py"),
     ("docs/load-balancers.md", "", "tests/interop/load_balancers.rs"),
@@ -159,7 +161,7 @@ def test_a_documented_exit_code_is_checked(tmp_path):
 
 
 def test_every_command_of_the_program_is_documented():
-    text = "".join((ROOT / page).read_text() for page in PAGES)
+    text = "".join((ROOT / page).read_text() for page in PAGES if page != "docs/commands.md")
     for words in ([], ["operator"]):
         usage = subprocess.run([PROGRAM, *words, "--help"], capture_output=True, text=True, check=True).stdout
         for command in re.findall(r"^  ([a-z-]+)  ", usage.partition("Commands:")[2].partition("Options:")[0], re.MULTILINE):

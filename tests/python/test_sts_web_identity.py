@@ -3,11 +3,13 @@
 import base64
 import datetime
 import hashlib
+import importlib
 import json
 import ssl
 import time
 
 import boto3
+import grpc
 import protos
 import pytest
 import web_servers
@@ -138,6 +140,35 @@ def test_a_token_gives_the_rights_of_the_role(sts, provider, role, algorithm):
     assert session.call("sts", "GetCallerIdentity")["Arn"] == answer["AssumedRoleUser"]["Arn"]
     session.kms.ListKeys()
     assert code_of(session.kms.CreateKey) == "AccessDeniedException"
+
+
+def test_over_grpc(provider, role):
+    sts = wires.Service(wires.Grpc(), "sts")
+    assert sts.AssumeRoleWithWebIdentity(**assume(role, provider.token()))["SubjectFromWebIdentityToken"] == "ann.smith"
+    assert code_of(sts.AssumeRoleWithWebIdentity, **assume(role, provider.token(aud="other"))) == "InvalidIdentityToken"
+
+
+def test_a_workload_exchanges_its_token_for_a_bearer_token(provider, role):
+    channel = grpc.insecure_channel(protos.AUTHORITY)
+    exchange = importlib.import_module("exchange.v1.exchange_pb2_grpc").TokenServiceStub(channel).ExchangeToken
+    messages = importlib.import_module("lockstep.sts.v1.messages_pb2")
+    identity = importlib.import_module("lockstep.sts.v1.service_pb2_grpc").StsServiceStub(channel).GetCallerIdentity
+
+    def request(**claims):
+        return messages.AssumeRoleWithWebIdentityRequest(
+            role_arn=role, role_session_name="s1", web_identity_token=provider.token(**claims), duration_seconds=900)
+
+    def call(token):
+        return identity(messages.GetCallerIdentityRequest(), metadata=[("authorization", f"Bearer {token}")])
+
+    answer = exchange(request())
+    assert call(answer.token).arn == f"arn:aws:sts::{ACCOUNT}:assumed-role/{role.split('/')[-1]}/s1"
+    assert 800 < answer.expiration.seconds - time.time() <= 900
+    for attempt, code in [(lambda: exchange(request(sub="bob")), "PERMISSION_DENIED"),
+                          (lambda: call(answer.token.replace(".all.", ".sts.")), "UNAUTHENTICATED")]:
+        with pytest.raises(grpc.RpcError) as caught:
+            attempt()
+        assert caught.value.code().name == code
 
 
 def test_boto3_takes_the_token_from_a_file(provider, role, tmp_path, monkeypatch):

@@ -36,7 +36,7 @@ pub use parsed_policies::ParsedPolicies;
 pub use rates::{Exceeded, NamedRate, Rate, RateOf, RateUse, Rates};
 pub use resource_arn::ResourceArn;
 pub use resource_type::ResourceType;
-pub use sigv4::{AuthError, BearerToken, PayloadHash, SignedRequest, Verified, Verifier};
+pub use sigv4::{AuthError, BearerToken, PayloadHash, SignedRequest, VaultToken, Verified, Verifier};
 pub use soft_policies::{DenialObserver, SoftPolicies};
 pub use tag::{Tag, TagRule};
 pub use vpc_endpoint::VpcEndpoint;

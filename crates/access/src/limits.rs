@@ -13,9 +13,15 @@ pub const CLOCK_SKEW_MINUTES_MAX: u64 = 5;
 /// <https://github.com/kubernetes-sigs/aws-iam-authenticator/blob/master/pkg/token/token.go>
 pub const PRESIGNED_MINUTES_MAX: u64 = 15;
 
-/// Maximum lifetime of a bearer token, in seconds: a leap year. Programs that need one at each start have it in their configuration,
+/// Maximum lifetime of a bearer token, in seconds: that of a role's session.
+pub const BEARER_TOKEN_SECONDS_MAX: u64 = 12 * 60 * 60;
+
+/// Maximum length of a bearer token, in bytes. A session token has up to 4,096 of them.
+pub const BEARER_TOKEN_BYTES_MAX: usize = 5_120;
+
+/// Maximum lifetime of a token for Vault's API, in seconds: a leap year. Programs that need one at each start have it in their configuration,
 /// as they would have an access key.
-pub const BEARER_TOKEN_SECONDS_MAX: u64 = 366 * 24 * 60 * 60;
+pub const VAULT_TOKEN_SECONDS_MAX: u64 = 366 * 24 * 60 * 60;
 
 /// Valid values of `X-Amz-Expires`, in seconds: up to a week.
 pub const PRESIGNED_SECONDS: RangeInclusive<u32> = 1..=604_800;

@@ -16,6 +16,7 @@ use proto::ram::v1::ram_service_client::RamServiceClient;
 use proto::secretsmanager::v1::secrets_manager_service_client::SecretsManagerServiceClient;
 use proto::sns::v1::sns_service_client::SnsServiceClient;
 use proto::ssm::v1::ssm_service_client::SsmServiceClient;
+use proto::sts::v1::sts_service_client::StsServiceClient;
 use rustls::ClientConfig;
 use std::net::IpAddr;
 use std::sync::Arc;
@@ -45,6 +46,18 @@ impl Client {
     pub fn bearer_token(&self, lifetime: Duration) -> Zeroizing<String> {
         let shared = &self.transport.0;
         bearer_token(&shared.credentials, &shared.region, lifetime, now())
+    }
+
+    /// Returns a token for `authorization: Bearer …`. It is valid for the services with these signing names, or for all if there are
+    /// none, until `lifetime` has passed or the access key ends. Lockstep accepts lifetimes of up to twelve hours.
+    pub fn token(&self, lifetime: Duration, services: &[&str]) -> Zeroizing<String> {
+        let shared = &self.transport.0;
+        crate::signature::token(&shared.credentials, &shared.region, services, lifetime, now())
+    }
+
+    /// Temporary credentials.
+    pub fn sts(&self) -> StsServiceClient<Transport> {
+        StsServiceClient::new(self.transport.clone())
     }
 
     /// The key service.

@@ -91,7 +91,29 @@ pub fn sign(credentials: &Credentials, scope: &Scope<'_>, request: &Signing<'_>,
     headers
 }
 
-/// Returns a bearer token of an access key, valid for KMS in this Region until `lifetime` has passed. `crates/access` verifies it.
+/// Returns a bearer token of an access key for these services, or for all if there are none. `crates/access` verifies it.
+pub(crate) fn token(
+    credentials: &Credentials,
+    region: &str,
+    services: &[&str],
+    lifetime: Duration,
+    now: SystemTime,
+) -> Zeroizing<String> {
+    let time = jiff::Timestamp::try_from(now).expect("the clock is within the years that jiff knows");
+    let (signed_at, seconds) = (time.strftime("%Y%m%dT%H%M%SZ"), lifetime.as_secs());
+    let services = if services.is_empty() { "all".to_owned() } else { services.join("+") };
+    let signed = format!("lockstep1.{}.{region}.{signed_at}.{seconds}.{services}", credentials.access_key_id);
+    let signature = calculate_signature(
+        generate_signing_key(&credentials.secret_access_key, now, region, "bearer"),
+        signed.as_bytes(),
+    );
+    Zeroizing::new(match &credentials.session_token {
+        None => format!("{signed}.{signature}"),
+        Some(session) => format!("{signed}.{signature}.{}", **session),
+    })
+}
+
+/// Returns a token for Vault's API, valid for KMS in this Region until `lifetime` has passed. `crates/access` verifies it.
 pub(crate) fn bearer_token(
     credentials: &Credentials,
     region: &str,

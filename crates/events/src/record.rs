@@ -307,13 +307,16 @@ impl<'a> Record<'a> {
             return identity.end();
         }
         match self.caller {
-            Caller::Authenticated(Call { caller, via, .. }) => {
+            Caller::Authenticated(Call { caller, via, token_expires_at, .. }) => {
                 if is_of_other_account && caller.kind != CallerKind::Service {
                     identity.plain("type", "AWSAccount");
                     identity.text("principalId", &caller.user_id);
                     identity.plain("accountId", caller.account.as_str());
                 } else {
                     write_principal(&mut identity, caller);
+                    if token_expires_at.is_some() {
+                        identity.plain("authType", "BearerToken");
+                    }
                     if caller.kind == CallerKind::Service && self.event_type == SERVICE_EVENT {
                         identity.plain("accountId", caller.account.as_str());
                     }
@@ -617,6 +620,7 @@ mod tests {
             region,
             received_at: Timestamp::from_millis(1_795_286_943_217),
             source_ip: "192.0.2.7".parse().unwrap(),
+            token_expires_at: None,
             endpoint: None,
             user_agent: "aws-cli/2".to_owned(),
             secure_transport: true,

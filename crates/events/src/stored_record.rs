@@ -94,6 +94,9 @@ pub struct UserIdentity {
     /// The session of temporary credentials.
     #[serde(default, skip_serializing_if = "Option::is_none")]
     pub session_context: Option<serde_json::Value>,
+    /// `BearerToken`; `None` for a signature.
+    #[serde(default, skip_serializing_if = "Option::is_none")]
+    pub auth_type: Option<String>,
     /// The service that called on the caller's behalf, such as `ssm.amazonaws.com`.
     #[serde(skip_serializing_if = "Option::is_none")]
     pub invoked_by: Option<String>,

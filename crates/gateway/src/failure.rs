@@ -114,6 +114,18 @@ impl Failure {
         Fault::from(replica::Unavailable::Unknown).into()
     }
 
+    /// The caller's deadline has passed.
+    pub fn deadline() -> Self {
+        Fault::new(FaultKind::Unavailable, DEADLINE, "The deadline of the call has passed.").into()
+    }
+
+    /// A gRPC library has retried a change that has no invocation id.
+    pub fn blind_retry() -> Self {
+        let text = "An earlier attempt of this call may have taken effect, so it is not run again. Send the metadata \
+                    amz-sdk-invocation-id with a new UUID for each call, and retries take effect once.";
+        Fault::new(FaultKind::State, BLIND_RETRY, text).into()
+    }
+
     /// A defect of this program. The cause is in the log.
     pub fn internal() -> Self {
         Fault::from(replica::Unavailable::Poison).into()
@@ -122,6 +134,10 @@ impl Failure {
 
 /// Code of [`Failure::unknown_operation`].
 pub(crate) const UNKNOWN_OPERATION: &str = "UnknownOperationException";
+/// Code of [`Failure::deadline`].
+pub(crate) const DEADLINE: &str = "DeadlineExceededException";
+/// Code of [`Failure::blind_retry`].
+pub(crate) const BLIND_RETRY: &str = "RetryWithoutInvocationIdException";
 /// Code of [`Failure::serialization`].
 pub(crate) const SERIALIZATION: &str = "SerializationException";
 /// Code of [`Failure::too_large`].

@@ -14,6 +14,8 @@ pub struct Limits {
     pub loopback_exempt: bool,
     /// Idle timeout of connections. A load balancer must close its idle connections first, and most do after a minute.
     pub idle_time: Duration,
+    /// Age at which an HTTP/2 connection gets GOAWAY, give or take a tenth. Clients then resolve the name again, and find new nodes.
+    pub connection_age: Duration,
     /// Timeout for reading a response. The longest responses have one megabyte.
     pub answer_time: Duration,
     /// Maximum memory of unverified and running requests, in bytes: 128 of the longest, or thousands of usual ones.
@@ -37,6 +39,7 @@ impl Default for Limits {
             connections_per_network_max: 4_096,
             loopback_exempt: true,
             idle_time: Duration::from_secs(5 * 60),
+            connection_age: Duration::from_secs(30 * 60),
             answer_time: Duration::from_secs(2 * 60),
             requests_bytes_max: access::memory::fit(128 * 1024 * 1024),
             calls_max: 1_024,
@@ -224,6 +227,9 @@ pub(crate) const REAUTHORIZATIONS_MAX: usize = 12;
 
 /// The retry delay in gRPC responses to throttled calls and to calls without a leader.
 pub(crate) const RETRY_DELAY: Duration = Duration::from_millis(100);
+
+/// `grpc-retry-pushback-ms` of a throttled call. It replaces the client's backoff, and four retries then span the second of a rate.
+pub(crate) const RETRY_PUSHBACK_MILLIS: i32 = 250;
 
 /// Interval at which grpc.health.v1 checks readiness.
 pub(crate) const HEALTH_INTERVAL: Duration = Duration::from_millis(250);

@@ -246,6 +246,7 @@ pub(crate) fn call(kind: CallerKind, owner: &str, access_key_id: &str) -> Call {
         user_agent: String::new(),
         secure_transport: false,
         source_arn: None,
+        token_expires_at: None,
         endpoint: None,
         via: None,
         details: Default::default(),

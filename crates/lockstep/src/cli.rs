@@ -46,6 +46,8 @@ pub enum Command {
     /// Serves the key management plugin of a Kubernetes API server (KMS v2), which then encrypts its secrets under a key of the
     /// cluster. The caller needs kms:Encrypt and kms:Decrypt.
     KubernetesKms(KubernetesKms),
+    /// Prints a bearer token of the caller's credentials, for gRPC and AWS JSON without signatures.
+    Token(Token),
     /// Prints a token with which clients of Vault's transit API use the keys of the caller: sops, Terraform, and the automatic
     /// unsealing of Vault.
     VaultToken(VaultToken),
@@ -276,6 +278,18 @@ pub struct KubernetesKms {
     /// The key: its id, its ARN or an alias.
     #[arg(long)]
     pub key: String,
+    #[command(flatten)]
+    pub caller: Caller,
+}
+
+#[derive(Args)]
+pub struct Token {
+    /// The minutes until the token expires, at most 720. It ends earlier if its access key or session does.
+    #[arg(long, default_value_t = 60, value_parser = clap::value_parser!(u32).range(1..=720))]
+    pub minutes: u32,
+    /// Limits the token to these services, separated by commas.
+    #[arg(long = "service", value_name = "SERVICE", value_delimiter = ',', value_parser = crate::token::services())]
+    pub services: Vec<String>,
     #[command(flatten)]
     pub caller: Caller,
 }

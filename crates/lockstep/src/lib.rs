@@ -1,9 +1,6 @@
 //! The program `lockstep`: a development cluster, a node, and the commands of operators.
 //!
-//! Exit codes, which must not change: 0 success, 1 failure, 2 wrong arguments. `status` returns 3 if a node did not answer, or
-//! with `--ready` is not ready. `apply --check` returns 3 if the cluster differs from the template, `import --dry-run` if it differs
-//! from the source, and `operator upgrade plan` if something is in the way. `exec` and `dev` return the code of their command.
-//! Standard output has only the result. Everything else goes to standard error.
+//! The exit codes are in `docs/commands.md`, and must not change. Standard output has only the result. Everything else goes to standard error.
 
 mod apply;
 mod audit;
@@ -19,13 +16,15 @@ mod kubernetes_kms;
 mod loader_variables;
 mod operator;
 mod output;
+#[cfg(test)]
+mod reference;
 mod render;
 mod server;
 mod setup;
 mod signals;
 mod status;
 mod systemd;
-mod vault_token;
+mod token;
 
 use clap::Parser as _;
 use cli::{Certificate, Cli, Command};
@@ -53,7 +52,8 @@ pub fn main() -> ExitCode {
         Command::Import(arguments) => copy::import(&arguments),
         Command::Mirror(arguments) => copy::mirror(&arguments),
         Command::KubernetesKms(arguments) => kubernetes_kms::run(&arguments),
-        Command::VaultToken(arguments) => vault_token::run(&arguments),
+        Command::VaultToken(arguments) => token::vault(&arguments),
+        Command::Token(arguments) => token::bearer(&arguments),
         Command::Explain(arguments) => explain::run(&arguments),
         Command::Events(arguments) => events::run(&arguments),
         Command::Audit(arguments) => audit::run(&arguments),

@@ -18,6 +18,8 @@ pub struct Call {
     pub attempt: Attempt,
     /// The caller.
     pub caller: Arc<Caller>,
+    /// When the caller's token ends, by this node's clock. `None` for a call that has a signature, or is a service's own.
+    pub token_expires_at: Option<Timestamp>,
     /// The Region in the signature, which is served by this cluster.
     pub region: Region,
     /// This node's clock when the call arrived, for comparisons with the client's clock. For anything else use [`Self::time`].
@@ -62,6 +64,7 @@ impl Call {
             region: region.clone(),
             received_at,
             source_ip: [127, 0, 0, 1].into(),
+            token_expires_at: None,
             endpoint: None,
             user_agent: principal,
             secure_transport: true,
@@ -127,6 +130,8 @@ impl Call {
                 one(is_by_service.then_some(&self.caller.account)?)
             }
             "aws:SecureTransport" => one(self.secure_transport),
+            "lockstep:AuthType" if self.token_expires_at.is_some() => one("BearerToken"),
+            "lockstep:AuthType" if !self.caller.access_key_id.is_empty() => one("Signature"),
             "aws:ViaAWSService" => one(self.via.is_some()),
             "aws:RequestedRegion" => one(&self.region),
             // Absent for long-term access keys.

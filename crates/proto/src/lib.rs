@@ -25,6 +25,7 @@ pub use document::read_document;
 pub use enumeration::Enumeration;
 pub use messages::{
     FILE_DESCRIPTOR_SET, acm, acmpca, cloudtrail, cloudwatch, events, iam, kms, ram, secretsmanager, sns, ssm, sts,
+    token,
 };
 pub use model::Model;
 pub use operation::{HttpBinding, Operation, OperationInfo, ServiceInfo, has_output, operations, service, services};

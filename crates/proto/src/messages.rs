@@ -33,10 +33,18 @@ pub mod secretsmanager {
 }
 
 pub mod sts {
-    //! AWS Security Token Service. Clients call it only by AWS Query.
+    //! AWS Security Token Service.
     pub mod v1 {
         //! Version 1 of our package.
         tonic::include_proto!("lockstep.sts.v1");
+    }
+}
+
+pub mod token {
+    //! Bearer tokens for workloads.
+    pub mod v1 {
+        //! Version 1 of our package.
+        tonic::include_proto!("lockstep.token.v1");
     }
 }
 

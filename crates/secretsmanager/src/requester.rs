@@ -41,6 +41,7 @@ impl Requester {
             source_ip: call.source_ip.to_string(),
             user_agent: call.user_agent.chars().take(USER_AGENT_CHARS_MAX).collect(),
             secure_transport: call.secure_transport,
+            token_expires_at: call.token_expires_at.map(|at| at.as_millis()),
             endpoint_id: call.endpoint.as_ref().map(|endpoint| endpoint.id.clone()).unwrap_or_default(),
             vpc: call.endpoint.as_ref().map(|endpoint| endpoint.vpc.clone()).unwrap_or_default(),
         }
@@ -78,6 +79,7 @@ impl Requester {
             source_ip: self.source_ip.parse().ok()?,
             user_agent: self.user_agent.clone(),
             secure_transport: self.secure_transport,
+            token_expires_at: self.token_expires_at.map(Timestamp::from_millis),
             via: None,
             ..own
         })

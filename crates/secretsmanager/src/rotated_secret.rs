@@ -50,6 +50,7 @@ impl RotatedSecret {
             user_agent: "secretsmanager.amazonaws.com".to_owned(),
             secure_transport: true,
             source_arn: None,
+            token_expires_at: None,
             endpoint: None,
             via: None,
             details: Details::default(),

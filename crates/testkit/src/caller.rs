@@ -105,6 +105,7 @@ pub fn call_of(account: &str) -> Call {
         user_agent: String::new(),
         secure_transport: false,
         source_arn: None,
+        token_expires_at: None,
         endpoint: None,
         via: None,
         details: Default::default(),

@@ -13,6 +13,7 @@ mod fuzz;
 mod generate;
 mod package;
 mod progress;
+mod proto_linter;
 mod rocksdb;
 mod script_linters;
 mod sdks;
@@ -31,10 +32,10 @@ cargo xtask <command>
   test [options]     the tests of the repository, with the real clients (options go to cargo test;
                      --no-faulty: without the build with crash points and planted bugs, whose tests then fail)
   interop [options]  the tests with other people's servers, and of incidents in production (options go to cargo test)
-  lint               only reads: fmt, generated code, licences, lint-scripts, clippy
+  lint               only reads: fmt, generated code, licences, protos, lint-scripts, clippy
   lint-scripts       only ruff and mypy for Python, oxlint and tsc for JavaScript (tests/lint lists the exempt files)
   verify             lint, test and interop
-  package [options]  a Python wheel, an npm package and a Debian package with the binary
+  package [options]  a Python wheel, an npm package and a Debian package with the binary, and an archive of the protos
                      (--binary FILE: this one instead of a build for release; --out FOLDER)
   env                prints the variables that plain cargo needs: eval \"$(cargo xtask env)\"
   fix                writes: generated code, clippy's suggestions, fmt

@@ -89,7 +89,8 @@ fn python_linter(name: &str) -> Result<Command> {
     Ok(command)
 }
 
-fn javascript_linter(program: &str) -> Result<Command> {
+/// A linter from npm.
+pub fn javascript_linter(program: &str) -> Result<Command> {
     let modules = node_modules(&checkout().join(SETTINGS), &cache()?.join("tools/linters"))?;
     let mut command = Command::new(node()?);
     command.arg(modules.join(program)).current_dir(checkout());

@@ -182,6 +182,7 @@ pub fn lint() -> Result<()> {
     times.take("fmt", || run(plain_cargo("fmt")?.args(["--all", "--check"])))?;
     times.take("generated code", || generate::generate(&generate::model_folder()?, true))?;
     times.take("deny", deny)?;
+    times.take("protos", crate::proto_linter::lint)?;
     times.take("Python and JavaScript", script_linters::lint)?;
     times.take("clippy", || {
         run(cargo("clippy")?

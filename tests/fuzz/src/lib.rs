@@ -11,6 +11,7 @@ mod messages;
 mod names;
 mod policies;
 mod query;
+mod tokens;
 mod wires;
 mod x509;
 
@@ -30,7 +31,8 @@ pub struct Target {
 }
 
 /// Every target.
-pub const TARGETS: [Target; 10] = [
+pub const TARGETS: [Target; 11] = [
+    Target { name: "token", run: tokens::run, seeds: tokens::seeds, words: tokens::WORDS },
     Target { name: "json", run: wires::json, seeds: wires::json_seeds, words: messages::WORDS },
     Target { name: "query", run: query::run, seeds: query::seeds, words: query::WORDS },
     Target { name: "cbor", run: wires::cbor, seeds: wires::cbor_seeds, words: messages::WORDS },

@@ -105,6 +105,7 @@ const NAMES: &[&str] = &[
     "kms:ViaService",
     "kms:WrappingAlgorithm",
     "kms:WrappingKeySpec",
+    "lockstep:AuthType",
     "ram:AllowsExternalPrincipals",
     "ram:PermissionArn",
     "ram:PermissionResourceType",

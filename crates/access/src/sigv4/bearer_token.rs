@@ -1,62 +1,97 @@
-//! Bearer tokens, for callers whose protocol has no signatures. A client makes one from its access key, without a call to the
-//! cluster.
+//! Bearer tokens: `authorization: Bearer …` in place of a signature. `docs/grpc.md` has their format.
 //!
-//! A token names its access key, its time and its lifetime. It is signed with the signing key that Signature Version 4 derives
-//! for KMS, so it is valid for KMS alone, and ends with its access key. The signed text does not have the form of a request, so
-//! the two signatures cannot replace each other.
+//! A token is signed with an access key, and the cluster does not store it. So it ends with that key, on every node. Its signing
+//! key is derived for a name that no service has, so neither a request's signature nor a token for Vault's API can become one.
 
 use super::authorization::Authorization;
-use super::canonical::TERMINATOR;
+use super::canonical::{self, TERMINATOR};
 use super::date;
-use crate::limits;
+use crate::{AuthError, limits};
 use replica::Timestamp;
 
 /// The start of every token.
-const PREFIX: &str = "lockstep.";
+const PREFIX: &str = "lockstep1.";
+/// The service in the derivation of the signing key.
+const SIGNING_NAME: &str = "bearer";
+/// In place of a list of services.
+const ALL_SERVICES: &str = "all";
 
-/// The first line of the signed text.
-const TITLE: &str = "LOCKSTEP-BEARER-TOKEN";
-
-/// The only service that accepts tokens.
-const SERVICE: &str = "kms";
-
-/// The parts of a token, not yet verified: `lockstep.KEY.REGION.20150830T123600Z.3600.SIGNATURE`, and `.SESSION` for a temporary
-/// access key. It has no Debug, because it is as good as a password.
+/// A well-formed token that is not verified yet: `lockstep1.KEY.REGION.20150830T123600Z.3600.kms+ssm.SIGNATURE`, and `.SESSION` for a
+/// temporary access key. It has no Debug, because it is as good as a password.
 #[derive(Clone, Copy)]
 pub struct BearerToken<'a> {
     /// The access key id.
     pub access_key_id: &'a str,
     /// The Region that accepts the token.
     pub region: &'a str,
-    /// When it was made, `YYYYMMDDTHHMMSSZ`.
+    /// Its end.
+    pub expires_at: Timestamp,
+    /// `YYYYMMDDTHHMMSSZ`
     pub(super) signed_at: &'a str,
-    /// Its lifetime in seconds.
-    seconds: &'a str,
-    /// The session token of a temporary access key.
     pub(super) session_token: Option<&'a str>,
+    /// Everything before the signature.
+    pub(super) signed: &'a str,
+    services: &'a str,
     signature: &'a str,
 }
 
 impl<'a> BearerToken<'a> {
-    /// Reads a token. `None` for any other text.
-    pub fn parse(text: &'a str) -> Option<Self> {
-        let mut parts = text.strip_prefix(PREFIX)?.splitn(6, '.');
-        let [access_key_id, region, signed_at, seconds, signature] = [(); 5].map(|()| parts.next());
-        Some(Self {
-            access_key_id: access_key_id?,
-            region: region?,
-            signed_at: signed_at?,
-            seconds: seconds?,
-            signature: signature?,
+    /// Reads the value of the header `authorization`. `None` if it is of another scheme.
+    pub fn of_header(value: &'a [u8]) -> Option<Result<Self, AuthError>> {
+        if value.starts_with(PREFIX.as_bytes()) {
+            return Some(Err(malformed("the header must be 'Bearer', a space and the token")));
+        }
+        let (scheme, rest) = value.split_at_checked("Bearer".len())?;
+        let text = || std::str::from_utf8(rest.trim_ascii()).map_err(|_| malformed("it is not ASCII"));
+        scheme.eq_ignore_ascii_case(b"Bearer").then(|| Self::parse(text()?))
+    }
+
+    /// Reads a token.
+    ///
+    /// # Errors
+    /// [`AuthError::MalformedToken`], which repeats no part of it.
+    pub fn parse(text: &'a str) -> Result<Self, AuthError> {
+        if text.len() > limits::BEARER_TOKEN_BYTES_MAX {
+            return Err(malformed("it is too long"));
+        }
+        let rest = text.strip_prefix(PREFIX).ok_or(malformed("it is not one that `lockstep token` prints"))?;
+        let mut parts = rest.splitn(7, '.');
+        let fields = [(); 6].map(|()| parts.next().unwrap_or_default());
+        let [access_key_id, region, signed_at, seconds, services, signature] = fields;
+        // Errors and records name the key and the Region. Neither has room for a misplaced signature.
+        let is_name = |name: &str| (1..64).contains(&name.len()) && name.bytes().all(is_of_name);
+        let is_signature = signature.len() == 64 && signature.bytes().all(|byte| byte.is_ascii_hexdigit());
+        let is_whole = is_name(access_key_id) && is_name(region) && services.split('+').all(is_name) && is_signature;
+        let begins = date::of_presigned(signed_at).ok().filter(|_| is_whole).ok_or(malformed("it is damaged"))?;
+        let seconds = seconds.parse::<u64>().ok().filter(|seconds| *seconds <= limits::BEARER_TOKEN_SECONDS_MAX);
+        let seconds = seconds.ok_or(malformed("its lifetime is not a number of seconds up to twelve hours"))?;
+        let signed_bytes = PREFIX.len() + fields[..5].iter().map(|field| field.len() + 1).sum::<usize>() - 1;
+        Ok(Self {
+            access_key_id,
+            region,
+            expires_at: begins.timestamp().plus_millis(seconds * 1_000),
+            signed_at,
             session_token: parts.next(),
+            signed: &text[..signed_bytes],
+            services,
+            signature,
         })
     }
 
-    /// When it expires. `None` if its time or its lifetime is not valid.
-    pub fn expires_at(&self) -> Option<Timestamp> {
-        let seconds =
-            self.seconds.parse::<u64>().ok().filter(|seconds| *seconds <= limits::BEARER_TOKEN_SECONDS_MAX)?;
-        Some(date::of_presigned(self.signed_at).ok()?.timestamp().plus_millis(seconds * 1000))
+    /// Returns a token for all services with the id, the secret and the session token of temporary credentials.
+    pub fn issue([id, secret, session]: [&str; 3], region: &str, now: Timestamp, expires_at: Timestamp) -> String {
+        let (signed_at, seconds) = (date::basic(now), expires_at.as_secs().saturating_sub(now.as_secs()));
+        let seconds = seconds.min(limits::BEARER_TOKEN_SECONDS_MAX);
+        let signed = format!("{PREFIX}{id}.{region}.{signed_at}.{seconds}.{ALL_SERVICES}");
+        let first = crypto::hmac_sha256(format!("AWS4{secret}").as_bytes(), &signed_at.as_bytes()[..8]);
+        let steps = [region, SIGNING_NAME, TERMINATOR, &signed];
+        let signature = steps.iter().fold(first, |key, step| crypto::hmac_sha256(&key, step.as_bytes()));
+        format!("{signed}.{}.{session}", String::from_utf8_lossy(&canonical::hex(&signature)))
+    }
+
+    /// True if the token is for the service with this signing name.
+    pub fn covers(&self, service: &str) -> bool {
+        self.services == ALL_SERVICES || self.services.split('+').any(|name| name == service)
     }
 
     /// The signature and its scope.
@@ -65,15 +100,18 @@ impl<'a> BearerToken<'a> {
             access_key_id: self.access_key_id,
             date: self.signed_at.get(..8).unwrap_or_default(),
             region: self.region,
-            service: SERVICE,
+            service: SIGNING_NAME,
             terminator: TERMINATOR,
             signed_headers: Vec::new(),
             signature: self.signature,
         }
     }
+}
 
-    /// The text that is signed.
-    pub(super) fn string_to_sign(&self) -> String {
-        format!("{TITLE}\n{}\n{}\n{}", self.signed_at, self.seconds, self.region)
-    }
+fn is_of_name(byte: u8) -> bool {
+    byte.is_ascii_alphanumeric() || byte == b'-' || byte == b'_'
+}
+
+const fn malformed(reason: &'static str) -> AuthError {
+    AuthError::MalformedToken { reason }
 }

@@ -99,6 +99,15 @@ pub enum AuthError {
     ExpiredToken,
     /// The signature does not match the request and the key.
     Mismatch,
+    /// The bearer token cannot be read.
+    MalformedToken {
+        /// What is wrong.
+        reason: &'static str,
+    },
+    /// A bearer token was sent over a network without TLS.
+    TokenInClear,
+    /// The bearer token is not the one that its access key signed.
+    TokenMismatch,
     /// This node cannot verify signatures now.
     Unavailable,
 }
@@ -117,12 +126,15 @@ impl AuthError {
             | E::Pair { .. }
             | E::Incomplete { .. }
             | E::Credential { .. }
+            | E::MalformedToken { .. }
             | E::Date { .. } => "IncompleteSignatureException",
             E::SignedTwice
             | E::Scope { .. }
             | E::NotSigned { .. }
             | E::Expired { .. }
             | E::NotYetCurrent { .. }
+            | E::TokenInClear
+            | E::TokenMismatch
             | E::Mismatch => "InvalidSignatureException",
             E::ExpiredToken => "ExpiredTokenException",
             E::UnknownKey => "UnrecognizedClientException",
@@ -193,6 +205,9 @@ impl fmt::Display for AuthError {
                 "The request signature we calculated does not match the signature you provided. Check your AWS Secret \
                  Access Key and signing method. Consult the service documentation for details.",
             ),
+            E::MalformedToken { reason } => write!(f, "The bearer token is invalid: {reason}."),
+            E::TokenInClear => f.write_str("Bearer tokens are accepted only over TLS, or from loopback."),
+            E::TokenMismatch => f.write_str("The bearer token is damaged, or was made with a wrong secret access key."),
             E::Unavailable => f.write_str("The service is temporarily unavailable. Try again."),
         }
     }

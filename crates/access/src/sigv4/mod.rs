@@ -7,11 +7,13 @@ mod date;
 mod error;
 mod presigned;
 mod request;
+mod vault_token;
 mod verifier;
 
 pub use bearer_token::BearerToken;
 pub use error::AuthError;
 pub use request::{PayloadHash, SignedRequest};
+pub use vault_token::VaultToken;
 pub use verifier::{Verified, Verifier};
 
 #[cfg(test)]

@@ -9,6 +9,7 @@ use super::canonical::{self, Paths};
 use super::date::{self, SignedDate};
 use super::presigned::Presigned;
 use super::request::SignedRequest;
+use super::vault_token::VaultToken;
 use crate::{AuthError, Caller, Credentials, Found, limits};
 use replica::{MINUTE_MILLIS, Region, Timestamp, View, cluster};
 use std::sync::Arc;
@@ -71,21 +72,54 @@ impl Verifier {
         let request = &SignedRequest { query, ..*request };
         let string_to_sign = canonical::string_to_sign(request, &authorization, &signed_at, self.paths);
         let caller = self.signer(view, &authorization, token, &string_to_sign, now)?;
+        self.credentials.note_use(&caller, authorization.region, authorization.service, cluster::time(view, now));
         Ok(Verified { caller, service: authorization.service.to_owned() })
     }
 
-    /// Verifies a bearer token, which is valid for KMS, and returns the caller. Views and errors are those of [`Self::verify`].
+    /// Verifies a bearer token in a call of `service`, and returns the caller. The gateway checks that the token covers the call.
+    /// Views and errors are those of [`Self::verify`].
     ///
     /// # Errors
     /// [`AuthError`]
-    pub fn verify_token(&self, view: &dyn View, token: &BearerToken, now: Timestamp) -> Result<Arc<Caller>, AuthError> {
+    pub fn verify_bearer_token(
+        &self,
+        view: &dyn View,
+        token: &BearerToken,
+        service: &str,
+        now: Timestamp,
+    ) -> Result<Arc<Caller>, AuthError> {
+        let (signed_at, authorization) = (date::of_presigned(token.signed_at)?, token.authorization());
+        self.check_scope(&authorization, &signed_at, None)?;
+        if token.expires_at <= now {
+            return Err(AuthError::ExpiredToken);
+        }
+        check_freshness(&signed_at, now, limits::BEARER_TOKEN_SECONDS_MAX / 60)?;
+        let caller = match self.signer(view, &authorization, token.session_token, token.signed.as_bytes(), now) {
+            Err(AuthError::Mismatch) => Err(AuthError::TokenMismatch),
+            other => other,
+        }?;
+        self.credentials.note_use(&caller, token.region, service, cluster::time(view, now));
+        Ok(caller)
+    }
+
+    /// Verifies a token for Vault's API, which is valid for KMS, and returns the caller. Views and errors are those of [`Self::verify`].
+    ///
+    /// # Errors
+    /// [`AuthError`]
+    pub fn verify_vault_token(
+        &self,
+        view: &dyn View,
+        token: &VaultToken,
+        now: Timestamp,
+    ) -> Result<Arc<Caller>, AuthError> {
         let signed_at = date::of_presigned(token.signed_at)?;
         let authorization = token.authorization();
         self.check_scope(&authorization, &signed_at, None)?;
         let expires_at = token.expires_at().ok_or(AuthError::Mismatch)?;
-        check_freshness(&signed_at, now, limits::BEARER_TOKEN_SECONDS_MAX / 60)?;
+        check_freshness(&signed_at, now, limits::VAULT_TOKEN_SECONDS_MAX / 60)?;
         let string_to_sign = token.string_to_sign();
         let caller = self.signer(view, &authorization, token.session_token, string_to_sign.as_bytes(), now)?;
+        self.credentials.note_use(&caller, authorization.region, authorization.service, cluster::time(view, now));
         if expires_at > now { Ok(caller) } else { Err(AuthError::ExpiredToken) }
     }
 
@@ -117,7 +151,6 @@ impl Verifier {
                 return Err(AuthError::UnknownKey);
             }
         };
-        self.credentials.note_use(&caller, region, service, cluster::time(view, now));
         Ok(caller)
     }
 

@@ -1,7 +1,7 @@
 //! Makes the audit record of a call. Its resources come from the operation, in [`Details`].
 
 use crate::failure::Failure;
-use crate::server::request::Target;
+use crate::server::request::{RawRequest, Target};
 use events::{Event, Record, Resource, UnauthenticatedCall};
 use operation::{AnsweredCall, Call, Details, Meter};
 use proto::Encoded;
@@ -73,7 +73,7 @@ impl Caller {
         &mut self,
         caller: Arc<access::Caller>,
         attempt: Attempt,
-        secure_transport: bool,
+        raw: &RawRequest,
         details: Details,
     ) -> &Call {
         if let Self::Unauthenticated(claimed) = self {
@@ -87,7 +87,8 @@ impl Caller {
                 source_ip: claimed.source_ip,
                 endpoint: claimed.endpoint.take(),
                 user_agent: std::mem::take(&mut claimed.user_agent),
-                secure_transport,
+                secure_transport: raw.peer.tls,
+                token_expires_at: super::token::expires_at(raw),
                 via: None,
                 source_arn: None,
                 details,
@@ -112,6 +113,7 @@ impl Caller {
             source_ip: claimed.source_ip,
             endpoint: claimed.endpoint.clone(),
             user_agent: claimed.user_agent.clone(),
+            token_expires_at: None,
             secure_transport,
             via: None,
             source_arn: None,

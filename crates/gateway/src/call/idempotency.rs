@@ -14,8 +14,7 @@ static INVOCATION_IDS: [HeaderName; 2] =
 /// Derives the id from the access key, the operation, the SDK's invocation id, the body, and the path and the query string if members
 /// can be there. The id is random if the SDK sends no invocation id.
 pub(super) fn attempt(access_key_id: &str, raw: &RawRequest, service: &str, operation: &str) -> Attempt {
-    let invocation = INVOCATION_IDS.iter().find_map(|name| raw.header(name));
-    let Some(invocation) = invocation.filter(|id| !id.is_empty() && id.len() <= limits::INVOCATION_ID_BYTES_MAX) else {
+    let Some(invocation) = invocation(raw) else {
         return RequestId(*uuid::Uuid::new_v4().as_bytes()).into();
     };
     let mut named = Vec::with_capacity(256);
@@ -29,7 +28,15 @@ pub(super) fn attempt(access_key_id: &str, raw: &RawRequest, service: &str, oper
     }
     let mut id = [0; 16];
     id.copy_from_slice(&crypto::sha256(&named)[..16]);
-    Attempt { id: RequestId(id), is_repeat: !is_first(raw.header("amz-sdk-request"), raw.header("aws-sdk-retry")) }
+    // A gRPC library retries with the caller's metadata unchanged.
+    let is_first = is_first(raw.header("amz-sdk-request"), raw.header("aws-sdk-retry"));
+    Attempt { id: RequestId(id), is_repeat: !is_first || raw.header("grpc-previous-rpc-attempts").is_some() }
+}
+
+/// The invocation id of a request.
+pub(super) fn invocation(raw: &RawRequest) -> Option<&str> {
+    let invocation = INVOCATION_IDS.iter().find_map(|name| raw.header(name));
+    invocation.filter(|id| !id.is_empty() && id.len() <= limits::INVOCATION_ID_BYTES_MAX)
 }
 
 /// Returns true for the first attempt. Then `amz-sdk-request` is `attempt=1; max=3`, and `aws-sdk-retry` of the SDK for PHP is

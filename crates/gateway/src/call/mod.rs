@@ -7,3 +7,4 @@ pub(crate) mod run_to_end;
 pub(crate) mod signature;
 pub(crate) mod soft_denials;
 mod spans;
+pub(crate) mod token;

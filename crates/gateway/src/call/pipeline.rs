@@ -5,7 +5,7 @@
 use super::audit::{Caller, Trace};
 use super::run_to_end::RunToEnd;
 use super::signature::Claimed;
-use super::{idempotency, signature, soft_denials, spans};
+use super::{idempotency, signature, soft_denials, spans, token};
 use crate::failure::{Failure, SERIALIZATION};
 use crate::overload::admission::Tenant;
 use crate::overload::network::Network;
@@ -22,7 +22,9 @@ use operation::{Call, Details, Fault, FaultKind, Prepared};
 use proto::Encoded;
 use replica::RequestId;
 use std::panic::AssertUnwindSafe;
+use std::pin::pin;
 use std::sync::Arc;
+use std::time::Duration;
 use tokio::time::Instant;
 use tracing::Instrument as _;
 
@@ -67,7 +69,10 @@ impl Gateway {
         let built = services.operation(&raw.target);
         let mut trace = self.trace(&raw, services, claimed.map(|claimed| claimed.access_key_id));
         let outcome = match started {
-            Ok(()) => AssertUnwindSafe(self.attempt(services, built, (&raw, claimed), &mut trace)).catch_unwind().await,
+            Ok(()) => {
+                let attempt = pin!(self.attempt(services, built, (&raw, claimed), &mut trace));
+                AssertUnwindSafe(within(grpc::timeout_of_read(&raw), attempt)).catch_unwind().await
+            }
             Err(fault) => Ok(Err(fault.into())),
         };
         let outcome = outcome.unwrap_or_else(|_| {
@@ -127,7 +132,8 @@ impl Gateway {
         let caller = verifying.instrument(authenticating).await?;
         faults::point("gateway.call.verified");
         let attempt = idempotency::attempt(&caller.access_key_id, raw, service, operation);
-        let call = trace.caller.authenticate(caller, attempt, raw.peer.tls, trace.details.clone());
+        let call = trace.caller.authenticate(caller, attempt, raw, trace.details.clone());
+        token::check(raw, service, operation)?;
         if let Some(rates) = &services.rates {
             rates.admit(&call.caller.account, service, operation, call.received_at)?;
         }
@@ -225,6 +231,14 @@ impl Caller {
             Caller::Authenticated(call) => RefusedCaller::Account(call.caller.account.clone()),
             Caller::Unauthenticated(call) => RefusedCaller::Network(Network::of(call.source_ip)),
         }
+    }
+}
+
+/// Ends an attempt when its caller has stopped waiting.
+async fn within<T>(timeout: Option<Duration>, attempt: impl Future<Output = Result<T, Failure>>) -> Result<T, Failure> {
+    match timeout {
+        None => attempt.await,
+        Some(timeout) => tokio::time::timeout(timeout, attempt).await.unwrap_or_else(|_| Err(Failure::deadline())),
     }
 }
 

@@ -1,5 +1,6 @@
 //! Verifies the signature of a request.
 
+use super::token;
 use crate::Gateway;
 use crate::failure::Failure;
 use crate::gateway::GLOBAL_SERVICE;
@@ -58,7 +59,7 @@ pub(crate) async fn verify(
     let verifier = scope.map_or(Cow::Borrowed(own), |region| Cow::Owned(own.scoped_to(region)));
     let _slot = match verify_in(&*services.identities.local(), &verifier, raw, now) {
         Ok(_) if !services.keeps_identities() => None,
-        Err(AuthError::UnknownKey | AuthError::Mismatch) => {
+        Err(AuthError::UnknownKey | AuthError::Mismatch | AuthError::TokenMismatch) => {
             Some(gateway.admission.enter(Tenant::Unauthenticated).await.map_err(|_| Failure::throttled())?)
         }
         Err(AuthError::Scope { mut faults }) => {
@@ -78,7 +79,13 @@ pub(crate) fn is_needed(target: &Target) -> bool {
 
 fn verify_in(view: &dyn View, verifier: &Verifier, raw: &RawRequest, now: Timestamp) -> Result<Arc<Caller>, AuthError> {
     if raw.form == Form::Vault {
-        return verifier.verify_token(view, &vault::token(&raw.head).ok_or(AuthError::Missing)?, now);
+        return verifier.verify_vault_token(view, &vault::token(&raw.head).ok_or(AuthError::Missing)?, now);
+    }
+    if let Some(token) = token::of(&raw.head) {
+        if !raw.peer.tls && !raw.peer.ip.is_loopback() {
+            return Err(AuthError::TokenInClear);
+        }
+        return verifier.verify_bearer_token(view, &token?, raw.target.service().unwrap_or_default(), now);
     }
     let headers = headers(raw);
     let request = SignedRequest {
@@ -101,6 +108,13 @@ pub(crate) fn claimed(head: &Parts) -> Option<Claimed<'_>> {
     if vault::is_spoken(head) {
         let token = vault::token(head)?;
         return Some(Claimed { access_key_id: token.access_key_id, region: token.region, service: "kms" });
+    }
+    if let Some(token) = token::of(head) {
+        return token.ok().map(|token| Claimed {
+            access_key_id: token.access_key_id,
+            region: token.region,
+            service: "",
+        });
     }
     if let Some(authorization) = head.headers.get(header::AUTHORIZATION) {
         return scope(credential(authorization.as_bytes())?.split('/'));

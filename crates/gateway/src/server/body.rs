@@ -6,9 +6,11 @@ use crate::failure::Failure;
 use crate::limits;
 use crate::overload::request_memory::Reservation;
 use bytes::Bytes;
+use flate2::read::GzDecoder;
 use futures::StreamExt as _;
 use http_body::Body;
 use http_body_util::{BodyExt as _, BodyStream, Limited, StreamBody};
+use std::io::Read as _;
 use std::time::Duration;
 use tokio::time::Instant;
 
@@ -37,6 +39,23 @@ where
     B: Body<Data = Bytes> + Unpin,
 {
     read_within(body, bytes_max, request.sibling(), time_for).await
+}
+
+/// Decompresses a message to at most `bytes_max` bytes. Its memory counts like that of a body.
+///
+/// # Errors
+/// If it is malformed or too long, or if there is no memory for it.
+pub(crate) fn gunzip(packed: &[u8], bytes_max: usize, request: &Reservation) -> Result<Bytes, Failure> {
+    let (mut bytes, mut memory) = (Vec::new(), request.sibling());
+    let mut reader = GzDecoder::new(packed).take(bytes_max as u64 + 1);
+    reader.read_to_end(&mut bytes).map_err(|_| Failure::serialization("The message is not valid gzip"))?;
+    if bytes.len() > bytes_max {
+        return Err(Failure::too_large());
+    }
+    if !memory.grow_to(bytes.capacity()) {
+        return Err(Failure::throttled());
+    }
+    Ok(Bytes::from_owner(Collected { bytes, _memory: memory }))
 }
 
 /// Returns the body as a stream. It fails after `bytes_max` bytes and ends after `time`.

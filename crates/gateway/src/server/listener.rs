@@ -7,6 +7,7 @@ use crate::server::timeouts::{Activity, End};
 use crate::server::{proxy_protocol, router};
 use crate::{Gateway, limits};
 use access::VpcEndpoint;
+use http::{Request, Version};
 use hyper::service::service_fn;
 use hyper_util::rt::{TokioExecutor, TokioIo, TokioTimer};
 use hyper_util::server::conn::auto::Builder;
@@ -16,6 +17,7 @@ use std::io;
 use std::net::IpAddr;
 use std::pin::pin;
 use std::sync::Arc;
+use std::sync::atomic::{AtomicBool, Ordering};
 use std::time::Duration;
 use tokio::io::{AsyncRead, AsyncWrite};
 use tokio::net::{TcpListener, TcpStream};
@@ -148,7 +150,18 @@ async fn serve_connection<S>(
 {
     let idle_time = gateway.port().idle_time;
     let activity = Activity::new(idle_time, gateway.limits.answer_time);
-    let service = service_fn(|request| router::answer(gateway.clone(), peer.clone(), activity.begin(), request));
+    let is_http2 = AtomicBool::new(false);
+    let service = service_fn(|request: Request<_>| {
+        is_http2.store(request.version() == Version::HTTP_2, Ordering::Relaxed);
+        router::answer(gateway.clone(), peer.clone(), activity.begin(), request)
+    });
+    // HTTP/1.1 cannot announce the end of a connection, and a request could cross it.
+    let mut is_old = pin!(async {
+        tokio::time::sleep(jittered(gateway.limits.connection_age)).await;
+        if !is_http2.load(Ordering::Relaxed) {
+            std::future::pending::<()>().await;
+        }
+    });
     let builder = builder(idle_time);
     let mut connection = pin!(builder.serve_connection(TokioIo::new(stream), service));
     let mut is_closing = false;
@@ -161,6 +174,7 @@ async fn serve_connection<S>(
                 return;
             }
             _ = closing.wait_for(|closing| *closing), if !is_closing => {}
+            () = &mut is_old, if !is_closing => {}
             end = activity.end() => if end == End::Stalled || is_closing { return },
         }
         // Requests that have begun are answered. HTTP/2 tells the client to open another connection.
@@ -168,6 +182,11 @@ async fn serve_connection<S>(
         activity.extend();
         connection.as_mut().graceful_shutdown();
     }
+}
+
+/// Between 90 and 110 percent, so that connections that began together do not end together.
+fn jittered(age: Duration) -> Duration {
+    age.mul_f64(0.9 + 0.2 * f64::from(uuid::Uuid::new_v4().as_bytes()[0]) / 255.0)
 }
 
 fn builder(idle_time: Duration) -> Builder<TokioExecutor> {

@@ -166,10 +166,17 @@ pub(crate) async fn answer(
         let body = body.map(|bytes| Body::new(Full::new(bytes)));
         return Ok(Box::pin(gateway.introspection.answer(peer, head, body, guard)).await);
     }
+    let body = match (route, &guard.memory) {
+        (Route::Grpc, Some(memory)) => {
+            let gunzip = |packed: &[u8]| body::gunzip(packed, target.body_bytes_max(), memory);
+            body.and_then(|body| grpc::unframed(body, text(&head.headers, "grpc-encoding"), gunzip))
+        }
+        _ => body,
+    };
     let (guard, is_stream) = (Arc::new(guard), grpc::is_stream(&target));
     let raw = |form, body| RawRequest::new((head, peer), form, target, body, guard.clone());
     let mut response = match route {
-        Route::Grpc => grpc::answer(&gateway, raw(Form::Protobuf, body.and_then(grpc::unframed))).await?,
+        Route::Grpc => grpc::answer(&gateway, raw(Form::Protobuf, body)).await?,
         Route::Development => Box::pin(development::answer(&gateway, raw(Form::Json, body))).await,
         Route::Probe => health::probe(&gateway, &raw(Form::Json, body)),
         Route::Console => console::answer(&gateway, &raw(Form::Json, body)),
@@ -232,7 +239,7 @@ impl Gateway {
     }
 }
 
-/// Returns true if the body has an encoding that the operation does not accept. Nothing is decompressed before authentication.
+/// Returns true if the body has an encoding that the operation does not accept. No HTTP body is decompressed before authentication.
 fn is_encoded(headers: &HeaderMap, target: &Target) -> bool {
     let mut encodings = headers.get_all(header::CONTENT_ENCODING).iter();
     encodings.any(|encoding| encoding != "identity" && !(encoding == GZIP && target.takes_gzip()))

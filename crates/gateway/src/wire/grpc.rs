@@ -4,11 +4,12 @@
 //! errors in a frame are answered, counted and recorded like all others.
 //! <https://github.com/grpc/grpc/blob/master/doc/PROTOCOL-HTTP2.md>
 
-use super::{headers, status, watch};
+use super::codec::Form;
+use super::{headers, status, token_exchange, watch};
 use crate::call::pipeline::Answer;
 use crate::failure::Failure;
 use crate::overload::refusal_rate::Unanswered;
-use crate::server::request::{RawRequest, Target};
+use crate::server::request::{GZIP, RawRequest, Target};
 use crate::{Gateway, limits};
 use bytes::Bytes;
 use http::{HeaderMap, HeaderValue, Response, header};
@@ -16,8 +17,9 @@ use http_body_util::{BodyExt as _, Full};
 use operation::{Fault, FaultKind};
 use std::collections::HashMap;
 use std::sync::Arc;
-use tonic::Status;
+use std::time::Duration;
 use tonic::body::Body;
+use tonic::{Code, Status};
 use tonic_types::{ErrorDetails, StatusExt as _};
 
 /// One byte that says whether the message is compressed, and four bytes with its length.
@@ -35,7 +37,13 @@ pub(crate) async fn answer(gateway: &Arc<Gateway>, raw: Box<RawRequest>) -> Resu
     if is_stream(&raw.target) {
         return Box::pin(watch::answer(gateway, raw)).await;
     }
-    Ok(written(gateway.answer(raw).await?))
+    let is_exchange = raw.head.uri.path() == token_exchange::PATH;
+    let region = is_exchange.then(|| &gateway.services(crate::call::signature::claimed(&raw.head)).region).cloned();
+    let mut answer = gateway.answer(raw).await?;
+    if let (Some(region), Ok(assumed)) = (region, &mut answer.outcome) {
+        *assumed = token_exchange::response(assumed, &region, gateway.clock.now());
+    }
+    Ok(written(answer))
 }
 
 /// Reports changed parameters.
@@ -50,6 +58,9 @@ pub(crate) fn is_stream(target: &Target) -> bool {
 
 /// Reads a path such as `/lockstep.kms.v1.KmsService/Encrypt`.
 pub(crate) fn target(path: &str) -> Target {
+    if path == token_exchange::PATH {
+        return Target::Known { service: "sts", operation: "AssumeRoleWithWebIdentity" };
+    }
     let Some((name, operation)) = path.trim_start_matches('/').split_once('/') else { return Target::unknown(path) };
     let spoken = |info: &&proto::ServiceInfo| !name.is_empty() && info.grpc_service == name;
     let own = [&proto::watch::SERVICE, &proto::follow::SERVICE, &proto::cluster::SERVICE];
@@ -59,19 +70,45 @@ pub(crate) fn target(path: &str) -> Target {
     }
 }
 
-/// Returns the message of a unary request, without its frame.
-pub(crate) fn unframed(body: Bytes) -> Result<Bytes, Failure> {
+/// The caller's timeout, if the call is a read. A change runs to its end: it may be in the log already.
+pub(crate) fn timeout_of_read(raw: &RawRequest) -> Option<Duration> {
+    let text = raw.header("grpc-timeout").filter(|_| raw.form == Form::Protobuf)?;
+    timeout(text).filter(|_| events::is_read_only(raw.target.operation()))
+}
+
+/// Reads `grpc-timeout`: a number of at most eight digits, and a unit.
+fn timeout(text: &str) -> Option<Duration> {
+    let (number, unit) = text.split_at_checked(text.len().checked_sub(1)?)?;
+    let unit = match unit {
+        "H" => Duration::from_secs(3_600),
+        "M" => Duration::from_secs(60),
+        "S" => Duration::from_secs(1),
+        "m" => Duration::from_millis(1),
+        "u" => Duration::from_micros(1),
+        "n" => Duration::from_nanos(1),
+        _ => return None,
+    };
+    Some(unit * number.parse().ok()?)
+}
+
+/// Returns the message of a unary request, without its frame. `encoding` is its `grpc-encoding`. Libraries compress below their
+/// interceptors, so a signature covers the plain message, and `gunzip` runs before authentication.
+pub(crate) fn unframed(
+    body: Bytes,
+    encoding: Option<&str>,
+    gunzip: impl FnOnce(&[u8]) -> Result<Bytes, Failure>,
+) -> Result<Bytes, Failure> {
     let Some((&[is_compressed, ref length @ ..], message)) = body.split_first_chunk::<FRAME_BYTES>() else {
         return Err(Failure::serialization("A unary call has one message"));
     };
-    if is_compressed != 0 {
-        let text = "Compressed messages are not accepted.";
+    if is_compressed != 0 && (is_compressed, encoding) != (1, Some(GZIP)) {
+        let text = "A compressed message needs grpc-encoding: gzip.";
         return Err(Fault::new(FaultKind::Unimplemented, crate::failure::UNSUPPORTED_MEDIA_TYPE, text).into());
     }
     if u32::from_be_bytes(*length) as usize != message.len() {
         return Err(Failure::serialization("The message is not as long as its frame says"));
     }
-    Ok(body.slice(FRAME_BYTES..))
+    if is_compressed == 0 { Ok(body.slice(FRAME_BYTES..)) } else { gunzip(message) }
 }
 
 /// Returns a message with its frame.
@@ -92,6 +129,7 @@ pub(super) fn written(answer: Answer) -> Response<Body> {
         }
         Err(failure) => refusal(answer.target.service(), &failure).into_http(),
     };
+    response.headers_mut().insert("grpc-accept-encoding", HeaderValue::from_static("identity,gzip"));
     headers::insert_request_id(response.headers_mut(), &answer.request_id);
     headers::insert_soft_denials(response.headers_mut(), &answer.soft_denials);
     response
@@ -109,7 +147,13 @@ pub(crate) fn refusal(service: Option<&str>, failure: &Failure) -> Status {
     }
     // If AWS sends no text, the code is the text.
     let text = if fault.message.is_empty() { fault.code } else { &fault.message };
-    Status::with_error_details(status::grpc(failure), shortened(text), details)
+    let mut status = Status::with_error_details(status::grpc(failure), shortened(text), details);
+    if status.code() == Code::ResourceExhausted {
+        // A negative pushback forbids a retry: it cannot help with a quota or a size.
+        let millis = if failure.is_throttled() { limits::RETRY_PUSHBACK_MILLIS } else { -1 };
+        status.metadata_mut().insert("grpc-retry-pushback-ms", millis.into());
+    }
+    status
 }
 
 /// Shortens a text to its room in the trailers. They have it twice: with percent signs for letters that are not ASCII,
@@ -141,8 +185,22 @@ mod tests {
             (&[1, 0, 0, 0, 1, 7], None),
         ];
         for (body, expected) in rows {
-            assert_eq!(unframed(Bytes::from_static(body)).ok().as_deref(), expected, "{body:?}");
+            assert_eq!(
+                unframed(Bytes::from_static(body), None, |_| unreachable!()).ok().as_deref(),
+                expected,
+                "{body:?}"
+            );
         }
+    }
+
+    #[test]
+    fn timeouts_have_a_unit() {
+        let millis = |text| timeout(text).map(|timeout| timeout.as_millis());
+        assert_eq!(
+            ["1H", "2M", "3S", "4m", "5000u", "6000000n"].map(millis),
+            [3_600_000, 120_000, 3_000, 4, 5, 6].map(Some)
+        );
+        assert_eq!(["", "S", "5", "-1S", "1é", "99999999999S"].map(millis), [None; 6]);
     }
 
     #[test]
@@ -158,7 +216,7 @@ mod tests {
         let known = |service, operation| Target::Known { service, operation };
         assert_eq!(target("/lockstep.kms.v1.KmsService/Encrypt"), known("kms", "Encrypt"));
         assert_eq!(target("/lockstep.kms.v1.KmsService/Nonsense"), Target::unknown("Nonsense"));
-        for path in ["", "/", "//", "/lockstep.none.v1.None/Encrypt", "/lockstep.sts.v1.StsService/GetCallerIdentity"] {
+        for path in ["", "/", "//", "/lockstep.none.v1.None/Encrypt", "/lockstep.iam.v1.IamService/GetUser"] {
             assert_eq!(target(path), Target::unknown(path), "{path}");
         }
     }

@@ -10,5 +10,6 @@ pub(crate) mod headers;
 pub(crate) mod rest_json;
 pub(crate) mod rpc_cbor;
 pub(crate) mod status;
+mod token_exchange;
 pub(crate) mod vault;
 mod watch;

@@ -28,8 +28,11 @@ pub(crate) fn query(service: Option<&str>, failure: &Failure) -> StatusCode {
 
 /// On gRPC the kind of the error decides.
 pub(crate) fn grpc(failure: &Failure) -> Code {
-    if [failure::TOO_LARGE, failure::TOO_MANY_HEADERS].contains(&failure.fault.code) {
-        return Code::ResourceExhausted;
+    match failure.fault.code {
+        failure::TOO_LARGE | failure::TOO_MANY_HEADERS => return Code::ResourceExhausted,
+        failure::DEADLINE => return Code::DeadlineExceeded,
+        failure::BLIND_RETRY => return Code::Aborted,
+        _ => {}
     }
     match failure.fault.kind {
         FaultKind::Invalid => Code::InvalidArgument,

@@ -14,7 +14,7 @@ use crate::call::run_to_end::RunToEnd;
 use crate::failure::Failure;
 use crate::overload::refusal_rate::Unanswered;
 use crate::server::request::{RawRequest, Target, text};
-use access::BearerToken;
+use access::VaultToken;
 use bytes::Bytes;
 use calls::{Calls, Ended};
 use http::request::Parts;
@@ -43,8 +43,8 @@ pub(crate) fn is_spoken(head: &Parts) -> bool {
 }
 
 /// Returns the token of a request, not yet verified.
-pub(crate) fn token(head: &Parts) -> Option<BearerToken<'_>> {
-    BearerToken::parse(text(&head.headers, TOKEN)?)
+pub(crate) fn token(head: &Parts) -> Option<VaultToken<'_>> {
+    VaultToken::parse(text(&head.headers, TOKEN)?)
 }
 
 /// The operation of a request.

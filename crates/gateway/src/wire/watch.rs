@@ -174,7 +174,8 @@ impl Changes {
         let body = operation::Body::Protobuf(self.request.encode().into());
         let prepared = built.offer.read(body).map_err(|_| Failure::internal())?;
         let received_at = self.gateway.clock.now();
-        if self.call.caller.session.as_ref().is_some_and(|session| session.expires_at <= received_at) {
+        let ends = [self.call.caller.session.as_ref().map(|session| session.expires_at), self.call.token_expires_at];
+        if ends.into_iter().flatten().any(|end| end <= received_at) {
             return Err(Fault::from(AuthError::ExpiredToken).into());
         }
         // A new call: policies see the present time, and a change is not a retry of the first one.

@@ -135,7 +135,9 @@ async fn frames_that_hold_no_plain_message_are_refused() {
         (Vec::new(), expect!["InvalidArgument: A unary call has one message [kms SerializationException]"]),
         (
             framed(1, &good),
-            expect!["Unimplemented: Compressed messages are not accepted. [kms UnsupportedMediaTypeException]"],
+            expect![
+                "Unimplemented: A compressed message needs grpc-encoding: gzip. [kms UnsupportedMediaTypeException]"
+            ],
         ),
         (
             [framed(0, &good), framed(0, &good)].concat(),

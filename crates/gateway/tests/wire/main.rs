@@ -22,6 +22,7 @@ mod regions;
 mod rest;
 mod routes;
 mod signing;
+mod stock_clients;
 mod tls;
 mod toy;
 mod world;

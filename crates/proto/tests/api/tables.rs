@@ -32,7 +32,7 @@ fn services_are_the_models() {
         ("kms", "TrentService", "lockstep.kms.v1.KmsService"),
         ("ssm", "AmazonSSM", "lockstep.ssm.v1.SsmService"),
         ("secretsmanager", "secretsmanager", "lockstep.secretsmanager.v1.SecretsManagerService"),
-        ("sts", "", ""),
+        ("sts", "", "lockstep.sts.v1.StsService"),
         ("ram", "", "lockstep.ram.v1.RamService"),
         ("acm", "CertificateManager", "lockstep.acm.v1.AcmService"),
         ("acm-pca", "ACMPrivateCA", "lockstep.acmpca.v1.AcmPcaService"),

@@ -2,9 +2,10 @@
 //!
 //! [`model::Service`] reads botocore's `service-2.json` at one pinned version. [`plan`] chooses messages, enumerations
 //! and their numbers, which [`lock`] keeps for ever. The writers turn the plan into text. AWS's documentation texts are
-//! not copied, so comments contain only the constraints.
+//! not copied, so comments contain the constraints, and our own [`descriptions`].
 
 mod botocore;
+mod descriptions;
 mod enumerations;
 mod errors;
 mod lock;

@@ -33,6 +33,11 @@ fn head(id: &str, body: &str, import: &str) -> String {
     if !imports.is_empty() {
         head.push('\n');
     }
+    // The options for Java and C# name the defaults, because classes that were generated without them must keep their names.
+    let namespace = id[..1].to_uppercase() + &id[1..];
+    let _ = writeln!(head, "option csharp_namespace = \"Lockstep.{namespace}.V1\";");
+    let _ = writeln!(head, "option go_package = \"lockstep-kms-client/lockstep/{id}/v1;{id}v1\";");
+    let _ = writeln!(head, "option java_package = \"lockstep.{id}.v1\";\n");
     head
 }
 
@@ -40,7 +45,10 @@ fn service_text(plan: &Plan<'_>, name: &str) -> String {
     let mut text = format!("// {}, version {}.\nservice {name} {{\n", name, plan.service.metadata("apiVersion"));
     for (operation, call) in plan.service.operations.iter().zip(plan.calls.chunks(2)) {
         let rpc = &operation.name;
-        let _ = writeln!(text, "  // AWS's operation {rpc}.");
+        let _ = match super::descriptions::of(plan.service.known.id, rpc) {
+            Some(description) => writeln!(text, "  // {description}"),
+            None => writeln!(text, "  // AWS's operation {rpc}."),
+        };
         let _ = writeln!(text, "  rpc {rpc}({}) returns ({});", call[0].name, call[1].name);
     }
     text + "}\n"

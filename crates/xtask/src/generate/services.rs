@@ -39,7 +39,7 @@ pub const SERVICES: &[Known] = &[
         grpc: Some("SecretsManagerService"),
         operations: &[],
     },
-    Known { id: "sts", name: "STS", model: "sts/2011-06-15", grpc: None, operations: &[] },
+    Known { id: "sts", name: "STS", model: "sts/2011-06-15", grpc: Some("StsService"), operations: &[] },
     Known { id: "iam", name: "IAM", model: "iam/2010-05-08", grpc: None, operations: IDENTITIES },
     Known { id: "ram", name: "RAM", model: "ram/2018-01-04", grpc: Some("RamService"), operations: SHARES },
     Known { id: "acm", name: "ACM", model: "acm/2015-12-08", grpc: Some("AcmService"), operations: &[] },

@@ -5,69 +5,70 @@ use crate::{AuthError, BearerToken, Credentials as _, Found};
 use replica::Timestamp;
 use replica::testing::Tables;
 
-/// Signs a text for a day, a Region and a service.
-fn signature(scope: [&str; 3], text: &str) -> String {
+/// A token of an hour, signed with the key of a signing name.
+fn token_of(signing_name: &str) -> String {
     let Found::Key { signer, .. } = OneKey::default().find(&Tables::default(), ACCESS_KEY_ID, None) else {
         panic!("the key is known")
     };
-    let [date, region, service] = scope;
-    hex::encode(signer.sign(date, region, service, text.as_bytes()).expect("an open key"))
+    let signed = format!("lockstep1.{ACCESS_KEY_ID}.us-east-1.20150830T123600Z.3600.kms+ssm");
+    let signature = signer.sign("20150830", "us-east-1", signing_name, signed.as_bytes()).expect("an open key");
+    format!("{signed}.{}", hex::encode(signature))
 }
 
-/// A token of a day for us-east-1.
-fn token() -> String {
-    let text = "LOCKSTEP-BEARER-TOKEN\n20150830T123600Z\n86400\nus-east-1";
-    let signature = signature(["20150830", "us-east-1", "kms"], text);
-    format!("lockstep.{ACCESS_KEY_ID}.us-east-1.20150830T123600Z.86400.{signature}")
+fn verify(header: &str, keys: OneKey, now: Timestamp) -> Result<(), AuthError> {
+    let token = BearerToken::of_header(header.as_bytes()).ok_or(AuthError::Missing)??;
+    verifier(keys).verify_bearer_token(&Tables::default(), &token, "kms", now).map(drop)
 }
 
-fn verify(token: &str, keys: OneKey, now: Timestamp) -> Result<String, AuthError> {
-    let token = BearerToken::parse(token).ok_or(AuthError::Missing)?;
-    verifier(keys).verify_token(&Tables::default(), &token, now).map(|caller| caller.access_key_id.clone())
+fn header() -> String {
+    format!("Bearer {}", token_of("bearer"))
 }
 
 #[test]
-fn a_token_is_valid_until_it_expires() {
+fn a_token_is_valid_until_it_or_its_access_key_ends() {
     let at = |seconds: i64| Timestamp::from_millis(NOW.as_millis().saturating_add_signed(seconds * 1000));
-    for (seconds, is_valid) in [(-301, false), (-300, true), (0, true), (86_399, true), (86_400, false)] {
-        assert_eq!(verify(&token(), OneKey::default(), at(seconds)).is_ok(), is_valid, "{seconds}");
+    for (seconds, is_valid) in [(-301, false), (-300, true), (3_599, true), (3_600, false)] {
+        assert_eq!(verify(&header(), OneKey::default(), at(seconds)).is_ok(), is_valid, "{seconds}");
     }
-    assert_eq!(verify(&token(), OneKey::default(), at(86_400)), Err(AuthError::ExpiredToken));
-}
-
-#[test]
-fn a_token_ends_with_its_access_key() {
-    assert_eq!(verify(&token(), OneKey { inactive: true, ..OneKey::default() }, NOW), Err(AuthError::UnknownKey));
+    assert_eq!(verify(&header(), OneKey { inactive: true, ..OneKey::default() }, NOW), Err(AuthError::UnknownKey));
     let temporary = || OneKey { token: Some("a.b".to_owned()), ..OneKey::default() };
-    assert_eq!(verify(&token(), temporary(), NOW), Err(AuthError::UnknownKey));
-    assert_eq!(verify(&format!("{}.a.b", token()), temporary(), NOW), Ok(ACCESS_KEY_ID.to_owned()));
+    assert_eq!(verify(&header(), temporary(), NOW), Err(AuthError::UnknownKey));
+    assert_eq!(verify(&format!("{}.a.b", header()), temporary(), NOW), Ok(()));
 }
 
 #[test]
-fn a_changed_token_is_refused() {
-    let wrong_region = "Credential should be scoped to a valid region, not 'eu-west-1'.".to_owned();
-    for (from, to, refused) in [
-        (".86400.", ".86401.", AuthError::Mismatch),
-        (".86400.", ".31622401.", AuthError::Mismatch),
-        (".86400.", ".-1.", AuthError::Mismatch),
-        ("T123600Z", "T123601Z", AuthError::Mismatch),
-        ("20150830T123600Z", "2015", AuthError::Date { date: "2015".to_owned() }),
-        ("us-east-1", "eu-west-1", AuthError::Scope { faults: vec![wrong_region] }),
-        (ACCESS_KEY_ID, "AKIDOTHER", AuthError::UnknownKey),
-        ("lockstep.", "hvs.", AuthError::Missing),
-        (".86400.", ".", AuthError::Missing),
+fn a_changed_token_is_rejected_with_the_reason() {
+    let signature = token_of("bearer").rsplit('.').next().unwrap().to_owned();
+    for (from, to, reason) in [
+        (".3600.", ".3601.", "is damaged, or was made"),
+        (".3600.", ".43201.", "up to twelve hours"),
+        (".kms+ssm.", ".all.", "is damaged, or was made"),
+        (".kms+ssm.", ".kms+.", "it is damaged"),
+        ("T123600Z", "T123601Z", "is damaged, or was made"),
+        ("20150830T123600Z", &signature, "it is damaged"),
+        ("us-east-1", &signature, "it is damaged"),
+        ("us-east-1", "eu-west-1", "valid region, not 'eu-west-1'"),
+        ("lockstep1.", "lockstep.", "not one that `lockstep token` prints"),
+        ("Bearer ", "", "must be 'Bearer', a space and the token"),
+        (&signature, &signature.repeat(90), "too long"),
     ] {
-        let changed = token().replacen(from, to, 1);
-        assert_ne!(changed, token(), "{from}");
-        assert_eq!(verify(&changed, OneKey::default(), NOW), Err(refused), "{to}");
+        let error = verify(&header().replacen(from, to, 1), OneKey::default(), NOW).unwrap_err().to_string();
+        assert!(error.contains(reason) && !error.contains(&signature), "{to}: {error}");
     }
 }
 
-/// The same key signs requests.
 #[test]
-fn the_signature_of_a_request_makes_no_token() {
-    let request = "AWS4-HMAC-SHA256\n20150830T123600Z\n20150830/us-east-1/kms/aws4_request\n0";
-    let of_request = signature(["20150830", "us-east-1", "kms"], request);
-    let forged = format!("lockstep.{ACCESS_KEY_ID}.us-east-1.20150830T123600Z.86400.{of_request}");
-    assert_eq!(verify(&forged, OneKey::default(), NOW), Err(AuthError::Mismatch));
+fn the_signing_key_of_a_service_makes_no_token() {
+    assert_eq!(verify(&format!("bearer  {}", token_of("bearer")), OneKey::default(), NOW), Ok(()));
+    assert_eq!(verify(&format!("Bearer {}", token_of("kms")), OneKey::default(), NOW), Err(AuthError::TokenMismatch));
+}
+
+#[test]
+fn a_token_covers_its_services() {
+    let text = token_of("bearer");
+    let token = BearerToken::parse(&text).unwrap();
+    assert_eq!(
+        ["kms", "ssm", "sns", "kms+ssm", "all"].map(|name| token.covers(name)),
+        [true, true, false, false, false]
+    );
 }

@@ -7,3 +7,4 @@ mod presigned;
 mod refusals;
 mod signing;
 mod suite;
+mod vault_token;

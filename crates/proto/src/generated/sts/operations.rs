@@ -8,7 +8,7 @@ use crate::sts::v1;
 pub(crate) static SERVICE: ServiceInfo = ServiceInfo {
     name: "sts",
     target_prefix: "",
-    grpc_service: "",
+    grpc_service: "lockstep.sts.v1.StsService",
     api_version: "2011-06-15",
     xml_namespace: "https://sts.amazonaws.com/doc/2011-06-15/",
     operations: &OPERATIONS,

@@ -1,0 +1,15 @@
+//! Lints the public protos with buf, and checks that they break no client of a release.
+
+use crate::environment::run;
+use crate::script_linters::javascript_linter;
+use anyhow::Result;
+
+const BUF: &str = "@bufbuild/buf/bin/buf";
+/// `buf build --exclude-source-info` of `proto/api` at commit 0aa6d2a1. A checkout may have no history.
+const RELEASED: &str = "tests/lint/api-0aa6d2a1.binpb.gz";
+
+/// Runs `buf lint` and `buf breaking`.
+pub fn lint() -> Result<()> {
+    run(javascript_linter(BUF)?.args(["lint", "proto/api"]))?;
+    run(javascript_linter(BUF)?.args(["breaking", "proto/api", "--against", RELEASED]))
+}

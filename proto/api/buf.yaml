@@ -1,0 +1,20 @@
+version: v2
+lint:
+  use:
+    - STANDARD
+  ignore_only:
+    # Released names stay.
+    PACKAGE_DIRECTORY_MATCH: [cluster, exchange, follow, watch]
+    # ExchangeToken takes the request of AssumeRoleWithWebIdentity.
+    RPC_REQUEST_RESPONSE_UNIQUE: [exchange, lockstep/sts]
+    RPC_REQUEST_STANDARD_NAME: [exchange, lockstep]
+    # Messages spell abbreviations as words, and calls as AWS does.
+    RPC_RESPONSE_STANDARD_NAME: [lockstep]
+breaking:
+  use:
+    - FILE
+  # Version 0.1.0 had no such options. Those for Java and C# name the defaults, and Go had no default.
+  except:
+    - FILE_SAME_CSHARP_NAMESPACE
+    - FILE_SAME_GO_PACKAGE
+    - FILE_SAME_JAVA_PACKAGE

@@ -1,0 +1,30 @@
+//! Bearer tokens. No error repeats a part of one.
+
+use access::BearerToken;
+use replica::Timestamp;
+
+pub(crate) const WORDS: &[&str] = &["Bearer ", "lockstep1.", "20150830T123600Z", ".43200.", ".all.", "kms+ssm"];
+
+/// Reads the value of the header `authorization`.
+pub(crate) fn run(input: &[u8]) {
+    match BearerToken::of_header(input) {
+        None => {}
+        Some(Err(error)) => assert!(matches!(error, access::AuthError::MalformedToken { .. }), "{error}"),
+        Some(Ok(token)) => {
+            // Both are in audit records.
+            for name in [token.access_key_id, token.region] {
+                assert!(name.len() < 64 && name.bytes().all(|byte| byte.is_ascii_graphic() && byte != b'"'), "{name}");
+            }
+            assert!(!token.covers(""));
+        }
+    }
+}
+
+pub(crate) fn seeds() -> Vec<Vec<u8>> {
+    let now = Timestamp::from_millis(1_440_938_160_000);
+    let token =
+        BearerToken::issue(["ASIAEXAMPLE", "secret", "session.token"], "us-east-1", now, now.plus_millis(3_600_000));
+    [token.clone(), token.replace(".all.", ".kms+acm-pca.").replace(".session.token", "")]
+        .map(|token| format!("Bearer {token}").into_bytes())
+        .into()
+}
