@@ -107,6 +107,7 @@ fn call(attempt: Attempt, received_at: Timestamp) -> Call {
         user_agent: String::new(),
         secure_transport: true,
         source_arn: None,
+        token_expires_at: None,
         endpoint: None,
         via: None,
         details: Default::default(),
