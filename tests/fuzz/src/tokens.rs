@@ -24,7 +24,7 @@ pub(crate) fn seeds() -> Vec<Vec<u8>> {
     let now = Timestamp::from_millis(1_440_938_160_000);
     let token =
         BearerToken::issue(["ASIAEXAMPLE", "secret", "session.token"], "us-east-1", now, now.plus_millis(3_600_000));
-    [token.clone(), token.replace(".all.", ".kms+acm-pca.").replace(".session.token", "")]
+    [token.replace(".all.", ".kms+acm-pca."), token.replace(".session.token", ""), token]
         .map(|token| format!("Bearer {token}").into_bytes())
         .into()
 }
