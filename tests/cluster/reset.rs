@@ -122,8 +122,9 @@ async fn a_write_that_races_with_a_reset_is_complete_or_absent() -> Result<()> {
     for number in 0..3 {
         let name = dev.ready()["nodes"][number]["log"].as_str().context("a log")?;
         let log = std::fs::read_to_string(name)?;
-        for word in ["panic", "was kept from the log", "cannot apply"] {
-            ensure!(!log.contains(word), "{name}: {word}");
+        for word in ["panic", "rejected a command", "cannot apply"] {
+            let lines: Vec<_> = log.lines().filter(|line| line.contains(word)).collect();
+            ensure!(lines.is_empty(), "{name}: {lines:#?}");
         }
     }
     Ok(())

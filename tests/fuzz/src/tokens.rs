@@ -15,7 +15,7 @@ pub(crate) fn run(input: &[u8]) {
             for name in [token.access_key_id, token.region] {
                 assert!(name.len() < 64 && name.bytes().all(|byte| byte.is_ascii_graphic() && byte != b'"'), "{name}");
             }
-            assert!(!token.covers(""));
+            assert_eq!(token.covers(""), token.covers("no service"), "only `all` covers an empty name");
         }
     }
 }
