@@ -135,6 +135,10 @@ impl Command for RouteEventsCommand {
 
     fn apply(self, at: Timestamp, view: &dyn View) -> Result<Applied, Refusal> {
         let mut writes = Writes::new();
+        // A development cluster was reset after the events were matched. Its event log has begun again.
+        if self.routed >= event_log::next_position(view) && cluster::is_dev(view) {
+            return Ok(writes.into());
+        }
         for MatchedTarget { account, bus, rule, target_id: id, first, last } in self.targets {
             let key = TargetKey { account: account.parse().expect("a command names an account"), bus, rule, id };
             let Some(record) = key.get(view) else { continue };
