@@ -187,8 +187,8 @@ mod tests {
             ("kms", &both[..3], "no refusal on grpc"),
             ("kms", &both[..2], "no success on grpc, refusal on grpc"),
             ("kms", &[], "no success on aws, refusal on aws, success on grpc, refusal on grpc"),
-            ("sts", &both[..2], ""),
-            ("sts", &both[..1], "no refusal on aws"),
+            ("iam", &both[..2], ""),
+            ("iam", &both[..1], "no refusal on aws"),
         ] {
             let mut text = line(service, "Do", AWS, "offered");
             text.extend(outcomes.iter().map(|(wire, outcome)| line(service, "Do", wire, outcome)));
