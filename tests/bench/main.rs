@@ -6,6 +6,7 @@
 
 mod audit;
 mod cost;
+mod credentials;
 mod decisions;
 mod echo;
 mod encrypt;
@@ -51,7 +52,7 @@ fn main() -> Result<()> {
             tokio(measure(PathBuf::from(path), rest.contains(&"--quick"), only))
         }
         _ => bail!(
-            "bench --report FILE [--quick] [--only PART]\nparts: instructions decisions encrypt-1 encrypt-3 audit sign issue create-key parameters sealed start idle size many-entries follower-down failover transfer million restore lifecycle"
+            "bench --report FILE [--quick] [--only PART]\nparts: instructions decisions encrypt-1 encrypt-3 credentials audit sign issue create-key parameters sealed start idle size many-entries follower-down failover transfer million restore lifecycle"
         ),
     }
 }
@@ -75,6 +76,9 @@ async fn measure(path: PathBuf, quick: bool, only: Option<&str>) -> Result<()> {
     }
     if wanted("encrypt-3") {
         encrypt::three_nodes(&mut report).await?;
+    }
+    if wanted("credentials") {
+        credentials::one_node(&mut report).await?;
     }
     if wanted("audit") {
         audit::trail(&mut report).await?;

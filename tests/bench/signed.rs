@@ -33,6 +33,11 @@ where
         Self { channel: channel.clone(), path, metadata, message, answer: std::marker::PhantomData }
     }
 
+    /// Returns the same call with other metadata.
+    pub(crate) fn with_headers(self, headers: hyper::HeaderMap) -> Self {
+        Self { metadata: MetadataMap::from_headers(headers), ..self }
+    }
+
     /// Returns a call that is signed for one node of a cluster.
     pub(crate) fn signed(cluster: &Cluster, node: usize, channel: &Channel, path: &'static str, message: Q) -> Self {
         let scope = Scope { region: cluster.region(), service: path[10..].split('.').next().unwrap_or_default() };

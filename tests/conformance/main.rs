@@ -240,6 +240,11 @@ fn resource_access_manager_answers_alike_on_both_wires() -> Result<()> {
 }
 
 #[test]
+fn roles_anywhere_answers_alike_on_both_wires() -> Result<()> {
+    scenarios("rolesanywhere", 1)
+}
+
+#[test]
 fn certificate_manager_answers_alike_on_both_wires() -> Result<()> {
     scenarios("acm", 0)
 }

@@ -110,6 +110,7 @@ class Wire:
         self.ssm = Service(self, "ssm")
         self.secrets = Service(self, "secretsmanager")
         self.ram = Service(self, "ram")
+        self.anywhere = Service(self, "rolesanywhere")
         self.acm = Service(self, "acm")
         self.pca = Service(self, "acm-pca")
         self.events = Service(self, "events")

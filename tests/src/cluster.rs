@@ -79,6 +79,8 @@ pub struct Options {
     pub backups: bool,
     /// Lets topics deliver to endpoints on 127.0.0.1.
     pub notifications: bool,
+    /// Serves clients over TLS, and asks for their certificates. `NODE.pem` in the cluster's folder has the certificate of a node.
+    pub tls: bool,
 }
 
 /// Options of a single node.
@@ -115,6 +117,7 @@ impl Default for Options {
             request_rates: false,
             backups: false,
             notifications: false,
+            tls: false,
         }
     }
 }
@@ -475,6 +478,20 @@ impl Zone {
         if options.notifications {
             text += "[notifications]\nhosts = [\"127.0.0.1\"]\n";
         }
+        if options.tls {
+            let (certificate, key) = (folder.join(format!("{name}.pem")), folder.join(format!("{name}.key")));
+            let mut params = rcgen::CertificateParams::new([host.clone()])?;
+            params.distinguished_name.push(rcgen::DnType::CommonName, &name);
+            let pair = rcgen::KeyPair::generate()?;
+            std::fs::write(&certificate, params.self_signed(&pair)?.pem())?;
+            File::options()
+                .create_new(true)
+                .write(true)
+                .mode(0o600)
+                .open(&key)?
+                .write_all(pair.serialize_pem().as_bytes())?;
+            text += &format!("[tls]\ncertificate = {certificate:?}\nkey = {key:?}\nclient_certificates = true\n");
+        }
         if options.trace {
             text += "[log]\nfilter = \"trace\"\n";
         }
@@ -492,7 +509,7 @@ impl Zone {
             environment.push(("LOCKSTEP_TEST_SEALING_OFF".to_owned(), "1".to_owned()));
         }
         Ok(Self {
-            endpoint: format!("http://{host}:{}", ports[0]),
+            endpoint: format!("{}://{host}:{}", if options.tls { "https" } else { "http" }, ports[0]),
             metrics: format!("http://{host}:{}", ports[2]),
             argv: own.wrapper.into_iter().chain(bind.into_iter().flatten()).chain(server).collect(),
             log: folder.join(format!("{name}.log")),

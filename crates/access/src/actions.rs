@@ -119,6 +119,13 @@ const ACTIONS: &[(&str, &[ResourceType], &str)] = &[
     ("ram", &[ShareInvitation], "\
         AcceptResourceShareInvitation ListPendingInvitationResources RejectResourceShareInvitation"),
     ("ram", &[SharePermission], "GetPermission"),
+    ("rolesanywhere", &[All], "CreateProfile CreateTrustAnchor ImportCrl ListCrls ListProfiles ListTrustAnchors"),
+    ("rolesanywhere", &[Crl], "DeleteCrl DisableCrl EnableCrl GetCrl UpdateCrl"),
+    ("rolesanywhere", &[Crl, Profile, TrustAnchor], "ListTagsForResource UntagResource"),
+    ("rolesanywhere", &[Crl, Profile, TrustAnchor, All], "TagResource"),
+    ("rolesanywhere", &[Profile], "DeleteProfile DisableProfile EnableProfile GetProfile UpdateProfile"),
+    ("rolesanywhere", &[TrustAnchor], "\
+        DeleteTrustAnchor DisableTrustAnchor EnableTrustAnchor GetTrustAnchor UpdateTrustAnchor"),
     ("secretsmanager", &[All], "BatchGetSecretValue GetRandomPassword ListSecrets"),
     ("secretsmanager", &[Secret], "\
         AssociateCrossAccountReplica CancelRotateSecret CreateSecret DeleteResourcePolicy DeleteSecret \

@@ -3,7 +3,7 @@
 //! An operation asks a [`Question`] with AWS's action, resource and condition keys. [`Policies`] answer it.
 
 use crate::policy::{Decision, Denial, Layer, Policy, PolicyKind, Position};
-use crate::{Caller, DenialReport, Denied, ResourceArn, resource_types};
+use crate::{Caller, DenialReport, Denied, ResourceArn, Session, resource_types};
 use replica::{AccessVersion, Arn, View, access_version};
 use std::sync::{Arc, LazyLock};
 
@@ -22,6 +22,12 @@ pub trait Directory: Send + Sync + 'static {
         false
     }
 
+    /// The caller of a session that a service starts. `None` if the role's trust policy does not allow it, or one of the session's
+    /// policies does not exist.
+    fn start_session(&self, _view: &dyn View, _wanted: &ServiceSession<'_>) -> Option<Caller> {
+        None
+    }
+
     /// Encrypts a report into a message that the caller cannot read. `None` if messages are not supported.
     fn seal_report(&self, _report: &DenialReport) -> Option<String> {
         None
@@ -31,6 +37,24 @@ pub trait Directory: Send + Sync + 'static {
     fn access_version(&self, view: &dyn View, caller: &Caller) -> u64 {
         access_version::read(view, &caller.account)
     }
+}
+
+/// A session of a role with tags and a source identity, which a service starts for somebody.
+pub struct ServiceSession<'a> {
+    /// Such as `rolesanywhere.amazonaws.com`.
+    pub service: &'a str,
+    /// The role.
+    pub role: &'a Arn,
+    /// The name of the session.
+    pub name: &'a str,
+    /// The session without policies. The trust policy sees its tags as those of the principal.
+    pub session: &'a Session,
+    /// A session policy; empty for none.
+    pub policy: &'a str,
+    /// Managed session policies.
+    pub policy_arns: &'a [String],
+    /// Further condition keys for the trust policy.
+    pub conditions: &'a Conditions<'a>,
 }
 
 /// The policies of a user, including those of its groups, or of a role. A root has none and needs none.
@@ -221,7 +245,7 @@ impl Authority {
 
     fn decide(&self, view: &dyn View, question: &Question<'_>) -> Result<Arc<Rights>, Denied> {
         question.assert_resource_type();
-        let rights = self.directory.rights(view, question.caller).ok_or(Denied::Credential)?;
+        let rights = standing_rights(&*self.directory, view, question.caller)?;
         if question.is_of_unproven_session() {
             return Err(Denied::Credential);
         }
@@ -253,6 +277,11 @@ impl Authority {
         self.directory.trusts(view, role, service, conditions)
     }
 
+    /// See [`Directory::start_session`].
+    pub fn start_session(&self, view: &dyn View, wanted: &ServiceSession<'_>) -> Option<Caller> {
+        self.directory.start_session(view, wanted)
+    }
+
     /// The encoded message of a denial. Only the account that owns the resource learns about its policies.
     fn message(&self, question: &Question<'_>, rights: &Rights) -> Option<String> {
         if question.caller.account.as_str() != question.resource.arn.account() {
@@ -271,10 +300,11 @@ impl Authority {
         let version = self.directory.access_version(view, question.caller);
         let mut seen = vec![AccessVersion { account: question.caller.account.clone(), version }];
         // The owner's access version covers the resource's policy.
-        if let Some(account) = question.resource.arn.owner()
-            && account != question.caller.account
-        {
-            seen.push(AccessVersion { version: access_version::read(view, &account), account });
+        let issuers = question.caller.certificate().into_iter().flat_map(|proof| proof.issuers.iter().cloned());
+        for account in question.resource.arn.owner().into_iter().chain(issuers) {
+            if seen.iter().all(|seen| seen.account != account) {
+                seen.push(AccessVersion { version: access_version::read(view, &account), account });
+            }
         }
         Ok(Permit { seen, depends_on_resource })
     }
@@ -285,7 +315,12 @@ impl Authority {
 /// # Errors
 /// [`Denied::Credential`]
 pub fn credential_stands(directory: &dyn Directory, view: &dyn View, caller: &Caller) -> Result<(), Denied> {
-    directory.rights(view, caller).map(drop).ok_or(Denied::Credential)
+    standing_rights(directory, view, caller).map(drop)
+}
+
+fn standing_rights(directory: &dyn Directory, view: &dyn View, caller: &Caller) -> Result<Arc<Rights>, Denied> {
+    let stands = caller.certificate().is_none_or(|proof| (proof.stands)(view));
+    directory.rights(view, caller).filter(|_| stands).ok_or(Denied::Credential)
 }
 
 /// The proof of an authorization, with the access versions that it used. A proposal contains them, and apply refuses it if one
@@ -386,6 +421,7 @@ mod tests {
             source_identity: Some("ann".to_owned()),
             provider: None,
             mfa_at: None,
+            certificate: None,
         });
         let question = Question {
             resource: Resource { tag: &|key| if key == "team" { one("a") } else { None }, ..Resource::untagged(&key) },
@@ -548,6 +584,18 @@ mod tests {
             let expected = format!("key/k with an explicit deny in {expected}");
             assert!(denied.to_string().ends_with(&expected), "{denied}");
         }
+    }
+
+    #[test]
+    fn each_authorization_checks_a_certificate_again_and_a_permit_covers_its_issuers() {
+        let issuer = account("444455556666");
+        let with_certificate = |stands: bool| {
+            let proof = crate::CertificateProof { issuers: vec![issuer.clone()], stands: Arc::new(move |_| stands) };
+            let session = Some(Session { certificate: Some(proof), ..Session::default() });
+            authorize(&Caller { session, ..caller(CallerKind::Root) }, Some(Rights::default()), "111122223333")
+        };
+        assert_eq!(with_certificate(false), Err(Denied::Credential));
+        assert_eq!(with_certificate(true).expect("permitted").into_access()[1].account, issuer);
     }
 
     #[test]

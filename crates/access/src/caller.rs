@@ -1,7 +1,7 @@
 //! Authenticated callers.
 
-use crate::Rights;
 use crate::policy::Policy;
+use crate::{CertificateProof, Rights};
 use replica::{AccountId, Partition, Timestamp};
 use std::sync::Arc;
 
@@ -53,7 +53,7 @@ pub enum CallerKind {
 }
 
 /// The session of temporary credentials.
-#[derive(Debug, Clone, PartialEq)]
+#[derive(Debug, Clone, Default, PartialEq)]
 pub struct Session {
     /// The access key that asked for the session.
     pub issued_by: String,
@@ -73,6 +73,8 @@ pub struct Session {
     pub provider: Option<String>,
     /// When the user gave the code of an MFA device. `None` without one.
     pub mfa_at: Option<Timestamp>,
+    /// For a caller with a client certificate in place of temporary credentials.
+    pub certificate: Option<CertificateProof>,
 }
 
 impl Caller {
@@ -127,6 +129,11 @@ impl Caller {
             session: None,
             carried: None,
         }
+    }
+
+    /// The proof of its client certificate, if it has one.
+    pub fn certificate(&self) -> Option<&CertificateProof> {
+        self.session.as_ref()?.certificate.as_ref()
     }
 
     /// The name of the user. `None` if the caller is not a user.

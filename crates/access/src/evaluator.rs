@@ -205,6 +205,7 @@ mod tests {
                 source_identity: None,
                 provider: None,
                 mfa_at: None,
+                certificate: None,
             };
             let arn = format!("arn:aws:sts::{OWNER}:assumed-role/r/s");
             let caller = Caller { arn, session: Some(session), ..(*root).clone() };

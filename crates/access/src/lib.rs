@@ -4,6 +4,7 @@
 mod actions;
 mod authority;
 mod caller;
+mod client_certificate;
 mod credentials;
 mod denial_report;
 mod denied;
@@ -24,10 +25,11 @@ mod web_token;
 
 pub use actions::resource_types;
 pub use authority::{
-    Authority, Conditions, Directory, Permit, Policies, Question, Resource, ResourcePolicy, Rights, TagLookup,
-    credential_stands, one,
+    Authority, Conditions, Directory, Permit, Policies, Question, Resource, ResourcePolicy, Rights, ServiceSession,
+    TagLookup, credential_stands, one,
 };
 pub use caller::{Caller, CallerKind, Session};
+pub use client_certificate::{CertificateProof, Certified, Presented, TrustAnchors};
 pub use credentials::{Credentials, Found, Signer, SignerUnavailable};
 pub use denial_report::{DenialReport, MESSAGE_PREFIX, ReportedStatement};
 pub use denied::Denied;

@@ -17,6 +17,8 @@ pub enum ResourceType {
     CertificateAuthority,
     /// The cluster, for the operations that AWS does not have.
     Cluster,
+    /// A revocation list of Roles Anywhere.
+    Crl,
     EventBus,
     FederatedUser,
     Function,
@@ -29,6 +31,8 @@ pub enum ResourceType {
     OidcProvider,
     Parameter,
     Policy,
+    /// A profile of Roles Anywhere.
+    Profile,
     Role,
     /// The root user of an account.
     Root,
@@ -40,6 +44,7 @@ pub enum ResourceType {
     SharePermission,
     Topic,
     Trail,
+    TrustAnchor,
     User,
 }
 
@@ -75,6 +80,7 @@ impl ResourceType {
             Self::Certificate => ("acm", "certificate/", "AWS::ACM::Certificate"),
             Self::CertificateAuthority => ("acm-pca", "certificate-authority/", "AWS::ACMPCA::CertificateAuthority"),
             Self::Cluster => ("lockstep", "cluster", ""),
+            Self::Crl => ("rolesanywhere", "crl/", "AWS::RolesAnywhere::CRL"),
             Self::EventBus => ("events", "event-bus/", "AWS::Events::EventBus"),
             Self::FederatedUser => ("sts", "federated-user/", ""),
             Self::Function => ("lambda", "function:", "AWS::Lambda::Function"),
@@ -86,6 +92,7 @@ impl ResourceType {
             Self::OidcProvider => ("iam", "oidc-provider/", "AWS::IAM::OIDCProvider"),
             Self::Parameter => ("ssm", "parameter/", "AWS::SSM::Parameter"),
             Self::Policy => ("iam", "policy/", "AWS::IAM::Policy"),
+            Self::Profile => ("rolesanywhere", "profile/", "AWS::RolesAnywhere::Profile"),
             Self::Role => ("iam", "role/", "AWS::IAM::Role"),
             Self::Root => ("iam", "root", ""),
             Self::Rule => ("events", "rule/", "AWS::Events::Rule"),
@@ -96,6 +103,7 @@ impl ResourceType {
             Self::SharePermission => ("ram", "permission/", "AWS::RAM::Permission"),
             Self::Topic => ("sns", "", "AWS::SNS::Topic"),
             Self::Trail => ("cloudtrail", "trail/", "AWS::CloudTrail::Trail"),
+            Self::TrustAnchor => ("rolesanywhere", "trust-anchor/", "AWS::RolesAnywhere::TrustAnchor"),
             Self::User => ("iam", "user/", "AWS::IAM::User"),
         }
     }

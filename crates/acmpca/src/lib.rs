@@ -22,6 +22,7 @@ mod tables;
 mod template_arn;
 #[cfg(test)]
 mod tests;
+pub mod trust_anchors;
 mod validity;
 
 pub use audit_report::Buckets;

@@ -117,7 +117,11 @@ impl AcmPca {
         let shared = shared.as_deref().map(|text| ResourcePolicy { kind: PolicyKind::Resource, text });
         let resource = Resource { tag: &tag, policy, shared, ..Resource::untagged(&name.arn) };
         let permit = self.host.permit(view, call, action, resource, conditions);
-        permit.map_err(|denied| if is_own { denied } else { denied.across_accounts(&name.arn) })
+        let permit = permit.map_err(|denied| if is_own { denied } else { denied.across_accounts(&name.arn) })?;
+        if let ("acm-pca:IssueCertificate", Some(record)) = (action, record) {
+            crate::trust_anchors::check_issuing(view, call, &Authority { name: name.clone(), record: record.clone() })?;
+        }
+        Ok(permit)
     }
 
     /// Finds an authority, and proposes a change to it; see [`Host::change`].

@@ -13,6 +13,7 @@ use proto::cloudwatch::v1::cloud_watch_service_client::CloudWatchServiceClient;
 use proto::events::v1::events_service_client::EventsServiceClient;
 use proto::kms::v1::kms_service_client::KmsServiceClient;
 use proto::ram::v1::ram_service_client::RamServiceClient;
+use proto::rolesanywhere::v1::roles_anywhere_service_client::RolesAnywhereServiceClient;
 use proto::secretsmanager::v1::secrets_manager_service_client::SecretsManagerServiceClient;
 use proto::sns::v1::sns_service_client::SnsServiceClient;
 use proto::ssm::v1::ssm_service_client::SsmServiceClient;
@@ -78,6 +79,11 @@ impl Client {
     /// The resource access manager.
     pub fn ram(&self) -> RamServiceClient<Transport> {
         RamServiceClient::new(self.transport.clone())
+    }
+
+    /// Trust anchors and profiles for client certificates.
+    pub fn roles_anywhere(&self) -> RolesAnywhereServiceClient<Transport> {
+        RolesAnywhereServiceClient::new(self.transport.clone())
     }
 
     /// The certificate manager.

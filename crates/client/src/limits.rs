@@ -22,6 +22,9 @@ pub(crate) const ROUND_PAUSE: Duration = Duration::from_millis(200);
 /// Longest silence of a stream of changes. A node sends something every 5 seconds.
 pub(crate) const STREAM_SILENCE_MAX: Duration = Duration::from_secs(15);
 
+/// Pause of a cache after its stream has failed.
+pub(crate) const CACHE_PAUSE: Duration = Duration::from_secs(1);
+
 /// Largest request message, in bytes. The gateway has the same limit.
 pub(crate) const REQUEST_BYTES_MAX: usize = 1024 * 1024;
 

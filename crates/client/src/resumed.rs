@@ -10,11 +10,17 @@ use tonic::{Code, Response, Status, Streaming};
 pub(crate) struct Resumed<M> {
     transport: StreamTransport,
     stream: Option<Streaming<M>>,
+    opened_at: Instant,
 }
 
 impl<M> Resumed<M> {
     pub(crate) fn new(transport: StreamTransport) -> Self {
-        Self { transport, stream: None }
+        Self { transport, stream: None, opened_at: Instant::now() }
+    }
+
+    /// A time before the request to which the last message belongs was sent.
+    pub(crate) fn opened_at(&self) -> Instant {
+        self.opened_at
     }
 
     /// The next message. `open` opens the stream behind the last one.
@@ -52,7 +58,10 @@ impl<M> Resumed<M> {
     {
         let stream = match self.stream.take() {
             Some(stream) => stream,
-            None => open(self.transport.clone()).await?.into_inner(),
+            None => {
+                self.opened_at = Instant::now();
+                open(self.transport.clone()).await?.into_inner()
+            }
         };
         let stream = self.stream.insert(stream);
         let silent = |_| Status::unavailable("the node is silent");

@@ -215,26 +215,13 @@ impl Outgoing {
 /// Returns the signing name for a path: `kms` for `/lockstep.kms.v1.KmsService/Encrypt`.
 fn signing_name(path: &str) -> Option<&'static str> {
     let name = path.strip_prefix('/')?.split('/').next()?;
-    let own = [&proto::watch::SERVICE, &proto::follow::SERVICE, &proto::cluster::SERVICE];
-    let mut services = proto::services().into_iter().chain(own);
+    let mut services = proto::services().into_iter().chain(proto::own_services());
     Some(services.find(|service| !name.is_empty() && service.grpc_service == name)?.name)
 }
 
-/// Parses the caller's timeout from [`tonic::Request::set_timeout`]: a number of at most eight digits, and a unit.
-/// <https://github.com/grpc/grpc/blob/master/doc/PROTOCOL-HTTP2.md>
+/// The caller's timeout, from [`tonic::Request::set_timeout`].
 fn deadline(request: &Request<Body>) -> Option<Duration> {
-    let text = request.headers().get("grpc-timeout")?.to_str().ok()?;
-    let (number, unit) = text.split_at_checked(text.len().checked_sub(1)?)?;
-    let number = number.parse::<u32>().ok()?;
-    Some(match unit {
-        "H" => Duration::from_secs(3600) * number,
-        "M" => Duration::from_secs(60) * number,
-        "S" => Duration::from_secs(number.into()),
-        "m" => Duration::from_millis(number.into()),
-        "u" => Duration::from_micros(number.into()),
-        "n" => Duration::from_nanos(number.into()),
-        _ => return None,
-    })
+    proto::grpc_timeout(request.headers().get("grpc-timeout")?.to_str().ok()?)
 }
 
 /// Collects the whole response, because a node may die or stall after its first bytes.

@@ -80,6 +80,7 @@ fn shown(service: &str) -> &str {
         "kms" => "KMS",
         "monitoring" => "CloudWatch",
         "ram" => "RAM",
+        "rolesanywhere" => "IAM Roles Anywhere",
         "secretsmanager" => "Secrets Manager",
         "sns" => "SNS",
         "ssm" => "SSM",

@@ -307,15 +307,15 @@ impl<'a> Record<'a> {
             return identity.end();
         }
         match self.caller {
-            Caller::Authenticated(Call { caller, via, token_expires_at, .. }) => {
+            Caller::Authenticated(call @ Call { caller, via, .. }) => {
                 if is_of_other_account && caller.kind != CallerKind::Service {
                     identity.plain("type", "AWSAccount");
                     identity.text("principalId", &caller.user_id);
                     identity.plain("accountId", caller.account.as_str());
                 } else {
                     write_principal(&mut identity, caller);
-                    if token_expires_at.is_some() {
-                        identity.plain("authType", "BearerToken");
+                    if let Some(auth_type) = call.auth_type() {
+                        identity.plain("authType", auth_type);
                     }
                     if caller.kind == CallerKind::Service && self.event_type == SERVICE_EVENT {
                         identity.plain("accountId", caller.account.as_str());
@@ -770,6 +770,7 @@ mod tests {
             source_identity: Some("ann".to_owned()),
             provider: Some("arn:aws:iam::111122223333:oidc-provider/example.com".to_owned()),
             mfa_at: None,
+            certificate: None,
         };
         let plain = Session { source_identity: None, provider: None, ..session.clone() };
         let with_mfa = Session { mfa_at: Some(plain.issued_at), ..plain.clone() };

@@ -103,8 +103,7 @@ impl Introspection {
 
     async fn set(&self, status: ServingStatus) {
         let services = proto::services().into_iter().map(|service| service.grpc_service);
-        let own =
-            [&proto::watch::SERVICE, &proto::follow::SERVICE, &proto::cluster::SERVICE].map(|own| own.grpc_service);
+        let own = proto::own_services().map(|own| own.grpc_service);
         for name in services.filter(|name| !name.is_empty()).chain(own).chain(["lockstep.token.v1.TokenService", ""]) {
             self.reporter.set_service_status(name, status).await;
         }

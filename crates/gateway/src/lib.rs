@@ -26,7 +26,7 @@ pub use gateway::{Builder, Gateway};
 pub use health::Readiness;
 pub use limits::Limits;
 pub use regions::StartRegion;
-pub use server::{Proxies, Route};
+pub use server::{Proxies, Route, any_client_certificate};
 pub use services::Services;
 pub use site::{Site, SiteAnswer, SiteRequest};
 pub use wire::aws_query::query_to_json;

@@ -138,6 +138,14 @@ pub(crate) const CERTIFICATE_STREAM_INTERVAL: Duration = Duration::from_secs(1);
 /// A stream is behind if its last check passed at least this many events. The event log is read in pieces of 32 events, so a check that
 /// passes fewer has reached its end, and the next one reads only new events.
 pub(crate) const CHANGE_STREAM_EVENTS_BEHIND: i64 = 32;
+/// Interval at which such a stream checks for changed secrets. Each check has a read barrier, and authorizes every named secret.
+pub(crate) const SECRET_STREAM_INTERVAL: Duration = Duration::from_secs(1);
+/// Maximum size of a client's certificates, which its connection keeps. Five with RSA keys of 4096 bits take half of it.
+pub(crate) const CLIENT_CHAIN_BYTES_MAX: usize = 16 * 1024;
+/// How long a connection's certificate counts as accepted while permissions stay the same. Trust policies can depend on the time.
+pub(crate) const CERTIFICATE_ACCEPTED_MILLIS: u64 = 60_000;
+/// The same for a rejected one, which may not have been valid yet.
+pub(crate) const CERTIFICATE_REJECTED_MILLIS: u64 = 1_000;
 /// Maximum time without a message, so that a client notices a node that is gone.
 pub(crate) const CHANGE_STREAM_SILENCE_MAX: Duration = Duration::from_secs(5);
 

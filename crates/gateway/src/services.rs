@@ -1,9 +1,10 @@
 //! The implemented operations, as their services offer them.
 
 use crate::Site;
+use crate::call::certificate::Certificates;
 use crate::metrics::OperationMetrics;
 use crate::server::request::Target;
-use access::{Credentials, Rates, Verifier};
+use access::{Credentials, Rates, TrustAnchors, Verifier};
 use foldhash::fast::RandomState;
 use operation::{Meter, Offer, Offers};
 use replica::{Region, Replica};
@@ -17,6 +18,8 @@ pub struct Services {
     /// The replica with the access keys, which is that of the process's first Region.
     pub(crate) identities: Arc<dyn Replica>,
     pub(crate) verifier: Verifier,
+    /// Decides on client certificates. They are ignored if `None`.
+    pub(crate) certificates: Option<Arc<Certificates>>,
     /// The request rates of accounts. No limit if `None`.
     pub(crate) rates: Option<Arc<Rates>>,
     /// Measures the calls of accounts, if set.
@@ -48,6 +51,7 @@ impl Services {
             region,
             replica,
             identities,
+            certificates: None,
             rates: None,
             meter: None,
             operations: HashMap::default(),
@@ -58,6 +62,12 @@ impl Services {
     /// Returns true if the access keys are in the Region's own replica.
     pub(crate) fn keeps_identities(&self) -> bool {
         Arc::ptr_eq(&self.replica, &self.identities)
+    }
+
+    /// Accepts client certificates, on ports that ask for them.
+    #[must_use]
+    pub fn trusting(self, anchors: Arc<dyn TrustAnchors>) -> Self {
+        Self { certificates: Some(Certificates::new(anchors, &self)), ..self }
     }
 
     /// Limits the request rates of accounts.

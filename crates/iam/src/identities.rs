@@ -2,6 +2,7 @@
 //! to its callers.
 
 mod principal;
+mod service_session;
 mod session;
 #[cfg(test)]
 mod tests;
@@ -11,8 +12,10 @@ use crate::last_use::Uses;
 use crate::per_revision::PerRevision;
 use crate::tables;
 use crate::unique_id::is_drawn;
-use access::policy::{self, Decision, Policies, PolicyKind, Principal, PrincipalKind, Request};
-use access::{Caller, CallerKind, Conditions, Credentials, DenialReport, Directory, Found, ParsedPolicies, Rights};
+
+use access::{
+    Caller, CallerKind, Conditions, Credentials, DenialReport, Directory, Found, ParsedPolicies, Rights, ServiceSession,
+};
 use crypto::Vault;
 use replica::{AccountId, Arn, Partition, Region, Timestamp, View, access_version, cluster};
 use std::sync::Arc;
@@ -164,19 +167,11 @@ impl Directory for Identities {
     }
 
     fn trusts(&self, view: &dyn View, role: &Arn, service: &str, conditions: &Conditions<'_>) -> bool {
-        let name = role.resource().rsplit('/').next().unwrap_or_default();
-        let found = role.account().parse().ok().and_then(|account| tables::role(view, &account, name));
-        let policy = found.and_then(|role| self.parsed_policies.get(PolicyKind::Trust, &role.trust_policy));
-        let principal =
-            Principal { account: "", kind: PrincipalKind::Service, arn: service, user_id: service, tags: &[] };
-        let request = Request {
-            principal: &principal,
-            action: "sts:AssumeRole",
-            resource: role.as_str(),
-            resource_account: role.account(),
-            keys: &|key: &str| conditions(key),
-        };
-        policy::decide(&request, &Policies { resource: policy.as_deref(), ..Policies::default() }) == Decision::Allowed
+        self.allows_service(view, role, (service, &[]), &["sts:AssumeRole"], conditions)
+    }
+
+    fn start_session(&self, view: &dyn View, wanted: &ServiceSession<'_>) -> Option<Caller> {
+        self.service_session(view, wanted)
     }
 
     fn seal_report(&self, report: &DenialReport) -> Option<String> {

@@ -105,6 +105,11 @@ impl Call {
         cluster::time(view, self.received_at)
     }
 
+    /// What the caller has presented in place of a signature.
+    pub fn auth_type(&self) -> Option<&'static str> {
+        self.token_expires_at.map(|_| "BearerToken").or(self.caller.certificate().map(|_| "Certificate"))
+    }
+
     /// The values of a condition key: those of the `operation`, or else of the call. No operation can set `aws:Source*`, because
     /// policies trust these keys to identify a service's own calls.
     pub(crate) fn condition_with(&self, view: &dyn View, operation: &Conditions<'_>, key: &str) -> Option<Vec<String>> {
@@ -130,8 +135,9 @@ impl Call {
                 one(is_by_service.then_some(&self.caller.account)?)
             }
             "aws:SecureTransport" => one(self.secure_transport),
-            "lockstep:AuthType" if self.token_expires_at.is_some() => one("BearerToken"),
-            "lockstep:AuthType" if !self.caller.access_key_id.is_empty() => one("Signature"),
+            "lockstep:AuthType" if !self.caller.access_key_id.is_empty() => {
+                one(self.auth_type().unwrap_or("Signature"))
+            }
             "aws:ViaAWSService" => one(self.via.is_some()),
             "aws:RequestedRegion" => one(&self.region),
             // Absent for long-term access keys.

@@ -9,7 +9,14 @@ use prost_types::{DescriptorProto, FieldDescriptorProto, FileDescriptorSet};
 
 /// The lists, as message and list. If they are empty, AWS leaves them out of some responses and writes them in others.
 /// Secrets Manager shows tags once a secret has had any. Among IAM's operations only GetPolicy shows them.
-const LISTS: &[(&str, &str)] = &[("DescribeSecretResponse", "tags"), ("Policy", "tags"), ("SecretListEntry", "tags")];
+/// UpdateProfile empties a list that its request has empty.
+const LISTS: &[(&str, &str)] = &[
+    ("UpdateProfileRequest", "managed_policy_arns"),
+    ("UpdateProfileRequest", "role_arns"),
+    ("DescribeSecretResponse", "tags"),
+    ("Policy", "tags"),
+    ("SecretListEntry", "tags"),
+];
 
 /// The number of the field for list N is this number plus N. `walk` uses the same number.
 const EMPTY_LIST: i32 = 536_000_000;

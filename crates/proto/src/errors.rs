@@ -32,6 +32,7 @@ pub fn all(service: &str) -> &'static [ErrorShape] {
         "sts" => &generated::sts::errors::ERRORS,
         "iam" => &generated::iam::errors::ERRORS,
         "ram" => &generated::ram::errors::ERRORS,
+        "rolesanywhere" => &generated::rolesanywhere::errors::ERRORS,
         "acm" => &generated::acm::errors::ERRORS,
         "acm-pca" => &generated::acmpca::errors::ERRORS,
         "cloudtrail" => &generated::cloudtrail::errors::ERRORS,

@@ -16,6 +16,7 @@ mod messages;
 pub mod model;
 mod operation;
 mod redaction;
+pub mod secret_watch;
 mod time;
 pub mod walk;
 pub mod watch;
@@ -24,10 +25,12 @@ pub use codec::{Encoded, Unreadable, from_json, from_protobuf};
 pub use document::read_document;
 pub use enumeration::Enumeration;
 pub use messages::{
-    FILE_DESCRIPTOR_SET, acm, acmpca, cloudtrail, cloudwatch, events, iam, kms, ram, secretsmanager, sns, ssm, sts,
-    token,
+    FILE_DESCRIPTOR_SET, acm, acmpca, cloudtrail, cloudwatch, events, iam, kms, ram, rolesanywhere, secretsmanager,
+    sns, ssm, sts, token,
 };
 pub use model::Model;
-pub use operation::{HttpBinding, Operation, OperationInfo, ServiceInfo, has_output, operations, service, services};
+pub use operation::{
+    HttpBinding, Operation, OperationInfo, ServiceInfo, has_output, operations, own_services, service, services,
+};
 pub use prost_types::Timestamp;
-pub use time::{RFC_3339, format_time, maybe_timestamp, timestamp};
+pub use time::{RFC_3339, format_time, grpc_timeout, maybe_timestamp, timestamp};

@@ -64,6 +64,14 @@ pub mod ram {
     }
 }
 
+pub mod rolesanywhere {
+    //! AWS IAM Roles Anywhere. Only trust anchors, profiles and revocation lists.
+    pub mod v1 {
+        //! Version 1 of our package.
+        tonic::include_proto!("lockstep.rolesanywhere.v1");
+    }
+}
+
 pub mod acm {
     //! AWS Certificate Manager.
     pub mod v1 {
@@ -125,6 +133,14 @@ pub mod watch {
     pub mod v1 {
         //! Version 1 of our package.
         tonic::include_proto!("lockstep.ssm.watch.v1");
+    }
+}
+
+pub mod secret_watch {
+    //! Changes of secrets, which AWS's API does not have.
+    pub mod v1 {
+        //! Version 1 of our package.
+        tonic::include_proto!("lockstep.secretsmanager.watch.v1");
     }
 }
 

@@ -26,6 +26,10 @@ pub struct Member {
     pub is_hidden: bool,
     /// True if responses contain the list even when it is empty.
     pub is_written_empty: bool,
+    /// True if the list's field `empty_…` tells that a request in JSON has it without entries.
+    pub notes_empty: bool,
+    /// True for a time that JSON has as text.
+    pub is_iso_8601: bool,
 }
 
 /// The type of a value.
@@ -75,7 +79,17 @@ impl Member {
     /// An optional member with one value.
     pub(crate) const fn one(name: &'static str, number: u32, kind: Kind) -> Self {
         let arity = Arity::One;
-        Self { name, number, kind, arity, is_required: false, is_hidden: false, is_written_empty: false }
+        Self {
+            name,
+            number,
+            kind,
+            arity,
+            is_required: false,
+            is_hidden: false,
+            is_written_empty: false,
+            notes_empty: false,
+            is_iso_8601: false,
+        }
     }
 
     /// An optional list.
@@ -91,6 +105,16 @@ impl Member {
     /// The limits of a map's keys and size.
     pub(crate) const fn keyed(self, keys: &'static Text, length: Length) -> Self {
         Self { arity: Arity::Map(length, keys), ..self }
+    }
+
+    /// Marks a list that a request can empty.
+    pub(crate) const fn noting_empty(self) -> Self {
+        Self { notes_empty: true, ..self }
+    }
+
+    /// Marks a time as text in JSON. Only responses have such times.
+    pub(crate) const fn iso_8601(self) -> Self {
+        Self { is_iso_8601: true, ..self }
     }
 
     /// Marks the member as required in requests.

@@ -64,10 +64,17 @@ pub struct HttpBinding {
     pub path: &'static str,
     /// The members in the query string.
     pub query: &'static [&'static str],
+    /// Those of them that are integers.
+    pub integers: &'static [&'static str],
 }
 
-/// Returns every service.
-pub fn services() -> [&'static ServiceInfo; 12] {
+/// Returns the gRPC services that AWS does not have.
+pub fn own_services() -> [&'static ServiceInfo; 4] {
+    [&crate::watch::SERVICE, &crate::secret_watch::SERVICE, &crate::follow::SERVICE, &crate::cluster::SERVICE]
+}
+
+/// Returns every service of AWS.
+pub fn services() -> [&'static ServiceInfo; 13] {
     [
         &generated::kms::operations::SERVICE,
         &generated::ssm::operations::SERVICE,
@@ -81,6 +88,7 @@ pub fn services() -> [&'static ServiceInfo; 12] {
         &generated::sns::operations::SERVICE,
         &generated::cloudtrail::operations::SERVICE,
         &generated::cloudwatch::operations::SERVICE,
+        &generated::rolesanywhere::operations::SERVICE,
     ]
 }
 

@@ -25,6 +25,23 @@ pub fn format_time(millis: u64, pattern: &str) -> String {
     civil::date(1970, 1, 1).at(0, 0, 0, 0).saturating_add(since).strftime(pattern).to_string()
 }
 
+/// Reads `grpc-timeout`: a number of at most eight digits, and a unit.
+/// <https://github.com/grpc/grpc/blob/master/doc/PROTOCOL-HTTP2.md>
+pub fn grpc_timeout(text: &str) -> Option<std::time::Duration> {
+    use std::time::Duration;
+    let (number, unit) = text.split_at_checked(text.len().checked_sub(1)?)?;
+    let unit = match unit {
+        "H" => Duration::from_secs(3_600),
+        "M" => Duration::from_secs(60),
+        "S" => Duration::from_secs(1),
+        "m" => Duration::from_millis(1),
+        "u" => Duration::from_micros(1),
+        "n" => Duration::from_nanos(1),
+        _ => return None,
+    };
+    Some(unit * number.parse().ok()?)
+}
+
 #[cfg(test)]
 mod tests {
     use super::*;
@@ -40,5 +57,15 @@ mod tests {
         ] {
             assert_eq!(format_time(millis, pattern), expected);
         }
+    }
+
+    #[test]
+    fn timeouts_have_a_unit() {
+        let millis = |text| grpc_timeout(text).map(|timeout| timeout.as_millis());
+        assert_eq!(
+            ["1H", "2M", "3S", "4m", "5000u", "6000000n"].map(millis),
+            [3_600_000, 120_000, 3_000, 4, 5, 6].map(Some)
+        );
+        assert_eq!(["", "S", "5", "-1S", "1é", "99999999999S"].map(millis), [None; 6]);
     }
 }

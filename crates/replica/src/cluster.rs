@@ -41,7 +41,7 @@ pub fn region(view: &(impl View + ?Sized)) -> Region {
 }
 
 /// The Region that the cluster serves; `None` before birth.
-pub(crate) fn region_if_born(view: &(impl View + ?Sized)) -> Option<Region> {
+pub fn region_if_born(view: &(impl View + ?Sized)) -> Option<Region> {
     let record: RegionRecord = get_message(view, setting("cluster").as_bytes())?;
     Some(record.region.parse().expect("a cluster is born with a Region"))
 }

@@ -60,6 +60,8 @@ pub mod kind {
     pub const SNS: u32 = 1100;
     /// First number of the crate `cloudwatch`.
     pub const CLOUDWATCH: u32 = 1200;
+    /// First number of the crate `rolesanywhere`.
+    pub const ROLESANYWHERE: u32 = 1300;
 }
 
 /// A change of the state. Random values are drawn and secrets are sealed before the command is proposed.

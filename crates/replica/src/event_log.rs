@@ -22,6 +22,9 @@ const READ_BYTES_MAX: usize = 4 << 20;
 /// The events of a piece.
 const PIECE_EVENTS: usize = 32;
 
+/// The bus of the events that only Watch reads. No bus of EventBridge can have this name.
+pub const WATCH_BUS: &str = "!watch";
+
 /// The format of every record that this binary writes.
 const FORMAT: u32 = 1;
 
@@ -44,6 +47,11 @@ impl EventRecord {
     /// True for a message of an SNS topic. Its bus is the ARN of the topic.
     pub fn is_message(&self) -> bool {
         self.bus.starts_with("arn:")
+    }
+
+    /// True for an event on a bus of EventBridge.
+    pub fn is_on_bus(&self) -> bool {
+        !self.is_message() && self.bus != WATCH_BUS
     }
 
     /// True if a rule has sent the event here from another bus.

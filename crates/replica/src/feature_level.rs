@@ -20,6 +20,10 @@ pub const RATES_OF_ACCOUNTS: u32 = 2;
 pub const TRUSTED_TIME: u32 = 2;
 /// From this level on, nodes can change their addresses.
 pub const MOVING_NODES: u32 = 2;
+/// From this level on, accounts can have trust anchors.
+pub const TRUST_ANCHORS: u32 = 2;
+/// From this level on, the event log has the changes of secrets.
+pub const SECRET_CHANGES: u32 = 2;
 /// The highest level that this version knows.
 const NEWEST: u32 = 2;
 

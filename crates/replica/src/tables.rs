@@ -209,4 +209,10 @@ tables! {
     IamMfaUses = 194,
     /// The number and size of an account's rows in another table, by its number.
     TableSizes = 195,
+    /// Roles Anywhere: trust anchors, profiles and revocation lists, by kind and id.
+    TrustResources = 208,
+    /// Roles Anywhere: the revocation lists of each trust anchor.
+    AnchorCrls = 209,
+    /// The public keys that trust anchors have, by their hash and the anchor.
+    AnchoredKeys = 210,
 }

@@ -3,6 +3,7 @@
 //! Follows <https://docs.aws.amazon.com/secretsmanager/latest/userguide/intro.html>. [`replication`] describes replicas in other
 //! Regions.
 
+mod change_log;
 mod cross_account_replica;
 mod decrypt_permit;
 mod error;
@@ -36,6 +37,7 @@ mod tables;
 mod tags;
 #[cfg(test)]
 mod tests;
+mod watch;
 
 use error::SecretsError;
 pub use service::SecretsManager;
@@ -50,10 +52,12 @@ impl Service for SecretsManager {
 
     fn register(machine: &mut Machine) {
         tables::state::register(machine);
+        machine.follow(change_log::follow);
     }
 
     fn operations(list: &mut impl Operations<Self>) {
         operations::list(list);
+        list.add(watch::run);
     }
 
     fn offers(self: &Arc<Self>) -> Offers {

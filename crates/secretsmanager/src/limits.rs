@@ -68,3 +68,5 @@ pub(crate) const USER_AGENT_CHARS_MAX: usize = 1_024;
 pub(crate) const UNSENT_MAX: usize = 1_000;
 /// The default length of a generated password, in characters.
 pub(crate) const PASSWORD_CHARS_DEFAULT: i64 = 32;
+/// Events that one call of Watch reads.
+pub(crate) const WATCHED_EVENTS_MAX: usize = 1_000;

@@ -98,6 +98,7 @@ impl RequesterSession {
             source_identity: session.source_identity.clone(),
             provider: session.provider.clone(),
             mfa_at: session.mfa_at.map(|at| at.as_millis()),
+            has_certificate: session.certificate.is_some(),
         }
     }
 
@@ -112,6 +113,10 @@ impl RequesterSession {
             source_identity: self.source_identity.clone(),
             provider: self.provider.clone(),
             mfa_at: self.mfa_at.map(Timestamp::from_millis),
+            // Like temporary credentials, it was checked when the call was made.
+            certificate: self
+                .has_certificate
+                .then(|| access::CertificateProof { issuers: Vec::new(), stands: Arc::new(|_| true) }),
         })
     }
 }

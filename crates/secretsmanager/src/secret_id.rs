@@ -98,6 +98,12 @@ impl SecretId {
         &self.name
     }
 
+    /// True if it stands for the secret with the complete ARN `secret`.
+    pub(crate) fn names(&self, secret: &Self) -> bool {
+        (&self.account, &self.name) == (&secret.account, &secret.name)
+            && (self.suffix.is_none() || self.suffix == secret.suffix)
+    }
+
     /// The secret in `view`. A complete ARN must match the name and the suffix.
     pub(crate) fn find(&self, view: &dyn View) -> Option<SecretRecord> {
         let record = tables::secret(view, &self.account, &self.name)?;

@@ -4,7 +4,8 @@ use crate::environment::run;
 use crate::script_linters::javascript_linter;
 use anyhow::Result;
 
-const BUF: &str = "@bufbuild/buf/bin/buf";
+/// The program in npm's package.
+pub const BUF: &str = "@bufbuild/buf/bin/buf";
 /// `buf build --exclude-source-info` of `proto/api` at commit 0aa6d2a1. A checkout may have no history.
 const RELEASED: &str = "tests/lint/api-0aa6d2a1.binpb.gz";
 

@@ -76,18 +76,24 @@ impl Caller {
 
     async fn call_rest(&self, node: &Node, service: &ServiceInfo, http: HttpBinding, body: &Value) -> Result<Outcome> {
         let mut members = body.as_object().context("a request is an object")?.clone();
+        let mut path = http.path.to_owned();
+        if let Some((start, rest)) = http.path.split_once('{') {
+            let (label, end) = rest.split_once('}').context("a label has an end")?;
+            let value = members.remove(label).unwrap_or_default();
+            path = format!("{start}{}{end}", percent_encoded(value.as_str().unwrap_or("-")));
+        }
         let pair = |name: &&str| Some(format!("{name}={}", percent_encoded(members.remove(*name)?.as_str()?)));
         let mut pairs: Vec<String> = http.query.iter().filter_map(pair).collect();
         pairs.sort();
         let query = pairs.join("&");
         let payload =
             Bytes::from(if http.query.is_empty() { Value::Object(members).to_string() } else { String::new() });
-        let url = format!("{}{}?{query}", node.endpoint, http.path);
+        let url = format!("{}{}?{query}", node.endpoint, path);
         let mut attempts = 1;
         loop {
             let request = hyper::Request::builder().method(http.method).uri(url.trim_end_matches('?'));
             let mut request = request.body(Full::new(payload.clone()))?;
-            *request.headers_mut() = self.sign(node, service, http, &query, &payload)?;
+            *request.headers_mut() = self.sign(node, service, (http.method, &path), &query, &payload)?;
             let (head, body) = self.rest.request(request).await?.into_parts();
             let response: Value = serde_json::from_slice(&body.collect().await?.to_bytes()).unwrap_or_default();
             if head.status.is_success() {
@@ -108,17 +114,17 @@ impl Caller {
         &self,
         node: &Node,
         service: &ServiceInfo,
-        http: HttpBinding,
+        (method, path): (&str, &str),
         query: &str,
         payload: &[u8],
     ) -> Result<HeaderMap> {
         let authority = node.endpoint.trim_start_matches("http://");
-        let (scope, path) = (Scope { region: self.region, service: service.name }, http.path);
+        let (scope, path) = (Scope { region: self.region, service: service.name }, &path.replace('%', "%25"));
         let signing = Signing { authority, path, target: None, payload };
         let mut headers = client::sign(&self.credentials, &scope, &signing, SystemTime::now());
         let (time, hash) = (headers["x-amz-date"].to_str()?, headers["x-amz-content-sha256"].to_str()?);
         let canonical =
-            format!("{}\n{path}\n{query}\nhost:{authority}\nx-amz-date:{time}\n\nhost;x-amz-date\n{hash}", http.method);
+            format!("{}\n{path}\n{query}\nhost:{authority}\nx-amz-date:{time}\n\nhost;x-amz-date\n{hash}", method);
         let scope = format!("{}/{}/{}/aws4_request", &time[..8], self.region, service.name);
         let to_sign =
             format!("AWS4-HMAC-SHA256\n{time}\n{scope}\n{}", hex::encode(crypto::sha256(canonical.as_bytes())));

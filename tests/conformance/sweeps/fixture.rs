@@ -43,6 +43,7 @@ impl Fixture {
         let mut values = values_of(&account);
         let further = [("region", cluster.region()), ("other_account", &other_id), ("endpoint", &subscriber.url)];
         values.extend(further.map(|(name, value)| (name.to_owned(), value.to_owned())));
+        values.extend(outside_authority()?);
         let user = Caller::new(cluster, (&key.0, &key.1));
         let mut fixture = Self { account, root, user, values, policy: Value::Null };
         for step in &plan.setup {
@@ -131,6 +132,23 @@ fn values_of(account: &Account) -> BTreeMap<String, String> {
         add(&format!("key_{usage}"), &key.arn);
     }
     values
+}
+
+/// Returns the placeholders for a CA that is not the cluster's: its certificate, and its revocation list.
+fn outside_authority() -> Result<[(String, String); 2]> {
+    let mut params = rcgen::CertificateParams::default();
+    params.is_ca = rcgen::IsCa::Ca(rcgen::BasicConstraints::Unconstrained);
+    let issuer = rcgen::CertifiedIssuer::self_signed(params, rcgen::KeyPair::generate()?)?;
+    let list = rcgen::CertificateRevocationListParams {
+        this_update: rcgen::date_time_ymd(2026, 1, 1),
+        next_update: rcgen::date_time_ymd(2027, 1, 1),
+        crl_number: 1.into(),
+        issuing_distribution_point: None,
+        revoked_certs: Vec::new(),
+        key_identifier_method: rcgen::KeyIdMethod::Sha256,
+    };
+    let list = base64::Engine::encode(&base64::engine::general_purpose::STANDARD, list.signed_by(&issuer)?.der());
+    Ok([("outside_authority".to_owned(), issuer.pem()), ("outside_crl".to_owned(), list)])
 }
 
 /// Calls an operation such as `iam:CreateUser`, which has to succeed.

@@ -108,6 +108,11 @@ pub enum AuthError {
     TokenInClear,
     /// The bearer token is not the one that its access key signed.
     TokenMismatch,
+    /// The client certificate stands for no role.
+    Certificate {
+        /// Why not.
+        reason: String,
+    },
     /// This node cannot verify signatures now.
     Unavailable,
 }
@@ -137,7 +142,7 @@ impl AuthError {
             | E::TokenMismatch
             | E::Mismatch => "InvalidSignatureException",
             E::ExpiredToken => "ExpiredTokenException",
-            E::UnknownKey => "UnrecognizedClientException",
+            E::UnknownKey | E::Certificate { .. } => "UnrecognizedClientException",
             E::Unavailable => "ServiceUnavailableException",
         }
     }
@@ -206,6 +211,7 @@ impl fmt::Display for AuthError {
                  Access Key and signing method. Consult the service documentation for details.",
             ),
             E::MalformedToken { reason } => write!(f, "The bearer token is invalid: {reason}."),
+            E::Certificate { reason } => write!(f, "The client certificate is rejected: {reason}."),
             E::TokenInClear => f.write_str("Bearer tokens are accepted only over TLS, or from loopback."),
             E::TokenMismatch => f.write_str("The bearer token is damaged, or was made with a wrong secret access key."),
             E::Unavailable => f.write_str("The service is temporarily unavailable. Try again."),

@@ -95,6 +95,7 @@ impl Acm {
                 source_identity: Some(source_identity),
                 provider: None,
                 mfa_at: None,
+                certificate: None,
             }),
             carried: None,
         };

@@ -48,6 +48,7 @@ impl Command for DeleteAuthorityCommand {
             (record.former_status, record.status) = (record.status, Status::Deleted.into());
             (record.status_changed_at, record.deletion_due_at) = (at.as_millis(), due_at.as_millis());
             due::schedule(writes, due_at, &removal(&account, record));
+            crate::trust_anchors::reauthorize(view, writes, &account);
             Ok(())
         })
     }

@@ -39,6 +39,7 @@ impl Command for RestoreAuthorityCommand {
                 return Err(PcaError::InvalidState("is not in a valid state for restoration.".to_owned()));
             }
             due::cancel(writes, Timestamp::from_millis(record.deletion_due_at), &removal(&account, record));
+            crate::trust_anchors::reauthorize(view, writes, &account);
             (record.status, record.former_status) = (record.former_status, 0);
             (record.status_changed_at, record.deletion_due_at) = (at.as_millis(), 0);
             Ok(())

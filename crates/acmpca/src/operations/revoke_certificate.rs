@@ -6,7 +6,7 @@ use crate::authority_arn::AuthorityArn;
 use crate::authority_event::AuthorityEvent;
 use crate::tables::state::RevokeCertificateCommand;
 use crate::tables::{self, FORMAT, RevokedRecord};
-use crate::{AcmPca, Authority, PcaError, revocation_settings};
+use crate::{AcmPca, Authority, PcaError, revocation_settings, trust_anchors};
 use operation::{Call, Sample};
 use pki::Certificate;
 use proto::acmpca::v1::{CertificateAuthorityStatus as Status, RevokeCertificateRequest, RevokeCertificateResponse};
@@ -88,6 +88,7 @@ impl Command for RevokeCertificateCommand {
         };
         let mut writes = Writes::new();
         writes.put_message(tables::revoked_rows(&account, &self.authority_id).bytes(&self.serial), &revoked);
+        trust_anchors::reauthorize(view, &mut writes, &account);
         AuthorityEvent::Revocation(&self.serial).emit(view, &mut writes, at, &account, &self.authority_id);
         if revocation_settings::has_list(&record) {
             AuthorityEvent::ListGeneration.emit(view, &mut writes, at, &account, &self.authority_id);

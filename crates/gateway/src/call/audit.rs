@@ -100,6 +100,13 @@ impl Caller {
         }
     }
 
+    /// The call by the session that its certificate gives now.
+    pub fn replace(&mut self, caller: Arc<access::Caller>) -> &Call {
+        let Self::Authenticated(call) = self else { unreachable!("the certificate was verified before") };
+        call.caller = caller;
+        call
+    }
+
     /// The call, if it needs no signature.
     pub fn unsigned_call(&self, attempt: Attempt, secure_transport: bool, details: Details) -> Call {
         let Self::Unauthenticated(claimed) = self else { unreachable!("no signature was verified") };

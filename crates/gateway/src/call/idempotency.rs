@@ -1,10 +1,12 @@
 //! The id of the change that a call may propose. It is the same for every attempt of an SDK at one call, so a retry on
 //! another node does not change anything twice.
 
+use crate::failure::Failure;
 use crate::limits;
 use crate::server::request::RawRequest;
 use crate::wire::codec::Form;
 use http::HeaderName;
+use operation::Call;
 use replica::{Attempt, RequestId};
 
 /// The headers with an SDK's invocation id. The SDK for PHP has its own one.
@@ -33,8 +35,16 @@ pub(super) fn attempt(access_key_id: &str, raw: &RawRequest, service: &str, oper
     Attempt { id: RequestId(id), is_repeat: !is_first || raw.header("grpc-previous-rpc-attempts").is_some() }
 }
 
+/// Rejects a gRPC library's own retry of a write without an id: nobody can tell if an earlier attempt took effect. Signed calls are
+/// run again, as in version 0.1.0.
+pub(super) fn check_retry(raw: &RawRequest, call: &Call, operation: &str) -> Result<(), Failure> {
+    let is_blind = || raw.header("grpc-previous-rpc-attempts").is_some() && invocation(raw).is_none();
+    let is_rejected = call.auth_type().is_some() && is_blind() && !events::is_read_only(operation);
+    if is_rejected { Err(Failure::blind_retry()) } else { Ok(()) }
+}
+
 /// The invocation id of a request.
-pub(super) fn invocation(raw: &RawRequest) -> Option<&str> {
+fn invocation(raw: &RawRequest) -> Option<&str> {
     let invocation = INVOCATION_IDS.iter().find_map(|name| raw.header(name));
     invocation.filter(|id| !id.is_empty() && id.len() <= limits::INVOCATION_ID_BYTES_MAX)
 }

@@ -1,6 +1,7 @@
 //! Processes a call, from its authentication to its audit record.
 
 mod audit;
+pub(crate) mod certificate;
 mod idempotency;
 pub(crate) mod pipeline;
 pub(crate) mod run_to_end;

@@ -5,7 +5,7 @@
 use super::audit::{Caller, Trace};
 use super::run_to_end::RunToEnd;
 use super::signature::Claimed;
-use super::{idempotency, signature, soft_denials, spans, token};
+use super::{certificate, idempotency, signature, soft_denials, spans, token};
 use crate::failure::{Failure, SERIALIZATION};
 use crate::overload::admission::Tenant;
 use crate::overload::network::Network;
@@ -61,11 +61,12 @@ impl Gateway {
     async fn process(&self, raw: Box<RawRequest>) -> Result<Answer, Unanswered> {
         let begun = Instant::now();
         let claimed = signature::claimed(&raw.head);
+        let named = certificate::region(&raw).and_then(|region| self.region(region));
         let started = match self.start_region(claimed) {
             Some(starting) => starting.await,
             None => Ok(()),
         };
-        let services = self.services(claimed);
+        let services = named.unwrap_or_else(|| self.services(claimed));
         let built = services.operation(&raw.target);
         let mut trace = self.trace(&raw, services, claimed.map(|claimed| claimed.access_key_id));
         let outcome = match started {
@@ -128,18 +129,28 @@ impl Gateway {
                 .await;
         }
         let authenticating = telemetry::within(|| telemetry::span!("authenticate"));
-        let verifying = signature::verify(self, services, raw, claimed, trace.caller.received_at());
-        let caller = verifying.instrument(authenticating).await?;
+        let (now, chain) = (trace.caller.received_at(), certificate::of(raw));
+        let caller = match chain {
+            Some(chain) => certificate::verify(self, services, raw, chain, now).instrument(authenticating).await?,
+            None => signature::verify(self, services, raw, claimed, now).instrument(authenticating).await?,
+        };
         faults::point("gateway.call.verified");
         let attempt = idempotency::attempt(&caller.access_key_id, raw, service, operation);
         let call = trace.caller.authenticate(caller, attempt, raw, trace.details.clone());
         token::check(raw, service, operation)?;
+        idempotency::check_retry(raw, call, operation)?;
         if let Some(rates) = &services.rates {
             rates.admit(&call.caller.account, service, operation, call.received_at)?;
         }
         self.enter(call, raw).await?;
-        let members = raw.decompressed(members?)?;
-        self.execute(services, built, (raw.form, members), call, (&mut trace.request, &mut trace.soft_denials)).await
+        let request = (raw.form, raw.decompressed(members?)?);
+        let again = chain.map(|chain| (chain, request.clone()));
+        let outcome = self.execute(services, built, request, call, (&mut trace.request, &mut trace.soft_denials)).await;
+        let is_outdated = outcome.as_ref().is_err_and(|failure| failure.fault.kind == FaultKind::Unauthenticated);
+        let Some((chain, request)) = again.filter(|_| is_outdated) else { return outcome };
+        // Behind the read barrier, the certificate is rejected for a reason, or gives another session.
+        let call = trace.caller.replace(certificate::verify(self, services, raw, chain, now).await?);
+        Box::pin(self.execute(services, built, request, call, (&mut trace.request, &mut trace.soft_denials))).await
     }
 
     /// Decodes the request, runs it and encodes its response.

@@ -35,12 +35,6 @@ pub(super) fn check(raw: &RawRequest, service: &str, operation: &str) -> Result<
             "A bearer token cannot call {service}:{operation}. Sign the request with an access key."
         ));
     }
-    // The gRPC library has retried by itself. Without an id, nobody can tell if an earlier attempt took effect.
-    let is_blind_retry =
-        raw.header("grpc-previous-rpc-attempts").is_some() && super::idempotency::invocation(raw).is_none();
-    if is_blind_retry && !events::is_read_only(operation) {
-        return Err(Failure::blind_retry());
-    }
     Ok(())
 }
 
@@ -49,6 +43,7 @@ pub(super) fn check(raw: &RawRequest, service: &str, operation: &str) -> Result<
 fn gives_credentials(service: &str, operation: &str) -> bool {
     match service {
         "iam" => true,
+        "rolesanywhere" => !events::is_read_only(operation),
         "sts" => !["DecodeAuthorizationMessage", "GetAccessKeyInfo", "GetCallerIdentity"].contains(&operation),
         "acm" => ["CreateAcmeExternalAccountBinding", "GetAcmeExternalAccountBindingCredentials"].contains(&operation),
         _ => false,

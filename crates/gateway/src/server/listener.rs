@@ -1,5 +1,6 @@
 //! Accepts connections, limits their number, and lets them finish at shutdown.
 
+use crate::call::certificate::ClientChain;
 use crate::overload::network_limit::{Full, NetworkPermit};
 use crate::server::rejections::Rejection;
 use crate::server::request::Peer;
@@ -42,7 +43,12 @@ pub(crate) async fn serve(
         };
         match accepted {
             Ok((stream, from)) => {
-                let peer = Peer { ip: from.ip().to_canonical(), tls: tls.is_some(), endpoint: endpoint.clone() };
+                let peer = Peer {
+                    ip: from.ip().to_canonical(),
+                    tls: tls.is_some(),
+                    endpoint: endpoint.clone(),
+                    certificates: None,
+                };
                 admit(gateway, stream, peer, tls.clone(), receiver.clone());
             }
             Err(cause) if is_of_one_connection(&cause) => {}
@@ -109,6 +115,9 @@ fn admit(
             Some(acceptor) => {
                 let handshake = in_time(&gateway, Rejection::Handshake, peer.ip, acceptor.accept(stream)).await;
                 let Some(stream) = handshake else { return };
+                // A proxy that ends TLS must not lend its own certificate to its clients.
+                let is_client = !port.proxies.trusts(peer.ip);
+                peer.certificates = stream.get_ref().1.peer_certificates().filter(|_| is_client).map(ClientChain::new);
                 serve_connection(gateway, stream, peer, permit, closing).await;
             }
         }

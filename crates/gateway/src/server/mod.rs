@@ -2,6 +2,7 @@
 
 mod body;
 mod forwarded;
+mod handshake;
 pub(crate) mod listener;
 pub(crate) mod origin_check;
 mod proxies;
@@ -12,5 +13,6 @@ pub(crate) mod request_guard;
 mod router;
 mod timeouts;
 
+pub use handshake::any_client_certificate;
 pub use proxies::Proxies;
 pub use router::Route;

@@ -1,5 +1,6 @@
 //! A request as it was received, not authenticated and not decoded.
 
+use crate::call::certificate::ClientChain;
 use crate::failure::Failure;
 use crate::limits;
 use crate::overload::network::Network;
@@ -28,6 +29,8 @@ pub(crate) struct Peer {
     pub tls: bool,
     /// The VPC endpoint whose port it called.
     pub endpoint: Option<Arc<VpcEndpoint>>,
+    /// Its certificates, if the port has asked for them.
+    pub certificates: Option<Arc<ClientChain>>,
 }
 
 impl Peer {

@@ -48,12 +48,14 @@ pub(crate) async fn answer(gateway: &Arc<Gateway>, raw: Box<RawRequest>) -> Resu
 
 /// Reports changed parameters.
 pub(crate) const WATCH: Target = Target::Known { service: "ssm", operation: "Watch" };
+/// Reports changed secrets.
+const SECRET_WATCH: Target = Target::Known { service: "secretsmanager", operation: "Watch" };
 /// Reports renewed certificates.
 pub(crate) const FOLLOW: Target = Target::Known { service: "acm", operation: "FollowCertificate" };
 
 /// Whether the answer is a stream.
 pub(crate) fn is_stream(target: &Target) -> bool {
-    [WATCH, FOLLOW].contains(target)
+    [WATCH, SECRET_WATCH, FOLLOW].contains(target)
 }
 
 /// Reads a path such as `/lockstep.kms.v1.KmsService/Encrypt`.
@@ -63,8 +65,7 @@ pub(crate) fn target(path: &str) -> Target {
     }
     let Some((name, operation)) = path.trim_start_matches('/').split_once('/') else { return Target::unknown(path) };
     let spoken = |info: &&proto::ServiceInfo| !name.is_empty() && info.grpc_service == name;
-    let own = [&proto::watch::SERVICE, &proto::follow::SERVICE, &proto::cluster::SERVICE];
-    match proto::services().into_iter().chain(own).find(spoken) {
+    match proto::services().into_iter().chain(proto::own_services()).find(spoken) {
         Some(info) => Target::of(info, operation),
         None => Target::unknown(path),
     }
@@ -73,22 +74,7 @@ pub(crate) fn target(path: &str) -> Target {
 /// The caller's timeout, if the call is a read. A change runs to its end: it may be in the log already.
 pub(crate) fn timeout_of_read(raw: &RawRequest) -> Option<Duration> {
     let text = raw.header("grpc-timeout").filter(|_| raw.form == Form::Protobuf)?;
-    timeout(text).filter(|_| events::is_read_only(raw.target.operation()))
-}
-
-/// Reads `grpc-timeout`: a number of at most eight digits, and a unit.
-fn timeout(text: &str) -> Option<Duration> {
-    let (number, unit) = text.split_at_checked(text.len().checked_sub(1)?)?;
-    let unit = match unit {
-        "H" => Duration::from_secs(3_600),
-        "M" => Duration::from_secs(60),
-        "S" => Duration::from_secs(1),
-        "m" => Duration::from_millis(1),
-        "u" => Duration::from_micros(1),
-        "n" => Duration::from_nanos(1),
-        _ => return None,
-    };
-    Some(unit * number.parse().ok()?)
+    proto::grpc_timeout(text).filter(|_| events::is_read_only(raw.target.operation()))
 }
 
 /// Returns the message of a unary request, without its frame. `encoding` is its `grpc-encoding`. Libraries compress below their
@@ -148,6 +134,8 @@ pub(crate) fn refusal(service: Option<&str>, failure: &Failure) -> Status {
     // If AWS sends no text, the code is the text.
     let text = if fault.message.is_empty() { fault.code } else { &fault.message };
     let mut status = Status::with_error_details(status::grpc(failure), shortened(text), details);
+    // For clients that cannot read the details.
+    status.metadata_mut().insert("x-amzn-errortype", tonic::metadata::MetadataValue::from_static(fault.code));
     if status.code() == Code::ResourceExhausted {
         // A negative pushback forbids a retry: it cannot help with a quota or a size.
         let millis = if failure.is_throttled() { limits::RETRY_PUSHBACK_MILLIS } else { -1 };
@@ -191,16 +179,6 @@ mod tests {
                 "{body:?}"
             );
         }
-    }
-
-    #[test]
-    fn timeouts_have_a_unit() {
-        let millis = |text| timeout(text).map(|timeout| timeout.as_millis());
-        assert_eq!(
-            ["1H", "2M", "3S", "4m", "5000u", "6000000n"].map(millis),
-            [3_600_000, 120_000, 3_000, 4, 5, 6].map(Some)
-        );
-        assert_eq!(["", "S", "5", "-1S", "1é", "99999999999S"].map(millis), [None; 6]);
     }
 
     #[test]

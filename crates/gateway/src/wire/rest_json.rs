@@ -1,5 +1,5 @@
 //! REST-JSON: an operation is a method and a path. Its members are in the path, in the query string and in a JSON body.
-//! RAM uses it.
+//! RAM and Roles Anywhere use it.
 //!
 //! <https://smithy.io/2.0/aws/protocols/aws-restjson1-protocol.html>. The tables in the crate `proto` say where each member is.
 
@@ -122,7 +122,9 @@ fn joined(http: &HttpBinding, path: &str, query: &str, body: Bytes) -> Result<By
     };
     let is_member = |name: &str| http.query.contains(&name) || http.path.contains(&format!("{{{name}}}"));
     for (name, text) in bound.into_iter().filter(|(name, _)| is_member(name)) {
-        if members.insert(name, Value::from(text)).is_some() {
+        // The reader rejects an integer that stays text.
+        let integer = text.parse::<i64>().ok().filter(|_| http.integers.contains(&name.as_str()));
+        if members.insert(name, integer.map_or(Value::from(text), Value::from)).is_some() {
             return Err(Failure::serialization("A member is given twice"));
         }
     }
@@ -133,7 +135,8 @@ fn joined(http: &HttpBinding, path: &str, query: &str, body: Bytes) -> Result<By
 mod tests {
     use super::*;
 
-    const HTTP: HttpBinding = HttpBinding { method: "POST", path: "/things/{id}/parts", query: &["max", "next"] };
+    const HTTP: HttpBinding =
+        HttpBinding { method: "POST", path: "/things/{id}/parts", query: &["max", "next"], integers: &["max"] };
 
     #[test]
     fn paths_are_matched_by_their_segments() {
@@ -156,6 +159,7 @@ mod tests {
         for (path, query, body, expected) in [
             ("/things/a+b%20c/parts", "max=x%2By&other=1", "", Ok(r#"{"id":"a+b c","max":"x+y"}"#)),
             ("/things/a/parts", "", r#"{"name": "n"}"#, Ok(r#"{"name":"n","id":"a"}"#)),
+            ("/things/1/parts", "max=2&next=3", "", Ok(r#"{"id":"1","max":2,"next":"3"}"#)),
             ("/things/a/parts", "max=1&max=2", "", refused("A member is given twice")),
             ("/things/a/parts", "max=1", r#"{"max": "2"}"#, refused("A member is given twice")),
             ("/things/a/parts", "id=b", "", refused("A member is given twice")),
@@ -170,7 +174,7 @@ mod tests {
 
     #[test]
     fn a_request_that_has_all_in_its_body_keeps_it() {
-        let http = HttpBinding { method: "POST", path: "/things", query: &[] };
+        let http = HttpBinding { method: "POST", path: "/things", query: &[], integers: &[] };
         let body = Bytes::from_static(b"{\"a\": 1, \"a\": 2}");
         assert_eq!(joined(&http, "/things", "a=1", body.clone()), Ok(body), "the reader refuses it");
     }

@@ -18,6 +18,7 @@ use http_body_util::StreamBody;
 use operation::{Call, Fault, FaultKind};
 use prost::Message as _;
 use proto::follow::v1::{FollowCertificateRequest, FollowCertificateResponse};
+use proto::secret_watch::v1 as secrets;
 use proto::watch::v1::{WatchRequest, WatchResponse};
 use replica::RequestId;
 use std::convert::Infallible;
@@ -44,6 +45,7 @@ struct Changes {
 /// A request for a stream.
 enum Request {
     Parameters(WatchRequest),
+    Secrets(secrets::WatchRequest),
     Certificate(FollowCertificateRequest),
 }
 
@@ -51,6 +53,7 @@ impl Request {
     fn decode(target: &Target, message: &[u8]) -> Option<Self> {
         match target.service() {
             Some("acm") => FollowCertificateRequest::decode(message).ok().map(Self::Certificate),
+            Some("secretsmanager") => secrets::WatchRequest::decode(message).ok().map(Self::Secrets),
             _ => WatchRequest::decode(message).ok().map(Self::Parameters),
         }
     }
@@ -58,6 +61,7 @@ impl Request {
     fn encode(&self) -> Vec<u8> {
         match self {
             Self::Parameters(request) => request.encode_to_vec(),
+            Self::Secrets(request) => request.encode_to_vec(),
             Self::Certificate(request) => request.encode_to_vec(),
         }
     }
@@ -69,9 +73,10 @@ impl Request {
     }
 
     /// The pause before each further run.
-    fn interval(&self) -> Duration {
+    fn interval(&self, is_behind: bool) -> Duration {
         match self {
-            Self::Parameters(_) => limits::CHANGE_STREAM_INTERVAL,
+            Self::Secrets(_) if !is_behind => limits::SECRET_STREAM_INTERVAL,
+            Self::Parameters(_) | Self::Secrets(_) => limits::CHANGE_STREAM_INTERVAL,
             Self::Certificate(_) => limits::CERTIFICATE_STREAM_INTERVAL,
         }
     }
@@ -80,6 +85,7 @@ impl Request {
     fn position(&self) -> Option<i64> {
         match self {
             Self::Parameters(request) => request.from_position,
+            Self::Secrets(request) => request.from_position,
             Self::Certificate(_) => None,
         }
     }
@@ -90,6 +96,11 @@ impl Request {
         match self {
             Self::Parameters(request) => {
                 let answer = WatchResponse::decode(answer).expect(OWN);
+                request.from_position = answer.position;
+                !answer.changes.is_empty()
+            }
+            Self::Secrets(request) => {
+                let answer = secrets::WatchResponse::decode(answer).expect(OWN);
                 request.from_position = answer.position;
                 !answer.changes.is_empty()
             }
@@ -143,7 +154,7 @@ impl Changes {
             return Ok(None);
         }
         loop {
-            tokio::time::sleep(self.request.interval()).await;
+            tokio::time::sleep(self.request.interval(self.is_behind)).await;
             if Instant::now() >= self.ends_at {
                 return Ok(None);
             }

@@ -262,6 +262,7 @@ impl Credentials for OneKey {
             source_identity: None,
             provider: None,
             mfa_at: None,
+            certificate: None,
         });
         Found::Key { caller, signer: Box::new(OneKey) }
     }

@@ -42,6 +42,7 @@ impl Identities {
             source_identity: Some(claims.source_identity).filter(|name| !name.is_empty()),
             provider: Some(claims.provider).filter(|name| !name.is_empty()),
             mfa_at: Some(claims.mfa_at).filter(|at| *at > 0).map(Timestamp::from_millis),
+            certificate: None,
         };
         Some(Caller {
             account: claims.account.parse().expect("a token that opens was made here"),

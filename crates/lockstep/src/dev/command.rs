@@ -12,7 +12,7 @@ use tokio::process::Command;
 
 /// The cluster's services in variables such as `AWS_ENDPOINT_URL_SSM`. These take precedence over `AWS_ENDPOINT_URL`, and the user's shell
 /// may have those of a production cluster.
-const SERVICES: [&str; 12] = [
+const SERVICES: [&str; 13] = [
     "ACM",
     "ACM_PCA",
     "CLOUDTRAIL",
@@ -21,6 +21,7 @@ const SERVICES: [&str; 12] = [
     "IAM",
     "KMS",
     "RAM",
+    "ROLESANYWHERE",
     "SECRETS_MANAGER",
     "SNS",
     "SSM",

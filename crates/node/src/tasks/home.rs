@@ -4,7 +4,7 @@
 //! barrier of the home Region first, so that they see every revocation that was answered before the call began.
 
 use crate::state::member::Member;
-use access::{Caller, Conditions, DenialReport, Directory, Rights};
+use access::{Caller, Conditions, DenialReport, Directory, Rights, ServiceSession};
 use replica::{Arn, Replica as _, View};
 use std::sync::{Arc, OnceLock};
 
@@ -43,6 +43,11 @@ impl Directory for Home {
         let trusts =
             |member: &Arc<Member>| member.iam.identities().trusts(&*member.node.local(), role, service, conditions);
         self.member().is_some_and(trusts)
+    }
+
+    fn start_session(&self, _view: &dyn View, wanted: &ServiceSession<'_>) -> Option<Caller> {
+        let member = self.member()?;
+        member.iam.identities().start_session(&*member.node.local(), wanted)
     }
 
     fn seal_report(&self, report: &DenialReport) -> Option<String> {

@@ -28,6 +28,7 @@ use kms::Kms;
 use operation::{Declared, Host, Jobs, Meter, Offers, Regions, Running, Service as _};
 use ram::Ram;
 use replica::{Machine, Region, Replica};
+use rolesanywhere::RolesAnywhere;
 use secretsmanager::SecretsManager;
 use sns::Sns;
 use ssm::Ssm;
@@ -39,7 +40,7 @@ mod recorded_logs;
 pub(crate) mod sealed;
 
 /// Every service.
-pub(crate) const SERVICES: [Declared; 11] = [
+pub(crate) const SERVICES: [Declared; 12] = [
     Declared::of::<Iam>(),
     Declared::of::<Kms>(),
     Declared::of::<SecretsManager>(),
@@ -51,6 +52,7 @@ pub(crate) const SERVICES: [Declared; 11] = [
     Declared::of::<EventBridge>(),
     Declared::of::<Sns>(),
     Declared::of::<CloudWatch>(),
+    Declared::of::<RolesAnywhere>(),
 ];
 
 /// Every command.
@@ -111,6 +113,7 @@ pub(crate) struct Served {
     /// For the certificate of the clients' port.
     pub(crate) acm: Arc<Acm>,
     meter: Arc<dyn Meter>,
+    anchors: Arc<RolesAnywhere>,
     /// For [`crate::base::config::Listen::revocation`].
     pub(crate) revocation: Arc<RevocationSite>,
     /// For the delivery of trails.
@@ -165,23 +168,24 @@ pub(crate) fn start(
     let targets = Arc::new(ConfiguredTargets::new(host.clone(), live.clone(), functions, sns.clone()));
     let events = Arc::new(EventBridge::new(host.clone(), regions, targets, Records(member.audit.clone())));
 
+    let anchors = Arc::new(RolesAnywhere::new(host.clone(), acmpca.clone()));
     let cloudtrail = Arc::new(CloudTrail::new(host, Records(member.audit.clone()), buckets));
 
     let running = Running::default().with(&kms).with(&secrets).with(&ssm).with(&ram);
     let running = running.with(&acmpca).with(&acm).with(&cloudtrail).with(&events).with(&sns).with(&cloudwatch);
-    let Running { mut names, offers, mut jobs } = running;
+    let Running { mut names, offers, mut jobs } = running.with(&anchors);
     names.insert(0, Iam::NAME);
     member.iam.jobs(&mut jobs);
     assert_eq!(names, SERVICES.map(|service| service.name), "every service runs");
     let (approvals, notifications) = (ApprovalSite(acm.clone()), NotificationSite(sns));
     let revocation = Arc::new(revocation);
-    (Served { offers, acme, approvals, notifications, acm, meter: cloudwatch, revocation, cloudtrail }, jobs)
+    (Served { offers, acme, approvals, notifications, acm, meter: cloudwatch, anchors, revocation, cloudtrail }, jobs)
 }
 
 /// The gateway's view of a Region: its own operations, and the home Region's identities.
 pub(crate) fn served(region: Region, replica: Arc<dyn Replica>, served: Served, home: &Arc<Iam>) -> Services {
     let services = Services::new(region, replica, home.host().replica.clone(), home.identities().clone());
-    let services = services.with(served.offers).with(home.offers()).metered(served.meter);
+    let services = services.with(served.offers).with(home.offers()).metered(served.meter).trusting(served.anchors);
     let services = services.with_site(acme_site::PATH, Arc::new(served.acme));
     let services = services.with_site(domain_approval_page::PATH, Arc::new(served.approvals));
     services.with_site(sns_endpoints::PATH, Arc::new(served.notifications))

@@ -1,7 +1,7 @@
 //! AWS's validation. One error text has every violation of a request, in AWS's words, but without the values of
 //! sensitive members.
 
-use super::fields::{self, Fields, Value};
+use super::fields::{self, EMPTY_LIST, Fields, Value};
 use super::render;
 use crate::constraints::{Length, Text};
 use crate::model::{Arity, Kind, Member, Message};
@@ -118,6 +118,9 @@ impl Check<'_> {
             if member.is_required && !is_given {
                 self.fail(member, "Value null".to_owned(), "Member must not be null".to_owned());
             }
+        }
+        for list in message.members.iter().filter(|member| member.notes_empty) {
+            fields.take(EMPTY_LIST + list.number);
         }
         if fields.is_done() { Ok(()) } else { Err(Irregular) }
     }

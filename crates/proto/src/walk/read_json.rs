@@ -5,7 +5,7 @@
 //! the request.
 
 use super::check::Notes;
-use super::fields::{ENTRY_KEY, ENTRY_VALUE, begin_bytes, end_bytes, put_bytes, put_double, put_number};
+use super::fields::{EMPTY_LIST, ENTRY_KEY, ENTRY_VALUE, begin_bytes, end_bytes, put_bytes, put_double, put_number};
 use crate::model::{Arity, Kind, Member, Message};
 use base64::Engine as _;
 use base64::engine::general_purpose::STANDARD;
@@ -193,6 +193,13 @@ impl Slot<'_> {
         }
         reader.check_keys(unknown)?;
         reader.order(first);
+        if reader.depth == 1 && !reader.notes.given_empty.is_empty() {
+            let emptied = message
+                .members
+                .iter()
+                .filter(|member| member.notes_empty && reader.notes.given_empty.contains(&member.number));
+            emptied.for_each(|member| put_number(&mut reader.out, EMPTY_LIST + member.number, 1));
+        }
         if let Some(start) = start {
             end_bytes(&mut reader.out, start);
         }

@@ -63,6 +63,9 @@ impl Writer<'_> {
 
     fn member<'a>(&mut self, member: &Member, mut values: impl Iterator<Item = Value<'a>>) {
         match member.arity {
+            Arity::One if member.is_iso_8601 => values.take(1).for_each(|value| {
+                self.text(&jiff::Timestamp::from_millisecond(value.millis()).unwrap_or_default().to_string());
+            }),
             Arity::One => values.take(1).for_each(|value| self.value(member.kind, value)),
             Arity::List(_) => self.list(member.kind, values),
             Arity::Map(..) => {

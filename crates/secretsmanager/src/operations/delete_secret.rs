@@ -437,7 +437,8 @@ mod tests {
         test.run_due(after_days(7, 0));
         test.create("a", "1");
         test.run(run, request(None, Some(true))).expect("deleted");
-        let events: Vec<_> = event_log::read(&test.tables(), 0, 100).into_iter().map(|(_, event)| event).collect();
+        let events = event_log::read(&test.tables(), 0, 100).into_iter().map(|(_, event)| event);
+        let events: Vec<_> = events.filter(event_log::EventRecord::is_on_bus).collect();
         let name = |event: &event_log::EventRecord| {
             let detail: serde_json::Value = serde_json::from_str(&event.detail).expect("JSON");
             detail["eventName"].as_str().expect("a name").replace("SecretVersionDelete", "")

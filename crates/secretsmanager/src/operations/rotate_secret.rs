@@ -220,7 +220,7 @@ mod tests {
             let detail: serde_json::Value = serde_json::from_str(&event.detail).expect("JSON");
             detail["eventName"].as_str().expect("a name").to_owned()
         };
-        event_log::read(&test.tables(), 0, 100).into_iter().map(name).collect()
+        event_log::read(&test.tables(), 0, 100).into_iter().filter(|(_, event)| event.is_on_bus()).map(name).collect()
     }
 
     #[test]

@@ -67,6 +67,7 @@ const LISTS_OF_ENTRIES: &[(&str, &str)] = &[
     ("ParameterHistory", "Labels"),
     ("ParameterHistory", "Policies"),
     ("ParameterMetadata", "Policies"),
+    ("ProfileDetail", "roleArns"),
     ("RemoveRegionsFromReplicationResponse", "ReplicationStatus"),
     ("ResourceSpecificResult", "MatchedStatements"),
     ("ResourceSpecificResult", "MissingContextValues"),
@@ -183,6 +184,12 @@ impl<'a> Writer<'_, 'a> {
         };
         if field.required && message.is_input {
             line += ".required()";
+        }
+        if message.name == "UpdateProfileRequest" && matches!(field.kind, Kind::List(_)) {
+            line += ".noting_empty()";
+        }
+        if field.shape.is_iso_8601() {
+            line += ".iso_8601()";
         }
         if is_hidden(field) {
             line += ".hidden()";

@@ -109,6 +109,11 @@ impl<'a> Shape<'a> {
         self.value["pattern"].as_str()
     }
 
+    /// Returns true for a time that JSON has as text.
+    pub fn is_iso_8601(self) -> bool {
+        self.value["timestampFormat"] == "iso8601"
+    }
+
     /// Returns the HTTP status of an error, if the model has one.
     pub fn http_status(self) -> Option<i64> {
         self.value["error"]["httpStatusCode"].as_i64()

@@ -5,12 +5,14 @@
 /// - One has a look-around, which the crate does not support. It means "not only blanks". Line breaks are allowed,
 ///   because the policies that it checks are JSON documents.
 /// - One forbids two hyphens in a row. Its lengths are separate constraints.
+/// - One forbids two slashes in a row.
 /// - The labels of a domain name cannot begin with a hyphen.
 /// - The endpoint of an external key store proxy may also be on this machine and without TLS. KMS refuses that outside
 ///   development clusters.
 const BY_HAND: &[(&str, &str)] = &[
     (r"^(?!\s*$).+", r"(?s).*[^\t\n\x0B\x0C\r ].*"),
     (r"^[a-z0-9]([a-z0-9]|-(?!-)){1,61}[a-z0-9]$", "[a-z0-9]+(-[a-z0-9]+)*"),
+    (r"(?!.*//)([A-Za-z]([A-Za-z0-9_/-]*[A-Za-z0-9_-])?)?", "([A-Za-z](/?[A-Za-z0-9_-])*)?"),
     (DOMAIN_NAME, r"(\*\.)?([A-Za-z0-9]([A-Za-z0-9-]{0,61}[A-Za-z0-9])?\.)+[A-Za-z0-9][A-Za-z0-9-]{0,61}[A-Za-z0-9]"),
     (r"^https://[a-zA-Z0-9.-]+$", r"https://[a-zA-Z0-9.-]+|http://(localhost|127\.0\.0\.1)(:[0-9]{1,5})?"),
 ];

@@ -72,6 +72,41 @@ pub const SERVICES: &[Known] = &[
         grpc: Some("CloudWatchService"),
         operations: METRICS,
     },
+    Known {
+        id: "rolesanywhere",
+        name: "IAM Roles Anywhere",
+        model: "rolesanywhere/2018-05-10",
+        grpc: Some("RolesAnywhereService"),
+        operations: TRUST,
+    },
+];
+
+/// The operations of IAM Roles Anywhere on trust anchors, profiles and revocation lists.
+const TRUST: &[&str] = &[
+    "CreateProfile",
+    "CreateTrustAnchor",
+    "DeleteCrl",
+    "DeleteProfile",
+    "DeleteTrustAnchor",
+    "DisableCrl",
+    "DisableProfile",
+    "DisableTrustAnchor",
+    "EnableCrl",
+    "EnableProfile",
+    "EnableTrustAnchor",
+    "GetCrl",
+    "GetProfile",
+    "GetTrustAnchor",
+    "ImportCrl",
+    "ListCrls",
+    "ListProfiles",
+    "ListTagsForResource",
+    "ListTrustAnchors",
+    "TagResource",
+    "UntagResource",
+    "UpdateCrl",
+    "UpdateProfile",
+    "UpdateTrustAnchor",
 ];
 
 /// The operations of SNS on topics and subscriptions, without those for text messages and mobile applications.

@@ -21,6 +21,9 @@ pub struct Endpoint {
     /// A file with the endpoint policy, in JSON. A call must be allowed by it, too.
     #[serde(default, skip_serializing_if = "Option::is_none")]
     pub policy: Option<PathBuf>,
+    /// `[tls] client_certificates` for this port, if it differs.
+    #[serde(default, skip_serializing_if = "Option::is_none")]
+    pub client_certificates: Option<bool>,
 }
 
 impl Endpoint {

@@ -65,6 +65,9 @@ pub struct Tls {
     /// The oldest version of TLS that is spoken.
     #[serde(default)]
     pub min_version: TlsVersion,
+    /// Asks clients for certificates, which authenticate them by the trust anchors of Roles Anywhere.
+    #[serde(default, skip_serializing_if = "std::ops::Not::not")]
+    pub client_certificates: bool,
 }
 
 impl Tls {

@@ -68,7 +68,7 @@ pub(crate) struct ReservedPort {
     certificate: Option<Arc<ClientCertificate>>,
     /// Of revocation lists and OCSP.
     revocation: Option<TcpListener>,
-    endpoints: Vec<(TcpListener, VpcEndpoint)>,
+    endpoints: Vec<(TcpListener, Option<Arc<rustls::ServerConfig>>, VpcEndpoint)>,
 }
 
 impl ClientPort {
@@ -193,7 +193,16 @@ impl ClientPort {
         let mut endpoints = Vec::new();
         for endpoint in &self.config().endpoints {
             let loaded = endpoint.load().map_err(|cause| NodeError::Refused(cause.to_string()))?;
-            endpoints.push((ports::listen("an endpoint", endpoint.listen).await?, loaded));
+            let tls = match (&self.config().tls, &certificate, endpoint.client_certificates) {
+                (Some(options), Some(certificate), Some(asks)) => {
+                    Some(client_tls::showing(options, certificate, asks)?)
+                }
+                (None, _, Some(true)) => {
+                    return Err(NodeError::Refused("endpoints.client_certificates needs the table [tls]".to_owned()));
+                }
+                _ => tls.clone(),
+            };
+            endpoints.push((ports::listen("an endpoint", endpoint.listen).await?, tls, loaded));
         }
         Ok(ReservedPort { listener, tls, certificate, revocation, endpoints })
     }
@@ -221,9 +230,9 @@ impl ClientPort {
         {
             tracing::warn!(count, configured, "lowered the limit of connections: {fix}");
         }
-        let _ = self.endpoints.set(endpoints.iter().map(|(_, endpoint)| endpoint.clone()).collect());
-        for (listener, endpoint) in endpoints {
-            let (listener, gateway, tls) = (self.threads.adopt(listener), gateway.clone(), tls.clone());
+        let _ = self.endpoints.set(endpoints.iter().map(|(_, _, endpoint)| endpoint.clone()).collect());
+        for (listener, tls, endpoint) in endpoints {
+            let (listener, gateway) = (self.threads.adopt(listener), gateway.clone());
             let stop = self.stop.clone().cancelled_owned();
             self.serve(async move { gateway.serve_endpoint(listener?, tls, endpoint, stop).await });
         }

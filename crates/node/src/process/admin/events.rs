@@ -75,7 +75,7 @@ fn read(member: &Member, after: u64) -> (Option<u64>, Vec<FollowEventsResponse>)
     };
     let events = event_log::read(&*view, after, limits::EVENTS_AT_A_TIME);
     let last = events.last().map(|(position, _)| *position);
-    (last, events.into_iter().filter(|(_, event)| !event.is_message()).map(public).collect())
+    (last, events.into_iter().filter(|(_, event)| event.is_on_bus()).map(public).collect())
 }
 
 #[cfg(test)]

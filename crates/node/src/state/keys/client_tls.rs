@@ -2,7 +2,7 @@
 //! connections continue; new ones get the new certificate. An unusable pair is rejected, and the former one stays. A certificate of
 //! Certificate Manager comes from [`crate::state::keys::client_port_certificate`].
 
-use crate::base::config::TlsVersion;
+use crate::base::config::{Tls, TlsVersion};
 use crate::base::limits;
 use crate::state::keys::expiry;
 use crate::{Config, NodeError, SystemClock};
@@ -56,12 +56,27 @@ pub(crate) fn server(config: &Config) -> Result<Option<Shown>, NodeError> {
         Some(key) => ClientCertificate::read([PathBuf::from(&tls.certificate), key.clone()])?,
         None => ClientCertificate { files: None, shown: ArcSwapOption::empty(), read: Mutex::default() },
     });
-    let mut server = ServerConfig::builder_with_provider(provider())
-        .with_protocol_versions(if tls.min_version == TlsVersion::V1_2 { BOTH } else { NEWEST })?
-        .with_no_client_auth()
-        .with_cert_resolver(certificate.clone());
+    Ok(Some((showing(tls, &certificate, tls.client_certificates)?, certificate)))
+}
+
+/// TLS of a port that shows `certificate`, and may ask for those of clients.
+///
+/// # Errors
+/// When the provider lacks a version of TLS.
+pub(crate) fn showing(
+    tls: &Tls,
+    certificate: &Arc<ClientCertificate>,
+    asks: bool,
+) -> Result<Arc<ServerConfig>, NodeError> {
+    let builder = ServerConfig::builder_with_provider(provider())
+        .with_protocol_versions(if tls.min_version == TlsVersion::V1_2 { BOTH } else { NEWEST })?;
+    let builder = match asks {
+        true => builder.with_client_cert_verifier(gateway::any_client_certificate(&provider())),
+        false => builder.with_no_client_auth(),
+    };
+    let mut server = builder.with_cert_resolver(certificate.clone());
     server.alpn_protocols = vec![b"h2".to_vec(), b"http/1.1".to_vec()];
-    Ok(Some((Arc::new(server), certificate)))
+    Ok(Arc::new(server))
 }
 
 const NEWEST: &[&SupportedProtocolVersion] = &[&TLS13];

@@ -18,17 +18,17 @@ static OPERATIONS: [OperationInfo; 20] = [
     OperationInfo {
         name: "AcceptResourceShareInvitation",
         has_output: true,
-        http: Some(HttpBinding { method: "POST", path: "/acceptresourceshareinvitation", query: &[] }),
+        http: Some(HttpBinding { method: "POST", path: "/acceptresourceshareinvitation", query: &[], integers: &[] }),
     },
     OperationInfo {
         name: "AssociateResourceShare",
         has_output: true,
-        http: Some(HttpBinding { method: "POST", path: "/associateresourceshare", query: &[] }),
+        http: Some(HttpBinding { method: "POST", path: "/associateresourceshare", query: &[], integers: &[] }),
     },
     OperationInfo {
         name: "CreateResourceShare",
         has_output: true,
-        http: Some(HttpBinding { method: "POST", path: "/createresourceshare", query: &[] }),
+        http: Some(HttpBinding { method: "POST", path: "/createresourceshare", query: &[], integers: &[] }),
     },
     OperationInfo {
         name: "DeleteResourceShare",
@@ -37,62 +37,63 @@ static OPERATIONS: [OperationInfo; 20] = [
             method: "DELETE",
             path: "/deleteresourceshare",
             query: &["resourceShareArn", "clientToken"],
+            integers: &[],
         }),
     },
     OperationInfo {
         name: "DisassociateResourceShare",
         has_output: true,
-        http: Some(HttpBinding { method: "POST", path: "/disassociateresourceshare", query: &[] }),
+        http: Some(HttpBinding { method: "POST", path: "/disassociateresourceshare", query: &[], integers: &[] }),
     },
     OperationInfo {
         name: "GetPermission",
         has_output: true,
-        http: Some(HttpBinding { method: "POST", path: "/getpermission", query: &[] }),
+        http: Some(HttpBinding { method: "POST", path: "/getpermission", query: &[], integers: &[] }),
     },
     OperationInfo {
         name: "GetResourceShareAssociations",
         has_output: true,
-        http: Some(HttpBinding { method: "POST", path: "/getresourceshareassociations", query: &[] }),
+        http: Some(HttpBinding { method: "POST", path: "/getresourceshareassociations", query: &[], integers: &[] }),
     },
     OperationInfo {
         name: "GetResourceShareInvitations",
         has_output: true,
-        http: Some(HttpBinding { method: "POST", path: "/getresourceshareinvitations", query: &[] }),
+        http: Some(HttpBinding { method: "POST", path: "/getresourceshareinvitations", query: &[], integers: &[] }),
     },
     OperationInfo {
         name: "GetResourceShares",
         has_output: true,
-        http: Some(HttpBinding { method: "POST", path: "/getresourceshares", query: &[] }),
+        http: Some(HttpBinding { method: "POST", path: "/getresourceshares", query: &[], integers: &[] }),
     },
     OperationInfo {
         name: "ListPendingInvitationResources",
         has_output: true,
-        http: Some(HttpBinding { method: "POST", path: "/listpendinginvitationresources", query: &[] }),
+        http: Some(HttpBinding { method: "POST", path: "/listpendinginvitationresources", query: &[], integers: &[] }),
     },
     OperationInfo {
         name: "ListPermissions",
         has_output: true,
-        http: Some(HttpBinding { method: "POST", path: "/listpermissions", query: &[] }),
+        http: Some(HttpBinding { method: "POST", path: "/listpermissions", query: &[], integers: &[] }),
     },
     OperationInfo {
         name: "ListPrincipals",
         has_output: true,
-        http: Some(HttpBinding { method: "POST", path: "/listprincipals", query: &[] }),
+        http: Some(HttpBinding { method: "POST", path: "/listprincipals", query: &[], integers: &[] }),
     },
     OperationInfo {
         name: "ListResourceSharePermissions",
         has_output: true,
-        http: Some(HttpBinding { method: "POST", path: "/listresourcesharepermissions", query: &[] }),
+        http: Some(HttpBinding { method: "POST", path: "/listresourcesharepermissions", query: &[], integers: &[] }),
     },
     OperationInfo {
         name: "ListResourceTypes",
         has_output: true,
-        http: Some(HttpBinding { method: "POST", path: "/listresourcetypes", query: &[] }),
+        http: Some(HttpBinding { method: "POST", path: "/listresourcetypes", query: &[], integers: &[] }),
     },
     OperationInfo {
         name: "ListResources",
         has_output: true,
-        http: Some(HttpBinding { method: "POST", path: "/listresources", query: &[] }),
+        http: Some(HttpBinding { method: "POST", path: "/listresources", query: &[], integers: &[] }),
     },
     OperationInfo {
         name: "PromoteResourceShareCreatedFromPolicy",
@@ -101,27 +102,28 @@ static OPERATIONS: [OperationInfo; 20] = [
             method: "POST",
             path: "/promoteresourcesharecreatedfrompolicy",
             query: &["resourceShareArn"],
+            integers: &[],
         }),
     },
     OperationInfo {
         name: "RejectResourceShareInvitation",
         has_output: true,
-        http: Some(HttpBinding { method: "POST", path: "/rejectresourceshareinvitation", query: &[] }),
+        http: Some(HttpBinding { method: "POST", path: "/rejectresourceshareinvitation", query: &[], integers: &[] }),
     },
     OperationInfo {
         name: "TagResource",
         has_output: true,
-        http: Some(HttpBinding { method: "POST", path: "/tagresource", query: &[] }),
+        http: Some(HttpBinding { method: "POST", path: "/tagresource", query: &[], integers: &[] }),
     },
     OperationInfo {
         name: "UntagResource",
         has_output: true,
-        http: Some(HttpBinding { method: "POST", path: "/untagresource", query: &[] }),
+        http: Some(HttpBinding { method: "POST", path: "/untagresource", query: &[], integers: &[] }),
     },
     OperationInfo {
         name: "UpdateResourceShare",
         has_output: true,
-        http: Some(HttpBinding { method: "POST", path: "/updateresourceshare", query: &[] }),
+        http: Some(HttpBinding { method: "POST", path: "/updateresourceshare", query: &[], integers: &[] }),
     },
 ];
 

@@ -1,0 +1,5 @@
+//! Generates this service's messages and its lists of commands and operations.
+
+fn main() -> Result<(), Box<dyn std::error::Error>> {
+    build::service("rolesanywhere", "RolesAnywhere")
+}

@@ -1,0 +1,105 @@
+//! What policies learn of a certificate: principal tags, a source identity and a session name.
+//!
+//! <https://docs.aws.amazon.com/rolesanywhere/latest/userguide/attribute-mapping.html>
+
+use std::collections::BTreeMap;
+use x509_parser::prelude::{GeneralName, X509Certificate, X509Name};
+
+/// The attributes of a name that become tags.
+const NAMES: [(&str, &str); 10] = [
+    ("2.5.4.3", "CN"),
+    ("2.5.4.5", "SERIALNUMBER"),
+    ("2.5.4.6", "C"),
+    ("2.5.4.7", "L"),
+    ("2.5.4.8", "ST"),
+    ("2.5.4.9", "STREET"),
+    ("2.5.4.10", "O"),
+    ("2.5.4.11", "OU"),
+    ("0.9.2342.19200300.100.1.1", "UID"),
+    ("0.9.2342.19200300.100.1.25", "DC"),
+];
+
+/// The length of a source identity.
+const IDENTITY_CHARS_MAX: usize = 64;
+
+type Tags = BTreeMap<String, String>;
+
+/// The attributes of a client's certificate.
+#[derive(Debug)]
+pub(crate) struct Attributes {
+    pub tags: Vec<(String, String)>,
+    pub source_identity: String,
+    /// The serial number in hex.
+    pub session_name: String,
+}
+
+impl Attributes {
+    /// An attribute that cannot be read is an error, because a Deny could depend on it.
+    pub(crate) fn of(certificate: &X509Certificate<'_>) -> Result<Self, String> {
+        let mut tags = Tags::new();
+        add_name(&mut tags, "x509Subject", certificate.subject())?;
+        add_name(&mut tags, "x509Issuer", certificate.issuer())?;
+        let alternatives = certificate.subject_alternative_name().map_err(|_| "its alternative names are malformed")?;
+        let mut has_name = false;
+        // Only the first of each type counts.
+        for name in alternatives.iter().flat_map(|extension| &extension.value.general_names) {
+            match name {
+                GeneralName::DNSName(text) => _ = tags.entry("x509SAN/DNS".to_owned()).or_insert((*text).to_owned()),
+                GeneralName::URI(text) => _ = tags.entry("x509SAN/URI".to_owned()).or_insert((*text).to_owned()),
+                GeneralName::DirectoryName(name) if !std::mem::replace(&mut has_name, true) => {
+                    add_name(&mut tags, "x509SAN/Name", name)?;
+                }
+                GeneralName::Invalid(..) => return Err("its alternative names are malformed".to_owned()),
+                _ => {}
+            }
+        }
+        let session_name = hex::encode(certificate.serial.to_bytes_be());
+        let names = tags.get("x509Subject/CN").into_iter().flat_map(|name| [format!("CN={name}"), name.clone()]);
+        let fitting = names.into_iter().find(|name| name.chars().count() <= IDENTITY_CHARS_MAX);
+        let source_identity = fitting.unwrap_or_else(|| format!("ID={session_name}"));
+        Ok(Self { tags: tags.into_iter().collect(), source_identity, session_name })
+    }
+}
+
+/// Joins the values of a repeated attribute with slashes.
+fn add_name(tags: &mut Tags, field: &str, name: &X509Name<'_>) -> Result<(), String> {
+    for attribute in name.iter_attributes() {
+        let oid = attribute.attr_type().to_id_string();
+        let Some((_, short)) = NAMES.iter().find(|(known, _)| *known == oid) else { continue };
+        let value = attribute.as_str().map_err(|_| format!("{field}/{short} is not in UTF-8 or ASCII"))?;
+        let joined = tags.entry(format!("{field}/{short}"));
+        joined.and_modify(|before| before.extend(["/", value])).or_insert_with(|| value.to_owned());
+    }
+    Ok(())
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+    use rcgen::{CertificateParams, DistinguishedName, DnType, KeyPair, SanType};
+    use x509_parser::prelude::FromDer as _;
+
+    fn of(common_name: Option<&str>) -> Attributes {
+        let mut params = CertificateParams::new(["a.example".to_owned(), "b.example".to_owned()]).unwrap();
+        params.subject_alt_names.push(SanType::URI("spiffe://example/app".try_into().unwrap()));
+        (params.distinguished_name, params.serial_number) = (DistinguishedName::new(), Some(0x81ff.into()));
+        common_name.into_iter().for_each(|name| params.distinguished_name.push(DnType::CommonName, name));
+        let certificate = params.self_signed(&KeyPair::generate().unwrap()).unwrap();
+        Attributes::of(&X509Certificate::from_der(certificate.der()).unwrap().1).unwrap()
+    }
+
+    #[test]
+    fn the_first_name_of_each_type_is_a_tag() {
+        let tags: Vec<_> = of(Some("app")).tags.iter().map(|(key, value)| format!("{key}={value}")).collect();
+        let expected = "x509Issuer/CN=app x509SAN/DNS=a.example x509SAN/URI=spiffe://example/app x509Subject/CN=app";
+        assert_eq!(tags.join(" "), expected);
+    }
+
+    #[test]
+    fn the_source_identity_is_the_common_name_if_it_fits() {
+        let name = |chars: usize| "a".repeat(chars);
+        assert_eq!(of(Some(&name(61))).source_identity, format!("CN={}", name(61)));
+        assert_eq!(of(Some(&name(62))).source_identity, name(62));
+        assert_eq!([of(Some(&name(65))).source_identity, of(None).source_identity], ["ID=81ff"; 2]);
+    }
+}

@@ -1,0 +1,41 @@
+//! IAM Roles Anywhere: trust anchors, profiles and revocation lists, which decide the role of a client certificate.
+//!
+//! Follows <https://docs.aws.amazon.com/rolesanywhere/latest/userguide/trust-model.html>.
+
+mod anchor;
+mod attributes;
+mod authentication;
+mod crl;
+mod error;
+mod limits;
+mod operations;
+mod path;
+mod profile;
+mod service;
+mod tables;
+
+use error::TrustError;
+pub use service::RolesAnywhere;
+
+use operation::{Offers, Operations, Service};
+use replica::Machine;
+use std::sync::Arc;
+
+/// The service in trust policies.
+const PRINCIPAL: &str = "rolesanywhere.amazonaws.com";
+
+impl Service for RolesAnywhere {
+    const NAME: &'static str = "rolesanywhere";
+
+    fn register(machine: &mut Machine) {
+        tables::state::register(machine);
+    }
+
+    fn operations(list: &mut impl Operations<Self>) {
+        operations::list(list);
+    }
+
+    fn offers(self: &Arc<Self>) -> Offers {
+        operation::offers(self.clone(), Self::operations)
+    }
+}

@@ -1,0 +1,28 @@
+//! CreateTrustAnchor: trusts a private CA of the account, or the CAs of a PEM text.
+//!
+//! <https://docs.aws.amazon.com/rolesanywhere/latest/APIReference/API_CreateTrustAnchor.html>
+
+use crate::service::New;
+use crate::tables::ResourceRecord;
+use crate::{RolesAnywhere, TrustError, anchor};
+use operation::Call;
+use proto::rolesanywhere::v1::{CreateTrustAnchorRequest, CreateTrustAnchorResponse};
+use replica::View;
+use std::sync::Arc;
+
+pub(crate) async fn run(
+    service: Arc<RolesAnywhere>,
+    call: Call,
+    request: CreateTrustAnchorRequest,
+) -> Result<CreateTrustAnchorResponse, TrustError> {
+    TrustError::check_unused("crlDpRevocationEnabled", request.crl_dp_revocation_enabled())?;
+    TrustError::check_unused("notificationSettings", !request.notification_settings.is_empty())?;
+    let new = New { name: request.name, enabled: request.enabled, tags: request.tags, alias_name: request.alias_name };
+    let source = request.source.unwrap_or_default();
+    let fill = |view: &dyn View, record: &mut ResourceRecord| {
+        record.anchor = Some(service.anchor(view, &call, &source)?);
+        Ok(())
+    };
+    let record = service.create(&call, "rolesanywhere:CreateTrustAnchor", new, fill).await?;
+    Ok(CreateTrustAnchorResponse { trust_anchor: Some(anchor::shown(&call, record)) })
+}

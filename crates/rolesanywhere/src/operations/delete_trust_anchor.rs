@@ -1,0 +1,20 @@
+//! DeleteTrustAnchor: deletes a trust anchor, with its revocation lists.
+//!
+//! <https://docs.aws.amazon.com/rolesanywhere/latest/APIReference/API_DeleteTrustAnchor.html>
+
+use crate::service::Named;
+use crate::tables::Kind;
+use crate::{RolesAnywhere, TrustError, anchor};
+use operation::Call;
+use proto::rolesanywhere::v1::{DeleteTrustAnchorRequest, DeleteTrustAnchorResponse};
+use std::sync::Arc;
+
+pub(crate) async fn run(
+    service: Arc<RolesAnywhere>,
+    call: Call,
+    request: DeleteTrustAnchorRequest,
+) -> Result<DeleteTrustAnchorResponse, TrustError> {
+    let named = Named::new(&call, Kind::Anchor, request.trust_anchor_id())?;
+    let record = service.delete(&call, "rolesanywhere:DeleteTrustAnchor", &named).await?;
+    Ok(DeleteTrustAnchorResponse { trust_anchor: Some(anchor::shown(&call, record)) })
+}

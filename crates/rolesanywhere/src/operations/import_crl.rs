@@ -1,0 +1,35 @@
+//! ImportCrl: adds a revocation list to a trust anchor.
+//!
+//! <https://docs.aws.amazon.com/rolesanywhere/latest/APIReference/API_ImportCrl.html>
+
+use crate::limits::CRLS_MAX;
+use crate::service::{Named, New};
+use crate::tables::{self, Kind, ResourceRecord};
+use crate::{RolesAnywhere, TrustError, crl};
+use operation::Call;
+use proto::rolesanywhere::v1::{ImportCrlRequest, ImportCrlResponse};
+use replica::View;
+use std::sync::Arc;
+
+pub(crate) async fn run(
+    service: Arc<RolesAnywhere>,
+    call: Call,
+    request: ImportCrlRequest,
+) -> Result<ImportCrlResponse, TrustError> {
+    let (anchor, data) =
+        (Named::new(&call, Kind::Anchor, request.trust_anchor_arn()), request.crl_data.unwrap_or_default());
+    let new = New { name: request.name, enabled: request.enabled, tags: request.tags, alias_name: request.alias_name };
+    let fill = |view: &dyn View, record: &mut ResourceRecord| {
+        let anchor = anchor.as_ref().ok().and_then(|anchor| anchor.find(view, &call).ok());
+        let anchor =
+            anchor.ok_or_else(|| TrustError::invalid("trustAnchorArn must name a trust anchor of this account."))?;
+        let lists = tables::crls(view, &call.caller.account, &anchor.id);
+        if lists.iter().filter(|other| other.id != record.id).count() >= CRLS_MAX {
+            return Err(TrustError::invalid(format!("A trust anchor can have at most {CRLS_MAX} CRLs.")));
+        }
+        record.crl = Some(crl::read(&anchor, &data)?);
+        Ok(())
+    };
+    let record = service.create(&call, "rolesanywhere:ImportCrl", new, fill).await?;
+    Ok(ImportCrlResponse { crl: Some(crl::shown(&call, record)) })
+}

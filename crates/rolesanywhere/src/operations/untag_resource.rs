@@ -1,0 +1,26 @@
+//! UntagResource: removes tags from a resource.
+//!
+//! <https://docs.aws.amazon.com/rolesanywhere/latest/APIReference/API_UntagResource.html>
+
+use crate::service::Named;
+use crate::tables::ResourceRecord;
+use crate::{RolesAnywhere, TrustError};
+use operation::{Call, tag};
+use proto::rolesanywhere::v1::{UntagResourceRequest, UntagResourceResponse};
+use replica::View;
+use std::sync::Arc;
+
+pub(crate) async fn run(
+    service: Arc<RolesAnywhere>,
+    call: Call,
+    request: UntagResourceRequest,
+) -> Result<UntagResourceResponse, TrustError> {
+    let named = Named::of_arn(&call, request.resource_arn())?;
+    let edit = |_: &dyn View, record: &mut ResourceRecord| {
+        record.tags.retain(|tag| !request.tag_keys.contains(&tag.key));
+        Ok(())
+    };
+    let conditions = |key: &str| tag::keys_condition(request.tag_keys.iter(), key);
+    service.update(&call, ("rolesanywhere:UntagResource", &named), &conditions, edit).await?;
+    Ok(UntagResourceResponse {})
+}

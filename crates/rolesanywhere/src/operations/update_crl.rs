@@ -1,0 +1,30 @@
+//! UpdateCrl: changes the name or the content of a revocation list.
+//!
+//! <https://docs.aws.amazon.com/rolesanywhere/latest/APIReference/API_UpdateCrl.html>
+
+use crate::service::Named;
+use crate::tables::{Kind, ResourceRecord};
+use crate::{RolesAnywhere, TrustError, crl};
+use operation::Call;
+use proto::rolesanywhere::v1::{UpdateCrlRequest, UpdateCrlResponse};
+use replica::View;
+use std::sync::Arc;
+
+pub(crate) async fn run(
+    service: Arc<RolesAnywhere>,
+    call: Call,
+    request: UpdateCrlRequest,
+) -> Result<UpdateCrlResponse, TrustError> {
+    let named = Named::new(&call, Kind::Crl, request.crl_id())?;
+    let edit = |view: &dyn View, record: &mut ResourceRecord| {
+        if let (Some(data), Some(list)) = (&request.crl_data, &mut record.crl) {
+            let anchor = Kind::Anchor
+                .get(view, &call.caller.account, &list.anchor_id)
+                .expect("lists are deleted with their anchor");
+            *list = crl::read(&anchor, data)?;
+        }
+        record.rename(request.name.as_ref(), request.alias_name())
+    };
+    let record = service.update(&call, ("rolesanywhere:UpdateCrl", &named), &|_| None, edit).await?;
+    Ok(UpdateCrlResponse { crl: Some(crl::shown(&call, record)) })
+}

@@ -1,0 +1,28 @@
+//! UpdateTrustAnchor: changes the name or the authorities of a trust anchor.
+//!
+//! <https://docs.aws.amazon.com/rolesanywhere/latest/APIReference/API_UpdateTrustAnchor.html>
+
+use crate::service::Named;
+use crate::tables::{Kind, ResourceRecord};
+use crate::{RolesAnywhere, TrustError, anchor};
+use operation::Call;
+use proto::rolesanywhere::v1::{UpdateTrustAnchorRequest, UpdateTrustAnchorResponse};
+use replica::View;
+use std::sync::Arc;
+
+pub(crate) async fn run(
+    service: Arc<RolesAnywhere>,
+    call: Call,
+    request: UpdateTrustAnchorRequest,
+) -> Result<UpdateTrustAnchorResponse, TrustError> {
+    TrustError::check_unused("crlDpRevocationEnabled", request.crl_dp_revocation_enabled())?;
+    let named = Named::new(&call, Kind::Anchor, request.trust_anchor_id())?;
+    let edit = |view: &dyn View, record: &mut ResourceRecord| {
+        if let Some(source) = &request.source {
+            record.anchor = Some(service.anchor(view, &call, source)?);
+        }
+        record.rename(request.name.as_ref(), request.alias_name())
+    };
+    let record = service.update(&call, ("rolesanywhere:UpdateTrustAnchor", &named), &|_| None, edit).await?;
+    Ok(UpdateTrustAnchorResponse { trust_anchor: Some(anchor::shown(&call, record)) })
+}

@@ -1,0 +1,232 @@
+//! The service, and the steps that its three kinds of resources share.
+
+use crate::TrustError;
+use crate::limits::{ANCHORS_MAX, PAGE_MAX, PROFILES_MAX};
+use crate::tables::{self, DeleteResourceCommand, FORMAT, Kind, PutResourceCommand, ResourceRecord};
+use acmpca::AcmPca;
+use operation::{Call, Conditions, Host, Permit, Resource, ResourceArn, page, tag};
+use proto::rolesanywhere::v1::Tag;
+use replica::{Command, View};
+use std::sync::{Arc, Mutex, PoisonError};
+
+/// The IAM Roles Anywhere of one cluster.
+pub struct RolesAnywhere {
+    pub(crate) host: Host,
+    pub(crate) pca: Arc<AcmPca>,
+}
+
+/// The members that every request for a new resource has.
+pub(crate) struct New {
+    pub name: Option<String>,
+    pub enabled: Option<bool>,
+    pub tags: Vec<Tag>,
+    pub alias_name: Option<String>,
+}
+
+/// The resource that a request names.
+pub(crate) struct Named {
+    kind: Kind,
+    arn: ResourceArn,
+}
+
+impl Named {
+    /// Reads an id or an ARN.
+    pub(crate) fn new(call: &Call, kind: Kind, id: &str) -> Result<Self, TrustError> {
+        let arn = match id.starts_with("arn:") {
+            true => ResourceArn::parse(kind.resource_type(), &call.region, id),
+            false => Some(call.own_resource(kind.resource_type(), id)),
+        };
+        Ok(Self { kind, arn: arn.ok_or_else(|| TrustError::NotFound { what: id.to_owned() })? })
+    }
+
+    /// Reads the ARN of a resource of any kind.
+    pub(crate) fn of_arn(call: &Call, text: &str) -> Result<Self, TrustError> {
+        let parse =
+            |kind: Kind| Some(Self { kind, arn: ResourceArn::parse(kind.resource_type(), &call.region, text)? });
+        let invalid =
+            || TrustError::invalid("resourceArn is not the ARN of a trust anchor, profile or CRL of this Region.");
+        Kind::ALL.into_iter().find_map(parse).ok_or_else(invalid)
+    }
+
+    /// Its record. Resources of other accounts are never found.
+    pub(crate) fn find(&self, view: &dyn View, call: &Call) -> Result<ResourceRecord, TrustError> {
+        let own = call.owns(&self.arn).then(|| self.kind.get(view, &call.caller.account, self.arn.name()));
+        own.flatten().ok_or_else(|| TrustError::NotFound { what: self.arn.to_string() })
+    }
+}
+
+impl ResourceRecord {
+    /// Its ARN, in the caller's account.
+    pub(crate) fn arn(&self, call: &Call) -> ResourceArn {
+        call.own_resource(self.kind().resource_type(), &self.id)
+    }
+
+    /// Applies the members that every update has.
+    pub(crate) fn rename(&mut self, name: Option<&String>, alias_name: &str) -> Result<(), TrustError> {
+        self.name = name.unwrap_or(&self.name).clone();
+        TrustError::check_unused("aliasName", !alias_name.is_empty())
+    }
+}
+
+impl RolesAnywhere {
+    /// The service on `host`. The authorities of `pca` can be trust anchors.
+    pub fn new(host: Host, pca: Arc<AcmPca>) -> Self {
+        Self { host, pca }
+    }
+
+    fn permitted(
+        &self,
+        view: &dyn View,
+        call: &Call,
+        (action, named): (&'static str, &Named),
+        conditions: &Conditions<'_>,
+    ) -> Result<(Permit, ResourceRecord), TrustError> {
+        let record = named.find(view, call);
+        let tag = |key: &str| tag::values(&record.as_ref().ok()?.tags, key);
+        let permit = self.host.permit(
+            view,
+            call,
+            action,
+            Resource { tag: &tag, ..Resource::untagged(&named.arn) },
+            conditions,
+        )?;
+        Ok((permit, record?))
+    }
+
+    pub(crate) async fn get(
+        &self,
+        call: &Call,
+        action: &'static str,
+        named: &Named,
+    ) -> Result<ResourceRecord, TrustError> {
+        Ok(self.permitted(&*self.host.read().await?, call, (action, named), &|_| None)?.1)
+    }
+
+    /// A page of the caller's resources, and the token of the next one.
+    pub(crate) async fn list(
+        &self,
+        call: &Call,
+        (action, kind): (&'static str, Kind),
+        size: Option<i32>,
+        token: Option<&str>,
+    ) -> Result<(Vec<ResourceRecord>, Option<String>), TrustError> {
+        let view = self.host.read().await?;
+        self.host.check_any(&*view, call, action)?;
+        let scope = [action, call.caller.account.as_str()];
+        let pages = self.host.pages(&scope);
+        let from = pages.start(token, TrustError::invalid("The nextToken is not valid."))?;
+        let page = page::read(&*view, &kind.rows(&call.caller.account), &from, page::limit(size, PAGE_MAX, PAGE_MAX));
+        Ok((page.rows.iter().map(|(_, row)| tables::read(row)).collect(), pages.marker(page.next)?))
+    }
+
+    /// Creates a resource. `fill` adds the part of its kind. As on AWS, it is disabled unless the request enables it.
+    pub(crate) async fn create(
+        &self,
+        call: &Call,
+        action: &'static str,
+        new: New,
+        fill: impl Fn(&dyn View, &mut ResourceRecord) -> Result<(), TrustError>,
+    ) -> Result<ResourceRecord, TrustError> {
+        let (tags, account) = (tag::parse(new.tags)?, &call.caller.account);
+        // Each attempt of a call answers with the same id.
+        let id = uuid::Builder::from_random_bytes(call.attempt.id.0).into_uuid().to_string();
+        let decide = |view: &dyn View| {
+            let (any, actions) = (call.all_resources("rolesanywhere", "*"), [action, "rolesanywhere:TagResource"]);
+            let permit = self.host.permit_new(view, call, actions, Resource::untagged(&any), &tags, &|_| None)?;
+            let now = call.time(view).as_millis();
+            let mut record = ResourceRecord {
+                format: FORMAT,
+                id: id.clone(),
+                enabled: new.enabled.unwrap_or_default(),
+                created_at: now,
+                updated_at: now,
+                tags: tags.clone(),
+                ..ResourceRecord::default()
+            };
+            record.rename(new.name.as_ref(), new.alias_name.as_deref().unwrap_or_default())?;
+            fill(view, &mut record)?;
+            check_room(view, call, &record)?;
+            Ok((permit, PutResourceCommand { account: account.to_string(), record: Some(record.clone()) }, record))
+        };
+        let record = self.change(call, decide).await?;
+        call.details.set_created(&record.arn(call));
+        Ok(record)
+    }
+
+    /// Changes a resource, and returns it as it is then.
+    pub(crate) async fn update(
+        &self,
+        call: &Call,
+        target: (&'static str, &Named),
+        conditions: &Conditions<'_>,
+        edit: impl Fn(&dyn View, &mut ResourceRecord) -> Result<(), TrustError>,
+    ) -> Result<ResourceRecord, TrustError> {
+        let decide = |view: &dyn View| {
+            let (permit, mut record) = self.permitted(view, call, target, conditions)?;
+            edit(view, &mut record)?;
+            record.updated_at = call.time(view).as_millis();
+            let account = call.caller.account.to_string();
+            Ok((permit, PutResourceCommand { account, record: Some(record.clone()) }, record))
+        };
+        self.change(call, decide).await
+    }
+
+    pub(crate) async fn set_enabled(
+        &self,
+        call: &Call,
+        action: &'static str,
+        named: &Named,
+        enabled: bool,
+    ) -> Result<ResourceRecord, TrustError> {
+        let edit = |_: &dyn View, record: &mut ResourceRecord| {
+            record.enabled = enabled;
+            Ok(())
+        };
+        self.update(call, (action, named), &|_| None, edit).await
+    }
+
+    /// Deletes a resource, and returns it as it was.
+    pub(crate) async fn delete(
+        &self,
+        call: &Call,
+        action: &'static str,
+        named: &Named,
+    ) -> Result<ResourceRecord, TrustError> {
+        let decide = |view: &dyn View| {
+            let (permit, record) = self.permitted(view, call, (action, named), &|_| None)?;
+            let (account, kind) = (call.caller.account.to_string(), named.kind.label().to_owned());
+            Ok((permit, DeleteResourceCommand { account, kind, id: record.id.clone() }, record))
+        };
+        self.change(call, decide).await
+    }
+
+    /// Proposes a command, and returns the record of the last decision. Replies are stored, and a revocation list is too large for that.
+    async fn change<C: Command<Reply = ()>>(
+        &self,
+        call: &Call,
+        decide: impl Fn(&dyn View) -> Result<(Permit, C, ResourceRecord), TrustError>,
+    ) -> Result<ResourceRecord, TrustError> {
+        let last = Mutex::default();
+        let decide = |view: &dyn View| {
+            let (permit, command, record) = decide(view)?;
+            *last.lock().unwrap_or_else(PoisonError::into_inner) = record;
+            Ok::<_, TrustError>((permit, command))
+        };
+        let first = self.host.decide(&decide).await?;
+        self.host.change_reauthorized(call, first, decide).await?;
+        Ok(last.into_inner().unwrap_or_else(PoisonError::into_inner))
+    }
+}
+
+/// Revocation lists are counted by their trust anchor.
+fn check_room(view: &dyn View, call: &Call, new: &ResourceRecord) -> Result<(), TrustError> {
+    let (limit, what) = match new.kind() {
+        Kind::Anchor => (ANCHORS_MAX, "trust anchors"),
+        Kind::Profile => (PROFILES_MAX, "profiles"),
+        Kind::Crl => return Ok(()),
+    };
+    if new.kind().all(view, &call.caller.account).filter(|other| other.id != new.id).count() < limit {
+        return Ok(());
+    }
+    Err(TrustError::invalid(format!("An account can have at most {limit} {what}.")))
+}

@@ -1,0 +1,71 @@
+//! Logs the changes of secrets for Watch. It follows the writes of every command, so no operation can forget it.
+
+use crate::secret_id::arn_of_record;
+use crate::tables::state::Version;
+use crate::tables::{Order, SecretRecord};
+use prost::Message as _;
+use replica::event_log::{EventRecord, WATCH_BUS};
+use replica::{AccountId, KeyReader, Table, Timestamp, View, Write, Writes, cluster, feature_level, get_message};
+use std::collections::BTreeMap;
+
+/// The source of the events. Their detail type is the operation, and their one resource the secret.
+pub(crate) const SOURCE: &str = "aws.secretsmanager";
+
+/// Emits an event for each secret that `writes` change.
+pub(crate) fn follow(view: &dyn View, at: Timestamp, writes: &mut Writes) {
+    let of_secret = |write| Some((Write::key(write), (owner(Write::key(write))?, write)));
+    // The last write of a row counts.
+    let rows: BTreeMap<_, _> = writes.as_slice().iter().filter_map(of_secret).collect();
+    if rows.is_empty() || feature_level::of(view) < feature_level::SECRET_CHANGES {
+        return;
+    }
+
+    let Some(region) = cluster::region_if_born(view) else { return };
+    let mut events = Vec::new();
+    for (key, (account, write)) in rows {
+        let before: Option<SecretRecord> = get_message(view, key);
+        let after = match write {
+            Write::Put { value, .. } => Some(SecretRecord::decode(value.as_slice()).expect("a row of secrets is one")),
+            Write::Delete { .. } => None,
+        };
+        for (operation, record) in changes(before.as_ref(), after.as_ref()) {
+            let event =
+                EventRecord::new(at, SOURCE, operation, &arn_of_record(&region, &account, record), "{}".to_owned());
+            events.push(EventRecord { bus: WATCH_BUS.to_owned(), ..event });
+        }
+    }
+    events.into_iter().for_each(|event| writes.emit(event));
+}
+
+/// The account of a row with a secret's record; `None` for any other row.
+fn owner(key: &[u8]) -> Option<AccountId> {
+    let mut reader = KeyReader::new(key, Table::Secrets)?;
+    let account = reader.text()?;
+    (reader.text()? == Order::Name.label()).then(|| account.parse().ok())?
+}
+
+fn changes<'a>(
+    before: Option<&'a SecretRecord>,
+    after: Option<&'a SecretRecord>,
+) -> Vec<(&'static str, &'a SecretRecord)> {
+    let is_live = |record: &&SecretRecord| record.deleted_at == 0;
+    match (before, after) {
+        (Some(before), Some(after)) if before.suffix == after.suffix => match (is_live(&before), is_live(&after)) {
+            (true, true) if visible(before) != visible(after) => vec![("Update", after)],
+            (true, false) => vec![("Delete", after)],
+            (false, true) => vec![("Restore", after)],
+            _ => Vec::new(),
+        },
+        _ => {
+            let deleted = before.filter(is_live).map(|record| ("Delete", record));
+            deleted.into_iter().chain(after.filter(is_live).map(|record| ("Create", record))).collect()
+        }
+    }
+}
+
+/// What readers of a secret depend on. Dates of reads and the progress of rotations and replicas are left out.
+fn visible(record: &SecretRecord) -> impl PartialEq {
+    let versions: Vec<_> =
+        record.versions.iter().map(|version| Version { accessed_on: 0, ..version.clone() }).collect();
+    (versions, &record.kms_key_id, &record.description, &record.tags, &record.policy)
+}
