@@ -61,7 +61,7 @@ async fn each_package_brings_a_cluster_of_three_zones() -> Result<()> {
     let folder = scratch();
     let packages = folder.path().join("packages");
     let mut package = Command::new(program().with_file_name("xtask"));
-    package.args(["package", "--binary"]).arg(program()).arg("--out").arg(&packages);
+    package.args(["package", "--no-clients", "--binary"]).arg(program()).arg("--out").arg(&packages);
     run(package.env("CARGO_MANIFEST_DIR", checkout().join("crates/xtask")))?;
     let version = printed(["--version"])?;
     let version = version.trim().strip_prefix("lockstep ").context("a version")?;

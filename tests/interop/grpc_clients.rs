@@ -1,12 +1,16 @@
-//! The example of `docs/grpc.md` as written: three nodes with TLS behind one name, the token of a role, and a leader that is killed.
+//! The examples of `docs/grpc.md` as written, with the installed client packages: three nodes with TLS behind one name, a role, and a
+//! leader that is killed twice. Beside the example's client, each package runs one with a web identity and one with a certificate.
 
 use crate::production::{self, SOON};
-use anyhow::{Result, ensure};
+use anyhow::{Context as _, Result, ensure};
+use std::path::PathBuf;
+use std::process::Command;
 use tests::chaos::net::{self, Network};
-use tests::pages::{block, code_blocks};
-use tests::{Machine, checkout, until};
+use tests::pages::code_blocks;
+use tests::{Machine, checkout, scratch, until};
 
 const PAGE: &str = "docs/grpc.md";
+const LANGUAGES: [&str; 5] = ["python", "js", "go", "java", "rust"];
 
 /// Prints the variables of a role's session. Needs those of an administrator.
 const ROLE: &str = r#"
@@ -15,43 +19,117 @@ aws iam create-role --role-name app >&2 --assume-role-policy-document \
   '{"Version":"2012-10-17","Statement":[{"Effect":"Allow","Principal":{"AWS":"111122223333"},"Action":"sts:AssumeRole"}]}'
 aws iam put-role-policy --role-name app --policy-name app --policy-document \
   '{"Version":"2012-10-17","Statement":[{"Effect":"Allow","Action":["kms:Encrypt","ssm:*"],"Resource":"*"}]}'
-printf 'export AWS_ACCESS_KEY_ID=%s AWS_SECRET_ACCESS_KEY=%s AWS_SESSION_TOKEN=%s' $(aws sts assume-role --output text \
-  --role-arn arn:aws:iam::111122223333:role/app --role-session-name load --query 'Credentials.[AccessKeyId,SecretAccessKey,SessionToken]')
+export ROLE=arn:aws:iam::111122223333:role/app
+printf "export ROLE=$ROLE AWS_ACCESS_KEY_ID=%s AWS_SECRET_ACCESS_KEY=%s AWS_SESSION_TOKEN=%s" $(aws sts assume-role --output text \
+  --role-arn $ROLE --role-session-name load --query 'Credentials.[AccessKeyId,SecretAccessKey,SessionToken]')
 "#;
 
+const CLUSTER: &str = "cd $HOME; unset https_proxy HTTPS_PROXY http_proxy HTTP_PROXY\n\
+    export AWS_REGION=eu-central-1 AWS_DEFAULT_REGION=eu-central-1 AWS_CA_BUNDLE=$HOME/ca.pem AWS_ENDPOINT_URL=https://lockstep.example:8443";
+
+/// The directory in which `cargo xtask interop` has installed the client packages.
+pub(crate) fn installed() -> Result<PathBuf> {
+    Ok(std::env::var_os("LOCKSTEP_TEST_CLIENTS").context("run the tests by `cargo xtask interop`")?.into())
+}
+
+/// Returns the commands that prepare the load of a language, and the one that runs it.
+fn commands(language: &str) -> Result<(String, String)> {
+    let (home, loads) =
+        (installed()?.display().to_string(), checkout().join("tests/interop/loads").display().to_string());
+    let example = code_blocks(PAGE, language)?.into_iter().next().context("an example")?;
+    let save = |name: &str, text: &str| format!("cat >{name} <<'END'\n{text}\nEND\n");
+    let before_end = |end: &str, call: &str| {
+        let (start, rest) = example.rsplit_once(end).context("the end of main")?;
+        anyhow::Ok(format!("{start}\n{call}{end}{rest}"))
+    };
+    Ok(match language {
+        "python" => (save("example.py", &example), format!("PYTHONPATH=.:{home}/python python -P {loads}/load.py")),
+        "js" => {
+            let example = save("example.mjs", &format!("{example}\nexport {{ client }};"));
+            (
+                format!("{example}cp {loads}/load.mjs .; ln -s {home}/node/node_modules"),
+                "$LOCKSTEP_TEST_NODE load.mjs".to_owned(),
+            )
+        }
+        "go" => {
+            let example = save("example.go", &before_end("\n}", "load(client)")?);
+            (
+                format!("{example}cp {loads}/load.go .; {home}/go/go build -o load example.go load.go"),
+                "./load".to_owned(),
+            )
+        }
+        "java" => {
+            let example = save("Example.java", &before_end("\n  }\n}", "Load.run(client);")?);
+            (
+                format!("{example}cat {loads}/Load.java >>Example.java"),
+                format!("{home}/java -XX:TieredStopAtLevel=1 Example.java"),
+            )
+        }
+        _ => {
+            let source = include_str!("rust_load.rs");
+            ensure!(example.lines().all(|line| source.contains(line)), "rust_load.rs has another example than {PAGE}");
+            // The example names each node itself.
+            let test = std::env::current_exe()?.display().to_string();
+            (":".to_owned(), format!("{test} --exact rust_load::load --ignored --nocapture --quiet"))
+        }
+    })
+}
+
+/// Gives the cluster its names, and returns the command that exports the variables of a session.
+fn prepare(nodes: &[Machine], client: &Machine) -> Result<String> {
+    for (node, letter) in nodes.iter().zip('a'..) {
+        node.run(&format!(
+            "sed -i '/^\\[tls\\]/a names = [\"lockstep.example\", \"zone-{letter}.example\"]\\nclient_certificates = true' \
+             /etc/lockstep/lockstep.toml; echo {} provider.example >>/etc/hosts",
+            client.address
+        ))?;
+        production::systemctl(node, "restart")?;
+        client.run(&format!("echo {} lockstep.example zone-{letter}.example >>/etc/hosts", node.address))?;
+    }
+    let admin = nodes[0].run(
+        "lockstep operator rate set ssm:PutParameter 10000 >&2; lockstep operator user create ann --admin --output env",
+    )?;
+    let (root, ca) = (checkout().display().to_string(), nodes[0].run("cat /etc/lockstep/ca.pem")?);
+    let session = client.run(&format!(
+        "{admin}\n{CLUSTER}\ncat >ca.pem <<END\n{ca}END\n{ROLE}\n\
+         PYTHONPATH={root}/tests/python python -BP {root}/tests/interop/loads/identities.py {} >provider.log 2>&1 </dev/null &",
+        client.address
+    ))?;
+    let serving = until("the provider serves", SOON, || client.run("test -e $HOME/serving").ok());
+    serving.with_context(|| client.run("cat $HOME/provider.log").unwrap_or_default())?;
+    Ok(session)
+}
+
 #[test]
-fn no_call_of_grpcio_fails_or_takes_effect_twice() -> Result<()> {
+fn no_call_of_any_language_fails_or_takes_effect_twice() -> Result<()> {
     if !net::is_inside() {
-        return net::inside("grpc_clients::no_call_of_grpcio_fails_or_takes_effect_twice");
+        return net::inside("grpc_clients::no_call_of_any_language_fails_or_takes_effect_twice");
     }
     let _network = Network::new(4)?;
     let (nodes, client) = (production::start()?, Machine::start(3, "client", true)?);
-    for node in &nodes {
-        node.run(r#"sed -i '/^\[tls\]/a names = ["lockstep.example"]' /etc/lockstep/lockstep.toml; lockstep operator reload"#)?;
-        client.run(&format!("echo {} lockstep.example >>/etc/hosts", node.address))?;
+    let session = prepare(&nodes, &client)?;
+    let mut starts = Vec::new();
+    for language in LANGUAGES {
+        let (setup, start) = commands(language)?;
+        client.run(&format!("mkdir $HOME/{language}; cd $HOME/{language}\n{setup}"))?;
+        starts.push(format!(
+            "cd $HOME/{language}; ({start} && echo LOAD DONE || echo LOAD FAILED) >out 2>&1 </dev/null &"
+        ));
     }
-    let session = nodes[0].run(&format!(
-        "lockstep operator rate set ssm:PutParameter 10000\neval \"$(lockstep operator user create ann --admin --output env)\"\n\
-         export AWS_DEFAULT_REGION=eu-central-1 AWS_CA_BUNDLE=/etc/lockstep/ca.pem AWS_ENDPOINT_URL=https://{}:8443{ROLE}",
-        nodes[0].address
-    ))?;
-    let (root, ca) = (checkout().display().to_string(), nodes[0].run("cat /etc/lockstep/ca.pem")?);
-    client.run(&format!(
-        "cd $HOME; ln -s {root}/proto; cat >ca.pem <<END\n{ca}END\ncat >example.py <<'END'\n{}\nEND\n\
-         {session} AWS_REGION=eu-central-1 PYTHONPATH=. no_grpc_proxy=lockstep.example\n{}\n\
-         (python {root}/tests/interop/grpc_load.py && echo done || echo failed) >out 2>&1 </dev/null &",
-        code_blocks(PAGE, "python")?[0],
-        block(PAGE, "grpc_tools.protoc")?
-    ))?;
-    let output = || client.run("cat $HOME/out").unwrap_or_default();
-    let progress = || {
-        let before = output().lines().count();
-        let out = until("calls succeed", SOON, || {
-            Some(output()).filter(|out| out.lines().count() > before + 2 || out.contains("failed"))
-        });
-        ensure!(out.is_ok_and(|out| !out.contains("failed")), "{}", output());
+    client.run(&format!("{session}\n{CLUSTER}\n{}", starts.join("\n")))?;
+    let outputs = || LANGUAGES.map(|language| client.run(&format!("cat $HOME/{language}/out")).unwrap_or_default());
+    let wait = |is_reached: &dyn Fn(&str, &str) -> bool| {
+        let (before, has_failed) = (outputs(), |all: &[String; 5]| all.iter().any(|out| out.contains("LOAD FAILED")));
+        let is_over =
+            |all: &[String; 5]| has_failed(all) || before.iter().zip(all).all(|(before, out)| is_reached(before, out));
+        let all = until("the loads go on", 5 * SOON, || Some(outputs()).filter(is_over));
+        let words =
+            |out: String| out.lines().filter(|line| line.parse::<u32>().is_err()).collect::<Vec<_>>().join("\n");
+        ensure!(all.is_ok_and(|all| !has_failed(&all)), "{}", outputs().map(words).join("\n---\n"));
         Ok(())
     };
+    let rounds = |out: &str| out.lines().filter(|line| line.parse::<u32>().is_ok()).count();
+    let progress = || wait(&|before, out| rounds(out) > rounds(before) + 2);
     for _ in 0..2 {
         progress()?;
         let leader = production::kill_leader(&nodes)?;
@@ -59,10 +137,27 @@ fn no_call_of_grpcio_fails_or_takes_effect_twice() -> Result<()> {
         production::systemctl(leader, "start")?;
     }
     client.run("touch $HOME/stop")?;
-    let out = until("the load ends", 3 * SOON, || {
-        Some(output()).filter(|out| out.contains("done") || out.contains("failed"))
-    })?;
-    ensure!(out.ends_with("done\n"), "{out}");
+    wait(&|_, out| out.ends_with("LOAD DONE\n"))?;
     net::done();
+    Ok(())
+}
+
+/// Compiling it would take minutes, and the workspace compiles the same sources.
+#[test]
+fn the_rust_client_is_a_git_dependency_without_the_servers_crates() -> Result<()> {
+    let folder = scratch();
+    let script = r#"
+        mkdir -p repository app/src; cp -r "$0/Cargo.toml" "$0/crates" repository; cp "$0/Cargo.lock" app
+        for member in tests tests/fuzz tests/simulate; do mkdir -p repository/$member; cp "$0/$member/Cargo.toml" repository/$member; done
+        (cd repository; git init -q; git add .; git -c user.name=test -c user.email=test@example.com commit -qm sources)
+        cd app; touch src/lib.rs
+        printf '[package]\nname = "app"\nedition = "2024"\n[dependencies]\nclient = { git = "file://%s" }\n' "$PWD/../repository" >Cargo.toml
+        cargo tree --quiet --prefix none --edges normal,build"#;
+    let output = Command::new("sh").args(["-euc", script]).arg(checkout()).current_dir(folder.path()).output()?;
+    ensure!(output.status.success(), "{}", String::from_utf8_lossy(&output.stderr));
+    let tree = String::from_utf8(output.stdout)?;
+    let own: std::collections::BTreeSet<_> =
+        tree.lines().filter(|line| line.contains("file://")).filter_map(|line| line.split(' ').next()).collect();
+    ensure!(own == ["client", "http-client", "proto"].into(), "{own:?}");
     Ok(())
 }

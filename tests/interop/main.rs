@@ -1,5 +1,8 @@
 //! Lockstep with other people's servers and libraries. `cargo xtask interop` runs these tests.
 
+mod client_certificates;
 mod grpc_clients;
 mod load_balancers;
 mod production;
+mod rust_load;
+mod secret_cache;

@@ -21,6 +21,30 @@ pub fn unpack_from(release: &str, package: &str, is_wanted: impl Fn(&str) -> boo
     Apt::new(&folder)?.of_release(release, &folder.join(release))?.unpack(package, is_wanted, root)
 }
 
+/// Unpacks packages without their dependencies into a new folder `root`, from this machine's release or from another.
+pub fn unpack_each(release: Option<&str>, packages: &[&str], root: &Path) -> Result<()> {
+    let folder = cache()?.join("debian");
+    let own = Apt::new(&folder)?;
+    let apt = match release {
+        Some(release) => own.of_release(release, &folder.join(release))?,
+        None => own,
+    };
+    apt.clear()?;
+    run(apt.command("apt-get", &["-qq", "download"]).args(packages).current_dir(&apt.archives))?;
+    extract(apt.files()?, root)
+}
+
+fn extract(files: Vec<PathBuf>, root: &Path) -> Result<()> {
+    if root.exists() {
+        fs::remove_dir_all(root)?;
+    }
+    fs::create_dir_all(root)?;
+    for file in files {
+        run(Command::new("dpkg").arg("-x").arg(file).arg(root)).context("Debian's dpkg is needed")?;
+    }
+    Ok(())
+}
+
 /// Writes an executable shell script of one line.
 pub fn write_script(path: &Path, line: &str) -> Result<()> {
     fs::write(path, format!("#!/bin/sh\n{line}\n"))?;
@@ -72,22 +96,18 @@ impl Apt {
     }
 
     fn unpack(&self, package: &str, is_wanted: impl Fn(&str) -> bool, root: &Path) -> Result<()> {
-        if root.exists() {
-            fs::remove_dir_all(root)?;
-        }
-        fs::create_dir_all(root)?;
-        for file in self.download(package, is_wanted)? {
-            run(Command::new("dpkg").arg("-x").arg(file).arg(root)).context("Debian's dpkg is needed")?;
-        }
-        Ok(())
+        extract(self.download(package, is_wanted)?, root)
+    }
+
+    /// Updates the lists, and removes earlier downloads.
+    fn clear(&self) -> Result<()> {
+        self.update()?;
+        Ok(self.files()?.into_iter().try_for_each(fs::remove_file)?)
     }
 
     /// Downloads a package and its dependencies that `is_wanted` selects, even if they are installed.
     fn download(&self, package: &str, is_wanted: impl Fn(&str) -> bool) -> Result<Vec<PathBuf>> {
-        self.update()?;
-        for file in self.files()? {
-            fs::remove_file(file)?;
-        }
+        self.clear()?;
         let only_depends = ["recommends", "suggests", "conflicts", "breaks", "replaces", "enhances"];
         let mut depends = self.command("apt-cache", &["depends", "--recurse", package]);
         depends.args(only_depends.map(|other| format!("--no-{other}")));

@@ -2,6 +2,8 @@
 
 mod browser;
 mod chaos;
+mod client_packages;
+mod client_tools;
 mod clients;
 mod coverage;
 mod databases;
@@ -35,8 +37,8 @@ cargo xtask <command>
   lint               only reads: fmt, generated code, licences, protos, lint-scripts, clippy
   lint-scripts       only ruff and mypy for Python, oxlint and tsc for JavaScript (tests/lint lists the exempt files)
   verify             lint, test and interop
-  package [options]  a Python wheel, an npm package and a Debian package with the binary, and an archive of the protos
-                     (--binary FILE: this one instead of a build for release; --out FOLDER)
+  package [options]  a Python wheel, an npm package and a Debian package with the binary, the protos, and the clients
+                     (--binary FILE: this one instead of a build for release; --out FOLDER; --no-clients; --no-program)
   env                prints the variables that plain cargo needs: eval \"$(cargo xtask env)\"
   fix                writes: generated code, clippy's suggestions, fmt
   generate [--check] protos, validation and error tables from AWS's own model

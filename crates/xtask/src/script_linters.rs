@@ -89,11 +89,15 @@ fn python_linter(name: &str) -> Result<Command> {
     Ok(command)
 }
 
+/// The directory with the linters from npm, and with the libraries and the generator of the client for Node.
+pub fn linter_modules() -> Result<PathBuf> {
+    node_modules(&checkout().join(SETTINGS), &cache()?.join("tools/linters"))
+}
+
 /// A linter from npm.
 pub fn javascript_linter(program: &str) -> Result<Command> {
-    let modules = node_modules(&checkout().join(SETTINGS), &cache()?.join("tools/linters"))?;
     let mut command = Command::new(node()?);
-    command.arg(modules.join(program)).current_dir(checkout());
+    command.arg(linter_modules()?.join(program)).current_dir(checkout());
     Ok(command)
 }
 
@@ -123,6 +127,8 @@ fn tsc(scripts: &Scripts, files: &[&Path]) -> Result<()> {
         fs::create_dir_all(copy.join(path).parent().context("a file has a directory")?)?;
         fs::write(copy.join(path), format!("{opt_out}{}", fs::read_to_string(checkout().join(path))?))?;
     }
+    std::os::unix::fs::symlink(linter_modules()?, copy.join("node_modules"))?;
+    tsc.args(["--skipLibCheck", "--types", "node"]);
     tsc.args(["--checkJs", "--allowJs", "--noEmit", "--strict", "--target", "esnext", "--module", "preserve"]);
     let outcome = run(tsc.args(files).current_dir(&copy));
     fs::remove_dir_all(&copy)?;

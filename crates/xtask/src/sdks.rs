@@ -14,7 +14,7 @@ use std::path::{Path, PathBuf};
 use std::process::Command;
 
 /// The first release of Debian whose SDKs read `AWS_ENDPOINT_URL`.
-const RELEASE: &str = "trixie";
+pub const RELEASE: &str = "trixie";
 
 /// Clients of the SDK for Go that are kept, with the packages that all clients need. The others take 400 MB.
 const GO_CLIENTS: [&str; 7] = ["internal", "kms", "secretsmanager", "ssm", "sso", "ssooidc", "sts"];
@@ -151,7 +151,7 @@ fn keep_only(folder: &Path, is_kept: impl Fn(&str) -> bool) -> Result<()> {
 }
 
 /// Points absolute links to the files below `root`. Java reads its configuration through links to /etc.
-fn mend_links(folder: &Path, root: &Path) -> Result<()> {
+pub fn mend_links(folder: &Path, root: &Path) -> Result<()> {
     for entry in fs::read_dir(folder)? {
         let path = entry?.path();
         if !path.is_symlink() {

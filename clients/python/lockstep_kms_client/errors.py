@@ -1,0 +1,64 @@
+"""The errors of calls, by their gRPC status."""
+
+import grpc
+
+
+class LockstepError(Exception):
+    """A failed call. `code` is AWS's code, such as `ParameterNotFound`, or empty if no node has answered."""
+
+    def __init__(self, message: str, code: str = "", status: str = "UNKNOWN", request_id: str = "") -> None:
+        super().__init__(message)
+        self.code, self.status, self.request_id = code, status, request_id
+
+
+class InvalidRequest(LockstepError):
+    """The request is malformed."""
+
+
+class NotFound(LockstepError):
+    """The resource does not exist."""
+
+
+class AlreadyExists(LockstepError):
+    """The resource exists already."""
+
+
+class InvalidState(LockstepError):
+    """The resource's state forbids the call."""
+
+
+class AccessDenied(LockstepError):
+    """No policy allows the call."""
+
+
+class Unauthenticated(LockstepError):
+    """The credentials are rejected."""
+
+
+class LimitExceeded(LockstepError):
+    """A quota, a rate or a size is exceeded."""
+
+
+class Unavailable(LockstepError):
+    """No node has answered in time. A write may have taken effect."""
+
+
+BY_STATUS: dict[str, type[LockstepError]] = {
+    "INVALID_ARGUMENT": InvalidRequest,
+    "NOT_FOUND": NotFound,
+    "ALREADY_EXISTS": AlreadyExists,
+    "FAILED_PRECONDITION": InvalidState,
+    "PERMISSION_DENIED": AccessDenied,
+    "UNAUTHENTICATED": Unauthenticated,
+    "RESOURCE_EXHAUSTED": LimitExceeded,
+    "UNAVAILABLE": Unavailable,
+    "DEADLINE_EXCEEDED": Unavailable,
+}
+
+
+def typed(error: grpc.RpcError) -> LockstepError:
+    """Converts an error of grpcio."""
+    trailers = {key: str(value) for key, value in error.trailing_metadata() or ()}
+    code, status = trailers.get("x-amzn-errortype", ""), error.code().name
+    message = f"{code or status}: {error.details()}"
+    return BY_STATUS.get(status, LockstepError)(message, code, status, trailers.get("x-amzn-requestid", ""))

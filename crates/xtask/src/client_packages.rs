@@ -1,0 +1,250 @@
+//! The client packages for Python, Go, Node and Java: code generated from `proto/api`, and the thin layers in `clients`.
+
+use crate::client_tools::ClientTools;
+use crate::clients::{node, npm};
+use crate::debian::write_script;
+use crate::environment::{cache, checkout, from_pypi, note, run};
+use crate::package::{VERSION, WHEEL, licence, write};
+use crate::proto_linter::BUF;
+use crate::script_linters::{javascript_linter, linter_modules};
+use anyhow::{Context as _, Result, ensure};
+use serde_json::{Value, json};
+use std::fs;
+use std::hash::{DefaultHasher, Hash as _, Hasher as _};
+use std::path::{Path, PathBuf};
+use std::process::Command;
+
+const NAME: &str = "lockstep-kms-client";
+const DESCRIPTION: &str = "A gRPC client of Lockstep";
+
+/// Writes the four packages to `out`.
+pub fn pack(out: &Path) -> Result<()> {
+    let (parts, out) = (std::path::absolute(out.join("client-parts"))?, &std::path::absolute(out)?);
+    if parts.exists() {
+        fs::remove_dir_all(&parts)?;
+    }
+    fs::create_dir_all(&parts)?;
+    let packer = Packer { tools: ClientTools::fetch()?, descriptors: parts.join("api.binpb"), out };
+    // Debian's protoc does not know the option debug_redact, and lacks the well-known protos, which buf has.
+    let (source, copied) = (checkout().join("proto/api"), parts.join("protos"));
+    for file in files(&source)? {
+        let text = fs::read_to_string(source.join(&file))?.replace(", debug_redact = true", "");
+        write(&copied, &[(&file.to_string_lossy(), &text)])?;
+    }
+    run(javascript_linter(BUF)?
+        .arg("build")
+        .arg(copied)
+        .args(["--as-file-descriptor-set", "-o"])
+        .arg(&packer.descriptors))?;
+    packer.python(&parts.join("python"))?;
+    packer.node(&parts.join("node/package"))?;
+    packer.go(&parts.join("go"))?;
+    packer.java(&parts.join("java"))?;
+    Ok(fs::remove_dir_all(parts)?)
+}
+
+/// Builds the packages and installs them outside of the checkout, as users do, unless their sources are unchanged. Returns the
+/// directory, which also has scripts that run `go` and `java` with them.
+pub fn install() -> Result<PathBuf> {
+    let (home, mut hasher) = (cache()?.join("client-packages"), DefaultHasher::new());
+    for root in ["clients", "proto/api", "tests/lint"].map(|root| checkout().join(root)) {
+        for file in files(&root)? {
+            (fs::read(root.join(&file))?, file).hash(&mut hasher);
+        }
+    }
+    [include_str!("client_packages.rs"), include_str!("client_tools.rs"), VERSION].hash(&mut hasher);
+    let (stamp, wanted) = (home.join("installed"), hasher.finish().to_string());
+    if fs::read_to_string(&stamp).is_ok_and(|installed| installed == wanted) {
+        return Ok(home);
+    }
+    note("building and installing the client packages");
+    if home.exists() {
+        fs::remove_dir_all(&home)?;
+    }
+    pack(&home)?;
+    let (tools, package) = (ClientTools::fetch()?, |end: &str| home.join(format!("{NAME}-{end}")));
+    let mut pip = Command::new(crate::environment::python(&checkout().join("tests/python/requirements.txt"))?);
+    pip.args(["-m", "pip", "install", "--quiet", "--no-deps", "--no-index", NAME, "--find-links"]).arg(&home);
+    run(pip.arg("--target").arg(home.join("python")))?;
+    write(&home.join("node"), &[("package.json", "{}")])?;
+    let options = ["install", "--ignore-scripts", "--no-audit", "--no-fund"];
+    run(npm()?.args(options).arg(package(&format!("{VERSION}.tgz"))).current_dir(home.join("node")))?;
+    fs::create_dir_all(home.join("go/src"))?;
+    run(Command::new("tar")
+        .arg("-xf")
+        .arg(package(&format!("go-{VERSION}.tar.gz")))
+        .arg("-C")
+        .arg(home.join("go/src")))?;
+    let variables: String =
+        tools.go_variables(&home.join("go")).iter().map(|(name, value)| format!("{name}='{value}' ")).collect();
+    write_script(&home.join("go/go"), &format!("exec env {variables}'{}' \"$@\"", tools.go_program("go").display()))?;
+    let java = tools.java_line(&package(&format!("{VERSION}.jar")))?;
+    write_script(&home.join("java"), &format!("exec {java} \"$@\""))?;
+    fs::write(stamp, wanted)?;
+    Ok(home)
+}
+
+struct Packer<'a> {
+    tools: ClientTools,
+    descriptors: PathBuf,
+    out: &'a Path,
+}
+
+impl Packer<'_> {
+    /// Runs protoc for every service with gRPC. Each generator writes to `folder`.
+    fn generate(&self, generators: &[(&str, &str)], folder: &Path) -> Result<()> {
+        fs::create_dir_all(folder)?;
+        let mut protoc = self.tools.protoc()?;
+        protoc.arg(format!("--descriptor_set_in={}", self.descriptors.display()));
+        protoc.args(generators.iter().map(|(name, options)| format!("--{name}_out={options}:{}", folder.display())));
+        if generators.iter().any(|(name, _)| *name == "es") {
+            let (plugin, script) = (self.descriptors.with_file_name("es"), "@bufbuild/protoc-gen-es/bin/protoc-gen-es");
+            write_script(
+                &plugin,
+                &format!("exec '{}' '{}'", node()?.display(), linter_modules()?.join(script).display()),
+            )?;
+            protoc.arg(format!("--plugin=protoc-gen-es={}", plugin.display()));
+        }
+        let protos = files(&checkout().join("proto/api"))?.into_iter();
+        run(protoc.args(protos.filter(|file| has_extension(file, "proto") && !file.starts_with("lockstep/iam"))))
+    }
+
+    fn python(&self, folder: &Path) -> Result<()> {
+        let (name, generated) = (NAME.replace('-', "_"), folder.with_extension("generated"));
+        self.generate(&[("python", ""), ("pyi", "")], &generated)?;
+        // The module `lockstep` belongs to another package of PyPI.
+        for file in files(&generated)? {
+            let text =
+                fs::read_to_string(generated.join(&file))?.replace("\nfrom lockstep.", &format!("\nfrom {name}.api."));
+            let place = file.strip_prefix("lockstep").unwrap_or(&file);
+            let module = |path: &Path| path.with_extension("").to_string_lossy().replace('/', ".");
+            let text = text.replace(&format!("'{}'", module(&file)), &format!("'{name}.api.{}'", module(place)));
+            write(&folder.join(&name).join("api"), &[(&place.to_string_lossy(), &text)])?;
+        }
+        copy(&format!("clients/python/{name}"), &folder.join(&name))?;
+        fs::write(folder.join(&name).join("py.typed"), "")?;
+        let about = format!(
+            "Metadata-Version: 2.1\nName: {NAME}\nVersion: {VERSION}\nSummary: {DESCRIPTION}\nLicense: Apache-2.0\n\
+             Requires-Python: >=3.10\nRequires-Dist: grpcio>=1.60\nRequires-Dist: protobuf>=4.22\n"
+        );
+        let wheel = "Wheel-Version: 1.0\nGenerator: lockstep\nRoot-Is-Purelib: true\nTag: py3-none-any\n";
+        write(&folder.join(format!("{name}-{VERSION}.dist-info")), &[("METADATA", &about), ("WHEEL", wheel)])?;
+        let mut pack = Command::new("python3");
+        run(pack
+            .args(["-m", "wheel", "pack"])
+            .arg(folder)
+            .arg("--dest-dir")
+            .arg(self.out)
+            .env("PYTHONPATH", from_pypi(WHEEL)?))
+    }
+
+    fn node(&self, folder: &Path) -> Result<()> {
+        self.generate(&[("es", "target=js+dts,import_extension=js")], folder)?;
+        copy("clients/node", folder)?;
+        let tested: Value = serde_json::from_slice(&fs::read(checkout().join("tests/lint/package.json"))?)?;
+        let needed =
+            |name: &'static str| Some((name.to_owned(), json!(format!("^{}", tested["dependencies"][name].as_str()?))));
+        let dependencies: Option<serde_json::Map<_, _>> =
+            ["@bufbuild/protobuf", "@grpc/grpc-js"].map(needed).into_iter().collect();
+        let manifest = json!({
+            "name": NAME, "version": VERSION, "description": DESCRIPTION, "license": "Apache-2.0", "type": "module",
+            "exports": { ".": "./index.mjs", "./*": "./*" }, "engines": { "node": ">=20" },
+            "dependencies": dependencies.context("tests/lint/package.json has the client's libraries")?,
+        });
+        write(folder, &[("package.json", &manifest.to_string())])?;
+        let parent = folder.parent().context("it is in the parts")?;
+        std::os::unix::fs::symlink(linter_modules()?, parent.join("node_modules"))?;
+        let mut tsc = javascript_linter("typescript/bin/tsc")?;
+        tsc.args(["--allowJs", "--declaration", "--emitDeclarationOnly", "--skipLibCheck", "--types", "node"]);
+        run(tsc.args(["--target", "esnext", "--module", "preserve", "index.mjs"]).current_dir(folder))?;
+        self.archive(&format!("{NAME}-{VERSION}.tgz"), folder)
+    }
+
+    fn go(&self, path: &Path) -> Result<()> {
+        let folder = path.join("src").join(NAME);
+        self.generate(&[("go", "paths=source_relative"), ("go-grpc", "paths=source_relative")], &folder)?;
+        copy("clients/go", &folder)?;
+        let mut gofmt = Command::new(self.tools.go_program("gofmt"));
+        let unformatted =
+            gofmt.args(["-d", "clients/go", "tests/interop/loads"]).current_dir(checkout()).output()?.stdout;
+        ensure!(unformatted.is_empty(), "gofmt would change:\n{}", String::from_utf8_lossy(&unformatted));
+        run(Command::new(self.tools.go_program("go")).args(["vet", NAME]).envs(self.tools.go_variables(path)))?;
+        self.archive(&format!("{NAME}-go-{VERSION}.tar.gz"), &folder)
+    }
+
+    fn java(&self, folder: &Path) -> Result<()> {
+        let (generated, own, classes) =
+            (folder.join("generated"), checkout().join("clients/java"), folder.join("classes"));
+        self.generate(&[("java", ""), ("grpc-java", "")], &generated)?;
+        let tool = |main: &str| {
+            let mut java = Command::new(self.tools.java());
+            java.args(["-XX:+UseSerialGC", "-XX:TieredStopAtLevel=1", "-m", main]);
+            java
+        };
+        // The launcher expands the star only in its own class path.
+        let directory = PathBuf::from(self.tools.jars().trim_end_matches('*'));
+        let jars = files(&directory)?.into_iter().map(|jar| directory.join(jar)).filter(|jar| !jar.is_symlink());
+        let path = std::env::join_paths(jars.chain([classes.clone()]))?;
+        for (root, options) in
+            [(&generated, &["-nowarn", "-g:none"]), (&own, &["-Xlint:all,-path,-classfile", "-Werror"])]
+        {
+            let mut javac = tool("jdk.compiler/com.sun.tools.javac.Main");
+            javac.args(options).args([
+                "-proc:none",
+                "-source",
+                "17",
+                "-target",
+                "17",
+                "-Xlint:-options",
+                "-encoding",
+                "UTF-8",
+            ]);
+            javac.arg("-cp").arg(&path).arg("-d").arg(&classes).current_dir(root);
+            run(javac.args(files(root)?.iter().filter(|file| has_extension(file, "java"))))?;
+        }
+        let pom = fs::read_to_string(own.join("pom.xml"))?.replace("VERSION", VERSION);
+        write(
+            &classes,
+            &[(&format!("META-INF/maven/lockstep/{NAME}/pom.xml"), &pom), ("META-INF/LICENSE", &licence()?)],
+        )?;
+        fs::copy(
+            checkout().join("proto/api/service_config.json"),
+            classes.join("lockstep/client/service_config.json"),
+        )?;
+        let jar = self.out.join(format!("{NAME}-{VERSION}.jar"));
+        run(tool("jdk.jartool/sun.tools.jar.Main").arg("cf").arg(jar).arg("-C").arg(classes).arg("."))
+    }
+
+    fn archive(&self, name: &str, folder: &Path) -> Result<()> {
+        let mut tar = Command::new("tar");
+        tar.args(["--owner=0", "--group=0", "-czf"]).arg(self.out.join(name));
+        run(tar.arg("-C").arg(folder.join("..")).arg(folder.file_name().context("a directory has a name")?))
+    }
+}
+
+/// Copies a directory of the checkout, the licence and the service config into `folder`.
+fn copy(source: &str, folder: &Path) -> Result<()> {
+    let source = checkout().join(source);
+    let own = files(&source)?.into_iter().filter(|file| !file.starts_with("__pycache__")).map(|file| source.join(file));
+    for file in own.chain(["LICENSE", "proto/api/service_config.json"].map(|file| checkout().join(file))) {
+        fs::copy(&file, folder.join(file.file_name().context("a file has a name")?))?;
+    }
+    Ok(())
+}
+
+/// The files below `root`, sorted, by their paths from there.
+fn files(root: &Path) -> Result<Vec<PathBuf>> {
+    let (mut found, mut directories) = (Vec::new(), vec![root.to_owned()]);
+    while let Some(directory) = directories.pop() {
+        for entry in fs::read_dir(directory)? {
+            let path = entry?.path();
+            if path.is_dir() { directories.push(path) } else { found.push(path.strip_prefix(root)?.to_owned()) }
+        }
+    }
+    found.sort();
+    Ok(found)
+}
+
+fn has_extension(file: &Path, wanted: &str) -> bool {
+    file.extension().is_some_and(|extension| extension == wanted)
+}
