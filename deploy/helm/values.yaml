@@ -24,6 +24,11 @@ tls:
 # Further options of the configuration, as in deploy/lockstep.toml. Tables come last in TOML, so this is added at the end.
 config: ""
 
+# For the node's container: variables such as HTTPS_PROXY, and volumes with the files that `config` names.
+extraEnv: []
+extraVolumes: []
+extraVolumeMounts: []
+
 storage:
   size: 20Gi
   # A class with local or replicated disks that honour fsync. The default class if it is empty.

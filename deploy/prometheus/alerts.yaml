@@ -286,6 +286,13 @@ groups:
           summary: "backups have disappeared from the bucket"
           runbook: "https://lockstep.example:8443/console/deploy/runbook.md#backups-fail"
 
+      - alert: LockstepBackupVersioned
+        expr: lockstep_problem{problem="backup_versioned"} == 1
+        labels: { severity: warning }
+        annotations:
+          summary: "the bucket keeps the keys of expired backups"
+          runbook: "https://lockstep.example:8443/console/deploy/runbook.md#backups-fail"
+
       - alert: LockstepSealBroken
         expr: lockstep_problem{problem="seal"} == 1
         for: 2m

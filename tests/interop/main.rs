@@ -4,5 +4,6 @@ mod client_certificates;
 mod grpc_clients;
 mod load_balancers;
 mod production;
+mod real_servers;
 mod rust_load;
 mod secret_cache;

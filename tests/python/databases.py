@@ -23,7 +23,7 @@ ADMINISTRATOR = "administrator"
 ADMINISTRATOR_PASSWORD = "the-password-of-the-administrator"
 
 
-def certify(folder, authority_file):
+def certify(folder, authority_file, hosts=()):
     """Creates an authority in `authority_file`, and a certificate of this host. Returns the files with certificate and
     key."""
     now = datetime.datetime.now(datetime.timezone.utc)
@@ -33,7 +33,7 @@ def certify(folder, authority_file):
         builder = builder.serial_number(x509.random_serial_number())
         builder = builder.not_valid_before(now - datetime.timedelta(days=1)).not_valid_after(now + datetime.timedelta(days=9))
         builder = builder.add_extension(x509.BasicConstraints(ca=is_authority, path_length=None), critical=True)
-        names = [x509.DNSName("localhost"), x509.IPAddress(ipaddress.ip_address(HOST))]
+        names = [x509.DNSName("localhost"), x509.IPAddress(ipaddress.ip_address(HOST)), *map(x509.DNSName, hosts)]
         if not is_authority:
             builder = builder.add_extension(x509.SubjectAlternativeName(names), critical=False)
         return builder.sign(issuer_key, hashes.SHA256())
@@ -198,4 +198,4 @@ class Redis(Server):
                            "--user", secret["username"], *statement.split(), REDISCLI_AUTH=secret["password"])
 
     def create_user(self, name, password):
-        self.execute(f"ACL SETUSER {name} on >{password} ~* +get +acl|setuser +acl|save")
+        self.execute(f"ACL SETUSER {name} on >{password} ~* +get +info +acl|setuser +acl|save")

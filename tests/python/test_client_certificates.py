@@ -141,7 +141,7 @@ def test_bad_certificates_get_their_reason_and_a_record(root, trusted, unique):
     forger = issuers.Authority("unused")
     forger.key, forger.certificate = client(root, "not a CA")
     forger.name, forger.chain = forger.certificate.subject, [forger.certificate, root.certificate]
-    for connections, cause in [
+    cases = [
         (Connections(), "Missing Authentication Token"),
         (connect(issuers.Authority(unique)), "no enabled trust anchor"),
         (Connections(key, issuers.pem(leaf)), "chain is incomplete"),
@@ -155,9 +155,10 @@ def test_bad_certificates_get_their_reason_and_a_record(root, trusted, unique):
         (connect(root, metadata={"lockstep_region": "mars-1"}), "does not serve the Region"),
         (connect(root, metadata={"lockstep_role_arn": "app"}), "must be ARNs"),
         (connect(root, metadata={"authorization": "Bearer lockstep1.damaged"}), "bearer token is invalid"),
-    ]:
+    ]
+    for connections, cause in cases:
         connections.fails(cause)
-        wait_for(lambda cause=cause: any(cause in record.get("errorMessage", "") for record in records()))
+    wait_for(lambda: json.dumps(records()), lambda text: all(cause in text for _, cause in cases))
     assert "lockstep1.damaged" not in json.dumps(records())
 
 
@@ -245,7 +246,7 @@ def test_aws_json_takes_a_certificate_but_nothing_that_a_web_page_can_send(root,
         connection = http.client.HTTPSConnection(NODES[0], context=context, timeout=60)
         connection.request("POST", "/", body, headers)
         response = connection.getresponse()
-        return response.status, b"Missing Authentication Token" in response.read()
+        return response.status, b"missing authentication token" in response.read().lower()
 
     headers = {"Content-Type": "application/x-amz-json-1.1", "X-Amz-Target": "TrentService.ListKeys"}
     assert status("{}", headers) == (200, False)
@@ -257,7 +258,7 @@ def test_a_bearer_token_gets_no_certificate_that_is_a_credential(unique):
     line = [PROGRAM, "token", "--region", wires.REGION]
     token = Connections(authorization="Bearer " + subprocess.run(line, capture_output=True, text=True, check=True).stdout.strip())
     request = {"Csr": base64.b64encode(authorities.end_entity("app")).decode(),
-               "SigningAlgorithm": "SIGNING_ALGORITHM_SHA256WITHECDSA", "Validity": {"Type": "VALIDITY_PERIOD_TYPE_DAYS", "Value": 1}}
+               "SigningAlgorithm": "SIGNING_ALGORITHM_SHA256_WITHECDSA", "Validity": {"Type": "VALIDITY_PERIOD_TYPE_DAYS", "Value": 1}}
     other, anchored = authorities.root(ADMIN, "EC_prime256v1", "SHA256WITHECDSA"), private_root(unique)
     outcomes = token.outcomes("acm-pca", "IssueCertificate", CertificateAuthorityArn=other, **request)
     assert all(isinstance(one, dict) for one in outcomes), outcomes

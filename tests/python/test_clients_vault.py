@@ -59,7 +59,7 @@ def test_data_keys(vault, unique):
         key = transit.generate_data_key(unique, "plaintext", bits=bits)["data"]
         assert len(base64.b64decode(key["plaintext"])) * 8 == bits
         assert transit.decrypt_data(unique, key["ciphertext"])["data"]["plaintext"] == key["plaintext"]
-    assert list(transit.generate_data_key(unique, "wrapped")["data"]) == ["ciphertext"]
+    assert list(transit.generate_data_key(unique, "wrapped")["data"]) == ["ciphertext", "key_version"]
 
 
 def test_a_ciphertext_is_bound_to_its_context(vault, unique):
@@ -82,7 +82,7 @@ def test_a_ciphertext_is_bound_to_its_context(vault, unique):
     ("transit/decrypt/KEY", {"ciphertext": "YQ=="}, 400, "SerializationException: The ciphertext does not begin with vault:v1:"),
     ("transit/decrypt/KEY", {"ciphertext": "vault:v1:YQ=="}, 400, "InvalidCiphertextException"),
     ("transit/datakey/plaintext/KEY", {"bits": 7}, 400, "SerializationException: bits must be 128, 256 or 512"),
-    ("transit/keys/new", {"type": "rsa-4096"}, 400, "SerializationException: Keys of the type rsa-4096 cannot be created"),
+    ("transit/keys/new", {"type": "ed25519"}, 400, "SerializationException: Keys of the type ed25519 cannot be created"),
     ("transit/hmac/KEY", {}, 404, "UnknownOperationException"),
     ("auth/token/renew-self", {}, 404, "UnknownOperationException"),
 ])

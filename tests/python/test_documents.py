@@ -36,6 +36,7 @@ ELSEWHERE = [
     ("docs/grpc.md", "grpcurl", "grpcurl is not in Debian. test_grpc_tokens.py makes the same call with grpcio"),
     ("docs/grpc.md", "alias/app", "tests/interop/grpc_clients.rs"),
     ("docs/import.md", "", "tests/python/test_import.py"),
+    ("docs/kubernetes.md", "create-open-id-connect-provider", "tests/python/test_real_kubernetes.py"),
     ("docs/kubernetes.md", "helm install", "tests/python/test_helm.py"),
     ("docs/load-balancers.md", "", "tests/interop/load_balancers.rs"),
     ("docs/operators.md", "operator credential create", "tests/deploy/readme.rs"),

@@ -37,11 +37,14 @@ def objects(*values, **options):
     ["sealSecret=seals", "tls.inClear=true", "snapshots.enabled=false", "networkPolicy.enabled=false", "requireZones=false"],
     [*NEEDED, "monitoring.enabled=true", "monitoring.labels.release=prometheus", "nodes=5", "storage.className=local",
      "snapshots.className=slow", "nodeSelector.disk=fast", "tolerations[0].operator=Exists",
-     "networkPolicy.clients[0].podSelector.matchLabels.app=shop", "revocation=true", *BACKUP],
+     "networkPolicy.clients[0].podSelector.matchLabels.app=shop", "revocation=true", *BACKUP,
+     "extraEnv[0].name=HTTPS_PROXY", "extraEnv[0].value=http://proxy", "extraVolumes[0].name=ca", "extraVolumes[0].configMap.name=ca",
+     "extraVolumeMounts[0].name=ca", "extraVolumeMounts[0].mountPath=/ca"],
 ], ids=["needed", "least", "most"])
 def test_kubernetes_takes_every_object(values):
     rendered = objects(*values)
     assert len(rendered) >= 5
+    assert all(word in str(rendered) for word in ("HTTPS_PROXY", "'/ca'", "{'name': 'ca'}")) == ("nodes=5" in values)
     for (kind, name), document in rendered.items():
         if document["apiVersion"].startswith("monitoring.coreos.com/"):
             continue
@@ -103,11 +106,12 @@ def test_what_is_needed_is_asked_for(values, reason):
 @pytest.mark.parametrize("zone", ["eu-central-1b", ""])
 def test_a_node_takes_its_configuration(tmp_path, zone):
     """Runs the first container of a pod, with the folders of the pod in another place."""
-    more = '[[seal]]\nkind = "peers"\n\n[limits]\ndrain_ms = 1000'
+    more = '[[seal]]\nkind = "peers"\n\n[limits]\ndrain_ms = 1000\n\n[notifications]\nca = "/ZONE/NAME.pem"'
     values = ["sealSecret=seals", "tls.inClear=true", "revocation=true", "backup.everyMinutes=30", *BACKUP, f"config={more}"]
     data = objects(*values)["ConfigMap", "lockstep"]["data"]
-    for folder in ("etc/lockstep", "run/lockstep", "seals"):
+    for folder in ("etc/lockstep", "run/lockstep", "seals", "var/lib/lockstep/node"):
         (tmp_path / folder).mkdir(parents=True)
+    (tmp_path / "var/lib/lockstep/node").chmod(0o2770)  # as after fsGroup
     placed = {name: re.sub(r'(?<=[ "])/(?=(etc|run|seals|var)/)', f"{tmp_path}/", text) for name, text in data.items()}
     for name, text in placed.items():
         (tmp_path / "etc/lockstep" / name).write_text(text)
@@ -118,6 +122,8 @@ def test_a_node_takes_its_configuration(tmp_path, zone):
     config = tmp_path / "run/lockstep/lockstep.toml"
     checked = subprocess.run([PROGRAM, "server", "--check", "--config", config], capture_output=True, text=True)
     assert checked.returncode == 0, checked.stderr
+    assert (tmp_path / "var/lib/lockstep/node").stat().st_mode & 0o077 == 0
+    assert "/ZONE/NAME.pem" in config.read_text()
     for line in ('name = "lockstep-1"', f'zone = "{zone or "lockstep-1"}"', "drain_ms = 1000", 'kind = "peers"', "every_minutes = 30",
                  'peers_advertised = "lockstep-1.lockstep-peers.keys.svc:8444"'):
         assert line in checked.stdout.splitlines(), checked.stdout

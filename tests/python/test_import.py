@@ -102,6 +102,16 @@ def stored(source, unique):
     return [f"/{unique}/password", f"/{unique}/hosts"], name
 
 
+def test_a_pending_version_without_a_value_is_left_out(source, unique):
+    secrets = source.client("secretsmanager")
+    secrets.create_secret(Name=unique, SecretString="s0")
+    secrets.rotate_secret(SecretId=unique, RotationLambdaARN=f"arn:aws:lambda:{REGION}:{ACCOUNT}:function:missing")
+    assert ["AWSPENDING"] in secrets.describe_secret(SecretId=unique)["VersionIdsToStages"].values()
+    source.copy("--secrets", unique)
+    assert ours("secretsmanager").get_secret_value(SecretId=unique)["SecretString"] == "s0"
+    source.copy("--dry-run", "--secrets", unique)
+
+
 def test_everything_is_copied_once(source, stored, unique):
     names, name = stored
     only = ["--path", f"/{unique}", "--secrets", unique]

@@ -3,8 +3,12 @@
 import contextlib
 import os
 import pathlib
+import select
+import socket
+import socketserver
 import subprocess
 import sys
+import threading
 
 import grpc
 import grpc_tools.protoc
@@ -14,9 +18,6 @@ from waiting import SECONDS_MAX, wait_for
 
 PROGRAM = os.environ["LOCKSTEP_TEST_PROGRAM"]
 PROTOS = pathlib.Path(__file__).resolve().parents[2] / "proto/kubernetes"
-
-# The API server names this host, too. By default, grpcio names the socket, which is no valid host.
-AUTHORITY = [("grpc.default_authority", "localhost")]
 
 # Limits of the API server:
 # https://kubernetes.io/docs/tasks/administer-cluster/kms-provider/
@@ -43,7 +44,8 @@ def plugin(api, folder, key, **variables):
         try:
             assert running.stderr.readline() == f"serving {socket}\n"
             assert socket.stat().st_mode & 0o077 == 0, "other users can connect"
-            with grpc.insecure_channel(f"unix:{socket}", AUTHORITY) as channel:
+            # As Kubernetes up to 1.31 does, although a path is no valid host.
+            with grpc.insecure_channel(f"unix:{socket}", [("grpc.default_authority", str(socket))]) as channel:
                 yield api[1].KeyManagementServiceStub(channel)
         finally:
             running.terminate()
@@ -70,6 +72,29 @@ def test_a_seed_outlives_rotations_and_restarts(api, tmp_path, key, kms):
             for key_id, (seed, sealed) in seeds.items():
                 request = messages.DecryptRequest(ciphertext=sealed.ciphertext, key_id=key_id, uid="2")
                 assert stub.Decrypt(request).plaintext == seed
+
+
+def test_a_silent_connection_is_replaced(api, tmp_path, key):
+    """A relay stops passing bytes on its open connections, as a firewall that has forgotten them."""
+    known, forgotten = [], []
+
+    class Relay(socketserver.BaseRequestHandler):
+        def handle(self):
+            known.append(self)
+            with socket.create_connection(("127.0.0.1", int(ENDPOINT.rsplit(":", 1)[1]))) as node:
+                while data := (source := select.select([node, self.request], [], [])[0][0]).recv(65536):
+                    if self not in forgotten:
+                        (self.request if source is node else node).sendall(data)
+
+    relay = socketserver.ThreadingTCPServer(("127.0.0.1", 0), Relay)
+    relay.daemon_threads = True
+    threading.Thread(target=relay.serve_forever, daemon=True).start()
+    with plugin(api, tmp_path, key["Arn"], AWS_ENDPOINT_URL=f"http://127.0.0.1:{relay.server_address[1]}") as stub:
+        assert stub.Status(api[0].StatusRequest()).healthz == "ok"
+        forgotten.extend(known)
+        wait_for(lambda: stub.Status(api[0].StatusRequest()).healthz == "ok")
+        assert len(known) > len(forgotten)
+    relay.shutdown()
 
 
 def test_failures_are_told_and_end(api, tmp_path, key, kms):

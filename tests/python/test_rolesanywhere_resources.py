@@ -13,7 +13,6 @@ from cryptography import x509
 from cryptography.hazmat.primitives import hashes, serialization
 from wires import ACCOUNT, code_of, refusal
 
-
 ROLE = f"arn:aws:iam::{ACCOUNT}:role/app-{uuid.uuid4().hex}"
 ROOT = issuers.Authority("root")
 

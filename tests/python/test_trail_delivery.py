@@ -7,9 +7,8 @@ import json
 import os
 import pathlib
 import shlex
-import socketserver
+
 import subprocess
-import threading
 import time
 import urllib.request
 
@@ -17,6 +16,7 @@ import pytest
 from conftest import Cli, clock, make_client
 from documents import block, shell
 from s3_server import S3
+from syslog_server import Syslog
 from waiting import wait_for
 
 BUCKET, FOLDER, SYSLOG = "trail-logs", "trail-folder", "trail-syslog"
@@ -25,23 +25,6 @@ DEV = pathlib.Path(os.environ["LOCKSTEP_DEV_FOLDER"])
 PROGRAM = os.environ["LOCKSTEP_TEST_PROGRAM"]
 # A block of records is signed when it has a mebibyte, or after a minute.
 RECORD_CHARS, RECORDS = 8_000, 150
-
-
-class Syslog(socketserver.ThreadingTCPServer):
-    """Keeps the messages (RFC 6587, section 3.4.1)."""
-
-    allow_reuse_address = daemon_threads = True
-
-    def __init__(self, port):
-        super().__init__(("127.0.0.1", port), Connection)
-        self.messages = []
-        threading.Thread(target=self.serve_forever, daemon=True).start()
-
-
-class Connection(socketserver.StreamRequestHandler):
-    def handle(self):
-        while length := b"".join(iter(lambda: self.rfile.read(1).strip(), b"")):
-            self.server.messages.append(self.rfile.read(int(length)).decode())
 
 
 def is_signed(call):

@@ -88,7 +88,10 @@ fn no_file_contains_a_path_of_a_machine() {
 /// A script that no test runs would never fail.
 #[test]
 fn every_conformance_script_runs() {
-    let main = std::fs::read_to_string(checkout().join("tests/conformance/main.rs")).expect("the conformance tests");
+    let interop = std::fs::read_dir(checkout().join("tests/interop")).expect("the tests with other programs");
+    let runners = interop.map(|entry| entry.expect("a file").path()).filter(|path| path.is_file());
+    let runners = runners.chain([checkout().join("tests/conformance/main.rs")]);
+    let main: String = runners.map(|path| std::fs::read_to_string(path).expect("a source")).collect();
     let runs = |script: &str| {
         let service = script.trim_start_matches("test_").split('_').next().unwrap_or_default();
         main.contains(&format!("\"{script}\"")) || main.contains(&format!("scenarios(\"{service}\""))

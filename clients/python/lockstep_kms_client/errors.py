@@ -1,5 +1,7 @@
 """The errors of calls, by their gRPC status."""
 
+from typing import cast
+
 import grpc
 
 
@@ -58,7 +60,9 @@ BY_STATUS: dict[str, type[LockstepError]] = {
 
 def typed(error: grpc.RpcError) -> LockstepError:
     """Converts an error of grpcio."""
-    trailers = {key: str(value) for key, value in error.trailing_metadata() or ()}
+    # grpcio's type stubs do not know that these are pairs.
+    pairs = cast("tuple[tuple[str, str | bytes], ...]", error.trailing_metadata() or ())
+    trailers = {key: str(value) for key, value in pairs}
     code, status = trailers.get("x-amzn-errortype", ""), error.code().name
     message = f"{code or status}: {error.details()}"
     return BY_STATUS.get(status, LockstepError)(message, code, status, trailers.get("x-amzn-requestid", ""))

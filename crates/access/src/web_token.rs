@@ -191,16 +191,30 @@ impl WebClaims {
         self.others.get(SOURCE_IDENTITY_CLAIM)?.as_str()
     }
 
-    /// The tags of the session. `None` if the claim is malformed.
+    /// The tags of the session, from the nested claim and from flattened ones. `None` if a claim is malformed.
+    ///
+    /// <https://docs.aws.amazon.com/IAM/latest/UserGuide/id_session-tags.html#id_session-tags_adding-assume-role-idp>
     pub fn tags(&self) -> Option<WebTags> {
-        let Some(claim) = self.others.get(TAGS_CLAIM) else { return Some((vec![], vec![])) };
+        let (mut given, mut transitive) = (Vec::new(), Vec::new());
+        for (name, claim) in &self.others {
+            match name.strip_prefix(TAGS_CLAIM) {
+                Some("") => {
+                    given
+                        .extend(claim.get("principal_tags")?.as_object()?.iter().map(|(key, value)| (&key[..], value)));
+                    transitive.extend(claim.get("transitive_tag_keys").map_or(Some(vec![]), texts)?);
+                }
+                Some("/transitive_tag_keys") => transitive.extend(texts(claim)?),
+                // A misspelled claim is an error, because a Deny may depend on its tag.
+                Some(rest) if rest.starts_with('/') => given.push((rest.strip_prefix("/principal_tags/")?, claim)),
+                _ => {}
+            }
+        }
         let mut tags = Vec::new();
-        for (key, value) in claim.get("principal_tags")?.as_object()? {
+        for (key, value) in given {
             // A list with one value, as in SAML.
             let [value]: [String; 1] = texts(value)?.try_into().ok()?;
-            tags.push((key.clone(), value));
+            tags.push((key.to_owned(), value));
         }
-        let transitive = claim.get("transitive_tag_keys").map_or(Some(vec![]), texts)?;
         Some((tags, transitive))
     }
 }
@@ -350,6 +364,21 @@ mod tests {
         assert_eq!((plain.expired(at(99)), plain.expired(at(100))), (None, Some(100)));
         let later = claims(|claims| claims["nbf"] = 50.5.into()).expect("claims");
         assert_eq!((later.is_early(at(39), 10), later.is_early(at(40), 10)), (true, false));
+    }
+
+    #[test]
+    fn flattened_claims_are_tags() {
+        let with = |name: &str, value: Value| {
+            let flattened = claims(|claims| {
+                claims[format!("{TAGS_CLAIM}/{name}")] = value;
+                claims[format!("{TAGS_CLAIM}/transitive_tag_keys")] = json!(["a/b"]);
+            });
+            flattened.expect("claims").tags()
+        };
+        let expected = (vec![("a/b".to_owned(), "c".to_owned())], vec!["a/b".to_owned()]);
+        assert_eq!(with("principal_tags/a/b", json!("c")), Some(expected));
+        assert_eq!(with("principal_tags/a", json!(1)), None);
+        assert_eq!(with("principal_tag/a", json!("c")), None);
     }
 
     #[test]

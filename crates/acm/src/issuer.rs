@@ -40,6 +40,10 @@ impl Acm {
 
     /// Gets the certificate, once all of its domains are validated.
     async fn attempt(&self, call: &Call, record: &CertificateRecord) -> Result<AdvanceOutcome, AcmError> {
+        if record.asks_for_advice_at().is_some() {
+            let advice = self.renewal_advice(record, &record.certificate).await;
+            return Ok(AdvanceOutcome { advice, ..AdvanceOutcome::default() });
+        }
         let outcome = self.validate(call, record).await?;
         let is_open = |domain: &Domain| !domain.is_validated() && !outcome.validated.contains(&domain.name);
         if record.validating().iter().any(is_open) {
@@ -83,8 +87,9 @@ impl Acm {
         let not_after = Certificate::read(&issued.certificate).map(|certificate| certificate.not_after());
         let not_after = not_after.ok_or_else(|| AcmError::Internal { cause: "a CA gave no certificate".to_owned() })?;
         key.chain = issued.chain;
+        let advice = self.renewal_advice(record, &issued.certificate).await;
         let issued = IssuedCertificate { certificate: issued.certificate, not_after, key: Some(key) };
-        Ok(AdvanceOutcome { issued: Some(issued), ..AdvanceOutcome::default() })
+        Ok(AdvanceOutcome { issued: Some(issued), advice, ..AdvanceOutcome::default() })
     }
 }
 

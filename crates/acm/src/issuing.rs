@@ -32,7 +32,9 @@ pub(crate) fn next(account: &AccountId, record: &CertificateRecord) -> Option<Ad
             record.retry_at.clamp(record.created_at, validation_ends_at(record))
         }
         Ok(CertificateStatus::Issued) if is_being_renewed(record) => record.retry_at,
-        Ok(CertificateStatus::Issued) if record.is_renewable() => record.renewal_starts_at(),
+        Ok(CertificateStatus::Issued) if record.is_renewable() => {
+            record.asks_for_advice_at().unwrap_or_else(|| record.renewal_starts_at())
+        }
         _ => return None,
     };
     let is_in_time = !record.is_issued() || due_at < record.not_after;
@@ -68,11 +70,15 @@ impl Command for AdvanceCertificateCommand {
                 let action = if record.is_issued() { "RENEWAL" } else { "ISSUANCE" };
                 events::available(view, &mut writes, at, &account, &changed, action);
             }
+            None if record.asks_for_advice_at().is_some() => changed.advice_due_at = 0,
             None if record.is_issued() => {
                 postpone_renewal(at, &mut changed, domains, outcome.failure_reason);
                 events::renewal_postponed(view, &mut writes, at, &account, (&record, &changed));
             }
             None => postpone(at, &mut changed, domains, outcome.failure_reason),
+        }
+        if let Some(advice) = outcome.advice {
+            changed.follow_advice(at, advice);
         }
         tables::put_certificate(view, &mut writes, &account, Some(&record), &changed);
         Ok(writes.into())
@@ -104,6 +110,7 @@ fn accept(at: Timestamp, record: &mut CertificateRecord, domains: Vec<Domain>, i
     (record.certificate, record.not_after) = (issued.certificate, issued.not_after);
     record.issued_at = at.as_millis();
     (record.exported_at, record.retry_at, record.expiry_told_at, record.failed_orders) = (0, 0, 0, 0);
+    (record.advised_renewal_at, record.advice_due_at) = (0, 0);
 }
 
 /// When the owners of the domains have to have shown that they control them.

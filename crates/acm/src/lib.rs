@@ -36,7 +36,7 @@ mod tables;
 mod tests;
 
 pub use self::acme::AcmeBackend;
-pub use self::public_issuer::{AcmeIssuer, Issuer, Mailer, Order, PublicCertificates};
+pub use self::public_issuer::{AcmeIssuer, Issuer, Mailer, Order, PublicCertificates, RenewalInformation};
 pub use email_validation::Approval;
 use error::AcmError;
 pub use inventory::days_to_expiry;

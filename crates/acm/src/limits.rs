@@ -58,3 +58,6 @@ pub(crate) const LEASE_RENEWAL_MILLIS: u64 = LEASE_MILLIS * 3 / 4;
 pub(crate) const REAUTHORIZATIONS_MAX: usize = 12;
 /// Followers of a certificate. Its row has them all, 50 bytes each.
 pub(crate) const FOLLOWERS_MAX: usize = 1_000;
+
+/// The shortest, the usual and the longest pause between two requests for renewal information, as RFC 9773 recommends them.
+pub(crate) const ADVICE_PAUSE_MILLIS: (u64, u64, u64) = (60_000, 6 * 3_600_000, 24 * 3_600_000);

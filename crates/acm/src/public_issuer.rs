@@ -1,17 +1,18 @@
 //! The issuer of public certificates: an ACME server, or a private CA in its place.
 
 use crate::domain_validation::dns_record;
-use crate::limits::PUBLIC_VALIDITY_DAYS;
+use crate::limits::{ADVICE_PAUSE_MILLIS, PUBLIC_VALIDITY_DAYS};
 use crate::private_ca_calls::{Issued, PrivateCa};
-use crate::tables::state::KeepIssuerCommand;
+use crate::tables::state::{KeepIssuerCommand, RenewalAdvice};
 use crate::tables::{self, CertificateRecord, FORMAT, ISSUER_OWNER, IssuerRecord};
 use crate::{Acm, AcmError, development_ca, pem};
 use async_trait::async_trait;
 use crypto::Secret;
 use operation::Call;
 use proto::acm::v1::{FailureReason, RevocationReason, ValidationMethod};
-use replica::{Applied, Arn, Command, Refusal, Timestamp, View, Writes, cluster, kind};
+use replica::{Applied, Arn, Command, Refusal, Timestamp, View, Writes, cluster, feature_level, kind};
 use std::sync::Arc;
+use std::time::Duration;
 
 /// Public certificates are for servers alone: <https://docs.aws.amazon.com/acm/latest/userguide/acm-concepts.html#concept-acm-cert>.
 const PUBLIC_TEMPLATE: &str = "arn:aws:acm-pca:::template/EndEntityServerAuthCertificate/V1";
@@ -50,8 +51,20 @@ pub trait AcmeIssuer: Send + Sync {
     /// Gets a certificate with its chain, in PEM. [`FailureReason::Unspecified`] if another attempt may succeed.
     async fn issue(&self, account: &Secret, order: &Order) -> Result<String, FailureReason>;
 
+    /// Asks when to renew a certificate (DER), as in RFC 9773. `None` if the server does not offer that. The error is for operators.
+    async fn renewal_information(&self, certificate: &[u8]) -> Result<Option<RenewalInformation>, String>;
+
     /// Revokes a certificate (DER). One that is revoked already is a success. The error is for operators.
     async fn revoke(&self, account: &Secret, certificate: &[u8], reason: RevocationReason) -> Result<(), String>;
+}
+
+/// When an ACME server wants a certificate renewed. It moves that time forward before it revokes certificates.
+#[derive(Debug, Clone, Copy, PartialEq, Eq)]
+pub struct RenewalInformation {
+    /// Zero if the time has come.
+    pub renew_in: Duration,
+    /// When to ask again, if the server says so.
+    pub ask_again_in: Option<Duration>,
 }
 
 /// An order at an ACME server.
@@ -139,6 +152,31 @@ impl Acm {
         };
         let mut chain = chain.ok_or_else(|| internal("the ACME server gave no certificate"))?;
         Ok(Ok(Issued { certificate: chain.remove(0), chain }))
+    }
+
+    /// The advice of the ACME server for a certificate of this record. `None` if there will be none.
+    pub(crate) async fn renewal_advice(&self, record: &CertificateRecord, certificate: &[u8]) -> Option<RenewalAdvice> {
+        let Issuer::Acme(server) = &self.public.as_ref()?.issuer else { return None };
+        let level = feature_level::of(&*self.host.replica.local());
+        if !record.authority.is_empty() || level < feature_level::RENEWAL_INFORMATION {
+            return None;
+        }
+        let (min, default, max) = ADVICE_PAUSE_MILLIS;
+        let millis = |pause: Duration| u64::try_from(pause.as_millis()).unwrap_or(u64::MAX);
+        match server.renewal_information(certificate).await {
+            Ok(found) => found.map(|found| RenewalAdvice {
+                renew_in: Some(millis(found.renew_in)),
+                ask_again_in: found.ask_again_in.map_or(default, millis).clamp(min, max),
+            }),
+            Err(cause) => {
+                tracing::warn!(
+                    cause,
+                    certificate = record.id,
+                    "failed to get renewal information from the ACME server"
+                );
+                Some(RenewalAdvice { renew_in: None, ask_again_in: default })
+            }
+        }
     }
 
     /// Revokes a certificate at the issuer.

@@ -4,6 +4,7 @@
 
 use crate::limits::RENEWAL_DAYS;
 use crate::tables::CertificateRecord;
+use crate::tables::state::RenewalAdvice;
 use proto::acm::v1::{CertificateStatus, CertificateType, RenewalEligibility, RenewalStatus};
 use replica::{DAY_MILLIS, Timestamp};
 
@@ -19,10 +20,26 @@ impl CertificateRecord {
         if is_eligible { RenewalEligibility::Eligible } else { RenewalEligibility::Ineligible }
     }
 
-    /// When its renewal begins, in milliseconds since the Unix epoch. A short certificate has at least half of its time.
+    /// When its renewal begins, in milliseconds since the Unix epoch. A short certificate has at least half of its time,
+    /// unless its ACME server advises an earlier renewal.
     pub(crate) fn renewal_starts_at(&self) -> u64 {
         let half = self.not_after.saturating_sub(self.issued_at) / 2;
-        self.not_after.saturating_sub((RENEWAL_DAYS * DAY_MILLIS).min(half))
+        let own = self.not_after.saturating_sub((RENEWAL_DAYS * DAY_MILLIS).min(half));
+        if self.advised_renewal_at == 0 { own } else { own.min(self.advised_renewal_at) }
+    }
+
+    /// When its ACME server is asked for renewal information, if that is before the renewal.
+    pub(crate) fn asks_for_advice_at(&self) -> Option<u64> {
+        let waits = self.is_renewable() && !is_being_renewed(self);
+        Some(self.advice_due_at).filter(|at| waits && *at != 0 && *at < self.renewal_starts_at())
+    }
+
+    /// Takes over the advice of its ACME server.
+    pub(crate) fn follow_advice(&mut self, at: Timestamp, advice: RenewalAdvice) {
+        if let Some(millis) = advice.renew_in {
+            self.advised_renewal_at = at.as_millis().saturating_add(millis);
+        }
+        self.advice_due_at = if advice.ask_again_in == 0 { 0 } else { at.plus_millis(advice.ask_again_in).as_millis() };
     }
 }
 

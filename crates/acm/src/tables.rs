@@ -225,6 +225,8 @@ mod tests {
             requester_may_issue: true,
             failed_orders: 18,
             method_changed_at: 19,
+            advised_renewal_at: 0,
+            advice_due_at: 0,
         };
         check(
             &record,

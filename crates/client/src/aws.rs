@@ -8,7 +8,7 @@ use crate::signature::{Scope, Signing, sign};
 use crate::transport::now;
 use crate::{CallError, ConfigError, Credentials, tls};
 use http::{HeaderValue, Request, Uri, header};
-use http_client::{Connection, HttpError};
+use outbound::{Connection, HttpError};
 use rustls::ClientConfig;
 use serde_json::Value;
 use std::collections::BTreeMap;

@@ -1,6 +1,6 @@
 //! The client, its builder and its services.
 
-use crate::limits::CONNECT_TIME_MAX;
+use crate::limits::{CONNECT_TIME_MAX, PING_AFTER, PING_TIME_MAX};
 use crate::signature::{Credentials, bearer_token};
 use crate::tls;
 use crate::transport::{Node, Transport, now};
@@ -207,6 +207,8 @@ impl Builder {
 fn parse(text: &str) -> Result<Endpoint, ConfigError> {
     let bad = || ConfigError::BadEndpoint(text.to_owned());
     let endpoint = Endpoint::from_shared(text.to_owned()).map_err(|_| bad())?.connect_timeout(CONNECT_TIME_MAX);
+    // Otherwise every call would use a connection that a firewall has forgotten, until the kernel gives up after a quarter of an hour.
+    let endpoint = endpoint.http2_keep_alive_interval(PING_AFTER).keep_alive_timeout(PING_TIME_MAX);
     let uri = endpoint.uri();
     let known = is_https(uri) || uri.scheme() == Some(&Scheme::HTTP);
     if known && uri.host().is_some() { Ok(endpoint) } else { Err(bad()) }

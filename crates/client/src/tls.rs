@@ -23,7 +23,7 @@ const PORT_DEFAULT: u16 = 443;
 pub(crate) fn config(authorities: Option<&[u8]>) -> Result<Arc<ClientConfig>, ConfigError> {
     let certificates = match authorities {
         Some(pem) => CertificateDer::pem_slice_iter(pem).collect::<Result<_, _>>().map_err(|_| ConfigError::NoCa)?,
-        None => http_client::system_authorities(),
+        None => outbound::system_authorities(),
     };
     let mut roots = RootCertStore::empty();
     // Unusable certificates are allowed in the system's store, but not in the caller's CAs.

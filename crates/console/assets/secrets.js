@@ -19,12 +19,17 @@ async function list() {
   if (!secrets.length) return [top([]), wide(empty('Store your first secret', 'A secret is a password, a token or a key. Applications read it when they need it, so that you can change it without deploying them.', create))];
   const rows = secrets.sort((a, b) => a.Name.localeCompare(b.Name)).map((secret) => [
     [h('a', { class: 'whole clip', href: to('secrets', secret.Name) }, secret.Name), secret.Description && h('div', { class: 'small muted clip' }, secret.Description)],
-    secret.DeletedDate ? state('bad', 'Scheduled for deletion') : secret.RotationEnabled ? state('good', `Every ${rhythm(secret)}`) : state('', 'Off'),
+    secret.DeletedDate ? state('bad', 'Scheduled for deletion') : failureOf(secret) ? state('bad', 'Failing') : secret.RotationEnabled ? state('good', `Every ${rhythm(secret)}`) : state('', 'Off'),
     time(secret.LastChangedDate),
     secret.LastAccessedDate ? lastRead(secret) : h('span', { class: 'muted' }, 'Never'),
   ]);
   const shown = table('Secrets', ['Name', ['Rotation', 'tight'], ['Last changed', 'tight wider'], ['Last retrieved', 'tight wider']], rows);
   return [top([create]), wide(filter('Filter secrets', shown), shown)];
+}
+
+/// Why the rotation fails, if it does.
+function failureOf(secret) {
+  return secret.Tags?.find(({ Key }) => Key === 'aws:secretsmanager:rotationError')?.Value;
 }
 
 /// Secrets Manager only knows the day: its midnight in UTC.

@@ -28,4 +28,8 @@ pub enum ProviderError {
     Unreachable,
     /// Neither the system's root certificates nor the thumbprints match its certificate.
     UntrustedCertificate,
+    /// Its certificate is for other hosts.
+    WrongName,
+    /// Its certificate is not valid at this time.
+    Expired,
 }

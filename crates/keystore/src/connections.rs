@@ -2,8 +2,8 @@
 
 use crate::limits::{IDLE_CONNECTION_AGE_MAX, IDLE_CONNECTIONS_MAX, PROXY_ANSWER_BYTES_MAX, PROXY_TIMEOUT};
 use http::{Request, StatusCode, Uri};
-use http_client::{Connection, HttpError};
 use kms::StoreFailure;
+use outbound::{Connection, HttpError};
 use std::collections::HashMap;
 use std::sync::{Mutex, MutexGuard, PoisonError};
 use tokio::time::Instant;
@@ -83,7 +83,8 @@ impl Connections {
 fn failure(endpoint: &str, cause: &HttpError) -> StoreFailure {
     tracing::debug!(endpoint, %cause, "a request to an external key store proxy failed");
     match cause {
-        HttpError::Tls(_) => StoreFailure::Tls,
+        HttpError::Tls(_) | HttpError::Authorities(_) => StoreFailure::Tls,
+        HttpError::Timeout => StoreFailure::TimedOut,
         HttpError::Body(_) => StoreFailure::InvalidAnswer,
         HttpError::Url(_) | HttpError::Connection(_) | HttpError::Http(_) => StoreFailure::Unreachable,
     }

@@ -4,12 +4,15 @@
 //! plugin has no key. It calls Encrypt and Decrypt of the cluster with the access key of its caller.
 //! <https://kubernetes.io/docs/tasks/administer-cluster/kms-provider/>
 
+mod authority;
+
 use crate::output::{complain, note};
 use crate::{cli, signals};
 use anyhow::{Context as _, Result, ensure};
 use base64::Engine as _;
 use base64::prelude::BASE64_STANDARD;
 use client::{CallError, Client};
+use futures::TryStreamExt as _;
 use serde_json::{Value, json};
 use std::os::unix::fs::FileTypeExt as _;
 use std::os::unix::net::UnixStream;
@@ -53,7 +56,8 @@ pub fn run(arguments: &cli::KubernetesKms) -> Result<ExitCode> {
             }
         };
         let server = tonic::transport::Server::builder().add_service(KeyManagementServiceServer::new(plugin));
-        server.serve_with_incoming_shutdown(UnixListenerStream::new(listener), stopped).await?;
+        let connections = UnixListenerStream::new(listener).map_ok(authority::with_valid_authority);
+        server.serve_with_incoming_shutdown(connections, stopped).await?;
         std::fs::remove_file(socket)?;
         Ok(ExitCode::SUCCESS)
     })

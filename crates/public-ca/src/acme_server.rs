@@ -1,9 +1,10 @@
 //! Orders certificates from an ACME server (RFC 8555). Its dns-01 challenges are answered in a zone of the operator.
 
 use crate::dns_update::{DnsZone, UpdateError};
-use crate::http::Http;
+use crate::http::{self, Http};
 use crate::limits::{ORDER_BACKOFF, ORDER_TIMEOUT};
-use acm::{AcmeIssuer, Order};
+use crate::{RateLimits, renewal_information};
+use acm::{AcmeIssuer, Order, RenewalInformation};
 use async_trait::async_trait;
 use base64::Engine as _;
 use base64::prelude::BASE64_URL_SAFE_NO_PAD;
@@ -19,7 +20,7 @@ use std::collections::BTreeMap;
 use std::path::PathBuf;
 
 /// An ACME server that issues public certificates.
-#[derive(Debug, Clone, PartialEq, Eq)]
+#[derive(Debug, Clone)]
 pub struct AcmeServer {
     /// The URL of its directory.
     pub directory: String,
@@ -31,6 +32,8 @@ pub struct AcmeServer {
     pub binding: Option<Binding>,
     /// Where challenges are answered.
     pub zone: DnsZone,
+    /// The pauses that it has asked for.
+    pub rate_limits: RateLimits,
 }
 
 /// An external account binding.
@@ -54,12 +57,19 @@ enum OrderError {
     NoChallenge(String),
     #[error("the server refused the order without a reason")]
     Refused,
+    #[error("the server's rate limit lasts for another {0} seconds")]
+    RateLimited(u64),
 }
 
 impl AcmeServer {
-    async fn account(&self, account: &Secret) -> Result<Account, instant_acme::Error> {
+    fn http(&self, names: Vec<String>) -> Box<Http> {
+        Box::new(Http { call: http::call(self.ca.as_deref()), rate_limits: self.rate_limits.clone(), names })
+    }
+
+    /// The account, for an order of these names.
+    async fn account(&self, account: &Secret, names: Vec<String>) -> Result<Account, instant_acme::Error> {
         let credentials = serde_json::from_slice(account.expose_secret())?;
-        Account::builder_with_http(Box::new(Http::new(self.ca.as_deref())?)).from_credentials(credentials).await
+        Account::builder_with_http(self.http(names)).from_credentials(credentials).await
     }
 
     fn binding(&self) -> Result<Option<ExternalAccountKey>, String> {
@@ -71,11 +81,16 @@ impl AcmeServer {
     }
 
     async fn order(&self, account: &Secret, wanted: &Order) -> Result<String, OrderError> {
-        let account = self.account(account).await?;
-        let names: Vec<_> = wanted.names.iter().map(|(name, _)| Identifier::Dns(name.clone())).collect();
+        let names: Vec<String> = wanted.names.iter().map(|(name, _)| name.clone()).collect();
+        if let Some(left) = self.rate_limits.left(&names) {
+            return Err(OrderError::RateLimited(left.as_secs()));
+        }
+        let account = self.account(account, names.clone()).await?;
+        let names: Vec<_> = names.into_iter().map(Identifier::Dns).collect();
         let mut order = account.new_order(&NewOrder::new(&names)).await?;
         let answers = answers(&mut order, wanted).await?;
         self.zone.add(&answers).await?;
+        self.zone.propagate(&answers).await;
         let chain = finish(&mut order, &wanted.request).await;
         let removed = self.zone.delete(&answers).await;
         let _ =
@@ -176,7 +191,10 @@ impl AcmeIssuer for AcmeServer {
         let contact: Vec<&str> = contact.iter().map(String::as_str).collect();
         let account = NewAccount { contact: &contact, terms_of_service_agreed: true, only_return_existing: false };
         let text = |cause: instant_acme::Error| format!("no account at {}: {cause}", self.directory);
-        let builder = Account::builder_with_http(Box::new(Http::new(self.ca.as_deref()).map_err(text)?));
+        if let Some(left) = self.rate_limits.left(&[]) {
+            return Err(OrderError::RateLimited(left.as_secs()).to_string());
+        }
+        let builder = Account::builder_with_http(self.http(Vec::new()));
         let made = builder.create(&account, self.directory.clone(), self.binding()?.as_ref()).await;
         let (_, credentials) = made.map_err(text)?;
         Ok(Secret::new(serde_json::to_vec(&credentials).expect("credentials are JSON")))
@@ -190,8 +208,12 @@ impl AcmeIssuer for AcmeServer {
         })
     }
 
+    async fn renewal_information(&self, certificate: &[u8]) -> Result<Option<RenewalInformation>, String> {
+        renewal_information::fetch(&self.directory, self.ca.as_deref(), certificate).await
+    }
+
     async fn revoke(&self, account: &Secret, certificate: &[u8], reason: RevocationReason) -> Result<(), String> {
-        let account = self.account(account).await.map_err(|cause| cause.to_string())?;
+        let account = self.account(account, Vec::new()).await.map_err(|cause| cause.to_string())?;
         let certificate = CertificateDer::from(certificate);
         let request = RevocationRequest { certificate: &certificate, reason: Some(code(reason)) };
         match account.revoke(&request).await {
@@ -201,15 +223,15 @@ impl AcmeIssuer for AcmeServer {
     }
 }
 
-/// The reason as servers take it: some know none but these (RFC 5280, section 5.3.1).
+/// The reason as servers take it. Let's Encrypt rejects all others: <https://letsencrypt.org/docs/revoking/>.
 fn code(reason: RevocationReason) -> instant_acme::RevocationReason {
     use instant_acme::RevocationReason as Code;
     match reason {
         RevocationReason::KeyCompromise => Code::KeyCompromise,
-        RevocationReason::AffiliationChanged => Code::AffiliationChanged,
+
         RevocationReason::Superceded | RevocationReason::Superseded => Code::Superseded,
         RevocationReason::CessationOfOperation => Code::CessationOfOperation,
-        RevocationReason::PrivilegeWithdrawn => Code::PrivilegeWithdrawn,
+
         _ => Code::Unspecified,
     }
 }
@@ -217,8 +239,8 @@ fn code(reason: RevocationReason) -> instant_acme::RevocationReason {
 #[cfg(test)]
 mod tests {
     use super::*;
+    use ::http::{Request, Response};
     use bytes::Bytes;
-    use http::{Request, Response};
     use http_body_util::Full;
     use instant_acme::{BodyWrapper, BytesResponse, Error, HttpClient};
     use serde_json::json;
@@ -279,6 +301,13 @@ mod tests {
             let chain = finish(&mut order, b"a request").await;
             assert_eq!(chain.map_err(|cause| failure_reason(&cause)), expected);
         }
+    }
+
+    #[test]
+    fn every_reason_of_a_revocation_is_one_that_lets_encrypt_takes() {
+        let reasons = (0..20).filter_map(|number| RevocationReason::try_from(number).ok());
+        let codes: std::collections::BTreeSet<u8> = reasons.map(|reason| code(reason) as u8).collect();
+        assert_eq!(codes, [0, 1, 4, 5].into());
     }
 
     #[test]

@@ -137,7 +137,7 @@ impl DnsZone {
     }
 }
 
-fn absolute(name: &str) -> Result<Name, UpdateError> {
+pub(crate) fn absolute(name: &str) -> Result<Name, UpdateError> {
     Name::from_ascii(format!("{}.", name.trim_end_matches('.'))).map_err(message)
 }
 
@@ -162,7 +162,7 @@ fn read_key(text: &str) -> Option<(&str, TsigAlgorithm, Vec<u8>)> {
 }
 
 /// Sends a message over TCP, and reads the answer.
-async fn exchange(server: SocketAddr, message: Vec<u8>) -> Result<Vec<u8>, std::io::Error> {
+pub(crate) async fn exchange(server: SocketAddr, message: Vec<u8>) -> Result<Vec<u8>, std::io::Error> {
     let length = u16::try_from(message.len()).map_err(std::io::Error::other)?;
     let mut stream = TcpStream::connect(server).await?;
     stream.write_all(&[&length.to_be_bytes(), message.as_slice()].concat()).await?;

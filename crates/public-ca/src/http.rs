@@ -1,29 +1,28 @@
 //! The HTTP client under `instant-acme`.
 
-use crate::attempts::until_answered;
+use crate::RateLimits;
 use crate::limits::{ANSWER_BYTES_MAX, REQUEST_TIMEOUT};
 use bytes::Bytes;
 use http::Request;
 use http_body_util::{BodyExt as _, Full};
-use http_client::{HttpError, authorities, trusting};
 use instant_acme::{BodyWrapper, BytesResponse, Error, HttpClient};
-use rustls::ClientConfig;
+use outbound::{Call, HttpError, retry_after};
 use std::path::Path;
 use std::pin::Pin;
-use std::sync::Arc;
 
-/// Sends each request over a connection of its own.
-pub(crate) struct Http {
-    /// `None`: the system's authorities.
-    tls: Option<Arc<ClientConfig>>,
+/// A call that trusts the authorities in a PEM file, or the system's. A server accepts the nonce of a request once, so a repeated
+/// request has no second effect.
+pub(crate) fn call(ca: Option<&Path>) -> Call {
+    Call::new(REQUEST_TIMEOUT, ANSWER_BYTES_MAX).ca(ca).idempotent()
 }
 
-impl Http {
-    /// Trusts the authorities in a PEM file, or the system's.
-    pub(crate) fn new(ca: Option<&Path>) -> Result<Self, Error> {
-        let tls = ca.map(|ca| authorities(Some(ca)).map(trusting)).transpose();
-        Ok(Self { tls: tls.map_err(|cause| Error::Other(cause.into()))? })
-    }
+/// Sends each request over a connection of its own.
+#[derive(Clone)]
+pub(crate) struct Http {
+    pub(crate) call: Call,
+    pub(crate) rate_limits: RateLimits,
+    /// The names of the order that the requests are for.
+    pub(crate) names: Vec<String>,
 }
 
 impl HttpClient for Http {
@@ -31,17 +30,18 @@ impl HttpClient for Http {
         &self,
         request: Request<BodyWrapper<Bytes>>,
     ) -> Pin<Box<dyn Future<Output = Result<BytesResponse, Error>> + Send>> {
-        let tls = self.tls.clone();
+        let Self { call, rate_limits, names } = self.clone();
         Box::pin(async move {
             let (head, body) = request.into_parts();
             let body = body.collect().await.expect("a body in memory is complete").to_bytes().to_vec();
-            let request = Request::from_parts(head, body);
-            // A server accepts the nonce of a request once, so a repeated request has no second effect.
-            let is_lost = |cause: &HttpError| matches!(cause, HttpError::Connection(_) | HttpError::Http(_));
-            let sending =
-                until_answered(is_lost, || http_client::send(request.clone(), tls.as_ref(), ANSWER_BYTES_MAX));
-            let answer = tokio::time::timeout(REQUEST_TIMEOUT, sending).await.map_err(|_| Error::Timeout(None))?;
-            let answer = answer.map_err(|cause| Error::Other(Box::new(cause)))?;
+            let answer = call.send(Request::from_parts(head, body)).await.map_err(|cause| match cause {
+                HttpError::Timeout => Error::Timeout(None),
+                cause => Error::Other(Box::new(cause)),
+            })?;
+            if let Some(pause) = retry_after(answer.headers()).filter(|_| matches!(answer.status().as_u16(), 429 | 503))
+            {
+                rate_limits.pause(&names, pause);
+            }
             Ok(answer.map(|body| Full::new(Bytes::from(body))).into())
         })
     }
@@ -54,17 +54,22 @@ mod tests {
     use tokio::net::TcpListener;
 
     #[tokio::test]
-    async fn a_request_is_repeated_if_the_connection_breaks() {
+    async fn a_request_is_repeated_if_the_connection_breaks_and_a_rate_limit_is_kept() {
         let listener = TcpListener::bind("127.0.0.1:0").await.expect("a port");
         let url = format!("http://{}/directory", listener.local_addr().expect("bound"));
         tokio::spawn(async move {
             drop(listener.accept().await.expect("a client"));
             let (mut stream, _) = listener.accept().await.expect("the client again");
             assert_ne!(stream.read(&mut [0; 1024]).await.expect("a request"), 0);
-            stream.write_all(b"HTTP/1.1 200 OK\r\ncontent-length: 0\r\n\r\n").await.expect("sent");
+            stream
+                .write_all(b"HTTP/1.1 429 Later\r\nretry-after: 3600\r\ncontent-length: 0\r\n\r\n")
+                .await
+                .expect("sent");
         });
         let request = Request::get(url).body(BodyWrapper::default()).expect("a request");
-        let answer = Http::new(None).expect("a client").request(request).await.expect("an answer");
-        assert_eq!(answer.parts.status, 200);
+        let http = Http { call: call(None), rate_limits: RateLimits::default(), names: vec!["a.example".to_owned()] };
+        assert_eq!(http.request(request).await.expect("an answer").parts.status, 429);
+        assert!(http.rate_limits.left(&http.names).is_some_and(|left| left.as_secs() > 3_000));
+        assert_eq!(http.rate_limits.left(&["b.example".to_owned()]), None);
     }
 }

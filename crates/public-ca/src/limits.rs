@@ -2,7 +2,7 @@
 
 use std::time::Duration;
 
-/// Attempts to send a request to an ACME or DNS server that does not answer, and the pause between them.
+/// Attempts to send a request to a DNS server that does not answer, and the pause between them.
 pub(crate) const ATTEMPTS_MAX: u32 = 3;
 /// See [`ATTEMPTS_MAX`].
 pub(crate) const ATTEMPT_PAUSE: Duration = Duration::from_millis(500);
@@ -21,5 +21,12 @@ pub(crate) const UPDATE_TIMEOUT: Duration = Duration::from_secs(10);
 pub(crate) const CHALLENGE_TTL_SECONDS: u32 = 60;
 /// By how much the clocks of a DNS server and this one may differ, in seconds: as RFC 8945 recommends.
 pub(crate) const CLOCK_SKEW_SECONDS: u16 = 300;
-/// Time for a mail server to take an e-mail.
-pub(crate) const MAIL_TIMEOUT: Duration = Duration::from_secs(20);
+/// Time for a zone's secondary servers to get the answers. With NOTIFY they need seconds. The order goes on afterwards, because the
+/// ACME server may ask other servers than the node does.
+pub(crate) const PROPAGATION_TIMEOUT: Duration = Duration::from_secs(2 * 60);
+/// Pause between two queries to a server that lacks them.
+pub(crate) const PROPAGATION_PAUSE: Duration = Duration::from_secs(1);
+/// Time for one such query.
+pub(crate) const QUERY_TIMEOUT: Duration = Duration::from_secs(3);
+/// Longest `Retry-After` that holds orders back. The rate limits of Let's Encrypt span a week.
+pub(crate) const RATE_LIMIT_MAX: Duration = Duration::from_secs(7 * 24 * 60 * 60);

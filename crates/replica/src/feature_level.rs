@@ -24,6 +24,10 @@ pub const MOVING_NODES: u32 = 2;
 pub const TRUST_ANCHORS: u32 = 2;
 /// From this level on, the event log has the changes of secrets.
 pub const SECRET_CHANGES: u32 = 2;
+/// From this level on, a secret has the reason why its rotation failed.
+pub const ROTATION_FAILURES: u32 = 2;
+/// From this level on, certificates follow the renewal information of their ACME server.
+pub const RENEWAL_INFORMATION: u32 = 2;
 /// The highest level that this version knows.
 const NEWEST: u32 = 2;
 

@@ -6,9 +6,10 @@ use crate::login::Login;
 use crate::mysql::MySql;
 use crate::postgresql::PostgreSql;
 use crate::redis::Redis;
+use crate::redshift::Redshift;
 use async_trait::async_trait;
 
-/// A kind of database. Errors are for the operator's log and never contain a password.
+/// A kind of database. Errors are shown to those who can describe the secret, and never contain a password.
 #[async_trait]
 pub(crate) trait Database: Send + Sync {
     /// Returns the maximum length of a user's name, in bytes.
@@ -19,16 +20,11 @@ pub(crate) trait Database: Send + Sync {
         if current.masterarn.is_some() { current.alternate() } else { current.username.clone() }
     }
 
-    /// Returns true if a password must be set again even if it already works.
-    fn sets_again(&self) -> bool {
-        false
-    }
-
     /// Logs in.
     async fn log_in(&self, network: &DatabaseRotator, login: &Login) -> Result<(), String>;
 
-    /// Sets the password of the user of `next`, as `administrator`. If the user does not exist, it is created with the
-    /// permissions of the user of `current`.
+    /// Sets the password of the user of `next`, as `administrator`. If that user is the clone of the user of `current`, it is
+    /// created, or made equal to its model again. A second call with the same values changes nothing.
     async fn set_password(
         &self,
         network: &DatabaseRotator,
@@ -45,6 +41,7 @@ pub(crate) fn of(login: &Login) -> Result<&'static dyn Database, String> {
         "mongo" | "docdb" => Ok(&DocumentDb),
         "redis" | "valkey" => Ok(&Redis),
         "postgres" | "aurora-postgresql" => Ok(&PostgreSql),
+        "redshift" => Ok(&Redshift),
         other => Err(format!("the engine {other} is not supported")),
     }
 }

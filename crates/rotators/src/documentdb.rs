@@ -12,7 +12,7 @@ use async_trait::async_trait;
 use crypto::{ScramClient, ScramHash, Secret, mongodb_password_digest};
 use tokio::io::{AsyncReadExt as _, AsyncWriteExt as _};
 
-/// The database with the users.
+/// The database with the users that `dbname` does not have. DocumentDB has all of them there.
 const USERS: &str = "admin";
 /// The operation code of every message.
 const OP_MSG: i32 = 2013;
@@ -38,17 +38,22 @@ impl Database for DocumentDb {
         next: &Login,
     ) -> Result<(), String> {
         let mut session = Session::open(network, administrator).await?;
-        let command = match session.roles(&next.username).await? {
-            Some(_) => vec![text("updateUser", &next.username), text("pwd", &next.password)],
-            None => {
-                let roles = session.roles(&current.username).await?.ok_or("the current user does not exist")?;
-                let roles = ("roles".to_owned(), Value::Array(roles));
-                vec![text("createUser", &next.username), text("pwd", &next.password), roles]
-            }
-        };
+        session.database = Session::open(network, current).await?.database;
+        let exists = administrator.username == next.username || session.user(&next.username).await?.is_some();
+        let verb = if exists { "updateUser" } else { "createUser" };
+        let mut command = vec![text(verb, &next.username), text("pwd", &next.password)];
+        if !exists || next.is_clone_of(current) {
+            let model = session.user(&current.username).await?.ok_or("the current user does not exist")?;
+            let is_copied = |name: &str| ["roles", "authenticationRestrictions", "mechanisms"].contains(&name);
+            command.extend(model.into_iter().filter(|(name, _)| is_copied(name)));
+        }
         // A new primary must know the password.
         let concern = vec![text("w", "majority"), number("wtimeout", STATEMENT_TIMEOUT.as_millis() as i32)];
-        session.run([command, vec![("writeConcern".to_owned(), Value::Document(concern))]].concat()).await.map(drop)
+        command.push(("writeConcern".to_owned(), Value::Document(concern)));
+        match member(&session.run(command).await?, "writeConcernError") {
+            Some(_) => Err("no majority of the replica set has the new password".to_owned()),
+            None => Ok(()),
+        }
     }
 }
 
@@ -61,18 +66,29 @@ fn number(name: &str, number: i32) -> (String, Value) {
 }
 
 /// A connection after its login.
-struct Session(Stream);
+struct Session {
+    stream: Stream,
+    /// The database of its commands: at first the one with its user.
+    database: String,
+}
 
 impl Session {
     async fn open(network: &DatabaseRotator, login: &Login) -> Result<Self, String> {
-        let mut session = Self(network.open(login, 27017).await?);
-        let user = format!("{USERS}.{}", login.username);
-        // Every version supports this name of the command.
-        let answer = session.run(vec![number("isMaster", 1), text("saslSupportedMechs", &user)]).await?;
-        let has_sha256 = match member(&answer, "saslSupportedMechs") {
-            Some(Value::Array(names)) => names.contains(&Value::Text("SCRAM-SHA-256".to_owned())),
-            _ => false,
-        };
+        let mut session = Self { stream: network.open(login, 27017).await?, database: USERS.to_owned() };
+        let mut has_sha256 = false;
+        // The server names mechanisms only for a user that exists. Trying a login instead could lock it.
+        for database in login.dbname.as_deref().into_iter().chain([USERS]) {
+            let user = format!("{database}.{}", login.username);
+            // Every version supports this name of the command.
+            let answer = session.run(vec![number("isMaster", 1), text("saslSupportedMechs", &user)]).await?;
+            if let Some(Value::Array(names)) =
+                member(&answer, "saslSupportedMechs").filter(|names| **names != Value::Array(vec![]))
+            {
+                has_sha256 = names.contains(&Value::Text("SCRAM-SHA-256".to_owned()));
+                database.clone_into(&mut session.database);
+                break;
+            }
+        }
         let password = || Secret::new(login.password.clone().into_bytes());
         let (hash, name, password) = match has_sha256 {
             true => (ScramHash::Sha256, "SCRAM-SHA-256", password()),
@@ -107,42 +123,51 @@ impl Session {
         }
     }
 
-    /// Returns the roles of a user; `None` if the user does not exist.
-    async fn roles(&mut self, username: &str) -> Result<Option<Vec<Value>>, String> {
-        let answer = self.run(vec![text("usersInfo", username)]).await?;
+    /// Describes a user; `None` if it does not exist.
+    async fn user(&mut self, username: &str) -> Result<Option<Document>, String> {
+        let restrictions = ("showAuthenticationRestrictions".to_owned(), Value::Bool(true));
+        let answer = match self.run(vec![text("usersInfo", username), restrictions]).await {
+            // DocumentDB has no restrictions.
+            Err(cause) if cause.contains("showAuthenticationRestrictions") && !cause.contains("not authorized") => {
+                self.run(vec![text("usersInfo", username)]).await?
+            }
+            answer => answer?,
+        };
         let Some(Value::Array(users)) = member(&answer, "users") else {
             return Err("the server does not list its users".to_owned());
         };
         let Some(Value::Document(user)) = users.first() else { return Ok(None) };
-        match member(user, "roles") {
-            Some(Value::Array(roles)) => Ok(Some(roles.clone())),
-            _ => Err("the server does not list the roles of a user".to_owned()),
-        }
+        Ok(Some(user.clone()))
     }
 
-    /// Runs a command on the database with the users.
+    /// Runs a command on the session's database.
     async fn run(&mut self, mut command: Document) -> Result<Document, String> {
-        command.push(text("$db", USERS));
+        let password = member(&command, "pwd").cloned();
+        command.push(text("$db", &self.database));
         let document = bson::encode(&command);
         let length = i32::try_from(document.len() + 21).map_err(|_| "the command is too long")?;
         // The length, the request id, the id of the answered request, the operation code and the flags. Then one
         // section of kind 0.
         let header = [length, 1, 0, OP_MSG, 0].map(i32::to_le_bytes).concat();
         let lost = |cause: std::io::Error| format!("the connection failed: {cause}");
-        self.0.write_all(&[&header, &[0][..], &document].concat()).await.map_err(lost)?;
-        self.0.flush().await.map_err(lost)?;
-        let length = usize::try_from(self.0.read_i32_le().await.map_err(lost)?).unwrap_or_default();
+        self.stream.write_all(&[&header, &[0][..], &document].concat()).await.map_err(lost)?;
+        self.stream.flush().await.map_err(lost)?;
+        let length = usize::try_from(self.stream.read_i32_le().await.map_err(lost)?).unwrap_or_default();
         if !(21..=DOCUMENT_BYTES_MAX).contains(&length) {
             return Err("the server's answer has a wrong length".to_owned());
         }
         let mut answer = vec![0; length - 4];
-        self.0.read_exact(&mut answer).await.map_err(lost)?;
+        self.stream.read_exact(&mut answer).await.map_err(lost)?;
         let document = bson::decode(&answer[17..]).ok_or("the server's answer is malformed")?;
         let is_good =
             matches!(member(&document, "ok"), Some(Value::Double(1.0) | Value::Number(1) | Value::Bool(true)));
         match member(&document, "errmsg") {
             _ if is_good => Ok(document),
-            Some(Value::Text(cause)) => Err(cause.clone()),
+            // An error may quote its command.
+            Some(Value::Text(cause)) => Err(match password {
+                Some(Value::Text(password)) => cause.replace(&password, "…"),
+                _ => cause.clone(),
+            }),
             _ => Err("the server refused a command".to_owned()),
         }
     }

@@ -15,10 +15,10 @@ mod network;
 mod password;
 mod postgresql;
 mod redis;
-mod signed_request;
+mod redshift;
 mod steps;
 mod webhook;
 
 pub use network::DatabaseRotator;
-pub use signed_request::{Webhook, send};
+
 pub use webhook::WebhookRotator;

@@ -9,9 +9,9 @@ pub(crate) const STEP_TIMEOUT: Duration = Duration::from_secs(30);
 pub(crate) const STATEMENT_TIMEOUT: Duration = Duration::from_secs(10);
 /// Length of a new password, as in AWS's functions.
 pub(crate) const PASSWORD_CHARS: usize = 32;
-/// Longest status from Redis, in bytes.
-pub(crate) const REDIS_LINE_BYTES_MAX: u64 = 4_096;
-/// Longest response of a webhook, in bytes, which is the maximum length of a secret.
-pub(crate) const WEBHOOK_ANSWER_BYTES_MAX: usize = 65_536;
+/// Longest answer of Redis, in bytes. INFO has a line for each replica.
+pub(crate) const REDIS_ANSWER_BYTES_MAX: usize = 256 * 1024;
+/// Servers of one secret. A step visits each twice.
+pub(crate) const SERVERS_MAX: usize = 100;
 /// Longest response of MongoDB, in bytes. It contains the list of a user's roles.
 pub(crate) const DOCUMENT_BYTES_MAX: usize = 1 << 20;

@@ -2,6 +2,7 @@
 //!
 //! <https://docs.aws.amazon.com/secretsmanager/latest/userguide/reference_secret_json_structure.html>
 
+use crate::limits::SERVERS_MAX;
 use crypto::Secret;
 use serde_json::Value;
 use serde_json::value::RawValue;
@@ -19,6 +20,8 @@ pub(crate) struct Login {
     pub(crate) host: String,
     /// `None` for the engine's default port.
     pub(crate) port: Option<u16>,
+    /// Further servers with users of their own, such as replicas of Redis: hosts and ports, in order.
+    servers: Vec<(String, u16)>,
     /// The user.
     pub(crate) username: String,
     /// Its password.
@@ -51,6 +54,14 @@ impl Login {
             engine: required("engine")?,
             host: required("host")?,
             port: port.transpose().map_err(|_| "the port in the secret is no port".to_owned())?,
+            // For other engines, a member of this name is the application's own.
+            servers: match members
+                .get("servers")
+                .filter(|_| matches!(&*required("engine").unwrap_or_default(), "redis" | "valkey"))
+            {
+                Some(list) => servers(list.get())?,
+                None => Vec::new(),
+            },
             username: required("username")?,
             password: required("password")?,
             dbname: optional("dbname").filter(|name| !name.is_empty()),
@@ -75,10 +86,33 @@ impl Login {
         self.username.strip_suffix(CLONE).map_or_else(|| [&self.username, CLONE].concat(), str::to_owned)
     }
 
-    /// Returns true if both secrets belong to the same database server.
-    pub(crate) fn is_beside(&self, other: &Self) -> bool {
-        (&self.host, self.port, &self.engine) == (&other.host, other.port, &other.engine)
+    /// Returns true if this user's name is that of the clone of the other one.
+    pub(crate) fn is_clone_of(&self, model: &Self) -> bool {
+        self.username.strip_suffix(CLONE) == Some(&model.username)
     }
+
+    /// Returns the login at `host`, and at each further server.
+    pub(crate) fn at_each_server(&self) -> Vec<Self> {
+        let at = |(host, port): &(String, u16)| Self { host: host.clone(), port: Some(*port), ..self.clone() };
+        std::iter::once(self.clone()).chain(self.servers.iter().map(at)).collect()
+    }
+
+    /// Returns true if both secrets belong to the same servers. So no secret can send an administrator's password elsewhere.
+    pub(crate) fn is_beside(&self, other: &Self) -> bool {
+        (&self.host, self.port, &self.engine, &self.servers) == (&other.host, other.port, &other.engine, &other.servers)
+    }
+}
+
+fn servers(list: &str) -> Result<Vec<(String, u16)>, String> {
+    let server = |text: &String| {
+        let (host, port) = text.rsplit_once(':')?;
+        Some((host.trim_matches(['[', ']']).to_owned(), port.parse().ok()?))
+    };
+    let texts = serde_json::from_str::<Vec<String>>(list).ok().filter(|texts| texts.len() <= SERVERS_MAX);
+    let servers: Option<Vec<_>> = texts.and_then(|texts| texts.iter().map(server).collect());
+    let mut servers = servers.ok_or(format!("the member servers must be a list of at most {SERVERS_MAX} HOST:PORT"))?;
+    servers.sort();
+    Ok(servers)
 }
 
 /// Returns the members of a JSON object as they are written. `Value` would round their numbers.

@@ -1,20 +1,30 @@
-//! MySQL and MariaDB. MariaDB gets only the hash of a password. MySQL does not accept a hash of its newer kinds, but it
-//! hides passwords in its own logs.
+//! MySQL and MariaDB. MariaDB gets only the hash of a password, unless it validates passwords. MySQL does not accept a hash of its newer
+//! kinds, but it hides passwords in its own logs.
 //!
 //! <https://mariadb.com/kb/en/set-password/>, <https://dev.mysql.com/doc/refman/8.4/en/password-logging.html>
 
+mod account;
+
+use crate::DatabaseRotator;
 use crate::database::Database;
 use crate::limits::STATEMENT_TIMEOUT;
 use crate::login::Login;
-use crate::{DatabaseRotator, password};
+use account::Account;
 use async_trait::async_trait;
 use crypto::mysql_password_hash;
-use http_client::authorities;
 use mysql_async::prelude::Queryable as _;
 use mysql_async::{Conn, Error, OptsBuilder, SslOpts};
+use outbound::authorities;
 
 /// The server's error code for a statement with a syntax error. Its text quotes the statement.
 const PARSE_ERROR: u16 = 1064;
+/// MariaDB's error codes for a hash while it validates passwords: of SET PASSWORD, and of ALTER USER.
+const HASH_REJECTED: u16 = 1290;
+const ALTER_FAILED: u16 = 1396;
+/// MySQL's error code for a password in the account's history.
+const IN_HISTORY: u16 = 3638;
+/// MySQL's error code for a change without the current password, which the account requires.
+const CURRENT_MISSING: u16 = 3892;
 
 /// See the module.
 pub(crate) struct MySql;
@@ -40,79 +50,35 @@ impl Database for MySql {
         let seconds = STATEMENT_TIMEOUT.as_secs();
         session.query_drop(format!("SET SESSION lock_wait_timeout = {seconds}")).await.map_err(cause)?;
         let version: Option<String> = session.query_first("SELECT VERSION()").await.map_err(cause)?;
-        let takes_hashes = version.is_some_and(|version| version.contains("MariaDB"));
+        let is_mariadb = version.is_some_and(|version| version.contains("MariaDB"));
         let hash = format!("'{}'", mysql_password_hash(next.password.as_bytes()));
         let plain = literal(&next.password);
-        if administrator.username == next.username {
+        // The statement, and the one to run after an error with this code.
+        let (first, code, second) = if administrator.username == next.username {
             // These forms need no permission.
-            let own = if takes_hashes {
-                format!("SET PASSWORD = {hash}")
-            } else {
-                format!("ALTER USER USER() IDENTIFIED BY {plain}")
-            };
-            return session.query_drop(own).await.map_err(cause);
+            let own = format!("ALTER USER USER() IDENTIFIED BY {plain}");
+            match is_mariadb {
+                true => (format!("SET PASSWORD = {hash}"), HASH_REJECTED, format!("SET PASSWORD = PASSWORD({plain})")),
+                false => (own.clone(), CURRENT_MISSING, format!("{own} REPLACE {}", literal(&administrator.password))),
+            }
+        } else {
+            let own = Account::of(&mut open(network, current).await?).await?;
+            let other = own.with_user(&next.username);
+            own.check_alone(&mut session).await?;
+            let plugin = own.prepare(&mut session, &other, next.is_clone_of(current), is_mariadb).await?;
+            let alter = format!("ALTER USER {} IDENTIFIED", other.quoted());
+            match (is_mariadb, plugin) {
+                (true, _) => (format!("{alter} BY PASSWORD {hash}"), ALTER_FAILED, format!("{alter} BY {plain}")),
+                // An earlier attempt has set it.
+                (false, None) => (format!("{alter} BY {plain}"), IN_HISTORY, "DO 0".to_owned()),
+                (false, Some(plugin)) => (format!("{alter} WITH {plugin} BY {plain}"), IN_HISTORY, "DO 0".to_owned()),
+            }
+        };
+        match session.query_drop(first).await {
+            Err(Error::Server(error)) if error.code == code => session.query_drop(second).await.map_err(cause),
+            answer => answer.map_err(cause),
         }
-        let account = account(network, current).await?;
-        let next_account = Account { user: next.username.clone(), host: account.host.clone() };
-        copy(&mut session, &account, &next_account).await?;
-        let password = if takes_hashes { format!("PASSWORD {hash}") } else { plain };
-        session
-            .query_drop(format!("ALTER USER {} IDENTIFIED BY {password}", next_account.quoted()))
-            .await
-            .map_err(cause)
     }
-}
-
-/// Creates an account with the permissions of another one, or adds them to it. The account cannot be used before the
-/// last step, which sets its password, so an interrupted rotation can start again.
-async fn copy(session: &mut Conn, from: &Account, to: &Account) -> Result<(), String> {
-    let unknown = literal(&password::draw());
-    let create = format!("CREATE USER IF NOT EXISTS {} IDENTIFIED BY {unknown}", to.quoted());
-    session.query_drop(create).await.map_err(cause)?;
-    let grants: Vec<String> = session.query(format!("SHOW GRANTS FOR {}", from.quoted())).await.map_err(cause)?;
-    for grant in grants {
-        let copied = copied(&grant, from, to).ok_or("a permission of the current user cannot be read")?;
-        session.query_drop(copied).await.map_err(cause)?;
-    }
-    Ok(())
-}
-
-/// An account: a user and the hosts from which it may log in.
-struct Account {
-    user: String,
-    host: String,
-}
-
-impl Account {
-    fn quoted(&self) -> String {
-        self.quoted_by('`')
-    }
-
-    fn quoted_by(&self, quote: char) -> String {
-        let quoted = |text: &str| format!("{quote}{}{quote}", text.replace(quote, &format!("{quote}{quote}")));
-        format!("{}@{}", quoted(&self.user), quoted(&self.host))
-    }
-}
-
-/// Returns the account of a login. A user may have several, for different hosts.
-async fn account(network: &DatabaseRotator, login: &Login) -> Result<Account, String> {
-    let mut session = open(network, login).await?;
-    let name: Option<String> = session.query_first("SELECT CURRENT_USER()").await.map_err(cause)?;
-    let name = name.unwrap_or_default();
-    let (user, host) = name.rsplit_once('@').ok_or("the server does not return the account of the current user")?;
-    Ok(Account { user: user.to_owned(), host: host.to_owned() })
-}
-
-/// Rewrites a line of SHOW GRANTS for another account, without the password that MariaDB adds to it.
-fn copied(grant: &str, from: &Account, to: &Account) -> Option<String> {
-    let names = ['`', '\''].map(|quote| from.quoted_by(quote));
-    let (place, name) = names.iter().find_map(|name| Some((grant.rfind(name.as_str())?, name)))?;
-    let mut rest = &grant[place + name.len()..];
-    if rest.starts_with(" IDENTIFIED ") {
-        let ends = [" REQUIRE ", " WITH "].iter().filter_map(|word| rest.find(word));
-        rest = &rest[ends.min().unwrap_or(rest.len())..];
-    }
-    Some([&grant[..place], &to.quoted(), rest].concat())
 }
 
 fn literal(text: &str) -> String {
@@ -140,31 +106,5 @@ fn cause(error: Error) -> String {
     match error {
         Error::Server(error) if error.code == PARSE_ERROR => "the server cannot read a statement".to_owned(),
         other => other.to_string(),
-    }
-}
-
-#[cfg(test)]
-mod tests {
-    use super::*;
-
-    #[test]
-    fn permissions_are_copied_without_the_password() {
-        let account = |user: &str| Account { user: user.to_owned(), host: "%".to_owned() };
-        for (grant, expected) in [
-            ("GRANT SELECT ON `a`.* TO `app`@`%`", "GRANT SELECT ON `a`.* TO `app_clone`@`%`"),
-            (
-                "GRANT ALL ON `a`.* TO 'app'@'%' WITH GRANT OPTION",
-                "GRANT ALL ON `a`.* TO `app_clone`@`%` WITH GRANT OPTION",
-            ),
-            (
-                "GRANT USAGE ON *.* TO `app`@`%` IDENTIFIED BY PASSWORD '*00' REQUIRE SSL WITH GRANT OPTION",
-                "GRANT USAGE ON *.* TO `app_clone`@`%` REQUIRE SSL WITH GRANT OPTION",
-            ),
-            ("GRANT USAGE ON *.* TO `app`@`%` IDENTIFIED BY PASSWORD '*00'", "GRANT USAGE ON *.* TO `app_clone`@`%`"),
-            ("SET DEFAULT ROLE `r` FOR `app`@`%`", "SET DEFAULT ROLE `r` FOR `app_clone`@`%`"),
-        ] {
-            assert_eq!(copied(grant, &account("app"), &account("app_clone")).as_deref(), Some(expected));
-        }
-        assert_eq!(copied("GRANT SELECT ON `a`.* TO `other`@`%`", &account("app"), &account("app_clone")), None);
     }
 }

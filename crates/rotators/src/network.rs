@@ -1,7 +1,7 @@
 //! Connections to databases. They go only to hosts that the operator allows, and use TLS unless the secret forbids it.
 
 use crate::login::Login;
-use http_client::{authorities, trusting};
+use outbound::{authorities, trusting};
 use rustls::pki_types::ServerName;
 use serde::{Deserialize, Serialize};
 use std::path::PathBuf;

@@ -2,6 +2,8 @@
 //!
 //! <https://www.postgresql.org/docs/current/sql-alterrole.html>
 
+mod clone;
+
 use crate::DatabaseRotator;
 use crate::database::Database;
 use crate::limits::STATEMENT_TIMEOUT;
@@ -17,8 +19,11 @@ use tokio::io::{AsyncRead, AsyncWrite, ReadBuf};
 use tokio::net::TcpStream;
 use tokio_postgres::config::SslMode;
 use tokio_postgres::tls::{ChannelBinding, TlsConnect, TlsStream};
-use tokio_postgres::{Client, Config, NoTls};
+use tokio_postgres::{Client, Config, NoTls, SimpleQueryMessage};
 use tokio_rustls::TlsConnector;
+
+/// The default port and database.
+const DEFAULTS: (u16, &str) = (5432, "postgres");
 
 /// See the module.
 pub(crate) struct PostgreSql;
@@ -30,7 +35,7 @@ impl Database for PostgreSql {
     }
 
     async fn log_in(&self, network: &DatabaseRotator, login: &Login) -> Result<(), String> {
-        open(network, login).await?.batch_execute("SELECT 1").await.map_err(cause)
+        open(network, login, DEFAULTS).await?.batch_execute("SELECT 1").await.map_err(cause)
     }
 
     async fn set_password(
@@ -40,30 +45,51 @@ impl Database for PostgreSql {
         current: &Login,
         next: &Login,
     ) -> Result<(), String> {
-        let client = open(network, administrator).await?;
-        client
-            .batch_execute(&format!("SET statement_timeout = {}", STATEMENT_TIMEOUT.as_millis()))
-            .await
-            .map_err(cause)?;
-        let found = client.query("SELECT 1 FROM pg_catalog.pg_roles WHERE rolname = $1", &[&next.username]).await;
+        // Objects of the clone are in the application's database.
+        let mut administrator = administrator.clone();
+        administrator.dbname = current.dbname.clone().or(administrator.dbname);
+        let client = open(network, &administrator, DEFAULTS).await?;
+        begin(&client).await?;
+        // The database's owner chooses its search path, and could have its own functions run as the administrator.
+        client.batch_execute("SET LOCAL search_path = pg_catalog, pg_temp").await.map_err(cause)?;
+        if next.username != current.username {
+            clone::prepare(&client, &current.username, &next.username).await?;
+        }
         let user = escape_identifier(&next.username);
         let verifier = escape_literal(&scram_sha_256(next.password.as_bytes()));
-        let statement = if found.map_err(cause)?.is_empty() {
-            // Both statements run in one transaction, so the user either does not exist or has all permissions.
-            let model = escape_identifier(&current.username);
-            format!("CREATE ROLE {user} LOGIN PASSWORD {verifier}; GRANT {model} TO {user}")
-        } else {
-            format!("ALTER ROLE {user} PASSWORD {verifier}")
-        };
-        client.batch_execute(&statement).await.map_err(cause)
+        // A user can only change its own password in its own role.
+        let own = if administrator.username == next.username { "SET LOCAL ROLE NONE; " } else { "" };
+        client.batch_execute(&format!("{own}ALTER ROLE {user} PASSWORD {verifier}; COMMIT")).await.map_err(cause)
     }
 }
 
-async fn open(network: &DatabaseRotator, login: &Login) -> Result<Client, String> {
+/// Begins a transaction. Nothing outlives it, because a pooler gives the session to other clients: no setting, and no prepared statement.
+pub(crate) async fn begin(client: &Client) -> Result<(), String> {
+    let statement = format!("BEGIN; SET LOCAL statement_timeout = {}", STATEMENT_TIMEOUT.as_millis());
+    client.batch_execute(&statement).await.map_err(cause)
+}
+
+/// Runs a query. Null becomes an empty text.
+pub(crate) async fn rows(client: &Client, query: &str) -> Result<Vec<Vec<String>>, String> {
+    let texts = |message| match message {
+        SimpleQueryMessage::Row(row) => {
+            Some((0..row.len()).map(|at| row.get(at).unwrap_or_default().to_owned()).collect())
+        }
+        _ => None,
+    };
+    Ok(client.simple_query(query).await.map_err(cause)?.into_iter().filter_map(texts).collect())
+}
+
+/// Logs in. The last argument has the engine's default port and database.
+pub(crate) async fn open(
+    network: &DatabaseRotator,
+    login: &Login,
+    (port, dbname): (u16, &str),
+) -> Result<Client, String> {
     let mut config = Config::new();
-    config.user(&login.username).password(&login.password).dbname(login.dbname.as_deref().unwrap_or("postgres"));
+    config.user(&login.username).password(&login.password).dbname(login.dbname.as_deref().unwrap_or(dbname));
     config.application_name("lockstep");
-    let stream = network.connect(login, 5432).await?;
+    let stream = network.connect(login, port).await?;
     if login.ssl {
         let (connector, server) = network.tls(login)?;
         let (client, connection) =
@@ -76,8 +102,8 @@ async fn open(network: &DatabaseRotator, login: &Login) -> Result<Client, String
     Ok(client)
 }
 
-/// Returns an error with its causes. The server's errors may quote a statement, but no statement has a password.
-fn cause(error: tokio_postgres::Error) -> String {
+/// Returns an error with its causes. The server's errors may quote a statement.
+pub(crate) fn cause(error: tokio_postgres::Error) -> String {
     let mut text = error.to_string();
     let mut source = std::error::Error::source(&error);
     while let Some(cause) = source {

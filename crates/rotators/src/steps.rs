@@ -15,7 +15,7 @@ impl DatabaseRotator {
     /// Runs the step that an event names.
     ///
     /// # Errors
-    /// The reason of the failure, for the operator's log.
+    /// The reason of the failure, without a password.
     pub async fn run(&self, event: &[u8], secret: &dyn RotatedSecret) -> Result<(), String> {
         let step = Step::of_event(event)?;
         let steps = async {
@@ -38,12 +38,14 @@ impl DatabaseRotator {
         if next.username != database.next_username(&current) || !next.is_beside(&current) {
             return Err("the new value is of another user or server than the current one".to_owned());
         }
-        if !database.sets_again() && database.log_in(self, &next).await.is_ok() {
-            return Ok(()); // an earlier attempt has set the password
-        }
         let administrator = match &current.masterarn {
             Some(arn) => self.administrator(database, secret, &current, arn).await?,
-            None => self.working(database, secret, current.clone()).await?,
+            // The current login comes first, because a server may lock an account after failed logins.
+            None => match database.log_in(self, &current).await {
+                Ok(()) => current.clone(),
+                Err(_) if database.log_in(self, &next).await.is_ok() => return Ok(()), // an earlier attempt has set it
+                Err(cause) => self.previous(database, secret, &current, &cause).await?,
+            },
         };
         secret.check_step().await?;
         database.set_password(self, &administrator, &current, &next).await
@@ -61,20 +63,20 @@ impl DatabaseRotator {
         database.log_in(self, current).await.map_err(|cause| format!("the current login fails: {cause}"))?;
         let administrator = Login::parse(&secret.other(arn).await?).map_err(|cause| format!("{arn}: {cause}"))?;
         let is_beside = administrator.is_beside(current);
-        is_beside.then_some(administrator).ok_or_else(|| format!("{arn} is of another server"))
+        is_beside.then_some(administrator).ok_or_else(|| format!("{arn} names other servers or another engine"))
     }
 
-    /// Returns the current login, or the previous one if a rotation was interrupted.
-    async fn working(
+    /// Returns the previous login, which works if a rotation was interrupted. `cause` is why the current one fails.
+    async fn previous(
         &self,
         database: &dyn Database,
         secret: &dyn RotatedSecret,
-        current: Login,
+        current: &Login,
+        cause: &str,
     ) -> Result<Login, String> {
-        let Err(cause) = database.log_in(self, &current).await else { return Ok(current) };
         if let Some(previous) = secret.previous().await? {
             let previous = Login::parse(&previous)?;
-            let is_same = previous.username == current.username && previous.is_beside(&current);
+            let is_same = previous.username == current.username && previous.is_beside(current);
             if is_same && database.log_in(self, &previous).await.is_ok() {
                 return Ok(previous);
             }
@@ -93,7 +95,11 @@ impl DatabaseRotator {
             let administrator = self.administrator(database, secret, &current, arn).await?;
             return database.log_in(self, &administrator).await;
         };
-        database::of(&next)?.log_in(self, &next).await
+        for login in next.at_each_server() {
+            let answer = database::of(&next)?.log_in(self, &login).await;
+            answer.map_err(|cause| format!("the new login fails at {}: {cause}", login.host))?;
+        }
+        Ok(())
     }
 }
 

@@ -3,9 +3,9 @@
 
 use crate::event::Step;
 use crate::limits::STEP_TIMEOUT;
-use crate::signed_request::Webhook;
 use crypto::Secret;
 use operation::RotatedSecret;
+use outbound::Webhook;
 use serde::{Deserialize, Serialize};
 use serde_json::{Value, json};
 use std::path::PathBuf;

@@ -60,10 +60,10 @@ impl SecretsManager {
         &self,
         region: &Region,
         at: Timestamp,
-        (name, step): (&'static str, &str),
+        (name, failure): (&'static str, &str),
         secret: &Arn,
     ) -> Result<(), SecretsError> {
-        let text = format!("The rotation function failed in the step {step}. The leader's log has the reason.");
+        let text = format!("The rotation function failed in the step {failure}");
         let fault = name.ends_with("Failed").then(|| Fault::new(FaultKind::State, "FunctionFailed", text));
         self.record_event(region, at, name, secret, fault.as_ref())
     }

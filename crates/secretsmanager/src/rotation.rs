@@ -214,7 +214,7 @@ impl Command for RunRotationStepCommand {
     fn apply(self, at: Timestamp, view: &dyn View) -> Result<Applied, Refusal> {
         let account: AccountId = self.account.parse().expect("a command names an account");
         let mut writes = Writes::new();
-        let Some(outcome) = self.outcome else { return Ok(writes.into()) };
+        let Some(outcome) = self.outcome.clone() else { return Ok(writes.into()) };
         let scheduled = Self { outcome: None, ..self };
         due::cancel(&mut writes, Timestamp::from_millis(scheduled.due_at), &scheduled);
         let record = tables::changeable_secret(view, &account, &scheduled.name, &scheduled.suffix);
@@ -240,6 +240,7 @@ impl Command for RunRotationStepCommand {
 fn advance(at: Timestamp, record: &mut SecretRecord, outcome: &StepOutcome) -> Option<&'static str> {
     let rotation = record.rotation.as_mut().expect("a rotation runs");
     let mut run = rotation.run.take().expect("a rotation runs");
+    rotation.failure.clone_from(&outcome.failure);
     let has = |stage: &str| {
         stages::holder(&record.versions, stage).is_some_and(|version| version.version_id == run.version_id)
     };
@@ -314,4 +315,11 @@ pub(crate) fn current_step(
     let run = rotation.run.clone()?;
     let arn = arn_of_record(&replica::cluster::region(view), &account, &record);
     Some((rotation, run, arn))
+}
+
+/// True unless another version than that of the step is current.
+pub(crate) fn is_current(view: &dyn View, command: &RunRotationStepCommand) -> bool {
+    let account: AccountId = command.account.parse().expect("a command names an account");
+    let Ok(record) = tables::changeable_secret(view, &account, &command.name, &command.suffix) else { return true };
+    stages::holder(&record.versions, CURRENT).is_some_and(|version| version.version_id == command.version_id)
 }

@@ -1,12 +1,13 @@
 //! Calls of rotation functions by the leader.
 
+use crate::limits::ROTATION_FAILURE_CHARS_MAX;
 use crate::rotated_secret::RotatedSecret;
 use crate::secret_value::account_of;
 use crate::tables::state::{BeginRotationCommand, RotationStep, RunRotationStepCommand, StepOutcome};
 use crate::{SecretsError, SecretsManager, rotation};
 use async_trait::async_trait;
 use operation::{Fault, Functions};
-use replica::{AccountId, Arn, Timestamp, View, cluster};
+use replica::{AccountId, Arn, Timestamp, View, cluster, feature_level};
 use serde_json::json;
 use std::sync::Arc;
 
@@ -66,13 +67,22 @@ impl SecretsManager {
             Ok(secret) => self.functions.invoke(&rotation.function, event.to_string().into_bytes(), &secret).await,
             Err(cause) => Err(cause),
         };
-        let succeeded =
-            answer.inspect_err(|cause| tracing::warn!(%arn, step, cause, "a rotation function failed")).is_ok();
-        let outcome = StepOutcome { succeeded };
+        let answer = answer.inspect_err(|cause| tracing::warn!(%arn, step, cause, "a rotation function failed"));
         let view = self.host.read().await?;
+        let cause = answer.as_ref().err().map(String::as_str).or_else(|| {
+            let is_skipped = step == "finishSecret" && !rotation::is_current(&*view, &command);
+            is_skipped.then_some("the function did not move AWSCURRENT to the new version")
+        });
+        let failure = cause.map_or_else(String::new, |cause| {
+            let text = format!("{step}: {cause}");
+            text.chars().map(|c| if c.is_control() { ' ' } else { c }).take(ROTATION_FAILURE_CHARS_MAX).collect()
+        });
+        let is_stored = feature_level::of(&*view) >= feature_level::ROTATION_FAILURES;
+        let stored = if is_stored { failure.clone() } else { String::new() };
+        let outcome = StepOutcome { succeeded: answer.is_ok(), failure: stored };
         if let Some(event) = rotation::event_of(&*view, &command, &outcome) {
             let at = Timestamp::from_millis(run.due_at.saturating_sub(cluster::ahead(&*view)));
-            self.record_run(&cluster::region(&*view), at, (event, step), &arn)?;
+            self.record_run(&cluster::region(&*view), at, (event, &failure), &arn)?;
         }
         Ok(RunRotationStepCommand { outcome: Some(outcome), ..command })
     }

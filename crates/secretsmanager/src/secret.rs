@@ -51,9 +51,19 @@ fn metadata(items: Vec<Tag>) -> Vec<ExternalSecretRotationMetadataItem> {
 }
 
 /// The members that the response of DescribeSecret and an entry of ListSecrets have in common.
+/// The secret's tags, and one with the reason why its rotation fails. AWS's responses have no member for it, and SDKs drop unknown ones.
+/// Tools that manage tags ignore those that begin with `aws:`.
+fn tags(mut tags: Vec<Tag>, rotation: &Rotation) -> Vec<Tag> {
+    if rotation.enabled && !rotation.failure.is_empty() {
+        tags.push(Tag { key: "aws:secretsmanager:rotationError".to_owned(), value: rotation.failure.clone() });
+    }
+    tags
+}
+
 macro_rules! shown {
     ($message:ident, $arn:ident, $record:ident) => {{
         let rotation = $record.rotation.clone().unwrap_or_default();
+        let tags = tags($record.tags.clone(), &rotation);
         $message {
             rotation_enabled: $record.rotation.as_ref().map(|rotation| rotation.enabled),
             rotation_rules: rules(&rotation),
@@ -72,8 +82,8 @@ macro_rules! shown {
             last_accessed_date: maybe_timestamp($record.accessed_on),
             deleted_date: maybe_timestamp($record.deleted_at),
             created_date: maybe_timestamp($record.created_at),
-            empty_tags: $record.untagged && $record.tags.is_empty(),
-            tags: tag::shown(&$record.tags),
+            empty_tags: $record.untagged && tags.is_empty(),
+            tags: tag::shown(&tags),
             ..$message::default()
         }
     }};

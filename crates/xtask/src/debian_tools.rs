@@ -23,6 +23,14 @@ pub const NETWORKS: &[Tool] =
 pub const SERVERS: &[Tool] =
     &[Tool("pebble", "pebble", "-h"), Tool("nginx", "nginx", "-v"), Tool("haproxy", "haproxy", "-v")];
 
+/// Programs of `cargo xtask interop`.
+pub const INTEROP: &[Tool] = &[
+    Tool("named", "bind9", "-v"),
+    Tool("pgbouncer", "pgbouncer", "--version"),
+    Tool("tinyproxy", "tinyproxy-bin", "-v"),
+    Tool("dehydrated", "dehydrated", "--help"),
+];
+
 /// Programs of the benchmark.
 pub const BENCHMARK: &[Tool] = &[
     Tool("valgrind", "valgrind", "--version"),
@@ -66,7 +74,9 @@ fn fetched(Tool(name, package, option): &Tool, folder: &Path) -> Result<PathBuf>
         if !root.exists() {
             note(&format!("fetching {package} from Debian (nothing is installed)"));
             // Every machine already has its libc.
-            debian::unpack(package, |name| name.starts_with("lib") && !name.starts_with("libc6"), &root)?;
+            let is_library =
+                |name: &str| name.starts_with("lib") && !name.starts_with("libc6") || name.ends_with("-libs");
+            debian::unpack(package, is_library, &root)?;
         }
         let libraries: Vec<String> =
             folders_of_libraries(&root)?.iter().map(|folder| folder.display().to_string()).collect();

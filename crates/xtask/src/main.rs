@@ -16,6 +16,7 @@ mod generate;
 mod package;
 mod progress;
 mod proto_linter;
+mod real_servers;
 mod rocksdb;
 mod script_linters;
 mod sdks;

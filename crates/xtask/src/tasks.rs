@@ -65,6 +65,7 @@ pub fn interop(arguments: &[String]) -> Result<()> {
     let mut times = Times::default();
     times.take("build", || beside_fetching(build))?;
     let (mut tests, _) = tests(&mut times)?;
+    tests.envs(times.take("real servers", crate::real_servers::fetch)?);
     tests.env("LOCKSTEP_TEST_CLIENTS", times.take("client packages", crate::client_packages::install)?);
     times.take("tests", || run(tests.args(["--workspace", "--no-fail-fast"]).args(INTEROP).args(arguments)))?;
     times.print();

@@ -7,10 +7,10 @@ metadata:
   name: {{ include "lockstep.name" . }}
   labels: {{- include "lockstep.labels" . | nindent 4 }}
 data:
-  # Every option is explained in deploy/lockstep.toml. NAME and ZONE are those of the pod.
+  # Every option is explained in deploy/lockstep.toml. @NAME@ and @ZONE@ are those of the pod.
   lockstep.toml: |
-    name = "NAME"
-    zone = "ZONE"
+    name = "@NAME@"
+    zone = "@ZONE@"
     region = {{ .Values.region | quote }}
     data_dir = "/var/lib/lockstep/node"
 
@@ -20,7 +20,7 @@ data:
     clients_in_clear = true
     {{- end }}
     peers = "0.0.0.0:8444"
-    peers_advertised = "NAME.{{ include "lockstep.name" . }}-peers.{{ .Release.Namespace }}.svc:8444"
+    peers_advertised = "@NAME@.{{ include "lockstep.name" . }}-peers.{{ .Release.Namespace }}.svc:8444"
     metrics = "0.0.0.0:9464"
     {{- if .Values.revocation }}
     revocation = "0.0.0.0:8080"
@@ -53,16 +53,16 @@ data:
     keep_days = {{ .keepDays }}
     {{- end }}
     {{- end }}
-    {{- with .Values.config }}
-
-    {{- . | nindent 4 }}
-    {{- end }}
-  # Fills in the configuration, and copies the seal's key into memory, where only the node's user can read it.
+  # The value `config`, which is added as it is.
+  extra.toml: {{ printf "\n%s\n" .Values.config | toJson }}
+  # Fills in the configuration, and copies the seal's key into memory, where only the node's user can read it. Kubernetes may have opened
+  # the data directory to `fsGroup`, which the node rejects.
   prepare.sh: |
     set -eu
     umask 077
     zone=${ZONE:-$NAME}
-    sed -e "s/NAME/$NAME/g" -e "s/ZONE/$zone/g" /etc/lockstep/lockstep.toml > /run/lockstep/lockstep.toml
+    sed -e "s|@NAME@|$NAME|g" -e "s|@ZONE@|$zone|g" /etc/lockstep/lockstep.toml | cat - /etc/lockstep/extra.toml > /run/lockstep/lockstep.toml
+    if [ -d /var/lib/lockstep/node ]; then chmod -R go-rwx /var/lib/lockstep/node; fi
     cat "/seals/$NAME" > /run/lockstep/seal.key
   # Saves the cluster now and then. After a failure, and before the node has joined, it tries again in ten minutes.
   snapshots.sh: |

@@ -63,6 +63,7 @@ spec:
             capabilities: { drop: [ALL] }
           volumeMounts:
             - { name: config, mountPath: /etc/lockstep }
+            - { name: data, mountPath: /var/lib/lockstep }
             - { name: seals, mountPath: /seals }
             - { name: run, mountPath: /run/lockstep }
       containers:
@@ -73,6 +74,7 @@ spec:
           env:
             # For `lockstep operator`.
             - { name: LOCKSTEP_NODE, value: /var/lib/lockstep/node }
+            {{- with .Values.extraEnv }}{{ toYaml . | nindent 12 }}{{ end }}
           ports:
             - { name: clients, containerPort: 8443 }
             - { name: peers, containerPort: 8444 }
@@ -106,6 +108,7 @@ spec:
             {{- if .Values.backup.bucket }}
             - { name: backup, mountPath: /etc/lockstep/backup, readOnly: true }
             {{- end }}
+            {{- with .Values.extraVolumeMounts }}{{ toYaml . | nindent 12 }}{{ end }}
         # Its files would open deleted keys for longer than backups do.
         {{- if and .Values.snapshots.enabled (not .Values.backup.bucket) }}
         - name: snapshots
@@ -138,6 +141,7 @@ spec:
         - name: backup
           secret: { secretName: {{ .Values.backup.secret }}, defaultMode: 0440 }
         {{- end }}
+        {{- with .Values.extraVolumes }}{{ toYaml . | nindent 8 }}{{ end }}
   volumeClaimTemplates:
     - metadata: { name: data }
       spec:

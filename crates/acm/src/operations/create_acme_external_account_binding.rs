@@ -23,7 +23,9 @@ pub(crate) async fn run(
     let tags = tag::parse(request.tags.clone())?;
     let now = call.time(&*acm.host.replica.local());
     let id = operation::random_uuid().to_string();
-    let (_, mac_key) = acm.host.vault.new_access_key(call.caller.account.as_str(), &id)?;
+    // Its base64 has no padding, which clients such as dehydrated do not add.
+    let key = crypto::Secret::new(crypto::random_bytes::<48>().to_vec());
+    let mac_key = acm.host.vault.seal_access_key(call.caller.account.as_str(), &id, key.expose_secret())?;
     let binding = AcmeBindingContent {
         role_arn: request.role_arn().to_owned(),
         expires_at: request.expiration.as_ref().map_or(0, |expiration| expires_at(expiration, now)),

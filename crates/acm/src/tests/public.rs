@@ -1,5 +1,6 @@
 //! Public certificates whose domains are validated, from an issuer outside of the cluster.
 
+use crate::RenewalInformation;
 use crate::tests::{ACCOUNT, Issuer as Authority, TestAcm};
 use crate::{AcmeIssuer, Issuer, Mailer, Order, PublicCertificates};
 use acme::{Network, OrderError};
@@ -27,6 +28,8 @@ struct World {
     refusal: Mutex<Option<FailureReason>>,
     orders: Mutex<Vec<Order>>,
     registrations: Mutex<u32>,
+    /// The server's answer, if it has renewal information.
+    advice: Mutex<Option<Result<Option<RenewalInformation>, String>>>,
 }
 
 #[async_trait]
@@ -83,6 +86,10 @@ impl AcmeIssuer for World {
             (date_time_ymd(2023, 11, 14), date_time_ymd(2024, 6, 1));
         let leaf = request.signed_by(&rcgen::Issuer::from_params(&root.params, &root.key)).expect("signed");
         Ok(leaf.pem() + &root.pem)
+    }
+
+    async fn renewal_information(&self, _: &[u8]) -> Result<Option<RenewalInformation>, String> {
+        self.advice.lock().expect("a lock").clone().unwrap_or(Ok(None))
     }
 
     async fn revoke(&self, _: &Secret, _: &[u8], _: RevocationReason) -> Result<(), String> {
@@ -187,6 +194,32 @@ fn a_certificate_waits_for_its_dns_record_and_so_does_its_renewal() {
     renew().expect("it begins");
     test.pass_millis(0);
     assert_eq!(world.orders.lock().expect("a lock").len(), 2, "one for each renewal");
+}
+
+#[test]
+fn a_certificate_is_renewed_when_its_server_advises_it() {
+    let (test, world) = test(false);
+    let advise = |answer| *world.advice.lock().expect("a lock") = Some(answer);
+    let renew_in = |millis| {
+        Ok(Some(RenewalInformation { renew_in: std::time::Duration::from_millis(millis), ask_again_in: None }))
+    };
+    let orders_after = |hours| {
+        (0..hours).for_each(|_| test.pass_millis(HOUR));
+        world.orders.lock().expect("a lock").len()
+    };
+    test.finish_upgrade();
+    advise(renew_in(100 * DAY));
+    let arn = request(&test, "DNS");
+    test.pass_millis(1_000);
+    world.add_record(&described(&test, &arn));
+    assert_eq!(orders_after(1), 1);
+    export(&test, &arn);
+    assert_eq!(orders_after(13), 1);
+    advise(Err("down".to_owned()));
+    assert_eq!(orders_after(13), 1);
+    advise(renew_in(0));
+    assert_eq!(orders_after(7), 2);
+    assert_eq!(described(&test, &arn)["RenewalSummary"]["RenewalStatus"], "SUCCESS");
 }
 
 /// <https://github.com/hashicorp/terraform-provider-aws/pull/6666>: users and AWS's support tried it.

@@ -7,6 +7,9 @@
 
 mod calls;
 mod keys;
+mod random;
+mod signatures;
+mod system;
 
 use super::{headers, status};
 use crate::Gateway;
@@ -34,6 +37,12 @@ const TOKEN: &str = "x-vault-token";
 /// The start of a transit ciphertext. KMS names the key material inside of the ciphertext, so there is one version.
 const CIPHERTEXT: &str = "vault:v1:";
 
+/// KMS encrypts no empty plaintext. A zero byte stands for it, with this member in the encryption context.
+const EMPTY_CONTEXT: &str = "vault:empty";
+
+/// Precedes the blob of such a ciphertext, so that Decrypt gets the context. No blob of KMS begins with zeros.
+const EMPTY_MARK: &str = "AAAA";
+
 /// The members of a transit request that a ciphertext is bound to, and that Decrypt must repeat. They become its encryption context.
 const CONTEXT: [&str; 2] = ["associated_data", "context"];
 
@@ -60,6 +69,11 @@ enum Task {
     CreateKey,
     ConfigureKey,
     DeleteKey,
+    ListKeys,
+    RotateKey,
+    Sign,
+    Verify,
+    Random,
     LookUpToken,
 }
 
@@ -67,7 +81,9 @@ impl Task {
     /// Returns the task of a request, and the alias of its key.
     fn of(head: &Parts) -> Option<(Self, String)> {
         let path = head.uri.path().strip_prefix(ROOT)?;
-        let parts: Vec<&str> = path.split('/').collect();
+        let parts: Vec<&str> = path.trim_end_matches('/').split('/').collect();
+        let asks_for_list = head.uri.query().is_some_and(|query| query.split('&').any(|pair| pair == "list=true"));
+        let lists = head.method == "LIST" || head.method == Method::GET && asks_for_list;
         let is_write = [Method::POST, Method::PUT].contains(&head.method);
         let (task, key) = match (is_write, parts.as_slice()) {
             (true, ["transit", "encrypt", key]) => (Self::Encrypt, key),
@@ -77,6 +93,11 @@ impl Task {
             (true, ["transit", "datakey", "wrapped", key]) => (Self::DataKeyWithoutPlaintext, key),
             (true, ["transit", "keys", key]) => (Self::CreateKey, key),
             (true, ["transit", "keys", key, "config"]) => (Self::ConfigureKey, key),
+            (true, ["transit", "keys", key, "rotate"]) => (Self::RotateKey, key),
+            (true, ["transit", "sign", key] | ["transit", "sign", key, _]) => (Self::Sign, key),
+            (true, ["transit", "verify", key] | ["transit", "verify", key, _]) => (Self::Verify, key),
+            (true, ["transit", "random"] | ["transit", "random", _]) => (Self::Random, &""),
+            (false, ["transit", "keys"]) if lists => (Self::ListKeys, &""),
             (false, ["transit", "keys", key]) if head.method == Method::GET => (Self::ReadKey, key),
             (false, ["transit", "keys", key]) if head.method == Method::DELETE => (Self::DeleteKey, key),
             (false, ["auth", "token", "lookup-self"]) if head.method == Method::GET => (Self::LookUpToken, &""),
@@ -94,6 +115,9 @@ impl Task {
             Self::DataKey => ("kms", "GenerateDataKey"),
             Self::DataKeyWithoutPlaintext => ("kms", "GenerateDataKeyWithoutPlaintext"),
             Self::ReadKey | Self::CreateKey | Self::ConfigureKey | Self::DeleteKey => ("kms", "DescribeKey"),
+            Self::RotateKey | Self::Sign | Self::Verify => ("kms", "DescribeKey"),
+            Self::ListKeys => ("kms", "ListAliases"),
+            Self::Random => ("kms", "GenerateRandom"),
             Self::LookUpToken => ("sts", "GetCallerIdentity"),
         }
     }
@@ -114,6 +138,9 @@ pub(crate) async fn answer(gateway: &Arc<Gateway>, raw: Box<RawRequest>) -> Resu
 }
 
 async fn process(gateway: &Arc<Gateway>, raw: Box<RawRequest>) -> Result<Response<Body>, Unanswered> {
+    if let Some(body) = system::answer(gateway, &raw) {
+        return Ok(written(StatusCode::OK, &body, ""));
+    }
     let Some((task, key)) = Task::of(&raw.head) else {
         let answer = gateway.answer(raw).await?;
         let failure = answer.outcome.err().unwrap_or_else(Failure::internal);
@@ -121,6 +148,7 @@ async fn process(gateway: &Arc<Gateway>, raw: Box<RawRequest>) -> Result<Respons
     };
     let mut calls = Calls { gateway, raw: &raw, request_id: String::new() };
     let (status, body) = match run(&mut calls, task, &key).await {
+        Ok(Value::Null) if task == Task::ListKeys => (StatusCode::NOT_FOUND, json!({ "errors": [] })),
         Ok(Value::Null) => (StatusCode::NO_CONTENT, Value::Null),
         Ok(data) => (StatusCode::OK, secret(&calls.request_id, &data)),
         Err(Ended::Refused(failure)) => (status_of(&failure, task == Task::ReadKey), errors(&failure)),
@@ -137,15 +165,39 @@ async fn run(calls: &mut Calls<'_>, task: Task, key: &str) -> Result<Value, Ende
         Task::CreateKey => return calls.create_key(key, sent).await,
         Task::ConfigureKey => return calls.configure_key(key, sent).await,
         Task::DeleteKey => return calls.delete_key(key, sent.map(drop)).await,
+        Task::ListKeys => return calls.list_keys(sent.map(drop)).await,
+        Task::RotateKey => return calls.rotate_key(key, sent.map(drop)).await,
+        Task::Sign | Task::Verify => return calls.sign_or_verify(key, task == Task::Sign, sent).await,
+        Task::Random => return calls.random(sent).await,
         _ => {}
     }
+    let is_empty = sent.as_ref().is_ok_and(|sent| is_empty(task, sent));
     let answer = calls.call(task.operation(), sent.and_then(|sent| request(task, key, &sent))).await?;
+    let mark = if is_empty { EMPTY_MARK } else { "" };
+    let ciphertext = format!("{CIPHERTEXT}{mark}{}", answer["CiphertextBlob"].as_str().unwrap_or_default());
     Ok(match task {
+        Task::Decrypt if is_empty => json!({ "plaintext": "" }),
         Task::Decrypt => json!({ "plaintext": answer["Plaintext"] }),
-        Task::DataKey => json!({ "ciphertext": ciphertext(&answer), "plaintext": answer["Plaintext"] }),
+        Task::DataKey => json!({ "ciphertext": ciphertext, "key_version": 1, "plaintext": answer["Plaintext"] }),
         Task::LookUpToken => shown_token(calls, &answer),
-        _ => json!({ "ciphertext": ciphertext(&answer) }),
+        _ => json!({ "ciphertext": ciphertext, "key_version": 1 }),
     })
+}
+
+/// Returns true if a request is about an empty plaintext.
+fn is_empty(task: Task, sent: &Map<String, Value>) -> bool {
+    match task {
+        Task::Encrypt => sent.get("plaintext").is_some_and(|plaintext| plaintext == ""),
+        Task::Decrypt | Task::Rewrap => {
+            member(sent, "ciphertext").is_some_and(|text| text.starts_with(&[CIPHERTEXT, EMPTY_MARK].concat()))
+        }
+        _ => false,
+    }
+}
+
+/// Returns a part of the request's path, counted from `transit`.
+fn path_part(head: &Parts, place: usize) -> Option<&str> {
+    head.uri.path().strip_prefix(ROOT)?.split('/').nth(place).filter(|part| !part.is_empty())
 }
 
 /// Returns the request of KMS or STS.
@@ -153,15 +205,20 @@ fn request(task: Task, key: &str, sent: &Map<String, Value>) -> Result<Value, Fa
     if sent.contains_key("batch_input") {
         return Err(Failure::serialization("batch_input is not supported. Send one request for each item"));
     }
-    let context: Map<String, Value> =
+    let mut context: Map<String, Value> =
         CONTEXT.iter().filter_map(|name| Some(((*name).to_owned(), member(sent, name)?.into()))).collect();
+    let mut plaintext = member(sent, "plaintext");
+    if is_empty(task, sent) {
+        context.insert(EMPTY_CONTEXT.to_owned(), "true".into());
+        plaintext = Some("AA==".to_owned());
+    }
     let blob = || {
         let text = member(sent, "ciphertext").unwrap_or_default();
-        let blob = text.strip_prefix(CIPHERTEXT).map(str::to_owned);
+        let blob = text.strip_prefix(CIPHERTEXT).map(|blob| blob.strip_prefix(EMPTY_MARK).unwrap_or(blob).to_owned());
         blob.ok_or_else(|| Failure::serialization(format!("The ciphertext does not begin with {CIPHERTEXT}")))
     };
     Ok(match task {
-        Task::Encrypt => json!({ "KeyId": key, "Plaintext": member(sent, "plaintext"), "EncryptionContext": context }),
+        Task::Encrypt => json!({ "KeyId": key, "Plaintext": plaintext, "EncryptionContext": context }),
         Task::Decrypt => json!({ "KeyId": key, "CiphertextBlob": blob()?, "EncryptionContext": context }),
         Task::Rewrap => json!({
             "CiphertextBlob": blob()?, "SourceKeyId": key, "SourceEncryptionContext": context,
@@ -198,10 +255,6 @@ fn member(sent: &Map<String, Value>, name: &str) -> Option<String> {
         Value::Number(_) | Value::Bool(_) => Some(sent[name].to_string()),
         _ => None,
     }
-}
-
-fn ciphertext(answer: &Value) -> String {
-    format!("{CIPHERTEXT}{}", answer["CiphertextBlob"].as_str().unwrap_or_default())
 }
 
 fn shown_token(calls: &Calls<'_>, caller: &Value) -> Value {

@@ -151,6 +151,10 @@ async fn verify(
     let keys = iam.identity_providers.keys(&provider.url, &provider.thumbprints, token.key_id()).await;
     let keys = keys.map_err(|error| match error {
         ProviderError::Unreachable => IamError::ProviderUnreachable,
+        ProviderError::WrongName => {
+            invalid("OpenIDConnect provider's HTTPS certificate is not valid for the host name in its URL or jwks_uri")
+        }
+        ProviderError::Expired => invalid("OpenIDConnect provider's HTTPS certificate is expired or not valid yet"),
         ProviderError::UntrustedCertificate => {
             invalid("OpenIDConnect provider's HTTPS certificate doesn't match configured thumbprint")
         }

@@ -24,6 +24,10 @@ pub fn run(arguments: &Import) -> Result<ExitCode> {
         for (kind, within) in arguments.options.selected() {
             for entry in names(&route.from, kind, within).await? {
                 let named = format!("{} {}", kind.name(), text(&entry, "Name"));
+                if kind == Kind::Secret && secrets::is_managed(&entry) {
+                    note(&format!("{named} is left out: a service of AWS manages it"));
+                    continue;
+                }
                 compared += 1;
                 match copy(&route, kind, &entry, arguments.dry_run).await {
                     Ok(Some(steps)) if steps.is_empty() => {}

@@ -11,11 +11,19 @@ use serde_json::{Map, Value, json};
 const CURRENT: &str = "AWSCURRENT";
 const PREVIOUS: &str = "AWSPREVIOUS";
 
+/// Returns true for a secret that another service of AWS manages, such as `rds!db-…`. No caller can create a secret with its name.
+pub fn is_managed(entry: &Value) -> bool {
+    text(entry, "Name").contains('!')
+}
+
 /// Compares a secret with its copy. `entry` is its entry in ListSecrets.
 ///
 /// # Errors
 /// If a server refuses a call.
 pub async fn compare(route: &Route, entry: &Value) -> Result<Comparison> {
+    if is_managed(entry) {
+        return Ok(Comparison::Steps(Vec::new()));
+    }
     let name = text(entry, "Name");
     let wanted = describe(&route.from, name).await?;
     let known = existing(describe(&route.to, name).await, "ResourceNotFound")?;
@@ -52,7 +60,13 @@ pub async fn compare(route: &Route, entry: &Value) -> Result<Comparison> {
     for change in changes(&wanted_stages, &known_stages) {
         steps.push(match change {
             Change::Put { id, stages } => {
-                let mut request = value(&route.from, name, &id).await?;
+                let mut request = match value(&route.from, name, &id).await {
+                    // A rotation labels its version before the function gives it a value.
+                    Err(cause) if cause.is("ResourceNotFound") && !stages.iter().any(|stage| stage == CURRENT) => {
+                        continue;
+                    }
+                    request => request?,
+                };
                 request["VersionStages"] = stages.into();
                 step("version", "PutSecretValue", request)
             }
@@ -188,7 +202,7 @@ async fn version_ids(server: &AwsClient, name: &str) -> Result<Vec<String>> {
 }
 
 /// The request that repeats a version under the same id.
-async fn value(server: &AwsClient, name: &str, id: &str) -> Result<Value> {
+async fn value(server: &AwsClient, name: &str, id: &str) -> Result<Value, client::CallError> {
     let request = json!({ "SecretId": name, "VersionId": id });
     let mut found = server.call("secretsmanager", "GetSecretValue", &request).await?;
     let mut request = json!({ "SecretId": name, "ClientRequestToken": id });
@@ -310,6 +324,14 @@ mod tests {
             let operations: Vec<&str> = steps.iter().map(|step| step.operation).collect();
             assert_eq!(operations.join(" "), expected);
         }
+    }
+
+    #[tokio::test]
+    async fn a_secret_that_rds_manages_is_left_out() {
+        let route =
+            Route { from: server(json!({})), to: server(json!({})), key: None, overwrites: false, marks: false };
+        let compared = compare(&route, &json!({ "Name": "rds!db-1" })).await.expect("no call fails");
+        assert!(matches!(compared, Comparison::Steps(steps) if steps.is_empty()));
     }
 
     #[test]

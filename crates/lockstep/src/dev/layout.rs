@@ -290,7 +290,9 @@ fn traces(collector: Option<&String>) -> Option<Traces> {
 
 /// Returns one function for every ARN.
 fn rotation_functions(url: Option<&String>) -> Vec<RotationFunction> {
-    url.map(|url| RotationFunction { arn: "*".to_owned(), url: url.clone(), accounts: None }).into_iter().collect()
+    url.map(|url| RotationFunction { arn: "*".to_owned(), url: url.clone(), ..RotationFunction::default() })
+        .into_iter()
+        .collect()
 }
 
 /// Returns the function `lockstep-databases`, for databases on this machine.

@@ -48,6 +48,8 @@ pub const ROTATIONS_PER_ACCOUNT: usize = 100;
 pub const ROTATION_ANSWER_BYTES_MAX: usize = 1 << 20;
 /// Time for the target of a rule to accept one event.
 pub const EVENT_TARGET_TIMEOUT: Duration = Duration::from_secs(10);
+/// Longest answer of a subscriber of SNS, in bytes.
+pub const SUBSCRIBER_ANSWER_BYTES_MAX: usize = 64 * 1024;
 /// Events are sent to a target for this long before the log records how far it is. A new leader sends them again.
 pub const EVENT_DELIVERY_TIME: Duration = Duration::from_secs(2);
 /// Deliveries of events and messages that an account has at a time. Each holds up to 5 MB of memory, and a slow receiver takes seconds. The
@@ -81,6 +83,8 @@ pub const DISK_FULL_RETRY: Duration = Duration::from_secs(1);
 pub const UNSEAL_RETRY: Duration = Duration::from_secs(2);
 /// Time for a request to the KMS of a seal.
 pub const SEAL_TIMEOUT: Duration = Duration::from_secs(5);
+/// Longest answer of that KMS, in bytes.
+pub const SEAL_ANSWER_BYTES_MAX: usize = 64 * 1024;
 /// Interval at which a running node tries its seals. For a KMS, each try is one Decrypt.
 pub const SEAL_CHECK_INTERVAL: Duration = Duration::from_secs(30);
 /// How long other nodes open a ticket. A running node has a new one every day, so that an old copy of its disk has none that opens.

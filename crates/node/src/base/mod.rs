@@ -1,6 +1,5 @@
 //! What every other module builds on: configuration, limits, errors and messages.
 
-pub(crate) mod access_key;
 pub(crate) mod aws_regions;
 pub(crate) mod clock;
 pub(crate) mod config;

@@ -17,6 +17,8 @@ pub(crate) enum Problem {
     Superseded,
     /// The bucket lacks backups.
     BackupMissing,
+    /// The bucket of backups keeps previous versions of their keys.
+    BackupVersioned,
     /// One of the node's seals would not open it.
     Seal,
     /// The certificate for clients has expired.
@@ -36,6 +38,7 @@ impl Problem {
         Self::ClusterCa,
         Self::Superseded,
         Self::BackupMissing,
+        Self::BackupVersioned,
         Self::Seal,
         Self::ClientCertificate,
         Self::Connections,
@@ -51,6 +54,7 @@ impl Problem {
             Self::ClusterCa => "cluster_ca",
             Self::Superseded => "superseded",
             Self::BackupMissing => "backup_missing",
+            Self::BackupVersioned => "backup_versioned",
             Self::Seal => "seal",
             Self::ClientCertificate => "client_certificate",
             Self::Connections => "connections",

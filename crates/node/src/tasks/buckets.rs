@@ -89,6 +89,14 @@ impl ConfiguredBuckets {
         }
     }
 
+    /// Returns true if the bucket keeps previous versions of an object that exists.
+    pub(crate) async fn is_versioned(&self, bucket: &str, key: &str) -> Result<bool, String> {
+        match self.s3(bucket) {
+            Some(bucket) => s3::is_versioned(bucket, key).await,
+            None => Ok(false),
+        }
+    }
+
     /// Deletes an object, if it exists.
     pub(crate) async fn delete(&self, bucket: &str, key: &str) -> Result<(), String> {
         match self.s3(bucket) {

@@ -1,15 +1,16 @@
 //! Sends events to the targets of rules: webhooks, functions that answer Lambda's Invoke, commands on the node, and topics of SNS.
 
-use crate::base::config::{EventCommand, EventWebhook, LiveConfig, admits};
-use crate::tasks::rotation_functions::{self, ConfiguredFunctions};
+use crate::base::config::{EventCommand, EventWebhook, LiveConfig, RotationFunction, admits};
+use crate::tasks::invoke::invoke;
+use crate::tasks::rotation_functions::ConfiguredFunctions;
 use crate::tasks::sending::{accepted, failure, in_order};
 use access::Denied;
 use async_trait::async_trait;
 use eventbridge::{Message, Targets};
 use operation::{Call, Host, Permit};
+use outbound::Webhook;
 use replica::delivery::{Failure, Sent};
 use replica::{AccountId, Arn, View};
-use rotators::Webhook;
 use sns::{ServiceMessage, Sns};
 use std::process::Stdio;
 use std::sync::Arc;
@@ -27,8 +28,7 @@ pub(crate) struct ConfiguredTargets {
 enum Target {
     Webhook(EventWebhook),
     Command(EventCommand),
-    /// The URL of a function.
-    Function(String),
+    Function(RotationFunction),
     /// A topic, for the account that the rule belongs to.
     Topic(AccountId),
 }
@@ -53,7 +53,7 @@ impl ConfiguredTargets {
                 let is_it = |command: &&EventCommand| command.name == name && command.account == arn.account();
                 config.event_commands.iter().find(is_it).cloned().map(Target::Command)
             }
-            "lambda" => self.functions.url(text, sender).map(Target::Function),
+            "lambda" => self.functions.elsewhere(text, sender).map(Target::Function),
             "sns" => sender.parse().ok().map(Target::Topic),
             _ => None,
         }
@@ -70,9 +70,8 @@ impl ConfiguredTargets {
             Some(Target::Command(command)) => {
                 run(&command, message).await.map_err(|cause| failure(cause.to_string(), false))
             }
-            Some(Target::Function(url)) => {
-                let answer = rotation_functions::post(&url, message.body.clone().into_bytes()).await;
-                answer.map_err(|cause| failure(cause.to_string(), false))
+            Some(Target::Function(function)) => {
+                invoke(&function, message.body.clone().into_bytes()).await.map_err(|cause| failure(cause, false))
             }
             Some(Target::Topic(account)) => {
                 let account = &account;

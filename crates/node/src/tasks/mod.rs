@@ -14,6 +14,7 @@ pub(crate) mod due_queue;
 pub(crate) mod event_targets;
 pub(crate) mod home;
 pub(crate) mod identity_copy;
+pub(crate) mod invoke;
 pub(crate) mod key_inventory;
 pub(crate) mod membership;
 pub(crate) mod problem_watch;

@@ -109,7 +109,8 @@ async fn has_image(place: &str, id: &str) -> Result<bool, Box<dyn Error + Send +
 
 async fn get(url: &str, id: &str) -> Result<Option<Vec<u8>>, Box<dyn Error + Send + Sync>> {
     let url = format!("{url}{}ImageId={id}", if url.contains('?') { '&' } else { '?' });
-    let answer = http_client::send(Request::get(url).body(Vec::new())?, None, limits::IMAGES_BYTES_MAX).await?;
+    let call = outbound::Call::new(limits::IMAGE_TIMEOUT, limits::IMAGES_BYTES_MAX);
+    let answer = call.send(Request::get(url).body(Vec::new())?).await?;
     match answer.status() {
         StatusCode::NOT_FOUND => Ok(None),
         StatusCode::OK => Ok(Some(answer.into_body())),

@@ -1,16 +1,14 @@
-//! Calls the functions that rotate secrets: those inside of the node, and others as Lambda's Invoke does.
-//!
-//! <https://docs.aws.amazon.com/lambda/latest/api/API_Invoke.html>
+//! Calls the functions that rotate secrets, inside of the node or elsewhere.
 
-use crate::base::config::{LiveConfig, admits};
+use crate::base::config::{LiveConfig, RotationFunction, admits};
 use crate::base::limits;
+use crate::tasks::invoke::invoke;
 use async_trait::async_trait;
-use http::{Request, header};
 use operation::{Functions, RotatedSecret};
 use replica::{AccountId, Arn};
 use rotators::{DatabaseRotator, WebhookRotator};
 use std::collections::BTreeMap;
-use std::error::Error;
+
 use std::sync::{Arc, Mutex, PoisonError};
 use tokio::sync::{OwnedSemaphorePermit, Semaphore};
 
@@ -65,12 +63,12 @@ impl ConfiguredFunctions {
         Self { config, running: Running::default() }
     }
 
-    /// The URL of a function that runs elsewhere, if its entry serves the account.
-    pub(crate) fn url(&self, arn: &str, account: &str) -> Option<String> {
+    /// The entry of a function that runs elsewhere, if it serves the account.
+    pub(crate) fn elsewhere(&self, arn: &str, account: &str) -> Option<RotationFunction> {
         let config = self.config.get();
         let find = |name: &str| config.rotation_functions.iter().find(|function| function.arn == name);
         let function = find(arn).or_else(|| find("*"))?;
-        admits(function.accounts.as_deref(), account).then(|| function.url.clone())
+        admits(function.accounts.as_deref(), account).then(|| function.clone())
     }
 
     /// The function inside of the node that an ARN names, in any Region and account.
@@ -92,7 +90,7 @@ impl Functions for ConfiguredFunctions {
         let is_own = || arn.parse().is_ok_and(|arn: Arn| arn.account() == account.as_str());
         match self.inside(arn) {
             Some(rotator) => admits(rotator.accounts(), account.as_str()),
-            None => is_own() && self.url(arn, account.as_str()).is_some(),
+            None => is_own() && self.elsewhere(arn, account.as_str()).is_some(),
         }
     }
 
@@ -111,28 +109,14 @@ impl Functions for ConfiguredFunctions {
             Some(Inside::Webhook(rotator)) => return rotator.run(&event, secret).await,
             None => {}
         }
-        let url = self.url(arn, &account).ok_or("the configuration does not have this function")?;
-        let answer = tokio::time::timeout(limits::ROTATION_FUNCTION_TIMEOUT, post(&url, event)).await;
-        answer.map_err(|_| "it did not answer in time".to_owned())?.map_err(|cause| cause.to_string())
-    }
-}
-
-/// Calls a function as Lambda's Invoke does.
-pub(crate) async fn post(url: &str, event: Vec<u8>) -> Result<(), Box<dyn Error + Send + Sync>> {
-    let request = Request::post(url).header(header::CONTENT_TYPE, "application/json").body(event)?;
-    // The response is read to its end, so that the function has ended. It is not logged: an error's text could contain a secret.
-    let answer = http_client::send(request, None, limits::ROTATION_ANSWER_BYTES_MAX).await?;
-    let (status, failed) = (answer.status(), answer.headers().contains_key("x-amz-function-error"));
-    match status.is_success() && !failed {
-        true => Ok(()),
-        false => Err(format!("it answered {status}{}", if failed { ", with a function error" } else { "" }).into()),
+        invoke(&self.elsewhere(arn, &account).ok_or("the configuration does not have this function")?, event).await
     }
 }
 
 #[cfg(test)]
 mod tests {
     use super::*;
-    use crate::{Config, RotationFunction};
+    use crate::Config;
     use futures::FutureExt as _;
 
     #[tokio::test]
@@ -155,8 +139,11 @@ mod tests {
 
     #[test]
     fn a_function_elsewhere_is_for_its_own_account() {
-        let function =
-            |arn: &str| RotationFunction { arn: arn.to_owned(), url: "http://localhost".to_owned(), accounts: None };
+        let function = |arn: &str| RotationFunction {
+            arn: arn.to_owned(),
+            url: "http://localhost".to_owned(),
+            ..RotationFunction::default()
+        };
         let inside =
             DatabaseRotator { function: "inside".to_owned(), role: None, hosts: Vec::new(), ca: None, accounts: None };
         let own = "arn:aws:lambda:us-east-1:111122223333:function:rotate";

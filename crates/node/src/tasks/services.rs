@@ -191,6 +191,16 @@ pub(crate) fn served(region: Region, replica: Arc<dyn Replica>, served: Served, 
     services.with_site(sns_endpoints::PATH, Arc::new(served.notifications))
 }
 
+/// Sends the e-mails by which owners of domains approve certificates.
+struct ApprovalMailer(outbound::MailServer);
+
+#[async_trait::async_trait]
+impl Mailer for ApprovalMailer {
+    async fn send(&self, to: &[String], subject: &str, text: &str) -> Result<(), String> {
+        self.0.send(to, subject, text).await
+    }
+}
+
 /// The issuer of public certificates that the configuration names.
 fn public_certificates(config: &Config) -> Option<PublicCertificates> {
     let public = config.public_certificates.as_ref()?;
@@ -198,7 +208,7 @@ fn public_certificates(config: &Config) -> Option<PublicCertificates> {
     let acme = || public.acme_server().map(|server| Issuer::Acme(Arc::new(server)));
     Some(PublicCertificates {
         issuer: authority.or_else(acme)?,
-        mailer: public.mail.clone().map(|server| Arc::new(server) as Arc<dyn Mailer>),
+        mailer: public.mail.clone().map(|server| Arc::new(ApprovalMailer(server)) as Arc<dyn Mailer>),
         approval_url: config.site_url(domain_approval_page::PATH) + "/",
     })
 }

@@ -3,10 +3,12 @@
 
 use crate::Config;
 use crate::base::config::{Notifications, admits};
+use crate::base::limits;
 use crate::tasks::domain_approval_page::{html, resource};
-use crate::tasks::rotation_functions::{self, ConfiguredFunctions};
+use crate::tasks::invoke::invoke;
+use crate::tasks::rotation_functions::ConfiguredFunctions;
 use crate::tasks::sending::{accepted, failure, in_order};
-use acm::Mailer as _;
+
 use async_trait::async_trait;
 use gateway::{Site, SiteAnswer, SiteRequest};
 use http::{Method, Request, Uri};
@@ -28,7 +30,7 @@ pub(crate) struct ConfiguredEndpoints {
 impl Endpoints for ConfiguredEndpoints {
     fn check(&self, account: &str, protocol: &str, endpoint: &str) -> Result<(), String> {
         let (is_allowed, reason) = match protocol {
-            "lambda" => (self.functions.url(endpoint, account).is_some(), "does not have this function"),
+            "lambda" => (self.functions.elsewhere(endpoint, account).is_some(), "does not have this function"),
             _ if !admits(self.notifications.accounts.as_deref(), account) => (false, "does not allow this account"),
             "email" | "email-json" => (self.notifications.mail.is_some(), "has no mail server"),
             _ => {
@@ -66,15 +68,16 @@ impl ConfiguredEndpoints {
                     request = request.header(name, value);
                 }
                 let request = request.body(body.into_bytes()).map_err(|cause| failure(cause.to_string(), true))?;
-                let answer = rotators::send(request, self.notifications.ca.as_deref()).await;
+                let call = outbound::Call::new(limits::EVENT_TARGET_TIMEOUT, limits::SUBSCRIBER_ANSWER_BYTES_MAX);
+                let answer = call.ca(self.notifications.ca.as_deref()).ask(request).await;
                 accepted(answer.map_err(|cause| failure(cause, false))?.status())
             }
             Outgoing::Invocation { function, event } => {
                 check("lambda", &function)?;
-                let url = self.functions.url(&function, account);
-                let url = url.ok_or_else(|| failure("the configuration does not have this function", false))?;
-                let answer = rotation_functions::post(&url, event.into_bytes()).await;
-                answer.map_err(|cause| failure(cause.to_string(), false))
+                let function = self.functions.elsewhere(&function, account);
+                let function =
+                    function.ok_or_else(|| failure("the configuration does not have this function", false))?;
+                invoke(&function, event.into_bytes()).await.map_err(|cause| failure(cause, false))
             }
             Outgoing::Mail { to, subject, text } => {
                 check("email", &to)?;

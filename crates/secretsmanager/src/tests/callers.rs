@@ -24,6 +24,7 @@ pub(super) fn body(operation: &str, id: &str) -> Value {
         "UntagResource" => json!({"SecretId": id, "TagKeys": ["old"]}),
         "DeleteSecret" => json!({"SecretId": id, "ForceDeleteWithoutRecovery": true}),
         "BatchGetSecretValue" => json!({"SecretIdList": [id]}),
+        "Watch" => json!({"SecretIds": [id]}),
         "PutResourcePolicy" | "ValidateResourcePolicy" => json!({"SecretId": id, "ResourcePolicy": open_to("*")}),
         "ReplicateSecretToRegions" => json!({"SecretId": id, "AddReplicaRegions": [{"Region": "eu-west-1"}]}),
         "RemoveRegionsFromReplication" => json!({"SecretId": id, "RemoveReplicaRegions": ["eu-west-1"]}),
@@ -143,6 +144,8 @@ fn no_operation_reaches_a_secret_by_the_arn_of_a_deleted_one() {
             }
             // Immediate deletion of a missing secret succeeds.
             Ok(answer) if operation == "DeleteSecret" => assert_eq!(answer["Name"], "x"),
+            // A secret can be watched before it exists.
+            Ok(answer) if operation == "Watch" => assert!(!answer.to_string().contains(name)),
             Ok(_) => assert!(NAMELESS.contains(&operation), "{operation}"),
             Err(fault) => assert_eq!(fault.code, "ResourceNotFoundException", "{operation} {fault:?}"),
         }

@@ -32,6 +32,7 @@ fn a_secret_that_is_scheduled_for_deletion_is_not_used_or_changed() {
         ListSecretVersionIds
         ListSecrets
         RestoreSecret
-        StopReplicationToReplica: The secret <arn> isn't a replica."#]]
+        StopReplicationToReplica: The secret <arn> isn't a replica.
+        Watch"#]]
     .assert_eq(&shown.collect::<Vec<_>>().join("\n"));
 }

@@ -8,6 +8,16 @@ use serde_json::{Map, Value, json};
 /// The type of transit keys that KMS's symmetric keys correspond to.
 const KEY_TYPE: &str = "aes256-gcm96";
 
+/// The types of transit keys that sign, with KMS's key spec and Vault's name of their public keys.
+const SIGNING_TYPES: [(&str, &str, &str); 6] = [
+    ("ecdsa-p256", "ECC_NIST_P256", "P-256"),
+    ("ecdsa-p384", "ECC_NIST_P384", "P-384"),
+    ("ecdsa-p521", "ECC_NIST_P521", "P-521"),
+    ("rsa-2048", "RSA_2048", "rsa-2048"),
+    ("rsa-3072", "RSA_3072", "rsa-3072"),
+    ("rsa-4096", "RSA_4096", "rsa-4096"),
+];
+
 /// The tag of keys that may be deleted. Vault refuses to delete others.
 const DELETABLE: &str = "vault:deletion_allowed";
 
@@ -41,7 +51,31 @@ impl Calls<'_> {
     pub(super) async fn read_key(&mut self, alias: &str, sent: Result<(), Failure>) -> Result<Value, Ended> {
         let metadata = self.metadata(alias, sent).await?;
         let is_deletable = self.is_deletable(&metadata["KeyId"]).await?;
-        Ok(shown(alias, &metadata, is_deletable))
+        self.shown(alias, &metadata, is_deletable).await
+    }
+
+    /// Lists the aliases that are names of transit keys; null if there is none.
+    pub(super) async fn list_keys(&mut self, sent: Result<(), Failure>) -> Result<Value, Ended> {
+        let (mut request, mut names) = (sent.map(|()| json!({ "Limit": 100 })), Vec::new());
+        loop {
+            let page = self.call(("kms", "ListAliases"), request).await?;
+            let aliases = page["Aliases"].as_array().into_iter().flatten();
+            let found = aliases.filter_map(|alias| alias["AliasName"].as_str()?.strip_prefix("alias/"));
+            names.extend(found.filter(|name| !name.contains('/')).map(str::to_owned));
+            if page["NextMarker"].is_null() {
+                names.sort();
+                return Ok(if names.is_empty() { Value::Null } else { json!({ "keys": names }) });
+            }
+            request = Ok(json!({ "Limit": 100, "Marker": page["NextMarker"] }));
+        }
+    }
+
+    /// Gives a key new material.
+    pub(super) async fn rotate_key(&mut self, alias: &str, sent: Result<(), Failure>) -> Result<Value, Ended> {
+        let metadata = self.metadata(alias, sent).await?;
+        let is_deletable = self.is_deletable(&metadata["KeyId"]).await?;
+        self.kms("RotateKeyOnDemand", json!({ "KeyId": metadata["KeyId"] })).await?;
+        self.shown(alias, &metadata, is_deletable).await
     }
 
     /// Creates a key with an alias, unless there is one.
@@ -50,23 +84,27 @@ impl Calls<'_> {
         alias: &str,
         sent: Result<Map<String, Value>, Failure>,
     ) -> Result<Value, Ended> {
-        let is_possible = sent.and_then(possible).and_then(|sent| match member(&sent, "type") {
-            Some(kind) if kind != KEY_TYPE => {
-                Err(Failure::serialization(format!("Keys of the type {kind} cannot be created. Use {KEY_TYPE}")))
-            }
-            _ => Ok(()),
+        let mut request = json!({});
+        let is_possible = sent.and_then(possible).and_then(|sent| {
+            let Some(kind) = member(&sent, "type").filter(|kind| kind != KEY_TYPE) else { return Ok(()) };
+            let known = SIGNING_TYPES.iter().find(|(known, ..)| *known == kind);
+            let others = SIGNING_TYPES.map(|(known, ..)| known).join(", ");
+            let unknown = || format!("Keys of the type {kind} cannot be created. Use {KEY_TYPE}, {others}");
+            let (_, spec, _) = known.ok_or_else(|| Failure::serialization(unknown()))?;
+            request = json!({ "KeySpec": spec, "KeyUsage": "SIGN_VERIFY" });
+            Ok(())
         });
         match self.read_key(alias, is_possible).await {
             Err(Ended::Refused(failure)) if failure.fault.code == "NotFoundException" => {}
             ended => return ended,
         }
-        let metadata = self.kms("CreateKey", json!({})).await?["KeyMetadata"].take();
+        let metadata = self.kms("CreateKey", request).await?["KeyMetadata"].take();
         let id = &metadata["KeyId"];
         if let Err(cause) = self.kms("CreateAlias", json!({ "AliasName": alias, "TargetKeyId": id })).await {
             self.kms("ScheduleKeyDeletion", json!({ "KeyId": id, "PendingWindowInDays": UNUSED_DAYS })).await?;
             return Err(cause);
         }
-        Ok(shown(alias, &metadata, false))
+        self.shown(alias, &metadata, false).await
     }
 
     /// Notes whether a key may be deleted. That is the only setting.
@@ -87,7 +125,7 @@ impl Calls<'_> {
         } else if was_deletable && !is_deletable {
             self.kms("UntagResource", json!({ "KeyId": id, "TagKeys": [DELETABLE] })).await?;
         }
-        Ok(shown(alias, &metadata, is_deletable))
+        self.shown(alias, &metadata, is_deletable).await
     }
 
     /// Deletes the alias, and the key after KMS's waiting period.
@@ -104,7 +142,25 @@ impl Calls<'_> {
         Ok(Value::Null)
     }
 
-    async fn metadata(&mut self, alias: &str, sent: Result<(), Failure>) -> Result<Value, Ended> {
+    /// Describes a key as Vault does, with its public key if it signs and is enabled.
+    async fn shown(&mut self, alias: &str, metadata: &Value, is_deletable: bool) -> Result<Value, Ended> {
+        let mut shown = common(alias, metadata, is_deletable);
+        let signs = metadata["KeyUsage"] == "SIGN_VERIFY" && metadata["Enabled"] == true;
+        if let Some((kind, _, name)) = SIGNING_TYPES.iter().find(|(_, spec, _)| signs && metadata["KeySpec"] == *spec) {
+            let answer = self.kms("GetPublicKey", json!({ "KeyId": metadata["KeyId"] })).await?;
+            let lines = answer["PublicKey"].as_str().unwrap_or_default().as_bytes().chunks(64);
+            let lines = lines.map(String::from_utf8_lossy).collect::<Vec<_>>().join("\n");
+            let created = jiff::Timestamp::from_second(shown["keys"]["1"].as_i64().unwrap_or_default());
+            shown["keys"]["1"] = json!({
+                "name": name, "creation_time": created.unwrap_or_default().to_string(), "certificate_chain": "",
+                "public_key": format!("-----BEGIN PUBLIC KEY-----\n{lines}\n-----END PUBLIC KEY-----\n"),
+            });
+            (shown["type"], shown["supports_signing"]) = ((*kind).into(), true.into());
+        }
+        Ok(shown)
+    }
+
+    pub(super) async fn metadata(&mut self, alias: &str, sent: Result<(), Failure>) -> Result<Value, Ended> {
         let request = sent.map(|()| json!({ "KeyId": alias }));
         Ok(self.call(("kms", "DescribeKey"), request).await?["KeyMetadata"].take())
     }
@@ -115,8 +171,8 @@ impl Calls<'_> {
     }
 }
 
-/// Describes a key as Vault does.
-fn shown(alias: &str, metadata: &Value, is_deletable: bool) -> Value {
+/// The members that describe every kind of key.
+fn common(alias: &str, metadata: &Value, is_deletable: bool) -> Value {
     let is_symmetric = metadata["KeySpec"] == "SYMMETRIC_DEFAULT";
     let created = metadata["CreationDate"].as_f64().unwrap_or_default().trunc() as i64;
     json!({

@@ -27,6 +27,12 @@ pub struct S3Bucket {
     pub region: String,
     /// A file with an access key, of the form of `~/.aws/credentials`.
     pub credentials: PathBuf,
+    /// Puts the bucket's name in front of the server's, instead of into the path.
+    #[serde(default, skip_serializing_if = "std::ops::Not::not")]
+    pub virtual_host: bool,
+    /// Authorities of the server's certificate, as a PEM file; the system's if there is none.
+    #[serde(default, skip_serializing_if = "Option::is_none")]
+    pub ca: Option<PathBuf>,
     /// The accounts that can write trails and audit reports to it. Every account if there is no list.
     #[serde(default, skip_serializing_if = "Option::is_none")]
     pub accounts: Option<Vec<String>>,
@@ -40,6 +46,12 @@ pub struct SyslogBucket {
     pub name: String,
     /// Host and TCP port.
     pub address: String,
+    /// Whether the server has TLS (RFC 5425).
+    #[serde(default, skip_serializing_if = "std::ops::Not::not")]
+    pub tls: bool,
+    /// Authorities of the server's certificate, as a PEM file; the system's if there is none.
+    #[serde(default, skip_serializing_if = "Option::is_none")]
+    pub ca: Option<PathBuf>,
     /// The accounts whose trails can use it. Every account if there is no list.
     #[serde(default, skip_serializing_if = "Option::is_none")]
     pub accounts: Option<Vec<String>>,
@@ -69,11 +81,16 @@ impl Config {
                 return Err(value("s3_buckets.url", &bucket.url, "an http or https URL"));
             }
             absolute("s3_buckets.credentials", &bucket.credentials)?;
+            bucket.ca.iter().try_for_each(|ca| absolute("s3_buckets.ca", ca))?;
         }
         for bucket in &self.syslog_buckets {
             if !is_address(&bucket.address) {
                 return Err(value("syslog_buckets.address", &bucket.address, "a host and a port"));
             }
+            if let Some(ca) = bucket.ca.as_ref().filter(|_| !bucket.tls) {
+                return Err(value("syslog_buckets.ca", &ca.display().to_string(), "absent, unless tls is true"));
+            }
+            bucket.ca.iter().try_for_each(|ca| absolute("syslog_buckets.ca", ca))?;
         }
         Ok(())
     }

@@ -1,7 +1,7 @@
 //! `[notifications]`: where messages of SNS may go.
 
 use super::value::{ConfigError, absolute, value};
-use public_ca::MailServer;
+use outbound::MailServer;
 use serde::{Deserialize, Serialize};
 use std::path::PathBuf;
 

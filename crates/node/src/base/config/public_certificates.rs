@@ -1,7 +1,8 @@
 //! `[public_certificates]`: who issues public certificates, and how domains are validated.
 
 use super::value::{ConfigError, absolute, value};
-use public_ca::{AcmeServer, Binding, DnsZone, MailServer};
+use outbound::MailServer;
+use public_ca::{AcmeServer, Binding, DnsZone, RateLimits};
 use replica::{AccountId, Arn};
 use serde::{Deserialize, Serialize};
 use std::path::PathBuf;
@@ -43,6 +44,7 @@ impl PublicCertificates {
             ca: self.ca.clone(),
             binding: self.binding.clone(),
             zone: self.zone.clone()?,
+            rate_limits: RateLimits::default(),
         })
     }
 

@@ -4,15 +4,23 @@ use super::value::{ConfigError, absolute, is_safe_webhook, value};
 use super::{Config, SealConfig};
 use rotators::WebhookRotator;
 use serde::{Deserialize, Serialize};
+use std::num::NonZeroU16;
+use std::path::PathBuf;
 
 /// Where a function of `RotationLambdaARN` is called.
-#[derive(Debug, Clone, PartialEq, Eq, Serialize, Deserialize)]
+#[derive(Debug, Clone, Default, PartialEq, Eq, Serialize, Deserialize)]
 #[serde(deny_unknown_fields)]
 pub struct RotationFunction {
     /// Its ARN, or `*` for every function that has no entry of its own.
     pub arn: String,
-    /// An `http` URL that answers Lambda's Invoke, such as that of AWS's runtime interface emulator.
+    /// A URL that answers Lambda's Invoke, such as that of AWS's runtime interface emulator.
     pub url: String,
+    /// Authorities of the server's certificate, as a PEM file; the system's if there is none.
+    #[serde(default, skip_serializing_if = "Option::is_none")]
+    pub ca: Option<PathBuf>,
+    /// How many invocations the URL takes at a time. One if absent, because AWS's emulator crashes with two.
+    #[serde(default, skip_serializing_if = "Option::is_none")]
+    pub concurrency: Option<NonZeroU16>,
     /// The accounts that can use it, each by ARNs of its own account. Every account if there is no list.
     #[serde(default, skip_serializing_if = "Option::is_none")]
     pub accounts: Option<Vec<String>>,
@@ -44,8 +52,13 @@ pub(super) fn validate_function(function: &RotationFunction) -> Result<(), Confi
     if arn != "*" && !arn.starts_with("arn:") {
         return Err(value("rotation_functions.arn", arn, "the ARN of a function, or *"));
     }
-    let has_host = url.parse::<http::Uri>().is_ok_and(|url| url.scheme_str() == Some("http") && url.host().is_some());
-    if has_host { Ok(()) } else { Err(value("rotation_functions.url", url, "an http URL")) }
+    function.ca.iter().try_for_each(|ca| absolute("rotation_functions.ca", ca))?;
+    let is_url = |url: http::Uri| matches!(url.scheme_str(), Some("http" | "https")) && url.host().is_some();
+    if url.parse().is_ok_and(is_url) {
+        Ok(())
+    } else {
+        Err(value("rotation_functions.url", url, "an http or https URL"))
+    }
 }
 
 fn validate_host(host: &str) -> Result<(), ConfigError> {

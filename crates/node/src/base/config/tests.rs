@@ -166,7 +166,7 @@ fn a_rotation_function_has_an_arn_and_an_http_url() {
     const FUNCTION: &str = "[[rotation_functions]]\narn = \"*\"\nurl = \"http://127.0.0.1:9000/invocations\"\n[seal]";
     check(("[seal]", FUNCTION), "good");
     check(("[seal]", &FUNCTION.replace('*', "rotate")), "rotation_functions.arn is");
-    check(("[seal]", &FUNCTION.replace("http:", "https:")), "rotation_functions.url is");
+    check(("[seal]", &FUNCTION.replace("http:", "ftp:")), "rotation_functions.url is");
 }
 
 #[test]

@@ -43,7 +43,7 @@ impl ProviderKeyCache {
     pub fn new(files: &[ProviderKeys], is_dev: bool) -> Self {
         let without_scheme = |url: &str| url.trim_start_matches("https://").to_owned();
         let files = files.iter().map(|keys| (without_scheme(&keys.url), keys.keys.clone())).collect();
-        let is_allowed: fn(IpAddr) -> bool = if is_dev { |_| true } else { http_client::is_remote };
+        let is_allowed: fn(IpAddr) -> bool = if is_dev { |_| true } else { outbound::is_remote };
         Self { files, roots: Roots::default(), is_allowed, slots: Mutex::default() }
     }
 

@@ -4,9 +4,9 @@
 
 use crate::base::limits;
 use http::{Request, StatusCode, header};
-use http_client::HttpError;
 use iam::ProviderError;
-use rustls::ClientConfig;
+use outbound::{Call, HttpError};
+use rustls::{CertificateError, ClientConfig};
 use serde::Deserialize;
 use std::fmt::Display;
 use std::net::IpAddr;
@@ -50,9 +50,11 @@ async fn get(url: &str, tls: &Arc<ClientConfig>, is_allowed: fn(IpAddr) -> bool)
     if !url.starts_with("https://") {
         return Err(unreachable(format!("{url} is no https URL")));
     }
-    let request = Request::get(url).header(header::ACCEPT, "application/json").body(Vec::new()).map_err(unreachable)?;
-    let bytes_max = limits::PROVIDER_DOCUMENT_BYTES_MAX;
-    let answer = http_client::send_within(request, Some(tls), bytes_max, is_allowed).await.map_err(failure)?;
+    // Kubernetes serves its keys only as the second type.
+    let request = Request::get(url).header(header::ACCEPT, "application/json, application/jwk-set+json");
+    let call = Call::new(limits::PROVIDER_TIMEOUT, limits::PROVIDER_DOCUMENT_BYTES_MAX).idempotent();
+    let call = call.tls(tls.clone()).within(is_allowed);
+    let answer = call.send(request.body(Vec::new()).map_err(unreachable)?).await.map_err(failure)?;
     match answer.status() {
         StatusCode::OK => Ok(answer.into_body()),
         status => Err(unreachable(format!("{url} answers {status}"))),
@@ -60,10 +62,14 @@ async fn get(url: &str, tls: &Arc<ClientConfig>, is_allowed: fn(IpAddr) -> bool)
 }
 
 fn failure(cause: HttpError) -> Failure {
-    match cause {
-        HttpError::Tls(rustls::Error::InvalidCertificate(_)) => {
-            (ProviderError::UntrustedCertificate, cause.to_string())
+    use CertificateError as Wrong;
+    let HttpError::Tls(rustls::Error::InvalidCertificate(wrong)) = &cause else { return unreachable(cause) };
+    let error = match wrong {
+        Wrong::NotValidForName | Wrong::NotValidForNameContext { .. } => ProviderError::WrongName,
+        Wrong::Expired | Wrong::ExpiredContext { .. } | Wrong::NotValidYet | Wrong::NotValidYetContext { .. } => {
+            ProviderError::Expired
         }
-        _ => unreachable(cause),
-    }
+        _ => ProviderError::UntrustedCertificate,
+    };
+    (error, cause.to_string())
 }

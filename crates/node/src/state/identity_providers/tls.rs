@@ -30,7 +30,7 @@ impl Roots {
         let provider = Arc::new(aws_lc_rs::default_provider());
         let system = self.0.get_or_init(|| {
             let mut roots = RootCertStore::empty();
-            roots.add_parsable_certificates(http_client::system_authorities());
+            roots.add_parsable_certificates(outbound::system_authorities());
             WebPkiServerVerifier::builder_with_provider(Arc::new(roots), provider.clone()).build().ok()
         });
         let (system, thumbprints) = (system.clone(), thumbprints.to_vec());

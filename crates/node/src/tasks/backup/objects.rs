@@ -118,6 +118,11 @@ impl Objects {
         Ok(self.find(LAST).await?.and_then(|bytes| str::from_utf8(&bytes).ok()?.parse().ok()))
     }
 
+    /// Returns true if the bucket kept versions when the last backup in this folder was saved.
+    pub(super) async fn is_versioned(&self) -> Result<bool, String> {
+        self.buckets.is_versioned(&self.bucket, &self.path(LAST)).await
+    }
+
     pub(super) async fn set_last(&self, saved_at: u64) -> Result<(), String> {
         self.put(LAST, saved_at.to_string().into_bytes()).await
     }

@@ -100,10 +100,12 @@ pub(crate) async fn watch(member: Arc<Member>, config: LiveConfig) {
     let work = async {
         // The operator's last request when each was found missing.
         let (mut missing, mut next_full_check) = (BTreeMap::new(), Instant::now());
+        let mut examined = None;
         loop {
             sleep(limits::BUCKET_CHECK_INTERVAL).await;
             let bucket = Objects::new(&config.get(), String::new()).filter(|_| member.leads());
             let asked_at = backup_catalogue::state(&member.node.local()).asked_at;
+            find_versions(&member, bucket.as_ref(), &mut examined).await;
             let found = match &bucket {
                 Some(bucket) => find_missing(&member, bucket, &mut next_full_check).await,
                 None => Some(BTreeSet::new()),
@@ -118,6 +120,23 @@ pub(crate) async fn watch(member: Arc<Member>, config: LiveConfig) {
         }
     };
     member.stopping().run_until_cancelled(work).await;
+}
+
+/// Reports a bucket that keeps previous versions, and with them the keys of expired backups. `examined` is the last backup that was checked.
+async fn find_versions(member: &Member, bucket: Option<&Objects>, examined: &mut Option<u64>) {
+    let Some((bucket, last)) = bucket.and_then(|bucket| Some((bucket, kept(member).pop()?))) else {
+        *examined = None;
+        return member.problems.forget(Problem::BackupVersioned);
+    };
+    if *examined != Some(last.saved_at)
+        && backup_catalogue::is_complete(&last)
+        && let Ok(is_versioned) = bucket.in_folder(last.folder.clone()).is_versioned().await
+    {
+        let text = "the bucket of backups keeps versions, so expired backups and deleted keys can still be opened. \
+                    Suspend its versioning, delete the previous versions, then: lockstep operator backup now";
+        member.problems.set(Problem::BackupVersioned, is_versioned.then(|| text.to_owned()));
+        *examined = Some(last.saved_at);
+    }
 }
 
 /// Checks the manifest of the last backup, and from time to time all objects. Returns the times of the missing backups; `None` if

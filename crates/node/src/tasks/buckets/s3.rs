@@ -1,23 +1,17 @@
 //! PutObject, GetObject, HeadObject and DeleteObject of S3, for buckets on another server.
 //!
-//! <https://docs.aws.amazon.com/AmazonS3/latest/API/API_PutObject.html>. Requests have the bucket in their path, as every server with S3's
-//! API takes them.
+//! <https://docs.aws.amazon.com/AmazonS3/latest/API/API_PutObject.html>
 
 use crate::SystemClock;
 use crate::base::config::S3Bucket;
-use crate::base::{access_key, limits};
-use aws_sigv4::http_request::{
-    PayloadChecksumKind, PercentEncodingMode, SignableBody, SignableRequest, SigningSettings, UriPathNormalizationMode,
-    sign,
-};
-use aws_sigv4::sign::v4;
+use crate::base::limits;
+use base64::prelude::{BASE64_STANDARD, Engine as _};
 use http::{Method, Request, Response, StatusCode};
+use md5::{Digest as _, Md5};
+use outbound::{Call, Signer};
 use percent_encoding::{AsciiSet, NON_ALPHANUMERIC, utf8_percent_encode};
 use replica::Clock as _;
-use std::error::Error;
-use std::time::{Duration, SystemTime, UNIX_EPOCH};
-
-type Failure = Box<dyn Error + Send + Sync>;
+use std::time::{Duration, UNIX_EPOCH};
 
 /// Writes an object with metadata.
 ///
@@ -42,7 +36,7 @@ pub(super) async fn get(bucket: &S3Bucket, key: &str) -> Result<Option<Vec<u8>>,
     if answer.status() == StatusCode::NOT_FOUND && !is_no_bucket(answer.body()) {
         return Ok(None);
     }
-    accepted(&answer).map(|()| Some(answer.into_body()))
+    readable(&answer).map(|()| Some(answer.into_body()))
 }
 
 /// Returns true if an object exists.
@@ -51,7 +45,17 @@ pub(super) async fn get(bucket: &S3Bucket, key: &str) -> Result<Option<Vec<u8>>,
 /// Why that is unknown.
 pub(super) async fn has(bucket: &S3Bucket, key: &str) -> Result<bool, String> {
     let answer = send(bucket, (Method::HEAD, key), Vec::new(), &[], limits::BUCKET_OBJECT_BYTES_MAX).await?;
-    if answer.status() == StatusCode::NOT_FOUND { Ok(false) } else { accepted(&answer).map(|()| true) }
+    if answer.status() == StatusCode::NOT_FOUND { Ok(false) } else { readable(&answer).map(|()| true) }
+}
+
+/// Returns true if the server keeps versions of an object. Asking for the bucket's setting would need another permission.
+///
+/// # Errors
+/// Why that is unknown.
+pub(super) async fn is_versioned(bucket: &S3Bucket, key: &str) -> Result<bool, String> {
+    let answer = send(bucket, (Method::HEAD, key), Vec::new(), &[], limits::BUCKET_OBJECT_BYTES_MAX).await?;
+    readable(&answer)?;
+    Ok(answer.headers().get("x-amz-version-id").is_some_and(|id| id != "null"))
 }
 
 /// Deletes an object, if it exists.
@@ -75,13 +79,26 @@ async fn send(
     metadata: &[(&'static str, String)],
     answer_bytes_max: usize,
 ) -> Result<Response<Vec<u8>>, String> {
-    let sending = async {
-        let now = UNIX_EPOCH + Duration::from_millis(SystemClock.now().as_millis());
-        let request = request(bucket, object, body, metadata, now)?;
-        Ok::<_, Failure>(http_client::send(request, None, answer_bytes_max).await?)
-    };
-    let sent = tokio::time::timeout(limits::BUCKET_TIMEOUT, sending).await;
-    sent.map_err(|_| "no answer in time".to_owned())?.map_err(|cause| cause.to_string())
+    let (method, key) = object;
+    let mut request = Request::builder().method(&method).uri(url(bucket, key));
+    if method == Method::PUT {
+        // Object Lock requires a checksum, and every server knows this one.
+        request = request.header("content-md5", BASE64_STANDARD.encode(Md5::digest(&body)));
+    }
+    for (name, value) in metadata {
+        request = request.header(format!("x-amz-meta-{name}"), value);
+    }
+    let mut request = request.body(body).map_err(|cause| cause.to_string())?;
+    let now = UNIX_EPOCH + Duration::from_millis(SystemClock.now().as_millis());
+    Signer { credentials: &bucket.credentials, region: &bucket.region, service: "s3" }.sign(&mut request, now)?;
+    Call::new(limits::BUCKET_TIMEOUT, answer_bytes_max).ca(bucket.ca.as_deref()).idempotent().ask(request).await
+}
+
+/// S3 hides from a caller who cannot list a bucket that an object is missing. Taking 403 for "missing" could replace the index of backups.
+fn readable(answer: &Response<Vec<u8>>) -> Result<(), String> {
+    let needed =
+        if answer.status() == StatusCode::FORBIDDEN { " (reading needs s3:GetObject and s3:ListBucket)" } else { "" };
+    accepted(answer).map_err(|cause| cause + needed)
 }
 
 fn accepted(answer: &Response<Vec<u8>>) -> Result<(), String> {
@@ -96,31 +113,12 @@ fn accepted(answer: &Response<Vec<u8>>) -> Result<(), String> {
     }
 }
 
-/// The signed request.
-fn request(
-    bucket: &S3Bucket,
-    (method, key): (Method, &str),
-    body: Vec<u8>,
-    metadata: &[(&'static str, String)],
-    now: SystemTime,
-) -> Result<Request<Vec<u8>>, Failure> {
-    let url = format!("{}/{}/{}", bucket.url.trim_end_matches('/'), bucket.name, escaped(key));
-    let metadata: Vec<_> = metadata.iter().map(|(name, value)| (format!("x-amz-meta-{name}"), value)).collect();
-    let headers = || metadata.iter().map(|(name, value)| (name.as_str(), value.as_str()));
-    let identity = access_key::read(&bucket.credentials)?.into();
-    let mut settings = SigningSettings::default();
-    settings.percent_encoding_mode = PercentEncodingMode::Single;
-    settings.payload_checksum_kind = PayloadChecksumKind::XAmzSha256;
-    settings.uri_path_normalization_mode = UriPathNormalizationMode::Disabled;
-    let signing = v4::SigningParams::builder().identity(&identity).region(&bucket.region).name("s3").time(now);
-    let signing = signing.settings(settings).build()?.into();
-    let signable = SignableRequest::new(method.as_str(), &url, headers(), SignableBody::Bytes(&body))?;
-    let (instructions, _signature) = sign(signable, &signing)?.into_parts();
-    let request = headers().fold(Request::builder().method(method.clone()).uri(&url), |request, (name, value)| {
-        request.header(name, value)
-    });
-    let signed = instructions.headers().fold(request, |request, (name, value)| request.header(name, value));
-    Ok(signed.body(body)?)
+fn url(bucket: &S3Bucket, key: &str) -> String {
+    let (server, name, key) = (bucket.url.trim_end_matches('/'), &bucket.name, escaped(key));
+    match bucket.virtual_host {
+        true => format!("{}/{key}", server.replacen("://", &format!("://{name}."), 1)),
+        false => format!("{server}/{name}/{key}"),
+    }
 }
 
 /// A key as it is in a path.
@@ -133,28 +131,11 @@ fn escaped(key: &str) -> String {
 mod tests {
     use super::*;
 
-    /// A request that boto3 signed with the same key at the same time.
     #[test]
-    fn a_request_is_signed_as_aws_sdks_do() {
-        let folder = tempfile::tempdir().expect("a folder");
-        let credentials = folder.path().join("credentials");
-        let text = "[default]\naws_access_key_id = AKIDEXAMPLE\naws_secret_access_key = wJalrXUtnFEMI/K7MDENG=\n";
-        std::fs::write(&credentials, text).expect("written");
-        let bucket = S3Bucket {
-            name: "logs".to_owned(),
-            url: "http://127.0.0.1:9000/".to_owned(),
-            region: "us-east-1".to_owned(),
-            credentials,
-            accounts: None,
-        };
-        let now = UNIX_EPOCH + Duration::from_secs(1_440_938_160);
-        let signed = request(&bucket, (Method::PUT, "a b/ü"), b"x".to_vec(), &[("signature", "ab".to_owned())], now)
-            .expect("signed");
-        assert_eq!(signed.uri(), "http://127.0.0.1:9000/logs/a%20b/%C3%BC");
-        let authorization = signed.headers()["authorization"].to_str().expect("a text");
-        assert_eq!(
-            authorization,
-            "AWS4-HMAC-SHA256 Credential=AKIDEXAMPLE/20150830/us-east-1/s3/aws4_request, SignedHeaders=host;x-amz-content-sha256;x-amz-date;x-amz-meta-signature, Signature=3ec4bc2d0c183d76dc8543b55d6e5fd22fbc9f4abe5b33736e725e910002d587"
-        );
+    fn the_bucket_is_in_the_path_or_in_the_host() {
+        let entry = "name = 'logs'\nurl = 'https://s3.example.com:9000/'\nregion = 'us-east-1'\ncredentials = '/a'\n";
+        let url = |more: &str| url(&toml::from_str(&format!("{entry}{more}")).expect("an entry"), "a b/ü");
+        assert_eq!(url(""), "https://s3.example.com:9000/logs/a%20b/%C3%BC");
+        assert_eq!(url("virtual_host = true"), "https://logs.s3.example.com:9000/a%20b/%C3%BC");
     }
 }

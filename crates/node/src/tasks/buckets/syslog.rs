@@ -1,11 +1,8 @@
-//! Records for syslog: one message each (RFC 5424), over TCP with the length of each in front (RFC 6587).
+//! Records for syslog: one message each (RFC 5424), over TCP with the length of each in front (RFC 6587), or over TLS (RFC 5425).
 
 use crate::base::config::SyslogBucket;
 use crate::base::limits;
 use std::fmt::Write as _;
-use std::io;
-use tokio::io::AsyncWriteExt as _;
-use tokio::net::TcpStream;
 
 /// Facility 13 (log audit) and severity 6 (informational).
 const PRIORITY: u8 = 13 * 8 + 6;
@@ -15,14 +12,9 @@ const PRIORITY: u8 = 13 * 8 + 6;
 /// # Errors
 /// The reason why they were not sent.
 pub(super) async fn send(bucket: &SyslogBucket, records: &[String]) -> Result<(), String> {
-    let messages = messages(records);
-    let sending = async {
-        let mut stream = TcpStream::connect(&bucket.address).await?;
-        stream.write_all(messages.as_bytes()).await?;
-        stream.shutdown().await
-    };
-    let sent = tokio::time::timeout(limits::BUCKET_TIMEOUT, sending).await;
-    sent.map_err(|_| "no answer in time".to_owned())?.map_err(|cause: io::Error| cause.to_string())
+    let (messages, tls) = (messages(records), (bucket.tls, bucket.ca.as_deref()));
+    let sent = outbound::deliver(&bucket.address, tls, messages.as_bytes(), limits::BUCKET_TIMEOUT).await;
+    sent.map_err(|cause| cause.to_string())
 }
 
 fn messages(records: &[String]) -> String {

@@ -8,6 +8,12 @@ pub enum HttpError {
     /// The URL has no host, or its scheme is not `http` or `https`.
     #[error("{0} is no http or https URL")]
     Url(String),
+    /// The file with certificate authorities cannot be used.
+    #[error("{0}")]
+    Authorities(String),
+    /// The call's time is over.
+    #[error("it did not answer in time")]
+    Timeout,
     /// The connection failed or broke.
     #[error("{0}")]
     Connection(#[from] std::io::Error),
@@ -23,6 +29,16 @@ pub enum HttpError {
 }
 
 impl HttpError {
+    /// True if another attempt may get an answer.
+    pub(crate) fn is_transient(&self) -> bool {
+        match self {
+            Self::Connection(cause) => cause.kind() != std::io::ErrorKind::PermissionDenied,
+            Self::Http(_) => true,
+            Self::Body(cause) => cause.is::<hyper::Error>(),
+            Self::Url(_) | Self::Authorities(_) | Self::Timeout | Self::Tls(_) => false,
+        }
+    }
+
     /// An error of a TLS handshake.
     pub(crate) fn of_handshake(cause: std::io::Error) -> Self {
         match cause.get_ref().and_then(|cause| cause.downcast_ref::<rustls::Error>()) {

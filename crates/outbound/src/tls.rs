@@ -1,5 +1,6 @@
 //! Which servers are trusted.
 
+use crate::HttpError;
 use rustls::crypto::aws_lc_rs;
 use rustls::pki_types::CertificateDer;
 use rustls::pki_types::pem::PemObject as _;
@@ -11,6 +12,14 @@ use std::sync::{Arc, OnceLock};
 pub(crate) fn system() -> &'static Arc<ClientConfig> {
     static SYSTEM: OnceLock<Arc<ClientConfig>> = OnceLock::new();
     SYSTEM.get_or_init(|| trusting(system_authorities()))
+}
+
+/// Trusts the authorities in a PEM file, or the system's for `None`. The file is read each time, so that a new one takes effect.
+pub(crate) fn of_file(ca: Option<&Path>) -> Result<Arc<ClientConfig>, HttpError> {
+    match ca {
+        Some(_) => authorities(ca).map(trusting).map_err(HttpError::Authorities),
+        None => Ok(system().clone()),
+    }
 }
 
 /// The certificates of the system's authorities.
@@ -25,7 +34,12 @@ pub fn system_authorities() -> Vec<CertificateDer<'static>> {
 pub fn authorities(file: Option<&Path>) -> Result<Vec<CertificateDer<'static>>, String> {
     let Some(path) = file else { return Ok(system_authorities()) };
     let certificates = CertificateDer::pem_file_iter(path).and_then(Iterator::collect);
-    certificates.map_err(|cause| format!("{} cannot be read: {cause}", path.display()))
+    match certificates {
+        Ok(certificates) if Vec::is_empty(&certificates) => {
+            Err(format!("{} has no certificate in PEM", path.display()))
+        }
+        read => read.map_err(|cause| format!("{} cannot be read: {cause}", path.display())),
+    }
 }
 
 /// A configuration that trusts these authorities. Certificates that cannot be parsed are left out.

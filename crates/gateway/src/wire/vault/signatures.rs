@@ -1,0 +1,68 @@
+//! Signatures with transit keys, as cosign makes them.
+
+use super::calls::{Calls, Ended};
+use super::{CIPHERTEXT, member, path_part};
+use crate::failure::Failure;
+use serde_json::{Map, Value, json};
+
+impl Calls<'_> {
+    /// Signs an input, or verifies its signature.
+    pub(super) async fn sign_or_verify(
+        &mut self,
+        alias: &str,
+        signs: bool,
+        sent: Result<Map<String, Value>, Failure>,
+    ) -> Result<Value, Ended> {
+        let metadata = self.metadata(alias, sent.clone().map(drop)).await?;
+        let is_rsa = metadata["KeySpec"].as_str().is_some_and(|spec| spec.starts_with("RSA"));
+        let hash = path_part(&self.raw.head, 3);
+        let request = sent.and_then(|sent| request(alias, (signs, is_rsa), hash, &sent));
+        if signs {
+            let answer = self.call(("kms", "Sign"), request).await?;
+            let signature = format!("{CIPHERTEXT}{}", answer["Signature"].as_str().unwrap_or_default());
+            return Ok(json!({ "signature": signature, "key_version": 1 }));
+        }
+        match self.call(("kms", "Verify"), request).await {
+            Err(Ended::Refused(failure)) if failure.fault.code == "KMSInvalidSignatureException" => {
+                Ok(json!({ "valid": false }))
+            }
+            answer => Ok(json!({ "valid": answer?["SignatureValid"] })),
+        }
+    }
+}
+
+/// The request of Sign or Verify. `hash` is the algorithm in the path.
+fn request(
+    alias: &str,
+    (signs, is_rsa): (bool, bool),
+    hash: Option<&str>,
+    sent: &Map<String, Value>,
+) -> Result<Value, Failure> {
+    let unsupported = |what: &str| Err(Failure::serialization(format!("{what} is not supported for keys of KMS")));
+    let choice = |name: &str, default: &str| member(sent, name).unwrap_or_else(|| default.to_owned());
+    let bits = match hash.map_or_else(|| choice("hash_algorithm", "sha2-256"), str::to_owned).as_str() {
+        "sha2-256" => 256,
+        "sha2-384" => 384,
+        "sha2-512" => 512,
+        _ => return unsupported("This hash_algorithm"),
+    };
+    let scheme = match (is_rsa, choice("signature_algorithm", "pss").as_str()) {
+        (false, _) => "ECDSA",
+        (true, "pss") => "RSASSA_PSS",
+        (true, "pkcs1v15") => "RSASSA_PKCS1_V1_5",
+        _ => return unsupported("This signature_algorithm"),
+    };
+    if sent.contains_key("batch_input") || choice("marshaling_algorithm", "asn1") != "asn1" {
+        return unsupported("batch_input, or another marshaling_algorithm than asn1,");
+    }
+    let mut request = json!({
+        "KeyId": alias, "Message": member(sent, "input"), "SigningAlgorithm": format!("{scheme}_SHA_{bits}"),
+        "MessageType": if choice("prehashed", "false") == "true" { "DIGEST" } else { "RAW" },
+    });
+    if !signs {
+        let signature = choice("signature", "");
+        let malformed = || Failure::serialization(format!("The signature does not begin with {CIPHERTEXT}"));
+        request["Signature"] = signature.strip_prefix(CIPHERTEXT).ok_or_else(malformed)?.into();
+    }
+    Ok(request)
+}

@@ -1,0 +1,84 @@
+//! Calls a function outside of the node as Lambda's Invoke does.
+//!
+//! <https://docs.aws.amazon.com/lambda/latest/api/API_Invoke.html>
+
+use crate::base::config::RotationFunction;
+use crate::base::limits;
+use http::{Request, Response, header};
+use outbound::Call;
+use serde_json::Value;
+use std::collections::BTreeMap;
+use std::num::NonZeroU16;
+use std::sync::{Arc, Mutex, PoisonError};
+use tokio::sync::Semaphore;
+
+/// The invocations that may begin, by URL and concurrency. All Regions of a process share them.
+static PLACES: Mutex<BTreeMap<(String, u16), Arc<Semaphore>>> = Mutex::new(BTreeMap::new());
+
+/// Longest name of an exception that is shown, in bytes.
+const ERROR_TYPE_BYTES_MAX: usize = 64;
+
+/// Invokes a function once it has room for another invocation, and waits for its end.
+///
+/// # Errors
+/// Why it failed, without the text of an exception: that could contain a secret.
+pub(crate) async fn invoke(function: &RotationFunction, event: Vec<u8>) -> Result<(), String> {
+    let request = Request::post(&function.url).header(header::CONTENT_TYPE, "application/json").body(event);
+    let request = request.map_err(|cause| cause.to_string())?;
+    let call =
+        Call::new(limits::ROTATION_FUNCTION_TIMEOUT, limits::ROTATION_ANSWER_BYTES_MAX).ca(function.ca.as_deref());
+    let place = places(function).acquire_owned().await.expect("it is never closed");
+    // The function runs on if the caller gives up, so its place stays taken.
+    let running = tokio::spawn(async move { (call.ask(request).await, place).0 });
+    outcome(&running.await.map_err(|_| "the node stops")??)
+}
+
+fn places(function: &RotationFunction) -> Arc<Semaphore> {
+    let concurrency = function.concurrency.map_or(1, NonZeroU16::get);
+    let mut places = PLACES.lock().unwrap_or_else(PoisonError::into_inner);
+    places.retain(|_, places| Arc::strong_count(places) > 1); // those with invocations
+    let free = || Arc::new(Semaphore::new(concurrency.into()));
+    places.entry((function.url.clone(), concurrency)).or_insert_with(free).clone()
+}
+
+/// Lambda marks a failure with a header. AWS's emulator answers 200 without it, and only the body shows an exception or a timeout.
+fn outcome(answer: &Response<Vec<u8>>) -> Result<(), String> {
+    let body: Value = serde_json::from_slice(answer.body()).unwrap_or_default();
+    let text = body["errorMessage"].as_str().map_or_else(|| String::from_utf8_lossy(answer.body()), Into::into);
+    let is_name = |name: &&str| {
+        name.len() <= ERROR_TYPE_BYTES_MAX && name.bytes().all(|b| b.is_ascii_alphanumeric() || b"._:".contains(&b))
+    };
+    let has_error = !body["errorType"].is_null() || !body["errorMessage"].is_null();
+    if !answer.status().is_success() {
+        Err(format!("it answered {}", answer.status()))
+    } else if (body.is_null() || has_error) && text.contains("Task timed out") {
+        Err("the function timed out".to_owned())
+    } else if has_error || answer.headers().contains_key("x-amz-function-error") {
+        let name = body["errorType"].as_str().filter(is_name).unwrap_or("an error");
+        Err(format!("the function ended with {name}. Its own log has the details"))
+    } else {
+        Ok(())
+    }
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+
+    #[test]
+    fn a_failure_is_found_without_the_header_and_shows_no_message() {
+        for (body, expected) in [
+            ("null", ""),
+            ("", ""),
+            (r#"{"statusCode": 200, "errorMessage": null}"#, ""),
+            ("Task timed out after 3.00 seconds", "timed out"),
+            (r#"{"errorType": "ValueError", "errorMessage": "hunter2"}"#, "ended with ValueError."),
+            (r#"{"errorMessage": "hunter2"}"#, "ended with an error."),
+            (r#"{"errorType": "it is hunter2"}"#, "ended with an error."),
+        ] {
+            let cause = outcome(&Response::new(body.into())).err().unwrap_or_default();
+            assert!(cause.contains(expected) && cause.is_empty() == expected.is_empty(), "{body}: {cause}");
+            assert!(!cause.contains("hunter2"));
+        }
+    }
+}

@@ -1,0 +1,29 @@
+//! Calls to servers outside of the cluster. Every [`Call`] has a timeout, sends keep-alive probes, and uses the proxy in `HTTPS_PROXY`.
+//! Redirects are not followed. Callers decide which URLs are allowed.
+
+mod access_key;
+mod address;
+mod call;
+mod connection;
+mod dial;
+mod error;
+mod limits;
+#[cfg(feature = "mail")]
+mod mail;
+mod proxy;
+mod retry;
+mod signer;
+mod tls;
+mod webhook;
+
+pub use address::is_remote;
+pub use call::Call;
+pub use connection::Connection;
+pub use dial::deliver;
+pub use error::HttpError;
+#[cfg(feature = "mail")]
+pub use mail::MailServer;
+pub use retry::retry_after;
+pub use signer::Signer;
+pub use tls::{authorities, system_authorities, trusting};
+pub use webhook::Webhook;

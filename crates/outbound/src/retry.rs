@@ -1,0 +1,57 @@
+//! When a request is sent again.
+
+use crate::HttpError;
+use crate::limits::FIRST_PAUSE;
+use http::{HeaderMap, Response, header};
+use std::time::{Duration, SystemTime};
+
+/// The pause after an attempt, counted from 0. `None` if the outcome is final.
+pub(crate) fn pause(
+    outcome: &Result<Response<Vec<u8>>, HttpError>,
+    attempt: u32,
+    is_idempotent: bool,
+) -> Option<Duration> {
+    let backoff = FIRST_PAUSE * (1 << attempt);
+    let answer = match outcome {
+        Ok(answer) => answer,
+        Err(cause) => return (is_idempotent && cause.is_transient()).then_some(backoff),
+    };
+    match (answer.status().as_u16(), retry_after(answer.headers())) {
+        // The server says that it has not processed the request.
+        (429 | 503, Some(asked)) => Some(asked.max(backoff)),
+        (408 | 429 | 500 | 502..=504, _) => is_idempotent.then_some(backoff),
+        _ => None,
+    }
+}
+
+/// The pause that `Retry-After` asks for, in seconds or until a date (RFC 9110, section 10.2.3).
+#[allow(clippy::disallowed_methods, reason = "the date is of another server's clock, not of the cluster's time")]
+pub fn retry_after(headers: &HeaderMap) -> Option<Duration> {
+    let text = headers.get(header::RETRY_AFTER)?.to_str().ok()?.trim();
+    if let Ok(seconds) = text.parse::<u32>() {
+        return Some(Duration::from_secs(seconds.into()));
+    }
+    Some(httpdate::parse_http_date(text).ok()?.duration_since(SystemTime::now()).unwrap_or_default())
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+
+    #[test]
+    fn only_what_is_safe_is_repeated() {
+        for (status, asked, of_idempotent, of_other) in [
+            (200, "1", None, None),
+            (403, "1", None, None),
+            (500, "", Some(400), None),
+            (503, "", Some(400), None),
+            (503, "soon", Some(400), None),
+            (503, "7", Some(7_000), Some(7_000)),
+            (429, "Sun, 06 Nov 1994 08:49:37 GMT", Some(400), Some(400)),
+        ] {
+            let answer = Ok(Response::builder().status(status).header("retry-after", asked).body(Vec::new()).unwrap());
+            let millis = |is_idempotent| pause(&answer, 1, is_idempotent).map(|pause| pause.as_millis());
+            assert_eq!((millis(true), millis(false)), (of_idempotent, of_other), "{status} {asked}");
+        }
+    }
+}

@@ -1,0 +1,26 @@
+//! The pauses that an ACME server asks for with `Retry-After` (RFC 8555, section 6.6). A new leader learns them by one more request.
+
+use crate::limits::RATE_LIMIT_MAX;
+use std::collections::BTreeMap;
+use std::sync::{Arc, Mutex, PoisonError};
+use std::time::Duration;
+use tokio::time::Instant;
+
+/// The end of each pause, by the names of the order: most limits are per domain.
+#[derive(Debug, Clone, Default)]
+pub struct RateLimits(Arc<Mutex<BTreeMap<Vec<String>, Instant>>>);
+
+impl RateLimits {
+    /// Holds the orders for these names back.
+    pub(crate) fn pause(&self, names: &[String], pause: Duration) {
+        let mut ends = self.0.lock().unwrap_or_else(PoisonError::into_inner);
+        ends.retain(|_, end| *end > Instant::now());
+        ends.insert(names.to_vec(), Instant::now() + pause.min(RATE_LIMIT_MAX));
+    }
+
+    /// The rest of the pause for these names.
+    pub(crate) fn left(&self, names: &[String]) -> Option<Duration> {
+        let ends = self.0.lock().unwrap_or_else(PoisonError::into_inner);
+        ends.get(names)?.checked_duration_since(Instant::now())
+    }
+}

@@ -1,0 +1,208 @@
+//! Accounts of MySQL and MariaDB, and how a clone becomes equal to its model: in grants, roles, TLS rules, limits and password policies.
+//!
+//! <https://dev.mysql.com/doc/refman/8.4/en/show-create-user.html>
+
+use super::{cause, literal};
+use crate::password;
+use mysql_async::Conn;
+use mysql_async::prelude::Queryable as _;
+use std::collections::BTreeSet;
+
+/// How the options begin in SHOW CREATE USER, after the authentication.
+const OPTIONS: [&str; 5] = [" DEFAULT ROLE ", " REQUIRE ", " WITH MAX_", " ACCOUNT LOCK", " PASSWORD EXPIRE"];
+
+/// Resets the options that SHOW CREATE USER leaves out if they have their defaults.
+const DEFAULTS: &str = "REQUIRE NONE WITH MAX_QUERIES_PER_HOUR 0 MAX_UPDATES_PER_HOUR 0 MAX_CONNECTIONS_PER_HOUR 0 \
+                        MAX_USER_CONNECTIONS 0";
+
+/// A user and the hosts from which it may log in.
+pub(super) struct Account {
+    user: String,
+    host: String,
+}
+
+/// A line of SHOW GRANTS: the texts before and after the account.
+type Grant = (String, String);
+
+/// What SHOW CREATE USER says about an account.
+struct Definition {
+    /// MySQL's plugin for authentication, in quotes.
+    plugin: Option<String>,
+    /// MySQL's default roles. MariaDB has them among the grants.
+    default_roles: Option<String>,
+    options: String,
+}
+
+impl Account {
+    /// The account of a session.
+    pub(super) async fn of(session: &mut Conn) -> Result<Self, String> {
+        let name: Option<String> = session.query_first("SELECT CURRENT_USER()").await.map_err(cause)?;
+        let name = name.unwrap_or_default();
+        let (user, host) = name.rsplit_once('@').ok_or("the server does not return the account of the current user")?;
+        Ok(Self { user: user.to_owned(), host: host.to_owned() })
+    }
+
+    pub(super) fn with_user(&self, user: &str) -> Self {
+        Self { user: user.to_owned(), host: self.host.clone() }
+    }
+
+    pub(super) fn quoted(&self) -> String {
+        self.quoted_by('`')
+    }
+
+    fn quoted_by(&self, quote: char) -> String {
+        let quoted = |text: &str| format!("{quote}{}{quote}", text.replace(quote, &format!("{quote}{quote}")));
+        format!("{}@{}", quoted(&self.user), quoted(&self.host))
+    }
+
+    /// Fails if the user has further accounts. An application on another machine may use one of them, and would not get the password.
+    pub(super) async fn check_alone(&self, session: &mut Conn) -> Result<(), String> {
+        let hosts: Vec<String> =
+            session.exec("SELECT Host FROM mysql.user WHERE User = ?", (&self.user,)).await.map_err(cause)?;
+        match hosts.len() {
+            0 | 1 => Ok(()),
+            _ => Err(format!("the user {} has several accounts, for {}. Keep one", self.user, hosts.join(" and "))),
+        }
+    }
+
+    /// Makes `other` equal to this account, if it is the clone or does not exist. Returns the plugin that its next password must name.
+    pub(super) async fn prepare(
+        &self,
+        session: &mut Conn,
+        other: &Self,
+        is_clone: bool,
+        is_mariadb: bool,
+    ) -> Result<Option<String>, String> {
+        let statement = "SELECT 1 FROM mysql.user WHERE User = ? AND Host = ?";
+        let found: Option<u8> = session.exec_first(statement, (&other.user, &other.host)).await.map_err(cause)?;
+        if found.is_some() && !is_clone {
+            return Ok(None);
+        }
+        // Nobody can use a new account before the last step, which sets its password.
+        let create =
+            format!("CREATE USER IF NOT EXISTS {} IDENTIFIED BY {}", other.quoted(), literal(&password::draw()));
+        session.query_drop(create).await.map_err(cause)?;
+        let (wanted, has) = (self.grants(session).await?, other.grants(session).await?);
+        let (model, clone) = (self.definition(session).await?, other.definition(session).await?);
+        for statement in other.granting(&wanted, &has).into_iter().chain(other.altering(&model, &clone, is_mariadb)) {
+            session.query_drop(statement).await.map_err(cause)?;
+        }
+        let set = |grants: Vec<Grant>| grants.into_iter().collect::<BTreeSet<_>>();
+        let now = other.definition(session).await?;
+        let is_equal = (&now.options, &now.default_roles) == (&model.options, &model.default_roles);
+        if !is_equal || set(other.grants(session).await?) != set(wanted) {
+            return Err(format!("{} still differs from {}. Drop it, and it is created again", other.user, self.user));
+        }
+        Ok(model.plugin.filter(|plugin| Some(plugin) != now.plugin.as_ref()))
+    }
+
+    /// The statements that replace the grants of this account. Its open connections keep their privileges, unless some must go.
+    fn granting(&self, wanted: &[Grant], has: &[Grant]) -> Vec<String> {
+        let (name, mut statements) = (self.quoted(), Vec::new());
+        let is_stale = |grant: &&Grant| !wanted.contains(grant) && !grant.0.starts_with("GRANT USAGE ON ");
+        if has.iter().any(|grant| is_stale(&grant)) {
+            statements.push(format!("REVOKE ALL PRIVILEGES, GRANT OPTION FROM {name}"));
+        }
+        for (before, _) in has.iter().filter(is_stale) {
+            let granted = before.strip_prefix("GRANT ").and_then(|rest| rest.strip_suffix(" TO "));
+            match granted {
+                Some(role)
+                    if role.starts_with(['`', '\'']) || role.starts_with("PROXY ON ") || !role.contains(" ON ") =>
+                {
+                    statements.push(format!("REVOKE {role} FROM {name}"));
+                }
+                None if before.starts_with("SET DEFAULT ROLE ") => {
+                    statements.push(format!("SET DEFAULT ROLE NONE FOR {name}"));
+                }
+                _ => {}
+            }
+        }
+        if wanted != has {
+            statements.extend(wanted.iter().map(|(before, after)| format!("{before}{name}{after}")));
+        }
+        statements
+    }
+
+    /// The statements that give this account the options of the model.
+    fn altering(&self, model: &Definition, has: &Definition, is_mariadb: bool) -> Vec<String> {
+        let (alter, mut statements) = (format!("ALTER USER {}", self.quoted()), Vec::new());
+        if model.options != has.options {
+            let more = match is_mariadb {
+                true => " MAX_STATEMENT_TIME 0 PASSWORD EXPIRE DEFAULT ACCOUNT UNLOCK",
+                false if has.options.contains("_LOGIN_ATTEMPTS") || has.options.contains("_LOCK_TIME") => {
+                    " FAILED_LOGIN_ATTEMPTS 0 PASSWORD_LOCK_TIME 0"
+                }
+                false => "",
+            };
+            statements.push(format!("{alter} {DEFAULTS}{more}"));
+            statements.extend((!model.options.is_empty()).then(|| format!("{alter}{}", model.options)));
+        }
+        // Revoking a role also removes it from the defaults.
+        if model.default_roles.is_some() || has.default_roles.is_some() {
+            statements.push(format!("{alter} DEFAULT ROLE {}", model.default_roles.as_deref().unwrap_or("NONE")));
+        }
+        statements
+    }
+
+    async fn grants(&self, session: &mut Conn) -> Result<Vec<Grant>, String> {
+        let lines: Vec<String> = session.query(format!("SHOW GRANTS FOR {}", self.quoted())).await.map_err(cause)?;
+        let grants = lines.iter().map(|line| self.grant(line)).collect::<Option<_>>();
+        grants.ok_or_else(|| format!("a grant of {} cannot be read", self.user))
+    }
+
+    /// Reads a line of SHOW GRANTS, without the password that MariaDB adds to it.
+    fn grant(&self, line: &str) -> Option<Grant> {
+        let names = ['`', '\''].map(|quote| self.quoted_by(quote));
+        let (before, mut after) = names.iter().find_map(|name| line.rsplit_once(name.as_str()))?;
+        if after.starts_with(" IDENTIFIED ") {
+            after = from_first(after, &[" REQUIRE ", " WITH "]);
+        }
+        Some((before.to_owned(), after.to_owned()))
+    }
+
+    async fn definition(&self, session: &mut Conn) -> Result<Definition, String> {
+        // The hash of the password is binary.
+        let line: Option<Vec<u8>> =
+            session.query_first(format!("SHOW CREATE USER {}", self.quoted())).await.map_err(cause)?;
+        let line = String::from_utf8_lossy(&line.unwrap_or_default()).into_owned();
+        let rest =
+            ['`', '\''].iter().find_map(|quote| line.strip_prefix(&format!("CREATE USER {}", self.quoted_by(*quote))));
+        let rest = rest.ok_or_else(|| format!("the definition of {} cannot be read", self.user))?;
+        let plugin = rest.strip_prefix(" IDENTIFIED WITH ").and_then(|rest| rest.split(' ').next());
+        let all = from_first(rest, &OPTIONS);
+        let options = from_first(all, &OPTIONS[1..]);
+        let default_roles = all[..all.len() - options.len()].strip_prefix(OPTIONS[0]);
+        Ok(Definition {
+            plugin: plugin.map(str::to_owned),
+            default_roles: default_roles.map(str::to_owned),
+            options: options.to_owned(),
+        })
+    }
+}
+
+/// The end of a text, from the first of these words on.
+fn from_first<'a>(text: &'a str, words: &[&str]) -> &'a str {
+    &text[words.iter().filter_map(|word| text.find(word)).min().unwrap_or(text.len())..]
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+
+    #[test]
+    fn grants_are_copied_without_the_password() {
+        let app = Account { user: "app".to_owned(), host: "%".to_owned() };
+        for (line, expected) in [
+            ("GRANT ALL ON `a`.* TO 'app'@'%' WITH GRANT OPTION", "GRANT ALL ON `a`.* TO `b`@`%` WITH GRANT OPTION"),
+            (
+                "GRANT USAGE ON *.* TO `app`@`%` IDENTIFIED BY PASSWORD '*00' REQUIRE SSL WITH GRANT OPTION",
+                "GRANT USAGE ON *.* TO `b`@`%` REQUIRE SSL WITH GRANT OPTION",
+            ),
+            ("GRANT USAGE ON *.* TO `app`@`%` IDENTIFIED BY PASSWORD '*00'", "GRANT USAGE ON *.* TO `b`@`%`"),
+            ("SET DEFAULT ROLE `r` FOR `app`@`%`", "SET DEFAULT ROLE `r` FOR `b`@`%`"),
+        ] {
+            assert_eq!(app.with_user("b").granting(&[app.grant(line).unwrap()], &[]), [expected]);
+        }
+        assert_eq!(app.grant("GRANT SELECT ON `a`.* TO `other`@`%`"), None);
+    }
+}

@@ -1,0 +1,46 @@
+//! Amazon Redshift, from AWS's documentation. It has PostgreSQL's protocol, but accepts no SCRAM verifier, and a user cannot act as another.
+//!
+//! <https://docs.aws.amazon.com/redshift/latest/dg/r_ALTER_USER.html>
+
+use crate::DatabaseRotator;
+use crate::database::Database;
+use crate::login::Login;
+use crate::postgresql::{begin, cause, open, rows};
+use async_trait::async_trait;
+use postgres_protocol::escape::{escape_identifier, escape_literal};
+
+/// The default port and database.
+const DEFAULTS: (u16, &str) = (5439, "dev");
+
+/// See the module.
+pub(crate) struct Redshift;
+
+#[async_trait]
+impl Database for Redshift {
+    fn username_bytes_max(&self) -> usize {
+        127
+    }
+
+    async fn log_in(&self, network: &DatabaseRotator, login: &Login) -> Result<(), String> {
+        open(network, login, DEFAULTS).await?.batch_execute("SELECT 1").await.map_err(cause)
+    }
+
+    async fn set_password(
+        &self,
+        network: &DatabaseRotator,
+        administrator: &Login,
+        current: &Login,
+        next: &Login,
+    ) -> Result<(), String> {
+        let client = open(network, administrator, DEFAULTS).await?;
+        begin(&client).await?;
+        let found = format!("SELECT 1 FROM pg_catalog.pg_user WHERE usename = {}", escape_literal(&next.username));
+        if rows(&client, &found).await?.is_empty() {
+            let (model, clone) = (&current.username, &next.username);
+            return Err(format!("Redshift cannot copy a user. Create {clone} with the roles and groups of {model}"));
+        }
+        let (user, password) = (escape_identifier(&next.username), escape_literal(&next.password));
+        let answer = client.batch_execute(&format!("ALTER USER {user} WITH PASSWORD {password}; COMMIT")).await;
+        answer.map_err(|error| cause(error).replace(&next.password, "…"))
+    }
+}

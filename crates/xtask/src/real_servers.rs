@@ -1,0 +1,45 @@
+//! Other people's servers and clients for `cargo xtask interop`. Nothing is installed: all of them go to the cache folder.
+
+use crate::debian_tools;
+use crate::environment::{cache, from_pypi, note, run};
+use anyhow::{Context as _, Result};
+use std::ffi::OsString;
+use std::fs;
+use std::os::unix::fs::PermissionsExt as _;
+use std::process::Command;
+
+/// Packages of conda-forge. Debian lacks them.
+const CONDA: [&str; 9] = [
+    "cosign=3.0",
+    "etcd=3.4",
+    "kubernetes-server=1.34",
+    "mongodb=8.3",
+    "mysql-client=9.6",
+    "mysql-server=9.6",
+    "seaweedfs=4.18",
+    "valkey-server=9.1",
+    "vault=2.0",
+];
+
+/// PyPI's package with AWS's emulator of Lambda.
+const SAM: &str = "aws-sam-cli==1.170.0";
+
+/// Fetches what is missing. Returns the variables that name the programs.
+pub fn fetch() -> Result<Vec<(String, OsString)>> {
+    let folder = cache()?.join("tools/conda");
+    let (stamp, wanted) = (folder.join("installed"), CONDA.join(" "));
+    if !fs::read_to_string(&stamp).is_ok_and(|installed| installed == wanted) {
+        note("fetching servers from conda-forge");
+        let mut create = Command::new("micromamba");
+        create.args(["create", "--yes", "--quiet", "--channel", "conda-forge", "--prefix"]).arg(&folder).args(CONDA);
+        run(&mut create).context("these tests need micromamba: https://mamba.readthedocs.io")?;
+        fs::write(stamp, wanted)?;
+    }
+    let processor = if cfg!(target_arch = "aarch64") { "arm64" } else { "x86_64" };
+    let emulator = from_pypi(SAM)?.join(format!("samcli/local/rapid/aws-lambda-rie-{processor}"));
+    fs::set_permissions(&emulator, fs::Permissions::from_mode(0o755))?;
+    let mut variables = debian_tools::fetch(debian_tools::INTEROP)?;
+    variables.push(("LOCKSTEP_TEST_CONDA".to_owned(), folder.join("bin").into()));
+    variables.push(("LOCKSTEP_TEST_LAMBDA".to_owned(), emulator.into()));
+    Ok(variables)
+}

@@ -1,0 +1,47 @@
+//! Scripts with other people's servers and clients. Each has a network with loopback alone, because several of these programs call public
+//! services by default.
+
+use anyhow::Result;
+use tests::chaos::net;
+use tests::{Dev, Pytest, pytest_in_dev};
+
+/// Runs a script in a development cluster of one node, whose configuration it may change.
+fn isolated(test: &str, script: &str) -> Result<()> {
+    if !net::is_inside() {
+        return net::inside(&format!("real_servers::{test}"));
+    }
+    net::raise_loopback()?;
+    let dev = Dev::start_with(&["--nodes", "1"])?;
+    let environment = [("LOCKSTEP_DEV_FOLDER", &*dev.folder().to_string_lossy())];
+    pytest_in_dev(
+        "us-east-1",
+        &Pytest { script, endpoint: dev.endpoint()?, arguments: &[], environment: &environment },
+    )?;
+    net::done();
+    Ok(())
+}
+
+#[test]
+fn the_current_secret_works_after_rotations() -> Result<()> {
+    isolated("the_current_secret_works_after_rotations", "test_real_rotation.py")
+}
+
+#[test]
+fn backups_and_trails_reach_seaweedfs() -> Result<()> {
+    isolated("backups_and_trails_reach_seaweedfs", "test_real_buckets.py")
+}
+
+#[test]
+fn acme_works_with_bind_and_dehydrated() -> Result<()> {
+    isolated("acme_works_with_bind_and_dehydrated", "test_real_acme.py")
+}
+
+#[test]
+fn kubernetes_encrypts_and_vouches_for_service_accounts() -> Result<()> {
+    isolated("kubernetes_encrypts_and_vouches_for_service_accounts", "test_real_kubernetes.py")
+}
+
+#[test]
+fn transit_answers_as_vault_does() -> Result<()> {
+    isolated("transit_answers_as_vault_does", "test_real_vault.py")
+}

@@ -1,0 +1,85 @@
+"""A real API server encrypts its secrets through the plugin, and its service accounts assume roles as docs/kubernetes.md shows."""
+
+import base64
+import contextlib
+import hashlib
+import json
+import ssl
+import subprocess
+import urllib.request
+
+import issuers
+import pytest
+import real
+from conftest import ACCOUNT, ENDPOINT, REGION, make_client, refusal
+from documents import PROGRAM, block, shell
+from waiting import wait_for
+
+ISSUER = "https://kubernetes.example.test:6443"
+TLS = ssl.create_default_context(cafile=real.CA)
+TLS.verify_flags &= ~ssl.VERIFY_X509_STRICT
+
+
+def api(path, body=None):
+    headers = {"Authorization": "Bearer administrator", "Content-Type": "application/json"}
+    request = urllib.request.Request(ISSUER + path, body and json.dumps(body).encode(), headers)
+    return json.load(urllib.request.urlopen(request, context=TLS, timeout=60))
+
+
+@pytest.fixture(scope="module", autouse=True)
+def kubernetes(kms):
+    real.resolve("kubernetes.example.test", "other.test")
+    socket, key = real.HOME / "kms.sock", real.write("accounts.key", issuers.key_pem(issuers.rsa_key()).decode())
+    encryption = block("kubernetes.md", "EncryptionConfiguration", "yaml").replace("/run/lockstep/kms.sock", str(socket))
+    plugin = subprocess.Popen([PROGRAM, "kubernetes-kms", "--socket", socket, "--key", kms.create_key()["KeyMetadata"]["Arn"],
+                               "--endpoint", ENDPOINT, "--region", REGION])
+    options = {
+        "etcd-servers": "http://127.0.0.1:2379", "advertise-address": "192.0.2.1", "bind-address": "127.0.0.1",
+        "endpoint-reconciler-type": "none", "service-cluster-ip-range": "10.0.0.0/24", "authorization-mode": "RBAC",
+        "tls-cert-file": real.CERTIFICATE, "tls-private-key-file": real.KEY,
+        "token-auth-file": real.write("tokens", "administrator,administrator,1,system:masters\n"),
+        "service-account-key-file": key, "service-account-signing-key-file": key, "service-account-issuer": ISSUER,
+        "service-account-jwks-uri": f"{ISSUER}/openid/v1/jwks", "encryption-provider-config": real.write("encryption.yaml", encryption),
+    }
+    with contextlib.ExitStack() as stack:
+        stack.callback(plugin.kill)
+        stack.enter_context(real.serve(2379, "etcd", "--data-dir", real.HOME / "etcd"))
+        stack.enter_context(real.serve(6443, "kube-apiserver", *[f"--{name}={value}" for name, value in options.items()]))
+        wait_for(lambda: api("/api/v1/namespaces", {"metadata": {"name": "shop"}}))
+        yield
+
+
+def test_etcd_has_no_secret_in_clear():
+    secret = {"metadata": {"name": "db"}, "stringData": {"password": "hunter2"}}
+    wait_for(lambda: api("/api/v1/namespaces/shop/secrets", secret))
+    assert base64.b64decode(api("/api/v1/namespaces/shop/secrets/db")["data"]["password"]) == b"hunter2"
+    query = json.dumps({"key": base64.b64encode(b"/registry/secrets/shop/db").decode()}).encode()
+    stored = base64.b64decode(json.load(urllib.request.urlopen("http://127.0.0.1:2379/v3/kv/range", query))["kvs"][0]["value"])
+    assert stored.startswith(b"k8s:enc:kms:v2:lockstep:") and b"hunter2" not in stored
+
+
+def test_a_service_account_assumes_a_role(sts):
+    rbac = {"apiGroup": "rbac.authorization.k8s.io"}
+    api("/apis/rbac.authorization.k8s.io/v1/clusterrolebindings", {
+        "metadata": {"name": "discovery"}, "subjects": [{**rbac, "kind": "Group", "name": "system:unauthenticated"}],
+        "roleRef": {**rbac, "kind": "ClusterRole", "name": "system:service-account-issuer-discovery"}})
+    wait_for(lambda: urllib.request.urlopen(f"{ISSUER}/openid/v1/jwks", context=TLS))
+    commands = block("kubernetes.md", "create-open-id-connect-provider").replace("kubernetes.example.com", "kubernetes.example.test")
+    shell(commands.replace("111122223333", ACCOUNT), real.HOME)
+
+    def assume(account):
+        api("/api/v1/namespaces/shop/serviceaccounts", {"metadata": {"name": account}})
+        issued = api(f"/api/v1/namespaces/shop/serviceaccounts/{account}/token", {"spec": {"audiences": ["lockstep"]}})
+        return {"RoleArn": f"arn:aws:iam::{ACCOUNT}:role/shop", "RoleSessionName": "pod", "WebIdentityToken": issued["status"]["token"]}
+
+    own = assume("app")
+    assert sts.assume_role_with_web_identity(**own)["SubjectFromWebIdentityToken"] == "system:serviceaccount:shop:app"
+    assert refusal(sts.assume_role_with_web_identity, **assume("other"))[0] == "AccessDenied"
+
+    thumbprint = hashlib.sha1(ssl.PEM_cert_to_DER_cert(real.CERTIFICATE.read_text())).hexdigest()
+    iam = make_client("iam")
+    iam.create_open_id_connect_provider(Url="https://other.test:6443", ClientIDList=["lockstep"], ThumbprintList=[thumbprint])
+    head, claims, signature = own["WebIdentityToken"].split(".")
+    claims = base64.urlsafe_b64decode(claims + "==").replace(b"kubernetes.example.test", b"other.test")
+    own["WebIdentityToken"] = ".".join([head, base64.urlsafe_b64encode(claims).decode().rstrip("="), signature])
+    assert "not valid for the host name" in refusal(sts.assume_role_with_web_identity, **own)[1]
