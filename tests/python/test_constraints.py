@@ -61,8 +61,10 @@ class Caller:
             headers["Content-Type"], body = "application/x-www-form-urlencoded", urllib.parse.urlencode(form)
         elif self.model.protocol == "rest-json":
             in_query = {name: value for name, value in members.items() if is_in_query(shape.input_shape.members[name])}
-            path = f"{shape.http['requestUri']}?{urllib.parse.urlencode(in_query)}"
-            body = json.dumps({name: value for name, value in members.items() if name not in in_query})
+            in_path = {name: urllib.parse.quote(str(members.get(name) or "x"), safe="")
+                       for name in re.findall(r"{(\w+)}", shape.http["requestUri"])}
+            path = f"{shape.http['requestUri'].format(**in_path)}?{urllib.parse.urlencode(in_query)}"
+            body = json.dumps({name: value for name, value in members.items() if name not in in_query | in_path})
             headers["Content-Type"] = "application/json"
         else:
             headers["Content-Type"] = f"application/x-amz-json-{self.model.metadata['jsonVersion']}"
@@ -193,6 +195,8 @@ def test_each_constraint_of_the_model_is_enforced(service):
         caller = Caller(service)
         shape = caller.model.operation_model(operation).input_shape
         for what, name, members in broken_members(shape, caller.model.protocol != "query") if shape else ():
+            if f"{{{name}}}" in caller.model.operation_model(operation).http["requestUri"] and what not in ("too long", "pattern"):
+                continue  # a path has only texts, and no empty ones
             status, answer = caller.send(operation, members)
             code, text = answer.get("__type", "").split("#")[-1], answer.get("message") or answer.get("Message") or ""
             is_named = what == "wrong type" or name[:1].lower() + name[1:] in text

@@ -173,7 +173,8 @@ def test_exceptions_are_needed():
     every = [block for page in PAGES for block in blocks(page)]
     for page, line, reason in ELSEWHERE:
         found = [block for block in every if block.page == page and line in block.text]
-        assert len(found) == 1 or found and not line, f"{len(found)} blocks of {page} have {line}"
+        is_one_per_language = len({block.language for block in found}) == len(found)
+        assert found and (is_one_per_language or not line), f"{len(found)} blocks of {page} have {line}"
         if test := re.match(r"tests/\S+", reason):
             assert pathlib.Path(page).name in (ROOT / test[0]).read_text(), f"{test[0]} does not read {page}"
 

@@ -1,5 +1,7 @@
 """AWS JSON and gRPC offer the same operations. The list is recorded for `cargo xtask coverage`."""
 
+import re
+
 import pytest
 import wires
 
@@ -11,8 +13,11 @@ def offered(wire, service, operation):
     """Returns true if the operation exists, whatever the response to an empty request."""
     # An empty request would create an access key for the account's root user.
     arguments = {"UserName": ""} if operation == "CreateAccessKey" else {}
+    shape = wires.model(service).operation_model(operation)
+    # A path needs its members.
+    arguments |= {name: "x" for name in re.findall(r"{(\w+)}", shape.http["requestUri"])}
     try:
-        wire.send(service, operation, wires.model(service).operation_model(operation), arguments)
+        wire.send(service, operation, shape, arguments)
     except wires.Refused as refused:
         return refused.code not in UNKNOWN
     return True

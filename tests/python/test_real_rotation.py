@@ -106,15 +106,18 @@ def valkey_takes(port, value):
 def test_replicas_of_valkey_get_the_password_and_keep_it():
     with valkey(7000), valkey(7001, "--replicaof", HOST, 7000):
         wait_for(lambda: "state=online" in real.run("valkey-cli", "-p", 7000, "INFO"))
-        valkey_secret(7000).fails("a primary has 1 replicas")
-        valkey_secret(7000, 7000).fails("a primary has 1 replicas")
+        valkey_secret(7000).fails("names 0 of a primary's 1 replicas")
+        valkey_secret(7000, 7000).fails("names 0 of a primary's 1 replicas")
         valkey_secret(7001).fails("its primary is missing")
         valkey_secret(7000, 7001, 7002).fails("7002 cannot be reached")
         value = valkey_secret(7001, 7000).rotate()
     with valkey(7000), valkey(7001):
         assert valkey_takes(7000, value) and valkey_takes(7001, value)
     with valkey(7002, saves=False):
-        valkey_secret(7002).fails("a restart would lose the password")
+        secret = valkey_secret(7002)
+        secret.fails("a restart would lose the password")
+        SECRETS.put_secret_value(SecretId=secret.arn, SecretString="by hand")
+        assert "Tags" not in SECRETS.describe_secret(SecretId=secret.arn)
     with real.serve(7003, "valkey-sentinel", real.write("sentinel.conf", f"port 7003\nuser app on >{FIRST} +@all\n")):
         valkey_secret(7003).fails("it is a sentinel")
 
@@ -217,13 +220,14 @@ def postgres():
 def test_both_users_of_postgresql_share_settings_and_tables(postgres):
     postgres.create_user("app", FIRST)
     postgres.execute("""CREATE SCHEMA "A, b" AUTHORIZATION app; ALTER ROLE app SET search_path = "A, b", public;
-        ALTER ROLE app IN DATABASE postgres SET work_mem = '9MB'""")
+        ALTER ROLE app IN DATABASE postgres SET work_mem = '9MB'; ALTER ROLE app REPLICATION""")
     secret = two_users(postgres, "app")
     for number in range(4):
         value = secret.rotate()
         tables = "".join(f"SELECT FROM t{one};" for one in range(number))
         answer = postgres.query(value, f"{tables} CREATE TABLE t{number} (); SHOW work_mem")
         assert "9MB" in answer.stdout, answer.stderr
+        assert "t\n" in postgres.query(value, "SELECT rolreplication AS r FROM pg_roles WHERE rolname = session_user").stdout
         # As in a clone that 0.1.0 has created.
         postgres.execute("ALTER ROLE app_clone RESET ALL; ALTER TABLE \"A, b\".t0 OWNER TO app_clone")
 

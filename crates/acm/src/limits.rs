@@ -61,3 +61,5 @@ pub(crate) const FOLLOWERS_MAX: usize = 1_000;
 
 /// The shortest, the usual and the longest pause between two requests for renewal information, as RFC 9773 recommends them.
 pub(crate) const ADVICE_PAUSE_MILLIS: (u64, u64, u64) = (60_000, 6 * 3_600_000, 24 * 3_600_000);
+/// Age of a certificate before its server's advice renews it. A server that always advises a renewal would get orders without end.
+pub(crate) const ADVISED_AGE_MILLIS_MIN: u64 = 3_600_000;

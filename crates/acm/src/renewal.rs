@@ -2,7 +2,7 @@
 //!
 //! <https://docs.aws.amazon.com/acm/latest/userguide/managed-renewal.html>
 
-use crate::limits::RENEWAL_DAYS;
+use crate::limits::{ADVISED_AGE_MILLIS_MIN, RENEWAL_DAYS};
 use crate::tables::CertificateRecord;
 use crate::tables::state::RenewalAdvice;
 use proto::acm::v1::{CertificateStatus, CertificateType, RenewalEligibility, RenewalStatus};
@@ -25,7 +25,8 @@ impl CertificateRecord {
     pub(crate) fn renewal_starts_at(&self) -> u64 {
         let half = self.not_after.saturating_sub(self.issued_at) / 2;
         let own = self.not_after.saturating_sub((RENEWAL_DAYS * DAY_MILLIS).min(half));
-        if self.advised_renewal_at == 0 { own } else { own.min(self.advised_renewal_at) }
+        let advised = self.advised_renewal_at.max(self.issued_at + ADVISED_AGE_MILLIS_MIN);
+        if self.advised_renewal_at == 0 { own } else { own.min(advised) }
     }
 
     /// When its ACME server is asked for renewal information, if that is before the renewal.

@@ -38,7 +38,9 @@ impl Database for DocumentDb {
         next: &Login,
     ) -> Result<(), String> {
         let mut session = Session::open(network, administrator).await?;
-        session.database = Session::open(network, current).await?.database;
+        if administrator.username != current.username {
+            session.database = Session::open(network, current).await?.database;
+        }
         let exists = administrator.username == next.username || session.user(&next.username).await?.is_some();
         let verb = if exists { "updateUser" } else { "createUser" };
         let mut command = vec![text(verb, &next.username), text("pwd", &next.password)];

@@ -46,9 +46,12 @@ impl Database for PostgreSql {
         next: &Login,
     ) -> Result<(), String> {
         // Objects of the clone are in the application's database.
-        let mut administrator = administrator.clone();
-        administrator.dbname = current.dbname.clone().or(administrator.dbname);
-        let client = open(network, &administrator, DEFAULTS).await?;
+        let mut beside = administrator.clone();
+        beside.dbname.clone_from(&current.dbname);
+        let client = match open(network, &beside, DEFAULTS).await {
+            Err(_) if beside.dbname != administrator.dbname => open(network, administrator, DEFAULTS).await?,
+            client => client?,
+        };
         begin(&client).await?;
         // The database's owner chooses its search path, and could have its own functions run as the administrator.
         client.batch_execute("SET LOCAL search_path = pg_catalog, pg_temp").await.map_err(cause)?;

@@ -99,7 +99,7 @@ fn check_complete(servers: &[Info]) -> Result<(), String> {
             return missing("a server is a replica, and its primary is missing or not yet synchronized".to_owned());
         }
         if connected > replicas.len() {
-            return missing(format!("a primary has {connected} replicas, and the secret names {}", replicas.len()));
+            return missing(format!("the secret names {} of a primary's {connected} replicas", replicas.len()));
         }
     }
     Ok(())

@@ -114,7 +114,8 @@ pub(crate) fn abandon(
     new: &str,
 ) {
     if is_abandoned(record, new) {
-        record.rotation.as_mut().expect("the secret rotates").run = None;
+        let rotation = record.rotation.as_mut().expect("the secret rotates");
+        (rotation.run, rotation.failure) = (None, String::new());
         stages::detach(&mut record.versions, PENDING);
         secret_event::emit(view, writes, at, account, record, ROTATION_ABANDONED);
     }

@@ -1,4 +1,4 @@
-//! I13: the event log has no gap, and one event for each change of a parameter.
+//! I13: the event log is in order, and has one event for each change of a parameter.
 
 use super::history::{Answer, Call, Outcome, Record, Resource};
 use super::names;
@@ -45,8 +45,9 @@ pub fn read_events(data: &Path) -> Result<Vec<Event>> {
 
 /// Compares the event log with the history. A call without an answer may have changed the parameter or not.
 pub fn invariant_each_change_has_an_event(events: &[Event], history: &[Record]) -> Vec<String> {
-    let positions = events.iter().map(|event| event.position);
-    let gap = (!positions.eq(1..=events.len() as u64)).then(|| "I13: the event log has a gap".to_owned());
+    // `lockstep events` leaves out the changes of secrets, which have positions, too. The simulation finds gaps in the log itself.
+    let is_ordered = events.is_sorted_by(|one, next| one.position < next.position);
+    let disorder = (!is_ordered).then(|| "I13: the event log repeats a position, or is out of order".to_owned());
     let mut logged: BTreeMap<(&str, bool), usize> = BTreeMap::new();
     for Detail { name, operation } in events.iter().map(|event| &event.event.detail) {
         if let (Some(name), Some(operation)) = (name, operation) {
@@ -60,7 +61,7 @@ pub fn invariant_each_change_has_an_event(events: &[Event], history: &[Record]) 
         let text = || format!("I13: {name} was {what} {least} to {most} times, and has {count} events of it");
         (!(least..=most).contains(&count)).then(text)
     });
-    gap.into_iter().chain(wrong).collect()
+    disorder.into_iter().chain(wrong).collect()
 }
 
 /// The number of changes by parameter. True for deletions.
@@ -115,9 +116,9 @@ mod tests {
             };
             let mut events: Vec<Event> = (1..).zip(operations).map(event).collect();
             assert_eq!(invariant_each_change_has_an_event(&events, &history).len(), found, "{what}");
-            events.iter_mut().for_each(|event| event.position += 1);
-            let more = usize::from(!events.is_empty());
-            assert_eq!(invariant_each_change_has_an_event(&events, &history).len(), found + more, "{what}, and a gap");
+            events.iter_mut().for_each(|event| event.position = 1);
+            let more = usize::from(events.len() > 1);
+            assert_eq!(invariant_each_change_has_an_event(&events, &history).len(), found + more, "{what}, at one position");
         }
     }
 }

@@ -1,5 +1,5 @@
 //! The second user of PostgreSQL. It is a member of its model and acts as the model from its login on. So it has the model's attributes
-//! and privileges, also those for `"$user"`, and what it creates belongs to the model. Settings are not inherited, so they are copied.
+//! and privileges, also those for `"$user"`, and what it creates belongs to the model. Settings, limits and REPLICATION apply to the login itself, so they are copied.
 
 use super::{cause, rows};
 use postgres_protocol::escape::{escape_identifier, escape_literal};
@@ -77,7 +77,13 @@ async fn copy(client: &Client, model: &str, clone: &str) -> Result<(), String> {
     {
         statements.push(format!("{} CONNECTION LIMIT {connections} VALID UNTIL {}", alter(""), escape_literal(until)));
     }
-    client.batch_execute(&statements.join("; ")).await.map_err(cause)
+    let replicates = |role| format!("SELECT rolreplication FROM pg_roles WHERE oid = {}", id(role));
+    let wanted = rows(client, &replicates(model)).await?;
+    if wanted != rows(client, &replicates(clone)).await? {
+        statements.push(format!("{} {}REPLICATION", alter(""), if wanted == [["t"]] { "" } else { "NO" }));
+    }
+    let refused = |error| format!("{clone} cannot be made equal to {model}. A superuser can do that: {}", cause(error));
+    client.batch_execute(&statements.join("; ")).await.map_err(refused)
 }
 
 async fn settings(client: &Client, role: &str) -> Result<Settings, String> {
