@@ -264,5 +264,9 @@ def test_a_bearer_token_gets_no_certificate_that_is_a_credential(unique):
     assert all(isinstance(one, dict) for one in outcomes), outcomes
     denied = {"status": "PERMISSION_DENIED"}
     token.fails("below a trust anchor", "acm-pca", "IssueCertificate", CertificateAuthorityArn=anchored, **request, **denied)
-    token.fails("below a trust anchor", "acm", "RequestCertificate", CertificateAuthorityArn=anchored, DomainName="a.example", **denied)
+    # As in AWS, the request is accepted, and the CA's refusal comes later.
+    arn = token.outcomes("acm", "RequestCertificate", CertificateAuthorityArn=anchored, DomainName="a.example")[0]["CertificateArn"]
+    detail = wait_for(lambda: ADMIN.acm.DescribeCertificate(CertificateArn=arn)["Certificate"],
+                      lambda detail: detail["Status"] != "PENDING_VALIDATION")
+    assert (detail["Status"], detail["FailureReason"]) == ("FAILED", "PCA_ACCESS_DENIED")
     token.fails("bearer token cannot", "rolesanywhere", "CreateProfile", name="a", **denied)

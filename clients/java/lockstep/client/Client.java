@@ -12,7 +12,9 @@ import io.grpc.ManagedChannel;
 import io.grpc.ManagedChannelBuilder;
 import io.grpc.Metadata;
 import io.grpc.MethodDescriptor;
-import io.grpc.TlsChannelCredentials;
+import io.grpc.netty.GrpcSslContexts;
+import io.grpc.netty.NettyChannelBuilder;
+import io.netty.handler.ssl.SslContextBuilder;
 import java.io.IOException;
 import java.net.URI;
 import java.nio.charset.StandardCharsets;
@@ -177,14 +179,15 @@ public final class Client extends Channel implements AutoCloseable {
       if (!"https".equals(url.getScheme())) {
         throw new IllegalArgumentException(rule);
       }
-      TlsChannelCredentials.Builder tls = TlsChannelCredentials.newBuilder();
+      // Nodes speak only TLS 1.3, which Netty before 4.1.52 does not offer by default.
+      SslContextBuilder tls = GrpcSslContexts.forClient().protocols("TLSv1.3");
       if (caFile != null) {
         tls.trustManager(caFile.toFile());
       }
       if (chain != null) {
         tls.keyManager(chain.toFile(), key.toFile());
       }
-      return Grpc.newChannelBuilder(target, tls.build());
+      return NettyChannelBuilder.forTarget(target).sslContext(tls.build());
     }
   }
 }
