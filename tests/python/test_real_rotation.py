@@ -146,7 +146,8 @@ class MySql:
 
     def account(self, user):
         text = self.execute(f"SHOW CREATE USER {user}; SHOW GRANTS FOR {user}").replace(f"`{user}`@", "")
-        return [word for word in text.split() if not word.startswith("0x")]
+        # A limit of 0 is none, but is shown for some time after a change.
+        return [word for word in text.replace("WITH MAX_USER_CONNECTIONS 0", "").split() if not word.startswith("0x")]
 
 
 @pytest.fixture(scope="module")

@@ -118,7 +118,11 @@ mod tests {
             assert_eq!(invariant_each_change_has_an_event(&events, &history).len(), found, "{what}");
             events.iter_mut().for_each(|event| event.position = 1);
             let more = usize::from(events.len() > 1);
-            assert_eq!(invariant_each_change_has_an_event(&events, &history).len(), found + more, "{what}, at one position");
+            assert_eq!(
+                invariant_each_change_has_an_event(&events, &history).len(),
+                found + more,
+                "{what}, at one position"
+            );
         }
     }
 }

@@ -175,9 +175,16 @@ impl Account {
         Ok(Definition {
             plugin: plugin.map(str::to_owned),
             default_roles: default_roles.map(str::to_owned),
-            options: options.to_owned(),
+            options: without_zero_limits(options),
         })
     }
+}
+
+/// MySQL shows a limit of 0, which is none, only for some time after it was changed.
+fn without_zero_limits(options: &str) -> String {
+    let limits = ["QUERIES_PER_HOUR", "UPDATES_PER_HOUR", "CONNECTIONS_PER_HOUR", "USER_CONNECTIONS"];
+    let options = limits.iter().fold(options.to_owned(), |text, limit| text.replace(&format!(" MAX_{limit} 0 "), " "));
+    options.replacen(" WITH PASSWORD ", " PASSWORD ", 1)
 }
 
 /// The end of a text, from the first of these words on.
