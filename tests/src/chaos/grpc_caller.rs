@@ -285,7 +285,7 @@ fn outcome(pool: &ResourcePool, status: &Status) -> Outcome {
             Outcome::Unknown(text())
         }
         (Code::ResourceExhausted | Code::Unauthenticated, Some(reason)) => Outcome::Failed(reason),
-        (Code::Unavailable, _) | (_, None) => Outcome::Unknown(text()),
+        (Code::Unavailable | Code::DeadlineExceeded, _) | (_, None) => Outcome::Unknown(text()),
         (_, Some(reason)) => Outcome::Answered(Answer::Refused(reason)),
     }
 }
