@@ -23,8 +23,7 @@ pub(crate) async fn run(
     let tags = tag::parse(request.tags.clone())?;
     let now = call.time(&*acm.host.replica.local());
     let id = operation::random_uuid().to_string();
-    // Its base64 has no padding, which clients such as dehydrated do not add.
-    let key = crypto::Secret::new(crypto::random_bytes::<48>().to_vec());
+    let key = mac_key(crypto::random_bytes());
     let mac_key = acm.host.vault.seal_access_key(call.caller.account.as_str(), &id, key.expose_secret())?;
     let binding = AcmeBindingContent {
         role_arn: request.role_arn().to_owned(),
@@ -45,6 +44,13 @@ pub(crate) async fn run(
     let (place, record) = acm.acme_create(&call, &place, &record, permit).await?;
     let external_account_binding = Some(responses::binding(&call.region, &place, record));
     Ok(CreateAcmeExternalAccountBindingResponse { external_account_binding })
+}
+
+/// Makes a key whose base64 every client takes. 48 bytes need no padding, which dehydrated does not add. Without the
+/// first bit, the text never starts with `-`, which certbot would read as an option.
+fn mac_key(mut random: [u8; 48]) -> crypto::Secret {
+    random[0] &= 0x7f;
+    crypto::Secret::new(random.to_vec())
 }
 
 /// Refuses a role that the service cannot assume or that the caller may not pass.
@@ -70,4 +76,17 @@ fn expires_at(expiration: &Expiration, now: Timestamp) -> u64 {
     };
     let value = u64::try_from(expiration.value()).unwrap_or_default();
     now.as_millis().saturating_add(value.saturating_mul(minutes * MINUTE_MILLIS))
+}
+
+#[cfg(test)]
+mod tests {
+    use base64::prelude::{BASE64_URL_SAFE, Engine};
+
+    #[test]
+    fn a_key_is_no_option_on_a_command_line_and_has_no_padding() {
+        for byte in 0..=u8::MAX {
+            let text = BASE64_URL_SAFE.encode(super::mac_key([byte; 48]).expose_secret());
+            assert!(!text.starts_with('-') && !text.ends_with('='), "{text}");
+        }
+    }
 }
