@@ -1,0 +1,181 @@
+//! The arguments of commands that call the API with the user's credentials.
+
+use clap::{Args, Subcommand};
+use std::ffi::OsString;
+use std::path::PathBuf;
+
+#[derive(Args)]
+pub struct Apply {
+    /// The template, in YAML or JSON.
+    pub file: PathBuf,
+    /// A parameter of the template. Can be repeated.
+    #[arg(long, value_name = "NAME=VALUE")]
+    pub parameter: Vec<String>,
+    /// The name of the stack, which is also in the names of unnamed resources. The default is the file's name.
+    #[arg(long)]
+    pub stack: Option<String>,
+    /// The URL of the cluster.
+    #[arg(long, env = "AWS_ENDPOINT_URL", default_value = "http://127.0.0.1:4566")]
+    pub endpoint: String,
+    /// The Region of the resources. The default is AWS_DEFAULT_REGION, then us-east-1.
+    #[arg(long, env = "AWS_REGION")]
+    pub region: Option<String>,
+    /// Only shows the difference. Exits with code 3 if there is one.
+    #[arg(long)]
+    pub check: bool,
+    /// Makes the changes without asking.
+    #[arg(long, conflicts_with = "check")]
+    pub yes: bool,
+}
+
+/// The access key and the endpoint of API calls. The defaults come from the variables and files of the AWS CLI.
+#[derive(Args)]
+pub struct Caller {
+    /// The URL of the cluster. The default is AWS_ENDPOINT_URL, then the profile's URL, then http://127.0.0.1:4566.
+    #[arg(long)]
+    pub endpoint: Option<String>,
+    /// The Region. The default is AWS_REGION, then AWS_DEFAULT_REGION, then the profile's Region, then us-east-1.
+    #[arg(long)]
+    pub region: Option<String>,
+    /// The profile with the access key. The default is AWS_ACCESS_KEY_ID, then the profile in AWS_PROFILE. A development cluster
+    /// needs none.
+    #[arg(long)]
+    pub profile: Option<String>,
+}
+
+#[derive(Args)]
+pub struct Render {
+    /// The file, or - for standard input.
+    pub file: PathBuf,
+    #[command(flatten)]
+    pub caller: Caller,
+}
+
+#[derive(Args)]
+pub struct Exec {
+    /// The path. Can be repeated. If two paths have the same variable, the later path counts.
+    #[arg(long, required = true)]
+    pub path: Vec<String>,
+    /// Lets a parameter set this variable, although it chooses the code that the command loads, such as PATH, LD_PRELOAD or NODE_OPTIONS.
+    /// Can be repeated.
+    #[arg(long, value_name = "NAME")]
+    pub allow_variable: Vec<String>,
+    #[command(flatten)]
+    pub caller: Caller,
+    /// The command and its arguments. `lockstep exec` returns its exit code.
+    #[arg(last = true, required = true)]
+    pub command: Vec<OsString>,
+}
+
+#[derive(Subcommand)]
+pub enum Certificate {
+    /// Keeps the files of a certificate current: cert.pem, chain.pem, fullchain.pem, privkey.pem, and combined.pem with all of them.
+    /// They change at once. The certificate must be one that may be exported.
+    Follow(FollowCertificate),
+}
+
+#[derive(Args)]
+pub struct FollowCertificate {
+    /// The ARN of the certificate.
+    pub arn: String,
+    /// The folder of the files. It is created if it does not exist.
+    #[arg(long, value_name = "FOLDER")]
+    pub out: PathBuf,
+    /// A command for the shell, after each change of the files. It runs again until it succeeds.
+    #[arg(long, value_name = "COMMAND")]
+    pub exec: Option<String>,
+    /// Names this machine in the certificate's InUseBy. The machine's name and the folder by default.
+    #[arg(long)]
+    pub name: Option<String>,
+    /// Writes the files once and ends. Waits up to 30 seconds for a certificate that is not issued yet.
+    #[arg(long)]
+    pub once: bool,
+    #[command(flatten)]
+    pub caller: Caller,
+}
+
+/// The source of a copy, and what it contains.
+#[derive(Args)]
+pub struct CopyOptions {
+    /// The profile with the access key of the source. The default is AWS_ACCESS_KEY_ID, then the profile in AWS_PROFILE.
+    #[arg(long, value_name = "PROFILE")]
+    pub from_profile: Option<String>,
+    /// The Region of the source. The default is that of the profile in --from-profile, then that of the cluster.
+    #[arg(long, value_name = "REGION")]
+    pub from_region: Option<String>,
+    /// The URL of a source that is not AWS itself but has its API. The default is that of the profile in --from-profile, then AWS.
+    #[arg(long, value_name = "URL")]
+    pub from_endpoint: Option<String>,
+    /// Copies the parameters below this path. Can be repeated. Without --path and --secrets, everything is copied.
+    #[arg(long)]
+    pub path: Vec<String>,
+    /// Copies the secrets whose names begin like this. Can be repeated.
+    #[arg(long, value_name = "PREFIX")]
+    pub secrets: Vec<String>,
+    /// The key of the cluster that encrypts the copies. The default is the AWS managed key of each service.
+    #[arg(long)]
+    pub key: Option<String>,
+    #[command(flatten)]
+    pub caller: Caller,
+}
+
+#[derive(Args)]
+pub struct Import {
+    /// Names the kind of source. There is no other.
+    #[arg(long, required = true)]
+    pub from_aws: bool,
+    /// Only lists the differences. Exits with code 3 if there are any.
+    #[arg(long)]
+    pub dry_run: bool,
+    /// Also replaces copies that were changed in the cluster, by the newest version of the source.
+    #[arg(long)]
+    pub overwrite: bool,
+    #[command(flatten)]
+    pub options: CopyOptions,
+}
+
+#[derive(Args)]
+pub struct Mirror {
+    /// The seconds between two looks at the source.
+    #[arg(long, value_name = "SECONDS", default_value_t = 60, value_parser = clap::value_parser!(u64).range(1..=86_400))]
+    pub every: u64,
+    /// Brings the copies up to date and ends. Exits with code 1 if one could not be.
+    #[arg(long)]
+    pub once: bool,
+    #[command(flatten)]
+    pub options: CopyOptions,
+}
+
+#[derive(Args)]
+pub struct KubernetesKms {
+    /// The socket that the API server's EncryptionConfiguration names. It is created, with its folder. Only the user of this
+    /// process can connect.
+    #[arg(long, value_name = "FILE")]
+    pub socket: PathBuf,
+    /// The key: its id, its ARN or an alias.
+    #[arg(long)]
+    pub key: String,
+    #[command(flatten)]
+    pub caller: Caller,
+}
+
+#[derive(Args)]
+pub struct Token {
+    /// The minutes until the token expires, at most 720. It ends earlier if its access key or session does.
+    #[arg(long, default_value_t = 60, value_parser = clap::value_parser!(u32).range(1..=720))]
+    pub minutes: u32,
+    /// Limits the token to these services, separated by commas.
+    #[arg(long = "service", value_name = "SERVICE", value_delimiter = ',', value_parser = crate::token::services())]
+    pub services: Vec<String>,
+    #[command(flatten)]
+    pub caller: Caller,
+}
+
+#[derive(Args)]
+pub struct VaultToken {
+    /// The days until the token expires. It ends earlier if its access key does.
+    #[arg(long, default_value_t = 30, value_parser = clap::value_parser!(u32).range(1..=366))]
+    pub days: u32,
+    #[command(flatten)]
+    pub caller: Caller,
+}

@@ -1,0 +1,71 @@
+//! The arguments of `lockstep dev`.
+
+use clap::{Args, ValueEnum};
+use std::ffi::OsString;
+use std::path::PathBuf;
+
+#[derive(Args)]
+#[cfg_attr(test, derive(Default))]
+pub struct Dev {
+    /// The number of zones, each with one node. The default for a new cluster is 3.
+    #[arg(long, value_parser = clap::value_parser!(u8).range(1..=7))]
+    pub nodes: Option<u8>,
+    /// The folder of the cluster. The next start continues with its data. Without this option, the data is removed when the
+    /// command ends.
+    #[arg(long)]
+    pub data: Option<PathBuf>,
+    /// The port for clients. 0 chooses a free port.
+    #[arg(long, default_value_t = 4566)]
+    pub port: u16,
+    /// The account of callers whose access key is not an account number. The default for a new cluster is 000000000000.
+    #[arg(long)]
+    pub account: Option<String>,
+    /// Serves only these Regions, separated by commas. Without this option, the cluster starts each AWS Region at its first
+    /// request. Existing Regions of a cluster cannot be removed.
+    #[arg(long, value_delimiter = ',')]
+    pub regions: Vec<String>,
+    /// Limits accounts to AWS's request rates, as a server does.
+    #[arg(long)]
+    pub request_rates: bool,
+    /// `soft` allows calls that policies deny. At the end it prints the missing rights, as policies to copy.
+    #[arg(long, value_enum, default_value = "enforced")]
+    pub policies: PolicyMode,
+    /// The URL of the function that rotates secrets, for every function ARN of the secret's account. It must answer Lambda's Invoke, as
+    /// http://127.0.0.1:9000/2015-03-31/functions/function/invocations does.
+    #[arg(long, value_name = "URL")]
+    pub rotation_function: Option<String>,
+    /// A webhook for rules of EventBridge, with the ARN arn:aws:events:REGION:ACCOUNT:api-destination/NAME. Can be repeated. The
+    /// cluster keeps it for the next start.
+    #[arg(long, value_name = "NAME=URL")]
+    pub event_webhook: Vec<String>,
+    /// The machine images for parameters of the data type aws:ec2:image: a file or URL with the output of `aws ec2
+    /// describe-images`.
+    #[arg(long, value_name = "PLACE")]
+    pub machine_images: Option<String>,
+    /// Exports a trace of every call to this collector, by OTLP over gRPC, such as http://127.0.0.1:4317.
+    #[arg(long, value_name = "URL")]
+    pub traces: Option<String>,
+    /// A JSON file that is written when the cluster is ready.
+    #[arg(long)]
+    pub ready_file: Option<PathBuf>,
+    /// A CloudFormation template. Its resources are created in the first Region before the cluster is ready.
+    #[arg(long, value_name = "FILE")]
+    pub seed: Option<PathBuf>,
+    /// A parameter of the template. Can be repeated.
+    #[arg(long, value_name = "NAME=VALUE", requires = "seed")]
+    pub parameter: Vec<String>,
+    /// A command that needs the cluster, such as `pytest`, and its arguments. It gets the variables for AWS's clients. The cluster
+    /// ends with it, and `lockstep dev` returns its exit code.
+    #[arg(last = true)]
+    pub command: Vec<OsString>,
+}
+
+/// The treatment of calls that policies deny.
+#[derive(Debug, Clone, Copy, Default, PartialEq, Eq, ValueEnum)]
+pub enum PolicyMode {
+    /// The call is refused, as on AWS.
+    #[default]
+    Enforced,
+    /// The call is allowed. Its answer has the header x-lockstep-would-deny.
+    Soft,
+}
