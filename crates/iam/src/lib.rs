@@ -49,6 +49,7 @@ pub use identities::Identities;
 pub use identity_providers::{IdentityProviders, ProviderError};
 pub use operator::create_root_credential::RootCredential;
 pub use operator::list_credentials::ListedCredential;
+pub use operator::report_access_keys::ReportedAccessKey;
 pub use service::Iam;
 pub use tables::CredentialStatus;
 pub use unique_id::AccessKeyId;

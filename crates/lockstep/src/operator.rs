@@ -1,5 +1,6 @@
 //! `lockstep operator`: commands for the owner of a node's data folder. They use the admin socket in that folder.
 
+mod access_keys;
 mod account;
 mod answer;
 mod backup;
@@ -14,7 +15,7 @@ mod support_bundle;
 mod time;
 mod upgrade;
 
-use crate::cli::{AccountTask, Operator, SealTask, SnapshotTask, Task, UpgradeTask, UserTask};
+use crate::cli::{AccountTask, CredentialTask, Operator, SealTask, SnapshotTask, Task, UpgradeTask, UserTask};
 use crate::output::{note, table};
 use crate::status::{operated, operated_regions};
 use account::Account;
@@ -59,6 +60,9 @@ pub fn run(arguments: Operator) -> Result<ExitCode> {
         Task::CryptoInventory { region } => {
             let sockets = operated_regions(arguments.node.as_deref());
             runtime.block_on(inventory::run(&sockets, region.as_deref()))?
+        }
+        Task::Credential { task: CredentialTask::Report { account } } => {
+            runtime.block_on(access_keys::run(&operated_regions(arguments.node.as_deref()), account.as_deref()))?
         }
         task => runtime.block_on(ask(&operated(arguments.node.as_deref()), task))?,
     };

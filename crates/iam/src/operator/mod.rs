@@ -6,6 +6,7 @@ mod create_user;
 mod delete_credential;
 pub(crate) mod list_credentials;
 mod list_quotas;
+pub(crate) mod report_access_keys;
 mod set_credential_status;
 mod set_quota;
 mod set_quota_profile;

@@ -88,7 +88,7 @@ pub enum Task {
         #[command(subcommand)]
         task: UserTask,
     },
-    /// Creates, lists, disables and deletes access keys of root users.
+    /// Creates, lists, disables and deletes access keys of root users, and reports those of all users.
     Credential {
         #[command(subcommand)]
         task: CredentialTask,
@@ -285,6 +285,12 @@ pub enum CredentialTask {
     /// Lists the access keys of an account's root user, without their secrets.
     List {
         /// The account, twelve digits. The default is the one with which the cluster was made.
+        #[arg(long)]
+        account: Option<String>,
+    },
+    /// Lists the long-lived access keys of all root users and users, with their last use. Exits with code 3 if one is enabled.
+    Report {
+        /// Only this account, twelve digits.
         #[arg(long)]
         account: Option<String>,
     },

@@ -29,6 +29,7 @@ pub(super) async fn run(node: &mut AdminClient, task: &CredentialTask) -> Result
             let listed = node.list_credentials(request).await.map_err(refused)?.into_inner().credentials;
             Ok(account.warn_if_new(list(&account.id, &listed)))
         }
+        CredentialTask::Report { .. } => unreachable!("the report asks a node of every Region"),
         CredentialTask::Disable { access_key_id } => {
             change(node, access_key_id, CredentialChange::Disable, "disabled").await
         }

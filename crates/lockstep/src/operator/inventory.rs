@@ -69,7 +69,7 @@ fn document(key: &InventoryKey, now: u64) -> Value {
 }
 
 /// Formats a time by RFC 3339, to the second.
-fn time(millis: u64) -> String {
+pub(super) fn time(millis: u64) -> String {
     let seconds = i64::try_from(millis / 1_000).unwrap_or(i64::MAX);
     jiff::Timestamp::from_second(seconds).unwrap_or(jiff::Timestamp::MAX).to_string()
 }

@@ -21,7 +21,7 @@ use tonic::{Code, Status};
 use tower::{Service, ServiceExt as _};
 
 /// The commands that change nothing and reveal no credential.
-const READ_ONLY: [&str; 15] = [
+const READ_ONLY: [&str; 16] = [
     "ExplainDenial",
     "FollowEvents",
     "FollowRegionRequests",
@@ -36,6 +36,7 @@ const READ_ONLY: [&str; 15] = [
     "ListRates",
     "ListSeals",
     "ListUndeliveredEvents",
+    "ReportAccessKeys",
     "Status",
 ];
 

@@ -28,6 +28,7 @@ use crate::base::messages::v1::{
     ListRatesRequest, ListRatesResponse, ReloadRequest, ReloadResponse, SetRateRequest, SetRateResponse,
 };
 use crate::base::messages::v1::{ReconnectRequest, ReconnectResponse};
+use crate::base::messages::v1::{ReportAccessKeysRequest, ReportAccessKeysResponse};
 use crate::lifecycle::host::Host;
 use crate::lifecycle::start::bootstrap::BootstrapOptions;
 use crate::lifecycle::start::restore::RestoreOptions;
@@ -183,6 +184,15 @@ impl AdminService for Admin {
         let account = parse_account(&request.get_ref().account)?;
         let credentials = self.member()?.list_credentials(&account).await.map_err(refusal)?;
         Ok(Response::new(ListCredentialsResponse { credentials }))
+    }
+
+    async fn report_access_keys(
+        &self,
+        request: Request<ReportAccessKeysRequest>,
+    ) -> Result<Response<ReportAccessKeysResponse>, Status> {
+        let account = parse_account(&request.get_ref().account)?;
+        let keys = self.member()?.report_access_keys(&account).await.map_err(refusal)?;
+        Ok(Response::new(ReportAccessKeysResponse { keys }))
     }
 
     async fn change_credential(

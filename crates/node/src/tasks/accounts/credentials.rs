@@ -2,7 +2,7 @@
 
 use crate::NodeError;
 use crate::base::messages::v1::{
-    CreateUserRequest, Credential, CredentialChange, ListAccountsResponse, ListedCredential,
+    CreateUserRequest, Credential, CredentialChange, ListAccountsResponse, ListedCredential, ReportedAccessKey,
 };
 use crate::state::member::Member;
 use iam::{CredentialStatus, IamError, RootCredential};
@@ -73,6 +73,20 @@ impl Member {
             created_at: credential.created_at.as_millis(),
         });
         Ok(told.collect())
+    }
+
+    /// All access keys of an account, with their last use.
+    pub(crate) async fn report_access_keys(&self, account: &AccountId) -> Result<Vec<ReportedAccessKey>, NodeError> {
+        let reported = self.iam.report_access_keys(account).await.map_err(refused)?;
+        let keys = reported.into_iter().map(|key| ReportedAccessKey {
+            access_key_id: key.access_key_id,
+            user: key.user,
+            active: key.status == CredentialStatus::Active,
+            created_at: key.created_at.as_millis(),
+            last_used_at: key.last_use.as_ref().map(|(at, _)| at.as_millis()),
+            last_used_service: key.last_use.map(|(_, service)| service).unwrap_or_default(),
+        });
+        Ok(keys.collect())
     }
 
     /// Enables, disables or deletes an access key, on every node on return. Returns the key's account.
