@@ -1,6 +1,7 @@
 //! Unmodified AWS clients with a cluster of three servers that verifies signatures. The scripts use different nodes, so
 //! that followers are tested like the leader.
 
+mod credentials;
 mod cross_account;
 mod requests;
 mod sweeps;

@@ -55,6 +55,7 @@ fn restricted_dependencies_are_used_by_their_crates_only() {
         ("instant-acme", &["public-ca", "tests"]),
         ("lettre", &["outbound"]),
         ("aws-sigv4", &["outbound", "client", "tests", "fuzz"]),
+        ("aws-config", &["client"]),
         ("tokio-postgres", &["rotators"]),
         ("mysql_async", &["rotators"]),
         ("clap", &["lockstep", "tests"]),

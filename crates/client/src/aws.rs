@@ -6,7 +6,7 @@ use crate::json::read;
 use crate::limits::{AWS_ATTEMPT_TIME_MAX, AWS_ATTEMPTS_MAX, AWS_PAUSE, RESPONSE_BYTES_MAX};
 use crate::signature::{Scope, Signing, sign};
 use crate::transport::now;
-use crate::{CallError, ConfigError, Credentials, tls};
+use crate::{CallError, ConfigError, CredentialProvider, Credentials, tls};
 use http::{HeaderValue, Request, Uri, header};
 use outbound::{Connection, HttpError};
 use rustls::ClientConfig;
@@ -17,7 +17,7 @@ use std::sync::{Arc, Mutex, PoisonError};
 /// A client of one Region.
 pub struct AwsClient {
     region: String,
-    credentials: Credentials,
+    provider: CredentialProvider,
     /// `None` for AWS's own endpoints, which every service has one of.
     endpoint: Option<Uri>,
     /// The endpoints of single services, by signing name.
@@ -39,15 +39,26 @@ impl AwsClient {
         endpoint: Option<&str>,
         authorities: Option<&[u8]>,
     ) -> Result<Self, ConfigError> {
+        Self::with_provider(region, credentials.into(), endpoint, authorities)
+    }
+
+    /// As [`Self::new`], with credentials that are refreshed.
+    ///
+    /// # Errors
+    /// [`ConfigError`], as for [`Self::new`].
+    pub fn with_provider(
+        region: impl Into<String>,
+        provider: CredentialProvider,
+        endpoint: Option<&str>,
+        authorities: Option<&[u8]>,
+    ) -> Result<Self, ConfigError> {
+        if let Some(part) = provider.last().and_then(|session| session.credentials.invalid_part()) {
+            return Err(ConfigError::BadText(part));
+        }
         let endpoint = endpoint.map(parse).transpose()?;
-        let trusting = |pem: &[u8]| -> Result<_, ConfigError> {
-            let mut config = ClientConfig::clone(&*tls::config(Some(pem))?);
-            config.alpn_protocols.clear();
-            Ok(Arc::new(config))
-        };
-        let tls = authorities.map(trusting).transpose()?;
+        let tls = authorities.map(tls::http1_config).transpose()?;
         let (service_endpoints, idle) = (BTreeMap::new(), Mutex::default());
-        Ok(Self { region: region.into(), credentials, endpoint, service_endpoints, tls, idle })
+        Ok(Self { region: region.into(), provider, endpoint, service_endpoints, tls, idle })
     }
 
     /// Sets the endpoint of one service, which is named by its signing name.
@@ -68,12 +79,28 @@ impl AwsClient {
     /// # Panics
     /// If AWS's model has no such service.
     pub async fn call(&self, service: &str, operation: &str, request: &Value) -> Result<Value, CallError> {
+        self.provider.call(|credentials| self.call_as(credentials, service, operation, request)).await
+    }
+
+    async fn call_as(
+        &self,
+        credentials: Credentials,
+        service: &str,
+        operation: &str,
+        request: &Value,
+    ) -> Result<Value, CallError> {
         let (server, invocation) = (self.server(service), uuid::Uuid::new_v4().to_string());
         let (body, mut pause) = (request.to_string().into_bytes(), AWS_PAUSE);
         let mut attempt = 1;
         loop {
-            let request =
-                self.request(&server, service, operation, &body, [&invocation, &format!("attempt={attempt}")]);
+            let request = self.request(
+                &credentials,
+                &server,
+                service,
+                operation,
+                &body,
+                [&invocation, &format!("attempt={attempt}")],
+            );
             let late = |_| Err(CallError::NoAnswer(format!("{server} did not answer in time")));
             let ended = tokio::time::timeout(AWS_ATTEMPT_TIME_MAX, self.exchange(&server, request)).await;
             match ended.unwrap_or_else(late) {
@@ -88,14 +115,13 @@ impl AwsClient {
 
     /// The URL of the server that has a service.
     fn server(&self, service: &str) -> Uri {
-        let domain = if self.region.starts_with("cn-") { "amazonaws.com.cn" } else { "amazonaws.com" };
-        let own =
-            || format!("https://{service}.{}.{domain}", self.region).parse().expect("a Region is part of a host name");
+        let own = || aws_endpoint(service, &self.region).parse().expect("a Region is part of a host name");
         self.service_endpoints.get(service).or(self.endpoint.as_ref()).cloned().unwrap_or_else(own)
     }
 
     fn request(
         &self,
+        credentials: &Credentials,
         server: &Uri,
         service: &str,
         operation: &str,
@@ -106,7 +132,7 @@ impl AwsClient {
         let target = format!("{}.{operation}", info.target_prefix);
         let authority = server.authority().expect("a server has a host").as_str();
         let signing = Signing { authority, path: "/", target: Some(&target), payload: body };
-        let mut headers = sign(&self.credentials, &Scope { region: &self.region, service }, &signing, now());
+        let mut headers = sign(credentials, &Scope { region: &self.region, service }, &signing, now());
         let text = |value: &str| HeaderValue::from_str(value).expect("visible ASCII");
         headers.insert(header::HOST, text(authority));
         headers.insert(header::CONTENT_TYPE, HeaderValue::from_static("application/x-amz-json-1.1"));
@@ -138,8 +164,14 @@ impl AwsClient {
     }
 }
 
+/// The URL of a service in AWS.
+pub(crate) fn aws_endpoint(service: &str, region: &str) -> String {
+    let domain = if region.starts_with("cn-") { "amazonaws.com.cn" } else { "amazonaws.com" };
+    format!("https://{service}.{region}.{domain}")
+}
+
 /// Reads the URL of a server. Requests to other machines need TLS.
-fn parse(endpoint: &str) -> Result<Uri, ConfigError> {
+pub(crate) fn parse(endpoint: &str) -> Result<Uri, ConfigError> {
     let uri = endpoint.parse::<Uri>().ok().filter(|uri| uri.scheme().is_some() && uri.host().is_some());
     let uri = uri.ok_or_else(|| ConfigError::BadEndpoint(endpoint.to_owned()))?;
     if is_https(&uri) || is_loopback(&uri) { Ok(uri) } else { Err(ConfigError::InClear(endpoint.to_owned())) }

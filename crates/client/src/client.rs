@@ -1,11 +1,12 @@
 //! The client, its builder and its services.
 
 use crate::limits::{CONNECT_TIME_MAX, PING_AFTER, PING_TIME_MAX};
-use crate::signature::{Credentials, bearer_token};
-use crate::tls;
+use crate::signature::{Credentials, bearer_token, is_visible, token};
+use crate::tls::{self, Identity};
 use crate::transport::{Node, Transport, now};
-use http::Uri;
+use crate::{CredentialProvider, CredentialsError, Session};
 use http::uri::Scheme;
+use http::{HeaderMap, HeaderValue, Uri};
 use proto::acm::v1::acm_service_client::AcmServiceClient;
 use proto::acmpca::v1::acm_pca_service_client::AcmPcaServiceClient;
 use proto::cloudtrail::v1::cloud_trail_service_client::CloudTrailServiceClient;
@@ -21,7 +22,7 @@ use proto::sts::v1::sts_service_client::StsServiceClient;
 use rustls::ClientConfig;
 use std::net::IpAddr;
 use std::sync::Arc;
-use std::time::Duration;
+use std::time::{Duration, SystemTime};
 use tonic::transport::Endpoint;
 use zeroize::Zeroizing;
 
@@ -34,7 +35,17 @@ pub struct Client {
 impl Client {
     /// Begins a client for `region`. It needs an endpoint and credentials.
     pub fn builder(region: impl Into<String>) -> Builder {
-        Builder { region: region.into(), endpoints: Vec::new(), credentials: None, authorities: None, in_clear: false }
+        Builder {
+            region: region.into(),
+            endpoints: Vec::new(),
+            credentials: None,
+            provider: None,
+            allows_development_key: false,
+            identity: None,
+            role_arn: None,
+            authorities: None,
+            in_clear: false,
+        }
     }
 
     /// The Region of its calls.
@@ -42,23 +53,54 @@ impl Client {
         &self.transport.0.region
     }
 
+    /// Returns the credentials of the next call, and loads them if necessary. `None` if a certificate authenticates the calls.
+    ///
+    /// # Errors
+    /// [`CredentialsError`]
+    pub async fn session(&self) -> Result<Option<Session>, CredentialsError> {
+        match &self.transport.0.provider {
+            Some(provider) => provider.session().await.map(Some),
+            None => Ok(None),
+        }
+    }
+
     /// Returns a token with which clients of Vault's API call KMS as this client's access key, until `lifetime` has passed or the
-    /// access key ends. Lockstep accepts lifetimes of up to 366 days.
+    /// access key ends. Lockstep accepts lifetimes of up to 366 days. Temporary credentials are treated as in [`Self::token`].
     pub fn bearer_token(&self, lifetime: Duration) -> Zeroizing<String> {
-        let shared = &self.transport.0;
-        bearer_token(&shared.credentials, &shared.region, lifetime, now())
+        self.sign_token(lifetime, |credentials, lifetime, now| bearer_token(credentials, self.region(), lifetime, now))
     }
 
     /// Returns a token for `authorization: Bearer …`. It is valid for the services with these signing names, or for all if there are
     /// none, until `lifetime` has passed or the access key ends. Lockstep accepts lifetimes of up to twelve hours.
+    ///
+    /// The lifetime is cut to that of temporary credentials. Call [`Self::session`] first to load them. Without credentials, the token
+    /// is empty.
     pub fn token(&self, lifetime: Duration, services: &[&str]) -> Zeroizing<String> {
-        let shared = &self.transport.0;
-        crate::signature::token(&shared.credentials, &shared.region, services, lifetime, now())
+        self.sign_token(lifetime, |credentials, lifetime, now| {
+            token(credentials, self.region(), services, lifetime, now)
+        })
+    }
+
+    fn sign_token(
+        &self,
+        lifetime: Duration,
+        sign: impl Fn(&Credentials, Duration, SystemTime) -> Zeroizing<String>,
+    ) -> Zeroizing<String> {
+        let Some(session) = self.transport.0.provider.as_ref().and_then(CredentialProvider::last) else {
+            return Zeroizing::default();
+        };
+        let signed_at = now();
+        sign(&session.credentials, session.remaining().map_or(lifetime, |remaining| remaining.min(lifetime)), signed_at)
     }
 
     /// Temporary credentials.
     pub fn sts(&self) -> StsServiceClient<Transport> {
         StsServiceClient::new(self.transport.clone())
+    }
+
+    /// Single sign-on, and the revocation of sessions.
+    pub fn sign_in(&self) -> proto::sign_in::v1::sign_in_service_client::SignInServiceClient<Transport> {
+        proto::sign_in::v1::sign_in_service_client::SignInServiceClient::new(self.transport.clone())
     }
 
     /// The key service.
@@ -121,7 +163,12 @@ impl Client {
 pub struct Builder {
     region: String,
     endpoints: Vec<String>,
+    /// At most one of `credentials` and `provider` is set.
     credentials: Option<Credentials>,
+    provider: Option<CredentialProvider>,
+    allows_development_key: bool,
+    identity: Option<Identity>,
+    role_arn: Option<String>,
     authorities: Option<Vec<u8>>,
     in_clear: bool,
 }
@@ -144,7 +191,36 @@ impl Builder {
     /// Signs requests with this access key and its session token, if it has one.
     #[must_use]
     pub fn access_key(mut self, credentials: Credentials) -> Self {
-        self.credentials = Some(credentials);
+        (self.credentials, self.provider) = (Some(credentials), None);
+        self
+    }
+
+    /// Signs requests with credentials that are refreshed, such as those of [`crate::Settings::provider`].
+    #[must_use]
+    pub fn provider(mut self, provider: CredentialProvider) -> Self {
+        (self.credentials, self.provider) = (None, Some(provider));
+        self
+    }
+
+    /// Signs with the development key if there are no other credentials, and all endpoints are on this machine.
+    pub(crate) fn or_development_key(mut self) -> Self {
+        self.allows_development_key = true;
+        self
+    }
+
+    /// Presents a client certificate to `https` endpoints. `chain` has the certificate and then its intermediate CAs, `key` its private
+    /// key, both in PEM. If the client has no other credentials, calls are not signed, and act as the certificate's role.
+    #[must_use]
+    pub fn certificate(mut self, chain: impl Into<Vec<u8>>, key: impl Into<Vec<u8>>) -> Self {
+        self.identity = Some(Identity { chain: chain.into(), key: Zeroizing::new(key.into()) });
+        self
+    }
+
+    /// Chooses the role of the client certificate. It is needed if several roles accept the certificate, or if the role is not in the
+    /// cluster's first account.
+    #[must_use]
+    pub fn certificate_role(mut self, role_arn: impl Into<String>) -> Self {
+        self.role_arn = Some(role_arn.into());
         self
     }
 
@@ -176,18 +252,12 @@ impl Builder {
     ///
     /// # Errors
     /// [`ConfigError`] if a setting is missing or invalid.
-    pub fn build(self) -> Result<Client, ConfigError> {
-        let credentials = self.credentials.ok_or(ConfigError::NoCredentials)?;
-        for (what, text) in [
-            ("access key id", credentials.access_key_id.as_str()),
-            ("secret access key", &*credentials.secret_access_key),
-            ("session token", credentials.session_token.as_ref().map_or("-", |token| token.as_str())),
-            ("Region", &self.region),
-        ] {
-            if text.is_empty() || !text.bytes().all(|byte| byte.is_ascii_graphic()) {
-                return Err(ConfigError::BadText(what));
-            }
+    pub fn build(mut self) -> Result<Client, ConfigError> {
+        let provider = self.take_provider()?;
+        if let Some(part) = provider.as_ref().and_then(|provider| provider.last()?.credentials.invalid_part()) {
+            return Err(ConfigError::BadText(part));
         }
+        let headers = self.certificate_headers()?;
         if self.endpoints.is_empty() {
             return Err(ConfigError::NoEndpoint);
         }
@@ -196,10 +266,41 @@ impl Builder {
         if let Some(endpoint) = in_clear.filter(|_| !self.in_clear) {
             return Err(ConfigError::InClear(endpoint.uri().to_string()));
         }
+        if provider.is_none() && !endpoints.iter().all(|endpoint| is_https(endpoint.uri())) {
+            return Err(ConfigError::BadCertificate("every endpoint must be https"));
+        }
         let has_tls = endpoints.iter().any(|endpoint| is_https(endpoint.uri()));
-        let tls = has_tls.then(|| tls::config(self.authorities.as_deref())).transpose()?;
+        let tls = has_tls.then(|| tls::config(self.authorities.as_deref(), self.identity.as_ref())).transpose()?;
         let nodes = endpoints.iter().map(|endpoint| node(endpoint, tls.as_ref())).collect::<Result<_, _>>()?;
-        Ok(Client { transport: Transport::new(nodes, self.region, credentials) })
+        Ok(Client { transport: Transport::new(nodes, self.region, provider, headers) })
+    }
+
+    /// Returns what signs the calls. `None` if the certificate authenticates them.
+    fn take_provider(&mut self) -> Result<Option<CredentialProvider>, ConfigError> {
+        let provider = self.credentials.take().map(CredentialProvider::from).or(self.provider.take());
+        if provider.is_some() || self.identity.is_some() {
+            return Ok(provider);
+        }
+        if !self.allows_development_key {
+            return Err(ConfigError::NoCredentials);
+        }
+        match self.endpoints.iter().find(|endpoint| !is_local(endpoint)) {
+            Some(remote) => parse(remote).and(Err(ConfigError::NoSource(remote.clone()))),
+            None => Ok(Some(CredentialProvider::development())),
+        }
+    }
+
+    /// Returns the headers of calls without a signature. See `docs/client-certificates.md`.
+    fn certificate_headers(&self) -> Result<HeaderMap, ConfigError> {
+        let value = |what, text: &str| {
+            HeaderValue::from_str(text).ok().filter(|_| is_visible(text)).ok_or(ConfigError::BadText(what))
+        };
+        let mut headers = HeaderMap::new();
+        headers.insert("lockstep-region", value("Region", &self.region)?);
+        if let Some(arn) = &self.role_arn {
+            headers.insert("lockstep-role-arn", value("role's ARN", arn)?);
+        }
+        Ok(headers)
     }
 }
 
@@ -221,6 +322,11 @@ pub(crate) fn is_https(uri: &Uri) -> bool {
 pub(crate) fn is_loopback(uri: &Uri) -> bool {
     let host = uri.host().unwrap_or_default().trim_matches(['[', ']']);
     host.eq_ignore_ascii_case("localhost") || host.parse().is_ok_and(|address: IpAddr| address.is_loopback())
+}
+
+/// True if the endpoint is on this machine. Development clusters listen on loopback only.
+pub(crate) fn is_local(endpoint: &str) -> bool {
+    endpoint.parse().is_ok_and(|uri| is_loopback(&uri))
 }
 
 /// `tls` is set for an `https` endpoint.
@@ -256,6 +362,12 @@ pub enum ConfigError {
     /// There is no CA certificate to verify an `https` endpoint with.
     #[error("there is no usable CA certificate: neither given in PEM, nor in the system's store")]
     NoCa,
+    /// The settings have no credentials, and the endpoint is on another machine.
+    #[error("no credentials are configured, and {0} is no development cluster: set AWS_PROFILE or AWS_ACCESS_KEY_ID")]
+    NoSource(String),
+    /// The client certificate cannot be used.
+    #[error("the client certificate cannot be used: {0}")]
+    BadCertificate(&'static str),
 }
 
 #[cfg(test)]

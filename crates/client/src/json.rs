@@ -4,8 +4,8 @@
 use crate::limits::{
     ATTEMPT_TIME_MAX, ATTEMPTS_MAX, RESPONSE_BYTES_MAX, ROUND_PAUSE, THROTTLED_PAUSE, THROTTLED_TIMES_MAX,
 };
-use crate::signature::{Scope, Signing, sign};
-use crate::transport::{Node, Shared, now};
+use crate::signature::{Scope, Signing};
+use crate::transport::{Node, Shared};
 use crate::{Client, Credentials};
 use bytes::Bytes;
 use http::{HeaderValue, Request, StatusCode, header};
@@ -68,7 +68,11 @@ impl Client {
         };
         let id = uuid::Uuid::new_v4().to_string();
         let invocation_id = HeaderValue::from_str(&id).expect("a UUID is ASCII");
-        let answer = self.transport.0.call(&Outgoing { service, target, body: body.into(), invocation_id }).await?;
+        let (shared, call) = (&self.transport.0, Outgoing { service, target, body: body.into(), invocation_id });
+        let answer = match &shared.provider {
+            Some(provider) => provider.call(|credentials| shared.call(&call, Some(credentials))).await?,
+            None => shared.call(&call, None).await?,
+        };
         if !is_query {
             return Ok(answer);
         }
@@ -78,10 +82,10 @@ impl Client {
 }
 
 impl Shared {
-    async fn call(&self, call: &Outgoing<'_>) -> Result<Value, CallError> {
+    async fn call(&self, call: &Outgoing<'_>, credentials: Option<Credentials>) -> Result<Value, CallError> {
         let mut throttled = 0;
         loop {
-            match self.try_nodes(call).await {
+            match self.try_nodes(call, credentials.as_ref()).await {
                 Err(error) if error.is("Throttling") && throttled < THROTTLED_TIMES_MAX => {
                     throttled += 1;
                     tokio::time::sleep(THROTTLED_PAUSE).await;
@@ -91,7 +95,7 @@ impl Shared {
         }
     }
 
-    async fn try_nodes(&self, call: &Outgoing<'_>) -> Result<Value, CallError> {
+    async fn try_nodes(&self, call: &Outgoing<'_>, credentials: Option<&Credentials>) -> Result<Value, CallError> {
         let first = self.preferred.load(Ordering::Relaxed);
         let mut last = CallError::NoAnswer("no node answered".to_owned());
         for attempt in 0..ATTEMPTS_MAX.max(self.nodes.len()) {
@@ -99,7 +103,9 @@ impl Shared {
                 tokio::time::sleep(ROUND_PAUSE).await;
             }
             let number = (first + attempt) % self.nodes.len();
-            let sent = tokio::time::timeout(ATTEMPT_TIME_MAX, self.exchange(call, attempt + 1, &self.nodes[number]));
+            let node = &self.nodes[number];
+            let request = call.request(self, credentials, node, attempt + 1);
+            let sent = tokio::time::timeout(ATTEMPT_TIME_MAX, Self::exchange(request, node));
             match sent.await.unwrap_or_else(|_| Err(CallError::NoAnswer("the node did not answer in time".to_owned())))
             {
                 Err(error @ CallError::NoAnswer(_)) => last = error,
@@ -112,7 +118,7 @@ impl Shared {
         Err(last)
     }
 
-    async fn exchange(&self, call: &Outgoing<'_>, attempt: usize, node: &Node) -> Result<Value, CallError> {
+    async fn exchange(request: Request<Body>, node: &Node) -> Result<Value, CallError> {
         let unreachable = |cause: tonic::transport::Error| {
             let causes = std::iter::successors(Some(&cause as &dyn std::error::Error), |cause| cause.source());
             let causes: Vec<String> = causes.map(ToString::to_string).collect();
@@ -121,7 +127,6 @@ impl Shared {
         let cut = |_| CallError::NoAnswer("the answer was cut short".to_owned());
         let mut channel = node.channel.clone();
         let channel = channel.ready().await.map_err(unreachable)?;
-        let request = call.request(&self.credentials, &self.region, node, attempt);
         let answer = channel.call(request).await.map_err(unreachable)?;
         let status = answer.status();
         let body = Limited::new(answer.into_body(), RESPONSE_BYTES_MAX).collect().await.map_err(cut)?.to_bytes();
@@ -130,11 +135,17 @@ impl Shared {
 }
 
 impl Outgoing<'_> {
-    fn request(&self, credentials: &Credentials, region: &str, node: &Node, attempt: usize) -> Request<Body> {
-        let scope = Scope { region, service: self.service.name };
+    fn request(
+        &self,
+        shared: &Shared,
+        credentials: Option<&Credentials>,
+        node: &Node,
+        attempt: usize,
+    ) -> Request<Body> {
+        let scope = Scope { region: &shared.region, service: self.service.name };
         let target = self.target.as_deref();
         let signing = Signing { authority: &node.authority, path: "/", target, payload: &self.body };
-        let mut headers = sign(credentials, &scope, &signing, now());
+        let mut headers = shared.authenticate(credentials, &scope, &signing);
         let content_type = match target {
             Some(_) => "application/x-amz-json-1.1",
             None => "application/x-www-form-urlencoded",

@@ -20,7 +20,7 @@
 //! Every other status is an error of AWS's API.
 //!
 //! [`Client::call`] uses AWS JSON and AWS Query instead. It is for services without gRPC and for operations by name. [`AwsClient`]
-//! calls servers that need not be Lockstep.
+//! calls servers that need not be Lockstep. [`Settings`] finds the endpoint and the credentials as the AWS CLI does.
 
 mod aws;
 mod client;
@@ -28,10 +28,12 @@ mod environment;
 mod follow;
 mod json;
 mod limits;
+mod provider;
 mod references;
 mod resumed;
 mod secret_cache;
 mod secret_watch;
+mod settings;
 mod signature;
 mod tls;
 mod transport;
@@ -42,9 +44,11 @@ pub use client::{Builder, Client, ConfigError};
 pub use environment::{Environment, EnvironmentError};
 pub use follow::Follow;
 pub use json::CallError;
+pub use provider::{CredentialProvider, CredentialsError, Session};
 pub use references::ReferenceError;
 pub use secret_cache::SecretCache;
 pub use secret_watch::SecretWatch;
+pub use settings::Settings;
 pub use signature::{Credentials, Scope, Signing, sign};
 pub use transport::Transport;
 pub use watch::Watch;

@@ -51,3 +51,17 @@ pub(crate) const AWS_ATTEMPTS_MAX: u32 = 6;
 
 /// Pause after the first of these attempts. Each further one is twice as long.
 pub(crate) const AWS_PAUSE: Duration = Duration::from_millis(500);
+
+/// Temporary credentials are refreshed this long before they expire, or after half of their lifetime if that is later. A source can be
+/// down for as long without a failed call.
+pub(crate) const REFRESH_AHEAD_MAX: Duration = Duration::from_secs(5 * 60);
+
+/// Temporary credentials are not used this long before they expire, or in the last quarter of their lifetime if that is shorter. It
+/// covers a call and a small clock skew.
+pub(crate) const EXPIRY_MARGIN_MAX: Duration = Duration::from_secs(30);
+
+/// Pause between two refreshes in the background, and between two after rejections. It keeps failing calls from flooding the source.
+pub(crate) const REFRESH_PAUSE: Duration = Duration::from_secs(10);
+
+/// Role profiles that can lead to one another by `source_profile`. More are taken for a loop.
+pub(crate) const ROLE_CHAIN_PROFILES_MAX: usize = 16;

@@ -26,6 +26,21 @@ impl Credentials {
         let secret_access_key = Zeroizing::new(secret_access_key.into());
         Self { access_key_id: access_key_id.into(), secret_access_key, session_token: None }
     }
+
+    /// Names the first part that a header cannot carry.
+    pub(crate) fn invalid_part(&self) -> Option<&'static str> {
+        let parts = [
+            ("access key id", self.access_key_id.as_str()),
+            ("secret access key", &self.secret_access_key),
+            ("session token", self.session_token.as_ref().map_or("-", |token| token.as_str())),
+        ];
+        parts.into_iter().find(|(_, text)| !is_visible(text)).map(|(part, _)| part)
+    }
+}
+
+/// True for a string of visible ASCII characters that is not empty.
+pub(crate) fn is_visible(text: &str) -> bool {
+    !text.is_empty() && text.bytes().all(|byte| byte.is_ascii_graphic())
 }
 
 /// The Region and service of a signature.

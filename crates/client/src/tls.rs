@@ -5,22 +5,32 @@ use http::Uri;
 use hyper_util::rt::TokioIo;
 use rustls::crypto::aws_lc_rs;
 use rustls::pki_types::pem::PemObject as _;
-use rustls::pki_types::{CertificateDer, ServerName};
+use rustls::pki_types::{CertificateDer, PrivateKeyDer, ServerName};
 use rustls::{ClientConfig, RootCertStore};
 use std::sync::Arc;
 use tokio::net::TcpStream;
 use tokio_rustls::TlsConnector;
 use tonic::transport::{Channel, Endpoint};
 use tower::service_fn;
+use zeroize::Zeroizing;
 
 /// The default port of an `https` endpoint.
 const PORT_DEFAULT: u16 = 443;
 
-/// Returns a configuration that trusts the CAs in `authorities`, or the system's CAs for `None`.
+/// A client certificate with its chain, and its private key, in PEM.
+pub(crate) struct Identity {
+    pub(crate) chain: Vec<u8>,
+    pub(crate) key: Zeroizing<Vec<u8>>,
+}
+
+/// Returns a configuration for HTTP/2 that trusts the CAs in `authorities`, or the system's CAs for `None`.
 ///
 /// # Errors
-/// [`ConfigError::NoCa`]
-pub(crate) fn config(authorities: Option<&[u8]>) -> Result<Arc<ClientConfig>, ConfigError> {
+/// [`ConfigError::NoCa`], [`ConfigError::BadCertificate`]
+pub(crate) fn config(
+    authorities: Option<&[u8]>,
+    identity: Option<&Identity>,
+) -> Result<Arc<ClientConfig>, ConfigError> {
     let certificates = match authorities {
         Some(pem) => CertificateDer::pem_slice_iter(pem).collect::<Result<_, _>>().map_err(|_| ConfigError::NoCa)?,
         None => outbound::system_authorities(),
@@ -31,12 +41,37 @@ pub(crate) fn config(authorities: Option<&[u8]>) -> Result<Arc<ClientConfig>, Co
     if roots.is_empty() || (authorities.is_some() && unusable > 0) {
         return Err(ConfigError::NoCa);
     }
-    let mut config = ClientConfig::builder_with_provider(Arc::new(aws_lc_rs::default_provider()))
+    let builder = ClientConfig::builder_with_provider(Arc::new(aws_lc_rs::default_provider()))
         .with_safe_default_protocol_versions()
         .expect("the provider has cipher suites of both versions")
-        .with_root_certificates(roots)
-        .with_no_client_auth();
+        .with_root_certificates(roots);
+    let mut config = match identity {
+        None => builder.with_no_client_auth(),
+        Some(Identity { chain, key }) => {
+            let chain: Vec<_> = CertificateDer::pem_slice_iter(chain).collect::<Result<_, _>>().unwrap_or_default();
+            if chain.is_empty() {
+                return Err(ConfigError::BadCertificate("the chain is not a certificate in PEM"));
+            }
+            let key = PrivateKeyDer::from_pem_slice(key);
+            let key =
+                key.map_err(|_| ConfigError::BadCertificate("the key is not an unencrypted private key in PEM"))?;
+            let config = builder.with_client_auth_cert(chain, key);
+            config.map_err(|_| {
+                ConfigError::BadCertificate("the key is unsupported, or not that of the first certificate")
+            })?
+        }
+    };
     config.alpn_protocols = vec![b"h2".to_vec()];
+    Ok(Arc::new(config))
+}
+
+/// Returns a configuration for HTTP/1.1 that trusts the CAs in `authorities`.
+///
+/// # Errors
+/// [`ConfigError::NoCa`]
+pub(crate) fn http1_config(authorities: &[u8]) -> Result<Arc<ClientConfig>, ConfigError> {
+    let mut config = Arc::unwrap_or_clone(config(Some(authorities), None)?);
+    config.alpn_protocols.clear();
     Ok(Arc::new(config))
 }
 

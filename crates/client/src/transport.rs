@@ -3,12 +3,13 @@
 //! All attempts of a call have the same `amz-sdk-invocation-id`. The cluster uses it to execute a call only once.
 //! `amz-sdk-request` has the number of the attempt, which tells a node that an earlier attempt may still be running.
 
+use crate::CredentialProvider;
 use crate::limits::{
     ATTEMPT_TIME_MAX, ATTEMPTS_MAX, CALL_TIME_MAX, REQUEST_BYTES_MAX, RESPONSE_BYTES_MAX, ROUND_PAUSE,
 };
 use crate::signature::{Credentials, Scope, Signing, sign};
 use bytes::Bytes;
-use http::{HeaderValue, Request, Response};
+use http::{HeaderMap, HeaderValue, Request, Response};
 use http_body_util::{BodyExt, Full, LengthLimitError, Limited};
 use std::future::Future;
 use std::pin::Pin;
@@ -31,7 +32,10 @@ pub struct Transport(pub(crate) Arc<Shared>);
 pub(crate) struct Shared {
     pub(crate) nodes: Vec<Node>,
     pub(crate) region: String,
-    pub(crate) credentials: Credentials,
+    /// `None` if the client certificate authenticates the calls.
+    pub(crate) provider: Option<CredentialProvider>,
+    /// The Region and the role of calls with the client certificate.
+    certificate_headers: HeaderMap,
     pub(crate) preferred: AtomicUsize,
 }
 
@@ -49,8 +53,13 @@ struct Outgoing {
 }
 
 impl Transport {
-    pub(crate) fn new(nodes: Vec<Node>, region: String, credentials: Credentials) -> Self {
-        Self(Arc::new(Shared { nodes, region, credentials, preferred: AtomicUsize::new(0) }))
+    pub(crate) fn new(
+        nodes: Vec<Node>,
+        region: String,
+        provider: Option<CredentialProvider>,
+        certificate_headers: HeaderMap,
+    ) -> Self {
+        Self(Arc::new(Shared { nodes, region, provider, certificate_headers, preferred: AtomicUsize::new(0) }))
     }
 }
 
@@ -69,14 +78,60 @@ impl Service<Request<Body>> for Transport {
         Box::pin(async move {
             let call = Outgoing::collect(request).await?;
             let late = |_| Status::deadline_exceeded("no node answered before the deadline");
-            tokio::time::timeout(limit, shared.send(call, limit)).await.map_err(late)?
+            tokio::time::timeout(limit, shared.send(&call, limit)).await.map_err(late)?
         })
     }
 }
 
 impl Shared {
-    /// Tries the nodes until one answers. The caller enforces `limit`.
-    async fn send(&self, call: Outgoing, limit: Duration) -> Result<Response<Body>, Status> {
+    /// Returns the headers that authenticate a request: its signature, or those that go with the client certificate.
+    pub(crate) fn authenticate(
+        &self,
+        credentials: Option<&Credentials>,
+        scope: &Scope<'_>,
+        request: &Signing<'_>,
+    ) -> HeaderMap {
+        if let Some(credentials) = credentials {
+            return sign(credentials, scope, request, now());
+        }
+        let mut headers = self.certificate_headers.clone();
+        if let Some(target) = request.target {
+            headers.insert("x-amz-target", HeaderValue::from_str(target).expect("an operation's name is ASCII"));
+        }
+        headers
+    }
+
+    /// The credentials for the next call. UNAVAILABLE if their source fails, because a retry may succeed.
+    async fn credentials(&self) -> Result<Option<Credentials>, Status> {
+        let Some(provider) = &self.provider else { return Ok(None) };
+        let session = provider.session().await.map_err(|cause| Status::unavailable(cause.to_string()))?;
+        Ok(Some(session.credentials))
+    }
+
+    /// True if the response rejects the credentials, and a retry gets other ones.
+    fn should_reauthenticate(&self, used: Option<&Credentials>, response: &Response<Body>) -> bool {
+        let code = response.headers().get("grpc-status").map(|code| Code::from_bytes(code.as_bytes()));
+        code == Some(Code::Unauthenticated)
+            && self.provider.as_ref().zip(used).is_some_and(|(provider, used)| provider.reject(used))
+    }
+
+    /// Sends a call, and once more if its credentials are rejected. The caller enforces `limit`.
+    async fn send(&self, call: &Outgoing, limit: Duration) -> Result<Response<Body>, Status> {
+        let credentials = self.credentials().await?;
+        let response = self.send_as(credentials.as_ref(), call, limit).await?;
+        if !self.should_reauthenticate(credentials.as_ref(), &response) {
+            return Ok(response);
+        }
+        self.send_as(self.credentials().await?.as_ref(), call, limit).await
+    }
+
+    /// Tries the nodes until one answers.
+    async fn send_as(
+        &self,
+        credentials: Option<&Credentials>,
+        call: &Outgoing,
+        limit: Duration,
+    ) -> Result<Response<Body>, Status> {
         // If a node is silent, there is always time left for another node.
         let attempt_time_max = ATTEMPT_TIME_MAX.min(if self.nodes.len() > 1 { limit / 2 } else { limit });
         let first = self.preferred.load(Ordering::Relaxed);
@@ -89,7 +144,9 @@ impl Shared {
             let number = (first + attempt) % self.nodes.len();
             let attempted = Attempted { shared: self, number };
             let count = HeaderValue::from_str(&format!("attempt={}; max={attempts}", attempt + 1)).expect("ASCII");
-            match self.attempt(&call, count, &self.nodes[number], attempt_time_max).await {
+            let mut request = call.signed(self, credentials, &self.nodes[number]);
+            request.headers_mut().insert("amz-sdk-request", count);
+            match Self::attempt(request, &self.nodes[number], attempt_time_max).await {
                 Ok(response) => {
                     attempted.succeeded();
                     return Ok(response);
@@ -101,15 +158,7 @@ impl Shared {
     }
 
     /// Sends the call to one node and collects its whole response. An error means that another node should be tried.
-    async fn attempt(
-        &self,
-        call: &Outgoing,
-        count: HeaderValue,
-        node: &Node,
-        time_max: Duration,
-    ) -> Result<Response<Body>, Status> {
-        let mut request = call.signed(self, node)?;
-        request.headers_mut().insert("amz-sdk-request", count);
+    async fn attempt(request: Request<Body>, node: &Node, time_max: Duration) -> Result<Response<Body>, Status> {
         let exchange = async {
             let mut channel = node.channel.clone();
             let channel = channel.ready().await.map_err(unreachable_node)?;
@@ -138,20 +187,30 @@ impl Service<Request<Body>> for StreamTransport {
     fn call(&mut self, request: Request<Body>) -> Self::Future {
         let shared = Arc::clone(&self.0);
         Box::pin(async move {
-            let number = shared.preferred.load(Ordering::Relaxed);
-            let (call, node) = (Outgoing::collect(request).await?, &shared.nodes[number]);
-            let attempted = Attempted { shared: &shared, number };
-            let request = call.signed(&shared, node)?;
-            let exchange = async {
-                let mut channel = node.channel.clone();
-                let channel = channel.ready().await.map_err(unreachable_node)?;
-                channel.call(request).await.map_err(unreachable_node)
-            };
-            let late = |_| Status::unavailable("the node did not answer in time");
-            let answer = tokio::time::timeout(ATTEMPT_TIME_MAX, exchange).await.map_err(late)??;
-            attempted.succeeded();
-            Ok(answer)
+            let (call, credentials) = (Outgoing::collect(request).await?, shared.credentials().await?);
+            let response = shared.open_stream(credentials.as_ref(), &call).await?;
+            if !shared.should_reauthenticate(credentials.as_ref(), &response) {
+                return Ok(response);
+            }
+            shared.open_stream(shared.credentials().await?.as_ref(), &call).await
         })
+    }
+}
+
+impl Shared {
+    async fn open_stream(&self, credentials: Option<&Credentials>, call: &Outgoing) -> Result<Response<Body>, Status> {
+        let number = self.preferred.load(Ordering::Relaxed);
+        let (node, attempted) = (&self.nodes[number], Attempted { shared: self, number });
+        let request = call.signed(self, credentials, node);
+        let exchange = async {
+            let mut channel = node.channel.clone();
+            let channel = channel.ready().await.map_err(unreachable_node)?;
+            channel.call(request).await.map_err(unreachable_node)
+        };
+        let late = |_| Status::unavailable("the node did not answer in time");
+        let answer = tokio::time::timeout(ATTEMPT_TIME_MAX, exchange).await.map_err(late)??;
+        attempted.succeeded();
+        Ok(answer)
     }
 }
 
@@ -196,7 +255,7 @@ impl Outgoing {
         Ok(Self { parts, body, service })
     }
 
-    fn signed(&self, shared: &Shared, node: &Node) -> Result<Request<Body>, Status> {
+    fn signed(&self, shared: &Shared, credentials: Option<&Credentials>, node: &Node) -> Request<Body> {
         let scope = Scope { region: &shared.region, service: self.service };
         let request = Signing {
             authority: &node.authority,
@@ -204,11 +263,11 @@ impl Outgoing {
             target: None,
             payload: self.body.get(FRAME_BYTES..).unwrap_or_default(),
         };
-        let signature = sign(&shared.credentials, &scope, &request, now());
+        let signature = shared.authenticate(credentials, &scope, &request);
         let mut parts = self.parts.clone();
         parts.headers.extend(signature);
         let body = Full::new(self.body.clone()).map_err(|never| match never {});
-        Ok(Request::from_parts(parts, Body::new(body)))
+        Request::from_parts(parts, Body::new(body))
     }
 }
 

@@ -1,18 +1,27 @@
-//! The client of commands that call the API with the user's access key.
+//! The client of commands that call the API with the user's credentials.
 
 use crate::cli::Caller;
 use anyhow::Result;
-use client::{Client, Environment};
+use client::{Client, Settings};
 
 impl Caller {
-    /// Returns a client with the caller's access key.
+    /// Returns a client with the caller's credentials. Its calls load and refresh temporary ones.
     ///
     /// # Errors
     /// If the settings cannot be read or are invalid.
     pub fn client(&self) -> Result<Client> {
-        let environment = Environment::load(self.profile.as_deref())?;
-        let region = self.region.clone().or(environment.region);
-        let endpoint = self.endpoint.clone().or(environment.endpoint);
-        Ok(Environment { region, endpoint, ..environment }.client().build()?)
+        Ok(self.settings()?.client().build()?)
+    }
+
+    /// Returns the settings of the AWS CLI, with the options in place of their Region and endpoint.
+    ///
+    /// # Errors
+    /// If the settings cannot be read.
+    pub fn settings(&self) -> Result<Settings> {
+        let mut settings = Settings::load(self.profile.as_deref())?;
+        let environment = &mut settings.environment;
+        environment.region = self.region.clone().or(environment.region.take());
+        environment.endpoint = self.endpoint.clone().or(environment.endpoint.take());
+        Ok(settings)
     }
 }

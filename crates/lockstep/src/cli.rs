@@ -31,8 +31,7 @@ pub enum Command {
     /// Shows the status of a cluster's nodes.
     Status(Status),
     /// Applies a CloudFormation template to a cluster: keys, aliases, parameters, secrets, users and roles. Shows the difference
-    /// first. The credentials come from AWS_ACCESS_KEY_ID, AWS_SECRET_ACCESS_KEY and AWS_SESSION_TOKEN. A development cluster
-    /// needs none.
+    /// first.
     Apply(Apply),
     /// Prints a file, and replaces its references by the values of parameters and secrets. References are {{ssm:/app/port}},
     /// {{ssm-secure:/app/password}} and {{resolve:secretsmanager:db:SecretString:password}}.

@@ -1,7 +1,7 @@
-//! `lockstep token` and `lockstep vault-token`: tokens of the caller's access key. They need no cluster.
+//! `lockstep token` and `lockstep vault-token`: tokens of the caller's credentials. With an access key, they need no cluster.
 
 use crate::{cli, output};
-use anyhow::Result;
+use anyhow::{Context as _, Result, ensure};
 use clap::builder::PossibleValuesParser;
 use client::Client;
 use std::process::ExitCode;
@@ -16,7 +16,8 @@ const DAY: Duration = Duration::from_secs(24 * 60 * 60);
 /// If the caller's settings are invalid, or standard output is closed.
 pub fn bearer(arguments: &cli::Token) -> Result<ExitCode> {
     let services: Vec<_> = arguments.services.iter().map(String::as_str).collect();
-    output::print(&client(&arguments.caller)?.token(MINUTE * arguments.minutes, &services))?;
+    let lifetime = MINUTE * arguments.minutes;
+    output::print(&client(&arguments.caller, lifetime)?.token(lifetime, &services))?;
     Ok(ExitCode::SUCCESS)
 }
 
@@ -25,7 +26,8 @@ pub fn bearer(arguments: &cli::Token) -> Result<ExitCode> {
 /// # Errors
 /// As [`bearer`].
 pub fn vault(arguments: &cli::VaultToken) -> Result<ExitCode> {
-    output::print(&client(&arguments.caller)?.bearer_token(DAY * arguments.days))?;
+    let lifetime = DAY * arguments.days;
+    output::print(&client(&arguments.caller, lifetime)?.bearer_token(lifetime))?;
     Ok(ExitCode::SUCCESS)
 }
 
@@ -35,7 +37,22 @@ pub fn services() -> PossibleValuesParser {
     PossibleValuesParser::new(names.filter(|name| *name != "iam"))
 }
 
-fn client(caller: &cli::Caller) -> Result<Client> {
+/// Returns a client whose credentials are loaded. Tells the user if they end before `lifetime`.
+fn client(caller: &cli::Caller, lifetime: Duration) -> Result<Client> {
     // A client opens its channels in a runtime.
-    tokio::runtime::Builder::new_current_thread().enable_all().build()?.block_on(async { caller.client() })
+    tokio::runtime::Builder::new_current_thread().enable_all().build()?.block_on(async {
+        let client = caller.client()?;
+        let session = client.session().await?.context("a token needs credentials")?;
+        match session.remaining() {
+            Some(remaining) if remaining < lifetime => {
+                ensure!(remaining.as_secs() > 0, "the session has expired");
+                output::note(&format!("the token expires with its session, in {} s", remaining.as_secs()));
+            }
+            None if session.credentials.session_token.is_some() => {
+                output::note("the token ends with its session, whose expiry is unknown");
+            }
+            _ => {}
+        }
+        Ok(client)
+    })
 }

@@ -2,7 +2,7 @@
 
 use super::run::ACCOUNT_DEFAULT;
 use anyhow::{Context as _, Result, ensure};
-use client::{CallError, Client};
+use client::{CallError, Client, CredentialProvider, Settings};
 use serde_json::{Map, Value, json};
 use std::collections::{BTreeMap, BTreeSet};
 
@@ -18,7 +18,7 @@ pub(super) struct Access {
     pub(super) endpoint: String,
     pub(super) region: String,
     /// `None` for a development cluster. There, an account's number is an access key of its root user.
-    pub(super) credentials: Option<client::Credentials>,
+    pub(super) provider: Option<CredentialProvider>,
     /// CA certificates in PEM, which verify `https` endpoints. `None` for the system's CAs.
     pub(super) authorities: Option<Vec<u8>>,
 }
@@ -32,15 +32,33 @@ pub(super) struct Account {
 }
 
 impl Access {
+    /// Returns the access that the settings describe.
+    ///
+    /// # Errors
+    /// If they have no credentials, and the endpoint cannot be a development cluster.
+    pub(super) fn of(settings: &Settings) -> Result<Self> {
+        settings.cluster_provider()?;
+        let environment = &settings.environment;
+        Ok(Self {
+            endpoint: environment.cluster_endpoint().to_owned(),
+            region: environment.cluster_region().to_owned(),
+            provider: settings.provider(Some(environment.cluster_endpoint())),
+            authorities: environment.authorities.clone(),
+        })
+    }
+
     /// Returns the account of the credentials. `None` without credentials.
     ///
     /// # Errors
     /// If the cluster does not accept them.
     pub(super) async fn own_account(&self) -> Result<Option<String>> {
         let answer = self.account(ACCOUNT_DEFAULT)?.client.call("sts", "GetCallerIdentity", &json!({})).await;
-        if self.credentials.is_none() {
+        if self.provider.is_none() {
             let is_refused = matches!(&answer, Err(error) if error.is("InvalidClientTokenId"));
-            ensure!(!is_refused, "this is no development cluster: set AWS_ACCESS_KEY_ID and AWS_SECRET_ACCESS_KEY");
+            ensure!(
+                !is_refused,
+                "this is no development cluster: set AWS_ACCESS_KEY_ID and AWS_SECRET_ACCESS_KEY, or use --profile"
+            );
             return answer.map(|_| None).context("sts GetCallerIdentity");
         }
         let caller = answer.context("sts GetCallerIdentity")?;
@@ -57,7 +75,7 @@ impl Access {
             ensure!(
                 other.is_none(),
                 "the template has resources of account {}, and the credentials are those of {own}. In a development \
-                 cluster, unset AWS_ACCESS_KEY_ID to reach every account",
+                 cluster, run it without credentials to reach every account",
                 other.unwrap_or(&"")
             );
         }
@@ -70,15 +88,9 @@ impl Access {
             Some(pem) => builder.authorities(pem.as_slice()),
             None => builder,
         };
-        let builder = match &self.credentials {
+        let builder = match &self.provider {
             None => builder.credentials(name, "development"),
-            Some(key) => {
-                let builder = builder.credentials(&key.access_key_id, key.secret_access_key.as_str());
-                match &key.session_token {
-                    Some(token) => builder.session_token(token.as_str()),
-                    None => builder,
-                }
-            }
+            Some(provider) => builder.provider(provider.clone()),
         };
         Ok(Account { client: builder.build()?, access: self.clone(), name: name.to_owned() })
     }

@@ -5,7 +5,6 @@ use super::plan::Plan;
 use crate::cli::Apply;
 use crate::output::{confirm, note, print, say, table};
 use anyhow::{Context as _, Result, anyhow, bail};
-use client::Credentials;
 use std::collections::BTreeMap;
 use std::path::Path;
 use std::process::ExitCode;
@@ -13,9 +12,6 @@ use template::{Environment, Known, Problem, Stack, Template};
 
 /// Exit code of `--check` if there is a difference.
 const DIFFERS: u8 = 3;
-
-/// The default Region.
-const REGION_DEFAULT: &str = "us-east-1";
 
 /// The default account of a development cluster.
 pub(super) const ACCOUNT_DEFAULT: &str = "000000000000";
@@ -38,14 +34,10 @@ pub fn run(arguments: Apply) -> Result<ExitCode> {
 }
 
 async fn apply(arguments: &Apply, file: StackFile) -> Result<ExitCode> {
-    let region = arguments.region.clone().filter(|region| !region.is_empty());
-    let region = region.or_else(|| variable("AWS_DEFAULT_REGION")).unwrap_or_else(|| REGION_DEFAULT.to_owned());
-    let access = Access {
-        endpoint: arguments.endpoint.clone(),
-        region,
-        credentials: credentials()?,
-        authorities: authorities()?,
-    };
+    let mut caller = arguments.caller.clone();
+    // Scripts pass an unset variable as the Region.
+    caller.region.take_if(|region| region.is_empty());
+    let access = Access::of(&caller.settings()?)?;
     let own = access.own_account().await?;
     let stack = file.stack(&access.region, own.as_deref().unwrap_or(ACCOUNT_DEFAULT))?;
     let accounts = access.accounts(stack.accounts(), own.as_deref())?;
@@ -68,7 +60,7 @@ async fn apply(arguments: &Apply, file: StackFile) -> Result<ExitCode> {
 /// If the cluster refuses a call.
 pub async fn seed(stack: &Stack, endpoint: &str, region: &str) -> Result<()> {
     let (endpoint, region) = (endpoint.to_owned(), region.to_owned());
-    let access = Access { endpoint, region, credentials: None, authorities: None };
+    let access = Access { endpoint, region, provider: None, authorities: None };
     let accounts = access.accounts(stack.accounts(), None)?;
     let known = Plan::new(stack, &accounts).await?.execute().await?;
     print_outputs(stack, &known)
@@ -118,24 +110,6 @@ fn is_no_name_part(letter: char) -> bool {
 fn unusable(problems: &[Problem]) -> anyhow::Error {
     let lines: Vec<String> = problems.iter().map(ToString::to_string).collect();
     anyhow!("the template cannot be used:\n{}", lines.join("\n"))
-}
-
-fn variable(name: &str) -> Option<String> {
-    std::env::var(name).ok().filter(|value| !value.is_empty())
-}
-
-/// Returns the CA certificates of the AWS CLI's environment, in PEM. `None` for the system's CAs.
-fn authorities() -> Result<Option<Vec<u8>>> {
-    let Some(path) = variable("AWS_CA_BUNDLE") else { return Ok(None) };
-    std::fs::read(&path).map(Some).with_context(|| format!("AWS_CA_BUNDLE: cannot read {path}"))
-}
-
-/// Returns the credentials in the AWS CLI's environment variables, if there are any.
-fn credentials() -> Result<Option<Credentials>> {
-    let Some(id) = variable("AWS_ACCESS_KEY_ID") else { return Ok(None) };
-    let secret = variable("AWS_SECRET_ACCESS_KEY").context("AWS_SECRET_ACCESS_KEY is not set")?;
-    let session_token = variable("AWS_SESSION_TOKEN").map(Into::into);
-    Ok(Some(Credentials { session_token, ..Credentials::new(id, secret) }))
 }
 
 /// Prints the outputs of the template, including secrets, because a secret access key cannot be read again.

@@ -14,12 +14,8 @@ pub struct Apply {
     /// The name of the stack, which is also in the names of unnamed resources. The default is the file's name.
     #[arg(long)]
     pub stack: Option<String>,
-    /// The URL of the cluster.
-    #[arg(long, env = "AWS_ENDPOINT_URL", default_value = "http://127.0.0.1:4566")]
-    pub endpoint: String,
-    /// The Region of the resources. The default is AWS_DEFAULT_REGION, then us-east-1.
-    #[arg(long, env = "AWS_REGION")]
-    pub region: Option<String>,
+    #[command(flatten)]
+    pub caller: Caller,
     /// Only shows the difference. Exits with code 3 if there is one.
     #[arg(long)]
     pub check: bool,
@@ -28,8 +24,8 @@ pub struct Apply {
     pub yes: bool,
 }
 
-/// The access key and the endpoint of API calls. The defaults come from the variables and files of the AWS CLI.
-#[derive(Args)]
+/// The credentials and the endpoint of API calls. The defaults come from the variables and files of the AWS CLI.
+#[derive(Args, Clone)]
 pub struct Caller {
     /// The URL of the cluster. The default is AWS_ENDPOINT_URL, then the profile's URL, then http://127.0.0.1:4566.
     #[arg(long)]
@@ -37,8 +33,8 @@ pub struct Caller {
     /// The Region. The default is AWS_REGION, then AWS_DEFAULT_REGION, then the profile's Region, then us-east-1.
     #[arg(long)]
     pub region: Option<String>,
-    /// The profile with the access key. The default is AWS_ACCESS_KEY_ID, then the profile in AWS_PROFILE. A development cluster
-    /// needs none.
+    /// The profile with the credentials: an access key, a role, a web identity, single sign-on or credential_process. The default is
+    /// that of the AWS CLI. A development cluster needs none.
     #[arg(long)]
     pub profile: Option<String>,
 }
@@ -97,7 +93,7 @@ pub struct FollowCertificate {
 /// The source of a copy, and what it contains.
 #[derive(Args)]
 pub struct CopyOptions {
-    /// The profile with the access key of the source. The default is AWS_ACCESS_KEY_ID, then the profile in AWS_PROFILE.
+    /// The profile with the credentials of the source. The default is that of the AWS CLI.
     #[arg(long, value_name = "PROFILE")]
     pub from_profile: Option<String>,
     /// The Region of the source. The default is that of the profile in --from-profile, then that of the cluster.

@@ -2,8 +2,8 @@
 
 use super::step::{Step, entries, text};
 use crate::cli::CopyOptions;
-use anyhow::{Result, bail};
-use client::{AwsClient, CallError, Credentials, Environment};
+use anyhow::{Context as _, Result};
+use client::{AwsClient, CallError, Environment, Settings};
 use serde_json::{Value, json};
 use std::collections::BTreeMap;
 
@@ -34,21 +34,19 @@ impl Route {
     /// # Errors
     /// If they are missing or invalid.
     pub fn new(options: &CopyOptions) -> Result<Self> {
-        let target = Environment::load(options.caller.profile.as_deref())?;
-        let region = options.caller.region.clone().or(target.region);
-        let region = region.unwrap_or_else(|| "us-east-1".to_owned());
-        let endpoint = options.caller.endpoint.clone().or(target.endpoint);
-        let endpoint = endpoint.unwrap_or_else(|| "http://127.0.0.1:4566".to_owned());
-        let access_key = target.credentials.unwrap_or_else(|| Credentials::new("000000000000", "development"));
-        let authorities = target.authorities.as_deref();
-        let profile = match &options.from_profile {
-            Some(profile) => Environment::of_profile(profile)?,
-            // The variables describe the cluster, except for the access key.
-            None => Environment { credentials: Environment::load(None)?.credentials, ..Environment::default() },
+        let target = options.caller.settings()?;
+        let (region, endpoint) = (target.environment.cluster_region(), target.environment.cluster_endpoint());
+        let authorities = target.environment.authorities.as_deref();
+        let mut source = match &options.from_profile {
+            Some(profile) => Settings::of_profile(profile)?,
+            None => Settings::load(None)?,
         };
+        // Without a profile, the settings describe the cluster, except for the credentials.
+        let profile = if options.from_profile.is_some() { source.environment } else { Environment::default() };
+        source.environment = options.source(profile, authorities);
         Ok(Self {
-            from: client_of(options.source(profile, authorities), &region)?,
-            to: AwsClient::new(region, access_key, Some(&endpoint), authorities)?,
+            from: client_of(source, region)?,
+            to: AwsClient::with_provider(region, target.cluster_provider()?, Some(endpoint), authorities)?,
             key: options.key.clone(),
             overwrites: false,
             marks: false,
@@ -94,16 +92,15 @@ pub fn mark(described: &Value) -> Value {
     json!({ "Key": MARK, "Value": value })
 }
 
-/// Returns the client of a source. `region` is used if the source has none.
-fn client_of(source: Environment, region: &str) -> Result<AwsClient> {
-    let Some(access_key) = source.credentials else {
-        bail!(
-            "the source needs an access key: see --from-profile. For a role, single sign-on or credential_process, run \
-             eval \"$(aws configure export-credentials --profile NAME --format env)\""
-        )
-    };
-    let region = source.region.unwrap_or_else(|| region.to_owned());
-    let mut client = AwsClient::new(region, access_key, source.endpoint.as_deref(), source.authorities.as_deref())?;
+/// Returns the client of a source, which also serves the STS calls of its credentials. `region` is used if the source has none.
+fn client_of(mut settings: Settings, region: &str) -> Result<AwsClient> {
+    let region = settings.environment.region.get_or_insert_with(|| region.to_owned()).clone();
+    let source = &settings.environment;
+    let sts = source.service_endpoints.get("sts").or(source.endpoint.as_ref());
+    let provider = settings.provider(sts.map(String::as_str));
+    let provider = provider.context("the source needs an access key or other credentials: see --from-profile")?;
+    let mut client =
+        AwsClient::with_provider(region, provider, source.endpoint.as_deref(), source.authorities.as_deref())?;
     for (service, name) in [("ssm", "ssm"), ("secretsmanager", "secrets_manager")] {
         if let Some(endpoint) = source.service_endpoints.get(name) {
             client = client.service_endpoint(service, endpoint)?;

@@ -1,0 +1,213 @@
+//! The sources of credentials, and how each is loaded. `crate::provider` decides when.
+
+use super::connector::Connector;
+use crate::aws::aws_endpoint;
+use crate::{Credentials, CredentialsError, Session};
+use aws_config::credential_process::CredentialProcessProvider;
+use aws_config::ecs::EcsCredentialsProvider;
+use aws_config::imds::credentials::ImdsCredentialsProvider;
+use aws_config::provider_config::ProviderConfig;
+use aws_config::sso::SsoCredentialsProvider;
+use aws_config::{BehaviorVersion, Region};
+use aws_credential_types::provider::ProvideCredentials;
+use aws_sdk_sts::config::retry::RetryConfig;
+use aws_sdk_sts::error::{ProvideErrorMetadata, SdkError};
+use std::error::Error;
+use std::time::SystemTime;
+use zeroize::Zeroizing;
+
+/// The session name of a role that has none in its settings.
+const SESSION_NAME_DEFAULT: &str = "lockstep";
+
+/// A configured source.
+#[derive(Clone)]
+pub(crate) struct Source {
+    /// The variable, or the setting with its file and line.
+    pub(crate) origin: String,
+    pub(crate) kind: Kind,
+}
+
+#[derive(Clone)]
+pub(crate) enum Kind {
+    AccessKey(Session),
+    Role { role: Role, base: Box<Source> },
+    WebIdentity { role: Role, token_file: String },
+    Sso(Sso),
+    Process(String),
+    Container,
+    InstanceMetadata,
+}
+
+#[derive(Clone)]
+pub(crate) struct Role {
+    pub(super) arn: String,
+    pub(super) session_name: Option<String>,
+    pub(super) external_id: Option<String>,
+    pub(super) duration_seconds: Option<u16>,
+}
+
+/// A role of IAM Identity Center. `aws sso login` caches its token.
+#[derive(Clone)]
+pub(crate) struct Sso {
+    pub(super) account_id: String,
+    pub(super) role_name: String,
+    pub(super) start_url: String,
+    pub(super) region: String,
+    pub(super) session_name: Option<String>,
+    pub(super) portal_endpoint: Option<String>,
+    pub(super) oidc_endpoint: Option<String>,
+}
+
+/// The server at which roles are assumed.
+pub(crate) struct Sts {
+    /// `None` for AWS.
+    pub(super) endpoint: Option<String>,
+    pub(super) region: String,
+    pub(super) authorities: Option<Vec<u8>>,
+}
+
+impl Source {
+    /// The credentials, if they need no loading.
+    pub(crate) fn access_key(&self) -> Option<&Credentials> {
+        match &self.kind {
+            Kind::AccessKey(session) => Some(&session.credentials),
+            _ => None,
+        }
+    }
+
+    /// The credentials and their end, if they need no loading.
+    pub(crate) fn fixed(&self) -> Option<Session> {
+        match &self.kind {
+            Kind::AccessKey(session) => Some(session.clone()),
+            _ => None,
+        }
+    }
+
+    /// Loads new credentials.
+    pub(crate) async fn load(&self, sts: &Sts) -> Result<Session, CredentialsError> {
+        let configured = |connector: Connector| ProviderConfig::default().with_http_client(connector);
+        let loaded = match &self.kind {
+            Kind::AccessKey(session) => Ok(session.clone()),
+            Kind::Role { role, base } => sts.assume_role(role, &Box::pin(base.load(sts)).await?.credentials).await,
+            Kind::WebIdentity { role, token_file } => sts.assume_role_with_web_identity(role, token_file).await,
+            Kind::Sso(sso) => sso.load(sts.authorities.as_deref()).await,
+            Kind::Process(command) => run(command).await,
+            Kind::Container => {
+                provide(EcsCredentialsProvider::builder().configure(&configured(Connector::direct())).build()).await
+            }
+            Kind::InstanceMetadata => {
+                provide(ImdsCredentialsProvider::builder().configure(&configured(Connector::direct())).build()).await
+            }
+        };
+        loaded.and_then(checked).map_err(|cause| CredentialsError::new(&self.origin, &cause))
+    }
+}
+
+impl Sts {
+    async fn assume_role(&self, role: &Role, base: &Credentials) -> Result<Session, String> {
+        let token = base.session_token.as_ref().map(|token| token.to_string());
+        let base =
+            aws_credential_types::Credentials::new(&base.access_key_id, &*base.secret_access_key, token, None, "base");
+        let request = aws_sdk_sts::Client::from_conf(self.config()?.credentials_provider(base).build())
+            .assume_role()
+            .role_arn(&role.arn)
+            .role_session_name(role.session_name.as_deref().unwrap_or(SESSION_NAME_DEFAULT))
+            .set_external_id(role.external_id.clone())
+            .set_duration_seconds(role.duration_seconds.map(i32::from));
+        session_of_role(request.send().await.map_err(|cause| sts_error(&cause))?.credentials)
+    }
+
+    /// Reads the file each time, because its token is rotated.
+    async fn assume_role_with_web_identity(&self, role: &Role, token_file: &str) -> Result<Session, String> {
+        let token = std::fs::read_to_string(token_file).map_err(|cause| format!("{token_file}: {cause}"))?;
+        let token = Zeroizing::new(token);
+        let request = aws_sdk_sts::Client::from_conf(self.config()?.build())
+            .assume_role_with_web_identity()
+            .role_arn(&role.arn)
+            .role_session_name(role.session_name.as_deref().unwrap_or(SESSION_NAME_DEFAULT))
+            .web_identity_token(token.trim_start_matches('\u{feff}').trim())
+            .set_duration_seconds(role.duration_seconds.map(i32::from));
+        let response = request.send().await.map_err(|cause| format!("{token_file}: {}", sts_error(&cause)))?;
+        session_of_role(response.credentials)
+    }
+
+    fn config(&self) -> Result<aws_sdk_sts::config::Builder, String> {
+        let endpoint = self.endpoint.clone().unwrap_or_else(|| aws_endpoint("sts", &self.region));
+        let connector = Connector::to(&endpoint, self.authorities.as_deref()).map_err(|cause| cause.to_string())?;
+        Ok(aws_sdk_sts::Config::builder()
+            .behavior_version(BehaviorVersion::latest())
+            .region(Region::new(self.region.clone()))
+            .endpoint_url(endpoint)
+            .retry_config(RetryConfig::standard())
+            .http_client(connector))
+    }
+}
+
+impl Sso {
+    /// The token must not go to `AWS_ENDPOINT_URL`, which names the cluster. AWS's own servers have certificates of the system's CAs.
+    async fn load(&self, authorities: Option<&[u8]>) -> Result<Session, String> {
+        let connector = |configured: &Option<String>, host: &str| match configured {
+            Some(endpoint) => Connector::to(endpoint, authorities),
+            None => Connector::to(&aws_endpoint(host, &self.region), None),
+        };
+        let portal = connector(&self.portal_endpoint, "portal.sso").map_err(|cause| cause.to_string())?;
+        let oidc = connector(&self.oidc_endpoint, "oidc").map_err(|cause| cause.to_string())?;
+        let mut builder = SsoCredentialsProvider::builder()
+            .configure(&ProviderConfig::default().with_http_client(portal.except("/token", oidc)))
+            .account_id(&self.account_id)
+            .role_name(&self.role_name)
+            .start_url(&self.start_url)
+            .region(Region::new(self.region.clone()));
+        builder.set_session_name(self.session_name.clone());
+        provide(builder.build()).await.map_err(|cause| format!("{cause}. Run `aws sso login` if the session has ended"))
+    }
+}
+
+async fn run(command: &str) -> Result<Session, String> {
+    let loaded = provide(CredentialProcessProvider::new(command.to_owned())).await;
+    // The parser's message can quote the output.
+    loaded.map_err(|cause| match cause.contains("could not parse response") {
+        true => "the output must be JSON with Version 1, AccessKeyId, SecretAccessKey, and any Expiration in RFC 3339"
+            .to_owned(),
+        false => cause,
+    })
+}
+
+async fn provide(provider: impl ProvideCredentials) -> Result<Session, String> {
+    let loaded = provider.provide_credentials().await.map_err(|cause| causes(cause.source().unwrap_or(&cause)))?;
+    let session_token = loaded.session_token().filter(|token| !token.is_empty()).map(|token| token.to_owned().into());
+    let credentials = Credentials::new(loaded.access_key_id(), loaded.secret_access_key());
+    Ok(Session { credentials: Credentials { session_token, ..credentials }, expires_at: loaded.expiry() })
+}
+
+fn session_of_role(issued: Option<aws_sdk_sts::types::Credentials>) -> Result<Session, String> {
+    let issued = issued.ok_or("the response of STS has no credentials")?;
+    let credentials = Credentials::new(issued.access_key_id, issued.secret_access_key);
+    Ok(Session {
+        credentials: Credentials { session_token: Some(issued.session_token.into()), ..credentials },
+        expires_at: SystemTime::try_from(issued.expiration).ok(),
+    })
+}
+
+/// Rejects credentials that no request can carry.
+fn checked(session: Session) -> Result<Session, String> {
+    match session.credentials.invalid_part() {
+        Some(part) => Err(format!("the {part} must be visible ASCII characters")),
+        None => Ok(session),
+    }
+}
+
+fn sts_error<E: Error + ProvideErrorMetadata + 'static>(cause: &SdkError<E>) -> String {
+    match (cause.code(), cause.message()) {
+        (Some(code), message) => format!("{code}: {}", message.unwrap_or_default()),
+        (None, _) => format!("failed to call STS: {}", causes(cause)),
+    }
+}
+
+/// Joins the messages of an error and its causes. Unlike the SDK's formatting, it has no raw response.
+fn causes(error: &(dyn Error + 'static)) -> String {
+    let mut causes: Vec<_> =
+        std::iter::successors(Some(error), |cause| (*cause).source()).map(ToString::to_string).collect();
+    causes.dedup();
+    causes.join(": ").trim_end().to_owned()
+}

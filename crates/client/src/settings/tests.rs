@@ -1,0 +1,157 @@
+//! Which source and which settings the variables and files select.
+
+use super::files::File;
+use super::*;
+use aws_runtime::env_config::file::EnvConfigFileKind;
+use std::collections::BTreeMap;
+
+const CREDENTIALS: &str = "[default]\naws_access_key_id = d\naws_secret_access_key=ds\n\n# other\n[ops]\n\
+                           aws_access_key_id=o\naws_secret_access_key=os\naws_session_token=ot\n[half]\naws_access_key_id=h\n";
+const CONFIG: &str = "[default]\nregion = eu-west-1\ns3 =\n  region = nested\n[profile ops]\nregion=ap-south-1\n\
+                      endpoint_url = https://kms.example.com\naws_access_key_id=ignored\nservices = private\n[ops]\nregion=none\n\
+                      [services private]\nssm =\n  endpoint_url = https://ssm.example.com\nsecrets_manager=\n\tendpoint_url=https://s\n\
+                      [profile direct]\nendpoint_url=https://e\nservices=private\nignore_configured_endpoint_urls = True\n";
+const KEY: &str = "aws_access_key_id=k\naws_secret_access_key=s\n";
+
+type Pairs<'a> = &'a [(&'a str, &'a str)];
+
+fn load(credentials: &[u8], config: &str, profile: Option<&str>, variables: Pairs<'_>) -> Result<Settings, String> {
+    let variable = |name: &str| variables.iter().find(|(key, _)| *key == name).map(|(_, value)| (*value).to_owned());
+    let load = || {
+        let credentials = File::parse("credentials".to_owned(), credentials, EnvConfigFileKind::Credentials)?;
+        let config = File::parse("config".to_owned(), config.as_bytes(), EnvConfigFileKind::Config)?;
+        Settings::of(profile, &variable, &Files { credentials, config })
+    };
+    load().map_err(|cause| cause.to_string())
+}
+
+/// The origin of the source, or the error.
+fn origin(loaded: Result<Settings, String>) -> String {
+    loaded.map_or_else(|cause| cause, |found| found.source.map_or_else(|| "none".to_owned(), |source| source.origin))
+}
+
+/// `expected` has the access key, the token, the Region and the endpoint.
+fn check(profile: Option<&str>, variables: Pairs<'_>, expected: Result<&str, &str>) {
+    let found =
+        load(CREDENTIALS.as_bytes(), CONFIG, profile, variables).map(|Settings { environment: found, .. }| {
+            let key = found.credentials.map(|key| {
+                let token = key.session_token.map(|token| format!("+{}", *token)).unwrap_or_default();
+                format!("{}:{}{token}", key.access_key_id, *key.secret_access_key)
+            });
+            [key, found.region, found.endpoint].map(|value| value.unwrap_or_else(|| "-".to_owned())).join(" ")
+        });
+    assert_eq!(found, expected.map(str::to_owned).map_err(str::to_owned));
+}
+
+#[test]
+fn settings_are_found_as_the_aws_cli_finds_them() {
+    let key = [("AWS_ACCESS_KEY_ID", "v"), ("AWS_SECRET_ACCESS_KEY", "vs")];
+    let ops = "o:os+ot ap-south-1 https://kms.example.com";
+    check(None, &[], Ok("d:ds eu-west-1 -"));
+    check(None, &key, Ok("v:vs eu-west-1 -"));
+    check(None, &[("AWS_PROFILE", "ops")], Ok(ops));
+    check(None, &[("AWS_DEFAULT_PROFILE", "ops")], Ok(ops));
+    check(Some("ops"), &key, Ok(ops));
+    check(None, &[("AWS_DEFAULT_REGION", "a"), ("AWS_ENDPOINT_URL", "http://e")], Ok("d:ds a http://e"));
+    check(None, &[("AWS_DEFAULT_REGION", "a"), ("AWS_REGION", "b")], Ok("d:ds b -"));
+    check(Some("direct"), &[], Ok("- - -"));
+    // The variable names the cluster, which has no other URL.
+    check(Some("direct"), &[("AWS_ENDPOINT_URL", "http://e")], Ok("- - http://e"));
+    check(Some("none"), &[], Err("The config profile (none) could not be found"));
+    let half = "credentials cannot be read: line 11: the access key is incomplete: aws_secret_access_key is not set";
+    check(Some("half"), &[], Err(half));
+    check(None, &key[1..], Err("the access key is incomplete: AWS_ACCESS_KEY_ID is not set"));
+}
+
+#[test]
+fn services_can_have_their_own_endpoints() {
+    let found = |name| load(b"", CONFIG, Some(name), &[]).map(|found| found.environment.service_endpoints);
+    assert_eq!([found("default"), found("direct")], [Ok(BTreeMap::new()), Ok(BTreeMap::new())]);
+    let found = load(CREDENTIALS.as_bytes(), CONFIG, Some("ops"), &[]).expect("valid").environment.service_endpoints;
+    let expected = [("secrets_manager", "https://s"), ("ssm", "https://ssm.example.com")];
+    assert_eq!(found, BTreeMap::from(expected.map(|(name, url)| (name.to_owned(), url.to_owned()))));
+}
+
+#[test]
+fn sources_have_the_order_of_botocore() {
+    let web = [("AWS_WEB_IDENTITY_TOKEN_FILE", "f"), ("AWS_ROLE_ARN", "r")];
+    let sso = "sso_account_id=1\nsso_role_name=r\nsso_region=r\nsso_start_url=u\n";
+    let (role, container) = ("role_arn=r\nsource_profile=default\n", "AWS_CONTAINER_CREDENTIALS_FULL_URI");
+    for (credentials, config, variables, expected) in [
+        (KEY, role, &web as Pairs<'_>, "role_arn of profile default (config, line 2)"),
+        (KEY, sso, &web, "AWS_WEB_IDENTITY_TOKEN_FILE"),
+        (KEY, sso, &[], "sso_account_id of profile default (config, line 2)"),
+        (KEY, "credential_process=p", &[], "aws_access_key_id of profile default (credentials, line 2)"),
+        ("", &format!("{KEY}credential_process=p"), &[], "credential_process of profile default (config, line 4)"),
+        ("", KEY, &[(container, "u")], "aws_access_key_id of profile default (config, line 2)"),
+        ("", "", &[(container, "u")], container),
+        ("", "", &[("AWS_EC2_METADATA_DISABLED", "false")], "the instance metadata"),
+        ("", "", &[("AWS_EC2_METADATA_DISABLED", "true")], "none"),
+        ("", "", &[], "none"),
+        ("", "", &web[..1], "AWS_WEB_IDENTITY_TOKEN_FILE is set, but AWS_ROLE_ARN is not"),
+    ] {
+        let [credentials, config] = [credentials, config].map(|settings| format!("[default]\n{settings}"));
+        assert_eq!(origin(load(credentials.as_bytes(), &config, None, variables)), expected, "{config}");
+    }
+}
+
+#[test]
+fn an_incomplete_source_is_an_error_with_its_line() {
+    for (settings, expected) in [
+        ("role_arn=r", "2: role_arn needs either source_profile or credential_source"),
+        ("role_arn=r\nsource_profile=p", "3: the source profile could not be found"),
+        ("role_arn=r\nsource_profile=p\n[profile p]", "3: the source profile has no credentials"),
+        ("role_arn=r\nsource_profile=default", "3: the source profiles form a loop"),
+        ("role_arn=r\ncredential_source=Ec2", "3: credential_source must be"),
+        ("role_arn=r\nduration_seconds=1h", "3: duration_seconds must be a number"),
+        ("role_arn=r\nmfa_serial=m", "3: mfa_serial is not supported"),
+        ("web_identity_token_file=f", "2: web_identity_token_file needs role_arn"),
+        ("sso_session=s\nsso_account_id=1\nsso_role_name=r", "3: single sign-on needs sso_start_url"),
+        ("aws_acess_key_id=k\naws_secret_access_key=SECRET", "3: the access key is incomplete"),
+        ("aws_access_key_id=k\naws_secret_access_key=SECRET x", "3: aws_secret_access_key must be visible ASCII"),
+        ("aws_access_key_id=k\naws_secret_access_key='SECRET'", "3: aws_secret_access_key must have no quotes"),
+        ("output=json\n  credential_process=SECRET", "3: credential_process is indented deeper"),
+        ("\nSECRET", "3: Expected an '=' sign"),
+    ] {
+        let found = origin(load(b"", &format!("[default]\n{settings}"), None, &[]));
+        assert!(found.starts_with(&format!("config cannot be read: line {expected}")), "{found}");
+        assert!(!found.contains("SECRET"), "{found}");
+    }
+}
+
+#[test]
+fn files_have_the_syntax_of_botocore() {
+    for (name, text) in [
+        ("a", "[a]\n  aws_access_key_id = k\n  aws_secret_access_key = s\n"),
+        ("a", "\u{feff}[a]\r\naws_access_key_id = k\r\naws_secret_access_key = s\r\n"),
+        ("a", " [a] \r\tAWS_ACCESS_KEY_ID: k\r\t\t# comment\r\taws_secret_access_key: s"),
+        ("Jürgen's key", "[Jürgen's key]\naws_access_key_id=k\naws_secret_access_key=s"),
+    ] {
+        let key = load(text.as_bytes(), "", Some(name), &[]).expect(text).environment.credentials.expect(text);
+        assert_eq!((key.access_key_id.as_str(), key.secret_access_key.as_str()), ("k", "s"), "{text}");
+    }
+    for (bytes, line) in [(b"\xff\xfe[\0" as &[u8], 1), (b"[\0a\0", 1), (b"[a]\n# J\xfcrgen", 2)] {
+        let expected =
+            format!("credentials cannot be read: line {line}: the text is not UTF-8. Save the file as UTF-8");
+        assert_eq!(origin(load(bytes, "", None, &[])), expected);
+    }
+}
+
+#[test]
+fn an_environment_cannot_hold_temporary_credentials() {
+    let settings = load(b"", "[default]\ncredential_process=p", None, &[]).expect("valid");
+    let origin = "credential_process of profile default (config, line 2)".to_owned();
+    assert_eq!(settings.with_access_key().err(), Some(EnvironmentError::Temporary(origin)));
+}
+
+#[tokio::test]
+async fn the_development_key_is_for_this_machine_only() {
+    for (endpoint, is_local) in
+        [("http://127.0.0.1:1", true), ("http://localhost:1", true), ("https://kms.invalid", false)]
+    {
+        let settings = load(b"", "", None, &[("AWS_ENDPOINT_URL", endpoint)]).expect("valid");
+        let expected = (!is_local).then(|| ConfigError::NoSource(endpoint.to_owned()));
+        assert_eq!(settings.cluster_provider().err(), expected);
+        assert_eq!(settings.client().build().err(), expected);
+    }
+}

@@ -1,0 +1,95 @@
+//! The credentials of our own commands and of the Rust client: the sources of the AWS CLI, and client certificates.
+
+use anyhow::{Context as _, Result};
+use client::{Client, ConfigError};
+use proto::rolesanywhere::v1::{CreateProfileRequest, CreateTrustAnchorRequest, Source, SourceData, TrustAnchorType};
+use proto::sts::v1::GetCallerIdentityRequest;
+use rcgen::{BasicConstraints, CertificateParams, CertifiedIssuer, DnType, IsCa, KeyPair, KeyUsagePurpose};
+use serde_json::json;
+use std::path::PathBuf;
+use tests::{Cluster, Dev, Options, Pytest, pytest};
+
+#[test]
+fn commands_use_the_credential_chain() -> Result<()> {
+    crate::conform_in_dev("test_credential_chain.py", &Dev::start()?)
+}
+
+#[test]
+fn servers_accept_the_credential_chain_and_certificates() -> Result<()> {
+    let cluster = Cluster::start_with(Options { tls: true, ..Options::default() })?;
+    let zone = &cluster.zones()[0];
+    let bundle: PathBuf = cluster.folder().join(format!("{}.pem", zone.name));
+    let environment = [("AWS_CA_BUNDLE", &*bundle.to_string_lossy()), ("LOCKSTEP_DATA", &zone.data.to_string_lossy())];
+    let script = "test_credential_chain_servers.py";
+    pytest(&cluster, &Pytest { script, endpoint: &zone.endpoint, arguments: &[], environment: &environment })?;
+    tokio::runtime::Runtime::new()?.block_on(check_certificate(&cluster, &std::fs::read(bundle)?))
+}
+
+/// The Rust client acts as the role of its certificate, over gRPC and over AWS's protocols.
+async fn check_certificate(cluster: &Cluster, authorities: &[u8]) -> Result<()> {
+    let builder = || Client::builder(cluster.region()).endpoint(&cluster.zones()[0].endpoint).authorities(authorities);
+    let (id, secret) = cluster.credentials();
+    let (ca, chain, key) = certificate()?;
+    let roles = trust(&builder().credentials(id, secret).build()?, ca).await?;
+    let workload = || builder().certificate(chain.as_str(), key.as_str());
+
+    let client = workload().certificate_role(&roles[1]).build()?;
+    let by_grpc = client.sts().get_caller_identity(GetCallerIdentityRequest::default()).await?.into_inner().arn;
+    assert!(by_grpc.as_ref().is_some_and(|arn| arn.contains(":assumed-role/second/")), "{by_grpc:?}");
+    let denied = client.call("kms", "ListKeys", &json!({})).await.expect_err("the role has no policy");
+    assert!(denied.is("AccessDenied") && denied.to_string().contains(":assumed-role/second/"), "{denied}");
+
+    let ambiguous = workload().build()?.sts().get_caller_identity(GetCallerIdentityRequest::default()).await;
+    assert!(ambiguous.is_err(), "two roles accept the certificate");
+    let signed = workload().credentials(id, secret).build()?.call("sts", "GetCallerIdentity", &json!({})).await?;
+    assert!(signed["Arn"].as_str().is_some_and(|arn| arn.ends_with(":root")), "{signed}");
+
+    for invalid in [
+        builder().certificate(chain.as_str(), KeyPair::generate()?.serialize_pem()),
+        builder().certificate(key.as_str(), chain.as_str()),
+        builder().certificate(chain.as_str(), ""),
+        workload().endpoint("http://127.0.0.1:1"),
+    ] {
+        assert!(matches!(invalid.build().err(), Some(ConfigError::BadCertificate(_))));
+    }
+    Ok(())
+}
+
+/// Returns a CA, a certificate that it has issued, and that certificate's key, in PEM.
+fn certificate() -> Result<(String, String, String)> {
+    let named = |name: &str, is_ca, usage| {
+        let mut params = CertificateParams::default();
+        params.distinguished_name.push(DnType::CommonName, name);
+        (params.is_ca, params.key_usages) = (is_ca, vec![usage]);
+        params
+    };
+    let ca = named("workloads", IsCa::Ca(BasicConstraints::Unconstrained), KeyUsagePurpose::KeyCertSign);
+    let (ca, key) = (CertifiedIssuer::self_signed(ca, KeyPair::generate()?)?, KeyPair::generate()?);
+    let leaf = named("shop", IsCa::ExplicitNoCa, KeyUsagePurpose::DigitalSignature).signed_by(&key, &ca)?;
+    Ok((ca.pem(), leaf.pem(), key.serialize_pem()))
+}
+
+/// Creates a trust anchor and two roles for its certificates. Returns the ARNs of the roles.
+async fn trust(admin: &Client, ca: String) -> Result<Vec<String>> {
+    let (name, enabled) = (Some("workloads".to_owned()), Some(true));
+    let source = Some(Source {
+        source_type: Some(TrustAnchorType::CertificateBundle.into()),
+        source_data: Some(SourceData { x509_certificate_data: Some(ca), acm_pca_arn: None }),
+    });
+    let anchor = CreateTrustAnchorRequest { name: name.clone(), source, enabled, ..Default::default() };
+    admin.roles_anywhere().create_trust_anchor(anchor).await?;
+    let policy = json!({ "Version": "2012-10-17", "Statement": {
+        "Effect": "Allow",
+        "Principal": { "Service": "rolesanywhere.amazonaws.com" },
+        "Action": ["sts:AssumeRole", "sts:TagSession", "sts:SetSourceIdentity"],
+    }});
+    let mut roles = Vec::new();
+    for role in ["first", "second"] {
+        let request = json!({ "RoleName": role, "AssumeRolePolicyDocument": policy.to_string() });
+        let created = admin.call("iam", "CreateRole", &request).await?;
+        roles.push(created["Role"]["Arn"].as_str().context("a role has an ARN")?.to_owned());
+    }
+    let profile = CreateProfileRequest { name, role_arns: roles.clone(), enabled, ..Default::default() };
+    admin.roles_anywhere().create_profile(profile).await?;
+    Ok(roles)
+}
