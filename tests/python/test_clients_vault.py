@@ -76,14 +76,18 @@ def test_a_ciphertext_is_bound_to_its_context(vault, unique):
     ("transit/encrypt/none", {"plaintext": "YQ=="}, 400, "NotFoundException: Alias "),
     ("transit/encrypt/KEY", {}, 400, "ValidationException: "),
     ("transit/encrypt/KEY", [], 400, "SerializationException: The request body is not a JSON object"),
-    ("transit/encrypt/KEY", {"plaintext": "no base64"}, 400, "SerializationException: "),
+    ("transit/encrypt/KEY", {"plaintext": "no base64"}, 400, "SerializationException: plaintext is not valid base64"),
+    ("transit/decrypt/KEY", {"ciphertext": "vault:v1:!"}, 400, "SerializationException: ciphertext is not valid base64"),
+    ("transit/sign/KEY", {"input": "!"}, 400, "SerializationException: input is not valid base64"),
+    ("transit/verify/KEY", {"input": "YQ==", "signature": "vault:v1:!"}, 400, "SerializationException: signature is not valid base64"),
     ("transit/encrypt/KEY", {"plaintext": encoded(bytes(4097))}, 400, "ValidationException: "),
     ("transit/encrypt/KEY", {"batch_input": []}, 400, "SerializationException: batch_input is not supported"),
     ("transit/decrypt/KEY", {"ciphertext": "YQ=="}, 400, "SerializationException: The ciphertext does not begin with vault:v1:"),
     ("transit/decrypt/KEY", {"ciphertext": "vault:v1:YQ=="}, 400, "InvalidCiphertextException"),
     ("transit/datakey/plaintext/KEY", {"bits": 7}, 400, "SerializationException: bits must be 128, 256 or 512"),
     ("transit/keys/new", {"type": "ed25519"}, 400, "SerializationException: Keys of the type ed25519 cannot be created"),
-    ("transit/hmac/KEY", {}, 404, "UnknownOperationException"),
+    ("transit/hmac/a", {}, 404,
+     "UnknownOperationException: Lockstep does not offer /v1/transit/hmac/a. The page /console/docs/vault.md lists"),
     ("auth/token/renew-self", {}, 404, "UnknownOperationException"),
 ])
 def test_bad_requests_have_the_errors_of_kms(vault, path, body, status, reason):
@@ -114,6 +118,20 @@ def test_a_token_has_the_permissions_of_its_access_key(vault, unique):
     iam.update_access_key(UserName=unique, AccessKeyId=key["AccessKeyId"], Status="Inactive")
     with pytest.raises(hvac.exceptions.Forbidden, match="UnrecognizedClientException"):
         user.lookup_token()
+
+
+def test_a_signing_key_is_read_without_the_permission_for_its_public_key(vault, unique):
+    iam = make_client("iam")
+    vault.secrets.transit.create_key(unique, key_type="ecdsa-p256")
+    iam.create_user(UserName=unique)
+    statement = {"Effect": "Allow", "Action": ["kms:DescribeKey", "kms:ListResourceTags"], "Resource": "*"}
+    iam.put_user_policy(UserName=unique, PolicyName="p", PolicyDocument=json.dumps({"Version": "2012-10-17", "Statement": [statement]}))
+    key = iam.create_access_key(UserName=unique)["AccessKey"]
+    user = hvac.Client(url=ENDPOINT, token=token(AWS_ACCESS_KEY_ID=key["AccessKeyId"], AWS_SECRET_ACCESS_KEY=key["SecretAccessKey"]))
+    whole, limited = (client.secrets.transit.read_key(unique)["data"] for client in (vault, user))
+    assert whole.pop("keys")["1"]["public_key"].startswith("-----BEGIN PUBLIC KEY-----")
+    assert isinstance(limited.pop("keys")["1"], int)
+    assert limited == whole and limited["type"] == "ecdsa-p256"
 
 
 def test_terraform_manages_a_key(vault, unique):

@@ -1,6 +1,7 @@
 //! The failure of a call: an AWS error, and details that some protocols send with it.
 
 use crate::server::request::Target;
+use crate::wire::codec::Form;
 use access::AuthError;
 use operation::{Fault, FaultKind};
 use proto::walk::{Invalid, Violation};
@@ -34,15 +35,16 @@ impl From<access::Exceeded> for Failure {
 
 impl Failure {
     /// The operation does not exist or is not implemented. AWS has no text for it, and SDKs then show "UnknownError".
-    pub fn unknown_operation(target: &Target) -> Self {
+    pub fn unknown_operation(target: &Target, form: Form) -> Self {
         let named = match target {
             Target::Known { service, operation } => format!("{service}:{operation}"),
             Target::Unknown { named } => named.clone(),
         };
+        let page = if form == Form::Vault { "vault" } else { "operations" };
         let text = match named.as_str() {
             "" => "The request names no operation of AWS JSON or AWS Query.".to_owned(),
             named => {
-                format!("Lockstep does not offer {named}. The page /console/docs/operations.md lists what it offers.")
+                format!("Lockstep does not offer {named}. The page /console/docs/{page}.md lists what it offers.")
             }
         };
         Fault::new(FaultKind::Unimplemented, UNKNOWN_OPERATION, text).into()

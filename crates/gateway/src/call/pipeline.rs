@@ -114,7 +114,7 @@ impl Gateway {
         if let (Form::Query(_), Err(failure)) = (raw.form, &raw.body) {
             return Err(failure.clone()); // the body contains the operation's name
         }
-        let unknown = || Failure::unknown_operation(&raw.target);
+        let unknown = || Failure::unknown_operation(&raw.target, raw.form);
         let Target::Known { service, operation } = raw.target else { return Err(unknown()) };
         let built = built.ok_or_else(unknown)?;
         let members = match raw.members() {

@@ -18,6 +18,7 @@ use crate::failure::Failure;
 use crate::overload::refusal_rate::Unanswered;
 use crate::server::request::{RawRequest, Target, text};
 use access::VaultToken;
+use base64::prelude::{BASE64_STANDARD, Engine as _};
 use bytes::Bytes;
 use calls::{Calls, Ended};
 use http::request::Parts;
@@ -215,10 +216,14 @@ fn request(task: Task, key: &str, sent: &Map<String, Value>) -> Result<Value, Fa
     let blob = || {
         let text = member(sent, "ciphertext").unwrap_or_default();
         let blob = text.strip_prefix(CIPHERTEXT).map(|blob| blob.strip_prefix(EMPTY_MARK).unwrap_or(blob).to_owned());
-        blob.ok_or_else(|| Failure::serialization(format!("The ciphertext does not begin with {CIPHERTEXT}")))
+        let malformed = || Failure::serialization(format!("The ciphertext does not begin with {CIPHERTEXT}"));
+        checked_base64("ciphertext", blob.ok_or_else(malformed)?)
     };
     Ok(match task {
-        Task::Encrypt => json!({ "KeyId": key, "Plaintext": plaintext, "EncryptionContext": context }),
+        Task::Encrypt => {
+            let plaintext = plaintext.map(|text| checked_base64("plaintext", text)).transpose()?;
+            json!({ "KeyId": key, "Plaintext": plaintext, "EncryptionContext": context })
+        }
         Task::Decrypt => json!({ "KeyId": key, "CiphertextBlob": blob()?, "EncryptionContext": context }),
         Task::Rewrap => json!({
             "CiphertextBlob": blob()?, "SourceKeyId": key, "SourceEncryptionContext": context,
@@ -254,6 +259,14 @@ fn member(sent: &Map<String, Value>, name: &str) -> Option<String> {
         Value::String(text) => (!text.is_empty()).then(|| text.clone()),
         Value::Number(_) | Value::Bool(_) => Some(sent[name].to_string()),
         _ => None,
+    }
+}
+
+/// Rejects a member that is not base64. KMS would reject it too, but without its name.
+fn checked_base64(name: &str, text: String) -> Result<String, Failure> {
+    match BASE64_STANDARD.decode(&text) {
+        Ok(_) => Ok(text),
+        Err(_) => Err(Failure::serialization(format!("{name} is not valid base64"))),
     }
 }
 

@@ -3,6 +3,7 @@
 use super::calls::{Calls, Ended};
 use super::member;
 use crate::failure::Failure;
+use operation::FaultKind;
 use serde_json::{Map, Value, json};
 
 /// The type of transit keys that KMS's symmetric keys correspond to.
@@ -142,22 +143,37 @@ impl Calls<'_> {
         Ok(Value::Null)
     }
 
-    /// Describes a key as Vault does, with its public key if it signs and is enabled.
+    /// Describes a key as Vault does, with its public key if it signs.
     async fn shown(&mut self, alias: &str, metadata: &Value, is_deletable: bool) -> Result<Value, Ended> {
         let mut shown = common(alias, metadata, is_deletable);
-        let signs = metadata["KeyUsage"] == "SIGN_VERIFY" && metadata["Enabled"] == true;
-        if let Some((kind, _, name)) = SIGNING_TYPES.iter().find(|(_, spec, _)| signs && metadata["KeySpec"] == *spec) {
-            let answer = self.kms("GetPublicKey", json!({ "KeyId": metadata["KeyId"] })).await?;
-            let lines = answer["PublicKey"].as_str().unwrap_or_default().as_bytes().chunks(64);
-            let lines = lines.map(String::from_utf8_lossy).collect::<Vec<_>>().join("\n");
+        let signs = metadata["KeyUsage"] == "SIGN_VERIFY";
+        let Some((kind, _, name)) = SIGNING_TYPES.iter().find(|(_, spec, _)| signs && metadata["KeySpec"] == *spec)
+        else {
+            return Ok(shown);
+        };
+        (shown["type"], shown["supports_signing"]) = ((*kind).into(), true.into());
+        if let Some(public_key) = self.public_key(metadata).await? {
             let created = jiff::Timestamp::from_second(shown["keys"]["1"].as_i64().unwrap_or_default());
             shown["keys"]["1"] = json!({
                 "name": name, "creation_time": created.unwrap_or_default().to_string(), "certificate_chain": "",
-                "public_key": format!("-----BEGIN PUBLIC KEY-----\n{lines}\n-----END PUBLIC KEY-----\n"),
+                "public_key": public_key,
             });
-            (shown["type"], shown["supports_signing"]) = ((*kind).into(), true.into());
         }
         Ok(shown)
+    }
+
+    /// Returns the public key as PEM. `None` if the key is not enabled, or if the caller may only describe it.
+    async fn public_key(&mut self, metadata: &Value) -> Result<Option<String>, Ended> {
+        if metadata["Enabled"] != true {
+            return Ok(None);
+        }
+        let answer = match self.kms("GetPublicKey", json!({ "KeyId": metadata["KeyId"] })).await {
+            Err(Ended::Refused(failure)) if failure.fault.kind == FaultKind::Denied => return Ok(None),
+            answer => answer?,
+        };
+        let lines = answer["PublicKey"].as_str().unwrap_or_default().as_bytes().chunks(64);
+        let lines = lines.map(String::from_utf8_lossy).collect::<Vec<_>>().join("\n");
+        Ok(Some(format!("-----BEGIN PUBLIC KEY-----\n{lines}\n-----END PUBLIC KEY-----\n")))
     }
 
     pub(super) async fn metadata(&mut self, alias: &str, sent: Result<(), Failure>) -> Result<Value, Ended> {

@@ -1,7 +1,7 @@
 //! Signatures with transit keys, as cosign makes them.
 
 use super::calls::{Calls, Ended};
-use super::{CIPHERTEXT, member, path_part};
+use super::{CIPHERTEXT, checked_base64, member, path_part};
 use crate::failure::Failure;
 use serde_json::{Map, Value, json};
 
@@ -55,14 +55,16 @@ fn request(
     if sent.contains_key("batch_input") || choice("marshaling_algorithm", "asn1") != "asn1" {
         return unsupported("batch_input, or another marshaling_algorithm than asn1,");
     }
+    let input = member(sent, "input").map(|text| checked_base64("input", text)).transpose()?;
     let mut request = json!({
-        "KeyId": alias, "Message": member(sent, "input"), "SigningAlgorithm": format!("{scheme}_SHA_{bits}"),
+        "KeyId": alias, "Message": input, "SigningAlgorithm": format!("{scheme}_SHA_{bits}"),
         "MessageType": if choice("prehashed", "false") == "true" { "DIGEST" } else { "RAW" },
     });
     if !signs {
         let signature = choice("signature", "");
         let malformed = || Failure::serialization(format!("The signature does not begin with {CIPHERTEXT}"));
-        request["Signature"] = signature.strip_prefix(CIPHERTEXT).ok_or_else(malformed)?.into();
+        let signature = signature.strip_prefix(CIPHERTEXT).ok_or_else(malformed)?;
+        request["Signature"] = checked_base64("signature", signature.to_owned())?.into();
     }
     Ok(request)
 }
