@@ -27,10 +27,14 @@ async fn follow(arguments: &cli::Events) -> Result<()> {
         }
         return show_undelivered(&documents, arguments.output);
     }
-    let request = FollowEventsRequest { after: arguments.after, waits: arguments.follow };
+    let request =
+        FollowEventsRequest { after: arguments.after, waits: arguments.follow, all_positions: arguments.all_positions };
     let mut events = node.follow_events(request).await.map_err(refused)?.into_inner();
     while let Some(event) = events.message().await.map_err(refused)? {
-        print_json_line(&json!({ "position": event.position, "bus": event.bus, "event": envelope(&event)? }))?;
+        print_json_line(&match event.is_placeholder {
+            true => json!({ "position": event.position }),
+            false => json!({ "position": event.position, "bus": event.bus, "event": envelope(&event)? }),
+        })?;
     }
     Ok(())
 }

@@ -1,4 +1,4 @@
-//! I13: the event log is in order, and has one event for each change of a parameter.
+//! I13: the event log has no gap, and one event for each change of a parameter.
 
 use super::history::{Answer, Call, Outcome, Record, Resource};
 use super::names;
@@ -13,7 +13,8 @@ use std::process::Command;
 #[derive(Debug, Deserialize)]
 pub struct Event {
     position: u64,
-    event: Envelope,
+    /// `None` for a record that is on no bus, such as a change of a secret.
+    event: Option<Envelope>,
 }
 
 #[derive(Debug, Deserialize)]
@@ -37,7 +38,7 @@ type Possible = (usize, usize);
 /// # Errors
 /// If it cannot be read.
 pub fn read_events(data: &Path) -> Result<Vec<Event>> {
-    let output = Command::new(program()).args(["events", "--after", "0", "--node"]).arg(data).output()?;
+    let output = Command::new(program()).args(["events", "--all-positions", "--node"]).arg(data).output()?;
     ensure!(output.status.success(), "events: {}", String::from_utf8_lossy(&output.stderr));
     let lines = output.stdout.split(|byte| *byte == b'\n').filter(|line| !line.is_empty());
     lines.map(|line| serde_json::from_slice(line).context("a line is an event")).collect()
@@ -45,11 +46,11 @@ pub fn read_events(data: &Path) -> Result<Vec<Event>> {
 
 /// Compares the event log with the history. A call without an answer may have changed the parameter or not.
 pub fn invariant_each_change_has_an_event(events: &[Event], history: &[Record]) -> Vec<String> {
-    // `lockstep events` leaves out the changes of secrets, which have positions, too. The simulation finds gaps in the log itself.
-    let is_ordered = events.is_sorted_by(|one, next| one.position < next.position);
-    let disorder = (!is_ordered).then(|| "I13: the event log repeats a position, or is out of order".to_owned());
+    let misplaced = (1..).zip(events).find(|(expected, event)| event.position != *expected);
+    let gap =
+        misplaced.map(|(expected, event)| format!("I13: the event log has {} instead of {expected}", event.position));
     let mut logged: BTreeMap<(&str, bool), usize> = BTreeMap::new();
-    for Detail { name, operation } in events.iter().map(|event| &event.event.detail) {
+    for Detail { name, operation } in events.iter().filter_map(|line| Some(&line.event.as_ref()?.detail)) {
         if let (Some(name), Some(operation)) = (name, operation) {
             *logged.entry((name, operation == "Delete")).or_default() += 1;
         }
@@ -61,7 +62,7 @@ pub fn invariant_each_change_has_an_event(events: &[Event], history: &[Record]) 
         let text = || format!("I13: {name} was {what} {least} to {most} times, and has {count} events of it");
         (!(least..=most).contains(&count)).then(text)
     });
-    disorder.into_iter().chain(wrong).collect()
+    gap.into_iter().chain(wrong).collect()
 }
 
 /// The number of changes by parameter. True for deletions.
@@ -112,17 +113,20 @@ mod tests {
         ] {
             let event = |(position, operation): (u64, &str)| Event {
                 position,
-                event: Envelope { detail: Detail { name: Some("/chaos/7".into()), operation: Some(operation.into()) } },
+                event: Some(Envelope {
+                    detail: Detail { name: Some("/chaos/7".into()), operation: Some(operation.into()) },
+                }),
             };
-            let mut events: Vec<Event> = (1..).zip(operations).map(event).collect();
+            let events: Vec<Event> = (1..).zip(operations).map(event).collect();
             assert_eq!(invariant_each_change_has_an_event(&events, &history).len(), found, "{what}");
-            events.iter_mut().for_each(|event| event.position = 1);
-            let more = usize::from(events.len() > 1);
-            assert_eq!(
-                invariant_each_change_has_an_event(&events, &history).len(),
-                found + more,
-                "{what}, at one position"
-            );
+        }
+    }
+
+    #[test]
+    fn a_gap_and_a_repeated_position_are_found() {
+        for (positions, found) in [(&[1, 2, 3][..], 0), (&[1, 3], 1), (&[2, 3], 1), (&[1, 1], 1), (&[2, 1], 1)] {
+            let events: Vec<_> = positions.iter().map(|&position| Event { position, event: None }).collect();
+            assert_eq!(invariant_each_change_has_an_event(&events, &[]).len(), found, "{positions:?}");
         }
     }
 }

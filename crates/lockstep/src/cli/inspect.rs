@@ -52,8 +52,11 @@ pub struct Events {
     /// Begins after the event with this position.
     #[arg(long, default_value_t = 0)]
     pub after: u64,
+    /// Also prints the positions of messages of topics and of changes of secrets, without content. A skipped position is then a lost event.
+    #[arg(long)]
+    pub all_positions: bool,
     /// Prints the events that targets of rules did not get instead, each with the reason.
-    #[arg(long, conflicts_with_all = ["follow", "after"])]
+    #[arg(long, conflicts_with_all = ["follow", "after", "all_positions"])]
     pub undelivered: bool,
     /// The form of undelivered events: a table, or JSON with one event per line, which has everything.
     #[arg(long, value_enum, default_value = "table", requires = "undelivered")]

@@ -17,7 +17,7 @@ pub(super) fn follow(
     member: Arc<Member>,
     request: &FollowEventsRequest,
 ) -> impl Stream<Item = Result<FollowEventsResponse, Status>> + Send + 'static {
-    let FollowEventsRequest { after, waits } = *request;
+    let FollowEventsRequest { after, waits, all_positions } = *request;
     stream::unfold((after, VecDeque::new()), move |(mut after, mut ready)| {
         let member = member.clone();
         async move {
@@ -25,8 +25,9 @@ pub(super) fn follow(
                 if let Some(event) = ready.pop_front() {
                     return Some((Ok(event), (after, ready)));
                 }
-                let (last, events) = read(&member, after);
-                ready.extend(events);
+                let events = read(&member, after);
+                let last = events.last().map(|event| event.position);
+                ready.extend(events.into_iter().filter(|event| all_positions || !event.is_placeholder));
                 match last {
                     Some(last) => after = last,
                     None if waits => tokio::time::sleep(limits::EVENTS_INTERVAL).await,
@@ -61,21 +62,34 @@ fn document(record: UndeliveredRecord) -> String {
     document.to_string()
 }
 
-/// Returns the position of the last event that was read, and the events. Messages of topics are left out.
-fn read(member: &Member, after: u64) -> (Option<u64>, Vec<FollowEventsResponse>) {
+/// Returns the next events, with placeholders for the records that are on no bus.
+fn read(member: &Member, after: u64) -> Vec<FollowEventsResponse> {
     let view = member.node.local();
     let region = cluster::region(&*view);
     let public = |(position, event): (u64, EventRecord)| {
+        if !event.is_on_bus() {
+            return FollowEventsResponse { position, is_placeholder: true, ..FollowEventsResponse::default() };
+        }
         let id = operation::event_id(&region, position, &event);
         let name = if event.bus.is_empty() { "default" } else { event.bus.as_str() };
         let bus = format!("arn:{}:events:{region}:{}:event-bus/{name}", Partition::of(&region), event.account);
         let (account, region) = (event.origin().to_owned(), event.region(&region).to_owned());
         let EventRecord { at, source, detail_type, resources, detail, .. } = event;
-        FollowEventsResponse { position, at, account, region, source, detail_type, resources, detail, id, bus }
+        FollowEventsResponse {
+            position,
+            at,
+            account,
+            region,
+            source,
+            detail_type,
+            resources,
+            detail,
+            id,
+            bus,
+            is_placeholder: false,
+        }
     };
-    let events = event_log::read(&*view, after, limits::EVENTS_AT_A_TIME);
-    let last = events.last().map(|(position, _)| *position);
-    (last, events.into_iter().filter(|(_, event)| event.is_on_bus()).map(public).collect())
+    event_log::read(&*view, after, limits::EVENTS_AT_A_TIME).into_iter().map(public).collect()
 }
 
 #[cfg(test)]
