@@ -14,12 +14,8 @@ use rustls::client::{WantsClientCert, WebPkiServerVerifier};
 use rustls::crypto::{CryptoProvider, WebPkiSupportedAlgorithms, aws_lc_rs, verify_tls13_signature};
 use rustls::pki_types::{CertificateDer, PrivateKeyDer, PrivatePkcs8KeyDer, ServerName, UnixTime};
 use rustls::server::WebPkiClientVerifier;
-use rustls::server::danger::{ClientCertVerified, ClientCertVerifier};
 use rustls::version::TLS13;
-use rustls::{
-    ClientConfig, ConfigBuilder, DigitallySignedStruct, DistinguishedName, Error, RootCertStore, ServerConfig,
-    SignatureScheme,
-};
+use rustls::{ClientConfig, ConfigBuilder, DigitallySignedStruct, Error, RootCertStore, ServerConfig, SignatureScheme};
 use std::fmt;
 use std::sync::Arc;
 
@@ -30,7 +26,8 @@ const ALPN: &[u8] = b"h2";
 pub(crate) fn member(identity: &Identity, keys: &NodeKeyPair, roster: &Arc<MemberKeys>) -> Result<PeerTls, NodeError> {
     let chain = chain(identity);
     let provider = provider();
-    let verifier = Arc::new(AnyClient { algorithms: provider.signature_verification_algorithms });
+    // `identify` finds the certificate's owner later. A client that is unknown, or has no certificate, may still ask to be admitted.
+    let verifier = gateway::any_client_certificate(&provider);
     let mut server = ServerConfig::builder_with_provider(provider)
         .with_protocol_versions(&[&TLS13])?
         .with_client_cert_verifier(verifier)
@@ -133,33 +130,6 @@ enum Trust {
     Anyone,
 }
 
-/// The methods that both verifiers have in common: the peer has to prove that it has its certificate's key. Only in TLS 1.3.
-macro_rules! signatures {
-    () => {
-        fn verify_tls12_signature(
-            &self,
-            _message: &[u8],
-            _certificate: &CertificateDer<'_>,
-            _signature: &DigitallySignedStruct,
-        ) -> Result<HandshakeSignatureValid, Error> {
-            Err(Error::General("only TLS 1.3 is spoken".to_owned()))
-        }
-
-        fn verify_tls13_signature(
-            &self,
-            message: &[u8],
-            certificate: &CertificateDer<'_>,
-            signature: &DigitallySignedStruct,
-        ) -> Result<HandshakeSignatureValid, Error> {
-            verify_tls13_signature(message, certificate, signature, &self.algorithms)
-        }
-
-        fn supported_verify_schemes(&self) -> Vec<SignatureScheme> {
-            self.algorithms.supported_schemes()
-        }
-    };
-}
-
 /// Authenticates the server, which also has to prove that it has its certificate's key.
 struct Stranger {
     trust: Trust,
@@ -188,7 +158,27 @@ impl ServerCertVerifier for Stranger {
         verifier.verify_server_cert(end_entity, &[], &name, &[], now)
     }
 
-    signatures!();
+    fn verify_tls12_signature(
+        &self,
+        _message: &[u8],
+        _certificate: &CertificateDer<'_>,
+        _signature: &DigitallySignedStruct,
+    ) -> Result<HandshakeSignatureValid, Error> {
+        Err(Error::General("only TLS 1.3 is spoken".to_owned()))
+    }
+
+    fn verify_tls13_signature(
+        &self,
+        message: &[u8],
+        certificate: &CertificateDer<'_>,
+        signature: &DigitallySignedStruct,
+    ) -> Result<HandshakeSignatureValid, Error> {
+        verify_tls13_signature(message, certificate, signature, &self.algorithms)
+    }
+
+    fn supported_verify_schemes(&self) -> Vec<SignatureScheme> {
+        self.algorithms.supported_schemes()
+    }
 }
 
 impl fmt::Debug for Stranger {
@@ -208,34 +198,6 @@ fn verify_member(
         CallerStatus::Member(name) if called.to_str() == name.to_string() => Ok(ServerCertVerified::assertion()),
         _ => Err(Error::General("the key that the peer shows is not that of the member that was called".to_owned())),
     }
-}
-
-/// Accepts every certificate whose key the client proves to have. [`MemberKeys`] identifies its owner later; an unknown client
-/// may still ask to be admitted.
-#[derive(Debug)]
-struct AnyClient {
-    algorithms: WebPkiSupportedAlgorithms,
-}
-
-impl ClientCertVerifier for AnyClient {
-    fn client_auth_mandatory(&self) -> bool {
-        false
-    }
-
-    fn root_hint_subjects(&self) -> &[DistinguishedName] {
-        &[]
-    }
-
-    fn verify_client_cert(
-        &self,
-        _end_entity: &CertificateDer<'_>,
-        _intermediates: &[CertificateDer<'_>],
-        _now: UnixTime,
-    ) -> Result<ClientCertVerified, Error> {
-        Ok(ClientCertVerified::assertion())
-    }
-
-    signatures!();
 }
 
 /// The name that a member's certificate carries, which must be a peer's.
