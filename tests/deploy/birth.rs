@@ -83,6 +83,19 @@ impl Started {
 }
 
 #[test]
+fn a_single_node_prints_no_join_token() -> Result<()> {
+    let folder = scratch();
+    let a = Place::new(folder.path(), "zone-a");
+    let mut node =
+        a.start(&["--init", "--nodes", "1", "--region", "eu-central-1", "--account", "444455556666"], &[])?;
+    node.wait_for("AWS_CA_BUNDLE=")?;
+    ensure!(!node.said().contains("--join") && node.said().contains("--init --nodes 3"), "{}", node.said());
+    let said = a.ends(&["--init", "--nodes", "3"], &[], true)?;
+    ensure!(said.contains("each of 2 more machines") && said.contains("lockstep server --join "), "{said}");
+    Ok(())
+}
+
+#[test]
 fn every_step_can_be_repeated_and_every_failure_says_what_to_do() -> Result<()> {
     let folder = scratch();
     let place = |name| Place::new(folder.path(), name);

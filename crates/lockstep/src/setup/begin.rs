@@ -84,15 +84,15 @@ async fn init(node: &mut AdminClient, arguments: &Server, config: &Config) -> Re
         }
     };
     let Some(membership) = ready(node).await? else { return Ok(()) };
-    let missing = usize::from(*nodes).saturating_sub(membership.members.len()).max(1);
-    let request = CreateJoinTokenRequest { nodes: u32::try_from(missing)?, ..CreateJoinTokenRequest::default() };
-    let token = node.create_join_token(request).await.map_err(refused)?.into_inner().token;
     let ca = files::write_ca(&arguments.config, &membership.ca_certificate)?;
-    let machines =
-        if missing == 1 { "one more machine".to_owned() } else { format!("each of {missing} more machines") };
-    note(&format!("This is node {} of the cluster. Run this on {machines}, within an hour:\n", membership.node_id));
-    let install = if arguments.install { " --install" } else { "" };
-    print(&format!("lockstep server{install} --join {token}"))?;
+    if *nodes == 1 {
+        let id = membership.node_id;
+        note(&format!(
+            "This is node {id} of the cluster. To add machines later, run `lockstep server --init --nodes 3`."
+        ));
+    } else {
+        print_join_command(node, arguments, &membership).await?;
+    }
     remind_of_seal_keys(config);
     let data = config.data_dir.display();
     note(&format!(
@@ -107,6 +107,18 @@ async fn init(node: &mut AdminClient, arguments: &Server, config: &Config) -> Re
         ca.display(),
     ));
     Ok(())
+}
+
+/// Creates a token for the missing nodes. A complete cluster gets one for a further node.
+async fn print_join_command(node: &mut AdminClient, arguments: &Server, membership: &Membership) -> Result<()> {
+    let missing = usize::from(arguments.machine.nodes).saturating_sub(membership.members.len()).max(1);
+    let request = CreateJoinTokenRequest { nodes: u32::try_from(missing)?, ..CreateJoinTokenRequest::default() };
+    let token = node.create_join_token(request).await.map_err(refused)?.into_inner().token;
+    let machines =
+        if missing == 1 { "one more machine".to_owned() } else { format!("each of {missing} more machines") };
+    note(&format!("This is node {} of the cluster. Run this on {machines}, within an hour:\n", membership.node_id));
+    let install = if arguments.install { " --install" } else { "" };
+    Ok(print(&format!("lockstep server{install} --join {token}"))?)
 }
 
 async fn join(node: &mut AdminClient, path: &Path, config: &Config, token: &str) -> Result<()> {
