@@ -130,6 +130,40 @@ fn escaped(key: &str) -> String {
 #[cfg(test)]
 mod tests {
     use super::*;
+    use tokio::io::{AsyncBufReadExt as _, AsyncWriteExt as _, BufReader};
+
+    /// Reads a missing object with GET and with HEAD, from a server that always responds with `status`.
+    async fn read_missing(status: &'static str) -> [Result<bool, String>; 2] {
+        let listener = tokio::net::TcpListener::bind("127.0.0.1:0").await.expect("a port");
+        let address = listener.local_addr().expect("bound");
+        tokio::spawn(async move {
+            while let Ok((stream, _)) = listener.accept().await {
+                let (mut stream, mut head) = (BufReader::new(stream), String::new());
+                while !head.ends_with("\r\n\r\n") {
+                    assert_ne!(stream.read_line(&mut head).await.expect("a request"), 0);
+                }
+                stream
+                    .write_all(format!("HTTP/1.1 {status}\r\ncontent-length: 0\r\n\r\n").as_bytes())
+                    .await
+                    .expect("sent");
+            }
+        });
+        let key = tempfile::NamedTempFile::new().expect("a file");
+        std::fs::write(&key, "[default]\naws_access_key_id = A\naws_secret_access_key = B\n").expect("written");
+        let path = key.path().display();
+        let entry = format!("name = 'logs'\nurl = 'http://{address}'\nregion = 'us-east-1'\ncredentials = '{path}'");
+        let bucket = toml::from_str(&entry).expect("an entry");
+        [get(&bucket, "index").await.map(|object| object.is_some()), has(&bucket, "index").await]
+    }
+
+    #[tokio::test]
+    async fn a_denied_read_names_list_bucket_and_is_no_missing_object() {
+        assert_eq!(read_missing("404 Not Found").await, [Ok(false), Ok(false)]);
+        for outcome in read_missing("403 Forbidden").await {
+            let cause = outcome.expect_err("denied");
+            assert!(cause.starts_with("403") && cause.contains("s3:ListBucket"), "{cause}");
+        }
+    }
 
     #[test]
     fn the_bucket_is_in_the_path_or_in_the_host() {
