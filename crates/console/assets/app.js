@@ -1,9 +1,11 @@
-// The frame of the console: sign-in, navigation, and the command line of the last call.
+// The frame of the console: the caller, navigation, and the command line of the last call. gate.js has the sign-in page.
 
-import { call, listeners, readClock, rootKey, session } from './aws.js';
-import { button, copyButton, empty, field, form, h, icon, link, notice, problem, to } from './ui.js';
+import { call, listeners, nodeTime, readClock, rootKey, session } from './aws.js';
+import { chooseRole, discard, end, renewIfDue, roleName, usualRole } from './sso.js';
+import { loadSignIn } from './storage.js';
+import { button, copyButton, empty, h, icon, link, notice, problem, to } from './ui.js';
 
-const cluster = JSON.parse(document.querySelector('meta[name=lockstep]').content);
+export const cluster = JSON.parse(document.querySelector('meta[name=lockstep]').content);
 const MARK = 'M3 12.5 5 3.5M7 12.5 9 3.5M11 12.5 13 3.5';
 /// The pages: path, title, and icon. Each is a module with the name of its path.
 const ROOMS = [
@@ -15,7 +17,7 @@ const ROOMS = [
   ['trail', 'Event history', 'M8 2a6 6 0 1 0 0 12A6 6 0 0 0 8 2ZM8 5v3.2l2.2 1.3'],
   ['cluster', 'Cluster', 'M8 5.5a1.8 1.8 0 1 0 0-3.5 1.8 1.8 0 0 0 0 3.5ZM3.5 13.5a1.8 1.8 0 1 0 0-3.5 1.8 1.8 0 0 0 0 3.5ZM12.5 13.5a1.8 1.8 0 1 0 0-3.5 1.8 1.8 0 0 0 0 3.5ZM7 5.3l-2.5 4.8M9 5.3l2.5 4.8M5.5 11.8h5'],
 ];
-/// A page that nobody touches forgets its access key after this time.
+/// A page that nobody touches forgets its access key after this time. Single sign-on has its own end.
 const IDLE_MS = 30 * 60 * 1000;
 
 const app = document.getElementById('app');
@@ -26,10 +28,12 @@ let shown = 0;
 let isLoading = false;
 let hasActed = false;
 let lastUse = Date.now();
+/// True until another tab has passed on its caller.
+let isAsking = false;
 
 /// Another tab keeps the caller of this one.
-const documentation = () => h('a', { href: '/console/docs/', target: '_blank' }, 'Documentation');
-const brand = () => h('a', { class: 'brand', href: '/console/' }, icon(MARK, 20), 'Lockstep');
+export const documentation = () => h('a', { href: '/console/docs/', target: '_blank' }, 'Documentation');
+export const brand = () => h('a', { class: 'brand', href: '/console/' }, icon(MARK, 20), 'Lockstep');
 
 function path() {
   const [region, room, ...rest] = location.pathname.replace(/^\/console\/?/, '').split('/').map(decodeURIComponent);
@@ -73,7 +77,7 @@ export const refresh = () => render({ keepsPlace: true });
 /// With `againIfUsed`, a page that came into use during the load stays, and is loaded again after that many milliseconds.
 async function render({ keepsPlace = false, againIfUsed } = {}) {
   isLoading = true;
-  if (!session.root) return signIn();
+  if (!session.root) return showGate((gate) => (session.signIn ? gate.showRoles() : gate.showSignIn()));
   if (cluster.development) readClock();
   const { region, room, rest } = path();
   if (!region || !room) {
@@ -131,7 +135,6 @@ function newFrame() {
   const rooms = ROOMS.map(([name, title, drawing]) => h('a', { 'data-room': name, href: to(name) }, icon(drawing), title));
   const regions = cluster.regions.map((region) => h('option', { selected: region === session.region }, region));
   const change = (event) => go(`/console/${event.target.value}/${path().room}`);
-  const who = session.arn.split(':').pop();
   return h(
     'div',
     { class: 'frame' },
@@ -145,9 +148,9 @@ function newFrame() {
       h(
         'div',
         { class: 'self' },
-        h('div', {}, h('strong', { title: session.arn }, who === 'root' ? 'Account root' : who.replace(/^.*?\//, '')), h('span', { class: 'muted number' }, session.account)),
+        caller(),
         documentation(),
-        h('div', { class: 'row' }, button('Sign out', () => signOut(true), { kind: 'plain slim' }), h('button', { type: 'button', class: 'plain slim', onclick: nextTheme, title: themeName(), 'aria-label': themeName() }, icon(HALF))),
+        h('div', { class: 'row' }, button('Sign out', signOut, { kind: 'plain slim' }), h('button', { type: 'button', class: 'plain slim', onclick: nextTheme, title: themeName(), 'aria-label': themeName() }, icon(HALF))),
       ),
     ),
     h('main', { id: 'main' }),
@@ -155,34 +158,29 @@ function newFrame() {
   );
 }
 
-/// The page before anybody signed in. It keeps the address, so that a link leads to its page.
-function signIn(reason) {
-  const development = cluster.development;
-  const enter = (id, secret, token) => open({ id: id.trim(), token: token?.trim(), secret });
-  const fields = [
-    field('Access key ID', 'id', { autocomplete: 'username', required: true, class: 'mono' }),
-    field('Secret access key', 'secret', { type: 'password', autocomplete: 'current-password', required: true }),
-    h('details', {}, h('summary', {}, 'Temporary credentials'), field('Session token', 'token', { hint: 'From STS, such as AssumeRole.' })),
-  ];
-  const keys = form('Sign in', async ({ id, secret, token }, target) => {
-    await enter(id, secret, token);
-    target.reset();
-  }, fields, { kind: development ? '' : 'primary' });
-  const oneClick = [
-    h('p', { class: 'muted' }, 'This is a development cluster. It is open to everyone on this machine.'),
-    button('Continue as account root', () => enter('test', 'test'), { kind: 'primary' }),
-    h('div', { class: 'or' }, 'or as somebody else'),
-  ];
-  const note = 'The secret access key stays in this page: it signs requests here and is never sent or stored.';
-  const gate = h('main', { class: 'gate' }, brand(), h('h1', { tabindex: '-1' }, 'Sign in'), reason && h('p', {}, reason), development && oneClick, isSecureContext ? keys : insecure(), h('p', { class: 'small muted' }, note), h('p', { class: 'small' }, documentation()));
-  app.replaceChildren(gate);
-  document.title = 'Sign in · Lockstep';
-  gate.querySelector(development ? 'button' : 'input')?.focus();
+/// Who is signed in. A person also sees the role and the end of the sign-in.
+function caller() {
+  const { arn, account, signIn, role } = session;
+  const who = arn.split(':').pop();
+  const name = signIn?.person ?? (who === 'root' ? 'Account root' : who.replace(/^.*?\//, ''));
+  const lines = [h('strong', { title: arn }, name), h('span', { class: 'muted number' }, role && `${roleName(role)} · `, account)];
+  if (!signIn) return h('div', { class: 'caller' }, lines);
+  const ends = new Date(signIn.ends * 1000);
+  const until = h('time', { datetime: ends.toISOString() }, ends.toLocaleString('en-GB', { weekday: 'short', hour: '2-digit', minute: '2-digit' }));
+  const switchRole = signIn.roles.length > 1 && button('Switch role', () => showGate((gate) => gate.showRoles()), { kind: 'slim' });
+  return h('div', { class: 'caller' }, lines, h('span', { class: 'muted number' }, 'Signed in until ', until), switchRole);
 }
 
-const insecure = () => h('div', { class: 'problem' }, h('strong', {}, 'This address is not secure'), h('p', {}, 'Browsers sign requests only over HTTPS or on this machine. Open the console at the https address of the cluster.'));
+/// Replaces the frame with a page of gate.js, which only those load who need it.
+async function showGate(show) {
+  const turn = ++shown;
+  app.replaceChildren();
+  for (const dialog of document.querySelectorAll('dialog')) dialog.remove();
+  const gate = await import('./gate.js');
+  if (turn === shown) show(gate);
+}
 
-async function open({ id, secret, token }) {
+export async function enterWithKey({ id, secret, token = '' }) {
   Object.assign(session, { id, token, root: await rootKey(secret), region: path().region ?? cluster.regions[0] });
   try {
     const { Account, Arn } = await call('sts', 'GetCallerIdentity', {}, { quiet: true });
@@ -191,20 +189,84 @@ async function open({ id, secret, token }) {
     forget();
     throw cause;
   }
+  await enter();
+}
+
+export async function enterWithRole(role) {
+  await chooseRole(role);
+  if (session.root) await enter();
+}
+
+async function enter() {
   if (cluster.development) await readClock();
   lastUse = Date.now();
   await render();
+}
+
+/// Continues a sign-in: a new one, or that of an earlier page.
+async function resume(signIn) {
+  session.signIn = signIn;
+  const role = usualRole(signIn);
+  try {
+    await (role ? enterWithRole(role) : render());
+  } catch (cause) {
+    if (session.signIn) await showGate((gate) => gate.showRoles(cause));
+  }
 }
 
 function forget() {
   for (const name of Object.keys(session)) delete session[name];
 }
 
-function signOut(everywhere, reason) {
+/// Ends the session of this tab. With a reason the address stays, so that the next sign-in returns to it.
+async function leave(reason) {
+  const { signIn } = session;
   forget();
-  if (everywhere) tabs.postMessage({ signOut: true });
-  history.replaceState(null, '', reason ? location.href : '/console/');
-  signIn(reason);
+  const address = new URL(reason ? location.href : '/console/', location.href);
+  if (signIn?.account) address.searchParams.set('account', signIn.account);
+  history.replaceState(null, '', address);
+  await Promise.all([signIn && discard(signIn), showGate((gate) => gate.showSignIn(reason))]);
+}
+
+/// Signs out all tabs, and ends on the cluster what this browser has stored.
+export async function signOut() {
+  const own = session.signIn;
+  const left = leave();
+  const stored = await loadSignIn();
+  const signIns = [own, stored?.id !== own?.id && stored].filter(Boolean);
+  tabs.postMessage({ signOut: signIns.map(({ id }) => id) });
+  await Promise.all([left, ...signIns.map(discard), ...signIns.map(endOrWarn)]);
+}
+
+async function endOrWarn(signIn) {
+  try {
+    await end(signIn);
+    notice('You are signed out.');
+  } catch (cause) {
+    notice(`You are signed out in this browser, but the cluster did not end the sign-in. ${cause.message}`, 0);
+  }
+}
+
+function leaveIfDue() {
+  if (session.signIn) {
+    if (nodeTime() > session.signIn.ends * 1000) leave('Your sign-in has expired. Sign in again.');
+  } else if (session.arn && Date.now() - lastUse > IDLE_MS) leave('Nobody used this page for half an hour. Sign in again.');
+}
+
+/// Finds the caller of a new page: in the provider's redirect, in the browser's storage, or in another tab.
+async function begin() {
+  if (location.pathname === '/console/callback') {
+    const callback = location.search.slice(1);
+    history.replaceState(null, '', '/console/'); // removes the authorization code from the address bar and the history
+    app.replaceChildren(h('main', { class: 'gate' }, brand(), h('p', { role: 'status' }, 'Signing in…')));
+    const { finish } = await import('./sso_flow.js');
+    return finish(callback).then(resume, (cause) => showGate((gate) => gate.showSignIn(undefined, cause)));
+  }
+  const stored = await loadSignIn();
+  if (stored) return resume(stored);
+  isAsking = true;
+  tabs.postMessage({ asks: true });
+  return render();
 }
 
 const HALF = 'M8 2a6 6 0 1 0 0 12A6 6 0 0 0 8 2ZM8 2v12M8 5h5M8 8h6M8 11h5';
@@ -237,12 +299,19 @@ listeners.waiting = (waits) => {
   if (waits) notice('No node answers yet. Trying again.', 0);
   else if (document.querySelector('.notice').textContent.startsWith('No node')) notice('');
 };
-listeners.expired = () => session.arn && signOut(false, 'Your access key is not valid any more. Sign in again.');
+listeners.signing = renewIfDue;
+listeners.expired = () => {
+  if (session.signIn) leave('Your sign-in has expired or was revoked. Sign in again.');
+  else if (session.arn) leave('Your access key is not valid any more. Sign in again.');
+};
 
 tabs.onmessage = ({ data }) => {
-  if (data.signOut && session.root) signOut(false);
-  else if (data.asks && session.arn) tabs.postMessage({ session: { ...session } });
-  else if (data.session && !session.root) {
+  if (data.signOut && (session.root || session.signIn)) {
+    if (session.signIn && !data.signOut.includes?.(session.signIn.id)) endOrWarn(session.signIn);
+    leave();
+  } else if (data.asks && session.arn) tabs.postMessage({ session: { ...session } });
+  else if (data.session && isAsking && !session.root) {
+    isAsking = false;
     Object.assign(session, data.session);
     render();
   }
@@ -268,8 +337,11 @@ addEventListener('popstate', () => {
   forgetCommand();
   render();
 });
-setInterval(() => session.arn && Date.now() - lastUse > IDLE_MS && signOut(false, 'Nobody used this page for half an hour. Sign in again.'), 10_000);
+setInterval(leaveIfDue, 10_000);
 
-useTheme(localStorage.getItem('theme'));
-tabs.postMessage({ asks: true });
-signIn();
+try {
+  useTheme(localStorage.getItem('theme'));
+} catch {
+  // The browser denies storage.
+}
+begin();

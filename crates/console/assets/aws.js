@@ -10,6 +10,7 @@ const SERVICES = {
   'acm-pca': { target: 'ACMPrivateCA' },
   cloudtrail: { target: 'com.amazonaws.cloudtrail.v20131101.CloudTrail_20131101' },
   lockstep: { target: 'Lockstep' },
+  signin: { target: 'LockstepSignIn', isUnsigned: true },
   iam: { version: '2010-05-08' },
   sts: { version: '2011-06-15' },
 };
@@ -18,10 +19,12 @@ const HIDDEN = { Plaintext: 'fileb://plaintext', SecretString: 'file://secret', 
 /// A node without a leader answers 503, and a dead node does not answer. Other nodes take over within seconds.
 const PATIENCE_MS = 15_000;
 
-/// The signed-in caller: `{ id, root, token, region, account, arn }`.
+/// The signed-in caller: `{ id, root, token, region, account, arn }`. Single sign-on adds `{ signIn, role, expires }`.
+/** @type {Record<string, any>} */
 export const session = {};
-/// Called with the command line of each call that a person made, and with true while no node answers.
-export const listeners = { command() {}, waiting() {}, expired() {} };
+/// Called with the command line of each call that a person made, and with true while no node answers. Each signed
+/// request waits for `signing`.
+export const listeners = { command() {}, waiting() {}, expired() {}, signing() {} };
 
 export class Refusal extends Error {
   constructor(code, message, { status = 0, service, operation, id } = {}) {
@@ -57,49 +60,60 @@ export async function readClock() {
 }
 
 let clockOffset = 0;
+/// The real time, corrected if a node has rejected this machine's.
+export const nodeTime = () => Date.now() + clockOffset;
 /// The key of the last scope of each service.
 const signingKeys = new Map();
 
-async function signingKey(scope) {
-  const name = `${session.id} ${scope}`;
+async function signingKey({ id, root }, scope) {
+  const name = `${id} ${scope}`;
   const [date, region, service, end] = scope.split('/');
   const known = signingKeys.get(service);
-  if (known?.name === name && known.root === session.root) return known.key;
-  let key = session.root;
+  if (known?.name === name && known.root === root) return known.key;
+  let key = root;
   for (const part of [date, region, service, end]) key = await hmacKey(await hmac(key, part));
-  signingKeys.set(service, { name, root: session.root, key });
+  signingKeys.set(service, { name, root, key });
   return key;
 }
 
 async function signed(service, headers, body) {
-  const now = new Date(Date.now() + clockOffset).toISOString().replace(/[-:]|\.\d+/g, '');
-  const [date, region] = [now.slice(0, 8), session.region];
+  const caller = { ...session }; // a renewal can replace the credentials meanwhile
+  const now = new Date(nodeTime()).toISOString().replace(/[-:]|\.\d+/g, '');
+  const [date, region] = [now.slice(0, 8), caller.region];
   const all = { ...headers, host: location.host, 'x-amz-date': now };
-  if (session.token) all['x-amz-security-token'] = session.token;
+  if (caller.token) all['x-amz-security-token'] = caller.token;
   const names = Object.keys(all).sort();
   const lines = names.map((name) => `${name}:${all[name]}\n`).join('');
   const request = ['POST', '/', '', lines, names.join(';'), await sha256(body)].join('\n');
   const scope = `${date}/${region}/${service}/aws4_request`;
-  const key = await signingKey(scope);
+  const key = await signingKey(caller, scope);
   const signature = hex(await hmac(key, ['AWS4-HMAC-SHA256', now, scope, await sha256(request)].join('\n')));
   delete all.host; // the browser sends it
-  const credential = `Credential=${session.id}/${scope}, SignedHeaders=${names.join(';')}, Signature=${signature}`;
+  const credential = `Credential=${caller.id}/${scope}, SignedHeaders=${names.join(';')}, Signature=${signature}`;
   return { ...all, authorization: `AWS4-HMAC-SHA256 ${credential}` };
 }
 
 /// Calls an operation, such as `call('kms', 'ListKeys', { Limit: 10 })`. Options: `quiet` keeps the call out of the command
 /// line, and `signal` ends it. A call is repeated under the same invocation id, so that it changes nothing twice.
 export async function call(service, operation, input = {}, { quiet = false, patient = true, signal } = {}) {
-  const { target, version } = SERVICES[service];
+  const { target, version, isUnsigned } = SERVICES[service];
   wellFormed(input);
   const headers = target
     ? { 'content-type': 'application/x-amz-json-1.1', 'x-amz-target': `${target}.${operation}` }
     : { 'content-type': 'application/x-www-form-urlencoded', accept: 'application/json' };
   const body = target ? JSON.stringify(input) : form({ Action: operation, Version: version, ...input });
-  if (!quiet) listeners.command(commandLine(service, operation, input));
+  if (!quiet && !isUnsigned) listeners.command(commandLine(service, operation, input));
   const invocation = crypto.randomUUID();
   const begun = Date.now();
+  const { arn } = session;
   for (let attempt = 1; ; attempt++) {
+    if (!isUnsigned) {
+      await listeners.signing();
+      if (!session.root || session.arn !== arn) {
+        listeners.waiting(false);
+        throw new Refusal('Signed out', 'The session of this request has ended.');
+      }
+    }
     const answer = await send(service, headers, body, invocation, attempt, signal);
     const isPassing = !answer.response || answer.response.status >= 500 || answer.code === 'ThrottlingException';
     if (answer.response && !isPassing) {
@@ -112,7 +126,8 @@ export async function call(service, operation, input = {}, { quiet = false, pati
       continue;
     }
     listeners.waiting(false);
-    if (/^(ExpiredToken|UnrecognizedClient|InvalidClientTokenId)/.test(answer.code)) listeners.expired();
+    const isExpired = /^(ExpiredToken|UnrecognizedClient|InvalidClientTokenId)/.test(answer.code);
+    if (isExpired && (isUnsigned ? input.SignInToken && input.SignInToken === session.signIn?.token : session.arn === arn)) listeners.expired();
     const id = answer.response?.headers.get('x-amzn-requestid');
     throw new Refusal(answer.code, answer.message, { status: answer.response?.status, service, operation, id });
   }
@@ -120,7 +135,7 @@ export async function call(service, operation, input = {}, { quiet = false, pati
 
 async function send(service, headers, body, invocation, attempt, signal) {
   try {
-    const all = await signed(service, headers, body);
+    const all = SERVICES[service].isUnsigned ? { ...headers } : await signed(service, headers, body);
     Object.assign(all, { 'amz-sdk-invocation-id': invocation, 'amz-sdk-request': `attempt=${attempt}` });
     const response = await fetch('/', { method: 'POST', headers: all, body, signal, credentials: 'omit', cache: 'no-store' });
     const value = await response.json().catch(() => ({}));

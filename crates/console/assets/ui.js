@@ -149,11 +149,13 @@ export const eventsOf = (kind, value) => link('Event history', `${to('trail')}?$
 /// The user, role session or `root` in an ARN.
 export const nameOf = (arn) => arn.split(':').pop().replace(/^(user|assumed-role)\//, '');
 
-/// The caller in an event: a user, a role, or `root`; with the service that called for them.
+/// The caller in an event: a user, a role, a person in a role, or `root`; with the service that called for them.
 export function callerOf(event) {
   const { userIdentity = {} } = JSON.parse(event.CloudTrailEvent ?? '{}');
   const service = userIdentity.invokedBy?.split('.')[0];
-  const who = userIdentity.arn ? nameOf(userIdentity.arn) : event.Username;
+  const name = userIdentity.arn ? nameOf(userIdentity.arn) : (userIdentity.userName ?? event.Username);
+  const person = userIdentity.sessionContext?.sourceIdentity;
+  const who = person && name ? `${person} as ${name.split('/')[0]}` : name;
   return who ? `${who}${service ? ` through ${service}` : ''}` : (service ?? 'an unknown caller');
 }
 
@@ -161,6 +163,7 @@ export function callerOf(event) {
 export const link = (text, href, kind = '', why) => (why ? button(text, undefined, { why }) : h('a', { class: `button ${kind}`, href }, text));
 
 /// A button. While it works it cannot be pressed again. An error is shown below it, or in `place`.
+/** @type {(text: string, work?: () => unknown, options?: { kind?: string, place?: Element, why?: string }) => HTMLButtonElement} */
 export function button(text, work, { kind = '', place, why } = {}) {
   const press = async (event) => {
     const pressed = event.currentTarget;
@@ -188,6 +191,7 @@ export function show(place, cause) {
 }
 
 /// A labelled field; `attributes` are those of its input, or `options` makes it a choice.
+/** @type {(label: string, name: string, options?: Record<string, any>) => any} */
 export function field(label, name, { hint, options, lines, maxlength, ...attributes } = {}) {
   const tag = options ? 'select' : lines ? 'textarea' : 'input';
   const plain = { autocomplete: 'off', spellcheck: 'false', autocapitalize: 'off' };

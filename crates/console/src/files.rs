@@ -25,6 +25,7 @@ pub(crate) const FILES: &[(&str, &str, &str)] = files! {
     "certificates.js": SCRIPT,
     "cluster.js": SCRIPT,
     "document.js": SCRIPT,
+    "gate.js": SCRIPT,
     "iam.js": SCRIPT,
     "json_text.js": SCRIPT,
     "keys.js": SCRIPT,
@@ -34,6 +35,9 @@ pub(crate) const FILES: &[(&str, &str, &str)] = files! {
     "secret_value.js": SCRIPT,
     "secrets.js": SCRIPT,
     "settings_file.js": SCRIPT,
+    "sso.js": SCRIPT,
+    "sso_flow.js": SCRIPT,
+    "storage.js": SCRIPT,
     "text_box.js": SCRIPT,
     "trail.js": SCRIPT,
 };
@@ -57,5 +61,45 @@ pub(crate) fn asset(path: &str) -> Option<Page> {
     let (_, content_type, content) = FILES.iter().find(|(known, ..)| *known == name)?;
     let is_current = version == *VERSION;
     let cache_control = if is_current { "public, max-age=31536000, immutable" } else { "no-store" };
-    Some(Page { content_type, cache_control, body: content.as_bytes().to_vec() })
+    Some(Page { content_type, cache_control, body: compact(content).into_bytes() })
+}
+
+/// Removes indentation and lines that are only a comment. Line numbers stay, so that a stack trace matches the source.
+pub(crate) fn compact(source: &str) -> String {
+    let mut compacted = String::with_capacity(source.len());
+    let mut is_in_block = false;
+    for line in source.lines().map(str::trim_start) {
+        let is_block = is_in_block || line.starts_with("/*");
+        let after_block = line.split_once("*/").map(|(_, code)| code);
+        is_in_block = is_block && after_block.is_none();
+        if is_block {
+            compacted.push_str(after_block.unwrap_or_default());
+        } else if !line.starts_with("//") {
+            compacted.push_str(line);
+        }
+        compacted.push('\n');
+    }
+    compacted
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+
+    #[test]
+    fn compaction_keeps_code_and_line_numbers() {
+        let source = "// a\n  b('//'); // c\n/**\n * d\n */\n/** e */ (f);\n* { g: 0 }\n";
+        assert_eq!(compact(source), "\nb('//'); // c\n\n\n\n (f);\n* { g: 0 }\n");
+    }
+
+    /// Compaction would change such a string. A complete statement can have a single backtick in a string or pattern.
+    #[test]
+    fn no_string_spans_lines() {
+        for (name, _, content) in FILES {
+            for line in compact(content).lines() {
+                let opens_template = line.matches('`').count() % 2 == 1 && !line.ends_with(");");
+                assert!(!opens_template && !line.ends_with('\\'), "{name}: {line}");
+            }
+        }
+    }
 }

@@ -29,12 +29,14 @@ pub(crate) fn escaped(text: &str) -> String {
 mod tests {
     use super::*;
     use crate::{documents, page};
+    use std::collections::BTreeSet;
 
     /// The longest page, with all scripts that it loads, in bytes.
     const PAGE_BYTES_MAX: usize = 100_000;
-    /// Files that every page loads, and the editor of policies.
-    const SHARED: [&str; 9] =
-        ["console.css", "icon.svg", "app.js", "aws.js", "json_text.js", "may.js", "policy.js", "text_box.js", "ui.js"];
+    /// Files that every page loads, and those of the sign-in page before it.
+    const SHARED: [&str; 4] = ["console.css", "icon.svg", "app.js", "gate.js"];
+    /// The only module that may keep something in the browser, apart from the theme.
+    const STORAGE: &str = "storage.js";
 
     fn frame() -> String {
         let cluster = Cluster { regions: vec!["us-east-1", "a\"<b"], is_for_development: true };
@@ -74,22 +76,34 @@ mod tests {
         for (name, _, content) in
             files::FILES.iter().copied().chain([("frame.html", "", FRAME), ("document.html", "", documents::FRAME)])
         {
-            for banned in
-                ["<script>", " style=", "innerHTML", "eval(", "sessionStorage", "document.cookie", "indexedDB"]
-            {
+            for banned in ["<script>", " style=", "innerHTML", "eval(", "document.cookie"] {
                 assert!(!content.contains(banned), "{name} contains {banned}");
+            }
+            for storage in ["sessionStorage", "indexedDB"] {
+                assert_eq!(content.contains(storage), name == STORAGE, "{name} and {storage}");
             }
             let content = content.replace("http://www.w3.org/2000/svg", "");
             assert!(!content.contains("http://") && !content.contains("https://"), "{name} names another origin");
         }
     }
 
+    /// Returns the size of files as they are served, with all modules that they import statically.
+    fn bytes_with_imports(mut names: Vec<&str>) -> usize {
+        let (mut seen, mut bytes) = (BTreeSet::new(), 0);
+        while let Some(name) = names.pop() {
+            if seen.insert(name) {
+                let (.., content) = files::FILES.iter().find(|(known, ..)| *known == name).expect(name);
+                bytes += files::compact(content).len();
+                names.extend(content.lines().filter_map(|line| line.split_once(" from './")?.1.strip_suffix("';")));
+            }
+        }
+        bytes
+    }
+
     #[test]
     fn every_page_is_small() {
-        let size = |name: &str| files::FILES.iter().find(|(known, ..)| *known == name).expect(name).2.len();
-        let shared: usize = SHARED.iter().map(|name| size(name)).sum::<usize>() + frame().len();
-        for (name, ..) in files::FILES.iter().filter(|(name, ..)| !SHARED.contains(name)) {
-            let bytes = shared + size(name);
+        for (name, ..) in files::FILES {
+            let bytes = frame().len() + bytes_with_imports([&SHARED[..], &[*name]].concat());
             assert!(bytes < PAGE_BYTES_MAX, "the page of {name} has {bytes} bytes");
         }
     }
