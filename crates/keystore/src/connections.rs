@@ -5,6 +5,7 @@ use http::{Request, StatusCode, Uri};
 use kms::StoreFailure;
 use outbound::{Connection, HttpError};
 use std::collections::HashMap;
+use std::path::{Path, PathBuf};
 use std::sync::{Mutex, MutexGuard, PoisonError};
 use tokio::time::Instant;
 
@@ -14,6 +15,8 @@ pub(crate) type Outgoing = Request<Vec<u8>>;
 /// Connections to all proxies.
 #[derive(Default)]
 pub(crate) struct Connections {
+    /// A PEM file that replaces the system's authorities. It is read for each new connection.
+    ca: Option<PathBuf>,
     /// Unused connections by endpoint, each with the time of its last use.
     idle: Mutex<HashMap<String, Vec<(Connection, Instant)>>>,
     /// The certificate that each endpoint last had, as DER.
@@ -21,6 +24,10 @@ pub(crate) struct Connections {
 }
 
 impl Connections {
+    pub(crate) fn new(ca: Option<&Path>) -> Self {
+        Self { ca: ca.map(Path::to_owned), ..Self::default() }
+    }
+
     /// Sends a request to an endpoint such as `https://xks.example.com`. The request may arrive twice.
     pub(crate) async fn send(&self, endpoint: &str, request: Outgoing) -> Result<(StatusCode, Vec<u8>), StoreFailure> {
         let answer = tokio::time::timeout(PROXY_TIMEOUT, self.send_patiently(endpoint, request)).await;
@@ -35,7 +42,12 @@ impl Connections {
             return Ok(answer);
         }
         let url: Uri = endpoint.parse().map_err(|_| StoreFailure::Unreachable)?;
-        let connection = Connection::open(&url, None).await.map_err(|cause| failure(endpoint, &cause))?;
+        let tls = (url.scheme_str() == Some("https")).then(|| outbound::trusting_file(self.ca.as_deref()));
+        let tls = tls.transpose().map_err(|cause| {
+            tracing::error!(%cause, "failed to read key_store_ca");
+            StoreFailure::Tls
+        })?;
+        let connection = Connection::open(&url, tls.as_ref()).await.map_err(|cause| failure(endpoint, &cause))?;
         if let Some(certificate) = connection.certificate() {
             self.certificates().insert(endpoint.to_owned(), certificate.to_vec());
         }

@@ -7,7 +7,6 @@ mod module;
 mod pkcs11_seal;
 mod proxy;
 mod proxy_metrics;
-mod signature;
 mod stores;
 
 pub use module::SecurityModule;

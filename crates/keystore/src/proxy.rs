@@ -6,19 +6,22 @@
 use crate::connections::Connections;
 use crate::limits::METADATA_BYTES_MAX;
 use crate::proxy_metrics::{Exception, ProxyMetrics};
-use crate::signature::{SERVICE, Signed};
 use base64::Engine as _;
 use base64::engine::general_purpose::STANDARD as BASE64;
 use crypto::{StoreCiphertext, Vault, sha256};
 use http::{Request, StatusCode, Uri, header};
 use kms::{StoreFailure, StorePlace, StoreRequest};
 use operation::Meter;
+use outbound::SignedPost;
 use replica::Clock;
 use serde::de::DeserializeOwned;
 use serde::{Deserialize, Serialize};
+use std::path::Path;
 use std::sync::Arc;
 use tokio::time::Instant;
 
+/// The service name in signatures.
+const SERVICE: &str = "kms-xks-proxy";
 const ALGORITHM: &str = "AES_GCM";
 /// Lengths of an initialization vector, in bytes.
 const IV_BYTES: [usize; 2] = [12, 16];
@@ -122,8 +125,14 @@ struct Refused {
 }
 
 impl Proxies {
-    pub(crate) fn new(vault: Arc<Vault>, clock: Arc<dyn Clock>, meter: Arc<dyn Meter>, hosts: &[String]) -> Self {
-        let (connections, metrics) = (Connections::default(), ProxyMetrics(meter));
+    pub(crate) fn new(
+        vault: Arc<Vault>,
+        clock: Arc<dyn Clock>,
+        meter: Arc<dyn Meter>,
+        hosts: &[String],
+        ca: Option<&Path>,
+    ) -> Self {
+        let (connections, metrics) = (Connections::new(ca), ProxyMetrics(meter));
         Self { vault, clock, hosts: hosts.to_vec(), connections, metrics }
     }
 
@@ -252,8 +261,8 @@ impl Proxies {
             return Err(StoreFailure::NotAllowed);
         }
         let host = host.as_str();
-        let signed = Signed { region, host, path, date: &date, body: &body };
-        let authorization = signed.authorization(access_key_id, &key);
+        let signed = SignedPost { region, service: SERVICE, host, path, date: &date, body: &body };
+        let authorization = signed.authorization(access_key_id, |text| key.sign(text));
         let outgoing = Request::post(path)
             .header(header::HOST, host)
             .header(header::CONTENT_TYPE, "application/json")

@@ -7,6 +7,7 @@ use crypto::{Secret, StoreCiphertext, Vault};
 use kms::{KeyStores, StoreFailure, StorePlace, StoreRequest};
 use operation::Meter;
 use replica::Clock;
+use std::path::Path;
 use std::sync::Arc;
 
 /// The client of one Region's key stores.
@@ -17,15 +18,18 @@ pub struct Stores {
 
 impl Stores {
     /// `vault` has the secrets of the stores. `clock` must show the real time, because proxies check the date of signatures. Only
-    /// proxies on `proxy_hosts` are allowed. `meter` gets the metrics of proxies.
+    /// proxies on `proxy_hosts` are allowed. `proxy_ca` is a PEM file that replaces the system's authorities for them. `meter` gets
+    /// their metrics.
     pub fn new(
         vault: Arc<Vault>,
         clock: Arc<dyn Clock>,
         meter: Arc<dyn Meter>,
         modules: &[SecurityModule],
         proxy_hosts: &[String],
+        proxy_ca: Option<&Path>,
     ) -> Self {
-        Self { proxies: Proxies::new(vault.clone(), clock, meter, proxy_hosts), modules: Modules::new(vault, modules) }
+        let proxies = Proxies::new(vault.clone(), clock, meter, proxy_hosts, proxy_ca);
+        Self { proxies, modules: Modules::new(vault, modules) }
     }
 }
 

@@ -68,7 +68,7 @@ impl Call {
         request.headers_mut().insert(header::HOST, name);
         *request.uri_mut() = url.path_and_query().cloned().unwrap_or_else(|| PathAndQuery::from_static("/")).into();
         let tls = match &self.tls {
-            None if url.scheme_str() == Some("https") => Some(tls::of_file(self.ca.as_deref())?),
+            None if url.scheme_str() == Some("https") => Some(tls::trusting_file(self.ca.as_deref())?),
             given => given.clone(),
         };
         let mut attempt = 0;

@@ -11,7 +11,7 @@ use rustls::ClientConfig;
 use std::net::{IpAddr, SocketAddr};
 use std::sync::Arc;
 use tokio::io::{AsyncRead, AsyncWrite};
-use tokio::net::lookup_host;
+use tokio::net::{TcpStream, lookup_host};
 
 /// A connection, which carries one request at a time. Its user sets the timeout.
 #[derive(Debug)]
@@ -43,17 +43,7 @@ impl Connection {
         let written = url.host().ok_or_else(|| HttpError::Url(url.to_string()))?;
         // IPv6 addresses in URLs have brackets.
         let (host, port) = (written.trim_matches(['[', ']']), url.port_u16().unwrap_or(port));
-        let stream = match (Proxy::of(url)?, is_allowed) {
-            (None, None) => dial::tcp((host, port)).await?,
-            (None, Some(is_allowed)) => dial::tcp(&*allowed((host, port), is_allowed).await?).await?,
-            (Some(proxy), None) => proxy.tunnel(&format!("{written}:{port}")).await?,
-            // The proxy gets an address that was checked. It could resolve the name to another one.
-            (Some(proxy), Some(is_allowed)) => {
-                let addresses = allowed((host, port), is_allowed).await?;
-                let address = addresses.iter().find(|address| address.is_ipv4()).unwrap_or(&addresses[0]);
-                proxy.tunnel(&address.to_string()).await?
-            }
-        };
+        let stream = connect((host, port), Proxy::of(url)?, is_allowed).await?;
         if !is_tls {
             return Self::over(stream, None).await;
         }
@@ -97,6 +87,26 @@ impl Connection {
     }
 }
 
+/// Connects directly or through a proxy, to an allowed address.
+async fn connect(
+    (host, port): (&str, u16),
+    proxy: Option<Proxy>,
+    is_allowed: Option<fn(IpAddr) -> bool>,
+) -> std::io::Result<TcpStream> {
+    match (proxy, is_allowed) {
+        (None, None) => dial::tcp((host, port)).await,
+        (None, Some(is_allowed)) => dial::tcp(&*allowed((host, port), is_allowed).await?).await,
+        (Some(proxy), None) if host.contains(':') => proxy.tunnel(&format!("[{host}]:{port}")).await,
+        (Some(proxy), None) => proxy.tunnel(&format!("{host}:{port}")).await,
+        // The proxy gets an address that was checked. It could resolve the name to another one.
+        (Some(proxy), Some(is_allowed)) => {
+            let addresses = allowed((host, port), is_allowed).await?;
+            let address = addresses.iter().find(|address| address.is_ipv4()).unwrap_or(&addresses[0]);
+            proxy.tunnel(&address.to_string()).await
+        }
+    }
+}
+
 /// The allowed addresses of a server: at least one.
 async fn allowed(server: (&str, u16), is_allowed: fn(IpAddr) -> bool) -> std::io::Result<Vec<SocketAddr>> {
     let allowed: Vec<SocketAddr> = lookup_host(server).await?.filter(|address| is_allowed(address.ip())).collect();
@@ -104,4 +114,41 @@ async fn allowed(server: (&str, u16), is_allowed: fn(IpAddr) -> bool) -> std::io
         return Err(refused("connections to the addresses of this host are not allowed".to_owned()));
     }
     Ok(allowed)
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+    use tokio::io::{AsyncBufReadExt as _, AsyncWriteExt as _, BufReader};
+    use tokio::net::TcpListener;
+
+    /// Connects through a mock proxy, which forwards nothing, to that proxy's own port. Returns the host in its CONNECT request.
+    async fn requested_host(host: &str, is_allowed: Option<fn(IpAddr) -> bool>) -> Result<String, std::io::ErrorKind> {
+        let listener = TcpListener::bind("127.0.0.1:0").await.unwrap();
+        let address = listener.local_addr().unwrap();
+        let proxy = Proxy::choose(&Uri::from_static("https://example.com"), &address.to_string(), "").unwrap();
+        let serving = tokio::spawn(async move {
+            let (mut stream, mut head) = (BufReader::new(listener.accept().await.unwrap().0), String::new());
+            while !head.ends_with("\r\n\r\n") {
+                assert_ne!(stream.read_line(&mut head).await.unwrap(), 0, "the client bypassed the proxy");
+            }
+            stream.write_all(b"HTTP/1.1 200 OK\r\n\r\n").await.unwrap();
+            head
+        });
+        connect((host, address.port()), proxy, is_allowed).await.map_err(|cause| cause.kind())?;
+        let head = serving.await.unwrap();
+        let target = head.strip_prefix("CONNECT ").unwrap().split(' ').next().unwrap();
+        Ok(target.strip_suffix(&format!(":{}", address.port())).unwrap().to_owned())
+    }
+
+    #[tokio::test]
+    async fn a_proxy_gets_the_checked_address_instead_of_the_name() {
+        assert_eq!(requested_host("localhost", None).await.unwrap(), "localhost");
+        assert_eq!(requested_host("::1", None).await.unwrap(), "[::1]");
+        assert_eq!(requested_host("localhost", Some(|_| true)).await.unwrap(), "127.0.0.1");
+        for host in ["localhost", "127.0.0.1", "::ffff:127.0.0.1"] {
+            let rejected = requested_host(host, Some(crate::is_remote)).await;
+            assert_eq!(rejected, Err(std::io::ErrorKind::PermissionDenied), "{host}");
+        }
+    }
 }

@@ -48,7 +48,7 @@ pub async fn deliver(
             return write(stream, bytes).await;
         }
         let host = address.rsplit_once(':').map_or(address, |(host, _)| host).trim_matches(['[', ']']);
-        write(secure(stream, host, tls::of_file(ca)?).await?, bytes).await
+        write(secure(stream, host, tls::trusting_file(ca)?).await?, bytes).await
     };
     tokio::time::timeout(timeout, sending).await.map_err(|_| HttpError::Timeout)?
 }

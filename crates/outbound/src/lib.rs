@@ -5,6 +5,7 @@ mod access_key;
 mod address;
 mod call;
 mod connection;
+mod derived_signer;
 mod dial;
 mod error;
 mod limits;
@@ -13,17 +14,20 @@ mod mail;
 mod proxy;
 mod retry;
 mod signer;
+#[cfg(feature = "mail")]
+mod smtp;
 mod tls;
 mod webhook;
 
 pub use address::is_remote;
 pub use call::Call;
 pub use connection::Connection;
+pub use derived_signer::SignedPost;
 pub use dial::deliver;
 pub use error::HttpError;
 #[cfg(feature = "mail")]
 pub use mail::MailServer;
 pub use retry::retry_after;
 pub use signer::Signer;
-pub use tls::{authorities, system_authorities, trusting};
+pub use tls::{authorities, system_authorities, trusting, trusting_file};
 pub use webhook::Webhook;

@@ -1,15 +1,16 @@
 //! Sends e-mails through a mail server (SMTP).
 
 use crate::limits::MAIL_TIMEOUT;
-
+use crate::smtp::Endpoint;
+use lettre::Message;
 use lettre::address::Envelope;
 use lettre::message::Mailbox;
 use lettre::message::header::ContentType;
+use lettre::transport::smtp::Error as SmtpError;
 use lettre::transport::smtp::authentication::Credentials;
-use lettre::transport::smtp::client::{Certificate, CertificateStore, Tls, TlsParameters};
-use lettre::{AsyncSmtpTransport, AsyncTransport as _, Message, Tokio1Executor};
 use serde::{Deserialize, Serialize};
-use std::path::{Path, PathBuf};
+use std::error::Error;
+use std::path::PathBuf;
 
 /// A mail server.
 #[derive(Debug, Clone, PartialEq, Eq, Serialize, Deserialize)]
@@ -27,45 +28,27 @@ pub struct MailServer {
     pub ca: Option<PathBuf>,
 }
 
-type Transport = AsyncSmtpTransport<Tokio1Executor>;
-
 impl MailServer {
     /// Reads the URL and the sender's address. The error names what is wrong.
     ///
     /// # Errors
     /// For a URL that is not SMTP's, and for a sender that is no address.
     pub fn check(&self) -> Result<(), String> {
-        Transport::from_url(&self.url).map_err(|cause| cause.to_string())?;
+        Endpoint::parse(&self.url)?;
         if self.ca.as_ref().is_some_and(|ca| !ca.is_absolute()) {
             return Err("ca must be an absolute path".to_owned());
         }
         self.from.parse::<Mailbox>().map(drop).map_err(|cause| cause.to_string())
     }
 
-    fn transport(&self) -> Result<Transport, String> {
-        let mut builder = Transport::from_url(&self.url).map_err(|cause| cause.to_string())?;
-        if let Some(ca) = &self.ca {
-            builder = builder.tls(self.tls(ca)?);
-        }
-        let Some(path) = &self.credentials else { return Ok(builder.build()) };
+    fn endpoint(&self) -> Result<Endpoint, String> {
+        let mut endpoint = Endpoint::parse(&self.url)?;
+        let Some(path) = &self.credentials else { return Ok(endpoint) };
         let text = std::fs::read_to_string(path).map_err(|cause| format!("{}: {cause}", path.display()))?;
         let (user, password) =
             text.trim().split_once(':').ok_or_else(|| format!("{} is not USER:PASSWORD", path.display()))?;
-        Ok(builder.credentials(Credentials::new(user.to_owned(), password.to_owned())).build())
-    }
-
-    /// The kind of TLS that the URL asks for, with the authorities in `ca`.
-    fn tls(&self, ca: &Path) -> Result<Tls, String> {
-        let url: http::Uri = self.url.parse().map_err(|_| "the URL of the mail server is malformed")?;
-        let host = url.host().unwrap_or_default().trim_matches(['[', ']']);
-        let mut parameters = TlsParameters::builder(host.to_owned()).certificate_store(CertificateStore::None);
-        for authority in crate::authorities(Some(ca))? {
-            let authority = Certificate::from_der(authority.to_vec()).map_err(|cause| cause.to_string())?;
-            parameters = parameters.add_root_certificate(authority);
-        }
-        let parameters = parameters.build().map_err(|cause| cause.to_string())?;
-        // Every other case requires STARTTLS: whoever names authorities wants the server verified.
-        Ok(if url.scheme_str() == Some("smtps") { Tls::Wrapper(parameters) } else { Tls::Required(parameters) })
+        endpoint.credentials = Some(Credentials::new(user.to_owned(), password.to_owned()));
+        Ok(endpoint)
     }
 
     /// Sends a plain text to some mailboxes. It is not repeated, because it could arrive twice.
@@ -84,33 +67,141 @@ impl MailServer {
             email = email.to(mailbox(address)?);
         }
         let email = email.body(text.to_owned()).map_err(|cause| cause.to_string())?;
-        let (transport, envelope, content) = (self.transport()?, email.envelope().clone(), email.formatted());
-        let mut outcome = match transport.send_raw(&envelope, &content).await {
-            Err(cause) if cause.is_permanent() => Err(cause.to_string()),
-            sent => return sent.map(drop).map_err(|cause| cause.to_string()),
+        let (endpoint, envelope, content) = (self.endpoint()?, email.envelope().clone(), email.formatted());
+        let mut outcome = match self.submit(&endpoint, &envelope, &content).await {
+            Err(cause) if cause.downcast_ref().is_some_and(SmtpError::is_permanent) => Err(cause.to_string()),
+            sent => return sent.map_err(|cause| cause.to_string()),
         };
         // A server that refuses one recipient takes the e-mail for none, and few domains have all mailboxes.
         for to in envelope.to() {
             let single =
                 Envelope::new(envelope.from().cloned(), vec![to.clone()]).map_err(|cause| cause.to_string())?;
-            let sent = transport.send_raw(&single, &content).await;
-            outcome = outcome.or(sent.map(drop).map_err(|cause| cause.to_string()));
+            let sent = self.submit(&endpoint, &single, &content).await;
+            outcome = outcome.or(sent.map_err(|cause| cause.to_string()));
         }
         outcome
+    }
+
+    /// Sends one e-mail on a new connection.
+    async fn submit(
+        &self,
+        endpoint: &Endpoint,
+        envelope: &Envelope,
+        content: &[u8],
+    ) -> Result<(), Box<dyn Error + Send + Sync>> {
+        let mut connection = endpoint.connect(self.ca.as_deref()).await?;
+        connection.send(envelope, content).await?;
+        // Sends QUIT and ignores a failure, because the server has accepted the e-mail.
+        connection.abort().await;
+        Ok(())
     }
 }
 
 #[cfg(test)]
 mod tests {
     use super::*;
+    use rustls::ServerConfig;
+    use rustls::pki_types::PrivatePkcs8KeyDer;
+    use std::io;
+    use std::sync::Arc;
+    use tempfile::NamedTempFile;
+    use tokio::io::{AsyncBufReadExt as _, AsyncRead, AsyncWrite, AsyncWriteExt as _, BufReader};
+    use tokio::net::TcpListener;
+    use tokio_rustls::TlsAcceptor;
 
     fn server(url: &str, from: &str) -> MailServer {
         MailServer { url: url.into(), from: from.into(), credentials: None, ca: None }
     }
 
+    /// A self-signed certificate for 127.0.0.1: its PEM file, and the server's end of TLS.
+    fn certificate() -> (NamedTempFile, TlsAcceptor) {
+        let made = rcgen::generate_simple_self_signed(["127.0.0.1".to_owned()]).unwrap();
+        let file = NamedTempFile::new().unwrap();
+        std::fs::write(&file, made.cert.pem()).unwrap();
+        let config = ServerConfig::builder_with_provider(Arc::new(rustls::crypto::aws_lc_rs::default_provider()))
+            .with_safe_default_protocol_versions()
+            .unwrap()
+            .with_no_client_auth()
+            .with_single_cert(
+                vec![made.cert.der().clone()],
+                PrivatePkcs8KeyDer::from(made.signing_key.serialize_der()).into(),
+            );
+        (file, Arc::new(config.unwrap()).into())
+    }
+
+    /// Responds to commands until STARTTLS or the end of the connection. Returns the lines that it read.
+    async fn converse(
+        stream: impl AsyncRead + AsyncWrite + Unpin,
+        greeting: &str,
+        offers_tls: bool,
+    ) -> io::Result<String> {
+        let (mut stream, mut lines, mut is_data) = (BufReader::new(stream), String::new(), false);
+        stream.write_all(greeting.as_bytes()).await?;
+        loop {
+            let start = lines.len();
+            stream.flush().await?;
+            if stream.read_line(&mut lines).await.unwrap_or(0) == 0 {
+                return Ok(lines);
+            }
+            let word = lines[start..].split_whitespace().next().unwrap_or_default();
+            let response = match word {
+                "." => "250 queued\r\n",
+                _ if is_data => continue,
+                "EHLO" if offers_tls => "250-mail\r\n250-STARTTLS\r\n250 AUTH PLAIN\r\n",
+                "EHLO" => "250-mail\r\n250 AUTH PLAIN\r\n",
+                "STARTTLS" => return stream.write_all(b"220 ready\r\n").await.map(|()| lines),
+                "AUTH" => "235 ok\r\n",
+                "DATA" => "354 go on\r\n",
+                _ => "250 ok\r\n",
+            };
+            is_data = word == "DATA";
+            stream.write_all(response.as_bytes()).await?;
+        }
+    }
+
+    #[tokio::test]
+    async fn a_server_gets_mail_and_password_only_if_ca_has_its_authority() {
+        const GREETING: &str = "220 mail\r\n";
+        let ((own, acceptor), (other, _)) = (certificate(), certificate());
+        for (scheme, query, offers_tls, ca, expected) in [
+            ("smtps", "", true, Some(&own), Ok(())),
+            ("smtp", "?tls=required", true, Some(&own), Ok(())),
+            ("smtp", "", true, Some(&own), Ok(())),
+            ("smtps", "", true, Some(&other), Err("invalid peer certificate")),
+            ("smtp", "?tls=required", true, Some(&other), Err("invalid peer certificate")),
+            ("smtps", "", true, None, Err("invalid peer certificate")),
+            ("smtp", "?tls=opportunistic", true, None, Err("invalid peer certificate")),
+            ("smtp", "?tls=opportunistic", false, Some(&own), Err("STARTTLS is not supported")),
+            ("smtp", "?tls=required", false, None, Err("STARTTLS is not supported")),
+        ] {
+            let listener = TcpListener::bind("127.0.0.1:0").await.unwrap();
+            let url = format!("{scheme}://ann:a%20b@{}/node{query}", listener.local_addr().unwrap());
+            let client = MailServer { ca: ca.map(|ca| ca.path().to_owned()), ..server(&url, "a@example.com") };
+            let serving = async {
+                let (mut stream, _) = listener.accept().await?;
+                if scheme == "smtp" {
+                    let plain = converse(&mut stream, GREETING, offers_tls).await?;
+                    assert!(!plain.contains("AUTH") && !plain.contains("MAIL"), "{url}: {plain}");
+                }
+                converse(acceptor.accept(stream).await?, if scheme == "smtp" { "" } else { GREETING }, false).await
+            };
+            let to = ["b@example.com".to_owned()];
+            let (sent, received) = tokio::join!(client.send(&to, "a subject", "a text"), serving);
+            match (sent, expected) {
+                (Ok(()), Ok(())) => {
+                    let received = received.unwrap();
+                    let parts = ["EHLO node", "AUTH PLAIN AGFubgBhIGI=", "RCPT TO:<b@example.com>", "a text"];
+                    assert!(parts.iter().all(|part| received.contains(part)), "{url}: {received}");
+                }
+                (Err(cause), Err(expected)) => assert!(cause.contains(expected) && received.is_err(), "{url}: {cause}"),
+                (sent, _) => panic!("{url}: {sent:?}"),
+            }
+        }
+    }
+
     #[tokio::test]
     async fn a_silent_server_costs_only_the_timeout() {
-        let listener = tokio::net::TcpListener::bind("127.0.0.1:0").await.unwrap();
+        let listener = TcpListener::bind("127.0.0.1:0").await.unwrap();
         let silent = server(&format!("smtp://{}", listener.local_addr().unwrap()), "a@example.com");
         let cause = silent.send(&["b@example.com".to_owned()], "a", "b").await.unwrap_err();
         assert_eq!(cause, "the mail server did not answer in time");

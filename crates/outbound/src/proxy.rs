@@ -22,7 +22,7 @@ impl Proxy {
         Self::choose(url, variable("HTTPS_PROXY").trim(), &variable("NO_PROXY"))
     }
 
-    fn choose(url: &Uri, proxy: &str, exceptions: &str) -> io::Result<Option<Self>> {
+    pub(crate) fn choose(url: &Uri, proxy: &str, exceptions: &str) -> io::Result<Option<Self>> {
         let host = url.host().unwrap_or_default().trim_matches(['[', ']']);
         let is_here = host.eq_ignore_ascii_case("localhost") || host.parse().is_ok_and(|ip: IpAddr| ip.is_loopback());
         if proxy.is_empty() || url.scheme_str() != Some("https") || is_here {

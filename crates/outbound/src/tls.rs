@@ -15,7 +15,10 @@ pub(crate) fn system() -> &'static Arc<ClientConfig> {
 }
 
 /// Trusts the authorities in a PEM file, or the system's for `None`. The file is read each time, so that a new one takes effect.
-pub(crate) fn of_file(ca: Option<&Path>) -> Result<Arc<ClientConfig>, HttpError> {
+///
+/// # Errors
+/// [`HttpError::Authorities`]
+pub fn trusting_file(ca: Option<&Path>) -> Result<Arc<ClientConfig>, HttpError> {
     match ca {
         Some(_) => authorities(ca).map(trusting).map_err(HttpError::Authorities),
         None => Ok(system().clone()),

@@ -332,6 +332,7 @@ impl Zone {
             data_dir: self.data.clone(),
             soft_policies: layout.soft_policies,
             key_store_proxies: LOCAL_HOSTS.map(str::to_owned).to_vec(),
+            key_store_ca: None,
             buckets: None,
             backup: None,
             public_parameters: Some(self.public_parameters()),

@@ -85,6 +85,9 @@ pub struct Config {
     /// Hosts of external key store proxies (XKS). Nodes connect to no other, so that a caller cannot send them to an internal address.
     #[serde(default, skip_serializing_if = "Vec::is_empty")]
     pub key_store_proxies: Vec<String>,
+    /// Authorities of these proxies' certificates, as a PEM file; the system's if there is none.
+    #[serde(default, skip_serializing_if = "Option::is_none")]
+    pub key_store_ca: Option<PathBuf>,
     /// A folder whose subfolders replace S3's buckets, for trails and for audit reports of certificate authorities.
     #[serde(default, skip_serializing_if = "Option::is_none")]
     pub buckets: Option<PathBuf>,
@@ -309,6 +312,7 @@ impl Config {
         self.validate_acme()?;
         self.public_certificates.iter().try_for_each(|public| public.validate(&self.region))?;
         self.key_store_proxies.iter().try_for_each(|host| key_stores::validate_proxy(host))?;
+        self.key_store_ca.iter().try_for_each(|path| absolute("key_store_ca", path))?;
         self.security_modules.iter().try_for_each(key_stores::validate_module)?;
         self.validate_process()
     }

@@ -143,8 +143,8 @@ pub(crate) fn start(
     let sns = Arc::new(Sns::new(host.clone(), endpoints, config.site_url(sns_endpoints::PATH)));
     let countdowns = SERVICES.map(|service| service.countdowns);
     let cloudwatch = Arc::new(CloudWatch::new(host.clone(), sns.clone(), clock.clone(), countdowns));
-    let (modules, proxies) = (&config.security_modules, &config.key_store_proxies);
-    let stores = Arc::new(Stores::new(vault, clock.clone(), cloudwatch.clone(), modules, proxies));
+    let (modules, proxies, ca) = (&config.security_modules, &config.key_store_proxies, config.key_store_ca.as_deref());
+    let stores = Arc::new(Stores::new(vault, clock.clone(), cloudwatch.clone(), modules, proxies, ca));
     let kms = Kms::new(host.clone(), recorder.clone(), regions.clone()).with_key_stores(stores);
     let kms = kms.with_meter(cloudwatch.clone());
     let kms = Arc::new(kms.with_rates(member.rates.clone()));

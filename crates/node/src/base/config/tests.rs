@@ -130,6 +130,8 @@ fn a_key_store_proxy_is_allowed_by_its_host() {
     for wrong in ["https://xks.example.com", "xks.example.com:443", "*", ""] {
         check((REGION, &PROXIES.replace("127.0.0.1", wrong)), "key_store_proxies is");
     }
+    check((REGION, &format!("{PROXIES}\nkey_store_ca = \"/etc/xks.pem\"")), "good");
+    check((REGION, &format!("{PROXIES}\nkey_store_ca = \"xks.pem\"")), "key_store_ca is");
 }
 
 #[test]
