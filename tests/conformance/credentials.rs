@@ -7,20 +7,14 @@ use proto::sts::v1::GetCallerIdentityRequest;
 use rcgen::{BasicConstraints, CertificateParams, CertifiedIssuer, DnType, IsCa, KeyPair, KeyUsagePurpose};
 use serde_json::json;
 use std::path::PathBuf;
-use tests::{Cluster, Dev, Options, Pytest, pytest};
+use tests::{Cluster, Options, Pytest, pytest};
 
-#[test]
-fn commands_use_the_credential_chain() -> Result<()> {
-    crate::conform_in_dev("test_credential_chain.py", &Dev::start()?)
-}
-
-#[test]
-fn servers_accept_the_credential_chain_and_certificates() -> Result<()> {
+/// Runs a script with servers that have TLS, and then calls them with a client certificate.
+pub fn check_servers(script: &str) -> Result<()> {
     let cluster = Cluster::start_with(Options { tls: true, ..Options::default() })?;
     let zone = &cluster.zones()[0];
     let bundle: PathBuf = cluster.folder().join(format!("{}.pem", zone.name));
     let environment = [("AWS_CA_BUNDLE", &*bundle.to_string_lossy()), ("LOCKSTEP_DATA", &zone.data.to_string_lossy())];
-    let script = "test_credential_chain_servers.py";
     pytest(&cluster, &Pytest { script, endpoint: &zone.endpoint, arguments: &[], environment: &environment })?;
     tokio::runtime::Runtime::new()?.block_on(check_certificate(&cluster, &std::fs::read(bundle)?))
 }

@@ -476,6 +476,16 @@ fn scripts_read_parameters_and_secrets() -> Result<()> {
 }
 
 #[test]
+fn commands_use_the_credential_chain() -> Result<()> {
+    conform_in_dev("test_credential_chain.py", &Dev::start()?)
+}
+
+#[test]
+fn servers_accept_the_credential_chain_and_certificates() -> Result<()> {
+    credentials::check_servers("test_credential_chain_servers.py")
+}
+
+#[test]
 fn nginx_serves_with_a_followed_certificate() -> Result<()> {
     conform("test_certificate_follow.py", 2)
 }
