@@ -43,6 +43,8 @@ ELSEWHERE = [
     ("docs/operators.md", "operator replace", "tests/deploy/readme.rs"),
     ("docs/operators.md", "operator recover", "tests/deploy/readme.rs"),
     ("docs/seals.md", "", "tests/cluster/seals.rs"),
+    ("docs/sign-in.md", "lockstep sso connect", "it needs an identity provider. The tests of single sign-on have the same command"),
+    ("docs/sign-in.md", "lockstep login", "it needs an identity provider. The tests of single sign-on have the same commands"),
     ("docs/templates.md", "aws cloudformation", "it needs AWS"),
 ]
 #: How a shell runs the blocks of each language.
@@ -54,7 +56,7 @@ LANGUAGES = {"sh": "{}", "python": "python - <<'END_OF_BLOCK'\n{}END_OF_BLOCK\n"
 #: Languages whose blocks do not run, with the reason.
 UNTESTED = {
     "hcl": "test_clients_terraform.py has larger configurations",
-    "ini": "a part of a systemd unit",
+    "ini": "a part of a systemd unit or of an AWS profile",
     "json": "a message, which is only parsed",
     "nginx": "test_certificate_follow.py has a complete configuration",
     "rust": "tests/cluster use the client for Rust",

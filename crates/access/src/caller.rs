@@ -75,6 +75,28 @@ pub struct Session {
     pub mfa_at: Option<Timestamp>,
     /// For a caller with a client certificate in place of temporary credentials.
     pub certificate: Option<CertificateProof>,
+    /// For temporary credentials of a role, which can be revoked.
+    pub revocable: Option<Revocable>,
+}
+
+/// The place of a session among the revocations of its account.
+#[derive(Debug, Clone, PartialEq, Eq)]
+pub struct Revocable {
+    /// The number of the last revocation before it began. Only later ones end it.
+    pub seen: u64,
+    /// The sign-in at the start of its chain of roles.
+    pub sign_in: Option<SignIn>,
+}
+
+/// One sign-in of the person in a source identity.
+#[derive(Debug, Clone, PartialEq, Eq)]
+pub struct SignIn {
+    /// The account with the provider.
+    pub account: AccountId,
+    /// Random.
+    pub id: u64,
+    /// The number of the account's last revocation before it.
+    pub seen: u64,
 }
 
 impl Caller {

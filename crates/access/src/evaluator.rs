@@ -206,6 +206,7 @@ mod tests {
                 provider: None,
                 mfa_at: None,
                 certificate: None,
+                revocable: None,
             };
             let arn = format!("arn:aws:sts::{OWNER}:assumed-role/r/s");
             let caller = Caller { arn, session: Some(session), ..(*root).clone() };

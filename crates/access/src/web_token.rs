@@ -6,7 +6,7 @@ use base64::Engine as _;
 use base64::prelude::BASE64_URL_SAFE_NO_PAD;
 use crypto::{WebCurve, WebKey};
 use replica::Timestamp;
-use serde::Deserialize;
+use serde::{Deserialize, Serialize};
 use serde_json::Value;
 
 /// The claims that AWS reads session tags from.
@@ -37,7 +37,7 @@ struct Header {
 }
 
 /// The claims of an issuer about a user.
-#[derive(Debug, Clone, PartialEq, Deserialize)]
+#[derive(Debug, Clone, PartialEq, Deserialize, Serialize)]
 pub struct WebClaims {
     /// URL of the issuer.
     #[serde(rename = "iss")]
@@ -58,7 +58,7 @@ pub struct WebClaims {
     others: serde_json::Map<String, Value>,
 }
 
-#[derive(Debug, Clone, PartialEq, Deserialize)]
+#[derive(Debug, Clone, PartialEq, Deserialize, Serialize)]
 #[serde(untagged)]
 enum OneOrMore {
     One(String),
@@ -184,6 +184,43 @@ impl WebClaims {
     /// A further claim that is a text or a list of texts, such as `amr`.
     pub fn texts(&self, claim: &str) -> Option<Vec<String>> {
         texts(self.others.get(claim)?)
+    }
+
+    /// Any further claim as texts. Like condition keys, `name` has no case. Dots lead into objects, as in `realm_access.roles`.
+    pub fn values(&self, name: &str) -> Option<Vec<String>> {
+        fn member<'a>(object: &'a serde_json::Map<String, Value>, name: &str) -> Option<&'a Value> {
+            let like = || object.iter().find(|(key, _)| key.eq_ignore_ascii_case(name)).map(|(_, value)| value);
+            object.get(name).or_else(like)
+        }
+        let nested = || {
+            let (first, rest) = name.split_once('.')?;
+            rest.split('.').try_fold(member(&self.others, first)?, |value, name| member(value.as_object()?, name))
+        };
+        let text = |value: &Value| match value {
+            Value::String(text) => Some(text.clone()),
+            Value::Bool(_) | Value::Number(_) => Some(value.to_string()),
+            _ => None,
+        };
+        match member(&self.others, name).or_else(nested)? {
+            Value::Array(all) => Some(all.iter().filter_map(text).collect()),
+            one => Some(vec![text(one)?]),
+        }
+    }
+
+    /// The names of the further claims.
+    pub fn names(&self) -> impl Iterator<Item = &str> {
+        self.others.keys().map(String::as_str)
+    }
+
+    /// Adds the claims of a UserInfo response that the token lacks. `None` if it is malformed or about another subject.
+    pub fn with_user_info(mut self, document: &[u8]) -> Option<Self> {
+        let claims: serde_json::Map<String, Value> = serde_json::from_slice(document).ok()?;
+        claims.get("sub").filter(|subject| **subject == *self.subject)?;
+        let is_further = |(name, _): &(String, Value)| !["iss", "sub", "aud", "azp", "exp", "nbf"].contains(&&**name);
+        for (name, value) in claims.into_iter().filter(is_further) {
+            self.others.entry(name).or_insert(value);
+        }
+        Some(self)
     }
 
     /// The source identity: the issuer's name for the user in all following sessions.

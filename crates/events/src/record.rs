@@ -283,15 +283,20 @@ impl<'a> Record<'a> {
                 .web_identity_user()
                 .and_then(|user| user.provider.split(':').nth(4))
                 .or(self.link_account)
+                .or_else(|| {
+                    Some(&*self.event.resources.first().filter(|_| self.event.service == "lockstep")?.account_id)
+                })
                 .unwrap_or_default(),
         }
     }
 
-    /// The user in a call of AssumeRoleWithWebIdentity. This call has a provider's token instead of a signature. `None` if the
-    /// token was refused.
+    /// The user in a call of AssumeRoleWithWebIdentity or of single sign-on. Such calls have a token instead of a signature. `None`
+    /// if the token was refused.
     fn web_identity_user(&self) -> Option<WebIdentityUser<'a>> {
-        let answer = self.event.answer.filter(|_| self.event.operation == "AssumeRoleWithWebIdentity")?;
+        let has_user = self.event.operation == "AssumeRoleWithWebIdentity" || self.event.service == "lockstep";
+        let answer = self.event.answer.filter(|_| has_user)?;
         Some(WebIdentityUser {
+            person: answer.text("Person"),
             provider: answer.text("Provider")?,
             audience: answer.text("Audience")?,
             subject: answer.text("SubjectFromWebIdentityToken")?,
@@ -363,13 +368,15 @@ struct WebIdentityUser<'a> {
     provider: &'a str,
     audience: &'a str,
     subject: &'a str,
+    /// The name of somebody who has signed in.
+    person: Option<&'a str>,
 }
 
 impl WebIdentityUser<'_> {
     fn write(&self, identity: &mut Object<'_>) {
         identity.plain("type", WEB_IDENTITY_USER);
         identity.text("principalId", &[self.provider, self.audience, self.subject].join(":"));
-        identity.text("userName", self.subject);
+        identity.text("userName", self.person.unwrap_or(self.subject));
         identity.text("identityProvider", self.provider);
     }
 }
@@ -621,6 +628,7 @@ mod tests {
             received_at: Timestamp::from_millis(1_795_286_943_217),
             source_ip: "192.0.2.7".parse().unwrap(),
             token_expires_at: None,
+            x509_signature: None,
             endpoint: None,
             user_agent: "aws-cli/2".to_owned(),
             secure_transport: true,
@@ -771,6 +779,7 @@ mod tests {
             provider: Some("arn:aws:iam::111122223333:oidc-provider/example.com".to_owned()),
             mfa_at: None,
             certificate: None,
+            revocable: None,
         };
         let plain = Session { source_identity: None, provider: None, ..session.clone() };
         let with_mfa = Session { mfa_at: Some(plain.issued_at), ..plain.clone() };

@@ -2,7 +2,7 @@
 
 use crate::session::Issued;
 use crate::tables::{self, RoleRecord, SessionClaims, SessionKind};
-use crate::{Iam, IamError};
+use crate::{Iam, IamError, revocation};
 use access::policy::PolicyKind;
 use access::{Conditions, Denied, ResourcePolicy, TagLookup, tag};
 use operation::{Call, Resource, ResourceArn, ResourceType};
@@ -17,6 +17,8 @@ pub(crate) struct AssumableRole {
     pub arn: Arn,
     pub account: AccountId,
     record: Option<RoleRecord>,
+    /// The account's last revocation, in the view that the role is from.
+    seen: u64,
 }
 
 impl AssumableRole {
@@ -38,7 +40,7 @@ impl AssumableRole {
         };
         let name = parsed.resource().strip_prefix("role/").and_then(|rest| rest.rsplit('/').next());
         let record = name.and_then(|name| tables::role(view, &account, name)).filter(is_named);
-        Ok(Self { arn: parsed, account, record })
+        Ok(Self { arn: parsed, seen: revocation::last(view, &account), account, record })
     }
 
     /// Checks whether the caller may do `action` to the role. A missing role is denied like one that trusts nobody.
@@ -114,6 +116,7 @@ impl AssumableRole {
             arn: user.arn.clone().unwrap_or_default(),
             user_id: user.assumed_role_id.clone().unwrap_or_default(),
             entity: self.arn.to_string(),
+            seen: self.seen,
             ..claims
         };
         iam.issue(call, seconds, token_bytes_min, claims)

@@ -183,6 +183,28 @@ pub enum IamError {
     #[error("Couldn't retrieve the keys of your identity provider.")]
     #[aws(Invalid, "IDPCommunicationError")]
     ProviderUnreachable,
+    /// The identity provider did not answer during a sign-in.
+    #[error(
+        "The identity provider does not answer as OpenID Connect requires. Try again; the node's log has the cause."
+    )]
+    #[aws(Invalid, "IDPCommunicationError")]
+    SignInUnreachable,
+    /// A sign-in token gives no more sessions.
+    #[error("The sign-in {how}. Sign in again.")]
+    #[aws(Invalid, "ExpiredTokenException")]
+    SignInEnded {
+        /// What happened to it.
+        how: &'static str,
+    },
+    /// No trust policy accepts a person who has signed in.
+    #[error("No role trusts {person}. An administrator can allow these claims in a trust policy: {claims}")]
+    #[aws(Denied, "AccessDeniedException")]
+    NoRoleForPerson {
+        /// The person's name.
+        person: String,
+        /// Their claims.
+        claims: String,
+    },
     /// Callers of this kind are never allowed to do this.
     #[error("{reason}")]
     #[aws(Denied, "AccessDeniedException")]

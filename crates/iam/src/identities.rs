@@ -14,7 +14,8 @@ use crate::tables;
 use crate::unique_id::is_drawn;
 
 use access::{
-    Caller, CallerKind, Conditions, Credentials, DenialReport, Directory, Found, ParsedPolicies, Rights, ServiceSession,
+    Caller, CallerKind, Conditions, Credentials, DenialReport, Directory, Found, IssueError, IssuedSession,
+    ParsedPolicies, Rights, ServiceSession,
 };
 use crypto::Vault;
 use replica::{AccountId, Arn, Partition, Region, Timestamp, View, access_version, cluster};
@@ -27,6 +28,8 @@ pub struct Identities {
     known_keys: PerRevision<KnownKey>,
     /// By ARN.
     known_principals: PerRevision<Rights>,
+    /// By account.
+    pub(crate) last_revocations: PerRevision<u64>,
     parsed_policies: ParsedPolicies,
     pub(crate) uses: Uses,
 }
@@ -42,6 +45,7 @@ impl Identities {
             partition: Partition::of(region),
             known_keys: PerRevision::new(|_| 0),
             known_principals: PerRevision::new(Rights::memory_bytes),
+            last_revocations: PerRevision::new(|_| 0),
             parsed_policies: ParsedPolicies::default(),
             uses: Uses::default(),
         }
@@ -127,7 +131,7 @@ impl Directory for Identities {
             }
             CallerKind::Role { role } => {
                 let id = caller.user_id.split(':').next().unwrap_or_default();
-                self.principal(view, &caller.account, role, id)
+                self.principal(view, &caller.account, role, id).filter(|_| !self.is_revoked(view, caller, id))
             }
             CallerKind::FederatedUser { user } => {
                 if !self.stands_for(view, long_term, user) {
@@ -172,6 +176,10 @@ impl Directory for Identities {
 
     fn start_session(&self, view: &dyn View, wanted: &ServiceSession<'_>) -> Option<Caller> {
         self.service_session(view, wanted)
+    }
+
+    fn issue_session(&self, view: &dyn View, wanted: &ServiceSession<'_>) -> Result<IssuedSession, IssueError> {
+        self.issue_service_session(view, wanted)
     }
 
     fn seal_report(&self, report: &DenialReport) -> Option<String> {

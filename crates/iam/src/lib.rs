@@ -29,10 +29,12 @@ mod policy_document;
 mod policy_simulation;
 mod policy_source;
 mod qr_code;
+mod revocation;
 mod role;
 mod service;
 mod session;
 mod sign_in;
+mod sso;
 mod table_size;
 mod tables;
 mod tags;
@@ -42,11 +44,12 @@ mod testing;
 mod tests;
 mod unique_id;
 mod user;
+mod web_identity;
 
 pub use copy::{Copier, CopyError, CopyProgress, copies};
 pub use error::IamError;
 pub use identities::Identities;
-pub use identity_providers::{IdentityProviders, ProviderError};
+pub use identity_providers::{IdentityProviders, OAuthClient, OAuthError, Progress, Proof, ProviderError, Started};
 pub use operator::create_root_credential::RootCredential;
 pub use operator::list_credentials::ListedCredential;
 pub use operator::report_access_keys::ReportedAccessKey;
@@ -71,7 +74,10 @@ impl Service for Iam {
     }
 
     fn offers(self: &Arc<Self>) -> Offers {
-        operation::offers(self.clone(), Self::operations)
+        operation::offers(self.clone(), |list| {
+            Self::operations(list);
+            sso::list(list);
+        })
     }
 
     fn jobs(self: &Arc<Self>, jobs: &mut Jobs) {
@@ -80,6 +86,7 @@ impl Service for Iam {
     }
 
     fn sealed() -> Vec<SealedRecords> {
-        vec![SealedRecords { rows: tables::sealed_rows(), records: tables::sealed_records }, mfa_device::sealed()]
+        let access_keys = SealedRecords { rows: tables::sealed_rows(), records: tables::sealed_records };
+        vec![access_keys, mfa_device::sealed(), sso::provider::sealed()]
     }
 }

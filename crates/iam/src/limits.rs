@@ -188,3 +188,18 @@ pub(crate) const COPY_OVERTAKING_MAX: usize = 8;
 ///
 /// AWS: <https://docs.aws.amazon.com/IAM/latest/UserGuide/id_credentials_getting-report.html>
 pub(crate) const CREDENTIAL_REPORT_MILLIS: u64 = 4 * 60 * 60 * 1_000;
+
+/// How long a sign-in lasts unless its provider's settings say otherwise.
+pub(crate) const SIGN_IN_SECONDS_DEFAULT: u32 = 8 * 3_600;
+/// The duration of a role session of a sign-in. Each new one asks the trust policy again.
+pub(crate) const SIGN_IN_SESSION_SECONDS_MAX: u64 = 3_600;
+/// The claims of a person, as JSON. A sign-in token contains them.
+pub(crate) const SIGN_IN_CLAIMS_BYTES_MAX: usize = 24_000;
+/// How long a person can stay at the provider's pages.
+pub(crate) const FLOW_SECONDS_MAX: u64 = 15 * 60;
+/// Sign-outs in the row of a person. The next one ends all of the person's sessions, and empties the list.
+pub(crate) const ENDED_SIGN_INS_MAX: usize = 200;
+/// People and roles with revocations.
+pub(crate) const REVOCATIONS_PER_ACCOUNT_MAX: usize = 10_000;
+/// How long a revocation stays in a full table: longer than any sign-in and session.
+pub(crate) const REVOCATION_KEPT_MILLIS: u64 = 3 * 24 * 3_600_000;

@@ -9,6 +9,7 @@ use crate::unique_id::IdKind;
 use crate::user::timestamp;
 use crate::{Iam, IamError, tags};
 use access::policy::{Policy, PolicyKind};
+use crypto::Vault;
 use operation::Call;
 use proto::sts::v1::{Credentials, PolicyDescriptorType};
 use replica::{AccountId, Arn, View};
@@ -83,15 +84,25 @@ impl Iam {
         let issued_at = call.received_at;
         // Whole seconds, because the response has no fractions.
         let expires_at = (issued_at.as_secs() + u64::from(seconds)) * 1000;
-        let mut claims = SessionClaims {
-            format: FORMAT,
+        let claims = SessionClaims {
             issued_by: call.caller.access_key_id.clone(),
             issued_at: issued_at.as_millis(),
             expires_at,
             ..claims
         };
+        claims.seal(&self.host.vault, token_bytes_min)
+    }
+}
+
+impl SessionClaims {
+    /// Issues credentials with these claims.
+    ///
+    /// # Errors
+    /// Those of [`Iam::issue`].
+    pub(crate) fn seal(self, vault: &Vault, token_bytes_min: Option<i32>) -> Result<Issued, IamError> {
+        let mut claims = Self { format: FORMAT, ..self };
         let id = IdKind::TemporaryAccessKey.draw();
-        let seal = |claims: &SessionClaims| self.host.vault.new_session(&id, &prost::Message::encode_to_vec(claims));
+        let seal = |claims: &SessionClaims| vault.new_session(&id, &prost::Message::encode_to_vec(claims));
         let (mut secret, mut token) = seal(&claims)?;
         let packed = claims.packed_bytes();
         // Base64 encodes three bytes as four characters.
@@ -120,7 +131,7 @@ impl Iam {
                 access_key_id: Some(id),
                 secret_access_key: Some(secret.to_owned()),
                 session_token: Some(token),
-                expiration: Some(timestamp(expires_at)),
+                expiration: Some(timestamp(claims.expires_at)),
             },
         })
     }

@@ -5,7 +5,10 @@ use crate::tables::{
     self, AccessKeyRecord, CredentialKind, CredentialRecord, CredentialStatus, FORMAT, PolicySet, ProviderRecord,
     RoleRecord, UserRecord, named_key,
 };
-use crate::{AccessKeyId, Iam, IamError, Identities, IdentityProviders, ProviderError};
+use crate::{
+    AccessKeyId, Iam, IamError, Identities, IdentityProviders, OAuthClient, OAuthError, Progress, Proof, ProviderError,
+    Started,
+};
 use access::{Authority, Caller, CallerKind, Credentials as _, Directory as _, Evaluator, Found, WebKeySet};
 use async_trait::async_trait;
 use aws_lc_rs::rand::SystemRandom;
@@ -59,6 +62,15 @@ impl IdentityProviders for TestProvider {
         let [x, y] = PROVIDER_KEY;
         let keys = format!(r#"{{"keys": [{{"kty": "EC", "crv": "P-256", "kid": "1", "x": "{x}", "y": "{y}"}}]}}"#);
         Ok(Arc::new(WebKeySet::parse(keys.as_bytes()).expect("a key set")))
+    }
+
+    async fn start(&self, _: &OAuthClient<'_>, _: Option<&str>) -> Result<Started, OAuthError> {
+        Ok(Started { state: Vec::new(), url: String::new(), seconds: 60, user_code: None, interval_seconds: None })
+    }
+
+    /// The callback is the ID token.
+    async fn finish(&self, _: &OAuthClient<'_>, _: &[u8], callback: &str) -> Result<Progress, OAuthError> {
+        Ok(Progress::Done(Proof { id_token: callback.to_owned(), nonce: Some("n".to_owned()), user_info: None }))
     }
 }
 
@@ -247,6 +259,7 @@ pub(crate) fn call(kind: CallerKind, owner: &str, access_key_id: &str) -> Call {
         secure_transport: false,
         source_arn: None,
         token_expires_at: None,
+        x509_signature: None,
         endpoint: None,
         via: None,
         details: Default::default(),

@@ -5,12 +5,14 @@ mod dev;
 mod inspect;
 mod operator;
 mod server;
+mod sign_in;
 
 pub use api::*;
 pub use dev::*;
 pub use inspect::*;
 pub use operator::*;
 pub use server::*;
+pub use sign_in::*;
 
 use clap::{Parser, Subcommand};
 
@@ -50,6 +52,20 @@ pub enum Command {
     /// Serves the key management plugin of a Kubernetes API server (KMS v2), which then encrypts its secrets under a key of the
     /// cluster. The caller needs kms:Encrypt and kms:Decrypt.
     KubernetesKms(KubernetesKms),
+    /// Signs in by the organization's identity provider, and writes a profile for the AWS CLI, the SDKs and Terraform.
+    Login(Login),
+    /// Ends the sign-in of a profile, and all of its sessions.
+    Logout(SignedIn),
+    /// Prints the caller's account and role or user.
+    Whoami(Whoami),
+    /// Prints temporary credentials of a sign-in as JSON. The profile that `login` writes runs it as credential_process.
+    Credentials(SignedIn),
+    /// Manages the identity providers that people sign in with.
+    #[command(subcommand)]
+    Sso(Sso),
+    /// Manages the sessions of roles.
+    #[command(subcommand)]
+    Sessions(Sessions),
     /// Prints a bearer token of the caller's credentials, for gRPC and AWS JSON without signatures.
     Token(Token),
     /// Prints a token with which clients of Vault's transit API use the keys of the caller: sops, Terraform, and the automatic

@@ -21,6 +21,7 @@ mod reference;
 mod render;
 mod server;
 mod setup;
+mod sign_in;
 mod signals;
 mod status;
 mod systemd;
@@ -34,7 +35,7 @@ use std::process::ExitCode;
 pub fn main() -> ExitCode {
     let cli = Cli::parse();
     let protected = match cli.command {
-        Command::Exec(_) | Command::Certificate(_) => exec::protect(),
+        Command::Exec(_) | Command::Certificate(_) | Command::Login(_) => exec::protect(),
         _ => node::harden(),
     };
     if let Err(cause) = protected {
@@ -53,6 +54,12 @@ pub fn main() -> ExitCode {
         Command::Mirror(arguments) => copy::mirror(&arguments),
         Command::KubernetesKms(arguments) => kubernetes_kms::run(&arguments),
         Command::VaultToken(arguments) => token::vault(&arguments),
+        Command::Login(arguments) => sign_in::run(sign_in::login(arguments)),
+        Command::Logout(arguments) => sign_in::run(sign_in::logout(&arguments.profile)),
+        Command::Whoami(arguments) => sign_in::run(sign_in::whoami(arguments)),
+        Command::Credentials(arguments) => sign_in::run(sign_in::credentials(&arguments.profile)),
+        Command::Sso(arguments) => sign_in::run(sign_in::sso(arguments)),
+        Command::Sessions(arguments) => sign_in::run(sign_in::sessions(arguments)),
         Command::Token(arguments) => token::bearer(&arguments),
         Command::Explain(arguments) => explain::run(&arguments),
         Command::Events(arguments) => events::run(&arguments),

@@ -17,6 +17,7 @@ pub mod model;
 mod operation;
 mod redaction;
 pub mod secret_watch;
+pub mod sign_in;
 mod time;
 pub mod walk;
 pub mod watch;
@@ -24,6 +25,7 @@ pub mod watch;
 pub use codec::{Encoded, Unreadable, from_json, from_protobuf};
 pub use document::read_document;
 pub use enumeration::Enumeration;
+use messages::signin;
 pub use messages::{
     FILE_DESCRIPTOR_SET, acm, acmpca, cloudtrail, cloudwatch, events, iam, kms, ram, rolesanywhere, secretsmanager,
     sns, ssm, sts, token,

@@ -65,7 +65,7 @@ pub mod ram {
 }
 
 pub mod rolesanywhere {
-    //! AWS IAM Roles Anywhere. Only trust anchors, profiles and revocation lists.
+    //! AWS IAM Roles Anywhere. Without subjects and notifications.
     pub mod v1 {
         //! Version 1 of our package.
         tonic::include_proto!("lockstep.rolesanywhere.v1");
@@ -149,5 +149,13 @@ pub mod cluster {
     pub mod v1 {
         //! Version 1 of our package.
         tonic::include_proto!("lockstep.cluster.v1");
+    }
+}
+
+pub mod signin {
+    //! Single sign-on, which AWS's API does not have.
+    pub mod v1 {
+        //! Version 1 of our package.
+        tonic::include_proto!("lockstep.signin.v1");
     }
 }

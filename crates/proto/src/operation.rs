@@ -66,11 +66,16 @@ pub struct HttpBinding {
     pub query: &'static [&'static str],
     /// Those of them that are integers.
     pub integers: &'static [&'static str],
+    /// Those of them that are lists of strings. The name is repeated for each entry.
+    pub lists: &'static [&'static str],
+    /// The HTTP status of a success.
+    pub status: u16,
 }
 
 /// Returns the gRPC services that AWS does not have.
-pub fn own_services() -> [&'static ServiceInfo; 4] {
-    [&crate::watch::SERVICE, &crate::secret_watch::SERVICE, &crate::follow::SERVICE, &crate::cluster::SERVICE]
+pub fn own_services() -> [&'static ServiceInfo; 5] {
+    use crate::{cluster, follow, secret_watch, sign_in, watch};
+    [&watch::SERVICE, &secret_watch::SERVICE, &follow::SERVICE, &cluster::SERVICE, &sign_in::SERVICE]
 }
 
 /// Returns every service of AWS.

@@ -28,6 +28,8 @@ pub const SECRET_CHANGES: u32 = 2;
 pub const ROTATION_FAILURES: u32 = 2;
 /// From this level on, certificates follow the renewal information of their ACME server.
 pub const RENEWAL_INFORMATION: u32 = 2;
+/// From this level on, people can sign in by a provider, and sessions can be revoked.
+pub const SINGLE_SIGN_ON: u32 = 2;
 /// The highest level that this version knows.
 const NEWEST: u32 = 2;
 

@@ -209,6 +209,10 @@ tables! {
     IamMfaUses = 194,
     /// The number and size of an account's rows in another table, by its number.
     TableSizes = 195,
+    /// IAM: the settings of single sign-on, by the provider's URL.
+    IamSignInProviders = 196,
+    /// IAM: the people and roles whose sessions were revoked.
+    IamRevocations = 197,
     /// Roles Anywhere: trust anchors, profiles and revocation lists, by kind and id.
     TrustResources = 208,
     /// Roles Anywhere: the revocation lists of each trust anchor.

@@ -80,6 +80,7 @@ impl Requester {
             user_agent: self.user_agent.clone(),
             secure_transport: self.secure_transport,
             token_expires_at: self.token_expires_at.map(Timestamp::from_millis),
+            x509_signature: None,
             via: None,
             ..own
         })
@@ -117,6 +118,7 @@ impl RequesterSession {
             certificate: self
                 .has_certificate
                 .then(|| access::CertificateProof { issuers: Vec::new(), stands: Arc::new(|_| true) }),
+            revocable: None,
         })
     }
 }

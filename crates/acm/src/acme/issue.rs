@@ -96,6 +96,7 @@ impl Acm {
                 provider: None,
                 mfa_at: None,
                 certificate: None,
+                revocable: None,
             }),
             carried: None,
         };

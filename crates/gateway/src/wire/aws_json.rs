@@ -74,7 +74,7 @@ fn named(head: &Parts) -> Target {
     let named = text(&head.headers, &TARGET).unwrap_or_default();
     let Some((prefix, operation)) = named.rsplit_once('.') else { return Target::unknown(named) };
     let spoken = |info: &&proto::ServiceInfo| info.is_target(prefix);
-    match proto::services().into_iter().chain([&proto::cluster::SERVICE]).find(spoken) {
+    match proto::services().into_iter().chain([&proto::cluster::SERVICE, &proto::sign_in::SERVICE]).find(spoken) {
         Some(info) => Target::of(info, operation),
         None => Target::unknown(named),
     }

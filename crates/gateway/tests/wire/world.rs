@@ -263,6 +263,7 @@ impl Credentials for OneKey {
             provider: None,
             mfa_at: None,
             certificate: None,
+            revocable: None,
         });
         Found::Key { caller, signer: Box::new(OneKey) }
     }

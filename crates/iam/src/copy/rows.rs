@@ -1,6 +1,8 @@
 //! The copied rows: all rows of an account in the tables of identities. Each cluster records the last uses itself.
 
-use crate::tables::state::{AccountAliasRecord, IdentityRow, PasswordPolicyRecord};
+use crate::tables::state::{
+    AccountAliasRecord, IdentityRow, PasswordPolicyRecord, RevocationRecord, SignInProviderRecord,
+};
 use crate::tables::{
     AccountRecord, CredentialRecord, GroupRecord, InstanceProfileRecord, MfaDeviceRecord, PolicyRecord, ProviderRecord,
     RoleRecord, UserRecord, credential_key, mfa_device_key,
@@ -11,7 +13,7 @@ use replica::{AccountId, Key, KeyReader, Table, View, scan_lazily};
 use std::collections::BTreeSet;
 
 /// The copied tables. The cluster-wide indexes of access keys and aliases are derived from them.
-const TABLES: [Table; 13] = [
+const TABLES: [Table; 15] = [
     Table::IamAccounts,
     Table::IamCredentials,
     Table::IamUsers,
@@ -25,9 +27,11 @@ const TABLES: [Table; 13] = [
     Table::IamAccountAliases,
     Table::IamPasswordPolicies,
     Table::IamMfaDevices,
+    Table::IamSignInProviders,
+    Table::IamRevocations,
 ];
 
-/// The sealed secret in a row: a secret access key, or the seed of an MFA device.
+/// The sealed secret in a row: a secret access key, the seed of an MFA device, or the client secret for a sign-in provider.
 pub(super) struct RowSecret {
     /// The access key id or serial number, which the secret is sealed for.
     pub id: String,
@@ -78,8 +82,18 @@ impl IdentityRow {
         is_one.then(|| MfaDeviceRecord::decode(&*self.value).expect("a row of MFA devices is a device"))
     }
 
+    /// The settings of a sign-in provider in the row, if they have a client secret.
+    fn confidential_client(&self) -> Option<SignInProviderRecord> {
+        let is_one = table(&self.key) == Some(Table::IamSignInProviders);
+        let settings = is_one.then(|| SignInProviderRecord::decode(&*self.value).expect("the row was checked"));
+        settings.filter(|settings| !settings.sealed_secret.is_empty())
+    }
+
     /// The sealed secret in the row, if there is one.
     pub(super) fn secret(&self) -> Option<RowSecret> {
+        if let Some(client) = self.confidential_client() {
+            return Some(RowSecret { id: client.secret_id, sealed: client.sealed_secret });
+        }
         if let Some(key) = self.credential() {
             return Some(RowSecret { id: key.access_key_id, sealed: key.sealed_secret });
         }
@@ -88,6 +102,9 @@ impl IdentityRow {
 
     /// The value with another sealed secret. `None` if the row has no secret.
     pub(super) fn value_with(&self, sealed: Vec<u8>) -> Option<Vec<u8>> {
+        if let Some(client) = self.confidential_client() {
+            return Some(SignInProviderRecord { sealed_secret: sealed, ..client }.encode_to_vec());
+        }
         if let Some(key) = self.credential() {
             return Some(CredentialRecord { sealed_secret: sealed, ..key }.encode_to_vec());
         }
@@ -124,6 +141,8 @@ impl IdentityRow {
                 .is_ok_and(|record| PasswordPolicy::decode(&*record.policy).is_ok()),
             Some(Table::IamMfaDevices) => MfaDeviceRecord::decode(&*self.value)
                 .is_ok_and(|device| self.key == mfa_device_key(account, &device.serial_number).as_bytes()),
+            Some(Table::IamSignInProviders) => self.is::<SignInProviderRecord>(),
+            Some(Table::IamRevocations) => self.is::<RevocationRecord>(),
             // The value is the member's name.
             Some(Table::IamGroupMembers) => std::str::from_utf8(&self.value).is_ok(),
             Some(Table::IamPolicyUses) => self.value.is_empty(),

@@ -19,6 +19,7 @@ impl Identities {
 
     /// The caller of temporary credentials. `None` if a managed policy that limits them was deleted.
     fn session_caller(&self, view: &dyn View, access_key_id: &str, claims: SessionClaims) -> Option<Caller> {
+        let revocable = (claims.kind() == SessionKind::Role).then(|| claims.revocable());
         let kind = match claims.kind() {
             SessionKind::Root => CallerKind::Root,
             SessionKind::DevRoot => CallerKind::DevRoot,
@@ -43,6 +44,7 @@ impl Identities {
             provider: Some(claims.provider).filter(|name| !name.is_empty()),
             mfa_at: Some(claims.mfa_at).filter(|at| *at > 0).map(Timestamp::from_millis),
             certificate: None,
+            revocable,
         };
         Some(Caller {
             account: claims.account.parse().expect("a token that opens was made here"),

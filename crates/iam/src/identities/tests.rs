@@ -247,6 +247,7 @@ async fn a_users_session_ends_with_the_access_key_that_asked_for_it() {
         provider: None,
         mfa_at: None,
         certificate: None,
+        revocable: None,
     };
     let of_user = Caller {
         account: account(OWNER),

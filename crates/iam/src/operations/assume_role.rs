@@ -82,6 +82,9 @@ fn assume(
         mfa_at: former.and_then(|session| session.mfa_at).map_or(0, |at| at.as_millis()),
         ..SessionClaims::default()
     };
+    if let Some(sign_in) = former.and_then(|session| session.revocable.as_ref()?.sign_in.as_ref()) {
+        claims.follow(sign_in);
+    }
     claims.limit(view, &role.account, request.policy, request.policy_arns)?;
     let user = role.user(&session_name);
     let issued = role.issue(iam, call, seconds, request.minimum_session_token_size, &user, claims)?;

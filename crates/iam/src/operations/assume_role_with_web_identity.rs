@@ -5,35 +5,14 @@
 //! <https://docs.aws.amazon.com/STS/latest/APIReference/API_AssumeRoleWithWebIdentity.html>
 
 use crate::assumable_role::AssumableRole;
-use crate::identity_providers::ProviderError;
-use crate::limits::WEB_TOKEN_LEEWAY_SECONDS;
-use crate::session::session_tags;
-use crate::tables::{self, ProviderRecord, SessionClaims, Tag};
+use crate::tables::{self, ProviderRecord};
+use crate::web_identity::{self, WebUser, invalid};
 use crate::{Iam, IamError};
-use access::{Caller, CallerKind, UnverifiedToken, WebClaims};
-use operation::{Call, one, tag};
+use access::{UnverifiedToken, WebClaims};
+use operation::Call;
 use proto::sts::v1::{AssumeRoleWithWebIdentityRequest, AssumeRoleWithWebIdentityResponse};
-use replica::{AccountId, Timestamp, View};
+use replica::{AccountId, View};
 use std::sync::Arc;
-
-/// Additional claims that are condition keys for one provider, separated by spaces.
-///
-/// <https://docs.aws.amazon.com/IAM/latest/UserGuide/reference_policies_iam-condition-keys.html#condition-keys-wif>
-const PROVIDERS_CLAIMS: [(&str, &str); 3] = [
-    (
-        "agent.buildkite.com",
-        "build_branch cluster_id cluster_name organization_id organization_slug pipeline_id pipeline_slug",
-    ),
-    (
-        "gitlab.com",
-        "namespace_id pipeline_source project_id ref_protected runner_environment user_access_level user_email user_id \
-         user_login",
-    ),
-    (
-        "token.actions.githubusercontent.com",
-        "actor actor_id enterprise_id environment job_workflow_ref ref repository repository_id repository_owner_id workflow",
-    ),
-];
 
 pub(crate) async fn run(
     iam: Arc<Iam>,
@@ -48,45 +27,10 @@ pub(crate) async fn run(
     let view = iam.host.read().await?;
     let role = named_role(&iam, &*view, request.role_arn)?;
     let session_name = request.role_session_name.unwrap_or_default();
-    let (tags, transitive) = tags(&claims)?;
     let source_identity = claims.source_identity().map(str::to_owned);
-    let conditions = |key: &str| match key {
-        "sts:RoleSessionName" => one(&session_name),
-        "sts:SourceIdentity" => source_identity.clone().and_then(one),
-        "sts:TransitiveTagKeys" => Some(transitive.clone()),
-        _ => claim(&provider.url, &claims, key).or_else(|| tag::condition(&tags, key)),
-    };
-    let provider_arn = iam.provider_arn(&role.account, &provider.url).to_string();
-    let caller = Caller {
-        account: role.account.clone(),
-        kind: CallerKind::WebIdentity,
-        arn: provider_arn.clone(),
-        user_id: claims.subject.clone(),
-        ..Caller::anonymous()
-    };
-    let call = Call { caller: Arc::new(caller), ..call };
-    let check = |action| match role.check(&iam, &*view, &call, action, &conditions) {
-        Err(IamError::Denied(_)) => {
-            Err(IamError::NotForCaller { reason: "Not authorized to perform sts:AssumeRoleWithWebIdentity" })
-        }
-        checked => checked,
-    };
-    check("sts:AssumeRoleWithWebIdentity")?;
-    if !tags.is_empty() {
-        check("sts:TagSession")?;
-    }
-    if source_identity.is_some() {
-        check("sts:SetSourceIdentity")?;
-    }
-
-    let seconds = role.session_seconds(request.duration_seconds)?;
-    let mut session = SessionClaims {
-        tags,
-        transitive_tag_keys: transitive,
-        source_identity: source_identity.clone().unwrap_or_default(),
-        provider: provider_arn.clone(),
-        ..SessionClaims::default()
-    };
+    let web_user = WebUser { url: &provider.url, claims: &claims, session_name: &session_name, is_signed_in: false };
+    let mut session = web_user.session(&iam, &*view, &call, &role)?;
+    let (seconds, provider_arn) = (role.session_seconds(request.duration_seconds)?, session.provider.clone());
     session.limit(&*view, &role.account, request.policy, request.policy_arns)?;
     let user = role.user(&session_name);
     let issued = role.issue(&iam, &call, seconds, request.minimum_session_token_size, &user, session)?;
@@ -112,10 +56,6 @@ fn named_role(iam: &Iam, view: &dyn View, arn: Option<String>) -> Result<Assumab
     role.ok_or_else(|| IamError::Validation { reason: "Request ARN is invalid".to_owned() })
 }
 
-fn invalid(reason: impl Into<String>) -> IamError {
-    IamError::InvalidIdentityToken { reason: reason.into() }
-}
-
 /// The provider that issued the request's token, and the verified claims.
 async fn identify(
     iam: &Iam,
@@ -129,7 +69,10 @@ async fn identify(
         let role = named_role(iam, &*view, request.role_arn.clone())?;
         trusted_provider(&*view, &role.account, token.issuer())?
     };
-    let claims = verify(iam, token, &provider, call.received_at).await?;
+    let claims = web_identity::verify(iam, token, &provider, call.received_at).await?;
+    if !claims.audiences().iter().any(|audience| provider.client_ids.contains(audience)) {
+        return Err(invalid("Incorrect token audience"));
+    }
     Ok((provider, claims))
 }
 
@@ -139,112 +82,17 @@ fn trusted_provider(view: &dyn View, account: &AccountId, issuer: &str) -> Resul
     provider.ok_or_else(|| invalid(format!("No OpenIDConnect provider found in your account for {issuer}")))
 }
 
-/// The claims of a token, after checking its signature, validity period and audience.
-async fn verify(
-    iam: &Iam,
-    token: UnverifiedToken,
-    provider: &ProviderRecord,
-    now: Timestamp,
-) -> Result<WebClaims, IamError> {
-    let no_key = "Couldn't retrieve verification key from your identity provider,  please reference \
-                  AssumeRoleWithWebIdentity documentation for requirements";
-    let keys = iam.identity_providers.keys(&provider.url, &provider.thumbprints, token.key_id()).await;
-    let keys = keys.map_err(|error| match error {
-        ProviderError::Unreachable => IamError::ProviderUnreachable,
-        ProviderError::WrongName => {
-            invalid("OpenIDConnect provider's HTTPS certificate is not valid for the host name in its URL or jwks_uri")
-        }
-        ProviderError::Expired => invalid("OpenIDConnect provider's HTTPS certificate is expired or not valid yet"),
-        ProviderError::UntrustedCertificate => {
-            invalid("OpenIDConnect provider's HTTPS certificate doesn't match configured thumbprint")
-        }
-    })?;
-    if !keys.has(token.key_id()) {
-        return Err(invalid(no_key));
-    }
-    let claims = token.verify(&keys).ok_or_else(|| invalid("Token signature invalid"))?;
-    if let Some(end) = claims.expired(now) {
-        return Err(IamError::ExpiredIdentityToken { now: now.as_secs(), end });
-    }
-    if claims.is_early(now, WEB_TOKEN_LEEWAY_SECONDS) {
-        return Err(invalid("The token is not valid yet."));
-    }
-    if !claims.audiences().iter().any(|audience| provider.client_ids.contains(audience)) {
-        return Err(invalid("Incorrect token audience"));
-    }
-    Ok(claims)
-}
-
-/// The values of a condition key about the token, such as `oidc.example.com/id/1:sub`.
-///
-/// <https://docs.aws.amazon.com/IAM/latest/UserGuide/reference_policies_iam-condition-keys.html#condition-keys-wif>
-fn claim(url: &str, claims: &WebClaims, key: &str) -> Option<Vec<String>> {
-    let (provider, claim) = key.split_at_checked(url.len())?;
-    if !provider.eq_ignore_ascii_case(url) {
-        return None;
-    }
-    match claim.strip_prefix(':')?.to_ascii_lowercase().as_str() {
-        "aud" => Some(claims.audiences()),
-        "oaud" => Some(claims.original_audiences()),
-        "sub" => one(&claims.subject),
-        claim @ ("amr" | "email") => claims.texts(claim),
-        claim if is_providers_own(url, claim) => claims.texts(claim),
-        _ => None,
-    }
-}
-
-/// True if the claim is a condition key specific to this provider. GitHub Enterprise has a path after the host name.
-fn is_providers_own(url: &str, claim: &str) -> bool {
-    let issuer = url.split('/').next().unwrap_or_default();
-    let mut known = PROVIDERS_CLAIMS.iter().filter(|(provider, _)| provider.eq_ignore_ascii_case(issuer));
-    known.any(|(_, claims)| claims.split(' ').any(|known| known == claim))
-}
-
-/// The session's tags, and the keys of the transitive ones.
-fn tags(claims: &WebClaims) -> Result<(Vec<Tag>, Vec<String>), IamError> {
-    let (tags, transitive) = claims.tags().ok_or_else(|| invalid("The token's claim of session tags is malformed."))?;
-    let tags = session_tags(tags)?;
-    if !transitive.iter().all(|key| tags.iter().any(|tag| tag.key.eq_ignore_ascii_case(key))) {
-        let reason = "The specified transitive tag key must be included in the requested tags.";
-        return Err(IamError::InvalidParameter { reason });
-    }
-    Ok((tags, transitive))
-}
-
 #[cfg(test)]
 mod tests {
     use super::*;
     use crate::testing::{Cluster, PROVIDER, web_token};
+    use access::Caller;
 
     const OWNER: &str = "111122223333";
     const ROLE: &str = "arn:aws:iam::111122223333:role/deploy";
     /// They expire a minute after the tests' time.
     const CLAIMS: &str =
         r#""iss": "https://oidc.example.com/id/1", "sub": "ann", "aud": ["sts", "b"], "exp": 1440938220"#;
-
-    #[test]
-    fn claims_are_condition_keys() {
-        let claims =
-            r#"{"iss": "i", "sub": "repo:octo/a", "aud": "sts", "exp": 1, "repository": "octo/a", "email": "a@b"}"#;
-        let claims: WebClaims = serde_json::from_str(claims).expect("claims");
-        let github = "token.actions.githubusercontent.com";
-        for (url, key, expected) in [
-            (github, "token.actions.githubusercontent.com:sub", Some("repo:octo/a")),
-            (github, "Token.actions.githubusercontent.com:Repository", Some("octo/a")),
-            (github, "token.actions.githubusercontent.com:iss", None),
-            (github, "token.actions.githubusercontent.com:workflow", None),
-            (
-                "token.actions.githubusercontent.com/octo",
-                "token.actions.githubusercontent.com/octo:repository",
-                Some("octo/a"),
-            ),
-            ("oidc.example.com", "oidc.example.com:repository", None),
-            ("oidc.example.com", "oidc.example.com:email", Some("a@b")),
-            ("oidc.example.com", "token.actions.githubusercontent.com:sub", None),
-        ] {
-            assert_eq!(claim(url, &claims, key), expected.map(|value| vec![value.to_owned()]), "{url} {key}");
-        }
-    }
 
     fn trust(actions: &str, condition: &str) -> String {
         format!(

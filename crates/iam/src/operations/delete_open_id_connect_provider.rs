@@ -4,7 +4,7 @@
 //! <https://docs.aws.amazon.com/IAM/latest/APIReference/API_DeleteOpenIDConnectProvider.html>
 
 use crate::tables::{self, state::DeleteProviderCommand};
-use crate::{Iam, IamError};
+use crate::{Iam, IamError, sso};
 use operation::Call;
 use proto::iam::v1::{DeleteOpenIdConnectProviderRequest, DeleteOpenIdConnectProviderResponse};
 use replica::{AccountId, Applied, Command, Refusal, Timestamp, View, Writes, kind};
@@ -28,10 +28,11 @@ impl Command for DeleteProviderCommand {
     const KIND: u32 = kind::IAM + 62;
     type Reply = ();
 
-    fn apply(self, _at: Timestamp, _view: &dyn View) -> Result<Applied, Refusal> {
+    fn apply(self, _at: Timestamp, view: &dyn View) -> Result<Applied, Refusal> {
         let account: AccountId = self.account.parse().expect("a command names an account");
         let mut writes = Writes::new();
         writes.delete(tables::provider_key(&account, &self.url));
+        sso::provider::disconnect(view, &mut writes, &account, &self.url);
         Ok(writes.into())
     }
 }

@@ -1,12 +1,13 @@
 //! Remembers the keys of identity providers.
 
 use super::fetch;
+use super::oauth::Provider;
 use super::tls::Roots;
 use crate::base::config::ProviderKeys;
 use crate::base::limits;
-use access::WebKeySet;
+use access::{UnverifiedToken, WebKeySet};
 use async_trait::async_trait;
-use iam::{IdentityProviders, ProviderError};
+use iam::{IdentityProviders, OAuthClient, OAuthError, Progress, ProviderError, Started};
 use std::collections::HashMap;
 use std::net::IpAddr;
 use std::path::PathBuf;
@@ -47,6 +48,10 @@ impl ProviderKeyCache {
         Self { files, roots: Roots::default(), is_allowed, slots: Mutex::default() }
     }
 
+    fn provider<'a>(&self, client: &'a OAuthClient<'a>) -> Provider<'a> {
+        Provider { client, tls: self.roots.trusting(client.thumbprints), is_allowed: self.is_allowed }
+    }
+
     fn slot(&self, source: Source) -> Slot {
         let mut slots = self.slots.lock().unwrap_or_else(PoisonError::into_inner);
         // A full cache starts anew: few clusters know as many providers.
@@ -54,6 +59,16 @@ impl ProviderKeyCache {
             slots.clear();
         }
         slots.entry(source).or_default().clone()
+    }
+
+    /// Fetches the keys without the pause for forged tokens. Only for a key that the provider itself has just named: the person's
+    /// code is used up, so a rejection cannot be retried.
+    async fn fetch_if_missing(&self, client: &OAuthClient<'_>, key_id: Option<&str>) {
+        let slot = self.slot((client.url.to_owned(), client.thumbprints.to_vec()));
+        let mut known = slot.lock().await;
+        if !known.as_ref().is_some_and(|answer| answer.has(key_id)) {
+            *known = Some(Answer::new(self.read(client.url, client.thumbprints).await, known.take()));
+        }
     }
 
     async fn read(&self, url: &str, thumbprints: &[String]) -> Result<Arc<WebKeySet>, ProviderError> {
@@ -95,6 +110,20 @@ impl IdentityProviders for ProviderKeyCache {
         let answer = Answer::new(self.read(url, thumbprints).await, known.take());
         known.insert(answer).keys.clone()
     }
+
+    async fn start(&self, client: &OAuthClient<'_>, redirect_uri: Option<&str>) -> Result<Started, OAuthError> {
+        self.provider(client).start(redirect_uri).await
+    }
+
+    async fn finish(&self, client: &OAuthClient<'_>, state: &[u8], callback: &str) -> Result<Progress, OAuthError> {
+        let progress = self.provider(client).finish(state, callback).await?;
+        if let Progress::Done(proof) = &progress
+            && let Ok(token) = UnverifiedToken::parse(&proof.id_token)
+        {
+            self.fetch_if_missing(client, token.key_id()).await;
+        }
+        Ok(progress)
+    }
 }
 
 impl Answer {
@@ -109,11 +138,14 @@ impl Answer {
         }
     }
 
+    fn has(&self, key_id: Option<&str>) -> bool {
+        self.keys.as_ref().is_ok_and(|keys| keys.has(key_id))
+    }
+
     /// True if the provider need not be asked again. A provider that has a new key, or did not answer, is asked again soon, but
     /// not for every forged token.
     fn is_fresh(&self, key_id: Option<&str>) -> bool {
-        let has_key = self.keys.as_ref().is_ok_and(|keys| keys.has(key_id));
-        match has_key {
+        match self.has(key_id) {
             true => self.at.elapsed() < limits::PROVIDER_KEYS_AGE_MAX,
             false => self.asked_at.elapsed() < limits::PROVIDER_RETRY_PAUSE,
         }

@@ -3,7 +3,7 @@
 //! <https://openid.net/specs/openid-connect-discovery-1_0.html#ProviderConfig>
 
 use crate::base::limits;
-use http::{Request, StatusCode, header};
+use http::{Method, Request, Response, StatusCode, header};
 use iam::ProviderError;
 use outbound::{Call, HttpError};
 use rustls::{CertificateError, ClientConfig};
@@ -13,12 +13,31 @@ use std::net::IpAddr;
 use std::sync::Arc;
 
 /// An error, and its cause for the operator.
-type Failure = (ProviderError, String);
+pub(super) type Failure = (ProviderError, String);
 
+/// What a provider says about itself. Those that only sign tokens, such as Kubernetes, have no endpoints.
 #[derive(Deserialize)]
-struct Discovery {
-    issuer: String,
+pub(super) struct Discovery {
+    pub issuer: String,
     jwks_uri: String,
+    pub authorization_endpoint: Option<String>,
+    pub token_endpoint: Option<String>,
+    pub device_authorization_endpoint: Option<String>,
+    pub userinfo_endpoint: Option<String>,
+    pub token_endpoint_auth_methods_supported: Option<Vec<String>>,
+}
+
+/// The document of the provider with this URL, which has no scheme. The caller compares its issuer.
+///
+/// # Errors
+/// [`Failure`]
+pub(super) async fn discovery(
+    url: &str,
+    tls: &Arc<ClientConfig>,
+    is_allowed: fn(IpAddr) -> bool,
+) -> Result<Discovery, Failure> {
+    let place = format!("https://{}/.well-known/openid-configuration", url.trim_end_matches('/'));
+    serde_json::from_slice(&get(&place, tls, is_allowed).await?).map_err(unreachable)
 }
 
 /// The key set of the provider with this URL, which has no scheme. Connects only to addresses for which `is_allowed` returns
@@ -31,34 +50,43 @@ pub(super) async fn key_set(
     tls: Arc<ClientConfig>,
     is_allowed: fn(IpAddr) -> bool,
 ) -> Result<Vec<u8>, Failure> {
-    let issuer = format!("https://{url}");
-    let discovery = format!("{}/.well-known/openid-configuration", issuer.trim_end_matches('/'));
-    let discovery = get(&discovery, &tls, is_allowed).await?;
-    let discovery: Discovery = serde_json::from_slice(&discovery).map_err(unreachable)?;
-    if discovery.issuer != issuer {
+    let discovery = discovery(url, &tls, is_allowed).await?;
+    if discovery.issuer != format!("https://{url}") {
         return Err(unreachable(format!("it says that it is {}", discovery.issuer)));
     }
     get(&discovery.jwks_uri, &tls, is_allowed).await
 }
 
-fn unreachable(cause: impl Display) -> Failure {
+pub(super) fn unreachable(cause: impl Display) -> Failure {
     (ProviderError::Unreachable, cause.to_string())
 }
 
 /// The document at an `https` URL.
 async fn get(url: &str, tls: &Arc<ClientConfig>, is_allowed: fn(IpAddr) -> bool) -> Result<Vec<u8>, Failure> {
-    if !url.starts_with("https://") {
-        return Err(unreachable(format!("{url} is no https URL")));
-    }
     // Kubernetes serves its keys only as the second type.
     let request = Request::get(url).header(header::ACCEPT, "application/json, application/jwk-set+json");
-    let call = Call::new(limits::PROVIDER_TIMEOUT, limits::PROVIDER_DOCUMENT_BYTES_MAX).idempotent();
-    let call = call.tls(tls.clone()).within(is_allowed);
-    let answer = call.send(request.body(Vec::new()).map_err(unreachable)?).await.map_err(failure)?;
+    let answer = send(request.body(Vec::new()).map_err(unreachable)?, tls, is_allowed).await?;
     match answer.status() {
         StatusCode::OK => Ok(answer.into_body()),
         status => Err(unreachable(format!("{url} answers {status}"))),
     }
+}
+
+/// Sends a request to an `https` URL. Only a GET is repeated.
+///
+/// # Errors
+/// [`Failure`]
+pub(super) async fn send(
+    request: Request<Vec<u8>>,
+    tls: &Arc<ClientConfig>,
+    is_allowed: fn(IpAddr) -> bool,
+) -> Result<Response<Vec<u8>>, Failure> {
+    if request.uri().scheme_str() != Some("https") {
+        return Err(unreachable(format!("{} is no https URL", request.uri())));
+    }
+    let call = Call::new(limits::PROVIDER_TIMEOUT, limits::PROVIDER_DOCUMENT_BYTES_MAX);
+    let call = if request.method() == Method::GET { call.idempotent() } else { call };
+    call.tls(tls.clone()).within(is_allowed).send(request).await.map_err(failure)
 }
 
 fn failure(cause: HttpError) -> Failure {

@@ -1,0 +1,257 @@
+//! StartSignIn and FinishSignIn: the way from a provider's page to a sign-in token. The caller keeps all state, sealed, so any node
+//! can go on.
+
+use super::provider::{self, Connected};
+use super::sessions;
+use crate::assumable_role::AssumableRole;
+use crate::identity_providers::{Progress, Proof};
+use crate::limits::{FLOW_SECONDS_MAX, SIGN_IN_CLAIMS_BYTES_MAX};
+use crate::oidc_provider::parse_url;
+use crate::tables::state::{FlowClaims, SignInClaims};
+use crate::tables::{self, RoleRecord};
+use crate::user::timestamp;
+use crate::web_identity::{self, WebUser, invalid};
+use crate::{Iam, IamError, revocation};
+use access::{UnverifiedToken, WebClaims};
+use crypto::CryptoError;
+use operation::{Call, Details, ResourceType};
+use prost::Message as _;
+use proto::sign_in::v1::{FinishSignInRequest, FinishSignInResponse, StartSignInRequest, StartSignInResponse};
+use replica::{Key, Table, View, scan_lazily};
+use std::sync::Arc;
+
+const SCOPE: [&str; 1] = ["FinishSignIn"];
+
+/// The length of a session name and of a source identity.
+const PERSON_CHARS_MAX: usize = 64;
+
+/// The length of the claims in an error.
+const SHOWN_CHARS_MAX: usize = 600;
+
+pub(super) async fn start(
+    iam: Arc<Iam>,
+    call: Call,
+    request: StartSignInRequest,
+) -> Result<StartSignInResponse, IamError> {
+    let connected = {
+        let view = iam.host.read().await?;
+        let (account, url) = (provider::account(&*view, request.account)?, parse_url(request.url)?);
+        let reason = format!("The account {account} has no sign-in by https://{url}.");
+        Connected::find(&*view, &account, &url).ok_or(IamError::Validation { reason })?
+    };
+    connected.note(&iam, &call);
+    request.redirect_uri.as_deref().map(check_redirect).transpose()?;
+    let started = iam.identity_providers.start(&connected.client(&iam)?, request.redirect_uri.as_deref()).await?;
+    let expires_at = (call.received_at.as_secs() + started.seconds.min(FLOW_SECONDS_MAX)) * 1_000;
+    let flow = FlowClaims {
+        account: connected.account.to_string(),
+        url: connected.provider.url,
+        provider_id: connected.settings.id,
+        expires_at,
+        client_state: started.state,
+    };
+    Ok(StartSignInResponse {
+        flow: Some(iam.host.vault.seal_token(&SCOPE, &flow.encode_to_vec())?),
+        authorization_url: Some(started.url),
+        user_code: started.user_code,
+        interval_seconds: started.interval_seconds,
+        expiration: Some(timestamp(expires_at)),
+    })
+}
+
+/// The provider accepts only registered URIs. This also keeps codes off plain connections.
+fn check_redirect(uri: &str) -> Result<(), IamError> {
+    let (scheme, rest) = uri.split_once("://").unwrap_or_default();
+    let authority = rest.split(['/', '?']).next().unwrap_or_default();
+    let host =
+        authority.trim_end_matches(|letter: char| letter.is_ascii_digit()).strip_suffix(':').unwrap_or(authority);
+    let is_safe = scheme == "https" || (scheme == "http" && ["localhost", "127.0.0.1", "[::1]"].contains(&host));
+    if is_safe && !uri.contains(['#', '@', '\\']) {
+        return Ok(());
+    }
+    let reason = "The RedirectUri must be an https URL, or an http URL of localhost, without a user or fragment.";
+    Err(IamError::Validation { reason: reason.to_owned() })
+}
+
+pub(super) async fn finish(
+    iam: Arc<Iam>,
+    call: Call,
+    request: FinishSignInRequest,
+) -> Result<FinishSignInResponse, IamError> {
+    // A code works once. So the only read barrier comes first, where a retry still can succeed.
+    let (flow, connected, seen) = {
+        let view = iam.host.read().await?;
+        let flow = match iam.host.vault.open_token(&SCOPE, request.flow()) {
+            Err(CryptoError::InvalidCiphertext) => {
+                return Err(invalid("This sign-in was not started here, or in another browser. Start it again."));
+            }
+            opened => FlowClaims::decode(opened?.as_slice()).expect("a flow that opens was made here"),
+        };
+        let connected = Connected::of_token(&*view, &flow.account, &flow.url, flow.provider_id);
+        let connected = connected.ok_or_else(|| invalid("The provider was disconnected."))?;
+        let seen = revocation::last(&*view, &connected.account);
+        (flow, connected, seen)
+    };
+    let provider_arn = connected.note(&iam, &call);
+    if call.received_at.as_millis() >= flow.expires_at {
+        return Err(invalid("The sign-in took too long. Start it again."));
+    }
+    let client = connected.client(&iam)?;
+    let claims = match iam.identity_providers.finish(&client, &flow.client_state, request.callback()).await? {
+        Progress::Pending { interval_seconds } => {
+            return Ok(FinishSignInResponse { interval_seconds: Some(interval_seconds), ..Default::default() });
+        }
+        Progress::Done(proof) => verify(&iam, &call, &connected, proof).await?,
+    };
+    let person = person(&claims, &connected.settings.name_claim)?;
+    let user = WebUser { url: &flow.url, claims: &claims, session_name: &person, is_signed_in: true };
+    let role_arns = roles(&iam, &*iam.host.replica.local(), &call, &connected, &user)?;
+    let expires_at = (call.received_at.as_secs() + u64::from(connected.settings.duration_seconds)) * 1_000;
+    let token = SignInClaims {
+        account: flow.account,
+        url: flow.url,
+        provider_id: flow.provider_id,
+        expires_at,
+        id: u64::from_be_bytes(crypto::random_bytes()),
+        seen,
+        person,
+        claims: serde_json::to_string(&claims).expect("claims are JSON"),
+    };
+    if token.claims.len() > SIGN_IN_CLAIMS_BYTES_MAX {
+        return Err(invalid(format!("The claims have more than {SIGN_IN_CLAIMS_BYTES_MAX} bytes. Send fewer groups.")));
+    }
+    Ok(FinishSignInResponse {
+        interval_seconds: None,
+        sign_in_token: Some(iam.host.vault.seal_token(&sessions::SCOPE, &token.encode_to_vec())?),
+        expiration: Some(timestamp(expires_at)),
+        role_arns,
+        person: Some(token.person),
+        provider: Some(provider_arn),
+        audience: Some(connected.settings.client_id.clone()),
+        subject_from_web_identity_token: Some(claims.subject),
+    })
+}
+
+/// <https://openid.net/specs/openid-connect-core-1_0.html#IDTokenValidation>
+async fn verify(iam: &Iam, call: &Call, connected: &Connected, proof: Proof) -> Result<WebClaims, IamError> {
+    let token = UnverifiedToken::parse(&proof.id_token).map_err(|error| invalid(error.to_string()))?;
+    if token.issuer().strip_prefix("https://") != Some(&connected.provider.url) {
+        return Err(invalid(format!("The token's issuer is not https://{}.", connected.provider.url)));
+    }
+    let claims = match web_identity::verify(iam, token, &connected.provider, call.received_at).await {
+        Err(expired @ IamError::ExpiredIdentityToken { .. }) => return Err(invalid(expired.to_string())),
+        verified => verified?,
+    };
+    let client = std::slice::from_ref(&connected.settings.client_id);
+    if claims.audiences() != client || !claims.original_audiences().contains(&client[0]) {
+        return Err(invalid("Incorrect token audience"));
+    }
+    if proof.nonce.is_some_and(|nonce| claims.texts("nonce") != Some(vec![nonce])) {
+        return Err(invalid("The token's nonce is not that of this sign-in."));
+    }
+    let Some(document) = proof.user_info else { return Ok(claims) };
+    claims
+        .with_user_info(&document)
+        .ok_or_else(|| invalid("The provider's UserInfo is not JSON about the token's subject."))
+}
+
+/// The name of a person's sessions. A text that IAM cannot have there gets its hash, so that two people never share a name.
+pub(super) fn person(claims: &WebClaims, name_claim: &str) -> Result<String, IamError> {
+    let is_allowed = |letter: char| letter.is_ascii_alphanumeric() || "_+=,.@-".contains(letter);
+    let only = |values: Option<Vec<String>>| values.filter(|values| values.len() == 1)?.pop();
+    let name = match name_claim {
+        "" => only(web_identity::verified_email(claims)).or_else(|| only(claims.values("preferred_username"))),
+        "sub" => None,
+        _ => Some(
+            only(claims.values(name_claim)).ok_or_else(|| invalid(format!("The claim {name_claim} is missing.")))?,
+        ),
+    };
+    let name = name.unwrap_or_else(|| claims.subject.clone());
+    if (2..=PERSON_CHARS_MAX).contains(&name.len()) && name.chars().all(is_allowed) {
+        return Ok(name);
+    }
+    let hash = hex::encode(&crypto::sha256(name.as_bytes())[..8]);
+    let start = name.chars().map(|letter| if is_allowed(letter) { letter } else { '-' });
+    Ok(format!("{}={hash}", start.take(PERSON_CHARS_MAX - hash.len() - 1).collect::<String>()))
+}
+
+/// The account's roles that trust the person.
+fn roles(
+    iam: &Iam,
+    view: &dyn View,
+    call: &Call,
+    Connected { account, .. }: &Connected,
+    user: &WebUser<'_>,
+) -> Result<Vec<String>, IamError> {
+    let (partition, mut found) = (&iam.identities.partition, Vec::new());
+    // The audit record does not list the roles that were tried.
+    let call = Call { details: Details::default(), ..call.clone() };
+    for (_, row) in scan_lazily(view, Key::of(Table::IamRoles, account)) {
+        let role = RoleRecord::decode(row.as_slice()).expect("a row of IamRoles is a role");
+        if !role.trust_policy.contains("Federated") {
+            continue;
+        }
+        let arn = tables::entity_arn(partition, account, ResourceType::Role, &role.path, &role.name).to_string();
+        match user.session(iam, view, &call, &AssumableRole::find(view, partition, Some(arn.clone()))?) {
+            Ok(_) => found.push(arn),
+            Err(IamError::NotForCaller { .. }) => {}
+            Err(malformed) => return Err(malformed),
+        }
+    }
+    if found.is_empty() {
+        return Err(IamError::NoRoleForPerson { person: user.session_name.to_owned(), claims: shown(user.claims) });
+    }
+    Ok(found)
+}
+
+/// What an administrator needs to write a trust policy: the usual claims, and the names of the others.
+fn shown(claims: &WebClaims) -> String {
+    let usual = |name: &str| Some(format!("{name}={}", claims.values(name)?.join(",")));
+    let mut parts = vec![format!("sub={}", claims.subject)];
+    parts.extend(["email", "email_verified", "groups", "roles"].into_iter().filter_map(usual));
+    let values: String = parts.join("; ").chars().take(SHOWN_CHARS_MAX).collect();
+    let names: String = claims.names().collect::<Vec<_>>().join(", ").chars().take(SHOWN_CHARS_MAX).collect();
+    format!("{values}. All claims: {names}")
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+
+    #[test]
+    fn codes_travel_over_tls_or_loopback() {
+        for uri in [
+            "https://kms.example.com/console/callback",
+            "http://localhost:8251/callback",
+            "http://[::1]/",
+            "http://127.0.0.1",
+        ] {
+            assert_eq!(check_redirect(uri), Ok(()), "{uri}");
+        }
+        for uri in [
+            "http://example.com/",
+            "http://localhost.example.com/",
+            "http://localhost:1@example.com/",
+            "https://a/#b",
+            "a:b",
+        ] {
+            assert!(check_redirect(uri).is_err(), "{uri}");
+        }
+    }
+
+    #[test]
+    fn a_person_has_a_valid_name_of_their_own() {
+        let name = |more: &str, claim: &str| {
+            let claims = format!(r#"{{"iss": "i", "sub": "auth0|1", "aud": "a", "exp": 1 {more}}}"#);
+            person(&serde_json::from_str(&claims).expect("claims"), claim).map_err(|error| error.to_string())
+        };
+        let both = r#", "email": "ann@example.com", "preferred_username": "ann""#;
+        assert_eq!(name(both, "").as_deref(), Ok("ann@example.com"));
+        assert_eq!(name(both, "preferred_username").as_deref(), Ok("ann"));
+        assert_eq!(name(&format!(r#"{both}, "email_verified": false"#), "").as_deref(), Ok("ann"));
+        assert_eq!(name(both, "upn"), Err("The claim upn is missing.".to_owned()));
+        assert!(name("", "").is_ok_and(|name| name.starts_with("auth0-1=") && name.len() == 24));
+        let [one, other] = ["李明", "王芳"].map(|text| name(&format!(r#", "name": "{}""#, text.repeat(40)), "name"));
+        assert!(one != other && one.is_ok_and(|name| name.len() == PERSON_CHARS_MAX));
+    }
+}

@@ -1,0 +1,33 @@
+//! Single sign-on: people get role sessions from an OpenID Connect provider, with the node as its client.
+
+mod flow;
+pub(crate) mod provider;
+mod sessions;
+#[cfg(test)]
+mod tests;
+
+use crate::{Iam, IamError};
+use operation::Operations;
+use replica::{View, feature_level};
+
+/// Lists the operations, which AWS does not have.
+pub(crate) fn list(list: &mut impl Operations<Iam>) {
+    list.add(provider::put);
+    list.add(provider::delete);
+    list.add(provider::list);
+    list.add(flow::start);
+    list.add(flow::finish);
+    list.add(sessions::assume_role);
+    list.add(sessions::end);
+    list.add(sessions::revoke);
+}
+
+/// Rejects a change while a node of an older version would not know it.
+fn check_level(view: &dyn View) -> Result<(), IamError> {
+    if feature_level::of(view) >= feature_level::SINGLE_SIGN_ON {
+        return Ok(());
+    }
+    Err(IamError::Validation {
+        reason: "This needs the new version on every node. Finish the upgrade first.".to_owned(),
+    })
+}

@@ -1,0 +1,221 @@
+//! PutSignInProvider, DeleteSignInProvider and ListSignInProviders: the cluster's client at an OpenID Connect provider of IAM.
+//!
+//! The client's id is not among the provider's audiences. So its ID tokens cannot get sessions without a person's name from
+//! AssumeRoleWithWebIdentity.
+
+use crate::identity_providers::{OAuthClient, OAuthError, ProviderError};
+use crate::limits::SIGN_IN_SECONDS_DEFAULT;
+use crate::oidc_provider::parse_url;
+use crate::tables::state::{DeleteSignInProviderCommand, PutSignInProviderCommand, SignInProviderRecord};
+use crate::tables::{self, FORMAT, ProviderRecord};
+use crate::web_identity::invalid;
+use crate::{Iam, IamError};
+use crypto::RecordOwner;
+use operation::{Call, Permit, SealedRecords};
+use proto::sign_in::v1::{
+    DeleteSignInProviderRequest, DeleteSignInProviderResponse, ListSignInProvidersRequest, ListSignInProvidersResponse,
+    PutSignInProviderRequest, PutSignInProviderResponse, SignInProvider,
+};
+use replica::{
+    AccountId, Applied, Command, Key, KeyReader, Refusal, Region, SealedRows, Table, Timestamp, View, Writes, cluster,
+    feature_level, get_message, kind, scan_all,
+};
+use std::sync::Arc;
+
+/// IamSignInProviders: account, URL without its scheme.
+pub(crate) fn key(account: &AccountId, url: &str) -> Key {
+    Key::of(Table::IamSignInProviders, account).text(url)
+}
+
+fn record(view: &dyn View, account: &AccountId, url: &str) -> Option<SignInProviderRecord> {
+    get_message(view, key(account, url).as_bytes())
+}
+
+fn decode(row: &[u8]) -> SignInProviderRecord {
+    prost::Message::decode(row).expect("a row of IamSignInProviders is one")
+}
+
+/// A provider that people can sign in with.
+pub(super) struct Connected {
+    pub account: AccountId,
+    pub provider: ProviderRecord,
+    pub settings: SignInProviderRecord,
+}
+
+impl Connected {
+    pub(super) fn find(view: &dyn View, account: &AccountId, url: &str) -> Option<Self> {
+        let (provider, settings) = (tables::provider(view, account, url)?, record(view, account, url)?);
+        Some(Self { account: account.clone(), provider, settings })
+    }
+
+    /// The provider that a flow or a sign-in token names, unless it was disconnected since.
+    pub(super) fn of_token(view: &dyn View, account: &str, url: &str, id: u64) -> Option<Self> {
+        Self::find(view, &account.parse().ok()?, url).filter(|found| found.settings.id == id)
+    }
+
+    /// Adds the provider to the audit record, which its account then gets.
+    pub(super) fn note(&self, iam: &Iam, call: &Call) -> String {
+        let arn = iam.provider_arn(&self.account, &self.provider.url);
+        call.details.add_resource(&arn);
+        arn.to_string()
+    }
+
+    pub(super) fn client(&self, iam: &Iam) -> Result<OAuthClient<'_>, IamError> {
+        let SignInProviderRecord { url, client_id, secret_id, sealed_secret, scopes, .. } = &self.settings;
+        let open = || iam.host.vault.open_access_key(sealed_secret, self.account.as_str(), secret_id);
+        let secret = (!sealed_secret.is_empty()).then(open).transpose()?;
+        Ok(OAuthClient { url, thumbprints: &self.provider.thumbprints, id: client_id, secret, scopes })
+    }
+}
+
+impl From<OAuthError> for IamError {
+    fn from(error: OAuthError) -> Self {
+        match error {
+            OAuthError::Provider(ProviderError::Unreachable) => Self::SignInUnreachable,
+            OAuthError::Provider(error) => error.into(),
+            OAuthError::Rejected(reason) => invalid(reason),
+        }
+    }
+}
+
+/// The account in an unsigned request, or else the cluster's. Other accounts cannot put buttons on the cluster's sign-in page.
+pub(super) fn account(view: &dyn View, named: Option<String>) -> Result<AccountId, IamError> {
+    let account = named.or_else(|| Some(cluster::record(view)?.default_account)).and_then(|text| text.parse().ok());
+    account.ok_or_else(|| IamError::Validation { reason: "Name the Account.".to_owned() })
+}
+
+/// A client is an audience of its provider, so it needs IAM's permissions for audiences.
+fn permit(
+    iam: &Iam,
+    view: &dyn View,
+    call: &Call,
+    (action, url): (&'static str, &str),
+) -> Result<(Permit, ProviderRecord), IamError> {
+    if !call.caller.may_call_iam() {
+        return Err(IamError::NotForCaller { reason: "These temporary credentials cannot change IAM." });
+    }
+    let arn = iam.provider_arn(&call.caller.account, url).to_string();
+    let (permit, named) = iam.named_provider(view, call, action, Some(&arn), &|_| None)?;
+    super::check_level(view)?;
+    Ok((permit, named.record?))
+}
+
+pub(super) async fn put(
+    iam: Arc<Iam>,
+    call: Call,
+    request: PutSignInProviderRequest,
+) -> Result<PutSignInProviderResponse, IamError> {
+    let (url, account) = (parse_url(request.url)?, &call.caller.account);
+    let target = ("iam:AddClientIDToOpenIDConnectProvider", url.as_str());
+    let provider = permit(&iam, &*iam.host.read().await?, &call, target)?.1;
+    let id = u64::from_be_bytes(crypto::random_bytes());
+    let secret_id = format!("sign-in/{id:016x}");
+    let seal = |secret: String| iam.host.vault.seal_access_key(account.as_str(), &secret_id, secret.as_bytes());
+    let settings = SignInProviderRecord {
+        format: FORMAT,
+        url: url.clone(),
+        id,
+        client_id: request.client_id.unwrap_or_default(),
+        sealed_secret: request.client_secret.map(seal).transpose()?.unwrap_or_default(),
+        secret_id,
+        name: request.name.unwrap_or_else(|| url.split('/').next().unwrap_or_default().to_owned()),
+        scopes: if request.scopes.is_empty() { vec!["email".to_owned(), "profile".to_owned()] } else { request.scopes },
+        name_claim: request.name_claim.unwrap_or_default(),
+        duration_seconds: request.duration_seconds.map_or(SIGN_IN_SECONDS_DEFAULT, i32::unsigned_abs),
+    };
+    let connected = Connected { account: account.clone(), provider, settings };
+    // The administrator learns of a wrong URL or certificate now, and not from the first person.
+    iam.identity_providers.start(&connected.client(&iam)?, Some("http://localhost/")).await?;
+    let decide = |view: &dyn View| {
+        let command =
+            PutSignInProviderCommand { account: account.to_string(), record: Some(connected.settings.clone()) };
+        Ok((permit(&iam, view, &call, target)?.0, command))
+    };
+    iam.change(&call, decide).await?;
+    Ok(PutSignInProviderResponse {})
+}
+
+impl Command for PutSignInProviderCommand {
+    const KIND: u32 = kind::IAM + 64;
+    const LEVEL: u32 = feature_level::SINGLE_SIGN_ON;
+    type Reply = ();
+
+    fn apply(self, _at: Timestamp, view: &dyn View) -> Result<Applied, Refusal> {
+        let account: AccountId = self.account.parse().expect("a command names an account");
+        let mut new = self.record.expect("a command has a record");
+        tables::provider(view, &account, &new.url).ok_or_else(|| IamError::NoSuchProvider { arn: new.url.clone() })?;
+        if let Some(old) = record(view, &account, &new.url).filter(|old| old.client_id == new.client_id) {
+            new.id = old.id;
+        }
+        let mut writes = Writes::new();
+        writes.put_message(key(&account, &new.url), &new);
+        Ok(writes.into())
+    }
+}
+
+pub(super) async fn delete(
+    iam: Arc<Iam>,
+    call: Call,
+    request: DeleteSignInProviderRequest,
+) -> Result<DeleteSignInProviderResponse, IamError> {
+    let url = parse_url(request.url)?;
+    let decide = |view: &dyn View| {
+        let (permit, _) = permit(&iam, view, &call, ("iam:RemoveClientIDFromOpenIDConnectProvider", &url))?;
+        Ok((permit, DeleteSignInProviderCommand { account: call.caller.account.to_string(), url: url.clone() }))
+    };
+    iam.change(&call, decide).await?;
+    Ok(DeleteSignInProviderResponse {})
+}
+
+impl Command for DeleteSignInProviderCommand {
+    const KIND: u32 = kind::IAM + 65;
+    const LEVEL: u32 = feature_level::SINGLE_SIGN_ON;
+    type Reply = ();
+
+    fn apply(self, _at: Timestamp, view: &dyn View) -> Result<Applied, Refusal> {
+        let mut writes = Writes::new();
+        disconnect(view, &mut writes, &self.account.parse().expect("a command names an account"), &self.url);
+        Ok(writes.into())
+    }
+}
+
+/// Deletes the settings of a provider. Without any it writes nothing, as below the feature level.
+pub(crate) fn disconnect(view: &dyn View, writes: &mut Writes, account: &AccountId, url: &str) {
+    if record(view, account, url).is_some() {
+        writes.delete(key(account, url));
+    }
+}
+
+pub(super) async fn list(
+    iam: Arc<Iam>,
+    call: Call,
+    request: ListSignInProvidersRequest,
+) -> Result<ListSignInProvidersResponse, IamError> {
+    let view = iam.host.read().await?;
+    let account = account(&*view, request.account)?;
+    let rows = scan_all(&*view, Key::of(Table::IamSignInProviders, &account).as_bytes());
+    let shown = |SignInProviderRecord { url, name, .. }| SignInProvider {
+        url: Some(format!("https://{url}")),
+        name: Some(name),
+    };
+    let providers = rows.iter().map(|(_, row)| shown(decode(row))).collect();
+    Ok(ListSignInProvidersResponse {
+        account: Some(account.to_string()),
+        providers,
+        region: Some(call.region.to_string()),
+    })
+}
+
+/// The sealed client secrets.
+pub(crate) fn sealed() -> SealedRecords {
+    let epochs = |row: &[u8]| crypto::record_epoch(&decode(row).sealed_secret).into_iter().collect();
+    SealedRecords { rows: SealedRows { prefix: Key::cluster(Table::IamSignInProviders), epochs }, records }
+}
+
+fn records(_region: &Region, key: &[u8], row: &[u8]) -> Vec<(RecordOwner, Vec<u8>)> {
+    let account = KeyReader::new(key, Table::IamSignInProviders).and_then(|mut parts| parts.text());
+    let account = account.expect("a row of IamSignInProviders begins with its account");
+    let SignInProviderRecord { secret_id: access_key_id, sealed_secret, .. } = decode(row);
+    let owned = |sealed| (RecordOwner::AccessKey { account, access_key_id }, sealed);
+    Some(sealed_secret).filter(|sealed| !sealed.is_empty()).map(owned).into_iter().collect()
+}

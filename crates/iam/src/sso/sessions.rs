@@ -1,0 +1,139 @@
+//! AssumeRoleWithSignIn, EndSignIn and RevokeSessions: the role sessions of a sign-in, and their end.
+
+use super::provider::Connected;
+use crate::assumable_role::AssumableRole;
+use crate::limits::SIGN_IN_SESSION_SECONDS_MAX;
+use crate::tables;
+use crate::tables::state::{RevokeSessionsCommand, SignInClaims};
+use crate::web_identity::{WebUser, invalid};
+use crate::{Iam, IamError, revocation};
+use access::{SignIn, WebClaims};
+use crypto::CryptoError;
+use operation::{Call, Resource, ResourceType};
+use prost::Message as _;
+use proto::sign_in::v1::{
+    AssumeRoleWithSignInRequest, AssumeRoleWithSignInResponse, EndSignInRequest, EndSignInResponse,
+    RevokeSessionsRequest, RevokeSessionsResponse,
+};
+use replica::View;
+use std::sync::Arc;
+
+/// The scope of sign-in tokens.
+pub(super) const SCOPE: [&str; 1] = ["AssumeRoleWithSignIn"];
+
+/// An opened sign-in token.
+struct Opened {
+    token: SignInClaims,
+    sign_in: SignIn,
+    claims: WebClaims,
+    provider_arn: String,
+}
+
+impl Opened {
+    fn new(iam: &Iam, call: &Call, token: &str) -> Result<Self, IamError> {
+        let token = match iam.host.vault.open_token(&SCOPE, token) {
+            Err(CryptoError::InvalidCiphertext) => return Err(ended("is not known to this cluster")),
+            opened => SignInClaims::decode(opened?.as_slice()).expect("a token that opens was made here"),
+        };
+        let account = token.account.parse().expect("a token that opens was made here");
+        let claims = serde_json::from_str(&token.claims).map_err(|_| invalid("The claims are malformed."))?;
+        let provider = iam.provider_arn(&account, &token.url);
+        call.details.add_resource(&provider);
+        let sign_in = SignIn { account, id: token.id, seen: token.seen };
+        Ok(Self { token, sign_in, claims, provider_arn: provider.to_string() })
+    }
+
+    fn seconds_left(&self, call: &Call) -> u64 {
+        (self.token.expires_at / 1_000).saturating_sub(call.received_at.as_secs())
+    }
+}
+
+fn ended(how: &'static str) -> IamError {
+    IamError::SignInEnded { how }
+}
+
+pub(super) async fn assume_role(
+    iam: Arc<Iam>,
+    call: Call,
+    request: AssumeRoleWithSignInRequest,
+) -> Result<AssumeRoleWithSignInResponse, IamError> {
+    let view = iam.host.read().await?;
+    let opened = Opened::new(&iam, &call, request.sign_in_token())?;
+    let seconds = opened.seconds_left(&call).min(SIGN_IN_SESSION_SECONDS_MAX) as u32;
+    let Opened { token, sign_in, claims, provider_arn } = opened;
+    if seconds == 0 {
+        return Err(ended("has expired"));
+    }
+    if revocation::has_ended(&*view, &sign_in, &token.person) {
+        return Err(ended("was ended by a sign-out or an administrator"));
+    }
+    let connected = Connected::of_token(&*view, &token.account, &token.url, token.provider_id);
+    let connected = connected.ok_or_else(|| ended("has ended, because its provider was disconnected"))?;
+    let role = AssumableRole::find(&*view, &iam.identities.partition, request.role_arn)?;
+    // Another account has not chosen this client, even if it trusts the provider.
+    if role.account != sign_in.account {
+        return Err(IamError::NotForCaller {
+            reason: "A sign-in is for the roles of one account. Use AssumeRole for others.",
+        });
+    }
+    let user = WebUser { url: &token.url, claims: &claims, session_name: &token.person, is_signed_in: true };
+    let mut session = user.session(&iam, &*view, &call, &role)?;
+    session.follow(&sign_in);
+    let credentials = role.issue(&iam, &call, seconds, None, &role.user(&token.person), session)?.credentials;
+    Ok(AssumeRoleWithSignInResponse {
+        access_key_id: credentials.access_key_id,
+        secret_access_key: credentials.secret_access_key,
+        session_token: credentials.session_token,
+        expiration: credentials.expiration,
+        person: Some(token.person),
+        provider: Some(provider_arn),
+        audience: Some(connected.settings.client_id),
+        subject_from_web_identity_token: Some(claims.subject),
+    })
+}
+
+pub(super) async fn end(iam: Arc<Iam>, call: Call, request: EndSignInRequest) -> Result<EndSignInResponse, IamError> {
+    iam.check_home()?;
+    let (Opened { token, sign_in, claims, provider_arn }, has_ended) = {
+        let view = iam.host.read().await?;
+        let opened = Opened::new(&iam, &call, request.sign_in_token())?;
+        let has_ended = revocation::has_ended(&*view, &opened.sign_in, &opened.token.person);
+        // Sessions of further roles outlive a sign-in, but an old token must not write for ever.
+        let is_old = call.received_at.as_millis() > opened.token.expires_at + SIGN_IN_SESSION_SECONDS_MAX * 1_000;
+        (opened, has_ended || is_old)
+    };
+    if !has_ended {
+        let subject = revocation::of_person(&token.person);
+        iam.propose(RevokeSessionsCommand { account: token.account, subject, sign_in: Some(sign_in.id) }).await?;
+    }
+    Ok(EndSignInResponse {
+        person: Some(token.person),
+        provider: Some(provider_arn),
+        audience: claims.audiences().pop(),
+        subject_from_web_identity_token: Some(claims.subject),
+    })
+}
+
+pub(super) async fn revoke(
+    iam: Arc<Iam>,
+    call: Call,
+    request: RevokeSessionsRequest,
+) -> Result<RevokeSessionsResponse, IamError> {
+    let (account, cluster) = (&call.caller.account, call.own_resource(ResourceType::Cluster, ""));
+    let decide = |view: &dyn View| {
+        let permit =
+            iam.host.permit(view, &call, "lockstep:RevokeSessions", Resource::untagged(&cluster), &|_| None)?;
+        super::check_level(view)?;
+        let subject = match (&request.person, &request.role_name) {
+            (Some(person), None) => revocation::of_person(person),
+            (None, Some(name)) => {
+                let missing = || IamError::NoSuchEntity { kind: "role".to_owned(), name: name.clone() };
+                revocation::of_role(&tables::role(view, account, name).ok_or_else(missing)?.id)
+            }
+            _ => return Err(IamError::Validation { reason: "Name either a Person or a RoleName.".to_owned() }),
+        };
+        Ok((permit, RevokeSessionsCommand { account: account.to_string(), subject, sign_in: None }))
+    };
+    iam.change(&call, decide).await?;
+    Ok(RevokeSessionsResponse {})
+}

@@ -1,0 +1,198 @@
+//! Sign-ins and their end, with a provider that returns the callback as its ID token.
+
+use super::{flow, provider, sessions};
+use crate::operations::{assume_role, delete_open_id_connect_provider};
+use crate::testing::{Cluster, PROVIDER, web_token};
+use access::Caller;
+use proto::iam::v1::DeleteOpenIdConnectProviderRequest;
+use proto::sign_in::v1::*;
+use proto::sts::v1::{AssumeRoleRequest, Credentials};
+
+const OWNER: &str = "111122223333";
+const OTHER: &str = "444455556666";
+
+fn role(account: &str, name: &str) -> Option<String> {
+    Some(format!("arn:aws:iam::{account}:role/{name}"))
+}
+
+fn trust(account: &str, group: &str) -> String {
+    format!(
+        r#"{{"Version": "2012-10-17", "Statement": {{"Effect": "Allow", "Action": "sts:AssumeRoleWithWebIdentity",
+            "Principal": {{"Federated": "arn:aws:iam::{account}:oidc-provider/{PROVIDER}"}},
+            "Condition": {{"ForAnyValue:StringEquals": {{"{PROVIDER}:groups": "{group}"}}}}}}}}"#
+    )
+}
+
+async fn connect(cluster: &Cluster, client_id: &str) {
+    let request = PutSignInProviderRequest {
+        url: Some(format!("https://{PROVIDER}")),
+        client_id: Some(client_id.to_owned()),
+        client_secret: Some("the client's secret".to_owned()),
+        ..Default::default()
+    };
+    cluster.run(OWNER, provider::put, request).await.expect("connected");
+}
+
+async fn cluster() -> Cluster {
+    let cluster = Cluster::born(true).await;
+    let request = RevokeSessionsRequest { person: Some("ann".to_owned()), role_name: None };
+    let early = cluster.run(OWNER, sessions::revoke, request).await;
+    assert!(early.is_err_and(|error| error.ends_with("Finish the upgrade first.")));
+    let raise = replica::feature_level::RaiseFeatureLevel { level: replica::feature_level::SINGLE_SIGN_ON };
+    cluster.iam.propose(raise).await.expect("upgraded");
+    for (account, name) in [(OWNER, "dev"), (OWNER, "ops"), (OTHER, "dev")] {
+        cluster.put_provider(account, PROVIDER);
+        cluster.put_role(account, name, &trust(account, name));
+    }
+    let chained =
+        r#"{"Version": "2012-10-17", "Statement": {"Effect": "Allow", "Action": "sts:*", "Principal": {"AWS": "*"}}}"#;
+    cluster.put_role(OTHER, "chained", chained);
+    connect(&cluster, "c").await;
+    cluster
+}
+
+async fn finish(cluster: &Cluster, from: &str, to: &str) -> Result<FinishSignInResponse, String> {
+    let claims = format!(
+        r#"{{"iss": "https://{PROVIDER}", "sub": "1", "aud": "c", "exp": 1440938220, "nonce": "n", "email": "Ann@example.com",
+            "groups": ["dev"]}}"#
+    );
+    let start = StartSignInRequest {
+        account: Some(OWNER.to_owned()),
+        url: Some(format!("https://{PROVIDER}")),
+        redirect_uri: None,
+    };
+    let flow = cluster.run_as(&Caller::anonymous(), flow::start, start).await?.flow;
+    let request = FinishSignInRequest { flow, callback: Some(web_token(&claims.replace(from, to))) };
+    cluster.run_as(&Caller::anonymous(), flow::finish, request).await
+}
+
+async fn sign_in(cluster: &Cluster, name: &str) -> Option<String> {
+    finish(cluster, "Ann", name).await.expect("signed in").sign_in_token
+}
+
+async fn assume(
+    cluster: &Cluster,
+    token: &Option<String>,
+    role_arn: Option<String>,
+) -> Result<Option<Credentials>, String> {
+    let request = AssumeRoleWithSignInRequest { sign_in_token: token.clone(), role_arn };
+    let AssumeRoleWithSignInResponse { access_key_id, secret_access_key, session_token, expiration, .. } =
+        cluster.run_as(&Caller::anonymous(), sessions::assume_role, request).await?;
+    Ok(Some(Credentials { access_key_id, secret_access_key, session_token, expiration }))
+}
+
+/// A sign-in token, its session, and a session in another account that follows from it.
+struct Chain(Option<String>, [Option<Credentials>; 2]);
+
+impl Chain {
+    async fn new(cluster: &Cluster, name: &str) -> Self {
+        let token = sign_in(cluster, name).await;
+        let first = assume(cluster, &token, role(OWNER, "dev")).await.expect("a session");
+        let caller = cluster.session(first.clone()).expect("it stands");
+        let request = AssumeRoleRequest {
+            role_arn: role(OTHER, "chained"),
+            role_session_name: Some("s1".to_owned()),
+            ..Default::default()
+        };
+        let second = cluster.run_as(&caller, assume_role::run, request).await.expect("a session").credentials;
+        Self(token, [first, second])
+    }
+
+    async fn standing(&self, cluster: &Cluster) -> [bool; 3] {
+        let [first, second] = self.1.clone().map(|credentials| cluster.session(credentials).is_some());
+        let new = assume(cluster, &self.0, role(OWNER, "dev")).await.ok().and_then(|new| cluster.session(new));
+        [new.is_some(), first, second]
+    }
+
+    async fn end(&self, cluster: &Cluster) {
+        let request = EndSignInRequest { sign_in_token: self.0.clone() };
+        cluster.run_as(&Caller::anonymous(), sessions::end, request).await.expect("signed out");
+    }
+}
+
+#[tokio::test]
+async fn a_person_gets_only_the_accounts_roles_that_trust_their_claims() {
+    let cluster = cluster().await;
+    let done = finish(&cluster, "Ann", "Ann").await.expect("signed in");
+    assert_eq!(done.role_arns, Vec::from_iter(role(OWNER, "dev")));
+    let caller = cluster.session(assume(&cluster, &done.sign_in_token, role(OWNER, "dev")).await.expect("a session"));
+    let caller = caller.expect("it stands");
+    assert_eq!(caller.arn, "arn:aws:sts::111122223333:assumed-role/dev/Ann@example.com");
+    assert_eq!(caller.session.and_then(|session| session.source_identity).as_deref(), Some("Ann@example.com"));
+    for (role, expected) in
+        [(role(OWNER, "ops"), "Not authorized"), (role(OTHER, "dev"), "A sign-in is for the roles of one")]
+    {
+        assert!(assume(&cluster, &done.sign_in_token, role).await.expect_err(expected).starts_with(expected));
+    }
+    assert!(!format!("{:?}", cluster.tables()).contains(format!("{:?}", b"client's").trim_matches(['[', ']'])));
+}
+
+#[tokio::test]
+async fn other_tokens_are_rejected() {
+    let cluster = cluster().await;
+    for (from, to, expected) in [
+        ("id/1", "id/2", "The token's issuer is not"),
+        (r#""aud": "c""#, r#""aud": "sts""#, "Incorrect token audience"),
+        (r#""aud": "c""#, r#""aud": ["c", "d"]"#, "Incorrect token audience"),
+        (r#""aud": "c""#, r#""aud": "d", "azp": "c""#, "Incorrect token audience"),
+        (r#""nonce": "n""#, r#""nonce": "m""#, "The token's nonce"),
+        (r#""nonce": "n""#, r#""other": "n""#, "The token's nonce"),
+        ("1440938220", "1440938160", "Token expired"),
+        (
+            "dev",
+            "sales",
+            "No role trusts Ann@example.com. An administrator can allow these claims in a trust policy: sub=1; email=",
+        ),
+    ] {
+        let rejected = finish(&cluster, from, to).await.expect_err(expected);
+        assert!(rejected.starts_with(expected), "{rejected}");
+    }
+}
+
+#[tokio::test]
+async fn a_sign_out_ends_one_sign_in_with_its_chain() {
+    let cluster = cluster().await;
+    let (laptop, console) = (Chain::new(&cluster, "ann").await, Chain::new(&cluster, "ann").await);
+    laptop.end(&cluster).await;
+    assert_eq!([laptop.standing(&cluster).await, console.standing(&cluster).await], [[false; 3], [true; 3]]);
+    for _ in 0..crate::limits::ENDED_SIGN_INS_MAX {
+        Chain(sign_in(&cluster, "ann").await, [None, None]).end(&cluster).await;
+    }
+    assert_eq!(
+        [laptop.standing(&cluster).await, console.standing(&cluster).await],
+        [[false; 3]; 2],
+        "the list was full"
+    );
+}
+
+#[tokio::test]
+async fn a_revocation_ends_the_sessions_before_it_and_no_others() {
+    let cluster = cluster().await;
+    let (ann, bob) = (Chain::new(&cluster, "Ann").await, Chain::new(&cluster, "bob").await);
+    let person = RevokeSessionsRequest { person: Some("ann@EXAMPLE.com".to_owned()), role_name: None };
+    cluster.run(OTHER, sessions::revoke, person.clone()).await.expect("revoked");
+    assert_eq!(ann.standing(&cluster).await, [true, true, false], "another account ends only its own sessions");
+    let ann = Chain::new(&cluster, "Ann").await;
+    cluster.run(OWNER, sessions::revoke, person).await.expect("revoked");
+    assert_eq!([ann.standing(&cluster).await, bob.standing(&cluster).await], [[false; 3], [true; 3]]);
+    // The tests' clock stands still.
+    assert_eq!(Chain::new(&cluster, "Ann").await.standing(&cluster).await, [true; 3]);
+    let dev = RevokeSessionsRequest { person: None, role_name: Some("dev".to_owned()) };
+    cluster.run(OWNER, sessions::revoke, dev).await.expect("revoked");
+    assert_eq!(bob.standing(&cluster).await, [true, false, true]);
+}
+
+#[tokio::test]
+async fn sign_ins_end_with_their_client() {
+    let cluster = cluster().await;
+    let ann = Chain::new(&cluster, "ann").await;
+    connect(&cluster, "c").await;
+    assert!(ann.standing(&cluster).await[0], "only the secret is new");
+    let arn = Some(format!("arn:aws:iam::{OWNER}:oidc-provider/{PROVIDER}"));
+    let request = DeleteOpenIdConnectProviderRequest { open_id_connect_provider_arn: arn };
+    cluster.run(OWNER, delete_open_id_connect_provider::run, request).await.expect("deleted");
+    cluster.put_provider(OWNER, PROVIDER);
+    assert!(!ann.standing(&cluster).await[0]);
+    connect(&cluster, "c").await;
+    assert!(!ann.standing(&cluster).await[0]);
+}

@@ -1,0 +1,129 @@
+//! `lockstep sso` and `lockstep sessions`.
+
+use super::support::answer;
+use crate::cli;
+use crate::output::{self, Output};
+use anyhow::{Context as _, Result, ensure};
+use client::Client;
+use proto::sign_in::v1::{
+    DeleteSignInProviderRequest, ListSignInProvidersRequest, PutSignInProviderRequest, RevokeSessionsRequest,
+};
+use proto::sts::v1::GetCallerIdentityRequest;
+use serde_json::json;
+use std::io::Read as _;
+use std::path::Path;
+
+/// More than any client secret has.
+const SECRET_FILE_BYTES_MAX: u64 = 4_096;
+
+/// Runs a command about providers.
+///
+/// # Errors
+/// If a call fails.
+pub async fn sso(command: cli::Sso) -> Result<()> {
+    match command {
+        cli::Sso::Connect(arguments) => connect(arguments).await,
+        cli::Sso::List(arguments) => list(&arguments).await,
+        cli::Sso::Disconnect { url, caller } => {
+            let request = DeleteSignInProviderRequest { url: Some(url) };
+            answer(caller.client()?.sign_in().delete_sign_in_provider(request).await).map(drop)
+        }
+    }
+}
+
+/// Revokes sessions.
+///
+/// # Errors
+/// If the call fails.
+pub async fn sessions(cli::Sessions::Revoke { person, role, caller }: cli::Sessions) -> Result<()> {
+    let note = match (&person, &role) {
+        (Some(person), _) => {
+            format!("All sessions of {person} have ended. Disable the person at the provider to prevent new ones.")
+        }
+        _ => "All sessions of the role have ended. Whoever its trust policy accepts can start new ones.".to_owned(),
+    };
+    answer(caller.client()?.sign_in().revoke_sessions(RevokeSessionsRequest { person, role_name: role }).await)?;
+    output::note(&note);
+    Ok(())
+}
+
+async fn connect(arguments: cli::Connect) -> Result<()> {
+    let cli::Connect { url, client_id, client_secret_file, name, thumbprint, scope, name_claim, hours, caller } =
+        arguments;
+    let host = url.strip_prefix("https://").context("the issuer must begin with https://")?;
+    let (client_secret, client) = (client_secret_file.as_deref().map(secret).transpose()?, caller.client()?);
+    let identity = answer(client.sts().get_caller_identity(GetCallerIdentityRequest {}).await)?;
+    let partition = identity.arn().split(':').nth(1).unwrap_or("aws");
+    let arn = format!("arn:{partition}:iam::{}:oidc-provider/{host}", identity.account());
+    // OpenSSL prints fingerprints with colons.
+    let thumbprints: Vec<_> = thumbprint.iter().map(|text| text.replace(':', "").to_ascii_lowercase()).collect();
+    let is_new = create_provider(&client, &url, &arn, &thumbprints).await?;
+    let request = PutSignInProviderRequest {
+        url: Some(url),
+        client_id: Some(client_id),
+        client_secret,
+        name,
+        scopes: scope,
+        name_claim,
+        duration_seconds: Some(hours * 3_600),
+    };
+    let put = client.sign_in().put_sign_in_provider(request).await;
+    let is_rejected =
+        |status: &tonic::Status| !matches!(status.code(), tonic::Code::Unavailable | tonic::Code::DeadlineExceeded);
+    if is_new && put.as_ref().is_err_and(is_rejected) {
+        let _ = client.call("iam", "DeleteOpenIDConnectProvider", &json!({"OpenIDConnectProviderArn": arn})).await;
+    }
+    answer(put)?;
+    let endpoint = caller.settings()?.environment.cluster_endpoint().trim_end_matches('/').to_owned();
+    output::note(&format!(
+        "Register these redirect URIs at the provider:\n  {endpoint}/console/callback\n  http://localhost:8251/callback\n\
+         People get the roles whose trust policies allow sts:AssumeRoleWithWebIdentity for this Federated principal:"
+    ));
+    Ok(output::print(&arn)?)
+}
+
+/// Returns true if IAM did not have the provider. Workloads may depend on the thumbprints of one that exists, so they stay.
+async fn create_provider(client: &Client, url: &str, arn: &str, thumbprints: &[String]) -> Result<bool> {
+    let found = match client.call("iam", "GetOpenIDConnectProvider", &json!({"OpenIDConnectProviderArn": arn})).await {
+        Err(error) if error.is("NoSuchEntity") => {
+            client
+                .call("iam", "CreateOpenIDConnectProvider", &json!({"Url": url, "ThumbprintList": thumbprints}))
+                .await?;
+            return Ok(true);
+        }
+        found => found?,
+    };
+    let known = found["ThumbprintList"].as_array().cloned().unwrap_or_default();
+    ensure!(
+        thumbprints.iter().all(|thumbprint| known.contains(&json!(thumbprint))),
+        "{arn} exists with other thumbprints. Change them with `aws iam update-open-id-connect-provider-thumbprint`"
+    );
+    Ok(false)
+}
+
+/// The secret in a file, without what editors add.
+fn secret(path: &Path) -> Result<String> {
+    let mut text = String::new();
+    let read = match path == Path::new("-") {
+        true => std::io::stdin().take(SECRET_FILE_BYTES_MAX).read_to_string(&mut text),
+        false => std::fs::File::open(path).and_then(|file| file.take(SECRET_FILE_BYTES_MAX).read_to_string(&mut text)),
+    };
+    read.with_context(|| format!("{} cannot be read", path.display()))?;
+    let secret = text.trim_start_matches('\u{feff}').trim();
+    ensure!(!secret.is_empty() && !secret.contains(char::is_control), "{} must have one line in UTF-8", path.display());
+    Ok(secret.to_owned())
+}
+
+async fn list(arguments: &cli::Whoami) -> Result<()> {
+    let client = arguments.caller.client()?;
+    let account = answer(client.sts().get_caller_identity(GetCallerIdentityRequest {}).await)?.account;
+    let providers =
+        answer(client.sign_in().list_sign_in_providers(ListSignInProvidersRequest { account }).await)?.providers;
+    if arguments.output == Output::Json {
+        let entries: Vec<_> =
+            providers.iter().map(|provider| json!({"name": provider.name, "url": provider.url})).collect();
+        return Ok(output::print_json_line(&json!({ "providers": entries }))?);
+    }
+    let rows = providers.iter().map(|provider| [provider.name().to_owned(), provider.url().to_owned()]);
+    Ok(output::print(&output::table(&["NAME", "ISSUER"], rows))?)
+}

@@ -1,0 +1,55 @@
+//! What the commands share: results of calls, variables and files.
+
+use anyhow::{Context as _, Result, anyhow};
+use std::fs::{DirBuilder, Permissions};
+use std::io::Write as _;
+use std::os::unix::fs::DirBuilderExt as _;
+use std::path::{Path, PathBuf};
+use tonic::{Response, Status};
+
+/// The response of a call, or the message of its error.
+pub(super) fn answer<T>(result: Result<Response<T>, Status>) -> Result<T> {
+    result.map(Response::into_inner).map_err(|status| anyhow!("{}", status.message()))
+}
+
+/// A text of another machine, without what a terminal would run.
+pub(super) fn printable(text: &str) -> String {
+    text.replace(char::is_control, " ")
+}
+
+/// A time for people and for `credential_process`.
+pub(super) fn time(seconds: i64) -> String {
+    jiff::Timestamp::from_second(seconds).unwrap_or_default().to_string()
+}
+
+/// An empty variable counts as unset.
+pub(super) fn variable(name: &str) -> Option<String> {
+    std::env::var(name).ok().filter(|value| !value.is_empty())
+}
+
+pub(super) fn home() -> Result<PathBuf> {
+    std::env::home_dir().context("HOME is not set")
+}
+
+/// The content of a file; `None` if it does not exist.
+pub(super) fn read(path: &Path) -> Result<Option<String>> {
+    match std::fs::read_to_string(path) {
+        Err(cause) if cause.kind() == std::io::ErrorKind::NotFound => Ok(None),
+        read => read.map(Some).with_context(|| format!("{} cannot be read", path.display())),
+    }
+}
+
+/// Replaces a file atomically. Without `permissions` it has the mode 0600, and new directories always have 0700.
+pub(super) fn replace(path: &Path, text: &str, permissions: Option<Permissions>) -> Result<()> {
+    let write = || {
+        let path = std::path::absolute(path)?;
+        let directory = path.parent().unwrap_or(&path);
+        DirBuilder::new().recursive(true).mode(0o700).create(directory)?;
+        let mut file = tempfile::NamedTempFile::new_in(directory)?;
+        file.write_all(text.as_bytes())?;
+        permissions.map(|permissions| file.as_file().set_permissions(permissions)).transpose()?;
+        file.as_file().sync_all()?;
+        file.persist(&path).map(drop).map_err(|failed| failed.error)
+    };
+    write().with_context(|| format!("{} cannot be written", path.display()))
+}

@@ -1,0 +1,293 @@
+//! The node as an OAuth client, by the crate `oauth2`: authorization code with PKCE, and the device flow. The crate `iam` verifies
+//! the ID token.
+
+use super::fetch::{self, Failure};
+use futures::FutureExt as _;
+use futures::future::BoxFuture;
+use http::{Request, StatusCode, header};
+use iam::{OAuthClient, OAuthError, Progress, Proof, ProviderError, Started};
+use oauth2::basic::{
+    BasicErrorResponse, BasicRevocationErrorResponse, BasicTokenIntrospectionResponse, BasicTokenType,
+};
+use oauth2::url::{Url, form_urlencoded};
+use oauth2::{
+    AsyncHttpClient, AuthType, AuthUrl, AuthorizationCode, ClientId, ClientSecret, CsrfToken, DeviceAuthorizationUrl,
+    ErrorResponse, ExtraTokenFields, HttpRequest, HttpResponse, PkceCodeChallenge, PkceCodeVerifier, RedirectUrl,
+    RequestTokenError, Scope, StandardDeviceAuthorizationResponse, StandardRevocableToken, StandardTokenResponse,
+    TokenResponse as _, TokenUrl,
+};
+use rustls::ClientConfig;
+use serde::{Deserialize, Serialize};
+use std::net::IpAddr;
+use std::sync::Arc;
+use std::time::Duration;
+
+/// The length of a provider's text in an error.
+const QUOTED_CHARS_MAX: usize = 300;
+
+#[derive(Debug, Serialize, Deserialize)]
+struct IdToken {
+    id_token: Option<String>,
+}
+
+impl ExtraTokenFields for IdToken {}
+
+type Tokens = StandardTokenResponse<IdToken, BasicTokenType>;
+type Client = oauth2::Client<
+    BasicErrorResponse,
+    Tokens,
+    BasicTokenIntrospectionResponse,
+    StandardRevocableToken,
+    BasicRevocationErrorResponse,
+>;
+
+/// What the end of a flow needs from its start.
+#[derive(Serialize, Deserialize)]
+struct Flow {
+    token_endpoint: TokenUrl,
+    user_info_endpoint: Option<String>,
+    has_secret_in_body: bool,
+    grant: Grant,
+}
+
+#[derive(Serialize, Deserialize)]
+enum Grant {
+    Code { redirect_uri: RedirectUrl, state: String, nonce: String, verifier: PkceCodeVerifier },
+    Device(StandardDeviceAuthorizationResponse),
+}
+
+/// A provider, and the way to it.
+pub(super) struct Provider<'a> {
+    pub client: &'a OAuthClient<'a>,
+    pub tls: Arc<ClientConfig>,
+    pub is_allowed: fn(IpAddr) -> bool,
+}
+
+#[derive(Debug, thiserror::Error)]
+#[error("{}", .0.1)]
+pub(super) struct NoAnswer(Failure);
+
+impl<'c> AsyncHttpClient<'c> for Provider<'_> {
+    type Error = NoAnswer;
+    type Future = BoxFuture<'static, Result<HttpResponse, NoAnswer>>;
+
+    fn call(&'c self, request: HttpRequest) -> Self::Future {
+        let (tls, is_allowed) = (self.tls.clone(), self.is_allowed);
+        async move { fetch::send(request, &tls, is_allowed).await.map_err(NoAnswer) }.boxed()
+    }
+}
+
+impl Provider<'_> {
+    /// See [`iam::IdentityProviders::start`].
+    pub(super) async fn start(&self, redirect_uri: Option<&str>) -> Result<Started, OAuthError> {
+        let url = self.client.url;
+        let found = fetch::discovery(url, &self.tls, self.is_allowed).await.map_err(|failure| self.failed(failure))?;
+        if found.issuer != format!("https://{url}") {
+            return Err(rejected(format!("The provider's issuer is {}, not https://{url}.", quoted(&found.issuer))));
+        }
+        let methods = found.token_endpoint_auth_methods_supported;
+        let has_secret_in_body = methods.is_some_and(|all| !all.iter().any(|one| one == "client_secret_basic"));
+        let token_endpoint = TokenUrl::from_url(https(found.token_endpoint, "token_endpoint")?);
+        let others = self.client.scopes.iter().map(String::as_str).filter(|scope| *scope != "openid");
+        let scopes: Vec<_> = ["openid"].into_iter().chain(others).map(|scope| Scope::new(scope.to_owned())).collect();
+        let client = self.oauth_client(has_secret_in_body);
+        let (grant, started) = match redirect_uri {
+            Some(uri) => {
+                code_grant(client, https(found.authorization_endpoint, "authorization_endpoint")?, uri, scopes)?
+            }
+            None => {
+                let endpoint = https(found.device_authorization_endpoint, "device_authorization_endpoint")?;
+                self.device_grant(client, endpoint, scopes).await?
+            }
+        };
+        let flow = Flow { token_endpoint, user_info_endpoint: found.userinfo_endpoint, has_secret_in_body, grant };
+        Ok(Started { state: serde_json::to_vec(&flow).expect("a flow is JSON"), ..started })
+    }
+
+    async fn device_grant(
+        &self,
+        client: Client,
+        endpoint: Url,
+        scopes: Vec<Scope>,
+    ) -> Result<(Grant, Started), OAuthError> {
+        let client = client.set_device_authorization_url(DeviceAuthorizationUrl::from_url(endpoint));
+        let answer = client.exchange_device_code().add_scopes(scopes).request_async(self).await;
+        let device: StandardDeviceAuthorizationResponse = answer.map_err(|error| self.denied(error))?;
+        let page = device.verification_uri_complete().map_or(&**device.verification_uri(), |uri| uri.secret());
+        let started = Started {
+            state: Vec::new(),
+            url: https(Some(page.clone()), "verification_uri")?.into(),
+            seconds: device.expires_in().as_secs(),
+            user_code: Some(quoted(device.user_code().secret())),
+            interval_seconds: Some(seconds(device.interval())),
+        };
+        Ok((Grant::Device(device), started))
+    }
+
+    /// See [`iam::IdentityProviders::finish`].
+    pub(super) async fn finish(&self, flow: &[u8], callback: &str) -> Result<Progress, OAuthError> {
+        let flow: Flow = serde_json::from_slice(flow).map_err(|_| rejected("Start the sign-in again."))?;
+        let client = self.oauth_client(flow.has_secret_in_body).set_token_uri(flow.token_endpoint);
+        let (tokens, nonce) = match flow.grant {
+            Grant::Code { redirect_uri, state, nonce, verifier } => {
+                let (code, client) = (code(callback, &state, self.client.url)?, client.set_redirect_uri(redirect_uri));
+                let answer = client.exchange_code(code).set_pkce_verifier(verifier).request_async(self).await;
+                (answer.map_err(|error| self.denied(error))?, Some(nonce))
+            }
+            Grant::Device(device) => {
+                // The library would poll to the end. Its first pause ends this call instead.
+                let (pauses, mut pause) = tokio::sync::mpsc::channel(1);
+                let sleep = move |length: Duration| {
+                    let _ = pauses.try_send(length);
+                    std::future::pending::<()>()
+                };
+                let polling = client.exchange_device_access_token(&device).request_async(self, sleep, None);
+                tokio::select! {
+                    biased;
+                    answer = polling => (answer.map_err(|error| self.denied(error))?, None),
+                    Some(length) = pause.recv() => return Ok(Progress::Pending { interval_seconds: seconds(length) }),
+                }
+            }
+        };
+        let id_token = tokens.extra_fields().id_token.clone();
+        let id_token = id_token.ok_or_else(|| rejected("The provider sent no ID token. Allow the scope openid."))?;
+        let user_info = match flow.user_info_endpoint {
+            Some(endpoint) => Some(self.user_info(&endpoint, &tokens).await.map_err(|failure| self.failed(failure))?),
+            None => None,
+        };
+        Ok(Progress::Done(Proof { id_token, nonce, user_info }))
+    }
+
+    /// Many providers have the groups only here. A Deny may depend on them, so a failure ends the sign-in.
+    async fn user_info(&self, endpoint: &str, tokens: &Tokens) -> Result<Vec<u8>, Failure> {
+        let bearer = format!("Bearer {}", tokens.access_token().secret());
+        let request = Request::get(endpoint).header(header::AUTHORIZATION, bearer);
+        let request = request.header(header::ACCEPT, "application/json").body(Vec::new());
+        let answer = fetch::send(request.map_err(fetch::unreachable)?, &self.tls, self.is_allowed).await?;
+        match answer.status() {
+            StatusCode::OK => Ok(answer.into_body()),
+            status => Err(fetch::unreachable(format!("{endpoint} answers {status}"))),
+        }
+    }
+
+    fn oauth_client(&self, has_secret_in_body: bool) -> Client {
+        let client = Client::new(ClientId::new(self.client.id.to_owned()));
+        let client = client.set_auth_type(if has_secret_in_body { AuthType::RequestBody } else { AuthType::BasicAuth });
+        match &self.client.secret {
+            Some(secret) => client
+                .set_client_secret(ClientSecret::new(String::from_utf8_lossy(secret.expose_secret()).into_owned())),
+            None => client,
+        }
+    }
+
+    /// Callers have not signed in, so only the operator learns about the network.
+    fn failed(&self, (error, cause): Failure) -> OAuthError {
+        tracing::warn!(provider = self.client.url, cause, "failed to ask an identity provider");
+        OAuthError::Provider(error)
+    }
+
+    fn denied(&self, error: RequestTokenError<NoAnswer, impl ErrorResponse>) -> OAuthError {
+        match error {
+            RequestTokenError::ServerResponse(error) => rejected_by_provider(&error.to_string()),
+            RequestTokenError::Request(NoAnswer(failure)) => self.failed(failure),
+            // The parser's error can quote a token.
+            RequestTokenError::Parse(..) => {
+                self.failed((ProviderError::Unreachable, "its answer is malformed".to_owned()))
+            }
+            RequestTokenError::Other(cause) => self.failed(fetch::unreachable(cause)),
+        }
+    }
+}
+
+fn code_grant(client: Client, endpoint: Url, uri: &str, scopes: Vec<Scope>) -> Result<(Grant, Started), OAuthError> {
+    let redirect_uri = RedirectUrl::new(uri.to_owned()).map_err(|_| rejected("The RedirectUri is not a URL."))?;
+    let client = client.set_auth_uri(AuthUrl::from_url(endpoint)).set_redirect_uri(redirect_uri.clone());
+    let ((challenge, verifier), nonce) =
+        (PkceCodeChallenge::new_random_sha256(), CsrfToken::new_random_len(32).into_secret());
+    let request = client.authorize_url(|| CsrfToken::new_random_len(32)).add_scopes(scopes);
+    let (url, state) = request.set_pkce_challenge(challenge).add_extra_param("nonce", nonce.clone()).url();
+    let started =
+        Started { state: Vec::new(), url: url.into(), seconds: u64::MAX, user_code: None, interval_seconds: None };
+    Ok((Grant::Code { redirect_uri, state: state.into_secret(), nonce, verifier }, started))
+}
+
+/// The code in the query string of a redirect, if that answers this flow. RFC 9207 describes `iss`.
+fn code(callback: &str, state: &str, issuer: &str) -> Result<AuthorizationCode, OAuthError> {
+    let member = |name| form_urlencoded::parse(callback.as_bytes()).find(|(key, _)| key == name).map(|(_, text)| text);
+    if member("state").is_none_or(|sent| crypto::sha256(sent.as_bytes()) != crypto::sha256(state.as_bytes())) {
+        return Err(rejected("The state in the provider's answer is not that of this sign-in. Start it again."));
+    }
+    if member("iss").is_some_and(|sent| sent.strip_prefix("https://") != Some(issuer)) {
+        return Err(rejected(format!("The answer is from another issuer than https://{issuer}.")));
+    }
+    if let Some(error) = member("error") {
+        let description = member("error_description").map(|text| format!(": {text}")).unwrap_or_default();
+        return Err(rejected_by_provider(&format!("{error}{description}")));
+    }
+    let code = member("code").ok_or_else(|| rejected("The provider's answer has no code."))?;
+    Ok(AuthorizationCode::new(code.into_owned()))
+}
+
+/// Browsers open some of these URLs, so no other scheme may pass.
+fn https(url: Option<String>, name: &str) -> Result<Url, OAuthError> {
+    let url = url.and_then(|text| Url::parse(&text).ok()).filter(|url| url.scheme() == "https");
+    url.ok_or_else(|| rejected(format!("The provider has no {name} with https.")))
+}
+
+fn rejected(reason: impl Into<String>) -> OAuthError {
+    OAuthError::Rejected(reason.into())
+}
+
+fn rejected_by_provider(error: &str) -> OAuthError {
+    let advice = match error.split([':', ' ']).next() {
+        Some("invalid_grant") => " The code has expired or was used before. Start the sign-in again.",
+        Some("invalid_client") => " An administrator must check the client's id and secret.",
+        _ => "",
+    };
+    rejected(format!("The provider answered \"{}\".{advice}", quoted(error)))
+}
+
+/// A provider's text, short and without what a terminal would run.
+fn quoted(text: &str) -> String {
+    text.chars().filter(|letter| !letter.is_control()).take(QUOTED_CHARS_MAX).collect()
+}
+
+fn seconds(length: Duration) -> i32 {
+    length.as_secs().clamp(1, 60) as i32
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+
+    #[test]
+    fn only_the_answer_to_this_flow_has_a_code() {
+        for (callback, expected) in [
+            ("state=s&code=a%2Fb&iss=https%3A%2F%2Fp", "a/b"),
+            ("state=t&code=c", "The state in"),
+            ("code=c", "The state in"),
+            ("state=s&code=c&iss=https://q", "The answer is from another issuer"),
+            (
+                "state=s&error=access_denied&error_description=no%1b[2J",
+                "The provider answered \"access_denied: no[2J\".",
+            ),
+            ("state=s", "The provider's answer has no code."),
+        ] {
+            let found = match code(callback, "s", "p") {
+                Ok(code) => code.into_secret(),
+                Err(OAuthError::Rejected(reason)) => reason,
+                Err(other) => panic!("{other:?}"),
+            };
+            assert!(found.starts_with(expected), "{callback}: {found}");
+        }
+    }
+
+    #[test]
+    fn a_browser_is_sent_only_to_https() {
+        let accepts = |url: &str| https(Some(url.to_owned()), "page").is_ok();
+        assert_eq!(
+            ["https://p/a", "http://p/a", "javascript:alert(1)", "-x"].map(accepts),
+            [true, false, false, false]
+        );
+    }
+}
