@@ -109,7 +109,7 @@ const ACTIONS: &[(&str, &[ResourceType], &str)] = &[
         UpdateAlias UpdateKeyDescription UpdatePrimaryRegion Verify VerifyMac"),
     ("kms", &[Key, Alias, All], "TagResource"),
     ("lambda", &[Function], "InvokeFunction"),
-    ("lockstep", &[Cluster], "DescribeCluster ListQuotas"),
+    ("lockstep", &[Cluster], "DescribeCluster ListQuotas RevokeSessions"),
     ("ram", &[All], "\
         CreateResourceShare GetResourceShareAssociations GetResourceShareInvitations GetResourceShares \
         ListPermissions ListPrincipals ListResourceTypes ListResources"),
@@ -123,9 +123,10 @@ const ACTIONS: &[(&str, &[ResourceType], &str)] = &[
     ("rolesanywhere", &[Crl], "DeleteCrl DisableCrl EnableCrl GetCrl UpdateCrl"),
     ("rolesanywhere", &[Crl, Profile, TrustAnchor], "ListTagsForResource UntagResource"),
     ("rolesanywhere", &[Crl, Profile, TrustAnchor, All], "TagResource"),
-    ("rolesanywhere", &[Profile], "DeleteProfile DisableProfile EnableProfile GetProfile UpdateProfile"),
+    ("rolesanywhere", &[Profile], "\
+        DeleteAttributeMapping DeleteProfile DisableProfile EnableProfile GetProfile PutAttributeMapping UpdateProfile"),
     ("rolesanywhere", &[TrustAnchor], "\
-        DeleteTrustAnchor DisableTrustAnchor EnableTrustAnchor GetTrustAnchor UpdateTrustAnchor"),
+        CreateSession DeleteTrustAnchor DisableTrustAnchor EnableTrustAnchor GetTrustAnchor UpdateTrustAnchor"),
     ("secretsmanager", &[All], "BatchGetSecretValue GetRandomPassword ListSecrets"),
     ("secretsmanager", &[Secret], "\
         AssociateCrossAccountReplica CancelRotateSecret CreateSecret DeleteResourcePolicy DeleteSecret \

@@ -4,7 +4,7 @@
 
 use crate::policy::{Decision, Denial, Layer, Policy, PolicyKind, Position};
 use crate::{Caller, DenialReport, Denied, ResourceArn, Session, resource_types};
-use replica::{AccessVersion, Arn, View, access_version};
+use replica::{AccessVersion, Arn, Timestamp, View, access_version};
 use std::sync::{Arc, LazyLock};
 
 /// The rights of callers. The crate `iam` implements it.
@@ -26,6 +26,14 @@ pub trait Directory: Send + Sync + 'static {
     /// policies does not exist.
     fn start_session(&self, _view: &dyn View, _wanted: &ServiceSession<'_>) -> Option<Caller> {
         None
+    }
+
+    /// As [`Self::start_session`], with temporary credentials. They expire with the session, or after the role's maximum duration.
+    ///
+    /// # Errors
+    /// [`IssueError`]
+    fn issue_session(&self, _view: &dyn View, _wanted: &ServiceSession<'_>) -> Result<IssuedSession, IssueError> {
+        Err(IssueError::NotAllowed)
     }
 
     /// Encrypts a report into a message that the caller cannot read. `None` if messages are not supported.
@@ -55,6 +63,41 @@ pub struct ServiceSession<'a> {
     pub policy_arns: &'a [String],
     /// Further condition keys for the trust policy.
     pub conditions: &'a Conditions<'a>,
+}
+
+/// The temporary credentials of a [`ServiceSession`]. They are secret, so there is no Debug.
+pub struct IssuedSession {
+    /// The ARN of the session.
+    pub arn: String,
+    /// The role's unique id, and the name of the session.
+    pub user_id: String,
+    /// The access key id.
+    pub access_key_id: String,
+    /// The secret access key.
+    pub secret_access_key: String,
+    /// The session token.
+    pub session_token: String,
+    /// When they expire.
+    pub expires_at: Timestamp,
+    /// The size of policies and tags, in percent of the space in the token.
+    pub packed_percent: i32,
+}
+
+/// Why a [`ServiceSession`] got no credentials.
+#[derive(Debug, Clone, PartialEq, Eq)]
+pub enum IssueError {
+    /// See [`Directory::start_session`].
+    NotAllowed,
+    /// Its policies and tags do not fit into a session token.
+    TooLarge {
+        /// Their size, in percent of the space.
+        percent: usize,
+    },
+    /// This node cannot seal tokens now.
+    Unavailable {
+        /// The cause, for operators.
+        cause: String,
+    },
 }
 
 /// The policies of a user, including those of its groups, or of a role. A root has none and needs none.
@@ -282,6 +325,14 @@ impl Authority {
         self.directory.start_session(view, wanted)
     }
 
+    /// See [`Directory::issue_session`].
+    ///
+    /// # Errors
+    /// [`IssueError`]
+    pub fn issue_session(&self, view: &dyn View, wanted: &ServiceSession<'_>) -> Result<IssuedSession, IssueError> {
+        self.directory.issue_session(view, wanted)
+    }
+
     /// The encoded message of a denial. Only the account that owns the resource learns about its policies.
     fn message(&self, question: &Question<'_>, rights: &Rights) -> Option<String> {
         if question.caller.account.as_str() != question.resource.arn.account() {
@@ -422,6 +473,7 @@ mod tests {
             provider: None,
             mfa_at: None,
             certificate: None,
+            revocable: None,
         });
         let question = Question {
             resource: Resource { tag: &|key| if key == "team" { one("a") } else { None }, ..Resource::untagged(&key) },

@@ -25,10 +25,10 @@ mod web_token;
 
 pub use actions::resource_types;
 pub use authority::{
-    Authority, Conditions, Directory, Permit, Policies, Question, Resource, ResourcePolicy, Rights, ServiceSession,
-    TagLookup, credential_stands, one,
+    Authority, Conditions, Directory, IssueError, IssuedSession, Permit, Policies, Question, Resource, ResourcePolicy,
+    Rights, ServiceSession, TagLookup, credential_stands, one,
 };
-pub use caller::{Caller, CallerKind, Session};
+pub use caller::{Caller, CallerKind, Revocable, Session, SignIn};
 pub use client_certificate::{CertificateProof, Certified, Presented, TrustAnchors};
 pub use credentials::{Credentials, Found, Signer, SignerUnavailable};
 pub use denial_report::{DenialReport, MESSAGE_PREFIX, ReportedStatement};
@@ -38,7 +38,9 @@ pub use parsed_policies::ParsedPolicies;
 pub use rates::{Exceeded, NamedRate, Rate, RateOf, RateUse, Rates};
 pub use resource_arn::ResourceArn;
 pub use resource_type::ResourceType;
-pub use sigv4::{AuthError, BearerToken, PayloadHash, SignedRequest, VaultToken, Verified, Verifier};
+pub use sigv4::{
+    AuthError, BearerToken, PayloadHash, SignedRequest, VaultToken, Verified, Verifier, X509Algorithm, X509Signature,
+};
 pub use soft_policies::{DenialObserver, SoftPolicies};
 pub use tag::{Tag, TagRule};
 pub use vpc_endpoint::VpcEndpoint;

@@ -29,6 +29,9 @@ pub const PRESIGNED_SECONDS: RangeInclusive<u32> = 1..=604_800;
 /// Maximum number of signed headers. SDKs sign up to a dozen. Bounds the work per request.
 pub const SIGNED_HEADERS_MAX: usize = 100;
 
+/// Maximum number of certificates in `X-Amz-X509-Chain`, as on AWS.
+pub const X509_CHAIN_CERTIFICATES_MAX: usize = 5;
+
 /// Maximum number of accounts whose request rates a node counts. Each takes a few hundred bytes. When the limit is reached,
 /// accounts that made no call in the last second are dropped.
 pub const RATED_ACCOUNTS_MAX: usize = 10_000;

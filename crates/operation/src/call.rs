@@ -1,7 +1,7 @@
 //! The data of one call, as determined by the gateway.
 
 use crate::Details;
-use access::{Caller, CallerKind, Conditions, ResourceArn, ResourceType, VpcEndpoint, one};
+use access::{Caller, CallerKind, Conditions, ResourceArn, ResourceType, VpcEndpoint, X509Signature, one};
 use replica::{AccountId, Arn, Attempt, Partition, Region, RequestId, Timestamp, View, cluster};
 use std::net::IpAddr;
 use std::sync::Arc;
@@ -20,6 +20,8 @@ pub struct Call {
     pub caller: Arc<Caller>,
     /// When the caller's token ends, by this node's clock. `None` for a call that has a signature, or is a service's own.
     pub token_expires_at: Option<Timestamp>,
+    /// The signature of a call of CreateSession, which that operation verifies. The caller is then anonymous.
+    pub x509_signature: Option<Arc<X509Signature>>,
     /// The Region in the signature, which is served by this cluster.
     pub region: Region,
     /// This node's clock when the call arrived, for comparisons with the client's clock. For anything else use [`Self::time`].
@@ -65,6 +67,7 @@ impl Call {
             received_at,
             source_ip: [127, 0, 0, 1].into(),
             token_expires_at: None,
+            x509_signature: None,
             endpoint: None,
             user_agent: principal,
             secure_transport: true,

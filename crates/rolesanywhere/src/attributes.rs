@@ -6,7 +6,7 @@ use std::collections::BTreeMap;
 use x509_parser::prelude::{GeneralName, X509Certificate, X509Name};
 
 /// The attributes of a name that become tags.
-const NAMES: [(&str, &str); 10] = [
+pub(crate) const NAMES: [(&str, &str); 10] = [
     ("2.5.4.3", "CN"),
     ("2.5.4.5", "SERIALNUMBER"),
     ("2.5.4.6", "C"),
@@ -31,6 +31,8 @@ pub(crate) struct Attributes {
     pub source_identity: String,
     /// The serial number in hex.
     pub session_name: String,
+    /// `X509` and the start of the fingerprint.
+    pub access_key_id: String,
 }
 
 impl Attributes {
@@ -57,7 +59,8 @@ impl Attributes {
         let names = tags.get("x509Subject/CN").into_iter().flat_map(|name| [format!("CN={name}"), name.clone()]);
         let fitting = names.into_iter().find(|name| name.chars().count() <= IDENTITY_CHARS_MAX);
         let source_identity = fitting.unwrap_or_else(|| format!("ID={session_name}"));
-        Ok(Self { tags: tags.into_iter().collect(), source_identity, session_name })
+        let access_key_id = format!("X509{}", hex::encode_upper(&crypto::sha256(certificate.as_raw())[..16]));
+        Ok(Self { tags: tags.into_iter().collect(), source_identity, session_name, access_key_id })
     }
 }
 

@@ -18,8 +18,8 @@ impl TrustAnchors for RolesAnywhere {
         let (_, leaf) = X509Certificate::from_der(der).map_err(|_| "it is malformed")?;
         path::check_leaf(&leaf, time)?;
         let account = account(view, presented)?;
-        let trusted = path::trusted(view, (&region, &account), &presented.chain, time)?;
-        let Attributes { tags, source_identity, session_name } = Attributes::of(&leaf)?;
+        let trusted = path::trusted(view, (&region, &account), None, &presented.chain, time)?;
+        let Attributes { tags, source_identity, session_name, access_key_id } = Attributes::of(&leaf)?;
         let session = Session {
             issued_at: Timestamp::from_millis(leaf.validity().not_before.timestamp().max(0).cast_unsigned() * 1_000),
             expires_at: Timestamp::from_millis((trusted.expires_at + 1) * 1_000),
@@ -29,7 +29,6 @@ impl TrustAnchors for RolesAnywhere {
         };
         let call = Call { source_ip: presented.source_ip, ..Call::by_service("rolesanywhere", &region, account, now) };
         let caller = self.only_session(view, &call, presented, &trusted, (&session, &session_name))?;
-        let access_key_id = format!("X509{}", hex::encode_upper(&crypto::sha256(der)[..16]));
         Ok(Certified { caller: Caller { access_key_id, ..caller }, issuers: trusted.issuers })
     }
 }
@@ -73,8 +72,10 @@ impl RolesAnywhere {
         let anchor = |id: &String| call.own_resource(ResourceType::TrustAnchor, id).into();
         let calls: Vec<_> =
             trusted.anchor_ids.iter().map(|id| Call { source_arn: Some(anchor(id)), ..call.clone() }).collect();
-        let mut callers = candidates.into_iter().filter_map(|(profile, role)| {
+        let mut callers = candidates.iter().filter_map(|(profile, role)| {
             let role = role.parse().ok()?;
+            let tags = session.tags.iter().filter(|(key, _)| profile.maps(key)).cloned().collect();
+            let session = &Session { tags, ..session.clone() };
             calls.iter().find_map(|call| {
                 let (policy, policy_arns) = (profile.session_policy.as_str(), profile.managed_policy_arns.as_slice());
                 let conditions = &|key: &str| call.condition(view, key);
@@ -84,12 +85,8 @@ impl RolesAnywhere {
             })
         });
         let Some(first) = callers.next() else {
-            let tags: Vec<_> = session.tags.iter().map(|(key, value)| format!("{key}={value}")).collect();
-            return Err(format!(
-                "no trust policy allows {PRINCIPAL} sts:AssumeRole, sts:TagSession and sts:SetSourceIdentity for {}, or a managed \
-                 policy of the profile does not exist",
-                tags.join(", ")
-            ));
+            let is_mapped = |(key, _): &&(String, String)| candidates.iter().any(|(profile, _)| profile.maps(key));
+            return Err(no_trust_policy(session.tags.iter().filter(is_mapped)));
         };
         match callers.find(|other| *other != first) {
             None => Ok(first),
@@ -99,6 +96,16 @@ impl RolesAnywhere {
             Some(_) => Err("several roles accept it; name one in lockstep-role-arn".to_owned()),
         }
     }
+}
+
+/// The reason why a session with these tags did not start.
+pub(crate) fn no_trust_policy<'a>(tags: impl IntoIterator<Item = &'a (String, String)>) -> String {
+    let tags: Vec<_> = tags.into_iter().map(|(key, value)| format!("{key}={value}")).collect();
+    format!(
+        "no trust policy allows {PRINCIPAL} sts:AssumeRole, sts:TagSession and sts:SetSourceIdentity for the tags [{}], or a \
+         managed policy of the profile does not exist",
+        tags.join(", ")
+    )
 }
 
 /// The enabled profiles that the client may mean.

@@ -22,6 +22,10 @@ pub(crate) enum TrustError {
     #[error("A resource can have at most 50 tags.")]
     #[aws(Exhausted, "TooManyTagsException")]
     TooManyTags,
+    /// The caller of CreateSession gets no credentials.
+    #[error("{0}")]
+    #[aws(Denied, "AccessDeniedException")]
+    NoSession(String),
     /// A policy denies the call.
     #[error(transparent)]
     #[aws(transparent)]

@@ -1,4 +1,4 @@
-//! IAM Roles Anywhere: trust anchors, profiles and revocation lists, which decide the role of a client certificate.
+//! IAM Roles Anywhere: trust anchors, profiles and revocation lists, which decide the role of a certificate.
 //!
 //! Follows <https://docs.aws.amazon.com/rolesanywhere/latest/userguide/trust-model.html>.
 
@@ -8,6 +8,7 @@ mod authentication;
 mod crl;
 mod error;
 mod limits;
+mod mapping;
 mod operations;
 mod path;
 mod profile;

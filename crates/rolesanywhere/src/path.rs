@@ -1,6 +1,6 @@
 //! Finds the trust anchors of a client's certificate. rustls-webpki validates the paths.
 
-use crate::tables::state::AnchorCertificate;
+use crate::tables::state::{Anchor, AnchorCertificate};
 use crate::tables::{self, Kind};
 use acmpca::trust_anchors;
 use pki::Certificate;
@@ -40,10 +40,11 @@ pub(crate) fn check_leaf(leaf: &X509Certificate<'_>, now: Timestamp) -> Result<(
     Ok(())
 }
 
-/// Finds the account's enabled anchors above a chain. A revocation under any of them rejects it, because clients do not choose one.
+/// Finds the account's enabled anchors above a chain, or only the one with this id. A revocation under any of them rejects it.
 pub(crate) fn trusted(
     view: &dyn View,
     (region, account): (&Region, &AccountId),
+    anchor_id: Option<&str>,
     chain: &[Vec<u8>],
     now: Timestamp,
 ) -> Result<Trusted, String> {
@@ -51,9 +52,12 @@ pub(crate) fn trusted(
     let (leaf, intermediates) = chain.split_first().ok_or("it is empty")?;
     let leaf = EndEntityCert::try_from(leaf).map_err(|cause| format!("it is not supported ({cause})"))?;
     let mut trusted = Trusted { anchor_ids: Vec::new(), issuers: Vec::new(), expires_at: u64::MAX };
-    let mut reason =
-        format!("no enabled trust anchor of the account {account} has issued it, or its chain is incomplete");
-    for record in Kind::Anchor.all(view, account).filter(|record| record.enabled) {
+    let (anchors, which): (Vec<_>, _) = match anchor_id {
+        Some(id) => (Kind::Anchor.get(view, account, id).into_iter().collect(), "with this ARN".to_owned()),
+        None => (Kind::Anchor.all(view, account).collect(), format!("of the account {account}")),
+    };
+    let mut reason = format!("no enabled trust anchor {which} has issued it, or its chain is incomplete");
+    for record in anchors.into_iter().filter(|record| record.enabled) {
         for certificate in record.anchor.iter().flat_map(|anchor| &anchor.certificates) {
             let path = match path(view, &leaf, intermediates, certificate, now) {
                 Ok(path) => path,
@@ -69,6 +73,17 @@ pub(crate) fn trusted(
         }
     }
     if trusted.anchor_ids.is_empty() { Err(reason) } else { Ok(trusted) }
+}
+
+/// True if signatures of CAs lead from an anchor to the first certificate, whatever their dates and revocations. Only for audit records.
+pub(crate) fn has_issued(anchor: &Anchor, chain: &[Vec<u8>]) -> bool {
+    let read = |der: &Vec<u8>| Certificate::from_der(der).ok();
+    let tops: Vec<_> = anchor.certificates.iter().filter_map(|top| read(&top.der)).collect();
+    let is_ca = |one: &Certificate| one.basic_constraints().is_some_and(|found| found.is_authority);
+    let others: Vec<_> = chain.iter().skip(1).filter_map(read).filter(is_ca).collect();
+    let leaf = chain.first().and_then(read);
+    let path = std::iter::successors(leaf.as_ref(), |below| others.iter().find(|above| below.is_issued_by(above)));
+    path.take(chain.len()).any(|one| tops.iter().any(|top| one.is_issued_by(top)))
 }
 
 /// The path from a leaf to an anchor's certificate. The error has no reason if they are unrelated.

@@ -6,7 +6,7 @@ use crate::tables::state::Profile;
 use crate::{PRINCIPAL, RolesAnywhere, TrustError};
 use access::policy::{Policy, PolicyKind};
 use operation::{Call, Resource, ResourceArn, ResourceType, one};
-use proto::rolesanywhere::v1::{AttributeMapping, CertificateField, MappingRule, ProfileDetail};
+use proto::rolesanywhere::v1::ProfileDetail;
 use proto::timestamp;
 use replica::{Arn, View};
 
@@ -54,10 +54,7 @@ impl RolesAnywhere {
 pub(crate) fn shown(call: &Call, record: ResourceRecord) -> ProfileDetail {
     let arn = record.arn(call).to_string();
     let profile = record.profile.unwrap_or_default();
-    let mapping = |field: CertificateField, specifiers: &[&str]| AttributeMapping {
-        certificate_field: Some(field.into()),
-        mapping_rules: specifiers.iter().map(|text| MappingRule { specifier: Some((*text).to_owned()) }).collect(),
-    };
+    let attribute_mappings = profile.attribute_mappings();
     ProfileDetail {
         profile_id: Some(record.id),
         profile_arn: Some(arn),
@@ -72,11 +69,7 @@ pub(crate) fn shown(call: &Call, record: ResourceRecord) -> ProfileDetail {
         duration_seconds: Some(profile.duration_seconds),
         accept_role_session_name: Some(profile.accept_role_session_name),
         require_instance_properties: Some(profile.require_instance_properties),
-        attribute_mappings: vec![
-            mapping(CertificateField::X509Issuer, &["*"]),
-            mapping(CertificateField::X509San, &["DNS", "URI", "Name/*"]),
-            mapping(CertificateField::X509Subject, &["*"]),
-        ],
+        attribute_mappings,
         ..ProfileDetail::default()
     }
 }

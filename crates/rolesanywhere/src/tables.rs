@@ -140,7 +140,7 @@ impl Command for DeleteResourceCommand {
 
 #[cfg(test)]
 mod tests {
-    use super::state::{Anchor, AnchorCertificate, Crl, Profile};
+    use super::state::{Anchor, AnchorCertificate, Crl, Mappings, Profile};
     use super::*;
     use expect_test::expect;
     use replica::testing::Tables;
@@ -167,11 +167,12 @@ mod tests {
             accept_role_session_name: true,
             require_instance_properties: true,
             created_by: "c".to_owned(),
+            mappings: Some(Mappings { rules: vec!["x".to_owned()] }),
         };
         let (name, profile) = ("n".to_owned(), Some(profile));
         let record =
             ResourceRecord { name, enabled: true, created_at: 5, updated_at: 6, profile, crl: crl(), ..anchor(2) };
-        expect!["08011201611a016e20012805300642100a080a010112010218011201621a01704a120a01721201731a016d2009280130013a016352090a01611201031a0104"]
+        expect!["08011201611a016e20012805300642100a080a010112010218011201621a01704a170a01721201731a016d2009280130013a016342030a017852090a01611201031a0104"]
             .assert_eq(&hex::encode(record.encode_to_vec()));
     }
 

@@ -51,6 +51,7 @@ impl RotatedSecret {
             secure_transport: true,
             source_arn: None,
             token_expires_at: None,
+            x509_signature: None,
             endpoint: None,
             via: None,
             details: Details::default(),

@@ -106,6 +106,7 @@ pub fn call_of(account: &str) -> Call {
         secure_transport: false,
         source_arn: None,
         token_expires_at: None,
+        x509_signature: None,
         endpoint: None,
         via: None,
         details: Default::default(),

@@ -108,6 +108,7 @@ fn call(attempt: Attempt, received_at: Timestamp) -> Call {
         secure_transport: true,
         source_arn: None,
         token_expires_at: None,
+        x509_signature: None,
         endpoint: None,
         via: None,
         details: Default::default(),

@@ -5,7 +5,7 @@ use crate::{AuthError, limits};
 use base64::Engine as _;
 use base64::engine::general_purpose::STANDARD;
 
-/// The only algorithm: symmetric Signature Version 4.
+/// The algorithm of access keys: symmetric Signature Version 4.
 pub(super) const ALGORITHM: &str = "AWS4-HMAC-SHA256";
 
 /// The content of the header, or of the query string of a presigned URL.
@@ -26,10 +26,15 @@ pub(super) struct Authorization<'a> {
 impl<'a> Authorization<'a> {
     /// Parses the header of `request`, which must have exactly one.
     pub fn of(request: &SignedRequest<'a>) -> Result<Self, AuthError> {
+        Self::with_algorithm(request, ALGORITHM)
+    }
+
+    /// As [`Self::of`], for another algorithm.
+    pub fn with_algorithm(request: &SignedRequest<'a>, expected: &str) -> Result<Self, AuthError> {
         let header = request.single("authorization")?;
         let header = header.filter(|header| !header.is_empty()).ok_or(AuthError::Missing)?;
         let (algorithm, parameters) = header.split_once(' ').unwrap_or((header, ""));
-        if algorithm != ALGORITHM {
+        if algorithm != expected {
             return Err(AuthError::Algorithm { algorithm: algorithm.to_owned() });
         }
         let found = Parameters::read(parameters)?;

@@ -31,10 +31,21 @@ pub(super) fn string_to_sign(
     signed_at: &SignedDate,
     paths: Paths,
 ) -> Vec<u8> {
+    string_to_sign_with(ALGORITHM, request, authorization, signed_at, paths)
+}
+
+/// The string to sign for any algorithm.
+pub(super) fn string_to_sign_with(
+    algorithm: &str,
+    request: &SignedRequest,
+    authorization: &Authorization,
+    signed_at: &SignedDate,
+    paths: Paths,
+) -> Vec<u8> {
     let Authorization { date, region, service, terminator, signed_headers, .. } = authorization;
     let hash = hex(&crypto::sha256(&canonical_request(request, signed_headers, paths)));
     let mut out = Vec::with_capacity(STRING_TO_SIGN_BYTES_TYPICAL);
-    for part in [ALGORITHM, "\n", signed_at.basic(), "\n", date, "/", region, "/", service, "/", terminator, "\n"] {
+    for part in [algorithm, "\n", signed_at.basic(), "\n", date, "/", region, "/", service, "/", terminator, "\n"] {
         out.extend_from_slice(part.as_bytes());
     }
     out.extend_from_slice(&hash);

@@ -104,6 +104,11 @@ pub enum AuthError {
         /// What is wrong.
         reason: &'static str,
     },
+    /// The headers of an X.509 signature cannot be read.
+    MalformedX509 {
+        /// What is wrong.
+        reason: &'static str,
+    },
     /// A bearer token was sent over a network without TLS.
     TokenInClear,
     /// The bearer token is not the one that its access key signed.
@@ -132,6 +137,7 @@ impl AuthError {
             | E::Incomplete { .. }
             | E::Credential { .. }
             | E::MalformedToken { .. }
+            | E::MalformedX509 { .. }
             | E::Date { .. } => "IncompleteSignatureException",
             E::SignedTwice
             | E::Scope { .. }
@@ -211,6 +217,7 @@ impl fmt::Display for AuthError {
                  Access Key and signing method. Consult the service documentation for details.",
             ),
             E::MalformedToken { reason } => write!(f, "The bearer token is invalid: {reason}."),
+            E::MalformedX509 { reason } => write!(f, "The X.509 signature is malformed: {reason}."),
             E::Certificate { reason } => write!(f, "The client certificate is rejected: {reason}."),
             E::TokenInClear => f.write_str("Bearer tokens are accepted only over TLS, or from loopback."),
             E::TokenMismatch => f.write_str("The bearer token is damaged, or was made with a wrong secret access key."),

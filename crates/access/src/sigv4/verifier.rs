@@ -10,6 +10,7 @@ use super::date::{self, SignedDate};
 use super::presigned::Presigned;
 use super::request::SignedRequest;
 use super::vault_token::VaultToken;
+use super::x509::{self, X509Algorithm, X509Signature};
 use crate::{AuthError, Caller, Credentials, Found, limits};
 use replica::{MINUTE_MILLIS, Region, Timestamp, View, cluster};
 use std::sync::Arc;
@@ -74,6 +75,27 @@ impl Verifier {
         let caller = self.signer(view, &authorization, token, &string_to_sign, now)?;
         self.credentials.note_use(&caller, authorization.region, authorization.service, cluster::time(view, now));
         Ok(Verified { caller, service: authorization.service.to_owned() })
+    }
+
+    /// Reads a signature by the key of a certificate, and checks its scope, date and signed headers. `None` if there is no such signature.
+    ///
+    /// # Errors
+    /// [`AuthError`]
+    pub fn read_x509(&self, request: &SignedRequest, now: Timestamp) -> Result<Option<X509Signature>, AuthError> {
+        let Some(algorithm) = X509Algorithm::of(request)? else { return Ok(None) };
+        let (authorization, signed_at) =
+            (Authorization::with_algorithm(request, algorithm.name())?, date::of(request)?);
+        self.check_scope(&authorization, &signed_at, request.service)?;
+        check_freshness(&signed_at, now, limits::CLOCK_SKEW_MINUTES_MAX)?;
+        check_coverage(&authorization, request, false)?;
+        let not_hex = AuthError::MalformedX509 { reason: "Signature is not in hex" };
+        Ok(Some(X509Signature {
+            algorithm,
+            serial: authorization.access_key_id.to_owned(),
+            chain: x509::chain(request)?,
+            message: canonical::string_to_sign_with(algorithm.name(), request, &authorization, &signed_at, self.paths),
+            signature: hex::decode(authorization.signature).map_err(|_| not_hex)?,
+        }))
     }
 
     /// Verifies a bearer token in a call of `service`, and returns the caller. The gateway checks that the token covers the call.

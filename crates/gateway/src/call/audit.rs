@@ -1,5 +1,6 @@
 //! Makes the audit record of a call. Its resources come from the operation, in [`Details`].
 
+use super::x509;
 use crate::failure::Failure;
 use crate::server::request::{RawRequest, Target};
 use events::{Event, Record, Resource, UnauthenticatedCall};
@@ -50,8 +51,14 @@ impl Trace {
             resources: Vec::new(),
             error: outcome.err().map(|failure| &failure.fault),
         };
+        let resources;
         record(&match &self.caller {
             Caller::Authenticated(call) => Record::with_resources(call, event, &used),
+            // The operation adds resources only for a certificate that their account's trust anchor has issued.
+            Caller::Unauthenticated(call) if *target == x509::CREATE_SESSION => {
+                resources = Resource::list(&used);
+                resources.iter().fold(Record::of_unauthenticated(call, event), |record, one| record.of_link(Some(one)))
+            }
             Caller::Unauthenticated(call) => {
                 Record::of_unauthenticated(call, Event { resources: Resource::list(&used), ..event })
             }
@@ -89,6 +96,7 @@ impl Caller {
                 user_agent: std::mem::take(&mut claimed.user_agent),
                 secure_transport: raw.peer.tls,
                 token_expires_at: super::token::expires_at(raw),
+                x509_signature: None,
                 via: None,
                 source_arn: None,
                 details,
@@ -121,6 +129,7 @@ impl Caller {
             endpoint: claimed.endpoint.clone(),
             user_agent: claimed.user_agent.clone(),
             token_expires_at: None,
+            x509_signature: None,
             secure_transport,
             via: None,
             source_arn: None,

@@ -9,3 +9,4 @@ pub(crate) mod signature;
 pub(crate) mod soft_denials;
 mod spans;
 pub(crate) mod token;
+mod x509;

@@ -5,7 +5,7 @@
 use super::audit::{Caller, Trace};
 use super::run_to_end::RunToEnd;
 use super::signature::Claimed;
-use super::{certificate, idempotency, signature, soft_denials, spans, token};
+use super::{certificate, idempotency, signature, soft_denials, spans, token, x509};
 use crate::failure::{Failure, SERIALIZATION};
 use crate::overload::admission::Tenant;
 use crate::overload::network::Network;
@@ -122,8 +122,11 @@ impl Gateway {
             Err(failure) if raw.form == Form::Vault && failure.fault.code == SERIALIZATION => Err(failure),
             members => Ok(members?),
         };
-        if !signature::is_needed(&raw.target) {
-            let call = self.enter_unsigned(trace, raw).await?;
+        if !signature::is_needed(&raw.target) || raw.target == x509::CREATE_SESSION {
+            let mut call = self.enter_unsigned(trace, raw).await?;
+            if raw.target == x509::CREATE_SESSION {
+                x509::add_signature(services, raw, &mut call).await?;
+            }
             return self
                 .execute(services, built, (raw.form, members?), &call, (&mut trace.request, &mut trace.soft_denials))
                 .await;

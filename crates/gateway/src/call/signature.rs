@@ -74,7 +74,10 @@ pub(crate) async fn verify(
 
 /// Returns true if callers of the operation sign their requests.
 pub(crate) fn is_needed(target: &Target) -> bool {
-    *target != UNSIGNED
+    match target {
+        Target::Known { service: "lockstep", operation } => !proto::sign_in::UNSIGNED.contains(operation),
+        _ => *target != UNSIGNED,
+    }
 }
 
 fn verify_in(view: &dyn View, verifier: &Verifier, raw: &RawRequest, now: Timestamp) -> Result<Arc<Caller>, AuthError> {
@@ -155,7 +158,7 @@ fn advice(raw: &RawRequest, gateway: &Gateway, services: &Services) -> Option<St
 }
 
 /// Returns all header lines. HTTP/2's `:authority` becomes `host`, in place of a header of that name.
-fn headers(raw: &RawRequest) -> Vec<(&str, &[u8])> {
+pub(super) fn headers(raw: &RawRequest) -> Vec<(&str, &[u8])> {
     let authority = raw.head.uri.authority().map(|authority| authority.as_str().as_bytes());
     let lines = raw.head.headers.iter().map(|(name, value)| (name.as_str(), value.as_bytes()));
     let lines = lines.filter(|(name, _)| authority.is_none() || *name != "host");

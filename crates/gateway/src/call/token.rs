@@ -43,6 +43,7 @@ pub(super) fn check(raw: &RawRequest, service: &str, operation: &str) -> Result<
 fn gives_credentials(service: &str, operation: &str) -> bool {
     match service {
         "iam" => true,
+        "lockstep" => operation == "PutSignInProvider",
         "rolesanywhere" => !events::is_read_only(operation),
         "sts" => !["DecodeAuthorizationMessage", "GetAccessKeyInfo", "GetCallerIdentity"].contains(&operation),
         "acm" => ["CreateAcmeExternalAccountBinding", "GetAcmeExternalAccountBindingCredentials"].contains(&operation),

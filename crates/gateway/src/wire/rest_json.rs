@@ -72,6 +72,7 @@ fn labels<'p>(template: &'static str, path: &'p str) -> Option<Vec<(&'static str
 
 /// Answers a request of this protocol.
 pub(crate) async fn answer(gateway: &Arc<Gateway>, raw: Box<RawRequest>) -> Result<Response<Body>, Unanswered> {
+    let success = find(&raw.head).and_then(|(_, _, http)| StatusCode::from_u16(http.status).ok());
     let answer = gateway.answer(raw).await?;
     let refusal = answer.outcome.as_ref().err().map(|failure| {
         let is_unknown = answer.target.service().is_none() && failure.fault.code == crate::failure::UNKNOWN_OPERATION;
@@ -82,6 +83,8 @@ pub(crate) async fn answer(gateway: &Arc<Gateway>, raw: Box<RawRequest>) -> Resu
     if let Some((status, code)) = refusal {
         *response.status_mut() = status;
         response.headers_mut().insert("x-amzn-errortype", HeaderValue::from_static(code));
+    } else if let Some(status) = success {
+        *response.status_mut() = status;
     }
     Ok(response)
 }
@@ -121,10 +124,21 @@ fn joined(http: &HttpBinding, path: &str, query: &str, body: Bytes) -> Result<By
         }
     };
     let is_member = |name: &str| http.query.contains(&name) || http.path.contains(&format!("{{{name}}}"));
-    for (name, text) in bound.into_iter().filter(|(name, _)| is_member(name)) {
+    let (entries, single): (Vec<_>, _) = bound
+        .into_iter()
+        .filter(|(name, _)| is_member(name))
+        .partition(|(name, _)| http.lists.contains(&name.as_str()));
+    let single = single.into_iter().map(|(name, text)| {
         // The reader rejects an integer that stays text.
         let integer = text.parse::<i64>().ok().filter(|_| http.integers.contains(&name.as_str()));
-        if members.insert(name, integer.map_or(Value::from(text), Value::from)).is_some() {
+        (name, integer.map_or(Value::from(text), Value::from))
+    });
+    let lists = http.lists.iter().filter_map(|list| {
+        let values: Vec<_> = entries.iter().filter(|(name, _)| name == list).map(|(_, text)| text.as_str()).collect();
+        (!values.is_empty()).then(|| ((*list).to_owned(), Value::from(values)))
+    });
+    for (name, value) in single.chain(lists) {
+        if members.insert(name, value).is_some() {
             return Err(Failure::serialization("A member is given twice"));
         }
     }
@@ -135,8 +149,14 @@ fn joined(http: &HttpBinding, path: &str, query: &str, body: Bytes) -> Result<By
 mod tests {
     use super::*;
 
-    const HTTP: HttpBinding =
-        HttpBinding { method: "POST", path: "/things/{id}/parts", query: &["max", "next"], integers: &["max"] };
+    const HTTP: HttpBinding = HttpBinding {
+        method: "POST",
+        path: "/things/{id}/parts",
+        query: &["max", "next", "part"],
+        integers: &["max"],
+        lists: &["part"],
+        status: 200,
+    };
 
     #[test]
     fn paths_are_matched_by_their_segments() {
@@ -160,6 +180,8 @@ mod tests {
             ("/things/a+b%20c/parts", "max=x%2By&other=1", "", Ok(r#"{"id":"a+b c","max":"x+y"}"#)),
             ("/things/a/parts", "", r#"{"name": "n"}"#, Ok(r#"{"name":"n","id":"a"}"#)),
             ("/things/1/parts", "max=2&next=3", "", Ok(r#"{"id":"1","max":2,"next":"3"}"#)),
+            ("/things/a/parts", "part=x&part=y", "", Ok(r#"{"id":"a","part":["x","y"]}"#)),
+            ("/things/a/parts", "part=x", r#"{"part": ["y"]}"#, refused("A member is given twice")),
             ("/things/a/parts", "max=1&max=2", "", refused("A member is given twice")),
             ("/things/a/parts", "max=1", r#"{"max": "2"}"#, refused("A member is given twice")),
             ("/things/a/parts", "id=b", "", refused("A member is given twice")),
@@ -174,7 +196,7 @@ mod tests {
 
     #[test]
     fn a_request_that_has_all_in_its_body_keeps_it() {
-        let http = HttpBinding { method: "POST", path: "/things", query: &[], integers: &[] };
+        let http = HttpBinding { path: "/things", query: &[], ..HTTP };
         let body = Bytes::from_static(b"{\"a\": 1, \"a\": 2}");
         assert_eq!(joined(&http, "/things", "a=1", body.clone()), Ok(body), "the reader refuses it");
     }

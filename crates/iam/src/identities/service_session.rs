@@ -1,10 +1,14 @@
-//! Sessions of roles that a service starts, without credentials.
+//! Sessions of roles that a service starts, with or without credentials.
 
 use super::Identities;
-use crate::tables;
+use crate::tables::{self, SessionClaims, SessionKind, Tag};
+use crate::{IamError, revocation};
 use access::policy::{self, Decision, Policies, PolicyKind, Principal, PrincipalKind, Request};
-use access::{Caller, CallerKind, Conditions, Directory as _, ServiceSession, Session, one};
-use replica::{Arn, View};
+use access::{Caller, CallerKind, Conditions, Directory as _, IssueError, IssuedSession, ServiceSession, Session, one};
+use replica::{Arn, Timestamp, View};
+
+/// Every role allows sessions of this duration, in seconds.
+const SECONDS_ALWAYS_ALLOWED: u32 = 3_600;
 
 impl Identities {
     /// True if the trust policy of a role allows a service with these principal tags all of `actions`.
@@ -60,6 +64,52 @@ impl Identities {
             access_key_id: String::new(),
             session: Some(Session { policies: Some(policies).filter(|all| !all.is_empty()), ..session.clone() }),
             carried: None,
+        })
+    }
+
+    /// See [`access::Directory::issue_session`].
+    pub(super) fn issue_service_session(
+        &self,
+        view: &dyn View,
+        wanted: &ServiceSession<'_>,
+    ) -> Result<IssuedSession, IssueError> {
+        let Caller { account, arn, user_id, .. } = self.service_session(view, wanted).ok_or(IssueError::NotAllowed)?;
+        let (session, role_name) = (wanted.session, wanted.role.resource().rsplit('/').next().unwrap_or_default());
+        let role = tables::role(view, &account, role_name).ok_or(IssueError::NotAllowed)?;
+        let latest = session.issued_at.as_secs() + u64::from(role.session_seconds_max.max(SECONDS_ALWAYS_ALLOWED));
+        // Whole seconds, because the response has no fractions.
+        let expires_at = Timestamp::from_millis(session.expires_at.as_secs().min(latest) * 1_000);
+        let claims = SessionClaims {
+            kind: SessionKind::Role.into(),
+            account: account.to_string(),
+            arn: arn.clone(),
+            user_id: user_id.clone(),
+            entity: wanted.role.to_string(),
+            issued_by: session.issued_by.clone(),
+            issued_at: session.issued_at.as_millis(),
+            expires_at: expires_at.as_millis(),
+            is_limited: !wanted.policy.is_empty() || !wanted.policy_arns.is_empty(),
+            policies: Some(wanted.policy.to_owned()).filter(|text| !text.is_empty()).into_iter().collect(),
+            policy_arns: wanted.policy_arns.to_vec(),
+            tags: session.tags.iter().cloned().map(|(key, value)| Tag { key, value }).collect(),
+            source_identity: session.source_identity.clone().unwrap_or_default(),
+            seen: revocation::last(view, &account),
+            ..SessionClaims::default()
+        };
+        let issued = claims.seal(&self.vault, None).map_err(|cause| match cause {
+            IamError::PackedPolicyTooLarge { percent } | IamError::SessionTagsTooLarge { percent } => {
+                IssueError::TooLarge { percent }
+            }
+            other => IssueError::Unavailable { cause: format!("{other:?}") },
+        })?;
+        Ok(IssuedSession {
+            arn,
+            user_id,
+            access_key_id: issued.credentials.access_key_id.unwrap_or_default(),
+            secret_access_key: issued.credentials.secret_access_key.unwrap_or_default(),
+            session_token: issued.credentials.session_token.unwrap_or_default(),
+            expires_at,
+            packed_percent: issued.packed_policy_size.unwrap_or_default(),
         })
     }
 }

@@ -4,7 +4,7 @@
 //! barrier of the home Region first, so that they see every revocation that was answered before the call began.
 
 use crate::state::member::Member;
-use access::{Caller, Conditions, DenialReport, Directory, Rights, ServiceSession};
+use access::{Caller, Conditions, DenialReport, Directory, IssueError, IssuedSession, Rights, ServiceSession};
 use replica::{Arn, Replica as _, View};
 use std::sync::{Arc, OnceLock};
 
@@ -48,6 +48,12 @@ impl Directory for Home {
     fn start_session(&self, _view: &dyn View, wanted: &ServiceSession<'_>) -> Option<Caller> {
         let member = self.member()?;
         member.iam.identities().start_session(&*member.node.local(), wanted)
+    }
+
+    fn issue_session(&self, _view: &dyn View, wanted: &ServiceSession<'_>) -> Result<IssuedSession, IssueError> {
+        let stopped = || IssueError::Unavailable { cause: "the first Region does not run".to_owned() };
+        let member = self.member().ok_or_else(stopped)?;
+        member.iam.identities().issue_session(&*member.node.local(), wanted)
     }
 
     fn seal_report(&self, report: &DenialReport) -> Option<String> {

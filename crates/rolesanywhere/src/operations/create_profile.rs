@@ -26,6 +26,7 @@ pub(crate) async fn run(
         accept_role_session_name: request.accept_role_session_name.unwrap_or_default(),
         require_instance_properties: request.require_instance_properties.unwrap_or_default(),
         created_by: call.caller.arn.clone(),
+        mappings: None,
     };
     let fill = |view: &dyn View, record: &mut ResourceRecord| {
         service.check_profile(view, &call, record.profile.insert(profile.clone()), &profile.role_arns)

@@ -1,7 +1,9 @@
 //! The operations, one module each. `build.rs` offers the operation of every module declared here.
 
 mod create_profile;
+mod create_session;
 mod create_trust_anchor;
+mod delete_attribute_mapping;
 mod delete_crl;
 mod delete_profile;
 mod delete_trust_anchor;
@@ -19,6 +21,7 @@ mod list_crls;
 mod list_profiles;
 mod list_tags_for_resource;
 mod list_trust_anchors;
+mod put_attribute_mapping;
 mod tag_resource;
 mod untag_resource;
 mod update_crl;

@@ -5,6 +5,11 @@ use anyhow::{Context, Result, ensure};
 use serde_json::{Map, Value};
 use std::path::Path;
 
+/// AWS leaves this operation out of its SDKs, because they cannot sign it.
+///
+/// <https://docs.aws.amazon.com/rolesanywhere/latest/userguide/authentication-create-session.html>
+const CREATE_SESSION: &str = include_str!("create_session.json");
+
 /// One service of the model.
 pub struct Service {
     /// Its entry in our list.
@@ -29,6 +34,8 @@ pub struct Operation {
     pub method: String,
     /// Its path, with the names of its members in braces.
     pub path: String,
+    /// The HTTP status of a success.
+    pub status: u64,
 }
 
 /// A shape of the model.
@@ -44,7 +51,10 @@ impl Service {
     pub fn read(botocore_data: &Path, known: &'static Known) -> Result<Self> {
         let path = botocore_data.join(known.model).join("service-2.json");
         let bytes = std::fs::read(&path).with_context(|| format!("cannot read {}", path.display()))?;
-        let model = serde_json::from_slice(&bytes).with_context(|| format!("malformed: {}", path.display()))?;
+        let mut model = serde_json::from_slice(&bytes).with_context(|| format!("malformed: {}", path.display()))?;
+        if known.id == "rolesanywhere" {
+            extend(&mut model, &serde_json::from_str(CREATE_SESSION)?)?;
+        }
         Self::of(known, &model)
     }
 
@@ -81,11 +91,23 @@ impl Service {
     }
 }
 
+/// Adds operations and shapes to a model.
+fn extend(model: &mut Value, more: &Value) -> Result<()> {
+    for part in ["operations", "shapes"] {
+        for (name, value) in more[part].as_object().into_iter().flatten() {
+            ensure!(model[part][name].is_null(), "AWS's model now has {name}");
+            model[part][name] = value.clone();
+        }
+    }
+    Ok(())
+}
+
 fn operation((name, value): (&String, &Value)) -> Operation {
     let shape = |side: &str| value[side]["shape"].as_str().map(str::to_owned);
     let http = |part: &str| value["http"][part].as_str().unwrap_or_default().to_owned();
     let (method, path) = (http("method"), http("requestUri"));
-    Operation { name: name.clone(), input: shape("input"), output: shape("output"), method, path }
+    let status = value["http"]["responseCode"].as_u64().unwrap_or(200);
+    Operation { name: name.clone(), input: shape("input"), output: shape("output"), method, path, status }
 }
 
 impl<'a> Shape<'a> {

@@ -51,21 +51,23 @@ fn is_rest(service: &Service) -> bool {
     service.metadata("protocol") == "rest-json"
 }
 
-/// Returns the method and path of an operation. Requests may have texts in the path, texts and integers in the query string, and
-/// responses only have a body. The other features of REST-JSON are not supported yet.
+/// Returns the method and path of an operation. Requests may have texts in the path, texts, integers and lists in the query
+/// string, and responses only have a body. The other features of REST-JSON are not supported yet.
 fn http_binding(service: &Service, operation: &Operation) -> Result<String> {
-    let (mut query, mut integers) = (Vec::new(), Vec::new());
+    let (mut query, mut integers, mut lists) = (Vec::new(), Vec::new(), Vec::new());
     let shape = |name: &Option<String>| name.as_deref().map(|name| service.shape(name)).transpose();
     if let Some(input) = shape(&operation.input)? {
         for (member, inner) in input.members() {
             let Some((location, name)) = input.location(member) else { continue };
             let is_read = ["querystring", "uri"].contains(&location) && name == member;
             let kind = service.shape(inner)?.kind();
-            if kind == "integer" {
-                integers.push(member);
+            match kind {
+                "integer" => integers.push(member),
+                "list" => lists.push(member),
+                _ => {}
             }
             ensure!(
-                is_read && (kind == "string" || (kind, location) == ("integer", "querystring")),
+                is_read && (kind == "string" || matches!((kind, location), ("integer" | "list", "querystring"))),
                 "{member} of {} is in the {location}: its reader is not written yet",
                 input.name
             );
@@ -78,6 +80,9 @@ fn http_binding(service: &Service, operation: &Operation) -> Result<String> {
         let is_in_body = output.members().all(|(member, _)| output.location(member).is_none());
         ensure!(is_in_body, "{} is not all in the body: its writer is not written yet", output.name);
     }
-    let (method, path) = (&operation.method, &operation.path);
-    Ok(format!("HttpBinding {{ method: {method:?}, path: {path:?}, query: &{query:?}, integers: &{integers:?} }}"))
+    let Operation { method, path, status, .. } = operation;
+    Ok(format!(
+        "HttpBinding {{ method: {method:?}, path: {path:?}, query: &{query:?}, integers: &{integers:?}, \
+         lists: &{lists:?}, status: {status} }}"
+    ))
 }

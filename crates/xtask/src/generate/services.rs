@@ -81,10 +81,12 @@ pub const SERVICES: &[Known] = &[
     },
 ];
 
-/// The operations of IAM Roles Anywhere on trust anchors, profiles and revocation lists.
+/// The operations of IAM Roles Anywhere without those for subjects and notifications.
 const TRUST: &[&str] = &[
     "CreateProfile",
+    "CreateSession",
     "CreateTrustAnchor",
+    "DeleteAttributeMapping",
     "DeleteCrl",
     "DeleteProfile",
     "DeleteTrustAnchor",
@@ -102,6 +104,7 @@ const TRUST: &[&str] = &[
     "ListProfiles",
     "ListTagsForResource",
     "ListTrustAnchors",
+    "PutAttributeMapping",
     "TagResource",
     "UntagResource",
     "UpdateCrl",

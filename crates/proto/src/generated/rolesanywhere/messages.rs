@@ -18,8 +18,11 @@ static CRL_IDENTIFIER: Text = Text::matching(
 .min(1)
 .max(1011);
 static IMPORT_CRL_REQUEST_CRL_DATA_BLOB: Blob = Blob::any().min(1).max(300000);
+static INSTANCE_PROPERTY_MAP_KEY_STRING: Text = Text::any().min(1).max(200);
+static INSTANCE_PROPERTY_MAP_VALUE_STRING: Text = Text::any().min(1).max(200);
 static LIST_REQUEST_NEXT_TOKEN_STRING: Text = Text::any().min(1).max(10000);
 static MANAGED_POLICY_LIST_MEMBER_STRING: Text = Text::any().min(1).max(200);
+static MAPPING_RULE_SPECIFIER_STRING: Text = Text::any().max(60);
 static NOTIFICATION_SETTING_THRESHOLD_INTEGER: Number = Number::any().min(1).max(360);
 static PROFILE_IDENTIFIER: Text = Text::matching(
     "([a-f0-9]{8}-([a-z0-9]{4}-){3}[a-z0-9]{12}|arn:aws(-[^:]+)?:rolesanywhere(:.*){2}:(profile|alias/profile)/.*)",
@@ -30,6 +33,9 @@ static PROFILE_IDENTIFIER: Text = Text::matching(
 static RESOURCE_NAME: Text = Text::matching("[ a-zA-Z0-9-_]*", "[ a-zA-Z0-9-_]*").min(1).max(255);
 static ROLE_ARN: Text =
     Text::matching("arn:aws(-[^:]+)?:iam(:.*){2}(:role.*)", "arn:aws(-[^:]+)?:iam(:.*){2}(:role.*)").min(1).max(1011);
+static ROLE_SESSION_NAME: Text = Text::matching("[\\w+=,.@-]*", "[0-9A-Za-z_+=,.@-]*").min(2).max(64);
+static SESSION_DURATION_SECONDS: Number = Number::any().min(900).max(43200);
+static SESSION_NAME: Text = Text::any().max(64);
 static SOURCE_DATA_X509_CERTIFICATE_DATA_STRING: Text = Text::any().min(1).max(204800);
 static TAG_KEY: Text = Text::matching("[ a-zA-Z0-9_.:/=+@-]*", "[ a-zA-Z0-9_.:/=+@-]*").min(1).max(128).sensitive();
 static TAG_VALUE: Text = Text::matching("[ a-zA-Z0-9_.:/=+@-]*", "[ a-zA-Z0-9_.:/=+@-]*").max(256).sensitive();
@@ -87,6 +93,23 @@ static CREATE_TRUST_ANCHOR_RESPONSE: Message =
     Message { members: &[Member::one("trustAnchor", 1, Kind::Structure(&TRUST_ANCHOR_DETAIL))] };
 impl Model for v1::CreateTrustAnchorResponse {
     const MODEL: &'static Message = &CREATE_TRUST_ANCHOR_RESPONSE;
+}
+
+static DELETE_ATTRIBUTE_MAPPING_REQUEST: Message = Message {
+    members: &[
+        Member::one("profileId", 1, Kind::Text(&PROFILE_IDENTIFIER)).required(),
+        Member::one("certificateField", 2, Kind::Enumeration(v1::CertificateField::NAMES)).required(),
+        Member::list("specifiers", 3, Kind::Text(&ANY_TEXT), Length::any()),
+    ],
+};
+impl Model for v1::DeleteAttributeMappingRequest {
+    const MODEL: &'static Message = &DELETE_ATTRIBUTE_MAPPING_REQUEST;
+}
+
+static DELETE_ATTRIBUTE_MAPPING_RESPONSE: Message =
+    Message { members: &[Member::one("profile", 1, Kind::Structure(&PROFILE_DETAIL))] };
+impl Model for v1::DeleteAttributeMappingResponse {
+    const MODEL: &'static Message = &DELETE_ATTRIBUTE_MAPPING_RESPONSE;
 }
 
 static DELETE_CRL_REQUEST: Message =
@@ -320,6 +343,23 @@ impl Model for v1::ListTrustAnchorsResponse {
     const MODEL: &'static Message = &LIST_TRUST_ANCHORS_RESPONSE;
 }
 
+static PUT_ATTRIBUTE_MAPPING_REQUEST: Message = Message {
+    members: &[
+        Member::one("profileId", 1, Kind::Text(&PROFILE_IDENTIFIER)).required(),
+        Member::one("certificateField", 2, Kind::Enumeration(v1::CertificateField::NAMES)).required(),
+        Member::list("mappingRules", 3, Kind::Structure(&MAPPING_RULE), Length::any()).required(),
+    ],
+};
+impl Model for v1::PutAttributeMappingRequest {
+    const MODEL: &'static Message = &PUT_ATTRIBUTE_MAPPING_REQUEST;
+}
+
+static PUT_ATTRIBUTE_MAPPING_RESPONSE: Message =
+    Message { members: &[Member::one("profile", 1, Kind::Structure(&PROFILE_DETAIL))] };
+impl Model for v1::PutAttributeMappingResponse {
+    const MODEL: &'static Message = &PUT_ATTRIBUTE_MAPPING_RESPONSE;
+}
+
 static TAG_RESOURCE_REQUEST: Message = Message {
     members: &[
         Member::one("resourceArn", 1, Kind::Text(&AMAZON_RESOURCE_NAME)).required(),
@@ -409,6 +449,32 @@ impl Model for v1::UpdateTrustAnchorResponse {
     const MODEL: &'static Message = &UPDATE_TRUST_ANCHOR_RESPONSE;
 }
 
+static CREATE_SESSION_REQUEST: Message = Message {
+    members: &[
+        Member::one("profileArn", 1, Kind::Text(&AMAZON_RESOURCE_NAME)).required(),
+        Member::one("roleArn", 2, Kind::Text(&ROLE_ARN)).required(),
+        Member::one("trustAnchorArn", 3, Kind::Text(&AMAZON_RESOURCE_NAME)).required(),
+        Member::one("durationSeconds", 4, Kind::Integer(&SESSION_DURATION_SECONDS)),
+        Member::one("roleSessionName", 5, Kind::Text(&ROLE_SESSION_NAME)),
+        Member::map("instanceProperties", 6, Kind::Text(&INSTANCE_PROPERTY_MAP_VALUE_STRING))
+            .keyed(&INSTANCE_PROPERTY_MAP_KEY_STRING, Length::any().max(50)),
+        Member::one("sessionName", 7, Kind::Text(&SESSION_NAME)),
+    ],
+};
+impl Model for v1::CreateSessionRequest {
+    const MODEL: &'static Message = &CREATE_SESSION_REQUEST;
+}
+
+static CREATE_SESSION_RESPONSE: Message = Message {
+    members: &[
+        Member::list("credentialSet", 1, Kind::Structure(&CREDENTIAL_RESPONSE), Length::any()),
+        Member::one("subjectArn", 2, Kind::Text(&ANY_TEXT)),
+    ],
+};
+impl Model for v1::CreateSessionResponse {
+    const MODEL: &'static Message = &CREATE_SESSION_RESPONSE;
+}
+
 static TAG: Message = Message {
     members: &[
         Member::one("key", 1, Kind::Text(&TAG_KEY)).required().hidden(),
@@ -451,7 +517,8 @@ impl Model for v1::NotificationSetting {
     const MODEL: &'static Message = &NOTIFICATION_SETTING;
 }
 
-static MAPPING_RULE: Message = Message { members: &[Member::one("specifier", 1, Kind::Text(&ANY_TEXT))] };
+static MAPPING_RULE: Message =
+    Message { members: &[Member::one("specifier", 1, Kind::Text(&MAPPING_RULE_SPECIFIER_STRING)).required()] };
 impl Model for v1::MappingRule {
     const MODEL: &'static Message = &MAPPING_RULE;
 }
@@ -543,16 +610,49 @@ impl Model for v1::CrlDetail {
     const MODEL: &'static Message = &CRL_DETAIL;
 }
 
+static ASSUMED_ROLE_USER: Message = Message {
+    members: &[Member::one("arn", 1, Kind::Text(&ANY_TEXT)), Member::one("assumedRoleId", 2, Kind::Text(&ANY_TEXT))],
+};
+impl Model for v1::AssumedRoleUser {
+    const MODEL: &'static Message = &ASSUMED_ROLE_USER;
+}
+
+static CREDENTIALS: Message = Message {
+    members: &[
+        Member::one("accessKeyId", 1, Kind::Text(&ANY_TEXT)),
+        Member::one("secretAccessKey", 2, Kind::Text(&ANY_TEXT)).hidden(),
+        Member::one("sessionToken", 3, Kind::Text(&ANY_TEXT)).hidden(),
+        Member::one("expiration", 4, Kind::Time).iso_8601(),
+    ],
+};
+impl Model for v1::Credentials {
+    const MODEL: &'static Message = &CREDENTIALS;
+}
+
+static CREDENTIAL_RESPONSE: Message = Message {
+    members: &[
+        Member::one("assumedRoleUser", 1, Kind::Structure(&ASSUMED_ROLE_USER)),
+        Member::one("credentials", 2, Kind::Structure(&CREDENTIALS)),
+        Member::one("packedPolicySize", 3, Kind::Integer(&ANY_NUMBER)),
+        Member::one("roleArn", 4, Kind::Text(&ANY_TEXT)),
+        Member::one("sourceIdentity", 5, Kind::Text(&ANY_TEXT)),
+    ],
+};
+impl Model for v1::CredentialResponse {
+    const MODEL: &'static Message = &CREDENTIAL_RESPONSE;
+}
+
 #[cfg(test)]
 mod tests {
     #[test]
     fn every_pattern_compiles() {
-        let texts: [&crate::constraints::Text; 9] = [
+        let texts: [&crate::constraints::Text; 10] = [
             &super::ALIAS_NAME,
             &super::CRL_IDENTIFIER,
             &super::PROFILE_IDENTIFIER,
             &super::RESOURCE_NAME,
             &super::ROLE_ARN,
+            &super::ROLE_SESSION_NAME,
             &super::TAG_KEY,
             &super::TAG_VALUE,
             &super::TRUST_ANCHOR_IDENTIFIER,

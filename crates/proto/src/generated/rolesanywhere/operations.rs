@@ -14,41 +14,102 @@ pub(crate) static SERVICE: ServiceInfo = ServiceInfo {
     operations: &OPERATIONS,
 };
 
-static OPERATIONS: [OperationInfo; 24] = [
+static OPERATIONS: [OperationInfo; 27] = [
     OperationInfo {
         name: "CreateProfile",
         has_output: true,
-        http: Some(HttpBinding { method: "POST", path: "/profiles", query: &[], integers: &[] }),
+        http: Some(HttpBinding {
+            method: "POST",
+            path: "/profiles",
+            query: &[],
+            integers: &[],
+            lists: &[],
+            status: 201,
+        }),
     },
     OperationInfo {
         name: "CreateTrustAnchor",
         has_output: true,
-        http: Some(HttpBinding { method: "POST", path: "/trustanchors", query: &[], integers: &[] }),
+        http: Some(HttpBinding {
+            method: "POST",
+            path: "/trustanchors",
+            query: &[],
+            integers: &[],
+            lists: &[],
+            status: 201,
+        }),
+    },
+    OperationInfo {
+        name: "DeleteAttributeMapping",
+        has_output: true,
+        http: Some(HttpBinding {
+            method: "DELETE",
+            path: "/profiles/{profileId}/mappings",
+            query: &["certificateField", "specifiers"],
+            integers: &[],
+            lists: &["specifiers"],
+            status: 200,
+        }),
     },
     OperationInfo {
         name: "DeleteCrl",
         has_output: true,
-        http: Some(HttpBinding { method: "DELETE", path: "/crl/{crlId}", query: &[], integers: &[] }),
+        http: Some(HttpBinding {
+            method: "DELETE",
+            path: "/crl/{crlId}",
+            query: &[],
+            integers: &[],
+            lists: &[],
+            status: 200,
+        }),
     },
     OperationInfo {
         name: "DeleteProfile",
         has_output: true,
-        http: Some(HttpBinding { method: "DELETE", path: "/profile/{profileId}", query: &[], integers: &[] }),
+        http: Some(HttpBinding {
+            method: "DELETE",
+            path: "/profile/{profileId}",
+            query: &[],
+            integers: &[],
+            lists: &[],
+            status: 200,
+        }),
     },
     OperationInfo {
         name: "DeleteTrustAnchor",
         has_output: true,
-        http: Some(HttpBinding { method: "DELETE", path: "/trustanchor/{trustAnchorId}", query: &[], integers: &[] }),
+        http: Some(HttpBinding {
+            method: "DELETE",
+            path: "/trustanchor/{trustAnchorId}",
+            query: &[],
+            integers: &[],
+            lists: &[],
+            status: 200,
+        }),
     },
     OperationInfo {
         name: "DisableCrl",
         has_output: true,
-        http: Some(HttpBinding { method: "POST", path: "/crl/{crlId}/disable", query: &[], integers: &[] }),
+        http: Some(HttpBinding {
+            method: "POST",
+            path: "/crl/{crlId}/disable",
+            query: &[],
+            integers: &[],
+            lists: &[],
+            status: 200,
+        }),
     },
     OperationInfo {
         name: "DisableProfile",
         has_output: true,
-        http: Some(HttpBinding { method: "POST", path: "/profile/{profileId}/disable", query: &[], integers: &[] }),
+        http: Some(HttpBinding {
+            method: "POST",
+            path: "/profile/{profileId}/disable",
+            query: &[],
+            integers: &[],
+            lists: &[],
+            status: 200,
+        }),
     },
     OperationInfo {
         name: "DisableTrustAnchor",
@@ -58,17 +119,33 @@ static OPERATIONS: [OperationInfo; 24] = [
             path: "/trustanchor/{trustAnchorId}/disable",
             query: &[],
             integers: &[],
+            lists: &[],
+            status: 200,
         }),
     },
     OperationInfo {
         name: "EnableCrl",
         has_output: true,
-        http: Some(HttpBinding { method: "POST", path: "/crl/{crlId}/enable", query: &[], integers: &[] }),
+        http: Some(HttpBinding {
+            method: "POST",
+            path: "/crl/{crlId}/enable",
+            query: &[],
+            integers: &[],
+            lists: &[],
+            status: 200,
+        }),
     },
     OperationInfo {
         name: "EnableProfile",
         has_output: true,
-        http: Some(HttpBinding { method: "POST", path: "/profile/{profileId}/enable", query: &[], integers: &[] }),
+        http: Some(HttpBinding {
+            method: "POST",
+            path: "/profile/{profileId}/enable",
+            query: &[],
+            integers: &[],
+            lists: &[],
+            status: 200,
+        }),
     },
     OperationInfo {
         name: "EnableTrustAnchor",
@@ -78,27 +155,50 @@ static OPERATIONS: [OperationInfo; 24] = [
             path: "/trustanchor/{trustAnchorId}/enable",
             query: &[],
             integers: &[],
+            lists: &[],
+            status: 200,
         }),
     },
     OperationInfo {
         name: "GetCrl",
         has_output: true,
-        http: Some(HttpBinding { method: "GET", path: "/crl/{crlId}", query: &[], integers: &[] }),
+        http: Some(HttpBinding {
+            method: "GET",
+            path: "/crl/{crlId}",
+            query: &[],
+            integers: &[],
+            lists: &[],
+            status: 200,
+        }),
     },
     OperationInfo {
         name: "GetProfile",
         has_output: true,
-        http: Some(HttpBinding { method: "GET", path: "/profile/{profileId}", query: &[], integers: &[] }),
+        http: Some(HttpBinding {
+            method: "GET",
+            path: "/profile/{profileId}",
+            query: &[],
+            integers: &[],
+            lists: &[],
+            status: 200,
+        }),
     },
     OperationInfo {
         name: "GetTrustAnchor",
         has_output: true,
-        http: Some(HttpBinding { method: "GET", path: "/trustanchor/{trustAnchorId}", query: &[], integers: &[] }),
+        http: Some(HttpBinding {
+            method: "GET",
+            path: "/trustanchor/{trustAnchorId}",
+            query: &[],
+            integers: &[],
+            lists: &[],
+            status: 200,
+        }),
     },
     OperationInfo {
         name: "ImportCrl",
         has_output: true,
-        http: Some(HttpBinding { method: "POST", path: "/crls", query: &[], integers: &[] }),
+        http: Some(HttpBinding { method: "POST", path: "/crls", query: &[], integers: &[], lists: &[], status: 201 }),
     },
     OperationInfo {
         name: "ListCrls",
@@ -108,6 +208,8 @@ static OPERATIONS: [OperationInfo; 24] = [
             path: "/crls",
             query: &["nextToken", "pageSize"],
             integers: &["pageSize"],
+            lists: &[],
+            status: 200,
         }),
     },
     OperationInfo {
@@ -118,12 +220,21 @@ static OPERATIONS: [OperationInfo; 24] = [
             path: "/profiles",
             query: &["nextToken", "pageSize"],
             integers: &["pageSize"],
+            lists: &[],
+            status: 200,
         }),
     },
     OperationInfo {
         name: "ListTagsForResource",
         has_output: true,
-        http: Some(HttpBinding { method: "GET", path: "/ListTagsForResource", query: &["resourceArn"], integers: &[] }),
+        http: Some(HttpBinding {
+            method: "GET",
+            path: "/ListTagsForResource",
+            query: &["resourceArn"],
+            integers: &[],
+            lists: &[],
+            status: 200,
+        }),
     },
     OperationInfo {
         name: "ListTrustAnchors",
@@ -133,32 +244,93 @@ static OPERATIONS: [OperationInfo; 24] = [
             path: "/trustanchors",
             query: &["nextToken", "pageSize"],
             integers: &["pageSize"],
+            lists: &[],
+            status: 200,
+        }),
+    },
+    OperationInfo {
+        name: "PutAttributeMapping",
+        has_output: true,
+        http: Some(HttpBinding {
+            method: "PUT",
+            path: "/profiles/{profileId}/mappings",
+            query: &[],
+            integers: &[],
+            lists: &[],
+            status: 200,
         }),
     },
     OperationInfo {
         name: "TagResource",
         has_output: true,
-        http: Some(HttpBinding { method: "POST", path: "/TagResource", query: &[], integers: &[] }),
+        http: Some(HttpBinding {
+            method: "POST",
+            path: "/TagResource",
+            query: &[],
+            integers: &[],
+            lists: &[],
+            status: 201,
+        }),
     },
     OperationInfo {
         name: "UntagResource",
         has_output: true,
-        http: Some(HttpBinding { method: "POST", path: "/UntagResource", query: &[], integers: &[] }),
+        http: Some(HttpBinding {
+            method: "POST",
+            path: "/UntagResource",
+            query: &[],
+            integers: &[],
+            lists: &[],
+            status: 200,
+        }),
     },
     OperationInfo {
         name: "UpdateCrl",
         has_output: true,
-        http: Some(HttpBinding { method: "PATCH", path: "/crl/{crlId}", query: &[], integers: &[] }),
+        http: Some(HttpBinding {
+            method: "PATCH",
+            path: "/crl/{crlId}",
+            query: &[],
+            integers: &[],
+            lists: &[],
+            status: 200,
+        }),
     },
     OperationInfo {
         name: "UpdateProfile",
         has_output: true,
-        http: Some(HttpBinding { method: "PATCH", path: "/profile/{profileId}", query: &[], integers: &[] }),
+        http: Some(HttpBinding {
+            method: "PATCH",
+            path: "/profile/{profileId}",
+            query: &[],
+            integers: &[],
+            lists: &[],
+            status: 200,
+        }),
     },
     OperationInfo {
         name: "UpdateTrustAnchor",
         has_output: true,
-        http: Some(HttpBinding { method: "PATCH", path: "/trustanchor/{trustAnchorId}", query: &[], integers: &[] }),
+        http: Some(HttpBinding {
+            method: "PATCH",
+            path: "/trustanchor/{trustAnchorId}",
+            query: &[],
+            integers: &[],
+            lists: &[],
+            status: 200,
+        }),
+    },
+    OperationInfo {
+        name: "CreateSession",
+        has_output: true,
+        http: Some(HttpBinding {
+            method: "POST",
+            path: "/sessions",
+            query: &["profileArn", "roleArn", "trustAnchorArn"],
+            integers: &[],
+            lists: &[],
+            status: 201,
+        }),
     },
 ];
 
@@ -172,6 +344,12 @@ impl Operation for v1::CreateTrustAnchorRequest {
     type Output = v1::CreateTrustAnchorResponse;
     const SERVICE: &'static str = "rolesanywhere";
     const NAME: &'static str = "CreateTrustAnchor";
+}
+
+impl Operation for v1::DeleteAttributeMappingRequest {
+    type Output = v1::DeleteAttributeMappingResponse;
+    const SERVICE: &'static str = "rolesanywhere";
+    const NAME: &'static str = "DeleteAttributeMapping";
 }
 
 impl Operation for v1::DeleteCrlRequest {
@@ -276,6 +454,12 @@ impl Operation for v1::ListTrustAnchorsRequest {
     const NAME: &'static str = "ListTrustAnchors";
 }
 
+impl Operation for v1::PutAttributeMappingRequest {
+    type Output = v1::PutAttributeMappingResponse;
+    const SERVICE: &'static str = "rolesanywhere";
+    const NAME: &'static str = "PutAttributeMapping";
+}
+
 impl Operation for v1::TagResourceRequest {
     type Output = v1::TagResourceResponse;
     const SERVICE: &'static str = "rolesanywhere";
@@ -304,4 +488,10 @@ impl Operation for v1::UpdateTrustAnchorRequest {
     type Output = v1::UpdateTrustAnchorResponse;
     const SERVICE: &'static str = "rolesanywhere";
     const NAME: &'static str = "UpdateTrustAnchor";
+}
+
+impl Operation for v1::CreateSessionRequest {
+    type Output = v1::CreateSessionResponse;
+    const SERVICE: &'static str = "rolesanywhere";
+    const NAME: &'static str = "CreateSession";
 }

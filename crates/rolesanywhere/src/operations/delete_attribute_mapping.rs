@@ -1,0 +1,27 @@
+//! DeleteAttributeMapping: removes a profile's rules for one field of certificates, or some of them.
+//!
+//! <https://docs.aws.amazon.com/rolesanywhere/latest/APIReference/API_DeleteAttributeMapping.html>
+
+use crate::service::Named;
+use crate::tables::{Kind, ResourceRecord};
+use crate::{RolesAnywhere, TrustError, profile};
+use operation::Call;
+use proto::rolesanywhere::v1::{DeleteAttributeMappingRequest, DeleteAttributeMappingResponse};
+use replica::View;
+use std::sync::Arc;
+
+pub(crate) async fn run(
+    service: Arc<RolesAnywhere>,
+    call: Call,
+    request: DeleteAttributeMappingRequest,
+) -> Result<DeleteAttributeMappingResponse, TrustError> {
+    let named = Named::new(&call, Kind::Profile, request.profile_id())?;
+    let specifiers: Vec<_> = request.specifiers.iter().map(String::as_str).collect();
+    let edit = |view: &dyn View, record: &mut ResourceRecord| {
+        let profile = record.profile.get_or_insert_default();
+        profile.delete_mapping(request.certificate_field(), &specifiers)?;
+        service.check_profile(view, &call, profile, &[])
+    };
+    let record = service.update(&call, ("rolesanywhere:DeleteAttributeMapping", &named), &|_| None, edit).await?;
+    Ok(DeleteAttributeMappingResponse { profile: Some(profile::shown(&call, record)) })
+}

@@ -1,0 +1,27 @@
+//! PutAttributeMapping: replaces a profile's rules for one field of certificates.
+//!
+//! <https://docs.aws.amazon.com/rolesanywhere/latest/APIReference/API_PutAttributeMapping.html>
+
+use crate::service::Named;
+use crate::tables::{Kind, ResourceRecord};
+use crate::{RolesAnywhere, TrustError, profile};
+use operation::Call;
+use proto::rolesanywhere::v1::{MappingRule, PutAttributeMappingRequest, PutAttributeMappingResponse};
+use replica::View;
+use std::sync::Arc;
+
+pub(crate) async fn run(
+    service: Arc<RolesAnywhere>,
+    call: Call,
+    request: PutAttributeMappingRequest,
+) -> Result<PutAttributeMappingResponse, TrustError> {
+    let named = Named::new(&call, Kind::Profile, request.profile_id())?;
+    let specifiers: Vec<_> = request.mapping_rules.iter().map(MappingRule::specifier).collect();
+    let edit = |view: &dyn View, record: &mut ResourceRecord| {
+        let profile = record.profile.get_or_insert_default();
+        profile.put_mapping(request.certificate_field(), &specifiers)?;
+        service.check_profile(view, &call, profile, &[])
+    };
+    let record = service.update(&call, ("rolesanywhere:PutAttributeMapping", &named), &|_| None, edit).await?;
+    Ok(PutAttributeMappingResponse { profile: Some(profile::shown(&call, record)) })
+}
