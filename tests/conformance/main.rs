@@ -283,6 +283,17 @@ fn people_use_the_console() -> Result<()> {
     pytest_in_dev("us-east-1", &run)
 }
 
+/// Chromium and `lockstep login` sign in at a real OpenID provider. The last script kills the leader.
+#[test]
+fn people_use_single_sign_on() -> Result<()> {
+    let dev = Dev::start_with(&["--account", tests::ACCOUNT])?;
+    let folder = dev.folder().display().to_string();
+    let environment = [("LOCKSTEP_DEV_FOLDER", folder.as_str())];
+    let arguments = &["test_sso_login.py", "test_sso_rejections.py", "test_sso_failover.py"];
+    let run = Pytest { script: "test_sso_console.py", endpoint: dev.endpoint()?, arguments, environment: &environment };
+    pytest_in_dev("us-east-1", &run)
+}
+
 #[test]
 fn editors_and_importers_keep_every_byte() -> Result<()> {
     let dev = Dev::start_with(&["--account", tests::ACCOUNT])?;
@@ -543,6 +554,7 @@ fn terraform_applies_changes_and_destroys() -> Result<()> {
     conform("test_clients_terraform.py", 0)?;
     conform("test_clients_terraform_authorities.py", 0)?;
     conform("test_clients_terraform_identities.py", 0)?;
+    conform("test_clients_terraform_anchors.py", 0)?;
     let dev = Dev::start_in("us-east-1,eu-west-1")?;
     conform_in_dev("test_clients_terraform_replicas.py", &dev)?;
     conform_in_dev("test_clients_terraform_events.py", &dev)?;

@@ -20,7 +20,9 @@ import wires
 from cryptography import x509
 from cryptography.hazmat.primitives import hashes, serialization
 from google.protobuf import json_format, message_factory
+from iam_rolesanywhere_session import IAMRolesAnywhereSession
 from openssl import openssl
+from trust_anchors import SPIFFE, Trusted, bad_signatures, client, create_session, trust
 from waiting import wait_for
 from wires import ACCOUNT
 
@@ -28,7 +30,6 @@ NODES = [urllib.parse.urlsplit(url).netloc for url in os.environ["LOCKSTEP_ENDPO
 SERVERS = pathlib.Path(os.environ["AWS_CA_BUNDLE"]).read_bytes()
 PROGRAM = os.environ["LOCKSTEP_TEST_PROGRAM"]
 ADMIN = wires.Aws()
-SPIFFE = "spiffe://example/app"
 
 
 class Connections:
@@ -60,35 +61,9 @@ class Connections:
         assert all(isinstance(one, str) and one.startswith(status) and cause in one for one in outcomes), outcomes
 
 
-def client(issuer, name="app", extensions=(), **validity):
-    """Returns a key and its certificate."""
-    key, subject = issuers.curve_key(), x509.Name([x509.NameAttribute(x509.NameOID.COMMON_NAME, name)])
-    names = x509.SubjectAlternativeName([x509.UniformResourceIdentifier(f"spiffe://example/{name}")])
-    return key, issuer.sign(subject, key, [(names, False), *extensions], **validity)
-
-
 def connect(issuer, *arguments, metadata=None, **options):
     key, certificate = client(issuer, *arguments, **options)
     return Connections(key, issuers.pem(certificate, *issuer.chain[:-1]), **metadata or {})
-
-
-def trust(anchor, tag="x509SAN/URI", value=SPIFFE):
-    condition = {"ArnEquals": {"aws:SourceArn": anchor}, "StringEquals": {f"aws:PrincipalTag/{tag}": value}}
-    return json.dumps({"Version": "2012-10-17", "Statement": {
-        "Effect": "Allow", "Principal": {"Service": "rolesanywhere.amazonaws.com"}, "Condition": condition,
-        "Action": ["sts:AssumeRole", "sts:TagSession", "sts:SetSourceIdentity"]}})
-
-
-class Trusted:
-    """A trust anchor, and a role with its profile."""
-
-    def __init__(self, name, source, wire=ADMIN, **rule):
-        if isinstance(source, issuers.Authority):
-            source = {"sourceType": "CERTIFICATE_BUNDLE", "sourceData": {"x509CertificateData": issuers.pem(source.certificate).decode()}}
-        self.anchor = wire.anywhere.CreateTrustAnchor(name=name, source=source, enabled=True)["trustAnchor"]["trustAnchorArn"]
-        self.role = wire.call("iam", "CreateRole", RoleName=name, AssumeRolePolicyDocument=trust(self.anchor, **rule))["Role"]["Arn"]
-        wire.call("iam", "PutRolePolicy", RoleName=name, PolicyName="p", PolicyDocument=identities.policy(["ssm:*", "kms:*"]))
-        self.profile = wire.anywhere.CreateProfile(name=name, roleArns=[self.role], enabled=True)["profile"]["profileArn"]
 
 
 @pytest.fixture
@@ -101,11 +76,16 @@ def trusted(root, unique):
     return Trusted(unique, root)
 
 
-def private_client(authority):
-    """Returns connections with a certificate of a private CA, and its serial number."""
+def private_certificate(authority):
+    """Returns a key, and its certificate from a private CA."""
     key = issuers.curve_key()
     request = x509.CertificateSigningRequestBuilder(x509.Name([x509.NameAttribute(x509.NameOID.COMMON_NAME, "app")]))
-    issued = authorities.issue(ADMIN, authority, issuers.pem(request.sign(key, hashes.SHA256())))
+    return key, authorities.issue(ADMIN, authority, issuers.pem(request.sign(key, hashes.SHA256())))
+
+
+def private_client(authority):
+    """Returns connections with a certificate of a private CA, and its serial number."""
+    key, issued = private_certificate(authority)
     serial = x509.load_pem_x509_certificate(issued["Certificate"].encode()).serial_number
     return Connections(key, f"{issued['Certificate']}\n{issued['CertificateChain']}".encode()), f"{serial:x}"
 
@@ -270,3 +250,56 @@ def test_a_bearer_token_gets_no_certificate_that_is_a_credential(unique):
                       lambda detail: detail["Status"] != "PENDING_VALIDATION")
     assert (detail["Status"], detail["FailureReason"]) == ("FAILED", "PCA_ACCESS_DENIED")
     token.fails("bearer token cannot", "rolesanywhere", "CreateProfile", name="a", **denied)
+
+
+def machine(trusted, key, chain, node):
+    """Returns a session of boto3 from AWS's client for Roles Anywhere."""
+    arns = trusted.profile, trusted.role, trusted.anchor
+    own = issuers.pem(chain[0]), issuers.key_pem(key), issuers.pem(*chain[1:]) or None
+    return IAMRolesAnywhereSession(*arns, *own, region=wires.REGION, endpoint=node, verify=os.environ["AWS_CA_BUNDLE"]).get_session()
+
+
+@pytest.mark.parametrize("new_key", [issuers.rsa_key, issuers.curve_key])
+def test_the_python_client_gets_a_session_with_a_chain(root, trusted, unique, new_key):
+    middle = issuers.Authority("middle", root, new_key())
+    key, certificate = client(middle, key=new_key())
+    ADMIN.ssm.PutParameter(Name=unique, Value="secret", Type="SecureString")
+    ssm = machine(trusted, key, [certificate, middle.certificate], NODES[1]).client("ssm", endpoint_url=f"https://{NODES[2]}")
+    assert ssm.get_parameter(Name=unique, WithDecryption=True)["Parameter"]["Value"] == "secret"
+    with pytest.raises(Exception, match="chain is incomplete"):
+        machine(trusted, key, [certificate], NODES[1]).get_credentials().get_frozen_credentials()
+
+
+def test_a_private_ca_stops_new_sessions_at_once(unique):
+    top = authorities.root(ADMIN, "EC_prime256v1", "SHA256WITHECDSA")
+    trusted = Trusted(unique, {"sourceType": "AWS_ACM_PCA", "sourceData": {"acmPcaArn": top}}, tag="x509Subject/CN", value="app")
+    key, issued = private_certificate(top)
+    chain = [x509.load_pem_x509_certificate(issued["Certificate"].encode())]
+    before, after = ([machine(trusted, key, chain, node).get_credentials() for node in reversed(NODES)] for _ in range(2))
+    assert all(one.get_frozen_credentials().token for one in before)
+    serial = f"{chain[0].serial_number:x}"
+    ADMIN.pca.RevokeCertificate(CertificateAuthorityArn=top, CertificateSerial=serial, RevocationReason="KEY_COMPROMISE")
+    for one in after:
+        with pytest.raises(Exception, match="is revoked"):
+            one.get_frozen_credentials()
+
+
+def test_bad_signatures_of_sessions_have_a_record_without_an_account(root, trusted):
+    key, certificate = client(root)
+    cases, chain = bad_signatures(), [certificate, root.certificate]
+    for change, cause in cases:
+        assert cause in wires.refusal(create_session, wire="aws", key=key, chain=chain, members=trusted.members(), change=change)[1]
+
+    def messages():
+        return "".join(one["errorMessage"] for one in records() if (one["eventName"], one["recipientAccountId"]) == ("CreateSession", ""))
+
+    wait_for(messages, lambda text: all(cause in text for _, cause in cases))
+
+
+def test_mappings_choose_the_tags_of_a_connection(root, trusted, unique):
+    app, own = connect(root), {"profileId": trusted.profile, "certificateField": "x509SAN"}
+    app.is_role(unique)
+    ADMIN.anywhere.DeleteAttributeMapping(**own, specifiers=["URI"])
+    app.fails("no trust policy allows")
+    ADMIN.anywhere.PutAttributeMapping(**own, mappingRules=[{"specifier": "URI"}])
+    app.is_role(unique)

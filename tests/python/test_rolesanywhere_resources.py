@@ -17,7 +17,7 @@ ROLE = f"arn:aws:iam::{ACCOUNT}:role/app-{uuid.uuid4().hex}"
 ROOT = issuers.Authority("root")
 
 
-@pytest.fixture(scope="module", autouse=True)
+@pytest.fixture(scope="session", autouse=True)
 def role():
     trust = {"Effect": "Allow", "Principal": {"Service": "rolesanywhere.amazonaws.com"}, "Action": "sts:AssumeRole"}
     document = json.dumps({"Version": "2012-10-17", "Statement": [trust]})
@@ -134,4 +134,7 @@ def test_profiles(wire, unique):
     user = type(wire)(key["SecretAccessKey"], key["AccessKeyId"])
     assert "iam:PassRole" in refusal(user.anywhere.CreateProfile, name="a", roleArns=[ROLE])[1]
     assert "iam:PassRole" in refusal(user.anywhere.UpdateProfile, profileId=own, sessionPolicy=identities.policy("*"))[1]
+    mapping = {"profileId": own, "certificateField": "x509Subject"}
+    assert "iam:PassRole" in refusal(user.anywhere.DeleteAttributeMapping, **mapping)[1]
+    assert "iam:PassRole" in refusal(user.anywhere.PutAttributeMapping, **mapping, mappingRules=[{"specifier": "CN"}])[1]
     assert wires.Aws().anywhere.UpdateProfile(profileId=own, roleArns=[])["profile"]["roleArns"] == []
