@@ -46,7 +46,9 @@ fn restricted_dependencies_are_used_by_their_crates_only() {
         ("raft", &["node", "simulation"]),
         ("gateway", &["node", "fuzz"]),
         ("node", &["lockstep", "simulation"]),
-        ("axum", &["gateway", "node", "raft", "tests"]),
+        // `lockstep login` receives the browser's redirect.
+        ("axum", &["gateway", "lockstep", "node", "raft", "tests"]),
+        ("oauth2", &["node"]),
         ("hyper", &["gateway", "raft", "client", "outbound", "tests"]),
         ("keystore", &["node"]),
         ("cryptoki", &["keystore"]),
