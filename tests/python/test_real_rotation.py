@@ -87,10 +87,10 @@ def handler(event, context):
     assert "hunter2" not in json.dumps(SECRETS.list_secrets(), default=str)
 
 
-def valkey(port, *more, saves=True):
+def valkey(port, *more, saves=True, rules="+@all"):
     users = real.HOME / f"{port}.acl"
     if not users.exists():
-        users.write_text(f"user app on >{FIRST} ~* +@all\n")
+        users.write_text(f"user app on >{FIRST} ~* {rules}\n")
     stored = ["--aclfile", users] if saves else ["--user", "app", "on", f">{FIRST}", "+@all"]
     return real.serve(port, "valkey-server", "--port", port, "--save", "", "--repl-diskless-sync-delay", "0", *stored, *more)
 
@@ -120,6 +120,25 @@ def test_replicas_of_valkey_get_the_password_and_keep_it():
         assert "Tags" not in SECRETS.describe_secret(SecretId=secret.arn)
     with real.serve(7003, "valkey-sentinel", real.write("sentinel.conf", f"port 7003\nuser app on >{FIRST} +@all\n")):
         valkey_secret(7003).fails("it is a sentinel")
+
+
+def test_valkey_rotates_without_info_only_if_it_is_known_to_be_alone():
+    advice = "no permission for INFO. Run on each server: ACL SETUSER app +info"
+    with valkey(7020, rules="+acl|setuser +acl|save"):
+        valkey_secret(7020).fails(advice)
+        real.run("valkey-cli", "-p", 7020, *advice.split(": ")[1].split())
+        assert valkey_takes(7020, valkey_secret(7020).rotate())
+    with valkey(7021, rules="+@admin"):
+        with valkey(7022, "--replicaof", HOST, 7021, rules="+@admin"):
+            wait_for(lambda: "state=online" in real.run("valkey-cli", "-p", 7021, "INFO"))
+            for ports in [7021], [7022], [7021, 7022]:
+                valkey_secret(*ports).fails(advice)
+        wait_for(lambda: "connected_slaves:0" in real.run("valkey-cli", "-p", 7021, "INFO"))
+        assert valkey_takes(7021, valkey_secret(7021).rotate())
+    with valkey(7023, "--cluster-enabled", "yes", "--cluster-config-file", "7023.conf", rules="+@admin"):
+        valkey_secret(7023).fails(advice)
+        real.run("valkey-cli", "-p", 7023, "ACL", "SETUSER", "app", "+info")
+        valkey_secret(7023).fails("no permission for CLUSTER INFO. Run on each server: ACL SETUSER app +cluster|info")
 
 
 def test_every_shard_of_valkey_gets_the_password():

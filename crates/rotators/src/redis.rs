@@ -18,6 +18,8 @@ use tokio::io::{AsyncBufReadExt as _, AsyncReadExt as _, AsyncWriteExt as _};
 
 /// The default port.
 const PORT: u16 = 6379;
+/// The code of the error for a command that the user's ACL does not permit.
+const DENIED: &str = "NOPERM";
 
 /// See the module.
 pub(crate) struct Redis;
@@ -44,11 +46,13 @@ impl Database for Redis {
         next: &Login,
     ) -> Result<(), String> {
         let (mut sessions, mut servers) = (Vec::new(), BTreeMap::new());
-        for login in administrator.at_each_server() {
+        let logins = administrator.at_each_server();
+        let is_only_server = logins.len() == 1;
+        for login in logins {
             let place = format!("{}:{}", login.host, login.port.unwrap_or(PORT));
             let prepared = async {
                 let mut session = Session::open(network, &login).await?;
-                let info = session.info().await?;
+                let info = session.info(&login.username, is_only_server).await?;
                 // No password changes unless every server can keep it.
                 session.save().await?;
                 Ok::<_, String>((session, info))
@@ -115,16 +119,36 @@ impl Session {
         Ok(session)
     }
 
-    async fn info(&mut self) -> Result<Info, String> {
-        let unknown = |cause| format!("its replicas are unknown: {cause}");
-        let mut info = Info(self.ask(&["INFO"]).await.map_err(unknown)?);
+    /// Reads the server's place in its deployment. The only server of a secret may do without the permission for INFO.
+    async fn info(&mut self, user: &str, is_only_server: bool) -> Result<Info, String> {
+        let unknown = |cause: String, command: &str, rule: &str| match cause.starts_with(DENIED) {
+            true => format!(
+                "failed to find replicas: no permission for {command}. Run on each server: ACL SETUSER {user} {rule}"
+            ),
+            false => format!("failed to find replicas: {cause}"),
+        };
+        let mut info = match self.ask(&["INFO"]).await {
+            Ok(text) => Info(text),
+            Err(_) if is_only_server && self.is_lone_primary().await => return Ok(Info("role:master".to_owned())),
+            Err(cause) => return Err(unknown(cause, "INFO", "+info")),
+        };
         if [info.text("redis_mode"), info.text("server_mode")].contains(&"sentinel") {
             return Err("it is a sentinel. Name the primary and its replicas instead".to_owned());
         }
         if info.number("cluster_enabled") == 1 {
-            info.0 += &self.ask(&["CLUSTER", "INFO"]).await.map_err(unknown)?;
+            let cluster = self.ask(&["CLUSTER", "INFO"]).await;
+            info.0 += &cluster.map_err(|cause| unknown(cause, "CLUSTER INFO", "+cluster|info"))?;
         }
         Ok(info)
+    }
+
+    /// Returns true if the server is known to be a primary without replicas, outside of a cluster. Every user may run HELLO, which
+    /// does not show replicas. ROLE does, and is in `@admin` like ACL SETUSER, while INFO is not.
+    async fn is_lone_primary(&mut self) -> bool {
+        let Ok(hello) = self.ask(&["HELLO", "2"]).await else { return false };
+        let Ok(role) = self.ask(&["ROLE"]).await else { return false };
+        // The addresses of replicas would follow the offset.
+        hello.contains("\nmode\nstandalone\n") && matches!(role.lines().collect::<Vec<_>>()[..], ["master", _offset])
     }
 
     /// Saves the users in the file from which the server reads them at its next start.
@@ -138,7 +162,7 @@ impl Session {
             .map_err(|cause| format!("a restart would lose the password, because users cannot be saved: {cause}"))
     }
 
-    /// Sends a command whose response is a status or a text.
+    /// Sends a command and returns its response. The values of nested arrays become one line each.
     async fn ask(&mut self, words: &[&str]) -> Result<String, String> {
         let lost = |cause: std::io::Error| format!("the connection failed: {cause}");
         let mut command = format!("*{}\r\n", words.len());
@@ -147,20 +171,30 @@ impl Session {
         }
         self.0.write_all(command.as_bytes()).await.map_err(lost)?;
         self.0.flush().await.map_err(lost)?;
-        let mut line = String::new();
-        (&mut self.0).take(REDIS_ANSWER_BYTES_MAX as u64).read_line(&mut line).await.map_err(lost)?;
-        let malformed = || "the server's answer is no status or text".to_owned();
-        match line.trim_end().split_at_checked(1) {
-            Some(("+", status)) => Ok(status.to_owned()),
-            // The error for an unknown command repeats its arguments.
-            Some(("-", cause)) => Err(cause.split(", with args").next().unwrap_or_default().to_owned()),
-            Some(("$", length)) => {
-                let length = length.parse::<usize>().ok().filter(|length| *length <= REDIS_ANSWER_BYTES_MAX);
-                let mut text = vec![0; length.ok_or_else(malformed)? + "\r\n".len()];
-                self.0.read_exact(&mut text).await.map_err(lost)?;
-                Ok(String::from_utf8_lossy(&text).into_owned())
+        let mut response = (&mut self.0).take(REDIS_ANSWER_BYTES_MAX as u64);
+        let malformed = || "the server's response is malformed or too long".to_owned();
+        let count = |text: &str| {
+            text.parse::<usize>().ok().filter(|count| *count <= REDIS_ANSWER_BYTES_MAX).ok_or_else(malformed)
+        };
+        let (mut values, mut unread) = (Vec::new(), 1_usize);
+        while unread > 0 {
+            unread -= 1;
+            let mut line = String::new();
+            response.read_line(&mut line).await.map_err(lost)?;
+            match line.trim_end().split_at_checked(1) {
+                Some(("+" | ":", value)) => values.push(value.to_owned()),
+                // The error for an unknown command repeats its arguments.
+                Some(("-", cause)) => return Err(cause.split(", with args").next().unwrap_or_default().to_owned()),
+                Some(("*", length)) => unread += count(length)?,
+                Some(("$", length)) => {
+                    let length = count(length)?;
+                    let mut text = vec![0; length + "\r\n".len()];
+                    response.read_exact(&mut text).await.map_err(lost)?;
+                    values.push(String::from_utf8_lossy(&text[..length]).into_owned());
+                }
+                _ => return Err(malformed()),
             }
-            _ => Err(malformed()),
         }
+        Ok(values.join("\n"))
     }
 }
