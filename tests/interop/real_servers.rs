@@ -42,6 +42,11 @@ fn kubernetes_encrypts_and_vouches_for_service_accounts() -> Result<()> {
 }
 
 #[test]
+fn a_key_store_proxy_is_verified_by_its_ca() -> Result<()> {
+    isolated("a_key_store_proxy_is_verified_by_its_ca", "test_real_key_store.py")
+}
+
+#[test]
 fn transit_answers_as_vault_does() -> Result<()> {
     isolated("transit_answers_as_vault_does", "test_real_vault.py")
 }

@@ -38,13 +38,13 @@ class Refused(Exception):
 
 class Proxy:
     """A proxy on this machine. `failure` makes every request fail, and `delay` makes it wait. `port` 0 chooses a free
-    port."""
+    port. `tls` is an SSLContext, and needs port 443."""
 
-    def __init__(self, port=0, note=lambda operation: None):
+    def __init__(self, port=0, note=lambda operation: None, tls=None):
         self.keys, self.disabled, self.requests = {}, set(), []
         self.failure, self.delay, self.note = None, 0, note
-        self.server = web_servers.start(handler(self), port)
-        self.endpoint = f"http://localhost:{self.server.server_port}"
+        self.server = web_servers.start(handler(self), port, tls)
+        self.endpoint = "https://localhost" if tls else f"http://localhost:{self.server.server_port}"
 
     def add_key(self, name):
         self.keys[name] = AESGCM(hashlib.sha256(name.encode()).digest())  # the key is the same after a restart
