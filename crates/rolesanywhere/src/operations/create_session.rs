@@ -182,5 +182,5 @@ fn issue(
 fn subject_arn(call: &Call, leaf: &X509Certificate<'_>) -> String {
     let hash = crypto::sha256(leaf.subject().as_raw());
     let id = uuid::Builder::from_custom_bytes(std::array::from_fn(|at| hash[at])).into_uuid();
-    Arn::new("rolesanywhere", &call.region, &call.caller.account, &format!("subject/{id}")).to_string()
+    Arn::new("rolesanywhere", &call.region, &call.caller.account, format!("subject/{id}")).to_string()
 }
