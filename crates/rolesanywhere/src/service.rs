@@ -6,7 +6,7 @@ use crate::tables::{self, DeleteResourceCommand, FORMAT, Kind, PutResourceComman
 use acmpca::AcmPca;
 use operation::{Call, Conditions, Host, Permit, Resource, ResourceArn, page, tag};
 use proto::rolesanywhere::v1::Tag;
-use replica::{Command, View};
+use replica::{Command, View, feature_level};
 use std::sync::{Arc, Mutex, PoisonError};
 
 /// The IAM Roles Anywhere of one cluster.
@@ -209,6 +209,9 @@ impl RolesAnywhere {
         let last = Mutex::default();
         let decide = |view: &dyn View| {
             let (permit, command, record) = decide(view)?;
+            if feature_level::of(view) < C::LEVEL {
+                return Err(TrustError::invalid("This needs the new version on every node. Finish the upgrade first."));
+            }
             *last.lock().unwrap_or_else(PoisonError::into_inner) = record;
             Ok::<_, TrustError>((permit, command))
         };

@@ -7,9 +7,9 @@ use std::path::PathBuf;
 
 #[derive(Args)]
 pub struct SignedIn {
-    /// The profile of the sign-in.
-    #[arg(long, default_value = "lockstep", value_parser = profile)]
-    pub profile: String,
+    /// The profile of the sign-in. The default is AWS_PROFILE if `login` has written that, and otherwise lockstep.
+    #[arg(long, value_parser = profile)]
+    pub profile: Option<String>,
 }
 
 #[derive(Args)]

@@ -75,6 +75,15 @@ impl Cache {
     }
 }
 
+impl crate::cli::SignedIn {
+    /// The name of the profile.
+    pub(crate) fn name(&self) -> String {
+        let has_cache = |name: &String| !name.contains('/') && path(name).is_ok_and(|path| path.exists());
+        let current = || support::variable("AWS_PROFILE").filter(has_cache);
+        self.profile.clone().or_else(current).unwrap_or_else(|| "lockstep".to_owned())
+    }
+}
+
 fn path(profile: &str) -> Result<PathBuf> {
     Ok(support::home()?.join(format!(".aws/lockstep/cache/{profile}.json")))
 }

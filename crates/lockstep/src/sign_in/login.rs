@@ -24,7 +24,7 @@ const PAGE_TIME: Duration = Duration::from_millis(200);
 /// # Errors
 /// If the provider or the cluster rejects the person, or a file cannot be written.
 pub async fn login(arguments: cli::Login) -> Result<()> {
-    let profile = &arguments.signed_in.profile;
+    let profile = &arguments.signed_in.name();
     aws_config::check(profile)?;
     let mut cluster = cluster(&arguments, Cache::read(profile).ok().flatten().map(|cache| cache.cluster))?;
     let client = cluster.client()?;
