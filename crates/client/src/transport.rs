@@ -307,7 +307,10 @@ async fn collect(response: Response<Body>) -> Result<Response<Body>, Status> {
 }
 
 fn unreachable_node(cause: tonic::transport::Error) -> Status {
-    Status::unavailable(format!("the node cannot be reached: {cause}"))
+    let causes = std::iter::successors(Some(&cause as &dyn std::error::Error), |cause| cause.source());
+    let mut causes: Vec<String> = causes.map(ToString::to_string).collect();
+    causes.dedup();
+    Status::unavailable(format!("the node cannot be reached: {}", causes.join(": ")))
 }
 
 #[allow(clippy::disallowed_methods, reason = "a client signs with the wall clock; there is no state to keep in step")]

@@ -197,11 +197,15 @@ pub enum IamError {
         how: &'static str,
     },
     /// No trust policy accepts a person who has signed in.
-    #[error("No role trusts {person}. An administrator can allow these claims in a trust policy: {claims}")]
+    #[error(
+        "No role trusts {person}. A trust policy must have the Federated principal {provider}, and allow these claims: {claims}"
+    )]
     #[aws(Denied, "AccessDeniedException")]
     NoRoleForPerson {
         /// The person's name.
         person: String,
+        /// The provider's ARN.
+        provider: String,
         /// Their claims.
         claims: String,
     },

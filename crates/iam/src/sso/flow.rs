@@ -199,7 +199,8 @@ fn roles(
         }
     }
     if found.is_empty() {
-        return Err(IamError::NoRoleForPerson { person: user.session_name.to_owned(), claims: shown(user.claims) });
+        let (person, provider) = (user.session_name.to_owned(), iam.provider_arn(account, user.url).to_string());
+        return Err(IamError::NoRoleForPerson { person, provider, claims: shown(user.claims) });
     }
     Ok(found)
 }
@@ -207,11 +208,19 @@ fn roles(
 /// What an administrator needs to write a trust policy: the usual claims, and the names of the others.
 fn shown(claims: &WebClaims) -> String {
     let usual = |name: &str| Some(format!("{name}={}", claims.values(name)?.join(",")));
-    let mut parts = vec![format!("sub={}", claims.subject)];
-    parts.extend(["email", "email_verified", "groups", "roles"].into_iter().filter_map(usual));
+    let (mut parts, with_values) =
+        (vec![format!("sub={}", claims.subject)], ["email", "email_verified", "groups", "roles"]);
+    parts.extend(with_values.into_iter().filter_map(usual));
     let values: String = parts.join("; ").chars().take(SHOWN_CHARS_MAX).collect();
-    let names: String = claims.names().collect::<Vec<_>>().join(", ").chars().take(SHOWN_CHARS_MAX).collect();
-    format!("{values}. All claims: {names}")
+    let names: String = claims
+        .names()
+        .filter(|name| !with_values.contains(name))
+        .collect::<Vec<_>>()
+        .join(", ")
+        .chars()
+        .take(SHOWN_CHARS_MAX)
+        .collect();
+    format!("{values}. Further claims for conditions: {names}")
 }
 
 #[cfg(test)]

@@ -10,7 +10,7 @@ use crate::tables::state::{DeleteSignInProviderCommand, PutSignInProviderCommand
 use crate::tables::{self, FORMAT, ProviderRecord};
 use crate::web_identity::invalid;
 use crate::{Iam, IamError};
-use crypto::RecordOwner;
+use crypto::{RecordOwner, Secret};
 use operation::{Call, Permit, SealedRecords};
 use proto::sign_in::v1::{
     DeleteSignInProviderRequest, DeleteSignInProviderResponse, ListSignInProvidersRequest, ListSignInProvidersResponse,
@@ -72,6 +72,10 @@ impl From<OAuthError> for IamError {
     fn from(error: OAuthError) -> Self {
         match error {
             OAuthError::Provider(ProviderError::Unreachable) => Self::SignInUnreachable,
+            OAuthError::Provider(ProviderError::UntrustedCertificate) => invalid(
+                "The nodes do not trust the provider's HTTPS certificate. Give the IAM provider the thumbprint of its CA, as \
+                 `lockstep sso connect --thumbprint` does.",
+            ),
             OAuthError::Provider(error) => error.into(),
             OAuthError::Rejected(reason) => invalid(reason),
         }
@@ -100,6 +104,18 @@ fn permit(
     Ok((permit, named.record?))
 }
 
+fn defaults(url: &str, client_id: String) -> SignInProviderRecord {
+    SignInProviderRecord {
+        format: FORMAT,
+        url: url.to_owned(),
+        client_id,
+        name: url.split('/').next().unwrap_or_default().to_owned(),
+        scopes: vec!["email".to_owned(), "profile".to_owned()],
+        duration_seconds: SIGN_IN_SECONDS_DEFAULT,
+        ..SignInProviderRecord::default()
+    }
+}
+
 pub(super) async fn put(
     iam: Arc<Iam>,
     call: Call,
@@ -107,23 +123,31 @@ pub(super) async fn put(
 ) -> Result<PutSignInProviderResponse, IamError> {
     let (url, account) = (parse_url(request.url)?, &call.caller.account);
     let target = ("iam:AddClientIDToOpenIDConnectProvider", url.as_str());
-    let provider = permit(&iam, &*iam.host.read().await?, &call, target)?.1;
+    let (provider, former) = {
+        let view = iam.host.read().await?;
+        (permit(&iam, &*view, &call, target)?.1, record(&*view, account, &url))
+    };
+    let client_id = request.client_id.unwrap_or_default();
+    let former = former.filter(|former| former.client_id == client_id).unwrap_or_else(|| defaults(&url, client_id));
+    let mut connected = Connected { account: account.clone(), provider, settings: former };
+    let secret = match request.client_secret {
+        Some(secret) => Some(Secret::new(secret.into_bytes())),
+        None => connected.client(&iam)?.secret,
+    };
     let id = u64::from_be_bytes(crypto::random_bytes());
     let secret_id = format!("sign-in/{id:016x}");
-    let seal = |secret: String| iam.host.vault.seal_access_key(account.as_str(), &secret_id, secret.as_bytes());
-    let settings = SignInProviderRecord {
-        format: FORMAT,
-        url: url.clone(),
+    let seal = |secret: Secret| iam.host.vault.seal_access_key(account.as_str(), &secret_id, secret.expose_secret());
+    let former = connected.settings;
+    connected.settings = SignInProviderRecord {
         id,
-        client_id: request.client_id.unwrap_or_default(),
-        sealed_secret: request.client_secret.map(seal).transpose()?.unwrap_or_default(),
+        sealed_secret: secret.map(seal).transpose()?.unwrap_or_default(),
         secret_id,
-        name: request.name.unwrap_or_else(|| url.split('/').next().unwrap_or_default().to_owned()),
-        scopes: if request.scopes.is_empty() { vec!["email".to_owned(), "profile".to_owned()] } else { request.scopes },
-        name_claim: request.name_claim.unwrap_or_default(),
-        duration_seconds: request.duration_seconds.map_or(SIGN_IN_SECONDS_DEFAULT, i32::unsigned_abs),
+        name: request.name.unwrap_or(former.name),
+        scopes: if request.scopes.is_empty() { former.scopes } else { request.scopes },
+        name_claim: request.name_claim.unwrap_or(former.name_claim),
+        duration_seconds: request.duration_seconds.map_or(former.duration_seconds, i32::unsigned_abs),
+        ..former
     };
-    let connected = Connected { account: account.clone(), provider, settings };
     // The administrator learns of a wrong URL or certificate now, and not from the first person.
     iam.identity_providers.start(&connected.client(&iam)?, Some("http://localhost/")).await?;
     let decide = |view: &dyn View| {

@@ -141,7 +141,7 @@ async fn other_tokens_are_rejected() {
         (
             "dev",
             "sales",
-            "No role trusts Ann@example.com. An administrator can allow these claims in a trust policy: sub=1; email=",
+            "No role trusts Ann@example.com. A trust policy must have the Federated principal arn:aws:iam::111122223333:oidc-provider/",
         ),
     ] {
         let rejected = finish(&cluster, from, to).await.expect_err(expected);
@@ -195,4 +195,21 @@ async fn sign_ins_end_with_their_client() {
     assert!(!ann.standing(&cluster).await[0]);
     connect(&cluster, "c").await;
     assert!(!ann.standing(&cluster).await[0]);
+}
+
+#[tokio::test]
+async fn a_change_of_one_setting_keeps_the_others_of_the_same_client() {
+    let cluster = cluster().await;
+    let put = async |client_id: &str, request: PutSignInProviderRequest| {
+        let (url, client_id) = (Some(format!("https://{PROVIDER}")), Some(client_id.to_owned()));
+        cluster.run(OWNER, provider::put, PutSignInProviderRequest { url, client_id, ..request }).await.expect("put");
+        let found =
+            provider::Connected::find(&*cluster.view(), &crate::testing::account(OWNER), PROVIDER).expect("there");
+        let secret = found.client(&cluster.iam).expect("it opens").secret.map(|secret| secret.expose_secret().to_vec());
+        (secret, found.settings.name_claim, found.settings.duration_seconds)
+    };
+    put("c", PutSignInProviderRequest { name_claim: Some("upn".to_owned()), ..Default::default() }).await;
+    let shorter = put("c", PutSignInProviderRequest { duration_seconds: Some(900), ..Default::default() }).await;
+    assert_eq!(shorter, (Some(b"the client's secret".to_vec()), "upn".to_owned(), 900));
+    assert_eq!(put("d", Default::default()).await, (None, String::new(), 28_800));
 }

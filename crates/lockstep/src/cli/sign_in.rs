@@ -53,7 +53,8 @@ pub struct Whoami {
 
 #[derive(Subcommand)]
 pub enum Sso {
-    /// Lets people sign in by an OpenID Connect provider, or replaces its settings. Creates the provider in IAM if it is not there.
+    /// Lets people sign in by an OpenID Connect provider, and creates that in IAM if it is not there. With the same client id as
+    /// before, options that are left out keep their values.
     Connect(Connect),
     /// Lists the providers of the caller's account.
     List(Whoami),
@@ -80,7 +81,7 @@ pub struct Connect {
     #[arg(long)]
     pub name: Option<String>,
     /// The SHA-1 fingerprint of the provider's CA certificate, if the nodes do not trust it. Can be repeated.
-    #[arg(long)]
+    #[arg(long, value_parser = thumbprint)]
     pub thumbprint: Vec<String>,
     /// A scope beside openid. Can be repeated. The default is email and profile.
     #[arg(long)]
@@ -88,9 +89,9 @@ pub struct Connect {
     /// The claim that names a person. The default is email, then preferred_username, then sub.
     #[arg(long)]
     pub name_claim: Option<String>,
-    /// How long a sign-in lasts.
-    #[arg(long, default_value_t = 8, value_parser = clap::value_parser!(i32).range(1..=24))]
-    pub hours: i32,
+    /// How long a sign-in lasts, up to 24. The default is 8.
+    #[arg(long, value_parser = clap::value_parser!(i32).range(1..=24))]
+    pub hours: Option<i32>,
     #[command(flatten)]
     pub caller: Caller,
 }
@@ -116,4 +117,31 @@ fn profile(name: &str) -> Result<String, &'static str> {
     let is_plain = name.chars().all(|letter| letter.is_ascii_alphanumeric() || "_.@+-".contains(letter));
     let fits = is_plain && name.len() <= 64 && name.starts_with(|letter: char| letter.is_ascii_alphanumeric());
     fits.then(|| name.to_owned()).ok_or("use up to 64 letters, digits and _.@+-, and begin with a letter or digit")
+}
+
+/// Also takes OpenSSL's line, `sha1 Fingerprint=59:0A:…`.
+fn thumbprint(text: &str) -> Result<String, &'static str> {
+    let digits = text.rsplit('=').next().unwrap_or(text).trim().replace(':', "").to_ascii_lowercase();
+    let fits = digits.len() == 40 && digits.bytes().all(|digit| digit.is_ascii_hexdigit());
+    fits.then_some(digits)
+        .ok_or("a SHA-1 fingerprint has 40 hex digits: openssl x509 -noout -fingerprint -sha1 -in ca.pem")
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+
+    #[test]
+    fn a_thumbprint_can_be_pasted_from_openssl() {
+        assert_eq!(thumbprint(&format!("sha1 Fingerprint={}\n", ["0A"; 20].join(":"))), Ok("0a".repeat(20)));
+        assert!(thumbprint(&"0a".repeat(32)).is_err());
+    }
+
+    #[test]
+    fn a_profile_is_no_path_and_no_option() {
+        assert_eq!(
+            ["prod.eu", "../a", "-a", "a b", ""].map(|name| profile(name).is_ok()),
+            [true, false, false, false, false]
+        );
+    }
 }

@@ -1,6 +1,6 @@
 //! `lockstep sso` and `lockstep sessions`.
 
-use super::support::answer;
+use super::support::{NoAnswer, answer};
 use crate::cli;
 use crate::output::{self, Output};
 use anyhow::{Context as _, Result, ensure};
@@ -38,9 +38,12 @@ pub async fn sso(command: cli::Sso) -> Result<()> {
 pub async fn sessions(cli::Sessions::Revoke { person, role, caller }: cli::Sessions) -> Result<()> {
     let note = match (&person, &role) {
         (Some(person), _) => {
-            format!("All sessions of {person} have ended. Disable the person at the provider to prevent new ones.")
+            format!(
+                "Sessions with the source identity {person} are revoked, if there are any: nodes keep no list, so compare the name \
+                 with the audit records. To prevent new ones, disable the person at the provider, or revoke the certificate."
+            )
         }
-        _ => "All sessions of the role have ended. Whoever its trust policy accepts can start new ones.".to_owned(),
+        _ => "All sessions of the role have ended. Whoever its trust policy accepts gets new ones, also people who are signed in.".to_owned(),
     };
     answer(caller.client()?.sign_in().revoke_sessions(RevokeSessionsRequest { person, role_name: role }).await)?;
     output::note(&note);
@@ -51,13 +54,12 @@ async fn connect(arguments: cli::Connect) -> Result<()> {
     let cli::Connect { url, client_id, client_secret_file, name, thumbprint, scope, name_claim, hours, caller } =
         arguments;
     let host = url.strip_prefix("https://").context("the issuer must begin with https://")?;
+    ensure!(!host.contains("/.well-known/"), "the issuer is the part of the URL before /.well-known/");
     let (client_secret, client) = (client_secret_file.as_deref().map(secret).transpose()?, caller.client()?);
     let identity = answer(client.sts().get_caller_identity(GetCallerIdentityRequest {}).await)?;
     let partition = identity.arn().split(':').nth(1).unwrap_or("aws");
     let arn = format!("arn:{partition}:iam::{}:oidc-provider/{host}", identity.account());
-    // OpenSSL prints fingerprints with colons.
-    let thumbprints: Vec<_> = thumbprint.iter().map(|text| text.replace(':', "").to_ascii_lowercase()).collect();
-    let is_new = create_provider(&client, &url, &arn, &thumbprints).await?;
+    let is_new = create_provider(&client, &url, &arn, &thumbprint).await?;
     let request = PutSignInProviderRequest {
         url: Some(url),
         client_id: Some(client_id),
@@ -65,15 +67,13 @@ async fn connect(arguments: cli::Connect) -> Result<()> {
         name,
         scopes: scope,
         name_claim,
-        duration_seconds: Some(hours * 3_600),
+        duration_seconds: hours.map(|hours| hours * 3_600),
     };
-    let put = client.sign_in().put_sign_in_provider(request).await;
-    let is_rejected =
-        |status: &tonic::Status| !matches!(status.code(), tonic::Code::Unavailable | tonic::Code::DeadlineExceeded);
-    if is_new && put.as_ref().is_err_and(is_rejected) {
+    let put = answer(client.sign_in().put_sign_in_provider(request).await);
+    if is_new && put.as_ref().is_err_and(|cause| !cause.is::<NoAnswer>()) {
         let _ = client.call("iam", "DeleteOpenIDConnectProvider", &json!({"OpenIDConnectProviderArn": arn})).await;
     }
-    answer(put)?;
+    put?;
     let endpoint = caller.settings()?.environment.cluster_endpoint().trim_end_matches('/').to_owned();
     output::note(&format!(
         "Register these redirect URIs at the provider:\n  {endpoint}/console/callback\n  http://localhost:8251/callback\n\

@@ -4,7 +4,7 @@ use super::cache::{Cache, Cluster, SignIn};
 use super::support::{self, answer, printable};
 use super::{aws_config, browser};
 use crate::{cli, output};
-use anyhow::{Context as _, Result, bail, ensure};
+use anyhow::{Context as _, Result, anyhow, bail, ensure};
 use client::Client;
 use proto::sign_in::v1::{FinishSignInRequest, FinishSignInResponse, ListSignInProvidersRequest, StartSignInRequest};
 use std::io::IsTerminal as _;
@@ -29,7 +29,11 @@ pub async fn login(arguments: cli::Login) -> Result<()> {
     let mut cluster = cluster(&arguments, Cache::read(profile).ok().flatten().map(|cache| cache.cluster))?;
     let client = cluster.client()?;
     let request = ListSignInProvidersRequest { account: cluster.account.clone() };
-    let listed = answer(client.sign_in().list_sign_in_providers(request).await)?;
+    let listed = answer(client.sign_in().list_sign_in_providers(request).await).map_err(|cause| {
+        let advice =
+            if cause.to_string().contains("UnknownIssuer") { ". Name the cluster's CA with --ca-bundle" } else { "" };
+        anyhow!("{}: {cause}{advice}", cluster.endpoint)
+    })?;
     ensure!(
         !listed.providers.is_empty(),
         "the account {} at {} has no single sign-on. An administrator sets it up with `lockstep sso connect`",
@@ -98,7 +102,7 @@ async fn by_redirect(client: &Client, start: StartSignInRequest, port: u16) -> R
     let request = FinishSignInRequest { flow: started.flow, callback: Some(callback.query) };
     let done = answer(client.sign_in().finish_sign_in(request).await);
     let _ = callback.page.send(match &done {
-        Ok(_) => "You are signed in to Lockstep. Close this page and return to the terminal.".to_owned(),
+        Ok(_) => "Lockstep knows who you are. Close this page, and go on in the terminal.".to_owned(),
         Err(cause) => format!("The sign-in to Lockstep failed. {cause}"),
     });
     tokio::time::sleep(PAGE_TIME).await;
@@ -106,8 +110,8 @@ async fn by_redirect(client: &Client, start: StartSignInRequest, port: u16) -> R
 }
 
 async fn by_device(client: &Client, start: StartSignInRequest) -> Result<FinishSignInResponse> {
-    let advice = "the device flow did not start. Without it, forward a port with `ssh -L 8251:localhost:8251` and use --port 8251";
-    let started = answer(client.sign_in().start_sign_in(start).await).context(advice)?;
+    let advice = "If the provider has no device flow, connect with `ssh -L 8251:localhost:8251` and use --port 8251.";
+    let started = answer(client.sign_in().start_sign_in(start).await).map_err(|cause| anyhow!("{cause}\n{advice}"))?;
     let (url, code) = (printable(started.authorization_url()), printable(started.user_code()));
     output::note(&format!("Open this page on any machine, and confirm the code {code}\n{url}"));
     let (first, mut pause) = (started.interval_seconds(), started.interval_seconds());

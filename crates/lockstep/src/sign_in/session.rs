@@ -1,7 +1,7 @@
 //! `lockstep credentials`, `logout` and `whoami`.
 
 use super::cache::Cache;
-use super::support::{self, answer};
+use super::support::{self, NoAnswer, answer};
 use crate::cli;
 use crate::output::{self, Output};
 use anyhow::{Context as _, Result, anyhow};
@@ -19,7 +19,10 @@ pub async fn credentials(profile: &str) -> Result<()> {
     let Some(Cache { cluster, sign_in: Some(sign_in) }) = Cache::read(profile)? else {
         return Err(anyhow!("you are not signed in. {advice}"));
     };
-    let issued = sign_in.credentials(&cluster).await.map_err(|cause| anyhow!("{cause:#}\n{advice}"))?;
+    let issued = sign_in.credentials(&cluster).await.map_err(|cause| match cause.is::<NoAnswer>() {
+        true => anyhow!("{}: {cause}", cluster.endpoint),
+        false => anyhow!("{cause:#}\n{advice}"),
+    })?;
     Ok(output::print_json_line(&json!({
         "Version": 1,
         "AccessKeyId": issued.access_key_id,

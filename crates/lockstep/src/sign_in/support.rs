@@ -5,11 +5,24 @@ use std::fs::{DirBuilder, Permissions};
 use std::io::Write as _;
 use std::os::unix::fs::DirBuilderExt as _;
 use std::path::{Path, PathBuf};
-use tonic::{Response, Status};
+use tonic::{Code, Response, Status};
+
+/// The cluster has not decided a call.
+#[derive(Debug)]
+pub(super) struct NoAnswer(String);
+
+impl std::fmt::Display for NoAnswer {
+    fn fmt(&self, f: &mut std::fmt::Formatter<'_>) -> std::fmt::Result {
+        f.write_str(&self.0)
+    }
+}
 
 /// The response of a call, or the message of its error.
 pub(super) fn answer<T>(result: Result<Response<T>, Status>) -> Result<T> {
-    result.map(Response::into_inner).map_err(|status| anyhow!("{}", status.message()))
+    result.map(Response::into_inner).map_err(|status| match status.code() {
+        Code::Unavailable | Code::DeadlineExceeded => anyhow::Error::msg(NoAnswer(status.message().to_owned())),
+        _ => anyhow!("{}", status.message()),
+    })
 }
 
 /// A text of another machine, without what a terminal would run.
