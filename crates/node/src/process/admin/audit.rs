@@ -212,7 +212,9 @@ mod tests {
         let service = include_str!("../../../../../proto/state/lockstep/node/v1/admin.proto");
         for command in READ_ONLY {
             assert!(service.contains(&format!("rpc {command}(")), "{command} is no command");
-            assert!(["Explain", "Follow", "Get", "List", "Status"].iter().any(|verb| command.starts_with(verb)));
+            assert!(
+                ["Explain", "Follow", "Get", "List", "Report", "Status"].iter().any(|verb| command.starts_with(verb))
+            );
         }
     }
 }
