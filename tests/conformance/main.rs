@@ -487,6 +487,11 @@ fn scripts_read_parameters_and_secrets() -> Result<()> {
 }
 
 #[test]
+fn commands_handle_values_and_keys() -> Result<()> {
+    conform_in_dev("test_daily_commands.py", &Dev::start_with(&["--nodes", "1"])?)
+}
+
+#[test]
 fn commands_use_the_credential_chain() -> Result<()> {
     conform_in_dev("test_credential_chain.py", &Dev::start()?)
 }

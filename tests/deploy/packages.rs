@@ -80,6 +80,8 @@ async fn each_package_brings_a_cluster_of_three_zones() -> Result<()> {
         let file = files.iter().map(std::fs::DirEntry::path).find(|path| path.extension().is_some_and(|it| it == kind));
         let file = file.with_context(|| format!("no .{kind}"))?;
         ensure!(file.to_string_lossy().contains(version), "{} is not of version {version}", file.display());
+        let name = file.file_name().unwrap_or_default().to_string_lossy().replace('_', "-");
+        ensure!(kind == "deb" || name.starts_with("lockstep-kms-"), "{name} has a stranger's name");
         let installed = install(&file, &folder.path().join(kind))?;
         let dev = Dev::start_program(installed, "us-east-1")?;
         for zone in 0..3 {

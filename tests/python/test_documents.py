@@ -167,7 +167,9 @@ def test_every_command_of_the_program_is_documented():
     text = "".join((ROOT / page).read_text() for page in PAGES if page != "docs/commands.md")
     for words in ([], ["operator"]):
         usage = subprocess.run([PROGRAM, *words, "--help"], capture_output=True, text=True, check=True).stdout
-        for command in re.findall(r"^  ([a-z-]+)  ", usage.partition("Commands:")[2].partition("Options:")[0], re.MULTILINE):
+        commands = re.findall(r"^  ([a-z-]+)  ", usage.partition("Usage:")[2].partition("Options:")[0], re.MULTILINE)
+        assert len(commands) > 10, usage
+        for command in commands:
             assert " ".join(["lockstep", *words, command]) in text or command == "help", f"{words} {command}"
 
 

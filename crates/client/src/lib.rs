@@ -45,7 +45,7 @@ pub use environment::{Environment, EnvironmentError};
 pub use follow::Follow;
 pub use json::CallError;
 pub use provider::{CredentialProvider, CredentialsError, Session};
-pub use references::ReferenceError;
+pub use references::{ReferenceError, Referenced, referenced};
 pub use secret_cache::SecretCache;
 pub use secret_watch::SecretWatch;
 pub use settings::Settings;

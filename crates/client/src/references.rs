@@ -11,7 +11,7 @@
 use crate::{CallError, Client};
 use serde_json::value::RawValue;
 use serde_json::{Value, json};
-use std::collections::BTreeMap;
+use std::collections::{BTreeMap, BTreeSet};
 use zeroize::Zeroizing;
 
 /// The reason why a text cannot be resolved, with the reference as it is in the text.
@@ -49,6 +49,31 @@ enum Reference {
         stage: Option<String>,
         version: Option<String>,
     },
+}
+
+/// What the references of a text name.
+#[derive(Debug, Clone, Default, PartialEq, Eq)]
+pub struct Referenced {
+    /// Names or ARNs, with their selectors.
+    pub parameters: BTreeSet<String>,
+    /// Names or ARNs.
+    pub secrets: BTreeSet<String>,
+}
+
+/// Returns what the references of a text name.
+///
+/// # Errors
+/// [`ReferenceError::Invalid`]
+pub fn referenced(mut text: &str) -> Result<Referenced, ReferenceError> {
+    let mut all = Referenced::default();
+    while let Some(found) = next(text)? {
+        match found.reference {
+            Reference::Parameter { name, .. } => all.parameters.insert(name),
+            Reference::Secret { id, .. } => all.secrets.insert(id),
+        };
+        text = found.after;
+    }
+    Ok(all)
 }
 
 impl Client {
@@ -151,17 +176,13 @@ struct Found<'a> {
 /// Returns the first reference of a text.
 fn next(text: &str) -> Result<Option<Found<'_>>, ReferenceError> {
     let mut from = 0;
-    while let Some(begin) = text[from..].find("{{").map(|at| from + at) {
-        let inner = &text[begin + 2..];
-        let Some(length) = inner.find("}}") else { return Ok(None) };
+    while let Some(first) = text[from..].find("{{").map(|at| from + at) {
+        let Some(close) = text[first..].find("}}").map(|at| first + at) else { return Ok(None) };
         // The innermost braces count, for `{{{` and for a second `{{` before the first `}}`.
-        if let Some(again) = text[begin + 1..begin + 2 + length].find("{{") {
-            from = begin + 1 + again;
-            continue;
-        }
-        let end = begin + 2 + length + 2;
+        let begin = first + text[first..close].rfind("{{").unwrap_or_default();
+        let end = close + 2;
         let whole = &text[begin..end];
-        if let Some(reference) = parse(inner[..length].trim()) {
+        if let Some(reference) = parse(text[begin + 2..close].trim()) {
             let reference =
                 reference.map_err(|reason| ReferenceError::Invalid { reference: whole.to_owned(), reason })?;
             return Ok(Some(Found { before: &text[..begin], text: whole, reference, after: &text[end..] }));
@@ -182,6 +203,7 @@ fn parse(text: &str) -> Option<Result<Reference, &'static str>> {
             Some(Ok(Reference::Parameter { name: rest.to_owned(), is_secure: service == "ssm-secure" }))
         }
         "secretsmanager" if is_explicit => Some(parse_secret(rest)),
+        "secretsmanager" => Some(Err("a secret is referred to as {{resolve:secretsmanager:name}}")),
         _ if is_explicit => Some(Err("CloudFormation knows ssm, ssm-secure and secretsmanager")),
         _ => None,
     }
@@ -239,7 +261,7 @@ mod tests {
             ("{{resolve:secretsmanager:db:SecretString:user::v1}}", vec!["secret db user||v1"]),
             ("{{resolve:secretsmanager:db::::}}", vec!["secret db ||"]),
             ("{{{ssm:a}}} {{ {{ssm:b}}", vec!["parameter a", "parameter b"]),
-            ("{{ user }} {{secretsmanager:a}} {ssm:a} {{ssm:a", vec![]),
+            ("{{ user }} {{other:a}} {ssm:a} {{ssm:a", vec![]),
         ] {
             assert_eq!(references(text).expect(text), expected, "{text}");
         }
@@ -248,9 +270,18 @@ mod tests {
     }
 
     #[test]
+    fn unclosed_braces_are_read_once() {
+        assert_eq!(references(&format!("{}ssm:a}}}}", "{{".repeat(1_000_000))), Ok(vec!["parameter a".to_owned()]));
+    }
+
+    #[test]
     fn mistakes_name_the_reference() {
         for (text, expected) in [
             ("a {{ssm:}}", "{{ssm:}}: the name is missing"),
+            (
+                "{{secretsmanager:a}}",
+                "{{secretsmanager:a}}: a secret is referred to as {{resolve:secretsmanager:name}}",
+            ),
             ("{{resolve:secretsmanager:}}", "{{resolve:secretsmanager:}}: the secret is missing"),
             (
                 "{{resolve:secretsmanager:a:SecretString:k:s:v}}",

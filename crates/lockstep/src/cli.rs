@@ -2,17 +2,23 @@
 
 mod api;
 mod dev;
+mod help;
 mod inspect;
+mod key;
 mod operator;
 mod server;
 mod sign_in;
+mod values;
 
 pub use api::*;
 pub use dev::*;
+pub use help::command;
 pub use inspect::*;
+pub use key::*;
 pub use operator::*;
 pub use server::*;
 pub use sign_in::*;
+pub use values::*;
 
 use clap::{Parser, Subcommand};
 
@@ -26,6 +32,15 @@ pub struct Cli {
 
 #[derive(Subcommand)]
 pub enum Command {
+    /// Reads and changes the secrets of Secrets Manager.
+    #[command(subcommand)]
+    Secret(Values<PutSecret>),
+    /// Reads and changes the parameters of Parameter Store.
+    #[command(subcommand)]
+    Parameter(Values<PutParameter>),
+    /// Creates keys of KMS, and encrypts and signs files with them.
+    #[command(subcommand)]
+    Key(Key),
     /// Starts a development cluster on this machine, with one process per zone and one endpoint.
     Dev(Dev),
     /// Runs one node.
@@ -38,7 +53,7 @@ pub enum Command {
     /// Prints a file, and replaces its references by the values of parameters and secrets. References are {{ssm:/app/port}},
     /// {{ssm-secure:/app/password}} and {{resolve:secretsmanager:db:SecretString:password}}.
     Render(Render),
-    /// Runs a command with the parameters below a path as environment variables. With the path /app, the parameter
+    /// Runs a command with parameters and secrets as environment variables. With the path /app, the parameter
     /// /app/db/password becomes DB_PASSWORD.
     Exec(Exec),
     /// Gives certificates of Certificate Manager to the programs of this machine.
@@ -79,6 +94,16 @@ pub enum Command {
     Audit(Audit),
     /// Manages a cluster through one of its nodes: bootstrap, members, credentials, keys, snapshots.
     Operator(Operator),
+    /// Prints the script that completes commands in a shell.
+    Completions {
+        /// The shell.
+        shell: clap_complete::Shell,
+    },
+    /// Writes a manual page for each command.
+    Man {
+        /// An existing directory, such as /usr/local/share/man/man1.
+        directory: std::path::PathBuf,
+    },
 }
 
 #[cfg(test)]

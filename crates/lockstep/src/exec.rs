@@ -1,9 +1,11 @@
-//! `lockstep exec`: runs a command with parameters as environment variables.
+//! `lockstep exec`: runs a command with parameters and secrets as environment variables.
 
 use crate::cli::Exec;
+use crate::follow::{Changes, supervise};
 use crate::loader_variables::controls_loading;
 use crate::output::{complain, note};
-use anyhow::{Context as _, Result, bail};
+use crate::values::{self, Kind, Store};
+use anyhow::{Context as _, Result, bail, ensure};
 use client::Client;
 use rustix::process::{DumpableBehavior, set_dumpable_behavior};
 use serde_json::{Value, json};
@@ -29,18 +31,31 @@ pub fn protect() -> std::io::Result<()> {
 }
 
 /// Replaces this process with the command. The command gets all signals, and its exit code is that of the process. Returns only
-/// if this fails.
+/// if this fails, or with `--follow`.
 ///
 /// # Errors
 /// If a parameter cannot be read, or would set a variable that controls loading and is not allowed.
 pub fn run(arguments: &Exec) -> Result<ExitCode> {
     let runtime = tokio::runtime::Builder::new_current_thread().enable_all().build()?;
-    let variables = runtime.block_on(variables(arguments))?;
-    drop(runtime);
-    // The program is looked up in the new `PATH`, so this check also protects the lookup.
-    check_allowed(&variables, &arguments.allow_variable)?;
+    let client = runtime.block_on(async { arguments.caller.client() })?;
     let (program, rest) = arguments.command.split_first().expect("the command line requires a command");
-    let cause = Command::new(program).args(rest).envs(variables).exec();
+    let cause = if arguments.follow {
+        let start = |variables: &_| {
+            tokio::process::Command::new(program).args(rest).envs::<&BTreeMap<_, _>, _, _>(variables).spawn()
+        };
+        let following = async {
+            let changes = Changes::watch(&client, &arguments.path, &arguments.secret).await?;
+            supervise(&changes, async || variables(&client, arguments).await, start, arguments.signal.as_deref()).await
+        };
+        match runtime.block_on(following)? {
+            Ok(code) => return Ok(code.into()),
+            Err(cause) => cause,
+        }
+    } else {
+        let variables = runtime.block_on(variables(&client, arguments))?;
+        drop((client, runtime));
+        Command::new(program).args(rest).envs(variables).exec()
+    };
     complain(&format!("{}: {cause}", program.display()));
     Ok(if cause.kind() == ErrorKind::NotFound { NOT_FOUND } else { CANNOT_RUN }.into())
 }
@@ -60,18 +75,37 @@ fn check_allowed(variables: &BTreeMap<String, String>, allowed: &[String]) -> Re
     )
 }
 
-/// Returns the variables of all paths. If two paths have the same variable, the later path counts.
-async fn variables(arguments: &Exec) -> Result<BTreeMap<String, String>> {
-    let client = arguments.caller.client()?;
+/// Returns the variables of all paths and secrets. If two of them have the same variable, the later one counts.
+async fn variables(client: &Client, arguments: &Exec) -> Result<BTreeMap<String, String>> {
     let mut variables = BTreeMap::new();
     for path in &arguments.path {
-        let below = below(&client, path).await.with_context(|| path.clone())?;
+        let below = below(client, path).await.with_context(|| path.clone())?;
         if below.is_empty() {
+            ensure!(!arguments.require, "there are no parameters below {path}");
             note(&format!("there are no parameters below {path}"));
         }
         variables.extend(named(path, below)?);
     }
+    for id in &arguments.secret {
+        variables.extend(of_secret(client, id).await.with_context(|| id.clone())?);
+    }
+    // The program is looked up in the new `PATH`, so this check also protects the lookup.
+    check_allowed(&variables, &arguments.allow_variable)?;
+    if let Some((name, _)) = variables.iter().find(|(name, value)| name.is_empty() || value.contains('\0')) {
+        bail!("the variable {name:?} has no name, or a NUL in its value");
+    }
     Ok(variables)
+}
+
+async fn of_secret(client: &Client, id: &str) -> Result<BTreeMap<String, String>> {
+    let found = Store { kind: Kind::Secret, client: client.clone() }.get(id, None).await?;
+    let pairs = match values::json::members(&found.value) {
+        Some(members) => {
+            members.into_iter().map(|(name, value)| Ok((name, values::json::text(value)?))).collect::<Result<_>>()?
+        }
+        None => vec![(found.name, String::from_utf8(found.value).ok().context("the secret is binary")?)],
+    };
+    named("", pairs)
 }
 
 /// Returns the names and values of all parameters below a path.

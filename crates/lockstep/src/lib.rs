@@ -12,6 +12,9 @@ mod dev;
 mod events;
 mod exec;
 mod explain;
+mod files;
+mod follow;
+mod key;
 mod kubernetes_kms;
 mod loader_variables;
 mod operator;
@@ -26,16 +29,24 @@ mod signals;
 mod status;
 mod systemd;
 mod token;
+mod values;
 
-use clap::Parser as _;
+use anyhow::Context as _;
+use clap::FromArgMatches as _;
 use cli::{Certificate, Cli, Command};
 use std::process::ExitCode;
+use values::Kind;
 
 /// Runs the command line.
 pub fn main() -> ExitCode {
-    let cli = Cli::parse();
+    let cli = Cli::from_arg_matches(&cli::command().get_matches()).unwrap_or_else(|error| error.exit());
     let protected = match cli.command {
-        Command::Exec(_) | Command::Certificate(_) | Command::Login(_) => exec::protect(),
+        Command::Exec(_)
+        | Command::Certificate(_)
+        | Command::Login(_)
+        | Command::Render(cli::Render { exec: Some(_), .. })
+        | Command::Secret(cli::Values::Edit { .. })
+        | Command::Parameter(cli::Values::Edit { .. }) => exec::protect(),
         _ => node::harden(),
     };
     if let Err(cause) = protected {
@@ -43,31 +54,53 @@ pub fn main() -> ExitCode {
         return ExitCode::FAILURE;
     }
     let outcome = match cli.command {
+        Command::Secret(command) => run(values::run(Kind::Secret, command, |_| None)),
+        Command::Parameter(command) => run(values::run(Kind::Parameter, command, |more| more.kind)),
+        Command::Key(command) => run(key::run(command)),
         Command::Dev(arguments) => dev::run(arguments),
         Command::Server(arguments) => server::run(&arguments),
         Command::Status(arguments) => status::run(&arguments),
         Command::Apply(arguments) => apply::run(arguments),
-        Command::Render(arguments) => render::run(&arguments),
+        Command::Render(arguments) => run(render::run(&arguments)),
         Command::Exec(arguments) => exec::run(&arguments),
         Command::Certificate(Certificate::Follow(arguments)) => certificate::follow(&arguments),
         Command::Import(arguments) => copy::import(&arguments),
         Command::Mirror(arguments) => copy::mirror(&arguments),
         Command::KubernetesKms(arguments) => kubernetes_kms::run(&arguments),
         Command::VaultToken(arguments) => token::vault(&arguments),
-        Command::Login(arguments) => sign_in::run(sign_in::login(arguments)),
-        Command::Logout(arguments) => sign_in::run(sign_in::logout(&arguments.name())),
-        Command::Whoami(arguments) => sign_in::run(sign_in::whoami(arguments)),
-        Command::Credentials(arguments) => sign_in::run(sign_in::credentials(&arguments.name())),
-        Command::Sso(arguments) => sign_in::run(sign_in::sso(arguments)),
-        Command::Sessions(arguments) => sign_in::run(sign_in::sessions(arguments)),
+        Command::Login(arguments) => run(sign_in::login(arguments)),
+        Command::Logout(arguments) => run(sign_in::logout(&arguments.name())),
+        Command::Whoami(arguments) => run(sign_in::whoami(arguments)),
+        Command::Credentials(arguments) => run(sign_in::credentials(&arguments.name())),
+        Command::Sso(arguments) => run(sign_in::sso(arguments)),
+        Command::Sessions(arguments) => run(sign_in::sessions(arguments)),
         Command::Token(arguments) => token::bearer(&arguments),
         Command::Explain(arguments) => explain::run(&arguments),
         Command::Events(arguments) => events::run(&arguments),
         Command::Audit(arguments) => audit::run(&arguments),
         Command::Operator(arguments) => operator::run(arguments),
+        Command::Completions { shell } => completions(shell),
+        Command::Man { directory } => manual(&directory),
     };
     outcome.unwrap_or_else(|cause| {
         output::complain(&format!("{cause:#}"));
         ExitCode::FAILURE
     })
+}
+
+fn run(command: impl Future<Output = anyhow::Result<()>>) -> anyhow::Result<ExitCode> {
+    tokio::runtime::Builder::new_current_thread().enable_all().build()?.block_on(command)?;
+    Ok(ExitCode::SUCCESS)
+}
+
+fn completions(shell: clap_complete::Shell) -> anyhow::Result<ExitCode> {
+    let mut script = Vec::new();
+    clap_complete::generate(shell, &mut cli::command(), "lockstep", &mut script);
+    output::print_bytes(&script)?;
+    Ok(ExitCode::SUCCESS)
+}
+
+fn manual(directory: &std::path::Path) -> anyhow::Result<ExitCode> {
+    clap_mangen::generate_to(cli::command(), directory).with_context(|| directory.display().to_string())?;
+    Ok(ExitCode::SUCCESS)
 }

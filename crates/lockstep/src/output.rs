@@ -42,6 +42,42 @@ pub fn print(text: &str) -> std::io::Result<()> {
     output.flush()
 }
 
+/// Prints a result as it is.
+///
+/// # Errors
+/// As [`print`].
+pub fn print_bytes(bytes: &[u8]) -> std::io::Result<()> {
+    let mut output = std::io::stdout().lock();
+    output.write_all(bytes)?;
+    output.flush()
+}
+
+/// Prints entries of a list. Each is a row of the table, and an object with the heading's names in lower case.
+///
+/// # Errors
+/// As [`print`].
+pub fn print_list<const N: usize>(
+    form: Output,
+    heading: [&str; N],
+    rows: Vec<[serde_json::Value; N]>,
+) -> std::io::Result<()> {
+    use serde_json::{Map, Value};
+    if form == Output::Json {
+        let object =
+            |row: [Value; N]| heading.iter().map(|name| name.to_ascii_lowercase()).zip(row).collect::<Map<_, _>>();
+        return print_json_line(&rows.into_iter().map(object).collect::<Vec<_>>());
+    }
+    fn cell(value: Value) -> String {
+        match value {
+            Value::Null => String::new(),
+            Value::String(text) => text,
+            Value::Array(all) => all.into_iter().map(cell).collect::<Vec<_>>().join(", "),
+            other => other.to_string(),
+        }
+    }
+    print(&table(&heading, rows.into_iter().map(|row| row.map(cell))))
+}
+
 /// Prints an explanation on standard error.
 pub fn note(text: &str) {
     let _ = writeln!(std::io::stderr().lock(), "{text}");

@@ -10,6 +10,8 @@ use std::process::Command;
 
 /// The version of every package.
 pub const VERSION: &str = env!("CARGO_PKG_VERSION");
+/// The name on PyPI and npm. `lockstep` on PyPI belongs to somebody else.
+const NAME: &str = "lockstep-kms";
 const DESCRIPTION: &str = "AWS KMS, Parameter Store and Secrets Manager, replicated by Raft";
 /// PyPI's package that writes wheels.
 pub const WHEEL: &str = "wheel==0.45.1";
@@ -96,9 +98,9 @@ pub fn licence() -> Result<String> {
 
 /// pip installs the files in `scripts` as commands.
 fn wheel(binary: &Path, folder: &Path, out: &Path) -> Result<()> {
-    let (scripts, info) = (format!("lockstep-{VERSION}.data/scripts"), format!("lockstep-{VERSION}.dist-info"));
+    let (scripts, info) = (format!("lockstep_kms-{VERSION}.data/scripts"), format!("lockstep_kms-{VERSION}.dist-info"));
     let about = format!(
-        "Metadata-Version: 2.1\nName: lockstep\nVersion: {VERSION}\nSummary: {DESCRIPTION}\nLicense: Apache-2.0\n\
+        "Metadata-Version: 2.1\nName: {NAME}\nVersion: {VERSION}\nSummary: {DESCRIPTION}\nLicense: Apache-2.0\n\
          Description-Content-Type: text/markdown\n\n`lockstep dev` starts a cluster of three zones on loopback.\n"
     );
     let glibc = glibc_minor(&fs::read(binary)?).context("the binary is not linked to glibc")?;
@@ -127,14 +129,14 @@ fn glibc_minor(binary: &[u8]) -> Option<u32> {
 fn npm(binary: &Path, folder: &Path, out: &Path) -> Result<()> {
     let processor = if std::env::consts::ARCH == "aarch64" { "arm64" } else { "x64" };
     let manifest = json!({
-        "name": "lockstep", "version": VERSION, "description": DESCRIPTION, "license": "Apache-2.0",
+        "name": NAME, "version": VERSION, "description": DESCRIPTION, "license": "Apache-2.0",
         "bin": { "lockstep": "bin/lockstep" }, "os": ["linux"], "cpu": [processor], "libc": ["glibc"],
     });
     write(folder, &[("package/package.json", &manifest.to_string()), ("package/LICENSE", &licence()?)])?;
     fs::create_dir_all(folder.join("package/bin"))?;
     fs::copy(binary, folder.join("package/bin/lockstep"))?;
     let mut tar = Command::new("tar");
-    tar.args(["--owner=0", "--group=0", "-czf"]).arg(out.join(format!("lockstep-{VERSION}.tgz")));
+    tar.args(["--owner=0", "--group=0", "-czf"]).arg(out.join(format!("{NAME}-{VERSION}.tgz")));
     run(tar.arg("-C").arg(folder).arg("package"))
 }
 

@@ -20,7 +20,7 @@ pub struct Apply {
     #[arg(long)]
     pub check: bool,
     /// Makes the changes without asking.
-    #[arg(long, conflicts_with = "check")]
+    #[arg(short, long, conflicts_with = "check")]
     pub yes: bool,
 }
 
@@ -43,6 +43,16 @@ pub struct Caller {
 pub struct Render {
     /// The file, or - for standard input.
     pub file: PathBuf,
+    /// Replaces this file atomically, instead of printing. A new one has the mode 0600.
+    #[arg(long, value_name = "FILE")]
+    pub out: Option<PathBuf>,
+    /// Goes on, and writes the file again when a value changes. Needs the permissions of Watch for the secrets, and for the paths above
+    /// the parameters.
+    #[arg(long, requires = "out")]
+    pub follow: bool,
+    /// A command for the shell, after the file is written. With --follow, it runs again until it succeeds.
+    #[arg(long, value_name = "COMMAND", requires = "out")]
+    pub exec: Option<String>,
     #[command(flatten)]
     pub caller: Caller,
 }
@@ -50,8 +60,21 @@ pub struct Render {
 #[derive(Args)]
 pub struct Exec {
     /// The path. Can be repeated. If two paths have the same variable, the later path counts.
-    #[arg(long, required = true)]
+    #[arg(long, required_unless_present = "secret")]
     pub path: Vec<String>,
+    /// A secret. The members of a JSON object become variables, and another value becomes one variable: db/password is DB_PASSWORD. Can
+    /// be repeated. Secrets count after paths.
+    #[arg(long)]
+    pub secret: Vec<String>,
+    /// Fails if a path has no parameters below it.
+    #[arg(long)]
+    pub require: bool,
+    /// Restarts the command when a variable changes: with SIGTERM, and SIGKILL after 10 seconds. Needs the permissions of Watch.
+    #[arg(long)]
+    pub follow: bool,
+    /// Sends this signal instead of restarting. The command keeps its variables.
+    #[arg(long, requires = "follow", value_parser = ["HUP", "INT", "TERM", "USR1", "USR2"])]
+    pub signal: Option<String>,
     /// Lets a parameter set this variable, although it chooses the code that the command loads, such as PATH, LD_PRELOAD or NODE_OPTIONS.
     /// Can be repeated.
     #[arg(long, value_name = "NAME")]

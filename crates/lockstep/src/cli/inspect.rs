@@ -22,7 +22,7 @@ pub struct Status {
     #[arg(long)]
     pub ready: bool,
     /// The form of the result.
-    #[arg(long, value_enum, default_value = "table")]
+    #[arg(short, long, value_enum, default_value = "table")]
     pub output: Output,
 }
 
@@ -37,7 +37,7 @@ pub struct Explain {
     #[arg(long, env = "LOCKSTEP_NODE")]
     pub node: Option<PathBuf>,
     /// The form of the result.
-    #[arg(long, value_enum, default_value = "table")]
+    #[arg(short, long, value_enum, default_value = "table")]
     pub output: Output,
 }
 
@@ -59,7 +59,7 @@ pub struct Events {
     #[arg(long, conflicts_with_all = ["follow", "after", "all_positions"])]
     pub undelivered: bool,
     /// The form of undelivered events: a table, or JSON with one event per line, which has everything.
-    #[arg(long, value_enum, default_value = "table", requires = "undelivered")]
+    #[arg(short, long, value_enum, default_value = "table", requires = "undelivered")]
     pub output: Output,
     /// The node to ask, as for `lockstep operator`.
     #[arg(long, env = "LOCKSTEP_NODE")]

@@ -14,7 +14,7 @@ pub struct Operator {
     #[arg(long, alias = "socket", global = true, env = "LOCKSTEP_NODE")]
     pub node: Option<PathBuf>,
     /// The form of the result on standard output. Explanations go to standard error.
-    #[arg(long, value_enum, global = true, default_value = "text")]
+    #[arg(short, long, value_enum, global = true, default_value = "text")]
     pub output: OperatorOutput,
     #[command(subcommand)]
     pub task: Task,
@@ -181,7 +181,7 @@ pub enum Task {
     /// and asks.
     Recover {
         /// Does not ask.
-        #[arg(long)]
+        #[arg(short, long)]
         yes: bool,
     },
     /// Tells a node where the others are, after all of them got new addresses. They learn the rest from it.

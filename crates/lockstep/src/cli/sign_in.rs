@@ -47,7 +47,7 @@ pub struct Whoami {
     #[command(flatten)]
     pub caller: Caller,
     /// The form of the result.
-    #[arg(long, value_enum, default_value_t = Output::Table)]
+    #[arg(short, long, value_enum, default_value_t = Output::Table)]
     pub output: Output,
 }
 

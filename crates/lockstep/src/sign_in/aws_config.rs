@@ -2,6 +2,7 @@
 
 use super::cache::Cluster;
 use super::support;
+use crate::files;
 use anyhow::{Context as _, Result, bail, ensure};
 use std::ops::Range;
 use std::path::PathBuf;
@@ -41,10 +42,9 @@ pub(super) fn write(profile: &str, cluster: &Cluster) -> Result<PathBuf> {
         ensure!(!value.as_ref().is_some_and(|value| value.contains(char::is_control)), "{key} has a control character");
     }
     let path = file("AWS_CONFIG_FILE", "config")?;
-    // The file can be a link into somebody's repository of settings.
-    let target = path.canonicalize().unwrap_or_else(|_| path.clone());
-    let text = edited(&support::read(&target)?.unwrap_or_default(), &section_name(profile), &settings);
-    support::replace(&target, &text, target.metadata().ok().map(|found| found.permissions()))?;
+    let text = edited(&support::read(&path)?.unwrap_or_default(), &section_name(profile), &settings);
+    files::create_parent(&path)?;
+    files::replace(&path, text.as_bytes())?;
     Ok(path)
 }
 

@@ -1,6 +1,7 @@
 //! The sign-in of a profile, in `~/.aws/lockstep/cache`. The file names its cluster, so that no variable sends the token elsewhere.
 
 use super::support::{self, answer};
+use crate::files;
 use anyhow::{Context as _, Result, anyhow};
 use client::Client;
 use proto::sign_in::v1::{AssumeRoleWithSignInRequest, AssumeRoleWithSignInResponse, EndSignInRequest};
@@ -71,7 +72,11 @@ impl Cache {
     }
 
     pub(super) fn write(&self, profile: &str) -> Result<()> {
-        support::replace(&path(profile)?, &serde_json::to_string_pretty(self)?, None)
+        let path = path(profile)?;
+        files::create_parent(&path)?;
+        let mut file = files::Replacement::private(&path)?;
+        serde_json::to_writer_pretty(&mut file, self)?;
+        file.commit()
     }
 }
 

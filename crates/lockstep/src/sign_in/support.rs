@@ -1,9 +1,6 @@
 //! What the commands share: results of calls, variables and files.
 
 use anyhow::{Context as _, Result, anyhow};
-use std::fs::{DirBuilder, Permissions};
-use std::io::Write as _;
-use std::os::unix::fs::DirBuilderExt as _;
 use std::path::{Path, PathBuf};
 use tonic::{Code, Response, Status};
 
@@ -50,19 +47,4 @@ pub(super) fn read(path: &Path) -> Result<Option<String>> {
         Err(cause) if cause.kind() == std::io::ErrorKind::NotFound => Ok(None),
         read => read.map(Some).with_context(|| format!("{} cannot be read", path.display())),
     }
-}
-
-/// Replaces a file atomically. Without `permissions` it has the mode 0600, and new directories always have 0700.
-pub(super) fn replace(path: &Path, text: &str, permissions: Option<Permissions>) -> Result<()> {
-    let write = || {
-        let path = std::path::absolute(path)?;
-        let directory = path.parent().unwrap_or(&path);
-        DirBuilder::new().recursive(true).mode(0o700).create(directory)?;
-        let mut file = tempfile::NamedTempFile::new_in(directory)?;
-        file.write_all(text.as_bytes())?;
-        permissions.map(|permissions| file.as_file().set_permissions(permissions)).transpose()?;
-        file.as_file().sync_all()?;
-        file.persist(&path).map(drop).map_err(|failed| failed.error)
-    };
-    write().with_context(|| format!("{} cannot be written", path.display()))
 }

@@ -1,0 +1,107 @@
+//! Says when to read parameters and secrets again.
+
+use crate::output;
+use anyhow::{Result, anyhow};
+use client::{Client, SecretWatch, Watch};
+use std::sync::Arc;
+use std::time::Duration;
+use tokio::sync::Notify;
+use tonic::Status;
+
+/// Watch reports no change of a label, or of a parameter that another account shares.
+const READ_INTERVAL: Duration = Duration::from_secs(300);
+
+/// The pause after a failed read or stream.
+const RETRY_PAUSE: Duration = Duration::from_secs(2);
+
+/// Changes that are made together should cause one restart.
+const SETTLE_TIME: Duration = Duration::from_millis(250);
+
+/// The secrets of one stream.
+const SECRETS_MAX: usize = 100;
+
+enum Source {
+    Path(String),
+    Secrets(Vec<String>),
+}
+
+enum Stream {
+    Path(Box<Watch>),
+    Secrets(Box<SecretWatch>),
+}
+
+impl Source {
+    async fn open(&self, client: &Client) -> Result<Stream, Status> {
+        match self {
+            Self::Path(path) => {
+                let mut watch = Box::new(client.watch(path, None));
+                watch.begin().await.map(|()| Stream::Path(watch))
+            }
+            Self::Secrets(ids) => {
+                let mut watch = Box::new(client.watch_secrets(ids.clone(), None));
+                watch.begin().await.map(|()| Stream::Secrets(watch))
+            }
+        }
+    }
+
+    /// Never ends. A new stream counts as a change, because one may have been missed.
+    async fn follow(self, client: Client, mut stream: Stream, changed: Arc<Notify>) {
+        loop {
+            let mut next = match &mut stream {
+                Stream::Path(watch) => watch.next().await.map(drop),
+                Stream::Secrets(watch) => watch.next().await.map(drop),
+            };
+            if let Err(status) = &next {
+                output::complain(&format!("changes are not reported, trying again: {}", status.message()));
+            }
+            while next.is_err() {
+                tokio::time::sleep(RETRY_PAUSE).await;
+                next = self.open(&client).await.map(|new| stream = new);
+            }
+            changed.notify_one();
+        }
+    }
+}
+
+/// Streams of changes. They end with the runtime.
+pub struct Changes(Arc<Notify>);
+
+impl Changes {
+    /// Opens the streams. Read the values afterwards, so that no change is missed.
+    ///
+    /// # Errors
+    /// If the caller may not watch one of them, or no node answers.
+    pub async fn watch(client: &Client, paths: &[String], secrets: &[String]) -> Result<Self> {
+        let secrets = secrets.chunks(SECRETS_MAX).map(|ids| Source::Secrets(ids.to_vec()));
+        let changed = Arc::new(Notify::new());
+        for source in paths.iter().cloned().map(Source::Path).chain(secrets) {
+            let stream =
+                source.open(client).await.map_err(|status| anyhow!("cannot follow changes: {}", status.message()))?;
+            tokio::spawn(source.follow(client.clone(), stream, changed.clone()));
+        }
+        Ok(Self(changed))
+    }
+
+    /// Waits for a change, and then runs `step` until it succeeds. Meanwhile, the former result stays in use.
+    pub async fn then<T>(&self, mut step: impl AsyncFnMut() -> Result<T>) -> T {
+        let _ = tokio::time::timeout(READ_INTERVAL, self.0.notified()).await;
+        tokio::time::sleep(SETTLE_TIME).await;
+        let mut reported = String::new();
+        loop {
+            match step().await.map_err(|cause| format!("{cause:#}")) {
+                Ok(result) => return result,
+                Err(cause) if cause == reported => {}
+                Err(cause) => {
+                    output::complain(&format!("trying again: {cause}"));
+                    reported = cause;
+                }
+            }
+            tokio::time::sleep(RETRY_PAUSE).await;
+        }
+    }
+
+    /// Makes the next [`Self::then`] run at once.
+    pub fn repeat(&self) {
+        self.0.notify_one();
+    }
+}

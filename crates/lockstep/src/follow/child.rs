@@ -1,0 +1,90 @@
+//! Runs a command as a child, and restarts or signals it when its variables change.
+
+use super::Changes;
+use crate::output;
+use anyhow::Result;
+use futures::StreamExt as _;
+use futures::stream::{self, LocalBoxStream};
+use rustix::process::{Pid, Signal, kill_process};
+use std::collections::BTreeMap;
+use std::os::unix::process::ExitStatusExt as _;
+use std::time::Duration;
+use tokio::process::Child;
+use tokio::signal::unix::{SignalKind, signal};
+
+type Variables = BTreeMap<String, String>;
+
+/// From SIGTERM to SIGKILL.
+const STOP_TIME: Duration = Duration::from_secs(10);
+
+/// The signals that the child gets from this process.
+const SIGNALS: [(&str, Signal); 6] = [
+    ("HUP", Signal::HUP),
+    ("INT", Signal::INT),
+    ("QUIT", Signal::QUIT),
+    ("TERM", Signal::TERM),
+    ("USR1", Signal::USR1),
+    ("USR2", Signal::USR2),
+];
+
+/// Returns the exit code of the command, as a shell has it. `on_change` names a signal that replaces the restart.
+///
+/// # Errors
+/// If the first `read` fails, or the command cannot be started.
+pub async fn supervise(
+    changes: &Changes,
+    read: impl AsyncFn() -> Result<Variables>,
+    start: impl Fn(&Variables) -> std::io::Result<Child>,
+    on_change: Option<&str>,
+) -> Result<std::io::Result<u8>> {
+    let on_change = SIGNALS.into_iter().find(|(name, _)| Some(*name) == on_change).map(|(_, signal)| signal);
+    let mut variables = read().await?;
+    let mut signals = received()?;
+    let mut is_stopping = false;
+    let mut reads = std::pin::pin!(stream::repeat(()).then(|()| changes.then(async || read().await)));
+    loop {
+        let mut child = match start(&variables) {
+            Ok(child) => child,
+            Err(cause) => return Ok(Err(cause)),
+        };
+        loop {
+            tokio::select! {
+                biased;
+                status = child.wait() => {
+                    let status = status?;
+                    return Ok(Ok(status.code().or(status.signal().map(|signal| 128 + signal)).unwrap_or(1) as u8));
+                }
+                Some(signal) = signals.next() => {
+                    is_stopping |= signal == Signal::TERM;
+                    send(&child, signal);
+                }
+                Some(new) = reads.next(), if !is_stopping => match (std::mem::replace(&mut variables, new) != variables, on_change) {
+                    (false, _) => {}
+                    (true, Some(signal)) => send(&child, signal),
+                    (true, None) => break,
+                },
+            }
+        }
+        output::note("lockstep: a variable has changed, restarting the command");
+        send(&child, Signal::TERM);
+        if tokio::time::timeout(STOP_TIME, child.wait()).await.is_err() {
+            child.kill().await?;
+        }
+    }
+}
+
+fn received() -> Result<LocalBoxStream<'static, Signal>> {
+    let mut all = Vec::new();
+    for (_, number) in SIGNALS {
+        let mut one = signal(SignalKind::from_raw(number.as_raw()))?;
+        all.push(stream::poll_fn(move |context| one.poll_recv(context)).map(move |()| number));
+    }
+    Ok(stream::select_all(all).boxed_local())
+}
+
+/// A child that has ended needs no signal.
+fn send(child: &Child, signal: Signal) {
+    if let Some(pid) = child.id().and_then(|id| Pid::from_raw(id.cast_signed())) {
+        let _ = kill_process(pid, signal);
+    }
+}

@@ -1,0 +1,53 @@
+//! `diff`: two versions of a value as a unified diff.
+
+use super::json;
+use super::store::{Kind, Store};
+use crate::output;
+use anyhow::{Context as _, Result};
+use similar::TextDiff;
+
+pub(super) async fn run(store: &Store, name: &str, from: Option<String>, to: Option<String>) -> Result<()> {
+    let new = store.get(name, to.as_deref()).await?;
+    let from = match (from, store.kind) {
+        (Some(from), _) => from,
+        (None, Kind::Secret) => "AWSPREVIOUS".to_owned(),
+        (None, Kind::Parameter) => {
+            let previous = new.version.parse::<u64>()?.checked_sub(1).filter(|version| *version > 0);
+            previous.context("it has only one version")?.to_string()
+        }
+    };
+    let old = store.get(name, Some(&from)).await?;
+    Ok(output::print_bytes(difference([&old.version, &new.version], [&old.value, &new.value]).as_bytes())?)
+}
+
+/// JSON objects are compared member by member, unless only their spelling differs.
+fn difference(versions: [&str; 2], [old, new]: [&[u8]; 2]) -> String {
+    let by_member = |value: &[u8]| {
+        let line = |(name, value)| format!("{}: {value}\n", serde_json::Value::String(name));
+        Some(json::members(value)?.into_iter().map(line).collect::<String>())
+    };
+    let as_text = |value| std::str::from_utf8(value).ok().map(str::to_owned);
+    let members = by_member(old).zip(by_member(new)).filter(|(old, new)| old != new);
+    match members.or_else(|| as_text(old).zip(as_text(new))) {
+        Some((old, new)) => {
+            TextDiff::from_lines(&old, &new).unified_diff().header(versions[0], versions[1]).to_string()
+        }
+        None if old == new => String::new(),
+        None => format!("Binary versions {} and {} differ\n", versions[0], versions[1]),
+    }
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+
+    #[test]
+    fn objects_differ_by_members_and_other_values_by_lines() {
+        let diff = |old: &[u8], new: &[u8]| difference(["1", "2"], [old, new]);
+        let members = diff(br#"{"b":1.10,"a":"x"}"#, br#"{"a": "y", "b": 1.10}"#);
+        assert_eq!(members, "--- 1\n+++ 2\n@@ -1,2 +1,2 @@\n-\"a\": \"x\"\n+\"a\": \"y\"\n \"b\": 1.10\n");
+        assert!(diff(b"{}", b"{ }").contains("-{}\n"));
+        assert_eq!([diff(b"a", b"a"), diff(b"\xff", b"\xff")], ["", ""]);
+        assert_eq!(diff(b"\xff", b"a"), "Binary versions 1 and 2 differ\n");
+    }
+}

@@ -1,0 +1,23 @@
+//! The members of a value that is a JSON object. They stay as they are written, because `Value` would round numbers.
+
+use anyhow::{Result, anyhow};
+use serde_json::value::RawValue;
+use std::collections::BTreeMap;
+
+/// `None` if the value is no JSON object.
+pub fn members(value: &[u8]) -> Option<BTreeMap<String, &RawValue>> {
+    serde_json::from_slice(value.strip_prefix("\u{feff}".as_bytes()).unwrap_or(value)).ok()
+}
+
+/// The content of a string, and any other member as JSON.
+///
+/// # Errors
+/// If UTF-8 cannot hold the string.
+pub fn text(member: &RawValue) -> Result<String> {
+    match member.get() {
+        written if written.starts_with('"') => {
+            serde_json::from_str(written).map_err(|_| anyhow!("a member has half of a surrogate pair"))
+        }
+        written => Ok(written.to_owned()),
+    }
+}
