@@ -29,6 +29,7 @@ mod regions;
 mod reset;
 mod restart;
 mod rolling;
+mod saved_files;
 mod scheduled_backup;
 mod seals;
 mod shredding;

@@ -51,6 +51,42 @@ fn crates_with_apply_code_use_no_clock_and_no_random_numbers() {
 }
 
 #[test]
+fn text_files_of_users_are_read_by_textfile() {
+    // Tools, and readers of files that Lockstep or the kernel wrote. `sign_in` edits the AWS CLI's config, and keeps its bytes.
+    let exempt = [
+        "build",
+        "console",
+        "testkit",
+        "xtask",
+        "crypto/src/seal/dev.rs",
+        "lockstep/src/certificate/files.rs",
+        "lockstep/src/dev",
+        "lockstep/src/sign_in/support.rs",
+        "node/src/base/resources.rs",
+        "node/src/lifecycle/start/recovery.rs",
+        "node/src/process/admin/support_bundle.rs",
+        "node/src/state/disk",
+        "node/src/state/keys/identity.rs",
+        "node/src/state/soft_policies.rs",
+        "node/src/tasks/backup/supersession.rs",
+        "node/src/tasks/membership/removal.rs",
+        "store",
+    ];
+    let root = checkout().join("crates");
+    for path in rust_files(&root) {
+        let place = path.strip_prefix(&root).expect("a file of a crate");
+        let is_test = place.with_extension("").iter().any(|part| part == "tests");
+        if is_test || exempt.iter().any(|prefix| place.starts_with(prefix)) {
+            continue;
+        }
+        for line in product(&path).lines().filter(|line| !line.contains("\"/proc/")) {
+            let reads = line.contains("read_to_string") || line.contains("pem_file");
+            assert!(!reads, "{}: use the crate textfile: {line}", place.display());
+        }
+    }
+}
+
+#[test]
 fn lib_and_mod_files_are_short() {
     const LINES_MAX: usize = 120;
     for path in rust_files(&checkout().join("crates")) {

@@ -70,13 +70,21 @@ impl Settings {
         let read = |path: String| {
             std::fs::read(&path).map_err(|cause| EnvironmentError::File { path, cause: cause.to_string() })
         };
+        let bundle = variable("AWS_CA_BUNDLE").or_else(|| setting("ca_bundle"));
         let environment = Environment {
             credentials: source.as_ref().and_then(Source::access_key).cloned(),
             region: variable("AWS_REGION").or_else(|| variable("AWS_DEFAULT_REGION")).or_else(|| setting("region")),
             endpoint: variable("AWS_ENDPOINT_URL").or_else(|| profile.endpoint()),
             service_endpoints: profile.service_endpoints(),
-            authorities: variable("AWS_CA_BUNDLE").or_else(|| setting("ca_bundle")).map(read).transpose()?,
+            authorities: bundle.clone().map(read).transpose()?,
         };
+        // The builder's error does not name the file. Without TLS, the bundle is not used.
+        if let (Some(path), Some(pem)) = (bundle, &environment.authorities)
+            && environment.cluster_endpoint().starts_with("https:")
+        {
+            textfile::pem::certificates(pem)
+                .map_err(|cause| EnvironmentError::File { path, cause: cause.to_string() })?;
+        }
         Ok(Self { environment, source })
     }
 

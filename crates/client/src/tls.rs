@@ -4,8 +4,7 @@ use crate::ConfigError;
 use http::Uri;
 use hyper_util::rt::TokioIo;
 use rustls::crypto::aws_lc_rs;
-use rustls::pki_types::pem::PemObject as _;
-use rustls::pki_types::{CertificateDer, PrivateKeyDer, ServerName};
+use rustls::pki_types::ServerName;
 use rustls::{ClientConfig, RootCertStore};
 use std::sync::Arc;
 use tokio::net::TcpStream;
@@ -32,7 +31,7 @@ pub(crate) fn config(
     identity: Option<&Identity>,
 ) -> Result<Arc<ClientConfig>, ConfigError> {
     let certificates = match authorities {
-        Some(pem) => CertificateDer::pem_slice_iter(pem).collect::<Result<_, _>>().map_err(|_| ConfigError::NoCa)?,
+        Some(pem) => textfile::pem::certificates(pem).map_err(|_| ConfigError::NoCa)?,
         None => outbound::system_authorities(),
     };
     let mut roots = RootCertStore::empty();
@@ -48,11 +47,9 @@ pub(crate) fn config(
     let mut config = match identity {
         None => builder.with_no_client_auth(),
         Some(Identity { chain, key }) => {
-            let chain: Vec<_> = CertificateDer::pem_slice_iter(chain).collect::<Result<_, _>>().unwrap_or_default();
-            if chain.is_empty() {
-                return Err(ConfigError::BadCertificate("the chain is not a certificate in PEM"));
-            }
-            let key = PrivateKeyDer::from_pem_slice(key);
+            let chain = textfile::pem::certificates(chain);
+            let chain = chain.map_err(|_| ConfigError::BadCertificate("the chain is not a certificate in PEM"))?;
+            let key = textfile::pem::private_key(key);
             let key =
                 key.map_err(|_| ConfigError::BadCertificate("the key is not an unencrypted private key in PEM"))?;
             let config = builder.with_client_auth_cert(chain, key);

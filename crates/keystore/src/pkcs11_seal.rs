@@ -80,8 +80,8 @@ impl SealModule {
     ) -> Result<T, String> {
         let module = self.clone();
         let work = tokio::task::spawn_blocking(move || {
-            let text = std::fs::read_to_string(&module.pin).map(Zeroizing::new);
-            let text = text.map_err(|cause| format!("{}: {cause}", module.pin.display()))?;
+            // A token that was initialized from this file has the byte order mark in its PIN, and a second guess can lock it.
+            let text = textfile::read_verbatim(&module.pin).map_err(|error| error.to_string())?;
             let session = open_session(&module.library, &module.token).map_err(|cause| cause.to_string())?;
             let session = session.ok_or_else(|| format!("the module has no token {}", module.token))?;
             module.log_in(&session, text)?;
@@ -100,9 +100,13 @@ impl SealModule {
         let _logins = logins();
         // Held during the login, so that two attempts at once are one.
         let mut refused = REFUSED.lock().unwrap_or_else(PoisonError::into_inner);
+        let hint = match text.starts_with(textfile::BYTE_ORDER_MARK) {
+            true => format!(". {} starts with a byte order mark, which is part of the PIN", self.pin.display()),
+            false => String::new(),
+        };
         if refused.get(&self.token) == Some(&text) {
             return Err(format!(
-                "the token refused the PIN in {}, which is not tried again before the file changes or the node restarts",
+                "the token refused the PIN in {}, which is not tried again before the file changes or the node restarts{hint}",
                 self.pin.display()
             ));
         }
@@ -113,7 +117,7 @@ impl SealModule {
                 if let Error::Pkcs11(RvError::PinIncorrect | RvError::PinInvalid | RvError::PinLenRange, _) = cause {
                     refused.insert(self.token.clone(), text);
                 }
-                Err(cause.to_string())
+                Err(format!("{cause}{hint}"))
             }
         }
     }

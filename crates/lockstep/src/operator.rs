@@ -20,7 +20,7 @@ use crate::output::{note, table};
 use crate::status::{operated, operated_regions};
 use account::Account;
 use answer::Answer;
-use anyhow::{Context as _, Result, anyhow, bail};
+use anyhow::{Context as _, Result, anyhow};
 use node::admin::AdminClient;
 use node::v1::RestoreBackupRequest;
 use node::v1::restore_resources_request::Resource;
@@ -30,12 +30,12 @@ use node::v1::{
 };
 use node::v1::{ReloadRequest, ReloadResponse};
 use serde_json::json;
-use std::io::{IsTerminal as _, Read as _};
+use std::io::IsTerminal as _;
 use std::path::Path;
 use std::process::ExitCode;
 use tonic::Code;
 
-/// Longest token that is read from a file or standard input, in bytes.
+/// Longest token that is read from standard input, in bytes.
 const TOKEN_BYTES_MAX: u64 = 64 * 1024;
 
 /// Exit code of a check that found something.
@@ -238,23 +238,18 @@ fn read_token(given: Option<&str>, file: Option<&Path>) -> Result<String> {
     if let Some(token) = given {
         return Ok(token.to_owned());
     }
-    let mut token = String::new();
-    match file {
-        Some(path) => std::fs::File::open(path)
-            .and_then(|file| file.take(TOKEN_BYTES_MAX).read_to_string(&mut token))
-            .with_context(|| format!("cannot read {}", path.display()))?,
+    let token = match file {
+        Some(path) => textfile::read(path)?,
         None => {
             let input = std::io::stdin();
             if input.is_terminal() {
                 note("Paste the token, then press Enter and Ctrl+D.");
             }
-            input.lock().take(TOKEN_BYTES_MAX).read_to_string(&mut token)?
+            textfile::read_from(input.lock(), Path::new("standard input"), TOKEN_BYTES_MAX)
+                .context("there is no token on standard input; use --token-file or --token")?
         }
     };
-    if token.trim().is_empty() {
-        bail!("there is no token on standard input; use --token-file or --token");
-    }
-    Ok(token)
+    Ok(token.trim().to_owned())
 }
 
 #[cfg(test)]
@@ -267,7 +262,7 @@ mod tests {
         let file = temp.path().join("token");
         std::fs::write(&file, "from a file\n").expect("written");
         assert_eq!(read_token(Some("given"), None).expect("read"), "given");
-        assert_eq!(read_token(None, Some(&file)).expect("read"), "from a file\n");
+        assert_eq!(read_token(None, Some(&file)).expect("read"), "from a file");
         std::fs::write(&file, " \n").expect("written");
         assert!(read_token(None, Some(&file)).is_err(), "empty");
     }

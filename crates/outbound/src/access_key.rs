@@ -6,13 +6,13 @@ use std::path::Path;
 
 /// Reads the access key of one profile: `default`, or the only one.
 pub(crate) fn read(path: &Path) -> Result<Credentials, String> {
-    let text = std::fs::read_to_string(path).map_err(|cause| cause.to_string());
-    text.and_then(|text| parse(&text)).map_err(|cause| format!("{}: {cause}", path.display()))
+    let text = textfile::read(path).map_err(|error| error.to_string())?;
+    parse(&text).map_err(|cause| format!("{}: {cause}", path.display()))
 }
 
 fn parse(text: &str) -> Result<Credentials, String> {
     let (mut profiles, mut profile) = (BTreeMap::<&str, BTreeMap<String, &str>>::new(), "default");
-    let lines = text.trim_start_matches('\u{feff}').split(['\n', '\r']).map(str::trim);
+    let lines = text.split(['\n', '\r']).map(str::trim);
     for line in lines.filter(|line| !line.starts_with(['#', ';'])) {
         if let Some((name, _)) = line.strip_prefix('[').and_then(|rest| rest.split_once(']')) {
             profile = name.trim();
@@ -46,7 +46,7 @@ mod tests {
             format!("[backups]\n{OWN}"),
             format!("[default]\n{OWN}{OTHER}"),
             format!("{OTHER}[default] # ours\n# aws_session_token = old\n{OWN}"),
-            format!("\u{feff}[default]\n{OWN}{OTHER}").replace('\n', "\r\n  "),
+            format!("[default]\n{OWN}{OTHER}").replace('\n', "\r\n  "),
         ] {
             let key = parse(&text).unwrap();
             assert_eq!(

@@ -44,7 +44,7 @@ impl MailServer {
     fn endpoint(&self) -> Result<Endpoint, String> {
         let mut endpoint = Endpoint::parse(&self.url)?;
         let Some(path) = &self.credentials else { return Ok(endpoint) };
-        let text = std::fs::read_to_string(path).map_err(|cause| format!("{}: {cause}", path.display()))?;
+        let text = textfile::read(path).map_err(|error| error.to_string())?;
         let (user, password) =
             text.trim().split_once(':').ok_or_else(|| format!("{} is not USER:PASSWORD", path.display()))?;
         endpoint.credentials = Some(Credentials::new(user.to_owned(), password.to_owned()));

@@ -3,7 +3,6 @@
 use crate::HttpError;
 use rustls::crypto::aws_lc_rs;
 use rustls::pki_types::CertificateDer;
-use rustls::pki_types::pem::PemObject as _;
 use rustls::{ClientConfig, RootCertStore};
 use std::path::Path;
 use std::sync::{Arc, OnceLock};
@@ -36,13 +35,7 @@ pub fn system_authorities() -> Vec<CertificateDer<'static>> {
 /// Why the file cannot be read, for the operator.
 pub fn authorities(file: Option<&Path>) -> Result<Vec<CertificateDer<'static>>, String> {
     let Some(path) = file else { return Ok(system_authorities()) };
-    let certificates = CertificateDer::pem_file_iter(path).and_then(Iterator::collect);
-    match certificates {
-        Ok(certificates) if Vec::is_empty(&certificates) => {
-            Err(format!("{} has no certificate in PEM", path.display()))
-        }
-        read => read.map_err(|cause| format!("{} cannot be read: {cause}", path.display())),
-    }
+    textfile::pem::read_certificates(path).map_err(|error| error.to_string())
 }
 
 /// A configuration that trusts these authorities. Certificates that cannot be parsed are left out.

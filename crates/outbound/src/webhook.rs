@@ -45,7 +45,8 @@ impl Webhook<'_> {
 
     async fn key(&self) -> Result<Zeroizing<Vec<u8>>, String> {
         let unreadable = |cause: &dyn std::fmt::Display| format!("{} cannot be read: {cause}", self.key.display());
-        let text = tokio::fs::read_to_string(&self.key).await.map_err(|cause| unreadable(&cause))?;
+        let bytes = tokio::fs::read(&self.key).await.map(Zeroizing::new);
+        let text = bytes.and_then(|bytes| textfile::decode(&bytes)).map_err(|cause| unreadable(&cause))?;
         let key =
             BASE64.decode(text.trim().trim_start_matches("whsec_")).map_err(|_| unreadable(&"it is no base64"))?;
         Ok(Zeroizing::new(key))

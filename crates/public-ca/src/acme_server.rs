@@ -74,7 +74,7 @@ impl AcmeServer {
 
     fn binding(&self) -> Result<Option<ExternalAccountKey>, String> {
         let Some(Binding { id, key }) = &self.binding else { return Ok(None) };
-        let text = std::fs::read_to_string(key).map_err(|cause| format!("{}: {cause}", key.display()))?;
+        let text = textfile::read(key).map_err(|error| error.to_string())?;
         let mac_key = BASE64_URL_SAFE_NO_PAD.decode(text.trim().trim_end_matches('='));
         let mac_key = mac_key.map_err(|_| format!("{} has no key in base64url", key.display()))?;
         Ok(Some(ExternalAccountKey::new(id.clone(), &mac_key)))

@@ -129,7 +129,7 @@ impl DnsZone {
     fn signer(&self) -> Result<Option<TSigner>, UpdateError> {
         let Some(path) = &self.key else { return Ok(None) };
         let wrong = |cause: String| UpdateError::Key { path: path.clone(), cause };
-        let text = std::fs::read_to_string(path).map_err(|cause| wrong(cause.to_string()))?;
+        let text = textfile::read(path).map_err(|error| wrong(error.cause.to_string()))?;
         let (name, algorithm, secret) = read_key(&text).ok_or_else(|| wrong("this is no key of tsig-keygen".into()))?;
         let name = Name::from_ascii(name).map_err(|cause| wrong(cause.to_string()))?;
         let signer = TSigner::new(secret, algorithm, name, CLOCK_SKEW_SECONDS);

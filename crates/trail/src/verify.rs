@@ -226,8 +226,8 @@ pub fn write_public_key(path: &Path, public_key: &[u8]) -> io::Result<()> {
 /// # Errors
 /// When there is none.
 pub fn read_public_key(path: &Path) -> io::Result<Vec<u8>> {
-    let text = fs::read_to_string(key_path(path))?;
-    let text: String = text.lines().filter(|line| !line.starts_with("-----")).collect();
+    let text = textfile::read(&key_path(path)).map_err(|error| error.cause)?;
+    let text: String = text.lines().map(str::trim).filter(|line| !line.starts_with("-----")).collect();
     BASE64_STANDARD.decode(text).map_err(io::Error::other)
 }
 

@@ -14,7 +14,6 @@ use aws_sdk_sts::config::retry::RetryConfig;
 use aws_sdk_sts::error::{ProvideErrorMetadata, SdkError};
 use std::error::Error;
 use std::time::SystemTime;
-use zeroize::Zeroizing;
 
 /// The session name of a role that has none in its settings.
 const SESSION_NAME_DEFAULT: &str = "lockstep";
@@ -119,13 +118,12 @@ impl Sts {
 
     /// Reads the file each time, because its token is rotated.
     async fn assume_role_with_web_identity(&self, role: &Role, token_file: &str) -> Result<Session, String> {
-        let token = std::fs::read_to_string(token_file).map_err(|cause| format!("{token_file}: {cause}"))?;
-        let token = Zeroizing::new(token);
+        let token = textfile::read(token_file.as_ref()).map_err(|error| format!("{token_file}: {}", error.cause))?;
         let request = aws_sdk_sts::Client::from_conf(self.config()?.build())
             .assume_role_with_web_identity()
             .role_arn(&role.arn)
             .role_session_name(role.session_name.as_deref().unwrap_or(SESSION_NAME_DEFAULT))
-            .web_identity_token(token.trim_start_matches('\u{feff}').trim())
+            .web_identity_token(token.trim())
             .set_duration_seconds(role.duration_seconds.map(i32::from));
         let response = request.send().await.map_err(|cause| format!("{token_file}: {}", sts_error(&cause)))?;
         session_of_role(response.credentials)

@@ -72,7 +72,7 @@ impl StackFile {
     /// # Errors
     /// If the template has errors. The message lists each with its line.
     pub fn read(path: &Path, parameters: &[String], name: Option<&str>) -> Result<Self> {
-        let text = std::fs::read_to_string(path).with_context(|| path.display().to_string())?;
+        let text = textfile::read(path)?;
         let template = Template::parse(&text).map_err(|problems| unusable(&problems))?;
         let like_file = || path.file_stem().unwrap_or_default().to_string_lossy().replace(is_no_name_part, "-");
         let name = name.map_or_else(like_file, str::to_owned);

@@ -23,9 +23,10 @@ pub(super) async fn sign(key: &str, signed: &Signed) -> Result<()> {
 
 pub(super) async fn verify(key: &str, signed: &Signed, signature: &Path) -> Result<()> {
     let (client, bytes) = (signed.caller.client()?, files::read(signature, SIGNATURE_BYTES_MAX)?);
-    let text: String = String::from_utf8_lossy(&bytes).trim_start_matches('\u{feff}').split_whitespace().collect();
+    let text = textfile::decode(&bytes).ok().map(|text| text.split_whitespace().collect::<String>());
+    let decoded = text.and_then(|text| BASE64_STANDARD.decode(text).ok());
     let mut request = request(&client, key, signed).await?;
-    request["Signature"] = BASE64_STANDARD.encode(BASE64_STANDARD.decode(text).unwrap_or(bytes)).into();
+    request["Signature"] = BASE64_STANDARD.encode(decoded.unwrap_or(bytes)).into();
     match client.call("kms", "Verify", &request).await {
         Ok(answer) if answer["SignatureValid"] == true => output::note("The signature is valid."),
         Err(error) if !error.is("KMSInvalidSignature") => return Err(error.into()),

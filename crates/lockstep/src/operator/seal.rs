@@ -66,8 +66,8 @@ pub(super) async fn unseal(node: &mut AdminClient) -> Result<Answer> {
             rpassword::prompt_password("Share (nothing is shown; Enter ends): ")?
         } else {
             let mut line = String::new();
-            input.lock().read_line(&mut line)?;
-            line
+            input.lock().read_line(&mut line).context("standard input cannot be read")?;
+            line.trim_start_matches(textfile::BYTE_ORDER_MARK).to_owned()
         };
         if line.trim().is_empty() {
             break;

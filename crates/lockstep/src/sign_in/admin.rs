@@ -10,7 +10,6 @@ use proto::sign_in::v1::{
 };
 use proto::sts::v1::GetCallerIdentityRequest;
 use serde_json::json;
-use std::io::Read as _;
 use std::path::Path;
 
 /// More than any client secret has.
@@ -103,14 +102,9 @@ async fn create_provider(client: &Client, url: &str, arn: &str, thumbprints: &[S
 
 /// The secret in a file, without what editors add.
 fn secret(path: &Path) -> Result<String> {
-    let mut text = String::new();
-    let read = match path == Path::new("-") {
-        true => std::io::stdin().take(SECRET_FILE_BYTES_MAX).read_to_string(&mut text),
-        false => std::fs::File::open(path).and_then(|file| file.take(SECRET_FILE_BYTES_MAX).read_to_string(&mut text)),
-    };
-    read.with_context(|| format!("{} cannot be read", path.display()))?;
-    let secret = text.trim_start_matches('\u{feff}').trim();
-    ensure!(!secret.is_empty() && !secret.contains(char::is_control), "{} must have one line in UTF-8", path.display());
+    let text = textfile::read_from(crate::files::open(path)?, path, SECRET_FILE_BYTES_MAX)?;
+    let secret = text.trim();
+    ensure!(!secret.contains(char::is_control), "{} must have one line in UTF-8", path.display());
     Ok(secret.to_owned())
 }
 

@@ -38,6 +38,10 @@ impl Cluster {
         let builder = Client::builder(self.region.as_deref().unwrap_or("us-east-1"));
         let mut builder = builder.endpoint(&self.endpoint).credentials("SIGNIN", "unused");
         if let Some(path) = &self.ca_bundle {
+            if self.endpoint.starts_with("https:") {
+                // The builder's error does not name the file.
+                textfile::pem::read_certificates(path)?;
+            }
             builder =
                 builder.authorities(std::fs::read(path).with_context(|| format!("{} cannot be read", path.display()))?);
         }

@@ -191,7 +191,7 @@ impl Config {
     /// [`ConfigError`]
     pub fn load(path: &Path) -> Result<Self, ConfigError> {
         let text =
-            std::fs::read_to_string(path).map_err(|cause| ConfigError::Unreadable { path: path.to_owned(), cause })?;
+            textfile::read(path).map_err(|error| ConfigError::Unreadable { path: error.path, cause: error.cause })?;
         Self::parse(&text, path)
     }
 

@@ -88,8 +88,8 @@ impl LastRead {
         if former.is_some_and(|(_, seen)| seen == changed_at) {
             return;
         }
-        let document = std::fs::read(path).map_err(|cause| cause.to_string());
-        match document.and_then(|document| PublicParameters::parse(&document)) {
+        let document = textfile::read(path).map_err(|error| error.cause.to_string());
+        match document.and_then(|document| PublicParameters::parse(document.as_bytes())) {
             Ok(parameters) => self.parameters = Arc::new(parameters),
             Err(cause) => tracing::warn!(path = %path.display(), cause, "failed to read the public parameters"),
         }
@@ -99,7 +99,7 @@ impl LastRead {
 /// Whether the document at a path or URL has the image. An endpoint may answer with that image alone, or with HTTP 404.
 async fn has_image(place: &str, id: &str) -> Result<bool, Box<dyn Error + Send + Sync>> {
     let document = match place.starts_with('/') {
-        true => Some(tokio::fs::read(place).await?),
+        true => Some(textfile::decode(&tokio::fs::read(place).await?)?.as_bytes().to_vec()),
         false => get(place, id).await?,
     };
     let Some(document) = document else { return Ok(false) };

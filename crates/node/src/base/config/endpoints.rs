@@ -39,8 +39,8 @@ impl Endpoint {
 
 fn read_policy(path: &Path) -> Result<Policy, ConfigError> {
     let text =
-        std::fs::read_to_string(path).map_err(|cause| ConfigError::Unreadable { path: path.to_owned(), cause })?;
-    Policy::parse(PolicyKind::Resource, text.trim_start_matches('\u{feff}')).map_err(|cause| {
+        textfile::read(path).map_err(|error| ConfigError::Unreadable { path: error.path, cause: error.cause })?;
+    Policy::parse(PolicyKind::Resource, text.as_str()).map_err(|cause| {
         value(
             "endpoints.policy",
             &path.to_string_lossy(),

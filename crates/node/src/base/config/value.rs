@@ -16,7 +16,7 @@ pub enum ConfigError {
     Unreadable {
         /// The file.
         path: PathBuf,
-        /// The system's words.
+        /// The system's words, or the fault of the text.
         cause: std::io::Error,
     },
     /// It is not TOML, or not of this shape.

@@ -75,7 +75,9 @@ impl ProviderKeyCache {
         let read = async {
             match self.files.get(url) {
                 Some(path) => {
-                    tokio::fs::read(path).await.map_err(|cause| (ProviderError::Unreachable, cause.to_string()))
+                    let text = tokio::fs::read(path).await.and_then(|bytes| textfile::decode(&bytes));
+                    text.map(|text| text.as_bytes().to_vec())
+                        .map_err(|cause| (ProviderError::Unreachable, format!("{}: {cause}", path.display())))
                 }
                 None => fetch::key_set(url, self.roots.trusting(thumbprints), self.is_allowed).await,
             }

@@ -10,16 +10,16 @@ use arc_swap::ArcSwapOption;
 use crypto::Secret;
 use replica::Clock as _;
 use rustls::crypto::{CryptoProvider, aws_lc_rs};
-use rustls::pki_types::pem::PemObject as _;
-use rustls::pki_types::{CertificateDer, PrivateKeyDer, PrivatePkcs8KeyDer, pem};
+use rustls::pki_types::{CertificateDer, PrivatePkcs8KeyDer};
 use rustls::server::{ClientHello, ResolvesServerCert};
 use rustls::sign::CertifiedKey;
 use rustls::version::{TLS12, TLS13};
 use rustls::{ServerConfig, SupportedProtocolVersion};
 use std::os::unix::fs::MetadataExt as _;
-use std::path::{Path, PathBuf};
+use std::path::PathBuf;
 use std::sync::{Arc, Mutex, OnceLock, PoisonError};
 use std::time::SystemTime;
+use textfile::FileError;
 use tokio::signal::unix::{SignalKind, signal};
 use tokio_util::sync::CancellationToken;
 
@@ -96,7 +96,8 @@ impl ClientCertificate {
     pub(crate) fn show(&self, chain: Vec<Vec<u8>>, key: &Secret) -> Result<(), NodeError> {
         let chain = chain.into_iter().map(CertificateDer::from).collect();
         let key = PrivatePkcs8KeyDer::from(key.expose_secret().to_vec()).into();
-        self.shown.store(Some(Arc::new(certified(chain, key)?)));
+        let pair = CertifiedKey::from_der(chain, key, &provider())?;
+        self.shown.store(Some(Arc::new(record_expiry(pair))));
         Ok(())
     }
 
@@ -182,19 +183,16 @@ pub(crate) async fn follow(certificate: Arc<OnceLock<Arc<ClientCertificate>>>, s
 
 /// Reads certificate and key, and checks that they match.
 fn pair([certificate, key]: &Files) -> Result<CertifiedKey, NodeError> {
-    let chain: Result<Vec<_>, _> = CertificateDer::pem_file_iter(certificate).and_then(Iterator::collect);
-    let chain = chain.map_err(unreadable(certificate))?;
-    let key = PrivateKeyDer::from_pem_file(key).map_err(unreadable(key))?;
-    certified(chain, key)
+    let pair = textfile::pem::read_pair(certificate, key, &provider());
+    let pair = pair.map_err(|FileError { path, cause }| NodeError::File { action: "cannot use", path, cause })?;
+    Ok(record_expiry(pair))
 }
 
-fn certified(chain: Vec<CertificateDer<'static>>, key: PrivateKeyDer<'static>) -> Result<CertifiedKey, NodeError> {
-    let ends = chain.first().cloned();
-    let pair = CertifiedKey::from_der(chain, key, &provider())?;
-    if let Some(shown) = ends {
-        expiry::record("clients", &shown);
+fn record_expiry(pair: CertifiedKey) -> CertifiedKey {
+    if let Some(shown) = pair.cert.first() {
+        expiry::record("clients", shown);
     }
-    Ok(pair)
+    pair
 }
 
 fn marks(files: &Files) -> Marks {
@@ -208,16 +206,13 @@ fn provider() -> Arc<CryptoProvider> {
     Arc::new(aws_lc_rs::default_provider())
 }
 
-fn unreadable(path: &Path) -> impl FnOnce(pem::Error) -> NodeError {
-    let path = path.to_owned();
-    move |cause| NodeError::Folder { path, reason: format!("no PEM that can be used: {cause}") }
-}
-
 #[cfg(test)]
 mod tests {
     use super::*;
     use base64::prelude::{BASE64_STANDARD, Engine as _};
     use crypto::{DevSeal, KeyringFile, NodeKeyPair, Vault};
+    use rustls::pki_types::pem::PemObject as _;
+    use std::path::Path;
 
     fn certificate(folder: &Path, keys: &NodeKeyPair) -> String {
         signed_at(folder, keys, 1_800_000_000)
