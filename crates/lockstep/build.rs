@@ -1,6 +1,7 @@
-//! Compiles the messages between a Kubernetes API server and its key management plugin.
+//! Compiles the messages between a Kubernetes API server and its key management plugin, and records the optimization level.
 
 fn main() -> Result<(), Box<dyn std::error::Error>> {
+    println!("cargo::rustc-env=LOCKSTEP_OPT_LEVEL={}", std::env::var("OPT_LEVEL")?);
     let include = "../../proto/kubernetes";
     println!("cargo::rerun-if-changed={include}");
     let files = protox::compile(["kms/v2/api.proto"], [include])?;

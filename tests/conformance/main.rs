@@ -295,6 +295,16 @@ fn people_use_single_sign_on() -> Result<()> {
 }
 
 #[test]
+fn commands_guide_people_in_a_terminal() -> Result<()> {
+    let dev = Dev::start_everywhere(&["--nodes", "1"])?;
+    let folder = dev.folder().display().to_string();
+    let environment = [("LOCKSTEP_DEV_FOLDER", folder.as_str())];
+    let run =
+        Pytest { script: "test_terminal.py", endpoint: dev.endpoint()?, arguments: &[], environment: &environment };
+    pytest_in_dev("us-east-1", &run)
+}
+
+#[test]
 fn editors_and_importers_keep_every_byte() -> Result<()> {
     let dev = Dev::start_with(&["--account", tests::ACCOUNT])?;
     conform_in_dev("test_command_line_values.py", &dev)?;

@@ -22,6 +22,26 @@ fn by_pip(wheel: &Path, folder: &Path) -> Result<PathBuf> {
     Ok(folder.join("bin/lockstep"))
 }
 
+/// Runs the manual's example and the plugin's tests on two workers of xdist, with the plugin and the program of this environment.
+fn plugin_passes(environment: &Path) -> Result<()> {
+    let library = std::fs::read_dir(environment.join("lib"))?.next().context("a Python version")??.path();
+    let page = std::fs::read_to_string(checkout().join("docs/pytest.md"))?;
+    let example = page.split("```python\n").nth(1).and_then(|rest| rest.split("```").next()).context("an example")?;
+    let project = environment.join("project");
+    std::fs::create_dir(&project)?;
+    std::fs::write(project.join("test_example.py"), example)?;
+    std::fs::write(project.join("test_fixtures.py"), include_str!("plugin/test_fixtures.py"))?;
+    let mut pytest = Command::new(python()?);
+    pytest.args(["-m", "pytest", "-q", "--tb=short", "-n", "2", "--dist", "loadgroup", "--basetemp"]);
+    pytest.arg(environment.join("t")).current_dir(project).env("PYTHONPATH", library.join("site-packages"));
+    // The user's shell may name another cluster.
+    pytest.env("AWS_ENDPOINT_URL_SSM", "http://127.0.0.1:9").env("AWS_PROFILE", "production");
+    let output = pytest.output()?;
+    let printed = String::from_utf8_lossy(&output.stdout);
+    ensure!(output.status.success() && printed.contains("6 passed"), "{printed}");
+    Ok(())
+}
+
 fn by_npm(tarball: &Path, folder: &Path) -> Result<PathBuf> {
     let node = std::env::var_os("LOCKSTEP_TEST_NODE").context("run the tests by `cargo xtask test`")?;
     let npm = Path::new(&node).with_file_name("../lib/node_modules/npm/bin/npm-cli.js");
@@ -83,6 +103,9 @@ async fn each_package_brings_a_cluster_of_three_zones() -> Result<()> {
         let name = file.file_name().unwrap_or_default().to_string_lossy().replace('_', "-");
         ensure!(kind == "deb" || name.starts_with("lockstep-kms-"), "{name} has a stranger's name");
         let installed = install(&file, &folder.path().join(kind))?;
+        if kind == "whl" {
+            plugin_passes(&folder.path().join(kind))?;
+        }
         let dev = Dev::start_program(installed, "us-east-1")?;
         for zone in 0..3 {
             let answer = dev.json_client(zone, "us-east-1", tests::ACCOUNT)?.call("kms", "ListKeys", json!({})).await?;

@@ -14,11 +14,13 @@ mod exec;
 mod explain;
 mod files;
 mod follow;
+mod installation;
 mod key;
 mod kubernetes_kms;
 mod loader_variables;
 mod operator;
 mod output;
+mod progress;
 #[cfg(test)]
 mod reference;
 mod render;

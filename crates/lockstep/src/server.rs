@@ -1,6 +1,6 @@
 //! `lockstep server`: runs one node until a signal stops it.
 
-use crate::{cli, output, setup, systemd};
+use crate::{cli, installation, output, setup, systemd};
 use anyhow::{Context as _, Result, bail};
 use std::path::Path;
 use std::process::ExitCode;
@@ -37,6 +37,9 @@ pub fn serve(config: node::Config, path: &Path, first_steps: impl Future<Output 
         let _runtime = runtime.enter();
         node::start_logging(&config)
     };
+    if let Some(warning) = installation::unoptimized_warning() {
+        tracing::warn!("{warning}");
+    }
     runtime.block_on(async {
         let stop = CancellationToken::new();
         let mut terminate = signal(SignalKind::terminate())?;

@@ -96,18 +96,24 @@ pub fn licence() -> Result<String> {
     Ok(fs::read_to_string(checkout().join("LICENSE"))?)
 }
 
-/// pip installs the files in `scripts` as commands.
+/// pip installs the files in `scripts` as commands. pytest finds the plugin by its entry point.
 fn wheel(binary: &Path, folder: &Path, out: &Path) -> Result<()> {
     let (scripts, info) = (format!("lockstep_kms-{VERSION}.data/scripts"), format!("lockstep_kms-{VERSION}.dist-info"));
     let about = format!(
         "Metadata-Version: 2.1\nName: {NAME}\nVersion: {VERSION}\nSummary: {DESCRIPTION}\nLicense: Apache-2.0\n\
+         Provides-Extra: test\nRequires-Dist: pytest>=7; extra == 'test'\nRequires-Dist: boto3>=1.28; extra == 'test'\n\
          Description-Content-Type: text/markdown\n\n`lockstep dev` starts a cluster of three zones on loopback.\n"
     );
     let glibc = glibc_minor(&fs::read(binary)?).context("the binary is not linked to glibc")?;
     let tag = format!("py3-none-manylinux_2_{glibc}_{}", std::env::consts::ARCH);
     let wheel = format!("Wheel-Version: 1.0\nGenerator: lockstep\nRoot-Is-Purelib: false\nTag: {tag}\n");
     let files = [("METADATA", about.as_str()), ("WHEEL", &wheel), ("LICENSE", &licence()?)];
-    write(&folder.join(info), &files)?;
+    write(&folder.join(&info), &files)?;
+    write(&folder.join(info), &[("entry_points.txt", "[pytest11]\nlockstep_kms = lockstep_kms.plugin\n")])?;
+    for name in ["__init__.py", "cluster.py", "plugin.py"] {
+        let source = fs::read_to_string(checkout().join("clients/pytest/lockstep_kms").join(name))?;
+        write(&folder.join("lockstep_kms"), &[(name, &source), ("py.typed", "")])?;
+    }
     fs::create_dir_all(folder.join(&scripts))?;
     fs::copy(binary, folder.join(scripts).join("lockstep"))?;
     let mut pack = Command::new("python3");

@@ -2,6 +2,7 @@
 
 use clap::{Args, ValueEnum};
 use std::ffi::OsString;
+use std::net::IpAddr;
 use std::path::PathBuf;
 
 #[derive(Args)]
@@ -17,6 +18,9 @@ pub struct Dev {
     /// The port for clients. 0 chooses a free port.
     #[arg(long, default_value_t = 4566)]
     pub port: u16,
+    /// Also accepts clients at this address, such as 0.0.0.0 in a container. Whoever reaches it is the root user of every account.
+    #[arg(long, value_name = "ADDRESS")]
+    pub listen: Option<IpAddr>,
     /// The account of callers whose access key is not an account number. The default for a new cluster is 000000000000.
     #[arg(long)]
     pub account: Option<String>,

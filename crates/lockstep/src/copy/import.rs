@@ -5,6 +5,7 @@ use super::step::{Comparison, Step, summary, text};
 use super::{parameters, secrets};
 use crate::cli::Import;
 use crate::output::{complain, note, print};
+use crate::progress;
 use anyhow::Result;
 use serde_json::Value;
 use std::process::ExitCode;
@@ -22,10 +23,14 @@ pub fn run(arguments: &Import) -> Result<ExitCode> {
         let route = Route { overwrites: arguments.overwrite, ..Route::new(&arguments.options)? };
         let (mut compared, mut different, mut failed) = (0, 0, 0);
         for (kind, within) in arguments.options.selected() {
-            for entry in names(&route.from, kind, within).await? {
+            let listing = progress::waiting("Listing the source");
+            let entries = names(&route.from, kind, within).await?;
+            drop(listing);
+            let line = progress::items(if kind == Kind::Secret { "Secrets" } else { "Parameters" }, entries.len());
+            for entry in line.wrap_iter(entries.into_iter()) {
                 let named = format!("{} {}", kind.name(), text(&entry, "Name"));
                 if kind == Kind::Secret && secrets::is_managed(&entry) {
-                    note(&format!("{named} is left out: a service of AWS manages it"));
+                    line.suspend(|| note(&format!("{named} is left out: a service of AWS manages it")));
                     continue;
                 }
                 compared += 1;
@@ -33,15 +38,15 @@ pub fn run(arguments: &Import) -> Result<ExitCode> {
                     Ok(Some(steps)) if steps.is_empty() => {}
                     Ok(Some(steps)) => {
                         different += 1;
-                        print(&format!("{named}: {}", summary(&steps)))?;
+                        line.suspend(|| print(&format!("{named}: {}", summary(&steps))))?;
                     }
                     Ok(None) => {
                         failed += 1;
-                        complain(&format!("{named} was changed here. --overwrite replaces it"));
+                        line.suspend(|| complain(&format!("{named} was changed here. --overwrite replaces it")));
                     }
                     Err(cause) => {
                         failed += 1;
-                        complain(&format!("{named}: {cause:#}"));
+                        line.suspend(|| complain(&format!("{named}: {cause:#}")));
                     }
                 }
             }

@@ -6,6 +6,7 @@ mod folder;
 mod health;
 mod layout;
 mod limits;
+mod listeners;
 mod missing_rights;
 mod ports;
 mod proxy;

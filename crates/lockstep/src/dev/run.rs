@@ -9,7 +9,7 @@ use super::regions::RegionStarter;
 use super::rotation_failures::RotationFailures;
 use super::signals::EndSignals;
 use super::zones::{ZoneProcess, signal};
-use super::{command, event_webhooks, limits, missing_rights, ports, registry, startup, welcome, zones};
+use super::{command, event_webhooks, limits, listeners, missing_rights, ports, registry, startup, welcome, zones};
 use crate::apply::{self, StackFile};
 use crate::cli::Dev;
 use crate::output::{complain, say};
@@ -47,15 +47,16 @@ async fn cluster(arguments: &Dev, folder: &ClusterFolder, seed: Option<StackFile
     event_webhooks::add(&layout, &arguments.event_webhook)?;
     // Errors in the template are reported before the cluster starts.
     let seed = seed.map(|file| file.stack(&layout.region, &layout.account)).transpose()?;
-    let listener = listen(arguments.port, &layout).await?;
-    let endpoint = format!("http://{}", listener.local_addr()?);
+    let port = if arguments.port == 0 { ports::free_beside(1, &layout.ports())?[0] } else { arguments.port };
+    let listeners = listeners::bind(port, arguments.listen).await?;
+    let endpoint = format!("http://127.0.0.1:{port}");
     missing_rights::clear(&layout);
     let mut processes = Vec::new();
     let ready = arguments.ready_file.as_deref();
     forget_ready(ready)?; // left by a killed command
     let mut failures = RotationFailures::new(&layout);
     let outcome = tokio::select! {
-        outcome = live(arguments, folder, &layout, listener, &endpoint, &mut processes, seed.as_ref()) => outcome,
+        outcome = live(arguments, folder, &layout, listeners, &endpoint, &mut processes, seed.as_ref()) => outcome,
         never = failures.follow() => match never {},
     };
     forget_ready(ready)?;
@@ -74,7 +75,7 @@ async fn live(
     arguments: &Dev,
     folder: &ClusterFolder,
     layout: &Layout,
-    listener: TcpListener,
+    listeners: Vec<TcpListener>,
     endpoint: &str,
     processes: &mut Vec<ZoneProcess>,
     seed: Option<&Stack>,
@@ -90,7 +91,10 @@ async fn live(
         for target in &targets {
             tokio::spawn(target.clone().watch());
         }
-        tokio::spawn(Proxy::new(targets).serve(listener));
+        let proxy = Proxy::new(targets);
+        for listener in listeners {
+            tokio::spawn(proxy.clone().serve(listener));
+        }
         // With --regions, the cluster serves only these Regions.
         if arguments.regions.is_empty() {
             RegionStarter::new(folder.data.clone(), layout.clone()).follow_zones().await;
@@ -119,13 +123,6 @@ async fn live(
     }
     signals.next().await;
     Ok(ExitCode::SUCCESS)
-}
-
-async fn listen(port: u16, layout: &Layout) -> Result<TcpListener> {
-    let port = if port == 0 { ports::free_beside(1, &layout.ports())?[0] } else { port };
-    TcpListener::bind(("127.0.0.1", port))
-        .await
-        .with_context(|| format!("port {port} of 127.0.0.1 cannot be taken; --port takes another"))
 }
 
 /// Refuses a cluster that is already running.

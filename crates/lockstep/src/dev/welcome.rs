@@ -1,6 +1,7 @@
 //! The text on the screen when the cluster is ready.
 
 use super::layout::Layout;
+use crate::installation;
 use crate::status::{NodeStatus, as_table};
 use std::path::Path;
 
@@ -22,7 +23,9 @@ pub fn text(endpoint: &str, layout: &Layout, nodes: &[NodeStatus], data: &Path, 
          \nOr open the console: {endpoint}/console/\n\
          \nKill a zone, and start it again:\n{starts}\n\
          \n`lockstep status` shows the nodes. The data is in {data}{kept}.\n\
-         ^C ends the cluster.\n",
+         {path}{build}^C ends the cluster.\n",
+        path = path_hint().unwrap_or_default(),
+        build = installation::unoptimized_warning().map(|warning| format!("Note: {warning}.\n")).unwrap_or_default(),
         regions = layout.regions().join(", "),
         region = layout.region,
         account = layout.account,
@@ -30,6 +33,14 @@ pub fn text(endpoint: &str, layout: &Layout, nodes: &[NodeStatus], data: &Path, 
         starts = starts.join("\n"),
         data = data.display(),
     )
+}
+
+/// Returns the line that puts this program on the `PATH`, if it is not there.
+fn path_hint() -> Option<String> {
+    let path = std::env::var_os("PATH").unwrap_or_default();
+    let directory = installation::directory_missing_from(&path, &std::env::current_exe().ok()?)?;
+    let directory = quoted(&[directory.to_str()?.to_owned()]);
+    Some(format!("To run this program as `lockstep`:\n  export PATH={directory}:\"$PATH\"\n"))
 }
 
 fn life_and_death(zone: &super::layout::Zone, node: &NodeStatus) -> String {

@@ -3,6 +3,7 @@
 use super::answer::Answer;
 use super::refused;
 use crate::cli::SnapshotTask;
+use crate::progress;
 use anyhow::{Context as _, Result, bail};
 use node::admin::AdminClient;
 use node::snapshot_file::{Inspection, Lineage, inspect, lineage};
@@ -36,10 +37,12 @@ pub fn describe(file: &Path) -> Result<Answer> {
 async fn save(node: &mut AdminClient, path: &Path, replace: bool) -> Result<Answer> {
     let path = &place_of(path)?;
     let partial = Partial::beside(path)?;
+    let line = progress::bytes("Saving", None);
     let mut pieces = node.save_snapshot(SaveSnapshotRequest {}).await.map_err(refused)?.into_inner();
     let mut file = BufWriter::new(&partial.file);
     while let Some(piece) = pieces.message().await.map_err(refused)? {
         file.write_all(&piece.bytes).with_context(|| partial.path.display().to_string())?;
+        line.inc(piece.bytes.len() as u64);
     }
     file.flush().and_then(|()| file.get_ref().sync_all()).with_context(|| partial.path.display().to_string())?;
     drop(file);
@@ -103,7 +106,8 @@ async fn restore(node: &mut AdminClient, path: &Path, force: bool, keep_ca: bool
     inspect(path).with_context(|| path.display().to_string())?;
     let file = File::open(path).with_context(|| path.display().to_string())?;
     let first = RestoreSnapshotRequest { force, keep_ca, ..RestoreSnapshotRequest::default() };
-    let pieces = futures::stream::unfold(file, |mut file| async move {
+    let line = progress::bytes("Restoring", Some(file.metadata()?.len()));
+    let pieces = futures::stream::unfold(line.wrap_read(file), |mut file| async move {
         let mut bytes = Vec::with_capacity(PIECE_BYTES);
         // The node detects a file that ends early.
         let read = (&mut file).take(PIECE_BYTES as u64).read_to_end(&mut bytes);
@@ -111,7 +115,10 @@ async fn restore(node: &mut AdminClient, path: &Path, force: bool, keep_ca: bool
         more.then_some((RestoreSnapshotRequest { bytes, ..RestoreSnapshotRequest::default() }, file))
     });
     let request = futures::StreamExt::chain(futures::stream::iter([first]), pieces);
-    Ok(restored(&node.restore_snapshot(request).await.map_err(refused)?.into_inner(), keep_ca))
+    let made = node.restore_snapshot(request).await;
+    // After an error, the connection may still hold the file, and with it the line.
+    line.finish_and_clear();
+    Ok(restored(&made.map_err(refused)?.into_inner(), keep_ca))
 }
 
 /// Describes a restored cluster.
