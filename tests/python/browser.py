@@ -66,6 +66,8 @@ class Browser:
         def pressed():
             found = [one for one in self.one(inside).find_elements(By.XPATH, path) if one.is_displayed()]
             if found:
+                # Selenium does not scroll to an element behind the command line.
+                self.run("arguments[0].scrollIntoView({ block: 'nearest' })", found[0])
                 found[0].click()
             return found
 

@@ -46,10 +46,18 @@ class User(Browser):
 
     def submit(self, text="Store"):
         """Submits a dialog. Returns its error, or None if it closes."""
+        if self.one("dialog button.primary").text == "Review changes":
+            self.confirm_invalid_json()
+            if problem := self.outcome("Review changes", "dialog"):
+                return problem
         self.press(text, "dialog")
         self.wait_for(lambda: not self.all("dialog form[aria-busy]"))
         self.wait_for(lambda: not self.all("dialog") or self.all("dialog .problem"))
         return self.problem()
+
+    def confirm_invalid_json(self):
+        """Random text can begin like JSON."""
+        self.run("document.querySelector('label:not([hidden]) > [name=invalid]:not(:checked)')?.click()")
 
     def problem(self):
         return " ".join(one.text for one in self.all(".problem")) or None
@@ -245,6 +253,7 @@ def test_a_new_value_and_its_description_are_stored_as_pasted(user, rng, unique,
     user.paste(box, "x" * 3000)
     assert len(box.get_property("value")) == 3000 and "at most" in box.get_property("validationMessage")
     user.paste(box, description)
+    user.confirm_invalid_json()
     assert user.outcome("Store" if kind == "secrets" else "Create parameter", "form") is None
     if kind == "secrets":
         assert (secret(unique), secrets.describe_secret(SecretId=unique)["Description"]) == (value, description)

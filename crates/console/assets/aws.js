@@ -176,6 +176,7 @@ function form(input) {
 }
 
 /// All pages of a list: `all('kms', 'ListAliases', {}, 'Aliases')`.
+/** @type {(service: string, operation: string, input: object, member: string, options?: { max?: number, quiet?: boolean, patient?: boolean }) => Promise<any[]>} */
 export async function all(service, operation, input, member, { max = 1000, ...options } = {}) {
   const found = [];
   for (let next = {}; found.length < max; ) {

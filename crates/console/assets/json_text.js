@@ -2,6 +2,8 @@
 // and decodes single strings.
 
 const TOKEN = /"[^"\\]*(?:\\.[^"\\]*)*"|[{}[\],:]|[^\s"{}[\],:]+/g;
+/** Without a limit, the indentation of deeply nested text grows quadratically. */
+const INDENT_LEVELS_MAX = 32;
 
 /**
  * A member of an object or an item of an array. Each part is as written, and together they are the entry's whole text.
@@ -65,6 +67,9 @@ export function isJson(text) {
 /** @param {string} text */
 export const isObject = (text) => text.trimStart().startsWith('{') && isJson(text);
 
+/** @param {string} text */
+export const isContainer = (text) => /^\s*[{[]/.test(text) && isJson(text);
+
 /** @param {string} value A JSON value. */
 export const isString = (value) => value.startsWith('"');
 
@@ -103,7 +108,7 @@ export function indented(text) {
   for (const [token] of text.matchAll(TOKEN)) {
     const [opened, closes] = ['{['.includes(previous), '}]'.includes(token)];
     depth += Number(opened) - Number(closes);
-    if (opened !== closes || previous === ',') result += `\n${'  '.repeat(depth)}`;
+    if (opened !== closes || previous === ',') result += `\n${'  '.repeat(Math.min(depth, INDENT_LEVELS_MAX))}`;
     result += token === ':' ? ': ' : token;
     previous = token;
   }

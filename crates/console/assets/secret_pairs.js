@@ -1,6 +1,7 @@
 // Edits a JSON object as pairs of a key and a value. Whatever the user leaves alone stays as it was written.
 
-import { decoded, isJson, isString, join, split, withContent } from './json_text.js';
+import { decoded, isJson, isObject, isString, join, split, withContent } from './json_text.js';
+import { syntaxError } from './json_syntax.js';
 import { setText, textOf } from './text_box.js';
 import { h, icon, InputError } from './ui.js';
 
@@ -10,7 +11,7 @@ const BOX = { rows: 1, autocomplete: 'off', spellcheck: 'false', autocapitalize:
 const PASSWORD_KEYS = [/^password$/i, /(password|passwd|passphrase|pwd|(^|[^a-z])pass)$/i];
 
 /** @typedef {import('./json_text.js').Entry} Entry */
-/** @typedef {{ entry: Entry, isNew: boolean, key: HTMLTextAreaElement, value: HTMLTextAreaElement }} Row */
+/** @typedef {{ entry: Entry, isNew: boolean, key: HTMLTextAreaElement, value: HTMLTextAreaElement, nested?: Pairs }} Row */
 
 /**
  * Returns a JSON object in which only the password differs. An object without one gets the key `password`.
@@ -54,23 +55,62 @@ export class Pairs {
     const [key, value] = [h('textarea', { ...BOX, 'data-key': true, 'aria-label': 'Key', placeholder: 'Key' }), h('textarea', { ...BOX, 'data-value': true, 'aria-label': 'Value', placeholder: 'Value' })];
     setText(key, decoded(entry.name));
     setText(value, decoded(entry.value));
+    /** @type {Row} */
     const row = { entry, isNew: !stored, key, value };
     const remove = () => {
       this.#rows.delete(row);
       shown.remove();
     };
     const button = h('button', { type: 'button', class: 'plain', 'aria-label': 'Remove this pair', title: 'Remove', onclick: remove }, icon(REMOVE));
-    const shown = h('div', { class: 'pair' }, key, h('div', {}, value, !isString(entry.value) && h('small', { class: 'hint' }, 'JSON, not a string')), button);
+    const shown = h('div', { class: 'pair' }, key, h('div', {}, value, !isString(entry.value) && this.#hint(row)), button);
     this.#rows.add(row);
     this.element.append(shown);
+    return key;
   }
 
-  /** Returns the object. Throws if a pair cannot be stored as it is shown. */
+  addAndFocus() {
+    this.add().focus();
+  }
+
+  /**
+   * Marks a value that is not a string, and validates it. An object can be opened as pairs of its own.
+   * @param {Row} row
+   */
+  #hint(row) {
+    const finding = h('small', {});
+    const open = h('button', { type: 'button', class: 'slim', onclick: () => this.#open(row) }, 'Open as pairs');
+    const update = () => {
+      const error = syntaxError(textOf(row.value));
+      finding.textContent = error?.message ?? 'JSON, not a string';
+      finding.className = error ? 'small danger' : 'hint';
+      open.hidden = !isObject(textOf(row.value));
+    };
+    row.value.addEventListener('input', update);
+    update();
+    return h('div', { class: 'row' }, finding, open);
+  }
+
+  /** @param {Row} row */
+  #open(row) {
+    const nested = new Pairs();
+    nested.set(textOf(row.value));
+    row.nested = nested;
+    const add = h('button', { type: 'button', class: 'slim', onclick: () => nested.addAndFocus() }, 'Add nested row');
+    const group = h('div', { class: 'nested stack near', role: 'group', 'aria-label': `Members of ${row.key.value}` }, nested.element, h('div', {}, add));
+    row.value.closest('.pair')?.append(group);
+    row.value.parentElement?.replaceChildren();
+    group.querySelector('textarea').focus();
+  }
+
+  /**
+   * Returns the object. Throws if a pair cannot be stored as it is shown.
+   * @returns {string}
+   */
   text() {
     const rows = [...this.#rows].filter(({ isNew, key, value }) => !isNew || key.value || value.value);
     const keys = rows.map(({ key }) => textOf(key));
-    const entries = rows.map(({ entry, isNew, value }, index) => {
-      const [key, content] = [keys[index], textOf(value)];
+    const entries = rows.map(({ entry, isNew, value, nested }, index) => {
+      const [key, content] = [keys[index], nested?.text() ?? textOf(value)];
       const isNewKey = isNew || key !== decoded(entry.name);
       if (isNewKey && !key) throw new InputError('A value has no key. Enter one, or remove the pair.');
       if (isNewKey && keys.indexOf(key) !== keys.lastIndexOf(key)) throw new InputError(`The key ${key} is there twice.`);

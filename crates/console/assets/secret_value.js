@@ -1,19 +1,14 @@
-// The value of a secret: pairs of a key and a value, which are stored as a JSON object, a text, or bytes.
+// The editor for the value of a secret or parameter: pairs of a key and a value, which are stored as a JSON object, a text, or bytes.
 
 import { call } from './aws.js';
-import { decoded, isObject, isString, split } from './json_text.js';
+import { JsonBox } from './json_box.js';
+import { isObject } from './json_text.js';
 import { Pairs, withPassword } from './secret_pairs.js';
-import { insertText, setText, textOf } from './text_box.js';
-import { button, facts, h, InputError, show } from './ui.js';
+import { insertText } from './text_box.js';
+import { button, h, InputError, show } from './ui.js';
 
 /// Anything else may have several parts, such as `user:password` or a connection string.
 const PASSWORD = /^[\p{L}\p{N}]*$/u;
-
-export function shownValue(value) {
-  const entries = isObject(value) ? split(value).entries : [];
-  if (!entries.length || !entries.every((one) => isString(one.value))) return h('code', { class: 'secret', tabindex: '0' }, value);
-  return h('div', { class: 'secret', tabindex: '0' }, facts(entries.map((one) => [decoded(one.name), h('code', {}, decoded(one.value) || ' ')])));
-}
 
 /// A field for a binary value, in base64. Returns it with a function that reads the value.
 export function binaryFields(current) {
@@ -28,19 +23,22 @@ export function binaryFields(current) {
 }
 
 /// Fields for a value. Returns them with a function that reads the value.
-export function valueFields(current = '{"username":"","password":""}') {
+export function valueFields(stored, { isSecret = true } = {}) {
+  const current = stored ?? '{"username":"","password":""}';
   const pairs = new Pairs();
-  const area = h('textarea', { name: 'value', 'aria-label': 'Plaintext', spellcheck: 'false' });
-  const more = button('Add row', () => pairs.add(), { kind: 'slim' });
+  const box = new JsonBox(stored ?? '');
+  const { area } = box;
+  area.required = !isSecret;
+  const more = button('Add row', () => pairs.addAndFocus(), { kind: 'slim' });
   const place = h('div', {});
   let isText = !isObject(current);
-  const read = () => (isText ? textOf(area) : pairs.text());
+  const read = () => (isText ? box.text() : pairs.text());
   const display = (text, asText) => {
     if (!asText && text && !isObject(text)) throw new InputError('The text is not a JSON object, so it has no pairs. Clear it to start with pairs.');
-    if (asText) setText(area, text);
+    if (asText) box.set(text);
     else pairs.set(text || '{}');
     more.hidden = isText = asText;
-    place.replaceChildren(asText ? area : pairs.element);
+    place.replaceChildren(asText ? box.element : pairs.element);
   };
   const change = (asText) => {
     try {
@@ -57,12 +55,12 @@ export function valueFields(current = '{"username":"","password":""}') {
     show(fields);
     if (isText && area.selectionStart < area.selectionEnd) insertText(area, RandomPassword);
     else if (isObject(text)) display(withPassword(text, RandomPassword), isText);
-    else if (PASSWORD.test(text)) setText(area, RandomPassword);
+    else if (PASSWORD.test(text)) box.set(RandomPassword);
     else throw new InputError('The text may hold more than a password. Select the part to replace.');
   };
   const choice = (name, asText) => h('label', { class: 'check' }, h('input', { type: 'radio', name: 'kind', checked: asText === isText, onchange: () => change(asText) }), name);
-  const fields = h('fieldset', {}, h('legend', {}, 'Secret value'), h('div', { class: 'row far' }, choice('Key/value pairs', false), choice('Plaintext', true)), place);
-  fields.append(h('div', { class: 'row' }, more, button('Generate a password', generate, { kind: 'slim', place: fields })));
+  const fields = h('fieldset', {}, h('legend', {}, isSecret ? 'Secret value' : 'Value'), h('div', { class: 'row far' }, choice('Key/value pairs', false), choice('Plaintext', true)), place);
+  fields.append(h('div', { class: 'row' }, more, isSecret && button('Generate a password', generate, { kind: 'slim', place: fields })));
   display(current, isText);
-  return [fields, read];
+  return [fields, () => (isText ? box.validText() : pairs.text())];
 }

@@ -7,6 +7,14 @@ import { button, callerOf, check, empty, field, form, h, head, moment, show } fr
 const KINDS = [['ReadOnly', 'Changes'], ['', 'Changes and reads'], ['Username', 'User name'], ['EventName', 'Event name'], ['ResourceName', 'Resource name'], ['EventSource', 'Event source'], ['AccessKeyId', 'Access key ID']];
 const EXAMPLES = { Username: 'ada', EventName: 'Decrypt', ResourceName: 'arn:aws:kms:…', EventSource: 'kms.amazonaws.com', AccessKeyId: 'AKIA…' };
 const INTERVAL_MS = 2000;
+/// Calls with which the console draws its pages. None of them returns a value or uses a key.
+const METADATA = /^(Describe|List|LookupEvents$|SimulatePrincipalPolicy$|Get(CallerIdentity|\w*Policy(Version)?|KeyRotationStatus|KeyLastUsage|User|Group|Role)$)/;
+/// Pages that are read in a row to find events that are not hidden, and how many such events are enough.
+const PAGES_MAX = 10;
+const SHOWN_MIN = 20;
+
+/// A record does not name the console, but no other page may call the API from a browser.
+const isOfConsole = ({ eventName, userAgent, errorCode }) => !errorCode && METADATA.test(eventName) && Boolean(userAgent?.startsWith('Mozilla/'));
 
 export async function page(_, query) {
   const wanted = { kind: query.get('kind') ?? 'ReadOnly', value: query.get('value') ?? '' };
@@ -15,14 +23,14 @@ export async function page(_, query) {
     const LookupAttributes = wanted.kind && AttributeValue ? [{ AttributeKey: wanted.kind, AttributeValue }] : undefined;
     return call('cloudtrail', 'LookupEvents', { LookupAttributes, MaxResults: 50, ...more }, options);
   };
-  const events = eventList((NextToken) => lookUp({ NextToken }, { quiet: true }));
+  const events = eventList((NextToken) => lookUp({ NextToken }, { quiet: true }), () => wanted.kind === 'EventName');
   const search = async (chosen) => {
     Object.assign(wanted, chosen);
     history.replaceState(null, '', `?${new URLSearchParams(wanted)}`);
-    events.replace(await lookUp());
+    await events.replace(await lookUp());
   };
   const follow = check('Follow live', 'follow');
-  events.replace(await lookUp());
+  await events.replace(await lookUp());
   watch(events.place, () => follow.querySelector('input').checked, async () => events.prepend(await lookUp({}, { quiet: true, patient: false })));
   const about = 'Every call of the API, with its caller and its result. Secret values are not recorded.';
   return [head('Event history', { crumbs: [['CloudTrail']], below: about }), h('div', { class: 'stack' }, searchForm(wanted, search, follow), events.place)];
@@ -48,25 +56,44 @@ function searchForm(wanted, search, follow) {
   return form(undefined, () => search({ kind: select.value, value: value.hidden ? '' : input.value }), h('div', { class: 'asked' }, kind, value, submit, follow));
 }
 
-/// The events, the newest first. `earlier` gets the page after a token.
-function eventList(earlier) {
+/// The events, the newest first. `earlier` gets the page after a token. The console's metadata calls are hidden unless `isAskedFor`.
+function eventList(earlier, isAskedFor) {
   const known = new Set();
   let next;
   const list = h('ol', {});
   const titles = ['Time', 'Event', 'User name', 'Resource', 'Error'].map((title) => h('span', {}, title));
   const events = h('div', { class: 'events' }, h('div', { class: 'titles', 'aria-hidden': 'true' }, titles), list);
   const nothing = empty('No events found', 'The event history has the calls of the last 90 days.');
-  const more = h('div', {}, button('Show earlier events', async () => append(await earlier(next))));
+  const more = h('div', {}, button('Show earlier events', async () => fill(await earlier(next))));
+  const own = check('Show the console’s metadata calls', 'console', { onchange: () => update() });
+  const hiddenCount = h('span', { class: 'muted' });
+  const options = h('div', { class: 'row' }, own, hiddenCount);
+  const shownCount = () => list.querySelectorAll(':scope > :not([hidden])').length;
   const entries = ({ Events = [] }) => Events.filter(({ EventId }) => !known.has(EventId) && known.add(EventId)).map(entry);
   const update = () => {
+    const calls = list.querySelectorAll('[data-console]');
+    const hides = !isAskedFor() && !own.querySelector('input').checked;
+    for (const one of calls) one.hidden = hides;
+    options.hidden = !calls.length || isAskedFor();
+    hiddenCount.textContent = hides ? `(${calls.length} hidden)` : '';
     more.hidden = !next;
-    nothing.hidden = known.size > 0;
+    nothing.hidden = shownCount() > 0;
     events.hidden = !nothing.hidden;
   };
   const append = (page) => {
     list.append(...entries(page));
     next = page.NextToken;
     update();
+  };
+  const fill = async (page) => {
+    const enough = shownCount() + SHOWN_MIN;
+    append(page);
+    for (let pages = 1; next && pages < PAGES_MAX && shownCount() < enough; pages++) {
+      const token = next;
+      const older = await earlier(token);
+      if (token !== next) return; // another search has begun
+      append(older);
+    }
   };
   const prepend = (page) => {
     list.prepend(...entries(page));
@@ -75,9 +102,9 @@ function eventList(earlier) {
   const replace = (page) => {
     known.clear();
     list.replaceChildren();
-    append(page);
+    return fill(page);
   };
-  return { place: h('div', { class: 'stack' }, events, nothing, more), prepend, replace };
+  return { place: h('div', { class: 'stack' }, options, events, nothing, more), prepend, replace };
 }
 
 async function watch(place, isOn, look) {
@@ -103,5 +130,5 @@ function entry(event) {
     h('span', { class: 'danger', title: record.errorMessage }, record.errorCode));
   // Most records are never opened.
   const open = ({ currentTarget }) => currentTarget.querySelector('pre') ?? currentTarget.append(h('pre', { class: 'secret', tabindex: '0' }, JSON.stringify(arranged(record), null, 2)));
-  return h('li', {}, h('details', { ontoggle: open }, summary));
+  return h('li', { 'data-console': isOfConsole(record) }, h('details', { ontoggle: open }, summary));
 }

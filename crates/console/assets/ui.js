@@ -82,6 +82,7 @@ export function problem(cause, title) {
 }
 
 /// The head of a page. `crumbs` are pairs of a text and an address. On the first page of a service it is the name of the service.
+/** @type {(title: unknown, options?: { crumbs?: unknown[][], below?: unknown, actions?: unknown[] }) => HTMLElement} */
 export function head(title, { crumbs = [], below, actions = [] } = {}) {
   return h(
     'div',
@@ -130,8 +131,7 @@ export function table(name, columns, rows) {
 export function filter(label, list) {
   const apply = (event) => {
     const wanted = event.target.value.trim().toLowerCase();
-    for (const row of list.querySelectorAll('tbody tr')) row.hidden = !`${row.dataset.path ?? ''}${row.textContent}`.toLowerCase().includes(wanted);
-    list.toggleAttribute('data-filtered', Boolean(wanted));
+    for (const row of list.querySelectorAll('tbody tr')) row.hidden = !row.textContent.toLowerCase().includes(wanted);
   };
   return h('input', { class: 'filter', type: 'search', placeholder: label, 'aria-label': label, 'data-filter': true, oninput: apply });
 }
@@ -205,10 +205,12 @@ export function field(label, name, { hint, options, lines, maxlength, ...attribu
 /// A field for a description, which can have several lines.
 export const descriptionField = (maxlength) => field('Description', 'description', { lines: true, rows: 1, class: 'short', maxlength });
 
+/** @type {(label: string, name: string, options?: Record<string, any>) => any} */
 export const check = (label, name, { hint, ...attributes } = {}) =>
   h('label', { class: 'check' }, h('input', { type: 'checkbox', name, ...attributes }), h('span', {}, label, hint && h('small', { class: 'hint' }, hint)));
 
 /// A form. `work` gets its values; empty texts are `undefined`. Without the text `submit`, `content` has the button.
+/** @type {(submit: string | undefined, work: (values: any, form: HTMLFormElement) => unknown, content: unknown, options?: { kind?: string, cancel?: unknown }) => any} */
 export function form(submit, work, content, { kind = 'primary', cancel } = {}) {
   const send = async (event) => {
     event.preventDefault();
@@ -230,18 +232,22 @@ export function form(submit, work, content, { kind = 'primary', cancel } = {}) {
   return h('form', { class: 'stack', method: 'post', onsubmit: send }, content, submit && h('div', { class: 'row' }, h('button', { class: kind }, submit), cancel));
 }
 
+/// The work of a dialog returns this if another step follows.
+export const STAY_OPEN = Symbol();
+
 /// Asks in a dialog. `content` is a list of elements, `work` gets the values, and the dialog closes when it is done. Without
 /// `work` the dialog only tells something.
+/** @type {(title: string, submit: string, content: unknown, work?: (values: any) => unknown, options?: { kind?: string, closed?: () => unknown }) => any} */
 export function ask(title, submit, content, work, { kind, closed } = {}) {
   const close = () => dialog.close();
   const finish = async (values) => {
-    await work?.(values);
-    close();
+    if ((await work?.(values)) !== STAY_OPEN) close();
   };
   const heading = h('h2', { id: 'asked' }, title);
   const dialog = h('dialog', { 'aria-labelledby': 'asked', onclose: () => (dialog.remove(), closed?.()) }, heading, form(submit, finish, content, { kind, cancel: work && h('button', { type: 'button', onclick: close }, 'Cancel') }));
   document.body.append(dialog);
   dialog.showModal();
+  return dialog;
 }
 
 const RELATIVE = new Intl.RelativeTimeFormat('en');
@@ -273,12 +279,18 @@ export function moment(value) {
 const REVEALED_SECONDS = 30;
 
 /// A hidden value that `read` fetches. It disappears after some seconds.
+/** @type {(read: () => Promise<unknown>, options?: { label?: string, shown?: (value: any) => unknown }) => HTMLElement} */
 export function reveal(read, { label = 'Retrieve secret value', shown = (value) => h('code', { class: 'secret', tabindex: '0' }, value) } = {}) {
   const place = h('div', { class: 'stack' });
   let timer;
+  const replace = (...content) => {
+    const hadFocus = place.contains(document.activeElement);
+    place.replaceChildren(...content);
+    if (hadFocus) place.querySelector('button').focus();
+  };
   const hide = () => {
     clearInterval(timer);
-    place.replaceChildren(h('div', { class: 'row' }, h('span', { class: 'mono muted', 'aria-hidden': 'true' }, '••••••••••••'), button(label, open, { kind: 'slim', place })));
+    replace(h('div', { class: 'row' }, h('span', { class: 'mono muted', 'aria-hidden': 'true' }, '••••••••••••'), button(label, open, { kind: 'slim', place })));
   };
   const open = async () => {
     const value = await read();
@@ -289,24 +301,8 @@ export function reveal(read, { label = 'Retrieve secret value', shown = (value) 
       rest.textContent = `hidden in ${left} s`;
       if (left <= 0 || !place.isConnected) hide();
     }, 1000);
-    place.replaceChildren(shown(value), h('div', { class: 'row' }, button('Hide', hide, { kind: 'slim' }), copyButton(value, 'value'), rest));
+    replace(shown(value), h('div', { class: 'row' }, button('Hide', hide, { kind: 'slim' }), typeof value === 'string' && copyButton(value, 'value'), rest));
   };
   hide();
   return place;
-}
-
-/// The lines of two texts: the same, removed, or added.
-export function difference(before, after) {
-  const [a, b] = [before.split('\n'), after.split('\n')];
-  const common = Array.from({ length: a.length + 1 }, () => new Uint16Array(b.length + 1));
-  for (let i = a.length - 1; i >= 0; i--) for (let j = b.length - 1; j >= 0; j--) common[i][j] = a[i] === b[j] ? common[i + 1][j + 1] + 1 : Math.max(common[i + 1][j], common[i][j + 1]);
-  const lines = [];
-  for (let i = 0, j = 0; i < a.length || j < b.length; ) {
-    if (i < a.length && j < b.length && a[i] === b[j]) {
-      lines.push(h('span', { class: 'same' }, a[i++]));
-      j++;
-    } else if (i < a.length && (j >= b.length || common[i + 1][j] >= common[i][j + 1])) lines.push(h('del', {}, a[i++]));
-    else lines.push(h('ins', {}, b[j++]));
-  }
-  return h('code', { class: 'secret' }, lines);
 }

@@ -1,0 +1,91 @@
+// Who has read the value of a secret or parameter, from the event history.
+
+import { call } from './aws.js';
+import { button, callerOf, h, moment, show, table, time, wide } from './ui.js';
+
+/** Requests of 50 events each, at first and for each "Search earlier events". */
+const STEP_REQUESTS_MAX = 20;
+
+/** @typedef {Record<string, any>} Json */
+/** @typedef {{ reads: number, denials: number, last?: Json }} Reader */
+
+/**
+ * @param {string} arn
+ * @param {(record: Json) => boolean} isRead True for a call that asks for the value.
+ */
+export async function readersOf(arn, isRead) {
+  /** @type {Map<string, Reader>} */
+  const readers = new Map();
+  /** @type {string | undefined} */
+  let NextToken;
+  /** @type {number | undefined} */
+  let since;
+  const readPage = async () => {
+    const input = { LookupAttributes: [{ AttributeKey: 'ResourceName', AttributeValue: arn }], MaxResults: 50, NextToken };
+    const page = await call('cloudtrail', 'LookupEvents', input, { quiet: Boolean(NextToken) });
+    for (const event of page.Events ?? []) {
+      const record = JSON.parse(event.CloudTrailEvent);
+      if (isRead(record)) count(readers, identityOf(event, record), record);
+      since = event.EventTime;
+    }
+    NextToken = page.NextToken;
+  };
+  const list = h('div', {});
+  const status = h('p', { class: 'muted', role: 'status', tabindex: '-1' });
+  /** @param {boolean} isSearching */
+  const draw = (isSearching) => {
+    list.replaceChildren(readers.size ? tableOf(readers) : h('p', {}, NextToken ? 'No reads so far.' : 'Nobody has read the value.'));
+    const range = NextToken ? ['Earlier events are not counted yet.', ...(since ? [' The oldest so far: ', moment(since)] : [])] : ['All events of the last 90 days that the cluster keeps are counted.'];
+    status.replaceChildren(...(isSearching ? ['Searching…'] : range));
+    if (!NextToken && document.activeElement === earlier) status.focus();
+    earlier.hidden = !NextToken || (isSearching && !earlier.ariaBusy);
+  };
+  const search = async () => {
+    try {
+      for (let requests = 0; NextToken && requests < STEP_REQUESTS_MAX && list.isConnected; requests++) {
+        draw(true);
+        await readPage();
+      }
+    } finally {
+      draw(false);
+    }
+  };
+  const earlier = button('Search earlier events', search);
+  const section = wide(list, h('div', { class: 'row far' }, status, earlier));
+  await readPage();
+  draw(Boolean(NextToken));
+  if (NextToken) setTimeout(() => search().catch((cause) => show(section.firstChild, cause)));
+  return section;
+}
+
+/**
+ * The record of another account's call has only that account's id.
+ * @type {(event: Json, record: Json) => string}
+ */
+const identityOf = (event, { userIdentity = {} }) => (userIdentity.type === 'AWSAccount' ? `Account ${userIdentity.accountId}` : callerOf(event));
+
+/**
+ * Records arrive with the latest first.
+ * @type {(readers: Map<string, Reader>, name: string, record: Json) => void}
+ */
+function count(readers, name, record) {
+  const isDenied = record.errorCode?.startsWith('AccessDenied');
+  if (record.errorCode && !isDenied) return;
+  const reader = readers.get(name) ?? { reads: 0, denials: 0 };
+  readers.set(name, reader);
+  reader[isDenied ? 'denials' : 'reads']++;
+  if (!isDenied) reader.last ??= record;
+}
+
+/** @param {Map<string, Reader>} readers */
+function tableOf(readers) {
+  const sorted = [...readers].sort(([, a], [, b]) => (b.last?.eventTime ?? '').localeCompare(a.last?.eventTime ?? ''));
+  const rows = sorted.map(([name, { reads, denials, last }]) => [
+    [name, last && h('div', { class: 'small muted clip' }, [last.sourceIPAddress, clientOf(last.userAgent)].filter(Boolean).join(' · '))],
+    last ? time(last.eventTime, Date.now()) : 'Never',
+    [h('div', {}, reads), denials > 0 && h('div', { class: 'small danger' }, `${denials} denied`)],
+  ]);
+  return table('Readers', ['Identity', ['Last read', 'tight'], ['Reads', 'tight end number']], rows);
+}
+
+const clientOf = (agent = '') => (agent.startsWith('Mozilla/') ? 'browser' : agent.split(' ')[0]);
