@@ -4,7 +4,6 @@ import { all, call, session } from './aws.js';
 import { go, refresh } from './app.js';
 import { denials } from './may.js';
 import { indented, isJson } from './json_text.js';
-import { editor } from './policy.js';
 import { ask, button, check, copyable, copyButton, empty, eventsOf, facts, field, filter, form, h, head, link, notice, section, state, table, tabs, time, to, wide } from './ui.js';
 
 const KINDS = { users: 'User', groups: 'Group', roles: 'Role' };
@@ -90,7 +89,7 @@ async function detail(part, name) {
   const answer = await call('iam', `Get${kind}`, key);
   const entity = answer[kind];
   const isUser = part === 'users';
-  const actions = [`iam:Attach${kind}Policy`, `iam:Detach${kind}Policy`, ...(isUser ? ['iam:CreateAccessKey', 'iam:UpdateAccessKey', 'iam:DeleteAccessKey', 'iam:AddUserToGroup'] : [])];
+  const actions = [`iam:Attach${kind}Policy`, `iam:Detach${kind}Policy`, ...(isUser ? ['iam:CreateAccessKey', 'iam:UpdateAccessKey', 'iam:DeleteAccessKey', 'iam:AddUserToGroup', 'iam:DeleteUser'] : [])];
   const [attached, inline, keys, groups, why] = await Promise.all([
     all('iam', `ListAttached${kind}Policies`, key, 'AttachedPolicies', quiet),
     all('iam', `List${kind}Policies`, key, 'PolicyNames', quiet),
@@ -125,6 +124,9 @@ async function detail(part, name) {
     return [h('code', {}, AccessKeyId), state(isActive ? 'good' : '', one.Status), time(one.CreateDate), one.LastUsed, h('div', { class: 'row' }, button(isActive ? 'Deactivate' : 'Activate', change('UpdateAccessKey', { AccessKeyId, Status: isActive ? 'Inactive' : 'Active' }), { kind: 'slim', why: why['iam:UpdateAccessKey'] }), !isActive && button('Delete', change('DeleteAccessKey', { AccessKeyId }), { kind: 'slim danger', why: why['iam:DeleteAccessKey'] }))];
   });
   const tags = (names, page, pageName) => h('div', { class: 'row' }, names.length ? names.map((one) => h('a', { class: 'tag', href: to('iam', page, one) }, one)) : h('span', { class: 'muted' }, `No ${pageName}.`));
+  const remove = async () => (await import('./iam_user_deletion.js')).askToDeleteUser(entity.UserName);
+  // The deletion would end with the caller's own access key.
+  const whyKept = why['iam:DeleteUser'] ?? (entity.Arn === session.arn && 'You are signed in as this user. Sign in as another one to delete it.');
   const simulate = link('Simulate', `${to('iam', 'simulator')}?who=${encodeURIComponent(entity.Arn)}`);
   return [
     head(name, { crumbs: [['Users and roles', to('iam')], ...(isUser ? [] : [[`${kind}s`, to('iam', part)]])], below: copyable(entity.Arn, 'the ARN'), actions: [part !== 'groups' && simulate, isUser ? eventsOf('Username', name) : eventsOf('ResourceName', entity.Arn)] }),
@@ -133,7 +135,7 @@ async function detail(part, name) {
     isUser && section('Groups', undefined, tags(groups.map((one) => one.GroupName), 'groups', 'groups'), h('div', {}, button('Add to group…', join, { why: why['iam:AddUserToGroup'] }))),
     part === 'groups' && section('Users', 'They have the policies of the group.', tags((answer.Users ?? []).map((one) => one.UserName), 'users', 'users')),
     part === 'roles' && section('Trust policy', 'Decides who can assume the role.', shownDocument(entity.AssumeRolePolicyDocument)),
-    section('Details', undefined, facts([['Description', entity.Description], ['Created', time(entity.CreateDate)], ['ID', h('code', {}, entity[`${kind}Id`])]])),
+    section('Details', undefined, facts([['Description', entity.Description], ['Created', time(entity.CreateDate)], ['ID', h('code', {}, entity[`${kind}Id`])]]), isUser && h('div', {}, button('Delete user…', remove, { kind: 'danger', why: whyKept }))),
   ].filter(Boolean);
 }
 
@@ -154,7 +156,8 @@ async function policies() {
 
 const EXAMPLE = { Version: '2012-10-17', Statement: [{ Effect: 'Allow', Action: ['secretsmanager:GetSecretValue'], Resource: 'arn:aws:secretsmanager:*:*:secret:shop/*' }] };
 
-function newPolicy() {
+async function newPolicy() {
+  const { editor } = await import('./policy.js');
   const name = field('Name', 'name', { ...NAME, maxlength: 128 });
   const save = async (PolicyDocument) => {
     if (!name.querySelector('input').reportValidity()) return;
@@ -167,20 +170,15 @@ function newPolicy() {
 
 async function policy(PolicyArn) {
   const { Policy } = await call('iam', 'GetPolicy', { PolicyArn });
-  const [{ PolicyVersion }, users] = await Promise.all([
+  const [{ PolicyVersion }, users, { editor }, { askToDeletePolicy, saveVersion }] = await Promise.all([
     call('iam', 'GetPolicyVersion', { PolicyArn, VersionId: Policy.DefaultVersionId }, quiet),
     call('iam', 'ListEntitiesForPolicy', { PolicyArn }, quiet).catch(() => ({})),
+    import('./policy.js'),
+    import('./iam_policy_versions.js'),
   ]);
   const isOwn = PolicyArn.split(':')[4] !== 'aws';
-  const save = async (PolicyDocument) => {
-    await call('iam', 'CreatePolicyVersion', { PolicyArn, PolicyDocument, SetAsDefault: true });
-    notice('The policy is saved.');
-    await refresh();
-  };
-  const remove = () => ask('Delete this policy?', 'Delete', [h('p', {}, 'This cannot be undone.')], async () => {
-    await call('iam', 'DeletePolicy', { PolicyArn });
-    await go(to('iam', 'policies'));
-  }, { kind: 'danger' });
+  const save = (document) => saveVersion(PolicyArn, document);
+  const remove = () => askToDeletePolicy(PolicyArn);
   const attached = Object.entries(KINDS).flatMap(([part, kind]) => (users[`Policy${kind}s`] ?? []).map((one) => h('a', { class: 'tag', href: to('iam', part, one[`${kind}Name`]) }, one[`${kind}Name`])));
   return [
     head(Policy.PolicyName, { crumbs: [['Users and roles', to('iam')], ['Policies', to('iam', 'policies')]], below: copyable(PolicyArn, 'the ARN') }),
