@@ -1,9 +1,12 @@
 // Certificates of Certificate Manager, and the authorities of Private CA.
 
 import { all, call, now } from './aws.js';
-import { go, refresh, refreshLater } from './app.js';
+import { go, refresh } from './app.js';
+import { askToExport, download, downloadButtons, pemFiles } from './certificate_download.js';
+import { reasonText, revokeButton } from './certificate_revocation.js';
+import { mailOptions, refreshOnChange, validationSection } from './certificate_validation.js';
 import { denials } from './may.js';
-import { arrow, ask, bar, box, button, copyable, copyButton, day, empty, eventsOf, facts, field, filter, form, h, head, link, notice, section, state, table, tabs, time, to, wide } from './ui.js';
+import { arrow, ask, bar, box, button, check, copyable, copyButton, day, empty, eventsOf, facts, field, filter, form, h, head, link, notice, section, state, table, tabs, time, to, wide } from './ui.js';
 
 const STATES = { ISSUED: ['good', 'Issued'], ACTIVE: ['good', 'Active'], PENDING_VALIDATION: ['warn', 'Pending validation'], PENDING_CERTIFICATE: ['warn', 'Pending certificate'], EXPIRED: ['bad', 'Expired'], REVOKED: ['bad', 'Revoked'], FAILED: ['bad', 'Failed'], VALIDATION_TIMED_OUT: ['bad', 'Validation timed out'], DISABLED: ['', 'Disabled'], DELETED: ['bad', 'Deleted'] };
 const TYPES = { AMAZON_ISSUED: 'Public', PRIVATE: 'Private', IMPORTED: 'Imported' };
@@ -11,15 +14,20 @@ const TYPES = { AMAZON_ISSUED: 'Public', PRIVATE: 'Private', IMPORTED: 'Imported
 const EVERY_KEY = { keyTypes: ['RSA_1024', 'RSA_2048', 'RSA_3072', 'RSA_4096', 'EC_prime256v1', 'EC_secp384r1', 'EC_secp521r1'] };
 const shownState = (name) => state(...(STATES[name] ?? ['', name]));
 const idOf = (arn) => arn.split('/').pop();
+/// A narrow column breaks a domain name after a dot.
+const breakable = (name) => name.split(/(?<=\.)/).map((label) => [label, h('wbr')]);
 const kinds = () => tabs([['Certificates', to('certificates')], ['Private certificate authorities', to('certificates', 'authorities')]]);
 const top = (...actions) => [head('Certificates', { crumbs: [['Certificate Manager (ACM) and Private CA']], actions }), kinds()];
 
-export function page([id, authority]) {
+export function page([id, part]) {
   if (!id) return list();
   if (id === '~new') return create();
-  if (id === 'authorities') return authority === '~new' ? createAuthority() : authorities();
-  return detail(id);
+  if (id === '~import') return importPage();
+  if (id === 'authorities') return part === '~new' ? createAuthority() : authorities();
+  return part === '~import' ? describe(id).then(importPage) : detail(id);
 }
+
+const importPage = async (replaced) => (await import('./certificate_import.js')).importPage(replaced);
 
 /// Days that are left, and a bar for the part of the lifetime that is left.
 function daysLeft(begins, ends) {
@@ -32,17 +40,18 @@ function daysLeft(begins, ends) {
 
 async function list() {
   const found = await all('acm', 'ListCertificates', { MaxItems: 100, Includes: EVERY_KEY }, 'CertificateSummaryList');
-  const why = await denials(['acm:RequestCertificate'], '*');
+  const why = await denials(['acm:RequestCertificate', 'acm:ImportCertificate'], '*');
+  const importLink = link('Import', to('certificates', '~import'), '', why['acm:ImportCertificate']);
   const request = link('Request certificate', to('certificates', '~new'), 'primary', why['acm:RequestCertificate']);
-  if (!found.length) return [...top(), wide(empty('Request your first certificate', 'A certificate proves to clients that a server is the one they mean. It is renewed before it expires.', request))];
+  if (!found.length) return [...top(), wide(empty('Request your first certificate', 'A certificate proves to clients that a server is the one they mean. It is renewed before it expires.', h('div', { class: 'row' }, request, importLink)))];
   const rows = found.sort((a, b) => (a.NotAfter ?? 0) - (b.NotAfter ?? 0)).map((one) => [
-    [h('a', { class: 'whole', href: to('certificates', idOf(one.CertificateArn)) }, one.DomainName ?? idOf(one.CertificateArn)), one.SubjectAlternativeNameSummaries?.length > 1 && h('div', { class: 'small muted' }, one.SubjectAlternativeNameSummaries.filter((name) => name !== one.DomainName).join(', '))],
+    [h('a', { class: 'whole', href: to('certificates', idOf(one.CertificateArn)) }, breakable(one.DomainName ?? idOf(one.CertificateArn))), one.SubjectAlternativeNameSummaries?.length > 1 && h('div', { class: 'small muted' }, one.SubjectAlternativeNameSummaries.filter((name) => name !== one.DomainName).join(', '))],
     shownState(one.Status),
     TYPES[one.Type],
     daysLeft(one.NotBefore, one.NotAfter),
   ]);
   const shown = table('Certificates', ['Domain name', ['Status', 'tight'], ['Type', 'tight wider'], ['Expires in', 'tight']], rows);
-  return [...top(request), wide(filter('Filter certificates', shown), shown)];
+  return [...top(importLink, request), wide(filter('Filter certificates', shown), shown)];
 }
 
 const activeAuthorities = async () => (await all('acm-pca', 'ListCertificateAuthorities', {}, 'CertificateAuthorities', { quiet: true }).catch(() => [])).filter((one) => one.Status === 'ACTIVE');
@@ -50,29 +59,50 @@ const nameOf = (authority) => authority.CertificateAuthorityConfiguration.Subjec
 
 async function create() {
   const private_ = await activeAuthorities();
-  const work = async ({ name, more, authority }) => {
+  const work = async ({ name, more, authority, method, mailDomain, exportable }) => {
     const SubjectAlternativeNames = more?.split(/[\s,]+/).filter(Boolean);
-    const input = { DomainName: name, SubjectAlternativeNames, CertificateAuthorityArn: authority, ValidationMethod: authority ? undefined : 'DNS' };
+    const ofPublic = () => ({
+      ValidationMethod: method,
+      DomainValidationOptions: method === 'EMAIL' && mailDomain ? mailOptions([name, ...(SubjectAlternativeNames ?? [])], mailDomain) : undefined,
+      Options: exportable ? { Export: 'ENABLED' } : undefined,
+    });
+    const input = { DomainName: name, SubjectAlternativeNames, ...(authority ? { CertificateAuthorityArn: authority } : ofPublic()) };
     const { CertificateArn } = await call('acm', 'RequestCertificate', input);
     return go(to('certificates', idOf(CertificateArn)));
   };
+  const mail = field('Domain of the mailboxes', 'mailDomain', { placeholder: 'example.com', hint: 'Its admin, administrator, hostmaster, postmaster and webmaster get the e-mail. If empty, those of each name do.' });
+  mail.hidden = true;
+  const publicOptions = h('div', { class: 'stack' },
+    field('Validation', 'method', { options: [['DNS', 'By a DNS record'], ['EMAIL', 'By e-mail']], onchange: ({ target }) => (mail.hidden = target.value !== 'EMAIL') }),
+    mail,
+    check('Allow export of the private key', 'exportable', { hint: 'For servers that read it from a file. This cannot be changed later.' }));
   return [
     head('Request certificate', { crumbs: [['Certificates', to('certificates')]] }),
     form('Request certificate', work, [
       field('Domain name', 'name', { required: true, placeholder: 'www.example.com', hint: '*.example.com stands for every name directly below example.com.' }),
       field('More names', 'more', { lines: true, rows: 3, hint: 'One name on each line.' }),
-      field('Issuer', 'authority', { options: [['', 'A public authority, after DNS validation'], ...private_.map((one) => [one.Arn, `${nameOf(one)}, private`])] }),
+      field('Issuer', 'authority', { onchange: ({ target }) => (publicOptions.hidden = Boolean(target.value)), options: [['', 'A public authority'], ...private_.map((one) => [one.Arn, `${nameOf(one)}, private`])] }),
+      publicOptions,
     ], { cancel: link('Cancel', to('certificates')) }),
   ];
 }
 
-async function detail(id) {
+/// A certificate, with `Exported`, which only the list has.
+async function describe(id) {
   const summaries = await all('acm', 'ListCertificates', { MaxItems: 100, Includes: EVERY_KEY }, 'CertificateSummaryList', { quiet: true });
-  const CertificateArn = summaries.find((one) => idOf(one.CertificateArn) === id)?.CertificateArn ?? id;
-  const { Certificate: one } = await call('acm', 'DescribeCertificate', { CertificateArn });
-  const texts = one.Status === 'ISSUED' ? await call('acm', 'GetCertificate', { CertificateArn }, { quiet: true }) : {};
-  const chain = texts.Certificate ? `${texts.Certificate}\n${texts.CertificateChain ?? ''}` : '';
-  const records = (one.DomainValidationOptions ?? []).filter((option) => option.ResourceRecord);
+  const summary = summaries.find((one) => idOf(one.CertificateArn) === id);
+  const { Certificate } = await call('acm', 'DescribeCertificate', { CertificateArn: summary?.CertificateArn ?? id });
+  return { ...Certificate, Exported: summary?.Exported };
+}
+
+const ACTIONS = ['RenewCertificate', 'DeleteCertificate', 'ExportCertificate', 'ImportCertificate', 'RevokeCertificate', 'ResendValidationEmail'].map((name) => `acm:${name}`);
+
+async function detail(id) {
+  const one = await describe(id);
+  const { CertificateArn } = one;
+  const [isIssued, isImported] = [one.Status === 'ISSUED', one.Type === 'IMPORTED'];
+  const texts = isIssued ? await call('acm', 'GetCertificate', { CertificateArn }, { quiet: true }) : {};
+  const chain = isIssued && pemFiles(texts).fullChain;
   const renew = async () => {
     await call('acm', 'RenewCertificate', { CertificateArn });
     notice('The certificate is being renewed.');
@@ -83,28 +113,35 @@ async function detail(id) {
       await call('acm', 'DeleteCertificate', { CertificateArn });
       await go(to('certificates'));
     }, { kind: 'danger' });
-  const why = await denials(['acm:RenewCertificate', 'acm:DeleteCertificate'], one.CertificateArn);
-  if (one.Status === 'PENDING_VALIDATION') refreshLater(2000);
+  const why = await denials(ACTIONS, CertificateArn);
+  const whyNoExport = why['acm:ExportCertificate'] ?? (one.Options?.Export !== 'ENABLED' && 'This certificate was requested without the export option.');
+  const whyNoRevocation = why['acm:RevokeCertificate'] ?? (one.Type === 'AMAZON_ISSUED' && one.Exported === false && 'Only a public certificate that was exported can be revoked.');
+  const heading = head(one.DomainName ?? idOf(CertificateArn), { crumbs: [['Certificates', to('certificates')]], below: copyable(CertificateArn, 'the ARN'), actions: [eventsOf('ResourceName', CertificateArn)] });
+  if (one.Status === 'PENDING_VALIDATION') refreshOnChange(one, heading);
   const canRenew = one.RenewalEligibility === 'ELIGIBLE';
   const isIssuing = one.Status === 'PENDING_VALIDATION' && one.Type === 'PRIVATE';
   return [
-    head(one.DomainName ?? idOf(one.CertificateArn), { crumbs: [['Certificates', to('certificates')]], below: copyable(one.CertificateArn, 'the ARN'), actions: [eventsOf('ResourceName', one.CertificateArn)] }),
-    section('Status', undefined, h('div', { class: 'row' }, isIssuing ? state('warn', 'Being issued') : shownState(one.Status), one.FailureReason), one.NotAfter && lifetime(one)),
-    one.Status === 'PENDING_VALIDATION' && records.length > 0 && section('DNS validation', 'Create these records in DNS. The certificate is issued when they are found.', table('DNS records', ['Name', ['Type', 'tight'], 'Value'], records.map(({ ResourceRecord: record }) => [copyable(record.Name, 'the name'), record.Type, copyable(record.Value, 'the value')]))),
-    chain && section('Chain', 'Each certificate is signed by the next one. Clients trust the last one.', drawnChain(chain), h('div', {}, copyButton(chain, '', 'Copy as PEM'))),
+    heading,
+    section('Status', undefined, h('div', { class: 'row' }, isIssuing ? state('warn', 'Being issued') : shownState(one.Status), one.FailureReason), one.RevokedAt ? facts([['Revoked', time(one.RevokedAt)], ['Reason', reasonText(one.RevocationReason)]]) : one.NotAfter && lifetime(one)),
+    validationSection(one, why['acm:ResendValidationEmail']),
+    chain && section('Chain', 'Each certificate is signed by the next one. Clients trust the last one.', drawnChain(chain), h('div', { class: 'row' }, downloadButtons(texts), copyButton(chain, '', 'Copy as PEM'))),
+    isIssued && !isImported && section('Private key', 'An export has the certificate, its chain and the encrypted key.', h('div', {}, button('Export…', () => askToExport(CertificateArn), { why: whyNoExport }))),
     section('Details', undefined, facts([
       ['Domain names', (one.SubjectAlternativeNames ?? []).join(', ')],
       ['Type', TYPES[one.Type]],
       ['Key algorithm', one.KeyAlgorithm],
       ['Serial number', one.Serial && h('code', {}, one.Serial)],
       ['In use by', (one.InUseBy ?? []).map((user) => h('div', {}, h('code', {}, user)))],
-    ]), h('div', { class: 'row' }, canRenew && button('Renew now', renew, { why: why['acm:RenewCertificate'] }), button('Delete…', remove, { kind: 'danger', why: why['acm:DeleteCertificate'] }))),
+    ]), h('div', { class: 'row' }, canRenew && button('Renew now', renew, { why: why['acm:RenewCertificate'] }),
+      isImported && link('Reimport', to('certificates', id, '~import'), '', why['acm:ImportCertificate']),
+      isIssued && !isImported && revokeButton(one, whyNoRevocation),
+      button('Delete…', remove, { kind: 'danger', why: why['acm:DeleteCertificate'] }))),
   ].filter(Boolean);
 }
 
 /// The days that are left, between the dates of issue and expiry, and what is known of the renewal.
 function lifetime({ NotBefore, NotAfter, IssuedAt, Type, RenewalSummary }) {
-  const renewal = { PENDING_AUTO_RENEWAL: 'The renewal has begun', PENDING_VALIDATION: 'The renewal waits for DNS validation', SUCCESS: 'Last renewed', FAILED: 'The last renewal failed' }[RenewalSummary?.RenewalStatus];
+  const renewal = { PENDING_AUTO_RENEWAL: 'The renewal has begun', PENDING_VALIDATION: 'The renewal waits for validation', SUCCESS: 'Last renewed', FAILED: 'The last renewal failed' }[RenewalSummary?.RenewalStatus];
   return facts([
     ['Expires in', daysLeft(NotBefore, NotAfter)],
     ['Valid', `${day(NotBefore)} to ${day(NotAfter)}`],
@@ -155,8 +192,10 @@ async function authorities() {
   const why = await denials(['acm-pca:CreateCertificateAuthority'], '*');
   const create = link('Create private CA', to('certificates', 'authorities', '~new'), 'primary', why['acm-pca:CreateCertificateAuthority']);
   if (!found.length) return [...top(), wide(empty('Create your first private CA', 'A private certificate authority (CA) issues certificates for internal names. Install its root certificate on the clients, so that they trust it.', create))];
-  const rows = found.map((one) => [[h('div', {}, nameOf(one)), h('code', { class: 'muted' }, idOf(one.Arn))], shownState(one.Status), one.Type === 'ROOT' ? 'Root' : 'Subordinate', daysLeft(one.NotBefore, one.NotAfter), one.NotAfter && copyButton(certificate(one.Arn), '', 'Copy certificate')]);
-  return [...top(create), wide(table('Private certificate authorities', ['Common name', ['Status', 'tight'], ['Type', 'tight wider'], ['Expires in', 'tight'], ['', 'tight wider']], rows))];
+  const actions = ({ Arn }) => h('div', { class: 'row' }, button('Download', async () => download('ca.pem', `${(await certificate(Arn)()).trim()}\n`), { kind: 'slim' }), copyButton(certificate(Arn), '', 'Copy certificate'));
+  const named = (one) => h('div', { class: 'stack near' }, h('div', {}, h('div', {}, nameOf(one)), h('code', { class: 'muted' }, idOf(one.Arn))), one.NotAfter && actions(one));
+  const rows = found.map((one) => [named(one), shownState(one.Status), one.Type === 'ROOT' ? 'Root' : 'Subordinate', daysLeft(one.NotBefore, one.NotAfter)]);
+  return [...top(create), wide(table('Private certificate authorities', ['Common name', ['Status', 'tight'], ['Type', 'tight wider'], ['Expires in', 'tight']], rows))];
 }
 
 const sleep = (millis) => new Promise((done) => setTimeout(done, millis));
