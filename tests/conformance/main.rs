@@ -283,6 +283,16 @@ fn people_use_the_console() -> Result<()> {
     pytest_in_dev("us-east-1", &run)
 }
 
+/// The last script restarts the node with a mail server.
+#[test]
+fn people_finish_daily_jobs_in_the_console() -> Result<()> {
+    let dev = Dev::start_with(&["--account", tests::ACCOUNT, "--nodes", "1"])?;
+    let folder = dev.folder().display().to_string();
+    let environment = [("LOCKSTEP_DEV_FOLDER", folder.as_str())];
+    let (script, arguments) = ("test_console_secrets.py", &["test_console_access.py", "test_console_certificates.py"]);
+    pytest_in_dev("us-east-1", &Pytest { script, endpoint: dev.endpoint()?, arguments, environment: &environment })
+}
+
 /// Chromium and `lockstep login` sign in at a real OpenID provider. The last script kills the leader.
 #[test]
 fn people_use_single_sign_on() -> Result<()> {

@@ -33,6 +33,9 @@ mod tests {
 
     /// The longest page, with all scripts that it loads, in bytes.
     const PAGE_BYTES_MAX: usize = 100_000;
+    /// The actions and condition keys that the editor of policies knows. The list grows with AWS, and has a limit of its own.
+    const POLICY_NAMES: &str = "policy_names.js";
+    const POLICY_NAMES_BYTES_MAX: usize = 40_000;
     /// Files that every page loads, and those of the sign-in page before it.
     const SHARED: [&str; 4] = ["console.css", "icon.svg", "app.js", "gate.js"];
     /// The only module that may keep something in the browser, apart from the theme.
@@ -94,7 +97,8 @@ mod tests {
             if seen.insert(name) {
                 let (.., content) = files::FILES.iter().find(|(known, ..)| *known == name).expect(name);
                 bytes += files::compact(content).len();
-                names.extend(content.lines().filter_map(|line| line.split_once(" from './")?.1.strip_suffix("';")));
+                let imports = content.lines().filter_map(|line| line.split_once(" from './")?.1.strip_suffix("';"));
+                names.extend(imports.filter(|name| *name != POLICY_NAMES));
             }
         }
         bytes
@@ -102,7 +106,8 @@ mod tests {
 
     #[test]
     fn every_page_is_small() {
-        for (name, ..) in files::FILES {
+        assert!(bytes_with_imports(vec![POLICY_NAMES]) < POLICY_NAMES_BYTES_MAX);
+        for (name, ..) in files::FILES.iter().filter(|(name, ..)| *name != POLICY_NAMES) {
             let bytes = frame().len() + bytes_with_imports([&SHARED[..], &[*name]].concat());
             assert!(bytes < PAGE_BYTES_MAX, "the page of {name} has {bytes} bytes");
         }

@@ -66,6 +66,26 @@ impl Filters {
         Some(starts.map(|start| rows.clone().text_prefix(start)).collect())
     }
 
+    /// Skips rows of [`Order::Name`] that a filter of names rejects. Returns `row` if it may pass, a later position if the rows
+    /// before that cannot, and `None` if no later row can.
+    pub(crate) fn seek_name(&self, account: &AccountId, row: &[u8]) -> Option<Vec<u8>> {
+        let prefixes = |values: &[Value]| -> Vec<Vec<u8>> {
+            let starts = values.iter().map(|value| value.text.as_str()).filter(|start| !start.contains('\0'));
+            starts.map(|start| Order::Name.rows(account).text_prefix(start).as_bytes().to_vec()).collect()
+        };
+        for filter in self.0.iter().filter(|filter| filter.key == Key::Name) {
+            if let Some(prefix) = prefixes(&filter.excluded).into_iter().find(|prefix| row.starts_with(prefix)) {
+                // No character of UTF-8 has this byte.
+                return Some([prefix, vec![0xFF]].concat());
+            }
+            let included = prefixes(&filter.included);
+            if !filter.included.is_empty() && !included.iter().any(|prefix| row.starts_with(prefix)) {
+                return included.into_iter().filter(|prefix| prefix.as_slice() > row).min();
+            }
+        }
+        Some(row.to_vec())
+    }
+
     /// The cost of filtering the secret, in bytes. Each value may read the whole record.
     pub(crate) fn weigh(&self, record: &SecretRecord) -> usize {
         let values: usize = self.0.iter().map(|filter| filter.included.len() + filter.excluded.len()).sum();

@@ -107,6 +107,9 @@ impl Walk<'_> {
         // Most pages need no second piece.
         let mut piece = self.limit + 1;
         loop {
+            if part == Order::Name {
+                from = self.seek(from.max(prefix.as_bytes().to_vec()))?;
+            }
             let mut rows = self.view.scan(prefix.as_bytes(), &from, piece);
             let full = rows.len() == piece;
             tables::add_records(self.view, self.account, &mut rows, |row| part.name_of_row(row));
@@ -121,6 +124,17 @@ impl Walk<'_> {
                 return None;
             }
             piece = LIST_ROWS_PIECE;
+        }
+    }
+
+    /// Returns the first position from `from` on that the filters of names may accept. Each step passes one value of a filter.
+    fn seek(&self, mut from: Vec<u8>) -> Option<Vec<u8>> {
+        loop {
+            let next = self.selection.filters.seek_name(self.account, &from)?;
+            if next == from {
+                return Some(from);
+            }
+            from = next;
         }
     }
 

@@ -165,6 +165,10 @@ mod tests {
 
     /// Lists `records` secrets to the end. Returns the number of pages, and the number of secrets found.
     fn walked(records: usize, description: &str, filters: &[Filter]) -> (usize, usize) {
+        walked_as(&ListSecretsRequest::default(), records, description, filters)
+    }
+
+    fn walked_as(base: &ListSecretsRequest, records: usize, description: &str, filters: &[Filter]) -> (usize, usize) {
         let test = TestSecrets::new();
         let account = crate::tests::ACCOUNT.parse().expect("an account");
         test.commit(|writes| {
@@ -176,7 +180,7 @@ mod tests {
         });
         let (mut pages, mut found, mut next_token) = (0, 0, None);
         loop {
-            let request = ListSecretsRequest { filters: filters.to_vec(), next_token, ..Default::default() };
+            let request = ListSecretsRequest { filters: filters.to_vec(), next_token, ..base.clone() };
             let answer = test.run(run, request).expect("a page");
             (pages, found, next_token) = (pages + 1, found + answer.secret_list.len(), answer.next_token);
             if next_token.is_none() {
@@ -196,6 +200,25 @@ mod tests {
         assert_eq!(walked(200, &long, std::slice::from_ref(&last)), (2, 1), "105 rows have 2 MiB");
         assert_eq!(walked(200, &long, &vec![last; 10]), (19, 1), "for ten filters, 11 rows have");
         assert_eq!(walked(200, &long, &[rare]), (2, 0));
+    }
+
+    #[test]
+    fn a_listing_by_name_skips_the_names_that_filters_reject() {
+        let by_name = sorted(SortByType::Name, SortOrderType::Asc);
+        // The filters' values, the pages and the secrets. A page reads at most 1,000 of the 5,000 rows.
+        for (filters, expected) in [
+            (vec!["n40 n41 n42 n43"], (4, 400)),
+            (vec!["n00 n01 n48 n49 z"], (4, 400)),
+            (vec!["!n0 !n1 !n2 !n3 !n40 !n41"], (8, 800)),
+            (vec!["n", "!n0 !n1 !n2 !n4", "n30 n39 n4"], (2, 200)),
+            (vec!["n !n"], (1, 0)),
+        ] {
+            let values = |values: &&str| values.split(' ').map(str::to_owned).collect();
+            let named = |one| Filter { key: Some(FilterNameStringType::Name.into()), values: values(one) };
+            let (pages, found) = walked_as(&by_name, 5_000, "", &filters.iter().map(named).collect::<Vec<_>>());
+            // A full page has a token if any row follows, so an empty page may come last.
+            assert!(found == expected.1 && pages <= expected.0 + 1, "{filters:?}: {pages} pages, {found} secrets");
+        }
     }
 
     #[test]
