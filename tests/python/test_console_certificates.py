@@ -151,6 +151,7 @@ def test_a_rejected_import_names_the_file_and_the_cause(page, files, tmp_path):
         (files["first.key"], files["first.pem"], "certificate.txt has no certificate, but a section PRIVATE KEY"),
         (files["first.pem"], files["encrypted.key"], "key.txt is encrypted"),
         (files["first.pem"], files["second.key"], "The private key does not match"),
+        (files["ca.pem"] + files["first.pem"], files["first.key"], "does not belong to the first certificate in certificate.txt"),
     ]:
         page.open("certificates/~import")
         choose(page, tmp_path, certificate=certificate, key=key)

@@ -135,7 +135,8 @@ def test_tags_are_added_changed_and_removed(user, unique):
     user.press("Add tag")
     user.driver.switch_to.active_element.send_keys("stage", Keys.TAB, "test")
     user.check("tags")
-    user.submit("Save tags")
+    user.all("[data-value]")[-1].send_keys(Keys.ENTER)
+    user.wait_for(lambda: not user.all("dialog"))
     assert {tag["Key"]: tag["Value"] for tag in secrets.describe_secret(SecretId=unique)["Tags"]} == {"team": "shops", "stage": "test"}
 
 

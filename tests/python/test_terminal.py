@@ -93,3 +93,17 @@ def test_an_import_shows_progress_only_on_a_terminal(unique):
         source.put_parameter(Name=f"/{unique}/{number}", Value="v", Type="String")
     shown, piped = run_twice("import", "--from-aws", "--from-endpoint", ENDPOINT, "--from-region", "eu-west-1", "--path", f"/{unique}")
     assert "Parameters: 0 of 3" in shown and "3 compared, 3 copied" in shown and "Parameters:" not in piped
+
+
+def test_put_warns_of_broken_json_and_takes_a_tier(unique):
+    def lockstep(*words):
+        variables = {**os.environ, "AWS_ENDPOINT_URL": ENDPOINT, "AWS_REGION": REGION}
+        return subprocess.run([PROGRAM, *words], env=variables, capture_output=True, text=True, timeout=PROGRAM_SECONDS_MAX)
+
+    assert "warning" not in lockstep("secret", "put", unique, "{SHA}abc").stderr
+    assert "no previous version" in lockstep("secret", "diff", unique).stderr
+    errors = lockstep("secret", "put", unique, '{"a": "hidden",}').stderr
+    assert "not valid JSON" in errors and "line 1 column 16" in errors and "hidden" not in errors
+    assert lockstep("parameter", "put", f"/{unique}-large", "x" * 5000, "--tier", "Advanced").returncode == 0
+    assert len(lockstep("parameter", "get", f"/{unique}-large").stdout) == 5000
+    assert "Exit codes" in lockstep("--help").stdout

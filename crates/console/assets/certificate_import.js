@@ -20,7 +20,11 @@ export function importPage(replaced) {
   const title = replaced ? 'Reimport certificate' : 'Import certificate';
   const work = async (/** @type {Record<string, any>} */ values) => {
     const [certificate, key, chain] = await Promise.all([read(values, 'certificate'), read(values, 'key'), read(values, 'chain')]);
-    const { CertificateArn } = await callWithFiles('Import', { CertificateArn: replaced?.CertificateArn, ...members(certificate, key, chain) });
+    const request = { CertificateArn: replaced?.CertificateArn, ...members(certificate, key, chain) };
+    const { CertificateArn } = await callWithFiles('Import', request).catch((/** @type {Error} */ error) => {
+      if (textsOf(certificate, 'CERTIFICATE').length < 2 || !error.message.includes('does not match the public key')) throw error;
+      throw new InputError(`The private key does not belong to the first certificate in ${certificate.source}. Put your own certificate first, then its issuers.`);
+    });
     notice('The certificate is imported.');
     await go(to('certificates', CertificateArn.split('/').pop()));
   };

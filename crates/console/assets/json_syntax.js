@@ -16,6 +16,7 @@ export function syntaxError(text) {
     const lines = text.slice(0, offset).split('\n');
     return { offset, message: `Line ${lines.length}, column ${Array.from(lines[lines.length - 1]).length + 1}: ${cause}.` };
   };
+  if (text.startsWith('\ufeff')) return at(0, 'remove the byte order mark, an invisible character that many programs reject');
   /** @type {string[]} */
   const closers = [];
   let [expected, previous, previousIndex] = [VALUE, '', 0];

@@ -39,6 +39,19 @@ export function insertText(box, text) {
   box.dispatchEvent(new Event('input', { bubbles: true }));
 }
 
+/**
+ * In a box that looks like a field of one line, Enter submits the form. It would otherwise add a line feed that nobody notices.
+ * Shift+Enter adds one.
+ * @param {KeyboardEvent} event
+ */
+export function submitOnEnter(event) {
+  const box = event.target;
+  if (event.key !== 'Enter' || event.shiftKey || event.isComposing) return;
+  if (!(box instanceof HTMLTextAreaElement) || !box.matches('.short') || box.value.includes('\n')) return;
+  event.preventDefault();
+  box.form?.requestSubmit();
+}
+
 /** @param {ClipboardEvent | DragEvent} event */
 const transferred = (event) => ('clipboardData' in event ? event.clipboardData : event.dataTransfer)?.getData('text/plain') ?? '';
 

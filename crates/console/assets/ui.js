@@ -2,11 +2,12 @@
 
 import { InputError, now, Refusal } from './aws.js';
 import { explain, split } from './may.js';
-import { guardTransfers, setText, textOf } from './text_box.js';
+import { guardTransfers, setText, submitOnEnter, textOf } from './text_box.js';
 
 export { InputError };
 
 guardTransfers((input, reason) => (input.form ? show(input.form, new InputError(reason)) : notice(reason, 8000)));
+document.addEventListener('keydown', submitOnEnter);
 
 const SVG = 'http://www.w3.org/2000/svg';
 const SVG_TAGS = new Set(['svg', 'path', 'circle', 'rect', 'line']);

@@ -56,8 +56,8 @@ pub fn main() -> ExitCode {
         return ExitCode::FAILURE;
     }
     let outcome = match cli.command {
-        Command::Secret(command) => run(values::run(Kind::Secret, command, |_| None)),
-        Command::Parameter(command) => run(values::run(Kind::Parameter, command, |more| more.kind)),
+        Command::Secret(command) => run(values::run(Kind::Secret, command, |_| cli::PutParameter::default())),
+        Command::Parameter(command) => run(values::run(Kind::Parameter, command, std::convert::identity)),
         Command::Key(command) => run(key::run(command)),
         Command::Dev(arguments) => dev::run(arguments),
         Command::Server(arguments) => server::run(&arguments),

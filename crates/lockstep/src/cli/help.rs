@@ -12,9 +12,11 @@ const GROUPS: [(&str, &str); 6] = [
     ("Shell", "completions man"),
 ];
 
+const EXIT_CODES: &str = "Exit codes: 0 success, 1 failure, 2 wrong arguments, 3 a check has found something. `exec` and `dev` return their command's.";
+
 /// The definition of the command line.
 pub fn command() -> Command {
-    let program = Cli::command().max_term_width(100);
+    let program = Cli::command().max_term_width(100).after_help(EXIT_CODES);
     let mut template = "{about-with-newline}\n{usage-heading} {usage}\n".to_owned();
     for (heading, names) in GROUPS {
         let listed =
@@ -22,7 +24,7 @@ pub fn command() -> Command {
         let group = Command::new("").subcommands(listed).disable_help_subcommand(true).max_term_width(100);
         template += &format!("\n{heading}:\n{}", group.help_template("{subcommands}").render_help());
     }
-    program.help_template(template + "\nOptions:\n{options}\n\n`lockstep COMMAND --help` says more.")
+    program.help_template(template + "\nOptions:\n{options}{after-help}\n\n`lockstep COMMAND --help` says more.")
 }
 
 /// The first sentence about a command.

@@ -106,9 +106,12 @@ pub struct Put {
 #[derive(Args)]
 pub struct PutSecret {}
 
-#[derive(Args)]
+#[derive(Args, Default)]
 pub struct PutParameter {
     /// The type. A new parameter is a SecureString by default, and one that exists keeps its type.
     #[arg(long = "type", value_name = "TYPE", value_parser = ["String", "StringList", "SecureString"])]
     pub kind: Option<String>,
+    /// The tier. A value of more than 4,096 bytes needs Advanced.
+    #[arg(long, value_parser = ["Standard", "Advanced", "Intelligent-Tiering"])]
+    pub tier: Option<String>,
 }

@@ -16,7 +16,10 @@ pub(super) async fn run(store: &Store, name: &str, from: Option<String>, to: Opt
             previous.context("it has only one version")?.to_string()
         }
     };
-    let old = store.get(name, Some(&from)).await?;
+    let old = store.get(name, Some(&from)).await.map_err(|cause| {
+        let is_missing = cause.downcast_ref::<client::CallError>().is_some_and(|error| error.is("ResourceNotFound"));
+        if is_missing && from == "AWSPREVIOUS" { anyhow::anyhow!("it has no previous version") } else { cause }
+    })?;
     Ok(output::print_bytes(difference([&old.version, &new.version], [&old.value, &new.value]).as_bytes())?)
 }
 

@@ -9,6 +9,15 @@ pub fn members(value: &[u8]) -> Option<BTreeMap<String, &RawValue>> {
     serde_json::from_slice(value.strip_prefix("\u{feff}".as_bytes()).unwrap_or(value)).ok()
 }
 
+/// Returns the syntax error of a value that begins like a JSON object. It has a position, and nothing of the value.
+pub fn error_in_object(value: &[u8]) -> Option<serde_json::Error> {
+    let value = value.strip_prefix("\u{feff}".as_bytes()).unwrap_or(value);
+    let inside = value.trim_ascii_start().strip_prefix(b"{")?;
+    serde_json::from_slice::<serde::de::IgnoredAny>(value)
+        .err()
+        .filter(|_| inside.trim_ascii_start().starts_with(b"\""))
+}
+
 /// The content of a string, and any other member as JSON.
 ///
 /// # Errors

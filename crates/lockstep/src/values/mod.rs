@@ -7,7 +7,7 @@ mod store;
 
 pub use store::{Kind, Store, pages};
 
-use crate::cli::{Get, Put, Values};
+use crate::cli::{Get, Put, PutParameter, Values};
 use crate::files;
 use crate::output::{self, Output};
 use anyhow::{Context as _, Result, ensure};
@@ -20,17 +20,15 @@ use store::Settings;
 /// No secret or parameter is longer.
 const VALUE_BYTES_MAX: usize = 65_536;
 
-/// Runs a command. `parameter_type` reads the further options of `put`.
+/// Runs a command. `parameter` reads the further options of `put`.
 ///
 /// # Errors
 /// If a call fails, or an input is invalid.
-pub async fn run<P: clap::Args>(kind: Kind, command: Values<P>, parameter_type: fn(P) -> Option<String>) -> Result<()> {
+pub async fn run<P: clap::Args>(kind: Kind, command: Values<P>, parameter: fn(P) -> PutParameter) -> Result<()> {
     let store = |caller: &crate::cli::Caller| caller.client().map(|client| Store { kind, client });
     match command {
         Values::Get(arguments) => get(&store(&arguments.shown.caller)?, &arguments).await,
-        Values::Put { put: arguments, more } => {
-            put(&store(&arguments.shown.caller)?, arguments, parameter_type(more)).await
-        }
+        Values::Put { put: arguments, more } => put(&store(&arguments.shown.caller)?, arguments, parameter(more)).await,
         Values::List { prefix, shown } => {
             let rows = store(&shown.caller)?.list(prefix.as_deref().unwrap_or_default()).await?;
             Ok(output::print_list(shown.output, ["NAME", "CHANGED", "DESCRIPTION"], rows)?)
@@ -73,7 +71,7 @@ async fn get(store: &Store, Get { name, field, at, shown }: &Get) -> Result<()> 
     Ok(output::print_bytes(&found.value)?)
 }
 
-async fn put(store: &Store, arguments: Put, parameter_type: Option<String>) -> Result<()> {
+async fn put(store: &Store, arguments: Put, parameter: PutParameter) -> Result<()> {
     let Put { name, value, file, description, key, shown } = arguments;
     let value = match (value.as_deref(), file) {
         (_, Some(file)) => files::read(&file, VALUE_BYTES_MAX)?,
@@ -88,13 +86,16 @@ async fn put(store: &Store, arguments: Put, parameter_type: Option<String>) -> R
         }
     };
     ensure!(!value.is_empty(), "the value is empty");
-    let settings = Settings { description, key: key.map(|key| crate::key::id(&key)), parameter_type };
+    let settings = Settings { description, key: key.map(|key| crate::key::id(&key)), parameter };
     let version = store.put(&name, &value, &settings).await.with_context(|| name.clone())?;
     if value.iter().position(|byte| *byte == b'\n') == Some(value.len() - 1) && json::members(&value).is_none() {
         output::note("The line break at the end is part of the value. `printf %s` writes none.");
     }
     if value.starts_with("\u{feff}".as_bytes()) {
         output::note("The byte order mark at the start is part of the value.");
+    }
+    if let Some(error) = json::error_in_object(&value) {
+        output::complain(&format!("warning: the value begins like a JSON object, but is not valid JSON: {error}"));
     }
     match shown.output {
         Output::Json => output::print_json_line(&json!({"name": name, "version": version}))?,

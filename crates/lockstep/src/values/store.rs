@@ -34,7 +34,7 @@ pub struct Found {
 pub(super) struct Settings {
     pub description: Option<String>,
     pub key: Option<String>,
-    pub parameter_type: Option<String>,
+    pub parameter: crate::cli::PutParameter,
 }
 
 /// The entries in `member` of all pages of a list.
@@ -157,8 +157,8 @@ impl Store {
         let value = std::str::from_utf8(value)
             .ok()
             .context("a parameter holds text in UTF-8. A secret can hold other bytes")?;
-        let request = |kind: Option<&str>, overwrite: bool| json!({"Name": name, "Value": value, "Type": kind, "Overwrite": overwrite, "Description": settings.description, "KeyId": settings.key});
-        let kind = settings.parameter_type.as_deref();
+        let request = |kind: Option<&str>, overwrite: bool| json!({"Name": name, "Value": value, "Type": kind, "Overwrite": overwrite, "Tier": settings.parameter.tier, "Description": settings.description, "KeyId": settings.key});
+        let kind = settings.parameter.kind.as_deref();
         let answer = match self.call("PutParameter", request(kind.or(Some("SecureString")), kind.is_some())).await {
             Err(error) if error.is("ParameterAlreadyExists") => self.call("PutParameter", request(None, true)).await,
             answer => answer,
