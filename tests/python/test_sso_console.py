@@ -123,7 +123,7 @@ def test_a_new_person_gets_from_a_link_to_the_secret_and_stays_signed_in(browser
 
     wait_for(lambda: {"FinishSignIn", "GetSecretValue"} <= {record["eventName"] for record in sso.records(Username=login)})
     browser.open(f"trail?kind=Username&value={login}")
-    callers = {row.text.split()[1]: row.text for row in browser.all(".events summary")}
+    callers = {row.text.split()[1]: row.text for row in browser.all(".events li:not([hidden]) summary")}
     assert f"{login} as Reader" in callers["GetSecretValue"] and login in callers["FinishSignIn"]
 
 
