@@ -19,10 +19,12 @@ EXITS = re.compile(r"^(\S[^#\n]*?) +# exits with code (\d+)\b.*$", re.MULTILINE)
 PARSERS = {
     "lockstep": f'#!/bin/sh\nexec {PROGRAM} "$@" --help >/dev/null\n',
     "aws": f"#!{sys.executable}\n" + """
+import os
 import sys
 from awscli import clidriver
 from awscli.customizations.commands import BasicCommand
 
+os.environ.pop("AWS_PROFILE", None)  # the command that writes the profile did not run
 driver = clidriver.create_clidriver()
 driver.session.register("calling-command", lambda **_: 0)
 commands = [BasicCommand]
