@@ -3,6 +3,7 @@
 use anyhow::{Context as _, Result, ensure};
 use std::net::TcpListener;
 use std::path::{Path, PathBuf};
+use std::sync::atomic::{AtomicU8, Ordering};
 use std::time::Duration;
 use tests::chaos::shim::Faults;
 use tests::{Process, lockstep, program, scratch, until};
@@ -24,9 +25,10 @@ struct Started {
 }
 
 impl Place {
-    /// Each test program has its own addresses, because the ports are always the same.
+    /// Each place of each test program has its own address, because the ports are always the same.
     fn new(folder: &Path, name: &'static str) -> Self {
-        let (own, number) = (std::process::id(), name.as_bytes()[name.len() - 1]);
+        static NEXT: AtomicU8 = AtomicU8::new(1);
+        let (own, number) = (std::process::id(), NEXT.fetch_add(1, Ordering::Relaxed));
         let address = format!("127.{}.{}.{number}", 64 + own / 250 % 128, 1 + own % 250);
         Self { folder: folder.join(name), name, address }
     }
