@@ -53,7 +53,7 @@ fn failed(path: &Path) -> String {
     format!("{} cannot be written", path.display())
 }
 
-/// The next content of a file. Readers see the former one until [`Self::commit`].
+/// The next content of a file. Readers see the previous one until [`Self::commit`].
 pub struct Replacement {
     file: NamedTempFile,
     path: PathBuf,
@@ -66,12 +66,12 @@ impl Replacement {
     /// If its directory cannot be written, or the path is not a regular file.
     pub fn new(path: &Path) -> Result<Self> {
         let new = Self::private(&path.canonicalize().unwrap_or_else(|_| path.to_owned()))?;
-        if let Ok(former) = new.path.metadata() {
-            ensure!(former.is_file(), "{} is not a regular file", path.display());
+        if let Ok(previous) = new.path.metadata() {
+            ensure!(previous.is_file(), "{} is not a regular file", path.display());
             let file = new.file.as_file();
             // With another group, the same mode would let other people read it.
-            let keeps_owner = std::os::unix::fs::fchown(file, Some(former.uid()), Some(former.gid()));
-            keeps_owner.and_then(|()| file.set_permissions(former.permissions())).with_context(|| failed(path))?;
+            let keeps_owner = std::os::unix::fs::fchown(file, Some(previous.uid()), Some(previous.gid()));
+            keeps_owner.and_then(|()| file.set_permissions(previous.permissions())).with_context(|| failed(path))?;
         }
         Ok(new)
     }

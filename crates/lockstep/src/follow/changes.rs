@@ -82,7 +82,7 @@ impl Changes {
         Ok(Self(changed))
     }
 
-    /// Waits for a change, and then runs `step` until it succeeds. Meanwhile, the former result stays in use.
+    /// Waits for a change, and then runs `step` until it succeeds. Meanwhile, the previous result stays in use.
     pub async fn then<T>(&self, mut step: impl AsyncFnMut() -> Result<T>) -> T {
         let _ = tokio::time::timeout(READ_INTERVAL, self.0.notified()).await;
         tokio::time::sleep(SETTLE_TIME).await;
