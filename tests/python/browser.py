@@ -6,6 +6,7 @@ from conftest import ENDPOINT, REGION
 from selenium import webdriver
 from selenium.common.exceptions import WebDriverException
 from selenium.webdriver.common.by import By
+from selenium.webdriver.common.keys import Keys
 from selenium.webdriver.support.ui import WebDriverWait
 from waiting import SECONDS_MAX
 
@@ -77,6 +78,18 @@ class Browser:
         place = self.one(f"[name={name}]")
         place.clear()
         place.send_keys(text)
+
+    def focused(self):
+        """Returns the name of the element that has the focus."""
+        return self.run("const { ariaLabel, name, textContent } = document.activeElement; return ariaLabel || name || textContent")
+
+    def reach(self, name):
+        """Presses Tab until a control has the focus."""
+        for _ in range(60):
+            if self.focused() == name:
+                return self.driver.switch_to.active_element
+            self.driver.switch_to.active_element.send_keys(Keys.TAB)
+        raise AssertionError(f"Tab does not reach {name}")
 
     def open(self, path):
         """Follows a link of the console, which keeps the caller."""

@@ -293,31 +293,19 @@ def test_everything_works_by_keyboard(browser, unique):
     """Finds each control by Tab alone."""
     driver = browser.driver
     driver.get(CONSOLE)
-
-    def focused():
-        element = driver.switch_to.active_element
-        return element.get_attribute("aria-label") or element.get_attribute("name") or element.text
-
-    def reach(name):
-        for _ in range(60):
-            if focused() == name:
-                return driver.switch_to.active_element
-            driver.switch_to.active_element.send_keys(Keys.TAB)
-        raise AssertionError(f"Tab does not reach {name}")
-
     browser.one(".gate")
-    reach("Continue as account root").send_keys(Keys.ENTER)
+    browser.reach("Continue as account root").send_keys(Keys.ENTER)
     browser.one(".frame")
     browser.is_loaded()
-    reach("Create key").send_keys(Keys.ENTER)
+    browser.reach("Create key").send_keys(Keys.ENTER)
     browser.one("[name=alias]")
-    reach("alias").send_keys(f"typed-{unique}", Keys.ENTER)
+    browser.reach("alias").send_keys(f"typed-{unique}", Keys.ENTER)
     browser.sees(f"alias/typed-{unique}")
-    reach("Delete…").send_keys(Keys.ENTER)
+    browser.reach("Delete…").send_keys(Keys.ENTER)
     assert browser.one("dialog[open]")
     driver.switch_to.active_element.send_keys(Keys.ESCAPE)
     wait_for(lambda: not browser.all("dialog"))
-    assert focused() == "Delete…", "the focus returns"
+    assert browser.focused() == "Delete…", "the focus returns"
 
 
 def examples(unique):

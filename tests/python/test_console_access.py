@@ -42,14 +42,6 @@ class Page(Browser):
         self.enter("[aria-label=Policy]", text)
         return self.run("return [...document.querySelectorAll('.finding')].map((one) => one.textContent)")
 
-    def reach(self, name):
-        """Presses Tab until a control has the focus."""
-        for _ in range(60):
-            if self.run("const { ariaLabel, name, textContent } = document.activeElement; return ariaLabel || name || textContent") == name:
-                return self.driver.switch_to.active_element
-            self.driver.switch_to.active_element.send_keys(Keys.TAB)
-        raise AssertionError(f"Tab does not reach {name}")
-
     def check_accessibility(self):
         if not self.run("return 'axe' in window"):
             self.run(f"{AXE.read_text()}; window.axe = axe")
@@ -243,6 +235,7 @@ def test_a_user_is_deleted_with_what_the_confirmation_lists(page, iam, unique):
     assert "added-later" in page.one("dialog").text
     page.press("Delete user", "dialog")
     page.wait_for(lambda: not page.all("dialog"))
+    assert page.focused() == "Users and roles"
     assert refusal(iam.get_user, **user)[0] == "NoSuchEntity"
     assert iam.get_policy(PolicyArn=arn)["Policy"]["AttachmentCount"] == 0
     assert iam.get_group(GroupName=f"group-{unique}")["Users"] == []

@@ -140,6 +140,23 @@ def test_tags_are_added_changed_and_removed(user, unique):
     assert {tag["Key"]: tag["Value"] for tag in secrets.describe_secret(SecretId=unique)["Tags"]} == {"team": "shops", "stage": "test"}
 
 
+def test_the_focus_moves_on_when_its_element_is_removed(user, unique):
+    def enter(name, then):
+        user.reach(name).send_keys(Keys.ENTER)
+        user.wait_for(lambda: user.focused() == then)
+
+    secrets.create_secret(Name=unique, SecretString="one", Tags=[{"Key": "team", "Value": "shop"}])
+    secrets.put_secret_value(SecretId=unique, SecretString="two")
+    user.open(f"secrets/{unique}")
+    enter("Roll back…", then="Show the change")
+    enter("Roll back", then="Versions")
+    enter("Edit tags…", then="Key")
+    enter("Remove this pair", then="Add tag")
+    enter("Save tags", then="Edit tags…")
+    user.open(f"secrets/{unique}/policy")
+    enter("Insert an example", then="Format")
+
+
 def test_secrets_behind_a_large_folder_are_listed_and_found(user, unique):
     for number in range(205):
         secrets.create_secret(Name=f"{unique}/bulk/{number:03}", Description="Last" if number == 204 else "Other")

@@ -1,6 +1,7 @@
 // The frame of the console: the caller, navigation, and the command line of the last call. gate.js has the sign-in page.
 
 import { call, listeners, nodeTime, readClock, rootKey, session } from './aws.js';
+import { keepFocus } from './focus.js';
 import { chooseRole, discard, end, renewIfDue, roleName, usualRole } from './sso.js';
 import { loadSignIn } from './storage.js';
 import { button, copyButton, empty, h, icon, link, notice, problem, to } from './ui.js';
@@ -338,6 +339,7 @@ addEventListener('popstate', () => {
   render();
 });
 setInterval(leaveIfDue, 10_000);
+keepFocus();
 
 try {
   useTheme(localStorage.getItem('theme'));

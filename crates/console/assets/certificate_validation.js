@@ -34,7 +34,7 @@ export function mailOptions(names, domain) {
 }
 
 /**
- * Loads the page again when the certificate has changed, while `element` is on it. Each load takes the keyboard focus away.
+ * Loads the page again when the certificate has changed, while `element` is on it. A screen reader announces the focus again after each load.
  * @param {Record<string, any>} certificate
  * @param {Element} element
  */

@@ -100,7 +100,7 @@ export function head(title, { crumbs = [], below, actions = [] } = {}) {
 }
 
 export const section = (title, about, ...content) =>
-  h('section', {}, h('header', {}, h('h2', {}, title), about && h('p', {}, about)), h('div', { class: 'stack' }, content));
+  h('section', {}, h('header', {}, h('h2', { tabindex: '-1' }, title), about && h('p', {}, about)), h('div', { class: 'stack' }, content));
 
 export const facts = (rows) =>
   h('dl', { class: 'facts' }, rows.filter(([, value]) => (Array.isArray(value) ? value.length : value)).map(([name, value]) => [h('dt', {}, name), h('dd', {}, value)]));

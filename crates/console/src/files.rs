@@ -20,6 +20,7 @@ pub(crate) const FILES: &[(&str, &str, &str)] = files! {
     "icon.svg": "image/svg+xml",
     "app.js": SCRIPT,
     "aws.js": SCRIPT,
+    "focus.js": SCRIPT,
     "may.js": SCRIPT,
     "ui.js": SCRIPT,
     "certificate_command.js": SCRIPT,
