@@ -157,6 +157,14 @@ def test_the_focus_moves_on_when_its_element_is_removed(user, unique):
     enter("Insert an example", then="Format")
 
 
+def test_the_skip_link_keeps_what_is_typed(user):
+    user.open("secrets/~new")
+    user.fill("name", "typed")
+    user.one(".skip").send_keys(Keys.ENTER)
+    user.wait_for(lambda: user.focused() == "Store a new secret")
+    assert user.one("[name=name]").get_attribute("value") == "typed"
+
+
 def test_secrets_behind_a_large_folder_are_listed_and_found(user, unique):
     for number in range(205):
         secrets.create_secret(Name=f"{unique}/bulk/{number:03}", Description="Last" if number == 204 else "Other")

@@ -139,7 +139,7 @@ function newFrame() {
   return h(
     'div',
     { class: 'frame' },
-    h('a', { class: 'skip', href: '#main' }, 'Skip to the page'),
+    h('a', { class: 'skip', href: '#main', onclick: skipToPage }, 'Skip to the page'),
     h(
       'header',
       { class: 'side' },
@@ -157,6 +157,12 @@ function newFrame() {
     h('main', { id: 'main' }),
     h('footer', { class: 'command', hidden: true, 'aria-label': 'Command line' }, h('code', {}), copyButton(() => app.querySelector('.command code').textContent, 'the command line', 'Copy')),
   );
+}
+
+/// Following the link would load the page again, and discard what is typed into it.
+function skipToPage(event) {
+  event.preventDefault();
+  app.querySelector('h1')?.focus();
 }
 
 /// Who is signed in. A person also sees the role and the end of the sign-in.
