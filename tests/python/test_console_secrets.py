@@ -165,6 +165,12 @@ def test_the_skip_link_keeps_what_is_typed(user):
     assert user.one("[name=name]").get_attribute("value") == "typed"
 
 
+def test_arrow_keys_reach_every_kind_of_event_search(user):
+    user.open("trail?kind=Username&value=nobody")
+    user.reach("kind").send_keys(Keys.DOWN)
+    assert (user.focused(), user.one("[name=kind]").get_attribute("value")) == ("kind", "EventName")
+
+
 def test_secrets_behind_a_large_folder_are_listed_and_found(user, unique):
     for number in range(205):
         secrets.create_secret(Name=f"{unique}/bulk/{number:03}", Description="Last" if number == 204 else "Other")

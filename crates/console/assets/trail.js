@@ -50,7 +50,6 @@ function searchForm(wanted, search, follow) {
     adapt();
     input.value = '';
     if (value.hidden) select.form.requestSubmit();
-    else input.focus();
   });
   adapt();
   return form(undefined, () => search({ kind: select.value, value: value.hidden ? '' : input.value }), h('div', { class: 'asked' }, kind, value, submit, follow));
