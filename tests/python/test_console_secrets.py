@@ -171,6 +171,11 @@ def test_arrow_keys_reach_every_kind_of_event_search(user):
     assert (user.focused(), user.one("[name=kind]").get_attribute("value")) == ("kind", "EventName")
 
 
+def test_sign_out_is_beside_the_caller_on_a_phone(user):
+    caller, sign_out = user.one(".caller").rect, user.one(".self .row").rect
+    assert sign_out["y"] < caller["y"] + caller["height"] / 2 < sign_out["y"] + sign_out["height"]
+
+
 def test_secrets_behind_a_large_folder_are_listed_and_found(user, unique):
     for number in range(205):
         secrets.create_secret(Name=f"{unique}/bulk/{number:03}", Description="Last" if number == 204 else "Other")
