@@ -8,6 +8,7 @@ import socket
 import pytest
 from browser import Browser
 from conftest import ACCOUNT, make_client
+from databases import PostgreSql
 from selenium.webdriver.common.keys import Keys
 from selenium.webdriver.support.ui import Select
 from waiting import wait_for
@@ -68,6 +69,13 @@ def closed_port():
     with socket.socket() as held:
         held.bind(("127.0.0.1", 0))
         yield held.getsockname()[1]
+
+
+@pytest.fixture
+def postgres(tmp_path):
+    server = PostgreSql(tmp_path, tmp_path / "ca.pem")
+    yield server
+    server.stop()
 
 
 def value(name):
@@ -261,3 +269,20 @@ def test_a_database_login_is_stored_with_its_rotation_and_a_failure_is_shown(use
     user.open(f"secrets?path={unique}/")
     assert reason in user.one("tbody").text and "Failing" in user.one("tbody").text
     user.check("failing-list")
+
+
+def test_a_database_login_from_the_form_is_rotated_in_postgresql(user, unique, postgres):
+    postgres.create_user("app", "first")
+    # The cluster does not trust the server's CA.
+    secrets.create_secret(Name=f"admin-{unique}", SecretString=json.dumps(postgres.administrator() | {"ssl": False}))
+    user.open("secrets/~new")
+    typed = {"name": unique, "type": Keys.DOWN, "host": "127.0.0.1", "port": str(postgres.port), "username": "app", "password": "first",
+             "ssl": Keys.SPACE, "administrator": f"admin-{unique}", "Store": Keys.ENTER}
+    for name, keys in typed.items():
+        user.reach(name).send_keys(keys)
+    user.sees("Rotate now")
+    wait_for(lambda: secrets.describe_secret(SecretId=unique), lambda described: "LastRotatedDate" in described)
+    login = json.loads(value(unique))
+    assert login["username"] == "app_clone" and postgres.works(login)
+    user.open(f"secrets/{unique}")
+    user.sees("State\nOn\nSchedule\nEvery 30 days")
