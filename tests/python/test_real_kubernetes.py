@@ -1,4 +1,5 @@
-"""A real API server encrypts its secrets through the plugin, and its service accounts assume roles as docs/kubernetes.md shows."""
+"""A real API server encrypts its secrets through the plugin, its service accounts assume roles, and it takes the chart, as
+docs/kubernetes.md shows."""
 
 import base64
 import contextlib
@@ -12,7 +13,7 @@ import issuers
 import pytest
 import real
 from conftest import ACCOUNT, ENDPOINT, REGION, make_client, refusal
-from documents import PROGRAM, block, shell
+from documents import PROGRAM, ROOT, block, shell
 from waiting import wait_for
 
 ISSUER = "https://kubernetes.example.test:6443"
@@ -83,3 +84,20 @@ def test_a_service_account_assumes_a_role(sts):
     claims = base64.urlsafe_b64decode(claims + "==").replace(b"kubernetes.example.test", b"other.test")
     own["WebIdentityToken"] = ".".join([head, base64.urlsafe_b64encode(claims).decode().rstrip("="), signature])
     assert "not valid for the host name" in refusal(sts.assume_role_with_web_identity, **own)[1]
+
+
+def test_helm_calls_the_nodes_empty_only_after_the_installation():
+    api("/api/v1/namespaces", {"metadata": {"name": "keys"}})
+    config = real.write("kubeconfig", json.dumps({
+        "clusters": [{"name": "test", "cluster": {"server": ISSUER, "certificate-authority": str(real.CA)}}],
+        "users": [{"name": "test", "user": {"token": "administrator"}}],
+        "contexts": [{"name": "test", "context": {"cluster": "test", "user": "test"}}], "current-context": "test"}))
+    arguments = block("kubernetes.md", "helm install").split("helm install")[1].split()
+    # Helm keeps its releases in secrets, which need the plugin.
+    wait_for(lambda: api("/api/v1/namespaces/keys/secrets", {"metadata": {"generateName": "probe"}}))
+
+    assert "The nodes are empty" in real.run("helm", "install", *arguments, cwd=ROOT, KUBECONFIG=str(config))
+    upgraded = real.run("helm", "upgrade", *arguments, "--set", "image.tag=next", cwd=ROOT, KUBECONFIG=str(config))
+    assert "The cluster keeps its data" in upgraded and "The nodes are empty" not in upgraded and "operator init" not in upgraded
+    pod = api("/apis/apps/v1/namespaces/keys/statefulsets/lockstep")["spec"]["template"]["spec"]
+    assert pod["containers"][0]["image"] == "registry.example.com/lockstep:next"
