@@ -252,6 +252,26 @@ def test_both_users_of_postgresql_share_settings_and_tables(postgres):
         postgres.execute("ALTER ROLE app_clone RESET ALL; ALTER TABLE \"A, b\".t0 OWNER TO app_clone")
 
 
+def test_the_administrator_of_postgresql_needs_no_superuser(postgres):
+    postgres.create_user("plain", FIRST)
+    postgres.execute(f"""CREATE ROLE keeper LOGIN CREATEROLE PASSWORD '{FIRST}'; GRANT plain TO keeper WITH ADMIN OPTION;
+        ALTER ROLE plain SET work_mem = '9MB'""")
+    secret = Secret(login(postgres, "plain", masterarn=Secret(login(postgres, "keeper")).arn))
+    for _ in range(2):
+        answer = postgres.query(secret.rotate(), f"{postgres.probe}; SELECT current_user || ' ' || current_setting('work_mem')")
+        assert "plain 9MB" in answer.stdout, answer.stderr
+
+
+def test_a_user_of_postgresql_is_no_clone_of_a_role_that_it_has_created(postgres):
+    postgres.create_user("maker", FIRST)
+    postgres.execute("ALTER ROLE maker CREATEROLE; CREATE TABLE made (); ALTER TABLE made OWNER TO maker")
+    postgres.execute(f"SET ROLE maker; CREATE ROLE maker_clone LOGIN PASSWORD '{FIRST}'")
+    # From version 16 on, the creator has this grant already.
+    postgres.execute("GRANT maker_clone TO maker WITH ADMIN OPTION")
+    answer = postgres.query(two_users(postgres, "maker_clone").rotate(), f"{postgres.probe}; SELECT FROM made")
+    assert (answer.returncode, answer.stderr) == (0, "")
+
+
 def test_nothing_stays_in_the_sessions_of_pgbouncer(postgres):
     postgres.create_user("pooled", FIRST)
     users = real.write("users", f'"{ADMINISTRATOR}" "{ADMINISTRATOR_PASSWORD}"\n')

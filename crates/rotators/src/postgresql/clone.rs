@@ -20,8 +20,9 @@ pub(super) async fn prepare(client: &Client, current: &str, next: &str) -> Resul
         client.batch_execute(&format!("CREATE ROLE {next} LOGIN; GRANT {current} TO {next}")).await.map_err(cause)?;
     }
     for (model, clone) in [(current, next), (next, current)] {
-        let membership = format!("SELECT FROM pg_auth_members WHERE roleid = {} AND member = {}", id(model), id(clone));
-        if rows(client, &format!("SELECT EXISTS ({membership})")).await? == [["t"]] {
+        // From version 16 on, the creator of a role is a member of it with ADMIN. That does not make it a clone.
+        let grants = format!("pg_auth_members WHERE roleid = {} AND member = {}", id(model), id(clone));
+        if rows(client, &format!("SELECT bool_and(NOT admin_option) FROM {grants}")).await? == [["t"]] {
             hand_over(client, model, clone).await?;
             return copy(client, model, clone).await;
         }
