@@ -91,6 +91,14 @@ impl StartFailure {
         }
     }
 
+    fn phase(&self) -> Phase {
+        match self {
+            StartFailure::Quarantined(..) => Phase::Quarantined,
+            StartFailure::DiskFull | StartFailure::Clone(_) => Phase::Starting,
+            StartFailure::Sealed(_) => Phase::Sealed,
+        }
+    }
+
     fn reason(&self) -> String {
         match self {
             StartFailure::Quarantined(finding, advice) => format!("quarantined: {}. {advice}", finding.what),
@@ -161,13 +169,25 @@ impl Supervisor {
 
     /// Why this node should get no requests; `None` when it is ready.
     pub(crate) fn unready(&self) -> Option<String> {
-        match (self.member(), self.start_failure()) {
-            (Some(_), _) if self.is_migrating.load(Ordering::Acquire) => Some(migration::UNREADY.to_owned()),
-            (Some(member), _) => member.unready().or_else(|| self.client_port.closed()),
-            (None, Some(start_failure)) => Some(start_failure.reason()),
-            (None, None) if self.phase() == Phase::Starting => Some("the node is starting".to_owned()),
-            (None, None) => Some("the node is empty: use lockstep operator init or join".to_owned()),
+        self.standing().1
+    }
+
+    /// The node's phase, and why it should get no requests. Both come from one reading, so they agree while the node starts.
+    fn standing(&self) -> (Phase, Option<String>) {
+        // A start sets the member or the failure before it counts as ended, so this is read first.
+        let is_starting = !self.folder_read.initialized() || self.starting.try_lock().is_err();
+        let failure = self.start_failure();
+        if let Some(member) = self.member() {
+            let phase = if self.stop.is_cancelled() { Phase::Draining } else { Phase::Member };
+            let migrating = self.is_migrating.load(Ordering::Acquire).then(|| migration::UNREADY.to_owned());
+            return (phase, migrating.or_else(|| member.unready()).or_else(|| self.client_port.closed()));
         }
+        let (phase, reason) = match failure {
+            Some(failure) => (failure.phase(), failure.reason()),
+            None if is_starting => (Phase::Starting, "the node is starting".to_owned()),
+            None => (Phase::Empty, "the node is empty: use lockstep operator init or join".to_owned()),
+        };
+        (phase, Some(reason))
     }
 
     /// True if the node's disk is damaged or was rolled back.
@@ -481,7 +501,7 @@ impl Supervisor {
 
     /// The node's status.
     pub(crate) fn status(&self) -> StatusResponse {
-        let unready = self.unready();
+        let (phase, unready) = self.standing();
         let problems: Vec<String> =
             self.problems().into_values().filter(|text| Some(text) != unready.as_ref()).collect();
         let scheme = if self.config().tls.is_some() { "https" } else { "http" };
@@ -493,7 +513,7 @@ impl Supervisor {
             pid: std::process::id(),
             endpoint: format!("{scheme}://{}", self.config().listen.clients),
             metrics: format!("http://{}", self.config().listen.metrics),
-            phase: self.phase().into(),
+            phase: phase.into(),
             ready: unready.is_none(),
             reason: unready.unwrap_or_default(),
             membership: self.member().map(|member| status::membership(member)),
@@ -523,20 +543,6 @@ impl Supervisor {
         // Only the first Region of a process has peer clusters.
         regions.retain(|other| self.is_first || other.changes > 0);
         regions
-    }
-
-    fn phase(&self) -> Phase {
-        match self.member() {
-            Some(_) if self.stop.is_cancelled() => Phase::Draining,
-            Some(_) => Phase::Member,
-            None if self.is_quarantined() => Phase::Quarantined,
-            None if matches!(self.start_failure(), Some(StartFailure::DiskFull | StartFailure::Clone(_))) => {
-                Phase::Starting
-            }
-            None if matches!(self.start_failure(), Some(StartFailure::Sealed(_))) => Phase::Sealed,
-            None if !self.folder_read.initialized() || self.starting.try_lock().is_err() => Phase::Starting,
-            None => Phase::Empty,
-        }
     }
 
     /// Holds the empty node for a bootstrap, join or restore. Waits until the folder has been read.
