@@ -1,7 +1,7 @@
 //! The credentials of our own commands and of the Rust client: the sources of the AWS CLI, and client certificates.
 
 use anyhow::{Context as _, Result};
-use client::{Client, ConfigError};
+use client::{Client, ClientCertificate, ConfigError};
 use proto::rolesanywhere::v1::{CreateProfileRequest, CreateTrustAnchorRequest, Source, SourceData, TrustAnchorType};
 use proto::sts::v1::GetCallerIdentityRequest;
 use rcgen::{BasicConstraints, CertificateParams, CertifiedIssuer, DnType, IsCa, KeyPair, KeyUsagePurpose};
@@ -25,7 +25,8 @@ async fn check_certificate(cluster: &Cluster, authorities: &[u8]) -> Result<()> 
     let (id, secret) = cluster.credentials();
     let (ca, chain, key) = certificate()?;
     let roles = trust(&builder().credentials(id, secret).build()?, ca).await?;
-    let workload = || builder().certificate(chain.as_str(), key.as_str());
+    let certificate = ClientCertificate::from_pem(&chain, &key)?;
+    let workload = || builder().certificate(certificate.clone());
 
     let client = workload().certificate_role(&roles[1]).build()?;
     let by_grpc = client.sts().get_caller_identity(GetCallerIdentityRequest::default()).await?.into_inner().arn;
@@ -38,14 +39,15 @@ async fn check_certificate(cluster: &Cluster, authorities: &[u8]) -> Result<()> 
     let signed = workload().credentials(id, secret).build()?.call("sts", "GetCallerIdentity", &json!({})).await?;
     assert!(signed["Arn"].as_str().is_some_and(|arn| arn.ends_with(":root")), "{signed}");
 
-    for invalid in [
-        builder().certificate(chain.as_str(), KeyPair::generate()?.serialize_pem()),
-        builder().certificate(key.as_str(), chain.as_str()),
-        builder().certificate(chain.as_str(), ""),
-        workload().endpoint("http://127.0.0.1:1"),
+    let other_key = KeyPair::generate()?.serialize_pem();
+    for (chain, key, cause) in [
+        (chain.as_str(), other_key.as_str(), "not that of the first certificate"),
+        (key.as_str(), chain.as_str(), "the chain is not a certificate"),
+        (chain.as_str(), "", "not an unencrypted private key"),
     ] {
-        assert!(matches!(invalid.build().err(), Some(ConfigError::BadCertificate(_))));
+        assert!(ClientCertificate::from_pem(chain, key).is_err_and(|error| error.to_string().contains(cause)));
     }
+    assert_eq!(workload().endpoint("http://127.0.0.1:1").build().err(), Some(ConfigError::NoCredentials));
     Ok(())
 }
 

@@ -179,7 +179,7 @@ def test_a_broken_source_never_leads_to_the_development_key(home):
 
     assert f"{home.folder}/none cannot be read" in error(AWS_SHARED_CREDENTIALS_FILE=f"{home.folder}/none")
     assert f"{home.folder} cannot be read" in error(AWS_CONFIG_FILE=str(home.folder))
-    assert "AWS_ROLE_ARN is not" in error(AWS_WEB_IDENTITY_TOKEN_FILE="token")
+    assert "AWS_ROLE_ARN is not set" in error(AWS_WEB_IDENTITY_TOKEN_FILE="token")
     for content, cause in [
         (f"[default]\naws_access_key_id = {OTHER}\naws_secret_access_key hidden\n".encode(), " cannot be read: line 3"),
         (("[default]\n" + KEY.format(OTHER)).encode("utf-16"), " cannot be read: line 1: the text is not UTF-8"),

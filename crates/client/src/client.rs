@@ -2,9 +2,8 @@
 
 use crate::limits::{CONNECT_TIME_MAX, PING_AFTER, PING_TIME_MAX};
 use crate::signature::{Credentials, bearer_token, is_visible, token};
-use crate::tls::{self, Identity};
 use crate::transport::{Node, Transport, now};
-use crate::{CredentialProvider, CredentialsError, Session};
+use crate::{ClientCertificate, CredentialProvider, CredentialsError, Session, tls};
 use http::uri::Scheme;
 use http::{HeaderMap, HeaderValue, Uri};
 use proto::acm::v1::acm_service_client::AcmServiceClient;
@@ -41,7 +40,7 @@ impl Client {
             credentials: None,
             provider: None,
             allows_development_key: false,
-            identity: None,
+            certificate: None,
             role_arn: None,
             authorities: None,
             in_clear: false,
@@ -167,7 +166,7 @@ pub struct Builder {
     credentials: Option<Credentials>,
     provider: Option<CredentialProvider>,
     allows_development_key: bool,
-    identity: Option<Identity>,
+    certificate: Option<ClientCertificate>,
     role_arn: Option<String>,
     authorities: Option<Vec<u8>>,
     in_clear: bool,
@@ -208,11 +207,11 @@ impl Builder {
         self
     }
 
-    /// Presents a client certificate to `https` endpoints. `chain` has the certificate and then its intermediate CAs, `key` its private
-    /// key, both in PEM. If the client has no other credentials, calls are not signed, and act as the certificate's role.
+    /// Presents a client certificate to `https` endpoints. If the client has no other credentials, calls are not signed, and act as the
+    /// certificate's role. Every endpoint must then be `https`.
     #[must_use]
-    pub fn certificate(mut self, chain: impl Into<Vec<u8>>, key: impl Into<Vec<u8>>) -> Self {
-        self.identity = Some(Identity { chain: chain.into(), key: Zeroizing::new(key.into()) });
+    pub fn certificate(mut self, certificate: ClientCertificate) -> Self {
+        self.certificate = Some(certificate);
         self
     }
 
@@ -267,10 +266,10 @@ impl Builder {
             return Err(ConfigError::InClear(endpoint.uri().to_string()));
         }
         if provider.is_none() && !endpoints.iter().all(|endpoint| is_https(endpoint.uri())) {
-            return Err(ConfigError::BadCertificate("every endpoint must be https"));
+            return Err(ConfigError::NoCredentials);
         }
         let has_tls = endpoints.iter().any(|endpoint| is_https(endpoint.uri()));
-        let tls = has_tls.then(|| tls::config(self.authorities.as_deref(), self.identity.as_ref())).transpose()?;
+        let tls = has_tls.then(|| tls::config(self.authorities.as_deref(), self.certificate.as_ref())).transpose()?;
         let nodes = endpoints.iter().map(|endpoint| node(endpoint, tls.as_ref())).collect::<Result<_, _>>()?;
         Ok(Client { transport: Transport::new(nodes, self.region, provider, headers) })
     }
@@ -278,14 +277,14 @@ impl Builder {
     /// Returns what signs the calls. `None` if the certificate authenticates them.
     fn take_provider(&mut self) -> Result<Option<CredentialProvider>, ConfigError> {
         let provider = self.credentials.take().map(CredentialProvider::from).or(self.provider.take());
-        if provider.is_some() || self.identity.is_some() {
+        if provider.is_some() || self.certificate.is_some() {
             return Ok(provider);
         }
         if !self.allows_development_key {
             return Err(ConfigError::NoCredentials);
         }
         match self.endpoints.iter().find(|endpoint| !is_local(endpoint)) {
-            Some(remote) => parse(remote).and(Err(ConfigError::NoSource(remote.clone()))),
+            Some(remote) => parse(remote).and(Err(ConfigError::NoCredentials)),
             None => Ok(Some(CredentialProvider::development())),
         }
     }
@@ -347,7 +346,7 @@ pub enum ConfigError {
     /// No endpoint was added.
     #[error("no endpoint was given")]
     NoEndpoint,
-    /// No credentials were given.
+    /// No credentials were given. A client certificate counts only if every endpoint is `https`.
     #[error("no credentials were given")]
     NoCredentials,
     /// The access key or the Region is empty, or contains other characters than visible ASCII, such as a line end from a file.
@@ -362,12 +361,6 @@ pub enum ConfigError {
     /// There is no CA certificate to verify an `https` endpoint with.
     #[error("there is no usable CA certificate: neither given in PEM, nor in the system's store")]
     NoCa,
-    /// The settings have no credentials, and the endpoint is on another machine.
-    #[error("no credentials are configured, and {0} is no development cluster: set AWS_PROFILE or AWS_ACCESS_KEY_ID")]
-    NoSource(String),
-    /// The client certificate cannot be used.
-    #[error("the client certificate cannot be used: {0}")]
-    BadCertificate(&'static str),
 }
 
 #[cfg(test)]

@@ -25,21 +25,15 @@ pub enum EnvironmentError {
     /// No file has the profile.
     #[error("The config profile ({0}) could not be found")]
     NoProfile(String),
-    /// The access key has no secret, or the secret has no access key.
-    #[error("the access key is incomplete: {0} is not set")]
+    /// The access key has no secret, the secret has no access key, or a web identity has no role.
+    #[error("the credentials are incomplete: {0} is not set")]
     Incomplete(&'static str),
-    /// No longer returned: see [`Self::Temporary`].
+    /// The profile has temporary credentials, which only [`Settings`] can load.
     #[error(
         "the profile {0} uses a role, single sign-on or credential_process, not an access key. Run \
          eval \"$(aws configure export-credentials --profile {0} --format env)\" and leave out the profile"
     )]
     NoOwnKey(String),
-    /// The credentials come from this source, which only [`Settings`] can load.
-    #[error("{0} gives temporary credentials, not an access key: use Settings::load")]
-    Temporary(String),
-    /// A web identity has no role.
-    #[error("AWS_WEB_IDENTITY_TOKEN_FILE is set, but AWS_ROLE_ARN is not")]
-    NoRole,
     /// The credentials file, the config file or the file of CA certificates cannot be read, or has an invalid line.
     #[error("{path} cannot be read: {cause}")]
     File {
@@ -52,12 +46,12 @@ pub enum EnvironmentError {
 
 impl Environment {
     /// Reads the environment and the files. Variables have priority over files, but the access key of `profile` has priority over
-    /// variables. For other credentials than an access key, use [`Settings::load`].
+    /// variables. Only access keys count: for the other sources of the AWS CLI, use [`Settings::load`].
     ///
     /// # Errors
     /// [`EnvironmentError`]
     pub fn load(profile: Option<&str>) -> Result<Self, EnvironmentError> {
-        Settings::load(profile)?.with_access_key()
+        Settings::load_access_key(profile)
     }
 
     /// Reads the settings of a profile from the files, and ignores settings in variables.
@@ -65,13 +59,21 @@ impl Environment {
     /// # Errors
     /// [`EnvironmentError`]
     pub fn of_profile(profile: &str) -> Result<Self, EnvironmentError> {
-        Settings::of_profile(profile)?.with_access_key()
+        Settings::access_key_of_profile(profile)
     }
 
-    /// Returns a client with these settings. The defaults are those of `lockstep dev`: its endpoint, us-east-1, and, for an endpoint on
-    /// this machine, the root user of account 000000000000.
+    /// Returns a client with these settings. The defaults are those of `lockstep dev`: its endpoint, us-east-1, and the root user
+    /// of account 000000000000.
     pub fn client(&self) -> Builder {
-        let builder = Client::builder(self.cluster_region()).endpoint(self.cluster_endpoint()).or_development_key();
+        match self.credentials {
+            Some(_) => self.builder(),
+            None => self.builder().access_key(Credentials::development()),
+        }
+    }
+
+    /// Returns a client with these settings, and without default credentials.
+    pub(crate) fn builder(&self) -> Builder {
+        let builder = Client::builder(self.cluster_region()).endpoint(self.cluster_endpoint());
         let builder = match &self.credentials {
             Some(credentials) => builder.access_key(credentials.clone()),
             None => builder,

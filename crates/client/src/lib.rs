@@ -23,6 +23,7 @@
 //! calls servers that need not be Lockstep. [`Settings`] finds the endpoint and the credentials as the AWS CLI does.
 
 mod aws;
+mod certificate;
 mod client;
 mod environment;
 mod follow;
@@ -40,6 +41,7 @@ mod transport;
 mod watch;
 
 pub use aws::AwsClient;
+pub use certificate::{CertificateError, ClientCertificate};
 pub use client::{Builder, Client, ConfigError};
 pub use environment::{Environment, EnvironmentError};
 pub use follow::Follow;

@@ -97,7 +97,7 @@ impl CredentialProvider {
 
     /// The root user of a development cluster's default account.
     pub(crate) fn development() -> Self {
-        Self(Kind::Development(Credentials::new("000000000000", "development").into()))
+        Self(Kind::Development(Credentials::development().into()))
     }
 
     /// Returns the current credentials, and loads them if necessary.

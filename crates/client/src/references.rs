@@ -177,7 +177,7 @@ struct Found<'a> {
 fn next(text: &str) -> Result<Option<Found<'_>>, ReferenceError> {
     let mut from = 0;
     while let Some(first) = text[from..].find("{{").map(|at| from + at) {
-        let Some(close) = text[first..].find("}}").map(|at| first + at) else { return Ok(None) };
+        let Some(close) = text[first..].find("}}").map(|at| first + at) else { break };
         // The innermost braces count, for `{{{` and for a second `{{` before the first `}}`.
         let begin = first + text[first..close].rfind("{{").unwrap_or_default();
         let end = close + 2;
@@ -185,11 +185,23 @@ fn next(text: &str) -> Result<Option<Found<'_>>, ReferenceError> {
         if let Some(reference) = parse(text[begin + 2..close].trim()) {
             let reference =
                 reference.map_err(|reason| ReferenceError::Invalid { reference: whole.to_owned(), reason })?;
+            check_closed(&text[..begin])?;
             return Ok(Some(Found { before: &text[..begin], text: whole, reference, after: &text[end..] }));
         }
         from = end;
     }
-    Ok(None)
+    check_closed(text).map(|()| None)
+}
+
+/// Fails if a reference begins in a text that has no complete one.
+fn check_closed(text: &str) -> Result<(), ReferenceError> {
+    const BEGINNINGS: [&str; 4] = ["resolve:", "ssm:", "ssm-secure:", "secretsmanager:"];
+    let mut opened = text.split("{{").skip(1).map(|rest| rest.trim_start_matches(['{', ' ']));
+    let Some(unclosed) = opened.find(|rest| BEGINNINGS.iter().any(|word| rest.starts_with(word))) else {
+        return Ok(());
+    };
+    let word = unclosed.split(char::is_whitespace).next().unwrap_or_default();
+    Err(ReferenceError::Invalid { reference: format!("{{{{{word}"), reason: "the closing }} is missing" })
 }
 
 /// Parses the text between the braces. `None` if it is not a reference.
@@ -261,7 +273,7 @@ mod tests {
             ("{{resolve:secretsmanager:db:SecretString:user::v1}}", vec!["secret db user||v1"]),
             ("{{resolve:secretsmanager:db::::}}", vec!["secret db ||"]),
             ("{{{ssm:a}}} {{ {{ssm:b}}", vec!["parameter a", "parameter b"]),
-            ("{{ user }} {{other:a}} {ssm:a} {{ssm:a", vec![]),
+            ("{{ user }} {{other:a}} {ssm:a} {{other:a", vec![]),
         ] {
             assert_eq!(references(text).expect(text), expected, "{text}");
         }
@@ -278,6 +290,8 @@ mod tests {
     fn mistakes_name_the_reference() {
         for (text, expected) in [
             ("a {{ssm:}}", "{{ssm:}}: the name is missing"),
+            ("a={{ssm:/a}\nb=1", "{{ssm:/a}: the closing }} is missing"),
+            ("a={{ resolve:ssm:a\nb={{ssm:b}}", "{{resolve:ssm:a: the closing }} is missing"),
             (
                 "{{secretsmanager:a}}",
                 "{{secretsmanager:a}}: a secret is referred to as {{resolve:secretsmanager:name}}",

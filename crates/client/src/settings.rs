@@ -11,9 +11,17 @@ mod source;
 pub(crate) use source::{Source, Sts};
 
 use crate::client::{Builder, is_local};
-use crate::{ConfigError, CredentialProvider, Environment, EnvironmentError};
+use crate::{CredentialProvider, CredentialsError, Environment, EnvironmentError};
 use chain::Chain;
 use files::Files;
+
+/// The variables that ask for temporary credentials.
+const TEMPORARY_SOURCES: [&str; 4] = [
+    "AWS_WEB_IDENTITY_TOKEN_FILE",
+    "AWS_CONTAINER_CREDENTIALS_RELATIVE_URI",
+    "AWS_CONTAINER_CREDENTIALS_FULL_URI",
+    "AWS_EC2_METADATA_DISABLED",
+];
 
 /// Returns the value of an environment variable.
 type Variables<'a> = &'a dyn Fn(&str) -> Option<String>;
@@ -52,8 +60,7 @@ impl Settings {
     }
 
     fn of(option: Option<&str>, variable: Variables<'_>, files: &Files) -> Result<Self, EnvironmentError> {
-        let named = option.map(str::to_owned).or_else(|| variable("AWS_PROFILE"));
-        let named = named.or_else(|| variable("AWS_DEFAULT_PROFILE"));
+        let named = profile_name(option, variable);
         // A service's user often cannot read the home directory, and needs nothing from it.
         if named.is_some() || variable("AWS_ACCESS_KEY_ID").is_none() {
             files.check_readable()?;
@@ -88,9 +95,10 @@ impl Settings {
         Ok(Self { environment, source })
     }
 
-    /// Returns a client of a cluster, as [`Environment::client`] does. The cluster also serves the STS calls of the source.
+    /// Returns a client of a cluster, which also serves the STS calls of the source. Without a source, a cluster on this machine is called
+    /// with the development key.
     pub fn client(&self) -> Builder {
-        let builder = self.environment.client();
+        let builder = self.environment.builder().or_development_key();
         match self.provider(Some(self.environment.cluster_endpoint())) {
             Some(provider) => builder.provider(provider),
             None => builder,
@@ -100,12 +108,15 @@ impl Settings {
     /// Returns the credentials for calls of a cluster. Without a source, they are the development key.
     ///
     /// # Errors
-    /// [`ConfigError::NoSource`] if there is no source and the endpoint cannot be a development cluster.
-    pub fn cluster_provider(&self) -> Result<CredentialProvider, ConfigError> {
+    /// If there is no source and the endpoint cannot be a development cluster.
+    pub fn cluster_provider(&self) -> Result<CredentialProvider, CredentialsError> {
         let endpoint = self.environment.cluster_endpoint();
         let provider =
             self.provider(Some(endpoint)).or_else(|| is_local(endpoint).then(CredentialProvider::development));
-        provider.ok_or_else(|| ConfigError::NoSource(endpoint.to_owned()))
+        provider.ok_or_else(|| {
+            let cause = format!("there are none, and {endpoint} is no development cluster");
+            CredentialsError::new("the AWS CLI's settings", &format!("{cause}: set AWS_PROFILE or AWS_ACCESS_KEY_ID"))
+        })
     }
 
     /// Returns the credentials of the source, if there is one. Its STS calls go to `sts_endpoint`, or to AWS for `None`.
@@ -118,13 +129,37 @@ impl Settings {
         Some(CredentialProvider::new(self.source.clone()?, sts))
     }
 
-    /// Returns the settings, unless the credentials must be loaded.
-    pub(crate) fn with_access_key(self) -> Result<Environment, EnvironmentError> {
-        match self.source {
-            Some(source) if source.access_key().is_none() => Err(EnvironmentError::Temporary(source.origin)),
-            _ => Ok(self.environment),
-        }
+    /// Implements [`Environment::load`].
+    pub(crate) fn load_access_key(profile: Option<&str>) -> Result<Environment, EnvironmentError> {
+        Self::with_access_key(profile, &variable, &Files::read(&variable)?)
     }
+
+    /// Implements [`Environment::of_profile`].
+    pub(crate) fn access_key_of_profile(profile: &str) -> Result<Environment, EnvironmentError> {
+        Self::with_access_key(Some(profile), &|_| None, &Files::read(&variable)?)
+    }
+
+    /// Temporary credentials are an error only if the caller asked for their profile, or if they hide an access key. Otherwise they may be
+    /// meant for AWS alone, and a development cluster needs none.
+    fn with_access_key(
+        option: Option<&str>,
+        variable: Variables<'_>,
+        files: &Files,
+    ) -> Result<Environment, EnvironmentError> {
+        let variable = |name: &str| variable(name).filter(|_| !TEMPORARY_SOURCES.contains(&name));
+        let Self { environment, source } = Self::of(option, &variable, files)?;
+        let name = profile_name(option, &variable).unwrap_or_else(|| "default".to_owned());
+        let is_temporary = source.is_some() && environment.credentials.is_none();
+        if is_temporary && (option.is_some() || files.profile(&name).get("aws_access_key_id").is_some()) {
+            return Err(EnvironmentError::NoOwnKey(name));
+        }
+        Ok(environment)
+    }
+}
+
+/// Returns the profile that the caller or a variable names.
+fn profile_name(option: Option<&str>, variable: Variables<'_>) -> Option<String> {
+    option.map(str::to_owned).or_else(|| variable("AWS_PROFILE")).or_else(|| variable("AWS_DEFAULT_PROFILE"))
 }
 
 /// Returns the value of an environment variable. An empty one counts as unset.

@@ -1,11 +1,12 @@
 //! Signatures of gRPC calls: AWS Signature Version 4 in the metadata, over the message without its five-byte frame.
 //!
 //! The canonical request is a POST of the message to the gRPC path. The signed headers are `host`, `x-amz-content-sha256` and
-//! `x-amz-date`. The crate `aws-sigv4` derives the key and computes the signature.
+//! `x-amz-date`. The crate `aws-sigv4` derives the key.
 
-use aws_lc_rs::digest::{SHA256, digest};
+use aws_lc_rs::hmac;
 use aws_sigv4::sign::v4::{calculate_signature, generate_signing_key};
 use http::{HeaderMap, HeaderValue};
+use outbound::{SignedPost, sha256_hex};
 use std::time::{Duration, SystemTime};
 use zeroize::Zeroizing;
 
@@ -25,6 +26,11 @@ impl Credentials {
     pub fn new(access_key_id: impl Into<String>, secret_access_key: impl Into<String>) -> Self {
         let secret_access_key = Zeroizing::new(secret_access_key.into());
         Self { access_key_id: access_key_id.into(), secret_access_key, session_token: None }
+    }
+
+    /// The root user of a development cluster's default account.
+    pub(crate) fn development() -> Self {
+        Self::new("000000000000", "development")
     }
 
     /// Names the first part that a header cannot carry.
@@ -75,20 +81,14 @@ pub fn sign(credentials: &Credentials, scope: &Scope<'_>, request: &Signing<'_>,
     let session_token = credentials.session_token.as_ref().map(|token| token.as_str());
     covered.extend(session_token.map(|token| ("x-amz-security-token", token)));
     covered.extend(request.target.map(|target| ("x-amz-target", target)));
-    let names: Vec<&str> = covered.iter().map(|(name, _)| *name).collect();
-    let signed_headers = names.join(";");
-    let lines: String = covered.iter().map(|(name, value)| format!("{name}:{value}\n")).collect();
-    let canonical = format!("POST\n{}\n\n{lines}\n{signed_headers}\n{payload}", request.path);
 
-    let Scope { region, service } = scope;
-    let credential_scope = format!("{}/{region}/{service}/aws4_request", &amz_date[..8]);
-    let to_sign = format!("AWS4-HMAC-SHA256\n{amz_date}\n{credential_scope}\n{}", sha256_hex(canonical.as_bytes()));
+    let (Scope { region, service }, path) = (scope, request.path);
     let key = generate_signing_key(&credentials.secret_access_key, now, region, service);
-    let authorization = format!(
-        "AWS4-HMAC-SHA256 Credential={}/{credential_scope}, SignedHeaders={signed_headers}, Signature={}",
-        credentials.access_key_id,
-        calculate_signature(key, to_sign.as_bytes()),
-    );
+    let key = hmac::Key::new(hmac::HMAC_SHA256, key.as_ref());
+    let post = SignedPost { region, service, path, date: &amz_date, headers: &covered, body_hash: &payload };
+    let authorization = post.authorization(&credentials.access_key_id, |text| {
+        hmac::sign(&key, text).as_ref().try_into().expect("SHA-256 has 32 bytes")
+    });
 
     let mut headers = HeaderMap::new();
     let mut insert = |name: &'static str, value: &str| {
@@ -146,8 +146,4 @@ pub(crate) fn bearer_token(
         *token = format!("{}.{}", *token, **session);
     }
     token
-}
-
-fn sha256_hex(bytes: &[u8]) -> String {
-    hex::encode(digest(&SHA256, bytes))
 }

@@ -1,34 +1,28 @@
 //! TLS to a node. Certificates are verified against the system's CAs, or against the caller's CAs.
 
-use crate::ConfigError;
+use crate::{ClientCertificate, ConfigError};
 use http::Uri;
 use hyper_util::rt::TokioIo;
 use rustls::crypto::aws_lc_rs;
 use rustls::pki_types::ServerName;
+use rustls::sign::SingleCertAndKey;
 use rustls::{ClientConfig, RootCertStore};
 use std::sync::Arc;
 use tokio::net::TcpStream;
 use tokio_rustls::TlsConnector;
 use tonic::transport::{Channel, Endpoint};
 use tower::service_fn;
-use zeroize::Zeroizing;
 
 /// The default port of an `https` endpoint.
 const PORT_DEFAULT: u16 = 443;
 
-/// A client certificate with its chain, and its private key, in PEM.
-pub(crate) struct Identity {
-    pub(crate) chain: Vec<u8>,
-    pub(crate) key: Zeroizing<Vec<u8>>,
-}
-
 /// Returns a configuration for HTTP/2 that trusts the CAs in `authorities`, or the system's CAs for `None`.
 ///
 /// # Errors
-/// [`ConfigError::NoCa`], [`ConfigError::BadCertificate`]
+/// [`ConfigError::NoCa`]
 pub(crate) fn config(
     authorities: Option<&[u8]>,
-    identity: Option<&Identity>,
+    certificate: Option<&ClientCertificate>,
 ) -> Result<Arc<ClientConfig>, ConfigError> {
     let certificates = match authorities {
         Some(pem) => textfile::pem::certificates(pem).map_err(|_| ConfigError::NoCa)?,
@@ -44,19 +38,9 @@ pub(crate) fn config(
         .with_safe_default_protocol_versions()
         .expect("the provider has cipher suites of both versions")
         .with_root_certificates(roots);
-    let mut config = match identity {
+    let mut config = match certificate {
         None => builder.with_no_client_auth(),
-        Some(Identity { chain, key }) => {
-            let chain = textfile::pem::certificates(chain);
-            let chain = chain.map_err(|_| ConfigError::BadCertificate("the chain is not a certificate in PEM"))?;
-            let key = textfile::pem::private_key(key);
-            let key =
-                key.map_err(|_| ConfigError::BadCertificate("the key is not an unencrypted private key in PEM"))?;
-            let config = builder.with_client_auth_cert(chain, key);
-            config.map_err(|_| {
-                ConfigError::BadCertificate("the key is unsupported, or not that of the first certificate")
-            })?
-        }
+        Some(certificate) => builder.with_client_cert_resolver(Arc::new(SingleCertAndKey::from(certificate.0.clone()))),
     };
     config.alpn_protocols = vec![b"h2".to_vec()];
     Ok(Arc::new(config))

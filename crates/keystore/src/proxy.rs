@@ -12,7 +12,7 @@ use crypto::{StoreCiphertext, Vault, sha256};
 use http::{Request, StatusCode, Uri, header};
 use kms::{StoreFailure, StorePlace, StoreRequest};
 use operation::Meter;
-use outbound::SignedPost;
+use outbound::{SignedPost, sha256_hex};
 use replica::Clock;
 use serde::de::DeserializeOwned;
 use serde::{Deserialize, Serialize};
@@ -261,7 +261,8 @@ impl Proxies {
             return Err(StoreFailure::NotAllowed);
         }
         let host = host.as_str();
-        let signed = SignedPost { region, service: SERVICE, host, path, date: &date, body: &body };
+        let (headers, body_hash) = (&[("host", host), ("x-amz-date", &date)], &sha256_hex(&body));
+        let signed = SignedPost { region, service: SERVICE, path, date: &date, headers, body_hash };
         let authorization = signed.authorization(access_key_id, |text| key.sign(text));
         let outgoing = Request::post(path)
             .header(header::HOST, host)

@@ -2,7 +2,7 @@
 
 use crate::cli::Caller;
 use anyhow::Result;
-use client::{Client, Settings};
+use client::{Client, ConfigError, Settings};
 
 impl Caller {
     /// Returns a client with the caller's credentials. Its calls load and refresh temporary ones.
@@ -10,7 +10,12 @@ impl Caller {
     /// # Errors
     /// If the settings cannot be read or are invalid.
     pub fn client(&self) -> Result<Client> {
-        Ok(self.settings()?.client().build()?)
+        let settings = self.settings()?;
+        match settings.client().build() {
+            // This error names the remedy.
+            Err(ConfigError::NoCredentials) => Ok(settings.client().provider(settings.cluster_provider()?).build()?),
+            built => Ok(built?),
+        }
     }
 
     /// Returns the settings of the AWS CLI, with the options in place of their Region and endpoint.

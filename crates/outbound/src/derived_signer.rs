@@ -1,5 +1,5 @@
 //! AWS Signature Version 4 with a signing key that the caller keeps. `aws-sigv4` needs the secret access key, which must not leave the
-//! crate `crypto` if it is in the cluster's tables.
+//! crate `crypto` if it is in the cluster's tables. The crate `client` also signs gRPC messages with it.
 //!
 //! <https://docs.aws.amazon.com/IAM/latest/UserGuide/reference_sigv-create-signed-request.html>
 
@@ -12,28 +12,33 @@ pub struct SignedPost<'a> {
     pub region: &'a str,
     /// The service's name in the signature.
     pub service: &'a str,
-    /// The value of the header `Host`.
-    pub host: &'a str,
     /// The path of the URL.
     pub path: &'a str,
     /// The value of the header `X-Amz-Date`, such as `20221110T120000Z`.
     pub date: &'a str,
-    /// The body.
-    pub body: &'a [u8],
+    /// The signed headers in lower case, sorted by name. They include `host` and `x-amz-date`.
+    pub headers: &'a [(&'a str, &'a str)],
+    /// The [`sha256_hex`] of the body.
+    pub body_hash: &'a str,
 }
 
 impl SignedPost<'_> {
     /// Returns the value of the header `Authorization`. `hmac` is HMAC-SHA256 under the key for the day, the Region and the service.
     pub fn authorization(&self, access_key_id: &str, hmac: impl FnOnce(&[u8]) -> [u8; 32]) -> String {
-        const HEADERS: &str = "host;x-amz-date";
-        let Self { region, service, host, path, date, body } = self;
-        let hash = |bytes: &[u8]| hex::encode(digest(&SHA256, bytes));
-        let canonical = format!("POST\n{path}\n\nhost:{host}\nx-amz-date:{date}\n\n{HEADERS}\n{}", hash(body));
+        let Self { region, service, path, date, headers, body_hash } = self;
+        let names = headers.iter().map(|(name, _)| *name).collect::<Vec<_>>().join(";");
+        let lines: String = headers.iter().map(|(name, value)| format!("{name}:{value}\n")).collect();
+        let canonical = format!("POST\n{path}\n\n{lines}\n{names}\n{body_hash}");
         let scope = format!("{}/{region}/{service}/aws4_request", &date[..8]);
-        let to_sign = format!("AWS4-HMAC-SHA256\n{date}\n{scope}\n{}", hash(canonical.as_bytes()));
+        let to_sign = format!("AWS4-HMAC-SHA256\n{date}\n{scope}\n{}", sha256_hex(canonical.as_bytes()));
         let signature = hex::encode(hmac(to_sign.as_bytes()));
-        format!("AWS4-HMAC-SHA256 Credential={access_key_id}/{scope}, SignedHeaders={HEADERS}, Signature={signature}")
+        format!("AWS4-HMAC-SHA256 Credential={access_key_id}/{scope}, SignedHeaders={names}, Signature={signature}")
     }
+}
+
+/// Returns a digest as signatures have it.
+pub fn sha256_hex(bytes: &[u8]) -> String {
+    hex::encode(digest(&SHA256, bytes))
 }
 
 #[cfg(test)]
@@ -57,7 +62,8 @@ mod tests {
 
         let key = hmac::Key::new(hmac::HMAC_SHA256, generate_signing_key(SECRET, noon, region, service).as_ref());
         let (host, path, date) = ("xks.example.com", "/kms/xks/v1/health", "20221110T120000Z");
-        let post = SignedPost { region, service, host, path, date, body: b"{}" };
+        let (headers, body_hash) = (&[("host", host), ("x-amz-date", date)], &sha256_hex(b"{}"));
+        let post = SignedPost { region, service, path, date, headers, body_hash };
         let authorization = post.authorization("AKID", |text| hmac::sign(&key, text).as_ref().try_into().unwrap());
         assert_eq!(request.headers()["authorization"], authorization);
     }

@@ -22,7 +22,7 @@ mod webhook;
 pub use address::is_remote;
 pub use call::Call;
 pub use connection::Connection;
-pub use derived_signer::SignedPost;
+pub use derived_signer::{SignedPost, sha256_hex};
 pub use dial::deliver;
 pub use error::HttpError;
 #[cfg(feature = "mail")]

@@ -49,6 +49,9 @@ impl Webhook<'_> {
         let text = bytes.and_then(|bytes| textfile::decode(&bytes)).map_err(|cause| unreadable(&cause))?;
         let key =
             BASE64.decode(text.trim().trim_start_matches("whsec_")).map_err(|_| unreadable(&"it is no base64"))?;
+        if key.is_empty() {
+            return Err(unreadable(&"it has no key, so anybody could sign"));
+        }
         Ok(Zeroizing::new(key))
     }
 }
@@ -71,6 +74,16 @@ mod tests {
     fn an_id_cannot_name_another_sender() {
         let id = webhook_id("a@arn:aws:iam::1:root.1\n%", "arn:aws:events:us-east-1:2:rule/b.c");
         assert_eq!(id, "a%40arn:aws:iam::1:root%2E1%0A%25@arn:aws:events:us-east-1:2:rule/b%2Ec");
+    }
+
+    #[tokio::test]
+    async fn a_file_without_a_key_signs_nothing() {
+        let file = tempfile::NamedTempFile::new().unwrap();
+        let webhook = Webhook { url: "", key: file.path(), ca: None };
+        for text in ["", "\r\n", "whsec_\n"] {
+            std::fs::write(&file, text).unwrap();
+            assert!(webhook.key().await.is_err_and(|error| error.contains("it has no key")), "{text:?}");
+        }
     }
 
     /// The example of the specification.

@@ -66,7 +66,7 @@ impl Chain<'_> {
         let is_role_profile = has_source && profile.get("role_arn").is_some();
         let Some(token_file) = (self.variable)(origin).filter(|_| !is_role_profile) else { return Ok(None) };
         let arn = (self.variable)("AWS_ROLE_ARN").or_else(|| profile.get("role_arn").map(str::to_owned));
-        let mut role = role(profile, &arn.ok_or(EnvironmentError::NoRole)?)?;
+        let mut role = role(profile, &arn.ok_or(EnvironmentError::Incomplete("AWS_ROLE_ARN"))?)?;
         role.session_name = (self.variable)("AWS_ROLE_SESSION_NAME").or(role.session_name);
         Ok(Some(Source { origin: origin.to_owned(), kind: Kind::WebIdentity { role, token_file } }))
     }

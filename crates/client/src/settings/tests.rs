@@ -60,7 +60,7 @@ fn settings_are_found_as_the_aws_cli_finds_them() {
     check(Some("none"), &[], Err("The config profile (none) could not be found"));
     let half = "credentials cannot be read: line 11: the access key is incomplete: aws_secret_access_key is not set";
     check(Some("half"), &[], Err(half));
-    check(None, &key[1..], Err("the access key is incomplete: AWS_ACCESS_KEY_ID is not set"));
+    check(None, &key[1..], Err("the credentials are incomplete: AWS_ACCESS_KEY_ID is not set"));
 }
 
 #[test]
@@ -88,7 +88,7 @@ fn sources_have_the_order_of_botocore() {
         ("", "", &[("AWS_EC2_METADATA_DISABLED", "false")], "the instance metadata"),
         ("", "", &[("AWS_EC2_METADATA_DISABLED", "true")], "none"),
         ("", "", &[], "none"),
-        ("", "", &web[..1], "AWS_WEB_IDENTITY_TOKEN_FILE is set, but AWS_ROLE_ARN is not"),
+        ("", "", &web[..1], "the credentials are incomplete: AWS_ROLE_ARN is not set"),
     ] {
         let [credentials, config] = [credentials, config].map(|settings| format!("[default]\n{settings}"));
         assert_eq!(origin(load(credentials.as_bytes(), &config, None, variables)), expected, "{config}");
@@ -138,10 +138,23 @@ fn files_have_the_syntax_of_botocore() {
 }
 
 #[test]
-fn an_environment_cannot_hold_temporary_credentials() {
-    let settings = load(b"", "[default]\ncredential_process=p", None, &[]).expect("valid");
-    let origin = "credential_process of profile default (config, line 2)".to_owned();
-    assert_eq!(settings.with_access_key().err(), Some(EnvironmentError::Temporary(origin)));
+fn an_environment_rejects_temporary_credentials_that_were_asked_for_or_hide_a_key() {
+    let web = |name: &str| (name == "AWS_WEB_IDENTITY_TOKEN_FILE").then(|| "token".to_owned());
+    for (settings, is_default_accepted) in [
+        (format!("{KEY}role_arn=r\nsource_profile=default"), false),
+        (format!("{KEY}credential_process=p"), false),
+        ("role_arn=r\nweb_identity_token_file=t".to_owned(), true),
+        ("credential_process=p".to_owned(), true),
+    ] {
+        let parse = |text: &str, kind| File::parse("file".to_owned(), text.as_bytes(), kind).expect("valid");
+        let credentials = parse("", EnvConfigFileKind::Credentials);
+        let files = Files { credentials, config: parse(&format!("[default]\n{settings}"), EnvConfigFileKind::Config) };
+        let has_key =
+            |profile| Settings::with_access_key(profile, &web, &files).map(|found| found.credentials.is_some());
+        let rejected = || Err(EnvironmentError::NoOwnKey("default".to_owned()));
+        assert_eq!(has_key(Some("default")), rejected(), "{settings}");
+        assert_eq!(has_key(None), if is_default_accepted { Ok(false) } else { rejected() }, "{settings}");
+    }
 }
 
 #[tokio::test]
@@ -150,8 +163,7 @@ async fn the_development_key_is_for_this_machine_only() {
         [("http://127.0.0.1:1", true), ("http://localhost:1", true), ("https://kms.invalid", false)]
     {
         let settings = load(b"", "", None, &[("AWS_ENDPOINT_URL", endpoint)]).expect("valid");
-        let expected = (!is_local).then(|| ConfigError::NoSource(endpoint.to_owned()));
-        assert_eq!(settings.cluster_provider().err(), expected);
-        assert_eq!(settings.client().build().err(), expected);
+        assert_eq!(settings.cluster_provider().is_ok(), is_local);
+        assert_eq!(settings.client().build().err(), (!is_local).then_some(crate::ConfigError::NoCredentials));
     }
 }
