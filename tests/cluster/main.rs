@@ -20,7 +20,6 @@ mod locked_memory;
 mod lost_answer;
 mod membership;
 mod operator;
-mod overload;
 mod peer_clusters;
 mod quotas;
 mod recorded;
