@@ -33,6 +33,7 @@ mod scheduled_backup;
 mod seals;
 mod shredding;
 mod snapshot;
+mod template_language;
 mod theft;
 mod traces;
 mod unknown_format;

@@ -1,11 +1,11 @@
 //! The difference between the desired and the current state of a resource.
 
 use crate::Problem;
-use crate::evaluate::Attributes;
+use crate::known::Attributes;
 use crate::property::{Kind, canonical};
-use crate::stack::{Goal, Wanted};
 use crate::template::Property;
 use crate::types::Rule;
+use crate::wanted::{Goal, Wanted};
 use serde_json::{Map, Value as Json};
 use std::collections::{BTreeMap, BTreeSet};
 use std::fmt;

@@ -3,6 +3,8 @@
 use crate::Problem;
 use crate::limits::{DEPTH_MAX, TEMPLATE_BYTES_MAX};
 use saphyr_parser::{Event, Parser, ScalarStyle, ScanError, Span, StrInput, Tag};
+use std::borrow::Cow;
+use std::collections::BTreeSet;
 
 /// A part of a template.
 pub(crate) struct Node {
@@ -34,9 +36,10 @@ impl Node {
     /// If the text is not a single YAML or JSON document, or uses YAML features that CloudFormation does not support.
     pub(crate) fn parse(text: &str) -> Result<Self, Problem> {
         if text.len() > TEMPLATE_BYTES_MAX {
-            return Err(Problem::new(0, format!("a template has at most {TEMPLATE_BYTES_MAX} bytes")));
+            return Err(Problem::new(0, format!("the template has more than the limit of {TEMPLATE_BYTES_MAX} bytes")));
         }
-        let mut events = Events(Parser::new_from_str(text));
+        let text = without_surrogates(text);
+        let mut events = Events(Parser::new_from_str(&text));
         loop {
             match events.next()? {
                 (Event::StreamStart | Event::DocumentStart(_), _) => {}
@@ -57,6 +60,30 @@ impl Node {
         match self.content {
             Content::Map(entries) => Ok(entries),
             _ => Err(Problem::new(self.line, "a map is expected")),
+        }
+    }
+
+    /// The values of a map that can have these keys.
+    ///
+    /// # Errors
+    /// If it is not a map, or has another key.
+    pub(crate) fn members<const N: usize>(self, names: [&str; N]) -> Result<[Option<Node>; N], Problem> {
+        let mut members = [const { None }; N];
+        for Entry { line, name, value } in self.entries()? {
+            let index = names.iter().position(|known| *known == name);
+            members[index.ok_or_else(|| Problem::new(line, format!("{name} is not supported")))?] = Some(value);
+        }
+        Ok(members)
+    }
+
+    /// The entries of the list.
+    ///
+    /// # Errors
+    /// If it is not a list.
+    pub(crate) fn list(self) -> Result<Vec<Node>, Problem> {
+        match self.content {
+            Content::List(list) => Ok(list),
+            _ => Err(Problem::new(self.line, "a list is expected")),
         }
     }
 
@@ -81,6 +108,42 @@ impl Node {
             _ => self.text().map(|text| vec![text]),
         }
     }
+}
+
+/// True if this text is null when it has no quotes.
+pub(crate) fn is_null(text: &str) -> bool {
+    ["null", "Null", "NULL", "~"].contains(&text)
+}
+
+/// Fails for a name that two entries have.
+pub(crate) fn check_unique(entries: &[Entry]) -> Result<(), Problem> {
+    let mut names = BTreeSet::new();
+    match entries.iter().find(|entry| !names.insert(&entry.name)) {
+        Some(Entry { line, name, .. }) => Err(Problem::new(*line, format!("{name} is there twice"))),
+        None => Ok(()),
+    }
+}
+
+/// JSON escapes a character such as an emoji as two surrogates, which YAML does not allow. Returns JSON with the characters themselves.
+fn without_surrogates(text: &str) -> Cow<'_, str> {
+    const PAIR_BYTES: usize = r"\ud83d\ude00".len();
+    if !text.contains(r"\u") || serde_json::from_str::<&serde_json::value::RawValue>(text).is_err() {
+        return Cow::Borrowed(text);
+    }
+    let (mut whole, mut rest) = (String::new(), text);
+    while let Some(at) = rest.find('\\') {
+        let (before, escape) = rest.split_at(at);
+        let pair = escape.get(..PAIR_BYTES).filter(|pair| pair[1..].starts_with('u'));
+        let decoded = pair.and_then(|pair| serde_json::from_str::<char>(&format!("\"{pair}\"")).ok());
+        whole += before;
+        match decoded {
+            Some(character) => whole.push(character),
+            // In valid JSON, an ASCII character follows.
+            None => whole += &escape[..2],
+        }
+        rest = &escape[if decoded.is_some() { PAIR_BYTES } else { 2 }..];
+    }
+    Cow::Owned(whole + rest)
 }
 
 struct Events<'a>(Parser<'a, StrInput<'a>>);
@@ -130,13 +193,10 @@ impl<'a> Events<'a> {
         loop {
             let (event, line) = self.next()?;
             let name = match event {
-                Event::MappingEnd => return Ok(entries),
+                Event::MappingEnd => return check_unique(&entries).map(|()| entries),
                 Event::Scalar(name, ..) => name.into_owned(),
                 _ => return Err(Problem::new(line, "a name is expected")),
             };
-            if entries.iter().any(|entry| entry.name == name) {
-                return Err(Problem::new(line, format!("{name} is there twice")));
-            }
             let (event, value_line) = self.next()?;
             entries.push(Entry { line, name, value: self.node(event, value_line, depth + 1)? });
         }
@@ -156,7 +216,7 @@ impl<'a> Events<'a> {
 /// The function for a short form: `!Sub` means `Fn::Sub`. `None` for YAML's own tags, such as `!!str`.
 fn function(tag: &Tag) -> Option<String> {
     match (tag.handle.as_str(), tag.suffix.as_str()) {
-        ("!", "Ref") => Some("Ref".to_owned()),
+        ("!", name @ ("Ref" | "Condition")) => Some(name.to_owned()),
         ("!", name) if !name.is_empty() => Some(format!("Fn::{name}")),
         _ => None,
     }
@@ -184,6 +244,8 @@ mod tests {
         for (text, expected) in [
             ("a: 1\nb: '1'\n", r#"{a@1: 1, b@2: "1"}"#),
             ("{\"a\": [true, \"x\\ny\"],\n\t\"b\": {}}", r#"{a@1: [true "x\ny"], b@2: {}}"#),
+            (r#"["\ud83d\ude00\u00e9\u00e9", "\\ud83d\\ude00"]"#, r#"["😀éé" "\\ud83d\\ude00"]"#),
+            (r"a: '\ud83d\ude00'", r#"{a@1: "\\ud83d\\ude00"}"#),
             ("a: 012345678901", "{a@1: 012345678901}"),
             ("a: 2012-10-17", "{a@1: 2012-10-17}"),
             ("a: !!str 1", r#"{a@1: "1"}"#),

@@ -1,149 +1,140 @@
-//! Values of a template with resolved references.
+//! Evaluates expressions. The attributes of resources are looked up in [`Known`], so the recursion is no deeper than the expression.
 
 use crate::Problem;
-use crate::expression::{Expression, Reference};
-use std::collections::BTreeMap;
+use crate::budget::Budget;
+use crate::expression::{Expression, Part, REF, Reference};
+use crate::function::{Arguments, Function, JOIN};
+use crate::inputs::Inputs;
+use crate::known::Known;
+use crate::value::{Evaluated, Marks, Value};
 
-/// A value. It may be a secret, so it has no Debug.
-#[derive(Clone)]
-pub(crate) enum Value {
-    /// A text, number or boolean. `is_plain` means without quotes in the template.
-    Scalar {
-        text: String,
-        is_plain: bool,
-    },
-    List(Vec<Value>),
-    Map(Vec<(String, Value)>),
+/// Everything that an expression can refer to.
+#[derive(Clone, Copy)]
+pub(crate) struct Scope<'a> {
+    pub(crate) inputs: &'a Inputs,
+    /// The value of `AWS::AccountId`.
+    pub(crate) account: &'a str,
+    pub(crate) known: &'a Known,
+    pub(crate) budget: &'a Budget,
 }
 
-/// The value of a resource's attribute. It may be a secret, so it has no Debug.
-#[derive(Clone, PartialEq, Eq)]
-pub enum Attribute {
-    /// The value.
-    Text(String),
-    /// The cluster shows the value only once, when it creates the resource.
-    Withheld,
-}
-
-/// Attributes by name, such as `Arn`.
-pub type Attributes = BTreeMap<&'static str, Attribute>;
-
-/// The attributes of existing resources, by logical id.
-pub type Known = BTreeMap<String, Attributes>;
-
-/// The result of resolving a reference.
-pub(crate) enum Resolved {
-    Value {
-        value: Value,
-        is_secret: bool,
-    },
-    /// Only known when the resource exists.
-    Later,
-    /// See [`Attribute::Withheld`].
-    Withheld,
-}
-
-/// An evaluated expression.
-pub(crate) struct Evaluated {
-    /// Incomplete if `is_later` or `is_withheld`.
-    pub(crate) value: Value,
-    pub(crate) is_later: bool,
-    pub(crate) is_withheld: bool,
-    /// True if the value contains a secret.
-    pub(crate) is_secret: bool,
-}
-
-impl Value {
-    pub(crate) fn text(text: impl Into<String>) -> Self {
-        Self::Scalar { text: text.into(), is_plain: false }
+impl Scope<'_> {
+    /// Evaluates an expression.
+    ///
+    /// # Errors
+    /// If a name is unknown, a function rejects its arguments, or the budget is spent.
+    pub(crate) fn evaluate(&self, expression: &Expression) -> Result<Evaluated, Problem> {
+        let mut marks = Marks::default();
+        let value = self.value(expression, &mut marks)?;
+        Ok(Evaluated { value, marks })
     }
-}
 
-/// Evaluates an expression.
-///
-/// # Errors
-/// Those of `resolve`, and an error if a function gets an argument of the wrong type.
-pub(crate) fn evaluate(
-    expression: &Expression,
-    resolve: &dyn Fn(&Reference) -> Result<Resolved, Problem>,
-) -> Result<Evaluated, Problem> {
-    let empty = Value::text("");
-    let mut all = Evaluated { value: empty, is_later: false, is_withheld: false, is_secret: false };
-    let value = all.add(expression, resolve)?;
-    Ok(Evaluated { value, ..all })
-}
-
-impl Evaluated {
-    fn add(
-        &mut self,
-        expression: &Expression,
-        resolve: &dyn Fn(&Reference) -> Result<Resolved, Problem>,
-    ) -> Result<Value, Problem> {
-        Ok(match expression {
-            Expression::Scalar { text, is_plain } => Value::Scalar { text: text.clone(), is_plain: *is_plain },
+    /// Adds the marks of the result to `marks`.
+    fn value(&self, expression: &Expression, marks: &mut Marks) -> Result<Value, Problem> {
+        self.budget.spend(0)?;
+        match expression {
+            Expression::Scalar { text, is_plain } => {
+                self.budget.spend(text.len())?;
+                Ok(Value::Scalar { text: text.clone(), is_plain: *is_plain })
+            }
             Expression::List(list) => {
-                Value::List(list.iter().map(|part| self.add(part, resolve)).collect::<Result<_, _>>()?)
+                let mut values = self.values(list, marks)?;
+                values.retain(|value| !matches!(value, Value::Absent));
+                Ok(Value::List(values))
             }
-            Expression::Map(entries) => {
-                let entry = |(name, value): &(String, Expression)| Ok((name.clone(), self.add(value, resolve)?));
-                Value::Map(entries.iter().map(entry).collect::<Result<_, Problem>>()?)
+            Expression::Map(entries) => self.map(entries, marks),
+            Expression::Reference(reference) => {
+                let found = self.resolve(reference)?;
+                self.budget.spend(found.value.size())?;
+                marks.add(found.marks);
+                Ok(found.value)
             }
-            Expression::Reference(reference) => match resolve(reference)? {
-                Resolved::Value { value, is_secret } => {
-                    self.is_secret |= is_secret;
-                    value
-                }
-                Resolved::Later => {
-                    self.is_later = true;
-                    Value::text("")
-                }
-                Resolved::Withheld => {
-                    (self.is_withheld, self.is_secret) = (true, true);
-                    Value::text("")
-                }
-            },
-            Expression::Sub(parts) => {
-                Value::text(parts.iter().map(|part| self.text(part, resolve)).collect::<Result<String, _>>()?)
+            Expression::Condition(condition) => self.inputs.holds(condition).map(Value::plain),
+            Expression::If(condition, branches) => {
+                self.value(&branches[usize::from(!self.inputs.holds(condition)?)], marks)
             }
-            Expression::Join { delimiter, list } => match self.add(list, resolve)? {
-                Value::List(list) => {
-                    let texts: Result<Vec<String>, Problem> = list.into_iter().map(only_text).collect();
-                    Value::text(texts?.join(delimiter))
-                }
-                // The list is not known yet.
-                Value::Scalar { .. } if self.is_later => Value::text(""),
-                _ => return Err(Problem::new(0, "Fn::Join expects a list")),
-            },
-        })
+            Expression::Lookup(keys, default) => self.lookup(keys, default.as_deref(), marks),
+            Expression::Sub(parts, variables) => self.substitute(parts, variables, marks),
+            Expression::Call(function, arguments) => self.call(function, arguments, marks),
+        }
     }
 
-    fn text(
-        &mut self,
-        expression: &Expression,
-        resolve: &dyn Fn(&Reference) -> Result<Resolved, Problem>,
-    ) -> Result<String, Problem> {
-        only_text(self.add(expression, resolve)?)
+    fn values(&self, list: &[Expression], marks: &mut Marks) -> Result<Vec<Value>, Problem> {
+        list.iter().map(|part| self.value(part, marks)).collect()
     }
-}
 
-fn only_text(value: Value) -> Result<String, Problem> {
-    match value {
-        Value::Scalar { text, .. } => Ok(text),
-        _ => Err(Problem::new(0, "a list or map cannot be part of a text")),
+    fn texts(&self, list: &[Expression], marks: &mut Marks, function: &str) -> Result<Vec<String>, Problem> {
+        let texts = self.values(list, marks)?.into_iter().map(Value::into_text);
+        texts.collect::<Result<_, _>>().map_err(|problem| problem.within(function))
     }
-}
 
-#[cfg(test)]
-pub(crate) mod testing {
-    //! Values for the tests of this crate.
+    fn map(&self, entries: &[(String, Expression)], marks: &mut Marks) -> Result<Value, Problem> {
+        let mut values = Vec::new();
+        for (name, expression) in entries {
+            self.budget.spend(name.len())?;
+            match self.value(expression, marks)? {
+                Value::Absent => {}
+                value => values.push((name.clone(), value)),
+            }
+        }
+        Ok(Value::Map(values))
+    }
 
-    use super::*;
-    use crate::document::Node;
+    fn resolve(&self, reference: &Reference) -> Result<Evaluated, Problem> {
+        let Reference { line, name, attribute } = reference;
+        let parameter = || self.inputs.parameter(name, self.account).filter(|_| attribute == REF);
+        let found = parameter().or_else(|| self.known.attribute(name, attribute).cloned());
+        found.ok_or_else(|| Problem::new(*line, format!("there is no parameter {name}")))
+    }
 
-    /// A value without references.
-    pub(crate) fn value(text: &str) -> Value {
-        let expression = Expression::of(Node::parse(text).expect("YAML")).expect("an expression");
-        let none = |reference: &Reference| panic!("a reference: {reference:?}");
-        evaluate(&expression, &none).expect("evaluated").value
+    fn substitute(&self, parts: &[Part], variables: &[Expression], marks: &mut Marks) -> Result<Value, Problem> {
+        let (variables, mut whole) = (self.texts(variables, marks, "Fn::Sub")?, String::new());
+        for part in parts {
+            let text = match part {
+                Part::Text(text) => text,
+                Part::Variable(index) => &variables[*index],
+            };
+            self.budget.spend(text.len())?;
+            whole += text;
+        }
+        Ok(Value::text(whole))
+    }
+
+    fn lookup(
+        &self,
+        keys: &[Expression; 3],
+        default: Option<&Expression>,
+        marks: &mut Marks,
+    ) -> Result<Value, Problem> {
+        const NAME: &str = "Fn::FindInMap";
+        let mut own = Marks::default();
+        let keys = self.texts(keys, &mut own, NAME)?;
+        marks.add(own);
+        let mapping = self.inputs.mappings.get(&keys[0]);
+        match (mapping.and_then(|mapping| mapping.get(&keys[1])?.get(&keys[2])), default) {
+            _ if !own.is_known() => {
+                Err(Problem::new(0, "a key cannot depend on what the cluster chooses").within(NAME))
+            }
+            (Some(value), _) => self.budget.spend(value.size()).map(|()| value.clone()),
+            (None, Some(default)) if mapping.is_some() => self.value(default, marks),
+            (None, _) if own.is_secret => Err(Problem::new(0, "Mappings has no such value").within(NAME)),
+            (None, _) => Err(Problem::new(0, format!("Mappings has no {}", keys.join("."))).within(NAME)),
+        }
+    }
+
+    fn call(&self, function: &Function, arguments: &[Expression], marks: &mut Marks) -> Result<Value, Problem> {
+        let mut own = Marks::default();
+        let values = self.values(arguments, &mut own)?;
+        marks.add(own);
+        // Other functions could fail because of a placeholder. A joined text keeps its size and its dynamic references.
+        let is_joinable = function.name == JOIN && matches!(values[1], Value::List(_));
+        if !own.is_known() && !is_joinable {
+            return Ok(Value::placeholder());
+        }
+        let region = &self.inputs.environment.region;
+        let value = (function.run)(&mut Arguments { values: values.into_iter(), region, budget: self.budget });
+        let value = value.map_err(|problem| problem.within(function.name))?;
+        self.budget.spend(value.size())?;
+        Ok(value)
     }
 }

@@ -4,12 +4,15 @@
 
 use crate::Problem;
 use crate::document::{Content, Entry, Node};
+use crate::function::Function;
+use std::collections::BTreeMap;
 
 /// The attribute name for `Ref`.
 pub(crate) const REF: &str = "Ref";
+/// The key that names a condition. Policies have it too, so it is a function only where a condition is expected.
+pub(crate) const CONDITION: &str = "Condition";
 
 /// A value.
-#[derive(Clone)]
 pub(crate) enum Expression {
     /// As written. `is_plain` means without quotes.
     Scalar {
@@ -19,12 +22,22 @@ pub(crate) enum Expression {
     List(Vec<Expression>),
     Map(Vec<(String, Expression)>),
     Reference(Reference),
-    Join {
-        delimiter: String,
-        list: Box<Expression>,
-    },
-    /// The parts of `Fn::Sub`, to be concatenated.
-    Sub(Vec<Expression>),
+    Condition(Condition),
+    /// `Fn::If`, with the values for true and for false.
+    If(Condition, Box<[Expression; 2]>),
+    /// `Fn::FindInMap`, with the mapping's name, two keys and an optional default.
+    Lookup(Box<[Expression; 3]>, Option<Box<Expression>>),
+    /// `Fn::Sub`. Each variable is evaluated once, however often the text has it.
+    Sub(Vec<Part>, Vec<Expression>),
+    /// A function that needs all of its arguments.
+    Call(&'static Function, Vec<Expression>),
+}
+
+/// A part of the text of `Fn::Sub`.
+pub(crate) enum Part {
+    Text(String),
+    /// The index of a variable.
+    Variable(usize),
 }
 
 /// `Ref` or `Fn::GetAtt`.
@@ -37,6 +50,18 @@ pub(crate) struct Reference {
     pub(crate) attribute: String,
 }
 
+/// The use of a condition.
+pub(crate) struct Condition {
+    pub(crate) line: usize,
+    pub(crate) name: String,
+}
+
+impl Condition {
+    pub(crate) fn of(node: Node) -> Result<Self, Problem> {
+        Ok(Self { line: node.line, name: node.text()? })
+    }
+}
+
 impl Expression {
     /// Reads a value with its functions.
     ///
@@ -44,9 +69,6 @@ impl Expression {
     /// If a function is unknown or has invalid arguments.
     pub(crate) fn of(node: Node) -> Result<Self, Problem> {
         match node.content {
-            Content::Scalar { text, .. } if text.contains("{{resolve:") => {
-                Err(Problem::new(node.line, "dynamic references ({{resolve:...}}) are not supported"))
-            }
             Content::Scalar { text, is_plain } => Ok(Self::Scalar { text, is_plain }),
             Content::List(list) => Ok(Self::List(list.into_iter().map(Self::of).collect::<Result<_, _>>()?)),
             Content::Map(mut entries) => {
@@ -62,20 +84,49 @@ impl Expression {
         }
     }
 
+    /// Reads a value that is true or false.
+    ///
+    /// # Errors
+    /// As [`Self::of`].
+    pub(crate) fn condition(node: Node) -> Result<Self, Problem> {
+        match node.content {
+            Content::Map(mut entries) if entries.len() == 1 && entries[0].name == CONDITION => {
+                Condition::of(entries.remove(0).value).map(Self::Condition)
+            }
+            content => Self::of(Node { line: node.line, content }),
+        }
+    }
+
     fn map(entries: Vec<Entry>) -> Result<Self, Problem> {
         let entry = |entry: Entry| Ok((entry.name, Self::of(entry.value)?));
         Ok(Self::Map(entries.into_iter().map(entry).collect::<Result<_, _>>()?))
     }
 
-    /// Adds all references in the value.
-    pub(crate) fn references<'a>(&'a self, into: &mut Vec<&'a Reference>) {
+    /// Calls `visit` for the value and all its parts. If `conditions` has the condition of a `Fn::If`, only the chosen branch counts.
+    pub(crate) fn walk<'a>(&'a self, conditions: &BTreeMap<String, bool>, visit: &mut impl FnMut(&'a Self)) {
+        visit(self);
+        let each = |part: &'a Self| part.walk(conditions, visit);
         match self {
-            Self::Scalar { .. } => {}
-            Self::List(list) | Self::Sub(list) => list.iter().for_each(|part| part.references(into)),
-            Self::Map(entries) => entries.iter().for_each(|(_, value)| value.references(into)),
-            Self::Reference(reference) => into.push(reference),
-            Self::Join { list, .. } => list.references(into),
+            Self::Scalar { .. } | Self::Reference(_) | Self::Condition(_) => {}
+            Self::List(parts) | Self::Sub(_, parts) | Self::Call(_, parts) => parts.iter().for_each(each),
+            Self::Map(entries) => entries.iter().map(|(_, value)| value).for_each(each),
+            Self::Lookup(keys, default) => keys.iter().chain(default.as_deref()).for_each(each),
+            Self::If(condition, branches) => match conditions.get(&condition.name) {
+                Some(holds) => branches[usize::from(!holds)].walk(conditions, visit),
+                None => branches.iter().for_each(each),
+            },
         }
+    }
+
+    /// The references that the value needs.
+    pub(crate) fn references(&self, conditions: &BTreeMap<String, bool>) -> Vec<&Reference> {
+        let mut references = Vec::new();
+        self.walk(conditions, &mut |part| {
+            if let Self::Reference(reference) = part {
+                references.push(reference);
+            }
+        });
+        references
     }
 }
 
@@ -85,10 +136,48 @@ fn function(entry: Entry) -> Result<Expression, Problem> {
         REF => reference(value, REF.to_owned()),
         "Fn::GetAtt" => attribute(value),
         "Fn::Sub" => substitution(value),
-        "Fn::Join" => join(value),
-        _ => return Err(Problem::new(line, format!("the function {name} is not supported"))),
+        "Fn::If" => choice(value),
+        "Fn::FindInMap" => lookup(value),
+        "Fn::ImportValue" => Err(Problem::new(line, "a cluster keeps no exports. Use {{resolve:ssm:NAME}}")),
+        _ => match Function::find(&name) {
+            Some(function) => call(function, value),
+            None => return Err(Problem::new(line, format!("the function {name} is not supported"))),
+        },
     };
     parsed.map_err(|problem| problem.within(&name))
+}
+
+/// The entries of a list with exactly `N` of them.
+fn arguments<const N: usize>(node: Node, expected: &str) -> Result<[Node; N], Problem> {
+    let line = node.line;
+    let list = node.list().ok().and_then(|list| list.try_into().ok());
+    list.ok_or_else(|| Problem::new(line, format!("{expected} are expected")))
+}
+
+fn call(function: &'static Function, node: Node) -> Result<Expression, Problem> {
+    let Some(counts) = &function.counts else { return Ok(Expression::Call(function, vec![Expression::of(node)?])) };
+    let line = node.line;
+    let list = node.list().ok().filter(|list| counts.contains(&list.len()));
+    let list = list.ok_or_else(|| Problem::new(line, format!("a list of {} is expected", function.expected)))?;
+    let read = if function.takes_conditions { Expression::condition } else { Expression::of };
+    Ok(Expression::Call(function, list.into_iter().map(read).collect::<Result<_, _>>()?))
+}
+
+fn choice(node: Node) -> Result<Expression, Problem> {
+    let [condition, yes, no] = arguments(node, "the name of a condition and two values")?;
+    Ok(Expression::If(Condition::of(condition)?, Box::new([Expression::of(yes)?, Expression::of(no)?])))
+}
+
+fn lookup(mut node: Node) -> Result<Expression, Problem> {
+    let mut default = None;
+    if let Content::List(list) = &mut node.content
+        && list.len() == 4
+    {
+        let [value] = list.remove(3).members(["DefaultValue"])?;
+        default = value.map(Expression::of).transpose()?.map(Box::new);
+    }
+    let [mapping, first, second] = arguments(node, "the name of a mapping and two keys")?.map(Expression::of);
+    Ok(Expression::Lookup(Box::new([mapping?, first?, second?]), default))
 }
 
 fn reference(node: Node, attribute: String) -> Result<Expression, Problem> {
@@ -108,51 +197,37 @@ fn attribute(node: Node) -> Result<Expression, Problem> {
     Ok(Expression::Reference(Reference { line, name, attribute }))
 }
 
-fn join(node: Node) -> Result<Expression, Problem> {
-    let line = node.line;
-    let Content::List(arguments) = node.content else {
-        return Err(Problem::new(line, "a delimiter and a list are expected"));
-    };
-    let [delimiter, list] =
-        <[Node; 2]>::try_from(arguments).map_err(|_| Problem::new(line, "a delimiter and a list are expected"))?;
-    Ok(Expression::Join { delimiter: delimiter.text()?, list: Box::new(Expression::of(list)?) })
-}
-
 /// A text with `${Name}` and `${Name.Attribute}`, or a list of such a text and a map of additional variables.
 fn substitution(node: Node) -> Result<Expression, Problem> {
     let line = node.line;
-    let (text, variables) = match node.content {
-        Content::List(arguments) => {
-            let [text, variables] = <[Node; 2]>::try_from(arguments)
-                .map_err(|_| Problem::new(line, "a text and a map of variables are expected"))?;
-            let variable = |entry: Entry| Ok((entry.name, Expression::of(entry.value)?));
-            (text.text()?, variables.entries()?.into_iter().map(variable).collect::<Result<Vec<_>, Problem>>()?)
+    let (text, entries) = match node.content {
+        Content::List(_) => {
+            let [text, variables] = arguments(node, "a text and a map of variables")?;
+            (text.text()?, variables.entries()?)
         }
-        content => (Node { line, content }.text()?, Vec::new()),
+        _ => (node.text()?, Vec::new()),
     };
-    let mut parts = Vec::new();
+    let entries = entries.into_iter().map(|entry| Ok((entry.name, Expression::of(entry.value)?)));
+    let mut given = entries.collect::<Result<BTreeMap<_, _>, Problem>>()?;
+    let (mut parts, mut variables, mut indexes) = (Vec::new(), Vec::new(), BTreeMap::new());
     let mut rest = text.as_str();
     while let Some((before, from)) = rest.split_once("${") {
         let (name, after) = from.split_once('}').ok_or_else(|| Problem::new(line, "a ${ has no }"))?;
-        parts.push(text_of(before));
+        parts.push(Part::Text(before.to_owned()));
         parts.push(match name.strip_prefix('!') {
-            Some(literal) => text_of(&format!("${{{literal}}}")),
-            None => variable(line, name, &variables),
+            Some(literal) => Part::Text(format!("${{{literal}}}")),
+            None => Part::Variable(*indexes.entry(name).or_insert_with(|| {
+                variables.push(given.remove(name).unwrap_or_else(|| variable(line, name.trim())));
+                variables.len() - 1
+            })),
         });
         rest = after;
     }
-    parts.push(text_of(rest));
-    Ok(Expression::Sub(parts))
+    parts.push(Part::Text(rest.to_owned()));
+    Ok(Expression::Sub(parts, variables))
 }
 
-fn text_of(text: &str) -> Expression {
-    Expression::Scalar { text: text.to_owned(), is_plain: false }
-}
-
-fn variable(line: usize, name: &str, variables: &[(String, Expression)]) -> Expression {
-    if let Some((_, value)) = variables.iter().find(|(variable, _)| variable == name) {
-        return value.clone();
-    }
+fn variable(line: usize, name: &str) -> Expression {
     let (name, attribute) = name.split_once('.').unwrap_or((name, REF));
     Expression::Reference(Reference { line, name: name.to_owned(), attribute: attribute.to_owned() })
 }

@@ -1,27 +1,41 @@
 //! CloudFormation templates: parses, resolves and sorts them, and compares them with a cluster. The crate calls no
 //! service: `lockstep apply` reads the resources and makes the changes.
 //!
-//! [`Template::parse`] refuses unsupported parts, with their lines. [`Stack::new`] sets the parameters. For each
-//! resource, [`Stack::wanted`] returns the desired members, and [`compare`] the edits needed to reach them.
+//! [`Template::parse`] refuses unsupported parts, with their lines. [`Stack::new`] sets the parameters and evaluates the
+//! conditions. For each resource in turn, the caller resolves [`Stack::references`], gets the desired members from [`Stack::wanted`] and the
+//! edits from [`compare`], and tells [`Stack::learn`] what the cluster has chosen.
 //!
 //! <https://docs.aws.amazon.com/AWSCloudFormation/latest/UserGuide/template-anatomy.html>
 
+mod budget;
 mod compare;
 mod document;
+mod dynamic;
 mod evaluate;
 mod expression;
+mod for_each;
+mod function;
+mod inputs;
+mod known;
 mod limits;
 mod order;
 mod parameter;
 mod problem;
 mod property;
+mod rule;
+mod selection;
 mod stack;
 mod template;
 mod types;
+mod value;
+mod wanted;
 
 pub use compare::{Change, Edit, Found, compare, is_same_policy};
-pub use evaluate::{Attribute, Attributes, Known};
+pub use inputs::Environment;
+pub use known::{Attribute, Attributes, Known, Resolved};
+pub use limits::TEMPLATE_BYTES_MAX;
 pub use problem::Problem;
-pub use stack::{Environment, Output, Stack, Wanted};
+pub use stack::{Output, Stack};
 pub use template::{Resource, Template};
 pub use types::{Member, ResourceType, TypeName};
+pub use wanted::Wanted;

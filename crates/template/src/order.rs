@@ -1,93 +1,54 @@
-//! Sorts the resources of a template, so that each follows its dependencies.
+//! Sorts resources or conditions, so that each follows its dependencies.
 
 use crate::Problem;
-use crate::template::Resource;
 use std::collections::{BTreeMap, BTreeSet};
 
-/// Sorts resources. Independent ones keep the order of the template.
-///
-/// # Errors
-/// If a dependency does not exist, or if there is a cycle.
-pub(crate) fn sort(resources: Vec<Resource>) -> Result<Vec<Resource>, Problem> {
-    let ids: BTreeSet<String> = resources.iter().map(|resource| resource.id.clone()).collect();
-    let mut needed = BTreeMap::new();
-    for resource in &resources {
-        if let Some((line, unknown)) = resource.depends_on.iter().find(|(_, id)| !ids.contains(id)) {
-            return Err(Problem::new(*line, format!("there is no resource {unknown}")).within(&resource.id));
-        }
-        needed.insert(resource.id.clone(), dependencies(resource, &ids));
-    }
-    let (mut waiting, mut sorted) = (resources, Vec::new());
-    while !waiting.is_empty() {
-        let free = waiting.iter().position(|resource| needed[&resource.id].is_empty());
-        let Some(free) = free else {
-            let circle = circle(&waiting[0].id, &needed);
-            let first = waiting.iter().find(|resource| resource.id == circle[0]).expect("a waiting resource");
-            return Err(Problem::new(first.line, format!("resources depend on each other: {}", circle.join(", "))));
-        };
-        let next = waiting.remove(free);
-        needed.values_mut().for_each(|ids| ids.retain(|id| *id != next.id));
-        sorted.push(next);
-    }
-    Ok(sorted)
+/// Entries that depend on each other.
+pub(crate) struct Circle {
+    /// The index of one of them.
+    pub(crate) first: usize,
+    names: String,
 }
 
-/// A cycle of dependencies, found from `id`. Every resource reachable from `id` must have a dependency.
-fn circle<'a>(id: &'a str, needed: &'a BTreeMap<String, BTreeSet<String>>) -> Vec<&'a str> {
-    let mut path = vec![id];
+impl Circle {
+    pub(crate) fn problem(&self, what: &str, line: usize) -> Problem {
+        Problem::new(line, format!("{what} depend on each other: {}", self.names))
+    }
+}
+
+/// Returns the indexes of entries, each of which is a name with the names that it needs. Independent entries keep their order. Unknown names
+/// are ignored.
+pub(crate) fn sort(entries: &[(&str, &BTreeSet<String>)]) -> Result<Vec<usize>, Circle> {
+    let indexes: BTreeMap<&str, usize> = entries.iter().enumerate().map(|(index, (name, _))| (*name, index)).collect();
+    let known =
+        |names: &BTreeSet<String>| names.iter().filter_map(|name| indexes.get(name.as_str()).copied()).collect();
+    let mut needs: Vec<BTreeSet<usize>> = entries.iter().map(|(_, names)| known(names)).collect();
+    let mut users = vec![Vec::new(); entries.len()];
+    for (user, needed) in needs.iter().enumerate() {
+        needed.iter().for_each(|index| users[*index].push(user));
+    }
+    let mut free: BTreeSet<usize> = (0..entries.len()).filter(|index| needs[*index].is_empty()).collect();
+    let mut sorted = Vec::new();
+    while let Some(next) = free.pop_first() {
+        sorted.push(next);
+        for user in &users[next] {
+            needs[*user].remove(&next);
+            free.extend(needs[*user].is_empty().then_some(*user));
+        }
+    }
+    let Some(waiting) = needs.iter().position(|needed| !needed.is_empty()) else { return Ok(sorted) };
+    let circle = circle(waiting, &needs);
+    Err(Circle { first: circle[0], names: circle.iter().map(|index| entries[*index].0).collect::<Vec<_>>().join(", ") })
+}
+
+/// A cycle of dependencies, found from `start`. Every entry reachable from it must have a dependency.
+fn circle(start: usize, needs: &[BTreeSet<usize>]) -> Vec<usize> {
+    let mut path = vec![start];
     loop {
-        let next = needed[path[path.len() - 1]].first().expect("a resource that needs none is not waiting");
-        if let Some(start) = path.iter().position(|id| id == next) {
+        let next = *needs[path[path.len() - 1]].first().expect("an entry that needs none is not waiting");
+        if let Some(start) = path.iter().position(|index| *index == next) {
             return path.split_off(start);
         }
         path.push(next);
-    }
-}
-
-fn dependencies(resource: &Resource, ids: &BTreeSet<String>) -> BTreeSet<String> {
-    let mut references = Vec::new();
-    resource.properties.iter().for_each(|property| property.value.references(&mut references));
-    let referred = references.into_iter().map(|reference| &reference.name).filter(|name| ids.contains(*name));
-    let explicit = resource.depends_on.iter().map(|(_, id)| id);
-    referred.chain(explicit).cloned().collect()
-}
-
-#[cfg(test)]
-mod tests {
-    use super::*;
-    use crate::Template;
-
-    #[test]
-    fn a_resource_follows_those_that_it_names() {
-        let key = |id: &str, more: &str| format!("  {id}: {{Type: 'AWS::KMS::Key', {more}}}\n");
-        let describes = |text: &str| format!("Properties: {{Description: {text}}}");
-        for (resources, expected) in [
-            (vec![key("C", ""), key("A", ""), key("B", "")], "C A B"),
-            (vec![key("A", &describes("!Ref B")), key("B", "")], "B A"),
-            (vec![key("A", &describes("!Sub '${B.Arn}'")), key("B", "DependsOn: C"), key("C", "")], "C B A"),
-            (
-                vec![key("A", "DependsOn: [B]"), key("B", "DependsOn: [A]"), key("C", "")],
-                "resources depend on each other: A, B",
-            ),
-            (
-                vec![
-                    key("A", "DependsOn: C"),
-                    key("B", "DependsOn: C"),
-                    key("C", "DependsOn: [D]"),
-                    key("D", "DependsOn: C"),
-                ],
-                "resources depend on each other: C, D",
-            ),
-            (vec![key("A", "DependsOn: A")], "resources depend on each other: A"),
-            (vec![key("A", "DependsOn: Z")], "A: there is no resource Z"),
-        ] {
-            let template = Template::parse(&format!("Resources:\n{}", resources.concat()));
-            let template = template.unwrap_or_else(|problems| panic!("{problems:?}"));
-            let found = match sort(template.resources) {
-                Ok(sorted) => sorted.iter().map(|resource| resource.id.as_str()).collect::<Vec<_>>().join(" "),
-                Err(problem) => problem.text,
-            };
-            assert_eq!(found, expected);
-        }
     }
 }

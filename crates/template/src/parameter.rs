@@ -4,18 +4,26 @@
 
 use crate::Problem;
 use crate::document::{Entry, Node};
-use crate::evaluate::Value;
-use regex::Regex;
+use crate::limits::PATTERN_BYTES_MAX;
+use crate::value::Value;
+use regex::{Regex, RegexBuilder};
+use std::collections::{BTreeMap, BTreeSet};
+
+/// The CDK's rule rejects old versions of its bootstrap stack. That stack holds assets, which no supported type has, so without the stack
+/// the version counts as this one.
+const CDK_BOOTSTRAP_VERSION: &str = "1000";
 
 /// A parameter's declaration.
 pub(crate) struct Parameter {
     pub(crate) name: String,
     line: usize,
     form: Form,
+    /// True if the given value is the name of a parameter in Parameter Store, which has the real value.
+    is_stored: bool,
     default: Option<String>,
     /// `NoEcho`: the value is a secret.
     pub(crate) is_secret: bool,
-    allowed_values: Option<Vec<String>>,
+    allowed_values: Option<BTreeSet<String>>,
     allowed_pattern: Option<Regex>,
     lengths: (Option<f64>, Option<f64>),
     numbers: (Option<f64>, Option<f64>),
@@ -28,6 +36,8 @@ enum Form {
     Number,
     Texts,
     Numbers,
+    /// The name of a parameter that exists in Parameter Store.
+    Name,
 }
 
 impl Parameter {
@@ -41,6 +51,7 @@ impl Parameter {
             name,
             line,
             form: Form::Text,
+            is_stored: false,
             default: None,
             is_secret: false,
             allowed_values: None,
@@ -53,18 +64,13 @@ impl Parameter {
         for Entry { line, name, value } in value.entries()? {
             match name.as_str() {
                 "Type" => {
-                    parameter.form = form(line, &value.text()?)?;
+                    (parameter.form, parameter.is_stored) = form(line, &value.text()?)?;
                     has_type = true;
                 }
-                "Default" => parameter.default = Some(value.texts()?.join(",")),
+                "Default" => parameter.default = Some(default(value)?),
                 "NoEcho" => parameter.is_secret = value.text()?.eq_ignore_ascii_case("true"),
-                "AllowedValues" => parameter.allowed_values = Some(value.texts()?),
-                "AllowedPattern" => {
-                    let pattern = Regex::new(&format!("^(?:{})$", value.text()?));
-                    parameter.allowed_pattern = Some(
-                        pattern.map_err(|_| Problem::new(line, "AllowedPattern is no pattern that is supported"))?,
-                    );
-                }
+                "AllowedValues" => parameter.allowed_values = Some(value.texts()?.into_iter().collect()),
+                "AllowedPattern" => parameter.allowed_pattern = Some(pattern(value)?),
                 "MinLength" => parameter.lengths.0 = Some(number(value)?),
                 "MaxLength" => parameter.lengths.1 = Some(number(value)?),
                 "MinValue" => parameter.numbers.0 = Some(number(value)?),
@@ -77,26 +83,51 @@ impl Parameter {
         if has_type { Ok(parameter) } else { Err(Problem::new(line, "Type is missing")) }
     }
 
-    /// The given value, or the default.
+    /// The name that has to be read from Parameter Store.
+    pub(crate) fn stored_name<'a>(&'a self, given: Option<&'a str>) -> Option<&'a str> {
+        given.or(self.default.as_deref()).filter(|_| self.is_stored)
+    }
+
+    /// The members of a list that is not in Parameter Store and not secret.
+    pub(crate) fn members<'a>(&'a self, given: Option<&'a str>) -> Option<Vec<&'a str>> {
+        let is_usable = self.is_list() && !self.is_stored && !self.is_secret;
+        given.or(self.default.as_deref()).filter(|_| is_usable).map(|text| self.parts(text))
+    }
+
+    /// The given value, or the default. `stored` has the values of Parameter Store.
     ///
     /// # Errors
     /// If there is none, or if it is not allowed. The error does not contain the value.
-    pub(crate) fn value(&self, given: Option<&str>) -> Result<Value, Problem> {
+    pub(crate) fn value(&self, given: Option<&str>, stored: &BTreeMap<String, String>) -> Result<Value, Problem> {
         let problem = |text: &str| Problem::new(self.line, text).within(&self.name);
         let text = given.or(self.default.as_deref());
-        let text = text.ok_or_else(|| {
+        let mut text = text.ok_or_else(|| {
             problem(&format!("the parameter has no value; give it with --parameter {}=...", self.name))
         })?;
-        let is_list = matches!(self.form, Form::Texts | Form::Numbers);
-        let parts: Vec<&str> = if is_list { text.split(',').map(str::trim).collect() } else { vec![text] };
-        if let Some(reason) = parts.iter().find_map(|part| self.reason_against(part)) {
+        let checked = if self.is_stored { vec![text] } else { self.parts(text) };
+        if let Some(reason) = checked.iter().find_map(|part| self.reason_against(part)) {
             return Err(problem(self.constraint.as_deref().unwrap_or(&reason)));
         }
-        let mut values = parts.into_iter().map(Value::text);
-        Ok(match is_list {
+        if self.is_stored {
+            let is_bootstrap = text.starts_with("/cdk-bootstrap/") && text.ends_with("/version");
+            let value = stored.get(text).map(String::as_str).or(is_bootstrap.then_some(CDK_BOOTSTRAP_VERSION));
+            let name = if self.is_secret { "of this name" } else { text };
+            let value = value.ok_or_else(|| problem(&format!("Parameter Store has no parameter {name}")))?;
+            text = if self.form == Form::Name { text } else { value };
+        }
+        let mut values = self.parts(text).into_iter().map(Value::text);
+        Ok(match self.is_list() {
             true => Value::List(values.collect()),
             false => values.next().expect("a text is one part"),
         })
+    }
+
+    fn is_list(&self) -> bool {
+        matches!(self.form, Form::Texts | Form::Numbers)
+    }
+
+    fn parts<'a>(&self, text: &'a str) -> Vec<&'a str> {
+        if self.is_list() { text.split(',').map(str::trim).collect() } else { vec![text] }
     }
 
     fn reason_against(&self, part: &str) -> Option<String> {
@@ -118,19 +149,59 @@ impl Parameter {
             return Some("the value does not match AllowedPattern".to_owned());
         }
         let allowed = self.allowed_values.as_ref()?;
-        let is_allowed = allowed.iter().any(|value| value == part);
-        (!is_allowed).then(|| format!("the value is not one of {}", allowed.join(", ")))
+        let all = || allowed.iter().map(String::as_str).collect::<Vec<_>>().join(", ");
+        (!allowed.contains(part)).then(|| format!("the value is not one of {}", all()))
     }
 }
 
-fn form(line: usize, name: &str) -> Result<Form, Problem> {
-    match name {
-        "String" => Ok(Form::Text),
-        "Number" => Ok(Form::Number),
-        "CommaDelimitedList" | "List<String>" => Ok(Form::Texts),
-        "List<Number>" => Ok(Form::Numbers),
+/// The form of a type's values, and whether they are in Parameter Store.
+fn form(line: usize, name: &str) -> Result<(Form, bool), Problem> {
+    let stored = name.strip_prefix("AWS::SSM::Parameter::Value<").and_then(|inner| inner.strip_suffix('>'));
+    match (stored.unwrap_or(name), stored.is_some()) {
+        ("String", is_stored) => Ok((Form::Text, is_stored)),
+        ("CommaDelimitedList" | "List<String>", is_stored) => Ok((Form::Texts, is_stored)),
+        ("Number", false) => Ok((Form::Number, false)),
+        ("List<Number>", false) => Ok((Form::Numbers, false)),
+        ("AWS::SSM::Parameter::Name", false) => Ok((Form::Name, true)),
         _ => Err(Problem::new(line, format!("parameters of the type {name} are not supported"))),
     }
+}
+
+fn default(node: Node) -> Result<String, Problem> {
+    let line = node.line;
+    let text = match Value::literal(node) {
+        Value::List(list) => {
+            list.into_iter().map(Value::into_text).collect::<Result<Vec<_>, _>>().map(|all| all.join(","))
+        }
+        value => value.into_text(),
+    };
+    text.map_err(|problem| problem.or_line(line).within("Default"))
+}
+
+/// Compiles a pattern of Java, whose classes `\w`, `\d` and `\s` have only ASCII characters.
+fn pattern(node: Node) -> Result<Regex, Problem> {
+    let (line, text, mut ascii) = (node.line, node.text()?, String::new());
+    let mut characters = text.chars();
+    while let Some(character) = characters.next() {
+        let escaped = if character == '\\' { characters.next() } else { None };
+        let class = match escaped.map(|letter| letter.to_ascii_lowercase()) {
+            Some('w') => "word",
+            Some('d') => "digit",
+            Some('s') => "space",
+            _ => {
+                ascii.extend(std::iter::once(character).chain(escaped));
+                continue;
+            }
+        };
+        let not = if escaped.is_some_and(char::is_uppercase) { "^" } else { "" };
+        ascii += &format!("[[:{not}{class}:]]");
+    }
+    let reason = |cause| match cause {
+        regex::Error::CompiledTooBig(_) => format!("needs more than the limit of {PATTERN_BYTES_MAX} bytes"),
+        _ => "is invalid, or has a look-around or a backreference, which are not supported".to_owned(),
+    };
+    let built = RegexBuilder::new(&format!("^(?:{ascii})$")).size_limit(PATTERN_BYTES_MAX).build();
+    built.map_err(|cause| Problem::new(line, format!("AllowedPattern {}", reason(cause))))
 }
 
 fn number(node: Node) -> Result<f64, Problem> {
@@ -145,10 +216,11 @@ mod tests {
     fn given(declaration: &str, given: Option<&str>) -> String {
         let entries = Node::parse(&format!("P: {declaration}")).and_then(Node::entries).expect("YAML");
         let parameter = entries.into_iter().next().map(Parameter::read).expect("an entry");
-        match parameter.and_then(|parameter| parameter.value(given)) {
+        let stored = BTreeMap::from([("/stored".to_owned(), "a,b".to_owned())]);
+        match parameter.and_then(|parameter| parameter.value(given, &stored)) {
             Ok(Value::Scalar { text, .. }) => text,
             Ok(Value::List(list)) => format!("{} values", list.len()),
-            Ok(Value::Map(_)) => unreachable!("parameters are texts and lists"),
+            Ok(Value::Map(_) | Value::Absent) => unreachable!("parameters are texts and lists"),
             Err(problem) => problem.text,
         }
     }
@@ -170,6 +242,14 @@ mod tests {
             ("{Type: CommaDelimitedList}", Some("a, b"), "2 values"),
             ("{Type: List<Number>, Default: '1,2,3'}", None, "3 values"),
             ("{Type: 'AWS::EC2::VPC::Id'}", None, "parameters of the type AWS::EC2::VPC::Id are not supported"),
+            (r"{Type: String, AllowedPattern: '^[\w.-]{1,900}$'}", Some("a.b_1"), "a.b_1"),
+            (r"{Type: String, AllowedPattern: '\w'}", Some("é"), "P: the value does not match AllowedPattern"),
+            (r"{Type: String, AllowedPattern: '\\d\S\p{L}'}", Some(r"\d-é"), r"\d-é"),
+            ("{Type: String, Default: null}", None, "Default: a text is expected, and null without quotes is null"),
+            ("{Type: 'AWS::SSM::Parameter::Value<String>'}", Some("/stored"), "a,b"),
+            ("{Type: 'AWS::SSM::Parameter::Value<List<String>>'}", Some("/stored"), "2 values"),
+            ("{Type: 'AWS::SSM::Parameter::Name'}", Some("/stored"), "/stored"),
+            ("{Type: 'AWS::SSM::Parameter::Name'}", Some("/other"), "P: Parameter Store has no parameter /other"),
             ("{Default: a}", None, "Type is missing"),
             ("{Type: String, Echo: a}", None, "a parameter has no member Echo"),
         ] {

@@ -2,7 +2,7 @@
 
 use std::fmt;
 
-/// An error. Its text contains names from the template, but no values.
+/// An error. Its text contains names from the template, but no secrets.
 #[derive(Debug, Clone, PartialEq, Eq)]
 pub struct Problem {
     /// The line in the template, starting at 1. 0 if the error is not in the template.
@@ -14,6 +14,11 @@ pub struct Problem {
 impl Problem {
     pub(crate) fn new(line: usize, text: impl Into<String>) -> Self {
         Self { line, text: text.into() }
+    }
+
+    /// The same problem, at this line if it has none.
+    pub(crate) fn or_line(self, line: usize) -> Self {
+        Self { line: if self.line == 0 { line } else { self.line }, ..self }
     }
 
     /// The same problem, with the name of the part that contains it.

@@ -3,8 +3,8 @@
 //! Templates allow several notations: a number can be a text, and a policy can be a JSON text. Each kind of value has
 //! one normal form.
 
-use crate::document::{Content, Node};
-use crate::evaluate::Value;
+use crate::document::Node;
+use crate::value::Value;
 use serde_json::{Map, Value as Json};
 
 /// The kind of a property's value, with its normal form.
@@ -97,38 +97,24 @@ impl Kind {
 }
 
 fn text(value: Value) -> Result<String, String> {
-    match value {
-        Value::Scalar { text, is_plain: true } if ["null", "Null", "NULL", "~"].contains(&text.as_str()) => {
-            Err(format!("a text is expected, and {text} without quotes is null"))
-        }
-        Value::Scalar { text, .. } => Ok(text),
-        _ => Err("a text is expected".to_owned()),
-    }
+    value.into_text().map_err(|problem| problem.text)
 }
 
 fn policy(value: Value) -> Result<Json, String> {
     let document = match value {
         // The template's own parser keeps the digits of numbers, and rejects a name that is there twice.
         Value::Scalar { text, .. } if serde_json::from_str::<Json>(&text).is_ok() => {
-            json(literal(Node::parse(&text).map_err(|problem| format!("in the policy, {problem}"))?))
+            json(Value::literal(Node::parse(&text).map_err(|problem| format!("in the policy, {problem}"))?))
         }
         value => json(value),
     };
     if document.is_object() { Ok(document) } else { Err("a policy is expected".to_owned()) }
 }
 
-/// A node as a value, without evaluating functions.
-fn literal(node: Node) -> Value {
-    match node.content {
-        Content::Scalar { text, is_plain } => Value::Scalar { text, is_plain },
-        Content::List(list) => Value::List(list.into_iter().map(literal).collect()),
-        Content::Map(map) => Value::Map(map.into_iter().map(|entry| (entry.name, literal(entry.value))).collect()),
-    }
-}
-
 /// A value as JSON. Texts without quotes can be numbers, booleans or null.
-fn json(value: Value) -> Json {
+pub(crate) fn json(value: Value) -> Json {
     match value {
+        Value::Absent => Json::Null,
         Value::Scalar { text, is_plain: false } => Json::String(text),
         Value::Scalar { text, .. } => match text.as_str() {
             "" | "~" | "null" => Json::Null,
@@ -227,7 +213,10 @@ fn account_of_root(arn: &str) -> Option<&str> {
 #[cfg(test)]
 mod tests {
     use super::*;
-    use crate::evaluate::testing::value;
+
+    fn value(text: &str) -> Value {
+        Value::literal(Node::parse(text).expect("YAML"))
+    }
 
     #[test]
     fn each_kind_has_one_normal_form() {

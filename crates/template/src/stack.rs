@@ -1,67 +1,29 @@
 //! A template with its parameters: the desired state of each resource.
 
-use crate::evaluate::{Attribute, Evaluated, Known, Resolved, Value, evaluate};
-use crate::expression::{Expression, REF, Reference};
-use crate::limits::STACK_NAME_CHARS_MAX;
-use crate::property::Kind;
-use crate::template::Property;
-use crate::types::{Member, Source, TypeName};
-use crate::{Problem, Resource, Template, order};
-use serde_json::{Map, Value as Json};
+use crate::budget::Budget;
+use crate::evaluate::Scope;
+use crate::expression::Expression;
+use crate::inputs::{Environment, Inputs};
+use crate::known::{Attributes, Known, Resolved};
+use crate::limits::DYNAMIC_REFERENCES_MAX;
+use crate::template::Declared;
+use crate::types::TypeName;
+use crate::value::Value;
+use crate::wanted::{Evaluator, Goal, Wanted};
+use crate::{Problem, Resource, Template, selection};
+use serde_json::Value as Json;
 use std::collections::{BTreeMap, BTreeSet};
-
-/// The environment of a stack, which provides the pseudo parameters.
-#[derive(Debug, Clone, PartialEq, Eq)]
-pub struct Environment {
-    /// The name of the stack. It is part of the names of resources without an explicit name.
-    pub stack: String,
-    /// Such as `us-east-1`.
-    pub region: String,
-    /// Such as `aws`.
-    pub partition: String,
-    /// The default account of resources.
-    pub account: String,
-}
 
 /// A template with parameter values.
 pub struct Stack {
-    environment: Environment,
-    /// In the order of creation.
+    inputs: Inputs,
+    /// Those whose condition holds, in the order of creation.
     resources: Vec<Resource>,
     /// The account of each resource, by logical id.
     accounts: BTreeMap<String, String>,
-    parameters: Parameters,
-    outputs: Vec<(String, Expression)>,
-}
-
-/// Values by name, each with whether it is a secret.
-type Parameters = BTreeMap<String, (Value, bool)>;
-
-/// The desired state of a resource. It may contain secrets, so it has no Debug.
-pub struct Wanted<'a> {
-    /// The resource.
-    pub resource: &'a Resource,
-    /// Its account.
-    pub account: &'a str,
-    /// Its name in the cluster. `None` if it depends on a missing resource.
-    pub name: Option<String>,
-    /// The ARN, if the resource is a user, group, role or managed policy. `None` also if the name is not known.
-    pub arn: Option<String>,
-    pub(crate) members: Vec<(&'a Property, Goal)>,
-    /// The members that contain a secret.
-    pub(crate) secrets: BTreeSet<&'static str>,
-    /// Entries that other resources of the stack add to members, such as policies attached to a role.
-    pub(crate) added_by_others: BTreeMap<&'static str, BTreeSet<String>>,
-}
-
-/// The desired value of a member.
-#[derive(Clone, PartialEq)]
-pub(crate) enum Goal {
-    Value(Json),
-    /// Only known when another resource exists.
-    Later,
-    /// Depends on a secret that the cluster shows only once.
-    Withheld,
+    outputs: Vec<Declared>,
+    /// What the template alone says about the resources.
+    known: Known,
 }
 
 /// An output of the stack. It may be a secret, so it has no Debug.
@@ -75,40 +37,61 @@ pub struct Output {
 }
 
 impl Stack {
-    /// Sets the parameters of a template.
+    /// Sets the parameters of a template, and evaluates everything that does not depend on the cluster.
     ///
     /// # Errors
-    /// Missing and invalid parameter values, unknown references and circular dependencies.
+    /// Missing and invalid parameter values, broken rules, unknown references, circular dependencies and exceeded limits.
     pub fn new(
         template: Template,
         given: &BTreeMap<String, String>,
         environment: Environment,
     ) -> Result<Self, Vec<Problem>> {
-        let Template { parameters: declared, resources, outputs, account } = template;
-        let mut problems: Vec<Problem> = check_name(&environment.stack).err().into_iter().collect();
-        let unknown = given.keys().filter(|name| !declared.iter().any(|parameter| parameter.name == **name));
-        problems.extend(unknown.map(|name| Problem::new(0, format!("the template has no parameter {name}"))));
-        let mut parameters = Parameters::new();
-        for parameter in declared {
-            match parameter.value(given.get(&parameter.name).map(String::as_str)) {
-                Ok(value) => drop(parameters.insert(parameter.name, (value, parameter.is_secret))),
-                Err(problem) => problems.push(problem),
+        let Template { parameters, mappings, conditions, rules, resources, outputs, account } = template;
+        let budget = Budget::default();
+        let mut inputs = Inputs::new(parameters, given, mappings, environment)?;
+        inputs.environment.account = account_of(&inputs, account.as_ref(), &budget).map_err(|problem| vec![problem])?;
+        inputs.decide(&conditions, &budget).map_err(|problem| vec![problem])?;
+        let broken: Vec<Problem> = rules.iter().filter_map(|rule| rule.check(&inputs, &budget).err()).collect();
+        if !broken.is_empty() {
+            return Err(broken);
+        }
+        let (resources, outputs) = selection::select(&inputs, resources, outputs)?;
+        let (accounts, known) = Default::default();
+        let mut stack = Self { inputs, resources: Vec::new(), accounts, outputs, known };
+        let mut references = BTreeSet::new();
+        for resource in resources {
+            stack.add(resource, &mut references, &budget).map_err(|problem| vec![problem])?;
+        }
+        stack.outputs(&stack.known).map_err(|problem| vec![problem])?;
+        Ok(stack)
+    }
+
+    /// Adds a resource after its dependencies, without the properties that are `AWS::NoValue`.
+    fn add(
+        &mut self,
+        mut resource: Resource,
+        references: &mut BTreeSet<String>,
+        budget: &Budget,
+    ) -> Result<(), Problem> {
+        let account = account_of(&self.inputs, resource.account.as_ref(), budget);
+        self.accounts.insert(resource.id.clone(), account.map_err(|problem| problem.within(&resource.id))?);
+        let (evaluator, mut absent) = (self.evaluator(&resource, &self.known, budget), Vec::new());
+        for property in &resource.properties {
+            match evaluator.written(property)?.value {
+                Value::Absent => absent.push(property.member.name),
+                value => references.extend(evaluator.references(property, value)?),
             }
         }
-        if !problems.is_empty() {
-            return Err(problems);
+        if references.len() > DYNAMIC_REFERENCES_MAX {
+            let text = format!("there are more than the limit of {DYNAMIC_REFERENCES_MAX} dynamic references");
+            return Err(Problem::new(resource.line, text).within(&resource.id));
         }
-        let resources = order::sort(resources).map_err(|problem| vec![problem])?;
-        let mut stack = Self { environment, resources, accounts: BTreeMap::new(), parameters, outputs };
-        stack.check_references()?;
-        let own = stack.account(account.as_ref()).map_err(|problem| vec![problem])?;
-        stack.environment.account = own;
-        for resource in &stack.resources {
-            let account =
-                stack.account(resource.account.as_ref()).map_err(|problem| vec![problem.within(&resource.id)])?;
-            stack.accounts.insert(resource.id.clone(), account);
-        }
-        Ok(stack)
+        resource.properties.retain(|property| !absent.contains(&property.member.name));
+        resource.check_required().map_err(|problem| problem.within(&resource.id))?;
+        let attributes = self.evaluator(&resource, &self.known, budget).attributes()?;
+        self.known.attributes.insert(resource.id.clone(), attributes);
+        self.resources.push(resource);
+        Ok(())
     }
 
     /// The resources, in the order of creation.
@@ -121,37 +104,82 @@ impl Stack {
         self.accounts.values().map(String::as_str).collect()
     }
 
-    /// The desired state of a resource. `known` contains the attributes of existing resources.
+    /// The account of a resource.
+    pub fn account(&self, resource: &Resource) -> &str {
+        &self.accounts[&resource.id]
+    }
+
+    /// What is known before the cluster is asked.
+    pub fn known(&self) -> Known {
+        self.known.clone()
+    }
+
+    /// Adds the attributes of a resource that was found or created.
+    ///
+    /// # Errors
+    /// If a value that depends on them is invalid.
+    pub fn learn(&self, resource: &Resource, attributes: Attributes, known: &mut Known) -> Result<(), Problem> {
+        known.found.insert(resource.id.clone(), attributes);
+        self.update(resource, known)
+    }
+
+    /// The dynamic references of a resource, with their braces. Those that depend on a missing resource are left out.
+    ///
+    /// # Errors
+    /// If a property's value is invalid.
+    pub fn references(&self, resource: &Resource, known: &Known) -> Result<BTreeSet<String>, Problem> {
+        let (budget, mut references) = (Budget::default(), BTreeSet::new());
+        let evaluator = self.evaluator(resource, known, &budget);
+        for property in &resource.properties {
+            let found = evaluator.written(property)?;
+            if found.marks.is_known() {
+                references.extend(evaluator.references(property, found.value)?);
+            }
+        }
+        Ok(references)
+    }
+
+    /// Adds the values of [`Self::references`].
+    ///
+    /// # Errors
+    /// If a value that depends on them is invalid.
+    pub fn resolve(&self, resource: &Resource, values: Resolved, known: &mut Known) -> Result<(), Problem> {
+        known.resolved.insert(resource.id.clone(), values);
+        self.update(resource, known)
+    }
+
+    /// Computes the attributes of a resource again, and those that depend on them.
+    fn update(&self, first: &Resource, known: &mut Known) -> Result<(), Problem> {
+        let (budget, mut changed) = (Budget::default(), BTreeSet::new());
+        for resource in &self.resources {
+            if resource.id == first.id || !resource.dependencies.is_disjoint(&changed) {
+                let attributes = self.evaluator(resource, known, &budget).attributes()?;
+                if known.attributes.get(&resource.id) != Some(&attributes) {
+                    known.attributes.insert(resource.id.clone(), attributes);
+                    changed.insert(resource.id.clone());
+                }
+            }
+        }
+        Ok(())
+    }
+
+    /// The desired state of a resource.
     ///
     /// # Errors
     /// If a property's value has the wrong type.
     pub fn wanted<'a>(&'a self, resource: &'a Resource, known: &Known) -> Result<Wanted<'a>, Problem> {
-        let within = |problem: Problem| problem.within(&resource.id);
-        let mut secrets = BTreeSet::new();
-        let mut goal = |property: &'a Property| {
-            let (goal, is_secret) = self.goal(resource, property, known)?;
+        let budget = Budget::default();
+        let evaluator = self.evaluator(resource, known, &budget);
+        let (mut members, mut secrets) = (Vec::new(), BTreeSet::new());
+        for property in &resource.properties {
+            let (goal, is_secret) = evaluator.goal(property)?;
             secrets.extend(is_secret.then_some(property.member.name));
-            Ok((property, goal))
-        };
-        let members = resource.properties.iter().map(&mut goal).collect::<Result<_, Problem>>().map_err(within)?;
-        let name = self.name(resource, known).map_err(within)?;
-        let arn = |(_, source): &(_, Source)| match (source, &name) {
-            (Source::Arn(kind), Some(name)) => Some(self.iam_arn(resource, kind, name, known)),
-            _ => None,
-        };
-        let arn = resource.kind.attributes.iter().find_map(arn).transpose().map_err(within)?;
-        Ok(Wanted {
-            arn,
-            resource,
-            account: &self.accounts[&resource.id],
-            members,
-            secrets,
-            added_by_others: name
-                .as_deref()
-                .map(|name| self.added_by_others(resource, name, known))
-                .unwrap_or_default(),
-            name,
-        })
+            members.push((property, goal));
+        }
+        let (name, arn) = (evaluator.name()?, evaluator.arn()?);
+        let added_by_others =
+            name.as_deref().map(|name| self.added_by_others(resource, name, known)).unwrap_or_default();
+        Ok(Wanted { resource, account: self.account(resource), name, arn, members, secrets, added_by_others })
     }
 
     /// The outputs.
@@ -159,158 +187,23 @@ impl Stack {
     /// # Errors
     /// If one is not a text.
     pub fn outputs(&self, known: &Known) -> Result<Vec<Output>, Problem> {
-        let output = |(name, expression): &(String, Expression)| {
-            let found =
-                self.evaluate(&self.environment.account, expression, known).map_err(|problem| problem.within(name))?;
-            let value = match found.value {
-                Value::List(list) => {
-                    list.into_iter().map(|part| Kind::Text.normal(part)).collect::<Result<Vec<_>, _>>()
-                }
-                value => Kind::Text.normal(value).map(|text| vec![text]),
+        let (inputs, budget) = (&self.inputs, &Budget::default());
+        let scope = Scope { inputs, account: &inputs.environment.account, known, budget };
+        let output = |declared: &Declared| {
+            let found = scope.evaluate(&declared.value)?;
+            let text = match found.value {
+                Value::List(list) => list.into_iter().map(Value::into_text).collect::<Result<Vec<_>, _>>()?.join(","),
+                value => value.into_text()?,
             };
-            let texts = value.map_err(|reason| Problem::new(0, reason).within(name))?;
-            let text = texts.iter().filter_map(Json::as_str).collect::<Vec<_>>().join(",");
-            let is_known = !found.is_later && !found.is_withheld;
-            Ok(Output { name: name.clone(), value: is_known.then_some(text), is_secret: found.is_secret })
+            let value = found.marks.is_known().then_some(text);
+            Ok(Output { name: declared.name.clone(), value, is_secret: found.marks.is_secret })
         };
-        self.outputs.iter().map(output).collect()
+        let at = |declared: &Declared, problem: Problem| problem.or_line(declared.line).within(&declared.name);
+        self.outputs.iter().map(|declared| output(declared).map_err(|problem| at(declared, problem))).collect()
     }
 
-    fn account(&self, named: Option<&Expression>) -> Result<String, Problem> {
-        let Some(expression) = named else { return Ok(self.environment.account.clone()) };
-        let found = self.evaluate(&self.environment.account, expression, &Known::new())?;
-        let account = Kind::Text.normal(found.value).map_err(|reason| Problem::new(0, reason))?;
-        let account =
-            account.as_str().filter(|text| text.len() == 12 && text.bytes().all(|byte| byte.is_ascii_digit()));
-        account.map(str::to_owned).ok_or_else(|| Problem::new(0, "an Account is a text of twelve digits"))
-    }
-
-    /// The desired value of a property, and whether it is secret.
-    fn goal(&self, resource: &Resource, property: &Property, known: &Known) -> Result<(Goal, bool), Problem> {
-        let Property { line, member, value } = property;
-        let within = |text: String| Problem::new(*line, text).within(member.name);
-        let found = self.evaluate(&self.accounts[&resource.id], value, known);
-        let found = found.map_err(|problem| within(problem.text))?;
-        let is_secret = found.is_secret || member.is_secret;
-        let goal = match found {
-            Evaluated { is_withheld: true, .. } => Goal::Withheld,
-            Evaluated { is_later: true, .. } => Goal::Later,
-            Evaluated { value, .. } => member.kind.normal(value).map(Goal::Value).map_err(within)?,
-        };
-        Ok((goal, is_secret))
-    }
-
-    fn evaluate(&self, account: &str, expression: &Expression, known: &Known) -> Result<Evaluated, Problem> {
-        evaluate(expression, &|reference| self.resolve(account, reference, known))
-    }
-
-    fn resolve(&self, account: &str, reference: &Reference, known: &Known) -> Result<Resolved, Problem> {
-        let text = |text: String| Resolved::Value { value: Value::text(text), is_secret: false };
-        if let Some(value) = self.pseudo_parameter(account, &reference.name) {
-            return Ok(text(value.to_owned()));
-        }
-        if let Some((value, is_secret)) = self.parameters.get(&reference.name) {
-            return Ok(Resolved::Value { value: value.clone(), is_secret: *is_secret });
-        }
-        let (resource, source) = self.referred(reference)?;
-        if let Some(found) = known.get(&resource.id).and_then(|attributes| attributes.get(reference.attribute.as_str()))
-        {
-            return Ok(match found {
-                Attribute::Text(value) => {
-                    Resolved::Value { value: Value::text(value), is_secret: source == Source::Secret }
-                }
-                Attribute::Withheld => Resolved::Withheld,
-            });
-        }
-        let name = match source {
-            Source::Cluster | Source::Secret => return Ok(Resolved::Later),
-            Source::Property(name) => return self.property(resource, name, known),
-            Source::Name | Source::Arn(_) => self.name(resource, known)?,
-        };
-        let Some(name) = name else { return Ok(Resolved::Later) };
-        Ok(match source {
-            Source::Arn(kind) => text(self.iam_arn(resource, kind, &name, known)?),
-            _ => text(name),
-        })
-    }
-
-    fn pseudo_parameter<'a>(&'a self, account: &'a str, name: &str) -> Option<&'a str> {
-        match name {
-            "AWS::AccountId" => Some(account),
-            "AWS::Partition" => Some(&self.environment.partition),
-            "AWS::Region" => Some(&self.environment.region),
-            "AWS::StackName" => Some(&self.environment.stack),
-            "AWS::URLSuffix" if self.environment.partition == "aws-cn" => Some("amazonaws.com.cn"),
-            "AWS::URLSuffix" => Some("amazonaws.com"),
-            _ => None,
-        }
-    }
-
-    fn referred(&self, reference: &Reference) -> Result<(&Resource, Source), Problem> {
-        let Reference { line, name, attribute } = reference;
-        let unknown = || Problem::new(*line, format!("there is no parameter or resource {name}"));
-        let resource = self.resources.iter().find(|resource| resource.id == *name).ok_or_else(unknown)?;
-        let missing =
-            || Problem::new(*line, format!("{name} is of {}, which has no attribute {attribute}", resource.kind));
-        Ok((resource, resource.kind.attribute(attribute).ok_or_else(missing)?))
-    }
-
-    /// An attribute that is the value of a property.
-    fn property(&self, resource: &Resource, name: &str, known: &Known) -> Result<Resolved, Problem> {
-        let Some(property) = resource.property(name) else { return Ok(Resolved::Later) };
-        let found = self.evaluate(&self.accounts[&resource.id], &property.value, known)?;
-        // The value of a SecureString parameter is a secret.
-        let is_plain = |value: &Value| matches!(value, Value::Scalar { text, .. } if text != "SecureString");
-        let is_secret = found.is_secret
-            || (name == "Value"
-                && match resource.property("Type") {
-                    Some(kind) => !is_plain(&self.evaluate(&self.accounts[&resource.id], &kind.value, known)?.value),
-                    None => false,
-                });
-        Ok(match found {
-            Evaluated { is_withheld: true, .. } => Resolved::Withheld,
-            Evaluated { is_later: true, .. } => Resolved::Later,
-            Evaluated { value, .. } => Resolved::Value { value, is_secret },
-        })
-    }
-
-    /// The name of a resource in the cluster. The default name consists of the stack name and the logical id, so that
-    /// later runs find the resource. `None` if the name depends on a missing resource.
-    fn name(&self, resource: &Resource, known: &Known) -> Result<Option<String>, Problem> {
-        let stack = &self.environment.stack;
-        let Some(property) = resource.kind.named_by.and_then(|name| resource.property(name)) else {
-            return Ok(Some(match resource.kind.name {
-                // Keys have no names. An alias identifies the key.
-                TypeName::Key | TypeName::ReplicaKey => format!("alias/lockstep/{stack}/{}", resource.id),
-                _ => format!("{stack}-{}", resource.id),
-            }));
-        };
-        // Properties may be evaluated before all accounts are known. The account does not affect names.
-        let account = self.accounts.get(&resource.id).unwrap_or(&self.environment.account);
-        let found = self.evaluate(account, &property.value, known)?;
-        if found.is_later || found.is_withheld {
-            return Ok(None);
-        }
-        let text = Kind::Text.normal(found.value);
-        let text = text.map_err(|reason| Problem::new(property.line, reason).within(property.member.name))?;
-        let name = text.as_str().map(|text| match resource.kind.name {
-            // The ARN contains the URL without its scheme.
-            TypeName::IdentityProvider => text.strip_prefix("https://").unwrap_or(text),
-            _ => text,
-        });
-        Ok(name.map(str::to_owned))
-    }
-
-    fn iam_arn(&self, resource: &Resource, kind: &str, name: &str, known: &Known) -> Result<String, Problem> {
-        let account = self.accounts.get(&resource.id).unwrap_or(&self.environment.account);
-        let path = match resource.property("Path") {
-            Some(path) => match self.evaluate(account, &path.value, known)?.value {
-                Value::Scalar { text, .. } => text,
-                _ => return Err(Problem::new(path.line, "a text is expected").within("Path")),
-            },
-            None => "/".to_owned(),
-        };
-        Ok(format!("arn:{}:iam::{account}:{kind}{path}{name}", self.environment.partition))
+    fn evaluator<'a>(&'a self, resource: &'a Resource, known: &'a Known, budget: &'a Budget) -> Evaluator<'a> {
+        Evaluator { resource, scope: Scope { inputs: &self.inputs, account: self.account(resource), known, budget } }
     }
 
     /// The entries that other resources add to members of a user, group or role.
@@ -322,7 +215,8 @@ impl Stack {
             TypeName::Role => ("Roles", "RoleName"),
             _ => return added,
         };
-        for other in self.resources.iter().filter(|other| self.accounts[&other.id] == self.accounts[&to.id]) {
+        let budget = Budget::default();
+        for other in self.resources.iter().filter(|other| self.account(other) == self.account(to)) {
             let (member, property) = match other.kind.name {
                 TypeName::InlinePolicy => ("Policies", listed_in),
                 TypeName::UserPolicy | TypeName::GroupPolicy | TypeName::RolePolicy => ("Policies", named_in),
@@ -330,81 +224,26 @@ impl Stack {
                 TypeName::GroupMembers => ("Groups", listed_in),
                 _ => continue,
             };
-            let Some(property) = other.property(property) else { continue };
-            let lists_it = match self.goal(other, property, known) {
+            let Some(property) = other.property(property).filter(|_| to.property(member).is_some()) else { continue };
+            let evaluator = self.evaluator(other, known, &budget);
+            let lists_it = match evaluator.goal(property) {
                 Ok((Goal::Value(Json::String(one)), _)) => one == name,
                 Ok((Goal::Value(list), _)) => list.get(name).is_some(),
                 _ => false,
             };
-            let Ok(Some(entry)) = self.name(other, known) else { continue };
-            let entry = match other.kind.name {
-                TypeName::ManagedPolicy => self.iam_arn(other, "policy", &entry, known).ok(),
-                _ => Some(entry),
-            };
-            if let (true, Some(entry)) = (lists_it, entry) {
+            let entry = if other.kind.name == TypeName::ManagedPolicy { evaluator.arn() } else { evaluator.name() };
+            if let (true, Ok(Some(entry))) = (lists_it, entry) {
                 added.entry(member).or_default().insert(entry);
             }
         }
         added
     }
-
-    /// Checks all references in advance.
-    fn check_references(&self) -> Result<(), Vec<Problem>> {
-        let is_known = |reference: &Reference| {
-            let is_plain = reference.attribute == REF
-                && (self.parameters.contains_key(&reference.name)
-                    || self.pseudo_parameter("", &reference.name).is_some());
-            if is_plain { Ok(()) } else { self.referred(reference).map(drop) }
-        };
-        let properties = self.resources.iter().flat_map(|resource| {
-            resource
-                .properties
-                .iter()
-                .map(|property| (format!("{}: {}", resource.id, property.member.name), &property.value))
-        });
-        let outputs = self.outputs.iter().map(|(name, value)| (name.clone(), value));
-        let mut problems = Vec::new();
-        for (part, value) in properties.chain(outputs) {
-            let mut references = Vec::new();
-            value.references(&mut references);
-            problems.extend(
-                references
-                    .into_iter()
-                    .filter_map(|reference| is_known(reference).err())
-                    .map(|problem| problem.within(&part)),
-            );
-        }
-        if problems.is_empty() { Ok(()) } else { Err(problems) }
-    }
 }
 
-impl Wanted<'_> {
-    /// The value of a property. `None` if the template omits it, or if it is not known yet.
-    pub fn value(&self, name: &str) -> Option<&Json> {
-        self.members.iter().find(|(property, _)| property.member.name == name).and_then(|(_, goal)| match goal {
-            Goal::Value(value) => Some(value),
-            Goal::Later | Goal::Withheld => None,
-        })
-    }
-
-    /// The values of these properties, as members of an AWS request.
-    pub fn request(&self, names: &[&str]) -> Map<String, Json> {
-        names.iter().filter_map(|name| Some(((*name).to_owned(), self.value(name)?.clone()))).collect()
-    }
-
-    /// True if the member is the resource's name.
-    pub(crate) fn is_name(&self, member: &Member) -> bool {
-        self.resource.kind.named_by == Some(member.name)
-    }
-}
-
-/// <https://docs.aws.amazon.com/AWSCloudFormation/latest/APIReference/API_CreateStack.html>
-fn check_name(stack: &str) -> Result<(), Problem> {
-    let is_well = stack.starts_with(|first: char| first.is_ascii_alphabetic())
-        && stack.bytes().all(|byte| byte.is_ascii_alphanumeric() || byte == b'-')
-        && stack.len() <= STACK_NAME_CHARS_MAX;
-    let text = || {
-        format!("the stack cannot have the name {stack}: it starts with a letter, and has letters, digits and hyphens")
-    };
-    if is_well { Ok(()) } else { Err(Problem::new(0, text())) }
+/// The account that `Metadata` names, or the default one.
+fn account_of(inputs: &Inputs, named: Option<&Expression>, budget: &Budget) -> Result<String, Problem> {
+    let Some(expression) = named else { return Ok(inputs.environment.account.clone()) };
+    let account = inputs.evaluate(expression, budget)?.into_text()?;
+    let is_account = account.len() == 12 && account.bytes().all(|byte| byte.is_ascii_digit());
+    if is_account { Ok(account) } else { Err(Problem::new(0, "an Account is a text of twelve digits")) }
 }

@@ -1,20 +1,36 @@
 //! A template and its sections.
 
 use crate::Problem;
-use crate::document::{Entry, Node};
-use crate::expression::Expression;
-use crate::limits::{OUTPUTS_MAX, PARAMETERS_MAX, RESOURCES_MAX};
+use crate::budget::Budget;
+use crate::document::{Content, Entry, Node};
+use crate::expression::{CONDITION, Condition, Expression};
+use crate::for_each::Loops;
+use crate::inputs::{Definition, Mapping};
+use crate::limits::{CONDITIONS_MAX, MAPPINGS_MAX, OUTPUTS_MAX, PARAMETERS_MAX, RESOURCES_MAX};
 use crate::parameter::Parameter;
+use crate::rule::Rule;
 use crate::types::{KEY_MATERIAL, Member, ResourceType, TypeName};
+use crate::value::Value;
+use std::collections::{BTreeMap, BTreeSet};
+
+/// The only transform. What it adds also works without it.
+const LANGUAGE_EXTENSIONS: &str = "AWS::LanguageExtensions";
+
+/// A type that only reports the CDK's version to AWS.
+const CDK_METADATA: &str = "AWS::CDK::Metadata";
 
 /// The key in `Metadata` with settings for Lockstep. AWS ignores it.
 const OWN_METADATA: &str = "Lockstep";
 
 /// A template without parameter values.
+#[derive(Default)]
 pub struct Template {
     pub(crate) parameters: Vec<Parameter>,
+    pub(crate) mappings: BTreeMap<String, Mapping>,
+    pub(crate) conditions: Vec<Definition>,
+    pub(crate) rules: Vec<Rule>,
     pub(crate) resources: Vec<Resource>,
-    pub(crate) outputs: Vec<(String, Expression)>,
+    pub(crate) outputs: Vec<Declared>,
     /// The default account of resources.
     pub(crate) account: Option<Expression>,
 }
@@ -28,8 +44,19 @@ pub struct Resource {
     /// Its type.
     pub kind: &'static ResourceType,
     pub(crate) properties: Vec<Property>,
+    pub(crate) condition: Option<Condition>,
     pub(crate) depends_on: Vec<(usize, String)>,
+    /// The logical ids in `DependsOn` and in references. Only a stack's resources have them, because they depend on the conditions.
+    pub dependencies: BTreeSet<String>,
     pub(crate) account: Option<Expression>,
+}
+
+/// An entry of the section `Outputs`.
+pub(crate) struct Declared {
+    pub(crate) line: usize,
+    pub(crate) name: String,
+    pub(crate) value: Expression,
+    pub(crate) condition: Option<Condition>,
 }
 
 pub(crate) struct Property {
@@ -39,27 +66,47 @@ pub(crate) struct Property {
 }
 
 impl Template {
-    /// Parses a template in YAML or JSON.
+    /// Parses a template in YAML or JSON. Its loops use the `given` values of parameters.
     ///
     /// # Errors
     /// All unsupported parts.
-    pub fn parse(text: &str) -> Result<Self, Vec<Problem>> {
-        let mut template = Self { parameters: Vec::new(), resources: Vec::new(), outputs: Vec::new(), account: None };
-        let mut problems = Vec::new();
-        for section in Node::parse(text).and_then(Node::entries).map_err(|problem| vec![problem])? {
-            if let Err(problem) = template.read(section, &mut problems) {
+    pub fn parse(text: &str, given: &BTreeMap<String, String>) -> Result<Self, Vec<Problem>> {
+        let (mut template, mut problems, budget) = (Self::default(), Vec::new(), Budget::default());
+        let mut sections = Node::parse(text).and_then(Node::entries).map_err(|problem| vec![problem])?;
+        sections.sort_by_key(|section| section.name != "Parameters");
+        for mut section in sections {
+            let expanded = match section.name.as_str() {
+                "Conditions" | "Resources" | "Outputs" => template.loops(given, &budget).expand(&mut section.value),
+                _ => Ok(()),
+            };
+            if let Err(problem) = expanded.and_then(|()| template.read(section, &mut problems)) {
                 problems.push(problem);
             }
         }
+        problems.sort_by_key(|problem| problem.line);
         if template.resources.is_empty() && problems.is_empty() {
             problems.push(Problem::new(0, "the template has no Resources"));
         }
         if problems.is_empty() { Ok(template) } else { Err(problems) }
     }
 
+    /// The names in Parameter Store whose values [`crate::Environment::stored`] needs.
+    pub fn stored_parameters<'a>(&'a self, given: &'a BTreeMap<String, String>) -> BTreeSet<&'a str> {
+        let name = |parameter: &'a Parameter| parameter.stored_name(given.get(&parameter.name).map(String::as_str));
+        self.parameters.iter().filter_map(name).collect()
+    }
+
+    fn loops<'a>(&'a self, given: &'a BTreeMap<String, String>, budget: &'a Budget) -> Loops<'a> {
+        let list = |parameter: &'a Parameter| {
+            Some((parameter.name.as_str(), parameter.members(given.get(&parameter.name).map(String::as_str))?))
+        };
+        Loops { lists: self.parameters.iter().filter_map(list).collect(), budget }
+    }
+
     /// Reads a section. Errors in its entries go to `problems`.
     fn read(&mut self, section: Entry, problems: &mut Vec<Problem>) -> Result<(), Problem> {
         let Entry { line, name, value } = section;
+        let at = (line, name.as_str());
         match name.as_str() {
             "AWSTemplateFormatVersion" => {
                 if value.text()? != "2010-09-09" {
@@ -74,9 +121,20 @@ impl Template {
                 }
                 self.account = own.account;
             }
-            "Parameters" => self.parameters = each(line, value, PARAMETERS_MAX, problems, Parameter::read)?,
-            "Resources" => self.resources = each(line, value, RESOURCES_MAX, problems, Resource::read)?,
-            "Outputs" => self.outputs = each(line, value, OUTPUTS_MAX, problems, output)?,
+            "Transform" => {
+                if let Some(other) = value.texts()?.iter().find(|name| *name != LANGUAGE_EXTENSIONS) {
+                    return Err(Problem::new(line, format!("the transform {other} is not supported")));
+                }
+            }
+            "Parameters" => self.parameters = each(at, value, PARAMETERS_MAX, problems, Parameter::read)?,
+            "Mappings" => self.mappings = each(at, value, MAPPINGS_MAX, problems, mapping)?.into_iter().collect(),
+            "Conditions" => self.conditions = each(at, value, CONDITIONS_MAX, problems, condition)?,
+            "Rules" => self.rules = each(at, value, CONDITIONS_MAX, problems, Rule::read)?,
+            "Resources" => {
+                let read = |entry| if is_cdk_metadata(&entry) { Ok(None) } else { Resource::read(entry).map(Some) };
+                self.resources = each(at, value, RESOURCES_MAX, problems, read)?.into_iter().flatten().collect();
+            }
+            "Outputs" => self.outputs = each(at, value, OUTPUTS_MAX, problems, output)?,
             _ => return Err(Problem::new(line, format!("the section {name} is not supported"))),
         }
         Ok(())
@@ -85,7 +143,7 @@ impl Template {
 
 /// Reads the entries of a section. After an error, continues with the next entry.
 fn each<T>(
-    line: usize,
+    (line, title): (usize, &str),
     section: Node,
     count_max: usize,
     problems: &mut Vec<Problem>,
@@ -93,7 +151,7 @@ fn each<T>(
 ) -> Result<Vec<T>, Problem> {
     let entries = section.entries()?;
     if entries.len() > count_max {
-        return Err(Problem::new(line, format!("there are more than {count_max} entries")));
+        return Err(Problem::new(line, format!("{title} has more than the limit of {count_max} entries")));
     }
     let mut list = Vec::new();
     for entry in entries {
@@ -113,6 +171,7 @@ impl Resource {
             return Err(Problem::new(line, "the name of a resource consists of letters and digits"));
         }
         let (mut kind, mut properties, mut depends_on, mut own) = (None, vec![], vec![], OwnMetadata::default());
+        let mut condition = None;
         for Entry { line, name, value } in value.entries()? {
             match name.as_str() {
                 "Type" => {
@@ -123,6 +182,11 @@ impl Resource {
                 "Properties" => properties = value.entries()?,
                 "DependsOn" => depends_on = value.texts()?.into_iter().map(|name| (line, name)).collect(),
                 "Metadata" => own = OwnMetadata::read(value)?,
+                CONDITION => condition = Some(Condition::of(value)?),
+                // Nothing is deleted, so the value of a function has no effect.
+                "DeletionPolicy" | "UpdateReplacePolicy" if matches!(value.content, Content::Map(_)) => {
+                    Expression::of(value)?;
+                }
                 "DeletionPolicy" | "UpdateReplacePolicy" => {
                     let policy = value.text()?;
                     if !["Delete", "Retain", "RetainExceptOnCreate"].contains(&policy.as_str()) {
@@ -135,18 +199,22 @@ impl Resource {
         let kind = kind.ok_or_else(|| Problem::new(line, "Type is missing"))?;
         let properties = properties.into_iter().map(|entry| property(kind, entry));
         let mut properties = properties.collect::<Result<Vec<_>, _>>()?;
-        let is_missing =
-            |member: &&Member| member.is_required && !properties.iter().any(|there| there.member.name == member.name);
-        if let Some(missing) = kind.members.iter().find(is_missing) {
-            return Err(Problem::new(line, format!("the property {} is missing", missing.name)));
-        }
         if let Some((line, value)) = own.key_material {
             if kind.name != TypeName::Key {
                 return Err(Problem::new(line, "KeyMaterial belongs to the metadata of a key"));
             }
             properties.push(Property { line, member: &KEY_MATERIAL, value });
         }
-        Ok(Self { id, line, kind, properties, depends_on, account: own.account })
+        let (dependencies, account) = (BTreeSet::new(), own.account);
+        let resource = Self { id, line, kind, properties, condition, depends_on, dependencies, account };
+        resource.check_required().map(|()| resource)
+    }
+
+    pub(crate) fn check_required(&self) -> Result<(), Problem> {
+        match self.kind.members.iter().find(|member| member.is_required && self.property(member.name).is_none()) {
+            Some(missing) => Err(Problem::new(self.line, format!("the property {} is missing", missing.name))),
+            None => Ok(()),
+        }
     }
 
     /// A property with its line and expression.
@@ -162,18 +230,30 @@ fn property(kind: &'static ResourceType, entry: Entry) -> Result<Property, Probl
     Ok(Property { line, member, value: Expression::of(value).map_err(|problem| problem.within(&name))? })
 }
 
-fn output(entry: Entry) -> Result<(String, Expression), Problem> {
+fn is_cdk_metadata(resource: &Entry) -> bool {
+    let Content::Map(members) = &resource.value.content else { return false };
+    let kind = members.iter().find(|member| member.name == "Type");
+    kind.is_some_and(|kind| matches!(&kind.value.content, Content::Scalar { text, .. } if text == CDK_METADATA))
+}
+
+fn mapping(entry: Entry) -> Result<(String, Mapping), Problem> {
+    let values = |entry: Entry| {
+        let values = entry.value.entries()?.into_iter().map(|entry| (entry.name, Value::literal(entry.value)));
+        Ok((entry.name, values.collect()))
+    };
+    Ok((entry.name, entry.value.entries()?.into_iter().map(values).collect::<Result<_, Problem>>()?))
+}
+
+fn condition(entry: Entry) -> Result<Definition, Problem> {
+    Ok(Definition { line: entry.line, name: entry.name, expression: Expression::condition(entry.value)? })
+}
+
+fn output(entry: Entry) -> Result<Declared, Problem> {
     let Entry { line, name, value } = entry;
-    let mut found = None;
-    for member in value.entries()? {
-        match member.name.as_str() {
-            "Value" => found = Some(Expression::of(member.value)?),
-            // Other stacks could import an export, but imports are not supported.
-            "Description" | "Export" => {}
-            unknown => return Err(Problem::new(member.line, format!("{unknown} is not supported"))),
-        }
-    }
-    Ok((name, found.ok_or_else(|| Problem::new(line, "Value is missing"))?))
+    // Other stacks could import an export, but imports are not supported.
+    let [value, condition, ..] = value.members(["Value", CONDITION, "Description", "Export"])?;
+    let value = Expression::of(value.ok_or_else(|| Problem::new(line, "Value is missing"))?)?;
+    Ok(Declared { line, name, value, condition: condition.map(Condition::of).transpose()? })
 }
 
 /// The settings for Lockstep in `Metadata`. Other tools store their own metadata there.
@@ -218,7 +298,7 @@ mod tests {
                 "Resources: {Q: {Type: 'AWS::SQS::Queue'}}".to_owned(),
                 "line 1: Q: the type AWS::SQS::Queue is not supported",
             ),
-            (key("    Condition: Prod"), "line 4: K: Condition is not supported"),
+            (key("    CreationPolicy: {}"), "line 4: K: CreationPolicy is not supported"),
             (
                 key("    DeletionPolicy: Snapshot"),
                 "line 4: K: DeletionPolicy is Delete, Retain or RetainExceptOnCreate",
@@ -228,12 +308,8 @@ mod tests {
                 "line 5: K: the property Colour of AWS::KMS::Key is not supported",
             ),
             (
-                key("    Properties:\n      Description: !If [a, b, c]"),
-                "line 5: K: Description: the function Fn::If is not supported",
-            ),
-            (
-                key("    Properties: {Description: '{{resolve:ssm:p}}'}"),
-                "line 4: K: Description: dynamic references ({{resolve:...}}) are not supported",
+                key("    Properties:\n      Description: !Transform {}"),
+                "line 5: K: Description: the function Fn::Transform is not supported",
             ),
             (key("    Metadata: {Lockstep: {KeyMaterial: a}}"), ""),
             (
@@ -247,7 +323,8 @@ mod tests {
             (key("    Metadata: {Lockstep: {Colour: a}}"), "line 4: K: Lockstep has no member Colour"),
             ("Resources: {A: {Type: 'AWS::KMS::Alias'}}".to_owned(), "line 1: A: the property AliasName is missing"),
             ("Resources: {A-B: {}}".to_owned(), "line 1: A-B: the name of a resource consists of letters and digits"),
-            (key("Conditions: {}"), "line 4: the section Conditions is not supported"),
+            (key("Hooks: {}"), "line 4: the section Hooks is not supported"),
+            (key("Transform: Macro"), "line 4: the transform Macro is not supported"),
             (key("AWSTemplateFormatVersion: 2020-01-01"), "line 4: the only AWSTemplateFormatVersion is 2010-09-09"),
             ("Description: none".to_owned(), "the template has no Resources"),
             (
@@ -255,7 +332,7 @@ mod tests {
                 "line 2: A: the type A is not supported; line 3: B: the type B is not supported",
             ),
         ] {
-            let problems = Template::parse(&text).err().unwrap_or_default();
+            let problems = Template::parse(&text, &BTreeMap::new()).err().unwrap_or_default();
             let found: Vec<String> = problems.iter().map(ToString::to_string).collect();
             assert_eq!(found.join("; "), expected, "{text}");
         }

@@ -3,7 +3,7 @@
 use expect_test::{Expect, expect};
 use serde_json::{Value, json};
 use std::collections::BTreeMap;
-use template::{Attribute, Change, Environment, Found, Known, Stack, Template, compare};
+use template::{Attribute, Change, Environment, Found, Stack, Template, compare};
 
 const ACCOUNT: &str = "111122223333";
 
@@ -13,10 +13,11 @@ fn stack(text: &str, parameters: &[(&str, &str)]) -> Result<Stack, String> {
         region: "eu-west-1".to_owned(),
         partition: "aws".to_owned(),
         account: ACCOUNT.to_owned(),
+        ..Environment::default()
     };
     let given: BTreeMap<String, String> =
         parameters.iter().map(|(name, value)| ((*name).to_owned(), (*value).to_owned())).collect();
-    let stack = Template::parse(text).and_then(|template| Stack::new(template, &given, environment));
+    let stack = Template::parse(text, &given).and_then(|template| Stack::new(template, &given, environment));
     stack.map_err(|problems| problems.iter().map(|problem| format!("{problem}\n")).collect())
 }
 
@@ -33,7 +34,7 @@ fn check(text: &str, parameters: &[(&str, &str)], cluster: &Cluster, expected: E
 }
 
 fn plan(stack: &Stack, cluster: &Cluster) -> String {
-    let (mut known, mut shown) = (Known::new(), String::new());
+    let (mut known, mut shown) = (stack.known(), String::new());
     for resource in stack.resources() {
         let found = cluster.iter().find(|(id, ..)| *id == resource.id).map(|(_, members, attributes)| {
             let members = members.as_object().expect("an object").iter();
@@ -48,7 +49,7 @@ fn plan(stack: &Stack, cluster: &Cluster) -> String {
             }
         });
         if let Some(found) = &found {
-            known.insert(resource.id.clone(), found.attributes.clone());
+            stack.learn(resource, found.attributes.clone(), &mut known).expect("valid attributes");
         }
         let wanted = match stack.wanted(resource, &known) {
             Ok(wanted) => wanted,
@@ -354,7 +355,7 @@ Resources:
   A: {Type: AWS::KMS::Key, Properties: {Description: !Ref Nothing}}
   B: {Type: AWS::KMS::Key, Properties: {Description: !GetAtt A.Colour}}
   C: {Type: AWS::KMS::Key, Properties: {Description: '${A}'}}
-Outputs: {D: {Value: !Sub '${AWS::StackId} ${!A}'}}
+Outputs: {D: {Value: !Sub '${AWS::Colour} ${!A}'}}
 "#;
     check(
         text,
@@ -363,7 +364,7 @@ Outputs: {D: {Value: !Sub '${AWS::StackId} ${!A}'}}
         expect![[r#"
         line 3: A: Description: there is no parameter or resource Nothing
         line 4: B: Description: A is of AWS::KMS::Key, which has no attribute Colour
-        line 6: D: there is no parameter or resource AWS::StackId
+        line 6: D: there is no parameter or resource AWS::Colour
     "#]],
     );
     check(

@@ -11,6 +11,7 @@ mod messages;
 mod names;
 mod policies;
 mod query;
+mod templates;
 mod tokens;
 mod wires;
 mod x509;
@@ -31,7 +32,8 @@ pub struct Target {
 }
 
 /// Every target.
-pub const TARGETS: [Target; 11] = [
+pub const TARGETS: [Target; 12] = [
+    Target { name: "template", run: templates::run, seeds: templates::seeds, words: templates::WORDS },
     Target { name: "token", run: tokens::run, seeds: tokens::seeds, words: tokens::WORDS },
     Target { name: "json", run: wires::json, seeds: wires::json_seeds, words: messages::WORDS },
     Target { name: "query", run: query::run, seeds: query::seeds, words: query::WORDS },

@@ -82,7 +82,7 @@ impl Access {
         names.into_iter().map(|name| Ok((name.to_owned(), self.account(name)?))).collect()
     }
 
-    fn account(&self, name: &str) -> Result<Account> {
+    pub(super) fn account(&self, name: &str) -> Result<Account> {
         let builder = Client::builder(&self.region).endpoint(&self.endpoint);
         let builder = match &self.authorities {
             Some(pem) => builder.authorities(pem.as_slice()),
@@ -118,6 +118,11 @@ impl Account {
             Err(error) if is_not_found(&error) => Ok(None),
             answer => answer.map(Some).with_context(|| format!("{service} {operation}")),
         }
+    }
+
+    /// Returns the value of a dynamic reference.
+    pub(super) async fn resolve(&self, reference: &str) -> Result<String> {
+        Ok(self.client.resolve_references(reference).await?.to_string())
     }
 
     /// Returns every entry of a list of IAM.

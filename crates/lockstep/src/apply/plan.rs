@@ -5,7 +5,7 @@ use super::resources;
 use crate::output::note;
 use anyhow::{Context as _, Result, ensure};
 use std::collections::{BTreeMap, BTreeSet};
-use template::{Change, Edit, Found, Known, Resource, Stack, TypeName, Wanted, compare};
+use template::{Change, Edit, Found, Known, Resolved, Resource, Stack, TypeName, Wanted, compare};
 
 /// The changes of each resource, in order.
 pub(super) struct Plan<'a> {
@@ -26,9 +26,15 @@ struct Step<'a> {
 impl<'a> Plan<'a> {
     /// Reads every resource of the template. Changes nothing.
     pub(super) async fn new(stack: &'a Stack, accounts: &'a BTreeMap<String, Account>) -> Result<Self> {
-        let mut plan = Self { stack, accounts, steps: Vec::new(), known: Known::new() };
-        let mut names = BTreeSet::new();
+        let mut plan = Self { stack, accounts, steps: Vec::new(), known: stack.known() };
+        // The resources that will change, and those that depend on them.
+        let (mut names, mut pending) = (BTreeSet::new(), BTreeSet::new());
         for resource in stack.resources() {
+            // A dependency can create or change the target of a dynamic reference.
+            let waits = !resource.dependencies.is_disjoint(&pending);
+            if !waits {
+                plan.resolve(resource).await.with_context(|| at(resource))?;
+            }
             let wanted = stack.wanted(resource, &plan.known)?;
             if let Some(name) = &wanted.name {
                 let is_new = names.insert((resource.kind.name, wanted.account, name.clone()));
@@ -40,11 +46,24 @@ impl<'a> Plan<'a> {
             }
             let step = plan.step(resource, &wanted).await.with_context(|| at(resource))?;
             if let Some(found) = &step.found {
-                plan.known.insert(resource.id.clone(), found.attributes.clone());
+                stack.learn(resource, found.attributes.clone(), &mut plan.known)?;
+            }
+            if waits || !matches!(step.change, Change::Nothing) {
+                pending.insert(resource.id.clone());
             }
             plan.steps.push(step);
         }
         Ok(plan)
+    }
+
+    /// Reads the values of a resource's dynamic references.
+    async fn resolve(&mut self, resource: &Resource) -> Result<()> {
+        let (account, mut values) = (&self.accounts[self.stack.account(resource)], Resolved::new());
+        for reference in self.stack.references(resource, &self.known)? {
+            let value = account.resolve(&reference).await?;
+            values.insert(reference, value);
+        }
+        Ok(self.stack.resolve(resource, values, &mut self.known)?)
     }
 
     async fn step(&self, resource: &'a Resource, wanted: &Wanted<'_>) -> Result<Step<'a>> {
@@ -85,23 +104,31 @@ impl<'a> Plan<'a> {
     /// Makes all changes. Returns the attributes of all resources.
     pub(super) async fn execute(mut self) -> Result<Known> {
         for step in std::mem::take(&mut self.steps) {
-            self.close(&step).await.with_context(|| at(step.resource))?;
+            let resource = step.resource;
+            self.close(step).await.with_context(|| at(resource))?;
         }
         Ok(self.known)
     }
 
-    async fn close(&mut self, step: &Step<'_>) -> Result<()> {
+    async fn close(&mut self, mut step: Step<'a>) -> Result<()> {
         if matches!(step.change, Change::Nothing) {
             return Ok(());
         }
         // Computed again, because values of newly created resources are now known.
+        self.resolve(step.resource).await?;
         let wanted = self.stack.wanted(step.resource, &self.known)?;
         let name = wanted.name.as_deref().context("its name is not known")?;
         let account = &self.accounts[wanted.account];
+        if step.name.is_none() {
+            step.found = resources::find(account, &wanted, name).await?;
+            if let Some(found) = &step.found {
+                self.stack.learn(step.resource, found.attributes.clone(), &mut self.known)?;
+            }
+        }
         let done = match (compare(&wanted, step.found.as_ref())?, &step.found) {
             (Change::Create(edits), _) => {
                 let attributes = resources::create(account, &wanted, name, &edits).await?;
-                self.known.insert(step.resource.id.clone(), attributes);
+                self.stack.learn(step.resource, attributes, &mut self.known)?;
                 "created"
             }
             (Change::Update(edits), Some(found)) => {

@@ -5,10 +5,12 @@ use super::plan::Plan;
 use crate::cli::Apply;
 use crate::output::{confirm, note, print, say, table};
 use anyhow::{Context as _, Result, anyhow, bail};
+use serde_json::json;
 use std::collections::BTreeMap;
+use std::fs::File;
 use std::path::Path;
 use std::process::ExitCode;
-use template::{Environment, Known, Problem, Stack, Template};
+use template::{Environment, Known, Problem, Stack, TEMPLATE_BYTES_MAX, Template};
 
 /// Exit code of `--check` if there is a difference.
 const DIFFERS: u8 = 3;
@@ -18,7 +20,7 @@ pub(super) const ACCOUNT_DEFAULT: &str = "000000000000";
 
 /// A template with the values for its parameters.
 pub struct StackFile {
-    template: Template,
+    text: String,
     name: String,
     parameters: BTreeMap<String, String>,
 }
@@ -39,7 +41,7 @@ async fn apply(arguments: &Apply, file: StackFile) -> Result<ExitCode> {
     caller.region.take_if(|region| region.is_empty());
     let access = Access::of(&caller.settings()?)?;
     let own = access.own_account().await?;
-    let stack = file.stack(&access.region, own.as_deref().unwrap_or(ACCOUNT_DEFAULT))?;
+    let stack = file.stack_in(&access, own.as_deref().unwrap_or(ACCOUNT_DEFAULT)).await?;
     let accounts = access.accounts(stack.accounts(), own.as_deref())?;
     let plan = Plan::new(&stack, &accounts).await?;
     if arguments.check {
@@ -58,9 +60,10 @@ async fn apply(arguments: &Apply, file: StackFile) -> Result<ExitCode> {
 ///
 /// # Errors
 /// If the cluster refuses a call.
-pub async fn seed(stack: &Stack, endpoint: &str, region: &str) -> Result<()> {
+pub async fn seed(file: &StackFile, endpoint: &str, region: &str, account: &str) -> Result<()> {
     let (endpoint, region) = (endpoint.to_owned(), region.to_owned());
     let access = Access { endpoint, region, provider: None, authorities: None };
+    let stack = &file.stack_in(&access, account).await?;
     let accounts = access.accounts(stack.accounts(), None)?;
     let known = Plan::new(stack, &accounts).await?.execute().await?;
     print_outputs(stack, &known)
@@ -72,34 +75,61 @@ impl StackFile {
     /// # Errors
     /// If the template has errors. The message lists each with its line.
     pub fn read(path: &Path, parameters: &[String], name: Option<&str>) -> Result<Self> {
-        let text = textfile::read(path)?;
-        let template = Template::parse(&text).map_err(|problems| unusable(&problems))?;
+        let file = File::open(path).with_context(|| format!("{} cannot be read", path.display()))?;
+        let text = textfile::read_from(file, path, TEMPLATE_BYTES_MAX as u64)?.to_string();
         let like_file = || path.file_stem().unwrap_or_default().to_string_lossy().replace(is_no_name_part, "-");
         let name = name.map_or_else(like_file, str::to_owned);
         let parameter = |text: &String| {
             let (name, value) = text.split_once('=').context("a parameter is given as NAME=VALUE")?;
             Ok((name.to_owned(), value.to_owned()))
         };
-        Ok(Self { template, name, parameters: parameters.iter().map(parameter).collect::<Result<_>>()? })
+        let file = Self { text, name, parameters: parameters.iter().map(parameter).collect::<Result<_>>()? };
+        file.template().map(|_| file)
     }
 
-    /// Returns the stack for a Region. `account` gets the resources for which the template has no account.
+    fn template(&self) -> Result<Template> {
+        Template::parse(&self.text, &self.parameters).map_err(|problems| unusable(&problems))
+    }
+
+    /// Finds the errors of [`Self::stack_in`] without a cluster, unless the template has parameters from Parameter Store.
     ///
     /// # Errors
     /// If a parameter has no value, a reference has no target, or the stack's name is invalid.
-    pub fn stack(self, region: &str, account: &str) -> Result<Stack> {
+    pub fn check(&self, region: &str, account: &str) -> Result<()> {
+        if self.template()?.stored_parameters(&self.parameters).is_empty() {
+            self.stack(region, account, BTreeMap::new())?;
+        }
+        Ok(())
+    }
+
+    /// Returns the stack for a cluster. `account` has the stored parameters, and gets the resources for which the template has no account.
+    async fn stack_in(&self, access: &Access, account: &str) -> Result<Stack> {
+        let (template, client, mut stored) = (self.template()?, access.account(account)?, BTreeMap::new());
+        for name in template.stored_parameters(&self.parameters) {
+            let Some(answer) = client.find("ssm", "GetParameter", json!({ "Name": name })).await? else { continue };
+            let parameter = &answer["Parameter"];
+            if parameter["Type"] == "SecureString" {
+                bail!("{name} is a SecureString, which only {{{{resolve:ssm-secure:{name}}}}} can read");
+            }
+            stored.insert(name.to_owned(), parameter["Value"].as_str().unwrap_or_default().to_owned());
+        }
+        self.stack(&access.region, account, stored)
+    }
+
+    fn stack(&self, region: &str, account: &str, stored: BTreeMap<String, String>) -> Result<Stack> {
         let partition = match region {
             region if region.starts_with("cn-") => "aws-cn",
             region if region.starts_with("us-gov-") => "aws-us-gov",
             _ => "aws",
         };
         let environment = Environment {
-            stack: self.name,
+            stack: self.name.clone(),
             region: region.to_owned(),
             partition: partition.to_owned(),
             account: account.to_owned(),
+            stored,
         };
-        Stack::new(self.template, &self.parameters, environment).map_err(|problems| unusable(&problems))
+        Stack::new(self.template()?, &self.parameters, environment).map_err(|problems| unusable(&problems))
     }
 }
 
@@ -134,10 +164,8 @@ mod tests {
         std::fs::write(&path, "Resources: {K: {Type: 'AWS::KMS::Key'}}").expect("written");
         let read = |parameters: &[&str], name| {
             let parameters: Vec<String> = parameters.iter().map(|text| (*text).to_owned()).collect();
-            StackFile::read(&path, &parameters, name).and_then(|file| {
-                let name = file.name.clone();
-                file.stack("us-east-1", ACCOUNT_DEFAULT).map(|_| name)
-            })
+            StackFile::read(&path, &parameters, name)
+                .and_then(|file| file.check("us-east-1", ACCOUNT_DEFAULT).map(|()| file.name))
         };
         for (parameters, name, expected) in [
             (&[][..], None, "my-app-v2"),

@@ -19,7 +19,6 @@ use rustix::process::{Resource, Rlimit, Signal, getrlimit, setrlimit};
 use std::collections::BTreeSet;
 use std::path::{Path, PathBuf};
 use std::process::ExitCode;
-use template::Stack;
 use tokio::net::TcpListener;
 use tokio::time::{Instant, sleep};
 
@@ -46,7 +45,7 @@ async fn cluster(arguments: &Dev, folder: &ClusterFolder, seed: Option<StackFile
     let layout = Layout::open(&folder.data, arguments)?;
     event_webhooks::add(&layout, &arguments.event_webhook)?;
     // Errors in the template are reported before the cluster starts.
-    let seed = seed.map(|file| file.stack(&layout.region, &layout.account)).transpose()?;
+    seed.iter().try_for_each(|file| file.check(&layout.region, &layout.account))?;
     let port = if arguments.port == 0 { ports::free_beside(1, &layout.ports())?[0] } else { arguments.port };
     let listeners = listeners::bind(port, arguments.listen).await?;
     let endpoint = format!("http://127.0.0.1:{port}");
@@ -78,7 +77,7 @@ async fn live(
     listeners: Vec<TcpListener>,
     endpoint: &str,
     processes: &mut Vec<ZoneProcess>,
-    seed: Option<&Stack>,
+    seed: Option<&StackFile>,
 ) -> Result<ExitCode> {
     let mut signals = EndSignals::receive()?;
     for zone in &layout.zones {
@@ -99,8 +98,8 @@ async fn live(
         if arguments.regions.is_empty() {
             RegionStarter::new(folder.data.clone(), layout.clone()).follow_zones().await;
         }
-        if let Some(stack) = seed {
-            apply::seed(stack, endpoint, &layout.region).await.context("the seed")?;
+        if let Some(file) = seed {
+            apply::seed(file, endpoint, &layout.region, &layout.account).await.context("the seed")?;
         }
         if let Err(cause) = registry::write(&folder.data) {
             complain(&format!("`lockstep status` will need --data {}: {cause:#}", folder.data.display()));

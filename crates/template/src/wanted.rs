@@ -1,0 +1,204 @@
+//! The desired state of one resource: its name, its attributes and the values of its properties.
+
+use crate::evaluate::Scope;
+use crate::known::Attribute;
+use crate::property::Kind;
+use crate::template::Property;
+use crate::types::{Member, Source, TypeName};
+use crate::value::{Evaluated, Marks, Value};
+use crate::{Problem, Resource, dynamic};
+use serde_json::{Map, Value as Json};
+use std::collections::{BTreeMap, BTreeSet};
+
+/// The desired state of a resource. It may contain secrets, so it has no Debug.
+pub struct Wanted<'a> {
+    /// The resource.
+    pub resource: &'a Resource,
+    /// Its account.
+    pub account: &'a str,
+    /// Its name in the cluster. `None` if it depends on a missing resource.
+    pub name: Option<String>,
+    /// The ARN, if the resource is a user, group, role or managed policy. `None` also if the name is not known.
+    pub arn: Option<String>,
+    pub(crate) members: Vec<(&'a Property, Goal)>,
+    /// The members that contain a secret.
+    pub(crate) secrets: BTreeSet<&'static str>,
+    /// Entries that other resources of the stack add to members, such as policies attached to a role.
+    pub(crate) added_by_others: BTreeMap<&'static str, BTreeSet<String>>,
+}
+
+/// The desired value of a member.
+#[derive(Clone, PartialEq)]
+pub(crate) enum Goal {
+    Value(Json),
+    /// Only known when another resource exists, or when a dynamic reference is resolved.
+    Later,
+    /// Depends on a secret that the cluster shows only once.
+    Withheld,
+}
+
+impl Wanted<'_> {
+    /// The value of a property. `None` if the template omits it, or if it is not known yet.
+    pub fn value(&self, name: &str) -> Option<&Json> {
+        self.members.iter().find(|(property, _)| property.member.name == name).and_then(|(_, goal)| match goal {
+            Goal::Value(value) => Some(value),
+            Goal::Later | Goal::Withheld => None,
+        })
+    }
+
+    /// The values of these properties, as members of an AWS request.
+    pub fn request(&self, names: &[&str]) -> Map<String, Json> {
+        names.iter().filter_map(|name| Some(((*name).to_owned(), self.value(name)?.clone()))).collect()
+    }
+
+    /// True if the member is the resource's name.
+    pub(crate) fn is_name(&self, member: &Member) -> bool {
+        self.resource.kind.named_by == Some(member.name)
+    }
+}
+
+/// Evaluates the parts of one resource.
+pub(crate) struct Evaluator<'a> {
+    pub(crate) resource: &'a Resource,
+    pub(crate) scope: Scope<'a>,
+}
+
+impl Evaluator<'_> {
+    /// The value of a property, with its dynamic references as written.
+    pub(crate) fn written(&self, property: &Property) -> Result<Evaluated, Problem> {
+        self.scope.evaluate(&property.value).map_err(|problem| self.at(property, problem))
+    }
+
+    /// The dynamic references of a property's value.
+    pub(crate) fn references(&self, property: &Property, mut value: Value) -> Result<Vec<String>, Problem> {
+        let mut references = Vec::new();
+        let mut add = |reference: &str, is_secret: bool| {
+            // Other members are in audit records, and in the responses of calls that need no right to the secret.
+            if is_secret && !property.member.is_secret && property.member.kind != Kind::Password {
+                return Err(Problem::new(
+                    0,
+                    "a reference to a secret can only be in the value of a secret or parameter",
+                ));
+            }
+            references.push(reference.to_owned());
+            Ok(String::new())
+        };
+        dynamic::replace(&mut value, &mut add).map_err(|problem| self.at(property, problem))?;
+        Ok(references)
+    }
+
+    /// The value of a property, with its dynamic references resolved.
+    fn resolved(&self, property: &Property) -> Result<Evaluated, Problem> {
+        let Evaluated { mut value, mut marks } = self.written(property)?;
+        self.references(property, value.clone())?;
+        let resolved = self.scope.known.resolved.get(&self.resource.id);
+        let mut resolve = |reference: &str, is_secret| {
+            let text = resolved.and_then(|resolved| resolved.get(reference));
+            marks.add(Marks { is_later: text.is_none(), is_withheld: false, is_secret });
+            self.scope.budget.spend(text.map_or(0, String::len))?;
+            Ok(text.cloned().unwrap_or_default())
+        };
+        dynamic::replace(&mut value, &mut resolve).map_err(|problem| self.at(property, problem))?;
+        Ok(Evaluated { value, marks })
+    }
+
+    /// The desired value of a property, and whether it is secret.
+    pub(crate) fn goal(&self, property: &Property) -> Result<(Goal, bool), Problem> {
+        let Evaluated { value, marks } = self.resolved(property)?;
+        let goal = match marks {
+            Marks { is_withheld: true, .. } => Goal::Withheld,
+            Marks { is_later: true, .. } => Goal::Later,
+            _ => Goal::Value(
+                property.member.kind.normal(value).map_err(|text| self.at(property, Problem::new(0, text)))?,
+            ),
+        };
+        Ok((goal, marks.is_secret || property.member.is_secret))
+    }
+
+    /// Every attribute, as references get it.
+    pub(crate) fn attributes(&self) -> Result<BTreeMap<&'static str, Evaluated>, Problem> {
+        let found = self.scope.known.found.get(&self.resource.id);
+        let attribute = |name: &str, source: Source| match found.and_then(|found| found.get(name)) {
+            Some(Attribute::Text(text)) => {
+                Ok(marked(text.clone(), Marks { is_secret: source == Source::Secret, ..Marks::default() }))
+            }
+            Some(Attribute::Withheld) => {
+                let marks = Marks { is_later: false, is_withheld: true, is_secret: true };
+                Ok(Evaluated { value: Value::placeholder(), marks })
+            }
+            None => self.derived(source),
+        };
+        self.resource.kind.attributes.iter().map(|(name, source)| Ok((*name, attribute(name, *source)?))).collect()
+    }
+
+    fn derived(&self, source: Source) -> Result<Evaluated, Problem> {
+        match source {
+            Source::Cluster | Source::Secret => Ok(Evaluated::later()),
+            Source::Name => self.marked_name().map(|(name, marks)| marked(name, marks)),
+            Source::Arn(kind) => self.marked_arn(kind).map(|(arn, marks)| marked(arn, marks)),
+            Source::Property(name) => {
+                let Some(property) = self.resource.property(name) else { return Ok(Evaluated::later()) };
+                let (text, mut marks) = self.text(property, self.written(property)?)?;
+                // The value of a SecureString parameter is a secret.
+                if let Some(kind) = self.resource.property("Type").filter(|_| name == "Value") {
+                    let (kind, own) = self.text(kind, self.resolved(kind)?)?;
+                    marks.is_secret |= kind == "SecureString" || !own.is_known();
+                }
+                Ok(marked(text, marks))
+            }
+        }
+    }
+
+    /// The name in the cluster. `None` if it is not known yet.
+    pub(crate) fn name(&self) -> Result<Option<String>, Problem> {
+        self.marked_name().map(|(name, marks)| marks.is_known().then_some(name))
+    }
+
+    /// The ARN of a resource of IAM. `None` for other resources, and if it is not known yet.
+    pub(crate) fn arn(&self) -> Result<Option<String>, Problem> {
+        let kind = self.resource.kind.attributes.iter().find_map(|(_, source)| match source {
+            Source::Arn(kind) => Some(kind),
+            _ => None,
+        });
+        let arn = kind.map(|kind| self.marked_arn(kind)).transpose()?;
+        Ok(arn.and_then(|(arn, marks)| marks.is_known().then_some(arn)))
+    }
+
+    /// The default name consists of the stack name and the logical id, so that later runs find the resource.
+    fn marked_name(&self) -> Result<(String, Marks), Problem> {
+        let (stack, Resource { id, kind, .. }) = (&self.scope.inputs.environment.stack, self.resource);
+        let Some(property) = kind.named_by.and_then(|name| self.resource.property(name)) else {
+            // Keys have no names. An alias identifies the key.
+            let is_key = matches!(kind.name, TypeName::Key | TypeName::ReplicaKey);
+            let name = if is_key { format!("alias/lockstep/{stack}/{id}") } else { format!("{stack}-{id}") };
+            return Ok((name, Marks::default()));
+        };
+        let (name, marks) = self.text(property, self.resolved(property)?)?;
+        // The ARN contains the URL without its scheme.
+        let host = name.strip_prefix("https://").filter(|_| kind.name == TypeName::IdentityProvider).map(str::to_owned);
+        Ok((host.unwrap_or(name), marks))
+    }
+
+    fn marked_arn(&self, kind: &str) -> Result<(String, Marks), Problem> {
+        let (name, mut marks) = self.marked_name()?;
+        let (path, own) = match self.resource.property("Path") {
+            Some(path) => self.text(path, self.resolved(path)?)?,
+            None => ("/".to_owned(), Marks::default()),
+        };
+        marks.add(own);
+        let (partition, account) = (&self.scope.inputs.environment.partition, self.scope.account);
+        Ok((format!("arn:{partition}:iam::{account}:{kind}{path}{name}"), marks))
+    }
+
+    fn text(&self, property: &Property, found: Evaluated) -> Result<(String, Marks), Problem> {
+        Ok((found.value.into_text().map_err(|problem| self.at(property, problem))?, found.marks))
+    }
+
+    fn at(&self, property: &Property, problem: Problem) -> Problem {
+        problem.or_line(property.line).within(property.member.name).within(&self.resource.id)
+    }
+}
+
+fn marked(text: String, marks: Marks) -> Evaluated {
+    Evaluated { value: Value::text(text), marks }
+}

@@ -1,0 +1,110 @@
+//! `lockstep apply` with templates that read from the cluster, and with files as other tools write them. `templates/cdk.json` is the
+//! output of aws-cdk-lib 2.278 for a key, a generated secret, a copy of its password, a parameter and a role.
+
+use anyhow::{Result, anyhow, ensure};
+use serde_json::{Value, json};
+use std::path::Path;
+use tests::{Dev, program};
+
+/// Returns the exit code and everything that was printed.
+fn apply(dev: &Dev, path: &Path, arguments: &[&str]) -> Result<(Option<i32>, String)> {
+    let mut command = std::process::Command::new(program());
+    command.arg("apply").arg(path).args(["--endpoint", dev.endpoint()?]).args(arguments);
+    let output = command.env_remove("AWS_ACCESS_KEY_ID").env_remove("AWS_REGION").output()?;
+    Ok((output.status.code(), String::from_utf8_lossy(&[output.stdout, output.stderr].concat()).into_owned()))
+}
+
+async fn call(dev: &Dev, service: &str, operation: &str, request: Value) -> Result<Value> {
+    let client = dev.json_client(0, "us-east-1", "000000000000")?;
+    client.call(service, operation, request).await?.map_err(|refusal| anyhow!("{operation}: {refusal:?}"))
+}
+
+async fn parameter(dev: &Dev, name: &str) -> Result<Value> {
+    let request = json!({ "Name": name, "WithDecryption": true });
+    Ok(call(dev, "ssm", "GetParameter", request).await?["Parameter"]["Value"].take())
+}
+
+async fn secret(dev: &Dev, name: &str) -> Result<String> {
+    let answer = call(dev, "secretsmanager", "GetSecretValue", json!({ "SecretId": name })).await?;
+    Ok(answer["SecretString"].as_str().unwrap_or_default().to_owned())
+}
+
+#[tokio::test(flavor = "multi_thread")]
+async fn templates_of_other_tools_apply_unchanged() -> Result<()> {
+    let dev = Dev::start_with(&["--nodes", "1"])?;
+    let file = |name: &str| tests::checkout().join("tests/cluster/templates").join(name);
+    for (name, reason) in [("cdk.json", "has no parameter /shared/host"), ("null-value.yaml", "without quotes is null")]
+    {
+        let (code, printed) = apply(&dev, &file(name), &["--yes"])?;
+        ensure!(code == Some(1) && printed.contains(reason) && !printed.contains("created"), "{printed}");
+    }
+    call(&dev, "ssm", "PutParameter", json!({ "Name": "/shared/host", "Type": "String", "Value": "a.test" })).await?;
+    for (name, stored, expected) in [
+        ("cdk.json", "/shop/url", "https://a.test"),
+        ("condition.yaml", "/condition", "large"),
+        ("escaped-emoji.json", "/emoji", "hi 😀"),
+        ("like-cdk.json", "/cdk", "one"),
+        ("long-pattern.yaml", "/pattern", "shop"),
+    ] {
+        for option in ["--yes", "--check"] {
+            let (code, printed) = apply(&dev, &file(name), &[option])?;
+            ensure!(code == Some(0), "{name} {option}: {printed}");
+        }
+        assert_eq!(parameter(&dev, stored).await?, expected);
+    }
+    let login: Value = serde_json::from_str(&secret(&dev, "shop/login").await?)?;
+    assert_eq!(login["password"], secret(&dev, "shop/copy").await?);
+    Ok(())
+}
+
+const REFERENCES: &str = r#"
+Parameters:
+  Password: {Type: String, NoEcho: true}
+  Stage: {Type: String, Default: AWSCURRENT}
+Resources:
+  Copy:
+    Type: AWS::SSM::Parameter
+    Properties:
+      Name: '{{resolve:ssm:/name:1}}'
+      Type: String
+      Value: !Sub '{{resolve:secretsmanager:${Login}:SecretString:password:${Stage}}} {{resolve:ssm-secure:/token}}'
+  Login:
+    Type: AWS::SecretsManager::Secret
+    Properties: {SecretString: !ToJsonString {password: !Ref Password}}
+Outputs:
+  Copy: {Value: !GetAtt Copy.Value}
+"#;
+
+#[tokio::test(flavor = "multi_thread")]
+async fn dynamic_references_are_resolved_and_never_shown() -> Result<()> {
+    let dev = Dev::start_with(&["--nodes", "1"])?;
+    let path = dev.folder().join("app.yaml");
+    std::fs::write(&path, REFERENCES)?;
+    for (name, kind, value) in [("/name", "String", "/copy"), ("/token", "SecureString", "hush-token")] {
+        call(&dev, "ssm", "PutParameter", json!({ "Name": name, "Type": kind, "Value": value })).await?;
+    }
+    for (password, stage, expected) in [
+        ("hush-1", "AWSCURRENT", "hush-1 hush-token"),
+        // The copy follows its source in the same run.
+        ("hush-2", "AWSCURRENT", "hush-2 hush-token"),
+        ("hush-2", "AWSPREVIOUS", "hush-1 hush-token"),
+    ] {
+        let (password, stage) = (format!("--parameter=Password={password}"), format!("--parameter=Stage={stage}"));
+        for option in ["--yes", "--check"] {
+            let (code, printed) = apply(&dev, &path, &[option, &password, &stage])?;
+            ensure!(code == Some(0) && !printed.contains("hush"), "{option}: {printed}");
+        }
+        assert_eq!(parameter(&dev, "/copy").await?, expected);
+    }
+    let (code, printed) = apply(&dev, &path, &["--yes", "--parameter=Password=hush-2", "--parameter=Stage=OTHER"])?;
+    ensure!(code == Some(1) && printed.contains("Copy") && printed.contains("ResourceNotFound"), "{printed}");
+
+    let puts = json!({ "LookupAttributes": [{ "AttributeKey": "EventName", "AttributeValue": "PutParameter" }] });
+    let recorded = || async {
+        let records = call(&dev, "cloudtrail", "LookupEvents", puts.clone()).await.ok()?;
+        (records["Events"].as_array()?.len() == 5).then(|| records.to_string())
+    };
+    let records = tests::until_async("all writes are recorded", std::time::Duration::from_secs(60), recorded).await?;
+    ensure!(!records.contains("hush"), "{records}");
+    Ok(())
+}
