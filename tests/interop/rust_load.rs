@@ -3,7 +3,7 @@
 use anyhow::{Context as _, Result, ensure};
 use client::proto::kms::v1::EncryptRequest;
 use client::proto::ssm::v1::{GetParameterRequest, ParameterType, PutParameterRequest};
-use client::{Client, Environment};
+use client::{Client, Settings};
 use std::io::Write as _;
 
 const ROUNDS_MIN: i64 = 334;
@@ -12,7 +12,7 @@ const ROUNDS_MIN: i64 = 334;
 #[rustfmt::skip]
 #[allow(clippy::print_stdout)]
 async fn example() -> Result<Client> {
-    let client = Environment::load(None)?.client()
+    let client = Settings::load(None)?.client()
         .endpoint("https://zone-a.example:8443").endpoint("https://zone-b.example:8443").endpoint("https://zone-c.example:8443")
         .build()?;
     let request = EncryptRequest { key_id: Some("alias/app".into()), plaintext: Some("4111".into()), ..Default::default() };

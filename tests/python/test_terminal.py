@@ -87,6 +87,18 @@ def test_a_snapshot_shows_progress_only_on_a_terminal(tmp_path):
     assert "Saving: 0 B" in shown and "Saving" not in piped
 
 
+def test_a_backup_and_a_restore_show_progress_only_on_a_terminal(unique):
+    nodes = [node["data"] for node in json.loads((FOLDER / "ready.json").read_text())["nodes"]]
+    for config in (FOLDER / "data").glob("*.toml"):
+        config.write_text(config.read_text() + '\n[backup]\nbucket = "backups"\n')
+    for node in nodes:
+        subprocess.run([PROGRAM, "operator", "--node", node, "reload"], check=True)
+    make_client("ssm").put_parameter(Name=f"/{unique}", Value="v", Type="String")
+    for words, line in [(["backup", "now"], "Saving and testing a backup: "), (["restore", "--parameter", f"/{unique}"], "Restoring: ")]:
+        shown, piped = run_twice("operator", "--node", nodes[0], *words)
+        assert line in shown and line not in piped
+
+
 def test_an_import_shows_progress_only_on_a_terminal(unique):
     source = make_client("ssm", region="eu-west-1")
     for number in range(3):
