@@ -108,3 +108,33 @@ async fn dynamic_references_are_resolved_and_never_shown() -> Result<()> {
     ensure!(!records.contains("hush"), "{records}");
     Ok(())
 }
+
+#[tokio::test(flavor = "multi_thread")]
+async fn topics_rules_alarms_trails_and_shares_are_created_and_changed() -> Result<()> {
+    let dev = Dev::start_with(&["--nodes", "1"])?;
+    let path = tests::checkout().join("tests/cluster/templates/monitoring.yaml");
+    for (run, changes) in [("first", "14 to create, 0 to change"), ("second", "1 to create, 9 to change")] {
+        let given = format!("--parameter=Run={run}");
+        let (code, printed) = apply(&dev, &path, &["--yes", &given])?;
+        ensure!(code == Some(0) && printed.contains(changes), "{printed}");
+        ensure!(printed.contains("audit|changes") && printed.contains(":000000000000:alarm:expiry"), "{printed}");
+        let (code, printed) = apply(&dev, &path, &["--check", &given])?;
+        ensure!(code == Some(0), "after the {run} run: {printed}");
+    }
+    let rule = json!({ "Name": "changes", "Rule": "changes", "EventBusName": "audit" });
+    for (service, operation, request, pointer, expected) in [
+        ("events", "DescribeRule", &rule, "/Description", json!("kept")),
+        ("events", "DescribeRule", &rule, "/EventPattern", json!(r#"{"source":["second"]}"#)),
+        ("events", "ListTargetsByRule", &rule, "/Targets/0/RetryPolicy/MaximumRetryAttempts", json!(3)),
+        ("monitoring", "DescribeAlarms", &json!({}), "/MetricAlarms/0/Threshold", json!(2.5)),
+        ("cloudtrail", "GetTrailStatus", &json!({ "Name": "audit" }), "/IsLogging", json!(false)),
+        ("secretsmanager", "ListSecrets", &json!({}), "/SecretList/0/RotationRules/AutomaticallyAfterDays", json!(7)),
+    ] {
+        assert_eq!(
+            call(&dev, service, operation, request.clone()).await?.pointer(pointer),
+            Some(&expected),
+            "{operation}"
+        );
+    }
+    Ok(())
+}

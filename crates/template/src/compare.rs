@@ -134,13 +134,22 @@ fn is_equal(kind: Kind, one: &Json, other: &Json) -> bool {
     match kind {
         Kind::Policy | Kind::NamedPolicies => is_same_policy(one, other),
         Kind::KeyId => key_id(one) == key_id(other),
-        // The cluster adds members that follow from the given ones.
-        Kind::RotationRules => {
-            one.as_object().is_some_and(|rules| rules.iter().all(|(name, value)| other.get(name) == Some(value)))
-        }
+        Kind::RotationRules | Kind::Object(_) | Kind::List(_) => is_part(one, other),
+        Kind::Decimal => one.as_f64() == other.as_f64(),
         // A replica keeps its key.
         Kind::Replicas => true,
         _ => one == other,
+    }
+}
+
+/// True if `there` has everything that is wanted. The cluster adds defaults, and members that follow from the given ones.
+fn is_part(wanted: &Json, there: &Json) -> bool {
+    match (wanted, there) {
+        (Json::Object(members), _) => members.iter().all(|(name, value)| is_part(value, &there[name])),
+        (Json::Array(list), Json::Array(there)) => {
+            list.len() == there.len() && list.iter().zip(there).all(|(wanted, there)| is_part(wanted, there))
+        }
+        _ => wanted == there,
     }
 }
 

@@ -5,7 +5,7 @@
 use crate::Problem;
 use crate::budget::Budget;
 use crate::limits::CIDR_BLOCKS_MAX;
-use crate::property::json;
+use crate::property::{any_number, json};
 use crate::value::Value;
 use base64::Engine as _;
 use base64::engine::general_purpose::STANDARD as BASE64;
@@ -39,7 +39,7 @@ static FUNCTIONS: [Function; 15] = [
     single("Fn::Base64", |call| Ok(Value::text(BASE64.encode(call.text()?)))),
     single("Fn::GetAZs", zones),
     single("Fn::Length", |call| Ok(Value::plain(call.next().into_list()?.len()))),
-    single("Fn::ToJsonString", |call| Ok(Value::text(json(call.next()).to_string()))),
+    single("Fn::ToJsonString", |call| Ok(Value::text(json(call.next(), any_number).to_string()))),
     listed("Fn::Cidr", 3..=3, "a block, a count and a number of bits", subnets),
     listed(JOIN, 2..=2, "a delimiter and a list", join),
     listed("Fn::Select", 2..=2, "an index and a list", select),

@@ -5,7 +5,7 @@
 
 use crate::document::Node;
 use crate::value::Value;
-use serde_json::{Map, Value as Json};
+use serde_json::{Map, Number, Value as Json};
 
 /// The kind of a property's value, with its normal form.
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]
@@ -34,6 +34,22 @@ pub(crate) enum Kind {
     RotationRules,
     /// A list of `Region` and an optional `KmsKeyId`: an object.
     Replicas,
+    /// A number with a fraction.
+    Decimal,
+    /// A JSON object that is not a policy, such as an event pattern.
+    Document,
+    /// A list of `Name` and `Value`: an object.
+    Dimensions,
+    /// A list of maps of this kind, each with an additional `Id`: an object.
+    Targets(&'static Kind),
+    /// A map that can have these members.
+    Object(&'static [(&'static str, Kind)]),
+    /// A list in which the order counts.
+    List(&'static Kind),
+    /// One of these texts.
+    OneOf(&'static [&'static str]),
+    /// Characters that the passwords of the built-in rotators never have.
+    Excluded,
 }
 
 /// The members of `GenerateSecretString`.
@@ -57,7 +73,8 @@ const ROTATION_RULES: [(&str, Kind); 3] =
 impl Kind {
     /// True if the normal form is an object whose entries are added and removed individually.
     pub(crate) fn has_entries(self) -> bool {
-        matches!(self, Self::Texts | Self::Tags | Self::TagMap | Self::NamedPolicies | Self::Replicas)
+        use Kind::{Dimensions, NamedPolicies, Replicas, TagMap, Tags, Targets, Texts};
+        matches!(self, Texts | Tags | TagMap | NamedPolicies | Replicas | Dimensions | Targets(_))
     }
 
     /// A value in its normal form.
@@ -76,11 +93,9 @@ impl Kind {
                 "false" | "False" | "FALSE" => Ok(Json::Bool(false)),
                 _ => Err("true or false is expected".to_owned()),
             },
-            Self::Policy => policy(value),
-            Self::Texts => match value {
-                Value::List(list) => list.into_iter().map(|value| Ok((text(value)?, Json::Null))).collect(),
-                _ => Err("a list is expected".to_owned()),
-            },
+            Self::Policy => parsed(value, "policy", whole_number),
+            Self::Document => parsed(value, "JSON object", any_number),
+            Self::Texts => list(value)?.into_iter().map(|value| Ok((text(value)?, Json::Null))).collect(),
             Self::Tags => pairs(value, ["Key", "Value"], Self::Text),
             Self::TagMap => match value {
                 Value::Map(entries) => {
@@ -92,6 +107,24 @@ impl Kind {
             Self::Password => password(value),
             Self::RotationRules => object(value, &ROTATION_RULES).map(Json::Object),
             Self::Replicas => replicas(value),
+            Self::Decimal => {
+                let number = text(value)?.parse().ok().and_then(Number::from_f64);
+                number.map(Json::Number).ok_or_else(|| "a number is expected".to_owned())
+            }
+            Self::Dimensions => pairs(value, ["Name", "Value"], Self::Text),
+            Self::Targets(kind) => targets(value, *kind),
+            Self::Object(members) => object(value, members).map(Json::Object),
+            Self::List(kind) => list(value)?.into_iter().map(|value| kind.normal(value)).collect(),
+            Self::OneOf(allowed) => match text(value)? {
+                text if allowed.contains(&text.as_str()) => Ok(text.into()),
+                _ => Err(format!("one of {} is expected", allowed.join(", "))),
+            },
+            Self::Excluded => match text(value)? {
+                text if text.contains(|one: char| one.is_ascii_alphanumeric() || "-_".contains(one)) => {
+                    Err("passwords have letters, digits, - and _".to_owned())
+                }
+                text => Ok(text.into()),
+            },
         }
     }
 }
@@ -100,19 +133,36 @@ fn text(value: Value) -> Result<String, String> {
     value.into_text().map_err(|problem| problem.text)
 }
 
-fn policy(value: Value) -> Result<Json, String> {
-    let document = match value {
+fn list(value: Value) -> Result<Vec<Value>, String> {
+    value.into_list().map_err(|problem| problem.text)
+}
+
+/// Reads a text without quotes as a number, if it is one.
+type Numbers = fn(&str) -> Option<Number>;
+
+/// For policies, in which other numbers keep their digits as texts. So does an account id with a leading zero.
+fn whole_number(text: &str) -> Option<Number> {
+    text.parse::<i64>().ok().filter(|number| number.to_string() == text).map(Number::from)
+}
+
+pub(crate) fn any_number(text: &str) -> Option<Number> {
+    serde_json::from_str(text).ok()
+}
+
+/// A map, or a text with a JSON object.
+fn parsed(value: Value, what: &str, numbers: Numbers) -> Result<Json, String> {
+    let value = match value {
         // The template's own parser keeps the digits of numbers, and rejects a name that is there twice.
         Value::Scalar { text, .. } if serde_json::from_str::<Json>(&text).is_ok() => {
-            json(Value::literal(Node::parse(&text).map_err(|problem| format!("in the policy, {problem}"))?))
+            Value::literal(Node::parse(&text).map_err(|problem| format!("in the {what}, {problem}"))?)
         }
-        value => json(value),
+        value => value,
     };
-    if document.is_object() { Ok(document) } else { Err("a policy is expected".to_owned()) }
+    Some(json(value, numbers)).filter(Json::is_object).ok_or_else(|| format!("a {what} is expected"))
 }
 
 /// A value as JSON. Texts without quotes can be numbers, booleans or null.
-pub(crate) fn json(value: Value) -> Json {
+pub(crate) fn json(value: Value, numbers: Numbers) -> Json {
     match value {
         Value::Absent => Json::Null,
         Value::Scalar { text, is_plain: false } => Json::String(text),
@@ -120,15 +170,25 @@ pub(crate) fn json(value: Value) -> Json {
             "" | "~" | "null" => Json::Null,
             "true" => Json::Bool(true),
             "false" => Json::Bool(false),
-            // An account id with a leading zero is a text.
-            _ => match text.parse::<i64>() {
-                Ok(number) if number.to_string() == text => Json::from(number),
-                _ => Json::String(text),
-            },
+            _ => numbers(&text).map_or(Json::String(text), Json::Number),
         },
-        Value::List(list) => Json::Array(list.into_iter().map(json).collect()),
-        Value::Map(entries) => Json::Object(entries.into_iter().map(|(name, value)| (name, json(value))).collect()),
+        Value::List(list) => list.into_iter().map(|value| json(value, numbers)).collect(),
+        Value::Map(entries) => entries.into_iter().map(|(name, value)| (name, json(value, numbers))).collect(),
     }
+}
+
+/// The targets of a rule, by their ids.
+fn targets(value: Value, kind: Kind) -> Result<Json, String> {
+    let mut found = Map::new();
+    for target in list(value)? {
+        let Value::Map(mut members) = target else { return Err("a map is expected".to_owned()) };
+        let at = members.iter().position(|(name, _)| name == "Id").ok_or("a target has an Id")?;
+        let id = text(members.remove(at).1)?;
+        if found.insert(id.clone(), kind.normal(Value::Map(members))?).is_some() {
+            return Err(format!("{id} is there twice"));
+        }
+    }
+    Ok(Json::Object(found))
 }
 
 /// A list of maps with two members, as an object.
@@ -157,7 +217,8 @@ fn object(value: Value, known: &[(&str, Kind)]) -> Result<Map<String, Json>, Str
     let member = |(name, value): (String, Value)| {
         let known = known.iter().find(|(known, _)| *known == name);
         let (_, kind) = known.ok_or_else(|| format!("there is no member {name}"))?;
-        Ok((name, kind.normal(value)?))
+        let value = kind.normal(value).map_err(|expected| format!("{name}: {expected}"))?;
+        Ok((name, value))
     };
     members.into_iter().map(member).collect()
 }
@@ -233,6 +294,12 @@ mod tests {
             (Policy, "text", "a policy is expected"),
             (Texts, "[a, b]", r#"{"a":null,"b":null}"#),
             (Texts, "a", "a list is expected"),
+            (Kind::Document, "{a: [1.50, '2', 012]}", r#"{"a":[1.5,"2","012"]}"#),
+            (Kind::Decimal, "'1'", "1.0"),
+            (Kind::Targets(&TagMap), "[{Id: a, Arn: b}]", r#"{"a":{"Arn":"b"}}"#),
+            (Kind::Targets(&TagMap), "[{Id: a}, {Id: a}]", "a is there twice"),
+            (Kind::Object(&[("T", Kind::OneOf(&["a", "b"]))]), "{T: c}", "T: one of a, b is expected"),
+            (Kind::Excluded, "'%_'", "passwords have letters, digits, - and _"),
             (Tags, "[{Key: team, Value: a}, {Value: 7, Key: n}]", r#"{"team":"a","n":"7"}"#),
             (Tags, "[{Key: team}]", "a list of Key and Value is expected"),
             (Tags, "[{Key: a, Value: 1}, {Key: a, Value: 2}]", "a is there twice"),

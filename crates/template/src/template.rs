@@ -13,8 +13,9 @@ use crate::types::{KEY_MATERIAL, Member, ResourceType, TypeName};
 use crate::value::Value;
 use std::collections::{BTreeMap, BTreeSet};
 
-/// The only transform. What it adds also works without it.
-const LANGUAGE_EXTENSIONS: &str = "AWS::LanguageExtensions";
+/// What these transforms add also works without them.
+const TRANSFORMS: [&str; 3] =
+    ["AWS::LanguageExtensions", "AWS::SecretsManager-2020-07-23", "AWS::SecretsManager-2024-09-16"];
 
 /// A type that only reports the CDK's version to AWS.
 const CDK_METADATA: &str = "AWS::CDK::Metadata";
@@ -122,7 +123,7 @@ impl Template {
                 self.account = own.account;
             }
             "Transform" => {
-                if let Some(other) = value.texts()?.iter().find(|name| *name != LANGUAGE_EXTENSIONS) {
+                if let Some(other) = value.texts()?.iter().find(|name| !TRANSFORMS.contains(&name.as_str())) {
                     return Err(Problem::new(line, format!("the transform {other} is not supported")));
                 }
             }

@@ -46,6 +46,11 @@ impl Wanted<'_> {
         })
     }
 
+    /// True if the template has the property, but its value is not known yet.
+    pub fn is_later(&self, name: &str) -> bool {
+        self.resource.property(name).is_some() && self.value(name).is_none()
+    }
+
     /// The values of these properties, as members of an AWS request.
     pub fn request(&self, names: &[&str]) -> Map<String, Json> {
         names.iter().filter_map(|name| Some(((*name).to_owned(), self.value(name)?.clone()))).collect()

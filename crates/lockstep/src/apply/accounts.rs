@@ -1,13 +1,14 @@
 //! API calls with the accounts of a template.
 
 use super::run::ACCOUNT_DEFAULT;
-use anyhow::{Context as _, Result, ensure};
+use anyhow::{Context as _, Result, anyhow, ensure};
+use client::tonic::{Code, Response, Status};
 use client::{CallError, Client, CredentialProvider, Settings};
 use serde_json::{Map, Value, json};
 use std::collections::{BTreeMap, BTreeSet};
 
 /// AWS's codes for a resource that does not exist, without `Exception`.
-const NOT_FOUND: [&str; 4] = ["NotFound", "ResourceNotFound", "ParameterNotFound", "NoSuchEntity"];
+const NOT_FOUND: [&str; 5] = ["NotFound", "TrailNotFound", "ResourceNotFound", "ParameterNotFound", "NoSuchEntity"];
 
 /// Maximum number of pages that are read for a list. IAM's quotas for one user, group or role fit into one page.
 const PAGES_MAX: usize = 100;
@@ -25,7 +26,8 @@ pub(super) struct Access {
 
 /// A client of one account.
 pub(super) struct Account {
-    client: Client,
+    /// SNS and RAM are called over gRPC, because `call` has neither the maps of AWS Query nor REST.
+    pub(super) client: Client,
     access: Access,
     /// Its number.
     name: String,
@@ -102,6 +104,11 @@ impl Account {
         &self.access.region
     }
 
+    /// The ARN of a resource of this account and Region.
+    pub(super) fn arn(&self, service: &str, resource: &str) -> String {
+        format!("arn:{}:{service}:{}:{}:{resource}", partition(self.region()), self.region(), self.name)
+    }
+
     /// The same account in another Region, at the same endpoint.
     pub(super) fn in_region(&self, region: &str) -> Result<Self> {
         Access { region: region.to_owned(), ..self.access.clone() }.account(&self.name)
@@ -144,6 +151,27 @@ impl Account {
             request.insert("Marker".to_owned(), answer["Marker"].take());
         }
         anyhow::bail!("iam {operation}: the list has no end")
+    }
+}
+
+pub(super) fn partition(region: &str) -> &'static str {
+    match region {
+        region if region.starts_with("cn-") => "aws-cn",
+        region if region.starts_with("us-gov-") => "aws-us-gov",
+        _ => "aws",
+    }
+}
+
+/// Returns the message of a gRPC call, or an error that names the call.
+pub(super) fn answer<T>(call: &str, outcome: Result<Response<T>, Status>) -> Result<T> {
+    outcome.map(Response::into_inner).map_err(|status| anyhow!("{call}: {}", status.message()))
+}
+
+/// As [`answer`]. Returns `None` if the resource does not exist.
+pub(super) fn found<T>(call: &str, outcome: Result<Response<T>, Status>) -> Result<Option<T>> {
+    match outcome {
+        Err(status) if status.code() == Code::NotFound => Ok(None),
+        outcome => answer(call, outcome).map(Some),
     }
 }
 

@@ -37,7 +37,9 @@ impl<'a> Plan<'a> {
             }
             let wanted = stack.wanted(resource, &plan.known)?;
             if let Some(name) = &wanted.name {
-                let is_new = names.insert((resource.kind.name, wanted.account, name.clone()));
+                let bus = wanted.value("EventBusName").map(ToString::to_string);
+                let is_new = names.insert((resource.kind.name, wanted.account, bus, name.clone()))
+                    || wanted.is_later("EventBusName");
                 ensure!(
                     is_new || is_shared(resource.kind.name),
                     "{}: another resource is the same {name}",
@@ -144,8 +146,8 @@ impl<'a> Plan<'a> {
 
 /// True for types of which several resources may have the same name. Each of them adds to it.
 fn is_shared(kind: TypeName) -> bool {
-    use TypeName::{GroupMembers, GroupPolicy, InlinePolicy, RolePolicy, UserPolicy};
-    matches!(kind, InlinePolicy | UserPolicy | GroupPolicy | RolePolicy | GroupMembers)
+    use TypeName::{GroupMembers, GroupPolicy, InlinePolicy, RolePolicy, Subscription, UserPolicy};
+    matches!(kind, InlinePolicy | UserPolicy | GroupPolicy | RolePolicy | GroupMembers | Subscription)
 }
 
 fn at(resource: &Resource) -> String {

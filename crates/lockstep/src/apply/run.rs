@@ -1,6 +1,6 @@
 //! The command `lockstep apply`, and `--seed` of `lockstep dev`.
 
-use super::accounts::Access;
+use super::accounts::{Access, partition};
 use super::plan::Plan;
 use crate::cli::Apply;
 use crate::output::{confirm, note, print, say, table};
@@ -117,15 +117,10 @@ impl StackFile {
     }
 
     fn stack(&self, region: &str, account: &str, stored: BTreeMap<String, String>) -> Result<Stack> {
-        let partition = match region {
-            region if region.starts_with("cn-") => "aws-cn",
-            region if region.starts_with("us-gov-") => "aws-us-gov",
-            _ => "aws",
-        };
         let environment = Environment {
             stack: self.name.clone(),
             region: region.to_owned(),
-            partition: partition.to_owned(),
+            partition: partition(region).to_owned(),
             account: account.to_owned(),
             stored,
         };

@@ -1,7 +1,11 @@
 //! Reads, creates and changes resources. Each file has one type, or several similar types.
 
 mod access_key;
+mod alarm;
 mod alias;
+mod arn_tags;
+mod bus;
+mod dispatch;
 mod group_members;
 mod identity_provider;
 mod inline_policy;
@@ -9,91 +13,20 @@ mod key;
 mod key_material;
 mod managed_policy;
 mod parameter;
+mod parameter_policy;
 mod principal;
 mod replica_key;
 mod rotation_schedule;
+mod rule;
 mod secret;
 mod secret_policy;
+mod share;
+mod subscription;
+mod topic;
+mod trail;
 mod values;
 
-use super::accounts::Account;
-use anyhow::Result;
-use template::{Attributes, Edit, Found, TypeName, Wanted};
-use values::{added_tags, members, policy, tags, wanted_tags, with};
-
-/// Reads a resource. `None` if it does not exist.
-pub(super) async fn find(account: &Account, wanted: &Wanted<'_>, name: &str) -> Result<Option<Found>> {
-    match wanted.resource.kind.name {
-        TypeName::Key => key::find(account, wanted, name).await,
-        TypeName::ReplicaKey => replica_key::find(account, wanted, name).await,
-        TypeName::Alias => alias::find(account, name).await,
-        TypeName::Parameter => parameter::find(account, wanted, name).await,
-        TypeName::Secret => secret::find(account, wanted, name).await,
-        TypeName::SecretPolicy => secret_policy::find(account, name).await,
-        TypeName::RotationSchedule => rotation_schedule::find(account, name).await,
-        TypeName::User => principal::USER.find(account, wanted, name).await,
-        TypeName::Group => principal::GROUP.find(account, wanted, name).await,
-        TypeName::Role => principal::ROLE.find(account, wanted, name).await,
-        TypeName::InlinePolicy => inline_policy::find(account, wanted, name).await,
-        TypeName::UserPolicy => principal::USER.find_policy(account, wanted, name).await,
-        TypeName::GroupPolicy => principal::GROUP.find_policy(account, wanted, name).await,
-        TypeName::RolePolicy => principal::ROLE.find_policy(account, wanted, name).await,
-        TypeName::ManagedPolicy => managed_policy::find(account, wanted).await,
-        TypeName::AccessKey => access_key::find(account, name).await,
-        TypeName::GroupMembers => group_members::find(account, name).await,
-        TypeName::IdentityProvider => identity_provider::find(account, wanted).await,
-    }
-}
-
-/// Creates a resource. Returns the attributes that the cluster has chosen.
-pub(super) async fn create(account: &Account, wanted: &Wanted<'_>, name: &str, edits: &[Edit]) -> Result<Attributes> {
-    match wanted.resource.kind.name {
-        TypeName::Key => key::create(account, wanted, name, edits).await,
-        TypeName::ReplicaKey => replica_key::create(account, wanted, name, edits).await,
-        TypeName::Alias => alias::create(account, wanted, name).await,
-        TypeName::Parameter => parameter::create(account, wanted, name).await,
-        TypeName::Secret => secret::create(account, wanted, name, edits).await,
-        TypeName::SecretPolicy => secret_policy::put(account, wanted, name).await,
-        TypeName::RotationSchedule => rotation_schedule::put(account, wanted, name).await,
-        TypeName::User => principal::USER.create(account, wanted, name, edits).await,
-        TypeName::Group => principal::GROUP.create(account, wanted, name, edits).await,
-        TypeName::Role => principal::ROLE.create(account, wanted, name, edits).await,
-        TypeName::InlinePolicy => inline_policy::put(account, wanted, name).await,
-        TypeName::UserPolicy => principal::USER.put_wanted_policy(account, wanted, name).await,
-        TypeName::GroupPolicy => principal::GROUP.put_wanted_policy(account, wanted, name).await,
-        TypeName::RolePolicy => principal::ROLE.put_wanted_policy(account, wanted, name).await,
-        TypeName::ManagedPolicy => managed_policy::create(account, wanted, name, edits).await,
-        TypeName::AccessKey => access_key::create(account, wanted, name).await,
-        TypeName::GroupMembers => group_members::add(account, name, edits).await,
-        TypeName::IdentityProvider => identity_provider::create(account, wanted).await,
-    }
-}
-
-/// Changes the members of a resource that differ.
-pub(super) async fn change(
-    account: &Account,
-    wanted: &Wanted<'_>,
-    name: &str,
-    found: &Found,
-    edits: &[Edit],
-) -> Result<()> {
-    match wanted.resource.kind.name {
-        TypeName::Key | TypeName::ReplicaKey => key::change(account, wanted, name, edits).await,
-        TypeName::Alias => alias::change(account, wanted, name).await,
-        TypeName::Parameter => parameter::change(account, wanted, name, found, edits).await,
-        TypeName::Secret => secret::change(account, name, edits).await,
-        TypeName::SecretPolicy => secret_policy::put(account, wanted, name).await.map(drop),
-        TypeName::RotationSchedule => rotation_schedule::put(account, wanted, name).await.map(drop),
-        TypeName::User => principal::USER.change(account, name, edits).await,
-        TypeName::Group => principal::GROUP.change(account, name, edits).await,
-        TypeName::Role => principal::ROLE.change(account, name, edits).await,
-        TypeName::InlinePolicy => inline_policy::put(account, wanted, name).await.map(drop),
-        TypeName::UserPolicy => principal::USER.put_wanted_policy(account, wanted, name).await.map(drop),
-        TypeName::GroupPolicy => principal::GROUP.put_wanted_policy(account, wanted, name).await.map(drop),
-        TypeName::RolePolicy => principal::ROLE.put_wanted_policy(account, wanted, name).await.map(drop),
-        TypeName::ManagedPolicy => managed_policy::change(account, wanted, edits).await,
-        TypeName::AccessKey => access_key::change(account, wanted, name, found).await,
-        TypeName::GroupMembers => group_members::add(account, name, edits).await.map(drop),
-        TypeName::IdentityProvider => identity_provider::change(account, wanted, edits).await,
-    }
-}
+pub(super) use dispatch::{change, create, find};
+use values::{
+    added_tags, attribute, attributes, kept, keys, members, policy, tag_pairs, tags, text, wanted_tags, with,
+};

@@ -2,10 +2,10 @@
 //!
 //! <https://docs.aws.amazon.com/AWSCloudFormation/latest/TemplateReference/aws-resource-ssm-parameter.html>
 
-use super::{added_tags, members, tags, wanted_tags, with};
+use super::{added_tags, kept, members, tags, wanted_tags, with};
 use crate::apply::accounts::Account;
 use anyhow::Result;
-use serde_json::{Map, Value, json};
+use serde_json::json;
 use template::{Attributes, Edit, Found, Wanted};
 
 const TAG: [&str; 2] = ["Key", "Value"];
@@ -47,10 +47,8 @@ pub(super) async fn change(
     edits: &[Edit],
 ) -> Result<()> {
     if edits.iter().any(|edit| edit.name != "Tags") {
-        // Members that are not in the template keep their values, including the key of a SecureString.
-        let kept = found.members.iter().filter(|(name, _)| MEMBERS.contains(name));
-        let mut request: Map<String, Value> = kept.map(|(name, value)| ((*name).to_owned(), value.clone())).collect();
-        request.extend(wanted.request(&MEMBERS));
+        // A SecureString keeps its key.
+        let mut request = kept(found, wanted, &MEMBERS);
         if request.get("Type").is_some_and(|kind| kind != "SecureString") {
             request.remove("KeyId");
         }

@@ -4,19 +4,33 @@
 
 use super::{members, with};
 use crate::apply::accounts::Account;
-use anyhow::Result;
+use anyhow::{Result, ensure};
 use serde_json::{Value, json};
 use template::{Attributes, Found, Wanted};
 use uuid::Uuid;
 
-pub(super) async fn find(account: &Account, secret: &str) -> Result<Option<Found>> {
+/// The rotator of databases that stands for `HostedRotationLambda`.
+const HOSTED: &str = "function:lockstep-databases";
+
+pub(super) async fn find(account: &Account, wanted: &Wanted<'_>, secret: &str) -> Result<Option<Found>> {
     let answer = account.find("secretsmanager", "DescribeSecret", json!({ "SecretId": secret })).await?;
     let rotating = answer.filter(|secret| secret["RotationEnabled"] == true);
-    Ok(rotating.map(|secret| members(&secret, &["RotationLambdaARN", "RotationRules"])))
+    Ok(rotating.map(|secret| {
+        let mut found = members(&secret, &["RotationLambdaARN", "RotationRules"]);
+        let hosted = wanted
+            .value("HostedRotationLambda")
+            .filter(|_| secret["RotationLambdaARN"] == account.arn("lambda", HOSTED));
+        found.members.extend(hosted.map(|hosted| ("HostedRotationLambda", hosted.clone())));
+        found
+    }))
 }
 
 pub(super) async fn put(account: &Account, wanted: &Wanted<'_>, secret: &str) -> Result<Attributes> {
     let mut request = with(wanted.request(&["RotationLambdaARN", "RotationRules"]), "SecretId", secret);
+    if wanted.value("HostedRotationLambda").is_some() {
+        let other = request.insert("RotationLambdaARN".to_owned(), account.arn("lambda", HOSTED).into());
+        ensure!(other.is_none(), "a schedule has HostedRotationLambda or RotationLambdaARN, not both");
+    }
     if let Some(at_once) = wanted.value("RotateImmediatelyOnUpdate") {
         request = with(request, "RotateImmediately", at_once.clone());
     }

@@ -2,7 +2,7 @@
 
 use percent_encoding::percent_decode_str;
 use serde_json::{Map, Value, json};
-use template::{Edit, Found, Wanted};
+use template::{Attribute, Attributes, Edit, Found, Wanted};
 
 /// Adds a member to a request.
 pub(super) fn with(mut request: Map<String, Value>, name: &str, value: impl Into<Value>) -> Map<String, Value> {
@@ -16,6 +16,43 @@ pub(super) fn members(answer: &Value, names: &[&'static str]) -> Found {
     Found { members: names.iter().filter_map(there).collect(), ..Found::default() }
 }
 
+/// Returns the request of an operation that writes all these members at once. Those that are not in the template keep their values.
+pub(super) fn kept(found: &Found, wanted: &Wanted<'_>, names: &[&str]) -> Map<String, Value> {
+    let value = |name: &&str| Some(((*name).to_owned(), wanted.value(name).or(found.members.get(name))?.clone()));
+    names.iter().filter_map(value).collect()
+}
+
+/// Returns attributes that all have one value.
+pub(super) fn attributes(names: &[&'static str], value: &str) -> Attributes {
+    names.iter().map(|name| (*name, Attribute::Text(value.to_owned()))).collect()
+}
+
+/// Returns an attribute that `find` has set.
+pub(super) fn attribute<'a>(found: &'a Found, name: &str) -> &'a str {
+    match found.attributes.get(name) {
+        Some(Attribute::Text(text)) => text,
+        _ => "",
+    }
+}
+
+/// Returns a string itself, and any other value as JSON.
+pub(super) fn text(value: &Value) -> String {
+    value.as_str().map_or_else(|| value.to_string(), str::to_owned)
+}
+
+/// Returns the texts of a property that is a set.
+pub(super) fn keys(wanted: &Wanted<'_>, name: &str) -> Vec<String> {
+    wanted.value(name).and_then(Value::as_object).into_iter().flat_map(Map::keys).cloned().collect()
+}
+
+/// Converts tags to those of a service's gRPC messages.
+pub(super) fn tag_pairs<'a, T>(
+    tags: impl Iterator<Item = (&'a String, &'a Value)>,
+    tag: fn(Option<String>, Option<String>) -> T,
+) -> Vec<T> {
+    tags.map(|(key, value)| tag(Some(key.clone()), Some(text(value)))).collect()
+}
+
 /// Converts a list of tags to an object, without AWS's own tags. KMS has other member names than the other services.
 pub(super) fn tags(list: &Value, [key, value]: [&str; 2]) -> Value {
     let entries = list.as_array().into_iter().flatten();
@@ -24,7 +61,7 @@ pub(super) fn tags(list: &Value, [key, value]: [&str; 2]) -> Value {
 }
 
 /// Converts tags to a list.
-fn tag_list<'a>(tags: impl IntoIterator<Item = (&'a String, &'a Value)>, [key, value]: [&str; 2]) -> Value {
+pub(super) fn tag_list<'a>(tags: impl IntoIterator<Item = (&'a String, &'a Value)>, [key, value]: [&str; 2]) -> Value {
     tags.into_iter().map(|(name, text)| json!({ key: name, value: text })).collect()
 }
 
