@@ -254,7 +254,14 @@ async fn beside_a_flood(runtime: &Nice, calls: &[Call], quiet: &Call) -> Result<
 
 #[tokio::test(flavor = "multi_thread")]
 async fn the_flood_of_one_account_is_throttled_and_fails_no_call_of_another() -> Result<()> {
-    flood(1).await.map(drop)
+    /// Allowance for a busy machine, added to ten times the quiet account's latency without the flood.
+    const BUSY_MS: f64 = 100.0;
+    let Seen { alone, flooded, .. } = flood(3).await?;
+    // The flood slows every round, other work only some.
+    let (slowest, fastest) =
+        (alone.iter().copied().fold(0.0, f64::max), flooded.iter().copied().fold(f64::MAX, f64::min));
+    ensure!(fastest <= 10.0 * slowest + BUSY_MS, "p99 rose from {alone:.1?} to {flooded:.1?} ms");
+    Ok(())
 }
 
 #[tokio::test(flavor = "multi_thread")]
