@@ -9,7 +9,7 @@ import subprocess
 import sys
 import termios
 
-from conftest import ENDPOINT, REGION, make_client
+from conftest import ACCOUNT, ENDPOINT, REGION, make_client
 from documents import PROGRAM
 from waiting import PROGRAM_SECONDS_MAX, wait_for
 from zones import FOLDER
@@ -94,7 +94,8 @@ def test_a_backup_and_a_restore_show_progress_only_on_a_terminal(unique):
     for node in nodes:
         subprocess.run([PROGRAM, "operator", "--node", node, "reload"], check=True)
     make_client("ssm").put_parameter(Name=f"/{unique}", Value="v", Type="String")
-    for words, line in [(["backup", "now"], "Saving and testing a backup: "), (["restore", "--parameter", f"/{unique}"], "Restoring: ")]:
+    restore = ["restore", "--account", ACCOUNT, "--parameter", f"/{unique}"]
+    for words, line in [(["backup", "now"], "Saving and testing a backup: "), (restore, "Restoring: ")]:
         shown, piped = run_twice("operator", "--node", nodes[0], *words)
         assert line in shown and line not in piped
 
