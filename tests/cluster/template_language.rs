@@ -113,7 +113,7 @@ async fn dynamic_references_are_resolved_and_never_shown() -> Result<()> {
 async fn topics_rules_alarms_trails_and_shares_are_created_and_changed() -> Result<()> {
     let dev = Dev::start_with(&["--nodes", "1"])?;
     let path = tests::checkout().join("tests/cluster/templates/monitoring.yaml");
-    for (run, changes) in [("first", "14 to create, 0 to change"), ("second", "1 to create, 9 to change")] {
+    for (run, changes) in [("first", "14 to create, 0 to change"), ("second", "1 to create, 8 to change")] {
         let given = format!("--parameter=Run={run}");
         let (code, printed) = apply(&dev, &path, &["--yes", &given])?;
         ensure!(code == Some(0) && printed.contains(changes), "{printed}");

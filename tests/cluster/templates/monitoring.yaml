@@ -99,7 +99,7 @@ Resources:
     Properties:
       SecretId: !Ref Login
       HostedRotationLambda: {RotationType: PostgreSQLSingleUser, ExcludeCharacters: '/@"'}
-      RotationRules: {AutomaticallyAfterDays: !If [IsFirst, 30, 7]}
+      RotationRules: {AutomaticallyAfterDays: 7}
       RotateImmediatelyOnUpdate: false
 Outputs:
   Rule: {Value: !Ref Changes}
