@@ -61,3 +61,6 @@ def test_health_and_reflection():
     check = plain.unary_unary("/grpc.health.v1.Health/Check")
     assert check(b"") == b"\x08\x01", "SERVING"
     assert check(b"\x0a\x1alockstep.kms.v1.KmsService") == b"\x08\x01"
+    reflect = plain.stream_stream("/grpc.reflection.v1.ServerReflection/ServerReflectionInfo")
+    [details] = reflect(iter([b"\x22\x14google.rpc.ErrorInfo"]))  # file_containing_symbol
+    assert b"RetryInfo" in details, "grpcurl needs it to show the details of errors"
