@@ -116,7 +116,7 @@ async fn topics_rules_alarms_trails_and_shares_are_created_and_changed() -> Resu
     for (run, changes) in [("first", "14 to create, 0 to change"), ("second", "1 to create, 8 to change")] {
         let given = format!("--parameter=Run={run}");
         let (code, printed) = apply(&dev, &path, &["--yes", &given])?;
-        ensure!(code == Some(0) && printed.contains(changes), "{printed}");
+        ensure!(code == Some(0) && printed.contains(changes) && !printed.contains("hush"), "{printed}");
         ensure!(printed.contains("audit|changes") && printed.contains(":000000000000:alarm:expiry"), "{printed}");
         let (code, printed) = apply(&dev, &path, &["--check", &given])?;
         ensure!(code == Some(0), "after the {run} run: {printed}");

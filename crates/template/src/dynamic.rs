@@ -19,7 +19,7 @@ pub(crate) fn replace(
 ) -> Result<(), Problem> {
     match value {
         Value::Scalar { text, .. } if text.contains(BEGIN) => *value = Value::text(replaced(text, resolve)?),
-        Value::Scalar { .. } | Value::Absent => {}
+        Value::Scalar { .. } | Value::Absent | Value::Unknown => {}
         Value::List(list) => list.iter_mut().try_for_each(|value| replace(value, resolve))?,
         Value::Map(entries) => entries.iter_mut().try_for_each(|(_, value)| replace(value, resolve))?,
     }

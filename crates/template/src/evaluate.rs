@@ -129,7 +129,7 @@ impl Scope<'_> {
         // Other functions could fail because of a placeholder. A joined text keeps its size and its dynamic references.
         let is_joinable = function.name == JOIN && matches!(values[1], Value::List(_));
         if !own.is_known() && !is_joinable {
-            return Ok(Value::placeholder());
+            return Ok(Value::Unknown);
         }
         let region = &self.inputs.environment.region;
         let value = (function.run)(&mut Arguments { values: values.into_iter(), region, budget: self.budget });

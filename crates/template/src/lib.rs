@@ -24,6 +24,7 @@ mod problem;
 mod property;
 mod rule;
 mod selection;
+mod shape;
 mod stack;
 mod template;
 mod types;

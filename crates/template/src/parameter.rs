@@ -220,7 +220,7 @@ mod tests {
         match parameter.and_then(|parameter| parameter.value(given, &stored)) {
             Ok(Value::Scalar { text, .. }) => text,
             Ok(Value::List(list)) => format!("{} values", list.len()),
-            Ok(Value::Map(_) | Value::Absent) => unreachable!("parameters are texts and lists"),
+            Ok(Value::Map(_) | Value::Absent | Value::Unknown) => unreachable!("parameters are texts and lists"),
             Err(problem) => problem.text,
         }
     }

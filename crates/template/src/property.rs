@@ -53,7 +53,7 @@ pub(crate) enum Kind {
 }
 
 /// The members of `GenerateSecretString`.
-const PASSWORD: [(&str, Kind); 10] = [
+pub(crate) const PASSWORD: [(&str, Kind); 10] = [
     ("ExcludeCharacters", Kind::Text),
     ("ExcludeLowercase", Kind::Flag),
     ("ExcludeNumbers", Kind::Flag),
@@ -67,7 +67,7 @@ const PASSWORD: [(&str, Kind); 10] = [
 ];
 
 /// The members of `RotationRules`.
-const ROTATION_RULES: [(&str, Kind); 3] =
+pub(crate) const ROTATION_RULES: [(&str, Kind); 3] =
     [("AutomaticallyAfterDays", Kind::Number), ("Duration", Kind::Text), ("ScheduleExpression", Kind::Text)];
 
 impl Kind {
@@ -121,7 +121,7 @@ impl Kind {
             },
             Self::Excluded => match text(value)? {
                 text if text.contains(|one: char| one.is_ascii_alphanumeric() || "-_".contains(one)) => {
-                    Err("passwords have letters, digits, - and _".to_owned())
+                    Err("letters, digits, - and _ cannot be excluded".to_owned())
                 }
                 text => Ok(text.into()),
             },
@@ -164,7 +164,7 @@ fn parsed(value: Value, what: &str, numbers: Numbers) -> Result<Json, String> {
 /// A value as JSON. Texts without quotes can be numbers, booleans or null.
 pub(crate) fn json(value: Value, numbers: Numbers) -> Json {
     match value {
-        Value::Absent => Json::Null,
+        Value::Absent | Value::Unknown => Json::Null,
         Value::Scalar { text, is_plain: false } => Json::String(text),
         Value::Scalar { text, .. } => match text.as_str() {
             "" | "~" | "null" => Json::Null,
@@ -299,7 +299,7 @@ mod tests {
             (Kind::Targets(&TagMap), "[{Id: a, Arn: b}]", r#"{"a":{"Arn":"b"}}"#),
             (Kind::Targets(&TagMap), "[{Id: a}, {Id: a}]", "a is there twice"),
             (Kind::Object(&[("T", Kind::OneOf(&["a", "b"]))]), "{T: c}", "T: one of a, b is expected"),
-            (Kind::Excluded, "'%_'", "passwords have letters, digits, - and _"),
+            (Kind::Excluded, "'%_'", "letters, digits, - and _ cannot be excluded"),
             (Tags, "[{Key: team, Value: a}, {Value: 7, Key: n}]", r#"{"team":"a","n":"7"}"#),
             (Tags, "[{Key: team}]", "a list of Key and Value is expected"),
             (Tags, "[{Key: a, Value: 1}, {Key: a, Value: 2}]", "a is there twice"),

@@ -19,6 +19,8 @@ pub(crate) enum Value {
     Map(Vec<(String, Value)>),
     /// `AWS::NoValue`. Lists and maps leave it out.
     Absent,
+    /// The result of a function whose arguments are not known yet. It may be a text or a list.
+    Unknown,
 }
 
 /// What a value passes on to every value that is computed from it.
@@ -91,6 +93,7 @@ impl Value {
             Self::List(list) => list.iter().map(|value| VALUE_BYTES + value.size()).sum(),
             Self::Map(map) => map.iter().map(|(name, value)| VALUE_BYTES + name.len() + value.size()).sum(),
             Self::Absent => 0,
+            Self::Unknown => PLACEHOLDER_BYTES,
         }
     }
 
@@ -102,6 +105,7 @@ impl Value {
             }
             Self::Scalar { text, .. } => Ok(text),
             Self::Absent => Ok(String::new()),
+            Self::Unknown => Self::placeholder().into_text(),
             Self::List(_) | Self::Map(_) => Err(Problem::new(0, "a text is expected")),
         }
     }

@@ -6,7 +6,7 @@ use crate::property::Kind;
 use crate::template::Property;
 use crate::types::{Member, Source, TypeName};
 use crate::value::{Evaluated, Marks, Value};
-use crate::{Problem, Resource, dynamic};
+use crate::{Problem, Resource, dynamic, shape};
 use serde_json::{Map, Value as Json};
 use std::collections::{BTreeMap, BTreeSet};
 
@@ -75,20 +75,28 @@ impl Evaluator<'_> {
     }
 
     /// The dynamic references of a property's value.
-    pub(crate) fn references(&self, property: &Property, mut value: Value) -> Result<Vec<String>, Problem> {
-        let mut references = Vec::new();
-        let mut add = |reference: &str, is_secret: bool| {
-            // Other members are in audit records, and in the responses of calls that need no right to the secret.
-            if is_secret && !property.member.is_secret && property.member.kind != Kind::Password {
-                return Err(Problem::new(
-                    0,
-                    "a reference to a secret can only be in the value of a secret or parameter",
-                ));
+    pub(crate) fn references(&self, property: &Property, value: Value) -> Result<Vec<String>, Problem> {
+        // Other members are in audit records, and in the responses of calls that need no right to the secret.
+        let parts = match (property.member.kind, value) {
+            (Kind::Password, Value::Map(members)) => {
+                members.into_iter().map(|(name, value)| (name == "SecretStringTemplate", value)).collect()
             }
-            references.push(reference.to_owned());
-            Ok(String::new())
+            (_, value) => vec![(property.member.is_secret, value)],
         };
-        dynamic::replace(&mut value, &mut add).map_err(|problem| self.at(property, problem))?;
+        let mut references = Vec::new();
+        for (is_hidden, mut value) in parts {
+            let mut add = |reference: &str, is_secret: bool| {
+                if is_secret && !is_hidden {
+                    return Err(Problem::new(
+                        0,
+                        "a reference to a secret can only be in the value of a secret or parameter",
+                    ));
+                }
+                references.push(reference.to_owned());
+                Ok(String::new())
+            };
+            dynamic::replace(&mut value, &mut add).map_err(|problem| self.at(property, problem))?;
+        }
         Ok(references)
     }
 
@@ -111,12 +119,11 @@ impl Evaluator<'_> {
     pub(crate) fn goal(&self, property: &Property) -> Result<(Goal, bool), Problem> {
         let Evaluated { value, marks } = self.resolved(property)?;
         let goal = match marks {
-            Marks { is_withheld: true, .. } => Goal::Withheld,
-            Marks { is_later: true, .. } => Goal::Later,
-            _ => Goal::Value(
-                property.member.kind.normal(value).map_err(|text| self.at(property, Problem::new(0, text)))?,
-            ),
+            Marks { is_withheld: true, .. } => Ok(Goal::Withheld),
+            Marks { is_later: true, .. } => shape::check(property.member.kind, value).map(|()| Goal::Later),
+            _ => property.member.kind.normal(value).map(Goal::Value),
         };
+        let goal = goal.map_err(|expected| self.at(property, Problem::new(0, expected)))?;
         Ok((goal, marks.is_secret || property.member.is_secret))
     }
 

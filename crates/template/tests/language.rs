@@ -225,3 +225,24 @@ fn a_template_that_expands_beyond_a_limit_is_rejected_by_its_name() {
     let keys: String = (0..80_000).map(|at| format!(" k{at}: 1\n")).collect();
     assert_eq!(shown(&format!("Metadata:\n{keys}Resources:\n{}", key("K", "k", "")), &[]), "K=k");
 }
+
+#[test]
+fn a_mistake_beside_a_new_resource_is_found_before_that_is_created() {
+    let rule = |targets: &str| format!("{{Type: 'AWS::Events::Rule', Properties: {{Targets: {targets}}}}}");
+    let secret =
+        |how: &str| format!("{{Type: 'AWS::SecretsManager::Secret', Properties: {{GenerateSecretString: {how}}}}}");
+    for (resource, expected) in [
+        (rule("[{Id: a, Arn: !Ref K, RetryPolicy: {MaximumRetryAttempts: '{{resolve:ssm:a}}'}}]"), "K=k R"),
+        (rule("!Split [a, !Ref K]"), "K=k R"),
+        (rule("!Ref K"), "K=k R: Targets: a list is expected"),
+        (rule("[{Arn: !Ref K}]"), "K=k R: Targets: a target has an Id"),
+        (rule("[{Id: a, Arn: !Ref K, Inputt: b}]"), "K=k R: Targets: there is no member Inputt"),
+        (secret("{GenerateStringKey: a, SecretStringTemplate: '{{resolve:ssm-secure:a}}'}"), "K=k R"),
+        (
+            secret("{ExcludeCharacters: '{{resolve:ssm-secure:a}}'}"),
+            "R: GenerateSecretString: a reference to a secret can only be in the value of a secret or parameter",
+        ),
+    ] {
+        assert_eq!(shown(&format!("Resources:\n{}  R: {resource}", key("K", "k", "")), &[]), expected);
+    }
+}

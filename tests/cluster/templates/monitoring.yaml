@@ -26,7 +26,7 @@ Resources:
       FilterPolicy: {run: [!Ref Run], load: [{numeric: ['>', 0.50]}]}
   Unconfirmed:
     Type: AWS::SNS::Subscription
-    Properties: {TopicArn: !Ref Alerts, Protocol: email, Endpoint: ann@example.test}
+    Properties: {TopicArn: !Ref Alerts, Protocol: http, Endpoint: 'http://ann:hush@127.0.0.1:1/'}
   Bus:
     Type: AWS::Events::EventBus
     Properties:

@@ -42,7 +42,7 @@ impl<'a> Plan<'a> {
                     || wanted.is_later("EventBusName");
                 ensure!(
                     is_new || is_shared(resource.kind.name),
-                    "{}: another resource is the same {name}",
+                    "{}: another resource of this type has the name {name}",
                     at(resource)
                 );
             }
@@ -154,11 +154,20 @@ fn at(resource: &Resource) -> String {
     format!("line {}: {}", resource.line, resource.id)
 }
 
+/// True if a value may have a URL with a password, as the endpoint of a subscription can.
+fn has_login(value: &serde_json::Value) -> bool {
+    value
+        .to_string()
+        .split("://")
+        .skip(1)
+        .any(|rest| rest.split(['/', '"']).next().is_some_and(|host| host.contains('@')))
+}
+
 fn shown(edit: &Edit) -> String {
     let has_entries = !edit.added.is_empty() || !edit.removed.is_empty();
     match &edit.value {
         _ if has_entries => format!("{edit:?}"),
-        _ if edit.is_secret => format!("{edit:?} = (secret)"),
+        _ if edit.is_secret || edit.value.as_ref().is_some_and(has_login) => format!("{edit:?} = (secret)"),
         Some(value) => format!("{edit:?} = {value}"),
         None => format!("{edit:?} = (known later)"),
     }
