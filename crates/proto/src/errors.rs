@@ -35,6 +35,7 @@ pub fn all(service: &str) -> &'static [ErrorShape] {
         "rolesanywhere" => &generated::rolesanywhere::errors::ERRORS,
         "acm" => &generated::acm::errors::ERRORS,
         "acm-pca" => &generated::acmpca::errors::ERRORS,
+        "cloudformation" => &generated::cloudformation::errors::ERRORS,
         "cloudtrail" => &generated::cloudtrail::errors::ERRORS,
         "events" => &generated::events::errors::ERRORS,
         "sns" => &generated::sns::errors::ERRORS,

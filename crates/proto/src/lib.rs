@@ -27,7 +27,7 @@ pub use document::read_document;
 pub use enumeration::Enumeration;
 use messages::signin;
 pub use messages::{
-    FILE_DESCRIPTOR_SET, acm, acmpca, cloudtrail, cloudwatch, events, iam, kms, ram, rolesanywhere, secretsmanager,
+    FILE_DESCRIPTOR_SET, acm, acmpca, cloudformation, cloudtrail, cloudwatch, events, iam, kms, ram, rolesanywhere, secretsmanager,
     sns, ssm, sts, token,
 };
 pub use model::Model;

@@ -56,6 +56,14 @@ pub mod iam {
     }
 }
 
+pub mod cloudformation {
+    //! AWS CloudFormation. Only stacks and their change sets. Clients call them only by AWS Query.
+    pub mod v1 {
+        //! Version 1 of our package.
+        tonic::include_proto!("lockstep.cloudformation.v1");
+    }
+}
+
 pub mod ram {
     //! AWS Resource Access Manager. Only the operations for sharing parameters and keys.
     pub mod v1 {

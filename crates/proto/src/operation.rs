@@ -79,7 +79,7 @@ pub fn own_services() -> [&'static ServiceInfo; 5] {
 }
 
 /// Returns every service of AWS.
-pub fn services() -> [&'static ServiceInfo; 13] {
+pub fn services() -> [&'static ServiceInfo; 14] {
     [
         &generated::kms::operations::SERVICE,
         &generated::ssm::operations::SERVICE,
@@ -94,6 +94,7 @@ pub fn services() -> [&'static ServiceInfo; 13] {
         &generated::cloudtrail::operations::SERVICE,
         &generated::cloudwatch::operations::SERVICE,
         &generated::rolesanywhere::operations::SERVICE,
+        &generated::cloudformation::operations::SERVICE,
     ]
 }
 

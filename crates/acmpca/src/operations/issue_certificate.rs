@@ -45,7 +45,7 @@ pub(crate) async fn run(
     let first = pca.host.decide(&decide).await?;
     let ((), reply) = pca.host.change_from(&call, first, decide, prepare).await?;
     name.audit_certificate(&call, &reply.serial);
-    Ok(IssueCertificateResponse { certificate_arn: Some(name.certificate(&reply.serial)) })
+    Ok(IssueCertificateResponse { certificate_arn: Some(name.certificate(&reply.serial)), ..Default::default() })
 }
 
 /// A request that is well-formed.

@@ -44,6 +44,7 @@ pub(crate) async fn run(
         source_identity,
         session_token_utilization: issued.token_utilization,
         session_token_size: issued.token_size,
+        trusted_identity_propagation_context: None,
     })
 }
 

@@ -23,5 +23,6 @@ pub(crate) async fn run(
         thumbprint_list: provider.thumbprints,
         create_date: Some(timestamp(provider.created_at)),
         tags: shown_tags(provider.tags),
+        ..Default::default()
     })
 }

@@ -22,7 +22,8 @@ pub(crate) async fn run(
     iam.host.check(&*view, &call, "iam:ListOpenIDConnectProviders", Resource::untagged(&any), &|_| None)?;
     let entry = |(_, row): Row| {
         let provider = ProviderRecord::decode(row.as_slice()).expect("a row of IamProviders is a provider");
-        OpenIdConnectProviderListEntry { arn: Some(iam.provider_arn(account, &provider.url).to_string()) }
+        let arn = Some(iam.provider_arn(account, &provider.url).to_string());
+        OpenIdConnectProviderListEntry { arn, ..Default::default() }
     };
     // AWS has no pages here, because an account has only few providers.
     let rows = scan_all(&*view, Key::of(Table::IamProviders, account).as_bytes());

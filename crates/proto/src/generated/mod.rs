@@ -4,6 +4,7 @@
 
 pub(crate) mod acm;
 pub(crate) mod acmpca;
+pub(crate) mod cloudformation;
 pub(crate) mod cloudtrail;
 pub(crate) mod cloudwatch;
 pub(crate) mod events;

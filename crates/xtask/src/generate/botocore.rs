@@ -7,7 +7,7 @@ use std::path::{Path, PathBuf};
 use std::process::Command;
 
 /// The version whose models define the API.
-const VERSION: &str = "1.44.5";
+const VERSION: &str = "1.45.8";
 
 /// Unpacks the needed models of a wheel. Python's standard library can read zip and gzip, and this program cannot.
 const UNPACK: &str = "

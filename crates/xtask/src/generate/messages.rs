@@ -45,12 +45,17 @@ const LISTS_OF_ENTRIES: &[(&str, &str)] = &[
     ("CertificateDetail", "KeyUsages"),
     ("CertificateSummary", "ExtendedKeyUsages"),
     ("CertificateSummary", "KeyUsages"),
+    ("DescribeChangeSetResponse", "Changes"),
+    ("DescribeStackEventsResponse", "StackEvents"),
+    ("DescribeStackResourcesResponse", "StackResources"),
+    ("DescribeStacksResponse", "Stacks"),
     ("DescribeTrailsResponse", "trailList"),
     ("EvaluationResult", "MatchedStatements"),
     ("EvaluationResult", "MissingContextValues"),
     ("Event", "Resources"),
     ("EventSelector", "DataResources"),
     ("EventSelector", "ExcludeManagementEventSources"),
+    ("GetTemplateSummaryResponse", "Parameters"),
     ("GroupDetail", "AttachedManagedPolicies"),
     ("GroupDetail", "GroupPolicyList"),
     ("InstanceProfile", "Roles"),
@@ -69,6 +74,8 @@ const LISTS_OF_ENTRIES: &[(&str, &str)] = &[
     ("ParameterMetadata", "Policies"),
     ("ProfileDetail", "roleArns"),
     ("RemoveRegionsFromReplicationResponse", "ReplicationStatus"),
+    ("ResourceChange", "Details"),
+    ("ResourceChange", "Scope"),
     ("ResourceSpecificResult", "MatchedStatements"),
     ("ResourceSpecificResult", "MissingContextValues"),
     ("ResourceTag", "TagsList"),
@@ -76,10 +83,13 @@ const LISTS_OF_ENTRIES: &[(&str, &str)] = &[
     ("RoleDetail", "InstanceProfileList"),
     ("RoleDetail", "RolePolicyList"),
     ("RoleDetail", "Tags"),
+    ("Stack", "NotificationARNs"),
+    ("Stack", "Tags"),
     ("UserDetail", "AttachedManagedPolicies"),
     ("UserDetail", "GroupList"),
     ("UserDetail", "Tags"),
     ("ValidateResourcePolicyResponse", "ValidationErrors"),
+    ("ValidateTemplateResponse", "Parameters"),
 ];
 
 /// Enumerations that AWS's responses have with hyphens, as structure and member: `RSA-2048` for `RSA_2048`.
@@ -185,7 +195,10 @@ impl<'a> Writer<'_, 'a> {
         if field.required && message.is_input {
             line += ".required()";
         }
-        if message.name == "UpdateProfileRequest" && matches!(field.kind, Kind::List(_)) {
+        // In these requests, an empty list removes what an absent one keeps.
+        let is_update = message.name == "UpdateProfileRequest"
+            || (["UpdateStackRequest", "CreateChangeSetRequest"].contains(&&*message.name) && field.member == "Tags");
+        if is_update && matches!(field.kind, Kind::List(_)) {
             line += ".noting_empty()";
         }
         if field.shape.is_iso_8601() {

@@ -122,7 +122,16 @@ impl<'a> Plan<'a> {
 /// Members with secrets that the model does not mark: service, structure, member. GetParameter repeats the whole
 /// response of Secrets Manager in SourceResult. Events and messages of applications can contain anything, and CloudTrail hides them.
 /// A code of an MFA device that was refused may still be valid. The URL of an endpoint can contain a password, and a file of certificates a key.
-const ALSO_SENSITIVE: [(&str, &str, &str); 18] = [
+/// Templates and their parameters can contain the values of secrets.
+const ALSO_SENSITIVE: [(&str, &str, &str); 26] = [
+    ("cloudformation", "CreateChangeSetInput", "TemplateBody"),
+    ("cloudformation", "CreateStackInput", "TemplateBody"),
+    ("cloudformation", "GetTemplateOutput", "TemplateBody"),
+    ("cloudformation", "GetTemplateSummaryInput", "TemplateBody"),
+    ("cloudformation", "Parameter", "ParameterValue"),
+    ("cloudformation", "Parameter", "ResolvedValue"),
+    ("cloudformation", "UpdateStackInput", "TemplateBody"),
+    ("cloudformation", "ValidateTemplateInput", "TemplateBody"),
     ("rolesanywhere", "SourceData", "x509CertificateData"),
     ("ssm", "Parameter", "SourceResult"),
     ("sts", "AssumeRoleRequest", "TokenCode"),

@@ -79,6 +79,40 @@ pub const SERVICES: &[Known] = &[
         grpc: Some("RolesAnywhereService"),
         operations: TRUST,
     },
+    Known {
+        id: "cloudformation",
+        name: "CloudFormation",
+        model: "cloudformation/2010-05-15",
+        grpc: None,
+        operations: STACKS,
+    },
+];
+
+/// The operations of CloudFormation on stacks, without stack sets, drift, stack policies and the registry.
+const STACKS: &[&str] = &[
+    "CancelUpdateStack",
+    "ContinueUpdateRollback",
+    "CreateChangeSet",
+    "CreateStack",
+    "DeleteChangeSet",
+    "DeleteStack",
+    "DescribeChangeSet",
+    "DescribeStackEvents",
+    "DescribeStackResource",
+    "DescribeStackResources",
+    "DescribeStacks",
+    "ExecuteChangeSet",
+    "GetTemplate",
+    "GetTemplateSummary",
+    "ListChangeSets",
+    "ListExports",
+    "ListImports",
+    "ListStackResources",
+    "ListStacks",
+    "RollbackStack",
+    "UpdateStack",
+    "UpdateTerminationProtection",
+    "ValidateTemplate",
 ];
 
 /// The operations of IAM Roles Anywhere without those for subjects and notifications.

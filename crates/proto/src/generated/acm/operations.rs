@@ -14,7 +14,7 @@ pub(crate) static SERVICE: ServiceInfo = ServiceInfo {
     operations: &OPERATIONS,
 };
 
-static OPERATIONS: [OperationInfo; 40] = [
+static OPERATIONS: [OperationInfo; 55] = [
     OperationInfo { name: "AddTagsToCertificate", has_output: false, http: None },
     OperationInfo { name: "CreateAcmeDomainValidation", has_output: true, http: None },
     OperationInfo { name: "CreateAcmeEndpoint", has_output: true, http: None },
@@ -23,6 +23,8 @@ static OPERATIONS: [OperationInfo; 40] = [
     OperationInfo { name: "DeleteAcmeEndpoint", has_output: false, http: None },
     OperationInfo { name: "DeleteAcmeExternalAccountBinding", has_output: false, http: None },
     OperationInfo { name: "DeleteCertificate", has_output: false, http: None },
+    OperationInfo { name: "DeleteMemberCertificate", has_output: true, http: None },
+    OperationInfo { name: "DeleteMemberCertificateAuthority", has_output: true, http: None },
     OperationInfo { name: "DescribeAcmeAccount", has_output: true, http: None },
     OperationInfo { name: "DescribeAcmeDomainValidation", has_output: true, http: None },
     OperationInfo { name: "DescribeAcmeEndpoint", has_output: true, http: None },
@@ -32,6 +34,8 @@ static OPERATIONS: [OperationInfo; 40] = [
     OperationInfo { name: "GetAccountConfiguration", has_output: true, http: None },
     OperationInfo { name: "GetAcmeExternalAccountBindingCredentials", has_output: true, http: None },
     OperationInfo { name: "GetCertificate", has_output: true, http: None },
+    OperationInfo { name: "GetInventoryConfiguration", has_output: true, http: None },
+    OperationInfo { name: "GetInventoryInsights", has_output: true, http: None },
     OperationInfo { name: "ImportCertificate", has_output: true, http: None },
     OperationInfo { name: "ListAcmeAccounts", has_output: true, http: None },
     OperationInfo { name: "ListAcmeDomainValidations", has_output: true, http: None },
@@ -39,22 +43,33 @@ static OPERATIONS: [OperationInfo; 40] = [
     OperationInfo { name: "ListAcmeExternalAccountBindings", has_output: true, http: None },
     OperationInfo { name: "ListCertificateDomainValidations", has_output: true, http: None },
     OperationInfo { name: "ListCertificates", has_output: true, http: None },
+    OperationInfo { name: "ListInventoryFindings", has_output: true, http: None },
+    OperationInfo { name: "ListInventoryRelatedResources", has_output: true, http: None },
+    OperationInfo { name: "ListInventoryUsages", has_output: true, http: None },
     OperationInfo { name: "ListTagsForCertificate", has_output: true, http: None },
     OperationInfo { name: "ListTagsForResource", has_output: true, http: None },
     OperationInfo { name: "PutAccountConfiguration", has_output: false, http: None },
+    OperationInfo { name: "PutInventoryConfiguration", has_output: true, http: None },
     OperationInfo { name: "RemoveTagsFromCertificate", has_output: false, http: None },
     OperationInfo { name: "RenewCertificate", has_output: false, http: None },
+    OperationInfo { name: "RenewMemberCertificate", has_output: true, http: None },
     OperationInfo { name: "RequestCertificate", has_output: true, http: None },
     OperationInfo { name: "ResendValidationEmail", has_output: false, http: None },
+    OperationInfo { name: "RestoreMemberCertificateAuthority", has_output: true, http: None },
     OperationInfo { name: "RevokeAcmeAccount", has_output: false, http: None },
     OperationInfo { name: "RevokeAcmeExternalAccountBinding", has_output: false, http: None },
     OperationInfo { name: "RevokeCertificate", has_output: true, http: None },
+    OperationInfo { name: "RevokeMemberCertificate", has_output: true, http: None },
+    OperationInfo { name: "RevokeMemberIssuedCertificate", has_output: true, http: None },
     OperationInfo { name: "SearchCertificates", has_output: true, http: None },
+    OperationInfo { name: "SearchInventory", has_output: true, http: None },
     OperationInfo { name: "TagResource", has_output: false, http: None },
     OperationInfo { name: "UntagResource", has_output: false, http: None },
     OperationInfo { name: "UpdateAcmeDomainValidation", has_output: false, http: None },
     OperationInfo { name: "UpdateAcmeEndpoint", has_output: false, http: None },
     OperationInfo { name: "UpdateCertificateOptions", has_output: false, http: None },
+    OperationInfo { name: "UpdateMemberCertificateAuthority", has_output: true, http: None },
+    OperationInfo { name: "UpdateMemberCertificateOptions", has_output: true, http: None },
 ];
 
 impl Operation for v1::AddTagsToCertificateRequest {
@@ -103,6 +118,18 @@ impl Operation for v1::DeleteCertificateRequest {
     type Output = v1::DeleteCertificateResponse;
     const SERVICE: &'static str = "acm";
     const NAME: &'static str = "DeleteCertificate";
+}
+
+impl Operation for v1::DeleteMemberCertificateRequest {
+    type Output = v1::DeleteMemberCertificateResponse;
+    const SERVICE: &'static str = "acm";
+    const NAME: &'static str = "DeleteMemberCertificate";
+}
+
+impl Operation for v1::DeleteMemberCertificateAuthorityRequest {
+    type Output = v1::DeleteMemberCertificateAuthorityResponse;
+    const SERVICE: &'static str = "acm";
+    const NAME: &'static str = "DeleteMemberCertificateAuthority";
 }
 
 impl Operation for v1::DescribeAcmeAccountRequest {
@@ -159,6 +186,18 @@ impl Operation for v1::GetCertificateRequest {
     const NAME: &'static str = "GetCertificate";
 }
 
+impl Operation for v1::GetInventoryConfigurationRequest {
+    type Output = v1::GetInventoryConfigurationResponse;
+    const SERVICE: &'static str = "acm";
+    const NAME: &'static str = "GetInventoryConfiguration";
+}
+
+impl Operation for v1::GetInventoryInsightsRequest {
+    type Output = v1::GetInventoryInsightsResponse;
+    const SERVICE: &'static str = "acm";
+    const NAME: &'static str = "GetInventoryInsights";
+}
+
 impl Operation for v1::ImportCertificateRequest {
     type Output = v1::ImportCertificateResponse;
     const SERVICE: &'static str = "acm";
@@ -201,6 +240,24 @@ impl Operation for v1::ListCertificatesRequest {
     const NAME: &'static str = "ListCertificates";
 }
 
+impl Operation for v1::ListInventoryFindingsRequest {
+    type Output = v1::ListInventoryFindingsResponse;
+    const SERVICE: &'static str = "acm";
+    const NAME: &'static str = "ListInventoryFindings";
+}
+
+impl Operation for v1::ListInventoryRelatedResourcesRequest {
+    type Output = v1::ListInventoryRelatedResourcesResponse;
+    const SERVICE: &'static str = "acm";
+    const NAME: &'static str = "ListInventoryRelatedResources";
+}
+
+impl Operation for v1::ListInventoryUsagesRequest {
+    type Output = v1::ListInventoryUsagesResponse;
+    const SERVICE: &'static str = "acm";
+    const NAME: &'static str = "ListInventoryUsages";
+}
+
 impl Operation for v1::ListTagsForCertificateRequest {
     type Output = v1::ListTagsForCertificateResponse;
     const SERVICE: &'static str = "acm";
@@ -219,6 +276,12 @@ impl Operation for v1::PutAccountConfigurationRequest {
     const NAME: &'static str = "PutAccountConfiguration";
 }
 
+impl Operation for v1::PutInventoryConfigurationRequest {
+    type Output = v1::PutInventoryConfigurationResponse;
+    const SERVICE: &'static str = "acm";
+    const NAME: &'static str = "PutInventoryConfiguration";
+}
+
 impl Operation for v1::RemoveTagsFromCertificateRequest {
     type Output = v1::RemoveTagsFromCertificateResponse;
     const SERVICE: &'static str = "acm";
@@ -231,6 +294,12 @@ impl Operation for v1::RenewCertificateRequest {
     const NAME: &'static str = "RenewCertificate";
 }
 
+impl Operation for v1::RenewMemberCertificateRequest {
+    type Output = v1::RenewMemberCertificateResponse;
+    const SERVICE: &'static str = "acm";
+    const NAME: &'static str = "RenewMemberCertificate";
+}
+
 impl Operation for v1::RequestCertificateRequest {
     type Output = v1::RequestCertificateResponse;
     const SERVICE: &'static str = "acm";
@@ -241,6 +310,12 @@ impl Operation for v1::ResendValidationEmailRequest {
     type Output = v1::ResendValidationEmailResponse;
     const SERVICE: &'static str = "acm";
     const NAME: &'static str = "ResendValidationEmail";
+}
+
+impl Operation for v1::RestoreMemberCertificateAuthorityRequest {
+    type Output = v1::RestoreMemberCertificateAuthorityResponse;
+    const SERVICE: &'static str = "acm";
+    const NAME: &'static str = "RestoreMemberCertificateAuthority";
 }
 
 impl Operation for v1::RevokeAcmeAccountRequest {
@@ -261,10 +336,28 @@ impl Operation for v1::RevokeCertificateRequest {
     const NAME: &'static str = "RevokeCertificate";
 }
 
+impl Operation for v1::RevokeMemberCertificateRequest {
+    type Output = v1::RevokeMemberCertificateResponse;
+    const SERVICE: &'static str = "acm";
+    const NAME: &'static str = "RevokeMemberCertificate";
+}
+
+impl Operation for v1::RevokeMemberIssuedCertificateRequest {
+    type Output = v1::RevokeMemberIssuedCertificateResponse;
+    const SERVICE: &'static str = "acm";
+    const NAME: &'static str = "RevokeMemberIssuedCertificate";
+}
+
 impl Operation for v1::SearchCertificatesRequest {
     type Output = v1::SearchCertificatesResponse;
     const SERVICE: &'static str = "acm";
     const NAME: &'static str = "SearchCertificates";
+}
+
+impl Operation for v1::SearchInventoryRequest {
+    type Output = v1::SearchInventoryResponse;
+    const SERVICE: &'static str = "acm";
+    const NAME: &'static str = "SearchInventory";
 }
 
 impl Operation for v1::TagResourceRequest {
@@ -295,4 +388,16 @@ impl Operation for v1::UpdateCertificateOptionsRequest {
     type Output = v1::UpdateCertificateOptionsResponse;
     const SERVICE: &'static str = "acm";
     const NAME: &'static str = "UpdateCertificateOptions";
+}
+
+impl Operation for v1::UpdateMemberCertificateAuthorityRequest {
+    type Output = v1::UpdateMemberCertificateAuthorityResponse;
+    const SERVICE: &'static str = "acm";
+    const NAME: &'static str = "UpdateMemberCertificateAuthority";
+}
+
+impl Operation for v1::UpdateMemberCertificateOptionsRequest {
+    type Output = v1::UpdateMemberCertificateOptionsResponse;
+    const SERVICE: &'static str = "acm";
+    const NAME: &'static str = "UpdateMemberCertificateOptions";
 }

@@ -62,7 +62,7 @@ impl Enumeration for v1::KeyStorageSecurityStandard {
 }
 
 impl Enumeration for v1::CertificateAuthorityUsageMode {
-    const NAMES: &'static [&'static str] = &["", "GENERAL_PURPOSE", "SHORT_LIVED_CERTIFICATE"];
+    const NAMES: &'static [&'static str] = &["", "GENERAL_PURPOSE", "SHORT_LIVED_CERTIFICATE", "SERVICE_AFFILIATED"];
 }
 
 impl Enumeration for v1::AuditReportResponseFormat {
@@ -70,7 +70,16 @@ impl Enumeration for v1::AuditReportResponseFormat {
 }
 
 impl Enumeration for v1::ActionType {
-    const NAMES: &'static [&'static str] = &["", "IssueCertificate", "GetCertificate", "ListPermissions"];
+    const NAMES: &'static [&'static str] = &[
+        "",
+        "IssueCertificate",
+        "GetCertificate",
+        "ListPermissions",
+        "CreateCertificateAuthorityAssociation",
+        "DescribeCertificateAuthority",
+        "GetCertificateAuthorityCertificate",
+        "DeleteCertificateAuthorityAssociation",
+    ];
 }
 
 impl Enumeration for v1::PolicyQualifierId {
@@ -94,6 +103,10 @@ impl Enumeration for v1::ExtendedKeyUsageType {
 
 impl Enumeration for v1::ValidityPeriodType {
     const NAMES: &'static [&'static str] = &["", "END_DATE", "ABSOLUTE", "DAYS", "MONTHS", "YEARS"];
+}
+
+impl Enumeration for v1::IssueCertificateReturnValue {
+    const NAMES: &'static [&'static str] = &["", "ARN", "CERTIFICATE"];
 }
 
 impl Enumeration for v1::ResourceOwner {
@@ -121,6 +134,15 @@ impl Enumeration for v1::CertificateAuthorityStatus {
 
 impl Enumeration for v1::FailureReason {
     const NAMES: &'static [&'static str] = &["", "REQUEST_TIMED_OUT", "UNSUPPORTED_ALGORITHM", "OTHER"];
+}
+
+impl Enumeration for v1::ReplicaFailureReason {
+    const NAMES: &'static [&'static str] =
+        &["", "REQUEST_TIMED_OUT", "LIMIT_EXCEEDED", "INVALID_TAG", "CONFLICT", "REQUEST_IN_PROGRESS", "OTHER"];
+}
+
+impl Enumeration for v1::MultiRegionType {
+    const NAMES: &'static [&'static str] = &["", "PRIMARY", "REPLICA"];
 }
 
 impl Enumeration for v1::AuditReportStatus {

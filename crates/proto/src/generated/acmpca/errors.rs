@@ -5,9 +5,10 @@
 use crate::errors::ErrorShape;
 
 /// In the order of their codes, which look-ups rely on.
-pub(crate) static ERRORS: [ErrorShape; 19] = [
+pub(crate) static ERRORS: [ErrorShape; 21] = [
     ErrorShape { code: "CertificateMismatchException", http_status: 400, message_member: "message", fault: false },
     ErrorShape { code: "ConcurrentModificationException", http_status: 400, message_member: "message", fault: false },
+    ErrorShape { code: "ConflictException", http_status: 400, message_member: "message", fault: false },
     ErrorShape { code: "InvalidArgsException", http_status: 400, message_member: "message", fault: false },
     ErrorShape { code: "InvalidArnException", http_status: 400, message_member: "message", fault: false },
     ErrorShape { code: "InvalidNextTokenException", http_status: 400, message_member: "message", fault: false },
@@ -23,6 +24,7 @@ pub(crate) static ERRORS: [ErrorShape; 19] = [
     ErrorShape { code: "RequestAlreadyProcessedException", http_status: 400, message_member: "message", fault: false },
     ErrorShape { code: "RequestFailedException", http_status: 400, message_member: "message", fault: false },
     ErrorShape { code: "RequestInProgressException", http_status: 400, message_member: "message", fault: false },
+    ErrorShape { code: "ResourceInUseException", http_status: 400, message_member: "message", fault: false },
     ErrorShape { code: "ResourceNotFoundException", http_status: 400, message_member: "message", fault: false },
     ErrorShape { code: "TooManyTagsException", http_status: 400, message_member: "message", fault: false },
 ];

@@ -15,6 +15,12 @@ static ARN: Text = Text::matching(
 .min(5)
 .max(200);
 static ASN1_PRINTABLE_STRING64: Text = Text::matching("[a-zA-Z0-9'()+-.?:/= ]*", "[a-zA-Z0-9'()+-.?:/= ]*").max(64);
+static ASSOCIATED_RESOURCE_ARN: Text = Text::matching(
+    "arn:[a-z0-9][a-z0-9-]*:[a-z0-9-]+:[a-z0-9-]*:([0-9]{0,12}|o-[a-z0-9]{10,32}):.+",
+    "arn:[a-z0-9][a-z0-9-]*:[a-z0-9-]+:[a-z0-9-]*:([0-9]{0,12}|o-[a-z0-9]{10,32}):.+",
+)
+.min(5)
+.max(256);
 static AUDIT_REPORT_ID: Text = Text::matching(
     "[a-z0-9]{8}-[a-z0-9]{4}-[a-z0-9]{4}-[a-z0-9]{4}-[a-z0-9]{12}",
     "[a-z0-9]{8}-[a-z0-9]{4}-[a-z0-9]{4}-[a-z0-9]{4}-[a-z0-9]{12}",
@@ -25,6 +31,7 @@ static AWS_POLICY: Text =
     Text::matching("[\\u0009\\u000A\\u000D\\u0020-\\u00FF]+", "[\\x{0009}\\x{000A}\\x{000D}\\x{0020}-\\x{00FF}]+")
         .min(1)
         .max(81920);
+static AWS_REGION: Text = Text::matching("([a-z]+-){2,3}\\d+", "([a-z]+-){2,3}[0-9]+").min(1).max(64);
 static BASE64_STRING1_TO4096: Text = Text::matching(
     "(?:[A-Za-z0-9+/]{4})*(?:[A-Za-z0-9+/]{2}==|[A-Za-z0-9+/]{3}=)?",
     "(?:[A-Za-z0-9+/]{4})*(?:[A-Za-z0-9+/]{2}==|[A-Za-z0-9+/]{3}=)?",
@@ -33,6 +40,7 @@ static BASE64_STRING1_TO4096: Text = Text::matching(
 .max(4096);
 static CERTIFICATE_BODY_BLOB: Blob = Blob::any().min(1).max(32768);
 static CERTIFICATE_CHAIN_BLOB: Blob = Blob::any().max(2097152);
+static CLIENT_TOKEN: Text = Text::matching("[!-~]+", "[!-~]+").min(1).max(64);
 static CNAME_STRING: Text =
     Text::matching("[-a-zA-Z0-9;/?:@&=+$,%_.!~*()']*", "[-a-zA-Z0-9;/?:@&=+$,%_.!~*()']*").max(253);
 static COUNTRY_CODE_STRING: Text = Text::matching("[A-Za-z]{2}", "[A-Za-z]{2}").min(2).max(2);
@@ -59,6 +67,7 @@ static POSITIVE_LONG: Number = Number::any().min(1);
 static PRINCIPAL: Text = Text::matching("[^*]+", "[^*]+").max(128);
 static S3_BUCKET_NAME: Text = Text::any().min(3).max(63);
 static S3_BUCKET_NAME3_TO255: Text = Text::matching("[-a-zA-Z0-9._/]+", "[-a-zA-Z0-9._/]+").min(3).max(255);
+static SERVICE_AFFILIATION_CODE: Text = Text::matching("[A-Z][A-Z0-9_]*", "[A-Z][A-Z0-9_]*").min(1).max(128);
 static STRING128: Text = Text::any().max(128);
 static STRING16: Text = Text::any().max(16);
 static STRING1_TO256: Text = Text::any().min(1).max(256);
@@ -74,6 +83,32 @@ static TAG_KEY: Text =
 static TAG_VALUE: Text =
     Text::matching("([\\p{L}\\p{Z}\\p{N}_.:/=+\\-@]*)", "([\\p{L}\\p{Z}\\p{N}_.:/=+\\-@]*)").max(256);
 
+static BATCH_CREATE_CERTIFICATE_AUTHORITY_REPLICA_REQUEST: Message = Message {
+    members: &[
+        Member::one("CertificateAuthorityArn", 1, Kind::Text(&ARN)).required(),
+        Member::list(
+            "Replicas",
+            2,
+            Kind::Structure(&BATCH_CREATE_CERTIFICATE_AUTHORITY_REPLICA_REQUEST_ENTRY),
+            Length::any().min(1).max(20),
+        )
+        .required(),
+    ],
+};
+impl Model for v1::BatchCreateCertificateAuthorityReplicaRequest {
+    const MODEL: &'static Message = &BATCH_CREATE_CERTIFICATE_AUTHORITY_REPLICA_REQUEST;
+}
+
+static BATCH_CREATE_CERTIFICATE_AUTHORITY_REPLICA_RESPONSE: Message = Message {
+    members: &[
+        Member::list("Successful", 1, Kind::Structure(&REPLICA), Length::any()),
+        Member::list("Failed", 2, Kind::Structure(&FAILED_REPLICA), Length::any()),
+    ],
+};
+impl Model for v1::BatchCreateCertificateAuthorityReplicaResponse {
+    const MODEL: &'static Message = &BATCH_CREATE_CERTIFICATE_AUTHORITY_REPLICA_RESPONSE;
+}
+
 static CREATE_CERTIFICATE_AUTHORITY_REQUEST: Message = Message {
     members: &[
         Member::one("CertificateAuthorityConfiguration", 1, Kind::Structure(&CERTIFICATE_AUTHORITY_CONFIGURATION))
@@ -84,6 +119,7 @@ static CREATE_CERTIFICATE_AUTHORITY_REQUEST: Message = Message {
         Member::one("KeyStorageSecurityStandard", 5, Kind::Enumeration(v1::KeyStorageSecurityStandard::NAMES)),
         Member::list("Tags", 6, Kind::Structure(&TAG), Length::any().min(1).max(50)),
         Member::one("UsageMode", 7, Kind::Enumeration(v1::CertificateAuthorityUsageMode::NAMES)),
+        Member::one("ServiceAffiliation", 8, Kind::Structure(&SERVICE_AFFILIATION)),
     ],
 };
 impl Model for v1::CreateCertificateAuthorityRequest {
@@ -94,6 +130,21 @@ static CREATE_CERTIFICATE_AUTHORITY_RESPONSE: Message =
     Message { members: &[Member::one("CertificateAuthorityArn", 1, Kind::Text(&ANY_TEXT))] };
 impl Model for v1::CreateCertificateAuthorityResponse {
     const MODEL: &'static Message = &CREATE_CERTIFICATE_AUTHORITY_RESPONSE;
+}
+
+static CREATE_CERTIFICATE_AUTHORITY_ASSOCIATION_REQUEST: Message = Message {
+    members: &[
+        Member::one("CertificateAuthorityArn", 1, Kind::Text(&ARN)).required(),
+        Member::one("AssociatedResourceArn", 2, Kind::Text(&ASSOCIATED_RESOURCE_ARN)).required(),
+    ],
+};
+impl Model for v1::CreateCertificateAuthorityAssociationRequest {
+    const MODEL: &'static Message = &CREATE_CERTIFICATE_AUTHORITY_ASSOCIATION_REQUEST;
+}
+
+static CREATE_CERTIFICATE_AUTHORITY_ASSOCIATION_RESPONSE: Message = Message { members: &[] };
+impl Model for v1::CreateCertificateAuthorityAssociationResponse {
+    const MODEL: &'static Message = &CREATE_CERTIFICATE_AUTHORITY_ASSOCIATION_RESPONSE;
 }
 
 static CREATE_CERTIFICATE_AUTHORITY_AUDIT_REPORT_REQUEST: Message = Message {
@@ -114,12 +165,30 @@ impl Model for v1::CreateCertificateAuthorityAuditReportResponse {
     const MODEL: &'static Message = &CREATE_CERTIFICATE_AUTHORITY_AUDIT_REPORT_RESPONSE;
 }
 
+static CREATE_CERTIFICATE_AUTHORITY_REPLICA_REQUEST: Message = Message {
+    members: &[
+        Member::one("CertificateAuthorityArn", 1, Kind::Text(&ARN)).required(),
+        Member::one("ReplicaRegion", 2, Kind::Text(&AWS_REGION)).required(),
+        Member::list("Tags", 3, Kind::Structure(&TAG), Length::any().min(1).max(50)),
+        Member::one("IdempotencyToken", 4, Kind::Text(&CLIENT_TOKEN)).hidden(),
+    ],
+};
+impl Model for v1::CreateCertificateAuthorityReplicaRequest {
+    const MODEL: &'static Message = &CREATE_CERTIFICATE_AUTHORITY_REPLICA_REQUEST;
+}
+
+static CREATE_CERTIFICATE_AUTHORITY_REPLICA_RESPONSE: Message =
+    Message { members: &[Member::one("Replica", 1, Kind::Structure(&REPLICA))] };
+impl Model for v1::CreateCertificateAuthorityReplicaResponse {
+    const MODEL: &'static Message = &CREATE_CERTIFICATE_AUTHORITY_REPLICA_RESPONSE;
+}
+
 static CREATE_PERMISSION_REQUEST: Message = Message {
     members: &[
         Member::one("CertificateAuthorityArn", 1, Kind::Text(&ARN)).required(),
         Member::one("Principal", 2, Kind::Text(&PRINCIPAL)).required(),
         Member::one("SourceAccount", 3, Kind::Text(&ACCOUNT_ID)),
-        Member::list("Actions", 4, Kind::Enumeration(v1::ActionType::NAMES), Length::any().min(1).max(3)).required(),
+        Member::list("Actions", 4, Kind::Enumeration(v1::ActionType::NAMES), Length::any().min(1).max(4)).required(),
     ],
 };
 impl Model for v1::CreatePermissionRequest {
@@ -144,6 +213,21 @@ impl Model for v1::DeleteCertificateAuthorityRequest {
 static DELETE_CERTIFICATE_AUTHORITY_RESPONSE: Message = Message { members: &[] };
 impl Model for v1::DeleteCertificateAuthorityResponse {
     const MODEL: &'static Message = &DELETE_CERTIFICATE_AUTHORITY_RESPONSE;
+}
+
+static DELETE_CERTIFICATE_AUTHORITY_ASSOCIATION_REQUEST: Message = Message {
+    members: &[
+        Member::one("CertificateAuthorityArn", 1, Kind::Text(&ARN)).required(),
+        Member::one("AssociatedResourceArn", 2, Kind::Text(&ASSOCIATED_RESOURCE_ARN)).required(),
+    ],
+};
+impl Model for v1::DeleteCertificateAuthorityAssociationRequest {
+    const MODEL: &'static Message = &DELETE_CERTIFICATE_AUTHORITY_ASSOCIATION_REQUEST;
+}
+
+static DELETE_CERTIFICATE_AUTHORITY_ASSOCIATION_RESPONSE: Message = Message { members: &[] };
+impl Model for v1::DeleteCertificateAuthorityAssociationResponse {
+    const MODEL: &'static Message = &DELETE_CERTIFICATE_AUTHORITY_ASSOCIATION_RESPONSE;
 }
 
 static DELETE_PERMISSION_REQUEST: Message = Message {
@@ -291,14 +375,20 @@ static ISSUE_CERTIFICATE_REQUEST: Message = Message {
         Member::one("Validity", 6, Kind::Structure(&VALIDITY)).required(),
         Member::one("ValidityNotBefore", 7, Kind::Structure(&VALIDITY)),
         Member::one("IdempotencyToken", 8, Kind::Text(&IDEMPOTENCY_TOKEN)).hidden(),
+        Member::one("ReturnValues", 9, Kind::Enumeration(v1::IssueCertificateReturnValue::NAMES)),
     ],
 };
 impl Model for v1::IssueCertificateRequest {
     const MODEL: &'static Message = &ISSUE_CERTIFICATE_REQUEST;
 }
 
-static ISSUE_CERTIFICATE_RESPONSE: Message =
-    Message { members: &[Member::one("CertificateArn", 1, Kind::Text(&ANY_TEXT))] };
+static ISSUE_CERTIFICATE_RESPONSE: Message = Message {
+    members: &[
+        Member::one("CertificateArn", 1, Kind::Text(&ANY_TEXT)),
+        Member::one("Certificate", 2, Kind::Text(&ANY_TEXT)),
+        Member::one("CertificateChain", 3, Kind::Text(&ANY_TEXT)),
+    ],
+};
 impl Model for v1::IssueCertificateResponse {
     const MODEL: &'static Message = &ISSUE_CERTIFICATE_RESPONSE;
 }
@@ -323,6 +413,49 @@ static LIST_CERTIFICATE_AUTHORITIES_RESPONSE: Message = Message {
 };
 impl Model for v1::ListCertificateAuthoritiesResponse {
     const MODEL: &'static Message = &LIST_CERTIFICATE_AUTHORITIES_RESPONSE;
+}
+
+static LIST_CERTIFICATE_AUTHORITY_ASSOCIATIONS_REQUEST: Message = Message {
+    members: &[
+        Member::one("MaxResults", 1, Kind::Integer(&MAX_RESULTS)),
+        Member::one("NextToken", 2, Kind::Text(&NEXT_TOKEN)).hidden(),
+        Member::one("CertificateAuthorityArn", 3, Kind::Text(&ARN)).required(),
+    ],
+};
+impl Model for v1::ListCertificateAuthorityAssociationsRequest {
+    const MODEL: &'static Message = &LIST_CERTIFICATE_AUTHORITY_ASSOCIATIONS_REQUEST;
+}
+
+static LIST_CERTIFICATE_AUTHORITY_ASSOCIATIONS_RESPONSE: Message = Message {
+    members: &[
+        Member::one("NextToken", 1, Kind::Text(&ANY_TEXT)).hidden(),
+        Member::list("Associations", 2, Kind::Structure(&ASSOCIATION), Length::any()).written_empty(),
+        Member::one("ServiceAffiliation", 3, Kind::Structure(&SERVICE_AFFILIATION)),
+    ],
+};
+impl Model for v1::ListCertificateAuthorityAssociationsResponse {
+    const MODEL: &'static Message = &LIST_CERTIFICATE_AUTHORITY_ASSOCIATIONS_RESPONSE;
+}
+
+static LIST_CERTIFICATE_AUTHORITY_REPLICAS_REQUEST: Message = Message {
+    members: &[
+        Member::one("MaxResults", 1, Kind::Integer(&MAX_RESULTS)),
+        Member::one("NextToken", 2, Kind::Text(&NEXT_TOKEN)).hidden(),
+        Member::one("CertificateAuthorityArn", 3, Kind::Text(&ARN)).required(),
+    ],
+};
+impl Model for v1::ListCertificateAuthorityReplicasRequest {
+    const MODEL: &'static Message = &LIST_CERTIFICATE_AUTHORITY_REPLICAS_REQUEST;
+}
+
+static LIST_CERTIFICATE_AUTHORITY_REPLICAS_RESPONSE: Message = Message {
+    members: &[
+        Member::one("NextToken", 1, Kind::Text(&ANY_TEXT)).hidden(),
+        Member::list("Replicas", 2, Kind::Structure(&REPLICA), Length::any()).written_empty(),
+    ],
+};
+impl Model for v1::ListCertificateAuthorityReplicasResponse {
+    const MODEL: &'static Message = &LIST_CERTIFICATE_AUTHORITY_REPLICAS_RESPONSE;
 }
 
 static LIST_PERMISSIONS_REQUEST: Message = Message {
@@ -453,6 +586,24 @@ impl Model for v1::UpdateCertificateAuthorityRequest {
 static UPDATE_CERTIFICATE_AUTHORITY_RESPONSE: Message = Message { members: &[] };
 impl Model for v1::UpdateCertificateAuthorityResponse {
     const MODEL: &'static Message = &UPDATE_CERTIFICATE_AUTHORITY_RESPONSE;
+}
+
+static TAG: Message = Message {
+    members: &[Member::one("Key", 1, Kind::Text(&TAG_KEY)).required(), Member::one("Value", 2, Kind::Text(&TAG_VALUE))],
+};
+impl Model for v1::Tag {
+    const MODEL: &'static Message = &TAG;
+}
+
+static BATCH_CREATE_CERTIFICATE_AUTHORITY_REPLICA_REQUEST_ENTRY: Message = Message {
+    members: &[
+        Member::one("ReplicaRegion", 1, Kind::Text(&AWS_REGION)).required(),
+        Member::list("Tags", 2, Kind::Structure(&TAG), Length::any().min(1).max(50)),
+        Member::one("IdempotencyToken", 3, Kind::Text(&CLIENT_TOKEN)).required().hidden(),
+    ],
+};
+impl Model for v1::BatchCreateCertificateAuthorityReplicaRequestEntry {
+    const MODEL: &'static Message = &BATCH_CREATE_CERTIFICATE_AUTHORITY_REPLICA_REQUEST_ENTRY;
 }
 
 static CUSTOM_ATTRIBUTE: Message = Message {
@@ -629,11 +780,10 @@ impl Model for v1::RevocationConfiguration {
     const MODEL: &'static Message = &REVOCATION_CONFIGURATION;
 }
 
-static TAG: Message = Message {
-    members: &[Member::one("Key", 1, Kind::Text(&TAG_KEY)).required(), Member::one("Value", 2, Kind::Text(&TAG_VALUE))],
-};
-impl Model for v1::Tag {
-    const MODEL: &'static Message = &TAG;
+static SERVICE_AFFILIATION: Message =
+    Message { members: &[Member::one("ServiceAffiliationCode", 1, Kind::Text(&SERVICE_AFFILIATION_CODE)).required()] };
+impl Model for v1::ServiceAffiliation {
+    const MODEL: &'static Message = &SERVICE_AFFILIATION;
 }
 
 static QUALIFIER: Message = Message { members: &[Member::one("CpsUri", 1, Kind::Text(&STRING256)).required()] };
@@ -715,6 +865,35 @@ impl Model for v1::Validity {
     const MODEL: &'static Message = &VALIDITY;
 }
 
+static REPLICA: Message = Message {
+    members: &[
+        Member::one("Arn", 1, Kind::Text(&ANY_TEXT)),
+        Member::one("Region", 2, Kind::Text(&ANY_TEXT)),
+        Member::one("Status", 3, Kind::Enumeration(v1::CertificateAuthorityStatus::NAMES)),
+        Member::one("FailureReason", 4, Kind::Enumeration(v1::FailureReason::NAMES)),
+    ],
+};
+impl Model for v1::Replica {
+    const MODEL: &'static Message = &REPLICA;
+}
+
+static FAILED_REPLICA: Message = Message {
+    members: &[
+        Member::one("Region", 1, Kind::Text(&ANY_TEXT)),
+        Member::one("FailureReason", 2, Kind::Enumeration(v1::ReplicaFailureReason::NAMES)),
+        Member::one("Message", 3, Kind::Text(&ANY_TEXT)),
+    ],
+};
+impl Model for v1::FailedReplica {
+    const MODEL: &'static Message = &FAILED_REPLICA;
+}
+
+static MULTI_REGION_CONFIGURATION: Message =
+    Message { members: &[Member::one("MultiRegionType", 1, Kind::Enumeration(v1::MultiRegionType::NAMES))] };
+impl Model for v1::MultiRegionConfiguration {
+    const MODEL: &'static Message = &MULTI_REGION_CONFIGURATION;
+}
+
 static CERTIFICATE_AUTHORITY: Message = Message {
     members: &[
         Member::one("Arn", 1, Kind::Text(&ANY_TEXT)),
@@ -732,10 +911,23 @@ static CERTIFICATE_AUTHORITY: Message = Message {
         Member::one("RestorableUntil", 13, Kind::Time),
         Member::one("KeyStorageSecurityStandard", 14, Kind::Enumeration(v1::KeyStorageSecurityStandard::NAMES)),
         Member::one("UsageMode", 15, Kind::Enumeration(v1::CertificateAuthorityUsageMode::NAMES)),
+        Member::one("ServiceAffiliation", 16, Kind::Structure(&SERVICE_AFFILIATION)),
+        Member::one("MultiRegionConfiguration", 17, Kind::Structure(&MULTI_REGION_CONFIGURATION)),
     ],
 };
 impl Model for v1::CertificateAuthority {
     const MODEL: &'static Message = &CERTIFICATE_AUTHORITY;
+}
+
+static ASSOCIATION: Message = Message {
+    members: &[
+        Member::one("CertificateAuthorityArn", 1, Kind::Text(&ANY_TEXT)),
+        Member::one("AssociatedResourceArn", 2, Kind::Text(&ANY_TEXT)),
+        Member::one("CreatedAt", 3, Kind::Time),
+    ],
+};
+impl Model for v1::Association {
+    const MODEL: &'static Message = &ASSOCIATION;
 }
 
 static PERMISSION: Message = Message {
@@ -756,13 +948,16 @@ impl Model for v1::Permission {
 mod tests {
     #[test]
     fn every_pattern_compiles() {
-        let texts: [&crate::constraints::Text; 15] = [
+        let texts: [&crate::constraints::Text; 19] = [
             &super::ACCOUNT_ID,
             &super::ARN,
             &super::ASN1_PRINTABLE_STRING64,
+            &super::ASSOCIATED_RESOURCE_ARN,
             &super::AUDIT_REPORT_ID,
             &super::AWS_POLICY,
+            &super::AWS_REGION,
             &super::BASE64_STRING1_TO4096,
+            &super::CLIENT_TOKEN,
             &super::CNAME_STRING,
             &super::COUNTRY_CODE_STRING,
             &super::CRL_PATH_STRING,
@@ -770,6 +965,7 @@ mod tests {
             &super::IDEMPOTENCY_TOKEN,
             &super::PRINCIPAL,
             &super::S3_BUCKET_NAME3_TO255,
+            &super::SERVICE_AFFILIATION_CODE,
             &super::TAG_KEY,
             &super::TAG_VALUE,
         ];

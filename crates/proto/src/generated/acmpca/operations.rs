@@ -14,11 +14,15 @@ pub(crate) static SERVICE: ServiceInfo = ServiceInfo {
     operations: &OPERATIONS,
 };
 
-static OPERATIONS: [OperationInfo; 23] = [
+static OPERATIONS: [OperationInfo; 29] = [
+    OperationInfo { name: "BatchCreateCertificateAuthorityReplica", has_output: true, http: None },
     OperationInfo { name: "CreateCertificateAuthority", has_output: true, http: None },
+    OperationInfo { name: "CreateCertificateAuthorityAssociation", has_output: false, http: None },
     OperationInfo { name: "CreateCertificateAuthorityAuditReport", has_output: true, http: None },
+    OperationInfo { name: "CreateCertificateAuthorityReplica", has_output: true, http: None },
     OperationInfo { name: "CreatePermission", has_output: false, http: None },
     OperationInfo { name: "DeleteCertificateAuthority", has_output: false, http: None },
+    OperationInfo { name: "DeleteCertificateAuthorityAssociation", has_output: false, http: None },
     OperationInfo { name: "DeletePermission", has_output: false, http: None },
     OperationInfo { name: "DeletePolicy", has_output: false, http: None },
     OperationInfo { name: "DescribeCertificateAuthority", has_output: true, http: None },
@@ -30,6 +34,8 @@ static OPERATIONS: [OperationInfo; 23] = [
     OperationInfo { name: "ImportCertificateAuthorityCertificate", has_output: false, http: None },
     OperationInfo { name: "IssueCertificate", has_output: true, http: None },
     OperationInfo { name: "ListCertificateAuthorities", has_output: true, http: None },
+    OperationInfo { name: "ListCertificateAuthorityAssociations", has_output: true, http: None },
+    OperationInfo { name: "ListCertificateAuthorityReplicas", has_output: true, http: None },
     OperationInfo { name: "ListPermissions", has_output: true, http: None },
     OperationInfo { name: "ListTags", has_output: true, http: None },
     OperationInfo { name: "PutPolicy", has_output: false, http: None },
@@ -40,16 +46,34 @@ static OPERATIONS: [OperationInfo; 23] = [
     OperationInfo { name: "UpdateCertificateAuthority", has_output: false, http: None },
 ];
 
+impl Operation for v1::BatchCreateCertificateAuthorityReplicaRequest {
+    type Output = v1::BatchCreateCertificateAuthorityReplicaResponse;
+    const SERVICE: &'static str = "acm-pca";
+    const NAME: &'static str = "BatchCreateCertificateAuthorityReplica";
+}
+
 impl Operation for v1::CreateCertificateAuthorityRequest {
     type Output = v1::CreateCertificateAuthorityResponse;
     const SERVICE: &'static str = "acm-pca";
     const NAME: &'static str = "CreateCertificateAuthority";
 }
 
+impl Operation for v1::CreateCertificateAuthorityAssociationRequest {
+    type Output = v1::CreateCertificateAuthorityAssociationResponse;
+    const SERVICE: &'static str = "acm-pca";
+    const NAME: &'static str = "CreateCertificateAuthorityAssociation";
+}
+
 impl Operation for v1::CreateCertificateAuthorityAuditReportRequest {
     type Output = v1::CreateCertificateAuthorityAuditReportResponse;
     const SERVICE: &'static str = "acm-pca";
     const NAME: &'static str = "CreateCertificateAuthorityAuditReport";
+}
+
+impl Operation for v1::CreateCertificateAuthorityReplicaRequest {
+    type Output = v1::CreateCertificateAuthorityReplicaResponse;
+    const SERVICE: &'static str = "acm-pca";
+    const NAME: &'static str = "CreateCertificateAuthorityReplica";
 }
 
 impl Operation for v1::CreatePermissionRequest {
@@ -62,6 +86,12 @@ impl Operation for v1::DeleteCertificateAuthorityRequest {
     type Output = v1::DeleteCertificateAuthorityResponse;
     const SERVICE: &'static str = "acm-pca";
     const NAME: &'static str = "DeleteCertificateAuthority";
+}
+
+impl Operation for v1::DeleteCertificateAuthorityAssociationRequest {
+    type Output = v1::DeleteCertificateAuthorityAssociationResponse;
+    const SERVICE: &'static str = "acm-pca";
+    const NAME: &'static str = "DeleteCertificateAuthorityAssociation";
 }
 
 impl Operation for v1::DeletePermissionRequest {
@@ -128,6 +158,18 @@ impl Operation for v1::ListCertificateAuthoritiesRequest {
     type Output = v1::ListCertificateAuthoritiesResponse;
     const SERVICE: &'static str = "acm-pca";
     const NAME: &'static str = "ListCertificateAuthorities";
+}
+
+impl Operation for v1::ListCertificateAuthorityAssociationsRequest {
+    type Output = v1::ListCertificateAuthorityAssociationsResponse;
+    const SERVICE: &'static str = "acm-pca";
+    const NAME: &'static str = "ListCertificateAuthorityAssociations";
+}
+
+impl Operation for v1::ListCertificateAuthorityReplicasRequest {
+    type Output = v1::ListCertificateAuthorityReplicasResponse;
+    const SERVICE: &'static str = "acm-pca";
+    const NAME: &'static str = "ListCertificateAuthorityReplicas";
 }
 
 impl Operation for v1::ListPermissionsRequest {

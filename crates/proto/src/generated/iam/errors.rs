@@ -5,7 +5,7 @@
 use crate::errors::ErrorShape;
 
 /// In the order of their codes, which look-ups rely on.
-pub(crate) static ERRORS: [ErrorShape; 38] = [
+pub(crate) static ERRORS: [ErrorShape; 39] = [
     ErrorShape {
         code: "AccountNotManagementOrDelegatedAdministratorException",
         http_status: 400,
@@ -39,6 +39,12 @@ pub(crate) static ERRORS: [ErrorShape; 38] = [
     ErrorShape { code: "NoSuchEntity", http_status: 404, message_member: "message", fault: false },
     ErrorShape { code: "NotSupportedService", http_status: 404, message_member: "message", fault: false },
     ErrorShape { code: "OpenIdIdpCommunicationError", http_status: 400, message_member: "message", fault: false },
+    ErrorShape {
+        code: "OrganizationLevelResourcesExistException",
+        http_status: 400,
+        message_member: "message",
+        fault: false,
+    },
     ErrorShape { code: "OrganizationNotFoundException", http_status: 400, message_member: "message", fault: false },
     ErrorShape {
         code: "OrganizationNotInAllFeaturesModeException",

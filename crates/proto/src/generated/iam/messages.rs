@@ -16,14 +16,18 @@ static ATTACHMENT_NAME: Text = Text::matching("[\\w+=,.@-]+", "[0-9A-Za-z_+=,.@-
 static AUTHENTICATION_CODE_TYPE: Text = Text::matching("[\\d]+", "[0-9]+").min(6).max(6);
 static CLIENT_ID_TYPE: Text = Text::any().min(1).max(255);
 static CONTEXT_KEY_NAME_TYPE: Text = Text::any().min(5).max(256);
+static CONTEXT_PROVIDER_SOURCE_KEY_TYPE: Text = Text::any().min(1).max(128);
+static CONTEXT_PROVIDER_TARGET_KEY_TYPE: Text = Text::any().min(1).max(128);
 static CUSTOM_SUFFIX_TYPE: Text = Text::matching("[\\w+=,.@-]+", "[0-9A-Za-z_+=,.@-]+").min(1).max(64);
 static DELETION_TASK_ID_TYPE: Text = Text::any().min(1).max(1000);
 static EXISTING_USER_NAME_TYPE: Text = Text::matching("[\\w+=,.@-]+", "[0-9A-Za-z_+=,.@-]+").min(1).max(128);
 static GROUP_NAME_TYPE: Text = Text::matching("[\\w+=,.@-]+", "[0-9A-Za-z_+=,.@-]+").min(1).max(128);
+static IDENTITY_CENTER_INSTANCE_ARN_TYPE: Text = Text::any().min(10).max(1224);
 static INSTANCE_PROFILE_NAME_TYPE: Text = Text::matching("[\\w+=,.@-]+", "[0-9A-Za-z_+=,.@-]+").min(1).max(128);
 static MARKER_TYPE: Text = Text::matching("[\\u0020-\\u00FF]+", "[\\x{0020}-\\x{00FF}]+").min(1).max(320);
 static MAX_ITEMS_TYPE: Number = Number::any().min(1).max(1000);
 static MAX_PASSWORD_AGE_TYPE: Number = Number::any().min(1).max(1095);
+static MAX_SIGNIN_SESSION_DURATION_TYPE: Number = Number::any().min(3600).max(7776000);
 static MINIMUM_PASSWORD_LENGTH_TYPE: Number = Number::any().min(6).max(128);
 static OPEN_ID_CONNECT_PROVIDER_URL_TYPE: Text = Text::any().min(1).max(255);
 static PASSWORD_REUSE_PREVENTION_TYPE: Number = Number::any().min(1).max(24);
@@ -56,6 +60,7 @@ static ROLE_MAX_SESSION_DURATION_TYPE: Number = Number::any().min(3600).max(4320
 static ROLE_NAME_TYPE: Text = Text::matching("[\\w+=,.@-]+", "[0-9A-Za-z_+=,.@-]+").min(1).max(64);
 static SERIAL_NUMBER_TYPE: Text = Text::matching("[\\w+=/:,.@-]+", "[0-9A-Za-z_+=/:,.@-]+").min(9).max(256);
 static SERVICE_NAMESPACE_TYPE: Text = Text::matching("[\\w-]*", "[0-9A-Za-z_-]*").min(1).max(64);
+static SUBJECT_TYPE_VALUE_TYPE: Text = Text::any().max(128);
 static TAG_KEY_TYPE: Text =
     Text::matching("[\\p{L}\\p{Z}\\p{N}_.:/=+\\-@]+", "[\\p{L}\\p{Z}\\p{N}_.:/=+\\-@]+").min(1).max(128);
 static TAG_VALUE_TYPE: Text =
@@ -215,6 +220,8 @@ static CREATE_OPEN_ID_CONNECT_PROVIDER_REQUEST: Message = Message {
         Member::list("ClientIDList", 2, Kind::Text(&CLIENT_ID_TYPE), Length::any()),
         Member::list("ThumbprintList", 3, Kind::Text(&THUMBPRINT_TYPE), Length::any()),
         Member::list("Tags", 4, Kind::Structure(&TAG), Length::any().max(50)),
+        Member::one("ContextProvider", 5, Kind::Structure(&CONTEXT_PROVIDER)),
+        Member::one("IdentityCenterInstanceArn", 6, Kind::Text(&IDENTITY_CENTER_INSTANCE_ARN_TYPE)),
     ],
 };
 impl Model for v1::CreateOpenIdConnectProviderRequest {
@@ -275,6 +282,7 @@ static CREATE_ROLE_REQUEST: Message = Message {
         Member::one("MaxSessionDuration", 5, Kind::Integer(&ROLE_MAX_SESSION_DURATION_TYPE)),
         Member::one("PermissionsBoundary", 6, Kind::Text(&ARN_TYPE)),
         Member::list("Tags", 7, Kind::Structure(&TAG), Length::any().max(50)),
+        Member::one("MaxSigninSessionDuration", 8, Kind::Integer(&MAX_SIGNIN_SESSION_DURATION_TYPE)),
     ],
 };
 impl Model for v1::CreateRoleRequest {
@@ -858,6 +866,9 @@ static GET_OPEN_ID_CONNECT_PROVIDER_RESPONSE: Message = Message {
         Member::list("ThumbprintList", 3, Kind::Text(&ANY_TEXT), Length::any()).written_empty(),
         Member::one("CreateDate", 4, Kind::Time),
         Member::list("Tags", 5, Kind::Structure(&TAG), Length::any()).written_empty(),
+        Member::one("ContextProvider", 6, Kind::Structure(&CONTEXT_PROVIDER)),
+        Member::one("IdentityCenterInstanceArn", 7, Kind::Text(&ANY_TEXT)),
+        Member::one("IdentityStoreArn", 8, Kind::Text(&ANY_TEXT)),
     ],
 };
 impl Model for v1::GetOpenIdConnectProviderResponse {
@@ -2194,6 +2205,8 @@ static UPDATE_ROLE_REQUEST: Message = Message {
         Member::one("RoleName", 1, Kind::Text(&ROLE_NAME_TYPE)).required(),
         Member::one("Description", 2, Kind::Text(&ROLE_DESCRIPTION_TYPE)),
         Member::one("MaxSessionDuration", 3, Kind::Integer(&ROLE_MAX_SESSION_DURATION_TYPE)),
+        Member::one("MaxSigninSessionDuration", 4, Kind::Integer(&MAX_SIGNIN_SESSION_DURATION_TYPE)),
+        Member::one("ResetMaxSigninSessionDuration", 5, Kind::Truth),
     ],
 };
 impl Model for v1::UpdateRoleRequest {
@@ -2245,6 +2258,28 @@ static TAG: Message = Message {
 };
 impl Model for v1::Tag {
     const MODEL: &'static Message = &TAG;
+}
+
+static CONTEXT_PROVIDER_KEY_DEFINITION: Message = Message {
+    members: &[
+        Member::one("SourceKey", 1, Kind::Text(&CONTEXT_PROVIDER_SOURCE_KEY_TYPE)).required(),
+        Member::one("TargetKey", 2, Kind::Text(&CONTEXT_PROVIDER_TARGET_KEY_TYPE)),
+    ],
+};
+impl Model for v1::ContextProviderKeyDefinition {
+    const MODEL: &'static Message = &CONTEXT_PROVIDER_KEY_DEFINITION;
+}
+
+static CONTEXT_PROVIDER: Message = Message {
+    members: &[
+        Member::list("KeyDefinitionList", 1, Kind::Structure(&CONTEXT_PROVIDER_KEY_DEFINITION), Length::any().max(10)),
+        Member::one("SubjectSourceKey", 2, Kind::Text(&CONTEXT_PROVIDER_SOURCE_KEY_TYPE)).required(),
+        Member::one("SubjectTypeValue", 3, Kind::Text(&SUBJECT_TYPE_VALUE_TYPE)),
+        Member::one("SubjectTypeSourceKey", 4, Kind::Text(&CONTEXT_PROVIDER_SOURCE_KEY_TYPE)),
+    ],
+};
+impl Model for v1::ContextProvider {
+    const MODEL: &'static Message = &CONTEXT_PROVIDER;
 }
 
 static ORDERED_ORGANIZATION_POLICY_TYPE: Message = Message {
@@ -2353,6 +2388,7 @@ static ROLE: Message = Message {
         Member::list("Tags", 10, Kind::Structure(&TAG), Length::any()),
         Member::one("RoleLastUsed", 11, Kind::Structure(&ROLE_LAST_USED)),
         Member::one("SourceRoleTemplate", 12, Kind::Structure(&SOURCE_ROLE_TEMPLATE)),
+        Member::one("MaxSigninSessionDuration", 13, Kind::Integer(&ANY_NUMBER)),
     ],
 };
 impl Model for v1::Role {
@@ -2560,6 +2596,7 @@ static LOGIN_PROFILE: Message = Message {
         Member::one("UserName", 1, Kind::Text(&ANY_TEXT)),
         Member::one("CreateDate", 2, Kind::Time),
         Member::one("PasswordResetRequired", 3, Kind::Truth),
+        Member::one("MaxSigninSessionDuration", 4, Kind::Integer(&ANY_NUMBER)),
     ],
 };
 impl Model for v1::LoginProfile {
@@ -2630,8 +2667,12 @@ impl Model for v1::MfaDevice {
     const MODEL: &'static Message = &MFA_DEVICE;
 }
 
-static OPEN_ID_CONNECT_PROVIDER_LIST_ENTRY: Message =
-    Message { members: &[Member::one("Arn", 1, Kind::Text(&ANY_TEXT))] };
+static OPEN_ID_CONNECT_PROVIDER_LIST_ENTRY: Message = Message {
+    members: &[
+        Member::one("Arn", 1, Kind::Text(&ANY_TEXT)),
+        Member::one("IsTrustedIdentityPropagationEnabled", 2, Kind::Truth),
+    ],
+};
 impl Model for v1::OpenIdConnectProviderListEntry {
     const MODEL: &'static Message = &OPEN_ID_CONNECT_PROVIDER_LIST_ENTRY;
 }
@@ -2664,6 +2705,7 @@ static SAML_PROVIDER_LIST_ENTRY: Message = Message {
         Member::one("Arn", 1, Kind::Text(&ANY_TEXT)),
         Member::one("ValidUntil", 2, Kind::Time),
         Member::one("CreateDate", 3, Kind::Time),
+        Member::one("IsTrustedIdentityPropagationEnabled", 4, Kind::Truth),
     ],
 };
 impl Model for v1::SamlProviderListEntry {

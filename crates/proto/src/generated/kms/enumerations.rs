@@ -132,6 +132,9 @@ impl Enumeration for v1::DataKeyPairSpec {
         "ML_KEM_512",
         "ML_KEM_768",
         "ML_KEM_1024",
+        "ML_DSA_44",
+        "ML_DSA_65",
+        "ML_DSA_87",
     ];
 }
 
@@ -172,7 +175,7 @@ impl Enumeration for v1::ResourceOwnerType {
 }
 
 impl Enumeration for v1::MessageType {
-    const NAMES: &'static [&'static str] = &["", "RAW", "DIGEST", "EXTERNAL_MU"];
+    const NAMES: &'static [&'static str] = &["", "RAW", "DIGEST", "EXTERNAL_MU", "PRE_HASH"];
 }
 
 impl Enumeration for v1::SigningAlgorithmSpec {

@@ -5,6 +5,18 @@
 use crate::enumeration::Enumeration;
 use crate::rolesanywhere::v1;
 
+impl Enumeration for v1::TipStatus {
+    const NAMES: &'static [&'static str] = &["", "ENABLED", "DISABLED"];
+}
+
+impl Enumeration for v1::TipSubjectType {
+    const NAMES: &'static [&'static str] = &["", "user", "workload"];
+}
+
+impl Enumeration for v1::TipSubjectSource {
+    const NAMES: &'static [&'static str] = &["", "x509SAN/URI", "x509Subject/CN"];
+}
+
 impl Enumeration for v1::TrustAnchorType {
     const NAMES: &'static [&'static str] = &["", "AWS_ACM_PCA", "CERTIFICATE_BUNDLE", "SELF_SIGNED_REPOSITORY"];
 }

@@ -62,6 +62,7 @@ static CREATE_PROFILE_REQUEST: Message = Message {
         Member::list("tags", 8, Kind::Structure(&TAG), Length::any().max(200)),
         Member::one("acceptRoleSessionName", 9, Kind::Truth),
         Member::one("aliasName", 10, Kind::Text(&ALIAS_NAME)),
+        Member::one("tipConfiguration", 11, Kind::Structure(&TIP_CONFIGURATION)),
     ],
 };
 impl Model for v1::CreateProfileRequest {
@@ -418,6 +419,7 @@ static UPDATE_PROFILE_REQUEST: Message = Message {
         Member::one("durationSeconds", 6, Kind::Integer(&UPDATE_PROFILE_REQUEST_DURATION_SECONDS_INTEGER)),
         Member::one("acceptRoleSessionName", 7, Kind::Truth),
         Member::one("aliasName", 8, Kind::Text(&ALIAS_NAME)),
+        Member::one("tipConfiguration", 9, Kind::Structure(&TIP_CONFIGURATION)),
     ],
 };
 impl Model for v1::UpdateProfileRequest {
@@ -483,6 +485,17 @@ static TAG: Message = Message {
 };
 impl Model for v1::Tag {
     const MODEL: &'static Message = &TAG;
+}
+
+static TIP_CONFIGURATION: Message = Message {
+    members: &[
+        Member::one("status", 1, Kind::Enumeration(v1::TipStatus::NAMES)).required(),
+        Member::one("subjectType", 2, Kind::Enumeration(v1::TipSubjectType::NAMES)),
+        Member::one("subjectSource", 3, Kind::Enumeration(v1::TipSubjectSource::NAMES)),
+    ],
+};
+impl Model for v1::TipConfiguration {
+    const MODEL: &'static Message = &TIP_CONFIGURATION;
 }
 
 static SOURCE_DATA: Message = Message {
@@ -552,6 +565,7 @@ static PROFILE_DETAIL: Message = Message {
         Member::one("aliasName", 15, Kind::Text(&ANY_TEXT)),
         Member::one("aliasArn", 16, Kind::Text(&ANY_TEXT)),
         Member::one("previousAliasName", 17, Kind::Text(&ANY_TEXT)),
+        Member::one("tipConfiguration", 18, Kind::Structure(&TIP_CONFIGURATION)),
     ],
 };
 impl Model for v1::ProfileDetail {

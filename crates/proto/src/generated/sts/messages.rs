@@ -3,13 +3,19 @@
 //! Written by `cargo xtask generate` from AWS's model; not edited by hand.
 
 use crate::constraints::{ANY_NUMBER, ANY_TEXT, Length, Number, Text};
+use crate::enumeration::Enumeration;
 use crate::model::{Kind, Member, Message, Model};
 use crate::sts::v1;
 
 static ACCESS_KEY_ID_TYPE: Text = Text::matching("[\\w]*", "[0-9A-Za-z_]*").min(16).max(128);
 static ARN_TYPE: Text = Text::matching("[\\u0009\\u000A\\u000D\\u0020-\\u007E\\u0085\\u00A0-\\uD7FF\\uE000-\\uFFFD\\u10000-\\u10FFFF]+", "[\\x{0009}\\x{000A}\\x{000D}\\x{0020}-\\x{007E}\\x{0085}\\x{00A0}-\\x{D7FF}\\x{E000}-\\x{FFFD}\\x{10000}-\\x{10FFFF}]+").min(20).max(2048);
+static ATTESTATION_DOCUMENT_TYPE: Text = Text::any().min(1).max(2048);
+static CERTIFICATE_SIGNING_REQUEST_TYPE: Text =
+    Text::matching("[\\u0009\\u000A\\u000D\\u0020-\\u00FF]+", "[\\x{0009}\\x{000A}\\x{000D}\\x{0020}-\\x{00FF}]+")
+        .min(1)
+        .max(32768);
 static CLIENT_TOKEN_TYPE: Text = Text::any().min(4).max(20000).sensitive();
-static CONTEXT_ASSERTION_TYPE: Text = Text::any().min(4).max(2048);
+static CONTEXT_ASSERTION_TYPE: Text = Text::any().min(4).max(3072);
 static DURATION_SECONDS_TYPE: Number = Number::any().min(900).max(129600);
 static ENCODED_MESSAGE_TYPE: Text = Text::any().min(1).max(10240);
 static EXTERNAL_ID_TYPE: Text = Text::matching("[\\w+=,.@:\\/-]*", "[0-9A-Za-z_+=,.@:\\/-]*").min(2).max(1224);
@@ -19,12 +25,19 @@ static ROLE_DURATION_SECONDS_TYPE: Number = Number::any().min(900).max(43200);
 static ROLE_SESSION_NAME_TYPE: Text = Text::matching("[\\w+=,.@-]*", "[0-9A-Za-z_+=,.@-]*").min(2).max(64);
 static ROOT_DURATION_SECONDS_TYPE: Number = Number::any().min(0).max(900);
 static SAML_ASSERTION_TYPE: Text = Text::any().min(4).max(100000).sensitive();
+static SCOPED_CREDENTIAL_DURATION_SECONDS_TYPE: Number = Number::any().min(1).max(129600);
+static SCOPED_SESSION_DESCRIPTION_TYPE: Text = Text::matching(
+    "[\\u0009\\u000A\\u000D\\u0020-\\u007E\\u00A1-\\u00FF]*",
+    "[\\x{0009}\\x{000A}\\x{000D}\\x{0020}-\\x{007E}\\x{00A1}-\\x{00FF}]*",
+)
+.min(2)
+.max(256);
 static SERIAL_NUMBER_TYPE: Text = Text::matching("[\\w+=/:,.@-]*", "[0-9A-Za-z_+=/:,.@-]*").min(9).max(256);
 static SESSION_POLICY_DOCUMENT_TYPE: Text =
     Text::matching("[\\u0009\\u000A\\u000D\\u0020-\\u00FF]+", "[\\x{0009}\\x{000A}\\x{000D}\\x{0020}-\\x{00FF}]+")
         .min(1)
         .max(2048);
-static SOURCE_IDENTITY_TYPE: Text = Text::matching("[\\w+=,.@-]*", "[0-9A-Za-z_+=,.@-]*").min(2).max(64);
+static SOURCE_IDENTITY_TYPE: Text = Text::matching("[\\w+=,.@-]*", "[0-9A-Za-z_+=,.@-]*").min(2).max(256);
 static TAG_KEY_TYPE: Text =
     Text::matching("[\\p{L}\\p{Z}\\p{N}_.:/=+\\-@]+", "[\\p{L}\\p{Z}\\p{N}_.:/=+\\-@]+").min(1).max(128);
 static TAG_VALUE_TYPE: Text =
@@ -39,6 +52,21 @@ static URL_TYPE: Text = Text::any().min(4).max(2048);
 static USER_NAME_TYPE: Text = Text::matching("[\\w+=,.@-]*", "[0-9A-Za-z_+=,.@-]*").min(2).max(32);
 static WEB_IDENTITY_TOKEN_AUDIENCE_STRING_TYPE: Text = Text::any().min(1).max(1000);
 static WEB_IDENTITY_TOKEN_DURATION_SECONDS_TYPE: Number = Number::any().min(60).max(3600);
+static WEB_IDENTITY_TOKEN_SCOPE_TYPE: Text = Text::matching(
+    "[\\x21\\x23-\\x2B\\x2D-\\x5B\\x5D-\\x7E]+( [\\x21\\x23-\\x2B\\x2D-\\x5B\\x5D-\\x7E]+)*",
+    "[\\x21\\x23-\\x2B\\x2D-\\x5B\\x5D-\\x7E]+( [\\x21\\x23-\\x2B\\x2D-\\x5B\\x5D-\\x7E]+)*",
+)
+.min(1)
+.max(256);
+static WORKLOAD_IDENTITY_CERTIFICATE_MAX_DURATION_SECONDS_TYPE: Number = Number::any().min(3600).max(43200);
+static WORKLOAD_IDENTITY_CONTEXT_DURATION_SECONDS_TYPE: Number = Number::any().min(60).max(300);
+static WORKLOAD_IDENTITY_SESSION_DURATION_SECONDS_TYPE: Number = Number::any().min(900).max(43200);
+static WORKLOAD_IDENTITY_TEMPLATE_ARN_TYPE: Text = Text::matching(
+    "arn:[^:]+:iam::(\\d{12}|o-[a-z0-9]{10,32}):workload-identity-template/[\\w+=,.@/-]+",
+    "arn:[^:]+:iam::([0-9]{12}|o-[a-z0-9]{10,32}):workload-identity-template/[0-9A-Za-z_+=,.@/-]+",
+)
+.min(20)
+.max(2048);
 
 static ASSUME_ROLE_REQUEST: Message = Message {
     members: &[
@@ -103,6 +131,8 @@ static ASSUME_ROLE_WITH_SAML_RESPONSE: Message = Message {
         Member::one("SourceIdentity", 9, Kind::Text(&ANY_TEXT)),
         Member::one("SessionTokenUtilization", 10, Kind::Integer(&ANY_NUMBER)),
         Member::one("SessionTokenSize", 11, Kind::Integer(&ANY_NUMBER)),
+        Member::one("TrustedIdentityPropagationContext", 12, Kind::Structure(&TRUSTED_IDENTITY_PROPAGATION_CONTEXT))
+            .hidden(),
     ],
 };
 impl Model for v1::AssumeRoleWithSamlResponse {
@@ -112,7 +142,7 @@ impl Model for v1::AssumeRoleWithSamlResponse {
 static ASSUME_ROLE_WITH_WEB_IDENTITY_REQUEST: Message = Message {
     members: &[
         Member::one("RoleArn", 1, Kind::Text(&ARN_TYPE)).required(),
-        Member::one("RoleSessionName", 2, Kind::Text(&ROLE_SESSION_NAME_TYPE)).required(),
+        Member::one("RoleSessionName", 2, Kind::Text(&ROLE_SESSION_NAME_TYPE)),
         Member::one("WebIdentityToken", 3, Kind::Text(&CLIENT_TOKEN_TYPE)).required().hidden(),
         Member::one("ProviderId", 4, Kind::Text(&URL_TYPE)),
         Member::list("PolicyArns", 5, Kind::Structure(&POLICY_DESCRIPTOR_TYPE), Length::any()),
@@ -136,6 +166,8 @@ static ASSUME_ROLE_WITH_WEB_IDENTITY_RESPONSE: Message = Message {
         Member::one("SourceIdentity", 7, Kind::Text(&ANY_TEXT)),
         Member::one("SessionTokenUtilization", 8, Kind::Integer(&ANY_NUMBER)),
         Member::one("SessionTokenSize", 9, Kind::Integer(&ANY_NUMBER)),
+        Member::one("TrustedIdentityPropagationContext", 10, Kind::Structure(&TRUSTED_IDENTITY_PROPAGATION_CONTEXT))
+            .hidden(),
     ],
 };
 impl Model for v1::AssumeRoleWithWebIdentityResponse {
@@ -205,6 +237,29 @@ impl Model for v1::GetCallerIdentityResponse {
     const MODEL: &'static Message = &GET_CALLER_IDENTITY_RESPONSE;
 }
 
+static GET_CERTIFICATE_REQUEST: Message = Message {
+    members: &[
+        Member::one("CertificateSigningRequest", 1, Kind::Text(&CERTIFICATE_SIGNING_REQUEST_TYPE)).required(),
+        Member::one("MaxDurationSeconds", 2, Kind::Integer(&WORKLOAD_IDENTITY_CERTIFICATE_MAX_DURATION_SECONDS_TYPE)),
+    ],
+};
+impl Model for v1::GetCertificateRequest {
+    const MODEL: &'static Message = &GET_CERTIFICATE_REQUEST;
+}
+
+static GET_CERTIFICATE_RESPONSE: Message = Message {
+    members: &[
+        Member::one("Certificate", 1, Kind::Text(&ANY_TEXT)),
+        Member::one("CertificateChain", 2, Kind::Text(&ANY_TEXT)),
+        Member::one("NotBefore", 3, Kind::Time),
+        Member::one("NotAfter", 4, Kind::Time),
+        Member::one("Subject", 5, Kind::Text(&ANY_TEXT)),
+    ],
+};
+impl Model for v1::GetCertificateResponse {
+    const MODEL: &'static Message = &GET_CERTIFICATE_RESPONSE;
+}
+
 static GET_DELEGATED_ACCESS_TOKEN_REQUEST: Message =
     Message { members: &[Member::one("TradeInToken", 1, Kind::Text(&TRADE_IN_TOKEN_TYPE)).required().hidden()] };
 impl Model for v1::GetDelegatedAccessTokenRequest {
@@ -249,6 +304,32 @@ impl Model for v1::GetFederationTokenResponse {
     const MODEL: &'static Message = &GET_FEDERATION_TOKEN_RESPONSE;
 }
 
+static GET_SCOPED_CREDENTIALS_REQUEST: Message = Message {
+    members: &[
+        Member::one("Policy", 1, Kind::Text(&SESSION_POLICY_DOCUMENT_TYPE)),
+        Member::one("DurationSeconds", 2, Kind::Integer(&SCOPED_CREDENTIAL_DURATION_SECONDS_TYPE)),
+        Member::one("MinimumSessionTokenSize", 3, Kind::Integer(&MINIMUM_SESSION_TOKEN_SIZE_TYPE)),
+        Member::one("ScopedSessionDescription", 4, Kind::Text(&SCOPED_SESSION_DESCRIPTION_TYPE)),
+    ],
+};
+impl Model for v1::GetScopedCredentialsRequest {
+    const MODEL: &'static Message = &GET_SCOPED_CREDENTIALS_REQUEST;
+}
+
+static GET_SCOPED_CREDENTIALS_RESPONSE: Message = Message {
+    members: &[
+        Member::one("Credentials", 1, Kind::Structure(&CREDENTIALS)),
+        Member::one("SessionInfo", 2, Kind::Structure(&SCOPED_SESSION)),
+        Member::one("SessionTokenUtilization", 3, Kind::Integer(&ANY_NUMBER)),
+        Member::one("SessionTokenSize", 4, Kind::Integer(&ANY_NUMBER)),
+        Member::one("ScopedPoliciesCount", 5, Kind::Integer(&ANY_NUMBER)),
+        Member::one("SourceIdentity", 6, Kind::Text(&ANY_TEXT)),
+    ],
+};
+impl Model for v1::GetScopedCredentialsResponse {
+    const MODEL: &'static Message = &GET_SCOPED_CREDENTIALS_RESPONSE;
+}
+
 static GET_SESSION_TOKEN_REQUEST: Message = Message {
     members: &[
         Member::one("DurationSeconds", 1, Kind::Integer(&DURATION_SECONDS_TYPE)),
@@ -272,6 +353,18 @@ impl Model for v1::GetSessionTokenResponse {
     const MODEL: &'static Message = &GET_SESSION_TOKEN_RESPONSE;
 }
 
+static GET_TRUST_BUNDLES_REQUEST: Message =
+    Message { members: &[Member::one("ProviderArn", 1, Kind::Text(&ARN_TYPE)).required()] };
+impl Model for v1::GetTrustBundlesRequest {
+    const MODEL: &'static Message = &GET_TRUST_BUNDLES_REQUEST;
+}
+
+static GET_TRUST_BUNDLES_RESPONSE: Message =
+    Message { members: &[Member::list("TrustBundles", 1, Kind::Structure(&TRUST_BUNDLE_ENTRY), Length::any())] };
+impl Model for v1::GetTrustBundlesResponse {
+    const MODEL: &'static Message = &GET_TRUST_BUNDLES_RESPONSE;
+}
+
 static GET_WEB_IDENTITY_TOKEN_REQUEST: Message = Message {
     members: &[
         Member::list("Audience", 1, Kind::Text(&WEB_IDENTITY_TOKEN_AUDIENCE_STRING_TYPE), Length::any().min(1).max(10))
@@ -279,6 +372,9 @@ static GET_WEB_IDENTITY_TOKEN_REQUEST: Message = Message {
         Member::one("DurationSeconds", 2, Kind::Integer(&WEB_IDENTITY_TOKEN_DURATION_SECONDS_TYPE)),
         Member::one("SigningAlgorithm", 3, Kind::Text(&JWT_ALGORITHM_TYPE)).required(),
         Member::list("Tags", 4, Kind::Structure(&TAG), Length::any().max(50)),
+        Member::one("Scope", 5, Kind::Text(&WEB_IDENTITY_TOKEN_SCOPE_TYPE)),
+        Member::one("SubjectMode", 6, Kind::Enumeration(v1::WebIdentityTokenSubjectModeType::NAMES)),
+        Member::one("TokenType", 7, Kind::Enumeration(v1::WebIdentityTokenTypeType::NAMES)),
     ],
 };
 impl Model for v1::GetWebIdentityTokenRequest {
@@ -293,6 +389,32 @@ static GET_WEB_IDENTITY_TOKEN_RESPONSE: Message = Message {
 };
 impl Model for v1::GetWebIdentityTokenResponse {
     const MODEL: &'static Message = &GET_WEB_IDENTITY_TOKEN_RESPONSE;
+}
+
+static ISSUE_WORKLOAD_IDENTITY_CONTEXT_REQUEST: Message = Message {
+    members: &[
+        Member::one("WorkloadIdentityTemplateArn", 1, Kind::Text(&WORKLOAD_IDENTITY_TEMPLATE_ARN_TYPE)),
+        Member::one("AttestationDocument", 2, Kind::Text(&ATTESTATION_DOCUMENT_TYPE)).required(),
+        Member::one("TargetRoleArn", 3, Kind::Text(&ARN_TYPE)),
+        Member::one("DurationSeconds", 4, Kind::Integer(&WORKLOAD_IDENTITY_CONTEXT_DURATION_SECONDS_TYPE)),
+        Member::one("SessionDurationSeconds", 5, Kind::Integer(&WORKLOAD_IDENTITY_SESSION_DURATION_SECONDS_TYPE)),
+    ],
+};
+impl Model for v1::IssueWorkloadIdentityContextRequest {
+    const MODEL: &'static Message = &ISSUE_WORKLOAD_IDENTITY_CONTEXT_REQUEST;
+}
+
+static ISSUE_WORKLOAD_IDENTITY_CONTEXT_RESPONSE: Message = Message {
+    members: &[
+        Member::one("ProvidedContext", 1, Kind::Structure(&PROVIDED_CONTEXT)),
+        Member::one("Subject", 2, Kind::Text(&ANY_TEXT)),
+        Member::one("Audience", 3, Kind::Text(&ANY_TEXT)),
+        Member::one("Expiration", 4, Kind::Time),
+        Member::one("SessionExpiration", 5, Kind::Time),
+    ],
+};
+impl Model for v1::IssueWorkloadIdentityContextResponse {
+    const MODEL: &'static Message = &ISSUE_WORKLOAD_IDENTITY_CONTEXT_RESPONSE;
 }
 
 static POLICY_DESCRIPTOR_TYPE: Message = Message { members: &[Member::one("arn", 1, Kind::Text(&ARN_TYPE))] };
@@ -339,6 +461,34 @@ impl Model for v1::AssumedRoleUser {
     const MODEL: &'static Message = &ASSUMED_ROLE_USER;
 }
 
+static ORIGIN_IDENTITY: Message = Message {
+    members: &[
+        Member::one("Subject", 1, Kind::Text(&ANY_TEXT)).hidden(),
+        Member::one("SubjectType", 2, Kind::Text(&ANY_TEXT)).hidden(),
+        Member::one("Issuer", 3, Kind::Text(&ANY_TEXT)).hidden(),
+        Member::one("FederatedProviderArn", 4, Kind::Text(&ANY_TEXT)),
+    ],
+};
+impl Model for v1::OriginIdentity {
+    const MODEL: &'static Message = &ORIGIN_IDENTITY;
+}
+
+static TRANSACTION_CONTEXT: Message =
+    Message { members: &[Member::map("IdentityProvider", 1, Kind::Text(&ANY_TEXT)).hidden()] };
+impl Model for v1::TransactionContext {
+    const MODEL: &'static Message = &TRANSACTION_CONTEXT;
+}
+
+static TRUSTED_IDENTITY_PROPAGATION_CONTEXT: Message = Message {
+    members: &[
+        Member::one("OriginIdentity", 1, Kind::Structure(&ORIGIN_IDENTITY)),
+        Member::one("TransactionContext", 2, Kind::Structure(&TRANSACTION_CONTEXT)),
+    ],
+};
+impl Model for v1::TrustedIdentityPropagationContext {
+    const MODEL: &'static Message = &TRUSTED_IDENTITY_PROPAGATION_CONTEXT;
+}
+
 static FEDERATED_USER: Message = Message {
     members: &[Member::one("FederatedUserId", 1, Kind::Text(&ANY_TEXT)), Member::one("Arn", 2, Kind::Text(&ANY_TEXT))],
 };
@@ -346,15 +496,31 @@ impl Model for v1::FederatedUser {
     const MODEL: &'static Message = &FEDERATED_USER;
 }
 
+static SCOPED_SESSION: Message = Message {
+    members: &[Member::one("ScopedSessionId", 1, Kind::Text(&ANY_TEXT)), Member::one("Arn", 2, Kind::Text(&ANY_TEXT))],
+};
+impl Model for v1::ScopedSession {
+    const MODEL: &'static Message = &SCOPED_SESSION;
+}
+
+static TRUST_BUNDLE_ENTRY: Message = Message {
+    members: &[Member::one("TrustDomain", 1, Kind::Text(&ANY_TEXT)), Member::one("Bundle", 2, Kind::Text(&ANY_TEXT))],
+};
+impl Model for v1::TrustBundleEntry {
+    const MODEL: &'static Message = &TRUST_BUNDLE_ENTRY;
+}
+
 #[cfg(test)]
 mod tests {
     #[test]
     fn every_pattern_compiles() {
-        let texts: [&crate::constraints::Text; 12] = [
+        let texts: [&crate::constraints::Text; 16] = [
             &super::ACCESS_KEY_ID_TYPE,
             &super::ARN_TYPE,
+            &super::CERTIFICATE_SIGNING_REQUEST_TYPE,
             &super::EXTERNAL_ID_TYPE,
             &super::ROLE_SESSION_NAME_TYPE,
+            &super::SCOPED_SESSION_DESCRIPTION_TYPE,
             &super::SERIAL_NUMBER_TYPE,
             &super::SESSION_POLICY_DOCUMENT_TYPE,
             &super::SOURCE_IDENTITY_TYPE,
@@ -363,6 +529,8 @@ mod tests {
             &super::TOKEN_CODE_TYPE,
             &super::UNRESTRICTED_SESSION_POLICY_DOCUMENT_TYPE,
             &super::USER_NAME_TYPE,
+            &super::WEB_IDENTITY_TOKEN_SCOPE_TYPE,
+            &super::WORKLOAD_IDENTITY_TEMPLATE_ARN_TYPE,
         ];
         for text in texts {
             assert!(text.has_sound_pattern());

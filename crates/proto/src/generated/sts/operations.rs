@@ -14,7 +14,7 @@ pub(crate) static SERVICE: ServiceInfo = ServiceInfo {
     operations: &OPERATIONS,
 };
 
-static OPERATIONS: [OperationInfo; 11] = [
+static OPERATIONS: [OperationInfo; 15] = [
     OperationInfo { name: "AssumeRole", has_output: true, http: None },
     OperationInfo { name: "AssumeRoleWithSAML", has_output: true, http: None },
     OperationInfo { name: "AssumeRoleWithWebIdentity", has_output: true, http: None },
@@ -22,10 +22,14 @@ static OPERATIONS: [OperationInfo; 11] = [
     OperationInfo { name: "DecodeAuthorizationMessage", has_output: true, http: None },
     OperationInfo { name: "GetAccessKeyInfo", has_output: true, http: None },
     OperationInfo { name: "GetCallerIdentity", has_output: true, http: None },
+    OperationInfo { name: "GetCertificate", has_output: true, http: None },
     OperationInfo { name: "GetDelegatedAccessToken", has_output: true, http: None },
     OperationInfo { name: "GetFederationToken", has_output: true, http: None },
+    OperationInfo { name: "GetScopedCredentials", has_output: true, http: None },
     OperationInfo { name: "GetSessionToken", has_output: true, http: None },
+    OperationInfo { name: "GetTrustBundles", has_output: true, http: None },
     OperationInfo { name: "GetWebIdentityToken", has_output: true, http: None },
+    OperationInfo { name: "IssueWorkloadIdentityContext", has_output: true, http: None },
 ];
 
 impl Operation for v1::AssumeRoleRequest {
@@ -70,6 +74,12 @@ impl Operation for v1::GetCallerIdentityRequest {
     const NAME: &'static str = "GetCallerIdentity";
 }
 
+impl Operation for v1::GetCertificateRequest {
+    type Output = v1::GetCertificateResponse;
+    const SERVICE: &'static str = "sts";
+    const NAME: &'static str = "GetCertificate";
+}
+
 impl Operation for v1::GetDelegatedAccessTokenRequest {
     type Output = v1::GetDelegatedAccessTokenResponse;
     const SERVICE: &'static str = "sts";
@@ -82,14 +92,32 @@ impl Operation for v1::GetFederationTokenRequest {
     const NAME: &'static str = "GetFederationToken";
 }
 
+impl Operation for v1::GetScopedCredentialsRequest {
+    type Output = v1::GetScopedCredentialsResponse;
+    const SERVICE: &'static str = "sts";
+    const NAME: &'static str = "GetScopedCredentials";
+}
+
 impl Operation for v1::GetSessionTokenRequest {
     type Output = v1::GetSessionTokenResponse;
     const SERVICE: &'static str = "sts";
     const NAME: &'static str = "GetSessionToken";
 }
 
+impl Operation for v1::GetTrustBundlesRequest {
+    type Output = v1::GetTrustBundlesResponse;
+    const SERVICE: &'static str = "sts";
+    const NAME: &'static str = "GetTrustBundles";
+}
+
 impl Operation for v1::GetWebIdentityTokenRequest {
     type Output = v1::GetWebIdentityTokenResponse;
     const SERVICE: &'static str = "sts";
     const NAME: &'static str = "GetWebIdentityToken";
+}
+
+impl Operation for v1::IssueWorkloadIdentityContextRequest {
+    type Output = v1::IssueWorkloadIdentityContextResponse;
+    const SERVICE: &'static str = "sts";
+    const NAME: &'static str = "IssueWorkloadIdentityContext";
 }
