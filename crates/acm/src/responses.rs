@@ -197,5 +197,7 @@ pub(crate) fn summary(at: Timestamp, arn: &Arn, record: &CertificateRecord) -> C
         revoked_at: maybe_timestamp(record.revoked_at),
         managed_by: None,
         certificate_key_pair_origin: Some(key_pair_origin(record).into()),
+        certificate_usage: None,
+        root_hierarchy_type: None,
     }
 }

@@ -81,7 +81,12 @@ mod tests {
     fn request(url: &str, thumbprints: &[&str]) -> CreateOpenIdConnectProviderRequest {
         let client_id_list = ["sts.amazonaws.com", "b", "b"].map(str::to_owned).to_vec();
         let thumbprint_list = thumbprints.iter().map(|thumbprint| (*thumbprint).to_owned()).collect();
-        CreateOpenIdConnectProviderRequest { url: Some(url.to_owned()), client_id_list, thumbprint_list, ..Default::default() }
+        CreateOpenIdConnectProviderRequest {
+            url: Some(url.to_owned()),
+            client_id_list,
+            thumbprint_list,
+            ..Default::default()
+        }
     }
 
     #[tokio::test]
