@@ -190,8 +190,8 @@ def test_secrets_behind_a_large_folder_are_listed_and_found(user, unique):
     name = f"{unique}/prod/orders"
     secrets.create_secret(Name=name, Description="The database of the café <b>", Tags=[{"Key": "team", "Value": "payments"}])
     user.open(f"secrets?path={unique}/")
-    user.sees("201+ secrets.")
-    assert user.texts("tbody tr .leaf") == ["bulk 200+ secrets", "prod 1 secret"]
+    user.sees("151+ secrets.")
+    assert user.texts("tbody tr .leaf") == ["bulk 150+ secrets", "prod 1 secret"]
     user.one("[aria-label='Folder prod']").send_keys(Keys.ENTER)
     user.sees("café <b>")
     assert user.driver.switch_to.active_element.get_attribute("aria-expanded") == "true"

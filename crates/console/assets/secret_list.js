@@ -8,6 +8,8 @@ import { empty, h, head, link, state, time, to, wide } from './ui.js';
 
 /** AWS's limit for the filters of a request, and for the values of a filter. */
 const FILTERS_MAX = 10;
+/** Entries of a list's first request. The page is drawn sooner with fewer rows. */
+const FIRST_PAGE = 50;
 
 /** @typedef {import('./name_list.js').Entry} Entry */
 /** @typedef {import('./name_list.js').Reader} Reader */
@@ -47,7 +49,7 @@ export async function list(path) {
 
 /** @type {(Filters: object[], NextToken?: string, quiet?: boolean) => Promise<{ entries: Entry[], token?: string }>} */
 async function request(Filters, NextToken, quiet) {
-  const input = { Filters: Filters.length ? Filters : undefined, SortBy: 'name', MaxResults: 100, IncludePlannedDeletion: true, NextToken };
+  const input = { Filters: Filters.length ? Filters : undefined, SortBy: 'name', MaxResults: NextToken ? 100 : FIRST_PAGE, IncludePlannedDeletion: true, NextToken };
   const page = await call('secretsmanager', 'ListSecrets', input, { quiet });
   return { entries: (page.SecretList ?? []).map((/** @type {Entry} */ secret) => ({ ...secret, path: secret.Name })), token: page.NextToken };
 }
