@@ -241,6 +241,17 @@ fn resource_access_manager_answers_alike_on_both_wires() -> Result<()> {
 }
 
 #[test]
+fn stacks_behave_as_cloudformation_documents() -> Result<()> {
+    scenarios("cloudformation", 2)
+}
+
+#[test]
+fn every_type_is_created_updated_rolled_back_and_deleted() -> Result<()> {
+    let dev = Dev::start_everywhere(&["--nodes", "1"])?;
+    conform_in_dev("test_stack_types.py", &dev)
+}
+
+#[test]
 fn roles_anywhere_answers_alike_on_both_wires() -> Result<()> {
     scenarios("rolesanywhere", 1)
 }

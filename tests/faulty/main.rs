@@ -4,4 +4,5 @@
 mod crashes;
 mod planted;
 mod product;
+mod stacks;
 mod upgrade;

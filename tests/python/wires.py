@@ -192,6 +192,7 @@ class Aws(Wire):
         retry(client)
         # boto3 converts IAM's policy documents to dictionaries, which do not match the model.
         client.meta.events.unregister("after-call.iam", botocore.handlers.json_decode_policies)
+        client.meta.events.unregister("after-call.cloudformation.GetTemplate", botocore.handlers.json_decode_template_body)
         return client
 
     def send(self, service, operation, shape, arguments):
@@ -277,10 +278,10 @@ def other_account(wire):
     return type(wire)(secret_key, access_key), os.environ["LOCKSTEP_OTHER_ACCOUNT"]
 
 
-def refusal(call, **arguments):
+def refusal(call, *values, **arguments):
     """Returns the code and text of a refused call."""
     try:
-        answer = call(**arguments)
+        answer = call(*values, **arguments)
     except Refused as refused:
         return refused.code, refused.message
     raise AssertionError(f"not refused: {answer}")

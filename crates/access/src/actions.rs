@@ -43,6 +43,12 @@ const ACTIONS: &[(&str, &[ResourceType], &str)] = &[
         ImportCertificateAuthorityCertificate IssueCertificate ListPermissions ListTags PutPolicy \
         RestoreCertificateAuthority RevokeCertificate UntagCertificateAuthority UpdateCertificateAuthority"),
     ("acm-pca", &[CertificateAuthority, All], "TagCertificateAuthority"),
+    ("cloudformation", &[All], "ListExports ListImports ListStacks ValidateTemplate"),
+    ("cloudformation", &[Stack], "\
+        CancelUpdateStack ContinueUpdateRollback CreateChangeSet CreateStack DeleteChangeSet DeleteStack \
+        DescribeChangeSet DescribeStackEvents DescribeStackResource DescribeStackResources ExecuteChangeSet GetTemplate \
+        ListChangeSets ListStackResources RollbackStack UpdateStack UpdateTerminationProtection"),
+    ("cloudformation", &[Stack, All], "DescribeStacks GetTemplateSummary"),
     ("cloudtrail", &[All], "DescribeTrails ListPublicKeys ListTrails LookupEvents"),
     ("cloudtrail", &[Trail], "\
         AddTags CreateTrail DeleteTrail GetEventSelectors GetTrail GetTrailStatus ListTags PutEventSelectors \

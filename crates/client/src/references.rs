@@ -9,8 +9,7 @@
 //! <https://docs.aws.amazon.com/AWSCloudFormation/latest/UserGuide/dynamic-references.html>
 
 use crate::{CallError, Client};
-use serde_json::value::RawValue;
-use serde_json::{Value, json};
+use proto::reference::Reference;
 use std::collections::{BTreeMap, BTreeSet};
 use zeroize::Zeroizing;
 
@@ -32,22 +31,6 @@ pub enum ReferenceError {
         reference: String,
         /// The call's error.
         cause: CallError,
-    },
-}
-
-/// The parameter or secret of a reference.
-#[derive(Debug, Clone, PartialEq, Eq, PartialOrd, Ord)]
-enum Reference {
-    /// The name, with the selector if there is one.
-    Parameter {
-        name: String,
-        is_secure: bool,
-    },
-    Secret {
-        id: String,
-        json_key: Option<String>,
-        stage: Option<String>,
-        version: Option<String>,
     },
 }
 
@@ -100,44 +83,11 @@ impl Client {
 
     async fn value(&self, found: &Found<'_>) -> Result<Zeroizing<String>, ReferenceError> {
         let reference = || found.text.to_owned();
-        let invalid = |reason| ReferenceError::Invalid { reference: reference(), reason };
-        let (service, operation, request) = match &found.reference {
-            Reference::Parameter { name, is_secure } => {
-                ("ssm", "GetParameter", json!({ "Name": name, "WithDecryption": is_secure }))
-            }
-            Reference::Secret { id, stage, version, .. } => {
-                let request = json!({ "SecretId": id, "VersionStage": stage, "VersionId": version });
-                ("secretsmanager", "GetSecretValue", without_nulls(request))
-            }
-        };
+        let (service, operation, request) = found.reference.request();
         let answer = self.call(service, operation, &request).await;
-        let mut answer = answer.map_err(|cause| ReferenceError::NoValue { reference: reference(), cause })?;
-        match &found.reference {
-            Reference::Parameter { is_secure, .. } => {
-                if !is_secure && answer["Parameter"]["Type"] == "SecureString" {
-                    return Err(invalid("the parameter is a SecureString, which ssm-secure reads"));
-                }
-                text_of(answer["Parameter"]["Value"].take()).ok_or_else(|| invalid("the parameter has no value"))
-            }
-            Reference::Secret { json_key, .. } => {
-                let secret = text_of(answer["SecretString"].take());
-                let secret = secret.ok_or_else(|| invalid("the secret is binary and has no text"))?;
-                let Some(json_key) = json_key else { return Ok(secret) };
-                member(&secret, json_key).map_err(invalid)
-            }
-        }
+        let answer = answer.map_err(|cause| ReferenceError::NoValue { reference: reference(), cause })?;
+        found.reference.value(answer).map_err(|reason| ReferenceError::Invalid { reference: reference(), reason })
     }
-}
-
-/// Returns the content of a string in a JSON object, and any other member as it is written. `Value` would round numbers.
-fn member(secret: &str, key: &str) -> Result<Zeroizing<String>, &'static str> {
-    serde_json::from_str::<&RawValue>(secret).map_err(|_| "the secret is no JSON")?;
-    let members: BTreeMap<String, &RawValue> = serde_json::from_str(secret).unwrap_or_default();
-    let written = members.get(key).ok_or("the secret has no such key")?.get();
-    if !written.starts_with('"') {
-        return Ok(Zeroizing::new(written.to_owned()));
-    }
-    serde_json::from_str(written).map(Zeroizing::new).map_err(|_| "the value has half of a surrogate pair")
 }
 
 /// Appends to a secret text. If the text has to move in memory, the old copy is erased.
@@ -148,20 +98,6 @@ fn append(text: &mut Zeroizing<String>, more: &str) {
         *text = longer;
     }
     text.push_str(more);
-}
-
-fn text_of(value: Value) -> Option<Zeroizing<String>> {
-    match value {
-        Value::String(text) => Some(Zeroizing::new(text)),
-        _ => None,
-    }
-}
-
-fn without_nulls(mut request: Value) -> Value {
-    if let Value::Object(members) = &mut request {
-        members.retain(|_, value| !value.is_null());
-    }
-    request
 }
 
 /// A reference and the text around it.
@@ -182,7 +118,7 @@ fn next(text: &str) -> Result<Option<Found<'_>>, ReferenceError> {
         let begin = first + text[first..close].rfind("{{").unwrap_or_default();
         let end = close + 2;
         let whole = &text[begin..end];
-        if let Some(reference) = parse(text[begin + 2..close].trim()) {
+        if let Some(reference) = Reference::parse(text[begin + 2..close].trim()) {
             let reference =
                 reference.map_err(|reason| ReferenceError::Invalid { reference: whole.to_owned(), reason })?;
             check_closed(&text[..begin])?;
@@ -202,42 +138,6 @@ fn check_closed(text: &str) -> Result<(), ReferenceError> {
     };
     let word = unclosed.split(char::is_whitespace).next().unwrap_or_default();
     Err(ReferenceError::Invalid { reference: format!("{{{{{word}"), reason: "the closing }} is missing" })
-}
-
-/// Parses the text between the braces. `None` if it is not a reference.
-fn parse(text: &str) -> Option<Result<Reference, &'static str>> {
-    let is_explicit = text.starts_with("resolve:");
-    let text = text.strip_prefix("resolve:").unwrap_or(text);
-    let (service, rest) = text.split_once(':')?;
-    match service {
-        "ssm" | "ssm-secure" if rest.is_empty() => Some(Err("the name is missing")),
-        "ssm" | "ssm-secure" => {
-            Some(Ok(Reference::Parameter { name: rest.to_owned(), is_secure: service == "ssm-secure" }))
-        }
-        "secretsmanager" if is_explicit => Some(parse_secret(rest)),
-        "secretsmanager" => Some(Err("a secret is referred to as {{resolve:secretsmanager:name}}")),
-        _ if is_explicit => Some(Err("CloudFormation knows ssm, ssm-secure and secretsmanager")),
-        _ => None,
-    }
-}
-
-fn parse_secret(text: &str) -> Result<Reference, &'static str> {
-    // An ARN has seven parts: arn:aws:secretsmanager:REGION:ACCOUNT:secret:NAME.
-    let parts: Vec<&str> = text.split(':').collect();
-    let id_parts = if parts[0] == "arn" { 7 } else { 1 };
-    if parts.len() < id_parts || parts[0].is_empty() {
-        return Err("the secret is missing");
-    }
-    let (id, options) = parts.split_at(id_parts);
-    let option = |at: usize| options.get(at).filter(|text| !text.is_empty()).map(|text| (*text).to_owned());
-    if option(0).is_some_and(|part| part != "SecretString") || options.len() > 4 {
-        return Err("a secret is referred to as name:SecretString:json-key:version-stage:version-id");
-    }
-    let (json_key, stage, version) = (option(1), option(2), option(3));
-    if stage.is_some() && version.is_some() {
-        return Err("a reference has a version stage or a version id, and not both");
-    }
-    Ok(Reference::Secret { id: id.join(":"), json_key, stage, version })
 }
 
 #[cfg(test)]

@@ -80,6 +80,7 @@ fn shown(service: &str) -> &str {
         "kms" => "KMS",
         "monitoring" => "CloudWatch",
         "ram" => "RAM",
+        "cloudformation" => "CloudFormation",
         "rolesanywhere" => "IAM Roles Anywhere",
         "secretsmanager" => "Secrets Manager",
         "sns" => "SNS",

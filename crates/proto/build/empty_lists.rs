@@ -9,8 +9,10 @@ use prost_types::{DescriptorProto, FieldDescriptorProto, FileDescriptorSet};
 
 /// The lists, as message and list. If they are empty, AWS leaves them out of some responses and writes them in others.
 /// Secrets Manager shows tags once a secret has had any. Among IAM's operations only GetPolicy shows them.
-/// UpdateProfile empties a list that its request has empty.
+/// UpdateProfile and the updates of stacks empty a list that their request has empty.
 const LISTS: &[(&str, &str)] = &[
+    ("CreateChangeSetRequest", "tags"),
+    ("UpdateStackRequest", "tags"),
     ("UpdateProfileRequest", "managed_policy_arns"),
     ("UpdateProfileRequest", "role_arns"),
     ("DescribeSecretResponse", "tags"),

@@ -16,6 +16,7 @@ mod messages;
 pub mod model;
 mod operation;
 mod redaction;
+pub mod reference;
 pub mod secret_watch;
 pub mod sign_in;
 mod time;
@@ -27,8 +28,8 @@ pub use document::read_document;
 pub use enumeration::Enumeration;
 use messages::signin;
 pub use messages::{
-    FILE_DESCRIPTOR_SET, acm, acmpca, cloudformation, cloudtrail, cloudwatch, events, iam, kms, ram, rolesanywhere, secretsmanager,
-    sns, ssm, sts, token,
+    FILE_DESCRIPTOR_SET, acm, acmpca, cloudformation, cloudtrail, cloudwatch, events, iam, kms, ram, rolesanywhere,
+    secretsmanager, sns, ssm, sts, token,
 };
 pub use model::Model;
 pub use operation::{

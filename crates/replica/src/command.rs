@@ -62,6 +62,8 @@ pub mod kind {
     pub const CLOUDWATCH: u32 = 1200;
     /// First number of the crate `rolesanywhere`.
     pub const ROLESANYWHERE: u32 = 1300;
+    /// First number of the crate `cloudformation`.
+    pub const CLOUDFORMATION: u32 = 1400;
 }
 
 /// A change of the state. Random values are drawn and secrets are sealed before the command is proposed.

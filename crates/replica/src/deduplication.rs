@@ -9,7 +9,8 @@
 
 use crate::envelope::state::{AccountMinute, QueuedRequest, RequestQueue, RequestRecord};
 use crate::{
-    AccountId, Key, MINUTE_MILLIS, Outcome, RequestId, Table, Timestamp, View, Writes, get_message, trusted_time,
+    AccountId, Key, MINUTE_MILLIS, Outcome, RequestId, Table, Timestamp, View, Writes, get_message, get_number,
+    trusted_time,
 };
 
 /// How long an outcome is kept, in milliseconds. Longer than SDKs retry a call.
@@ -22,7 +23,7 @@ const SWEEP_EVERY: u64 = 16;
 const DROPPED_PER_SWEEP: usize = 64;
 
 /// The outcome of an earlier proposal with this id.
-pub(crate) fn outcome(view: &dyn View, id: RequestId) -> Option<Outcome> {
+pub fn outcome(view: &dyn View, id: RequestId) -> Option<Outcome> {
     let record: RequestRecord = get_message(view, by_id(id).as_bytes())?;
     let outcome = record.outcome.expect("a request record has an outcome");
     Some(Outcome::from_message(outcome).expect("an outcome that apply wrote is readable"))
@@ -54,6 +55,34 @@ pub fn remember(
     own.next += 1;
     own.minute = minute;
     writes.put_message(queue_of(account), &own);
+}
+
+/// Ends the pin of `previous`, and pins `next`. A pinned outcome does not expire, so work that the cluster itself repeats takes effect once after an
+/// outage of any length.
+pub fn move_pin(
+    view: &dyn View,
+    writes: &mut Writes,
+    at: Timestamp,
+    previous: Option<RequestId>,
+    next: Option<RequestId>,
+) {
+    if previous == next {
+        return;
+    }
+    if let Some(id) = previous {
+        writes.delete(pin(id));
+        // A younger one is still in its queue.
+        let record: Option<RequestRecord> = get_message(view, by_id(id).as_bytes());
+        if record.is_some_and(|record| at.as_millis().saturating_sub(record.at) > KEPT_MILLIS) {
+            writes.delete(by_id(id));
+        }
+    }
+    next.into_iter().for_each(|id| writes.put(pin(id), [1]));
+    match (get_number(view, &pins()).unwrap_or(0) + u64::from(next.is_some())).saturating_sub(previous.is_some().into())
+    {
+        0 => writes.delete(pins()),
+        count => writes.put(pins(), count.to_be_bytes()),
+    }
 }
 
 /// Drops expired outcomes of the oldest minute in the queue of minutes, and adds `listed` to that queue. `own` is the queue that
@@ -116,14 +145,17 @@ fn drop_oldest(
     limit: usize,
     is_old: impl Fn(u64) -> bool,
 ) -> usize {
-    let mut dropped = 0;
+    let (mut dropped, has_pins) = (0, view.get(pins().as_bytes()).is_some());
     while dropped < limit && queue.first < queue.next {
         let row = queued(account, queue.first);
         let oldest: QueuedRequest = get_message(view, row.as_bytes()).expect("a queue has no gaps");
         if !is_old(oldest.at) {
             break;
         }
-        writes.delete(by_id(RequestId(oldest.id.try_into().expect("a request id is 16 bytes"))));
+        let id = RequestId(oldest.id.try_into().expect("a request id is 16 bytes"));
+        if !has_pins || view.get(pin(id).as_bytes()).is_none() {
+            writes.delete(by_id(id));
+        }
         writes.delete(row);
         queue.first += 1;
         dropped += 1;
@@ -137,6 +169,14 @@ fn queue(view: &dyn View, account: &str) -> RequestQueue {
 
 fn by_id(id: RequestId) -> Key {
     Key::cluster(Table::Requests).text("id").bytes(&id.0)
+}
+
+fn pins() -> Key {
+    Key::cluster(Table::PinnedRequests).text("count")
+}
+
+fn pin(id: RequestId) -> Key {
+    Key::cluster(Table::PinnedRequests).text("id").bytes(&id.0)
 }
 
 fn queue_of(account: &str) -> Key {
@@ -228,6 +268,21 @@ mod tests {
             rows,
             "two for each outcome, two queues, their minutes, and the queue of those"
         );
+    }
+
+    #[test]
+    fn a_pinned_outcome_is_kept_until_its_pin_ends() {
+        let mut tables = Unscanned::default();
+        let move_pin = |tables: &mut Unscanned, minute: u64, previous, next| {
+            let mut writes = Writes::new();
+            move_pin(tables, &mut writes, Timestamp::from_millis(minute * MINUTE_MILLIS), previous, next);
+            tables.0.commit(&writes);
+        };
+        move_pin(&mut tables, 0, None, Some(id(1)));
+        (0..100).for_each(|number| tables.remember(number * MINUTE_MILLIS, QUIET, number));
+        assert_eq!([0, 1, 2].map(|number| tables.remembers(number)), [false, true, false]);
+        move_pin(&mut tables, 100, Some(id(1)), None);
+        assert!(!tables.remembers(1) && tables.get(pins().as_bytes()).is_none());
     }
 
     #[test]

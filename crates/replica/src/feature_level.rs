@@ -14,6 +14,8 @@ pub use crate::envelope::state::RaiseFeatureLevel;
 pub const FIRST: u32 = 1;
 /// From this level on, secrets record the caller who asked for a replica, and the access key that wrote a version.
 pub const CALLERS_OF_SECRETS: u32 = 2;
+/// From this level on, accounts can have stacks.
+pub const STACKS: u32 = 2;
 /// From this level on, operators can set the request rates of accounts.
 pub const RATES_OF_ACCOUNTS: u32 = 2;
 /// From this level on, the cluster notices jumps of its clocks, and its time can be set back.

@@ -219,4 +219,18 @@ tables! {
     AnchorCrls = 209,
     /// The public keys that trust anchors have, by their hash and the anchor.
     AnchoredKeys = 210,
+    /// CloudFormation: stacks, by id.
+    Stacks = 224,
+    /// CloudFormation: the stacks that are not deleted, by name.
+    StackNames = 225,
+    /// CloudFormation: the key of each stack, sealed.
+    StackKeys = 226,
+    /// CloudFormation: templates, resources, events and change sets, by stack, kind and name. They are encrypted with the stack's key.
+    StackParts = 227,
+    /// CloudFormation: exports, by name.
+    StackExports = 228,
+    /// CloudFormation: the stacks that import each export.
+    StackImports = 229,
+    /// *Cluster*: the request ids whose outcomes do not expire, and their number.
+    PinnedRequests = 230,
 }

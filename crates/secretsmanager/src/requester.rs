@@ -16,6 +16,16 @@ pub(crate) fn is_stored(view: &dyn View) -> bool {
     feature_level::of(view) >= feature_level::CALLERS_OF_SECRETS
 }
 
+/// The caller of a call, with the condition keys of the call, for other services that act for it later.
+pub fn encode_requester(call: &Call) -> Vec<u8> {
+    prost::Message::encode_to_vec(&Requester::of(call))
+}
+
+/// The call of [`encode_requester`] in `region`. `None` if this version cannot read it.
+pub fn decode_requester(bytes: &[u8], region: &Region) -> Option<Call> {
+    <Requester as prost::Message>::decode(bytes).ok()?.call(region, None)
+}
+
 impl Requester {
     /// The requester of a call.
     pub(crate) fn of(call: &Call) -> Self {

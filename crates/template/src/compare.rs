@@ -3,9 +3,8 @@
 use crate::Problem;
 use crate::known::Attributes;
 use crate::property::{Kind, canonical};
-use crate::template::Property;
-use crate::types::Rule;
-use crate::wanted::{Goal, Wanted};
+use crate::types::{Identity, Member, Rule};
+use crate::wanted::{Desired, Goal, Wanted};
 use serde_json::{Map, Value as Json};
 use std::collections::{BTreeMap, BTreeSet};
 use std::fmt;
@@ -58,10 +57,9 @@ impl fmt::Debug for Edit {
 /// If a member differs that cannot be changed, or that needs a secret which the cluster shows only once.
 pub fn compare(wanted: &Wanted<'_>, found: Option<&Found>) -> Result<Change, Problem> {
     let mut edits: Vec<Edit> = Vec::new();
-    for (property, goal) in wanted.members.iter().filter(|(property, _)| !wanted.is_name(property.member)) {
-        let member = property.member;
+    for Desired { member, line, goal } in wanted.members.iter().filter(|desired| !wanted.is_name(desired.member)) {
         let others = wanted.added_by_others.get(member.name);
-        let problem = |text: &str| Problem::new(property.line, text).within(member.name).within(&wanted.resource.id);
+        let problem = |text: &str| Problem::new(*line, text).within(member.name).within(&wanted.resource.id);
         match (goal, found) {
             (Goal::Withheld, None) => {
                 let text =
@@ -71,7 +69,7 @@ pub fn compare(wanted: &Wanted<'_>, found: Option<&Found>) -> Result<Change, Pro
             (Goal::Withheld, Some(_)) => {}
             (Goal::Later, Some(_)) if matches!(member.rule, Rule::Once | Rule::Fixed) => {}
             (Goal::Later, _) => edits.push(Edit::new(member.name, None)),
-            (Goal::Value(value), None) => edits.push(edit(property, value, &Json::Null, None)),
+            (Goal::Value(value), None) => edits.push(edit(member, value, &Json::Null, None)),
             (Goal::Value(value), Some(found)) => {
                 let there = found.members.get(member.name);
                 let is_equal = there.is_some_and(|there| is_equal(member.kind, value, there));
@@ -80,7 +78,7 @@ pub fn compare(wanted: &Wanted<'_>, found: Option<&Found>) -> Result<Change, Pro
                     Rule::Fixed if is_equal || there.is_none() => {}
                     Rule::Fixed => return Err(problem("this cannot be changed after the resource was created")),
                     Rule::Equal | Rule::Includes => {
-                        let edit = edit(property, value, there.unwrap_or(&Json::Null), others);
+                        let edit = edit(member, value, there.unwrap_or(&Json::Null), others);
                         let is_done = if member.kind.has_entries() { edit.is_empty() } else { is_equal };
                         edits.extend((!is_done).then_some(edit));
                     }
@@ -96,6 +94,44 @@ pub fn compare(wanted: &Wanted<'_>, found: Option<&Found>) -> Result<Change, Pro
     })
 }
 
+/// Compares a resource of a managed stack with its state in the cluster, in the properties that have `changed` since [`Wanted::previous`]. It
+/// removes only entries that the stack has added.
+///
+/// # Errors
+/// If a member has changed that cannot be changed.
+pub fn compare_versions(wanted: &Wanted<'_>, found: &Found, changed: &BTreeSet<String>) -> Result<Vec<Edit>, Problem> {
+    let (kind, mut edits) = (wanted.resource.kind, Vec::new());
+    for Desired { member, line, goal } in
+        wanted.members.iter().filter(|desired| !kind.is_replaced_by(desired.member.name))
+    {
+        let (is_changed, there) = (changed.contains(member.name), found.members.get(member.name));
+        // An attachment is written as a whole.
+        let (Goal::Value(value), true) = (goal, is_changed || kind.identity() == Identity::Attachment) else {
+            continue;
+        };
+        let mut edit = edit(member, value, there.unwrap_or(&Json::Null), None);
+        let is_there =
+            |name: &&String| member.rule == Rule::Includes || there.is_some_and(|there| there.get(*name).is_some());
+        let previous = wanted.previous.entries(member.name).filter(|_| member.kind.has_entries());
+        edit.removed = previous.filter(|name| value.get(*name).is_none()).filter(is_there).cloned().collect();
+        let is_same = there.map_or(value.is_null(), |there| is_equal(member.kind, value, there));
+        let is_needed = match member.rule {
+            Rule::Fixed if is_same || there.is_none() => false,
+            Rule::Fixed => {
+                let text = "this cannot be changed after the resource was created";
+                return Err(Problem::new(*line, text).within(member.name).within(&wanted.resource.id));
+            }
+            Rule::Once => is_changed && !is_same,
+            _ if member.kind.has_entries() => !edit.is_empty(),
+            // The cluster's value can have parts that the template no longer has.
+            _ if matches!(member.kind, Kind::RotationRules | Kind::Object(_) | Kind::List(_)) => is_changed || !is_same,
+            _ => !is_same,
+        };
+        edits.extend(is_needed.then_some(Edit { is_secret: wanted.secrets.contains(member.name), ..edit }));
+    }
+    Ok(edits)
+}
+
 impl Edit {
     fn new(name: &'static str, value: Option<Json>) -> Self {
         Self { name, value, is_secret: false, added: vec![], removed: vec![] }
@@ -106,9 +142,9 @@ impl Edit {
     }
 }
 
-fn edit(property: &Property, value: &Json, there: &Json, others: Option<&BTreeSet<String>>) -> Edit {
-    let (kind, rule) = (property.member.kind, property.member.rule);
-    let mut edit = Edit::new(property.member.name, Some(value.clone()));
+fn edit(member: &Member, value: &Json, there: &Json, others: Option<&BTreeSet<String>>) -> Edit {
+    let (kind, rule) = (member.kind, member.rule);
+    let mut edit = Edit::new(member.name, Some(value.clone()));
     if kind.has_entries() {
         let none = Map::new();
         let (new, old) = (value.as_object().unwrap_or(&none), there.as_object().unwrap_or(&none));

@@ -55,6 +55,7 @@ impl Scope<'_> {
             }
             Expression::Lookup(keys, default) => self.lookup(keys, default.as_deref(), marks),
             Expression::Sub(parts, variables) => self.substitute(parts, variables, marks),
+            Expression::Import(name) => self.import(name).map_err(|problem| problem.within("Fn::ImportValue")),
             Expression::Call(function, arguments) => self.call(function, arguments, marks),
         }
     }
@@ -84,7 +85,25 @@ impl Scope<'_> {
         let Reference { line, name, attribute } = reference;
         let parameter = || self.inputs.parameter(name, self.account).filter(|_| attribute == REF);
         let found = parameter().or_else(|| self.known.attribute(name, attribute).cloned());
+        let found = found.or_else(|| self.inputs.skipped_attribute(name, attribute));
         found.ok_or_else(|| Problem::new(*line, format!("there is no parameter {name}")))
+    }
+
+    fn import(&self, name: &Expression) -> Result<Value, Problem> {
+        let value = self.inputs.import(&self.public_text(name)?)?;
+        self.budget.spend(value.len()).map(|()| Value::text(value))
+    }
+
+    /// Evaluates the name of an export.
+    ///
+    /// # Errors
+    /// If it is a secret, or depends on what the cluster chooses.
+    pub(crate) fn public_text(&self, expression: &Expression) -> Result<String, Problem> {
+        let Evaluated { value, marks } = self.evaluate(expression)?;
+        if marks != Marks::default() {
+            return Err(Problem::new(0, "the name of an export cannot depend on a resource or a secret"));
+        }
+        value.into_text()
     }
 
     fn substitute(&self, parts: &[Part], variables: &[Expression], marks: &mut Marks) -> Result<Value, Problem> {

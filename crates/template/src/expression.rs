@@ -29,6 +29,8 @@ pub(crate) enum Expression {
     Lookup(Box<[Expression; 3]>, Option<Box<Expression>>),
     /// `Fn::Sub`. Each variable is evaluated once, however often the text has it.
     Sub(Vec<Part>, Vec<Expression>),
+    /// `Fn::ImportValue`, with the name of an export.
+    Import(Box<Expression>),
     /// A function that needs all of its arguments.
     Call(&'static Function, Vec<Expression>),
 }
@@ -110,6 +112,7 @@ impl Expression {
             Self::Scalar { .. } | Self::Reference(_) | Self::Condition(_) => {}
             Self::List(parts) | Self::Sub(_, parts) | Self::Call(_, parts) => parts.iter().for_each(each),
             Self::Map(entries) => entries.iter().map(|(_, value)| value).for_each(each),
+            Self::Import(name) => name.walk(conditions, visit),
             Self::Lookup(keys, default) => keys.iter().chain(default.as_deref()).for_each(each),
             Self::If(condition, branches) => match conditions.get(&condition.name) {
                 Some(holds) => branches[usize::from(!holds)].walk(conditions, visit),
@@ -138,7 +141,7 @@ fn function(entry: Entry) -> Result<Expression, Problem> {
         "Fn::Sub" => substitution(value),
         "Fn::If" => choice(value),
         "Fn::FindInMap" => lookup(value),
-        "Fn::ImportValue" => Err(Problem::new(line, "a cluster keeps no exports. Use {{resolve:ssm:NAME}}")),
+        "Fn::ImportValue" => Expression::of(value).map(|name| Expression::Import(Box::new(name))),
         _ => match Function::find(&name) {
             Some(function) => call(function, value),
             None => return Err(Problem::new(line, format!("the function {name} is not supported"))),

@@ -10,6 +10,7 @@ use crate::value::{Evaluated, Marks, Value};
 use crate::{Problem, order};
 use aws_lc_rs::digest::{SHA256, digest};
 use std::collections::{BTreeMap, BTreeSet};
+use std::sync::{Mutex, MutexGuard, PoisonError};
 
 /// The environment of a stack, which provides the pseudo parameters.
 #[derive(Debug, Clone, Default, PartialEq, Eq)]
@@ -24,6 +25,12 @@ pub struct Environment {
     pub account: String,
     /// The values that Parameter Store has for [`crate::Template::stored_parameters`].
     pub stored: BTreeMap<String, String>,
+    /// The values of the account's exports, if [`crate::Template::has_imports`].
+    pub exports: BTreeMap<String, String>,
+    /// The ARN of a stack that a cluster manages. It remembers its resources. `None` for `lockstep apply`, which finds them by their names.
+    pub stack_id: Option<String>,
+    /// Tags for every resource that can have some.
+    pub tags: BTreeMap<String, String>,
 }
 
 /// Values by their two keys.
@@ -42,6 +49,9 @@ pub(crate) struct Inputs {
     parameters: BTreeMap<String, Evaluated>,
     pub(crate) mappings: BTreeMap<String, Mapping>,
     pub(crate) conditions: BTreeMap<String, bool>,
+    /// The types of the skipped resources, by logical id.
+    pub(crate) skipped: BTreeMap<String, String>,
+    imported: Mutex<BTreeMap<String, String>>,
 }
 
 impl Inputs {
@@ -56,17 +66,18 @@ impl Inputs {
         environment: Environment,
     ) -> Result<Self, Vec<Problem>> {
         let mut problems: Vec<Problem> = check_name(&environment.stack).err().into_iter().collect();
-        let unknown = given.keys().filter(|name| !declared.iter().any(|parameter| parameter.name == **name));
+        let unknown = given.keys().filter(|name| !declared.iter().any(|parameter| parameter.declared.name == **name));
         problems.extend(unknown.map(|name| Problem::new(0, format!("the template has no parameter {name}"))));
         let mut parameters = BTreeMap::new();
         for parameter in declared {
-            let marks = Marks { is_secret: parameter.is_secret, ..Marks::default() };
-            match parameter.value(given.get(&parameter.name).map(String::as_str), &environment.stored) {
-                Ok(value) => drop(parameters.insert(parameter.name, Evaluated { value, marks })),
+            let marks = Marks { is_secret: parameter.declared.is_secret, ..Marks::default() };
+            match parameter.value(given.get(&parameter.declared.name).map(String::as_str), &environment.stored) {
+                Ok(value) => drop(parameters.insert(parameter.declared.name, Evaluated { value, marks })),
                 Err(problem) => problems.push(problem),
             }
         }
-        let inputs = Self { environment, parameters, mappings, conditions: BTreeMap::new() };
+        let (conditions, skipped, imported) = Default::default();
+        let inputs = Self { environment, parameters, mappings, conditions, skipped, imported };
         if problems.is_empty() { Ok(inputs) } else { Err(problems) }
     }
 
@@ -117,6 +128,34 @@ impl Inputs {
         self.pseudo_parameter(name, account).map(Evaluated::public).or_else(|| self.parameters.get(name).cloned())
     }
 
+    /// What stands in for an attribute of a skipped resource. Policies need an ARN.
+    pub(crate) fn skipped_attribute(&self, id: &str, attribute: &str) -> Option<Evaluated> {
+        let Environment { region, partition, account, .. } = &self.environment;
+        self.skipped.contains_key(id).then(|| match attribute.ends_with("Arn") {
+            true => Evaluated::public(Value::text(format!("arn:{partition}:lockstep:{region}:{account}:skipped/{id}"))),
+            false => Evaluated::public(Value::text(format!("skipped-{id}"))),
+        })
+    }
+
+    /// The value of an export, which is noted as imported.
+    pub(crate) fn import(&self, name: &str) -> Result<&str, Problem> {
+        let value = self.environment.exports.get(name);
+        let value = value.ok_or_else(|| Problem::new(0, format!("No export named {name} found")))?;
+        self.imported().entry(name.to_owned()).or_insert_with(|| value.clone());
+        Ok(value)
+    }
+
+    pub(crate) fn imported(&self) -> MutexGuard<'_, BTreeMap<String, String>> {
+        self.imported.lock().unwrap_or_else(PoisonError::into_inner)
+    }
+
+    /// The values of the `NoEcho` parameters.
+    pub(crate) fn secrets(&self) -> impl Iterator<Item = String> {
+        let hidden = self.parameters.values().filter(|parameter| parameter.marks.is_secret);
+        let parts = hidden.flat_map(|one| one.value.clone().into_list().unwrap_or_else(|_| vec![one.value.clone()]));
+        parts.filter_map(|value| value.into_text().ok())
+    }
+
     fn pseudo_parameter(&self, name: &str, account: &str) -> Option<Value> {
         let Environment { stack, region, partition, .. } = &self.environment;
         Some(match name {
@@ -125,7 +164,7 @@ impl Inputs {
             "AWS::NotificationARNs" => Value::List(Vec::new()),
             "AWS::Partition" => Value::text(partition),
             "AWS::Region" => Value::text(region),
-            "AWS::StackId" => Value::text(self.stack_id()),
+            "AWS::StackId" => Value::text(self.environment.stack_id.clone().unwrap_or_else(|| self.stack_id())),
             "AWS::StackName" => Value::text(stack),
             "AWS::URLSuffix" if partition == "aws-cn" => Value::text("amazonaws.com.cn"),
             "AWS::URLSuffix" => Value::text("amazonaws.com"),

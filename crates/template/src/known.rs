@@ -23,6 +23,8 @@ pub type Resolved = BTreeMap<String, String>;
 pub struct Known {
     /// The attributes that the cluster has chosen.
     pub(crate) found: BTreeMap<String, Attributes>,
+    /// The generated names of a stack that a cluster manages.
+    pub(crate) names: BTreeMap<String, String>,
     pub(crate) resolved: BTreeMap<String, Resolved>,
     /// Every attribute, as references get it.
     pub(crate) attributes: BTreeMap<String, BTreeMap<&'static str, Evaluated>>,

@@ -1,5 +1,5 @@
 //! CloudFormation templates: parses, resolves and sorts them, and compares them with a cluster. The crate calls no
-//! service: `lockstep apply` reads the resources and makes the changes.
+//! service: the crate `provision` reads the resources and makes the changes.
 //!
 //! [`Template::parse`] refuses unsupported parts, with their lines. [`Stack::new`] sets the parameters and evaluates the
 //! conditions. For each resource in turn, the caller resolves [`Stack::references`], gets the desired members from [`Stack::wanted`] and the
@@ -22,21 +22,27 @@ mod order;
 mod parameter;
 mod problem;
 mod property;
+mod retention;
 mod rule;
 mod selection;
 mod shape;
 mod stack;
+mod summary;
 mod template;
 mod types;
 mod value;
+mod version;
 mod wanted;
 
-pub use compare::{Change, Edit, Found, compare, is_same_policy};
+pub use compare::{Change, Edit, Found, compare, compare_versions, is_same_policy};
 pub use inputs::Environment;
 pub use known::{Attribute, Attributes, Known, Resolved};
 pub use limits::TEMPLATE_BYTES_MAX;
 pub use problem::Problem;
+pub use retention::{Policies, Retention};
 pub use stack::{Output, Stack};
-pub use template::{Resource, Template};
-pub use types::{Member, ResourceType, TypeName};
+pub use summary::{Declaration, IamUse};
+pub use template::{Resource, Template, UnknownTypes};
+pub use types::{Identity, Member, ResourceType, TypeName};
+pub use version::{Hashes, Version};
 pub use wanted::Wanted;

@@ -2,10 +2,10 @@
 //!
 //! <https://docs.aws.amazon.com/AWSCloudFormation/latest/UserGuide/parameters-section-structure.html>
 
-use crate::Problem;
 use crate::document::{Entry, Node};
 use crate::limits::PATTERN_BYTES_MAX;
 use crate::value::Value;
+use crate::{Declaration, Problem};
 use regex::{Regex, RegexBuilder};
 use std::collections::{BTreeMap, BTreeSet};
 
@@ -15,14 +15,12 @@ const CDK_BOOTSTRAP_VERSION: &str = "1000";
 
 /// A parameter's declaration.
 pub(crate) struct Parameter {
-    pub(crate) name: String,
+    pub(crate) declared: Declaration,
     line: usize,
     form: Form,
     /// True if the given value is the name of a parameter in Parameter Store, which has the real value.
     is_stored: bool,
-    default: Option<String>,
-    /// `NoEcho`: the value is a secret.
-    pub(crate) is_secret: bool,
+
     allowed_values: Option<BTreeSet<String>>,
     allowed_pattern: Option<Regex>,
     lengths: (Option<f64>, Option<f64>),
@@ -48,50 +46,52 @@ impl Parameter {
     pub(crate) fn read(entry: Entry) -> Result<Self, Problem> {
         let Entry { line, name, value } = entry;
         let mut parameter = Self {
-            name,
+            declared: Declaration { name, ..Declaration::default() },
             line,
             form: Form::Text,
             is_stored: false,
-            default: None,
-            is_secret: false,
+
             allowed_values: None,
             allowed_pattern: None,
             lengths: (None, None),
             numbers: (None, None),
             constraint: None,
         };
-        let mut has_type = false;
+
         for Entry { line, name, value } in value.entries()? {
             match name.as_str() {
                 "Type" => {
-                    (parameter.form, parameter.is_stored) = form(line, &value.text()?)?;
-                    has_type = true;
+                    parameter.declared.kind = value.text()?;
+                    (parameter.form, parameter.is_stored) = form(line, &parameter.declared.kind)?;
                 }
-                "Default" => parameter.default = Some(default(value)?),
-                "NoEcho" => parameter.is_secret = value.text()?.eq_ignore_ascii_case("true"),
-                "AllowedValues" => parameter.allowed_values = Some(value.texts()?.into_iter().collect()),
+                "Default" => parameter.declared.default = Some(default(value)?),
+                "NoEcho" => parameter.declared.is_secret = value.text()?.eq_ignore_ascii_case("true"),
+                "AllowedValues" => {
+                    parameter.declared.allowed_values = value.texts()?;
+                    parameter.allowed_values = Some(parameter.declared.allowed_values.iter().cloned().collect());
+                }
                 "AllowedPattern" => parameter.allowed_pattern = Some(pattern(value)?),
                 "MinLength" => parameter.lengths.0 = Some(number(value)?),
                 "MaxLength" => parameter.lengths.1 = Some(number(value)?),
                 "MinValue" => parameter.numbers.0 = Some(number(value)?),
                 "MaxValue" => parameter.numbers.1 = Some(number(value)?),
                 "ConstraintDescription" => parameter.constraint = Some(value.text()?),
-                "Description" => {}
+                "Description" => parameter.declared.description = value.text().ok(),
                 _ => return Err(Problem::new(line, format!("a parameter has no member {name}"))),
             }
         }
-        if has_type { Ok(parameter) } else { Err(Problem::new(line, "Type is missing")) }
+        if parameter.declared.kind.is_empty() { Err(Problem::new(line, "Type is missing")) } else { Ok(parameter) }
     }
 
     /// The name that has to be read from Parameter Store.
     pub(crate) fn stored_name<'a>(&'a self, given: Option<&'a str>) -> Option<&'a str> {
-        given.or(self.default.as_deref()).filter(|_| self.is_stored)
+        given.or(self.declared.default.as_deref()).filter(|_| self.is_stored)
     }
 
     /// The members of a list that is not in Parameter Store and not secret.
     pub(crate) fn members<'a>(&'a self, given: Option<&'a str>) -> Option<Vec<&'a str>> {
-        let is_usable = self.is_list() && !self.is_stored && !self.is_secret;
-        given.or(self.default.as_deref()).filter(|_| is_usable).map(|text| self.parts(text))
+        let is_usable = self.is_list() && !self.is_stored && !self.declared.is_secret;
+        given.or(self.declared.default.as_deref()).filter(|_| is_usable).map(|text| self.parts(text))
     }
 
     /// The given value, or the default. `stored` has the values of Parameter Store.
@@ -99,10 +99,10 @@ impl Parameter {
     /// # Errors
     /// If there is none, or if it is not allowed. The error does not contain the value.
     pub(crate) fn value(&self, given: Option<&str>, stored: &BTreeMap<String, String>) -> Result<Value, Problem> {
-        let problem = |text: &str| Problem::new(self.line, text).within(&self.name);
-        let text = given.or(self.default.as_deref());
+        let problem = |text: &str| Problem::new(self.line, text).within(&self.declared.name);
+        let text = given.or(self.declared.default.as_deref());
         let mut text = text.ok_or_else(|| {
-            problem(&format!("the parameter has no value; give it with --parameter {}=...", self.name))
+            problem(&format!("the parameter has no value; give it with --parameter {}=...", self.declared.name))
         })?;
         let checked = if self.is_stored { vec![text] } else { self.parts(text) };
         if let Some(reason) = checked.iter().find_map(|part| self.reason_against(part)) {
@@ -111,7 +111,7 @@ impl Parameter {
         if self.is_stored {
             let is_bootstrap = text.starts_with("/cdk-bootstrap/") && text.ends_with("/version");
             let value = stored.get(text).map(String::as_str).or(is_bootstrap.then_some(CDK_BOOTSTRAP_VERSION));
-            let name = if self.is_secret { "of this name" } else { text };
+            let name = if self.declared.is_secret { "of this name" } else { text };
             let value = value.ok_or_else(|| problem(&format!("Parameter Store has no parameter {name}")))?;
             text = if self.form == Form::Name { text } else { value };
         }

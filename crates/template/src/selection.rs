@@ -59,7 +59,7 @@ impl Targets<'_> {
         for (line, id) in &resource.depends_on {
             if self.kinds.contains_key(id) {
                 dependencies.insert(id.clone());
-            } else {
+            } else if !self.inputs.skipped.contains_key(id) {
                 problems.push(self.missing(*line, "resource", id).within(&resource.id));
             }
         }
@@ -76,6 +76,7 @@ impl Targets<'_> {
         for Reference { line, name, attribute } in value.references(&self.inputs.conditions) {
             let problem = match self.kinds.get(name) {
                 _ if attribute == REF && self.inputs.has_parameter(name) => continue,
+                None if self.inputs.skipped.contains_key(name) => continue,
                 None => self.missing(*line, "parameter or resource", name),
                 Some(kind) if kind.attribute(attribute).is_none() => {
                     Problem::new(*line, format!("{name} is of {kind}, which has no attribute {attribute}"))

@@ -2,15 +2,15 @@
 
 use crate::budget::Budget;
 use crate::evaluate::Scope;
-use crate::expression::Expression;
+use crate::expression::{Expression, REF};
 use crate::inputs::{Environment, Inputs};
 use crate::known::{Attributes, Known, Resolved};
 use crate::limits::DYNAMIC_REFERENCES_MAX;
-use crate::template::Declared;
+use crate::template::{Declared, RETENTIONS};
 use crate::types::TypeName;
 use crate::value::Value;
-use crate::wanted::{Evaluator, Goal, Wanted};
-use crate::{Problem, Resource, Template, selection};
+use crate::wanted::{Desired, Evaluator, Goal, Wanted};
+use crate::{Attribute, Hashes, Policies, Problem, Resource, Retention, Template, Version, selection};
 use serde_json::Value as Json;
 use std::collections::{BTreeMap, BTreeSet};
 
@@ -34,6 +34,10 @@ pub struct Output {
     pub value: Option<String>,
     /// True if it contains a secret.
     pub is_secret: bool,
+    /// Its `Description`.
+    pub description: Option<String>,
+    /// The name under which other stacks can import it.
+    pub export: Option<String>,
 }
 
 impl Stack {
@@ -46,9 +50,10 @@ impl Stack {
         given: &BTreeMap<String, String>,
         environment: Environment,
     ) -> Result<Self, Vec<Problem>> {
-        let Template { parameters, mappings, conditions, rules, resources, outputs, account } = template;
+        let Template { parameters, mappings, conditions, rules, resources, outputs, account, skipped, .. } = template;
         let budget = Budget::default();
         let mut inputs = Inputs::new(parameters, given, mappings, environment)?;
+        inputs.skipped = skipped;
         inputs.environment.account = account_of(&inputs, account.as_ref(), &budget).map_err(|problem| vec![problem])?;
         inputs.decide(&conditions, &budget).map_err(|problem| vec![problem])?;
         let broken: Vec<Problem> = rules.iter().filter_map(|rule| rule.check(&inputs, &budget).err()).collect();
@@ -88,10 +93,35 @@ impl Stack {
         }
         resource.properties.retain(|property| !absent.contains(&property.member.name));
         resource.check_required().map_err(|problem| problem.within(&resource.id))?;
+        resource.policies =
+            self.policies(&resource, budget).map_err(|problem| problem.or_line(resource.line).within(&resource.id))?;
         let attributes = self.evaluator(&resource, &self.known, budget).attributes()?;
         self.known.attributes.insert(resource.id.clone(), attributes);
         self.resources.push(resource);
         Ok(())
+    }
+
+    fn policies(&self, resource: &Resource, budget: &Budget) -> Result<Policies, Problem> {
+        let [deletion, replacement] = [0, 1].map(|index| match &resource.retentions[index] {
+            Some(policy) => Retention::parse(0, RETENTIONS[index], &self.inputs.evaluate(policy, budget)?.into_text()?),
+            None => Ok(Retention::Delete),
+        });
+        Ok(Policies { deletion: deletion?, replacement: replacement? })
+    }
+
+    /// The exports that it imports, with their values.
+    pub fn imports(&self) -> BTreeMap<String, String> {
+        self.inputs.imported().clone()
+    }
+
+    /// The texts that no message may show: the values of `NoEcho` parameters, of secret attributes and of a resource's dynamic references.
+    pub fn secrets(&self, resource: &Resource, known: &Known) -> Vec<String> {
+        let resolved = known.resolved.get(&resource.id).into_iter().flatten();
+        let resolved =
+            resolved.filter(|(reference, _)| !reference.starts_with("{{resolve:ssm:")).map(|(_, value)| value.clone());
+        let attributes = known.attributes.values().flat_map(BTreeMap::values).filter(|one| one.marks.is_secret);
+        let attributes = attributes.filter_map(|one| one.value.clone().into_text().ok());
+        self.inputs.secrets().chain(resolved).chain(attributes).collect()
     }
 
     /// The resources, in the order of creation.
@@ -121,6 +151,28 @@ impl Stack {
     pub fn learn(&self, resource: &Resource, attributes: Attributes, known: &mut Known) -> Result<(), Problem> {
         known.found.insert(resource.id.clone(), attributes);
         self.update(resource, known)
+    }
+
+    /// Sets the name of a resource that [`Resource::has_generated_name`], in a managed stack.
+    ///
+    /// # Errors
+    /// If a value that depends on it is invalid.
+    pub fn name(&self, resource: &Resource, name: &str, known: &mut Known) -> Result<(), Problem> {
+        known.names.insert(resource.id.clone(), name.to_owned());
+        self.update(resource, known)
+    }
+
+    /// The value of `Ref` for a resource. `None` if it has none, or none yet.
+    pub fn physical_id(&self, resource: &Resource, known: &Known) -> Option<String> {
+        known.attribute(&resource.id, REF).filter(|id| id.marks.is_known())?.value.clone().into_text().ok()
+    }
+
+    /// The hashes of a resource's properties.
+    ///
+    /// # Errors
+    /// If a property's value is invalid.
+    pub fn hashes(&self, resource: &Resource, known: &Known) -> Result<Hashes, Problem> {
+        self.evaluator(resource, known, &Budget::default()).hashes()
     }
 
     /// The dynamic references of a resource, with their braces. Those that depend on a missing resource are left out.
@@ -174,12 +226,20 @@ impl Stack {
         for property in &resource.properties {
             let (goal, is_secret) = evaluator.goal(property)?;
             secrets.extend(is_secret.then_some(property.member.name));
-            members.push((property, goal));
+            members.push(Desired { member: property.member, line: property.line, goal });
         }
+        evaluator.add_stack_tags(&mut members);
         let (name, arn) = (evaluator.name()?, evaluator.arn()?);
+        let is_managed = self.inputs.environment.stack_id.is_some();
         let added_by_others =
-            name.as_deref().map(|name| self.added_by_others(resource, name, known)).unwrap_or_default();
-        Ok(Wanted { resource, account: self.account(resource), name, arn, members, secrets, added_by_others })
+            name.as_deref().filter(|_| !is_managed).map(|name| self.added_by_others(resource, name, known));
+        let id = match known.found.get(&resource.id).and_then(|found| found.get(REF)) {
+            Some(Attribute::Text(id)) => Some(id.clone()),
+            _ => None,
+        };
+        let (account, previous, added_by_others) =
+            (self.account(resource), Version::default(), added_by_others.unwrap_or_default());
+        Ok(Wanted { resource, account, name, arn, is_managed, id, previous, members, secrets, added_by_others })
     }
 
     /// The outputs.
@@ -196,7 +256,11 @@ impl Stack {
                 value => value.into_text()?,
             };
             let value = found.marks.is_known().then_some(text);
-            Ok(Output { name: declared.name.clone(), value, is_secret: found.marks.is_secret })
+            // Only a managed stack has exports.
+            let export = declared.export.as_ref().filter(|_| inputs.environment.stack_id.is_some());
+            let export = export.map(|name| scope.public_text(name)).transpose()?;
+            let (name, description) = (declared.name.clone(), declared.description.clone());
+            Ok(Output { name, value, is_secret: found.marks.is_secret, description, export })
         };
         let at = |declared: &Declared, problem: Problem| problem.or_line(declared.line).within(&declared.name);
         self.outputs.iter().map(|declared| output(declared).map_err(|problem| at(declared, problem))).collect()

@@ -8,14 +8,30 @@ use crate::for_each::Loops;
 use crate::inputs::{Definition, Mapping};
 use crate::limits::{CONDITIONS_MAX, MAPPINGS_MAX, OUTPUTS_MAX, PARAMETERS_MAX, RESOURCES_MAX};
 use crate::parameter::Parameter;
+use crate::retention::{Policies, Retention};
 use crate::rule::Rule;
 use crate::types::{KEY_MATERIAL, Member, ResourceType, TypeName};
 use crate::value::Value;
 use std::collections::{BTreeMap, BTreeSet};
 
 /// What these transforms add also works without them.
-const TRANSFORMS: [&str; 3] =
-    ["AWS::LanguageExtensions", "AWS::SecretsManager-2020-07-23", "AWS::SecretsManager-2024-09-16"];
+const TRANSFORMS: [&str; 4] =
+    ["AWS::LanguageExtensions", "AWS::SecretsManager-2020-07-23", "AWS::SecretsManager-2024-09-16", SERVERLESS];
+
+/// The transform of SAM. Its own types are not supported, and so its section `Globals` has no effect.
+const SERVERLESS: &str = "AWS::Serverless-2016-10-31";
+
+/// The attributes with a [`Retention`].
+pub(crate) const RETENTIONS: [&str; 2] = ["DeletionPolicy", "UpdateReplacePolicy"];
+
+/// What happens to resources of types that Lockstep does not have.
+#[derive(Debug, Clone, Copy, PartialEq, Eq)]
+pub enum UnknownTypes {
+    /// The template is rejected.
+    Reject,
+    /// They are left out, and references to them get placeholders.
+    Skip,
+}
 
 /// A type that only reports the CDK's version to AWS.
 const CDK_METADATA: &str = "AWS::CDK::Metadata";
@@ -26,6 +42,9 @@ const OWN_METADATA: &str = "Lockstep";
 /// A template without parameter values.
 #[derive(Default)]
 pub struct Template {
+    pub(crate) description: Option<String>,
+    pub(crate) transforms: Vec<String>,
+    pub(crate) skipped: BTreeMap<String, String>,
     pub(crate) parameters: Vec<Parameter>,
     pub(crate) mappings: BTreeMap<String, Mapping>,
     pub(crate) conditions: Vec<Definition>,
@@ -49,6 +68,10 @@ pub struct Resource {
     pub(crate) depends_on: Vec<(usize, String)>,
     /// The logical ids in `DependsOn` and in references. Only a stack's resources have them, because they depend on the conditions.
     pub dependencies: BTreeSet<String>,
+    /// Its policies. Only a stack's resources have them, because they can be functions.
+    pub policies: Policies,
+    /// The values of [`RETENTIONS`].
+    pub(crate) retentions: [Option<Expression>; 2],
     pub(crate) account: Option<Expression>,
 }
 
@@ -58,6 +81,9 @@ pub(crate) struct Declared {
     pub(crate) name: String,
     pub(crate) value: Expression,
     pub(crate) condition: Option<Condition>,
+    pub(crate) description: Option<String>,
+    /// The name of its export.
+    pub(crate) export: Option<Expression>,
 }
 
 pub(crate) struct Property {
@@ -72,20 +98,35 @@ impl Template {
     /// # Errors
     /// All unsupported parts.
     pub fn parse(text: &str, given: &BTreeMap<String, String>) -> Result<Self, Vec<Problem>> {
+        Self::parse_with(text, given, UnknownTypes::Reject)
+    }
+
+    /// As [`Self::parse`], with a choice for unknown types.
+    ///
+    /// # Errors
+    /// As [`Self::parse`].
+    pub fn parse_with(
+        text: &str,
+        given: &BTreeMap<String, String>,
+        unknown: UnknownTypes,
+    ) -> Result<Self, Vec<Problem>> {
         let (mut template, mut problems, budget) = (Self::default(), Vec::new(), Budget::default());
         let mut sections = Node::parse(text).and_then(Node::entries).map_err(|problem| vec![problem])?;
-        sections.sort_by_key(|section| section.name != "Parameters");
+        sections.sort_by_key(|section| !["Parameters", "Transform"].contains(&section.name.as_str()));
         for mut section in sections {
             let expanded = match section.name.as_str() {
                 "Conditions" | "Resources" | "Outputs" => template.loops(given, &budget).expand(&mut section.value),
                 _ => Ok(()),
             };
+            if section.name == "Resources" {
+                template.skip(&mut section.value, unknown);
+            }
             if let Err(problem) = expanded.and_then(|()| template.read(section, &mut problems)) {
                 problems.push(problem);
             }
         }
         problems.sort_by_key(|problem| problem.line);
-        if template.resources.is_empty() && problems.is_empty() {
+        if template.resources.is_empty() && template.skipped.is_empty() && problems.is_empty() {
             problems.push(Problem::new(0, "the template has no Resources"));
         }
         if problems.is_empty() { Ok(template) } else { Err(problems) }
@@ -93,15 +134,29 @@ impl Template {
 
     /// The names in Parameter Store whose values [`crate::Environment::stored`] needs.
     pub fn stored_parameters<'a>(&'a self, given: &'a BTreeMap<String, String>) -> BTreeSet<&'a str> {
-        let name = |parameter: &'a Parameter| parameter.stored_name(given.get(&parameter.name).map(String::as_str));
+        let name =
+            |parameter: &'a Parameter| parameter.stored_name(given.get(&parameter.declared.name).map(String::as_str));
         self.parameters.iter().filter_map(name).collect()
     }
 
     fn loops<'a>(&'a self, given: &'a BTreeMap<String, String>, budget: &'a Budget) -> Loops<'a> {
         let list = |parameter: &'a Parameter| {
-            Some((parameter.name.as_str(), parameter.members(given.get(&parameter.name).map(String::as_str))?))
+            Some((
+                parameter.declared.name.as_str(),
+                parameter.members(given.get(&parameter.declared.name).map(String::as_str))?,
+            ))
         };
         Loops { lists: self.parameters.iter().filter_map(list).collect(), budget }
+    }
+
+    /// Takes the resources of unknown types out of their section.
+    fn skip(&mut self, resources: &mut Node, unknown: UnknownTypes) {
+        let (Content::Map(entries), UnknownTypes::Skip) = (&mut resources.content, unknown) else { return };
+        entries.retain(|entry| {
+            let kind = type_of(entry).filter(|kind| *kind != CDK_METADATA && ResourceType::find(kind).is_none());
+            self.skipped.extend(kind.map(|kind| (entry.name.clone(), kind.to_owned())));
+            kind.is_none()
+        });
     }
 
     /// Reads a section. Errors in its entries go to `problems`.
@@ -114,7 +169,8 @@ impl Template {
                     return Err(Problem::new(line, "the only AWSTemplateFormatVersion is 2010-09-09"));
                 }
             }
-            "Description" => drop(value.text()?),
+            "Description" => self.description = Some(value.text()?),
+            "Globals" if self.transforms.iter().any(|name| name == SERVERLESS) => {}
             "Metadata" => {
                 let own = OwnMetadata::read(value)?;
                 if let Some((line, _)) = own.key_material {
@@ -123,7 +179,8 @@ impl Template {
                 self.account = own.account;
             }
             "Transform" => {
-                if let Some(other) = value.texts()?.iter().find(|name| !TRANSFORMS.contains(&name.as_str())) {
+                self.transforms = value.texts()?;
+                if let Some(other) = self.transforms.iter().find(|name| !TRANSFORMS.contains(&name.as_str())) {
                     return Err(Problem::new(line, format!("the transform {other} is not supported")));
                 }
             }
@@ -132,7 +189,9 @@ impl Template {
             "Conditions" => self.conditions = each(at, value, CONDITIONS_MAX, problems, condition)?,
             "Rules" => self.rules = each(at, value, CONDITIONS_MAX, problems, Rule::read)?,
             "Resources" => {
-                let read = |entry| if is_cdk_metadata(&entry) { Ok(None) } else { Resource::read(entry).map(Some) };
+                let read = |entry| {
+                    if type_of(&entry) == Some(CDK_METADATA) { Ok(None) } else { Resource::read(entry).map(Some) }
+                };
                 self.resources = each(at, value, RESOURCES_MAX, problems, read)?.into_iter().flatten().collect();
             }
             "Outputs" => self.outputs = each(at, value, OUTPUTS_MAX, problems, output)?,
@@ -172,7 +231,7 @@ impl Resource {
             return Err(Problem::new(line, "the name of a resource consists of letters and digits"));
         }
         let (mut kind, mut properties, mut depends_on, mut own) = (None, vec![], vec![], OwnMetadata::default());
-        let mut condition = None;
+        let (mut condition, mut retentions) = (None, [None, None]);
         for Entry { line, name, value } in value.entries()? {
             match name.as_str() {
                 "Type" => {
@@ -184,15 +243,12 @@ impl Resource {
                 "DependsOn" => depends_on = value.texts()?.into_iter().map(|name| (line, name)).collect(),
                 "Metadata" => own = OwnMetadata::read(value)?,
                 CONDITION => condition = Some(Condition::of(value)?),
-                // Nothing is deleted, so the value of a function has no effect.
-                "DeletionPolicy" | "UpdateReplacePolicy" if matches!(value.content, Content::Map(_)) => {
-                    Expression::of(value)?;
-                }
                 "DeletionPolicy" | "UpdateReplacePolicy" => {
-                    let policy = value.text()?;
-                    if !["Delete", "Retain", "RetainExceptOnCreate"].contains(&policy.as_str()) {
-                        return Err(Problem::new(line, format!("{name} is Delete, Retain or RetainExceptOnCreate")));
+                    let policy = Expression::of(value)?;
+                    if let Expression::Scalar { text, .. } = &policy {
+                        Retention::parse(line, &name, text)?;
                     }
+                    retentions[usize::from(name == RETENTIONS[1])] = Some(policy);
                 }
                 _ => return Err(Problem::new(line, format!("{name} is not supported"))),
             }
@@ -206,8 +262,9 @@ impl Resource {
             }
             properties.push(Property { line, member: &KEY_MATERIAL, value });
         }
-        let (dependencies, account) = (BTreeSet::new(), own.account);
-        let resource = Self { id, line, kind, properties, condition, depends_on, dependencies, account };
+        let (dependencies, policies, account) = (BTreeSet::new(), Policies::default(), own.account);
+        let resource =
+            Self { id, line, kind, properties, condition, depends_on, dependencies, policies, retentions, account };
         resource.check_required().map(|()| resource)
     }
 
@@ -216,6 +273,11 @@ impl Resource {
             Some(missing) => Err(Problem::new(self.line, format!("the property {} is missing", missing.name))),
             None => Ok(()),
         }
+    }
+
+    /// True if its type has names, and the template gives it none.
+    pub fn has_generated_name(&self) -> bool {
+        self.kind.generates_name(|member| self.property(member).is_some())
     }
 
     /// A property with its line and expression.
@@ -231,10 +293,12 @@ fn property(kind: &'static ResourceType, entry: Entry) -> Result<Property, Probl
     Ok(Property { line, member, value: Expression::of(value).map_err(|problem| problem.within(&name))? })
 }
 
-fn is_cdk_metadata(resource: &Entry) -> bool {
-    let Content::Map(members) = &resource.value.content else { return false };
-    let kind = members.iter().find(|member| member.name == "Type");
-    kind.is_some_and(|kind| matches!(&kind.value.content, Content::Scalar { text, .. } if text == CDK_METADATA))
+fn type_of(resource: &Entry) -> Option<&str> {
+    let Content::Map(members) = &resource.value.content else { return None };
+    match &members.iter().find(|member| member.name == "Type")?.value.content {
+        Content::Scalar { text, .. } => Some(text),
+        _ => None,
+    }
 }
 
 fn mapping(entry: Entry) -> Result<(String, Mapping), Problem> {
@@ -251,10 +315,14 @@ fn condition(entry: Entry) -> Result<Definition, Problem> {
 
 fn output(entry: Entry) -> Result<Declared, Problem> {
     let Entry { line, name, value } = entry;
-    // Other stacks could import an export, but imports are not supported.
-    let [value, condition, ..] = value.members(["Value", CONDITION, "Description", "Export"])?;
+    let [value, condition, description, export] = value.members(["Value", CONDITION, "Description", "Export"])?;
+    let export = export.map(|export| export.members(["Name"])).transpose()?;
+    let export = export
+        .map(|[name]| Expression::of(name.ok_or_else(|| Problem::new(line, "an export has a Name"))?))
+        .transpose()?;
+    let description = description.and_then(|description| description.text().ok());
     let value = Expression::of(value.ok_or_else(|| Problem::new(line, "Value is missing"))?)?;
-    Ok(Declared { line, name, value, condition: condition.map(Condition::of).transpose()? })
+    Ok(Declared { line, name, value, description, export, condition: condition.map(Condition::of).transpose()? })
 }
 
 /// The settings for Lockstep in `Metadata`. Other tools store their own metadata there.

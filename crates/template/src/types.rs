@@ -2,8 +2,12 @@
 //!
 //! <https://docs.aws.amazon.com/AWSCloudFormation/latest/TemplateReference/aws-template-resource-type-ref.html>
 
+mod certificates;
+mod lifecycle;
 mod others;
 mod stores;
+
+pub use lifecycle::Identity;
 
 use crate::property::Kind::{self, Text, Texts};
 use std::fmt;
@@ -39,6 +43,12 @@ pub enum TypeName {
     Rule,
     Alarm,
     Trail,
+    SecretTarget,
+    Authority,
+    IssuedCertificate,
+    Activation,
+    AuthorityPermission,
+    Certificate,
 }
 
 /// A resource type.
@@ -123,8 +133,13 @@ pub(crate) static KEY_MATERIAL: Member = secret(may("KeyMaterial", Text));
 
 impl ResourceType {
     /// The type with this AWS name.
-    pub(crate) fn find(aws_name: &str) -> Option<&'static Self> {
-        stores::TYPES.iter().chain(&others::TYPES).find(|known| known.aws_name == aws_name)
+    pub fn find(aws_name: &str) -> Option<&'static Self> {
+        stores::TYPES.iter().chain(&certificates::TYPES).chain(&others::TYPES).find(|known| known.aws_name == aws_name)
+    }
+
+    /// The names of its attributes, with `Ref`.
+    pub fn attribute_names(&self) -> impl Iterator<Item = &'static str> {
+        self.attributes.iter().map(|(name, _)| *name)
     }
 
     pub(crate) fn member(&self, name: &str) -> Option<&'static Member> {

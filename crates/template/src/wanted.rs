@@ -6,7 +6,8 @@ use crate::property::Kind;
 use crate::template::Property;
 use crate::types::{Member, Source, TypeName};
 use crate::value::{Evaluated, Marks, Value};
-use crate::{Problem, Resource, dynamic, shape};
+use crate::{Hashes, Problem, Resource, Version, dynamic, property, shape};
+use aws_lc_rs::digest::{SHA256, digest};
 use serde_json::{Map, Value as Json};
 use std::collections::{BTreeMap, BTreeSet};
 
@@ -20,11 +21,24 @@ pub struct Wanted<'a> {
     pub name: Option<String>,
     /// The ARN, if the resource is a user, group, role or managed policy. `None` also if the name is not known.
     pub arn: Option<String>,
-    pub(crate) members: Vec<(&'a Property, Goal)>,
+    /// True in a stack that a cluster manages.
+    pub is_managed: bool,
+    /// The `Ref` that the cluster has chosen, once it is known.
+    pub id: Option<String>,
+    /// What a managed stack has last made of the resource. Empty for a new one.
+    pub previous: Version,
+    pub(crate) members: Vec<Desired>,
     /// The members that contain a secret.
     pub(crate) secrets: BTreeSet<&'static str>,
     /// Entries that other resources of the stack add to members, such as policies attached to a role.
     pub(crate) added_by_others: BTreeMap<&'static str, BTreeSet<String>>,
+}
+
+/// A member with its desired value.
+pub(crate) struct Desired {
+    pub(crate) member: &'static Member,
+    pub(crate) line: usize,
+    pub(crate) goal: Goal,
 }
 
 /// The desired value of a member.
@@ -40,10 +54,44 @@ pub(crate) enum Goal {
 impl Wanted<'_> {
     /// The value of a property. `None` if the template omits it, or if it is not known yet.
     pub fn value(&self, name: &str) -> Option<&Json> {
-        self.members.iter().find(|(property, _)| property.member.name == name).and_then(|(_, goal)| match goal {
+        self.goal(name).filter(|value| !value.is_null())
+    }
+
+    /// True if the property was removed from the template, and has no default value.
+    pub fn is_removed(&self, name: &str) -> bool {
+        self.goal(name).is_some_and(Json::is_null)
+    }
+
+    fn goal(&self, name: &str) -> Option<&Json> {
+        match &self.members.iter().find(|desired| desired.member.name == name)?.goal {
             Goal::Value(value) => Some(value),
             Goal::Later | Goal::Withheld => None,
-        })
+        }
+    }
+
+    /// What a stack remembers of it. `hashes` are those of [`crate::Stack::hashes`].
+    pub fn version(&self, hashes: Hashes) -> Version {
+        let public = self
+            .members
+            .iter()
+            .map(|desired| desired.member)
+            .filter(|member| !member.is_secret && member.kind != Kind::Password);
+        Version { hashes, members: self.request(&public.map(|member| member.name).collect::<Vec<_>>()) }
+    }
+
+    /// Makes it the successor of `previous`: properties that the template no longer has return to their defaults.
+    pub fn succeed(&mut self, previous: Version) {
+        let Resource { kind, line, .. } = *self.resource;
+        for member in previous.hashes.keys().filter_map(|name| kind.member(name)) {
+            if self.members.iter().all(|desired| desired.member.name != member.name) {
+                self.members.extend(kind.default(member).map(|value| Desired {
+                    member,
+                    line,
+                    goal: Goal::Value(value),
+                }));
+            }
+        }
+        self.previous = previous;
     }
 
     /// True if the template has the property, but its value is not known yet.
@@ -127,6 +175,44 @@ impl Evaluator<'_> {
         Ok((goal, marks.is_secret || property.member.is_secret))
     }
 
+    /// The members with the tags of the stack. The resource's own tags take precedence.
+    pub(crate) fn add_stack_tags(&self, members: &mut Vec<Desired>) {
+        let tags = &self.scope.inputs.environment.tags;
+        let Some(member) = self.resource.kind.member("Tags").filter(|_| !tags.is_empty()) else { return };
+        if self.resource.property(member.name).is_none() {
+            members.push(Desired { member, line: self.resource.line, goal: Goal::Value(Map::new().into()) });
+        }
+        for desired in members.iter_mut().filter(|desired| desired.member.name == member.name) {
+            let Goal::Value(Json::Object(own)) = &mut desired.goal else { continue };
+            for (key, value) in tags {
+                own.entry(key).or_insert_with(|| value.as_str().into());
+            }
+        }
+    }
+
+    /// See [`Hashes`].
+    pub(crate) fn hashes(&self) -> Result<Hashes, Problem> {
+        let mut members = Vec::new();
+        for one in &self.resource.properties {
+            let Evaluated { value, marks } = self.written(one)?;
+            // A dynamic reference can stand where a number is expected.
+            let normal =
+                || one.member.kind.normal(value.clone()).unwrap_or_else(|_| property::json(value.clone(), |_| None));
+            let goal = if marks.is_known() { Goal::Value(normal()) } else { Goal::Later };
+            members.push(Desired { member: one.member, line: one.line, goal });
+        }
+        self.add_stack_tags(&mut members);
+        let hash = |Desired { member, goal, .. }| match goal {
+            Goal::Value(value) if self.resource.kind.default(member).as_ref() == Some(&value) => None,
+            Goal::Value(mut value) => {
+                value.sort_all_objects();
+                Some((member.name.to_owned(), hex::encode(digest(&SHA256, value.to_string().as_bytes()))))
+            }
+            Goal::Later | Goal::Withheld => Some((member.name.to_owned(), String::new())),
+        };
+        Ok(members.into_iter().filter_map(hash).collect())
+    }
+
     /// Every attribute, as references get it.
     pub(crate) fn attributes(&self) -> Result<BTreeMap<&'static str, Evaluated>, Problem> {
         let found = self.scope.known.found.get(&self.resource.id);
@@ -179,10 +265,20 @@ impl Evaluator<'_> {
     /// The default name consists of the stack name and the logical id, so that later runs find the resource.
     fn marked_name(&self) -> Result<(String, Marks), Problem> {
         let (stack, Resource { id, kind, .. }) = (&self.scope.inputs.environment.stack, self.resource);
+        if self.scope.inputs.environment.stack_id.is_some() && self.resource.has_generated_name() {
+            let name = self.scope.known.names.get(id).map(|name| Evaluated::public(Value::text(name)));
+            let Evaluated { value, marks } = name.unwrap_or_else(Evaluated::later);
+            return Ok((value.into_text()?, marks));
+        }
         let Some(property) = kind.named_by.and_then(|name| self.resource.property(name)) else {
-            // Keys have no names. An alias identifies the key.
-            let is_key = matches!(kind.name, TypeName::Key | TypeName::ReplicaKey);
-            let name = if is_key { format!("alias/lockstep/{stack}/{id}") } else { format!("{stack}-{id}") };
+            // An alias identifies a key, and a parameter has the ARN of a certificate or CA.
+            let name = match kind.name {
+                TypeName::Key | TypeName::ReplicaKey => format!("alias/lockstep/{stack}/{id}"),
+                TypeName::Authority | TypeName::IssuedCertificate | TypeName::Certificate => {
+                    format!("/lockstep/{stack}/{id}")
+                }
+                _ => format!("{stack}-{id}"),
+            };
             return Ok((name, Marks::default()));
         };
         let (name, marks) = self.text(property, self.resolved(property)?)?;

@@ -1,6 +1,5 @@
 //! Functions, conditions, rules, loops and limits. Where AWS's reference has an example, the expected value is the one that it prints.
 
-use std::collections::BTreeMap;
 use template::{Attribute, Environment, Stack, Template};
 
 const HEAD: &str = "
@@ -17,7 +16,7 @@ Conditions:
 
 fn stack(text: &str, given: &[(&str, &str)]) -> Result<Stack, String> {
     let [stack, region, partition, account] = ["app", "eu-west-1", "aws", "111122223333"].map(str::to_owned);
-    let environment = Environment { stack, region, partition, account, stored: BTreeMap::new() };
+    let environment = Environment { stack, region, partition, account, ..Environment::default() };
     let given = given.iter().map(|(name, value)| ((*name).to_owned(), (*value).to_owned())).collect();
     let stack = Template::parse(text, &given).and_then(|template| Stack::new(template, &given, environment));
     stack.map_err(|problems| problems.iter().map(|problem| problem.text.as_str()).collect::<Vec<_>>().join("; "))

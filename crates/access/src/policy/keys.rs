@@ -53,6 +53,8 @@ const NAMES: &[&str] = &[
     "aws:referer",
     "aws:userid",
     "aws:username",
+    "cloudformation:ChangeSetName",
+    "cloudformation:RoleArn",
     "cloudwatch:AlarmActions",
     "cloudwatch:namespace",
     "events:TargetArn",

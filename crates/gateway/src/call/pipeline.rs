@@ -88,7 +88,7 @@ impl Gateway {
                 tokio::time::sleep(delay).await;
             }
         }
-        let outcome = self.recorded(&trace, &raw, outcome);
+        let outcome = self.recorded(&trace, &raw.target, outcome);
         let code = outcome.as_ref().err().map(|failure| failure.fault.code);
         spans::end_call(trace.caller.request_id(), code);
         let took = begun.elapsed();
@@ -157,7 +157,7 @@ impl Gateway {
     }
 
     /// Decodes the request, runs it and encodes its response.
-    async fn execute(
+    pub(super) async fn execute(
         &self,
         services: &Services,
         built: &BuiltOperation,
@@ -200,17 +200,17 @@ impl Gateway {
     }
 
     /// Records the outcome and returns it. Returns an internal failure if it cannot be recorded.
-    fn recorded(
+    pub(super) fn recorded(
         &self,
         trace: &Trace,
-        raw: &RawRequest,
+        target: &Target,
         outcome: Result<(Bytes, Encoded), Failure>,
     ) -> Result<Bytes, Failure> {
         if outcome.is_err() && faults::planted(faults::Bug::SkipAuditOnError) {
             return outcome.map(|(body, _)| body);
         }
         let answer = outcome.as_ref().map(|(_, answer)| answer);
-        if let Err(cause) = trace.record(&raw.target, answer, |record| self.recorder.record(record)) {
+        if let Err(cause) = trace.record(target, answer, |record| self.recorder.record(record)) {
             tracing::error!(%cause, "failed to write the audit record; withheld the response");
             metrics::withheld();
             return Err(Failure::internal());

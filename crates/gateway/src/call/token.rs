@@ -44,7 +44,8 @@ fn gives_credentials(service: &str, operation: &str) -> bool {
     match service {
         "iam" => true,
         "lockstep" => operation == "PutSignInProvider",
-        "rolesanywhere" => !events::is_read_only(operation),
+        // A stack makes calls to all services.
+        "cloudformation" | "rolesanywhere" => !events::is_read_only(operation),
         "sts" => !["DecodeAuthorizationMessage", "GetAccessKeyInfo", "GetCallerIdentity"].contains(&operation),
         "acm" => ["CreateAcmeExternalAccountBinding", "GetAcmeExternalAccountBindingCredentials"].contains(&operation),
         _ => false,

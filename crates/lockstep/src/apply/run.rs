@@ -1,16 +1,15 @@
 //! The command `lockstep apply`, and `--seed` of `lockstep dev`.
 
-use super::accounts::{Access, partition};
-use super::plan::Plan;
+use super::accounts::Access;
 use crate::cli::Apply;
 use crate::output::{confirm, note, print, say, table};
 use anyhow::{Context as _, Result, anyhow, bail};
-use serde_json::json;
+use provision::{Plan, partition};
 use std::collections::BTreeMap;
 use std::fs::File;
 use std::path::Path;
 use std::process::ExitCode;
-use template::{Environment, Known, Problem, Stack, TEMPLATE_BYTES_MAX, Template};
+use template::{Environment, Known, Problem, Stack, TEMPLATE_BYTES_MAX, Template, UnknownTypes};
 
 /// Exit code of `--check` if there is a difference.
 const DIFFERS: u8 = 3;
@@ -23,6 +22,7 @@ pub struct StackFile {
     text: String,
     name: String,
     parameters: BTreeMap<String, String>,
+    unknown: UnknownTypes,
 }
 
 /// Runs the command.
@@ -30,7 +30,12 @@ pub struct StackFile {
 /// # Errors
 /// If the template has an error, or the cluster refuses a call. Earlier changes are kept, and the next run continues.
 pub fn run(arguments: Apply) -> Result<ExitCode> {
-    let file = StackFile::read(&arguments.file, &arguments.parameter, arguments.stack.as_deref())?;
+    let file = StackFile::read(
+        &arguments.file,
+        &arguments.parameter,
+        arguments.stack.as_deref(),
+        arguments.skip_unknown_types,
+    )?;
     let runtime = tokio::runtime::Builder::new_current_thread().enable_all().build()?;
     runtime.block_on(apply(&arguments, file))
 }
@@ -52,7 +57,7 @@ async fn apply(arguments: &Apply, file: StackFile) -> Result<ExitCode> {
     if !plan.is_done() && !arguments.yes && !confirm("Make these changes?")? {
         bail!("nothing was changed");
     }
-    print_outputs(&stack, &plan.execute().await?)?;
+    print_outputs(&stack, &plan.execute(note).await?)?;
     Ok(ExitCode::SUCCESS)
 }
 
@@ -65,7 +70,7 @@ pub async fn seed(file: &StackFile, endpoint: &str, region: &str, account: &str)
     let access = Access { endpoint, region, provider: None, authorities: None };
     let stack = &file.stack_in(&access, account).await?;
     let accounts = access.accounts(stack.accounts(), None)?;
-    let known = Plan::new(stack, &accounts).await?.execute().await?;
+    let known = Plan::new(stack, &accounts).await?.execute(note).await?;
     print_outputs(stack, &known)
 }
 
@@ -74,7 +79,7 @@ impl StackFile {
     ///
     /// # Errors
     /// If the template has errors. The message lists each with its line.
-    pub fn read(path: &Path, parameters: &[String], name: Option<&str>) -> Result<Self> {
+    pub fn read(path: &Path, parameters: &[String], name: Option<&str>, skips_unknown_types: bool) -> Result<Self> {
         let file = File::open(path).with_context(|| format!("{} cannot be read", path.display()))?;
         let text = textfile::read_from(file, path, TEMPLATE_BYTES_MAX as u64)?.to_string();
         let like_file = || path.file_stem().unwrap_or_default().to_string_lossy().replace(is_no_name_part, "-");
@@ -83,48 +88,42 @@ impl StackFile {
             let (name, value) = text.split_once('=').context("a parameter is given as NAME=VALUE")?;
             Ok((name.to_owned(), value.to_owned()))
         };
-        let file = Self { text, name, parameters: parameters.iter().map(parameter).collect::<Result<_>>()? };
-        file.template().map(|_| file)
+        let unknown = if skips_unknown_types { UnknownTypes::Skip } else { UnknownTypes::Reject };
+        let file = Self { text, name, parameters: parameters.iter().map(parameter).collect::<Result<_>>()?, unknown };
+        file.template()?.skipped().iter().for_each(|(id, kind)| note(&format!("skipped {kind} {id}")));
+        Ok(file)
     }
 
     fn template(&self) -> Result<Template> {
-        Template::parse(&self.text, &self.parameters).map_err(|problems| unusable(&problems))
+        Template::parse_with(&self.text, &self.parameters, self.unknown).map_err(|problems| unusable(&problems))
     }
 
-    /// Finds the errors of [`Self::stack_in`] without a cluster, unless the template has parameters from Parameter Store.
+    /// Finds the errors of [`Self::stack_in`] without a cluster, unless the template needs values from there.
     ///
     /// # Errors
     /// If a parameter has no value, a reference has no target, or the stack's name is invalid.
     pub fn check(&self, region: &str, account: &str) -> Result<()> {
-        if self.template()?.stored_parameters(&self.parameters).is_empty() {
-            self.stack(region, account, BTreeMap::new())?;
+        let template = self.template()?;
+        if template.stored_parameters(&self.parameters).is_empty() && !template.has_imports() {
+            let [stack, region, partition, account] =
+                [&self.name, region, partition(region), account].map(str::to_owned);
+            self.stack(template, Environment { stack, region, partition, account, ..Environment::default() })?;
         }
         Ok(())
     }
 
     /// Returns the stack for a cluster. `account` has the stored parameters, and gets the resources for which the template has no account.
     async fn stack_in(&self, access: &Access, account: &str) -> Result<Stack> {
-        let (template, client, mut stored) = (self.template()?, access.account(account)?, BTreeMap::new());
-        for name in template.stored_parameters(&self.parameters) {
-            let Some(answer) = client.find("ssm", "GetParameter", json!({ "Name": name })).await? else { continue };
-            let parameter = &answer["Parameter"];
-            if parameter["Type"] == "SecureString" {
-                bail!("{name} is a SecureString, which only {{{{resolve:ssm-secure:{name}}}}} can read");
-            }
-            stored.insert(name.to_owned(), parameter["Value"].as_str().unwrap_or_default().to_owned());
+        let (template, client) = (self.template()?, access.account(account)?);
+        let mut environment = provision::environment(&client, &self.name, &template, &self.parameters).await?;
+        if template.has_imports() {
+            environment.exports = client.exports().await?;
         }
-        self.stack(&access.region, account, stored)
+        self.stack(template, environment)
     }
 
-    fn stack(&self, region: &str, account: &str, stored: BTreeMap<String, String>) -> Result<Stack> {
-        let environment = Environment {
-            stack: self.name.clone(),
-            region: region.to_owned(),
-            partition: partition(region).to_owned(),
-            account: account.to_owned(),
-            stored,
-        };
-        Stack::new(self.template()?, &self.parameters, environment).map_err(|problems| unusable(&problems))
+    fn stack(&self, template: Template, environment: Environment) -> Result<Stack> {
+        Stack::new(template, &self.parameters, environment).map_err(|problems| unusable(&problems))
     }
 }
 
@@ -159,7 +158,7 @@ mod tests {
         std::fs::write(&path, "Resources: {K: {Type: 'AWS::KMS::Key'}}").expect("written");
         let read = |parameters: &[&str], name| {
             let parameters: Vec<String> = parameters.iter().map(|text| (*text).to_owned()).collect();
-            StackFile::read(&path, &parameters, name)
+            StackFile::read(&path, &parameters, name, false)
                 .and_then(|file| file.check("us-east-1", ACCOUNT_DEFAULT).map(|()| file.name))
         };
         for (parameters, name, expected) in [

@@ -14,6 +14,9 @@ pub struct Apply {
     /// The name of the stack, which is also in the names of unnamed resources. The default is the file's name.
     #[arg(long)]
     pub stack: Option<String>,
+    /// Leaves out resources of types that Lockstep does not have, and lists them. References to them get placeholders.
+    #[arg(long)]
+    pub skip_unknown_types: bool,
     #[command(flatten)]
     pub caller: Caller,
     /// Only shows the difference. Exits with code 3 if there is one.

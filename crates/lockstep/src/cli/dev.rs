@@ -58,6 +58,9 @@ pub struct Dev {
     /// A parameter of the template. Can be repeated.
     #[arg(long, value_name = "NAME=VALUE", requires = "seed")]
     pub parameter: Vec<String>,
+    /// Leaves out the template's resources of types that Lockstep does not have, and lists them.
+    #[arg(long, requires = "seed")]
+    pub skip_unknown_types: bool,
     /// A command that needs the cluster, such as `pytest`, and its arguments. It gets the variables for AWS's clients. The cluster
     /// ends with it, and `lockstep dev` returns its exit code.
     #[arg(last = true)]

@@ -12,9 +12,10 @@ use tokio::process::Command;
 
 /// The cluster's services in variables such as `AWS_ENDPOINT_URL_SSM`. These take precedence over `AWS_ENDPOINT_URL`, and the user's shell
 /// may have those of a production cluster.
-const SERVICES: [&str; 13] = [
+const SERVICES: [&str; 14] = [
     "ACM",
     "ACM_PCA",
+    "CLOUDFORMATION",
     "CLOUDTRAIL",
     "CLOUDWATCH",
     "EVENTBRIDGE",

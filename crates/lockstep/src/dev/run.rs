@@ -28,7 +28,7 @@ use tokio::time::{Instant, sleep};
 /// If the cluster does not start.
 pub fn run(arguments: Dev) -> Result<ExitCode> {
     allow_many_connections();
-    let read = |path: &PathBuf| StackFile::read(path, &arguments.parameter, None);
+    let read = |path: &PathBuf| StackFile::read(path, &arguments.parameter, None, arguments.skip_unknown_types);
     let seed = arguments.seed.as_ref().map(read).transpose()?;
     let folder = ClusterFolder::open(arguments.data.as_deref())?;
     // The runtime must have a single thread. The system ends a zone when the thread that started it ends.

@@ -302,6 +302,8 @@ pub const METRICS_UPKEEP_INTERVAL: Duration = Duration::from_secs(5);
 pub const JOB_INTERVAL: Duration = Duration::from_secs(1);
 /// Pause after the failure of a slow command. It may have called a server that counts calls, such as a public certificate authority.
 pub const SLOW_COMMAND_PAUSE: Duration = Duration::from_secs(10);
+/// Threads of one account that evaluate templates, and those that run the operations of its stacks.
+pub const STACK_THREADS_MAX: usize = 4;
 /// Commands of the due queue that are proposed before the leader checks again that it leads.
 pub const DUE_BATCH: usize = 100;
 /// Batches between two pauses. With one, twenty accounts with schedules for every minute could delay the deletions of all others.

@@ -604,7 +604,8 @@ impl Supervisor {
         let host = self.host_of(&member);
         let (regions, recorder) = (self.client_port.other_regions(), self.client_port.recorder());
         recorder.add(self.config().region(), member.audit.clone());
-        let (served, jobs) = services::start(host, regions.clone(), &member, recorder, &self.config);
+        let (served, jobs) =
+            services::start(host, (regions.clone(), self.client_port.gateway.clone()), &member, recorder, &self.config);
         background::start(&member, &self.config, jobs);
         member.tasks.spawn(deliver::run(member.clone(), served.cloudtrail.clone(), self.config().region()));
         identity_copy::start(&member, regions, &self.config());
@@ -652,7 +653,7 @@ impl Supervisor {
         let then = Host { replica: past.clone(), vault: past_vault.clone(), ..present.clone() };
         let offers = |host| {
             let (regions, recorder) = (self.client_port.other_regions(), self.client_port.recorder());
-            services::start(host, regions, member, recorder, &self.config).0.into_offers()
+            services::start(host, (regions, Arc::default()), member, recorder, &self.config).0.into_offers()
         };
         let recorder = self.client_port.recorder();
         let log = RestoreLog {

@@ -27,3 +27,4 @@ pub(crate) mod sending;
 pub(crate) mod services;
 pub mod snapshot_file;
 pub(crate) mod sns_endpoints;
+pub(crate) mod stack_runtime;

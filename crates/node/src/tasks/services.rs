@@ -12,11 +12,13 @@ use crate::tasks::public_parameters::ConfiguredCatalogue;
 use crate::tasks::revocation_port::RevocationSite;
 use crate::tasks::rotation_functions::ConfiguredFunctions;
 use crate::tasks::sns_endpoints::{self, ConfiguredEndpoints, NotificationSite};
+use crate::tasks::stack_runtime::{LateGateway, StackRuntime};
 use crate::{Config, SystemClock};
 use access::{NamedRate, Rates};
 use acm::{Acm, AcmeBackend, Issuer, Mailer, PublicCertificates};
 use acme::Server;
 use acmpca::AcmPca;
+use cloudformation::CloudFormation;
 use cloudtrail::CloudTrail;
 use cloudwatch::CloudWatch;
 use eventbridge::EventBridge;
@@ -40,7 +42,7 @@ mod recorded_logs;
 pub(crate) mod sealed;
 
 /// Every service.
-pub(crate) const SERVICES: [Declared; 12] = [
+pub(crate) const SERVICES: [Declared; 13] = [
     Declared::of::<Iam>(),
     Declared::of::<Kms>(),
     Declared::of::<SecretsManager>(),
@@ -53,6 +55,7 @@ pub(crate) const SERVICES: [Declared; 12] = [
     Declared::of::<Sns>(),
     Declared::of::<CloudWatch>(),
     Declared::of::<RolesAnywhere>(),
+    Declared::of::<CloudFormation>(),
 ];
 
 /// Every command.
@@ -130,7 +133,7 @@ impl Served {
 /// Starts the services of one Region on `host`. Returns the services that clients can call, and the jobs of all services.
 pub(crate) fn start(
     host: Host,
-    regions: Arc<dyn Regions>,
+    (regions, gateway): (Arc<dyn Regions>, LateGateway),
     member: &Member,
     recorder: Arc<dyn Recorder>,
     live: &LiveConfig,
@@ -169,11 +172,13 @@ pub(crate) fn start(
     let events = Arc::new(EventBridge::new(host.clone(), regions, targets, Records(member.audit.clone())));
 
     let anchors = Arc::new(RolesAnywhere::new(host.clone(), acmpca.clone()));
+    let stacks =
+        Arc::new(CloudFormation::new(host.clone(), Arc::new(StackRuntime::new(member, config.region(), gateway))));
     let cloudtrail = Arc::new(CloudTrail::new(host, Records(member.audit.clone()), buckets));
 
     let running = Running::default().with(&kms).with(&secrets).with(&ssm).with(&ram);
     let running = running.with(&acmpca).with(&acm).with(&cloudtrail).with(&events).with(&sns).with(&cloudwatch);
-    let Running { mut names, offers, mut jobs } = running.with(&anchors);
+    let Running { mut names, offers, mut jobs } = running.with(&anchors).with(&stacks);
     names.insert(0, Iam::NAME);
     member.iam.jobs(&mut jobs);
     assert_eq!(names, SERVICES.map(|service| service.name), "every service runs");

@@ -37,7 +37,17 @@ const HOSTED_ROTATION: Kind = Object(&[
     ("VpcSubnetIds", Text),
 ]);
 
-pub(super) static TYPES: [ResourceType; 19] = [
+const TARGET_TYPES: [&str; 7] = [
+    "AWS::DocDB::DBCluster",
+    "AWS::DocDB::DBInstance",
+    "AWS::DocDBElastic::Cluster",
+    "AWS::RDS::DBCluster",
+    "AWS::RDS::DBInstance",
+    "AWS::Redshift::Cluster",
+    "AWS::RedshiftServerless::Namespace",
+];
+
+pub(super) static TYPES: [ResourceType; 20] = [
     ResourceType {
         name: TypeName::Key,
         aws_name: "AWS::KMS::Key",
@@ -137,6 +147,13 @@ pub(super) static TYPES: [ResourceType; 19] = [
             may("RotationRules", RotationRules),
             must("SecretId", Text),
         ],
+        attributes: &[(REF, Source::Property("SecretId")), ("Id", Source::Property("SecretId"))],
+    },
+    ResourceType {
+        name: TypeName::SecretTarget,
+        aws_name: "AWS::SecretsManager::SecretTargetAttachment",
+        named_by: Some("SecretId"),
+        members: &[must("SecretId", Text), must("TargetId", Text), must("TargetType", OneOf(&TARGET_TYPES))],
         attributes: &[(REF, Source::Property("SecretId")), ("Id", Source::Property("SecretId"))],
     },
     ResourceType {

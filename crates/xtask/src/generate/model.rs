@@ -10,6 +10,10 @@ use std::path::Path;
 /// <https://docs.aws.amazon.com/rolesanywhere/latest/userguide/authentication-create-session.html>
 const CREATE_SESSION: &str = include_str!("create_session.json");
 
+/// Statuses that AWS sends in the events of a stack itself, and that its model lacks.
+const STACK_EVENT_STATUSES: [&str; 3] =
+    ["REVIEW_IN_PROGRESS", "UPDATE_COMPLETE_CLEANUP_IN_PROGRESS", "UPDATE_ROLLBACK_COMPLETE_CLEANUP_IN_PROGRESS"];
+
 /// One service of the model.
 pub struct Service {
     /// Its entry in our list.
@@ -54,6 +58,11 @@ impl Service {
         let mut model = serde_json::from_slice(&bytes).with_context(|| format!("malformed: {}", path.display()))?;
         if known.id == "rolesanywhere" {
             extend(&mut model, &serde_json::from_str(CREATE_SESSION)?)?;
+        }
+        if known.id == "cloudformation" {
+            let statuses =
+                model["shapes"]["ResourceStatus"]["enum"].as_array_mut().context("ResourceStatus has values")?;
+            statuses.extend(STACK_EVENT_STATUSES.map(Value::from));
         }
         Self::of(known, &model)
     }

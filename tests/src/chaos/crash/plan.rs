@@ -43,6 +43,8 @@ pub enum Step {
     Replicate,
     /// It gets a certificate from a private authority as the leader.
     Certify,
+    /// It creates a stack as the leader.
+    Deploy,
     /// It performs scheduled work as the leader.
     Scheduled,
     /// It creates a cluster.
@@ -65,6 +67,8 @@ pub fn plan() -> Vec<(&'static str, Step)> {
     vec![
         ("acm.certificate.issued", Certify),
         ("acmpca.certificate.signed", Certify),
+        ("cloudformation.call.returned", Deploy),
+        ("cloudformation.run.committed", Deploy),
         ("crypto.file.aside", Rotate),
         ("crypto.file.created", Begin),
         ("crypto.file.replaced", Rotate),

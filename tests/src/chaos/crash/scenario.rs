@@ -139,6 +139,7 @@ fn bring_about(run: &mut ChaosRun, crash: Crash, turn: usize) -> Result<usize> {
         Step::Migrate(before) => return upkeep::migrate(run, crash, before),
         Step::Deliver => return services::deliver(run, crash),
         Step::Replicate => return services::replicate(run, crash),
+        Step::Deploy => return services::deploy(run, crash),
         Step::Certify => return services::certify(run, crash),
         Step::Scheduled => bail!("what is due has a cluster of its own"),
         Step::Renew => leading::renew(run, crash)?,

@@ -6,7 +6,7 @@ use crate::chaos::ChaosRun;
 use crate::chaos::event_receiver::EventReceiver;
 use crate::chaos::peer_cluster::PeerCluster;
 use crate::{Authority, until_async};
-use anyhow::{Context as _, Result};
+use anyhow::{Context as _, Result, ensure};
 use client::Client;
 use serde_json::json;
 use std::time::Duration;
@@ -50,6 +50,35 @@ pub(super) fn certify(run: &mut ChaosRun, crash: Crash) -> Result<usize> {
         let issued = || async { client.call("acm", "GetCertificate", &get).await.ok() };
         run.block_on(until_async("a certificate", COMES, issued)).with_context(|| arn.clone())?;
     }
+    Ok(node)
+}
+
+/// The leader crashes while it creates a stack. Every stack that exists becomes complete, with one key.
+pub(super) fn deploy(run: &mut ChaosRun, crash: Crash) -> Result<usize> {
+    let (prefix, mut number) = (crash.point.replace('.', "-"), 0);
+    let node = lead_until_crashed(run, crash, |run, node| {
+        number += 1;
+        let name = format!("{prefix}-{number}");
+        let template = json!({"Resources": {"Key": {"Type": "AWS::KMS::Key", "Properties": {"Description": prefix}}}});
+        let request = json!({"StackName": name, "TemplateBody": template.to_string()});
+        let _ = run.block_on(run.cluster().client(node).call("cloudformation", "CreateStack", &request));
+    })?;
+    let client = run.cluster().client(node);
+    let complete = || async {
+        let described = client.call("cloudformation", "DescribeStacks", &json!({})).await.ok()?;
+        let own =
+            described["Stacks"].as_array()?.iter().filter(|stack| stack["StackName"].to_string().contains(&prefix));
+        own.map(|stack| (stack["StackStatus"] == "CREATE_COMPLETE").then_some(1)).sum::<Option<usize>>()
+    };
+    let stacks = run.block_on(until_async("complete stacks", COMES, complete))?;
+    let mut keys = 0;
+    for key in
+        run.block_on(client.call("kms", "ListKeys", &json!({"Limit": 1000})))?["Keys"].as_array().context("keys")?
+    {
+        let described = run.block_on(client.call("kms", "DescribeKey", &json!({"KeyId": key["KeyId"]})))?;
+        keys += usize::from(described["KeyMetadata"]["Description"] == *prefix);
+    }
+    ensure!(stacks > 0 && keys == stacks, "{stacks} stacks have made {keys} keys");
     Ok(node)
 }
 

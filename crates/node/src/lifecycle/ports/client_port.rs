@@ -43,7 +43,7 @@ pub(crate) struct ClientPort {
     /// The gateway of revocation lists.
     revocation: OnceLock<Weak<Gateway>>,
     /// Set once the port is open. The port's task owns the gateway, which itself refers to this value.
-    gateway: SetOnce<Weak<Gateway>>,
+    pub(crate) gateway: Arc<SetOnce<Weak<Gateway>>>,
     pub(crate) home: Home,
     /// The members of the Regions that are served, the first Region's first.
     members: RwLock<Vec<Arc<Member>>>,
@@ -88,7 +88,7 @@ impl ClientPort {
             clock,
             problems: Problems::default(),
             revocation: OnceLock::new(),
-            gateway: SetOnce::new(),
+            gateway: Arc::default(),
             home: Home::default(),
             members: RwLock::default(),
             region_requests: RegionRequests::default(),

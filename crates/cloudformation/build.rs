@@ -1,0 +1,5 @@
+//! Compiles this service's messages, and lists its commands and operations.
+
+fn main() -> Result<(), Box<dyn std::error::Error>> {
+    build::service("cloudformation", "CloudFormation")
+}

@@ -1,0 +1,196 @@
+//! The identity with which a stack makes its calls: the caller of the operation, or a role that the caller has passed.
+//!
+//! Only the identity is stored. Each call is authorized with the policies of its moment, so a revocation also stops a running operation.
+
+use crate::draft::Stored;
+use crate::{CloudFormation, PRINCIPAL, StackError, tables};
+use access::policy::{Policy, PolicyKind};
+use access::{Caller, CallerKind, Resource, ResourceArn, ResourceType, Revocable, SignIn, one};
+use async_trait::async_trait;
+use operation::{Call, Details, Fault, FaultKind, Permit, random_uuid};
+use provision::{Account, Api, CallError, Effect, Request};
+use replica::{AccountId, Arn, Attempt, Partition, Region, RequestId, View};
+use serde::{Deserialize, Serialize};
+use serde_json::Value;
+use std::sync::Arc;
+use std::time::Duration;
+use uuid::Uuid;
+
+/// The name of the sessions of a passed role, as on AWS.
+const SESSION: &str = "AWSCloudFormation";
+
+/// The caller of the running operation. A part without a name.
+#[derive(Serialize, Deserialize)]
+pub(crate) struct Actor {
+    /// Hexadecimal digits of [`secretsmanager::encode_requester`].
+    requester: String,
+    /// [`Revocable::seen`]
+    revocations_seen: Option<u64>,
+    /// The account, id and `seen` of [`Revocable::sign_in`].
+    sign_in: Option<(String, u64, u64)>,
+    /// The policy of the VPC endpoint at which the call arrived.
+    endpoint_policy: Option<String>,
+}
+
+impl Stored for Actor {
+    const KIND: &'static str = "actor";
+}
+
+impl Actor {
+    pub(crate) fn of(call: &Call) -> Self {
+        let revocable = call.caller.session.as_ref().and_then(|session| session.revocable.as_ref());
+        Self {
+            requester: hex::encode(secretsmanager::encode_requester(call)),
+            revocations_seen: revocable.map(|revocable| revocable.seen),
+            sign_in: revocable
+                .and_then(|revocable| revocable.sign_in.as_ref())
+                .map(|one| (one.account.to_string(), one.id, one.seen)),
+            endpoint_policy: call
+                .endpoint
+                .as_ref()
+                .and_then(|endpoint| Some(endpoint.policy.as_ref()?.text().to_owned())),
+        }
+    }
+
+    /// The call as it was made. `None` if this version cannot read it.
+    pub(crate) fn call(&self, region: &Region) -> Option<Call> {
+        let mut call = secretsmanager::decode_requester(&hex::decode(&self.requester).ok()?, region)?;
+        if let Some(session) = &mut Arc::make_mut(&mut call.caller).session {
+            let sign_in = match &self.sign_in {
+                Some((account, id, seen)) => Some(SignIn { account: account.parse().ok()?, id: *id, seen: *seen }),
+                None => None,
+            };
+            session.revocable = self.revocations_seen.map(|seen| Revocable { seen, sign_in });
+        }
+        if let Some((endpoint, text)) = call.endpoint.as_mut().zip(self.endpoint_policy.as_ref()) {
+            Arc::make_mut(endpoint).policy = Some(Policy::parse(PolicyKind::Resource, text).ok()?);
+        }
+        Some(call)
+    }
+}
+
+impl CloudFormation {
+    /// The permission to give a stack this role.
+    pub(crate) fn pass_role(
+        &self,
+        view: &dyn View,
+        call: &Call,
+        stack: &Arn,
+        text: &str,
+    ) -> Result<Permit, StackError> {
+        let role = ResourceArn::parse(ResourceType::Role, &call.region, text)
+            .filter(|role| role.account() == call.caller.account.as_str());
+        let role = role.ok_or_else(|| unusable_role(text))?;
+        let passed = |key: &str| if key == "iam:PassedToService" { one(PRINCIPAL) } else { None };
+        let permit = self.host.permit(view, call, "iam:PassRole", Resource::untagged(&role), &passed)?;
+        self.assume(view, stack, text).map(|_| permit)
+    }
+
+    /// A call by a stack's role, if its trust policy allows that.
+    pub(crate) fn assume(&self, view: &dyn View, stack: &Arn, role_arn: &str) -> Result<Call, StackError> {
+        let (region, account): (Region, AccountId) =
+            stack.region().parse().ok().zip(stack.account().parse().ok()).expect("a stack's ARN");
+        let own = Call {
+            source_arn: Some(stack.clone()),
+            ..Call::by_service("cloudformation", &region, account.clone(), self.runtime.now())
+        };
+        let role = role_arn
+            .parse()
+            .ok()
+            .filter(|role| self.host.authority.trusts(view, role, PRINCIPAL, &|key| own.condition(view, key)));
+        let id = role
+            .and_then(|role| self.host.authority.principal_id(view, &role))
+            .ok_or_else(|| unusable_role(role_arn))?;
+        let name = role_arn.rsplit('/').next().unwrap_or_default();
+        let caller = Caller {
+            arn: format!("arn:{}:sts::{account}:assumed-role/{name}/{SESSION}", Partition::of(&region)),
+            user_id: format!("{id}:{SESSION}"),
+            kind: CallerKind::Role { role: role_arn.to_owned() },
+            ..Arc::unwrap_or_clone(own.caller.clone())
+        };
+        Ok(Call { caller: Arc::new(caller), via: None, source_arn: None, ..own })
+    }
+
+    /// A client that makes its calls as `actor` does. With a `step`, it writes only while the stack has not changed.
+    pub(crate) fn account(self: &Arc<Self>, actor: Call, step: Option<Fence>) -> Account {
+        let (region, name) = (actor.region.to_string(), actor.caller.account.to_string());
+        let token = step.as_ref().map(|step| Uuid::from_bytes(step.id.0).to_string());
+        Account::new(Arc::new(Calls { service: self.clone(), actor, step }), &region, &name, token)
+    }
+}
+
+fn unusable_role(arn: &str) -> StackError {
+    StackError::Invalid(format!("Role {arn} is invalid or cannot be assumed"))
+}
+
+/// A step, and the revision of the stack that has begun it.
+pub(crate) struct Fence {
+    pub id: RequestId,
+    pub stack_id: String,
+    pub revision: u64,
+}
+
+/// Makes calls inside the node.
+struct Calls {
+    service: Arc<CloudFormation>,
+    actor: Call,
+    step: Option<Fence>,
+}
+
+impl Calls {
+    /// Stops a run whose operation another node has taken over.
+    async fn check_fence(&self, step: &Fence) -> Result<(), CallError> {
+        let view = self.service.host.read().await.map_err(|cause| failed(cause.into()))?;
+        let record = tables::stack(&*view, &self.actor.caller.account, &step.stack_id);
+        let is_current = record.is_some_and(|record| record.revision == step.revision);
+        if is_current { Ok(()) } else { Err(CallError::Transient("the stack has changed".to_owned())) }
+    }
+}
+
+#[async_trait]
+impl Api for Calls {
+    async fn call(&self, request: Request<'_>) -> Result<Value, CallError> {
+        let mut attempt: Attempt = RequestId(crypto::random_bytes()).into();
+        if let Some(step) = self.step.as_ref().filter(|_| request.effect != Effect::Read) {
+            self.check_fence(step).await?;
+            if request.effect == Effect::Creation {
+                attempt = Attempt { id: step.id, is_repeat: true };
+            }
+        }
+        let call = Call {
+            request_id: random_uuid().to_string(),
+            event_id: random_uuid(),
+            attempt,
+            region: request
+                .region
+                .parse()
+                .map_err(|_| failed(Fault::validation(format!("{} is not a Region", request.region))))?,
+            received_at: self.service.runtime.now(),
+            user_agent: PRINCIPAL.to_owned(),
+            details: Details::default(),
+            ..self.actor.clone()
+        };
+        let response =
+            self.service.runtime.call(call, request.service, request.operation, request.body.to_string().into()).await;
+        if request.effect != Effect::Read {
+            faults::point("cloudformation.call.returned");
+        }
+        Ok(serde_json::from_slice(&response.map_err(failed)?).expect("a response is JSON"))
+    }
+
+    async fn has_created(&self, service: &str) -> Result<bool, CallError> {
+        let Some(step) = &self.step else { return Ok(false) };
+        self.service.runtime.has_taken_effect(&self.actor, service, step.id).await.map_err(failed)
+    }
+
+    async fn pause(&self, duration: Duration) {
+        self.service.runtime.pause(duration).await;
+    }
+}
+
+fn failed(fault: Fault) -> CallError {
+    match fault.kind == FaultKind::Unavailable || fault.code.starts_with("Throttling") {
+        true => CallError::Transient(fault.message),
+        false => CallError::Rejected { code: fault.code.to_owned(), message: fault.message },
+    }
+}

@@ -1,0 +1,105 @@
+//! DescribeChangeSet: returns a change set with all of its changes. It names properties, and never shows their values.
+//!
+//! <https://docs.aws.amazon.com/AWSCloudFormation/latest/APIReference/API_DescribeChangeSet.html>
+
+use crate::preview::{Change, Changes, Property};
+use crate::shown::{number, some};
+use crate::{CloudFormation, StackError};
+use operation::Call;
+use proto::cloudformation::v1::{
+    self as api, DescribeChangeSetRequest, DescribeChangeSetResponse, OnStackFailure, PolicyAction, Replacement,
+    RequiresRecreation, ResourceAttribute,
+};
+use proto::timestamp;
+use std::sync::Arc;
+
+pub(crate) async fn run(
+    service: Arc<CloudFormation>,
+    call: Call,
+    request: DescribeChangeSetRequest,
+) -> Result<DescribeChangeSetResponse, StackError> {
+    let view = service.host.read().await?;
+    let named = (request.stack_name.as_deref(), request.change_set_name());
+    let (_, draft, found) = service.change_set(&*view, &call, "cloudformation:DescribeChangeSet", named)?;
+    let found = found?;
+    let (definition, changes) =
+        (found.definition(&*view, &draft)?, draft.get::<Changes>(&*view, found.id())?.unwrap_or_default());
+    Ok(DescribeChangeSetResponse {
+        stack_id: Some(draft.arn().to_string()),
+        stack_name: Some(draft.record.name.clone()),
+        parameters: definition.shown_parameters(),
+        creation_time: Some(timestamp(found.created_at)),
+        execution_status: Some(found.execution(&draft).into()),
+        status: Some(found.status().into()),
+        status_reason: found.reason(),
+        capabilities: definition.shown_capabilities(),
+        tags: definition.shown_tags(),
+        changes: changes.0.iter().map(shown).collect(),
+        include_nested_stacks: Some(false),
+        on_stack_failure: found.on_failure.as_deref().and_then(number::<OnStackFailure>),
+        change_set_name: Some(found.name),
+        change_set_id: Some(found.arn),
+        description: found.description,
+        ..DescribeChangeSetResponse::default()
+    })
+}
+
+fn shown(change: &Change) -> api::Change {
+    let replacing = || change.properties.iter().filter(|property| property.is_replacing);
+    let replacement = match replacing().map(|property| property.is_known).max() {
+        Some(true) => Replacement::True,
+        Some(false) => Replacement::Conditional,
+        None => Replacement::False,
+    };
+    let policy_action = match (change.action.as_str(), change.is_retained) {
+        ("Remove", is_retained) => Some(if is_retained { PolicyAction::Retain } else { PolicyAction::Delete }),
+        _ if replacement == Replacement::False => None,
+        (_, is_retained) => {
+            Some(if is_retained { PolicyAction::ReplaceAndRetain } else { PolicyAction::ReplaceAndDelete })
+        }
+    };
+    let attributes = change.attributes.iter().map(|name| detail(name, None));
+    let details: Vec<_> =
+        change.properties.iter().map(|property| detail("Properties", Some(property))).chain(attributes).collect();
+    let mut scope: Vec<_> = details.iter().filter_map(|detail| detail.target.as_ref()?.attribute).collect();
+    scope.dedup();
+    let resource_change = api::ResourceChange {
+        policy_action: policy_action.map(Into::into),
+        action: number::<api::ChangeAction>(&change.action),
+        logical_resource_id: Some(change.logical_id.clone()),
+        physical_resource_id: some(&change.physical_id),
+        resource_type: Some(change.kind.clone()),
+        replacement: (change.action == "Modify").then_some(replacement.into()),
+        scope,
+        details,
+        ..api::ResourceChange::default()
+    };
+    api::Change {
+        r#type: Some(api::ChangeType::Resource.into()),
+        resource_change: Some(resource_change),
+        hook_invocation_count: None,
+    }
+}
+
+fn detail(attribute: &str, property: Option<&Property>) -> api::ResourceChangeDetail {
+    let (is_known, is_replacing) =
+        property.map_or((true, false), |property| (property.is_known, property.is_replacing));
+    let target = api::ResourceTargetDefinition {
+        attribute: number::<ResourceAttribute>(attribute),
+        name: property.map(|property| property.name.clone()),
+        requires_recreation: Some(
+            if is_replacing { RequiresRecreation::Always } else { RequiresRecreation::Never }.into(),
+        ),
+        ..api::ResourceTargetDefinition::default()
+    };
+    let (evaluation, source) = match is_known {
+        true => (api::EvaluationType::Static, api::ChangeSource::DirectModification),
+        false => (api::EvaluationType::Dynamic, api::ChangeSource::ResourceReference),
+    };
+    api::ResourceChangeDetail {
+        target: Some(target),
+        evaluation: Some(evaluation.into()),
+        change_source: Some(source.into()),
+        causing_entity: None,
+    }
+}

@@ -1,0 +1,51 @@
+//! ExecuteChangeSet: creates or updates a stack as a change set says, with the rights of this call or of the change set's role.
+//!
+//! <https://docs.aws.amazon.com/AWSCloudFormation/latest/APIReference/API_ExecuteChangeSet.html>
+
+use crate::service::Decision;
+use crate::start;
+use crate::tables::OperationRecord;
+use crate::{CloudFormation, StackError};
+use operation::Call;
+use proto::Enumeration as _;
+use proto::cloudformation::v1::{ExecuteChangeSetRequest, ExecuteChangeSetResponse, ExecutionStatus, OnFailure};
+use replica::View;
+use std::sync::Arc;
+
+pub(crate) async fn run(
+    service: Arc<CloudFormation>,
+    call: Call,
+    request: ExecuteChangeSetRequest,
+) -> Result<ExecuteChangeSetResponse, StackError> {
+    const ACTION: &str = "cloudformation:ExecuteChangeSet";
+    let token = request.client_request_token.as_deref();
+    let decide = |view: &dyn View| {
+        let (permit, mut draft, found) =
+            service.change_set(view, &call, ACTION, (request.stack_name.as_deref(), request.change_set_name()))?;
+        let found = found?;
+        if start::is_repeated(&draft, ACTION, token)? {
+            return Ok(Decision::Done(draft.reply()));
+        }
+        let status = found.execution(&draft);
+        if status != ExecutionStatus::Available {
+            let text = format!(
+                "ChangeSet [{}] cannot be executed in its current execution status of [{}]",
+                found.arn,
+                status.aws_name()
+            );
+            return Err(StackError::ChangeSetStatus(text));
+        }
+        let on_failure = start::on_failure(
+            found.on_failure.as_deref().and_then(OnFailure::from_aws_name),
+            request.disable_rollback,
+        )?;
+        let (change_set, retains_except_on_create) = (found.arn.clone(), request.retain_except_on_create());
+        let operation =
+            OperationRecord { change_set, retains_except_on_create, ..start::operation(ACTION, token, on_failure) };
+        let definition = found.definition(view, &draft)?;
+        draft.record.role_arn = found.role_arn;
+        draft.deploy(view, &call, operation, &definition)?;
+        Ok(Decision::change(permit, draft))
+    };
+    service.start(&call, decide).await.map(|_| ExecuteChangeSetResponse {})
+}

@@ -1,0 +1,103 @@
+//! What an update would do to each resource. Like the update, it compares templates, and does not ask the cluster.
+
+use crate::StackError;
+use crate::draft::Stored;
+use crate::slot::{Instance, Slot};
+use serde::{Deserialize, Serialize};
+use std::collections::BTreeMap;
+use template::{Hashes, Known, Problem, Resource, Retention, Stack};
+
+/// The changes of a change set. The part has the change set's id as its name.
+#[derive(Default, Serialize, Deserialize)]
+pub(crate) struct Changes(pub Vec<Change>);
+
+impl Stored for Changes {
+    const KIND: &'static str = "changes";
+}
+
+/// The change of one resource. It has no values of properties.
+#[derive(Default, Serialize, Deserialize)]
+pub(crate) struct Change {
+    /// `Add`, `Modify` or `Remove`.
+    pub action: String,
+    pub logical_id: String,
+    pub physical_id: String,
+    pub kind: String,
+    pub properties: Vec<Property>,
+    /// The attributes that change, such as `DeletionPolicy`.
+    pub attributes: Vec<String>,
+    /// True if the previous resource stays when it is removed or replaced.
+    pub is_retained: bool,
+}
+
+/// A property that changes.
+#[derive(Serialize, Deserialize)]
+pub(crate) struct Property {
+    pub name: String,
+    /// False if its value depends on a resource that does not exist yet.
+    pub is_known: bool,
+    pub is_replacing: bool,
+}
+
+/// Returns the changes that lead from `slots` to `stack`.
+pub(crate) fn changes(stack: &Stack, slots: &BTreeMap<String, Slot>) -> Result<Changes, StackError> {
+    let (mut known, mut changes) = (stack.known(), Vec::new());
+    for resource in stack.resources() {
+        let (logical_id, kind) = (resource.id.clone(), resource.kind.aws_name.to_owned());
+        let Some(live) = slots.get(&resource.id).and_then(|slot| slot.live.as_ref()) else {
+            changes.push(Change { action: "Add".to_owned(), logical_id, kind, ..Change::default() });
+            continue;
+        };
+        if live.physical.kind().name != resource.kind.name {
+            let text = "Update of resource type is not permitted. The new template modifies resource type of the following resources";
+            return Err(StackError::Invalid(format!("{text}: [{logical_id}]")));
+        }
+        let hashes = stack.hashes(resource, &known)?;
+        if live.replacing(&hashes).is_empty() {
+            learn(stack, resource, live, &mut known)?;
+        }
+        let change = Change { logical_id, kind, ..modification(resource, live, &hashes) };
+        changes.extend((!change.properties.is_empty() || !change.attributes.is_empty()).then_some(change));
+    }
+    for (id, slot) in slots.iter().filter(|(id, _)| stack.resources().iter().all(|resource| resource.id != **id)) {
+        let Some(live) = &slot.live else { continue };
+        let (action, logical_id, physical_id, kind) =
+            ("Remove".to_owned(), id.clone(), live.physical_id.clone(), slot.kind.clone());
+        changes.push(Change {
+            action,
+            logical_id,
+            physical_id,
+            kind,
+            is_retained: live.policies.deletion != Retention::Delete,
+            ..Change::default()
+        });
+    }
+    Ok(Changes(changes))
+}
+
+fn modification(resource: &Resource, live: &Instance, hashes: &Hashes) -> Change {
+    let property = |name: String| Property {
+        is_known: hashes.get(&name).is_none_or(|hash| !hash.is_empty()),
+        is_replacing: resource.kind.is_replaced_by(&name),
+        name,
+    };
+    let (old, new) = (live.policies, resource.policies);
+    let attributes =
+        [("DeletionPolicy", old.deletion != new.deletion), ("UpdateReplacePolicy", old.replacement != new.replacement)];
+    Change {
+        action: "Modify".to_owned(),
+        physical_id: live.physical_id.clone(),
+        properties: live.physical.version.changed(hashes).into_iter().map(property).collect(),
+        attributes: attributes.into_iter().filter(|(_, differs)| *differs).map(|(name, _)| name.to_owned()).collect(),
+        is_retained: new.replacement != Retention::Delete,
+        ..Change::default()
+    }
+}
+
+/// Gives references the name and the attributes of a resource.
+pub(crate) fn learn(stack: &Stack, resource: &Resource, instance: &Instance, known: &mut Known) -> Result<(), Problem> {
+    if resource.has_generated_name() {
+        stack.name(resource, &instance.physical.name, known)?;
+    }
+    stack.learn(resource, instance.physical.attributes(), known)
+}

@@ -1,0 +1,329 @@
+//! Brings each resource to the state of the current definition: the first phase of a creation, an update, and the rollback of an update.
+//!
+//! <https://docs.aws.amazon.com/AWSCloudFormation/latest/UserGuide/using-cfn-updating-stacks-update-behaviors.html>
+
+use super::runner::{Pause, Run};
+use crate::StackError;
+use crate::definition::{CURRENT, Definition};
+use crate::limits::{FAST_POLLS_MILLIS, GENERATED_NAME_CHARS_MAX, PART_BYTES_MAX, POLL_PAUSE, SLOW_POLL_MILLIS};
+use crate::preview::learn;
+use crate::shown::HIDDEN;
+use crate::slot::{Instance, Slot, Stage};
+use anyhow::{anyhow, ensure};
+use proto::cloudformation::v1::{ResourceStatus as Status, StackStatus};
+use provision::{Physical, managed};
+use template::{Hashes, Identity, Known, Problem, Resource, Stack, TypeName, Version};
+
+/// Why a resource has not reached its state.
+enum Halt {
+    Pause(Pause),
+    /// The step has failed for good.
+    Failure(anyhow::Error),
+    /// No further step may begin.
+    Cancelled(String),
+}
+
+impl From<Pause> for Halt {
+    fn from(pause: Pause) -> Self {
+        Self::Pause(pause)
+    }
+}
+
+impl From<StackError> for Halt {
+    fn from(cause: StackError) -> Self {
+        Self::Pause(cause.into())
+    }
+}
+
+impl From<anyhow::Error> for Halt {
+    fn from(cause: anyhow::Error) -> Self {
+        Self::Failure(cause)
+    }
+}
+
+impl From<Problem> for Halt {
+    fn from(problem: Problem) -> Self {
+        Self::Failure(problem.into())
+    }
+}
+
+/// The resource that is worked on.
+struct Task<'a> {
+    stack: &'a Stack,
+    resource: &'a Resource,
+    known: &'a mut Known,
+    slot: Slot,
+}
+
+impl Run {
+    pub(super) async fn converge(&mut self) -> Result<(), Pause> {
+        let definition = self.definition(CURRENT).await?;
+        let stack = definition.stack(&self.draft)?;
+        let mut known = stack.known();
+        for resource in stack.resources() {
+            let slot = self.slots.remove(&resource.id).unwrap_or_default();
+            let mut task = Task { stack: &stack, resource, known: &mut known, slot };
+            let failure = match self.settle(&mut task).await {
+                Ok(()) => None,
+                Err(Halt::Pause(pause)) => return Err(pause),
+                Err(Halt::Cancelled(reason)) => Some(reason),
+                Err(Halt::Failure(cause)) => Some(self.record_failure(&mut task, &cause)?),
+            };
+            self.slots.extend((!task.slot.status.is_empty()).then(|| (resource.id.clone(), task.slot)));
+            if let Some(reason) = failure {
+                return self.fail(&reason).await;
+            }
+        }
+        match self.cancellation() {
+            Some(reason) => self.fail(&reason).await,
+            None => self.succeed(&definition, &stack, &known).await,
+        }
+    }
+
+    pub(super) async fn definition(&self, name: &str) -> Result<Definition, StackError> {
+        Ok(self.draft.get(&*self.service.host.read().await?, name)?.unwrap_or_default())
+    }
+
+    /// Why the operation has to stop.
+    fn cancellation(&mut self) -> Option<String> {
+        let (now, is_rollback) =
+            (self.tick().as_millis(), self.draft.record.state() == StackStatus::UpdateRollbackInProgress);
+        let operation = self.draft.operation();
+        let timeout = (1..now)
+            .contains(&operation.deadline)
+            .then(|| "Stack creation time exceeded the specified timeout".to_owned());
+        crate::shown::some(&operation.cancellation).or(timeout).filter(|_| !is_rollback)
+    }
+
+    /// Checks that a further step may begin.
+    fn check_next(&mut self) -> Result<(), Halt> {
+        self.check_time()?;
+        self.cancellation().map_or(Ok(()), |reason| Err(Halt::Cancelled(reason)))
+    }
+
+    async fn settle(&mut self, task: &mut Task<'_>) -> Result<(), Halt> {
+        let (resource, is_rollback) =
+            (task.resource, self.draft.record.state() == StackStatus::UpdateRollbackInProgress);
+        resource.kind.aws_name.clone_into(&mut task.slot.kind);
+        if is_rollback && task.slot.restore() {
+            self.set_status(&resource.id, &mut task.slot, Status::UpdateComplete, "")?;
+            self.commit().await?;
+        }
+        let hashes = task.stack.hashes(resource, task.known)?;
+        match &task.slot.live {
+            Some(_) if is_rollback && self.draft.operation().skipped.contains(&resource.id) => {}
+            Some(live) if task.slot.creating.is_none() && live.replacing(&hashes).is_empty() => {
+                self.update(task, hashes).await?
+            }
+            _ => self.create(task, hashes).await?,
+        }
+        Ok(learn(task.stack, resource, task.slot.live.as_ref().expect("the resource exists now"), task.known)?)
+    }
+
+    async fn create(&mut self, task: &mut Task<'_>, hashes: Hashes) -> Result<(), Halt> {
+        let (id, is_replacement) = (&task.resource.id, task.slot.live.is_some());
+        let (running, done) = if is_replacement {
+            (Status::UpdateInProgress, Status::UpdateComplete)
+        } else {
+            (Status::CreateInProgress, Status::CreateComplete)
+        };
+        if task.slot.creating.is_none() {
+            self.check_next()?;
+            task.slot.creating = Some(self.intent(task, hashes.clone())?);
+            let reason = "Requested update requires the creation of a new physical resource; hence creating one.";
+            self.set_status(id, &mut task.slot, running, if is_replacement { reason } else { "" })?;
+            self.begin_step().await?;
+        }
+        if task.slot.creating.as_ref().is_some_and(|new| new.stage == Stage::Begun) {
+            self.clear_remains(task).await?;
+            self.make(task, hashes).await?;
+        }
+        self.wait(task, running).await?;
+        let new = task.slot.creating.take().expect("the step has its resource");
+        task.slot.replace(Instance { stage: Stage::Complete, ..new });
+        self.end_step(task, done).await
+    }
+
+    /// The resource that is about to be created, with its name if that is generated.
+    fn intent(&self, task: &mut Task<'_>, hashes: Hashes) -> anyhow::Result<Instance> {
+        let Task { stack, resource, known, slot } = task;
+        if resource.has_generated_name() {
+            stack.name(resource, &generated_name(&self.draft.record.name, resource), known)?;
+        }
+        let wanted = stack.wanted(resource, known)?;
+        let physical = Physical::new(&wanted, checked(wanted.version(hashes))?);
+        let is_taken =
+            |live: &Instance| resource.kind.identity() == Identity::Name && live.physical.name == physical.name;
+        ensure!(
+            !slot.live.as_ref().is_some_and(is_taken),
+            "CloudFormation cannot update a stack when a custom-named resource requires replacing. Rename {} and update the stack again.",
+            physical.name
+        );
+        let (policies, dependencies) = (resource.policies, resource.dependencies.clone());
+        Ok(Instance { physical, physical_id: String::new(), policies, dependencies, stage: Stage::Begun })
+    }
+
+    /// Deletes what a failed creation has left, if that was not rolled back. It can have the name of the new resource.
+    async fn clear_remains(&mut self, task: &mut Task<'_>) -> Result<(), Halt> {
+        while let Some(at) = task.slot.obsolete.iter().position(|remains| remains.stage == Stage::Made) {
+            managed::delete(&self.account()?, &task.slot.obsolete[at].physical).await?;
+            task.slot.obsolete.remove(at);
+            self.draft.put(&task.resource.id, &task.slot)?;
+            self.commit().await?;
+        }
+        Ok(())
+    }
+
+    /// Makes the calls that create the resource. Its stage is `Made` as soon as it exists, also after an error.
+    async fn make(&self, task: &mut Task<'_>, hashes: Hashes) -> anyhow::Result<()> {
+        let (account, Task { stack, resource, known, slot }) = (self.account()?, task);
+        let new = slot.creating.as_mut().expect("the step has its resource");
+        learn(stack, resource, new, known)?;
+        provision::resolve(&account, stack, resource, known).await?;
+        let wanted = stack.wanted(resource, known)?;
+        new.physical = Physical::new(&wanted, checked(wanted.version(hashes))?);
+        let (attributes, outcome) = match managed::create(&account, &wanted).await {
+            Ok(attributes) => (Some(attributes), Ok(())),
+            Err(cause) => (account.written(), Err(cause)),
+        };
+        if let Some(attributes) = attributes {
+            new.physical.learn(attributes);
+            new.stage = Stage::Made;
+            learn(stack, resource, new, known)?;
+            new.physical_id = stack.physical_id(resource, known).unwrap_or_else(|| new.physical.name.clone());
+        }
+        outcome
+    }
+
+    /// Returns when the new resource is ready.
+    async fn wait(&mut self, task: &mut Task<'_>, running: Status) -> Result<(), Halt> {
+        loop {
+            let new = task.slot.creating.as_ref().expect("the step has its resource");
+            let Some(reason) = managed::awaited(&self.account()?, &new.physical).await? else { return Ok(()) };
+            if task.slot.reason != crate::draft::shortened(&reason) {
+                self.set_status(&task.resource.id, &mut task.slot, running, &reason)?;
+                self.commit().await?;
+            }
+            if let Some(cause) = self.cancellation() {
+                return Err(anyhow!("Resource creation cancelled: {cause}").into());
+            }
+            if self.step_age() > FAST_POLLS_MILLIS {
+                return Err(Pause::For(SLOW_POLL_MILLIS).into());
+            }
+            self.check_time()?;
+            self.service.runtime.pause(POLL_PAUSE).await;
+        }
+    }
+
+    /// Changes the live resource in place, if it differs.
+    async fn update(&mut self, task: &mut Task<'_>, hashes: Hashes) -> Result<(), Halt> {
+        let (stack, resource) = (task.stack, task.resource);
+        let before = task.slot.live.clone().expect("the resource exists");
+        let mut live =
+            Instance { policies: resource.policies, dependencies: resource.dependencies.clone(), ..before.clone() };
+        if live.physical.version.changed(&hashes).is_empty() {
+            return self.keep(task, live).await;
+        }
+        learn(stack, resource, &live, task.known)?;
+        let is_first_attempt = !self.has_step();
+        if is_first_attempt {
+            self.check_next()?;
+            let next = checked(stack.wanted(resource, task.known)?.version(hashes.clone()))?;
+            live.physical.version = live.physical.version.towards(&next, resource.kind);
+            task.slot.live = Some(live.clone());
+            self.set_status(&resource.id, &mut task.slot, Status::UpdateInProgress, "")?;
+            self.begin_step().await?;
+        }
+        let account = self.account();
+        let changed = match &account {
+            Ok(account) => change(account, task, &mut live.physical, hashes).await,
+            Err(cause) => Err(anyhow!("{cause}")),
+        };
+        if let Err(cause) = changed {
+            // Then a rollback needs no call, and no right that the caller may lack.
+            if is_first_attempt && !account.is_ok_and(|account| account.written().is_some()) {
+                task.slot.live = Some(before);
+            }
+            return Err(cause.into());
+        }
+        task.slot.live = Some(live);
+        self.end_step(task, Status::UpdateComplete).await
+    }
+
+    /// Keeps a resource whose properties have not changed. Its policies and dependencies may have.
+    async fn keep(&mut self, task: &mut Task<'_>, live: Instance) -> Result<(), Halt> {
+        let previous = task.slot.live.replace(live.clone()).expect("the resource exists");
+        if previous.policies != live.policies || task.slot.status.ends_with("_FAILED") {
+            self.set_status(&task.resource.id, &mut task.slot, Status::UpdateComplete, "")?;
+        } else if previous != live {
+            self.draft.put(&task.resource.id, &task.slot)?;
+        } else {
+            return Ok(());
+        }
+        Ok(self.commit().await?)
+    }
+
+    async fn end_step(&mut self, task: &mut Task<'_>, status: Status) -> Result<(), Halt> {
+        self.set_status(&task.resource.id, &mut task.slot, status, "")?;
+        self.draft.operation().step = None;
+        Ok(self.commit().await?)
+    }
+
+    /// Ends the step in the draft, unless it can be retried. Returns the reason for the stack.
+    fn record_failure(&mut self, task: &mut Task<'_>, cause: &anyhow::Error) -> Result<String, Pause> {
+        self.check_retry(cause)?;
+        let reason = without_secrets(format!("{cause:#}"), task.stack.secrets(task.resource, task.known));
+        let (status, verb) =
+            if task.slot.live.is_some() { (Status::UpdateFailed, "update") } else { (Status::CreateFailed, "create") };
+        task.slot.abandon();
+        self.set_status(&task.resource.id, &mut task.slot, status, &reason)?;
+        self.draft.operation().step = None;
+        Ok(format!("The following resource(s) failed to {verb}: [{}]. ", task.resource.id))
+    }
+}
+
+/// Makes the calls that change a resource, and gives `physical` its new version.
+async fn change(
+    account: &provision::Account,
+    task: &mut Task<'_>,
+    physical: &mut Physical,
+    hashes: Hashes,
+) -> anyhow::Result<()> {
+    provision::resolve(account, task.stack, task.resource, task.known).await?;
+    let mut wanted = task.stack.wanted(task.resource, task.known)?;
+    let (changed, next) = (physical.version.changed(&hashes), checked(wanted.version(hashes))?);
+    wanted.succeed(physical.version.clone());
+    physical.learn(managed::update(account, &wanted, &changed).await?);
+    physical.version = next;
+    Ok(())
+}
+
+fn checked(version: Version) -> anyhow::Result<Version> {
+    let bytes: usize = version.members.values().map(|value| value.to_string().len()).sum();
+    ensure!(bytes <= PART_BYTES_MAX / 4, "its properties have more than the limit of {} bytes", PART_BYTES_MAX / 4);
+    Ok(version)
+}
+
+/// A name as AWS generates it, such as `shop-Role-4KQ1ZB7C0XWD`.
+fn generated_name(stack: &str, resource: &Resource) -> String {
+    const DIGITS: &[u8; 32] = b"0123456789ABCDEFGHJKMNPQRSTVWXYZ";
+    let suffix: String = crypto::random_bytes::<12>()
+        .into_iter()
+        .map(|byte| char::from(DIGITS[usize::from(byte) % DIGITS.len()]))
+        .collect();
+    // Parameter Store reserves some beginnings, which the name of a stack can have.
+    let stack = if resource.kind.name == TypeName::Parameter { "CFN" } else { stack };
+    let room = GENERATED_NAME_CHARS_MAX - suffix.len() - 2;
+    let stack = &stack[..stack.len().min(room - resource.id.len().min(room / 2))];
+    format!("{stack}-{}-{suffix}", &resource.id[..resource.id.len().min(room - stack.len())])
+}
+
+/// The errors of services can quote the values of a request.
+fn without_secrets(mut reason: String, mut secrets: Vec<String>) -> String {
+    secrets.sort_by_key(|secret| std::cmp::Reverse(secret.len()));
+    for secret in secrets.iter().filter(|secret| !secret.is_empty()) {
+        // A short secret would also match the stars of another one.
+        reason = reason.split(HIDDEN).map(|part| part.replace(secret, HIDDEN)).collect::<Vec<_>>().join(HIDDEN);
+    }
+    reason
+}

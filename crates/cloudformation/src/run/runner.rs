@@ -1,0 +1,176 @@
+//! The state of a run, its commits, and the choice of the next phase.
+
+use crate::actor::{Actor, Fence};
+use crate::draft::{Draft, Event, shortened};
+use crate::limits::{RETRY_MILLIS_MAX, RUN_TIME};
+use crate::slot::Slot;
+use crate::tables::state::Step;
+use crate::tables::{self, RunStackCommand};
+use crate::{CloudFormation, StackError, Work};
+use operation::{Call, Fault};
+use proto::Enumeration as _;
+use proto::cloudformation::v1::{ResourceStatus, StackStatus as Status};
+use provision::{Account, CallError};
+use replica::{AccountId, Timestamp, cluster};
+use std::collections::BTreeMap;
+use std::sync::Arc;
+
+/// See the module.
+pub(super) struct Run {
+    pub service: Arc<CloudFormation>,
+    pub draft: Draft,
+    /// By logical id. A slot is taken out while a step works on it.
+    pub slots: BTreeMap<String, Slot>,
+    /// The call whose rights the steps have, or why there is none.
+    actor: Result<Call, String>,
+    /// By the node's clock.
+    ends_at: Timestamp,
+}
+
+/// Why a run ends before its operation.
+pub(super) enum Pause {
+    /// The next run begins after so many milliseconds.
+    For(u64),
+    Failed(StackError),
+}
+
+impl From<StackError> for Pause {
+    fn from(cause: StackError) -> Self {
+        Self::Failed(cause)
+    }
+}
+
+impl CloudFormation {
+    /// Continues the operation of a stack, on the leader.
+    pub(crate) async fn continue_due(self: Arc<Self>, command: RunStackCommand) -> Result<RunStackCommand, Fault> {
+        let account: AccountId = command.account.parse().expect("a command names an account");
+        let running = self.spawn(&account, Work::Run, self.clone().run(account.clone(), command.id.clone()));
+        Ok(RunStackCommand { pause_millis: running.await?, ..command })
+    }
+
+    /// Continues an operation. Returns the milliseconds until the next run.
+    pub(crate) async fn run(self: Arc<Self>, account: AccountId, id: String) -> u64 {
+        let running = async {
+            let Some(mut run) = Run::load(self, &account, &id).await? else { return Ok(()) };
+            run.commit().await?; // stops an earlier run
+            run.phases().await
+        };
+        match running.await {
+            Ok(()) | Err(Pause::Failed(StackError::Contended | StackError::NotProposed(_))) => 0,
+            Err(Pause::For(millis)) => millis,
+            Err(Pause::Failed(cause)) => {
+                tracing::warn!(%account, stack = id, ?cause, "failed to continue the operation of a stack");
+                crate::limits::SLOW_POLL_MILLIS
+            }
+        }
+    }
+}
+
+impl Run {
+    async fn load(service: Arc<CloudFormation>, account: &AccountId, id: &str) -> Result<Option<Self>, StackError> {
+        let (view, now) = (service.host.read().await?, service.runtime.now());
+        let Some(record) = tables::stack(&*view, account, id).filter(|record| record.is_running()) else {
+            return Ok(None);
+        };
+        let draft = Draft::of(&*view, &service.host.vault, account, record, now);
+        let actor = match draft.record.role_arn.as_str() {
+            "" => draft
+                .get::<Actor>(&*view, "")?
+                .and_then(|actor| actor.call(&draft.region))
+                .ok_or_else(|| "the caller is not known".to_owned()),
+            role_arn => service.assume(&*view, &draft.arn(), role_arn).map_err(|cause| cause.to_string()),
+        };
+        let (slots, ends_at) = (draft.all(&*view)?, now.plus_millis(RUN_TIME.as_secs() * 1_000));
+        drop(view);
+        Ok(Some(Self { service, draft, slots, actor, ends_at }))
+    }
+
+    async fn phases(&mut self) -> Result<(), Pause> {
+        while self.draft.record.is_running() {
+            match self.draft.record.state() {
+                Status::CreateInProgress | Status::UpdateInProgress | Status::UpdateRollbackInProgress => {
+                    self.converge().await?
+                }
+                _ => self.clean_up().await?,
+            }
+        }
+        Ok(())
+    }
+
+    /// Proposes the changes of the draft.
+    pub(super) async fn commit(&mut self) -> Result<(), StackError> {
+        let command = self.draft.command(None);
+        self.service.host.propose_without_call::<_, StackError>(command).await?;
+        faults::point("cloudformation.run.committed");
+        Ok(())
+    }
+
+    /// Reads the cluster's time for the next changes.
+    pub(super) fn tick(&mut self) -> Timestamp {
+        self.draft.now = cluster::time(&*self.service.host.replica.local(), self.service.runtime.now());
+        self.draft.now
+    }
+
+    /// Ends the run if its time is up.
+    pub(super) fn check_time(&self) -> Result<(), Pause> {
+        if self.service.runtime.now() < self.ends_at { Ok(()) } else { Err(Pause::For(0)) }
+    }
+
+    /// True if an earlier run has begun a step and not ended it.
+    pub(super) fn has_step(&self) -> bool {
+        self.draft.record.step_id().is_some()
+    }
+
+    /// Milliseconds since the step has begun.
+    pub(super) fn step_age(&mut self) -> u64 {
+        let began_at = self.draft.operation().step.as_ref().map_or(u64::MAX, |step| step.began_at);
+        self.tick().as_millis().saturating_sub(began_at)
+    }
+
+    /// Commits the intent of a step, which the draft has.
+    pub(super) async fn begin_step(&mut self) -> Result<(), StackError> {
+        self.draft.operation().step =
+            Some(Step { id: crypto::random_bytes::<16>().to_vec(), began_at: self.draft.now.as_millis() });
+        self.commit().await
+    }
+
+    /// A client for the step that has begun.
+    pub(super) fn account(&self) -> anyhow::Result<Account> {
+        let (actor, record) = (self.actor.clone().map_err(anyhow::Error::msg)?, &self.draft.record);
+        let step = record.step_id().map(|id| Fence { id, stack_id: record.id.clone(), revision: record.revision });
+        Ok(self.service.account(actor, step))
+    }
+
+    /// Ends the run if a later attempt at the step can succeed.
+    pub(super) fn check_retry(&mut self, cause: &anyhow::Error) -> Result<(), Pause> {
+        let is_transient = matches!(cause.downcast_ref(), Some(CallError::Transient(_)));
+        if is_transient && self.step_age() < RETRY_MILLIS_MAX { Err(Pause::For(0)) } else { Ok(()) }
+    }
+
+    /// Adds an event of a resource.
+    pub(super) fn emit(
+        &mut self,
+        id: &str,
+        (kind, physical_id): (&str, &str),
+        status: ResourceStatus,
+        reason: &str,
+    ) -> Result<(), StackError> {
+        self.tick();
+        let [logical_id, physical_id, kind, status] = [id, physical_id, kind, status.aws_name()].map(str::to_owned);
+        self.draft.emit(Event { logical_id, physical_id, kind, status, reason: shortened(reason), ..Event::default() })
+    }
+
+    /// Sets the status of a resource, with an event, and writes its slot.
+    pub(super) fn set_status(
+        &mut self,
+        id: &str,
+        slot: &mut Slot,
+        status: ResourceStatus,
+        reason: &str,
+    ) -> Result<(), StackError> {
+        self.emit(id, (&slot.kind, slot.physical_id()), status, reason)?;
+        (slot.status, slot.reason, slot.updated_at) =
+            (status.aws_name().to_owned(), shortened(reason), self.draft.now.as_millis());
+        self.draft.put(id, slot)
+    }
+}

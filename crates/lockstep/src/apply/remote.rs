@@ -1,0 +1,93 @@
+//! Makes the calls of `apply` over the network.
+
+use super::accounts::Access;
+use client::Client;
+use client::tonic::{Code, Status, async_trait};
+use proto::{Encoded, ram, sns};
+use provision::{Api, CallError, Request};
+use serde_json::Value;
+use std::time::Duration;
+
+/// The way to one account.
+pub(super) struct Remote {
+    access: Access,
+    account: String,
+    /// For the Region of `access`.
+    client: Client,
+}
+
+impl Remote {
+    pub(super) fn new(access: Access, account: &str) -> anyhow::Result<Self> {
+        Ok(Self { client: access.client(&access.region, account)?, access, account: account.to_owned() })
+    }
+}
+
+/// Returns the response of the one of these operations that the request names.
+macro_rules! over_grpc {
+    ($client:expr, $request:expr, $service:ident: $($message:ident $method:ident,)+) => {
+        $(if $request.operation == <$service::v1::$message as proto::Operation>::NAME && $request.service == stringify!($service) {
+            let (message, _) = proto::from_json::<$service::v1::$message>($request.body.to_string().as_bytes()).map_err(invalid)?;
+            let response = $client.$service().$method(message).await.map_err(rejected)?.into_inner();
+            return Ok(serde_json::from_slice(&Encoded::of(&response).json()).expect("a message is written as JSON"));
+        })+
+    };
+}
+
+#[async_trait]
+impl Api for Remote {
+    async fn call(&self, request: Request<'_>) -> Result<Value, CallError> {
+        let client = match request.region == self.access.region {
+            true => self.client.clone(),
+            false => self
+                .access
+                .client(request.region, &self.account)
+                .map_err(|cause| CallError::Transient(cause.to_string()))?,
+        };
+        // `Client::call` has neither the maps of AWS Query nor REST.
+        over_grpc!(client, request, sns:
+            CreateTopicRequest create_topic,
+            GetSubscriptionAttributesRequest get_subscription_attributes,
+            GetTopicAttributesRequest get_topic_attributes,
+            ListSubscriptionsByTopicRequest list_subscriptions_by_topic,
+            ListTagsForResourceRequest list_tags_for_resource,
+            SetSubscriptionAttributesRequest set_subscription_attributes,
+            SetTopicAttributesRequest set_topic_attributes,
+            SubscribeRequest subscribe,
+            TagResourceRequest tag_resource,
+            UntagResourceRequest untag_resource,
+        );
+        over_grpc!(client, request, ram:
+            AssociateResourceShareRequest associate_resource_share,
+            CreateResourceShareRequest create_resource_share,
+            DisassociateResourceShareRequest disassociate_resource_share,
+            GetResourceShareAssociationsRequest get_resource_share_associations,
+            GetResourceSharesRequest get_resource_shares,
+            TagResourceRequest tag_resource,
+            UntagResourceRequest untag_resource,
+            UpdateResourceShareRequest update_resource_share,
+        );
+        client.call(request.service, request.operation, &request.body).await.map_err(|cause| match cause {
+            client::CallError::Refused { code, message } => CallError::Rejected { code, message },
+            client::CallError::NoAnswer(cause) => CallError::Transient(cause),
+        })
+    }
+
+    async fn pause(&self, duration: Duration) {
+        tokio::time::sleep(duration).await;
+    }
+}
+
+fn invalid(cause: proto::Unreadable) -> CallError {
+    let message = match cause {
+        proto::Unreadable::Malformed(text) => text.to_string(),
+        proto::Unreadable::Invalid(invalid) => invalid.to_string(),
+    };
+    CallError::Rejected { code: "ValidationException".to_owned(), message }
+}
+
+fn rejected(status: Status) -> CallError {
+    match status.code() {
+        Code::Unavailable => CallError::Transient(status.message().to_owned()),
+        code => CallError::Rejected { code: format!("{code:?}"), message: status.message().to_owned() },
+    }
+}

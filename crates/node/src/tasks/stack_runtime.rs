@@ -1,0 +1,92 @@
+//! What the stacks of CloudFormation get from their node: the gateway for their calls, and threads.
+
+use crate::base::limits;
+use crate::state::member::Member;
+use cloudformation::{Runtime, Work};
+use futures::future::BoxFuture;
+use gateway::Gateway;
+use operation::{Call, Fault};
+use replica::{AccountId, Clock, Region, RequestId, Timestamp, Unavailable};
+use std::collections::BTreeMap;
+use std::sync::{Arc, Mutex, PoisonError, Weak};
+use std::time::Duration;
+use tokio::runtime::Handle;
+use tokio::sync::{Semaphore, SetOnce};
+use tokio_util::sync::CancellationToken;
+use tokio_util::task::TaskTracker;
+
+/// The gateway of the clients' port, once that is open. It owns the services, so they refer to it weakly.
+pub(crate) type LateGateway = Arc<SetOnce<Weak<Gateway>>>;
+
+/// The runtime of one Region.
+pub(crate) struct StackRuntime {
+    gateway: LateGateway,
+    region: Region,
+    clock: Arc<dyn Clock>,
+    tasks: TaskTracker,
+    stopping: CancellationToken,
+    /// The threads that each account may begin.
+    places: Mutex<BTreeMap<(AccountId, Work), Arc<Semaphore>>>,
+}
+
+impl StackRuntime {
+    pub(crate) fn new(member: &Member, region: Region, gateway: LateGateway) -> Self {
+        let (clock, tasks, stopping) = (member.clock.clone(), member.tasks.clone(), member.stopping().clone());
+        Self { gateway, region, clock, tasks, stopping, places: Mutex::default() }
+    }
+
+    fn gateway(&self) -> Result<Arc<Gateway>, Fault> {
+        Ok(self.gateway.get().and_then(Weak::upgrade).ok_or(Unavailable::NoLeader)?)
+    }
+
+    /// The error for a Region that the gateway does not serve. The own one is still starting.
+    fn unserved(&self, region: &Region) -> Fault {
+        match *region == self.region {
+            true => Unavailable::NoLeader.into(),
+            false => Fault::validation(format!("This cluster does not serve the Region {region}.")),
+        }
+    }
+}
+
+#[async_trait::async_trait]
+impl Runtime for StackRuntime {
+    async fn call(&self, call: Call, service: &str, operation: &str, request: Vec<u8>) -> Result<Vec<u8>, Fault> {
+        let (gateway, region) = (self.gateway()?, call.region.clone());
+        let (service, operation) = (service.to_owned(), operation.to_owned());
+        // A task of its own runs to its audit record, also when the run is dropped.
+        let calling = self.tasks.spawn(async move { gateway.call(call, &service, &operation, request).await });
+        calling.await.map_err(|_| Unavailable::Poison)?.unwrap_or_else(|| Err(self.unserved(&region)))
+    }
+
+    async fn has_taken_effect(&self, call: &Call, service: &str, id: RequestId) -> Result<bool, Fault> {
+        self.gateway()?
+            .has_taken_effect(&call.region, service, id)
+            .await
+            .unwrap_or_else(|| Err(self.unserved(&call.region)))
+    }
+
+    fn spawn(&self, account: &AccountId, work: Work, task: BoxFuture<'static, ()>) {
+        let places = {
+            let mut all = self.places.lock().unwrap_or_else(PoisonError::into_inner);
+            all.retain(|_, places| Arc::strong_count(places) > 1); // those with work
+            all.entry((account.clone(), work))
+                .or_insert_with(|| Arc::new(Semaphore::new(limits::STACK_THREADS_MAX)))
+                .clone()
+        };
+        let stopping = self.stopping.clone();
+        self.tasks.spawn(async move {
+            let Some(Ok(_place)) = stopping.run_until_cancelled(places.acquire_owned()).await else { return };
+            // The process's hook has logged a panic.
+            let _ = tokio::task::spawn_blocking(move || Handle::current().block_on(stopping.run_until_cancelled(task)))
+                .await;
+        });
+    }
+
+    async fn pause(&self, duration: Duration) {
+        tokio::time::sleep(duration).await;
+    }
+
+    fn now(&self) -> Timestamp {
+        self.clock.now()
+    }
+}

@@ -1,0 +1,178 @@
+//! Calls to one account and Region.
+
+use crate::{Api, CallError, Effect, Request};
+use anyhow::{Context as _, Result};
+use serde_json::{Map, Value};
+use std::sync::{Arc, Mutex, MutexGuard, PoisonError};
+use std::time::Duration;
+use template::Attributes;
+use uuid::Uuid;
+
+/// AWS's codes for a resource that does not exist, without `Exception`.
+const NOT_FOUND: [&str; 7] = [
+    "NoSuchEntity",
+    "NotFound",
+    "ParameterNotFound",
+    "ResourceNotFound",
+    "ResourcePolicyNotFound",
+    "TrailNotFound",
+    "UnknownResource",
+];
+
+/// Maximum number of pages that are read for a list. IAM's quotas for one user, group or role fit into one page.
+const PAGES_MAX: usize = 100;
+
+/// A client of one account. A stack has a new one for each step.
+#[derive(Clone)]
+pub struct Account {
+    api: Arc<dyn Api>,
+    region: String,
+    /// Its number.
+    name: String,
+    /// The same in every attempt at a step.
+    token: Option<String>,
+    progress: Arc<Mutex<Progress>>,
+}
+
+/// How far a step has got.
+#[derive(Default)]
+struct Progress {
+    /// True if the next write is the [`Effect::Creation`].
+    creates_next: bool,
+    /// `None` until a write has succeeded. Then what is known of a new resource.
+    written: Option<Attributes>,
+}
+
+impl Account {
+    /// A client of the account with this number. `token` identifies a step of a stack.
+    pub fn new(api: Arc<dyn Api>, region: &str, name: &str, token: Option<String>) -> Self {
+        Self { api, region: region.to_owned(), name: name.to_owned(), token, progress: Arc::default() }
+    }
+
+    /// `None` if no call has changed anything. Otherwise the attributes of the resource that was created, as far as they are known.
+    pub fn written(&self) -> Option<Attributes> {
+        self.progress().written.clone()
+    }
+
+    /// Notes a resource that exists, so that it can be deleted if a later call fails.
+    pub(crate) fn note_created(&self, attributes: Attributes) -> Attributes {
+        self.progress().written.insert(attributes).clone()
+    }
+
+    /// Makes the next write the [`Effect::Creation`].
+    pub(crate) fn begin_creation(&self) {
+        self.progress().creates_next = true;
+    }
+
+    fn progress(&self) -> MutexGuard<'_, Progress> {
+        self.progress.lock().unwrap_or_else(PoisonError::into_inner)
+    }
+
+    /// See [`Api::has_created`].
+    pub(crate) async fn has_created(&self, service: &str) -> Result<bool> {
+        Ok(self.api.has_created(service).await?)
+    }
+
+    pub(crate) async fn pause(&self, duration: Duration) {
+        self.api.pause(duration).await;
+    }
+
+    /// The id for a new version of a secret.
+    pub(crate) fn token(&self) -> String {
+        self.token.clone().unwrap_or_else(|| Uuid::new_v4().to_string())
+    }
+
+    /// The Region that it calls.
+    pub(crate) fn region(&self) -> &str {
+        &self.region
+    }
+
+    /// Its number.
+    pub(crate) fn name(&self) -> &str {
+        &self.name
+    }
+
+    /// The ARN of a resource of this account and Region.
+    pub(crate) fn arn(&self, service: &str, resource: &str) -> String {
+        format!("arn:{}:{service}:{}:{}:{resource}", partition(self.region()), self.region(), self.name)
+    }
+
+    /// The same account in another Region, at the same endpoint.
+    pub(crate) fn in_region(&self, region: &str) -> Self {
+        Self { region: region.to_owned(), ..self.clone() }
+    }
+
+    /// Calls an operation.
+    pub(crate) async fn call(&self, service: &str, operation: &str, request: Value) -> Result<Value> {
+        self.send(service, operation, request).await.with_context(|| format!("{service} {operation}"))
+    }
+
+    /// As [`Self::call`]. Returns `None` if the resource does not exist.
+    pub(crate) async fn find(&self, service: &str, operation: &str, request: Value) -> Result<Option<Value>> {
+        match self.send(service, operation, request).await {
+            Err(error) if NOT_FOUND.iter().any(|code| error.is(code)) => Ok(None),
+            answer => answer.map(Some).with_context(|| format!("{service} {operation}")),
+        }
+    }
+
+    /// Calls an operation that deletes something, which may be gone already.
+    pub(crate) async fn remove(&self, service: &str, operation: &str, request: Value) -> Result<()> {
+        self.find(service, operation, request).await.map(drop)
+    }
+
+    pub(crate) async fn send(&self, service: &str, operation: &str, mut body: Value) -> Result<Value, CallError> {
+        drop_nulls(&mut body);
+        let effect = match ["Describe", "Get", "List"].iter().any(|verb| operation.starts_with(verb)) {
+            true => Effect::Read,
+            false if std::mem::take(&mut self.progress().creates_next) => Effect::Creation,
+            false => Effect::Write,
+        };
+        let answer = self.api.call(Request { region: &self.region, service, operation, body, effect }).await?;
+        if effect != Effect::Read {
+            self.progress().written.get_or_insert_default();
+        }
+        Ok(answer)
+    }
+
+    /// Returns every entry of a list of IAM.
+    pub(crate) async fn list(
+        &self,
+        operation: &str,
+        mut request: Map<String, Value>,
+        member: &str,
+    ) -> Result<Vec<Value>> {
+        let mut entries = Vec::new();
+        for _ in 0..PAGES_MAX {
+            let mut answer = self.call("iam", operation, Value::Object(request.clone())).await?;
+            if let Value::Array(page) = answer[member].take() {
+                entries.extend(page);
+            }
+            if answer["IsTruncated"] != true {
+                return Ok(entries);
+            }
+            request.insert("Marker".to_owned(), answer["Marker"].take());
+        }
+        anyhow::bail!("iam {operation}: the list has no end")
+    }
+}
+
+/// Leaves out the members without a value. AWS Query has no null.
+fn drop_nulls(request: &mut Value) {
+    match request {
+        Value::Object(members) => {
+            members.retain(|_, value| !value.is_null());
+            members.values_mut().for_each(drop_nulls);
+        }
+        Value::Array(list) => list.iter_mut().for_each(drop_nulls),
+        _ => {}
+    }
+}
+
+/// The partition of a Region, such as `aws`.
+pub fn partition(region: &str) -> &'static str {
+    match region {
+        region if region.starts_with("cn-") => "aws-cn",
+        region if region.starts_with("us-gov-") => "aws-us-gov",
+        _ => "aws",
+    }
+}

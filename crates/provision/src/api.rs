@@ -1,0 +1,68 @@
+//! The way to a cluster.
+
+use async_trait::async_trait;
+use serde_json::Value;
+use std::time::Duration;
+
+/// Makes calls with the credentials of one account.
+#[async_trait]
+pub trait Api: Send + Sync {
+    /// Calls an operation. The request and the response are AWS JSON, whatever the protocol of the service.
+    async fn call(&self, request: Request<'_>) -> Result<Value, CallError>;
+
+    /// True if an earlier attempt's call of [`Effect::Creation`] to this service has taken effect.
+    async fn has_created(&self, _service: &str) -> Result<bool, CallError> {
+        Ok(false)
+    }
+
+    /// Waits.
+    async fn pause(&self, duration: Duration);
+}
+
+/// A call. It can contain secrets, so it has no Debug.
+pub struct Request<'a> {
+    /// The Region to call.
+    pub region: &'a str,
+    /// The name in signatures, such as `acm-pca`.
+    pub service: &'a str,
+    /// Such as `CreateKey`.
+    pub operation: &'a str,
+    /// Its members.
+    pub body: Value,
+    /// What it does.
+    pub effect: Effect,
+}
+
+/// What a call does.
+#[derive(Debug, Clone, Copy, PartialEq, Eq)]
+pub enum Effect {
+    /// It changes nothing.
+    Read,
+    /// Making it twice does no harm.
+    Write,
+    /// It creates the resource of a step. Every attempt at the step must get the outcome of the first one.
+    Creation,
+}
+
+/// Why a call has no response.
+#[derive(Debug, Clone, PartialEq, Eq, thiserror::Error)]
+pub enum CallError {
+    /// An error of AWS's API.
+    #[error("{code}: {message}")]
+    Rejected {
+        /// Such as `ResourceNotFoundException`.
+        code: String,
+        /// It may be empty.
+        message: String,
+    },
+    /// A later attempt can succeed. This one may have taken effect.
+    #[error("{0}")]
+    Transient(String),
+}
+
+impl CallError {
+    /// True for this code, with or without `Exception`.
+    pub fn is(&self, plain_code: &str) -> bool {
+        matches!(self, Self::Rejected { code, .. } if code.trim_end_matches("Exception") == plain_code)
+    }
+}

@@ -1,0 +1,74 @@
+//! Reads what a template takes from a cluster: parameters of Parameter Store, exports and dynamic references.
+
+use crate::{Account, partition};
+use anyhow::{Context as _, Result, anyhow, ensure};
+use proto::reference::Reference;
+use serde_json::json;
+use std::collections::BTreeMap;
+use template::{Environment, Known, Resolved, Resource, Stack, Template};
+
+/// Returns the environment of a stack in an account, with the values that the template needs from there.
+///
+/// # Errors
+/// If a call fails, or a parameter is a SecureString.
+pub async fn environment(
+    account: &Account,
+    stack: &str,
+    template: &Template,
+    given: &BTreeMap<String, String>,
+) -> Result<Environment> {
+    let mut stored = BTreeMap::new();
+    for name in template.stored_parameters(given) {
+        let Some(answer) = account.find("ssm", "GetParameter", json!({ "Name": name })).await? else { continue };
+        let parameter = &answer["Parameter"];
+        ensure!(
+            parameter["Type"] != "SecureString",
+            "{name} is a SecureString, which only {{{{resolve:ssm-secure:{name}}}}} can read"
+        );
+        stored.insert(name.to_owned(), parameter["Value"].as_str().unwrap_or_default().to_owned());
+    }
+    let [stack, region, partition, account] =
+        [stack, account.region(), partition(account.region()), account.name()].map(str::to_owned);
+    Ok(Environment { stack, region, partition, account, stored, ..Environment::default() })
+}
+
+impl Account {
+    /// Returns the values of all exports.
+    ///
+    /// # Errors
+    /// If a call fails.
+    pub async fn exports(&self) -> Result<BTreeMap<String, String>> {
+        let (mut all, mut request) = (BTreeMap::new(), json!({}));
+        loop {
+            let page = self.call("cloudformation", "ListExports", request).await?;
+            let exports = page["Exports"].as_array().into_iter().flatten();
+            all.extend(
+                exports.filter_map(|one| Some((one["Name"].as_str()?.to_owned(), one["Value"].as_str()?.to_owned()))),
+            );
+            let Some(token) = page["NextToken"].as_str() else { return Ok(all) };
+            request = json!({ "NextToken": token });
+        }
+    }
+}
+
+/// Reads the values of a resource's dynamic references.
+///
+/// # Errors
+/// If one has no value, or makes a property invalid.
+pub async fn resolve(account: &Account, stack: &Stack, resource: &Resource, known: &mut Known) -> Result<()> {
+    let mut values = Resolved::new();
+    for text in stack.references(resource, known)? {
+        let value = value_of(account, &text).await.with_context(|| text.clone())?;
+        values.insert(text, value);
+    }
+    Ok(stack.resolve(resource, values, known)?)
+}
+
+async fn value_of(account: &Account, text: &str) -> Result<String> {
+    let inner = text.trim_start_matches('{').trim_end_matches('}').trim();
+    let reference =
+        Reference::parse(inner).context("this is no dynamic reference")?.map_err(|reason| anyhow!(reason))?;
+    let (service, operation, request) = reference.request();
+    let response = account.send(service, operation, request).await?;
+    Ok(reference.value(response).map_err(|reason| anyhow!(reason))?.to_string())
+}

@@ -1,0 +1,18 @@
+//! Creates, changes and deletes the resources of a template, by the calls that any client of AWS would make. An [`Api`] makes the calls: over
+//! the network for `lockstep apply`, and inside a node for stacks.
+//!
+//! A [`Plan`] has no state: it finds resources by their names, and deletes nothing. A stack remembers each resource as a [`Physical`], and
+//! takes one step of [`managed`] at a time.
+
+mod account;
+mod api;
+mod inputs;
+pub mod managed;
+mod plan;
+mod resources;
+
+pub use account::{Account, partition};
+pub use api::{Api, CallError, Effect, Request};
+pub use inputs::{environment, resolve};
+pub use managed::Physical;
+pub use plan::Plan;

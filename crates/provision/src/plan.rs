@@ -1,0 +1,178 @@
+//! The difference between a template and a cluster, and the calls that remove it.
+
+use crate::{Account, resources};
+use anyhow::{Context as _, Result, ensure};
+use std::collections::{BTreeMap, BTreeSet};
+use template::{Change, Edit, Found, Known, Resource, Stack, TypeName, Wanted, compare};
+
+/// The changes of each resource, in order.
+pub struct Plan<'a> {
+    stack: &'a Stack,
+    accounts: &'a BTreeMap<String, Account>,
+    steps: Vec<Step<'a>>,
+    known: Known,
+}
+
+struct Step<'a> {
+    resource: &'a Resource,
+    /// The name in the cluster. `None` if it depends on a resource that does not exist yet.
+    name: Option<String>,
+    found: Option<Found>,
+    change: Change,
+}
+
+impl<'a> Plan<'a> {
+    /// Reads every resource of the template. Changes nothing.
+    ///
+    /// # Errors
+    /// If a call fails, or a resource cannot be changed as the template asks.
+    pub async fn new(stack: &'a Stack, accounts: &'a BTreeMap<String, Account>) -> Result<Self> {
+        let mut plan = Self { stack, accounts, steps: Vec::new(), known: stack.known() };
+        // The resources that will change, and those that depend on them.
+        let (mut names, mut pending) = (BTreeSet::new(), BTreeSet::new());
+        for resource in stack.resources() {
+            // A dependency can create or change the target of a dynamic reference.
+            let waits = !resource.dependencies.is_disjoint(&pending);
+            if !waits {
+                plan.resolve(resource).await.map_err(|cause| at_resource(cause, resource))?;
+            }
+            let wanted = stack.wanted(resource, &plan.known)?;
+            if let Some(name) = &wanted.name {
+                let bus = wanted.value("EventBusName").map(ToString::to_string);
+                let is_new = names.insert((resource.kind.name, wanted.account, bus, name.clone()))
+                    || wanted.is_later("EventBusName");
+                ensure!(
+                    is_new || is_shared(resource.kind.name),
+                    "{}: another resource of this type has the name {name}",
+                    at(resource)
+                );
+            }
+            let step = plan.step(resource, &wanted).await.map_err(|cause| at_resource(cause, resource))?;
+            if let Some(found) = &step.found {
+                stack.learn(resource, found.attributes.clone(), &mut plan.known)?;
+            }
+            if waits || !matches!(step.change, Change::Nothing) {
+                pending.insert(resource.id.clone());
+            }
+            plan.steps.push(step);
+        }
+        Ok(plan)
+    }
+
+    /// Reads the values of a resource's dynamic references.
+    async fn resolve(&mut self, resource: &Resource) -> Result<()> {
+        crate::resolve(&self.accounts[self.stack.account(resource)], self.stack, resource, &mut self.known).await
+    }
+
+    async fn step(&self, resource: &'a Resource, wanted: &Wanted<'_>) -> Result<Step<'a>> {
+        let found = match &wanted.name {
+            Some(name) => resources::find(&self.accounts[wanted.account], wanted, name).await?,
+            None => None,
+        };
+        let change = compare(wanted, found.as_ref())?;
+        Ok(Step { resource, name: wanted.name.clone(), found, change })
+    }
+
+    /// True if the cluster already has the template's state.
+    pub fn is_done(&self) -> bool {
+        self.steps.iter().all(|step| matches!(step.change, Change::Nothing))
+    }
+
+    /// Returns the difference for people, without secrets.
+    pub fn text(&self) -> String {
+        let (mut text, mut counts) = (String::new(), [0; 3]);
+        for step in &self.steps {
+            let (count, sign, edits) = match &step.change {
+                Change::Create(edits) => (0, '+', edits.as_slice()),
+                Change::Update(edits) => (1, '~', edits.as_slice()),
+                Change::Nothing => {
+                    counts[2] += 1;
+                    continue;
+                }
+            };
+            counts[count] += 1;
+            let name = step.name.as_deref().unwrap_or("(named later)");
+            text += &format!("{sign} {} {} {name}\n", step.resource.id, step.resource.kind);
+            edits.iter().for_each(|edit| text += &format!("    {}\n", shown(edit)));
+        }
+        let [new, changed, same] = counts;
+        text + &format!("{new} to create, {changed} to change, {same} unchanged")
+    }
+
+    /// Makes all changes, and tells `note` of each. Returns the attributes of all resources.
+    ///
+    /// # Errors
+    /// If a call fails. Earlier changes are kept.
+    pub async fn execute(mut self, note: fn(&str)) -> Result<Known> {
+        for step in std::mem::take(&mut self.steps) {
+            let resource = step.resource;
+            self.close(step, note).await.map_err(|cause| at_resource(cause, resource))?;
+        }
+        Ok(self.known)
+    }
+
+    async fn close(&mut self, mut step: Step<'a>, note: fn(&str)) -> Result<()> {
+        if matches!(step.change, Change::Nothing) {
+            return Ok(());
+        }
+        // Computed again, because values of newly created resources are now known.
+        self.resolve(step.resource).await?;
+        let wanted = self.stack.wanted(step.resource, &self.known)?;
+        let name = wanted.name.as_deref().context("its name is not known")?;
+        let account = &self.accounts[wanted.account];
+        if step.name.is_none() {
+            step.found = resources::find(account, &wanted, name).await?;
+            if let Some(found) = &step.found {
+                self.stack.learn(step.resource, found.attributes.clone(), &mut self.known)?;
+            }
+        }
+        let done = match (compare(&wanted, step.found.as_ref())?, &step.found) {
+            (Change::Create(edits), _) => {
+                let attributes = resources::create(account, &wanted, name, &edits).await?;
+                self.stack.learn(step.resource, attributes, &mut self.known)?;
+                "created"
+            }
+            (Change::Update(edits), Some(found)) => {
+                resources::change(account, &wanted, name, found, &edits).await?;
+                "changed"
+            }
+            _ => return Ok(()),
+        };
+        note(&format!("{done} {} {name}", step.resource.kind));
+        Ok(())
+    }
+}
+
+/// True for types of which several resources may have the same name. Each of them adds to it.
+fn is_shared(kind: TypeName) -> bool {
+    use TypeName::{GroupMembers, GroupPolicy, InlinePolicy, RolePolicy, Subscription, UserPolicy};
+    matches!(kind, InlinePolicy | UserPolicy | GroupPolicy | RolePolicy | GroupMembers | Subscription)
+}
+
+fn at(resource: &Resource) -> String {
+    format!("line {}: {}", resource.line, resource.id)
+}
+
+/// A problem of the template has its place already.
+fn at_resource(cause: anyhow::Error, resource: &Resource) -> anyhow::Error {
+    if cause.is::<template::Problem>() { cause } else { cause.context(at(resource)) }
+}
+
+/// True if a value may have a URL with a password, as the endpoint of a subscription can.
+fn has_login(value: &serde_json::Value) -> bool {
+    value
+        .to_string()
+        .split("://")
+        .skip(1)
+        .any(|rest| rest.split(['/', '"']).next().is_some_and(|host| host.contains('@')))
+}
+
+fn shown(edit: &Edit) -> String {
+    let has_entries = !edit.added.is_empty() || !edit.removed.is_empty();
+    match &edit.value {
+        _ if has_entries => format!("{edit:?}"),
+        _ if edit.is_secret || edit.value.as_ref().is_some_and(has_login) => format!("{edit:?} = (secret)"),
+        Some(value) => format!("{edit:?} = {value}"),
+        None => format!("{edit:?} = (known later)"),
+    }
+}

@@ -1,0 +1,75 @@
+//! AWS::SSM::Parameter.
+//!
+//! <https://docs.aws.amazon.com/AWSCloudFormation/latest/TemplateReference/aws-resource-ssm-parameter.html>
+
+use super::{added_tags, kept, members, tags, wanted_tags, with};
+use crate::Account;
+use anyhow::Result;
+use serde_json::json;
+use template::{Attributes, Edit, Found, Wanted};
+
+const TAG: [&str; 2] = ["Key", "Value"];
+/// All members except the tags. PutParameter writes all of them at once.
+const MEMBERS: [&str; 7] = ["AllowedPattern", "DataType", "Description", "KeyId", "Tier", "Type", "Value"];
+/// For this value, Parameter Store chooses the tier.
+const CHOSEN_TIER: &str = "Intelligent-Tiering";
+
+pub(super) async fn find(account: &Account, wanted: &Wanted<'_>, name: &str) -> Result<Option<Found>> {
+    let request = json!({ "Name": name, "WithDecryption": true });
+    let Some(answer) = account.find("ssm", "GetParameter", request).await? else { return Ok(None) };
+    let mut found = members(&answer["Parameter"], &["DataType", "Type", "Value"]);
+    let filter = json!({ "Key": "Name", "Option": "Equals", "Values": [name] });
+    let answer = account.call("ssm", "DescribeParameters", json!({ "ParameterFilters": [filter] })).await?;
+    let described = members(&answer["Parameters"][0], &["AllowedPattern", "Description", "KeyId", "Tier"]);
+    found.members.extend(described.members);
+    if wanted.value("Tier") == Some(&json!(CHOSEN_TIER)) {
+        found.members.insert("Tier", json!(CHOSEN_TIER));
+    }
+    if wanted.value("Tags").is_some() {
+        let request = json!({ "ResourceType": "Parameter", "ResourceId": name });
+        let answer = account.call("ssm", "ListTagsForResource", request).await?;
+        found.members.insert("Tags", tags(&answer["TagList"], TAG));
+    }
+    Ok(Some(found))
+}
+
+pub(super) async fn create(account: &Account, wanted: &Wanted<'_>, name: &str) -> Result<Attributes> {
+    let request = with(with(wanted.request(&MEMBERS), "Name", name), "Tags", wanted_tags(wanted, TAG));
+    account.call("ssm", "PutParameter", request.into()).await?;
+    Ok(Attributes::new())
+}
+
+pub(super) async fn change(
+    account: &Account,
+    wanted: &Wanted<'_>,
+    name: &str,
+    found: &Found,
+    edits: &[Edit],
+) -> Result<()> {
+    if edits.iter().any(|edit| edit.name != "Tags") {
+        // A SecureString keeps its key.
+        let mut request = kept(found, wanted, &MEMBERS);
+        if request.get("Type").is_some_and(|kind| kind != "SecureString") {
+            request.remove("KeyId");
+        }
+        let request = with(with(request, "Name", name), "Overwrite", true);
+        account.call("ssm", "PutParameter", request.into()).await?;
+    }
+    let resource =
+        || json!({ "ResourceType": "Parameter", "ResourceId": name }).as_object().cloned().unwrap_or_default();
+    for edit in edits.iter().filter(|edit| edit.name == "Tags") {
+        if !edit.added.is_empty() {
+            let request = with(resource(), "Tags", added_tags(edit, TAG));
+            account.call("ssm", "AddTagsToResource", request.into()).await?;
+        }
+        if !edit.removed.is_empty() {
+            let request = with(resource(), "TagKeys", edit.removed.clone());
+            account.call("ssm", "RemoveTagsFromResource", request.into()).await?;
+        }
+    }
+    Ok(())
+}
+
+pub(super) async fn delete(account: &Account, name: &str) -> Result<()> {
+    account.remove("ssm", "DeleteParameter", json!({ "Name": name })).await
+}

@@ -1,0 +1,37 @@
+//! AWS::SSM::ResourcePolicy. A parameter has at most one.
+//!
+//! <https://docs.aws.amazon.com/AWSCloudFormation/latest/TemplateReference/aws-resource-ssm-resourcepolicy.html>
+
+use super::{attributes, policy, text};
+use crate::{Account, Physical};
+use anyhow::Result;
+use serde_json::{Value, json};
+use template::{Attributes, Found, Wanted};
+
+pub(super) async fn find(account: &Account, arn: &str) -> Result<Option<Found>> {
+    Ok(read(account, arn).await?.map(|there| Found {
+        attributes: attributes(&["PolicyId"], &text(&there["PolicyId"])),
+        members: [("Policy", policy(&there["Policy"]))].into(),
+    }))
+}
+
+async fn read(account: &Account, arn: &str) -> Result<Option<Value>> {
+    let answer = account.find("ssm", "GetResourcePolicies", json!({ "ResourceArn": arn })).await?;
+    Ok(answer.and_then(|answer| answer["Policies"].get(0).cloned()))
+}
+
+pub(super) async fn put(account: &Account, wanted: &Wanted<'_>, arn: &str) -> Result<Attributes> {
+    // The id and hash of the current policy allow its replacement.
+    let mut request = read(account, arn).await?.unwrap_or_default();
+    request["ResourceArn"] = arn.into();
+    request["Policy"] = wanted.value("Policy").map(text).into();
+    let answer = account.call("ssm", "PutResourcePolicy", request).await?;
+    Ok(attributes(&["PolicyId"], &text(&answer["PolicyId"])))
+}
+
+pub(super) async fn delete(account: &Account, policy: &Physical) -> Result<()> {
+    let Some(there) = read(account, &policy.name).await? else { return Ok(()) };
+    let request =
+        json!({ "ResourceArn": policy.name, "PolicyId": there["PolicyId"], "PolicyHash": there["PolicyHash"] });
+    account.remove("ssm", "DeleteResourcePolicy", request).await
+}

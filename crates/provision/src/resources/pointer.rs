@@ -1,0 +1,27 @@
+//! Finds resources that have neither a name nor an alias. A managed stack remembers their ARNs. For `apply`, a parameter does.
+
+use super::text;
+use crate::Account;
+use anyhow::Result;
+use serde_json::json;
+use template::Wanted;
+
+/// Returns the ARN of a resource. `None` if it was not created yet.
+pub(super) async fn read(account: &Account, wanted: &Wanted<'_>, name: &str) -> Result<Option<String>> {
+    if wanted.is_managed {
+        return Ok(wanted.id.clone());
+    }
+    let answer = account.find("ssm", "GetParameter", json!({ "Name": name })).await?;
+    Ok(answer.map(|answer| text(&answer["Parameter"]["Value"])))
+}
+
+/// Notes the ARN of a new resource.
+pub(super) async fn write(account: &Account, wanted: &Wanted<'_>, name: &str, arn: &str) -> Result<()> {
+    account.note_created(super::attributes(&["Ref"], arn));
+    if !wanted.is_managed {
+        account
+            .call("ssm", "PutParameter", json!({ "Name": name, "Type": "String", "Value": arn, "Overwrite": true }))
+            .await?;
+    }
+    Ok(())
+}

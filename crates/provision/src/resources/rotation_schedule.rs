@@ -1,0 +1,43 @@
+//! AWS::SecretsManager::RotationSchedule: the rotation of a secret.
+//!
+//! <https://docs.aws.amazon.com/AWSCloudFormation/latest/TemplateReference/aws-resource-secretsmanager-rotationschedule.html>
+
+use super::{members, with};
+use crate::{Account, Physical};
+use anyhow::{Result, ensure};
+use serde_json::{Value, json};
+use template::{Attributes, Found, Wanted};
+
+/// The rotator of databases that stands for `HostedRotationLambda`.
+const HOSTED: &str = "function:lockstep-databases";
+
+pub(super) async fn find(account: &Account, wanted: &Wanted<'_>, secret: &str) -> Result<Option<Found>> {
+    let answer = account.find("secretsmanager", "DescribeSecret", json!({ "SecretId": secret })).await?;
+    let rotating = answer.filter(|secret| secret["RotationEnabled"] == true);
+    Ok(rotating.map(|secret| {
+        let mut found = members(&secret, &["RotationLambdaARN", "RotationRules"]);
+        let hosted = wanted
+            .value("HostedRotationLambda")
+            .filter(|_| secret["RotationLambdaARN"] == account.arn("lambda", HOSTED));
+        found.members.extend(hosted.map(|hosted| ("HostedRotationLambda", hosted.clone())));
+        found
+    }))
+}
+
+pub(super) async fn put(account: &Account, wanted: &Wanted<'_>, secret: &str) -> Result<Attributes> {
+    let mut request = with(wanted.request(&["RotationLambdaARN", "RotationRules"]), "SecretId", secret);
+    if wanted.value("HostedRotationLambda").is_some() {
+        let other = request.insert("RotationLambdaARN".to_owned(), account.arn("lambda", HOSTED).into());
+        ensure!(other.is_none(), "a schedule has HostedRotationLambda or RotationLambdaARN, not both");
+    }
+    if let Some(at_once) = wanted.value("RotateImmediatelyOnUpdate") {
+        request = with(request, "RotateImmediately", at_once.clone());
+    }
+    let request: Value = with(request, "ClientRequestToken", account.token()).into();
+    account.call("secretsmanager", "RotateSecret", request).await?;
+    Ok(Attributes::new())
+}
+
+pub(super) async fn delete(account: &Account, schedule: &Physical) -> Result<()> {
+    account.remove("secretsmanager", "CancelRotateSecret", json!({ "SecretId": schedule.name })).await
+}

@@ -1,0 +1,178 @@
+//! AWS::SecretsManager::Secret.
+//!
+//! <https://docs.aws.amazon.com/AWSCloudFormation/latest/TemplateReference/aws-resource-secretsmanager-secret.html>
+
+use super::{added_tags, members, tags, wanted_tags, with};
+use crate::{Account, Physical};
+use anyhow::{Context as _, Result, ensure};
+use serde_json::value::RawValue;
+use serde_json::{Map, Value, json};
+use std::collections::BTreeMap;
+use template::{Attribute, Attributes, Edit, Found, Wanted};
+
+const SERVICE: &str = "secretsmanager";
+const TAG: [&str; 2] = ["Key", "Value"];
+const REPLICA: [&str; 2] = ["Region", "KmsKeyId"];
+const VALUES: [&str; 2] = ["SecretString", "GenerateSecretString"];
+
+pub(super) async fn find(account: &Account, wanted: &Wanted<'_>, name: &str) -> Result<Option<Found>> {
+    let id = json!({ "SecretId": name });
+    let Some(secret) = account.find(SERVICE, "DescribeSecret", id.clone()).await? else { return Ok(None) };
+    ensure!(
+        secret["DeletedDate"].is_null(),
+        "the secret {name} is scheduled for deletion. Restore it, or delete it without recovery for a new one"
+    );
+    let mut found = members(&secret, &["Description", "KmsKeyId"]);
+    found.attributes = attributes(&secret);
+    found.members.insert("Tags", tags(&secret["Tags"], TAG));
+    found.members.insert("ReplicaRegions", tags(&secret["ReplicationStatus"], REPLICA));
+    if wanted.is_managed {
+        // A stack writes a value only when its template changes it, and once in each step.
+        if secret["VersionIdsToStages"].get(account.token()).is_some() {
+            found.members.extend(members(&wanted.request(&VALUES).into(), &VALUES).members);
+        }
+    } else if let Some(first) = wanted.value("SecretString") {
+        let value = match is_rotated(&secret) {
+            true => Some(first.clone()),
+            false => account.find(SERVICE, "GetSecretValue", id).await?.map(|value| value["SecretString"].clone()),
+        };
+        found.members.extend(value.map(|value| ("SecretString", value)));
+    }
+    Ok(Some(found))
+}
+
+/// True if a rotation has replaced the value. The value of the template was the first one, and no longer works.
+fn is_rotated(secret: &Value) -> bool {
+    !secret["LastRotatedDate"].is_null()
+}
+
+pub(super) async fn create(account: &Account, wanted: &Wanted<'_>, name: &str, edits: &[Edit]) -> Result<Attributes> {
+    let mut request = wanted.request(&["Description", "KmsKeyId", "SecretString"]);
+    if let Some(Value::Object(how)) = wanted.value("GenerateSecretString") {
+        ensure!(!request.contains_key("SecretString"), "a secret has SecretString or GenerateSecretString, not both");
+        request = with(request, "SecretString", generate(account, how.clone()).await?);
+    }
+    if let Some(edit) = edits.iter().find(|edit| edit.name == "ReplicaRegions" && !edit.added.is_empty()) {
+        request = with(request, "AddReplicaRegions", added_tags(edit, REPLICA));
+    }
+    let request = with(with(request, "Name", name), "Tags", wanted_tags(wanted, TAG));
+    Ok(attributes(&account.call(SERVICE, "CreateSecret", with_token(account, request).into()).await?))
+}
+
+/// Adds the token that identifies the new version of a secret. The service requires it. SDKs add it automatically.
+fn with_token(account: &Account, request: Map<String, Value>) -> Map<String, Value> {
+    with(request, "ClientRequestToken", account.token())
+}
+
+/// Generates a random password, alone or as a member of a JSON object.
+async fn generate(account: &Account, mut how: Map<String, Value>) -> Result<Value> {
+    let (key, template) = (how.remove("GenerateStringKey"), how.remove("SecretStringTemplate"));
+    let password = account.call(SERVICE, "GetRandomPassword", how.into()).await?["RandomPassword"].take();
+    let (Some(Value::String(key)), Some(Value::String(template))) = (key, template) else { return Ok(password) };
+    with_member(&template, &key, &password).map(Value::String).context("SecretStringTemplate is not a JSON object")
+}
+
+/// Sets a member of a JSON object, and keeps every other byte. `Value` would round its numbers.
+pub(super) fn with_member(object: &str, name: &str, value: &Value) -> Option<String> {
+    let members: BTreeMap<String, &RawValue> = serde_json::from_str(object).ok()?;
+    if let Some(written) = members.get(name).map(|written| written.get()) {
+        let start = written.as_ptr().addr() - object.as_ptr().addr();
+        return Some(format!("{}{value}{}", &object[..start], &object[start + written.len()..]));
+    }
+    let (before, after) = object.split_at(object.rfind('}')?);
+    let comma = if members.is_empty() { "" } else { "," };
+    Some(format!("{before}{comma}{}:{value}{after}", Value::from(name)))
+}
+
+/// Removes a member of a JSON object. The other values keep their bytes.
+pub(super) fn without_member(object: &str, name: &str) -> Option<String> {
+    let members: BTreeMap<String, &RawValue> = serde_json::from_str(object).ok()?;
+    if !members.contains_key(name) {
+        return Some(object.to_owned());
+    }
+    let mut kept: Vec<_> = members.into_iter().filter(|(other, _)| other != name).collect();
+    kept.sort_by_key(|(_, written)| written.get().as_ptr().addr());
+    let kept: Vec<_> = kept.into_iter().map(|(name, written)| format!("{}:{written}", Value::from(name))).collect();
+    Some(format!("{{{}}}", kept.join(",")))
+}
+
+pub(super) async fn change(account: &Account, name: &str, edits: &[Edit]) -> Result<()> {
+    let plain = edits.iter().filter(|edit| !["ReplicaRegions", "Tags"].contains(&edit.name));
+    let mut request: Map<String, Value> =
+        plain.map(|edit| (edit.name.to_owned(), edit.value.clone().unwrap_or_default())).collect();
+    if let Some(Value::Object(how)) = request.remove("GenerateSecretString") {
+        request = with(request, "SecretString", generate(account, how).await?);
+    }
+    if !request.is_empty() {
+        account.call(SERVICE, "UpdateSecret", with_token(account, with(request, "SecretId", name)).into()).await?;
+    }
+    for edit in edits {
+        let (members, [add, added], [remove, removed]) = match edit.name {
+            "Tags" => (TAG, ["TagResource", "Tags"], ["UntagResource", "TagKeys"]),
+            "ReplicaRegions" => (
+                REPLICA,
+                ["ReplicateSecretToRegions", "AddReplicaRegions"],
+                ["RemoveRegionsFromReplication", "RemoveReplicaRegions"],
+            ),
+            _ => continue,
+        };
+        if !edit.added.is_empty() {
+            account.call(SERVICE, add, json!({ "SecretId": name, added: added_tags(edit, members) })).await?;
+        }
+        if !edit.removed.is_empty() {
+            account.call(SERVICE, remove, json!({ "SecretId": name, removed: edit.removed })).await?;
+        }
+    }
+    Ok(())
+}
+
+fn attributes(secret: &Value) -> Attributes {
+    let arn = Attribute::Text(secret["ARN"].as_str().unwrap_or_default().to_owned());
+    [("Ref", arn.clone()), ("Id", arn)].into()
+}
+
+/// Deletes it without a recovery window, as AWS does. Its replicas go first.
+pub(super) async fn delete(account: &Account, secret: &Physical) -> Result<()> {
+    let (id, regions) = (secret.id(), secret.version.entries("ReplicaRegions").collect::<Vec<_>>());
+    if !regions.is_empty() {
+        let Some(there) = account.find(SERVICE, "DescribeSecret", json!({ "SecretId": id })).await? else {
+            return Ok(());
+        };
+        let there = tags(&there["ReplicationStatus"], REPLICA);
+        let regions: Vec<_> = regions.into_iter().filter(|region| there.get(region).is_some()).collect();
+        if !regions.is_empty() {
+            account
+                .remove(
+                    SERVICE,
+                    "RemoveRegionsFromReplication",
+                    json!({ "SecretId": id, "RemoveReplicaRegions": regions }),
+                )
+                .await?;
+        }
+    }
+    account.remove(SERVICE, "DeleteSecret", json!({ "SecretId": id, "ForceDeleteWithoutRecovery": true })).await
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+
+    #[test]
+    fn setting_a_member_keeps_every_other_byte() {
+        for (object, expected) in [
+            ("{}", Some(r#"{"p":"x"}"#)),
+            (r#"{"id": 1.10, "a": {"p": 1}} "#, Some(r#"{"id": 1.10, "a": {"p": 1},"p":"x"} "#)),
+            (r#"{"p": null, "id": 1e3}"#, Some(r#"{"p": "x", "id": 1e3}"#)),
+            ("[{}]", None),
+        ] {
+            assert_eq!(with_member(object, "p", &json!("x")).as_deref(), expected, "{object}");
+        }
+    }
+
+    #[test]
+    fn a_secret_is_rotated_when_its_first_rotation_has_ended() {
+        let scheduled = json!({ "RotationEnabled": true, "NextRotationDate": 1_700_000_000 });
+        let rotated = json!({ "RotationEnabled": true, "LastRotatedDate": 1_700_000_000 });
+        assert_eq!([json!({}), scheduled, rotated].map(|secret| is_rotated(&secret)), [false, false, true]);
+    }
+}

@@ -1,0 +1,105 @@
+//! AWS::SecretsManager::SecretTargetAttachment: adds the address of a database to a secret.
+//!
+//! <https://docs.aws.amazon.com/AWSCloudFormation/latest/TemplateReference/aws-resource-secretsmanager-secrettargetattachment.html>. AWS
+//! looks the address up in RDS. Here `TargetId` can be the address itself, as `ENGINE://HOST:PORT/DATABASE`.
+
+use super::secret::{with_member, without_member};
+use super::text;
+use crate::{Account, Physical};
+use anyhow::{Context as _, Result};
+use serde_json::{Map, Value, json};
+use template::{Attributes, Found, Version, Wanted};
+
+const SERVICE: &str = "secretsmanager";
+const TARGET: [&str; 2] = ["TargetId", "TargetType"];
+
+/// The members that a target adds to its secret.
+fn connection(target: &Map<String, Value>) -> Result<Map<String, Value>> {
+    let [Some(id), Some(kind)] = TARGET.map(|name| target.get(name).and_then(Value::as_str)) else {
+        return Ok(Map::new());
+    };
+    let Some((engine, rest)) = id.split_once("://") else {
+        let name = if kind.ends_with("DBInstance") { "dbInstanceIdentifier" } else { "dbClusterIdentifier" };
+        return Ok(Map::from_iter([(name.to_owned(), id.into())]));
+    };
+    let (address, database) = rest.split_once('/').unwrap_or((rest, ""));
+    let parts = address.rsplit_once(':').and_then(|(host, port)| Some((host, port.parse::<u16>().ok()?)));
+    let (host, port) =
+        parts.filter(|(host, _)| !host.contains('@')).context("TargetId is a name, or ENGINE://HOST:PORT/DATABASE")?;
+    let members = [
+        ("engine", json!(engine)),
+        ("host", json!(host.trim_matches(['[', ']']))),
+        ("port", json!(port)),
+        ("dbname", json!(database)),
+    ];
+    Ok(members.into_iter().filter(|(_, value)| *value != "").map(|(name, value)| (name.to_owned(), value)).collect())
+}
+
+async fn read(account: &Account, secret: &str) -> Result<Option<String>> {
+    let value = account.find(SERVICE, "GetSecretValue", json!({ "SecretId": secret })).await?;
+    Ok(value.map(|value| text(&value["SecretString"])))
+}
+
+pub(super) async fn find(account: &Account, wanted: &Wanted<'_>, secret: &str) -> Result<Option<Found>> {
+    let (Some(there), target) = (read(account, secret).await?, wanted.request(&TARGET)) else { return Ok(None) };
+    let there: Value = serde_json::from_str(&there).unwrap_or_default();
+    let is_attached =
+        target.len() == TARGET.len() && connection(&target)?.iter().all(|(name, value)| there[name] == *value);
+    Ok(is_attached.then(|| super::members(&target.into(), &TARGET)))
+}
+
+pub(super) async fn put(account: &Account, wanted: &Wanted<'_>, secret: &str) -> Result<Attributes> {
+    let there = read(account, secret).await?.with_context(|| format!("the secret {secret} has no value"))?;
+    rewrite(account, secret, &there, &wanted.previous, connection(&wanted.request(&TARGET))?).await?;
+    Ok(Attributes::new())
+}
+
+pub(super) async fn delete(account: &Account, target: &Physical) -> Result<()> {
+    let Some(there) = read(account, &target.name).await? else { return Ok(()) };
+    rewrite(account, &target.name, &there, &target.version, Map::new()).await
+}
+
+/// Replaces the members of the `previous` target by `added`.
+async fn rewrite(
+    account: &Account,
+    secret: &str,
+    there: &str,
+    previous: &Version,
+    added: Map<String, Value>,
+) -> Result<()> {
+    let surplus =
+        connection(&previous.members)?.into_iter().map(|(name, _)| name).filter(|name| !added.contains_key(name));
+    let mut surplus = surplus.collect::<Vec<_>>().into_iter();
+    let value = surplus.try_fold(there.to_owned(), |object, name| without_member(&object, &name));
+    let value =
+        value.and_then(|value| added.iter().try_fold(value, |object, (name, value)| with_member(&object, name, value)));
+    let value = value.context("the secret is not a JSON object")?;
+    if value != there {
+        let request = json!({ "SecretId": secret, "SecretString": value, "ClientRequestToken": account.token() });
+        account.call(SERVICE, "PutSecretValue", request).await?;
+    }
+    Ok(())
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+
+    #[test]
+    fn a_target_is_an_address_or_a_name() {
+        for (id, expected) in [
+            (
+                "postgres://db.internal:5432/shop",
+                r#"{"engine":"postgres","host":"db.internal","port":5432,"dbname":"shop"}"#,
+            ),
+            ("mysql://[::1]:3306", r#"{"engine":"mysql","host":"::1","port":3306}"#),
+            ("orders", r#"{"dbInstanceIdentifier":"orders"}"#),
+            ("postgres://db.internal", "TargetId is a name, or ENGINE://HOST:PORT/DATABASE"),
+            ("postgres://ann:pw@db:1", "TargetId is a name, or ENGINE://HOST:PORT/DATABASE"),
+        ] {
+            let target = json!({ "TargetId": id, "TargetType": "AWS::RDS::DBInstance" });
+            let found = connection(target.as_object().expect("an object"));
+            assert_eq!(found.map_or_else(|cause| cause.to_string(), |found| Value::from(found).to_string()), expected);
+        }
+    }
+}

@@ -1,0 +1,98 @@
+//! AWS::RAM::ResourceShare.
+//!
+//! <https://docs.aws.amazon.com/AWSCloudFormation/latest/TemplateReference/aws-resource-ram-resourceshare.html>
+
+use super::{added_tags, attribute, attributes, keys, tags, text, wanted_tags};
+use crate::{Account, Physical};
+use anyhow::{Result, ensure};
+use serde_json::{Map, Value, json};
+use template::{Attributes, Edit, Found, Wanted};
+
+const SERVICE: &str = "ram";
+const ARN: [&str; 2] = ["Ref", "Arn"];
+const TAG: [&str; 2] = ["key", "value"];
+
+pub(super) async fn find(account: &Account, wanted: &Wanted<'_>, name: &str) -> Result<Option<Found>> {
+    let mut request = json!({ "resourceOwner": "SELF", "resourceShareStatus": "ACTIVE" });
+    match wanted.id.as_ref().filter(|_| wanted.is_managed) {
+        Some(arn) => request["resourceShareArns"] = json!([arn]),
+        None => request["name"] = name.into(),
+    }
+    let shares = &account.call(SERVICE, "GetResourceShares", request).await?["resourceShares"];
+    ensure!(shares[1].is_null(), "several resource shares have the name {name}");
+    let Some(share) = shares.get(0) else { return Ok(None) };
+    let arn = text(&share["resourceShareArn"]);
+    let members = [
+        ("AllowExternalPrincipals", (share["allowExternalPrincipals"] == true).into()),
+        ("Name", share["name"].clone()),
+        ("Principals", associated(account, &arn, "PRINCIPAL").await?),
+        ("ResourceArns", associated(account, &arn, "RESOURCE").await?),
+        ("Tags", tags(&share["tags"], TAG)),
+    ];
+    Ok(Some(Found { attributes: attributes(&ARN, &arn), members: members.into() }))
+}
+
+/// Returns the principals or the resources of a share, also those with an open invitation.
+async fn associated(account: &Account, arn: &str, kind: &str) -> Result<Value> {
+    let (mut all, mut request) = (Map::new(), json!({ "associationType": kind, "resourceShareArns": [arn] }));
+    loop {
+        let page = account.call(SERVICE, "GetResourceShareAssociations", request.clone()).await?;
+        let is_current = |one: &&Value| one["status"] == "ASSOCIATED" || one["status"] == "ASSOCIATING";
+        let current = page["resourceShareAssociations"].as_array().into_iter().flatten().filter(is_current);
+        all.extend(current.map(|one| (text(&one["associatedEntity"]), Value::Null)));
+        let Some(token) = page["nextToken"].as_str() else { return Ok(all.into()) };
+        request["nextToken"] = token.into();
+    }
+}
+
+pub(super) async fn create(account: &Account, wanted: &Wanted<'_>, name: &str) -> Result<Attributes> {
+    let request = json!({
+        "name": name,
+        "resourceArns": keys(wanted, "ResourceArns"),
+        "principals": keys(wanted, "Principals"),
+        "permissionArns": keys(wanted, "PermissionArns"),
+        "tags": wanted_tags(wanted, TAG),
+        "allowExternalPrincipals": wanted.value("AllowExternalPrincipals"),
+    });
+    let created = account.call(SERVICE, "CreateResourceShare", request).await?;
+    Ok(attributes(&ARN, &text(&created["resourceShare"]["resourceShareArn"])))
+}
+
+/// Removes before it adds, so that a new principal never has a resource that is taken out.
+pub(super) async fn change(account: &Account, found: &Found, edits: &[Edit]) -> Result<()> {
+    let call = async |operation: &str, mut request: Value| {
+        request["resourceShareArn"] = attribute(found, "Arn").into();
+        account.call(SERVICE, operation, request).await.map(drop)
+    };
+    let edit = |name: &str| edits.iter().find(|edit| edit.name == name);
+    let [principals, resources, tag_keys] = ["Principals", "ResourceArns", "Tags"]
+        .map(|name| edit(name).map(|edit| edit.removed.clone()).unwrap_or_default());
+    if !principals.is_empty() || !resources.is_empty() {
+        call("DisassociateResourceShare", json!({ "principals": principals, "resourceArns": resources })).await?;
+    }
+    let [allows, name] = ["AllowExternalPrincipals", "Name"].map(|name| edit(name).and_then(|edit| edit.value.clone()));
+    if allows.is_some() || name.is_some() {
+        call("UpdateResourceShare", json!({ "allowExternalPrincipals": allows, "name": name })).await?;
+    }
+    let added = |name| edit(name).into_iter().flat_map(|edit| &edit.added).map(|(key, _)| key).collect::<Vec<_>>();
+    let [principals, resources] = ["Principals", "ResourceArns"].map(added);
+    if !principals.is_empty() || !resources.is_empty() {
+        call("AssociateResourceShare", json!({ "principals": principals, "resourceArns": resources })).await?;
+    }
+    if let Some(edit) = edit("Tags").filter(|edit| !edit.added.is_empty()) {
+        call("TagResource", json!({ "tags": added_tags(edit, TAG) })).await?;
+    }
+    if !tag_keys.is_empty() {
+        call("UntagResource", json!({ "tagKeys": tag_keys })).await?;
+    }
+    Ok(())
+}
+
+pub(super) async fn delete(account: &Account, share: &Physical) -> Result<()> {
+    let request =
+        json!({ "resourceOwner": "SELF", "resourceShareStatus": "ACTIVE", "resourceShareArns": [share.id()] });
+    match account.find(SERVICE, "GetResourceShares", request).await?.unwrap_or_default()["resourceShares"].get(0) {
+        Some(_) => account.remove(SERVICE, "DeleteResourceShare", json!({ "resourceShareArn": share.id() })).await,
+        None => Ok(()),
+    }
+}
