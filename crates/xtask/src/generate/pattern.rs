@@ -7,6 +7,7 @@
 /// - One forbids two hyphens in a row. Its lengths are separate constraints.
 /// - One forbids two slashes in a row.
 /// - The labels of a domain name cannot begin with a hyphen.
+/// - The domain of an ACME validation may also have one label, or labels of any length, as in private networks.
 /// - The endpoint of an external key store proxy may also be on this machine and without TLS. KMS refuses that outside
 ///   development clusters.
 const BY_HAND: &[(&str, &str)] = &[
@@ -14,11 +15,15 @@ const BY_HAND: &[(&str, &str)] = &[
     (r"^[a-z0-9]([a-z0-9]|-(?!-)){1,61}[a-z0-9]$", "[a-z0-9]+(-[a-z0-9]+)*"),
     (r"(?!.*//)([A-Za-z]([A-Za-z0-9_/-]*[A-Za-z0-9_-])?)?", "([A-Za-z](/?[A-Za-z0-9_-])*)?"),
     (DOMAIN_NAME, r"(\*\.)?([A-Za-z0-9]([A-Za-z0-9-]{0,61}[A-Za-z0-9])?\.)+[A-Za-z0-9][A-Za-z0-9-]{0,61}[A-Za-z0-9]"),
+    (ACME_DOMAIN_NAME, r"([a-z0-9]([a-z0-9-]*[a-z0-9])?\.)*[a-z0-9]([a-z0-9-]*[a-z0-9])?"),
     (r"^https://[a-zA-Z0-9.-]+$", r"https://[a-zA-Z0-9.-]+|http://(localhost|127\.0\.0\.1)(:[0-9]{1,5})?"),
 ];
 
 /// Certificate Manager's pattern of domain names.
 const DOMAIN_NAME: &str = r"(\*\.)?(((?!-)[A-Za-z0-9-]{0,62}[A-Za-z0-9])\.)+((?!-)[A-Za-z0-9-]{1,62}[A-Za-z0-9])";
+
+/// Its pattern for the domains of ACME validations.
+const ACME_DOMAIN_NAME: &str = r"((?!-)[a-z0-9-]{0,62}[a-z0-9]\.)+(?!-)[a-z0-9-]{1,62}[a-z0-9]";
 
 /// Returns the same pattern for the `regex` crate. It must match a whole text.
 pub fn translated(pattern: &str) -> String {

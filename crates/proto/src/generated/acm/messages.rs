@@ -47,7 +47,7 @@ static DELETE_MEMBER_CERTIFICATE_AUTHORITY_INPUT_PERMANENT_DELETION_TIME_IN_DAYS
     Number::any().min(7).max(30);
 static DOMAIN_NAME: Text = Text::matching(
     "((?!-)[a-z0-9-]{0,62}[a-z0-9]\\.)+(?!-)[a-z0-9-]{1,62}[a-z0-9]",
-    "((?!-)[a-z0-9-]{0,62}[a-z0-9]\\.)+(?!-)[a-z0-9-]{1,62}[a-z0-9]",
+    "([a-z0-9]([a-z0-9-]*[a-z0-9])?\\.)*[a-z0-9]([a-z0-9-]*[a-z0-9])?",
 )
 .min(1)
 .max(253);
