@@ -88,11 +88,11 @@ def test_ed25519(wire, tmp_path):
     verify = ["pkeyutl", "-verify", "-pubin", "-keyform", "DER", "-inkey", "public", "-rawin", "-sigfile", "signature",
               "-in", "text"]
     assert b"Successfully" in openssl(tmp_path, *verify, public=public, signature=signature, text=b"message")
-    # The digest is hashed once more. No library here can verify that.
+    # The digest is hashed once more. test_kms_foreign_pairs.py has the vector of Ed25519ph.
     hashed = {**pure, "SigningAlgorithm": "ED25519_PH_SHA_512", "MessageType": "DIGEST", "Message": b"d" * 64}
     signature = wire.kms.Sign(**hashed)["Signature"]
     assert wire.kms.Verify(**hashed, Signature=signature)["SignatureValid"]
-    for wrong in ({**pure, "MessageType": "DIGEST", "Message": b"d" * 64}, {**hashed, "MessageType": "RAW"}):
+    for wrong in ({**pure, "MessageType": kind, "Message": b"d" * 64} for kind in ("DIGEST", "PRE_HASH")):
         assert refusal(wire.kms.Sign, **wrong) == (
             "ValidationException",
             f"Message type {wrong['MessageType']} is incompatible with algorithm {wrong['SigningAlgorithm']}.")
@@ -300,6 +300,18 @@ def test_data_key_pairs_of_ml_kem_are_seeds(wire):
     for spec, (outside, length) in ML_KEM.items():
         public, _ = outside.key_derive(made[spec]["PrivateKeyPlaintext"][-64:])
         assert made[spec]["PublicKey"][-length:] == public
+
+
+@pytest.mark.parametrize("spec", ML_DSA)
+def test_data_key_pairs_of_ml_dsa_are_seeds(wire, spec):
+    wanted = {"KeyId": create_key(wire)["KeyId"], "KeyPairSpec": spec}
+    made, without = wire.kms.GenerateDataKeyPair(**wanted), wire.kms.GenerateDataKeyPairWithoutPlaintext(**wanted)
+    for answer in (made, without):
+        private = wire.kms.Decrypt(CiphertextBlob=answer["PrivateKeyCiphertextBlob"])["Plaintext"]
+        assert private == answer.get("PrivateKeyPlaintext", private) and answer["KeyPairSpec"] == spec
+        public, _ = ML_DSA[spec].key_derive(private[-32:])
+        assert answer["PublicKey"][-ML_DSA_KEY_BYTES[spec]:] == public
+        assert serialization.load_der_private_key(private, None).public_key() == serialization.load_der_public_key(answer["PublicKey"])
 
 
 def test_data_key_pairs_that_are_not_made(wire):

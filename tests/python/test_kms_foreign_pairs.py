@@ -1,6 +1,7 @@
 """Key pairs that are created outside Lockstep. After their import, KMS verifies and decrypts what was signed and
 encrypted outside."""
 
+import hashlib
 import os
 
 import pytest
@@ -51,6 +52,21 @@ def test_openssls_signatures(wire, tmp_path, spec, option, signatures):
     for algorithm, used, options in signatures:
         signature = openssl(tmp_path, "dgst", used, "-sign", "key", *options, "text", text=b"message")
         verifies_this_message_only(wire, KeyId=key_id, SigningAlgorithm=algorithm, Signature=signature)
+
+
+def test_ed25519ph_signs_the_vector_of_rfc_8032(wire):
+    pkcs8 = bytes.fromhex("302e020100300506032b657004220420833fe62409237b9d62ec77587520911e9a759cec1d19755b7da901b96dca3d42")
+    expected = bytes.fromhex("98a70222f0b8121aa9d30f813d683f809e462b469c7ff87639499bb94e6dae41"
+                             "31f85042463c2a355a2003d062adf5aaa10b8c61e636062aaad11c2a26083406")
+    key = {"KeyId": imported(wire, "ECC_NIST_EDWARDS25519", "SIGN_VERIFY", pkcs8), "SigningAlgorithm": "ED25519_PH_SHA_512"}
+    digest = hashlib.sha512(b"abc").digest()
+    for kind, message in (("RAW", b"abc"), ("PRE_HASH", digest)):
+        assert wire.kms.Sign(**key, MessageType=kind, Message=message)["Signature"] == expected
+        assert wire.kms.Verify(**key, MessageType=kind, Message=message, Signature=expected)["SignatureValid"]
+    # DIGEST hashes its message again.
+    assert refusal(wire.kms.Verify, **key, MessageType="DIGEST", Message=digest, Signature=expected)[0] == "KMSInvalidSignatureException"
+    twice = wire.kms.Sign(**key, MessageType="DIGEST", Message=digest)["Signature"]
+    assert twice == wire.kms.Sign(**key, MessageType="PRE_HASH", Message=hashlib.sha512(digest).digest())["Signature"]
 
 
 @pytest.mark.parametrize("spec, outside, number", ML_DSA, ids=[row[0] for row in ML_DSA])

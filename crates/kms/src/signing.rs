@@ -53,13 +53,15 @@ impl<'a> Signing<'a> {
     fn message(&self, key: &UsableKey, scheme: SignatureScheme) -> Result<Message<'a>, KmsError> {
         use SignatureScheme::{Ecdsa, Ed25519, Ed25519Ph, MlDsa, RsaPkcs1, RsaPss};
         match (self.message_type, scheme) {
-            (MessageType::Raw, RsaPss(_) | RsaPkcs1(_) | Ecdsa(_) | Ed25519 | MlDsa) => Ok(Message::Raw(self.message)),
+            (MessageType::Raw, _) => Ok(Message::Raw(self.message)),
             (MessageType::Digest, RsaPss(hash) | RsaPkcs1(hash) | Ecdsa(hash)) => {
                 Ok(Message::Digest(self.of_length(digest_bytes(hash))?))
             }
-            (MessageType::Digest, Ed25519Ph) => Ok(Message::Digest(self.of_length(digest_bytes(Sha::Sha512))?)),
+            // As in AWS, this digest is hashed again.
+            (MessageType::Digest, Ed25519Ph) => Ok(Message::Raw(self.of_length(digest_bytes(Sha::Sha512))?)),
+            (MessageType::PreHash, Ed25519Ph) => Ok(Message::Digest(self.of_length(digest_bytes(Sha::Sha512))?)),
             (MessageType::ExternalMu, MlDsa) => Ok(Message::Mu(self.of_length(MU_BYTES)?)),
-            (MessageType::Raw | MessageType::Digest, Ed25519 | Ed25519Ph) => {
+            (MessageType::Digest | MessageType::PreHash, Ed25519) => {
                 self.incompatible(&format!("algorithm {}", self.algorithm))
             }
             _ => self.incompatible(&format!("key spec {}", key.key().kind().spec.name.aws_name())),

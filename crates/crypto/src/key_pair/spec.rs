@@ -54,7 +54,7 @@ pub enum SignatureScheme {
     Ecdsa(Sha),
     /// Ed25519 (RFC 8032). Accepts whole messages only.
     Ed25519,
-    /// Ed25519ph (RFC 8032). Accepts digests only, and hashes them again, as AWS KMS does.
+    /// Ed25519ph (RFC 8032). Accepts whole messages and their SHA-512 hashes.
     Ed25519Ph,
     /// ML-DSA (FIPS 204) with an empty context. Accepts whole messages and external mu.
     MlDsa,

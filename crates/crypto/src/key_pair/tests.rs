@@ -8,7 +8,7 @@ use SignatureScheme::{Ecdsa, Ed25519Ph, RsaPkcs1, RsaPss};
 const SPECS: [KeyPairSpec; 12] =
     [Rsa2048, P256, P384, P521, Secp256k1, Ed25519, MlDsa44, MlDsa65, MlDsa87, MlKem512, MlKem768, MlKem1024];
 
-const SIGNATURES: [(KeyPairSpec, SignatureScheme, Message<'_>); 19] = [
+const SIGNATURES: [(KeyPairSpec, SignatureScheme, Message<'_>); 20] = [
     (Rsa2048, RsaPss(Sha::Sha256), Message::Raw(b"message")),
     (Rsa2048, RsaPss(Sha::Sha256), Message::Digest(&[1; 32])),
     (Rsa2048, RsaPss(Sha::Sha384), Message::Digest(&[1; 48])),
@@ -22,6 +22,7 @@ const SIGNATURES: [(KeyPairSpec, SignatureScheme, Message<'_>); 19] = [
     (P521, Ecdsa(Sha::Sha512), Message::Digest(&[1; 64])),
     (Secp256k1, Ecdsa(Sha::Sha256), Message::Raw(b"message")),
     (Ed25519, SignatureScheme::Ed25519, Message::Raw(b"message")),
+    (Ed25519, Ed25519Ph, Message::Raw(b"message")),
     (Ed25519, Ed25519Ph, Message::Digest(&[1; 64])),
     (MlDsa44, SignatureScheme::MlDsa, Message::Raw(b"message")),
     (MlDsa44, SignatureScheme::MlDsa, Message::Mu(&[1; 64])),

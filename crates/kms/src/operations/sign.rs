@@ -65,7 +65,7 @@ mod tests {
         ] {
             let key = test.create_key_of(spec, KeyUsageType::SignVerify);
             for (algorithm, digest_bytes) in rows.iter().copied() {
-                let raw = (algorithm != Ed25519PhSha512).then(|| request(&key, algorithm, None, b"message"));
+                let raw = Some(request(&key, algorithm, None, b"message"));
                 let of_digest = (digest_bytes > 0).then(|| request(&key, algorithm, digest, &vec![7; digest_bytes]));
                 let mu = (algorithm == MlDsaShake256)
                     .then(|| request(&key, algorithm, Some(MessageType::ExternalMu), &[7; 64]));
@@ -104,6 +104,22 @@ mod tests {
     }
 
     #[test]
+    fn ed25519ph_hashes_a_digest_again_but_not_a_pre_hash() {
+        let test = TestKms::new();
+        let (key, bytes) = (test.create_key_of(KeySpec::EccNistEdwards25519, KeyUsageType::SignVerify), [7; 64]);
+        for (message_type, signed) in [
+            (MessageType::Raw, Message::Raw(&bytes)),
+            (MessageType::Digest, Message::Raw(&bytes)),
+            (MessageType::PreHash, Message::Digest(&bytes)),
+        ] {
+            let response = test.run(run, request(&key, Ed25519PhSha512, Some(message_type), &bytes)).expect("signed");
+            let (spec, scheme) = (crypto::KeyPairSpec::Ed25519, SignatureScheme::Ed25519Ph);
+            let signature = response.signature.expect("given");
+            assert!(crypto::verify(spec, scheme, &test.public_key(&key), signed, &signature), "{message_type:?}");
+        }
+    }
+
+    #[test]
     fn refusals_are_awss() {
         let test = TestKms::new();
         let [p256, ed25519, ml_dsa] = [KeySpec::EccNistP256, KeySpec::EccNistEdwards25519, KeySpec::MlDsa44]
@@ -127,8 +143,16 @@ mod tests {
             expect!["ValidationException: Message type DIGEST is incompatible with algorithm ED25519_SHA_512."],
         );
         check(
-            request(&ed25519, Ed25519PhSha512, None, b"m"),
-            expect!["ValidationException: Message type RAW is incompatible with algorithm ED25519_PH_SHA_512."],
+            request(&ed25519, Ed25519PhSha512, Some(MessageType::PreHash), &[0; 63]),
+            expect!["ValidationException: Digest is invalid length for algorithm ED25519_PH_SHA_512."],
+        );
+        check(
+            request(&ed25519, Ed25519Sha512, Some(MessageType::PreHash), &[0; 64]),
+            expect!["ValidationException: Message type PRE_HASH is incompatible with algorithm ED25519_SHA_512."],
+        );
+        check(
+            request(&p256, EcdsaSha256, Some(MessageType::PreHash), &[0; 64]),
+            expect!["ValidationException: Message type PRE_HASH is incompatible with key spec ECC_NIST_P256."],
         );
         check(
             request(&ml_dsa, MlDsaShake256, digest, &[0; 64]),
