@@ -134,3 +134,17 @@ def test_what_is_no_grant_is_refused(wire, change, code):
     request = {"KeyId": key_id, "GranteePrincipal": ACCOUNT, "Operations": ["Encrypt"], **change}
     assert code_of(wire.kms.CreateGrant, **request) == code
     assert listed(wire, key_id) == []
+
+
+def test_a_grant_to_a_service_needs_a_source_and_is_listed(wire, unique):
+    key, service = create_key(wire)["KeyId"], f"{unique}.amazonaws.com"
+    grant = {"GranteeServicePrincipal": service, "RetiringServicePrincipal": service, "Operations": ["Encrypt"]}
+    assert code_of(wire.kms.CreateGrant, KeyId=key, **grant) == "ValidationException"
+    grant["Constraints"] = {"SourceArn": f"arn:aws:secretsmanager:{REGION}:{ACCOUNT}:secret:a-AbCdEf"}
+    grant_id = wire.kms.CreateGrant(KeyId=key, **grant)["GrantId"]
+    wire.kms.CreateGrant(KeyId=key, GranteePrincipal=ROOT, Operations=["Encrypt"])
+    assert listed(wire, key, GranteeServicePrincipal=service) == [grant_id]
+    [entry] = wire.kms.ListRetirableGrants(RetiringServicePrincipal=service)["Grants"]
+    assert {name: entry[name] for name in grant} == grant and "GranteePrincipal" not in entry
+    wire.kms.RevokeGrant(KeyId=key, GrantId=grant_id)
+    assert wire.kms.ListRetirableGrants(RetiringServicePrincipal=service)["Grants"] == []

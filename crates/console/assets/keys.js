@@ -303,7 +303,7 @@ async function grants(key) {
     await refresh();
   };
   const rows = found.map((grant) => [
-    [h('div', {}, grant.Name || 'No name'), h('code', { class: 'muted' }, grant.GranteePrincipal)],
+    [h('div', {}, grant.Name || 'No name'), h('code', { class: 'muted' }, grant.GranteePrincipal ?? grant.GranteeServicePrincipal)],
     grant.Operations.join(', '),
     time(grant.CreationDate),
     button('Revoke', revoke(grant.GrantId), { kind: 'slim danger' }),

@@ -7,7 +7,7 @@ use crate::key::Key;
 use crate::key_name::KeyPath;
 use crate::key_spec::KeyKind;
 use crate::symmetric::Context;
-use crate::tables::{self, GrantConstraint, GrantRecord};
+use crate::tables::{self, GrantRecord, Principal};
 use crate::{Kms, KmsError};
 use access::quota::{self, Quota};
 use operation::{Call, Conditions};
@@ -47,6 +47,9 @@ const WITHOUT_CONTEXT: [&str; 3] = ["DescribeKey", "GetPublicKey", "RetireGrant"
 pub(crate) const EXACT: &str = "EncryptionContextEquals";
 /// `kms:GrantConstraintType` of a constraint that allows further pairs.
 pub(crate) const SUBSET: &str = "EncryptionContextSubset";
+
+/// The condition key with the constraint SourceArn of a new grant.
+pub(crate) const SOURCE_ARN: &str = "kms:GrantConstraintSourceArn";
 
 /// The bit of an operation; 0 if no grant can permit it.
 pub(crate) fn bit(operation: &str) -> u32 {
@@ -135,22 +138,26 @@ struct Demand {
     pairs: Option<BTreeSet<(String, String)>>,
     /// True if the constraint of the new grant allows no further pairs.
     is_exact: bool,
+    /// The resource for which a service calls.
+    source_arn: Option<String>,
 }
 
 impl Demand {
     /// `None` if no grant can permit the action.
-    fn new(action: Action<'_>, conditions: &Conditions<'_>) -> Option<Self> {
+    fn new(call: &Call, action: Action<'_>, conditions: &Conditions<'_>) -> Option<Self> {
         let operation = action.name.strip_prefix("kms:")?;
         let mut operations = Some(bit(operation)).filter(|bit| *bit != 0)?;
         let pairs = || action.context.into_iter().flat_map(tables::context_pairs).collect();
         let pairs = (!WITHOUT_CONTEXT.contains(&operation)).then(pairs);
-        let mut is_exact = true;
+        let (mut is_exact, mut source_arn) = (true, call.source_arn.as_ref().map(ToString::to_string));
         if operation == "CreateGrant" {
             let passed_on = conditions("kms:GrantOperations").unwrap_or_default();
             operations |= passed_on.iter().map(|name| bit(name)).fold(0, |bits, bit| bits | bit);
             is_exact = conditions("kms:GrantConstraintType").is_some_and(|kinds| kinds == [EXACT]);
+            // A grantee can only pass on a grant for the same resource.
+            source_arn = source_arn.filter(|arn| conditions(SOURCE_ARN).is_some_and(|new| new == [arn.as_str()]));
         }
-        Some(Self { operations, pairs, is_exact })
+        Some(Self { operations, pairs, is_exact, source_arn })
     }
 
     fn is_met_by(&self, grant: &GrantRecord) -> bool {
@@ -161,7 +168,8 @@ impl Demand {
             }
             _ => true,
         };
-        constraint && grant.operations & self.operations == self.operations
+        let is_for_source = grant.source_arn.is_empty() || self.source_arn.as_ref() == Some(&grant.source_arn);
+        constraint && is_for_source && grant.operations & self.operations == self.operations
     }
 }
 
@@ -179,7 +187,7 @@ impl Kms {
         if key.record.grants == 0 {
             return None;
         }
-        let demand = Demand::new(action, conditions)?;
+        let demand = Demand::new(call, action, conditions)?;
         self.identities(view, &call.caller).into_iter().find(|grantee| has_grant(view, key, grantee, &demand))
     }
 
@@ -191,7 +199,10 @@ impl Kms {
         key: &KeyPath,
         grant: &GrantRecord,
     ) -> GrantListEntry {
-        let shown = |principal: &Option<_>| Some(self.shown(view, call, principal.as_ref()?));
+        let shown = |principal: &Option<Principal>| {
+            Some(self.shown(view, call, principal.as_ref().filter(|principal| !principal.is_service())?))
+        };
+        let service = |principal: &Option<Principal>| Some(principal.clone().filter(Principal::is_service)?.id);
         let issuing_account: AccountId = grant.issuing_account.parse().expect("apply writes accounts");
         let numbers = operations(grant.operations).filter_map(GrantOperation::from_aws_name);
         GrantListEntry {
@@ -203,8 +214,9 @@ impl Kms {
             retiring_principal: shown(&grant.retiring),
             issuing_account: Some(issuing_account.root_arn(&Partition::of(&call.region)).to_string()),
             operations: numbers.map(Into::into).collect(),
-            constraints: grant.constraint.as_ref().map(constraints),
-            ..GrantListEntry::default()
+            constraints: constraints(grant),
+            grantee_service_principal: service(&grant.grantee),
+            retiring_service_principal: service(&grant.retiring),
         }
     }
 }
@@ -236,6 +248,10 @@ fn has_grant(view: &dyn View, key: &Key, grantee: &str, demand: &Demand) -> bool
         None => any_row(view, &rows, meets),
         Some(pairs) => {
             let rows_of = |(name, value): &(String, String)| rows.clone().text(name).text(value);
+            let of_source = demand.source_arn.as_deref().map(tables::source_pair);
+            if of_source.is_some_and(|pair| any_row(view, &rows_of(&pair), meets)) {
+                return true;
+            }
             let unconstrained = (String::new(), String::new());
             let mut pair = Some(&unconstrained);
             while let Some(here) = pair {
@@ -286,12 +302,15 @@ fn any_row(view: &dyn View, prefix: &replica::Key, passes: impl Fn(&[u8], &[u8])
     }
 }
 
-fn constraints(constraint: &GrantConstraint) -> GrantConstraints {
+fn constraints(grant: &GrantRecord) -> Option<GrantConstraints> {
+    let source_arn = Some(grant.source_arn.clone()).filter(|arn| !arn.is_empty());
+    let of_source = GrantConstraints { source_arn, ..GrantConstraints::default() };
+    let Some(constraint) = &grant.constraint else { return of_source.source_arn.is_some().then_some(of_source) };
     let pairs = constraint.pairs.clone();
-    match constraint.is_exact {
-        true => GrantConstraints { encryption_context_equals: pairs, ..GrantConstraints::default() },
-        false => GrantConstraints { encryption_context_subset: pairs, ..GrantConstraints::default() },
-    }
+    Some(match constraint.is_exact {
+        true => GrantConstraints { encryption_context_equals: pairs, ..of_source },
+        false => GrantConstraints { encryption_context_subset: pairs, ..of_source },
+    })
 }
 
 /// The condition key `kms:GrantIsForAWSResource` of CreateGrant, ListGrants and RevokeGrant: whether an AWS service

@@ -12,6 +12,18 @@ impl From<operation::Principal> for Principal {
     }
 }
 
+impl Principal {
+    /// A service principal, such as `secretsmanager.amazonaws.com`.
+    pub(crate) fn service(name: &str) -> Self {
+        Self { arn: String::new(), id: name.to_owned() }
+    }
+
+    /// True for a service principal.
+    pub(crate) fn is_service(&self) -> bool {
+        self.arn.is_empty()
+    }
+}
+
 impl Kms {
     /// See [`operation::Host::principal`].
     pub(crate) fn principal(&self, view: &dyn View, call: &Call, name: &str) -> Option<Principal> {
@@ -27,8 +39,8 @@ impl Kms {
     /// The [`Principal::id`]s that match the caller, most specific first.
     pub(crate) fn identities(&self, view: &dyn View, caller: &Caller) -> Vec<String> {
         let mut ids = match &caller.kind {
-            CallerKind::Root | CallerKind::DevRoot | CallerKind::Service => vec![],
-            CallerKind::User => vec![caller.user_id.clone()],
+            CallerKind::Root | CallerKind::DevRoot => vec![],
+            CallerKind::User | CallerKind::Service => vec![caller.user_id.clone()],
             CallerKind::Role { .. } => {
                 let role = caller.user_id.split(':').next().unwrap_or_default();
                 vec![caller.user_id.clone(), role.to_owned()]

@@ -250,8 +250,16 @@ fn grantee_row(account: &AccountId, key_id: &str, grant: &GrantRecord) -> Key {
     let grantee = grant.grantee.as_ref().expect("a grant has a grantee");
     let pairs = grant.constraint.iter().flat_map(|constraint| context_pairs(&constraint.pairs));
     // The longest value is the most selective.
-    let (name, value) = pairs.max_by_key(|(_, value)| value.len()).unwrap_or_default();
+    let (name, value) = match grant.source_arn.as_str() {
+        "" => pairs.max_by_key(|(_, value)| value.len()).unwrap_or_default(),
+        source_arn => source_pair(source_arn),
+    };
     grantee_rows(account, key_id, &grantee.id).text(&name).text(&value).text(&grant.grant_id)
+}
+
+/// The pair in a row of [`grantee_rows`] for a grant with this source ARN. A service has such a grant for each resource.
+pub(crate) fn source_pair(source_arn: &str) -> (String, String) {
+    (String::new(), source_arn.to_owned())
 }
 
 /// The operations, and for a constraint whether it is exact, with a digest of each pair.
@@ -296,15 +304,19 @@ pub(crate) fn terms_of_row(value: &[u8]) -> (u32, Option<(bool, ChunksExact<'_, 
     (u32::from_be_bytes(*operations), constraint)
 }
 
-/// The rows of the grants that a principal of the account may retire, by grant id.
+/// The rows of the grants that a principal of the account may retire, by grant id. For a service, those of the account's keys.
 pub(crate) fn retirable_rows(account: &AccountId, principal: &str) -> Key {
     Key::of(Table::KmsRetirableGrants, account).text(principal)
 }
 
 fn retirable_row(account: &AccountId, key_id: &str, grant: &GrantRecord) -> Option<Key> {
     let retiring = grant.retiring.as_ref()?;
-    let arn: Arn = retiring.arn.parse().expect("a principal has an ARN");
-    let rows = retirable_rows(&arn.account().parse().expect("a principal has an account"), &retiring.id);
+    let rows = if retiring.is_service() {
+        retirable_rows(account, &retiring.id)
+    } else {
+        let arn: Arn = retiring.arn.parse().expect("a principal has an ARN");
+        retirable_rows(&arn.account().parse().expect("a principal has an account"), &retiring.id)
+    };
     Some(rows.text(&grant.grant_id).text(account.as_str()).text(key_id))
 }
 
@@ -486,6 +498,7 @@ mod tests {
             operations: 6,
             constraint: Some(GrantConstraint { pairs: pairs.into(), is_exact: true }),
             created_at: 7,
+            source_arn: String::new(),
         }
     }
 

@@ -30,6 +30,8 @@ pub const ROTATION_FAILURES: u32 = 2;
 pub const RENEWAL_INFORMATION: u32 = 2;
 /// From this level on, people can sign in by a provider, and sessions can be revoked.
 pub const SINGLE_SIGN_ON: u32 = 2;
+/// From this level on, grants can name service principals and a source ARN.
+pub const SERVICE_GRANTS: u32 = 2;
 /// The highest level that this version knows.
 const NEWEST: u32 = 2;
 

@@ -97,6 +97,7 @@ const NAMES: &[&str] = &[
     "kms:RequestAlias",
     "kms:ResourceAliases",
     "kms:RetiringPrincipal",
+    "kms:RetiringServicePrincipal",
     "kms:RotationPeriodInDays",
     "kms:ScheduleKeyDeletionPendingWindowInDays",
     "kms:SigningAlgorithm",

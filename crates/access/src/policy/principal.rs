@@ -270,6 +270,10 @@ impl PrincipalElement {
 pub(super) fn grantee_names(grantee: &str, principal: &Principal<'_>) -> Option<NamedAs> {
     let is_service = grantee.contains('.') && !grantee.contains(':');
     let name = if is_service { Name::Service(grantee.to_owned()) } else { name("AWS", grantee)? };
+    // A grant to a service also holds while the service uses the rights of an account.
+    if principal.delegate().is_some_and(|service| name.means(service)) {
+        return Some(NamedAs::Itself);
+    }
     PrincipalElement { negated: false, names: vec![name] }.allowed(principal)
 }
 

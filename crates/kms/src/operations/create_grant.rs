@@ -11,13 +11,13 @@ use crate::key_state::Needs;
 use crate::limits::{GRANT_CONSTRAINT_CHARS_MAX, GRANT_CONSTRAINT_PAIRS_MAX};
 use crate::symmetric::{absent, check_dry_run};
 use crate::tables::state::{CreateGrantCommand, CreateGrantReply, DeleteGrantCommand};
-use crate::tables::{self, FORMAT, GrantConstraint, GrantRecord, KeyRecord};
+use crate::tables::{self, FORMAT, GrantConstraint, GrantRecord, KeyRecord, Principal};
 use crate::{Kms, KmsError, key_state};
 use operation::{Call, one};
 use prost::Message;
 use proto::Enumeration;
 use proto::kms::v1::{CreateGrantRequest, CreateGrantResponse, GrantConstraints, GrantOperation};
-use replica::{Applied, Command, Refusal, Timestamp, View, Writes, kind};
+use replica::{Applied, Command, Refusal, Timestamp, View, Writes, feature_level, kind};
 use std::sync::Arc;
 
 /// The scope of grant tokens.
@@ -38,13 +38,14 @@ pub(crate) async fn run(
     let decide = |view: &dyn View| {
         let (key, permit) = kms.permitted_key(view, &call, action, &name, &conditions)?;
         check_key(&key, &terms)?;
+        check_level(view, &terms)?;
         let principal = |name: &str| {
             let found = kms.principal(view, &call, name);
             found.ok_or_else(|| KmsError::InvalidPrincipal { arn: name.to_owned() })
         };
         let grant = GrantRecord {
-            grantee: Some(principal(request.grantee_principal.as_deref().unwrap_or_default())?),
-            retiring: request.retiring_principal.as_deref().map(principal).transpose()?,
+            grantee: request.grantee_principal.as_deref().map(principal).transpose()?.or(terms.grantee.clone()),
+            retiring: request.retiring_principal.as_deref().map(principal).transpose()?.or(terms.retiring.clone()),
             issuing_account: call.caller.account.to_string(),
             ..terms.clone()
         };
@@ -82,17 +83,20 @@ impl Command for CreateGrantCommand {
     }
 }
 
-/// The grant of a request, without its principals.
+/// The grant of a request, without the principals that must be looked up.
 fn terms(request: &CreateGrantRequest) -> Result<GrantRecord, KmsError> {
     let (grantee, retiring) = (&request.grantee_service_principal, &request.retiring_service_principal);
     grant::check_principal("Grantee", request.grantee_principal.as_deref(), grantee.as_deref())?;
     grant::check_principal("Retiring", request.retiring_principal.as_deref(), retiring.as_deref())?;
-    let unsupported = |what| Err(KmsError::Unsupported { what });
-    if grantee.is_some() || retiring.is_some() {
-        return unsupported("A grant for an AWS service");
-    }
-    if request.grantee_principal.is_none() {
+    if grantee.is_none() && request.grantee_principal.is_none() {
         return Err(absent("granteePrincipal"));
+    }
+    let source_arn = request.constraints.as_ref().and_then(|constraints| constraints.source_arn.clone());
+    if grantee.is_some() && source_arn.is_none() {
+        return invalid("A grant with GranteeServicePrincipal needs the constraint SourceArn.");
+    }
+    if grantee.is_some() && retiring.is_none() && request.retiring_principal.is_none() {
+        return invalid("A grant with GranteeServicePrincipal needs RetiringPrincipal or RetiringServicePrincipal.");
     }
     let names = request.operations.iter().filter_map(|number| GrantOperation::name_of(*number));
     let operations = names.map(grant::bit).fold(0, |bits, bit| bits | bit);
@@ -100,12 +104,22 @@ fn terms(request: &CreateGrantRequest) -> Result<GrantRecord, KmsError> {
         return invalid("Grants must not contain only the CreateGrant operation.");
     }
     let constraint = match &request.constraints {
-        Some(constraints) if constraints.source_arn.is_some() => return unsupported("The grant constraint SourceArn"),
         Some(constraints) => constraint(constraints)?,
         None => None,
     };
     let name = request.name.clone().unwrap_or_default();
-    Ok(GrantRecord { format: FORMAT, name, operations, constraint, ..GrantRecord::default() })
+    let [grantee, retiring] = [grantee, retiring].map(|service| service.as_deref().map(Principal::service));
+    let source_arn = source_arn.unwrap_or_default();
+    Ok(GrantRecord {
+        format: FORMAT,
+        name,
+        grantee,
+        retiring,
+        operations,
+        constraint,
+        source_arn,
+        ..GrantRecord::default()
+    })
 }
 
 fn constraint(constraints: &GrantConstraints) -> Result<Option<GrantConstraint>, KmsError> {
@@ -141,6 +155,15 @@ fn check_key(key: &Key, terms: &GrantRecord) -> Result<(), KmsError> {
     Ok(())
 }
 
+/// Rejects a service or a source ARN while a node does not know them. That node would ignore the constraint.
+fn check_level(view: &dyn View, terms: &GrantRecord) -> Result<(), KmsError> {
+    let needs_level = !terms.source_arn.is_empty() || terms.retiring.is_some();
+    if needs_level && feature_level::of(view) < feature_level::SERVICE_GRANTS {
+        return invalid("This grant needs the new version on every node. Finish the upgrade first.");
+    }
+    Ok(())
+}
+
 fn invalid<T>(message: &str) -> Result<T, KmsError> {
     Err(KmsError::Validation { message: message.to_owned() })
 }
@@ -152,6 +175,9 @@ fn condition(call: &Call, request: &CreateGrantRequest, terms: &GrantRecord, con
     match condition {
         "kms:GranteePrincipal" => arn(&request.grantee_principal),
         "kms:RetiringPrincipal" => arn(&request.retiring_principal),
+        "kms:GranteeServicePrincipal" => one(request.grantee_service_principal.as_ref()?),
+        "kms:RetiringServicePrincipal" => one(request.retiring_service_principal.as_ref()?),
+        grant::SOURCE_ARN => one(request.constraints.as_ref()?.source_arn.as_ref()?),
         "kms:GrantOperations" => Some(grant::operations(terms.operations).map(str::to_owned).collect()),
         "kms:GrantConstraintType" => one(if constraint?.is_exact { EXACT } else { SUBSET }),
         _ => grant::is_for_service(call, condition).or_else(|| of_context(&constraint?.pairs, condition)),
@@ -253,8 +279,16 @@ mod tests {
             expect!["ValidationException: You can specify GranteePrincipal or GranteeServicePrincipal, but not both."],
         );
         check(
-            CreateGrantRequest { grantee_principal: None, ..of_service },
-            expect!["UnsupportedOperationException: A grant for an AWS service is not supported by this cluster."],
+            CreateGrantRequest { grantee_principal: None, ..of_service.clone() },
+            expect!["ValidationException: A grant with GranteeServicePrincipal needs the constraint SourceArn."],
+        );
+        let source_arn = Some("arn:aws:ec2:us-east-1:111122223333:volume/v".to_owned());
+        let constraints = Some(GrantConstraints { source_arn, ..GrantConstraints::default() });
+        check(
+            CreateGrantRequest { grantee_principal: None, constraints, ..of_service },
+            expect![
+                "ValidationException: A grant with GranteeServicePrincipal needs RetiringPrincipal or RetiringServicePrincipal."
+            ],
         );
         check(
             operations(&key, GrantOperation::CreateGrant),

@@ -18,14 +18,10 @@ pub(crate) async fn run(kms: Arc<Kms>, call: Call, request: ListGrantsRequest) -
     let view = kms.host.read().await?;
     let conditions = |condition: &str| grant::is_for_service(&call, condition);
     kms.checked_key(&*view, &call, "kms:ListGrants", &KeyName::Key(path.clone()), &conditions)?;
-    if service.is_some() {
-        // CreateGrant makes no grants for AWS services.
-        return Ok(ListGrantsResponse { truncated: Some(false), ..ListGrantsResponse::default() });
-    }
     let KeyPath { account, key_id, .. } = &path;
 
     let grantee = match request.grantee_principal.as_deref() {
-        None => None,
+        None => service.map(str::to_owned),
         Some(name) => {
             let found = kms.principal(&*view, &call, name);
             Some(found.ok_or_else(|| KmsError::InvalidPrincipal { arn: name.to_owned() })?.id)

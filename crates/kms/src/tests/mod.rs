@@ -14,6 +14,7 @@ mod principals;
 mod questions;
 mod region_walls;
 mod service_events;
+mod service_grants;
 mod steps;
 
 pub(crate) use each_operation::Subject;
