@@ -108,3 +108,14 @@ def test_requests_that_are_refused(wire, authority, unique):
         assert code_of(request, wire=wire, authority=authority, **{"name": name, **arguments}) == code, arguments
     assert refusal(wire.acm.RequestCertificate, DomainName=name, DomainValidationOptions=other)[0] == (
         "InvalidDomainValidationOptionsException")
+
+
+def test_amazons_n2_roots_are_rejected_and_select_nothing(wire, authority, unique):
+    described(wire, request(wire, authority, f"{unique}.example.com", KeyAlgorithm="RSA_2048"))
+    for members in ({"RootHierarchyType": "N2_AMAZON_MANAGED"}, {"CertificateUsage": "CLIENT_AUTH_ONLY"}):
+        assert refusal(wire.acm.RequestCertificate, DomainName="a.example.com", ValidationMethod="DNS", **members) == (
+            "ValidationException", "Lockstep does not offer RootHierarchyType and CertificateUsage.")
+    assert wire.acm.ListCertificates()["CertificateSummaryList"]
+    assert wire.acm.ListCertificates(RootHierarchyTypes=["N2_AMAZON_MANAGED"])["CertificateSummaryList"] == []
+    of_root = {"Filter": {"AcmCertificateMetadataFilter": {"RootHierarchyType": "N2_AMAZON_MANAGED"}}}
+    assert not wire.acm.SearchCertificates(FilterStatement=of_root).get("Results")

@@ -141,3 +141,15 @@ def test_a_service_with_several_roles(iam, unique):
     assert iam.GetServiceLinkedRoleDeletionStatus(DeletionTaskId=task)["Status"] == "SUCCEEDED"
     refused = refusal(iam.CreateServiceLinkedRole, AWSServiceName="ecs.amazonaws.com", CustomSuffix=unique)
     assert refused == ("InvalidInput", "Custom suffix is not allowed for ecs.amazonaws.com")
+
+
+def test_settings_for_signing_in_to_aws_are_rejected(iam, unique):
+    role = {"RoleName": unique, "AssumeRolePolicyDocument": trust(ACCOUNT)}
+    rejected = ("InvalidInput", "Lockstep does not offer MaxSigninSessionDuration.")
+    assert refusal(iam.CreateRole, **role, MaxSigninSessionDuration=3600) == rejected
+    iam.CreateRole(**role)
+    assert refusal(iam.UpdateRole, RoleName=unique, MaxSigninSessionDuration=3600)[1] == rejected[1]
+    iam.UpdateRole(RoleName=unique, ResetMaxSigninSessionDuration=True)
+    for name, value in (("ContextProvider", {"SubjectSourceKey": "sub"}), ("IdentityCenterInstanceArn", "arn:aws:sso:::instance/a")):
+        assert refusal(iam.CreateOpenIDConnectProvider, Url=f"https://{unique}.invalid", **{name: value}) == (
+            "InvalidInput", f"Lockstep does not offer {name}.")

@@ -138,3 +138,11 @@ def test_profiles(wire, unique):
     assert "iam:PassRole" in refusal(user.anywhere.DeleteAttributeMapping, **mapping)[1]
     assert "iam:PassRole" in refusal(user.anywhere.PutAttributeMapping, **mapping, mappingRules=[{"specifier": "CN"}])[1]
     assert wires.Aws().anywhere.UpdateProfile(profileId=own, roleArns=[])["profile"]["roleArns"] == []
+
+
+def test_trusted_identity_propagation_cannot_be_enabled(wire, unique):
+    enabled, profile = {"tipConfiguration": {"status": "ENABLED"}}, {"name": unique, "roleArns": [ROLE]}
+    assert code_of(wire.anywhere.CreateProfile, **profile, **enabled) == "ValidationException"
+    profile_id = wire.anywhere.CreateProfile(**profile, tipConfiguration={"status": "DISABLED"})["profile"]["profileId"]
+    assert code_of(wire.anywhere.UpdateProfile, profileId=profile_id, **enabled) == "ValidationException"
+    wire.anywhere.DeleteProfile(profileId=profile_id)

@@ -17,6 +17,9 @@ const TAGS_CLAIM: &str = "https://aws.amazon.com/tags";
 /// <https://docs.aws.amazon.com/IAM/latest/UserGuide/id_credentials_temp_control-access_monitor.html>
 const SOURCE_IDENTITY_CLAIM: &str = "https://aws.amazon.com/source_identity";
 
+/// <https://docs.aws.amazon.com/STS/latest/APIReference/API_AssumeRoleWithWebIdentity.html>
+const SESSION_NAME_CLAIM: &str = "https://aws.amazon.com/role_session_name";
+
 /// A token whose signature is not verified yet. Only the issuer and the key id are accessible, to find the key.
 pub struct UnverifiedToken {
     header: Header,
@@ -226,6 +229,11 @@ impl WebClaims {
     /// The source identity: the issuer's name for the user in all following sessions.
     pub fn source_identity(&self) -> Option<&str> {
         self.others.get(SOURCE_IDENTITY_CLAIM)?.as_str()
+    }
+
+    /// The issuer's name for the session.
+    pub fn session_name(&self) -> Option<&str> {
+        self.others.get(SESSION_NAME_CLAIM)?.as_str()
     }
 
     /// The tags of the session, from the nested claim and from flattened ones. `None` if a claim is malformed.

@@ -112,6 +112,8 @@ impl Candidate<'_> {
             && filter.in_use.is_none_or(|in_use| in_use == record.is_in_use(self.at))
             // No service of AWS's manages certificates here.
             && filter.managed_by.is_none()
+            // No certificate here is below one of Amazon's N2 roots.
+            && filter.root_hierarchy_type.is_none()
             && filter.acme_endpoint_arn.as_ref().is_none_or(|arn| self.acme_endpoint().as_ref() == Some(arn))
             && filter.acme_account_id.as_ref().is_none_or(|id| record.acme_account == *id)
     }

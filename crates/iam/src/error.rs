@@ -399,6 +399,11 @@ pub enum IamError {
 }
 
 impl IamError {
+    /// Rejects a member whose effect Lockstep does not have, so that nobody relies on it.
+    pub(crate) fn check_unused(member: &str, is_used: bool) -> Result<(), Self> {
+        if is_used { Err(Self::InvalidInput { reason: format!("Lockstep does not offer {member}.") }) } else { Ok(()) }
+    }
+
     /// The same error, for a policy that was given as a permissions boundary.
     pub(crate) fn of_boundary(self) -> Self {
         match self {

@@ -203,3 +203,5 @@ pub(crate) const ENDED_SIGN_INS_MAX: usize = 200;
 pub(crate) const REVOCATIONS_PER_ACCOUNT_MAX: usize = 10_000;
 /// How long a revocation stays in a full table: longer than any sign-in and session.
 pub(crate) const REVOCATION_KEPT_MILLIS: u64 = 3 * 24 * 3_600_000;
+/// Characters of a session name in a token. The model has the same limits for RoleSessionName.
+pub(crate) const SESSION_NAME_CHARS: std::ops::RangeInclusive<usize> = 2..=64;

@@ -6,7 +6,7 @@ use crate::tables::state::Profile;
 use crate::{PRINCIPAL, RolesAnywhere, TrustError};
 use access::policy::{Policy, PolicyKind};
 use operation::{Call, Resource, ResourceArn, ResourceType, one};
-use proto::rolesanywhere::v1::ProfileDetail;
+use proto::rolesanywhere::v1::{ProfileDetail, TipConfiguration, TipStatus};
 use proto::timestamp;
 use replica::{Arn, View};
 
@@ -72,4 +72,10 @@ pub(crate) fn shown(call: &Call, record: ResourceRecord) -> ProfileDetail {
         attribute_mappings,
         ..ProfileDetail::default()
     }
+}
+
+/// Rejects trusted identity propagation, unless the request disables it.
+pub(crate) fn check_propagation(settings: Option<&TipConfiguration>) -> Result<(), TrustError> {
+    let is_enabled = settings.is_some_and(|settings| settings.status() == TipStatus::Enabled);
+    TrustError::check_unused("trusted identity propagation (tipConfiguration)", is_enabled)
 }

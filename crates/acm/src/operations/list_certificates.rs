@@ -58,7 +58,9 @@ fn is_selected(request: &ListCertificatesRequest, at: Timestamp, record: &Certif
         [] => !record.is_of_acme(),
         origins => origins.contains(&responses::key_pair_origin(record).into()),
     };
-    is_of_origin
+    // No certificate here is below one of Amazon's N2 roots.
+    request.root_hierarchy_types.is_empty()
+        && is_of_origin
         && includes(&request.certificate_statuses, record.status_at(at).into())
         && passes(&request.includes.clone().unwrap_or_default(), record)
 }

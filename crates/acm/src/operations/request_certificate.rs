@@ -87,6 +87,9 @@ async fn authorize_private(acm: &Acm, call: &Call, wanted: &mut CertificateRecor
 /// The record of the requested certificate, without the fields that apply adds.
 fn parse(request: RequestCertificateRequest) -> Result<CertificateRecord, AcmError> {
     let invalid = |text: &str| AcmError::InvalidParameter(text.to_owned());
+    if request.root_hierarchy_type.is_some() || request.certificate_usage.is_some() {
+        return Err(AcmError::validation("Lockstep does not offer RootHierarchyType and CertificateUsage."));
+    }
     let domain_name = request.domain_name.as_deref().unwrap_or_default().to_ascii_lowercase();
     if domain_name.len() > COMMON_NAME_CHARS_MAX {
         let message = "The first domain name can be no longer than 64 characters.";

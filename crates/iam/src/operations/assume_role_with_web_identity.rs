@@ -5,6 +5,7 @@
 //! <https://docs.aws.amazon.com/STS/latest/APIReference/API_AssumeRoleWithWebIdentity.html>
 
 use crate::assumable_role::AssumableRole;
+use crate::limits::SESSION_NAME_CHARS;
 use crate::tables::{self, ProviderRecord};
 use crate::web_identity::{self, WebUser, invalid};
 use crate::{Iam, IamError};
@@ -26,7 +27,7 @@ pub(crate) async fn run(
     // Reads the role again, because the request to the provider may have taken a while.
     let view = iam.host.read().await?;
     let role = named_role(&iam, &*view, request.role_arn)?;
-    let session_name = request.role_session_name.unwrap_or_default();
+    let session_name = session_name(request.role_session_name, &claims)?;
     let source_identity = claims.source_identity().map(str::to_owned);
     let web_user = WebUser { url: &provider.url, claims: &claims, session_name: &session_name, is_signed_in: false };
     let mut session = web_user.session(&iam, &*view, &call, &role)?;
@@ -46,6 +47,22 @@ pub(crate) async fn run(
         session_token_size: issued.token_size,
         trusted_identity_propagation_context: None,
     })
+}
+
+/// The session's name: that in the request, or else that in the token. AWS rejects two different names, which clients of release 0.1.0
+/// can send.
+fn session_name(requested: Option<String>, claims: &WebClaims) -> Result<String, IamError> {
+    let is_allowed = |byte: u8| byte.is_ascii_alphanumeric() || b"_+=,.@-".contains(&byte);
+    let is_valid = |name: &str| SESSION_NAME_CHARS.contains(&name.len()) && name.bytes().all(is_allowed);
+    match (requested, claims.session_name()) {
+        (Some(requested), _) => Ok(requested),
+        (None, Some(claimed)) if is_valid(claimed) => Ok(claimed.to_owned()),
+        (None, Some(_)) => Err(invalid("The claim role_session_name is not a valid session name")),
+        (None, None) => {
+            let reason = "The request needs RoleSessionName, or a token with the claim role_session_name.".to_owned();
+            Err(IamError::Validation { reason })
+        }
+    }
 }
 
 /// The role in the request. For other ARNs, this operation has its own text.
@@ -133,6 +150,30 @@ mod tests {
         assert_eq!(session.session.and_then(|session| session.provider), Some(provider));
         cluster.delete_role(OWNER, "deploy");
         assert_eq!(cluster.session(made.credentials), None);
+    }
+
+    #[tokio::test]
+    async fn the_request_or_the_token_names_the_session() {
+        let cluster = cluster(&trust(r#""sts:*""#, "")).await;
+        for (requested, claimed, expected) in [
+            (None, Some("ann"), Ok("ann")),
+            (Some("ann"), Some("ann"), Ok("ann")),
+            (Some("bob"), Some("ann"), Ok("bob")),
+            (None, Some("a/b"), Err("The claim role_session_name is not a valid session name")),
+            (None, None, Err("The request needs RoleSessionName, or a token with the claim role_session_name.")),
+        ] {
+            let claim = claimed.map(|name| format!(r#", "https://aws.amazon.com/role_session_name": "{name}""#));
+            let request = AssumeRoleWithWebIdentityRequest {
+                role_arn: Some(ROLE.to_owned()),
+                role_session_name: requested.map(str::to_owned),
+                web_identity_token: Some(web_token(&format!("{{{CLAIMS}{}}}", claim.unwrap_or_default()))),
+                ..AssumeRoleWithWebIdentityRequest::default()
+            };
+            let made = cluster.run_as(&Caller::anonymous(), run, request).await;
+            let arn = made.map(|made| made.assumed_role_user.and_then(|user| user.arn).expect("given"));
+            let expected = expected.map(|name| format!("arn:aws:sts::{OWNER}:assumed-role/deploy/{name}"));
+            assert_eq!(arn, expected.map_err(str::to_owned));
+        }
     }
 
     #[tokio::test]

@@ -17,6 +17,8 @@ pub(crate) async fn run(
     call: Call,
     request: CreateOpenIdConnectProviderRequest,
 ) -> Result<CreateOpenIdConnectProviderResponse, IamError> {
+    IamError::check_unused("ContextProvider", request.context_provider.is_some())?;
+    IamError::check_unused("IdentityCenterInstanceArn", request.identity_center_instance_arn.is_some())?;
     let account = &call.caller.account;
     let provider = ProviderRecord {
         url: oidc_provider::parse_url(request.url)?,

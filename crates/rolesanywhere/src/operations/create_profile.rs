@@ -17,6 +17,7 @@ pub(crate) async fn run(
     call: Call,
     request: CreateProfileRequest,
 ) -> Result<CreateProfileResponse, TrustError> {
+    profile::check_propagation(request.tip_configuration.as_ref())?;
     let new = New { name: request.name, enabled: request.enabled, tags: request.tags, alias_name: request.alias_name };
     let profile = Profile {
         role_arns: request.role_arns,

@@ -15,6 +15,7 @@ pub(crate) async fn run(
     call: Call,
     request: UpdateProfileRequest,
 ) -> Result<UpdateProfileResponse, TrustError> {
+    profile::check_propagation(request.tip_configuration.as_ref())?;
     let named = Named::new(&call, Kind::Profile, request.profile_id())?;
     let edit = |view: &dyn View, record: &mut ResourceRecord| {
         let profile = record.profile.get_or_insert_default();
