@@ -134,7 +134,7 @@ async fn every_operation_succeeds_for_the_owner() -> Result<()> {
         if let Err(refusal) = operation.call(&owner, &body).await? {
             // CancelKeyDeletion needs a key that is pending deletion, DisconnectCustomKeyStore a connected store,
             // DeleteResourcePolicy the id of a parameter's policy, ImportKeyMaterial material that is encrypted for its token,
-            // StopReplicationToReplica a replica, and multi-Region keys a second Region.
+            // StopReplicationToReplica a replica, and multi-Region keys and authorities a second Region.
             let is_about_state = [
                 ("CancelKeyDeletion", "KMSInvalidStateException"),
                 ("DisconnectCustomKeyStore", "CustomKeyStoreInvalidStateException"),
@@ -142,10 +142,11 @@ async fn every_operation_succeeds_for_the_owner() -> Result<()> {
                 // This cluster has no rotation functions.
                 ("RotateSecret", "InvalidRequestException"),
                 ("StopReplicationToReplica", "InvalidRequestException"),
-                // This cluster has no replicas in other accounts.
+                // No other account has created a replica.
                 ("AssociateCrossAccountReplica", "InvalidRequestException"),
                 ("DisassociateCrossAccountReplica", "InvalidRequestException"),
                 ("DeleteResourcePolicy", "ResourcePolicyNotFoundException"),
+                ("CreateCertificateAuthorityReplica", "InvalidArgsException"),
                 ("ReplicateKey", "UnsupportedOperationException"),
                 ("UpdatePrimaryRegion", "UnsupportedOperationException"),
                 // It has no targets for events either.

@@ -25,7 +25,8 @@ fn cluster() -> Result<Arc<Cluster>> {
 }
 
 /// These scenarios need a development cluster, for two Regions or for an identity provider on this machine.
-const IN_DEV: [&str; 5] = [
+const IN_DEV: [&str; 6] = [
+    "test_acmpca_replicas.py",
     "test_kms_multi_region.py",
     "test_replica_permissions.py",
     "test_rotation_permissions.py",

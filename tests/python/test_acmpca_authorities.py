@@ -264,3 +264,28 @@ def test_the_signing_request_of_an_authority_is_openssls(wire, tmp_path):
     shown = openssl(tmp_path, "req", "-in", "csr", "-noout", "-text", "-verify", csr=csr).decode()
     assert "sha384WithRSAEncryption" in shown and "CN = authority" in shown
     assert re.search(r"X509v3 Basic Constraints: critical\s+CA:TRUE\n", shown)
+
+
+def test_the_certificate_can_be_in_the_response(wire, tmp_path):
+    authority = root(wire, *EC)
+    request = {"CertificateAuthorityArn": authority, "SigningAlgorithm": EC[1], "Validity": {"Type": "DAYS", "Value": 1}}
+    assert set(wire.pca.IssueCertificate(**request, Csr=end_entity("a.example.com"), ReturnValues="ARN")) == {"CertificateArn"}
+    request |= {"ReturnValues": "CERTIFICATE", "IdempotencyToken": "once"}
+    issued = wire.pca.IssueCertificate(**request, Csr=end_entity("b.example.com"))
+    assert verify(tmp_path, issued) == "b.example.com"
+    assert wire.pca.IssueCertificate(**request, Csr=end_entity("c.example.com")) == issued
+    assert wire.pca.GetCertificate(CertificateAuthorityArn=authority, CertificateArn=issued.pop("CertificateArn")) == issued
+    other, account = other_account(wire)
+    statement = {"Effect": "Allow", "Principal": {"AWS": account}, "Action": "acm-pca:IssueCertificate", "Resource": authority}
+    wire.pca.PutPolicy(ResourceArn=authority, Policy=json.dumps({"Version": "2012-10-17", "Statement": [statement]}))
+    code, message = refusal(other.pca.IssueCertificate, **request, Csr=end_entity("d.example.com"))
+    assert code == "AccessDeniedException" and "acm-pca:GetCertificate" in message
+    assert other.pca.IssueCertificate(**request | {"ReturnValues": "ARN"}, Csr=end_entity("d.example.com"))["CertificateArn"]
+
+
+def test_service_affiliation_is_rejected(wire):
+    for members in ({"UsageMode": "SERVICE_AFFILIATED"}, {"ServiceAffiliation": {"ServiceAffiliationCode": "X"}}):
+        assert code_of(lambda: create(wire, "ROOT", *EC, **members)) == "InvalidArgsException"
+    permission = {"Principal": "acm.amazonaws.com", "Actions": ["IssueCertificate", "DescribeCertificateAuthority"]}
+    assert refusal(wire.pca.CreatePermission, CertificateAuthorityArn=root(wire, *EC), **permission) == (
+        "ValidationException", "Lockstep does not offer a permission for DescribeCertificateAuthority.")

@@ -37,10 +37,11 @@ const ACTIONS: &[(&str, &[ResourceType], &str)] = &[
     ("acm", &[Certificate, All], "AddTagsToCertificate ImportCertificate"),
     ("acm-pca", &[All], "CreateCertificateAuthority ListCertificateAuthorities"),
     ("acm-pca", &[CertificateAuthority], "\
-        CreateCertificateAuthorityAuditReport CreatePermission DeleteCertificateAuthority DeletePermission \
-        DeletePolicy DescribeCertificateAuthority DescribeCertificateAuthorityAuditReport GetCertificate \
-        GetCertificateAuthorityCertificate GetCertificateAuthorityCsr GetPolicy \
-        ImportCertificateAuthorityCertificate IssueCertificate ListPermissions ListTags PutPolicy \
+        CreateCertificateAuthorityAuditReport CreateCertificateAuthorityReplica CreatePermission \
+        DeleteCertificateAuthority DeletePermission DeletePolicy DescribeCertificateAuthority \
+        DescribeCertificateAuthorityAuditReport GetCertificate GetCertificateAuthorityCertificate \
+        GetCertificateAuthorityCsr GetPolicy ImportCertificateAuthorityCertificate IssueCertificate \
+        ListCertificateAuthorityReplicas ListPermissions ListTags PutPolicy \
         RestoreCertificateAuthority RevokeCertificate UntagCertificateAuthority UpdateCertificateAuthority"),
     ("acm-pca", &[CertificateAuthority, All], "TagCertificateAuthority"),
     ("cloudtrail", &[All], "DescribeTrails ListPublicKeys ListTrails LookupEvents"),
@@ -129,7 +130,8 @@ const ACTIONS: &[(&str, &[ResourceType], &str)] = &[
         CreateSession DeleteTrustAnchor DisableTrustAnchor EnableTrustAnchor GetTrustAnchor UpdateTrustAnchor"),
     ("secretsmanager", &[All], "BatchGetSecretValue GetRandomPassword ListSecrets"),
     ("secretsmanager", &[Secret], "\
-        AssociateCrossAccountReplica CancelRotateSecret CreateSecret DeleteResourcePolicy DeleteSecret \
+        AcceptCrossAccountReplication AssociateCrossAccountReplica CancelRotateSecret CreateSecret \
+        DeleteResourcePolicy DeleteSecret \
         DescribeSecret DisassociateCrossAccountReplica GetResourcePolicy GetSecretValue ListResourcePolicies \
         ListSecretVersionIds PutSecretValue RemoveRegionsFromReplication ReplicateSecretToRegions RestoreSecret \
         RotateSecret StopReplicationToReplica TagResource UntagResource UpdateSecret UpdateSecretVersionStage"),

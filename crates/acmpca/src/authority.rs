@@ -173,7 +173,8 @@ impl Authority {
             restorable_until: (status == Status::Deleted).then(|| timestamp(record.deletion_due_at)),
             key_storage_security_standard: Some(record.key_storage),
             usage_mode: Some(record.usage_mode),
-            ..Default::default()
+            service_affiliation: None,
+            multi_region_configuration: record.multi_region_configuration(),
         }
     }
 }

@@ -2,6 +2,7 @@
 //!
 //! <https://docs.aws.amazon.com/privateca/latest/APIReference/CommonErrors.html> and the errors of each operation.
 
+use crate::limits::AUTHORITIES_MAX;
 use access::{Denied, TagRule};
 use crypto::KeyPairSpec;
 use events::NotRecorded;
@@ -102,6 +103,13 @@ pub enum PcaError {
     #[error("{0}")]
     #[aws(Invalid, "RequestFailedException")]
     Failed(String),
+    /// The Region has a replica of the authority already.
+    #[error("The certificate authority already has a replica in {region}.")]
+    #[aws(AlreadyExists, "ConflictException", refusal = 10)]
+    ReplicaExists {
+        /// The Region.
+        region: String,
+    },
     /// A policy denies the call.
     #[error(transparent)]
     #[aws(transparent)]
@@ -122,6 +130,10 @@ pub enum PcaError {
 impl PcaError {
     pub(crate) fn no_authority() -> Self {
         Self::NotFound("specified CA".to_owned())
+    }
+
+    pub(crate) fn too_many_authorities() -> Self {
+        Self::Limit { limit: AUTHORITIES_MAX as u64, what: "certificate authorities in an account".to_owned() }
     }
 
     pub(crate) fn no_certificate() -> Self {

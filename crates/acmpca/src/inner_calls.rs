@@ -66,7 +66,8 @@ impl AcmPca {
         Some(Authority { name, record })
     }
 
-    fn record<Rq: Operation>(
+    /// Records a call that the gateway does not see.
+    pub(crate) fn record<Rq: Operation>(
         &self,
         call: &Call,
         request: &Rq,

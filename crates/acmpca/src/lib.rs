@@ -14,6 +14,8 @@ mod inner_calls;
 mod limits;
 mod operations;
 mod rates;
+mod replica_authority;
+mod replication;
 mod revocation_responder;
 mod revocation_settings;
 mod service;
@@ -34,6 +36,7 @@ pub use sharing::is_shareable;
 use operation::{Jobs, Offers, Operations, Rate, Region, Service};
 use replica::Machine;
 use std::sync::Arc;
+use tables::state::{ReportReplicaCommand, SendReplicaCommand};
 
 impl Service for AcmPca {
     const NAME: &'static str = "acm-pca";
@@ -56,5 +59,16 @@ impl Service for AcmPca {
 
     fn jobs(self: &Arc<Self>, jobs: &mut Jobs) {
         jobs.mark_irreversible::<tables::state::RemoveAuthorityCommand>();
+        let authority = |command: SendReplicaCommand| (command.account, command.authority_id);
+        jobs.add_replication(self.clone(), authority, AcmPca::send_replica);
+        let authority = |command: ReportReplicaCommand| {
+            let note = command.note.unwrap_or_default();
+            (note.account, note.authority_id)
+        };
+        jobs.add_replication(self.clone(), authority, AcmPca::report_replica);
+        jobs.accept(self.clone(), AcmPca::accept_examination);
+        jobs.accept(self.clone(), AcmPca::accept_replica);
+        jobs.accept(self.clone(), AcmPca::accept_note);
+        jobs.count_unsent(replication::unsent);
     }
 }

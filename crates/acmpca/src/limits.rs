@@ -37,3 +37,7 @@ pub(crate) const PAGE_MAX: usize = 100;
 pub(crate) const ROWS_REMOVED_MAX: usize = 500;
 /// Maximum length of a resource policy, in characters. AWS's model allows more. AWS does not document its limit.
 pub(crate) const POLICY_BYTES_MAX: usize = 20_480;
+/// How long a call waits for the Region of a new replica. Then the due queue continues.
+pub(crate) const REPLICA_WAIT: std::time::Duration = std::time::Duration::from_secs(2);
+/// Due commands that are read to count the changes that other Regions lack.
+pub(crate) const UNSENT_MAX: usize = 10_000;

@@ -1,4 +1,4 @@
-//! Request rates: AWS's numbers.
+//! Request rates: AWS's numbers. Replicas are created and listed at the rates of authorities.
 //!
 //! <https://docs.aws.amazon.com/general/latest/gr/pca.html>
 
@@ -12,6 +12,7 @@ pub(crate) fn rate(_region: &Region, operation: &'static str) -> Option<Rate> {
         "DescribeCertificateAuthority"
         | "ListCertificateAuthorities"
         | "GetCertificateAuthorityCertificate"
+        | "ListCertificateAuthorityReplicas"
         | "ListTags"
         | "RestoreCertificateAuthority"
         | "RevokeCertificate"
@@ -25,6 +26,8 @@ pub(crate) fn rate(_region: &Region, operation: &'static str) -> Option<Rate> {
         "ListPermissions" | "PutPolicy" | "GetPolicy" | "DeletePolicy" => Rate::per_second(operation, 5),
         "CreateCertificateAuthority"
         | "CreateCertificateAuthorityAuditReport"
+        | "CreateCertificateAuthorityReplica"
+        | "BatchCreateCertificateAuthorityReplica"
         | "CreatePermission"
         | "DeletePermission" => Rate::per_second(operation, 1),
         _ => return None,

@@ -70,6 +70,13 @@ fn invalid(message: &str) -> PcaError {
     PcaError::InvalidArgs(message.to_owned())
 }
 
+/// The configuration of a new replica. It has no custom names, because they lead to a Region that does not know its revocations.
+pub(crate) fn for_replica(mut configuration: RevocationConfiguration) -> RevocationConfiguration {
+    configuration.crl_configuration.iter_mut().for_each(|lists| lists.custom_cname = None);
+    configuration.ocsp_configuration.iter_mut().for_each(|ocsp| ocsp.ocsp_custom_cname = None);
+    configuration
+}
+
 /// Whether certificates do not name the list.
 pub(crate) fn omits_extension(lists: &CrlConfiguration) -> bool {
     lists.crl_distribution_point_extension_configuration.is_some_and(|extension| extension.omit_extension())

@@ -9,7 +9,7 @@ use access::{CallerKind, Denied, ResourcePolicy};
 use events::Recorder;
 use futures::lock::Mutex;
 use kms::Kms;
-use operation::{Call, Conditions, Host, Meter, Permit, Resource, one, tag};
+use operation::{Call, Conditions, Host, Meter, Permit, Regions, Resource, one, tag};
 use pki::Unsigned;
 use proto::acmpca::v1::ActionType;
 use replica::{Command, Region, View};
@@ -24,6 +24,7 @@ pub struct AcmPca {
     pub(crate) host: Host,
     pub(crate) kms: Arc<Kms>,
     pub(crate) recorder: Arc<dyn Recorder>,
+    pub(crate) regions: Arc<dyn Regions>,
     pub(crate) buckets: Arc<dyn Buckets>,
     pub(crate) meter: Arc<dyn Meter>,
     /// Locked while an audit report is in memory.
@@ -34,10 +35,10 @@ pub struct AcmPca {
 
 impl AcmPca {
     /// The service on `host`. The keys of authorities are in `kms`. Calls by other services go to `recorder`; the gateway records
-    /// direct calls.
-    pub fn new(host: Host, kms: Arc<Kms>, recorder: Arc<dyn Recorder>) -> Self {
+    /// direct calls. Authorities are replicated to other `regions`.
+    pub fn new(host: Host, kms: Arc<Kms>, recorder: Arc<dyn Recorder>, regions: Arc<dyn Regions>) -> Self {
         let (buckets, meter, reporting) = (Arc::new(NoBuckets), Arc::new(()), Arc::default());
-        Self { host, kms, recorder, buckets, meter, reporting, is_user_permitted: false }
+        Self { host, kms, recorder, regions, buckets, meter, reporting, is_user_permitted: false }
     }
 
     /// With metrics.

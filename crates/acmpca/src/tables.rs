@@ -1,7 +1,7 @@
 //! The records of this service and the keys of their rows.
 
-use crate::PcaError;
 use crate::limits::AUTHORITIES_MAX;
+use crate::{PcaError, replica_authority};
 use pki::Request;
 use prost::Message as _;
 use replica::{AccountId, Applied, Key, KeyReader, Refusal, Table, View, Writes, get_message, scan_lazily};
@@ -13,7 +13,7 @@ pub(crate) mod state {
     include!(concat!(env!("OUT_DIR"), "/commands.rs"));
 }
 
-pub(crate) use state::{AuditReportRecord, AuthorityName, AuthorityRecord, IssuedRecord, RevokedRecord};
+pub(crate) use state::{AuditReportRecord, AuthorityName, AuthorityRecord, IssuedRecord, ReplicaRecord, RevokedRecord};
 
 /// The format of every record that this binary writes.
 pub(crate) const FORMAT: u32 = 1;
@@ -62,6 +62,11 @@ fn name_row(name: &[u8]) -> Key {
     Key::cluster(Table::AuthorityNames).bytes(name)
 }
 
+/// True if an authority has the id or the public key of this record.
+pub(crate) fn has_name_of(view: &dyn View, record: &AuthorityRecord) -> bool {
+    names(record).any(|row| get_message::<AuthorityName>(view, row.as_bytes()).is_some())
+}
+
 /// Writes the names of a new authority.
 pub(crate) fn put_names(writes: &mut Writes, account: &AccountId, record: &AuthorityRecord) {
     let (account, authority_id) = (account.to_string(), record.authority_id.clone());
@@ -96,7 +101,11 @@ pub(crate) fn change(
 ) -> Result<Applied, Refusal> {
     let (account, mut record) = named(view, account, id)?;
     let mut writes = Writes::new();
+    let status = record.status;
     change(&mut record, &mut writes)?;
+    if record.status != status {
+        replica_authority::report_status(view, &mut writes, &account, &mut record);
+    }
     put_authority(&mut writes, &account, &record);
     Ok(writes.into())
 }
@@ -188,6 +197,19 @@ mod tests {
             expect![
                 "08011201612201012a010230013803400148025005580662016b6a01037201047a01059201090a01701202010218039a01027b7da80107b00109"
             ],
+        );
+        let replica = ReplicaRecord {
+            region: "r".to_owned(),
+            since: 1,
+            status: 2,
+            revision: 3,
+            token: "t".to_owned(),
+            tags: vec![],
+        };
+        let origin = Some(state::ReplicaOrigin { primary_region: "p".to_owned(), since: 1, revision: 2 });
+        check(
+            &AuthorityRecord { replicas: vec![replica], origin, ..AuthorityRecord::default() },
+            expect!["ba010c0a01721001180220032a0174c201070a017010011802"],
         );
         let issued = IssuedRecord { format: FORMAT, certificate: vec![1], issued_at: 2, ..IssuedRecord::default() };
         check(&issued, expect!["08011201011802"]);

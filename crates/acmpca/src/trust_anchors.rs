@@ -44,8 +44,14 @@ pub fn check_path(
         if issuer.status(now) == Status::Deleted {
             return Err("its private CA is deleted".to_owned());
         }
-        if issuer.revocation_of(view, certificate.serial()).flatten().is_some() {
-            return Err(format!("the certificate {} is revoked", hex::encode(certificate.serial())));
+        let serial = hex::encode(certificate.serial());
+        match issuer.revocation_of(view, certificate.serial()) {
+            Some(Some(_)) => return Err(format!("the certificate {serial} is revoked")),
+            // That Region has the revocations, and knows no trust anchor of this one. The CAs of this Region are checked when they issue.
+            None if issuer.record.multi_region_configuration().is_some() && authority(certificate).is_none() => {
+                return Err(format!("the certificate {serial} was issued in another Region"));
+            }
+            _ => {}
         }
         accounts.push(issuer.account().clone());
     }

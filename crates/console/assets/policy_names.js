@@ -15,11 +15,11 @@ export const ACTIONS = {
     'UpdateAcmeDomainValidation UpdateAcmeEndpoint UpdateCertificate UpdateCertificateOptions',
   ],
   'acm-pca': [
-    'CreateCertificateAuthority CreateCertificateAuthorityAuditReport CreatePermission DeleteCertificateAuthority DeletePermission',
-    'DeletePolicy DescribeCertificateAuthority DescribeCertificateAuthorityAuditReport GetCertificate GetCertificateAuthorityCertificate',
-    'GetCertificateAuthorityCsr GetPolicy ImportCertificateAuthorityCertificate IssueCertificate ListCertificateAuthorities',
-    'ListPermissions ListTags PutPolicy RestoreCertificateAuthority RevokeCertificate TagCertificateAuthority UntagCertificateAuthority',
-    'UpdateCertificateAuthority',
+    'CreateCertificateAuthority CreateCertificateAuthorityAuditReport CreateCertificateAuthorityReplica CreatePermission',
+    'DeleteCertificateAuthority DeletePermission DeletePolicy DescribeCertificateAuthority DescribeCertificateAuthorityAuditReport',
+    'GetCertificate GetCertificateAuthorityCertificate GetCertificateAuthorityCsr GetPolicy ImportCertificateAuthorityCertificate',
+    'IssueCertificate ListCertificateAuthorities ListCertificateAuthorityReplicas ListPermissions ListTags PutPolicy',
+    'RestoreCertificateAuthority RevokeCertificate TagCertificateAuthority UntagCertificateAuthority UpdateCertificateAuthority',
   ],
   cloudtrail: [
     'AddTags CancelQuery CreateChannel CreateDashboard CreateEventDataStore CreateServiceLinkedChannel CreateTrail DeleteChannel',
@@ -162,10 +162,10 @@ export const ACTIONS = {
     'ResetNotificationSettings TagResource UntagResource UpdateCrl UpdateProfile UpdateTrustAnchor',
   ],
   secretsmanager: [
-    'AssociateCrossAccountReplica BatchGetSecretValue CancelRotateSecret CreateSecret DeleteResourcePolicy DeleteSecret DescribeSecret',
-    'DisassociateCrossAccountReplica GetRandomPassword GetResourcePolicy GetSecretValue ListResourcePolicies ListSecretVersionIds',
-    'ListSecrets PutResourcePolicy PutSecretValue RemoveRegionsFromReplication ReplicateSecretToRegions RestoreSecret RotateSecret',
-    'StopReplicationToReplica TagResource UntagResource UpdateSecret UpdateSecretVersionStage ValidateResourcePolicy',
+    'AcceptCrossAccountReplication AssociateCrossAccountReplica BatchGetSecretValue CancelRotateSecret CreateSecret DeleteResourcePolicy',
+    'DeleteSecret DescribeSecret DisassociateCrossAccountReplica GetRandomPassword GetResourcePolicy GetSecretValue ListResourcePolicies',
+    'ListSecretVersionIds ListSecrets PutResourcePolicy PutSecretValue RemoveRegionsFromReplication ReplicateSecretToRegions RestoreSecret',
+    'RotateSecret StopReplicationToReplica TagResource UntagResource UpdateSecret UpdateSecretVersionStage ValidateResourcePolicy',
   ],
   sns: [
     'AddPermission CheckIfPhoneNumberIsOptedOut ConfirmSubscription CreatePlatformApplication CreatePlatformEndpoint',

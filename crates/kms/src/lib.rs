@@ -63,7 +63,7 @@ pub use key_name::{key_arn, target_arn};
 pub use key_restore::{RestoredKey, SavedKey, customer_keys, saved_key};
 pub use key_stores::{KeyStore, KeyStores, StorePlace, StoreRequest};
 pub use service::Kms;
-pub use service_key::{DrawnKey, delete_service_key, put_service_key};
+pub use service_key::{DrawnKey, delete_service_key, is_replicable, put_service_key};
 pub use sharing::is_shareable;
 pub use store_failure::StoreFailure;
 

@@ -2,7 +2,7 @@
 //!
 //! Such a key is in the account of the resource. The account can see it, but only the service can use it, after it has
 //! checked the permission to use the resource. Commands of the service create and delete the key together with the
-//! resource.
+//! resource. The key has the id of a multi-Region key, so that a replica of the resource can get its material.
 
 use crate::key::Key;
 use crate::key_name::KeyPath;
@@ -14,8 +14,9 @@ use crate::operations::create_key::new_key_id;
 use crate::signing::Signing;
 use crate::symmetric::key_identity;
 use crate::tables::state::NewKey;
-use crate::tables::{self, KeyRecord};
+use crate::tables::{self, KeyRecord, MaterialRecord};
 use crate::{Kms, KmsError, key_deletion};
+use crypto::MULTI_REGION_PREFIX;
 use events::{Event, Record, Resource};
 use operation::{Call, Fault, ResourceArn};
 use prost::Message as _;
@@ -54,7 +55,7 @@ impl Kms {
     /// [`KmsError::UnsupportedSpec`], or an error if this node cannot seal at the moment.
     pub async fn draw_service_key(&self, call: &Call, spec: KeySpec) -> Result<DrawnKey, KmsError> {
         let kind = KeyKind::parse(Some(spec), Some(KeyUsageType::SignVerify))?;
-        let new = self.draw_key(call, new_key_id(false), kind).await?;
+        let new = self.draw_key(call, new_key_id(true), kind).await?;
         Ok(DrawnKey { new, kind, account: call.caller.account.clone() })
     }
 
@@ -94,6 +95,41 @@ impl Kms {
             self.record_signature(call, &arn, request, &answer)?;
         }
         answer
+    }
+
+    /// A key of `service`, sealed for the Region `there`, whose public key is `region_key`.
+    ///
+    /// # Errors
+    /// [`KmsError::KeyNotFound`], or an error if the key cannot leave its Region or this node cannot open it.
+    pub fn seal_service_key(
+        &self,
+        view: &dyn View,
+        service: &str,
+        (region, account, key_id): (&Region, &AccountId, &str),
+        (there, region_key): (&Region, &[u8]),
+    ) -> Result<Vec<u8>, KmsError> {
+        let key = tables::key(view, account, key_id).filter(|record| record.managed_by == service);
+        let material = key.and_then(|_| tables::material(view, account, key_id, FIRST_MATERIAL));
+        let not_found = || KmsError::KeyNotFound { arn: KeyPath::new(region, account, key_id).arn.to_string() };
+        let MaterialRecord { sealed, material_id, public_key, .. } = material.ok_or_else(not_found)?;
+        let identity = key_identity(region, account.as_str(), key_id, FIRST_MATERIAL);
+        let sealed = self.host.vault.seal_for_region(&sealed, &identity, there.as_str(), region_key)?;
+        Ok(NewKey { key_id: key_id.to_owned(), sealed, material_id, public_key }.encode_to_vec())
+    }
+
+    /// The key `key_id` from [`Self::seal_service_key`] of another Region, sealed for [`put_service_key`] in this one.
+    ///
+    /// # Errors
+    /// An error if it is another key, is for another Region, or this node cannot open it.
+    pub fn accept_service_key(
+        &self,
+        (region, account, key_id): (&Region, &AccountId, &str),
+        sent: &[u8],
+    ) -> Result<Vec<u8>, KmsError> {
+        let sent = NewKey::decode(sent).unwrap_or_default();
+        let identity = key_identity(region, account.as_str(), key_id, FIRST_MATERIAL);
+        let sealed = self.host.vault.accept_from_region(&sent.sealed, &identity)?;
+        Ok(NewKey { key_id: key_id.to_owned(), sealed, ..sent }.encode_to_vec())
     }
 
     fn sign_sealed(
@@ -156,6 +192,11 @@ pub fn put_service_key(
     let record = record(&new, kind, service, description, at);
     put_new_key(writes, account, &record, new);
     true
+}
+
+/// True if the material of such a key can go to other Regions.
+pub fn is_replicable(key_id: &str) -> bool {
+    key_id.starts_with(MULTI_REGION_PREFIX)
 }
 
 /// Deletes such a key at once, in the apply of another service's command.

@@ -32,6 +32,8 @@ pub const RENEWAL_INFORMATION: u32 = 2;
 pub const SINGLE_SIGN_ON: u32 = 2;
 /// From this level on, grants can name service principals and a source ARN.
 pub const SERVICE_GRANTS: u32 = 2;
+/// From this level on, private CAs can have replicas in other Regions.
+pub const AUTHORITY_REPLICAS: u32 = 2;
 /// The highest level that this version knows.
 const NEWEST: u32 = 2;
 

@@ -102,13 +102,16 @@ const KINDS: &[(&str, Kind, &str)] = &[
     ("secretsmanager", Kind::Plain, "RemoveFromVersionId MoveToVersionId ExcludeCharacters ResourcePolicy PolicyName"),
     ("secretsmanager", Kind::Plain, "RotationLambdaARN RotationRules ExternalSecretRotationMetadata"),
     ("secretsmanager", Kind::Plain, "ExternalSecretRotationRoleArn AddReplicaRegions RemoveReplicaRegions"),
-    // Not implemented: every caller is refused.
+    // Secrets of another account, and a role of the caller's. test_secretsmanager_other_accounts.py tests the consent of both accounts.
     ("secretsmanager", Kind::Plain, "CrossAccountPrimaryARN CrossAccountReplicaARN ReplicationRoleARN"),
     ("acm-pca", Kind::Authority, "CertificateAuthorityArn ResourceArn"),
     ("acm-pca", Kind::Issued, "CertificateArn"),
     ("acm-pca", Kind::Plain, "CertificateAuthorityConfiguration RevocationConfiguration IdempotencyToken Tags"),
     ("acm-pca", Kind::Plain, "S3BucketName Principal SourceAccount AuditReportId Policy Certificate CertificateChain"),
     ("acm-pca", Kind::Plain, "ApiPassthrough Csr TemplateArn Validity ValidityNotBefore CertificateSerial"),
+    ("acm-pca", Kind::Plain, "ReplicaRegion Replicas"),
+    // Not implemented: every caller is refused.
+    ("acm-pca", Kind::Plain, "ServiceAffiliation"),
     ("acm", Kind::Certificate, "CertificateArn"),
     ("acm", Kind::AcmeEndpoint, "AcmeEndpointArn ResourceArn"),
     ("acm", Kind::AcmeDomain, "AcmeDomainValidationArn"),

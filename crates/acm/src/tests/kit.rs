@@ -42,7 +42,7 @@ impl TestAcm {
     fn of(configure: impl FnOnce(Acm) -> Acm) -> Self {
         let cluster = TestCluster::new(&[Acm::register, AcmPca::register, Kms::register]);
         let kms = Arc::new(Kms::new(cluster.host(), cluster.recorder(), cluster.regions()));
-        let pca = Arc::new(AcmPca::new(cluster.host(), kms.clone(), cluster.recorder()));
+        let pca = Arc::new(AcmPca::new(cluster.host(), kms.clone(), cluster.recorder(), cluster.regions()));
         let acm = Arc::new(configure(Acm::new(cluster.host(), kms, pca)));
         Self(TestService::new(cluster, acm))
     }

@@ -5,14 +5,14 @@
 use crate::authority::specs;
 use crate::authority_arn::AuthorityArn;
 use crate::authority_event::AuthorityEvent;
-use crate::limits::{AUTHORITIES_MAX, CONFIGURATION_BYTES_MAX};
+use crate::limits::CONFIGURATION_BYTES_MAX;
 use crate::service::SERVICE;
 use crate::tables::state::{CreateAuthorityCommand, CreateAuthorityReply};
 use crate::tables::{self, AuthorityRecord, FORMAT};
 use crate::{AcmPca, PcaError, idempotency_token, revocation_settings};
 use crypto::KeyPairSpec;
 use kms::DrawnKey;
-use operation::{Call, Permit, Resource, tag};
+use operation::{Call, Permit, Resource, Tag, tag};
 use pki::{PublicKey, Request, SigningAlgorithm};
 use prost::Message as _;
 use proto::Enumeration as _;
@@ -30,6 +30,10 @@ pub(crate) async fn run(
     call: Call,
     request: CreateCertificateAuthorityRequest,
 ) -> Result<CreateCertificateAuthorityResponse, PcaError> {
+    if request.service_affiliation.is_some() || request.usage_mode() == CertificateAuthorityUsageMode::ServiceAffiliated
+    {
+        return Err(PcaError::InvalidArgs("Lockstep does not offer service-affiliated authorities.".to_owned()));
+    }
     let configuration = request.certificate_authority_configuration.clone().unwrap_or_default();
     let (key, algorithm) = algorithms(&configuration)?;
     if configuration.encoded_len() > CONFIGURATION_BYTES_MAX {
@@ -49,15 +53,7 @@ pub(crate) async fn run(
         key_storage: request.key_storage_security_standard.unwrap_or(DEFAULT_STANDARD.into()),
         ..AuthorityRecord::default()
     };
-    // As in AWS, the resource is `certificate-authority/*`.
-    let arn = call.all_resources(SERVICE, "certificate-authority/*");
-    // The new authority has the tags of the request.
-    let tag = |tag_key: &str| tag::values(&tags, tag_key);
-    let resource = Resource { tag: &tag, ..Resource::untagged(&arn) };
-    let decide = |view: &dyn View| -> Result<Permit, PcaError> {
-        let actions = ["acm-pca:CreateCertificateAuthority", "acm-pca:TagCertificateAuthority"];
-        Ok(pca.host.permit_new(view, &call, actions, resource, &tags, &|_| None)?)
-    };
+    let decide = |view: &dyn View| permit(&pca, view, &call, &tags);
     let permit = pca.host.decide(&decide).await?;
     let drawn = pca.kms.draw_service_key(&call.through(SERVICE, 0), key.0).await?;
     let csr = sign_request(&pca, &call, &drawn, key.1, algorithm, subject)?;
@@ -76,6 +72,17 @@ pub(crate) async fn run(
     let name = AuthorityArn::new(&call.region, &call.caller.account, &reply.authority_id);
     call.details.set_created(&name.arn);
     Ok(CreateCertificateAuthorityResponse { certificate_authority_arn: Some(name.arn.to_string()) })
+}
+
+/// The permission to create an authority with these tags in the Region of the call.
+pub(super) fn permit(pca: &AcmPca, view: &dyn View, call: &Call, tags: &[Tag]) -> Result<Permit, PcaError> {
+    // As in AWS, the resource is `certificate-authority/*`.
+    let arn = call.all_resources(SERVICE, "certificate-authority/*");
+    // The new authority has the tags of the request.
+    let tag = |tag_key: &str| tag::values(tags, tag_key);
+    let resource = Resource { tag: &tag, ..Resource::untagged(&arn) };
+    let actions = ["acm-pca:CreateCertificateAuthority", "acm-pca:TagCertificateAuthority"];
+    Ok(pca.host.permit_new(view, call, actions, resource, tags, &|_| None)?)
 }
 
 const DEFAULT_STANDARD: KeyStorageSecurityStandard = KeyStorageSecurityStandard::Fips1402Level3OrHigher;
@@ -143,8 +150,7 @@ impl Command for CreateAuthorityCommand {
             return Ok(Applied { writes, reply: CreateAuthorityReply { authority_id } });
         }
         if tables::is_full(view, &account) {
-            let what = "certificate authorities in an account".to_owned();
-            return Err(PcaError::Limit { limit: AUTHORITIES_MAX as u64, what }.into());
+            return Err(PcaError::too_many_authorities().into());
         }
         let spec = KeySpec::try_from(self.key_spec).expect("a command names the kind of its key");
         let new = self.authority.expect("a command carries its authority");

@@ -6,12 +6,17 @@ use crate::authority_arn::AuthorityArn;
 use crate::tables::state::{CreatePermissionCommand, PermissionRecord};
 use crate::{AcmPca, PcaError, tables};
 use operation::Call;
-use proto::acmpca::v1::{CreatePermissionRequest, CreatePermissionResponse};
+use proto::Enumeration as _;
+use proto::acmpca::v1::{ActionType, CreatePermissionRequest, CreatePermissionResponse};
 use replica::{Applied, Command, Refusal, Timestamp, View, access_version, kind};
 use std::sync::Arc;
 
 /// The one service that AWS admits.
 pub(crate) const PRINCIPAL: &str = "acm.amazonaws.com";
+
+/// The actions that Certificate Manager needs. AWS's others are for service-affiliated authorities.
+const ACTIONS: [ActionType; 3] =
+    [ActionType::IssueCertificate, ActionType::GetCertificate, ActionType::ListPermissions];
 
 /// Runs the operation.
 pub(crate) async fn run(
@@ -22,6 +27,9 @@ pub(crate) async fn run(
     let name = AuthorityArn::parse(request.certificate_authority_arn.as_deref(), &call)?;
     if request.principal() != PRINCIPAL {
         return Err(PcaError::Validation(format!("The only valid principal is {PRINCIPAL}.")));
+    }
+    if let Some(action) = request.actions().find(|action| !ACTIONS.contains(action)) {
+        return Err(PcaError::Validation(format!("Lockstep does not offer a permission for {}.", action.aws_name())));
     }
     let permission = PermissionRecord {
         principal: PRINCIPAL.to_owned(),

@@ -5,7 +5,8 @@
 
 use crate::authority::shown_pem;
 use crate::authority_arn::AuthorityArn;
-use crate::{AcmPca, PcaError, tables};
+use crate::tables::{self, IssuedRecord};
+use crate::{AcmPca, Authority, PcaError};
 use operation::Call;
 use pki::Certificate;
 use proto::acmpca::v1::{CertificateAuthorityStatus, GetCertificateRequest, GetCertificateResponse};
@@ -27,8 +28,13 @@ pub(crate) async fn run(
     }
     let issued = tables::issued(&*view, &name.account, &name.id, &serial).ok_or_else(PcaError::no_certificate)?;
     name.audit_certificate(&call, &serial);
+    Ok(with_chain(&authority, &issued))
+}
+
+/// A certificate of the authority in PEM, with its chain unless it is self-signed.
+pub(super) fn with_chain(authority: &Authority, issued: &IssuedRecord) -> GetCertificateResponse {
     let certificate = Certificate::from_der(&issued.certificate).expect("an issued certificate is one");
     let issuers = [&authority.record.certificate].into_iter().chain(&authority.record.chain);
     let chain = (!certificate.is_self_signed()).then(|| shown_pem(issuers.map(Vec::as_slice)));
-    Ok(GetCertificateResponse { certificate: Some(shown_pem([certificate.der()])), certificate_chain: chain })
+    GetCertificateResponse { certificate: Some(shown_pem([certificate.der()])), certificate_chain: chain }
 }

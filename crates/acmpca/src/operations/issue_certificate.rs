@@ -3,6 +3,7 @@
 //! <https://docs.aws.amazon.com/privateca/latest/APIReference/API_IssueCertificate.html>. The certificate is signed before it is
 //! proposed, and returned only after apply has recorded it. Apply refuses it if the authority was disabled meanwhile.
 
+use super::get_certificate::with_chain;
 use crate::authority::requester;
 use crate::authority_arn::AuthorityArn;
 use crate::authority_event::AuthorityEvent;
@@ -17,8 +18,8 @@ use pki::{Certificate, Content, Issuer, Request, SigningAlgorithm, Template};
 use prost::Message as _;
 use proto::Enumeration as _;
 use proto::acmpca::v1::{
-    CertificateAuthorityStatus as Status, CertificateAuthorityUsageMode as UsageMode, CrlType, IssueCertificateRequest,
-    IssueCertificateResponse, RevocationConfiguration,
+    CertificateAuthorityStatus as Status, CertificateAuthorityUsageMode as UsageMode, CrlType, GetCertificateResponse,
+    IssueCertificateRequest, IssueCertificateResponse, IssueCertificateReturnValue, RevocationConfiguration,
 };
 use replica::{AccountId, Applied, Command, Refusal, Timestamp, View, Writes, kind};
 use std::sync::Arc;
@@ -31,9 +32,13 @@ pub(crate) async fn run(
 ) -> Result<IssueCertificateResponse, PcaError> {
     let name = AuthorityArn::parse(request.certificate_authority_arn.as_deref(), &call)?;
     let wanted = Wanted::parse(&request, &call)?;
+    let returns_certificate = request.return_values() == IssueCertificateReturnValue::Certificate;
     let conditions = |key: &str| if key == "acm-pca:TemplateArn" { one(&wanted.template_arn) } else { None };
     let decide = |view: &dyn View| -> Result<_, PcaError> {
-        let (authority, permit) = pca.find(view, &call, "acm-pca:IssueCertificate", &name, &conditions)?;
+        let (authority, mut permit) = pca.find(view, &call, "acm-pca:IssueCertificate", &name, &conditions)?;
+        if returns_certificate {
+            permit = permit.and(pca.find(view, &call, "acm-pca:GetCertificate", &name, &|_| None)?.1);
+        }
         check_state(&authority.record, wanted.template.is_root, call.time(view))?;
         Ok((permit, authority))
     };
@@ -45,7 +50,22 @@ pub(crate) async fn run(
     let first = pca.host.decide(&decide).await?;
     let ((), reply) = pca.host.change_from(&call, first, decide, prepare).await?;
     name.audit_certificate(&call, &reply.serial);
-    Ok(IssueCertificateResponse { certificate_arn: Some(name.certificate(&reply.serial)), ..Default::default() })
+    let GetCertificateResponse { certificate, certificate_chain } = match returns_certificate {
+        true => stored(&*pca.host.read().await?, &name, &reply.serial)?,
+        false => GetCertificateResponse::default(),
+    };
+    Ok(IssueCertificateResponse {
+        certificate_arn: Some(name.certificate(&reply.serial)),
+        certificate,
+        certificate_chain,
+    })
+}
+
+/// The certificate in the tables. After a retry it is that of the first request, and not the one that this call has signed.
+fn stored(view: &dyn View, name: &AuthorityArn, serial: &[u8]) -> Result<GetCertificateResponse, PcaError> {
+    let record = tables::authority(view, &name.account, &name.id).ok_or_else(PcaError::no_authority)?;
+    let issued = tables::issued(view, &name.account, &name.id, serial).ok_or_else(PcaError::no_certificate)?;
+    Ok(with_chain(&Authority { name: name.clone(), record }, &issued))
 }
 
 /// A request that is well-formed.

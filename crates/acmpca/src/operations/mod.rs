@@ -1,7 +1,9 @@
 //! One file each. To declare a module here is to offer its operation: `build.rs` lists them.
 
+mod batch_create_certificate_authority_replica;
 mod create_certificate_authority;
 pub(crate) mod create_certificate_authority_audit_report;
+mod create_certificate_authority_replica;
 mod create_permission;
 mod delete_certificate_authority;
 mod delete_permission;
@@ -15,6 +17,7 @@ mod get_policy;
 mod import_certificate_authority_certificate;
 pub(crate) mod issue_certificate;
 mod list_certificate_authorities;
+mod list_certificate_authority_replicas;
 mod list_permissions;
 mod list_tags;
 mod put_policy;

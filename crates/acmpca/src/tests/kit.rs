@@ -12,7 +12,7 @@ use serde_json::{Value, json};
 use std::ops::Deref;
 use std::sync::Arc;
 pub(crate) use testkit::{ACCOUNT, OTHER_ACCOUNT};
-use testkit::{Samples, TestCluster, TestService};
+use testkit::{Samples, TestCluster, TestRegions, TestService};
 
 /// How a call ended: the response, or the code of the error.
 pub(crate) type Outcome = Result<Value, &'static str>;
@@ -35,10 +35,17 @@ impl Deref for TestPca {
 impl TestPca {
     /// Without an authority.
     pub(crate) fn new() -> Self {
-        let cluster = TestCluster::new(&[AcmPca::register, Kms::register]);
+        Self::in_region("us-east-1", &Arc::default())
+    }
+
+    /// The same, as one of several Regions.
+    pub(crate) fn in_region(region: &str, regions: &Arc<TestRegions>) -> Self {
+        let cluster = TestCluster::in_region(region, regions, &[AcmPca::register, Kms::register]);
         let kms = Arc::new(Kms::new(cluster.host(), cluster.recorder(), cluster.regions()));
-        let (pca, samples) =
-            (AcmPca::new(cluster.host(), Arc::clone(&kms), cluster.recorder()), Arc::<Samples>::default());
+        let (pca, samples) = (
+            AcmPca::new(cluster.host(), Arc::clone(&kms), cluster.recorder(), cluster.regions()),
+            Arc::<Samples>::default(),
+        );
         let pca = Arc::new(pca.with_meter(samples.clone()));
         Self { test: TestService::new(cluster, pca), kms, samples }
     }

@@ -6,4 +6,5 @@ mod kit;
 mod lifecycle;
 mod other_services;
 mod permissions;
+mod replicas;
 mod revocation;

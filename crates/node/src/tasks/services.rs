@@ -154,7 +154,7 @@ pub(crate) fn start(
     let ssm = Ssm::new(host.clone(), kms.clone(), secrets.clone());
     let ssm = Arc::new(ssm.with_catalogue(Arc::new(ConfiguredCatalogue::new(config))));
     let buckets = Arc::new(LiveBuckets(live.clone()));
-    let acmpca = AcmPca::new(host.clone(), kms.clone(), recorder).with_buckets(buckets.clone());
+    let acmpca = AcmPca::new(host.clone(), kms.clone(), recorder, regions.clone()).with_buckets(buckets.clone());
     let acmpca = Arc::new(acmpca.with_meter(cloudwatch.clone()));
     let ram = Arc::new(Ram::new(host.clone(), kms.clone(), ssm.clone(), acmpca.clone()));
     let network = ChallengeNetwork::new(&config.acme, config.seal == SealConfig::Dev);

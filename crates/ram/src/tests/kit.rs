@@ -41,7 +41,7 @@ impl TestRam {
         let secrets =
             Arc::new(SecretsManager::new(cluster.host(), Arc::clone(&kms), cluster.recorder(), cluster.regions()));
         let ssm = Arc::new(Ssm::new(cluster.host(), Arc::clone(&kms), secrets));
-        let pca = Arc::new(AcmPca::new(cluster.host(), Arc::clone(&kms), cluster.recorder()));
+        let pca = Arc::new(AcmPca::new(cluster.host(), Arc::clone(&kms), cluster.recorder(), cluster.regions()));
         let ram = Arc::new(Ram::new(cluster.host(), Arc::clone(&kms), Arc::clone(&ssm), pca));
         let test = Self { test: TestService::new(cluster, ram), kms, ssm };
         test.put_parameter();

@@ -1,0 +1,157 @@
+//! Authorities with replicas in other Regions.
+
+use super::kit::{ACCOUNT, Outcome, TestPca, csr, parsed};
+use crate::{tables, trust_anchors};
+use replica::DAY_MILLIS;
+use serde_json::{Value, json};
+use std::sync::Arc;
+use testkit::TestRegions;
+
+const US: &str = "us-east-1";
+const EU: &str = "eu-west-1";
+
+/// A root authority in the first of two Regions.
+struct Two {
+    regions: Arc<TestRegions>,
+    us: TestPca,
+    eu: TestPca,
+    primary: String,
+    replica: String,
+}
+
+impl Two {
+    fn new() -> Self {
+        let regions = Arc::<TestRegions>::default();
+        let [us, eu] = [US, EU].map(|region| TestPca::in_region(region, &regions));
+        us.finish_upgrade();
+        eu.finish_upgrade();
+        let primary = us.root();
+        Self { regions, us, eu, replica: primary.replace(US, EU), primary }
+    }
+
+    fn replicated() -> Self {
+        let two = Self::new();
+        two.replicate(json!({"ReplicaRegion": EU})).expect("added");
+        assert_eq!(two.settled(), ["ACTIVE"]);
+        two
+    }
+
+    fn replicate(&self, members: Value) -> Outcome {
+        self.us.run_on(&self.primary, "CreateCertificateAuthorityReplica", members)
+    }
+
+    /// Runs the due commands of both Regions, and returns the statuses of the replicas.
+    fn settled(&self) -> Vec<Value> {
+        for test in [&self.us, &self.eu] {
+            test.run_due(test.now().plus_millis(1));
+        }
+        let listed = self.us.run_on(&self.primary, "ListCertificateAuthorityReplicas", json!({})).expect("listed");
+        listed["Replicas"].as_array().expect("a list").iter().map(|replica| replica["Status"].clone()).collect()
+    }
+}
+
+#[test]
+fn a_replica_issues_with_the_key_of_its_primary_while_that_region_is_down() {
+    let two = Two::new();
+    assert_eq!(two.us.describe(&two.primary)["MultiRegionConfiguration"], Value::Null);
+    let tags = json!([{"Key": "a", "Value": "b"}]);
+    let created = two.replicate(json!({"ReplicaRegion": EU, "Tags": tags})).expect("added");
+    assert_eq!(created, json!({"Replica": {"Arn": two.replica, "Region": EU, "Status": "CREATING"}}));
+    assert_eq!(two.settled(), ["ACTIVE"]);
+    two.regions.set_down(US, true);
+    let (certificate, chain) =
+        parsed(&two.eu.issue(&two.replica, &csr("a"), "EndEntityCertificate", json!({})).expect("issued"));
+    let (_, of_primary) =
+        parsed(&two.us.issue(&two.primary, &csr("b"), "EndEntityCertificate", json!({})).expect("issued"));
+    assert!(certificate.check_issued_by(&of_primary[0]).is_ok() && chain[0].der() == of_primary[0].der());
+    assert_eq!(two.us.describe(&two.primary)["MultiRegionConfiguration"]["MultiRegionType"], "PRIMARY");
+    assert_eq!(two.eu.describe(&two.replica)["MultiRegionConfiguration"]["MultiRegionType"], "REPLICA");
+    assert_eq!(two.eu.run_on(&two.replica, "ListTags", json!({})).expect("listed")["Tags"], tags);
+    assert_eq!(two.eu.events()[0], "CreateCertificateAuthority ");
+}
+
+#[test]
+fn a_replica_is_created_when_its_region_is_back() {
+    let two = Two::new();
+    two.replicate(json!({"ReplicaRegion": EU})).expect("added");
+    two.regions.set_down(EU, true);
+    assert_eq!((two.settled(), two.us.unsent().len()), (vec![json!("CREATING")], 1));
+    two.regions.set_down(EU, false);
+    assert_eq!((two.settled(), two.us.unsent().len()), (vec![json!("ACTIVE")], 0));
+}
+
+#[test]
+fn the_primary_learns_the_status_and_a_removed_replica_can_be_created_again() {
+    let two = Two::replicated();
+    let in_eu = |operation, members| two.eu.run_on(&two.replica, operation, members).expect("done");
+    in_eu("UpdateCertificateAuthority", json!({"Status": "DISABLED"}));
+    assert_eq!(two.settled(), ["DISABLED"]);
+    in_eu("DeleteCertificateAuthority", json!({"PermanentDeletionTimeInDays": 7}));
+    assert!(two.settled().is_empty());
+    assert_eq!(two.replicate(json!({"ReplicaRegion": EU})), Err("ConflictException"));
+    two.eu.run_due(two.eu.now().plus_millis(8 * DAY_MILLIS));
+    two.replicate(json!({"ReplicaRegion": EU})).expect("added");
+    assert_eq!(two.settled(), ["ACTIVE"]);
+    assert_eq!(two.eu.describe(&two.replica)["Status"], "ACTIVE");
+}
+
+#[test]
+fn a_token_finds_its_replica_and_other_requests_are_rejected() {
+    let two = Two::new();
+    let with_token = |token| two.replicate(json!({"ReplicaRegion": EU, "IdempotencyToken": token}));
+    assert_eq!(with_token("a"), with_token("a"));
+    assert_eq!(with_token("b"), Err("ConflictException"));
+    two.settled();
+    assert_eq!(with_token("a").expect("found")["Replica"]["Status"], "ACTIVE");
+    for region in [US, "eu-west-2", "cn-north-1"] {
+        assert_eq!(two.replicate(json!({"ReplicaRegion": region})), Err("InvalidArgsException"), "{region}");
+    }
+    let replicate =
+        |test: &TestPca, arn, to| test.run_on(arn, "CreateCertificateAuthorityReplica", json!({"ReplicaRegion": to}));
+    assert_eq!(replicate(&two.eu, &two.replica, US), Err("InvalidArgsException"));
+    let pending = two.us.create("ROOT", "EC_prime256v1", "SHA256WITHECDSA");
+    assert_eq!(replicate(&two.us, &pending, EU), Err("InvalidStateException"));
+    let upgrading = TestPca::new();
+    let root = upgrading.root();
+    assert_eq!(replicate(&upgrading, &root, EU), Err("InvalidStateException"));
+}
+
+#[test]
+fn an_authority_with_a_single_region_key_is_not_replicated() {
+    let two = Two::new();
+    let id = two.primary.rsplit('/').next().expect("an id");
+    let (account, mut record) = tables::named(&two.us.tables(), ACCOUNT, id).expect("there");
+    record.key_id = "1234abcd-12ab-34cd-56ef-1234567890ab".to_owned();
+    two.us.commit(|writes| tables::put_authority(writes, &account, &record));
+    assert_eq!(two.replicate(json!({"ReplicaRegion": EU})), Err("InvalidStateException"));
+}
+
+#[test]
+fn a_batch_is_denied_as_a_whole_and_fails_by_region() {
+    let two = Two::new();
+    let entries = [EU, "eu-west-2"].map(|region| json!({"ReplicaRegion": region, "IdempotencyToken": "t"}));
+    let body = json!({"CertificateAuthorityArn": two.primary, "Replicas": entries});
+    let condition = json!({"StringEquals": {"aws:RequestedRegion": [US, EU]}});
+    let statement = json!({"Effect": "Allow", "Action": "acm-pca:*", "Resource": "*", "Condition": condition});
+    let policy = json!({"Version": "2012-10-17", "Statement": statement}).to_string();
+    let ann = two.us.call_by(&two.us.create_principal(ACCOUNT, "user/ann", &[&policy]));
+    assert_eq!(two.us.pca(&ann, "BatchCreateCertificateAuthorityReplica", body.clone()), Err("AccessDeniedException"));
+    assert!(two.settled().is_empty());
+    let response = two.us.pca(&two.us.call(ACCOUNT), "BatchCreateCertificateAuthorityReplica", body).expect("begun");
+    let failed =
+        json!({"Region": "eu-west-2", "FailureReason": "OTHER", "Message": "The Region eu-west-2 is not enabled."});
+    assert_eq!((&response["Successful"][0]["Arn"], &response["Failed"]), (&json!(two.replica), &json!([failed])));
+    assert_eq!(two.settled(), ["ACTIVE"]);
+}
+
+#[test]
+fn a_certificate_is_a_credential_only_in_the_region_that_can_revoke_it() {
+    let two = Two::replicated();
+    let (certificate, chain) =
+        parsed(&two.eu.issue(&two.replica, &csr("a"), "EndEntityCertificate", json!({})).expect("issued"));
+    let path: Vec<_> = [certificate].into_iter().chain(chain).collect();
+    let check =
+        |test: &TestPca| trust_anchors::check_path(&test.tables(), &test.call(ACCOUNT).region, test.now(), &path);
+    assert!(check(&two.eu).is_ok());
+    assert!(check(&two.us).is_err_and(|reason| reason.ends_with("was issued in another Region")));
+}
