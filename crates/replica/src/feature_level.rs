@@ -34,6 +34,8 @@ pub const SINGLE_SIGN_ON: u32 = 2;
 pub const SERVICE_GRANTS: u32 = 2;
 /// From this level on, private CAs can have replicas in other Regions.
 pub const AUTHORITY_REPLICAS: u32 = 2;
+/// From this level on, secrets can have replicas in other accounts.
+pub const CROSS_ACCOUNT_REPLICAS: u32 = 2;
 /// The highest level that this version knows.
 const NEWEST: u32 = 2;
 

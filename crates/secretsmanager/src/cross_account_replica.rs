@@ -1,29 +1,146 @@
-//! Replicas of secrets in other accounts, which this cluster does not offer: CreateSecret makes none, so that no secret can be associated
-//! with a primary secret or is associated with one.
+//! Replicas of secrets in other accounts of the Region: the link between the two records. [`crate::cross_account_copy`] copies the values.
+//!
+//! Both accounts consent. One creates an empty replica that names the primary secret, and the other associates it. The replica gets the
+//! versions, the description and the type. Its name, key, tags and policy are its own.
 
-use crate::secret_id::SecretId;
-use crate::{SecretsError, SecretsManager, tables};
-use operation::Call;
-use std::convert::Infallible;
+use crate::SecretsError;
+use crate::secret_id::{SecretId, arn_of_record};
+use crate::secret_value::is_default_key;
+use crate::tables::state::{AccountReplica, Association};
+use crate::tables::{self, SecretRecord};
+use operation::{Call, ResourceArn, ResourceType};
+use proto::secretsmanager::v1::{CrossAccountPrimaryType, CrossAccountReplicaEntry, StatusType};
+use replica::{AccountId, Arn, Timestamp, View, Writes, access_version, cluster, feature_level};
+use serde_json::json;
 
-/// Refuses `action` on a primary secret and its replica, as AWS does for a secret that was not created as a replica.
-///
-/// The answer is the same whether the other account has such a secret.
-pub(crate) async fn refuse(
-    secrets: &SecretsManager,
-    call: &Call,
-    action: &'static str,
-    primary: Option<&str>,
-    replica: Option<&str>,
-) -> Result<Infallible, SecretsError> {
-    let id = SecretId::parse(primary.unwrap_or_default(), call)?;
-    let replica = SecretId::parse(replica.unwrap_or_default(), call)?;
-    let view = secrets.host.read().await?;
-    let primary = secrets.readable(&*view, call, action, &id, &|_| None)?;
-    tables::check_changeable(&primary.record)?;
-    if replica.account() == id.account() {
-        let text = "CrossAccountReplicaARN must be the ARN of a secret in another account and in the Region of the primary secret.";
-        return Err(SecretsError::invalid(text));
+/// The action on a replica that lets its primary secret's account write it.
+pub(crate) const ACCEPT: &str = "secretsmanager:AcceptCrossAccountReplication";
+
+impl SecretRecord {
+    /// The replica in another account that follows this secret.
+    pub(crate) fn associated_replica(&self) -> Option<&AccountReplica> {
+        self.account_replica.as_ref().filter(|replica| !replica.is_detached)
     }
-    Err(SecretsError::NotReplica { arn: replica.named().to_string() })
+
+    /// Rejects the deletion of a secret at either end of an association.
+    pub(crate) fn check_unassociated(&self) -> Result<(), SecretsError> {
+        if let Some(replica) = self.associated_replica() {
+            return Err(SecretsError::HasAccountReplica { arn: replica.arn.clone() });
+        }
+        let is_associated =
+            self.account_primary.as_ref().is_some_and(|primary| primary.association() == Association::Associated);
+        if is_associated { Err(SecretsError::IsAccountReplica) } else { Ok(()) }
+    }
+
+    /// The policy by which a replica permits [`ACCEPT`] to its primary secret's account. A Deny in the replica's own policy holds.
+    pub(crate) fn acceptance_policy(&self) -> Option<String> {
+        let primary: Arn = self.account_primary.as_ref()?.arn.parse().expect("a replica names its primary secret");
+        let statement =
+            json!({"Effect": "Allow", "Principal": {"AWS": primary.account()}, "Action": ACCEPT, "Resource": "*"});
+        Some(json!({"Version": "2012-10-17", "Statement": statement}).to_string())
+    }
+
+    /// The primary secret of a replica in the wire format. The record of the primary secret has the progress.
+    pub(crate) fn shown_primary(&self, view: &dyn View) -> Option<CrossAccountPrimaryType> {
+        let primary = self.account_primary.as_ref()?;
+        let (status, status_message) = match primary.association() {
+            Association::Pending => (StatusType::Pending, None),
+            Association::Detached => (StatusType::Detached, None),
+            Association::Associated => find(view, &primary.arn)?.1.account_replica?.status(),
+        };
+        let (primary_secret_arn, replication_status) = (Some(primary.arn.clone()), Some(status.into()));
+        Some(CrossAccountPrimaryType { primary_secret_arn, replication_status, status_message })
+    }
+
+    /// The same replica in another state.
+    pub(crate) fn with_association(&self, at: Timestamp, association: Association) -> Self {
+        let mut changed = Self { changed_at: at.as_millis(), ..self.clone() };
+        changed.account_primary.iter_mut().for_each(|primary| primary.set_association(association));
+        changed
+    }
+}
+
+impl AccountReplica {
+    /// Its status, and the message of a failure.
+    pub(crate) fn status(&self) -> (StatusType, Option<String>) {
+        match self.failure.as_str() {
+            _ if self.is_detached => (StatusType::Detached, None),
+            _ if self.copied < self.revision => (StatusType::InProgress, None),
+            "" => (StatusType::InSync, None),
+            failure => (StatusType::Failed, Some(failure.to_owned())),
+        }
+    }
+
+    /// The replica in the wire format.
+    pub(crate) fn shown(&self) -> CrossAccountReplicaEntry {
+        let (status, status_message) = self.status();
+        CrossAccountReplicaEntry {
+            replica_secret_arn: Some(self.arn.clone()),
+            replication_role_arn: Some(self.role_arn.clone()).filter(|arn| !arn.is_empty()),
+            replication_status: Some(status.into()),
+            status_message,
+        }
+    }
+}
+
+/// Rejects a `member` that is not the complete ARN of a secret in this Region, in another account than `own`.
+pub(crate) fn check_arn(member: &str, arn: &str, call: &Call, own: &AccountId) -> Result<(), SecretsError> {
+    let id = SecretId::parse(arn, call).ok();
+    if id.is_some_and(|id| id.is_complete() && id.account() != own) {
+        return Ok(());
+    }
+    let text = format!("{member} must be the complete ARN of a secret in another account and in the same Region.");
+    Err(SecretsError::invalid(text))
+}
+
+/// Rejects the default key for a replica of `owner`. No other account can encrypt with it.
+pub(crate) fn check_key(key_id: Option<&str>, call: &Call, owner: &AccountId) -> Result<(), SecretsError> {
+    if is_default_key(key_id.unwrap_or_default(), call, owner) {
+        return Err(SecretsError::invalid("The replica of another account's secret needs a customer managed key."));
+    }
+    Ok(())
+}
+
+/// Rejects a new replica while a node does not know such replicas.
+pub(crate) fn check_level(view: &dyn View) -> Result<(), SecretsError> {
+    if feature_level::of(view) >= feature_level::CROSS_ACCOUNT_REPLICAS {
+        return Ok(());
+    }
+    let text = "Replicas in other accounts need the new version on every node. Finish the upgrade first.";
+    Err(SecretsError::InvalidRequest(text.to_owned()))
+}
+
+/// The secret with this complete ARN, and its account.
+pub(crate) fn find(view: &dyn View, arn: &str) -> Option<(AccountId, SecretRecord)> {
+    let arn = ResourceArn::parse(ResourceType::Secret, &cluster::region(view), arn)?;
+    let (account, (name, suffix)) = (arn.owner()?, arn.name().rsplit_once('-')?);
+    let record = tables::same_secret(view, &account, name, suffix).ok()?;
+    Some((account, record))
+}
+
+/// The secret `arn`, if it is a live replica of `primary_arn`. The error is the same whether the other account has such a secret.
+pub(crate) fn replica_of(
+    view: &dyn View,
+    primary_arn: &str,
+    arn: &str,
+) -> Result<(AccountId, SecretRecord), SecretsError> {
+    let names_primary =
+        |record: &SecretRecord| record.account_primary.as_ref().is_some_and(|primary| primary.arn == primary_arn);
+    let found = find(view, arn).filter(|(_, record)| names_primary(record) && record.deletion_due_at == 0);
+    found.ok_or_else(|| SecretsError::NotReplica { arn: arn.to_owned() })
+}
+
+/// Makes a replica an independent secret, as apply. Its primary secret shows it as detached.
+pub(crate) fn promote(at: Timestamp, view: &dyn View, account: &AccountId, record: &SecretRecord) -> Writes {
+    let (arn, mut writes) = (arn_of_record(&cluster::region(view), account, record), Writes::new());
+    if let Some((owner, primary)) = record.account_primary.as_ref().and_then(|primary| find(view, &primary.arn))
+        && let Some(replica) = primary.associated_replica().filter(|replica| replica.arn == arn.as_str())
+    {
+        let account_replica = Some(AccountReplica { is_detached: true, ..replica.clone() });
+        tables::put_secret(&mut writes, &owner, Some(&primary), &SecretRecord { account_replica, ..primary.clone() });
+    }
+    let promoted = SecretRecord { account_primary: None, changed_at: at.as_millis(), ..record.clone() };
+    tables::put_secret(&mut writes, account, Some(record), &promoted);
+    access_version::raise(view, &mut writes, account);
+    writes
 }

@@ -38,7 +38,8 @@ impl<'a> DecryptPermit<'a> {
         record: &'a SecretRecord,
         version_id: &str,
     ) -> Option<Self> {
-        let version = stages::version(&record.versions, version_id).filter(|_| !record.replicas().is_empty())?;
+        let has_replica = !record.replicas().is_empty() || record.associated_replica().is_some();
+        let version = stages::version(&record.versions, version_id).filter(|_| has_replica)?;
         Some(Self { arn: arn_of_record(region, account, record), name: &record.name, version })
     }
 

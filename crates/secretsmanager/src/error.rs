@@ -60,6 +60,24 @@ pub(crate) enum SecretsError {
     #[error("Operation not permitted on a replica secret. Call must be made in primary secret's region.")]
     #[aws(Invalid, "InvalidParameterException", refusal = 17)]
     IsReplica,
+    /// The values of a replica come from its primary secret in another account.
+    #[error("Operation not permitted on a replica of another account's secret. Call StopReplicationToReplica first.")]
+    #[aws(State, "InvalidRequestException", refusal = 20)]
+    IsAccountReplica,
+    /// A secret with a replica in another account cannot be deleted.
+    #[error("You can't delete a secret that is associated with the replica {arn}.")]
+    #[aws(State, "InvalidRequestException", refusal = 21)]
+    HasAccountReplica {
+        /// The replica.
+        arn: String,
+    },
+    /// A secret can have one replica in another account.
+    #[error("The secret already has the cross-account replica {arn}.")]
+    #[aws(Exhausted, "LimitExceededException", refusal = 22)]
+    AccountReplicaQuota {
+        /// The replica.
+        arn: String,
+    },
     /// Only replicas can be promoted.
     #[error("The secret {arn} isn't a replica.")]
     #[aws(State, "InvalidRequestException", refusal = 18)]
@@ -202,13 +220,6 @@ pub(crate) enum SecretsError {
     )]
     #[aws(State, "InvalidRequestException")]
     DefaultKeyAcrossAccounts,
-    /// AWS offers this; this cluster does not.
-    #[error("{what} is not supported by this cluster.")]
-    #[aws(Invalid, "InvalidParameterException")]
-    Unsupported {
-        /// The unsupported feature.
-        what: &'static str,
-    },
     /// The token was not issued by this listing for this account.
     #[error("The NextToken value is invalid.")]
     #[aws(Invalid, "InvalidNextTokenException")]

@@ -1,9 +1,10 @@
 //! Secrets Manager: named secrets with versions and staging labels. Each version is encrypted under its own data key.
 //!
 //! Follows <https://docs.aws.amazon.com/secretsmanager/latest/userguide/intro.html>. [`replication`] describes replicas in other
-//! Regions.
+//! Regions, and [`cross_account_replica`] those in other accounts.
 
 mod change_log;
+mod cross_account_copy;
 mod cross_account_replica;
 mod decrypt_permit;
 mod error;
@@ -45,7 +46,7 @@ pub use service::SecretsManager;
 use operation::{Jobs, Offers, Operations, Rate, Region, Service};
 use replica::Machine;
 use std::sync::Arc;
-use tables::state::{SendUnlinkCommand, SynchronizeSecretCommand};
+use tables::state::{CopyToAccountCommand, SendUnlinkCommand, SynchronizeSecretCommand};
 
 impl Service for SecretsManager {
     const NAME: &'static str = "secretsmanager";
@@ -80,6 +81,8 @@ impl Service for SecretsManager {
             (unlink.account, unlink.name)
         };
         jobs.add_replication(self.clone(), secret, SecretsManager::send_unlink);
+        let secret = |command: CopyToAccountCommand| (command.account, command.name);
+        jobs.add_replication(self.clone(), secret, SecretsManager::copy_to_account);
         jobs.accept(self.clone(), SecretsManager::accept_replica);
         jobs.accept(self.clone(), SecretsManager::accept_unlink);
         jobs.count_unsent(synchronization::unsent);

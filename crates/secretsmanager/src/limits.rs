@@ -73,3 +73,5 @@ pub(crate) const WATCHED_EVENTS_MAX: usize = 1_000;
 
 /// Length of the reason why a rotation failed, in characters: that of a tag's value.
 pub(crate) const ROTATION_FAILURE_CHARS_MAX: usize = 256;
+/// Commands by which a call copies values to a replica in another account. The due queue copies the rest.
+pub(crate) const COPIES_PER_CALL: usize = 4;

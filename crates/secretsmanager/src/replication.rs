@@ -105,6 +105,7 @@ fn shared(record: &SecretRecord) -> SecretRecord {
         revision: 0,
         replication: None,
         origin: None,
+        account_replica: None,
         ..record.clone()
     }
 }

@@ -2,7 +2,7 @@
 
 use crate::rotation_schedule::interval_days;
 use crate::tables::SecretRecord;
-use crate::tables::state::{Rotation, Version};
+use crate::tables::state::{AccountReplica, Rotation, Version};
 use crate::{replication, stages};
 use operation::{Tag, tag};
 use proto::maybe_timestamp;
@@ -97,6 +97,7 @@ pub(crate) fn described(arn: &Arn, record: SecretRecord) -> DescribeSecretRespon
         last_rotated_date: maybe_timestamp(rotated_at.unwrap_or_default()),
         version_ids_to_stages: staged(&record),
         replication_status: replication::statuses(record.replication.as_ref()),
+        cross_account_replicas: record.account_replica.iter().map(AccountReplica::shown).collect(),
         ..shown!(DescribeSecretResponse, arn, record)
     }
 }

@@ -98,6 +98,11 @@ impl SecretId {
         &self.name
     }
 
+    /// True for an ARN with its suffix.
+    pub(crate) fn is_complete(&self) -> bool {
+        self.suffix.is_some()
+    }
+
     /// True if it stands for the secret with the complete ARN `secret`.
     pub(crate) fn names(&self, secret: &Self) -> bool {
         (&self.account, &self.name) == (&secret.account, &secret.name)

@@ -32,7 +32,7 @@ impl SecretsManager {
         let (requester, rights) = (command.requester.take(), command.rights.take());
         let (present, own_call, pins) = {
             let view = self.host.read().await?;
-            let own_call = self.own_call(&*view, &account, secret.changed_at);
+            let own_call = self.own_call(&*view, &arn_of_record(&region, &account, &secret), secret.changed_at);
             (tables::secret(&*view, &account, &secret.name), own_call, requester::is_stored(&*view))
         };
         let found = command.find(&region, &secret, present.as_ref()).ok();
@@ -176,7 +176,13 @@ fn check(command: &UpdateSecretReplicaCommand, region: &Region) -> Option<(Accou
     let secret = command.secret.as_ref()?;
     let is_valid = SecretName::parse(&secret.name).is_ok() && secret.suffix.len() == SUFFIX_CHARS;
     let comes_from_elsewhere = secret.is_replica() && secret.primary_region() != Some(region.as_str());
-    let secret = SecretRecord { format: FORMAT, replication: None, ..secret.clone() };
+    let secret = SecretRecord {
+        format: FORMAT,
+        replication: None,
+        account_replica: None,
+        account_primary: None,
+        ..secret.clone()
+    };
     Some((command.account.parse().ok()?, secret)).filter(|_| is_valid && comes_from_elsewhere)
 }
 
@@ -224,7 +230,9 @@ impl UpdateSecretReplicaCommand {
         match present.is_replica() {
             true if is_same || is_former => Ok(Present::Other(present)),
             true => Err(failed(format!("is currently replicated to {region} with a different ARN."))),
-            false if self.overwrite && present.replicas().is_empty() => Ok(Present::Other(present)),
+            false if self.overwrite && present.replicas().is_empty() && present.check_unassociated().is_ok() => {
+                Ok(Present::Other(present))
+            }
             false => Err(failed(format!("already exists in region {region}."))),
         }
     }
@@ -281,15 +289,15 @@ impl Command for UpdateSecretReplicaCommand {
 }
 
 /// A replica after an update.
-struct Updated {
+pub(crate) struct Updated {
     record: SecretRecord,
     /// The versions whose values have not arrived yet.
-    missing: Vec<String>,
+    pub(crate) missing: Vec<String>,
 }
 
 impl Updated {
     /// `own` is the current replica, `secret` its new state. `sent` are the values in this update.
-    fn new(at: Timestamp, own: Option<&SecretRecord>, secret: SecretRecord, sent: &[NewVersion]) -> Self {
+    pub(crate) fn new(at: Timestamp, own: Option<&SecretRecord>, secret: SecretRecord, sent: &[NewVersion]) -> Self {
         let has = |version: &Version| own.is_some_and(|own| held(own, version).is_some());
         let is_sent = |version: &Version| sent.iter().any(|sent| sent.version_id == version.version_id);
         let is_missing = |version: &&Version| {
@@ -323,7 +331,8 @@ impl Updated {
         own.is_none_or(|own| revision(own) < revision(&self.record))
     }
 
-    fn put(
+    /// Writes the replica, with the values in `sent`.
+    pub(crate) fn put(
         self,
         view: &dyn View,
         writes: &mut Writes,

@@ -135,6 +135,11 @@ fn check_shareable(view: &dyn View, call: &Call, arn: &Arn, key_id: &str) -> Res
     if is_default { Err(SecretsError::DefaultKeyAcrossAccounts) } else { Ok(()) }
 }
 
+/// A key for AES-256.
+fn new_data_key() -> Secret {
+    crypto::random(32)
+}
+
 /// A call to another service for the caller. `step` distinguishes the inner calls of one call.
 fn inner(call: &Call, step: u8) -> Call {
     call.through("secretsmanager", step)
@@ -238,6 +243,34 @@ impl SecretsManager {
         let value =
             Some(Sealed { value: sealed, data_key: wrapped, binary: value.binary, written_by, ..Sealed::default() });
         Ok(NewVersion { version_id: version_id.to_owned(), value })
+    }
+
+    /// Like [`Self::seal`], for a replica in another account than the caller's. As in AWS, this needs only `kms:Encrypt`.
+    pub(crate) async fn seal_for_account(
+        &self,
+        view: &dyn View,
+        call: &Call,
+        arn: &Arn,
+        version_id: &str,
+        key_id: &str,
+        value: &SecretValue,
+    ) -> Result<NewVersion, SecretsError> {
+        let data_key = new_data_key();
+        let wrapped = self.wrap_key(view, call, arn, version_id, key_id, &data_key).await?;
+        let sealed = self.host.vault.seal_value(&data_key, &context(arn, version_id), value.bytes.expose_secret())?;
+        let value = Some(Sealed { value: sealed, data_key: wrapped, binary: value.binary, ..Sealed::default() });
+        Ok(NewVersion { version_id: version_id.to_owned(), value })
+    }
+
+    /// Tests whether the caller can use a key for [`Self::seal_for_account`].
+    pub(crate) async fn probe_account_key(
+        &self,
+        view: &dyn View,
+        call: &Call,
+        arn: &Arn,
+        key_id: &str,
+    ) -> Result<(), SecretsError> {
+        self.wrap_key(view, call, arn, PROBE, key_id, &new_data_key()).await.map(drop)
     }
 
     /// Encrypts the data key of a version of the secret `arn` under another key, with the keys and permissions in `view`.

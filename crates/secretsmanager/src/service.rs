@@ -12,7 +12,7 @@ use access::{Denied, ResourcePolicy};
 use events::Recorder;
 use kms::Kms;
 use operation::{Call, Conditions, Decided, Functions, Host, Permit, Regions, Resource, ResourceArn, one, tag};
-use replica::{AccountId, Command, Timestamp, View, cluster};
+use replica::{AccountId, Arn, Command, Timestamp, View, cluster};
 use std::future::{Future, ready};
 use std::sync::Arc;
 
@@ -60,6 +60,12 @@ impl Permitted {
         tables::check_changeable(&self.record)?;
         Ok(self)
     }
+
+    /// The secret, if its tags and its policy can be changed.
+    pub(crate) fn configurable(self) -> Result<Self, SecretsError> {
+        tables::check_configurable(&self.record)?;
+        Ok(self)
+    }
 }
 
 impl SecretsManager {
@@ -78,10 +84,12 @@ impl SecretsManager {
 
     /// A call without a caller, for a change at the cluster's time `changed_at`. It may use the same keys as the
     /// account's root user, so it only copies values to replicas that a caller was permitted to add.
-    pub(crate) fn own_call(&self, view: &dyn View, account: &AccountId, changed_at: u64) -> Call {
+    /// Policies and grants see `secret` as the call's `aws:SourceArn`.
+    pub(crate) fn own_call(&self, view: &dyn View, secret: &Arn, changed_at: u64) -> Call {
         // The time without the cluster's clock offset.
         let clock = Timestamp::from_millis(changed_at.saturating_sub(cluster::ahead(view)));
-        Call::by_service("secretsmanager", &cluster::region(view), account.clone(), clock).delegated()
+        let call = Call::by_service("secretsmanager", &cluster::region(view), account_of(secret), clock);
+        Call { source_arn: Some(secret.clone()), ..call.delegated() }
     }
 
     /// Refuses a caller who may not do `action`, which names no secret, such as `secretsmanager:ListSecrets`.
@@ -198,14 +206,17 @@ impl SecretsManager {
             let command = command(found);
             async {
                 let (command, Permitted { record, arn, permit }) = command.await?;
-                Ok((permit, command, (arn, !record.replicas().is_empty(), record.name)))
+                Ok((permit, command, (arn, record)))
             }
         };
-        let ((arn, had_replicas, name), reply) = self.host.change_from(call, first, find, prepare).await?;
-        if had_replicas || C::KIND == ReplicateSecretCommand::KIND {
-            self.wait_for_replicas(&account_of(&arn), &name).await;
+        let ((arn, record), reply) = self.host.change_from(call, first, find, prepare).await?;
+        if record.associated_replica().is_some() {
+            self.copy_now(&account_of(&arn), &record.name).await;
         }
-        Ok(Changed { arn: arn.to_string(), name, reply })
+        if !record.replicas().is_empty() || C::KIND == ReplicateSecretCommand::KIND {
+            self.wait_for_replicas(&account_of(&arn), &record.name).await;
+        }
+        Ok(Changed { arn: arn.to_string(), name: record.name, reply })
     }
 }
 
@@ -241,7 +252,9 @@ fn ask_about<T>(
     let tag = |tag_key: &str| tag::values(&record?.tags, tag_key);
     let policy = record.map(|record| record.policy.as_str()).filter(|text| !text.is_empty());
     let policy = policy.map(|text| ResourcePolicy { kind: PolicyKind::Resource, text });
-    ask(Resource { policy, tag: &tag, ..Resource::untagged(arn) }, &|key| match key {
+    let shared = record.and_then(SecretRecord::acceptance_policy);
+    let shared = shared.as_deref().map(|text| ResourcePolicy { kind: PolicyKind::Resource, text });
+    ask(Resource { policy, shared, tag: &tag, ..Resource::untagged(arn) }, &|key| match key {
         "secretsmanager:SecretId" => one(arn),
         "secretsmanager:SecretPrimaryRegion" => {
             one(record.and_then(SecretRecord::primary_region).unwrap_or(call.region.as_str()))

@@ -179,7 +179,7 @@ impl SecretsManager {
     ) -> Result<Vec<NewVersion>, SecretsError> {
         let replica_arn = arn_of_record(there, account, record);
         let view = self.host.read().await?;
-        let call = self.own_call(&*view, account, record.changed_at);
+        let call = self.own_call(&*view, &arn_of_record(region, account, record), record.changed_at);
         let (mut versions, mut bytes) = (Vec::new(), 0);
         for version_id in version_ids {
             let permit =

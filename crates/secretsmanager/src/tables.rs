@@ -3,7 +3,7 @@
 //! Each secret also has index rows without values, which sort the secrets of an account in other orders. Rows can only
 //! be read in ascending order, so descending orders have inverted keys.
 
-use crate::{SecretsError, replication, rotation};
+use crate::{SecretsError, cross_account_copy, replication, rotation};
 use prost::Message as _;
 use replica::{AccountId, Key, KeyReader, Table, View, Writes, get_message};
 use std::collections::BTreeSet;
@@ -186,6 +186,24 @@ pub(crate) fn changeable_secret(
 
 /// Refuses a secret that is scheduled for deletion or a replica.
 pub(crate) fn check_changeable(record: &SecretRecord) -> Result<(), SecretsError> {
+    check_configurable(record)?;
+    if record.account_primary.is_some() { Err(SecretsError::IsAccountReplica) } else { Ok(()) }
+}
+
+/// Like [`changeable_secret`], for a change of tags or of the policy.
+pub(crate) fn configurable_secret(
+    view: &(impl View + ?Sized),
+    account: &AccountId,
+    name: &str,
+    suffix: &str,
+) -> Result<SecretRecord, SecretsError> {
+    let record = same_secret(view, account, name, suffix)?;
+    check_configurable(&record)?;
+    Ok(record)
+}
+
+/// Like [`check_changeable`], for a change of tags or of the policy. The replica of another account's secret has its own.
+pub(crate) fn check_configurable(record: &SecretRecord) -> Result<(), SecretsError> {
     replication::check_primary(record)?;
     check_live(record)
 }
@@ -234,6 +252,7 @@ pub(crate) fn put_secret(
     record: &SecretRecord,
 ) {
     let record = &*replication::revised(former, record);
+    let record = &*cross_account_copy::revised(former, record);
     for order in Order::INDEXED {
         let (before, after) = (former.and_then(|former| order.row(account, former)), order.row(account, record));
         if before == after {
@@ -254,6 +273,7 @@ pub(crate) fn put_secret(
     }
     rotation::reschedule(writes, account, former, Some(record));
     replication::reschedule(writes, account, former, Some(record));
+    cross_account_copy::reschedule(writes, account, former, record);
     writes.put_message(secret_row(account, &record.name), record);
 }
 
@@ -339,6 +359,8 @@ mod tests {
             origin: None,
             partner: String::new(),
             deleted_versions: Vec::new(),
+            account_replica: None,
+            account_primary: None,
         };
         check(
             &record,

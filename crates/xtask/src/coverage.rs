@@ -27,8 +27,7 @@ const AWS: &str = "aws";
 const GRPC: &str = "grpc";
 
 /// Operations of features that this cluster does not have. AWS's answer is always an error, so they are offered and not counted.
-const ALWAYS_REFUSED: [&str; 4] =
-    ["AssociateCrossAccountReplica", "DeleteLoginProfile", "DisassociateCrossAccountReplica", "GetLoginProfile"];
+const ALWAYS_REFUSED: [&str; 2] = ["DeleteLoginProfile", "GetLoginProfile"];
 
 /// Results of one operation.
 #[derive(Debug, Default, PartialEq, Eq)]

@@ -1,15 +1,17 @@
 //! CreateSecret: creates a secret. If the request has a value, it becomes the first version.
 //!
 //! <https://docs.aws.amazon.com/secretsmanager/latest/apireference/API_CreateSecret.html>. Replicas in other Regions
-//! are created afterwards. Replicas of other accounts' secrets are not supported.
+//! are created afterwards. With CrossAccountPrimaryARN, the secret is an empty replica of another account's secret.
 
 use crate::operations::replicate_secret_to_regions;
 use crate::secret_id::{SecretName, arn_of};
 use crate::secret_value::{SecretValue, is_default_key, key_condition};
 use crate::service::given;
-use crate::tables::state::{CreateSecretCommand, CreateSecretReply, NewVersion, Replication, Version};
+use crate::tables::state::{AccountPrimary, CreateSecretCommand, CreateSecretReply, NewVersion, Replication, Version};
 use crate::tables::{self, FORMAT, SecretRecord};
-use crate::{SecretsError, SecretsManager, random_characters, replication, request_token, stages, tags};
+use crate::{
+    SecretsError, SecretsManager, cross_account_replica, random_characters, replication, request_token, stages, tags,
+};
 use access::Denied;
 use access::quota::{self, Quota};
 use operation::{Call, Permit, Resource, ResourceArn, Tag, one, tag};
@@ -38,6 +40,7 @@ pub(crate) async fn run(
         version,
         replication,
         partner: request.partner.clone(),
+        primary_arn: request.primary_arn.clone(),
     };
     let response = match secrets.host.propose(&call, permit, command).await {
         Ok(reply) => request.answer(&call, reply),
@@ -63,13 +66,15 @@ struct ValidRequest {
     replication: Option<Replication>,
     /// The partner that holds the secret; empty if there is none.
     partner: String,
+    /// The secret of another account whose replica this is; empty if there is none.
+    primary_arn: String,
 }
 
 impl ValidRequest {
     fn parse(request: CreateSecretRequest, call: &Call) -> Result<Self, SecretsError> {
         let name = SecretName::parse(request.name.as_deref().unwrap_or_default())?;
         if request.cross_account_primary_arn.is_some() {
-            return Err(SecretsError::Unsupported { what: "Replication from other accounts" });
+            check_replica(&request, call)?;
         }
         let replication =
             replication::parse(request.add_replica_regions, request.force_overwrite_replica_secret, call)?;
@@ -85,6 +90,7 @@ impl ValidRequest {
             tags: tags::parse(request.tags)?,
             replication,
             partner: request.r#type.unwrap_or_default(),
+            primary_arn: request.cross_account_primary_arn.unwrap_or_default(),
         })
     }
 
@@ -114,6 +120,15 @@ impl ValidRequest {
             let action = replicate_secret_to_regions::ACTION;
             secrets.host.check(view, call, action, resource, &conditions).map_err(shown)?;
         }
+        if self.primary_arn.is_empty() {
+            return Ok(permit);
+        }
+        // The other account gets a permission on the secret. It is no public one.
+        let conditions =
+            |key: &str| if key == "secretsmanager:BlockPublicPolicy" { one(true) } else { conditions(key) };
+        let sharing = secrets.host.permit(view, call, "secretsmanager:PutResourcePolicy", resource, &conditions);
+        let permit = permit.and(sharing.map_err(shown)?);
+        cross_account_replica::check_level(view)?;
         Ok(permit)
     }
 
@@ -191,6 +206,20 @@ impl ValidRequest {
     }
 }
 
+/// Checks the request for a replica of another account's secret.
+fn check_replica(request: &CreateSecretRequest, call: &Call) -> Result<(), SecretsError> {
+    let primary = request.cross_account_primary_arn();
+    cross_account_replica::check_arn("CrossAccountPrimaryARN", primary, call, &call.caller.account)?;
+    let has_value = request.secret_string.is_some() || request.secret_binary.is_some();
+    if has_value || request.description.is_some() || request.r#type.is_some() || !request.add_replica_regions.is_empty()
+    {
+        return Err(SecretsError::invalid(
+            "A request with CrossAccountPrimaryARN can't have a value, Description, Type or AddReplicaRegions.",
+        ));
+    }
+    cross_account_replica::check_key(request.kms_key_id.as_deref(), call, &call.caller.account)
+}
+
 fn begun(replication: Replication) -> Replication {
     Replication { revision: 1, ..replication }
 }
@@ -208,6 +237,7 @@ impl Command for CreateSecretCommand {
         }
         let mut writes = Writes::new();
         quota::take(view, &mut writes, &account, Quota::Secrets).map_err(|_| SecretsError::SecretQuota)?;
+        let primary_arn = Some(self.primary_arn).filter(|arn| !arn.is_empty());
         let mut record = SecretRecord {
             format: FORMAT,
             name: self.name,
@@ -218,6 +248,7 @@ impl Command for CreateSecretCommand {
             created_at: at.as_millis(),
             changed_at: at.as_millis(),
             partner: self.partner,
+            account_primary: primary_arn.map(|arn| AccountPrimary { arn, ..AccountPrimary::default() }),
             ..SecretRecord::default()
         };
         replication::add(at, &mut record, self.replication.unwrap_or_default());
@@ -391,7 +422,9 @@ mod tests {
         check(
             &test,
             replicated,
-            expect!["InvalidParameterException: Replication from other accounts is not supported by this cluster."],
+            expect![
+                "InvalidParameterException: A request with CrossAccountPrimaryARN can't have a value, Description, Type or AddReplicaRegions."
+            ],
         );
         assert_eq!(test.record("a"), None);
     }

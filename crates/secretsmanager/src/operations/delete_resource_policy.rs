@@ -21,7 +21,7 @@ pub(crate) async fn run(
     let id = SecretId::parse(request.secret_id.as_deref().unwrap_or_default(), &call)?;
     secret_policy::check_name(request.policy_name.as_deref())?;
     let action = "secretsmanager:DeleteResourcePolicy";
-    let find = |view: &dyn View| secrets.permitted(view, &call, action, &id, &|_| None)?.changeable();
+    let find = |view: &dyn View| secrets.permitted(view, &call, action, &id, &|_| None)?.configurable();
     let command = |record: &SecretRecord| PutSecretPolicyCommand {
         account: id.account().to_string(),
         name: record.name.clone(),

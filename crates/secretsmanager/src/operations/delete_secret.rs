@@ -122,6 +122,7 @@ impl Command for DeleteSecretCommand {
         let account: AccountId = self.account.parse().expect("a command names an account");
         let record = tables::same_secret(view, &account, &self.name, &self.suffix)?;
         replication::check_primary(&record)?;
+        record.check_unassociated()?;
         replication::check_unreplicated(
             || arn_of_record(&cluster::region(view), &account, &record).to_string(),
             &record,

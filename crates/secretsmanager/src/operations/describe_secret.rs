@@ -17,7 +17,8 @@ pub(crate) async fn run(
     let view = secrets.host.read().await?;
     let mut found = secrets.readable(&*view, &call, "secretsmanager:DescribeSecret", &id, &|_| None)?;
     secrets.reads.add_to(id.account(), &mut found.record);
-    Ok(secret::described(&found.arn, found.record))
+    let cross_account_primary = found.record.shown_primary(&*view);
+    Ok(DescribeSecretResponse { cross_account_primary, ..secret::described(&found.arn, found.record) })
 }
 
 #[cfg(test)]

@@ -1,19 +1,69 @@
-//! DisassociateCrossAccountReplica: would end the replication of a secret to one of another account. This cluster has no such replicas.
+//! DisassociateCrossAccountReplica: ends the replication of a secret to another account. The replica keeps the values that it has.
 //!
 //! <https://docs.aws.amazon.com/secretsmanager/latest/apireference/API_DisassociateCrossAccountReplica.html>
 
+use crate::secret_id::SecretId;
+use crate::service::Changed;
+use crate::tables::state::{Association, DisassociateReplicaCommand};
+use crate::tables::{self, SecretRecord};
 use crate::{SecretsError, SecretsManager, cross_account_replica};
 use operation::Call;
 use proto::secretsmanager::v1::{DisassociateCrossAccountReplicaRequest, DisassociateCrossAccountReplicaResponse};
+use replica::{AccountId, Applied, Command, Refusal, Timestamp, View, Writes, feature_level, kind};
 use std::sync::Arc;
 
-/// Runs the operation.
 pub(crate) async fn run(
     secrets: Arc<SecretsManager>,
     call: Call,
     request: DisassociateCrossAccountReplicaRequest,
 ) -> Result<DisassociateCrossAccountReplicaResponse, SecretsError> {
-    let action = "secretsmanager:DisassociateCrossAccountReplica";
-    let (primary, replica) = (request.secret_id.as_deref(), request.cross_account_replica_arn.as_deref());
-    match cross_account_replica::refuse(&secrets, &call, action, primary, replica).await? {}
+    let (id, replica_arn) = (SecretId::parse(request.secret_id(), &call)?, request.cross_account_replica_arn());
+    let find = |view: &dyn View| {
+        let action = "secretsmanager:DisassociateCrossAccountReplica";
+        let found = secrets.permitted(view, &call, action, &id, &|_| None)?;
+        // Apply checks the link, because a retry by an SDK finds none.
+        tables::check_changeable(&found.record)?;
+        cross_account_replica::check_arn("CrossAccountReplicaARN", replica_arn, &call, id.account())?;
+        cross_account_replica::check_level(view)?;
+        Ok(found)
+    };
+    let command = |record: &SecretRecord| DisassociateReplicaCommand {
+        account: id.account().to_string(),
+        name: record.name.clone(),
+        suffix: record.suffix.clone(),
+        replica_arn: replica_arn.to_owned(),
+    };
+    let Changed { arn, reply: (), .. } = secrets.change(&call, find, command).await?;
+    Ok(DisassociateCrossAccountReplicaResponse {
+        arn: Some(arn),
+        cross_account_replica_arn: Some(replica_arn.to_owned()),
+    })
+}
+
+impl Command for DisassociateReplicaCommand {
+    const KIND: u32 = kind::SECRETSMANAGER + 23;
+    const LEVEL: u32 = feature_level::CROSS_ACCOUNT_REPLICAS;
+    type Reply = ();
+
+    fn apply(self, at: Timestamp, view: &dyn View) -> Result<Applied, Refusal> {
+        let account: AccountId = self.account.parse().expect("a command names an account");
+        let primary = tables::changeable_secret(view, &account, &self.name, &self.suffix)?;
+        if primary.account_replica.as_ref().is_none_or(|link| link.arn != self.replica_arn) {
+            return Err(SecretsError::NotReplica { arn: self.replica_arn }.into());
+        }
+        let mut writes = Writes::new();
+        if let Some((owner, replica)) =
+            primary.associated_replica().and_then(|link| cross_account_replica::find(view, &link.arn))
+        {
+            tables::put_secret(
+                &mut writes,
+                &owner,
+                Some(&replica),
+                &replica.with_association(at, Association::Detached),
+            );
+        }
+        let changed = SecretRecord { account_replica: None, changed_at: at.as_millis(), ..primary.clone() };
+        tables::put_secret(&mut writes, &account, Some(&primary), &changed);
+        Ok(writes.into())
+    }
 }

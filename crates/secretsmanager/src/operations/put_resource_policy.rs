@@ -27,7 +27,7 @@ pub(crate) async fn run(
     };
     let find = |view: &dyn View| {
         let found =
-            secrets.permitted(view, &call, "secretsmanager:PutResourcePolicy", &id, &conditions)?.changeable()?;
+            secrets.permitted(view, &call, "secretsmanager:PutResourcePolicy", &id, &conditions)?.configurable()?;
         let accepted = secrets.accept_policy(view, &call, &policy)?;
         if accepted.policy.is_public() && request.block_public_policy == Some(true) {
             return Err(SecretsError::PublicPolicy);
@@ -54,7 +54,7 @@ impl Command for PutSecretPolicyCommand {
     /// it are refused because of their access version.
     fn apply(self, at: Timestamp, view: &dyn View) -> Result<Applied, Refusal> {
         let account: AccountId = self.account.parse().expect("a command names an account");
-        let record = tables::changeable_secret(view, &account, &self.name, &self.suffix)?;
+        let record = tables::configurable_secret(view, &account, &self.name, &self.suffix)?;
         let mut writes = Writes::new();
         let (policy, policy_as_given) = (self.policy, self.policy_as_given);
         if (&record.policy, &record.policy_as_given) != (&policy, &policy_as_given) {

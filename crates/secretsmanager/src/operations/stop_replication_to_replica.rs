@@ -1,13 +1,13 @@
-//! StopReplicationToReplica: promotes a replica to an independent secret. It is called in the replica's Region, and
-//! works while the primary secret's Region is down.
+//! StopReplicationToReplica: promotes a replica to an independent secret. It is called in the replica's Region or
+//! account, and works while the primary secret's Region is down.
 //!
 //! <https://docs.aws.amazon.com/secretsmanager/latest/apireference/API_StopReplicationToReplica.html>
 
 use crate::secret_id::{SecretId, arn_of_record};
-use crate::service::Changed;
+use crate::service::{Changed, Permitted};
 use crate::tables::SecretRecord;
 use crate::tables::state::{PromoteReplicaCommand, ReplicaOrigin, UnlinkReplicaCommand};
-use crate::{SecretsError, SecretsManager, replica_link, tables};
+use crate::{SecretsError, SecretsManager, cross_account_replica, replica_link, tables};
 use operation::{Call, Region, RegionCommand};
 use prost::Message as _;
 use proto::secretsmanager::v1::{StopReplicationToReplicaRequest, StopReplicationToReplicaResponse};
@@ -22,7 +22,15 @@ pub(crate) async fn run(
     let id = SecretId::parse(request.secret_id.as_deref().unwrap_or_default(), &call)?;
     let action = "secretsmanager:StopReplicationToReplica";
     // Apply checks that it is a replica. A retry finds the secret already promoted and must still succeed.
-    let find = |view: &dyn View| secrets.permitted(view, &call, action, &id, &|_| None);
+    let find = |view: &dyn View| {
+        let found = secrets.permitted(view, &call, action, &id, &|_| None)?;
+        if found.record.account_primary.is_none() {
+            return Ok(found);
+        }
+        // The other account loses its permission on the secret.
+        let removal = secrets.permitted(view, &call, "secretsmanager:DeleteResourcePolicy", &id, &|_| None)?;
+        Ok(Permitted { permit: found.permit.and(removal.permit), ..found })
+    };
     let command = |record: &SecretRecord| PromoteReplicaCommand {
         account: id.account().to_string(),
         name: record.name.clone(),
@@ -58,6 +66,9 @@ impl Command for PromoteReplicaCommand {
     fn apply(self, at: Timestamp, view: &dyn View) -> Result<Applied, Refusal> {
         let account: AccountId = self.account.parse().expect("a command names an account");
         let record = tables::same_secret(view, &account, &self.name, &self.suffix)?;
+        if record.account_primary.is_some() {
+            return Ok(cross_account_replica::promote(at, view, &account, &record).into());
+        }
         let region = cluster::region(view);
         let Some(origin) = record.origin.clone().filter(|_| record.is_replica()) else {
             return Err(SecretsError::NotReplica { arn: arn_of_record(&region, &account, &record).to_string() }.into());

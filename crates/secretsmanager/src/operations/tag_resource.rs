@@ -21,7 +21,7 @@ pub(crate) async fn run(
     let conditions = |key: &str| tag::condition(&tags, key);
     let action = "secretsmanager:TagResource";
     let find = |view: &dyn View| {
-        let found = secrets.permitted(view, &call, action, &id, &conditions)?.changeable()?;
+        let found = secrets.permitted(view, &call, action, &id, &conditions)?.configurable()?;
         let mut tagged = found.record.clone();
         tag::add(&mut tagged.tags, tags.clone())?;
         secrets.check_lockout(view, &call, action, &id, &tagged, &conditions)?;
@@ -43,7 +43,7 @@ impl Command for TagSecretCommand {
 
     fn apply(self, at: Timestamp, view: &dyn View) -> Result<Applied, Refusal> {
         let account: AccountId = self.account.parse().expect("a command names an account");
-        let record = tables::changeable_secret(view, &account, &self.name, &self.suffix)?;
+        let record = tables::configurable_secret(view, &account, &self.name, &self.suffix)?;
         let mut changed = record.clone();
         tag::add(&mut changed.tags, self.tags).map_err(SecretsError::from)?;
         let mut writes = Writes::new();

@@ -22,7 +22,7 @@ pub(crate) async fn run(
     let conditions = |key: &str| tag::keys_condition(keys.iter(), key);
     let action = "secretsmanager:UntagResource";
     let find = |view: &dyn View| {
-        let found = secrets.permitted(view, &call, action, &id, &conditions)?.changeable()?;
+        let found = secrets.permitted(view, &call, action, &id, &conditions)?.configurable()?;
         let mut untagged = found.record.clone();
         untagged.tags.retain(|tag| !keys.contains(&tag.key));
         secrets.check_lockout(view, &call, action, &id, &untagged, &conditions)?;
@@ -44,7 +44,7 @@ impl Command for UntagSecretCommand {
 
     fn apply(self, at: Timestamp, view: &dyn View) -> Result<Applied, Refusal> {
         let account: AccountId = self.account.parse().expect("a command names an account");
-        let record = tables::changeable_secret(view, &account, &self.name, &self.suffix)?;
+        let record = tables::configurable_secret(view, &account, &self.name, &self.suffix)?;
         let mut changed = record.clone();
         changed.tags.retain(|tag| !self.keys.contains(&tag.key));
         let mut writes = Writes::new();

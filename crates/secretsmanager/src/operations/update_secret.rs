@@ -21,7 +21,7 @@ use crate::service::{Changed, Permitted};
 use crate::stages::{self, CURRENT, PENDING, PREVIOUS};
 use crate::tables::state::{NewVersion, SeenKey, UpdateSecretCommand, Version};
 use crate::tables::{self, SecretRecord};
-use crate::{SecretsError, SecretsManager, request_token};
+use crate::{SecretsError, SecretsManager, cross_account_replica, request_token};
 use operation::{Call, one};
 use proto::secretsmanager::v1::{UpdateSecretRequest, UpdateSecretResponse};
 use replica::{AccountId, Applied, Arn, Command, Refusal, Timestamp, View, Writes, kind};
@@ -86,6 +86,10 @@ impl ValidRequest {
         };
         let found = secrets.permitted(view, call, "secretsmanager:UpdateSecret", &self.id, &conditions)?;
         // A replica has its own key, which can be changed in its Region.
+        if found.record.account_primary.is_some() && self.changes_key_alone() {
+            cross_account_replica::check_key(self.key_id.as_deref(), call, self.id.account())?;
+            return found.configurable();
+        }
         if found.record.is_replica() && self.changes_key_alone() { Ok(found) } else { found.changeable() }
     }
 
@@ -112,7 +116,7 @@ impl ValidRequest {
             // Apply does not find the deleted one, and the request starts over.
             if let Ok(present) = tables::same_secret(&*view, self.id.account(), &record.name, &record.suffix) {
                 changes_key |= self.key_id.is_some() && has_other_key(&*view, call, arn, &present, key_id);
-                if changes_key && present.is_replica() {
+                if changes_key && (present.is_replica() || present.account_primary.is_some()) {
                     // The next value of the primary secret arrives under the new key, without a caller's rights.
                     secrets.check_readable(&*view, call, arn, &present).await?;
                 }
@@ -225,7 +229,9 @@ impl Command for UpdateSecretCommand {
         let account: AccountId = self.account.parse().expect("a command names an account");
         let record = tables::same_secret(view, &account, &self.name, &self.suffix)?;
         let changes_key_alone = self.description.is_none() && self.version.is_none() && self.partner.is_none();
-        if !(record.is_replica() && changes_key_alone) {
+        if record.account_primary.is_some() && changes_key_alone {
+            tables::check_live(&record)?;
+        } else if !(record.is_replica() && changes_key_alone) {
             tables::check_changeable(&record)?;
         }
         if self.moved(&record) {

@@ -152,7 +152,12 @@ impl TestSecrets {
 
     /// Runs a KMS operation by name, with an AWS JSON body.
     pub(crate) fn kms(&self, operation: &str, body: Value) -> Value {
-        let answer = testkit::one(operation, &self.kms, self.call(ACCOUNT), body);
+        self.kms_in(ACCOUNT, operation, body)
+    }
+
+    /// The same in any account.
+    pub(crate) fn kms_in(&self, account: &str, operation: &str, body: Value) -> Value {
+        let answer = testkit::one(operation, &self.kms, self.call(account), body);
         answer.expect("the operation succeeds")
     }
 

@@ -1,6 +1,7 @@
 //! The shared parts of this service's tests, and tests of all operations.
 
 mod callers;
+mod cross_account_replicas;
 mod kit;
 mod labels;
 mod managed_key;

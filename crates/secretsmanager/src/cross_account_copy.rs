@@ -1,0 +1,233 @@
+//! Copies the changes of a secret to its replica in another account.
+//!
+//! A change raises the revision of the link. While the replica lacks it, the due queue holds [`CopyToAccountCommand`]. Its preparation
+//! encrypts the missing values under the replica's key, and its apply writes both secrets. The call that made the change takes the same
+//! steps, so that the replica has the change before the response.
+
+use crate::cross_account_replica::{self, ACCEPT};
+use crate::decrypt_permit::{DecryptPermit, READ};
+use crate::limits::{COPIES_PER_CALL, REPLICA_VALUES_BYTES_MAX};
+use crate::secret_id::arn_of_record;
+use crate::secret_replica::Updated;
+use crate::synchronization::{FAILED, in_other_region, lasting_failure};
+use crate::tables::state::{AccountReplica, CopiedValues, CopyToAccountCommand, NewVersion, Version};
+use crate::tables::{self, SecretRecord};
+use crate::{SecretsError, SecretsManager};
+use access::{Caller, CallerKind, Denied};
+use operation::{Call, Fault};
+use prost::Message as _;
+use replica::{
+    AccountId, Applied, Arn, Command, Partition, Refusal, Timestamp, View, Writes, cluster, due, feature_level, kind,
+};
+use std::borrow::Cow;
+use std::sync::Arc;
+
+/// The principal in the trust policy of a replication role.
+pub(crate) const SERVICE: &str = "secretsmanager.amazonaws.com";
+/// The name of that role's session.
+const SESSION: &str = "SecretsManagerReplication";
+
+/// A secret and its account.
+pub(crate) type Owned<'a> = (&'a AccountId, &'a SecretRecord);
+
+/// The record, with a new revision if its replica needs the changes since `former`.
+pub(crate) fn revised<'a>(former: Option<&SecretRecord>, record: &'a SecretRecord) -> Cow<'a, SecretRecord> {
+    let shared = |record: &SecretRecord| copied(record, &SecretRecord::default());
+    let Some(replica) = record.associated_replica() else { return Cow::Borrowed(record) };
+    if former.is_none_or(|former| shared(former) == shared(record)) {
+        return Cow::Borrowed(record);
+    }
+    let revision = record.changed_at.max(replica.revision + 1);
+    Cow::Owned(SecretRecord { account_replica: Some(AccountReplica { revision, ..replica.clone() }), ..record.clone() })
+}
+
+/// The `replica` with what it shares with its `primary` secret.
+fn copied(primary: &SecretRecord, replica: &SecretRecord) -> SecretRecord {
+    let version = |version: &Version| Version { kms_key_id: String::new(), accessed_on: 0, ..version.clone() };
+    SecretRecord {
+        versions: primary.versions.iter().map(version).collect(),
+        description: primary.description.clone(),
+        partner: primary.partner.clone(),
+        ..replica.clone()
+    }
+}
+
+/// Replaces the due command of the `former` record with that of the new one.
+pub(crate) fn reschedule(
+    writes: &mut Writes,
+    account: &AccountId,
+    former: Option<&SecretRecord>,
+    record: &SecretRecord,
+) {
+    let (had, has) = (former.and_then(|former| copy(account, former)), copy(account, record));
+    due::replace(writes, had, has, |command| command.revision);
+}
+
+/// The command that updates the replica of a secret, if it is outdated.
+fn copy(account: &AccountId, record: &SecretRecord) -> Option<CopyToAccountCommand> {
+    let revision = record.associated_replica().filter(|replica| replica.copied < replica.revision)?.revision;
+    let (account, name, suffix) = (account.to_string(), record.name.clone(), record.suffix.clone());
+    Some(CopyToAccountCommand { account, name, suffix, revision, values: None })
+}
+
+impl SecretsManager {
+    /// Updates the replica of a secret within the call that changed it. After a failure, the due queue continues.
+    pub(crate) async fn copy_now(&self, account: &AccountId, name: &str) {
+        for _ in 0..COPIES_PER_CALL {
+            if self.copy_once(account, name).await != Ok(true) {
+                return;
+            }
+        }
+    }
+
+    /// Returns false if the replica was up to date.
+    async fn copy_once(&self, account: &AccountId, name: &str) -> Result<bool, SecretsError> {
+        let record = tables::secret(&*self.host.read().await?, account, name);
+        let Some(command) = record.and_then(|record| copy(account, &record)) else { return Ok(false) };
+        let command = self.with_values(command).await?;
+        self.host.propose_without_call::<_, SecretsError>(command).await.map(|()| true)
+    }
+
+    /// Completes the due command.
+    pub(crate) async fn copy_to_account(
+        self: Arc<Self>,
+        command: CopyToAccountCommand,
+    ) -> Result<CopyToAccountCommand, Fault> {
+        self.with_values(command).await.map_err(in_other_region)
+    }
+
+    /// Adds the values that the replica lacks, or the reason why it cannot get them. The replica's account gets an audit record.
+    async fn with_values(&self, command: CopyToAccountCommand) -> Result<CopyToAccountCommand, SecretsError> {
+        let view = self.host.read().await?;
+        let Some(Ends { account, primary, link, owner, replica }) = command.ends(&*view) else { return Ok(command) };
+        let (region, kms_key_id) = (cluster::region(&*view), replica.kms_key_id.clone());
+        let sealed = self.missing_values(&*view, (&account, &primary), &link.role_arn, (&owner, &replica)).await;
+        let values = match sealed.clone() {
+            Ok(versions) => CopiedValues { versions, kms_key_id, failure: String::new() },
+            Err(error @ SecretsError::Denied(_)) => {
+                CopiedValues { versions: Vec::new(), kms_key_id, failure: format!("{FAILED}{error}") }
+            }
+            Err(error) => CopiedValues { versions: Vec::new(), kms_key_id, failure: lasting_failure(error)? },
+        };
+        let (arn, fault) = (arn_of_record(&region, &owner, &replica), sealed.err().map(Fault::from));
+        let name = if fault.is_some() { "ReplicationFailed" } else { "ReplicationSucceeded" };
+        let at = self.own_call(&*view, &arn, primary.changed_at).received_at;
+        self.record_event(&region, at, name, &arn, fault.as_ref())?;
+        Ok(CopyToAccountCommand { values: Some(values), ..command })
+    }
+
+    /// The values that the replica lacks, under its key: at least one, and as many as fit into a command.
+    async fn missing_values(
+        &self,
+        view: &dyn View,
+        (account, primary): Owned<'_>,
+        role_arn: &str,
+        (owner, replica): Owned<'_>,
+    ) -> Result<Vec<NewVersion>, SecretsError> {
+        let call = self.copying_call(view, (account, primary), role_arn, (owner, replica))?;
+        let arn = arn_of_record(&call.region, owner, replica);
+        let (mut versions, mut bytes) = (Vec::new(), 0);
+        for version_id in Updated::new(Timestamp::default(), Some(replica), copied(primary, replica), &[]).missing {
+            let permit = DecryptPermit::for_replicas(&call.region, account, primary, &version_id);
+            let value = self.read_version(view, &call, &permit.ok_or(SecretsError::Contended)?).await?;
+            let version = self.seal_for_account(view, &call, &arn, &version_id, &replica.kms_key_id, &value).await?;
+            bytes += version.encoded_len();
+            if bytes > REPLICA_VALUES_BYTES_MAX && !versions.is_empty() {
+                break;
+            }
+            versions.push(version);
+        }
+        Ok(versions)
+    }
+
+    /// The call that copies values to a replica, if it may: by the role, or by this service with the rights of the account.
+    pub(crate) fn copying_call(
+        &self,
+        view: &dyn View,
+        (account, primary): Owned<'_>,
+        role_arn: &str,
+        replica: Owned<'_>,
+    ) -> Result<Call, SecretsError> {
+        let mut call =
+            self.own_call(view, &arn_of_record(&cluster::region(view), account, primary), primary.changed_at);
+        if !role_arn.is_empty() {
+            call.caller = Arc::new(self.assume(view, &call, role_arn)?);
+            self.check_record(view, &call, READ, (account, primary), &|_| None)?;
+        }
+        self.check_record(view, &call, ACCEPT, replica, &|_| None)?;
+        Ok(call)
+    }
+
+    /// A session of a role of the account, if its trust policy allows this service.
+    fn assume(&self, view: &dyn View, own: &Call, role_arn: &str) -> Result<Caller, Denied> {
+        let (authority, account) = (&self.host.authority, own.caller.account.clone());
+        let conditions = |key: &str| if key.starts_with("aws:Source") { own.condition(view, key) } else { None };
+        let role = role_arn.parse().ok().filter(|role: &Arn| authority.trusts(view, role, SERVICE, &conditions));
+        let id = role.and_then(|role| authority.principal_id(view, &role));
+        let untrusted =
+            || Denied::Reworded { text: format!("{SERVICE} cannot assume the role {role_arn}."), message: None };
+        let (partition, name) = (Partition::of(&own.region), role_arn.rsplit('/').next().unwrap_or_default());
+        Ok(Caller {
+            arn: format!("arn:{partition}:sts::{account}:assumed-role/{name}/{SESSION}"),
+            user_id: format!("{}:{SESSION}", id.ok_or_else(untrusted)?),
+            access_key_id: String::new(),
+            kind: CallerKind::Role { role: role_arn.to_owned() },
+            account,
+            session: None,
+            carried: None,
+        })
+    }
+}
+
+/// The two secrets of an association.
+struct Ends {
+    account: AccountId,
+    primary: SecretRecord,
+    link: AccountReplica,
+    /// The replica's account.
+    owner: AccountId,
+    replica: SecretRecord,
+}
+
+impl CopyToAccountCommand {
+    /// `None` if the replica has this revision, if there is a later one, or if the association has ended.
+    fn ends(&self, view: &dyn View) -> Option<Ends> {
+        let account: AccountId = self.account.parse().expect("a command names an account");
+        let primary = tables::same_secret(view, &account, &self.name, &self.suffix).ok()?;
+        let link = primary
+            .associated_replica()
+            .filter(|link| link.revision == self.revision && link.copied < link.revision)?;
+        let (owner, replica) = cross_account_replica::find(view, &link.arn)?;
+        Some(Ends { account, link: link.clone(), primary, owner, replica })
+    }
+}
+
+impl Command for CopyToAccountCommand {
+    const KIND: u32 = kind::SECRETSMANAGER + 24;
+    const LEVEL: u32 = feature_level::CROSS_ACCOUNT_REPLICAS;
+    type Reply = ();
+
+    /// The command stays due until the replica has all values, or the copy has failed.
+    fn apply(mut self, at: Timestamp, view: &dyn View) -> Result<Applied, Refusal> {
+        let (values, mut writes) = (self.values.take(), Writes::new());
+        let Some(Ends { account, primary, link, owner, replica }) = self.ends(view) else {
+            due::cancel(&mut writes, Timestamp::from_millis(self.revision), &self);
+            return Ok(writes.into());
+        };
+        let Some(values) = values.filter(|values| values.kms_key_id == replica.kms_key_id) else {
+            return Ok(writes.into());
+        };
+        if values.failure.is_empty() {
+            let wanted = SecretRecord { changed_at: at.as_millis(), ..copied(&primary, &replica) };
+            let updated = Updated::new(at, Some(&replica), wanted, &values.versions);
+            let is_complete = updated.missing.is_empty();
+            updated.put(view, &mut writes, &owner, Some(&replica), values.versions);
+            if !is_complete {
+                return Ok(writes.into());
+            }
+        }
+        let account_replica = Some(AccountReplica { copied: self.revision, failure: values.failure, ..link });
+        tables::put_secret(&mut writes, &account, Some(&primary), &SecretRecord { account_replica, ..primary.clone() });
+        Ok(writes.into())
+    }
+}

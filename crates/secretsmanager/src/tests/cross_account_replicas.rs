@@ -1,0 +1,266 @@
+//! Secrets with a replica in another account.
+
+use super::{ACCOUNT, OTHER_ACCOUNT, TOKEN_2, TOKEN_3, TestSecrets};
+use crate::tables::SecretRecord;
+use crate::tables::state::{AccountPrimary, AccountReplica};
+use operation::Call;
+use prost::Message as _;
+use serde_json::{Value, json};
+
+type Outcome = Result<Value, &'static str>;
+
+/// The secret `a`, and its pending replica `b` in the other account.
+struct Pair {
+    test: TestSecrets,
+    primary: String,
+    replica: String,
+    /// The replica's key.
+    key: Value,
+}
+
+fn policy(statements: Value) -> String {
+    json!({"Version": "2012-10-17", "Statement": statements}).to_string()
+}
+
+impl Pair {
+    /// The replica's key allows nothing to the primary secret's account.
+    fn with_closed_key() -> Self {
+        let test = TestSecrets::new();
+        test.finish_upgrade();
+        let key = test.kms_in(OTHER_ACCOUNT, "CreateKey", json!({}))["KeyMetadata"]["Arn"].clone();
+        let pair = Self { primary: test.create("a", "1"), test, replica: String::new(), key };
+        Self { replica: pair.create_replica("b", &pair.primary), ..pair }
+    }
+
+    fn new() -> Self {
+        let pair = Self::with_closed_key();
+        pair.grant(ACCOUNT);
+        pair
+    }
+
+    fn associated() -> Self {
+        let pair = Self::new();
+        assert_eq!(pair.associate(json!({})).expect("associated")["ReplicationStatus"], "InSync");
+        pair
+    }
+
+    fn create_replica(&self, name: &str, primary: &str) -> String {
+        let body = json!({"Name": name, "CrossAccountPrimaryARN": primary, "KmsKeyId": self.key});
+        self.on_replica("CreateSecret", body).expect("created")["ARN"].as_str().expect("an ARN").to_owned()
+    }
+
+    fn grant(&self, grantee: &str) -> Value {
+        let body = json!({"KeyId": self.key, "GranteePrincipal": grantee, "Operations": ["Encrypt"]});
+        self.test.kms_in(OTHER_ACCOUNT, "CreateGrant", body)["GrantId"].clone()
+    }
+
+    fn run(&self, call: Call, operation: &str, mut body: Value, defaults: Value) -> Outcome {
+        for (member, value) in defaults.as_object().expect("an object") {
+            body.as_object_mut().expect("an object").entry(member).or_insert(value.clone());
+        }
+        testkit::one(operation, &self.test.service(), call, body).map_err(|fault| fault.code)
+    }
+
+    fn on_primary(&self, operation: &str, body: Value) -> Outcome {
+        self.run(self.test.call(ACCOUNT), operation, body, json!({"SecretId": "a"}))
+    }
+
+    fn on_replica(&self, operation: &str, body: Value) -> Outcome {
+        self.run(self.test.call(OTHER_ACCOUNT), operation, body, json!({"SecretId": "b"}))
+    }
+
+    fn associate_as(&self, call: Call, body: Value) -> Outcome {
+        let defaults =
+            json!({"SecretId": "a", "CrossAccountReplicaARN": self.replica, "ReplicaRestriction": "NoRestriction"});
+        self.run(call, "AssociateCrossAccountReplica", body, defaults)
+    }
+
+    fn associate(&self, body: Value) -> Outcome {
+        self.associate_as(self.test.call(ACCOUNT), body)
+    }
+
+    /// The status at the primary secret and at the replica, and the replica's value.
+    fn state(&self) -> String {
+        let primary = self.on_primary("DescribeSecret", json!({})).unwrap_or_default();
+        let replica = self.on_replica("DescribeSecret", json!({})).unwrap_or_default();
+        let value = self.on_replica("GetSecretValue", json!({})).unwrap_or_default();
+        let (here, there) = (&primary["CrossAccountReplicas"][0], &replica["CrossAccountPrimary"]);
+        let parts = [&here["ReplicationStatus"], &there["ReplicationStatus"], &value["SecretString"]];
+        parts.map(|part| part.as_str().unwrap_or("-")).join(" ")
+    }
+}
+
+#[test]
+fn a_replica_follows_values_and_description_and_has_its_own_tags() {
+    let pair = Pair::new();
+    assert_eq!(pair.state(), "- Pending -");
+    pair.associate(json!({})).expect("associated");
+    assert_eq!(pair.state(), "InSync InSync 1");
+    let tags = json!([{"Key": "own", "Value": "b"}]);
+    pair.on_replica("TagResource", json!({"Tags": tags})).expect("tagged");
+    pair.on_primary("TagResource", json!({"Tags": [{"Key": "k", "Value": "a"}]})).expect("tagged");
+    pair.test.put("a", TOKEN_2, "second-value");
+    pair.on_primary("UpdateSecret", json!({"Description": "d"})).expect("updated");
+    assert_eq!(pair.state(), "InSync InSync second-value");
+    assert_eq!(
+        pair.on_replica("GetSecretValue", json!({"VersionStage": "AWSPREVIOUS"})).expect("read")["SecretString"],
+        "1"
+    );
+    let described = pair.on_replica("DescribeSecret", json!({})).expect("described");
+    assert_eq!(
+        [&described["Description"], &described["Tags"], &described["KmsKeyId"]],
+        [&json!("d"), &tags, &pair.key]
+    );
+    assert!(!pair.test.written_anywhere("second-value"));
+    let write = json!({"SecretString": "x", "ClientRequestToken": TOKEN_3});
+    assert_eq!(pair.on_replica("PutSecretValue", write), Err("InvalidRequestException"));
+    assert_eq!(pair.on_replica("DeleteSecret", json!({})), Err("InvalidRequestException"));
+    assert_eq!(pair.on_primary("DeleteSecret", json!({})), Err("InvalidRequestException"));
+}
+
+#[test]
+fn the_due_queue_copies_what_one_call_cannot() {
+    let pair = Pair::new();
+    for label in 0..6 {
+        let value = label.to_string().repeat(60_000);
+        let body = json!({"SecretString": value, "ClientRequestToken": format!("{TOKEN_2}{label}"), "VersionStages": [format!("l{label}")]});
+        pair.on_primary("PutSecretValue", body).expect("put");
+    }
+    assert_eq!(pair.associate(json!({})).expect("associated")["ReplicationStatus"], "InProgress");
+    assert_eq!(pair.state(), "InProgress InProgress -");
+    for _ in 0..3 {
+        pair.test.run_due(pair.test.now().plus_millis(10));
+    }
+    assert_eq!(pair.state(), "InSync InSync 1");
+    let read = pair.on_replica("GetSecretValue", json!({"VersionStage": "l5"})).expect("read");
+    assert_eq!(read["SecretString"], "5".repeat(60_000));
+}
+
+#[test]
+fn either_account_ends_the_replication() {
+    let pair = Pair::associated();
+    pair.on_primary("DisassociateCrossAccountReplica", json!({"CrossAccountReplicaARN": pair.replica})).expect("ended");
+    pair.test.put("a", TOKEN_2, "2");
+    assert_eq!(pair.state(), "- Detached 1");
+    pair.associate(json!({})).expect("associated again");
+    pair.on_replica("StopReplicationToReplica", json!({})).expect("promoted");
+    pair.test.put("a", TOKEN_3, "3");
+    assert_eq!(pair.state(), "Detached - 2");
+    assert_eq!(pair.associate(json!({})), Err("InvalidRequestException"));
+    pair.on_replica("PutSecretValue", json!({"SecretString": "own", "ClientRequestToken": TOKEN_3})).expect("put");
+    pair.on_primary("DeleteSecret", json!({})).expect("scheduled");
+}
+
+#[test]
+fn a_copy_fails_without_the_key_and_an_association_repairs_it() {
+    let pair = Pair::with_closed_key();
+    assert_eq!((pair.associate(json!({})), pair.state().as_str()), (Err("AccessDeniedException"), "- Pending -"));
+    let grant = pair.grant(ACCOUNT);
+    pair.associate(json!({})).expect("associated");
+    pair.test.kms_in(OTHER_ACCOUNT, "RevokeGrant", json!({"KeyId": pair.key, "GrantId": grant}));
+    pair.test.put("a", TOKEN_2, "2");
+    assert_eq!(pair.state(), "Failed Failed 1");
+    pair.grant(ACCOUNT);
+    pair.associate(json!({})).expect("repaired");
+    assert_eq!(pair.state(), "InSync InSync 2");
+}
+
+#[test]
+fn a_grant_to_the_service_permits_the_copies_of_one_secret() {
+    let pair = Pair::with_closed_key();
+    let all = policy(json!({"Effect": "Allow", "Action": "*", "Resource": "*"}));
+    let ann = pair.test.create_principal(ACCOUNT, "user/ann", &[&all]);
+    pair.grant(&ann);
+    for (source, expected) in [(pair.replica.as_str(), Err("InvalidRequestException")), (&pair.primary, Ok(()))] {
+        let body = json!({
+            "KeyId": pair.key, "GranteeServicePrincipal": "secretsmanager.amazonaws.com", "RetiringPrincipal": OTHER_ACCOUNT,
+            "Operations": ["Encrypt"], "Constraints": {"SourceArn": source},
+        });
+        pair.test.kms_in(OTHER_ACCOUNT, "CreateGrant", body);
+        assert_eq!(pair.associate_as(pair.test.call_by(&ann), json!({})).map(drop), expected);
+    }
+    pair.test.put("a", TOKEN_2, "2");
+    assert_eq!(pair.state(), "InSync InSync 2");
+}
+
+#[test]
+fn an_association_needs_every_permission() {
+    let pair = Pair::new();
+    let allow = json!({"Effect": "Allow", "Action": "*", "Resource": "*"});
+    let role = pair.test.create_principal(ACCOUNT, "role/copy", &[&policy(allow.clone())]);
+    for action in [
+        "secretsmanager:AssociateCrossAccountReplica",
+        "secretsmanager:GetSecretValue",
+        "secretsmanager:AcceptCrossAccountReplication",
+        "kms:Decrypt",
+        "kms:Encrypt",
+        "iam:PassRole",
+    ] {
+        let policy = policy(json!([allow, {"Effect": "Deny", "Action": action, "Resource": "*"}]));
+        let ann = pair.test.call_by(&pair.test.create_principal(ACCOUNT, "user/ann", &[&policy]));
+        assert_eq!(
+            pair.associate_as(ann, json!({"ReplicationRoleARN": role})),
+            Err("AccessDeniedException"),
+            "{action}"
+        );
+    }
+    let closed = pair.test.create_principal(ACCOUNT, "role/closed", &[&policy(allow)]);
+    assert_eq!(pair.associate(json!({"ReplicationRoleARN": closed})), Err("InvalidRequestException"));
+    pair.associate(json!({"ReplicationRoleARN": role})).expect("associated");
+    pair.test.delete_principal(&role);
+    pair.test.put("a", TOKEN_2, "2");
+    assert_eq!(pair.state(), "Failed Failed 1");
+}
+
+#[test]
+fn only_one_replica_that_names_the_secret_is_associated() {
+    let pair = Pair::new();
+    let of_other = pair.create_replica("c", &pair.test.create("other", "v"));
+    for (body, expected) in [
+        (json!({"CrossAccountReplicaARN": of_other}), "InvalidRequestException"),
+        (json!({"CrossAccountReplicaARN": pair.primary}), "InvalidParameterException"),
+        (json!({"ReplicaRestriction": "SameOrg"}), "InvalidRequestException"),
+        (json!({"ReplicaRestriction": null}), "InvalidRequestException"),
+    ] {
+        assert_eq!(pair.associate(body.clone()), Err(expected), "{body}");
+    }
+    pair.associate(json!({})).expect("associated");
+    let second = pair.create_replica("d", &pair.primary);
+    assert_eq!(pair.associate(json!({"CrossAccountReplicaARN": second})), Err("LimitExceededException"));
+}
+
+#[test]
+fn a_new_replica_has_a_key_and_no_value_and_waits_for_the_upgrade() {
+    let pair = Pair::new();
+    let create = |test: &TestSecrets, body| {
+        testkit::one("CreateSecret", &test.service(), test.call(OTHER_ACCOUNT), body).map_err(|fault| fault.code)
+    };
+    let valid = json!({"Name": "c", "CrossAccountPrimaryARN": pair.primary, "KmsKeyId": pair.key});
+    assert_eq!(create(&TestSecrets::new(), valid.clone()), Err("InvalidRequestException"));
+    for (member, value) in [
+        ("KmsKeyId", "alias/aws/secretsmanager"),
+        ("SecretString", "v"),
+        ("Description", "d"),
+        ("CrossAccountPrimaryARN", &pair.replica),
+    ] {
+        let mut body = valid.clone();
+        body[member] = value.into();
+        assert_eq!(create(&pair.test, body), Err("InvalidParameterException"), "{member}");
+    }
+}
+
+#[test]
+fn the_links_are_pinned() {
+    let text = str::to_owned;
+    let replica = AccountReplica {
+        arn: text("a"),
+        role_arn: text("r"),
+        revision: 2,
+        copied: 1,
+        failure: text("f"),
+        is_detached: true,
+    };
+    let primary = AccountPrimary { arn: text("p"), association: 2 };
+    let record = SecretRecord { account_replica: Some(replica), account_primary: Some(primary), ..Default::default() };
+    assert_eq!(hex::encode(record.encode_to_vec()), "b2010f0a0161120172180220012a01663001ba01050a01701002");
+}
