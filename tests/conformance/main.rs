@@ -247,6 +247,16 @@ fn stacks_behave_as_cloudformation_documents() -> Result<()> {
 }
 
 #[test]
+fn a_stack_that_waits_can_be_cancelled_deleted_and_revoked() -> Result<()> {
+    let dev = Dev::start_with(&["--nodes", "1"])?;
+    let folder = dev.folder().display().to_string();
+    let environment = [("LOCKSTEP_DEV_FOLDER", folder.as_str())];
+    let run =
+        Pytest { script: "test_stack_waits.py", endpoint: dev.endpoint()?, arguments: &[], environment: &environment };
+    pytest_in_dev("us-east-1", &run)
+}
+
+#[test]
 fn every_type_is_created_updated_rolled_back_and_deleted() -> Result<()> {
     let dev = Dev::start_everywhere(&["--nodes", "1"])?;
     conform_in_dev("test_stack_types.py", &dev)

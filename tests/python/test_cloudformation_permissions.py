@@ -1,6 +1,8 @@
 """A stack has the rights of its caller or of a passed role, and shows no secret."""
 
 import json
+import pathlib
+import re
 
 import wires
 from identities import policy, service, session, signer, trust
@@ -10,6 +12,7 @@ from wires import refusal
 
 aws, iam = wires.Aws(), service()
 ACCOUNT = wires.ACCOUNT
+OPERATIONS = pathlib.Path(__file__).resolve().parents[2] / "crates/cloudformation/src/operations/mod.rs"
 
 
 def user_with(name, *actions):
@@ -58,16 +61,6 @@ def test_the_policy_of_a_session_limits_its_stack(unique):
     assert "no session policy allows the kms:CreateKey action" in stack.failures()["Key"]
 
 
-def test_a_deactivated_access_key_stops_its_running_operation(unique):
-    user = user_with(unique, "*")
-    waiting = resource("CertificateManager::Certificate", DomainName=f"{unique}.example.com", ValidationMethod="DNS")
-    Stack(f"s{unique}", user).api.CreateStack(StackName=f"s{unique}", TemplateBody=template({"Waiting": waiting}))
-    stack = Stack(f"s{unique}")
-    stack.id = stack.describe()["StackId"]
-    wait_for(lambda: stack.ids().get("Waiting"))
-    iam.UpdateAccessKey(UserName=unique, AccessKeyId=user.access_key, Status="Inactive")
-    assert (stack.wait(), stack.delete()) == ("ROLLBACK_FAILED", "DELETE_COMPLETE")
-
 
 def test_a_role_must_be_passed_and_trust_the_service(unique):
     role = role_with(unique, json.dumps(trusting("cloudformation")), "ssm:*")
@@ -89,11 +82,22 @@ def test_policies_see_the_stack_also_behind_the_arn_of_a_change_set(unique):
     api = Stack(stack.name, user_with(unique, "*")).api
     denial = policy("cloudformation:*", "Deny", f"arn:aws:cloudformation:*:*:stack/{stack.name}/*")
     iam.PutUserPolicy(UserName=unique, PolicyName="deny", PolicyDocument=denial)
-    for call, members in [
-        (api.ExecuteChangeSet, {"ChangeSetName": arn}), (api.GetTemplate, {"ChangeSetName": arn}),
-        (api.DeleteStack, {"StackName": stack.describe()["StackId"]}), (api.CreateStack, {"StackName": stack.name, "TemplateBody": body}),
+    stack_id, named = stack.describe()["StackId"], {"ChangeSetName": "c", "LogicalResourceId": "A", "EnableTerminationProtection": True}
+    offered = re.findall(r"^mod (\w+);", OPERATIONS.read_text(), re.MULTILINE)
+    assert len(offered) > 20
+    for operation in (name.title().replace("_", "") for name in offered):
+        members = wires.model("cloudformation").operation_model(operation).input_shape.members
+        requests = [{"StackName": name, **{key: named[key] for key in named if key in members}} for name in (stack.name, stack_id)]
+        for request in requests * ("StackName" in members):
+            assert refusal(getattr(api, operation), **request)[0] == "AccessDenied", (operation, request)
+        if "ChangeSetName" in members and operation != "CreateChangeSet":
+            assert refusal(getattr(api, operation), ChangeSetName=arn)[0] == "AccessDenied", operation
+    nobody = Stack(stack.name, user_with(f"{unique}-nobody", "kms:ListKeys")).api
+    for operation, request in [
+        ("DescribeStacks", {}), ("ListStacks", {}), ("ListExports", {}), ("ListImports", {"ExportName": "e"}),
+        ("ValidateTemplate", {"TemplateBody": body}), ("GetTemplateSummary", {"TemplateBody": body}),
     ]:
-        assert refusal(call, **members)[0] == "AccessDenied"
+        assert refusal(getattr(nobody, operation), **request)[0] == "AccessDenied", operation
 
 
 def test_no_response_or_record_shows_a_secret(unique):

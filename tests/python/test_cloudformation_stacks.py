@@ -3,7 +3,6 @@
 import pytest
 import wires
 from stacks import Stack, att, broken, parameter, ref, resource, template, trusting, values
-from waiting import wait_for
 from wires import refusal
 
 aws = wires.Aws()
@@ -175,28 +174,6 @@ def test_a_failed_rollback_continues_past_a_skipped_resource(stack, unique):
     stack.api.ContinueUpdateRollback(StackName=stack.name, ResourcesToSkip=["A"])
     assert stack.wait() == "UPDATE_ROLLBACK_COMPLETE"
     assert stack.delete() == "DELETE_COMPLETE"
-
-
-def test_an_update_can_be_cancelled_and_a_creation_deleted_while_it_waits(stack, unique):
-    waiting = {"Waiting": resource("CertificateManager::Certificate", {"DependsOn": "A"}, DomainName=f"{unique}.example.com", ValidationMethod="DNS")}
-
-    def certificates():
-        return [one for page in aws.acm.pages("ListCertificates") for one in page if unique in one["DomainName"]]
-
-    def is_waiting(one):
-        return wait_for(lambda: any("Content of DNS Record is" in event.get("ResourceStatusReason", "") for event in one.events()))
-
-    assert stack.create(template({"A": parameter(f"/{unique}", "1")})) == "CREATE_COMPLETE"
-    stack.api.UpdateStack(StackName=stack.name, TemplateBody=template({"A": parameter(f"/{unique}", "2"), **waiting}))
-    assert is_waiting(stack) and len(certificates()) == 1
-    assert "cannot be deleted while in status UPDATE_IN_PROGRESS" in refusal(stack.delete)[1]
-    stack.api.CancelUpdateStack(StackName=stack.name)
-    assert (stack.wait(), value_of(f"/{unique}"), certificates()) == ("UPDATE_ROLLBACK_COMPLETE", "1", [])
-
-    other = Stack(f"o{unique}")
-    other.id = other.api.CreateStack(StackName=other.name, TemplateBody=template({"A": parameter(f"/{unique}2"), **waiting}))["StackId"]
-    assert is_waiting(other)
-    assert (other.delete(), value_of(f"/{unique}2"), certificates()) == ("DELETE_COMPLETE", None, [])
 
 
 def test_a_failed_deletion_keeps_the_dependencies_and_can_retain_the_resource(stack, unique):

@@ -270,6 +270,10 @@ def test_no_request_ends_in_an_internal_error(service):
     if service == "acm":
         # A certificate and its key cannot be generated at random.
         requests.learn({"Certificate": pem("certificate"), "PrivateKey": pem("key")})
+    if service == "cloudformation":
+        template = '{"Resources": {"Key": {"Type": "AWS::KMS::Key"}}}'
+        requests.learn({"TemplateBody": template, "StackName": "random"})
+        caller.send("CreateStack", {"TemplateBody": template, "StackName": "random"})
     operations, succeeded, begun = list(offered(caller)), set(), time.monotonic()
     print(f"LOCKSTEP_TEST_SEED={SEED}")
     # A busy machine answers fewer requests in that time.

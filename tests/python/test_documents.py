@@ -45,7 +45,7 @@ ELSEWHERE = [
     ("docs/seals.md", "", "tests/cluster/seals.rs"),
     ("docs/sign-in.md", "lockstep sso connect", "it needs an identity provider. The tests of single sign-on have the same command"),
     ("docs/sign-in.md", "lockstep login", "it needs an identity provider. The tests of single sign-on have the same commands"),
-    ("docs/templates.md", "aws cloudformation", "it needs AWS"),
+
 ]
 #: How a shell runs the blocks of each language.
 LANGUAGES = {"sh": "{}", "python": "python - <<'END_OF_BLOCK'\n{}END_OF_BLOCK\n",

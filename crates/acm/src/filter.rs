@@ -61,6 +61,7 @@ fn members(filter: &CertificateFilter) -> usize {
             filter.certificate_key_pair_origin.is_some(),
             filter.acme_endpoint_arn.is_some(),
             filter.acme_account_id.is_some(),
+            filter.root_hierarchy_type.is_some(),
         ];
         given.into_iter().filter(|given| *given).count()
     });

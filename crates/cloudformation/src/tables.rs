@@ -263,7 +263,7 @@ mod tests {
             operation,
             ..record("s", 1, StackStatus::CreateComplete)
         };
-        expect![""].assert_eq(&hex::encode(record.encode_to_vec()));
+        expect!["08011201731a017320012803380572060a01651201317a060a01691201328001068a01240a016f1201611a0174220163280130023a0178400148015201735a017562050a01031004900107"].assert_eq(&hex::encode(record.encode_to_vec()));
     }
 
     #[test]
@@ -293,7 +293,18 @@ mod tests {
             record("user", 2, done),
             record("owner", 2, done),
         ];
-        expect![[""]].assert_eq(&outcomes.map(|stack| put(&mut tables, stack) + ".\n").concat());
+        expect![[r"
+            Export e has changed since the template was evaluated.
+            .
+            Export with name e is already exported by stack owner.
+            Export e has changed since the template was evaluated.
+            .
+            Export e cannot be updated as it is in use by user.
+            Export e cannot be deleted as it is in use by user.
+            .
+            .
+        "]]
+        .assert_eq(&outcomes.map(|stack| put(&mut tables, stack) + ".\n").concat());
     }
 
     #[test]

@@ -106,7 +106,8 @@ impl Plan {
     /// Returns the requests of every implemented operation. `caller` has no permissions, so that asking changes nothing.
     pub(super) async fn requests(&self, caller: &Caller) -> Result<Vec<Request>> {
         let mut requests = Vec::new();
-        for service in proto::services() {
+        // Stacks change other resources in the background. test_cloudformation_permissions.py denies each of their operations.
+        for service in proto::services().into_iter().filter(|service| service.name != "cloudformation") {
             let before = requests.len();
             for operation in service.operations {
                 let outcome = caller.call(service, operation, &json!({})).await?;

@@ -3,10 +3,17 @@
 //! <https://docs.aws.amazon.com/AWSCloudFormation/latest/TemplateReference/aws-resource-secretsmanager-rotationschedule.html>
 
 use super::{members, with};
-use crate::{Account, Physical};
-use anyhow::{Result, ensure};
+use crate::{Account, CallError, Physical};
+use anyhow::{Context as _, Result, ensure};
 use serde_json::{Value, json};
+use std::time::Duration;
 use template::{Attributes, Found, Wanted};
+
+/// AWS has no code of its own for this error.
+const UNDER_WAY: &str = "A previous rotation isn't complete";
+/// How often a schedule is tried while a rotation runs, and the pause between two tries.
+const ATTEMPTS: u32 = 60;
+const PAUSE: Duration = Duration::from_millis(500);
 
 /// The rotator of databases that stands for `HostedRotationLambda`.
 const HOSTED: &str = "function:lockstep-databases";
@@ -34,6 +41,13 @@ pub(super) async fn put(account: &Account, wanted: &Wanted<'_>, secret: &str) ->
         request = with(request, "RotateImmediately", at_once.clone());
     }
     let request: Value = with(request, "ClientRequestToken", account.token()).into();
+    // A rollback can follow the update that has begun a rotation.
+    for _ in 1..ATTEMPTS {
+        match account.send("secretsmanager", "RotateSecret", request.clone()).await {
+            Err(CallError::Rejected { message, .. }) if message.starts_with(UNDER_WAY) => account.pause(PAUSE).await,
+            ended => return ended.map(|_| Attributes::new()).context("secretsmanager RotateSecret"),
+        }
+    }
     account.call("secretsmanager", "RotateSecret", request).await?;
     Ok(Attributes::new())
 }
