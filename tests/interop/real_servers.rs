@@ -7,11 +7,15 @@ use tests::{Dev, Pytest, pytest_in_dev};
 
 /// Runs a script in a development cluster of one node, whose configuration it may change.
 fn isolated(test: &str, script: &str) -> Result<()> {
+    isolated_on("1", test, script)
+}
+
+fn isolated_on(nodes: &str, test: &str, script: &str) -> Result<()> {
     if !net::is_inside() {
         return net::inside(&format!("real_servers::{test}"));
     }
     net::raise_loopback()?;
-    let dev = Dev::start_with(&["--nodes", "1"])?;
+    let dev = Dev::start_with(&["--nodes", nodes])?;
     let environment = [("LOCKSTEP_DEV_FOLDER", &*dev.folder().to_string_lossy())];
     pytest_in_dev(
         "us-east-1",
@@ -24,6 +28,11 @@ fn isolated(test: &str, script: &str) -> Result<()> {
 #[test]
 fn the_current_secret_works_after_rotations() -> Result<()> {
     isolated("the_current_secret_works_after_rotations", "test_real_rotation.py")
+}
+
+#[test]
+fn aws_sam_and_cdk_deploy_stacks_while_leaders_die() -> Result<()> {
+    isolated_on("3", "aws_sam_and_cdk_deploy_stacks_while_leaders_die", "test_real_stacks.py")
 }
 
 #[test]

@@ -39,12 +39,20 @@ def root_authority():
     """A CA that has signed its own certificate."""
     algorithm = {"SigningAlgorithm": "SHA256WITHECDSA"}
     return {
-        "Ca": resource("ACMPCA::CertificateAuthority", Type="ROOT", KeyAlgorithm="EC_prime256v1", Subject={"CommonName": "Root"}, **algorithm),
+        "Ca": resource(
+            "ACMPCA::CertificateAuthority", Type="ROOT", KeyAlgorithm="EC_prime256v1", Subject={"CommonName": "Root"}, **algorithm
+        ),
         "CaCertificate": resource(
-            "ACMPCA::Certificate", CertificateAuthorityArn=ref("Ca"), CertificateSigningRequest=att("Ca", "CertificateSigningRequest"),
-            TemplateArn="arn:aws:acm-pca:::template/RootCACertificate/V1", Validity={"Type": "YEARS", "Value": 10}, **algorithm),
+            "ACMPCA::Certificate",
+            CertificateAuthorityArn=ref("Ca"),
+            CertificateSigningRequest=att("Ca", "CertificateSigningRequest"),
+            TemplateArn="arn:aws:acm-pca:::template/RootCACertificate/V1",
+            Validity={"Type": "YEARS", "Value": 10},
+            **algorithm,
+        ),
         "Activation": resource(
-            "ACMPCA::CertificateAuthorityActivation", CertificateAuthorityArn=ref("Ca"), Certificate=att("CaCertificate", "Certificate")),
+            "ACMPCA::CertificateAuthorityActivation", CertificateAuthorityArn=ref("Ca"), Certificate=att("CaCertificate", "Certificate")
+        ),
     }
 
 
@@ -63,7 +71,9 @@ class Stack:
         self.name, self.id, self.api = name, None, wires.Service(wire or wires.Aws(), "cloudformation")
 
     def create(self, body, **members):
-        self.id = self.api.CreateStack(StackName=self.name, TemplateBody=body, **{"Capabilities": ["CAPABILITY_NAMED_IAM"], **members})["StackId"]
+        self.id = self.api.CreateStack(StackName=self.name, TemplateBody=body, **{"Capabilities": ["CAPABILITY_NAMED_IAM"], **members})[
+            "StackId"
+        ]
         return self.wait()
 
     def update(self, body, **members):

@@ -39,7 +39,11 @@ def test_a_change_set_creates_a_stack_when_it_is_executed(stack, unique):
 
 def test_a_change_set_names_each_change_and_outdates_the_others(stack, unique):
     def body(name, value, **more):
-        resources = {"Renamed": parameter(f"/{unique}/{name}"), "Changed": parameter(f"/{unique}/c", value), "Same": parameter(f"/{unique}/s")}
+        resources = {
+            "Renamed": parameter(f"/{unique}/{name}"),
+            "Changed": parameter(f"/{unique}/c", value),
+            "Same": parameter(f"/{unique}/s"),
+        }
         return template({**resources, **more})
 
     before = body("old", "1", Removed=parameter(f"/{unique}/r", "v", {"DeletionPolicy": "Retain"}))

@@ -36,7 +36,10 @@ def test_a_stack_is_created_described_and_deleted(stack, unique):
     assert (described["Description"], described["Parameters"]) == ("shop", values(Team="red"))
     assert described["Outputs"] == [{"OutputKey": "Id", "OutputValue": stack.id, "Description": "its own"}]
     assert stack.api.GetTemplate(StackName=stack.name)["TemplateBody"] == body
-    assert stack.api.DescribeStackResource(StackName=stack.name, LogicalResourceId="Key")["StackResourceDetail"]["PhysicalResourceId"] == ids["Key"]
+    assert (
+        stack.api.DescribeStackResource(StackName=stack.name, LogicalResourceId="Key")["StackResourceDetail"]["PhysicalResourceId"]
+        == ids["Key"]
+    )
     assert len(stack.api.DescribeStackResources(StackName=stack.name)["StackResources"]) == 3
     assert stack.id in [one["StackId"] for page in stack.api.pages("DescribeStacks") for one in page]
     assert refusal(stack.create, body) == ("AlreadyExistsException", f"Stack [{stack.name}] already exists")
@@ -45,18 +48,32 @@ def test_a_stack_is_created_described_and_deleted(stack, unique):
     assert (value_of(f"/{unique}"), key_state(ids["Key"])) == (None, "PendingDeletion")
     assert refusal(aws.secrets.DescribeSecret, SecretId=ids["Secret"])[0] == "ResourceNotFoundException"
     deleted = [event["LogicalResourceId"] for event in stack.events() if event["ResourceStatus"] == "DELETE_COMPLETE"]
+    times = [event["Timestamp"] for event in stack.events()]
+    assert times == sorted(set(times))
     assert deleted.index("Name") < deleted.index("Key")
     assert stack.statuses(stack.name) == ["CREATE_IN_PROGRESS", "CREATE_COMPLETE", "DELETE_IN_PROGRESS", "DELETE_COMPLETE"]
     assert stack.id in [one["StackId"] for page in stack.api.pages("ListStacks", StackStatusFilter=["DELETE_COMPLETE"]) for one in page]
     assert stack.delete() == "DELETE_COMPLETE"
 
 
-@pytest.mark.parametrize("operation, members", [
-    ("CancelUpdateStack", {}), ("ContinueUpdateRollback", {}), ("DescribeStackEvents", {}), ("DescribeStackResources", {}),
-    ("DescribeStackResource", {"LogicalResourceId": "A"}), ("DescribeStacks", {}), ("GetTemplate", {}), ("GetTemplateSummary", {}),
-    ("ListChangeSets", {}), ("ListStackResources", {}), ("RollbackStack", {}), ("UpdateStack", {"UsePreviousTemplate": True}),
-    ("UpdateTerminationProtection", {"EnableTerminationProtection": True}),
-])
+@pytest.mark.parametrize(
+    "operation, members",
+    [
+        ("CancelUpdateStack", {}),
+        ("ContinueUpdateRollback", {}),
+        ("DescribeStackEvents", {}),
+        ("DescribeStackResources", {}),
+        ("DescribeStackResource", {"LogicalResourceId": "A"}),
+        ("DescribeStacks", {}),
+        ("GetTemplate", {}),
+        ("GetTemplateSummary", {}),
+        ("ListChangeSets", {}),
+        ("ListStackResources", {}),
+        ("RollbackStack", {}),
+        ("UpdateStack", {"UsePreviousTemplate": True}),
+        ("UpdateTerminationProtection", {"EnableTerminationProtection": True}),
+    ],
+)
 def test_a_stack_that_does_not_exist_is_named(stack, operation, members):
     code, text = refusal(getattr(stack.api, operation), StackName=stack.name, **members)
     assert code == "ValidationError" and text in (f"Stack with id {stack.name} does not exist", f"Stack [{stack.name}] does not exist")
@@ -74,14 +91,22 @@ def test_a_failed_creation_deletes_what_it_made_and_nothing_else(stack, unique):
     assert stack.create(template(resources)) == "ROLLBACK_COMPLETE"
     assert stack.failures() == {"Taken": f"Resource of type 'AWS::SSM::Parameter' with identifier '/{unique}/taken' already exists."}
     assert [value_of(f"/{unique}/{name}") for name in ("kept", "gone", "taken")] == ["v", None, "theirs"]
-    assert key_state(next(event["PhysicalResourceId"] for event in stack.events()[::-1] if event["LogicalResourceId"] == "Key")) == "PendingDeletion"
+    assert (
+        key_state(next(event["PhysicalResourceId"] for event in stack.events()[::-1] if event["LogicalResourceId"] == "Key"))
+        == "PendingDeletion"
+    )
     assert "ROLLBACK_COMPLETE state and can not be updated" in refusal(stack.update, template({"Key": KEY}))[1]
     assert stack.delete() == "DELETE_COMPLETE"
 
 
 def test_a_resource_whose_creation_fails_halfway_is_deleted(stack, unique):
-    role = resource("IAM::Role", {"DeletionPolicy": "Retain"}, RoleName=unique, AssumeRolePolicyDocument=trusting("events"),
-                    ManagedPolicyArns=[f"arn:aws:iam::{wires.ACCOUNT}:policy/missing"])
+    role = resource(
+        "IAM::Role",
+        {"DeletionPolicy": "Retain"},
+        RoleName=unique,
+        AssumeRolePolicyDocument=trusting("events"),
+        ManagedPolicyArns=[f"arn:aws:iam::{wires.ACCOUNT}:policy/missing"],
+    )
     assert stack.create(template({"Role": role}), OnFailure="DELETE") == "DELETE_COMPLETE"
     assert "AttachRolePolicy" in stack.failures()["Role"]
     assert refusal(iam.GetRole, RoleName=unique)[0] == "NoSuchEntity"
@@ -89,7 +114,9 @@ def test_a_resource_whose_creation_fails_halfway_is_deleted(stack, unique):
 
 def test_an_update_changes_only_what_the_template_changes(stack, unique):
     def body(value, **more):
-        return template({"A": parameter(f"/{unique}/a", value, **more), "B": resource("SecretsManager::Secret", SecretString="first", **more)})
+        return template(
+            {"A": parameter(f"/{unique}/a", value, **more), "B": resource("SecretsManager::Secret", SecretString="first", **more)}
+        )
 
     assert stack.create(body("1", Description="old")) == "CREATE_COMPLETE"
     secret = stack.ids()["B"]
@@ -120,7 +147,12 @@ def test_a_replaced_or_removed_resource_follows_its_policy(stack, unique, policy
 def test_a_failed_update_returns_to_the_previous_resources_and_values(stack, unique):
     def body(version, **more):
         role = resource("IAM::Role", AssumeRolePolicyDocument=trusting("events"), Path=f"/{version}/")
-        resources = {"Role": role, "Arn": parameter(f"/{unique}/arn", att("Role")), "Value": parameter(f"/{unique}/value", ref("V")), **more}
+        resources = {
+            "Role": role,
+            "Arn": parameter(f"/{unique}/arn", att("Role")),
+            "Value": parameter(f"/{unique}/value", ref("V")),
+            **more,
+        }
         return template(resources, Parameters={"V": {"Type": "String"}}, Outputs={"V": {"Value": ref("V")}})
 
     assert stack.create(body("one", Dropped=parameter(f"/{unique}/dropped")), Parameters=values(V="1")) == "CREATE_COMPLETE"
@@ -135,10 +167,13 @@ def test_a_failed_update_returns_to_the_previous_resources_and_values(stack, uni
     assert "/two/" in value_of(f"/{unique}/arn") and value_of(f"/{unique}/value") == "1"
 
 
-@pytest.mark.parametrize("kind, before, after, reason", [
-    ("KMS::Key", {}, {"KeySpec": "HMAC_256"}, "cannot be changed after the resource was created"),
-    ("IAM::Role", {"Path": "/a/"}, {"Path": "/b/"}, "custom-named resource requires replacing"),
-])
+@pytest.mark.parametrize(
+    "kind, before, after, reason",
+    [
+        ("KMS::Key", {}, {"KeySpec": "HMAC_256"}, "cannot be changed after the resource was created"),
+        ("IAM::Role", {"Path": "/a/"}, {"Path": "/b/"}, "custom-named resource requires replacing"),
+    ],
+)
 def test_an_update_that_would_lose_a_key_or_need_a_name_twice_fails(stack, unique, kind, before, after, reason):
     common = {"RoleName": unique, "AssumeRolePolicyDocument": trusting("events")} if kind == "IAM::Role" else {}
     assert stack.create(template({"A": resource(kind, **common, **before)})) == "CREATE_COMPLETE"
@@ -222,21 +257,40 @@ def chain(length):
     return template({"P0": parameter("/p0"), **double})
 
 
-@pytest.mark.parametrize("members, code, text", [
-    ({"TemplateBody": template({"K": KEY, "Q": resource("SQS::Queue")})}, "ValidationError", "Q: the type AWS::SQS::Queue is not supported"),
-    ({"TemplateBody": template({"K": KEY}) + " " * 51200}, "ValidationError", "limit of 51200 bytes"),
-    ({"TemplateBody": chain(40)}, "ValidationError", "limit"),
-    ({"TemplateBody": "Resources: ["}, "ValidationError", "Template format error"),
-    ({"TemplateBody": template({"K": KEY}, Parameters={"A": {"Type": "String"}})}, "ValidationError", "Parameters: [A] must have values"),
-    ({"TemplateBody": template({"K": KEY}), "Parameters": values(B="1")}, "ValidationError", "no parameter B"),
-    ({"TemplateBody": template({"U": resource("IAM::User")})}, "InsufficientCapabilitiesException", "[CAPABILITY_IAM]"),
-    ({"TemplateBody": template({"U": resource("IAM::User", UserName="u")}), "Capabilities": ["CAPABILITY_IAM"]},
-     "InsufficientCapabilitiesException", "[CAPABILITY_NAMED_IAM]"),
-    ({"TemplateBody": template({"K": KEY}, Metadata={"Lockstep": {"Account": "444455556666"}})}, "ValidationError", "account 444455556666"),
-    ({"TemplateURL": "https://bucket.example/t.json"}, "ValidationError", "no S3"),
-    ({"TemplateBody": template({"K": KEY}), "StackPolicyBody": "{}"}, "ValidationError", "does not offer stack policies"),
-    ({}, "ValidationError", "Template Body must be specified"),
-], ids=range(12))
+@pytest.mark.parametrize(
+    "members, code, text",
+    [
+        (
+            {"TemplateBody": template({"K": KEY, "Q": resource("SQS::Queue")})},
+            "ValidationError",
+            "Q: the type AWS::SQS::Queue is not supported",
+        ),
+        ({"TemplateBody": template({"K": KEY}) + " " * 51200}, "ValidationError", "limit of 51200 bytes"),
+        ({"TemplateBody": chain(40)}, "ValidationError", "limit"),
+        ({"TemplateBody": "Resources: ["}, "ValidationError", "Template format error"),
+        (
+            {"TemplateBody": template({"K": KEY}, Parameters={"A": {"Type": "String"}})},
+            "ValidationError",
+            "Parameters: [A] must have values",
+        ),
+        ({"TemplateBody": template({"K": KEY}), "Parameters": values(B="1")}, "ValidationError", "no parameter B"),
+        ({"TemplateBody": template({"U": resource("IAM::User")})}, "InsufficientCapabilitiesException", "[CAPABILITY_IAM]"),
+        (
+            {"TemplateBody": template({"U": resource("IAM::User", UserName="u")}), "Capabilities": ["CAPABILITY_IAM"]},
+            "InsufficientCapabilitiesException",
+            "[CAPABILITY_NAMED_IAM]",
+        ),
+        (
+            {"TemplateBody": template({"K": KEY}, Metadata={"Lockstep": {"Account": "444455556666"}})},
+            "ValidationError",
+            "account 444455556666",
+        ),
+        ({"TemplateURL": "https://bucket.example/t.json"}, "ValidationError", "no S3"),
+        ({"TemplateBody": template({"K": KEY}), "StackPolicyBody": "{}"}, "ValidationError", "does not offer stack policies"),
+        ({}, "ValidationError", "Template Body must be specified"),
+    ],
+    ids=range(12),
+)
 def test_a_wrong_request_makes_no_stack(stack, members, code, text):
     found = refusal(stack.api.CreateStack, StackName=stack.name, **members)
     assert found[0] == code and text in found[1], found

@@ -1,6 +1,6 @@
 """Nodes of `lockstep-faulty` crash again and again while they run a stack's operations: after a call, and after a commit.
 
-LOCKSTEP_CRASHES_AFTER has the numbers of times that a node passes the point first, in turn. With `1,2,3,4,0`, nearly every step has a crash.
+LOCKSTEP_CRASHES_AFTER lists how often a node passes the point first, in turn. With `1,2,3,4,0`, nearly every step has a crash.
 """
 
 import contextlib

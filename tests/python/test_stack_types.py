@@ -71,7 +71,10 @@ def test_stacks_of_another_region_have_roles_and_replicas():
     resources = {"Key": resource("KMS::Key", MultiRegion=True), "Secret": replicated}
     assert primary.create(template(resources, Outputs={"Arn": {"Value": att("Key")}})) == "CREATE_COMPLETE"
     policy = allow("kms:*", Principal={"AWS": home.access_key}, Resource="*")
-    resources = {"Key": resource("KMS::ReplicaKey", PrimaryKeyArn=primary.outputs()["Arn"], KeyPolicy=policy), "User": resource("IAM::User")}
+    resources = {
+        "Key": resource("KMS::ReplicaKey", PrimaryKeyArn=primary.outputs()["Arn"], KeyPolicy=policy),
+        "User": resource("IAM::User"),
+    }
     replica = Stack("replica", other)
     assert replica.create(template(resources)) == "CREATE_COMPLETE"
     assert other.kms.DescribeKey(KeyId=primary.ids()["Key"])["KeyMetadata"]["Enabled"] and inventory(home)["users"] == 1

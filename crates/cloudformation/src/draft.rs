@@ -150,12 +150,14 @@ impl Draft {
         let (operation, number) = (self.operation().clone(), self.record.events);
         let event = Event {
             id: random_uuid().to_string(),
-            at: self.now.as_millis(),
+            // SAM skips an event that is not later than the one before.
+            at: self.now.as_millis().max(self.record.last_event_at + 1),
             operation_id: operation.id,
             token: operation.token,
             ..event
         };
         self.record.events += 1;
+        self.record.last_event_at = event.at;
         number.checked_sub(EVENTS_MAX).into_iter().for_each(|oldest| self.delete::<Event>(&name(oldest)));
         self.put(&name(number), &event)
     }

@@ -48,7 +48,7 @@ pub enum Effect {
 #[derive(Debug, Clone, PartialEq, Eq, thiserror::Error)]
 pub enum CallError {
     /// An error of AWS's API.
-    #[error("{code}: {message}")]
+    #[error("{code}{}{message}", if message.is_empty() { "" } else { ": " })]
     Rejected {
         /// Such as `ResourceNotFoundException`.
         code: String,

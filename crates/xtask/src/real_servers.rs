@@ -1,7 +1,7 @@
 //! Other people's servers and clients for `cargo xtask interop`. Nothing is installed: all of them go to the cache folder.
 
-use crate::debian_tools;
-use crate::environment::{cache, from_pypi, note, run};
+use crate::environment::{cache, checkout, from_pypi, note, python, run};
+use crate::{clients, debian_tools};
 use anyhow::{Context as _, Result};
 use std::ffi::OsString;
 use std::fs;
@@ -41,5 +41,10 @@ pub fn fetch() -> Result<Vec<(String, OsString)>> {
     let mut variables = debian_tools::fetch(debian_tools::INTEROP)?;
     variables.push(("LOCKSTEP_TEST_CONDA".to_owned(), folder.join("bin").into()));
     variables.push(("LOCKSTEP_TEST_LAMBDA".to_owned(), emulator.into()));
+    let sam = python(&checkout().join("tests/python/sam.txt"))?.with_file_name("sam");
+    let cdk = clients::node_modules(&checkout().join("tests/clients/cdk"), &cache()?.join("tools/cdk"))?;
+    variables.push(("LOCKSTEP_TEST_SAM".to_owned(), sam.into()));
+    variables.push(("LOCKSTEP_TEST_CDK".to_owned(), cdk.into()));
+    variables.push(("LOCKSTEP_TEST_NODE".to_owned(), clients::node()?.into()));
     Ok(variables)
 }

@@ -10,6 +10,9 @@ use crate::model::{Arity, Kind, Member, Message};
 use base64::Engine as _;
 use base64::engine::general_purpose::STANDARD;
 
+/// Times that have milliseconds, as on AWS. SAM and the CDK tell new events of a stack from old ones by them.
+const WITH_MILLIS: [&str; 2] = ["CreationTime", "Timestamp"];
+
 /// Returns the members of a message in canonical protobuf, each as an element.
 pub(crate) fn write_xml(message: &Message, bytes: &[u8]) -> String {
     let mut out = String::new();
@@ -57,6 +60,9 @@ fn members(out: &mut String, message: &Message, bytes: &[u8]) {
 fn content<'a>(out: &mut String, member: &Member, values: impl Iterator<Item = Value<'a>>) {
     for field in values {
         match member.arity {
+            Arity::One if matches!(member.kind, Kind::Time) && WITH_MILLIS.contains(&member.name) => {
+                out.push_str(&jiff::Timestamp::from_millisecond(field.millis()).unwrap_or_default().to_string());
+            }
             Arity::One => value(out, member.kind, field),
             Arity::List(_) if matches!(member.kind, Kind::Enumeration(_)) => {
                 field.numbers().for_each(|entry| element(out, "member", |out| value(out, member.kind, entry)));
