@@ -19,7 +19,7 @@ from stack_types import inventory
 from stacks import Stack, allow, broken, parameter, ref, resource, root_authority, template, trusting
 from waiting import SECONDS_MAX, wait_for
 
-APP = pathlib.Path(__file__).parent.parent / "clients" / "cdk" / "app.js"
+APP = pathlib.Path(__file__).parent.parent / "clients" / "cdk" / "app.cjs"
 CREATED = {"keys": 1, "secrets": 1, "parameters": 1, "roles": 1, "authorities": 1, "certificates": 1}
 DELETED = {"deleted keys": 1, "deleted authorities": 1}
 

@@ -1,5 +1,4 @@
 // The stack of test_real_stacks.py. The context has its `version`, and `broken` adds a resource that KMS rejects.
-/* global require */
 const cdk = require("aws-cdk-lib");
 
 const { aws_acmpca: pca, aws_certificatemanager: acm, aws_iam: iam, aws_kms: kms, aws_secretsmanager: secrets, aws_ssm: ssm } = cdk;
