@@ -1,4 +1,4 @@
-"""Runs other people's programs beside a development cluster of one node. The scripts test_real_*.py are root of their own namespaces,
+"""Runs other people's programs beside a development cluster. The scripts test_real_*.py are root of their own namespaces,
 whose network has loopback alone. So they can use fixed ports."""
 
 import contextlib
