@@ -176,7 +176,10 @@ def broken_members(shape, is_json, seen=()):
             continue
         place = lambda value: {**whole, name: value}
         if name in shape.required_members:
-            yield "missing", name, {other: value for other, value in whole.items() if other != name}
+            rest = {other: value for other, value in whole.items() if other != name}
+            # A form cannot have an empty structure.
+            if rest or is_json or not seen:
+                yield "missing", name, rest
         for what, value in broken(member):
             yield what, name, place(value)
         if is_json and not is_in_query(member):

@@ -321,7 +321,7 @@ def test_data_key_pairs_that_are_not_made(wire):
         right = {"KeyId": symmetric["KeyId"], "KeyPairSpec": "ECC_NIST_P256"}
         assert refusal(operation, **right, DryRun=True) == DRY_RUN
         assert code_of(operation, **{**right, "KeyId": key["KeyId"]}) == "InvalidKeyUsageException"
-        assert code_of(operation, **{**right, "KeyPairSpec": "ML_DSA_44"}) == "ValidationException"
+        assert code_of(operation, **{**right, "KeyPairSpec": "HMAC_256"}) == "ValidationException"
         assert code_of(operation, **{**right, "KeyPairSpec": "SM2"}) == "UnsupportedOperationException"
 
 
