@@ -1,5 +1,6 @@
 """Users and roles in practice: boto3 and the AWS CLI with access keys of five users, and boto3 with a role that it assumes."""
 
+import datetime
 import json
 
 import boto3
@@ -93,8 +94,7 @@ def test_a_role_that_boto3_assumes_again_before_it_expires(make_user, iam, uniqu
     trust = policy({"Effect": "Allow", "Action": "sts:AssumeRole", "Principal": {"AWS": f"arn:aws:iam::{ACCOUNT}:root"}})
     arn = iam.create_role(RoleName=role, AssumeRolePolicyDocument=trust)["Role"]["Arn"]
     iam.put_role_policy(RoleName=role, PolicyName="own", PolicyDocument=policy(allow("kms:ListKeys")))
-    # botocore requests new credentials if the old ones expire in less than 15 minutes. Here it does so before each
-    # call.
+
     (tmp_path / "config").write_text(
         f"[profile app]\nrole_arn = {arn}\nsource_profile = user\nduration_seconds = 900\nrole_session_name = shop\n")
     (tmp_path / "credentials").write_text(
@@ -106,6 +106,9 @@ def test_a_role_that_boto3_assumes_again_before_it_expires(make_user, iam, uniqu
     monkeypatch.setenv("AWS_ENDPOINT_URL", ENDPOINT)
     session = boto3.session.Session(profile_name="app", region_name=REGION)
     kms, sts = session.client("kms"), session.client("sts")
+    # botocore requests new credentials in their last five minutes. With its clock ahead, it does so before each call.
+    ahead = datetime.timedelta(minutes=11)
+    monkeypatch.setattr(session.get_credentials(), "_time_fetcher", lambda: datetime.datetime.now(datetime.timezone.utc) + ahead)
     seen = set()
     for _ in range(2):
         assert kms.list_keys()["ResponseMetadata"]["HTTPStatusCode"] == 200

@@ -19,7 +19,7 @@ from waiting import wait_for
 AXE = pathlib.Path(os.environ["LOCKSTEP_TEST_NODE_MODULES"]) / "axe-core/axe.min.js"
 ACCESS = pathlib.Path(__file__).parents[2] / "crates/access/src"
 #: Operations that AWS authorizes by other actions.
-NOT_ACTIONS = {"kms:ReEncrypt", "sns:PublishBatch"}
+NOT_ACTIONS = {"acm-pca:BatchCreateCertificateAuthorityReplica", "kms:ReEncrypt", "sns:PublishBatch"}
 SCROLL_TO = """
 const [text, inside] = arguments;
 const found = [...document.querySelectorAll(`${inside} :is(a, button, summary)`)].find((one) => one.textContent === text);
