@@ -219,6 +219,8 @@ def settings(aws, ids):
     """What the services show of a stack's resources, without ids, names and times that differ between two stacks."""
     iam, key, secret = wires.Service(aws, "iam"), {"KeyId": ids["Key"]}, {"SecretId": ids["Secret"]}
     described, rule = aws.secrets.DescribeSecret(**secret), {"EventBusName": "bus"}
+    # The test of a new schedule fails in the background, at any moment: there is no database.
+    described["Tags"] = [tag for tag in described.get("Tags", []) if tag["Key"] != "aws:secretsmanager:rotationError"]
     value, details = (
         json.loads(aws.secrets.GetSecretValue(**secret)["SecretString"]),
         iam.GetAccountAuthorizationDetails(Filter=["User", "Group", "Role"]),

@@ -71,15 +71,19 @@ def make_user(root, draw, boundary=None):
     return Caller(wires.Aws(key["SecretAccessKey"], key["AccessKeyId"]), "user", policies, boundary, team)
 
 
-def make_session(root, user, draw):
+def make_session(root, draw):
     name, team = f"matrix-{uuid.uuid4().hex[:12]}", draw.pick(TEAMS)
+    # A user without policies: a drawn one could deny sts:AssumeRole.
+    user = root.call("iam", "CreateUser", UserName=name)["User"]
+    key = root.call("iam", "CreateAccessKey", UserName=name)["AccessKey"]
     trust = {"Version": "2012-10-17", "Statement": [
-        {"Effect": "Allow", "Principal": {"AWS": user.principal["arn"]}, "Action": "sts:AssumeRole"}]}
+        {"Effect": "Allow", "Principal": {"AWS": user["Arn"]}, "Action": "sts:AssumeRole"}]}
     role = root.call("iam", "CreateRole", RoleName=name, AssumeRolePolicyDocument=json.dumps(trust),
                      Tags=[{"Key": "Team", "Value": team}])["Role"]
     policy = draw.policy()
     root.call("iam", "PutRolePolicy", RoleName=name, PolicyName="own", PolicyDocument=json.dumps(policy))
-    given = user.wire.call("sts", "AssumeRole", RoleArn=role["Arn"], RoleSessionName="matrix")["Credentials"]
+    trusted = wires.Aws(key["SecretAccessKey"], key["AccessKeyId"])
+    given = trusted.call("sts", "AssumeRole", RoleArn=role["Arn"], RoleSessionName="matrix")["Credentials"]
     wire = wires.Aws(given["SecretAccessKey"], given["AccessKeyId"], given["SessionToken"])
     return Caller(wire, "session", [policy], team=team, behind=role["Arn"])
 
@@ -98,7 +102,7 @@ def test_the_cluster_decides_as_the_reference_does(seed):
     draw = Draw(seed)
     root, (other, _) = wires.Aws(), wires.other_account(wires.Aws())
     users = [make_user(root, draw), make_user(root, draw), make_user(root, draw, boundary=draw.policy())]
-    callers = [Caller(root, "root"), Caller(other, "root"), *users, make_session(root, users[0], draw), make_user(other, draw)]
+    callers = [Caller(root, "root"), Caller(other, "root"), *users, make_session(root, draw), make_user(other, draw)]
     names = [caller.principal.get("behind", caller.principal["arn"]) for caller in callers]
 
     asked = []
