@@ -93,11 +93,15 @@ def test_a_backup_and_a_restore_show_progress_only_on_a_terminal(unique):
         config.write_text(config.read_text() + '\n[backup]\nbucket = "backups"\n')
     for node in nodes:
         subprocess.run([PROGRAM, "operator", "--node", node, "reload"], check=True)
-    make_client("ssm").put_parameter(Name=f"/{unique}", Value="v", Type="String")
-    restore = ["restore", "--account", ACCOUNT, "--parameter", f"/{unique}"]
-    for words, line in [(["backup", "now"], "Saving and testing a backup: "), (restore, "Restoring: ")]:
-        shown, piped = run_twice("operator", "--node", nodes[0], *words)
-        assert line in shown and line not in piped
+    ssm = make_client("ssm")
+    for number in range(500):
+        ssm.put_parameter(Name=f"/{unique}/{number}", Value="v", Type="String")
+    shown, piped = run_twice("operator", "--node", nodes[0], "backup", "now")
+    assert "Saving and testing a backup: " in shown and "Saving" not in piped
+    for first in range(0, 500, 10):
+        ssm.delete_parameters(Names=[f"/{unique}/{number}" for number in range(first, first + 10)])
+    shown, piped = run_twice("operator", "--node", nodes[0], "restore", "--account", ACCOUNT)
+    assert re.search(r"Restoring, [1-9]\d* of 5\d\d resources: ", shown) and "Restoring" not in piped
 
 
 def test_an_import_shows_progress_only_on_a_terminal(unique):

@@ -142,6 +142,8 @@ pub(crate) const CHANGE_STREAM_EVENTS_BEHIND: i64 = 32;
 pub(crate) const SECRET_STREAM_INTERVAL: Duration = Duration::from_secs(1);
 /// Maximum size of a client's certificates, which its connection keeps. Five with RSA keys of 4096 bits take half of it.
 pub(crate) const CLIENT_CHAIN_BYTES_MAX: usize = 16 * 1024;
+/// How long a connection's bearer token counts as verified while permissions stay the same. A session also ends with the epoch that sealed it.
+pub(crate) const TOKEN_ACCEPTED_MILLIS: u64 = 1_000;
 /// How long a connection's certificate counts as accepted while permissions stay the same. Trust policies can depend on the time.
 pub(crate) const CERTIFICATE_ACCEPTED_MILLIS: u64 = 60_000;
 /// The same for a rejected one, which may not have been valid yet.

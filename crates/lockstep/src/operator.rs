@@ -11,6 +11,7 @@ mod rate;
 mod recover;
 mod seal;
 mod snapshot;
+mod stages;
 mod support_bundle;
 mod time;
 mod upgrade;

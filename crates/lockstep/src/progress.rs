@@ -19,7 +19,7 @@ pub fn bytes(action: &'static str, total: Option<u64>) -> ProgressBar {
     start(action, total, template)
 }
 
-/// Shows the elapsed time of work that a node does without reporting its progress.
+/// Shows the elapsed time. The caller may replace the message.
 pub fn waiting(action: &'static str) -> ProgressBar {
     start(action, None, "{msg}: {elapsed}")
 }

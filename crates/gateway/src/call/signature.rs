@@ -84,11 +84,8 @@ fn verify_in(view: &dyn View, verifier: &Verifier, raw: &RawRequest, now: Timest
     if raw.form == Form::Vault {
         return verifier.verify_vault_token(view, &vault::token(&raw.head).ok_or(AuthError::Missing)?, now);
     }
-    if let Some(token) = token::of(&raw.head) {
-        if !raw.peer.tls && !raw.peer.ip.is_loopback() {
-            return Err(AuthError::TokenInClear);
-        }
-        return verifier.verify_bearer_token(view, &token?, raw.target.service().unwrap_or_default(), now);
+    if let Some(verified) = token::verify(view, verifier, raw, now) {
+        return verified;
     }
     let headers = headers(raw);
     let request = SignedRequest {

@@ -1,14 +1,66 @@
-//! What a call may do with a bearer token in place of a signature.
+//! Authenticates a call by a bearer token in place of a signature, and limits what it may do.
 
 use crate::failure::Failure;
+use crate::limits;
 use crate::server::request::RawRequest;
 use crate::wire::codec::Form;
 use crate::wire::vault;
-use access::{AuthError, BearerToken};
+use access::{AuthError, BearerToken, Caller, Verifier};
 use http::header;
 use http::request::Parts;
 use operation::{Fault, FaultKind};
-use replica::Timestamp;
+use replica::{Timestamp, View};
+use std::fmt;
+use std::ops::Range;
+use std::sync::{Arc, Mutex, PoisonError};
+
+/// The last token that was verified on a connection. Its next call most likely has the same.
+#[derive(Default)]
+pub(crate) struct LastToken(Mutex<Option<Verified>>);
+
+struct Verified {
+    header: Vec<u8>,
+    auth_revision: u64,
+    during: Range<Timestamp>,
+    caller: Arc<Caller>,
+}
+
+impl fmt::Debug for LastToken {
+    fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
+        f.debug_struct("LastToken").finish_non_exhaustive()
+    }
+}
+
+/// Returns the caller; `None` for a request without a token.
+pub(super) fn verify(
+    view: &dyn View,
+    verifier: &Verifier,
+    raw: &RawRequest,
+    now: Timestamp,
+) -> Option<Result<Arc<Caller>, AuthError>> {
+    let header = raw.head.headers.get(header::AUTHORIZATION)?.as_bytes();
+    if !raw.peer.tls && !raw.peer.ip.is_loopback() {
+        return of(&raw.head).map(|_| Err(AuthError::TokenInClear));
+    }
+    let last = || raw.peer.token.0.lock().unwrap_or_else(PoisonError::into_inner);
+    let holds = |last: &&Verified| {
+        let is_current = Some(last.auth_revision) == view.auth_revision() && last.during.contains(&now);
+        // Behind a proxy, several clients share a connection.
+        is_current && crypto::is_equal(&last.header, header)
+    };
+    if let Some(last) = last().as_ref().filter(holds) {
+        return Some(Ok(last.caller.clone()));
+    }
+    Some(of(&raw.head)?.and_then(|token| {
+        let caller = verifier.verify_bearer_token(view, &token, raw.target.service().unwrap_or_default(), now)?;
+        let end = token.expires_at.min(now.plus_millis(limits::TOKEN_ACCEPTED_MILLIS));
+        let during = now..caller.session.as_ref().map_or(end, |session| end.min(session.expires_at));
+        let verified =
+            |auth_revision| Verified { header: header.to_vec(), auth_revision, during, caller: caller.clone() };
+        *last() = view.auth_revision().map(verified);
+        Ok(caller)
+    }))
+}
 
 /// The token of a request, not yet verified. Vault's API has tokens of its own.
 pub(crate) fn of(head: &Parts) -> Option<Result<BearerToken<'_>, AuthError>> {

@@ -48,6 +48,7 @@ pub(crate) async fn serve(
                     tls: tls.is_some(),
                     endpoint: endpoint.clone(),
                     certificates: None,
+                    token: Arc::default(),
                 };
                 admit(gateway, stream, peer, tls.clone(), receiver.clone());
             }

@@ -1,6 +1,7 @@
 //! A request as it was received, not authenticated and not decoded.
 
 use crate::call::certificate::ClientChain;
+use crate::call::token::LastToken;
 use crate::failure::Failure;
 use crate::limits;
 use crate::overload::network::Network;
@@ -31,6 +32,8 @@ pub(crate) struct Peer {
     pub endpoint: Option<Arc<VpcEndpoint>>,
     /// Its certificates, if the port has asked for them.
     pub certificates: Option<Arc<ClientChain>>,
+    /// The last bearer token of the connection.
+    pub token: Arc<LastToken>,
 }
 
 impl Peer {

@@ -1,10 +1,11 @@
 //! `lockstep operator backup` and `lockstep operator restore`: scheduled backups, and restores from them.
 
 use super::answer::Answer;
+use super::stages::{self, BACKUP, RESTORE};
 use super::{refused, snapshot};
 use crate::cli::BackupTask;
 use crate::output::table;
-use crate::progress;
+
 use anyhow::{Context as _, Result, bail};
 use node::admin::AdminClient;
 use node::v1::restore_resources_request::Resource;
@@ -17,8 +18,8 @@ use serde_json::{Value, json};
 pub(super) async fn run(node: &mut AdminClient, task: &BackupTask) -> Result<Answer> {
     match task {
         BackupTask::Now => {
-            let _line = progress::waiting("Saving and testing a backup");
-            let backup = node.run_backup(RunBackupRequest {}).await.map_err(refused)?.into_inner().backup;
+            let saved = stages::show(&BACKUP, node.clone(), node.run_backup(RunBackupRequest {})).await;
+            let backup = saved.map_err(refused)?.into_inner().backup;
             let backup = backup.context("the node sent no backup")?;
             if !backup.drill_failure.is_empty() {
                 bail!("the backup was saved, but cannot be restored: {}", backup.drill_failure);
@@ -56,8 +57,7 @@ pub(super) async fn run(node: &mut AdminClient, task: &BackupTask) -> Result<Ans
 
 /// Restores everything to an empty node.
 pub(super) async fn restore_all(node: &mut AdminClient, request: RestoreBackupRequest) -> Result<Answer> {
-    let _line = progress::waiting("Restoring");
-    let made = node.restore_backup(request).await.map_err(refused)?.into_inner();
+    let made = stages::show(&RESTORE, node.clone(), node.restore_backup(request)).await.map_err(refused)?.into_inner();
     Ok(snapshot::restored(&made, request.keep_ca))
 }
 
@@ -70,8 +70,8 @@ pub(super) async fn restore(
 ) -> Result<Answer> {
     let account = account.unwrap_or_default().to_owned();
     let request = RestoreResourcesRequest { at, account, resource };
-    let _line = progress::waiting("Restoring");
-    let done = node.restore_resources(request).await.map_err(refused)?.into_inner();
+    let done =
+        stages::show(&RESTORE, node.clone(), node.restore_resources(request)).await.map_err(refused)?.into_inner();
     let resources = done.resources.iter();
     let text = table(
         &["KIND", "NAME", "OUTCOME"],

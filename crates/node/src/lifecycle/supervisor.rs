@@ -27,6 +27,7 @@ use crate::state::disk::space::{self, Space};
 use crate::state::keys::identity::Identity;
 use crate::state::keys::seal::{self, GivenShares};
 use crate::state::member::Member;
+use crate::state::progress::Stages;
 use crate::state::{disk::quarantine, soft_policies};
 use crate::tasks::audit_upkeep::deliver;
 use crate::tasks::backup::{self, Moments, RestoreLog, SnapshotFile, Wanted};
@@ -61,6 +62,8 @@ pub(crate) struct Supervisor {
     start_failure: std::sync::Mutex<Option<StartFailure>>,
     /// The shares that people gave to unseal the node.
     shares: GivenShares,
+    /// Those of a restore to the empty node.
+    stages: Stages,
     /// Held by a bootstrap, join, restore or restart: one runs at a time.
     starting: Mutex<()>,
     /// Set once the folder has been read: before that, the node may be empty or not.
@@ -141,6 +144,7 @@ impl Supervisor {
             is_migrating: AtomicBool::new(false),
             start_failure,
             shares: GivenShares::default(),
+            stages: Stages::default(),
             starting,
             folder_read,
             stop,
@@ -456,7 +460,7 @@ impl Supervisor {
             return Err(NodeError::Refused(format!("this node belongs to a cluster already: {advice}")));
         }
         let (found, seal) = backup::find(&self.config(), &self.shares, at).await?;
-        let SnapshotFile { file, failure } = found.into_snapshot_file(&*seal)?;
+        let SnapshotFile { file, failure } = found.into_snapshot_file(&*seal, &self.stages)?;
         self.restore_file(options, BufReader::new(file)).await.map_err(|cause| failure.explain(cause))
     }
 
@@ -527,6 +531,7 @@ impl Supervisor {
             warning: problems.join("; "),
             shared_options: self.config().shared_options().collect(),
             removed: self.member().is_some_and(|member| member.is_removed()),
+            progress: self.member().map_or(&self.stages, |member| &member.stages).running(),
         }
     }
 

@@ -12,6 +12,7 @@ use crate::state::keys::own_identity::OwnIdentity;
 use crate::state::peers::leadership::hand_over;
 use crate::state::peers::member_keys::MemberKeys;
 use crate::state::peers::records;
+use crate::state::progress::Stages;
 use crate::state::recovery_claim::RecoveryClaim;
 use crate::state::threads::Threads;
 use crate::state::trigger::Trigger;
@@ -68,6 +69,7 @@ pub(crate) struct Member {
     /// Held while a snapshot is saved for the operator.
     pub(crate) saving: Arc<tokio::sync::Mutex<()>>,
     pub(crate) status: StatusSlot,
+    pub(crate) stages: Stages,
     /// What this member's tasks have found.
     pub(crate) problems: Problems,
     pub(crate) draining: AtomicBool,

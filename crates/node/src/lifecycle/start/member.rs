@@ -16,6 +16,7 @@ use crate::state::member::{Member, raft_member};
 use crate::state::peer_clusters::port::RegionPort;
 use crate::state::peers::known_peers::KnownPeers;
 use crate::state::peers::member_keys::MemberKeys;
+use crate::state::progress::Stages;
 use crate::state::soft_policies;
 use crate::state::threads::Threads;
 use crate::tasks::services;
@@ -106,6 +107,7 @@ pub(crate) async fn start(
         member_keys,
         saving: Arc::default(),
         status: Arc::default(),
+        stages: Stages::default(),
         problems: Problems::default(),
         draining: AtomicBool::new(false),
         recovery: Arc::default(),

@@ -4,7 +4,9 @@ use super::chunks::rows;
 use super::objects::{Objects, keys_of, manifest_of};
 use super::open_backup::OpenBackup;
 use super::time;
+use crate::base::messages::v1::progress::Stage;
 use crate::state::keys::seal::{self, GivenShares};
+use crate::state::progress::{Counter, Stages};
 use crate::tasks::snapshot_file::Writer;
 use crate::{Config, NodeError};
 use crypto::{BackupKey, RootSeal, Seal, open_backup_keys, wrapped_backup_keys};
@@ -154,16 +156,17 @@ impl Found {
     ///
     /// # Errors
     /// When the keyring cannot be sealed.
-    pub(crate) fn into_snapshot_file(self, seal: &dyn Seal) -> Result<SnapshotFile, NodeError> {
+    pub(crate) fn into_snapshot_file(self, seal: &dyn Seal, stages: &Stages) -> Result<SnapshotFile, NodeError> {
         let vault = self.backup.vault().map_err(NodeError::Refused)?;
         let keyring = vault.keyring_sealed_by(seal).map_err(NodeError::crypto("sealing the keyring"))?;
         let pipe = io::pipe().and_then(|(file, writer)| Ok((file, writer.try_clone()?, writer)));
         let (file, open, writer) = pipe.map_err(|cause| NodeError::Refused(cause.to_string()))?;
         let (runtime, cause, saved_at) = (Handle::current(), Arc::new(OnceLock::new()), self.saved_at);
         let failure = ReadFailure { cause: cause.clone(), saved_at };
+        let read = self.backup.begin(stages, Stage::ReadingBytes);
         tokio::task::spawn_blocking(move || {
             let prove = |hash: &[u8; 32]| vault.prove_snapshot(hash).map_err(io::Error::other);
-            match self.write(writer, &keyring, prove, &runtime) {
+            match self.write(writer, &keyring, prove, &read, &runtime) {
                 // The reader has ended, for a reason of its own.
                 Err(failed) if failed.kind() == ErrorKind::BrokenPipe => {}
                 Err(failed) => {
@@ -182,10 +185,12 @@ impl Found {
         sink: PipeWriter,
         keyring: &[u8],
         prove: impl FnOnce(&[u8; 32]) -> io::Result<Vec<u8>>,
+        read: &Counter,
         runtime: &Handle,
     ) -> io::Result<()> {
         let mut writer = Writer::begin(BufWriter::new(sink), &self.backup.head(), keyring)?;
         for chunk in &self.backup.manifest.chunks {
+            read.add(chunk.bytes);
             let chunk = runtime.block_on(self.backup.rows(chunk)).map_err(io::Error::other)?;
             for (key, value) in rows(&chunk).ok_or_else(|| io::Error::other("a chunk is malformed"))? {
                 writer.row(&key, &value)?;

@@ -3,12 +3,12 @@
 use super::open_backup::OpenBackup;
 use super::save::measure;
 use super::scratch_database::{Scratch, ScratchPlace};
-use crate::base::messages::v1::BackupRecord;
+use crate::base::messages::v1::{BackupRecord, progress::Stage};
+use crate::state::member::Member;
 use crate::tasks::services::sealed;
 use raft::SavedState;
 use replica::Region;
 use tokio::runtime::Handle;
-use tokio_util::sync::CancellationToken;
 
 /// Rows that are read at once.
 const ROWS_AT_ONCE: usize = 128;
@@ -23,14 +23,16 @@ pub(super) fn drill(
     region: &Region,
     place: &ScratchPlace,
     runtime: &Handle,
-    stop: &CancellationToken,
+    member: &Member,
 ) -> Result<(), String> {
-    let scratch = Scratch::load(backup, place, runtime, stop)?;
+    let stages = &member.stages;
+    let scratch = Scratch::load(backup, place, &backup.begin(stages, Stage::TestingBytes), runtime, member.stopping())?;
+    let compared = stages.begin(Stage::ComparingRows, Some(record.rows));
     let tables = scratch.tables();
     let page = |prefix: &[u8], from: &[u8]| {
         tables.scan(prefix, from, ROWS_AT_ONCE).map_err(|cause| format!("the restored tables: {cause}"))
     };
-    let (content, rows) = measure(|from| page(&[], from))?;
+    let (content, rows) = measure(|from| page(&[], from).inspect(|rows| compared.add(rows.len() as u64)))?;
     if (content, rows) != (record.content.clone(), record.rows) {
         return Err(format!("{rows} rows were restored, and they are not the {} rows that were saved", record.rows));
     }

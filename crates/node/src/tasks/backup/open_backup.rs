@@ -1,11 +1,13 @@
 //! A backup that was opened with its key.
 
 use super::objects::{Objects, manifest_of, rows_of};
-use crate::base::messages::v1::{BackupChunk, BackupHead, BackupManifest};
+use crate::base::messages::v1::{BackupChunk, BackupHead, BackupManifest, progress::Stage};
+use crate::state::progress::{Counter, Stages};
 use crypto::{BackupKey, Vault, sha256};
 use lz4_flex::block::decompress_size_prepended;
 use prost::Message as _;
 use raft::ClusterId;
+use std::sync::Arc;
 
 /// A backup with its manifest. Its rows are still in the bucket.
 pub(crate) struct OpenBackup {
@@ -25,6 +27,11 @@ impl OpenBackup {
 
     pub(super) fn head(&self) -> BackupHead {
         self.manifest.head.clone().unwrap_or_default()
+    }
+
+    /// Begins a stage that reads all chunks.
+    pub(super) fn begin(&self, stages: &Stages, stage: Stage) -> Arc<Counter> {
+        stages.begin(stage, Some(self.manifest.chunks.iter().map(|chunk| chunk.bytes).sum()))
     }
 
     /// Downloads a chunk of rows.

@@ -3,6 +3,7 @@
 use super::objects::Objects;
 use super::open_backup::OpenBackup;
 use super::scratch_database::{Scratch, ScratchPlace};
+use crate::base::messages::v1::progress::Stage;
 use crate::state::member::Member;
 use crate::tasks::backup_catalogue;
 use crate::{Config, NodeError};
@@ -57,7 +58,8 @@ pub(crate) async fn open_past(
     let backup = OpenBackup::open(objects, record.saved_at, key).await.map_err(NodeError::Refused)?;
     let vault = Arc::new(backup.vault().map_err(NodeError::Refused)?);
     let (place, runtime, stop) = (ScratchPlace::past(config), Handle::current(), member.stopping().clone());
-    let loading = tokio::task::spawn_blocking(move || Scratch::load(&backup, &place, &runtime, &stop));
+    let read = backup.begin(&member.stages, Stage::ReadingBytes);
+    let loading = tokio::task::spawn_blocking(move || Scratch::load(&backup, &place, &read, &runtime, &stop));
     let loaded = loading.await.map_err(|_| NodeError::Refused("the node failed; see its log".to_owned()))?;
     let scratch = loaded.map_err(NodeError::Refused)?;
     Ok((Arc::new(Past(scratch)), vault, Timestamp::from_millis(record.saved_at)))

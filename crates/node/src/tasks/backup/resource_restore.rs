@@ -6,7 +6,7 @@
 use super::past_replica::Past;
 use super::restore_record::RestoreLog;
 use crate::NodeError;
-use crate::base::messages::v1::RestoredResource;
+use crate::base::messages::v1::{RestoredResource, progress::Stage};
 use crate::state::member::Member;
 use crypto::{RecordOwner, Vault};
 use kms::RestoredKey;
@@ -91,14 +91,20 @@ impl Moments<'_> {
     async fn restore_all(&self) -> Result<Vec<RestoredResource>, String> {
         let mut all = Vec::new();
         let keys = kms::customer_keys(&*self.past.local(), &self.account);
-        for id in keys {
-            all.push(self.recorded("key", &id, self.restore_key(&id).await)?);
-        }
-        for name in self.names("secretsmanager", "ListSecrets", "SecretList").await? {
-            all.push(self.recorded("secret", &name, self.restore_secret(&name).await)?);
-        }
-        for name in self.names("ssm", "DescribeParameters", "Parameters").await? {
-            all.push(self.recorded("parameter", &name, self.restore_parameter(&name).await)?);
+        let secrets = self.names("secretsmanager", "ListSecrets", "SecretList").await?;
+        let parameters = self.names("ssm", "DescribeParameters", "Parameters").await?;
+        let total = keys.len() + secrets.len() + parameters.len();
+        let restored = self.member.stages.begin(Stage::RestoringResources, Some(total as u64));
+        for (kind, names) in [("key", keys), ("secret", secrets), ("parameter", parameters)] {
+            for name in names {
+                let outcome = match kind {
+                    "key" => self.restore_key(&name).await,
+                    "secret" => self.restore_secret(&name).await,
+                    _ => self.restore_parameter(&name).await,
+                };
+                all.push(self.recorded(kind, &name, outcome)?);
+                restored.add(1);
+            }
         }
         if all.is_empty() {
             return Err(format!("the backup has no keys, secrets or parameters of the account {}", self.account));

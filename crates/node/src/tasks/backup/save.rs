@@ -3,7 +3,7 @@
 use super::chunks::{Cutter, content};
 use super::objects::{Objects, manifest_of, rows_of};
 use super::open_backup::OpenBackup;
-use crate::base::messages::v1::{BackupChunk, BackupManifest, BackupRecord};
+use crate::base::messages::v1::{BackupChunk, BackupManifest, BackupRecord, progress::Stage};
 use crate::state::member::Member;
 use crate::tasks::backup_catalogue;
 use crate::tasks::snapshot_file;
@@ -49,11 +49,13 @@ fn write(
     let mut writing =
         Writing { objects, written, key: &key, former: former.map(Former::new), runtime, chunks: vec![], new_bytes: 0 };
     let (mut cutter, mut count, mut from) = (Cutter::default(), 0, Vec::new());
+    let saved = member.stages.begin(Stage::SavingRows, None);
     loop {
         let rows = view.scan(&[], &from, ROWS_AT_ONCE).map_err(|cause| cause.to_string())?;
         for row in rows.iter().filter(|(key, _)| backup_catalogue::is_saved(key)) {
             cutter.add(row).map_or(Ok(()), |chunk| writing.add(&chunk))?;
             count += 1;
+            saved.add(1);
         }
         let Some((last, _)) = rows.last() else { break };
         from = [last.as_slice(), &[0]].concat(); // the least key above it

@@ -329,8 +329,8 @@ impl Schedule {
     async fn restore_for_test(&self, record: &BackupRecord) -> Result<(), String> {
         let backup = self.open(record).await?;
         let (record, region, place) = (record.clone(), self.region.clone(), self.scratch.clone());
-        let (runtime, stop) = (Handle::current(), self.member.stopping().clone());
-        let drilling = tokio::task::spawn_blocking(move || drill(&backup, &record, &region, &place, &runtime, &stop));
+        let (runtime, member) = (Handle::current(), self.member.clone());
+        let drilling = tokio::task::spawn_blocking(move || drill(&backup, &record, &region, &place, &runtime, &member));
         drilling.await.unwrap_or_else(|_| Err("the drill failed; see the log".to_owned()))
     }
 

@@ -5,6 +5,7 @@ use super::chunks::rows;
 use super::open_backup::OpenBackup;
 use crate::base::limits;
 use crate::state::disk::space;
+use crate::state::progress::Counter;
 use crate::{Config, Folder};
 use raft::{EngineView, Fatal};
 use std::io::{self, BufWriter, Write};
@@ -68,6 +69,7 @@ impl Scratch {
     pub(super) fn load(
         backup: &OpenBackup,
         place: &ScratchPlace,
+        read: &Counter,
         runtime: &Handle,
         stop: &CancellationToken,
     ) -> Result<Self, String> {
@@ -88,6 +90,7 @@ impl Scratch {
             if stop.is_cancelled() {
                 return Err("the node is stopping".to_owned());
             }
+            read.add(chunk.bytes);
             let chunk = runtime.block_on(backup.rows(chunk))?;
             received += chunk.len() as u64;
             place.refuse_full_disk(received)?;
