@@ -82,17 +82,17 @@ fn testkit_is_a_development_dependency_only() {
     let edges = edges();
     let knows: Vec<_> = edges.iter().filter(|(_, to)| to.contains("testkit")).map(|(from, _)| from).collect();
     assert!(knows.is_empty(), "{knows:?} depend on testkit for more than their tests");
-    let allowed = ["access", "crypto", "events", "proto", "replica", "operation"];
+    let allowed = ["access", "crypto", "events", "proto", "state-machine", "operation"];
     let crates = edges["testkit"].iter().filter(|name| edges.contains_key(*name));
     let more: Vec<_> = crates.filter(|name| !allowed.contains(&name.as_str())).collect();
     assert!(more.is_empty(), "testkit depends on {more:?}");
 }
 
 #[test]
-fn replica_has_few_dependencies() {
+fn the_state_machine_has_few_dependencies() {
     let edges = edges();
     let allowed = ["async-trait", "faults", "prost", "thiserror", "protox", "tonic-prost-build"];
-    let more: Vec<_> = edges["replica"].iter().filter(|name| !allowed.contains(&name.as_str())).collect();
-    assert!(more.is_empty(), "replica depends on {more:?}");
+    let more: Vec<_> = edges["state-machine"].iter().filter(|name| !allowed.contains(&name.as_str())).collect();
+    assert!(more.is_empty(), "state-machine depends on {more:?}");
     assert!(edges["xtask"].iter().all(|name| !edges.contains_key(name)), "xtask knows no crate of the workspace");
 }

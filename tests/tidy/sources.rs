@@ -40,7 +40,7 @@ fn every_file_starts_with_a_module_comment() {
 #[test]
 fn crates_with_apply_code_use_no_clock_and_no_random_numbers() {
     let banned = ["SystemTime", "Instant::now", "Timestamp::now", "new_v4", "thread_rng", "rand::", "getrandom"];
-    for name in crate::services().into_iter().chain(["replica".to_owned()]) {
+    for name in crate::services().into_iter().chain(["state-machine".to_owned()]) {
         let files = rust_files(&checkout().join("crates").join(&name).join("src")).into_iter();
         for path in files.filter(|path| !path.ends_with("testing.rs")) {
             let text = product(&path);

@@ -4,7 +4,7 @@
 
 use crate::policy::{Decision, Denial, Layer, Policy, PolicyKind, Position};
 use crate::{Caller, DenialReport, Denied, ResourceArn, Session, resource_types};
-use replica::{AccessVersion, Arn, Timestamp, View, access_version};
+use state_machine::{AccessVersion, Arn, Timestamp, View, access_version};
 use std::sync::{Arc, LazyLock};
 
 /// The rights of callers. The crate `iam` implements it.
@@ -409,8 +409,8 @@ impl Permit {
 mod tests {
     use super::*;
     use crate::{CallerKind, Evaluator, ResourceType, Session};
-    use replica::testing::Tables;
-    use replica::{AccountId, Partition, Region, Timestamp, Writes};
+    use state_machine::testing::Tables;
+    use state_machine::{AccountId, Partition, Region, Timestamp, Writes};
 
     const ACTION: &str = "kms:Encrypt";
 

@@ -2,7 +2,7 @@
 
 use crate::policy::Policy;
 use crate::{CertificateProof, Rights};
-use replica::{AccountId, Partition, Timestamp};
+use state_machine::{AccountId, Partition, Timestamp};
 use std::sync::Arc;
 
 /// An authenticated caller.

@@ -1,7 +1,7 @@
 //! Callers who present a certificate in the TLS handshake.
 
 use crate::Caller;
-use replica::{AccountId, Timestamp, View};
+use state_machine::{AccountId, Timestamp, View};
 use std::fmt;
 use std::net::IpAddr;
 use std::sync::Arc;

@@ -1,7 +1,7 @@
 //! Access keys for the verification of signatures. The secrets stay in `crypto`.
 
 use crate::Caller;
-use replica::{Timestamp, View};
+use state_machine::{Timestamp, View};
 use std::sync::Arc;
 
 /// Finds access keys. The crate `iam` implements it.

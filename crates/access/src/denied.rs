@@ -3,7 +3,7 @@
 //! <https://docs.aws.amazon.com/IAM/latest/UserGuide/troubleshoot_access-denied.html>
 
 use crate::AuthError;
-use replica::Arn;
+use state_machine::Arn;
 use std::fmt;
 
 /// A denied authorization.

@@ -120,7 +120,7 @@ mod tests {
     use super::*;
     use crate::policy::{Policy, PolicyKind};
     use crate::{Resource, ResourceArn, ResourcePolicy, ResourceType, Session};
-    use replica::{Partition, Region, Timestamp};
+    use state_machine::{Partition, Region, Timestamp};
     use std::sync::Arc;
 
     const OWNER: &str = "111122223333";

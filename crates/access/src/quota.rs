@@ -9,7 +9,7 @@
 //! <https://docs.aws.amazon.com/acm/latest/userguide/acm-limits.html>,
 //! <https://docs.aws.amazon.com/AmazonCloudWatch/latest/monitoring/cloudwatch_limits.html>
 
-use replica::{AccountId, Key, KeyReader, Table, View, Writes, get_number, scan_all};
+use state_machine::{AccountId, Key, KeyReader, Table, View, Writes, get_number, scan_all};
 use std::fmt;
 use std::ops::RangeInclusive;
 use std::str::FromStr;
@@ -340,7 +340,7 @@ fn use_row(account: &AccountId, quota: Quota) -> Key {
 #[cfg(test)]
 mod tests {
     use super::*;
-    use replica::testing::Tables;
+    use state_machine::testing::Tables;
     use std::collections::BTreeSet;
 
     fn account(text: &str) -> AccountId {

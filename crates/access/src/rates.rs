@@ -7,7 +7,7 @@ mod bucket;
 
 use crate::limits::{RATED_ACCOUNTS_MAX, RATES_SWEEP_MILLIS};
 use bucket::{Bucket, Pace};
-use replica::{AccountId, Region, Timestamp};
+use state_machine::{AccountId, Region, Timestamp};
 use std::collections::BTreeMap;
 use std::sync::atomic::{AtomicBool, AtomicU64, Ordering};
 use std::sync::{Mutex, MutexGuard, PoisonError};

@@ -4,7 +4,7 @@
 //! caller's string. It is assembled from a type, a Region, an account and the name under which the record is stored.
 
 use crate::ResourceType;
-use replica::{AccountId, Arn, Partition, Region};
+use state_machine::{AccountId, Arn, Partition, Region};
 use std::fmt;
 use std::ops::Deref;
 

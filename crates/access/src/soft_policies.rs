@@ -36,7 +36,7 @@ impl Policies for SoftPolicies {
 mod tests {
     use super::*;
     use crate::{Caller, CallerKind, Resource, ResourceArn, ResourceType};
-    use replica::{Partition, Region};
+    use state_machine::{Partition, Region};
     use std::sync::{Arc, Mutex};
 
     #[test]

@@ -5,9 +5,9 @@
 use base64::Engine as _;
 use base64::prelude::BASE64_URL_SAFE_NO_PAD;
 use crypto::{WebCurve, WebKey};
-use replica::Timestamp;
 use serde::{Deserialize, Serialize};
 use serde_json::Value;
+use state_machine::Timestamp;
 
 /// The claims that AWS reads session tags from.
 ///

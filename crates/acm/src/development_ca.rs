@@ -8,8 +8,8 @@ use base64::Engine as _;
 use base64::prelude::BASE64_STANDARD;
 use operation::{Body, Call, Fault, FaultKind, Service as _};
 use proto::Encoded;
-use replica::Partition;
 use serde_json::{Value, json};
+use state_machine::Partition;
 
 /// The account that the authority belongs to. Not 000000000000: clients without an account would see the authority in their
 /// lists.

@@ -9,7 +9,7 @@ use crypto::sha256;
 use futures::future::join_all;
 use operation::Call;
 use proto::acm::v1::{RecordType, ResourceRecord, ValidationMethod};
-use replica::{AccountId, View, cluster, feature_level};
+use state_machine::{AccountId, View, cluster, feature_level};
 
 /// The mailboxes of a domain that get e-mails.
 const MAILBOXES: [&str; 5] = ["administrator", "hostmaster", "postmaster", "webmaster", "admin"];
@@ -108,7 +108,7 @@ pub(crate) fn covers(validation_domain: &str, domain: &str) -> bool {
 #[cfg(test)]
 mod tests {
     use super::*;
-    use replica::testing::Tables;
+    use state_machine::testing::Tables;
 
     #[test]
     fn a_domain_and_its_wildcard_have_one_record_for_each_account() {

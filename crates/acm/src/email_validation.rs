@@ -11,7 +11,7 @@ use crate::{Acm, AcmError, Mailer};
 use operation::{Call, Fault};
 use prost::Message as _;
 use proto::acm::v1::{CertificateStatus, DomainStatus};
-use replica::{AccountId, Applied, Arn, Command, Refusal, Timestamp, View, Writes, cluster, kind};
+use state_machine::{AccountId, Applied, Arn, Command, Refusal, Timestamp, View, Writes, cluster, kind};
 
 /// The scope of links among the tokens of the vault.
 const SCOPE: [&str; 2] = ["acm", "approval"];

@@ -8,9 +8,9 @@ use crate::tables::CertificateRecord;
 use proto::Enumeration as _;
 use proto::acm::v1::{CertificateType, FailureReason, RenewalStatus, ValidationMethod};
 use proto::{RFC_3339, format_time};
-use replica::{AccountId, Arn, Timestamp, View, Writes};
-use replica::{DAY_MILLIS, event_log};
 use serde_json::{Value, json};
+use state_machine::{AccountId, Arn, Timestamp, View, Writes};
+use state_machine::{DAY_MILLIS, event_log};
 
 /// Days before the expiry at which AWS sends events about a failing renewal.
 const ACTION_DAYS: [u64; 5] = [45, 30, 15, 3, 1];

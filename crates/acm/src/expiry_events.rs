@@ -7,7 +7,7 @@ use crate::renewal::is_being_renewed;
 use crate::tables::state::{MoveExpiryEventsCommand, TellExpiryCommand};
 use crate::tables::{self, AccountRecord, CertificateRecord};
 use proto::acm::v1::{CertificateType, RenewalStatus};
-use replica::{AccountId, Applied, Command, DAY_MILLIS, Refusal, Timestamp, View, Writes, due, kind};
+use state_machine::{AccountId, Applied, Command, DAY_MILLIS, Refusal, Timestamp, View, Writes, due, kind};
 
 /// A certificate, and how many days before its end the events begin.
 type Watched<'a> = (&'a CertificateRecord, u32);

@@ -12,7 +12,7 @@ use proto::acm::v1::{
     AcmCertificateMetadataFilter, CertificateFilter, CertificateFilterStatement, ComparisonOperator, TimestampRange,
     X509AttributeFilter,
 };
-use replica::Timestamp;
+use state_machine::Timestamp;
 
 /// Refuses a statement that is too deep, or names not exactly one thing at some place.
 pub(crate) fn check(statement: &CertificateFilterStatement) -> Result<(), AcmError> {

@@ -10,7 +10,7 @@ use crate::tables::{self, CertificateRecord};
 use crate::{Acm, AcmError};
 use operation::Call;
 use proto::follow::v1::{FollowCertificateRequest, FollowCertificateResponse};
-use replica::{AccountId, Applied, Arn, Command, Refusal, Region, Timestamp, View, Writes, kind};
+use state_machine::{AccountId, Applied, Arn, Command, Refusal, Region, Timestamp, View, Writes, kind};
 use std::sync::Arc;
 
 /// Runs the operation. A response without a new version comes from this node's own view, because followers poll often.
@@ -118,7 +118,7 @@ mod tests {
     use super::*;
     use crate::tables::FORMAT;
     use operation::ServiceError as _;
-    use replica::testing::Tables;
+    use state_machine::testing::Tables;
     use testkit::ACCOUNT;
 
     const OWN: &str = "arn:aws:acm:us-east-1:111122223333:certificate/c";

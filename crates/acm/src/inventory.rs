@@ -2,7 +2,7 @@
 
 use crate::tables::{self, CertificateRecord};
 use operation::Countdown;
-use replica::{AccountId, Arn, DAY_MILLIS, HOUR_MILLIS, Timestamp, View, cluster};
+use state_machine::{AccountId, Arn, DAY_MILLIS, HOUR_MILLIS, Timestamp, View, cluster};
 
 /// Certificates that are read at a time.
 const ROWS_PIECE: usize = 64;

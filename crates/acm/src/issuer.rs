@@ -10,7 +10,7 @@ use crate::{Acm, AcmError};
 use crypto::{KeyPairSpec, certificate_request};
 use operation::{Call, Fault};
 use proto::acm::v1::{FailureReason, KeyAlgorithm};
-use replica::{AccountId, Arn, Timestamp, cluster};
+use state_machine::{AccountId, Arn, Timestamp, cluster};
 use std::sync::Arc;
 
 impl Acm {

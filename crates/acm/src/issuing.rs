@@ -12,7 +12,7 @@ use crate::renewal::is_being_renewed;
 use crate::tables::state::{AdvanceCertificateCommand, AdvanceOutcome, Domain, IssuedCertificate, Renewal};
 use crate::tables::{self, CertificateRecord};
 use proto::acm::v1::{CertificateStatus, DomainStatus, FailureReason, RenewalStatus};
-use replica::{AccountId, Applied, Command, Refusal, Timestamp, View, Writes, due, kind};
+use state_machine::{AccountId, Applied, Command, Refusal, Timestamp, View, Writes, due, kind};
 
 /// Replaces the row of the `former` record in the due queue.
 pub(crate) fn reschedule(

@@ -44,7 +44,7 @@ pub use node_certificate::NodeCertificate;
 pub use service::Acm;
 
 use operation::{Countdown, Jobs, Offers, Operations, Rate, Region, SealedRecords, Service};
-use replica::{AccountId, Machine, View};
+use state_machine::{AccountId, Machine, View};
 use std::sync::Arc;
 
 impl Service for Acm {

@@ -2,7 +2,7 @@
 //!
 //! Quotas: <https://docs.aws.amazon.com/acm/latest/userguide/acm-limits.html>; quotas are counted in `access::quota`.
 
-use replica::{DAY_MILLIS, HOUR_MILLIS};
+use state_machine::{DAY_MILLIS, HOUR_MILLIS};
 
 /// Maximum size of an imported private key, in bytes of PEM.
 pub(crate) const PRIVATE_KEY_BYTES_MAX: usize = 5_120;

@@ -10,7 +10,7 @@ use crate::{Acm, AcmError};
 use crypto::Secret;
 use operation::{Call, Fault};
 use proto::acm::v1::CertificateType;
-use replica::{AccountId, Arn, Timestamp, View, cluster};
+use state_machine::{AccountId, Arn, Timestamp, View, cluster};
 
 /// A certificate with its private key.
 pub struct NodeCertificate {

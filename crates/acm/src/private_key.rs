@@ -10,7 +10,7 @@ use crate::{Acm, AcmError};
 use crypto::Secret;
 use operation::{Call, Permit};
 use proto::kms::v1::{DataKeySpec, DecryptRequest, GenerateDataKeyRequest};
-use replica::{Arn, View};
+use state_machine::{Arn, View};
 use std::collections::BTreeMap;
 
 /// The AWS managed key.

@@ -10,7 +10,7 @@ use async_trait::async_trait;
 use crypto::Secret;
 use operation::Call;
 use proto::acm::v1::{FailureReason, RevocationReason, ValidationMethod};
-use replica::{Applied, Arn, Command, Refusal, Timestamp, View, Writes, cluster, feature_level, kind};
+use state_machine::{Applied, Arn, Command, Refusal, Timestamp, View, Writes, cluster, feature_level, kind};
 use std::sync::Arc;
 use std::time::Duration;
 

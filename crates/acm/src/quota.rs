@@ -5,7 +5,7 @@
 use crate::AcmError;
 use access::quota::{self, Quota};
 use proto::acm::v1::CertificateType;
-use replica::{AccountId, View, Writes};
+use state_machine::{AccountId, View, Writes};
 
 /// Takes one.
 pub(crate) fn take(

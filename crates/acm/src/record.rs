@@ -5,7 +5,7 @@ use crate::renewal::is_being_renewed;
 use crate::tables::CertificateRecord;
 use crate::tables::state::Domain;
 use proto::acm::v1::{CertificateExport, CertificateStatus, CertificateType, DomainStatus, RenewalStatus};
-use replica::Timestamp;
+use state_machine::Timestamp;
 
 impl CertificateRecord {
     /// The type of the certificate.

@@ -6,7 +6,7 @@ use crate::limits::{ADVISED_AGE_MILLIS_MIN, RENEWAL_DAYS};
 use crate::tables::CertificateRecord;
 use crate::tables::state::RenewalAdvice;
 use proto::acm::v1::{CertificateStatus, CertificateType, RenewalEligibility, RenewalStatus};
-use replica::{DAY_MILLIS, Timestamp};
+use state_machine::{DAY_MILLIS, Timestamp};
 
 impl CertificateRecord {
     /// True if the certificate is renewed automatically, because its private key was exported since it was last issued. ACME

@@ -12,7 +12,7 @@ use proto::acm::v1::{
     ValidationMethod,
 };
 use proto::maybe_timestamp;
-use replica::{AccountId, Arn, Timestamp, View};
+use state_machine::{AccountId, Arn, Timestamp, View};
 
 /// The value, or `None` for 0. Records have 0 for missing values.
 pub(crate) fn given<T: From<i32>>(number: i32) -> Option<T> {

@@ -11,7 +11,7 @@ use futures::lock::Mutex;
 use kms::Kms;
 use operation::{Call, Conditions, Decided, Host, Meter, Permit, Resource, ResourceArn, ResourceType, Tag, one, tag};
 use proto::Enumeration as _;
-use replica::{Arn, Command, View};
+use state_machine::{Arn, Command, View};
 use std::sync::Arc;
 
 /// Certificate Manager of one cluster.

@@ -5,7 +5,7 @@ use crate::{AcmError, expiry_events, issuing};
 use crypto::RecordOwner;
 use operation::{Region, SealedRecords};
 use prost::Message as _;
-use replica::{AccountId, Key, KeyReader, Row, SealedRows, Table, View, Writes, get_message, scan_lazily};
+use state_machine::{AccountId, Key, KeyReader, Row, SealedRows, Table, View, Writes, get_message, scan_lazily};
 
 /// The messages as they are on disk.
 #[allow(missing_docs)]

@@ -11,8 +11,8 @@ use pki::Certificate;
 use prost::Message as _;
 use proto::Enumeration as _;
 use proto::acmpca::v1::{AuditReportResponseFormat as Format, RevocationReason};
-use replica::{AccountId, Table, View};
 use serde_json::{Map, Value};
+use state_machine::{AccountId, Table, View};
 
 /// Stores audit reports. Replaces AWS's buckets.
 #[async_trait]

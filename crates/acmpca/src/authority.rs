@@ -14,7 +14,7 @@ use proto::acmpca::v1::{
 };
 use proto::kms::v1::KeySpec;
 use proto::timestamp;
-use replica::{AccountId, Region, Table, Timestamp, View, scan_all};
+use state_machine::{AccountId, Region, Table, Timestamp, View, scan_all};
 
 /// A certificate authority.
 #[derive(Debug, Clone)]

@@ -2,7 +2,7 @@
 
 use crate::PcaError;
 use operation::{Call, ResourceArn, ResourceType};
-use replica::{AccountId, Region};
+use state_machine::{AccountId, Region};
 
 /// The name of an authority of this Region. Whether there is one is not known.
 #[derive(Debug, Clone, PartialEq, Eq)]

@@ -4,8 +4,8 @@
 //! <https://docs.aws.amazon.com/privateca/latest/userguide/CloudWatchEvents.html>
 
 use crate::authority_arn::AuthorityArn;
-use replica::event_log::EventRecord;
-use replica::{AccountId, Timestamp, View, Writes, cluster};
+use state_machine::event_log::EventRecord;
+use state_machine::{AccountId, Timestamp, View, Writes, cluster};
 
 /// An event of an authority.
 pub(crate) enum AuthorityEvent<'a> {

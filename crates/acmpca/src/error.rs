@@ -11,7 +11,7 @@ use operation::ServiceError;
 use pki::SigningAlgorithm;
 use proto::Enumeration as _;
 use proto::acmpca::v1::KeyAlgorithm;
-use replica::ProposeError;
+use state_machine::ProposeError;
 
 /// Certificate Manager has a reason of its own for this failure.
 pub const NAMES_NOT_PERMITTED: &str = "The certificate violates the name constraints of its certificate authority.";

@@ -3,7 +3,7 @@
 use crate::limits::TOKEN_MILLIS;
 use crate::tables::state::{ForgetTokenCommand, TokenRecord};
 use crate::tables::{self, FORMAT};
-use replica::{AccountId, Applied, Command, Refusal, Timestamp, View, Writes, due, get_message, kind};
+use state_machine::{AccountId, Applied, Command, Refusal, Timestamp, View, Writes, due, get_message, kind};
 
 /// Returns the token of a request as commands have it. Apply keeps tokens by authority, so those of other accounts than its `owner` get
 /// the caller's account. The owner cannot send such a token: it is longer than the 36 characters that requests may have.

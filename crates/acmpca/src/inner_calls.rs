@@ -15,7 +15,7 @@ use proto::acmpca::v1::{
     RevokeCertificateRequest, RevokeCertificateResponse,
 };
 use proto::{Encoded, Operation};
-use replica::View;
+use state_machine::View;
 use std::sync::Arc;
 
 impl AcmPca {

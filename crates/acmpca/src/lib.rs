@@ -34,7 +34,7 @@ pub use service::AcmPca;
 pub use sharing::is_shareable;
 
 use operation::{Jobs, Offers, Operations, Rate, Region, Service};
-use replica::Machine;
+use state_machine::Machine;
 use std::sync::Arc;
 use tables::state::{ReportReplicaCommand, SendReplicaCommand};
 

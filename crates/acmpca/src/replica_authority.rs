@@ -19,7 +19,7 @@ use proto::acmpca::v1::{
     CertificateAuthorityConfiguration, CertificateAuthorityStatus as Status, CreateCertificateAuthorityRequest,
     CreateCertificateAuthorityResponse, RevocationConfiguration,
 };
-use replica::{
+use state_machine::{
     AccountId, Applied, Command, Refusal, Region, Timestamp, View, Writes, cluster, due, feature_level, kind,
 };
 use std::sync::Arc;

@@ -18,8 +18,8 @@ use prost::Message as _;
 use proto::acmpca::v1::{
     CertificateAuthorityStatus as Status, FailureReason, MultiRegionConfiguration, MultiRegionType, Replica,
 };
-use replica::due::{self, Due};
-use replica::{
+use state_machine::due::{self, Due};
+use state_machine::{
     AccountId, Applied, Command, Refusal, Region, Timestamp, Unavailable, View, Writes, cluster, feature_level, kind,
 };
 use std::sync::Arc;

@@ -7,7 +7,7 @@ use crate::{AcmPca, Authority, PcaError, revocation_settings, tables};
 use pki::ocsp::{self, Refusal, Status, StatusRequest};
 use pki::{Certificate, Malformed, RevocationList, Revoked};
 use proto::acmpca::v1::{CertificateAuthorityStatus, CrlType};
-use replica::{AccountId, Region, Timestamp, View};
+use state_machine::{AccountId, Region, Timestamp, View};
 
 const DAY_SECONDS: u64 = 24 * 60 * 60;
 /// How long clients may keep an answer of OCSP, in seconds.

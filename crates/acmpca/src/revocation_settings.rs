@@ -9,7 +9,7 @@ use prost::Message as _;
 use proto::acmpca::v1::{
     CrlConfiguration, CrlType, OcspConfiguration, RevocationConfiguration, RevocationReason, S3ObjectAcl,
 };
-use replica::Region;
+use state_machine::Region;
 use std::net::Ipv4Addr;
 
 /// The configuration that an authority keeps of a request.

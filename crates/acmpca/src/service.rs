@@ -12,7 +12,7 @@ use kms::Kms;
 use operation::{Call, Conditions, Host, Meter, Permit, Regions, Resource, one, tag};
 use pki::Unsigned;
 use proto::acmpca::v1::ActionType;
-use replica::{Command, Region, View};
+use state_machine::{Command, Region, View};
 use std::sync::Arc;
 
 /// The name of the service in KMS's records and in ARNs.

@@ -6,7 +6,7 @@ use crate::authority_arn::AuthorityArn;
 use crate::{AcmPca, PcaError, tables, template_arn};
 use operation::share::SharedResource;
 use operation::{Call, Permit, Principal};
-use replica::{AccountId, View};
+use state_machine::{AccountId, View};
 
 /// The authority as a RAM resource.
 pub(crate) fn resource(account: &AccountId, authority_id: &str) -> SharedResource {

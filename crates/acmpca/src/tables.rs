@@ -4,7 +4,7 @@ use crate::limits::AUTHORITIES_MAX;
 use crate::{PcaError, replica_authority};
 use pki::Request;
 use prost::Message as _;
-use replica::{AccountId, Applied, Key, KeyReader, Refusal, Table, View, Writes, get_message, scan_lazily};
+use state_machine::{AccountId, Applied, Key, KeyReader, Refusal, Table, View, Writes, get_message, scan_lazily};
 
 /// The messages as they are on disk.
 #[allow(missing_docs)]

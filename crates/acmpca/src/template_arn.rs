@@ -1,7 +1,7 @@
 //! The ARN of a certificate template, as policies see it in `acm-pca:TemplateArn`.
 
 use pki::Template;
-use replica::{Partition, Region};
+use state_machine::{Partition, Region};
 
 /// The template of a request that names none.
 const DEFAULT: &str = "EndEntityCertificate/V1";

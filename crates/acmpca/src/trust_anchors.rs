@@ -6,7 +6,7 @@ use access::Denied;
 use operation::Call;
 use pki::Certificate;
 use proto::acmpca::v1::CertificateAuthorityStatus as Status;
-use replica::{AccountId, Key, Region, Table, Timestamp, View, Writes, access_version};
+use state_machine::{AccountId, Key, Region, Table, Timestamp, View, Writes, access_version};
 
 /// The name by which the key of a certificate is known here.
 pub fn key_hash(certificate: &Certificate) -> Vec<u8> {

@@ -30,7 +30,7 @@ pub fn service(name: &str, service: &str) -> Result<(), Box<dyn Error>> {
         .btree_map(".")
         .extern_path(format!(".lockstep.{name}.v1.Tag"), "::access::Tag")
         .extern_path(".lockstep.acme.v1", "::acme")
-        .extern_path(".lockstep.delivery.v1", "::replica::delivery")
+        .extern_path(".lockstep.delivery.v1", "::state_machine::delivery")
         .compile_fds(files)?;
     Ok(())
 }
@@ -52,7 +52,7 @@ fn commands_list(commands: &[&str]) -> String {
     let row = |name: &&str| format!("    machine.register::<{name}>();\n");
     let rows: String = commands.iter().map(row).collect();
     format!(
-        "/// Makes the commands of this service known.\npub(crate) fn register(machine: &mut ::replica::Machine) {{\n{rows}}}\n"
+        "/// Makes the commands of this service known.\npub(crate) fn register(machine: &mut ::state_machine::Machine) {{\n{rows}}}\n"
     )
 }
 

@@ -9,9 +9,9 @@ use access::{Caller, CallerKind, Resource, ResourceArn, ResourceType, Revocable,
 use async_trait::async_trait;
 use operation::{Call, Details, Fault, FaultKind, Permit, random_uuid};
 use provision::{Account, Api, CallError, Effect, Request};
-use replica::{AccountId, Arn, Attempt, Partition, Region, RequestId, View};
 use serde::{Deserialize, Serialize};
 use serde_json::Value;
+use state_machine::{AccountId, Arn, Attempt, Partition, Region, RequestId, View};
 use std::sync::Arc;
 use std::time::Duration;
 use uuid::Uuid;

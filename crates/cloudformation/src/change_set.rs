@@ -9,8 +9,8 @@ use crate::service::{checked_name, missing};
 use crate::{CloudFormation, StackError, tables};
 use operation::{Call, Permit, one, random_uuid};
 use proto::cloudformation::v1::{ChangeSetStatus, ExecutionStatus, StackStatus};
-use replica::{Arn, View, scan_lazily};
 use serde::{Deserialize, Serialize};
+use state_machine::{Arn, View, scan_lazily};
 
 /// The id of a change set begins with so many characters of its stack's id, so that its ARN finds the stack.
 const SHARED_CHARS: usize = 18;

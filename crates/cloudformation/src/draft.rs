@@ -11,9 +11,9 @@ use crypto::Vault;
 use operation::random_uuid;
 use proto::Enumeration as _;
 use proto::cloudformation::v1::StackStatus;
-use replica::{AccountId, Key, KeyReader, Region, Row, Table, Timestamp, View, cluster, scan_lazily};
 use serde::de::DeserializeOwned;
 use serde::{Deserialize, Serialize};
+use state_machine::{AccountId, Key, KeyReader, Region, Row, Table, Timestamp, View, cluster, scan_lazily};
 use std::collections::BTreeMap;
 use std::sync::Arc;
 

@@ -2,7 +2,7 @@
 
 use access::{Denied, TagRule};
 use operation::ServiceError;
-use replica::ProposeError;
+use state_machine::ProposeError;
 use template::Problem;
 
 /// Why a call of this service failed.

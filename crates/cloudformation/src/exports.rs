@@ -5,8 +5,8 @@
 use crate::StackError;
 use crate::limits::EXPORTS_MAX;
 use crate::tables::StackRecord;
-use replica::{AccountId, Key, Table, View, Writes, scan_lazily};
 use serde::{Deserialize, Serialize};
+use state_machine::{AccountId, Key, Table, View, Writes, scan_lazily};
 use std::collections::BTreeMap;
 
 /// A row of [`Table::StackExports`].

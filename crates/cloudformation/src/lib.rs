@@ -25,7 +25,7 @@ pub use runtime::{Runtime, Work};
 pub use service::CloudFormation;
 
 use operation::{Jobs, Offers, Operations, Rate, Region, SealedRecords, Service};
-use replica::Machine;
+use state_machine::Machine;
 use std::sync::Arc;
 
 /// The service in trust policies.

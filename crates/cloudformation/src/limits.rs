@@ -2,7 +2,7 @@
 //!
 //! <https://docs.aws.amazon.com/AWSCloudFormation/latest/UserGuide/cloudformation-limits.html>
 
-use replica::{DAY_MILLIS, HOUR_MILLIS, MINUTE_MILLIS};
+use state_machine::{DAY_MILLIS, HOUR_MILLIS, MINUTE_MILLIS};
 use std::time::Duration;
 
 /// Size of `TemplateBody` in bytes: AWS's limit.

@@ -3,7 +3,7 @@
 use async_trait::async_trait;
 use futures::future::BoxFuture;
 use operation::{Call, Fault};
-use replica::{AccountId, RequestId, Timestamp};
+use state_machine::{AccountId, RequestId, Timestamp};
 use std::time::Duration;
 
 /// The kinds of work of which an account can have only some at a time.

@@ -7,7 +7,7 @@ use crate::{Runtime, StackError, Work};
 use futures::channel::oneshot;
 use operation::{Call, Conditions, Host, Permit, Resource, ResourceArn, ResourceType, ServiceError as _, page, tag};
 use prost::Message as _;
-use replica::{AccountId, Key, Outcome, ProposeError, Row, Unavailable, View, deduplication, feature_level};
+use state_machine::{AccountId, Key, Outcome, ProposeError, Row, Unavailable, View, deduplication, feature_level};
 use std::sync::Arc;
 
 /// The CloudFormation of one cluster.
@@ -119,7 +119,7 @@ impl CloudFormation {
             return Err(StackError::invalid("Stacks need the new version on every node. Finish the upgrade first."));
         }
         let outcome =
-            replica::propose(&*self.host.replica, call.attempt, permit.into_access(), draft.command(Some(reply)))
+            state_machine::propose(&*self.host.replica, call.attempt, permit.into_access(), draft.command(Some(reply)))
                 .await?;
         outcome.map_err(|refusal| StackError::of_refusal(&refusal))
     }

@@ -13,7 +13,7 @@ use futures::future::select;
 use operation::{Call, Permit, Tag, one, random_uuid, tag};
 use proto::Enumeration as _;
 use proto::cloudformation::v1::{OnFailure, StackStatus as Status};
-use replica::{ProposeError, View};
+use state_machine::{ProposeError, View};
 use std::pin::pin;
 use std::sync::Arc;
 
@@ -143,7 +143,7 @@ impl CloudFormation {
 
     /// Takes the first steps of an operation on this node. The leader takes over what is left.
     async fn run_first(self: &Arc<Self>, reply: &PutStackReply) {
-        let Ok(arn) = reply.stack_arn.parse::<replica::Arn>() else { return };
+        let Ok(arn) = reply.stack_arn.parse::<state_machine::Arn>() else { return };
         let (account, id) = (
             arn.account().parse().expect("a stack has an account"),
             arn.resource().rsplit('/').next().unwrap_or_default(),

@@ -7,7 +7,7 @@ use operation::SealedRecords;
 use prost::Message as _;
 use proto::Enumeration as _;
 use proto::cloudformation::v1::StackStatus;
-use replica::{
+use state_machine::{
     AccountId, Applied, Command, Key, KeyReader, Partition, Refusal, Region, RequestId, SealedRows, Table, Timestamp,
     View, Writes, deduplication, due, feature_level, get_message, kind, scan_lazily,
 };
@@ -204,7 +204,7 @@ mod tests {
     use super::*;
     use expect_test::expect;
     use operation::ServiceError as _;
-    use replica::testing::Tables;
+    use state_machine::testing::Tables;
 
     const ACCOUNT: &str = "111122223333";
     const AT: Timestamp = Timestamp::from_millis(1_000);

@@ -12,7 +12,7 @@ use crate::tables::{self, DeliveryRecord, Digest, DigestKeyRecord, FORMAT, LogFi
 use crate::{CloudTrail, advanced_selectors, settings};
 use crypto::{KeyPairSpec, Message, Sha, SignatureScheme, sha256};
 use futures::FutureExt as _;
-use replica::{AccountId, Applied, Command, Refusal, Region, RequestId, Timestamp, View, Writes, cluster, kind};
+use state_machine::{AccountId, Applied, Command, Refusal, Region, RequestId, Timestamp, View, Writes, cluster, kind};
 use std::fmt::Display;
 use std::panic::AssertUnwindSafe;
 use trail::{FoundRecord, Signed, TrailName};
@@ -182,7 +182,8 @@ impl CloudTrail {
     }
 
     async fn propose<C: Command>(&self, command: C) -> Result<C::Reply, String> {
-        let proposed = replica::propose(&*self.host.replica, RequestId(crypto::random_bytes()), vec![], command).await;
+        let proposed =
+            state_machine::propose(&*self.host.replica, RequestId(crypto::random_bytes()), vec![], command).await;
         proposed.map_err(text)?.map_err(|refusal| format!("refused with {refusal:?}"))
     }
 }

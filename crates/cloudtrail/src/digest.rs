@@ -7,8 +7,8 @@ use crate::tables::{Digest, LogFile, TrailRecord};
 use crypto::sha256;
 use flate2::Compression;
 use flate2::write::GzEncoder;
-use replica::{AccountId, Region};
 use serde_json::{Value, json};
+use state_machine::{AccountId, Region};
 use std::io::Write as _;
 use trail::FoundRecord;
 

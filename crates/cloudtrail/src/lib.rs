@@ -21,7 +21,7 @@ use error::CloudTrailError;
 pub use service::{BucketKind, Buckets, CloudTrail, Trails};
 
 use operation::{Offers, Operations, Rate, Region, SealedRecords, Service};
-use replica::Machine;
+use state_machine::Machine;
 use std::sync::Arc;
 
 impl Service for CloudTrail {

@@ -4,7 +4,7 @@ use crate::CloudTrailError;
 use crate::tables::{self, TrailRecord};
 use async_trait::async_trait;
 use operation::{Call, Host, Permit, Resource, ResourceArn, ResourceType, tag};
-use replica::{AccountId, Arn, Command, View};
+use state_machine::{AccountId, Arn, Command, View};
 use std::collections::BTreeMap;
 use std::io;
 use std::sync::Arc;

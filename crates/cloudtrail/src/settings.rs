@@ -7,7 +7,7 @@ use crate::tables::state::AwsOnlySettings;
 use crate::{CloudTrailError, trail_name};
 use operation::Call;
 use proto::cloudtrail::v1::Trail;
-use replica::{AccountId, Arn, View};
+use state_machine::{AccountId, Arn, View};
 
 /// The settings for features that only AWS has, in a request of CreateTrail or UpdateTrail.
 macro_rules! aws_only {

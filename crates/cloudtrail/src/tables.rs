@@ -3,7 +3,7 @@
 use crypto::{KeyIdentity, RecordOwner};
 use operation::SealedRecords;
 use prost::Message as _;
-use replica::{AccountId, Key, KeyReader, Partition, Region, SealedRows, Table, View, get_message, scan_all};
+use state_machine::{AccountId, Key, KeyReader, Partition, Region, SealedRows, Table, View, get_message, scan_all};
 
 /// The messages on disk.
 #[allow(missing_docs)]

@@ -5,7 +5,7 @@
 use crate::CloudTrailError;
 use crate::limits::NAME_CHARS;
 use operation::{Call, ResourceArn, ResourceType};
-use replica::Arn;
+use state_machine::Arn;
 use std::net::Ipv4Addr;
 
 /// Checks the name of a new trail.

@@ -8,7 +8,7 @@ use operation::{Call, Conditions, Permit, Resource, ResourceArn, ResourceType, t
 use prost::Message as _;
 use proto::cloudwatch::v1::{MetricAlarm, StandardUnit};
 use proto::timestamp;
-use replica::{AccountId, Region, View};
+use state_machine::{AccountId, Region, View};
 
 /// The ARN of an alarm.
 pub(crate) fn arn(region: &Region, account: &AccountId, name: &str) -> ResourceArn {

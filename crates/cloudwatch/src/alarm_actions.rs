@@ -13,9 +13,9 @@ use crate::tables::AlarmRecord;
 use crate::tables::state::{ActionResult, ExecuteActionsCommand};
 use operation::{Fault, FaultKind};
 use proto::cloudwatch::v1::{HistoryItemType, StateValue};
-use replica::{AccountId, Applied, Command, Refusal, Timestamp, View, Writes, cluster, due, kind};
 use serde_json::{Value, json};
 use sns::ServiceMessage;
+use state_machine::{AccountId, Applied, Command, Refusal, Timestamp, View, Writes, cluster, due, kind};
 use std::sync::Arc;
 
 /// Schedules the actions of an alarm for its new state. `former` is the value of the state before.

@@ -9,8 +9,8 @@ use crate::alarm_state::{iso_8601, name, watched};
 use crate::limits::HISTORY_DATA_CHARS_MAX;
 use crate::tables::AlarmRecord;
 use proto::Enumeration as _;
-use replica::{AccountId, Region, Timestamp, View, Writes, event_log};
 use serde_json::{Value, json};
+use state_machine::{AccountId, Region, Timestamp, View, Writes, event_log};
 
 /// The data of an item: the type of the change, and the alarm in `member`. An alarm that is too long for an item is left out.
 pub(crate) fn history_data(

@@ -13,8 +13,8 @@ use crate::tables::{self, AlarmConfiguration, AlarmRecord};
 use access::quota::{self, Quota};
 use proto::Enumeration as _;
 use proto::cloudwatch::v1::{ComparisonOperator, StateValue, Statistic};
-use replica::{AccountId, MINUTE_MILLIS, RequestId, Timestamp, View};
 use serde_json::json;
+use state_machine::{AccountId, MINUTE_MILLIS, RequestId, Timestamp, View};
 use std::collections::BTreeMap;
 use std::future::poll_fn;
 use std::sync::{MutexGuard, PoisonError};
@@ -79,7 +79,7 @@ impl CloudWatch {
         for (account, _) in accounts {
             for command in self.changes(&account, now, minute, round).await {
                 let id = RequestId(crypto::random_bytes());
-                if let Err(cause) = replica::propose(&*self.host.replica, id, vec![], command).await {
+                if let Err(cause) = state_machine::propose(&*self.host.replica, id, vec![], command).await {
                     tracing::warn!(%cause, "failed to change an alarm's state");
                     // Evaluates all of them again.
                     *self.evaluated() = Evaluated::default();

@@ -3,8 +3,8 @@
 use crate::limits::HISTORY_MAX;
 use crate::tables::{self, AlarmHistoryRecord, FORMAT};
 use proto::cloudwatch::v1::HistoryItemType;
-use replica::{AccountId, Timestamp, View, Writes, get_message};
 use serde_json::Value;
+use state_machine::{AccountId, Timestamp, View, Writes, get_message};
 
 /// Adds items in one apply.
 pub(crate) struct AlarmHistory<'a> {

@@ -9,8 +9,8 @@ use crate::region_name::region_name;
 use crate::tables::{AlarmConfiguration, AlarmRecord};
 use proto::Enumeration as _;
 use proto::cloudwatch::v1::{ComparisonOperator, Statistic};
-use replica::{AccountId, Region};
 use serde_json::{Value, json};
+use state_machine::{AccountId, Region};
 
 /// A new state of an alarm.
 pub(crate) struct AlarmMessage<'a> {

@@ -10,8 +10,8 @@ use crate::tables::state::SetAlarmStateCommand;
 use crate::tables::{self, AlarmConfiguration, AlarmRecord, AlarmState};
 use proto::Enumeration as _;
 use proto::cloudwatch::v1::{HistoryItemType, StateValue, Statistic};
-use replica::{AccountId, Applied, Command, Refusal, Timestamp, View, Writes, event_log, kind};
 use serde_json::{Value, json};
+use state_machine::{AccountId, Applied, Command, Refusal, Timestamp, View, Writes, event_log, kind};
 
 impl Command for SetAlarmStateCommand {
     const KIND: u32 = kind::CLOUDWATCH + 4;

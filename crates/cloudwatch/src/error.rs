@@ -5,7 +5,7 @@
 use access::quota::Reached;
 use access::{Denied, TagRule};
 use operation::ServiceError;
-use replica::ProposeError;
+use state_machine::ProposeError;
 
 /// Why a call of this service failed.
 #[derive(Debug, Clone, PartialEq, thiserror::Error, ServiceError)]

@@ -35,7 +35,7 @@ use error::CloudWatchError;
 pub use service::CloudWatch;
 
 use operation::{Jobs, Offers, Operations, Rate, Region, Service};
-use replica::Machine;
+use state_machine::Machine;
 use std::sync::Arc;
 
 impl Service for CloudWatch {

@@ -14,7 +14,7 @@ use crate::tables::state::{MetricPoints, Point, PutPointsCommand};
 use operation::{AnsweredCall, Meter, Sample};
 use proto::Enumeration as _;
 use proto::cloudwatch::v1::StandardUnit;
-use replica::{AccountId, Arn, MINUTE_MILLIS, ProposeError, RequestId, Unavailable, View, cluster};
+use state_machine::{AccountId, Arn, MINUTE_MILLIS, ProposeError, RequestId, Unavailable, View, cluster};
 use std::collections::HashMap;
 use std::collections::hash_map::Entry;
 use std::sync::{Mutex, MutexGuard, PoisonError};
@@ -193,7 +193,8 @@ impl CloudWatch {
         };
         for chunk in taken.chunks(RECORDED_METRICS_MAX) {
             let command = PutPointsCommand { metrics: chunk.iter().map(message).collect(), is_measured: true };
-            let recorded = replica::propose(&*self.host.replica, RequestId(crypto::random_bytes()), vec![], command);
+            let recorded =
+                state_machine::propose(&*self.host.replica, RequestId(crypto::random_bytes()), vec![], command);
             match recorded.await {
                 // They may be recorded. A call must not count twice.
                 Ok(_) | Err(ProposeError::Unavailable(Unavailable::Unknown)) => {}

@@ -13,7 +13,7 @@ use crate::points;
 use crate::tables::state::{MetricPoints, Point, PutPointsCommand};
 use crate::tables::{self, FORMAT, HourRecord, MetricRecord};
 use prost::Message as _;
-use replica::{
+use state_machine::{
     AccountId, Applied, Command, Key, MINUTE_MILLIS, Overlay, Refusal, Row, Timestamp, View, Write, Writes,
     get_message, kind,
 };
@@ -244,7 +244,7 @@ fn writes(tables: Overlay<'_>) -> Writes {
 mod tests {
     use super::*;
     use crate::limits::THIN_MINUTES;
-    use replica::testing::Tables;
+    use state_machine::testing::Tables;
     use std::slice;
 
     const DAY: u64 = 24 * HOUR_MINUTES;
@@ -266,7 +266,7 @@ mod tests {
     fn stored(tables: &Tables, name: &str) -> Vec<(u64, u64)> {
         let account = ACCOUNT.parse().expect("an account");
         let record = tables::metric(tables, &account, &Metric::new("N", name, [])).expect("stored");
-        let rows = replica::scan_all(tables, tables::hour_rows(&account, record.number).as_bytes());
+        let rows = state_machine::scan_all(tables, tables::hour_rows(&account, record.number).as_bytes());
         let points = rows.iter().flat_map(|(_, row)| tables::read_hour(row).points);
         points.map(|point| (point.minute, point.ones)).collect()
     }
@@ -354,7 +354,7 @@ mod tests {
         pass(&mut tables, NOW + 15 * DAY + 2 * HOUR_MINUTES);
         let account = ACCOUNT.parse().expect("an account");
         assert_eq!(tables::metric_count(&tables, &account), 0);
-        assert!(replica::scan_all(&tables, tables::all_metric_rows().as_bytes()).is_empty());
+        assert!(state_machine::scan_all(&tables, tables::all_metric_rows().as_bytes()).is_empty());
     }
 
     #[test]
@@ -379,7 +379,7 @@ mod tests {
         let names: Vec<String> = (0..2 * SWEPT_METRICS_MAX + 7).map(|name| name.to_string()).collect();
         let all: Vec<_> = names.iter().map(|name| points(name, &[NOW])).collect();
         apply(&mut tables, NOW, &all, false).expect("applied");
-        let left = |tables: &Tables| replica::scan_all(tables, tables::all_metric_rows().as_bytes()).len();
+        let left = |tables: &Tables| state_machine::scan_all(tables, tables::all_metric_rows().as_bytes()).len();
         let mut counts = Vec::new();
         for _ in 0..4 {
             apply(&mut tables, NOW + 16 * DAY, &[], true).expect("applied");

@@ -1,6 +1,6 @@
 //! AWS's names of its Regions for people, such as `Europe (Ireland)`.
 
-use replica::Region;
+use state_machine::Region;
 
 /// The name of a Region. A Region that AWS does not have is called by its code.
 pub(crate) fn region_name(region: &Region) -> &str {

@@ -10,7 +10,7 @@ use crate::tables;
 use crate::tables::state::{MetricPoints, Point, PutPointsCommand};
 use access::quota::{self, Quota};
 use proto::cloudwatch::v1::StandardUnit;
-use replica::{AccountId, MINUTE_MILLIS, RequestId, View};
+use state_machine::{AccountId, MINUTE_MILLIS, RequestId, View};
 use std::sync::atomic::Ordering;
 
 impl CloudWatch {
@@ -24,7 +24,8 @@ impl CloudWatch {
         let metrics = uncounted(&*self.host.replica.local(), minute);
         for chunk in metrics.chunks(RECORDED_METRICS_MAX) {
             let command = PutPointsCommand { metrics: chunk.to_vec(), is_measured: true };
-            let recorded = replica::propose(&*self.host.replica, RequestId(crypto::random_bytes()), vec![], command);
+            let recorded =
+                state_machine::propose(&*self.host.replica, RequestId(crypto::random_bytes()), vec![], command);
             if let Err(cause) = recorded.await {
                 tracing::debug!(%cause, "the numbers of secrets are not recorded yet");
                 return;

@@ -8,7 +8,7 @@ use crate::tables::{self, state::Point};
 use operation::Countdown;
 use proto::Enumeration as _;
 use proto::cloudwatch::v1::StandardUnit;
-use replica::{AccountId, MINUTE_MILLIS, Timestamp, View};
+use state_machine::{AccountId, MINUTE_MILLIS, Timestamp, View};
 use std::collections::BTreeMap;
 use std::ops::Range;
 

@@ -3,8 +3,8 @@
 use crate::alarm_evaluation::Evaluated;
 use crate::measurements::Measured;
 use operation::{CountdownsOf, Host};
-use replica::{Clock, Timestamp, cluster};
 use sns::Sns;
+use state_machine::{Clock, Timestamp, cluster};
 use std::sync::atomic::AtomicU64;
 use std::sync::{Arc, Mutex};
 

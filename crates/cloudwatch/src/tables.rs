@@ -2,7 +2,7 @@
 
 use crate::metric::Metric;
 use prost::Message as _;
-use replica::{AccountId, Key, KeyReader, Table, View, Writes, get_message, get_number, scan_all};
+use state_machine::{AccountId, Key, KeyReader, Table, View, Writes, get_message, get_number, scan_all};
 
 /// The messages on disk.
 #[allow(missing_docs)]

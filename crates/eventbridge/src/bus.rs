@@ -8,7 +8,7 @@ use access::policy::PolicyKind;
 use access::{Denied, Permit, Resource, ResourcePolicy};
 use operation::{Call, Conditions, ResourceArn, ResourceType, tag};
 use proto::events::v1::{CreateEventBusResponse, DeadLetterConfig, LogConfig};
-use replica::{AccountId, Arn, Region, View};
+use state_machine::{AccountId, Arn, Region, View};
 
 /// The name of the bus for events of AWS's services.
 pub(crate) const DEFAULT: &str = "default";

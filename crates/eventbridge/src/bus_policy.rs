@@ -8,8 +8,8 @@ use crate::tables::state::SetBusPolicyCommand;
 use crate::{EventBridge, EventsError, bus, tables};
 use access::policy::{PolicyKind, items};
 use operation::{AcceptedPolicy, Call};
-use replica::{AccountId, Applied, Arn, Command, Refusal, Timestamp, View, Writes, access_version, kind};
 use serde_json::{Value, json};
+use state_machine::{AccountId, Applied, Arn, Command, Refusal, Timestamp, View, Writes, access_version, kind};
 
 impl EventBridge {
     /// Returns the policy of a bus as it was given; `None` without one.

@@ -10,8 +10,8 @@ use crate::rule::Selection;
 use crate::tables::state::{LogCallsCommand, NewEvent};
 use crate::tables::{self, CallsRecord, FORMAT};
 use crate::{EventBridge, bus, routing};
-use replica::event_log::EventRecord;
-use replica::{AccountId, Applied, Command, Refusal, Region, RequestId, Timestamp, View, Writes, cluster, kind};
+use state_machine::event_log::EventRecord;
+use state_machine::{AccountId, Applied, Command, Refusal, Region, RequestId, Timestamp, View, Writes, cluster, kind};
 use std::collections::{BTreeMap, BTreeSet};
 use std::fmt::Display;
 use std::sync::atomic::Ordering;
@@ -87,7 +87,7 @@ impl EventBridge {
     ) -> Result<(), String> {
         let command = LogCallsCommand { account: account.to_string(), revision, record, events };
         let id = RequestId(crypto::random_bytes());
-        let proposed = replica::propose(&*self.host.replica, id, Vec::new(), command).await.map_err(text)?;
+        let proposed = state_machine::propose(&*self.host.replica, id, Vec::new(), command).await.map_err(text)?;
         proposed.map_err(|refusal| format!("refused with {refusal:?}"))
     }
 }

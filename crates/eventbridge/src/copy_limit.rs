@@ -5,7 +5,7 @@
 
 use crate::forwarding::TargetBus;
 use crate::limits::{COPIED_BYTES_PER_SECOND, COPY_BYTES};
-use replica::{AccountId, Arn};
+use state_machine::{AccountId, Arn};
 use std::collections::BTreeMap;
 use std::sync::{Mutex, PoisonError};
 

@@ -1,4 +1,4 @@
-//! Delivers events to the targets of rules. [`replica::delivery`] has the order and the retries.
+//! Delivers events to the targets of rules. [`state_machine::delivery`] has the order and the retries.
 //!
 //! <https://docs.aws.amazon.com/eventbridge/latest/userguide/eb-rule-retry-policy.html>
 
@@ -12,9 +12,9 @@ use crate::target_input::Origin;
 use crate::targets::Message;
 use crate::{EventBridge, bus, message, routing, target_input};
 use operation::Fault;
-use replica::delivery::{Batch, Failure, Outcome, RetryPolicy, Sent, add_undelivered};
-use replica::event_log::EventRecord;
-use replica::{
+use state_machine::delivery::{Batch, Failure, Outcome, RetryPolicy, Sent, add_undelivered};
+use state_machine::event_log::EventRecord;
+use state_machine::{
     AccountId, Applied, Arn, Command, Partition, Refusal, Region, Timestamp, View, Writes, cluster, due, kind,
 };
 use std::cell::Cell;

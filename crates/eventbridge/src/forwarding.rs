@@ -13,9 +13,11 @@ use crate::{EventBridge, EventsError, bus, tables};
 use access::policy::PolicyKind;
 use access::{Caller, CallerKind, ResourcePolicy, one};
 use operation::{Call, Fault, NoRegion, Permit, Resource, tag};
-use replica::delivery::{Failure, Sent};
-use replica::event_log::EventRecord;
-use replica::{AccountId, Applied, Arn, Command, Partition, Refusal, Region, Timestamp, View, Writes, cluster, kind};
+use state_machine::delivery::{Failure, Sent};
+use state_machine::event_log::EventRecord;
+use state_machine::{
+    AccountId, Applied, Arn, Command, Partition, Refusal, Region, Timestamp, View, Writes, cluster, kind,
+};
 use std::sync::Arc;
 
 /// The service to which callers pass the roles of targets.

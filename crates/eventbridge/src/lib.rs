@@ -32,7 +32,7 @@ pub use targets::{Message, Targets};
 
 use error::EventsError;
 use operation::{Jobs, Offers, Operations, Service};
-use replica::Machine;
+use state_machine::Machine;
 use std::sync::Arc;
 use tables::state::{DeliverEventsCommand, EmitScheduledEventCommand};
 

@@ -2,9 +2,9 @@
 //!
 //! <https://docs.aws.amazon.com/eventbridge/latest/ref/overiew-event-structure.html>
 
-use replica::Region;
-use replica::event_log::EventRecord;
 use serde_json::json;
+use state_machine::Region;
+use state_machine::event_log::EventRecord;
 
 /// Returns an event of the log as JSON. The detail is copied unchanged.
 pub(crate) fn event(region: &Region, position: u64, event: &EventRecord) -> String {
@@ -30,7 +30,7 @@ pub(crate) fn time(millis: u64) -> String {
 #[cfg(test)]
 mod tests {
     use super::*;
-    use replica::Timestamp;
+    use state_machine::Timestamp;
 
     #[test]
     fn an_event_has_the_envelope_of_eventbridge() {

@@ -13,8 +13,8 @@ use crate::tables::state::{MatchedTarget, RouteEventsCommand};
 use crate::tables::{self, TargetKey, TargetRecord};
 use crate::{EventBridge, bus, message};
 use event_pattern::Event;
-use replica::event_log::{self, EventRecord};
-use replica::{AccountId, Applied, Command, Refusal, Region, RequestId, Timestamp, View, Writes, cluster, kind};
+use state_machine::event_log::{self, EventRecord};
+use state_machine::{AccountId, Applied, Command, Refusal, Region, RequestId, Timestamp, View, Writes, cluster, kind};
 use std::collections::BTreeMap;
 use std::sync::PoisonError;
 
@@ -42,7 +42,9 @@ impl EventBridge {
             for command in commands(position, found) {
                 let id = RequestId(crypto::random_bytes());
                 // If this fails, the next run starts at the same event.
-                let Ok(Ok(())) = replica::propose(&*self.host.replica, id, Vec::new(), command).await else { return };
+                let Ok(Ok(())) = state_machine::propose(&*self.host.replica, id, Vec::new(), command).await else {
+                    return;
+                };
             }
             recorded = position;
         }

@@ -9,9 +9,9 @@ use access::{Permit, Resource, one};
 use event_pattern::{Event, Pattern};
 use operation::{Call, Conditions, ResourceArn, ResourceType, tag};
 use proto::events::v1::RuleState;
-use replica::event_log::EventRecord;
-use replica::{AccountId, Region, Table, View, Writes, table_size};
 use serde_json::json;
+use state_machine::event_log::EventRecord;
+use state_machine::{AccountId, Region, Table, View, Writes, table_size};
 
 /// Returns the ARN of a rule. It contains the bus unless that is the default bus.
 pub(crate) fn arn(region: &Region, account: &AccountId, bus: &str, name: &str) -> ResourceArn {

@@ -8,8 +8,8 @@ use crate::tables::state::EmitScheduledEventCommand;
 use crate::tables::{self, RuleRecord};
 use crate::{EventsError, bus, rule};
 use operation::cron;
-use replica::event_log::EventRecord;
-use replica::{AccountId, Applied, Command, Refusal, Timestamp, View, Writes, cluster, due, kind};
+use state_machine::event_log::EventRecord;
+use state_machine::{AccountId, Applied, Command, Refusal, Timestamp, View, Writes, cluster, due, kind};
 
 const SOURCE: &str = "aws.events";
 const DETAIL_TYPE: &str = "Scheduled Event";
@@ -121,7 +121,7 @@ impl Command for EmitScheduledEventCommand {
         if at < due_at {
             // After the cluster's time was set back, the next event may be far in the future.
             let was_set_back =
-                replica::trusted_time::record(view).is_some_and(|time| time.set_back_from > at.as_millis());
+                state_machine::trusted_time::record(view).is_some_and(|time| time.set_back_from > at.as_millis());
             if let Some(former) = found.filter(|_| was_set_back) {
                 let due_at = Some(next(&former.schedule, at, at)).filter(|next| *next > 0).unwrap_or(self.due_at);
                 let record = RuleRecord { due_at: due_at.min(self.due_at), ..former.clone() };

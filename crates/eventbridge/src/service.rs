@@ -6,7 +6,7 @@ use crate::targets::Targets;
 use crate::{EventsError, tables};
 use cloudtrail::Trails;
 use operation::{Call, Host, Permit, Regions, Resource, ResourceArn, ResourceType, one};
-use replica::{Arn, Command, View};
+use state_machine::{Arn, Command, View};
 use std::sync::atomic::AtomicU64;
 use std::sync::{Arc, Mutex};
 
@@ -73,6 +73,6 @@ impl EventBridge {
 impl tables::TargetKey {
     /// Returns the ARN of the target's rule.
     pub(crate) fn rule_arn(&self, view: &dyn View) -> Arn {
-        crate::rule::arn(&replica::cluster::region(view), &self.account, &self.bus, &self.rule).into()
+        crate::rule::arn(&state_machine::cluster::region(view), &self.account, &self.bus, &self.rule).into()
     }
 }

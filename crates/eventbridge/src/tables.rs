@@ -2,8 +2,8 @@
 
 use crate::bus::DEFAULT;
 use prost::Message;
-use replica::delivery::Progress;
-use replica::{
+use state_machine::delivery::Progress;
+use state_machine::{
     AccountId, Key, KeyReader, Table, Timestamp, View, Writes, due, get_message, get_number, scan_all, scan_lazily,
 };
 

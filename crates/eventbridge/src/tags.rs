@@ -6,7 +6,7 @@ use crate::tables::{self, BusRecord, RuleRecord};
 use crate::{EventBridge, EventsError, bus, rule};
 use access::Permit;
 use operation::{Call, Conditions, Tag};
-use replica::{Arn, View};
+use state_machine::{Arn, View};
 
 /// A resource that has tags.
 pub(crate) enum Tagged {
@@ -18,7 +18,7 @@ impl Tagged {
     /// Returns the rule with this name, or the bus if the name of the rule is empty.
     pub(crate) fn existing(
         view: &dyn View,
-        account: &replica::AccountId,
+        account: &state_machine::AccountId,
         bus: &str,
         rule: &str,
     ) -> Result<Self, EventsError> {
@@ -38,7 +38,7 @@ impl Tagged {
     }
 
     /// Writes the record.
-    pub(crate) fn put(&self, writes: &mut replica::Writes, account: &replica::AccountId) {
+    pub(crate) fn put(&self, writes: &mut state_machine::Writes, account: &state_machine::AccountId) {
         match self {
             Self::Bus(record) => tables::put_bus(writes, account, record),
             Self::Rule(record) => tables::put_rule(writes, account, record),

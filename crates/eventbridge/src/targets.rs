@@ -3,8 +3,8 @@
 use access::Denied;
 use async_trait::async_trait;
 use operation::{Call, Permit};
-use replica::delivery::Sent;
-use replica::{Arn, View};
+use state_machine::delivery::Sent;
+use state_machine::{Arn, View};
 
 /// The targets of rules.
 #[async_trait]

@@ -27,8 +27,8 @@ impl<'a> Record<'a> {
 #[cfg(test)]
 mod tests {
     use super::*;
-    use replica::Timestamp;
     use serde_json::Value;
+    use state_machine::Timestamp;
 
     #[test]
     fn only_owners_of_permitted_resources_get_a_record() {

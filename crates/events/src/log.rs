@@ -4,7 +4,7 @@
 
 use crate::record::{LINE_BYTES_TYPICAL, write_timestamp};
 use proto::walk::write_json_text;
-use replica::Clock;
+use state_machine::Clock;
 use std::sync::Arc;
 
 /// `tracing` writes the time of a line in microseconds.
@@ -57,8 +57,8 @@ impl LogLines {
 mod tests {
     use super::*;
     use crate::{Event, Record, UnauthenticatedCall};
-    use replica::Timestamp;
     use serde_json::Value;
+    use state_machine::Timestamp;
 
     struct Fixed;
 

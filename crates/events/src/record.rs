@@ -10,8 +10,8 @@ use jiff::fmt::temporal::DateTimePrinter;
 use operation::{Call, Fault};
 use proto::Encoded;
 use proto::walk::write_json_text;
-use replica::{Region, Timestamp};
 use serde_json::Value;
+use state_machine::{Region, Timestamp};
 use std::borrow::Cow;
 use std::io::Write as _;
 use std::net::IpAddr;
@@ -613,7 +613,7 @@ mod tests {
         EncryptionAlgorithmSpec, KeySpec, ReEncryptRequest, ReplicateKeyRequest, UpdateKeyDescriptionRequest,
     };
     use proto::ssm::v1::GetParametersRequest;
-    use replica::{Partition, RequestId};
+    use state_machine::{Partition, RequestId};
     use std::collections::BTreeMap;
 
     fn call() -> Call {

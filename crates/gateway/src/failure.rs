@@ -113,7 +113,7 @@ impl Failure {
 
     /// The call took too long. It is unknown whether its change will take place.
     pub fn out_of_time() -> Self {
-        Fault::from(replica::Unavailable::Unknown).into()
+        Fault::from(state_machine::Unavailable::Unknown).into()
     }
 
     /// The caller's deadline has passed.
@@ -130,7 +130,7 @@ impl Failure {
 
     /// A defect of this program. The cause is in the log.
     pub fn internal() -> Self {
-        Fault::from(replica::Unavailable::Poison).into()
+        Fault::from(state_machine::Unavailable::Poison).into()
     }
 }
 

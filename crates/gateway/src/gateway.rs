@@ -16,7 +16,7 @@ use access::VpcEndpoint;
 use events::Recorder;
 use futures::future::BoxFuture;
 use operation::Fault;
-use replica::{Clock, Partition, Region};
+use state_machine::{Clock, Partition, Region};
 use std::future::Future;
 use std::io;
 use std::sync::{Arc, PoisonError, RwLock};

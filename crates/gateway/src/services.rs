@@ -7,7 +7,7 @@ use crate::server::request::Target;
 use access::{Credentials, Rates, TrustAnchors, Verifier};
 use foldhash::fast::RandomState;
 use operation::{Meter, Offer, Offers};
-use replica::{Region, Replica};
+use state_machine::{Region, Replica};
 use std::collections::HashMap;
 use std::sync::{Arc, OnceLock};
 

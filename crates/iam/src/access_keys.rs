@@ -7,7 +7,7 @@ use crate::user::Subject;
 use crate::{Iam, IamError};
 use operation::{Call, Permit};
 use proto::iam::v1::StatusType;
-use replica::View;
+use state_machine::View;
 
 impl Iam {
     /// The access keys of `subject`, if the caller may do `action`.

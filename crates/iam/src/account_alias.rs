@@ -4,7 +4,7 @@
 //! <https://docs.aws.amazon.com/IAM/latest/UserGuide/console_account-alias.html>
 
 use crate::tables::state::{AccountAliasRecord, AliasOwnerRecord};
-use replica::{AccountId, Key, Table, View, get_message};
+use state_machine::{AccountId, Key, Table, View, get_message};
 
 /// IamAccountAliases: account.
 pub(crate) fn alias_key(account: &AccountId) -> Key {

@@ -7,7 +7,7 @@ use access::policy::PolicyKind;
 use access::{Conditions, Denied, ResourcePolicy, TagLookup, tag};
 use operation::{Call, Resource, ResourceArn, ResourceType};
 use proto::sts::v1::AssumedRoleUser;
-use replica::{AccountId, Arn, Partition, View};
+use state_machine::{AccountId, Arn, Partition, View};
 
 /// The default duration of a session, in seconds.
 const SECONDS_DEFAULT: u32 = 3_600;

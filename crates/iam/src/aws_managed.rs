@@ -9,7 +9,7 @@
 use crate::role::SERVICE_ROLE_PATH;
 use crate::tables::{FORMAT, PolicyRecord, PolicyVersion};
 use crate::unique_id::IdKind;
-use replica::Arn;
+use state_machine::Arn;
 use std::sync::{LazyLock, OnceLock};
 
 /// Path, name, version number, and the creation times of the policy and of this version, in seconds since the Unix epoch.

@@ -9,7 +9,7 @@ use crate::tables::state::CredentialReportRecord;
 use crate::tables::{self, CredentialRecord, CredentialStatus, UserRecord};
 use crate::user::timestamp;
 use prost::Message as _;
-use replica::{AccountId, Key, Table, Timestamp, View, get_message, scan_lazily};
+use state_machine::{AccountId, Key, Table, Timestamp, View, get_message, scan_lazily};
 
 const COLUMNS: &str = "user,arn,user_creation_time,password_enabled,password_last_used,password_last_changed,\
     password_next_rotation,mfa_active,access_key_1_active,access_key_1_last_rotated,access_key_1_last_used_date,\

@@ -16,7 +16,7 @@ use crate::tables::{self, GroupRecord, PolicySet, PolicyUse, RoleRecord, UserRec
 use crate::{Iam, IamError};
 use access::{Conditions, Permit, Tag, tag};
 use operation::{Call, Resource, ResourceArn, ResourceType, one};
-use replica::{AccountId, Key, Partition, Table, View, Writes};
+use state_machine::{AccountId, Key, Partition, Table, View, Writes};
 
 /// An entity in a request. Only an authorized caller may find out whether it exists.
 pub(crate) struct Named {

@@ -5,7 +5,7 @@ use access::quota::LimitOutOfRange;
 use access::{AuthError, Denied};
 use crypto::CryptoError;
 use operation::ServiceError;
-use replica::ProposeError;
+use state_machine::ProposeError;
 
 /// Why an operation on accounts and credentials failed.
 #[derive(Debug, Clone, PartialEq, Eq, thiserror::Error, ServiceError)]

@@ -9,7 +9,7 @@ use crate::user::{no_such_user, timestamp};
 use crate::{Iam, IamError, listing};
 use operation::{Call, ResourceType};
 use proto::iam::v1::Group;
-use replica::{AccountId, Applied, Command, Refusal, Table, Timestamp, View, Writes, access_version, kind};
+use state_machine::{AccountId, Applied, Command, Refusal, Table, Timestamp, View, Writes, access_version, kind};
 
 impl Iam {
     /// The group in the wire format.

@@ -18,7 +18,7 @@ use access::{
     ParsedPolicies, Rights, ServiceSession,
 };
 use crypto::Vault;
-use replica::{AccountId, Arn, Partition, Region, Timestamp, View, access_version, cluster};
+use state_machine::{AccountId, Arn, Partition, Region, Timestamp, View, access_version, cluster};
 use std::sync::Arc;
 
 /// The identities in the tables of a cluster.

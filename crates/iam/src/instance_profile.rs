@@ -12,7 +12,9 @@ use crate::{Iam, IamError, tags};
 use operation::{Call, Conditions, Permit, Resource, ResourceArn, ResourceType, one, tag};
 use prost::Message as _;
 use proto::iam::v1::{InstanceProfile, Role};
-use replica::{AccountId, Applied, Command, Key, Refusal, Table, Timestamp, View, Writes, get_message, kind, scan_all};
+use state_machine::{
+    AccountId, Applied, Command, Key, Refusal, Table, Timestamp, View, Writes, get_message, kind, scan_all,
+};
 
 pub(crate) use crate::tables::state::tag_instance_profile_command::Change;
 

@@ -4,7 +4,7 @@ use crate::limits::SIGNING_KEYS_PER_ACCESS_KEY_MAX;
 use crate::tables::{self, CredentialKind, CredentialStatus};
 use access::{Caller, CallerKind, Signer, SignerUnavailable};
 use crypto::{CryptoError, SigningKey, Vault, WeakSigningKey};
-use replica::{Partition, View, access_version};
+use state_machine::{Partition, View, access_version};
 use std::sync::{Arc, Mutex, PoisonError};
 
 /// An access key from the tables.

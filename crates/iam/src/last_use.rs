@@ -11,7 +11,7 @@ use crate::limits::{NOTED_USES_MAX, USE_NOTED_MILLIS};
 use crate::tables::{self, FORMAT, LastUse, LastUseRecord, RecordUsesCommand};
 use access::{Caller, CallerKind};
 use operation::Notes;
-use replica::{AccountId, Applied, Command, Refusal, Timestamp, View, Writes, get_message, kind};
+use state_machine::{AccountId, Applied, Command, Refusal, Timestamp, View, Writes, get_message, kind};
 
 /// The last uses seen by this node, by access key id or unique id of the role.
 pub(crate) struct Uses(Notes<String, LastUse>);

@@ -58,7 +58,7 @@ pub use tables::CredentialStatus;
 pub use unique_id::AccessKeyId;
 
 use operation::{Jobs, Offers, Operations, SealedRecords, Service};
-use replica::Machine;
+use state_machine::Machine;
 use std::sync::Arc;
 
 impl Service for Iam {

@@ -5,7 +5,7 @@ use crate::tables::{GroupRecord, InstanceProfileRecord, RoleRecord, UserRecord};
 use crate::{Iam, IamError};
 use operation::{Call, Resource, page};
 use proto::iam::v1::Tag;
-use replica::{Key, Row, Table, View};
+use state_machine::{Key, Row, Table, View};
 
 /// The page that a request asks for.
 pub(crate) struct Range {

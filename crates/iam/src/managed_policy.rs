@@ -7,7 +7,7 @@ use crate::user::timestamp;
 use crate::{Iam, IamError, aws_managed, tags};
 use operation::{Call, Conditions, Permit, Resource, ResourceArn, ResourceType, tag};
 use proto::iam::v1::{self as api, PolicyUsageType};
-use replica::{AccountId, Applied, Arn, Command, Refusal, Timestamp, View, Writes, access_version, kind};
+use state_machine::{AccountId, Applied, Arn, Command, Refusal, Timestamp, View, Writes, access_version, kind};
 use std::borrow::Cow;
 
 pub(crate) use crate::tables::state::change_policy_command::Change;
@@ -180,7 +180,7 @@ impl PolicyUse {
 pub(crate) fn resource(call: &Call, arn: &str) -> Option<ResourceArn> {
     let of_aws = || {
         let name = arn.split_once(":policy/")?.1;
-        let built = ResourceArn::aws_managed(ResourceType::Policy, &replica::Partition::of(&call.region), name);
+        let built = ResourceArn::aws_managed(ResourceType::Policy, &state_machine::Partition::of(&call.region), name);
         (built.as_str() == arn).then_some(built)
     };
     ResourceArn::parse(ResourceType::Policy, &call.region, arn).or_else(of_aws)

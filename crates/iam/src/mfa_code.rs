@@ -8,7 +8,7 @@ use crate::tables::{FORMAT, mfa_use_key};
 use crate::{Iam, IamError, mfa_device};
 use crypto::time_step;
 use operation::{Call, ServiceError as _};
-use replica::{
+use state_machine::{
     AccessVersion, AccountId, Applied, Command, Refusal, Timestamp, View, Writes, access_version, cluster, kind,
     propose,
 };

@@ -11,7 +11,7 @@ use crate::{Iam, IamError, tags};
 use crypto::{RecordOwner, time_step};
 use operation::{Call, Conditions, Permit, Resource, ResourceArn, ResourceType, SealedRecords, tag};
 use prost::Message as _;
-use replica::{
+use state_machine::{
     AccountId, Applied, Command, Key, KeyReader, Refusal, Region, SealedRows, Table, Timestamp, View, Writes,
     get_message, kind, scan_all, table_size,
 };
@@ -230,7 +230,7 @@ mod tests {
     };
     use access::Tag;
     use expect_test::expect;
-    use replica::testing::Tables;
+    use state_machine::testing::Tables;
 
     #[test]
     fn the_records_and_commands_are_pinned() {

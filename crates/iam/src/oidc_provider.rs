@@ -7,7 +7,7 @@ use crate::tables::state::ChangeProviderCommand;
 use crate::tables::{self, ProviderRecord, TagKeyList, TagList};
 use crate::{Iam, IamError, tags};
 use operation::{Call, Conditions, Permit, Resource, ResourceArn, ResourceType, Tag, tag};
-use replica::{AccountId, Applied, Arn, Command, Refusal, Timestamp, View, Writes, kind};
+use state_machine::{AccountId, Applied, Arn, Command, Refusal, Timestamp, View, Writes, kind};
 
 pub(crate) use crate::tables::state::change_provider_command::Change;
 

@@ -3,7 +3,7 @@
 //! <https://docs.aws.amazon.com/IAM/latest/UserGuide/id_credentials_passwords_account-policy.html>
 
 use crate::tables::state::PasswordPolicyRecord;
-use replica::{AccountId, Key, Table, View, get_message};
+use state_machine::{AccountId, Key, Table, View, get_message};
 
 /// IamPasswordPolicies: account.
 pub(crate) fn policy_key(account: &AccountId) -> Key {

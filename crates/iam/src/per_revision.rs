@@ -5,7 +5,7 @@
 
 use crate::limits::{REMEMBERED_BYTES_MAX, REMEMBERED_MAX};
 use foldhash::fast::RandomState;
-use replica::View;
+use state_machine::View;
 use std::collections::HashMap;
 use std::sync::{Arc, Mutex, MutexGuard, PoisonError};
 
@@ -75,7 +75,7 @@ impl<T> Entries<T> {
 #[cfg(test)]
 mod tests {
     use super::*;
-    use replica::Row;
+    use state_machine::Row;
 
     /// An empty view at this revision.
     struct At(Option<u64>);

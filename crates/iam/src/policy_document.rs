@@ -8,7 +8,7 @@ use crate::{Iam, IamError, tables};
 use access::Directory as _;
 use access::policy::{Malformed, Policy, PolicyKind, PolicyText};
 use percent_encoding::{AsciiSet, NON_ALPHANUMERIC, utf8_percent_encode};
-use replica::{AccountId, Arn, Partition, View};
+use state_machine::{AccountId, Arn, Partition, View};
 
 /// The length for AWS's quotas, without white space.
 pub(crate) fn characters(document: &str) -> usize {

@@ -16,7 +16,7 @@ use proto::iam::v1::{
     self as api, EvaluationResult, OrganizationsDecisionDetail, PermissionsBoundaryDecisionDetail,
     PolicyEvaluationDecisionType, PolicySourceType, ResourceSpecificResult, SimulateCustomPolicyRequest,
 };
-use replica::{AccountId, Arn};
+use state_machine::{AccountId, Arn};
 use std::cell::RefCell;
 use std::collections::{BTreeMap, BTreeSet, HashSet};
 use std::fmt;

@@ -7,7 +7,7 @@ use crate::{Iam, IamError};
 use access::Rights;
 use access::policy::Policy;
 use operation::Call;
-use replica::{Arn, View};
+use state_machine::{Arn, View};
 use std::sync::Arc;
 
 /// A user, group or role with its policies.

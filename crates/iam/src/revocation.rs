@@ -7,7 +7,7 @@ use crate::tables::{FORMAT, SessionClaims};
 use crate::{IamError, Identities};
 use access::{Caller, Revocable, SignIn};
 use prost::Message as _;
-use replica::{
+use state_machine::{
     AccountId, Applied, Command, Key, Refusal, Table, Timestamp, View, Writes, access_version, feature_level,
     get_message, kind, scan_all,
 };

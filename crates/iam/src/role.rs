@@ -5,7 +5,7 @@ use crate::user::{boundary, timestamp};
 use crate::{Iam, policy_document, tags};
 use operation::{Call, ResourceType};
 use proto::iam::v1::{Role, RoleLastUsed};
-use replica::View;
+use state_machine::View;
 
 /// The path of service-linked roles.
 pub(crate) const SERVICE_ROLE_PATH: &str = "/aws-service-role/";

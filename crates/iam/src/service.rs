@@ -3,7 +3,7 @@
 use crate::error::IamError;
 use crate::{Identities, IdentityProviders};
 use operation::{Call, Host, Permit, Resource, ResourceArn};
-use replica::{Command, Region, View};
+use state_machine::{Command, Region, View};
 use std::sync::Arc;
 
 /// Accounts, identities and their policies, and temporary credentials.
@@ -72,7 +72,7 @@ impl Iam {
     }
 
     /// Stands in for the resource of an action that has none: `*`, or the path of a listing.
-    pub(crate) fn all(&self, account: &replica::AccountId, pattern: &str) -> ResourceArn {
+    pub(crate) fn all(&self, account: &state_machine::AccountId, pattern: &str) -> ResourceArn {
         ResourceArn::all_global("iam", &self.identities.partition, account, pattern)
     }
 

@@ -12,7 +12,7 @@ use access::policy::{Policy, PolicyKind};
 use crypto::Vault;
 use operation::Call;
 use proto::sts::v1::{Credentials, PolicyDescriptorType};
-use replica::{AccountId, Arn, View};
+use state_machine::{AccountId, Arn, View};
 
 /// Temporary credentials, and how much of a session token they take.
 pub(crate) struct Issued {

@@ -1,8 +1,8 @@
 //! The quotas for the rows of an account in a table.
 
 use crate::IamError;
-use replica::table_size::TableSize;
-use replica::{AccountId, Table, View};
+use state_machine::table_size::TableSize;
+use state_machine::{AccountId, Table, View};
 
 /// Checks that an account can have one more row in a table. `quota` is AWS's name of the quota `max`.
 ///
@@ -25,8 +25,8 @@ pub(crate) fn check_quota(
 mod tests {
     use crate::limits::POLICIES_PER_ACCOUNT_MAX;
     use crate::tests::{Client, allow};
-    use replica::{Key, Table, Writes};
     use serde_json::json;
+    use state_machine::{Key, Table, Writes};
 
     /// Otherwise each new policy makes every node read up to 300 MB.
     #[test]

@@ -3,7 +3,7 @@
 use crate::{IamError, aws_managed};
 use crypto::RecordOwner;
 use operation::{ResourceArn, ResourceType};
-use replica::{
+use state_machine::{
     AccountId, Arn, Key, KeyReader, Partition, Region, SealedRows, Table, View, Writes, cluster, get_message, scan_all,
 };
 use std::borrow::Cow;

@@ -17,9 +17,9 @@ use base64::Engine as _;
 use base64::prelude::BASE64_URL_SAFE_NO_PAD;
 use crypto::Vault;
 use operation::{Call, Host, Service as _};
-use replica::cluster::{Birth, ClusterRecord};
-use replica::testing::{Local, Tables};
-use replica::{
+use state_machine::cluster::{Birth, ClusterRecord};
+use state_machine::testing::{Local, Tables};
+use state_machine::{
     AccountId, Key, Machine, Partition, Region, Replica as _, RequestId, Table, Timestamp, View, Writes, access_version,
 };
 use std::net::{IpAddr, Ipv4Addr};
@@ -108,7 +108,7 @@ impl Cluster {
         let region = region().to_string();
         let cluster = Some(ClusterRecord { dev, default_account, region, ..ClusterRecord::default() });
         let birth = Birth { cluster, keyring: None };
-        let born = replica::propose(&*local, RequestId([1; 16]), vec![], birth).await;
+        let born = state_machine::propose(&*local, RequestId([1; 16]), vec![], birth).await;
         assert!(matches!(born, Ok(Ok(_))), "{born:?}");
         Self { iam: iam(&local, Arc::new(open_vault())), local }
     }

@@ -6,7 +6,7 @@ use crate::{Iam, IamError, tags};
 use access::CallerKind;
 use operation::{Call, Permit, Resource, ResourceType};
 use proto::iam::v1::{AttachedPermissionsBoundary, PermissionsBoundaryAttachmentType, User};
-use replica::{AccountId, View};
+use state_machine::{AccountId, View};
 
 /// The subject of a request whose user name is optional.
 #[derive(Debug, Clone, PartialEq, Eq)]

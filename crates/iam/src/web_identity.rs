@@ -8,7 +8,7 @@ use crate::tables::{ProviderRecord, SessionClaims, Tag};
 use crate::{Iam, IamError};
 use access::{Caller, CallerKind, UnverifiedToken, WebClaims};
 use operation::{Call, one, tag};
-use replica::{Timestamp, View};
+use state_machine::{Timestamp, View};
 use std::sync::Arc;
 
 /// Additional claims that are condition keys for one provider, separated by spaces.

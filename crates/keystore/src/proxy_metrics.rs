@@ -5,7 +5,7 @@
 use kms::{KeyStore, StoreFailure, StoreRequest};
 use operation::{Meter, Sample};
 use pki::Certificate;
-use replica::Timestamp;
+use state_machine::Timestamp;
 use std::sync::Arc;
 use std::time::Duration;
 

@@ -6,7 +6,7 @@ use async_trait::async_trait;
 use crypto::{Secret, StoreCiphertext, Vault};
 use kms::{KeyStores, StoreFailure, StorePlace, StoreRequest};
 use operation::Meter;
-use replica::Clock;
+use state_machine::Clock;
 use std::path::Path;
 use std::sync::Arc;
 

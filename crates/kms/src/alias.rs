@@ -6,7 +6,7 @@ use crate::key_name::{AliasPath, KeyName, KeyPath};
 use crate::{Kms, KmsError, conditions, tables};
 use access::quota::{self, Quota};
 use operation::{Call, Permit, Resource};
-use replica::{AccountId, View, cluster};
+use state_machine::{AccountId, View, cluster};
 
 const PREFIX: &str = "alias/";
 const RESERVED: &str = "alias/aws/";
@@ -88,7 +88,7 @@ pub(crate) fn check_quota(view: &dyn View, account: &AccountId, key_id: &str) ->
 
 /// The number of aliases of the key, and their limit.
 fn usage(view: &dyn View, account: &AccountId, key_id: &str) -> (u64, u64) {
-    let aliases = replica::scan_all(view, tables::key_alias_rows(account, key_id).as_bytes()).len();
+    let aliases = state_machine::scan_all(view, tables::key_alias_rows(account, key_id).as_bytes()).len();
     (aliases as u64, quota::limit(view, account, Quota::KmsAliasesPerKey))
 }
 

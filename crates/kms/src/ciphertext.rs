@@ -7,7 +7,7 @@ use crate::{KmsError, tables};
 use access::Denied;
 use crypto::BlobHeader;
 use operation::Call;
-use replica::View;
+use state_machine::View;
 
 /// Reads the header of the ciphertext.
 pub(crate) fn header(blob: &[u8]) -> Result<BlobHeader, KmsError> {

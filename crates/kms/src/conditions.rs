@@ -8,7 +8,7 @@ use crate::symmetric::Context;
 use crate::tables;
 use operation::{Call, one};
 use proto::Enumeration as _;
-use replica::View;
+use state_machine::View;
 
 /// The values of a condition key that applies to every request about a key.
 pub(crate) fn of_key(

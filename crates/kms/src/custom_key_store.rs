@@ -9,7 +9,7 @@ use operation::Call;
 use prost::Message as _;
 use proto::Enumeration as _;
 use proto::kms::v1::{ConnectionStateType, CustomKeyStoreType};
-use replica::{AccountId, Key, Region, SealedRows, Table, Timestamp, View, cluster};
+use state_machine::{AccountId, Key, Region, SealedRows, Table, Timestamp, View, cluster};
 
 impl KeyStoreRecord {
     /// AWS's type of the store.

@@ -6,7 +6,7 @@ use access::{Denied, TagRule};
 use crypto::CryptoError;
 use events::NotRecorded;
 use operation::{Fault, ServiceError};
-use replica::ProposeError;
+use state_machine::ProposeError;
 
 /// Why a call of this service failed.
 #[derive(Debug, Clone, PartialEq, thiserror::Error, ServiceError)]

@@ -7,7 +7,7 @@ use crate::tables::{self, KeyRecord, MaterialRecord};
 use operation::Countdown;
 use operation::page::{self, Page};
 use prost::Message as _;
-use replica::{AccountId, Timestamp, View};
+use state_machine::{AccountId, Timestamp, View};
 
 /// Milliseconds between two data points.
 const INTERVAL_MILLIS: u64 = 60_000;
@@ -63,7 +63,7 @@ mod tests {
     use crate::operations::import_key_material;
     use crate::tests::{ACCOUNT, OTHER_ACCOUNT, TestKms};
     use proto::kms::v1::{ImportKeyMaterialRequest, KeySpec, KeyUsageType};
-    use replica::{DAY_MILLIS, Table};
+    use state_machine::{DAY_MILLIS, Table};
     use testkit::Watched;
 
     #[test]

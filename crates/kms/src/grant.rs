@@ -14,7 +14,7 @@ use operation::{Call, Conditions};
 use proto::Enumeration;
 use proto::kms::v1::{GrantConstraints, GrantListEntry, GrantOperation, KeyUsageType};
 use proto::timestamp;
-use replica::{AccountId, Partition, View};
+use state_machine::{AccountId, Partition, View};
 use std::cell::LazyCell;
 use std::collections::BTreeSet;
 use std::ops::Bound;
@@ -269,10 +269,10 @@ fn has_grant(view: &dyn View, key: &Key, grantee: &str, demand: &Demand) -> bool
 /// are limited by the number of constraints. An encryption context can have thousands of pairs.
 fn next_granted<'p>(
     view: &dyn View,
-    rows: &replica::Key,
+    rows: &state_machine::Key,
     pairs: &'p BTreeSet<(String, String)>,
     last: &(String, String),
-    rows_of: impl Fn(&(String, String)) -> replica::Key,
+    rows_of: impl Fn(&(String, String)) -> state_machine::Key,
 ) -> Option<&'p (String, String)> {
     let mut pair = pairs.range::<(String, String), _>((Bound::Excluded(last), Bound::Unbounded)).next()?;
     loop {
@@ -286,7 +286,7 @@ fn next_granted<'p>(
 }
 
 /// Whether any row with this prefix passes. Reads in small pieces, because a grantee can have 50,000 grants.
-fn any_row(view: &dyn View, prefix: &replica::Key, passes: impl Fn(&[u8], &[u8]) -> bool) -> bool {
+fn any_row(view: &dyn View, prefix: &state_machine::Key, passes: impl Fn(&[u8], &[u8]) -> bool) -> bool {
     const PIECE_ROWS: usize = 100;
     let mut from = Vec::new();
     loop {

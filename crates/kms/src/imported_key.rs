@@ -12,7 +12,7 @@ use crate::multi_region::revised;
 use crate::tables::state::ReplicaMaterial;
 use crate::tables::{self, Expiration, FORMAT, KeyRecord, KeyState, MaterialCause, MaterialRecord};
 use crate::{key_due, key_event, material_expiry};
-use replica::{AccountId, Timestamp, View, Writes};
+use state_machine::{AccountId, Timestamp, View, Writes};
 use std::collections::BTreeMap;
 
 /// A key that a command changes.

@@ -12,7 +12,7 @@ use proto::kms::v1::{
     DecryptRequest, DecryptResponse, EncryptRequest, EncryptResponse, GenerateDataKeyRequest, GenerateDataKeyResponse,
 };
 use proto::{Encoded, Model};
-use replica::View;
+use state_machine::View;
 
 impl Kms {
     /// Creates the AWS managed key of the calling service if `key_id` is its alias and the key does not exist yet.

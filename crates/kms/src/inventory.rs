@@ -8,7 +8,7 @@ use crate::key_spec::KeyKind;
 use crate::tables::{self, KeyRecord};
 use proto::Enumeration as _;
 use proto::kms::v1::KeySpec;
-use replica::{Row, Timestamp, View, cluster};
+use state_machine::{Row, Timestamp, View, cluster};
 
 /// A key, as audits see it.
 #[derive(Debug, Clone, PartialEq)]

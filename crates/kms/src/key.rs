@@ -16,7 +16,7 @@ use proto::kms::v1::{
     XksKeyConfigurationType,
 };
 use proto::{Enumeration, maybe_timestamp, timestamp};
-use replica::{AccountId, Command, Timestamp, View};
+use state_machine::{AccountId, Command, Timestamp, View};
 
 /// A key that exists.
 #[derive(Debug, Clone)]

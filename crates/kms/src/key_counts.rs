@@ -1,7 +1,7 @@
 //! Numbers and ages of keys by key spec, for metrics.
 
 use crate::InventoryKey;
-use replica::Timestamp;
+use state_machine::Timestamp;
 use std::collections::BTreeMap;
 
 /// The keys of each spec.

@@ -18,8 +18,10 @@ use operation::Fault;
 use operation::page::{self, Page};
 use prost::Message;
 use proto::Enumeration as _;
-use replica::shredding::{self, DeletedKey};
-use replica::{AccountId, Applied, Command, Refusal, Timestamp, View, Writes, access_version, cluster, due, kind};
+use state_machine::shredding::{self, DeletedKey};
+use state_machine::{
+    AccountId, Applied, Command, Refusal, Timestamp, View, Writes, access_version, cluster, due, kind,
+};
 use std::sync::Arc;
 
 /// Records the deletion.
@@ -77,14 +79,14 @@ impl Command for DeleteKeyCommand {
 pub(crate) fn erase(view: &dyn View, writes: &mut Writes, at: Timestamp, account: &AccountId, record: &KeyRecord) {
     let key_id = &record.key_id;
     have_shredded(view, writes, at, account, record, false);
-    for (row, value) in replica::scan_all(view, tables::material_rows(account, key_id).as_bytes()) {
+    for (row, value) in state_machine::scan_all(view, tables::material_rows(account, key_id).as_bytes()) {
         let material = MaterialRecord::decode(value.as_slice()).expect("a row of material is material");
         let (_, _, version) = tables::key_of_material_row(&row);
         material_expiry::cancel(writes, account, key_id, version, &material);
         writes.evict(material.sealed);
         writes.delete(row);
     }
-    for (row, _) in replica::scan_all(view, tables::key_alias_rows(account, key_id).as_bytes()) {
+    for (row, _) in state_machine::scan_all(view, tables::key_alias_rows(account, key_id).as_bytes()) {
         tables::delete_alias(writes, account, key_id, &tables::alias_name_of_key_row(&row));
     }
     delete_grants(view, writes, account, key_id, u32::MAX);
@@ -209,7 +211,7 @@ mod tests {
             tables::put_key(writes, &account, &KeyRecord { grants: GRANTS, ..record });
         });
         test.schedule_deletion(&key, 7);
-        let due = test.now().plus_millis(7 * replica::DAY_MILLIS);
+        let due = test.now().plus_millis(7 * state_machine::DAY_MILLIS);
         for left in [Some(GRANTS_DELETED_MAX + 1), Some(1), None] {
             assert_eq!(test.run_due(due), 1);
             assert_eq!(tables::key(&test.tables(), &account, &key).map(|record| record.grants), left);
@@ -228,7 +230,7 @@ mod tests {
         let test = TestKms::new();
         let key = test.create_key();
         test.schedule_deletion(&key, 7);
-        test.pass_millis(7 * replica::DAY_MILLIS - 1);
+        test.pass_millis(7 * state_machine::DAY_MILLIS - 1);
         assert!(test.describe(&key).deletion_date.is_some());
         let early = due_now(&test, &key).apply(test.now(), &test.tables());
         assert_eq!(early, Ok(Writes::new().into()));

@@ -6,7 +6,7 @@
 
 use crate::tables::state::{DeleteKeyCommand, RotateKeyCommand, SynchronizeKeyCommand};
 use crate::tables::{self, KeyRecord, KeyState};
-use replica::{AccountId, Writes, due};
+use state_machine::{AccountId, Writes, due};
 
 /// Writes the key's record, and replaces the due commands of `former` with those of `record`.
 pub(crate) fn put_key(writes: &mut Writes, account: &AccountId, former: Option<&KeyRecord>, record: &KeyRecord) {
@@ -45,8 +45,8 @@ pub(crate) fn synchronization(account: &AccountId, record: &KeyRecord) -> Option
 mod tests {
     use super::*;
     use crate::tables::Rotation;
-    use replica::Timestamp;
-    use replica::testing::Tables;
+    use state_machine::Timestamp;
+    use state_machine::testing::Tables;
 
     fn check(former: Option<&KeyRecord>, record: &KeyRecord, expected: &[(u64, &str)]) {
         let (mut tables, account) = (Tables::default(), "111122223333".parse().expect("an account"));
@@ -57,7 +57,7 @@ mod tests {
         put_key(&mut writes, &account, former, record);
         tables.commit(&writes);
         let due = due::until(&tables, Timestamp::from_millis(u64::MAX), 10);
-        let deletion = <DeleteKeyCommand as replica::Command>::KIND;
+        let deletion = <DeleteKeyCommand as state_machine::Command>::KIND;
         let name = |kind| if kind == deletion { "delete" } else { "rotate" };
         let found: Vec<_> = due.iter().map(|due| (due.at.as_millis(), name(due.kind))).collect();
         assert_eq!(found, expected, "from {former:?} to {record:?}");

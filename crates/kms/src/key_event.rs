@@ -4,8 +4,8 @@
 
 use crate::key_name::KeyPath;
 use crate::tables::{KeyOrigin, KeyRecord, MaterialCause};
-use replica::{AccountId, Timestamp, View, Writes, event_log};
 use serde_json::{Value, json};
+use state_machine::{AccountId, Timestamp, View, Writes, event_log};
 
 /// An event of a key.
 #[derive(Debug)]
@@ -64,8 +64,8 @@ mod tests {
     use crate::operations::import_key_material;
     use crate::tests::TestKms;
     use proto::kms::v1::{ImportKeyMaterialRequest, KeySpec, KeyUsageType};
-    use replica::{DAY_MILLIS, event_log};
     use serde_json::{Value, json};
+    use state_machine::{DAY_MILLIS, event_log};
 
     /// The logged events of a key, oldest first, with their details.
     fn logged(test: &TestKms, key_id: &str) -> Vec<(String, Value)> {

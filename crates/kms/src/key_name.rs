@@ -4,7 +4,7 @@
 
 use crate::{KmsError, tables};
 use operation::{Call, ResourceArn, ResourceType};
-use replica::{AccountId, Arn, Partition, Region, View};
+use state_machine::{AccountId, Arn, Partition, Region, View};
 
 /// A key, named by its id.
 #[derive(Debug, Clone, PartialEq, Eq)]

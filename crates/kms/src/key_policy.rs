@@ -10,7 +10,7 @@ use crate::{Kms, KmsError, managed_key, service_key, sharing};
 use access::Denied;
 use access::policy::{Malformed, Policy, PolicyKind, PolicyText};
 use operation::{Call, one};
-use replica::{AccountId, Partition, Region, View, Writes, access_version};
+use state_machine::{AccountId, Partition, Region, View, Writes, access_version};
 use std::borrow::Cow;
 
 /// The name of the policy that key owners can change.

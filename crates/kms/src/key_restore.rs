@@ -12,7 +12,7 @@ use crate::{key_due, key_state, material_expiry, stored_key};
 use access::quota::{self, Quota};
 use crypto::RecordOwner;
 use prost::Message as _;
-use replica::{AccountId, Applied, Command, Refusal, Region, Timestamp, View, Writes, cluster, kind, shredding};
+use state_machine::{AccountId, Applied, Command, Refusal, Region, Timestamp, View, Writes, cluster, kind, shredding};
 
 /// A key as a backup has it. Its material is sealed under the keyring of that time.
 pub struct SavedKey(RestoreKeyCommand);
@@ -35,7 +35,7 @@ impl RestoredKey {
 
 /// The ids of the account's own keys, without those of services.
 pub fn customer_keys(view: &dyn View, account: &AccountId) -> Vec<String> {
-    let rows = replica::scan_all(view, tables::key_rows(account).as_bytes()).into_iter();
+    let rows = state_machine::scan_all(view, tables::key_rows(account).as_bytes()).into_iter();
     let records = rows.map(|(_, row)| KeyRecord::decode(row.as_slice()).expect("a row of a key is a key record"));
     records.filter(|record| record.managed_by.is_empty()).map(|record| record.key_id).collect()
 }
@@ -49,7 +49,7 @@ pub fn saved_key(view: &dyn View, account: &AccountId, name: &str) -> Option<Sav
     let materials = tables::materials(view, account, key_id).into_iter();
     let aliases = tables::aliases_of(view, account, key_id).into_iter();
     let alias = |name: String| RestoredAlias { alias: tables::alias(view, account, &name), name };
-    let grants = replica::scan_all(view, tables::grant_rows(account, key_id).as_bytes()).into_iter();
+    let grants = state_machine::scan_all(view, tables::grant_rows(account, key_id).as_bytes()).into_iter();
     Some(SavedKey(RestoreKeyCommand {
         account: account.to_string(),
         record: Some(record),
@@ -168,7 +168,7 @@ mod tests {
     use super::*;
     use crate::tests::{ACCOUNT, TestKms, context};
     use proto::kms::v1::GrantOperation;
-    use replica::DAY_MILLIS;
+    use state_machine::DAY_MILLIS;
 
     fn restore(test: &TestKms, command: &RestoreKeyCommand) -> bool {
         let applied = command.clone().apply(test.now(), &test.tables()).expect("never refused");
@@ -208,7 +208,7 @@ mod tests {
         assert_eq!(shredding::deleted(&test.tables(), &[], 9).0.len(), 1);
         assert!(restore(&test, &command));
         assert!(shredding::deleted(&test.tables(), &[], 9).0.is_empty(), "the inventory has it twice");
-        let is_alias = |row: &&replica::Row| row.0[0] != replica::Table::KmsAliases as u8;
+        let is_alias = |row: &&state_machine::Row| row.0[0] != state_machine::Table::KmsAliases as u8;
         let after = test.state();
         assert_eq!(
             after.iter().filter(is_alias).collect::<Vec<_>>(),

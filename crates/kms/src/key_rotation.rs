@@ -7,7 +7,7 @@ use crate::tables::state::RotateKeyCommand;
 use crate::tables::{self, KeyRecord, KeyState, MaterialCause, Rotation};
 use crate::{Kms, key_due, key_event, material};
 use operation::Fault;
-use replica::{AccountId, Applied, Command, DAY_MILLIS, Refusal, Timestamp, View, Writes, cluster, due, kind};
+use state_machine::{AccountId, Applied, Command, DAY_MILLIS, Refusal, Timestamp, View, Writes, cluster, due, kind};
 use std::sync::Arc;
 
 /// Generates the new material, and records the rotation. If the key does not rotate at this time any more, the command stays without

@@ -6,7 +6,7 @@ use crate::key_name::KeyPath;
 use crate::multi_region::revised;
 use crate::tables::{self, KeyRecord, KeyState, Rotation};
 use crate::{KmsError, key_due};
-use replica::{AccountId, Timestamp, View, Writes, cluster};
+use state_machine::{AccountId, Timestamp, View, Writes, cluster};
 
 /// The condition on a key's state that an operation has: a group of rows in AWS's table.
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]
@@ -112,7 +112,7 @@ pub(crate) fn arn(view: &dyn View, account: &AccountId, key_id: &str) -> String 
 mod tests {
     use super::*;
     use crate::managed_key::new_record;
-    use replica::testing::Tables;
+    use state_machine::testing::Tables;
 
     const ACCOUNT: &str = "111122223333";
     const NOW: Timestamp = Timestamp::from_millis(100);

@@ -6,7 +6,7 @@ use crate::store_failure::StoreFailure;
 use async_trait::async_trait;
 use crypto::{Secret, StoreCiphertext};
 use operation::Call;
-use replica::{AccountId, Arn};
+use state_machine::{AccountId, Arn};
 
 /// A client of custom key stores.
 #[async_trait]

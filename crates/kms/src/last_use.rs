@@ -7,7 +7,7 @@ use crate::limits::{RECORDED_USES_MAX, USE_RECORDED_SECONDS, USES_NOTED_MAX};
 use crate::tables::state::{KeyUse, RecordKeyUsesCommand};
 use crate::tables::{self, FORMAT, KeyUseRecord};
 use operation::{Call, Notes, one};
-use replica::{AccountId, Applied, Command, DAY_MILLIS, Refusal, RequestId, Timestamp, View, Writes, kind};
+use state_machine::{AccountId, Applied, Command, DAY_MILLIS, Refusal, RequestId, Timestamp, View, Writes, kind};
 
 /// The last uses that this node saw, by key id, with the owner of each key.
 pub(crate) struct Uses(Notes<String, (AccountId, KeyUseRecord)>);
@@ -64,7 +64,8 @@ impl Kms {
                 last: Some(last.clone()),
             };
             let command = RecordKeyUsesCommand { uses: uses.iter().map(message).collect() };
-            match replica::propose(&*self.host.replica, RequestId(crypto::random_bytes()), vec![], command).await {
+            match state_machine::propose(&*self.host.replica, RequestId(crypto::random_bytes()), vec![], command).await
+            {
                 Ok(_) => self.uses.0.set_recorded(uses),
                 Err(cause) => {
                     tracing::debug!(%cause, "uses of keys are not recorded yet");

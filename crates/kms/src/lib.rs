@@ -68,7 +68,7 @@ pub use sharing::is_shareable;
 pub use store_failure::StoreFailure;
 
 use operation::{Countdown, Jobs, Offers, Operations, Rate, Region, SealedRecords, Service};
-use replica::{AccountId, Machine, View};
+use state_machine::{AccountId, Machine, View};
 use std::sync::Arc;
 use tables::state::{ExamineReplicaCommand, ForgetReplicaCommand, ReportReplicaDeletionCommand, SynchronizeKeyCommand};
 

@@ -2,7 +2,7 @@
 //!
 //! Quotas: <https://docs.aws.amazon.com/kms/latest/developerguide/limits.html>
 
-use replica::DAY_MILLIS;
+use state_machine::DAY_MILLIS;
 use std::ops::RangeInclusive;
 
 /// Longest key policy, in bytes; AWS's model allows more.

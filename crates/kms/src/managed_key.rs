@@ -11,7 +11,7 @@ use crate::tables::state::{CreateManagedKeyCommand, CreateManagedKeyReply};
 use crate::tables::{self, AliasRecord, FORMAT, KeyRecord, KeyState, Rotation};
 use crate::{Kms, KmsError};
 use operation::{Call, Permit};
-use replica::{AccountId, Applied, Arn, Command, DAY_MILLIS, Refusal, Region, Timestamp, View, Writes, kind};
+use state_machine::{AccountId, Applied, Arn, Command, DAY_MILLIS, Refusal, Region, Timestamp, View, Writes, kind};
 
 /// A service that has an AWS managed key. Services of AWS that Lockstep does not have are here, too, because programs look up their
 /// aliases.
@@ -218,7 +218,7 @@ mod tests {
     use super::*;
     use crate::tables::state::NewKey;
     use access::quota::{self, Quota};
-    use replica::testing::Tables;
+    use state_machine::testing::Tables;
 
     fn command(key_id: &str) -> CreateManagedKeyCommand {
         let key = NewKey { key_id: key_id.to_owned(), sealed: vec![1], material_id: vec![2; 32], ..NewKey::default() };

@@ -9,7 +9,7 @@ use crate::tables::state::{NewKey, NewMaterial, NextMaterial};
 use crate::tables::{self, FORMAT, KeyRecord, KeyState, MaterialCause, MaterialRecord, MultiRegion};
 use crate::{Kms, KmsError, key_due};
 use crypto::RecordOwner;
-use replica::{AccountId, Region, SealedRows, Table, Timestamp, View, Writes};
+use state_machine::{AccountId, Region, SealedRows, Table, Timestamp, View, Writes};
 
 impl Kms {
     /// Generates the key's next material.
@@ -35,7 +35,7 @@ pub(crate) fn public_key(view: &dyn View, key: &Key) -> Vec<u8> {
 /// The rows of key material, which hold sealed records.
 pub(crate) fn sealed_rows() -> SealedRows {
     let epochs = |row: &[u8]| crypto::record_epoch(&decode(row).sealed).into_iter().collect();
-    SealedRows { prefix: replica::Key::cluster(Table::KmsMaterial), epochs }
+    SealedRows { prefix: state_machine::Key::cluster(Table::KmsMaterial), epochs }
 }
 
 /// The sealed records in a row of [`sealed_rows`], each with its owner.

@@ -8,7 +8,7 @@ use crate::key_event::{self, KeyEvent};
 use crate::tables::state::ExpireKeyMaterialCommand;
 use crate::tables::{self, KeyRecord, MaterialRecord};
 use operation::Fault;
-use replica::{AccountId, Applied, Command, Refusal, Timestamp, View, Writes, due, kind};
+use state_machine::{AccountId, Applied, Command, Refusal, Timestamp, View, Writes, due, kind};
 use std::sync::Arc;
 
 /// Schedules the deletion of material that expires.

@@ -8,7 +8,7 @@ use crate::key_name::KeyPath;
 use crate::tables::state::ReplicaSettings;
 use crate::tables::{KeyOrigin, KeyRecord, KeyState, MultiRegion, Replica};
 use proto::kms::v1::{MultiRegionConfiguration, MultiRegionKey, MultiRegionKeyType};
-use replica::{AccountId, DAY_MILLIS, Region, Timestamp};
+use state_machine::{AccountId, DAY_MILLIS, Region, Timestamp};
 
 impl MultiRegion {
     /// A new primary key without replicas.

@@ -7,7 +7,7 @@ use crate::tables::state::{ExamineReplicaCommand, ExamineReplicaReply};
 use crate::{Kms, KmsError, multi_region, tables};
 use access::quota::{self, Quota};
 use operation::{Call, NoRegion, RegionAnswer, ServiceError as _, apply_in};
-use replica::{Applied, Command, Partition, Refusal, Region, Timestamp, Unavailable, View, Writes, kind};
+use state_machine::{Applied, Command, Partition, Refusal, Region, Timestamp, Unavailable, View, Writes, kind};
 
 impl Kms {
     /// Applies a command in another Region.

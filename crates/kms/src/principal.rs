@@ -4,7 +4,7 @@ use crate::Kms;
 use crate::tables::Principal;
 use access::{Caller, CallerKind};
 use operation::Call;
-use replica::View;
+use state_machine::View;
 
 impl From<operation::Principal> for Principal {
     fn from(principal: operation::Principal) -> Self {

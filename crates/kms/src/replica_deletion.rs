@@ -9,7 +9,7 @@ use crate::tables::state::{ForgetReplicaCommand, ForgetReplicaReply, ReportRepli
 use crate::tables::{self, KeyRecord};
 use crate::{Kms, KmsError, key_due, limits};
 use operation::Fault;
-use replica::{AccountId, Applied, Command, Refusal, Timestamp, Unavailable, View, Writes, cluster, due, kind};
+use state_machine::{AccountId, Applied, Command, Refusal, Timestamp, Unavailable, View, Writes, cluster, due, kind};
 use std::sync::Arc;
 
 /// Schedules a report if the deleted key was a replica.

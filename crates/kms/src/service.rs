@@ -5,7 +5,7 @@ use crate::{KeyStores, KmsError};
 use access::Rates;
 use events::Recorder;
 use operation::{Call, Host, Meter, Permit, Regions};
-use replica::{Command, View};
+use state_machine::{Command, View};
 use std::sync::Arc;
 use std::sync::atomic::AtomicU64;
 

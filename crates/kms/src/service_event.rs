@@ -9,7 +9,7 @@ use crate::record_details::Detail;
 use crate::{Kms, KmsError, key_state};
 use events::{Event, Record, Resource};
 use operation::Call;
-use replica::{AccountId, Timestamp, View, cluster};
+use state_machine::{AccountId, Timestamp, View, cluster};
 
 impl Kms {
     /// Records an event such as `DeleteKey`, which is due at `due_at` in milliseconds.

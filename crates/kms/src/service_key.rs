@@ -22,7 +22,7 @@ use operation::{Call, Fault, ResourceArn};
 use prost::Message as _;
 use proto::Encoded;
 use proto::kms::v1::{KeySpec, KeyUsageType, SignRequest};
-use replica::{AccountId, Arn, Region, Timestamp, View, Writes};
+use state_machine::{AccountId, Arn, Region, Timestamp, View, Writes};
 
 /// A generated key that is not stored yet.
 pub struct DrawnKey {

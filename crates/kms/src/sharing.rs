@@ -9,7 +9,7 @@ use crate::{Kms, KmsError, key_policy, tables};
 use access::policy::PolicyText;
 use operation::share::SharedResource;
 use operation::{Call, Permit};
-use replica::{AccountId, View};
+use state_machine::{AccountId, View};
 
 /// The name of RAM's policy.
 pub(crate) const POLICY_NAME: &str = "AWS_RAM";

@@ -7,7 +7,7 @@ use crate::limits::STORE_HEALTH_SECONDS;
 use crate::tables::{self, KeyStoreRecord, KeyStoreState};
 use futures::future::join_all;
 use operation::Call;
-use replica::{AccountId, View as _, cluster};
+use state_machine::{AccountId, View as _, cluster};
 use std::sync::Arc;
 use std::sync::atomic::Ordering;
 

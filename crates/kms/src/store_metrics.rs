@@ -7,7 +7,7 @@ use crate::key::UsableKey;
 use crate::tables::KeyStoreRecord;
 use operation::Sample;
 use proto::Enumeration as _;
-use replica::{AccountId, DAY_MILLIS, Timestamp};
+use state_machine::{AccountId, DAY_MILLIS, Timestamp};
 
 impl Kms {
     /// Adds the days since an external key store got its credential.

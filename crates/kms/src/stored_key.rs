@@ -15,7 +15,7 @@ use crypto::{KeyIdentity, Secret, StoreCiphertext, store_binding};
 use custom_key_store::invalid;
 use operation::{Call, Fault, FaultKind};
 use proto::kms::v1::{CreateKeyRequest, CustomKeyStoreType, OriginType};
-use replica::{AccountId, View, Writes};
+use state_machine::{AccountId, View, Writes};
 
 /// The custom key store in which CreateKey creates a key.
 pub(crate) struct NewPlace {

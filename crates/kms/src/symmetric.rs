@@ -7,7 +7,7 @@ use crate::{Kms, KmsError, ciphertext, material, record_details, tables};
 use crypto::{KeyIdentity, Secret};
 use operation::Call;
 use proto::kms::v1::DryRunModifierType;
-use replica::{Partition, Region, View};
+use state_machine::{Partition, Region, View};
 use std::collections::BTreeMap;
 
 /// An encryption context: authenticated data that encryption and decryption must agree on.

@@ -19,8 +19,10 @@ use access::quota::{self, Quota};
 use crypto::MULTI_REGION_PREFIX;
 use operation::{Fault, FaultKind, RegionAnswer, Unsent};
 use prost::Message as _;
-use replica::due::{self, Due};
-use replica::{AccountId, Applied, Command, Refusal, Region, Timestamp, Unavailable, View, Writes, cluster, kind};
+use state_machine::due::{self, Due};
+use state_machine::{
+    AccountId, Applied, Command, Refusal, Region, Timestamp, Unavailable, View, Writes, cluster, kind,
+};
 use std::sync::Arc;
 
 /// Updates the outdated related keys.

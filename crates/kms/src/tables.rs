@@ -1,7 +1,7 @@
 //! The records of this service, and their row keys.
 
 use prost::Message as _;
-use replica::{AccountId, Arn, Key, KeyReader, Table, View, Writes, get_message, scan_all};
+use state_machine::{AccountId, Arn, Key, KeyReader, Table, View, Writes, get_message, scan_all};
 use std::collections::{BTreeMap, BTreeSet};
 use std::slice::ChunksExact;
 
@@ -175,13 +175,13 @@ pub(crate) fn key_id_of_row(row: &[u8]) -> String {
 
 /// The names of a key's aliases.
 pub(crate) fn aliases_of(view: &dyn View, account: &AccountId, key_id: &str) -> Vec<String> {
-    let rows = replica::scan_all(view, key_alias_rows(account, key_id).as_bytes());
+    let rows = state_machine::scan_all(view, key_alias_rows(account, key_id).as_bytes());
     rows.iter().map(|(row, _)| alias_name_of_key_row(row)).collect()
 }
 
 /// The versions of a key's material.
 pub(crate) fn material_versions(view: &dyn View, account: &AccountId, key_id: &str) -> Vec<u32> {
-    let rows = replica::scan_all(view, material_rows(account, key_id).as_bytes());
+    let rows = state_machine::scan_all(view, material_rows(account, key_id).as_bytes());
     rows.iter().map(|(row, _)| key_of_material_row(row).2).collect()
 }
 
@@ -342,7 +342,7 @@ pub(crate) fn key_store(view: &(impl View + ?Sized), account: &AccountId, store_
 /// All custom key stores of the account, by id.
 pub(crate) fn key_stores(view: &(impl View + ?Sized), account: &AccountId) -> Vec<KeyStoreRecord> {
     let decode = |(_, value): (_, Vec<u8>)| KeyStoreRecord::decode(&*value).expect("a row of key stores is one");
-    replica::scan_all(view, key_store_rows(account).as_bytes()).into_iter().map(decode).collect()
+    state_machine::scan_all(view, key_store_rows(account).as_bytes()).into_iter().map(decode).collect()
 }
 
 /// The custom key stores of all accounts.
@@ -351,7 +351,7 @@ pub(crate) fn all_key_stores(view: &(impl View + ?Sized)) -> Vec<(AccountId, Key
         let account = account_of_store_row(&row).parse().expect("a row of key stores names its account");
         (account, KeyStoreRecord::decode(&*value).expect("a row of key stores is one"))
     };
-    replica::scan_all(view, Key::cluster(Table::KmsKeyStores).as_bytes()).into_iter().map(decode).collect()
+    state_machine::scan_all(view, Key::cluster(Table::KmsKeyStores).as_bytes()).into_iter().map(decode).collect()
 }
 
 /// Sets the record of a custom key store. A replaced secret is evicted from the caches of all nodes.

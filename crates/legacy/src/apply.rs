@@ -3,19 +3,19 @@
 use crate::transaction::{Transaction, refusal, setting_row};
 use crate::{MigrateTables, cluster, iam, kms, outcomes, secrets, ssm};
 use prost::Message;
-use replica::cluster::{Birth, KeyringRecord};
-use replica::reset::Reset;
-use replica::{
+use state_machine::cluster::{Birth, KeyringRecord};
+use state_machine::reset::Reset;
+use state_machine::{
     Applied, AppliedEntry, Command, Envelope, Malformed, Outcome, Predecessor, Proposal, Refusal, Timestamp, View,
     Writes, access_version, kind,
 };
 
-/// For [`replica::Machine::succeed`].
+/// For [`state_machine::Machine::succeed`].
 pub const PREDECESSOR: Predecessor = Predecessor { handles, apply };
 
 /// Returns true for tables of the legacy release that are not migrated yet.
 pub fn is_legacy(view: &(impl View + ?Sized)) -> bool {
-    replica::cluster::keyring(view).is_some_and(|keyring| lacks_epochs(&keyring))
+    state_machine::cluster::keyring(view).is_some_and(|keyring| lacks_epochs(&keyring))
 }
 
 /// Every later release records the epochs of the keyring, from the bootstrap on.
@@ -24,7 +24,7 @@ fn lacks_epochs(keyring: &KeyringRecord) -> bool {
 }
 
 fn handles(proposal: &Proposal, view: &dyn View) -> bool {
-    match replica::cluster::keyring(view) {
+    match state_machine::cluster::keyring(view) {
         Some(keyring) => lacks_epochs(&keyring),
         // A new node replays the log from its first entry.
         None if proposal.kind == kind::BIRTH => {

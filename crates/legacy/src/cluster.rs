@@ -5,8 +5,8 @@ use crate::messages::node::{
     AdmitNodeReply, IncarnationRecord, NodeRecord, RemoveNode, RestoreCluster, RestoreClusterReply, TokenRecord,
 };
 use crate::transaction::{Transaction, decode, ensure, refusal, setting_row};
-use replica::cluster::{self, KeyringRecord};
-use replica::{Key, Refusal, Table, View, scan_lazily};
+use state_machine::cluster::{self, KeyringRecord};
+use state_machine::{Key, Refusal, Table, View, scan_lazily};
 use std::iter::successors;
 
 // Refusals.

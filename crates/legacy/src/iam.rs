@@ -6,7 +6,7 @@ use crate::messages::iam::{
 };
 use crate::transaction::{FORMAT, Transaction, ensure, refusal};
 use access::quota::{self, Profile, Quota};
-use replica::{AccountId, Key, Refusal, Table, access_version, scan_lazily};
+use state_machine::{AccountId, Key, Refusal, Table, access_version, scan_lazily};
 
 // Refusals.
 const ACCESS_KEY_EXISTS: u32 = 1;

@@ -12,7 +12,7 @@ use crate::transaction::{
     FORMAT, TAGS_MAX, Transaction, decode, due_row, ensure, merge_tags, parse_account, refusal, retry,
 };
 use access::quota::Quota;
-use replica::{AccountId, DAY_MILLIS, Key, KeyReader, MINUTE_MILLIS, Refusal, Table, scan_lazily};
+use state_machine::{AccountId, DAY_MILLIS, Key, KeyReader, MINUTE_MILLIS, Refusal, Table, scan_lazily};
 
 // Commands of the due queue.
 pub(crate) const DELETE_KEY: u32 = 209;

@@ -6,8 +6,8 @@ use crate::messages::secretsmanager::SecretRecord;
 use crate::messages::ssm::ParameterRecord;
 use crate::transaction::{Transaction, decode, parse_account, setting_row};
 use crate::{MigrateTables, cluster, is_legacy, key_policy, outcomes, ssm};
-use replica::cluster::KeyringRecord;
-use replica::{
+use state_machine::cluster::KeyringRecord;
+use state_machine::{
     AccountId, Applied, Command, Key, KeyReader, Partition, Refusal, Table, Timestamp, View, Writes, kind, scan_lazily,
 };
 
@@ -32,7 +32,7 @@ impl Command for MigrateTables {
 
 /// Each legacy version of the keyring added one epoch, and none was retired. Afterwards [`is_legacy`] is false.
 fn record_epochs(tx: &mut Transaction<'_>) {
-    let keyring = replica::cluster::keyring(tx.view).expect("legacy tables have a keyring");
+    let keyring = state_machine::cluster::keyring(tx.view).expect("legacy tables have a keyring");
     let newest_epoch = keyring.version.try_into().expect("an epoch has 32 bits");
     let keyring = KeyringRecord { newest_epoch, oldest_epoch: 1, sealing_since: tx.at, ..keyring };
     tx.writes.put_message(setting_row("keyring"), &keyring);
@@ -55,7 +55,7 @@ fn number_identity_changes(tx: &mut Transaction<'_>) {
 }
 
 fn rewrite_key_policies(tx: &mut Transaction<'_>) {
-    let partition = Partition::of(&replica::cluster::region(tx.view));
+    let partition = Partition::of(&state_machine::cluster::region(tx.view));
     for (row, value) in scan_lazily(tx.view, Key::cluster(Table::KmsKeys)) {
         let mut key: KeyRecord = decode(&value);
         if !key.policy.is_empty() {

@@ -1,7 +1,7 @@
 //! The legacy table of outcomes: rows by request id, an index by time, and a count.
 
 use crate::transaction::{Transaction, decode};
-use replica::{
+use state_machine::{
     Key, KeyReader, MINUTE_MILLIS, Outcome, Overlay, RequestId, Table, Timestamp, View, Writes, deduplication,
     get_message, get_number, scan_lazily,
 };

@@ -7,7 +7,7 @@ use crate::messages::secretsmanager::{
 };
 use crate::transaction::{FORMAT, TAGS_MAX, Transaction, due_row, ensure, merge_tags, parse_account, refusal, retry};
 use access::quota::Quota;
-use replica::{AccountId, DAY_MILLIS, Key, Refusal, Table};
+use state_machine::{AccountId, DAY_MILLIS, Key, Refusal, Table};
 
 /// The command of the due queue.
 pub(crate) const REMOVE_SECRET: u32 = 405;

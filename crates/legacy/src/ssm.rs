@@ -7,7 +7,7 @@ use crate::messages::ssm::{
 };
 use crate::transaction::{FORMAT, TAGS_MAX, Transaction, ensure, merge_tags, parse_account, refusal, retry};
 use access::quota::{self, Quota};
-use replica::{AccountId, Key, Overlay, Refusal, Table, Writes, get_message, scan_lazily};
+use state_machine::{AccountId, Key, Overlay, Refusal, Table, Writes, get_message, scan_lazily};
 
 // Refusals.
 const ALREADY_EXISTS: u32 = 1;

@@ -2,7 +2,7 @@
 
 use access::quota::{self, Quota};
 use prost::Message;
-use replica::{AccountId, Key, Refusal, Table, View, Writes, get_message};
+use state_machine::{AccountId, Key, Refusal, Table, View, Writes, get_message};
 
 /// The format of every legacy record.
 pub(crate) const FORMAT: u32 = 1;

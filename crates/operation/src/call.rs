@@ -2,7 +2,7 @@
 
 use crate::Details;
 use access::{Caller, CallerKind, Conditions, ResourceArn, ResourceType, VpcEndpoint, X509Signature, one};
-use replica::{AccountId, Arn, Attempt, Partition, Region, RequestId, Timestamp, View, cluster};
+use state_machine::{AccountId, Arn, Attempt, Partition, Region, RequestId, Timestamp, View, cluster};
 use std::net::IpAddr;
 use std::sync::Arc;
 use uuid::Uuid;

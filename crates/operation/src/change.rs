@@ -3,7 +3,7 @@
 
 use crate::{Call, Host, ServiceError};
 use access::{CallerKind, Permit};
-use replica::{Command, ProposeError, RequestId, Unavailable, View};
+use state_machine::{Command, ProposeError, RequestId, Unavailable, View};
 use std::future::{Future, ready};
 
 /// Decisions for one change, before the caller gets an error about concurrent changes.
@@ -58,7 +58,7 @@ impl Host {
         permit: Permit,
         command: C,
     ) -> Result<C::Reply, E> {
-        let result = replica::propose(&*self.replica, call.attempt, permit.into_access(), command).await?;
+        let result = state_machine::propose(&*self.replica, call.attempt, permit.into_access(), command).await?;
         result.map_err(|refusal| E::of_refusal(&refusal))
     }
 
@@ -67,7 +67,8 @@ impl Host {
     /// # Errors
     /// The refusal of apply, or the failure of the proposal.
     pub async fn propose_without_call<C: Command, E: ServiceError>(&self, command: C) -> Result<C::Reply, E> {
-        let result = replica::propose(&*self.replica, RequestId(crypto::random_bytes()), Vec::new(), command).await?;
+        let result =
+            state_machine::propose(&*self.replica, RequestId(crypto::random_bytes()), Vec::new(), command).await?;
         result.map_err(|refusal| E::of_refusal(&refusal))
     }
 
@@ -109,7 +110,7 @@ impl Host {
         let (mut decided, mut attempt, mut reauthorized) = (first, 1, 1);
         loop {
             let (permit, command, kept) = prepare(decided).await?;
-            match replica::propose(&*self.replica, call.attempt, permit.into_access(), command).await {
+            match state_machine::propose(&*self.replica, call.attempt, permit.into_access(), command).await {
                 Ok(Ok(reply)) => return Ok((kept, reply)),
                 Ok(Err(refusal)) if refusal.starts_over && attempt < ATTEMPTS_MAX => attempt += 1,
                 Ok(Err(refusal)) => return Err(E::of_refusal(&refusal)),
@@ -138,7 +139,7 @@ impl Host {
         let mut decided = first;
         for _ in 1..REAUTHORIZED_ATTEMPTS_MAX {
             let (permit, command) = decided;
-            match replica::propose(&*self.replica, call.attempt, permit.into_access(), command).await {
+            match state_machine::propose(&*self.replica, call.attempt, permit.into_access(), command).await {
                 Err(ProposeError::Reauthorize) => {}
                 Ok(Err(refusal)) if refusal.starts_over => {}
                 ended => return ended?.map_err(|refusal| E::of_refusal(&refusal)),

@@ -1,6 +1,6 @@
 //! Metrics that count the time until a resource expires. They are computed when they are read, and are not stored.
 
-use replica::{AccountId, Timestamp, View};
+use state_machine::{AccountId, Timestamp, View};
 
 /// A metric of CloudWatch whose value at any time follows from the end of a resource.
 #[derive(Debug, Clone, PartialEq, Eq)]

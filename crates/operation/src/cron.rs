@@ -4,7 +4,7 @@
 
 use chrono::{DateTime, Utc};
 use croner::parser::CronParser;
-use replica::Timestamp;
+use state_machine::Timestamp;
 
 pub use croner::Cron;
 

@@ -1,7 +1,7 @@
 //! Errors of services. Each variant contains everything about its error.
 
 use crate::Fault;
-use replica::{ProposeError, Refusal, Unavailable};
+use state_machine::{ProposeError, Refusal, Unavailable};
 
 /// An error of a service. Derived:
 ///

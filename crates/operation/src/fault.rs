@@ -1,6 +1,6 @@
 //! An AWS error, ready for the response.
 
-use replica::{ProposeError, Unavailable};
+use state_machine::{ProposeError, Unavailable};
 
 /// The kind of an error. It determines the HTTP status and the gRPC status.
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]

@@ -2,7 +2,7 @@
 
 use async_trait::async_trait;
 use crypto::Secret;
-use replica::AccountId;
+use state_machine::AccountId;
 
 /// The functions that requests name by AWS Lambda ARNs.
 #[async_trait]

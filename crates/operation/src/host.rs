@@ -3,7 +3,7 @@
 use crate::{Call, tag};
 use access::{Authority, Conditions, Denied, Permit, Question, Resource, ResourceArn, Tag};
 use crypto::Vault;
-use replica::{Arn, Replica, Unavailable, View, cluster};
+use state_machine::{Arn, Replica, Unavailable, View, cluster};
 use std::sync::Arc;
 
 /// Replicated state, authorization and keys.

@@ -1,7 +1,7 @@
 //! Ids of new resources and of events.
 
-use replica::Region;
-use replica::event_log::EventRecord;
+use state_machine::Region;
+use state_machine::event_log::EventRecord;
 use uuid::Uuid;
 
 /// A random UUID, version 4.

@@ -4,8 +4,8 @@
 use crate::{Call, Fault};
 use access::{Caller, CallerKind};
 use futures::FutureExt as _;
-use replica::due::Due;
-use replica::{Command, Partition, Region, Timestamp, View};
+use state_machine::due::Due;
+use state_machine::{Command, Partition, Region, Timestamp, View};
 use std::collections::{BTreeMap, BTreeSet};
 use std::future::Future;
 use std::panic::AssertUnwindSafe;
@@ -179,7 +179,7 @@ impl Jobs {
         self.catching_up.contains(&kind)
     }
 
-    /// Marks a due `C` as one that destroys data. It waits while the cluster's time is in doubt: see [`replica::trusted_time`].
+    /// Marks a due `C` as one that destroys data. It waits while the cluster's time is in doubt: see [`state_machine::trusted_time`].
     pub fn mark_irreversible<C: Command>(&mut self) {
         self.irreversible.insert(C::KIND);
     }

@@ -43,8 +43,8 @@ pub use notes::Notes;
 pub use offer::{Body, Listing, Offer, Offers, Prepared, offers};
 pub use principal::{AcceptedPolicy, Principal, policy_for_account};
 pub use regions::{NoRegion, RegionAnswer, RegionCommand, RegionFailure, Regions, apply_in, receive};
-pub use replica::{Applied, Command, ProposeError, Refusal, Region, Timestamp, Unavailable, View, Writes};
 pub use service::{Declared, Operations, RecordsOf, Running, SealedRecords, Service};
+pub use state_machine::{Applied, Command, ProposeError, Refusal, Region, Timestamp, Unavailable, View, Writes};
 
 // The derived code refers to this crate by name, also in its own tests.
 #[cfg(test)]

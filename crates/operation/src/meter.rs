@@ -2,7 +2,7 @@
 
 use crate::{Call, Fault};
 use proto::Encoded;
-use replica::AccountId;
+use state_machine::AccountId;
 use std::time::Duration;
 
 /// An answered call of an authenticated caller.

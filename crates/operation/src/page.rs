@@ -4,7 +4,7 @@
 
 use crate::Host;
 use crypto::{CryptoError, Vault};
-use replica::{Key, Row, View};
+use state_machine::{Key, Row, View};
 
 /// Rows of one page.
 pub struct Page {
@@ -78,8 +78,8 @@ pub fn read(view: &dyn View, prefix: &Key, from: &[u8], limit: usize) -> Page {
 #[cfg(test)]
 mod tests {
     use super::*;
-    use replica::testing::Tables;
-    use replica::{Table, Writes};
+    use state_machine::testing::Tables;
+    use state_machine::{Table, Writes};
 
     #[test]
     fn the_size_of_a_page_is_bounded() {

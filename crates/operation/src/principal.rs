@@ -5,7 +5,7 @@
 
 use crate::{Call, Host};
 use access::policy::{Malformed, Policy, PolicyKind, PolicyText};
-use replica::{AccountId, Arn, Partition, View};
+use state_machine::{AccountId, Arn, Partition, View};
 
 /// An existing principal.
 #[derive(Debug, Clone, PartialEq, Eq)]

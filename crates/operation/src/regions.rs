@@ -9,7 +9,7 @@ use access::{Caller, Rights};
 use async_trait::async_trait;
 use crypto::Vault;
 use futures::future::BoxFuture;
-use replica::{Command, Outcome, Proposal, Refusal, Region, Replica, RequestId, Unavailable, View};
+use state_machine::{Command, Outcome, Proposal, Refusal, Region, Replica, RequestId, Unavailable, View};
 use std::sync::Arc;
 use std::time::Duration;
 

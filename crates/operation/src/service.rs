@@ -3,7 +3,7 @@
 use crate::{Call, Countdown, CountdownsOf, Fault, Jobs, Offers};
 use access::{Rate, RateOf};
 use crypto::RecordOwner;
-use replica::{AccountId, Machine, Region, SealedRows, View};
+use state_machine::{AccountId, Machine, Region, SealedRows, View};
 use std::sync::Arc;
 
 /// A service. The trait contains everything that other crates need, so that nothing can be forgotten.

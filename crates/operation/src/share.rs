@@ -5,7 +5,7 @@
 //! <https://docs.aws.amazon.com/ram/latest/userguide/getting-started-how-works.html>
 
 use crate::Principal;
-use replica::{AccountId, Arn, Key, KeyReader, Region, Table, Timestamp, View, Writes, access_version, scan_all};
+use state_machine::{AccountId, Arn, Key, KeyReader, Region, Table, Timestamp, View, Writes, access_version, scan_all};
 use std::collections::BTreeSet;
 
 /// A shareable resource.
@@ -209,7 +209,7 @@ fn quoted<'a>(texts: impl Iterator<Item = &'a str>) -> String {
 #[cfg(test)]
 mod tests {
     use super::*;
-    use replica::testing::Tables;
+    use state_machine::testing::Tables;
 
     const OWNER: &str = "111122223333";
     const OTHER: &str = "444455556666";

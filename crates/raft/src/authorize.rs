@@ -1,7 +1,7 @@
 //! Authorization of peers: the certificate, the header of the call and the membership must agree.
 
 use crate::{Caller, CallerStatus, Node, wire};
-use replica::NodeId;
+use state_machine::NodeId;
 use tonic::Status;
 
 /// The kind of a call decides which members may make it.

@@ -4,7 +4,7 @@
 //! carry the sender's clock, which gives the offset of each peer.
 
 use crate::limits::{CLOCK_HEARD_MAX, CLOCK_SKEW_MAX, PEER_HEARD_MAX};
-use replica::Clock;
+use state_machine::Clock;
 use std::collections::{BTreeMap, BTreeSet};
 use std::sync::{Arc, Mutex, PoisonError};
 use std::time::Duration;
@@ -145,7 +145,7 @@ fn median(ahead: &mut [i64]) -> i64 {
 #[cfg(test)]
 mod tests {
     use super::*;
-    use replica::Timestamp;
+    use state_machine::Timestamp;
     use std::sync::atomic::{AtomicU64, Ordering};
 
     struct Fixed;

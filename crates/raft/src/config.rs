@@ -1,7 +1,7 @@
 //! Configuration of a node.
 
 use crate::{ClusterId, Fatal, Incarnation, Member, Transport};
-use replica::{Clock, Machine};
+use state_machine::{Clock, Machine};
 use std::sync::Arc;
 use std::time::Duration;
 use store::Engine;

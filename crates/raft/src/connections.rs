@@ -7,7 +7,7 @@ use crate::limits::{CONNECT_TIME_MAX, LATE_ANSWERS_MAX, MESSAGE_BYTES_MAX, RECON
 use crate::wire::raft_peer_client::RaftPeerClient;
 use crate::{ClusterId, Config, Connection, Incarnation, Member, PeerName, Transport, wire};
 use hyper_util::rt::TokioIo;
-use replica::NodeId;
+use state_machine::NodeId;
 use std::collections::BTreeMap;
 use std::error::Error;
 use std::io;

@@ -2,7 +2,7 @@
 
 use crate::consensus::Observed;
 use crate::limits::RETRY_PAUSE;
-use replica::Unavailable;
+use state_machine::Unavailable;
 use std::sync::Arc;
 use std::time::Duration;
 use tokio::sync::{OwnedSemaphorePermit, Semaphore, watch};

@@ -1,6 +1,6 @@
 //! Consensus: openraft and the network between nodes. Proposals, read barriers, membership, forwarding between nodes.
 //!
-//! The only crate that names openraft. Commands are opaque bytes that a [`replica::Machine`] applies. Log and tables are bytes in
+//! The only crate that names openraft. Commands are opaque bytes that a [`state_machine::Machine`] applies. Log and tables are bytes in
 //! a [`store::Engine`].
 
 mod authorize;

@@ -1,7 +1,7 @@
 //! The identity of a node: its entry in the membership, and its name in certificates.
 
-use replica::NodeId;
 use rustls_pki_types::CertificateDer;
+use state_machine::NodeId;
 use std::fmt;
 use std::str::FromStr;
 use x509_parser::extensions::GeneralName;

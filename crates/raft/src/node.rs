@@ -10,7 +10,7 @@ use crate::view::EngineView;
 use crate::{Config, DiskSpace, Member, Parts, PeerProgress, Role, Status, Voters, disk_space};
 use async_trait::async_trait;
 use futures::future::BoxFuture;
-use replica::{NodeId, Outcome, Proposal, Replica, Unavailable, View};
+use state_machine::{NodeId, Outcome, Proposal, Replica, Unavailable, View};
 use std::collections::{BTreeMap, BTreeSet};
 use std::sync::{Arc, Mutex, PoisonError, Weak};
 use std::time::Duration;

@@ -7,7 +7,7 @@ use crate::limits::COMMAND_BYTES_MAX;
 use crate::wire::propose_result::Result as R;
 use crate::{Node, Role, disk_space, wire};
 use futures::future::join_all;
-use replica::{DryRun, Envelope, NodeId, Outcome, Proposal, Replica as _, Timestamp, Unavailable, View};
+use state_machine::{DryRun, Envelope, NodeId, Outcome, Proposal, Replica as _, Timestamp, Unavailable, View};
 use std::panic::{AssertUnwindSafe, catch_unwind};
 use tokio::time::{Instant, timeout_at};
 use tracing::Instrument as _;

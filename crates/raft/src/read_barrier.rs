@@ -6,7 +6,7 @@ use crate::leader_wait::LeaderWait;
 use crate::limits::READ_ROUND_TIME_MAX;
 use crate::rounds::Rounds;
 use crate::{Node, Role, wire};
-use replica::{NodeId, Unavailable};
+use state_machine::{NodeId, Unavailable};
 use std::sync::Arc;
 use tokio::time::{Instant, timeout, timeout_at};
 use tracing::Instrument as _;

@@ -1,5 +1,5 @@
 //! The revisions of this node's tables: a number for each kind of [`SharedRows`], which rises when such rows change. That of
-//! [`SharedRows::Authorization`] is the auth revision: see [`View::auth_revision`](replica::View::auth_revision).
+//! [`SharedRows::Authorization`] is the auth revision: see [`View::auth_revision`](state_machine::View::auth_revision).
 //!
 //! No lock covers a commit and a number together. So the number is raised before and after each commit that changes such rows.
 //! A view gets a revision only if the number was even and unchanged while the view was taken. A view taken during such a commit has
@@ -8,7 +8,7 @@
 //! Nearly every call reads rows that other calls have just read, and many of them do not exist. So views of the newest revision share
 //! the rows that they read.
 
-use replica::SharedRows;
+use state_machine::SharedRows;
 use std::array;
 use std::collections::{BTreeSet, HashMap};
 use std::sync::atomic::{AtomicU64, Ordering};
@@ -122,7 +122,7 @@ impl Drop for Change {
 #[cfg(test)]
 mod tests {
     use super::*;
-    use replica::{Key, Table};
+    use state_machine::{Key, Table};
 
     #[test]
     fn a_view_taken_during_a_change_has_no_revision() {

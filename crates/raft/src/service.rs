@@ -5,7 +5,7 @@ use crate::limits::MESSAGE_BYTES_MAX;
 use crate::wire::raft_peer_server::{RaftPeer, RaftPeerServer};
 use crate::{Caller, Node, NodeSlot, wire};
 use futures::StreamExt as _;
-use replica::NodeId;
+use state_machine::NodeId;
 use std::sync::Arc;
 use std::time::Duration;
 use tokio_stream::wrappers::ReceiverStream;

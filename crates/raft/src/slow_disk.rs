@@ -6,7 +6,7 @@
 
 use crate::Node;
 use crate::limits::{SLOW_DISK_LOOKS, SLOW_DISK_PAUSE};
-use replica::NodeId;
+use state_machine::NodeId;
 use std::collections::VecDeque;
 use std::sync::{Mutex, MutexGuard, PoisonError};
 use std::time::{Duration, Instant};

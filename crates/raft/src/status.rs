@@ -2,7 +2,7 @@
 
 use crate::Member;
 use crate::limits::PEER_HEARD_MAX;
-use replica::NodeId;
+use state_machine::NodeId;
 use std::collections::{BTreeMap, BTreeSet};
 use std::time::Duration;
 

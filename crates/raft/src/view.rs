@@ -1,8 +1,8 @@
-//! Implements [`replica::View`] on the engine's tables.
+//! Implements [`state_machine::View`] on the engine's tables.
 
 use crate::Fatal;
 use crate::revisions::ViewRevisions;
-use replica::{Key, Row, View};
+use state_machine::{Key, Row, View};
 use store::TableView;
 
 /// A view that ends the process on read errors.
@@ -34,7 +34,7 @@ impl View for EngineView<'_> {
     }
 
     fn get_many(&self, keys: &[Key]) -> Vec<Option<Vec<u8>>> {
-        if self.revisions.is_some() && keys.iter().any(|key| replica::is_under_auth_revision(key.as_bytes())) {
+        if self.revisions.is_some() && keys.iter().any(|key| state_machine::is_under_auth_revision(key.as_bytes())) {
             return keys.iter().map(|key| self.get(key.as_bytes())).collect();
         }
         let keys: Vec<&[u8]> = keys.iter().map(Key::as_bytes).collect();

@@ -8,9 +8,9 @@ use crate::tables::{FORMAT, PrincipalRecord, ShareRecord};
 use crate::{Ram, permission};
 use access::policy::items;
 use operation::Call;
-use replica::View;
 use serde_json::Value;
 use ssm::ParameterPolicy;
+use state_machine::View;
 
 impl Ram {
     /// The shares derived from the policies of the account's parameters.

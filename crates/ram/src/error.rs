@@ -4,7 +4,7 @@
 
 use access::{Denied, TagRule};
 use operation::{Fault, FaultKind, ServiceError};
-use replica::ProposeError;
+use state_machine::ProposeError;
 
 /// Why a call of this service failed.
 #[derive(Debug, Clone, PartialEq, thiserror::Error, ServiceError)]

@@ -11,7 +11,7 @@ use access::{Denied, ResourcePolicy};
 use operation::{Call, Conditions, Permit, Resource, ResourceArn, ResourceType, one};
 use proto::ram::v1::{ResourceShareInvitation, ResourceShareInvitationStatus};
 use proto::timestamp;
-use replica::{AccountId, Applied, Arn, Command, Refusal, Region, Timestamp, View, Writes, due, kind};
+use state_machine::{AccountId, Applied, Arn, Command, Refusal, Region, Timestamp, View, Writes, due, kind};
 
 /// The ARN of an invitation to a share of `owner`.
 fn arn(region: &Region, owner: &AccountId, invitation_id: &str) -> ResourceArn {

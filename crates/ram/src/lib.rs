@@ -22,7 +22,7 @@ use error::RamError;
 pub use service::Ram;
 
 use operation::{Offers, Operations, Service};
-use replica::Machine;
+use state_machine::Machine;
 use std::sync::Arc;
 
 impl Service for Ram {

@@ -9,8 +9,8 @@
 use crate::RamError;
 use crate::resource::ResourceType;
 use proto::ram::v1::{PermissionFeatureSet, PermissionType, ResourceSharePermissionSummary};
-use replica::Partition;
 use serde_json::{Value, json};
+use state_machine::Partition;
 
 /// An AWS managed permission.
 #[derive(Debug, PartialEq, Eq)]

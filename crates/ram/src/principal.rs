@@ -7,7 +7,7 @@ use crate::tables::state::{InvitationState, PrincipalRecord};
 use crate::{Ram, RamError, resource, tables};
 use operation::share::Recipient;
 use operation::{Call, Principal};
-use replica::View;
+use state_machine::View;
 
 impl Ram {
     /// The principals in a request, each with a new invitation. If `internal`, only principals of the owner's

@@ -9,7 +9,7 @@ use crate::tables::state::NewResource;
 use crate::{Ram, RamError, permission};
 use operation::share::SharedResource;
 use operation::{Call, Fault, Permit};
-use replica::{Arn, View};
+use state_machine::{Arn, View};
 
 /// A type of resource.
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]

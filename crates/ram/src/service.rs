@@ -5,8 +5,8 @@ use crate::{RamError, tables};
 use acmpca::AcmPca;
 use kms::Kms;
 use operation::{Call, Conditions, Host, Permit, Resource, one, tag};
-use replica::{Command, View};
 use ssm::Ssm;
+use state_machine::{Command, View};
 use std::sync::Arc;
 
 /// The Resource Access Manager of one cluster.

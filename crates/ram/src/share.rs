@@ -12,7 +12,7 @@ use proto::ram::v1::{
     ResourceShareAssociationStatus, ResourceShareAssociationType, ResourceShareFeatureSet, ResourceShareStatus,
 };
 use proto::timestamp;
-use replica::{AccountId, Arn, Refusal, Region, Timestamp, View};
+use state_machine::{AccountId, Arn, Refusal, Region, Timestamp, View};
 
 /// A share.
 #[derive(Debug, Clone)]

@@ -2,7 +2,7 @@
 
 use operation::share::ShareId;
 use prost::Message as _;
-use replica::{
+use state_machine::{
     AccountId, Key, Table, Timestamp, View, Writes, access_version, due, get_message, scan_lazily, table_size,
 };
 

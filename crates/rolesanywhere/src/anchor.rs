@@ -10,7 +10,7 @@ use pki::Certificate;
 use proto::acmpca::v1::CertificateAuthorityStatus as Status;
 use proto::rolesanywhere::v1::{Source, SourceData, TrustAnchorDetail, TrustAnchorType};
 use proto::timestamp;
-use replica::View;
+use state_machine::View;
 
 impl RolesAnywhere {
     /// Reads the source of a request.

@@ -8,7 +8,7 @@ use crate::tables::state::Profile;
 use crate::{PRINCIPAL, RolesAnywhere};
 use access::{Caller, Certified, Presented, ResourceArn, ResourceType, ServiceSession, Session, TrustAnchors};
 use operation::Call;
-use replica::{AccountId, Arn, Timestamp, View, cluster};
+use state_machine::{AccountId, Arn, Timestamp, View, cluster};
 use x509_parser::prelude::{FromDer as _, X509Certificate};
 
 impl TrustAnchors for RolesAnywhere {

@@ -19,7 +19,7 @@ use error::TrustError;
 pub use service::RolesAnywhere;
 
 use operation::{Offers, Operations, Service};
-use replica::Machine;
+use state_machine::Machine;
 use std::sync::Arc;
 
 /// The service in trust policies.

@@ -8,7 +8,7 @@ use access::policy::{Policy, PolicyKind};
 use operation::{Call, Resource, ResourceArn, ResourceType, one};
 use proto::rolesanywhere::v1::{ProfileDetail, TipConfiguration, TipStatus};
 use proto::timestamp;
-use replica::{Arn, View};
+use state_machine::{Arn, View};
 
 impl RolesAnywhere {
     /// Checks a new or changed profile. The caller must be able to pass all of its roles, because any change can widen their use.

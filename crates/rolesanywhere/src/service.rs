@@ -6,7 +6,7 @@ use crate::tables::{self, DeleteResourceCommand, FORMAT, Kind, PutResourceComman
 use acmpca::AcmPca;
 use operation::{Call, Conditions, Host, Permit, Resource, ResourceArn, page, tag};
 use proto::rolesanywhere::v1::Tag;
-use replica::{Command, View, feature_level};
+use state_machine::{Command, View, feature_level};
 use std::sync::{Arc, Mutex, PoisonError};
 
 /// The IAM Roles Anywhere of one cluster.

@@ -4,7 +4,7 @@ use crate::TrustError;
 use access::ResourceType;
 use acmpca::trust_anchors::anchored_key_rows;
 use prost::Message as _;
-use replica::{
+use state_machine::{
     AccountId, Applied, Command, Key, Refusal, Table, Timestamp, View, Writes, access_version, feature_level,
     get_message, kind, scan_lazily,
 };
@@ -143,7 +143,7 @@ mod tests {
     use super::state::{Anchor, AnchorCertificate, Crl, Mappings, Profile};
     use super::*;
     use expect_test::expect;
-    use replica::testing::Tables;
+    use state_machine::testing::Tables;
 
     const ACCOUNT: &str = "111122223333";
 

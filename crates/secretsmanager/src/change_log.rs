@@ -4,8 +4,8 @@ use crate::secret_id::arn_of_record;
 use crate::tables::state::Version;
 use crate::tables::{Order, SecretRecord};
 use prost::Message as _;
-use replica::event_log::{EventRecord, WATCH_BUS};
-use replica::{AccountId, KeyReader, Table, Timestamp, View, Write, Writes, cluster, feature_level, get_message};
+use state_machine::event_log::{EventRecord, WATCH_BUS};
+use state_machine::{AccountId, KeyReader, Table, Timestamp, View, Write, Writes, cluster, feature_level, get_message};
 use std::collections::BTreeMap;
 
 /// The source of the events. Their detail type is the operation, and their one resource the secret.

@@ -16,7 +16,7 @@ use crate::{SecretsError, SecretsManager};
 use access::{Caller, CallerKind, Denied};
 use operation::{Call, Fault};
 use prost::Message as _;
-use replica::{
+use state_machine::{
     AccountId, Applied, Arn, Command, Partition, Refusal, Timestamp, View, Writes, cluster, due, feature_level, kind,
 };
 use std::borrow::Cow;

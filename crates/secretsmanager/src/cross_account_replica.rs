@@ -10,8 +10,8 @@ use crate::tables::state::{AccountReplica, Association};
 use crate::tables::{self, SecretRecord};
 use operation::{Call, ResourceArn, ResourceType};
 use proto::secretsmanager::v1::{CrossAccountPrimaryType, CrossAccountReplicaEntry, StatusType};
-use replica::{AccountId, Arn, Timestamp, View, Writes, access_version, cluster, feature_level};
 use serde_json::json;
+use state_machine::{AccountId, Arn, Timestamp, View, Writes, access_version, cluster, feature_level};
 
 /// The action on a replica that lets its primary secret's account write it.
 pub(crate) const ACCEPT: &str = "secretsmanager:AcceptCrossAccountReplication";

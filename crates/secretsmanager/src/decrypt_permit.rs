@@ -11,7 +11,7 @@ use crate::tables::{self, SecretRecord};
 use crate::{SecretsError, SecretsManager, stages};
 use operation::{Call, Region, ResourceArn, one};
 use proto::secretsmanager::v1::GetSecretValueRequest;
-use replica::{AccountId, View};
+use state_machine::{AccountId, View};
 
 /// The action that reads a value.
 pub(crate) const READ: &str = "secretsmanager:GetSecretValue";

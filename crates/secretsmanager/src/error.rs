@@ -6,7 +6,7 @@ use access::{Denied, TagRule};
 use events::NotRecorded;
 use kms::KmsError;
 use operation::{Fault, ServiceError};
-use replica::{ProposeError, Unavailable};
+use state_machine::{ProposeError, Unavailable};
 
 /// Why a call of this service failed.
 #[derive(Debug, Clone, PartialEq, thiserror::Error, ServiceError)]

@@ -12,7 +12,7 @@ use crate::tables::{self, Order, SecretRecord};
 use prost::Message as _;
 use proto::Enumeration as _;
 use proto::secretsmanager::v1::{Filter, FilterNameStringType as Key};
-use replica::AccountId;
+use state_machine::AccountId;
 use std::cell::OnceCell;
 
 /// The filters of a request.
@@ -53,7 +53,7 @@ impl Filters {
     }
 
     /// The index rows that contain every secret that can pass. `None` if no filter has an index.
-    pub(crate) fn rows(&self, account: &AccountId) -> Option<Vec<replica::Key>> {
+    pub(crate) fn rows(&self, account: &AccountId) -> Option<Vec<state_machine::Key>> {
         let rows = |key| match key {
             Key::Name => Some(Order::Name.rows(account)),
             Key::TagKey => Some(tables::tagged_rows(account, tables::TAG_KEYS)),

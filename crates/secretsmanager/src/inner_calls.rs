@@ -9,7 +9,7 @@ use events::{Event, Record, Resource};
 use operation::{Call, Fault, FaultKind};
 use proto::secretsmanager::v1::{GetSecretValueRequest, GetSecretValueResponse};
 use proto::{Encoded, Model};
-use replica::{Arn, Region, Timestamp};
+use state_machine::{Arn, Region, Timestamp};
 
 impl SecretsManager {
     /// Reads a value as GetSecretValue does, with the caller's permissions and as a separate audit event. `call` is

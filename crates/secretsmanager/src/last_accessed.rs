@@ -13,7 +13,7 @@ use crate::tables::state::{RecordReadsCommand, SecretReads, Version};
 use crate::tables::{self, SecretRecord};
 use crypto::random_bytes;
 use prost::Message;
-use replica::{AccountId, Applied, Command, DAY_MILLIS, Refusal, RequestId, Timestamp, View, Writes, kind};
+use state_machine::{AccountId, Applied, Command, DAY_MILLIS, Refusal, RequestId, Timestamp, View, Writes, kind};
 use std::collections::BTreeMap;
 use std::ops::Bound;
 use std::sync::{Mutex, MutexGuard, PoisonError};
@@ -129,7 +129,7 @@ impl SecretsManager {
         let unrecorded = self.reads.unrecorded(&*self.host.replica.local());
         for secrets in unrecorded.chunks(RECORDED_SECRETS_MAX) {
             let (id, command) = (RequestId(random_bytes()), RecordReadsCommand { secrets: secrets.to_vec() });
-            if let Err(cause) = replica::propose(&*self.host.replica, id, vec![], command).await {
+            if let Err(cause) = state_machine::propose(&*self.host.replica, id, vec![], command).await {
                 tracing::debug!(%cause, secrets = unrecorded.len(), "reads of secrets are not recorded yet");
                 return;
             }
@@ -163,8 +163,8 @@ mod tests {
     use crate::tests::{ACCOUNT, OTHER_ACCOUNT, TOKEN, TOKEN_2, TestSecrets};
     use expect_test::expect;
     use futures::executor::block_on;
-    use replica::testing::Tables;
     use serde_json::{Value, json};
+    use state_machine::testing::Tables;
 
     const TODAY: u64 = 1_699_920_000_000;
     const TOMORROW: u64 = TODAY + DAY_MILLIS;

@@ -45,7 +45,7 @@ pub use requester::{decode_requester, encode_requester};
 pub use service::SecretsManager;
 
 use operation::{Jobs, Offers, Operations, Rate, Region, Service};
-use replica::Machine;
+use state_machine::Machine;
 use std::sync::Arc;
 use tables::state::{CopyToAccountCommand, SendUnlinkCommand, SynchronizeSecretCommand};
 

@@ -3,7 +3,7 @@
 //! Quotas: <https://docs.aws.amazon.com/secretsmanager/latest/userguide/reference_limits.html>. Those per account or
 //! secret are in `access::quota`.
 
-use replica::DAY_MILLIS;
+use state_machine::DAY_MILLIS;
 use std::time::Duration;
 
 /// Longest value, in bytes. AWS's model limits the characters.

@@ -3,7 +3,7 @@
 use crate::filter::Filters;
 use crate::limits::{LIST_BYTES_EXAMINED_MAX, LIST_FEW_MAX, LIST_ROWS_EXAMINED_MAX, LIST_ROWS_PIECE};
 use crate::tables::{self, Order, SecretRecord};
-use replica::{AccountId, View};
+use state_machine::{AccountId, View};
 use std::collections::BTreeMap;
 
 /// A page.

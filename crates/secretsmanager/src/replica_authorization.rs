@@ -13,7 +13,7 @@ use crate::tables::SecretRecord;
 use crate::tables::state::{Replica, Replication, Requester};
 use crate::{SecretsError, SecretsManager, replication, requester};
 use operation::{Call, one, tag};
-use replica::{AccountId, View};
+use state_machine::{AccountId, View};
 
 /// The action that removes replicas.
 pub(crate) const REMOVE: &str = "secretsmanager:RemoveRegionsFromReplication";

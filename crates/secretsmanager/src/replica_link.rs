@@ -12,7 +12,7 @@ use futures::FutureExt as _;
 use futures::future::join_all;
 use operation::{Fault, NoRegion, Region, ServiceError as _, apply_in};
 use proto::secretsmanager::v1::RemoveRegionsFromReplicationRequest;
-use replica::{AccountId, Applied, Command, Refusal, Timestamp, Unavailable, View, Writes, cluster, due, kind};
+use state_machine::{AccountId, Applied, Command, Refusal, Timestamp, Unavailable, View, Writes, cluster, due, kind};
 use std::sync::Arc;
 
 /// Schedules messages to another Region that a replica and its primary secret are no longer linked. There are two

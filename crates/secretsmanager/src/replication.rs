@@ -10,7 +10,7 @@ use crate::tables::SecretRecord;
 use crate::tables::state::{Replica, ReplicaOrigin, Replication, Rotation, SynchronizeSecretCommand, Version};
 use operation::{Call, Region};
 use proto::secretsmanager::v1::{ReplicaRegionType, ReplicationStatusType, StatusType};
-use replica::{AccountId, Partition, Timestamp, Writes, due};
+use state_machine::{AccountId, Partition, Timestamp, Writes, due};
 use std::borrow::Cow;
 
 impl SecretRecord {

@@ -8,7 +8,7 @@ use crate::tables::state::{Requester, RequesterKind, RequesterRights, RequesterS
 use access::policy::{Policy, PolicyKind};
 use access::{Caller, CallerKind, Rights, Session, VpcEndpoint};
 use operation::{Call, Region, Tag};
-use replica::{AccountId, Timestamp, View, feature_level};
+use state_machine::{AccountId, Timestamp, View, feature_level};
 use std::sync::Arc;
 
 /// True if every node of the cluster stores the callers of secrets.

@@ -12,7 +12,7 @@ use async_trait::async_trait;
 use crypto::Secret;
 use operation::{Call, Details, Fault, random_uuid};
 use proto::secretsmanager::v1::{GetSecretValueRequest, PutSecretValueRequest, UpdateSecretVersionStageRequest};
-use replica::{Arn, Partition, RequestId, Timestamp, View, cluster};
+use state_machine::{Arn, Partition, RequestId, Timestamp, View, cluster};
 use std::net::Ipv4Addr;
 use std::sync::Arc;
 

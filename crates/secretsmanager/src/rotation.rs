@@ -17,7 +17,7 @@ use crate::tables::{self, SecretRecord};
 use crate::{SecretsError, secret_event};
 use access::quota::{self, Quota};
 use operation::ResourceArn;
-use replica::{AccountId, Applied, Command, Refusal, Timestamp, View, Writes, due, kind};
+use state_machine::{AccountId, Applied, Command, Refusal, Timestamp, View, Writes, due, kind};
 
 /// Whether a version has AWSPENDING, but not AWSCURRENT.
 pub(crate) fn is_pending(versions: &[Version]) -> bool {
@@ -314,7 +314,7 @@ pub(crate) fn current_step(
         step(&account, &record).is_some_and(|step| step == RunRotationStepCommand { outcome: None, ..command.clone() });
     let rotation = record.rotation.clone().filter(|_| is_meant)?;
     let run = rotation.run.clone()?;
-    let arn = arn_of_record(&replica::cluster::region(view), &account, &record);
+    let arn = arn_of_record(&state_machine::cluster::region(view), &account, &record);
     Some((rotation, run, arn))
 }
 

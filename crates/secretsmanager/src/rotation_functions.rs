@@ -7,8 +7,8 @@ use crate::tables::state::{BeginRotationCommand, RotationStep, RunRotationStepCo
 use crate::{SecretsError, SecretsManager, rotation};
 use async_trait::async_trait;
 use operation::{Fault, Functions};
-use replica::{AccountId, Arn, Timestamp, View, cluster, feature_level};
 use serde_json::json;
+use state_machine::{AccountId, Arn, Timestamp, View, cluster, feature_level};
 use std::sync::Arc;
 
 /// The cause in the log if a rotation has a function that the nodes cannot call.

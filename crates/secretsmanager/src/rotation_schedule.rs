@@ -7,7 +7,7 @@ use crate::limits::{ROTATION_DAYS_MAX, ROTATION_HOURS_MAX, ROTATION_HOURS_MIN};
 use crate::tables::state::RotationRules;
 use operation::cron;
 use proto::secretsmanager::v1::RotationRulesType;
-use replica::{DAY_MILLIS, HOUR_MILLIS, Timestamp};
+use state_machine::{DAY_MILLIS, HOUR_MILLIS, Timestamp};
 
 /// The time in which a rotation may start. Here it starts when the window opens.
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]

@@ -10,7 +10,7 @@ use proto::secretsmanager::v1::{
     DescribeSecretResponse, ExternalSecretRotationMetadataItem, RotationRulesType, SecretListEntry,
     SecretVersionStagesTypeList,
 };
-use replica::{Arn, Timestamp};
+use state_machine::{Arn, Timestamp};
 use std::collections::BTreeMap;
 
 fn given(text: String) -> Option<String> {

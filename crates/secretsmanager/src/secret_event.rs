@@ -4,8 +4,8 @@
 
 use crate::secret_id::arn_of_record;
 use crate::tables::SecretRecord;
-use replica::{AccountId, Timestamp, View, Writes, event_log};
 use serde_json::json;
+use state_machine::{AccountId, Timestamp, View, Writes, event_log};
 
 /// DeleteSecret was called.
 pub(crate) const DELETION_STARTED: &str = "StartSecretVersionDelete";
@@ -27,7 +27,7 @@ pub(crate) fn emit(
     name: &str,
 ) {
     event_log::emit(view, writes, at, "aws.secretsmanager", "AWS Service Event via CloudTrail", |region| {
-        let arn: replica::Arn = arn_of_record(region, account, record).into();
+        let arn: state_machine::Arn = arn_of_record(region, account, record).into();
         let detail = json!({
             "eventSource": "secretsmanager.amazonaws.com",
             "eventName": name,

@@ -6,7 +6,7 @@ use crate::SecretsError;
 use crate::limits::SUFFIX_CHARS;
 use crate::tables::{self, SecretRecord};
 use operation::{Call, ResourceArn, ResourceType};
-use replica::{AccountId, Region, View};
+use state_machine::{AccountId, Region, View};
 
 /// The name of a new secret.
 #[derive(Debug, Clone, PartialEq, Eq)]
@@ -140,8 +140,8 @@ pub(crate) fn arn_of_record(region: &Region, account: &AccountId, record: &Secre
 mod tests {
     use super::*;
     use crate::tests::{ACCOUNT, call_of};
-    use replica::Writes;
-    use replica::testing::Tables;
+    use state_machine::Writes;
+    use state_machine::testing::Tables;
 
     #[test]
     fn names_have_awss_characters() {

@@ -6,7 +6,7 @@ use crate::tables::SecretRecord;
 use crate::{SecretsError, SecretsManager};
 use access::policy::{Malformed, PolicyKind};
 use operation::{AcceptedPolicy, Call};
-use replica::View;
+use state_machine::View;
 
 /// The only name of a secret's policy.
 pub(crate) const NAME: &str = "default";

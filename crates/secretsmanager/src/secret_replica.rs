@@ -17,7 +17,7 @@ use access::Denied;
 use access::quota::{self, Quota};
 use operation::{Call, Fault, Region, Resource, ResourceArn};
 use proto::secretsmanager::v1::{DeleteSecretRequest, ReplicaRegionType, ReplicateSecretToRegionsRequest};
-use replica::{AccountId, Applied, Command, Refusal, Timestamp, View, Writes, access_version, cluster, kind};
+use state_machine::{AccountId, Applied, Command, Refusal, Timestamp, View, Writes, access_version, cluster, kind};
 use std::sync::Arc;
 
 impl SecretsManager {

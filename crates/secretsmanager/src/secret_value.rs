@@ -11,7 +11,7 @@ use access::Permit;
 use crypto::{Secret, Vault, sha256};
 use operation::{Call, one};
 use proto::kms::v1::{DataKeySpec, DecryptRequest, EncryptRequest, GenerateDataKeyRequest};
-use replica::{AccountId, Arn, View};
+use state_machine::{AccountId, Arn, View};
 use std::borrow::Cow;
 use std::collections::BTreeMap;
 

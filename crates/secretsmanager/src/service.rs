@@ -12,7 +12,7 @@ use access::{Denied, ResourcePolicy};
 use events::Recorder;
 use kms::Kms;
 use operation::{Call, Conditions, Decided, Functions, Host, Permit, Regions, Resource, ResourceArn, one, tag};
-use replica::{AccountId, Arn, Command, Timestamp, View, cluster};
+use state_machine::{AccountId, Arn, Command, Timestamp, View, cluster};
 use std::future::{Future, ready};
 use std::sync::Arc;
 

@@ -8,7 +8,7 @@ use crate::tables::state::Version;
 use crate::tables::{self, SecretRecord};
 use access::quota::{self, Quota};
 use proto::walk::java_hash;
-use replica::{AccountId, Timestamp, View, Writes};
+use state_machine::{AccountId, Timestamp, View, Writes};
 
 /// The label of the version that callers read by default.
 pub(crate) const CURRENT: &str = "AWSCURRENT";

@@ -24,8 +24,8 @@ use futures::FutureExt as _;
 use futures::future::join_all;
 use operation::{Fault, FaultKind, NoRegion, Region, RegionAnswer, ServiceError as _, Unsent, apply_in};
 use prost::Message as _;
-use replica::due::{self, Due};
-use replica::{AccountId, Applied, Command, Refusal, Timestamp, Unavailable, View, Writes, cluster, kind};
+use state_machine::due::{self, Due};
+use state_machine::{AccountId, Applied, Command, Refusal, Timestamp, Unavailable, View, Writes, cluster, kind};
 use std::sync::Arc;
 
 /// The start of AWS's StatusMessage for a failed replica.

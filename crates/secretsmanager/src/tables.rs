@@ -5,7 +5,7 @@
 
 use crate::{SecretsError, cross_account_copy, replication, rotation};
 use prost::Message as _;
-use replica::{AccountId, Key, KeyReader, Table, View, Writes, get_message};
+use state_machine::{AccountId, Key, KeyReader, Table, View, Writes, get_message};
 use std::collections::BTreeSet;
 
 /// The messages on disk.
@@ -316,7 +316,7 @@ mod tests {
     use expect_test::{Expect, expect};
     use operation::Tag;
     use prost::Message;
-    use replica::testing::Tables;
+    use state_machine::testing::Tables;
 
     fn account() -> AccountId {
         "000000000000".parse().expect("account")

@@ -7,7 +7,7 @@ use crate::secret_id::SecretId;
 use crate::{SecretsError, SecretsManager};
 use operation::Call;
 use proto::secret_watch::v1::{SecretChange, WatchRequest, WatchResponse};
-use replica::event_log::{self, EventRecord, WATCH_BUS};
+use state_machine::event_log::{self, EventRecord, WATCH_BUS};
 use std::sync::Arc;
 
 /// Each call has a read barrier, so that caches can rely on a response without changes.

@@ -8,7 +8,7 @@ use crate::tables::state::{SubscriptionSettings, TopicAttributes};
 use crate::{Sns, SnsError, filter, statements};
 use access::policy::PolicyKind;
 use operation::Call;
-use replica::{View, cluster};
+use state_machine::{View, cluster};
 
 /// Attributes of topics and subscriptions for features that only AWS has. A development cluster keeps them. Those for
 /// delivery logs have many names: see [`is_aws_only`].

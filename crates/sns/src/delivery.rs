@@ -1,4 +1,4 @@
-//! Delivers messages to subscriptions, and asks for confirmations. [`replica::delivery`] has the order and the retries.
+//! Delivers messages to subscriptions, and asks for confirmations. [`state_machine::delivery`] has the order and the retries.
 //!
 //! <https://docs.aws.amazon.com/sns/latest/dg/SendMessageToHttp.prepare.html>
 
@@ -11,9 +11,9 @@ use crate::tables::{self, SignerRecord, SubscriptionKey, SubscriptionRecord};
 use crate::{Outgoing, Sns, SnsError, filter};
 use crypto::CryptoError;
 use operation::Fault;
-use replica::delivery::{Batch, Failure, Outcome, Progress, RetryPolicy, Sent, add_undelivered, retry_pause};
-use replica::{Applied, Command, Refusal, Region, Timestamp, View, Writes, cluster, due, kind};
 use serde_json::{Map, Value, json};
+use state_machine::delivery::{Batch, Failure, Outcome, Progress, RetryPolicy, Sent, add_undelivered, retry_pause};
+use state_machine::{Applied, Command, Refusal, Region, Timestamp, View, Writes, cluster, due, kind};
 use std::sync::Arc;
 
 /// The parts of a delivery other than the messages.

@@ -1,7 +1,7 @@
 //! The interface to the endpoints of subscriptions. `node` implements it, because this crate uses no network.
 
 use async_trait::async_trait;
-use replica::delivery::{Failure, Sent};
+use state_machine::delivery::{Failure, Sent};
 
 /// The endpoints of subscriptions.
 #[async_trait]

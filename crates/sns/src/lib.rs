@@ -1,7 +1,7 @@
 //! SNS: sends messages of topics to web servers and by e-mail.
 //!
 //! Follows <https://docs.aws.amazon.com/sns/latest/api/welcome.html>. Published messages are in the event log, and
-//! [`replica::delivery`] brings them to each subscription in order, at least once.
+//! [`state_machine::delivery`] brings them to each subscription in order, at least once.
 
 mod attributes;
 mod delivery;
@@ -32,7 +32,7 @@ pub use subscription::without_password;
 
 use error::SnsError;
 use operation::{Jobs, Offers, Operations, Rate, Region, SealedRecords, Service};
-use replica::Machine;
+use state_machine::Machine;
 use std::sync::Arc;
 use tables::state::DeliverNotificationsCommand;
 

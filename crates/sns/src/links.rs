@@ -10,7 +10,7 @@ use crate::{Sns, SnsError, subscription};
 use crypto::CryptoError;
 use operation::Fault;
 use prost::Message as _;
-use replica::{Command, cluster};
+use state_machine::{Command, cluster};
 
 /// The scope of confirmations among the tokens of the vault.
 const SCOPE: [&str; 2] = ["sns", "confirm"];

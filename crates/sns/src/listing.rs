@@ -3,7 +3,7 @@
 use crate::limits::PAGE;
 use crate::{Sns, SnsError};
 use operation::{Call, page};
-use replica::{Key, Row, View};
+use state_machine::{Key, Row, View};
 
 impl Sns {
     /// Returns the rows of one page, and the token of the next page. `listing` identifies the list.

@@ -3,8 +3,8 @@
 //! <https://docs.aws.amazon.com/sns/latest/dg/sns-message-and-json-formats.html>,
 //! <https://docs.aws.amazon.com/sns/latest/dg/sns-verify-signature-of-message.html>
 
-use replica::event_log::EventRecord;
 use serde_json::{Map, Value, json};
+use state_machine::event_log::EventRecord;
 
 /// The source of messages in the event log.
 const SOURCE: &str = "aws.sns";

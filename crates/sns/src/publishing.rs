@@ -12,9 +12,9 @@ use base64::Engine as _;
 use base64::engine::general_purpose::STANDARD as BASE64;
 use operation::{Call, Fault, FaultKind, Permit};
 use proto::sns::v1::{MessageAttributeValue, PublishResponse};
-use replica::delivery::Failure;
-use replica::{AccountId, RequestId, View, cluster};
 use serde_json::{Map, Number, Value, json};
+use state_machine::delivery::Failure;
+use state_machine::{AccountId, RequestId, View, cluster};
 
 /// A message that is not checked yet.
 #[derive(Default)]
@@ -124,7 +124,7 @@ pub struct ServiceMessage<'a> {
     /// The account that the service acts for. The topic may be another account's, if its policy allows that.
     pub account: &'a AccountId,
     /// The alarm or rule that sends the message: `aws:SourceArn`.
-    pub source: &'a replica::Arn,
+    pub source: &'a state_machine::Arn,
     /// The ARN of the topic.
     pub topic: &'a str,
     /// Two messages with the same id are one.

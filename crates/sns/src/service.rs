@@ -4,7 +4,7 @@ use crate::SnsError;
 use crate::endpoints::Endpoints;
 use access::{Denied, Resource};
 use operation::{Call, Host, Permit};
-use replica::{Command, View};
+use state_machine::{Command, View};
 use std::sync::Arc;
 
 /// SNS of one cluster.

@@ -8,7 +8,7 @@ use crate::{Sns, SnsError};
 use base64::Engine as _;
 use base64::engine::general_purpose::STANDARD as BASE64;
 use crypto::{CryptoError, KeyIdentity, NotificationKey};
-use replica::{Applied, Command, Partition, Refusal, Region, Timestamp, View, Writes, cluster, kind};
+use state_machine::{Applied, Command, Partition, Refusal, Region, Timestamp, View, Writes, cluster, kind};
 
 /// The name of the key in place of a key id.
 const KEY_ID: &str = "sns-notifications";

@@ -5,8 +5,8 @@ use crate::topic::TopicName;
 use crate::{Sns, SnsError};
 use access::policy::items;
 use operation::Call;
-use replica::View;
 use serde_json::Value;
+use state_machine::View;
 
 /// The actions that AWS accepts in the policy of a topic.
 ///

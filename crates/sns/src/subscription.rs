@@ -8,8 +8,8 @@ use crate::topic::TopicName;
 use crate::{Sns, SnsError};
 use operation::Call;
 use proto::sns::v1::Subscription;
-use replica::delivery::Progress;
-use replica::{Arn, Region, Timestamp, View};
+use state_machine::delivery::Progress;
+use state_machine::{Arn, Region, Timestamp, View};
 
 /// Returns true for a protocol that sends e-mails.
 pub(crate) fn is_mail(protocol: &str) -> bool {

@@ -3,8 +3,8 @@
 use crate::topic::TopicName;
 use operation::SealedRecords;
 use prost::Message as _;
-use replica::delivery::Progress;
-use replica::{
+use state_machine::delivery::Progress;
+use state_machine::{
     AccountId, Command, Key, KeyReader, Region, SealedRows, Table, Timestamp, View, Writes, due, get_message,
     get_number, scan_all,
 };

@@ -9,7 +9,7 @@ use crate::{Sns, SnsError};
 use access::policy::PolicyKind;
 use access::{Denied, Resource, ResourcePolicy};
 use operation::{Call, Conditions, Permit, ResourceArn, ResourceType, policy_for_account, tag};
-use replica::{AccountId, Region, View};
+use state_machine::{AccountId, Region, View};
 
 /// The name of a topic.
 #[derive(Debug, Clone, PartialEq, Eq)]

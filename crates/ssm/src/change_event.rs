@@ -8,8 +8,8 @@ use crate::parameter_name::arn_of;
 use crate::parameter_policy::{InlinePolicy, InlinePolicyType, type_name};
 use crate::tables::ParameterRecord;
 use proto::Enumeration as _;
-use replica::{AccountId, Timestamp, View, Writes, event_log};
 use serde_json::{Value, json};
+use state_machine::{AccountId, Timestamp, View, Writes, event_log};
 
 /// The detail type of the events of changes, including failed ones.
 pub(crate) const DETAIL_TYPE: &str = "Parameter Store Change";
@@ -119,7 +119,7 @@ mod tests {
     use crate::operations::put_parameter;
     use crate::tests::{TestSsm, put_request};
     use proto::ssm::v1::{ParameterType, PutParameterRequest};
-    use replica::event_log;
+    use state_machine::event_log;
 
     #[test]
     fn the_detail_of_a_change_is_json() {

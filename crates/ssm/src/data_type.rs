@@ -8,7 +8,7 @@ use crate::limits::HOSTNAME_CHARS_MAX;
 use crate::tables::ParameterType;
 use base64::Engine as _;
 use base64::engine::general_purpose::STANDARD as BASE64;
-use replica::{AccountId, Region};
+use state_machine::{AccountId, Region};
 use std::net::{Ipv4Addr, Ipv6Addr};
 
 /// The default data type.

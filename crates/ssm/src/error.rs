@@ -5,7 +5,7 @@
 use access::{Denied, TagRule};
 use kms::KmsError;
 use operation::{Call, Fault, ServiceError};
-use replica::{ProposeError, Unavailable};
+use state_machine::{ProposeError, Unavailable};
 
 /// Why a call of this service failed.
 #[derive(Debug, Clone, PartialEq, thiserror::Error, ServiceError)]

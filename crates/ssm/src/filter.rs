@@ -12,7 +12,7 @@ use crate::tables::{ParameterRecord, canonical};
 use crate::tier;
 use proto::Enumeration;
 use proto::ssm::v1::{ParameterStringFilter, ParametersFilter, ParametersFilterKey};
-use replica::{AccountId, View};
+use state_machine::{AccountId, View};
 use std::collections::BTreeSet;
 
 /// AWS's lists of valid values, as its messages show them.

@@ -10,7 +10,7 @@ use crate::tables::state::{FindImageCommand, ImageSearch, PutParameterCommand, P
 use crate::tables::{self, FORMAT, ParameterRecord};
 use crate::{Ssm, SsmError, data_type};
 use operation::Fault;
-use replica::{AccountId, Applied, Command, Refusal, Timestamp, View, Writes, due, get_message, kind};
+use state_machine::{AccountId, Applied, Command, Refusal, Timestamp, View, Writes, due, get_message, kind};
 use std::sync::Arc;
 
 /// The exception in the event if the image does not exist.

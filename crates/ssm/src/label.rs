@@ -6,7 +6,7 @@ use crate::SsmError;
 use crate::limits::LABEL_CHARS_MAX;
 use crate::parameter_name::{ParameterName, is_level};
 use crate::tables::{self, ParameterRecord};
-use replica::{AccountId, View};
+use state_machine::{AccountId, View};
 
 /// Whether the label is valid. AWS does not refuse a call with an invalid label; the response lists it.
 pub(crate) fn is_valid(label: &str) -> bool {

@@ -44,7 +44,7 @@ pub use service::Ssm;
 pub use sharing::{ParameterPolicy, end_policy, is_shareable};
 
 use operation::{Jobs, Offers, Operations, Rate, Region, Service};
-use replica::Machine;
+use state_machine::Machine;
 use std::sync::Arc;
 
 impl Service for Ssm {

@@ -3,7 +3,7 @@
 use crate::limits::{ROW_BYTES, ROWS_EXAMINED_MAX, ROWS_PIECE};
 use crate::tables::{self, ParameterRecord};
 use prost::Message;
-use replica::{AccountId, Row, View};
+use state_machine::{AccountId, Row, View};
 
 /// The token in a request; `None` for the first page. As in AWS, a blank token counts as none: many scripts send one for the first
 /// page.
@@ -163,8 +163,8 @@ fn behind_level(account: &AccountId, level: &str) -> Vec<u8> {
 mod tests {
     use super::*;
     use crate::tables::VersionRecord;
-    use replica::Writes;
-    use replica::testing::Tables;
+    use state_machine::Writes;
+    use state_machine::testing::Tables;
 
     fn tables_of(names: &[String]) -> (Tables, AccountId) {
         let (mut tables, account): (Tables, AccountId) = (Tables::default(), "111122223333".parse().expect("account"));

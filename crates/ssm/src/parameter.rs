@@ -9,7 +9,7 @@ use base64::engine::general_purpose::STANDARD as BASE64;
 use operation::Call;
 use proto::ssm::v1::Parameter;
 use proto::timestamp;
-use replica::View;
+use state_machine::View;
 
 impl Ssm {
     /// The parameter with its value. SecureStrings are returned as plaintext if `decrypted`, otherwise as base64

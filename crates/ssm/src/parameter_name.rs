@@ -7,7 +7,7 @@ use crate::limits::{LEVELS_MAX, NAME_WITH_ARN_CHARS_MAX};
 use crate::public_parameter::is_public;
 use crate::tables::canonical;
 use operation::{ResourceArn, ResourceType};
-use replica::{AccountId, Region};
+use state_machine::{AccountId, Region};
 
 /// AWS's message for a name with invalid characters or a reserved prefix.
 const FORM: &str = "Parameter name: can't be prefixed with \"ssm\" (case-insensitive). If formed as a path, it can consist \

@@ -7,8 +7,8 @@ use crate::limits::POLICIES_MAX;
 use crate::tables::ParameterRecord;
 pub(crate) use crate::tables::state::{InlinePolicy, InlinePolicyType};
 use proto::ssm::v1::ParameterInlinePolicy;
-use replica::{HOUR_MILLIS, Timestamp};
 use serde_json::Value;
+use state_machine::{HOUR_MILLIS, Timestamp};
 
 /// Reads the member `Policies` of a request: a JSON array. An empty array, or one with an empty object, removes all policies.
 pub(crate) fn parse(text: &str) -> Result<Vec<InlinePolicy>, SsmError> {

@@ -6,7 +6,7 @@ use crate::listing::Span;
 use crate::parameter_name::is_level;
 use crate::public_parameter::is_public;
 use operation::{ResourceArn, ResourceType};
-use replica::{AccountId, Region};
+use state_machine::{AccountId, Region};
 
 /// AWS's message for an invalid path, with AWS's backslashes.
 const FORM: &str = "The parameter doesn't meet the parameter name requirements. The parameter name must begin with a \

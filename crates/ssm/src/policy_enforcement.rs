@@ -5,7 +5,7 @@ use crate::operations::delete_parameters::delete_one;
 use crate::parameter_policy::{InlinePolicyType, next_due};
 use crate::tables::state::EnforcePoliciesCommand;
 use crate::tables::{self, ParameterRecord};
-use replica::{AccountId, Applied, Command, Refusal, Timestamp, View, Writes, due, kind};
+use state_machine::{AccountId, Applied, Command, Refusal, Timestamp, View, Writes, due, kind};
 
 /// Replaces the due command of a parameter. `former` and `next` are the results of [`next_due`] before and after a change.
 pub(crate) fn reschedule(writes: &mut Writes, account: &AccountId, name: &str, former: Option<u64>, next: Option<u64>) {
@@ -57,8 +57,8 @@ mod tests {
     use crate::tests::{TestSsm, put_request};
     use expect_test::expect;
     use proto::ssm::v1::{DescribeParametersRequest, ParameterTier, ParameterType, PutParameterRequest};
-    use replica::Timestamp;
-    use replica::event_log;
+    use state_machine::Timestamp;
+    use state_machine::event_log;
 
     const HOUR: u64 = 3_600_000;
 

@@ -7,8 +7,8 @@
 use crate::parameter_name::ParameterName;
 use crate::tables::{self, FORMAT, ParameterRecord, ParameterType, VersionRecord};
 use prost::Message as _;
-use replica::{AccountId, Row, Timestamp, View};
 use serde_json::Value;
+use state_machine::{AccountId, Row, Timestamp, View};
 use std::collections::BTreeMap;
 use std::sync::{Arc, LazyLock};
 

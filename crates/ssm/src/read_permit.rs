@@ -8,7 +8,7 @@ use crate::selector::Reference;
 use crate::tables::ParameterRecord;
 use crate::{Ssm, SsmError};
 use operation::{Call, ResourceArn};
-use replica::View;
+use state_machine::View;
 
 /// The proof that the caller may read one parameter. A SecureString is bound to its ARN, so the permit decrypts no other.
 pub(crate) struct ReadPermit(ResourceArn);

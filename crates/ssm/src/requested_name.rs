@@ -8,7 +8,7 @@ use crate::tables::ParameterRecord;
 use crate::{Ssm, SsmError};
 use operation::Call;
 use proto::ssm::v1::Parameter;
-use replica::View;
+use state_machine::View;
 
 /// The resource behind a name.
 #[derive(Debug, Clone, PartialEq, Eq)]

@@ -12,7 +12,7 @@ use crate::{Ssm, SsmError};
 use access::policy::{Malformed, PolicyKind};
 use crypto::sha256;
 use operation::{AcceptedPolicy, Call};
-use replica::{AccountId, View};
+use state_machine::{AccountId, View};
 
 /// The parameter whose ARN a request about resource policies contains.
 ///

@@ -14,7 +14,7 @@ use crypto::{EncryptedDataKey, Secret};
 use operation::Call;
 use prost::Message;
 use proto::kms::v1::{DataKeySpec, DecryptRequest, EncryptRequest, GenerateDataKeyRequest};
-use replica::{Arn, View};
+use state_machine::{Arn, View};
 use std::collections::BTreeMap;
 
 /// The default key of SecureStrings.

@@ -7,7 +7,7 @@ use crate::parameter_name::ParameterName;
 use crate::public_parameter::is_public;
 use crate::tables::{self, ParameterRecord, VersionRecord};
 use operation::{Call, ResourceArn};
-use replica::{AccountId, Arn, Partition, Region, View};
+use state_machine::{AccountId, Arn, Partition, Region, View};
 
 /// The selected version.
 #[derive(Debug, Clone, PartialEq, Eq)]

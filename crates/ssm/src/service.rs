@@ -10,8 +10,8 @@ use access::policy::PolicyKind;
 use access::{Denied, ResourcePolicy};
 use kms::Kms;
 use operation::{Call, Conditions, Host, Permit, Resource, ResourceArn, one, tag};
-use replica::{AccountId, Command, View};
 use secretsmanager::SecretsManager;
+use state_machine::{AccountId, Command, View};
 use std::sync::Arc;
 
 /// The Parameter Store of one cluster.

@@ -9,7 +9,7 @@ use crate::{Ssm, SsmError};
 use operation::{Call, Resource, ResourceArn, ResourceType};
 use proto::ssm::v1::ServiceSetting;
 use proto::timestamp;
-use replica::{AccountId, Applied, Command, Refusal, Timestamp, View, Writes, cluster, kind};
+use state_machine::{AccountId, Applied, Command, Refusal, Timestamp, View, Writes, cluster, kind};
 
 /// A service setting of this service.
 #[derive(Debug)]

@@ -7,7 +7,7 @@ use crate::tables::{self, ParameterRecord, canonical};
 use crate::{Ssm, SsmError};
 use operation::share::SharedResource;
 use operation::{Call, Fault, Permit};
-use replica::{AccountId, View, Writes, access_version, scan_all};
+use state_machine::{AccountId, View, Writes, access_version, scan_all};
 
 /// The resource policy of a parameter.
 #[derive(Debug, Clone, PartialEq, Eq)]

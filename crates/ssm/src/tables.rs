@@ -1,7 +1,7 @@
 //! The records of this service, and their row keys.
 
 use operation::Tag;
-use replica::{AccountId, Key, KeyReader, Table, View, Writes, get_message};
+use state_machine::{AccountId, Key, KeyReader, Table, View, Writes, get_message};
 use std::borrow::Cow;
 
 /// The messages on disk.

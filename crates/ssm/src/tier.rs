@@ -8,7 +8,7 @@ use crate::limits::{ADVANCED_VALUE_BYTES_MAX, STANDARD_VALUE_BYTES_MAX};
 use crate::tables::VersionRecord;
 use access::quota::{self, Quota};
 use proto::ssm::v1::ParameterTier;
-use replica::{AccountId, View};
+use state_machine::{AccountId, View};
 
 /// The tier that a request asks for.
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]
@@ -105,8 +105,8 @@ pub(crate) fn check_size(advanced: bool, value: &str) -> Result<(), SsmError> {
 #[cfg(test)]
 mod tests {
     use super::*;
-    use replica::Writes;
-    use replica::testing::Tables;
+    use state_machine::Writes;
+    use state_machine::testing::Tables;
 
     fn check(requested: RequestedTier, existing: Option<bool>, value_bytes: usize, expected: Option<bool>) {
         let account = "111122223333".parse().expect("an account");

@@ -7,9 +7,9 @@ use crate::path::ParameterPath;
 use crate::{Ssm, SsmError};
 use operation::Call;
 use proto::watch::v1::{ParameterChange, WatchRequest, WatchResponse};
-use replica::event_log::{self, EventRecord};
-use replica::{AccountId, View};
 use serde_json::Value;
+use state_machine::event_log::{self, EventRecord};
+use state_machine::{AccountId, View};
 use std::sync::Arc;
 
 /// If there are no changes, the response comes from this node's own tables without a read barrier: it reveals nothing,
@@ -86,7 +86,7 @@ mod tests {
     use super::*;
     use crate::tests::TestSsm;
     use proto::ssm::v1::ParameterType;
-    use replica::Timestamp;
+    use state_machine::Timestamp;
 
     /// A short form of the response after a position.
     fn watched(test: &TestSsm, path: &str, recursive: bool, from_position: Option<i64>) -> (i64, Vec<String>) {

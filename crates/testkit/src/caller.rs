@@ -3,7 +3,7 @@
 use access::policy::{Policy, PolicyKind};
 use access::{Caller, CallerKind, Conditions, Directory, Rights};
 use operation::Call;
-use replica::{Arn, Partition, Region, RequestId, Timestamp, View};
+use state_machine::{Arn, Partition, Region, RequestId, Timestamp, View};
 use std::sync::{Arc, Mutex, MutexGuard, PoisonError};
 
 /// The default account of callers.

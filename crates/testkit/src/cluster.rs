@@ -9,9 +9,9 @@ use access::Authority;
 use events::MemoryRecorder;
 use futures::executor::block_on;
 use operation::Host;
-use replica::cluster::{Birth, ClusterRecord};
-use replica::testing::Tables;
-use replica::{Machine, Region, RequestId, Timestamp};
+use state_machine::cluster::{Birth, ClusterRecord};
+use state_machine::testing::Tables;
+use state_machine::{Machine, Region, RequestId, Timestamp};
 use std::sync::Arc;
 
 /// The creation time of the cluster. It is long before the tests begin, because apply's time never goes back and tests
@@ -47,7 +47,7 @@ impl TestCluster {
             register(&mut machine);
         }
         let replica = Arc::new(TestReplica::new(machine, BIRTH));
-        let born = block_on(replica::propose(&*replica, RequestId([1; 16]), vec![], birth(region)));
+        let born = block_on(state_machine::propose(&*replica, RequestId([1; 16]), vec![], birth(region)));
         born.expect("a replica of one").expect("born");
         replica.local.set_time(BEGINNING);
         let policies: Arc<WatchedPolicies> = Arc::default();

@@ -97,8 +97,8 @@ mod tests {
     use crate::{ACCOUNT, call_of};
     use operation::Offers;
     use proto::kms::v1::{EnableKeyRequest, EnableKeyResponse, ListKeysRequest, ListKeysResponse};
-    use replica::Machine;
     use serde_json::json;
+    use state_machine::Machine;
 
     struct Toy(u8);
 

@@ -4,7 +4,7 @@ use crate::caller::TestIdentities;
 use access::{Caller, Directory as _, Rights};
 use async_trait::async_trait;
 use operation::{Host, Jobs, NoRegion, RegionAnswer, RegionCommand, Regions, receive};
-use replica::{Region, View};
+use state_machine::{Region, View};
 use std::collections::{BTreeMap, BTreeSet};
 use std::sync::{Arc, Mutex, MutexGuard, PoisonError};
 

@@ -9,9 +9,9 @@ use events::StoredRecord;
 use futures::executor::block_on;
 use operation::{Call, Fault, Jobs, Service, Unsent};
 use proto::Model;
-use replica::cluster::{self, ClusterRecord};
-use replica::testing::Tables;
-use replica::{Arn, Outcome, Proposal, Replica, RequestId, Row, Table, Timestamp, Writes, access_version, due};
+use state_machine::cluster::{self, ClusterRecord};
+use state_machine::testing::Tables;
+use state_machine::{Arn, Outcome, Proposal, Replica, RequestId, Row, Table, Timestamp, Writes, access_version, due};
 use std::sync::Arc;
 use std::sync::atomic::{AtomicU64, Ordering};
 
@@ -189,7 +189,7 @@ impl<S> TestService<S> {
     pub fn state(&self) -> Vec<Row> {
         let bookkeeping = [Table::Settings, Table::Requests, Table::Events, Table::EventShares, Table::DeletedKeys];
         let bookkeeping = bookkeeping.map(|table| table as u8);
-        let rows = replica::scan_all(&self.tables(), &[]);
+        let rows = state_machine::scan_all(&self.tables(), &[]);
         rows.into_iter().filter(|(row, _)| !bookkeeping.contains(&row[0])).collect()
     }
 
@@ -239,7 +239,7 @@ impl<S> TestService<S> {
     /// Raises the cluster to the newest feature level. It starts at the first one, like a cluster during its upgrade from 0.1.0.
     pub fn finish_upgrade(&self) {
         let born = cluster::record(&self.tables()).expect("a cluster is born");
-        let record = ClusterRecord { feature_level: replica::feature_level::newest(), ..born };
+        let record = ClusterRecord { feature_level: state_machine::feature_level::newest(), ..born };
         self.commit(|writes| writes.put_message(cluster::record_row(), &record));
     }
 
@@ -298,14 +298,14 @@ impl<S> TestService<S> {
 mod tests {
     use super::*;
     use operation::{Offers, Operations};
-    use replica::cluster::Birth;
+    use state_machine::cluster::Birth;
 
     struct Nothing;
 
     impl Service for Nothing {
         const NAME: &'static str = "nothing";
 
-        fn register(_: &mut replica::Machine) {}
+        fn register(_: &mut state_machine::Machine) {}
 
         fn operations(_: &mut impl Operations<Self>) {}
 
@@ -321,9 +321,10 @@ mod tests {
         // A cluster can only be created once, so the command is refused and writes no row.
         let cluster = ClusterRecord { region: "canary of a command".to_owned(), ..ClusterRecord::default() };
         let (birth, id) = (Birth { cluster: Some(cluster), keyring: None }, test.call(ACCOUNT).attempt);
-        let refused = block_on(replica::propose(&*test.cluster.host().replica, id, vec![], birth)).expect("decided");
+        let refused =
+            block_on(state_machine::propose(&*test.cluster.host().replica, id, vec![], birth)).expect("decided");
         assert!(refused.is_err());
-        test.commit(|writes| writes.put(replica::Key::cluster(Table::Due), b"canary of a row".to_vec()));
+        test.commit(|writes| writes.put(state_machine::Key::cluster(Table::Due), b"canary of a row".to_vec()));
         assert!(test.written_anywhere("canary of a command") && test.written_anywhere("canary of a row"));
     }
 
@@ -336,7 +337,7 @@ mod tests {
                 test.settle_refusals();
             }
             let (before, id) = (test.tables(), test.call(ACCOUNT).attempt);
-            let again = replica::propose(&*test.cluster.replica, id, vec![], Birth::default());
+            let again = state_machine::propose(&*test.cluster.replica, id, vec![], Birth::default());
             assert!(block_on(again).expect("decided").is_err());
             traces.push(test.tables() != before);
         }
@@ -346,7 +347,7 @@ mod tests {
     #[test]
     fn a_frozen_node_lags_behind_the_cluster() {
         let test = TestService::new(TestCluster::new(&[]), Arc::new(Nothing));
-        let (key, replica) = (replica::Key::cluster(Table::Due), test.cluster.host().replica);
+        let (key, replica) = (state_machine::Key::cluster(Table::Due), test.cluster.host().replica);
         test.freeze_local();
         test.commit(|writes| writes.put(key.clone(), vec![1]));
         let behind_barrier = block_on(replica.read()).expect("a replica of one").get(key.as_bytes());

@@ -1,8 +1,8 @@
 //! A one-node replica that keeps all proposals. Its node can be made to lag.
 
 use async_trait::async_trait;
-use replica::testing::{Local, Tables};
-use replica::{Machine, Outcome, Proposal, Replica, Timestamp, Unavailable, View};
+use state_machine::testing::{Local, Tables};
+use state_machine::{Machine, Outcome, Proposal, Replica, Timestamp, Unavailable, View};
 use std::sync::Mutex;
 use std::sync::atomic::{AtomicBool, Ordering};
 

@@ -1,7 +1,7 @@
 //! Tables that note what is read, for tests of how much a call reads.
 
-use replica::testing::Tables;
-use replica::{Row, View};
+use state_machine::testing::Tables;
+use state_machine::{Row, View};
 use std::sync::{Mutex, PoisonError};
 
 /// Tables that note the key of each row that is read alone, and the prefix and the number of rows of each scan.

@@ -1,6 +1,6 @@
 //! ARNs, keys and parameters with their selectors. Each resource has one ARN, because policies name resources by it.
 
-use replica::{AccountId, Arn, Region};
+use state_machine::{AccountId, Arn, Region};
 
 pub(crate) const WORDS: &[&str] = &[
     "arn:",

@@ -1,7 +1,7 @@
 //! Bearer tokens. No error repeats a part of one.
 
 use access::BearerToken;
-use replica::Timestamp;
+use state_machine::Timestamp;
 
 pub(crate) const WORDS: &[&str] = &["Bearer ", "lockstep1.", "20150830T123600Z", ".43200.", ".all.", "kms+ssm"];
 

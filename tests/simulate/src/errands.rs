@@ -6,8 +6,8 @@
 use crate::field::{Busy, Field, Place, lock};
 use crate::services::Services;
 use operation::Fault;
-use replica::{Attempt, Clock};
 use serde_json::Value;
+use state_machine::{Attempt, Clock};
 use std::sync::{Arc, Mutex};
 use std::time::Duration;
 use tokio::time::sleep;

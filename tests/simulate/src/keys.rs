@@ -1,7 +1,7 @@
 //! The keyring of a simulated cluster. It is one file, which every node opens when it starts.
 
 use crypto::{CryptoError, DevSeal, KeyringFile, Vault};
-use replica::cluster::KeyringRecord;
+use state_machine::cluster::KeyringRecord;
 use std::path::Path;
 use tempfile::TempDir;
 

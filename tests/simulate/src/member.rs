@@ -10,9 +10,9 @@ use raft::{
 };
 use rand::rngs::StdRng;
 use rand::{Rng as _, SeedableRng as _};
-use replica::cluster::{Birth, ClusterRecord};
-use replica::event_log::{self, EventRecord};
-use replica::{Clock, NodeId, Replica as _, RequestId, Timestamp, View};
+use state_machine::cluster::{Birth, ClusterRecord};
+use state_machine::event_log::{self, EventRecord};
+use state_machine::{Clock, NodeId, Replica as _, RequestId, Timestamp, View};
 use std::sync::Arc;
 use std::sync::atomic::Ordering;
 use std::time::Duration;
@@ -171,7 +171,7 @@ impl Desk {
         self.node.initialize().await.map_err(|error| error.to_string())?;
         let cluster = ClusterRecord { region: crate::keys::REGION.to_owned(), ..ClusterRecord::default() };
         let birth = Birth { cluster: Some(cluster), keyring: Some(self.field.keys.record()) };
-        let born = replica::propose(&*self.node, RequestId([7; 16]), vec![], birth).await;
+        let born = state_machine::propose(&*self.node, RequestId([7; 16]), vec![], birth).await;
         born.map_err(|error| error.to_string())?.map(drop).map_err(|refused| format!("{refused:?}"))
     }
 
@@ -189,7 +189,7 @@ impl Desk {
         let view = self.node.read().await.map_err(|error| error.to_string())?;
         self.invariant_each_change_has_an_event(&*view);
         let mut bytes = Vec::new();
-        for (key, value) in replica::scan_all(&*view, &[]) {
+        for (key, value) in state_machine::scan_all(&*view, &[]) {
             for part in [key, value] {
                 bytes.extend_from_slice(&(part.len() as u64).to_be_bytes());
                 bytes.extend_from_slice(&part);

@@ -4,7 +4,7 @@
 
 use async_trait::async_trait;
 use raft::{Caller, CallerStatus, ClusterId, Connection, Handshake, PeerListener, PeerName, Transport};
-use replica::NodeId;
+use state_machine::NodeId;
 use std::io;
 use std::net::SocketAddr;
 use tokio::io::{AsyncReadExt as _, AsyncWriteExt as _};

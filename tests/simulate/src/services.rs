@@ -8,10 +8,10 @@ use kms::Kms;
 use operation::{
     Body, Call, Fault, FaultKind, Host, NoRegion, Offer, RegionAnswer, RegionCommand, Regions, Running, Service as _,
 };
-use replica::{Arn, Attempt, Machine, Partition, Region, Replica, Timestamp, View};
 use secretsmanager::SecretsManager;
 use serde_json::Value;
 use ssm::Ssm;
+use state_machine::{Arn, Attempt, Machine, Partition, Region, Replica, Timestamp, View};
 use std::collections::BTreeMap;
 use std::sync::Arc;
 

@@ -7,7 +7,7 @@ use super::authorization::Authorization;
 use super::canonical::{self, TERMINATOR};
 use super::date;
 use crate::{AuthError, limits};
-use replica::Timestamp;
+use state_machine::Timestamp;
 
 /// The start of every token.
 const PREFIX: &str = "lockstep1.";

@@ -5,7 +5,7 @@ use crate::AuthError;
 use jiff::civil::DateTime;
 use jiff::fmt::rfc2822;
 use jiff::tz::TimeZone;
-use replica::Timestamp;
+use state_machine::Timestamp;
 
 const BASIC: &str = "%Y%m%dT%H%M%SZ";
 /// The format as a template: `0` stands for any digit.

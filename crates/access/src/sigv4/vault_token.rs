@@ -8,7 +8,7 @@ use super::authorization::Authorization;
 use super::canonical::TERMINATOR;
 use super::date;
 use crate::limits;
-use replica::Timestamp;
+use state_machine::Timestamp;
 
 /// The start of every token.
 const PREFIX: &str = "lockstep.";

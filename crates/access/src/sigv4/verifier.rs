@@ -12,7 +12,7 @@ use super::request::SignedRequest;
 use super::vault_token::VaultToken;
 use super::x509::{self, X509Algorithm, X509Signature};
 use crate::{AuthError, Caller, Credentials, Found, limits};
-use replica::{MINUTE_MILLIS, Region, Timestamp, View, cluster};
+use state_machine::{MINUTE_MILLIS, Region, Timestamp, View, cluster};
 use std::sync::Arc;
 
 /// Verifies signatures for one Region.

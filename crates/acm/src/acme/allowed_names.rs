@@ -7,7 +7,7 @@ use crate::tables::state::acme_record::Content;
 use crate::tables::state::{AcmeDomainContent, AcmeKind};
 use acme::{Authorization, AuthorizationStatus, Endpoint, Identifier, Kind, Problem};
 use proto::acm::v1::{AcmeDomainValidationStatus, DomainScope, DomainScopeOption};
-use replica::{AccountId, View, scan_all};
+use state_machine::{AccountId, View, scan_all};
 
 impl AcmeDomainContent {
     fn covers(&self, asked: &Identifier) -> bool {

@@ -7,7 +7,7 @@ use crate::tables::state::{
     AcmeKind, AcmePlace, AcmeRecord, AcmeRecordReply, AttendAcmeRecordCommand, DeleteAcmeRecordCommand,
     PurgeAcmeEndpointCommand, PutAcmeRecordCommand,
 };
-use replica::{Applied, Command, Refusal, Timestamp, View, Writes, due, kind, scan_lazily};
+use state_machine::{Applied, Command, Refusal, Timestamp, View, Writes, due, kind, scan_lazily};
 
 impl Command for PutAcmeRecordCommand {
     const KIND: u32 = kind::ACM + 40;
@@ -189,7 +189,7 @@ impl Command for PurgeAcmeEndpointCommand {
 #[cfg(test)]
 mod tests {
     use super::*;
-    use replica::testing::Tables;
+    use state_machine::testing::Tables;
 
     #[test]
     fn the_accounts_of_an_endpoint_are_counted() {

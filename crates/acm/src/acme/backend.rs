@@ -15,7 +15,7 @@ use acme::{
 use async_trait::async_trait;
 use crypto::sha256;
 use operation::{Fault, ServiceError as _};
-use replica::{AccessVersion, Clock, ProposeError, Timestamp, View, access_version, cluster};
+use state_machine::{AccessVersion, Clock, ProposeError, Timestamp, View, access_version, cluster};
 use std::sync::Arc;
 
 /// The scope of nonces among the tokens of the vault.
@@ -64,7 +64,7 @@ impl AcmeBackend {
         place: &AcmePlace,
         decide: impl Fn(&dyn View, Option<AcmeRecord>) -> Result<AcmeRecord, Problem> + Send + Sync,
     ) -> Result<AcmeRecord, Problem> {
-        let mut id = replica::RequestId(request);
+        let mut id = state_machine::RequestId(request);
         id.0[15] ^= step;
         for _ in 0..ATTEMPTS_MAX {
             let (access, command) = {
@@ -77,7 +77,7 @@ impl AcmeBackend {
                 let access = vec![AccessVersion { version: access_version::read(&*view, &account), account }];
                 (access, PutAcmeRecordCommand { place: Some(place.clone()), record: Some(record) })
             };
-            match replica::propose(&*self.acm.host.replica, id, access, command).await {
+            match state_machine::propose(&*self.acm.host.replica, id, access, command).await {
                 Ok(Ok(AcmeRecordReply { record, .. })) => return Ok(record.expect("a reply has its record")),
                 Ok(Err(refusal)) if !refusal.starts_over => return Err(refused(AcmeError::of_refusal(&refusal))),
                 Ok(Err(_)) | Err(ProposeError::Reauthorize) => {}

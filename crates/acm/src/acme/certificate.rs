@@ -11,7 +11,7 @@ use crate::tables::{CertificateRecord, FORMAT, certificate, put_certificate, put
 use crate::{AcmError, events, pem};
 use acme::Order;
 use proto::acm::v1::{CertificateStatus, CertificateType, RevocationReason, ValidationMethod};
-use replica::{Timestamp, View, Writes};
+use state_machine::{Timestamp, View, Writes};
 
 /// Adds the certificate of an order that was just issued, or shows its revocation.
 pub(super) fn follow_order(

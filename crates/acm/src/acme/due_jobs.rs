@@ -14,7 +14,7 @@ use crypto::sha256;
 use futures::lock::Mutex;
 use operation::Fault;
 use proto::acm::v1::{AcmeDomainValidationFailureReason, AcmeDomainValidationStatus};
-use replica::{Timestamp, View, Writes, due};
+use state_machine::{Timestamp, View, Writes, due};
 use std::sync::{Arc, LazyLock};
 
 /// The row of a record in the due queue.

@@ -3,7 +3,7 @@
 use access::{Denied, TagRule};
 use operation::ServiceError;
 use operation::tag::TAGS_MAX;
-use replica::ProposeError;
+use state_machine::ProposeError;
 
 /// Why a call failed.
 #[derive(Debug, Clone, PartialEq, thiserror::Error, ServiceError)]

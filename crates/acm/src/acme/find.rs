@@ -9,7 +9,7 @@ use crate::tables::state::{
     AcmeKind, AcmePlace, AcmeRecord, AcmeRecordReply, DeleteAcmeRecordCommand, PutAcmeRecordCommand,
 };
 use operation::{Call, Conditions, Permit, Resource, ResourceArn, ResourceType, Tag, page, tag};
-use replica::{Arn, Key, View};
+use state_machine::{Arn, Key, View};
 
 /// Records of a listing, and the token of the next page.
 pub(crate) type RecordPage = (Vec<(AcmePlace, AcmeRecord)>, Option<String>);
@@ -45,7 +45,7 @@ impl Found {
 
 impl AcmePlace {
     /// The ARN of an endpoint, a domain validation or a binding.
-    pub(crate) fn arn(&self, region: &replica::Region) -> ResourceArn {
+    pub(crate) fn arn(&self, region: &state_machine::Region) -> ResourceArn {
         let endpoint = self.endpoint_id.clone();
         let name = match self.kind() {
             AcmeKind::Domain => format!("{endpoint}/acme-domain-validation/{}", self.id),

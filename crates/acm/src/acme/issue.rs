@@ -13,7 +13,7 @@ use crypto::KeyPairSpec;
 use operation::{Call, Conditions, Fault, FaultKind, Resource, Tag, tag};
 use proto::Enumeration as _;
 use proto::acm::v1::PublicKeyAlgorithm;
-use replica::{AccountId, Arn, Partition, Timestamp, View, cluster};
+use state_machine::{AccountId, Arn, Partition, Timestamp, View, cluster};
 use std::net::Ipv4Addr;
 use std::sync::Arc;
 use x509_parser::extensions::{GeneralName, SubjectAlternativeName};
@@ -101,7 +101,7 @@ impl Acm {
             carried: None,
         };
         Ok(Call {
-            attempt: replica::RequestId(request).into(),
+            attempt: state_machine::RequestId(request).into(),
             caller: Arc::new(caller),
             source_ip: Ipv4Addr::UNSPECIFIED.into(),
             ..own

@@ -7,7 +7,7 @@ use acme::AccountKey;
 use crypto::RecordOwner;
 use operation::{Region, SealedRecords};
 use prost::Message as _;
-use replica::{AccountId, Key, KeyReader, SealedRows, Table, View, Writes, get_message, get_number};
+use state_machine::{AccountId, Key, KeyReader, SealedRows, Table, View, Writes, get_message, get_number};
 
 /// A name that a record is found by, within its endpoint.
 #[derive(Debug, Clone, PartialEq, Eq)]

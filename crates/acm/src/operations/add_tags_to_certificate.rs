@@ -6,7 +6,7 @@ use crate::tables::state::TagCertificateCommand;
 use crate::{Acm, AcmError, tables};
 use operation::{Call, tag};
 use proto::acm::v1::{AddTagsToCertificateRequest, AddTagsToCertificateResponse};
-use replica::{AccountId, Applied, Command, Refusal, Timestamp, View, Writes, kind};
+use state_machine::{AccountId, Applied, Command, Refusal, Timestamp, View, Writes, kind};
 use std::sync::Arc;
 
 /// Runs the operation.

@@ -12,7 +12,7 @@ use proto::acm::v1::{
     AcmeDomainValidationStatus, CreateAcmeDomainValidationRequest, CreateAcmeDomainValidationResponse,
     DnsPrevalidationOptions, PrevalidationOptions,
 };
-use replica::View;
+use state_machine::View;
 use std::sync::Arc;
 
 /// Runs the operation.

@@ -10,7 +10,7 @@ use crate::tables::state::acme_record::Content;
 use crate::tables::state::{AcmeEndpointContent, AcmePlace, AcmeRecord};
 use operation::{Call, Tag, tag};
 use proto::acm::v1::{AcmeContact, CertificateAuthority, CreateAcmeEndpointRequest, CreateAcmeEndpointResponse};
-use replica::{Arn, View};
+use state_machine::{Arn, View};
 use std::sync::Arc;
 
 /// The tag that names the private CA.

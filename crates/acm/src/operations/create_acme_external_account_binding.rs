@@ -11,7 +11,7 @@ use operation::{Call, Permit, Resource, ResourceArn, ResourceType, one, tag};
 use proto::acm::v1::{
     CreateAcmeExternalAccountBindingRequest, CreateAcmeExternalAccountBindingResponse, Expiration, TimeType,
 };
-use replica::{MINUTE_MILLIS, Timestamp, View};
+use state_machine::{MINUTE_MILLIS, Timestamp, View};
 use std::sync::Arc;
 
 /// Runs the operation.

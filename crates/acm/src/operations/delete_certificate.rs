@@ -8,7 +8,7 @@ use crate::tables::{self, CertificateRecord};
 use crate::{Acm, AcmError, follow, quota};
 use operation::Call;
 use proto::acm::v1::{DeleteCertificateRequest, DeleteCertificateResponse};
-use replica::{AccountId, Applied, Command, Refusal, Timestamp, View, Writes, cluster, kind};
+use state_machine::{AccountId, Applied, Command, Refusal, Timestamp, View, Writes, cluster, kind};
 use std::sync::Arc;
 
 /// Runs the operation.

@@ -10,7 +10,7 @@ use crate::{Acm, AcmError, pem};
 use crypto::Secret;
 use operation::Call;
 use proto::acm::v1::{ExportCertificateRequest, ExportCertificateResponse};
-use replica::{AccountId, Applied, Command, Refusal, Timestamp, View, Writes, kind};
+use state_machine::{AccountId, Applied, Command, Refusal, Timestamp, View, Writes, kind};
 use std::sync::Arc;
 
 /// Characters that are not allowed in a passphrase.

@@ -11,7 +11,7 @@ use proto::acm::v1::{
     DnsValidationChallenge, DomainValidationSummary, EmailValidationChallenge, ListCertificateDomainValidationsRequest,
     ListCertificateDomainValidationsResponse, ValidationChallenge, ValidationConfiguration, ValidationMethod,
 };
-use replica::{AccountId, View};
+use state_machine::{AccountId, View};
 use std::sync::Arc;
 
 /// Runs the operation.

@@ -13,7 +13,7 @@ use crypto::sha256;
 use operation::{Call, page};
 use prost::Message as _;
 use proto::acm::v1::{Filters, KeyAlgorithm, ListCertificatesRequest, ListCertificatesResponse, SortOrder};
-use replica::Timestamp;
+use state_machine::Timestamp;
 use std::sync::Arc;
 
 /// Runs the operation.

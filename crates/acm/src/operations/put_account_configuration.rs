@@ -8,7 +8,7 @@ use crate::tables::{self, AccountRecord, FORMAT};
 use crate::{Acm, AcmError, expiry_events};
 use operation::Call;
 use proto::acm::v1::{PutAccountConfigurationRequest, PutAccountConfigurationResponse};
-use replica::{AccountId, Applied, Command, Refusal, Timestamp, View, Writes, kind};
+use state_machine::{AccountId, Applied, Command, Refusal, Timestamp, View, Writes, kind};
 use std::sync::Arc;
 
 /// Runs the operation.
@@ -73,9 +73,9 @@ mod tests {
     use crate::tables::state::{MoveExpiryEventsCommand, TellExpiryCommand};
     use prost::Message as _;
     use proto::acm::v1::{CertificateStatus, CertificateType};
-    use replica::DAY_MILLIS;
-    use replica::due::{self, Due};
-    use replica::testing::Tables;
+    use state_machine::DAY_MILLIS;
+    use state_machine::due::{self, Due};
+    use state_machine::testing::Tables;
     use testkit::ACCOUNT;
 
     const END: u64 = 100 * DAY_MILLIS;

@@ -7,7 +7,7 @@ use crate::tables::state::{RemovedTag, UntagCertificateCommand};
 use crate::{Acm, AcmError, tables};
 use operation::{Call, tag};
 use proto::acm::v1::{RemoveTagsFromCertificateRequest, RemoveTagsFromCertificateResponse};
-use replica::{AccountId, Applied, Command, Refusal, Timestamp, View, Writes, kind};
+use state_machine::{AccountId, Applied, Command, Refusal, Timestamp, View, Writes, kind};
 use std::sync::Arc;
 
 /// Runs the operation.

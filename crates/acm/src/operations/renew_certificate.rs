@@ -10,7 +10,7 @@ use crate::tables::{self, CertificateRecord};
 use crate::{Acm, AcmError};
 use operation::Call;
 use proto::acm::v1::{RenewCertificateRequest, RenewCertificateResponse, RenewalStatus};
-use replica::{AccountId, Applied, Command, Refusal, Timestamp, View, Writes, kind};
+use state_machine::{AccountId, Applied, Command, Refusal, Timestamp, View, Writes, kind};
 use std::sync::Arc;
 
 /// Runs the operation.

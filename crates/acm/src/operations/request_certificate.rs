@@ -17,7 +17,7 @@ use proto::acm::v1::{
     CertificateExport, CertificateStatus, CertificateTransparencyLoggingPreference, CertificateType, DomainStatus,
     DomainValidationOption, KeyAlgorithm, RequestCertificateRequest, RequestCertificateResponse, ValidationMethod,
 };
-use replica::{AccountId, Applied, Arn, Command, Refusal, Timestamp, View, Writes, kind};
+use state_machine::{AccountId, Applied, Arn, Command, Refusal, Timestamp, View, Writes, kind};
 use std::sync::Arc;
 
 /// Runs the operation.

@@ -11,7 +11,7 @@ use operation::Call;
 use proto::acm::v1::{
     CertificateStatus, ResendValidationEmailRequest, ResendValidationEmailResponse, ValidationMethod,
 };
-use replica::{AccountId, Applied, Command, Refusal, Timestamp, View, Writes, kind};
+use state_machine::{AccountId, Applied, Command, Refusal, Timestamp, View, Writes, kind};
 use std::sync::Arc;
 
 /// Runs the operation.

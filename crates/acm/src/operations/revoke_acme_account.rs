@@ -9,7 +9,7 @@ use crate::tables::state::{AcmeRecord, AcmeRecordReply};
 use acme::AccountStatus;
 use operation::Call;
 use proto::acm::v1::{RevokeAcmeAccountRequest, RevokeAcmeAccountResponse};
-use replica::View;
+use state_machine::View;
 use std::sync::Arc;
 
 /// Runs the operation.

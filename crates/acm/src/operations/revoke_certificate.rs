@@ -8,7 +8,7 @@ use crate::tables::{self, CertificateRecord};
 use crate::{Acm, AcmError, events, follow};
 use operation::Call;
 use proto::acm::v1::{CertificateStatus, CertificateType, RevokeCertificateRequest, RevokeCertificateResponse};
-use replica::{AccountId, Applied, Command, Refusal, Timestamp, View, Writes, kind};
+use state_machine::{AccountId, Applied, Command, Refusal, Timestamp, View, Writes, kind};
 use std::sync::Arc;
 
 /// Runs the operation.

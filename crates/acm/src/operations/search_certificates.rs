@@ -19,7 +19,7 @@ use proto::acm::v1::{
     SearchCertificatesResponse, SearchCertificatesSortBy, SearchCertificatesSortOrder, X509Attributes,
 };
 use proto::maybe_timestamp;
-use replica::Timestamp;
+use state_machine::Timestamp;
 use std::sync::Arc;
 
 /// Runs the operation.

@@ -12,8 +12,8 @@ use proto::acm::v1::{
 use rcgen::CustomExtension;
 use rcgen::ExtendedKeyUsagePurpose::{ClientAuth, CodeSigning, ServerAuth};
 use rcgen::KeyUsagePurpose::{DigitalSignature, KeyAgreement, KeyEncipherment};
-use replica::Timestamp;
 use serde_json::json;
+use state_machine::Timestamp;
 
 const NAME: &str = "www.example.com";
 

@@ -2,8 +2,8 @@
 
 use crate::tests::{ACCOUNT, Issuer, TestAcm};
 use rcgen::KeyUsagePurpose::DigitalSignature;
-use replica::event_log;
 use serde_json::{Value, json};
+use state_machine::event_log;
 
 const DAY: u64 = 24 * 3_600_000;
 

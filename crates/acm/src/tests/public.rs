@@ -9,8 +9,8 @@ use crypto::Secret;
 use futures::executor::block_on;
 use proto::acm::v1::{FailureReason, RevocationReason};
 use rcgen::{CertificateSigningRequestParams, date_time_ymd};
-use replica::event_log;
 use serde_json::{Value, json};
+use state_machine::event_log;
 use std::collections::BTreeMap;
 use std::sync::{Arc, Mutex};
 

@@ -14,7 +14,7 @@ use proto::acmpca::v1::{
     BatchCreateCertificateAuthorityReplicaRequest, BatchCreateCertificateAuthorityReplicaResponse, FailedReplica,
     ReplicaFailureReason,
 };
-use replica::ProposeError;
+use state_machine::ProposeError;
 use std::collections::BTreeSet;
 use std::sync::Arc;
 

@@ -21,7 +21,7 @@ use proto::acmpca::v1::{
     CreateCertificateAuthorityRequest, CreateCertificateAuthorityResponse, KeyStorageSecurityStandard,
 };
 use proto::kms::v1::KeySpec;
-use replica::{AccountId, Applied, Command, Partition, Refusal, Region, Timestamp, View, Writes, kind};
+use state_machine::{AccountId, Applied, Command, Partition, Refusal, Region, Timestamp, View, Writes, kind};
 use std::sync::Arc;
 
 /// Runs the operation.

@@ -14,7 +14,7 @@ use proto::acmpca::v1::{
     AuditReportResponseFormat as Format, CertificateAuthorityStatus as Status,
     CreateCertificateAuthorityAuditReportRequest, CreateCertificateAuthorityAuditReportResponse,
 };
-use replica::{AccountId, Applied, Command, Refusal, Timestamp, View, kind};
+use state_machine::{AccountId, Applied, Command, Refusal, Timestamp, View, kind};
 use std::sync::Arc;
 
 /// Runs the operation.

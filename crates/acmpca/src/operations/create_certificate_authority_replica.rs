@@ -13,7 +13,7 @@ use proto::acmpca::v1::{
     CertificateAuthorityStatus as Status, CreateCertificateAuthorityReplicaRequest,
     CreateCertificateAuthorityReplicaResponse, Replica,
 };
-use replica::{Applied, Command, Partition, Refusal, Region, Timestamp, View, Writes, due, feature_level, kind};
+use state_machine::{Applied, Command, Partition, Refusal, Region, Timestamp, View, Writes, due, feature_level, kind};
 use std::sync::Arc;
 
 /// Runs the operation.

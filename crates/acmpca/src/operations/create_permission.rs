@@ -8,7 +8,7 @@ use crate::{AcmPca, PcaError, tables};
 use operation::Call;
 use proto::Enumeration as _;
 use proto::acmpca::v1::{ActionType, CreatePermissionRequest, CreatePermissionResponse};
-use replica::{Applied, Command, Refusal, Timestamp, View, access_version, kind};
+use state_machine::{Applied, Command, Refusal, Timestamp, View, access_version, kind};
 use std::sync::Arc;
 
 /// The one service that AWS admits.

@@ -11,7 +11,7 @@ use operation::Call;
 use proto::acmpca::v1::{
     CertificateAuthorityStatus as Status, DeleteCertificateAuthorityRequest, DeleteCertificateAuthorityResponse,
 };
-use replica::{AccountId, Applied, Command, DAY_MILLIS, Refusal, Timestamp, View, Writes, due, kind};
+use state_machine::{AccountId, Applied, Command, DAY_MILLIS, Refusal, Timestamp, View, Writes, due, kind};
 use std::sync::Arc;
 
 /// Runs the operation.

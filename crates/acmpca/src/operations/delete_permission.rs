@@ -7,7 +7,7 @@ use crate::tables::state::DeletePermissionCommand;
 use crate::{AcmPca, Authority, PcaError, tables};
 use operation::Call;
 use proto::acmpca::v1::{DeletePermissionRequest, DeletePermissionResponse};
-use replica::{Applied, Command, Refusal, Timestamp, View, access_version, kind};
+use state_machine::{Applied, Command, Refusal, Timestamp, View, access_version, kind};
 use std::sync::Arc;
 
 /// Runs the operation.

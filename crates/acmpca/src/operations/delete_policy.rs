@@ -7,7 +7,7 @@ use crate::tables::state::PutPolicyCommand;
 use crate::{AcmPca, Authority, PcaError};
 use operation::Call;
 use proto::acmpca::v1::{DeletePolicyRequest, DeletePolicyResponse};
-use replica::View;
+use state_machine::View;
 use std::sync::Arc;
 
 /// Runs the operation.

@@ -10,7 +10,7 @@ use proto::acmpca::v1::{
     AuditReportStatus, DescribeCertificateAuthorityAuditReportRequest, DescribeCertificateAuthorityAuditReportResponse,
 };
 use proto::timestamp;
-use replica::get_message;
+use state_machine::get_message;
 use std::sync::Arc;
 
 /// Runs the operation.

@@ -12,7 +12,7 @@ use proto::acmpca::v1::{
     CertificateAuthorityStatus as Status, ImportCertificateAuthorityCertificateRequest,
     ImportCertificateAuthorityCertificateResponse,
 };
-use replica::{Applied, Command, Refusal, Timestamp, View, kind};
+use state_machine::{Applied, Command, Refusal, Timestamp, View, kind};
 use std::sync::Arc;
 
 /// The extensions that may be critical in the certificate of an authority and above.

@@ -21,7 +21,7 @@ use proto::acmpca::v1::{
     CertificateAuthorityStatus as Status, CertificateAuthorityUsageMode as UsageMode, CrlType, GetCertificateResponse,
     IssueCertificateRequest, IssueCertificateResponse, IssueCertificateReturnValue, RevocationConfiguration,
 };
-use replica::{AccountId, Applied, Command, Refusal, Timestamp, View, Writes, kind};
+use state_machine::{AccountId, Applied, Command, Refusal, Timestamp, View, Writes, kind};
 use std::sync::Arc;
 
 /// Runs the operation.

@@ -7,7 +7,7 @@ use crate::{AcmPca, Authority, PcaError, sharing, tables};
 use operation::share::shared_with;
 use operation::{Call, page};
 use proto::acmpca::v1::{ListCertificateAuthoritiesRequest, ListCertificateAuthoritiesResponse, ResourceOwner};
-use replica::{View, scan_all};
+use state_machine::{View, scan_all};
 use std::sync::Arc;
 
 /// Runs the operation.

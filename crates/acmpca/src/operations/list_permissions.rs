@@ -9,8 +9,8 @@ use crate::{AcmPca, PcaError};
 use operation::Call;
 use proto::acmpca::v1::{ActionType, ListPermissionsRequest, ListPermissionsResponse, Permission};
 use proto::{Enumeration as _, timestamp};
-use replica::Arn;
 use serde_json::json;
+use state_machine::Arn;
 use std::sync::Arc;
 
 /// Runs the operation.

@@ -10,8 +10,8 @@ use crate::{AcmPca, Authority, PcaError, sharing, tables};
 use access::policy::{Malformed, PolicyKind, PolicyText, items};
 use operation::Call;
 use proto::acmpca::v1::{PutPolicyRequest, PutPolicyResponse};
-use replica::{Applied, Command, Refusal, Timestamp, View, access_version, kind};
 use serde_json::Value;
+use state_machine::{Applied, Command, Refusal, Timestamp, View, access_version, kind};
 use std::sync::Arc;
 
 /// The actions that a policy can permit.

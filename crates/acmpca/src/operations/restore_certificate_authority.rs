@@ -10,7 +10,7 @@ use operation::Call;
 use proto::acmpca::v1::{
     CertificateAuthorityStatus as Status, RestoreCertificateAuthorityRequest, RestoreCertificateAuthorityResponse,
 };
-use replica::{AccountId, Applied, Command, Refusal, Timestamp, View, due, kind};
+use state_machine::{AccountId, Applied, Command, Refusal, Timestamp, View, due, kind};
 use std::sync::Arc;
 
 /// Runs the operation.

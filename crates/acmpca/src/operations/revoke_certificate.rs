@@ -10,7 +10,7 @@ use crate::{AcmPca, Authority, PcaError, revocation_settings, trust_anchors};
 use operation::{Call, Sample};
 use pki::Certificate;
 use proto::acmpca::v1::{CertificateAuthorityStatus as Status, RevokeCertificateRequest, RevokeCertificateResponse};
-use replica::{Applied, Command, Refusal, Timestamp, View, Writes, kind};
+use state_machine::{Applied, Command, Refusal, Timestamp, View, Writes, kind};
 use std::sync::Arc;
 
 /// Runs the operation.

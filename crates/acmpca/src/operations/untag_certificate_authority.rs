@@ -7,7 +7,7 @@ use crate::tables::state::{TagToRemove, UntagAuthorityCommand};
 use crate::{AcmPca, Authority, PcaError, tables};
 use operation::{Call, tag};
 use proto::acmpca::v1::{UntagCertificateAuthorityRequest, UntagCertificateAuthorityResponse};
-use replica::{Applied, Command, Refusal, Timestamp, View, kind};
+use state_machine::{Applied, Command, Refusal, Timestamp, View, kind};
 use std::sync::Arc;
 
 /// Runs the operation.

@@ -11,7 +11,7 @@ use prost::Message as _;
 use proto::acmpca::v1::{
     CertificateAuthorityStatus as Status, UpdateCertificateAuthorityRequest, UpdateCertificateAuthorityResponse,
 };
-use replica::{Applied, Command, Refusal, Timestamp, View, kind};
+use state_machine::{Applied, Command, Refusal, Timestamp, View, kind};
 use std::sync::Arc;
 
 /// Runs the operation.

@@ -8,7 +8,7 @@ use futures::executor::block_on;
 use futures::future::join;
 use operation::Call;
 use proto::acmpca::v1::{AuditReportResponseFormat as Format, CreateCertificateAuthorityAuditReportRequest};
-use replica::AccountId;
+use state_machine::AccountId;
 use std::future::poll_fn;
 use std::sync::Arc;
 use std::sync::atomic::{AtomicUsize, Ordering};

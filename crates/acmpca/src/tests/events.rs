@@ -1,8 +1,8 @@
 //! The events of authorities.
 
 use super::kit::{TestPca, csr, parsed};
-use replica::event_log;
 use serde_json::json;
+use state_machine::event_log;
 
 #[test]
 fn each_change_is_an_event_with_its_new_resource() {

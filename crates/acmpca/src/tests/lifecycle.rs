@@ -3,8 +3,8 @@
 use super::kit::{ACCOUNT, TestPca, csr, parsed};
 use crate::limits::CHAIN_CERTIFICATES_MAX;
 use expect_test::expect;
-use replica::DAY_MILLIS;
 use serde_json::json;
+use state_machine::DAY_MILLIS;
 
 #[test]
 fn every_key_of_kms_signs_a_chain() {

@@ -2,8 +2,8 @@
 
 use super::kit::{ACCOUNT, Outcome, TestPca, csr, parsed};
 use crate::{tables, trust_anchors};
-use replica::DAY_MILLIS;
 use serde_json::{Value, json};
+use state_machine::DAY_MILLIS;
 use std::sync::Arc;
 use testkit::TestRegions;
 

@@ -3,8 +3,8 @@
 use super::kit::{ACCOUNT, TestPca};
 use crate::Authority;
 use pki::ocsp::Refusal;
-use replica::{Key, Region, Table};
 use serde_json::json;
+use state_machine::{Key, Region, Table};
 
 /// A request of OCSP (DER) for a certificate of an unknown authority.
 fn unknown_certificate() -> Vec<u8> {

@@ -6,7 +6,7 @@ use crate::service::Decision;
 use crate::{CloudFormation, StackError};
 use operation::Call;
 use proto::cloudformation::v1::{CancelUpdateStackRequest, CancelUpdateStackResponse, StackStatus};
-use replica::View;
+use state_machine::View;
 use std::sync::Arc;
 
 pub(crate) async fn run(

@@ -11,7 +11,7 @@ use operation::Call;
 use proto::cloudformation::v1::{
     ContinueUpdateRollbackRequest, ContinueUpdateRollbackResponse, OnFailure, StackStatus,
 };
-use replica::View;
+use state_machine::View;
 use std::sync::Arc;
 
 pub(crate) async fn run(

@@ -13,7 +13,7 @@ use crate::{CloudFormation, StackError};
 use operation::Call;
 use proto::Enumeration as _;
 use proto::cloudformation::v1::{ChangeSetType, CreateChangeSetRequest, CreateChangeSetResponse, StackStatus};
-use replica::View;
+use state_machine::View;
 use std::sync::Arc;
 
 pub(crate) async fn run(

@@ -8,7 +8,7 @@ use crate::tables::OperationRecord;
 use crate::{CloudFormation, StackError};
 use operation::Call;
 use proto::cloudformation::v1::{CreateStackRequest, CreateStackResponse};
-use replica::{MINUTE_MILLIS, View};
+use state_machine::{MINUTE_MILLIS, View};
 use std::sync::Arc;
 
 pub(crate) async fn run(

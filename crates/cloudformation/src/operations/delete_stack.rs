@@ -13,7 +13,7 @@ use proto::Enumeration as _;
 use proto::cloudformation::v1::{
     DeleteStackRequest, DeleteStackResponse, DeletionMode, OnFailure, StackStatus as Status,
 };
-use replica::View;
+use state_machine::View;
 use std::sync::Arc;
 
 pub(crate) async fn run(

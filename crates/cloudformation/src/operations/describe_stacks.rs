@@ -12,7 +12,7 @@ use proto::cloudformation::v1::{
     DescribeStacksRequest, DescribeStacksResponse, OnFailure, Output, Stack, StackDriftInformation, StackDriftStatus,
 };
 use proto::{maybe_timestamp, timestamp};
-use replica::View;
+use state_machine::View;
 use std::sync::Arc;
 
 pub(crate) async fn run(

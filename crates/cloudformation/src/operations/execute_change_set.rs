@@ -9,7 +9,7 @@ use crate::{CloudFormation, StackError};
 use operation::Call;
 use proto::Enumeration as _;
 use proto::cloudformation::v1::{ExecuteChangeSetRequest, ExecuteChangeSetResponse, ExecutionStatus, OnFailure};
-use replica::View;
+use state_machine::View;
 use std::sync::Arc;
 
 pub(crate) async fn run(

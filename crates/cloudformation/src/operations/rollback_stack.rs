@@ -8,7 +8,7 @@ use crate::tables::OperationRecord;
 use crate::{CloudFormation, StackError};
 use operation::Call;
 use proto::cloudformation::v1::{OnFailure, RollbackStackRequest, RollbackStackResponse};
-use replica::View;
+use state_machine::View;
 use std::sync::Arc;
 
 pub(crate) async fn run(

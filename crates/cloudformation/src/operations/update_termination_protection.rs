@@ -7,7 +7,7 @@ use crate::start;
 use crate::{CloudFormation, StackError};
 use operation::Call;
 use proto::cloudformation::v1::{StackStatus, UpdateTerminationProtectionRequest, UpdateTerminationProtectionResponse};
-use replica::View;
+use state_machine::View;
 use std::sync::Arc;
 
 pub(crate) async fn run(

@@ -11,7 +11,7 @@ use operation::{Call, Fault};
 use proto::Enumeration as _;
 use proto::cloudformation::v1::{ResourceStatus, StackStatus as Status};
 use provision::{Account, CallError};
-use replica::{AccountId, Timestamp, cluster};
+use state_machine::{AccountId, Timestamp, cluster};
 use std::collections::BTreeMap;
 use std::sync::Arc;
 

@@ -7,7 +7,7 @@ use crate::tables::state::AddTagsCommand;
 use crate::{CloudTrail, CloudTrailError, trail_name};
 use operation::{Call, tag};
 use proto::cloudtrail::v1::{AddTagsRequest, AddTagsResponse};
-use replica::{AccountId, Applied, Command, Refusal, Timestamp, View, Writes, kind};
+use state_machine::{AccountId, Applied, Command, Refusal, Timestamp, View, Writes, kind};
 use std::sync::Arc;
 
 /// Runs the operation.

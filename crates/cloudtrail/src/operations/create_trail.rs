@@ -9,7 +9,7 @@ use crate::tables::{self, FORMAT, TrailRecord};
 use crate::{CloudTrail, CloudTrailError, trail_name};
 use operation::{Call, Resource, tag};
 use proto::cloudtrail::v1::{CreateTrailRequest, CreateTrailResponse};
-use replica::{AccountId, Applied, Command, Refusal, Timestamp, View, Writes, kind};
+use state_machine::{AccountId, Applied, Command, Refusal, Timestamp, View, Writes, kind};
 use std::sync::Arc;
 
 /// Runs the operation.

@@ -12,7 +12,7 @@ use crate::{CloudTrail, CloudTrailError, advanced_selectors, trail_name};
 use operation::Call;
 use proto::Enumeration as _;
 use proto::cloudtrail::v1::{self as api, PutEventSelectorsRequest, PutEventSelectorsResponse, ReadWriteType};
-use replica::{AccountId, Applied, Command, Refusal, Timestamp, View, Writes, kind};
+use state_machine::{AccountId, Applied, Command, Refusal, Timestamp, View, Writes, kind};
 use std::sync::Arc;
 
 /// Runs the operation.

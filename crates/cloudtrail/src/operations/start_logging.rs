@@ -9,7 +9,7 @@ use crate::tables::{self, Period};
 use crate::{CloudTrail, CloudTrailError, trail_name};
 use operation::Call;
 use proto::cloudtrail::v1::{StartLoggingRequest, StartLoggingResponse};
-use replica::{AccountId, Applied, Command, Refusal, Timestamp, View, Writes, cluster, kind};
+use state_machine::{AccountId, Applied, Command, Refusal, Timestamp, View, Writes, cluster, kind};
 use std::sync::Arc;
 
 /// Runs the operation.

@@ -10,7 +10,7 @@ use crate::tables::state::{TrailReply, UpdateTrailCommand};
 use crate::{CloudTrail, CloudTrailError, trail_name};
 use operation::Call;
 use proto::cloudtrail::v1::{UpdateTrailRequest, UpdateTrailResponse};
-use replica::{AccountId, Applied, Command, Refusal, Timestamp, View, Writes, kind};
+use state_machine::{AccountId, Applied, Command, Refusal, Timestamp, View, Writes, kind};
 use std::sync::Arc;
 
 /// Runs the operation.

@@ -8,8 +8,8 @@ use crate::{CloudWatch, CloudWatchError, alarm_configuration, tables};
 use access::quota::{self, Quota};
 use operation::Call;
 use proto::cloudwatch::v1::{DeleteAlarmsRequest, DeleteAlarmsResponse, HistoryItemType};
-use replica::{AccountId, Applied, Command, Refusal, Timestamp, View, Writes, kind};
 use serde_json::json;
+use state_machine::{AccountId, Applied, Command, Refusal, Timestamp, View, Writes, kind};
 use std::collections::BTreeSet;
 use std::sync::Arc;
 

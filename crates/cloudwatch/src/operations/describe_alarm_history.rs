@@ -11,7 +11,7 @@ use proto::cloudwatch::v1::{
     AlarmHistoryItem, AlarmType, DescribeAlarmHistoryRequest, DescribeAlarmHistoryResponse, ScanBy,
 };
 use proto::timestamp;
-use replica::{AccountId, View};
+use state_machine::{AccountId, View};
 use std::sync::Arc;
 
 pub(crate) async fn run(
@@ -42,7 +42,7 @@ pub(crate) async fn run(
 
 /// The items with their rows, oldest first.
 fn items(view: &dyn View, account: &AccountId) -> Vec<(Vec<u8>, AlarmHistoryRecord)> {
-    let rows = replica::scan_all(view, tables::history_rows(account).as_bytes());
+    let rows = state_machine::scan_all(view, tables::history_rows(account).as_bytes());
     let read = |(row, value): (Vec<u8>, Vec<u8>)| {
         (row, AlarmHistoryRecord::decode(value.as_slice()).expect("a row of the history is an item"))
     };

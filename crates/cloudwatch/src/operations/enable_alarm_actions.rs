@@ -6,7 +6,7 @@ use crate::tables::state::EnableAlarmActionsCommand;
 use crate::{CloudWatch, CloudWatchError, tables};
 use operation::Call;
 use proto::cloudwatch::v1::{EnableAlarmActionsRequest, EnableAlarmActionsResponse};
-use replica::{AccountId, Applied, Command, Refusal, Timestamp, View, Writes, kind};
+use state_machine::{AccountId, Applied, Command, Refusal, Timestamp, View, Writes, kind};
 use std::sync::Arc;
 
 pub(crate) async fn run(

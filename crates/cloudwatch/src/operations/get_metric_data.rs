@@ -13,7 +13,7 @@ use proto::cloudwatch::v1::{
     GetMetricDataRequest, GetMetricDataResponse, MetricDataQuery, MetricDataResult, ScanBy, StandardUnit, Statistic,
     StatusCode,
 };
-use replica::View;
+use state_machine::View;
 use std::collections::{BTreeMap, BTreeSet};
 use std::ops::Range;
 use std::sync::Arc;

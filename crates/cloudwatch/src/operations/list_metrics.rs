@@ -9,7 +9,7 @@ use crate::{CloudWatch, CloudWatchError};
 use operation::{Call, Countdown};
 use prost::Message as _;
 use proto::cloudwatch::v1::{DimensionFilter, ListMetricsRequest, ListMetricsResponse};
-use replica::{MINUTE_MILLIS, View};
+use state_machine::{MINUTE_MILLIS, View};
 use std::collections::BTreeMap;
 use std::sync::Arc;
 
@@ -47,7 +47,7 @@ impl CloudWatch {
         let account = &call.caller.account;
         let hour = call.time(view).as_millis() / MINUTE_MILLIS / HOUR_MINUTES;
         let active_from = hour.saturating_sub(if is_recent { RECENT_HOURS } else { RETENTION_HOURS });
-        let rows = replica::scan_all(view, tables::metric_rows(account).as_bytes());
+        let rows = state_machine::scan_all(view, tables::metric_rows(account).as_bytes());
         let is_active = |row: &[u8]| MetricRecord::decode(row).is_ok_and(|record| record.last_hour >= active_from);
         let stored =
             rows.into_iter().filter(|(_, value)| is_active(value)).map(|(row, _)| tables::metric_of_row(&row).1);

@@ -16,7 +16,7 @@ use proto::Enumeration as _;
 use proto::cloudwatch::v1::{
     ComparisonOperator, HistoryItemType, MetricAlarm, PutMetricAlarmRequest, PutMetricAlarmResponse, StateValue,
 };
-use replica::{AccountId, Applied, Arn, Command, Partition, Refusal, Timestamp, View, Writes, cluster, kind};
+use state_machine::{AccountId, Applied, Arn, Command, Partition, Refusal, Timestamp, View, Writes, cluster, kind};
 use std::sync::Arc;
 
 pub(crate) async fn run(

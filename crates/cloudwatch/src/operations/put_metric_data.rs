@@ -11,7 +11,7 @@ use operation::{Call, one};
 use proto::cloudwatch::v1::{
     Dimension, MetricDatum, PutMetricDataRequest, PutMetricDataResponse, StandardUnit, StatisticSet,
 };
-use replica::{MINUTE_MILLIS, View};
+use state_machine::{MINUTE_MILLIS, View};
 use std::sync::Arc;
 
 pub(crate) async fn run(

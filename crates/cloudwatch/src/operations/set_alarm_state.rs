@@ -6,7 +6,7 @@ use crate::tables::state::SetAlarmStateCommand;
 use crate::{CloudWatch, CloudWatchError, tables};
 use operation::Call;
 use proto::cloudwatch::v1::{SetAlarmStateRequest, SetAlarmStateResponse};
-use replica::View;
+use state_machine::View;
 use std::sync::Arc;
 
 pub(crate) async fn run(

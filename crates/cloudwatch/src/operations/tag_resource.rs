@@ -6,7 +6,7 @@ use crate::tables::state::TagAlarmCommand;
 use crate::{CloudWatch, CloudWatchError, alarm, tables};
 use operation::{Call, tag};
 use proto::cloudwatch::v1::{TagResourceRequest, TagResourceResponse};
-use replica::{AccountId, Applied, Command, Refusal, Timestamp, View, Writes, kind};
+use state_machine::{AccountId, Applied, Command, Refusal, Timestamp, View, Writes, kind};
 use std::sync::Arc;
 
 pub(crate) async fn run(

@@ -6,7 +6,7 @@ use crate::tables::state::TagAlarmCommand;
 use crate::{CloudWatch, CloudWatchError, alarm};
 use operation::{Call, tag};
 use proto::cloudwatch::v1::{UntagResourceRequest, UntagResourceResponse};
-use replica::View;
+use state_machine::View;
 use std::sync::Arc;
 
 pub(crate) async fn run(

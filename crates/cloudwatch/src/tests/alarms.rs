@@ -4,8 +4,8 @@ use super::TestCloudWatch;
 use crate::limits::{EVALUATED_HOURS_MAX, EVALUATION_SPARE_PERIODS};
 use access::quota::Quota;
 use futures::executor::block_on;
-use replica::event_log;
 use serde_json::{Value, json};
+use state_machine::event_log;
 use testkit::{ACCOUNT, OTHER_ACCOUNT};
 
 const ARN: &str = "arn:aws:cloudwatch:us-east-1:111122223333:alarm:a";

@@ -3,11 +3,11 @@
 use crate::CloudWatch;
 use async_trait::async_trait;
 use operation::{Call, Countdown, Service as _};
-use replica::delivery::{Failure, Sent};
-use replica::event_log::{self, EventRecord};
-use replica::{AccountId, Clock, RequestId, Timestamp, View};
 use serde_json::{Value, json};
 use sns::{Endpoints, Outgoing, Sns};
+use state_machine::delivery::{Failure, Sent};
+use state_machine::event_log::{self, EventRecord};
+use state_machine::{AccountId, Clock, RequestId, Timestamp, View};
 use std::ops::Deref;
 use std::sync::Arc;
 use std::sync::atomic::{AtomicU64, Ordering};
@@ -89,7 +89,7 @@ impl TestCloudWatch {
     }
 
     /// All rows of the service.
-    pub(crate) fn state_rows(&self) -> Vec<replica::Row> {
+    pub(crate) fn state_rows(&self) -> Vec<state_machine::Row> {
         self.test.state()
     }
 

@@ -9,7 +9,7 @@ use crate::{EventBridge, EventsError, bus, tables, tags};
 use operation::{Call, tag};
 use prost::Message as _;
 use proto::events::v1::{CreateEventBusRequest, CreateEventBusResponse};
-use replica::{AccountId, Applied, Command, Refusal, Timestamp, View, Writes, kind};
+use state_machine::{AccountId, Applied, Command, Refusal, Timestamp, View, Writes, kind};
 use std::sync::Arc;
 
 /// Runs the operation.

@@ -6,7 +6,7 @@ use crate::tables::state::DeleteBusCommand;
 use crate::{EventBridge, EventsError, bus, tables};
 use operation::Call;
 use proto::events::v1::{DeleteEventBusRequest, DeleteEventBusResponse};
-use replica::{AccountId, Applied, Command, Refusal, Timestamp, View, Writes, access_version, kind};
+use state_machine::{AccountId, Applied, Command, Refusal, Timestamp, View, Writes, access_version, kind};
 use std::sync::Arc;
 
 /// Runs the operation.

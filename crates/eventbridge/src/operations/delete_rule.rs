@@ -6,7 +6,7 @@ use crate::tables::state::DeleteRuleCommand;
 use crate::{EventBridge, EventsError, bus, schedule, tables};
 use operation::Call;
 use proto::events::v1::{DeleteRuleRequest, DeleteRuleResponse};
-use replica::{AccountId, Applied, Command, Refusal, Timestamp, View, Writes, kind};
+use state_machine::{AccountId, Applied, Command, Refusal, Timestamp, View, Writes, kind};
 use std::sync::Arc;
 
 /// Runs the operation.

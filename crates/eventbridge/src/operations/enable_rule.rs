@@ -7,7 +7,7 @@ use crate::tables::{self, RuleRecord};
 use crate::{EventBridge, EventsError, bus, rule, schedule};
 use operation::Call;
 use proto::events::v1::{EnableRuleRequest, EnableRuleResponse};
-use replica::{AccountId, Applied, Command, Refusal, Timestamp, View, Writes, kind};
+use state_machine::{AccountId, Applied, Command, Refusal, Timestamp, View, Writes, kind};
 use std::sync::Arc;
 
 /// Runs the operation.

@@ -6,7 +6,7 @@ use crate::tables::RuleRecord;
 use crate::{EventBridge, EventsError, bus, rule, tables};
 use operation::Call;
 use proto::events::v1::{ListRulesRequest, ListRulesResponse, Rule};
-use replica::AccountId;
+use state_machine::AccountId;
 use std::sync::Arc;
 
 /// Runs the operation.

@@ -8,8 +8,8 @@ use crate::{EventBridge, EventsError, bus, tables};
 use access::one;
 use operation::Call;
 use proto::events::v1::{PutEventsRequest, PutEventsRequestEntry, PutEventsResponse, PutEventsResultEntry};
-use replica::event_log::EventRecord;
-use replica::{AccountId, Applied, Command, Refusal, Timestamp, View, Writes, kind};
+use state_machine::event_log::EventRecord;
+use state_machine::{AccountId, Applied, Command, Refusal, Timestamp, View, Writes, kind};
 use std::collections::BTreeMap;
 use std::sync::Arc;
 

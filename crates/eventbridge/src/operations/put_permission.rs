@@ -6,8 +6,8 @@ use crate::bus_policy::with_statements;
 use crate::{EventBridge, EventsError};
 use operation::Call;
 use proto::events::v1::{PutPermissionRequest, PutPermissionResponse};
-use replica::{AccountId, Arn, Partition};
 use serde_json::{Value, json};
+use state_machine::{AccountId, Arn, Partition};
 use std::sync::Arc;
 
 /// The only condition that AWS supports in this request: the caller belongs to an organization.

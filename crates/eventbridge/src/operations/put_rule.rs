@@ -9,7 +9,7 @@ use crate::{EventBridge, EventsError, bus, rule, schedule, tables, tags};
 use event_pattern::Pattern;
 use operation::{Call, tag};
 use proto::events::v1::{PutRuleRequest, PutRuleResponse, RuleState};
-use replica::{AccountId, Applied, Command, Refusal, Timestamp, View, Writes, kind};
+use state_machine::{AccountId, Applied, Command, Refusal, Timestamp, View, Writes, kind};
 use std::sync::Arc;
 
 /// The fields of patterns that policies can restrict, as `events:source` and so on.

@@ -10,8 +10,8 @@ use crate::{EventBridge, EventsError, bus, rule, tables, target_input};
 use operation::Call;
 use prost::Message as _;
 use proto::events::v1::{PutTargetsRequest, PutTargetsResponse, Target};
-use replica::delivery::Progress;
-use replica::{AccountId, Applied, Arn, Command, Refusal, Table, Timestamp, View, Writes, kind, table_size};
+use state_machine::delivery::Progress;
+use state_machine::{AccountId, Applied, Arn, Command, Refusal, Table, Timestamp, View, Writes, kind, table_size};
 use std::collections::BTreeSet;
 use std::sync::Arc;
 

@@ -6,7 +6,7 @@ use crate::bus_policy::with_statements;
 use crate::{EventBridge, EventsError};
 use operation::Call;
 use proto::events::v1::{RemovePermissionRequest, RemovePermissionResponse};
-use replica::Arn;
+use state_machine::Arn;
 use std::sync::Arc;
 
 /// Runs the operation.

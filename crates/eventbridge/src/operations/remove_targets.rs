@@ -7,7 +7,7 @@ use crate::tables::state::{RemoveTargetsCommand, RemoveTargetsReply};
 use crate::{EventBridge, EventsError, bus, rule};
 use operation::Call;
 use proto::events::v1::{RemoveTargetsRequest, RemoveTargetsResponse, RemoveTargetsResultEntry};
-use replica::{AccountId, Applied, Command, Refusal, Timestamp, View, Writes, kind};
+use state_machine::{AccountId, Applied, Command, Refusal, Timestamp, View, Writes, kind};
 use std::sync::Arc;
 
 /// Runs the operation.

@@ -7,7 +7,7 @@ use crate::tags::Tagged;
 use crate::{EventBridge, EventsError, rule};
 use operation::{Call, tag};
 use proto::events::v1::{TagResourceRequest, TagResourceResponse};
-use replica::{AccountId, Applied, Command, Refusal, Timestamp, View, Writes, kind};
+use state_machine::{AccountId, Applied, Command, Refusal, Timestamp, View, Writes, kind};
 use std::sync::Arc;
 
 /// Runs the operation.

@@ -6,7 +6,7 @@ use crate::tables::state::ChangeTagsCommand;
 use crate::{EventBridge, EventsError};
 use operation::{Call, tag};
 use proto::events::v1::{UntagResourceRequest, UntagResourceResponse};
-use replica::View;
+use state_machine::View;
 use std::sync::Arc;
 
 /// Runs the operation.

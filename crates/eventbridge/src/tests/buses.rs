@@ -6,8 +6,8 @@ use crate::message;
 use crate::tables::state::DeliverEventsCommand;
 use futures::executor::block_on;
 use prost::Message as _;
-use replica::{RequestId, due};
 use serde_json::{Value, json};
+use state_machine::{RequestId, due};
 use std::sync::Arc;
 use testkit::TestRegions;
 
@@ -57,7 +57,7 @@ fn a_delivery_repeated_after_a_failover_adds_no_event() {
     for leader in [8, 9] {
         let id = RequestId([leader; 16]);
         let service = test.service();
-        let proposed = block_on(replica::propose(&*service.host.replica, id, Vec::new(), sent.clone()));
+        let proposed = block_on(state_machine::propose(&*service.host.replica, id, Vec::new(), sent.clone()));
         proposed.expect("a replica of one").expect("applied");
     }
     assert_eq!((test.logged(2).is_some(), test.logged(3)), (true, None));
@@ -90,7 +90,7 @@ fn events_do_not_go_round_in_loops() {
     test.emit("s", "a");
     test.got(20);
     assert_eq!((test.logged(3).is_some(), test.logged(4)), (true, None));
-    assert_eq!(replica::delivery::undelivered(&test.tables()).len(), 0);
+    assert_eq!(state_machine::delivery::undelivered(&test.tables()).len(), 0);
 }
 
 #[test]
@@ -139,7 +139,7 @@ fn the_bus_and_the_role_decide_about_events_of_another_account() {
         put_rule(&test, "default", &[target]);
         test.emit("s", "a");
         test.got(3);
-        let undelivered = replica::delivery::undelivered(&test.tables());
+        let undelivered = state_machine::delivery::undelivered(&test.tables());
         let (found, is_delivered) = ((test.logged(2).is_some(), undelivered.len()), cause.is_empty());
         assert_eq!(found, (is_delivered, usize::from(!is_delivered)), "{policy:?} {role:?} {undelivered:?}");
         assert!(undelivered.iter().all(|record| record.cause.contains(cause)), "{cause} {undelivered:?}");
@@ -163,14 +163,14 @@ fn a_bus_of_another_region_gets_its_events_when_it_answers() {
     let (sent, received) = (east.logged(1).expect("an event"), west.logged(1).expect("an event"));
     let shown = |region: &str, event| message::event(&region.parse().expect("a Region"), 1, event);
     assert_eq!(shown("us-east-1", &sent), shown("eu-west-1", &received));
-    assert_eq!((west.logged(2), replica::delivery::undelivered(&east.tables()).len()), (None, 0));
+    assert_eq!((west.logged(2), state_machine::delivery::undelivered(&east.tables()).len()), (None, 0));
     // It has no such bus, and the test no such Region.
     for (region, name) in [("eu-west-1", "gone"), ("eu-west-2", "default")] {
         put_rule(&east, "default", &[json!({"Id": "t", "Arn": bus_arn(region, ACCOUNT, name)})]);
         east.emit("s", "b");
         east.got(3);
     }
-    let causes = replica::delivery::undelivered(&east.tables()).into_iter().map(|record| record.cause);
+    let causes = state_machine::delivery::undelivered(&east.tables()).into_iter().map(|record| record.cause);
     let expected = ["Event bus gone does not exist.", "eu-west-2: the Region is not enabled"];
     assert_eq!(causes.collect::<Vec<_>>(), expected);
 }

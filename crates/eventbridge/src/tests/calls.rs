@@ -2,8 +2,8 @@
 
 use super::{ACCOUNT, TestEvents};
 use crate::tables;
-use replica::{AccountId, Key, Table};
 use serde_json::json;
+use state_machine::{AccountId, Key, Table};
 
 #[test]
 fn rules_that_name_the_detail_type_get_calls() {

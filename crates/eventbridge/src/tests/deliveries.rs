@@ -4,8 +4,8 @@ use super::{ACCOUNT, TARGET, TestEvents};
 use crate::routing;
 use crate::tables::{self, TargetKey, TargetRecord, TargetSettings};
 use futures::executor::block_on;
-use replica::{AccountId, Table, due};
 use serde_json::json;
+use state_machine::{AccountId, Table, due};
 use testkit::Watched;
 
 #[test]
@@ -221,8 +221,12 @@ fn a_removed_target_leaves_nothing_behind() {
     let test = TestEvents::new();
     test.emit("s", "first");
     test.got(1);
-    let rows =
-        || test.state().into_iter().filter(|(row, _)| row[0] != replica::Table::EventsRouted as u8).collect::<Vec<_>>();
+    let rows = || {
+        test.state()
+            .into_iter()
+            .filter(|(row, _)| row[0] != state_machine::Table::EventsRouted as u8)
+            .collect::<Vec<_>>()
+    };
     let before = rows();
     test.run_by_root("PutRule", json!({"Name": "r", "EventPattern": r#"{"source": ["s"]}"#})).expect("put");
     test.put_target(json!({}));

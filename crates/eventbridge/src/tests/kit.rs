@@ -7,10 +7,10 @@ use async_trait::async_trait;
 use cloudtrail::Trails;
 use futures::executor::block_on;
 use operation::{Call, Host, Permit, Service as _};
-use replica::delivery::{Failure, Sent, UndeliveredRecord};
-use replica::event_log::EventRecord;
-use replica::{Arn, Timestamp, View};
 use serde_json::{Value, json};
+use state_machine::delivery::{Failure, Sent, UndeliveredRecord};
+use state_machine::event_log::EventRecord;
+use state_machine::{Arn, Timestamp, View};
 use std::collections::BTreeMap;
 use std::io;
 use std::ops::Deref;
@@ -186,12 +186,12 @@ impl TestEvents {
             assert_eq!((record.receiver["TARGET_ID"].as_str(), record.receiver["TARGET_ARN"].as_str()), ("t", TARGET));
             format!("{} {} {}", record.cause, record.attempts, event["detail"]["name"])
         };
-        replica::delivery::undelivered(&self.tables()).into_iter().map(shown).collect()
+        state_machine::delivery::undelivered(&self.tables()).into_iter().map(shown).collect()
     }
 
     /// An event of the log at its place.
     pub(crate) fn logged(&self, position: u64) -> Option<EventRecord> {
-        replica::event_log::read(&self.tables(), position - 1, 1).into_iter().next().map(|(_, event)| event)
+        state_machine::event_log::read(&self.tables(), position - 1, 1).into_iter().next().map(|(_, event)| event)
     }
 }
 

@@ -3,9 +3,9 @@
 use super::{ACCOUNT, OTHER_ACCOUNT, TARGET, TestEvents};
 use crate::limits::{RULES_BYTES_MAX, TARGETS_BYTES_MAX};
 use expect_test::expect;
-use replica::table_size::TableSize;
-use replica::{Key, Table};
 use serde_json::{Value, json};
+use state_machine::table_size::TableSize;
+use state_machine::{Key, Table};
 
 #[track_caller]
 fn refused(test: &TestEvents, operation: &str, body: Value, expected: &str) {
@@ -201,7 +201,7 @@ fn a_development_cluster_has_targets_of_every_service() {
     test.answer(Some(("there is no such target", false)));
     test.emit("s", "a");
     assert!(test.got(2).is_empty());
-    assert_eq!(replica::delivery::undelivered(&test.tables()).len(), 1, "it is not sent again");
+    assert_eq!(state_machine::delivery::undelivered(&test.tables()).len(), 1, "it is not sent again");
     let letters = json!({"Arn": "arn:aws:sqs:us-east-1:111122223333:d"});
     test.run_by_root("CreateEventBus", json!({"Name": "b", "DeadLetterConfig": letters})).expect("created");
     let bus = test.run_by_root("DescribeEventBus", json!({"Name": "b"})).expect("described");

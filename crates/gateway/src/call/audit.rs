@@ -6,7 +6,7 @@ use crate::server::request::{RawRequest, Target};
 use events::{Event, Record, Resource, UnauthenticatedCall};
 use operation::{AnsweredCall, Call, Details, Meter};
 use proto::Encoded;
-use replica::{Attempt, Timestamp};
+use state_machine::{Attempt, Timestamp};
 use std::sync::Arc;
 use std::time::Duration;
 

@@ -11,8 +11,8 @@ use crate::{Gateway, Services, limits};
 use access::{AuthError, Caller, CertificateProof, Certified, Presented, TrustAnchors};
 use http::header::{AUTHORIZATION, ORIGIN};
 use operation::Fault;
-use replica::{Region, Replica, Timestamp, View};
 use rustls::pki_types::CertificateDer;
+use state_machine::{Region, Replica, Timestamp, View};
 use std::sync::{Arc, Mutex, PoisonError};
 
 /// The certificates that the client of a connection has presented.

@@ -7,7 +7,7 @@ use crate::server::request::RawRequest;
 use crate::wire::codec::Form;
 use http::HeaderName;
 use operation::Call;
-use replica::{Attempt, RequestId};
+use state_machine::{Attempt, RequestId};
 
 /// The headers with an SDK's invocation id. The SDK for PHP has its own one.
 static INVOCATION_IDS: [HeaderName; 2] =

@@ -10,7 +10,7 @@ use crate::{Services, metrics};
 use bytes::Bytes;
 use operation::{Call, Fault};
 use proto::Encoded;
-use replica::{Outcome, Region, RequestId, deduplication};
+use state_machine::{Outcome, Region, RequestId, deduplication};
 use tokio::time::Instant;
 
 impl Gateway {

@@ -20,7 +20,7 @@ use events::UnauthenticatedCall;
 use futures::FutureExt as _;
 use operation::{Call, Details, Fault, FaultKind, Prepared};
 use proto::Encoded;
-use replica::RequestId;
+use state_machine::RequestId;
 use std::panic::AssertUnwindSafe;
 use std::pin::pin;
 use std::sync::Arc;
@@ -266,7 +266,7 @@ async fn conclude(
 ) -> Result<Encoded, Failure> {
     let ended = run(request, call).await;
     if ended.as_ref().is_err_and(Failure::is_final) && call.attempt.is_repeat && !events::is_read_only(operation) {
-        replica::fence(&*services.replica, &call.caller.account, call.attempt.id).await.map_err(Fault::from)?;
+        state_machine::fence(&*services.replica, &call.caller.account, call.attempt.id).await.map_err(Fault::from)?;
     }
     ended
 }

@@ -13,7 +13,7 @@ use access::{AuthError, Caller, PayloadHash, SignedRequest, Verifier};
 use http::request::Parts;
 use http::{HeaderName, header};
 use operation::Fault;
-use replica::{Region, Timestamp, View, cluster};
+use state_machine::{Region, Timestamp, View, cluster};
 use std::borrow::Cow;
 use std::sync::Arc;
 

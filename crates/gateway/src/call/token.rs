@@ -9,7 +9,7 @@ use access::{AuthError, BearerToken, Caller, Verifier};
 use http::header;
 use http::request::Parts;
 use operation::{Fault, FaultKind};
-use replica::{Timestamp, View};
+use state_machine::{Timestamp, View};
 use std::fmt;
 use std::ops::Range;
 use std::sync::{Arc, Mutex, PoisonError};

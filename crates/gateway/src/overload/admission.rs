@@ -13,7 +13,7 @@
 
 use crate::limits::{self, Limits};
 use foldhash::fast::RandomState;
-use replica::AccountId;
+use state_machine::AccountId;
 use std::collections::{HashMap, VecDeque};
 use std::sync::{Arc, Mutex, MutexGuard, PoisonError};
 use tokio::sync::{Notify, oneshot};

@@ -6,7 +6,7 @@
 
 use crate::overload::network::Network;
 use crate::{limits, metrics};
-use replica::AccountId;
+use state_machine::AccountId;
 use std::collections::HashMap;
 use std::fmt;
 use std::sync::{LazyLock, Mutex, PoisonError};

@@ -7,7 +7,7 @@ use bytes::Bytes;
 use prost::Message as _;
 use proto::sts::v1::AssumeRoleWithWebIdentityResponse;
 use proto::token::v1::ExchangeTokenResponse;
-use replica::{Region, Timestamp};
+use state_machine::{Region, Timestamp};
 
 /// The gRPC path.
 pub(super) const PATH: &str = "/lockstep.token.v1.TokenService/ExchangeToken";

@@ -20,7 +20,7 @@ use prost::Message as _;
 use proto::follow::v1::{FollowCertificateRequest, FollowCertificateResponse};
 use proto::secret_watch::v1 as secrets;
 use proto::watch::v1::{WatchRequest, WatchResponse};
-use replica::RequestId;
+use state_machine::RequestId;
 use std::convert::Infallible;
 use std::sync::Arc;
 use std::time::Duration;

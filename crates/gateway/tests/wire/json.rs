@@ -3,8 +3,8 @@
 use crate::http_client::Request;
 use crate::world::World;
 use expect_test::{Expect, expect};
-use replica::Unavailable;
-use replica::cluster::Birth;
+use state_machine::Unavailable;
+use state_machine::cluster::Birth;
 use std::sync::atomic::Ordering;
 
 async fn check(world: &World, request: Request, expected: Expect) {
@@ -379,7 +379,7 @@ async fn a_repeat_is_refused_once_no_other_attempt_can_act() {
     assert_eq!(fenced, vec![], "no attempt of what is no request came any further");
 
     let id = second.1[0];
-    let late = replica::propose(&*world.replica, id, vec![], Birth::default()).await;
+    let late = state_machine::propose(&*world.replica, id, vec![], Birth::default()).await;
     assert_eq!(late.unwrap_err(), Unavailable::Unknown.into(), "the first attempt, should it still come");
     world.replica.cut_off.store(true, Ordering::SeqCst);
     let (unsure, _) = change("attempt=4; max=4").await;

@@ -7,9 +7,11 @@ use async_trait::async_trait;
 use events::MemoryRecorder;
 use gateway::{Development, Gateway, Limits, Readiness, Services, Site, SiteAnswer, SiteRequest, StartRegion};
 use operation::Fault;
-use replica::cluster::{Birth, ClusterRecord};
-use replica::testing::{Local, Tables};
-use replica::{Clock, Machine, Outcome, Partition, Proposal, Region, Replica, RequestId, Timestamp, Unavailable, View};
+use state_machine::cluster::{Birth, ClusterRecord};
+use state_machine::testing::{Local, Tables};
+use state_machine::{
+    Clock, Machine, Outcome, Partition, Proposal, Region, Replica, RequestId, Timestamp, Unavailable, View,
+};
 use std::net::SocketAddr;
 use std::sync::atomic::{AtomicBool, AtomicU64, AtomicUsize, Ordering};
 use std::sync::{Arc, Mutex};
@@ -200,7 +202,7 @@ impl Follower {
     async fn born(dev: bool) -> Arc<Self> {
         let local = Local::new(Machine::new(), Timestamp::from_millis(TIME_MILLIS));
         let birth = Birth { cluster: Some(ClusterRecord { dev, ..Default::default() }), keyring: None };
-        replica::propose(&local, RequestId([1; 16]), vec![], birth).await.unwrap().unwrap();
+        state_machine::propose(&local, RequestId([1; 16]), vec![], birth).await.unwrap().unwrap();
         let (behind, revoked, cut_off) = (false.into(), false.into(), false.into());
         Arc::new(Self { local, behind, revoked, cut_off, proposed: Mutex::default() })
     }
@@ -245,7 +247,7 @@ struct OneKey;
 
 impl Credentials for OneKey {
     fn find(&self, view: &dyn View, access_key_id: &str, session_token: Option<&str>) -> Found {
-        let is_born = replica::cluster::record(view).is_some();
+        let is_born = state_machine::cluster::record(view).is_some();
         if !is_born || ![ACCESS_KEY_ID, TEMPORARY_KEY_ID].contains(&access_key_id) || session_token.is_some() {
             return Found::Unknown;
         }

@@ -7,7 +7,7 @@ use crate::tables::state::{ConfirmCopyCommand, CopyProgressRecord};
 use crate::{Iam, IamError};
 use operation::Fault;
 use prost::Message as _;
-use replica::{
+use state_machine::{
     AccountId, Applied, Command, Key, KeyReader, Refusal, Region, Table, Timestamp, View, Writes, get_message, kind,
     scan_all,
 };

@@ -5,7 +5,7 @@ use crate::IamError;
 use crate::account_alias::{alias_key, owner_key};
 use crate::tables::state::{AccountAliasRecord, AliasOwnerRecord, CopiedRecord, CopyIdentitiesCommand, IdentityRow};
 use crate::tables::{self, AccessKeyRecord, FORMAT, MfaDeviceRecord, RoleRecord};
-use replica::{
+use state_machine::{
     AccountId, Applied, Command, Key, KeyReader, Refusal, Table, Timestamp, View, Writes, access_version, get_message,
     kind, scan_all, scan_lazily,
 };

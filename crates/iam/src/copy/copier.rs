@@ -11,7 +11,7 @@ use crate::tables::state::{
 use crate::{Iam, IamError};
 use operation::{NoRegion, Regions, apply_in};
 use prost::Message;
-use replica::{AccountId, Region, View, cluster};
+use state_machine::{AccountId, Region, View, cluster};
 use std::collections::{HashSet, VecDeque};
 use std::sync::Arc;
 

@@ -8,7 +8,7 @@ use crate::tables::state::{ChangeAnswer, CopyQuestion, IdentityRow, RowsAnswer, 
 use crate::{Iam, IamError};
 use crypto::CryptoError;
 use prost::Message as _;
-use replica::{AccountId, View, cluster};
+use state_machine::{AccountId, View, cluster};
 use std::collections::HashSet;
 
 impl Iam {

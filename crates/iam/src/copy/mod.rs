@@ -25,7 +25,7 @@ pub use copier::{Copier, CopyError};
 
 pub(crate) use changes::{confirm, count};
 
-use replica::AccountId;
+use state_machine::AccountId;
 use std::collections::BTreeMap;
 
 /// The context that a secret access key, or the seed of an MFA device, is sealed with for its transfer to another Region.

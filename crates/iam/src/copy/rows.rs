@@ -9,7 +9,7 @@ use crate::tables::{
 };
 use prost::Message;
 use proto::iam::v1::PasswordPolicy;
-use replica::{AccountId, Key, KeyReader, Table, View, scan_lazily};
+use state_machine::{AccountId, Key, KeyReader, Table, View, scan_lazily};
 use std::collections::BTreeSet;
 
 /// The copied tables. The cluster-wide indexes of access keys and aliases are derived from them.

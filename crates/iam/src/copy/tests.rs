@@ -10,8 +10,8 @@ use crate::{Iam, IamError, mfa_device, tests};
 use async_trait::async_trait;
 use futures::future::BoxFuture;
 use operation::{Jobs, NoRegion, RegionAnswer, RegionCommand, Regions, Service as _, receive};
-use replica::{Key, Table, Timestamp, Writes};
 use serde_json::{Value, json};
+use state_machine::{Key, Table, Timestamp, Writes};
 use std::sync::atomic::{AtomicBool, Ordering};
 use std::sync::{Arc, Mutex};
 
@@ -29,12 +29,12 @@ struct Link {
 
 #[async_trait]
 impl Regions for Link {
-    async fn apply(&self, _: &replica::Region, command: RegionCommand) -> Result<RegionAnswer, NoRegion> {
+    async fn apply(&self, _: &state_machine::Region, command: RegionCommand) -> Result<RegionAnswer, NoRegion> {
         let host = self.home.host();
         receive(&*host.replica, &host.vault, &self.jobs, command).await.map_err(|_| NoRegion::Unavailable)
     }
 
-    async fn ask(&self, _: &replica::Region, question: Vec<u8>) -> Result<Vec<u8>, NoRegion> {
+    async fn ask(&self, _: &state_machine::Region, question: Vec<u8>) -> Result<Vec<u8>, NoRegion> {
         if self.is_down.load(Ordering::SeqCst) {
             return Err(NoRegion::Unavailable);
         }

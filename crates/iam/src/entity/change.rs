@@ -10,7 +10,7 @@ use crate::tables::{self, ChangeEntityCommand, EntityRef, RoleRecord, TagKeyList
 use crate::{Iam, IamError, aws_managed, managed_policy, policy_document, tags};
 use access::tag;
 use operation::{Call, one};
-use replica::{AccountId, Applied, Command, Refusal, Timestamp, View, Writes, access_version, kind};
+use state_machine::{AccountId, Applied, Command, Refusal, Timestamp, View, Writes, access_version, kind};
 
 pub(crate) use crate::tables::state::change_entity_command::Change;
 

@@ -7,7 +7,7 @@ use crate::tables::state::TrustPolicy;
 use crate::tables::{self, CreateEntityCommand, EntityRecord, FORMAT};
 use crate::{Iam, IamError, managed_policy, table_size};
 use operation::{Call, Resource, one};
-use replica::{AccountId, Applied, Command, Refusal, Timestamp, View, Writes, access_version, kind};
+use state_machine::{AccountId, Applied, Command, Refusal, Timestamp, View, Writes, access_version, kind};
 
 impl Iam {
     /// Creates an entity in the caller's account. Apply sets the creation time.

@@ -6,7 +6,7 @@ use crate::role::{DELETE_SERVICE_ROLE, SERVICE_ROLE_PATH};
 use crate::tables::{self, DeleteEntityCommand, EntityRef};
 use crate::{Iam, IamError};
 use operation::Call;
-use replica::{AccountId, Applied, Command, Refusal, Timestamp, View, Writes, access_version, kind};
+use state_machine::{AccountId, Applied, Command, Refusal, Timestamp, View, Writes, access_version, kind};
 
 impl Iam {
     /// Deletes an entity that has no policies, access keys, MFA devices or members.

@@ -5,7 +5,7 @@ use crate::entity::{Entity, EntityName};
 use crate::{aws_managed, tables};
 use access::policy::{Policy, PolicyKind};
 use access::{Rights, Tag};
-use replica::{AccountId, Arn, View};
+use state_machine::{AccountId, Arn, View};
 use std::sync::{Arc, LazyLock};
 
 impl Identities {

@@ -5,7 +5,7 @@ use crate::tables::{self, SessionClaims, SessionKind, Tag};
 use crate::{IamError, revocation};
 use access::policy::{self, Decision, Policies, PolicyKind, Principal, PrincipalKind, Request};
 use access::{Caller, CallerKind, Conditions, Directory as _, IssueError, IssuedSession, ServiceSession, Session, one};
-use replica::{Arn, Timestamp, View};
+use state_machine::{Arn, Timestamp, View};
 
 /// Every role allows sessions of this duration, in seconds.
 const SECONDS_ALWAYS_ALLOWED: u32 = 3_600;

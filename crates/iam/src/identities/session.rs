@@ -5,7 +5,7 @@ use super::principal::pairs;
 use crate::tables::{self, SessionClaims, SessionKind};
 use access::{Caller, CallerKind, Found, Session, Signer, SignerUnavailable};
 use crypto::{SessionToken, Vault};
-use replica::{Timestamp, View};
+use state_machine::{Timestamp, View};
 use std::sync::Arc;
 
 impl Identities {

@@ -8,7 +8,7 @@ use crate::tables::{
 };
 use crate::testing::{Cluster, NOW, account, iam, region};
 use access::{AuthError, PayloadHash, Session, SignedRequest, Verifier};
-use replica::{Table, Writes};
+use state_machine::{Table, Writes};
 
 const OWNER: &str = "111122223333";
 

@@ -12,7 +12,7 @@ use crate::{Iam, IamError};
 use access::{CallerKind, Session};
 use operation::{Call, one, tag};
 use proto::sts::v1::{AssumeRoleRequest, AssumeRoleResponse};
-use replica::{Timestamp, View};
+use state_machine::{Timestamp, View};
 use std::sync::Arc;
 
 pub(crate) async fn run(iam: Arc<Iam>, call: Call, request: AssumeRoleRequest) -> Result<AssumeRoleResponse, IamError> {

@@ -12,7 +12,7 @@ use crate::{Iam, IamError};
 use access::{UnverifiedToken, WebClaims};
 use operation::Call;
 use proto::sts::v1::{AssumeRoleWithWebIdentityRequest, AssumeRoleWithWebIdentityResponse};
-use replica::{AccountId, View};
+use state_machine::{AccountId, View};
 use std::sync::Arc;
 
 pub(crate) async fn run(

@@ -8,7 +8,7 @@ use crate::user::{Subject, timestamp};
 use crate::{AccessKeyId, Iam, IamError, access_keys};
 use operation::Call;
 use proto::iam::v1::{AccessKey, CreateAccessKeyRequest, CreateAccessKeyResponse};
-use replica::View;
+use state_machine::View;
 use std::sync::Arc;
 
 pub(crate) async fn run(

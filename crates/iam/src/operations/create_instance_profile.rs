@@ -8,7 +8,7 @@ use crate::unique_id::IdKind;
 use crate::{Iam, IamError, instance_profile, table_size, tags};
 use operation::{Call, Resource};
 use proto::iam::v1::{CreateInstanceProfileRequest, CreateInstanceProfileResponse};
-use replica::{AccountId, Applied, Command, Refusal, Table, Timestamp, View, Writes, kind};
+use state_machine::{AccountId, Applied, Command, Refusal, Table, Timestamp, View, Writes, kind};
 use std::sync::Arc;
 
 pub(crate) async fn run(

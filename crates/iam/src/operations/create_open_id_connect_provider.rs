@@ -9,7 +9,7 @@ use crate::tables::{self, FORMAT, ProviderRecord};
 use crate::{Iam, IamError, oidc_provider, table_size, tags};
 use operation::{Call, Resource};
 use proto::iam::v1::{CreateOpenIdConnectProviderRequest, CreateOpenIdConnectProviderResponse};
-use replica::{AccountId, Applied, Command, Refusal, Table, Timestamp, View, Writes, kind};
+use state_machine::{AccountId, Applied, Command, Refusal, Table, Timestamp, View, Writes, kind};
 use std::sync::Arc;
 
 pub(crate) async fn run(

@@ -8,7 +8,7 @@ use crate::unique_id::IdKind;
 use crate::{Iam, IamError, policy_document, table_size, tags};
 use operation::{Call, Resource, ResourceType};
 use proto::iam::v1::{self as api, CreatePolicyRequest, CreatePolicyResponse};
-use replica::{AccountId, Applied, Command, Refusal, Table, Timestamp, View, Writes, kind};
+use state_machine::{AccountId, Applied, Command, Refusal, Table, Timestamp, View, Writes, kind};
 use std::sync::Arc;
 
 pub(crate) async fn run(

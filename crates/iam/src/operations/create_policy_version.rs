@@ -9,7 +9,7 @@ use crate::user::timestamp;
 use crate::{Iam, IamError, policy_document};
 use operation::Call;
 use proto::iam::v1::{CreatePolicyVersionRequest, CreatePolicyVersionResponse, PolicyVersion};
-use replica::{AccountId, Applied, Command, Refusal, Timestamp, View, Writes, access_version, kind};
+use state_machine::{AccountId, Applied, Command, Refusal, Timestamp, View, Writes, access_version, kind};
 use std::sync::Arc;
 
 pub(crate) async fn run(

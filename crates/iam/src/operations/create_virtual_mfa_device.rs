@@ -9,7 +9,7 @@ use crate::tables::{self, FORMAT, MfaDeviceRecord};
 use crate::{Iam, IamError, mfa_device, qr_code, table_size, tags};
 use operation::{Call, Resource, ResourceType};
 use proto::iam::v1::{CreateVirtualMfaDeviceRequest, CreateVirtualMfaDeviceResponse, VirtualMfaDevice};
-use replica::{AccountId, Applied, Command, Refusal, Table, Timestamp, View, Writes, kind};
+use state_machine::{AccountId, Applied, Command, Refusal, Table, Timestamp, View, Writes, kind};
 use std::sync::Arc;
 
 pub(crate) async fn run(

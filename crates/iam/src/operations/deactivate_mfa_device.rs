@@ -7,7 +7,7 @@ use crate::user::{Subject, no_such_user};
 use crate::{Iam, IamError, mfa_device};
 use operation::Call;
 use proto::iam::v1::{DeactivateMfaDeviceRequest, DeactivateMfaDeviceResponse};
-use replica::{AccountId, Applied, Command, Refusal, Table, Timestamp, View, Writes, kind};
+use state_machine::{AccountId, Applied, Command, Refusal, Table, Timestamp, View, Writes, kind};
 use std::sync::Arc;
 
 pub(crate) async fn run(

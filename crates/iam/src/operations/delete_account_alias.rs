@@ -7,7 +7,7 @@ use crate::tables::state::DeleteAccountAliasCommand;
 use crate::{Iam, IamError};
 use operation::Call;
 use proto::iam::v1::{DeleteAccountAliasRequest, DeleteAccountAliasResponse};
-use replica::{AccountId, Applied, Command, Refusal, Timestamp, View, Writes, kind};
+use state_machine::{AccountId, Applied, Command, Refusal, Timestamp, View, Writes, kind};
 use std::sync::Arc;
 
 pub(crate) async fn run(

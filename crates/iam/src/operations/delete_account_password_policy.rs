@@ -6,7 +6,7 @@ use crate::tables::state::DeletePasswordPolicyCommand;
 use crate::{Iam, IamError, password_policy};
 use operation::Call;
 use proto::iam::v1::{DeleteAccountPasswordPolicyRequest, DeleteAccountPasswordPolicyResponse};
-use replica::{AccountId, Applied, Command, Refusal, Timestamp, View, Writes, kind};
+use state_machine::{AccountId, Applied, Command, Refusal, Timestamp, View, Writes, kind};
 use std::sync::Arc;
 
 pub(crate) async fn run(

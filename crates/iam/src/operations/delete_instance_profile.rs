@@ -7,7 +7,7 @@ use crate::tables::{named_key, state::DeleteInstanceProfileCommand};
 use crate::{Iam, IamError};
 use operation::Call;
 use proto::iam::v1::{DeleteInstanceProfileRequest, DeleteInstanceProfileResponse};
-use replica::{AccountId, Applied, Command, Refusal, Table, Timestamp, View, Writes, kind};
+use state_machine::{AccountId, Applied, Command, Refusal, Table, Timestamp, View, Writes, kind};
 use std::sync::Arc;
 
 pub(crate) async fn run(

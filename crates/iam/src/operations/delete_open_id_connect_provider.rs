@@ -7,7 +7,7 @@ use crate::tables::{self, state::DeleteProviderCommand};
 use crate::{Iam, IamError, sso};
 use operation::Call;
 use proto::iam::v1::{DeleteOpenIdConnectProviderRequest, DeleteOpenIdConnectProviderResponse};
-use replica::{AccountId, Applied, Command, Refusal, Timestamp, View, Writes, kind};
+use state_machine::{AccountId, Applied, Command, Refusal, Timestamp, View, Writes, kind};
 use std::sync::Arc;
 
 pub(crate) async fn run(

@@ -6,7 +6,7 @@ use crate::tables::{self, DeletePolicyCommand, named_key};
 use crate::{Iam, IamError};
 use operation::Call;
 use proto::iam::v1::{DeletePolicyRequest, DeletePolicyResponse};
-use replica::{AccountId, Applied, Command, Refusal, Table, Timestamp, View, Writes, access_version, kind};
+use state_machine::{AccountId, Applied, Command, Refusal, Table, Timestamp, View, Writes, access_version, kind};
 use std::sync::Arc;
 
 pub(crate) async fn run(

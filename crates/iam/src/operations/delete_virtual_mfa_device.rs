@@ -6,7 +6,7 @@ use crate::tables::{mfa_device_key, mfa_use_key, state::DeleteMfaDeviceCommand};
 use crate::{Iam, IamError, mfa_device};
 use operation::Call;
 use proto::iam::v1::{DeleteVirtualMfaDeviceRequest, DeleteVirtualMfaDeviceResponse};
-use replica::{AccountId, Applied, Command, Refusal, Timestamp, View, Writes, kind};
+use state_machine::{AccountId, Applied, Command, Refusal, Timestamp, View, Writes, kind};
 use std::sync::Arc;
 
 pub(crate) async fn run(

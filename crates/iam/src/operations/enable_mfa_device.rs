@@ -8,7 +8,7 @@ use crate::tables::state::SyncMfaDeviceCommand;
 use crate::{Iam, IamError};
 use operation::Call;
 use proto::iam::v1::{EnableMfaDeviceRequest, EnableMfaDeviceResponse};
-use replica::View;
+use state_machine::View;
 use std::sync::Arc;
 
 pub(crate) async fn run(

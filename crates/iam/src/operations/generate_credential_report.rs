@@ -9,7 +9,7 @@ use crate::tables::state::{CredentialReportRecord, StoreCredentialReportCommand}
 use crate::{Iam, IamError};
 use operation::Call;
 use proto::iam::v1::{GenerateCredentialReportRequest, GenerateCredentialReportResponse, ReportStateType};
-use replica::{AccountId, Applied, Command, Refusal, Timestamp, View, Writes, kind};
+use state_machine::{AccountId, Applied, Command, Refusal, Timestamp, View, Writes, kind};
 use std::sync::Arc;
 
 const ACTION: &str = "iam:GenerateCredentialReport";

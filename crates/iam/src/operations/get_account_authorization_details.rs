@@ -17,7 +17,7 @@ use proto::iam::v1::{
     AttachedPolicy, EntityType, GetAccountAuthorizationDetailsRequest, GetAccountAuthorizationDetailsResponse,
     GroupDetail, ManagedPolicyDetail, PolicyDetail, PolicyVersion, RoleDetail, UserDetail,
 };
-use replica::{AccountId, Key, Table, View};
+use state_machine::{AccountId, Key, Table, View};
 use std::borrow::Cow;
 use std::sync::Arc;
 

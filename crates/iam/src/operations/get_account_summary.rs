@@ -7,7 +7,7 @@ use crate::{Iam, IamError, limits, mfa_device};
 use operation::Call;
 use prost::Message as _;
 use proto::iam::v1::{GetAccountSummaryRequest, GetAccountSummaryResponse};
-use replica::{Key, Table};
+use state_machine::{Key, Table};
 use std::sync::Arc;
 
 pub(crate) async fn run(
@@ -17,7 +17,7 @@ pub(crate) async fn run(
 ) -> Result<GetAccountSummaryResponse, IamError> {
     let (view, account) = (iam.host.read().await?, &call.caller.account);
     iam.check_account(&*view, &call, "iam:GetAccountSummary")?;
-    let rows = |table| replica::scan_lazily(&*view, Key::of(table, account));
+    let rows = |table| state_machine::scan_lazily(&*view, Key::of(table, account));
     let count = |table| rows(table).count();
     let versions = |(_, row): (Vec<u8>, Vec<u8>)| {
         PolicyRecord::decode(row.as_slice()).expect("a row of IamPolicies is a policy").versions.len()

@@ -10,7 +10,7 @@ use crate::{Iam, IamError};
 use access::{CallerKind, credential_stands};
 use operation::Call;
 use proto::sts::v1::{GetSessionTokenRequest, GetSessionTokenResponse};
-use replica::{Timestamp, View};
+use state_machine::{Timestamp, View};
 use std::sync::Arc;
 
 const SECONDS_DEFAULT: u32 = 43_200;

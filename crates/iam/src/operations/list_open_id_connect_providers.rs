@@ -9,7 +9,7 @@ use prost::Message as _;
 use proto::iam::v1::{
     ListOpenIdConnectProvidersRequest, ListOpenIdConnectProvidersResponse, OpenIdConnectProviderListEntry,
 };
-use replica::{Key, Row, Table, scan_all};
+use state_machine::{Key, Row, Table, scan_all};
 use std::sync::Arc;
 
 pub(crate) async fn run(

@@ -8,7 +8,7 @@ use crate::{Iam, IamError, aws_managed};
 use operation::Call;
 use prost::Message as _;
 use proto::iam::v1::{ListPoliciesRequest, ListPoliciesResponse, PolicyScopeType, PolicyUsageType};
-use replica::{Key, Table, View};
+use state_machine::{Key, Table, View};
 use std::borrow::Cow;
 use std::sync::Arc;
 

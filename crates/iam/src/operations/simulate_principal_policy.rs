@@ -15,7 +15,7 @@ use proto::iam::v1::{
     PolicyIdentifier, PolicyIdentifierPolicyType, PolicySourceType, SimulateCustomPolicyRequest,
     SimulatePrincipalPolicyRequest, SimulatePrincipalPolicyResponse,
 };
-use replica::Arn;
+use state_machine::Arn;
 use std::sync::Arc;
 
 const ACTION: &str = "iam:SimulatePrincipalPolicy";

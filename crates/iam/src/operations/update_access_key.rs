@@ -7,7 +7,7 @@ use crate::user::Subject;
 use crate::{Iam, IamError};
 use operation::Call;
 use proto::iam::v1::{StatusType, UpdateAccessKeyRequest, UpdateAccessKeyResponse};
-use replica::View;
+use state_machine::View;
 use std::sync::Arc;
 
 pub(crate) async fn run(

@@ -9,7 +9,7 @@ use crate::{Iam, IamError, password_policy};
 use operation::Call;
 use prost::Message as _;
 use proto::iam::v1::{PasswordPolicy, UpdateAccountPasswordPolicyRequest, UpdateAccountPasswordPolicyResponse};
-use replica::{AccountId, Applied, Command, Refusal, Timestamp, View, Writes, kind};
+use state_machine::{AccountId, Applied, Command, Refusal, Timestamp, View, Writes, kind};
 use std::sync::Arc;
 
 /// AWS's default for MinimumPasswordLength.

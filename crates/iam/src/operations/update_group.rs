@@ -10,7 +10,7 @@ use crate::{Iam, IamError, group};
 use operation::{Call, Resource, ResourceType};
 use prost::Message as _;
 use proto::iam::v1::{UpdateGroupRequest, UpdateGroupResponse};
-use replica::{AccountId, Applied, Command, Refusal, Table, Timestamp, View, Writes, access_version, kind};
+use state_machine::{AccountId, Applied, Command, Refusal, Table, Timestamp, View, Writes, access_version, kind};
 use std::sync::Arc;
 
 const ACTION: &str = "iam:UpdateGroup";
@@ -99,7 +99,7 @@ fn rename(view: &dyn View, writes: &mut Writes, account: &AccountId, former: &Gr
 mod tests {
     use super::*;
     use crate::tables::UserRecord;
-    use replica::testing::Tables;
+    use state_machine::testing::Tables;
 
     #[test]
     fn a_group_of_large_users_keeps_its_name() {

@@ -6,7 +6,7 @@ use crate::tables::{self, state::UpdateThumbprintsCommand};
 use crate::{Iam, IamError, oidc_provider};
 use operation::Call;
 use proto::iam::v1::{UpdateOpenIdConnectProviderThumbprintRequest, UpdateOpenIdConnectProviderThumbprintResponse};
-use replica::{AccountId, Applied, Command, Refusal, Timestamp, View, Writes, kind};
+use state_machine::{AccountId, Applied, Command, Refusal, Timestamp, View, Writes, kind};
 use std::sync::Arc;
 
 pub(crate) async fn run(

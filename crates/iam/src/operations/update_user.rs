@@ -8,7 +8,7 @@ use crate::user::no_such_user;
 use crate::{Iam, IamError, mfa_device};
 use operation::{Call, Resource};
 use proto::iam::v1::{UpdateUserRequest, UpdateUserResponse};
-use replica::{AccountId, Applied, Command, Key, Refusal, Table, Timestamp, View, Writes, access_version, kind};
+use state_machine::{AccountId, Applied, Command, Key, Refusal, Table, Timestamp, View, Writes, access_version, kind};
 use std::sync::Arc;
 
 pub(crate) async fn run(iam: Arc<Iam>, call: Call, request: UpdateUserRequest) -> Result<UpdateUserResponse, IamError> {

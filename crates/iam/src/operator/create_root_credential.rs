@@ -13,7 +13,7 @@ use crate::tables::{
 use crate::user::no_such_user;
 use crate::{AccessKeyId, Iam};
 use crypto::Secret;
-use replica::{AccountId, Applied, Command, Refusal, Table, Timestamp, View, Writes, access_version};
+use state_machine::{AccountId, Applied, Command, Refusal, Table, Timestamp, View, Writes, access_version};
 
 /// A new access key. The plaintext secret exists only here.
 #[derive(Debug)]
@@ -95,7 +95,7 @@ impl Command for CreateCredentialCommand {
 mod tests {
     use super::*;
     use crate::testing::{Cluster, account};
-    use replica::testing::Tables;
+    use state_machine::testing::Tables;
 
     const OWNER: &str = "111122223333";
 

@@ -10,7 +10,7 @@ use crate::tables::{
 };
 use crate::unique_id::IdKind;
 use crate::{AccessKeyId, Iam};
-use replica::AccountId;
+use state_machine::AccountId;
 
 /// The managed policy for administrators.
 const ADMINISTRATOR: &str = "arn:aws:iam::aws:policy/AdministratorAccess";

@@ -6,7 +6,7 @@ use super::kind;
 use crate::Iam;
 use crate::error::IamError;
 use crate::tables::{self, DeleteCredentialCommand, named_key};
-use replica::{AccountId, Applied, Command, Refusal, Table, Timestamp, View, Writes, access_version};
+use state_machine::{AccountId, Applied, Command, Refusal, Table, Timestamp, View, Writes, access_version};
 
 impl Iam {
     /// Deletes the account's access key. Once this returns, no node accepts the key.

@@ -3,7 +3,7 @@
 use crate::Iam;
 use crate::error::IamError;
 use access::quota::{self, Profile, Usage};
-use replica::AccountId;
+use state_machine::AccountId;
 
 impl Iam {
     /// The quota profile of the cluster, and the limit and usage of each of the account's quotas. Includes all changes

@@ -13,7 +13,7 @@ mod set_quota_profile;
 
 /// The command numbers of this crate. Append-only.
 mod kind {
-    use replica::kind::IAM;
+    use state_machine::kind::IAM;
 
     pub(super) const CREATE_ROOT_CREDENTIAL: u32 = IAM;
     pub(super) const SET_CREDENTIAL_STATUS: u32 = IAM + 1;

@@ -3,7 +3,7 @@
 use crate::Iam;
 use crate::error::IamError;
 use crate::tables::{self, CredentialStatus};
-use replica::{AccountId, Timestamp};
+use state_machine::{AccountId, Timestamp};
 
 /// An access key without its secret.
 #[derive(Debug, Clone, PartialEq, Eq)]

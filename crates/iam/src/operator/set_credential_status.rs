@@ -6,7 +6,7 @@ use super::kind;
 use crate::Iam;
 use crate::error::IamError;
 use crate::tables::{self, CredentialStatus, SetCredentialStatusCommand};
-use replica::{AccountId, Applied, Command, Refusal, Timestamp, View, Writes, access_version};
+use state_machine::{AccountId, Applied, Command, Refusal, Timestamp, View, Writes, access_version};
 
 impl Iam {
     /// Sets the status of the account's access key. Once this returns, no node accepts a disabled key.

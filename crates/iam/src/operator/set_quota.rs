@@ -8,7 +8,7 @@ use crate::Iam;
 use crate::error::IamError;
 use crate::tables::SetQuotaCommand;
 use access::quota::{self, Quota};
-use replica::{AccountId, Applied, Command, Refusal, Timestamp, View, Writes};
+use state_machine::{AccountId, Applied, Command, Refusal, Timestamp, View, Writes};
 
 impl Iam {
     /// Sets the account's limit; `None` resets it to that of the profile. A limit below the current usage deletes nothing.
@@ -46,7 +46,7 @@ impl Command for SetQuotaCommand {
 mod tests {
     use super::*;
     use crate::testing::{Cluster, account};
-    use replica::testing::Tables;
+    use state_machine::testing::Tables;
 
     const OWNER: &str = "111122223333";
 

@@ -5,7 +5,7 @@ use crate::Iam;
 use crate::error::IamError;
 use crate::tables::SetQuotaProfileCommand;
 use access::quota::{self, Profile};
-use replica::{Applied, Command, Refusal, Timestamp, View, Writes};
+use state_machine::{Applied, Command, Refusal, Timestamp, View, Writes};
 
 impl Iam {
     /// Sets the quota profile of the cluster.
@@ -36,7 +36,7 @@ impl Command for SetQuotaProfileCommand {
 mod tests {
     use super::*;
     use crate::testing::Cluster;
-    use replica::testing::Tables;
+    use state_machine::testing::Tables;
 
     #[tokio::test]
     async fn the_profile_is_the_clusters() {

@@ -17,7 +17,7 @@ use crypto::CryptoError;
 use operation::{Call, Details, ResourceType};
 use prost::Message as _;
 use proto::sign_in::v1::{FinishSignInRequest, FinishSignInResponse, StartSignInRequest, StartSignInResponse};
-use replica::{Key, Table, View, scan_lazily};
+use state_machine::{Key, Table, View, scan_lazily};
 use std::sync::Arc;
 
 const SCOPE: [&str; 1] = ["FinishSignIn"];

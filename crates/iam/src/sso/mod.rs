@@ -8,7 +8,7 @@ mod tests;
 
 use crate::{Iam, IamError};
 use operation::Operations;
-use replica::{View, feature_level};
+use state_machine::{View, feature_level};
 
 /// Lists the operations, which AWS does not have.
 pub(crate) fn list(list: &mut impl Operations<Iam>) {

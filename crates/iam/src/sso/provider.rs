@@ -16,7 +16,7 @@ use proto::sign_in::v1::{
     DeleteSignInProviderRequest, DeleteSignInProviderResponse, ListSignInProvidersRequest, ListSignInProvidersResponse,
     PutSignInProviderRequest, PutSignInProviderResponse, SignInProvider,
 };
-use replica::{
+use state_machine::{
     AccountId, Applied, Command, Key, KeyReader, Refusal, Region, SealedRows, Table, Timestamp, View, Writes, cluster,
     feature_level, get_message, kind, scan_all,
 };

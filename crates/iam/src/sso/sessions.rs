@@ -15,7 +15,7 @@ use proto::sign_in::v1::{
     AssumeRoleWithSignInRequest, AssumeRoleWithSignInResponse, EndSignInRequest, EndSignInResponse,
     RevokeSessionsRequest, RevokeSessionsResponse,
 };
-use replica::View;
+use state_machine::View;
 use std::sync::Arc;
 
 /// The scope of sign-in tokens.

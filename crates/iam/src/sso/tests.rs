@@ -38,7 +38,7 @@ async fn cluster() -> Cluster {
     let request = RevokeSessionsRequest { person: Some("ann".to_owned()), role_name: None };
     let early = cluster.run(OWNER, sessions::revoke, request).await;
     assert!(early.is_err_and(|error| error.ends_with("Finish the upgrade first.")));
-    let raise = replica::feature_level::RaiseFeatureLevel { level: replica::feature_level::SINGLE_SIGN_ON };
+    let raise = state_machine::feature_level::RaiseFeatureLevel { level: state_machine::feature_level::SINGLE_SIGN_ON };
     cluster.iam.propose(raise).await.expect("upgraded");
     for (account, name) in [(OWNER, "dev"), (OWNER, "ops"), (OTHER, "dev")] {
         cluster.put_provider(account, PROVIDER);

@@ -2,8 +2,8 @@
 
 use super::{Client, check};
 use expect_test::expect;
-use replica::{Key, Table, Writes};
 use serde_json::{Value, json};
+use state_machine::{Key, Table, Writes};
 
 #[test]
 fn an_instance_profile_has_one_role() {

@@ -8,8 +8,8 @@ use base64::Engine as _;
 use base64::prelude::BASE64_STANDARD;
 use data_encoding::BASE32;
 use proto::sts::v1::Credentials;
-use replica::{RequestId, Timestamp};
 use serde_json::{Value, json};
+use state_machine::{RequestId, Timestamp};
 use std::sync::Arc;
 
 const WRONG: &str = "AccessDeniedException: MultiFactorAuthentication failed with invalid MFA one time pass code.";

@@ -16,8 +16,8 @@ use access::CallerKind;
 use expect_test::Expect;
 use futures::executor::block_on;
 use operation::Fault;
-use replica::RequestId;
 use serde_json::Value;
+use state_machine::RequestId;
 use std::collections::BTreeMap;
 
 const OWNER: &str = "111122223333";

@@ -11,7 +11,7 @@ use crate::tables::{self, KeyStoreRecord, KeyStoreState};
 use crate::{Kms, KmsError, record_details};
 use operation::{Call, Permit};
 use proto::kms::v1::{ConnectCustomKeyStoreRequest, ConnectCustomKeyStoreResponse};
-use replica::{AccountId, Applied, Command, Refusal, Timestamp, View, Writes, kind};
+use state_machine::{AccountId, Applied, Command, Refusal, Timestamp, View, Writes, kind};
 use std::sync::Arc;
 
 pub(crate) async fn run(

@@ -9,7 +9,7 @@ use crate::tables::{self, AliasRecord, FORMAT};
 use crate::{Kms, KmsError, alias, key_policy, key_state};
 use operation::Call;
 use proto::kms::v1::{CreateAliasRequest, CreateAliasResponse};
-use replica::{Applied, Command, Refusal, Timestamp, View, Writes, kind};
+use state_machine::{Applied, Command, Refusal, Timestamp, View, Writes, kind};
 use std::sync::Arc;
 
 pub(crate) async fn run(

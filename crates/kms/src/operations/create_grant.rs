@@ -17,7 +17,7 @@ use operation::{Call, one};
 use prost::Message;
 use proto::Enumeration;
 use proto::kms::v1::{CreateGrantRequest, CreateGrantResponse, GrantConstraints, GrantOperation};
-use replica::{Applied, Command, Refusal, Timestamp, View, Writes, feature_level, kind};
+use state_machine::{Applied, Command, Refusal, Timestamp, View, Writes, feature_level, kind};
 use std::sync::Arc;
 
 /// The scope of grant tokens.

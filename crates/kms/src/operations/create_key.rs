@@ -22,7 +22,7 @@ use proto::Enumeration;
 use proto::kms::v1::{
     CreateKeyRequest, CreateKeyResponse, CustomerMasterKeySpec, KeySpec, KeyUsageType, MultiRegionKeyType, OriginType,
 };
-use replica::{Applied, Command, Refusal, Region, Timestamp, View, Writes, cluster, kind};
+use state_machine::{Applied, Command, Refusal, Region, Timestamp, View, Writes, cluster, kind};
 use std::sync::Arc;
 
 /// The permissions to create a key, and to give it tags.
@@ -206,7 +206,7 @@ mod tests {
     use crate::tests::{ACCOUNT, TestKms};
     use expect_test::{Expect, expect};
     use proto::kms::v1::{KeyAgreementAlgorithmSpec, SigningAlgorithmSpec};
-    use replica::testing::Tables;
+    use state_machine::testing::Tables;
 
     fn command(key_id: &str) -> CreateKeyCommand {
         let key = NewKey { key_id: key_id.to_owned(), sealed: vec![1], material_id: vec![2; 32], ..NewKey::default() };

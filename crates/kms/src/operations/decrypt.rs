@@ -11,7 +11,7 @@ use crate::symmetric::{absent, check_dry_run, check_recipient, ignores_ciphertex
 use crate::{Kms, KmsError, grant};
 use operation::Call;
 use proto::kms::v1::{DecryptRequest, DecryptResponse};
-use replica::View;
+use state_machine::View;
 use std::sync::Arc;
 
 const ACTION: &str = "kms:Decrypt";

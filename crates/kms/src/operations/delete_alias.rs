@@ -6,7 +6,7 @@ use crate::tables::state::DeleteAliasCommand;
 use crate::{Kms, KmsError, alias, key_policy, tables};
 use operation::Call;
 use proto::kms::v1::{DeleteAliasRequest, DeleteAliasResponse};
-use replica::{Applied, Command, Refusal, Timestamp, View, Writes, kind};
+use state_machine::{Applied, Command, Refusal, Timestamp, View, Writes, kind};
 use std::sync::Arc;
 
 pub(crate) async fn run(

@@ -8,7 +8,7 @@ use crate::tables::state::DeleteCustomKeyStoreCommand;
 use crate::{Kms, KmsError, custom_key_store, tables};
 use operation::Call;
 use proto::kms::v1::{DeleteCustomKeyStoreRequest, DeleteCustomKeyStoreResponse};
-use replica::{AccountId, Applied, Command, Refusal, Timestamp, View, Writes, kind};
+use state_machine::{AccountId, Applied, Command, Refusal, Timestamp, View, Writes, kind};
 use std::sync::Arc;
 
 pub(crate) async fn run(

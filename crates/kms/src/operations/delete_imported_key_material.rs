@@ -11,7 +11,7 @@ use crate::tables::state::{DeleteImportedKeyMaterialCommand, DeleteImportedKeyMa
 use crate::{Kms, KmsError, key_state};
 use operation::Call;
 use proto::kms::v1::{DeleteImportedKeyMaterialRequest, DeleteImportedKeyMaterialResponse};
-use replica::{Applied, Command, Refusal, Timestamp, View, kind};
+use state_machine::{Applied, Command, Refusal, Timestamp, View, kind};
 use std::sync::Arc;
 
 pub(crate) async fn run(

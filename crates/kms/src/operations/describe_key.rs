@@ -6,7 +6,7 @@ use crate::key_name::KeyName;
 use crate::{Kms, KmsError, conditions, managed_key};
 use operation::{Call, Resource};
 use proto::kms::v1::{DescribeKeyRequest, DescribeKeyResponse};
-use replica::View;
+use state_machine::View;
 use std::sync::Arc;
 
 pub(crate) async fn run(

@@ -9,7 +9,7 @@ use crate::tables::state::DisableKeyCommand;
 use crate::{Kms, KmsError};
 use operation::Call;
 use proto::kms::v1::{DisableKeyRequest, DisableKeyResponse};
-use replica::{Applied, Command, Refusal, Timestamp, View, kind};
+use state_machine::{Applied, Command, Refusal, Timestamp, View, kind};
 use std::sync::Arc;
 
 pub(crate) async fn run(kms: Arc<Kms>, call: Call, request: DisableKeyRequest) -> Result<DisableKeyResponse, KmsError> {

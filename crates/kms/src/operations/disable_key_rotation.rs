@@ -10,7 +10,7 @@ use crate::tables::state::DisableKeyRotationCommand;
 use crate::{Kms, KmsError, key_due, key_state};
 use operation::Call;
 use proto::kms::v1::{DisableKeyRotationRequest, DisableKeyRotationResponse};
-use replica::{Applied, Command, Refusal, Timestamp, View, Writes, kind};
+use state_machine::{Applied, Command, Refusal, Timestamp, View, Writes, kind};
 use std::sync::Arc;
 
 pub(crate) async fn run(

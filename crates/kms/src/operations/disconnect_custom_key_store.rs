@@ -7,7 +7,7 @@ use crate::tables::{self, KeyStoreRecord, KeyStoreState};
 use crate::{Kms, KmsError, custom_key_store};
 use operation::Call;
 use proto::kms::v1::{DisconnectCustomKeyStoreRequest, DisconnectCustomKeyStoreResponse};
-use replica::{AccountId, Applied, Command, Refusal, Timestamp, View, Writes, kind};
+use state_machine::{AccountId, Applied, Command, Refusal, Timestamp, View, Writes, kind};
 use std::sync::Arc;
 
 pub(crate) async fn run(

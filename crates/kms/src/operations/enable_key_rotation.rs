@@ -11,7 +11,7 @@ use crate::tables::{KeyRecord, Rotation};
 use crate::{Kms, KmsError, key_due, key_state};
 use operation::{Call, one};
 use proto::kms::v1::{EnableKeyRotationRequest, EnableKeyRotationResponse};
-use replica::{Applied, Command, DAY_MILLIS, Refusal, Timestamp, View, Writes, kind};
+use state_machine::{Applied, Command, DAY_MILLIS, Refusal, Timestamp, View, Writes, kind};
 use std::sync::Arc;
 
 pub(crate) async fn run(

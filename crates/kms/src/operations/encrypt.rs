@@ -8,7 +8,7 @@ use crate::symmetric::check_dry_run;
 use crate::{Kms, KmsError, grant};
 use operation::Call;
 use proto::kms::v1::{EncryptRequest, EncryptResponse};
-use replica::View;
+use state_machine::View;
 use std::sync::Arc;
 
 pub(crate) async fn run(kms: Arc<Kms>, call: Call, request: EncryptRequest) -> Result<EncryptResponse, KmsError> {

@@ -11,7 +11,7 @@ use crate::{Kms, KmsError, grant};
 use crypto::Secret;
 use operation::Call;
 use proto::kms::v1::{DataKeySpec, GenerateDataKeyRequest, GenerateDataKeyResponse};
-use replica::View;
+use state_machine::View;
 use std::sync::Arc;
 
 pub(crate) async fn run(

@@ -9,7 +9,7 @@ use crate::{Kms, KmsError};
 use operation::Call;
 use proto::kms::v1::{GetKeyRotationStatusRequest, GetKeyRotationStatusResponse};
 use proto::timestamp;
-use replica::View;
+use state_machine::View;
 use std::sync::Arc;
 
 pub(crate) async fn run(

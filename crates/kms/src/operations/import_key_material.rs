@@ -19,7 +19,7 @@ use crypto::CryptoError;
 use operation::{Call, one};
 use proto::Enumeration;
 use proto::kms::v1::{ExpirationModelType, ImportKeyMaterialRequest, ImportKeyMaterialResponse, ImportType};
-use replica::{Applied, Command, DAY_MILLIS, Refusal, Timestamp, View, kind};
+use state_machine::{Applied, Command, DAY_MILLIS, Refusal, Timestamp, View, kind};
 use std::sync::Arc;
 
 pub(crate) async fn run(

@@ -11,7 +11,7 @@ use operation::Call;
 use operation::page::{self, Page};
 use proto::kms::v1::{AliasListEntry, ListAliasesRequest, ListAliasesResponse};
 use proto::timestamp;
-use replica::{AccountId, View};
+use state_machine::{AccountId, View};
 use std::sync::Arc;
 
 pub(crate) async fn run(

@@ -10,7 +10,7 @@ use operation::Call;
 use operation::page::{self, Page};
 use operation::share::shared_with;
 use proto::kms::v1::{KeyListEntry, ListKeysRequest, ListKeysResponse, ResourceOwnerType};
-use replica::{Arn, Key, Row, View};
+use state_machine::{Arn, Key, Row, View};
 use std::sync::Arc;
 
 pub(crate) async fn run(kms: Arc<Kms>, call: Call, request: ListKeysRequest) -> Result<ListKeysResponse, KmsError> {

@@ -11,7 +11,7 @@ use crate::{Kms, KmsError, conditions, grant, tables};
 use operation::page::{self, Page};
 use operation::{Call, Resource, ResourceArn};
 use proto::kms::v1::{ListRetirableGrantsRequest, ListRetirableGrantsResponse};
-use replica::{Partition, View};
+use state_machine::{Partition, View};
 use std::sync::Arc;
 
 const ACTION: &str = "kms:ListRetirableGrants";

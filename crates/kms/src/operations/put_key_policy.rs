@@ -12,7 +12,7 @@ use crate::tables::state::PutKeyPolicyCommand;
 use crate::{Kms, KmsError, key_policy, key_state, tables};
 use operation::{Call, one};
 use proto::kms::v1::{PutKeyPolicyRequest, PutKeyPolicyResponse};
-use replica::{Applied, Command, Refusal, Timestamp, View, Writes, access_version, kind};
+use state_machine::{Applied, Command, Refusal, Timestamp, View, Writes, access_version, kind};
 use std::sync::Arc;
 
 pub(crate) async fn run(

@@ -11,7 +11,7 @@ use crate::symmetric::{absent, check_dry_run, ignores_ciphertext};
 use crate::{Kms, KmsError, grant};
 use operation::{Call, ResourceArn, one};
 use proto::kms::v1::{ReEncryptRequest, ReEncryptResponse};
-use replica::View;
+use state_machine::View;
 use std::sync::Arc;
 
 /// The permission to use the source key.

@@ -16,7 +16,7 @@ use crate::{Kms, KmsError, conditions, key_due, key_state, tags};
 use operation::{Call, Permit, Resource, Tag, one, tag};
 use proto::Enumeration as _;
 use proto::kms::v1::{KeyMetadata, KeyState, MultiRegionKeyType, ReplicateKeyRequest, ReplicateKeyResponse};
-use replica::{Applied, Command, Refusal, Timestamp, View, Writes, kind};
+use state_machine::{Applied, Command, Refusal, Timestamp, View, Writes, kind};
 use std::sync::Arc;
 
 pub(crate) async fn run(

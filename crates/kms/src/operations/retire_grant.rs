@@ -14,7 +14,7 @@ use crypto::CryptoError;
 use operation::{Call, Permit, Resource, tag};
 use prost::Message;
 use proto::kms::v1::{RetireGrantRequest, RetireGrantResponse};
-use replica::View;
+use state_machine::View;
 use std::sync::Arc;
 
 const ACTION: &str = "kms:RetireGrant";

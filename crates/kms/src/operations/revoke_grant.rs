@@ -10,7 +10,7 @@ use crate::tables::{self, KeyRecord};
 use crate::{Kms, KmsError, grant, key_state};
 use operation::Call;
 use proto::kms::v1::{RevokeGrantRequest, RevokeGrantResponse};
-use replica::{Applied, Command, Refusal, Timestamp, View, Writes, access_version, kind};
+use state_machine::{Applied, Command, Refusal, Timestamp, View, Writes, access_version, kind};
 use std::sync::Arc;
 
 pub(crate) async fn run(
@@ -69,8 +69,8 @@ mod tests {
             |dry_run| RevokeGrantRequest { key_id: Some(key.clone()), grant_id: Some(grant_id.clone()), dry_run };
         assert_eq!(test.run(run, request(Some(true))).expect_err("a dry run").code, "DryRunOperationException");
         test.run(run, request(None)).expect("revoked");
-        let versions = |rows: Vec<replica::Row>| {
-            let others = |(row, _): &replica::Row| row[0] != replica::Table::AccessVersions as u8;
+        let versions = |rows: Vec<state_machine::Row>| {
+            let others = |(row, _): &state_machine::Row| row[0] != state_machine::Table::AccessVersions as u8;
             rows.into_iter().filter(others).collect::<Vec<_>>()
         };
         assert_eq!(versions(test.state()), versions(before), "nothing is left of the grant");

@@ -15,7 +15,7 @@ use access::quota::{self, Quota};
 use crypto::MULTI_REGION_PREFIX;
 use operation::Call;
 use proto::kms::v1::{RotateKeyOnDemandRequest, RotateKeyOnDemandResponse};
-use replica::{Applied, Command, Refusal, Timestamp, View, Writes, kind};
+use state_machine::{Applied, Command, Refusal, Timestamp, View, Writes, kind};
 use std::sync::Arc;
 
 pub(crate) async fn run(
@@ -106,7 +106,7 @@ mod tests {
     use crate::tests::{ACCOUNT, TestKms, context};
     use expect_test::{Expect, expect};
     use proto::kms::v1::{DataKeySpec, DecryptRequest, GenerateDataKeyRequest};
-    use replica::DAY_MILLIS;
+    use state_machine::DAY_MILLIS;
 
     fn request(key_id: &str) -> RotateKeyOnDemandRequest {
         RotateKeyOnDemandRequest { key_id: Some(key_id.to_owned()) }

@@ -12,7 +12,7 @@ use crate::{Kms, KmsError, key_due, key_state, record_details};
 use operation::{Call, one};
 use proto::kms::v1::{KeyState as PublicState, ScheduleKeyDeletionRequest, ScheduleKeyDeletionResponse};
 use proto::timestamp;
-use replica::{Applied, Command, DAY_MILLIS, Refusal, Timestamp, View, Writes, kind};
+use state_machine::{Applied, Command, DAY_MILLIS, Refusal, Timestamp, View, Writes, kind};
 use std::sync::Arc;
 
 pub(crate) async fn run(

@@ -8,7 +8,7 @@ use crate::tables::state::TagResourceCommand;
 use crate::{Kms, KmsError, key_policy, key_state, tables, tags};
 use operation::{Call, tag};
 use proto::kms::v1::{TagResourceRequest, TagResourceResponse};
-use replica::{Applied, Command, Refusal, Timestamp, View, Writes, kind};
+use state_machine::{Applied, Command, Refusal, Timestamp, View, Writes, kind};
 use std::sync::Arc;
 
 pub(crate) async fn run(

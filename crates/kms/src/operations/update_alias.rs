@@ -10,7 +10,7 @@ use crate::tables::{self, AliasRecord, KeyRecord};
 use crate::{Kms, KmsError, alias, key_policy, key_state};
 use operation::Call;
 use proto::kms::v1::{KeySpec, UpdateAliasRequest, UpdateAliasResponse};
-use replica::{Applied, Command, Refusal, Timestamp, View, Writes, kind};
+use state_machine::{Applied, Command, Refusal, Timestamp, View, Writes, kind};
 use std::sync::Arc;
 
 pub(crate) async fn run(

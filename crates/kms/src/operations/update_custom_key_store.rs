@@ -10,7 +10,7 @@ use crate::tables::{self, ExternalProxy, KeyStoreRecord, KeyStoreState, Security
 use crate::{Kms, KmsError, record_details};
 use operation::{Call, Permit};
 use proto::kms::v1::{UpdateCustomKeyStoreRequest, UpdateCustomKeyStoreResponse, XksProxyConnectivityType};
-use replica::{AccountId, Applied, Command, Refusal, Timestamp, View, Writes, kind};
+use state_machine::{AccountId, Applied, Command, Refusal, Timestamp, View, Writes, kind};
 use std::sync::Arc;
 
 const OPERATION: &str = "UpdateCustomKeyStore";

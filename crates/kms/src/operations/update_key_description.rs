@@ -9,7 +9,7 @@ use crate::tables::state::UpdateKeyDescriptionCommand;
 use crate::{Kms, KmsError, key_state, tables};
 use operation::Call;
 use proto::kms::v1::{UpdateKeyDescriptionRequest, UpdateKeyDescriptionResponse};
-use replica::{Applied, Command, Refusal, Timestamp, View, Writes, kind};
+use state_machine::{Applied, Command, Refusal, Timestamp, View, Writes, kind};
 use std::sync::Arc;
 
 pub(crate) async fn run(

@@ -14,7 +14,7 @@ use crate::tables::{KeyState, Replica};
 use crate::{Kms, KmsError, key_due, key_state};
 use operation::{Call, Permit, one};
 use proto::kms::v1::{UpdatePrimaryRegionRequest, UpdatePrimaryRegionResponse};
-use replica::{Applied, Command, Refusal, Timestamp, View, Writes, kind};
+use state_machine::{Applied, Command, Refusal, Timestamp, View, Writes, kind};
 use std::sync::Arc;
 
 const ACTION: &str = "kms:UpdatePrimaryRegion";

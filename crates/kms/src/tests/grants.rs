@@ -20,8 +20,8 @@ use proto::kms::v1::{
     GenerateDataKeyRequest, GrantConstraints, ListGrantsRequest, ListRetirableGrantsRequest, RetireGrantRequest,
     RevokeGrantRequest,
 };
-use replica::{View as _, Writes};
 use serde_json::json;
+use state_machine::{View as _, Writes};
 use std::collections::BTreeMap;
 use testkit::{Listed, Watched};
 

@@ -14,7 +14,7 @@ use proto::kms::v1::{
     CreateKeyRequest, DeleteImportedKeyMaterialRequest, ImportKeyMaterialRequest, ImportType, IncludeKeyMaterial,
     KeyMaterialState, KeySpec, KeyState, KeyUsageType, ListKeyRotationsRequest, OriginType, RotateKeyOnDemandRequest,
 };
-use replica::Command as _;
+use state_machine::Command as _;
 
 fn external_key(test: &TestKms, spec: KeySpec, usage: KeyUsageType) -> String {
     let request = CreateKeyRequest {

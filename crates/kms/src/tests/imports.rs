@@ -13,7 +13,7 @@ use proto::kms::v1::{
     ExpirationModelType, GetParametersForImportRequest, ImportKeyMaterialRequest, ImportType, IncludeKeyMaterial,
     KeySpec, KeyState, KeyUsageType, ListKeyRotationsRequest, OriginType, RotateKeyOnDemandRequest, WrappingKeySpec,
 };
-use replica::DAY_MILLIS;
+use state_machine::DAY_MILLIS;
 
 impl TestKms {
     /// Creates a key without material; returns its id.
@@ -263,7 +263,7 @@ fn a_deleted_key_leaves_no_expiry_behind() {
     test.run(import_key_material::run, expiring(&test, request, 100)).expect("imported");
     test.schedule_deletion(&key, 7);
     test.pass_days(7);
-    assert_eq!(replica::due::until(&test.tables(), replica::Timestamp::from_millis(u64::MAX), 10), []);
+    assert_eq!(state_machine::due::until(&test.tables(), state_machine::Timestamp::from_millis(u64::MAX), 10), []);
 }
 
 #[test]

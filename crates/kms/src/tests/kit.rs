@@ -11,7 +11,7 @@ use proto::kms::v1::{
     KeyUsageType, ReplicateKeyRequest,
 };
 use regex::Regex;
-use replica::DAY_MILLIS;
+use state_machine::DAY_MILLIS;
 use std::collections::BTreeMap;
 use std::ops::Deref;
 use std::sync::Arc;

@@ -14,7 +14,7 @@ use proto::kms::v1::{
     GetKeyRotationStatusRequest, KeySpec, KeyState, KeyUsageType, MacAlgorithmSpec, MultiRegionKeyType,
     ReplicateKeyRequest, RotateKeyOnDemandRequest, ScheduleKeyDeletionRequest, Tag, UpdatePrimaryRegionRequest,
 };
-use replica::Command;
+use state_machine::Command;
 
 pub(super) const US: &str = "us-east-1";
 pub(super) const EU: &str = "eu-west-1";
@@ -316,7 +316,7 @@ fn a_primary_key_outlives_its_replicas() {
     eu.set_time(us.now());
     eu.schedule_deletion(&key, 7);
     us.set_down(US, true);
-    let deleted_at = eu.now().plus_millis(7 * replica::DAY_MILLIS);
+    let deleted_at = eu.now().plus_millis(7 * state_machine::DAY_MILLIS);
     // The replica is deleted, but its deletion is not reported yet.
     assert_eq!([0; 2].map(|_| eu.run_due(deleted_at)), [1, 0]);
     assert_eq!((state(&us, &key), eu.answer_describe(&key)), (KeyState::PendingReplicaDeletion, "NotFoundException"));

@@ -10,7 +10,7 @@ use expect_test::expect;
 use futures::executor::block_on;
 use operation::apply_in;
 use proto::kms::v1::EncryptRequest;
-use replica::Region;
+use state_machine::Region;
 
 #[test]
 fn permission_is_needed_in_both_regions() {

@@ -5,7 +5,7 @@ use super::imports::expiring;
 use super::multi_region::replicated;
 use crate::operations::import_key_material;
 use proto::kms::v1::{KeySpec, KeyUsageType};
-use replica::DAY_MILLIS;
+use state_machine::DAY_MILLIS;
 
 /// The names and keys of the records without a call.
 fn service_events(test: &TestKms) -> Vec<(String, String)> {

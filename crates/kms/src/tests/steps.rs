@@ -15,7 +15,7 @@ use proto::kms::v1::{
     IncludeKeyMaterial, ListAliasesRequest, ListKeyRotationsRequest, ListResourceTagsRequest, PutKeyPolicyRequest,
     RotateKeyOnDemandRequest, ScheduleKeyDeletionRequest, Tag, TagResourceRequest,
 };
-use replica::DAY_MILLIS;
+use state_machine::DAY_MILLIS;
 
 impl TestKms {
     /// Shares keys with another account through RAM, with permission to encrypt.

@@ -1,6 +1,6 @@
 //! The wall clock of a running node. The one place in Lockstep that asks it.
 
-use replica::{Clock, Timestamp};
+use state_machine::{Clock, Timestamp};
 use std::time::{SystemTime, UNIX_EPOCH};
 
 /// The operating system's clock.

@@ -42,10 +42,10 @@ pub(crate) use value::{check_address, check_admission};
 
 use crate::base::limits;
 use keystore::SecurityModule;
-use replica::Region;
 use rotators::{DatabaseRotator, WebhookRotator};
 use serde::{Deserialize, Serialize};
 use serde_json::Map;
+use state_machine::Region;
 use std::path::{Path, PathBuf};
 use value::{absolute, is_url, label, value};
 

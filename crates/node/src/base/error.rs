@@ -79,7 +79,7 @@ pub enum NodeError {
     Manage(#[from] raft::ManageError),
     /// A command was not committed.
     #[error(transparent)]
-    Propose(#[from] replica::ProposeError),
+    Propose(#[from] state_machine::ProposeError),
     /// A peer could not be reached, or refused.
     #[error("{peer}: {reason}")]
     Peer {

@@ -7,7 +7,7 @@ use crate::lifecycle::ports::client_port::ClientPort;
 use crate::lifecycle::supervisor::Supervisor;
 use crate::{Config, ConfigError, Hosted, NodeError};
 use futures::future::{join_all, try_join_all};
-use replica::Clock;
+use state_machine::Clock;
 use std::path::{Path, PathBuf};
 use std::sync::{Arc, Mutex, MutexGuard, PoisonError};
 use tokio_util::sync::CancellationToken;

@@ -36,7 +36,7 @@ use crate::{Config, Folder, NodeError};
 use access::{Authority, SoftPolicies};
 use operation::Host;
 use raft::{DiskSpace, EngineView, Incarnation};
-use replica::{AccountId, Clock, Replica as _, feature_level};
+use state_machine::{AccountId, Clock, Replica as _, feature_level};
 use std::io::{BufReader, Read};
 use std::sync::atomic::{AtomicBool, Ordering};
 use std::sync::{Arc, OnceLock, PoisonError, Weak};
@@ -483,7 +483,7 @@ impl Supervisor {
         let given = (options, &self.shares);
         let restored = restore(&self.config(), &self.folder, ports.peers, clock, given, file).await?;
         let Identity { cluster, incarnation, node, region, .. } = restored.member.identity.clone();
-        let account = replica::cluster::record(&restored.member.node.local()).unwrap_or_default().default_account;
+        let account = state_machine::cluster::record(&restored.member.node.local()).unwrap_or_default().default_account;
         self.serve_member(restored.member, ports.clients);
         if let Ok(account) = account.parse() {
             let (recorder, region, now) = (self.client_port.recorder(), self.config().region(), self.clock.now());
@@ -639,7 +639,7 @@ impl Supervisor {
         let busy = |_| NodeError::Refused("a backup is being saved or read here already".to_owned());
         let _one = member.saving.try_lock().map_err(busy)?;
         let account = match request.account.as_str() {
-            "" => replica::cluster::record(&member.node.local()).unwrap_or_default().default_account,
+            "" => state_machine::cluster::record(&member.node.local()).unwrap_or_default().default_account,
             account => account.to_owned(),
         };
         let account: AccountId =

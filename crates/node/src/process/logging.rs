@@ -60,7 +60,7 @@ pub(crate) fn set_filter(filter: &str) {
 mod tests {
     use crate::SystemClock;
     use events::{Event, LineFormat, LogLines, Record, UnauthenticatedCall};
-    use replica::Clock as _;
+    use state_machine::Clock as _;
     use std::io;
     use std::sync::{Arc, Mutex};
 

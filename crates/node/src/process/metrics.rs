@@ -22,7 +22,7 @@ use hyper_util::server::conn::auto;
 use hyper_util::service::TowerToHyperService;
 use metrics::Label;
 use metrics_exporter_prometheus::{Matcher, PrometheusBuilder, PrometheusHandle};
-use replica::{Replica as _, Timestamp, shredding};
+use state_machine::{Replica as _, Timestamp, shredding};
 use std::fmt::Write as _;
 use std::sync::{Arc, OnceLock};
 use tokio::net::{TcpListener, TcpStream};
@@ -177,7 +177,8 @@ fn measure_region(supervisor: &Supervisor, labels: Vec<Label>) {
     let backups = backup_catalogue::backups(&member.node.local());
     let age = |at: u64| member.time().millis_since(Timestamp::from_millis(at)) as f64 / 1_000.0;
     let is_usable = |at: u64| {
-        !replica::trusted_time::is_future(&member.node.local(), at, member.time()) && !member.is_backup_missing(at)
+        !state_machine::trusted_time::is_future(&member.node.local(), at, member.time())
+            && !member.is_backup_missing(at)
     };
     let complete = backups.iter().rfind(|backup| backup_catalogue::is_complete(backup) && is_usable(backup.saved_at));
     // Without any complete backup it is infinite. With 0, the alert would end when the last backup expires.

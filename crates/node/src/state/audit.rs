@@ -7,7 +7,7 @@ use async_trait::async_trait;
 use cloudtrail::Trails;
 use events::{LineFormat, LogLines, NotRecorded, Record, Recorder};
 use raft::Fatal;
-use replica::{Clock, Region};
+use state_machine::{Clock, Region};
 use std::collections::BTreeMap;
 use std::io;
 use std::path::Path;

@@ -7,7 +7,7 @@ use crate::state::peers::dial::answers;
 use crate::state::peers::known_peers::KnownPeers;
 use crate::state::peers::member_keys::MemberKeys;
 use crate::state::peers::records;
-use replica::{NodeId, View};
+use state_machine::{NodeId, View};
 use std::sync::Arc;
 
 /// Checks that no process with this node's key runs at the address in its tables. Call it before the peers' port is bound.

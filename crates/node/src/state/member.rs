@@ -22,8 +22,8 @@ use iam::Iam;
 use kms::KeyCounts;
 use operation::Jobs;
 use raft::{ClusterId, DiskSpace, Fatal, Node, Role, SharedTls};
-use replica::trusted_time::{self, Hold};
-use replica::{Clock, Command, NodeId, Replica as _, RequestId, Timestamp, cluster, feature_level};
+use state_machine::trusted_time::{self, Hold};
+use state_machine::{Clock, Command, NodeId, Replica as _, RequestId, Timestamp, cluster, feature_level};
 use std::collections::BTreeSet;
 use std::path::PathBuf;
 use std::sync::atomic::{AtomicBool, Ordering};
@@ -184,7 +184,7 @@ impl Member {
                 "this needs the present version on every node: finish the upgrade (lockstep operator upgrade plan)";
             return Err(NodeError::Refused(text.to_owned()));
         }
-        let reply = replica::propose(&*self.node, RequestId(crypto::random_bytes()), vec![], command).await?;
+        let reply = state_machine::propose(&*self.node, RequestId(crypto::random_bytes()), vec![], command).await?;
         reply.map_err(|refused| NodeError::Refused(records::refused(&refused)))
     }
 

@@ -3,7 +3,7 @@
 
 use crate::base::limits;
 use crate::state::peers::records;
-use replica::{NodeId, View};
+use state_machine::{NodeId, View};
 use std::sync::{Mutex, PoisonError};
 use tokio::time::Instant;
 

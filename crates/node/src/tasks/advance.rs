@@ -3,9 +3,9 @@
 use crate::state::member::Member;
 use crate::tasks::due_queue::{self, Undone};
 use operation::Fault;
-use replica::advance::AdvanceTime;
-use replica::due::{self, Due};
-use replica::{ProposeError, Replica as _, RequestId, Timestamp, Unavailable, cluster};
+use state_machine::advance::AdvanceTime;
+use state_machine::due::{self, Due};
+use state_machine::{ProposeError, Replica as _, RequestId, Timestamp, Unavailable, cluster};
 
 /// Advances the time to `to`. On the way it stops at the time of each due command and runs it, so that a key which rotates every 90
 /// days rotates four times in a year. Schedules of rules run once at the end: in a year, one could have 500,000 events. On return,
@@ -58,7 +58,7 @@ async fn reach(member: &Member, to: Timestamp) -> Result<(), Fault> {
         return Ok(());
     }
     let (id, command) = (RequestId(crypto::random_bytes()), AdvanceTime { to: to.as_millis() });
-    match replica::propose(&*member.node, id, vec![], command).await {
+    match state_machine::propose(&*member.node, id, vec![], command).await {
         Ok(Ok(())) => Ok(()),
         Ok(Err(refusal)) => {
             tracing::error!(?refusal, "failed to advance the time of the development cluster");

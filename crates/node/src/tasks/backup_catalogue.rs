@@ -8,8 +8,8 @@ use crate::state::peers::records::{command, refusal};
 use crypto::RecordOwner;
 use operation::SealedRecords;
 use prost::Message as _;
-use replica::event_log;
-use replica::{
+use state_machine::event_log;
+use state_machine::{
     Applied, Arn, Command, Key, Machine, Refusal, Region, SealedRows, Table, Timestamp, View, Writes, cluster,
     feature_level, get_message, scan_all, trusted_time,
 };
@@ -189,8 +189,8 @@ fn emit(view: &dyn View, writes: &mut Writes, at: Timestamp, what: &str, saved_a
 #[cfg(test)]
 mod tests {
     use super::*;
-    use replica::cluster::{Birth, ClusterRecord};
-    use replica::testing::Tables;
+    use state_machine::cluster::{Birth, ClusterRecord};
+    use state_machine::testing::Tables;
 
     fn born() -> Tables {
         let mut tables = Tables::default();

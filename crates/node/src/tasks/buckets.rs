@@ -9,7 +9,7 @@ use crate::base::config::{LiveConfig, LocalBucket, S3Bucket, SyslogBucket, admit
 use async_trait::async_trait;
 use cloudtrail::BucketKind;
 use folders::Folders;
-use replica::AccountId;
+use state_machine::AccountId;
 
 /// The buckets of the configuration.
 pub(crate) struct ConfiguredBuckets {

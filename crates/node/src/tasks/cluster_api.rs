@@ -8,7 +8,7 @@ use proto::cluster::v1::{
     ClusterNode, DescribeClusterRequest, DescribeClusterResponse, ListQuotasRequest, ListQuotasResponse, QuotaUse,
     RegionLag,
 };
-use replica::{Replica as _, View, cluster};
+use state_machine::{Replica as _, View, cluster};
 use std::sync::{Arc, Weak};
 
 /// The operations on a Region's cluster. They refer weakly to its member, which outlives the gateway.
@@ -28,7 +28,7 @@ pub(crate) fn offers(member: &Arc<Member>, home: &Arc<Member>) -> Offers {
 }
 
 fn stopping() -> Fault {
-    Fault::from(replica::Unavailable::NoLeader)
+    Fault::from(state_machine::Unavailable::NoLeader)
 }
 
 impl ClusterApi {

@@ -1,11 +1,11 @@
-//! The leader's ticks of the cluster's time, and the operator's commands for it. See [`replica::trusted_time`].
+//! The leader's ticks of the cluster's time, and the operator's commands for it. See [`state_machine::trusted_time`].
 
 use crate::NodeError;
 use crate::base::limits;
 use crate::base::messages::v1::{ChangeTimeRequest, GetTimeResponse, TimeChange};
 use crate::state::member::Member;
-use replica::trusted_time::{self, ConfirmTime, Hold, ResetTime, TICK_MILLIS, TickTime};
-use replica::{DAY_MILLIS, HOUR_MILLIS, MINUTE_MILLIS, Replica as _, View as _, feature_level, shredding};
+use state_machine::trusted_time::{self, ConfirmTime, Hold, ResetTime, TICK_MILLIS, TickTime};
+use state_machine::{DAY_MILLIS, HOUR_MILLIS, MINUTE_MILLIS, Replica as _, View as _, feature_level, shredding};
 use std::sync::Arc;
 use tokio::time::Instant;
 
@@ -72,7 +72,7 @@ impl Member {
     /// [`NodeError::Refused`] if the change does not fit the state of the time, or this node's clock is off.
     pub(crate) async fn change_time(&self, request: ChangeTimeRequest) -> Result<GetTimeResponse, NodeError> {
         let refuse = |text: &str| Err(NodeError::Refused(text.to_owned()));
-        drop(self.node.read().await.map_err(replica::ProposeError::from)?);
+        drop(self.node.read().await.map_err(state_machine::ProposeError::from)?);
         if self.node.clock_off().is_some() {
             return refuse("this node's clock differs from the leader's: set the clocks first");
         }
@@ -92,7 +92,7 @@ impl Member {
             }
             (TimeChange::Unspecified, _) => return refuse("the request names no change"),
         }
-        drop(self.node.read().await.map_err(replica::ProposeError::from)?);
+        drop(self.node.read().await.map_err(state_machine::ProposeError::from)?);
         Ok(self.describe_time())
     }
 }

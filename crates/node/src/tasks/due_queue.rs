@@ -7,8 +7,8 @@ use crate::base::limits;
 use crate::state::member::Member;
 use futures::FutureExt as _;
 use operation::{FaultKind, Jobs, Sending};
-use replica::due::{self, Due};
-use replica::{Outcome, Proposal, Replica, RequestId, Timestamp, Unavailable, View, trusted_time};
+use state_machine::due::{self, Due};
+use state_machine::{Outcome, Proposal, Replica, RequestId, Timestamp, Unavailable, View, trusted_time};
 use std::collections::{BTreeMap, VecDeque};
 use std::panic::AssertUnwindSafe;
 use std::sync::{Arc, Mutex, PoisonError};
@@ -330,9 +330,9 @@ pub(crate) async fn propose(replica: &dyn Replica, jobs: &Jobs, due: Due) -> Res
 mod tests {
     use super::*;
     use prost::Message as _;
-    use replica::cluster::{Birth, ClusterRecord};
-    use replica::testing::Tables;
-    use replica::{Command as _, Writes};
+    use state_machine::cluster::{Birth, ClusterRecord};
+    use state_machine::testing::Tables;
+    use state_machine::{Command as _, Writes};
 
     const NOW: Timestamp = Timestamp::from_millis(10_000);
 

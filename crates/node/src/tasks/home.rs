@@ -5,7 +5,7 @@
 
 use crate::state::member::Member;
 use access::{Caller, Conditions, DenialReport, Directory, IssueError, IssuedSession, Rights, ServiceSession};
-use replica::{Arn, Replica as _, View};
+use state_machine::{Arn, Replica as _, View};
 use std::sync::{Arc, OnceLock};
 
 /// The member of the home Region, once it runs.

@@ -5,7 +5,7 @@ use crate::base::limits;
 use crate::state::member::Member;
 use iam::{Copier, CopyError};
 use operation::{NoRegion, Regions};
-use replica::Region;
+use state_machine::Region;
 use std::sync::Arc;
 
 /// Starts the task, if the configuration names another cluster as the home.

@@ -7,8 +7,8 @@ use crate::state::member::Member;
 use crate::tasks::backup_catalogue;
 use kms::{KeyCounts, inventory};
 use metrics::Label;
-use replica::shredding::{self, DeletedKey};
-use replica::{Key, Replica as _, Table, Timestamp, View};
+use state_machine::shredding::{self, DeletedKey};
+use state_machine::{Key, Replica as _, Table, Timestamp, View};
 use std::sync::{Arc, PoisonError};
 
 impl Member {

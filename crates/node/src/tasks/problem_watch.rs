@@ -5,7 +5,7 @@ use crate::base::problems::Problem;
 use crate::state::keys::expiry;
 use crate::state::member::Member;
 use crate::tasks::cluster_time;
-use replica::{Replica as _, cluster};
+use state_machine::{Replica as _, cluster};
 use std::sync::Arc;
 
 /// Runs until the node stops.

@@ -3,8 +3,8 @@
 use crate::base::limits;
 use crate::state::member::Member;
 use operation::Fault;
-use replica::reset::Reset;
-use replica::{Attempt, ProposeError, Replica as _, RequestId, Unavailable};
+use state_machine::reset::Reset;
+use state_machine::{Attempt, ProposeError, Replica as _, RequestId, Unavailable};
 
 /// Deletes everything that clients have stored. On return, this node's tables and caches hold nothing of it; other nodes show the
 /// same behind a read barrier.
@@ -13,7 +13,7 @@ use replica::{Attempt, ProposeError, Replica as _, RequestId, Unavailable};
 pub(crate) async fn reset(member: &Member) -> Result<(), Fault> {
     let mut attempt = Attempt::from(RequestId(crypto::random_bytes()));
     let reply = loop {
-        match replica::propose(&*member.node, attempt, vec![], Reset {}).await {
+        match state_machine::propose(&*member.node, attempt, vec![], Reset {}).await {
             Ok(Ok(reply)) => break reply,
             Ok(Err(refusal)) => {
                 tracing::error!(?refusal, "failed to reset the development cluster");

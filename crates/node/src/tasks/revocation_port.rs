@@ -10,7 +10,7 @@ use gateway::{Site, SiteAnswer, SiteRequest};
 use http::Method;
 use operation::{Fault, FaultKind, Host};
 use percent_encoding::percent_decode_str;
-use replica::{AccountId, Clock, Region, cluster};
+use state_machine::{AccountId, Clock, Region, cluster};
 use std::collections::BTreeMap;
 use std::sync::{Arc, Mutex, PoisonError};
 use tokio::sync::{OwnedSemaphorePermit, Semaphore, SemaphorePermit};

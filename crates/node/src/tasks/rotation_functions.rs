@@ -5,8 +5,8 @@ use crate::base::limits;
 use crate::tasks::invoke::invoke;
 use async_trait::async_trait;
 use operation::{Functions, RotatedSecret};
-use replica::{AccountId, Arn};
 use rotators::{DatabaseRotator, WebhookRotator};
+use state_machine::{AccountId, Arn};
 use std::collections::BTreeMap;
 
 use std::sync::{Arc, Mutex, PoisonError};

@@ -2,7 +2,7 @@
 
 use crate::base::limits;
 use http::StatusCode;
-use replica::delivery::{Failure, Sent};
+use state_machine::delivery::{Failure, Sent};
 use std::time::Instant;
 
 /// Sends messages in sequence. Stops at the first failure, or after some seconds.

@@ -29,11 +29,11 @@ use keystore::Stores;
 use kms::Kms;
 use operation::{Declared, Host, Jobs, Meter, Offers, Regions, Running, Service as _};
 use ram::Ram;
-use replica::{Machine, Region, Replica};
 use rolesanywhere::RolesAnywhere;
 use secretsmanager::SecretsManager;
 use sns::Sns;
 use ssm::Ssm;
+use state_machine::{Machine, Region, Replica};
 use std::sync::Arc;
 use tokio::sync::Notify;
 

@@ -13,8 +13,8 @@ use async_trait::async_trait;
 use gateway::{Site, SiteAnswer, SiteRequest};
 use http::{Method, Request, Uri};
 use operation::{Fault, FaultKind};
-use replica::delivery::{Failure, Sent};
 use sns::{Action, Endpoints, Link, Outgoing, Sns};
+use state_machine::delivery::{Failure, Sent};
 use std::sync::Arc;
 
 /// The first part of the site's path.

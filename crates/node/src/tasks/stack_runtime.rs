@@ -6,7 +6,7 @@ use cloudformation::{Runtime, Work};
 use futures::future::BoxFuture;
 use gateway::Gateway;
 use operation::{Call, Fault};
-use replica::{AccountId, Clock, Region, RequestId, Timestamp, Unavailable};
+use state_machine::{AccountId, Clock, Region, RequestId, Timestamp, Unavailable};
 use std::collections::BTreeMap;
 use std::sync::{Arc, Mutex, PoisonError, Weak};
 use std::time::Duration;

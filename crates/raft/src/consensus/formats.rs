@@ -2,7 +2,7 @@
 
 use super::{applied_state, codec};
 use prost::Message as _;
-use replica::Envelope;
+use state_machine::Envelope;
 
 /// The format of a stored value.
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]

@@ -17,7 +17,7 @@ use crate::{Fatal, wire};
 use openraft::storage::{IOFlushed, LogState, RaftLogReader, RaftLogStorage};
 use openraft::{LogIdOptionExt, OptionalSend};
 use prost::Message as _;
-use replica::Envelope;
+use state_machine::Envelope;
 use std::fmt::Debug;
 use std::io;
 use std::ops::{Bound, RangeBounds};

@@ -11,7 +11,7 @@ use crate::{Eviction, Fatal, Member, Parts};
 use futures::{Stream, TryStreamExt as _};
 use openraft::OptionalSend;
 use openraft::storage::{ApplyResponder, EntryResponder, RaftStateMachine};
-use replica::{AppliedEntry, Envelope, Machine, Overlay, SharedRows, View, Write};
+use state_machine::{AppliedEntry, Envelope, Machine, Overlay, SharedRows, View, Write};
 use std::collections::BTreeSet;
 use std::io;
 use std::panic::{AssertUnwindSafe, catch_unwind};

@@ -7,7 +7,7 @@ use crate::{DiskSpace, ManageError, Member, PeerProgress, Role, Status, Voters};
 use openraft::ChangeMembers;
 use openraft::async_runtime::watch::WatchReceiver as _;
 use openraft::errors::{ChangeMembershipError, ClientWriteError, InitializeError, RaftError};
-use replica::NodeId;
+use state_machine::NodeId;
 use std::collections::{BTreeMap, BTreeSet};
 use std::time::Duration;
 use tokio::time::{Instant, sleep, timeout, timeout_at};

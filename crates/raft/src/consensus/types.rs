@@ -14,7 +14,7 @@ openraft::declare_raft_types!(
         AsyncRuntime = super::runtime::Runtime,
 );
 
-/// An encoded `replica::Envelope`, as stored in the log.
+/// An encoded `state_machine::Envelope`, as stored in the log.
 #[derive(Clone, PartialEq, Eq, serde::Serialize, serde::Deserialize)]
 #[serde(from = "Vec<u8>", into = "Vec<u8>")]
 pub(crate) struct Proposed(pub(crate) Bytes);
@@ -44,7 +44,7 @@ impl fmt::Display for Proposed {
     }
 }
 
-/// The result of apply: an encoded `replica::Outcome`, or empty for an entry without a command.
+/// The result of apply: an encoded `state_machine::Outcome`, or empty for an entry without a command.
 #[derive(Clone, Default, PartialEq, Eq, serde::Serialize, serde::Deserialize)]
 pub(crate) struct Answer(pub(crate) Vec<u8>);
 

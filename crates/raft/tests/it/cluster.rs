@@ -3,7 +3,7 @@
 use crate::kit::{Boom, Claim, Cluster, Put, Release, SOON, has, propose, propose_again, until, usual, value};
 use prost::Message as _;
 use raft::{ManageError, Role, Status};
-use replica::{NodeId, Outcome, Replica as _, Unavailable};
+use state_machine::{NodeId, Outcome, Replica as _, Unavailable};
 use std::sync::atomic::Ordering;
 
 fn put(key: &str, value: &str) -> Put {
@@ -335,7 +335,7 @@ async fn a_leader_whose_clock_is_off_does_not_stamp_and_hands_over() {
     let outcome = propose(&skewed, 2, put("a", "2")).await.expect("agreed");
     let Outcome::Reply(bytes) = outcome else { panic!("refused") };
     let at = crate::kit::PutReply::decode(bytes.as_slice()).expect("a reply").at;
-    let now = replica::Clock::now(&*cluster.host(others[0].id().0).clock).as_millis();
+    let now = state_machine::Clock::now(&*cluster.host(others[0].id().0).clock).as_millis();
     assert!(at <= now, "the stamp is of a clock that is right");
     assert_ne!(cluster.leader().await.id(), skewed.id());
 }

@@ -2,7 +2,7 @@
 
 use crate::kit::{Cluster, LEADER_WAIT, Put, propose, until, value};
 use raft::{DiskSpace, Node, Role, StartError};
-use replica::{NodeId, Outcome, Replica as _, Unavailable};
+use state_machine::{NodeId, Outcome, Replica as _, Unavailable};
 use std::time::Instant;
 use tempfile::TempDir;
 

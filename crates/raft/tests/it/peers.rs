@@ -6,9 +6,9 @@ use raft::{
     Caller, CallerStatus, ClusterId, Config, ExtraRoutes, Fatal, Member, Node, NodeSlot, Parts, PeerName, Role,
     SharedTls, serve_peers,
 };
-use replica::{NodeId, Replica as _};
 use rustls::ClientConfig;
 use rustls_pki_types::ServerName;
+use state_machine::{NodeId, Replica as _};
 use std::sync::Arc;
 use std::sync::atomic::{AtomicBool, Ordering};
 use store::simulated::SimulatedDisk;

@@ -2,7 +2,7 @@
 
 use crate::kit::{CLUSTER, Cluster, has, propose, until};
 use crate::peers::{Header, connect, header};
-use replica::{NodeId, Replica as _};
+use state_machine::{NodeId, Replica as _};
 use store::Engine as _;
 use store::simulated::SimulatedDisk;
 use tonic::{Code, Status};

@@ -3,7 +3,7 @@
 use crate::kit::{Cluster, Put, PutReply, propose, usual, value};
 use prost::Message as _;
 use raft::Node;
-use replica::{Outcome, Replica as _};
+use state_machine::{Outcome, Replica as _};
 use std::sync::Arc;
 use std::sync::atomic::{AtomicBool, AtomicU64, Ordering};
 

@@ -11,7 +11,7 @@ use crate::tables::{InvitationState, PrincipalRecord};
 use crate::{Ram, RamError, tables};
 use operation::Call;
 use proto::ram::v1::{AssociateResourceShareRequest, AssociateResourceShareResponse, ResourceShareAssociationStatus};
-use replica::{Applied, Command, Refusal, Timestamp, View, Writes, kind};
+use state_machine::{Applied, Command, Refusal, Timestamp, View, Writes, kind};
 use std::sync::Arc;
 
 pub(crate) async fn run(

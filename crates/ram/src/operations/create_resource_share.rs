@@ -11,8 +11,8 @@ use crate::{Ram, RamError, permission, resource, tables};
 use operation::{Call, Resource, one, tag};
 use prost::Message as _;
 use proto::ram::v1::{CreateResourceShareRequest, CreateResourceShareResponse};
-use replica::table_size::TableSize;
-use replica::{AccountId, Applied, Command, Partition, Refusal, Table, Timestamp, View, Writes, kind};
+use state_machine::table_size::TableSize;
+use state_machine::{AccountId, Applied, Command, Partition, Refusal, Table, Timestamp, View, Writes, kind};
 use std::sync::Arc;
 
 pub(crate) async fn run(
@@ -96,7 +96,7 @@ pub(crate) fn requested(resources: &[String], principals: &[String], key: &str) 
 
 /// The account of a root's ARN. Policies see an account by its id, however the request spells it.
 fn account_of_root(principal: &str) -> Option<String> {
-    let arn = principal.parse::<replica::Arn>().ok().filter(|arn| arn.resource() == "root")?;
+    let arn = principal.parse::<state_machine::Arn>().ok().filter(|arn| arn.resource() == "root")?;
     Some(arn.account().to_owned())
 }
 

@@ -8,7 +8,7 @@ use crate::tables::state::{DeleteShareCommand, ForgetShareCommand};
 use crate::{Ram, RamError, share, tables};
 use operation::Call;
 use proto::ram::v1::{DeleteResourceShareRequest, DeleteResourceShareResponse};
-use replica::{AccountId, Applied, Command, Refusal, Timestamp, View, Writes, due, kind};
+use state_machine::{AccountId, Applied, Command, Refusal, Timestamp, View, Writes, due, kind};
 use std::sync::Arc;
 
 pub(crate) async fn run(

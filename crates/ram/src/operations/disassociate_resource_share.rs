@@ -13,7 +13,7 @@ use operation::{Call, Conditions, Permit};
 use proto::ram::v1::{
     DisassociateResourceShareRequest, DisassociateResourceShareResponse, ResourceOwner, ResourceShareAssociationStatus,
 };
-use replica::{Applied, Arn, Command, Refusal, Timestamp, View, Writes, kind};
+use state_machine::{Applied, Arn, Command, Refusal, Timestamp, View, Writes, kind};
 use std::sync::Arc;
 
 const ACTION: &str = "ram:DisassociateResourceShare";

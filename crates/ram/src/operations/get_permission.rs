@@ -9,8 +9,8 @@ use proto::ram::v1::{
     GetPermissionRequest, GetPermissionResponse, PermissionFeatureSet, PermissionStatus, PermissionType,
     ResourceSharePermissionDetail,
 };
-use replica::Partition;
 use serde_json::json;
+use state_machine::Partition;
 use std::sync::Arc;
 
 pub(crate) async fn run(

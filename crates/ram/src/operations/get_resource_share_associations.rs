@@ -9,7 +9,7 @@ use proto::ram::v1::{
     GetResourceShareAssociationsRequest, GetResourceShareAssociationsResponse, ResourceOwner, ResourceShareAssociation,
     ResourceShareAssociationType,
 };
-use replica::View;
+use state_machine::View;
 use std::sync::Arc;
 
 pub(crate) async fn run(

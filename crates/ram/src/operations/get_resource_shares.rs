@@ -6,7 +6,7 @@ use crate::share::{self, Share, with_arns};
 use crate::{Ram, RamError, permission};
 use operation::{Call, Resource};
 use proto::ram::v1::{GetResourceSharesRequest, GetResourceSharesResponse, ResourceOwner, TagFilter};
-use replica::Partition;
+use state_machine::Partition;
 use std::sync::Arc;
 
 pub(crate) async fn run(

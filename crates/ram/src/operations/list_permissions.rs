@@ -8,7 +8,7 @@ use operation::Call;
 use proto::ram::v1::{
     ListPermissionsRequest, ListPermissionsResponse, PermissionStatus, PermissionTypeFilter, ResourceOwner,
 };
-use replica::Partition;
+use state_machine::Partition;
 use std::sync::Arc;
 
 pub(crate) async fn run(

@@ -5,7 +5,7 @@
 use crate::{Ram, RamError};
 use operation::Call;
 use proto::ram::v1::{ListResourceSharePermissionsRequest, ListResourceSharePermissionsResponse};
-use replica::Partition;
+use state_machine::Partition;
 use std::sync::Arc;
 
 pub(crate) async fn run(

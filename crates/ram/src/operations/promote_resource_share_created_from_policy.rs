@@ -10,7 +10,7 @@ use crate::tables::{PrincipalRecord, ShareRecord};
 use crate::{Ram, RamError};
 use operation::Call;
 use proto::ram::v1::{PromoteResourceShareCreatedFromPolicyRequest, PromoteResourceShareCreatedFromPolicyResponse};
-use replica::View;
+use state_machine::View;
 use std::sync::Arc;
 
 const ACTION: &str = "ram:PromoteResourceShareCreatedFromPolicy";

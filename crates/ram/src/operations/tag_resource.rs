@@ -6,7 +6,7 @@ use crate::tables::state::UpdateShareCommand;
 use crate::{Ram, RamError};
 use operation::{Call, tag};
 use proto::ram::v1::{TagResourceRequest, TagResourceResponse};
-use replica::View;
+use state_machine::View;
 use std::sync::Arc;
 
 pub(crate) async fn run(

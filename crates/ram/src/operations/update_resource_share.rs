@@ -7,7 +7,7 @@ use crate::tables::state::{ShareReply, UpdateShareCommand};
 use crate::{Ram, RamError, tables};
 use operation::{Call, one, tag};
 use proto::ram::v1::{UpdateResourceShareRequest, UpdateResourceShareResponse};
-use replica::{Applied, Command, Refusal, Timestamp, View, Writes, kind};
+use state_machine::{Applied, Command, Refusal, Timestamp, View, Writes, kind};
 use std::sync::Arc;
 
 pub(crate) async fn run(

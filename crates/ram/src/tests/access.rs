@@ -8,8 +8,8 @@ use crate::limits::{
 };
 use crate::tables::{FORMAT, PrincipalRecord, ShareRecord};
 use operation::FaultKind;
-use replica::{Key, Table};
 use serde_json::{Value, json};
+use state_machine::{Key, Table};
 
 const ALLOW: &str =
     r#"{"Version": "2012-10-17", "Statement": {"Effect": "Allow", "Action": "ssm:*", "Resource": "*"}}"#;
@@ -103,7 +103,7 @@ fn an_invitation_expires_after_seven_days() {
 fn a_deleted_share_leaves_nothing_behind() {
     let test = TestRam::new();
     let rows = || {
-        let is_version = |row: &[u8]| row[0] == replica::Table::AccessVersions as u8;
+        let is_version = |row: &[u8]| row[0] == state_machine::Table::AccessVersions as u8;
         test.state().into_iter().filter(|(row, _)| !is_version(row)).collect::<Vec<_>>()
     };
     let before = rows();

@@ -9,7 +9,7 @@ use crate::tables::state::Profile;
 use crate::{RolesAnywhere, TrustError, profile};
 use operation::Call;
 use proto::rolesanywhere::v1::{CreateProfileRequest, CreateProfileResponse};
-use replica::View;
+use state_machine::View;
 use std::sync::Arc;
 
 pub(crate) async fn run(

@@ -12,8 +12,8 @@ use proto::rolesanywhere::v1::{
     AssumedRoleUser, CreateSessionRequest, CreateSessionResponse, CredentialResponse, Credentials,
 };
 use proto::timestamp;
-use replica::{Arn, Partition, View};
 use rustls_pki_types::{CertificateDer, SignatureVerificationAlgorithm};
+use state_machine::{Arn, Partition, View};
 use std::sync::Arc;
 use webpki::{EndEntityCert, aws_lc_rs as algorithms};
 use x509_parser::prelude::{FromDer as _, X509Certificate};

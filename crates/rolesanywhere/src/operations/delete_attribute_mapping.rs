@@ -7,7 +7,7 @@ use crate::tables::{Kind, ResourceRecord};
 use crate::{RolesAnywhere, TrustError, profile};
 use operation::Call;
 use proto::rolesanywhere::v1::{DeleteAttributeMappingRequest, DeleteAttributeMappingResponse};
-use replica::View;
+use state_machine::View;
 use std::sync::Arc;
 
 pub(crate) async fn run(

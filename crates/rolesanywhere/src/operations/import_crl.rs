@@ -8,7 +8,7 @@ use crate::tables::{self, Kind, ResourceRecord};
 use crate::{RolesAnywhere, TrustError, crl};
 use operation::Call;
 use proto::rolesanywhere::v1::{ImportCrlRequest, ImportCrlResponse};
-use replica::View;
+use state_machine::View;
 use std::sync::Arc;
 
 pub(crate) async fn run(

@@ -7,7 +7,7 @@ use crate::tables::ResourceRecord;
 use crate::{RolesAnywhere, TrustError};
 use operation::{Call, tag};
 use proto::rolesanywhere::v1::{TagResourceRequest, TagResourceResponse};
-use replica::View;
+use state_machine::View;
 use std::sync::Arc;
 
 pub(crate) async fn run(

@@ -15,7 +15,7 @@ use operation::{Call, Permit, Resource, ResourceArn, ResourceType, one};
 use proto::secretsmanager::v1::{
     AssociateCrossAccountReplicaRequest, AssociateCrossAccountReplicaResponse, ReplicaRestrictionType,
 };
-use replica::{AccountId, Applied, Command, Refusal, Timestamp, View, Writes, cluster, feature_level, kind};
+use state_machine::{AccountId, Applied, Command, Refusal, Timestamp, View, Writes, cluster, feature_level, kind};
 use std::sync::Arc;
 
 pub(crate) async fn run(

@@ -16,7 +16,7 @@ use proto::secretsmanager::v1::{
     ApiErrorType, BatchGetSecretValueRequest, BatchGetSecretValueResponse, GetSecretValueRequest,
     GetSecretValueResponse, SecretValueEntry,
 };
-use replica::View;
+use state_machine::View;
 use std::sync::Arc;
 
 pub(crate) async fn run(

@@ -16,7 +16,7 @@ use access::Denied;
 use access::quota::{self, Quota};
 use operation::{Call, Permit, Resource, ResourceArn, Tag, one, tag};
 use proto::secretsmanager::v1::{CreateSecretRequest, CreateSecretResponse};
-use replica::{Applied, Arn, Command, Refusal, Timestamp, View, Writes, kind};
+use state_machine::{Applied, Arn, Command, Refusal, Timestamp, View, Writes, kind};
 use std::sync::Arc;
 
 pub(crate) async fn run(
@@ -276,8 +276,8 @@ mod tests {
     use super::*;
     use crate::tests::{ACCOUNT, TOKEN, TOKEN_2, TestSecrets, create_request};
     use expect_test::{Expect, expect};
-    use replica::testing::Tables;
     use serde_json::json;
+    use state_machine::testing::Tables;
 
     fn check(test: &TestSecrets, request: CreateSecretRequest, expected: Expect) {
         expected.assert_eq(&test.answer(run, request));
@@ -429,7 +429,7 @@ mod tests {
         assert_eq!(test.record("a"), None);
     }
 
-    fn account() -> replica::AccountId {
+    fn account() -> state_machine::AccountId {
         ACCOUNT.parse().expect("an account")
     }
 

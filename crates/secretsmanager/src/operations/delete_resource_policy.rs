@@ -10,7 +10,7 @@ use crate::tables::state::PutSecretPolicyCommand;
 use crate::{SecretsError, SecretsManager, secret_policy};
 use operation::Call;
 use proto::secretsmanager::v1::{DeleteResourcePolicyRequest, DeleteResourcePolicyResponse};
-use replica::View;
+use state_machine::View;
 use std::sync::Arc;
 
 pub(crate) async fn run(

@@ -13,7 +13,7 @@ use access::quota::{self, Quota};
 use operation::{Call, Fault, one};
 use proto::maybe_timestamp;
 use proto::secretsmanager::v1::{DeleteSecretRequest, DeleteSecretResponse};
-use replica::{AccountId, Applied, Command, DAY_MILLIS, Refusal, Timestamp, View, Writes, cluster, due, kind};
+use state_machine::{AccountId, Applied, Command, DAY_MILLIS, Refusal, Timestamp, View, Writes, cluster, due, kind};
 use std::sync::Arc;
 
 pub(crate) async fn run(
@@ -221,7 +221,7 @@ mod tests {
     use crate::tests::{ACCOUNT, TOKEN, TestSecrets, create_request};
     use expect_test::{Expect, expect};
     use proto::secretsmanager::v1::{GetSecretValueRequest, RestoreSecretRequest, Tag, TagResourceRequest};
-    use replica::event_log;
+    use state_machine::event_log;
 
     const NOW: u64 = 1_700_000_000_123;
 

@@ -9,7 +9,7 @@ use crate::tables::{self, SecretRecord};
 use crate::{SecretsError, SecretsManager, cross_account_replica};
 use operation::Call;
 use proto::secretsmanager::v1::{DisassociateCrossAccountReplicaRequest, DisassociateCrossAccountReplicaResponse};
-use replica::{AccountId, Applied, Command, Refusal, Timestamp, View, Writes, feature_level, kind};
+use state_machine::{AccountId, Applied, Command, Refusal, Timestamp, View, Writes, feature_level, kind};
 use std::sync::Arc;
 
 pub(crate) async fn run(

@@ -11,7 +11,7 @@ use crate::{SecretsError, SecretsManager};
 use operation::Call;
 use proto::maybe_timestamp;
 use proto::secretsmanager::v1::{GetSecretValueRequest, GetSecretValueResponse};
-use replica::View;
+use state_machine::View;
 use std::sync::Arc;
 
 pub(crate) async fn run(

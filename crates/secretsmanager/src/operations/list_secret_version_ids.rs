@@ -11,7 +11,7 @@ use crate::{SecretsError, SecretsManager, stages};
 use operation::{Call, page};
 use proto::maybe_timestamp;
 use proto::secretsmanager::v1::{ListSecretVersionIdsRequest, ListSecretVersionIdsResponse, SecretVersionsListEntry};
-use replica::AccountId;
+use state_machine::AccountId;
 use std::sync::Arc;
 
 /// AWS's name of the default key in this response.

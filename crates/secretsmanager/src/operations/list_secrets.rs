@@ -64,7 +64,7 @@ mod tests {
         DeleteSecretRequest, Filter, FilterNameStringType, GetSecretValueRequest, Tag, TagResourceRequest,
         UntagResourceRequest,
     };
-    use replica::{DAY_MILLIS, Timestamp};
+    use state_machine::{DAY_MILLIS, Timestamp};
 
     fn sorted(by: SortByType, order: SortOrderType) -> ListSecretsRequest {
         ListSecretsRequest { sort_by: Some(by.into()), sort_order: Some(order.into()), ..Default::default() }

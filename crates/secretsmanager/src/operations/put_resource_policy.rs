@@ -10,7 +10,7 @@ use crate::tables::{self, SecretRecord};
 use crate::{SecretsError, SecretsManager, secret_policy};
 use operation::{Call, one};
 use proto::secretsmanager::v1::{PutResourcePolicyRequest, PutResourcePolicyResponse};
-use replica::{AccountId, Applied, Command, Refusal, Timestamp, View, Writes, access_version, kind};
+use state_machine::{AccountId, Applied, Command, Refusal, Timestamp, View, Writes, access_version, kind};
 use std::sync::Arc;
 
 pub(crate) async fn run(

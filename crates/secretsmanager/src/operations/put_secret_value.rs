@@ -18,7 +18,7 @@ use crate::{SecretsError, SecretsManager, request_token, rotation, stages};
 use access::quota::{self, Quota};
 use operation::Call;
 use proto::secretsmanager::v1::{PutSecretValueRequest, PutSecretValueResponse};
-use replica::{AccountId, Applied, Command, Refusal, Timestamp, View, Writes, cluster, kind};
+use state_machine::{AccountId, Applied, Command, Refusal, Timestamp, View, Writes, cluster, kind};
 use std::sync::Arc;
 
 pub(crate) async fn run(
@@ -181,8 +181,8 @@ mod tests {
     use crate::tests::{ACCOUNT, TOKEN, TOKEN_2, TOKEN_3, TestSecrets, create_request};
     use expect_test::{Expect, expect};
     use proto::secretsmanager::v1::{CreateSecretRequest, DeleteSecretRequest, GetSecretValueRequest};
-    use replica::testing::Tables;
     use serde_json::json;
+    use state_machine::testing::Tables;
 
     fn request(token: &str, value: &str, stages: &[&str]) -> PutSecretValueRequest {
         PutSecretValueRequest {
@@ -385,7 +385,7 @@ mod tests {
         let record = SecretRecord { name: "a".to_owned(), suffix: "AAAAAA".to_owned(), ..SecretRecord::default() };
         tables::put_secret(&mut writes, &account, None, &record);
         tables.commit(&writes);
-        let day = replica::DAY_MILLIS;
+        let day = state_machine::DAY_MILLIS;
         let mut put = |id: &str, stages: &[&str], at| {
             let reply = tables.apply(Timestamp::from_millis(at), command(id, stages));
             let kept = |id: &&str| tables::version(&tables, &account, "a", id).is_some();

@@ -9,7 +9,7 @@ use crate::tables::state::{RemoveReplicasCommand, Replica, ReplicationReply, Req
 use crate::{SecretsError, SecretsManager, replica_link, replication, requester, tables};
 use operation::{Call, Permit};
 use proto::secretsmanager::v1::{RemoveRegionsFromReplicationRequest, RemoveRegionsFromReplicationResponse};
-use replica::{AccountId, Applied, Command, Refusal, Timestamp, View, Writes, kind};
+use state_machine::{AccountId, Applied, Command, Refusal, Timestamp, View, Writes, kind};
 use std::sync::Arc;
 
 pub(crate) async fn run(

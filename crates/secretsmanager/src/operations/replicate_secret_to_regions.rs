@@ -12,7 +12,7 @@ use crate::tables::state::{ReplicateSecretCommand, Replication, ReplicationReply
 use crate::{SecretsError, SecretsManager, replication, tables};
 use operation::{Call, one};
 use proto::secretsmanager::v1::{ReplicateSecretToRegionsRequest, ReplicateSecretToRegionsResponse};
-use replica::{AccountId, Applied, Arn, Command, Refusal, Timestamp, View, Writes, kind};
+use state_machine::{AccountId, Applied, Arn, Command, Refusal, Timestamp, View, Writes, kind};
 use std::sync::Arc;
 
 pub(crate) async fn run(

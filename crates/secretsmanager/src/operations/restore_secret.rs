@@ -11,7 +11,7 @@ use crate::tables::{self, SecretRecord};
 use crate::{SecretsError, SecretsManager, replication};
 use operation::Call;
 use proto::secretsmanager::v1::{RestoreSecretRequest, RestoreSecretResponse};
-use replica::{AccountId, Applied, Command, Refusal, Timestamp, View, Writes, kind};
+use state_machine::{AccountId, Applied, Command, Refusal, Timestamp, View, Writes, kind};
 use std::sync::Arc;
 
 pub(crate) async fn run(

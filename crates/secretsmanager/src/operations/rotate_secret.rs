@@ -12,7 +12,7 @@ use crate::tables::{self, SecretRecord};
 use crate::{SecretsError, SecretsManager, request_token, rotation, rotation_schedule, stages};
 use operation::{Call, Tag, one};
 use proto::secretsmanager::v1::{ExternalSecretRotationMetadataItem, RotateSecretRequest, RotateSecretResponse};
-use replica::{AccountId, Applied, Arn, Command, Refusal, Timestamp, View, Writes, cluster, kind};
+use state_machine::{AccountId, Applied, Arn, Command, Refusal, Timestamp, View, Writes, cluster, kind};
 use std::sync::Arc;
 
 pub(crate) async fn run(
@@ -160,7 +160,7 @@ mod tests {
         CancelRotateSecretRequest, DescribeSecretRequest, GetSecretValueRequest, PutSecretValueRequest,
         RotationRulesType, UpdateSecretRequest, UpdateSecretVersionStageRequest,
     };
-    use replica::event_log;
+    use state_machine::event_log;
     use std::sync::atomic::Ordering;
 
     const HOUR: u64 = 3_600_000;

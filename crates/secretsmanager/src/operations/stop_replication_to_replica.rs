@@ -11,7 +11,7 @@ use crate::{SecretsError, SecretsManager, cross_account_replica, replica_link, t
 use operation::{Call, Region, RegionCommand};
 use prost::Message as _;
 use proto::secretsmanager::v1::{StopReplicationToReplicaRequest, StopReplicationToReplicaResponse};
-use replica::{AccountId, Applied, Command, Refusal, Timestamp, View, Writes, cluster, kind};
+use state_machine::{AccountId, Applied, Command, Refusal, Timestamp, View, Writes, cluster, kind};
 use std::sync::Arc;
 
 pub(crate) async fn run(

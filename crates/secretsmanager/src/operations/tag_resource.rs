@@ -8,7 +8,7 @@ use crate::tables::state::TagSecretCommand;
 use crate::{SecretsError, SecretsManager, tables, tags};
 use operation::{Call, tag};
 use proto::secretsmanager::v1::{TagResourceRequest, TagResourceResponse};
-use replica::{AccountId, Applied, Command, Refusal, Timestamp, View, Writes, kind};
+use state_machine::{AccountId, Applied, Command, Refusal, Timestamp, View, Writes, kind};
 use std::sync::Arc;
 
 pub(crate) async fn run(

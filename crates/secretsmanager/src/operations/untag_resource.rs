@@ -8,7 +8,7 @@ use crate::tables::state::UntagSecretCommand;
 use crate::{SecretsError, SecretsManager, tables, tags};
 use operation::{Call, tag};
 use proto::secretsmanager::v1::{UntagResourceRequest, UntagResourceResponse};
-use replica::{AccountId, Applied, Command, Refusal, Timestamp, View, Writes, kind};
+use state_machine::{AccountId, Applied, Command, Refusal, Timestamp, View, Writes, kind};
 use std::sync::Arc;
 
 pub(crate) async fn run(

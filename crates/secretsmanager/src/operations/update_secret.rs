@@ -24,7 +24,7 @@ use crate::tables::{self, SecretRecord};
 use crate::{SecretsError, SecretsManager, cross_account_replica, request_token};
 use operation::{Call, one};
 use proto::secretsmanager::v1::{UpdateSecretRequest, UpdateSecretResponse};
-use replica::{AccountId, Applied, Arn, Command, Refusal, Timestamp, View, Writes, kind};
+use state_machine::{AccountId, Applied, Arn, Command, Refusal, Timestamp, View, Writes, kind};
 use std::sync::Arc;
 
 pub(crate) async fn run(

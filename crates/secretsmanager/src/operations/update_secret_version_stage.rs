@@ -10,7 +10,7 @@ use crate::{SecretsError, SecretsManager, rotation, stages, tables};
 use access::quota::{self, Quota};
 use operation::{Call, one};
 use proto::secretsmanager::v1::{UpdateSecretVersionStageRequest, UpdateSecretVersionStageResponse};
-use replica::{AccountId, Applied, Command, Refusal, Timestamp, View, Writes, kind};
+use state_machine::{AccountId, Applied, Command, Refusal, Timestamp, View, Writes, kind};
 use std::sync::Arc;
 
 pub(crate) async fn run(

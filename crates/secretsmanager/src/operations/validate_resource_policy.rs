@@ -8,7 +8,7 @@ use crate::tables::SecretRecord;
 use crate::{SecretsError, SecretsManager};
 use operation::Call;
 use proto::secretsmanager::v1::{ValidateResourcePolicyRequest, ValidateResourcePolicyResponse, ValidationErrorsEntry};
-use replica::View;
+use state_machine::View;
 use std::sync::Arc;
 
 const PUT: &str = "secretsmanager:PutResourcePolicy";

@@ -59,9 +59,9 @@ fn test() -> (TestSecrets, String) {
 }
 
 /// The rows of the owner's secrets, and the record of the test secret.
-fn rows(test: &TestSecrets) -> (Vec<replica::Row>, Option<SecretRecord>) {
+fn rows(test: &TestSecrets) -> (Vec<state_machine::Row>, Option<SecretRecord>) {
     let account = ACCOUNT.parse().expect("an account");
-    (replica::scan_all(&test.tables(), Order::Name.rows(&account).as_bytes()), test.record(NAME))
+    (state_machine::scan_all(&test.tables(), Order::Name.rows(&account).as_bytes()), test.record(NAME))
 }
 
 #[test]

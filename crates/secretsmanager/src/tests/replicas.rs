@@ -8,8 +8,8 @@ use crate::tables;
 use crate::tables::state::UpdateSecretReplicaCommand;
 use futures::executor::block_on;
 use operation::{Fault, Jobs, Sending, Service as _};
-use replica::{AccountId, Command as _, due};
 use serde_json::{Value, json};
+use state_machine::{AccountId, Command as _, due};
 use std::sync::Arc;
 use testkit::TestRegions;
 

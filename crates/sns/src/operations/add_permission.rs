@@ -7,8 +7,8 @@ use crate::topic::TopicName;
 use crate::{Sns, SnsError};
 use operation::Call;
 use proto::sns::v1::{AddPermissionRequest, AddPermissionResponse};
-use replica::{AccountId, Partition};
 use serde_json::{Value, json};
+use state_machine::{AccountId, Partition};
 use std::sync::Arc;
 
 /// Runs the operation.

@@ -8,8 +8,8 @@ use crate::topic::TopicName;
 use crate::{Sns, SnsError};
 use operation::Call;
 use proto::sns::v1::{ConfirmSubscriptionRequest, ConfirmSubscriptionResponse};
-use replica::delivery::Progress;
-use replica::{Applied, Command, Refusal, Timestamp, View, Writes, kind};
+use state_machine::delivery::Progress;
+use state_machine::{Applied, Command, Refusal, Timestamp, View, Writes, kind};
 use std::sync::Arc;
 
 /// Runs the operation.

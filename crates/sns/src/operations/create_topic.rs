@@ -10,7 +10,7 @@ use crate::{Sns, SnsError};
 use access::Resource;
 use operation::{Call, tag};
 use proto::sns::v1::{CreateTopicRequest, CreateTopicResponse};
-use replica::{AccountId, Applied, Command, Refusal, Timestamp, View, Writes, access_version, kind};
+use state_machine::{AccountId, Applied, Command, Refusal, Timestamp, View, Writes, access_version, kind};
 use std::sync::Arc;
 
 /// Runs the operation.
@@ -83,7 +83,7 @@ impl Command for CreateTopicCommand {
 mod tests {
     use super::*;
     use crate::tables::state::DeleteTopicCommand;
-    use replica::testing::Tables;
+    use state_machine::testing::Tables;
 
     #[test]
     fn topics_are_counted() {

@@ -7,7 +7,7 @@ use crate::topic::TopicName;
 use crate::{Sns, SnsError, tables};
 use operation::Call;
 use proto::sns::v1::{DeleteTopicRequest, DeleteTopicResponse};
-use replica::{AccountId, Applied, Command, Refusal, Timestamp, View, Writes, access_version, kind};
+use state_machine::{AccountId, Applied, Command, Refusal, Timestamp, View, Writes, access_version, kind};
 use std::sync::Arc;
 
 /// Runs the operation.

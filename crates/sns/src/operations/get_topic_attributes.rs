@@ -7,8 +7,8 @@ use crate::{Sns, SnsError, tables};
 use access::policy::PolicyText;
 use operation::Call;
 use proto::sns::v1::{GetTopicAttributesRequest, GetTopicAttributesResponse};
-use replica::cluster;
 use serde_json::{Value, json};
+use state_machine::cluster;
 use std::sync::Arc;
 
 /// Runs the operation.

@@ -10,7 +10,7 @@ use crate::topic::TopicName;
 use crate::{Sns, SnsError, notification};
 use operation::Call;
 use proto::sns::v1::{PublishRequest, PublishResponse};
-use replica::{AccountId, Applied, Command, Refusal, Timestamp, View, Writes, cluster, event_log, kind};
+use state_machine::{AccountId, Applied, Command, Refusal, Timestamp, View, Writes, cluster, event_log, kind};
 use std::sync::Arc;
 
 /// Runs the operation.

@@ -8,7 +8,7 @@ use crate::tables::{self, SubscriptionRecord};
 use crate::{Sns, SnsError, attributes, subscription};
 use operation::Call;
 use proto::sns::v1::{SetSubscriptionAttributesRequest, SetSubscriptionAttributesResponse};
-use replica::{Applied, Command, Refusal, Timestamp, View, Writes, cluster, kind};
+use state_machine::{Applied, Command, Refusal, Timestamp, View, Writes, cluster, kind};
 use std::sync::Arc;
 
 /// Runs the operation.

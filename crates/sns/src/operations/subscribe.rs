@@ -11,8 +11,8 @@ use crate::{Sns, SnsError, attributes};
 use access::{CallerKind, one};
 use operation::Call;
 use proto::sns::v1::{SubscribeRequest, SubscribeResponse};
-use replica::delivery::Progress;
-use replica::{AccountId, Applied, Arn, Command, Refusal, Timestamp, View, Writes, kind};
+use state_machine::delivery::Progress;
+use state_machine::{AccountId, Applied, Arn, Command, Refusal, Timestamp, View, Writes, kind};
 use std::sync::Arc;
 
 /// Runs the operation.
@@ -136,7 +136,7 @@ impl Command for ExpireSubscriptionCommand {
         let (key, mut writes) = (self.key.clone().expect("a command names its subscription"), Writes::new());
         match key.get(view).filter(|record| record.expires_at == self.expires_at) {
             Some(record) => key.delete(&mut writes, &record),
-            None => replica::due::cancel(&mut writes, Timestamp::from_millis(self.expires_at), &self),
+            None => state_machine::due::cancel(&mut writes, Timestamp::from_millis(self.expires_at), &self),
         }
         Ok(writes.into())
     }

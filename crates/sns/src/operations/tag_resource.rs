@@ -7,7 +7,7 @@ use crate::topic::TopicName;
 use crate::{Sns, SnsError, tables, tags};
 use operation::{Call, tag};
 use proto::sns::v1::{TagResourceRequest, TagResourceResponse};
-use replica::{AccountId, Applied, Command, Refusal, Timestamp, View, Writes, kind};
+use state_machine::{AccountId, Applied, Command, Refusal, Timestamp, View, Writes, kind};
 use std::sync::Arc;
 
 /// Runs the operation.

@@ -8,7 +8,7 @@ use crate::tables::{self, SubscriptionRecord, TopicRecord};
 use crate::{Sns, SnsError, subscription};
 use operation::Call;
 use proto::sns::v1::{UnsubscribeRequest, UnsubscribeResponse};
-use replica::{Applied, Command, Refusal, Timestamp, View, Writes, kind};
+use state_machine::{Applied, Command, Refusal, Timestamp, View, Writes, kind};
 use std::sync::Arc;
 
 /// Runs the operation.

@@ -7,7 +7,7 @@ use crate::topic::TopicName;
 use crate::{Sns, SnsError, tags};
 use operation::{Call, tag};
 use proto::sns::v1::{UntagResourceRequest, UntagResourceResponse};
-use replica::View;
+use state_machine::View;
 use std::sync::Arc;
 
 /// Runs the operation.

@@ -7,8 +7,8 @@ use crate::{Action, Outgoing, ServiceMessage, tables};
 use base64::Engine as _;
 use base64::engine::general_purpose::STANDARD as BASE64;
 use prost::Message as _;
-use replica::{Command as _, Write, Writes};
 use serde_json::{Value, json};
+use state_machine::{Command as _, Write, Writes};
 
 #[test]
 fn a_subscription_gets_messages_after_its_confirmation() {
@@ -44,7 +44,7 @@ fn an_endpoint_that_is_down_gets_its_messages_later_in_order() {
     test.answer(None);
     test.publish("c");
     assert_eq!(test.messages(2), ["c"]);
-    let undelivered = replica::delivery::undelivered(&test.tables());
+    let undelivered = state_machine::delivery::undelivered(&test.tables());
     let found: Vec<_> =
         undelivered.iter().map(|event| (event.cause.as_str(), event.receiver["ENDPOINT"].as_str())).collect();
     assert_eq!(found, [("it answered 400", URL)]);
@@ -81,7 +81,7 @@ fn messages_and_deliveries_write_no_filter_policy() {
 
     test.publish("m");
     let tables = test.tables();
-    let mut due = replica::due::until(&tables, test.now().plus_millis(1_000), 10);
+    let mut due = state_machine::due::until(&tables, test.now().plus_millis(1_000), 10);
     due.retain(|due| due.kind == DeliverNotificationsCommand::KIND);
     let delivery = DeliverNotificationsCommand::decode(due[0].body.as_slice()).expect("a delivery");
     let delivered = futures::executor::block_on(test.service().deliver(delivery)).expect("delivered");
@@ -190,7 +190,7 @@ fn a_development_cluster_gives_up_messages_that_it_cannot_deliver() {
     );
     test.publish("m");
     assert!(test.got(2).is_empty());
-    let undelivered = replica::delivery::undelivered(&test.tables());
+    let undelivered = state_machine::delivery::undelivered(&test.tables());
     assert_eq!(undelivered.len(), 1);
     assert_eq!(undelivered[0].cause, "there are no endpoints of the protocol sqs");
     // The kit does not allow this endpoint.
@@ -198,7 +198,7 @@ fn a_development_cluster_gives_up_messages_that_it_cannot_deliver() {
     test.answer(Some(("no function", false)));
     test.publish("n");
     assert!(test.got(2).is_empty());
-    let undelivered = replica::delivery::undelivered(&test.tables());
+    let undelivered = state_machine::delivery::undelivered(&test.tables());
     assert_eq!(undelivered.iter().filter(|event| event.cause == "no function").count(), 1);
 }
 
@@ -212,7 +212,7 @@ fn a_subscription_expires_unless_it_is_confirmed() {
     for _ in 0..50 {
         test.pass_millis(3_600 * 1_000);
     }
-    let signer = |(row, _): &(Vec<u8>, Vec<u8>)| row[0] != replica::Table::SnsSigner as u8;
+    let signer = |(row, _): &(Vec<u8>, Vec<u8>)| row[0] != state_machine::Table::SnsSigner as u8;
     assert_eq!(test.state().into_iter().filter(signer).collect::<Vec<_>>(), before);
 }
 
@@ -312,7 +312,7 @@ fn a_deleted_topic_leaves_nothing_behind() {
     test.publish("a");
     test.got(2);
     test.run_by_root("DeleteTopic", json!({"TopicArn": TOPIC})).expect("deleted");
-    let signer = |(row, _): &(Vec<u8>, Vec<u8>)| row[0] != replica::Table::SnsSigner as u8;
+    let signer = |(row, _): &(Vec<u8>, Vec<u8>)| row[0] != state_machine::Table::SnsSigner as u8;
     assert_eq!(test.state().into_iter().filter(signer).collect::<Vec<_>>(), before);
 }
 

@@ -4,8 +4,8 @@ use super::{ACCOUNT, OTHER_ACCOUNT, TOPIC, TestSns, URL};
 use crate::tables::SubscriptionRecord;
 use crate::tables::state::SubscribeCommand;
 use expect_test::expect;
-use replica::{Command as _, Table};
 use serde_json::{Value, json};
+use state_machine::{Command as _, Table};
 use testkit::Watched;
 
 const ALL_OF_SNS: &str = r#"{"Statement": {"Effect": "Allow", "Action": "sns:*", "Resource": "*"}}"#;
@@ -440,7 +440,7 @@ fn only_callers_who_may_invoke_a_function_subscribe_it() {
 fn the_policy_of_a_topic_says_whose_rules_publish_there() {
     let test = TestSns::with_topic();
     let ann = test.create_principal(ACCOUNT, "user/ann", &[]);
-    let account: replica::AccountId = ACCOUNT.parse().expect("an account");
+    let account: state_machine::AccountId = ACCOUNT.parse().expect("an account");
     let may_publish =
         |topic: &str| test.service().permit_publish(&test.tables(), &test.call_by(&ann), &account, topic).is_ok();
     assert_eq!((may_publish("t"), may_publish("gone")), (false, false));

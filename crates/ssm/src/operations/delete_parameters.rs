@@ -12,7 +12,7 @@ use crate::{Ssm, SsmError, image_search, policy_enforcement, sharing, tables};
 use access::quota;
 use operation::{Call, Permit};
 use proto::ssm::v1::{DeleteParametersRequest, DeleteParametersResponse};
-use replica::{AccountId, Applied, Command, Overlay, Refusal, Timestamp, View, Writes, access_version, kind};
+use state_machine::{AccountId, Applied, Command, Overlay, Refusal, Timestamp, View, Writes, access_version, kind};
 use std::sync::Arc;
 
 pub(crate) async fn run(
@@ -103,7 +103,7 @@ pub(crate) fn delete_one(view: &dyn View, at: Timestamp, account: &AccountId, na
     }
     tables::move_tags(&mut writes, account, name, &parameter.tags, &[]);
     writes.delete(tables::parameter_row(account, name));
-    for (row, _) in replica::scan_all(view, tables::former_version_rows(account, name).as_bytes()) {
+    for (row, _) in state_machine::scan_all(view, tables::former_version_rows(account, name).as_bytes()) {
         writes.delete(row);
     }
     quota::give_back(view, &mut writes, account, quota_of(newest.advanced), 1);
@@ -130,7 +130,7 @@ mod tests {
 
         let (tables, account) = (test.tables(), ACCOUNT.parse().expect("an account"));
         assert_eq!(quota::used(&tables, &account, quota::Quota::SsmStandardParameters), 1);
-        assert!(replica::scan_all(&tables, tables::former_version_rows(&account, "/a").as_bytes()).is_empty());
+        assert!(state_machine::scan_all(&tables, tables::former_version_rows(&account, "/a").as_bytes()).is_empty());
         assert!(tables::parameter(&tables, &account, "/keep").is_some());
         assert_eq!(test.put("/a", ParameterType::SecureString, "y"), 1, "the name is free, for any type");
     }

@@ -7,7 +7,7 @@ use crate::tables::state::PutParameterPolicyCommand;
 use crate::{Ssm, SsmError, resource_policy};
 use operation::Call;
 use proto::ssm::v1::{DeleteResourcePolicyRequest, DeleteResourcePolicyResponse};
-use replica::View;
+use state_machine::View;
 use std::sync::Arc;
 
 pub(crate) async fn run(

@@ -15,7 +15,7 @@ use operation::share::shared_with;
 use operation::{Call, page};
 use proto::ssm::v1::{DescribeParametersRequest, DescribeParametersResponse, ParameterMetadata};
 use proto::timestamp;
-use replica::{Arn, View};
+use state_machine::{Arn, View};
 use std::sync::Arc;
 
 pub(crate) async fn run(

@@ -12,7 +12,7 @@ use operation::{Call, page};
 use prost::Message;
 use proto::ssm::v1::{GetParameterHistoryRequest, GetParameterHistoryResponse, ParameterHistory};
 use proto::timestamp;
-use replica::{AccountId, View};
+use state_machine::{AccountId, View};
 use std::sync::Arc;
 
 pub(crate) async fn run(

@@ -12,7 +12,7 @@ use crate::{Ssm, SsmError, tables};
 use access::quota::{self, Quota};
 use operation::Call;
 use proto::ssm::v1::{LabelParameterVersionRequest, LabelParameterVersionResponse};
-use replica::{AccountId, Applied, Command, Refusal, Timestamp, View, Writes, kind};
+use state_machine::{AccountId, Applied, Command, Refusal, Timestamp, View, Writes, kind};
 use std::sync::Arc;
 
 pub(crate) async fn run(

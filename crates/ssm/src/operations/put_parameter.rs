@@ -22,7 +22,7 @@ use crate::value::PatternChecked;
 use crate::{Ssm, SsmError, data_type, parameter_policy, tier, value};
 use operation::{Call, Decided, Permit, Tag, one, tag};
 use proto::ssm::v1::{PutParameterRequest, PutParameterResponse};
-use replica::{Timestamp, View};
+use state_machine::{Timestamp, View};
 use std::sync::Arc;
 
 pub(crate) async fn run(

@@ -10,7 +10,7 @@ use crate::{Ssm, SsmError};
 use crypto::random_bytes;
 use operation::Call;
 use proto::ssm::v1::{PutResourcePolicyRequest, PutResourcePolicyResponse};
-use replica::{AccountId, Applied, Command, Refusal, Timestamp, View, Writes, access_version, kind};
+use state_machine::{AccountId, Applied, Command, Refusal, Timestamp, View, Writes, access_version, kind};
 use std::sync::Arc;
 
 pub(crate) async fn run(

@@ -6,7 +6,7 @@ use crate::tables::state::RemoveTagsCommand;
 use crate::{Ssm, SsmError, tables, tags};
 use operation::{Call, tag};
 use proto::ssm::v1::{RemoveTagsFromResourceRequest, RemoveTagsFromResourceResponse};
-use replica::{AccountId, Applied, Command, Refusal, Timestamp, View, Writes, kind};
+use state_machine::{AccountId, Applied, Command, Refusal, Timestamp, View, Writes, kind};
 use std::sync::Arc;
 
 pub(crate) async fn run(

@@ -9,7 +9,7 @@ use crate::tables::state::{UnlabelParameterVersionCommand, UnlabelParameterVersi
 use crate::{Ssm, SsmError, tables};
 use operation::Call;
 use proto::ssm::v1::{UnlabelParameterVersionRequest, UnlabelParameterVersionResponse};
-use replica::{AccountId, Applied, Command, Refusal, Timestamp, View, Writes, kind};
+use state_machine::{AccountId, Applied, Command, Refusal, Timestamp, View, Writes, kind};
 use std::sync::Arc;
 
 pub(crate) async fn run(
@@ -108,7 +108,8 @@ mod tests {
             let parameters = test.tables().scan(&[], &[], usize::MAX);
             expected.assert_eq(&test.answer(run, request));
             let after = test.tables().scan(&[], &[], usize::MAX);
-            let ssm = |rows: Vec<replica::Row>| rows.into_iter().filter(|(key, _)| key[0] == 48).collect::<Vec<_>>();
+            let ssm =
+                |rows: Vec<state_machine::Row>| rows.into_iter().filter(|(key, _)| key[0] == 48).collect::<Vec<_>>();
             assert_eq!(ssm(after), ssm(parameters));
         };
         check(request("/nobody", Some(1), &["one"]), expect!["ParameterNotFound: "]);

@@ -53,9 +53,9 @@ fn test() -> TestSsm {
 }
 
 /// The rows of the account's own parameters.
-fn rows(test: &TestSsm) -> Vec<replica::Row> {
+fn rows(test: &TestSsm) -> Vec<state_machine::Row> {
     let account = ACCOUNT.parse().expect("an account");
-    replica::scan_all(&test.tables(), crate::tables::parameter_rows(&account).as_bytes())
+    state_machine::scan_all(&test.tables(), crate::tables::parameter_rows(&account).as_bytes())
 }
 
 #[test]

@@ -5,8 +5,8 @@ use crate::operations::{delete_parameter, get_parameter, put_parameter};
 use crate::{Catalogue, PublicParameters};
 use async_trait::async_trait;
 use proto::ssm::v1::{DeleteParameterRequest, GetParameterRequest, ParameterType, PutParameterRequest};
-use replica::event_log;
 use serde_json::{Value, json};
+use state_machine::event_log;
 use std::sync::Arc;
 
 const FOUND: &str = "ami-0123456789abcdef0";

@@ -2,8 +2,8 @@
 
 use super::signing::{ACCESS_KEY_ID, NOW, OneKey, verifier};
 use crate::{AuthError, BearerToken, Credentials as _, Found};
-use replica::Timestamp;
-use replica::testing::Tables;
+use state_machine::Timestamp;
+use state_machine::testing::Tables;
 
 /// A token of an hour, signed with the key of a signing name.
 fn token_of(signing_name: &str) -> String {

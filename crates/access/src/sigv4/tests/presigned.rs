@@ -2,7 +2,7 @@
 
 use super::signing::{ACCESS_KEY_ID, NOW, OneKey, Sent, Signing, verifier};
 use crate::{AuthError, PayloadHash};
-use replica::Timestamp;
+use state_machine::Timestamp;
 
 /// GetCallerIdentity as in the token of an EKS cluster.
 fn caller_identity() -> Sent {

@@ -2,7 +2,7 @@
 
 use super::signing::{ACCESS_KEY_ID, NOW, OneKey, Sent, Signing, verifier};
 use crate::{AuthError, CallerKind, PayloadHash};
-use replica::Timestamp;
+use state_machine::Timestamp;
 
 const DOES_NOT_MATCH: &str = "The request signature we calculated does not match the signature you provided. Check your AWS Secret Access Key and \
                               signing method. Consult the service documentation for details.";

@@ -8,8 +8,8 @@ use aws_sigv4::http_request::{
     SigningSettings, sign,
 };
 use aws_sigv4::sign::v4;
-use replica::testing::Tables;
-use replica::{Partition, Timestamp, View};
+use state_machine::testing::Tables;
+use state_machine::{Partition, Timestamp, View};
 use std::sync::Arc;
 use std::time::{Duration, UNIX_EPOCH};
 

@@ -2,8 +2,8 @@
 
 use super::signing::{ACCESS_KEY_ID, NOW, OneKey, verifier};
 use crate::{AuthError, Credentials as _, Found, VaultToken};
-use replica::Timestamp;
-use replica::testing::Tables;
+use state_machine::Timestamp;
+use state_machine::testing::Tables;
 
 /// Signs a text for a day, a Region and a service.
 fn signature(scope: [&str; 3], text: &str) -> String {

@@ -2,7 +2,7 @@
 
 use super::Config;
 use super::value::{ConfigError, value};
-use replica::AccountId;
+use state_machine::AccountId;
 
 /// Returns true if an entry with this option serves the account. Without the option it serves all, and with an empty list none.
 pub(crate) fn admits(accounts: Option<&[String]>, account: &str) -> bool {

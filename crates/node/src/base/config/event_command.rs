@@ -2,8 +2,8 @@
 
 use super::Config;
 use super::value::{ConfigError, absolute, value};
-use replica::AccountId;
 use serde::{Deserialize, Serialize};
+use state_machine::AccountId;
 use std::path::PathBuf;
 
 /// A command that gets events on its standard input.

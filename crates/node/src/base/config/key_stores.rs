@@ -2,7 +2,7 @@
 
 use super::value::{ConfigError, absolute, value};
 use keystore::SecurityModule;
-use replica::AccountId;
+use state_machine::AccountId;
 
 pub(super) fn validate_proxy(host: &str) -> Result<(), ConfigError> {
     let is_host = |b: u8| b.is_ascii_alphanumeric() || b == b'.' || b == b'-';

@@ -3,8 +3,8 @@
 use super::Config;
 use super::value::{ConfigError, absolute, is_host, value};
 use ipnet::IpNet;
-use replica::Arn;
 use serde::{Deserialize, Serialize};
+use state_machine::Arn;
 use std::net::{IpAddr, SocketAddr};
 use std::path::{Path, PathBuf};
 

@@ -3,8 +3,8 @@
 use super::value::{ConfigError, absolute, value};
 use outbound::MailServer;
 use public_ca::{AcmeServer, Binding, DnsZone, RateLimits};
-use replica::{AccountId, Arn};
 use serde::{Deserialize, Serialize};
+use state_machine::{AccountId, Arn};
 use std::path::PathBuf;
 
 /// The issuer of public certificates and its settings. The same on every node.

@@ -3,8 +3,8 @@
 use super::value::{ConfigError, absolute, bounded, is_address, label, value};
 use super::{Config, SealConfig};
 use crate::base::limits;
-use replica::{Partition, Region};
 use serde::{Deserialize, Serialize};
+use state_machine::{Partition, Region};
 use std::net::SocketAddr;
 use std::path::PathBuf;
 

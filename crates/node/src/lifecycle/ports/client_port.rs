@@ -25,7 +25,7 @@ use acm::Acm;
 use futures::future::BoxFuture;
 use gateway::{Development, Gateway, Proxies, Readiness, Services, StartRegion};
 use operation::{Fault, FaultKind, NoRegion, RegionAnswer, RegionCommand, Regions, receive};
-use replica::{Clock, Region, Replica as _, Timestamp, Unavailable, View, cluster};
+use state_machine::{Clock, Region, Replica as _, Timestamp, Unavailable, View, cluster};
 use std::sync::{Arc, OnceLock, PoisonError, RwLock, Weak};
 use std::time::Duration;
 use tokio::net::TcpListener;

@@ -32,7 +32,7 @@ use crate::tasks::rotation::{new_keyring, node_certificate};
 use access::Rates;
 use crypto::{CryptoError, KeyHash, KeyringStatus, Ticket, Vault, sha256};
 use raft::{Caller, CallerStatus, ExtraRoutes, NodeSlot, PeerName, SharedTls};
-use replica::{Clock, Command, NodeId, Refusal, Replica as _, RequestId, Timestamp, cluster, feature_level};
+use state_machine::{Clock, Command, NodeId, Refusal, Replica as _, RequestId, Timestamp, cluster, feature_level};
 use std::net::{IpAddr, SocketAddr};
 use std::sync::{Arc, Mutex, PoisonError};
 use tonic::{Request, Response, Status};
@@ -348,7 +348,7 @@ impl PeerPort {
     }
 
     async fn agree<C: Command>(&self, command: C) -> Result<C::Reply, Status> {
-        let reply = replica::propose(&**self.node()?, RequestId(crypto::random_bytes()), vec![], command)
+        let reply = state_machine::propose(&**self.node()?, RequestId(crypto::random_bytes()), vec![], command)
             .await
             .map_err(|cause| Status::unavailable(cause.to_string()))?;
         reply.map_err(|refused| Status::permission_denied(records::refused(&refused)))

@@ -13,7 +13,7 @@ use crate::tasks::rotation::{epoch_retirement, node_certificate, seals, shreddin
 use crate::tasks::{backup, cluster_time, due_queue, key_inventory, problem_watch};
 use crate::{Config, Folder};
 use operation::Jobs;
-use replica::Replica as _;
+use state_machine::Replica as _;
 use std::sync::Arc;
 
 /// Starts the tasks that look after the disk.

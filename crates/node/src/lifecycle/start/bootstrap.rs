@@ -16,8 +16,8 @@ use crate::state::member::Member;
 use crate::{Config, Folder, NodeError};
 use crypto::{CertificateAuthority, KeyHash, NodeKeyPair, RootSeal, Seal, Vault};
 use raft::{ClusterId, Incarnation, PeerName};
-use replica::cluster::{Birth, ClusterRecord, KeyringRecord};
-use replica::{AccountId, Clock, NodeId, Partition, feature_level};
+use state_machine::cluster::{Birth, ClusterRecord, KeyringRecord};
+use state_machine::{AccountId, Clock, NodeId, Partition, feature_level};
 use std::sync::Arc;
 use tokio::net::TcpListener;
 

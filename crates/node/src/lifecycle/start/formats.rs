@@ -8,9 +8,9 @@ use crate::{Config, Folder, NodeError};
 use base64::prelude::{BASE64_STANDARD, Engine as _};
 use crypto::{KeyringFile, RootSeal};
 use prost::Message as _;
-use replica::cluster::{self, ClusterRecord};
-use replica::feature_level;
 use serde_json::Value;
+use state_machine::cluster::{self, ClusterRecord};
+use state_machine::feature_level;
 use std::path::Path;
 use store::rocks::Preview;
 

@@ -21,7 +21,7 @@ use crate::state::peers::member_keys::MemberKeys;
 use crate::{Config, Folder, NodeError};
 use crypto::{Expected, NodeKeyPair, Seal, sha256};
 use raft::{ClusterId, Incarnation};
-use replica::{Clock, NodeId, Timestamp, feature_level};
+use state_machine::{Clock, NodeId, Timestamp, feature_level};
 use std::path::Path;
 use std::sync::Arc;
 use tokio::net::TcpListener;

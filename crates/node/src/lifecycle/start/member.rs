@@ -26,7 +26,7 @@ use crypto::Vault;
 use iam::{Iam, Identities};
 use operation::Host;
 use raft::{EngineView, Eviction, Node, NodeSlot, Parts, SharedTls, Timing};
-use replica::{Clock, feature_level};
+use state_machine::{Clock, feature_level};
 use std::sync::atomic::AtomicBool;
 use std::sync::{Arc, Mutex};
 use std::time::Duration;

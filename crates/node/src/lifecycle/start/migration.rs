@@ -14,7 +14,7 @@ use crate::state::member::Member;
 use crate::state::peers::records;
 use crate::{Folder, NodeError};
 use legacy::{MigrateTables, is_legacy};
-use replica::{ProposeError, Replica as _, cluster};
+use state_machine::{ProposeError, Replica as _, cluster};
 use store::rocks::Preview;
 
 /// Why a migrating node is not ready.

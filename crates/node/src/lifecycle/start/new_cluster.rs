@@ -4,7 +4,7 @@ use crate::base::limits;
 use crate::state::member::Member;
 use crate::state::peers::records;
 use crate::{Folder, NodeError};
-use replica::{Attempt, Command, ProposeError, RequestId, Unavailable};
+use state_machine::{Attempt, Command, ProposeError, RequestId, Unavailable};
 use std::future::Future;
 use std::sync::Arc;
 use tokio::time::{Instant, sleep};
@@ -69,7 +69,7 @@ pub(crate) async fn propose_first<C: Command + Clone>(member: &Member, command: 
     let deadline = Instant::now() + limits::FIRST_COMMAND_TIMEOUT;
     let mut attempt = Attempt { id, is_repeat: false };
     loop {
-        let cause = match replica::propose(&*member.node, attempt, vec![], command.clone()).await {
+        let cause = match state_machine::propose(&*member.node, attempt, vec![], command.clone()).await {
             Ok(reply) => return reply.map_err(|refused| NodeError::Refused(records::refused(&refused))),
             Err(cause) => cause,
         };

@@ -21,7 +21,7 @@ use crate::tasks::snapshot_file::{self, BackupError, Reader};
 use crate::{Config, Folder, NodeError};
 use crypto::{CertificateAuthority, KeyringFile, NodeKeyPair, RootSeal, Vault};
 use raft::{ClusterId, EngineView, Incarnation, PeerName, SavedState};
-use replica::{Clock, NodeId, Replica as _, Timestamp, View};
+use state_machine::{Clock, NodeId, Replica as _, Timestamp, View};
 use std::io::{self, BufWriter, Read, Write};
 use std::sync::Arc;
 use store::{Engine, SnapshotWriter};
@@ -163,7 +163,7 @@ async fn load<R: Read + Send + 'static>(
         let mut writer = SnapshotWriter::begin(sink, &id, &standing.refounded(&first)).map_err(failed)?;
         while let Some(rows) = reader.rows()? {
             // Backups lack the keys of backups, which are counted. An epoch with a counted record is never retired.
-            for (key, value) in rows.into_iter().filter(|(key, _)| !replica::sealed::is_counts(key)) {
+            for (key, value) in rows.into_iter().filter(|(key, _)| !state_machine::sealed::is_counts(key)) {
                 writer.row(&key, &value).map_err(failed)?;
             }
         }
@@ -242,7 +242,7 @@ fn saved_authority(
     keys: &NodeKeyPair,
     now: Timestamp,
 ) -> Result<(CertificateAuthority, Vec<u8>), NodeError> {
-    let record = replica::cluster::record(view).unwrap_or_default();
+    let record = state_machine::cluster::record(view).unwrap_or_default();
     let request = keys.certificate_request().map_err(NodeError::crypto("asking for a certificate"))?;
     let certificate = node_certificate::sign(view, vault, first, &request, now).map_err(|cause| {
         NodeError::Refused(format!("failed to use the saved CA: {cause}. Restore without --keep-ca"))

@@ -9,7 +9,7 @@ use crate::lifecycle::supervisor::Supervisor;
 use events::{Event, NotRecorded, Record, Recorder as _};
 use futures::future::BoxFuture;
 use operation::{Call, Details, Fault, FaultKind};
-use replica::{AccountId, Replica as _, cluster};
+use state_machine::{AccountId, Replica as _, cluster};
 use std::convert::Infallible;
 use std::sync::atomic::{AtomicBool, Ordering};
 use std::sync::{Arc, OnceLock};

@@ -4,10 +4,10 @@ use crate::base::limits;
 use crate::base::messages::v1::{FollowEventsRequest, FollowEventsResponse, ListUndeliveredEventsResponse};
 use crate::state::member::Member;
 use futures::stream::{self, Stream};
-use replica::delivery::{self, UndeliveredRecord};
-use replica::event_log::{self, EventRecord};
-use replica::{Partition, Replica as _, cluster};
 use serde_json::json;
+use state_machine::delivery::{self, UndeliveredRecord};
+use state_machine::event_log::{self, EventRecord};
+use state_machine::{Partition, Replica as _, cluster};
 use std::collections::VecDeque;
 use std::sync::Arc;
 use tonic::Status;
@@ -43,7 +43,7 @@ pub(super) fn undelivered(
     member: Arc<Member>,
 ) -> impl Stream<Item = Result<ListUndeliveredEventsResponse, Status>> + Send + 'static {
     let rows = delivery::undelivered_rows(&*member.node.local()).into_iter();
-    let documents = rows.filter_map(move |row| replica::get_message(&*member.node.local(), &row).map(document));
+    let documents = rows.filter_map(move |row| state_machine::get_message(&*member.node.local(), &row).map(document));
     stream::iter(documents.map(|document| Ok(ListUndeliveredEventsResponse { document })))
 }
 

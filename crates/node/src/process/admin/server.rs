@@ -42,7 +42,7 @@ use crate::{Folder, Hosted, NodeError};
 use crypto::sha256;
 use futures::StreamExt as _;
 use futures::stream::{self, BoxStream};
-use replica::{AccountId, NodeId, Replica as _, cluster};
+use state_machine::{AccountId, NodeId, Replica as _, cluster};
 use std::os::unix::fs::PermissionsExt as _;
 use std::sync::Arc;
 use std::time::Duration;

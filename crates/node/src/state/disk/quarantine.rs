@@ -7,8 +7,8 @@
 use crate::base::{limits, log_writer};
 use crate::{Folder, NodeError};
 use raft::Fatal;
-use replica::{Clock as _, NodeId};
 use serde::{Deserialize, Serialize};
+use state_machine::{Clock as _, NodeId};
 use std::path::Path;
 
 /// The format of the file.

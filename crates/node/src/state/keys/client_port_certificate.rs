@@ -5,7 +5,7 @@ use crate::base::limits;
 use crate::state::keys::client_tls::ClientCertificate;
 use acm::Acm;
 use operation::Fault;
-use replica::{Arn, Clock};
+use state_machine::{Arn, Clock};
 use std::sync::Arc;
 use tokio_util::sync::CancellationToken;
 

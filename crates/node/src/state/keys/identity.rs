@@ -6,8 +6,8 @@ use crate::{Folder, NodeError};
 use base64::prelude::{BASE64_STANDARD, Engine as _};
 use crypto::{KeyHash, NodeKeyPair, Seal, certified_key_hash};
 use raft::{ClusterId, Incarnation, PeerName};
-use replica::NodeId;
 use serde::{Deserialize, Serialize};
+use state_machine::NodeId;
 use std::path::Path;
 
 /// The format of the file.

@@ -213,7 +213,7 @@ mod tests {
     use crate::state::peers::known_peers::KnownPeers;
     use crypto::{CertificateAuthority, DevSeal, KeyringFile, Vault};
     use raft::ClusterId;
-    use replica::{Clock as _, NodeId};
+    use state_machine::{Clock as _, NodeId};
 
     /// A CA, and the chain that a node of its cluster shows.
     fn cluster(id: u8) -> (CertificateAuthority, Vec<CertificateDer<'static>>) {

@@ -347,7 +347,7 @@ mod tests {
     use crate::state::keys::identity::wrap_key;
     use crypto::NodeKeyPair;
     use raft::{ClusterId, Incarnation};
-    use replica::NodeId;
+    use state_machine::NodeId;
 
     const CLUSTER: ClusterId = ClusterId([7; 16]);
 

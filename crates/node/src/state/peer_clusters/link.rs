@@ -10,7 +10,7 @@ use crate::state::keys::own_identity::OwnIdentity;
 use crate::state::keys::peer_tls;
 use crate::state::peers::dial::{ANY_MEMBER, channel};
 use operation::{NoRegion, RegionAnswer, RegionCommand};
-use replica::Outcome;
+use state_machine::Outcome;
 use std::future::Future;
 use std::sync::{Arc, Mutex, MutexGuard, PoisonError};
 use std::time::Duration;

@@ -8,7 +8,7 @@ pub(crate) mod port;
 
 use crate::Config;
 use link::Link;
-use replica::Region;
+use state_machine::Region;
 use std::collections::BTreeMap;
 
 /// The links to the peer clusters of the configuration.

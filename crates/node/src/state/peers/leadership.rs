@@ -1,7 +1,7 @@
 //! Handing leadership to another voter.
 
 use raft::{ManageError, Node};
-use replica::NodeId;
+use state_machine::NodeId;
 
 /// Hands leadership to `to`, or for `None` to the voter with the least lag. Must be called on the leader. Never chooses a dead
 /// voter: this node takes no writes from the attempt on, and a dead one takes none either.

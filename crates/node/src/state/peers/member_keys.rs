@@ -14,8 +14,8 @@ use crate::state::peers::known_peers::KnownPeers;
 use crate::state::peers::{issuer, records};
 use crypto::{KeyHash, NamedKey, Voucher, certified_key_hash, sha256};
 use raft::{Caller, CallerStatus, ClusterId, EngineView, Fatal, PeerName};
-use replica::{NodeId, cluster, trusted_time};
 use rustls::pki_types::CertificateDer;
+use state_machine::{NodeId, cluster, trusted_time};
 use std::sync::{Arc, OnceLock};
 use store::Engine;
 

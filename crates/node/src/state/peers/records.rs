@@ -1,7 +1,7 @@
 //! The tables of nodes and join tokens.
 
 use crate::base::messages::v1::{NodeRecord, TokenRecord};
-use replica::{Key, NodeId, Refusal, Table, View, Writes, get_message, scan_all};
+use state_machine::{Key, NodeId, Refusal, Table, View, Writes, get_message, scan_all};
 use std::iter::successors;
 
 /// Numbers of the refusals of this crate's commands.
@@ -61,7 +61,7 @@ pub(crate) fn refused(refused: &Refusal) -> String {
 
 /// The numbers of this crate's commands. Append-only.
 pub(crate) mod command {
-    use replica::kind;
+    use state_machine::kind;
 
     /// [`crate::base::messages::v1::AdmitNode`]
     pub(crate) const ADMIT_NODE: u32 = kind::NODE;

@@ -6,7 +6,7 @@ use crate::base::messages::v1::{
 };
 use crate::state::member::Member;
 use iam::{CredentialStatus, IamError, RootCredential};
-use replica::{AccountId, ProposeError, Replica as _, access_version, cluster};
+use state_machine::{AccountId, ProposeError, Replica as _, access_version, cluster};
 use std::collections::BTreeSet;
 use std::error::Error as _;
 use std::ops::Range;

@@ -4,7 +4,7 @@ use crate::NodeError;
 use crate::base::messages::v1::{ListQuotasResponse, QuotaStanding};
 use crate::state::member::Member;
 use access::quota::{Profile, Quota, Usage};
-use replica::AccountId;
+use state_machine::AccountId;
 
 impl Member {
     /// An account's quotas and its use of them.

@@ -8,7 +8,9 @@ use crate::state::peers::records::command;
 use crate::tasks::services;
 use access::NamedRate;
 use prost::Message as _;
-use replica::{AccountId, Applied, Command, Key, Refusal, Replica as _, Table, Timestamp, View, Writes, feature_level};
+use state_machine::{
+    AccountId, Applied, Command, Key, Refusal, Replica as _, Table, Timestamp, View, Writes, feature_level,
+};
 
 fn rows() -> Key {
     Key::cluster(Table::QuotaLimits).text("rates")
@@ -17,7 +19,7 @@ fn rows() -> Key {
 /// The rates that operators have set, of all accounts.
 fn own_rates(view: &dyn View) -> Vec<SetRate> {
     let decode = |(_, row): (_, Vec<u8>)| SetRate::decode(row.as_slice()).expect("a row of rates is one");
-    replica::scan_all(view, rows().as_bytes()).into_iter().map(decode).collect()
+    state_machine::scan_all(view, rows().as_bytes()).into_iter().map(decode).collect()
 }
 
 impl Command for SetRate {
@@ -38,7 +40,7 @@ impl Command for SetRate {
 impl Member {
     /// The rates of an account, by name.
     pub(crate) async fn list_rates(&self, account: &AccountId) -> Result<ListRatesResponse, NodeError> {
-        let mut own = own_rates(&*self.node.read().await.map_err(replica::ProposeError::from)?);
+        let mut own = own_rates(&*self.node.read().await.map_err(state_machine::ProposeError::from)?);
         own.retain(|own| own.account == account.as_str());
         let operations = services::rates_of_operations(&self.identity.region.parse().expect("a member has a Region"));
         let list = |(name, named): (&String, &NamedRate)| {
@@ -74,7 +76,7 @@ impl Member {
             calls_per_second: calls.unwrap_or(0),
         })
         .await?;
-        drop(self.node.read().await.map_err(replica::ProposeError::from)?);
+        drop(self.node.read().await.map_err(state_machine::ProposeError::from)?);
         self.refresh_rates();
         Ok(())
     }

@@ -7,7 +7,7 @@ use crate::base::messages::v1::{CopyAuditTrailRequest, CopyAuditTrailResponse};
 use crate::state::member::Member;
 use crate::state::peers::dial::{Peer, dial};
 use raft::PeerName;
-use replica::{NodeId, Region};
+use state_machine::{NodeId, Region};
 use std::collections::BTreeMap;
 use std::convert::Infallible;
 use std::sync::Arc;

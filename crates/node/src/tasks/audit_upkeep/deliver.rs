@@ -4,7 +4,7 @@ use crate::base::limits;
 use crate::state::member::Member;
 use cloudtrail::{CloudTrail, Undelivered};
 use futures::FutureExt as _;
-use replica::Region;
+use state_machine::Region;
 use std::panic::AssertUnwindSafe;
 use std::sync::Arc;
 

@@ -6,7 +6,7 @@ use crate::state::member::Member;
 use crate::state::peers::records::{command, refusal};
 use crypto::{KeyIdentity, KeyPairSpec, Message, Sha, SignatureScheme, Vault};
 use prost::Message as _;
-use replica::{
+use state_machine::{
     Applied, Command, Key, KeyReader, Partition, ProposeError, Refusal, Region, Replica as _, Table, Timestamp, View,
     Writes, get_message, scan_all,
 };
@@ -108,7 +108,7 @@ impl Member {
 #[cfg(test)]
 mod tests {
     use super::*;
-    use replica::testing::Tables;
+    use state_machine::testing::Tables;
 
     fn name(trail: &str, number: u64) -> NameAuditBlock {
         let block = Some(AuditBlockRecord { number, sha256: vec![u8::try_from(number).expect("small"); 2] });

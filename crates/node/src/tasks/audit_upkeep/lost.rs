@@ -5,7 +5,7 @@ use super::key::{named_blocks, sign};
 use crate::NodeError;
 use crate::state::member::Member;
 use crate::state::peers::records::is_removed;
-use replica::{NodeId, Region, Replica as _};
+use state_machine::{NodeId, Region, Replica as _};
 use std::sync::Arc;
 use trail::TrailName;
 

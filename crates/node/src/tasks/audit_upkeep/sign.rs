@@ -5,7 +5,7 @@ use crate::NodeError;
 use crate::base::config::{Limits, LiveConfig};
 use crate::base::limits;
 use crate::state::member::Member;
-use replica::{Region, Replica as _};
+use state_machine::{Region, Replica as _};
 use std::io::ErrorKind;
 use std::sync::Arc;
 use std::time::Duration;

@@ -7,7 +7,7 @@ use crate::base::messages::v1::{BackupRecord, progress::Stage};
 use crate::state::member::Member;
 use crate::tasks::services::sealed;
 use raft::SavedState;
-use replica::Region;
+use state_machine::Region;
 use tokio::runtime::Handle;
 
 /// Rows that are read at once.

@@ -9,7 +9,7 @@ use crate::tasks::backup_catalogue;
 use crate::{Config, NodeError};
 use async_trait::async_trait;
 use crypto::Vault;
-use replica::{Outcome, Proposal, Replica, Timestamp, Unavailable, View};
+use state_machine::{Outcome, Proposal, Replica, Timestamp, Unavailable, View};
 use std::sync::Arc;
 use tokio::runtime::Handle;
 

@@ -14,7 +14,7 @@ use crate::tasks::backup_catalogue;
 use crate::tasks::membership::status;
 use crate::{Config, NodeError};
 use futures::{StreamExt as _, TryStreamExt as _, stream};
-use replica::{DAY_MILLIS, Replica as _, trusted_time};
+use state_machine::{DAY_MILLIS, Replica as _, trusted_time};
 use std::collections::{BTreeMap, BTreeSet};
 use std::sync::{Arc, PoisonError};
 use tokio::time::{Instant, sleep};

@@ -11,8 +11,8 @@ use crate::state::member::Member;
 use crypto::{RecordOwner, Vault};
 use kms::RestoredKey;
 use operation::{Body, Call, Fault, Offers};
-use replica::{AccountId, Region, Replica as _, RequestId, Timestamp};
 use serde_json::{Map, Value, json};
+use state_machine::{AccountId, Region, Replica as _, RequestId, Timestamp};
 
 /// Rows of a page when a whole account is restored.
 const PAGE: u64 = 50;
@@ -240,7 +240,7 @@ impl Moments<'_> {
         let mut outcome = UNCHANGED;
         for command in commands {
             let id = RequestId(crypto::random_bytes());
-            let proposed = replica::propose(&*self.member.node, id, vec![], command).await;
+            let proposed = state_machine::propose(&*self.member.node, id, vec![], command).await;
             let reply = proposed.map_err(|cause| cause.to_string())?;
             let reply = reply.map_err(|refusal| format!("refused, for the reason {}", refusal.kind))?;
             match RestoredKey::of(&reply) {

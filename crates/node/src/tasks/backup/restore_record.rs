@@ -2,7 +2,7 @@
 
 use events::{Event, Record, Recorder, Resource};
 use operation::{Call, Fault, FaultKind};
-use replica::{AccountId, Arn, Region, Timestamp};
+use state_machine::{AccountId, Arn, Region, Timestamp};
 
 /// Writes the audit records of a restore.
 pub(crate) struct RestoreLog<'a> {

@@ -16,7 +16,7 @@ use crate::tasks::backup_catalogue;
 use crate::tasks::membership::status;
 use crate::{Config, NodeError};
 use crypto::Stanza;
-use replica::{Region, Replica as _, trusted_time};
+use state_machine::{Region, Replica as _, trusted_time};
 use std::collections::BTreeSet;
 use std::sync::{Arc, Mutex, PoisonError};
 use std::time::Duration;

@@ -10,7 +10,7 @@ use http::{Method, Request, Response, StatusCode};
 use md5::{Digest as _, Md5};
 use outbound::{Call, Signer};
 use percent_encoding::{AsciiSet, NON_ALPHANUMERIC, utf8_percent_encode};
-use replica::Clock as _;
+use state_machine::Clock as _;
 use std::time::{Duration, UNIX_EPOCH};
 
 /// Writes an object with metadata.

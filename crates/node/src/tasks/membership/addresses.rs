@@ -13,8 +13,8 @@ use crate::state::peers::dial::{answers, dial};
 use crate::state::peers::records::{self, command, node_key, refusal};
 use futures::future::join_all;
 use raft::{ClusterId, Node, PeerName};
-use replica::{Applied, Command, NodeId, Refusal, Replica as _, Timestamp, View, Writes, feature_level};
 use rustls::ClientConfig;
+use state_machine::{Applied, Command, NodeId, Refusal, Replica as _, Timestamp, View, Writes, feature_level};
 use std::sync::Arc;
 
 impl Command for MoveNode {

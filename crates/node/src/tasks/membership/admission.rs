@@ -4,7 +4,7 @@
 use crate::base::messages::v1::{AdmitNode, AdmitNodeReply, MakeToken, NodeRecord, TokenRecord};
 use crate::state::peers::records::{self, command, node_key, refusal, token_key};
 use prost::Message as _;
-use replica::{Applied, Command, Key, NodeId, Refusal, Table, Timestamp, View, Writes};
+use state_machine::{Applied, Command, Key, NodeId, Refusal, Table, Timestamp, View, Writes};
 
 /// Expired tokens that one new token removes: more than one, so that the table shrinks.
 const FORGOTTEN_PER_APPLY: usize = 8;
@@ -107,7 +107,7 @@ fn forget_expired(writes: &mut Writes, at: Timestamp, view: &dyn View) {
 #[cfg(test)]
 pub(crate) mod testing {
     use super::*;
-    use replica::testing::Tables;
+    use state_machine::testing::Tables;
 
     /// Makes a token and commits it.
     pub(crate) fn make(tables: &mut Tables, at: u64, token: u8, expires_at: u64, replaces: u64) {
@@ -136,7 +136,7 @@ pub(crate) mod testing {
 mod tests {
     use super::testing::make;
     use super::*;
-    use replica::testing::Tables;
+    use state_machine::testing::Tables;
 
     fn admit(token: u8, name: &str, key: u8) -> AdmitNode {
         let token_id = if token == 0 { Vec::new() } else { vec![token; 16] };

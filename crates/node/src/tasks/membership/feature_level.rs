@@ -8,8 +8,8 @@ use crate::state::peers::dial::dial;
 use crate::state::peers::records;
 use futures::future::try_join_all;
 use raft::PeerName;
-use replica::feature_level::{self, RaiseFeatureLevel};
-use replica::{NodeId, Replica as _};
+use state_machine::feature_level::{self, RaiseFeatureLevel};
+use state_machine::{NodeId, Replica as _};
 use std::sync::Arc;
 
 /// Runs on every node and acts on the leader.

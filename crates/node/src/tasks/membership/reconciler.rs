@@ -16,7 +16,7 @@ use crate::state::peers::records;
 use futures::StreamExt as _;
 use futures::stream::FuturesUnordered;
 use raft::PeerName;
-use replica::{NodeId, Replica as _, feature_level};
+use state_machine::{NodeId, Replica as _, feature_level};
 use std::pin::pin;
 use std::sync::Arc;
 

@@ -13,7 +13,7 @@ use crate::tasks::membership::removal::refusal_of;
 use crate::tasks::snapshot_file::{Found, look_at};
 use futures::future::join_all;
 use raft::PeerName;
-use replica::{Applied, Command, Key, NodeId, Refusal, Replica as _, Table, Timestamp, View, Writes, cluster};
+use state_machine::{Applied, Command, Key, NodeId, Refusal, Replica as _, Table, Timestamp, View, Writes, cluster};
 use tokio::time::timeout;
 use tonic::Code;
 
@@ -27,7 +27,7 @@ impl Command for RecoverCluster {
             return Err(Refusal::new(refusal::NO_SUCH_NODE, [id.to_string()]));
         };
         let incarnation = Key::cluster(Table::Settings).text("incarnation");
-        let former: Option<IncarnationRecord> = replica::get_message(view, incarnation.as_bytes());
+        let former: Option<IncarnationRecord> = state_machine::get_message(view, incarnation.as_bytes());
         if former.is_some_and(|former| former.id == self.incarnation_id) {
             return Ok(Writes::new().into()); // a crash followed the first attempt
         }
@@ -169,8 +169,8 @@ mod tests {
     use super::*;
     use crate::tasks::membership::admission::testing::admitted;
     use prost::Message as _;
-    use replica::cluster::{Birth, ClusterRecord};
-    use replica::testing::Tables;
+    use state_machine::cluster::{Birth, ClusterRecord};
+    use state_machine::testing::Tables;
 
     fn recover(node_id: u64, incarnation: u8) -> RecoverCluster {
         RecoverCluster {

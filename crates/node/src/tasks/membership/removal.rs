@@ -12,7 +12,7 @@ use futures::StreamExt as _;
 use futures::future::ready;
 use futures::stream::FuturesUnordered;
 use raft::PeerName;
-use replica::{Applied, Command, NodeId, Refusal, Replica as _, Timestamp, View, Writes};
+use state_machine::{Applied, Command, NodeId, Refusal, Replica as _, Timestamp, View, Writes};
 use std::sync::Arc;
 use std::sync::atomic::Ordering;
 use tonic::Code;
@@ -225,8 +225,8 @@ mod tests {
     use crate::{Config, Folder};
     use crypto::{CertificateAuthority, NodeKeyPair, Vault};
     use raft::ClusterId;
-    use replica::Clock as _;
-    use replica::testing::Tables;
+    use state_machine::Clock as _;
+    use state_machine::testing::Tables;
     use std::path::Path;
     use tokio_util::sync::CancellationToken;
 
@@ -346,7 +346,7 @@ mod tests {
             disk.keyring.open_own().expect("its keyring");
             let fatal = raft::Fatal::abort();
             let view = raft::EngineView::new(disk.engine.view(), &fatal);
-            let cluster = replica::cluster::record(&view).expect("a cluster");
+            let cluster = state_machine::cluster::record(&view).expect("a cluster");
             let ca =
                 CertificateAuthority { certificate_der: cluster.ca_certificate, sealed_key: cluster.ca_key_sealed };
             let members = KnownPeers::read(&folder.known_peers());
@@ -461,7 +461,7 @@ mod tests {
             zone: second.zone.clone(),
             peer_address: "127.0.0.1:1".to_owned(),
             client_address: "127.0.0.1:1".to_owned(),
-            feature_level: replica::feature_level::newest(),
+            feature_level: state_machine::feature_level::newest(),
         };
         let rejected = peer.readmit(request.clone()).await.expect_err("the original runs");
         assert!(rejected.message().contains("this is a copy"), "{rejected}");

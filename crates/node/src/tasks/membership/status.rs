@@ -17,8 +17,8 @@ use crate::tasks::services::sealed;
 use crypto::sha256;
 use futures::future::join_all;
 use raft::PeerName;
-use replica::cluster::ClusterRecord;
-use replica::{Region, Replica as _, cluster, feature_level, shredding};
+use state_machine::cluster::ClusterRecord;
+use state_machine::{Region, Replica as _, cluster, feature_level, shredding};
 use std::collections::BTreeMap;
 
 /// The status of this member's cluster.

@@ -6,7 +6,7 @@ use crate::state::member::Member;
 use crate::state::peers::dial::dial;
 use crate::state::peers::leadership::hand_over;
 use raft::PeerName;
-use replica::{NodeId, Replica as _};
+use state_machine::{NodeId, Replica as _};
 
 impl Member {
     /// Hands leadership to `to`, or for `None` to the voter with the least lag. Returns the new leader.

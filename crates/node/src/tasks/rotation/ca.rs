@@ -10,7 +10,7 @@ use crate::state::keys::expiry;
 use crate::state::member::Member;
 use crate::state::peers::records::{self, command, refusal};
 use crate::tasks::rotation::node_certificate;
-use replica::{Applied, Command, Key, Refusal, Replica as _, Table, Timestamp, View, Writes, cluster};
+use state_machine::{Applied, Command, Key, Refusal, Replica as _, Table, Timestamp, View, Writes, cluster};
 use tokio::time::{Instant, sleep};
 
 impl Command for RotateCa {
@@ -67,7 +67,7 @@ impl Member {
     }
 
     async fn belonging(&self) -> Result<Vec<NodeRecord>, NodeError> {
-        let view = self.node.read().await.map_err(replica::ProposeError::from)?;
+        let view = self.node.read().await.map_err(state_machine::ProposeError::from)?;
         Ok(records::nodes(&*view).into_iter().filter(NodeRecord::belongs).collect())
     }
 }
@@ -77,8 +77,8 @@ mod tests {
     use super::*;
     use crate::tasks::membership::admission::testing::{admitted, make};
     use prost::Message as _;
-    use replica::cluster::{Birth, ClusterRecord};
-    use replica::testing::Tables;
+    use state_machine::cluster::{Birth, ClusterRecord};
+    use state_machine::testing::Tables;
 
     #[test]
     fn of_two_rotations_at_one_time_one_is_refused() {

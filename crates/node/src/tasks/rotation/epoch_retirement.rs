@@ -9,9 +9,9 @@ use crate::state::member::Member;
 use crate::tasks::services::sealed;
 use crypto::record_epoch;
 use operation::SealedRecords;
-use replica::cluster::{self, KeyringRecord};
-use replica::sealed::{Reseal, ResealedRecord, RetireEpochs};
-use replica::{Region, Replica as _, RequestId, Table, Timestamp, View as _, shredding};
+use state_machine::cluster::{self, KeyringRecord};
+use state_machine::sealed::{Reseal, ResealedRecord, RetireEpochs};
+use state_machine::{Region, Replica as _, RequestId, Table, Timestamp, View as _, shredding};
 use std::sync::Arc;
 use std::time::Duration;
 use tokio::time::sleep;
@@ -38,7 +38,7 @@ pub(crate) async fn retire_epochs(member: Arc<Member>, region: Region) {
 async fn retire(member: &Arc<Member>, region: &Region) -> Result<(), NodeError> {
     let (keyring, is_done, shreds) = {
         let view = member.node.local();
-        let counted = replica::sealed::records(&view).is_some();
+        let counted = state_machine::sealed::records(&view).is_some();
         let shreds = shredding::run_under_way(&view).filter(|run| run.at_once).map(|run| run.epoch);
         (cluster::keyring(&view).unwrap_or_default(), counted && sealed::records_left(&view) == 0, shreds)
     };
@@ -60,7 +60,7 @@ async fn retire(member: &Arc<Member>, region: &Region) -> Result<(), NodeError> 
     if oldest_epoch > keyring.oldest_epoch {
         refuse_forgotten(member, oldest_epoch).await?;
         let command = RetireEpochs { oldest_epoch };
-        let retired = replica::propose(&*member.node, RequestId(crypto::random_bytes()), vec![], command).await?;
+        let retired = state_machine::propose(&*member.node, RequestId(crypto::random_bytes()), vec![], command).await?;
         retired.map_err(|_| NodeError::Refused("records are still sealed under them".to_owned()))?;
         faults::point("node.retirement.agreed");
         tracing::info!(oldest_epoch, "retired old keyring epochs");
@@ -106,7 +106,7 @@ async fn reseal(
         }
         if !records.is_empty() {
             let resealed =
-                replica::propose(&*member.node, RequestId(crypto::random_bytes()), vec![], Reseal { records });
+                state_machine::propose(&*member.node, RequestId(crypto::random_bytes()), vec![], Reseal { records });
             resealed.await?.map_err(|_| NodeError::Refused("records were not replaced".to_owned()))?;
             faults::point("node.retirement.resealed");
             sleep(pause).await;
@@ -155,7 +155,7 @@ mod tests {
     #[test]
     fn outcomes_of_requests_do_not_keep_an_epoch() {
         for (table, expected) in [(Table::Requests, false), (Table::Settings, true), (Table::AcmeRecords, true)] {
-            assert_eq!(is_kept(replica::Key::cluster(table).as_bytes()), expected, "{table:?}");
+            assert_eq!(is_kept(state_machine::Key::cluster(table).as_bytes()), expected, "{table:?}");
         }
     }
 

@@ -13,8 +13,8 @@ use crate::state::peers::dial::dial;
 use crate::state::peers::records;
 use crypto::{Expected, KeyringStatus};
 use raft::PeerName;
-use replica::cluster::{self, AnnounceKeyring, AnnouncedKeyring, CommitKeyring};
-use replica::{Command, Replica as _, RequestId};
+use state_machine::cluster::{self, AnnounceKeyring, AnnouncedKeyring, CommitKeyring};
+use state_machine::{Command, Replica as _, RequestId};
 use tokio::time::{Instant, sleep};
 
 impl Member {
@@ -62,7 +62,7 @@ impl Member {
         }
         faults::point("node.rotation.announced");
         // This node may not have applied its own announcement yet.
-        drop(self.node.read().await.map_err(replica::ProposeError::from)?);
+        drop(self.node.read().await.map_err(state_machine::ProposeError::from)?);
         if !self.keyring.keep_next(next, || is_announced(&self.node, &status))? {
             return Ok(None);
         }
@@ -84,18 +84,18 @@ impl Member {
     }
 
     async fn committed_keyring(&self) -> Result<Expected, NodeError> {
-        let view = self.node.read().await.map_err(replica::ProposeError::from)?;
+        let view = self.node.read().await.map_err(state_machine::ProposeError::from)?;
         keyring::committed(&view).ok_or_else(|| NodeError::Refused("the cluster has no keyring yet".to_owned()))
     }
 
     async fn announced_keyring(&self) -> Result<Option<KeyringStatus>, NodeError> {
-        let view = self.node.read().await.map_err(replica::ProposeError::from)?;
+        let view = self.node.read().await.map_err(state_machine::ProposeError::from)?;
         Ok(keyring::announced(&view).map(|announced| announced.status))
     }
 
     /// Proposes a change of the keyring. False when another node changed it meanwhile.
     async fn agree_on_keyring<C: Command>(&self, command: C) -> Result<bool, NodeError> {
-        let reply = replica::propose(&*self.node, RequestId(crypto::random_bytes()), vec![], command).await?;
+        let reply = state_machine::propose(&*self.node, RequestId(crypto::random_bytes()), vec![], command).await?;
         Ok(reply.is_ok())
     }
 
@@ -138,7 +138,7 @@ pub(crate) async fn take(
 ) -> Result<(), NodeError> {
     let (peer, committed, announced) = {
         // This node may not have applied the announcement yet.
-        let view = node.read().await.map_err(replica::ProposeError::from)?;
+        let view = node.read().await.map_err(state_machine::ProposeError::from)?;
         (records::node(&view, from.node), keyring::committed(&view), keyring::announced(&view))
     };
     let (Some(peer), Some(committed)) = (peer, committed) else {

@@ -20,7 +20,7 @@ use crate::state::member::Member;
 use crate::state::peers::records;
 use crypto::{CertificateAuthority, CryptoError, NodeKeyPair, Vault};
 use raft::PeerName;
-use replica::{Replica as _, Timestamp, View, cluster};
+use state_machine::{Replica as _, Timestamp, View, cluster};
 use std::sync::Arc;
 
 impl Member {
@@ -60,7 +60,7 @@ impl Member {
     /// the cluster has accepted its key.
     async fn renewed(&self, own: &Identity, keys: &NodeKeyPair) -> Result<Identity, NodeError> {
         let request = keys.certificate_request().map_err(NodeError::crypto("asking for a certificate"))?;
-        let view = self.node.read().await.map_err(replica::ProposeError::from)?;
+        let view = self.node.read().await.map_err(state_machine::ProposeError::from)?;
         let certificate = sign(&*view, &self.vault, own.name(), &request, self.clock.now());
         let held = unwrap_key(&*self.own_identity.seal, &own.key_wrapped)?;
         Ok(Identity {
@@ -74,7 +74,7 @@ impl Member {
 
     /// Ends a renewal: drops the key that is not in the identity file.
     async fn settle(&self, own: &Identity) -> Result<(), NodeError> {
-        let view = self.node.read().await.map_err(replica::ProposeError::from)?;
+        let view = self.node.read().await.map_err(state_machine::ProposeError::from)?;
         let record = records::node(&*view, own.node).filter(NodeRecord::belongs);
         drop(view);
         let removed = || NodeError::Refused("the node was removed from the cluster".to_owned());
@@ -107,7 +107,7 @@ impl Member {
 
     async fn do_key_task(&self, task: KeyTask) -> Result<(), NodeError> {
         // Tables that lag show steps that were taken long ago.
-        drop(self.node.read().await.map_err(replica::ProposeError::from)?);
+        drop(self.node.read().await.map_err(state_machine::ProposeError::from)?);
         if self.key_task().await != Some(task) {
             return Ok(());
         }

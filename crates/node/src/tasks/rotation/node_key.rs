@@ -4,7 +4,7 @@
 
 use crate::base::messages::v1::{NodeRecord, RenewNodeKey, SettleNodeKey};
 use crate::state::peers::records::{self, command, node_key, refusal};
-use replica::{Applied, Command, NodeId, Refusal, Timestamp, View, Writes};
+use state_machine::{Applied, Command, NodeId, Refusal, Timestamp, View, Writes};
 
 impl Command for RenewNodeKey {
     const KIND: u32 = command::RENEW_NODE_KEY;
@@ -56,7 +56,7 @@ mod tests {
     use crate::base::messages::v1::RemoveNode;
     use crate::tasks::membership::admission::testing::admitted;
     use prost::Message as _;
-    use replica::testing::Tables;
+    use state_machine::testing::Tables;
 
     fn renew(node_id: u64, held: u8, next: u8) -> RenewNodeKey {
         RenewNodeKey { node_id, held_hash: vec![held; 32], next_hash: vec![next; 32] }

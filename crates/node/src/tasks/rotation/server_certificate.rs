@@ -8,8 +8,8 @@ use crate::state::keys::client_tls::ClientCertificate;
 use crate::state::member::Member;
 use crate::tasks::rotation::node_certificate::is_old;
 use crypto::{CertificateAuthority, CryptoError, NodeKeyPair};
-use replica::Replica as _;
-use replica::cluster::{self, ClusterRecord};
+use state_machine::Replica as _;
+use state_machine::cluster::{self, ClusterRecord};
 use std::sync::Arc;
 use tokio_util::sync::CancellationToken;
 

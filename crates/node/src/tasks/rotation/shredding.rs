@@ -10,8 +10,8 @@ use crate::state::member::Member;
 use crate::state::peers::records;
 use crate::tasks::backup_catalogue;
 use crate::tasks::membership::status;
-use replica::shredding::{self, BeginShred, EndShred, ShredRun};
-use replica::{Command, Replica as _, RequestId, Timestamp, cluster};
+use state_machine::shredding::{self, BeginShred, EndShred, ShredRun};
+use state_machine::{Command, Replica as _, RequestId, Timestamp, cluster};
 use std::sync::Arc;
 use std::time::Duration;
 use tokio::time::{Instant, sleep};
@@ -100,7 +100,7 @@ fn still_held(nodes: &[String]) -> NodeError {
 }
 
 async fn propose<C: Command>(member: &Member, command: C) -> Result<C::Reply, NodeError> {
-    let reply = replica::propose(&*member.node, RequestId(crypto::random_bytes()), vec![], command).await?;
+    let reply = state_machine::propose(&*member.node, RequestId(crypto::random_bytes()), vec![], command).await?;
     reply.map_err(|_| NodeError::Refused("the run was extended meanwhile".to_owned()))
 }
 

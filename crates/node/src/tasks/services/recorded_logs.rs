@@ -2,12 +2,12 @@
 //! restarts would reach another state than before.
 //!
 //! `tests/golden` has the data folder of a node of each release: see `tests/cluster/recorded.rs`. If a replay fails, the change needs a feature
-//! level: see `replica::feature_level`.
+//! level: see `state_machine::feature_level`.
 
 use super::machine;
 use crypto::sha256;
-use replica::testing::Tables;
-use replica::{Envelope, Machine};
+use state_machine::testing::Tables;
+use state_machine::{Envelope, Machine};
 use std::collections::BTreeSet;
 use std::path::{Path, PathBuf};
 use std::process::Command;

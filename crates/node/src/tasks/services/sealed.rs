@@ -9,8 +9,8 @@ use crate::tasks::backup_catalogue;
 use crypto::RecordOwner;
 use operation::SealedRecords;
 use prost::Message as _;
-use replica::cluster::{self, ClusterRecord};
-use replica::{Region, SealedRows, View};
+use state_machine::cluster::{self, ClusterRecord};
+use state_machine::{Region, SealedRows, View};
 
 /// The cluster's own, and those of every service.
 pub(crate) fn kinds() -> Vec<SealedRecords> {
@@ -27,7 +27,7 @@ pub(crate) fn kinds() -> Vec<SealedRecords> {
 /// How many records are sealed under an older epoch than the newest.
 pub(crate) fn records_left(view: &(impl View + ?Sized)) -> u64 {
     let newest = cluster::keyring(view).unwrap_or_default().newest_epoch;
-    replica::sealed::records(view).unwrap_or_default().range(..newest).map(|(_, count)| count).sum()
+    state_machine::sealed::records(view).unwrap_or_default().range(..newest).map(|(_, count)| count).sum()
 }
 
 /// The key of the cluster's certificate authority.

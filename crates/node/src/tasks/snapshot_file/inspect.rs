@@ -1,7 +1,7 @@
 //! Reads a snapshot file without a node or a seal, and verifies every checksum.
 
 use super::{BackupError, Reader};
-use replica::Table;
+use state_machine::Table;
 use std::collections::BTreeMap;
 use std::fs::File;
 use std::io::BufReader;

@@ -3,7 +3,7 @@
 
 use crate::base::messages::v1::{IncarnationRecord, NodeRecord, RestoreCluster, RestoreClusterReply};
 use crate::state::peers::records::{self, command, node_key, refusal};
-use replica::{Applied, Command, Key, NodeId, Refusal, Table, Timestamp, View, Writes, cluster};
+use state_machine::{Applied, Command, Key, NodeId, Refusal, Table, Timestamp, View, Writes, cluster};
 
 impl Command for RestoreCluster {
     const KIND: u32 = command::RESTORE_CLUSTER;
@@ -55,8 +55,8 @@ mod tests {
     use crate::base::messages::v1::RemoveNode;
     use crate::tasks::membership::admission::testing::{admitted, make};
     use prost::Message as _;
-    use replica::cluster::{Birth, ClusterRecord};
-    use replica::testing::Tables;
+    use state_machine::cluster::{Birth, ClusterRecord};
+    use state_machine::testing::Tables;
 
     fn apply<C: Command>(tables: &mut Tables, at: u64, command: C) -> Result<C::Reply, u32> {
         tables.apply(Timestamp::from_millis(at), command).map_err(|refusal| refusal.kind)

@@ -9,8 +9,8 @@ use crate::state::keys::keyring::Sealed;
 use crate::state::member::Member;
 use crate::tasks::backup_catalogue;
 use prost::Message;
-use replica::cluster::{ClusterRecord, KeyringRecord};
-use replica::{Key, Replica as _, Table};
+use state_machine::cluster::{ClusterRecord, KeyringRecord};
+use state_machine::{Key, Replica as _, Table};
 use std::io::{self, BufWriter, Write};
 use std::sync::Arc;
 use std::time::Duration;
@@ -41,7 +41,7 @@ pub(crate) async fn save(member: Arc<Member>) -> Result<Pieces, NodeError> {
     let one = member.saving.clone().try_lock_owned();
     let one = one.map_err(|_| NodeError::Refused("a snapshot is being saved here already".to_owned()))?;
     // Every view of this node from here on has what was acknowledged before this call.
-    member.node.read().await.map_err(replica::ProposeError::from)?;
+    member.node.read().await.map_err(state_machine::ProposeError::from)?;
     let (sender, receiver) = mpsc::channel(PIECES_WAITING_MAX);
     let runtime = Handle::current();
     tokio::task::spawn_blocking(move || {

@@ -1,7 +1,7 @@
 //! Commands for tests.
 
 use raft::Node;
-use replica::{
+use state_machine::{
     Applied, Command, Key, Machine, Outcome, Proposal, Refusal, Replica as _, RequestId, Table, Timestamp, Unavailable,
     View, Writes,
 };

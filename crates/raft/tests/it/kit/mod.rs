@@ -12,7 +12,7 @@ use raft::{
     ClusterId, Config, Eviction, ExtraRoutes, Fatal, Member, Node, NodeSlot, Parts, Role, SharedTls, StartError,
     Status, Timing, serve_peers,
 };
-use replica::{Clock, NodeId, Timestamp};
+use state_machine::{Clock, NodeId, Timestamp};
 use std::path::Path;
 use std::sync::atomic::{AtomicBool, AtomicI64, AtomicU32, AtomicU64, Ordering};
 use std::sync::{Arc, Mutex};

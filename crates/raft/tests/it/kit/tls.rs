@@ -2,11 +2,11 @@
 
 use raft::{Caller, CallerStatus, ClusterId, PeerName, PeerTls};
 use rcgen::{BasicConstraints, CertificateParams, IsCa, Issuer, KeyPair};
-use replica::NodeId;
 use rustls::crypto::aws_lc_rs::default_provider;
 use rustls::server::WebPkiClientVerifier;
 use rustls::{ClientConfig, RootCertStore, ServerConfig};
 use rustls_pki_types::{CertificateDer, PrivateKeyDer};
+use state_machine::NodeId;
 use std::sync::Arc;
 
 /// A certificate authority.

@@ -8,7 +8,7 @@ use crate::tables::{self, FORMAT, ParameterRecord, VersionRecord};
 use crate::tier::quota_of;
 use crate::{SsmError, data_type, image_search, policy_enforcement};
 use access::quota::{self, Quota};
-use replica::{AccountId, Applied, Command, Refusal, Timestamp, View, Writes, kind};
+use state_machine::{AccountId, Applied, Command, Refusal, Timestamp, View, Writes, kind};
 
 impl Command for PutParameterCommand {
     const KIND: u32 = kind::SSM;

@@ -9,9 +9,9 @@ use access::quota::{self, Quota};
 use expect_test::{Expect, expect};
 use operation::ServiceError as _;
 use proto::ssm::v1::{DeleteParameterRequest, ParameterTier, ParameterType as Public};
-use replica::testing::Tables;
-use replica::{AccountId, Timestamp, Writes};
 use serde_json::{Value, json};
+use state_machine::testing::Tables;
+use state_machine::{AccountId, Timestamp, Writes};
 
 fn check(test: &TestSsm, request: PutParameterRequest, expected: Expect) {
     expected.assert_eq(&test.answer(run, request));
@@ -133,7 +133,7 @@ fn a_parameter_that_becomes_advanced_is_counted_there_and_never_goes_back() {
 }
 
 fn kept(tables: &Tables, account: &AccountId) -> Vec<u64> {
-    let rows = replica::scan_all(tables, tables::former_version_rows(account, "/a").as_bytes());
+    let rows = state_machine::scan_all(tables, tables::former_version_rows(account, "/a").as_bytes());
     rows.iter().map(|(row, _)| tables::version_of_row(row)).collect()
 }
 

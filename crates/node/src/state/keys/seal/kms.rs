@@ -9,8 +9,8 @@ use base64::prelude::{BASE64_STANDARD, Engine as _};
 use crypto::Secret;
 use http::Request;
 use outbound::{Call, Signer};
-use replica::Clock as _;
 use serde_json::{Value, json};
+use state_machine::Clock as _;
 use std::time::{Duration, UNIX_EPOCH};
 
 /// Encrypts a key of a seal.

@@ -6,35 +6,35 @@ pub use crate::envelope::state::Refusal;
 
 /// The numbers of commands. Append-only; a retired number stays reserved. Each crate has a hundred.
 pub mod kind {
-    /// `replica::cluster::Birth`
+    /// `state_machine::cluster::Birth`
     pub const BIRTH: u32 = 1;
-    /// `replica::cluster::CommitKeyring`
+    /// `state_machine::cluster::CommitKeyring`
     pub const COMMIT_KEYRING: u32 = 2;
-    /// `replica::reset::Reset`
+    /// `state_machine::reset::Reset`
     pub const RESET: u32 = 3;
-    /// `replica::fence::Fence`
+    /// `state_machine::fence::Fence`
     pub const FENCE: u32 = 4;
-    /// `replica::cluster::AnnounceKeyring`
+    /// `state_machine::cluster::AnnounceKeyring`
     pub const ANNOUNCE_KEYRING: u32 = 5;
-    /// `replica::sealed::Reseal`
+    /// `state_machine::sealed::Reseal`
     pub const RESEAL: u32 = 6;
-    /// `replica::sealed::RetireEpochs`
+    /// `state_machine::sealed::RetireEpochs`
     pub const RETIRE_EPOCHS: u32 = 7;
-    /// `replica::advance::AdvanceTime`
+    /// `state_machine::advance::AdvanceTime`
     pub const ADVANCE_TIME: u32 = 8;
-    /// `replica::feature_level::RaiseFeatureLevel`
+    /// `state_machine::feature_level::RaiseFeatureLevel`
     pub const RAISE_FEATURE_LEVEL: u32 = 9;
     /// `legacy::MigrateTables`
     pub const MIGRATE_TABLES: u32 = 10;
-    /// `replica::trusted_time::TickTime`
+    /// `state_machine::trusted_time::TickTime`
     pub const TICK_TIME: u32 = 11;
-    /// `replica::trusted_time::ConfirmTime`
+    /// `state_machine::trusted_time::ConfirmTime`
     pub const CONFIRM_TIME: u32 = 12;
-    /// `replica::trusted_time::ResetTime`
+    /// `state_machine::trusted_time::ResetTime`
     pub const RESET_TIME: u32 = 13;
-    /// `replica::shredding::BeginShred`
+    /// `state_machine::shredding::BeginShred`
     pub const BEGIN_SHRED: u32 = 20;
-    /// `replica::shredding::EndShred`
+    /// `state_machine::shredding::EndShred`
     pub const END_SHRED: u32 = 21;
     /// First number of the crate `iam`.
     pub const IAM: u32 = 100;
