@@ -14,10 +14,12 @@ use tests::{Cluster, metrics, series};
 /// Linux counts processor time in hundredths of a second, whatever the kernel's own clock is.
 const TICKS_PER_SECOND: f64 = 100.0;
 
-/// Histograms that explain a cost: their meaning, and their name in the metrics.
-const SHARED: [(&str, &str); 2] = [
-    ("callers per read round", "lockstep_raft_read_round_callers"),
-    ("entries per fsync", "lockstep_store_appends_per_sync"),
+/// Ratios that explain a cost: their meaning, and the series of their numerator and denominator.
+const SHARED: [(&str, &str, &str); 2] = [
+    ("callers per read round", "lockstep_raft_read_round_callers_sum", "lockstep_raft_read_round_callers_count"),
+    // The histogram has one observation per fsync. Its sum counts appends, and an append is a batch of entries. Each node applies
+    // the entries that it has synced, so the applied entries count them.
+    ("entries per fsync", "lockstep_raft_applied_total", "lockstep_store_appends_per_sync_count"),
 ];
 
 /// Counter of calls between nodes.
@@ -51,7 +53,7 @@ struct Used {
     ticks: f64,
     switches: f64,
     peer_calls: f64,
-    /// For each of [`SHARED`]: the sum and the number of its observations.
+    /// For each of [`SHARED`]: its numerator and denominator.
     shared: [(f64, f64); 2],
     /// Failed calls, by their series in the metrics. Over gRPC, h2load sees HTTP 200 for them.
     failed: BTreeMap<String, f64>,
@@ -109,10 +111,10 @@ impl Servers {
                 let (series, count) = line.rsplit_once(' ').context("a series has a value")?;
                 *used.failed.entry(series.to_owned()).or_default() += count.parse::<f64>()?;
             }
-            for ((_, name), (sum, count)) in SHARED.iter().zip(&mut used.shared) {
+            for ((_, numerator, denominator), (sum, count)) in SHARED.iter().zip(&mut used.shared) {
                 // The metrics have a histogram only after its first observation.
-                *sum += series(&page, &format!("{name}_sum")).unwrap_or_default();
-                *count += series(&page, &format!("{name}_count")).unwrap_or_default();
+                *sum += series(&page, numerator).unwrap_or_default();
+                *count += series(&page, denominator).unwrap_or_default();
             }
         }
         Ok(used)
@@ -139,7 +141,7 @@ impl Cost {
     /// Returns the counts that explain the processor time.
     pub(crate) fn counts(&self) -> String {
         let shared =
-            SHARED.iter().zip(self.shared).filter_map(|((what, _), mean)| Some(format!("{:.1} {what}", mean?)));
+            SHARED.iter().zip(self.shared).filter_map(|((what, _, _), mean)| Some(format!("{:.1} {what}", mean?)));
         let switches = format!("{:.1} context switches per call", self.switches);
         let peer_calls =
             (self.peer_calls > 0.0).then(|| format!("{:.2} calls between nodes per call", self.peer_calls));
