@@ -8,7 +8,7 @@ use anyhow::{Context, Result, ensure};
 use std::collections::BTreeMap;
 use std::future::Future;
 use std::path::Path;
-use std::time::Instant;
+use std::time::{Duration, Instant};
 use tests::{Cluster, metrics, series};
 
 /// Linux counts processor time in hundredths of a second, whatever the kernel's own clock is.
@@ -75,9 +75,15 @@ impl Servers {
 
     /// Runs a load that returns its number of answered calls.
     pub(crate) async fn cost(&self, load: impl Future<Output = Result<u64>>) -> Result<Cost> {
+        self.cost_with_tail(load, Duration::ZERO).await
+    }
+
+    /// Like [`Self::cost`], and includes the work that the servers do within `tail` after the last response.
+    pub(crate) async fn cost_with_tail(&self, load: impl Future<Output = Result<u64>>, tail: Duration) -> Result<Cost> {
         let (before, begun) = (self.used().await?, Instant::now());
         let calls = load.await?;
         let seconds = begun.elapsed().as_secs_f64();
+        tokio::time::sleep(tail).await;
         let after = self.used().await?;
         ensure!(calls > 0, "no call was answered");
         let failed = after.failed.values().sum::<f64>() - before.failed.values().sum::<f64>();

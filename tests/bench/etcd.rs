@@ -3,6 +3,7 @@
 //! The few messages of its API that are needed are defined here: <https://etcd.io/docs/v3.4/dev-guide/api_reference_v3/>
 
 use crate::cost::{Cost, Servers};
+use crate::h2load::Request;
 use crate::load::closed_loop;
 use crate::signed::{GrpcCall, channels};
 use anyhow::Result;
@@ -17,6 +18,8 @@ const CHANNELS_PER_MEMBER: usize = 2;
 const STARTS: Duration = Duration::from_secs(20);
 /// The value of a put.
 const VALUE: [u8; 256] = [7; 256];
+const PUT_PATH: &str = "/etcdserverpb.KV/Put";
+const GET_PATH: &str = "/etcdserverpb.KV/Range";
 
 /// A put.
 #[derive(Clone, PartialEq, prost::Message)]
@@ -63,30 +66,41 @@ pub(crate) struct Etcd {
     /// The command line of each member, and its log file.
     lines: Vec<(Vec<String>, PathBuf)>,
     _folder: tempfile::TempDir,
+    /// The URL of each member for clients.
+    endpoints: Vec<String>,
     channels: Vec<Channel>,
 }
 
 impl Etcd {
     /// Starts three members and waits until they accept a put.
     pub(crate) async fn start() -> Result<Self> {
+        Self::start_with("http", &[]).await
+    }
+
+    /// Like [`Self::start`], with TLS between the members.
+    pub(crate) async fn start_with_peer_tls() -> Result<Self> {
+        Self::start_with("https", &["--peer-auto-tls"]).await
+    }
+
+    async fn start_with(peer_scheme: &str, flags: &[&str]) -> Result<Self> {
         let (program, folder) = (tool("etcd")?.display().to_string(), scratch());
         let ports = free_ports(6)?;
-        let peer = |n: usize| format!("http://127.0.0.1:{}", ports[2 * n + 1]);
+        let endpoints: Vec<String> = (0..3).map(|n| format!("http://127.0.0.1:{}", ports[2 * n])).collect();
+        let peer = |n: usize| format!("{peer_scheme}://127.0.0.1:{}", ports[2 * n + 1]);
         let all: Vec<String> = (0..3).map(|n| format!("m{n}={}", peer(n))).collect();
         let (mut members, mut lines) = (Vec::new(), Vec::new());
-        for n in 0..3 {
-            let client = format!("http://127.0.0.1:{}", ports[2 * n]);
+        for (n, client) in endpoints.iter().enumerate() {
             let data = folder.path().join(format!("m{n}"));
             let words = [
-                &program,
+                program.as_str(),
                 "--name",
                 &format!("m{n}"),
                 "--data-dir",
                 &data.display().to_string(),
                 "--listen-client-urls",
-                &client,
+                client,
                 "--advertise-client-urls",
-                &client,
+                client,
                 "--listen-peer-urls",
                 &peer(n),
                 "--initial-advertise-peer-urls",
@@ -97,17 +111,16 @@ impl Etcd {
                 "new",
             ];
             let log = folder.path().join(format!("m{n}.log"));
-            let line = words.map(str::to_owned).to_vec();
+            let line: Vec<String> = words.iter().chain(flags).map(|word| (*word).to_owned()).collect();
             members.push(Process::start(&line, &[], &log)?);
             lines.push((line, log));
         }
         let mut all = Vec::new();
-        for n in 0..3 {
-            let endpoint = format!("http://127.0.0.1:{}", ports[2 * n]);
-            let connect = || async { channels(&endpoint, CHANNELS_PER_MEMBER).await.ok() };
+        for endpoint in &endpoints {
+            let connect = || async { channels(endpoint, CHANNELS_PER_MEMBER).await.ok() };
             all.extend(until_async("etcd listens", STARTS, connect).await?);
         }
-        let etcd = Self { members, lines, _folder: folder, channels: all };
+        let etcd = Self { members, lines, _folder: folder, endpoints, channels: all };
         let takes = || async { etcd.put_call(0).send().await.ok() };
         until_async("etcd takes a put", STARTS, takes).await?;
         Ok(etcd)
@@ -122,12 +135,19 @@ impl Etcd {
 
     /// Returns the cost of linearizable gets by 64 callers.
     pub(crate) async fn get(&self, time: Duration) -> Result<Cost> {
-        let get = |n: usize| {
-            let request = RangeRequest { key: format!("/bench/{n}").into_bytes() };
-            GrpcCall::<_, Answer>::plain(self.channel(n), "/etcdserverpb.KV/Range", request)
-        };
+        let get = |n: usize| GrpcCall::<_, Answer>::plain(self.channel(n), GET_PATH, get_request(n));
         let load = closed_loop((0..CALLERS).map(get).collect(), time, |call| async { call.send().await.map(drop) });
         Servers::yardstick(self.pids()).cost(load).await
+    }
+
+    /// Returns a put of one key at the leader.
+    pub(crate) async fn put_at_leader(&self) -> Result<Request> {
+        Ok(Request::grpc(&self.endpoints[self.wait_leader().await?], PUT_PATH, &put_request(0)))
+    }
+
+    /// Returns a linearizable get of that key at the leader.
+    pub(crate) async fn get_at_leader(&self) -> Result<Request> {
+        Ok(Request::grpc(&self.endpoints[self.wait_leader().await?], GET_PATH, &get_request(0)))
     }
 
     /// Puts keys 0 to `count`, each once.
@@ -184,11 +204,18 @@ impl Etcd {
     }
 
     fn put_call(&self, caller: usize) -> Put {
-        let request = PutRequest { key: format!("/bench/{caller}").into_bytes(), value: VALUE.to_vec() };
-        GrpcCall::plain(self.channel(caller), "/etcdserverpb.KV/Put", request)
+        GrpcCall::plain(self.channel(caller), PUT_PATH, put_request(caller))
     }
 
     fn channel(&self, caller: usize) -> &Channel {
         &self.channels[caller % self.channels.len()]
     }
+}
+
+fn put_request(n: usize) -> PutRequest {
+    PutRequest { key: get_request(n).key, value: VALUE.to_vec() }
+}
+
+fn get_request(n: usize) -> RangeRequest {
+    RangeRequest { key: format!("/bench/{n}").into_bytes() }
 }

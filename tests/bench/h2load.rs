@@ -3,10 +3,11 @@
 //!
 //! AWS and Lockstep accept a signature for five minutes. The servers verify it at every call.
 
+use crate::http1;
 use anyhow::{Context, Result, ensure};
 use client::{Scope, Signing};
-use hyper::HeaderMap;
 use hyper::header::HeaderValue;
+use hyper::{HeaderMap, Method};
 use prost::Message;
 use std::time::Duration;
 use tests::{Cluster, scratch, tool};
@@ -74,6 +75,11 @@ impl Request {
         self
     }
 
+    /// Returns the same request for [`http1::send_in_turn`].
+    pub(crate) fn into_http1(self) -> Result<http1::Call> {
+        http1::call(Method::POST, &self.endpoint, &self.path, self.headers, self.body)
+    }
+
     /// Sends the request repeatedly. Returns the number of calls. All of them were answered with HTTP 200.
     pub(crate) async fn send(&self, until: Until) -> Result<u64> {
         let folder = scratch();
@@ -89,7 +95,11 @@ impl Request {
             h2load.args(["-H", &format!("{name}: {}", value.to_str()?)]);
         }
         let output = h2load.arg(format!("{}{}", self.endpoint, self.path)).kill_on_drop(true).output().await?;
-        answered(&String::from_utf8_lossy(&output.stdout))
+        let summary = String::from_utf8_lossy(&output.stdout);
+        let calls = answered(&summary)?;
+        // A gRPC error has HTTP status 200 and no body. A message has a prefix of five bytes.
+        ensure!(!self.is_grpc || body_bytes(&summary)? >= 5 * calls, "gRPC calls failed: {summary}");
+        Ok(calls)
     }
 }
 
@@ -107,4 +117,10 @@ fn answered(summary: &str) -> Result<u64> {
     let done = count("requests: ", "done")?;
     ensure!(failed == 0 && done > 0, "{failed} calls failed: {summary}");
     Ok(done)
+}
+
+/// Returns the size of all response bodies in h2load's summary. Its line ends like `…, 1.00KB (1024) data`.
+fn body_bytes(summary: &str) -> Result<u64> {
+    let bytes = summary.split_once(") data").and_then(|(before, _)| before.rsplit_once('('));
+    Ok(bytes.with_context(|| summary.to_owned())?.1.parse()?)
 }

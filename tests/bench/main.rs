@@ -13,6 +13,7 @@ mod encrypt;
 mod etcd;
 mod failover;
 mod h2load;
+mod http1;
 mod instructions;
 mod key_pairs;
 mod lifecycle;
@@ -20,6 +21,7 @@ mod load;
 mod many_entries;
 mod openbao;
 mod parameters;
+mod peers;
 mod report;
 mod restore;
 mod sealed;
@@ -52,7 +54,7 @@ fn main() -> Result<()> {
             tokio(measure(PathBuf::from(path), rest.contains(&"--quick"), only))
         }
         _ => bail!(
-            "bench --report FILE [--quick] [--only PART]\nparts: instructions decisions encrypt-1 encrypt-3 credentials audit sign issue create-key parameters sealed start idle size many-entries follower-down failover transfer million restore lifecycle"
+            "bench --report FILE [--quick] [--only PART]\nparts: instructions decisions encrypt-1 encrypt-3 credentials audit sign issue create-key peers parameters sealed start idle size many-entries follower-down failover transfer million restore lifecycle"
         ),
     }
 }
@@ -92,8 +94,12 @@ async fn measure(path: PathBuf, quick: bool, only: Option<&str>) -> Result<()> {
     if wanted("create-key") {
         key_pairs::create(&mut report).await?;
     }
-    if wanted("parameters") {
-        parameters::three_nodes(&mut report).await?;
+    if wanted("peers") {
+        peers::all(&mut report).await?;
+    }
+    // A complete run has these two rows from `peers`.
+    if only == Some("parameters") {
+        peers::only_etcd(&mut report).await?;
     }
     if wanted("sealed") {
         sealed::three_nodes(&mut report).await?;

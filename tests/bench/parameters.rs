@@ -1,13 +1,10 @@
-//! PutParameter and GetParameter on three nodes, compared with a three-node etcd and with the disk's fsync rate.
+//! Requests of PutParameter and GetParameter, the write rate with a follower down, and the disk's fsync rate.
 
 use crate::cost::Cost;
-use crate::etcd::Etcd;
-use crate::report::{Report, Row, median};
+use crate::report::{Report, median};
 use crate::signed::Nodes;
 use anyhow::Result;
-use proto::ssm::v1::{
-    GetParameterRequest, GetParameterResponse, ParameterType, PutParameterRequest, PutParameterResponse,
-};
+use proto::ssm::v1::{GetParameterRequest, ParameterType, PutParameterRequest, PutParameterResponse};
 use std::io::{Seek as _, Write as _};
 use std::time::{Duration, Instant};
 use tests::{Cluster, scratch};
@@ -20,35 +17,8 @@ pub(crate) const GET: &str = "GetParameter, gRPC, 64 callers";
 pub(crate) const PUT_PATH: &str = "/lockstep.ssm.v1.SsmService/PutParameter";
 pub(crate) const GET_PATH: &str = "/lockstep.ssm.v1.SsmService/GetParameter";
 
-/// Measures both operations, spread over all nodes.
-pub(crate) async fn three_nodes(report: &mut Report) -> Result<()> {
-    let cluster = Cluster::start()?;
-    let nodes = Nodes::open(&cluster).await?;
-    let etcd = Etcd::start().await?;
-    let (mut puts, mut gets, mut etcd_puts, mut etcd_gets, mut fsyncs) = (vec![], vec![], vec![], vec![], vec![]);
-    for _ in 0..report.rounds() {
-        fsyncs.push(fsync_rate()?);
-        puts.push(put(&nodes, report.round()).await?);
-        etcd_puts.push(etcd.put(report.round()).await?);
-        gets.push(nodes.cost::<_, GetParameterResponse>(GET_PATH, get_request, report.round()).await?);
-        etcd_gets.push(etcd.get(report.round()).await?);
-    }
-    for (what, costs, yardstick, etcd) in
-        [(PUT, puts, "etcd put", etcd_puts), (GET, gets, "etcd linearizable get", etcd_gets)]
-    {
-        report.row(Row {
-            what: what.to_owned(),
-            nodes: "3 nodes, 2 cores",
-            cost: Cost::median(&costs),
-            yardstick,
-            yardstick_cost: Cost::median(&etcd),
-        });
-    }
-    report.note(format!("fsync of 4 KiB in the same run: {:.0} per second", median(fsyncs)));
-    Ok(())
-}
-
-async fn put(nodes: &Nodes<'_>, time: Duration) -> Result<Cost> {
+/// Returns the cost of PutParameter by 64 callers, each with its own name.
+pub(crate) async fn put(nodes: &Nodes<'_>, time: Duration) -> Result<Cost> {
     nodes.cost::<_, PutParameterResponse>(PUT_PATH, put_request, time).await
 }
 
@@ -88,6 +58,13 @@ pub(crate) async fn follower_down(report: &mut Report) -> Result<()> {
         "PutParameter with one follower down, 3 nodes, 2 cores: {without:.0} a second, with all nodes {whole:.0}, a ratio of {:.2}",
         without / whole
     ));
+    Ok(())
+}
+
+/// Reports the disk's fsync rate, which explains the rates of writes.
+pub(crate) fn note_fsync_rate(report: &mut Report) -> Result<()> {
+    let rates = (0..report.rounds()).map(|_| fsync_rate()).collect::<Result<Vec<f64>>>()?;
+    report.note(format!("fsync of 4 KiB in the same run: {:.0} per second", median(rates)));
     Ok(())
 }
 

@@ -169,7 +169,8 @@ fsynced by a majority.
 ## Throughput
 
 Each operation alternates with a baseline, such as etcd or OpenBao, for five rounds of three seconds. The table has the medians. CPU time is that of all
-servers together, per call. Its ratio to the baseline's depends less on the machine than the calls per second do.
+servers together, per call. Its ratio to the baseline's depends less on the machine than the calls per second do. The rows with 64 callers at the
+leader have three rounds of four seconds.
 
 | operation | calls per second | CPU time, µs | baseline | its calls per second | its CPU time, µs | CPU ratio | setup | counters |
 | --- | ---: | ---: | --- | ---: | ---: | ---: | --- | --- |

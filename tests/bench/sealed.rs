@@ -21,7 +21,9 @@ pub(crate) async fn three_nodes(report: &mut Report) -> Result<()> {
     let cluster = Cluster::start()?;
     let nodes = Nodes::open(&cluster).await?;
     let etcd = Etcd::start().await?;
-    make_secrets(&cluster).await?;
+    for n in 0..NAMES {
+        make_secret(&cluster, n).await?;
+    }
     let (mut puts, mut gets, mut secrets, mut etcd_puts, mut etcd_gets) = (vec![], vec![], vec![], vec![], vec![]);
     for _ in 0..report.rounds() {
         puts.push(put(&nodes, report.round()).await?);
@@ -60,17 +62,17 @@ async fn get(nodes: &Nodes<'_>, time: Duration) -> Result<Cost> {
     nodes.cost::<_, GetParameterResponse>("/lockstep.ssm.v1.SsmService/GetParameter", request, time).await
 }
 
-async fn make_secrets(cluster: &Cluster) -> Result<()> {
-    for n in 0..NAMES {
-        let request = CreateSecretRequest {
-            name: Some(format!("sealed/{n}")),
-            client_request_token: Some(format!("{n:032}")),
-            secret_string: Some("v".repeat(256)),
-            ..Default::default()
-        };
-        cluster.client(0).secrets_manager().create_secret(request).await.context("CreateSecret")?;
-    }
-    Ok(())
+/// Creates the `n`th secret, and returns its name.
+pub(crate) async fn make_secret(cluster: &Cluster, n: usize) -> Result<String> {
+    let name = format!("sealed/{n}");
+    let request = CreateSecretRequest {
+        name: Some(name.clone()),
+        client_request_token: Some(format!("{n:032}")),
+        secret_string: Some("v".repeat(256)),
+        ..Default::default()
+    };
+    cluster.client(0).secrets_manager().create_secret(request).await.context("CreateSecret")?;
+    Ok(name)
 }
 
 async fn get_secret(nodes: &Nodes<'_>, time: Duration) -> Result<Cost> {
