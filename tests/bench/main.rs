@@ -16,9 +16,11 @@ mod h2load;
 mod http1;
 mod instructions;
 mod key_pairs;
+mod latency;
 mod lifecycle;
 mod load;
 mod many_entries;
+mod open_loop;
 mod openbao;
 mod parameters;
 mod peers;
@@ -54,7 +56,7 @@ fn main() -> Result<()> {
             tokio(measure(PathBuf::from(path), rest.contains(&"--quick"), only))
         }
         _ => bail!(
-            "bench --report FILE [--quick] [--only PART]\nparts: instructions decisions encrypt-1 encrypt-3 credentials audit sign issue create-key peers parameters sealed start idle size many-entries follower-down failover transfer million restore lifecycle"
+            "bench --report FILE [--quick] [--only PART]\nparts: instructions decisions encrypt-1 encrypt-3 credentials audit sign issue create-key peers parameters sealed latency start idle size many-entries follower-down failover transfer million restore lifecycle"
         ),
     }
 }
@@ -103,6 +105,9 @@ async fn measure(path: PathBuf, quick: bool, only: Option<&str>) -> Result<()> {
     }
     if wanted("sealed") {
         sealed::three_nodes(&mut report).await?;
+    }
+    if wanted("latency") {
+        latency::three_nodes(&mut report).await?;
     }
     if wanted("start") {
         start::first(&mut report).await?;

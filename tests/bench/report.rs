@@ -219,10 +219,15 @@ fn machine() -> Result<String> {
 }
 
 /// Returns the median.
-pub(crate) fn median(mut figures: Vec<f64>) -> f64 {
-    assert!(!figures.is_empty(), "a median of nothing");
+pub(crate) fn median(figures: Vec<f64>) -> f64 {
+    percentile(figures, 50)
+}
+
+/// Returns a percentile below the 100th.
+pub(crate) fn percentile(mut figures: Vec<f64>, percent: usize) -> f64 {
+    assert!(!figures.is_empty(), "a percentile of nothing");
     figures.sort_by(f64::total_cmp);
-    figures[figures.len() / 2]
+    figures[figures.len() * percent / 100]
 }
 
 /// Returns the largest figure. For fifty figures it is also the 99th percentile.

@@ -104,14 +104,22 @@ impl<'a> Nodes<'a> {
         Q: Message + Clone + 'static,
         A: Message + Clone + Default + 'static,
     {
+        let load = closed_loop(self.calls::<Q, A>(path, request), time, |call| async { call.send().await.map(drop) });
+        Servers::of(self.cluster).cost(load).await
+    }
+
+    /// Returns the signed calls of 64 callers, spread over the nodes.
+    pub(crate) fn calls<Q, A>(&self, path: &'static str, request: impl Fn(usize) -> Q) -> Vec<GrpcCall<Q, A>>
+    where
+        Q: Message + Clone + 'static,
+        A: Message + Default + 'static,
+    {
         let caller = |n: usize| {
             let (node, channels) = &self.channels[n % self.channels.len()];
             let channel = &channels[n / self.channels.len() % Self::CHANNELS_PER_NODE];
             GrpcCall::<Q, A>::signed(self.cluster, *node, channel, path, request(n))
         };
-        let callers = (0..Self::CALLERS).map(caller).collect();
-        let load = closed_loop(callers, time, |call| async { call.send().await.map(drop) });
-        Servers::of(self.cluster).cost(load).await
+        (0..Self::CALLERS).map(caller).collect()
     }
 }
 
