@@ -25,10 +25,13 @@ const SHARED: [(&str, &str, &str); 2] = [
 /// Counter of calls between nodes.
 const PEER_CALLS: &str = "lockstep_raft_peer_calls_total";
 
+/// Gauge that is 1 on the leader.
+const IS_LEADER: &str = "lockstep_raft_is_leader";
+
 /// The processes that serve a load.
 pub(crate) struct Servers {
     pids: Vec<u32>,
-    /// The endpoints of their metrics. Empty for a yardstick.
+    /// The endpoints of their metrics, in the same order. Empty for a yardstick.
     metrics: Vec<String>,
 }
 
@@ -39,6 +42,8 @@ pub(crate) struct Cost {
     pub(crate) rate: f64,
     /// Processor time of all servers per call, in microseconds.
     pub(crate) processor_us: f64,
+    /// The leader's part of it. `None` for a yardstick, and if the leader changed.
+    pub(crate) leader_us: Option<f64>,
     /// Context switches of all servers per call.
     pub(crate) switches: f64,
     /// Calls between nodes per call.
@@ -50,7 +55,10 @@ pub(crate) struct Cost {
 /// The resources that the servers have used since their start.
 #[derive(Default)]
 struct Used {
-    ticks: f64,
+    /// Processor time of each server.
+    ticks: Vec<f64>,
+    /// The leader's position among the servers.
+    leader: Option<usize>,
     switches: f64,
     peer_calls: f64,
     /// For each of [`SHARED`]: its numerator and denominator.
@@ -93,9 +101,11 @@ impl Servers {
             let count = after.shared[n].1 - before.shared[n].1;
             (count > 0.0).then(|| (after.shared[n].0 - before.shared[n].0) / count)
         };
+        let processor_us = |n: usize| (after.ticks[n] - before.ticks[n]) / TICKS_PER_SECOND * 1e6 / calls;
         Ok(Cost {
             rate: calls / seconds,
-            processor_us: (after.ticks - before.ticks) / TICKS_PER_SECOND * 1e6 / calls,
+            processor_us: (0..self.pids.len()).map(processor_us).sum(),
+            leader_us: after.leader.filter(|_| before.leader == after.leader).map(processor_us),
             switches: (after.switches - before.switches) / calls,
             peer_calls: (after.peer_calls - before.peer_calls) / calls,
             shared: [shared(0), shared(1)],
@@ -105,11 +115,14 @@ impl Servers {
     async fn used(&self) -> Result<Used> {
         let mut used = Used::default();
         for pid in &self.pids {
-            used.ticks += processor_ticks(*pid)?;
+            used.ticks.push(processor_ticks(*pid)?);
             used.switches += context_switches(*pid)?;
         }
-        for endpoint in &self.metrics {
+        for (n, endpoint) in self.metrics.iter().enumerate() {
             let page = metrics(endpoint).await?;
+            if series(&page, IS_LEADER).is_ok_and(|value| value > 0.0) {
+                used.leader = Some(n);
+            }
             // A single node sends none.
             used.peer_calls += series(&page, PEER_CALLS).unwrap_or_default();
             let requests = page.lines().filter(|line| line.starts_with("lockstep_requests_total{"));
@@ -131,16 +144,17 @@ impl Cost {
     /// Returns the median of each figure over several rounds.
     pub(crate) fn median(rounds: &[Self]) -> Self {
         let of = |figure: fn(&Self) -> f64| median(rounds.iter().map(figure).collect());
-        let shared = |n: usize| {
-            let counted: Vec<f64> = rounds.iter().filter_map(|cost| cost.shared[n]).collect();
+        let of_some = |figure: fn(&Self) -> Option<f64>| {
+            let counted: Vec<f64> = rounds.iter().filter_map(figure).collect();
             (!counted.is_empty()).then(|| median(counted))
         };
         Self {
             rate: of(|cost| cost.rate),
             processor_us: of(|cost| cost.processor_us),
+            leader_us: of_some(|cost| cost.leader_us),
             switches: of(|cost| cost.switches),
             peer_calls: of(|cost| cost.peer_calls),
-            shared: [shared(0), shared(1)],
+            shared: [of_some(|cost| cost.shared[0]), of_some(|cost| cost.shared[1])],
         }
     }
 

@@ -44,8 +44,12 @@ pub(crate) async fn three_nodes(report: &mut Report) -> Result<()> {
 
 /// Returns the signed request to a follower of three nodes.
 pub(crate) fn at_a_follower(cluster: &Cluster, key: &str) -> Result<Request> {
-    let follower = &cluster.zones()[(cluster.wait_leader()? + 1) % 3];
-    Ok(Request::grpc(&follower.endpoint, PATH, &message(key)).signed(cluster, "kms", None))
+    Ok(at_node(cluster, (cluster.wait_leader()? + 1) % 3, key))
+}
+
+/// Returns the signed gRPC request to a node.
+pub(crate) fn at_node(cluster: &Cluster, node: usize, key: &str) -> Request {
+    Request::grpc(&cluster.zones()[node].endpoint, PATH, &message(key)).signed(cluster, "kms", None)
 }
 
 async fn beside_echo(

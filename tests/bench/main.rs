@@ -24,6 +24,7 @@ mod open_loop;
 mod openbao;
 mod parameters;
 mod peers;
+mod replicas;
 mod report;
 mod restore;
 mod sealed;
@@ -56,7 +57,7 @@ fn main() -> Result<()> {
             tokio(measure(PathBuf::from(path), rest.contains(&"--quick"), only))
         }
         _ => bail!(
-            "bench --report FILE [--quick] [--only PART]\nparts: instructions decisions encrypt-1 encrypt-3 credentials audit sign issue create-key peers parameters sealed latency start idle size many-entries follower-down failover transfer million restore lifecycle"
+            "bench --report FILE [--quick] [--only PART]\nparts: instructions decisions encrypt-1 encrypt-3 credentials audit sign issue create-key peers parameters sealed latency replicas start idle size many-entries follower-down failover transfer million restore lifecycle"
         ),
     }
 }
@@ -108,6 +109,9 @@ async fn measure(path: PathBuf, quick: bool, only: Option<&str>) -> Result<()> {
     }
     if wanted("latency") {
         latency::three_nodes(&mut report).await?;
+    }
+    if wanted("replicas") {
+        replicas::reads_and_writes(&mut report).await?;
     }
     if wanted("start") {
         start::first(&mut report).await?;

@@ -18,7 +18,7 @@ pub(crate) const PUT_PATH: &str = "/lockstep.ssm.v1.SsmService/PutParameter";
 pub(crate) const GET_PATH: &str = "/lockstep.ssm.v1.SsmService/GetParameter";
 
 /// Returns the cost of PutParameter by 64 callers, each with its own name.
-pub(crate) async fn put(nodes: &Nodes<'_>, time: Duration) -> Result<Cost> {
+async fn put(nodes: &Nodes<'_>, time: Duration) -> Result<Cost> {
     nodes.cost::<_, PutParameterResponse>(PUT_PATH, put_request, time).await
 }
 

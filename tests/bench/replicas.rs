@@ -1,0 +1,80 @@
+//! What read replicas cost the leader: per call that a replica serves, and per write. The work of idle nodes is not subtracted.
+
+use crate::cost::{Cost, Servers};
+use crate::h2load::Until;
+use crate::load::closed_loop;
+use crate::report::Report;
+use crate::signed::Nodes;
+use crate::{encrypt, parameters};
+use anyhow::{Context as _, Result};
+use proto::ssm::v1::PutParameterResponse;
+use std::time::Duration;
+use tests::Cluster;
+
+/// The leader must have less than this share of the processor time of a call at a replica.
+const LEADER_PERCENT_MAX: f64 = 5.0;
+/// The numbers of replicas with which writes are measured.
+const REPLICAS: [usize; 3] = [0, 2, 6];
+/// Writes do not wait for replicas. Their work in this time after the last response belongs to the round.
+const CATCH_UP: Duration = Duration::from_millis(500);
+const NO_STABLE_LEADER: &str = "the leader changed in every round";
+
+/// Measures Encrypt at a replica, and PutParameter with each number of replicas.
+pub(crate) async fn reads_and_writes(report: &mut Report) -> Result<()> {
+    reads(report).await?;
+    for replicas in REPLICAS {
+        writes(report, replicas).await?;
+    }
+    Ok(())
+}
+
+async fn reads(report: &mut Report) -> Result<()> {
+    let mut cluster = Cluster::start()?;
+    let key = encrypt::make_key(&cluster).await?;
+    let replica = cluster.add_read_replica()?;
+    let (servers, request) = (Servers::of(&cluster), encrypt::at_node(&cluster, replica, &key));
+    // Longer rounds, because the leader uses few of the 10 ms ticks in which Linux counts.
+    let time = Until::Time(report.round() * 2);
+    let mut costs = Vec::new();
+    for _ in 0..report.rounds() {
+        costs.push(servers.cost(request.send(time)).await?);
+    }
+    let cost = Cost::median(&costs);
+    let percent = 100.0 * cost.leader_us.context(NO_STABLE_LEADER)? / cost.processor_us;
+    let verdict = if percent < LEADER_PERCENT_MAX { "met" } else { "NOT met" };
+    report.note(format!(
+        "Encrypt 256 B, gRPC, 64 callers at a read replica of 3 voters, 2 cores: the leader has {percent:.1} % of the \
+         processor time (required: under {LEADER_PERCENT_MAX} %, {verdict}); {}",
+        summary(&cost)?
+    ));
+    Ok(())
+}
+
+/// Each number of replicas gets a new cluster, so that all begin with the same data.
+async fn writes(report: &mut Report, replicas: usize) -> Result<()> {
+    let mut cluster = Cluster::start()?;
+    for _ in 0..replicas {
+        cluster.add_read_replica()?;
+    }
+    let mut costs = Vec::new();
+    for _ in 0..report.rounds() {
+        let leader = Nodes::open_at(&cluster, [cluster.wait_leader()?]).await?;
+        let calls = leader.calls::<_, PutParameterResponse>(parameters::PUT_PATH, parameters::put_request);
+        let load = closed_loop(calls, report.round(), |call| async { call.send().await.map(drop) });
+        costs.push(Servers::of(&cluster).cost_with_tail(load, CATCH_UP).await?);
+        cluster.wait_level()?;
+    }
+    report.note(format!(
+        "PutParameter String 256 B, gRPC, 64 callers at the leader of 3 voters and {replicas} read replicas, 2 cores: {}",
+        summary(&Cost::median(&costs))?
+    ));
+    Ok(())
+}
+
+fn summary(cost: &Cost) -> Result<String> {
+    let leader_us = cost.leader_us.context(NO_STABLE_LEADER)?;
+    let (all_us, rate, counts) = (cost.processor_us, cost.rate, cost.counts());
+    Ok(format!(
+        "{leader_us:.1} µs per call at the leader, {all_us:.1} µs at all nodes, {rate:.0} calls a second, {counts}"
+    ))
+}
