@@ -17,6 +17,7 @@ pub mod quota;
 mod rates;
 mod resource_arn;
 mod resource_type;
+mod role_caller;
 mod sigv4;
 mod soft_policies;
 pub mod tag;

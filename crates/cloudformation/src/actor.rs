@@ -5,7 +5,7 @@
 use crate::draft::Stored;
 use crate::{CloudFormation, PRINCIPAL, StackError, tables};
 use access::policy::{Policy, PolicyKind};
-use access::{Caller, CallerKind, Resource, ResourceArn, ResourceType, Revocable, SignIn, one};
+use access::{Resource, ResourceArn, ResourceType, Revocable, SignIn, one};
 use async_trait::async_trait;
 use operation::{Call, Details, Fault, FaultKind, Permit, random_uuid};
 use provision::{Account, Api, CallError, Effect, Request};
@@ -94,20 +94,12 @@ impl CloudFormation {
             source_arn: Some(stack.clone()),
             ..Call::by_service("cloudformation", &region, account.clone(), self.runtime.now())
         };
-        let role = role_arn
-            .parse()
-            .ok()
-            .filter(|role| self.host.authority.trusts(view, role, PRINCIPAL, &|key| own.condition(view, key)));
-        let id = role
-            .and_then(|role| self.host.authority.principal_id(view, &role))
-            .ok_or_else(|| unusable_role(role_arn))?;
-        let name = role_arn.rsplit('/').next().unwrap_or_default();
-        let caller = Caller {
-            arn: format!("arn:{}:sts::{account}:assumed-role/{name}/{SESSION}", Partition::of(&region)),
-            user_id: format!("{id}:{SESSION}"),
-            kind: CallerKind::Role { role: role_arn.to_owned() },
-            ..Arc::unwrap_or_clone(own.caller.clone())
-        };
+        let authority = &self.host.authority;
+        let conditions = |key: &str| own.condition(view, key);
+        let role = role_arn.parse().ok().filter(|role: &Arn| authority.trusts(view, role, PRINCIPAL, &conditions));
+        let caller =
+            role.and_then(|role| authority.role_caller(view, &role, account, &Partition::of(&region), SESSION));
+        let caller = caller.ok_or_else(|| unusable_role(role_arn))?;
         Ok(Call { caller: Arc::new(caller), via: None, source_arn: None, ..own })
     }
 

@@ -11,7 +11,7 @@ use crate::call_events::chunks;
 use crate::tables::state::{ForwardEventsCommand, ForwardEventsReply, NewEvent};
 use crate::{EventBridge, EventsError, bus, tables};
 use access::policy::PolicyKind;
-use access::{Caller, CallerKind, ResourcePolicy, one};
+use access::{CallerKind, ResourcePolicy, one};
 use operation::{Call, Fault, NoRegion, Permit, Resource, tag};
 use state_machine::delivery::{Failure, Sent};
 use state_machine::event_log::EventRecord;
@@ -157,18 +157,10 @@ impl EventBridge {
         let authority = &self.host.authority;
         let role = role_arn.parse().ok().filter(|role: &Arn| role.account() == account.as_str());
         let role = role.filter(|role| authority.trusts(view, role, SERVICE, &conditions));
-        let id = role.and_then(|role| authority.principal_id(view, &role));
-        let id = id.ok_or_else(|| EventsError::invalid(format!("{SERVICE} cannot assume the role {role_arn}.")))?;
-        let (partition, name) = (Partition::of(&region), role_arn.rsplit('/').next().unwrap_or_default());
-        let caller = Caller {
-            arn: format!("arn:{partition}:sts::{account}:assumed-role/{name}/{SESSION}"),
-            user_id: format!("{id}:{SESSION}"),
-            access_key_id: String::new(),
-            kind: CallerKind::Role { role: role_arn.clone() },
-            account,
-            session: None,
-            carried: None,
-        };
+        let caller =
+            role.and_then(|role| authority.role_caller(view, &role, account, &Partition::of(&region), SESSION));
+        let caller =
+            caller.ok_or_else(|| EventsError::invalid(format!("{SERVICE} cannot assume the role {role_arn}.")))?;
         Ok(Call { caller: Arc::new(caller), via: None, ..own })
     }
 

@@ -13,7 +13,7 @@ use crate::synchronization::{FAILED, in_other_region, lasting_failure};
 use crate::tables::state::{AccountReplica, CopiedValues, CopyToAccountCommand, NewVersion, Version};
 use crate::tables::{self, SecretRecord};
 use crate::{SecretsError, SecretsManager};
-use access::{Caller, CallerKind, Denied};
+use access::{Caller, Denied};
 use operation::{Call, Fault};
 use prost::Message as _;
 use state_machine::{
@@ -163,19 +163,10 @@ impl SecretsManager {
         let (authority, account) = (&self.host.authority, own.caller.account.clone());
         let conditions = |key: &str| if key.starts_with("aws:Source") { own.condition(view, key) } else { None };
         let role = role_arn.parse().ok().filter(|role: &Arn| authority.trusts(view, role, SERVICE, &conditions));
-        let id = role.and_then(|role| authority.principal_id(view, &role));
         let untrusted =
             || Denied::Reworded { text: format!("{SERVICE} cannot assume the role {role_arn}."), message: None };
-        let (partition, name) = (Partition::of(&own.region), role_arn.rsplit('/').next().unwrap_or_default());
-        Ok(Caller {
-            arn: format!("arn:{partition}:sts::{account}:assumed-role/{name}/{SESSION}"),
-            user_id: format!("{}:{SESSION}", id.ok_or_else(untrusted)?),
-            access_key_id: String::new(),
-            kind: CallerKind::Role { role: role_arn.to_owned() },
-            account,
-            session: None,
-            carried: None,
-        })
+        let partition = Partition::of(&own.region);
+        role.and_then(|role| authority.role_caller(view, &role, account, &partition, SESSION)).ok_or_else(untrusted)
     }
 }
 

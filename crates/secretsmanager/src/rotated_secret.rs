@@ -163,16 +163,7 @@ fn caller(secrets: &SecretsManager, view: &dyn View, secret: &Arn, role: Option<
         return Ok(Arc::unwrap_or_clone(root));
     };
     let arn = format!("arn:{partition}:iam::{account}:role/{role}");
-    let id = arn.parse().ok().and_then(|arn| secrets.host.authority.principal_id(view, &arn));
-    let id = id.ok_or_else(|| format!("there is no role {arn}"))?;
-    let name = role.rsplit('/').next().unwrap_or_default();
-    Ok(Caller {
-        arn: format!("arn:{partition}:sts::{account}:assumed-role/{name}/{SESSION}"),
-        user_id: format!("{id}:{SESSION}"),
-        access_key_id: String::new(),
-        kind: CallerKind::Role { role: arn },
-        account,
-        session: None,
-        carried: None,
-    })
+    let role: Option<Arn> = arn.parse().ok();
+    let caller = role.and_then(|role| secrets.host.authority.role_caller(view, &role, account, &partition, SESSION));
+    caller.ok_or_else(|| format!("there is no role {arn}"))
 }
