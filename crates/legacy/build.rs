@@ -10,6 +10,11 @@ fn main() -> Result<(), Box<dyn std::error::Error>> {
         println!("cargo::rerun-if-changed={include}/{file}");
     }
     let files = protox::compile(files, [include])?;
-    tonic_prost_build::configure().build_client(false).build_server(false).btree_map(".").compile_fds(files)?;
+    tonic_prost_build::configure()
+        .build_client(false)
+        .build_server(false)
+        .btree_map(".")
+        .extern_path(".lockstep.requester.v1", "::operation")
+        .compile_fds(files)?;
     Ok(())
 }

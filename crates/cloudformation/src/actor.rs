@@ -22,7 +22,7 @@ const SESSION: &str = "AWSCloudFormation";
 /// The caller of the running operation. A part without a name.
 #[derive(Serialize, Deserialize)]
 pub(crate) struct Actor {
-    /// Hexadecimal digits of [`secretsmanager::encode_requester`].
+    /// Hexadecimal digits of [`operation::encode_requester`].
     requester: String,
     /// [`Revocable::seen`]
     revocations_seen: Option<u64>,
@@ -40,7 +40,7 @@ impl Actor {
     pub(crate) fn of(call: &Call) -> Self {
         let revocable = call.caller.session.as_ref().and_then(|session| session.revocable.as_ref());
         Self {
-            requester: hex::encode(secretsmanager::encode_requester(call)),
+            requester: hex::encode(operation::encode_requester(call)),
             revocations_seen: revocable.map(|revocable| revocable.seen),
             sign_in: revocable
                 .and_then(|revocable| revocable.sign_in.as_ref())
@@ -54,7 +54,7 @@ impl Actor {
 
     /// The call as it was made. `None` if this version cannot read it.
     pub(crate) fn call(&self, region: &Region) -> Option<Call> {
-        let mut call = secretsmanager::decode_requester(&hex::decode(&self.requester).ok()?, region)?;
+        let mut call = operation::decode_requester(&hex::decode(&self.requester).ok()?, region)?;
         if let Some(session) = &mut Arc::make_mut(&mut call.caller).session {
             let sign_in = match &self.sign_in {
                 Some((account, id, seen)) => Some(SignIn { account: account.parse().ok()?, id: *id, seen: *seen }),

@@ -21,6 +21,7 @@ mod offer;
 pub mod page;
 mod principal;
 mod regions;
+mod requester;
 mod service;
 pub mod share;
 pub mod tag;
@@ -43,6 +44,7 @@ pub use notes::Notes;
 pub use offer::{Body, Listing, Offer, Offers, Prepared, offers};
 pub use principal::{AcceptedPolicy, Principal, policy_for_account};
 pub use regions::{NoRegion, RegionAnswer, RegionCommand, RegionFailure, Regions, apply_in, receive};
+pub use requester::{Requester, RequesterKind, RequesterRights, RequesterSession, decode_requester, encode_requester};
 pub use service::{Declared, Operations, RecordsOf, Running, SealedRecords, Service};
 pub use state_machine::{Applied, Command, ProposeError, Refusal, Region, Timestamp, Unavailable, View, Writes};
 

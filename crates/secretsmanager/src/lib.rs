@@ -41,7 +41,6 @@ mod tests;
 mod watch;
 
 use error::SecretsError;
-pub use requester::{decode_requester, encode_requester};
 pub use service::SecretsManager;
 
 use operation::{Jobs, Offers, Operations, Rate, Region, Service};

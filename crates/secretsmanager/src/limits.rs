@@ -62,8 +62,6 @@ pub(crate) const REPLICA_VALUES_BYTES_MAX: usize = 100 * 1_024;
 pub(crate) const MESSAGE_UNDER_WAY_MILLIS: u64 = 120_000;
 /// Longest wait of a write for its replicas. Terraform reads a replica right after it has written the primary secret.
 pub(crate) const REPLICA_WAIT: Duration = Duration::from_secs(2);
-/// Characters of a requester's `User-Agent` that are stored. CloudTrail keeps as many.
-pub(crate) const USER_AGENT_CHARS_MAX: usize = 1_024;
 /// Maximum number of changes counted that other Regions have not received.
 pub(crate) const UNSENT_MAX: usize = 1_000;
 /// The default length of a generated password, in characters.

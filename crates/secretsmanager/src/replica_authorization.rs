@@ -10,9 +10,9 @@ use crate::secret_id::arn_of_record;
 use crate::secret_value::{is_default_key, key_condition};
 use crate::service::given;
 use crate::tables::SecretRecord;
-use crate::tables::state::{Replica, Replication, Requester};
+use crate::tables::state::{Replica, Replication};
 use crate::{SecretsError, SecretsManager, replication, requester};
-use operation::{Call, one, tag};
+use operation::{Call, Requester, one, tag};
 use state_machine::{AccountId, View};
 
 /// The action that removes replicas.

@@ -8,14 +8,12 @@ use crate::operations::delete_secret::cancel_removal;
 use crate::secret_id::{SecretName, arn_of_record};
 use crate::secret_value::SecretValue;
 use crate::synchronization::{FAILED, lasting_failure};
-use crate::tables::state::{
-    NewVersion, ReplicaOrigin, Requester, UpdateSecretReplicaCommand, UpdateSecretReplicaReply, Version,
-};
+use crate::tables::state::{NewVersion, ReplicaOrigin, UpdateSecretReplicaCommand, UpdateSecretReplicaReply, Version};
 use crate::tables::{self, FORMAT, SecretRecord};
 use crate::{SecretsError, SecretsManager, requester, stages};
 use access::Denied;
 use access::quota::{self, Quota};
-use operation::{Call, Fault, Region, Resource, ResourceArn};
+use operation::{Call, Fault, Region, Requester, Resource, ResourceArn};
 use proto::secretsmanager::v1::{DeleteSecretRequest, ReplicaRegionType, ReplicateSecretToRegionsRequest};
 use state_machine::{AccountId, Applied, Command, Refusal, Timestamp, View, Writes, access_version, cluster, kind};
 use std::sync::Arc;

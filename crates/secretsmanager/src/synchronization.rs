@@ -14,15 +14,17 @@ use crate::limits::{REPLICA_VALUES_BYTES_MAX, REPLICA_WAIT};
 use crate::replication::{self, replica_record};
 use crate::secret_id::arn_of_record;
 use crate::tables::state::{
-    NewVersion, Replica, RequesterRights, SendUnlinkCommand, SynchronizeSecretCommand, SynchronizedReplica,
-    UpdateSecretReplicaCommand, UpdateSecretReplicaReply,
+    NewVersion, Replica, SendUnlinkCommand, SynchronizeSecretCommand, SynchronizedReplica, UpdateSecretReplicaCommand,
+    UpdateSecretReplicaReply,
 };
 use crate::tables::{self, SecretRecord};
 use crate::{SecretsError, SecretsManager, requester};
 use access::Denied;
 use futures::FutureExt as _;
 use futures::future::join_all;
-use operation::{Fault, FaultKind, NoRegion, Region, RegionAnswer, ServiceError as _, Unsent, apply_in};
+use operation::{
+    Fault, FaultKind, NoRegion, Region, RegionAnswer, RequesterRights, ServiceError as _, Unsent, apply_in,
+};
 use prost::Message as _;
 use state_machine::due::{self, Due};
 use state_machine::{AccountId, Applied, Command, Refusal, Timestamp, Unavailable, View, Writes, cluster, kind};

@@ -5,9 +5,9 @@
 use crate::replica_authorization::REMOVE;
 use crate::secret_id::SecretId;
 use crate::service::Permitted;
-use crate::tables::state::{RemoveReplicasCommand, Replica, ReplicationReply, Requester, UnlinkReplicaCommand};
+use crate::tables::state::{RemoveReplicasCommand, Replica, ReplicationReply, UnlinkReplicaCommand};
 use crate::{SecretsError, SecretsManager, replica_link, replication, requester, tables};
-use operation::{Call, Permit};
+use operation::{Call, Permit, Requester};
 use proto::secretsmanager::v1::{RemoveRegionsFromReplicationRequest, RemoveRegionsFromReplicationResponse};
 use state_machine::{AccountId, Applied, Command, Refusal, Timestamp, View, Writes, kind};
 use std::sync::Arc;
