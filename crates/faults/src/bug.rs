@@ -80,6 +80,16 @@ bugs! {
     LoseRows = "lose-rows",
     /// An event gets lost if the last one has the same millisecond.
     OneEventPerMillisecond = "one-event-per-millisecond",
+    /// A read replica that asks for the read index counts as a voter that confirms the leader.
+    ReplicaConfirmsRead = "replica-confirms-read",
+    /// Any response of a voter confirms the leader for a read, whomever it has voted for since.
+    ConfirmAnyVote = "confirm-any-vote",
+    /// The leader keeps its log until a slow read replica has it.
+    PurgeWaitsForReplica = "purge-waits-for-replica",
+    /// A standby site continues from the log of the node that was asked, not from the longest one.
+    PromoteAskedNode = "promote-asked-node",
+    /// The former site goes on serving after it has learned that the standby was promoted.
+    IgnoreSuccessor = "ignore-successor",
 }
 
 impl fmt::Display for Bug {
