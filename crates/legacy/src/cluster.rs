@@ -117,7 +117,12 @@ pub(crate) fn restore(tx: &mut Transaction<'_>, command: RestoreCluster) -> Resu
     cluster.ca_certificate = command.ca_certificate;
     cluster.ca_key_sealed = command.ca_key_sealed;
     tx.writes.put_message(cluster::record_row(), &cluster);
-    let record = IncarnationRecord { id: command.incarnation_id, restored_at: tx.at, saved_at: command.saved_at };
+    let record = IncarnationRecord {
+        id: command.incarnation_id,
+        restored_at: tx.at,
+        saved_at: command.saved_at,
+        succession: None,
+    };
     tx.writes.put_message(setting_row("incarnation"), &record);
     Ok(RestoreClusterReply { incarnation: cluster.incarnation })
 }

@@ -10,6 +10,7 @@ mod quota;
 mod rate;
 mod recover;
 mod seal;
+mod site;
 mod snapshot;
 mod stages;
 mod support_bundle;
@@ -75,13 +76,28 @@ async fn ask(socket: &Path, task: &Task) -> Result<Answer> {
     let mut node = node::admin::connect(socket).await?;
     match task {
         Task::Init { account, dev } => init(&mut node, account, *dev).await,
-        Task::Token { valid_seconds } => token(&mut node, *valid_seconds, None).await,
-        Task::Replace { id, valid_seconds } => token(&mut node, *valid_seconds, Some(*id)).await,
+        Task::Token { valid_seconds, read_replica, site } => {
+            let (valid_seconds, read_replica, site) = (*valid_seconds, *read_replica, site.clone().unwrap_or_default());
+            token(&mut node, CreateJoinTokenRequest { valid_seconds, read_replica, site, ..Default::default() }).await
+        }
+        Task::Replace { id, valid_seconds } => {
+            token(
+                &mut node,
+                CreateJoinTokenRequest { valid_seconds: *valid_seconds, replaces: *id, ..Default::default() },
+            )
+            .await
+        }
+        Task::Promote { id } => {
+            node.promote(node::v1::PromoteRequest { node_id: *id }).await.map_err(refused)?;
+            Ok(Answer::done(json!({ "promoted": id }), format!("Node {id} votes.")))
+        }
+        Task::Site { task } => site::run(&mut node, socket, task).await,
         Task::Join { token, token_file } => {
             let token = read_token(token.as_deref(), token_file.as_deref())?;
             let JoinResponse { cluster_id, node_id } =
                 node.join(JoinRequest { token }).await.map_err(refused)?.into_inner();
-            let explanation = format!("Joined cluster {cluster_id} as node {node_id}. It votes once it has caught up.");
+            let explanation =
+                format!("Joined cluster {cluster_id} as node {node_id}. It takes its role once it has caught up.");
             Ok(Answer::value(json!({ "cluster_id": cluster_id, "node_id": node_id }), node_id, explanation))
         }
         Task::Account { task: AccountTask::Create } => credential::create(&mut node, "").await,
@@ -207,11 +223,15 @@ async fn rotate_ca(node: &mut AdminClient) -> Result<Answer> {
     Ok(Answer::value(document, time, explanation))
 }
 
-/// Creates a join token. With `replaces`, the new node replaces that node.
-async fn token(node: &mut AdminClient, valid_seconds: u64, replaces: Option<u64>) -> Result<Answer> {
-    let request = CreateJoinTokenRequest { valid_seconds, replaces: replaces.unwrap_or(0), nodes: 1 };
+async fn token(node: &mut AdminClient, request: CreateJoinTokenRequest) -> Result<Answer> {
+    let valid_seconds = request.valid_seconds;
+    let place = match &request {
+        CreateJoinTokenRequest { replaces: id @ 1.., .. } => format!(", in the place of node {id}"),
+        CreateJoinTokenRequest { site, .. } if !site.is_empty() => format!(" to site {site}"),
+        CreateJoinTokenRequest { read_replica: true, .. } => " as a read replica".to_owned(),
+        _ => String::new(),
+    };
     let made = node.create_join_token(request).await.map_err(refused)?.into_inner();
-    let place = replaces.map(|id| format!(", in the place of node {id}")).unwrap_or_default();
     let explanation = format!("This token admits one empty node{place}. It is good for {valid_seconds} s.");
     Ok(Answer::value(json!({ "token": made.token, "expires_at_ms": made.expires_at }), &made.token, explanation))
 }

@@ -2,6 +2,7 @@
 
 mod mistakes;
 mod peers;
+mod replicas;
 mod spare;
 mod table;
 
@@ -52,7 +53,7 @@ pub struct NodeStatus {
     pub warning: Option<String>,
     /// `empty`, `starting`, `member`, `draining`, `quarantined` or `sealed`.
     pub phase: Option<String>,
-    /// `leader`, `follower`, `candidate` or `learner`.
+    /// `leader`, `follower`, `candidate`, `learner`, `replica` or `standby`.
     pub role: Option<String>,
     pub term: Option<u64>,
     pub leader: Option<u64>,
@@ -74,6 +75,8 @@ pub struct NodeStatus {
     pub failures_survivable: Option<u64>,
     /// Voters that do not answer the leader.
     pub dead_voters: Vec<DeadVoter>,
+    /// Read replicas and standby nodes, as the leader sees them.
+    pub read_replicas: Vec<replicas::ReadReplica>,
     /// The members of the cluster, as far as this node knows.
     pub members: Vec<MemberStatus>,
     /// Nodes that were admitted, and that the leader has not reached yet.
@@ -122,7 +125,7 @@ pub struct LastBackup {
 }
 
 /// A member of the cluster, running or not.
-#[derive(Debug, Clone, PartialEq, Eq, Serialize)]
+#[derive(Debug, Clone, Default, PartialEq, Eq, Serialize)]
 pub struct MemberStatus {
     pub id: u64,
     pub name: String,
@@ -130,6 +133,9 @@ pub struct MemberStatus {
     /// Its address for peers.
     pub peers: String,
     pub voter: bool,
+    pub site: String,
+    /// `replica` or `standby`, if it is not meant to vote.
+    pub role: Option<String>,
 }
 
 /// A voter that does not answer the leader.
@@ -264,6 +270,8 @@ fn with_membership(status: NodeStatus, membership: Membership) -> NodeStatus {
         zone: member.zone,
         peers: member.peer_address,
         voter: member.voter,
+        site: member.site,
+        role: Some(member.role).filter(|role| !role.is_empty()),
     };
     let dead = |dead: node::v1::DeadVoter| DeadVoter {
         id: dead.node_id,
@@ -274,6 +282,7 @@ fn with_membership(status: NodeStatus, membership: Membership) -> NodeStatus {
     let voters = membership.voters.as_ref();
     NodeStatus {
         failures_survivable: voters.map(|voters| voters.failures_survivable),
+        read_replicas: voters.iter().flat_map(|voters| &voters.replicas).map(replicas::ReadReplica::from).collect(),
         dead_voters: membership.voters.map(|voters| voters.dead).unwrap_or_default().into_iter().map(dead).collect(),
         id: Some(membership.node_id),
         role: Some(membership.role),

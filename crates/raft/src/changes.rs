@@ -53,6 +53,7 @@ mod tests {
             leader: None,
             members: Default::default(),
             voters: Default::default(),
+            membership: None,
             quorums: Vec::new(),
         };
         let (applied, progress) = watch::channel(Progress::default());

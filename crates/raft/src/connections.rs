@@ -1,8 +1,10 @@
 //! Connections to peers. They open on first use, stay open, and reopen after a pause when they break.
 
 use crate::clocks::Clocks;
-use crate::consensus::DiskHistory;
+use crate::consensus::{DiskHistory, Exposed};
 use crate::disk_space::DiskSpaces;
+use crate::exchange::Streams;
+use crate::learners::CutOff;
 use crate::limits::{CONNECT_TIME_MAX, LATE_ANSWERS_MAX, MESSAGE_BYTES_MAX, RECONNECT_PAUSE};
 use crate::wire::raft_peer_client::RaftPeerClient;
 use crate::{ClusterId, Config, Connection, Incarnation, Member, PeerName, Transport, wire};
@@ -54,6 +56,10 @@ pub(crate) struct PeerConnections {
     pub(crate) disk_history: Arc<DiskHistory>,
     /// Free disk space of this node and its peers.
     pub(crate) disk_spaces: Arc<DiskSpaces>,
+    /// What this node has let others see of its log.
+    pub(crate) exposed: Arc<Exposed>,
+    pub(crate) cut_off: CutOff,
+    pub(crate) streams: Streams,
     channels: Mutex<BTreeMap<(u64, String, ConnectionKind), Channel>>,
     /// Members that have moved: the address in the membership, and the one at which they were found.
     moved: Mutex<BTreeMap<u64, (String, String)>>,
@@ -73,6 +79,9 @@ impl PeerConnections {
             clocks,
             disk_history: Arc::default(),
             disk_spaces: Arc::default(),
+            exposed: Arc::default(),
+            cut_off: CutOff::default(),
+            streams: Streams::default(),
             channels: Mutex::default(),
             moved: Mutex::default(),
             runtime: Handle::current(),
@@ -115,11 +124,13 @@ impl PeerConnections {
             .lock()
             .unwrap_or_else(PoisonError::into_inner)
             .insert(member.node_id, (member.peer_addr.clone(), address));
+        self.streams.close();
     }
 
     /// Drops every connection. Each closes after its last call.
     pub(crate) fn forget(&self) {
         self.channels.lock().unwrap_or_else(PoisonError::into_inner).clear();
+        self.streams.close();
     }
 
     /// Opens the connections that this node would need as the leader, so that a new leader does not wait for them.

@@ -1,9 +1,10 @@
 //! Forwards proposals to the leader in batches. Proposals that arrive during a call go into the next one.
 
+use crate::Role;
 use crate::connections::{ConnectionKind, PeerConnections, cause};
 use crate::consensus::Consensus;
 use crate::limits::{FORWARD_BYTES_MAX, FORWARD_PROPOSALS_MAX, FORWARDS_MAX, PROPOSE_TIME_MAX};
-use crate::wire::{self, propose_result::Result as R};
+use crate::wire::{self, exchange_request::Call, exchange_response::Reply, propose_result::Result as R};
 use std::sync::{Arc, Mutex, MutexGuard, PoisonError};
 use tokio::runtime::Handle;
 use tokio::sync::oneshot;
@@ -85,9 +86,9 @@ impl Forwarder {
     /// Makes one call. An error is the result of every proposal.
     async fn send(&self, proposals: Vec<Vec<u8>>) -> Result<Vec<wire::ProposeResult>, R> {
         let mut observed = self.consensus.observed();
-        let (term, leader) = {
+        let (role, term, leader) = {
             let now = observed.borrow_and_update();
-            (now.term, now.leader.and_then(|id| now.members.get(&id)).cloned())
+            (now.role, now.term, now.leader.and_then(|id| now.members.get(&id)).cloned())
         };
         let Some(leader) = leader.filter(|leader| leader.node_id != self.connections.me.0) else {
             return Err(R::NotAccepted(true));
@@ -96,12 +97,22 @@ impl Forwarder {
         metrics::histogram!("lockstep_raft_forwarded_per_call").record(proposals.len() as f64);
         let request = wire::ProposeRequest { header: Some(self.connections.header(id)), proposals };
         faults::point("raft.propose.forwarding");
-        let mut client = self.connections.client(&leader, ConnectionKind::Log);
+        let proposing = self.connections.exchange(&leader, ConnectionKind::Log, Call::Propose(request));
+        let proposing = async {
+            let reply = proposing.await?;
+            // What a standby node has acknowledged must survive the loss of the voters.
+            if let (Reply::Propose(response), Role::Learner) = (&reply, role) {
+                let applied =
+                    self.consensus.progress().wait_for(|now| now.applied >= Some(response.applied)).await.map(drop);
+                applied.map_err(|_| tonic::Status::aborted("the consensus has stopped"))?;
+            }
+            Ok(reply)
+        };
         tokio::select! {
-            answer = timeout(PROPOSE_TIME_MAX, client.propose(request)) => match answer {
-                Ok(Ok(response)) => Ok(response.into_inner().results),
+            answer = timeout(PROPOSE_TIME_MAX, proposing) => match answer {
+                Ok(Ok(Reply::Propose(response))) => Ok(response.results),
                 Ok(Err(status)) if never_arrived(&status) => Err(R::NotAccepted(true)),
-                Ok(Err(_)) | Err(_) => Err(R::Unknown(true)),
+                Ok(_) | Err(_) => Err(R::Unknown(true)),
             },
             // The leader has changed. The caller retries at the new one.
             _ = observed.wait_for(|now| now.term != term || now.leader != Some(id)) => Err(R::Unknown(true)),

@@ -66,6 +66,7 @@ mod tests {
             leader: Some(leader),
             members: Default::default(),
             voters: Default::default(),
+            membership: None,
             quorums: Vec::new(),
         }
     }

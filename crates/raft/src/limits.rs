@@ -60,6 +60,12 @@ pub const SNAPSHOT_INSTALL_TIME_MAX: Duration = Duration::from_secs(120);
 /// Time of one read round. A healthy one takes one or two round trips.
 pub const READ_ROUND_TIME_MAX: Duration = Duration::from_secs(1);
 
+/// A leader asks all voters to confirm a read if those that it asked first take this long. Zones are nearer than that.
+pub const CONFIRMATION_HEDGE: Duration = Duration::from_millis(10);
+
+/// A peer that has no streams gets single calls for this long. It may have been upgraded by then.
+pub const SINGLE_CALLS_TIME: Duration = Duration::from_secs(10);
+
 /// Minimum timeout of a call to a peer. openraft gives a heartbeat its interval, 100 ms, and a vote 150 ms. Between distant
 /// zones, every answer would come too late. The next heartbeat waits for this one to be answered or to time out. So the timeout
 /// must be shorter than the minimum election timeout of 450 ms: a follower whose answers are lost still gets heartbeats in time.
@@ -109,8 +115,8 @@ pub const SLOW_DISK_LOOKS: u32 = 4;
 /// Minimum time between two handovers because of a slow disk: if all disks are slow, the lead would only move in circles.
 pub const SLOW_DISK_PAUSE: Duration = Duration::from_secs(30);
 
-/// Connections of members at once. Each member has a few.
-pub const CONNECTIONS_MAX: usize = 256;
+/// Connections of members at once. Each member has a few, and there may be dozens of read replicas.
+pub const CONNECTIONS_MAX: usize = 512;
 
 /// TLS handshakes at once, each of which holds some tens of kilobytes. A member's takes milliseconds.
 pub const HANDSHAKES_MAX: usize = 256;

@@ -144,6 +144,14 @@ impl Node {
         Box::pin(self.consensus.replace(new, old, CHANGE_TIME_MAX))
     }
 
+    /// Makes these members the voters, in one membership change. Former voters stay as learners. On the leader.
+    ///
+    /// # Errors
+    /// As [`Node::add_learner`].
+    pub fn set_voters(&self, voters: BTreeSet<NodeId>) -> BoxFuture<'_, Result<(), ManageError>> {
+        Box::pin(self.consensus.set_voters(voters.into_iter().map(|id| id.0).collect(), CHANGE_TIME_MAX))
+    }
+
     /// Waits until a member has caught up. On the leader.
     ///
     /// # Errors
@@ -368,9 +376,12 @@ async fn maintain(node: Weak<Node>, stop: CancellationToken) {
             running.hand_over_if_clock_is_off().await;
             running.hand_over_if_disk_is_full().await;
             running.hand_over_if_disk_is_slow().await;
+            running.cut_off_slow_learners();
             HANDOVER_CHECK_INTERVAL
         } else {
             running.consensus.syncs().forget();
+            // An open stream is pinged, also if it is never used again.
+            running.connections.streams.close();
             running.keep_links_open()
         };
         drop(running);

@@ -165,7 +165,7 @@ impl Node {
         let results = join_all(envelopes.iter().map(|envelope| self.accept(envelope))).await;
         faults::point("raft.propose.forwarded_answer");
         let results = results.into_iter().map(|result| wire::ProposeResult { result: Some(to_result(result)) });
-        Ok(wire::ProposeResponse { results: results.collect() })
+        Ok(wire::ProposeResponse { results: results.collect(), applied: self.consensus.applied().unwrap_or(0) })
     }
 }
 

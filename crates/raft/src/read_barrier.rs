@@ -1,10 +1,12 @@
 //! The read barrier: asks for the leader's read index in shared rounds, then waits until this node has applied it.
 
 use crate::connections::{ConnectionKind, PeerConnections};
-use crate::consensus::{Consensus, LeaderId, NotLeading};
+use crate::consensus::{Consensus, NotLeading};
 use crate::leader_wait::LeaderWait;
 use crate::limits::READ_ROUND_TIME_MAX;
 use crate::rounds::Rounds;
+use crate::wire::exchange_request::Call;
+use crate::wire::exchange_response::Reply;
 use crate::{Node, Role, wire};
 use state_machine::{NodeId, Unavailable};
 use std::sync::Arc;
@@ -48,21 +50,20 @@ async fn ask(consensus: &Consensus, connections: &PeerConnections) -> Result<u64
         };
     };
     let voted_for = match faults::planted(faults::Bug::LaggingTerm) {
-        false => consensus.voted_for().map(|id| wire::LeaderId { term: id.term, node: id.node_id }),
+        false => consensus.voted_for(),
         true => Some(wire::LeaderId { term, node: leader.node_id }),
     };
     let header = Some(connections.header(leader.node_id));
     let request = wire::ReadIndexRequest { header, voted_for, traceparent: telemetry::context() };
-    let mut client = connections.client(&leader, ConnectionKind::Control);
-    // Boxed, because a leader's round would have room for this call, too.
-    let asking = Box::pin(client.read_index(request));
     let answer = tokio::select! {
-        answer = asking => answer.map_err(|_| NotLeading)?.into_inner(),
+        answer = connections.exchange(&leader, ConnectionKind::Control, Call::ReadIndex(request)) => answer,
         // The answer of a deposed leader would still be valid, but may never arrive.
         _ = observed.wait_for(|now| now.term != term || now.leader != Some(leader.node_id)) => return Err(NotLeading),
     };
-    match answer.result {
-        Some(wire::read_index_response::Result::Index(index)) => Ok(index),
+    match answer {
+        Ok(Reply::ReadIndex(wire::ReadIndexResponse {
+            result: Some(wire::read_index_response::Result::Index(index)),
+        })) => Ok(index),
         _ => Err(NotLeading),
     }
 }
@@ -71,9 +72,7 @@ impl Node {
     /// Answers a peer that asks for the read index; `None` if this node does not lead. If the vote of the peer does not confirm
     /// the lead, a round of this node does.
     pub(crate) async fn read_index_for(&self, peer: NodeId, voted_for: Option<wire::LeaderId>) -> Option<u64> {
-        if let Some(wire::LeaderId { term, node: node_id }) = voted_for
-            && let Some(index) = self.consensus.read_index_for(peer.0, LeaderId { term, node_id }).await
-        {
+        if let Some(index) = self.consensus.read_index_for(peer.0, voted_for) {
             return Some(index);
         }
         let leads = self.consensus.observed().borrow().role == Role::Leader;
@@ -91,6 +90,9 @@ impl Node {
             return Ok(());
         }
         let deadline = Instant::now() + self.config.leader_wait_max;
+        if let Some(index) = self.consensus.read_index_alone() {
+            return self.applied_by(index, deadline).await;
+        }
         let mut leader_wait = LeaderWait::new(&self.waiting, self.consensus.observed(), deadline);
         loop {
             if self.is_initialized()
@@ -104,6 +106,9 @@ impl Node {
     }
 
     async fn applied_by(&self, index: u64, deadline: Instant) -> Result<(), Unavailable> {
+        if self.consensus.applied() >= Some(index) {
+            return Ok(());
+        }
         let mut progress = self.consensus.progress();
         let applied = timeout_at(deadline, progress.wait_for(|now| now.applied >= Some(index))).await;
         match applied {

@@ -2,9 +2,12 @@
 
 use crate::authorize::CallKind;
 use crate::limits::MESSAGE_BYTES_MAX;
+use crate::wire::exchange_request::Call;
+use crate::wire::exchange_response::Reply;
 use crate::wire::raft_peer_server::{RaftPeer, RaftPeerServer};
 use crate::{Caller, Node, NodeSlot, wire};
 use futures::StreamExt as _;
+use futures::stream::BoxStream;
 use state_machine::NodeId;
 use std::sync::Arc;
 use std::time::Duration;
@@ -43,15 +46,76 @@ impl PeerService {
     }
 }
 
+/// The calls that come alone or on a stream.
+impl Node {
+    async fn serve(&self, caller: Option<&Caller>, call: Call) -> Result<Reply, Status> {
+        Ok(match call {
+            Call::Append(request) => Reply::Append(self.serve_append(caller, request).await?),
+            Call::ReadIndex(request) => Reply::ReadIndex(self.serve_read_index(caller, request).await?),
+            Call::Propose(request) => Reply::Propose(self.serve_propose(caller, request).await?),
+            Call::GetVote(request) => {
+                self.authorize(caller, request.header.as_ref(), CallKind::Consensus)?;
+                Reply::GetVote(wire::GetVoteResponse { voted_for: self.consensus.voted_for() })
+            }
+        })
+    }
+
+    async fn serve_append(
+        &self,
+        caller: Option<&Caller>,
+        request: wire::AppendRequest,
+    ) -> Result<wire::AppendResponse, Status> {
+        let from = self.authorize(caller, request.header.as_ref(), CallKind::Consensus)?;
+        let clock = request.header.as_ref().map_or(0, |header| header.clock);
+        self.connections.clocks.hear(from.0, clock, Duration::ZERO);
+        self.consensus.append(request).await
+    }
+
+    async fn serve_propose(
+        &self,
+        caller: Option<&Caller>,
+        request: wire::ProposeRequest,
+    ) -> Result<wire::ProposeResponse, Status> {
+        let from = self.authorize(caller, request.header.as_ref(), CallKind::Service)?;
+        self.accept_forwarded(from, &request.proposals).await
+    }
+
+    async fn serve_read_index(
+        &self,
+        caller: Option<&Caller>,
+        request: wire::ReadIndexRequest,
+    ) -> Result<wire::ReadIndexResponse, Status> {
+        use wire::read_index_response::Result as R;
+        let from = self.authorize(caller, request.header.as_ref(), CallKind::Service)?;
+        let span = telemetry::below(&request.traceparent, || telemetry::span!("read index"));
+        let index = self.read_index_for(from, request.voted_for).instrument(span).await;
+        faults::point("raft.read.answering");
+        Ok(wire::ReadIndexResponse { result: Some(index.map_or(R::NotLeading(true), R::Index)) })
+    }
+}
+
 #[tonic::async_trait]
 impl RaftPeer for PeerService {
     type AppendStreamStream = ReceiverStream<Result<wire::AppendResponse, Status>>;
 
+    type ExchangeStream = BoxStream<'static, Result<wire::ExchangeResponse, Status>>;
+
+    async fn exchange(&self, request: Request<Streaming<wire::ExchangeRequest>>) -> Answer<Self::ExchangeStream> {
+        let parties = Arc::new((Arc::clone(self.node()?), request.extensions().get::<Caller>().cloned()));
+        let replies = request.into_inner().then(move |request| {
+            let parties = Arc::clone(&parties);
+            async move {
+                let (node, caller) = &*parties;
+                let call = request?.call.ok_or_else(|| Status::invalid_argument("an unknown call"))?;
+                Ok(wire::ExchangeResponse { reply: Some(node.serve(caller.as_ref(), call).await?) })
+            }
+        });
+        Ok(Response::new(replies.boxed()))
+    }
+
     async fn append(&self, request: Request<wire::AppendRequest>) -> Answer<wire::AppendResponse> {
-        let (node, from, request) = self.authorize(request, |r| r.header.as_ref(), CallKind::Consensus)?;
-        let clock = request.header.as_ref().map_or(0, |header| header.clock);
-        node.connections.clocks.hear(from.0, clock, Duration::ZERO);
-        Ok(Response::new(node.consensus.append(request).await?))
+        let (_, extensions, request) = request.into_parts();
+        self.node()?.serve_append(extensions.get(), request).await.map(Response::new)
     }
 
     async fn append_stream(
@@ -97,18 +161,13 @@ impl RaftPeer for PeerService {
     }
 
     async fn propose(&self, request: Request<wire::ProposeRequest>) -> Answer<wire::ProposeResponse> {
-        let (node, from, request) = self.authorize(request, |r| r.header.as_ref(), CallKind::Service)?;
-        Ok(Response::new(node.accept_forwarded(from, &request.proposals).await?))
+        let (_, extensions, request) = request.into_parts();
+        self.node()?.serve_propose(extensions.get(), request).await.map(Response::new)
     }
 
     async fn read_index(&self, request: Request<wire::ReadIndexRequest>) -> Answer<wire::ReadIndexResponse> {
-        use wire::read_index_response::Result as R;
-        let (node, from, request) = self.authorize(request, |r| r.header.as_ref(), CallKind::Service)?;
-        let span = telemetry::below(&request.traceparent, || telemetry::span!("read index"));
-        let index = node.read_index_for(from, request.voted_for).instrument(span).await;
-        faults::point("raft.read.answering");
-        let result = index.map_or(R::NotLeading(true), R::Index);
-        Ok(Response::new(wire::ReadIndexResponse { result: Some(result) }))
+        let (_, extensions, request) = request.into_parts();
+        self.node()?.serve_read_index(extensions.get(), request).await.map(Response::new)
     }
 
     async fn recall(&self, request: Request<wire::RecallRequest>) -> Answer<wire::RecallResponse> {

@@ -59,6 +59,23 @@ pub enum Task {
         /// The token's validity in seconds, at most a week.
         #[arg(long, default_value_t = 3600, value_parser = clap::value_parser!(u64).range(1..=604_800))]
         valid_seconds: u64,
+        /// The node serves every call, and does not vote.
+        #[arg(long)]
+        read_replica: bool,
+        /// The node's site. Outside the active one, it is a standby: a read replica that votes once its site is active. The first
+        /// site's name is main.
+        #[arg(long, value_parser = clap::builder::NonEmptyStringValueParser::new())]
+        site: Option<String>,
+    },
+    /// Makes a read replica a voter.
+    Promote {
+        /// The id of the node.
+        id: u64,
+    },
+    /// Moves the cluster to its standby site, as planned or after a loss.
+    Site {
+        #[command(subcommand)]
+        task: SiteTask,
     },
     /// Creates a token for a new node that replaces another node, dead or alive. It does so when it has caught up.
     Replace {
@@ -309,6 +326,23 @@ pub enum CredentialTask {
         /// The access key's id.
         access_key_id: String,
     },
+}
+
+#[derive(Subcommand)]
+pub enum SiteTask {
+    /// Makes the standby site the active one, and the active one the standby. Loses nothing.
+    Switchover {
+        /// The name of the site that becomes active.
+        site: String,
+    },
+    /// Continues the cluster at this node's site, after the loss of the active one. Shows first what may be lost, and asks.
+    Promote {
+        /// Does not ask.
+        #[arg(short, long)]
+        yes: bool,
+    },
+    /// Checks everything that a promotion needs, and changes nothing. Exits with code 3 if it would fail.
+    Drill,
 }
 
 #[derive(Subcommand)]

@@ -101,7 +101,7 @@ fn described(backup: &Backup) -> Value {
 }
 
 /// Formats a time by RFC 3339.
-fn time(millis: u64) -> String {
+pub(super) fn time(millis: u64) -> String {
     i64::try_from(millis)
         .ok()
         .and_then(|millis| jiff::Timestamp::from_millisecond(millis).ok())

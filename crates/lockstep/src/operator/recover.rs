@@ -64,7 +64,7 @@ fn describe(plan: &RecoveryPlan) -> String {
 }
 
 /// Waits until the new incarnation answers clients. Returns the cluster's id and the node's.
-async fn wait_ready(socket: &Path, incarnation: &str) -> Result<(String, u64)> {
+pub(super) async fn wait_ready(socket: &Path, incarnation: &str) -> Result<(String, u64)> {
     let deadline = Instant::now() + RECOVERS_WITHIN;
     loop {
         sleep(LOOKS_EVERY).await;
@@ -81,7 +81,7 @@ async fn wait_ready(socket: &Path, incarnation: &str) -> Result<(String, u64)> {
             _ if Instant::now() < deadline && !is_sealed => {}
             _ => {
                 let reason = status.as_ref().map_or("it does not answer", |status| status.reason.as_str());
-                bail!("the recovery has begun, but the node is not ready yet: {reason}. Its log has more");
+                bail!("the new incarnation has begun, but the node is not ready yet: {reason}. Its log has more");
             }
         }
     }

@@ -64,6 +64,7 @@ mod tests {
             zone: zone.to_string(),
             peers: String::new(),
             voter: true,
+            ..MemberStatus::default()
         };
         for (zones, is_crowded) in
             [("a", false), ("aa", false), ("abc", false), ("aac", true), ("aabc", true), ("aabbc", false)]

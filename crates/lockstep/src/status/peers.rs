@@ -40,6 +40,7 @@ fn row(member: &MemberStatus, own: &NodeStatus, answers: Result<&[PeerStatus], &
         zone: member.zone.clone(),
         region: own.region.clone(),
         id: Some(member.id),
+        role: member.role.clone(),
         health: "no answer".to_owned(),
         reason: Some(reason),
         ..NodeStatus::default()
@@ -59,6 +60,7 @@ mod tests {
             zone: "z".to_owned(),
             peers: "h:1".to_owned(),
             voter: true,
+            ..MemberStatus::default()
         };
         let own = NodeStatus { name: "zone-1".to_owned(), id: Some(1), ..NodeStatus::default() };
         let answered = StatusResponse { name: "zone-2".to_owned(), ready: true, pid: 7, ..StatusResponse::default() };

@@ -35,6 +35,7 @@ mod tests {
             zone: "z".into(),
             peers: "h:1".into(),
             voter,
+            ..MemberStatus::default()
         };
         let says = NodeStatus {
             id: Some(1),

@@ -1,6 +1,6 @@
 //! The status of nodes as a table, and the number of failures that each cluster survives.
 
-use super::{LastBackup, MemberStatus, NodeStatus, OtherRegion, mistakes};
+use super::{LastBackup, MemberStatus, NodeStatus, OtherRegion, mistakes, replicas};
 use crate::output::table;
 use std::collections::BTreeSet;
 
@@ -69,6 +69,9 @@ pub fn summary(nodes: &[NodeStatus]) -> Vec<String> {
             Some(_) if !has_majority_without(dead + full) => {
                 format!("{cluster} takes no changes. Make room on the full disks.")
             }
+            None if !has_majority_without(silent) && says.role.as_deref() == Some("standby") => format!(
+                "{cluster} has no majority that this node reaches. If the active site is lost, see `lockstep operator site promote --help`."
+            ),
             None if !has_majority_without(silent) => format!(
                 "{cluster} has no majority that this node reaches. If the other nodes are lost, see `lockstep operator recover --help`."
             ),
@@ -88,7 +91,10 @@ pub fn summary(nodes: &[NodeStatus]) -> Vec<String> {
             lines.push(SILENT.to_owned());
         }
         lines.extend(mistakes(&of_region));
-        lines.extend(says.admitted.iter().map(unreached));
+        lines.extend(
+            says.admitted.iter().filter(|node| says.read_replicas.iter().all(|one| one.id != node.id)).map(unreached),
+        );
+        lines.extend(replicas::lines(says));
         lines.extend(says.other_regions.iter().map(behind));
         if let Some(left @ 1..) = says.records_to_reseal {
             lines.push(format!("Records under older epochs of the keyring, which the leader seals anew: {left}."));
@@ -177,7 +183,14 @@ mod tests {
         assert_eq!(summary(&[removed]), [advice]);
         let full = NodeStatus { voters: Some(3), disk_full: true, ..node(1, Some(0), &[]) };
         assert!(summary(&[full.clone(), full])[0].starts_with("The cluster takes no changes"));
-        let hidden = MemberStatus { id: 7, name: "n".into(), zone: "z".into(), peers: "h:1".into(), voter: false };
+        let hidden = MemberStatus {
+            id: 7,
+            name: "n".into(),
+            zone: "z".into(),
+            peers: "h:1".into(),
+            voter: false,
+            ..MemberStatus::default()
+        };
         let admitting = NodeStatus { admitted: vec![hidden], ..node(1, Some(2), &[]) };
         assert!(summary(&[admitting])[1].starts_with("Admitted, and not reached by the leader: node 7 n at h:1."));
         let resealing = NodeStatus { records_to_reseal: Some(7), ..node(1, Some(2), &[]) };
@@ -203,8 +216,14 @@ mod tests {
             "c lacks 2 changes, the oldest made 61 s ago. It does not answer: h:1: refused.",
         ];
         assert_eq!(shown[1..], expected);
-        let voter =
-            |id| MemberStatus { id, name: "n".into(), zone: format!("z{id}"), peers: "h:1".into(), voter: true };
+        let voter = |id| MemberStatus {
+            id,
+            name: "n".into(),
+            zone: format!("z{id}"),
+            peers: "h:1".into(),
+            voter: true,
+            ..MemberStatus::default()
+        };
         let alone = NodeStatus { voters: Some(3), members: (1..=3).map(voter).collect(), ..node(1, None, &[]) };
         let silent = |id| NodeStatus { id: Some(id), region: Some("r".into()), ..NodeStatus::default() };
         let shown = summary(&[alone, silent(2), silent(3)]);

@@ -105,6 +105,24 @@ pub const JOIN_TOKEN_VALID_DEFAULT: Duration = Duration::from_secs(3_600);
 pub const JOIN_TOKEN_VALID_MAX: Duration = Duration::from_secs(7 * 24 * 3_600);
 /// Nodes that one join token may admit: a cluster of seven, but for its first node.
 pub const JOIN_TOKEN_NODES_MAX: u32 = 6;
+/// Addresses of members in a join token, unless there are more voters.
+pub const JOIN_TOKEN_PEERS: usize = 7;
+/// Nodes without a vote. Each has a few connections to every other node.
+pub const READ_REPLICAS_MAX: u32 = 64;
+/// Nodes of the standby site that vote once it is active. Further ones are read replicas.
+pub const STANDBY_NODES_MAX: usize = 5;
+/// Length of a site's name.
+pub const SITE_NAME_BYTES_MAX: usize = 63;
+/// Time for a connection to a node of another site and one call: four round trips.
+pub const SITE_PROBE_TIMEOUT: Duration = Duration::from_millis(1_500);
+/// Time for a standby node to try its disk and to reach the others.
+pub const STANDBY_ANSWER_TIMEOUT: Duration = Duration::from_secs(4);
+/// A leader asks a standby node that it has not heard for this long whether it was promoted.
+pub const STANDBY_SILENCE_MAX: Duration = Duration::from_millis(400);
+/// Time for a switchover, or for a promoted node to get its vote.
+pub const SWITCHOVER_TIMEOUT: Duration = Duration::from_secs(60);
+/// Time for the response to the call that has made a node restart.
+pub const RESTART_PAUSE: Duration = Duration::from_millis(100);
 /// A joining node's clock may differ from the cluster's by this much. A leader whose clock differs by more hands over.
 pub const CLOCK_DIFFERENCE_MAX: Duration = Duration::from_secs(2);
 /// Length of a join token's text, in bytes: enough for many dozens of peers.

@@ -15,6 +15,8 @@ pub(crate) enum Problem {
     ClusterCa,
     /// Another cluster was restored or recovered from this one.
     Superseded,
+    /// The node has kept writes that a promoted standby site lacks.
+    LostWrites,
     /// The bucket lacks backups.
     BackupMissing,
     /// The bucket of backups keeps previous versions of their keys.
@@ -37,6 +39,7 @@ impl Problem {
         Self::ClusterTime,
         Self::ClusterCa,
         Self::Superseded,
+        Self::LostWrites,
         Self::BackupMissing,
         Self::BackupVersioned,
         Self::Seal,
@@ -53,6 +56,7 @@ impl Problem {
             Self::ClusterTime => "cluster_time",
             Self::ClusterCa => "cluster_ca",
             Self::Superseded => "superseded",
+            Self::LostWrites => "lost_writes",
             Self::BackupMissing => "backup_missing",
             Self::BackupVersioned => "backup_versioned",
             Self::Seal => "seal",

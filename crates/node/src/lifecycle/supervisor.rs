@@ -8,7 +8,7 @@ use crate::base::messages::v1::ListBackupsResponse;
 use crate::base::messages::v1::{
     GiveShareResponse, InitResponse, JoinResponse, ListSealsResponse, OtherRegion, Phase, RebuildResponse,
     RecoveryPlan, RestoreResourcesRequest, RestoreResourcesResponse, RestoreSnapshotRequest, RestoreSnapshotResponse,
-    StatusResponse, restore_resources_request::Resource,
+    StatusResponse, Succession, restore_resources_request::Resource,
 };
 use crate::base::problems::{Found, Problem};
 use crate::base::{limits, log_writer};
@@ -20,7 +20,7 @@ use crate::lifecycle::start::local_state::LocalState;
 use crate::lifecycle::start::rebuild::{REBUILD, REPLACE_INSTEAD, rebuild, resume};
 use crate::lifecycle::start::recovery;
 use crate::lifecycle::start::restore::{RestoreOptions, pump, restore};
-use crate::lifecycle::start::{background, formats, member, migration};
+use crate::lifecycle::start::{background, formats, member, migration, succession};
 use crate::state::clone_check;
 use crate::state::disk::quarantine::Finding;
 use crate::state::disk::space::{self, Space};
@@ -28,6 +28,7 @@ use crate::state::keys::identity::Identity;
 use crate::state::keys::seal::{self, GivenShares};
 use crate::state::member::Member;
 use crate::state::progress::Stages;
+use crate::state::succession::Next;
 use crate::state::{disk::quarantine, soft_policies};
 use crate::tasks::audit_upkeep::deliver;
 use crate::tasks::backup::{self, Moments, RestoreLog, SnapshotFile, Wanted};
@@ -61,7 +62,7 @@ pub(crate) struct Supervisor {
     /// Why the folder's member does not run.
     start_failure: std::sync::Mutex<Option<StartFailure>>,
     /// The shares that people gave to unseal the node.
-    shares: GivenShares,
+    pub(crate) shares: GivenShares,
     /// Those of a restore to the empty node.
     stages: Stages,
     /// Held by a bootstrap, join, restore or restart: one runs at a time.
@@ -80,6 +81,8 @@ enum StartFailure {
     DiskFull,
     /// Until one of the node's seals opens its secrets.
     Sealed(String),
+    /// Until a node of the promoted site admits it.
+    Rejoining(String),
     /// Until the next start. Retries would take the original's place during its restart.
     Clone(String),
 }
@@ -90,14 +93,14 @@ impl StartFailure {
         match self {
             StartFailure::Quarantined(..) | StartFailure::Clone(_) => None,
             StartFailure::DiskFull => Some(limits::DISK_FULL_RETRY),
-            StartFailure::Sealed(_) => Some(limits::UNSEAL_RETRY),
+            StartFailure::Sealed(_) | StartFailure::Rejoining(_) => Some(limits::UNSEAL_RETRY),
         }
     }
 
     fn phase(&self) -> Phase {
         match self {
             StartFailure::Quarantined(..) => Phase::Quarantined,
-            StartFailure::DiskFull | StartFailure::Clone(_) => Phase::Starting,
+            StartFailure::DiskFull | StartFailure::Rejoining(_) | StartFailure::Clone(_) => Phase::Starting,
             StartFailure::Sealed(_) => Phase::Sealed,
         }
     }
@@ -106,7 +109,9 @@ impl StartFailure {
         match self {
             StartFailure::Quarantined(finding, advice) => format!("quarantined: {}. {advice}", finding.what),
             StartFailure::DiskFull => "the disk is full: the node starts when there is room".to_owned(),
-            StartFailure::Sealed(reason) | StartFailure::Clone(reason) => reason.clone(),
+            StartFailure::Sealed(reason) | StartFailure::Rejoining(reason) | StartFailure::Clone(reason) => {
+                reason.clone()
+            }
         }
     }
 }
@@ -249,15 +254,20 @@ impl Supervisor {
             self.set_start_failure(Some(StartFailure::DiskFull));
             return Ok(());
         }
-        if matches!(cause, NodeError::Sealed(_)) {
-            let reason = cause.to_string();
-            if self.start_failure().is_none_or(|former| former.reason() != reason) {
-                tracing::warn!("{reason}");
+        let failure = match cause {
+            NodeError::Sealed(_) => StartFailure::Sealed(cause.to_string()),
+            _ if matches!(crate::state::succession::read(self.folder.root()), Ok(Some((_, Next::Rejoin)))) => {
+                StartFailure::Rejoining(format!(
+                    "the standby site was promoted, and this node cannot rejoin yet: {cause}"
+                ))
             }
-            self.set_start_failure(Some(StartFailure::Sealed(reason)));
-            return Ok(());
+            _ => return Err(cause),
+        };
+        if self.start_failure().is_none_or(|former| former.reason() != failure.reason()) {
+            tracing::warn!("{}", failure.reason());
         }
-        Err(cause)
+        self.set_start_failure(Some(failure));
+        Ok(())
     }
 
     async fn retry_until_started(self: Arc<Self>) {
@@ -326,18 +336,8 @@ impl Supervisor {
             return Ok(()); // another attempt was faster
         }
         let recovers = recovery::decided(&self.folder)?;
-        let state = match quarantine::read(&self.folder)? {
-            None => match recovers {
-                None => LocalState::from_disk(&self.config(), &self.folder, identity, &self.shares).await?,
-                Some(incarnation) => {
-                    recovery::prepare(&self.config(), &self.folder, identity, incarnation, &self.shares).await?
-                }
-            },
-            Some(finding) if finding.is_of_rebuilt(identity.node) => {
-                resume(&self.config(), &self.folder, identity, &self.shares).await?
-            }
-            Some(finding) => return Err(NodeError::Quarantine(finding.what)),
-        };
+        let promoted = succession::pending(&self.folder, &identity)?;
+        let state = self.open_state(identity, recovers, promoted.as_ref()).await?;
         let fatal = quarantine::fatal(self.folder.root());
         let is_original = clone_check::check(&state.identity, &EngineView::new(state.engine.view(), &fatal));
         is_original.await?;
@@ -346,11 +346,17 @@ impl Supervisor {
         if recovers.is_some() && migration::is_pending(&member) {
             migration::run(&member).await;
         }
-        let is_removed = match recovers {
-            Some(_) => recovery::finish(&self.config(), &self.folder, &member).await.map(|()| false)?,
-            None => member.was_removed_while_away().await,
+        let (is_removed, is_fenced) = match (recovers, promoted) {
+            (Some(_), _) => (recovery::finish(&self.config(), &self.folder, &member).await.map(|()| false)?, false),
+            (None, Some((promotion, Next::Continue))) => {
+                (succession::finish(&self.folder, &member, promotion).await.map(|()| false)?, false)
+            }
+            (None, _) => {
+                let (is_removed, is_fenced) = tokio::join!(member.was_removed_while_away(), member.is_fenced());
+                (is_removed, is_fenced?)
+            }
         };
-        let is_excluded = is_removed || member.is_superseded(&self.config()).await;
+        let is_excluded = is_removed || is_fenced || member.is_superseded(&self.config()).await;
         if recovers.is_none() && !is_excluded && migration::is_pending(&member) {
             self.serve_after_migration(member, ports.clients);
             return Ok(());
@@ -364,6 +370,30 @@ impl Supervisor {
             member.node.shutdown().await;
         }
         Ok(())
+    }
+
+    /// Opens the data folder, after the steps that a recovery, a promotion or a rebuild has left for this start.
+    async fn open_state(
+        &self,
+        identity: Identity,
+        recovers: Option<Incarnation>,
+        promoted: Option<&(Succession, Next)>,
+    ) -> Result<LocalState, NodeError> {
+        let (config, folder, shares) = (&self.config(), &self.folder, &self.shares);
+        match (quarantine::read(folder)?, recovers, promoted) {
+            (Some(finding), ..) if finding.is_of_rebuilt(identity.node) => {
+                resume(config, folder, identity, shares).await
+            }
+            (_, _, Some((_, Next::Rejoin))) => {
+                rebuild(config, folder, Finding::new("the standby site was promoted"), shares).await
+            }
+            (Some(finding), ..) => Err(NodeError::Quarantine(finding.what)),
+            (None, Some(incarnation), _) => recovery::prepare(config, folder, identity, incarnation, shares).await,
+            (None, None, Some((promotion, Next::Continue))) => {
+                succession::prepare(config, folder, identity, promotion, shares).await
+            }
+            (None, None, _) => LocalState::from_disk(config, folder, identity, shares).await,
+        }
     }
 
     /// Reports what a recovery on this node keeps and loses.
@@ -601,6 +631,12 @@ impl Supervisor {
     fn adopt(&self, member: &Arc<Member>) {
         assert!(self.member.set(member.clone()).is_ok(), "one start at a time makes one member");
         self.shares.forget();
+        let (restart, stop) = (member.restart.clone(), self.stop.clone());
+        tokio::spawn(self.stop.clone().run_until_cancelled_owned(async move {
+            restart.cancelled().await;
+            tokio::time::sleep(limits::RESTART_PAUSE).await;
+            stop.cancel();
+        }));
         let this = self.me.clone();
         let _ = member.status.set(Box::new(move || this.upgrade().map(|supervisor| supervisor.status())));
     }

@@ -4,12 +4,14 @@
 //! alert has to name, with the days that AWS counts.
 
 mod catalogue;
+mod replicas;
 
 use crate::base::problems::Problem;
 use crate::base::{limits, log_writer, resources};
 use crate::lifecycle::host::Host;
 use crate::lifecycle::supervisor::Supervisor;
 use crate::process::hardening;
+use crate::state::peers::records;
 use crate::tasks::backup_catalogue;
 use crate::tasks::due_queue;
 use axum::Router;
@@ -169,7 +171,14 @@ fn measure_region(supervisor: &Supervisor, labels: Vec<Label>) {
     let gauge = |name: &'static str, value: f64| metrics::gauge!(name, labels.clone()).set(value);
     gauge("lockstep_raft_snapshot_index", status.snapshot.unwrap_or(0) as f64);
     gauge("lockstep_raft_voters", status.voters.len() as f64);
-    gauge("lockstep_raft_learners", status.learners.len() as f64);
+    let mut replicas = records::nodes(&member.node.local());
+    replicas.retain(|node| node.belongs() && !node.votes());
+    let waits = |learner: &&raft::Member| replicas.iter().all(|replica| replica.node_id != learner.node_id);
+    gauge("lockstep_raft_learners", status.learners.iter().filter(waits).count() as f64);
+    gauge("lockstep_read_replicas", replicas.len() as f64);
+    if labels.is_empty() {
+        replicas::measure(member.own_voters().unwrap_or_default().replicas);
+    }
     gauge("lockstep_keyring_version", member.keyring.held().map_or(0, |held| held.version) as f64);
     let needed = crate::state::keys::keyring::committed(&member.node.local()).map_or(0, |needed| needed.status.version);
     gauge("lockstep_keyring_committed_version", needed as f64);

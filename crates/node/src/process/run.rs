@@ -7,7 +7,9 @@ use crate::lifecycle::host::Host;
 use crate::lifecycle::ports;
 use crate::process::admin;
 use crate::{Config, NodeError, SystemClock};
-use std::path::Path;
+use crypto::RootSeal;
+use std::collections::BTreeMap;
+use std::path::{Path, PathBuf};
 use std::sync::Arc;
 use tokio::signal::unix::{Signal, SignalKind, signal};
 use tokio::time::{Instant, sleep};
@@ -32,10 +34,11 @@ pub async fn serve(
     let hang_up = signal(SignalKind::hangup());
     let mut hang_up = hang_up.map_err(|cause| NodeError::Refused(format!("failed to handle SIGHUP: {cause}")))?;
     let (mut started, mut ended_at) = (Some(started), None::<Instant>);
+    let mut open_seals = OpenSeals::new();
     loop {
         let life = stop.child_token();
         let started = || started.take().into_iter().for_each(|started| started());
-        let outcome = run(&mut config, (path, &mut hang_up), &life, started).await;
+        let outcome = run((&mut config, &mut open_seals), (path, &mut hang_up), &life, started).await;
         if stop.is_cancelled() {
             return outcome;
         }
@@ -51,8 +54,11 @@ pub async fn serve(
     }
 }
 
+/// The seals that stay open from one start to the next, by data folder.
+type OpenSeals = BTreeMap<PathBuf, Arc<RootSeal>>;
+
 async fn run(
-    config: &mut Config,
+    (config, open_seals): (&mut Config, &mut OpenSeals),
     (path, hang_up): (Option<&Path>, &mut Signal),
     stop: &CancellationToken,
     started: impl FnOnce() + Send,
@@ -62,11 +68,13 @@ async fn run(
     // Ends the host's tasks however this function returns.
     let _guard = host.ended.clone().drop_guard();
     for supervisor in host.supervisors() {
+        open_seals.get(supervisor.folder.root()).into_iter().for_each(|seal| supervisor.shares.keep_open(seal.clone()));
         admin::serve(&host, supervisor)?;
     }
     host.tasks.spawn(metrics::serve(host.clone(), listener, host.ended.clone()));
     let outcome = host.restart().await;
     if outcome.is_ok() {
+        open_seals.clear();
         started();
         while stop.run_until_cancelled(hang_up.recv()).await.is_some() {
             admin::record_hang_up(&host, &reload::reload(&host)).await;
@@ -74,6 +82,15 @@ async fn run(
         tracing::info!("stopping");
         // The next start needs the options that were reloaded, and the seals that were migrated.
         *config = host.config();
+        let members = host
+            .supervisors()
+            .into_iter()
+            .filter_map(|node| Some((node.folder.root().to_owned(), node.member()?.clone())));
+        open_seals.extend(
+            members
+                .filter(|(_, member)| member.restart.is_cancelled())
+                .map(|(folder, member)| (folder, member.seal.clone())),
+        );
     }
     host.end().await;
     outcome

@@ -3,17 +3,19 @@
 use crate::NodeError;
 use crate::base::config::Seals;
 use crate::base::limits;
-use crate::base::messages::v1::StatusResponse;
+use crate::base::messages::v1::{NodeRecord, StatusResponse, Succession};
 use crate::base::problems::Problems;
 use crate::state::audit::Audit;
 use crate::state::keys::identity::Identity;
 use crate::state::keys::keyring::Keyring;
 use crate::state::keys::own_identity::OwnIdentity;
+use crate::state::peers::dial::{Peer, dial};
 use crate::state::peers::leadership::hand_over;
 use crate::state::peers::member_keys::MemberKeys;
 use crate::state::peers::records;
 use crate::state::progress::Stages;
 use crate::state::recovery_claim::RecoveryClaim;
+use crate::state::succession;
 use crate::state::threads::Threads;
 use crate::state::trigger::Trigger;
 use access::Rates;
@@ -21,7 +23,7 @@ use crypto::{RootSeal, Vault};
 use iam::Iam;
 use kms::KeyCounts;
 use operation::Jobs;
-use raft::{ClusterId, DiskSpace, Fatal, Node, Role, SharedTls};
+use raft::{ClusterId, DiskSpace, Fatal, Node, PeerName, Role, SharedTls};
 use state_machine::trusted_time::{self, Hold};
 use state_machine::{Clock, Command, NodeId, Replica as _, RequestId, Timestamp, cluster, feature_level};
 use std::collections::BTreeSet;
@@ -29,7 +31,7 @@ use std::path::PathBuf;
 use std::sync::atomic::{AtomicBool, Ordering};
 use std::sync::{Arc, Mutex, OnceLock};
 use store::Engine;
-use tokio::sync::Notify;
+use tokio::sync::{Notify, SetOnce};
 use tokio_util::sync::CancellationToken;
 use tokio_util::task::TaskTracker;
 
@@ -77,8 +79,13 @@ pub(crate) struct Member {
     pub(crate) recovery: Arc<RecoveryClaim>,
     /// Set once a peer has reported this node's removal: a node that was away does not get the log entry that removes it.
     pub(crate) removal_reported: AtomicBool,
-    /// Set once the bucket has shown that another incarnation has replaced this one. With the advice for the operator.
+    /// Set once another incarnation has replaced this one. With the advice for the operator.
     pub(crate) superseded: OnceLock<String>,
+    /// The promotion that has ended this incarnation, once it is on disk. `fencing` is held until then.
+    pub(crate) succession: SetOnce<Succession>,
+    pub(crate) fencing: tokio::sync::Mutex<()>,
+    /// Cancelled when the node has to start anew, in the same process and with its seal open.
+    pub(crate) restart: CancellationToken,
     /// The times of the backups that the bucket lacks, as far as this node has found as the leader.
     pub(crate) missing_backups: Mutex<BTreeSet<u64>>,
     pub(crate) stop: CancellationToken,
@@ -174,16 +181,44 @@ impl Member {
         belongs.map(records::to_member).collect()
     }
 
+    /// The address at which this node calls another one.
+    pub(crate) fn address_of(&self, node: &NodeRecord) -> String {
+        let known = self.node.members().into_iter().find(|member| member.node_id == node.node_id);
+        known.map_or_else(|| node.peer_address.clone(), |member| member.peer_addr)
+    }
+
+    /// Connects to another node.
+    ///
+    /// # Errors
+    /// [`NodeError::Peer`]
+    pub(crate) async fn dial_node(&self, node: &NodeRecord) -> Result<Peer, NodeError> {
+        let name = PeerName { node: NodeId(node.node_id), cluster: self.cluster() };
+        dial(&self.address_of(node), &name.to_string(), self.client_tls()).await
+    }
+
+    /// The oldest epoch on this node's disk; `None` if there may be former copies of the keyring.
+    pub(crate) fn oldest_epoch_stored(&self) -> Option<u32> {
+        self.keyring.oldest_epoch_stored().filter(|_| succession::kept_files(&self.data_dir).is_empty())
+    }
+
+    /// Refuses work of a feature level that the cluster has not reached.
+    ///
+    /// # Errors
+    /// [`NodeError::Refused`]
+    pub(crate) fn require_level(&self, level: u32) -> Result<(), NodeError> {
+        if feature_level::of(&self.node.local()) >= level {
+            return Ok(());
+        }
+        let text = "this needs the present version on every node: finish the upgrade (lockstep operator upgrade plan)";
+        Err(NodeError::Refused(text.to_owned()))
+    }
+
     /// Proposes a command, and waits until it is applied.
     ///
     /// # Errors
     /// [`NodeError::Propose`], and [`NodeError::Refused`] when apply refuses.
     pub(crate) async fn propose<C: Command>(&self, command: C) -> Result<C::Reply, NodeError> {
-        if feature_level::of(&self.node.local()) < C::LEVEL {
-            let text =
-                "this needs the present version on every node: finish the upgrade (lockstep operator upgrade plan)";
-            return Err(NodeError::Refused(text.to_owned()));
-        }
+        self.require_level(C::LEVEL)?;
         let reply = state_machine::propose(&*self.node, RequestId(crypto::random_bytes()), vec![], command).await?;
         reply.map_err(|refused| NodeError::Refused(records::refused(&refused)))
     }

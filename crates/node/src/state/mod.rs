@@ -11,5 +11,6 @@ pub(crate) mod peers;
 pub(crate) mod progress;
 pub(crate) mod recovery_claim;
 pub(crate) mod soft_policies;
+pub(crate) mod succession;
 pub(crate) mod threads;
 pub(crate) mod trigger;

@@ -73,6 +73,11 @@ async fn describe(
             None => silent(record, "It is not known any longer.".to_owned()),
         })
         .collect();
+    for replica in voters.iter().flat_map(|voters| &voters.replicas) {
+        let id = replica.member.as_ref().map(|member| number(member.node_id));
+        // A replica does not know of the entries that it lacks.
+        nodes.iter_mut().filter(|node| node.node_id == id).for_each(|node| node.lag = Some(number(replica.lag)));
+    }
     nodes.sort_by(|a, b| (&a.zone, a.node_id).cmp(&(&b.zone, b.node_id)));
     let other_regions = own.other_regions.into_iter().map(|other| RegionLag {
         region: Some(other.region),
@@ -115,6 +120,7 @@ fn silent(record: MemberRecord, reason: String) -> ClusterNode {
         name: Some(record.name),
         zone: Some(record.zone),
         health: Some("NO_ANSWER".to_owned()),
+        role: Some(record.role).filter(|role| !role.is_empty()),
         reason: Some(reason),
         ..ClusterNode::default()
     }

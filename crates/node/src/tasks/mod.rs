@@ -25,6 +25,7 @@ pub(crate) mod rotation;
 pub(crate) mod rotation_functions;
 pub(crate) mod sending;
 pub(crate) mod services;
+pub(crate) mod sites;
 pub mod snapshot_file;
 pub(crate) mod sns_endpoints;
 pub(crate) mod stack_runtime;

@@ -4,8 +4,10 @@ use crate::base::limits;
 use crate::base::problems::Problem;
 use crate::state::keys::expiry;
 use crate::state::member::Member;
+use crate::state::succession;
 use crate::tasks::cluster_time;
 use state_machine::{Replica as _, cluster};
+use std::path::PathBuf;
 use std::sync::Arc;
 
 /// Runs until the node stops.
@@ -27,6 +29,13 @@ pub(crate) fn check(member: &Member) {
     let invalid =
         validity.filter(|_| can_judge).and_then(|validity| invalid_ca(validity, member.clock.now().as_secs()));
     member.problems.set(Problem::ClusterCa, invalid);
+    let advice = |file: PathBuf| {
+        format!(
+            "{} has changes that the promoted site lacks. Copy them out, and delete it: shredding waits for that",
+            file.display()
+        )
+    };
+    member.problems.set(Problem::LostWrites, succession::kept_files(&member.data_dir).pop().map(advice));
 }
 
 /// Describes a clock that is `millis` behind the cluster's.

@@ -75,6 +75,9 @@ pub(crate) fn machine() -> Machine {
     machine.register::<crate::base::messages::v1::NameAuditBlock>();
     machine.register::<crate::base::messages::v1::SetRate>();
     machine.register::<crate::base::messages::v1::MoveNode>();
+    machine.register::<crate::base::messages::v1::PromoteNode>();
+    machine.register::<crate::base::messages::v1::SwitchSite>();
+    machine.register::<crate::base::messages::v1::TakeOver>();
     backup_catalogue::register(&mut machine);
     for service in SERVICES {
         (service.register)(&mut machine);

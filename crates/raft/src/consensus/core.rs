@@ -6,7 +6,7 @@ use super::machine::StateMachine;
 use super::network::Network;
 use super::rollback_check;
 use super::ticks;
-use super::types::{Proposed, Raft, Types};
+use super::types::{LogId, Proposed, Raft, Types};
 use crate::connections::PeerConnections;
 use crate::revisions::Revisions;
 use crate::slow_disk::Syncs;
@@ -19,6 +19,7 @@ use openraft::type_config::alias::WatchReceiverOf;
 use openraft::{ServerState, SnapshotPolicy};
 use std::collections::{BTreeMap, BTreeSet};
 use std::sync::Arc;
+use std::sync::atomic::AtomicUsize;
 use std::time::Instant;
 use store::{Engine, StoreError};
 use tokio::sync::{Mutex, watch};
@@ -36,10 +37,12 @@ pub(crate) struct Consensus {
     revisions: Revisions,
     /// Held from the first piece of a snapshot until it is installed: the engine receives one snapshot at a time.
     pub(super) receiving: Arc<Mutex<()>>,
-    observed: watch::Receiver<Observed>,
+    pub(super) observed: watch::Receiver<Observed>,
     progress: watch::Receiver<Progress>,
+    /// Selects the voters that are asked first to confirm a read. Rises when they fail.
+    pub(super) turn: AtomicUsize,
     /// Cancelled before a regular shutdown.
-    stopping: CancellationToken,
+    pub(super) stopping: CancellationToken,
 }
 
 /// The state of the consensus as other modules observe it.
@@ -55,6 +58,8 @@ pub(crate) struct Observed {
     pub(crate) voters: BTreeSet<u64>,
     /// The sets of voters, each of which needs a majority: one, or two during a membership change.
     pub(crate) quorums: Vec<BTreeSet<u64>>,
+    /// The entry with this membership.
+    pub(crate) membership: Option<LogId>,
 }
 
 impl Observed {
@@ -84,8 +89,7 @@ impl Consensus {
     ) -> Result<Self, StartError> {
         let failed = |error: &dyn std::fmt::Display| StartError::Failed(error.to_string());
         let (progress_in, progress) = watch::channel(Progress::default());
-        let machine =
-            StateMachine::open(parts, Arc::clone(&connections.disk_spaces), progress_in).map_err(distrusted)?;
+        let machine = StateMachine::open(parts, &connections, progress_in).map_err(distrusted)?;
         let revisions = machine.revisions.clone();
         let log = Log::new(Arc::clone(&parts.engine), parts.fatal.clone(), Arc::clone(&connections.disk_history));
         let seen = log.clone().seen().map_err(distrusted)?;
@@ -119,6 +123,7 @@ impl Consensus {
             log: own_log,
             fatal: parts.fatal.clone(),
             receiving: Arc::default(),
+            turn: AtomicUsize::new(0),
             progress,
         })
     }
@@ -141,6 +146,11 @@ impl Consensus {
     /// The progress of apply.
     pub(crate) fn progress(&self) -> watch::Receiver<Progress> {
         self.progress.clone()
+    }
+
+    /// The index of the last applied entry.
+    pub(crate) fn applied(&self) -> Option<u64> {
+        self.progress.borrow().applied
     }
 
     /// Commits and applies an encoded envelope. Returns the encoded outcome. On the leader.
@@ -273,5 +283,6 @@ fn observed(server: &RaftServerMetrics<Types>, former: Option<&Observed>) -> Obs
     let quorums = membership.get_joint_config().clone();
     let same = former.filter(|former| (former.role, former.term) == (role, term));
     let since = same.map_or_else(tokio::time::Instant::now, |former| former.since);
-    Observed { role, term, since, leader, members, voters: membership.voter_ids().collect(), quorums }
+    let voters = membership.voter_ids().collect();
+    Observed { role, term, since, leader, members, voters, quorums, membership: *server.membership_config.log_id() }
 }

@@ -86,7 +86,7 @@ impl Log {
     }
 
     /// Reads entries of a range: about `bytes_max` bytes, but at least one entry if there is any.
-    fn read(&self, first: u64, end: u64, bytes_max: usize) -> io::Result<Vec<Entry>> {
+    pub(super) fn read(&self, first: u64, end: u64, bytes_max: usize) -> io::Result<Vec<Entry>> {
         if let Some(entries) = self.recent().get(first, end, bytes_max) {
             return Ok(entries);
         }

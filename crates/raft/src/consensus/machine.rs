@@ -1,9 +1,11 @@
 //! Implements openraft's state machine on an engine: applies entries in batches, commits each batch, then sends the answers.
 
 use super::applied_state::{AppliedState, Progress};
+use super::exposed::Exposed;
 use super::snapshot::{Builder, Snapshot, SnapshotData, described};
 use super::types::{Answer, LogId, Payload, SnapshotMeta, StoredMembership, Types};
 use crate::blocking::run_blocking;
+use crate::connections::PeerConnections;
 use crate::disk_space::DiskSpaces;
 use crate::revisions::Revisions;
 use crate::view::EngineView;
@@ -33,6 +35,7 @@ pub(crate) struct StateMachine {
     evict: Arc<dyn Fn(Eviction<'_>) + Send + Sync>,
     fatal: Fatal,
     disk_spaces: Arc<DiskSpaces>,
+    exposed: Arc<Exposed>,
     state: AppliedState,
     progress: watch::Sender<Progress>,
     pub(super) revisions: Revisions,
@@ -55,7 +58,7 @@ impl StateMachine {
     /// Continues at the position of the engine's tables.
     pub(super) fn open(
         parts: &Parts,
-        disk_spaces: Arc<DiskSpaces>,
+        connections: &PeerConnections,
         progress: watch::Sender<Progress>,
     ) -> Result<Self, StoreError> {
         let meta = parts.engine.view().meta()?;
@@ -67,7 +70,8 @@ impl StateMachine {
             machine: Arc::clone(&parts.machine),
             evict: Arc::clone(&parts.evict),
             fatal: parts.fatal.clone(),
-            disk_spaces,
+            disk_spaces: Arc::clone(&connections.disk_spaces),
+            exposed: Arc::clone(&connections.exposed),
             state,
             progress,
             revisions: Revisions::default(),
@@ -111,6 +115,7 @@ impl StateMachine {
             batch.changes = overlay.into_writes().map(change).collect();
         }
         faults::point("raft.apply.decided");
+        self.exposed.applying(self.state.applied);
         let change = self.revisions.begin_change(batch.changed);
         let committed = self.engine.commit(batch.changes, self.state.encode());
         drop(change);

@@ -1,13 +1,13 @@
 //! Membership changes, leader transfers, and the status for operators.
 
 use super::core::{Consensus, Observed};
-use super::types::Types;
+use super::types::{Payload, Types};
 use crate::limits::{CAUGHT_UP_LAG_MAX, READY_LAG_MAX, TRANSFER_TIME_MAX};
 use crate::{DiskSpace, ManageError, Member, PeerProgress, Role, Status, Voters};
 use openraft::ChangeMembers;
 use openraft::async_runtime::watch::WatchReceiver as _;
 use openraft::errors::{ChangeMembershipError, ClientWriteError, InitializeError, RaftError};
-use state_machine::NodeId;
+use state_machine::{Envelope, NodeId, Timestamp};
 use std::collections::{BTreeMap, BTreeSet};
 use std::time::Duration;
 use tokio::time::{Instant, sleep, timeout, timeout_at};
@@ -53,6 +53,22 @@ impl Consensus {
         let loses = ChangeMembers::RemoveVoters(BTreeSet::from([old.0]));
         let shown = |now: &Observed| now.voters.contains(&new.0) && !now.members.contains_key(&old.0);
         self.change(ChangeMembers::Batch(vec![gets, loses]), false, shown, Instant::now() + wait_max).await
+    }
+
+    /// Former voters stay as learners.
+    pub(crate) async fn set_voters(&self, voters: BTreeSet<u64>, wait_max: Duration) -> Result<(), ManageError> {
+        let change = ChangeMembers::ReplaceAllVoters(voters.clone());
+        self.change(change, true, |now| now.voters == voters, Instant::now() + wait_max).await
+    }
+
+    /// When the first command from `index` on was stamped, as far as the log goes back.
+    pub(crate) fn stamp_from(&self, index: u64) -> Option<Timestamp> {
+        // A few entries without a command may follow each other.
+        let entries = self.log.read(index, index + 8, 1 << 16).ok()?;
+        entries.iter().find_map(|entry| match &entry.payload {
+            Payload::Normal(proposed) => Some(Envelope::decode(&proposed.0).ok()?.stamped_at),
+            Payload::Blank | Payload::Membership(_) => None,
+        })
     }
 
     /// Finishes a change of a former leader: the second of the two sets of voters remains.

@@ -5,8 +5,10 @@ use super::snapshot::{self, Snapshot, SnapshotData};
 use super::types::{LogId, Types, Vote};
 use crate::connections::{ConnectionKind, PeerClient, PeerConnections};
 use crate::limits::{CALL_TIME_MIN, STREAM_STALL_MAX};
+use crate::wire::exchange_request::Call;
+use crate::wire::exchange_response::Reply;
 use crate::{Member, wire};
-use futures::{Stream, StreamExt as _};
+use futures::{Stream, StreamExt as _, TryFutureExt as _};
 use openraft::OptionalSend;
 use openraft::base::{BoxFuture, BoxStream};
 use openraft::errors::{NetworkError, RPCError, ReplicationClosed, StreamingError, Unreachable};
@@ -34,7 +36,7 @@ pub(super) struct Network {
 pub(super) struct Peer {
     network: Network,
     member: Member,
-    /// True for entries, which are pipelined in one stream. Heartbeats are single calls.
+    /// True for entries, which are pipelined in one stream. A heartbeat waits for its answer.
     streams: bool,
 }
 
@@ -113,6 +115,7 @@ impl Peer {
             (Arc::clone(&self.network.connections), self.member.node_id, Arc::clone(&sent));
         let requests = input.map(move |request| {
             counter.note(&request);
+            connections.exposed.sending(&request);
             codec::append_request(connections.header(to), &request, connections.disk_history.disks(to))
         });
         let mut client = self.client(ConnectionKind::Log);
@@ -184,6 +187,9 @@ impl Answers {
             match timeout(STREAM_STALL_MAX, self.answers.next()).await {
                 Ok(answer) => {
                     self.received += 1;
+                    if self.connections.cut_off.take(self.peer) {
+                        return Some(Err(slow("a learner")));
+                    }
                     let answer = answer?.map_err(broken_off);
                     let result = answer.and_then(|answer| codec::read_append_response(answer).map_err(garbled));
                     let (term, committed) = *self.sent.said.lock().unwrap_or_else(PoisonError::into_inner);
@@ -210,8 +216,12 @@ impl RaftNetworkV2<Types> for Peer {
             &request,
             self.network.connections.disk_history.disks(self.member.node_id),
         );
-        let (asked, mut client) = (Instant::now(), self.client(ConnectionKind::Control));
-        let answer = self.call(option.hard_ttl(), client.append(message)).await?;
+        self.network.connections.exposed.sending(&request);
+        let asked = Instant::now();
+        let appending = self.network.connections.exchange(&self.member, ConnectionKind::Control, Call::Append(message));
+        let Reply::Append(answer) = self.call(option.hard_ttl(), appending.map_ok(tonic::Response::new)).await? else {
+            return Err(garbled(Undecodable("response to a heartbeat")));
+        };
         self.hear(answer.clock, asked);
         self.network.connections.disk_spaces.record(self.member.node_id, answer.disk_full);
         let result = codec::read_append_response(answer).map_err(garbled)?;

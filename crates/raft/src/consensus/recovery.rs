@@ -9,14 +9,40 @@ use std::collections::{BTreeMap, BTreeSet};
 use std::sync::{Arc, mpsc};
 use store::{Engine, LogEntry, StoreError};
 
-/// Appends a membership with the single voter `member`. Durable on return. The consensus must not run. A repetition does no harm.
+/// The last entry of a log. A log has every committed entry of those with a lesser end.
+#[derive(Debug, Clone, Copy, Default, PartialEq, Eq, PartialOrd, Ord)]
+pub struct LogEnd {
+    /// The term of the leader that appended it.
+    pub term: u64,
+    /// That leader.
+    pub leader: u64,
+    /// Its position.
+    pub index: u64,
+}
+
+/// The end of the log in an engine, or of its snapshot.
+///
+/// # Errors
+/// If the log cannot be read.
+pub fn log_end(engine: &Arc<dyn Engine>, fatal: &Fatal) -> Result<LogEnd, StoreError> {
+    let held = Log::new(Arc::clone(engine), fatal.clone(), Arc::default()).seen()?.held;
+    let end = |held: LogId| LogEnd { term: held.leader_id.term, leader: held.leader_id.node_id, index: held.index };
+    Ok(held.map(end).unwrap_or_default())
+}
+
+/// Appends a membership with the single voter `member`, and with `learners`. Durable on return. The consensus must not run. A repetition does no harm.
 ///
 /// The node then elects itself and commits its whole log. Entries at the end may never have been committed before, but they can
 /// no longer be distinguished from acknowledged ones.
 ///
 /// # Errors
 /// If the log cannot be read or written.
-pub fn continue_alone(engine: &Arc<dyn Engine>, fatal: &Fatal, member: &Member) -> Result<(), StoreError> {
+pub fn continue_alone(
+    engine: &Arc<dyn Engine>,
+    fatal: &Fatal,
+    member: &Member,
+    learners: &[Member],
+) -> Result<(), StoreError> {
     let seen = Log::new(Arc::clone(engine), fatal.clone(), Arc::default()).seen()?;
     if engine.last_entry()?.map(|entry| entry.index) < seen.held.map(|held| held.index)
         && let Some(held) = seen.held
@@ -29,7 +55,7 @@ pub fn continue_alone(engine: &Arc<dyn Engine>, fatal: &Fatal, member: &Member) 
     let leader_id = LeaderId { term, node_id: member.node_id };
     let vote = codec::vote(&Vote { leader_id, committed: true });
     engine.put_record(record::VOTE, &vote.encode_to_vec(), true)?;
-    let members = BTreeMap::from([(member.node_id, member.clone())]);
+    let members = learners.iter().chain([member]).map(|one| (one.node_id, one.clone())).collect::<BTreeMap<_, _>>();
     let membership = Membership::new(vec![BTreeSet::from([member.node_id])], members).expect("the voter is a member");
     let log_id = LogId { leader_id, index: seen.held.map_or(0, |held| held.index + 1) };
     let entry = Entry { log_id, payload: Payload::Membership(membership) };

@@ -94,6 +94,7 @@ mod tests {
                 members: (1..=members).map(|id| (id, Member::default())).collect(),
                 voters: (1..=members).collect(),
                 quorums: Vec::new(),
+                membership: None,
             };
             assert_eq!(need(&observed, LEASE, |_| silent), expected, "{role:?}, {leader:?} silent for {silent:?}");
         }

@@ -4,13 +4,15 @@
 
 use crate::NodeError;
 use crate::base::limits;
-use crate::base::messages::v1::MemberAddresses;
 use crate::base::messages::v1::peer_service_server::{PeerService, PeerServiceServer};
 use crate::base::messages::v1::{
     AdmitNode, AdmitRequest, AdmitResponse, ClaimRecoveryRequest, ClaimRecoveryResponse, CopyAuditTrailRequest,
     CopyAuditTrailResponse, FetchKeyringRequest, FetchKeyringResponse, HandOverRequest, HandOverResponse, MakeToken,
     NodeRecord, OpenTicketRequest, OpenTicketResponse, ReadmitRequest, ReportRequest, ReportResponse, StatusRequest,
     StatusResponse, TakeKeyringRequest, TakeKeyringResponse,
+};
+use crate::base::messages::v1::{
+    DescribeStandbyRequest, FoundRequest, FoundResponse, KnownSuccession, MemberAddresses, StandbyNode,
 };
 use crate::base::messages::v1::{RateUse, ReportRateUsesRequest, ReportRateUsesResponse};
 use crate::state::audit::Audit;
@@ -19,7 +21,7 @@ use crate::state::keys::identity::Identity;
 use crate::state::keys::keyring;
 use crate::state::keys::keyring::Keyring;
 use crate::state::keys::own_identity::OwnIdentity;
-use crate::state::member::StatusSlot;
+use crate::state::member::{Member, StatusSlot};
 use crate::state::peer_clusters::port::{PATHS, RegionPort};
 use crate::state::peers::dial::answers;
 use crate::state::peers::join_token;
@@ -34,7 +36,7 @@ use crypto::{CryptoError, KeyHash, KeyringStatus, Ticket, Vault, sha256};
 use raft::{Caller, CallerStatus, ExtraRoutes, NodeSlot, PeerName, SharedTls};
 use state_machine::{Clock, Command, NodeId, Refusal, Replica as _, RequestId, Timestamp, cluster, feature_level};
 use std::net::{IpAddr, SocketAddr};
-use std::sync::{Arc, Mutex, PoisonError};
+use std::sync::{Arc, Mutex, PoisonError, Weak};
 use tonic::{Request, Response, Status};
 use trail::{Piece, TrailName};
 
@@ -66,6 +68,7 @@ pub(crate) struct PeerPort {
     pub(crate) ticket_refusal: Mutex<Option<String>>,
     pub(crate) recovery: Arc<RecoveryClaim>,
     pub(crate) rates: Arc<Rates>,
+    pub(crate) owner: Weak<Member>,
 }
 
 #[tonic::async_trait]
@@ -114,7 +117,8 @@ impl PeerService for PeerPort {
         let token_id = readmission(old, &public_key_hash);
         let time = cluster::time(&self.node()?.local(), now);
         let expires_at = time.plus_millis(limits::JOIN_TOKEN_VALID_MAX.as_millis() as u64).as_millis();
-        self.agree(MakeToken { token_id: token_id.clone(), expires_at, replaces: old.0 }).await?;
+        self.agree(MakeToken { token_id: token_id.clone(), expires_at, replaces: old.0, ..MakeToken::default() })
+            .await?;
         let command = AdmitNode {
             token_id,
             name: request.name.clone(),
@@ -179,7 +183,8 @@ impl PeerService for PeerPort {
             node_id: self.identity.node.0,
             keyring_version: held.map_or(0, |held| held.version),
             keyring_hash: held.map_or_else(Vec::new, |held| held.hash.to_vec()),
-            voters: self.slot.node().and_then(|node| node.voters()).map(voter_health::standing),
+            voters: self.slot.node().and_then(|node| voter_health::standing(node)),
+            incarnation_id: Some(self.identity.incarnation.to_wire()),
             feature_level: feature_level::newest(),
         }))
     }
@@ -268,11 +273,42 @@ impl PeerService for PeerPort {
         tracing::warn!(node = %peer, "a peer is recovering the cluster");
         Ok(Response::new(ClaimRecoveryResponse {}))
     }
+
+    async fn describe_standby(
+        &self,
+        request: Request<DescribeStandbyRequest>,
+    ) -> Result<Response<StandbyNode>, Status> {
+        self.member(&request)?;
+        self.owner()?.describe_standby().await.map(Response::new).map_err(failed)
+    }
+
+    async fn found(&self, request: Request<FoundRequest>) -> Result<Response<FoundResponse>, Status> {
+        self.member(&request)?;
+        let owner = self.owner()?;
+        // In a task of its own: it runs to its end if the caller disconnects.
+        let founded = tokio::spawn(async move { owner.found().await }).await.map_err(failed)?;
+        Ok(Response::new(FoundResponse { incarnation_id: founded.map_err(failed)?.to_wire() }))
+    }
+
+    async fn exchange_succession(
+        &self,
+        request: Request<KnownSuccession>,
+    ) -> Result<Response<KnownSuccession>, Status> {
+        self.member(&request)?;
+        let (owner, theirs) = (self.owner()?, request.into_inner().succession);
+        let succession = owner.known_succession();
+        tokio::spawn(async move { owner.hear_of(theirs).await }).await.map_err(failed)?.map_err(failed)?;
+        Ok(Response::new(KnownSuccession { succession }))
+    }
 }
 
 impl PeerPort {
     fn node(&self) -> Result<&Arc<raft::Node>, Status> {
         self.slot.node().ok_or_else(|| Status::unavailable("the node is starting"))
+    }
+
+    fn owner(&self) -> Result<Arc<Member>, Status> {
+        self.owner.upgrade().ok_or_else(|| Status::unavailable("the node is stopping"))
     }
 
     /// Refuses a node that does not know the cluster's feature level.
@@ -401,6 +437,10 @@ fn readmission(old: NodeId, public_key_hash: &[u8; 32]) -> Vec<u8> {
     whole[..16].to_vec()
 }
 
+fn failed(cause: impl ToString) -> Status {
+    Status::failed_precondition(cause.to_string())
+}
+
 fn removed() -> Status {
     Status::permission_denied("the asking node was removed from the cluster")
 }
@@ -479,6 +519,7 @@ mod tests {
             audit: Audit::open(folder.root(), &CLUSTER.to_string(), 1, raft::Fatal::abort()).expect("a trail"),
             ticket_refusal: Mutex::default(),
             recovery: Arc::default(),
+            owner: Weak::new(),
             rates: Arc::new(Rates::new("us-east-1".parse().expect("a Region"), [])),
         }
     }
@@ -535,6 +576,15 @@ mod tests {
             assert_eq!(reported.is_ok(), expected == Code::Unavailable, "rates, {peer:?}");
             let exchanged = peers.exchange_addresses(from(MemberAddresses::default(), peer)).await;
             assert_eq!(exchanged.expect_err("refused").code(), expected, "addresses, {peer:?}");
+            let described = peers.describe_standby(from(DescribeStandbyRequest {}, peer)).await;
+            assert_eq!(described.expect_err("refused").code(), expected, "standby, {peer:?}");
+            assert_eq!(
+                peers.found(from(FoundRequest {}, peer)).await.expect_err("refused").code(),
+                expected,
+                "found, {peer:?}"
+            );
+            let told = peers.exchange_succession(from(KnownSuccession::default(), peer)).await;
+            assert_eq!(told.expect_err("refused").code(), expected, "succession, {peer:?}");
             let claimed = peers.claim_recovery(from(ClaimRecoveryRequest {}, peer)).await;
             assert_eq!(claimed.expect_err("refused").code(), expected, "claim, {peer:?}");
         }

@@ -10,6 +10,7 @@ use crate::tasks::accounts::rate_sharing;
 use crate::tasks::audit_upkeep::{copy, sign};
 use crate::tasks::membership::{addresses, feature_level, reconciler, removal};
 use crate::tasks::rotation::{epoch_retirement, node_certificate, seals, shredding};
+use crate::tasks::sites::fencing;
 use crate::tasks::{backup, cluster_time, due_queue, key_inventory, problem_watch};
 use crate::{Config, Folder};
 use operation::Jobs;
@@ -34,6 +35,7 @@ pub(crate) fn start(member: &Arc<Member>, live: &LiveConfig, jobs: Jobs) {
     member.tasks.spawn(shredding::shred_deleted_keys(member.clone()));
     member.tasks.spawn(reconciler::run(member.clone()));
     member.tasks.spawn(removal::learn_of_removal(member.clone()));
+    member.tasks.spawn(fencing::run(member.clone()));
     member.tasks.spawn(addresses::keep_current(member.clone()));
     member.tasks.spawn(feature_level::run(member.clone()));
     member.tasks.spawn(cluster_time::tick(member.clone()));

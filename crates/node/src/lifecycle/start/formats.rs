@@ -4,6 +4,7 @@ use crate::base::error::UnknownFormat;
 use crate::state::disk::{database, quarantine};
 use crate::state::keys::identity;
 use crate::state::peers::known_peers;
+use crate::state::succession;
 use crate::{Config, Folder, NodeError};
 use base64::prelude::{BASE64_STANDARD, Engine as _};
 use crypto::{KeyringFile, RootSeal};
@@ -21,6 +22,7 @@ use store::rocks::Preview;
 pub(crate) fn check(config: &Config, folder: &Folder) -> Result<Preview, NodeError> {
     check_json(&folder.quarantine(), quarantine::FORMAT)?;
     check_json(&folder.known_peers(), known_peers::FORMAT)?;
+    check_json(&succession::path(folder.root()), succession::FORMAT)?;
     let identity = check_json(&folder.identity(), identity::FORMAT)?;
     let key = identity["key_wrapped"].as_str().and_then(|key| BASE64_STANDARD.decode(key).ok());
     check_wrapped(&folder.identity(), &key.unwrap_or_default())?;

@@ -113,6 +113,9 @@ pub(crate) async fn start(
         recovery: Arc::default(),
         removal_reported: AtomicBool::new(false),
         superseded: std::sync::OnceLock::new(),
+        succession: tokio::sync::SetOnce::new(),
+        fencing: tokio::sync::Mutex::new(()),
+        restart: CancellationToken::new(),
         missing_backups: Mutex::default(),
         stop: CancellationToken::new(),
         tasks: TaskTracker::new(),
@@ -151,7 +154,7 @@ fn evict(vault: &Vault, eviction: Eviction<'_>) {
     }
 }
 
-fn serve_peers(member: &Member, listener: TcpListener, is_home: bool) {
+fn serve_peers(member: &Arc<Member>, listener: TcpListener, is_home: bool) {
     let slot = NodeSlot::new();
     slot.attach(member.node.clone());
     let port = PeerPort {
@@ -167,6 +170,7 @@ fn serve_peers(member: &Member, listener: TcpListener, is_home: bool) {
         ticket_refusal: Mutex::default(),
         recovery: member.recovery.clone(),
         rates: member.rates.clone(),
+        owner: Arc::downgrade(member),
     };
     let other_clusters = RegionPort {
         region: member.identity.region.clone(),

@@ -11,3 +11,4 @@ pub(crate) mod new_cluster;
 pub(crate) mod rebuild;
 pub(crate) mod recovery;
 pub(crate) mod restore;
+pub(crate) mod succession;

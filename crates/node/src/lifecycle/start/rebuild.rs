@@ -8,6 +8,7 @@ use crate::base::limits;
 use crate::base::messages::v1::{AdmitResponse, ReadmitRequest};
 use crate::lifecycle::start::join::own_key;
 use crate::lifecycle::start::local_state::LocalState;
+use crate::lifecycle::start::succession;
 use crate::state::disk::database;
 use crate::state::disk::quarantine::{self, Finding};
 use crate::state::keys::identity::{Identity, unwrap_key, wrap_key};
@@ -58,7 +59,20 @@ pub(crate) async fn rebuild(
         client_address: config.listen.clients.to_string(),
         feature_level: feature_level::newest(),
     };
-    let admitted = request_readmission(&peers.named(old.cluster), &old_tls, &request).await?;
+    let ended = succession::pending(folder, &old)?.map(|(succession, _)| succession);
+    let asked = match &ended {
+        Some(ended) => succession::successors(peers.named(old.cluster), &old_tls, ended).await,
+        None => peers.named(old.cluster),
+    };
+    if asked.is_empty() {
+        return Err(NodeError::Refused("no node of the promoted site answers".to_owned()));
+    }
+    let admitted = request_readmission(&asked, &old_tls, &request).await?;
+    if ended.is_some() {
+        // The former site may have drawn versions that the cluster never had.
+        Folder::remove(&folder.keyring().with_extension("next"))?;
+        Folder::remove(&folder.keyring())?;
+    }
     let members = KnownPeers::of_admission(&admitted);
     let (identity, needed) = identity(&old, admitted, wrap_key(&*seal, &keys)?)?;
     let keyring = Arc::new(Keyring::new(config, folder, identity.cluster, identity.dev, seal.clone())?);

@@ -16,6 +16,7 @@ use crate::state::member::{Member, raft_member};
 use crate::{Config, Folder, NodeError};
 use raft::Incarnation;
 use std::sync::Arc;
+use store::Engine;
 
 /// Records the decision to recover. Durable on return.
 ///
@@ -54,11 +55,27 @@ pub(crate) async fn prepare(
     incarnation: Incarnation,
     shares: &GivenShares,
 ) -> Result<LocalState, NodeError> {
+    let (own, fatal) = (raft_member(config, identity.node), quarantine::fatal(folder.root()));
+    change_incarnation(config, folder, identity, incarnation, shares, |engine| {
+        Ok(raft::continue_alone(engine, &fatal, &own, &[])?)
+    })
+    .await
+}
+
+/// Opens the data folder, runs `first` on its database, and names the new incarnation there.
+pub(super) async fn change_incarnation(
+    config: &Config,
+    folder: &Folder,
+    identity: Identity,
+    incarnation: Incarnation,
+    shares: &GivenShares,
+    first: impl FnOnce(&Arc<dyn Engine>) -> Result<(), NodeError>,
+) -> Result<LocalState, NodeError> {
     refuse_other_cluster(config, &identity)?;
     let seal = seal::open(config, folder, identity.dev, shares).await?;
     let recovered = Identity { incarnation, ..identity.clone() };
     let engine = database::open_owned(config, folder, &[identity.mark(), recovered.mark()])?;
-    raft::continue_alone(&engine, &quarantine::fatal(folder.root()), &raft_member(config, identity.node))?;
+    first(&engine)?;
     faults::point("node.recovery.alone");
     database::claim(&*engine, &recovered.mark())?;
     faults::point("node.recovery.claimed");

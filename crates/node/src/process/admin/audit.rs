@@ -21,7 +21,8 @@ use tonic::{Code, Status};
 use tower::{Service, ServiceExt as _};
 
 /// The commands that change nothing and reveal no credential.
-const READ_ONLY: [&str; 16] = [
+const READ_ONLY: [&str; 17] = [
+    "DrillSite",
     "ExplainDenial",
     "FollowEvents",
     "FollowRegionRequests",

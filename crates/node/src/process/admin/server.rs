@@ -12,8 +12,8 @@ use crate::base::messages::v1::{
     InitResponse, JoinRequest, JoinResponse, ListAccountsRequest, ListAccountsResponse, ListBackupsRequest,
     ListBackupsResponse, ListCredentialsRequest, ListCredentialsResponse, ListKeysRequest, ListKeysResponse,
     ListPeersRequest, ListPeersResponse, ListQuotasRequest, ListQuotasResponse, ListSealsRequest, ListSealsResponse,
-    ListUndeliveredEventsRequest, ListUndeliveredEventsResponse, MakeToken, MigrateSealsRequest, MigrateSealsResponse,
-    NodeRecord, RebuildRequest, RebuildResponse, RecoverRequest, RecoverResponse, RemoveRequest, RemoveResponse,
+    ListUndeliveredEventsRequest, ListUndeliveredEventsResponse, MigrateSealsRequest, MigrateSealsResponse,
+    RebuildRequest, RebuildResponse, RecoverRequest, RecoverResponse, RemoveRequest, RemoveResponse,
     RenewNodeCertificateRequest, RenewNodeCertificateResponse, RestoreBackupRequest, RestoreResourcesRequest,
     RestoreResourcesResponse, RestoreSnapshotRequest, RestoreSnapshotResponse, RotateClusterCaRequest,
     RotateClusterCaResponse, RotateKeyringRequest, RotateKeyringResponse, RunBackupRequest, RunBackupResponse,
@@ -21,6 +21,10 @@ use crate::base::messages::v1::{
     ShredRequest, ShredResponse, StatusRequest, StatusResponse, TransferRequest, TransferResponse,
 };
 use crate::base::messages::v1::{ChangeTimeRequest, GetTimeRequest, GetTimeResponse};
+use crate::base::messages::v1::{
+    DrillSiteRequest, PromoteRequest, PromoteResponse, PromoteSiteRequest, PromoteSiteResponse, PromotionPlan,
+    SwitchOverRequest, SwitchOverResponse,
+};
 use crate::base::messages::v1::{
     GetSupportBundleRequest, GetSupportBundleResponse, restore_resources_request::Resource,
 };
@@ -35,17 +39,15 @@ use crate::lifecycle::start::restore::RestoreOptions;
 use crate::lifecycle::supervisor::Supervisor;
 use crate::process::reload;
 use crate::state::member::Member;
-use crate::state::peers::join_token::{self, JoinToken};
-use crate::state::peers::records;
 use crate::tasks::{membership::status, snapshot_file};
 use crate::{Folder, Hosted, NodeError};
-use crypto::sha256;
+
 use futures::StreamExt as _;
 use futures::stream::{self, BoxStream};
-use state_machine::{AccountId, NodeId, Replica as _, cluster};
+use state_machine::{AccountId, NodeId};
 use std::os::unix::fs::PermissionsExt as _;
 use std::sync::Arc;
-use std::time::Duration;
+
 use tokio::net::UnixListener;
 use tokio_stream::wrappers::UnixListenerStream;
 use tonic::{Request, Response, Status, Streaming};
@@ -135,12 +137,48 @@ impl AdminService for Admin {
         Ok(Response::new(RecoverResponse { plan: Some(plan), incarnation: incarnation.to_string() }))
     }
 
+    async fn promote(&self, request: Request<PromoteRequest>) -> Result<Response<PromoteResponse>, Status> {
+        let (entry, PromoteRequest { node_id }) = Entry::split(request);
+        entry.set("nodeId", node_id);
+        respond(self.member()?.promote(NodeId(node_id)).await.map(|()| PromoteResponse {}))
+    }
+
+    async fn switch_over(&self, request: Request<SwitchOverRequest>) -> Result<Response<SwitchOverResponse>, Status> {
+        let (entry, SwitchOverRequest { site }) = Entry::split(request);
+        entry.set("site", &site);
+        respond(self.member()?.switch_over(&site).await)
+    }
+
+    async fn drill_site(&self, _request: Request<DrillSiteRequest>) -> Result<Response<PromotionPlan>, Status> {
+        respond(self.member()?.drill_site().await)
+    }
+
+    async fn promote_site(
+        &self,
+        request: Request<PromoteSiteRequest>,
+    ) -> Result<Response<PromoteSiteResponse>, Status> {
+        let (entry, PromoteSiteRequest { confirmed }) = Entry::split(request);
+        if !confirmed {
+            entry.dry_run();
+        }
+        let plan = self.member()?.plan_promotion().await.map_err(refusal)?;
+        let mut incarnation = String::new();
+        if confirmed {
+            incarnation = self.member()?.promote_site(&plan).await.map_err(refusal)?.to_string();
+            entry.set("site", &plan.site).set("incarnation", &incarnation);
+        }
+        Ok(Response::new(PromoteSiteResponse { plan: Some(plan), incarnation }))
+    }
+
     async fn create_join_token(
         &self,
         request: Request<CreateJoinTokenRequest>,
     ) -> Result<Response<CreateJoinTokenResponse>, Status> {
         let (entry, request) = Entry::split(request);
         entry.set("nodes", request.nodes.max(1)).set("replaces", request.replaces);
+        if request.read_replica || !request.site.is_empty() {
+            entry.set("readReplica", request.read_replica).set("site", &request.site);
+        }
         respond(self.member()?.join_token(request).await)
     }
 
@@ -476,39 +514,4 @@ fn parse_account(text: &str) -> Result<AccountId, Status> {
 fn refusal(cause: NodeError) -> Status {
     tracing::warn!(%cause, "an operator command failed");
     Status::failed_precondition(cause.to_string())
-}
-
-impl Member {
-    async fn join_token(&self, request: CreateJoinTokenRequest) -> Result<CreateJoinTokenResponse, NodeError> {
-        let CreateJoinTokenRequest { valid_seconds, replaces, nodes } = request;
-        let nodes = nodes.max(1);
-        let nodes_max = if replaces == 0 { limits::JOIN_TOKEN_NODES_MAX } else { 1 };
-        if nodes > nodes_max {
-            return Err(NodeError::Refused(format!("this token can admit at most {nodes_max} nodes")));
-        }
-        let belongs = |record: NodeRecord| record.belongs();
-        if replaces != 0 && !records::node(&self.node.local(), NodeId(replaces)).is_some_and(belongs) {
-            return Err(NodeError::Refused(format!("there is no node {replaces}")));
-        }
-        let valid = match valid_seconds {
-            0 => limits::JOIN_TOKEN_VALID_DEFAULT,
-            seconds => Duration::from_secs(seconds),
-        };
-        if valid > limits::JOIN_TOKEN_VALID_MAX {
-            let text = format!("a join token is good for at most {} seconds", limits::JOIN_TOKEN_VALID_MAX.as_secs());
-            return Err(NodeError::Refused(text));
-        }
-        let millis = u64::try_from(valid.as_millis()).expect("a week in milliseconds fits");
-        let expires_at = self.time().plus_millis(millis);
-        let peers = self.node.members().into_iter().map(|member| member.peer_addr).collect();
-        let cluster = cluster::record(&self.node.local());
-        let ca_fingerprint = sha256(&cluster.map(|cluster| cluster.ca_certificate).unwrap_or_default());
-        let (dev, region, secret) = (self.identity.dev, self.identity.region.clone(), crypto::random_bytes());
-        let token = JoinToken { peers, ca_fingerprint, secret, dev, region, nodes };
-        for secret in token.secrets() {
-            let command = MakeToken { token_id: join_token::id(&secret), expires_at: expires_at.as_millis(), replaces };
-            self.propose(command).await?;
-        }
-        Ok(CreateJoinTokenResponse { token: token.to_text(), expires_at: expires_at.as_millis() })
-    }
 }

@@ -152,11 +152,16 @@ impl Folder {
 
     /// Replaces `path` by `bytes` atomically. Durable on return.
     pub fn replace(path: &Path, bytes: &[u8]) -> Result<(), NodeError> {
+        Self::replace_by(path, |mut file| file.write_all(bytes).map_err(NodeError::file("cannot write", path)))
+    }
+
+    /// As [`Folder::replace`], by what `write` writes.
+    pub(crate) fn replace_by(path: &Path, write: impl FnOnce(&File) -> Result<(), NodeError>) -> Result<(), NodeError> {
         // Appends to the whole name: `app.new` beside `app.json` may be another file.
         let mut aside = path.as_os_str().to_owned();
         aside.push(".new");
         let aside = PathBuf::from(aside);
-        let mut file = OpenOptions::new()
+        let file = OpenOptions::new()
             .create(true)
             .write(true)
             .truncate(true)
@@ -164,7 +169,8 @@ impl Folder {
             .open(&aside)
             .map_err(NodeError::file("cannot create", &aside))?;
         file.set_permissions(Permissions::from_mode(0o600)).map_err(NodeError::file("cannot protect", &aside))?;
-        file.write_all(bytes).and_then(|()| file.sync_all()).map_err(NodeError::file("cannot write", &aside))?;
+        write(&file)?;
+        file.sync_all().map_err(NodeError::file("cannot write", &aside))?;
         faults::point("node.file.written");
         std::fs::rename(&aside, path).map_err(NodeError::file("cannot replace", path))?;
         faults::point("node.file.renamed");

@@ -59,6 +59,9 @@ pub(crate) async fn open(
     shares: &GivenShares,
 ) -> Result<Arc<RootSeal>, NodeError> {
     refuse_dev(config, dev)?;
+    if let Some(open) = shares.open() {
+        return Ok(open);
+    }
     let direct = direct_seals(config)?;
     let identity = Identity::read(&folder.identity()).ok().flatten();
     let mut found: Vec<(Vec<Stanza>, RootKey)> = Vec::new();

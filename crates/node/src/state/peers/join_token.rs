@@ -108,7 +108,7 @@ impl JoinToken {
         let secret = message.secret.try_into().ok()?;
         let nodes = message.nodes.max(1);
         let (peers, dev, region) = (message.peers, message.dev, message.region);
-        (nodes <= limits::JOIN_TOKEN_NODES_MAX).then_some(Self { peers, ca_fingerprint, secret, dev, region, nodes })
+        (nodes <= limits::READ_REPLICAS_MAX).then_some(Self { peers, ca_fingerprint, secret, dev, region, nodes })
     }
 }
 
@@ -132,7 +132,7 @@ mod tests {
             assert!(JoinToken::parse(damaged).is_err(), "{damaged}");
         }
         assert!(JoinToken::parse(&format!("{PREFIX}{}", "A".repeat(limits::JOIN_TOKEN_BYTES_MAX))).is_err());
-        let greedy = JoinToken { nodes: limits::JOIN_TOKEN_NODES_MAX + 1, ..token };
+        let greedy = JoinToken { nodes: limits::READ_REPLICAS_MAX + 1, ..token };
         assert!(JoinToken::parse(&greedy.to_text()).is_err());
     }
 

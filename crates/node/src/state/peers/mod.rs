@@ -7,3 +7,4 @@ pub(crate) mod known_peers;
 pub(crate) mod leadership;
 pub(crate) mod member_keys;
 pub(crate) mod records;
+pub(crate) mod roles;

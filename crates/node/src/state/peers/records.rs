@@ -24,6 +24,14 @@ pub(crate) mod refusal {
     pub(crate) const OTHER_CA: u32 = 8;
     /// The cluster has a key for audit trails.
     pub(crate) const HAS_AUDIT_KEY: u32 = 9;
+    /// The node is not of the active site.
+    pub(crate) const OTHER_SITE: u32 = 10;
+    /// No node of this site could vote.
+    pub(crate) const NO_SUCH_SITE: u32 = 11;
+    /// The cluster has two other sites.
+    pub(crate) const THIRD_SITE: u32 = 12;
+    /// The cluster has as many nodes without a vote as it may.
+    pub(crate) const TOO_MANY_REPLICAS: u32 = 13;
     /// There is no such backup, or it has not expired yet.
     pub(crate) const NO_SUCH_BACKUP: u32 = 40;
     /// Another leader has saved or deleted a backup meanwhile.
@@ -48,7 +56,11 @@ pub(crate) fn refused(refused: &Refusal) -> String {
             let by = refused.args.get(1).map_or("", String::as_str);
             format!("node {by} is to take the place of node {named} already; remove it first")
         }
-        refusal::LAST_NODE => "the last node cannot be removed".to_owned(),
+        refusal::LAST_NODE => "the last node that votes cannot be removed".to_owned(),
+        refusal::OTHER_SITE => format!("node {named} is of the standby site, which votes after `lockstep operator site switchover`"),
+        refusal::NO_SUCH_SITE => format!("there is no site {named} with standby nodes; `lockstep status` names the sites"),
+        refusal::THIRD_SITE => format!("a cluster has at most two sites, and its standby site is {named}"),
+        refusal::TOO_MANY_REPLICAS => format!("a cluster has at most {named} nodes without a vote"),
         refusal::NOT_TO_BE_RESTORED => "the tables of the file do not match its head".to_owned(),
         refusal::OTHER_KEY => format!("the cluster knows node {named} by another key"),
         refusal::HAS_AUDIT_KEY => "another node has made the key for audit trails meanwhile".to_owned(),
@@ -87,6 +99,12 @@ pub(crate) mod command {
     pub(crate) const SET_RATE: u32 = kind::NODE + 10;
     /// [`crate::base::messages::v1::MoveNode`]
     pub(crate) const MOVE_NODE: u32 = kind::NODE + 11;
+    /// [`crate::base::messages::v1::PromoteNode`]
+    pub(crate) const PROMOTE_NODE: u32 = kind::NODE + 12;
+    /// [`crate::base::messages::v1::SwitchSite`]
+    pub(crate) const SWITCH_SITE: u32 = kind::NODE + 13;
+    /// [`crate::base::messages::v1::TakeOver`]
+    pub(crate) const TAKE_OVER: u32 = kind::NODE + 14;
     /// [`crate::base::messages::v1::AskForBackup`]
     pub(crate) const ASK_FOR_BACKUP: u32 = kind::NODE + 40;
     /// [`crate::base::messages::v1::AddBackup`]

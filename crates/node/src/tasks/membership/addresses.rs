@@ -102,7 +102,7 @@ impl Member {
             }
             let voter = status.voters.iter().any(|voter| voter.id() == member.id());
             let raft::Member { node_id, name, zone, .. } = member;
-            found.push(Listed { node_id, name, zone, peer_address: address.clone(), voter });
+            found.push(Listed { node_id, name, zone, peer_address: address.clone(), voter, ..Listed::default() });
         }
         Ok(found)
     }

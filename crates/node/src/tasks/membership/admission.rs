@@ -1,8 +1,10 @@
 //! Admits nodes. A new node gets the next id; ids are never used again, so a node that lost its disk is a new node. A token
 //! admits one node. A node that repeats its request, because it missed the answer, gets the same id.
 
+use crate::base::limits;
 use crate::base::messages::v1::{AdmitNode, AdmitNodeReply, MakeToken, NodeRecord, TokenRecord};
 use crate::state::peers::records::{self, command, node_key, refusal, token_key};
+use crate::state::peers::roles;
 use prost::Message as _;
 use state_machine::{Applied, Command, Key, NodeId, Refusal, Table, Timestamp, View, Writes};
 
@@ -18,7 +20,8 @@ impl Command for MakeToken {
         forget_expired(&mut writes, at, view);
         let made = records::token(view, &self.token_id).is_some_and(|token| token.expires_at > at.as_millis());
         if !made {
-            let token = TokenRecord { expires_at: self.expires_at, replaces: self.replaces, ..TokenRecord::default() };
+            let Self { expires_at, replaces, read_replica, site, .. } = self;
+            let token = TokenRecord { expires_at, replaces, read_replica, site, ..TokenRecord::default() };
             writes.put_message(token_key(&self.token_id), &token);
         }
         Ok(writes.into())
@@ -52,8 +55,34 @@ impl Command for AdmitNode {
             return Err(Refusal::new(refusal::NAME_TAKEN, [self.name]));
         }
         let node_id = nodes.last().map_or(1, |last| last.node_id + 1);
-        Ok(Applied { writes: self.admit(node_id, token, at), reply: AdmitNodeReply { node_id } })
+        let role = match nodes.iter().find(|node| node.node_id == token.replaces && token.replaces != 0) {
+            Some(old) => NodeRecord {
+                site: old.site.clone(),
+                read_replica: old.read_replica,
+                standby: old.standby,
+                ..NodeRecord::default()
+            },
+            None => new_role(&nodes, token.read_replica, token.site.as_deref())?,
+        };
+        Ok(Applied { writes: self.admit(NodeRecord { node_id, ..role }, token, at), reply: AdmitNodeReply { node_id } })
     }
+}
+
+/// The site and the role of a node that replaces none. Outside the active site, the first nodes are the standby.
+pub(super) fn new_role(nodes: &[NodeRecord], read_replica: bool, site: Option<&str>) -> Result<NodeRecord, Refusal> {
+    let active = roles::active_site(nodes);
+    let (site, belonging) = (site.unwrap_or(active), || nodes.iter().filter(|node| node.belongs()));
+    if let Some(other) = belonging().find(|node| site != active && node.site != active && node.site != site) {
+        return Err(Refusal::new(refusal::THIRD_SITE, [roles::site_name(&other.site).to_owned()]));
+    }
+    let standby = site != active && roles::standby(nodes).count() < limits::STANDBY_NODES_MAX;
+    let read_replica = if site == active { read_replica } else { !standby };
+    if (standby || read_replica)
+        && belonging().filter(|node| !node.votes()).count() >= limits::READ_REPLICAS_MAX as usize
+    {
+        return Err(Refusal::new(refusal::TOO_MANY_REPLICAS, [limits::READ_REPLICAS_MAX.to_string()]));
+    }
+    Ok(NodeRecord { site: site.to_owned(), read_replica, standby, ..NodeRecord::default() })
 }
 
 /// Only a member can be replaced, and only by one node.
@@ -70,15 +99,14 @@ fn refuse_place(replaces: u64, nodes: &[NodeRecord]) -> Option<Refusal> {
 }
 
 impl AdmitNode {
-    fn admit(self, node_id: u64, token: TokenRecord, at: Timestamp) -> Writes {
+    fn admit(self, role: NodeRecord, token: TokenRecord, at: Timestamp) -> Writes {
         let mut writes = Writes::new();
-        let replaces = token.replaces;
+        let (node_id, replaces) = (role.node_id, token.replaces);
         if !self.token_id.is_empty() {
             let spent = TokenRecord { node_id, public_key_hash: self.public_key_hash.clone(), ..token };
             writes.put_message(token_key(&self.token_id), &spent);
         }
         let record = NodeRecord {
-            node_id,
             name: self.name,
             zone: self.zone,
             peer_address: self.peer_address,
@@ -86,7 +114,7 @@ impl AdmitNode {
             client_address: self.client_address,
             admitted_at: at.as_millis(),
             replaces,
-            ..NodeRecord::default()
+            ..role
         };
         writes.put_message(node_key(NodeId(node_id)), &record);
         writes
@@ -111,7 +139,7 @@ pub(crate) mod testing {
 
     /// Makes a token and commits it.
     pub(crate) fn make(tables: &mut Tables, at: u64, token: u8, expires_at: u64, replaces: u64) {
-        let made = MakeToken { token_id: vec![token; 16], expires_at, replaces };
+        let made = MakeToken { token_id: vec![token; 16], expires_at, replaces, ..MakeToken::default() };
         tables.apply(Timestamp::from_millis(at), made).expect("made");
     }
 
@@ -197,7 +225,7 @@ mod tests {
         let command = AdmitNode { client_address: "c".to_owned(), ..admit(2, "b", 0) };
         let pinned = format!("0a10{}1a01623220{}3a0163", "02".repeat(16), "00".repeat(32));
         assert_eq!(hex::encode(command.encode_to_vec()), pinned);
-        let token = MakeToken { token_id: vec![2; 16], expires_at: 1_000, replaces: 1 };
+        let token = MakeToken { token_id: vec![2; 16], expires_at: 1_000, replaces: 1, ..MakeToken::default() };
         assert_eq!(hex::encode(token.encode_to_vec()), format!("0a10{}10e8071801", "02".repeat(16)));
     }
 

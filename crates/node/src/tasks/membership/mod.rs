@@ -3,6 +3,7 @@
 pub(crate) mod addresses;
 pub(crate) mod admission;
 pub(crate) mod feature_level;
+pub(crate) mod join_tokens;
 pub(crate) mod reconciler;
 pub(crate) mod recovery;
 pub(crate) mod removal;

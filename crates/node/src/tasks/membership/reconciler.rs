@@ -2,6 +2,9 @@
 //! committed keyring. A learner becomes a voter once it has caught up and still holds it. A removed node leaves the membership. A
 //! node that replaces another takes its vote in the same change; the other is removed then.
 //!
+//! Read replicas and standby nodes stay learners. In a switchover, the standby gets all votes but the leader's, the leader hands over, and
+//! its successor takes that last vote. So no election needs the link between the sites.
+//!
 //! The reconciler keeps no state. The leader compares tables and membership and takes the next step, so a new leader continues
 //! where the last one died.
 
@@ -14,9 +17,11 @@ use crate::state::peers::dial::dial;
 use crate::state::peers::leadership::hand_over;
 use crate::state::peers::records;
 use futures::StreamExt as _;
+use futures::future::try_join_all;
 use futures::stream::FuturesUnordered;
 use raft::PeerName;
 use state_machine::{NodeId, Replica as _, feature_level};
+use std::collections::BTreeSet;
 use std::pin::pin;
 use std::sync::Arc;
 
@@ -25,7 +30,7 @@ use std::sync::Arc;
 enum Step {
     /// Removes a node from the membership.
     Remove(NodeId),
-    /// Hands leadership over: this node is to be removed.
+    /// Hands leadership over: this node is to lose its vote.
     Yield,
     /// Completes a change that a former leader began.
     Settle,
@@ -35,6 +40,8 @@ enum Step {
     Promote(NodeId),
     /// Gives a learner the vote of another node.
     Replace { new: NodeId, old: NodeId },
+    /// Makes these nodes the voters, and the others learners.
+    Switch(BTreeSet<NodeId>),
     /// Marks a replaced node as removed.
     Retire(NodeId),
     /// Copies the addresses of a node that has moved.
@@ -92,9 +99,13 @@ fn next_steps(member: &Member) -> Vec<Step> {
 
 fn steps(nodes: &[NodeRecord], voters: &[NodeId], learners: &[NodeId], me: NodeId) -> Vec<Step> {
     let belonging = || nodes.iter().filter(|node| node.belongs());
-    // A node with a vote has replaced the one that it was admitted for.
+    // A node that has its role has replaced the one that it was admitted for.
+    let has_role = |node: &NodeRecord| {
+        voters.contains(&NodeId(node.node_id)) || (!node.votes() && learners.contains(&NodeId(node.node_id)))
+    };
+    let switches = belonging().any(|node| !node.votes() && voters.contains(&NodeId(node.node_id)));
     let has_place_of = |by: &NodeRecord, id: NodeId| records::place(nodes, by.replaces).contains(&id.0);
-    let replaced = |id| belonging().any(|by| voters.contains(&NodeId(by.node_id)) && has_place_of(by, id));
+    let replaced = |id| belonging().any(|by| has_role(by) && has_place_of(by, id));
     let step = |record: &NodeRecord| {
         let id = NodeId(record.node_id);
         let (votes, learns) = (voters.contains(&id), learners.contains(&id));
@@ -103,11 +114,22 @@ fn steps(nodes: &[NodeRecord], voters: &[NodeId], learners: &[NodeId], me: NodeI
             (false, true) if id == me => Some(Step::Yield),
             (false, true) => Some(Step::Remove(id)),
             (true, false) => Some(Step::AddLearner(id)),
-            (true, true) if learns => Some(vote(record, nodes, voters)),
+            (true, true) if learns && record.votes() && !switches => Some(vote(record, nodes, voters)),
             _ => None,
         }
     };
-    nodes.iter().filter_map(step).collect()
+    let next: Vec<Step> = nodes.iter().filter_map(step).collect();
+    let ids = nodes.iter().filter(|node| node.votes()).map(|node| NodeId(node.node_id));
+    let active: BTreeSet<NodeId> =
+        ids.filter(|id| (voters.contains(id) || learners.contains(id)) && !replaced(*id)).collect();
+    let switch = (switches && !active.is_empty()).then(|| switch(active, voters, me));
+    next.into_iter().chain(switch).collect()
+}
+
+/// The next step of a switchover to the nodes `active`.
+fn switch(mut active: BTreeSet<NodeId>, voters: &[NodeId], me: NodeId) -> Step {
+    active.insert(me);
+    if active == voters.iter().copied().collect() { Step::Yield } else { Step::Switch(active) }
 }
 
 /// A learner gets the vote of the node that it replaces, or a new one. The only voter keeps its vote until there is a second one.
@@ -126,15 +148,22 @@ async fn ask_first(member: &Member, step: Step) -> (Step, Result<(), NodeError>)
     let ready = async {
         match step {
             Step::AddLearner(id) => holds_keyring(member, id).await,
-            Step::Promote(id) | Step::Replace { new: id, .. } => {
-                holds_keyring(member, id).await?;
-                Ok(member.node.wait_caught_up(id, limits::CATCH_UP_TIMEOUT).await?)
+            Step::Promote(id) | Step::Replace { new: id, .. } => may_vote(member, id).await,
+            Step::Switch(ref voters) => {
+                let learners = member.node.status().learners.into_iter().map(|learner| learner.id());
+                try_join_all(learners.filter(|id| voters.contains(id)).map(|id| may_vote(member, id))).await.map(drop)
             }
             Step::Remove(_) | Step::Yield | Step::Settle | Step::Retire(_) | Step::Update(_) => Ok(()),
         }
     };
-    let ready = tokio::time::timeout(limits::CATCH_UP_TIMEOUT, ready).await;
+    // A node of another site needs most of a second for the connection alone.
+    let ready = tokio::time::timeout(limits::CATCH_UP_TIMEOUT + limits::SITE_PROBE_TIMEOUT, ready).await;
     (step, ready.unwrap_or_else(|_| Err(NodeError::Refused("the node does not answer".to_owned()))))
+}
+
+async fn may_vote(member: &Member, id: NodeId) -> Result<(), NodeError> {
+    holds_keyring(member, id).await?;
+    Ok(member.node.wait_caught_up(id, limits::CATCH_UP_TIMEOUT).await?)
 }
 
 async fn take(member: &Member, step: Step, asked: Result<(), NodeError>) -> (Step, Result<(), NodeError>) {
@@ -153,6 +182,7 @@ async fn act(member: &Member, step: &Step) -> Result<(), NodeError> {
         Step::Replace { old, .. } if old == member.identity.node => drop(hand_over(node, None).await?),
         Step::Yield => drop(hand_over(node, None).await?),
         Step::Settle => node.settle().await?,
+        Step::Switch(ref voters) => node.set_voters(voters.clone()).await?,
         Step::AddLearner(id) => {
             let record = records::node(&node.local(), id);
             let record = record.ok_or_else(|| NodeError::Refused(format!("node {id} was never admitted")))?;
@@ -193,6 +223,9 @@ async fn holds_keyring(member: &Member, id: NodeId) -> Result<(), NodeError> {
     let mut peer = dial(&record.peer_address, &name.to_string(), member.client_tls()).await?;
     let report = peer.report(ReportRequest {}).await;
     let report = report.map_err(|status| NodeError::peer(&record.name, status.message()))?.into_inner();
+    if report.incarnation_id.is_some_and(|theirs| theirs != member.identity.incarnation.to_wire()) {
+        return Err(NodeError::peer(&record.name, "it is of another incarnation"));
+    }
     if report.node_id != id.0 || !keyring::may_vote(report.keyring_version, &report.keyring_hash, &needed.status) {
         return Err(NodeError::peer(&record.name, "it does not hold the committed keyring"));
     }
@@ -235,6 +268,25 @@ mod tests {
         check(&[(1, true), (2, false)], &[1, 2], &[], &[Step::Yield]);
         check(&[(1, false), (2, false), (3, false)], &[1], &[3], &[Step::AddLearner(id(2)), Step::Promote(id(3))]);
     }
+
+    #[test]
+    fn replicas_stay_learners_and_a_switchover_keeps_the_leader_until_the_other_site_has_a_majority() {
+        let node = |node_id| NodeRecord {
+            node_id,
+            standby: node_id <= 2,
+            read_replica: node_id == 5,
+            ..NodeRecord::default()
+        };
+        let (nodes, ids) =
+            ([1, 2, 3, 4, 5].map(node), |ids: &[u64]| ids.iter().copied().map(NodeId).collect::<Vec<_>>());
+        let next = |voters: &[u64], learners: &[u64], me| steps(&nodes, &ids(voters), &ids(learners), NodeId(me));
+        let switch = |voters: &[u64]| [Step::Switch(ids(voters).into_iter().collect())];
+        assert_eq!(next(&[1, 2], &[3, 4, 5], 1), switch(&[1, 3, 4]));
+        assert_eq!(next(&[1, 3, 4], &[2, 5], 1), [Step::Yield]);
+        assert_eq!(next(&[1, 3, 4], &[2, 5], 3), switch(&[3, 4]));
+        assert_eq!(next(&[3, 4], &[1, 2, 5], 3), []);
+    }
+
     #[test]
     fn a_place_is_taken_in_one_change_and_its_former_owner_goes() {
         let id = NodeId;

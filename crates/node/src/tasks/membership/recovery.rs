@@ -9,6 +9,7 @@ use crate::state::member::Member;
 use crate::state::peers::dial::dial;
 use crate::state::peers::records::{self, command, node_key, refusal};
 use crate::state::recovery_claim::begun_by;
+use crate::state::succession::incarnation_key;
 use crate::tasks::membership::removal::refusal_of;
 use crate::tasks::snapshot_file::{Found, look_at};
 use futures::future::join_all;
@@ -26,7 +27,7 @@ impl Command for RecoverCluster {
         let (Some(mut cluster), Some(own)) = (cluster::record(view), records::node(view, id)) else {
             return Err(Refusal::new(refusal::NO_SUCH_NODE, [id.to_string()]));
         };
-        let incarnation = Key::cluster(Table::Settings).text("incarnation");
+        let incarnation = incarnation_key();
         let former: Option<IncarnationRecord> = state_machine::get_message(view, incarnation.as_bytes());
         if former.is_some_and(|former| former.id == self.incarnation_id) {
             return Ok(Writes::new().into()); // a crash followed the first attempt
@@ -42,12 +43,15 @@ impl Command for RecoverCluster {
             // An operator may have removed it while it was away.
             removed_at: 0,
             replaces: 0,
+            read_replica: false,
+            standby: false,
             ..own
         };
         writes.put_message(node_key(id), &own);
         cluster.incarnation += 1;
         writes.put_message(Key::cluster(Table::Settings).text("cluster"), &cluster);
-        let record = IncarnationRecord { id: self.incarnation_id, restored_at: at.as_millis(), saved_at: 0 };
+        let record =
+            IncarnationRecord { id: self.incarnation_id, restored_at: at.as_millis(), ..IncarnationRecord::default() };
         writes.put_message(incarnation, &record);
         Ok(writes.into())
     }
@@ -123,7 +127,7 @@ impl Member {
     }
 
     /// Returns true if a majority confirms a read in time.
-    async fn can_read(&self) -> bool {
+    pub(crate) async fn can_read(&self) -> bool {
         timeout(limits::RECOVERY_READ_TIMEOUT, self.node.read()).await.is_ok_and(|read| read.is_ok())
     }
 

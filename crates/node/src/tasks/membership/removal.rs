@@ -29,7 +29,7 @@ impl Command for RemoveNode {
         if !record.belongs() {
             return Ok(Writes::new().into());
         }
-        if records::nodes(view).iter().filter(|node| node.belongs()).count() == 1 {
+        if record.votes() && records::nodes(view).iter().filter(|node| node.votes()).count() == 1 {
             return Err(Refusal::new(refusal::LAST_NODE, []));
         }
         record.removed_at = at.as_millis().max(1);
@@ -170,8 +170,11 @@ pub(crate) async fn learn_of_removal(member: Arc<Member>) {
             return member.node.shutdown().await;
         }
         let is_ready = member.node.status().ready;
-        let silent =
-            || member.node.voters().into_iter().flat_map(|voters| voters.dead).map(|dead| dead.member).collect();
+        let silent = || {
+            let voters = member.node.voters().into_iter().flat_map(|voters| voters.dead).map(|dead| dead.member);
+            let learners = member.node.learners().into_iter().flatten().filter(|learner| !learner.is_up);
+            voters.chain(learners.map(|learner| learner.member)).collect()
+        };
         for peer in if is_ready { silent() } else { member.others_or_admitted() } {
             if member.is_removed() {
                 break;
@@ -265,7 +268,7 @@ mod tests {
         for (voters, dead, node, may) in rows {
             let voters: Vec<NodeId> = voters.iter().copied().map(NodeId).collect();
             let dead = dead.iter().map(|&node_id| DeadVoter { node_id, ..DeadVoter::default() }).collect();
-            let standing = VotersStanding { failures_survivable: 0, dead };
+            let standing = VotersStanding { dead, ..VotersStanding::default() };
             let refused = refuse_to_stop(&voters, &standing, NodeId(node));
             assert_eq!(refused.is_ok(), may, "{voters:?} without {node}, {standing:?}");
         }

@@ -28,25 +28,24 @@ pub(crate) fn membership(member: &Member) -> Membership {
     let ClusterRecord { ca_certificate, default_account, .. } =
         cluster::record(&member.node.local()).unwrap_or_default();
     let known = status.last_log.max(status.committed).unwrap_or(0);
-    let describe = |voter: bool| {
-        move |member: &raft::Member| MemberStatus {
-            node_id: member.node_id,
-            name: member.name.clone(),
-            zone: member.zone.clone(),
-            peer_address: member.peer_addr.clone(),
-            voter,
-        }
+    let nodes = records::nodes(&member.node.local());
+    let describe = |known: &raft::Member, voter: bool| {
+        // The tables of a node that catches up may lack the record.
+        let record = nodes.iter().find(|node| node.node_id == known.node_id).cloned().unwrap_or_default();
+        let raft::Member { node_id, name, zone, peer_addr: peer_address, .. } = known.clone();
+        MemberStatus { node_id, name, zone, peer_address, ..record.listed(voter) }
     };
-    let voters = status.voters.iter().map(describe(true));
-    let learners = status.learners.iter().map(describe(false));
-    let members: Vec<MemberStatus> = voters.chain(learners).collect();
-    let is_outside = |node: &NodeRecord| node.belongs() && members.iter().all(|known| known.node_id != node.node_id);
-    let outside = records::nodes(&member.node.local()).into_iter().filter(is_outside);
-    let admitted = outside.map(|node| describe(false)(&records::to_member(&node))).collect();
+    let voters = status.voters.iter().map(|voter| describe(voter, true));
+    let members: Vec<MemberStatus> =
+        voters.chain(status.learners.iter().map(|learner| describe(learner, false))).collect();
+    let is_outside = |node: &&NodeRecord| node.belongs() && members.iter().all(|known| known.node_id != node.node_id);
+    let admitted = nodes.iter().filter(is_outside).map(|node| node.listed(false)).collect();
+    let own = members.iter().find(|known| known.node_id == member.identity.node.0 && !known.role.is_empty());
+    let role = own.map_or(status.role.as_str(), |own| &own.role).to_owned();
     Membership {
         cluster_id: member.cluster().to_string(),
         node_id: member.identity.node.0,
-        role: status.role.as_str().to_owned(),
+        role,
         term: status.term,
         leader_id: status.leader.map_or(0, |leader| leader.0),
         applied,
@@ -65,7 +64,7 @@ pub(crate) fn membership(member: &Member) -> Membership {
         ca_certificate,
         feature_level: feature_level::of(&member.node.local()),
         incarnation: member.identity.incarnation.to_string(),
-        keyring_oldest_epoch: member.keyring.oldest_epoch_stored().unwrap_or(0),
+        keyring_oldest_epoch: member.oldest_epoch_stored().unwrap_or(0),
         keys_to_shred: shredding::waiting(&member.node.local(), limits::DELETED_KEYS_COUNTED).len() as u64,
         account: default_account,
     }

@@ -1,10 +1,13 @@
-//! Which voters are alive. Only the leader hears them all, so every other node asks it.
+//! Which voters are alive, and how far the other nodes are behind. Only the leader hears them all, so every other node asks it.
 
 use crate::base::limits;
-use crate::base::messages::v1::{DeadVoter, ReportRequest, VotersStanding};
+use crate::base::messages::v1::{DeadVoter, NodeRecord, ReplicaStanding, ReportRequest, VotersStanding};
 use crate::state::member::Member;
 use crate::state::peers::dial::dial;
+use crate::state::peers::records;
 use raft::PeerName;
+use state_machine::Replica as _;
+use std::time::Duration;
 
 impl Member {
     /// The voters as the leader sees them; `None` when no leader answers.
@@ -17,7 +20,7 @@ impl Member {
 
     /// The same on the leader; `None` on other nodes.
     pub(crate) fn own_voters(&self) -> Option<VotersStanding> {
-        self.node.voters().map(standing)
+        standing(&self.node)
     }
 
     async fn leaders_voters(&self) -> Option<VotersStanding> {
@@ -29,12 +32,44 @@ impl Member {
     }
 }
 
-pub(crate) fn standing(voters: raft::Voters) -> VotersStanding {
+/// `None` on other nodes than the leader.
+pub(crate) fn standing(node: &raft::Node) -> Option<VotersStanding> {
+    let voters = node.voters()?;
     let dead = voters.dead.into_iter().map(|dead| DeadVoter {
         node_id: dead.member.node_id,
         name: dead.member.name,
         zone: dead.member.zone,
-        silent_ms: dead.silent.map(|silent| u64::try_from(silent.as_millis()).unwrap_or(u64::MAX)),
+        silent_ms: dead.silent.map(millis),
     });
-    VotersStanding { failures_survivable: voters.failures_survivable, dead: dead.collect() }
+    Some(VotersStanding {
+        failures_survivable: voters.failures_survivable,
+        dead: dead.collect(),
+        replicas: replicas(node),
+    })
+}
+
+/// The nodes that are not meant to vote. One that the leader has not reached yet is down, and its lag is unknown.
+fn replicas(node: &raft::Node) -> Vec<ReplicaStanding> {
+    let (learners, voters) = (node.learners().unwrap_or_default(), node.status().voters);
+    let standing = |record: &NodeRecord| {
+        let member = Some(record.listed(false));
+        let Some(found) = learners.iter().find(|learner| learner.member.node_id == record.node_id) else {
+            return ReplicaStanding { member, ..ReplicaStanding::default() };
+        };
+        ReplicaStanding {
+            member,
+            lag: found.lag,
+            lag_ms: millis(found.behind),
+            silent_ms: found.silent.map(millis),
+            up: found.is_up,
+        }
+    };
+    let is_replica = |record: &&NodeRecord| {
+        record.belongs() && !record.votes() && voters.iter().all(|voter| voter.node_id != record.node_id)
+    };
+    records::nodes(&node.local()).iter().filter(is_replica).map(standing).collect()
+}
+
+fn millis(duration: Duration) -> u64 {
+    u64::try_from(duration.as_millis()).unwrap_or(u64::MAX)
 }

@@ -10,7 +10,7 @@ use crate::base::messages::v1::TakeKeyringRequest;
 use crate::state::keys::keyring;
 use crate::state::member::Member;
 use crate::state::peers::dial::dial;
-use crate::state::peers::records;
+use crate::state::peers::{records, roles};
 use crypto::{Expected, KeyringStatus};
 use raft::PeerName;
 use state_machine::cluster::{self, AnnounceKeyring, AnnouncedKeyring, CommitKeyring};
@@ -99,11 +99,18 @@ impl Member {
         Ok(reply.is_ok())
     }
 
-    /// Sends the next version to every other voter. Returns the number of voters that hold it.
+    /// Sends the next version to every other voter. Returns the number of voters that hold it. Standby nodes that answer get it too,
+    /// because they could not fetch it after the loss of this site.
     async fn spread_to_majority(&self, next: &KeyringStatus) -> Result<usize, NodeError> {
-        let voters = self.node.status().voters;
+        let raft::Status { voters, mut learners, .. } = self.node.status();
+        let nodes = records::nodes(&self.node.local());
+        learners.retain(|learner| {
+            learner.id() != self.identity.node && roles::standby(&nodes).any(|node| node.node_id == learner.node_id)
+        });
         let others: Vec<_> = voters.iter().filter(|voter| voter.id() != self.identity.node).collect();
-        let taken = futures::future::join_all(others.iter().map(|voter| self.spread(next, voter))).await;
+        let taken =
+            futures::future::join_all(others.iter().copied().chain(&learners).map(|peer| self.spread(next, peer)))
+                .await;
         let mut held = usize::from(others.len() < voters.len());
         for (voter, outcome) in others.iter().zip(taken) {
             match outcome {

@@ -82,7 +82,7 @@ async fn nodes_with(member: &Member, epoch: u32) -> Vec<String> {
     let answers = status::of_peers(member).await;
     let oldest_stored = |node_id: u64| {
         if node_id == member.identity.node.0 {
-            return member.keyring.oldest_epoch_stored();
+            return member.oldest_epoch_stored();
         }
         let answer = answers.iter().find(|peer| peer.node_id == node_id)?;
         let membership = answer.status.as_ref()?.membership.as_ref()?;
@@ -91,7 +91,7 @@ async fn nodes_with(member: &Member, epoch: u32) -> Vec<String> {
     let nodes = records::nodes(&member.node.local()).into_iter().filter(|node| node.belongs());
     let silent_holds = !faults::planted(faults::Bug::ShredUnasked);
     let holding = nodes.filter(|node| oldest_stored(node.node_id).map_or(silent_holds, |oldest| oldest <= epoch));
-    holding.map(|node| format!("{} (node {})", node.name, node.node_id)).collect()
+    holding.map(|node| format!("{} ({} {})", node.name, node.role().unwrap_or("node"), node.node_id)).collect()
 }
 
 fn still_held(nodes: &[String]) -> NodeError {

@@ -14,5 +14,5 @@ pub use inspect::{Inspection, Lineage, inspect, lineage};
 pub use read::BackupError;
 pub(crate) use read::Reader;
 pub(crate) use running_cluster::{Found, look_at, refuse_over_the_living};
-pub(crate) use save::{Pieces, begin, save};
+pub(crate) use save::{Pieces, begin, save, save_to};
 pub(crate) use write::Writer;

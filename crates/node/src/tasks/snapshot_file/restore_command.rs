@@ -25,8 +25,12 @@ impl Command for RestoreCluster {
         cluster.ca_certificate = self.ca_certificate;
         cluster.ca_key_sealed = self.ca_key_sealed;
         writes.put_message(Key::cluster(Table::Settings).text("cluster"), &cluster);
-        let record =
-            IncarnationRecord { id: self.incarnation_id, restored_at: at.as_millis(), saved_at: self.saved_at };
+        let record = IncarnationRecord {
+            id: self.incarnation_id,
+            restored_at: at.as_millis(),
+            saved_at: self.saved_at,
+            succession: None,
+        };
         writes.put_message(Key::cluster(Table::Settings).text("incarnation"), &record);
         // Some were used after the save, and would admit another node.
         records::revoke_tokens(&mut writes, view);
@@ -89,7 +93,7 @@ mod tests {
         let cluster = cluster::record(tables).expect("a record");
         assert_eq!((cluster.incarnation, cluster.ca_certificate, cluster.ca_key_sealed), (2, vec![2], vec![3]));
         let record = tables.get(Key::cluster(Table::Settings).text("incarnation").as_bytes()).expect("a row");
-        let expected = IncarnationRecord { id: vec![9; 16], restored_at: 7, saved_at: 5 };
+        let expected = IncarnationRecord { id: vec![9; 16], restored_at: 7, saved_at: 5, succession: None };
         assert_eq!(record, expected.encode_to_vec());
     }
 

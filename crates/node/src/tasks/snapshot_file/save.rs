@@ -2,16 +2,17 @@
 
 use super::format::{FRAME_BYTES, HEAD_FORMAT};
 use super::write::Writer;
-use crate::NodeError;
 use crate::base::limits;
 use crate::base::messages::v1::{BackupHead, IncarnationRecord, NodeRecord, SnapshotFilePiece};
 use crate::state::keys::keyring::Sealed;
 use crate::state::member::Member;
 use crate::tasks::backup_catalogue;
+use crate::{Folder, NodeError};
 use prost::Message;
 use state_machine::cluster::{ClusterRecord, KeyringRecord};
 use state_machine::{Key, Replica as _, Table};
 use std::io::{self, BufWriter, Write};
+use std::path::PathBuf;
 use std::sync::Arc;
 use std::time::Duration;
 use store::TableView;
@@ -61,7 +62,18 @@ pub(crate) async fn save(member: Arc<Member>) -> Result<Pieces, NodeError> {
     Ok(ReceiverStream::new(receiver))
 }
 
-fn write(member: &Member, sink: PieceSink) -> Result<(u64, u64), NodeError> {
+/// Saves this node's own tables to a file, without a read barrier. Durable on return.
+///
+/// # Errors
+/// When the node lacks the keyring of its tables, or the disk fails.
+pub(crate) async fn save_to(member: Arc<Member>, path: PathBuf) -> Result<(), NodeError> {
+    let saving = move || Folder::replace_by(&path, |file| write(&member, file).map(drop));
+    tokio::task::spawn_blocking(saving)
+        .await
+        .map_err(|_| NodeError::Refused("the node failed; see its log".to_owned()))?
+}
+
+fn write(member: &Member, sink: impl Write) -> Result<(u64, u64), NodeError> {
     let failed = |cause: io::Error| NodeError::Refused(format!("the snapshot could not be sent: {cause}"));
     let (view, head, keyring) = begin(member)?;
     let mut writer =

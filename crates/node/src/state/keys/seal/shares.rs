@@ -1,7 +1,7 @@
 //! The shares that people give a sealed node, until they open its seal.
 
 use crate::NodeError;
-use crypto::{CryptoError, Share, SharesKey, SharesSeal};
+use crypto::{CryptoError, RootSeal, Share, SharesKey, SharesSeal};
 use std::sync::{Arc, Mutex, MutexGuard, PoisonError};
 
 /// The shares of one node. In memory only.
@@ -15,6 +15,8 @@ struct Given {
     shares: Vec<Share>,
     /// The seal's key, once enough shares are known.
     seal: Option<Arc<SharesSeal>>,
+    /// The seal of the former start in this process. It needs no shares, nor anything else.
+    open: Option<Arc<RootSeal>>,
 }
 
 /// How many shares a node has, and how many open its seal.
@@ -73,6 +75,16 @@ impl GivenShares {
     pub(crate) fn progress(&self, key: &SharesKey) -> Progress {
         let given = self.given();
         if given.key == Some(*key) { given.progress() } else { Progress { given: 0, needed: key.needed.into() } }
+    }
+
+    /// Keeps the node's seal open for its next start.
+    pub(crate) fn keep_open(&self, seal: Arc<RootSeal>) {
+        self.given().open = Some(seal);
+    }
+
+    /// The seal that was kept open.
+    pub(super) fn open(&self) -> Option<Arc<RootSeal>> {
+        self.given().open.clone()
     }
 
     /// Wipes them.

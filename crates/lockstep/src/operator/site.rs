@@ -1,0 +1,113 @@
+//! `lockstep operator site`: switches over to the standby site, promotes it, and drills that.
+
+use super::answer::Answer;
+use super::recover::wait_ready;
+use super::refused;
+use crate::cli::SiteTask;
+use crate::output::{confirm, note, table};
+use anyhow::{Context as _, Result, bail};
+use node::admin::AdminClient;
+use node::v1::{DrillSiteRequest, PromoteSiteRequest, PromotionPlan, StandbyNode, SwitchOverRequest};
+use serde_json::json;
+use std::path::Path;
+
+/// Runs a task with a node.
+pub(super) async fn run(node: &mut AdminClient, socket: &Path, task: &SiteTask) -> Result<Answer> {
+    match task {
+        SiteTask::Switchover { site } => {
+            let done = node.switch_over(SwitchOverRequest { site: site.clone() }).await.map_err(refused)?.into_inner();
+            let document = json!({ "site": site, "voters": done.voter_ids, "leader_id": done.leader_id });
+            Ok(Answer::done(document, format!("Site {site} is active, and node {} leads.", done.leader_id)))
+        }
+        SiteTask::Drill => Ok(drilled(&node.drill_site(DrillSiteRequest {}).await.map_err(refused)?.into_inner())),
+        SiteTask::Promote { yes } => promote(node, socket, *yes).await,
+    }
+}
+
+async fn promote(node: &mut AdminClient, socket: &Path, yes: bool) -> Result<Answer> {
+    if !yes {
+        let planned = node.promote_site(PromoteSiteRequest { confirmed: false }).await.map_err(refused)?.into_inner();
+        note(&describe(&planned.plan.context("the node sent no plan")?));
+        if !confirm("Promote this site?")? {
+            bail!("nothing was changed");
+        }
+    }
+    let begun = node.promote_site(PromoteSiteRequest { confirmed: true }).await.map_err(refused)?.into_inner();
+    let plan = begun.plan.context("the node sent no plan")?;
+    if yes {
+        note(&describe(&plan));
+    }
+    let (_, node_id) = wait_ready(socket, &begun.incarnation).await?;
+    let document = json!({ "site": plan.site, "incarnation_id": begun.incarnation, "node_id": node_id });
+    Ok(Answer::done(document, format!("Site {} is active. Point the clients at its nodes.", plan.site)))
+}
+
+fn describe(plan: &PromotionPlan) -> String {
+    let first = plan.nodes.first().cloned().unwrap_or_default();
+    let mut lines = vec![
+        format!(
+            "Site {} continues the cluster from the log of {}: up to entry {}, with everything until {}.",
+            plan.site,
+            first.name,
+            last_entry(&first),
+            time(&first)
+        ),
+        "What the other site acknowledged after that may be lost, including new keys and revocations.".to_owned(),
+        format!(
+            "No answer came from {}. If they run and are only cut off, they serve their clients until they reach this site, and those \
+             changes are lost too.",
+            plan.silent.join(", ")
+        ),
+        "When they reach it, they stop, keep the lost changes in a snapshot file, and rejoin as the standby."
+            .to_owned(),
+    ];
+    if !plan.answering.is_empty() {
+        lines.push(format!(
+            "{} still answers, and may have more. `lockstep operator recover` there would keep it.",
+            plan.answering.join(", ")
+        ));
+    }
+    lines.extend(plan.warnings.iter().map(|warning| format!("warning: {}", warning.replace(char::is_control, " "))));
+    lines.join("\n")
+}
+
+fn drilled(plan: &PromotionPlan) -> Answer {
+    let row = |node: &StandbyNode| {
+        [
+            node.name.clone(),
+            node.node_id.to_string(),
+            last_entry(node).to_string(),
+            time(node),
+            node.keyring_held.to_string(),
+        ]
+    };
+    let text = table(&["NODE", "ID", "LAST ENTRY", "LAST CHANGE", "KEYRING"], plan.nodes.iter().map(row));
+    let one = |node: &StandbyNode| json!({ "name": node.name, "id": node.node_id, "last_entry": last_entry(node), "last_change_at": time(node), "keyring": node.keyring_held });
+    let (would_work, problems) = (plan.obstacles.is_empty(), [&plan.obstacles[..], &plan.warnings].concat());
+    let verdict = format!(
+        "A promotion of site {} would {}. Nothing was changed.",
+        plan.site,
+        if would_work { "work" } else { "fail" }
+    );
+    let explanation = problems
+        .iter()
+        .map(|problem| problem.replace(char::is_control, " "))
+        .chain([verdict])
+        .collect::<Vec<_>>()
+        .join("\n");
+    let nodes: Vec<_> = plan.nodes.iter().map(one).collect();
+    let answer = Answer::value(
+        json!({ "site": plan.site, "would_work": would_work, "problems": problems, "nodes": nodes }),
+        text,
+        explanation,
+    );
+    if would_work { answer } else { answer.with_finding() }
+}
+
+fn last_entry(node: &StandbyNode) -> u64 {
+    node.log_end.unwrap_or_default().index
+}
+
+fn time(node: &StandbyNode) -> String {
+    super::backup::time(node.last_change_at)
+}

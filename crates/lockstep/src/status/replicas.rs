@@ -1,0 +1,59 @@
+//! The lag of read replicas and of the standby site.
+
+use super::NodeStatus;
+use node::v1::ReplicaStanding;
+use serde::Serialize;
+
+/// A read replica or standby node, as the leader sees it.
+#[derive(Debug, Clone, Default, PartialEq, Eq, Serialize)]
+pub struct ReadReplica {
+    pub id: u64,
+    pub name: String,
+    pub zone: String,
+    pub site: String,
+    /// True if it votes once its site is active.
+    pub standby: bool,
+    /// True if the leader has heard it lately.
+    pub up: bool,
+    /// Entries that it lacks.
+    pub lag: u64,
+    /// The age of the oldest change that it lacks.
+    pub lag_ms: u64,
+    /// Time since its last answer. Absent if it has not answered since the leader's process started.
+    pub silent_ms: Option<u64>,
+}
+
+impl From<&ReplicaStanding> for ReadReplica {
+    fn from(standing: &ReplicaStanding) -> Self {
+        let node::v1::Member { node_id: id, name, zone, site, role, .. } = standing.member.clone().unwrap_or_default();
+        let ReplicaStanding { up, lag, lag_ms, silent_ms, .. } = *standing;
+        Self { id, name, zone, site, standby: role == "standby", up, lag, lag_ms, silent_ms }
+    }
+}
+
+/// Names the active site if there are two, and gives each replica's lag.
+pub(super) fn lines(says: &NodeStatus) -> Vec<String> {
+    let active =
+        says.members.iter().find(|member| member.voter).filter(|_| says.read_replicas.iter().any(|one| one.standby));
+    let line = |one: &ReadReplica| {
+        let ReadReplica { id, name, site, lag, .. } = one;
+        let role = if one.standby { format!("Standby in site {site}") } else { "Read replica".to_owned() };
+        let lacks = match lag {
+            0 => "has every change".to_owned(),
+            1 => format!("lags by 1 entry, {:.1} s", one.lag_ms as f64 / 1_000.0),
+            _ => format!("lags by {lag} entries, {:.1} s", one.lag_ms as f64 / 1_000.0),
+        };
+        match one.silent_ms {
+            _ if one.up => format!("{role}: node {id} {name} {lacks}."),
+            Some(millis) => format!("{role}: node {id} {name} was not heard for {} s, and {lacks}.", millis / 1_000),
+            None => format!(
+                "{role}: node {id} {name} has not answered this leader. If it is gone: `lockstep operator remove {id}`."
+            ),
+        }
+    };
+    active
+        .map(|voter| format!("Site {} is active.", voter.site))
+        .into_iter()
+        .chain(says.read_replicas.iter().map(line))
+        .collect()
+}

@@ -1,0 +1,156 @@
+//! A node's file about the promotion of a standby site. It exists from the moment at which the node learns that its incarnation has
+//! ended, until the node runs in the new one.
+
+use crate::base::messages::v1::{self, IncarnationRecord, Succession};
+use crate::{Folder, NodeError};
+use prost::Message as _;
+use raft::{Incarnation, LogEnd};
+use serde::{Deserialize, Serialize};
+use state_machine::{Key, NodeId, Table, View};
+use std::path::{Path, PathBuf};
+
+/// The format of the file.
+pub(crate) const FORMAT: u32 = 1;
+
+/// The start of the names of the snapshot files that a node of the former site keeps.
+const KEPT: &str = "superseded";
+
+/// What a node does at its next start.
+#[derive(Debug, Clone, Copy, PartialEq, Eq, Serialize, Deserialize)]
+#[serde(rename_all = "snake_case")]
+pub(crate) enum Next {
+    /// Continues with its log and id.
+    Continue,
+    /// Saves what the new incarnation lacks. It neither votes nor serves.
+    Save,
+    /// Joins again, with an empty database and a new id.
+    Rejoin,
+}
+
+#[derive(Serialize, Deserialize)]
+struct Stored {
+    format: u32,
+    /// A [`Succession`], hexadecimal.
+    succession: String,
+    next: Next,
+}
+
+impl Succession {
+    /// True if the promotion has ended this incarnation.
+    pub(crate) fn ends(&self, incarnation: Incarnation) -> bool {
+        self.former_ids.contains(&incarnation.to_wire())
+    }
+
+    /// True if a node of `incarnation` has a part in the promotion, and a log that the founder's covers.
+    pub(crate) fn keeps(&self, node: NodeId, incarnation: Incarnation, end: LogEnd) -> bool {
+        let follows = self.follower_ids.contains(&node.0) && end <= self.fork();
+        self.former_ids.last() == Some(&incarnation.to_wire()) && (self.founder_id == node.0 || follows)
+    }
+
+    /// The last entry of the former incarnation that the new one has.
+    pub(crate) fn fork(&self) -> LogEnd {
+        self.fork.unwrap_or_default().into()
+    }
+}
+
+impl From<v1::LogEnd> for LogEnd {
+    fn from(v1::LogEnd { term, leader, index }: v1::LogEnd) -> Self {
+        Self { term, leader, index }
+    }
+}
+
+impl From<LogEnd> for v1::LogEnd {
+    fn from(LogEnd { term, leader, index }: LogEnd) -> Self {
+        Self { term, leader, index }
+    }
+}
+
+/// The row of the present incarnation.
+pub(crate) fn incarnation_key() -> Key {
+    Key::cluster(Table::Settings).text("incarnation")
+}
+
+/// The promotion that began the incarnation of these tables.
+pub(crate) fn last(view: &(impl View + ?Sized)) -> Option<Succession> {
+    state_machine::get_message::<IncarnationRecord>(view, incarnation_key().as_bytes())?.succession
+}
+
+/// The file in a data folder.
+pub(crate) fn path(data_dir: &Path) -> PathBuf {
+    data_dir.join("succession.json")
+}
+
+/// Replaces the file. Durable on return.
+///
+/// # Errors
+/// [`NodeError::File`]
+pub(crate) fn write(data_dir: &Path, succession: &Succession, next: Next) -> Result<(), NodeError> {
+    let stored = Stored { format: FORMAT, succession: hex::encode(succession.encode_to_vec()), next };
+    Folder::replace(&path(data_dir), &serde_json::to_vec(&stored).expect("texts and numbers serialize"))
+}
+
+/// Reads the file; `None` if there is none.
+///
+/// # Errors
+/// If it is damaged: the node must not go on in an incarnation that may have ended.
+pub(crate) fn read(data_dir: &Path) -> Result<Option<(Succession, Next)>, NodeError> {
+    let path = path(data_dir);
+    let bytes = match std::fs::read(&path) {
+        Err(cause) if cause.kind() == std::io::ErrorKind::NotFound => return Ok(None),
+        read => read.map_err(NodeError::file("cannot read", &path))?,
+    };
+    let decode = |stored: Stored| Some((Succession::decode(&*hex::decode(stored.succession).ok()?).ok()?, stored.next));
+    let found = serde_json::from_slice(&bytes).ok().and_then(decode);
+    let reason = "the file is damaged: empty the data directory, and replace the node".to_owned();
+    found.map(Some).ok_or(NodeError::Folder { path, reason })
+}
+
+/// The snapshot files that this node has kept of former incarnations. They have old keyrings.
+pub(crate) fn kept_files(data_dir: &Path) -> Vec<PathBuf> {
+    let entries = std::fs::read_dir(data_dir).into_iter().flatten().flatten();
+    let is_kept = |name: &str| name.starts_with(KEPT) && name.contains(".snapshot");
+    entries.filter(|entry| entry.file_name().to_str().is_some_and(is_kept)).map(|entry| entry.path()).collect()
+}
+
+/// An unused name for such a file.
+pub(crate) fn next_kept_file(data_dir: &Path) -> PathBuf {
+    let names =
+        std::iter::once(format!("{KEPT}.snapshot")).chain((2..).map(|number| format!("{KEPT}-{number}.snapshot")));
+    names.map(|name| data_dir.join(name)).find(|path| !path.exists()).expect("the numbers do not end")
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+
+    fn end(term: u64, index: u64) -> LogEnd {
+        LogEnd { term, leader: 1, index }
+    }
+
+    fn succession() -> Succession {
+        let (former_ids, fork) = (vec![Vec::new(), vec![7; 16]], Some(end(3, 10).into()));
+        Succession { incarnation_id: vec![8; 16], former_ids, founder_id: 4, fork, follower_ids: vec![5] }
+    }
+
+    #[test]
+    fn only_followers_whose_log_the_founder_covers_keep_it() {
+        let (first, last) = (Incarnation::default(), Incarnation::drawn([7; 16]));
+        let keeps = |node, incarnation, end| succession().keeps(NodeId(node), incarnation, end);
+        assert!(keeps(4, last, end(3, 11)) && keeps(5, last, end(3, 10)) && keeps(5, last, end(2, 99)));
+        assert!(!keeps(5, last, end(3, 11)) && !keeps(5, first, end(1, 1)) && !keeps(1, last, end(1, 1)));
+        assert!(succession().ends(first) && succession().ends(last) && !succession().ends(Incarnation::drawn([8; 16])));
+    }
+
+    #[test]
+    fn format_1_is_pinned_and_damage_is_an_error() {
+        let folder = tempfile::tempdir().unwrap();
+        assert!(read(folder.path()).unwrap().is_none());
+        write(folder.path(), &succession(), Next::Rejoin).unwrap();
+        let bytes = format!("0a10{}12001210{}1804220608031001180a2a0105", "08".repeat(16), "07".repeat(16));
+        let golden = format!(r#"{{"format":1,"succession":"{bytes}","next":"rejoin"}}"#);
+        assert_eq!(std::fs::read_to_string(path(folder.path())).unwrap(), golden);
+        assert_eq!(read(folder.path()).unwrap(), Some((succession(), Next::Rejoin)));
+        std::fs::write(path(folder.path()), &golden[..20]).unwrap();
+        assert!(read(folder.path()).is_err());
+    }
+}

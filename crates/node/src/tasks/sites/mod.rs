@@ -1,0 +1,7 @@
+//! Read replicas and a standby site. `docs/replicas.md` is for operators, and `docs/decisions/0156-a-promoted-standby-is-a-new-incarnation.md`
+//! has the reasons.
+
+pub(crate) mod fencing;
+mod promotion;
+mod standby;
+mod switchover;

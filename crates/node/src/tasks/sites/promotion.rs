@@ -1,0 +1,123 @@
+//! Promotes the standby site after the loss of the active one. The node with the newest log founds a new incarnation, and the other
+//! standby nodes follow it. `lifecycle::start::succession` has the steps after their restart.
+
+use super::switchover::activate;
+use crate::NodeError;
+use crate::base::messages::v1::{FoundRequest, IncarnationRecord, NodeRecord, PromotionPlan, Succession, TakeOver};
+use crate::state::member::Member;
+use crate::state::peers::records::{self, command, refusal};
+use crate::state::peers::roles;
+use crate::state::succession::{self, incarnation_key};
+use futures::future::join_all;
+use raft::Incarnation;
+use state_machine::{Applied, Command, NodeId, Refusal, Replica as _, Timestamp, View, Writes, cluster};
+
+impl Command for TakeOver {
+    const KIND: u32 = command::TAKE_OVER;
+    const LEVEL: u32 = roles::LEVEL;
+    type Reply = ();
+
+    fn apply(self, at: Timestamp, view: &dyn View) -> Result<Applied, Refusal> {
+        let succession = self.succession.unwrap_or_default();
+        if succession::last(view).is_some_and(|last| last.incarnation_id == succession.incarnation_id) {
+            return Ok(Writes::new().into()); // a crash followed the first attempt
+        }
+        let id = NodeId(succession.founder_id);
+        let (Some(mut cluster), Some(founder)) = (cluster::record(view), records::node(view, id)) else {
+            return Err(Refusal::new(refusal::NO_SUCH_NODE, [id.to_string()]));
+        };
+        let mut writes = activate(view, &founder.site)?;
+        cluster.incarnation += 1;
+        writes.put_message(cluster::record_row(), &cluster);
+        let id = succession.incarnation_id.clone();
+        let record = IncarnationRecord { id, restored_at: at.as_millis(), saved_at: 0, succession: Some(succession) };
+        writes.put_message(incarnation_key(), &record);
+        // The former site may have admitted nodes with them since.
+        records::revoke_tokens(&mut writes, view);
+        Ok(writes.into())
+    }
+}
+
+impl Member {
+    /// Reports what a promotion of this node's site keeps and loses.
+    ///
+    /// # Errors
+    /// [`NodeError::Refused`] if the cluster works, or if the promotion would fail.
+    pub(crate) async fn plan_promotion(&self) -> Result<PromotionPlan, NodeError> {
+        let refuse = |text: String| Err(NodeError::Refused(text));
+        let nodes = records::nodes(&self.node.local());
+        let own = nodes.iter().find(|node| node.node_id == self.identity.node.0 && !self.is_removed());
+        if own.is_none_or(|own| own.site == roles::active_site(&nodes)) {
+            return refuse("this node is not of the standby site: run the command there, or see `lockstep operator recover --help`".to_owned());
+        }
+        let voters: Vec<&NodeRecord> = nodes.iter().filter(|node| node.votes()).collect();
+        let works = async { self.node.status().ready && self.can_read().await };
+        let (works, answering, plan) = tokio::join!(works, self.answering(&voters), self.plan());
+        let plan = plan?;
+        if works {
+            return refuse(format!(
+                "the cluster works: `lockstep operator site switchover {}` loses nothing",
+                plan.site
+            ));
+        }
+        if answering.len() > voters.len() / 2 {
+            return refuse(format!(
+                "{} still run, and are a majority: see why they have no leader",
+                answering.join(", ")
+            ));
+        }
+        if !plan.obstacles.is_empty() {
+            return refuse(format!(
+                "{}. If that cannot be mended, see `lockstep operator recover --help`",
+                plan.obstacles.join("; ")
+            ));
+        }
+        let silent = voters.iter().map(|voter| voter.name.clone()).filter(|name| !answering.contains(name)).collect();
+        Ok(PromotionPlan { answering, silent, ..plan })
+    }
+
+    /// Has the first node of a plan found the new incarnation.
+    pub(crate) async fn promote_site(&self, plan: &PromotionPlan) -> Result<Incarnation, NodeError> {
+        let founder = NodeId(plan.nodes[0].node_id);
+        if founder == self.identity.node {
+            return self.found().await;
+        }
+        let record = records::node(&self.node.local(), founder).unwrap_or_default();
+        let founded = self.dial_node(&record).await?.found(FoundRequest {}).await;
+        let id = founded.map_err(|status| NodeError::peer(&record.name, status.message()))?.into_inner().incarnation_id;
+        Incarnation::from_wire(&id).map_err(|cause| NodeError::peer(&record.name, cause))
+    }
+
+    /// Ends this incarnation at the nodes of this site, which restart then.
+    pub(crate) async fn found(&self) -> Result<Incarnation, NodeError> {
+        let plan = self.plan().await?;
+        let end = raft::log_end(&self.engine, &self.fatal)?;
+        let is_newest = plan.nodes.first().is_some_and(|first| first.log_end.map(Into::into) <= Some(end));
+        if !plan.obstacles.is_empty() || !is_newest {
+            return Err(NodeError::Refused("the standby nodes have changed meanwhile. Repeat the command".to_owned()));
+        }
+        self.claim_recovery(&plan.nodes.iter().map(|node| node.name.clone()).collect::<Vec<_>>()).await?;
+        let (nodes, former) = {
+            let view = self.node.local();
+            (records::nodes(&view), succession::last(&view).map(|last| last.former_ids).unwrap_or_default())
+        };
+        let me = self.identity.node.0;
+        let site = nodes.iter().find(|node| node.node_id == me).map(|own| &own.site);
+        let followers: Vec<_> =
+            nodes.iter().filter(|node| node.belongs() && Some(&node.site) == site && node.node_id != me).collect();
+        let incarnation = Incarnation::drawn(crypto::random_bytes());
+        let succession = Succession {
+            incarnation_id: incarnation.to_wire(),
+            former_ids: [former, vec![self.identity.incarnation.to_wire()]].concat(),
+            founder_id: me,
+            fork: Some(end.into()),
+            follower_ids: followers.iter().map(|node| node.node_id).collect(),
+        };
+        // This node decides first. A follower that does not hear of it now learns it from this node later.
+        self.end_incarnation(&succession).await.inspect_err(|_| self.recovery.withdraw())?;
+        tracing::warn!(%incarnation, site = plan.site, "promoting the standby site");
+        join_all(followers.into_iter().map(|follower| self.exchange_succession(follower, Some(&succession)))).await;
+        self.restart.cancel();
+        Ok(incarnation)
+    }
+}

@@ -1,0 +1,166 @@
+//! Finds out whether the standby site could continue the cluster. A drill and a promotion run the same checks.
+
+use crate::base::limits;
+use crate::base::messages::v1::{DescribeStandbyRequest, NodeRecord, PromotionPlan, StandbyNode};
+use crate::state::keys::keyring;
+use crate::state::member::Member;
+use crate::state::peers::dial::answers;
+use crate::state::peers::{records, roles};
+use crate::{Folder, NodeError};
+use futures::future::join_all;
+use raft::{DiskSpace, LogEnd, PeerName};
+use state_machine::{NodeId, Replica as _, cluster};
+use std::cmp::Reverse;
+use tokio::time::timeout;
+
+impl Member {
+    /// Tries on this node what a promotion needs of it.
+    pub(crate) async fn describe_standby(&self) -> Result<StandbyNode, NodeError> {
+        let (nodes, last_change_at, keyring_needed) = {
+            let view = self.node.local();
+            let needed = keyring::committed(&view).map_or(0, |needed| needed.status.version);
+            (records::nodes(&view), cluster::last_applied_at(&view).as_millis(), needed)
+        };
+        let mut obstacles = Vec::new();
+        let others: Vec<_> = roles::standby(&nodes).filter(|node| node.node_id != self.identity.node.0).collect();
+        let reached = self.answering(&others).await.len();
+        if reached < others.len().div_ceil(2) {
+            obstacles.push(format!("it reaches {reached} of the {} other standby nodes", others.len()));
+        }
+        let probe = self.data_dir.join("drill.probe");
+        match Folder::replace(&probe, b"probe").and_then(|()| Folder::remove(&probe)) {
+            Err(cause) => obstacles.push(cause.to_string()),
+            Ok(()) if self.node.disk_space() != DiskSpace::Enough => obstacles.push("its disk is full".to_owned()),
+            Ok(()) => {}
+        }
+        let held = self.keyring.held().and_then(|held| self.keyring.sealed(held.version).ok());
+        let status = self.status.get().and_then(|status| status()).unwrap_or_default();
+        Ok(StandbyNode {
+            node_id: self.identity.node.0,
+            name: status.name,
+            incarnation_id: self.identity.incarnation.to_wire(),
+            log_end: Some(raft::log_end(&self.engine, &self.fatal)?.into()),
+            last_change_at,
+            keyring_held: held.map_or(0, |held| held.version),
+            keyring_needed,
+            ready: status.ready,
+            obstacles,
+            warning: status.warning,
+        })
+    }
+
+    /// The names of those of `nodes` that run and that this node reaches in time.
+    pub(super) async fn answering(&self, nodes: &[&NodeRecord]) -> Vec<String> {
+        let tls = &self.client_tls();
+        let ask = |node: &&NodeRecord| {
+            let (name, address) = (node.name.clone(), self.address_of(node));
+            let peer = PeerName { node: NodeId(node.node_id), cluster: self.cluster() };
+            async move {
+                (timeout(limits::SITE_PROBE_TIMEOUT, answers(&address, peer, tls)).await == Ok(true)).then_some(name)
+            }
+        };
+        join_all(nodes.iter().map(ask)).await.into_iter().flatten().collect()
+    }
+
+    /// Asks every standby node. Returns the answers, and why the others gave none.
+    pub(super) async fn ask_standby(&self, nodes: &[NodeRecord]) -> (Vec<StandbyNode>, Vec<String>) {
+        let (mut answers, mut failures) = (Vec::new(), Vec::new());
+        for answer in join_all(roles::standby(nodes).map(|node| self.ask_standby_node(node))).await {
+            match answer {
+                Ok(node) if node.incarnation_id == self.identity.incarnation.to_wire() => answers.push(node),
+                Ok(node) => failures.push(format!("{} is of another incarnation of the cluster", node.name)),
+                Err(cause) => failures.push(cause.to_string()),
+            }
+        }
+        (answers, failures)
+    }
+
+    async fn ask_standby_node(&self, node: &NodeRecord) -> Result<StandbyNode, NodeError> {
+        if node.node_id == self.identity.node.0 {
+            return self.describe_standby().await;
+        }
+        let asked = async {
+            let answer = self.dial_node(node).await?.describe_standby(DescribeStandbyRequest {}).await;
+            answer.map(tonic::Response::into_inner).map_err(|status| NodeError::peer(&node.name, status.message()))
+        };
+        let answer = timeout(limits::STANDBY_ANSWER_TIMEOUT, asked).await;
+        answer.unwrap_or_else(|_| Err(NodeError::peer(&node.name, "no answer in time")))
+    }
+
+    /// Chooses the node whose log would continue, and lists what is in the way.
+    pub(super) async fn plan(&self) -> Result<PromotionPlan, NodeError> {
+        let nodes = records::nodes(&self.node.local());
+        let Some(first) = roles::standby(&nodes).next() else {
+            let text = "the cluster has no standby site: `lockstep operator token --site NAME` admits a node to one";
+            return Err(NodeError::Refused(text.to_owned()));
+        };
+        let (answers, failures) = self.ask_standby(&nodes).await;
+        let mut plan = judge(answers, failures, roles::standby(&nodes).count());
+        if faults::planted(faults::Bug::PromoteAskedNode) {
+            plan.nodes.sort_by_key(|node| node.node_id != self.identity.node.0);
+        }
+        Ok(PromotionPlan { site: roles::site_name(&first.site).to_owned(), ..plan })
+    }
+
+    /// As the plan of a promotion now, and warns of nodes that fall behind.
+    pub(crate) async fn drill_site(&self) -> Result<PromotionPlan, NodeError> {
+        let mut plan = self.plan().await?;
+        let unready = plan.nodes.iter().filter(|node| !node.ready);
+        plan.warnings.extend(unready.map(|node| format!("{} is not ready, and may lack changes", node.name)));
+        Ok(plan)
+    }
+}
+
+/// Of two promotions, only one can have a majority of the standby nodes.
+fn judge(mut nodes: Vec<StandbyNode>, mut warnings: Vec<String>, total: usize) -> PromotionPlan {
+    nodes.sort_by_key(|node| (Reverse(node.log_end.map(LogEnd::from)), node.obstacles.len(), node.node_id));
+    let mut obstacles = Vec::new();
+    if nodes.len() <= total / 2 {
+        obstacles.push(format!("{} of {total} standby nodes answer, and a majority is needed", nodes.len()));
+    }
+    let needed = nodes.iter().map(|node| node.keyring_needed).max().unwrap_or(0);
+    if !nodes.is_empty() && nodes.iter().all(|node| node.keyring_held < needed) {
+        obstacles.push(format!("no standby node has version {needed} of the keyring"));
+    }
+    for (place, node) in nodes.iter().enumerate() {
+        let named = |text: &String| format!("{}: {text}", node.name);
+        if place == 0 { &mut obstacles } else { &mut warnings }.extend(node.obstacles.iter().map(named));
+        warnings.extend(Some(&node.warning).filter(|text| !text.is_empty()).map(named));
+    }
+    PromotionPlan { nodes, obstacles, warnings, ..PromotionPlan::default() }
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+
+    fn node(node_id: u64, term: u64, index: u64) -> StandbyNode {
+        let log_end = Some(LogEnd { term, leader: 1, index }.into());
+        StandbyNode {
+            node_id,
+            name: format!("n{node_id}"),
+            log_end,
+            keyring_held: 2,
+            keyring_needed: 2,
+            ..StandbyNode::default()
+        }
+    }
+
+    #[test]
+    fn the_newest_log_continues_if_a_majority_answers_and_one_has_the_keyring() {
+        let plan = judge(vec![node(4, 2, 90), node(5, 3, 8), node(6, 3, 7)], Vec::new(), 3);
+        assert_eq!((plan.nodes[0].node_id, plan.obstacles.len()), (5, 0));
+        assert_eq!(
+            judge(vec![node(4, 1, 1)], Vec::new(), 2).obstacles,
+            ["1 of 2 standby nodes answer, and a majority is needed"]
+        );
+        let newer = StandbyNode { keyring_needed: 3, ..node(4, 1, 2) };
+        assert_eq!(
+            judge(vec![newer, node(5, 1, 1)], Vec::new(), 3).obstacles,
+            ["no standby node has version 3 of the keyring"]
+        );
+        let full = |node| StandbyNode { obstacles: vec!["full".to_owned()], ..node };
+        let plan = judge(vec![full(node(4, 1, 2)), full(node(5, 1, 1))], Vec::new(), 3);
+        assert_eq!((plan.obstacles, plan.warnings), (vec!["n4: full".to_owned()], vec!["n5: full".to_owned()]));
+    }
+}

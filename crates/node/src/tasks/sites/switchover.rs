@@ -1,0 +1,159 @@
+//! Planned changes of who votes. A command changes the table of nodes, and the reconciler makes the membership follow.
+
+use crate::NodeError;
+use crate::base::limits;
+use crate::base::messages::v1::{NodeRecord, PromoteNode, SwitchOverResponse, SwitchSite};
+use crate::state::member::Member;
+use crate::state::peers::records::{self, command, node_key, refusal};
+use crate::state::peers::roles;
+use state_machine::{Applied, Command, NodeId, Refusal, Replica as _, Timestamp, View, Writes};
+use std::collections::BTreeSet;
+use tokio::time::{sleep, timeout};
+
+impl Command for PromoteNode {
+    const KIND: u32 = command::PROMOTE_NODE;
+    const LEVEL: u32 = roles::LEVEL;
+    type Reply = ();
+
+    fn apply(self, _at: Timestamp, view: &dyn View) -> Result<Applied, Refusal> {
+        let id = NodeId(self.node_id);
+        let record = records::node(view, id).filter(NodeRecord::belongs);
+        let record = record.ok_or_else(|| Refusal::new(refusal::NO_SUCH_NODE, [id.to_string()]))?;
+        if record.site != roles::active_site(&records::nodes(view)) {
+            return Err(Refusal::new(refusal::OTHER_SITE, [id.to_string()]));
+        }
+        let mut writes = Writes::new();
+        writes.put_message(node_key(id), &NodeRecord { read_replica: false, ..record });
+        Ok(writes.into())
+    }
+}
+
+impl Command for SwitchSite {
+    const KIND: u32 = command::SWITCH_SITE;
+    const LEVEL: u32 = roles::LEVEL;
+    type Reply = ();
+
+    fn apply(self, _at: Timestamp, view: &dyn View) -> Result<Applied, Refusal> {
+        activate(view, &self.site).map(Applied::from)
+    }
+}
+
+/// The changes of the table of nodes that make `site` the active one.
+pub(super) fn activate(view: &dyn View, site: &str) -> Result<Writes, Refusal> {
+    let mut nodes = records::nodes(view);
+    nodes.retain(|node| node.belongs() && !node.read_replica);
+    if nodes.iter().all(|node| node.site != site) {
+        return Err(Refusal::new(refusal::NO_SUCH_SITE, [roles::site_name(site).to_owned()]));
+    }
+    let mut writes = Writes::new();
+    for node in nodes {
+        writes.put_message(node_key(NodeId(node.node_id)), &NodeRecord { standby: node.site != site, ..node });
+    }
+    Ok(writes)
+}
+
+impl Member {
+    /// Makes a read replica a voter, and waits until it votes.
+    pub(crate) async fn promote(&self, node: NodeId) -> Result<(), NodeError> {
+        self.propose(PromoteNode { node_id: node.0 }).await?;
+        let failure = format!("node {node} votes as soon as it has caught up; see `lockstep status`");
+        self.wait_for_status(&failure, |status| status.voters.iter().any(|voter| voter.id() == node)).await.map(drop)
+    }
+
+    /// Makes `site` the active one, and waits until its nodes alone vote and one of them leads.
+    pub(crate) async fn switch_over(&self, site: &str) -> Result<SwitchOverResponse, NodeError> {
+        let site = roles::parse_site(site)?;
+        let nodes = records::nodes(&*self.node.read().await.map_err(state_machine::ProposeError::from)?);
+        if roles::standby(&nodes).any(|node| node.site == site) {
+            let (answers, mut obstacles) = self.ask_standby(&nodes).await;
+            for node in answers {
+                let unready = (!node.ready).then(|| "it is not ready".to_owned());
+                obstacles
+                    .extend(node.obstacles.into_iter().chain(unready).map(|text| format!("{}: {text}", node.name)));
+            }
+            if !obstacles.is_empty() {
+                return Err(NodeError::Refused(format!("{}. Mend or remove such nodes first", obstacles.join("; "))));
+            }
+        }
+        self.propose(SwitchSite { site: site.clone() }).await?;
+        let wanted: BTreeSet<u64> = nodes
+            .iter()
+            .filter(|node| node.belongs() && !node.read_replica && node.site == site)
+            .map(|node| node.node_id)
+            .collect();
+        let is_done = |status: &raft::Status| {
+            let leads = status.leader.is_some_and(|leader| wanted.contains(&leader.0));
+            leads && status.ready && status.voters.iter().map(|voter| voter.node_id).eq(wanted.iter().copied())
+        };
+        let failure = "the switchover goes on; see `lockstep status`. A switchover to the other site takes it back";
+        let status = self.wait_for_status(failure, is_done).await?;
+        Ok(SwitchOverResponse {
+            voter_ids: wanted.into_iter().collect(),
+            leader_id: status.leader.map_or(0, |id| id.0),
+        })
+    }
+
+    async fn wait_for_status(
+        &self,
+        failure: &str,
+        is_done: impl Fn(&raft::Status) -> bool,
+    ) -> Result<raft::Status, NodeError> {
+        let done = async {
+            loop {
+                match self.node.status() {
+                    status if !status.is_changing && is_done(&status) => return status,
+                    _ => sleep(limits::RECONCILE_INTERVAL).await,
+                }
+            }
+        };
+        timeout(limits::SWITCHOVER_TIMEOUT, done).await.map_err(|_| NodeError::Refused(failure.to_owned()))
+    }
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+    use crate::base::messages::v1::{AdmitNode, MakeToken, RemoveNode};
+    use crate::tasks::membership::admission::testing::admitted;
+    use state_machine::testing::Tables;
+
+    fn apply<C: Command>(tables: &mut Tables, command: C) -> Result<(), u32> {
+        tables.apply(Timestamp::from_millis(1), command).map(drop).map_err(|refusal| refusal.kind)
+    }
+
+    fn admit(tables: &mut Tables, read_replica: bool, site: Option<&str>, replaces: u64) -> Result<(), u32> {
+        let (token_id, site) = (crypto::random_bytes::<16>().to_vec(), site.map(str::to_owned));
+        apply(tables, MakeToken { token_id: token_id.clone(), expires_at: 9, replaces, read_replica, site })?;
+        apply(tables, AdmitNode { name: hex::encode(&token_id), token_id, ..AdmitNode::default() })
+    }
+
+    fn roles(tables: &Tables) -> String {
+        let role = |node: &NodeRecord| format!("{}{}", &node.role().unwrap_or("voter")[..1], node.site);
+        records::nodes(tables).iter().map(role).collect::<Vec<_>>().join(" ")
+    }
+
+    #[test]
+    fn sites_swap_their_roles_and_read_replicas_keep_theirs() {
+        let tables = &mut Tables::default();
+        admitted(tables, &["a"]);
+        for (read_replica, site, replaces) in
+            [(true, None, 0), (true, Some("b"), 0), (false, Some("b"), 0), (false, None, 4)]
+        {
+            admit(tables, read_replica, site, replaces).unwrap();
+        }
+        assert_eq!(roles(tables), "v r sb sb sb");
+        assert_eq!(admit(tables, true, Some("c"), 0), Err(refusal::THIRD_SITE));
+        assert_eq!(apply(tables, RemoveNode { node_id: 1 }), Err(refusal::LAST_NODE));
+        assert_eq!(apply(tables, PromoteNode { node_id: 3 }), Err(refusal::OTHER_SITE));
+        assert_eq!(apply(tables, SwitchSite { site: "c".to_owned() }), Err(refusal::NO_SUCH_SITE));
+        apply(tables, SwitchSite { site: "b".to_owned() }).unwrap();
+        admit(tables, false, None, 0).unwrap();
+        assert_eq!(roles(tables), "s r vb vb vb vb");
+        apply(tables, SwitchSite { site: String::new() }).unwrap();
+        apply(tables, PromoteNode { node_id: 2 }).unwrap();
+        for _ in 0..3 {
+            admit(tables, true, Some("b"), 0).unwrap();
+        }
+        assert_eq!(roles(tables), "v v sb sb sb sb sb rb rb", "a site has at most five standby nodes");
+    }
+}
