@@ -18,11 +18,15 @@ pub const ACCOUNT: &str = "111122223333";
 const REGION: &str = "eu-central-1";
 /// Time limit for starting a cluster or restarting a node, on a slow and busy machine.
 const COMES_UP: Duration = Duration::from_secs(5 * 60);
+/// The last letter of each node's name and zone.
+const LETTERS: [&str; NODES_MAX] = ["a", "b", "c", "d", "e", "f", "g", "h", "i", "j", "k", "l"];
+/// Maximum number of nodes, including spares and nodes that do not vote.
+pub(crate) const NODES_MAX: usize = 12;
 
 /// A running cluster. Dropping it ends its processes.
 pub struct Cluster {
     zones: Vec<Zone>,
-    region: &'static str,
+    options: Options,
     credentials: (String, String),
     folder: tempfile::TempDir,
 }
@@ -51,9 +55,9 @@ pub struct Zone {
 /// Options of a test cluster.
 #[derive(Debug, Clone)]
 pub struct Options {
-    /// Number of nodes, 1 to 5.
+    /// Number of voters, 1 to 5.
     pub nodes: usize,
-    /// Number of nodes that are configured but not started. There are at most 5 nodes in total.
+    /// Number of nodes that are configured but not started. There are at most 12 nodes in total.
     pub spares: usize,
     /// Replaces the binary under test.
     pub program: Option<PathBuf>,
@@ -154,14 +158,51 @@ impl Cluster {
 
     /// Configures nodes without starting them.
     pub fn prepare(options: &Options) -> Result<Self> {
-        let folder = scratch();
-        let ports = free_ports(3 * (options.nodes + options.spares))?;
-        let mut zones = Vec::new();
-        for (number, (ports, letter)) in ports.chunks(3).zip(["a", "b", "c", "d", "e"]).enumerate() {
-            let own = options.each.get(number).cloned().unwrap_or_default();
-            zones.push(Zone::prepare(folder.path(), letter, ports, options, own)?);
+        let mut cluster =
+            Self { zones: Vec::new(), options: options.clone(), credentials: Default::default(), folder: scratch() };
+        for _ in 0..options.nodes + options.spares {
+            cluster.prepare_zone()?;
         }
-        Ok(Self { zones, region: options.region, credentials: Default::default(), folder })
+        Ok(cluster)
+    }
+
+    /// Configures one more node, and returns its number.
+    fn prepare_zone(&mut self) -> Result<usize> {
+        let number = self.zones.len();
+        let letter = LETTERS.get(number).with_context(|| format!("a test cluster has at most {NODES_MAX} nodes"))?;
+        let own = self.options.each.get(number).cloned().unwrap_or_default();
+        self.zones.push(Zone::prepare(self.folder.path(), letter, &free_ports(3)?, &self.options, own)?);
+        Ok(number)
+    }
+
+    /// Adds a node that never votes, and waits until it is ready. Returns its number.
+    pub fn add_read_replica(&mut self) -> Result<usize> {
+        self.add(&["token", "--read-replica"], "replica")
+    }
+
+    /// Adds a standby node in another site, and waits until it is ready. Returns its number.
+    pub fn add_standby(&mut self, site: &str) -> Result<usize> {
+        self.add(&["token", "--site", site], "standby")
+    }
+
+    /// Starts and joins the first spare that never ran, or else a new node.
+    fn add(&mut self, token: &[&str], role: &str) -> Result<usize> {
+        let through = self.wait_leader()?;
+        let number = match self.zones.iter().position(|zone| zone.process.is_none() && !zone.log.exists()) {
+            Some(spare) => spare,
+            None => self.prepare_zone()?,
+        };
+        self.run(number)?;
+        self.join_by(number, through, token)?;
+        self.wait_role(number, role)?;
+        Ok(number)
+    }
+
+    /// Waits until a node is ready and has this role.
+    pub fn wait_role(&self, number: usize, role: &str) -> Result<()> {
+        let has_role = || self.status(number).is_ok_and(|status| status.ready && status.role == role).then_some(());
+        until(&format!("node {number} is a ready {role}"), COMES_UP, has_role)
+            .with_context(|| self.zones[number].log_tail())
     }
 
     /// Uses the root credential of the cluster from which this one was restored.
@@ -175,7 +216,7 @@ impl Cluster {
         let document = other.document(0)?;
         let mut addresses = vec![json!(format!("127.0.0.1:{}", free_ports(1)?[0]))];
         addresses.extend(document["members"].as_array().into_iter().flatten().map(|member| member["peers"].clone()));
-        let (region, addresses, ca) = (other.region, Value::from(addresses), &document["ca_fingerprint"]);
+        let (region, addresses, ca) = (other.region(), Value::from(addresses), &document["ca_fingerprint"]);
         for zone in &self.zones {
             let mut config = File::options().append(true).open(&zone.config)?;
             writeln!(config, "[[peer_clusters]]\nregion = {region:?}\naddresses = {addresses}\nca_fingerprint = {ca}")?;
@@ -213,7 +254,7 @@ impl Cluster {
 
     /// The cluster's Region.
     pub fn region(&self) -> &'static str {
-        self.region
+        self.options.region
     }
 
     /// Returns the access key id and secret access key of the root user.
@@ -270,7 +311,7 @@ impl Cluster {
         zones: impl IntoIterator<Item = &'a Zone>,
     ) -> client::Client {
         // Nodes in network namespaces also listen without TLS.
-        let mut builder = client::Client::builder(self.region).credentials(access_key_id, secret).in_clear();
+        let mut builder = client::Client::builder(self.region()).credentials(access_key_id, secret).in_clear();
         for zone in zones {
             builder = builder.endpoint(&zone.endpoint);
         }

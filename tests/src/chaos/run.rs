@@ -4,6 +4,7 @@ use super::chaos_run::low_priority_runtime;
 use super::report::Report;
 use super::scenarios::Make;
 use super::{ChaosRun, Length, LoadOptions, Scenario, Setup};
+use crate::cluster::NODES_MAX;
 use crate::{NodeOptions, Options};
 use anyhow::Result;
 use rand::SeedableRng as _;
@@ -13,8 +14,6 @@ use std::time::Instant;
 
 /// Maximum length of each cause in the report.
 const CAUSE_CHARS_MAX: usize = 400;
-/// Maximum number of nodes that get variables.
-const NODES_MAX: usize = 5;
 
 /// Options of a run.
 #[derive(Debug, Clone)]
