@@ -14,6 +14,8 @@ use std::time::Duration;
 
 /// The first account of every test cluster.
 pub const ACCOUNT: &str = "111122223333";
+/// The site of [`Options::standby`].
+pub(crate) const STANDBY_SITE: &str = "b";
 /// The default Region of a test cluster.
 const REGION: &str = "eu-central-1";
 /// Time limit for starting a cluster or restarting a node, on a slow and busy machine.
@@ -59,6 +61,12 @@ pub struct Options {
     pub nodes: usize,
     /// Number of nodes that are configured but not started. There are at most 12 nodes in total.
     pub spares: usize,
+    /// Number of read replicas. They follow the voters.
+    pub read_replicas: usize,
+    /// Number of standby nodes in the site `b`. They follow the read replicas.
+    pub standby: usize,
+    /// Loads and [`Cluster::client`] call only this node and later ones.
+    pub clients_from: usize,
     /// Replaces the binary under test.
     pub program: Option<PathBuf>,
     /// Options of single nodes, in the order of their names.
@@ -109,6 +117,9 @@ impl Default for Options {
         Self {
             nodes: 3,
             spares: 0,
+            read_replicas: 0,
+            standby: 0,
+            clients_from: 0,
             program: None,
             each: Vec::new(),
             processor: None,
@@ -123,6 +134,13 @@ impl Default for Options {
             notifications: false,
             tls: false,
         }
+    }
+}
+
+impl Options {
+    /// Number of nodes that run from the start.
+    pub(crate) fn started(&self) -> usize {
+        self.nodes + self.read_replicas + self.standby
     }
 }
 
@@ -153,6 +171,12 @@ impl Cluster {
         }
         // A joined node becomes a voter after it has caught up.
         cluster.wait_voters(options.nodes)?;
+        for _ in 0..options.read_replicas {
+            cluster.add_read_replica()?;
+        }
+        for _ in 0..options.standby {
+            cluster.add_standby(STANDBY_SITE)?;
+        }
         Ok(cluster)
     }
 
@@ -274,8 +298,19 @@ impl Cluster {
 
     /// Returns a gRPC client that knows all nodes and starts with node `first`.
     pub fn client(&self, first: usize) -> client::Client {
-        let order = (0..self.zones.len()).map(|n| &self.zones[(first + n) % self.zones.len()]);
-        self.client_of(order)
+        let zones = self.called_zones();
+        self.client_of((0..zones.len()).map(|n| &zones[(first + n) % zones.len()]))
+    }
+
+    /// The nodes that loads call.
+    pub(crate) fn called_zones(&self) -> &[Zone] {
+        &self.zones[self.options.clients_from..]
+    }
+
+    /// Returns the node for a load's pinned client with this number.
+    pub(crate) fn pinned_node(&self, client: usize) -> usize {
+        let first = self.options.clients_from;
+        first + client % (self.members().count() - first)
     }
 
     /// Returns a gRPC client of one node.

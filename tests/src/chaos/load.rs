@@ -84,7 +84,8 @@ impl Load {
             let caller = |client, timeout| Caller::Grpc(GrpcCaller { client, timeout });
             let (node, caller) = match number % 12 {
                 pinned @ 0..6 => {
-                    (Some(pinned % nodes), caller(cluster.client_at(pinned % nodes), options.pinned_timeout))
+                    let node = cluster.pinned_node(pinned);
+                    (Some(node), caller(cluster.client_at(node), options.pinned_timeout))
                 }
                 10 | 11 => (None, Caller::Sdk(SdkCaller::new(cluster, number % nodes, options.timeout))),
                 _ => (None, caller(cluster.client(number % nodes), options.timeout)),

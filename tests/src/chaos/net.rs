@@ -5,7 +5,7 @@
 //! packets between nodes, so the test always reaches every node.
 
 use super::tools::{run_command, run_with_input, tool};
-use crate::NodeOptions;
+use crate::{NodeOptions, Options};
 use anyhow::{Context, Result, ensure};
 use std::os::unix::process::CommandExt as _;
 use std::process::Command;
@@ -15,7 +15,7 @@ use std::sync::OnceLock;
 const INSIDE_VARIABLE: &str = "LOCKSTEP_TEST_NETWORK";
 /// The bridge, and the test's address.
 const BRIDGE: &str = "bridge0";
-const TEST_ADDRESS: &str = "10.77.0.254/24";
+pub(super) const TEST_ADDRESS: &str = "10.77.0.254";
 /// Queue length of a narrow link, as transmission time.
 const QUEUE_MILLIS: u32 = 400;
 
@@ -90,7 +90,7 @@ impl Network {
         }
         let network = Self { nodes };
         let mut script = format!(
-            "link set lo up\nlink add {BRIDGE} type bridge\naddr add {TEST_ADDRESS} dev {BRIDGE}\nlink set {BRIDGE} up\n"
+            "link set lo up\nlink add {BRIDGE} type bridge\naddr add {TEST_ADDRESS}/24 dev {BRIDGE}\nlink set {BRIDGE} up\n"
         );
         for number in 0..nodes {
             run_command(Command::new(tool("ip")?).args(["netns", "add", &name(number)]))?;
@@ -104,6 +104,17 @@ impl Network {
             let own = format!("addr add {}/24 dev eth0\nlink set eth0 up\nlink set lo up\n", address(number));
             run_with_input(Command::new(tool("ip")?).args(["-n", &name(number), "-batch", "-"]), &own)?;
             network.firewall(number, &network.empty_rules())?;
+        }
+        Ok(network)
+    }
+
+    /// Creates a namespace for each node that runs from the start, and places the node in it.
+    pub(super) fn of_cluster(options: &mut Options) -> Result<Self> {
+        let network = Self::new(options.started())?;
+        options.each.resize_with(network.nodes.max(options.each.len()), Default::default);
+        for (number, own) in options.each.iter_mut().enumerate().take(network.nodes) {
+            let place = network.place(number)?;
+            (own.host, own.wrapper) = (place.host, place.wrapper);
         }
         Ok(network)
     }

@@ -5,7 +5,7 @@ use super::tools::resolved;
 use anyhow::{Context, Result};
 use rand::rngs::StdRng;
 use rand::{Rng as _, SeedableRng as _};
-use std::net::SocketAddr;
+use std::net::{IpAddr, SocketAddr};
 use std::sync::atomic::{AtomicU64, Ordering};
 use std::sync::{Arc, Mutex, MutexGuard, PoisonError};
 use std::time::Duration;
@@ -52,12 +52,16 @@ struct Shared {
     connections: AtomicU64,
     /// Changes to close all connections.
     generation: watch::Sender<u64>,
+    /// Sources whose connections carry nothing.
+    cut: watch::Sender<Vec<IpAddr>>,
 }
 
 struct Behind {
     target: SocketAddr,
     delays: (Duration, Duration),
     jitter: Duration,
+    /// Sources whose connections are not delayed.
+    near: Vec<IpAddr>,
     tampering: Option<Tampering>,
     rng: StdRng,
     /// First bytes of the first connection.
@@ -75,6 +79,7 @@ impl Proxy {
                 target: resolved(target)?,
                 delays: Default::default(),
                 jitter: Duration::ZERO,
+                near: Vec::new(),
                 tampering: None,
                 rng: StdRng::seed_from_u64(seed),
                 beginning: Vec::new(),
@@ -84,6 +89,7 @@ impl Proxy {
             tampered: AtomicU64::new(0),
             connections: AtomicU64::new(0),
             generation: watch::Sender::new(0),
+            cut: watch::Sender::new(Vec::new()),
         });
         let address = listener.local_addr()?;
         runtime.spawn(accept(listener, Arc::clone(&shared)));
@@ -99,6 +105,16 @@ impl Proxy {
     pub fn delay(&self, there: Duration, back: Duration, jitter: Duration) {
         let mut behind = self.shared.behind();
         (behind.delays, behind.jitter) = ((there, back), jitter);
+    }
+
+    /// Exempts the connections from these sources from delays.
+    pub fn set_near(&self, sources: Vec<IpAddr>) {
+        self.shared.behind().near = sources;
+    }
+
+    /// Stalls the connections from exactly these sources, in both directions. As in TCP, the bytes arrive after the cut.
+    pub fn cut(&self, sources: Vec<IpAddr>) {
+        self.shared.cut.send_replace(sources);
     }
 
     /// Sets the manipulation of bytes towards the target.
@@ -172,8 +188,11 @@ impl Shared {
     }
 
     /// Returns the send time of a piece that was read now.
-    fn due(&self, way: Step) -> Instant {
+    fn due(&self, source: IpAddr, way: Step) -> Instant {
         let mut behind = self.behind();
+        if behind.near.contains(&source) {
+            return Instant::now();
+        }
         let delay = if way == Step::There { behind.delays.0 } else { behind.delays.1 };
         let jitter = behind.jitter;
         let held_up = delay + if jitter.is_zero() { jitter } else { behind.rng.random_range(Duration::ZERO..jitter) };
@@ -181,6 +200,13 @@ impl Shared {
             self.held_up.fetch_add(1, Ordering::Relaxed);
         }
         Instant::now() + held_up
+    }
+
+    /// Waits while a source is cut off.
+    async fn wait_connected(&self, source: IpAddr) {
+        let mut cut = self.cut.subscribe();
+        // This fails only without a sender, and `self` has it.
+        let _ = cut.wait_for(|sources| !sources.contains(&source)).await;
     }
 
     fn keep(&self, is_first: bool, piece: &[u8]) {
@@ -199,6 +225,8 @@ async fn accept(listener: TcpListener, shared: Arc<Shared>) {
 
 async fn serve(near: TcpStream, shared: Arc<Shared>) -> std::io::Result<()> {
     shared.connections.fetch_add(1, Ordering::Relaxed);
+    let source = near.peer_addr()?.ip();
+    shared.wait_connected(source).await;
     let mut generation = shared.generation.subscribe();
     let (target, is_first) = {
         let mut behind = shared.behind();
@@ -208,8 +236,8 @@ async fn serve(near: TcpStream, shared: Arc<Shared>) -> std::io::Result<()> {
     near.set_nodelay(true)?;
     far.set_nodelay(true)?;
     let ((near_in, near_out), (far_in, far_out)) = (near.into_split(), far.into_split());
-    let there = carry(near_in, far_out, Arc::clone(&shared), Step::There, is_first);
-    let back = carry(far_in, near_out, shared, Step::Back, false);
+    let there = carry(near_in, far_out, &shared, source, Step::There, is_first);
+    let back = carry(far_in, near_out, &shared, source, Step::Back, false);
     // The end of one side closes the other one, because nodes do not use half-closed connections.
     tokio::select! {
         () = there => {}
@@ -220,16 +248,23 @@ async fn serve(near: TcpStream, shared: Arc<Shared>) -> std::io::Result<()> {
 }
 
 /// Copies bytes in one direction until a side closes.
-async fn carry(mut from: OwnedReadHalf, to: OwnedWriteHalf, shared: Arc<Shared>, way: Step, is_first: bool) {
+async fn carry(
+    mut from: OwnedReadHalf,
+    to: OwnedWriteHalf,
+    shared: &Shared,
+    source: IpAddr,
+    way: Step,
+    is_first: bool,
+) {
     let (sender, receiver) = mpsc::unbounded_channel();
-    let writing = write(receiver, to);
+    let writing = write(receiver, to, shared, source);
     let reading = async move {
         let mut piece = vec![0; PIECE_BYTES];
         let mut held: Option<Vec<u8>> = None;
         while let Ok(count @ 1..) = from.read(&mut piece).await {
             shared.keep(is_first, &piece[..count]);
             let tampering = if way == Step::There { shared.behind().tampering } else { None };
-            let due = shared.due(way);
+            let due = shared.due(source, way);
             if tampering.is_some() {
                 shared.tampered.fetch_add(1, Ordering::Relaxed);
             }
@@ -262,9 +297,10 @@ fn send(sender: &UnboundedSender<Scheduled>, due: Instant, pieces: Vec<Vec<u8>>)
     pieces.into_iter().try_for_each(|piece| sender.send((due, piece)).map_err(drop))
 }
 
-async fn write(mut pieces: UnboundedReceiver<Scheduled>, mut to: OwnedWriteHalf) {
+async fn write(mut pieces: UnboundedReceiver<Scheduled>, mut to: OwnedWriteHalf, shared: &Shared, source: IpAddr) {
     while let Some((due, piece)) = pieces.recv().await {
         sleep_until(due).await;
+        shared.wait_connected(source).await;
         if to.write_all(&piece).await.is_err() {
             return;
         }

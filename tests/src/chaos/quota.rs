@@ -55,7 +55,7 @@ impl Race {
         let _inside = runtime.enter();
         let clients: Vec<Client> = cluster.members().map(|node| cluster.client_of_key((&id, &secret), node)).collect();
         let racer = |number: usize| {
-            let client = clients[number % clients.len()].clone();
+            let client = clients[cluster.pinned_node(number)].clone();
             let rng = StdRng::seed_from_u64(seed.rotate_left(32) ^ number as u64);
             runtime.spawn(race(client, number, rng, Arc::clone(&stop)))
         };

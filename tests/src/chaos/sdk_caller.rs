@@ -26,7 +26,7 @@ impl SdkCaller {
     /// Starts with node `first`.
     pub fn new(cluster: &Cluster, first: usize, timeout: Duration) -> Self {
         let client = |zone: &crate::Zone| JsonClient::new(&zone.endpoint, cluster.region(), cluster.credentials());
-        Self { clients: cluster.zones().iter().map(client).collect(), next: first, timeout }
+        Self { clients: cluster.called_zones().iter().map(client).collect(), next: first, timeout }
     }
 
     /// Retries a call until there is a response or the time limit is over.

@@ -51,15 +51,8 @@ impl<F: NetworkFault> Scenario for OnNetwork<F> {
     }
 
     fn prepare(&mut self, setup: &mut Setup) -> Result<()> {
-        let network = Network::new(setup.options.nodes)?;
-        setup.options.each.resize_with(setup.options.nodes.max(setup.options.each.len()), Default::default);
-        for number in 0..setup.options.nodes {
-            let place = network.place(number)?;
-            let options = &mut setup.options.each[number];
-            (options.host, options.wrapper) = (place.host, place.wrapper);
-        }
-        self.network = Some(network);
         F::prepare(setup);
+        self.network = Some(Network::of_cluster(&mut setup.options)?);
         Ok(())
     }
 

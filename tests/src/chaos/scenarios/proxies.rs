@@ -1,6 +1,7 @@
 //! A proxy in front of every node's peer port.
 
 use crate::chaos::Setup;
+use crate::chaos::net::TEST_ADDRESS;
 use crate::chaos::proxy::Proxy;
 use crate::free_ports;
 use anyhow::Result;
@@ -16,11 +17,13 @@ pub(super) struct Proxies {
 
 impl Proxies {
     pub(super) fn prepare(&mut self, setup: &mut Setup) -> Result<()> {
-        let nodes = setup.options.nodes;
+        let nodes = setup.options.started();
         setup.options.each.resize_with(nodes.max(setup.options.each.len()), Default::default);
         for (port, options) in free_ports(nodes)?.into_iter().zip(&mut setup.options.each) {
-            let target = format!("127.0.0.1:{port}");
-            let proxy = Proxy::start("127.0.0.1:0", &target, setup.rng.random())?;
+            // A node with a host of its own is in a network namespace.
+            let (own, host) = options.host.as_deref().map_or(("127.0.0.1", "127.0.0.1"), |host| (TEST_ADDRESS, host));
+            let target = format!("{host}:{port}");
+            let proxy = Proxy::start(&format!("{own}:0"), &target, setup.rng.random())?;
             (options.peers_port, options.peers_advertised) = (Some(port), Some(proxy.address()));
             self.all.push(proxy);
             self.behind.push(target);
