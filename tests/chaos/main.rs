@@ -53,6 +53,10 @@ fn run_all(arguments: &Arguments, makes: &[Make]) -> Result<Vec<Report>> {
         let report = run_one(arguments, *make, seed)?;
         if !arguments.inside {
             tell(&report);
+            // The effects of a single scenario include its measurements.
+            if makes.len() == 1 && arguments.cycles == 0 {
+                report.faults.iter().for_each(|fault| say(&format!("         {fault}")));
+            }
         }
         if let Some(path) = &arguments.record {
             report.append(path)?;

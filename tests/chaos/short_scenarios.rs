@@ -83,5 +83,9 @@ scenarios! {
     f25_a_follower_is_far_behind: "F25",
     f33_messages_are_replayed: "F33",
     f34_nodes_are_killed_during_backups: "F34",
+    f35_sites_switch_over: "F35",
+    f36_the_standby_follows: "F36",
+    f37_the_first_site_is_lost: "F37",
+    f38_a_read_replica_fails: "F38",
     kills_again_and_again: "kills",
 }

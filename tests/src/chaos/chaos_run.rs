@@ -19,7 +19,7 @@ use tokio::runtime::Runtime;
 use tokio::task::JoinHandle;
 
 /// Time limit for elections, restarts and catching up, on a busy machine.
-const HAPPENS: Duration = Duration::from_secs(60);
+pub(super) const HAPPENS: Duration = Duration::from_secs(60);
 
 /// A cluster under load.
 pub struct ChaosRun {
@@ -36,6 +36,8 @@ pub struct ChaosRun {
     /// Nodes that the scenario ended.
     pub(super) ended: BTreeSet<usize>,
     kills: usize,
+    /// True if the final checks are skipped.
+    pub(super) is_aborted: bool,
     pub(super) runtime: &'static Runtime,
 }
 
@@ -61,6 +63,7 @@ impl ChaosRun {
             violations: Vec::new(),
             ended: BTreeSet::new(),
             kills: 0,
+            is_aborted: false,
             runtime,
         };
         run.start_load(&setup.load)?;
@@ -124,6 +127,12 @@ impl ChaosRun {
     /// Records a violation.
     pub fn violation(&mut self, what: impl Into<String>) {
         self.violations.push(what.into());
+    }
+
+    /// Records a violation and skips the final checks, which would wait minutes for nodes that have diverged.
+    pub fn abort(&mut self, what: impl Into<String>) {
+        self.violation(what);
+        self.is_aborted = true;
     }
 
     /// Records a violation that a busy machine can cause, too: it is slow, and elects leaders by itself.

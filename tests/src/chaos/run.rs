@@ -70,8 +70,12 @@ pub fn run_scenario(scenario: &mut dyn Scenario, options: &RunOptions) -> Report
     match run {
         Ok(mut run) => {
             let outcome = scenario.run(&mut run);
-            finish(&mut run, outcome, &mut report);
-            run.check_trails(scenario.loses_records());
+            if run.is_aborted {
+                report.count(&run.history().records());
+            } else {
+                finish(&mut run, outcome, &mut report);
+                run.check_trails(scenario.loses_records());
+            }
             run.conclude(&mut report);
         }
         Err(cause) => report.violations.push(format!("the cluster did not come up: {}", brief(&cause))),

@@ -13,17 +13,22 @@ mod narrow_link;
 mod network;
 mod pause;
 mod proxies;
+mod read_replica;
 mod replay;
 mod rolling;
 mod scheduled_backup;
+mod sites;
 mod slow_disk;
 mod torn_log;
+mod writers;
 
 use super::Scenario;
-use network::OnNetwork;
 
 pub(super) use backup::Backup;
+pub(super) use network::OnNetwork;
+pub(super) use read_replica::ReadReplica;
 pub(super) use scheduled_backup::ScheduledBackups;
+pub(super) use sites::{SiteEvent, TwoSites};
 
 /// Creates a scenario.
 pub type Make = fn() -> Box<dyn Scenario>;
@@ -61,6 +66,10 @@ pub fn all() -> Vec<Make> {
         || Box::new(lagging_follower::FarBehind),
         || Box::new(replay::Forged::default()),
         || Box::new(ScheduledBackups),
+        || Box::new(TwoSites::new(SiteEvent::Switchover)),
+        || Box::new(TwoSites::new(SiteEvent::Lag)),
+        || Box::new(TwoSites::new(SiteEvent::Loss)),
+        || Box::new(OnNetwork::<ReadReplica>::default()),
         || Box::new(kill::Kills),
     ]
 }

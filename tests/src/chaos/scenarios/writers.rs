@@ -1,0 +1,76 @@
+//! Writes at one node. They are not part of the history.
+
+use crate::Written;
+use crate::chaos::ChaosRun;
+use anyhow::Result;
+use client::Client;
+use proto::ssm::v1::{ParameterType, PutParameterRequest};
+use std::sync::Arc;
+use std::sync::atomic::{AtomicUsize, Ordering};
+use std::time::Duration;
+use tokio::task::JoinSet;
+use tokio::time::{Instant, MissedTickBehavior};
+use uuid::Uuid;
+
+/// Number of concurrent writers.
+const WRITERS: u32 = 32;
+/// Number of UUIDs in a value. They do not compress well.
+const VALUE_UUIDS: usize = 6;
+/// Timeout of a write, on a busy machine.
+const TIMEOUT: Duration = Duration::from_secs(20);
+
+/// Writers with a fixed rate. Dropping them stops them.
+pub(super) struct Writers {
+    acknowledged: Arc<AtomicUsize>,
+    _tasks: JoinSet<()>,
+}
+
+impl Writers {
+    /// Starts at most `rate` writes a second at a node.
+    pub(super) fn start(run: &ChaosRun, node: usize, rate: u32) -> Self {
+        let (acknowledged, mut tasks) = (Arc::new(AtomicUsize::new(0)), JoinSet::new());
+        let (client, gap) = (run.cluster().client_at(node), Duration::from_secs(1) / rate);
+        for writer in 0..WRITERS {
+            let (client, acknowledged) = (client.clone(), Arc::clone(&acknowledged));
+            let write = async move {
+                let mut ticks = tokio::time::interval_at(Instant::now() + gap * writer, gap * WRITERS);
+                ticks.set_missed_tick_behavior(MissedTickBehavior::Skip);
+                loop {
+                    ticks.tick().await;
+                    let is_written = put(&client, format!("/writers/{writer}")).await.is_ok();
+                    acknowledged.fetch_add(usize::from(is_written), Ordering::Relaxed);
+                }
+            };
+            tasks.spawn_on(write, run.runtime().handle());
+        }
+        Self { acknowledged, _tasks: tasks }
+    }
+
+    /// Number of acknowledged writes.
+    pub(super) fn acknowledged(&self) -> usize {
+        self.acknowledged.load(Ordering::Relaxed)
+    }
+}
+
+/// Writes a new parameter at a node.
+pub(super) fn write_at(run: &ChaosRun, node: usize) -> Result<Written> {
+    run.block_on(put(&run.cluster().client_at(node), format!("/once/{}", Uuid::new_v4())))
+}
+
+/// Reads a write back at a node.
+pub(super) fn verify_at(run: &ChaosRun, node: usize, written: &Written) -> Result<()> {
+    run.block_on(written.verify(&run.cluster().client_at(node)))
+}
+
+async fn put(client: &Client, name: String) -> Result<Written> {
+    let value: String = (0..VALUE_UUIDS).map(|_| Uuid::new_v4().to_string()).collect();
+    let mut request = PutParameterRequest {
+        name: Some(name.clone()),
+        value: Some(value.clone()),
+        overwrite: Some(true),
+        ..Default::default()
+    };
+    request.set_type(ParameterType::String);
+    tokio::time::timeout(TIMEOUT, client.ssm().put_parameter(request)).await??;
+    Ok(Written::Parameter(name, value))
+}
