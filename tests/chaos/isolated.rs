@@ -3,11 +3,14 @@
 use anyhow::{Context as _, Result, ensure};
 use std::process::Command;
 use tests::chaos::scenarios::Make;
-use tests::chaos::{Length, Report, RunOptions};
+use tests::chaos::{Length, Report, RunOptions, net};
 use tests::scratch;
 
-/// Runs a scenario once in namespaces.
+/// Runs a scenario once, in new namespaces if it needs them.
 pub(crate) fn run(make: Make, options: &RunOptions) -> Result<Report> {
+    if !make().needs_namespaces() || net::is_inside() {
+        return Ok(tests::chaos::run(make, options));
+    }
     let folder = scratch();
     let record = folder.path().join("report");
     let mut again = Command::new(std::env::current_exe()?);

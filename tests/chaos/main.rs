@@ -15,7 +15,7 @@ use batch_arguments::BatchArguments;
 use std::process::ExitCode;
 use std::time::Instant;
 use tests::chaos::scenarios::Make;
-use tests::chaos::{Report, RunOptions, net, run, scenarios, table};
+use tests::chaos::{Report, RunOptions, net, scenarios, table};
 
 fn main() -> Result<ExitCode> {
     let words: Vec<String> = std::env::args().skip(1).collect();
@@ -79,7 +79,7 @@ fn run_one(arguments: &Arguments, make: Make, seed: u64) -> Result<Report> {
         program: arguments.program.clone(),
         environment: arguments.environment.clone(),
     };
-    if make().needs_namespaces() && !arguments.inside { isolated::run(make, &options) } else { Ok(run(make, &options)) }
+    isolated::run(make, &options)
 }
 
 fn tell(report: &Report) {

@@ -1,12 +1,12 @@
 //! `cargo xtask chaos --planted`: plants known bugs. A scenario has to detect each, and to pass without it.
 
 use crate::batch_arguments::BatchArguments;
-use crate::{say, tell};
+use crate::{isolated, say, tell};
 use anyhow::{Result, ensure};
 use std::collections::BTreeSet;
 use std::process::ExitCode;
 use std::time::{Duration, Instant};
-use tests::chaos::planted::{BUGS, is_noticed, run_planted};
+use tests::chaos::planted::{BUGS, is_noticed, run_planted_with};
 
 /// Time limit for detecting a bug.
 const NOTICED_WITHIN: Duration = Duration::from_secs(600);
@@ -23,17 +23,17 @@ pub(crate) fn run(words: &BatchArguments) -> Result<ExitCode> {
     let (mut clean, mut failed) = (BTreeSet::new(), 0);
     for (bug, make) in wanted {
         if clean.insert(make().name()) {
-            let mut report = run_planted(*make, None, words.seed)?;
+            let mut report = run_planted_with(isolated::run, *make, None, words.seed)?;
             report.scenario = format!("planted: nothing, {}", make().name());
             tell(&report);
             failed += usize::from(!report.violations.is_empty());
             words.record.as_ref().map_or(Ok(()), |path| report.append(path))?;
         }
         let (begun, mut seed) = (Instant::now(), words.seed);
-        let mut report = run_planted(*make, Some(bug), seed)?;
+        let mut report = run_planted_with(isolated::run, *make, Some(bug), seed)?;
         while !is_noticed(&report) && begun.elapsed() < NOTICED_WITHIN {
             seed += 1;
-            report = run_planted(*make, Some(bug), seed)?;
+            report = run_planted_with(isolated::run, *make, Some(bug), seed)?;
         }
         let noticed = is_noticed(&report);
         failed += usize::from(!noticed);

@@ -1,9 +1,9 @@
-//! The scenarios detect three planted bugs, and pass without them.
+//! The scenarios detect some of the planted bugs, and pass without them.
 
 use faults::Bug;
 use std::collections::BTreeSet;
-use tests::chaos::Report;
-use tests::chaos::planted::{self, BUGS, QUICK};
+use tests::chaos::planted::{self, BUGS, QUICK, SIMULATED};
+use tests::chaos::{Report, net};
 
 /// Number of runs in which a bug must be noticed. A slow machine makes few calls in each.
 const RUNS: u64 = 12;
@@ -17,6 +17,16 @@ fn check(bug: &str, invariant: &str) {
         report.violations.iter().any(|violation| violation.starts_with(invariant))
     };
     assert!((seed..seed + RUNS).any(is_noticed), "seed {seed}: {bug} never violated {invariant} in {RUNS} runs");
+}
+
+/// Like [`check`], for a scenario that needs namespaces. The test with this name runs again inside them.
+fn check_inside(test: &str, bug: &str, invariant: &str) {
+    if net::is_inside() {
+        check(bug, invariant);
+        net::done();
+    } else {
+        net::inside(&format!("planted::{test}")).expect("the bug is noticed inside");
+    }
 }
 
 #[test]
@@ -35,6 +45,21 @@ fn a_read_without_a_barrier_is_noticed() {
 }
 
 #[test]
+fn a_promotion_from_a_short_log_is_noticed() {
+    check_inside("a_promotion_from_a_short_log_is_noticed", "promote-asked-node", "I14: ");
+}
+
+#[test]
+fn a_site_that_ignores_its_successor_is_noticed() {
+    check_inside("a_site_that_ignores_its_successor_is_noticed", "ignore-successor", "I15: ");
+}
+
+#[test]
+fn a_purge_that_waits_for_a_replica_is_noticed() {
+    check_inside("a_purge_that_waits_for_a_replica_is_noticed", "purge-waits-for-replica", "I16: ");
+}
+
+#[test]
 fn without_a_bug_nothing_is_noticed() {
     let (_, make) = planted::find(QUICK[2]).expect("the bug has a scenario");
     let report = planted::run_planted(make, None, 1).expect("the faulty program is built");
@@ -50,7 +75,7 @@ fn a_cluster_that_does_not_come_up_shows_no_bug() {
 #[test]
 fn every_bug_has_a_scenario() {
     let can_be_planted: BTreeSet<&str> = Bug::ALL.iter().map(|bug| bug.name()).collect();
-    let have_scenarios: BTreeSet<&str> = BUGS.iter().map(|(name, _)| *name).collect();
+    let have_scenarios: BTreeSet<&str> = BUGS.iter().map(|(name, _)| *name).chain(SIMULATED).collect();
     assert_eq!(can_be_planted, have_scenarios);
     let pairs: BTreeSet<_> = BUGS.iter().map(|(name, make)| (*name, make().name())).collect();
     assert!(can_be_planted.len() >= 13 && pairs.len() == BUGS.len());

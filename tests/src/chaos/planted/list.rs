@@ -1,7 +1,7 @@
 //! The scenario that detects each planted bug.
 
 use super::{any_load, damage, other_region, pause, power, receiver, revoked, shred, slow_node, stale_snapshot, vote};
-use crate::chaos::scenarios::{Backup, Make, ScheduledBackups};
+use crate::chaos::scenarios::{Backup, Make, OnNetwork, ReadReplica, ScheduledBackups, SiteEvent, TwoSites};
 use crate::chaos::{Report, RunOptions, faulty, run};
 use anyhow::Result;
 
@@ -32,7 +32,13 @@ pub const BUGS: &[(&str, Make)] = &[
     ("lose-rows", || Box::new(Backup)),
     ("lose-rows", || Box::new(ScheduledBackups)),
     ("one-event-per-millisecond", || Box::new(any_load::Restarts)),
+    ("purge-waits-for-replica", || Box::new(OnNetwork::<ReadReplica>::default())),
+    ("promote-asked-node", || Box::new(TwoSites::new(SiteEvent::Loss))),
+    ("ignore-successor", || Box::new(TwoSites::new(SiteEvent::Loss))),
 ];
+
+/// Bugs without a scenario. The simulation detects them.
+pub const SIMULATED: [&str; 2] = ["replica-confirms-read", "confirm-any-vote"];
 
 /// Bugs that every run of the tests plants.
 pub const QUICK: [&str; 3] = ["reuse-nonce", "ignore-context-in-aad", "read-without-barrier"];
@@ -45,13 +51,23 @@ pub fn find(bug: &str) -> Option<(&'static str, Make)> {
 /// Runs a scenario with the faulty build. Either every node has the bug, or none has. A violation without a bug means
 /// that the scenario proves nothing.
 pub fn run_planted(make: Make, bug: Option<&str>, seed: u64) -> Result<Report> {
+    run_planted_with(|make, options| Ok(run(make, options)), make, bug, seed)
+}
+
+/// Like [`run_planted`], with a runner that can start a scenario in its own namespaces.
+pub fn run_planted_with(
+    runner: fn(Make, &RunOptions) -> Result<Report>,
+    make: Make,
+    bug: Option<&str>,
+    seed: u64,
+) -> Result<Report> {
     let environment = bug.map(|bug| (None, faulty::BUG_VARIABLE.to_owned(), bug.to_owned()));
     let options = RunOptions {
         program: Some(faulty::program()?),
         environment: environment.into_iter().collect(),
         ..RunOptions::short(seed)
     };
-    let mut report = run(make, &options);
+    let mut report = runner(make, &options)?;
     // Nobody needs the folder of a cluster with a planted bug.
     if let Some(folder) = bug.and_then(|_| report.folder.take()) {
         std::fs::remove_dir_all(folder)?;

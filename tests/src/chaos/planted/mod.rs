@@ -13,4 +13,4 @@ mod slow_node;
 mod stale_snapshot;
 mod vote;
 
-pub use list::{BUGS, QUICK, find, is_noticed, run_planted};
+pub use list::{BUGS, QUICK, SIMULATED, find, is_noticed, run_planted, run_planted_with};

@@ -50,13 +50,13 @@ pub enum SiteEvent {
 pub struct TwoSites {
     event: SiteEvent,
     proxies: Proxies,
-    network: Option<Network>,
+    _network: Option<Network>,
 }
 
 impl TwoSites {
     /// The scenario of an event.
     pub fn new(event: SiteEvent) -> Self {
-        Self { event, proxies: Proxies::default(), network: None }
+        Self { event, proxies: Proxies::default(), _network: None }
     }
 }
 
@@ -89,7 +89,7 @@ impl Scenario for TwoSites {
             // The standby has received whatever its clients saw, so their history is linearizable across the promotion.
             setup.options.clients_from = SECOND[0];
         }
-        self.network = Some(Network::of_cluster(&mut setup.options)?);
+        self._network = Some(Network::of_cluster(&mut setup.options)?);
         self.proxies.prepare(setup)?;
         for site in [FIRST, SECOND] {
             for node in site {
