@@ -20,6 +20,8 @@ pub(crate) struct Options {
     pub(crate) seeds: u64,
     pub(crate) first: u64,
     pub(crate) threads: u64,
+    /// Number of read replicas. Without it, the seed determines it.
+    pub(crate) replicas: Option<u64>,
     pub(crate) bug: Option<Bug>,
     pub(crate) record: Option<PathBuf>,
     pub(crate) trace: bool,
@@ -30,7 +32,17 @@ pub(crate) struct Options {
 
 impl Default for Options {
     fn default() -> Self {
-        Self { seeds: 1, first: 1, threads: 2, bug: None, record: None, trace: false, hashes: false, one: false }
+        Self {
+            seeds: 1,
+            first: 1,
+            threads: 2,
+            replicas: None,
+            bug: None,
+            record: None,
+            trace: false,
+            hashes: false,
+            one: false,
+        }
     }
 }
 
@@ -44,6 +56,9 @@ struct Totals {
     installs: u64,
     torn: u64,
     unobserved: u64,
+    replicas: u64,
+    serving_replicas: u64,
+    replica_reads: u64,
     simulated: Duration,
     faults: BTreeMap<String, u64>,
 }
@@ -80,7 +95,7 @@ pub(crate) fn run(options: &Options) -> anyhow::Result<bool> {
 /// Runs one seed in this process, and prints its report.
 pub(crate) fn run_one(options: &Options) {
     faults::plant(options.bug.as_slice());
-    println!("{}", crate::run::run(options.first, options.trace).to_json());
+    println!("{}", crate::run::run(options.first, options.replicas, options.trace).to_json());
 }
 
 /// Runs one seed in its own process. No state is left from other seeds, and a crash does not affect them.
@@ -88,6 +103,9 @@ fn run_apart(seed: u64, options: &Options) -> Result<Report, String> {
     let program = std::env::current_exe().map_err(|error| error.to_string())?;
     let mut one = Command::new(program);
     one.args(["--one", "--first", &seed.to_string()]);
+    if let Some(replicas) = options.replicas {
+        one.args(["--replicas", &replicas.to_string()]);
+    }
     if let Some(bug) = options.bug {
         one.args(["--bug", bug.name()]);
     }
@@ -111,6 +129,9 @@ impl Totals {
         self.installs += report.installs;
         self.torn += report.torn;
         self.unobserved += report.unobserved;
+        self.replicas += report.replicas;
+        self.serving_replicas += report.serving_replicas;
+        self.replica_reads += report.replica_reads;
         self.simulated += report.simulated;
         for (fault, times) in &report.faults {
             *self.faults.entry(fault.clone()).or_default() += times;
@@ -120,7 +141,8 @@ impl Totals {
         }
         if !report.violations.is_empty() {
             self.failed.push(report.seed);
-            println!("seed {} failed: cargo xtask simulate --first {}", report.seed, report.seed);
+            let replicas = options.replicas.map(|count| format!(" --replicas {count}")).unwrap_or_default();
+            println!("seed {} failed: cargo xtask simulate --first {}{replicas}", report.seed, report.seed);
             report.violations.iter().take(5).for_each(|violation| println!("  {violation}"));
         }
     }
@@ -138,6 +160,7 @@ impl Totals {
             self.installs,
             self.torn,
         );
+        println!("{} of {} read replicas served {} reads", self.serving_replicas, self.replicas, self.replica_reads);
         let faults: Vec<_> = self.faults.iter().map(|(fault, times)| format!("{fault} {times}")).collect();
         println!("faults seen to matter: {}; {} did nothing", faults.join(", "), self.unobserved);
         match (options.bug, self.failed.as_slice()) {
@@ -161,6 +184,9 @@ impl Totals {
             "installs": self.installs,
             "torn": self.torn,
             "unobserved": self.unobserved,
+            "replicas": self.replicas,
+            "serving_replicas": self.serving_replicas,
+            "replica_reads": self.replica_reads,
             "faults": self.faults,
         })
     }

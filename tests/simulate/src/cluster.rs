@@ -7,6 +7,7 @@ use rand::rngs::StdRng;
 use std::collections::{BTreeMap, BTreeSet};
 use std::panic::{AssertUnwindSafe, catch_unwind};
 use std::sync::Arc;
+use std::sync::atomic::Ordering;
 use std::time::Duration;
 use turmoil::Sim;
 
@@ -53,6 +54,13 @@ impl<'a> Cluster<'a> {
         self.running.insert(id);
         let (field, stands) = (Arc::clone(&self.field), Arc::clone(&place));
         self.sim.host(place.host(), move || live(Arc::clone(&field), Arc::clone(&stands)));
+        place
+    }
+
+    /// Adds a machine for a read replica, and starts its node.
+    pub(crate) fn add_replica_place(&mut self) -> Arc<Place> {
+        let place = self.add_place();
+        place.replica.store(true, Ordering::Relaxed);
         place
     }
 
@@ -185,6 +193,23 @@ impl<'a> Cluster<'a> {
     fn leading(&self) -> Option<(u64, Seen)> {
         let seen = self.running.iter().filter_map(|id| Some((*id, self.places[id].seen()?)));
         seen.filter(|(_, seen)| leads(Some(*seen))).max_by_key(|(_, seen)| seen.term)
+    }
+
+    /// Returns the members in two groups: the read replicas, and the others.
+    pub(crate) fn replicas_and_voters(&self) -> (Vec<u64>, Vec<u64>) {
+        let members = self.members().into_iter().filter(|id| self.is_member(*id));
+        members.partition(|id| self.places[id].is_replica())
+    }
+
+    /// Returns how many of the initial read replicas have served a read.
+    pub(crate) fn serving_replicas(&self) -> u64 {
+        let places = self.field.shape.replica_ids().filter_map(|id| self.places.get(&id));
+        places.filter(|place| place.replica_reads.load(Ordering::Relaxed) > 0).count() as u64
+    }
+
+    /// True if each of the initial read replicas has served a read. Until then, none is removed or promoted.
+    pub(crate) fn all_replicas_served(&self) -> bool {
+        self.serving_replicas() == self.field.shape.replicas
     }
 
     /// Returns the members that the leader knows. Without a leader, returns all nodes that were not removed.

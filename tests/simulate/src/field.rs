@@ -3,6 +3,7 @@
 use crate::errands::Errand;
 use crate::history::History;
 use crate::keys::Keys;
+use crate::shape::Shape;
 use crate::workload::Rotated;
 use raft::{Role, Status};
 use std::collections::{BTreeMap, BTreeSet, VecDeque};
@@ -21,6 +22,8 @@ pub(crate) enum Order {
     Found,
     /// Adds a node as a learner, and promotes it to a voter when it has caught up.
     Admit(raft::Member),
+    /// Adds nodes as read replicas, which are learners.
+    AddReplicas(Vec<raft::Member>),
     /// Removes a node.
     Remove(u64),
     /// Transfers leadership to a node.
@@ -75,6 +78,10 @@ pub(crate) struct Place {
     pub(crate) seen: Mutex<Option<Seen>>,
     /// The members that it knows.
     pub(crate) members: Mutex<Vec<u64>>,
+    /// True if the driver wants it to be a read replica.
+    pub(crate) replica: AtomicBool,
+    /// Number of reads that it served as a read replica, under load.
+    pub(crate) replica_reads: AtomicU64,
     /// Number of installed snapshots.
     pub(crate) installs: AtomicU64,
     /// Number of starts. It is part of the seed for random numbers, so that they differ after a restart.
@@ -93,6 +100,8 @@ impl Place {
             errands: Mutex::default(),
             seen: Mutex::default(),
             members: Mutex::default(),
+            replica: AtomicBool::new(false),
+            replica_reads: AtomicU64::new(0),
             installs: AtomicU64::new(0),
             lives: AtomicU64::new(0),
         }
@@ -114,6 +123,21 @@ impl Place {
         *lock(&self.seen)
     }
 
+    /// True if the node runs, and last had this role.
+    pub(crate) fn has_role(&self, role: Role) -> bool {
+        self.seen().is_some_and(|seen| seen.role == role)
+    }
+
+    /// True if the driver wants it to be a read replica.
+    pub(crate) fn is_replica(&self) -> bool {
+        self.replica.load(Ordering::Relaxed)
+    }
+
+    /// True if it is meant to be a read replica, and runs as a learner.
+    pub(crate) fn runs_as_replica(&self) -> bool {
+        self.is_replica() && self.has_role(Role::Learner)
+    }
+
     /// True if the process has ended.
     pub(crate) fn has_ended(&self) -> bool {
         !lock(&self.ended).is_empty()
@@ -123,6 +147,7 @@ impl Place {
 /// The state that all parts of a run share.
 pub(crate) struct Field {
     pub(crate) seed: u64,
+    pub(crate) shape: Shape,
     pub(crate) keys: Keys,
     /// All machines since the start, for clients that switch to another node.
     pub(crate) places: Mutex<Vec<Arc<Place>>>,
@@ -199,9 +224,16 @@ struct Trace {
 }
 
 impl Field {
-    pub(crate) fn new(seed: u64, snapshot_every: u64, log_tail_kept: u64, shown: bool) -> anyhow::Result<Self> {
+    pub(crate) fn new(
+        seed: u64,
+        shape: Shape,
+        snapshot_every: u64,
+        log_tail_kept: u64,
+        shown: bool,
+    ) -> anyhow::Result<Self> {
         Ok(Self {
             seed,
+            shape,
             keys: Keys::new()?,
             places: Mutex::default(),
             snapshot_every,

@@ -1,6 +1,7 @@
 //! The kinds of faults, with their frequency.
 
-use crate::field::Hurry;
+use crate::field::{Hurry, Place};
+use raft::Role;
 
 /// All kinds with their weights.
 pub(crate) const KINDS: &[(Kind, u32)] = &[
@@ -47,7 +48,7 @@ pub(crate) enum Kind {
     SyncFails,
     /// A node was down for a while. Its power is cut again while it installs a snapshot.
     CrashInInstall,
-    /// A node is added or removed.
+    /// A voter or a read replica is added or removed.
     Membership,
     /// Leadership is transferred.
     HandOver,
@@ -76,6 +77,14 @@ impl Kind {
             Kind::HandOver => "handed over",
             Kind::UnheardSuccessor => "unheard successor",
             Kind::ClockJump => "clock jump",
+        }
+    }
+
+    /// True if the fault can be at this node.
+    pub(crate) fn may_hit(self, place: &Place) -> bool {
+        match self {
+            Kind::CrashVoter | Kind::HandOver | Kind::UnheardSuccessor => !place.has_role(Role::Learner),
+            _ => true,
         }
     }
 

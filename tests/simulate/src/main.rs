@@ -16,6 +16,7 @@ mod panics;
 mod registers;
 mod run;
 mod services;
+mod shape;
 mod switches;
 mod workload;
 
@@ -31,6 +32,7 @@ simulate [options]
   --seeds N       how many seeds to run (1)
   --first S       the first of them (1)
   --threads T     how many at once (2)
+  --replicas N    how many read replicas (1 to 3 in even seeds); more than 6 make a short run
   --bug NAME      plant a bug, and say which seeds notice it
   --record FILE   append a line of JSON about the batch
   --trace         show everything that happens, on the standard error
@@ -62,6 +64,7 @@ fn read_options(mut words: impl Iterator<Item = String>) -> anyhow::Result<Optio
             "--seeds" => options.seeds = number()?,
             "--first" => options.first = number()?,
             "--threads" => options.threads = number()?.max(1),
+            "--replicas" => options.replicas = Some(number()?),
             "--bug" => {
                 let name = words.next().context("--bug names a bug")?;
                 options.bug = Some(name.parse().map_err(anyhow::Error::msg)?);

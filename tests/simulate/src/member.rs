@@ -24,8 +24,6 @@ use turmoil::net::TcpListener;
 pub(crate) const CLUSTER: ClusterId = ClusterId(*b"simulated lockst");
 /// Start of the simulation, in milliseconds since 1970.
 const BEGINNING_MILLIS: i64 = 1_700_000_000_000;
-/// Number of clients beside each node.
-const WORKERS: u64 = 4;
 /// Maximum number of events that are read at the end. A run has some thousand.
 const EVENTS_MAX: usize = 100_000;
 /// Time for a learner to catch up.
@@ -93,9 +91,13 @@ pub(crate) async fn live(field: Arc<Field>, place: Arc<Place>) -> turmoil::Resul
     let gate = Gate { me: NodeId(place.id), cluster: CLUSTER, listener };
     tokio::spawn(serve_listener(Box::new(gate), slot, ExtraRoutes::default(), CancellationToken::new()));
     let services = Arc::new(Services::new(node.clone(), vault));
-    for number in 0..WORKERS {
+    let (shape, is_replica) = (field.shape, place.is_replica());
+    for number in 0..shape.workers(is_replica) {
         let worker = Worker::new(&field, &place, &services, &clock, life, number);
         tokio::task::spawn_local(worker.work());
+    }
+    if shape.is_large() && is_replica {
+        tokio::task::spawn_local(Worker::new(&field, &place, &services, &clock, life, 96).read_mostly());
     }
     let post = errands::take(Arc::clone(&field), Arc::clone(&place), Arc::clone(&services), Arc::clone(&clock));
     tokio::task::spawn_local(post);
@@ -104,7 +106,7 @@ pub(crate) async fn live(field: Arc<Field>, place: Arc<Place>) -> turmoil::Resul
     tokio::task::spawn_local(orderly.take_orders());
     loop {
         show(&field, &place, &node.status());
-        sleep(Duration::from_millis(20)).await;
+        sleep(shape.status_interval(is_replica)).await;
     }
 }
 
@@ -153,6 +155,7 @@ impl Desk {
         let done = match order {
             Order::Found => self.found().await,
             Order::Admit(member) => self.admit(member).await,
+            Order::AddReplicas(members) => self.add_replicas(members).await,
             Order::Remove(node) => self.node.remove(NodeId(node)).await.map_err(|error| error.to_string()),
             Order::HandOver(node) => {
                 self.node.transfer_leader(NodeId(node)).await.map(drop).map_err(|error| error.to_string())
@@ -180,6 +183,13 @@ impl Desk {
         self.node.add_learner(member).await.map_err(|error| error.to_string())?;
         self.node.wait_caught_up(id, CATCH_UP).await.map_err(|error| error.to_string())?;
         self.node.promote(id).await.map_err(|error| error.to_string())
+    }
+
+    async fn add_replicas(&self, members: Vec<Member>) -> Result<(), String> {
+        for member in members {
+            self.node.add_learner(member).await.map_err(|error| error.to_string())?;
+        }
+        Ok(())
     }
 
     /// Reads every register on this node, then hashes all rows.

@@ -101,7 +101,8 @@ impl Nemesis {
         let kind = self.draw();
         let running = cluster.running();
         let busy: Vec<u64> = self.under_way.iter().map(|fault| fault.node).collect();
-        let free: Vec<u64> = running.into_iter().filter(|node| !busy.contains(node)).collect();
+        let is_free = |node: &u64| !busy.contains(node) && kind.may_hit(cluster.place(*node));
+        let free: Vec<u64> = running.into_iter().filter(is_free).collect();
         let leader = cluster.leader();
         let share = kind.share_of_leader();
         let node = match leader.filter(|leader| free.contains(leader)) {
@@ -197,22 +198,32 @@ impl Nemesis {
 
     fn change_membership(&mut self, fault: &mut Fault, cluster: &mut Cluster<'_>) -> bool {
         let Some(leader) = fault.leader else { return false };
-        if self.under_way.iter().any(|other| other.kind == Kind::Membership) {
+        if !self.may_change_membership(cluster) {
             return false;
         }
-        let members = cluster.members();
-        let grows = members.len() <= 3 || (members.len() < 5 && self.dice.random_bool(0.5));
+        let (replicas, voters) = cluster.replicas_and_voters();
+        let is_replica = cluster.place(fault.node).is_replica();
+        let grows = match is_replica {
+            true => replicas.len() as u64 <= cluster.field.shape.replicas,
+            false => voters.len() <= 3 || (voters.len() < 5 && self.dice.random_bool(0.5)),
+        };
         fault.until += Duration::from_secs(14);
         if grows {
-            let place = cluster.add_place();
+            let place = if is_replica { cluster.add_replica_place() } else { cluster.add_place() };
             fault.node = place.id;
             fault.mark = 1;
             let member = crate::member::member_at(&place);
-            fault.answer = Some(cluster.place(leader).order(Order::Admit(member)));
+            let order = if is_replica { Order::AddReplicas(vec![member]) } else { Order::Admit(member) };
+            fault.answer = Some(cluster.place(leader).order(order));
         } else {
             fault.answer = Some(cluster.place(leader).order(Order::Remove(fault.node)));
         }
         true
+    }
+
+    fn may_change_membership(&self, cluster: &Cluster<'_>) -> bool {
+        let is_changing = self.under_way.iter().any(|other| other.kind == Kind::Membership);
+        !is_changing && cluster.all_replicas_served()
     }
 
     /// Checks the effect of the current faults.

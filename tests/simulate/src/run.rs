@@ -2,8 +2,10 @@
 
 use crate::cluster::Cluster;
 use crate::field::{Answer, Field, Order, lock};
+use crate::member::member_at;
 use crate::nemesis::Nemesis;
 use crate::registers::invariant_linearizable;
+use crate::shape::Shape;
 use crate::switches::invariant_switch;
 use rand::rngs::StdRng;
 use rand::{Rng as _, SeedableRng as _};
@@ -13,14 +15,8 @@ use std::sync::Arc;
 use std::sync::atomic::Ordering;
 use std::time::{Duration, SystemTime};
 
-/// Minimum simulated time under load.
-const LOAD_MIN: Duration = Duration::from_secs(60);
 /// Maximum simulated time under load. A run without enough operations and faults then fails.
 const LOAD_MAX: Duration = Duration::from_secs(240);
-/// Minimum number of operations.
-const OPERATIONS_MIN: u64 = 1_000;
-/// Minimum number of faults with an observed effect.
-const FAULTS_MIN: u32 = 3;
 /// Time for a cluster without faults until all nodes have the same state.
 const SETTLE_MAX: Duration = Duration::from_secs(30);
 /// Time for an order to a node.
@@ -43,6 +39,11 @@ pub(crate) struct Report {
     pub(crate) unobserved: u64,
     pub(crate) torn: u64,
     pub(crate) installs: u64,
+    /// Number of initial read replicas. `serving_replicas` of them served a read under load.
+    pub(crate) replicas: u64,
+    pub(crate) serving_replicas: u64,
+    /// Number of reads that read replicas served under load.
+    pub(crate) replica_reads: u64,
 }
 
 impl Report {
@@ -65,6 +66,9 @@ impl Report {
             "unobserved": self.unobserved,
             "torn": self.torn,
             "installs": self.installs,
+            "replicas": self.replicas,
+            "serving_replicas": self.serving_replicas,
+            "replica_reads": self.replica_reads,
         })
     }
 
@@ -87,26 +91,29 @@ impl Report {
             unobserved: number("unobserved")?,
             torn: number("torn")?,
             installs: number("installs")?,
+            replicas: number("replicas")?,
+            serving_replicas: number("serving_replicas")?,
+            replica_reads: number("replica_reads")?,
         })
     }
 }
 
-/// Runs one seed. `shown` prints all events on standard error.
-pub(crate) fn run(seed: u64, shown: bool) -> Report {
+/// Runs one seed. `replicas` sets the number of read replicas. `shown` prints all events on standard error.
+pub(crate) fn run(seed: u64, replicas: Option<u64>, shown: bool) -> Report {
     faults::sow(Some(seed));
-    let report = simulate(seed, shown);
+    let report = simulate(seed, replicas, shown);
     faults::sow(None);
     // Dropping the simulation also causes panics, which are ignored.
     drop(crate::panics::take());
     report.unwrap_or_else(|error| Report::of_violation(seed, format!("{error:#}")))
 }
 
-fn simulate(seed: u64, shown: bool) -> anyhow::Result<Report> {
+fn simulate(seed: u64, replicas: Option<u64>, shown: bool) -> anyhow::Result<Report> {
     let mut dice = StdRng::seed_from_u64(seed);
     let latency = Duration::from_millis(dice.random_range(2..12));
     let (snapshot_every, log_tail_kept) = (dice.random_range(30..300), dice.random_range(0..40));
-    let voters = if dice.random_bool(0.2) { 5 } else { 3 };
-    let field = Arc::new(Field::new(seed, snapshot_every, log_tail_kept, shown)?);
+    let shape = Shape::generate(seed, replicas, &mut dice);
+    let field = Arc::new(Field::new(seed, shape, snapshot_every, log_tail_kept, shown)?);
     let sim = turmoil::Builder::new()
         .rng_seed(seed)
         .tick_duration(TICK)
@@ -120,26 +127,29 @@ fn simulate(seed: u64, shown: bool) -> anyhow::Result<Report> {
     sim.set_message_latency_curve(2.0);
     let mut cluster = Cluster::new(Arc::clone(&field), sim, latency, StdRng::seed_from_u64(dice.random()));
     let mut nemesis = Nemesis::new(StdRng::seed_from_u64(dice.random()));
-    if let Err(reason) = play(&mut cluster, &mut nemesis, voters) {
+    if let Err(reason) = play(&mut cluster, &mut nemesis) {
         field.violation(reason);
     }
     check_histories(&field);
     Ok(report(seed, &cluster, &nemesis))
 }
 
-fn play(cluster: &mut Cluster<'_>, nemesis: &mut Nemesis, voters: u64) -> Result<(), String> {
+fn play(cluster: &mut Cluster<'_>, nemesis: &mut Nemesis) -> Result<(), String> {
     let field = Arc::clone(&cluster.field);
-    be_born(cluster, voters)?;
+    be_born(cluster, field.shape.voters)?;
+    add_replicas(cluster, field.shape.replicas)?;
     field.note("load");
     field.loading.store(true, Ordering::Relaxed);
-    let begun = cluster.now();
+    let (begun, min) = (cluster.now(), field.shape.load_min());
     loop {
         let (loaded, answered) = (cluster.now() - begun, lock(&field.history).answered);
-        if loaded >= LOAD_MIN && answered >= OPERATIONS_MIN && nemesis.observations() >= FAULTS_MIN {
+        let is_enough = loaded >= min.time && answered >= min.operations && nemesis.observations() >= min.faults;
+        if is_enough && cluster.all_replicas_served() {
             break;
         }
         if loaded >= LOAD_MAX {
-            return Err(format!("{answered} operations and {} faults in {loaded:?}", nemesis.observations()));
+            let (faults, serving) = (nemesis.observations(), cluster.serving_replicas());
+            return Err(format!("{answered} operations, {faults} faults and {serving} serving replicas in {loaded:?}"));
         }
         nemesis.step(cluster);
         cluster.step()?;
@@ -165,9 +175,22 @@ fn be_born(cluster: &mut Cluster<'_>, voters: u64) -> Result<(), String> {
     for _ in 1..voters {
         let place = cluster.add_place();
         pass(cluster, Duration::from_millis(100))?;
-        obey(cluster, &first.order(Order::Admit(crate::member::member_at(&place))), "admission")?;
+        obey(cluster, &first.order(Order::Admit(member_at(&place))), "admission")?;
     }
     obey(cluster, &first.order(Order::Prepare), "preparation")
+}
+
+/// The leader adds the read replicas. Waits until they have caught up.
+fn add_replicas(cluster: &mut Cluster<'_>, count: u64) -> Result<(), String> {
+    if count == 0 {
+        return Ok(());
+    }
+    let members = (0..count).map(|_| member_at(&cluster.add_replica_place())).collect();
+    pass(cluster, Duration::from_millis(100))?;
+    let leader = cluster.leader().ok_or("no leader after the bootstrap")?;
+    let answer = cluster.place(leader).order(Order::AddReplicas(members));
+    obey(cluster, &answer, "adding the read replicas")?;
+    settle(cluster, "adding the read replicas")
 }
 
 fn obey(cluster: &mut Cluster<'_>, answer: &Answer, what: &str) -> Result<(), String> {
@@ -229,8 +252,10 @@ fn is_settled(cluster: &Cluster<'_>) -> bool {
 /// Every member reads all data. All members must then have the same tables.
 fn conclude(cluster: &mut Cluster<'_>) -> Result<(), String> {
     let field = Arc::clone(&cluster.field);
-    for id in cluster.members() {
-        let answer = cluster.place(id).order(Order::Conclude);
+    invariant_replicas_are_learners(cluster);
+    let order = |id: u64| (id, cluster.place(id).order(Order::Conclude));
+    let answers: Vec<(u64, Answer)> = cluster.members().into_iter().map(order).collect();
+    for (id, answer) in answers {
         obey(cluster, &answer, &format!("the last reads at node {id}"))?;
     }
     let tables = lock(&field.tables).clone();
@@ -240,6 +265,17 @@ fn conclude(cluster: &mut Cluster<'_>) -> Result<(), String> {
     }
     check_versions(&field);
     Ok(())
+}
+
+/// The cluster must have at least as many read replicas as at its beginning, and none of them may vote.
+fn invariant_replicas_are_learners(cluster: &Cluster<'_>) {
+    let (replicas, _) = cluster.replicas_and_voters();
+    if (replicas.len() as u64) < cluster.field.shape.replicas {
+        cluster.field.violation(format!("only the read replicas {replicas:?} are still members"));
+    }
+    for id in replicas.into_iter().filter(|id| !cluster.place(*id).runs_as_replica()) {
+        cluster.field.violation(format!("read replica {id} is not a learner: {:?}", cluster.place(id).seen()));
+    }
 }
 
 /// Each acknowledged write of a parameter must have created one version, and each write with an unknown result at most one.
@@ -284,5 +320,8 @@ fn report(seed: u64, cluster: &Cluster<'_>, nemesis: &Nemesis) -> Report {
         unobserved: u64::from(nemesis.unobserved),
         torn: u64::from(nemesis.torn),
         installs: cluster.places().map(|place| place.installs.load(Ordering::Relaxed)).sum(),
+        replicas: field.shape.replicas,
+        serving_replicas: cluster.serving_replicas(),
+        replica_reads: cluster.places().map(|place| place.replica_reads.load(Ordering::Relaxed)).sum(),
     }
 }

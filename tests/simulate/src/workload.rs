@@ -4,6 +4,7 @@ mod ends;
 mod failover;
 mod keys;
 mod parameters;
+mod readers;
 mod rotation;
 
 pub(crate) use rotation::Rotated;
@@ -40,6 +41,8 @@ const FLEETING_SHARE: f64 = 0.04;
 const ANYWHERE_SHARE: f64 = 0.15;
 /// Maximum number of repetitions of a call with an unknown result, under the same id.
 const REPEATS_MAX: u32 = 2;
+/// The operations that count as reads of a read replica.
+const READS: [&str; 5] = ["GetParameter", "GetSecretValue", "DescribeKey", "Encrypt", "Decrypt"];
 
 /// A client beside a node.
 pub(crate) struct Worker {
@@ -195,7 +198,7 @@ impl Worker {
                 // A process that has ended sends no answer.
                 return std::future::pending().await;
             }
-            self.note(self.place.id, name, &body, Some(&answer));
+            self.note(&self.place, name, &body, Some(&answer));
             match ending(answer) {
                 Ended::Unknown if repeated < repeats => repeated += 1,
                 ended => return ended,
@@ -210,12 +213,17 @@ impl Worker {
         if self.place.has_ended() {
             return std::future::pending().await;
         }
-        self.note(self.place.id, name, &body, Some(&answer));
+        self.note(&self.place, name, &body, Some(&answer));
         ending(answer)
     }
 
-    /// Adds a node's answer to the trace. An internal error is a violation.
-    fn note(&self, node: u64, name: &str, body: &Value, answer: Option<&Result<Value, Fault>>) {
+    /// Adds a node's answer to the trace, and counts the reads of read replicas. An internal error is a violation.
+    fn note(&self, at: &Place, name: &str, body: &Value, answer: Option<&Result<Value, Fault>>) {
+        let is_read = matches!(answer, Some(Ok(_))) && READS.contains(&name);
+        if is_read && self.field.is_loading() && at.runs_as_replica() {
+            at.replica_reads.fetch_add(1, Ordering::Relaxed);
+        }
+        let node = at.id;
         let shown = match answer {
             None => "nothing yet".to_owned(),
             Some(Ok(value)) => value.to_string(),

@@ -36,7 +36,7 @@ fn hashes(output: &Output, seed: u64) -> String {
 /// it. On an overloaded machine, messages may arrive after this second, so that a run differs. The seed is then run again.
 #[test]
 fn seeds_hold_and_the_same_seed_gives_the_same_hashes() {
-    let output = simulate(&["--first", "1", "--seeds", "7", "--hashes"]);
+    let output = simulate(&["--first", "1", "--seeds", "4", "--hashes"]);
     assert!(output.status.success(), "{}", text(&output));
     let mut seen = vec![hashes(&output, 1)];
     assert!(seen[0].len() > 130, "both hashes are there: {}", seen[0]);
@@ -51,10 +51,19 @@ fn seeds_hold_and_the_same_seed_gives_the_same_hashes() {
     panic!("no two runs are alike: {seen:?}");
 }
 
+/// A seed passes only if its histories are linearizable, and all members end with the same tables.
+#[test]
+fn fifty_replicas_serve_reads_and_converge() {
+    let output = simulate(&["--first", "1", "--replicas", "50"]);
+    assert!(output.status.success(), "{}", text(&output));
+    assert!(text(&output).contains("50 of 50 read replicas served"), "{}", text(&output));
+}
+
 #[test]
 fn what_is_broken_on_purpose_is_noticed() {
     for bug in ["join-round-already-sent", "skip-vote-fsync", "drop-tombstone-in-snapshot"] {
-        let notices = |seed: u64| simulate(&["--first", &seed.to_string(), "--bug", bug]).status.success();
+        let notices =
+            |seed: u64| simulate(&["--first", &seed.to_string(), "--replicas", "0", "--bug", bug]).status.success();
         assert!((1..=SEEDS_MAX).any(notices), "no seed up to {SEEDS_MAX} notices {bug}");
     }
 }

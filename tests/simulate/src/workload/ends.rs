@@ -54,12 +54,15 @@ impl Worker {
         }
     }
 
-    /// Reads all resources once more, on this node.
+    /// Reads all resources once more, on this node. The read replicas of a large cluster only read the parameters.
     pub(crate) async fn read_everything(mut self) -> Result<(), String> {
         let missing = |what: String| move || format!("{what} cannot be read");
         for number in 0..PARAMETERS {
             let version = self.get_parameter(number).await.ok_or_else(missing(format!("parameter {number}")))?;
             lock(&self.field.stock).versions.entry(format!("/simulated/{number}")).or_default().insert(version);
+        }
+        if self.field.shape.is_large() && self.place.is_replica() {
+            return Ok(());
         }
         for number in 0..SECRETS {
             self.get_secret(number).await.ok_or_else(missing(format!("secret {number}")))?;

@@ -32,7 +32,7 @@ impl Worker {
             lock(&at.errands).push_back(errand);
             let patience = Duration::from_millis(self.dice.random_range(PATIENCE_MILLIS));
             let answer = self.answer_within(&reply, patience).await;
-            self.note(at.id, name, &body, answer.as_ref());
+            self.note(&at, name, &body, answer.as_ref());
             match answer.map(ending) {
                 None | Some(Ended::Unknown) => {}
                 Some(ended) => return ended,
