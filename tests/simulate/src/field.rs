@@ -4,6 +4,7 @@ use crate::errands::Errand;
 use crate::history::History;
 use crate::keys::Keys;
 use crate::shape::Shape;
+use crate::switchover::Plan;
 use crate::workload::Rotated;
 use raft::{Role, Status};
 use std::collections::{BTreeMap, BTreeSet, VecDeque};
@@ -28,6 +29,8 @@ pub(crate) enum Order {
     Remove(u64),
     /// Transfers leadership to a node.
     HandOver(u64),
+    /// Executes the remaining steps of a switchover.
+    SwitchOver(Plan),
     /// Shuts the node down cleanly.
     Stop,
     /// Creates the resources of the workload.

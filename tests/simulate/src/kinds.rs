@@ -20,6 +20,7 @@ pub(crate) const KINDS: &[(Kind, u32)] = &[
     (Kind::HandOver, 8),
     (Kind::UnheardSuccessor, 8),
     (Kind::ClockJump, 8),
+    (Kind::Switchover, 16),
 ];
 
 /// The kind of a fault.
@@ -56,6 +57,8 @@ pub(crate) enum Kind {
     UnheardSuccessor,
     /// The clock of one node jumps.
     ClockJump,
+    /// Voters and read replicas swap roles.
+    Switchover,
 }
 
 impl Kind {
@@ -77,7 +80,13 @@ impl Kind {
             Kind::HandOver => "handed over",
             Kind::UnheardSuccessor => "unheard successor",
             Kind::ClockJump => "clock jump",
+            Kind::Switchover => "switchover",
         }
+    }
+
+    /// True for faults that only runs with read replicas have.
+    pub(crate) fn needs_replicas(self) -> bool {
+        matches!(self, Kind::Switchover)
     }
 
     /// True if the fault can be at this node.
@@ -109,7 +118,7 @@ impl Kind {
             Kind::UnheardSuccessor => (1.0, Hurry::OneRegister),
             // Reads arrive at the new leader as early as possible, just after the old leader has acknowledged writes.
             Kind::CrashVoter => (0.6, Hurry::OneRegister),
-            Kind::Crash | Kind::HandOver => (0.2, Hurry::OneRegister),
+            Kind::Crash | Kind::HandOver | Kind::Switchover => (0.2, Hurry::OneRegister),
             // First attempts wait at the isolated node, while their repetitions reach other nodes.
             Kind::Partition | Kind::OneWay | Kind::Hold => (0.4, Hurry::Fleeting),
             _ => (0.0, Hurry::OneRegister),

@@ -18,6 +18,7 @@ mod run;
 mod services;
 mod shape;
 mod switches;
+mod switchover;
 mod workload;
 
 use anyhow::{Context as _, bail};

@@ -160,6 +160,7 @@ impl Desk {
             Order::HandOver(node) => {
                 self.node.transfer_leader(NodeId(node)).await.map(drop).map_err(|error| error.to_string())
             }
+            Order::SwitchOver(plan) => plan.execute(&self.node).await.map_err(|error| error.to_string()),
             Order::Stop => {
                 self.node.shutdown().await;
                 Ok(())

@@ -3,6 +3,7 @@
 use crate::cluster::Cluster;
 use crate::field::{Answer, Order, Seen, lock};
 use crate::kinds::{KINDS, Kind};
+use crate::switchover::Switchover;
 use rand::Rng as _;
 use rand::rngs::StdRng;
 use rand::seq::IndexedRandom as _;
@@ -17,6 +18,8 @@ const BLACKOUT: Duration = Duration::from_millis(250);
 const ELECTION: Duration = Duration::from_secs(2);
 /// Latency of the new leader's links in [`Kind::UnheardSuccessor`].
 const SUCCESSOR_LATENCY: Duration = Duration::from_millis(60);
+/// Maximum time from the beginning of a switchover to the next fault. An undisturbed switchover takes about as long.
+const SWITCHOVER_MILLIS: u64 = 400;
 /// Time for which clients hurry.
 const HURRY: Duration = Duration::from_millis(2_000);
 
@@ -41,6 +44,8 @@ pub(crate) struct Nemesis {
     dice: StdRng,
     next_at: Duration,
     under_way: Vec<Fault>,
+    /// It has no end time, and continues after the other faults have ended.
+    switchover: Option<Switchover>,
     /// Number of faults with an observed effect, by kind.
     pub(crate) observed: BTreeMap<&'static str, u32>,
     /// Number of faults without an observed effect.
@@ -51,7 +56,15 @@ pub(crate) struct Nemesis {
 
 impl Nemesis {
     pub(crate) fn new(dice: StdRng) -> Self {
-        Self { dice, next_at: Duration::ZERO, under_way: Vec::new(), observed: BTreeMap::new(), unobserved: 0, torn: 0 }
+        Self {
+            dice,
+            next_at: Duration::ZERO,
+            under_way: Vec::new(),
+            switchover: None,
+            observed: BTreeMap::new(),
+            unobserved: 0,
+            torn: 0,
+        }
     }
 
     /// Returns the number of faults with an observed effect.
@@ -63,6 +76,7 @@ impl Nemesis {
     pub(crate) fn step(&mut self, cluster: &mut Cluster<'_>) {
         let now = cluster.now();
         self.watch(cluster);
+        self.step_switchover(cluster);
         let mut ended = Vec::new();
         self.under_way.retain_mut(|fault| {
             let over = now >= fault.until;
@@ -80,7 +94,21 @@ impl Nemesis {
         }
     }
 
-    /// Ends all faults.
+    /// True while a switchover is not complete.
+    pub(crate) fn is_switching_over(&self) -> bool {
+        self.switchover.is_some()
+    }
+
+    /// Continues the switchover, if there is one.
+    pub(crate) fn step_switchover(&mut self, cluster: &Cluster<'_>) {
+        if self.switchover.as_mut().is_some_and(|switchover| switchover.step(cluster)) {
+            cluster.field.note("end switchover");
+            self.switchover = None;
+            self.count(Kind::Switchover, true);
+        }
+    }
+
+    /// Ends all faults but a switchover.
     pub(crate) fn heal(&mut self, cluster: &mut Cluster<'_>) {
         for fault in std::mem::take(&mut self.under_way) {
             self.end(fault, cluster);
@@ -92,13 +120,14 @@ impl Nemesis {
         }
     }
 
-    fn draw(&mut self) -> Kind {
-        let weighted = KINDS.choose_weighted(&mut self.dice, |(_, weight)| *weight);
+    fn draw(&mut self, has_replicas: bool) -> Kind {
+        let weight = |&(kind, weight): &(Kind, u32)| if has_replicas || !kind.needs_replicas() { weight } else { 0 };
+        let weighted = KINDS.choose_weighted(&mut self.dice, weight);
         weighted.expect("there are kinds with weights").0
     }
 
     fn begin(&mut self, cluster: &mut Cluster<'_>) {
-        let kind = self.draw();
+        let kind = self.draw(cluster.field.shape.replicas > 0);
         let running = cluster.running();
         let busy: Vec<u64> = self.under_way.iter().map(|fault| fault.node).collect();
         let is_free = |node: &u64| !busy.contains(node) && kind.may_hit(cluster.place(*node));
@@ -131,7 +160,7 @@ impl Nemesis {
         }
     }
 
-    /// Begins a fault. Returns `false` if it is not possible now.
+    /// Begins a fault. Returns `false` if there is nothing to end later: it is not possible now, or it is a switchover.
     fn strike(&mut self, fault: &mut Fault, cluster: &mut Cluster<'_>) -> bool {
         let node = fault.node;
         match fault.kind {
@@ -166,6 +195,10 @@ impl Nemesis {
                 self.crash(node, cluster);
                 // Meanwhile, the other nodes purge the log entries that this node needs.
                 fault.until += Duration::from_secs(4);
+            }
+            Kind::Switchover => {
+                self.begin_switchover(cluster);
+                return false;
             }
             Kind::Membership => return self.change_membership(fault, cluster),
             Kind::HandOver => {
@@ -221,9 +254,18 @@ impl Nemesis {
         true
     }
 
+    fn begin_switchover(&mut self, cluster: &Cluster<'_>) {
+        if !self.may_change_membership(cluster) {
+            return;
+        }
+        self.switchover = Switchover::plan(cluster, &mut self.dice);
+        // After the usual pause, the next fault would come too late to interrupt a step.
+        self.next_at = cluster.now() + Duration::from_millis(self.dice.random_range(0..SWITCHOVER_MILLIS));
+    }
+
     fn may_change_membership(&self, cluster: &Cluster<'_>) -> bool {
         let is_changing = self.under_way.iter().any(|other| other.kind == Kind::Membership);
-        !is_changing && cluster.all_replicas_served()
+        !is_changing && !self.is_switching_over() && cluster.all_replicas_served()
     }
 
     /// Checks the effect of the current faults.
@@ -254,7 +296,7 @@ impl Nemesis {
                         fault.until = fault.until.min(now);
                     }
                 }
-                Kind::CrashInInstall | Kind::Crash | Kind::CrashAll | Kind::CrashVoter => {}
+                Kind::CrashInInstall | Kind::Crash | Kind::CrashAll | Kind::CrashVoter | Kind::Switchover => {}
             }
         }
         self.crash_while_writing(cluster);
@@ -345,7 +387,7 @@ impl Nemesis {
             Kind::SyncFails => cluster.place(node).disk.forget_orders(),
             Kind::CrashInInstall => return self.end_in_install(fault, cluster),
             Kind::Membership => self.settle_membership(&fault, cluster),
-            Kind::HandOver => {}
+            Kind::HandOver | Kind::Switchover => {}
             Kind::UnheardSuccessor => {
                 let leader = fault.leader.expect("it was handed over by the leader");
                 cluster.link(node, leader, |sim, from, to| sim.repair_oneway(from, to));

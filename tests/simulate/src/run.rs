@@ -160,6 +160,7 @@ fn play(cluster: &mut Cluster<'_>, nemesis: &mut Nemesis) -> Result<(), String> 
     field.note("heal");
     nemesis.heal(cluster);
     cluster.start_all();
+    finish_switchover(cluster, nemesis)?;
     settle(cluster, "healing")?;
     field.loading.store(false, Ordering::Relaxed);
     rest(cluster)?;
@@ -191,6 +192,19 @@ fn add_replicas(cluster: &mut Cluster<'_>, count: u64) -> Result<(), String> {
     let answer = cluster.place(leader).order(Order::AddReplicas(members));
     obey(cluster, &answer, "adding the read replicas")?;
     settle(cluster, "adding the read replicas")
+}
+
+/// Without other faults, a switchover must complete.
+fn finish_switchover(cluster: &mut Cluster<'_>, nemesis: &mut Nemesis) -> Result<(), String> {
+    let until = cluster.now() + ORDER_MAX;
+    while nemesis.is_switching_over() {
+        if cluster.now() >= until {
+            return Err(format!("the switchover is not complete {ORDER_MAX:?} after healing"));
+        }
+        nemesis.step_switchover(cluster);
+        cluster.step()?;
+    }
+    Ok(())
 }
 
 fn obey(cluster: &mut Cluster<'_>, answer: &Answer, what: &str) -> Result<(), String> {

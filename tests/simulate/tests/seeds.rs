@@ -60,6 +60,16 @@ fn fifty_replicas_serve_reads_and_converge() {
 }
 
 #[test]
+fn a_switchover_keeps_histories_linearizable() {
+    let switches_over = |seed: u64| {
+        let output = simulate(&["--first", &seed.to_string(), "--replicas", "3"]);
+        assert!(output.status.success(), "{}", text(&output));
+        text(&output).contains("switchover")
+    };
+    assert!((1..=SEEDS_MAX).any(switches_over), "no seed up to {SEEDS_MAX} has a switchover");
+}
+
+#[test]
 fn what_is_broken_on_purpose_is_noticed() {
     for bug in ["join-round-already-sent", "skip-vote-fsync", "drop-tombstone-in-snapshot"] {
         let notices =
