@@ -159,6 +159,11 @@ impl<'a> Cluster<'a> {
         act(&self.sim, self.places[&from].host(), self.places[&to].host());
     }
 
+    /// Returns the simulation, for faults of single messages.
+    pub(crate) fn sim(&self) -> &Sim<'a> {
+        &self.sim
+    }
+
     /// Returns the simulated time since the start.
     pub(crate) fn now(&self) -> Duration {
         self.sim.elapsed()

@@ -73,6 +73,8 @@ pub(crate) struct Place {
     pub(crate) skew_millis: AtomicI64,
     /// While true, its disk does not sync appends.
     pub(crate) slow: AtomicBool,
+    /// While true, a client beside it reads the register of [`Hurry::OneRegister`] with short pauses.
+    pub(crate) probed: AtomicBool,
     /// The reasons with which the process has ended.
     pub(crate) ended: Mutex<Vec<String>>,
     pub(crate) orders: Mutex<VecDeque<(Order, Answer)>>,
@@ -98,6 +100,7 @@ impl Place {
             disk: SimulatedDisk::new(),
             skew_millis: AtomicI64::new(0),
             slow: AtomicBool::new(false),
+            probed: AtomicBool::new(false),
             ended: Mutex::default(),
             orders: Mutex::default(),
             errands: Mutex::default(),

@@ -19,6 +19,8 @@ pub(crate) const KINDS: &[(Kind, u32)] = &[
     (Kind::Membership, 8),
     (Kind::HandOver, 8),
     (Kind::UnheardSuccessor, 8),
+    (Kind::InboundBlocked, 10),
+    (Kind::CutOffWithReplica, 14),
     (Kind::ClockJump, 8),
     (Kind::Switchover, 16),
 ];
@@ -55,6 +57,10 @@ pub(crate) enum Kind {
     HandOver,
     /// Leadership is transferred, but the old leader gets no messages from the new one. It still believes to be the leader.
     UnheardSuccessor,
+    /// Leadership is transferred, while connections to the old leader stall. Its own connections work, so it reaches the voters.
+    InboundBlocked,
+    /// The leader and a read replica only reach each other. The other voters elect a new leader.
+    CutOffWithReplica,
     /// The clock of one node jumps.
     ClockJump,
     /// Voters and read replicas swap roles.
@@ -79,6 +85,8 @@ impl Kind {
             Kind::Membership => "membership",
             Kind::HandOver => "handed over",
             Kind::UnheardSuccessor => "unheard successor",
+            Kind::InboundBlocked => "inbound blocked",
+            Kind::CutOffWithReplica => "cut off with a replica",
             Kind::ClockJump => "clock jump",
             Kind::Switchover => "switchover",
         }
@@ -86,13 +94,15 @@ impl Kind {
 
     /// True for faults that only runs with read replicas have.
     pub(crate) fn needs_replicas(self) -> bool {
-        matches!(self, Kind::Switchover)
+        matches!(self, Kind::Switchover | Kind::CutOffWithReplica)
     }
 
     /// True if the fault can be at this node.
     pub(crate) fn may_hit(self, place: &Place) -> bool {
         match self {
             Kind::CrashVoter | Kind::HandOver | Kind::UnheardSuccessor => !place.has_role(Role::Learner),
+            Kind::InboundBlocked => place.has_role(Role::Follower),
+            Kind::CutOffWithReplica => place.runs_as_replica(),
             _ => true,
         }
     }
@@ -101,7 +111,7 @@ impl Kind {
     pub(crate) fn share_of_leader(self) -> f64 {
         match self {
             // The fault's node must not be the leader.
-            Kind::CrashVoter | Kind::UnheardSuccessor => 0.0,
+            Kind::CrashVoter | Kind::UnheardSuccessor | Kind::InboundBlocked | Kind::CutOffWithReplica => 0.0,
             // A slow link to one follower finds more errors than slow links to all.
             Kind::Delay => 0.2,
             // Most errors happen at the leader.
@@ -116,6 +126,8 @@ impl Kind {
             Kind::Delay => (1.0, Hurry::OneRegister),
             // The third node reads while the old leader does not know the latest writes.
             Kind::UnheardSuccessor => (1.0, Hurry::OneRegister),
+            // The new leader overwrites what the old one still has.
+            Kind::InboundBlocked | Kind::CutOffWithReplica => (1.0, Hurry::OneRegister),
             // Reads arrive at the new leader as early as possible, just after the old leader has acknowledged writes.
             Kind::CrashVoter => (0.6, Hurry::OneRegister),
             Kind::Crash | Kind::HandOver | Kind::Switchover => (0.2, Hurry::OneRegister),
@@ -127,6 +139,15 @@ impl Kind {
 
     /// True for faults of links between nodes. The simulated network allows only one of them at a time.
     pub(crate) fn is_on_links(self) -> bool {
-        matches!(self, Kind::Partition | Kind::OneWay | Kind::Hold | Kind::Delay | Kind::UnheardSuccessor)
+        matches!(
+            self,
+            Kind::Partition
+                | Kind::OneWay
+                | Kind::Hold
+                | Kind::Delay
+                | Kind::UnheardSuccessor
+                | Kind::InboundBlocked
+                | Kind::CutOffWithReplica
+        )
     }
 }

@@ -4,6 +4,7 @@
 
 mod batch;
 mod cluster;
+mod deposed;
 mod errands;
 mod field;
 mod history;

@@ -99,6 +99,7 @@ pub(crate) async fn live(field: Arc<Field>, place: Arc<Place>) -> turmoil::Resul
     if shape.is_large() && is_replica {
         tokio::task::spawn_local(Worker::new(&field, &place, &services, &clock, life, 96).read_mostly());
     }
+    tokio::task::spawn_local(Worker::new(&field, &place, &services, &clock, life, 97).probe());
     let post = errands::take(Arc::clone(&field), Arc::clone(&place), Arc::clone(&services), Arc::clone(&clock));
     tokio::task::spawn_local(post);
     let orderly =

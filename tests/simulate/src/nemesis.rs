@@ -1,6 +1,7 @@
 //! The faults of a run. The seed determines them, and the driver causes them. A fault only counts if it had an observed effect.
 
 use crate::cluster::Cluster;
+use crate::deposed;
 use crate::field::{Answer, Order, Seen, lock};
 use crate::kinds::{KINDS, Kind};
 use crate::switchover::Switchover;
@@ -213,6 +214,16 @@ impl Nemesis {
                 cluster.link(node, leader, |sim, from, to| sim.partition_oneway(from, to));
                 fault.answer = Some(cluster.place(leader).order(Order::HandOver(node)));
             }
+            Kind::InboundBlocked => {
+                let Some(leader) = fault.leader.filter(|leader| *leader != node) else { return false };
+                fault.until = fault.until.max(cluster.now() + HURRY);
+                deposed::block_inbound(cluster, leader, node);
+            }
+            Kind::CutOffWithReplica => {
+                let Some(leader) = fault.leader.filter(|leader| *leader != node) else { return false };
+                fault.until = fault.until.max(cluster.now() + ELECTION);
+                deposed::cut_off(cluster, leader, node);
+            }
             Kind::ClockJump => {
                 let millis = self.dice.random_range(2_500..20_000);
                 let skew = if self.dice.random_bool(0.5) { millis } else { -millis };
@@ -289,6 +300,11 @@ impl Nemesis {
                 Kind::SyncFails => fault.seen |= place.has_ended(),
                 Kind::HandOver => fault.seen |= answered == Some(Ok(())),
                 Kind::UnheardSuccessor => fault.seen |= leader == Some(fault.node),
+                Kind::InboundBlocked => {
+                    deposed::deliver_outbound(cluster, fault.leader.expect("it began at a leader"));
+                    fault.seen |= leads_other;
+                }
+                Kind::CutOffWithReplica => fault.seen |= leads_other,
                 Kind::ClockJump => fault.seen |= fault.leader == Some(fault.node) && leads_other,
                 Kind::Restart | Kind::Membership => {
                     fault.seen |= answered == Some(Ok(()));
@@ -393,6 +409,8 @@ impl Nemesis {
                 cluster.link(node, leader, |sim, from, to| sim.repair_oneway(from, to));
                 reset_latency(cluster, node);
             }
+            Kind::InboundBlocked => deposed::unblock_inbound(cluster, fault.leader.expect("it began at a leader")),
+            Kind::CutOffWithReplica => deposed::reconnect(cluster, fault.leader.expect("it began at a leader"), node),
             Kind::ClockJump => cluster.place(node).skew_millis.store(0, Ordering::Relaxed),
         }
         if kind == Kind::CrashAll {

@@ -4,8 +4,8 @@
 use std::path::PathBuf;
 use std::process::{Command, Output};
 
-/// Maximum number of seeds until a planted bug is noticed. About half of the seeds notice each.
-const SEEDS_MAX: u64 = 12;
+/// Maximum number of seeds until a planted bug is noticed. Any change of the protocol changes which seeds do.
+const SEEDS_MAX: u64 = 24;
 /// Maximum number of repetitions of a seed on an overloaded machine.
 const RUNS_MAX: usize = 4;
 
@@ -74,6 +74,17 @@ fn what_is_broken_on_purpose_is_noticed() {
     for bug in ["join-round-already-sent", "skip-vote-fsync", "drop-tombstone-in-snapshot"] {
         let notices =
             |seed: u64| simulate(&["--first", &seed.to_string(), "--replicas", "0", "--bug", bug]).status.success();
+        assert!((1..=SEEDS_MAX).any(notices), "no seed up to {SEEDS_MAX} notices {bug}");
+    }
+}
+
+#[test]
+fn stale_reads_of_a_deposed_leader_are_noticed() {
+    for (bug, replicas) in [("replica-confirms-read", "1"), ("confirm-any-vote", "0")] {
+        let notices = |seed: u64| {
+            let output = simulate(&["--first", &seed.to_string(), "--replicas", replicas, "--bug", bug]);
+            text(&output).contains("is not linearizable")
+        };
         assert!((1..=SEEDS_MAX).any(notices), "no seed up to {SEEDS_MAX} notices {bug}");
     }
 }

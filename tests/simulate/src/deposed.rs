@@ -1,0 +1,57 @@
+//! Faults that keep a deposed leader from learning of its successor, while a client reads what the successor overwrites.
+//!
+//! Random faults rarely do this: the first response to a heartbeat tells the leader, and its clients soon all wait for a write.
+
+use crate::cluster::Cluster;
+use crate::field::Order;
+use crate::network::PORT;
+use std::sync::atomic::Ordering;
+use turmoil::Sim;
+
+/// Partitions the leader and a read replica from all other nodes. The replica still names this leader when it asks for a read index.
+pub(crate) fn cut_off(cluster: &Cluster<'_>, leader: u64, replica: u64) {
+    each_outer_link(cluster, [leader, replica], |sim, inner, outer| sim.partition(inner, outer));
+    cluster.place(replica).probed.store(true, Ordering::Relaxed);
+}
+
+/// Ends [`cut_off`].
+pub(crate) fn reconnect(cluster: &Cluster<'_>, leader: u64, replica: u64) {
+    each_outer_link(cluster, [leader, replica], |sim, inner, outer| sim.repair(inner, outer));
+    cluster.place(replica).probed.store(false, Ordering::Relaxed);
+}
+
+/// Holds the leader's messages, and transfers leadership. A leader in a transfer sends no heartbeats, so no response deposes it.
+/// [`deliver_outbound`] must follow in every time step.
+pub(crate) fn block_inbound(cluster: &Cluster<'_>, leader: u64, successor: u64) {
+    cluster.each_link(leader, |sim, me, other| sim.hold(me, other));
+    cluster.place(leader).order(Order::HandOver(successor));
+    cluster.place(leader).probed.store(true, Ordering::Relaxed);
+}
+
+/// Delivers the held messages of the connections that the leader opened, in both directions. A round trip takes two time steps.
+pub(crate) fn deliver_outbound(cluster: &Cluster<'_>, leader: u64) {
+    let address = cluster.sim().lookup(cluster.place(leader).host());
+    cluster.sim().links(|links| {
+        for message in links.flatten() {
+            let (from, to) = message.pair();
+            if (from.ip() == address && to.port() == PORT) || (to.ip() == address && from.port() == PORT) {
+                message.deliver();
+            }
+        }
+    });
+}
+
+/// Ends [`block_inbound`].
+pub(crate) fn unblock_inbound(cluster: &Cluster<'_>, leader: u64) {
+    cluster.each_link(leader, |sim, me, other| sim.release(me, other));
+    cluster.place(leader).probed.store(false, Ordering::Relaxed);
+}
+
+/// Applies `act` to the links between the `inner` nodes and all others.
+fn each_outer_link(cluster: &Cluster<'_>, inner: [u64; 2], act: impl Fn(&Sim<'_>, String, String)) {
+    for outer in cluster.places().filter(|place| !inner.contains(&place.id)) {
+        for id in inner {
+            cluster.link(id, outer.id, &act);
+        }
+    }
+}
