@@ -109,9 +109,10 @@ async fn init(node: &mut AdminClient, arguments: &Server, config: &Config) -> Re
     Ok(())
 }
 
-/// Creates a token for the missing nodes. A complete cluster gets one for a further node.
+/// Creates a token for the missing voters. A complete cluster gets one for a further node.
 async fn print_join_command(node: &mut AdminClient, arguments: &Server, membership: &Membership) -> Result<()> {
-    let missing = usize::from(arguments.machine.nodes).saturating_sub(membership.members.len()).max(1);
+    let voters = membership.members.iter().filter(|member| member.voter).count();
+    let missing = usize::from(arguments.machine.nodes).saturating_sub(voters).max(1);
     let request = CreateJoinTokenRequest { nodes: u32::try_from(missing)?, ..CreateJoinTokenRequest::default() };
     let token = node.create_join_token(request).await.map_err(refused)?.into_inner().token;
     let machines =
@@ -186,12 +187,12 @@ fn knows_cluster(status: &StatusResponse) -> bool {
     status.membership.as_ref().is_some_and(|membership| !membership.ca_fingerprint.is_empty())
 }
 
-/// Waits until the node answers clients and votes. `None` if it does not in time: it may wait for other nodes, and goes on.
+/// Waits until the node answers clients and has its role. `None` if it does not in time: it may wait for other nodes, and goes on.
 async fn ready(node: &mut AdminClient) -> Result<Option<Membership>> {
     let deadline = Instant::now() + STARTS_WITHIN;
     loop {
         let status = node.status(StatusRequest {}).await.map_err(refused)?.into_inner();
-        if status.ready && status.membership.as_ref().is_some_and(votes) {
+        if status.ready && status.membership.as_ref().is_some_and(has_final_role) {
             return Ok(status.membership);
         }
         if status.removed {
@@ -206,9 +207,10 @@ async fn ready(node: &mut AdminClient) -> Result<Option<Membership>> {
     }
 }
 
-/// Returns true if the node votes. Two voters survive no failure until the third node votes, too.
-fn votes(membership: &Membership) -> bool {
-    membership.members.iter().any(|member| member.node_id == membership.node_id && member.voter)
+/// Returns true if the node votes, or is not meant to. Two voters survive no failure until the third node votes, too.
+fn has_final_role(membership: &Membership) -> bool {
+    matches!(membership.role.as_str(), "replica" | "standby")
+        || membership.members.iter().any(|member| member.node_id == membership.node_id && member.voter)
 }
 
 #[cfg(test)]
@@ -230,7 +232,15 @@ mod tests {
         let member = |node_id, voter| node::v1::Member { node_id, voter, ..node::v1::Member::default() };
         for (own, expected) in [(member(3, false), false), (member(3, true), true)] {
             let membership = Membership { node_id: 3, members: vec![member(1, true), own], ..Membership::default() };
-            assert_eq!(votes(&membership), expected);
+            assert_eq!(has_final_role(&membership), expected);
+        }
+    }
+
+    #[test]
+    fn a_replica_does_not_wait_for_a_vote() {
+        for (role, expected) in [("learner", false), ("replica", true), ("standby", true)] {
+            let membership = Membership { role: role.to_owned(), ..Membership::default() };
+            assert_eq!(has_final_role(&membership), expected, "{role}");
         }
     }
 
