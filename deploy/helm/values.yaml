@@ -9,10 +9,13 @@ image:
 # One node per zone: 3 or 5.
 nodes: 3
 
+# Further nodes that serve clients and never vote. Remove a read replica from the cluster before you lower this: docs/kubernetes.md.
+readReplicas: 0
+
 # The Region of the cluster, as it stands in ARNs. It cannot be changed.
 region: eu-central-1
 
-# A Secret with the key of each node's seal: `lockstep-0`, `lockstep-1` and so on. Needed.
+# A Secret with the key of each node's seal: `lockstep-0`, `lockstep-1` and so on, and `lockstep-replica-0` and so on. Needed.
 sealSecret: ""
 
 tls:
@@ -44,7 +47,7 @@ revocation: false
 # Which nodes of Kubernetes may have the pods.
 nodeSelector: {}
 tolerations: []
-# With false, two pods may share a zone when there are too few of them.
+# With false, two voters may share a zone when there are too few of them.
 requireZones: true
 
 # The cluster saves backups to a bucket on a server with S3's API, tests each, and deletes them when they expire: docs/backup.md.
@@ -58,7 +61,7 @@ backup:
   everyMinutes: 60
   keepDays: 7
 
-# Without `backup`, each node saves the cluster to a volume of its own. Copy the files to another place. With `backup`, set `enabled` to false
+# Without `backup`, each voter saves the cluster to a volume of its own. Copy the files to another place. With `backup`, set `enabled` to false
 # before the installation: Kubernetes cannot remove the volumes later.
 snapshots:
   enabled: true

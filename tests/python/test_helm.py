@@ -36,7 +36,7 @@ def objects(*values, **options):
     NEEDED,
     ["sealSecret=seals", "tls.inClear=true", "snapshots.enabled=false", "networkPolicy.enabled=false", "requireZones=false"],
     [*NEEDED, "monitoring.enabled=true", "monitoring.labels.release=prometheus", "nodes=5", "storage.className=local",
-     "snapshots.className=slow", "nodeSelector.disk=fast", "tolerations[0].operator=Exists",
+     "readReplicas=2", "snapshots.className=slow", "nodeSelector.disk=fast", "tolerations[0].operator=Exists",
      "networkPolicy.clients[0].podSelector.matchLabels.app=shop", "revocation=true", *BACKUP,
      "extraEnv[0].name=HTTPS_PROXY", "extraEnv[0].value=http://proxy", "extraVolumes[0].name=ca", "extraVolumes[0].configMap.name=ca",
      "extraVolumeMounts[0].name=ca", "extraVolumeMounts[0].mountPath=/ca"],
@@ -81,6 +81,61 @@ def test_one_node_at_a_time_may_be_away():
     assert all(selector.items() <= pod.items() for selector in selectors)
     assert rendered["PodDisruptionBudget", "lockstep"]["spec"]["maxUnavailable"] == 1
     assert spec.get("updateStrategy", {}).get("type", "RollingUpdate") == "RollingUpdate"
+
+
+def selects(selector, labels):
+    expressions = selector.get("matchExpressions", [])
+    assert all(one["operator"] == "NotIn" for one in expressions)
+    return selector["matchLabels"].items() <= labels.items() and all(labels.get(one["key"]) not in one["values"] for one in expressions)
+
+
+def test_read_replicas_serve_clients_and_do_not_count_as_voters():
+    rendered = objects(*NEEDED, "readReplicas=2")
+    voters, replicas = (rendered["StatefulSet", name]["spec"] for name in ("lockstep", "lockstep-replica"))
+    voter, replica = voters["template"]["spec"], replicas["template"]["spec"]
+    policy = rendered["NetworkPolicy", "lockstep"]["spec"]
+    # Rows: a selector, whether it matches voters, whether it matches read replicas.
+    for selector, *expected in [
+        ({"matchLabels": rendered["Service", "lockstep"]["spec"]["selector"]}, True, True),
+        ({"matchLabels": rendered["Service", replicas["serviceName"]]["spec"]["selector"]}, True, True),
+        (policy["podSelector"], True, True),
+        (policy["ingress"][1]["from"][0]["podSelector"], True, True),
+        (rendered["PodDisruptionBudget", "lockstep"]["spec"]["selector"], True, False),
+        (voter["topologySpreadConstraints"][0]["labelSelector"], True, False),
+        (voter["affinity"]["podAntiAffinity"]["requiredDuringSchedulingIgnoredDuringExecution"][0]["labelSelector"], True, False),
+        (replicas["selector"], False, True),
+        (rendered["PodDisruptionBudget", "lockstep-replica"]["spec"]["selector"], False, True),
+        (replica["topologySpreadConstraints"][0]["labelSelector"], False, True),
+    ]:
+        assert [selects(selector, spec["template"]["metadata"]["labels"]) for spec in (voters, replicas)] == expected, selector
+    assert (voters["replicas"], replicas["replicas"]) == (3, 2)
+    assert list(replica["affinity"]["podAntiAffinity"]) == ["preferredDuringSchedulingIgnoredDuringExecution"]
+    assert replica["topologySpreadConstraints"][0]["whenUnsatisfiable"] == "ScheduleAnyway"
+    assert replica["containers"] == voter["containers"][:1], "the same node, without snapshots"
+    assert replicas["volumeClaimTemplates"] == voters["volumeClaimTemplates"][:1]
+
+
+def test_read_replicas_change_no_other_object():
+    without, rendered = objects(*NEEDED), objects(*NEEDED, "readReplicas=2")
+    assert rendered.keys() - without.keys() == {("StatefulSet", "lockstep-replica"), ("PodDisruptionBudget", "lockstep-replica")}
+    assert all(rendered[key] == document for key, document in without.items())
+
+
+def test_immutable_fields_are_those_of_the_first_release():
+    spec = objects(*NEEDED, "readReplicas=2")["StatefulSet", "lockstep"]["spec"]
+    claim = {"accessModes": ["ReadWriteOnce"], "resources": {"requests": {"storage": "20Gi"}}}
+    assert {field: value for field, value in spec.items() if field not in ("replicas", "template")} == {
+        "serviceName": "lockstep-peers",
+        "podManagementPolicy": "Parallel",
+        "selector": {"matchLabels": {"app.kubernetes.io/name": "lockstep", "app.kubernetes.io/instance": "lockstep"}},
+        "volumeClaimTemplates": [{"metadata": {"name": name}, "spec": claim} for name in ("data", "snapshots")],
+    }
+
+
+def test_a_long_release_name_fits_both_stateful_sets():
+    """Kubernetes adds 11 characters to the name for a label of the pods, which has 63 at most."""
+    names = [name for kind, name in objects(*NEEDED, "readReplicas=1", name="a" * 53) if kind == "StatefulSet"]
+    assert len(names) == 2 and all(len(name) <= 52 for name in names)
 
 
 def test_prometheus_finds_the_nodes_and_has_the_alerts():
@@ -161,11 +216,13 @@ def test_the_page_about_kubernetes_installs_this_chart():
     assert ("StatefulSet", "lockstep") in objects(*values)
 
 
-def test_the_commands_that_helm_prints_exist(tmp_path):
-    settings = [word for value in NEEDED for word in ("--set", value)]
+@pytest.mark.parametrize("replicas", [0, 2])
+def test_the_commands_that_helm_prints_exist(tmp_path, replicas):
+    settings = [word for value in [*NEEDED, f"readReplicas={replicas}"] for word in ("--set", value)]
     install = [HELM, "install", "lockstep", CHART, "--namespace", "keys", "--dry-run=client", *settings]
     ran = subprocess.run(install, capture_output=True, text=True, timeout=SECONDS_MAX, check=True)
     printed = ran.stdout.partition("\nNOTES:\n")[2]
     commands = re.findall(r" -- (lockstep [^|\n]+)", printed)
-    assert len(commands) == 5, printed
+    assert len(commands) == 5 + 2 * replicas, printed
+    assert re.findall(r"--read-replica \| .* -i (\S+)", printed) == [f"lockstep-replica-{number}" for number in range(replicas)]
     parse("\n".join(commands), tmp_path)

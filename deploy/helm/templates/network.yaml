@@ -27,7 +27,7 @@ spec:
     - { name: peers, port: 8444, targetPort: peers }
     - { name: metrics, port: 9464, targetPort: metrics }
 ---
-# One node at a time may be moved.
+# One voter at a time may be moved.
 apiVersion: policy/v1
 kind: PodDisruptionBudget
 metadata:
@@ -35,8 +35,19 @@ metadata:
   labels: {{- include "lockstep.labels" . | nindent 4 }}
 spec:
   maxUnavailable: 1
-  selector:
-    matchLabels: {{- include "lockstep.selector" . | nindent 6 }}
+  selector: {{- include "lockstep.voters" . | nindent 4 }}
+{{- if gt (int .Values.readReplicas) 0 }}
+---
+# Read replicas have their own budget, so that one that is down does not keep a voter from being moved.
+apiVersion: policy/v1
+kind: PodDisruptionBudget
+metadata:
+  name: {{ include "lockstep.replicaName" . }}
+  labels: {{- include "lockstep.labels" . | nindent 4 }}
+spec:
+  maxUnavailable: 1
+  selector: {{- include "lockstep.replicas" . | nindent 4 }}
+{{- end }}
 {{- if .Values.networkPolicy.enabled }}
 ---
 apiVersion: networking.k8s.io/v1

@@ -1,18 +1,37 @@
+{{- include "lockstep.statefulSet" (dict "root" . "isReplica" false) }}
+{{- if gt (int .Values.readReplicas) 0 }}
+---
+{{ include "lockstep.statefulSet" (dict "root" . "isReplica" true) }}
+{{- end }}
+
+{{- /* The voters, or the read replicas. A node's join token decides whether it votes, so both have the same configuration. */}}
+{{- define "lockstep.statefulSet" -}}
+{{- $isReplica := .isReplica -}}
+{{- with .root -}}
+{{- $hasSnapshots := and .Values.snapshots.enabled (not $isReplica) -}}
 apiVersion: apps/v1
 kind: StatefulSet
 metadata:
-  name: {{ include "lockstep.name" . }}
+  name: {{ include (ternary "lockstep.replicaName" "lockstep.name" $isReplica) . }}
   labels: {{- include "lockstep.labels" . | nindent 4 }}
 spec:
   serviceName: {{ include "lockstep.name" . }}-peers
-  replicas: {{ .Values.nodes }}
+  replicas: {{ ternary .Values.readReplicas .Values.nodes $isReplica }}
   # Nodes start together, because a new one is not ready before it has joined. Updates replace one after the other.
   podManagementPolicy: Parallel
+  {{- if $isReplica }}
+  selector: {{- include "lockstep.replicas" . | nindent 4 }}
+  {{- else }}
+  # Kubernetes cannot change this selector. It matches read replicas too, but a StatefulSet only manages the pods that have its name.
   selector:
     matchLabels: {{- include "lockstep.selector" . | nindent 6 }}
+  {{- end }}
   template:
     metadata:
       labels: {{- include "lockstep.labels" . | nindent 8 }}
+        {{- if $isReplica }}
+        app.kubernetes.io/component: read-replica
+        {{- end }}
       annotations:
         # A changed configuration restarts the nodes.
         checksum/config: {{ include (print .Template.BasePath "/config.yaml") . | sha256sum }}
@@ -31,15 +50,23 @@ spec:
       topologySpreadConstraints:
         - topologyKey: topology.kubernetes.io/zone
           maxSkew: 1
-          whenUnsatisfiable: {{ ternary "DoNotSchedule" "ScheduleAnyway" .Values.requireZones }}
-          labelSelector:
-            matchLabels: {{- include "lockstep.selector" . | nindent 14 }}
+          whenUnsatisfiable: {{ ternary "DoNotSchedule" "ScheduleAnyway" (and .Values.requireZones (not $isReplica)) }}
+          labelSelector: {{- include (ternary "lockstep.replicas" "lockstep.voters" $isReplica) . | nindent 12 }}
       affinity:
         podAntiAffinity:
+          {{- if $isReplica }}
+          # A required rule would also keep voters off the machines of read replicas.
+          preferredDuringSchedulingIgnoredDuringExecution:
+            - weight: 100
+              podAffinityTerm:
+                topologyKey: kubernetes.io/hostname
+                labelSelector:
+                  matchLabels: {{- include "lockstep.selector" . | nindent 20 }}
+          {{- else }}
           requiredDuringSchedulingIgnoredDuringExecution:
             - topologyKey: kubernetes.io/hostname
-              labelSelector:
-                matchLabels: {{- include "lockstep.selector" . | nindent 18 }}
+              labelSelector: {{- include "lockstep.voters" . | nindent 16 }}
+          {{- end }}
       {{- with .Values.nodeSelector }}
       nodeSelector: {{- toYaml . | nindent 8 }}
       {{- end }}
@@ -110,7 +137,7 @@ spec:
             {{- end }}
             {{- with .Values.extraVolumeMounts }}{{ toYaml . | nindent 12 }}{{ end }}
         # Its files would open deleted keys for longer than backups do.
-        {{- if and .Values.snapshots.enabled (not .Values.backup.bucket) }}
+        {{- if and $hasSnapshots (not .Values.backup.bucket) }}
         - name: snapshots
           image: {{ include "lockstep.image" . }}
           imagePullPolicy: {{ .Values.image.pullPolicy }}
@@ -150,7 +177,7 @@ spec:
         storageClassName: {{ . }}
         {{- end }}
         resources: { requests: { storage: {{ .Values.storage.size }} } }
-    {{- if .Values.snapshots.enabled }}
+    {{- if $hasSnapshots }}
     - metadata: { name: snapshots }
       spec:
         accessModes: [ReadWriteOnce]
@@ -159,3 +186,5 @@ spec:
         {{- end }}
         resources: { requests: { storage: {{ .Values.snapshots.size }} } }
     {{- end }}
+{{- end }}
+{{- end }}
