@@ -4,8 +4,11 @@ groups:
   - name: lockstep-serving
     rules:
       # These two look at Prometheus' own targets: a process that is gone exports nothing, and a sum over nothing fires nothing.
+      # The targets include read replicas and standby nodes. If there are any, a ready leader proves that the voters have a majority.
       - alert: LockstepMajorityDown
-        expr: sum by (job) (up{job="lockstep"}) <= count by (job) (up{job="lockstep"}) / 2
+        expr: >-
+          sum by (job) (up{job="lockstep"}) <= count by (job) (up{job="lockstep"}) / 2
+          unless on (job) (lockstep_raft_is_leader * lockstep_ready * lockstep_read_replicas > 0)
         for: 1m
         labels: { severity: critical }
         annotations:
@@ -25,7 +28,7 @@ groups:
         for: 1m
         labels: { severity: warning }
         annotations:
-          summary: "{{ $labels.zone }} does not answer; one more and the cluster is without a quorum"
+          summary: "{{ $labels.zone }} does not respond; `lockstep status` says how many more failures the cluster survives"
           runbook: "https://lockstep.example:8443/console/deploy/runbook.md#node-not-ready"
 
       - alert: LockstepNodeNotReady
@@ -44,12 +47,15 @@ groups:
           summary: "no node leads: requests are answered 503"
           runbook: "https://lockstep.example:8443/console/deploy/runbook.md#no-leader"
 
+      # Ready replicas would hide missing voters in the sum. A leader without a majority is not ready.
       - alert: LockstepQuorumLost
-        expr: sum by (job) (lockstep_ready) <= max by (job) (lockstep_raft_voters) / 2
+        expr: >-
+          sum by (job) (lockstep_ready) <= max by (job) (lockstep_raft_voters) / 2
+          or (sum by (job) (lockstep_raft_is_leader * lockstep_ready) == 0 and max by (job) (lockstep_read_replicas) > 0)
         for: 1m
         labels: { severity: critical }
         annotations:
-          summary: "less than a majority of the nodes is ready"
+          summary: "less than a majority of the voters is ready, or no leader is ready"
           runbook: "https://lockstep.example:8443/console/deploy/runbook.md#lost-quorum"
 
       # The leader alone can tell; the others show NaN, which max leaves out.
@@ -110,13 +116,37 @@ groups:
           summary: "leadership does not rest: slow disks, slow links or paused machines"
           runbook: "https://lockstep.example:8443/console/deploy/runbook.md#no-leader"
 
+      # This covers read replicas and standby nodes, unless they are down.
       - alert: LockstepFollowerBehind
-        expr: lockstep_raft_peer_lag * on (job, instance) group_left () lockstep_raft_is_leader > 10000
+        expr: >-
+          lockstep_raft_peer_lag * on (job, instance) group_left () lockstep_raft_is_leader > 10000
+          unless on (job, instance, peer) lockstep_replica_up == 0
         for: 5m
         labels: { severity: warning }
         annotations:
           summary: "node {{ $labels.peer }} is {{ $value }} entries behind"
           runbook: "https://lockstep.example:8443/console/deploy/runbook.md#node-not-ready"
+
+      # Only the leader has these series; previous leaders show NaN. Without `instance`, the alerts last through a change of leader.
+      - alert: LockstepReplicaDown
+        expr: max by (job, site, role, peer) (lockstep_replica_up) == 0
+        for: 2m
+        labels: { severity: warning }
+        annotations:
+          summary: "{{ $labels.role }} node {{ $labels.peer }} of site {{ $labels.site }} does not respond to the leader"
+          runbook: "https://lockstep.example:8443/console/deploy/runbook.md#replica-down"
+
+      # A promotion keeps every write that a node of the site has, so the node with the least lag counts.
+      - alert: LockstepStandbyBehind
+        expr: min by (job, site) (lockstep_replica_lag_seconds{role="standby"}) > 10
+        for: 2m
+        labels: { severity: warning }
+        annotations:
+          summary: >-
+            standby site {{ $labels.site }} is {{ $value | humanizeDuration }}
+            {{- range printf "min(lockstep_replica_lag_entries{job=%q,site=%q,role='standby'})" $labels.job $labels.site | query }}
+            and {{ printf "%.0f" .Value }} entries{{ end }} behind: a promotion would lose these writes
+          runbook: "https://lockstep.example:8443/console/deploy/runbook.md#standby-behind"
 
       # The leader's, which does it: a node that is behind has an old queue.
       - alert: LockstepDueLate
@@ -278,6 +308,13 @@ groups:
         annotations:
           summary: "{{ $labels.zone }} belongs to a cluster that a restore or a recovery has replaced"
           runbook: "https://lockstep.example:8443/console/deploy/runbook.md#superseded"
+
+      - alert: LockstepLostWrites
+        expr: lockstep_problem{problem="lost_writes"} == 1
+        labels: { severity: warning }
+        annotations:
+          summary: "{{ $labels.zone }} may have writes that the promotion of the standby lost; shredding waits for superseded.snapshot"
+          runbook: "https://lockstep.example:8443/console/deploy/runbook.md#lost-writes"
 
       - alert: LockstepBackupMissing
         expr: lockstep_problem{problem="backup_missing"} == 1

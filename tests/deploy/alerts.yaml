@@ -194,3 +194,141 @@ tests:
         exp_samples:
           - { labels: '{alertname="LockstepSealBroken", severity="critical"}', value: 1 }
           - { labels: '{alertname="LockstepTimeInDoubt", severity="critical"}', value: 1 }
+
+  # Half of the targets are down, and all voters serve.
+  - name: the standby site is down
+    interval: 1m
+    input_series:
+      - { series: 'up{job="lockstep",instance="a",zone="a"}', values: 1x30 }
+      - { series: 'up{job="lockstep",instance="b",zone="b"}', values: 1x30 }
+      - { series: 'up{job="lockstep",instance="c",zone="c"}', values: 1x30 }
+      - { series: 'up{job="lockstep",instance="d",zone="d"}', values: 1x5 0x25 }
+      - { series: 'up{job="lockstep",instance="e",zone="e"}', values: 1x5 0x25 }
+      - { series: 'up{job="lockstep",instance="f",zone="f"}', values: 1x5 0x25 }
+      - { series: 'lockstep_ready{job="lockstep",instance="a",zone="a"}', values: 1x30 }
+      - { series: 'lockstep_ready{job="lockstep",instance="b",zone="b"}', values: 1x30 }
+      - { series: 'lockstep_ready{job="lockstep",instance="c",zone="c"}', values: 1x30 }
+      - { series: 'lockstep_raft_is_leader{job="lockstep",instance="a",zone="a"}', values: 1x30 }
+      - { series: 'lockstep_raft_voters{job="lockstep",instance="a",zone="a"}', values: 3x30 }
+      - { series: 'lockstep_read_replicas{job="lockstep",instance="a",zone="a"}', values: 3x30 }
+      - { series: 'lockstep_raft_peer_lag{job="lockstep",instance="a",zone="a",peer="4"}', values: 0x5 30000x25 }
+      - series: 'lockstep_replica_up{job="lockstep",instance="a",peer="4",site="west",role="standby"}'
+        values: 1x5 0x25
+      - series: 'lockstep_replica_up{job="lockstep",instance="a",peer="5",site="west",role="standby"}'
+        values: 1x5 0x25
+      - series: 'lockstep_replica_up{job="lockstep",instance="a",peer="6",site="west",role="standby"}'
+        values: 1x5 0x25
+      - series: 'lockstep_replica_lag_seconds{job="lockstep",instance="a",peer="4",site="west",role="standby"}'
+        values: 0x5 60+60x25
+    promql_expr_test:
+      - { expr: 'count by (alertname) (ALERTS{alertstate="firing"})', eval_time: 5m, exp_samples: [] }
+      - expr: count by (alertname, severity) (ALERTS{alertstate="firing"})
+        eval_time: 20m
+        exp_samples:
+          - { labels: '{alertname="LockstepNodeDown", severity="warning"}', value: 3 }
+          - { labels: '{alertname="LockstepReplicaDown", severity="warning"}', value: 3 }
+          - { labels: '{alertname="LockstepStandbyBehind", severity="warning"}', value: 1 }
+
+  # The replicas outnumber the lost voters, and still hear from the leader.
+  - name: the voters of a cluster with replicas lose their majority
+    interval: 1m
+    input_series:
+      - { series: 'up{job="lockstep",instance="a",zone="a"}', values: 1x30 }
+      - { series: 'up{job="lockstep",instance="b",zone="b"}', values: 1x5 0x25 }
+      - { series: 'up{job="lockstep",instance="c",zone="c"}', values: 1x5 0x25 }
+      - { series: 'up{job="lockstep",instance="d",zone="d"}', values: 1x30 }
+      - { series: 'up{job="lockstep",instance="e",zone="e"}', values: 1x30 }
+      - { series: 'up{job="lockstep",instance="f",zone="f"}', values: 1x30 }
+      - { series: 'lockstep_ready{job="lockstep",instance="a",zone="a"}', values: 1x5 0x25 }
+      - { series: 'lockstep_ready{job="lockstep",instance="d",zone="d"}', values: 1x30 }
+      - { series: 'lockstep_ready{job="lockstep",instance="e",zone="e"}', values: 1x30 }
+      - { series: 'lockstep_ready{job="lockstep",instance="f",zone="f"}', values: 1x30 }
+      - { series: 'lockstep_raft_is_leader{job="lockstep",instance="a",zone="a"}', values: 1x30 }
+      - { series: 'lockstep_raft_voters{job="lockstep",instance="a",zone="a"}', values: 3x30 }
+      - { series: 'lockstep_read_replicas{job="lockstep",instance="a",zone="a"}', values: 3x30 }
+    promql_expr_test:
+      - { expr: 'count by (alertname) (ALERTS{alertstate="firing"})', eval_time: 5m, exp_samples: [] }
+      - expr: count by (alertname, severity) (ALERTS{alertstate="firing"})
+        eval_time: 20m
+        exp_samples:
+          - { labels: '{alertname="LockstepNodeDown", severity="warning"}', value: 2 }
+          - { labels: '{alertname="LockstepNodeNotReady", severity="warning"}', value: 1 }
+          - { labels: '{alertname="LockstepQuorumLost", severity="critical"}', value: 1 }
+
+  # One slow node of the site loses nothing. Later both are behind. Node b was the leader before.
+  - name: the standby is behind
+    interval: 1m
+    input_series:
+      - { series: 'up{job="lockstep",instance="a",zone="a"}', values: 1x30 }
+      - series: 'lockstep_replica_lag_seconds{job="lockstep",instance="a",peer="4",site="west",role="standby"}'
+        values: 0x10 45x20
+      - series: 'lockstep_replica_lag_entries{job="lockstep",instance="a",peer="4",site="west",role="standby"}'
+        values: 0x10 22500x20
+      - series: 'lockstep_replica_lag_seconds{job="lockstep",instance="a",peer="5",site="west",role="standby"}'
+        values: 90x30
+      - series: 'lockstep_replica_lag_entries{job="lockstep",instance="a",peer="5",site="west",role="standby"}'
+        values: 45000x30
+      - series: 'lockstep_replica_lag_seconds{job="lockstep",instance="b",peer="4",site="west",role="standby"}'
+        values: NaN+0x30
+      - series: 'lockstep_replica_lag_entries{job="lockstep",instance="b",peer="4",site="west",role="standby"}'
+        values: NaN+0x30
+      - series: 'lockstep_replica_lag_seconds{job="lockstep",instance="a",peer="7",site="main",role="replica"}'
+        values: 90x30
+    promql_expr_test:
+      - { expr: 'count by (alertname) (ALERTS{alertstate="firing"})', eval_time: 10m, exp_samples: [] }
+      - expr: count by (alertname, severity) (ALERTS{alertstate="firing"})
+        eval_time: 20m
+        exp_samples:
+          - { labels: '{alertname="LockstepStandbyBehind", severity="warning"}', value: 1 }
+    alert_rule_test:
+      - eval_time: 20m
+        alertname: LockstepStandbyBehind
+        exp_alerts:
+          - exp_labels: { job: lockstep, severity: warning, site: west }
+            exp_annotations:
+              summary: "standby site west is 45s and 22500 entries behind: a promotion would lose these writes"
+              runbook: "https://lockstep.example:8443/console/deploy/runbook.md#standby-behind"
+
+  # Leadership moves from a to b while the replica is down.
+  - name: a read replica falls behind, dies and is removed
+    interval: 1m
+    input_series:
+      - { series: 'up{job="lockstep",instance="a",zone="a"}', values: 1x30 }
+      - { series: 'lockstep_raft_is_leader{job="lockstep",instance="a",zone="a"}', values: 1x15 0x15 }
+      - { series: 'lockstep_raft_is_leader{job="lockstep",instance="b",zone="b"}', values: 0x15 1x15 }
+      - { series: 'lockstep_raft_peer_lag{job="lockstep",instance="a",zone="a",peer="4"}', values: 12000x15 0x15 }
+      - series: 'lockstep_replica_up{job="lockstep",instance="a",peer="4",site="main",role="replica"}'
+        values: 1x10 0x4 NaN+0x15
+      - series: 'lockstep_replica_up{job="lockstep",instance="b",peer="4",site="main",role="replica"}'
+        values: _x16 0x4 NaN+0x10
+    promql_expr_test:
+      - expr: count by (alertname, severity) (ALERTS{alertstate="firing"})
+        eval_time: 10m
+        exp_samples:
+          - { labels: '{alertname="LockstepFollowerBehind", severity="warning"}', value: 1 }
+      - expr: count by (alertname, severity) (ALERTS{alertstate="firing"})
+        eval_time: 15m
+        exp_samples:
+          - { labels: '{alertname="LockstepReplicaDown", severity="warning"}', value: 1 }
+      - { expr: 'count by (alertname) (ALERTS{alertstate="firing"})', eval_time: 25m, exp_samples: [] }
+    alert_rule_test:
+      - eval_time: 17m
+        alertname: LockstepReplicaDown
+        exp_alerts:
+          - exp_labels: { job: lockstep, severity: warning, site: main, role: replica, peer: "4" }
+            exp_annotations:
+              summary: "replica node 4 of site main does not respond to the leader"
+              runbook: "https://lockstep.example:8443/console/deploy/runbook.md#replica-down"
+
+  # The operator deletes the file after a quarter of an hour.
+  - name: a node of the previous site has lost writes
+    interval: 1m
+    input_series:
+      - { series: 'up{job="lockstep",instance="a",zone="a"}', values: 1x30 }
+      - { series: 'lockstep_problem{job="lockstep",instance="a",zone="a",problem="lost_writes"}', values: 0x5 1x14 0x10 }
+    promql_expr_test:
+      - expr: count by (alertname, severity) (ALERTS{alertstate="firing"})
+        eval_time: 10m
+        exp_samples:
+          - { labels: '{alertname="LockstepLostWrites", severity="warning"}', value: 1 }
+      - { expr: 'count by (alertname) (ALERTS{alertstate="firing"})', eval_time: 25m, exp_samples: [] }

@@ -6,7 +6,7 @@ use anyhow::{Context, Result, ensure};
 use serde_json::Value;
 use std::collections::{BTreeMap, BTreeSet};
 use std::time::{Duration, Instant};
-use tests::{Cluster, Load};
+use tests::{Cluster, Load, Options};
 
 /// Labels that Prometheus and prometheus.yml add.
 const ADDED_LABELS: [&str; 3] = ["job", "instance", "zone"];
@@ -74,9 +74,19 @@ fn panels() -> Result<Vec<(String, String)>> {
     Ok(all)
 }
 
+/// Starts three voters and a read replica. The leader has some metrics only while there is a replica.
+fn start_with_replica() -> Result<Cluster> {
+    let mut cluster = Cluster::start_with(Options { spares: 1, ..Options::default() })?;
+    cluster.run(3)?;
+    let token = cluster.operator(0, &["token", "--read-replica"])?;
+    cluster.operator(3, &["join", "--token", token["token"].as_str().context("a token")?])?;
+    cluster.wait_ready(3)?;
+    Ok(cluster)
+}
+
 #[tokio::test(flavor = "multi_thread")]
 async fn every_metric_that_is_named_is_shown() -> Result<()> {
-    let cluster = Cluster::start()?;
+    let cluster = start_with_replica()?;
     let load = Load::start(&cluster, 3);
     load.progress(20).await?;
     load.stop().await?;
