@@ -31,6 +31,16 @@ document.body.append(list);
 list.getBoundingClientRect();
 list.remove();
 """
+#: Adds the nodes in the first argument to each response of DescribeCluster, until the page is loaded again.
+ADD_NODES = """
+const [nodes, send] = [arguments[0], window.fetch];
+window.fetch = async (url, options) => {
+  const response = await send(url, options);
+  if (!response.ok || options?.headers?.["x-amz-target"] !== "Lockstep.DescribeCluster") return response;
+  const cluster = await response.json();
+  return Response.json({ ...cluster, Nodes: [...nodes, ...cluster.Nodes] });
+};
+"""
 #: Levels of axe-core that fail a test.
 SERIOUS = {"moderate", "serious", "critical"}
 
@@ -266,6 +276,19 @@ def test_another_account_sees_its_quotas_but_no_nodes(browser):
     browser.sign_in("444455556666", "any").open("cluster")
     browser.sees("can see its nodes")
     browser.sees("Customer managed keys")
+
+
+def test_replicas_are_not_counted_as_voters(browser):
+    """A development cluster has only voters. If these four were voters too, it would have no majority."""
+    silent = {"Zone": "far", "Health": "NO_ANSWER", "Lag": 12}
+    roles = enumerate(["replica", "standby", "standby", "standby"], start=11)
+    browser.sign_in().run(ADD_NODES, [{**silent, "NodeId": number, "Name": f"node-{number}", "Role": role} for number, role in roles])
+    browser.open("cluster")
+    browser.sees("3 of 3 voters ready. If one fails, the others continue. 0 of 1 read replica ready. 0 of 3 standby nodes ready.")
+    texts = "return [...document.querySelectorAll(arguments[0])].map((one) => one.textContent)"
+    assert browser.run(texts, ".zone .tag")[3:] == ["Read replica", "Standby", "Standby", "Standby"]
+    assert len(browser.all(".voters i")) == 3
+    assert all(words in browser.run(texts, ".zone")[3] for words in ("node-11", "12 entries behind"))
 
 
 def test_the_leader_is_killed_while_the_page_is_open(browser):

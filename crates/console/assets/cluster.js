@@ -5,8 +5,15 @@ import { bar, facts, h, head, notice, problem, section, state, table, time, wide
 
 const INTERVAL_MS = 1000;
 const HEALTH = { READY: ['good', 'Ready'], NOT_READY: ['warn', 'Not ready'], NO_ANSWER: ['bad', 'No answer'] };
+/// Roles that never vote: the label, and the words for one and for several nodes.
+const REPLICAS = {
+  replica: ['Read replica', 'read replica', 'read replicas'],
+  standby: ['Standby', 'standby node', 'standby nodes'],
+};
 const QUOTAS = { 'kms-keys': 'Customer managed keys', 'ssm-standard-parameters': 'Standard parameters', 'ssm-advanced-parameters': 'Advanced parameters', secrets: 'Secrets', certificates: 'Certificates', alarms: 'Alarms' };
 const count = (number, one, many) => `${number.toLocaleString('en')} ${number === 1 ? one : many}`;
+const isReplica = (node) => node.Role in REPLICAS;
+const roleLabel = (role) => REPLICAS[role]?.[0] ?? role[0].toUpperCase() + role.slice(1);
 
 export async function page() {
   const asked = call('lockstep', 'ListQuotas', {}, { quiet: true }).then(({ Quotas = [] }) => quotaTable(Quotas), problem);
@@ -25,8 +32,8 @@ export async function page() {
     known = cluster;
     const text = summary(cluster);
     if (verdict.textContent !== text) verdict.textContent = text;
-    voters.replaceChildren(...cluster.Nodes.map(({ Health }) => h('i', { class: HEALTH[Health][0] })));
-    zones.replaceChildren(...cluster.Nodes.map(zone));
+    voters.replaceChildren(...cluster.Nodes.filter((node) => !isReplica(node)).map(({ Health }) => h('i', { class: HEALTH[Health][0] })));
+    zones.replaceChildren(...cluster.Nodes.toSorted((a, b) => isReplica(a) - isReplica(b)).map(zone));
     others.replaceChildren(...(cluster.OtherRegions ?? []).map(region));
   };
   draw(first);
@@ -63,17 +70,23 @@ async function follow(element, draw) {
 
 function summary({ Nodes, FailuresSurvivable }) {
   const isReady = (node) => node.Health === 'READY';
-  const voters = Nodes.filter((node) => node.Role !== 'learner');
+  const voters = Nodes.filter((node) => node.Role !== 'learner' && !isReplica(node));
+  const hasReplicas = Nodes.some(isReplica);
   const majority = Math.floor(voters.length / 2) + 1;
   // The leader notices a dead node some seconds later than this page.
   const spare = Math.min(FailuresSurvivable ?? 0, voters.filter(isReady).length - majority);
   const future = () => {
     if (spare < 0) return 'They are no majority, so that nothing can change.';
     if (FailuresSurvivable === undefined) return 'They are electing a leader.';
-    if (Nodes.length === 1) return 'If it fails, the cluster stops.';
+    if ((hasReplicas ? voters : Nodes).length === 1) return 'If it fails, the cluster stops.';
     return ['If another one fails, the cluster stops.', 'If one fails, the others continue.'][spare] ?? `If ${spare} fail, the others continue.`;
   };
-  return `${Nodes.filter(isReady).length} of ${count(Nodes.length, 'node', 'nodes')} ready. ${future()}`;
+  const ready = (nodes, one, many) => `${nodes.filter(isReady).length} of ${count(nodes.length, one, many)} ready.`;
+  const replicas = Object.entries(REPLICAS).flatMap(([role, [, one, many]]) => {
+    const nodes = Nodes.filter((node) => node.Role === role);
+    return nodes.length > 0 ? [ready(nodes, one, many)] : [];
+  });
+  return [hasReplicas ? ready(voters, 'voter', 'voters') : ready(Nodes, 'node', 'nodes'), future(), ...replicas].join(' ');
 }
 
 /// What changed between two answers: pairs of a class and a text.
@@ -98,9 +111,14 @@ function zone(node) {
   return h(
     'article',
     { class: `zone ${leads ? 'leads' : ''} ${isSilent ? 'down' : ''}`, 'aria-label': node.Zone },
-    h('header', {}, h('h2', {}, node.Zone), node.Role && h('span', { class: `tag ${leads ? 'on' : ''}` }, node.Role[0].toUpperCase() + node.Role.slice(1))),
+    h('header', {}, h('h2', {}, node.Zone), node.Role && h('span', { class: `tag ${leads ? 'on' : ''}` }, roleLabel(node.Role))),
     h('div', {}, state(...HEALTH[node.Health]), node.Reason && h('p', { class: 'small muted' }, node.Reason)),
-    node.Applied !== undefined && facts([
+    // The leader knows the lag of a replica that does not respond. Its name tells it from the voter in its zone.
+    isSilent && isReplica(node) && facts([
+      ['Node', node.Name],
+      ['Data', node.Lag !== undefined && h('span', { class: 'number' }, behind)],
+    ]),
+    !isSilent && node.Applied !== undefined && facts([
       ['Node', node.Name !== node.Zone && node.Name],
       ['Data', h('span', { class: 'number' }, behind)],
       ['Disk', disk(node)],
