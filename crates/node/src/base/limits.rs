@@ -111,6 +111,8 @@ pub const JOIN_TOKEN_PEERS: usize = 7;
 pub const READ_REPLICAS_MAX: u32 = 64;
 /// Nodes of the standby site that vote once it is active. Further ones are read replicas.
 pub const STANDBY_NODES_MAX: usize = 5;
+/// Time that the log's copy of an audit record waits for further ones. A wake-up and a write for each would cost a tenth of a call.
+pub const LOG_LINGER: Duration = Duration::from_millis(10);
 /// Length of a site's name.
 pub const SITE_NAME_BYTES_MAX: usize = 63;
 /// Time for a connection to a node of another site and one call: four round trips.

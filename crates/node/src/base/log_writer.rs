@@ -17,7 +17,7 @@ pub(crate) fn stderr() -> &'static LogWriter {
 pub(crate) struct LogWriter {
     queue_bytes_max: usize,
     state: Mutex<State>,
-    /// Signals that the queue is no longer empty.
+    /// Signals that the queue is no longer empty, or is due.
     queued: Condvar,
     /// Signals that the thread is done with a batch.
     written: Condvar,
@@ -27,6 +27,8 @@ pub(crate) struct LogWriter {
 struct State {
     queue: Vec<u8>,
     is_writing: bool,
+    /// False while the queue has only a few audit records, which wait for more.
+    is_due: bool,
     /// The end of the log, without audit records.
     recent: VecDeque<u8>,
     lost_lines: u64,
@@ -46,7 +48,7 @@ impl LogWriter {
 
     /// Queues an audit record, with its line end. Records leave a tenth of the queue to other lines.
     pub(crate) fn write_record(&self, line: &[u8]) {
-        self.push(self.lock(), line, self.queue_bytes_max / 10 * 9);
+        self.push(self.lock(), line, self.queue_bytes_max / 10 * 9, false);
     }
 
     /// Queues a line with its line end, and keeps it for [`Self::recent`].
@@ -58,7 +60,7 @@ impl LogWriter {
             let rest_of_line = state.recent.range(excess - 1..).position(|byte| *byte == b'\n').unwrap_or(0);
             state.recent.drain(..excess + rest_of_line);
         }
-        self.push(state, line, self.queue_bytes_max);
+        self.push(state, line, self.queue_bytes_max, true);
     }
 
     /// The latest lines, also those that were lost.
@@ -90,12 +92,14 @@ impl LogWriter {
         );
     }
 
-    fn push(&self, mut state: MutexGuard<'_, State>, line: &[u8], bytes_max: usize) {
+    fn push(&self, mut state: MutexGuard<'_, State>, line: &[u8], bytes_max: usize, is_urgent: bool) {
         if state.queue.len() + line.len() > bytes_max {
             return state.lose(line, ErrorKind::WouldBlock);
         }
-        let is_asleep = state.queue.is_empty() && !state.is_writing;
+        let is_due = is_urgent || state.queue.len() >= bytes_max / 8;
+        let is_asleep = !state.is_writing && (state.queue.is_empty() || (is_due && !state.is_due));
         state.queue.extend_from_slice(line);
+        state.is_due |= is_due;
         drop(state);
         if is_asleep {
             self.queued.notify_one();
@@ -106,7 +110,10 @@ impl LogWriter {
         let mut batch = Vec::new();
         loop {
             let waited = self.queued.wait_while(self.lock(), |state| state.queue.is_empty());
-            let mut state = waited.unwrap_or_else(PoisonError::into_inner);
+            let state = waited.unwrap_or_else(PoisonError::into_inner);
+            let waited = self.queued.wait_timeout_while(state, limits::LOG_LINGER, |state| !state.is_due);
+            let (mut state, _) = waited.unwrap_or_else(PoisonError::into_inner);
+            state.is_due = false;
             std::mem::swap(&mut batch, &mut state.queue);
             state.is_writing = true;
             drop(state);
