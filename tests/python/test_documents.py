@@ -42,6 +42,7 @@ ELSEWHERE = [
     ("docs/operators.md", "operator credential create", "tests/deploy/readme.rs"),
     ("docs/operators.md", "operator replace", "tests/deploy/readme.rs"),
     ("docs/operators.md", "operator recover", "tests/deploy/readme.rs"),
+    ("docs/replicas.md", "", "tests/cluster/replicas.rs"),
     ("docs/seals.md", "", "tests/cluster/seals.rs"),
     ("docs/sign-in.md", "lockstep sso connect", "it needs an identity provider. The tests of single sign-on have the same command"),
     ("docs/sign-in.md", "lockstep login", "it needs an identity provider. The tests of single sign-on have the same commands"),

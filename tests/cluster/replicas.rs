@@ -1,0 +1,131 @@
+//! The commands of `docs/replicas.md`, with keyrings, seals and lost writes. The chaos scenarios F35 to F38 have the faults under load.
+
+use anyhow::{Context as _, Result, ensure};
+use proto::ssm::v1::{GetParameterRequest, ParameterType, PutParameterRequest};
+use std::process::{Command, Stdio};
+use std::time::Duration;
+use tests::{Cluster, Options, lockstep, program, until};
+
+const SOON: Duration = Duration::from_secs(90);
+
+async fn put(cluster: &Cluster, node: usize, name: &str) -> Result<()> {
+    let (name, value) = (Some(name.to_owned()), Some(format!("of {name}")));
+    let request =
+        PutParameterRequest { name, value, r#type: Some(ParameterType::SecureString.into()), ..Default::default() };
+    cluster.client_at(node).ssm().put_parameter(request).await?;
+    Ok(())
+}
+
+/// True if the node decrypts the parameter, and false if there is none.
+async fn has(cluster: &Cluster, node: usize, name: &str) -> Result<bool> {
+    let request = GetParameterRequest { name: Some(name.to_owned()), with_decryption: Some(true) };
+    match cluster.client_at(node).ssm().get_parameter(request).await {
+        Err(status) if status.code() == tonic::Code::NotFound => Ok(false),
+        found => Ok(found?.into_inner().parameter.context("a parameter")?.value() == format!("of {name}")),
+    }
+}
+
+fn refusal(cluster: &Cluster, node: usize, words: &[&str]) -> Result<String> {
+    Ok(cluster.operator(node, words).err().with_context(|| format!("{words:?} is refused"))?.root_cause().to_string())
+}
+
+fn status_text(cluster: &Cluster, node: usize) -> Result<String> {
+    let output = Command::new(program()).args(["status", "--node"]).arg(&cluster.zones()[node].data).output()?;
+    Ok(String::from_utf8(output.stdout)?)
+}
+
+#[tokio::test(flavor = "multi_thread")]
+async fn a_read_replica_serves_takes_part_in_shredding_and_can_be_promoted() -> Result<()> {
+    let mut cluster = Cluster::start_with(Options { nodes: 1, ..Options::default() })?;
+    let replica = cluster.add_read_replica()?;
+    put(&cluster, replica, "/forwarded").await?;
+    ensure!(has(&cluster, 0, "/forwarded").await? && has(&cluster, replica, "/forwarded").await?);
+    until("the status has its lag", SOON, || {
+        status_text(&cluster, 0).ok()?.contains("Read replica: node 2 zone-b has every change").then_some(())
+    })?;
+    let data = cluster.zones()[0].data.to_str().context("UTF-8")?.to_owned();
+    lockstep(&["status", "--ready", "--node", &data, "--output", "json"])?;
+    ensure!(refusal(&cluster, 0, &["remove", "1"])?.contains("the last node that votes"));
+
+    cluster.kill(replica)?;
+    put(&cluster, 0, "/while-away").await?;
+    let mut shred =
+        Command::new(program()).args(["operator", "shred", "--node", &data]).stdout(Stdio::null()).spawn()?;
+    let is_named = || {
+        std::fs::read_to_string(&cluster.zones()[0].log)
+            .ok()?
+            .contains("zone-b (replica 2) may still have")
+            .then_some(())
+    };
+    until("the leader names the replica that it waits for", SOON, is_named)?;
+    ensure!(shred.try_wait()?.is_none(), "the replica can still open deleted keys");
+    cluster.run(replica)?;
+    ensure!(until("the run ends", SOON, || shred.try_wait().ok()?)?.success());
+    cluster.wait_role(replica, "replica")?;
+    ensure!(has(&cluster, replica, "/while-away").await? && cluster.status(0)?.voters == 1);
+
+    cluster.operator(0, &["promote", "2"])?;
+    cluster.wait_role(replica, "follower")?;
+    cluster.make_leader(replica)
+}
+
+#[tokio::test(flavor = "multi_thread")]
+async fn a_former_site_keeps_its_lost_writes_and_rejoins_with_the_keyring_of_the_promoted_one() -> Result<()> {
+    let options = Options { nodes: 1, seal: Some([7; 32]), ..Options::default() };
+    let mut cluster = Cluster::start_with(options.clone())?;
+    ensure!(refusal(&cluster, 0, &["site", "drill"])?.contains("no standby site"));
+    ensure!(refusal(&cluster, 0, &["token", "--site", "North!"])?.contains("lower-case letters"));
+    let north = cluster.add_standby("north")?;
+    ensure!(refusal(&cluster, 0, &["token", "--site", "south"])?.contains("at most two sites"));
+    ensure!(refusal(&cluster, 0, &["site", "switchover", "south"])?.contains("no site south"));
+    ensure!(refusal(&cluster, 0, &["site", "promote", "-y"])?.contains("not of the standby site"));
+    ensure!(refusal(&cluster, north, &["site", "promote", "-y"])?.contains("the cluster works"));
+    put(&cluster, north, "/kept").await?;
+    ensure!(cluster.operator(0, &["site", "drill"])?["would_work"] == true);
+
+    cluster.kill(north)?;
+    ensure!(cluster.operator(0, &["site", "drill"]).is_err(), "a drill without the standby fails");
+    ensure!(refusal(&cluster, 0, &["site", "switchover", "north"])?.contains("Mend or remove"));
+    cluster.operator(0, &["rotate-keyring"])?;
+    put(&cluster, 0, "/lost").await?;
+    cluster.kill(0)?;
+    cluster.run(north)?;
+    until("the standby runs", SOON, || cluster.status(north).ok().filter(|status| status.role == "standby"))?;
+    ensure!(status_text(&cluster, north)?.contains("operator site promote"));
+    cluster.operator(north, &["site", "promote", "-y"])?;
+    // The same version as at the former site, with other keys.
+    cluster.operator(north, &["rotate-keyring"])?;
+    put(&cluster, north, "/new").await?;
+
+    cluster.run(0)?;
+    cluster.wait_role(0, "standby")?;
+    ensure!(cluster.status(0)?.id == 3);
+    ensure!(has(&cluster, 0, "/kept").await? && has(&cluster, 0, "/new").await? && !has(&cluster, 0, "/lost").await?);
+    let file = cluster.zones()[0].data.join("superseded.snapshot");
+    ensure!(status_text(&cluster, 0)?.contains("superseded.snapshot has changes"));
+    cluster.operator(0, &["site", "switchover", "main"])?;
+    cluster.wait_role(north, "standby")?;
+
+    let mut aside = Cluster::prepare(&options)?;
+    aside.take_credentials(&cluster);
+    aside.run(0)?;
+    aside.operator(0, &["snapshot", "restore", "--force", file.to_str().context("UTF-8")?])?;
+    aside.wait_ready(0)?;
+    ensure!(has(&aside, 0, "/lost").await?);
+    std::fs::remove_file(file)?;
+    ensure!(!status_text(&cluster, 0)?.contains("superseded.snapshot"));
+    cluster.operator(0, &["shred"]).map(drop)
+}
+
+#[tokio::test(flavor = "multi_thread")]
+async fn a_promotion_needs_no_shares() -> Result<()> {
+    let set = lockstep(&["operator", "seal", "shares", "--needed", "2", "--total", "3", "--output", "json"])?;
+    let seals = Some(format!("[seal]\nkind = \"shares\"\npublic_key = {}\n", set["public_key"]));
+    let mut cluster = Cluster::start_with(Options { nodes: 1, seals, ..Options::default() })?;
+    let north = cluster.add_standby("north")?;
+    put(&cluster, north, "/kept").await?;
+    cluster.kill(0)?;
+    cluster.operator(north, &["site", "promote", "-y"])?;
+    ensure!(has(&cluster, north, "/kept").await?);
+    Ok(())
+}
