@@ -15,6 +15,15 @@ pub const FORWARD_PROPOSALS_MAX: usize = 256;
 /// Bytes of the proposals of one such call, unless a single one is larger.
 pub const FORWARD_BYTES_MAX: usize = 1 << 20;
 
+/// Entries that the leader appends at once. Applying them takes a few milliseconds.
+pub const GROUP_ENTRIES_MAX: usize = 128;
+
+/// Time that a write waits for the commit of the group before it. Between distant zones, several groups are on their way at once.
+pub const GROUP_WAIT_MAX: Duration = Duration::from_millis(8);
+
+/// Time that a read round waits while further callers keep arriving.
+pub const ROUND_WAIT_MAX: Duration = Duration::from_millis(2);
+
 /// Time that a request waits for a leader while nothing was proposed: longer than the slowest expected failover.
 pub const LEADER_WAIT_MAX: Duration = Duration::from_secs(3);
 

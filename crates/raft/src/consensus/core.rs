@@ -1,19 +1,20 @@
 //! The running consensus: writes, and its state as other modules observe it.
 
 use super::applied_state::Progress;
+use super::group_commit::GroupCommit;
 use super::log::Log;
 use super::machine::StateMachine;
 use super::network::Network;
 use super::rollback_check;
 use super::ticks;
-use super::types::{LogId, Proposed, Raft, Types};
+use super::types::{LogId, Raft, Types};
 use crate::connections::PeerConnections;
 use crate::revisions::Revisions;
 use crate::slow_disk::Syncs;
 use crate::{Config, Fatal, Member, Parts, Role, StartError};
 use bytes::Bytes;
 use openraft::async_runtime::watch::WatchReceiver as _;
-use openraft::errors::{ClientWriteError, RaftError};
+
 use openraft::metrics::RaftServerMetrics;
 use openraft::type_config::alias::WatchReceiverOf;
 use openraft::{ServerState, SnapshotPolicy};
@@ -33,6 +34,7 @@ pub(crate) struct Consensus {
     pub(super) engine: Arc<dyn Engine>,
     pub(super) log: Log,
     pub(super) fatal: Fatal,
+    writes: GroupCommit,
     syncs: Arc<Syncs>,
     revisions: Revisions,
     /// Held from the first piece of a snapshot until it is installed: the engine receives one snapshot at a time.
@@ -114,6 +116,7 @@ impl Consensus {
         Ok(Self {
             observed,
             stopping,
+            writes: GroupCommit::start(raft.clone()),
             raft,
             syncs,
             revisions,
@@ -156,18 +159,10 @@ impl Consensus {
     /// Commits and applies an encoded envelope. Returns the encoded outcome. On the leader.
     pub(crate) async fn write(&self, envelope: Bytes) -> Result<Vec<u8>, WriteFailure> {
         let started = Instant::now();
-        match self.raft.client_write(Proposed(envelope)).await {
-            Ok(written) => {
-                metrics::histogram!("lockstep_raft_commit_seconds").record(started.elapsed());
-                faults::point("raft.write.agreed");
-                Ok(written.data.0)
-            }
-            Err(RaftError::APIError(ClientWriteError::ForwardToLeader(_))) => Err(WriteFailure::NotLeading),
-            Err(error) => {
-                tracing::debug!(%error, "a write was left without an answer");
-                Err(WriteFailure::Unknown)
-            }
-        }
+        let outcome = self.writes.write(envelope).await?;
+        metrics::histogram!("lockstep_raft_commit_seconds").record(started.elapsed());
+        faults::point("raft.write.agreed");
+        Ok(outcome)
     }
 
     /// Stops the consensus. Afterwards nothing is appended or applied.

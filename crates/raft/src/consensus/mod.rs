@@ -6,6 +6,7 @@ mod core;
 mod disk_history;
 mod exposed;
 mod formats;
+mod group_commit;
 mod log;
 mod machine;
 mod management;
