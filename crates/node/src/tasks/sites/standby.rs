@@ -80,7 +80,12 @@ impl Member {
             return self.describe_standby().await;
         }
         let asked = async {
-            let answer = self.dial_node(node).await?.describe_standby(DescribeStandbyRequest {}).await;
+            let answer = self
+                .dial_node(node)
+                .await
+                .map_err(|cause| NodeError::peer(&node.name, cause))?
+                .describe_standby(DescribeStandbyRequest {})
+                .await;
             answer.map(tonic::Response::into_inner).map_err(|status| NodeError::peer(&node.name, status.message()))
         };
         let answer = timeout(limits::STANDBY_ANSWER_TIMEOUT, asked).await;

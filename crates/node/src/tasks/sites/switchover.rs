@@ -63,6 +63,15 @@ impl Member {
     /// Makes `site` the active one, and waits until its nodes alone vote and one of them leads.
     pub(crate) async fn switch_over(&self, site: &str) -> Result<SwitchOverResponse, NodeError> {
         let site = roles::parse_site(site)?;
+        // A node that has just rejoined is listed under its former id, too.
+        let is_replaced = |nodes: &[NodeRecord], node: &NodeRecord| {
+            nodes.iter().any(|by| by.belongs() && by.replaces == node.node_id)
+        };
+        let is_settled = |_: &raft::Status| {
+            let nodes = records::nodes(&self.node.local());
+            !nodes.iter().any(|node| node.belongs() && is_replaced(&nodes, node))
+        };
+        self.wait_for_status("a node is being replaced; see `lockstep status`", is_settled).await?;
         let nodes = records::nodes(&*self.node.read().await.map_err(state_machine::ProposeError::from)?);
         if roles::standby(&nodes).any(|node| node.site == site) {
             let (answers, mut obstacles) = self.ask_standby(&nodes).await;
