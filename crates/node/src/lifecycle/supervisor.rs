@@ -337,6 +337,7 @@ impl Supervisor {
         }
         let recovers = recovery::decided(&self.folder)?;
         let promoted = succession::pending(&self.folder, &identity)?;
+        let former = identity.incarnation;
         let state = self.open_state(identity, recovers, promoted.as_ref()).await?;
         let fatal = quarantine::fatal(self.folder.root());
         let is_original = clone_check::check(&state.identity, &EngineView::new(state.engine.view(), &fatal));
@@ -346,16 +347,18 @@ impl Supervisor {
         if recovers.is_some() && migration::is_pending(&member) {
             migration::run(&member).await;
         }
-        let (is_removed, is_fenced) = match (recovers, promoted) {
-            (Some(_), _) => (recovery::finish(&self.config(), &self.folder, &member).await.map(|()| false)?, false),
-            (None, Some((promotion, Next::Continue))) => {
-                (succession::finish(&self.folder, &member, promotion).await.map(|()| false)?, false)
-            }
-            (None, _) => {
-                let (is_removed, is_fenced) = tokio::join!(member.was_removed_while_away(), member.is_fenced());
-                (is_removed, is_fenced?)
-            }
+        if recovers.is_some() {
+            recovery::finish(&self.config(), &self.folder, &member).await?;
+        } else if let Some((promotion, Next::Continue)) = promoted {
+            succession::finish(&self.folder, &member, promotion).await?;
+        }
+        // A new incarnation does not wait for the nodes of the former one.
+        let (is_removed, is_fenced) = if recovers.is_some() || former != member.identity.incarnation {
+            (false, Ok(false))
+        } else {
+            tokio::join!(member.was_removed_while_away(), member.is_fenced())
         };
+        let is_fenced = is_fenced?;
         let is_excluded = is_removed || is_fenced || member.is_superseded(&self.config()).await;
         if recovers.is_none() && !is_excluded && migration::is_pending(&member) {
             self.serve_after_migration(member, ports.clients);

@@ -1,5 +1,5 @@
 //! A node's file about the promotion of a standby site. It exists from the moment at which the node learns that its incarnation has
-//! ended, until the node runs in the new one.
+//! ended, until a start in the new one finds the promotion in its tables.
 
 use crate::base::messages::v1::{self, IncarnationRecord, Succession};
 use crate::{Folder, NodeError};

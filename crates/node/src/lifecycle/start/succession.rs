@@ -18,7 +18,7 @@ use crate::{Config, Folder, NodeError};
 use futures::future::join_all;
 use raft::{EngineView, Incarnation};
 use rustls::ClientConfig;
-use state_machine::NodeId;
+use state_machine::{NodeId, Replica as _};
 use std::sync::Arc;
 
 /// What the file asks of a node with this identity. Deletes a file that has done its work.
@@ -62,16 +62,18 @@ pub(crate) async fn prepare(
     .await
 }
 
-/// Switches the sites, and ends the promotion.
+/// Has the founder switch the sites. The file goes once the tables have the promotion: until then, a second one needs it.
 ///
 /// # Errors
 /// If the command fails for a minute.
 pub(crate) async fn finish(folder: &Folder, member: &Member, succession: Succession) -> Result<(), NodeError> {
+    let incarnation_id = succession.incarnation_id.clone();
     if succession.founder_id == member.identity.node.0 {
         propose_first(member, TakeOver { succession: Some(succession) }).await?;
         tracing::warn!(incarnation = %member.identity.incarnation, "promoted the standby site");
     }
-    Folder::remove(&succession::path(folder.root()))
+    let is_applied = succession::last(&member.node.local()).is_some_and(|last| last.incarnation_id == incarnation_id);
+    if is_applied { Folder::remove(&succession::path(folder.root())) } else { Ok(()) }
 }
 
 /// Those of `peers` (address and name) that answer from a later incarnation. The others would admit a node to the one that has ended.

@@ -50,7 +50,7 @@ async fn watch(member: &Member) {
     }
 }
 
-/// The nodes that may be of another incarnation: for the leader those that it does not hear, and without a leader all.
+/// The nodes that may be of another incarnation: for the leader those without a vote that it does not hear, and without a leader all.
 fn out_of_touch(member: &Member, mut nodes: Vec<NodeRecord>) -> Vec<NodeRecord> {
     let status = member.node.status();
     let learners = member.node.learners();
@@ -60,7 +60,8 @@ fn out_of_touch(member: &Member, mut nodes: Vec<NodeRecord>) -> Vec<NodeRecord> 
                 .iter()
                 .find(|learner| learner.member.node_id == node.node_id)
                 .and_then(|learner| learner.silent);
-            !node.votes() && silent.is_none_or(|silent| silent > limits::STANDBY_SILENCE_MAX)
+            status.voters.iter().all(|voter| voter.node_id != node.node_id)
+                && silent.is_none_or(|silent| silent > limits::STANDBY_SILENCE_MAX)
         }
         None => !status.hears_quorum,
     });
@@ -93,7 +94,7 @@ impl Member {
                 let nodes = records::nodes(&self.node.local());
                 // The standby serves nothing without a leader, and must not wait for a lost site.
                 let votes = nodes.iter().any(|node| node.node_id == self.identity.node.0 && node.votes());
-                if votes && roles::standby(&nodes).next().is_some() && !succession::path(&self.data_dir).exists() {
+                if votes && roles::standby(&nodes).next().is_some() {
                     self.ask_for_successor(&nodes).await;
                 }
             }
@@ -103,7 +104,7 @@ impl Member {
 
     /// Tells `nodes` of the last promotion, and hears of theirs.
     async fn ask_for_successor(&self, nodes: &[NodeRecord]) {
-        let last = succession::last(&self.node.local());
+        let last = self.known_succession();
         let others = nodes.iter().filter(|node| self.is_other(node));
         let mut answers: FuturesUnordered<_> =
             others.map(|node| self.exchange_succession(node, last.as_ref())).collect();
@@ -128,7 +129,8 @@ impl Member {
 
     /// The last promotion that this node knows of.
     pub(crate) fn known_succession(&self) -> Option<Succession> {
-        self.succession.get().cloned().or_else(|| succession::last(&self.node.local()))
+        let on_disk = succession::read(&self.data_dir).ok().flatten().map(|(succession, _)| succession);
+        on_disk.into_iter().chain(succession::last(&self.node.local())).max_by_key(|known| known.former_ids.len())
     }
 
     /// Stops this node if `theirs` ends its incarnation.

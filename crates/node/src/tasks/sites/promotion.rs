@@ -97,10 +97,8 @@ impl Member {
             return Err(NodeError::Refused("the standby nodes have changed meanwhile. Repeat the command".to_owned()));
         }
         self.claim_recovery(&plan.nodes.iter().map(|node| node.name.clone()).collect::<Vec<_>>()).await?;
-        let (nodes, former) = {
-            let view = self.node.local();
-            (records::nodes(&view), succession::last(&view).map(|last| last.former_ids).unwrap_or_default())
-        };
+        let (nodes, former) =
+            (records::nodes(&self.node.local()), self.known_succession().unwrap_or_default().former_ids);
         let me = self.identity.node.0;
         let site = nodes.iter().find(|node| node.node_id == me).map(|own| &own.site);
         let followers: Vec<_> =
