@@ -39,7 +39,7 @@ impl Node {
             return Err(Problem::new(0, format!("the template has more than the limit of {TEMPLATE_BYTES_MAX} bytes")));
         }
         let text = without_surrogates(text);
-        let mut events = Events(Parser::new_from_str(&text));
+        let mut events = Events { parser: Parser::new_from_str(&text), text: &text };
         loop {
             match events.next()? {
                 (Event::StreamStart | Event::DocumentStart(_), _) => {}
@@ -146,12 +146,39 @@ fn without_surrogates(text: &str) -> Cow<'_, str> {
     Cow::Owned(whole + rest)
 }
 
-struct Events<'a>(Parser<'a, StrInput<'a>>);
+/// Describes an error of the YAML parser in the terms of the template's own format.
+fn syntax_error(text: &str, cause: &ScanError) -> Problem {
+    // The scanner reads ahead, so it can reach its own limit before `Events::node` reaches ours.
+    if cause.info() == "recursion limit exceeded" {
+        return too_deep(cause.marker().line());
+    }
+    json_error(text).unwrap_or_else(|| Problem::new(cause.marker().line(), cause.info()))
+}
+
+/// Returns the syntax error of a text that begins like a JSON object.
+fn json_error(text: &str) -> Option<Problem> {
+    if !text.trim_start().strip_prefix('{')?.trim_start().starts_with('"') {
+        return None;
+    }
+    let error = serde_json::from_str::<serde::de::IgnoredAny>(text).err()?;
+    let message = error.to_string();
+    let reason = message.split(" at line ").next().unwrap_or_default();
+    Some(Problem::new(error.line(), format!("invalid JSON at column {}: {reason}", error.column())))
+}
+
+fn too_deep(line: usize) -> Problem {
+    Problem::new(line, format!("lists and maps nest deeper than the limit of {DEPTH_MAX} levels"))
+}
+
+struct Events<'a> {
+    parser: Parser<'a, StrInput<'a>>,
+    text: &'a str,
+}
 
 impl<'a> Events<'a> {
     fn next(&mut self) -> Result<(Event<'a>, usize), Problem> {
-        let broken = |cause: ScanError| Problem::new(cause.marker().line(), cause.info().to_owned());
-        let next: Option<Result<(Event<'a>, Span), ScanError>> = self.0.next_event();
+        let next: Option<Result<(Event<'a>, Span), ScanError>> = self.parser.next_event();
+        let broken = |cause: ScanError| syntax_error(self.text, &cause);
         let (event, span) = next.unwrap_or(Ok((Event::StreamEnd, Span::default()))).map_err(broken)?;
         Ok((event, span.start.line()))
     }
@@ -159,7 +186,7 @@ impl<'a> Events<'a> {
     /// Parses the node that begins with `event`.
     fn node(&mut self, event: Event<'a>, line: usize, depth: usize) -> Result<Node, Problem> {
         if depth > DEPTH_MAX {
-            return Err(Problem::new(line, format!("lists and maps nest deeper than {DEPTH_MAX} levels")));
+            return Err(too_deep(line));
         }
         let (content, tag) = match event {
             Event::Scalar(text, style, _, tag) => {
@@ -241,6 +268,7 @@ mod tests {
     #[test]
     fn yaml_and_json_are_read_with_their_lines() {
         let deep = "[".repeat(DEPTH_MAX + 2) + &"]".repeat(DEPTH_MAX + 2);
+        let deeper = "[".repeat(5_000) + &"]".repeat(5_000);
         for (text, expected) in [
             ("a: 1\nb: '1'\n", r#"{a@1: 1, b@2: "1"}"#),
             ("{\"a\": [true, \"x\\ny\"],\n\t\"b\": {}}", r#"{a@1: [true "x\ny"], b@2: {}}"#),
@@ -256,7 +284,10 @@ mod tests {
             ("a: 1\na: 2", "line 2: a is there twice"),
             ("a: &x 1\nb: *x", "line 2: aliases of YAML (*name) are not supported"),
             ("a: 1\n---\nb: 1", "line 2: a template is a single document"),
-            (&deep, "line 1: lists and maps nest deeper than 64 levels"),
+            (&deep, "line 1: lists and maps nest deeper than the limit of 64 levels"),
+            (&deeper, "line 1: lists and maps nest deeper than the limit of 64 levels"),
+            ("{\n\"a\": \"x\" \"b\": 1}", "line 2: invalid JSON at column 10: expected `,` or `}`"),
+            ("{\"a\": b}", "{a@1: b}"),
         ] {
             let found = Node::parse(text).map_or_else(|problem| problem.to_string(), |node| shown(&node));
             assert_eq!(found, expected, "{text}");

@@ -7,7 +7,7 @@ use anyhow::{Context as _, Result, anyhow, bail};
 use provision::{Plan, partition};
 use std::collections::BTreeMap;
 use std::fs::File;
-use std::path::Path;
+use std::path::{Path, PathBuf};
 use std::process::ExitCode;
 use template::{Environment, Known, Problem, Stack, TEMPLATE_BYTES_MAX, Template, UnknownTypes};
 
@@ -19,6 +19,7 @@ pub(super) const ACCOUNT_DEFAULT: &str = "000000000000";
 
 /// A template with the values for its parameters.
 pub struct StackFile {
+    path: PathBuf,
     text: String,
     name: String,
     parameters: BTreeMap<String, String>,
@@ -89,13 +90,15 @@ impl StackFile {
             Ok((name.to_owned(), value.to_owned()))
         };
         let unknown = if skips_unknown_types { UnknownTypes::Skip } else { UnknownTypes::Reject };
-        let file = Self { text, name, parameters: parameters.iter().map(parameter).collect::<Result<_>>()?, unknown };
+        let parameters = parameters.iter().map(parameter).collect::<Result<_>>()?;
+        let file = Self { path: path.to_owned(), text, name, parameters, unknown };
         file.template()?.skipped().iter().for_each(|(id, kind)| note(&format!("skipped {kind} {id}")));
         Ok(file)
     }
 
     fn template(&self) -> Result<Template> {
-        Template::parse_with(&self.text, &self.parameters, self.unknown).map_err(|problems| unusable(&problems))
+        Template::parse_with(&self.text, &self.parameters, self.unknown)
+            .map_err(|problems| unusable(&self.path, &problems))
     }
 
     /// Finds the errors of [`Self::stack_in`] without a cluster, unless the template needs values from there.
@@ -123,7 +126,7 @@ impl StackFile {
     }
 
     fn stack(&self, template: Template, environment: Environment) -> Result<Stack> {
-        Stack::new(template, &self.parameters, environment).map_err(|problems| unusable(&problems))
+        Stack::new(template, &self.parameters, environment).map_err(|problems| unusable(&self.path, &problems))
     }
 }
 
@@ -131,9 +134,9 @@ fn is_no_name_part(letter: char) -> bool {
     !letter.is_ascii_alphanumeric()
 }
 
-fn unusable(problems: &[Problem]) -> anyhow::Error {
+fn unusable(path: &Path, problems: &[Problem]) -> anyhow::Error {
     let lines: Vec<String> = problems.iter().map(ToString::to_string).collect();
-    anyhow!("the template cannot be used:\n{}", lines.join("\n"))
+    anyhow!("the template {} cannot be used:\n{}", path.display(), lines.join("\n"))
 }
 
 /// Prints the outputs of the template, including secrets, because a secret access key cannot be read again.
@@ -167,14 +170,14 @@ mod tests {
             (
                 &[],
                 Some("a_b"),
-                "the template cannot be used:\nthe stack cannot have the name a_b: it starts with a letter, and has letters, \
+                "the template FILE cannot be used:\nthe stack cannot have the name a_b: it starts with a letter, and has letters, \
                  digits and hyphens",
             ),
             (&["Team"], None, "a parameter is given as NAME=VALUE"),
-            (&["Team=a=b"], None, "the template cannot be used:\nthe template has no parameter Team"),
+            (&["Team=a=b"], None, "the template FILE cannot be used:\nthe template has no parameter Team"),
         ] {
             let found = read(parameters, name).unwrap_or_else(|cause| cause.to_string());
-            assert_eq!(found, expected);
+            assert_eq!(found, expected.replace("FILE", &path.display().to_string()));
         }
     }
 }
