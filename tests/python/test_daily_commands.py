@@ -111,6 +111,11 @@ def test_an_edit_is_stored_unless_it_is_broken_or_late(kind, unique):
     assert lockstep(kind, "get", unique) == b"other"
 
 
+def test_an_error_without_a_message_ends_with_its_code(unique):
+    assert failure("parameter", "get", f"/{unique}") == f"lockstep: /{unique}: ParameterNotFound\n"
+    assert failure("render", "-", given=b"{{ssm:/%s}}" % unique.encode()).endswith(": ParameterNotFound\n")
+
+
 @pytest.fixture
 def key(unique):
     return lockstep("key", "create", unique).decode().strip()

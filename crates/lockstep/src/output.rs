@@ -85,8 +85,13 @@ pub fn note(text: &str) {
 
 /// Prints a line on standard error. Control characters become blanks, because texts may come from files and other machines.
 pub fn complain(line: &str) {
-    let line = line.replace(|c: char| c.is_control() && c != '\n', " ");
-    let _ = writeln!(std::io::stderr().lock(), "lockstep: {line}");
+    let _ = writeln!(std::io::stderr().lock(), "lockstep: {}", printable(line));
+}
+
+/// Also removes the colon before an empty cause. Some errors of AWS, such as ParameterNotFound, have no message.
+fn printable(text: &str) -> String {
+    let clean = |line: &str| line.trim_end_matches(": ").replace(char::is_control, " ");
+    text.split('\n').map(clean).collect::<Vec<_>>().join("\n")
 }
 
 /// Asks on the terminal, and returns true for a yes.
@@ -132,6 +137,12 @@ pub fn table<R: IntoIterator<Item = String>>(heading: &[&str], rows: impl IntoIt
 #[cfg(test)]
 mod tests {
     use super::*;
+
+    #[test]
+    fn an_empty_cause_leaves_no_colon() {
+        assert_eq!(printable("/nope: ParameterNotFound: "), "/nope: ParameterNotFound");
+        assert_eq!(printable("errors:\na: \nb:\u{1b}c"), "errors:\na\nb: c");
+    }
 
     #[test]
     fn a_table_sends_the_terminal_no_commands() {
