@@ -116,6 +116,20 @@ def test_an_error_without_a_message_ends_with_its_code(unique):
     assert failure("render", "-", given=b"{{ssm:/%s}}" % unique.encode()).endswith(": ParameterNotFound\n")
 
 
+def test_a_deleted_secret_is_restored(unique):
+    command = f"`lockstep secret restore {unique}`"
+    assert "NotFound" in failure("secret", "restore", unique)
+    lockstep("secret", "put", unique, "first")
+    assert command in run("secret", "delete", unique, "-y").stderr.decode()
+    assert command in failure("secret", "put", unique, "second")
+    lockstep("secret", "restore", unique)
+    assert lockstep("secret", "get", unique) == b"first"
+
+
+def test_a_large_parameter_names_the_option_for_its_tier(unique):
+    assert "--tier Advanced" in failure("parameter", "put", unique, "-", given=b"x" * 5000)
+
+
 @pytest.fixture
 def key(unique):
     return lockstep("key", "create", unique).decode().strip()

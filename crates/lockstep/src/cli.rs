@@ -34,7 +34,7 @@ pub struct Cli {
 pub enum Command {
     /// Reads and changes the secrets of Secrets Manager.
     #[command(subcommand)]
-    Secret(Values<PutSecret>),
+    Secret(SecretCommand),
     /// Reads and changes the parameters of Parameter Store.
     #[command(subcommand)]
     Parameter(Values<PutParameter>),

@@ -35,7 +35,7 @@ mod values;
 
 use anyhow::Context as _;
 use clap::FromArgMatches as _;
-use cli::{Certificate, Cli, Command};
+use cli::{Certificate, Cli, Command, SecretCommand};
 use std::process::ExitCode;
 use values::Kind;
 
@@ -47,7 +47,7 @@ pub fn main() -> ExitCode {
         | Command::Certificate(_)
         | Command::Login(_)
         | Command::Render(cli::Render { exec: Some(_), .. })
-        | Command::Secret(cli::Values::Edit { .. })
+        | Command::Secret(SecretCommand::Values(cli::Values::Edit { .. }))
         | Command::Parameter(cli::Values::Edit { .. }) => exec::protect(),
         _ => node::harden(),
     };
@@ -56,7 +56,10 @@ pub fn main() -> ExitCode {
         return ExitCode::FAILURE;
     }
     let outcome = match cli.command {
-        Command::Secret(command) => run(values::run(Kind::Secret, command, |_| cli::PutParameter::default())),
+        Command::Secret(SecretCommand::Values(command)) => {
+            run(values::run(Kind::Secret, command, |_| cli::PutParameter::default()))
+        }
+        Command::Secret(SecretCommand::Restore { name, caller }) => run(values::restore_secret(&name, &caller)),
         Command::Parameter(command) => run(values::run(Kind::Parameter, command, std::convert::identity)),
         Command::Key(command) => run(key::run(command)),
         Command::Dev(arguments) => dev::run(arguments),

@@ -5,6 +5,19 @@ use crate::output::Output;
 use clap::{Args, Subcommand};
 use std::path::PathBuf;
 
+#[derive(Subcommand)]
+pub enum SecretCommand {
+    #[command(flatten)]
+    Values(Values<PutSecret>),
+    /// Cancels the deletion of a secret.
+    Restore {
+        /// The name or ARN.
+        name: String,
+        #[command(flatten)]
+        caller: Caller,
+    },
+}
+
 /// `P` are the further options of `put`.
 #[derive(Subcommand)]
 pub enum Values<P: Args> {

@@ -7,7 +7,7 @@ mod store;
 
 pub use store::{Kind, Store, pages};
 
-use crate::cli::{Get, Put, PutParameter, Values};
+use crate::cli::{Caller, Get, Put, PutParameter, Values};
 use crate::files;
 use crate::output::{self, Output};
 use anyhow::{Context as _, Result, ensure};
@@ -25,7 +25,7 @@ const VALUE_BYTES_MAX: usize = 65_536;
 /// # Errors
 /// If a call fails, or an input is invalid.
 pub async fn run<P: clap::Args>(kind: Kind, command: Values<P>, parameter: fn(P) -> PutParameter) -> Result<()> {
-    let store = |caller: &crate::cli::Caller| caller.client().map(|client| Store { kind, client });
+    let store = |caller: &Caller| caller.client().map(|client| Store { kind, client });
     match command {
         Values::Get(arguments) => get(&store(&arguments.shown.caller)?, &arguments).await,
         Values::Put { put: arguments, more } => put(&store(&arguments.shown.caller)?, arguments, parameter(more)).await,
@@ -47,6 +47,17 @@ pub async fn run<P: clap::Args>(kind: Kind, command: Values<P>, parameter: fn(P)
             store(&caller)?.delete(&name).await.context(name)
         }
     }
+}
+
+/// Cancels the deletion of a secret.
+///
+/// # Errors
+/// If the call fails.
+pub async fn restore_secret(name: &str, caller: &Caller) -> Result<()> {
+    let (client, request) = (caller.client()?, json!({"SecretId": name}));
+    client.call("secretsmanager", "RestoreSecret", &request).await.with_context(|| name.to_owned())?;
+    output::note(&format!("{name} is restored."));
+    Ok(())
 }
 
 async fn get(store: &Store, Get { name, field, at, shown }: &Get) -> Result<()> {

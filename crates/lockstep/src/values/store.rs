@@ -74,6 +74,19 @@ fn list(value: &Value) -> Value {
     if value.is_null() { json!([]) } else { value.clone() }
 }
 
+/// Adds the command that helps. AWS's codes are too general to tell these errors from others, so the message decides.
+fn with_remedy(mut error: CallError, request: &Value) -> CallError {
+    if let CallError::Refused { message, .. } = &mut error {
+        if message.contains("marked for deletion") {
+            let name = text(&request["SecretId"]);
+            *message = format!("{message}\n`lockstep secret restore {name}` cancels the deletion.");
+        } else if message.starts_with("Standard tier parameters support a maximum") {
+            message.push_str("\n`lockstep parameter put --tier Advanced` stores up to 8,192 bytes.");
+        }
+    }
+    error
+}
+
 impl Store {
     fn service(&self) -> &'static str {
         match self.kind {
@@ -84,7 +97,7 @@ impl Store {
 
     /// Members that are `null` count as absent.
     async fn call(&self, operation: &str, request: Value) -> Result<Value, CallError> {
-        self.client.call(self.service(), operation, &request).await
+        self.client.call(self.service(), operation, &request).await.map_err(|error| with_remedy(error, &request))
     }
 
     /// The version with this id or label, or the current one.
@@ -219,7 +232,7 @@ impl Store {
         }
         let deleted = self.call("DeleteSecret", json!({"SecretId": name})).await?;
         output::note(&format!(
-            "Until {}, `aws secretsmanager restore-secret` brings it back.",
+            "Until {}, `lockstep secret restore {name}` brings it back.",
             text(&time(&deleted["DeletionDate"]))
         ));
         Ok(())
