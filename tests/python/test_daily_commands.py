@@ -78,6 +78,7 @@ def test_bad_input_stores_nothing(kind, unique):
     assert "empty" in failure(kind, "put", unique, "-")
     assert "no terminal" in failure(kind, "put", unique)
     assert "65536 bytes" in failure(kind, "put", unique, "--file", "/dev/zero")
+    assert "standard input has more than" in failure(kind, "put", unique, "-", given=b"x" * 65_537)
     assert "NotFound" in failure(kind, "get", unique)
 
 

@@ -7,6 +7,11 @@ use std::os::unix::fs::{DirBuilderExt as _, MetadataExt as _};
 use std::path::{Path, PathBuf};
 use tempfile::NamedTempFile;
 
+/// The name of an input in messages.
+pub fn name(path: &Path) -> &Path {
+    if path == Path::new("-") { Path::new("standard input") } else { path }
+}
+
 /// Opens an input.
 ///
 /// # Errors
@@ -25,8 +30,8 @@ pub fn open(path: &Path) -> Result<Box<dyn Read>> {
 pub fn read(path: &Path, bytes_max: usize) -> Result<Vec<u8>> {
     let mut bytes = Vec::new();
     let read = open(path)?.take(bytes_max as u64 + 1).read_to_end(&mut bytes);
-    read.with_context(|| format!("{} cannot be read", path.display()))?;
-    ensure!(bytes.len() <= bytes_max, "{} has more than the limit of {bytes_max} bytes", path.display());
+    read.with_context(|| format!("{} cannot be read", name(path).display()))?;
+    ensure!(bytes.len() <= bytes_max, "{} has more than the limit of {bytes_max} bytes", name(path).display());
     Ok(bytes)
 }
 

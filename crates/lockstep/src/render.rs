@@ -21,7 +21,7 @@ pub async fn run(arguments: &Render) -> Result<()> {
     let read = files::open(&arguments.file)?.read_to_end(&mut bytes);
     // The output keeps all that is not a reference, a byte order mark of UTF-8 included.
     let text = read.and_then(|_| textfile::decode_verbatim(&bytes));
-    let text = text.with_context(|| arguments.file.display().to_string())?.as_str().to_owned();
+    let text = text.with_context(|| files::name(&arguments.file).display().to_string())?.as_str().to_owned();
     let client = arguments.caller.client()?;
     let Some(out) = &arguments.out else {
         return Ok(output::print_bytes(client.resolve_references(&text).await?.as_bytes())?);

@@ -33,7 +33,7 @@ pub(super) async fn encrypt(key: &str, stream: &Stream) -> Result<()> {
 }
 
 pub(super) async fn decrypt(key: Option<String>, stream: &Stream) -> Result<()> {
-    let name = || stream.file.display().to_string();
+    let name = || files::name(&stream.file).display().to_string();
     let reader = Reader::open(files::open(&stream.file)?).with_context(name)?;
     for (name, value) in &stream.context {
         ensure!(reader.context.get(name) == Some(value), "the message's context does not have {name}={value}");

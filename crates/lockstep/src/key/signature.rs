@@ -58,7 +58,7 @@ async fn request(client: &Client, key: &str, signed: &Signed) -> Result<Value> {
 fn digest_of(path: &Path, hash: &'static digest::Algorithm) -> Result<Vec<u8>> {
     let (mut input, mut context, mut buffer) = (files::open(path)?, digest::Context::new(hash), vec![0; 1 << 16]);
     loop {
-        match input.read(&mut buffer).with_context(|| format!("{} cannot be read", path.display()))? {
+        match input.read(&mut buffer).with_context(|| format!("{} cannot be read", files::name(path).display()))? {
             0 => return Ok(context.finish().as_ref().to_vec()),
             count => context.update(&buffer[..count]),
         }

@@ -102,9 +102,10 @@ async fn create_provider(client: &Client, url: &str, arn: &str, thumbprints: &[S
 
 /// The secret in a file, without what editors add.
 fn secret(path: &Path) -> Result<String> {
-    let text = textfile::read_from(crate::files::open(path)?, path, SECRET_FILE_BYTES_MAX)?;
+    let name = crate::files::name(path);
+    let text = textfile::read_from(crate::files::open(path)?, name, SECRET_FILE_BYTES_MAX)?;
     let secret = text.trim();
-    ensure!(!secret.contains(char::is_control), "{} must have one line in UTF-8", path.display());
+    ensure!(!secret.contains(char::is_control), "{} must have one line in UTF-8", name.display());
     Ok(secret.to_owned())
 }
 
