@@ -3,6 +3,7 @@
 import base64
 import json
 import os
+import pty
 import signal
 import stat
 import subprocess
@@ -129,6 +130,18 @@ def test_a_deleted_secret_is_restored(unique):
 
 def test_a_large_parameter_names_the_option_for_its_tier(unique):
     assert "--tier Advanced" in failure("parameter", "put", unique, "-", given=b"x" * 5000)
+
+
+@BOTH
+def test_a_terminal_offers_to_edit_broken_json_again(kind, unique):
+    lockstep(kind, "put", unique, '{"a": 1}')
+    # The first run adds a comma, and the second removes it.
+    variables = {**os.environ, **VARIABLES, "EDITOR": "sed -i -e 's/1,}/2}/' -e 's/1}/1,}/'"}
+    screen, terminal = pty.openpty()
+    with open(screen, "r+b", buffering=0) as user, open(terminal, "rb"):
+        user.write(b"y\n")
+        subprocess.run([PROGRAM, kind, "edit", unique], env=variables, stdin=terminal, stderr=terminal, timeout=SECONDS_MAX, check=True)
+    assert lockstep(kind, "get", unique) == b'{"a": 2}'
 
 
 @pytest.fixture

@@ -4,6 +4,7 @@ use super::store::{Found, Settings, Store};
 use super::{VALUE_BYTES_MAX, json};
 use crate::{files, output};
 use anyhow::{Context as _, Result, bail, ensure};
+use std::io::IsTerminal as _;
 use std::os::unix::fs::PermissionsExt as _;
 use std::path::{Path, PathBuf};
 
@@ -21,8 +22,13 @@ pub(super) async fn run(store: &Store, name: &str) -> Result<()> {
     let editor =
         ["VISUAL", "EDITOR"].into_iter().find_map(|name| std::env::var(name).ok().filter(|text| !text.is_empty()));
     let line = format!("{} \"$1\"", editor.as_deref().unwrap_or("vi"));
-    let status = tokio::process::Command::new("sh").args(["-c", &line, "sh"]).arg(&path).status().await?;
-    ensure!(status.success(), "nothing was stored: the editor ended with {status}");
+    loop {
+        let status = tokio::process::Command::new("sh").args(["-c", &line, "sh"]).arg(&path).status().await?;
+        ensure!(status.success(), "nothing was stored: the editor ended with {status}");
+        if !edited(&before.value, &path).is_err_and(|cause| wants_retry(&cause, &path)) {
+            break;
+        }
+    }
     save(store, name, &before, &path).await.with_context(|| {
         let _ = directory.keep();
         format!("your text stays in {} until you delete it", path.display())
@@ -38,24 +44,39 @@ fn memory() -> Result<PathBuf> {
         .context("neither XDG_RUNTIME_DIR nor /dev/shm is a tmpfs, and the value must not reach a disk")
 }
 
+/// On a terminal, shows the error and offers the editor again. The question names the file, because Ctrl-C leaves it behind.
+fn wants_retry(cause: &anyhow::Error, path: &Path) -> bool {
+    if !std::io::stdin().is_terminal() || !std::io::stderr().is_terminal() {
+        return false;
+    }
+    output::complain(&format!("{cause:#}"));
+    output::confirm(&format!("Edit {} again?", path.display())).unwrap_or(false)
+}
+
 async fn save(store: &Store, name: &str, before: &Found, path: &Path) -> Result<()> {
-    let after = as_meant(&before.value, files::read(path, VALUE_BYTES_MAX + "\u{feff}\r\n".len())?);
+    let after = edited(&before.value, path)?;
     if after == before.value {
         output::note("Nothing has changed.");
         return Ok(());
-    }
-    ensure!(std::str::from_utf8(&after).is_ok() && !after.is_empty(), "the file is empty or not in UTF-8");
-    if json::members(&before.value).is_some() && json::members(&after).is_none() {
-        match serde_json::from_slice::<serde::de::IgnoredAny>(&after) {
-            Err(error) => bail!("the value was a JSON object, and now has an error: {error}"),
-            Ok(_) => bail!("the value was a JSON object, and is none now"),
-        }
     }
     let current = store.get(name, None).await?.version;
     ensure!(current == before.version, "somebody has stored the version {current} meanwhile");
     let version = store.put(name, &after, &Settings::default()).await?;
     output::note(&format!("{name} has the version {version}."));
     Ok(())
+}
+
+/// Reads the edited value, and checks that it can replace `before`.
+fn edited(before: &[u8], path: &Path) -> Result<Vec<u8>> {
+    let after = as_meant(before, files::read(path, VALUE_BYTES_MAX + "\u{feff}\r\n".len())?);
+    ensure!(std::str::from_utf8(&after).is_ok() && !after.is_empty(), "the file is empty or not in UTF-8");
+    if json::members(before).is_some() && json::members(&after).is_none() {
+        match serde_json::from_slice::<serde::de::IgnoredAny>(&after) {
+            Err(error) => bail!("the value was a JSON object, and now has an error: {error}"),
+            Ok(_) => bail!("the value was a JSON object, and is none now"),
+        }
+    }
+    Ok(after)
 }
 
 /// Removes the byte order mark and the last line break that editors add.
