@@ -66,6 +66,8 @@ def test_a_value_has_its_bytes_and_versions(kind, unique, tmp_path):
     assert versions[1:] == [newest]
     assert lockstep(kind, "get", name, "--at", versions[0]) == first
     assert lockstep(kind, "diff", name).decode().splitlines()[3:] == [' "port": 1.10', '-"user": "änn"', '+"user": "bob"']
+    expected = {"name": name, "from": versions[0], "to": newest, "diff": lockstep(kind, "diff", name).decode()}
+    assert json.loads(lockstep(kind, "diff", name, "-o", "json")) == expected
     listed = json.loads(lockstep(kind, "list", f"/{unique}/", "-o", "json"))
     assert [(entry["name"], entry["description"]) for entry in listed] == [(name, "first")]
     assert "--yes" in failure(kind, "delete", name)

@@ -53,7 +53,7 @@ pub enum Values<P: Args> {
         /// The newer version. The default is the current one.
         to: Option<String>,
         #[command(flatten)]
-        caller: Caller,
+        shown: Shown,
     },
     /// Opens the value in VISUAL or EDITOR, and stores it if it has changed. The file is in memory.
     Edit {

@@ -37,7 +37,9 @@ pub async fn run<P: clap::Args>(kind: Kind, command: Values<P>, parameter: fn(P)
             let rows = store(&shown.caller)?.history(&name).await.context(name)?;
             Ok(output::print_list(shown.output, ["VERSION", "CREATED", "LABELS"], rows)?)
         }
-        Values::Diff { name, from, to, caller } => diff::run(&store(&caller)?, &name, from, to).await.context(name),
+        Values::Diff { name, from, to, shown } => {
+            diff::run(&store(&shown.caller)?, &name, from, to, shown.output).await.context(name)
+        }
         Values::Edit { name, caller } => edit::run(&store(&caller)?, &name).await.context(name),
         Values::Delete { name, yes, caller } => {
             ensure!(
