@@ -116,11 +116,12 @@ def test_everything_is_copied_once(source, stored, unique):
     names, name = stored
     only = ["--path", f"/{unique}", "--secrets", unique]
     shown, told = source.copy("--dry-run", *only, code=3)
-    assert shown.splitlines() == [f"parameter /{unique}/hosts: version, tag", f"parameter /{unique}/password: 3 versions, 2 labels",
-                                  f"secret {unique}/db: secret, tag, policy, 3 versions"]
+    assert shown.splitlines() == [f"would copy parameter /{unique}/hosts (1 version, 1 tag)",
+                                  f"would copy parameter /{unique}/password (3 versions, 2 labels)",
+                                  f"would copy secret {unique}/db (1 secret, 1 tag, 1 policy, 3 versions)"]
     assert told == "3 compared, 3 differ, 0 failed\n"
     assert value(names[0]) is None
-    assert source.copy(*only) == (shown, "3 compared, 3 copied, 0 failed\n")
+    assert source.copy(*only) == (shown.replace("would copy", "copied"), "3 compared, 3 copied, 0 failed\n")
     for each in names:
         assert parameter(ours("ssm"), each) == parameter(source.client("ssm"), each)
     assert secret(ours("secretsmanager"), name) == secret(source.client("secretsmanager"), name)
@@ -133,11 +134,12 @@ def test_an_import_goes_on_where_it_ended(source, stored, unique):
     # As if the first import had been killed after one version.
     ours("ssm").put_parameter(Name=names[0], Type="SecureString", Value="p0", Description="0")
     shown, _ = source.copy(*only)
-    assert f"parameter {names[0]}: 2 versions, 2 labels" in shown
+    assert f"copied parameter {names[0]} (2 versions, 2 labels)" in shown
     source.client("ssm").put_parameter(Name=names[0], Type="SecureString", Value="p3", Overwrite=True)
     source.client("ssm").label_parameter_version(Name=names[0], ParameterVersion=4, Labels=["prod"])
     source.client("secretsmanager").put_secret_value(SecretId=name, SecretString="s2")
-    assert source.copy(*only)[0].splitlines() == [f"parameter {names[0]}: version, label", f"secret {name}: version"]
+    assert source.copy(*only)[0].splitlines() == [f"copied parameter {names[0]} (1 version, 1 label)",
+                                                  f"copied secret {name} (1 version)"]
     assert parameter(ours("ssm"), names[0]) == parameter(source.client("ssm"), names[0])
     assert secret(ours("secretsmanager"), name) == secret(source.client("secretsmanager"), name)
 

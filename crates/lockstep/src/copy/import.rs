@@ -38,7 +38,8 @@ pub fn run(arguments: &Import) -> Result<ExitCode> {
                     Ok(Some(steps)) if steps.is_empty() => {}
                     Ok(Some(steps)) => {
                         different += 1;
-                        line.suspend(|| print(&format!("{named}: {}", summary(&steps))))?;
+                        let action = if arguments.dry_run { "would copy" } else { "copied" };
+                        line.suspend(|| print(&format!("{action} {named} ({})", summary(&steps))))?;
                     }
                     Ok(None) => {
                         failed += 1;

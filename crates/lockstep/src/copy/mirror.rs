@@ -102,7 +102,7 @@ impl Mirrored<'_> {
             Ok(steps) => {
                 let steps = steps.unwrap_or_default();
                 if !steps.is_empty() {
-                    note(&format!("{named}: {}", summary(&steps)));
+                    note(&format!("copied {named} ({})", summary(&steps)));
                 }
                 self.seen.insert(key, entry.clone());
                 true

@@ -38,7 +38,7 @@ pub fn summary(steps: &[Step]) -> String {
         }
     }
     let shown = |(missing, count): &(&str, usize)| match count {
-        1 => (*missing).to_owned(),
+        1 => format!("1 {missing}"),
         count => format!("{count} {missing}s"),
     };
     counted.iter().map(shown).collect::<Vec<_>>().join(", ")
@@ -71,7 +71,7 @@ mod tests {
             summary(&missing.iter().map(step).collect::<Vec<_>>())
         };
         assert_eq!(steps(&[]), "");
-        assert_eq!(steps(&["version", "version", "label"]), "2 versions, label");
+        assert_eq!(steps(&["version", "version", "label"]), "2 versions, 1 label");
     }
 
     #[test]

@@ -10,9 +10,11 @@ use anyhow::{Context as _, Result, bail};
 use node::admin::AdminClient;
 use node::v1::restore_resources_request::Resource;
 use node::v1::{
-    Backup, ListBackupsRequest, ListBackupsResponse, RestoreBackupRequest, RestoreResourcesRequest, RunBackupRequest,
+    Backup, ListBackupsRequest, ListBackupsResponse, RestoreBackupRequest, RestoreResourcesRequest, RestoredResource,
+    RunBackupRequest,
 };
 use serde_json::{Value, json};
+use std::collections::BTreeMap;
 
 /// Runs a task with a node.
 pub(super) async fn run(node: &mut AdminClient, task: &BackupTask) -> Result<Answer> {
@@ -77,11 +79,24 @@ pub(super) async fn restore(
         &["KIND", "NAME", "OUTCOME"],
         resources.clone().map(|one| [one.kind.clone(), one.name.clone(), one.outcome.clone()]),
     );
-    let one = |one: &node::v1::RestoredResource| json!({ "kind": one.kind, "name": one.name, "outcome": one.outcome });
+    let one = |one: &RestoredResource| json!({ "kind": one.kind, "name": one.name, "outcome": one.outcome });
     let document = json!({ "saved_at": time(done.saved_at), "resources": resources.map(one).collect::<Vec<_>>() });
-    let answer = Answer::value(document, text, format!("From the backup of {}.", time(done.saved_at)));
+    let explanation = format!("From the backup of {}: {}.", time(done.saved_at), totals(&done.resources));
+    let answer = Answer::value(document, text, explanation);
     let has_failure = done.resources.iter().any(|one| one.failed);
     Ok(if has_failure { answer.with_finding() } else { answer })
+}
+
+/// Counts the resources by outcome. The outcome of a failure is its cause, so all failures count as one outcome.
+fn totals(resources: &[RestoredResource]) -> String {
+    if resources.is_empty() {
+        return "no resources".to_owned();
+    }
+    let mut counts: BTreeMap<&str, usize> = BTreeMap::new();
+    for resource in resources {
+        *counts.entry(if resource.failed { "failed" } else { resource.outcome.as_str() }).or_default() += 1;
+    }
+    counts.iter().map(|(outcome, count)| format!("{count} {outcome}")).collect::<Vec<_>>().join("; ")
 }
 
 fn described(backup: &Backup) -> Value {
@@ -107,4 +122,23 @@ pub(super) fn time(millis: u64) -> String {
         .and_then(|millis| jiff::Timestamp::from_millisecond(millis).ok())
         .unwrap_or_default()
         .to_string()
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+
+    #[test]
+    fn a_restore_counts_its_outcomes() {
+        let resources =
+            [("restored", false), ("no key", true), ("unchanged", false), ("restored", false), ("denied", true)].map(
+                |(outcome, failed)| RestoredResource {
+                    outcome: outcome.to_owned(),
+                    failed,
+                    ..RestoredResource::default()
+                },
+            );
+        assert_eq!(totals(&resources), "2 failed; 2 restored; 1 unchanged");
+        assert_eq!(totals(&[]), "no resources");
+    }
 }
