@@ -22,7 +22,7 @@ pub use values::*;
 
 use clap::{Parser, Subcommand};
 
-/// A key service with the APIs of AWS KMS, Parameter Store and Secrets Manager, replicated over three zones.
+/// A key service with the APIs of AWS KMS, Parameter Store, Secrets Manager and Certificate Manager, replicated over three zones.
 #[derive(Parser)]
 #[command(name = "lockstep", version, propagate_version = true)]
 pub struct Cli {
@@ -41,7 +41,8 @@ pub enum Command {
     /// Creates keys of KMS, and encrypts and signs files with them.
     #[command(subcommand)]
     Key(Key),
-    /// Starts a development cluster on this machine, with one process per zone and one endpoint.
+    /// Starts a development cluster on this machine, with one process per zone and one endpoint. For tests in Python, the wheel
+    /// lockstep-kms has a pytest plugin: its fixture `lockstep` starts a cluster.
     Dev(Dev),
     /// Runs one node.
     Server(Server),

@@ -36,6 +36,7 @@ mod values;
 use anyhow::Context as _;
 use clap::FromArgMatches as _;
 use cli::{Certificate, Cli, Command, SecretCommand};
+use client::ConfigError;
 use std::process::ExitCode;
 use values::Kind;
 
@@ -88,9 +89,20 @@ pub fn main() -> ExitCode {
         Command::Man { directory } => manual(&directory),
     };
     outcome.unwrap_or_else(|cause| {
-        output::complain(&format!("{cause:#}"));
+        output::complain(&describe(&cause));
         ExitCode::FAILURE
     })
+}
+
+/// The message for an error that ends the program. The client library does not know which options the program has.
+fn describe(error: &anyhow::Error) -> String {
+    if error.chain().any(|cause| matches!(cause.downcast_ref::<ConfigError>(), Some(ConfigError::InClear(_)))) {
+        return format!(
+            "{error:#}\nNo option allows http beyond loopback. For a cluster of `dev --listen`, forward its port with \
+             `docker run -p` or `ssh -L`, and use http://localhost:PORT."
+        );
+    }
+    format!("{error:#}")
 }
 
 fn run(command: impl Future<Output = anyhow::Result<()>>) -> anyhow::Result<ExitCode> {
@@ -108,4 +120,16 @@ fn completions(shell: clap_complete::Shell) -> anyhow::Result<ExitCode> {
 fn manual(directory: &std::path::Path) -> anyhow::Result<ExitCode> {
     clap_mangen::generate_to(cli::command(), directory).with_context(|| directory.display().to_string())?;
     Ok(ExitCode::SUCCESS)
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+
+    #[test]
+    fn http_beyond_loopback_names_the_way_round() {
+        let rejected = anyhow::Error::new(ConfigError::InClear("URL".to_owned())).context("db");
+        assert!(describe(&rejected).contains("use http://localhost:PORT"));
+        assert_eq!(describe(&anyhow::Error::new(ConfigError::NoEndpoint)), "no endpoint was given");
+    }
 }

@@ -19,6 +19,7 @@ pub struct Dev {
     #[arg(long, default_value_t = 4566)]
     pub port: u16,
     /// Also accepts clients at this address, such as 0.0.0.0 in a container. Whoever reaches it is the root user of every account.
+    /// Lockstep's own commands use http only on loopback, and no option changes that: forward the port to localhost for them.
     #[arg(long, value_name = "ADDRESS")]
     pub listen: Option<IpAddr>,
     /// The account of callers whose access key is not an account number. The default for a new cluster is 000000000000.
