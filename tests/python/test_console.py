@@ -337,6 +337,9 @@ def examples(unique):
     key = kms.create_key(Description="An example")["KeyMetadata"]["KeyId"]
     secrets.create_secret(Name=f"example-{unique}", SecretString="one")
     secrets.put_secret_value(SecretId=f"example-{unique}", SecretString="two")
+    # axe-core checks a link only if the text around it is longer, so these folders have a short name.
+    secrets.create_secret(Name=f"example-{unique}/a/b")
+    ssm.put_parameter(Name=f"/example/a/{unique}", Value="one", Type="String")
     for value in ("one\ntwo", "one\nthree"):
         ssm.put_parameter(Name=f"/example/{unique}", Value=value, Type="String", Overwrite=True)
     iam.create_user(UserName=f"example-{unique}")
@@ -346,7 +349,7 @@ def examples(unique):
     acm.get_waiter("certificate_validated").wait(CertificateArn=certificate, WaiterConfig={"Delay": 1, "MaxAttempts": SECONDS_MAX})
     return [
         "keys", "keys/~aws", "keys/~new", f"keys/{key}", f"keys/{key}/policy", f"keys/{key}/grants",
-        "secrets", "secrets/~new", f"secrets/example-{unique}", f"secrets/example-{unique}/policy",
+        "secrets", "secrets/~new", f"secrets/example-{unique}", f"secrets/example-{unique}/policy", f"secrets?path=example-{unique}%2F",
         "parameters", "parameters?path=%2Fexample%2F", "parameters/~new", "parameters/~import", f"parameters/%2Fexample%2F{unique}",
         "certificates", "certificates/~new", f"certificates/{certificate.rsplit('/', 1)[1]}",
         "certificates/authorities", "certificates/authorities/~new",
