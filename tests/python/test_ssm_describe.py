@@ -63,6 +63,9 @@ def test_the_key_is_told_as_it_was_given(wire, unique, world):
     ([{"Key": "tag:env", "Values": ["test", "live"]}], ["list", "plain"]),
     ([{"Key": "tag:env", "Option": "Equals", "Values": ["test"]}], ["plain"]),
     ([{"Key": "tag:team", "Values": ["a"]}, {"Key": "tag:env", "Values": ["live"]}], []),
+    ([{"Key": "tag:*", "Values": ["live"]}], ["list"]),
+    ([{"Key": "tag:*", "Option": "BeginsWith", "Values": ["te"]}], ["plain"]),
+    ([{"Key": "tag:*", "Values": ["env"]}, {"Key": "tag:team", "Values": ["a"]}], ["plain"]),
 ])
 def test_filters(world, filters, expected):
     assert world.found(*filters) == expected

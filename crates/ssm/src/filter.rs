@@ -45,6 +45,8 @@ enum By {
     DataType,
     Label,
     Tag(String),
+    /// `tag:*`: the key or the value of any tag. AWS has no such filter, and no valid tag key is `*`.
+    AnyTag,
 }
 
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]
@@ -82,7 +84,7 @@ impl Filters {
             let key = filter.key.clone().unwrap_or_default();
             let by = By::parse(&key).filter(&allowed);
             let by = by.ok_or_else(|| SsmError::InvalidFilterKey { key: key.clone(), valid: keys })?;
-            if filter.values.is_empty() && !matches!(by, By::Tag(_)) {
+            if filter.values.is_empty() && !matches!(by, By::Tag(_) | By::AnyTag) {
                 return Err(SsmError::InvalidFilterValue { key });
             }
             if !seen.insert(key.clone()) {
@@ -116,7 +118,7 @@ impl Filters {
     }
 
     /// The spans that can contain matching parameters, in order. They follow from a filter by name, else by path, else
-    /// by tag; without one they cover all parameters.
+    /// by tag; without one they cover all parameters. `tag:*` does not use the index, which has a parameter once per tag.
     pub(crate) fn spans(&self, account: &AccountId) -> Vec<Span> {
         let narrow = |by: By| self.list.iter().find(|filter| filter.by == by && filter.how != How::Contains);
         let tag = || self.list.iter().find(|filter| matches!(filter.by, By::Tag(_)));
@@ -158,6 +160,7 @@ impl By {
             "Tier" => Self::Tier,
             "DataType" => Self::DataType,
             "Label" => Self::Label,
+            "tag:*" => Self::AnyTag,
             other => Self::Tag(other.strip_prefix("tag:").filter(|key| !key.is_empty())?.to_owned()),
         })
     }
@@ -219,6 +222,8 @@ impl Filter {
                 let own = parameter.tags.iter().find(|tag| tag.key == *key);
                 own.is_some_and(|tag| self.values.is_empty() || self.holds(&tag.value))
             }
+            By::AnyTag if self.values.is_empty() => !parameter.tags.is_empty(),
+            By::AnyTag => parameter.tags.iter().any(|tag| self.holds(&tag.key) || self.holds(&tag.value)),
         }
     }
 

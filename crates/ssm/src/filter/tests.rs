@@ -77,6 +77,12 @@ fn parameters_are_described_by_everything_they_have() {
         ("tag:team", Some("BeginsWith"), &["co"], true),
         ("tag:team", None, &["co"], false),
         ("tag:other", None, &[], false),
+        ("tag:*", None, &[], true),
+        ("tag:*", None, &["other", "core"], true),
+        ("tag:*", None, &["team"], true),
+        ("tag:*", None, &["co"], false),
+        ("tag:*", Some("BeginsWith"), &["co"], true),
+        ("tag:*", Some("BeginsWith"), &["ore"], false),
     ] {
         describe(key, option, values, &taken.to_string());
     }

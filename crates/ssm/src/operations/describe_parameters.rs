@@ -199,6 +199,8 @@ mod tests {
             (filtered("Type", None, &["SecureString"]), "/app/secret"),
             (filtered("KeyId", None, &["alias/aws/ssm"]), "/app/secret"),
             (filtered("tag:team", None, &["core"]), "/app/secret"),
+            (filtered("tag:*", None, &["team", "core"]), "/app/secret"),
+            (filtered("tag:*", None, &[]), "/app/secret"),
             (filtered("DataType", None, &["text"]), everything),
             (DescribeParametersRequest { shared: Some(true), ..DescribeParametersRequest::default() }, ""),
         ] {
