@@ -215,6 +215,22 @@ def test_parameters_behind_a_large_folder_are_listed_and_found(user, unique):
     assert user.search("team=pay") == [f"/{unique}/prod/url"]
 
 
+@pytest.mark.parametrize(("text", "expected"), [
+    ("payments", ["dev/url", "payments", "prod/url"]),
+    ("stage", ["prod/url"]),
+    ("/prod/ Pay", ["prod/url"]),
+    ("live payments gateway", ["prod/url"]),
+    ("team=payments live", ["prod/url"]),
+    ("payments nothing", []),
+])
+def test_each_word_finds_parameters_by_name_description_or_tag(user, unique, text, expected):
+    for name, tags in {"prod/url": {"team": "payments", "stage": "Live"}, "dev/url": {"team": "payments"}, "payments": {}}.items():
+        tagged = [{"Key": key, "Value": value} for key, value in tags.items()]
+        ssm.put_parameter(Name=f"/{unique}/{name}", Value="x", Type="String", Description="The gateway", Tags=tagged)
+    user.open(f"parameters?path=/{unique}/")
+    assert user.search(text) == [f"/{unique}/{name}" for name in expected]
+
+
 @pytest.mark.parametrize("kind", ["secrets", "parameters"])
 def test_readers_are_listed_without_the_calls_of_the_console(user, unique, kind):
     iam.create_user(UserName=unique)

@@ -10,6 +10,10 @@ import { empty, h, head, link, time, to, wide } from './ui.js';
 const ALPHABET = [...'-./0123456789ABCDEFGHIJKLMNOPQRSTUVWXYZ_abcdefghijklmnopqrstuvwxyz'];
 /** AWS's limit for the values of a filter. */
 const VALUES_MAX = 50;
+/** Words of a search that are looked up in tags. Each has its own requests. */
+const TAG_WORDS_MAX = 5;
+/** AWS's limit for the value of a tag. */
+const TAG_CHARS_MAX = 256;
 
 /** @typedef {import('./name_list.js').Entry} Entry */
 /** @typedef {import('./name_list.js').Reader} Reader */
@@ -39,7 +43,7 @@ export async function list(path) {
     const about = 'A parameter is a setting that applications read by its name. Slashes in names make folders: /shop/web/url. You can also import a .env, JSON or YAML file.';
     return [top([]), wide(empty(isTop ? 'Create your first parameter' : 'This folder is empty', about, h('div', { class: 'row' }, create, bulk)))];
   }
-  const hint = `Names, descriptions, and tags as key=value${isTop ? '' : ', in this folder'}`;
+  const hint = `Names, descriptions and tags${isTop ? '' : ' in this folder'}`;
   return [top([bulk, create]), wide(nameList(LAYOUT, { path, first, hint, matches, search: (terms) => search(path, terms) }))];
 }
 
@@ -88,21 +92,49 @@ const matches = ({ path, Description }, terms) => !terms.some(isTag) && contains
 
 /**
  * The server filters by name and tag, 1,000 parameters at a time, but not by description. So the matches of the longest word by
- * name come first, and then all parameters are read.
+ * name come first, and then all parameters are read. Meanwhile each word is looked up in the tags.
  * @type {(path: string, terms: string[]) => Reader}
  */
 function search(path, terms) {
-  const words = terms.filter((term) => !isTag(term));
+  const words = [...new Set(terms.filter((term) => !isTag(term)))].sort((a, b) => b.length - a.length);
   const tags = terms.filter(isTag).map((term) => {
     const [key, value] = term.split(/=(.*)/);
     return { Key: `tag:${key}`, ...(value && { Option: 'BeginsWith', Values: [value] }) };
   });
   const filters = [...byPath(path), ...tags];
-  /** @type {(filters: object[], then?: Reader, from?: string) => Reader} */
-  const scan = (filters, then, from) => async () => {
-    const { entries, token } = await request(filters, from, Boolean(from));
-    return { entries: entries.filter((one) => matches(one, words)), next: token ? scan(filters, then, token) : then };
+  /** @type {Map<string, Set<string>>} The parameters that are known to have each word in a tag. */
+  const tagged = new Map(words.map((word) => [word, new Set()]));
+  /** @param {Entry} one */
+  const isMatch = (one) => matches(one, words.filter((word) => !tagged.get(word)?.has(one.path)));
+  /** @type {(filters: object[], options?: { after?: Reader, found?: Set<string> }, from?: string) => Reader} */
+  const scan = (filters, { after, found } = {}, from) => async () => {
+    const { entries, token } = await request(filters, from, Boolean(from || found));
+    for (const one of entries) found?.add(one.path);
+    return { entries: entries.filter(isMatch), next: token ? scan(filters, { after, found }, token) : after };
   };
-  const [longest] = words.filter((word) => /^[\w./-]{1,1024}$/.test(word)).sort((a, b) => b.length - a.length);
-  return longest ? scan([...filters, { Key: 'Name', Option: 'Contains', Values: [longest] }], scan(filters)) : scan(filters);
+  const longest = words.find((word) => /^[\w./-]{1,1024}$/.test(word));
+  const all = scan(filters);
+  const byText = longest ? scan([...filters, { Key: 'Name', Option: 'Contains', Values: [longest] }], { after: all }) : all;
+  const tagWords = words.filter((word) => word.length <= TAG_CHARS_MAX).slice(0, TAG_WORDS_MAX);
+  return together([byText, ...tagWords.map((word) => scan([...filters, byAnyTag(word)], { found: tagged.get(word) }))]);
 }
+
+/**
+ * The filter is case-sensitive, so it gets the usual spellings.
+ * @param {string} word
+ */
+function byAnyTag(word) {
+  const lower = word.toLowerCase();
+  const spellings = [word, lower, word.toUpperCase(), lower.replace(/^./u, (first) => first.toUpperCase())];
+  return { Key: 'tag:*', Option: 'BeginsWith', Values: [...new Set(spellings)] };
+}
+
+/**
+ * Reads a page of each reader at once, so that a long scan does not delay the matches of the others.
+ * @type {(readers: Reader[]) => Reader}
+ */
+const together = (readers) => async () => {
+  const pages = await Promise.all(readers.map((read) => read()));
+  const rest = pages.flatMap(({ next }) => next ?? []);
+  return { entries: pages.flatMap(({ entries }) => entries), next: rest.length ? together(rest) : undefined };
+};
