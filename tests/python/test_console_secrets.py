@@ -272,6 +272,7 @@ def test_a_database_login_is_stored_with_its_rotation_and_a_failure_is_shown(use
     login = {"host": "127.0.0.1", "port": closed_port, "username": "app", "password": "first"}
     for field, text in (typed | login).items():
         user.fill(field, str(text))
+    assert user.one("[name=password]").get_attribute("type") == "password"
     user.check("database")
     user.press("Store", "form")
     user.sees("The rotation is failing")

@@ -37,7 +37,9 @@ export function databaseFields() {
     h('div', { class: 'columns' },
       engine, database, servers,
       field('Host', 'host', { required: true, pattern: '\\S+', placeholder: 'db.internal' }), port,
-      field('User name', 'username', { required: true }), field('Current password', 'password', { required: true, lines: true, rows: 1, class: 'short' })),
+      field('User name', 'username', { required: true }),
+      // With another `autocomplete`, a browser fills in the secret access key that it saved at the sign-in.
+      field('Current password', 'password', { type: 'password', required: true, autocomplete: 'new-password' })),
     check('Connect with TLS', 'ssl', { checked: true }),
     rotates,
     rotation);
