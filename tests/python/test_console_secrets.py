@@ -285,7 +285,16 @@ def test_a_database_login_is_stored_with_its_rotation_and_a_failure_is_shown(use
     user.check("failing")
     user.open(f"secrets?path={unique}/")
     assert reason in user.one("tbody").text and "Failing" in user.one("tbody").text
+    assert user.one(".warning").rect["width"] > 300, "the reason has the width of the phone"
     user.check("failing-list")
+
+
+def test_a_scheduled_deletion_is_shown_below_the_name(user, unique):
+    secrets.create_secret(Name=f"{unique}/old")
+    secrets.delete_secret(SecretId=f"{unique}/old")
+    user.open(f"secrets?path={unique}/")
+    assert [cell.text for cell in user.all("tbody td")[:2]] == ["old\nScheduled for deletion", "Off"]
+    user.check("deleted")
 
 
 def test_a_database_login_from_the_form_is_rotated_in_postgresql(user, unique, postgres):

@@ -23,11 +23,12 @@ const LAYOUT = {
   folderHref,
   below(secret) {
     const about = [secret.Description, ...tagsOf(secret).map(({ Key, Value }) => (Value ? `${Key}: ${Value}` : Key))].filter(Boolean).join(' · ');
-    return [about && h('div', { class: 'small muted clip' }, about), failureOf(secret) && h('div', { class: 'small danger' }, failureOf(secret))];
+    const warning = secret.DeletedDate ? 'Scheduled for deletion' : failureOf(secret);
+    return [about && h('div', { class: 'small muted clip' }, about), warning && h('div', { class: 'small danger warning' }, warning)];
   },
   cells: (secret) => [rotationState(secret), time(secret.LastChangedDate), lastRetrieved(secret)],
   summary(secrets) {
-    const failing = secrets.filter(failureOf).length;
+    const failing = secrets.filter((secret) => !secret.DeletedDate && failureOf(secret)).length;
     return failing > 0 && state('bad', `${failing} failing`);
   },
 };

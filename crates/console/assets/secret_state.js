@@ -44,8 +44,7 @@ export function scheduleOf({ RotationRules: { AutomaticallyAfterDays: days, Sche
  * @param {string} [healthy] The text for a rotation that works.
  */
 export function rotationState(secret, healthy = scheduleOf(secret).replace(/^cron.*/, 'Scheduled')) {
-  if (secret.DeletedDate) return state('bad', 'Scheduled for deletion');
-  if (!secret.RotationEnabled) return state('', 'Off');
+  if (secret.DeletedDate || !secret.RotationEnabled) return state('', 'Off');
   if (failureOf(secret)) return state('bad', 'Failing');
   if (Object.values(secret.VersionIdsToStages ?? secret.SecretVersionsToStages ?? {}).some(isPending)) return state('warn', 'In progress');
   return secret.NextRotationDate < now() / 1000 ? state('warn', 'Overdue') : state('good', healthy);
