@@ -150,7 +150,9 @@ def test_a_rejected_import_names_the_file_and_the_cause(page, files, tmp_path):
         (files["first.pem"][:-40], files["first.key"], "certificate.txt has a BEGIN line without its END line"),
         (files["first.key"], files["first.pem"], "certificate.txt has no certificate, but a section PRIVATE KEY"),
         (files["first.pem"], files["encrypted.key"], "key.txt is encrypted"),
-        (files["first.pem"], files["second.key"], "The private key does not match"),
+        (files["first.pem"], files["second.key"], "The private key in key.txt does not belong to the certificate in certificate.txt."),
+        (files["first.pem"], re.sub(rb"\n.*\n", b"\n", files["first.key"], count=1), "key.txt was rejected. The private key"),
+        (files["first.pem"] + files["second.pem"], files["first.key"], "certificate.txt was rejected."),
         (files["ca.pem"] + files["first.pem"], files["first.key"], "does not belong to the first certificate in certificate.txt"),
     ]:
         page.open("certificates/~import")

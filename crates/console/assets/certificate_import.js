@@ -21,9 +21,8 @@ export function importPage(replaced) {
   const work = async (/** @type {Record<string, any>} */ values) => {
     const [certificate, key, chain] = await Promise.all([read(values, 'certificate'), read(values, 'key'), read(values, 'chain')]);
     const request = { CertificateArn: replaced?.CertificateArn, ...members(certificate, key, chain) };
-    const { CertificateArn } = await callWithFiles('Import', request).catch((/** @type {Error} */ error) => {
-      if (textsOf(certificate, 'CERTIFICATE').length < 2 || !error.message.includes('does not match the public key')) throw error;
-      throw new InputError(`The private key does not belong to the first certificate in ${certificate.source}. Put your own certificate first, then its issuers.`);
+    const { CertificateArn } = await callWithFiles('Import', request).catch((error) => {
+      throw error.code === 'ValidationException' ? new InputError(rejection(error.message, certificate, key, chain)) : error;
     });
     notice('The certificate is imported.');
     await go(to('certificates', CertificateArn.split('/').pop()));
@@ -100,6 +99,22 @@ function members(certificate, key, chain) {
   if (/BEGIN ENCRYPTED|Proc-Type: 4,ENCRYPTED/.test(privateKey)) throw new InputError(`${keyPart.source} is encrypted. Decrypt it first: openssl pkey -in FILE`);
   const others = (chain.isGiven ? required(chain, 'CERTIFICATE') : issuers).filter((text) => text !== own);
   return { Certificate: toBase64(own), PrivateKey: toBase64(privateKey), CertificateChain: others.length ? toBase64(others.join('')) : undefined };
+}
+
+/**
+ * Adds the file to ACM's message, which names only a member of the request.
+ * @type {(message: string, certificate: Part, key: Part, chain: Part) => string}
+ */
+function rejection(message, certificate, key, chain) {
+  const [keySource, chainSource] = [key, chain].map((one) => (one.isGiven ? one : certificate).source);
+  if (message.includes('does not match the public key')) {
+    const [ofKey, ofCertificate] = [keySource, certificate.source].map((source) => source.replace(/^The pasted/, 'the pasted'));
+    const start = `The private key in ${ofKey} does not belong to`;
+    if (textsOf(certificate, 'CERTIFICATE').length < 2) return `${start} the certificate in ${ofCertificate}.`;
+    return `${start} the first certificate in ${ofCertificate}. Put your own certificate first, then its issuers.`;
+  }
+  const source = /chain/i.test(message) ? chainSource : /private ?key/i.test(message) ? keySource : certificate.source;
+  return `${source} was rejected. ${message}`;
 }
 
 /** @type {(part: Part, label: string) => string[]} */
