@@ -41,6 +41,16 @@ window.fetch = async (url, options) => {
   return Response.json({ ...cluster, Nodes: [...nodes, ...cluster.Nodes] });
 };
 """
+#: Keeps a certificate pending for the page. The cluster issues it too soon for a test.
+PENDING_CERTIFICATE = """
+const [arn, send] = [arguments[0], window.fetch];
+window.fetch = async (...request) => {
+  const response = await send(...request);
+  const { Certificate } = await response.clone().json().catch(() => ({}));
+  if (Certificate?.CertificateArn !== arn) return response;
+  return Response.json({ Certificate: { ...Certificate, Status: 'PENDING_VALIDATION' } });
+};
+"""
 #: Levels of axe-core that fail a test.
 SERIOUS = {"moderate", "serious", "critical"}
 
@@ -289,6 +299,15 @@ def test_replicas_are_not_counted_as_voters(browser):
     assert browser.run(texts, ".zone .tag")[3:] == ["Read replica", "Standby", "Standby", "Standby"]
     assert len(browser.all(".voters i")) == 3
     assert all(words in browser.run(texts, ".zone")[3] for words in ("node-11", "12 entries behind"))
+
+
+@pytest.mark.parametrize("method", ["EMAIL", "DNS"])
+def test_a_development_cluster_asks_for_no_validation(browser, unique, method):
+    arn = make_client("acm").request_certificate(DomainName=f"{unique}.example.com", ValidationMethod=method)["CertificateArn"]
+    browser.run(PENDING_CERTIFICATE, arn)
+    browser.open(f"certificates/{arn.rsplit('/', 1)[1]}")
+    browser.sees("issues the certificate within seconds")
+    assert not re.search("approve|Resend|Create these records", browser.one("main").text)
 
 
 def test_the_leader_is_killed_while_the_page_is_open(browser):

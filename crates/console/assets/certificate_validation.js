@@ -1,7 +1,7 @@
 // The validation of a public certificate's domains, by DNS or by e-mail.
 
 import { call } from './aws.js';
-import { refresh, refreshLater } from './app.js';
+import { cluster, refresh, refreshLater } from './app.js';
 import { ask, button, copyable, field, h, InputError, notice, section, state, table } from './ui.js';
 
 /**
@@ -17,6 +17,8 @@ import { ask, button, copyable, field, h, InputError, notice, section, state, ta
 const STATES = { SUCCESS: ['good', 'Approved'], PENDING_VALIDATION: ['warn', 'Waiting for approval'], FAILED: ['bad', 'Failed'] };
 
 const POLL_MS = 2000;
+/** The issuer of a development cluster that has no other one configured. It validates no domains. */
+const DEVELOPMENT_ISSUER = 'Lockstep Development';
 
 /** @param {string} name */
 const withoutWildcard = (name) => name.toLowerCase().replace(/^\*\./, '');
@@ -54,10 +56,14 @@ export async function refreshOnChange({ CertificateArn, Status, DomainValidation
  * @param {Record<string, any>} certificate
  * @param {string} [why] Why the caller cannot resend e-mails.
  */
-export function validationSection({ CertificateArn, Status, DomainValidationOptions, RenewalSummary }, why) {
+export function validationSection({ CertificateArn, Status, Issuer, DomainValidationOptions, RenewalSummary }, why) {
   const ofRenewal = RenewalSummary?.RenewalStatus === 'PENDING_VALIDATION' ? RenewalSummary.DomainValidationOptions : [];
   /** @type {Validation[]} */
   const validations = (Status === 'PENDING_VALIDATION' ? DomainValidationOptions : ofRenewal) ?? [];
+  if (cluster.development && Issuer === DEVELOPMENT_ISSUER) {
+    const about = 'This development cluster issues the certificate within seconds. It sends no e-mail and needs no DNS record.';
+    return validations.length > 0 && section('Validation', undefined, h('p', {}, about));
+  }
   const records = validations.flatMap(({ ResourceRecord: record }) => (record ? [[copyable(record.Name, 'the name'), record.Type, copyable(record.Value, 'the value')]] : []));
   if (records.length) return section('DNS validation', 'Create these records in DNS. The certificate is issued when they are found.', table('DNS records', ['Name', ['Type', 'tight'], 'Value'], records));
   const mailed = validations.filter((one) => one.ValidationEmails?.length).map((one) => mailedDomain(CertificateArn, one, why));
