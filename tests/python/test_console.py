@@ -388,7 +388,9 @@ def test_every_page_is_accessible_small_and_keeps_nothing(unique, dark, width):
         for page in pages:
             browser.open(page)
             assert not browser.all("main > .stack > .problem"), f"{page}: {browser.one('main').text}"
-            found = browser.driver.execute_async_script("axe.run().then(arguments[0])")["violations"]
+            results = browser.driver.execute_async_script("axe.run().then(arguments[0])")
+            # For most links in a list, axe-core cannot determine the contrast. An underlined link passes without it.
+            found = results["violations"] + [one for one in results["incomplete"] if one["id"] == "link-in-text-block"]
             serious = [(one["id"], [node["html"][:200] for node in one["nodes"]]) for one in found if one["impact"] in SERIOUS]
             assert not serious, f"{page}: {serious}"
             overflow = browser.run("return document.documentElement.scrollWidth - innerWidth")
