@@ -5,7 +5,11 @@
 //!
 //! Callers that were answered together tend to call again together. So the next round waits for as many callers as the last one
 //! had, at most for as long as the last one took. A caller that is always alone never waits.
+//!
+//! On a busy node, the requests of further callers have arrived already. So the first caller of a round holds it back while its own thread
+//! finds more of them.
 
+use crate::limits::ROUND_WAIT_MAX;
 use futures::future::BoxFuture;
 use std::sync::{Arc, Mutex, MutexGuard, PoisonError};
 use tokio::runtime::Handle;
@@ -28,6 +32,8 @@ struct State<T> {
     gathering: Vec<oneshot::Sender<T>>,
     /// True while a task sends rounds.
     running: bool,
+    /// The first of them holds the round back at most until then. It may never be polled again.
+    held_until: Option<Instant>,
     /// Number of callers of the last round.
     expected: usize,
     /// When the next round starts at the latest.
@@ -37,8 +43,10 @@ struct State<T> {
 }
 
 impl<T> State<T> {
-    fn is_complete(&self) -> bool {
-        self.gathering.len() >= self.expected || Instant::now() >= self.start_by
+    /// Until when the next round waits; `None` if it is complete.
+    fn waits_until(&self) -> Option<Instant> {
+        let for_callers = (self.gathering.len() < self.expected).then_some(self.start_by);
+        self.held_until.max(for_callers).filter(|until| Instant::now() < *until)
     }
 }
 
@@ -52,8 +60,14 @@ impl<T> Clone for Rounds<T> {
 impl<T: Clone + Send + 'static> Rounds<T> {
     /// Rounds that call `ask` in the current runtime.
     pub(crate) fn new(ask: impl Fn() -> BoxFuture<'static, T> + Send + Sync + 'static) -> Self {
-        let state =
-            State { gathering: Vec::new(), running: false, expected: 0, start_by: Instant::now(), span: Span::none() };
+        let state = State {
+            gathering: Vec::new(),
+            running: false,
+            held_until: None,
+            expected: 0,
+            start_by: Instant::now(),
+            span: Span::none(),
+        };
         let state = Arc::new(Mutex::new(state));
         Self { ask: Arc::new(ask), state, complete: Arc::default(), runtime: Handle::current() }
     }
@@ -61,20 +75,48 @@ impl<T: Clone + Send + 'static> Rounds<T> {
     /// Returns the answer of a round that is sent after this call, or `None` if that round panicked or was dropped.
     pub(crate) async fn join(&self) -> Option<T> {
         let (sender, receiver) = oneshot::channel();
-        let (start, is_complete) = {
+        let held_until = {
             let mut state = self.lock();
             state.gathering.push(sender);
             if telemetry::is_on() && state.span.is_none() {
                 state.span = Span::current();
             }
-            (!std::mem::replace(&mut state.running, true), state.is_complete())
+            if state.gathering.len() == 1 {
+                Some(*state.held_until.insert(Instant::now() + ROUND_WAIT_MAX))
+            } else {
+                self.wake(state);
+                None
+            }
         };
+        if let Some(until) = held_until {
+            let _held = Held(self);
+            self.let_others_join(until).await;
+        }
+        receiver.await.ok()
+    }
+
+    /// Lets the other tasks of this thread run until two turns bring no caller.
+    async fn let_others_join(&self, until: Instant) {
+        let (mut callers, mut quiet) = (1, 0);
+        while quiet < 2 && Instant::now() < until {
+            tokio::task::yield_now().await;
+            let before = std::mem::replace(&mut callers, self.lock().gathering.len());
+            quiet = if callers == before { quiet + 1 } else { 0 };
+        }
+    }
+
+    /// Has the task that sends rounds look at the state.
+    fn wake(&self, mut state: MutexGuard<'_, State<T>>) {
+        if state.gathering.is_empty() {
+            return;
+        }
+        let (start, is_complete) = (!std::mem::replace(&mut state.running, true), state.waits_until().is_none());
+        drop(state);
         if start {
             self.runtime.spawn(self.clone().run());
         } else if is_complete {
             self.complete.notify_one();
         }
-        receiver.await.ok()
     }
 
     /// Sends rounds until no caller waits.
@@ -117,10 +159,8 @@ impl<T: Clone + Send + 'static> Rounds<T> {
         loop {
             let start_by = {
                 let state = self.lock();
-                if state.gathering.is_empty() || state.is_complete() {
-                    return;
-                }
-                state.start_by
+                let Some(until) = state.waits_until().filter(|_| !state.gathering.is_empty()) else { return };
+                until
             };
             // A notification may be left over from a former round.
             let _ = timeout_at(start_by, self.complete.notified()).await;
@@ -129,6 +169,17 @@ impl<T: Clone + Send + 'static> Rounds<T> {
 
     fn lock(&self) -> MutexGuard<'_, State<T>> {
         self.state.lock().unwrap_or_else(PoisonError::into_inner)
+    }
+}
+
+/// Releases a round, also if its first caller gives up.
+struct Held<'a, T: Clone + Send + 'static>(&'a Rounds<T>);
+
+impl<T: Clone + Send + 'static> Drop for Held<'_, T> {
+    fn drop(&mut self) {
+        let mut state = self.0.lock();
+        state.held_until = None;
+        self.0.wake(state);
     }
 }
 
@@ -214,6 +265,15 @@ mod tests {
         setup.answers.add_permits(2);
         assert_eq!(setup.request().await.expect("no panic"), Some(1));
         assert_eq!(setup.request().await.expect("no panic"), Some(2));
+    }
+
+    #[tokio::test]
+    async fn a_first_caller_that_is_not_polled_again_holds_no_other_back() {
+        let setup = Setup::new();
+        setup.answers.add_permits(1);
+        let mut stalled = Box::pin(setup.rounds.join());
+        assert!(futures::FutureExt::now_or_never(&mut stalled).is_none());
+        assert_eq!(tokio::time::timeout(Duration::from_secs(60), setup.rounds.join()).await, Ok(Some(1)));
     }
 
     #[tokio::test]
