@@ -1,9 +1,9 @@
-//! The scenarios detect some of the planted bugs, and pass without them.
+//! The scenarios detect three planted bugs, and pass without them.
 
 use faults::Bug;
 use std::collections::BTreeSet;
+use tests::chaos::Report;
 use tests::chaos::planted::{self, BUGS, QUICK, SIMULATED};
-use tests::chaos::{Report, net};
 
 /// Number of runs in which a bug must be noticed. A slow machine makes few calls in each.
 const RUNS: u64 = 12;
@@ -19,16 +19,6 @@ fn check(bug: &str, invariant: &str) {
     assert!((seed..seed + RUNS).any(is_noticed), "seed {seed}: {bug} never violated {invariant} in {RUNS} runs");
 }
 
-/// Like [`check`], for a scenario that needs namespaces. The test with this name runs again inside them.
-fn check_inside(test: &str, bug: &str, invariant: &str) {
-    if net::is_inside() {
-        check(bug, invariant);
-        net::done();
-    } else {
-        net::inside(&format!("planted::{test}")).expect("the bug is noticed inside");
-    }
-}
-
 #[test]
 fn a_nonce_that_is_used_twice_is_noticed() {
     check(QUICK[0], "I9: ");
@@ -42,21 +32,6 @@ fn a_context_that_is_not_authenticated_is_noticed() {
 #[test]
 fn a_read_without_a_barrier_is_noticed() {
     check(QUICK[2], "I2: ");
-}
-
-#[test]
-fn a_promotion_from_a_short_log_is_noticed() {
-    check_inside("a_promotion_from_a_short_log_is_noticed", "promote-asked-node", "I14: ");
-}
-
-#[test]
-fn a_site_that_ignores_its_successor_is_noticed() {
-    check_inside("a_site_that_ignores_its_successor_is_noticed", "ignore-successor", "I15: ");
-}
-
-#[test]
-fn a_purge_that_waits_for_a_replica_is_noticed() {
-    check_inside("a_purge_that_waits_for_a_replica_is_noticed", "purge-waits-for-replica", "I16: ");
 }
 
 #[test]

@@ -121,7 +121,7 @@ impl<M> Batch<M> {
 
     /// Returns the outcome to propose.
     pub fn outcome(self, sent: Sent) -> Outcome {
-        faults::point("replica.delivery.sent");
+        faults::point("state_machine.delivery.sent");
         let mut outcome = Outcome { position: self.end, dropped: self.dropped, ..Outcome::default() };
         if sent.failure.is_some() && faults::planted(faults::Bug::CountAsDelivered) {
             return outcome;

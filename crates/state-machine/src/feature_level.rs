@@ -38,6 +38,8 @@ pub const SERVICE_GRANTS: u32 = 2;
 pub const AUTHORITY_REPLICAS: u32 = 2;
 /// From this level on, secrets can have replicas in other accounts.
 pub const CROSS_ACCOUNT_REPLICAS: u32 = 2;
+/// From this level on, nodes have sites, and can stay without a vote.
+pub const READ_REPLICAS: u32 = 2;
 /// The highest level that this version knows.
 const NEWEST: u32 = 2;
 

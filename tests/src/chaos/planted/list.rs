@@ -1,7 +1,7 @@
 //! The scenario that detects each planted bug.
 
 use super::{any_load, damage, other_region, pause, power, receiver, revoked, shred, slow_node, stale_snapshot, vote};
-use crate::chaos::scenarios::{Backup, Make, OnNetwork, ReadReplica, ScheduledBackups, SiteEvent, TwoSites};
+use crate::chaos::scenarios::{Backup, Make, ScheduledBackups, SiteEvent, TwoSites};
 use crate::chaos::{Report, RunOptions, faulty, run};
 use anyhow::Result;
 
@@ -32,7 +32,7 @@ pub const BUGS: &[(&str, Make)] = &[
     ("lose-rows", || Box::new(Backup)),
     ("lose-rows", || Box::new(ScheduledBackups)),
     ("one-event-per-millisecond", || Box::new(any_load::Restarts)),
-    ("purge-waits-for-replica", || Box::new(OnNetwork::<ReadReplica>::default())),
+    ("purge-waits-for-replica", || Box::new(slow_node::SlowReplica)),
     ("promote-asked-node", || Box::new(TwoSites::new(SiteEvent::Loss))),
     ("ignore-successor", || Box::new(TwoSites::new(SiteEvent::Loss))),
 ];

@@ -1,7 +1,9 @@
 //! Slow nodes, whose data is outdated for so long that clients can read it.
 
-use crate::NodeOptions;
+use crate::chaos::chaos_run::HAPPENS;
+use crate::chaos::scenarios::{add_replica, purges_past_replica};
 use crate::chaos::{ChaosRun, Scenario, Setup, faulty};
+use crate::{NodeOptions, until};
 use anyhow::{Context as _, Result};
 
 /// Number of responses to wait for meanwhile.
@@ -79,6 +81,39 @@ impl Scenario for SlowLeaders {
         (moved > 0).then_some(()).context("the fault did nothing: the lead never moved")?;
         run.observe(format!("the lead moved {moved} times"));
         heal(run, 0..3)
+    }
+}
+
+/// A read replica appends far more slowly than the voters. It responds in time, so its stream of entries does not fail by itself.
+pub(super) struct SlowReplica;
+
+impl Scenario for SlowReplica {
+    fn name(&self) -> &'static str {
+        "slow replica"
+    }
+
+    fn what(&self) -> &'static str {
+        "a read replica appends late"
+    }
+
+    fn prepare(&mut self, setup: &mut Setup) -> Result<()> {
+        add_replica(setup);
+        Ok(())
+    }
+
+    fn run(&mut self, run: &mut ChaosRun) -> Result<()> {
+        run.kill(3)?;
+        run.cluster_mut().environment(3).push((faulty::SLOW_VARIABLE.to_owned(), "store.append.begun=200".to_owned()));
+        run.start(3)?;
+        for _ in 0..3 {
+            let held = until("the replica runs", HAPPENS, || run.cluster().status(3).ok())?.applied;
+            if !purges_past_replica(run, held)? {
+                run.abort("I16: the leader keeps its log for a slow replica".to_owned());
+                return Ok(());
+            }
+            run.progress(CALLS / 4)?;
+        }
+        heal(run, 3..4)
     }
 }
 

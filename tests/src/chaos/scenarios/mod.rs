@@ -26,7 +26,8 @@ use super::Scenario;
 
 pub(super) use backup::Backup;
 pub(super) use network::OnNetwork;
-pub(super) use read_replica::ReadReplica;
+use read_replica::ReadReplica;
+pub(super) use read_replica::{add_replica, purges_past_replica};
 pub(super) use scheduled_backup::ScheduledBackups;
 pub(super) use sites::{SiteEvent, TwoSites};
 

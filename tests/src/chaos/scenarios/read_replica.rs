@@ -41,8 +41,7 @@ impl NetworkFault for ReadReplica {
     const WHAT: &'static str = "a read replica is slow, paused, dead, or cut off with the leader";
 
     fn prepare(setup: &mut Setup) {
-        (setup.options.read_replicas, setup.options.snapshot_entries) = (1, Some(SNAPSHOT_ENTRIES));
-        setup.load.rate = 120;
+        add_replica(setup);
     }
 
     fn run(run: &mut ChaosRun, network: &Network) -> Result<()> {
@@ -75,8 +74,14 @@ impl NetworkFault for ReadReplica {
     }
 }
 
+/// Adds the replica to a cluster whose log is purged often.
+pub(in crate::chaos) fn add_replica(setup: &mut Setup) {
+    (setup.options.read_replicas, setup.options.snapshot_entries) = (1, Some(SNAPSHOT_ENTRIES));
+    setup.load.rate = 120;
+}
+
 /// Writes until the leader has purged well past the replica, which had applied `held` before its fault. False if that is overdue.
-fn purges_past_replica(run: &ChaosRun, held: u64) -> Result<bool> {
+pub(in crate::chaos) fn purges_past_replica(run: &ChaosRun, held: u64) -> Result<bool> {
     let leader = run.cluster().wait_leader()?;
     let (_writers, begun) = (Writers::start(run, leader, RATE), Instant::now());
     until("writes go on without the replica", WRITTEN, || {

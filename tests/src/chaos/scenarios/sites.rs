@@ -192,11 +192,14 @@ fn lose_first_site(run: &mut ChaosRun, proxies: &Proxies) -> Result<()> {
     ensure!(applied(LAGGING)? < applied(SECOND[0])?, "the fault did nothing: node {LAGGING} does not lag");
     run.block_on(until_more("the first site still writes", 5, || writers.acknowledged()))?;
 
+    let standby_ids = ids(run, SECOND)?;
     promote(run)?;
     if let Err(cause) = verify_at(run, LAGGING, &received) {
         run.abort(format!("I14: the promotion lost a write that the standby had received: {cause:#}"));
         return Ok(());
     }
+    wait_voting(run, SECOND)?;
+    ensure!(ids(run, SECOND)? == standby_ids, "the promotion changed the ids of the standby nodes");
     run.progress(BETWEEN)?;
 
     cut_off(proxies, &[]);
@@ -219,7 +222,7 @@ fn lose_first_site(run: &mut ChaosRun, proxies: &Proxies) -> Result<()> {
 
 /// Promotes the second site at its lagging node, and measures the time until the first write.
 fn promote(run: &mut ChaosRun) -> Result<()> {
-    let (before, begun) = (ids(run, SECOND)?, Instant::now());
+    let begun = Instant::now();
     run.cluster().operator(LAGGING, &["site", "promote", "-y"])?;
     until("a write at the promoted site", HAPPENS, || write_at(run, LAGGING).ok())?;
     let took = begun.elapsed();
@@ -228,8 +231,6 @@ fn promote(run: &mut ChaosRun) -> Result<()> {
         run.doubt(&what);
     }
     run.observe(what);
-    wait_voting(run, SECOND)?;
-    ensure!(ids(run, SECOND)? == before, "the promotion changed the ids of the standby nodes");
     Ok(())
 }
 

@@ -21,8 +21,7 @@ use tonic::{Code, Status};
 use tower::{Service, ServiceExt as _};
 
 /// The commands that change nothing and reveal no credential.
-const READ_ONLY: [&str; 17] = [
-    "DrillSite",
+const READ_ONLY: [&str; 16] = [
     "ExplainDenial",
     "FollowEvents",
     "FollowRegionRequests",

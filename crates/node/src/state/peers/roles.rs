@@ -4,9 +4,6 @@ use crate::NodeError;
 use crate::base::limits;
 use crate::base::messages::v1::{Member, NodeRecord};
 
-/// The feature level from which nodes have sites, and can stay without a vote.
-pub(crate) const LEVEL: u32 = 2;
-
 /// The name of the site that the tables store as an empty text.
 const MAIN: &str = "main";
 

@@ -19,7 +19,7 @@ impl Member {
         let CreateJoinTokenRequest { valid_seconds, replaces, nodes, read_replica, site } = request;
         let site = Some(site).filter(|site| !site.is_empty()).map(|site| roles::parse_site(&site)).transpose()?;
         if read_replica || site.is_some() {
-            self.require_level(roles::LEVEL)?;
+            self.require_level(state_machine::feature_level::READ_REPLICAS)?;
             let role = new_role(&records::nodes(&self.node.local()), read_replica, site.as_deref());
             role.map_err(|refusal| NodeError::Refused(records::refused(&refusal)))?;
         }

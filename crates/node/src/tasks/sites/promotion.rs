@@ -14,7 +14,7 @@ use state_machine::{Applied, Command, NodeId, Refusal, Replica as _, Timestamp, 
 
 impl Command for TakeOver {
     const KIND: u32 = command::TAKE_OVER;
-    const LEVEL: u32 = roles::LEVEL;
+    const LEVEL: u32 = state_machine::feature_level::READ_REPLICAS;
     type Reply = ();
 
     fn apply(self, at: Timestamp, view: &dyn View) -> Result<Applied, Refusal> {

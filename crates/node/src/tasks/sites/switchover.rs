@@ -12,7 +12,7 @@ use tokio::time::{sleep, timeout};
 
 impl Command for PromoteNode {
     const KIND: u32 = command::PROMOTE_NODE;
-    const LEVEL: u32 = roles::LEVEL;
+    const LEVEL: u32 = state_machine::feature_level::READ_REPLICAS;
     type Reply = ();
 
     fn apply(self, _at: Timestamp, view: &dyn View) -> Result<Applied, Refusal> {
@@ -30,7 +30,7 @@ impl Command for PromoteNode {
 
 impl Command for SwitchSite {
     const KIND: u32 = command::SWITCH_SITE;
-    const LEVEL: u32 = roles::LEVEL;
+    const LEVEL: u32 = state_machine::feature_level::READ_REPLICAS;
     type Reply = ();
 
     fn apply(self, _at: Timestamp, view: &dyn View) -> Result<Applied, Refusal> {
