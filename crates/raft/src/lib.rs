@@ -15,6 +15,7 @@ mod disk_space;
 mod exchange;
 mod fatal;
 mod forward;
+mod hedge;
 mod incarnation;
 mod leader_wait;
 mod learners;

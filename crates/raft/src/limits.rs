@@ -69,8 +69,8 @@ pub const SNAPSHOT_INSTALL_TIME_MAX: Duration = Duration::from_secs(120);
 /// Time of one read round. A healthy one takes one or two round trips.
 pub const READ_ROUND_TIME_MAX: Duration = Duration::from_secs(1);
 
-/// A leader asks all voters to confirm a read if those that it asked first take this long. Zones are nearer than that.
-pub const CONFIRMATION_HEDGE: Duration = Duration::from_millis(10);
+/// A read round also asks others if the voters that it asked first take this long. Zones are nearer than that.
+pub const HEDGE_AFTER: Duration = Duration::from_millis(10);
 
 /// A peer that has no streams gets single calls for this long. It may have been upgraded by then.
 pub const SINGLE_CALLS_TIME: Duration = Duration::from_secs(10);

@@ -7,7 +7,7 @@ use crate::limits::READ_ROUND_TIME_MAX;
 use crate::rounds::Rounds;
 use crate::wire::exchange_request::Call;
 use crate::wire::exchange_response::Reply;
-use crate::{Node, Role, wire};
+use crate::{Member, Node, Role, wire};
 use state_machine::{NodeId, Unavailable};
 use std::sync::Arc;
 use tokio::time::{Instant, timeout, timeout_at};
@@ -30,16 +30,21 @@ pub(crate) fn rounds(consensus: &Arc<Consensus>, connections: &Arc<PeerConnectio
     })
 }
 
-/// One round: a leader asks a quorum, a follower asks the leader.
+/// One round: a leader asks a quorum, and a follower asks the leader. A learner asks a follower, whose rounds it shares with the other
+/// learners, so that their number does not load the leader.
 async fn ask(consensus: &Consensus, connections: &PeerConnections) -> Result<u64, NotLeading> {
     let mut observed = consensus.observed();
-    let (leader, term) = {
+    let (leader, relay, term) = {
         let now = observed.borrow_and_update();
         if now.role == Role::Leader {
-            (None, now.term)
+            (None, None, now.term)
         } else {
             let leader = now.leader.and_then(|id| now.members.get(&id)).cloned();
-            (Some(leader.ok_or(NotLeading)?), now.term)
+            let followers = now.voters.iter().filter(|id| now.role == Role::Learner && Some(**id) != now.leader);
+            let place =
+                consensus.hedge.turn().wrapping_add(connections.me.0 as usize).checked_rem(followers.clone().count());
+            let relay = place.and_then(|place| now.members.get(followers.clone().nth(place)?)).cloned();
+            (Some(leader.ok_or(NotLeading)?), relay, now.term)
         }
     };
     let Some(leader) = leader else {
@@ -53,14 +58,30 @@ async fn ask(consensus: &Consensus, connections: &PeerConnections) -> Result<u64
         false => consensus.voted_for(),
         true => Some(wire::LeaderId { term, node: leader.node_id }),
     };
-    let header = Some(connections.header(leader.node_id));
-    let request = wire::ReadIndexRequest { header, voted_for, traceparent: telemetry::context() };
-    let answer = tokio::select! {
-        answer = connections.exchange(&leader, ConnectionKind::Control, Call::ReadIndex(request)) => answer,
-        // The answer of a deposed leader would still be valid, but may never arrive.
-        _ = observed.wait_for(|now| now.term != term || now.leader != Some(leader.node_id)) => return Err(NotLeading),
+    let asking = async {
+        let of_leader = || ask_voter(connections, &leader, voted_for);
+        match &relay {
+            Some(relay) => {
+                consensus.hedge.run(async { ask_voter(connections, relay, None).await.ok() }, of_leader).await
+            }
+            None => of_leader().await,
+        }
     };
-    match answer {
+    tokio::select! {
+        index = asking => index,
+        // The answer of a deposed leader would still be valid, but may never arrive.
+        _ = observed.wait_for(|now| now.term != term || now.leader != Some(leader.node_id)) => Err(NotLeading),
+    }
+}
+
+async fn ask_voter(
+    connections: &PeerConnections,
+    voter: &Member,
+    voted_for: Option<wire::LeaderId>,
+) -> Result<u64, NotLeading> {
+    let header = Some(connections.header(voter.node_id));
+    let request = wire::ReadIndexRequest { header, voted_for, traceparent: telemetry::context() };
+    match connections.exchange(voter, ConnectionKind::Control, Call::ReadIndex(request)).await {
         Ok(Reply::ReadIndex(wire::ReadIndexResponse {
             result: Some(wire::read_index_response::Result::Index(index)),
         })) => Ok(index),
@@ -69,14 +90,18 @@ async fn ask(consensus: &Consensus, connections: &PeerConnections) -> Result<u64
 }
 
 impl Node {
-    /// Answers a peer that asks for the read index; `None` if this node does not lead. If the vote of the peer does not confirm
-    /// the lead, a round of this node does.
+    /// Answers a peer that asks for the read index; `None` unless this node leads, or follows and the peer is a learner. If the vote
+    /// of the peer does not confirm the lead, a round of this node does.
     pub(crate) async fn read_index_for(&self, peer: NodeId, voted_for: Option<wire::LeaderId>) -> Option<u64> {
         if let Some(index) = self.consensus.read_index_for(peer.0, voted_for) {
             return Some(index);
         }
-        let leads = self.consensus.observed().borrow().role == Role::Leader;
-        if leads { self.rounds.join().await?.ok() } else { None }
+        let answers = {
+            let observed = self.consensus.observed();
+            let now = observed.borrow();
+            now.role == Role::Leader || (now.role == Role::Follower && !now.voters.contains(&peer.0))
+        };
+        if answers { self.rounds.join().await?.ok() } else { None }
     }
 
     /// Waits until this node has applied everything that any node acknowledged before this call.

@@ -9,6 +9,7 @@ use super::rollback_check;
 use super::ticks;
 use super::types::{LogId, Raft, Types};
 use crate::connections::PeerConnections;
+use crate::hedge::Hedge;
 use crate::revisions::Revisions;
 use crate::slow_disk::Syncs;
 use crate::{Config, Fatal, Member, Parts, Role, StartError};
@@ -20,7 +21,7 @@ use openraft::type_config::alias::WatchReceiverOf;
 use openraft::{ServerState, SnapshotPolicy};
 use std::collections::{BTreeMap, BTreeSet};
 use std::sync::Arc;
-use std::sync::atomic::AtomicUsize;
+
 use std::time::Instant;
 use store::{Engine, StoreError};
 use tokio::sync::{Mutex, watch};
@@ -41,8 +42,8 @@ pub(crate) struct Consensus {
     pub(super) receiving: Arc<Mutex<()>>,
     pub(super) observed: watch::Receiver<Observed>,
     progress: watch::Receiver<Progress>,
-    /// Selects the voters that are asked first to confirm a read. Rises when they fail.
-    pub(super) turn: AtomicUsize,
+    /// Selects the voters that are asked first in a read round.
+    pub(crate) hedge: Hedge,
     /// Cancelled before a regular shutdown.
     pub(super) stopping: CancellationToken,
 }
@@ -126,7 +127,7 @@ impl Consensus {
             log: own_log,
             fatal: parts.fatal.clone(),
             receiving: Arc::default(),
-            turn: AtomicUsize::new(0),
+            hedge: Hedge::default(),
             progress,
         })
     }

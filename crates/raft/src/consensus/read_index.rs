@@ -4,7 +4,7 @@
 
 use super::core::{Consensus, Observed};
 use crate::connections::ConnectionKind;
-use crate::limits::{CONFIRMATION_HEDGE, READ_ROUND_TIME_MAX};
+use crate::limits::READ_ROUND_TIME_MAX;
 use crate::wire::exchange_request::Call;
 use crate::wire::exchange_response::Reply;
 use crate::{Member, Role, wire};
@@ -12,9 +12,6 @@ use faults::Bug;
 use futures::future::join_all;
 use openraft::{LinearizerOption, ReadPolicy};
 use std::collections::BTreeSet;
-use std::pin::pin;
-use std::sync::atomic::Ordering;
-use tokio::time::timeout;
 
 /// This node does not lead, or cannot reach a quorum.
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]
@@ -31,21 +28,14 @@ impl Consensus {
     pub(crate) async fn read_index(&self) -> Result<u64, NotLeading> {
         let found = {
             let now = self.observed.borrow();
-            self.lead(&now).map(|lead| (lead, enough(&now, self.member.node_id, self.turn.load(Ordering::Relaxed))))
+            self.lead(&now).map(|lead| (lead, enough(&now, self.member.node_id, self.hedge.turn())))
         };
         let Some((lead, voters)) = found else { return Box::pin(self.ask_all()).await };
-        let mut confirmed = pin!(async {
-            join_all(voters.iter().map(|voter| self.confirms(voter, lead.leader))).await.into_iter().all(|yes| yes)
-        });
-        let in_time = timeout(CONFIRMATION_HEDGE, &mut confirmed).await;
-        if in_time == Ok(true) {
-            return Ok(lead.index);
-        }
-        self.turn.fetch_add(1, Ordering::Relaxed);
-        tokio::select! {
-            true = confirmed, if in_time.is_err() => Ok(lead.index),
-            index = Box::pin(self.ask_all()) => index,
-        }
+        let confirmed = async {
+            let answers = join_all(voters.iter().map(|voter| self.confirms(voter, lead.leader))).await;
+            answers.into_iter().all(|yes| yes).then_some(lead.index)
+        };
+        self.hedge.run(confirmed, || self.ask_all()).await
     }
 
     async fn confirms(&self, voter: &Member, leader: wire::LeaderId) -> bool {

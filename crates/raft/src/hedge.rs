@@ -1,0 +1,49 @@
+//! Asks one of several peers in a cheap way, and in an expensive way as well if that peer fails or is slow.
+
+use crate::limits::HEDGE_AFTER;
+use std::pin::pin;
+use std::sync::atomic::{AtomicUsize, Ordering};
+use tokio::time::timeout;
+
+/// Remembers whom to ask.
+#[derive(Default)]
+pub(crate) struct Hedge(AtomicUsize);
+
+impl Hedge {
+    /// A number that selects the peer. It stays the same until that peer fails.
+    pub(crate) fn turn(&self) -> usize {
+        self.0.load(Ordering::Relaxed)
+    }
+
+    /// Returns the first result. `fallback` is not polled if `cheap` succeeds in time.
+    pub(crate) async fn run<T, E, F: Future<Output = Result<T, E>>>(
+        &self,
+        cheap: impl Future<Output = Option<T>>,
+        fallback: impl FnOnce() -> F,
+    ) -> Result<T, E> {
+        let mut cheap = pin!(cheap);
+        let is_pending = match timeout(HEDGE_AFTER, &mut cheap).await {
+            Ok(Some(found)) => return Ok(found),
+            ended => ended.is_err(),
+        };
+        self.0.fetch_add(1, Ordering::Relaxed);
+        tokio::select! {
+            Some(found) = cheap, if is_pending => Ok(found),
+            found = Box::pin(fallback()) => found,
+        }
+    }
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+    use std::future::{pending, ready};
+
+    #[tokio::test]
+    async fn a_peer_is_kept_until_it_fails_or_is_slow() {
+        let (hedge, fallback) = (Hedge::default(), || ready(Ok::<_, ()>(2)));
+        assert_eq!((hedge.run(ready(Some(1)), fallback).await, hedge.turn()), (Ok(1), 0));
+        assert_eq!((hedge.run(ready(None), fallback).await, hedge.turn()), (Ok(2), 1));
+        assert_eq!((hedge.run(pending(), fallback).await, hedge.turn()), (Ok(2), 2));
+    }
+}
