@@ -29,6 +29,17 @@ fn refusal(cluster: &Cluster, node: usize, words: &[&str]) -> Result<String> {
     Ok(cluster.operator(node, words).err().with_context(|| format!("{words:?} is refused"))?.root_cause().to_string())
 }
 
+/// A separate cluster with what a node of the former site has kept.
+fn restored(cluster: &Cluster, node: usize, options: &Options) -> Result<Cluster> {
+    let file = cluster.zones()[node].data.join("superseded.snapshot");
+    let mut aside = Cluster::prepare(options)?;
+    aside.take_credentials(cluster);
+    aside.run(0)?;
+    aside.operator(0, &["snapshot", "restore", "--force", file.to_str().context("UTF-8")?])?;
+    aside.wait_ready(0)?;
+    Ok(aside)
+}
+
 fn status_text(cluster: &Cluster, node: usize) -> Result<String> {
     let output = Command::new(program()).args(["status", "--node"]).arg(&cluster.zones()[node].data).output()?;
     Ok(String::from_utf8(output.stdout)?)
@@ -86,6 +97,9 @@ async fn a_former_site_keeps_its_lost_writes_and_rejoins_with_the_keyring_of_the
     cluster.kill(north)?;
     ensure!(cluster.operator(0, &["site", "drill"]).is_err(), "a drill without the standby fails");
     ensure!(refusal(&cluster, 0, &["site", "switchover", "north"])?.contains("Mend or remove"));
+    let is_kept = || cluster.document(0).ok().filter(|status| status["read_replicas"][0]["up"] == false);
+    until("the leader misses the standby", SOON, is_kept)?;
+    ensure!(refusal(&cluster, 0, &["remove", "2"])?.contains("If it was promoted"));
     cluster.operator(0, &["rotate-keyring"])?;
     put(&cluster, 0, "/lost").await?;
     cluster.kill(0)?;
@@ -106,15 +120,45 @@ async fn a_former_site_keeps_its_lost_writes_and_rejoins_with_the_keyring_of_the
     cluster.operator(0, &["site", "switchover", "main"])?;
     cluster.wait_role(north, "standby")?;
 
-    let mut aside = Cluster::prepare(&options)?;
-    aside.take_credentials(&cluster);
-    aside.run(0)?;
-    aside.operator(0, &["snapshot", "restore", "--force", file.to_str().context("UTF-8")?])?;
-    aside.wait_ready(0)?;
-    ensure!(has(&aside, 0, "/lost").await?);
+    ensure!(has(&restored(&cluster, 0, &options)?, 0, "/lost").await?);
     std::fs::remove_file(file)?;
     ensure!(!status_text(&cluster, 0)?.contains("superseded.snapshot"));
     cluster.operator(0, &["shred"]).map(drop)
+}
+
+#[tokio::test(flavor = "multi_thread")]
+async fn a_fenced_node_saves_the_entries_that_it_has_not_applied() -> Result<()> {
+    let options = Options { nodes: 2, seal: Some([7; 32]), ..Options::default() };
+    let mut cluster = Cluster::start_with(options.clone())?;
+    // The leader's lease has to outlast the step between the loss of its majority and the write.
+    for node in 0..2 {
+        let config = cluster.zones()[node].config.clone();
+        std::fs::write(&config, std::fs::read_to_string(&config)? + "heartbeat_ms = 400\n")?;
+        cluster.kill(node)?;
+        cluster.run(node)?;
+    }
+    (0..2).try_for_each(|node| cluster.wait_ready(node))?;
+    let north = cluster.add_standby("north")?;
+    put(&cluster, north, "/kept").await?;
+    cluster.kill(north)?;
+    let (name, value) = (Some("/tail".to_owned()), Some("of /tail".to_owned()));
+    let request = PutParameterRequest { name, value, r#type: Some(ParameterType::String.into()), ..Default::default() };
+    let leader = cluster.wait_leader()?;
+    // Without its majority, the leader appends the write and cannot commit it.
+    let client = cluster.client_at(leader);
+    client.ssm().get_parameter(GetParameterRequest { name: Some("/kept".to_owned()), with_decryption: None }).await?;
+    cluster.kill(1 - leader)?;
+    ensure!(!matches!(
+        tokio::time::timeout(Duration::from_secs(1), client.ssm().put_parameter(request)).await,
+        Ok(Ok(_))
+    ));
+    cluster.kill(leader)?;
+    cluster.run(north)?;
+    until("the standby is promoted", SOON, || cluster.operator(north, &["site", "promote", "-y"]).ok())?;
+    cluster.run(leader)?;
+    cluster.wait_role(leader, "standby")?;
+    ensure!(has(&restored(&cluster, leader, &options)?, 0, "/tail").await?);
+    Ok(())
 }
 
 #[tokio::test(flavor = "multi_thread")]

@@ -335,8 +335,11 @@ impl Supervisor {
         if self.member().is_some() {
             return Ok(()); // another attempt was faster
         }
-        let recovers = recovery::decided(&self.folder)?;
         let promoted = succession::pending(&self.folder, &identity)?;
+        if promoted.as_ref().is_some_and(|(promotion, _)| promotion.ends(identity.incarnation)) {
+            Folder::remove(&self.folder.recovery())?; // the promotion was faster
+        }
+        let recovers = recovery::decided(&self.folder)?;
         let former = identity.incarnation;
         let state = self.open_state(identity, recovers, promoted.as_ref()).await?;
         let fatal = quarantine::fatal(self.folder.root());
@@ -351,6 +354,8 @@ impl Supervisor {
             recovery::finish(&self.config(), &self.folder, &member).await?;
         } else if let Some((promotion, Next::Continue)) = promoted {
             succession::finish(&self.folder, &member, promotion).await?;
+        } else if let Some((promotion, Next::Save)) = promoted {
+            succession::apply_rest(&member, &promotion).await?;
         }
         // A new incarnation does not wait for the nodes of the former one.
         let (is_removed, is_fenced) = if recovers.is_some() || former != member.identity.incarnation {
@@ -395,7 +400,10 @@ impl Supervisor {
             (None, None, Some((promotion, Next::Continue))) => {
                 succession::prepare(config, folder, identity, promotion, shares).await
             }
-            (None, None, _) => LocalState::from_disk(config, folder, identity, shares).await,
+            (None, None, Some((promotion, Next::Save))) => {
+                succession::prepare_save(config, folder, identity, promotion, shares).await
+            }
+            (None, None, None) => LocalState::from_disk(config, folder, identity, shares).await,
         }
     }
 

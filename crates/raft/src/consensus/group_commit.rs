@@ -13,7 +13,7 @@ use tokio::time::timeout;
 
 type Outcome = Result<Vec<u8>, WriteFailure>;
 
-/// The writes that wait for their group. Their number is bounded by that of the calls.
+/// The writes that wait for their group.
 pub(super) struct GroupCommit(mpsc::UnboundedSender<(Proposed, oneshot::Sender<Outcome>)>);
 
 impl GroupCommit {
@@ -27,6 +27,11 @@ impl GroupCommit {
                     return;
                 }
                 let is_full = group.len() == GROUP_ENTRIES_MAX;
+                // Callers that have given up try again.
+                group.retain(|(_, caller): &(_, oneshot::Sender<Outcome>)| !caller.is_closed());
+                if group.is_empty() {
+                    continue;
+                }
                 let (entries, callers): (Vec<_>, Vec<oneshot::Sender<Outcome>>) = group.into_iter().unzip();
                 // Callers whose sender is dropped do not know their outcome.
                 let Ok(results) = raft.client_write_many(entries).await else { continue };

@@ -296,8 +296,8 @@ impl PeerService for PeerPort {
     ) -> Result<Response<KnownSuccession>, Status> {
         self.member(&request)?;
         let (owner, theirs) = (self.owner()?, request.into_inner().succession);
-        let succession = owner.known_succession();
-        tokio::spawn(async move { owner.hear_of(theirs).await }).await.map_err(failed)?.map_err(failed)?;
+        let heard = tokio::spawn(async move { owner.hear_of(theirs).await.map(|()| owner.known_succession()) });
+        let succession = heard.await.map_err(failed)?.map_err(failed)?;
         Ok(Response::new(KnownSuccession { succession }))
     }
 }

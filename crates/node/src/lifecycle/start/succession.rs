@@ -1,8 +1,9 @@
 //! The start of a node after the promotion of a standby site. A start after a crash repeats the steps.
 //!
 //! A standby node keeps its log, and takes the new incarnation. The founder first appends a membership in which it alone votes, and
-//! then commits the command that switches the sites. Any other node is rebuilt from the promoted ones.
+//! then commits the command that switches the sites. Any other node applies its whole log, saves it, and is rebuilt from the promoted ones.
 
+use crate::base::limits;
 use crate::base::messages::v1::{ReportRequest, Succession, TakeOver};
 use crate::lifecycle::start::local_state::LocalState;
 use crate::lifecycle::start::new_cluster::propose_first;
@@ -60,6 +61,35 @@ pub(crate) async fn prepare(
         Ok(raft::continue_alone(engine, &fatal, &own, &followers)?)
     })
     .await
+}
+
+/// Lets a node of the former site commit the rest of its log alone, so that the file that it saves has every acknowledged write.
+///
+/// # Errors
+/// As [`LocalState::from_disk`].
+pub(crate) async fn prepare_save(
+    config: &Config,
+    folder: &Folder,
+    identity: Identity,
+    succession: &Succession,
+    shares: &GivenShares,
+) -> Result<LocalState, NodeError> {
+    let (own, fatal) = (raft_member(config, identity.node), quarantine::fatal(folder.root()));
+    let state = LocalState::from_disk(config, folder, identity, shares).await?;
+    if raft::log_end(&state.engine, &fatal)? > succession.fork() {
+        raft::continue_alone(&state.engine, &fatal, &own, &[])?;
+    }
+    Ok(state)
+}
+
+/// Waits for that commit. It runs no job and serves no client meanwhile.
+pub(crate) async fn apply_rest(member: &Member, succession: &Succession) -> Result<(), NodeError> {
+    let end = raft::log_end(&member.engine, &member.fatal)?;
+    if end > succession.fork() && member.node.wait_applied(end.index, limits::FIRST_COMMAND_TIMEOUT).await {
+        // The leader's own first entry follows.
+        let _ = member.node.read().await;
+    }
+    Ok(())
 }
 
 /// Has the founder switch the sites. The file goes once the tables have the promotion: until then, a second one needs it.

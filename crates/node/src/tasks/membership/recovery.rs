@@ -66,6 +66,9 @@ impl Member {
     pub(crate) async fn plan_recovery(&self) -> Result<RecoveryPlan, NodeError> {
         let status = self.node.status();
         let refuse = |text: String| Err(NodeError::Refused(text));
+        if self.succession.initialized() {
+            return refuse("the standby site was promoted: this node rejoins it by itself".to_owned());
+        }
         // A leader that was removed stops, and its last state stays. A follower is ready as long as it hears its leader, even if the two
         // are no majority.
         if status.ready && !self.is_removed() && self.can_read().await {

@@ -48,6 +48,7 @@ impl Member {
             // Read after the wait: another node may have left meanwhile.
             let voters: Vec<NodeId> = self.node.status().voters.iter().map(raft::Member::id).collect();
             refuse_to_stop(&voters, &standing, node)?;
+            self.refuse_to_lose_standby(&standing, node)?;
         }
         if self.node.leader() == Some(node) && self.node.status().voters.len() > 1 {
             // Its peers reject a removed leader at once.
@@ -56,6 +57,21 @@ impl Member {
         }
         self.propose_removal(node).await?;
         self.wait_until_out(node).await
+    }
+
+    /// A silent standby node may have been promoted. Once it is removed, this site would not believe it.
+    fn refuse_to_lose_standby(&self, standing: &VotersStanding, node: NodeId) -> Result<(), NodeError> {
+        let standby = || {
+            standing.replicas.iter().filter(|one| one.member.as_ref().is_some_and(|member| member.role == "standby"))
+        };
+        let is_standby = standby().any(|one| one.member.as_ref().is_some_and(|member| member.node_id == node.0));
+        let is_member = self.node.members().iter().any(|member| member.id() == node);
+        if !is_standby || !is_member || standby().any(|one| one.up) {
+            return Ok(());
+        }
+        let text = "no node of the standby site answers. If it was promoted, this site would never learn of it, and both would serve \
+                    clients. If it was not, --force removes the node";
+        Err(NodeError::Refused(text.to_owned()))
     }
 
     /// The nodes that were admitted in the place of a removed node. A thief of its key can have made them by a rebuild.

@@ -112,9 +112,9 @@ impl Member {
             futures::future::join_all(others.iter().copied().chain(&learners).map(|peer| self.spread(next, peer)))
                 .await;
         let mut held = usize::from(others.len() < voters.len());
-        for (voter, outcome) in others.iter().zip(taken) {
+        for (voter, outcome) in others.iter().copied().chain(&learners).zip(taken) {
             match outcome {
-                Ok(()) => held += 1,
+                Ok(()) => held += usize::from(others.contains(&voter)),
                 Err(cause) => tracing::warn!(peer = voter.name, %cause, "failed to send the new keyring to a node"),
             }
         }

@@ -26,9 +26,7 @@ pub(crate) async fn run(member: Arc<Member>) {
             () = watch(&member) => return,
             succession = member.succession.wait() => succession,
         };
-        if succession.founder_id == member.identity.node.0 {
-            return; // it restarts when it has told its followers
-        }
+
         while let Err(cause) = prepare_restart(&member, succession).await {
             tracing::error!(%cause, "failed to save what the promoted site lacks; retrying");
             sleep(limits::UNSEAL_RETRY).await;
@@ -77,7 +75,11 @@ async fn prepare_restart(member: &Arc<Member>, succession: &Succession) -> Resul
     let site = nodes.iter().find(|node| node.node_id == member.identity.node.0).map(|own| &own.site);
     let others = nodes.iter().filter(|node| member.is_other(node) && Some(&node.site) == site);
     join_all(others.map(|node| member.exchange_succession(node, Some(succession)))).await;
-    if raft::log_end(&member.engine, &member.fatal)? > succession.fork() {
+    let end = raft::log_end(&member.engine, &member.fatal)?;
+    if end > succession.fork() {
+        if member.node.status().applied < Some(end.index) {
+            return Ok(()); // the rest of the log may have been acknowledged, and the next start applies it
+        }
         let path = succession::next_kept_file(&member.data_dir);
         snapshot_file::save_to(member.clone(), path.clone()).await?;
         tracing::warn!(file = %path.display(), "saved the changes that the promoted site lacks");
@@ -137,6 +139,12 @@ impl Member {
     pub(crate) async fn hear_of(&self, theirs: Option<Succession>) -> Result<(), NodeError> {
         let Some(succession) = theirs.filter(|theirs| theirs.ends(self.identity.incarnation)) else { return Ok(()) };
         if faults::planted(faults::Bug::IgnoreSuccessor) && !succession.follower_ids.contains(&self.identity.node.0) {
+            return Ok(());
+        }
+        // Of its own promotion it hears if it has crashed in the middle. The node that tells it is a majority with it only among three.
+        if succession.founder_id == self.identity.node.0
+            && roles::standby(&records::nodes(&self.node.local())).count() > 3
+        {
             return Ok(());
         }
         self.end_incarnation(&succession).await

@@ -111,11 +111,20 @@ impl Member {
             fork: Some(end.into()),
             follower_ids: followers.iter().map(|node| node.node_id).collect(),
         };
-        // This node decides first. A follower that does not hear of it now learns it from this node later.
-        self.end_incarnation(&succession).await.inspect_err(|_| self.recovery.withdraw())?;
+        // Each node records one promotion of its incarnation. This one records its own only when that makes a majority.
+        let asked = followers.iter().filter(|follower| follower.standby);
+        let answers = join_all(asked.map(|follower| self.exchange_succession(follower, Some(&succession)))).await;
+        let recorded = 1 + answers.iter().filter(|theirs| theirs.as_ref() == Some(&succession)).count();
+        if recorded > roles::standby(&nodes).count() / 2 {
+            self.end_incarnation(&succession).await?;
+        }
+        if self.succession.get() != Some(&succession) {
+            self.recovery.withdraw();
+            return Err(NodeError::Refused(
+                "no majority of the standby nodes has agreed; see `lockstep status`".to_owned(),
+            ));
+        }
         tracing::warn!(%incarnation, site = plan.site, "promoting the standby site");
-        join_all(followers.into_iter().map(|follower| self.exchange_succession(follower, Some(&succession)))).await;
-        self.restart.cancel();
         Ok(incarnation)
     }
 }
