@@ -99,8 +99,8 @@ def test_a_backup_and_a_restore_show_progress_only_on_a_terminal(unique):
         ssm.put_parameter(Name=f"/{unique}/{number}", Value="v", Type="String")
     shown, piped = run_twice("operator", "--node", nodes[0], "backup", "now")
     assert "Saving and testing a backup: " in shown and "Saving" not in piped
-    for first in range(0, 500, 10):
-        ssm.delete_parameters(Names=[f"/{unique}/{number}" for number in range(first, first + 10)])
+    for number in range(500):
+        ssm.delete_parameter(Name=f"/{unique}/{number}")
     shown, piped = run_twice("operator", "--node", nodes[0], "restore", "--account", ACCOUNT)
     assert re.search(r"Restoring, [1-9]\d* of 5\d\d resources: ", shown) and "Restoring" not in piped
 
