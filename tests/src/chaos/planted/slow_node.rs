@@ -113,6 +113,7 @@ impl Scenario for SlowReplica {
             }
             run.progress(CALLS / 4)?;
         }
+        run.observe("the leader purged its log past the replica three times");
         heal(run, 3..4)
     }
 }
