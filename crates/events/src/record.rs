@@ -3,14 +3,20 @@
 //! Form: <https://docs.aws.amazon.com/awscloudtrail/latest/userguide/cloudtrail-event-reference-record-contents.html>. A record
 //! never contains plaintexts, ciphertexts, parameter values or tokens. AWS's model defines which members are shown.
 
+mod identity;
+mod json;
+mod members;
+
+pub(crate) use json::write_timestamp;
+
 use crate::is_read_only;
-use crate::kms_members::{self, Added};
-use access::{CallerKind, Session, VpcEndpoint};
-use jiff::fmt::temporal::DateTimePrinter;
+use crate::kms_members;
+use access::{CallerKind, VpcEndpoint};
+use identity::{WebIdentityUser, write_principal};
+use json::{Object, write_time};
+use members::{write_members, write_request_for};
 use operation::{Call, Fault};
 use proto::Encoded;
-use proto::walk::write_json_text;
-use serde_json::Value;
 use state_machine::{Region, Timestamp};
 use std::borrow::Cow;
 use std::io::Write as _;
@@ -26,8 +32,6 @@ const EVENT_VERSION: &str = "1.11";
 const USER_AGENT_CHARS_MAX: usize = 256;
 /// Maximum length of `errorMessage`, in characters. This is CloudTrail's limit.
 const ERROR_MESSAGE_CHARS_MAX: usize = 1024;
-/// Maximum size of `requestParameters` and of `responseElements`, in bytes of JSON. This is CloudTrail's limit.
-const MEMBERS_BYTES_MAX: usize = 100 * 1024;
 
 /// An operation with its request and its result.
 #[derive(Clone)]
@@ -359,212 +363,6 @@ impl<'a> Record<'a> {
     }
 }
 
-/// CloudTrail's type for users of identity providers.
-const WEB_IDENTITY_USER: &str = "WebIdentityUser";
-
-/// A user of an identity provider, from the answer of AssumeRoleWithWebIdentity.
-struct WebIdentityUser<'a> {
-    /// ARN of the provider.
-    provider: &'a str,
-    audience: &'a str,
-    subject: &'a str,
-    /// The name of somebody who has signed in.
-    person: Option<&'a str>,
-}
-
-impl WebIdentityUser<'_> {
-    fn write(&self, identity: &mut Object<'_>) {
-        identity.plain("type", WEB_IDENTITY_USER);
-        identity.text("principalId", &[self.provider, self.audience, self.subject].join(":"));
-        identity.text("userName", self.person.unwrap_or(self.subject));
-        identity.text("identityProvider", self.provider);
-    }
-}
-
-/// Writes the caller, with the members that CloudTrail has for each type of identity.
-///
-/// <https://docs.aws.amazon.com/awscloudtrail/latest/userguide/cloudtrail-event-reference-user-identity.html>
-fn write_principal(identity: &mut Object<'_>, caller: &access::Caller) {
-    identity.plain(
-        "type",
-        match &caller.kind {
-            CallerKind::Root | CallerKind::DevRoot => "Root",
-            CallerKind::User => "IAMUser",
-            CallerKind::Role { .. } => "AssumedRole",
-            CallerKind::FederatedUser { .. } => "FederatedUser",
-            CallerKind::WebIdentity => WEB_IDENTITY_USER,
-            CallerKind::Service => "AWSService",
-            CallerKind::Anonymous => "Unknown",
-        },
-    );
-    if caller.kind == CallerKind::Service {
-        return;
-    }
-    identity.text("principalId", &caller.user_id);
-    identity.text("arn", &caller.arn);
-    identity.plain("accountId", caller.account.as_str());
-    identity.text("accessKeyId", &caller.access_key_id);
-    if let Some(name) = caller.user_name() {
-        identity.text("userName", name);
-    }
-    if let Some(session) = &caller.session {
-        write_session(identity, caller, session);
-    }
-}
-
-/// Writes the session of temporary credentials, and the role or user that it belongs to.
-fn write_session(identity: &mut Object<'_>, caller: &access::Caller, session: &Session) {
-    let mut context = Object::begin(identity.member("sessionContext"));
-    let issuer = match &caller.kind {
-        CallerKind::Role { role } => Some(("Role", role)),
-        CallerKind::FederatedUser { user } if user.ends_with(":root") => Some(("Root", user)),
-        CallerKind::FederatedUser { user } => Some(("IAMUser", user)),
-        _ => None,
-    };
-    if let Some((kind, arn)) = issuer {
-        let mut issuer = Object::begin(context.member("sessionIssuer"));
-        issuer.plain("type", kind);
-        match kind {
-            "Role" => issuer.text("principalId", caller.user_id.split(':').next().unwrap_or_default()),
-            "Root" => issuer.plain("principalId", caller.account.as_str()),
-            _ => {}
-        }
-        issuer.text("arn", arn);
-        issuer.plain("accountId", caller.account.as_str());
-        if kind != "Root" {
-            issuer.text("userName", arn.rsplit('/').next().unwrap_or_default());
-        }
-        issuer.end();
-    }
-    if let Some(provider) = &session.provider {
-        let mut federation = Object::begin(context.member("webIdFederationData"));
-        federation.text("federatedProvider", provider);
-        federation.end();
-    }
-    let mut attributes = Object::begin(context.member("attributes"));
-    write_time(attributes.member("creationDate"), session.issued_at);
-    attributes.plain("mfaAuthenticated", if session.mfa_at.is_some() { "true" } else { "false" });
-    attributes.end();
-    if let Some(source_identity) = &session.source_identity {
-        context.text("sourceIdentity", source_identity);
-    }
-    context.end();
-}
-
-/// A JSON object that is being written.
-struct Object<'a> {
-    out: &'a mut Vec<u8>,
-    separator: u8,
-}
-
-impl<'a> Object<'a> {
-    fn begin(out: &'a mut Vec<u8>) -> Self {
-        Self { out, separator: b'{' }
-    }
-
-    /// Begins a member. The caller appends its value. Names are plain ASCII.
-    fn member(&mut self, name: &'static str) -> &mut Vec<u8> {
-        self.out.extend_from_slice(&[self.separator, b'"']);
-        self.out.extend_from_slice(name.as_bytes());
-        self.out.extend_from_slice(b"\":");
-        self.separator = b',';
-        self.out
-    }
-
-    fn text(&mut self, name: &'static str, value: &str) {
-        write_json_text(self.member(name), value);
-    }
-
-    /// Writes a text that needs no escapes, such as an id that this node generated.
-    fn plain(&mut self, name: &'static str, value: &str) {
-        let out = self.member(name);
-        out.push(b'"');
-        out.extend_from_slice(value.as_bytes());
-        out.push(b'"');
-    }
-
-    fn truth(&mut self, name: &'static str, value: bool) {
-        self.member(name).extend_from_slice(if value { b"true" } else { b"false" });
-    }
-
-    /// Every object here has members.
-    fn end(self) {
-        self.out.push(b'}');
-    }
-}
-
-/// Appends a time in ISO 8601 and UTC, to the second.
-fn write_time(out: &mut Vec<u8>, at: Timestamp) {
-    out.push(b'"');
-    write_timestamp(out, at, 0);
-    out.push(b'"');
-}
-
-/// Appends a time in ISO 8601 and UTC, with `fraction_digits` digits after the second.
-pub(crate) fn write_timestamp(out: &mut Vec<u8>, at: Timestamp, fraction_digits: u8) {
-    let millis = i64::try_from(at.as_millis()).unwrap_or(i64::MAX);
-    let at = jiff::Timestamp::from_millisecond(millis).unwrap_or(jiff::Timestamp::MAX);
-    let printer = DateTimePrinter::new().precision(Some(fraction_digits));
-    printer.print_timestamp(&at, out).expect("a Vec takes every byte");
-}
-
-/// Writes the members of a message in CloudTrail's spelling, without secrets, blobs and tokens, and the `added` ones. Without members it
-/// writes null. CloudTrail's marker replaces members that are too long.
-fn write_members<'m>(
-    out: &mut Vec<u8>,
-    message: Option<&Encoded>,
-    added: impl IntoIterator<Item = (&'static str, Added<'m>)>,
-) {
-    let start = out.len();
-    match message {
-        Some(message) => message.write_record(out),
-        None => out.extend_from_slice(b"{}"),
-    }
-    for (name, value) in added {
-        append(out, start, name, value);
-    }
-    let size = out.len() - start;
-    if size == b"{}".len() {
-        out.truncate(start);
-        out.extend_from_slice(b"null");
-    } else if size > MEMBERS_BYTES_MAX {
-        out.truncate(start);
-        let _ = write!(out, r#"{{"omitted":true,"originalSize":{size}}}"#);
-    }
-}
-
-/// Appends a member to the object that begins at `start`.
-fn append(out: &mut Vec<u8>, start: usize, name: &'static str, value: Added<'_>) {
-    assert_eq!(out.pop(), Some(b'}'), "an object ends so");
-    let separator = if out.len() == start + 1 { out.pop() } else { Some(b',') };
-    let mut object = Object { out, separator: separator.expect("an object begins with a brace") };
-    match value {
-        Added::Text(value) => object.text(name, value),
-        Added::False => object.truth(name, false),
-    }
-    object.end();
-}
-
-/// Writes a request as the owner of a resource sees it. GetParameters can name parameters of several accounts, and PutEvents buses.
-fn write_request_for<'m>(
-    owner: &str,
-    out: &mut Vec<u8>,
-    request: Option<&Encoded>,
-    added: impl IntoIterator<Item = (&'static str, Added<'m>)>,
-) {
-    let mut json = Vec::new();
-    write_members(&mut json, request, added);
-    let mut members = proto::read_document(&json).expect("members are JSON");
-    let is_owners = |arn: &Value| arn.as_str().and_then(|arn| arn.split(':').nth(4)) == Some(owner);
-    if let Some(names) = members.get_mut("names").and_then(Value::as_array_mut) {
-        names.retain(is_owners);
-    }
-    if let Some(entries) = members.get_mut("entries").and_then(Value::as_array_mut) {
-        entries.retain(|entry| is_owners(&entry["eventBusName"]));
-    }
-    let _ = write!(out, "{members}");
-}
-
 /// Writes all resources, or only those of one owner.
 fn write_resources(object: &mut Object<'_>, resources: &[Resource<'_>], owner: Option<&str>) {
     let is_shown = |resource: &&Resource<'_>| owner.is_none_or(|owner| resource.account_id == owner);
@@ -602,9 +400,10 @@ fn shortened(text: &str, chars_max: usize) -> &str {
 
 #[cfg(test)]
 mod tests {
+    use super::members::MEMBERS_BYTES_MAX;
     use super::*;
     use crate::StoredRecord;
-    use access::Caller;
+    use access::{Caller, Session};
     use expect_test::expect;
     use operation::{Details, FaultKind};
     use proto::events::v1::{PutEventsRequest, PutEventsRequestEntry};
@@ -613,6 +412,7 @@ mod tests {
         EncryptionAlgorithmSpec, KeySpec, ReEncryptRequest, ReplicateKeyRequest, UpdateKeyDescriptionRequest,
     };
     use proto::ssm::v1::GetParametersRequest;
+    use serde_json::Value;
     use state_machine::{Partition, RequestId};
     use std::collections::BTreeMap;
 

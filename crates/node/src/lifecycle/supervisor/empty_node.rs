@@ -1,0 +1,127 @@
+//! Makes an empty node a member: by bootstrap, join or restore.
+
+use super::Supervisor;
+use crate::NodeError;
+use crate::base::limits;
+use crate::base::messages::v1::{
+    InitResponse, JoinResponse, ListBackupsResponse, RestoreSnapshotRequest, RestoreSnapshotResponse,
+};
+use crate::lifecycle::start::bootstrap::{BootstrapOptions, bootstrap};
+use crate::lifecycle::start::join::join;
+use crate::lifecycle::start::restore::{RestoreOptions, pump, restore};
+use crate::state::keys::identity::Identity;
+use crate::tasks::backup::{self, RestoreLog, SnapshotFile};
+use state_machine::Replica as _;
+use std::io::{BufReader, Read};
+use tonic::Streaming;
+
+impl Supervisor {
+    /// Makes a cluster of this empty node.
+    pub(crate) async fn init(&self, options: BootstrapOptions) -> Result<InitResponse, NodeError> {
+        let _one = self.claim_empty_node().await?;
+        let ports = self.take_ports().await?;
+        let made = bootstrap(&self.config(), &self.folder, ports.peers, self.clock.clone(), options).await?;
+        let response = InitResponse {
+            cluster_id: made.member.cluster().to_string(),
+            node_id: made.member.identity.node.0,
+            region: self.config().region.clone(),
+            root_credential: made.root_credential,
+        };
+        self.serve_member(made.member, ports.clients);
+        Ok(response)
+    }
+
+    /// Makes this empty node a member of a cluster.
+    pub(crate) async fn join(&self, token: &str) -> Result<JoinResponse, NodeError> {
+        let _one = self.claim_empty_node().await?;
+        let ports = self.take_ports().await?;
+        let member = join(&self.config(), &self.folder, ports.peers, self.clock.clone(), token, &self.shares).await?;
+        let response = JoinResponse { cluster_id: member.cluster().to_string(), node_id: member.identity.node.0 };
+        self.serve_member(member, ports.clients);
+        Ok(response)
+    }
+
+    /// Makes a cluster of this empty node from a snapshot file of the operator.
+    pub(crate) async fn restore(
+        &self,
+        options: RestoreOptions,
+        pieces: Streaming<RestoreSnapshotRequest>,
+    ) -> Result<RestoreSnapshotResponse, NodeError> {
+        self.restore_file(options, pump(pieces)).await
+    }
+
+    /// Makes a cluster of this empty node from the last scheduled backup that was saved at `at` or before.
+    pub(crate) async fn restore_backup(
+        &self,
+        at: Option<u64>,
+        options: RestoreOptions,
+    ) -> Result<RestoreSnapshotResponse, NodeError> {
+        if self.member().is_some_and(|member| !member.is_removed()) {
+            let advice = "--secret, --parameter, --key and --account restore single resources of a running cluster";
+            return Err(NodeError::Refused(format!("this node belongs to a cluster already: {advice}")));
+        }
+        let (found, seal) = backup::find(&self.config(), &self.shares, at).await?;
+        let SnapshotFile { file, failure } = found.into_snapshot_file(&*seal, &self.stages)?;
+        self.restore_file(options, BufReader::new(file)).await.map_err(|cause| failure.explain(cause))
+    }
+
+    /// The scheduled backups, as the bucket has them.
+    pub(crate) async fn list_backups(&self) -> Result<ListBackupsResponse, NodeError> {
+        match self.member() {
+            Some(member) => member.list_backups(&self.config()).await,
+            None => backup::presence::list_bucket(&self.config(), &self.shares).await,
+        }
+    }
+
+    async fn restore_file(
+        &self,
+        options: RestoreOptions,
+        file: impl Read + Send + 'static,
+    ) -> Result<RestoreSnapshotResponse, NodeError> {
+        let _one = self.claim_empty_node().await?;
+        let ports = self.take_ports().await?;
+        let clock = self.clock.clone();
+        let given = (options, &self.shares);
+        let restored = restore(&self.config(), &self.folder, ports.peers, clock, given, file).await?;
+        let Identity { cluster, incarnation, node, region, .. } = restored.member.identity.clone();
+        let account = state_machine::cluster::record(&restored.member.node.local()).unwrap_or_default().default_account;
+        self.serve_member(restored.member, ports.clients);
+        if let Ok(account) = account.parse() {
+            let (recorder, region, now) = (self.client_port.recorder(), self.config().region(), self.clock.now());
+            let log = RestoreLog { recorder: &*recorder, region, account, now };
+            log.record_cluster()
+                .map_err(|cause| NodeError::Refused(format!("the cluster is restored and runs, but {cause}")))?;
+        }
+        Ok(RestoreSnapshotResponse {
+            cluster_id: cluster.to_string(),
+            incarnation: incarnation.to_string(),
+            node_id: node.0,
+            region,
+            rows: restored.rows,
+            applied: restored.applied,
+            chain: hex::encode(restored.chain),
+            saved_at: restored.saved_at,
+        })
+    }
+
+    /// Holds the empty node for a bootstrap, join or restore. Waits until the folder has been read.
+    pub(super) async fn claim_empty_node(&self) -> Result<tokio::sync::MutexGuard<'_, ()>, NodeError> {
+        let busy = || NodeError::Refused("a bootstrap or join is under way already".to_owned());
+        if tokio::time::timeout(limits::BOOTSTRAP_TIMEOUT, self.folder_read.wait()).await.is_err() {
+            return Err(NodeError::Refused("the node is starting".to_owned()));
+        }
+        let guard = self.starting.try_lock().map_err(|_| busy())?;
+        if let Some(member) = self.member() {
+            let belongs = "this node belongs to a cluster already";
+            let removed = "this node was removed from its cluster. Stop it, empty its data folder, and start it first";
+            return Err(NodeError::Refused(if member.is_removed() { removed } else { belongs }.to_owned()));
+        }
+        if let Some(start_failure) = self.start_failure() {
+            return Err(NodeError::Refused(start_failure.reason()));
+        }
+        if self.folder.bootstrap_marker().exists() {
+            return Err(self.interrupted_bootstrap());
+        }
+        Ok(guard)
+    }
+}

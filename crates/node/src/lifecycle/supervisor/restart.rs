@@ -1,0 +1,211 @@
+//! Starts the member that the data directory holds, and tries again after a failure.
+
+use super::{StartFailure, Supervisor};
+use crate::base::messages::v1::{RebuildResponse, Succession};
+use crate::lifecycle::start::local_state::LocalState;
+use crate::lifecycle::start::rebuild::{REBUILD, REPLACE_INSTEAD, rebuild, resume};
+use crate::lifecycle::start::{formats, member, migration, recovery, succession};
+use crate::state::clone_check;
+use crate::state::disk::quarantine::{self, Finding};
+use crate::state::disk::space::Space;
+use crate::state::keys::identity::Identity;
+use crate::state::succession::Next;
+use crate::{Folder, NodeError};
+use raft::{EngineView, Incarnation};
+use std::sync::Arc;
+
+impl Supervisor {
+    /// Starts the member that the folder holds, if any.
+    ///
+    /// # Errors
+    /// When it cannot start. A quarantine, a full disk and a seal that does not open are no errors: the node waits then.
+    pub(crate) async fn restart(self: &Arc<Self>) -> Result<(), NodeError> {
+        if let Err(cause) = self.start_member().await {
+            self.hold_or_fail(cause)?;
+        }
+        if self.start_failure().is_some_and(|failure| failure.retry().is_some()) {
+            tokio::spawn(self.clone().retry_until_started());
+        }
+        let _ = self.folder_read.set(());
+        Ok(())
+    }
+
+    /// Keeps the process running after a failure that only an operator can mend.
+    fn hold_or_fail(&self, cause: NodeError) -> Result<(), NodeError> {
+        if let Some(what) = cause.distrust() {
+            quarantine::note(self.folder.root(), &what);
+            let finding = quarantine::read(&self.folder)?.unwrap_or_else(|| Finding::new(&what));
+            // Without its identity, the node cannot ask its peers.
+            let advice = if matches!(self.identity(), Ok(Some(_))) { REBUILD } else { REPLACE_INSTEAD };
+            self.set_start_failure(Some(StartFailure::Quarantined(finding, advice)));
+            return Ok(());
+        }
+        if let NodeError::Clone(reason) = cause {
+            tracing::error!("{reason}");
+            self.set_start_failure(Some(StartFailure::Clone(reason)));
+            return Ok(());
+        }
+        if cause.is_full() {
+            tracing::error!(%cause, "failed to start the node: the disk is full");
+            Space::new(&self.config()).give_up();
+            self.set_start_failure(Some(StartFailure::DiskFull));
+            return Ok(());
+        }
+        let failure = match cause {
+            NodeError::Sealed(_) => StartFailure::Sealed(cause.to_string()),
+            _ if matches!(crate::state::succession::read(self.folder.root()), Ok(Some((_, Next::Rejoin)))) => {
+                StartFailure::Rejoining(format!(
+                    "the standby site was promoted, and this node cannot rejoin yet: {cause}"
+                ))
+            }
+            _ => return Err(cause),
+        };
+        if self.start_failure().is_none_or(|former| former.reason() != failure.reason()) {
+            tracing::warn!("{}", failure.reason());
+        }
+        self.set_start_failure(Some(failure));
+        Ok(())
+    }
+
+    async fn retry_until_started(self: Arc<Self>) {
+        while let Some(pause) = self.start_failure().and_then(|failure| failure.retry()) {
+            tokio::select! {
+                () = tokio::time::sleep(pause) => {}
+                () = self.stop.cancelled() => return,
+            }
+            if let Err(cause) = self.start_again().await {
+                quarantine::fatal(self.folder.root()).end(cause);
+            }
+        }
+    }
+
+    pub(super) async fn start_again(&self) -> Result<(), NodeError> {
+        match self.start_member().await {
+            Ok(()) => {
+                self.set_start_failure(None);
+                Ok(())
+            }
+            Err(cause) => self.hold_or_fail(cause),
+        }
+    }
+
+    async fn start_member(&self) -> Result<(), NodeError> {
+        if self.folder.bootstrap_marker().exists() || migration::has_bootstrap_marker(&self.folder) {
+            return Err(self.interrupted_bootstrap());
+        }
+        let database = formats::check(&self.config(), &self.folder)?;
+        migration::lift_false_quarantine(&self.folder, &database)?;
+        let Some(identity) = self.identity()? else {
+            tracing::info!(socket = %self.folder.admin_socket().display(), "the node is empty, and waits for init or join");
+            return Ok(());
+        };
+        let _one = self.starting.lock().await;
+        if self.member().is_some() {
+            return Ok(()); // another attempt was faster
+        }
+        let promoted = succession::pending(&self.folder, &identity)?;
+        if promoted.as_ref().is_some_and(|(promotion, _)| promotion.ends(identity.incarnation)) {
+            Folder::remove(&self.folder.recovery())?; // the promotion was faster
+        }
+        let recovers = recovery::decided(&self.folder)?;
+        let former = identity.incarnation;
+        let state = self.open_state(identity, recovers, promoted.as_ref()).await?;
+        let fatal = quarantine::fatal(self.folder.root());
+        let is_original = clone_check::check(&state.identity, &EngineView::new(state.engine.view(), &fatal));
+        is_original.await?;
+        let ports = self.take_ports().await?;
+        let member = member::start(&self.config(), state, ports.peers, self.clock.clone()).await?;
+        if recovers.is_some() && migration::is_pending(&member) {
+            migration::run(&member).await;
+        }
+        if recovers.is_some() {
+            recovery::finish(&self.config(), &self.folder, &member).await?;
+        } else if let Some((promotion, Next::Continue)) = promoted {
+            succession::finish(&self.folder, &member, promotion).await?;
+        } else if let Some((promotion, Next::Save)) = promoted {
+            succession::apply_rest(&member, &promotion).await?;
+        }
+        // A new incarnation does not wait for the nodes of the former one.
+        let (is_removed, is_fenced) = if recovers.is_some() || former != member.identity.incarnation {
+            (false, Ok(false))
+        } else {
+            tokio::join!(member.was_removed_while_away(), member.is_fenced())
+        };
+        let is_fenced = is_fenced?;
+        let is_excluded = is_removed || is_fenced || member.is_superseded(&self.config()).await;
+        if recovers.is_none() && !is_excluded && migration::is_pending(&member) {
+            self.serve_after_migration(member, ports.clients);
+            return Ok(());
+        }
+        self.serve_member(member.clone(), ports.clients.filter(|_| !is_excluded));
+        if is_removed {
+            tracing::error!("this node was removed from the cluster: it neither votes nor serves clients");
+        }
+        if is_excluded {
+            // Its vote could elect another lost node that does not know of the recovery.
+            member.node.shutdown().await;
+        }
+        Ok(())
+    }
+
+    /// Opens the data folder, after the steps that a recovery, a promotion or a rebuild has left for this start.
+    async fn open_state(
+        &self,
+        identity: Identity,
+        recovers: Option<Incarnation>,
+        promoted: Option<&(Succession, Next)>,
+    ) -> Result<LocalState, NodeError> {
+        let (config, folder, shares) = (&self.config(), &self.folder, &self.shares);
+        match (quarantine::read(folder)?, recovers, promoted) {
+            (Some(finding), ..) if finding.is_of_rebuilt(identity.node) => {
+                resume(config, folder, identity, shares).await
+            }
+            (_, _, Some((_, Next::Rejoin))) => {
+                rebuild(config, folder, Finding::new("the standby site was promoted"), shares).await
+            }
+            (Some(finding), ..) => Err(NodeError::Quarantine(finding.what)),
+            (None, Some(incarnation), _) => recovery::prepare(config, folder, identity, incarnation, shares).await,
+            (None, None, Some((promotion, Next::Continue))) => {
+                succession::prepare(config, folder, identity, promotion, shares).await
+            }
+            (None, None, Some((promotion, Next::Save))) => {
+                succession::prepare_save(config, folder, identity, promotion, shares).await
+            }
+            (None, None, None) => LocalState::from_disk(config, folder, identity, shares).await,
+        }
+    }
+
+    /// The node's identity; `None` when the folder is empty, or a join was interrupted.
+    fn identity(&self) -> Result<Option<Identity>, NodeError> {
+        let damaged = |what: &str| NodeError::Quarantine(format!("{} {what}", self.folder.identity().display()));
+        match Identity::read(&self.folder.identity()) {
+            Err(NodeError::Folder { .. }) => Err(damaged("is damaged")),
+            Ok(None) if self.folder.database().exists() && !self.folder.joining_key().exists() => {
+                Err(damaged("is gone, and the database is there"))
+            }
+            read => read,
+        }
+    }
+
+    /// Rebuilds this quarantined node from its peers.
+    pub(crate) async fn rebuild(&self) -> Result<RebuildResponse, NodeError> {
+        let busy = |_| NodeError::Refused("a rebuild is under way already".to_owned());
+        let _one = self.starting.try_lock().map_err(busy)?;
+        let Some(StartFailure::Quarantined(finding, _)) = self.start_failure() else {
+            return Err(NodeError::Refused(match self.start_failure() {
+                Some(StartFailure::Clone(reason)) => reason,
+                _ => "this node is not quarantined: there is nothing to rebuild".to_owned(),
+            }));
+        };
+        let old = self.identity().map_err(|cause| NodeError::Refused(format!("{cause}. {REPLACE_INSTEAD}")))?;
+        // The ports are tried first, and are closed while the peers check that this node does not run.
+        drop(self.take_ports().await?);
+        let state = rebuild(&self.config(), &self.folder, finding, &self.shares).await?;
+        let ports = self.take_ports().await?;
+        let node_id = state.identity.node.0;
+        let member = member::start(&self.config(), state, ports.peers, self.clock.clone()).await?;
+        self.set_start_failure(None);
+        self.serve_member(member, ports.clients);
+        Ok(RebuildResponse { node_id, replaces: old.map_or(0, |old| old.node.0) })
+    }
+}

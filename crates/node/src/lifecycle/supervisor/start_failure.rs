@@ -1,0 +1,50 @@
+//! The failures of a start that an operator has to mend.
+
+use crate::base::limits;
+use crate::base::messages::v1::Phase;
+use crate::state::disk::quarantine::Finding;
+use std::time::Duration;
+
+/// Why a node does not start. The process stays up: it would fail again after each restart, and could not answer its operator.
+#[derive(Clone)]
+pub(super) enum StartFailure {
+    /// Until the node is rebuilt. With the advice for the operator.
+    Quarantined(Finding, &'static str),
+    /// Until there is room on the disk.
+    DiskFull,
+    /// Until one of the node's seals opens its secrets.
+    Sealed(String),
+    /// Until a node of the promoted site admits it.
+    Rejoining(String),
+    /// Until the next start. Retries would take the original's place during its restart.
+    Clone(String),
+}
+
+impl StartFailure {
+    /// The pause before the next attempt to start; `None` if that would not help.
+    pub(super) fn retry(&self) -> Option<Duration> {
+        match self {
+            StartFailure::Quarantined(..) | StartFailure::Clone(_) => None,
+            StartFailure::DiskFull => Some(limits::DISK_FULL_RETRY),
+            StartFailure::Sealed(_) | StartFailure::Rejoining(_) => Some(limits::UNSEAL_RETRY),
+        }
+    }
+
+    pub(super) fn phase(&self) -> Phase {
+        match self {
+            StartFailure::Quarantined(..) => Phase::Quarantined,
+            StartFailure::DiskFull | StartFailure::Rejoining(_) | StartFailure::Clone(_) => Phase::Starting,
+            StartFailure::Sealed(_) => Phase::Sealed,
+        }
+    }
+
+    pub(super) fn reason(&self) -> String {
+        match self {
+            StartFailure::Quarantined(finding, advice) => format!("quarantined: {}. {advice}", finding.what),
+            StartFailure::DiskFull => "the disk is full: the node starts when there is room".to_owned(),
+            StartFailure::Sealed(reason) | StartFailure::Rejoining(reason) | StartFailure::Clone(reason) => {
+                reason.clone()
+            }
+        }
+    }
+}
