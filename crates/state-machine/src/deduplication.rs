@@ -7,7 +7,9 @@
 //! Rows of a queue are numbered, so apply reads single rows and never scans. A scan would cost more than the rest of this module,
 //! because it also reads the LSM tree's tombstones of dropped rows.
 
-use crate::envelope::state::{AccountMinute, QueuedRequest, RequestQueue, RequestRecord};
+mod queued;
+
+use crate::envelope::state::{AccountMinute, RequestQueue, RequestRecord};
 use crate::{
     AccountId, Key, MINUTE_MILLIS, Outcome, RequestId, Table, Timestamp, View, Writes, get_message, get_number,
     trusted_time,
@@ -51,7 +53,7 @@ pub fn remember(
         sweep(view, writes, at, (account, &mut own), listed);
     }
     writes.put_message(by_id(id), &RequestRecord { at: at.as_millis(), outcome: Some(outcome.to_message()) });
-    writes.put_message(queued(account, own.next), &QueuedRequest { id: id.0.to_vec(), at: at.as_millis() });
+    queued::push(view, writes, account, own.next, queued::Item { id, at: at.as_millis() });
     own.next += 1;
     own.minute = minute;
     writes.put_message(queue_of(account), &own);
@@ -147,16 +149,14 @@ fn drop_oldest(
 ) -> usize {
     let (mut dropped, has_pins) = (0, view.get(pins().as_bytes()).is_some());
     while dropped < limit && queue.first < queue.next {
-        let row = queued(account, queue.first);
-        let oldest: QueuedRequest = get_message(view, row.as_bytes()).expect("a queue has no gaps");
-        if !is_old(oldest.at) {
+        let (queued::Item { id, at }, emptied) = queued::get(view, account, queue.first);
+        if !is_old(at) {
             break;
         }
-        let id = RequestId(oldest.id.try_into().expect("a request id is 16 bytes"));
         if !has_pins || view.get(pin(id).as_bytes()).is_none() {
             writes.delete(by_id(id));
         }
-        writes.delete(row);
+        emptied.into_iter().for_each(|row| writes.delete(row));
         queue.first += 1;
         dropped += 1;
     }
@@ -183,10 +183,6 @@ fn queue_of(account: &str) -> Key {
     Key::cluster(Table::Requests).text("queue").text(account)
 }
 
-fn queued(account: &str, number: u64) -> Key {
-    Key::cluster(Table::Requests).text("queued").text(account).number(number)
-}
-
 fn minutes() -> Key {
     Key::cluster(Table::Requests).text("minutes")
 }
@@ -199,6 +195,7 @@ fn nth_minute(number: u64) -> Key {
 mod tests {
     use super::*;
     use crate::Row;
+    use crate::feature_level::PACKED_ROWS;
     use crate::testing::Tables;
 
     /// Tables that refuse scans.
@@ -292,6 +289,43 @@ mod tests {
             tables.remember(number * MINUTE_MILLIS, &format!("{number:012}"), number);
         }
         assert!(tables.0.rows() < 50, "{} rows", tables.0.rows());
+    }
+
+    proptest::proptest! {
+        #[test]
+        fn packed_rows_keep_the_same_outcomes_and_are_deleted_with_them(
+            calls in proptest::collection::vec((0..3_usize, 0..40_u64), 0..200),
+            upgrade in 0..50_u64,
+        ) {
+            let (mut single, mut packed, mut at) = (Unscanned::default(), Unscanned::default(), 0);
+            // Most calls follow at once, and some after everything has expired. In the end only the cluster proposes.
+            let calls = calls.into_iter().map(|(account, pause)| ([QUIET, BUSY, BUSY][account], pause.saturating_sub(30)));
+            for (number, (account, minutes)) in (0..).zip(calls.chain([("", 10); 200])) {
+                if number == upgrade {
+                    packed.0.set_level(PACKED_ROWS);
+                }
+                at += minutes * MINUTE_MILLIS;
+                single.remember(at, account, number);
+                packed.remember(at, account, number);
+            }
+            let rows = |tables: &Unscanned, key: Key| crate::scan_all(&tables.0, key.as_bytes());
+            let key = |text| Key::cluster(Table::Requests).text(text);
+            assert_eq!(rows(&single, key("id")), rows(&packed, key("id")));
+            for (layout, account) in [("packed", QUIET), ("packed", BUSY), ("queued", QUIET), ("queued", BUSY)] {
+                assert_eq!(rows(&packed, key(layout).text(account)), []);
+            }
+        }
+    }
+
+    #[test]
+    fn packed_rows_are_pinned() {
+        let mut tables = Unscanned::default();
+        tables.remember(3, QUIET, 6);
+        tables.0.set_level(PACKED_ROWS);
+        tables.remember(4, QUIET, 7);
+        tables.remember(5, QUIET, 8);
+        let row = tables.get(Key::cluster(Table::Requests).text("packed").text(QUIET).number(0).as_bytes());
+        assert_eq!(row, Some([1, 0, 7, 4, 0, 8, 5].map(u64::to_be_bytes).concat()));
     }
 
     #[test]

@@ -5,7 +5,7 @@
 //! Above [`EVENTS_MAX`] or [`EVENTS_BYTES_MAX`], the oldest events are dropped: those of an account that has more than half of the log,
 //! else those of all. So one account cannot make the others lose events that were not delivered yet.
 
-use crate::{AccountId, Arn, Key, KeyReader, Region, Table, Timestamp, View, Writes, cluster};
+use crate::{AccountId, Arn, Key, KeyReader, Region, Table, Timestamp, View, Writes, cluster, feature_level};
 use prost::Message as _;
 use std::collections::{BTreeMap, BTreeSet};
 
@@ -101,7 +101,7 @@ impl Extent {
     }
 
     fn to_row(&self) -> Vec<u8> {
-        let mut row = numbers([self.next, self.oldest, self.bytes, self.events]);
+        let mut row = [self.next, self.oldest, self.bytes, self.events].map(u64::to_be_bytes).concat();
         row.extend_from_slice(self.largest.as_bytes());
         row
     }
@@ -117,6 +117,8 @@ struct Share {
     dropped: u64,
     /// Earlier events are not counted: a former version has written them.
     since: u64,
+    /// The position of the newest event. Only from [`feature_level::PACKED_ROWS`] on.
+    newest: Option<u64>,
 }
 
 impl Share {
@@ -124,11 +126,12 @@ impl Share {
     fn of(view: &(impl View + ?Sized), account: &str, next: u64) -> Self {
         let row = view.get(share_row(account, 0).as_bytes()).unwrap_or_default();
         let [events, bytes, dropped] = [0, 1, 2].map(|place| number(&row, place).unwrap_or_default());
-        Self { events, bytes, dropped, since: number(&row, 3).unwrap_or(next) }
+        Self { events, bytes, dropped, since: number(&row, 3).unwrap_or(next), newest: number(&row, 4) }
     }
 
     fn to_row(&self) -> Vec<u8> {
-        numbers([self.events, self.bytes, self.dropped, self.since])
+        let numbers = [self.events, self.bytes, self.dropped, self.since].into_iter().chain(self.newest);
+        numbers.flat_map(u64::to_be_bytes).collect()
     }
 
     /// True for more than half of the log.
@@ -140,10 +143,6 @@ impl Share {
 fn number(row: &[u8], place: usize) -> Option<u64> {
     let bytes = row.get(8 * place..8 * (place + 1))?;
     Some(u64::from_be_bytes(bytes.try_into().expect("eight bytes")))
-}
-
-fn numbers(numbers: [u64; 4]) -> Vec<u8> {
-    numbers.map(u64::to_be_bytes).concat()
 }
 
 /// Emits an event of a resource in this Region. `describe` returns the resource's ARN and the event's detail.
@@ -172,7 +171,7 @@ pub(crate) fn append(view: &dyn View, writes: &mut Writes) {
         let last = read(view, log.next.saturating_sub(2), 1).pop().map(|(_, last)| last.at);
         events.retain(|event| last != Some(event.at));
     }
-    let mut shares = BTreeMap::new();
+    let (mut shares, is_packed) = (BTreeMap::new(), feature_level::is_reached(view, feature_level::PACKED_ROWS));
     for event in events {
         let record = event.encode_to_vec();
         let size = record.len() as u64;
@@ -181,7 +180,10 @@ pub(crate) fn append(view: &dyn View, writes: &mut Writes) {
         if share.is_large() {
             log.largest.clone_from(&event.account);
         }
-        writes.put(share_row(&event.account, log.next), []);
+        if share.newest != Some(log.next - 1) {
+            writes.put(share_row(&event.account, log.next), []);
+        }
+        share.newest = is_packed.then_some(log.next);
         writes.put(row(log.next), record);
         (log.next, log.events, log.bytes) = (log.next + 1, log.events + 1, log.bytes + size);
     }
@@ -199,10 +201,11 @@ fn drop_oldest(view: &dyn View, writes: &mut Writes, log: &mut Extent, shares: &
         let mut own = None;
         if !log.largest.is_empty() {
             let largest = share_of(shares, view, &log.largest, log.next);
-            own = largest.is_large().then(|| first_of(view, &log.largest, largest.dropped)).flatten();
+            own = largest.is_large().then(|| first_of(view, &log.largest, largest)).flatten();
         }
-        let Some((position, event)) = read(view, own.unwrap_or(log.oldest) - 1, 1).pop() else { break };
-        if own.is_none() {
+        let is_own = own.is_some();
+        let Some((position, event)) = own.or_else(|| first_from(view, log.oldest)) else { break };
+        if !is_own {
             log.oldest = position + 1;
         }
         if !dropped.insert(position) {
@@ -213,7 +216,10 @@ fn drop_oldest(view: &dyn View, writes: &mut Writes, log: &mut Extent, shares: &
         share.dropped = share.dropped.max(position);
         if position >= share.since {
             (share.events, share.bytes) = (share.events.saturating_sub(1), share.bytes.saturating_sub(size));
-            writes.delete(share_row(&event.account, position));
+            let index = share_row(&event.account, position);
+            if share.newest.is_none() || view.get(index.as_bytes()).is_some() {
+                writes.delete(index);
+            }
         }
         (log.events, log.bytes) = (log.events.saturating_sub(1), log.bytes.saturating_sub(size));
         writes.delete(row(position));
@@ -225,13 +231,27 @@ fn share_of<'a>(shares: &'a mut BTreeMap<String, Share>, view: &dyn View, accoun
     shares.entry(account.to_owned()).or_insert_with(|| Share::of(view, account, next))
 }
 
-/// The position of an account's first event after `after`.
-fn first_of(view: &dyn View, account: &str, after: u64) -> Option<u64> {
+/// The first event at `position` or later. Mostly there is no gap, and one row costs a fraction of a scan.
+fn first_from(view: &dyn View, position: u64) -> Option<(u64, EventRecord)> {
+    match crate::get_message(view, row(position).as_bytes()) {
+        Some(event) => Some((position, event)),
+        None => read(view, position - 1, 1).pop(),
+    }
+}
+
+/// The oldest event of an account that its share counts. Its events are dropped in order, so this one follows the last dropped one, or
+/// begins a run.
+fn first_of(view: &dyn View, account: &str, share: &Share) -> Option<(u64, EventRecord)> {
+    let next = share.dropped + 1;
+    let following: Option<EventRecord> = crate::get_message(view, row(next).as_bytes());
+    if let Some(event) = following.filter(|event| next >= share.since && event.account == account) {
+        return Some((next, event));
+    }
     let prefix = Key::cluster(Table::EventShares).text(account);
-    let (key, _) = view.scan(prefix.as_bytes(), share_row(account, after + 1).as_bytes(), 1).pop()?;
+    let (key, _) = view.scan(prefix.as_bytes(), share_row(account, next).as_bytes(), 1).pop()?;
     let mut key = KeyReader::new(&key, Table::EventShares)?;
     key.text()?;
-    key.number()
+    first_from(view, key.number()?)
 }
 
 /// The position that the next event gets. The first event has position 1.
@@ -278,7 +298,8 @@ fn row(position: u64) -> Key {
     Key::cluster(Table::Events).number(position)
 }
 
-/// A row for each event of an account, without content. Row 0 holds the account's [`Share`].
+/// A row for each event of an account, without content. From [`feature_level::PACKED_ROWS`] on, only the first of a run of consecutive
+/// events has one. Row 0 holds the account's [`Share`].
 fn share_row(account: &str, position: u64) -> Key {
     Key::cluster(Table::EventShares).text(account).number(position)
 }
@@ -392,6 +413,48 @@ mod tests {
         emit(&mut tables, &["d"]);
         assert_eq!(read(&tables, 0, 9).iter().map(|(position, _)| *position).collect::<Vec<_>>(), [2, 3, 4]);
         assert_eq!(Extent::of(&tables).bytes, EVENTS_BYTES_MAX);
+    }
+
+    fn index(tables: &Tables, account: &str) -> Vec<u64> {
+        (1..next_position(tables)).filter(|at| tables.get(share_row(account, *at).as_bytes()).is_some()).collect()
+    }
+
+    #[test]
+    fn a_run_of_events_has_one_row_in_the_index() {
+        let mut tables = Tables::default();
+        tables.set_level(feature_level::PACKED_ROWS);
+        [ACCOUNT, ACCOUNT, OTHER, ACCOUNT].iter().for_each(|account| emit_for(&mut tables, account, &["a", "b"]));
+        assert_eq!([ACCOUNT, OTHER].map(|account| index(&tables, account)), [vec![1, 7], vec![5]]);
+    }
+
+    proptest::proptest! {
+        #[test]
+        fn the_index_of_runs_drops_the_same_events(
+            entries in proptest::collection::vec((proptest::bool::weighted(0.7), 1..4_usize), 0..60),
+            upgrade in 0..20_usize,
+        ) {
+            // The log has room for twelve events, and an account is large with more than six.
+            let (mut single, mut writes) = (Tables::default(), Writes::new());
+            writes.put(row(0), Extent { events: EVENTS_MAX - 12, ..Extent::of(&single) }.to_row());
+            for account in [ACCOUNT, OTHER] {
+                let share = Share { events: EVENTS_MAX / 2 - 6, ..Share::of(&single, account, 1) };
+                writes.put(share_row(account, 0), share.to_row());
+            }
+            single.commit(&writes);
+            let mut packed = single.clone();
+            for (number, (is_first, events)) in entries.into_iter().enumerate() {
+                if number == upgrade {
+                    packed.set_level(feature_level::PACKED_ROWS);
+                }
+                let account = if is_first { ACCOUNT } else { OTHER };
+                emit_for(&mut single, account, &vec!["a"; events]);
+                emit_for(&mut packed, account, &vec!["a"; events]);
+                assert_eq!(read(&single, 0, 99), read(&packed, 0, 99));
+            }
+            for account in [ACCOUNT, OTHER] {
+                assert!(index(&packed, account).iter().all(|at| packed.get(row(*at).as_bytes()).is_some()));
+            }
+        }
     }
 
     #[test]

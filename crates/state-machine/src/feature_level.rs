@@ -40,6 +40,8 @@ pub const AUTHORITY_REPLICAS: u32 = 2;
 pub const CROSS_ACCOUNT_REPLICAS: u32 = 2;
 /// From this level on, nodes have sites, and can stay without a vote.
 pub const READ_REPLICAS: u32 = 2;
+/// From this level on, consecutive outcomes and events of an account share the rows of their indexes.
+pub const PACKED_ROWS: u32 = 2;
 /// The highest level that this version knows.
 const NEWEST: u32 = 2;
 
@@ -51,6 +53,18 @@ pub fn newest() -> u32 {
 /// The level of the state. A cluster begins with the highest level that its first node knows.
 pub fn of(view: &(impl View + ?Sized)) -> u32 {
     cluster::record(view).map_or_else(newest, |cluster| cluster.feature_level.max(FIRST))
+}
+
+/// Returns true if the state has at least `level`. Unlike [`of`], it does not depend on the version while the first entry is applied.
+pub(crate) fn is_reached(view: &dyn View, level: u32) -> bool {
+    crate::get_message(view, record_row().as_bytes()).is_some_and(|record: LevelRecord| record.feature_level >= level)
+}
+
+/// The level of a [`cluster::ClusterRecord`], without its certificate and key.
+#[derive(Clone, PartialEq, prost::Message)]
+struct LevelRecord {
+    #[prost(uint32, tag = "7")]
+    feature_level: u32,
 }
 
 impl Command for RaiseFeatureLevel {

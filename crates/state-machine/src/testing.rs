@@ -34,6 +34,13 @@ impl Tables {
         Ok(reply)
     }
 
+    /// Sets the feature level.
+    #[cfg(test)]
+    pub(crate) fn set_level(&mut self, feature_level: u32) {
+        let record = crate::cluster::ClusterRecord { feature_level, ..Default::default() };
+        self.0.insert(crate::cluster::record_row().into(), prost::Message::encode_to_vec(&record));
+    }
+
     /// Number of rows.
     pub fn rows(&self) -> usize {
         self.0.len()
