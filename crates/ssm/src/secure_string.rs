@@ -29,24 +29,39 @@ fn inner(call: &Call, step: u8) -> Call {
 }
 
 impl Ssm {
+    /// Returns the view in which a call uses a key, after it has created the default key if that is missing. If the call `has_read` behind a
+    /// barrier, this node has everything that was acknowledged before the call.
+    pub(crate) async fn view_with_key(
+        &self,
+        call: &Call,
+        key_id: &str,
+        permit: &Permit,
+        has_read: bool,
+    ) -> Result<Box<dyn View + '_>, SsmError> {
+        let inner = inner(call, 0);
+        let local = has_read.then(|| self.host.replica.local());
+        if let Some(view) = local.filter(|view| self.kms.is_prepared(&**view, &inner, key_id)) {
+            return Ok(view);
+        }
+        self.kms.prepare(&inner, key_id, permit).await.map_err(|error| SsmError::of_kms(error, call))?;
+        Ok(self.host.read().await?)
+    }
+
     /// Encrypts the value of the parameter `arn` for storage.
     pub(crate) async fn encrypt(
         &self,
+        view: &dyn View,
         call: &Call,
         arn: &Arn,
         key_id: &str,
         value: &str,
         advanced: bool,
-        permit: &Permit,
     ) -> Result<Vec<u8>, SsmError> {
-        let told = |error| SsmError::of_kms(error, call);
-        self.kms.prepare(&inner(call, 0), key_id, permit).await.map_err(told)?;
-        let view = self.host.read().await?;
         let (call, context) = (inner(call, 1), context(arn));
         if advanced {
-            self.envelop(&*view, &call, key_id, context, value).await
+            self.envelop(view, &call, key_id, context, value).await
         } else {
-            self.encrypt_directly(&*view, &call, key_id, context, value).await
+            self.encrypt_directly(view, &call, key_id, context, value).await
         }
     }
 

@@ -124,11 +124,16 @@ impl ValidRequest {
     /// type, and apply holds no key; to exclude this case, Strings would have to be sealed as well. The value was sent
     /// for a parameter that was a String when the request was received.
     async fn settle_first(&self, ssm: &Ssm, call: &Call) -> Result<Settled, SsmError> {
-        let keeps_key = self.overwrite && self.key_id.is_none() && self.r#type == Some(ParameterType::SecureString);
-        if self.r#type.is_none() || keeps_key {
+        if self.reads_first() {
             return self.settle(ssm, &*ssm.host.read().await?, call);
         }
         ssm.host.decide(|view| self.settle(ssm, view, call)).await
+    }
+
+    /// Returns true if [`Self::settle_first`] always passes a read barrier.
+    fn reads_first(&self) -> bool {
+        let keeps_key = self.overwrite && self.key_id.is_none() && self.r#type == Some(ParameterType::SecureString);
+        self.r#type.is_none() || keeps_key
     }
 
     /// Checks the request against the tables.
@@ -234,7 +239,10 @@ impl ValidRequest {
         let (value, key_id) = if r#type == ParameterType::SecureString {
             let arn = self.name.arn(&call.region, &call.caller.account);
             // Boxed for the same reason as in [`Ssm::value`].
-            let encrypting = Box::pin(ssm.encrypt(call, &arn, &key_id, &self.value, advanced, &permit));
+            let encrypting = Box::pin(async {
+                let view = ssm.view_with_key(call, &key_id, &permit, self.reads_first()).await?;
+                ssm.encrypt(&*view, call, &arn, &key_id, &self.value, advanced).await
+            });
             (encrypting.await?, key_id)
         } else {
             (self.value.clone().into_bytes(), String::new())
