@@ -21,8 +21,17 @@ pub const GROUP_ENTRIES_MAX: usize = 128;
 /// Time that a write waits for the commit of the group before it. Between distant zones, several groups are on their way at once.
 pub const GROUP_WAIT_MAX: Duration = Duration::from_millis(8);
 
+/// Further time for each entry of that group: a large one is slow because of its work, not because of the distance.
+pub const GROUP_WAIT_PER_ENTRY: Duration = Duration::from_micros(400);
+
+/// After a group of this size, the next one waits for its callers to write again. A node with smaller groups is not busy.
+pub const GROUP_ENTRIES_BUSY: usize = 16;
+
+/// Interval at which such a group counts its writes. A wake-up for each write would cost what the wait saves.
+pub const GROUP_POLL_INTERVAL: Duration = Duration::from_millis(1);
+
 /// Time that a read round waits while further callers keep arriving.
-pub const ROUND_WAIT_MAX: Duration = Duration::from_millis(2);
+pub const ROUND_WAIT_MAX: Duration = Duration::from_millis(4);
 
 /// Time that a request waits for a leader while nothing was proposed: longer than the slowest expected failover.
 pub const LEADER_WAIT_MAX: Duration = Duration::from_secs(3);

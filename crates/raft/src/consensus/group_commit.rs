@@ -4,12 +4,12 @@
 
 use super::core::WriteFailure;
 use super::types::{Proposed, Raft};
-use crate::limits::{GROUP_ENTRIES_MAX, GROUP_WAIT_MAX};
+use crate::limits::{GROUP_ENTRIES_BUSY, GROUP_ENTRIES_MAX, GROUP_POLL_INTERVAL, GROUP_WAIT_MAX, GROUP_WAIT_PER_ENTRY};
 use bytes::Bytes;
 use futures::StreamExt as _;
 use openraft::errors::ClientWriteError;
 use tokio::sync::{mpsc, oneshot};
-use tokio::time::timeout;
+use tokio::time::{Instant, sleep, timeout};
 
 type Outcome = Result<Vec<u8>, WriteFailure>;
 
@@ -26,7 +26,7 @@ impl GroupCommit {
                 if waiting.recv_many(&mut group, GROUP_ENTRIES_MAX).await == 0 {
                     return;
                 }
-                let is_full = group.len() == GROUP_ENTRIES_MAX;
+                let size = group.len();
                 // Callers that have given up try again.
                 group.retain(|(_, caller): &(_, oneshot::Sender<Outcome>)| !caller.is_closed());
                 if group.is_empty() {
@@ -44,9 +44,7 @@ impl GroupCommit {
                         });
                         std::future::ready(())
                     }));
-                if !is_full {
-                    let _ = timeout(GROUP_WAIT_MAX, answering).await;
-                }
+                gather(size, answering, || waiting.len()).await;
             }
         });
         Self(writes)
@@ -57,5 +55,36 @@ impl GroupCommit {
         let (caller, outcome) = oneshot::channel();
         self.0.send((Proposed(envelope), caller)).map_err(|_| WriteFailure::NotLeading)?;
         outcome.await.unwrap_or(Err(WriteFailure::Unknown))
+    }
+}
+
+/// Holds the next group back during the `commit` of one with `size` entries. Callers that got their responses together tend to write
+/// again together, so a busy node also waits for as many new writes, at most as long as the commit took.
+async fn gather(size: usize, commit: impl Future, waiting: impl Fn() -> usize) {
+    let (begun, wait_max) = (Instant::now(), GROUP_WAIT_MAX + GROUP_WAIT_PER_ENTRY * size as u32);
+    if size == GROUP_ENTRIES_MAX || timeout(wait_max, commit).await.is_err() || size < GROUP_ENTRIES_BUSY {
+        return;
+    }
+    let (expected, until) = (GROUP_ENTRIES_MAX.min(waiting() + size), Instant::now() + begun.elapsed());
+    while waiting() < expected && Instant::now() < until {
+        sleep(GROUP_POLL_INTERVAL).await;
+    }
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+    use std::time::Duration;
+
+    #[tokio::test(start_paused = true)]
+    async fn only_a_busy_node_waits_beyond_the_commit() {
+        // Entries of the group, milliseconds of its commit, new writes per millisecond, and milliseconds until the next group.
+        let rows = [(1, 5, 0, 5), (15, 5, 1, 5), (20, 5, 10, 7), (20, 5, 0, 10), (20, 150, 1, 16), (128, 5, 1, 0)];
+        for (size, commit, rate, expected) in rows {
+            let begun = Instant::now();
+            let millis = || usize::try_from(begun.elapsed().as_millis()).unwrap();
+            gather(size, sleep(Duration::from_millis(commit)), || rate * millis()).await;
+            assert_eq!(millis(), expected, "{size} entries, {commit} ms, {rate} writes per ms");
+        }
     }
 }
