@@ -39,6 +39,27 @@ fn run(cluster: &Cluster, number: usize, words: &[String]) -> Result<Value> {
 }
 
 #[tokio::test(flavor = "multi_thread")]
+async fn a_secret_is_restored_from_a_backup_of_its_recovery_window() -> Result<()> {
+    let cluster = Cluster::start_with(Options { nodes: 1, seal: Some(SEAL), backups: true, ..Options::default() })?;
+    let (mut secrets, secret_id) = (cluster.client(0).secrets_manager(), Some("database".to_owned()));
+    let request = CreateSecretRequest {
+        name: secret_id.clone(),
+        secret_string: Some("first".into()),
+        client_request_token: Some("one-token-for-the-one-secret-of-each".into()),
+        ..Default::default()
+    };
+    secrets.create_secret(request).await?;
+    let deletion = DeleteSecretRequest { secret_id: secret_id.clone(), ..Default::default() };
+    secrets.delete_secret(deletion.clone()).await?;
+    cluster.operator(0, &["backup", "now"])?;
+    secrets.delete_secret(DeleteSecretRequest { force_delete_without_recovery: Some(true), ..deletion }).await?;
+    cluster.operator(0, &["restore", "--secret", "database"])?;
+    let value = secrets.get_secret_value(GetSecretValueRequest { secret_id, ..Default::default() }).await?;
+    ensure!(value.into_inner().secret_string() == "first");
+    Ok(())
+}
+
+#[tokio::test(flavor = "multi_thread")]
 async fn the_pages_commands_bring_back_a_secret_a_parameter_a_key_and_everything() -> Result<()> {
     let options = Options { seal: Some(SEAL), backups: true, ..Options::default() };
     let mut cluster = Cluster::start_with(options.clone())?;

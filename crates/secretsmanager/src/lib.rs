@@ -25,6 +25,7 @@ mod rotated_secret;
 mod rotation;
 mod rotation_functions;
 mod rotation_schedule;
+mod saved_secret;
 mod secret;
 mod secret_event;
 mod secret_id;
@@ -41,6 +42,7 @@ mod tests;
 mod watch;
 
 use error::SecretsError;
+pub use saved_secret::without_deletion;
 pub use service::SecretsManager;
 
 use operation::{Jobs, Offers, Operations, Rate, Region, Service};

@@ -9,12 +9,20 @@ use crate::tasks::backup_catalogue;
 use crate::{Config, NodeError};
 use async_trait::async_trait;
 use crypto::Vault;
-use state_machine::{Outcome, Proposal, Replica, Timestamp, Unavailable, View};
+use state_machine::{AccountId, Outcome, Proposal, Replica, Timestamp, Unavailable, View};
 use std::sync::Arc;
 use tokio::runtime::Handle;
 
-/// The cluster at the time of a backup. Nothing can be changed.
+/// The cluster at the time of a backup. Its services can change nothing.
 pub(crate) struct Past(Scratch);
+
+impl Past {
+    /// Makes a secret readable that was scheduled for deletion.
+    pub(super) fn cancel_deletion(&self, account: &AccountId, secret: &str) -> Result<(), String> {
+        let writes = secretsmanager::without_deletion(&self.0.view(), account, secret);
+        self.0.write(writes).map_err(|cause| format!("the temporary database: {cause}"))
+    }
+}
 
 #[async_trait]
 impl Replica for Past {

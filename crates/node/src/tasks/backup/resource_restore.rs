@@ -143,6 +143,9 @@ impl Moments<'_> {
     async fn restore_secret(&self, id: &str) -> Result<&'static str, String> {
         let request = json!({ "SecretId": id });
         let then = self.then("secretsmanager", "DescribeSecret", &request).await.map_err(text)?;
+        if !then["DeletedDate"].is_null() {
+            self.past.cancel_deletion(&self.account, then["Name"].as_str().unwrap_or_default())?;
+        }
         let value = match self.then("secretsmanager", "GetSecretValue", &request).await {
             Ok(value) => pick(&value, &["SecretString", "SecretBinary"]),
             Err(fault) if fault.code == "ResourceNotFoundException" => json!({}), // it never had a value

@@ -8,10 +8,11 @@ use crate::state::disk::space;
 use crate::state::progress::Counter;
 use crate::{Config, Folder};
 use raft::{EngineView, Fatal};
+use state_machine::Writes;
 use std::io::{self, BufWriter, Write};
 use std::path::{Path, PathBuf};
 use store::rocks::RocksEngine;
-use store::{Engine, SnapshotWriter, TableView};
+use store::{Change, Engine, SnapshotWriter, StoreError, TableView};
 use tokio::runtime::Handle;
 use tokio_util::sync::CancellationToken;
 
@@ -105,6 +106,16 @@ impl Scratch {
 
     fn engine(&self) -> &RocksEngine {
         self.engine.as_ref().expect("it is there until it is dropped")
+    }
+
+    /// Changes the tables.
+    pub(super) fn write(&self, writes: Writes) -> Result<(), StoreError> {
+        let change = |write| match write {
+            state_machine::Write::Put { key, value } => Change::Put(key, value),
+            state_machine::Write::Delete { key } => Change::Delete(key),
+        };
+        let meta = self.tables().meta()?.unwrap_or_default();
+        self.engine().commit(writes.into_list().into_iter().map(change).collect(), meta)
     }
 
     /// The tables of that time.
