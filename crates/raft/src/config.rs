@@ -1,7 +1,7 @@
 //! Configuration of a node.
 
 use crate::{ClusterId, Fatal, Incarnation, Member, Transport};
-use state_machine::{Clock, Machine};
+use state_machine::{Clock, Machine, NodeId};
 use std::sync::Arc;
 use std::time::Duration;
 use store::Engine;
@@ -13,6 +13,8 @@ pub struct Config {
     pub cluster_id: ClusterId,
     /// The incarnation of the cluster. Peers of other incarnations are refused.
     pub incarnation: Incarnation,
+    /// Members in this node's tables that stayed in an earlier incarnation. They know nothing of this one, so a start does not wait for them.
+    pub left_behind: Vec<NodeId>,
     /// Name and addresses of the node.
     pub member: Member,
     /// Heartbeats and elections.
@@ -35,6 +37,7 @@ impl Config {
         Self {
             cluster_id,
             incarnation: Incarnation::default(),
+            left_behind: Vec::new(),
             member,
             timing: Timing::default(),
             snapshot_every: crate::limits::SNAPSHOT_EVERY,

@@ -6,7 +6,7 @@ use state_machine::Unavailable;
 use std::sync::Arc;
 use std::time::Duration;
 use tokio::sync::{OwnedSemaphorePermit, Semaphore, watch};
-use tokio::time::{Instant, sleep_until, timeout_at};
+use tokio::time::{Instant, sleep, timeout_at};
 
 /// One request that waits for a leader.
 pub(crate) struct LeaderWait {
@@ -31,7 +31,8 @@ impl LeaderWait {
     /// Pauses before the next attempt. A new leader ends the pause.
     ///
     /// # Errors
-    /// [`Unavailable::Overloaded`] if too many requests wait, [`Unavailable::NoLeader`] after the deadline.
+    /// [`Unavailable::Overloaded`] if too many requests wait, [`Unavailable::NoLeader`] after the deadline or if the consensus has
+    /// stopped.
     pub(crate) async fn wait(&mut self) -> Result<(), Unavailable> {
         if self.slot.is_none() {
             let slot = Arc::clone(&self.slots).try_acquire_owned();
@@ -45,8 +46,11 @@ impl LeaderWait {
         match changed {
             // A new leader accepts writes shortly after its election, so the next pause is short.
             Ok(true) => self.pause = RETRY_PAUSE.0,
-            // The consensus has stopped and reports no more changes.
-            Ok(false) => sleep_until(until).await,
+            // No leader will come, and a node that stops waits for its calls. The pause keeps callers that retry from spinning.
+            Ok(false) => {
+                sleep(RETRY_PAUSE.1).await;
+                return Err(Unavailable::NoLeader);
+            }
             Err(_) => {}
         }
         if Instant::now() >= self.deadline { Err(Unavailable::NoLeader) } else { Ok(()) }
@@ -91,5 +95,13 @@ mod tests {
         let slots = Arc::new(Semaphore::new(0));
         let mut leader_wait = LeaderWait::new(&slots, observed, Instant::now() + Duration::from_secs(60));
         assert_eq!(leader_wait.wait().await, Err(Unavailable::Overloaded));
+    }
+
+    #[tokio::test(start_paused = true)]
+    async fn a_stopped_consensus_ends_the_wait() {
+        let (_, observed) = watch::channel(led_by(1));
+        let mut request =
+            LeaderWait::new(&Arc::new(Semaphore::new(1)), observed, Instant::now() + Duration::from_secs(3));
+        assert_eq!(request.wait().await, Err(Unavailable::NoLeader));
     }
 }

@@ -2,6 +2,7 @@
 //! ended, until a start in the new one finds the promotion in its tables.
 
 use crate::base::messages::v1::{self, IncarnationRecord, Succession};
+use crate::state::peers::records;
 use crate::{Folder, NodeError};
 use prost::Message as _;
 use raft::{Incarnation, LogEnd};
@@ -73,6 +74,24 @@ pub(crate) fn incarnation_key() -> Key {
 /// The promotion that began the incarnation of these tables.
 pub(crate) fn last(view: &(impl View + ?Sized)) -> Option<Succession> {
     state_machine::get_message::<IncarnationRecord>(view, incarnation_key().as_bytes())?.succession
+}
+
+/// The nodes that have no part in the promotion which began `incarnation`, while the tables are still from before it. They can only rejoin
+/// with new ids.
+///
+/// # Errors
+/// As [`read`].
+pub(crate) fn left_behind(
+    data_dir: &Path,
+    view: &dyn View,
+    incarnation: Incarnation,
+) -> Result<Vec<NodeId>, NodeError> {
+    let is_own = |promotion: &Succession| promotion.incarnation_id == incarnation.to_wire();
+    let pending =
+        read(data_dir)?.filter(|(promotion, _)| is_own(promotion) && !last(view).as_ref().is_some_and(is_own));
+    let Some((promotion, _)) = pending else { return Ok(Vec::new()) };
+    let ids = records::nodes(view).into_iter().map(|node| node.node_id);
+    Ok(ids.filter(|id| *id != promotion.founder_id && !promotion.follower_ids.contains(id)).map(NodeId).collect())
 }
 
 /// The file in a data folder.

@@ -96,7 +96,8 @@ impl Consensus {
         let revisions = machine.revisions.clone();
         let log = Log::new(Arc::clone(&parts.engine), parts.fatal.clone(), Arc::clone(&connections.disk_history));
         let seen = log.clone().seen().map_err(distrusted)?;
-        let others = machine.others(config.member.node_id);
+        let mut others = machine.others(config.member.node_id);
+        others.retain(|peer| !config.left_behind.contains(&peer.id()));
         let silent = rollback_check::ask_first(&connections, others, seen).await;
         let silent = silent.map_err(|rolled_back| StartError::Distrusted(rolled_back.to_string()))?;
         let (own_log, syncs) = (log.clone(), Arc::clone(&log.syncs));

@@ -17,8 +17,8 @@ use crate::state::peer_clusters::port::RegionPort;
 use crate::state::peers::known_peers::KnownPeers;
 use crate::state::peers::member_keys::MemberKeys;
 use crate::state::progress::Stages;
-use crate::state::soft_policies;
 use crate::state::threads::Threads;
+use crate::state::{soft_policies, succession};
 use crate::tasks::services;
 use crate::{Config, Folder, NodeError, SealConfig};
 use access::Authority;
@@ -75,7 +75,9 @@ pub(crate) async fn start(
     };
     let threads = Threads::of_consensus()?;
     let peers = threads.adopt(peers).map_err(ports::failed("peers", config.listen.peers))?;
-    let node = start_raft(&threads, raft_config(config, &identity), parts).await?;
+    let left_behind =
+        succession::left_behind(&config.data_dir, &EngineView::new(engine.view(), &fatal), identity.incarnation)?;
+    let node = start_raft(&threads, raft::Config { left_behind, ..raft_config(config, &identity) }, parts).await?;
     let identities = Arc::new(Identities::new(vault.clone(), &config.region()));
     let authority = Authority::new(identities.clone(), soft_policies::policies(config));
     let host = Host { replica: node.clone(), authority, vault: vault.clone() };
