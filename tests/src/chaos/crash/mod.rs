@@ -5,6 +5,7 @@ mod birth;
 mod joining;
 mod leading;
 mod plan;
+mod promoting;
 mod rebuilding;
 mod recovering;
 mod scenario;

@@ -31,6 +31,10 @@ pub enum Step {
     Rebuild,
     /// It continues a cluster alone.
     Recover,
+    /// It promotes its standby site.
+    Promote,
+    /// It learns that the standby site was promoted, and has writes that this site lacks.
+    Fence,
     /// It saves a backup as the leader.
     BackUp,
     /// It shreds deleted keys as the leader.
@@ -129,6 +133,10 @@ pub fn plan() -> Vec<(&'static str, Step)> {
         ("node.seals.keyring", Migrate(1)),
         ("node.shredding.begun", Shred),
         ("node.shredding.gone", Shred),
+        ("node.succession.agreed", Promote),
+        ("node.succession.proposing", Promote),
+        ("node.succession.recorded", Promote),
+        ("node.succession.saved", Fence),
         ("raft.append.answering", Follow),
         ("raft.apply.answered", Lead),
         ("raft.apply.begun", Follow),

@@ -1,7 +1,7 @@
 //! The scenario: crashes at several points in one cluster, one after the other.
 
 use super::arm::{Crash, recover};
-use super::{Step, birth, joining, leading, plan, rebuilding, recovering, services, snapshots, upkeep};
+use super::{Step, birth, joining, leading, plan, promoting, rebuilding, recovering, services, snapshots, upkeep};
 use crate::chaos::{ChaosRun, Scenario, Setup, faulty};
 use anyhow::{Context as _, Result, bail};
 
@@ -36,7 +36,7 @@ impl Step {
     fn cluster_shape(self) -> ClusterShape {
         match self {
             Step::Begin | Step::Restore | Step::Join(_) | Step::Admit | Step::Remove => ClusterShape::Spares,
-            Step::Replace | Step::Recover => ClusterShape::Pairs,
+            Step::Replace | Step::Recover | Step::Promote | Step::Fence => ClusterShape::Pairs,
             Step::Rebuild => ClusterShape::Numbered,
             Step::Deliver | Step::Replicate => ClusterShape::Configured,
             _ => ClusterShape::Three,
@@ -144,6 +144,7 @@ fn bring_about(run: &mut ChaosRun, crash: Crash, turn: usize) -> Result<usize> {
         Step::Scheduled => bail!("what is due has a cluster of its own"),
         Step::Renew => leading::renew(run, crash)?,
         Step::Recover => return recovering::crash(run, crash, turn + 1),
+        Step::Promote | Step::Fence => return promoting::crash(run, crash, turn + 1),
         Step::Rebuild => return rebuilding::crash(run, crash),
         Step::Begin => return birth::begin(run, crash, turn + 1),
         Step::Restore => return birth::restore(run, crash, turn + 1),

@@ -12,8 +12,8 @@ use tokio::task::JoinSet;
 use tokio::time::{Instant, MissedTickBehavior};
 use uuid::Uuid;
 
-/// Number of concurrent writers.
-const WRITERS: u32 = 32;
+/// Writes per second of each writer. With six nodes on one machine, a write can take a tenth of a second.
+const WRITER_RATE: u32 = 4;
 /// Number of UUIDs in a value. They do not compress well.
 const VALUE_UUIDS: usize = 6;
 /// Timeout of a write, on a busy machine.
@@ -30,10 +30,11 @@ impl Writers {
     pub(super) fn start(run: &ChaosRun, node: usize, rate: u32) -> Self {
         let (acknowledged, mut tasks) = (Arc::new(AtomicUsize::new(0)), JoinSet::new());
         let (client, gap) = (run.cluster().client_at(node), Duration::from_secs(1) / rate);
-        for writer in 0..WRITERS {
+        let writers = rate.div_ceil(WRITER_RATE);
+        for writer in 0..writers {
             let (client, acknowledged) = (client.clone(), Arc::clone(&acknowledged));
             let write = async move {
-                let mut ticks = tokio::time::interval_at(Instant::now() + gap * writer, gap * WRITERS);
+                let mut ticks = tokio::time::interval_at(Instant::now() + gap * writer, gap * writers);
                 ticks.set_missed_tick_behavior(MissedTickBehavior::Skip);
                 loop {
                     ticks.tick().await;

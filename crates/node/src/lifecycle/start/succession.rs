@@ -99,7 +99,9 @@ pub(crate) async fn apply_rest(member: &Member, succession: &Succession) -> Resu
 pub(crate) async fn finish(folder: &Folder, member: &Member, succession: Succession) -> Result<(), NodeError> {
     let incarnation_id = succession.incarnation_id.clone();
     if succession.founder_id == member.identity.node.0 {
+        faults::point("node.succession.proposing");
         propose_first(member, TakeOver { succession: Some(succession) }).await?;
+        faults::point("node.succession.agreed");
         tracing::warn!(incarnation = %member.identity.incarnation, "promoted the standby site");
     }
     let is_applied = succession::last(&member.node.local()).is_some_and(|last| last.incarnation_id == incarnation_id);

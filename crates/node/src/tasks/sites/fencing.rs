@@ -82,6 +82,7 @@ async fn prepare_restart(member: &Arc<Member>, succession: &Succession) -> Resul
         }
         let path = succession::next_kept_file(&member.data_dir);
         snapshot_file::save_to(member.clone(), path.clone()).await?;
+        faults::point("node.succession.saved");
         tracing::warn!(file = %path.display(), "saved the changes that the promoted site lacks");
     }
     succession::write(&member.data_dir, succession, Next::Rejoin)
@@ -117,7 +118,7 @@ impl Member {
         }
     }
 
-    fn is_other(&self, node: &NodeRecord) -> bool {
+    pub(super) fn is_other(&self, node: &NodeRecord) -> bool {
         node.belongs() && node.node_id != self.identity.node.0
     }
 
@@ -166,6 +167,7 @@ impl Member {
             Next::Save
         };
         succession::write(&self.data_dir, succession, next)?;
+        faults::point("node.succession.recorded");
         tracing::warn!(
             ?next,
             founder = succession.founder_id,

@@ -1,0 +1,52 @@
+//! Crashes during the promotion of a standby site. The next start completes it.
+
+use super::Step;
+use super::arm::{COMES, Crash, disarm, start_armed};
+use super::leading::until_crashed;
+use crate::chaos::ChaosRun;
+use crate::cluster::STANDBY_SITE;
+use crate::{ACCOUNT, until};
+use anyhow::{Context as _, Result, ensure};
+
+/// Two spare nodes become the sites of a cluster of their own. The first site is lost with a write that the standby lacks, and returns
+/// after the promotion.
+pub(super) fn crash(run: &mut ChaosRun, crash: Crash, standby: usize) -> Result<usize> {
+    let lost = standby + 1;
+    run.start(lost)?;
+    run.cluster().operator(lost, &["init", "--account", ACCOUNT])?;
+    run.start(standby)?;
+    run.cluster().join_by(standby, lost, &["token", "--site", STANDBY_SITE])?;
+    run.cluster().wait_role(standby, "standby")?;
+    run.kill(standby)?;
+    run.cluster().operator(lost, &["credential", "create", "--account", ACCOUNT])?;
+    run.kill(lost)?;
+
+    let promote = |run: &ChaosRun| run.cluster().operator(standby, &["site", "promote", "--yes"]).ok();
+    if crash.way == Step::Promote {
+        start_armed(run, standby, crash.point, 0)?;
+        until_crashed(run, standby, crash, |run| drop(promote(run)))?;
+        disarm(run, standby);
+    }
+    run.start(standby)?;
+    if crash.way == Step::Fence {
+        until("the promotion", COMES, || promote(run))?;
+    }
+    run.cluster().wait_role(standby, "leader").context("the promotion is not completed")?;
+
+    if crash.way == Step::Fence {
+        start_armed(run, lost, crash.point, 0)?;
+        until_crashed(run, lost, crash, |_| ())?;
+        disarm(run, lost);
+    }
+    run.start(lost)?;
+    run.cluster().wait_role(lost, "standby").context("the first site does not rejoin")?;
+    ensure!(run.cluster().zones()[lost].data.join("superseded.snapshot").exists(), "its last write is not saved");
+
+    for node in [standby, lost] {
+        let data = run.cluster().zones()[node].data.clone();
+        run.kill(node)?;
+        run.cluster_mut().retire(node);
+        std::fs::remove_dir_all(data)?;
+    }
+    Ok(if crash.way == Step::Fence { lost } else { standby })
+}
