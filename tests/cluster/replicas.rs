@@ -59,6 +59,7 @@ async fn a_read_replica_serves_takes_part_in_shredding_and_can_be_promoted() -> 
     ensure!(refusal(&cluster, 0, &["remove", "1"])?.contains("the last node that votes"));
 
     cluster.kill(replica)?;
+    ensure!(refusal(&cluster, 0, &["promote", "2"])?.contains("zone-b does not respond"));
     put(&cluster, 0, "/while-away").await?;
     let mut shred =
         Command::new(program()).args(["operator", "shred", "--node", &data]).stdout(Stdio::null()).spawn()?;

@@ -135,8 +135,8 @@ pub(super) fn restored(made: &RestoreSnapshotResponse, has_kept_ca: bool) -> Ans
     });
     let ca = if has_kept_ca { "" } else { " Clients need the new ca.pem: `lockstep server --init` writes it." };
     let explanation = format!(
-        "The credentials of the saved cluster work here.{ca} Further nodes join by token. Empty the data folders of the former nodes \
-         before they start again: without a shared bucket, they would be a second cluster with the same keys."
+        "The credentials of the saved cluster work here.{ca} Further nodes join by token. If this cluster replaces the saved one, empty \
+         the data directories of the old nodes before they start again: without a shared bucket, they would be a second cluster with the same keys."
     );
     Answer::fields(document, explanation)
 }

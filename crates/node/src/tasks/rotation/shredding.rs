@@ -96,7 +96,10 @@ async fn nodes_with(member: &Member, epoch: u32) -> Vec<String> {
 
 fn still_held(nodes: &[String]) -> NodeError {
     let names = nodes.join(", ");
-    NodeError::Refused(format!("{names} may still have a keyring that opens them: start the node, or remove it"))
+    NodeError::Refused(format!(
+        "{names} may still have a keyring that decrypts deleted keys. If such a node is down, start or remove it. If it runs, \
+         `lockstep status` has the cause, such as a superseded.snapshot"
+    ))
 }
 
 async fn propose<C: Command>(member: &Member, command: C) -> Result<C::Reply, NodeError> {

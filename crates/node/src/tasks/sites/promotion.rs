@@ -48,7 +48,11 @@ impl Member {
         let nodes = records::nodes(&self.node.local());
         let own = nodes.iter().find(|node| node.node_id == self.identity.node.0 && !self.is_removed());
         if own.is_none_or(|own| own.site == roles::active_site(&nodes)) {
-            return refuse("this node is not of the standby site: run the command there, or see `lockstep operator recover --help`".to_owned());
+            return refuse(format!(
+                "site {} is the active one, and this node is not of the standby site. Run the command at the standby if the active \
+                 site is lost",
+                roles::site_name(roles::active_site(&nodes))
+            ));
         }
         let voters: Vec<&NodeRecord> = nodes.iter().filter(|node| node.votes()).collect();
         let works = async { self.node.status().ready && self.can_read().await };

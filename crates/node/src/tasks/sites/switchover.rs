@@ -55,6 +55,13 @@ pub(super) fn activate(view: &dyn View, site: &str) -> Result<Writes, Refusal> {
 impl Member {
     /// Makes a read replica a voter, and waits until it votes.
     pub(crate) async fn promote(&self, node: NodeId) -> Result<(), NodeError> {
+        let replica =
+            records::node(&self.node.local(), node).filter(|record| record.read_replica && self.is_other(record));
+        if let Some(replica) = replica
+            && self.answering(&[&replica]).await.is_empty()
+        {
+            return Err(NodeError::Refused(format!("{} does not respond: start it first", replica.name)));
+        }
         self.propose(PromoteNode { node_id: node.0 }).await?;
         let failure = format!("node {node} votes as soon as it has caught up; see `lockstep status`");
         self.wait_for_status(&failure, |status| status.voters.iter().any(|voter| voter.id() == node)).await.map(drop)
