@@ -14,6 +14,8 @@ mod network;
 mod notifications;
 mod process;
 mod public_certificates;
+#[cfg(test)]
+mod reference;
 mod regions;
 mod reload;
 mod rotation;
@@ -73,11 +75,11 @@ const OWN_OPTIONS: [&str; 14] = [
 pub struct Config {
     /// The node's name: 1 to 63 of `a-z`, `0-9` and `-`. A DNS label, and the name in its certificate.
     pub name: String,
-    /// The availability zone that it stands in, of the same form.
+    /// The availability zone of the node, in the same form. A cluster has one voter per zone.
     pub zone: String,
     /// The Region that its cluster serves.
     pub region: String,
-    /// The folder that belongs to this node alone.
+    /// The data directory, on a local disk. No other node may use it.
     pub data_dir: PathBuf,
     /// Allows requests that policies deny, and reports them. Only for development clusters.
     #[serde(default, skip_serializing_if = "std::ops::Not::not")]
@@ -88,7 +90,7 @@ pub struct Config {
     /// Authorities of these proxies' certificates, as a PEM file; the system's if there is none.
     #[serde(default, skip_serializing_if = "Option::is_none")]
     pub key_store_ca: Option<PathBuf>,
-    /// A folder whose subfolders replace S3's buckets, for trails and for audit reports of certificate authorities.
+    /// A directory whose subdirectories replace S3's buckets, for trails and for audit reports of certificate authorities.
     #[serde(default, skip_serializing_if = "Option::is_none")]
     pub buckets: Option<PathBuf>,
     /// The public parameters, below `/aws/service/`: a document as `aws ssm get-parameters-by-path` prints it.
@@ -98,7 +100,7 @@ pub struct Config {
     /// `aws ec2 describe-images` prints it.
     #[serde(default, skip_serializing_if = "Option::is_none")]
     pub machine_images: Option<String>,
-    /// Where clients and peers reach it.
+    /// The addresses of the node. Required.
     pub listen: Listen,
     /// VPC endpoints: further ports for clients, which policies can require.
     #[serde(default, skip_serializing_if = "Vec::is_empty")]
@@ -106,18 +108,18 @@ pub struct Config {
     /// The certificate of the clients' port. Without one the port serves plain HTTP, on loopback only.
     #[serde(default, skip_serializing_if = "Option::is_none")]
     pub tls: Option<Tls>,
-    /// The seal that protects the secrets on disk.
+    /// The seal that protects the secrets on disk. Required. For several seals, write `[[seal]]` for each.
     pub seal: Seals,
-    /// Bounds that an operator may move.
+    /// Limits and timeouts.
     #[serde(default)]
     pub limits: Limits,
     /// Limits and protections of the process.
     #[serde(default)]
     pub process: Process,
-    /// How it logs.
+    /// The log, on standard error.
     #[serde(default)]
     pub log: Log,
-    /// Where it exports traces. Without it, there are none.
+    /// Exports traces by OTLP over gRPC.
     #[serde(default, skip_serializing_if = "Option::is_none")]
     pub traces: Option<Traces>,
     /// Identity providers whose keys are in a file, because nodes cannot reach them.

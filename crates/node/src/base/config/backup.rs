@@ -9,7 +9,7 @@ use serde::{Deserialize, Serialize};
 #[derive(Debug, Clone, PartialEq, Eq, Serialize, Deserialize)]
 #[serde(deny_unknown_fields)]
 pub struct Backup {
-    /// A folder in `buckets`, or one of `s3_buckets`.
+    /// A directory in `buckets`, or one of `s3_buckets`.
     pub bucket: String,
     /// Minutes between two backups.
     #[serde(default = "every_minutes")]

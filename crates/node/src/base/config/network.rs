@@ -12,7 +12,7 @@ use std::path::{Path, PathBuf};
 #[derive(Debug, Clone, PartialEq, Eq, Serialize, Deserialize)]
 #[serde(deny_unknown_fields)]
 pub struct Listen {
-    /// The AWS wire and gRPC.
+    /// The clients' port: AWS's protocols, gRPC and the console.
     pub clients: SocketAddr,
     /// Raft and admission, over mTLS.
     pub peers: SocketAddr,
@@ -54,7 +54,7 @@ fn network(text: &str) -> Option<IpNet> {
 #[serde(deny_unknown_fields)]
 pub struct Tls {
     /// A PEM file with the certificate, followed by the chain to an authority that clients trust. Or the ARN of a certificate of
-    /// this cluster's Certificate Manager, which is renewed while the node serves. Or [`Tls::OF_CLUSTER`].
+    /// this cluster's Certificate Manager, which is renewed while the node serves. Or `cluster`, for one of the cluster's own CA.
     pub certificate: String,
     /// The file of the private key, in PEM. Absent with an ARN.
     #[serde(default, skip_serializing_if = "Option::is_none")]
@@ -62,7 +62,7 @@ pub struct Tls {
     /// Further names in a certificate of the cluster's CA, such as that of a load balancer.
     #[serde(default, skip_serializing_if = "Vec::is_empty")]
     pub names: Vec<String>,
-    /// The oldest version of TLS that is spoken.
+    /// The oldest version of TLS that clients may use.
     #[serde(default)]
     pub min_version: TlsVersion,
     /// Asks clients for certificates, which authenticate them by the trust anchors of Roles Anywhere.

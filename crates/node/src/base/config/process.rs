@@ -15,7 +15,7 @@ pub struct Limits {
     pub connections_per_address: usize,
     /// How long an idle connection stays open, in milliseconds. Keep it above the idle timeout of a load balancer.
     pub idle_timeout_ms: u64,
-    /// How long a stopping node waits for answers under way, in milliseconds.
+    /// How long a stopping node waits for running calls, in milliseconds.
     pub drain_ms: u64,
     /// A snapshot is taken after this many log entries; a restart replays at most as many.
     pub snapshot_entries: u64,
@@ -25,11 +25,11 @@ pub struct Limits {
     pub heartbeat_ms: u64,
     /// Whether accounts are held to their request rates.
     pub request_rates: bool,
-    /// With less room than this on the disk, in bytes, the node takes no changes.
+    /// With less free disk space than this, in bytes, the node rejects writes.
     pub disk_reserve_bytes: u64,
     /// How long audit records are kept, in days.
     pub audit_days: u64,
-    /// How much room audit records may take, in bytes.
+    /// How much disk space audit records may take, in bytes.
     pub audit_bytes: u64,
 }
 
@@ -45,7 +45,7 @@ pub struct Process {
 #[derive(Debug, Clone, PartialEq, Eq, Serialize, Deserialize)]
 #[serde(deny_unknown_fields, default)]
 pub struct Log {
-    /// For people or for machines.
+    /// Plain text, or one JSON object per line.
     pub format: LogFormat,
     /// A filter such as `info` or `info,raft=debug`.
     pub filter: String,

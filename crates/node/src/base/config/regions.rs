@@ -15,13 +15,13 @@ use std::path::PathBuf;
 pub struct Hosted {
     /// The Region.
     pub region: String,
-    /// As [`Config::name`].
+    /// The name of its node.
     pub name: String,
-    /// As [`Config::zone`].
+    /// The availability zone of its node.
     pub zone: String,
-    /// As [`Config::data_dir`], and another one.
+    /// Its own data directory.
     pub data_dir: PathBuf,
-    /// As [`Listen::peers`], and another one.
+    /// Its own address for peers.
     pub peers: SocketAddr,
 }
 

@@ -22,7 +22,7 @@ pub enum SealConfig {
     Dev,
     /// 32 bytes in a file that only this user may read.
     File {
-        /// Where.
+        /// The key file, which `lockstep operator seal-key` creates.
         path: PathBuf,
     },
     /// A key in shares, which people keep.
