@@ -29,6 +29,11 @@ pub trait Readiness: Send + Sync + 'static {
     /// # Errors
     /// The reason, in one sentence for the operator.
     fn ready(&self) -> Result<(), String>;
+
+    /// Returns the pause before the next check, which is about `interval`.
+    fn pause(&self, interval: std::time::Duration) -> std::time::Duration {
+        interval
+    }
 }
 
 /// grpc.health.v1 and gRPC reflection, v1 and v1alpha.
@@ -142,15 +147,14 @@ pub(crate) fn probe(gateway: &Gateway, raw: &RawRequest) -> Response<Body> {
 
 /// Keeps grpc.health.v1 up to date with readiness.
 pub(crate) async fn follow(gateway: &Gateway) -> Infallible {
-    let mut ticks = tokio::time::interval(limits::HEALTH_INTERVAL);
     let mut told = None;
     loop {
-        ticks.tick().await;
         let readiness = gateway.readiness.ready();
         let status = if readiness.is_ok() { ServingStatus::Serving } else { ServingStatus::NotServing };
         if told != Some(readiness.clone()) {
             gateway.introspection.set(status).await;
             told = Some(readiness);
         }
+        tokio::time::sleep(gateway.readiness.pause(limits::HEALTH_INTERVAL)).await;
     }
 }

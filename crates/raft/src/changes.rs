@@ -4,7 +4,7 @@ use crate::Node;
 use crate::consensus::{Observed, Progress};
 use std::time::Duration;
 use tokio::sync::watch;
-use tokio::time::{sleep, timeout};
+use tokio::time::{Instant, sleep_until, timeout};
 
 /// Changes of the tables, the membership and the leader, as one periodic task sees them. None is missed between two waits.
 pub struct Changes {
@@ -22,7 +22,7 @@ impl Node {
 impl Changes {
     /// Waits for `pause`, then until something has changed since the last wait, at most `pause_max` in all.
     pub async fn next(&mut self, pause: Duration, pause_max: Duration) {
-        sleep(pause).await;
+        let earliest = Instant::now() + pause;
         let changed = async {
             tokio::select! {
                 changed = self.progress.changed() => changed,
@@ -30,7 +30,9 @@ impl Changes {
             }
         };
         // An error means that the node has stopped. Its tasks end by themselves.
-        let _ = timeout(pause_max.saturating_sub(pause), changed).await;
+        let _ = timeout(pause_max, changed).await;
+        // After the change, so that an idle task wakes once and not twice.
+        sleep_until(earliest).await;
         self.progress.mark_unchanged();
         self.observed.mark_unchanged();
     }
@@ -40,7 +42,7 @@ impl Changes {
 mod tests {
     use super::*;
     use crate::Role;
-    use tokio::time::Instant;
+    use tokio::time::sleep;
 
     #[tokio::test]
     async fn a_change_ends_the_wait_and_is_never_missed() {

@@ -76,7 +76,7 @@ pub const DISK_RESERVE_DEFAULT: u64 = 64 << 20;
 pub const DISK_RESERVE_MAX: u64 = 1 << 40;
 /// Interval of free space checks. A disk fills by gigabytes a second at most; the reserve is larger than what one interval
 /// writes.
-pub const DISK_SPACE_INTERVAL: Duration = Duration::from_millis(250);
+pub const DISK_SPACE_INTERVAL: Duration = Duration::from_millis(200);
 /// A node that could not start on a full disk tries again after this pause.
 pub const DISK_FULL_RETRY: Duration = Duration::from_secs(1);
 /// A sealed node tries its seals again after this pause.

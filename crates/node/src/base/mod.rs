@@ -7,6 +7,7 @@ pub(crate) mod error;
 pub(crate) mod limits;
 pub(crate) mod log_writer;
 pub(crate) mod messages;
+pub(crate) mod pace;
 pub(crate) mod problems;
 pub(crate) mod redaction;
 pub(crate) mod resources;

@@ -1,5 +1,6 @@
 //! When a task that follows the node's state runs next: after a change, and seldom without one.
 
+use crate::base::pace;
 use raft::{Changes, Node};
 use std::time::Duration;
 use tokio_util::sync::CancellationToken;
@@ -19,6 +20,6 @@ impl Trigger {
     /// Waits until the task has to run again: after `pause` when something has changed, without a change after `idle`. False once
     /// the node stops.
     pub(crate) async fn next(&mut self, pause: Duration, idle: Duration) -> bool {
-        self.stop.run_until_cancelled(self.changes.next(pause, idle)).await.is_some()
+        self.stop.run_until_cancelled(self.changes.next(pause, pace::aligned(idle))).await.is_some()
     }
 }

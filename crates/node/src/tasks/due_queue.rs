@@ -3,7 +3,7 @@
 //! A new leader continues where the last one died. Two leaders may propose the same command: apply checks whether it is still
 //! due.
 
-use crate::base::limits;
+use crate::base::{limits, pace};
 use crate::state::member::Member;
 use futures::FutureExt as _;
 use operation::{FaultKind, Jobs, Sending};
@@ -25,7 +25,7 @@ pub(crate) async fn run_jobs(member: Arc<Member>) {
         let mut timer = Timer::default();
         let slow = SlowCommands::default();
         loop {
-            tokio::time::sleep(limits::JOB_INTERVAL).await;
+            pace::sleep(limits::JOB_INTERVAL).await;
             if leads() {
                 jobs.run_led().await;
                 let beside = |row| slow.start(&member, row);
@@ -51,7 +51,7 @@ async fn run_slow_jobs(member: Arc<Member>) {
     let jobs = member.jobs.get().expect("the services run");
     let rounds = async {
         loop {
-            tokio::time::sleep(limits::JOB_INTERVAL).await;
+            pace::sleep(limits::JOB_INTERVAL).await;
             if member.leads() {
                 jobs.run_led_slow().await;
             }
@@ -63,7 +63,7 @@ async fn run_slow_jobs(member: Arc<Member>) {
 /// Runs the repeated jobs after every pause.
 async fn repeat(jobs: &Jobs, pause: Duration) {
     loop {
-        tokio::time::sleep(pause).await;
+        pace::sleep(pause).await;
         jobs.run_repeated().await;
     }
 }

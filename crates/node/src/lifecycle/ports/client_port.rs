@@ -377,6 +377,10 @@ impl Readiness for ClientPort {
         let unready = || self.members().iter().find_map(|member| member.unready());
         self.closed().or_else(missing).or_else(unready).map_or(Ok(()), Err)
     }
+
+    fn pause(&self, interval: std::time::Duration) -> std::time::Duration {
+        crate::base::pace::aligned(interval)
+    }
 }
 
 #[tonic::async_trait]

@@ -1,7 +1,7 @@
 //! The background tasks of a member.
 
 use crate::base::config::LiveConfig;
-use crate::base::limits;
+use crate::base::{limits, pace};
 use crate::state::disk::{scrub, space, space::Space};
 use crate::state::keys::keyring;
 use crate::state::member::Member;
@@ -82,7 +82,7 @@ async fn keep_keyring_current(member: Arc<Member>) {
 async fn wipe_idle_keys(member: Arc<Member>) {
     loop {
         tokio::select! {
-            () = tokio::time::sleep(limits::KEY_SWEEP_INTERVAL) => member.vault.sweep(),
+            () = pace::sleep(limits::KEY_SWEEP_INTERVAL) => member.vault.sweep(),
             () = member.stopping().cancelled() => return,
         }
     }

@@ -3,7 +3,7 @@
 //! The reserve is an allocated file. The node deletes it when there is no space for its own files, and creates it again later.
 //! Its size never counts as free. A dev node has no reserve, since many share a machine.
 
-use crate::base::limits;
+use crate::base::{limits, pace};
 use crate::{Config, Folder, NodeError, SealConfig};
 use raft::{DiskSpace, Node};
 use rustix::fs::{FallocateFlags, fallocate, statvfs};
@@ -114,7 +114,7 @@ pub(crate) async fn watch(node: Arc<Node>, space: Space, stop: CancellationToken
         node.set_disk_space(room);
         metrics::gauge!("lockstep_disk_full").set(f64::from(u8::from(room != DiskSpace::Enough)));
         tokio::select! {
-            () = tokio::time::sleep(limits::DISK_SPACE_INTERVAL) => {}
+            () = pace::sleep(limits::DISK_SPACE_INTERVAL) => {}
             () = stop.cancelled() => return,
         }
     }

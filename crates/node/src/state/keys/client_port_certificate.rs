@@ -1,7 +1,7 @@
 //! The certificate of the clients' port, where it is one of this cluster's Certificate Manager. This node's tables have it, so that a node
 //! starts without the others.
 
-use crate::base::limits;
+use crate::base::{limits, pace};
 use crate::state::keys::client_tls::ClientCertificate;
 use acm::Acm;
 use operation::Fault;
@@ -31,7 +31,7 @@ impl OwnCertificate {
             }
             reported = failure;
             tokio::select! {
-                () = tokio::time::sleep(limits::CLIENT_CERTIFICATE_INTERVAL) => {}
+                () = pace::sleep(limits::CLIENT_CERTIFICATE_INTERVAL) => {}
                 () = stop.cancelled() => return,
             }
         }

@@ -3,7 +3,7 @@
 //! Certificate Manager comes from [`crate::state::keys::client_port_certificate`].
 
 use crate::base::config::{Tls, TlsVersion};
-use crate::base::limits;
+use crate::base::{limits, pace};
 use crate::state::keys::expiry;
 use crate::{Config, NodeError, SystemClock};
 use arc_swap::ArcSwapOption;
@@ -166,7 +166,7 @@ pub(crate) async fn follow(certificate: Arc<OnceLock<Arc<ClientCertificate>>>, s
     loop {
         let asked = tokio::select! {
             _ = hang_up.recv() => true,
-            () = tokio::time::sleep(limits::CLIENT_CERTIFICATE_INTERVAL) => false,
+            () = pace::sleep(limits::CLIENT_CERTIFICATE_INTERVAL) => false,
             () = stop.cancelled() => return,
         };
         if let Some(certificate) = certificate.get().cloned() {

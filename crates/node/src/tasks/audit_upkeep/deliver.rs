@@ -1,6 +1,6 @@
 //! Delivery of the accounts' trails to their buckets, by the leader.
 
-use crate::base::limits;
+use crate::base::{limits, pace};
 use crate::state::member::Member;
 use cloudtrail::{CloudTrail, Undelivered};
 use futures::FutureExt as _;
@@ -12,7 +12,7 @@ use std::sync::Arc;
 pub(crate) async fn run(member: Arc<Member>, cloudtrail: Arc<CloudTrail>, region: Region) {
     let delivering = async {
         loop {
-            tokio::time::sleep(limits::JOB_INTERVAL).await;
+            pace::sleep(limits::JOB_INTERVAL).await;
             if member.leads() {
                 // The process's hook counts the panic and logs its place.
                 let delivered = AssertUnwindSafe(cloudtrail.deliver(&region, member.clock.now())).catch_unwind().await;

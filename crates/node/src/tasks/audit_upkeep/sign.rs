@@ -3,7 +3,7 @@
 use super::key::{named_blocks, sign};
 use crate::NodeError;
 use crate::base::config::{Limits, LiveConfig};
-use crate::base::limits;
+use crate::base::{limits, pace};
 use crate::state::member::Member;
 use state_machine::{Region, Replica as _};
 use std::io::ErrorKind;
@@ -18,7 +18,7 @@ pub(crate) async fn run(member: Arc<Member>, config: LiveConfig) {
     let mut upkeep =
         Upkeep { member, region, config, has_key: false, named: None, retained: None, reported: String::new() };
     let (audit, stop) = (upkeep.member.audit.clone(), upkeep.member.stop.clone());
-    while stop.run_until_cancelled(audit.wait(limits::AUDIT_SYNC_INTERVAL)).await.is_some() {
+    while stop.run_until_cancelled(audit.wait(pace::aligned(limits::AUDIT_SYNC_INTERVAL))).await.is_some() {
         let failure = upkeep.pass().await.err().map_or_else(String::new, |cause| cause.to_string());
         if !failure.is_empty() && failure != upkeep.reported {
             tracing::warn!(cause = failure, "failed to sign the audit trail; retrying");

@@ -5,9 +5,9 @@ use super::objects::{Objects, manifest_of, rows_of};
 use super::open_backup::OpenBackup;
 use super::time;
 use crate::base::config::LiveConfig;
-use crate::base::limits;
 use crate::base::messages::v1::{Backup, BackupRecord, ListBackupsResponse};
 use crate::base::problems::Problem;
+use crate::base::{limits, pace};
 use crate::state::keys::seal::GivenShares;
 use crate::state::member::Member;
 use crate::tasks::backup_catalogue;
@@ -17,7 +17,7 @@ use futures::{StreamExt as _, TryStreamExt as _, stream};
 use state_machine::{DAY_MILLIS, Replica as _, trusted_time};
 use std::collections::{BTreeMap, BTreeSet};
 use std::sync::{Arc, PoisonError};
-use tokio::time::{Instant, sleep};
+use tokio::time::Instant;
 
 /// Returns true if the bucket has every chunk of a backup. `present` are the chunks that were found before: backups share most.
 async fn has_chunks(backup: &OpenBackup, present: &mut BTreeSet<String>) -> Result<bool, String> {
@@ -102,7 +102,7 @@ pub(crate) async fn watch(member: Arc<Member>, config: LiveConfig) {
         let (mut missing, mut next_full_check) = (BTreeMap::new(), Instant::now());
         let mut examined = None;
         loop {
-            sleep(limits::BUCKET_CHECK_INTERVAL).await;
+            pace::sleep(limits::BUCKET_CHECK_INTERVAL).await;
             let bucket = Objects::new(&config.get(), String::new()).filter(|_| member.leads());
             let asked_at = backup_catalogue::state(&member.node.local()).asked_at;
             find_versions(&member, bucket.as_ref(), &mut examined).await;

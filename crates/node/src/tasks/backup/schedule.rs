@@ -7,10 +7,10 @@ use super::save::save;
 use super::scratch_database::{self, ScratchPlace};
 use super::supersession;
 use crate::base::config::LiveConfig;
-use crate::base::limits;
 use crate::base::messages::v1::{
     AddBackup, AskForBackup, Backup, BackupRecord, ExpireBackup, RecordDrill, ReportBackupFailure,
 };
+use crate::base::{limits, pace};
 use crate::state::member::Member;
 use crate::tasks::backup_catalogue;
 use crate::tasks::membership::status;
@@ -82,7 +82,7 @@ async fn run_until(member: &Arc<Member>, config: &Config, is_reloaded: impl Fn()
     };
     let (mut kept, mut deletes_from, mut told, mut failures) = (None, Instant::now(), String::new(), 0);
     while !is_reloaded() {
-        sleep(limits::BACKUP_INTERVAL).await;
+        pace::sleep(limits::BACKUP_INTERVAL).await;
         let done = schedule.next(&mut kept).await;
         // Apart from the saves: a bucket that deletes nothing must not prevent them.
         if deletes_from <= Instant::now() && !schedule.delete_expired().await {
@@ -122,7 +122,7 @@ async fn without_schedule(member: &Member, is_reloaded: impl Fn() -> bool) {
                     .await;
             }
         }
-        sleep(limits::BACKUP_INTERVAL).await;
+        pace::sleep(limits::BACKUP_INTERVAL).await;
     }
 }
 

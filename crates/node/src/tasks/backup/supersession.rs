@@ -7,7 +7,7 @@
 
 use super::objects::{Objects, folder_of};
 use crate::base::config::LiveConfig;
-use crate::base::limits;
+use crate::base::{limits, pace};
 use crate::state::member::Member;
 use crate::{Config, Folder, NodeError};
 use serde::{Deserialize, Serialize};
@@ -129,7 +129,7 @@ impl Member {
 pub(crate) async fn watch(member: Arc<Member>, config: LiveConfig) {
     let superseded = async {
         while member.superseded.get().is_none() {
-            sleep(limits::BUCKET_CHECK_INTERVAL).await;
+            pace::sleep(limits::BUCKET_CHECK_INTERVAL).await;
             member.is_superseded(&config.get()).await;
         }
     };

@@ -6,8 +6,8 @@
 
 use crate::NodeError;
 use crate::base::config::check_address;
-use crate::base::limits;
 use crate::base::messages::v1::{Member as Listed, MemberAddresses, MoveNode, NodeRecord};
+use crate::base::{limits, pace};
 use crate::state::member::Member;
 use crate::state::peers::dial::{answers, dial};
 use crate::state::peers::records::{self, command, node_key, refusal};
@@ -144,7 +144,7 @@ pub(crate) async fn keep_current(member: Arc<Member>) {
     let rounds = async {
         while !member.is_removed() && member.superseded.get().is_none() {
             member.announce().await;
-            tokio::time::sleep(limits::ANNOUNCEMENT_INTERVAL).await;
+            pace::sleep(limits::ANNOUNCEMENT_INTERVAL).await;
         }
     };
     member.stopping().run_until_cancelled(rounds).await;

@@ -2,8 +2,8 @@
 //! membership.
 
 use crate::NodeError;
-use crate::base::limits;
 use crate::base::messages::v1::{NodeRecord, RemoveNode, ReportRequest, VotersStanding};
+use crate::base::{limits, pace};
 use crate::state::disk::folder::Folder;
 use crate::state::member::Member;
 use crate::state::peers::dial::dial;
@@ -178,7 +178,7 @@ pub(crate) async fn learn_of_removal(member: Arc<Member>) {
     let mut told = false;
     loop {
         tokio::select! {
-            () = tokio::time::sleep(limits::REMOVAL_CHECK_INTERVAL) => {}
+            () = pace::sleep(limits::REMOVAL_CHECK_INTERVAL) => {}
             () = member.stopping().cancelled() => return,
         }
         if member.removal_reported.load(Ordering::Acquire) && member.leads() {

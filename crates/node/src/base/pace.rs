@@ -1,0 +1,40 @@
+//! One beat for the periodic tasks of a process. Waking a thread costs more than most of these tasks, so they wake together.
+
+use std::sync::LazyLock;
+use std::time::{Duration, Instant};
+
+const BEAT: Duration = Duration::from_millis(200);
+
+/// Returns the time until the beat that is nearest to the end of `interval`. An interval shorter than a beat stays as it is.
+pub(crate) fn aligned(interval: Duration) -> Duration {
+    static FIRST: LazyLock<Instant> = LazyLock::new(Instant::now);
+    align(FIRST.elapsed(), interval)
+}
+
+/// Sleeps for about `interval`: see [`aligned`].
+pub(crate) async fn sleep(interval: Duration) {
+    tokio::time::sleep(aligned(interval)).await;
+}
+
+fn align(now: Duration, interval: Duration) -> Duration {
+    if interval < BEAT {
+        return interval;
+    }
+    let latest = interval + BEAT / 2;
+    let past_beat = (now + latest).as_nanos() % BEAT.as_nanos();
+    latest - Duration::from_nanos(u64::try_from(past_beat).expect("less than a beat"))
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+
+    #[test]
+    fn a_pause_ends_at_the_nearest_beat() {
+        let rows = [(0, 1_000, 1_000), (3, 250, 197), (99, 1_000, 901), (101, 1_000, 1_099), (7, 50, 50)];
+        for (now, interval, expected) in rows {
+            let [now, interval, expected] = [now, interval, expected].map(Duration::from_millis);
+            assert_eq!(align(now, interval), expected, "{interval:?} from {now:?}");
+        }
+    }
+}
