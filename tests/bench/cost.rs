@@ -179,6 +179,18 @@ fn processor_ticks(pid: u32) -> Result<f64> {
     Ok(ticks.sum::<Result<f64, _>>()?)
 }
 
+/// Returns the resident memory of a process, in MiB.
+pub(crate) fn resident_mib(pid: u32) -> Result<f64> {
+    memory_mib(pid, "VmRSS:")
+}
+
+/// Returns a field of proc_pid_status(5), in MiB.
+pub(crate) fn memory_mib(pid: u32, field: &str) -> Result<f64> {
+    let status = std::fs::read_to_string(format!("/proc/{pid}/status"))?;
+    let line = status.lines().find_map(|line| line.strip_prefix(field)).context("a process has resident memory")?;
+    Ok(line.trim_end_matches("kB").trim().parse::<f64>()? / 1024.0)
+}
+
 fn context_switches(pid: u32) -> Result<f64> {
     let mut switches = 0.0;
     for thread in std::fs::read_dir(format!("/proc/{pid}/task"))? {

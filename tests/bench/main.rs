@@ -14,6 +14,7 @@ mod etcd;
 mod failover;
 mod h2load;
 mod http1;
+mod idle;
 mod instructions;
 mod key_pairs;
 mod latency;
@@ -34,7 +35,7 @@ mod start;
 
 use anyhow::{Result, bail};
 use report::Report;
-use std::path::PathBuf;
+use std::path::Path;
 use tests::chaos::net;
 
 fn main() -> Result<()> {
@@ -54,10 +55,12 @@ fn main() -> Result<()> {
         }
         ["--report", path, rest @ ..] => {
             let only = rest.iter().position(|word| *word == "--only").and_then(|at| rest.get(at + 1).copied());
-            tokio(measure(PathBuf::from(path), rest.contains(&"--quick"), only))
+            let (path, quick) = (Path::new(path), rest.contains(&"--quick"));
+            tokio(headline(path, quick, only.filter(|only| *only != "headline")))?;
+            tokio(details(path, quick, only))
         }
         _ => bail!(
-            "bench --report FILE [--quick] [--only PART]\nparts: instructions decisions encrypt-1 encrypt-3 credentials audit sign issue create-key peers parameters sealed latency replicas start idle size many-entries follower-down failover transfer million restore lifecycle"
+            "bench --report FILE [--quick] [--only PART]\nparts: headline (peers latency replicas failover idle) instructions decisions encrypt-1 encrypt-3 credentials audit sign issue create-key parameters sealed start regions size many-entries follower-down transfer million restore lifecycle"
         ),
     }
 }
@@ -66,8 +69,33 @@ fn tokio(future: impl Future<Output = Result<()>>) -> Result<()> {
     tokio::runtime::Runtime::new()?.block_on(future)
 }
 
-/// Measures everything, or one part if `only` names it. Only a complete run that is not quick writes the document.
-async fn measure(path: PathBuf, quick: bool, only: Option<&str>) -> Result<()> {
+/// Measures the headline figures, or one part if `only` names it. Only a complete run that is not quick writes their section.
+async fn headline(path: &Path, quick: bool, only: Option<&str>) -> Result<()> {
+    let mut report = Report::new(quick);
+    let wanted = |part: &str| only.is_none_or(|only| only == part);
+    if wanted("peers") {
+        peers::all(&mut report).await?;
+    }
+    if wanted("latency") {
+        latency::three_nodes(&mut report).await?;
+    }
+    if wanted("replicas") {
+        replicas::reads_and_writes(&mut report).await?;
+    }
+    if wanted("failover") {
+        failover::leader_kill(&mut report).await?;
+    }
+    if wanted("idle") {
+        idle::three_nodes(&mut report).await?;
+    }
+    if only.is_none() && !quick {
+        report.write_headline(path)?;
+    }
+    Ok(())
+}
+
+/// The same for all other figures.
+async fn details(path: &Path, quick: bool, only: Option<&str>) -> Result<()> {
     let mut report = Report::new(quick);
     let wanted = |part: &str| only.is_none_or(|only| only == part);
     if wanted("instructions") {
@@ -97,9 +125,6 @@ async fn measure(path: PathBuf, quick: bool, only: Option<&str>) -> Result<()> {
     if wanted("create-key") {
         key_pairs::create(&mut report).await?;
     }
-    if wanted("peers") {
-        peers::all(&mut report).await?;
-    }
     // A complete run has these two rows from `peers`.
     if only == Some("parameters") {
         peers::only_etcd(&mut report).await?;
@@ -107,17 +132,11 @@ async fn measure(path: PathBuf, quick: bool, only: Option<&str>) -> Result<()> {
     if wanted("sealed") {
         sealed::three_nodes(&mut report).await?;
     }
-    if wanted("latency") {
-        latency::three_nodes(&mut report).await?;
-    }
-    if wanted("replicas") {
-        replicas::reads_and_writes(&mut report).await?;
-    }
     if wanted("start") {
         start::first(&mut report).await?;
     }
-    if wanted("idle") {
-        size::idle(&mut report).await?;
+    if wanted("regions") {
+        idle::twelve_regions(&mut report).await?;
     }
     if wanted("size") {
         size::by_parameters(&mut report).await?;
@@ -127,9 +146,6 @@ async fn measure(path: PathBuf, quick: bool, only: Option<&str>) -> Result<()> {
     }
     if wanted("follower-down") {
         parameters::follower_down(&mut report).await?;
-    }
-    if wanted("failover") {
-        failover::leader_kill(&mut report).await?;
     }
     if wanted("transfer") {
         failover::transfer(&mut report).await?;
@@ -144,7 +160,7 @@ async fn measure(path: PathBuf, quick: bool, only: Option<&str>) -> Result<()> {
         lifecycle::all_tasks(&mut report)?;
     }
     if only.is_none() && !quick {
-        report.write(&path)?;
+        report.write_details(path)?;
     }
     Ok(())
 }

@@ -10,11 +10,12 @@ use crate::openbao::OpenBao;
 use crate::report::{Report, Row};
 use crate::{encrypt, http1, parameters, sealed};
 use anyhow::Result;
+use proto::kms::v1::GenerateRandomRequest;
 use serde_json::{Value, json};
 use std::time::Duration;
 use tests::Cluster;
 
-/// Fewer rounds than in other parts, so that the five rows take less than three minutes.
+/// Fewer rounds than in other parts, so that the rows take about four minutes.
 const ROUNDS: usize = 3;
 const ROUND: Duration = Duration::from_secs(4);
 /// Followers still apply, and audit logs are still written, after the last response. That work belongs to the calls.
@@ -23,14 +24,14 @@ const TAIL: Duration = Duration::from_millis(300);
 const NAMES: usize = 1_000;
 const VALUE_BYTES: usize = 256;
 
-/// Measures all five rows.
+/// Measures all rows.
 pub(crate) async fn all(report: &mut Report) -> Result<()> {
     let cluster = Cluster::start()?;
     beside_openbao(report, &cluster).await?;
     beside_etcd(report, &cluster).await
 }
 
-/// Measures only PutParameter of a String and GetParameter.
+/// Measures only the rows with etcd.
 pub(crate) async fn only_etcd(report: &mut Report) -> Result<()> {
     beside_etcd(report, &Cluster::start()?).await
 }
@@ -40,9 +41,16 @@ async fn beside_openbao(report: &mut Report, cluster: &Cluster) -> Result<()> {
     let at_bao = |calls: Vec<http1::Call>| Side { servers: bao.servers(), load: Load::Http1(calls) };
 
     let body = encrypt::json(&encrypt::make_key(cluster).await?);
-    let theirs = at_bao(vec![bao.encryption(&body["Plaintext"])?]);
+    let encryption = vec![bao.encryption(&body["Plaintext"])?];
+    let theirs = at_bao(encryption.clone());
     let ours = aws_json(cluster, "kms", encrypt::TARGET, &[body])?;
     compare(report, ("Encrypt 256 B, AWS JSON", ours), ("OpenBao transit", theirs)).await?;
+    bao.truncate_audit_log()?;
+
+    // It passes the read barrier, is verified, authorized and audited, and uses no resource.
+    let ours = aws_json(cluster, "kms", "TrentService.GenerateRandom", &[json!({"NumberOfBytes": 1})])?;
+    compare(report, ("lower bound of a read: GenerateRandom, AWS JSON", ours), ("OpenBao transit", at_bao(encryption)))
+        .await?;
     bao.truncate_audit_log()?;
 
     let body = json!({"SecretId": sealed::make_secret(cluster, 0).await?});
@@ -62,11 +70,20 @@ async fn beside_etcd(report: &mut Report, cluster: &Cluster) -> Result<()> {
     let (ours, theirs) = (puts(cluster, "String")?, at_etcd(etcd.put_at_leader().await?));
     compare(report, ("PutParameter String 256 B, AWS JSON", ours), ("etcd put", theirs)).await?;
 
+    let (ours, theirs) = (tags(cluster)?, at_etcd(etcd.put_at_leader().await?));
+    compare(report, ("lower bound of a write: AddTagsToResource, AWS JSON", ours), ("etcd put", theirs)).await?;
+
     cluster.client(0).ssm().put_parameter(parameters::put_request(0)).await?;
     let get = Request::grpc(leader(cluster)?, parameters::GET_PATH, &parameters::get_request(0));
     let ours = Side { servers: Servers::of(cluster), load: Load::Grpc(get.signed(cluster, "ssm", None)) };
     let theirs = at_etcd(etcd.get_at_leader().await?);
     compare(report, ("GetParameter, gRPC", ours), ("etcd linearizable get", theirs)).await?;
+
+    let message = GenerateRandomRequest { number_of_bytes: Some(1), ..Default::default() };
+    let random = Request::grpc(leader(cluster)?, "/lockstep.kms.v1.KmsService/GenerateRandom", &message);
+    let ours = Side { servers: Servers::of(cluster), load: Load::Grpc(random.signed(cluster, "kms", None)) };
+    let theirs = at_etcd(etcd.get_at_leader().await?);
+    compare(report, ("lower bound of a read: GenerateRandom, gRPC", ours), ("etcd linearizable get", theirs)).await?;
     parameters::note_fsync_rate(report)
 }
 
@@ -83,7 +100,7 @@ async fn compare(
         their_costs.push(theirs.cost(time).await?);
     }
     report.row(Row {
-        what: format!("{what}, 64 callers at the leader"),
+        what: what.to_owned(),
         nodes: "3 nodes, 2 cores",
         cost: Cost::median(&costs),
         yardstick,
@@ -98,6 +115,13 @@ fn puts(cluster: &Cluster, kind: &str) -> Result<Side> {
     let body = |n: usize| json!({"Name": format!("/{kind}/{n}"), "Value": value, "Type": kind, "Overwrite": true});
     let bodies: Vec<Value> = (0..NAMES).map(body).collect();
     aws_json(cluster, "ssm", "AmazonSSM.PutParameter", &bodies)
+}
+
+/// Returns a load that overwrites one row, with no version and no event. It is still verified, audited, replicated, synced and
+/// deduplicated, so no layout of PutParameter's rows can cost less.
+fn tags(cluster: &Cluster) -> Result<Side> {
+    let body = json!({"ResourceType": "Parameter", "ResourceId": "/String/0", "Tags": [{"Key": "k", "Value": "v"}]});
+    aws_json(cluster, "ssm", "AmazonSSM.AddTagsToResource", &[body])
 }
 
 /// Returns a load of signed requests, one for each body.

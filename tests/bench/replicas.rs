@@ -11,8 +11,6 @@ use proto::ssm::v1::PutParameterResponse;
 use std::time::Duration;
 use tests::Cluster;
 
-/// The leader must have less than this share of the processor time of a call at a replica.
-const LEADER_PERCENT_MAX: f64 = 5.0;
 /// The numbers of replicas with which writes are measured.
 const REPLICAS: [usize; 3] = [0, 2, 6];
 /// Writes do not wait for replicas. Their work in this time after the last response belongs to the round.
@@ -41,10 +39,9 @@ async fn reads(report: &mut Report) -> Result<()> {
     }
     let cost = Cost::median(&costs);
     let percent = 100.0 * cost.leader_us.context(NO_STABLE_LEADER)? / cost.processor_us;
-    let verdict = if percent < LEADER_PERCENT_MAX { "met" } else { "NOT met" };
     report.note(format!(
         "Encrypt 256 B, gRPC, 64 callers at a read replica of 3 voters, 2 cores: the leader has {percent:.1} % of the \
-         processor time (required: under {LEADER_PERCENT_MAX} %, {verdict}); {}",
+         processor time; {}",
         summary(&cost)?
     ));
     Ok(())

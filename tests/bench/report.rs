@@ -1,7 +1,7 @@
 //! The table, for the screen and for docs/benchmarks.md.
 
 use crate::cost::Cost;
-use anyhow::Result;
+use anyhow::{Context as _, Result};
 use std::fmt::Write as _;
 use std::path::Path;
 use std::time::Duration;
@@ -105,17 +105,26 @@ impl Report {
         self.tasks.push(task);
     }
 
-    /// Writes the document. The sections from [`KEPT_HEAD`] on stay as they are.
-    pub(crate) fn write(&self, path: &Path) -> Result<()> {
-        let mut text =
-            format!("# Benchmarks\n\n`cargo xtask bench` writes this page. Hardware: {}.\n{HEAD}", machine()?);
+    /// Writes the document's section with the headline figures.
+    pub(crate) fn write_headline(&self, path: &Path) -> Result<()> {
+        replace(path, HEADLINE, WRITES, &self.rows_and_notes(HEADLINE_METHOD, "\n")?)
+    }
+
+    fn rows_and_notes(&self, method: &str, between: &str) -> Result<String> {
+        let mut text = format!("\nMeasured on {}.\n{method}{ROWS_HEAD}", machine()?);
         for row in &self.rows {
             writeln!(text, "{}", row.line())?;
         }
-        text.push_str(NOTES_HEAD);
+        text.push_str(between);
         for note in &self.notes {
             writeln!(text, "- {note}")?;
         }
+        Ok(text)
+    }
+
+    /// Writes the document's other measured sections.
+    pub(crate) fn write_details(&self, path: &Path) -> Result<()> {
+        let mut text = self.rows_and_notes(DETAILS_METHOD, NOTES_HEAD)?;
         text.push_str(TASKS_HEAD);
         for task in &self.tasks {
             writeln!(text, "{}", task.line())?;
@@ -129,10 +138,16 @@ impl Report {
         for decision in &self.decisions {
             writeln!(text, "{}", decision.line())?;
         }
-        let former = std::fs::read_to_string(path).unwrap_or_default();
-        text.extend(former.find(KEPT_HEAD).map(|start| &former[start..]));
-        Ok(std::fs::write(path, text)?)
+        replace(path, DETAILS, BUILD, &text)
     }
+}
+
+/// Replaces the text between two headings.
+fn replace(path: &Path, from: &str, to: &str, text: &str) -> Result<()> {
+    let page = std::fs::read_to_string(path)?;
+    let (before, rest) = page.split_once(from).with_context(|| format!("the page lacks {from:?}"))?;
+    let (_, after) = rest.split_once(to).with_context(|| format!("the page lacks {to:?}"))?;
+    Ok(std::fs::write(path, [before, from, text, to, after].concat())?)
 }
 
 impl Row {
@@ -162,21 +177,26 @@ impl Task {
     }
 }
 
-const HEAD: &str = "\
-The same machine generates the load. [Request rates](limits.md#request-rates) are turned off. Every read passes a read barrier, and every write is
-fsynced by a majority.
+const HEADLINE: &str = "\n## Headline figures\n";
+const WRITES: &str = "\n## What a write costs\n";
+const DETAILS: &str = "\n## Throughput\n";
+const BUILD: &str = "\n## Build and tests\n";
 
-## Throughput
+const HEADLINE_METHOD: &str = "\
+`cargo xtask bench --only headline` writes this section. Each system has three nodes, and 64 callers at its leader. The systems alternate for three
+rounds of four seconds. Latencies count from the time at which a call was due, so there is no coordinated omission.
+";
 
-Each operation alternates with a baseline, such as etcd or OpenBao, for five rounds of three seconds. The table has the medians. CPU time is that of all
-servers together, per call. Its ratio to the baseline's depends less on the machine than the calls per second do. The rows with 64 callers at the
-leader have three rounds of four seconds.
+const DETAILS_METHOD: &str = "\
+`cargo xtask bench` writes this section and the next four. Each operation alternates with its baseline for five rounds of three seconds.
+";
 
+const ROWS_HEAD: &str = "
 | operation | calls per second | CPU time, µs | baseline | its calls per second | its CPU time, µs | CPU ratio | setup | counters |
 | --- | ---: | ---: | --- | ---: | ---: | ---: | --- | --- |
 ";
 
-const NOTES_HEAD: &str = "\n## Failover, memory and scale\n\n";
+const NOTES_HEAD: &str = "\n## Memory and scale\n\n";
 
 const TASKS_HEAD: &str = "
 ## Cluster lifecycle
@@ -206,9 +226,6 @@ The policy engine alone decides whether a user with one statement may encrypt:
 | key policy | instructions | nanoseconds |
 | --- | ---: | ---: |
 ";
-
-/// The first heading of the sections that the benchmark does not write.
-const KEPT_HEAD: &str = "\n## Build and tests\n";
 
 /// Describes this machine's processor.
 fn machine() -> Result<String> {

@@ -1,66 +1,21 @@
 //! How figures depend on the number of parameters in the account: the cost of a page of GetParametersByPath, a node's
 //! memory, and the time until a restarted node answers.
 
-use crate::cost::{Cost, Servers};
+use crate::cost::{Cost, resident_mib};
 use crate::etcd::Etcd;
 use crate::many_entries;
 use crate::report::{Report, Row, median, worst};
 use crate::signed::Nodes;
-use anyhow::{Context, Result, ensure};
+use anyhow::Result;
 use proto::ssm::v1::{GetParametersByPathRequest, GetParametersByPathResponse, ParameterType, PutParameterRequest};
-use std::collections::BTreeSet;
-use std::time::{Duration, Instant};
-use tests::{ACCOUNT, Cluster, Dev};
+use std::time::Instant;
+use tests::{ACCOUNT, Cluster};
 
 const PER_PATH: usize = 10;
 const WRITERS: usize = 64;
 /// Number of parts in which a large number of writes is measured.
 const PARTS: usize = 10;
 const BY_PATH: &str = "/lockstep.ssm.v1.SsmService/GetParametersByPath";
-
-/// How long three nodes without a load wait first, and how long they are then measured.
-const SETTLES: Duration = Duration::from_secs(10);
-const IDLE: Duration = Duration::from_secs(30);
-
-const TWELVE_REGIONS: &str = "us-east-1,us-east-2,us-west-1,us-west-2,eu-west-1,eu-west-2,eu-west-3,eu-central-1,eu-north-1,\
-                              ap-south-1,ap-east-1,sa-east-1";
-
-/// Measures the resources of three nodes without calls, with one Region and with twelve.
-pub(crate) async fn idle(report: &mut Report) -> Result<()> {
-    let cluster = Cluster::start()?;
-    let (cost, resident) = without_calls(cluster.pids()).await?;
-    report.note(format!(
-        "three idle nodes: {:.1} % of a core, {:.0} context switches a second, {:.0} MiB resident per node",
-        cost.processor_us / 1e4,
-        cost.switches,
-        median(resident)
-    ));
-    drop(cluster);
-    let dev = Dev::start_in(TWELVE_REGIONS)?;
-    let status = dev.status()?;
-    let nodes = status["nodes"].as_array().context("the nodes")?;
-    let pids: BTreeSet<u32> = nodes.iter().filter_map(|node| node["pid"].as_u64()?.try_into().ok()).collect();
-    ensure!(pids.len() == 3, "three zones have the processes {pids:?}");
-    let (cost, resident) = without_calls(pids.into_iter().collect()).await?;
-    report.note(format!(
-        "twelve Regions in a development cluster of three nodes, idle: {:.1} % of a core, {:.0} MiB resident in all \
-         nodes",
-        cost.processor_us / 1e4,
-        resident.iter().sum::<f64>()
-    ));
-    Ok(())
-}
-
-/// Returns the cost of one idle second for these processes, and the memory of each in MiB.
-async fn without_calls(pids: Vec<u32>) -> Result<(Cost, Vec<f64>)> {
-    tokio::time::sleep(SETTLES).await;
-    let idle = async {
-        tokio::time::sleep(IDLE).await;
-        Ok(IDLE.as_secs())
-    };
-    let cost = Servers::yardstick(pids.clone()).cost(idle).await?;
-    Ok((cost, pids.into_iter().map(resident_mib).collect::<Result<_>>()?))
-}
 
 /// Measures one cluster that grows.
 pub(crate) async fn by_parameters(report: &mut Report) -> Result<()> {
@@ -163,13 +118,6 @@ fn restart_seconds(report: &Report, cluster: &mut Cluster) -> Result<Vec<f64>> {
         seconds.push(begun.elapsed().as_secs_f64());
     }
     Ok(seconds)
-}
-
-fn resident_mib(pid: u32) -> Result<f64> {
-    let status = std::fs::read_to_string(format!("/proc/{pid}/status"))?;
-    let line = status.lines().find_map(|line| line.strip_prefix("VmRSS:")).context("a process has resident memory")?;
-    let kib: f64 = line.trim_end_matches("kB").trim().parse()?;
-    Ok(kib / 1024.0)
 }
 
 async fn fill(cluster: &Cluster, numbers: std::ops::Range<usize>) -> Result<()> {

@@ -53,7 +53,7 @@ cargo xtask <command>
                      (--seeds N, --first S, --bug NAME, --trace, --hashes)
   fuzz [TARGET ...]  damaged and invented requests and files, as LLVM's fuzzer finds them (--seconds N for each target)
   bench [options]    measures, and writes docs/benchmarks.md
-                     (--only PART: one part, which writes nothing; --quick: short rounds)";
+                     (--only headline: its first section; --only PART: one part, which writes nothing; --quick: short rounds)";
 
 fn main() -> ExitCode {
     let Err(error) = run() else { return ExitCode::SUCCESS };
