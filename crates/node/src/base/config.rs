@@ -75,7 +75,7 @@ const OWN_OPTIONS: [&str; 14] = [
 pub struct Config {
     /// The node's name: 1 to 63 of `a-z`, `0-9` and `-`. A DNS label, and the name in its certificate.
     pub name: String,
-    /// The availability zone of the node, in the same form. A cluster has one voter per zone.
+    /// The availability zone of the node, in the same form. Give each voter its own zone.
     pub zone: String,
     /// The Region that its cluster serves.
     pub region: String,
@@ -150,7 +150,7 @@ pub struct Config {
     /// Functions inside of the node that rotate the passwords of databases.
     #[serde(default, skip_serializing_if = "Vec::is_empty")]
     pub database_rotators: Vec<DatabaseRotator>,
-    /// Functions inside of the node that have webhooks make new values.
+    /// Rotation functions inside of the node that get each new value from a webhook.
     #[serde(default, skip_serializing_if = "Vec::is_empty")]
     pub webhook_rotators: Vec<WebhookRotator>,
     /// Webhooks that rules of EventBridge can have as targets.
