@@ -34,7 +34,8 @@ pub(crate) fn start(member: &Arc<Member>, live: &LiveConfig, jobs: Jobs) {
     member.tasks.spawn(epoch_retirement::retire_epochs(member.clone(), config.region()));
     member.tasks.spawn(shredding::shred_deleted_keys(member.clone()));
     member.tasks.spawn(reconciler::run(member.clone()));
-    member.tasks.spawn(removal::learn_of_removal(member.clone()));
+    // It asks one peer after the other, and a stop must not wait for the timeouts of those that are lost.
+    member.tasks.spawn(member.stop.clone().run_until_cancelled_owned(removal::learn_of_removal(member.clone())));
     member.tasks.spawn(fencing::run(member.clone()));
     member.tasks.spawn(addresses::keep_current(member.clone()));
     member.tasks.spawn(feature_level::run(member.clone()));

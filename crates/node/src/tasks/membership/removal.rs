@@ -177,10 +177,7 @@ fn refuse_to_stop(voters: &[NodeId], standing: &VotersStanding, node: NodeId) ->
 pub(crate) async fn learn_of_removal(member: Arc<Member>) {
     let mut told = false;
     loop {
-        tokio::select! {
-            () = pace::sleep(limits::REMOVAL_CHECK_INTERVAL) => {}
-            () = member.stopping().cancelled() => return,
-        }
+        pace::sleep(limits::REMOVAL_CHECK_INTERVAL).await;
         if member.removal_reported.load(Ordering::Acquire) && member.leads() {
             // Lost nodes may elect each other. A leader would run the jobs of the former cluster, such as backups and rotations.
             return member.node.shutdown().await;
