@@ -155,7 +155,10 @@ fn key_id_bytes(key_id: &str) -> Option<(bool, [u8; KEY_ID_BYTES])> {
 }
 
 fn key_id_text(multi_region: bool, bytes: &[u8; KEY_ID_BYTES]) -> String {
-    let mut text = hex::encode(bytes);
+    let mut digits = Vec::with_capacity(2 * KEY_ID_BYTES + UUID_HYPHENS.len());
+    digits.resize(2 * KEY_ID_BYTES, 0);
+    hex::encode_to_slice(bytes, &mut digits).expect("two digits for each byte");
+    let mut text = String::from_utf8(digits).expect("digits are ASCII");
     if multi_region {
         text.insert_str(0, MULTI_REGION_PREFIX);
     } else {

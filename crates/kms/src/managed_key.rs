@@ -27,6 +27,7 @@ struct Predefined {
     data: &'static str,
 }
 
+const ALIAS_PREFIX: &str = "alias/aws/";
 const CRYPTOGRAPHY: &str =
     r#""kms:Encrypt", "kms:Decrypt", "kms:ReEncrypt*", "kms:GenerateDataKey*", "kms:DescribeKey""#;
 const WITH_GRANTS: &str =
@@ -206,11 +207,12 @@ pub(crate) fn new_record(key_id: &str, material_id: &[u8], at: Timestamp) -> Key
 }
 
 fn predefined(alias: &AliasPath) -> Option<&'static Predefined> {
-    PREDEFINED.iter().find(|predefined| alias_name(predefined.service) == alias.name)
+    let service = alias.name.strip_prefix(ALIAS_PREFIX)?;
+    PREDEFINED.iter().find(|predefined| predefined.service == service)
 }
 
 fn alias_name(service: &str) -> String {
-    format!("alias/aws/{service}")
+    [ALIAS_PREFIX, service].concat()
 }
 
 #[cfg(test)]

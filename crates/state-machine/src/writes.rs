@@ -150,7 +150,7 @@ impl Writes {
 pub enum SharedRows {
     /// The rows that decide authorizations, and settings. Their changes raise the auth revision.
     Authorization,
-    /// Keys of KMS, with their material, aliases and key stores.
+    /// Keys of KMS, with their owners, material, aliases and key stores.
     Keys,
     /// Parameters, with their versions.
     Parameters,
@@ -164,13 +164,14 @@ impl SharedRows {
 
     /// The kind of the row with this key; `None` if views do not share it.
     pub fn of(key: &[u8]) -> Option<Self> {
-        const TABLES: [(Table, SharedRows); 14] = [
+        const TABLES: [(Table, SharedRows); 15] = [
             (Table::Settings, SharedRows::Authorization),
             (Table::AccessVersions, SharedRows::Authorization),
             (Table::AccessKeys, SharedRows::Authorization),
             (Table::IamCredentials, SharedRows::Authorization),
             (Table::QuotaLimits, SharedRows::Authorization),
             (Table::SsmServiceSettings, SharedRows::Authorization),
+            (Table::KeyDirectory, SharedRows::Keys),
             (Table::KmsKeys, SharedRows::Keys),
             (Table::KmsMaterial, SharedRows::Keys),
             (Table::KmsAliases, SharedRows::Keys),
