@@ -13,7 +13,8 @@ use http::request::Parts;
 use http::{HeaderValue, Method, Request, Response, StatusCode, header};
 use http_body_util::Full;
 use std::convert::Infallible;
-use std::sync::Arc;
+use std::sync::{Arc, LazyLock};
+use tokio::sync::{Mutex, Notify};
 use tonic::body::Body;
 use tonic::service::Routes;
 use tonic_health::ServingStatus;
@@ -36,10 +37,27 @@ pub trait Readiness: Send + Sync + 'static {
     }
 }
 
+/// Built on first use: the decoded descriptors take megabytes, and most nodes are never asked for them.
+static REFLECTION: LazyLock<Routes> = LazyLock::new(|| {
+    let reflection = || {
+        Builder::configure()
+            .register_encoded_file_descriptor_set(proto::FILE_DESCRIPTOR_SET)
+            .register_encoded_file_descriptor_set(tonic_health::pb::FILE_DESCRIPTOR_SET)
+            // The details of errors.
+            .register_encoded_file_descriptor_set(tonic_types::pb::FILE_DESCRIPTOR_SET)
+    };
+    let sound = "the build wrote the descriptors from files that compiled";
+    Routes::new(reflection().build_v1().expect(sound)).add_service(reflection().build_v1alpha().expect(sound)).prepare()
+});
+
 /// grpc.health.v1 and gRPC reflection, v1 and v1alpha.
 pub(crate) struct Introspection {
     reporter: HealthReporter,
-    routes: Routes,
+    /// The status that `reporter` has.
+    reported: Mutex<Option<ServingStatus>>,
+    health: Routes,
+    /// Notified of each new watch.
+    watched: Notify,
     /// Streams without a time limit.
     watches: Arc<NetworkLimit>,
     /// Streams that last at most [`limits::REFLECTION_TIME`].
@@ -51,18 +69,6 @@ impl Introspection {
     pub fn new(limits: &Limits) -> Self {
         let reporter = HealthReporter::new();
         let health = HealthServer::new(HealthService::from_health_reporter(reporter.clone()));
-        let reflection = || {
-            Builder::configure()
-                .register_encoded_file_descriptor_set(proto::FILE_DESCRIPTOR_SET)
-                .register_encoded_file_descriptor_set(tonic_health::pb::FILE_DESCRIPTOR_SET)
-                // The details of errors.
-                .register_encoded_file_descriptor_set(tonic_types::pb::FILE_DESCRIPTOR_SET)
-        };
-        let sound = "the build wrote the descriptors from files that compiled";
-        let routes = Routes::new(health)
-            .add_service(reflection().build_v1().expect(sound))
-            .add_service(reflection().build_v1alpha().expect(sound))
-            .prepare();
         let reflections = Bounds {
             total: limits::REFLECTIONS_MAX,
             per_network: limits::REFLECTIONS_PER_NETWORK_MAX,
@@ -70,7 +76,9 @@ impl Introspection {
         };
         Self {
             reporter,
-            routes,
+            reported: Mutex::default(),
+            health: Routes::new(health).prepare(),
+            watched: Notify::new(),
             watches: NetworkLimit::new("lockstep_health_watches", limits.of_streams(limits::WATCHES_MAX)),
             reflections: NetworkLimit::new("lockstep_reflection_streams", reflections),
         }
@@ -80,40 +88,53 @@ impl Introspection {
     /// returns its memory.
     pub async fn answer(
         &self,
+        readiness: &dyn Readiness,
         peer: Peer,
         head: Parts,
         body: Result<Body, Failure>,
         mut guard: RequestGuard,
     ) -> Response<Body> {
         let is_watch = head.uri.path() == "/grpc.health.v1.Health/Watch";
-        let limit = match head.uri.path() {
-            _ if is_watch => Some(&self.watches),
-            path if path.starts_with("/grpc.reflection.") => Some(&self.reflections),
-            _ => None,
-        };
+        let is_reflection = head.uri.path().starts_with("/grpc.reflection.");
+        let limit = if is_watch { Some(&self.watches) } else { is_reflection.then_some(&self.reflections) };
         let permit = limit.map(|limit| limit.acquire(peer.network()).map_err(|_| Failure::throttled())).transpose();
         let response = match body.and_then(|body| Ok((body, permit?))) {
             Err(failure) => grpc::refusal(None, &failure).into_http(),
             Ok((body, permit)) => {
                 guard.stream = permit;
-                let answer = self.routes.clone().oneshot(Request::from_parts(head, body)).await;
+                let routes = if is_reflection {
+                    REFLECTION.clone()
+                } else {
+                    self.refresh(readiness).await;
+                    self.health.clone()
+                };
+                let answer = routes.oneshot(Request::from_parts(head, body)).await;
                 answer.unwrap_or_else(|never: Infallible| match never {}).map(Body::new)
             }
         };
         if is_watch {
             guard.memory = None;
+            self.watched.notify_one();
         } else {
             guard.exchange.answered();
         }
         request_guard::until_sent(Arc::new(guard), response)
     }
 
-    async fn set(&self, status: ServingStatus) {
+    async fn refresh(&self, readiness: &dyn Readiness) {
+        let mut reported = self.reported.lock().await;
+        let status = if readiness.ready().is_ok() { ServingStatus::Serving } else { ServingStatus::NotServing };
+        if *reported == Some(status) {
+            return;
+        }
+        // The caller may give up halfway.
+        *reported = None;
         let services = proto::services().into_iter().map(|service| service.grpc_service);
         let own = proto::own_services().map(|own| own.grpc_service);
         for name in services.filter(|name| !name.is_empty()).chain(own).chain(["lockstep.token.v1.TokenService", ""]) {
             self.reporter.set_service_status(name, status).await;
         }
+        *reported = Some(status);
     }
 }
 
@@ -145,16 +166,14 @@ pub(crate) fn probe(gateway: &Gateway, raw: &RawRequest) -> Response<Body> {
     response
 }
 
-/// Keeps grpc.health.v1 up to date with readiness.
+/// Sends changes of readiness to the watches of grpc.health.v1. Without a watch, it wakes no thread.
 pub(crate) async fn follow(gateway: &Gateway) -> Infallible {
-    let mut told = None;
+    let Gateway { introspection, readiness, .. } = gateway;
     loop {
-        let readiness = gateway.readiness.ready();
-        let status = if readiness.is_ok() { ServingStatus::Serving } else { ServingStatus::NotServing };
-        if told != Some(readiness.clone()) {
-            gateway.introspection.set(status).await;
-            told = Some(readiness);
+        introspection.watched.notified().await;
+        while !introspection.watches.is_unused() {
+            tokio::time::sleep(readiness.pause(limits::HEALTH_INTERVAL)).await;
+            introspection.refresh(&**readiness).await;
         }
-        tokio::time::sleep(gateway.readiness.pause(limits::HEALTH_INTERVAL)).await;
     }
 }

@@ -241,7 +241,7 @@ pub(crate) const RETRY_DELAY: Duration = Duration::from_millis(100);
 /// `grpc-retry-pushback-ms` of a throttled call. It replaces the client's backoff, and four retries then span the second of a rate.
 pub(crate) const RETRY_PUSHBACK_MILLIS: i32 = 250;
 
-/// Interval at which grpc.health.v1 checks readiness.
+/// Interval at which grpc.health.v1 checks readiness while it has a watch.
 pub(crate) const HEALTH_INTERVAL: Duration = Duration::from_millis(250);
 
 /// Delay after the system refused a new file descriptor.

@@ -59,6 +59,11 @@ impl NetworkLimit {
         self.lock().bounds = bounds;
     }
 
+    /// Returns true if nothing is open.
+    pub fn is_unused(&self) -> bool {
+        self.lock().total == 0
+    }
+
     /// Returns permission for one more from `network`.
     pub fn acquire(self: &Arc<Self>, network: Network) -> Result<NetworkPermit, Full> {
         let mut permit = self.acquire_for_proxy()?;

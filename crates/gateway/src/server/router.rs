@@ -156,7 +156,7 @@ pub(crate) async fn answer(
             guard.memory = Some(memory);
             body::bounded(body, bytes_max, limits::REFLECTION_TIME)
         });
-        return Ok(Box::pin(gateway.introspection.answer(peer, head, body, guard)).await);
+        return Ok(Box::pin(gateway.introspection.answer(&*gateway.readiness, peer, head, body, guard)).await);
     }
     let body = match admitted {
         Ok((memory, body)) => body::read(body, bytes_max, guard.memory.insert(memory)).await,
@@ -164,7 +164,7 @@ pub(crate) async fn answer(
     };
     if route == Route::Health {
         let body = body.map(|bytes| Body::new(Full::new(bytes)));
-        return Ok(Box::pin(gateway.introspection.answer(peer, head, body, guard)).await);
+        return Ok(Box::pin(gateway.introspection.answer(&*gateway.readiness, peer, head, body, guard)).await);
     }
     let body = match (route, &guard.memory) {
         (Route::Grpc, Some(memory)) => {

@@ -2,9 +2,10 @@
 
 use crate::grpc::channel;
 use crate::http_client::Request;
-use crate::world::{World, until};
+use crate::world::World;
 use gateway::Limits;
 use std::sync::atomic::Ordering;
+use std::time::Duration;
 use tokio_stream::StreamExt as _;
 use tonic::Code;
 use tonic_health::pb::HealthCheckRequest;
@@ -49,13 +50,25 @@ async fn health_follows_readiness() {
         client.check(request).await.map(|answer| answer.into_inner().status())
     };
     for service in ["", "lockstep.kms.v1.KmsService", "lockstep.ssm.v1.SsmService"] {
-        until("serving", async || check(service).await.ok() == Some(ServingStatus::Serving)).await;
+        assert_eq!(check(service).await.unwrap(), ServingStatus::Serving);
     }
     world.ready.unready.store(true, Ordering::SeqCst);
     for service in ["", "lockstep.kms.v1.KmsService", "lockstep.ssm.v1.SsmService"] {
-        until("not serving", async || check(service).await.ok() == Some(ServingStatus::NotServing)).await;
+        assert_eq!(check(service).await.unwrap(), ServingStatus::NotServing);
     }
     assert_eq!(check("nonsense").await.unwrap_err().code(), Code::NotFound);
+}
+
+#[tokio::test]
+async fn a_watch_gets_each_change_without_any_check() {
+    let world = World::new().await;
+    let mut client = HealthClient::new(channel(&world).await);
+    let mut watch = client.watch(HealthCheckRequest::default()).await.unwrap().into_inner();
+    for expected in [ServingStatus::Serving, ServingStatus::NotServing, ServingStatus::Serving] {
+        let next = tokio::time::timeout(Duration::from_secs(20), watch.next()).await.expect("a change is sent");
+        assert_eq!(next.unwrap().unwrap().status(), expected);
+        world.ready.unready.fetch_not(Ordering::SeqCst);
+    }
 }
 
 #[tokio::test]
