@@ -63,7 +63,10 @@ impl RocksOptions {
     fn log_family(&self, cache: &Cache) -> Options {
         let mut blocks = BlockBasedOptions::default();
         blocks.set_block_cache(cache);
-        let mut options = self.any_family(&blocks);
+        // Files of the log do not overlap, so RocksDB would rewrite each at once, only to clear its sequence numbers.
+        let delay = format!("bottommost_file_compaction_delay={}", limits::LOG_REWRITE_DELAY_SECONDS);
+        let options = Options::default().get_options_from_string(delay).expect("RocksDB has this option");
+        let mut options = self.any_family(options, &blocks);
         options.set_compression_type(DBCompressionType::None);
         options
     }
@@ -77,7 +80,7 @@ impl RocksOptions {
         // more than a shard. In parts that fit there, each lookup would search for its part first, in the index and in the filter.
         blocks.set_cache_index_and_filter_blocks(false);
         blocks.set_index_block_restart_interval(limits::INDEX_RESTART_INTERVAL);
-        let mut options = self.any_family(&blocks);
+        let mut options = self.any_family(Options::default(), &blocks);
         options.set_compression_type(DBCompressionType::Lz4);
         // A third of a call's lookups are for rows that do not exist, such as the outcome of an earlier attempt.
         options.set_memtable_prefix_bloom_ratio(limits::MEMTABLE_FILTER_RATIO);
@@ -85,12 +88,33 @@ impl RocksOptions {
         options
     }
 
-    fn any_family(&self, blocks: &BlockBasedOptions) -> Options {
-        let mut options = Options::default();
+    fn any_family(&self, mut options: Options, blocks: &BlockBasedOptions) -> Options {
         options.set_block_based_table_factory(blocks);
         options.set_write_buffer_size(self.memtables_bytes / 2);
         options.set_max_write_buffer_number(limits::MEMTABLES_MAX);
         options.set_paranoid_checks(true);
         options
+    }
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+    use rocksdb::{DB, WaitForCompactOptions};
+
+    #[test]
+    fn a_new_file_of_the_log_is_not_rewritten() {
+        let (options, folder) = (RocksOptions::default(), tempfile::tempdir().unwrap());
+        let families = [(family::LOG, options.log_family(&options.cache()))];
+        let db = DB::open_cf_with_opts(&options.database(), folder.path(), families).unwrap();
+        let log = db.cf_handle(family::LOG).unwrap();
+        let files = || db.live_files().unwrap().into_iter().map(|file| file.name).collect::<Vec<_>>();
+        db.put_cf(&log, [1], "entry").unwrap();
+        db.flush_cf(&log).unwrap();
+        let flushed = files();
+        db.put_cf(&log, [2], "entry").unwrap();
+        drop(db.snapshot()); // as after every read
+        db.wait_for_compact(&WaitForCompactOptions::default()).unwrap();
+        assert_eq!((flushed.len(), files()), (1, flushed));
     }
 }
