@@ -61,8 +61,12 @@ async fn a_read_replica_serves_takes_part_in_shredding_and_can_be_promoted() -> 
     cluster.kill(replica)?;
     ensure!(refusal(&cluster, 0, &["promote", "2"])?.contains("zone-b does not respond"));
     put(&cluster, 0, "/while-away").await?;
-    let mut shred =
-        Command::new(program()).args(["operator", "shred", "--node", &data]).stdout(Stdio::null()).spawn()?;
+    let (mut shred, messages) = (Command::new(program()), cluster.folder().join("shred.txt"));
+    shred.args(["operator", "shred", "--node", &data]).stdout(Stdio::null());
+    let mut shred = shred.stderr(std::fs::File::create(&messages)?).spawn()?;
+    until("the command names the replica", SOON, || {
+        std::fs::read_to_string(&messages).ok()?.contains("waiting for node 2 zone-b").then_some(())
+    })?;
     let is_named = || {
         std::fs::read_to_string(&cluster.zones()[0].log)
             .ok()?

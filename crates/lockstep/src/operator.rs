@@ -10,6 +10,7 @@ mod quota;
 mod rate;
 mod recover;
 mod seal;
+mod shred;
 mod site;
 mod snapshot;
 mod stages;
@@ -28,7 +29,7 @@ use node::v1::RestoreBackupRequest;
 use node::v1::restore_resources_request::Resource;
 use node::v1::{
     CreateJoinTokenRequest, InitRequest, JoinRequest, JoinResponse, RebuildRequest, RebuildResponse, RemoveRequest,
-    RenewNodeCertificateRequest, RotateClusterCaRequest, RotateKeyringRequest, ShredRequest, TransferRequest,
+    RenewNodeCertificateRequest, RotateClusterCaRequest, RotateKeyringRequest, TransferRequest,
 };
 use node::v1::{ReloadRequest, ReloadResponse};
 use serde_json::json;
@@ -133,12 +134,7 @@ async fn ask(socket: &Path, task: &Task) -> Result<Answer> {
             let explanation = format!("The keyring has version {version} now.");
             Ok(Answer::value(json!({ "keyring_version": version }), version, explanation))
         }
-        Task::Shred => {
-            let shredded_at = node.shred(ShredRequest {}).await.map_err(refused)?.into_inner().shredded_at;
-            let time = jiff::Timestamp::from_millisecond(i64::try_from(shredded_at)?)?;
-            let explanation = "No node can open a copy of the keys that were deleted before.";
-            Ok(Answer::value(json!({ "shredded_at": time.to_string() }), time, explanation))
-        }
+        Task::Shred => shred::run(&mut node).await,
         Task::RenewCertificate => {
             let renewed = node.renew_certificate(RenewNodeCertificateRequest {}).await.map_err(refused)?;
             let ends_at = renewed.into_inner().ends_at;

@@ -1,0 +1,35 @@
+//! `lockstep operator shred`: shreds deleted keys, and names the nodes that it waits for.
+
+use super::answer::Answer;
+use super::refused;
+use crate::output::complain;
+use anyhow::Result;
+use node::admin::AdminClient;
+use node::v1::{ListPeersRequest, ShredRequest, StatusRequest};
+use serde_json::json;
+
+/// Waits until no node can decrypt the deleted keys.
+pub(super) async fn run(node: &mut AdminClient) -> Result<Answer> {
+    let (shredded, _) = tokio::join!(shred(node.clone()), name_unreachable(node));
+    let time = shredded?;
+    let explanation = "No node can open a copy of the keys that were deleted before.";
+    Ok(Answer::value(json!({ "shredded_at": time.to_string() }), time, explanation))
+}
+
+async fn shred(mut node: AdminClient) -> Result<jiff::Timestamp> {
+    let shredded_at = node.shred(ShredRequest {}).await.map_err(refused)?.into_inner().shredded_at;
+    Ok(jiff::Timestamp::from_millisecond(i64::try_from(shredded_at)?)?)
+}
+
+/// Only a hint, so its own failure is no error: the node names them too, at its timeout.
+async fn name_unreachable(node: &mut AdminClient) -> Result<()> {
+    let peers = node.list_peers(ListPeersRequest {}).await?.into_inner().peers;
+    let membership = node.status(StatusRequest {}).await?.into_inner().membership;
+    for member in membership.unwrap_or_default().members {
+        if peers.iter().any(|peer| peer.node_id == member.node_id && peer.status.is_none()) {
+            let (id, name) = (member.node_id, member.name);
+            complain(&format!("waiting for node {id} {name}, which does not respond: start or remove it"));
+        }
+    }
+    Ok(())
+}
