@@ -258,6 +258,18 @@ fn the_trail_of_a_lost_node_ends_with_its_peers_copies() {
 }
 
 #[test]
+fn a_crash_and_a_removal_after_the_same_record_are_one_gap() {
+    let cluster = Cluster::new("c1");
+    cluster.open(1).append(line(1, 1, ANN).as_bytes()).unwrap();
+    let (one, two) = (cluster.open(1), cluster.open(2));
+    cluster.seal(&one);
+    copy(&one, &two);
+    two.end(one.own(), &Links::new(), &|header| cluster.sign(header)).unwrap();
+    let (trails, _) = verify(two.folder(), cluster.key.public_key.clone(), &Links::new()).unwrap();
+    assert_eq!(trails[one.own()].interruptions, ["2026-11-21T18:00:01Z"]);
+}
+
+#[test]
 fn a_node_that_lost_its_trail_begins_another_one() {
     let cluster = Cluster::new("c1");
     let (one, two) = (cluster.open(1), cluster.open(2));

@@ -134,7 +134,8 @@ impl Verifier {
         if !header.to.is_empty() {
             summary.times.1.clone_from(&header.to);
         }
-        if (header.interrupted || header.lost) && !summary.times.1.is_empty() {
+        let is_new = !summary.times.1.is_empty() && summary.interruptions.last() != Some(&summary.times.1);
+        if (header.interrupted || header.lost) && is_new {
             summary.interruptions.push(summary.times.1.clone());
         }
     }
