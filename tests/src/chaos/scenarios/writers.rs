@@ -9,7 +9,7 @@ use std::sync::Arc;
 use std::sync::atomic::{AtomicUsize, Ordering};
 use std::time::Duration;
 use tokio::task::JoinSet;
-use tokio::time::{Instant, MissedTickBehavior};
+use tokio::time::Instant;
 use uuid::Uuid;
 
 /// Writes per second of each writer. With six nodes on one machine, a write can take a tenth of a second.
@@ -19,7 +19,7 @@ const VALUE_UUIDS: usize = 6;
 /// Timeout of a write, on a busy machine.
 const TIMEOUT: Duration = Duration::from_secs(20);
 
-/// Writers with a fixed rate. Dropping them stops them.
+/// Writers with a fixed rate. After a slow write, they catch up. Dropping them stops them.
 pub(super) struct Writers {
     acknowledged: Arc<AtomicUsize>,
     _tasks: JoinSet<()>,
@@ -35,7 +35,6 @@ impl Writers {
             let (client, acknowledged) = (client.clone(), Arc::clone(&acknowledged));
             let write = async move {
                 let mut ticks = tokio::time::interval_at(Instant::now() + gap * writer, gap * writers);
-                ticks.set_missed_tick_behavior(MissedTickBehavior::Skip);
                 loop {
                     ticks.tick().await;
                     let is_written = put(&client, format!("/writers/{writer}")).await.is_ok();
