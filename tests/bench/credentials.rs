@@ -26,8 +26,8 @@ use tonic::transport::{Channel, Endpoint};
 const CONNECTIONS: usize = 4;
 const CALLERS: usize = 64;
 
-/// The node runs on processor 0. The three loads take turns.
-pub(crate) async fn one_node(report: &mut Report) -> Result<()> {
+/// The node runs on processor 0. The three loads take turns. Returns the running cluster.
+pub(crate) async fn one_node(report: &mut Report) -> Result<Cluster> {
     let cluster = Cluster::start_with(Options { nodes: 1, processor: Some(0), tls: true, ..Options::default() })?;
     let (endpoint, own) = (&cluster.zones()[0].endpoint, std::fs::read(cluster.folder().join("zone-a.pem"))?);
     let client =
@@ -70,7 +70,7 @@ pub(crate) async fn one_node(report: &mut Report) -> Result<()> {
         let (what, nodes) = (format!("Encrypt 256 B, gRPC, TLS, by {how}"), "1 node, 1 core");
         report.row(Row { what, nodes, cost, yardstick: "the same by signature", yardstick_cost: signed.clone() });
     }
-    Ok(())
+    Ok(cluster)
 }
 
 /// Creates a role that may encrypt. Returns its ARN and a session.

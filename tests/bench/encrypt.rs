@@ -87,6 +87,14 @@ pub(crate) fn json(key_id: &str) -> Value {
     json!({ "KeyId": key_id, "Plaintext": base64::engine::general_purpose::STANDARD.encode(PLAINTEXT) })
 }
 
+/// Returns a request of Decrypt as AWS JSON, for a data key with an encryption context.
+pub(crate) async fn decryption(cluster: &Cluster, key_id: &str) -> Result<Value> {
+    let context = json!({"purpose": "benchmark"});
+    let request = json!({"KeyId": key_id, "KeySpec": "AES_256", "EncryptionContext": context});
+    let generated = cluster.client(0).call("kms", "GenerateDataKey", &request).await?;
+    Ok(json!({"CiphertextBlob": generated["CiphertextBlob"], "EncryptionContext": context}))
+}
+
 /// Creates a key and returns its id.
 pub(crate) async fn make_key(cluster: &Cluster) -> Result<String> {
     let created = cluster.client(0).kms().create_key(CreateKeyRequest::default()).await?.into_inner();

@@ -32,6 +32,7 @@ mod sealed;
 mod signed;
 mod size;
 mod start;
+mod training;
 
 use anyhow::{Result, bail};
 use report::Report;
@@ -53,14 +54,16 @@ fn main() -> Result<()> {
             net::go_inside()?;
             tokio(lifecycle::rounds(rounds.parse()?))
         }
+        ["train"] => tokio(training::run()),
         ["--report", path, rest @ ..] => {
             let only = rest.iter().position(|word| *word == "--only").and_then(|at| rest.get(at + 1).copied());
-            let (path, quick) = (Path::new(path), rest.contains(&"--quick"));
+            let quick = rest.contains(&"--quick");
+            let path = (rest.contains(&"--dist") && !quick).then_some(Path::new(path));
             tokio(headline(path, quick, only.filter(|only| *only != "headline")))?;
-            tokio(details(path, quick, only))
+            tokio(details(path, quick, only.filter(|only| *only != "details")))
         }
         _ => bail!(
-            "bench --report FILE [--quick] [--only PART]\nparts: headline (peers latency replicas failover idle) instructions decisions encrypt-1 encrypt-3 credentials audit sign issue create-key parameters sealed start regions size many-entries follower-down transfer million restore lifecycle"
+            "bench --report FILE [--dist] [--quick] [--only PART]\nparts: headline (peers latency replicas failover idle) details (instructions decisions encrypt-1 encrypt-3 credentials sign issue create-key sealed start regions size many-entries follower-down transfer million restore lifecycle) audit parameters"
         ),
     }
 }
@@ -69,8 +72,8 @@ fn tokio(future: impl Future<Output = Result<()>>) -> Result<()> {
     tokio::runtime::Runtime::new()?.block_on(future)
 }
 
-/// Measures the headline figures, or one part if `only` names it. Only a complete run that is not quick writes their section.
-async fn headline(path: &Path, quick: bool, only: Option<&str>) -> Result<()> {
+/// Measures the headline figures, or one part if `only` names it. A complete run writes their section to `path`.
+async fn headline(path: Option<&Path>, quick: bool, only: Option<&str>) -> Result<()> {
     let mut report = Report::new(quick);
     let wanted = |part: &str| only.is_none_or(|only| only == part);
     if wanted("peers") {
@@ -88,14 +91,14 @@ async fn headline(path: &Path, quick: bool, only: Option<&str>) -> Result<()> {
     if wanted("idle") {
         idle::three_nodes(&mut report).await?;
     }
-    if only.is_none() && !quick {
+    if let (Some(path), None) = (path, only) {
         report.write_headline(path)?;
     }
     Ok(())
 }
 
 /// The same for all other figures.
-async fn details(path: &Path, quick: bool, only: Option<&str>) -> Result<()> {
+async fn details(path: Option<&Path>, quick: bool, only: Option<&str>) -> Result<()> {
     let mut report = Report::new(quick);
     let wanted = |part: &str| only.is_none_or(|only| only == part);
     if wanted("instructions") {
@@ -113,7 +116,8 @@ async fn details(path: &Path, quick: bool, only: Option<&str>) -> Result<()> {
     if wanted("credentials") {
         credentials::one_node(&mut report).await?;
     }
-    if wanted("audit") {
+    // It measures another build.
+    if only == Some("audit") {
         audit::trail(&mut report).await?;
     }
     if wanted("sign") {
@@ -159,7 +163,7 @@ async fn details(path: &Path, quick: bool, only: Option<&str>) -> Result<()> {
     if wanted("lifecycle") {
         lifecycle::all_tasks(&mut report)?;
     }
-    if only.is_none() && !quick {
+    if let (Some(path), None) = (path, only) {
         report.write_details(path)?;
     }
     Ok(())

@@ -40,7 +40,8 @@ async fn beside_openbao(report: &mut Report, cluster: &Cluster) -> Result<()> {
     let (bao, value) = (OpenBao::start_cluster()?, "v".repeat(VALUE_BYTES));
     let at_bao = |calls: Vec<http1::Call>| Side { servers: bao.servers(), load: Load::Http1(calls) };
 
-    let body = encrypt::json(&encrypt::make_key(cluster).await?);
+    let key = encrypt::make_key(cluster).await?;
+    let body = encrypt::json(&key);
     let encryption = vec![bao.encryption(&body["Plaintext"])?];
     let theirs = at_bao(encryption.clone());
     let ours = aws_json(cluster, "kms", encrypt::TARGET, &[body])?;
@@ -54,9 +55,15 @@ async fn beside_openbao(report: &mut Report, cluster: &Cluster) -> Result<()> {
     bao.truncate_audit_log()?;
 
     let body = json!({"SecretId": sealed::make_secret(cluster, 0).await?});
-    let theirs = at_bao(vec![bao.kv_read(&value)?]);
+    let read = vec![bao.kv_read(&value)?];
+    let theirs = at_bao(read.clone());
     let ours = aws_json(cluster, "secretsmanager", "secretsmanager.GetSecretValue", &[body])?;
     compare(report, ("GetSecretValue 256 B, AWS JSON", ours), ("OpenBao KV read", theirs)).await?;
+    bao.truncate_audit_log()?;
+
+    // As in AWS, each read of a secret has KMS authorize, decrypt and audit its data key.
+    let ours = aws_json(cluster, "kms", "TrentService.Decrypt", &[encrypt::decryption(cluster, &key).await?])?;
+    compare(report, ("lower bound of a secret: Decrypt, AWS JSON", ours), ("OpenBao KV read", at_bao(read))).await?;
     bao.truncate_audit_log()?;
 
     let (ours, theirs) = (puts(cluster, "SecureString")?, at_bao(bao.kv_writes(&value, NAMES)?));

@@ -183,12 +183,12 @@ const DETAILS: &str = "\n## Throughput\n";
 const BUILD: &str = "\n## Build and tests\n";
 
 const HEADLINE_METHOD: &str = "\
-`cargo xtask bench --only headline` writes this section. Each system has three nodes, and 64 callers at its leader. The systems alternate for three
+`cargo xtask bench --dist --only headline` writes this section. Each system has three nodes, and 64 callers at its leader. The systems alternate for three
 rounds of four seconds. Latencies count from the time at which a call was due, so there is no coordinated omission.
 ";
 
 const DETAILS_METHOD: &str = "\
-`cargo xtask bench` writes this section and the next four. Each operation alternates with its baseline for five rounds of three seconds.
+`cargo xtask bench --dist --only details` writes this section and the next four. Each operation alternates with its baseline for five rounds of three seconds.
 ";
 
 const ROWS_HEAD: &str = "
@@ -211,7 +211,7 @@ namespaces on one computer, and the cluster is almost empty. Five rounds:
 const INSTRUCTIONS_HEAD: &str = "
 ## Instructions per call
 
-`cargo xtask bench --only instructions` counts the instructions of one node with callgrind. The counts repeat within about 2 % on any machine, and
+`cargo xtask bench --dist --only instructions` counts the instructions of one node with callgrind. The counts repeat within about 2 % on any machine, and
 within 5 % for writes. They exclude the work of an idle node, and the blocks of the audit trail, which a node signs once a minute.
 
 | call | instructions, thousands |

@@ -8,6 +8,7 @@ use crate::report::{Report, Row, median, worst};
 use crate::signed::Nodes;
 use anyhow::Result;
 use proto::ssm::v1::{GetParametersByPathRequest, GetParametersByPathResponse, ParameterType, PutParameterRequest};
+use std::path::Path;
 use std::time::Instant;
 use tests::{ACCOUNT, Cluster};
 
@@ -69,15 +70,25 @@ pub(crate) async fn million(report: &mut Report) -> Result<()> {
     ));
     cluster.wait_level()?;
     let resident = cluster.pids().into_iter().map(resident_mib).collect::<Result<Vec<f64>>>()?;
+    let data = &cluster.zones()[0].data;
+    let (disk, audit) = (disk_mib(data)?, disk_mib(&data.join("audit"))?);
     let seconds = restart_seconds(report, &mut cluster)?;
     report.note(format!(
-        "with {most} parameters of 256 B: {:.0} MiB resident per node; a follower that is started again answers after \
+        "with {most} parameters of 256 B: {:.0} MiB resident per node, and {disk} MiB on its disk, of which {audit} are audit \
+         records (the values compress well); a follower that is started again answers after \
          {:.2} s, at worst {:.2} s",
         median(resident),
         median(seconds.clone()),
         worst(&seconds)
     ));
     Ok(())
+}
+
+/// Returns the space that a directory takes, with hard links counted once.
+fn disk_mib(directory: &Path) -> Result<u64> {
+    // It prints the sum even if a compaction deletes a file meanwhile.
+    let output = std::process::Command::new("du").arg("-sm").arg(directory).output()?;
+    Ok(String::from_utf8(output.stdout)?.split('\t').next().unwrap_or_default().parse()?)
 }
 
 async fn page_cost(report: &Report, cluster: &Cluster, size: usize) -> Result<Cost> {

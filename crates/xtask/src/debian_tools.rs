@@ -12,6 +12,9 @@ use std::process::Command;
 /// Folders of programs for root, which may be missing in PATH.
 const FOLDERS: [&str; 3] = ["/usr/sbin", "/sbin", "/usr/local/sbin"];
 
+/// The fetched programs, in the cache folder.
+const CACHED: &str = "tools/debian";
+
 /// A program, its Debian package, and an option that makes it succeed without doing anything.
 pub struct Tool(&'static str, &'static str, &'static str);
 
@@ -39,10 +42,18 @@ pub const BENCHMARK: &[Tool] = &[
     Tool("etcd", "etcd-server", "--version"),
 ];
 
+/// Merges the counts of profile-guided optimization. Its version is that of LLVM in `rustc -vV`.
+pub const PROFILE_MERGER: Tool = Tool("llvm-profdata-22", "llvm-22", "--version");
+
+/// Returns the name of an installed program, or else the path of a fetched one.
+pub fn path(tool: &Tool) -> Result<PathBuf> {
+    if is_installed(tool) { Ok(tool.0.into()) } else { fetched(tool, &cache()?.join(CACHED).join(tool.1)) }
+}
+
 /// Fetches missing programs. Returns the variables with their paths, `LOCKSTEP_TEST_<NAME>`. A program whose variable
 /// is set already is not fetched.
 pub fn fetch(tools: &[Tool]) -> Result<Vec<(String, OsString)>> {
-    let folder = cache()?.join("tools/debian");
+    let folder = cache()?.join(CACHED);
     let mut variables = Vec::new();
     for tool in tools {
         let variable = format!("LOCKSTEP_TEST_{}", tool.0.to_uppercase());

@@ -10,6 +10,7 @@ mod databases;
 mod debian;
 mod debian_tools;
 mod deploy_tools;
+mod dist;
 mod environment;
 mod fuzz;
 mod generate;
@@ -52,8 +53,8 @@ cargo xtask <command>
   simulate [options] whole clusters in one process under faults that a seed draws, repeatably
                      (--seeds N, --first S, --bug NAME, --trace, --hashes)
   fuzz [TARGET ...]  damaged and invented requests and files, as LLVM's fuzzer finds them (--seconds N for each target)
-  bench [options]    measures, and writes docs/benchmarks.md
-                     (--only headline: its first section; --only PART: one part, which writes nothing; --quick: short rounds)";
+  bench [options]    measures the optimized build (--dist: the program of packages, and writes docs/benchmarks.md;
+                     --only headline, --only details: a half of that page; --only PART: one part; --quick: short rounds)";
 
 fn main() -> ExitCode {
     let Err(error) = run() else { return ExitCode::SUCCESS };

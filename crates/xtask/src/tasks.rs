@@ -203,16 +203,18 @@ pub fn fix() -> Result<()> {
     run(plain_cargo("fmt")?.arg("--all"))
 }
 
-/// Measures, prints the table and writes docs/benchmarks.md.
+/// Measures and prints the figures. With `--dist`, they are those of the packages, and go to docs/benchmarks.md.
 pub fn bench(arguments: &[String]) -> Result<()> {
-    run(cargo("build")?.args(["--release", "--workspace", "--bin", "lockstep", "--bin", "bench"]))?;
+    let build = |name: &str| run(cargo("build")?.args(["--release", "--workspace", "--bin", name])).and(program(name));
+    let is_dist = arguments.iter().any(|word| word == "--dist");
+    let measured = if is_dist { crate::dist::build()? } else { build("lockstep")? };
     // Only the part `audit` needs the other program, which takes as long to compile.
-    if !arguments.iter().any(|word| word == "--only") || arguments.iter().any(|word| word == "audit") {
+    if arguments.iter().any(|word| word == "audit") {
         build_faulty(cargo)?;
     }
     let report = checkout().join("docs/benchmarks.md");
-    let mut bench = Command::new(program("bench")?);
-    bench.env("LOCKSTEP_TEST_PROGRAM", program("lockstep")?);
+    let mut bench = Command::new(build("bench")?);
+    bench.env("LOCKSTEP_TEST_PROGRAM", measured);
     bench.env("LOCKSTEP_TEST_FAULTY", program("lockstep-faulty")?);
     bench.envs(debian_tools::fetch(debian_tools::BENCHMARK)?).envs(debian_tools::fetch(debian_tools::NETWORKS)?);
     bench.env("LOCKSTEP_TEST_PYTHON", python(&checkout().join("tests/python/requirements.txt"))?);

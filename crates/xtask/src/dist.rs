@@ -1,0 +1,62 @@
+//! The program for packages: built with the profile `dist`, and with profile-guided optimization (decision 158).
+
+use crate::debian_tools;
+use crate::environment::{cargo, note, program, run, target};
+use anyhow::{Context, Result, ensure};
+use serde_json::json;
+use std::fs;
+use std::path::{Path, PathBuf};
+use std::process::Command;
+
+/// Cargo's arguments for the program. deploy/Dockerfile has the same.
+pub const BUILD: [&str; 4] = ["--profile", "dist", "--package", "lockstep"];
+
+/// Matches the symbols of crates with constant-time code. They are compiled without counts.
+const CONSTANT_TIME: &str = "(^|[0-9$_])(aes|aes_gcm|cmov|crypto|crypto_bigint|ctr|ctutils|dalek|ghash|ml_dsa|ml_kem|\
+                             module_lattice|polyval|subtle|universal_hash|vsss_rs|zeroize)[0-9.]";
+
+/// Builds a program that counts its branches, runs a load on it, and builds it again with the counts. Returns its path.
+pub fn build() -> Result<PathBuf> {
+    let merger = debian_tools::path(&debian_tools::PROFILE_MERGER)?;
+    let host = Command::new("rustc").args(["--print", "host-tuple"]).output().context("cannot start rustc")?;
+    let host = String::from_utf8(host.stdout)?.trim().to_owned();
+    let (built, folder) = (target()?.join(&host).join("dist/lockstep"), target()?.join("profiles"));
+    note("building the program twice: most of an hour on two cores");
+    // The counters are inserted before the link, so optimizing at link time would only take time. The few functions of main.rs
+    // get no counts this way, and the second build warns about them.
+    run(compile(&host, "-Cprofile-generate")?.args(["--", "-Copt-level=0"]))?;
+    let profile = folder.join("lockstep.profdata");
+    // The same program needs no new counts, and with the same counts cargo compiles nothing.
+    if !profile.exists() || fs::metadata(&profile)?.modified()? < fs::metadata(&built)?.modified()? {
+        let counts = train(&built, &folder)?;
+        run(Command::new(merger)
+            .args(["merge", "--no-function", CONSTANT_TIME, "--output"])
+            .arg(&profile)
+            .arg(counts))?;
+    }
+    run(&mut compile(&host, &format!("-Cprofile-use={}", profile.display()))?)?;
+    Ok(built)
+}
+
+/// Returns the command that compiles the program with one more flag. With `--target`, build scripts and macros do not get it.
+fn compile(host: &str, flag: &str) -> Result<Command> {
+    for variable in ["RUSTFLAGS", "CARGO_ENCODED_RUSTFLAGS"] {
+        ensure!(std::env::var_os(variable).is_none(), "unset {variable}: cargo would ignore {flag}");
+    }
+    let mut command = cargo("rustc")?;
+    command.arg("--locked").args(BUILD).args(["--bin", "lockstep", "--target", host, "--config"]);
+    command.arg(format!(r#"target."cfg(all())".rustflags={}"#, json!([flag])));
+    Ok(command)
+}
+
+/// Runs `tests/bench/training.rs`. Returns the folder with the counts.
+fn train(instrumented: &Path, folder: &Path) -> Result<PathBuf> {
+    run(cargo("build")?.args(["--release", "--workspace", "--bin", "bench"]))?;
+    if folder.exists() {
+        fs::remove_dir_all(folder)?;
+    }
+    let (mut bench, counts) = (Command::new(program("bench")?), folder.join("counts"));
+    bench.env("LOCKSTEP_TEST_PROGRAM", instrumented).env("LLVM_PROFILE_FILE", counts.join("%m.profraw"));
+    run(bench.arg("train"))?;
+    Ok(counts)
+}
