@@ -435,7 +435,7 @@ pub enum QuotaTask {
     },
     /// Sets the default limits of all accounts.
     Profile {
-        /// `classic` has AWS's earlier, smaller limits. `aws` has the current limits.
+        /// `classic` allows 1,000 KMS keys, and `aws` 100,000.
         #[arg(value_parser = ["classic", "aws"])]
         profile: String,
     },
