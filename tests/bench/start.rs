@@ -17,7 +17,7 @@ pub(crate) async fn first(report: &mut Report) -> Result<()> {
         seconds.push(begun.elapsed().as_secs_f64());
     }
     report.note(format!(
-        "`lockstep dev` on an empty folder: three nodes have acknowledged a write after {:.2} s, at worst {:.2} s",
+        "`lockstep dev` on an empty directory: three nodes have acknowledged a write after {:.2} s, at worst {:.2} s",
         median(seconds.clone()),
         worst(&seconds)
     ));

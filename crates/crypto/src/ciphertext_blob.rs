@@ -10,7 +10,7 @@
 use crate::bound::Bound;
 use crate::envelope::{self, Nonce, OVERHEAD_BYTES, Sealing};
 use crate::purpose::Purpose;
-use crate::{CryptoError, Secret};
+use crate::{CryptoError, Secret, hex_text};
 use std::collections::BTreeMap;
 
 const MAGIC: &[u8; 3] = b"LSK";
@@ -155,10 +155,7 @@ fn key_id_bytes(key_id: &str) -> Option<(bool, [u8; KEY_ID_BYTES])> {
 }
 
 fn key_id_text(multi_region: bool, bytes: &[u8; KEY_ID_BYTES]) -> String {
-    let mut digits = Vec::with_capacity(2 * KEY_ID_BYTES + UUID_HYPHENS.len());
-    digits.resize(2 * KEY_ID_BYTES, 0);
-    hex::encode_to_slice(bytes, &mut digits).expect("two digits for each byte");
-    let mut text = String::from_utf8(digits).expect("digits are ASCII");
+    let mut text = hex_text(bytes);
     if multi_region {
         text.insert_str(0, MULTI_REGION_PREFIX);
     } else {

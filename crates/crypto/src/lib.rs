@@ -19,6 +19,7 @@ mod envelope;
 mod error;
 mod file;
 mod hash;
+mod hex_text;
 mod kdf;
 mod key_import;
 mod key_material;
@@ -63,6 +64,7 @@ pub use error::CryptoError;
 pub use hash::{
     certificate_thumbprint, digest, hmac_sha256, is_equal, mongodb_password_digest, mysql_password_hash, sha256,
 };
+pub use hex_text::hex_text;
 pub use key_import::{
     ImportParameters, ImportToken, ImportedMaterial, MaterialKind, WrappingAlgorithm, wrap_key_material,
 };

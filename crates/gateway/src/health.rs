@@ -65,7 +65,7 @@ pub(crate) struct Introspection {
 }
 
 impl Introspection {
-    /// Creates both services, before the first check of readiness.
+    /// Creates the health service, before the first check of readiness.
     pub fn new(limits: &Limits) -> Self {
         let reporter = HealthReporter::new();
         let health = HealthServer::new(HealthService::from_health_reporter(reporter.clone()));

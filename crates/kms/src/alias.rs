@@ -9,7 +9,7 @@ use operation::{Call, Permit, Resource};
 use state_machine::{AccountId, View, cluster};
 
 const PREFIX: &str = "alias/";
-const RESERVED: &str = "alias/aws/";
+pub(crate) const RESERVED: &str = "alias/aws/";
 
 /// Reads the name of an alias that a request moves or deletes. AWS lists no InvalidAliasNameException for these requests.
 pub(crate) fn parse_existing(text: Option<&str>, call: &Call) -> Result<AliasPath, KmsError> {

@@ -141,7 +141,7 @@ impl Key {
     pub(crate) fn current_material_id(&self) -> Option<String> {
         let id = &self.record.material_id;
         let is_shown = self.kind().is_symmetric() && self.store.is_none() && !id.is_empty();
-        is_shown.then(|| material_id_text(id))
+        is_shown.then(|| crypto::hex_text(id))
     }
 
     /// Rejects a key that cannot rotate now. As in AWS, the origin is checked first, then the state, then the spec.
@@ -428,11 +428,4 @@ pub(crate) fn public_state(state: KeyState) -> proto::kms::v1::KeyState {
         KeyState::PendingReplicaDeletion => proto::kms::v1::KeyState::PendingReplicaDeletion,
         KeyState::Updating => proto::kms::v1::KeyState::Updating,
     }
-}
-
-/// The id of key material in hexadecimal. Every use of a key needs it, and `hex::encode` would write it character by character.
-pub(crate) fn material_id_text(id: &[u8]) -> String {
-    let mut text = vec![0; 2 * id.len()];
-    hex::encode_to_slice(id, &mut text).expect("two digits for each byte");
-    String::from_utf8(text).expect("digits are ASCII")
 }

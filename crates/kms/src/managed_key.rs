@@ -2,6 +2,7 @@
 //!
 //! <https://docs.aws.amazon.com/kms/latest/developerguide/concepts.html#aws-managed-cmk>
 
+use crate::alias::RESERVED;
 use crate::key_name::{AliasPath, KeyName};
 use crate::key_spec::KeyKind;
 use crate::limits::{FIRST_MATERIAL, ROTATION_PERIOD_DAYS_DEFAULT};
@@ -27,7 +28,6 @@ struct Predefined {
     data: &'static str,
 }
 
-const ALIAS_PREFIX: &str = "alias/aws/";
 const CRYPTOGRAPHY: &str =
     r#""kms:Encrypt", "kms:Decrypt", "kms:ReEncrypt*", "kms:GenerateDataKey*", "kms:DescribeKey""#;
 const WITH_GRANTS: &str =
@@ -207,12 +207,12 @@ pub(crate) fn new_record(key_id: &str, material_id: &[u8], at: Timestamp) -> Key
 }
 
 fn predefined(alias: &AliasPath) -> Option<&'static Predefined> {
-    let service = alias.name.strip_prefix(ALIAS_PREFIX)?;
+    let service = alias.name.strip_prefix(RESERVED)?;
     PREDEFINED.iter().find(|predefined| predefined.service == service)
 }
 
 fn alias_name(service: &str) -> String {
-    [ALIAS_PREFIX, service].concat()
+    [RESERVED, service].concat()
 }
 
 #[cfg(test)]

@@ -1,7 +1,7 @@
 //! The parts that the encrypting and decrypting operations share: finding a usable key, encrypting and decrypting with it.
 
 use crate::encryption::Encryption;
-use crate::key::{UsableKey, material_id_text};
+use crate::key::UsableKey;
 use crate::key_name::KeyName;
 use crate::{Kms, KmsError, ciphertext, material, record_details, tables};
 use crypto::{KeyIdentity, Secret};
@@ -72,7 +72,7 @@ impl Kms {
         }
         let version = header.material_version;
         let (sealed, material_id) = self.material(view, key, version).ok_or(KmsError::InvalidCiphertext)?;
-        let (identity, material_id) = (identity(&call.region, key, version), material_id_text(&material_id));
+        let (identity, material_id) = (identity(&call.region, key, version), crypto::hex_text(&material_id));
         let opened = match &key.key().store {
             None => {
                 let opened = self.host.vault.decrypt(&sealed, &identity, encryption.context, blob)?;

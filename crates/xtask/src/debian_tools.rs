@@ -12,7 +12,7 @@ use std::process::Command;
 /// Folders of programs for root, which may be missing in PATH.
 const FOLDERS: [&str; 3] = ["/usr/sbin", "/sbin", "/usr/local/sbin"];
 
-/// The fetched programs, in the cache folder.
+/// The fetched programs, in the cache directory.
 const CACHED: &str = "tools/debian";
 
 /// A program, its Debian package, and an option that makes it succeed without doing anything.

@@ -20,15 +20,15 @@ pub fn build() -> Result<PathBuf> {
     let merger = debian_tools::path(&debian_tools::PROFILE_MERGER)?;
     let host = Command::new("rustc").args(["--print", "host-tuple"]).output().context("cannot start rustc")?;
     let host = String::from_utf8(host.stdout)?.trim().to_owned();
-    let (built, folder) = (target()?.join(&host).join("dist/lockstep"), target()?.join("profiles"));
+    let (built, directory) = (target()?.join(&host).join("dist/lockstep"), target()?.join("profiles"));
     note("building the program twice: most of an hour on two cores");
     // The counters are inserted before the link, so optimizing at link time would only take time. The few functions of main.rs
     // get no counts this way, and the second build warns about them.
     run(compile(&host, "-Cprofile-generate")?.args(["--", "-Copt-level=0"]))?;
-    let profile = folder.join("lockstep.profdata");
+    let profile = directory.join("lockstep.profdata");
     // The same program needs no new counts, and with the same counts cargo compiles nothing.
     if !profile.exists() || fs::metadata(&profile)?.modified()? < fs::metadata(&built)?.modified()? {
-        let counts = train(&built, &folder)?;
+        let counts = train(&built, &directory)?;
         run(Command::new(merger)
             .args(["merge", "--no-function", CONSTANT_TIME, "--output"])
             .arg(&profile)
@@ -49,13 +49,13 @@ fn compile(host: &str, flag: &str) -> Result<Command> {
     Ok(command)
 }
 
-/// Runs `tests/bench/training.rs`. Returns the folder with the counts.
-fn train(instrumented: &Path, folder: &Path) -> Result<PathBuf> {
+/// Runs `tests/bench/training.rs`. Returns the directory with the counts.
+fn train(instrumented: &Path, directory: &Path) -> Result<PathBuf> {
     run(cargo("build")?.args(["--release", "--workspace", "--bin", "bench"]))?;
-    if folder.exists() {
-        fs::remove_dir_all(folder)?;
+    if directory.exists() {
+        fs::remove_dir_all(directory)?;
     }
-    let (mut bench, counts) = (Command::new(program("bench")?), folder.join("counts"));
+    let (mut bench, counts) = (Command::new(program("bench")?), directory.join("counts"));
     bench.env("LOCKSTEP_TEST_PROGRAM", instrumented).env("LLVM_PROFILE_FILE", counts.join("%m.profraw"));
     run(bench.arg("train"))?;
     Ok(counts)

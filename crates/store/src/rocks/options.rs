@@ -104,9 +104,9 @@ mod tests {
 
     #[test]
     fn a_new_file_of_the_log_is_not_rewritten() {
-        let (options, folder) = (RocksOptions::default(), tempfile::tempdir().unwrap());
+        let (options, directory) = (RocksOptions::default(), tempfile::tempdir().unwrap());
         let families = [(family::LOG, options.log_family(&options.cache()))];
-        let db = DB::open_cf_with_opts(&options.database(), folder.path(), families).unwrap();
+        let db = DB::open_cf_with_opts(&options.database(), directory.path(), families).unwrap();
         let log = db.cf_handle(family::LOG).unwrap();
         let files = || db.live_files().unwrap().into_iter().map(|file| file.name).collect::<Vec<_>>();
         db.put_cf(&log, [1], "entry").unwrap();
