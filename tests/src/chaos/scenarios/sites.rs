@@ -156,7 +156,7 @@ fn switch_over(run: &mut ChaosRun, site: &str, voters: [usize; 3], standby: [usi
 fn measure_lag(run: &mut ChaosRun) -> Result<()> {
     let (wanted, seconds): (u32, u64) = run.length().choose((30, 3), (500, 30));
     let leader = run.cluster().wait_leader()?;
-    let (writers, begun) = (Writers::start(run, leader, wanted), Instant::now());
+    let (writers, begun) = (Writers::start(run, leader, wanted)?, Instant::now());
     let mut lags = Vec::new();
     while lags.is_empty() || begun.elapsed() < Duration::from_secs(seconds) {
         run.last(SAMPLE);
@@ -182,7 +182,7 @@ fn lag_millis(run: &ChaosRun, node: usize) -> Option<u64> {
 
 fn lose_first_site(run: &mut ChaosRun, proxies: &Proxies) -> Result<()> {
     let previous_ids = ids(run, FIRST)?;
-    let writers = Writers::start(run, FIRST[0], LOST_RATE);
+    let writers = Writers::start(run, FIRST[0], LOST_RATE)?;
     cut_off(proxies, &[LAGGING]);
     let received = write_at(run, SECOND[0])?;
     verify_at(run, SECOND[1], &received)?;

@@ -8,7 +8,7 @@ use proto::ssm::v1::{ParameterType, PutParameterRequest};
 use std::sync::Arc;
 use std::sync::atomic::{AtomicUsize, Ordering};
 use std::time::Duration;
-use tokio::task::JoinSet;
+use tokio::runtime::{Builder, Runtime};
 use tokio::time::Instant;
 use uuid::Uuid;
 
@@ -22,14 +22,17 @@ const TIMEOUT: Duration = Duration::from_secs(20);
 /// Writers with a fixed rate. After a slow write, they catch up. Dropping them stops them.
 pub(super) struct Writers {
     acknowledged: Arc<AtomicUsize>,
-    _tasks: JoinSet<()>,
+    /// Six nodes starve the threads of the load, which have low priority.
+    _runtime: Runtime,
 }
 
 impl Writers {
     /// Starts at most `rate` writes a second at a node.
-    pub(super) fn start(run: &ChaosRun, node: usize, rate: u32) -> Self {
-        let (acknowledged, mut tasks) = (Arc::new(AtomicUsize::new(0)), JoinSet::new());
-        let (client, gap) = (run.cluster().client_at(node), Duration::from_secs(1) / rate);
+    pub(super) fn start(run: &ChaosRun, node: usize, rate: u32) -> Result<Self> {
+        let runtime = Builder::new_multi_thread().worker_threads(1).enable_all().build()?;
+        // A connection runs on the runtime in which its client was created.
+        let client = runtime.block_on(async { run.cluster().client_at(node) });
+        let (acknowledged, gap) = (Arc::new(AtomicUsize::new(0)), Duration::from_secs(1) / rate);
         let writers = rate.div_ceil(WRITER_RATE);
         for writer in 0..writers {
             let (client, acknowledged) = (client.clone(), Arc::clone(&acknowledged));
@@ -41,9 +44,9 @@ impl Writers {
                     acknowledged.fetch_add(usize::from(is_written), Ordering::Relaxed);
                 }
             };
-            tasks.spawn_on(write, run.runtime().handle());
+            runtime.spawn(write);
         }
-        Self { acknowledged, _tasks: tasks }
+        Ok(Self { acknowledged, _runtime: runtime })
     }
 
     /// Number of acknowledged writes.
