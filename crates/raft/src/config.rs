@@ -19,7 +19,7 @@ pub struct Config {
     pub member: Member,
     /// Heartbeats and elections.
     pub timing: Timing,
-    /// Entries between two snapshots.
+    /// Least number of entries between two snapshots.
     pub snapshot_every: u64,
     /// Entries that stay in the log after a snapshot, for followers that are slightly behind.
     pub log_tail_kept: u64,

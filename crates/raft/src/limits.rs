@@ -39,7 +39,7 @@ pub const LEADER_WAIT_MAX: Duration = Duration::from_secs(3);
 /// Requests that may wait for a leader at once. Each holds a few kilobytes.
 pub const WAITING_MAX: usize = 4096;
 
-/// Entries between two snapshots. A restart replays at most as many, in well under a second.
+/// Least number of entries between two snapshots.
 pub const SNAPSHOT_EVERY: u64 = 50_000;
 
 /// Entries kept in the log below a snapshot, so that a follower that was away for a moment needs no snapshot.

@@ -3,6 +3,7 @@
 use super::applied_state::{AppliedState, Progress};
 use super::exposed::Exposed;
 use super::snapshot::{Builder, Snapshot, SnapshotData, described};
+use super::snapshot_pace::SnapshotPace;
 use super::types::{Answer, LogId, Payload, SnapshotMeta, StoredMembership, Types};
 use crate::blocking::run_blocking;
 use crate::connections::PeerConnections;
@@ -37,6 +38,7 @@ pub(crate) struct StateMachine {
     disk_spaces: Arc<DiskSpaces>,
     exposed: Arc<Exposed>,
     state: AppliedState,
+    snapshot_pace: SnapshotPace,
     progress: watch::Sender<Progress>,
     pub(super) revisions: Revisions,
 }
@@ -73,6 +75,7 @@ impl StateMachine {
             disk_spaces: Arc::clone(&connections.disk_spaces),
             exposed: Arc::clone(&connections.exposed),
             state,
+            snapshot_pace: SnapshotPace::default(),
             progress,
             revisions: Revisions::default(),
         })
@@ -99,6 +102,7 @@ impl StateMachine {
                         let AppliedEntry { writes, outcome } =
                             self.apply_command(entry.log_id, &proposed.0, &overlay, spans);
                         self.state.advance(&entry, &writes.canonical());
+                        self.snapshot_pace.count(proposed.0.len());
                         batch.evictions.extend_from_slice(writes.evictions());
                         batch.evict_all |= writes.evicts_all();
                         batch.changed.extend(writes.shared_rows());
@@ -222,6 +226,16 @@ impl RaftStateMachine<Types> for StateMachine {
             }
         }
         if batch.is_empty() { Ok(()) } else { self.apply_batch(batch) }
+    }
+
+    async fn try_create_snapshot_builder(&mut self, force: bool) -> Option<Builder> {
+        // The builder reports errors of the disk.
+        let current_bytes = self.engine.current_snapshot().ok().flatten().map_or(0, |info| info.bytes);
+        if force || self.snapshot_pace.try_begin(current_bytes) {
+            Some(self.get_snapshot_builder().await)
+        } else {
+            None
+        }
     }
 
     async fn get_snapshot_builder(&mut self) -> Builder {

@@ -19,6 +19,7 @@ mod rollback_check;
 mod runtime;
 mod saved_state;
 mod snapshot;
+mod snapshot_pace;
 mod ticks;
 mod types;
 

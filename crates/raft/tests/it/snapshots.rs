@@ -1,4 +1,4 @@
-//! A node refuses invalid snapshots, keeps running, and accepts the next valid one.
+//! A node refuses invalid snapshots, keeps running, and accepts the next valid one. It builds large ones less often.
 
 use crate::kit::{CLUSTER, Cluster, has, propose, until};
 use crate::peers::{Header, connect, header};
@@ -105,4 +105,25 @@ async fn a_damaged_snapshot_is_refused_and_the_node_lives() {
     let view = cluster.node(to);
     let view = view.read().await.expect("a view");
     assert!((0..200).all(|id| has(&*view, &format!("k{id}"))), "the next snapshot is taken");
+}
+
+#[tokio::test(flavor = "multi_thread", worker_threads = 2)]
+async fn a_large_snapshot_waits_until_the_log_has_its_size() {
+    let cluster = Cluster::start_with(1, |config| config.snapshot_every = 40).await;
+    let leader = cluster.leader().await;
+    let write = async |ids: std::ops::Range<_>, name: &str, bytes| {
+        for id in ids {
+            let put = crate::kit::Put { key: format!("{name}{}", id % 20), value: "v".repeat(bytes) };
+            propose(&leader, id, put).await.expect("agreed");
+        }
+    };
+    write(0..20, "large", 1 << 20).await;
+    write(20..50, "small", 1).await;
+    until("the first snapshot", || leader.status().snapshot.is_some()).await;
+    let first = leader.status().snapshot;
+    write(50..1000, "small", 1).await;
+    assert_eq!(leader.status().snapshot, first);
+    write(1000..1021, "large", 1 << 20).await;
+    write(1021..1070, "small", 1).await;
+    until("the second snapshot", || leader.status().snapshot > Some(1000)).await;
 }

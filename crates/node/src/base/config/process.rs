@@ -17,7 +17,7 @@ pub struct Limits {
     pub idle_timeout_ms: u64,
     /// How long a stopping node waits for running calls, in milliseconds.
     pub drain_ms: u64,
-    /// A snapshot is taken after this many log entries; a restart replays at most as many.
+    /// Log entries between two snapshots. Above 16 MiB, a snapshot also waits until the log has grown by about its size.
     pub snapshot_entries: u64,
     /// How many log entries that a snapshot covers are kept, for followers that are a little behind.
     pub log_tail_entries: u64,
