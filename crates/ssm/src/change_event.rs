@@ -48,11 +48,14 @@ pub(crate) fn changed(
     let newest = parameter.newest.as_ref().expect("a parameter has a newest version");
     let r#type = public_type(newest.r#type()).aws_name();
     // A JSON value would take ten times as long. A name has no characters that JSON escapes.
-    let mut detail = format!(r#"{{"operation":"{}","name":"{}","type":"{}""#, change.name(), parameter.name, r#type);
-    if !newest.description.is_empty() {
-        detail.push_str(&format!(r#","description":{}"#, Value::from(newest.description.as_str())));
-    }
-    detail.push('}');
+    let description = match newest.description.as_str() {
+        "" => String::new(),
+        text => format!(r#","description":{}"#, Value::from(text)),
+    };
+    let (operation, name) = (change.name(), parameter.name.as_str());
+    let detail =
+        [r#"{"operation":""#, operation, r#"","name":""#, name, r#"","type":""#, r#type, "\"", &description, "}"]
+            .concat();
     emit(view, writes, at, account, &parameter.name, DETAIL_TYPE, detail);
 }
 

@@ -42,6 +42,8 @@ pub const CROSS_ACCOUNT_REPLICAS: u32 = 2;
 pub const READ_REPLICAS: u32 = 2;
 /// From this level on, consecutive outcomes and events of an account share the rows of their indexes.
 pub const PACKED_ROWS: u32 = 2;
+/// From this level on, the chain hash takes a checksum of each entry's writes.
+pub const CHECKSUMS_IN_CHAIN: u32 = 2;
 /// The highest level that this version knows.
 const NEWEST: u32 = 2;
 

@@ -1,8 +1,9 @@
 //! A view with pending writes on top. Apply uses it while earlier entries of the same batch are not committed yet.
 
 use crate::{Row, View, Write, Writes};
-use std::collections::BTreeMap;
-use std::sync::{Mutex, MutexGuard, PoisonError};
+use foldhash::fast::RandomState;
+use std::collections::{BTreeSet, HashMap};
+use std::sync::{Mutex, MutexGuard, OnceLock, PoisonError};
 
 /// The view `base` as if the pending writes were committed.
 ///
@@ -10,8 +11,13 @@ use std::sync::{Mutex, MutexGuard, PoisonError};
 pub struct Overlay<'a> {
     base: &'a dyn View,
     /// The pending rows, and the rows of the base that were read.
-    rows: Mutex<BTreeMap<Vec<u8>, KnownRow>>,
+    rows: Mutex<KnownRows>,
+    /// The keys of the pending rows, from the first scan on. Most batches have no scan.
+    pending_keys: OnceLock<BTreeSet<Vec<u8>>>,
 }
+
+/// Their order differs between nodes, so no result may depend on it.
+type KnownRows = HashMap<Vec<u8>, KnownRow, RandomState>;
 
 struct KnownRow {
     /// `None` if the row does not exist.
@@ -22,7 +28,7 @@ struct KnownRow {
 impl<'a> Overlay<'a> {
     /// `base` with nothing pending.
     pub fn new(base: &'a dyn View) -> Self {
-        Self { base, rows: Mutex::default() }
+        Self { base, rows: Mutex::default(), pending_keys: OnceLock::new() }
     }
 
     /// Adds `writes` on top.
@@ -33,40 +39,54 @@ impl<'a> Overlay<'a> {
                 Write::Put { key, value } => (key, Some(value)),
                 Write::Delete { key } => (key, None),
             };
+            if let Some(keys) = self.pending_keys.get_mut() {
+                keys.insert(key.clone());
+            }
             rows.insert(key, KnownRow { value, is_pending: true });
         }
     }
 
-    /// The pending writes: the last one of each row.
+    /// The pending writes: the last one of each row, in the order of their keys.
     pub fn into_writes(self) -> impl Iterator<Item = Write> {
         let rows = self.rows.into_inner().unwrap_or_else(PoisonError::into_inner);
-        rows.into_iter().filter(|(_, row)| row.is_pending).map(|(key, row)| match row.value {
+        let mut pending = Vec::with_capacity(rows.len());
+        pending.extend(rows.into_iter().filter(|(_, row)| row.is_pending));
+        pending.sort_unstable_by(|(one, _), (other, _)| one.cmp(other));
+        pending.into_iter().map(|(key, row)| match row.value {
             Some(value) => Write::Put { key, value },
             None => Write::Delete { key },
         })
     }
 
-    fn lock(&self) -> MutexGuard<'_, BTreeMap<Vec<u8>, KnownRow>> {
+    fn lock(&self) -> MutexGuard<'_, KnownRows> {
         self.rows.lock().unwrap_or_else(PoisonError::into_inner)
     }
 }
 
 impl View for Overlay<'_> {
     fn get(&self, key: &[u8]) -> Option<Vec<u8>> {
+        let mut copy = None;
+        self.with_value(key, &mut |value| copy = Some(value.to_vec()));
+        copy
+    }
+
+    fn with_value(&self, key: &[u8], read: &mut dyn FnMut(&[u8])) {
         let mut rows = self.lock();
-        if let Some(row) = rows.get(key) {
-            return row.value.clone();
+        let row = match rows.get(key) {
+            Some(row) => row,
+            None => rows.entry(key.to_vec()).or_insert(KnownRow { value: self.base.get(key), is_pending: false }),
+        };
+        if let Some(value) = &row.value {
+            read(value);
         }
-        let value = self.base.get(key);
-        rows.insert(key.to_vec(), KnownRow { value: value.clone(), is_pending: false });
-        value
     }
 
     fn scan(&self, prefix: &[u8], from: &[u8], limit: usize) -> Vec<Row> {
         let mut start = if from > prefix { from } else { prefix }.to_vec();
         let known = self.lock();
-        let known = known.range(start.clone()..).take_while(|(key, _)| key.starts_with(prefix));
-        let mut pending = known.filter(|(_, row)| row.is_pending).peekable();
+        let sort_keys = || known.iter().filter(|(_, row)| row.is_pending).map(|(key, _)| key.clone()).collect();
+        let keys = self.pending_keys.get_or_init(sort_keys).range(start.clone()..);
+        let mut pending = keys.take_while(|key| key.starts_with(prefix)).map(|key| (key, &known[key])).peekable();
         let (mut rows, mut wanted) = (Vec::new(), limit);
         while rows.len() < limit {
             let base = self.base.scan(prefix, &start, wanted);
@@ -146,7 +166,7 @@ mod tests {
         #[test]
         fn overlay_equals_committed(
             base in prop::collection::vec((0u8..12, 0u8..4), 0..12),
-            top in prop::collection::vec((0u8..12, prop::option::of(0u8..4)), 0..12),
+            entries in prop::collection::vec(prop::collection::vec((0u8..12, prop::option::of(0u8..4)), 0..12), 1..4),
             from in 0u8..12, limit in 0usize..14,
         ) {
             let key = |k: u8| vec![b'p', k];
@@ -155,17 +175,20 @@ mod tests {
             for (k, v) in base { writes.put(key(k), vec![v]); }
             committed.commit(&writes);
             let under = committed.clone();
-            let mut writes = Writes::new();
-            for (k, v) in top {
-                match v { Some(v) => writes.put(key(k), vec![v]), None => writes.delete(key(k)) }
-            }
             let mut overlay = Overlay::new(&under);
-            overlay.push(writes.clone());
-            committed.commit(&writes);
-            prop_assert_eq!(overlay.scan(b"p", &key(from), limit), committed.scan(b"p", &key(from), limit));
-            for k in (0..12).chain(0..12) { prop_assert_eq!(overlay.get(&key(k)), committed.get(&key(k))); }
-            let mut merged = under.clone();
-            merged.commit(&overlay.into_writes().collect());
+            for entry in entries {
+                let mut writes = Writes::new();
+                for (k, v) in entry {
+                    match v { Some(v) => writes.put(key(k), vec![v]), None => writes.delete(key(k)) }
+                }
+                committed.commit(&writes);
+                overlay.push(writes);
+                prop_assert_eq!(overlay.scan(b"p", &key(from), limit), committed.scan(b"p", &key(from), limit));
+                for k in (0..12).chain(0..12) { prop_assert_eq!(overlay.get(&key(k)), committed.get(&key(k))); }
+            }
+            let (mut merged, pending) = (under.clone(), overlay.into_writes().collect::<Writes>());
+            prop_assert!(pending.as_slice().is_sorted_by_key(Write::key));
+            merged.commit(&pending);
             prop_assert_eq!(merged, committed);
         }
     }

@@ -13,6 +13,13 @@ pub trait View: Send + Sync {
     /// The value at `key`.
     fn get(&self, key: &[u8]) -> Option<Vec<u8>>;
 
+    /// Calls `read` with the value at `key`, if there is one. This can save a copy. `read` must not use the view.
+    fn with_value(&self, key: &[u8], read: &mut dyn FnMut(&[u8])) {
+        if let Some(value) = self.get(key) {
+            read(&value);
+        }
+    }
+
     /// The values at `keys`, in the same order. For many keys, this is faster than single reads.
     fn get_many(&self, keys: &[Key]) -> Vec<Option<Vec<u8>>> {
         keys.iter().map(|key| self.get(key.as_bytes())).collect()
@@ -57,8 +64,11 @@ impl<V: View + ?Sized> View for Box<V> {
 /// # Panics
 /// If the bytes are not that message. Only this state machine writes the tables, so that is a bug.
 pub fn get_message<M: prost::Message + Default>(view: &(impl View + ?Sized), key: &[u8]) -> Option<M> {
-    let bytes = view.get(key)?;
-    Some(M::decode(bytes.as_slice()).expect("a table's row decodes as the record that its key names"))
+    let mut message = None;
+    view.with_value(key, &mut |bytes| {
+        message = Some(M::decode(bytes).expect("a table's row decodes as the record that its key names"));
+    });
+    message
 }
 
 /// The number stored at `key`, in big-endian order.
@@ -66,8 +76,11 @@ pub fn get_message<M: prost::Message + Default>(view: &(impl View + ?Sized), key
 /// # Panics
 /// If the row does not have eight bytes. Only this state machine writes the tables, so that is a bug.
 pub fn get_number(view: &(impl View + ?Sized), key: &Key) -> Option<u64> {
-    let bytes = view.get(key.as_bytes())?;
-    Some(u64::from_be_bytes(bytes.as_slice().try_into().expect("a row with a number has eight bytes")))
+    let mut number = None;
+    view.with_value(key.as_bytes(), &mut |bytes| {
+        number = Some(u64::from_be_bytes(bytes.try_into().expect("a row with a number has eight bytes")));
+    });
+    number
 }
 
 /// The rows with `prefix`, read in pieces when the iterator needs them. For rows that can be large together, and for counting.

@@ -1,7 +1,8 @@
 //! The changes that apply returns.
 
 use crate::event_log::EventRecord;
-use crate::{Table, cluster, sealed};
+use crate::{Table, View, cluster, feature_level, sealed};
+use rapidhash::v3::rapidhash_v3;
 
 /// Initial capacity of [`Writes::canonical`]: enough for the writes of most commands.
 const CANONICAL_BYTES_TYPICAL: usize = 1536;
@@ -125,8 +126,16 @@ impl Writes {
         self.list.is_empty()
     }
 
-    /// The writes as bytes, for the chain hash. Equal exactly if the writes are equal.
-    pub fn canonical(&self) -> Vec<u8> {
+    /// What the chain hash takes of these writes (decision 159). `view` has the tables before them.
+    pub fn chain_input(&self, view: &dyn View) -> Vec<u8> {
+        match feature_level::is_reached(view, feature_level::CHECKSUMS_IN_CHAIN) {
+            true => rapidhash_v3(&self.canonical()).to_be_bytes().to_vec(),
+            false => self.canonical(),
+        }
+    }
+
+    /// The writes as bytes. Equal exactly if the writes are equal.
+    fn canonical(&self) -> Vec<u8> {
         let mut out = Vec::with_capacity(CANONICAL_BYTES_TYPICAL);
         for write in &self.list {
             match write {
@@ -201,4 +210,26 @@ impl FromIterator<Write> for Writes {
 fn push_sized(out: &mut Vec<u8>, bytes: &[u8]) {
     out.extend_from_slice(&(bytes.len() as u64).to_be_bytes());
     out.extend_from_slice(bytes);
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+    use crate::testing::Tables;
+
+    fn chain_input(feature_level: u32, value: &str) -> Vec<u8> {
+        let (mut tables, mut birth, mut writes) = (Tables::default(), Writes::new(), Writes::new());
+        birth.put_message(cluster::record_row(), &cluster::ClusterRecord { feature_level, ..Default::default() });
+        tables.commit(&birth);
+        writes.put("k", value);
+        writes.delete("d");
+        writes.chain_input(&tables)
+    }
+
+    #[test]
+    fn the_chain_input_of_each_level_is_pinned() {
+        assert_eq!(chain_input(1, "v"), b"\x01\0\0\0\0\0\0\0\x01k\0\0\0\0\0\0\0\x01v\x02\0\0\0\0\0\0\0\x01d");
+        let checksum = |length| u64::from_be_bytes(chain_input(2, &"v".repeat(length)).try_into().unwrap());
+        assert_eq!([1, 2000].map(checksum), [2_732_230_274_481_328_293, 4_169_807_633_004_311_393]);
+    }
 }

@@ -34,7 +34,7 @@ pub(crate) struct Progress {
 }
 
 impl AppliedState {
-    /// Advances to `entry`, whose canonical writes are `writes`.
+    /// Advances to `entry`, with the [`chain_input`](state_machine::Writes::chain_input) of its writes.
     pub(super) fn advance(&mut self, entry: &Entry, writes: &[u8]) {
         assert!(self.applied.is_none_or(|last| last < entry.log_id), "{} after {:?}", entry.log_id, self.applied);
         let mut hash = digest::Context::new(&digest::SHA256);

@@ -101,13 +101,13 @@ impl StateMachine {
                         let spans = &mut batch.spans;
                         let AppliedEntry { writes, outcome } =
                             self.apply_command(entry.log_id, &proposed.0, &overlay, spans);
-                        self.state.advance(&entry, &writes.canonical());
+                        self.state.advance(&entry, &writes.chain_input(&overlay));
                         self.snapshot_pace.count(proposed.0.len());
                         batch.evictions.extend_from_slice(writes.evictions());
                         batch.evict_all |= writes.evicts_all();
                         batch.changed.extend(writes.shared_rows());
                         overlay.push(writes);
-                        Answer(outcome.encode())
+                        if responder.is_some() { Answer(outcome.encode()) } else { Answer::default() }
                     }
                     Payload::Blank | Payload::Membership(_) => {
                         self.state.advance(&entry, &[]);

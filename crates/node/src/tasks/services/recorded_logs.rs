@@ -58,8 +58,8 @@ fn replay(machine: &Machine, log: &[(u64, Vec<u8>)]) -> [u8; 32] {
             let kind = envelope.proposal.kind;
             let applied = machine.apply(&envelope, &tables);
             let applied = applied.unwrap_or_else(|cause| panic!("entry {index}, command {kind}: {cause}"));
+            writes = applied.writes.chain_input(&tables);
             tables.commit(&applied.writes);
-            writes = applied.writes.canonical();
         }
         chain = sha256(&[&chain[..], &index.to_be_bytes(), &writes].concat());
     }
