@@ -306,7 +306,7 @@ groups:
         expr: lockstep_problem{problem="superseded"} == 1
         labels: { severity: critical }
         annotations:
-          summary: "{{ $labels.zone }} belongs to a cluster that a restore or a recovery has replaced"
+          summary: "{{ $labels.zone }} belongs to a cluster that a restore, a recovery or a promotion has replaced"
           runbook: "https://lockstep.example:8443/console/deploy/runbook.md#superseded"
 
       - alert: LockstepLostWrites

@@ -59,6 +59,28 @@ async fn a_running_cluster_stops_when_it_is_restored_by_force() -> Result<()> {
     Ok(())
 }
 
+#[tokio::test(flavor = "multi_thread")]
+async fn a_site_that_learns_of_a_promotion_from_the_bucket_keeps_its_data_and_rejoins() -> Result<()> {
+    let mut cluster = Cluster::start_with(Options { seal: SEAL, backups: true, ..single() })?;
+    let north = cluster.add_standby("north")?;
+    cluster.operator(0, &["backup", "now"])?;
+    cluster.kill(north)?;
+    put(&client(&cluster, 0), "/lost").await?;
+    cluster.kill(0)?;
+    cluster.run(north)?;
+    until("the promotion", SOON, || cluster.operator(north, &["site", "promote", "-y"]).ok())?;
+    until("a backup", SOON, || cluster.operator(north, &["backup", "now"]).ok())?;
+    cluster.kill(north)?;
+
+    cluster.run(0)?;
+    reports(&cluster, 0, "superseded", "was promoted, keep the data directory")?;
+    ensure!(cluster.document(0)?["superseded"] == true);
+    cluster.run(north)?;
+    cluster.wait_role(0, "standby")?;
+    ensure!(cluster.zones()[0].data.join("superseded.snapshot").exists(), "the lost write is not saved");
+    Ok(())
+}
+
 #[test]
 fn a_second_recovery_is_rejected_by_the_bucket_or_by_the_first() -> Result<()> {
     for backups in [true, false] {

@@ -88,6 +88,8 @@ pub struct NodeStatus {
     pub disk_full: bool,
     /// True if it knows that it was removed from its cluster.
     pub removed: bool,
+    /// True if it knows that a restore, a recovery or a promotion has replaced its cluster.
+    pub superseded: bool,
     /// SHA-256 of the certificate of the cluster's CA. Peer clusters identify this cluster by it.
     pub ca_fingerprint: Option<String>,
     /// The feature level of the cluster. It rises when every node knows the next one.
@@ -249,6 +251,7 @@ fn describe(answer: StatusResponse) -> NodeStatus {
         version: Some(answer.version),
         disk_full: answer.disk_full,
         removed: answer.removed,
+        superseded: answer.superseded,
         shared_options: answer.shared_options.into_iter().collect(),
         // Versions that do not name one know the first.
         known_feature_level: Some(answer.feature_level.max(1)),

@@ -54,7 +54,7 @@ fn describe(plan: &PromotionPlan) -> String {
         ),
         "What the other site acknowledged after that may be lost, including new keys and revocations.".to_owned(),
         format!(
-            "No answer came from {}. If they run and are only cut off, they serve their clients until they reach this site, and those \
+            "No answer came from {}. If they run and are only cut off, they serve their clients until they learn of the promotion, and those \
              changes are lost too.",
             plan.silent.join(", ")
         ),

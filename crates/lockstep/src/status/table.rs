@@ -47,10 +47,15 @@ pub fn summary(nodes: &[NodeStatus]) -> Vec<String> {
         )
     };
     let mut lines: Vec<String> = nodes.iter().filter(|node| node.removed).map(advice).collect();
+    let superseded = nodes.iter().filter(|node| node.superseded);
+    lines.extend(
+        superseded.map(|node| format!("{} has stopped serving: other nodes have taken over. See HEALTH.", node.name)),
+    );
     for region in &regions {
         let is_of_region = |node: &&NodeStatus| node.region.as_ref() == Some(*region) && node.role.is_some();
-        // A removed node only knows how its cluster was.
-        let of_region: Vec<&NodeStatus> = nodes.iter().filter(is_of_region).filter(|node| !node.removed).collect();
+        // A removed or superseded node only knows how its cluster was.
+        let of_region: Vec<&NodeStatus> =
+            nodes.iter().filter(is_of_region).filter(|node| !node.removed && !node.superseded).collect();
         let says = of_region.iter().max_by_key(|node| (node.failures_survivable.is_some(), node.term));
         let Some(says) = says else { continue };
         let cluster = if regions.len() > 1 { format!("{region}: the cluster") } else { "The cluster".to_owned() };
@@ -178,6 +183,8 @@ mod tests {
         assert_eq!(summary(&[node(1, Some(2), &[])]), ["The cluster survives 2 more failures of voters."]);
         let stopped = NodeStatus { voters: Some(3), ..node(1, Some(0), &[2, 3]) };
         let removed = NodeStatus { name: "n".into(), removed: true, ..stopped.clone() };
+        let superseded = NodeStatus { name: "n".into(), superseded: true, ..stopped.clone() };
+        assert_eq!(summary(&[superseded]), ["n has stopped serving: other nodes have taken over. See HEALTH."]);
         assert!(summary(&[stopped])[0].starts_with("The cluster has lost its majority"));
         let advice = "n was removed. If `lockstep status` on another node shows a working cluster without it, stop it and empty its data folder.";
         assert_eq!(summary(&[removed]), [advice]);

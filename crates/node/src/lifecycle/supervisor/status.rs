@@ -64,6 +64,7 @@ impl Supervisor {
             warning: problems.join("; "),
             shared_options: self.config().shared_options().collect(),
             removed: self.member().is_some_and(|member| member.is_removed()),
+            superseded: self.member().is_some_and(|member| member.superseded.get().is_some()),
             progress: self.member().map_or(&self.stages, |member| &member.stages).running(),
         }
     }

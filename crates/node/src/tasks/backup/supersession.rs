@@ -1,5 +1,5 @@
-//! Stops the nodes of a cluster that a restore or a recovery has replaced. Otherwise they would acknowledge writes that the new
-//! cluster never gets, and honour credentials that it has revoked.
+//! Stops the nodes of a cluster that a restore, a recovery or a promotion has replaced. Otherwise they would acknowledge writes that
+//! the new cluster never gets, and honour credentials that it has revoked.
 //!
 //! The two clusters may share nothing but the bucket. The successor leaves an object in the directory of the previous incarnation.
 //! A node looks for it before it serves clients, and while it runs. It serves if the bucket does not respond, unless it has seen
@@ -9,8 +9,10 @@ use super::objects::{Objects, folder_of};
 use crate::base::config::LiveConfig;
 use crate::base::{limits, pace};
 use crate::state::member::Member;
+use crate::state::peers::{records, roles};
 use crate::{Config, Folder, NodeError};
 use serde::{Deserialize, Serialize};
+use state_machine::Replica as _;
 use std::sync::Arc;
 use tokio::time::{sleep, timeout};
 
@@ -53,10 +55,17 @@ async fn successor(objects: &Objects) -> Result<Option<Successor>, String> {
     timeout(limits::SUPERSESSION_TIMEOUT, read).await.unwrap_or_else(|_| Err("the bucket did not respond".to_owned()))
 }
 
-fn reason(objects: &Objects, successor: &Successor) -> String {
+fn reason(member: &Member, objects: &Objects, successor: &Successor) -> String {
+    // The bucket does not say whether it was a promotion. After one, this data directory may have the only copy of the lost writes.
+    let advice = match roles::standby(&records::nodes(&member.node.local())).next() {
+        Some(_) => {
+            ". If the standby site was promoted, keep the data directory: the node rejoins when it reaches that site. Otherwise"
+        }
+        None => ":",
+    };
     format!(
         "another cluster was restored or recovered from this one (by {}), and uses the bucket. This node neither votes nor serves \
-         clients: empty its data directory, and join that cluster. To go on with this cluster instead, stop the other, delete {} and {} \
+         clients{advice} empty its data directory, and join that cluster. To go on with this cluster instead, stop the other, delete {} and {} \
          from the bucket, and restart",
         successor.name,
         objects.path(MARKER),
@@ -75,7 +84,7 @@ impl Member {
                 return false;
             }
             Ok(Some(successor)) => {
-                let reason = reason(&objects, &successor);
+                let reason = reason(self, &objects, &successor);
                 if let Err(cause) = Folder::replace(&note, format!("{}\n{reason}", objects.folder).as_bytes()) {
                     tracing::error!(%cause, "failed to record that the cluster was superseded");
                 }
@@ -98,7 +107,7 @@ impl Member {
     pub(crate) async fn reject_second_recovery(&self, config: &Config) -> Result<(), NodeError> {
         let Some(objects) = own_objects(self, config) else { return Ok(()) };
         match successor(&objects).await {
-            Ok(Some(other)) if other != Successor::of(self) => Err(NodeError::Refused(reason(&objects, &other))),
+            Ok(Some(other)) if other != Successor::of(self) => Err(NodeError::Refused(reason(self, &objects, &other))),
             Ok(_) => Ok(()),
             Err(cause) => self.superseded.get().map_or_else(
                 || {
