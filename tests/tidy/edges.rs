@@ -91,7 +91,9 @@ fn testkit_is_a_development_dependency_only() {
 #[test]
 fn the_state_machine_has_few_dependencies() {
     let edges = edges();
-    let allowed = ["async-trait", "faults", "prost", "thiserror", "protox", "tonic-prost-build"];
+    // Decisions 125 and 159 say why the two hash functions keep all nodes equal.
+    let allowed =
+        ["async-trait", "faults", "foldhash", "prost", "rapidhash", "thiserror", "protox", "tonic-prost-build"];
     let more: Vec<_> = edges["state-machine"].iter().filter(|name| !allowed.contains(&name.as_str())).collect();
     assert!(more.is_empty(), "state-machine depends on {more:?}");
     assert!(edges["xtask"].iter().all(|name| !edges.contains_key(name)), "xtask knows no crate of the workspace");
