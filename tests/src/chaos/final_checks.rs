@@ -29,6 +29,15 @@ const COPIED: Duration = Duration::from_secs(60);
 const SERVES: usize = 100;
 
 impl ChaosRun {
+    /// Ends the second account's race for its quota, and checks I5. Further calls do nothing.
+    pub(super) fn finish_race(&mut self) -> Result<()> {
+        if let Some(race) = self.race.take() {
+            let wrong = self.runtime.block_on(race.judge(&self.cluster, &self.running()))?;
+            self.violations.extend(wrong);
+        }
+        Ok(())
+    }
+
     /// Ends the run and checks all invariants.
     pub fn settle(&mut self, report: &mut Report) -> Result<()> {
         self.bring_back()?;
@@ -40,9 +49,7 @@ impl ChaosRun {
         self.runtime.block_on(read_back(&pool, &history, &callers, Keys::All));
         let wrong = self.runtime.block_on(open_everything(&pool, &history, &callers));
         self.violations.extend(wrong);
-        let race = self.race.take().context("the race runs until here")?;
-        let wrong = self.runtime.block_on(race.judge(&self.cluster, &self.running()))?;
-        self.violations.extend(wrong);
+        self.finish_race()?;
         let issuance = self.issuance.take().context("certificates are issued until here")?;
         let wrong = self.runtime.block_on(issuance.judge(&self.cluster, &self.running()))?;
         self.violations.extend(wrong);
