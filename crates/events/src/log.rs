@@ -34,22 +34,27 @@ impl LogLines {
     /// Returns the line of a record that is already JSON, with its line end, in the form of `tracing`.
     pub fn line(&self, json: &[u8]) -> Vec<u8> {
         let mut line = Vec::with_capacity(LINE_BYTES_TYPICAL);
+        self.write(json, &mut line);
+        line
+    }
+
+    /// Appends that line to `line`.
+    pub fn write(&self, json: &[u8], line: &mut Vec<u8>) {
         match self.format {
             LineFormat::Text => {
-                write_timestamp(&mut line, self.clock.now(), FRACTION_DIGITS);
+                write_timestamp(line, self.clock.now(), FRACTION_DIGITS);
                 line.extend_from_slice(b"  INFO audit: record=");
                 line.extend_from_slice(json);
             }
             LineFormat::Json => {
                 line.extend_from_slice(br#"{"timestamp":""#);
-                write_timestamp(&mut line, self.clock.now(), FRACTION_DIGITS);
+                write_timestamp(line, self.clock.now(), FRACTION_DIGITS);
                 line.extend_from_slice(br#"","level":"INFO","record":"#);
-                write_json_text(&mut line, std::str::from_utf8(json).expect("JSON is text"));
+                write_json_text(line, std::str::from_utf8(json).expect("JSON is text"));
                 line.extend_from_slice(br#","target":"audit"}"#);
             }
         }
         line.push(b'\n');
-        line
     }
 }
 

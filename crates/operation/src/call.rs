@@ -48,8 +48,8 @@ impl Call {
     #[must_use]
     pub fn through(&self, service: &str, step: u8) -> Self {
         let mut inner = self.clone();
-        inner.via = Some(format!("{service}.{}.amazonaws.com", self.region));
-        inner.event_id = Uuid::new_v4();
+        inner.via = Some([service, ".", self.region.as_str(), ".amazonaws.com"].concat());
+        inner.event_id = crate::call_uuid();
         inner.details = Details::default();
         inner.attempt.id.0[15] ^= step.wrapping_add(1);
         inner

@@ -5,6 +5,7 @@
 //! permission, and change it with [`Host::change`]. Errors derive [`ServiceError`].
 
 mod call;
+mod call_id;
 mod change;
 mod countdown;
 pub mod cron;
@@ -28,6 +29,7 @@ pub mod tag;
 
 pub use access::{Conditions, Permit, Rate, Resource, ResourceArn, ResourceType, Tag, one};
 pub use call::Call;
+pub use call_id::call_uuid;
 pub use change::Decided;
 pub use countdown::{Countdown, CountdownsOf};
 pub use crypto::CryptoError;

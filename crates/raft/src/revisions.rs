@@ -8,6 +8,8 @@
 //! Nearly every call reads rows that other calls have just read, and many of them do not exist. So views of the newest revision share
 //! the rows that they read.
 
+use bytes::Bytes;
+use foldhash::fast::RandomState;
 use state_machine::SharedRows;
 use std::array;
 use std::collections::{BTreeSet, HashMap};
@@ -37,7 +39,7 @@ struct Shared {
 #[derive(Debug, Default)]
 struct Rows {
     number: u64,
-    by_key: HashMap<Vec<u8>, Option<Vec<u8>>>,
+    by_key: HashMap<Vec<u8>, Option<Bytes>, RandomState>,
     bytes: usize,
 }
 
@@ -86,7 +88,8 @@ impl ViewRevisions {
     }
 
     /// Returns the row at `key`. `read` reads it from the view, unless another view of the same revision has read it.
-    pub(crate) fn row(&self, key: &[u8], read: impl FnOnce() -> Option<Vec<u8>>) -> Option<Vec<u8>> {
+    pub(crate) fn row(&self, key: &[u8], read: impl FnOnce() -> Option<Vec<u8>>) -> Option<Bytes> {
+        let read = || read().map(Bytes::from);
         let kind = SharedRows::of(key).map(|rows| rows as usize);
         let Some((kind, number)) = kind.and_then(|kind| Some((kind, self.numbers[kind]?))) else { return read() };
         let shared = &self.shared.0[kind].rows;
@@ -103,7 +106,7 @@ impl ViewRevisions {
         let _former = (rows.number < number || is_full).then(|| std::mem::replace(&mut *rows, empty));
         // Other views may be of a newer revision by now.
         if rows.number == number {
-            rows.bytes += key.len() + row.as_ref().map_or(0, Vec::len);
+            rows.bytes += key.len() + row.as_ref().map_or(0, Bytes::len);
             rows.by_key.insert(key.to_vec(), row.clone());
         }
         drop(rows); // before the former rows are wiped, which can take a millisecond
@@ -151,7 +154,7 @@ mod tests {
                 reads += 1;
                 value.map(|value| vec![value])
             });
-            (row, reads)
+            (row.map(Vec::from), reads)
         };
         let old = view();
         assert_eq!(read(&old, None), (None, 1));

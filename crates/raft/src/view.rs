@@ -2,6 +2,7 @@
 
 use crate::Fatal;
 use crate::revisions::ViewRevisions;
+use bytes::Bytes;
 use state_machine::{Key, Row, View};
 use store::TableView;
 
@@ -22,14 +23,24 @@ impl<'a> EngineView<'a> {
     pub(crate) fn at(self, revisions: ViewRevisions) -> Self {
         Self { revisions: Some(revisions), ..self }
     }
+
+    fn row(&self, key: &[u8]) -> Option<Bytes> {
+        let read = || self.tables.get(key).unwrap_or_else(|error| self.fatal.end_by_disk(&error));
+        match &self.revisions {
+            Some(revisions) => revisions.row(key, read),
+            None => read().map(Bytes::from),
+        }
+    }
 }
 
 impl View for EngineView<'_> {
     fn get(&self, key: &[u8]) -> Option<Vec<u8>> {
-        let read = || self.tables.get(key).unwrap_or_else(|error| self.fatal.end_by_disk(&error));
-        match &self.revisions {
-            Some(revisions) => revisions.row(key, read),
-            None => read(),
+        self.row(key).map(Vec::from)
+    }
+
+    fn with_value(&self, key: &[u8], read: &mut dyn FnMut(&[u8])) {
+        if let Some(value) = self.row(key) {
+            read(&value);
         }
     }
 

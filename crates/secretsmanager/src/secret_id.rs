@@ -133,7 +133,7 @@ pub(crate) fn arn_of(region: &Region, account: &AccountId, name_and_suffix: &str
 
 /// The ARN of an existing secret.
 pub(crate) fn arn_of_record(region: &Region, account: &AccountId, record: &SecretRecord) -> ResourceArn {
-    arn_of(region, account, &format!("{}-{}", record.name, record.suffix))
+    arn_of(region, account, &[&record.name, "-", &record.suffix].concat())
 }
 
 #[cfg(test)]

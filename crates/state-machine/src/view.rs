@@ -46,6 +46,10 @@ impl<V: View + ?Sized> View for Box<V> {
         (**self).get(key)
     }
 
+    fn with_value(&self, key: &[u8], read: &mut dyn FnMut(&[u8])) {
+        (**self).with_value(key, read);
+    }
+
     fn get_many(&self, keys: &[Key]) -> Vec<Option<Vec<u8>>> {
         (**self).get_many(keys)
     }

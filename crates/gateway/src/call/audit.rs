@@ -86,7 +86,7 @@ impl Caller {
         if let Self::Unauthenticated(claimed) = self {
             *self = Self::Authenticated(Call {
                 request_id: std::mem::take(&mut claimed.request_id),
-                event_id: super::ids::uuid(),
+                event_id: operation::call_uuid(),
                 attempt,
                 caller,
                 region: claimed.region.clone(),
@@ -120,7 +120,7 @@ impl Caller {
         let Self::Unauthenticated(claimed) = self else { unreachable!("no signature was verified") };
         Call {
             request_id: claimed.request_id.clone(),
-            event_id: super::ids::uuid(),
+            event_id: operation::call_uuid(),
             attempt,
             caller: Arc::new(access::Caller::anonymous()),
             region: claimed.region.clone(),

@@ -17,7 +17,9 @@ static INVOCATION_IDS: [HeaderName; 2] =
 /// can be there. The id is random if the SDK sends no invocation id.
 pub(super) fn attempt(access_key_id: &str, raw: &RawRequest, service: &str, operation: &str) -> Attempt {
     let Some(invocation) = invocation(raw) else {
-        return RequestId(*uuid::Uuid::new_v4().as_bytes()).into();
+        // A virtual machine that resumes from a snapshot repeats the ids that it had drawn, but not at the same nanosecond.
+        let now = std::time::UNIX_EPOCH.elapsed().unwrap_or_else(|before| before.duration()).as_nanos();
+        return RequestId((operation::call_uuid().as_u128() ^ now).to_le_bytes()).into();
     };
     let mut named = Vec::with_capacity(256);
     let parts =

@@ -3,7 +3,6 @@
 mod audit;
 pub(crate) mod certificate;
 mod idempotency;
-mod ids;
 mod inner;
 pub(crate) mod pipeline;
 pub(crate) mod run_to_end;

@@ -221,7 +221,7 @@ impl Gateway {
 
     fn trace(&self, raw: &RawRequest, services: &Services, access_key_id: Option<&str>) -> Trace {
         let call = UnauthenticatedCall {
-            request_id: super::ids::uuid().to_string(),
+            request_id: operation::call_uuid().to_string(),
             received_at: self.clock.now(),
             region: services.region.clone(),
             source_ip: raw.peer.ip,

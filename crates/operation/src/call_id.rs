@@ -1,4 +1,4 @@
-//! Random ids of requests and audit records. Each thread draws the bytes of many at once, so they are not for secrets or for proposals.
+//! Random ids of requests and audit records. Each thread draws the bytes of many at once.
 
 use std::cell::RefCell;
 use uuid::Uuid;
@@ -9,8 +9,8 @@ thread_local! {
     static DRAWN: RefCell<Vec<[u8; 16]>> = const { RefCell::new(Vec::new()) };
 }
 
-/// A random UUID, version 4.
-pub(super) fn uuid() -> Uuid {
+/// A random UUID, version 4. It was drawn in advance, so it is no secret, and by itself not unique enough for a proposal.
+pub fn call_uuid() -> Uuid {
     DRAWN.with_borrow_mut(|drawn| {
         if drawn.is_empty() {
             drawn.extend_from_slice(crypto::random_bytes::<{ 16 * AT_ONCE }>().as_chunks().0);
@@ -26,7 +26,7 @@ mod tests {
 
     #[test]
     fn no_id_repeats() {
-        let ids: BTreeSet<Uuid> = (0..3 * AT_ONCE).map(|_| uuid()).collect();
+        let ids: BTreeSet<Uuid> = (0..3 * AT_ONCE).map(|_| call_uuid()).collect();
         assert_eq!(ids.len(), 3 * AT_ONCE);
     }
 }
