@@ -77,6 +77,10 @@ pub const DISK_RESERVE_MAX: u64 = 1 << 40;
 /// Interval of free space checks. A disk fills by gigabytes a second at most; the reserve is larger than what one interval
 /// writes.
 pub const DISK_SPACE_INTERVAL: Duration = Duration::from_millis(200);
+/// The interval on a disk with ample space.
+pub const AMPLE_SPACE_INTERVAL: Duration = Duration::from_secs(1);
+/// Ample space, in bytes beyond the reserve: more than that interval writes.
+pub const AMPLE_SPACE_BYTES: u64 = 8 << 30;
 /// A node that could not start on a full disk tries again after this pause.
 pub const DISK_FULL_RETRY: Duration = Duration::from_secs(1);
 /// A sealed node tries its seals again after this pause.
@@ -156,6 +160,8 @@ pub const PROVIDER_DOCUMENT_BYTES_MAX: usize = 256 * 1024;
 pub const PROVIDERS_CACHED_MAX: usize = 1_000;
 /// Interval at which records of the audit trail are synced. Peers copy them then, so that a second node has each within a second.
 pub const AUDIT_SYNC_INTERVAL: Duration = Duration::from_millis(400);
+/// Size of the buffers that a thread keeps for its next audit record. Nearly all records are shorter.
+pub const AUDIT_BUFFER_BYTES: usize = 8 << 10;
 /// Records of the audit trail are signed after this time at the latest.
 pub const AUDIT_BLOCK_AGE: Duration = Duration::from_secs(60);
 /// Interval at which a node names the last block of its audit trail in the log.

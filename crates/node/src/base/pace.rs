@@ -4,8 +4,10 @@ use std::sync::LazyLock;
 use std::time::{Duration, Instant};
 
 const BEAT: Duration = Duration::from_millis(200);
+/// Tasks with at least this interval use every fifth beat, so that an idle process sleeps through the others.
+const SLOW_BEAT: Duration = Duration::from_secs(1);
 
-/// Returns the time until the beat that is nearest to the end of `interval`. An interval shorter than a beat stays as it is.
+/// Returns the time until the last beat within `interval` and 100 ms. An interval shorter than a beat stays as it is.
 pub(crate) fn aligned(interval: Duration) -> Duration {
     static FIRST: LazyLock<Instant> = LazyLock::new(Instant::now);
     align(FIRST.elapsed(), interval)
@@ -21,7 +23,8 @@ fn align(now: Duration, interval: Duration) -> Duration {
         return interval;
     }
     let latest = interval + BEAT / 2;
-    let past_beat = (now + latest).as_nanos() % BEAT.as_nanos();
+    let beat = if interval < SLOW_BEAT { BEAT } else { SLOW_BEAT };
+    let past_beat = (now + latest).as_nanos() % beat.as_nanos();
     latest - Duration::from_nanos(u64::try_from(past_beat).expect("less than a beat"))
 }
 
@@ -30,8 +33,9 @@ mod tests {
     use super::*;
 
     #[test]
-    fn a_pause_ends_at_the_nearest_beat() {
-        let rows = [(0, 1_000, 1_000), (3, 250, 197), (99, 1_000, 901), (101, 1_000, 1_099), (7, 50, 50)];
+    fn a_pause_ends_at_a_beat() {
+        let rows =
+            [(0, 1_000, 1_000), (3, 250, 197), (99, 1_000, 901), (601, 2_000, 1_399), (901, 1_000, 1_099), (7, 50, 50)];
         for (now, interval, expected) in rows {
             let [now, interval, expected] = [now, interval, expected].map(Duration::from_millis);
             assert_eq!(align(now, interval), expected, "{interval:?} from {now:?}");

@@ -8,6 +8,7 @@ use cloudtrail::Trails;
 use events::{LineFormat, LogLines, NotRecorded, Record, Recorder};
 use raft::Fatal;
 use state_machine::{Clock, Region};
+use std::cell::Cell;
 use std::collections::BTreeMap;
 use std::io;
 use std::path::Path;
@@ -25,6 +26,8 @@ pub(crate) struct Audit {
     fatal: Fatal,
     /// Wakes the task that makes blocks.
     full: Notify,
+    /// Wakes that task on an idle node.
+    appended: Notify,
     /// Changes when peers can get more.
     grown: watch::Sender<()>,
     /// Cancelled when peers should not wait any longer.
@@ -41,19 +44,22 @@ impl Audit {
         let archive = Archive::open(&folder, cluster, node, crypto::random_bytes());
         let archive = archive.map_err(NodeError::file("cannot open the audit trail in", &folder))?;
         let (full, grown, ended) = (Notify::new(), watch::Sender::new(()), CancellationToken::new());
-        Ok(Arc::new(Self { archive, fatal, full, grown, ended }))
+        Ok(Arc::new(Self { archive, fatal, full, appended: Notify::new(), grown, ended }))
     }
 
     fn append(&self, line: &[u8]) -> io::Result<()> {
         if self.archive.append(line)? >= JOURNAL_BYTES_MAX {
             self.full.notify_one();
         }
+        self.appended.notify_one();
         Ok(())
     }
 
-    /// Waits for `pause`, or until the journal must not grow further.
-    pub(crate) async fn wait(&self, pause: Duration) {
-        let _ = tokio::time::timeout(pause, self.full.notified()).await;
+    /// Waits for `pause`, or until the journal must not grow further. Without a new record, it waits for up to `idle`.
+    pub(crate) async fn wait(&self, pause: Duration, idle: Duration) {
+        let earliest = Instant::now() + pause;
+        let _ = tokio::time::timeout(idle, self.appended.notified()).await;
+        let _ = tokio::time::timeout_at(earliest, self.full.notified()).await;
     }
 
     /// Wakes the peers that wait for new records.
@@ -147,17 +153,17 @@ impl AuditRecorder {
     pub(crate) fn has_trail(&self, region: &Region) -> bool {
         self.trails.read().unwrap_or_else(PoisonError::into_inner).iter().any(|(other, _)| other == region)
     }
-}
 
-impl Recorder for AuditRecorder {
-    fn record(&self, record: &Record<'_>) -> Result<(), NotRecorded> {
+    /// Keeps a record. Both buffers are empty.
+    fn keep(&self, record: &Record<'_>, [line, log_line]: &mut [Vec<u8>; 2]) -> Result<(), NotRecorded> {
         if faults::skipped("audit.record") {
             return Ok(());
         }
-        let mut line = record.to_json();
+        record.write(line);
         faults::point("node.audit.writing");
         if self.config.get().log.audit {
-            log_writer::stderr().write_record(&self.lines.line(&line));
+            self.lines.write(line, log_line);
+            log_writer::stderr().write_record(log_line);
         }
         if faults::skipped("audit.trail") {
             return Ok(());
@@ -170,6 +176,47 @@ impl Recorder for AuditRecorder {
         let trails = self.trails.read().unwrap_or_else(PoisonError::into_inner);
         let audit = trails.iter().find(|(region, _)| region == record.region());
         let (_, audit) = audit.ok_or_else(|| NotRecorded(format!("{} has no audit trail", record.region())))?;
-        audit.append(&line).map_err(|cause| NotRecorded(cause.to_string()))
+        audit.append(line).map_err(|cause| NotRecorded(cause.to_string()))
+    }
+}
+
+impl Recorder for AuditRecorder {
+    fn record(&self, record: &Record<'_>) -> Result<(), NotRecorded> {
+        thread_local! {
+            /// Reused, because the allocator wipes what is freed. Records contain no secrets.
+            static BUFFERS: Cell<[Vec<u8>; 2]> = Cell::default();
+        }
+        let mut buffers = BUFFERS.take();
+        let kept = self.keep(record, &mut buffers);
+        for buffer in &mut buffers {
+            buffer.clear();
+            buffer.shrink_to(limits::AUDIT_BUFFER_BYTES);
+        }
+        BUFFERS.set(buffers);
+        kept
+    }
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+
+    #[tokio::test(start_paused = true)]
+    async fn a_record_on_an_idle_node_waits_no_longer_than_on_a_busy_one() {
+        let millis = Duration::from_millis;
+        for (record_at, expected) in [(0, 400), (300, 400), (700, 700), (5_000, 1_000)] {
+            let folder = tempfile::tempdir().expect("a folder");
+            let audit = Audit::open(folder.path(), "cluster", 1, Fatal::abort()).expect("opened");
+            let begun = Instant::now();
+            let waiting = async {
+                audit.wait(millis(400), millis(1_000)).await;
+                begun.elapsed()
+            };
+            let recording = async {
+                tokio::time::sleep(millis(record_at)).await;
+                audit.append(b"{}\n").expect("written");
+            };
+            assert_eq!(tokio::join!(waiting, recording).0, millis(expected), "a record after {record_at} ms");
+        }
     }
 }

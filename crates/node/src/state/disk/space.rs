@@ -11,6 +11,7 @@ use std::fs::OpenOptions;
 use std::os::unix::fs::OpenOptionsExt as _;
 use std::path::{Path, PathBuf};
 use std::sync::Arc;
+use std::time::Duration;
 use tokio_util::sync::CancellationToken;
 
 /// The free space of one data folder.
@@ -88,6 +89,13 @@ fn judge(room: u64, threshold: u64, former: DiskSpace) -> DiskSpace {
     }
 }
 
+fn check_interval(free: Option<u64>, threshold: u64) -> Duration {
+    // The threshold counts twice, because the reserve may be missing.
+    let is_ample =
+        free.is_some_and(|free| free.saturating_sub(threshold.saturating_mul(2)) >= limits::AMPLE_SPACE_BYTES);
+    if is_ample { limits::AMPLE_SPACE_INTERVAL } else { limits::DISK_SPACE_INTERVAL }
+}
+
 fn free(root: &Path) -> Option<u64> {
     size_and_free(root).map(|(_, free)| free)
 }
@@ -114,7 +122,7 @@ pub(crate) async fn watch(node: Arc<Node>, space: Space, stop: CancellationToken
         node.set_disk_space(room);
         metrics::gauge!("lockstep_disk_full").set(f64::from(u8::from(room != DiskSpace::Enough)));
         tokio::select! {
-            () = pace::sleep(limits::DISK_SPACE_INTERVAL) => {}
+            () = pace::sleep(check_interval(free(&space.root), space.threshold)) => {}
             () = stop.cancelled() => return,
         }
     }
@@ -142,6 +150,13 @@ mod tests {
             assert_eq!(judge(room, 100, former), expected, "{room} after {former:?}");
         }
         assert_eq!(judge(0, 0, Low), Enough, "nothing is looked after");
+    }
+
+    #[test]
+    fn only_a_disk_with_ample_space_is_checked_less_often() {
+        for (free, millis) in [(None, 200), (Some(0), 200), (Some(9 << 30), 200), (Some(10 << 30), 1_000)] {
+            assert_eq!(check_interval(free, 1 << 30), Duration::from_millis(millis), "{free:?}");
+        }
     }
 
     #[test]

@@ -18,7 +18,8 @@ pub(crate) async fn run(member: Arc<Member>, config: LiveConfig) {
     let mut upkeep =
         Upkeep { member, region, config, has_key: false, named: None, retained: None, reported: String::new() };
     let (audit, stop) = (upkeep.member.audit.clone(), upkeep.member.stop.clone());
-    while stop.run_until_cancelled(audit.wait(pace::aligned(limits::AUDIT_SYNC_INTERVAL))).await.is_some() {
+    let pause = || audit.wait(pace::aligned(limits::AUDIT_SYNC_INTERVAL), pace::aligned(limits::JOB_INTERVAL));
+    while stop.run_until_cancelled(pause()).await.is_some() {
         let failure = upkeep.pass().await.err().map_or_else(String::new, |cause| cause.to_string());
         if !failure.is_empty() && failure != upkeep.reported {
             tracing::warn!(cause = failure, "failed to sign the audit trail; retrying");
