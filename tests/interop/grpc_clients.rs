@@ -142,6 +142,25 @@ fn no_call_of_any_language_fails_or_takes_effect_twice() -> Result<()> {
     Ok(())
 }
 
+#[test]
+fn every_package_retries_each_status_of_a_broken_connection() -> Result<()> {
+    let python = std::env::var_os("LOCKSTEP_TEST_PYTHON").context("run the tests by `cargo xtask interop`")?;
+    for (language, file, start) in [
+        ("python", "example.py", "PYTHONPATH=$0/python $LOCKSTEP_TEST_PYTHON example.py"),
+        ("js", "example.mjs", "ln -s $0/node/node_modules; $LOCKSTEP_TEST_NODE example.mjs"),
+        ("go", "example.go", "$0/go/go run example.go"),
+        ("java", "Example.java", "$0/java -XX:TieredStopAtLevel=1 Example.java"),
+    ] {
+        let folder = scratch();
+        std::fs::write(folder.path().join(file), code_blocks(PAGE, language)?.first().context("an example")?)?;
+        let mut server = Command::new(&python);
+        server.arg(checkout().join("tests/interop/loads/failing_attempts.py")).args(["sh", "-euc", start]);
+        let output = server.arg(installed()?).current_dir(folder.path()).output()?;
+        ensure!(output.status.success(), "{language}: {}", String::from_utf8_lossy(&output.stderr));
+    }
+    Ok(())
+}
+
 /// Compiling it would take minutes, and the workspace compiles the same sources.
 #[test]
 fn the_rust_client_is_a_git_dependency_without_the_servers_crates() -> Result<()> {
