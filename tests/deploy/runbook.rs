@@ -184,7 +184,7 @@ fn id(machine: &Machine) -> Result<String> {
 fn files_to_install() -> String {
     let (program, deploy) = (program(), path(""));
     let (program, deploy) = (program.display(), deploy.display());
-    format!("printf '#!/bin/sh\\nexec {program} \"$@\"\\n' >lockstep\nln -s {deploy} deploy")
+    format!("printf '#!/bin/sh\\nexec {program} \"$@\"\\n' >lockstep\nchmod +x lockstep\nln -s {deploy} deploy")
 }
 
 /// A script that writes the configuration of the machine with this address.
