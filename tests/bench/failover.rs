@@ -10,7 +10,7 @@ use std::future::Future;
 use std::sync::Arc;
 use std::sync::atomic::{AtomicBool, Ordering};
 use std::time::{Duration, Instant};
-use tests::Cluster;
+use tests::{Cluster, metrics, series};
 use tokio::task::JoinHandle;
 
 /// Interval between the attempts of the probe. They overlap, so an attempt that waits for a dead leader does not delay
@@ -37,11 +37,14 @@ pub(crate) async fn leader_kill(report: &mut Report) -> Result<()> {
         theirs.push(kill_theirs(&mut etcd).await?);
     }
     let trials = ours.len();
+    let (ours, bounds): (Vec<f64>, Vec<f64>) = ours.into_iter().unzip();
     report.note(format!(
         "leader kill -9 to the next acknowledged write at a survivor, under load, 3 nodes, {trials} trials: \
-         median {:.2} s, p99 {:.2} s; etcd at its defaults: median {:.2} s, p99 {:.2} s",
+         median {:.2} s, p99 {:.2} s; lower bound, until the election begins: median {:.2} s; \
+         etcd at its defaults: median {:.2} s, p99 {:.2} s",
         median(ours.clone()),
         worst(&ours),
+        median(bounds),
         median(theirs.clone()),
         worst(&theirs),
     ));
@@ -86,21 +89,43 @@ pub(crate) async fn transfer(report: &mut Report) -> Result<()> {
     Ok(())
 }
 
-async fn kill_ours(cluster: &mut Cluster, trial: usize) -> Result<f64> {
+/// Returns the seconds until the next write, and until the election begins.
+async fn kill_ours(cluster: &mut Cluster, trial: usize) -> Result<(f64, f64)> {
     cluster.wait_level()?;
     let leader = cluster.wait_leader()?;
     // Alternates between the two survivors.
-    let survivor = cluster.client_at((leader + 1 + trial % 2) % 3);
+    let number = (leader + 1 + trial % 2) % 3;
+    let (survivor, endpoint) = (cluster.client_at(number), cluster.zones()[number].metrics.clone());
     put(survivor.clone()).await?;
+    let before = term(&endpoint).await?;
     let clients = [1, 2].map(|next| cluster.client_at((leader + next) % 3));
     let load = Load::start(move |n| put(clients[n % 2].clone()));
     let begun = Instant::now();
     cluster.kill(leader)?;
-    let seconds = first_success(begun, || put(survivor.clone())).await;
+    let seconds =
+        tokio::try_join!(first_success(begun, || put(survivor.clone())), last_in_term(begun, &endpoint, before));
     load.stop().await;
     cluster.run(leader)?;
     cluster.wait_ready(leader)?;
     seconds
+}
+
+async fn term(endpoint: &str) -> Result<f64> {
+    series(&metrics(endpoint).await?, "lockstep_raft_term")
+}
+
+/// Returns the last time at which a survivor was seen in the killed leader's term. No write can succeed until then.
+async fn last_in_term(begun: Instant, endpoint: &str, before: f64) -> Result<f64> {
+    let mut seen = Duration::ZERO;
+    while seen < TRIAL_MAX {
+        let asked = begun.elapsed();
+        if term(endpoint).await? > before {
+            return Ok(seen.as_secs_f64());
+        }
+        seen = asked;
+        tokio::time::sleep(PROBE_EVERY).await;
+    }
+    bail!("no election within {TRIAL_MAX:?}")
 }
 
 async fn kill_theirs(etcd: &mut Etcd) -> Result<f64> {

@@ -15,8 +15,8 @@ use serde_json::{Value, json};
 use std::time::Duration;
 use tests::Cluster;
 
-/// Fewer rounds than in other parts, so that the rows take about four minutes.
-const ROUNDS: usize = 3;
+/// The speed of a virtual machine drifts within seconds, so the median of fewer rounds does not repeat.
+const ROUNDS: usize = 7;
 const ROUND: Duration = Duration::from_secs(4);
 /// Followers still apply, and audit logs are still written, after the last response. That work belongs to the calls.
 const TAIL: Duration = Duration::from_millis(300);

@@ -183,7 +183,7 @@ const DETAILS: &str = "\n## Throughput\n";
 const BUILD: &str = "\n## Build and tests\n";
 
 const HEADLINE_METHOD: &str = "\
-`cargo xtask bench --dist --only headline` writes this section. Each system has three nodes, and 64 callers at its leader. The systems alternate for three
+`cargo xtask bench --dist --only headline` writes this section. Each system has three nodes, and 64 callers at its leader. The systems alternate for seven
 rounds of four seconds. Latencies count from the time at which a call was due, so there is no coordinated omission.
 ";
 
