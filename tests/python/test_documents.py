@@ -136,7 +136,7 @@ def test_commands_that_do_not_run_here_exist(page, tmp_path):
     for block in blocks(page):
         assert block.language in LANGUAGES or block.language in UNTESTED, f"{page}:{block.line}: which language is {block.language!r}?"
         if block.language == "sh" and is_elsewhere(block):
-            parse(block.text.replace("…", "x"), tmp_path)
+            parse(block.text.replace("…", "x").replace("./lockstep ", "lockstep "), tmp_path)
     text = re.sub(r"```.*?```", "", (ROOT / page).read_text(), flags=re.DOTALL)
     parse("\n".join(re.findall(r"`(lockstep [^`…]+ [^`…]+)`", text)), tmp_path)
     services = clidriver.create_clidriver().create_help_command().command_table
