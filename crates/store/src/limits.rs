@@ -25,8 +25,14 @@ pub(crate) const MEMTABLES_BYTES: usize = 32 * 1024 * 1024;
 /// Memtables of one column family. Writes continue in the next one while others are flushed.
 pub(crate) const MEMTABLES_MAX: i32 = 4;
 
-/// Age from which RocksDB may rewrite a single file of the Raft log. A busy node has purged it by then.
-pub(crate) const LOG_REWRITE_DELAY_SECONDS: u32 = 3_600;
+/// Age from which RocksDB may rewrite a single file of the last level. A busy node has purged or merged it by then.
+pub(crate) const REWRITE_DELAY_SECONDS: u32 = 3_600;
+
+/// Flushed files of the tables that start a compaction. They are small and span all tables, so each compaction rewrites the whole next level.
+pub(crate) const LEVEL_ZERO_FILES: i32 = 8;
+
+/// Size of the blocks of the Raft log, which is read in order.
+pub(crate) const LOG_BLOCK_BYTES: usize = 64 * 1024;
 
 /// Size of the write-ahead log at which memtables are flushed. Bounds the time of a start.
 pub(crate) const WAL_BYTES_MAX: u64 = 64 * 1024 * 1024;

@@ -63,7 +63,7 @@ impl Log {
         if let (Some(first), Some(end)) = (entries.first(), bounds.end()) {
             assert_eq!(first.index, end + 1, "an append leaves no gap and covers nothing");
         }
-        let (mut batch, family) = (WriteBatch::default(), self.family());
+        let (mut batch, family) = (records::batch_for(entries.iter().map(|entry| entry.bytes.len())), self.family());
         for (entry, index) in entries.iter().zip(entries.first().map_or(0, |first| first.index)..) {
             assert_eq!(entry.index, index, "the entries of an append follow each other");
             batch.put_cf(&family, index.to_be_bytes(), checksum::seal(&entry_place(index), &entry.bytes));

@@ -63,10 +63,10 @@ impl RocksOptions {
     fn log_family(&self, cache: &Cache) -> Options {
         let mut blocks = BlockBasedOptions::default();
         blocks.set_block_cache(cache);
-        // Files of the log do not overlap, so RocksDB would rewrite each at once, only to clear its sequence numbers.
-        let delay = format!("bottommost_file_compaction_delay={}", limits::LOG_REWRITE_DELAY_SECONDS);
-        let options = Options::default().get_options_from_string(delay).expect("RocksDB has this option");
-        let mut options = self.any_family(options, &blocks);
+        blocks.set_block_size(limits::LOG_BLOCK_BYTES);
+        let mut options = self.any_family("", &blocks);
+        // A purge cannot drop whole files from level 0. They do not overlap, so they leave it without a rewrite.
+        options.set_level_zero_file_num_compaction_trigger(1);
         options.set_compression_type(DBCompressionType::None);
         options
     }
@@ -80,7 +80,9 @@ impl RocksOptions {
         // more than a shard. In parts that fit there, each lookup would search for its part first, in the index and in the filter.
         blocks.set_cache_index_and_filter_blocks(false);
         blocks.set_index_block_restart_interval(limits::INDEX_RESTART_INTERVAL);
-        let mut options = self.any_family(Options::default(), &blocks);
+        // The rows of a commit are sorted. The search for each one's place begins at the previous row of its table.
+        let mut options = self.any_family("memtable_insert_with_hint_prefix_extractor=capped:1", &blocks);
+        options.set_level_zero_file_num_compaction_trigger(limits::LEVEL_ZERO_FILES);
         options.set_compression_type(DBCompressionType::Lz4);
         // A third of a call's lookups are for rows that do not exist, such as the outcome of an earlier attempt.
         options.set_memtable_prefix_bloom_ratio(limits::MEMTABLE_FILTER_RATIO);
@@ -88,7 +90,11 @@ impl RocksOptions {
         options
     }
 
-    fn any_family(&self, mut options: Options, blocks: &BlockBasedOptions) -> Options {
+    /// `text` has options without a setter, in RocksDB's syntax.
+    fn any_family(&self, text: &str, blocks: &BlockBasedOptions) -> Options {
+        // RocksDB would rewrite each new file of the last level at once, only to clear its sequence numbers.
+        let text = format!("bottommost_file_compaction_delay={};{text}", limits::REWRITE_DELAY_SECONDS);
+        let mut options = Options::default().get_options_from_string(text).expect("RocksDB has these options");
         options.set_block_based_table_factory(blocks);
         options.set_write_buffer_size(self.memtables_bytes / 2);
         options.set_max_write_buffer_number(limits::MEMTABLES_MAX);
@@ -103,18 +109,20 @@ mod tests {
     use rocksdb::{DB, WaitForCompactOptions};
 
     #[test]
-    fn a_new_file_of_the_log_is_not_rewritten() {
-        let (options, directory) = (RocksOptions::default(), tempfile::tempdir().unwrap());
-        let families = [(family::LOG, options.log_family(&options.cache()))];
-        let db = DB::open_cf_with_opts(&options.database(), directory.path(), families).unwrap();
-        let log = db.cf_handle(family::LOG).unwrap();
-        let files = || db.live_files().unwrap().into_iter().map(|file| file.name).collect::<Vec<_>>();
-        db.put_cf(&log, [1], "entry").unwrap();
-        db.flush_cf(&log).unwrap();
-        let flushed = files();
-        db.put_cf(&log, [2], "entry").unwrap();
-        drop(db.snapshot()); // as after every read
-        db.wait_for_compact(&WaitForCompactOptions::default()).unwrap();
-        assert_eq!((flushed.len(), files()), (1, flushed));
+    fn a_new_file_is_not_rewritten_and_only_that_of_the_log_leaves_level_zero() {
+        for (name, level) in [(family::LOG, 6), (&family::tables(0), 0)] {
+            let (options, directory) = (RocksOptions::default(), tempfile::tempdir().unwrap());
+            let families = [(name, options.family(name, &options.cache()))];
+            let db = DB::open_cf_with_opts(&options.database(), directory.path(), families).unwrap();
+            let family = db.cf_handle(name).unwrap();
+            let files = || db.live_files().unwrap().into_iter().map(|file| (file.name, file.level)).collect::<Vec<_>>();
+            db.put_cf(&family, [1], "value").unwrap();
+            db.flush_cf(&family).unwrap();
+            let (flushed, _) = files().remove(0);
+            db.put_cf(&family, [2], "value").unwrap();
+            drop(db.snapshot()); // as after every read
+            db.wait_for_compact(&WaitForCompactOptions::default()).unwrap();
+            assert_eq!(files(), [(flushed, level)], "{name}");
+        }
     }
 }

@@ -16,6 +16,12 @@ pub(super) fn synced() -> WriteOptions {
     options
 }
 
+/// An empty batch with room for records of these sizes. One that grows copies itself several times.
+pub(super) fn batch_for(sizes: impl Iterator<Item = usize>) -> WriteBatch {
+    const HEADER_BYTES: usize = 32;
+    WriteBatch::with_capacity_bytes(sizes.map(|size| size + HEADER_BYTES).sum())
+}
+
 /// Adds one of the engine's own records to a batch.
 pub(super) fn put(batch: &mut WriteBatch, name: &str, value: &[u8]) {
     batch.put(name, checksum::seal(name.as_bytes(), value));

@@ -24,7 +24,11 @@ impl Tables {
     pub(super) fn commit(&self, changes: &[Change], meta: &[u8]) -> Result<(), StoreError> {
         let name = self.family.read().expect("no code panics while it holds this lock");
         let tables = find(&self.db, &name);
-        let mut batch = WriteBatch::default();
+        let size = |change: &Change| match change {
+            Change::Put(key, value) => key.len() + value.len(),
+            Change::Delete(key) => key.len(),
+        };
+        let mut batch = records::batch_for(changes.iter().map(size).chain([meta.len()]));
         for change in changes {
             match change {
                 Change::Put(key, value) => batch.put_cf(&tables, key, value),
