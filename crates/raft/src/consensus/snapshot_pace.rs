@@ -5,7 +5,7 @@
 /// A snapshot of this size is cheap, and never deferred.
 const SMALL_BYTES: u64 = 16 << 20;
 /// Added to the size of each entry. It bounds the number of small entries that a new node applies after the snapshot.
-const ENTRY_OVERHEAD_BYTES: u64 = 1024;
+const ENTRY_OVERHEAD_BYTES: u64 = 256;
 
 /// The growth of the log since the last snapshot.
 #[derive(Default)]
@@ -43,8 +43,8 @@ mod tests {
             if entries % SNAPSHOT_EVERY == 0 && pace.try_begin(last * 400) {
                 (last, total) = (entries, total + entries);
             }
-            assert!(total <= 5 * entries, "{total} rows were copied for {entries} entries");
-            assert!(entries - last <= SNAPSHOT_EVERY + last / 3, "no snapshot from {last} to {entries}");
+            assert!(total <= 3 * entries, "{total} rows were copied for {entries} entries");
+            assert!(entries - last <= SNAPSHOT_EVERY + last * 2 / 3, "no snapshot from {last} to {entries}");
         }
     }
 
