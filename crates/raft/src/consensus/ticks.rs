@@ -6,7 +6,7 @@
 use super::core::Observed;
 use super::types::Raft;
 use crate::connections::PeerConnections;
-use crate::{Role, Timing};
+use crate::{Role, Timing, rng};
 use std::sync::Arc;
 use std::time::Duration;
 use tokio::sync::watch;
@@ -25,6 +25,36 @@ enum Need {
     Ticks,
 }
 
+/// The timer of the first election after the leader falls silent.
+///
+/// openraft picks a new timeout only on a node that stands for election. So followers tend to be left with long ones.
+enum FirstElection {
+    NotSet,
+    AfterSilence(Duration),
+    Started,
+}
+
+impl FirstElection {
+    /// Returns zero once for each silence. `silence` is that of a known leader whose lease has expired.
+    fn time_left(&mut self, timing: Timing, silence: Option<Duration>) -> Duration {
+        let Some(silence) = silence else {
+            *self = Self::NotSet;
+            return Duration::MAX;
+        };
+        let timeout = match *self {
+            Self::NotSet => {
+                let [random] = rng::random_bytes();
+                let spread = (timing.election_max - timing.election_min) * u32::from(random) / 256;
+                timing.election_max + timing.election_min + spread
+            }
+            Self::AfterSilence(timeout) => timeout,
+            Self::Started => return Duration::MAX,
+        };
+        *self = if silence < timeout { Self::AfterSilence(timeout) } else { Self::Started };
+        timeout.saturating_sub(silence)
+    }
+}
+
 /// Switches ticks on and off, and sends the leader's heartbeats, until the consensus stops.
 ///
 /// A follower's tick is on before its election timeout can pass: the timeout is `election_max` plus a random time.
@@ -34,9 +64,15 @@ pub(super) async fn control(
     timing: Timing,
     mut observed: watch::Receiver<Observed>,
 ) {
+    let mut first_election = FirstElection::NotSet;
     loop {
-        let need = need(&observed.borrow_and_update(), timing.election_max, |peer| connections.clocks.silence(peer));
+        let (need, silence) = {
+            let now = observed.borrow_and_update();
+            let silence = now.leader.and_then(|leader| connections.clocks.silence(leader));
+            (need(&now, timing.election_max, silence), silence)
+        };
         raft.runtime_config().tick(need == Need::Ticks);
+        let until_election = first_election.time_left(timing, silence.filter(|_| need == Need::Ticks));
         let changed = match need {
             Need::Heartbeats => {
                 if raft.trigger().heartbeat().await.is_err() {
@@ -47,7 +83,14 @@ pub(super) async fn control(
             }
             Need::Nothing(time) => timeout(time, observed.changed()).await,
             Need::NothingYet => Ok(observed.changed().await),
-            Need::Ticks => timeout(timing.heartbeat, observed.changed()).await,
+            Need::Ticks if until_election.is_zero() => {
+                // With a pre-vote. openraft ignores it on a learner, and during the lease of a leader.
+                if raft.trigger().elect(true).await.is_err() {
+                    return;
+                }
+                continue;
+            }
+            Need::Ticks => timeout(until_election.min(timing.heartbeat), observed.changed()).await,
         };
         if let Ok(Err(_stopped)) = changed {
             return;
@@ -55,12 +98,11 @@ pub(super) async fn control(
     }
 }
 
-fn need(now: &Observed, lease: Duration, silence: impl Fn(u64) -> Option<Duration>) -> Need {
+fn need(now: &Observed, lease: Duration, silence: Option<Duration>) -> Need {
     if now.role == Role::Leader {
         return if now.members.len() > 1 { Need::Heartbeats } else { Need::NothingYet };
     }
-    let silent = now.leader.and_then(silence);
-    match silent.and_then(|silent| lease.checked_sub(silent)) {
+    match now.leader.and(silence).and_then(|silent| lease.checked_sub(silent)) {
         Some(left) if !left.is_zero() => Need::Nothing(left),
         _ => Need::Ticks,
     }
@@ -71,6 +113,20 @@ mod tests {
     use super::*;
     use crate::Member;
     use tokio::time::Instant;
+
+    #[test]
+    fn each_silence_starts_one_election_after_a_new_timeout() {
+        let (mut timer, timing) = (FirstElection::NotSet, Timing::default());
+        let mut starts = Vec::new();
+        for _ in 0..200 {
+            assert_eq!(timer.time_left(timing, None), Duration::MAX);
+            starts
+                .extend((300..2_000).filter(|at| timer.time_left(timing, Some(Duration::from_millis(*at))).is_zero()));
+        }
+        starts.sort_unstable();
+        assert_eq!(starts.len(), 200);
+        assert!((450..500).contains(&starts[0]) && (550..=600).contains(&starts[199]), "{starts:?}");
+    }
 
     #[test]
     fn ticks_run_only_without_a_leader() {
@@ -96,7 +152,7 @@ mod tests {
                 quorums: Vec::new(),
                 membership: None,
             };
-            assert_eq!(need(&observed, LEASE, |_| silent), expected, "{role:?}, {leader:?} silent for {silent:?}");
+            assert_eq!(need(&observed, LEASE, silent), expected, "{role:?}, {leader:?} silent for {silent:?}");
         }
     }
 }
