@@ -81,6 +81,12 @@ impl Revisions {
 }
 
 impl ViewRevisions {
+    /// Reads a kind of rows from the tables alone.
+    pub(crate) fn without(mut self, rows: SharedRows) -> Self {
+        self.numbers[rows as usize] = None;
+        self
+    }
+
     /// The auth revision.
     pub(crate) fn authorization(&self) -> Option<u64> {
         let number = self.numbers[SharedRows::Authorization as usize]?;

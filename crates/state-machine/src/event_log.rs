@@ -217,7 +217,10 @@ fn drop_oldest(view: &dyn View, writes: &mut Writes, log: &mut Extent, shares: &
         if position >= share.since {
             (share.events, share.bytes) = (share.events.saturating_sub(1), share.bytes.saturating_sub(size));
             let index = share_row(&event.account, position);
-            if share.newest.is_none() || view.get(index.as_bytes()).is_some() {
+            // Other accounts may have few events each.
+            let is_indexed =
+                || if is_own { view.get_sequential(index.as_bytes()) } else { view.get(index.as_bytes()) }.is_some();
+            if share.newest.is_none() || is_indexed() {
                 writes.delete(index);
             }
         }
@@ -231,9 +234,18 @@ fn share_of<'a>(shares: &'a mut BTreeMap<String, Share>, view: &dyn View, accoun
     shares.entry(account.to_owned()).or_insert_with(|| Share::of(view, account, next))
 }
 
+/// An event that is about to be dropped.
+fn old_event(view: &dyn View, position: u64) -> Option<EventRecord> {
+    view.get_sequential(row(position).as_bytes()).map(|value| decode(&value))
+}
+
+fn decode(value: &[u8]) -> EventRecord {
+    EventRecord::decode(value).expect("a row of events is an event")
+}
+
 /// The first event at `position` or later. Mostly there is no gap, and one row costs a fraction of a scan.
 fn first_from(view: &dyn View, position: u64) -> Option<(u64, EventRecord)> {
-    match crate::get_message(view, row(position).as_bytes()) {
+    match old_event(view, position) {
         Some(event) => Some((position, event)),
         None => read(view, position - 1, 1).pop(),
     }
@@ -243,8 +255,7 @@ fn first_from(view: &dyn View, position: u64) -> Option<(u64, EventRecord)> {
 /// begins a run.
 fn first_of(view: &dyn View, account: &str, share: &Share) -> Option<(u64, EventRecord)> {
     let next = share.dropped + 1;
-    let following: Option<EventRecord> = crate::get_message(view, row(next).as_bytes());
-    if let Some(event) = following.filter(|event| next >= share.since && event.account == account) {
+    if let Some(event) = old_event(view, next).filter(|event| next >= share.since && event.account == account) {
         return Some((next, event));
     }
     let prefix = Key::cluster(Table::EventShares).text(account);
@@ -269,8 +280,7 @@ pub fn last_dropped(view: &(impl View + ?Sized), account: &AccountId) -> u64 {
 pub fn read(view: &(impl View + ?Sized), after: u64, limit: usize) -> Vec<(u64, EventRecord)> {
     let read = |(key, value): (Vec<u8>, Vec<u8>)| {
         let position = KeyReader::new(&key, Table::Events).and_then(|mut reader| reader.number());
-        let event = EventRecord::decode(value.as_slice()).expect("a row of events is an event");
-        (position.expect("a row of events has a position"), event)
+        (position.expect("a row of events has a position"), decode(&value))
     };
     let (mut events, mut after, mut bytes) = (Vec::new(), after, 0);
     while events.len() < limit && bytes < READ_BYTES_MAX {

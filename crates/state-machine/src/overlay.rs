@@ -3,7 +3,15 @@
 use crate::{Row, View, Write, Writes};
 use foldhash::fast::RandomState;
 use std::collections::{BTreeSet, HashMap};
+use std::ops::RangeInclusive;
 use std::sync::{Mutex, MutexGuard, OnceLock, PoisonError};
+
+/// A scan costs about as much as this many reads of single rows.
+const READAHEAD_ROWS_MIN: usize = 8;
+/// Bounds the memory of rows that no entry may need.
+const READAHEAD_ROWS_MAX: usize = 64;
+/// Rows that an entry typically adds to those that the batch knows.
+const ROWS_PER_ENTRY: usize = 7;
 
 /// The view `base` as if the pending writes were committed.
 ///
@@ -14,6 +22,10 @@ pub struct Overlay<'a> {
     rows: Mutex<KnownRows>,
     /// The keys of the pending rows, from the first scan on. Most batches have no scan.
     pending_keys: OnceLock<BTreeSet<Vec<u8>>>,
+    /// The calls of [`Self::push`] that are still expected.
+    entries_left: usize,
+    /// Ranges of keys in which `rows` has every row of the base.
+    read_ahead: Mutex<Vec<RangeInclusive<Vec<u8>>>>,
 }
 
 /// Their order differs between nodes, so no result may depend on it.
@@ -28,11 +40,18 @@ struct KnownRow {
 impl<'a> Overlay<'a> {
     /// `base` with nothing pending.
     pub fn new(base: &'a dyn View) -> Self {
-        Self { base, rows: Mutex::default(), pending_keys: OnceLock::new() }
+        Self::for_batch(base, 0)
+    }
+
+    /// The same for the writes of so many entries. The number affects only the speed.
+    pub fn for_batch(base: &'a dyn View, entries: usize) -> Self {
+        let rows = Mutex::new(KnownRows::with_capacity_and_hasher(entries * ROWS_PER_ENTRY, RandomState::default()));
+        Self { base, rows, pending_keys: OnceLock::new(), entries_left: entries, read_ahead: Mutex::default() }
     }
 
     /// Adds `writes` on top.
     pub fn push(&mut self, writes: Writes) {
+        self.entries_left = self.entries_left.saturating_sub(1);
         let rows = self.rows.get_mut().unwrap_or_else(PoisonError::into_inner);
         for write in writes.into_list() {
             let (key, value) = match write {
@@ -58,6 +77,27 @@ impl<'a> Overlay<'a> {
         })
     }
 
+    /// Returns true if `key` is in a range that was read ahead. Reads one from `key` on if enough entries follow.
+    fn try_read_ahead(&self, key: &[u8]) -> bool {
+        let mut ranges = self.read_ahead.lock().unwrap_or_else(PoisonError::into_inner);
+        if ranges.iter().rev().any(|range| range.start().as_slice() <= key && key <= range.end().as_slice()) {
+            return true;
+        }
+        // Only the last byte varies, so a scan of numbered rows passes at most 255 tombstones.
+        let Some((_, prefix)) = key.split_last().filter(|_| self.entries_left >= READAHEAD_ROWS_MIN) else {
+            return false;
+        };
+        let limit = self.entries_left.min(READAHEAD_ROWS_MAX);
+        let found = self.base.scan(prefix, key, limit);
+        let last = found.get(limit - 1).map_or_else(|| [prefix, &[u8::MAX]].concat(), |(last, _)| last.clone());
+        ranges.push(key.to_vec()..=last);
+        let mut rows = self.lock();
+        for (key, value) in found {
+            rows.entry(key).or_insert(KnownRow { value: Some(value), is_pending: false });
+        }
+        true
+    }
+
     fn lock(&self) -> MutexGuard<'_, KnownRows> {
         self.rows.lock().unwrap_or_else(PoisonError::into_inner)
     }
@@ -79,6 +119,10 @@ impl View for Overlay<'_> {
         if let Some(value) = &row.value {
             read(value);
         }
+    }
+
+    fn get_sequential(&self, key: &[u8]) -> Option<Vec<u8>> {
+        if self.try_read_ahead(key) { self.lock().get(key)?.value.clone() } else { self.get(key) }
     }
 
     fn scan(&self, prefix: &[u8], from: &[u8], limit: usize) -> Vec<Row> {
@@ -126,20 +170,23 @@ mod tests {
     use proptest::prelude::*;
     use std::sync::atomic::{AtomicUsize, Ordering};
 
-    /// Counts the rows that scans read.
+    /// Counts its calls, and the rows that scans read.
     #[derive(Default)]
     struct Counted {
         tables: Tables,
+        calls: AtomicUsize,
         rows: AtomicUsize,
     }
 
     impl View for Counted {
         fn get(&self, key: &[u8]) -> Option<Vec<u8>> {
+            self.calls.fetch_add(1, Ordering::Relaxed);
             self.tables.get(key)
         }
 
         fn scan(&self, prefix: &[u8], from: &[u8], limit: usize) -> Vec<Row> {
             let rows = self.tables.scan(prefix, from, limit);
+            self.calls.fetch_add(1, Ordering::Relaxed);
             self.rows.fetch_add(rows.len(), Ordering::Relaxed);
             rows
         }
@@ -161,7 +208,48 @@ mod tests {
         assert_eq!(base.rows.load(Ordering::Relaxed), 1);
     }
 
+    #[test]
+    fn only_a_large_batch_reads_ahead() {
+        for (entries, calls, scanned) in [(7, 14, 0), (50, 2, 50), (100, 3, 100)] {
+            let mut base = Counted::default();
+            base.tables.commit(&(0..=255).map(|n| Write::Put { key: vec![b'p', n], value: vec![n] }).collect());
+            let mut overlay = Overlay::for_batch(&base, entries.into());
+            for n in 0..entries {
+                assert_eq!(overlay.get_sequential(&[b'p', n]), Some(vec![n]));
+                assert_eq!(overlay.get_sequential(&[b'q', n]), None);
+                overlay.push(Writes::new());
+            }
+            assert_eq!([&base.calls, &base.rows].map(|count| count.load(Ordering::Relaxed)), [calls, scanned]);
+        }
+    }
+
+    fn any_key() -> impl Strategy<Value = Vec<u8>> {
+        prop::collection::vec(prop::sample::select(vec![0, 1, 2, 255]), 0..4)
+    }
+
     proptest! {
+        /// Nodes form different batches of the same entries.
+        #[test]
+        fn readahead_changes_no_result(
+            base in prop::collection::vec(any_key(), 0..120),
+            steps in prop::collection::vec((any_key(), any::<bool>(), prop::collection::vec(any_key(), 0..8)), 0..16),
+            entries in 0usize..20,
+        ) {
+            let mut committed = Tables::default();
+            committed.commit(&base.into_iter().map(|key| Write::Put { key, value: vec![0] }).collect());
+            let under = committed.clone();
+            let mut overlay = Overlay::for_batch(&under, entries);
+            for (key, is_put, reads) in steps {
+                let writes = Writes::from_iter([if is_put { Write::Put { key, value: vec![1] } } else { Write::Delete { key } }]);
+                committed.commit(&writes);
+                overlay.push(writes);
+                for key in reads { prop_assert_eq!(overlay.get_sequential(&key), committed.get(&key)); }
+            }
+            let mut merged = under.clone();
+            merged.commit(&overlay.into_writes().collect());
+            prop_assert_eq!(merged, committed);
+        }
+
         /// An overlay reads like the tables after a commit of its writes.
         #[test]
         fn overlay_equals_committed(

@@ -20,6 +20,11 @@ pub trait View: Send + Sync {
         }
     }
 
+    /// As [`Self::get`], for a row of a queue whose next rows the next entries will probably read. A batch reads them ahead.
+    fn get_sequential(&self, key: &[u8]) -> Option<Vec<u8>> {
+        self.get(key)
+    }
+
     /// The values at `keys`, in the same order. For many keys, this is faster than single reads.
     fn get_many(&self, keys: &[Key]) -> Vec<Option<Vec<u8>>> {
         keys.iter().map(|key| self.get(key.as_bytes())).collect()
@@ -48,6 +53,10 @@ impl<V: View + ?Sized> View for Box<V> {
 
     fn with_value(&self, key: &[u8], read: &mut dyn FnMut(&[u8])) {
         (**self).with_value(key, read);
+    }
+
+    fn get_sequential(&self, key: &[u8]) -> Option<Vec<u8>> {
+        (**self).get_sequential(key)
     }
 
     fn get_many(&self, keys: &[Key]) -> Vec<Option<Vec<u8>>> {

@@ -4,8 +4,8 @@ use crate::event_log::EventRecord;
 use crate::{Table, View, cluster, feature_level, sealed};
 use rapidhash::v3::rapidhash_v3;
 
-/// Initial capacity of [`Writes::canonical`]: enough for the writes of most commands.
-const CANONICAL_BYTES_TYPICAL: usize = 1536;
+/// Initial capacity of a list: enough for most entries, with their event, their outcome and the rows that these displace.
+const WRITES_TYPICAL: usize = 14;
 
 /// One change of one row.
 #[derive(Debug, Clone, PartialEq, Eq)]
@@ -50,7 +50,7 @@ impl Writes {
 
     /// Sets `key` to `value`.
     pub fn put(&mut self, key: impl Into<Vec<u8>>, value: impl Into<Vec<u8>>) {
-        self.list.push(Write::Put { key: key.into(), value: value.into() });
+        self.push(Write::Put { key: key.into(), value: value.into() });
     }
 
     /// Sets `key` to the encoding of `message`.
@@ -60,7 +60,14 @@ impl Writes {
 
     /// Removes `key`.
     pub fn delete(&mut self, key: impl Into<Vec<u8>>) {
-        self.list.push(Write::Delete { key: key.into() });
+        self.push(Write::Delete { key: key.into() });
+    }
+
+    fn push(&mut self, write: Write) {
+        if self.list.is_empty() {
+            self.list.reserve(WRITES_TYPICAL);
+        }
+        self.list.push(write);
     }
 
     /// Makes every node wipe the opened form of the material `sealed` from memory after the commit.
@@ -75,6 +82,8 @@ impl Writes {
 
     /// Appends an event to the event log.
     pub fn emit(&mut self, event: EventRecord) {
+        // Most commands have one event, and the room for four would be wiped too.
+        self.events.reserve_exact(usize::from(self.events.is_empty()));
         self.events.push(event);
     }
 
@@ -136,7 +145,11 @@ impl Writes {
 
     /// The writes as bytes. Equal exactly if the writes are equal.
     fn canonical(&self) -> Vec<u8> {
-        let mut out = Vec::with_capacity(CANONICAL_BYTES_TYPICAL);
+        let size = |write: &Write| match write {
+            Write::Put { key, value } => 1 + 2 * size_of::<u64>() + key.len() + value.len(),
+            Write::Delete { key } => 1 + size_of::<u64>() + key.len(),
+        };
+        let mut out = Vec::with_capacity(self.list.iter().map(size).sum());
         for write in &self.list {
             match write {
                 Write::Put { key, value } => {
@@ -165,15 +178,17 @@ pub enum SharedRows {
     Parameters,
     /// Secrets, with their versions.
     Secrets,
+    /// The records of nodes, by which each message of a peer is authenticated.
+    Nodes,
 }
 
 impl SharedRows {
     /// Every kind, in the order of their numbers.
-    pub const ALL: [Self; 4] = [Self::Authorization, Self::Keys, Self::Parameters, Self::Secrets];
+    pub const ALL: [Self; 5] = [Self::Authorization, Self::Keys, Self::Parameters, Self::Secrets, Self::Nodes];
 
     /// The kind of the row with this key; `None` if views do not share it.
     pub fn of(key: &[u8]) -> Option<Self> {
-        const TABLES: [(Table, SharedRows); 15] = [
+        const TABLES: [(Table, SharedRows); 16] = [
             (Table::Settings, SharedRows::Authorization),
             (Table::AccessVersions, SharedRows::Authorization),
             (Table::AccessKeys, SharedRows::Authorization),
@@ -189,6 +204,7 @@ impl SharedRows {
             (Table::SsmParameterVersions, SharedRows::Parameters),
             (Table::Secrets, SharedRows::Secrets),
             (Table::SecretVersions, SharedRows::Secrets),
+            (Table::Nodes, SharedRows::Nodes),
         ];
         let (_, rows) = TABLES.into_iter().find(|(table, _)| key.first() == Some(&(*table as u8)))?;
         // Every entry writes the time, and every new key of KMS the counts of sealed records.

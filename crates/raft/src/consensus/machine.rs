@@ -93,8 +93,10 @@ impl StateMachine {
         faults::point("raft.apply.begun");
         {
             let (tables, revisions) = self.revisions.of(|| self.engine.view());
+            // Commands read a parameter or a secret to change it, so a shared copy would be dropped unused.
+            let revisions = revisions.without(SharedRows::Parameters).without(SharedRows::Secrets);
             let base = EngineView::new(tables, &self.fatal).at(revisions);
-            let mut overlay = Overlay::new(&base);
+            let mut overlay = Overlay::for_batch(&base, count);
             for (entry, responder) in entries {
                 let answer = match &entry.payload {
                     Payload::Normal(proposed) => {

@@ -28,7 +28,9 @@ pub(super) fn push(view: &dyn View, writes: &mut Writes, account: &str, number: 
         return writes.put_message(own_row(account, number), &QueuedRequest { id: id.0.to_vec(), at });
     }
     let key = shared_row(account, number);
-    let row = view.get(key.as_bytes()).unwrap_or_else(|| number.to_be_bytes().to_vec());
+    // A lookup of a row that does not exist yet would search every level of the LSM tree.
+    let row = if number.is_multiple_of(ITEMS_PER_ROW) { None } else { view.get(key.as_bytes()) };
+    let row = row.unwrap_or_else(|| number.to_be_bytes().to_vec());
     writes.put(key, [&row[..], &id.0, &at.to_be_bytes()].concat());
 }
 

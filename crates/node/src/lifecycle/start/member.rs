@@ -78,6 +78,7 @@ pub(crate) async fn start(
     let left_behind =
         succession::left_behind(&config.data_dir, &EngineView::new(engine.view(), &fatal), identity.incarnation)?;
     let node = start_raft(&threads, raft::Config { left_behind, ..raft_config(config, &identity) }, parts).await?;
+    member_keys.attach(&node);
     let identities = Arc::new(Identities::new(vault.clone(), &config.region()));
     let authority = Authority::new(identities.clone(), soft_policies::policies(config));
     let host = Host { replica: node.clone(), authority, vault: vault.clone() };

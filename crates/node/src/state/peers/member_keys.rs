@@ -13,10 +13,10 @@
 use crate::state::peers::known_peers::KnownPeers;
 use crate::state::peers::{issuer, records};
 use crypto::{KeyHash, NamedKey, Voucher, certified_key_hash, sha256};
-use raft::{Caller, CallerStatus, ClusterId, EngineView, Fatal, PeerName};
+use raft::{Caller, CallerStatus, ClusterId, EngineView, Fatal, Node, PeerName};
 use rustls::pki_types::CertificateDer;
-use state_machine::{NodeId, cluster, trusted_time};
-use std::sync::{Arc, OnceLock};
+use state_machine::{NodeId, Replica as _, View, cluster, trusted_time};
+use std::sync::{Arc, OnceLock, Weak};
 use store::Engine;
 
 /// Longest chain of vouchers: a node may miss this many renewals. Each voucher is verified in the handshake.
@@ -29,6 +29,8 @@ pub(crate) struct MemberKeys {
     own_ca: [u8; 32],
     /// `None` on a node whose tables are missing or damaged.
     tables: Option<(Arc<dyn Engine>, Fatal)>,
+    /// The node of these tables, while it runs. Its views share the rows that they read.
+    node: OnceLock<Weak<Node>>,
     /// From the file of known peers, or from the answer that admitted this node. Valid until the tables are as new.
     told: KnownPeers,
     /// Fingerprints of the CAs of peer clusters.
@@ -67,12 +69,31 @@ impl MemberKeys {
         told: KnownPeers,
         peer_cas: Vec<[u8; 32]>,
     ) -> Arc<Self> {
-        Arc::new(Self { cluster, own_ca: sha256(ca_certificate), tables: Some((engine, fatal)), told, peer_cas })
+        Arc::new(Self {
+            cluster,
+            own_ca: sha256(ca_certificate),
+            tables: Some((engine, fatal)),
+            node: OnceLock::new(),
+            told,
+            peer_cas,
+        })
     }
 
     /// For a node without tables.
     pub(crate) fn without_tables(cluster: ClusterId, ca_certificate: &[u8], told: KnownPeers) -> Arc<Self> {
-        Arc::new(Self { cluster, own_ca: sha256(ca_certificate), tables: None, told, peer_cas: Vec::new() })
+        Arc::new(Self {
+            cluster,
+            own_ca: sha256(ca_certificate),
+            tables: None,
+            node: OnceLock::new(),
+            told,
+            peer_cas: Vec::new(),
+        })
+    }
+
+    /// Reads the tables through their node from now on.
+    pub(crate) fn attach(&self, node: &Arc<Node>) {
+        self.node.get_or_init(|| Arc::downgrade(node));
     }
 
     /// Identifies the owner of a certificate chain. The result follows later changes of the tables.
@@ -107,7 +128,12 @@ impl MemberKeys {
     }
 
     fn known(&self, node: NodeId) -> Option<Known> {
-        let view = self.tables.as_ref().map(|(engine, fatal)| EngineView::new(engine.view(), fatal));
+        let running = self.node.get().and_then(Weak::upgrade);
+        let view: Option<Box<dyn View>> = match (&running, &self.tables) {
+            (Some(running), _) => Some(running.local()),
+            (None, Some((engine, fatal))) => Some(Box::new(EngineView::new(engine.view(), fatal))),
+            (None, None) => None,
+        };
         let reached = view.as_ref().map(trusted_time::position);
         if reached.is_none_or(|reached| reached == 0 || reached < self.told.as_of) {
             let contact = self.told.peers.iter().find(|contact| contact.node_id == node.0);
