@@ -2,7 +2,7 @@
 //!
 //! They have the form of all other lines, but do not go through `tracing`: no filter applies to them, and they are JSON already.
 
-use crate::record::{LINE_BYTES_TYPICAL, write_timestamp};
+use crate::record::write_timestamp;
 use proto::walk::write_json_text;
 use state_machine::Clock;
 use std::sync::Arc;
@@ -31,14 +31,7 @@ impl LogLines {
         Self { format, clock }
     }
 
-    /// Returns the line of a record that is already JSON, with its line end, in the form of `tracing`.
-    pub fn line(&self, json: &[u8]) -> Vec<u8> {
-        let mut line = Vec::with_capacity(LINE_BYTES_TYPICAL);
-        self.write(json, &mut line);
-        line
-    }
-
-    /// Appends that line to `line`.
+    /// Appends the line of a record that is already JSON, with its line end, in the form of `tracing`.
     pub fn write(&self, json: &[u8], line: &mut Vec<u8>) {
         match self.format {
             LineFormat::Text => {
@@ -92,7 +85,9 @@ mod tests {
     }
 
     fn line(format: LineFormat, record: &Record<'_>) -> String {
-        String::from_utf8(LogLines::new(format, Arc::new(Fixed)).line(&record.to_json())).unwrap()
+        let mut line = Vec::new();
+        LogLines::new(format, Arc::new(Fixed)).write(&record.to_json(), &mut line);
+        String::from_utf8(line).unwrap()
     }
 
     #[test]

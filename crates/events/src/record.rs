@@ -25,7 +25,7 @@ use std::sync::Arc;
 use uuid::Uuid;
 
 /// Enough for nine of ten lines, so that their memory is allocated once.
-pub(crate) const LINE_BYTES_TYPICAL: usize = 1792;
+const LINE_BYTES_TYPICAL: usize = 1792;
 /// The version of CloudTrail's form that these records follow.
 const EVENT_VERSION: &str = "1.11";
 /// Maximum length of `userAgent`, in characters. There is no other limit on this header.

@@ -5,7 +5,6 @@
 //! permission, and change it with [`Host::change`]. Errors derive [`ServiceError`].
 
 mod call;
-mod call_id;
 mod change;
 mod countdown;
 pub mod cron;
@@ -29,7 +28,6 @@ pub mod tag;
 
 pub use access::{Conditions, Permit, Rate, Resource, ResourceArn, ResourceType, Tag, one};
 pub use call::Call;
-pub use call_id::call_uuid;
 pub use change::Decided;
 pub use countdown::{Countdown, CountdownsOf};
 pub use crypto::CryptoError;
@@ -39,7 +37,7 @@ pub use error::ServiceError;
 pub use fault::{Fault, FaultKind};
 pub use functions::{Functions, RotatedSecret};
 pub use host::Host;
-pub use id::{event_id, random_uuid};
+pub use id::{call_uuid, event_id, random_uuid};
 pub use jobs::{Jobs, Sending, Unsent};
 pub use meter::{AnsweredCall, Meter, Sample};
 pub use notes::Notes;

@@ -17,7 +17,7 @@ static INVOCATION_IDS: [HeaderName; 2] =
 /// can be there. The id is random if the SDK sends no invocation id.
 pub(super) fn attempt(access_key_id: &str, raw: &RawRequest, service: &str, operation: &str) -> Attempt {
     let Some(invocation) = invocation(raw) else {
-        // A virtual machine that resumes from a snapshot repeats the ids that it had drawn, but not at the same nanosecond.
+        // A virtual machine that resumes from a snapshot repeats the ids that it had generated, but not at the same nanosecond.
         let now = std::time::UNIX_EPOCH.elapsed().unwrap_or_else(|before| before.duration()).as_nanos();
         return RequestId((operation::call_uuid().as_u128() ^ now).to_le_bytes()).into();
     };

@@ -100,7 +100,7 @@ mod tests {
         let json = String::from_utf8(json).unwrap();
         for format in [LineFormat::Text, LineFormat::Json] {
             let ours = written(|log| {
-                log.lock().unwrap().extend(LogLines::new(format, Arc::new(SystemClock)).line(json.as_bytes()));
+                LogLines::new(format, Arc::new(SystemClock)).write(json.as_bytes(), &mut log.lock().unwrap());
             });
             let others = written(|log| {
                 let writer = move || Shared(log.clone());

@@ -32,19 +32,19 @@ impl Space {
 
     /// Classifies the free space. After a shortage, a quarter more than the threshold is required, so that the result does not
     /// flap.
-    pub(crate) fn look(&self, former: DiskSpace) -> DiskSpace {
-        match free(&self.root) {
+    fn look(&self, free: Option<u64>, former: DiskSpace) -> DiskSpace {
+        match free {
             Some(free) => judge(free.saturating_sub(self.owed()), self.threshold, former),
             None => former,
         }
     }
 
     /// Creates the reserve when there is space for it, and deletes it when there is hardly any left.
-    pub(crate) fn tend(&self, room: DiskSpace) {
+    fn tend(&self, free: Option<u64>, room: DiskSpace) {
         if !self.has_reserve {
             return;
         }
-        match (room, free(&self.root)) {
+        match (room, free) {
             (DiskSpace::Enough, _) if self.owed() > 0 => self.make(),
             (DiskSpace::Critical, Some(free)) if free < self.threshold / 4 => self.give_up(),
             _ => {}
@@ -96,10 +96,6 @@ fn check_interval(free: Option<u64>, threshold: u64) -> Duration {
     if is_ample { limits::AMPLE_SPACE_INTERVAL } else { limits::DISK_SPACE_INTERVAL }
 }
 
-fn free(root: &Path) -> Option<u64> {
-    size_and_free(root).map(|(_, free)| free)
-}
-
 /// Size and free space of the disk with a folder, in bytes.
 pub(crate) fn size_and_free(folder: &Path) -> Option<(u64, u64)> {
     let disk = statvfs(folder).ok()?;
@@ -117,12 +113,13 @@ fn allocate(path: &Path, bytes: u64) -> Result<(), NodeError> {
 pub(crate) async fn watch(node: Arc<Node>, space: Space, stop: CancellationToken) {
     let mut room = DiskSpace::Enough;
     loop {
-        room = space.look(room);
-        space.tend(room);
+        let free = size_and_free(&space.root).map(|(_, free)| free);
+        room = space.look(free, room);
+        space.tend(free, room);
         node.set_disk_space(room);
         metrics::gauge!("lockstep_disk_full").set(f64::from(u8::from(room != DiskSpace::Enough)));
         tokio::select! {
-            () = pace::sleep(check_interval(free(&space.root), space.threshold)) => {}
+            () = pace::sleep(check_interval(free, space.threshold)) => {}
             () = stop.cancelled() => return,
         }
     }
@@ -165,9 +162,9 @@ mod tests {
         let space = Space { root: temp.path().to_owned(), threshold: 1 << 20, has_reserve: true };
         let reserve = Folder::reserve_in(temp.path());
         assert_eq!(space.owed(), 1 << 20);
-        space.tend(DiskSpace::Low);
+        space.tend(None, DiskSpace::Low);
         assert!(!reserve.exists());
-        space.tend(DiskSpace::Enough);
+        space.tend(None, DiskSpace::Enough);
         assert_eq!((std::fs::metadata(&reserve).expect("made").len(), space.owed()), (1 << 20, 0));
         space.give_up();
         assert!(!reserve.exists());
