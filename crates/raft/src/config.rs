@@ -69,7 +69,7 @@ impl Timing {
 }
 
 impl Default for Timing {
-    /// 100 ms: about 0.6 s from a killed leader to the next write.
+    /// 100 ms: about 0.5 s from a killed leader to the next write.
     fn default() -> Self {
         Self::of_heartbeat(Duration::from_millis(100))
     }
