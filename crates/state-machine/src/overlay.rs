@@ -6,7 +6,7 @@ use std::collections::{BTreeSet, HashMap};
 use std::ops::RangeInclusive;
 use std::sync::{Mutex, MutexGuard, OnceLock, PoisonError};
 
-/// A scan costs about as much as this many reads of single rows.
+/// A scan seeks in every level of the LSM tree, so a few rows are read one by one.
 const READAHEAD_ROWS_MIN: usize = 8;
 /// Bounds the memory of rows that no entry may need.
 const READAHEAD_ROWS_MAX: usize = 64;

@@ -1,4 +1,4 @@
-//! Runs openraft's tick only while an election may be near.
+//! Runs openraft's tick only while an election may be near, and starts the first election after a leader falls silent.
 //!
 //! openraft ticks about five times per heartbeat interval, on every node. A follower that hears its leader needs no tick,
 //! and a leader needs the heartbeats alone: on an idle node, ticks would be most of the work.
