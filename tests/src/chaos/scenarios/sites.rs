@@ -160,7 +160,8 @@ fn measure_lag(run: &mut ChaosRun) -> Result<()> {
         run.finish_race()?;
     }
     let leader = run.cluster().wait_leader()?;
-    let (writers, begun) = (Writers::start(run, leader, wanted)?, Instant::now());
+    // Some writes are still in flight at the end, so the writers offer 2 % more.
+    let (writers, begun) = (Writers::start(run, leader, wanted + wanted / 50)?, Instant::now());
     let mut lags = Vec::new();
     while lags.is_empty() || begun.elapsed() < Duration::from_secs(seconds) {
         run.last(SAMPLE);
@@ -168,8 +169,8 @@ fn measure_lag(run: &mut ChaosRun) -> Result<()> {
     }
     let rate = writers.acknowledged() as f64 / begun.elapsed().as_secs_f64();
     let lag = lags.into_iter().max().unwrap_or_default();
-    let what = format!("{rate:.0} of {wanted} writes a second besides the load, with a lag of at most {lag} ms");
-    if run.length() == Length::Full && (lag >= LAG_MILLIS_MAX || rate < 0.95 * f64::from(wanted)) {
+    let what = format!("{rate:.0} writes a second besides the load, with a lag of at most {lag} ms");
+    if run.length() == Length::Full && (lag >= LAG_MILLIS_MAX || rate < f64::from(wanted)) {
         run.doubt(&what);
     }
     run.observe(what);
