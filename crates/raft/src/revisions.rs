@@ -6,7 +6,7 @@
 //! none, and its reader reads the tables.
 //!
 //! Nearly every call reads rows that other calls have just read, and many of them do not exist. So views of the newest revision share
-//! the rows that they read.
+//! the rows that they read. A commit updates these rows for the next revision: they are a write-through cache.
 
 use bytes::Bytes;
 use foldhash::fast::RandomState;
@@ -53,16 +53,51 @@ pub(crate) struct ViewRevisions {
 pub(crate) struct Change {
     revisions: Revisions,
     changed: BTreeSet<SharedRows>,
+    /// True if the tables have what was written to the shared rows.
+    is_committed: bool,
 }
 
 impl Revisions {
+    /// Commits `changes` with `commit`, and updates the shared rows.
+    pub(crate) fn commit<E>(
+        &self,
+        changes: Vec<store::Change>,
+        commit: impl FnOnce(Vec<store::Change>) -> Result<(), E>,
+    ) -> Result<(), E> {
+        let rows = changes.iter().map(|change| match change {
+            store::Change::Put(key, value) => (key, Some(value.as_slice())),
+            store::Change::Delete(key) => (key, None),
+        });
+        let shared: Vec<_> = rows.filter_map(|(key, value)| Some((SharedRows::of(key)?, key, value))).collect();
+        let of_kind = |kind: SharedRows| shared.iter().filter(move |(of, ..)| *of == kind);
+        let mut change =
+            self.begin_change(SharedRows::ALL.into_iter().filter(|kind| of_kind(*kind).next().is_some()).collect());
+        for &kind in &change.changed {
+            let during = self.number(kind).load(Ordering::SeqCst);
+            let mut rows = self.0[kind as usize].rows.write().unwrap_or_else(PoisonError::into_inner);
+            if rows.number == during - 1 {
+                // No view has this revision before the commit has ended.
+                rows.number = during + 1;
+                of_kind(kind).for_each(|(_, key, value)| rows.update(key, *value));
+            }
+        }
+        commit(changes)?;
+        change.is_committed = true;
+        Ok(())
+    }
+
+    /// Begins the installation of a snapshot. No shared row outlives it.
+    pub(crate) fn begin_install(&self) -> Change {
+        self.begin_change(SharedRows::ALL.into())
+    }
+
     /// Begins a commit that changes these kinds of rows. There is one writer, so commits do not overlap.
-    pub(crate) fn begin_change(&self, changed: BTreeSet<SharedRows>) -> Change {
+    fn begin_change(&self, changed: BTreeSet<SharedRows>) -> Change {
         for rows in &changed {
             let before = self.number(*rows).fetch_add(1, Ordering::SeqCst);
             assert!(before.is_multiple_of(2), "commits do not overlap");
         }
-        Change { revisions: self.clone(), changed }
+        Change { revisions: self.clone(), changed, is_committed: false }
     }
 
     /// Returns the result of `take`, and its revisions.
@@ -80,13 +115,22 @@ impl Revisions {
     }
 }
 
-impl ViewRevisions {
-    /// Reads a kind of rows from the tables alone.
-    pub(crate) fn without(mut self, rows: SharedRows) -> Self {
-        self.numbers[rows as usize] = None;
-        self
+impl Rows {
+    /// Replaces a row that a view has read, or drops it if there is no room.
+    fn update(&mut self, key: &[u8], value: Option<&[u8]>) {
+        let Some(row) = self.by_key.get_mut(key) else { return };
+        self.bytes -= row.as_ref().map_or(0, Bytes::len);
+        if self.bytes < SHARED_BYTES_MAX {
+            self.bytes += value.map_or(0, <[u8]>::len);
+            *row = value.map(Bytes::copy_from_slice);
+        } else {
+            self.bytes -= key.len();
+            self.by_key.remove(key);
+        }
     }
+}
 
+impl ViewRevisions {
     /// The auth revision.
     pub(crate) fn authorization(&self) -> Option<u64> {
         let number = self.numbers[SharedRows::Authorization as usize]?;
@@ -122,8 +166,10 @@ impl ViewRevisions {
 
 impl Drop for Change {
     fn drop(&mut self) {
+        // After a failure, the revision of the updated rows is skipped.
+        let step = if self.is_committed { 1 } else { 3 };
         for rows in &self.changed {
-            self.revisions.number(*rows).fetch_add(1, Ordering::SeqCst);
+            self.revisions.number(*rows).fetch_add(step, Ordering::SeqCst);
         }
     }
 }
@@ -131,6 +177,8 @@ impl Drop for Change {
 #[cfg(test)]
 mod tests {
     use super::*;
+    use proptest::collection::vec;
+    use proptest::prelude::{any, proptest};
     use state_machine::{Key, Table};
 
     #[test]
@@ -185,5 +233,59 @@ mod tests {
         }
         let rows = revisions.0[SharedRows::Keys as usize].rows.read().expect("no test panicked");
         assert_eq!(rows.by_key.len(), 1);
+    }
+
+    fn key(number: u8) -> Vec<u8> {
+        Key::cluster(if number < 4 { Table::SsmParameters } else { Table::KmsKeys }).number(number.into()).into()
+    }
+
+    #[test]
+    fn rows_outlive_a_commit_while_there_is_room() {
+        let (revisions, large) = (Revisions::default(), vec![0; SHARED_BYTES_MAX / 2]);
+        let sizes =
+            |stored| [0, 1, 2, 3].map(|n| revisions.of(|| ()).1.row(&key(n), || Some(vec![0; stored])).unwrap().len());
+        assert_eq!(sizes(1), [1; 4]);
+        let changes = [1, 2, 3].map(|n| store::Change::Put(key(n), large.clone()));
+        revisions.commit(changes.into(), |_| Ok::<_, ()>(())).unwrap();
+        assert_eq!(sizes(2), [1, large.len(), large.len(), 2]);
+    }
+
+    proptest! {
+        /// Views of any age read during and after commits, failed commits and installations.
+        #[test]
+        fn a_view_reads_the_tables_of_its_own_moment(
+            steps in vec((vec((0..6_u8, any::<Option<u8>>()), 0..4), 0..5, vec((0..5_usize, 0..6_u8), 0..8)), 0..30),
+        ) {
+            let (revisions, mut tables, mut views) = (Revisions::default(), [None; 6], Vec::new());
+            for (rows, kind, reads) in steps {
+                let mut check = |tables: [Option<u8>; 6]| {
+                    views.insert(0, revisions.of(|| tables));
+                    for &(age, n) in &reads {
+                        let (tables, view) = &views[age % views.len()];
+                        let stored = || tables[usize::from(n)].map(|value| vec![value]);
+                        assert_eq!(view.row(&key(n), stored).map(Vec::from), stored());
+                    }
+                };
+                let (is_install, fails) = (kind == 0, kind == 1);
+                let mut write = || {
+                    check(tables);
+                    rows.iter().filter(|_| !fails).for_each(|&(n, value)| tables[usize::from(n)] = value);
+                    check(tables);
+                    if fails { Err(()) } else { Ok(()) }
+                };
+                let change = |&(n, value): &(u8, Option<u8>)| match value {
+                    Some(value) => store::Change::Put(key(n), vec![value]),
+                    None => store::Change::Delete(key(n)),
+                };
+                let result = if is_install {
+                    let _change = revisions.begin_install();
+                    write()
+                } else {
+                    revisions.commit(rows.iter().map(change).collect(), |_| write())
+                };
+                assert_eq!(result.is_err(), fails);
+                check(tables);
+            }
+        }
     }
 }

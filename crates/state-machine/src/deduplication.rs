@@ -167,7 +167,7 @@ fn queue(view: &dyn View, account: &str) -> RequestQueue {
     get_message(view, queue_of(account).as_bytes()).unwrap_or_default()
 }
 
-fn by_id(id: RequestId) -> Key {
+pub(crate) fn by_id(id: RequestId) -> Key {
     Key::cluster(Table::Requests).text("id").bytes(&id.0)
 }
 

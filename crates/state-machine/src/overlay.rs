@@ -1,12 +1,12 @@
 //! A view with pending writes on top. Apply uses it while earlier entries of the same batch are not committed yet.
 
-use crate::{Row, View, Write, Writes};
+use crate::{Key, RequestId, Row, View, Write, Writes, deduplication};
 use foldhash::fast::RandomState;
 use std::collections::{BTreeSet, HashMap};
 use std::ops::RangeInclusive;
 use std::sync::{Mutex, MutexGuard, OnceLock, PoisonError};
 
-/// A scan seeks in every level of the LSM tree, so a few rows are read one by one.
+/// A scan or a batched lookup has a high fixed cost, so a few rows are read one by one.
 const READAHEAD_ROWS_MIN: usize = 8;
 /// Bounds the memory of rows that no entry may need.
 const READAHEAD_ROWS_MAX: usize = 64;
@@ -47,6 +47,18 @@ impl<'a> Overlay<'a> {
     pub fn for_batch(base: &'a dyn View, entries: usize) -> Self {
         let rows = Mutex::new(KnownRows::with_capacity_and_hasher(entries * ROWS_PER_ENTRY, RandomState::default()));
         Self { base, rows, pending_keys: OnceLock::new(), entries_left: entries, read_ahead: Mutex::default() }
+    }
+
+    /// Looks up the earlier outcomes of these proposals in one call of the base. It affects only the speed.
+    pub fn prefetch_outcomes(&mut self, ids: impl Iterator<Item = RequestId>) {
+        if self.entries_left < READAHEAD_ROWS_MIN {
+            return;
+        }
+        let keys: Vec<Key> = ids.map(deduplication::by_id).collect();
+        let (values, mut rows) = (self.base.get_many(&keys), self.lock());
+        for (key, value) in keys.into_iter().zip(values) {
+            rows.entry(key.into()).or_insert(KnownRow { value, is_pending: false });
+        }
     }
 
     /// Adds `writes` on top.
@@ -221,6 +233,24 @@ mod tests {
             }
             assert_eq!([&base.calls, &base.rows].map(|count| count.load(Ordering::Relaxed)), [calls, scanned]);
         }
+    }
+
+    #[test]
+    fn prefetched_outcomes_are_not_read_again_and_hide_no_pending_one() {
+        let ids = [0, 1, 2, 3].map(|n| RequestId([n; 16]));
+        let put = |n: u8| {
+            Writes::from_iter([Write::Put { key: deduplication::by_id(ids[usize::from(n)]).into(), value: vec![n] }])
+        };
+        let mut base = Counted::default();
+        base.tables.commit(&put(1));
+        let mut overlay = Overlay::for_batch(&base, 50);
+        overlay.push(put(2));
+        overlay.prefetch_outcomes(ids.into_iter());
+        overlay.push(put(3));
+        base.calls.store(0, Ordering::Relaxed);
+        let values = ids.map(|id| overlay.get(deduplication::by_id(id).as_bytes()));
+        assert_eq!(values, [None, Some(vec![1]), Some(vec![2]), Some(vec![3])]);
+        assert_eq!(base.calls.load(Ordering::Relaxed), 0);
     }
 
     fn any_key() -> impl Strategy<Value = Vec<u8>> {

@@ -120,14 +120,9 @@ impl Writes {
         self.evict_all
     }
 
-    /// The kinds of shared rows that change, once for each such row.
-    pub fn shared_rows(&self) -> impl Iterator<Item = SharedRows> {
-        self.list.iter().filter_map(|write| SharedRows::of(write.key()))
-    }
-
     /// True if these writes raise the auth revision.
     pub fn change_authorization(&self) -> bool {
-        self.shared_rows().any(|rows| rows == SharedRows::Authorization)
+        self.list.iter().any(|write| is_under_auth_revision(write.key()))
     }
 
     /// True when nothing changes.
@@ -167,7 +162,7 @@ impl Writes {
     }
 }
 
-/// Rows that many calls read and few commands change. Until one of a kind changes, the views of a node share those that they read.
+/// Rows that many calls read. The views of a node share them, and each kind has its own revision.
 #[derive(Debug, Clone, Copy, PartialEq, Eq, PartialOrd, Ord)]
 pub enum SharedRows {
     /// The rows that decide authorizations, and settings. Their changes raise the auth revision.
@@ -180,11 +175,14 @@ pub enum SharedRows {
     Secrets,
     /// The records of nodes, by which each message of a peer is authenticated.
     Nodes,
+    /// The time of the last entry, and the counts of sealed records. They change too often for the auth revision.
+    Counters,
 }
 
 impl SharedRows {
     /// Every kind, in the order of their numbers.
-    pub const ALL: [Self; 5] = [Self::Authorization, Self::Keys, Self::Parameters, Self::Secrets, Self::Nodes];
+    pub const ALL: [Self; 6] =
+        [Self::Authorization, Self::Keys, Self::Parameters, Self::Secrets, Self::Nodes, Self::Counters];
 
     /// The kind of the row with this key; `None` if views do not share it.
     pub fn of(key: &[u8]) -> Option<Self> {
@@ -207,8 +205,7 @@ impl SharedRows {
             (Table::Nodes, SharedRows::Nodes),
         ];
         let (_, rows) = TABLES.into_iter().find(|(table, _)| key.first() == Some(&(*table as u8)))?;
-        // Every entry writes the time, and every new key of KMS the counts of sealed records.
-        (!cluster::is_applied_at(key) && !sealed::is_counts(key)).then_some(rows)
+        Some(if cluster::is_applied_at(key) || sealed::is_counts(key) { Self::Counters } else { rows })
     }
 }
 

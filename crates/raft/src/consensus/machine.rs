@@ -14,8 +14,8 @@ use crate::{Eviction, Fatal, Member, Parts};
 use futures::{Stream, TryStreamExt as _};
 use openraft::OptionalSend;
 use openraft::storage::{ApplyResponder, EntryResponder, RaftStateMachine};
-use state_machine::{AppliedEntry, Envelope, Machine, Overlay, SharedRows, View, Write};
-use std::collections::BTreeSet;
+use state_machine::{AppliedEntry, Envelope, Machine, Overlay, View, Write};
+use std::fmt::Display;
 use std::io;
 use std::panic::{AssertUnwindSafe, catch_unwind};
 use std::sync::Arc;
@@ -52,8 +52,6 @@ struct Batch {
     spans: Vec<Span>,
     evictions: Vec<Vec<u8>>,
     evict_all: bool,
-    /// The kinds of shared rows that change.
-    changed: BTreeSet<SharedRows>,
 }
 
 impl StateMachine {
@@ -93,25 +91,25 @@ impl StateMachine {
         faults::point("raft.apply.begun");
         {
             let (tables, revisions) = self.revisions.of(|| self.engine.view());
-            // Commands read a parameter or a secret to change it, so a shared copy would be dropped unused.
-            let revisions = revisions.without(SharedRows::Parameters).without(SharedRows::Secrets);
             let base = EngineView::new(tables, &self.fatal).at(revisions);
             let mut overlay = Overlay::for_batch(&base, count);
-            for (entry, responder) in entries {
-                let answer = match &entry.payload {
-                    Payload::Normal(proposed) => {
+            let envelopes: Vec<_> =
+                entries.iter().map(|(entry, _)| self.decode(entry.log_id, &entry.payload)).collect();
+            overlay.prefetch_outcomes(envelopes.iter().flatten().map(|(envelope, _)| envelope.proposal.id));
+            for ((entry, responder), envelope) in entries.into_iter().zip(envelopes) {
+                let answer = match envelope {
+                    Some((envelope, bytes)) => {
                         let spans = &mut batch.spans;
                         let AppliedEntry { writes, outcome } =
-                            self.apply_command(entry.log_id, &proposed.0, &overlay, spans);
+                            self.apply_command(entry.log_id, &envelope, &overlay, spans);
                         self.state.advance(&entry, &writes.chain_input(&overlay));
-                        self.snapshot_pace.count(proposed.0.len());
+                        self.snapshot_pace.count(bytes);
                         batch.evictions.extend_from_slice(writes.evictions());
                         batch.evict_all |= writes.evicts_all();
-                        batch.changed.extend(writes.shared_rows());
                         overlay.push(writes);
                         if responder.is_some() { Answer(outcome.encode()) } else { Answer::default() }
                     }
-                    Payload::Blank | Payload::Membership(_) => {
+                    None => {
                         self.state.advance(&entry, &[]);
                         Answer::default()
                     }
@@ -122,9 +120,8 @@ impl StateMachine {
         }
         faults::point("raft.apply.decided");
         self.exposed.applying(self.state.applied);
-        let change = self.revisions.begin_change(batch.changed);
-        let committed = self.engine.commit(batch.changes, self.state.encode());
-        drop(change);
+        let committed =
+            self.revisions.commit(batch.changes, |changes| self.engine.commit(changes, self.state.encode()));
         committed.map_err(|error| self.fatal.disk(&error))?;
         batch.spans.clear();
         faults::point("raft.apply.committed");
@@ -144,26 +141,35 @@ impl StateMachine {
         Ok(())
     }
 
-    /// Applies one committed command. If this fails, the node must stop: the other members apply the command, so it would
-    /// diverge.
-    fn apply_command(&self, id: LogId, bytes: &[u8], view: &dyn View, spans: &mut Vec<Span>) -> AppliedEntry {
+    /// Returns the command of an entry, if it has one, and its size in bytes.
+    fn decode(&self, id: LogId, payload: &Payload) -> Option<(Envelope, usize)> {
+        let Payload::Normal(proposed) = payload else { return None };
+        Some((Envelope::decode(&proposed.0).unwrap_or_else(|malformed| self.stop_at(id, malformed)), proposed.0.len()))
+    }
+
+    /// The other members apply the entry, so this node would diverge if it went on.
+    fn stop_at(&self, id: LogId, cause: impl Display) -> ! {
+        self.fatal.end(format!("cannot apply entry {id}: {cause}"))
+    }
+
+    /// Applies one committed command.
+    fn apply_command(&self, id: LogId, envelope: &Envelope, view: &dyn View, spans: &mut Vec<Span>) -> AppliedEntry {
         let applied = catch_unwind(AssertUnwindSafe(|| {
-            let envelope = Envelope::decode(bytes)?;
             if !envelope.traceparent.is_empty() {
                 spans.push(telemetry::below(&envelope.traceparent, || telemetry::span!("apply")));
             }
-            self.machine.apply(&envelope, view)
+            self.machine.apply(envelope, view)
         }));
         match applied {
             Ok(Ok(applied)) => applied,
-            Ok(Err(malformed)) => self.fatal.end(format!("cannot apply entry {id}: {malformed}")),
-            Err(_) => self.fatal.end(format!("cannot apply entry {id}: its command panicked")),
+            Ok(Err(malformed)) => self.stop_at(id, malformed),
+            Err(_) => self.stop_at(id, "its command panicked"),
         }
     }
 
     /// Replaces the tables by the received snapshot.
     async fn install(&mut self, meta: &SnapshotMeta, from: SnapshotData) -> io::Result<()> {
-        let change = self.revisions.begin_change(SharedRows::ALL.into());
+        let change = self.revisions.begin_install();
         let installed = run_blocking(&self.engine, move |engine| {
             let _change = change;
             if let SnapshotData::Current { id, .. } = from {
