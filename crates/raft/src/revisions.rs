@@ -250,6 +250,20 @@ mod tests {
         assert_eq!(sizes(2), [1, large.len(), large.len(), 2]);
     }
 
+    #[test]
+    fn a_read_that_a_commit_overtakes_leaves_no_stale_row() {
+        for other_bytes in [0, SHARED_BYTES_MAX] {
+            let revisions = Revisions::default();
+            let view = || revisions.of(|| ()).1;
+            view().row(&key(1), || Some(vec![0; other_bytes]));
+            view().row(&key(0), || {
+                revisions.commit(vec![store::Change::Delete(key(0))], |_| Ok::<_, ()>(())).unwrap();
+                Some(vec![1])
+            });
+            assert_eq!(view().row(&key(0), || None), None, "beside {other_bytes} bytes");
+        }
+    }
+
     proptest! {
         /// Views of any age read during and after commits, failed commits and installations.
         #[test]
