@@ -18,11 +18,12 @@ use anyhow::{Context as _, Result, anyhow, ensure};
 use base64::prelude::{BASE64_STANDARD, Engine as _};
 use serde::{Deserialize, Serialize};
 use serde_json::{Value, json};
-use std::path::Path;
+use std::path::{Path, PathBuf};
 use std::process::Command;
 use std::time::{SystemTime, UNIX_EPOCH};
+use tests::chaos::net;
 use tests::chaos::shim::Faults;
-use tests::{Cluster, JsonClient, Options, Pytest, checkout, program, pytest, recordings, unpack};
+use tests::{Cluster, JsonClient, Options, Pytest, checkout, program, pytest, recordings, tool, unpack};
 
 /// Scripts for the log: commands of every service, and no large values.
 const SCRIPTS: [&str; 19] = [
@@ -48,6 +49,10 @@ const SCRIPTS: [&str; 19] = [
 ];
 /// Another account, which the scripts need.
 const OTHER_ACCOUNT: &str = "222233334499";
+/// The Region of the cluster with which the recorded one exchanges replicas. It is not in the archive.
+const OTHER_REGION: &str = "eu-west-1";
+/// The address of the OpenID provider, in the recorder's network namespace. A production cluster calls none on loopback.
+const PROVIDER_ADDRESS: &str = "10.0.0.1";
 /// A secret that was deleted after the last backup.
 const DELETED: &str = "recorded/deleted";
 /// The files of the archive that belong to the cluster's folder.
@@ -64,6 +69,8 @@ struct Recording {
     secret_access_key: String,
     /// Calls that every later version answers alike.
     reads: Vec<Read>,
+    /// What `release_record.py` has left for `release_replay.py`. Release 0.1.0 has none of those features.
+    resources: Option<Value>,
 }
 
 #[derive(Serialize, Deserialize)]
@@ -129,12 +136,14 @@ async fn continues(archive: &Path) -> Result<()> {
     unpack(archive, &folder, &FILES)?;
     let recording: Recording = serde_json::from_slice(&std::fs::read(folder.join("recording.json"))?)?;
     let path = |name: &str| folder.join(name).display().to_string();
+    ensure!(recording.resources.is_some() || archive.ends_with("0.1.0.tar.gz"), "the recording has no resources");
 
     run_then(&mut cluster, &recording)?;
     cluster.wait_ready(0)?;
     let restored = cluster.operator(0, &["restore", "--secret", DELETED])?;
     let outcome = restored["resources"][0]["outcome"].as_str().unwrap_or_default();
     ensure!(outcome.starts_with("restored"), "{restored}");
+    replay_resources(&mut cluster, &recording)?;
     run_now(&mut cluster, &recording).await?;
     for records in ["zone-a", "audit-records"] {
         audit(&["verify", &path(records)])?;
@@ -150,6 +159,7 @@ async fn continues(archive: &Path) -> Result<()> {
         run_then(&mut empty, &recording)?;
         empty.operator(0, restore)?;
         empty.wait_ready(0)?;
+        replay_resources(&mut empty, &recording).with_context(|| restore.join(" "))?;
         run_now(&mut empty, &recording).await.with_context(|| restore.join(" "))?;
     }
     Ok(())
@@ -163,6 +173,18 @@ fn run_then(cluster: &mut Cluster, recording: &Recording) -> Result<()> {
     cluster.run(0)
 }
 
+/// Uses the recorded resources at a node of [`run_then`]. The script gets the node's clock, because tokens and certificates expire.
+fn replay_resources(cluster: &mut Cluster, recording: &Recording) -> Result<()> {
+    let Some(resources) = &recording.resources else { return Ok(()) };
+    cluster.use_credentials(&recording.access_key_id, &recording.secret_access_key);
+
+    let mut variables = cluster.environment(0).clone();
+    variables.push(("LOCKSTEP_RESOURCES".to_owned(), resources.to_string()));
+    let environment: Vec<_> = variables.iter().map(|(name, value)| (name.as_str(), value.as_str())).collect();
+    let endpoint = &cluster.zones()[0].endpoint;
+    pytest(cluster, &Pytest { script: "release_replay.py", endpoint, arguments: &[], environment: &environment })
+}
+
 /// Restarts the node with today's clock, and repeats the recorded calls.
 async fn run_now(cluster: &mut Cluster, recording: &Recording) -> Result<()> {
     ensure!(cluster.terminate(0)?, "the node did not end well");
@@ -173,16 +195,27 @@ async fn run_now(cluster: &mut Cluster, recording: &Recording) -> Result<()> {
 }
 
 /// Not a test: `cargo xtask record` runs it.
+///
+/// To record another commit, name its program in `LOCKSTEP_TEST_PROGRAM` and its checkout in `LOCKSTEP_TEST_SOURCES`.
 #[tokio::test(flavor = "multi_thread")]
 #[ignore = "records a release"]
 async fn record() -> Result<()> {
     let archive = std::env::var_os("LOCKSTEP_TEST_RECORDING").context("run `cargo xtask record`")?;
+    let sources = std::env::var_os("LOCKSTEP_TEST_SOURCES").map_or_else(checkout, PathBuf::from);
+    if !net::is_inside() {
+        return net::inside("recorded::record");
+    }
+    net::raise_loopback()?;
+    let added = Command::new(tool("ip")?).args(["address", "add", PROVIDER_ADDRESS, "dev", "lo"]).status()?;
+    ensure!(added.success(), "failed to add the provider's address");
+
     let mut cluster = Cluster::start_with(Options { nodes: 1, backups: true, ..Options::default() })?;
     let folder = cluster.folder().to_owned();
     let path = |name: &str| folder.join(name).display().to_string();
     let (access_key_id, secret_access_key) = cluster.credentials();
     let (access_key_id, secret_access_key) = (access_key_id.to_owned(), secret_access_key.to_owned());
     let client = JsonClient::new(&cluster.zones()[0].endpoint, cluster.region(), cluster.credentials());
+    let resources = Some(record_resources(&mut cluster)?);
     let reads = create(&client).await?;
     cluster.operator(0, &["backup", "now"])?;
     let delete = json!({"SecretId": DELETED, "ForceDeleteWithoutRecovery": true});
@@ -197,7 +230,7 @@ async fn record() -> Result<()> {
     cluster.wait_ready(0)?;
     run_scripts(&cluster)?;
     ensure!(cluster.terminate(0)?, "the node did not end well");
-    let recording = Recording { stopped_at: now_millis()?, access_key_id, secret_access_key, reads };
+    let recording = Recording { stopped_at: now_millis()?, access_key_id, secret_access_key, reads, resources };
     std::fs::write(folder.join("recording.json"), serde_json::to_vec_pretty(&recording)?)?;
 
     let mut tar = Command::new("tar");
@@ -205,9 +238,34 @@ async fn record() -> Result<()> {
     // The disk reserve is 64 MiB of zeroes. RocksDB never reads its own logs and options.
     tar.args(["--exclude=reserve", "--exclude=admin.sock", "--exclude=LOG*", "--exclude=OPTIONS-*"]);
     tar.arg("--directory").arg(&folder).args(FILES);
-    tar.arg("--directory").arg(checkout()).args(["proto", "deploy/lockstep.toml"]);
+    tar.arg("--directory").arg(sources).args(["proto", "deploy/lockstep.toml"]);
     ensure!(tar.status()?.success(), "tar failed");
+    net::done();
     Ok(())
+}
+
+/// Runs `release_record.py` with a second account and a second Region. Returns [`Recording::resources`].
+fn record_resources(cluster: &mut Cluster) -> Result<Value> {
+    let mut peer = Cluster::start_with(Options { nodes: 1, region: OTHER_REGION, ..Options::default() })?;
+    cluster.add_peer_cluster(&peer)?;
+    peer.add_peer_cluster(cluster)?;
+    for configured in [&mut *cluster, &mut peer] {
+        ensure!(configured.terminate(0)?, "the node did not exit cleanly");
+        configured.run(0)?;
+        configured.wait_ready(0)?;
+    }
+
+    let output = cluster.folder().join("resources.json");
+    let settings = json!({
+        "output": output,
+        "provider_address": PROVIDER_ADDRESS,
+        "other_account_key": cluster.credential_of(OTHER_ACCOUNT)?,
+        "peer": {"endpoint": peer.zones()[0].endpoint, "region": OTHER_REGION, "key": peer.credentials()},
+    });
+    let environment = [("LOCKSTEP_SETTINGS", &*settings.to_string())];
+    let endpoint = &cluster.zones()[0].endpoint;
+    pytest(cluster, &Pytest { script: "release_record.py", endpoint, arguments: &[], environment: &environment })?;
+    Ok(serde_json::from_slice(&std::fs::read(output)?)?)
 }
 
 fn run_scripts(cluster: &Cluster) -> Result<()> {

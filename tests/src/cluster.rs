@@ -234,6 +234,11 @@ impl Cluster {
         self.credentials.clone_from(&of.credentials);
     }
 
+    /// Uses a root credential that the nodes' data already has.
+    pub fn use_credentials(&mut self, access_key_id: &str, secret: &str) {
+        self.credentials = (access_key_id.to_owned(), secret.to_owned());
+    }
+
     /// Names another cluster in the configuration of every node, which reads it at its next start. The first address belongs to
     /// no node.
     pub fn add_peer_cluster(&self, other: &Self) -> Result<()> {
