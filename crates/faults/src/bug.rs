@@ -84,6 +84,8 @@ bugs! {
     ReplicaConfirmsRead = "replica-confirms-read",
     /// Any response of a voter confirms the leader for a read, whomever it has voted for since.
     ConfirmAnyVote = "confirm-any-vote",
+    /// A late acknowledgement of entries counts as the response to a newer request, and confirms the leader for a read.
+    CreditLateAck = "credit-late-ack",
     /// The leader keeps its log until a slow read replica has it.
     PurgeWaitsForReplica = "purge-waits-for-replica",
     /// A standby site continues from the log of the node that was asked, not from the longest one.

@@ -1,7 +1,7 @@
 //! Connections to peers. They open on first use, stay open, and reopen after a pause when they break.
 
 use crate::clocks::Clocks;
-use crate::consensus::{DiskHistory, Exposed};
+use crate::consensus::{DiskHistory, Exposed, LateAcks};
 use crate::disk_space::DiskSpaces;
 use crate::exchange::Streams;
 use crate::learners::CutOff;
@@ -59,6 +59,7 @@ pub(crate) struct PeerConnections {
     /// What this node has let others see of its log.
     pub(crate) exposed: Arc<Exposed>,
     pub(crate) cut_off: CutOff,
+    pub(crate) late_acks: LateAcks,
     pub(crate) streams: Streams,
     channels: Mutex<BTreeMap<(u64, String, ConnectionKind), Channel>>,
     /// Members that have moved: the address in the membership, and the one at which they were found.
@@ -81,6 +82,7 @@ impl PeerConnections {
             disk_spaces: Arc::default(),
             exposed: Arc::default(),
             cut_off: CutOff::default(),
+            late_acks: LateAcks::default(),
             streams: Streams::default(),
             channels: Mutex::default(),
             moved: Mutex::default(),

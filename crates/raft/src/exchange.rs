@@ -8,7 +8,7 @@ use crate::connections::{ConnectionKind, PeerClient, PeerConnections};
 use crate::limits::SINGLE_CALLS_TIME;
 use crate::wire::exchange_request::Call;
 use crate::wire::exchange_response::Reply;
-use crate::wire::{ExchangeRequest, ExchangeResponse};
+use crate::wire::{ExchangeRequest, ExchangeResponse, GetVoteRequest, GetVoteResponse, LeaderId, Vote, VoteRequest};
 use futures::FutureExt as _;
 use std::collections::BTreeMap;
 use std::sync::{Mutex, MutexGuard, PoisonError};
@@ -102,6 +102,14 @@ async fn single(mut client: PeerClient, call: Call) -> Result<Reply, Status> {
         Call::Append(request) => Reply::Append(client.append(request).await?.into_inner()),
         Call::ReadIndex(request) => Reply::ReadIndex(client.read_index(request).await?.into_inner()),
         Call::Propose(request) => Reply::Propose(client.propose(request).await?.into_inner()),
-        Call::GetVote(_) => return Err(Status::unimplemented("the peer's version does not tell its vote")),
+        Call::GetVote(request) => Reply::GetVote(get_vote_by_pre_vote(client, request).await?),
     })
+}
+
+/// Version 0.1.0 has no GetVote. But its response to a pre-vote has its current vote, and a pre-vote changes nothing.
+async fn get_vote_by_pre_vote(mut client: PeerClient, request: GetVoteRequest) -> Result<GetVoteResponse, Status> {
+    let lowest_vote = Vote { leader: Some(LeaderId::default()), committed: false };
+    let pre_vote = VoteRequest { header: request.header, vote: Some(lowest_vote), last_log: None, transfer: false };
+    let response = client.pre_vote(pre_vote).await?.into_inner();
+    Ok(GetVoteResponse { voted_for: response.vote.and_then(|vote| vote.leader) })
 }

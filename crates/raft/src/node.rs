@@ -222,6 +222,12 @@ impl Node {
         self.consensus.status()
     }
 
+    /// Returns true if `nodes` include a majority of the voters. During a membership change, of both the old and the new ones.
+    pub fn is_quorum(&self, nodes: &[NodeId]) -> bool {
+        let ids: Vec<u64> = nodes.iter().map(|node| node.0).collect();
+        self.consensus.observed().borrow().is_quorum(&ids)
+    }
+
     /// Which voters are alive. `None` on a follower: it hears the leader only.
     pub fn voters(&self) -> Option<Voters> {
         self.consensus.voters()
@@ -317,6 +323,27 @@ impl Node {
         LINK_CHECK_INTERVAL
     }
 
+    /// Returns the live voter that has most of this leader's log.
+    pub(crate) fn best_successor(&self, status: &Status) -> Option<NodeId> {
+        let votes = |node: NodeId| status.voters.iter().any(|voter| voter.id() == node);
+        let heard = status.peers.iter().filter(|peer| votes(peer.node) && self.connections.clocks.hears(peer.node.0));
+        heard.max_by_key(|peer| peer.matched).map(|peer| peer.node)
+    }
+
+    /// A leader without a vote hands over. A node can win an election until it learns that its demotion is committed, and openraft
+    /// lets it lead from then on.
+    async fn hand_over_if_demoted(&self) {
+        let status = self.status();
+        if !status.learners.iter().any(|learner| learner.id() == self.id()) {
+            return;
+        }
+        let Some(to) = self.best_successor(&status) else { return };
+        tracing::info!(%to, "transferring leadership: this node is not a voter");
+        if let Err(error) = self.consensus.transfer_leader(to).await {
+            tracing::warn!(%error, %to, "failed to transfer leadership");
+        }
+    }
+
     /// A leader with a full disk hands over to a voter with space.
     async fn hand_over_if_disk_is_full(&self) {
         let observed = self.consensus.observed().borrow().clone();
@@ -376,6 +403,7 @@ async fn maintain(node: Weak<Node>, stop: CancellationToken) {
             running.hand_over_if_clock_is_off().await;
             running.hand_over_if_disk_is_full().await;
             running.hand_over_if_disk_is_slow().await;
+            running.hand_over_if_demoted().await;
             running.cut_off_slow_learners();
             HANDOVER_CHECK_INTERVAL
         } else {

@@ -6,7 +6,6 @@
 
 use crate::Node;
 use crate::limits::{SLOW_DISK_LOOKS, SLOW_DISK_PAUSE};
-use state_machine::NodeId;
 use std::collections::VecDeque;
 use std::sync::{Mutex, MutexGuard, PoisonError};
 use std::time::{Duration, Instant};
@@ -69,14 +68,12 @@ impl Node {
         if !syncs.is_slow(self.config.timing.election_max, status.committed, now) {
             return;
         }
-        let votes = |node: NodeId| status.voters.iter().any(|voter| voter.node_id == node.0);
-        let heard = status.peers.iter().filter(|peer| votes(peer.node) && self.connections.clocks.hears(peer.node.0));
-        let Some(best) = heard.max_by_key(|peer| peer.matched) else { return };
-        tracing::error!(to = %best.node, "transferring leadership: this node's disk is slow");
+        let Some(best) = self.best_successor(&status) else { return };
+        tracing::error!(to = %best, "transferring leadership: this node's disk is slow");
         metrics::counter!("lockstep_raft_slow_disk_handovers_total").increment(1);
         syncs.hand_over(now);
-        if let Err(error) = self.consensus.transfer_leader(best.node).await {
-            tracing::warn!(%error, to = %best.node, "failed to transfer leadership");
+        if let Err(error) = self.consensus.transfer_leader(best).await {
+            tracing::warn!(%error, to = %best, "failed to transfer leadership");
         }
     }
 }

@@ -3,7 +3,7 @@
 use super::disk_history::Disks;
 use super::types::{Entry, LeaderId, LogId, Membership, Payload, Proposed, Types, Vote};
 use crate::{Member, wire};
-use openraft::raft::{AppendEntriesRequest, StreamAppendError, StreamAppendResult, VoteRequest, VoteResponse};
+use openraft::raft::{AppendEntriesRequest, AppendError, AppendResult, VoteRequest, VoteResponse};
 use prost::Message as _;
 use std::collections::{BTreeMap, BTreeSet};
 
@@ -128,22 +128,22 @@ pub(super) fn read_append_request(request: wire::AppendRequest) -> Decoded<Appen
     })
 }
 
-pub(super) fn append_response(clock: u64, result: &StreamAppendResult<Types>) -> wire::AppendResponse {
+pub(super) fn append_response(clock: u64, result: &AppendResult<Types>) -> wire::AppendResponse {
     use wire::append_response::Result as R;
     let result = match result {
         Ok(matched) => R::Matched(wire::Position { log_id: matched.as_ref().map(log_id) }),
-        Err(StreamAppendError::Conflict(prev)) => R::Conflict(log_id(prev)),
-        Err(StreamAppendError::HigherVote(higher)) => R::HigherVote(vote(higher)),
+        Err(AppendError::Conflict { log_id: prev, hint: _ }) => R::Conflict(log_id(prev)),
+        Err(AppendError::HigherVote(higher)) => R::HigherVote(vote(higher)),
     };
     wire::AppendResponse { clock, result: Some(result), disk_full: false }
 }
 
-pub(super) fn read_append_response(response: wire::AppendResponse) -> Decoded<StreamAppendResult<Types>> {
+pub(super) fn read_append_response(response: wire::AppendResponse) -> Decoded<AppendResult<Types>> {
     use wire::append_response::Result as R;
     Ok(match response.result.ok_or(Undecodable("append response"))? {
         R::Matched(position) => Ok(read_log_id_option(position.log_id)?),
-        R::Conflict(prev) => Err(StreamAppendError::Conflict(read_log_id(prev)?)),
-        R::HigherVote(higher) => Err(StreamAppendError::HigherVote(read_vote(Some(higher))?)),
+        R::Conflict(prev) => Err(AppendError::Conflict { log_id: read_log_id(prev)?, hint: None }),
+        R::HigherVote(higher) => Err(AppendError::HigherVote(read_vote(Some(higher))?)),
     })
 }
 
@@ -152,14 +152,21 @@ pub(super) fn vote_request(header: wire::Header, request: &VoteRequest<Types>) -
         header: Some(header),
         vote: Some(vote(&request.vote)),
         last_log: request.last_log_id.as_ref().map(log_id),
-        transfer: request.leadership_transfer,
+        transfer: request.leadership_transfer_from.is_some(),
     }
 }
 
-pub(super) fn read_vote_request(request: wire::VoteRequest) -> Decoded<VoteRequest<Types>> {
-    let mut read = VoteRequest::new(read_vote(request.vote)?, read_log_id_option(request.last_log)?);
-    read.leadership_transfer = request.transfer;
-    Ok(read)
+/// Decodes a vote request at a node whose last saved vote is `own_vote`.
+pub(super) fn read_vote_request(request: wire::VoteRequest, own_vote: Option<Vote>) -> Decoded<VoteRequest<Types>> {
+    let vote = read_vote(request.vote)?;
+    let last_log_id = read_log_id_option(request.last_log)?;
+
+    // A transfer overrides only the lease of the leader that asked for it. The message does not name that leader, but its
+    // target campaigns in the next term. So a delayed request does not disturb the leader of a later term.
+    let transfer_term = vote.leader_id.term.checked_sub(1).filter(|_| request.transfer);
+    let leadership_transfer_from = own_vote.filter(|own| Some(own.leader_id.term) == transfer_term);
+
+    Ok(VoteRequest { vote, last_log_id, leadership_transfer_from })
 }
 
 pub(super) fn vote_response(clock: u64, response: &VoteResponse<Types>) -> wire::VoteResponse {
@@ -227,6 +234,24 @@ mod tests {
         let position = LogId { leader_id, index: 300 };
         assert_eq!(hex(&log_id(&position).encode_to_vec()), "0a040803100210ac02");
         assert_eq!(read_log_id(log_id(&position)), Ok(position));
+    }
+
+    #[test]
+    fn a_transfer_overrides_only_the_lease_of_the_previous_term() {
+        let leader_of = |term| Some(Vote::new_committed(term, 1));
+        // The leader that asked for the election of term 4, the receiver's leader, and the lease that is overridden.
+        let rows = [
+            (leader_of(3), leader_of(3), leader_of(3)),
+            (leader_of(3), leader_of(4), None),
+            (leader_of(3), leader_of(2), None),
+            (leader_of(3), None, None),
+            (None, leader_of(3), None),
+        ];
+        for (leadership_transfer_from, own_vote, expected) in rows {
+            let sent = VoteRequest { vote: Vote::new(4, 2), last_log_id: None, leadership_transfer_from };
+            let received = read_vote_request(vote_request(wire::Header::default(), &sent), own_vote).unwrap();
+            assert_eq!(received.leadership_transfer_from, expected, "{sent} at {own_vote:?}");
+        }
     }
 
     #[test]

@@ -1,12 +1,13 @@
 //! The running consensus: writes, and its state as other modules observe it.
 
 use super::applied_state::Progress;
+use super::confirmation::{self, Confirmation};
+use super::election_timer;
 use super::group_commit::GroupCommit;
 use super::log::Log;
 use super::machine::StateMachine;
 use super::network::Network;
 use super::rollback_check;
-use super::ticks;
 use super::types::{LogId, Raft, Types};
 use crate::connections::PeerConnections;
 use crate::hedge::Hedge;
@@ -42,7 +43,9 @@ pub(crate) struct Consensus {
     pub(super) receiving: Arc<Mutex<()>>,
     pub(super) observed: watch::Receiver<Observed>,
     progress: watch::Receiver<Progress>,
-    /// Selects the voters that are asked first in a read round.
+    /// Confirms the read rounds of a leader.
+    pub(super) confirmation: Confirmation,
+    /// Selects the follower that a learner asks for the read index.
     pub(crate) hedge: Hedge,
     /// Cancelled before a regular shutdown.
     pub(super) stopping: CancellationToken,
@@ -69,6 +72,11 @@ impl Observed {
     /// Returns true during a membership change.
     pub(crate) fn is_joint(&self) -> bool {
         self.quorums.len() > 1
+    }
+
+    /// Returns true if `nodes` include a majority of each set of voters.
+    pub(crate) fn is_quorum(&self, nodes: &[u64]) -> bool {
+        confirmation::is_quorum(&self.quorums, nodes)
     }
 }
 
@@ -107,7 +115,7 @@ impl Consensus {
         let raft = Raft::new(id, settings, network, log, machine).await.map_err(|e| failed(&e))?;
         let stopping = CancellationToken::new();
         let observed = observe(&raft, parts.fatal.clone(), stopping.clone());
-        tokio::spawn(ticks::control(raft.clone(), Arc::clone(&connections), config.timing, observed.clone()));
+        tokio::spawn(election_timer::run(raft.clone(), Arc::clone(&connections), config.timing, observed.clone()));
         tokio::spawn(ask_the_silent(
             Arc::clone(&connections),
             silent,
@@ -128,6 +136,7 @@ impl Consensus {
             log: own_log,
             fatal: parts.fatal.clone(),
             receiving: Arc::default(),
+            confirmation: Confirmation::default(),
             hedge: Hedge::default(),
             progress,
         })
@@ -170,7 +179,7 @@ impl Consensus {
     /// Stops the consensus. Afterwards nothing is appended or applied.
     pub(crate) async fn shutdown(&self) {
         self.stopping.cancel();
-        if let Err(error) = self.raft.shutdown().await {
+        if let Err(error) = self.raft.try_shutdown().await {
             tracing::warn!(%error, "failed to stop Raft cleanly");
         }
     }
@@ -214,10 +223,10 @@ fn settings(config: &Config) -> openraft::Config {
         max_in_snapshot_log_to_keep: config.log_tail_kept,
         replication_lag_threshold: config.snapshot_every + config.log_tail_kept,
         enable_pre_vote: Some(true),
-        // A restarted leader needs a new election: its lease is lost.
+        // A restarted leader would campaign without a pre-vote, and its higher term would depose its successor.
         enable_leader_restore: Some(false),
         allow_log_reversion: Some(false),
-        backoff: "20ms 40ms 80ms ...500ms".to_owned(),
+        backoff: Some("20ms 40ms 80ms ...500ms".to_owned()),
         ..openraft::Config::default()
     }
 }
@@ -226,6 +235,7 @@ fn settings(config: &Config) -> openraft::Config {
 /// still look alive.
 fn observe(raft: &Raft, fatal: Fatal, stopping: CancellationToken) -> watch::Receiver<Observed> {
     let mut server = raft.server_metrics();
+    let raft = raft.clone();
     let (sender, receiver) = watch::channel(observed(&server.borrow_watched(), None));
     tokio::spawn(async move {
         loop {
@@ -233,6 +243,8 @@ fn observe(raft: &Raft, fatal: Fatal, stopping: CancellationToken) -> watch::Rec
             metrics::gauge!("lockstep_raft_term").set(now.term as f64);
             metrics::gauge!("lockstep_raft_is_leader").set(f64::from(u8::from(now.role == Role::Leader)));
             metrics::gauge!("lockstep_raft_members").set(now.members.len() as f64);
+            // A node without peers would wake up for heartbeats that nobody gets.
+            raft.runtime_config().tick(now.members.len() > 1);
             sender.send_if_modified(|former| {
                 let changed = *former != now;
                 *former = now;

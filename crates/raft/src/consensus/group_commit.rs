@@ -8,6 +8,7 @@ use crate::limits::{GROUP_ENTRIES_BUSY, GROUP_ENTRIES_MAX, GROUP_POLL_INTERVAL, 
 use bytes::Bytes;
 use futures::StreamExt as _;
 use openraft::errors::ClientWriteError;
+use openraft::raft::WriteOption;
 use tokio::sync::{mpsc, oneshot};
 use tokio::time::{Instant, sleep, timeout};
 
@@ -34,7 +35,7 @@ impl GroupCommit {
                 }
                 let (entries, callers): (Vec<_>, Vec<oneshot::Sender<Outcome>>) = group.into_iter().unzip();
                 // Callers whose sender is dropped do not know their outcome.
-                let Ok(results) = raft.client_write_many(entries).await else { continue };
+                let Ok(results) = raft.client_write_many(entries, WriteOption::default()).await else { continue };
                 let answering =
                     tokio::spawn(results.zip(futures::stream::iter(callers)).for_each(|(result, caller)| {
                         let _ = caller.send(match result {

@@ -10,7 +10,7 @@ use super::applied_state::AppliedState;
 use super::codec;
 use super::disk_history::{DiskHistory, Seen};
 use super::recent::Recent;
-use super::types::{Entry, LeaderId, LogId, Payload, Types, Vote};
+use super::types::{Entry, LogId, Payload, Types, Vote};
 use crate::blocking::run_blocking;
 use crate::slow_disk::Syncs;
 use crate::{Fatal, wire};
@@ -51,13 +51,17 @@ impl Log {
         Self { engine, fatal, recent: Arc::default(), syncs: Arc::default(), disk_history, vote: Arc::default() }
     }
 
-    /// The leader that the last saved vote is for.
-    pub(super) fn voted_for(&self) -> Option<LeaderId> {
-        self.vote.lock().unwrap_or_else(PoisonError::into_inner).map(|vote| vote.leader_id)
+    /// The last vote that was saved or is being saved.
+    pub(super) fn vote(&self) -> Option<Vote> {
+        *self.vote.lock().unwrap_or_else(PoisonError::into_inner)
     }
 
-    fn set_vote(&self, vote: Option<Vote>) {
-        *self.vote.lock().unwrap_or_else(PoisonError::into_inner) = vote;
+    /// Never lowers the vote: a reader of the log may find the previous one on disk while the next one is being saved.
+    fn raise_vote(&self, vote: Vote) {
+        let mut current = self.vote.lock().unwrap_or_else(PoisonError::into_inner);
+        if current.is_none_or(|current| current < vote) {
+            *current = Some(vote);
+        }
     }
 
     fn recent(&self) -> std::sync::MutexGuard<'_, Recent> {
@@ -147,7 +151,7 @@ impl RaftLogReader<Types> for Log {
     async fn read_vote(&mut self) -> io::Result<Option<Vote>> {
         let Some(vote) = self.record::<wire::Vote>(record::VOTE)? else { return Ok(None) };
         let vote = codec::read_vote(Some(vote)).map_err(|error| self.fatal.error(error))?;
-        self.set_vote(Some(vote));
+        self.raise_vote(vote);
         Ok(Some(vote))
     }
 }
@@ -167,7 +171,7 @@ impl RaftLogStorage<Types> for Log {
 
     async fn save_vote(&mut self, vote: &Vote) -> io::Result<()> {
         let bytes = codec::vote(vote).encode_to_vec();
-        self.set_vote(Some(*vote));
+        self.raise_vote(*vote);
         faults::point("raft.vote.saving");
         let sync = !faults::planted(faults::Bug::SkipVoteFsync);
         self.blocking(move |engine| engine.put_record(record::VOTE, &bytes, sync)).await?;

@@ -184,9 +184,10 @@ impl StateMachine {
             return Err(self.fatal.error("the snapshot that was installed is not the one that was announced"));
         }
         self.state = state;
+        // Before a read barrier can pass, as in `apply_batch`.
+        (self.evict)(Eviction::All);
         self.progress.send_replace(self.state.progress());
         faults::point("raft.install.shown");
-        (self.evict)(Eviction::All);
         metrics::counter!("lockstep_raft_snapshots_installed_total").increment(1);
         tracing::info!(id = info.id, bytes = info.bytes, applied = ?self.state.applied, "installed a snapshot");
         Ok(())

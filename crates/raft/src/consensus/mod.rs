@@ -2,11 +2,14 @@
 
 mod applied_state;
 mod codec;
+mod confirmation;
 mod core;
 mod disk_history;
+mod election_timer;
 mod exposed;
 mod formats;
 mod group_commit;
+mod late_acks;
 mod log;
 mod machine;
 mod management;
@@ -20,7 +23,6 @@ mod runtime;
 mod saved_state;
 mod snapshot;
 mod snapshot_pace;
-mod ticks;
 mod types;
 
 pub(crate) use applied_state::Progress;
@@ -28,6 +30,7 @@ pub(crate) use core::{Consensus, Observed, WriteFailure};
 pub(crate) use disk_history::DiskHistory;
 pub(crate) use exposed::Exposed;
 pub use formats::{StoredFormat, stored_formats};
+pub(crate) use late_acks::LateAcks;
 pub(crate) use read_index::NotLeading;
 pub use recovery::{LogEnd, continue_alone, log_end};
 pub use saved_state::SavedState;

@@ -14,8 +14,8 @@ use openraft::base::{BoxFuture, BoxStream};
 use openraft::errors::{NetworkError, RPCError, ReplicationClosed, StreamingError, Unreachable};
 use openraft::network::{RPCOption, RaftNetworkFactory, RaftNetworkV2, stream_append_sequential};
 use openraft::raft::{
-    AppendEntriesRequest, AppendEntriesResponse, SnapshotResponse, StreamAppendError, StreamAppendResult,
-    TransferLeaderError, TransferLeaderRequest, TransferLeaderResponse, VoteRequest, VoteResponse,
+    AppendEntriesRequest, AppendError, AppendResult, SnapshotResponse, TransferLeaderError, TransferLeaderRequest,
+    TransferLeaderResponse, VoteRequest, VoteResponse,
 };
 use std::future::Future;
 use std::sync::atomic::{AtomicU64, Ordering};
@@ -116,6 +116,7 @@ impl Peer {
         let requests = input.map(move |request| {
             counter.note(&request);
             connections.exposed.sending(&request);
+            connections.late_acks.sending(to, &request);
             codec::append_request(connections.header(to), &request, connections.disk_history.disks(to))
         });
         let mut client = self.client(ConnectionKind::Log);
@@ -154,11 +155,13 @@ impl Said {
     fn noted(
         &self,
         connections: &PeerConnections,
-        result: StreamAppendResult<Types>,
-    ) -> Result<StreamAppendResult<Types>, RPCError<Types>> {
+        result: AppendResult<Types>,
+    ) -> Result<AppendResult<Types>, RPCError<Types>> {
         match &result {
             Ok(matched) => connections.disk_history.follows(self.peer, *matched, self.committed, self.term),
-            Err(StreamAppendError::Conflict(at)) if connections.disk_history.contradicts(self.peer, at.index) => {
+            Err(AppendError::Conflict { log_id: at, .. })
+                if connections.disk_history.contradicts(self.peer, at.index) =>
+            {
                 metrics::counter!("lockstep_raft_peers_refused_total", "reason" => "lost_entries").increment(1);
                 tracing::error!(peer = self.peer, index = at.index, "a peer lost entries that it had on disk");
                 let text = "the peer lost entries that it had on disk";
@@ -181,7 +184,7 @@ struct Answers {
 
 impl Answers {
     /// The next answer, or an error if it is overdue.
-    async fn next(&mut self) -> Option<Result<StreamAppendResult<Types>, RPCError<Types>>> {
+    async fn next(&mut self) -> Option<Result<AppendResult<Types>, RPCError<Types>>> {
         loop {
             let owed_before = self.sent.count.load(Ordering::Relaxed) > self.received;
             match timeout(STREAM_STALL_MAX, self.answers.next()).await {
@@ -192,6 +195,9 @@ impl Answers {
                     }
                     let answer = answer?.map_err(broken_off);
                     let result = answer.and_then(|answer| codec::read_append_response(answer).map_err(garbled));
+                    if let Ok(Ok(matched)) = &result {
+                        self.connections.late_acks.acknowledged(self.peer, *matched);
+                    }
                     let (term, committed) = *self.sent.said.lock().unwrap_or_else(PoisonError::into_inner);
                     let said = Said { peer: self.peer, term, committed };
                     return Some(result.and_then(|result| said.noted(&self.connections, result)));
@@ -210,7 +216,7 @@ impl RaftNetworkV2<Types> for Peer {
         &mut self,
         request: AppendEntriesRequest<Types>,
         option: RPCOption,
-    ) -> Result<AppendEntriesResponse<Types>, RPCError<Types>> {
+    ) -> Result<AppendResult<Types>, RPCError<Types>> {
         let message = codec::append_request(
             self.header(),
             &request,
@@ -227,14 +233,14 @@ impl RaftNetworkV2<Types> for Peer {
         let result = codec::read_append_response(answer).map_err(garbled)?;
         let said =
             Said { peer: self.member.node_id, term: request.vote.leader_id.term, committed: request.leader_commit };
-        Ok(said.noted(&self.network.connections, result)?.into())
+        said.noted(&self.network.connections, result)
     }
 
     fn stream_append<'s, S>(
         &'s mut self,
         input: S,
         option: RPCOption,
-    ) -> BoxFuture<'s, Result<BoxStream<'s, Result<StreamAppendResult<Types>, RPCError<Types>>>, RPCError<Types>>>
+    ) -> BoxFuture<'s, Result<BoxStream<'s, Result<AppendResult<Types>, RPCError<Types>>>, RPCError<Types>>>
     where
         S: Stream<Item = AppendEntriesRequest<Types>> + OptionalSend + Unpin + 'static,
     {

@@ -12,7 +12,7 @@ use crate::limits::STREAM_STALL_MAX;
 use crate::{DiskSpace, wire};
 use futures::{Stream, StreamExt as _};
 use openraft::Snapshot;
-use openraft::raft::{AppendEntriesRequest, AppendEntriesResponse, TransferLeaderError, TransferLeaderRequest};
+use openraft::raft::{AppendEntriesRequest, TransferLeaderError, TransferLeaderRequest};
 use std::fmt::Display;
 use std::future::ready;
 use std::pin::pin;
@@ -46,12 +46,8 @@ impl Consensus {
 
     pub(crate) async fn append(&self, request: wire::AppendRequest) -> Result<wire::AppendResponse, Status> {
         let request = heard(&self.connections, &self.log, request)?;
-        let (prev, last) = ends(&request);
-        let response = self.raft.append_entries(request).await.map_err(stopped)?;
-        if matches!(response, AppendEntriesResponse::Conflict) && prev.is_none() {
-            return Err(Status::internal("nothing conflicts with the beginning of the log"));
-        }
-        let answer = codec::append_response(self.clock(), &response.into_stream_result(prev, last));
+        let result = self.raft.append_entries(request).await.map_err(stopped)?;
+        let answer = codec::append_response(self.clock(), &result);
         Ok(wire::AppendResponse { disk_full: self.connections.disk_spaces.own() != DiskSpace::Enough, ..answer })
     }
 
@@ -89,7 +85,7 @@ impl Consensus {
     }
 
     pub(crate) async fn vote(&self, request: wire::VoteRequest) -> Result<wire::VoteResponse, Status> {
-        let request = codec::read_vote_request(request)?;
+        let request = codec::read_vote_request(request, self.log.vote())?;
         self.connections.disk_history.votes(request.vote.leader_id.node_id, request.vote.leader_id.term);
         let response = self.raft.vote(request).await.map_err(stopped)?;
         faults::point("raft.vote.answering");
@@ -97,7 +93,8 @@ impl Consensus {
     }
 
     pub(crate) async fn pre_vote(&self, request: wire::VoteRequest) -> Result<wire::VoteResponse, Status> {
-        let response = self.raft.pre_vote(codec::read_vote_request(request)?).await.map_err(stopped)?;
+        let request = codec::read_vote_request(request, self.log.vote())?;
+        let response = self.raft.pre_vote(request).await.map_err(stopped)?;
         Ok(codec::vote_response(self.clock(), &response))
     }
 
@@ -231,12 +228,4 @@ fn can_wait(entry: &Entry, request: &AppendEntriesRequest<Types>, held: Option<L
         entry.log_id.leader_id.term < request.vote.leader_id.term && Some(entry.log_id) > request.leader_commit;
     let is_held = held.is_some_and(|held| entry.log_id.index <= held.index);
     matches!(entry.payload, Payload::Normal(_)) && !is_held && !inherited
-}
-
-type Ends = (Option<LogId>, Option<LogId>);
-
-/// The entry before a request, and its last entry.
-fn ends(request: &AppendEntriesRequest<Types>) -> Ends {
-    let prev = request.prev_log_id;
-    (prev, request.entries.last().map(|entry| entry.log_id).or(prev))
 }

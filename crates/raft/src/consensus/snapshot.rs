@@ -2,7 +2,7 @@
 
 use super::applied_state::AppliedState;
 use super::codec;
-use super::types::{LeaderId, Types, Vote};
+use super::types::{LeaderId, Membership, Types, Vote};
 use crate::blocking::run_blocking;
 use crate::connections::{ConnectionKind, PeerConnections};
 use crate::disk_space::DiskSpaces;
@@ -30,7 +30,7 @@ pub(crate) enum SnapshotData {
     Received,
 }
 
-pub(super) type Snapshot = openraft::Snapshot<LeaderId, u64, Member, SnapshotData>;
+pub(super) type Snapshot = openraft::Snapshot<LeaderId, Membership, SnapshotData>;
 
 /// Converts the engine's description of a snapshot to openraft's.
 pub(super) fn described(info: SnapshotInfo, fatal: &Fatal) -> io::Result<Snapshot> {

@@ -416,3 +416,16 @@ async fn the_lead_is_handed_to_a_node_whose_disk_takes_its_time() {
     }
     panic!("{taken:?} of {TIMES} were taken by who was asked");
 }
+
+#[tokio::test(flavor = "multi_thread")]
+async fn a_leader_without_a_vote_hands_over() {
+    let cluster = Cluster::start(3).await;
+    let demoted = cluster.leader().await;
+    let others = (1..=3).map(NodeId).filter(|id| *id != demoted.id());
+
+    // The hand-over may overtake the response.
+    let _ = demoted.set_voters(others.collect()).await;
+
+    until("it is a learner", || demoted.status().role == Role::Learner).await;
+    assert_ne!(cluster.leader().await.id(), demoted.id());
+}
