@@ -29,10 +29,18 @@ pub(crate) async fn run(member: Arc<Member>) {
 
 /// Asks every node. One that does not answer may come back with an older version.
 async fn is_known_to_all(member: &Member, level: u32) -> bool {
-    let nodes = records::nodes(&member.node.local());
-    let others = nodes.iter().filter(|node| node.belongs() && node.node_id != member.identity.node.0);
-    let known = try_join_all(others.map(|node| known_to(member, node))).await;
-    known.is_ok_and(|known| known.into_iter().all(|known| known >= level))
+    let others = |mut nodes: Vec<NodeRecord>| {
+        nodes.retain(|node| node.belongs() && node.node_id != member.identity.node.0);
+        nodes
+    };
+    let asked = others(records::nodes(&member.node.local()));
+    let known = try_join_all(asked.iter().map(|node| known_to(member, node))).await;
+    if !known.is_ok_and(|known| known.into_iter().all(|known| known >= level)) {
+        return false;
+    }
+
+    // A node may have joined while the responses were on their way, or under a successor of this leader.
+    member.node.read().await.is_ok_and(|view| others(records::nodes(&*view)) == asked)
 }
 
 async fn known_to(member: &Member, node: &NodeRecord) -> Result<u32, NodeError> {

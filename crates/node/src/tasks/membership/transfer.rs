@@ -18,6 +18,10 @@ impl Member {
             // A read waits for the end of an election.
             let _ = self.node.read().await;
         }
+        if to.is_some() && self.node.leader() == to {
+            // Only a quorum can tell that there is nothing to do: that leader may be deposed.
+            self.node.read().await.map_err(state_machine::ProposeError::from)?;
+        }
         let leader = self.node.leader().ok_or_else(|| NodeError::Refused("no leader is known".to_owned()))?;
         if Some(leader) == to {
             return Ok(leader);

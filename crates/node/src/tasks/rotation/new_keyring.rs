@@ -14,7 +14,7 @@ use crate::state::peers::{records, roles};
 use crypto::{Expected, KeyringStatus};
 use raft::PeerName;
 use state_machine::cluster::{self, AnnounceKeyring, AnnouncedKeyring, CommitKeyring};
-use state_machine::{Command, Replica as _, RequestId};
+use state_machine::{Command, NodeId, Replica as _, RequestId};
 use tokio::time::{Instant, sleep};
 
 impl Member {
@@ -67,13 +67,14 @@ impl Member {
             return Ok(None);
         }
         faults::point("node.rotation.prepared");
-        let stored = self.spread_to_majority(&status).await;
+        let holders = self.spread_to_peers(&status).await;
         faults::point("node.rotation.spread");
         // Nodes store only the last announced version.
         if self.announced_keyring().await? != Some(status) {
             return Ok(None);
         }
-        let held = stored?;
+        // The voters are counted after the barrier of that read, because they may have changed since they were asked.
+        let held = self.require_quorum(&holders)?;
         if !self.agree_on_keyring(CommitKeyring { hash }).await? {
             return Ok(None);
         }
@@ -99,26 +100,30 @@ impl Member {
         Ok(reply.is_ok())
     }
 
-    /// Sends the next version to every other voter. Returns the number of voters that hold it. Standby nodes that answer get it too,
+    /// Sends the next version to every other voter. Returns the nodes that hold it. Standby nodes that answer get it too,
     /// because they could not fetch it after the loss of this site.
-    async fn spread_to_majority(&self, next: &KeyringStatus) -> Result<usize, NodeError> {
+    async fn spread_to_peers(&self, next: &KeyringStatus) -> Vec<NodeId> {
         let raft::Status { voters, mut learners, .. } = self.node.status();
         let nodes = records::nodes(&self.node.local());
-        learners.retain(|learner| {
-            learner.id() != self.identity.node && roles::standby(&nodes).any(|node| node.node_id == learner.node_id)
-        });
-        let others: Vec<_> = voters.iter().filter(|voter| voter.id() != self.identity.node).collect();
-        let taken =
-            futures::future::join_all(others.iter().copied().chain(&learners).map(|peer| self.spread(next, peer)))
-                .await;
-        let mut held = usize::from(others.len() < voters.len());
-        for (voter, outcome) in others.iter().copied().chain(&learners).zip(taken) {
+        learners.retain(|learner| roles::standby(&nodes).any(|node| node.node_id == learner.node_id));
+        let peers: Vec<_> = voters.iter().chain(&learners).filter(|peer| peer.id() != self.identity.node).collect();
+
+        let outcomes = futures::future::join_all(peers.iter().map(|peer| self.spread(next, peer))).await;
+        let mut holders = vec![self.identity.node];
+        for (peer, outcome) in peers.iter().zip(outcomes) {
             match outcome {
-                Ok(()) => held += usize::from(others.contains(&voter)),
-                Err(cause) => tracing::warn!(peer = voter.name, %cause, "failed to send the new keyring to a node"),
+                Ok(()) => holders.push(peer.id()),
+                Err(cause) => tracing::warn!(peer = peer.name, %cause, "failed to send the new keyring to a node"),
             }
         }
-        if held <= voters.len() / 2 {
+        holders
+    }
+
+    /// Returns the number of voters among the `holders` of a new keyring, if they are a quorum.
+    fn require_quorum(&self, holders: &[NodeId]) -> Result<usize, NodeError> {
+        let voters = self.node.status().voters;
+        let held = voters.iter().filter(|voter| holders.contains(&voter.id())).count();
+        if !self.node.is_quorum(holders) {
             let text = format!("{held} of {} nodes have the new keyring; a majority is needed", voters.len());
             return Err(NodeError::Refused(text));
         }

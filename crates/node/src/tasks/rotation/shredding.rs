@@ -61,7 +61,7 @@ async fn step(member: &Member) -> Result<(), NodeError> {
     if keyring.oldest_epoch <= run.epoch || member.vault.oldest_epoch() <= Some(run.epoch) {
         return Ok(());
     }
-    let holding = nodes_with(member, run.epoch).await;
+    let holding = nodes_with(member, run.epoch).await?;
     if !holding.is_empty() {
         return Err(still_held(&holding));
     }
@@ -78,7 +78,7 @@ fn is_due(last: Option<&ShredRun>, now: Timestamp, interval: Duration) -> bool {
 }
 
 /// The names of the nodes that may have this epoch, or an older one, on their disks.
-async fn nodes_with(member: &Member, epoch: u32) -> Vec<String> {
+async fn nodes_with(member: &Member, epoch: u32) -> Result<Vec<String>, NodeError> {
     let answers = status::of_peers(member).await;
     let oldest_stored = |node_id: u64| {
         if node_id == member.identity.node.0 {
@@ -88,10 +88,13 @@ async fn nodes_with(member: &Member, epoch: u32) -> Vec<String> {
         let membership = answer.status.as_ref()?.membership.as_ref()?;
         Some(membership.keyring_oldest_epoch).filter(|oldest| *oldest > 0)
     };
-    let nodes = records::nodes(&member.node.local()).into_iter().filter(|node| node.belongs());
+
+    // After the responses, and behind a barrier: a node that joined meanwhile may have got the old keyring from one that responded.
+    let view = member.node.read().await.map_err(state_machine::ProposeError::from)?;
+    let nodes = records::nodes(&*view).into_iter().filter(|node| node.belongs());
     let silent_holds = !faults::planted(faults::Bug::ShredUnasked);
     let holding = nodes.filter(|node| oldest_stored(node.node_id).map_or(silent_holds, |oldest| oldest <= epoch));
-    holding.map(|node| format!("{} ({} {})", node.name, node.role().unwrap_or("node"), node.node_id)).collect()
+    Ok(holding.map(|node| format!("{} ({} {})", node.name, node.role().unwrap_or("node"), node.node_id)).collect())
 }
 
 fn still_held(nodes: &[String]) -> NodeError {
@@ -124,7 +127,7 @@ impl Member {
             if begun.elapsed() >= limits::SHRED_TIMEOUT {
                 let oldest = cluster::keyring(&self.node.local()).unwrap_or_default().oldest_epoch;
                 let holding = match run {
-                    Some(run) if run.epoch < oldest => nodes_with(self, run.epoch).await,
+                    Some(run) if run.epoch < oldest => nodes_with(self, run.epoch).await?,
                     _ => Vec::new(), // every node still needs the old epochs
                 };
                 let going_on =
