@@ -1,6 +1,8 @@
 //! The short form of every scenario: a few seconds of load, one fault, then all invariants. A fault without an observed
 //! effect fails the test.
 
+mod deposed_leader;
+
 use std::sync::{Mutex, PoisonError};
 use tests::chaos::{RunOptions, net, run, scenarios};
 
@@ -87,5 +89,6 @@ scenarios! {
     f36_the_standby_follows: "F36",
     f37_the_first_site_is_lost: "F37",
     f38_a_read_replica_fails: "F38",
+    f39_connections_stall: "F39",
     kills_again_and_again: "kills",
 }

@@ -1,6 +1,4 @@
 //! Faults that keep a deposed leader from learning of its successor, while a client reads what the successor overwrites.
-//!
-//! Random faults rarely do this: the first response to a heartbeat tells the leader, and its clients soon all wait for a write.
 
 use crate::cluster::Cluster;
 use crate::field::Order;
@@ -8,16 +6,24 @@ use crate::network::PORT;
 use std::sync::atomic::Ordering;
 use turmoil::Sim;
 
+/// Marks the nodes that have not learned of the current leader, whatever the fault. Clients keep calling them.
+pub(crate) fn mark_outdated(cluster: &Cluster<'_>) {
+    let leader = cluster.leader().and_then(|leader| cluster.place(leader).seen());
+    let term = leader.map_or(0, |leader| leader.term);
+    for place in cluster.places() {
+        let is_outdated = place.seen().is_some_and(|seen| seen.leader.is_some() && seen.term < term);
+        place.is_outdated.store(is_outdated, Ordering::Relaxed);
+    }
+}
+
 /// Partitions the leader and a read replica from all other nodes. The replica still names this leader when it asks for a read index.
 pub(crate) fn cut_off(cluster: &Cluster<'_>, leader: u64, replica: u64) {
     each_outer_link(cluster, [leader, replica], |sim, inner, outer| sim.partition(inner, outer));
-    cluster.place(replica).probed.store(true, Ordering::Relaxed);
 }
 
 /// Ends [`cut_off`].
 pub(crate) fn reconnect(cluster: &Cluster<'_>, leader: u64, replica: u64) {
     each_outer_link(cluster, [leader, replica], |sim, inner, outer| sim.repair(inner, outer));
-    cluster.place(replica).probed.store(false, Ordering::Relaxed);
 }
 
 /// Holds the leader's messages, and transfers leadership. A leader in a transfer sends no heartbeats, so no response deposes it.
@@ -25,7 +31,6 @@ pub(crate) fn reconnect(cluster: &Cluster<'_>, leader: u64, replica: u64) {
 pub(crate) fn block_inbound(cluster: &Cluster<'_>, leader: u64, successor: u64) {
     cluster.each_link(leader, |sim, me, other| sim.hold(me, other));
     cluster.place(leader).order(Order::HandOver(successor));
-    cluster.place(leader).probed.store(true, Ordering::Relaxed);
 }
 
 /// Delivers the held messages of the connections that the leader opened, in both directions. A round trip takes two time steps.
@@ -44,7 +49,6 @@ pub(crate) fn deliver_outbound(cluster: &Cluster<'_>, leader: u64) {
 /// Ends [`block_inbound`].
 pub(crate) fn unblock_inbound(cluster: &Cluster<'_>, leader: u64) {
     cluster.each_link(leader, |sim, me, other| sim.release(me, other));
-    cluster.place(leader).probed.store(false, Ordering::Relaxed);
 }
 
 /// Applies `act` to the links between the `inner` nodes and all others.

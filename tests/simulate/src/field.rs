@@ -4,6 +4,7 @@ use crate::errands::Errand;
 use crate::history::History;
 use crate::keys::Keys;
 use crate::shape::Shape;
+use crate::stalls::Stalls;
 use crate::switchover::Plan;
 use crate::workload::Rotated;
 use raft::{Role, Status};
@@ -73,8 +74,8 @@ pub(crate) struct Place {
     pub(crate) skew_millis: AtomicI64,
     /// While true, its disk does not sync appends.
     pub(crate) slow: AtomicBool,
-    /// While true, a client beside it reads the register of [`Hurry::OneRegister`] with short pauses.
-    pub(crate) probed: AtomicBool,
+    /// True while there is a leader of a later term than its own.
+    pub(crate) is_outdated: AtomicBool,
     /// The reasons with which the process has ended.
     pub(crate) ended: Mutex<Vec<String>>,
     pub(crate) orders: Mutex<VecDeque<(Order, Answer)>>,
@@ -100,7 +101,7 @@ impl Place {
             disk: SimulatedDisk::new(),
             skew_millis: AtomicI64::new(0),
             slow: AtomicBool::new(false),
-            probed: AtomicBool::new(false),
+            is_outdated: AtomicBool::new(false),
             ended: Mutex::default(),
             orders: Mutex::default(),
             errands: Mutex::default(),
@@ -155,6 +156,7 @@ pub(crate) struct Field {
     pub(crate) seed: u64,
     pub(crate) shape: Shape,
     pub(crate) keys: Keys,
+    pub(crate) stalls: Arc<Stalls>,
     /// All machines since the start, for clients that switch to another node.
     pub(crate) places: Mutex<Vec<Arc<Place>>>,
     pub(crate) snapshot_every: u64,
@@ -241,6 +243,7 @@ impl Field {
             seed,
             shape,
             keys: Keys::new()?,
+            stalls: Arc::default(),
             places: Mutex::default(),
             snapshot_every,
             log_tail_kept,

@@ -12,6 +12,7 @@ pub(crate) const KINDS: &[(Kind, u32)] = &[
     (Kind::Partition, 10),
     (Kind::OneWay, 6),
     (Kind::Hold, 8),
+    (Kind::Stall, 30),
     (Kind::Delay, 9),
     (Kind::SlowDisk, 10),
     (Kind::SyncFails, 8),
@@ -43,6 +44,8 @@ pub(crate) enum Kind {
     OneWay,
     /// Messages between one node and the others are delayed until the fault ends.
     Hold,
+    /// Each direction of each connection of one node stalls without loss, and resumes on its own.
+    Stall,
     /// The links of one node have a high latency.
     Delay,
     /// One node's disk does not sync for a while.
@@ -78,6 +81,7 @@ impl Kind {
             Kind::Partition => "partition",
             Kind::OneWay => "one-way partition",
             Kind::Hold => "held messages",
+            Kind::Stall => "stalled connections",
             Kind::Delay => "slow network",
             Kind::SlowDisk => "slow disk",
             Kind::SyncFails => "failed sync",
@@ -114,6 +118,8 @@ impl Kind {
             Kind::CrashVoter | Kind::UnheardSuccessor | Kind::InboundBlocked | Kind::CutOffWithReplica => 0.0,
             // A slow link to one follower finds more errors than slow links to all.
             Kind::Delay => 0.2,
+            // Nearly all connections in use are the leader's.
+            Kind::Stall => 0.8,
             // Most errors happen at the leader.
             _ => 0.5,
         }
@@ -127,7 +133,7 @@ impl Kind {
             // The third node reads while the old leader does not know the latest writes.
             Kind::UnheardSuccessor => (1.0, Hurry::OneRegister),
             // The new leader overwrites what the old one still has.
-            Kind::InboundBlocked | Kind::CutOffWithReplica => (1.0, Hurry::OneRegister),
+            Kind::InboundBlocked | Kind::CutOffWithReplica | Kind::Stall => (1.0, Hurry::OneRegister),
             // Reads arrive at the new leader as early as possible, just after the old leader has acknowledged writes.
             Kind::CrashVoter => (0.6, Hurry::OneRegister),
             Kind::Crash | Kind::HandOver | Kind::Switchover => (0.2, Hurry::OneRegister),
@@ -144,6 +150,7 @@ impl Kind {
             Kind::Partition
                 | Kind::OneWay
                 | Kind::Hold
+                | Kind::Stall
                 | Kind::Delay
                 | Kind::UnheardSuccessor
                 | Kind::InboundBlocked

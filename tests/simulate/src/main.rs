@@ -18,6 +18,7 @@ mod registers;
 mod run;
 mod services;
 mod shape;
+mod stalls;
 mod switches;
 mod switchover;
 mod workload;

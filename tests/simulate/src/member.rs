@@ -64,7 +64,7 @@ pub(crate) async fn live(field: Arc<Field>, place: Arc<Place>) -> turmoil::Resul
         engine: Arc::new(place.disk.open()),
         machine: Arc::new(machine()),
         clock: Arc::clone(&clock),
-        transport: Arc::new(Roads { me: NodeId(place.id) }),
+        transport: Arc::new(Roads { me: NodeId(place.id), stalls: Arc::clone(&field.stalls) }),
         evict: Arc::new(move |eviction| match eviction {
             Eviction::One(sealed) => evicted.evict(sealed),
             Eviction::All => {
@@ -88,7 +88,7 @@ pub(crate) async fn live(field: Arc<Field>, place: Arc<Place>) -> turmoil::Resul
     };
     let slot = NodeSlot::new();
     slot.attach(Arc::clone(&node));
-    let gate = Gate { me: NodeId(place.id), cluster: CLUSTER, listener };
+    let gate = Gate { me: NodeId(place.id), stalls: Arc::clone(&field.stalls), cluster: CLUSTER, listener };
     tokio::spawn(serve_listener(Box::new(gate), slot, ExtraRoutes::default(), CancellationToken::new()));
     let services = Arc::new(Services::new(node.clone(), vault));
     let (shape, is_replica) = (field.shape, place.is_replica());

@@ -76,6 +76,7 @@ impl Nemesis {
     /// Ends the faults whose time is over, and begins a new fault from time to time.
     pub(crate) fn step(&mut self, cluster: &mut Cluster<'_>) {
         let now = cluster.now();
+        deposed::mark_outdated(cluster);
         self.watch(cluster);
         self.step_switchover(cluster);
         let mut ended = Vec::new();
@@ -116,6 +117,7 @@ impl Nemesis {
         }
         for place in cluster.places() {
             place.slow.store(false, Ordering::Relaxed);
+            place.is_outdated.store(false, Ordering::Relaxed);
             place.skew_millis.store(0, Ordering::Relaxed);
             place.disk.forget_orders();
         }
@@ -184,6 +186,7 @@ impl Nemesis {
             Kind::Partition => cluster.each_link(node, |sim, me, other| sim.partition(me, other)),
             Kind::OneWay => cluster.each_link(node, |sim, me, other| sim.partition_oneway(me, other)),
             Kind::Hold => cluster.each_link(node, |sim, me, other| sim.hold(me, other)),
+            Kind::Stall => fault.until = cluster.field.stalls.begin(node, cluster.now(), &mut self.dice),
             Kind::Delay => {
                 let latency = Duration::from_millis(self.dice.random_range(20..120));
                 fault.mark = latency.as_millis() as u64;
@@ -288,7 +291,7 @@ impl Nemesis {
             let answered = fault.answer.as_ref().and_then(|answer| lock(answer).clone());
             let leads_other = leader.is_some() && leader != fault.leader;
             match fault.kind {
-                Kind::Partition | Kind::OneWay | Kind::Hold => {
+                Kind::Partition | Kind::OneWay | Kind::Hold | Kind::Stall => {
                     let behind = place.seen().is_some_and(|seen| seen.applied + 3 < front || !seen.ready);
                     fault.seen |= behind || leads_other;
                 }
@@ -403,7 +406,7 @@ impl Nemesis {
             Kind::SyncFails => cluster.place(node).disk.forget_orders(),
             Kind::CrashInInstall => return self.end_in_install(fault, cluster),
             Kind::Membership => self.settle_membership(&fault, cluster),
-            Kind::HandOver | Kind::Switchover => {}
+            Kind::HandOver | Kind::Switchover | Kind::Stall => {}
             Kind::UnheardSuccessor => {
                 let leader = fault.leader.expect("it was handed over by the leader");
                 cluster.link(node, leader, |sim, from, to| sim.repair_oneway(from, to));

@@ -2,11 +2,13 @@
 //!
 //! This is the only transport without TLS. No configuration of the product can use it.
 
+use crate::stalls::{Flow, Stalls};
 use async_trait::async_trait;
 use raft::{Caller, CallerStatus, ClusterId, Connection, Handshake, PeerListener, PeerName, Transport};
 use state_machine::NodeId;
 use std::io;
 use std::net::SocketAddr;
+use std::sync::Arc;
 use tokio::io::{AsyncReadExt as _, AsyncWriteExt as _};
 use turmoil::net::{TcpListener, TcpStream};
 
@@ -16,6 +18,7 @@ pub(crate) const PORT: u16 = 7000;
 /// The connections of one node to its peers.
 pub(crate) struct Roads {
     pub(crate) me: NodeId,
+    pub(crate) stalls: Arc<Stalls>,
 }
 
 #[async_trait]
@@ -24,13 +27,15 @@ impl Transport for Roads {
         let mut stream = TcpStream::connect(address).await?;
         stream.write_u64(self.me.0).await?;
         stream.write_u64(peer.node.0).await?;
-        Ok(Box::new(stream))
+        let responses = Flow { from: peer.node.0, to: self.me.0, has_responses: true };
+        Ok(Box::new(self.stalls.wrap(stream, responses)))
     }
 }
 
 /// The listener of one node.
 pub(crate) struct Gate {
     pub(crate) me: NodeId,
+    pub(crate) stalls: Arc<Stalls>,
     pub(crate) cluster: ClusterId,
     pub(crate) listener: TcpListener,
 }
@@ -40,12 +45,14 @@ impl PeerListener for Gate {
     async fn accept(&mut self) -> io::Result<(Handshake, SocketAddr)> {
         let (mut stream, from) = self.listener.accept().await?;
         let (me, cluster) = (self.me, self.cluster);
+        let stalls = Arc::clone(&self.stalls);
         let greeting = async move {
             let name = PeerName { node: NodeId(stream.read_u64().await?), cluster };
             if stream.read_u64().await? != me.0 {
                 return Err(io::Error::other("somebody else was called"));
             }
-            let connection: Connection = Box::new(stream);
+            let requests = Flow { from: name.node.0, to: me.0, has_responses: false };
+            let connection: Connection = Box::new(stalls.wrap(stream, requests));
             Ok((connection, Caller::fixed(CallerStatus::Member(name))))
         };
         Ok((Box::pin(greeting), from))

@@ -45,6 +45,7 @@ const REPEATS_MAX: u32 = 2;
 const READS: [&str; 5] = ["GetParameter", "GetSecretValue", "DescribeKey", "Encrypt", "Decrypt"];
 
 /// A client beside a node.
+#[derive(Clone)]
 pub(crate) struct Worker {
     field: Arc<Field>,
     place: Arc<Place>,

@@ -1,4 +1,4 @@
-//! A proxy between nodes. It delays, duplicates or reorders bytes in either direction, or replays them on another
+//! A proxy between nodes. It delays, stalls, duplicates or reorders bytes in either direction, or replays them on another
 //! connection. TLS turns such bytes into garbage, which the receiving node must refuse.
 
 use super::tools::resolved;
@@ -31,9 +31,11 @@ pub struct Proxy {
 
 /// Direction of the bytes.
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]
-enum Step {
-    There,
-    Back,
+pub enum Direction {
+    /// Towards the target.
+    Requests,
+    /// From the target.
+    Responses,
 }
 
 /// Manipulation of the bytes.
@@ -52,14 +54,16 @@ struct Shared {
     connections: AtomicU64,
     /// Changes to close all connections.
     generation: watch::Sender<u64>,
-    /// Sources whose connections carry nothing.
-    cut: watch::Sender<Vec<IpAddr>>,
+    /// The directions that carry nothing, by the source of their connections.
+    stalled: watch::Sender<Vec<(IpAddr, Direction)>>,
 }
 
 struct Behind {
     target: SocketAddr,
     delays: (Duration, Duration),
     jitter: Duration,
+    /// Longest time that a connection takes to resume after a stall.
+    resume_spread: Duration,
     /// Sources whose connections are not delayed.
     near: Vec<IpAddr>,
     tampering: Option<Tampering>,
@@ -79,6 +83,7 @@ impl Proxy {
                 target: resolved(target)?,
                 delays: Default::default(),
                 jitter: Duration::ZERO,
+                resume_spread: Duration::ZERO,
                 near: Vec::new(),
                 tampering: None,
                 rng: StdRng::seed_from_u64(seed),
@@ -89,7 +94,7 @@ impl Proxy {
             tampered: AtomicU64::new(0),
             connections: AtomicU64::new(0),
             generation: watch::Sender::new(0),
-            cut: watch::Sender::new(Vec::new()),
+            stalled: watch::Sender::new(Vec::new()),
         });
         let address = listener.local_addr()?;
         runtime.spawn(accept(listener, Arc::clone(&shared)));
@@ -114,7 +119,22 @@ impl Proxy {
 
     /// Stalls the connections from exactly these sources, in both directions. As in TCP, the bytes arrive after the cut.
     pub fn cut(&self, sources: Vec<IpAddr>) {
-        self.shared.cut.send_replace(sources);
+        let both = |source| [(source, Direction::Requests), (source, Direction::Responses)];
+        self.shared.stalled.send_replace(sources.into_iter().flat_map(both).collect());
+    }
+
+    /// Stalls or resumes one direction of the connections from `source`. No byte is lost.
+    pub fn set_stalled(&self, source: IpAddr, way: Direction, is_stalled: bool) {
+        self.shared.stalled.send_modify(|stalled| {
+            stalled.retain(|other| *other != (source, way));
+            stalled.extend(is_stalled.then_some((source, way)));
+        });
+    }
+
+    /// Lets each direction of each connection resume on its own, up to `spread` after the end of its stall. TCP's retransmission
+    /// timers have this effect.
+    pub fn spread_resumptions(&self, spread: Duration) {
+        self.shared.behind().resume_spread = spread;
     }
 
     /// Sets the manipulation of bytes towards the target.
@@ -157,7 +177,7 @@ impl Proxy {
         Ok((bytes.len(), answer.context("a replayed connection")?))
     }
 
-    /// Number of delayed pieces.
+    /// Number of delayed or stalled pieces.
     pub fn held_up(&self) -> u64 {
         self.shared.held_up.load(Ordering::Relaxed)
     }
@@ -188,12 +208,12 @@ impl Shared {
     }
 
     /// Returns the send time of a piece that was read now.
-    fn due(&self, source: IpAddr, way: Step) -> Instant {
+    fn due(&self, source: IpAddr, way: Direction) -> Instant {
         let mut behind = self.behind();
         if behind.near.contains(&source) {
             return Instant::now();
         }
-        let delay = if way == Step::There { behind.delays.0 } else { behind.delays.1 };
+        let delay = if way == Direction::Requests { behind.delays.0 } else { behind.delays.1 };
         let jitter = behind.jitter;
         let held_up = delay + if jitter.is_zero() { jitter } else { behind.rng.random_range(Duration::ZERO..jitter) };
         if !held_up.is_zero() {
@@ -202,11 +222,19 @@ impl Shared {
         Instant::now() + held_up
     }
 
-    /// Waits while a source is cut off.
-    async fn wait_connected(&self, source: IpAddr) {
-        let mut cut = self.cut.subscribe();
+    /// Waits while this direction is stalled.
+    async fn wait_flowing(&self, source: IpAddr, way: Direction) {
+        let mut stalled = self.stalled.subscribe();
+        if !stalled.borrow().contains(&(source, way)) {
+            return;
+        }
+        self.held_up.fetch_add(1, Ordering::Relaxed);
         // This fails only without a sender, and `self` has it.
-        let _ = cut.wait_for(|sources| !sources.contains(&source)).await;
+        let _ = stalled.wait_for(|stalled| !stalled.contains(&(source, way))).await;
+
+        let spread = self.behind().resume_spread;
+        let pause = self.behind().rng.random_range(Duration::ZERO..=spread);
+        tokio::time::sleep(pause).await;
     }
 
     fn keep(&self, is_first: bool, piece: &[u8]) {
@@ -226,7 +254,7 @@ async fn accept(listener: TcpListener, shared: Arc<Shared>) {
 async fn serve(near: TcpStream, shared: Arc<Shared>) -> std::io::Result<()> {
     shared.connections.fetch_add(1, Ordering::Relaxed);
     let source = near.peer_addr()?.ip();
-    shared.wait_connected(source).await;
+    shared.wait_flowing(source, Direction::Requests).await;
     let mut generation = shared.generation.subscribe();
     let (target, is_first) = {
         let mut behind = shared.behind();
@@ -236,8 +264,8 @@ async fn serve(near: TcpStream, shared: Arc<Shared>) -> std::io::Result<()> {
     near.set_nodelay(true)?;
     far.set_nodelay(true)?;
     let ((near_in, near_out), (far_in, far_out)) = (near.into_split(), far.into_split());
-    let there = carry(near_in, far_out, &shared, source, Step::There, is_first);
-    let back = carry(far_in, near_out, &shared, source, Step::Back, false);
+    let there = carry(near_in, far_out, &shared, source, Direction::Requests, is_first);
+    let back = carry(far_in, near_out, &shared, source, Direction::Responses, false);
     // The end of one side closes the other one, because nodes do not use half-closed connections.
     tokio::select! {
         () = there => {}
@@ -253,17 +281,17 @@ async fn carry(
     to: OwnedWriteHalf,
     shared: &Shared,
     source: IpAddr,
-    way: Step,
+    way: Direction,
     is_first: bool,
 ) {
     let (sender, receiver) = mpsc::unbounded_channel();
-    let writing = write(receiver, to, shared, source);
+    let writing = write(receiver, to, shared, source, way);
     let reading = async move {
         let mut piece = vec![0; PIECE_BYTES];
         let mut held: Option<Vec<u8>> = None;
         while let Ok(count @ 1..) = from.read(&mut piece).await {
             shared.keep(is_first, &piece[..count]);
-            let tampering = if way == Step::There { shared.behind().tampering } else { None };
+            let tampering = if way == Direction::Requests { shared.behind().tampering } else { None };
             let due = shared.due(source, way);
             if tampering.is_some() {
                 shared.tampered.fetch_add(1, Ordering::Relaxed);
@@ -297,10 +325,16 @@ fn send(sender: &UnboundedSender<Scheduled>, due: Instant, pieces: Vec<Vec<u8>>)
     pieces.into_iter().try_for_each(|piece| sender.send((due, piece)).map_err(drop))
 }
 
-async fn write(mut pieces: UnboundedReceiver<Scheduled>, mut to: OwnedWriteHalf, shared: &Shared, source: IpAddr) {
+async fn write(
+    mut pieces: UnboundedReceiver<Scheduled>,
+    mut to: OwnedWriteHalf,
+    shared: &Shared,
+    source: IpAddr,
+    way: Direction,
+) {
     while let Some((due, piece)) = pieces.recv().await {
         sleep_until(due).await;
-        shared.wait_connected(source).await;
+        shared.wait_flowing(source, way).await;
         if to.write_all(&piece).await.is_err() {
             return;
         }

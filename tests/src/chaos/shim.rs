@@ -9,6 +9,7 @@ use super::tools::cache;
 use anyhow::{Context, Result, bail, ensure};
 use std::fs::File;
 use std::hash::{DefaultHasher, Hash as _, Hasher as _};
+use std::net::IpAddr;
 use std::os::unix::fs::FileExt as _;
 use std::path::{Path, PathBuf};
 use std::process::Command;
@@ -186,6 +187,16 @@ fn compiled(name: &str, source: &str, extension: &str, flags: &[&str]) -> Result
     std::fs::rename(to, &target)?;
     ensure!(target.exists(), "{} is gone", target.display());
     Ok(target)
+}
+
+/// Returns the variables that make a process open its connections from a loopback address of its own.
+pub(super) fn connect_from(source: IpAddr) -> Result<[(String, String); 2]> {
+    let code = include_str!("../../shim/source_address.c");
+    let library = compiled("source_address.c", code, "so", &["-shared", "-fPIC"])?;
+    Ok([
+        ("LD_PRELOAD".to_owned(), library.display().to_string()),
+        ("LOCKSTEP_SOURCE_ADDRESS".to_owned(), source.to_string()),
+    ])
 }
 
 #[cfg(test)]

@@ -2,23 +2,37 @@
 
 use super::{PARAMETERS, PAUSE_MILLIS, Worker};
 use crate::field::Busy;
-use rand::Rng as _;
+use rand::rngs::StdRng;
+use rand::{Rng as _, SeedableRng as _};
 use std::sync::atomic::Ordering;
 use std::time::Duration;
 use tokio::time::sleep;
 
 /// Share of writes at a read replica of a large cluster.
 const WRITE_SHARE: f64 = 0.03;
-/// Pause between two reads at a node that a fault aims at.
+/// Pause between two reads at a node that has lost its role or its leader.
 const PROBE_PAUSE: Duration = Duration::from_millis(60);
+/// Number of such reads after the node has learned of the new leader.
+const PROBES_AFTERWARDS: u32 = 3;
 
 impl Worker {
-    /// Reads the parameter that hurried workers write, whenever a fault aims at this node. It never waits for a write of its own.
+    /// Reads the parameter that hurried workers write, while this node is outdated and a little longer.
+    ///
+    /// Only a read that begins after the successor's write can be stale. By then, clients that wait for their previous call are all
+    /// blocked. So each of these reads has a client of its own.
     pub(crate) async fn probe(mut self) {
+        let mut probes_left = 0;
         while !self.place.has_ended() {
-            if self.place.probed.load(Ordering::Relaxed) {
-                let _busy = Busy::new(&self.field);
-                let _ = self.get_parameter(0).await;
+            if self.place.is_outdated.load(Ordering::Relaxed) {
+                probes_left = 1 + PROBES_AFTERWARDS;
+            }
+            if probes_left > 0 && self.field.is_loading() {
+                probes_left -= 1;
+                let mut client = Self { dice: StdRng::from_rng(&mut self.dice), ..self.clone() };
+                tokio::task::spawn_local(async move {
+                    let _busy = Busy::new(&client.field);
+                    let _ = client.get_parameter(0).await;
+                });
             }
             sleep(PROBE_PAUSE).await;
         }

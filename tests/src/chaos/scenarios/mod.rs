@@ -19,6 +19,7 @@ mod rolling;
 mod scheduled_backup;
 mod sites;
 mod slow_disk;
+mod stalls;
 mod torn_log;
 mod writers;
 
@@ -26,6 +27,7 @@ use super::Scenario;
 
 pub(super) use backup::Backup;
 pub(super) use network::OnNetwork;
+pub use proxies::Proxies;
 use read_replica::ReadReplica;
 pub(super) use read_replica::{add_replica, purges_past_replica};
 pub(super) use scheduled_backup::ScheduledBackups;
@@ -71,6 +73,7 @@ pub fn all() -> Vec<Make> {
         || Box::new(TwoSites::new(SiteEvent::Lag)),
         || Box::new(TwoSites::new(SiteEvent::Loss)),
         || Box::new(OnNetwork::<ReadReplica>::default()),
+        || Box::new(stalls::Stalls::default()),
         || Box::new(kill::Kills),
     ]
 }

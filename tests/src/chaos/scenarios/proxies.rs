@@ -1,15 +1,17 @@
 //! A proxy in front of every node's peer port.
 
-use crate::chaos::Setup;
 use crate::chaos::net::TEST_ADDRESS;
-use crate::chaos::proxy::Proxy;
-use crate::free_ports;
+use crate::chaos::proxy::{Direction, Proxy};
+use crate::chaos::{Setup, shim};
+use crate::{Options, free_ports};
 use anyhow::Result;
 use rand::Rng as _;
+use rand::rngs::StdRng;
+use std::net::IpAddr;
 
 /// One proxy per node.
 #[derive(Default)]
-pub(super) struct Proxies {
+pub struct Proxies {
     all: Vec<Proxy>,
     /// The nodes' own peer addresses.
     behind: Vec<String>,
@@ -17,18 +19,44 @@ pub(super) struct Proxies {
 
 impl Proxies {
     pub(super) fn prepare(&mut self, setup: &mut Setup) -> Result<()> {
-        let nodes = setup.options.started();
-        setup.options.each.resize_with(nodes.max(setup.options.each.len()), Default::default);
-        for (port, options) in free_ports(nodes)?.into_iter().zip(&mut setup.options.each) {
+        self.start(&mut setup.options, &mut setup.rng)
+    }
+
+    /// Starts proxies that can stall the connections of single nodes. It needs no namespaces.
+    pub fn on_loopback(cluster: &mut Options, rng: &mut StdRng) -> Result<Self> {
+        let mut proxies = Self::default();
+        proxies.start(cluster, rng)?;
+        for (node, options) in cluster.each.iter_mut().enumerate() {
+            options.environment.extend(shim::connect_from(loopback_source(node))?);
+        }
+        Ok(proxies)
+    }
+
+    /// Starts the proxies, and makes the nodes advertise them.
+    fn start(&mut self, cluster: &mut Options, rng: &mut StdRng) -> Result<()> {
+        let nodes = cluster.started();
+        cluster.each.resize_with(nodes.max(cluster.each.len()), Default::default);
+        for (port, options) in free_ports(nodes)?.into_iter().zip(&mut cluster.each) {
             // A node with a host of its own is in a network namespace.
             let (own, host) = options.host.as_deref().map_or(("127.0.0.1", "127.0.0.1"), |host| (TEST_ADDRESS, host));
             let target = format!("{host}:{port}");
-            let proxy = Proxy::start(&format!("{own}:0"), &target, setup.rng.random())?;
+            let proxy = Proxy::start(&format!("{own}:0"), &target, rng.random())?;
             (options.peers_port, options.peers_advertised) = (Some(port), Some(proxy.address()));
             self.all.push(proxy);
             self.behind.push(target);
         }
         Ok(())
+    }
+
+    /// Stalls or resumes one direction of the connections that `caller` opens to `callee`. Needs [`Proxies::on_loopback`].
+    pub fn set_stalled(&self, caller: usize, callee: usize, direction: Direction, is_stalled: bool) {
+        self.before(callee).set_stalled(loopback_source(caller), direction, is_stalled);
+    }
+
+    /// Stalls or resumes the requests between two nodes, whichever has opened the connection.
+    pub fn set_requests_stalled(&self, first: usize, second: usize, is_stalled: bool) {
+        self.set_stalled(first, second, Direction::Requests, is_stalled);
+        self.set_stalled(second, first, Direction::Requests, is_stalled);
     }
 
     pub(super) fn each(&self, act: impl Fn(&Proxy)) {
@@ -47,4 +75,8 @@ impl Proxies {
     pub(super) fn held_up(&self) -> u64 {
         self.all.iter().map(Proxy::held_up).sum()
     }
+}
+
+fn loopback_source(node: usize) -> IpAddr {
+    IpAddr::from([127, 0, 1, u8::try_from(node + 1).expect("a cluster has few nodes")])
 }
