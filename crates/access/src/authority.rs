@@ -40,11 +40,6 @@ pub trait Directory: Send + Sync + 'static {
     fn seal_report(&self, _report: &DenialReport) -> Option<String> {
         None
     }
-
-    /// The access version of the caller's account in this view.
-    fn access_version(&self, view: &dyn View, caller: &Caller) -> u64 {
-        access_version::read(view, &caller.account)
-    }
 }
 
 /// A session of a role with tags and a source identity, which a service starts for somebody.
@@ -100,7 +95,7 @@ pub enum IssueError {
     },
 }
 
-/// The policies of a user, including those of its groups, or of a role. A root has none and needs none.
+/// The policies of a caller in one view: those of a user and its groups, or of a role, and those of the session. A root needs none.
 #[derive(Debug, Clone, Default, PartialEq)]
 pub struct Rights {
     /// AWS's unique id of the user or role. Empty for a root.
@@ -115,6 +110,8 @@ pub struct Rights {
     pub boundary_name: String,
     /// Tags of the user or role.
     pub tags: Vec<(String, String)>,
+    /// The documents of [`Caller::session_policies`], in their order.
+    pub session_policies: Vec<Arc<Policy>>,
 }
 
 impl Rights {
@@ -348,13 +345,13 @@ impl Authority {
     pub fn permit(&self, view: &dyn View, question: &Question<'_>) -> Result<Permit, Denied> {
         let rights = self.decide(view, question)?;
         let depends_on_resource = self.policies.depend_on_resource(question, &rights);
-        let version = self.directory.access_version(view, question.caller);
-        let mut seen = vec![AccessVersion { account: question.caller.account.clone(), version }];
+
         // The owner's access version covers the resource's policy.
-        let issuers = question.caller.certificate().into_iter().flat_map(|proof| proof.issuers.iter().cloned());
-        for account in question.resource.arn.owner().into_iter().chain(issuers) {
-            if seen.iter().all(|seen| seen.account != account) {
-                seen.push(AccessVersion { version: access_version::read(view, &account), account });
+        let owner = question.resource.arn.owner();
+        let mut seen: Vec<AccessVersion> = Vec::new();
+        for account in question.caller.revoking_accounts().chain(&owner) {
+            if seen.iter().all(|seen| seen.account != *account) {
+                seen.push(AccessVersion { account: account.clone(), version: access_version::read(view, account) });
             }
         }
         Ok(Permit { seen, depends_on_resource })
@@ -648,6 +645,17 @@ mod tests {
         };
         assert_eq!(with_certificate(false), Err(Denied::Credential));
         assert_eq!(with_certificate(true).expect("permitted").into_access()[1].account, issuer);
+    }
+
+    #[test]
+    fn a_permit_covers_the_account_of_the_sign_in() {
+        let sign_in = crate::SignIn { account: account("444455556666"), id: 1, seen: 0 };
+        let revocable = Some(crate::Revocable { seen: 0, sign_in: Some(sign_in) });
+        let caller = Caller { session: Some(Session { revocable, ..Session::default() }), ..caller(CallerKind::Root) };
+
+        let permit = authorize(&caller, Some(Rights::default()), "111122223333").expect("permitted");
+        let accounts: Vec<_> = permit.into_access().into_iter().map(|seen| seen.account).collect();
+        assert_eq!(accounts, ["111122223333", "444455556666"].map(account));
     }
 
     #[test]

@@ -1,6 +1,8 @@
 //! Authenticated callers.
+//!
+//! A caller is authenticated before the read barrier, and connections, streams and stacks keep it. So it has only identifiers and the
+//! facts that its credential fixes. What can change belongs to [`Rights`], which each authorization reads from its own view.
 
-use crate::policy::Policy;
 use crate::{CertificateProof, Rights};
 use state_machine::{AccountId, Partition, Timestamp};
 use std::sync::Arc;
@@ -62,7 +64,7 @@ pub struct Session {
     /// When the credentials expire.
     pub expires_at: Timestamp,
     /// The session policies, which limit its rights. `None` if there are none.
-    pub policies: Option<Vec<Arc<Policy>>>,
+    pub policies: Option<Vec<SessionPolicy>>,
     /// The session's own tags. They replace the role's tags of the same keys.
     pub tags: Vec<(String, String)>,
     /// Keys of the tags that are passed on to the sessions of further roles.
@@ -77,6 +79,15 @@ pub struct Session {
     pub certificate: Option<CertificateProof>,
     /// For temporary credentials of a role, which can be revoked.
     pub revocable: Option<Revocable>,
+}
+
+/// A session policy as a credential names it. Only [`Rights::session_policies`] can be evaluated.
+#[derive(Debug, Clone, PartialEq, Eq)]
+pub enum SessionPolicy {
+    /// The ARN of a managed policy, whose document can change during the session.
+    Managed(String),
+    /// A document that was given when the session began.
+    Inline(String),
 }
 
 /// The place of a session among the revocations of its account.
@@ -156,6 +167,18 @@ impl Caller {
     /// The proof of its client certificate, if it has one.
     pub fn certificate(&self) -> Option<&CertificateProof> {
         self.session.as_ref()?.certificate.as_ref()
+    }
+
+    /// The policies that limit its session. `None` if it is not limited.
+    pub fn session_policies(&self) -> Option<&[SessionPolicy]> {
+        self.session.as_ref()?.policies.as_deref()
+    }
+
+    /// The accounts that can revoke its credential: its own, that of its sign-in, and the issuers of its certificate.
+    pub(crate) fn revoking_accounts(&self) -> impl Iterator<Item = &AccountId> {
+        let sign_in = self.session.as_ref().and_then(|session| session.revocable.as_ref()?.sign_in.as_ref());
+        let issuers = self.certificate().into_iter().flat_map(|proof| &proof.issuers);
+        std::iter::once(&self.account).chain(sign_in.map(|sign_in| &sign_in.account)).chain(issuers)
     }
 
     /// The name of the user. `None` if the caller is not a user.

@@ -34,8 +34,7 @@ impl Policies for Evaluator {
 
     fn depend_on_resource(&self, question: &Question<'_>, rights: &Rights) -> bool {
         let resource = question.resource.policy.and_then(|policy| self.parsed.get(policy.kind, policy.text));
-        let session = question.caller.session.as_ref().and_then(|session| session.policies.as_deref());
-        let own = rights.policies.iter().chain(&rights.boundary).chain(session.unwrap_or_default());
+        let own = rights.policies.iter().chain(&rights.boundary).chain(&rights.session_policies);
         own.chain(&resource).map(|policy| &**policy).chain(question.endpoint_policy).any(Policy::depends_on_resource)
     }
 }
@@ -81,7 +80,7 @@ impl Evaluator {
         let policies = policy::Policies {
             identity: &rights.policies,
             boundary: rights.boundary.as_deref(),
-            session: session.and_then(|session| session.policies.as_deref()),
+            session: question.caller.session_policies().map(|_| rights.session_policies.as_slice()),
             service_control: &[],
             endpoint: question.endpoint_policy,
             resource: resource.as_deref(),
@@ -193,7 +192,8 @@ mod tests {
         ] {
             let root = Caller::root(role.clone(), OWNER.parse().expect("an account"), &Partition::of(&region), "ASIA");
             let (issued_at, expires_at) = (Timestamp::default(), Timestamp::default());
-            let (policies, tags) = (session_policies.clone(), session_tags.clone());
+            let policies = session_policies.as_ref().map(|_| vec![crate::SessionPolicy::Managed("arn".to_owned())]);
+            let tags = session_tags.clone();
             let issued_by = "AKIDEXAMPLE".to_owned();
             let session = Session {
                 issued_by,
@@ -218,7 +218,12 @@ mod tests {
                 conditions: &|_| None,
                 endpoint_policy: None,
             };
-            let rights = Rights { policies: vec![policy.clone()], tags: vec![tag("a")], ..Rights::default() };
+            let rights = Rights {
+                policies: vec![policy.clone()],
+                tags: vec![tag("a")],
+                session_policies: session_policies.clone().unwrap_or_default(),
+                ..Rights::default()
+            };
             let decision = Evaluator::default().decide(&question, &rights);
             assert_eq!(decision == Decision::Allowed, expected, "{session_policies:?} {session_tags:?}");
         }

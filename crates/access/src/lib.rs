@@ -29,7 +29,7 @@ pub use authority::{
     Authority, Conditions, Directory, IssueError, IssuedSession, Permit, Policies, Question, Resource, ResourcePolicy,
     Rights, ServiceSession, TagLookup, credential_stands, one,
 };
-pub use caller::{Caller, CallerKind, Revocable, Session, SignIn};
+pub use caller::{Caller, CallerKind, Revocable, Session, SessionPolicy, SignIn};
 pub use client_certificate::{CertificateProof, Certified, Presented, TrustAnchors};
 pub use credentials::{Credentials, Found, Signer, SignerUnavailable};
 pub use denial_report::{DenialReport, MESSAGE_PREFIX, ReportedStatement};

@@ -24,7 +24,7 @@ const SESSION: &str = "AWSCloudFormation";
 pub(crate) struct Actor {
     /// Hexadecimal digits of [`operation::encode_requester`].
     requester: String,
-    /// [`Revocable::seen`]
+    /// [`Revocable::seen`]. Version 0.2.0 reads and writes it and the sign-in only here, not in the requester.
     revocations_seen: Option<u64>,
     /// The account, id and `seen` of [`Revocable::sign_in`].
     sign_in: Option<(String, u64, u64)>,
@@ -55,12 +55,12 @@ impl Actor {
     /// The call as it was made. `None` if this version cannot read it.
     pub(crate) fn call(&self, region: &Region) -> Option<Call> {
         let mut call = operation::decode_requester(&hex::decode(&self.requester).ok()?, region)?;
-        if let Some(session) = &mut Arc::make_mut(&mut call.caller).session {
+        if let Some((session, seen)) = Arc::make_mut(&mut call.caller).session.as_mut().zip(self.revocations_seen) {
             let sign_in = match &self.sign_in {
                 Some((account, id, seen)) => Some(SignIn { account: account.parse().ok()?, id: *id, seen: *seen }),
                 None => None,
             };
-            session.revocable = self.revocations_seen.map(|seen| Revocable { seen, sign_in });
+            session.revocable = Some(Revocable { seen, sign_in });
         }
         if let Some((endpoint, text)) = call.endpoint.as_mut().zip(self.endpoint_policy.as_ref()) {
             Arc::make_mut(endpoint).policy = Some(Policy::parse(PolicyKind::Resource, text).ok()?);

@@ -13,12 +13,13 @@ use crate::per_revision::PerRevision;
 use crate::tables;
 use crate::unique_id::is_drawn;
 
+use access::policy::Policy;
 use access::{
     Caller, CallerKind, Conditions, Credentials, DenialReport, Directory, Found, IssueError, IssuedSession,
     ParsedPolicies, Rights, ServiceSession,
 };
 use crypto::Vault;
-use state_machine::{AccountId, Arn, Partition, Region, Timestamp, View, access_version, cluster};
+use state_machine::{AccountId, Arn, Partition, Region, Timestamp, View, cluster};
 use std::sync::Arc;
 
 /// The identities in the tables of a cluster.
@@ -28,6 +29,8 @@ pub struct Identities {
     known_keys: PerRevision<KnownKey>,
     /// By ARN.
     known_principals: PerRevision<Rights>,
+    /// The managed policies of sessions, by ARN.
+    known_policies: PerRevision<Arc<Policy>>,
     /// By account.
     pub(crate) last_revocations: PerRevision<u64>,
     parsed_policies: ParsedPolicies,
@@ -45,6 +48,7 @@ impl Identities {
             partition: Partition::of(region),
             known_keys: PerRevision::new(|_| 0),
             known_principals: PerRevision::new(Rights::memory_bytes),
+            known_policies: PerRevision::new(|policy| policy.memory_bytes()),
             last_revocations: PerRevision::new(|_| 0),
             parsed_policies: ParsedPolicies::default(),
             uses: Uses::default(),
@@ -75,43 +79,8 @@ impl Identities {
         }
     }
 
-    /// True if the access key may sign for the root user or user with this ARN. In a development cluster, unknown
-    /// access keys belong to root users.
-    fn stands_for(&self, view: &dyn View, access_key_id: &str, arn: &str) -> bool {
-        match self.known_key(view, access_key_id) {
-            Some(key) => key.is_active() && key.caller.arn == arn,
-            None => arn.ends_with(":root") && !is_drawn(access_key_id) && cluster::is_dev(view),
-        }
-    }
-}
-
-impl Credentials for Identities {
-    fn find(&self, view: &dyn View, access_key_id: &str, session_token: Option<&str>) -> Found {
-        let Some(key) = self.known_key(view, access_key_id) else {
-            let session = session_token.and_then(|token| self.find_session(view, access_key_id, token));
-            return session.unwrap_or_else(|| self.find_unknown(view, access_key_id));
-        };
-        // Long-term access keys have no session token.
-        if session_token.is_some() {
-            return Found::Unknown;
-        }
-        if !key.is_active() {
-            return Found::Inactive;
-        }
-        let caller = key.caller.clone();
-        Found::Key { caller, signer: Box::new(KeySigner { vault: self.vault.clone(), key }) }
-    }
-
-    fn note_use(&self, caller: &Caller, region: &str, service: &str, at: Timestamp) {
-        self.uses.note(caller, region, service, at);
-    }
-}
-
-impl Directory for Identities {
-    fn rights(&self, view: &dyn View, caller: &Caller) -> Option<Arc<Rights>> {
-        if caller.carried.is_some() {
-            return caller.carried.clone();
-        }
+    /// The rights of the caller's user or role, without session policies. `None` if its credential is no longer valid.
+    fn principal_rights(&self, view: &dyn View, caller: &Caller) -> Option<Arc<Rights>> {
         let long_term = caller.session.as_ref().map_or(&caller.access_key_id, |session| &session.issued_by);
         match &caller.kind {
             CallerKind::Anonymous => None,
@@ -143,6 +112,50 @@ impl Directory for Identities {
                 }
             }
         }
+    }
+
+    /// True if the access key may sign for the root user or user with this ARN. In a development cluster, unknown
+    /// access keys belong to root users.
+    fn stands_for(&self, view: &dyn View, access_key_id: &str, arn: &str) -> bool {
+        match self.known_key(view, access_key_id) {
+            Some(key) => key.is_active() && key.caller.arn == arn,
+            None => arn.ends_with(":root") && !is_drawn(access_key_id) && cluster::is_dev(view),
+        }
+    }
+}
+
+impl Credentials for Identities {
+    fn find(&self, view: &dyn View, access_key_id: &str, session_token: Option<&str>) -> Found {
+        let Some(key) = self.known_key(view, access_key_id) else {
+            let session = session_token.and_then(|token| self.find_session(access_key_id, token));
+            return session.unwrap_or_else(|| self.find_unknown(view, access_key_id));
+        };
+        // Long-term access keys have no session token.
+        if session_token.is_some() {
+            return Found::Unknown;
+        }
+        if !key.is_active() {
+            return Found::Inactive;
+        }
+        let caller = key.caller.clone();
+        Found::Key { caller, signer: Box::new(KeySigner { vault: self.vault.clone(), key }) }
+    }
+
+    fn note_use(&self, caller: &Caller, region: &str, service: &str, at: Timestamp) {
+        self.uses.note(caller, region, service, at);
+    }
+}
+
+impl Directory for Identities {
+    fn rights(&self, view: &dyn View, caller: &Caller) -> Option<Arc<Rights>> {
+        if caller.carried.is_some() {
+            return caller.carried.clone();
+        }
+        let rights = self.principal_rights(view, caller)?;
+        let Some(policies) = caller.session_policies() else { return Some(rights) };
+
+        let session_policies = self.resolve_session_policies(view, policies)?;
+        Some(Arc::new(Rights { session_policies, ..Rights::clone(&rights) }))
     }
 
     fn principal_id(&self, view: &dyn View, arn: &Arn) -> Option<String> {
@@ -185,12 +198,5 @@ impl Directory for Identities {
     fn seal_report(&self, report: &DenialReport) -> Option<String> {
         // If sealing fails, the denial is sent without its encoded message.
         self.vault.seal_token(&DENIAL_SCOPE, &report.to_bytes()).ok()
-    }
-
-    fn access_version(&self, view: &dyn View, caller: &Caller) -> u64 {
-        match self.known_key(view, &caller.access_key_id).filter(|key| key.caller.account == caller.account) {
-            Some(key) => key.access_version,
-            None => access_version::read(view, &caller.account),
-        }
     }
 }

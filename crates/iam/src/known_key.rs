@@ -4,15 +4,13 @@ use crate::limits::SIGNING_KEYS_PER_ACCESS_KEY_MAX;
 use crate::tables::{self, CredentialKind, CredentialStatus};
 use access::{Caller, CallerKind, Signer, SignerUnavailable};
 use crypto::{CryptoError, SigningKey, Vault, WeakSigningKey};
-use state_machine::{Partition, View, access_version};
+use state_machine::{Partition, View};
 use std::sync::{Arc, Mutex, PoisonError};
 
 /// An access key from the tables.
 pub(crate) struct KnownKey {
     /// The root user or user that owns the key.
     pub caller: Arc<Caller>,
-    /// The access version of the account.
-    pub access_version: u64,
     status: CredentialStatus,
     sealed_secret: Vec<u8>,
     /// The most recently used signing keys, newest last. The vault decides when to close them.
@@ -26,7 +24,6 @@ impl KnownKey {
     /// Reads the access key from `view`.
     pub(crate) fn read(view: &dyn View, partition: &Partition, access_key_id: &str) -> Option<Self> {
         let (account, record) = tables::find(view, access_key_id)?;
-        let access_version = access_version::read(view, &account);
         let root = Caller::root(CallerKind::Root, account, partition, access_key_id);
         let caller = match record.kind() {
             CredentialKind::User => {
@@ -37,13 +34,7 @@ impl KnownKey {
             CredentialKind::Root | CredentialKind::Unspecified => root,
         };
         let status = record.status();
-        Some(Self {
-            caller,
-            access_version,
-            status,
-            sealed_secret: record.sealed_secret,
-            signing_keys: Mutex::default(),
-        })
+        Some(Self { caller, status, sealed_secret: record.sealed_secret, signing_keys: Mutex::default() })
     }
 
     /// True if the key may be used to sign.
@@ -106,7 +97,7 @@ mod tests {
         let sealed_secret = vault.new_access_key(OWNER, "AKIA").expect("an open vault").1;
         let caller = Caller::root(CallerKind::Root, account(OWNER), &Partition::of(&region()), "AKIA");
         let status = CredentialStatus::Active;
-        let key = KnownKey { caller, access_version: 0, status, sealed_secret, signing_keys: Mutex::default() };
+        let key = KnownKey { caller, status, sealed_secret, signing_keys: Mutex::default() };
         let open = || key.signing_keys.lock().unwrap().iter().filter(|(_, key)| key.upgrade().is_some()).count();
         for day in 0..2 * SIGNING_KEYS_PER_ACCESS_KEY_MAX {
             let date = format!("201508{day:02}");

@@ -1,11 +1,11 @@
 //! The caller of deferred work, as records store it and messages carry it to another Region.
 //!
-//! The record has the caller, the session and the condition keys of the call. The policies of the user or role are read when the
-//! work is sent, so that a revocation also stops work that waits for a Region.
+//! The record has the caller, the session and the condition keys of the call. Policies that can change are read when the
+//! work is done or sent, so that a revocation also stops work that waits.
 
 use crate::{Call, Details, random_uuid};
 use access::policy::{Policy, PolicyKind};
-use access::{Caller, CallerKind, Rights, Session, Tag, VpcEndpoint};
+use access::{Caller, CallerKind, Revocable, Rights, Session, SessionPolicy, SignIn, Tag, VpcEndpoint};
 use state_machine::{AccountId, Region, RequestId, Timestamp};
 use std::sync::Arc;
 
@@ -15,6 +15,7 @@ mod state {
     include!(concat!(env!("OUT_DIR"), "/lockstep.requester.v1.rs"));
 }
 
+use state::RequesterRevocable;
 pub use state::{Requester, RequesterKind, RequesterRights, RequesterSession};
 
 /// Characters of a requester's `User-Agent` that are stored. CloudTrail keeps as many.
@@ -64,13 +65,20 @@ impl Requester {
     /// The requester without what only an authorization needs. It is enough for an audit record.
     #[must_use]
     pub fn for_record(self) -> Self {
-        let small = |session| RequesterSession { policies: Vec::new(), tags: Vec::new(), ..session };
+        let small = |session| RequesterSession { policies: Vec::new(), tags: Vec::new(), revocable: None, ..session };
         Self { session: self.session.map(small), user_agent: String::new(), ..self }
+    }
+
+    /// The requester for a message to another Region, whose cluster may not have its managed policies. `rights` are its current ones.
+    #[must_use]
+    pub fn for_region(self, rights: &Rights) -> Self {
+        let resolved = |session| RequesterSession { policies: texts(&rights.session_policies), ..session };
+        Self { session: self.session.map(resolved), ..self }
     }
 
     /// The call as if it had been made in `region`, with the `carried` rights or else those in this cluster's tables. `None` if this
     /// version cannot read the requester.
-    pub fn call(&self, region: &Region, carried: Option<Arc<Rights>>) -> Option<Call> {
+    pub fn call(&self, region: &Region, mut carried: Option<Arc<Rights>>) -> Option<Call> {
         let kind = match self.kind() {
             RequesterKind::Root => CallerKind::Root,
             RequesterKind::DevRoot => CallerKind::DevRoot,
@@ -79,10 +87,11 @@ impl Requester {
             RequesterKind::FederatedUser => CallerKind::FederatedUser { user: self.entity.clone() },
             RequesterKind::Unspecified => return None,
         };
-        let session = match &self.session {
-            Some(session) => Some(session.read()?),
-            None => None,
-        };
+        if let Some((rights, session)) = carried.as_mut().zip(self.session.as_ref()) {
+            Arc::make_mut(rights).session_policies = policies(&session.policies)?;
+        }
+
+        let session = self.session.as_ref().map(|session| session.read(self.received_at));
         let account: AccountId = self.account.parse().ok()?;
         let (arn, user_id, access_key_id) = (self.arn.clone(), self.user_id.clone(), self.access_key_id.clone());
         let endpoint = || Arc::new(VpcEndpoint { id: self.endpoint_id.clone(), vpc: self.vpc.clone(), policy: None });
@@ -113,21 +122,25 @@ impl RequesterSession {
             issued_at: session.issued_at.as_millis(),
             expires_at: session.expires_at.as_millis(),
             is_limited: session.policies.is_some(),
-            policies: texts(session.policies.as_deref().unwrap_or_default()),
+            policies: session.policies.iter().flatten().map(encode_session_policy).collect(),
             tags: tags(&session.tags),
             source_identity: session.source_identity.clone(),
             provider: session.provider.clone(),
             mfa_at: session.mfa_at.map(|at| at.as_millis()),
             has_certificate: session.certificate.is_some(),
+            revocable: session.revocable.as_ref().map(RequesterRevocable::of),
         }
     }
 
-    fn read(&self) -> Option<Session> {
-        Some(Session {
+    fn read(&self, received_at: u64) -> Session {
+        // Callers with a certificate and records of version 0.2.0 have no number of a revocation. Such a number is at least the
+        // revocation's time in milliseconds, so the time of the call takes its place.
+        let since_call = Revocable { seen: received_at, sign_in: None };
+        Session {
             issued_by: self.issued_by.clone(),
             issued_at: Timestamp::from_millis(self.issued_at),
             expires_at: Timestamp::from_millis(self.expires_at),
-            policies: self.is_limited.then_some(policies(&self.policies)?),
+            policies: self.is_limited.then(|| self.policies.iter().cloned().map(decode_session_policy).collect()),
             tags: pairs(&self.tags),
             transitive_tag_keys: Vec::new(),
             source_identity: self.source_identity.clone(),
@@ -137,8 +150,21 @@ impl RequesterSession {
             certificate: self
                 .has_certificate
                 .then(|| access::CertificateProof { issuers: Vec::new(), stands: Arc::new(|_| true) }),
-            revocable: None,
-        })
+            revocable: Some(self.revocable.as_ref().map_or(since_call, RequesterRevocable::read)),
+        }
+    }
+}
+
+impl RequesterRevocable {
+    fn of(revocable: &Revocable) -> Self {
+        let seen = revocable.seen;
+        let Some(sign_in) = &revocable.sign_in else { return Self { seen, ..Self::default() } };
+        Self { seen, sign_in_account: sign_in.account.to_string(), sign_in_id: sign_in.id, sign_in_seen: sign_in.seen }
+    }
+
+    fn read(&self) -> Revocable {
+        let sign_in = |account| SignIn { account, id: self.sign_in_id, seen: self.sign_in_seen };
+        Revocable { seen: self.seen, sign_in: self.sign_in_account.parse().ok().map(sign_in) }
     }
 }
 
@@ -164,8 +190,20 @@ impl RequesterRights {
             boundary: policies(self.boundary.as_slice())?.pop(),
             boundary_name: self.boundary_name.clone(),
             tags: pairs(&self.tags),
+            // They travel in the requester: see `Requester::for_region`.
+            session_policies: Vec::new(),
         }))
     }
+}
+
+fn encode_session_policy(policy: &SessionPolicy) -> String {
+    let (SessionPolicy::Managed(stored) | SessionPolicy::Inline(stored)) = policy;
+    stored.clone()
+}
+
+/// A document is a JSON object, so it never begins like an ARN.
+fn decode_session_policy(stored: String) -> SessionPolicy {
+    if stored.starts_with("arn:") { SessionPolicy::Managed(stored) } else { SessionPolicy::Inline(stored) }
 }
 
 fn texts(policies: &[Arc<Policy>]) -> Vec<String> {
@@ -182,4 +220,63 @@ fn tags(pairs: &[(String, String)]) -> Vec<Tag> {
 
 fn pairs(tags: &[Tag]) -> Vec<(String, String)> {
     tags.iter().map(|tag| (tag.key.clone(), tag.value.clone())).collect()
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+
+    const ARN: &str = "arn:aws:iam::111122223333:policy/p";
+    const DENY: &str = r#"{"Version": "2012-10-17", "Statement": {"Effect": "Deny", "Action": "*", "Resource": "*"}}"#;
+
+    fn requester(session: RequesterSession) -> Requester {
+        Requester {
+            account: "111122223333".to_owned(),
+            kind: RequesterKind::Role.into(),
+            source_ip: "127.0.0.1".to_owned(),
+            received_at: 7_000,
+            session: Some(session),
+            ..Requester::default()
+        }
+    }
+
+    fn caller(requester: &Requester, carried: Option<Arc<Rights>>) -> Option<Caller> {
+        let call = requester.call(&"us-east-1".parse().expect("a Region"), carried)?;
+        Some(Arc::unwrap_or_clone(call.caller))
+    }
+
+    fn limited_session() -> Session {
+        let sign_in = SignIn { account: "444455556666".parse().expect("an account"), id: 2, seen: 3 };
+        Session {
+            policies: Some(vec![SessionPolicy::Managed(ARN.to_owned()), SessionPolicy::Inline(DENY.to_owned())]),
+            revocable: Some(Revocable { seen: 1, sign_in: Some(sign_in) }),
+            ..Session::default()
+        }
+    }
+
+    #[test]
+    fn a_requester_keeps_policy_arns_and_revocations() {
+        let stored = RequesterSession::of(&limited_session());
+        assert_eq!(policies(&stored.policies), None, "version 0.2.0 parses each entry, and must reject the requester");
+        assert_eq!(caller(&requester(stored), None).expect("readable").session, Some(limited_session()));
+    }
+
+    #[test]
+    fn a_requester_of_0_2_0_stays_limited_and_can_be_revoked() {
+        let stored = RequesterSession { is_limited: true, policies: vec![DENY.to_owned()], ..Default::default() };
+        let session = caller(&requester(stored), None).and_then(|caller| caller.session).expect("readable");
+        assert_eq!(session.policies, Some(vec![SessionPolicy::Inline(DENY.to_owned())]));
+        assert_eq!(session.revocable, Some(Revocable { seen: 7_000, sign_in: None }));
+    }
+
+    #[test]
+    fn another_region_accepts_only_resolved_session_policies() {
+        let stored = requester(RequesterSession::of(&limited_session()));
+        let rights = Rights { session_policies: policies(&[DENY.to_owned()]).expect("a policy"), ..Rights::default() };
+        let carried = RequesterRights::of(&rights).read();
+        assert_eq!(caller(&stored, carried.clone()), None);
+
+        let received = caller(&stored.for_region(&rights), carried).expect("readable");
+        assert_eq!(received.carried.as_deref(), Some(&rights));
+    }
 }

@@ -12,7 +12,7 @@ use crate::service::given;
 use crate::tables::SecretRecord;
 use crate::tables::state::{Replica, Replication};
 use crate::{SecretsError, SecretsManager, replication, requester};
-use operation::{Call, Requester, one, tag};
+use operation::{Call, one, tag};
 use state_machine::{AccountId, View};
 
 /// The action that removes replicas.
@@ -35,7 +35,7 @@ impl SecretsManager {
     ) -> Result<Replication, SecretsError> {
         for replica in &mut replication.replicas {
             if requester::is_stored(view) {
-                replica.requester = Some(Requester::of(call));
+                replica.requester = Some(requester::of(view, call));
             } else {
                 self.check_addition(view, call, primary, replica)?;
             }

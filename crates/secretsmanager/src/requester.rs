@@ -1,8 +1,44 @@
-//! When records and messages carry the caller of deferred work, as an [`operation::Requester`].
+//! When records and messages carry the caller of deferred work, as a [`Requester`].
 
+use operation::{Call, Requester};
 use state_machine::{View, feature_level};
 
 /// True if every node of the cluster stores the callers of secrets.
 pub(crate) fn is_stored(view: &dyn View) -> bool {
     feature_level::of(view) >= feature_level::CALLERS_OF_SECRETS
+}
+
+/// The requester of a call, with the fields that every node knows. A node drops other fields, and would write different bytes.
+pub(crate) fn of(view: &dyn View, call: &Call) -> Requester {
+    let mut requester = Requester::of(call);
+    if let Some(session) = &mut requester.session
+        && feature_level::of(view) < feature_level::REVOCABLE_REQUESTERS
+    {
+        session.revocable = None;
+    }
+    requester
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+    use access::{Revocable, Session};
+    use state_machine::Command as _;
+    use state_machine::feature_level::RaiseFeatureLevel;
+    use std::sync::Arc;
+
+    #[test]
+    fn revocations_are_stored_from_feature_level_3_on() {
+        let mut call = testkit::call_of(testkit::ACCOUNT);
+        let revocable = Some(Revocable { seen: 1, sign_in: None });
+        Arc::make_mut(&mut call.caller).session = Some(Session { revocable, ..Session::default() });
+
+        let mut tables = crate::tests::TestSecrets::new().tables();
+        for (level, is_stored) in [(2, false), (3, true)] {
+            let raised = RaiseFeatureLevel { level }.apply(call.received_at, &tables).expect("the next level");
+            tables.commit(&raised.writes);
+            let session = of(&tables, &call).session.expect("a session");
+            assert_eq!(session.revocable.is_some(), is_stored, "level {level}");
+        }
+    }
 }

@@ -114,7 +114,6 @@ impl SecretsManager {
             secret: Some(replica_record(region, record, replica)),
             create: !replica.created,
             overwrite: replica.overwrite,
-            requester: replica.requester.clone(),
             ..UpdateSecretReplicaCommand::default()
         };
         let failed = |failure| {
@@ -131,6 +130,7 @@ impl SecretsManager {
                     requester.arn
                 ));
             };
+            command.requester = Some(requester.clone().for_region(&rights));
             command.rights = Some(RequesterRights::of(&rights));
             // A Region of version 0.1.0 ignores the requester, so the checks that need none of its tables are made here, too.
             let checked = self.check_addition(&*view, &call, (account, record), replica);

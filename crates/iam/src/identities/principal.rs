@@ -4,14 +4,14 @@ use super::Identities;
 use crate::entity::{Entity, EntityName};
 use crate::{aws_managed, tables};
 use access::policy::{Policy, PolicyKind};
-use access::{Rights, Tag};
+use access::{Rights, SessionPolicy, Tag};
 use state_machine::{AccountId, Arn, View};
 use std::sync::{Arc, LazyLock};
 
 impl Identities {
     /// Parses an identity-based policy. If a stored text is no longer valid, because the rules became stricter, it
     /// denies everything: ignoring it could lose a Deny.
-    pub(super) fn read_policy(&self, text: &str) -> Arc<Policy> {
+    fn read_policy(&self, text: &str) -> Arc<Policy> {
         self.parsed_policies.get(PolicyKind::Identity, text).unwrap_or_else(deny_all)
     }
 
@@ -23,6 +23,22 @@ impl Identities {
             return deny_all();
         };
         self.read_policy(&text)
+    }
+
+    /// The documents of a session's policies in `view`. `None` if a managed policy was deleted, which ends the session.
+    pub(super) fn resolve_session_policies(
+        &self,
+        view: &dyn View,
+        policies: &[SessionPolicy],
+    ) -> Option<Vec<Arc<Policy>>> {
+        let resolve = |policy: &SessionPolicy| match policy {
+            SessionPolicy::Inline(text) => Some(self.read_policy(text)),
+            SessionPolicy::Managed(arn) => {
+                let read = || tables::managed_policy(view, arn).map(|text| self.read_policy(&text));
+                self.known_policies.find(view, arn, read).map(Arc::unwrap_or_clone)
+            }
+        };
+        policies.iter().map(resolve).collect()
     }
 
     /// The rights of the user or role with this ARN and unique id.

@@ -4,7 +4,10 @@ use super::Identities;
 use crate::tables::{self, SessionClaims, SessionKind, Tag};
 use crate::{IamError, revocation};
 use access::policy::{self, Decision, Policies, PolicyKind, Principal, PrincipalKind, Request};
-use access::{Caller, CallerKind, Conditions, Directory as _, IssueError, IssuedSession, ServiceSession, Session, one};
+use access::{
+    Caller, CallerKind, Conditions, Directory as _, IssueError, IssuedSession, ServiceSession, Session, SessionPolicy,
+    one,
+};
 use state_machine::{Arn, Timestamp, View};
 
 /// Every role allows sessions of this duration, in seconds.
@@ -50,11 +53,14 @@ impl Identities {
         if !self.allows_service(view, role, (service, &session.tags), &actions, &conditions) {
             return None;
         }
-        let mut policies = Vec::new();
-        for arn in wanted.policy_arns {
-            policies.push(self.read_policy(&tables::managed_policy(view, arn)?));
+
+        let mut policies: Vec<_> = wanted.policy_arns.iter().cloned().map(SessionPolicy::Managed).collect();
+        if !wanted.policy.is_empty() {
+            policies.push(SessionPolicy::Inline(wanted.policy.to_owned()));
         }
-        policies.extend(Some(wanted.policy).filter(|text| !text.is_empty()).map(|text| self.read_policy(text)));
+        // No session starts with a policy that does not exist.
+        self.resolve_session_policies(view, &policies)?;
+
         let role_name = role.resource().rsplit('/').next()?;
         Some(Caller {
             account: role.account().parse().ok()?,

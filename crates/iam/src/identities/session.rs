@@ -2,23 +2,23 @@
 
 use super::Identities;
 use super::principal::pairs;
-use crate::tables::{self, SessionClaims, SessionKind};
-use access::{Caller, CallerKind, Found, Session, Signer, SignerUnavailable};
+use crate::tables::{SessionClaims, SessionKind};
+use access::{Caller, CallerKind, Found, Session, SessionPolicy, Signer, SignerUnavailable};
 use crypto::{SessionToken, Vault};
-use state_machine::{Timestamp, View};
+use state_machine::Timestamp;
 use std::sync::Arc;
 
 impl Identities {
     /// The caller of a session token, if this cluster issued it for this access key.
-    pub(super) fn find_session(&self, view: &dyn View, access_key_id: &str, token: &str) -> Option<Found> {
+    pub(super) fn find_session(&self, access_key_id: &str, token: &str) -> Option<Found> {
         let token = self.vault.open_session(access_key_id, token).ok()?;
         let claims = prost::Message::decode(token.claims.as_slice()).expect("a token that opens was made here");
-        let caller = Arc::new(self.session_caller(view, access_key_id, claims)?);
+        let caller = Arc::new(Self::session_caller(access_key_id, claims)?);
         Some(Found::Key { caller, signer: Box::new(SessionSigner { vault: self.vault.clone(), token }) })
     }
 
-    /// The caller of temporary credentials. `None` if a managed policy that limits them was deleted.
-    fn session_caller(&self, view: &dyn View, access_key_id: &str, claims: SessionClaims) -> Option<Caller> {
+    /// The caller of temporary credentials. It depends on the token alone, so it cannot become stale.
+    fn session_caller(access_key_id: &str, claims: SessionClaims) -> Option<Caller> {
         let revocable = (claims.kind() == SessionKind::Role).then(|| claims.revocable());
         let kind = match claims.kind() {
             SessionKind::Root => CallerKind::Root,
@@ -28,11 +28,8 @@ impl Identities {
             SessionKind::FederatedUser => CallerKind::FederatedUser { user: claims.entity },
             SessionKind::Unspecified => return None,
         };
-        let mut policies = Vec::new();
-        for arn in &claims.policy_arns {
-            policies.push(self.read_policy(&tables::managed_policy(view, arn)?));
-        }
-        policies.extend(claims.policies.iter().map(|text| self.read_policy(text)));
+        let managed = claims.policy_arns.into_iter().map(SessionPolicy::Managed);
+        let policies = managed.chain(claims.policies.into_iter().map(SessionPolicy::Inline)).collect();
         let session = Session {
             issued_by: claims.issued_by,
             issued_at: Timestamp::from_millis(claims.issued_at),

@@ -8,7 +8,7 @@ use crate::tables::{
 };
 use crate::testing::{Cluster, NOW, account, iam, region};
 use access::{AuthError, PayloadHash, Session, SignedRequest, Verifier};
-use state_machine::{Table, Writes};
+use state_machine::{Table, Writes, access_version};
 
 const OWNER: &str = "111122223333";
 
