@@ -31,11 +31,11 @@ pub(crate) fn run(words: &BatchArguments) -> Result<ExitCode> {
         }
         let (begun, mut seed) = (Instant::now(), words.seed);
         let mut report = run_planted_with(isolated::run, *make, Some(bug), seed)?;
-        while !is_noticed(&report) && begun.elapsed() < NOTICED_WITHIN {
+        while !is_noticed(bug, &report) && begun.elapsed() < NOTICED_WITHIN {
             seed += 1;
             report = run_planted_with(isolated::run, *make, Some(bug), seed)?;
         }
-        let noticed = is_noticed(&report);
+        let noticed = is_noticed(bug, &report);
         failed += usize::from(!noticed);
         let seconds = begun.elapsed().as_secs_f64();
         let what = report.violations.first().map(String::as_str).unwrap_or_default();

@@ -7,9 +7,7 @@ use serde_json::{Value, json};
 use std::collections::BTreeSet;
 use std::process::Command;
 use std::time::{Duration, Instant};
-use tests::{
-    ACCOUNT, Cluster, Dev, Options, lockstep, metrics, program, revoke_under_load, series, until, until_async,
-};
+use tests::{ACCOUNT, Cluster, Dev, Options, lockstep, metrics, program, series, until, until_async};
 use tonic::Code;
 
 #[tokio::test(flavor = "multi_thread")]
@@ -70,11 +68,6 @@ async fn an_account_gets_its_first_users() -> Result<()> {
         "a profile is for all accounts"
     );
     Ok(())
-}
-
-#[tokio::test(flavor = "multi_thread")]
-async fn no_call_succeeds_after_the_answer_to_a_revocation() -> Result<()> {
-    revoke_under_load(&Cluster::start()?).await
 }
 
 #[test]

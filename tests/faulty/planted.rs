@@ -1,4 +1,4 @@
-//! The scenarios detect three planted bugs, and pass without them.
+//! The scenarios detect four planted bugs, and pass without them.
 
 use faults::Bug;
 use std::collections::BTreeSet;
@@ -35,6 +35,19 @@ fn a_read_without_a_barrier_is_noticed() {
 }
 
 #[test]
+fn a_stale_auth_revision_is_noticed() {
+    check(QUICK[3], "I17: ");
+}
+
+#[test]
+fn a_timeout_does_not_show_a_stale_auth_revision() {
+    let report =
+        |violation: &str| Report { operations: 1, violations: vec![violation.to_owned()], ..Report::default() };
+    assert!(!planted::is_noticed(QUICK[3], &report("the scenario: waited 60s in vain")));
+    assert!(planted::is_noticed(QUICK[3], &report("I17: a call succeeded after the revocation")));
+}
+
+#[test]
 fn without_a_bug_nothing_is_noticed() {
     let (_, make) = planted::find(QUICK[2]).expect("the bug has a scenario");
     let report = planted::run_planted(make, None, 1).expect("the faulty program is built");
@@ -44,7 +57,7 @@ fn without_a_bug_nothing_is_noticed() {
 #[test]
 fn a_cluster_that_does_not_come_up_shows_no_bug() {
     let report = |operations| Report { operations, violations: vec!["a".to_owned()], ..Report::default() };
-    assert_eq!([0, 1].map(|operations| planted::is_noticed(&report(operations))), [false, true]);
+    assert_eq!([0, 1].map(|operations| planted::is_noticed(QUICK[0], &report(operations))), [false, true]);
 }
 
 #[test]

@@ -38,5 +38,5 @@ pub use process::{Process, program, raise_open_files, scratch};
 pub use python::{Pytest, pytest, pytest_in_dev, python};
 pub use recordings::{recordings, unpack};
 pub use reset::{advance, reset};
-pub use revocation::revoke_under_load;
+pub use revocation::{Permission, Source, revoke_under_load};
 pub use wait::{until, until_async, until_more};

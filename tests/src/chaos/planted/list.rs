@@ -3,6 +3,7 @@
 use super::{any_load, damage, other_region, pause, power, receiver, revoked, shred, slow_node, stale_snapshot, vote};
 use crate::chaos::scenarios::{Backup, Make, ScheduledBackups, SiteEvent, TwoSites};
 use crate::chaos::{Report, RunOptions, faulty, run};
+use crate::revocation;
 use anyhow::Result;
 
 /// Every planted bug by name, and the scenario that detects it. A bug in two parts of the product has a scenario for each.
@@ -38,10 +39,10 @@ pub const BUGS: &[(&str, Make)] = &[
 ];
 
 /// Bugs without a scenario. The simulation detects them.
-pub const SIMULATED: [&str; 2] = ["replica-confirms-read", "confirm-any-vote"];
+pub const SIMULATED: [&str; 3] = ["replica-confirms-read", "confirm-any-vote", "credit-late-ack"];
 
 /// Bugs that every run of the tests plants.
-pub const QUICK: [&str; 3] = ["reuse-nonce", "ignore-context-in-aad", "read-without-barrier"];
+pub const QUICK: [&str; 4] = ["reuse-nonce", "ignore-context-in-aad", "read-without-barrier", "stale-auth-revision"];
 
 /// Returns the first scenario that must detect a bug.
 pub fn find(bug: &str) -> Option<(&'static str, Make)> {
@@ -75,7 +76,11 @@ pub fn run_planted_with(
     Ok(report)
 }
 
-/// True if the run found a violation. A run whose cluster did not come up has no calls, and shows nothing about the bug.
-pub fn is_noticed(report: &Report) -> bool {
+/// True if the run found a violation that shows the bug. A run whose cluster did not come up has no calls, and shows nothing.
+pub fn is_noticed(bug: &str, report: &Report) -> bool {
+    // These bugs can also stall their scenario. A timeout does not show that a revoked permission would be detected.
+    if ["stale-auth-revision", "keep-authorization"].contains(&bug) {
+        return report.violations.iter().any(|violation| violation.starts_with(revocation::INVARIANT));
+    }
     report.operations > 0 && !report.violations.is_empty()
 }

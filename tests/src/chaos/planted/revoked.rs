@@ -16,17 +16,21 @@ impl Scenario for Revocations {
     }
 
     fn what(&self) -> &'static str {
-        "access keys, policies and grants are revoked while callers use them on every node"
+        "every source of permission is revoked while callers use it on every node"
     }
 
     fn prepare(&mut self, setup: &mut Setup) -> Result<()> {
+        setup.options.read_replicas = 1;
         linger(setup, 0..3, SLOW);
         Ok(())
     }
 
     fn run(&mut self, run: &mut ChaosRun) -> Result<()> {
-        run.block_on(revoke_under_load(run.cluster()))?;
-        run.observe("no call succeeded after the answer to a revocation");
+        let violations = run.block_on(revoke_under_load(run.cluster()))?;
+        run.observe("permissions were revoked while nodes were paused");
+        for violation in violations {
+            run.abort(violation);
+        }
         Ok(())
     }
 }
