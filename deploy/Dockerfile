@@ -12,6 +12,8 @@ RUN apt-get update \
 ENV LOCKSTEP_CACHE=/cache LIBCLANG_PATH=/usr/lib/llvm-14/lib
 WORKDIR /source
 COPY . .
+# The context has no .git. For `lockstep --version`: --build-arg LOCKSTEP_COMMIT=$(git rev-parse --short=8 HEAD)
+ARG LOCKSTEP_COMMIT
 RUN --mount=type=cache,target=/usr/local/cargo/registry \
     --mount=type=cache,target=/cache \
     cargo xtask env >/tmp/env && . /tmp/env \

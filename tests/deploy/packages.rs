@@ -84,7 +84,7 @@ async fn each_package_brings_a_cluster_of_three_zones() -> Result<()> {
     package.args(["package", "--no-clients", "--binary"]).arg(program()).arg("--out").arg(&packages);
     run(package.env("CARGO_MANIFEST_DIR", checkout().join("crates/xtask")))?;
     let version = printed(["--version"])?;
-    let version = version.trim().strip_prefix("lockstep ").context("a version")?;
+    let version = version.split_whitespace().nth(1).context("a version")?;
     let protos =
         Command::new("tar").arg("-tf").arg(packages.join(format!("lockstep-protos-{version}.tar.gz"))).output()?;
     for name in
@@ -95,11 +95,14 @@ async fn each_package_brings_a_cluster_of_three_zones() -> Result<()> {
             "the protos lack {name}"
         );
     }
-    for (kind, install) in [("whl", by_pip as Install), ("tgz", by_npm), ("deb", by_dpkg)] {
+    for (kind, install, suffix) in
+        [("whl", by_pip as Install, ".dev0"), ("tgz", by_npm, "-dev"), ("deb", by_dpkg, "~dev")]
+    {
+        let version = version.replace("-dev", suffix);
         let files = std::fs::read_dir(&packages)?.collect::<std::io::Result<Vec<_>>>()?;
         let file = files.iter().map(std::fs::DirEntry::path).find(|path| path.extension().is_some_and(|it| it == kind));
         let file = file.with_context(|| format!("no .{kind}"))?;
-        ensure!(file.to_string_lossy().contains(version), "{} is not of version {version}", file.display());
+        ensure!(file.to_string_lossy().contains(&version), "{} is not of version {version}", file.display());
         let name = file.file_name().unwrap_or_default().to_string_lossy().replace('_', "-");
         ensure!(kind == "deb" || name.starts_with("lockstep-kms-"), "{name} has a stranger's name");
         let installed = install(&file, &folder.path().join(kind))?;

@@ -13,7 +13,9 @@ fn program_chart_and_changelog_have_the_version_of_the_workspace() {
         assert!(chart.lines().any(|found| found == line), "deploy/helm/Chart.yaml lacks `{line}`");
     }
     let changes = read("CHANGELOG.md");
-    assert!(changes.contains(&format!("\n## {VERSION}, 20")), "CHANGELOG.md has no entry for {VERSION}");
+    let heading =
+        if VERSION.ends_with("-dev") { "\n## Unreleased\n".to_owned() } else { format!("\n## {VERSION}, 20") };
+    assert!(changes.contains(&heading), "CHANGELOG.md has no entry for {VERSION}");
     let printed = Command::new(program()).arg("--version").output().expect("lockstep starts").stdout;
-    assert_eq!(String::from_utf8_lossy(&printed), format!("lockstep {VERSION}\n"));
+    assert_eq!(String::from_utf8_lossy(&printed).split_whitespace().nth(1), Some(VERSION));
 }

@@ -4,9 +4,10 @@ use crate::client_tools::ClientTools;
 use crate::clients::{node, npm};
 use crate::debian::write_script;
 use crate::environment::{cache, checkout, from_pypi, note, run};
-use crate::package::{VERSION, WHEEL, licence, write};
+use crate::package::{WHEEL, licence, write};
 use crate::proto_linter::BUF;
 use crate::script_linters::{javascript_linter, linter_modules};
+use crate::version::{self, VERSION};
 use anyhow::{Context as _, Result, ensure};
 use serde_json::{Value, json};
 use std::fs;
@@ -64,7 +65,7 @@ pub fn install() -> Result<PathBuf> {
     pack(&home)?;
     let (tools, package) = (ClientTools::fetch()?, |end: &str| home.join(format!("{NAME}-{end}")));
     let mut pip = Command::new(crate::environment::python(&checkout().join("tests/python/requirements.txt"))?);
-    pip.args(["-m", "pip", "install", "--quiet", "--no-deps", "--no-index", NAME, "--find-links"]).arg(&home);
+    pip.args(["-m", "pip", "install", "--quiet", "--no-deps", "--no-index", "--pre", NAME, "--find-links"]).arg(&home);
     run(pip.arg("--target").arg(home.join("python")))?;
     write(&home.join("node"), &[("package.json", "{}")])?;
     let options = ["install", "--ignore-scripts", "--no-audit", "--no-fund"];
@@ -123,12 +124,13 @@ impl Packer<'_> {
         }
         copy(&format!("clients/python/{name}"), &folder.join(&name))?;
         fs::write(folder.join(&name).join("py.typed"), "")?;
+        let version = version::for_python(VERSION);
         let about = format!(
-            "Metadata-Version: 2.1\nName: {NAME}\nVersion: {VERSION}\nSummary: {DESCRIPTION}\nLicense: Apache-2.0\n\
+            "Metadata-Version: 2.1\nName: {NAME}\nVersion: {version}\nSummary: {DESCRIPTION}\nLicense: Apache-2.0\n\
              Requires-Python: >=3.10\nRequires-Dist: grpcio>=1.60\nRequires-Dist: protobuf>=4.22\n"
         );
         let wheel = "Wheel-Version: 1.0\nGenerator: lockstep\nRoot-Is-Purelib: true\nTag: py3-none-any\n";
-        write(&folder.join(format!("{name}-{VERSION}.dist-info")), &[("METADATA", &about), ("WHEEL", wheel)])?;
+        write(&folder.join(format!("{name}-{version}.dist-info")), &[("METADATA", &about), ("WHEEL", wheel)])?;
         let mut pack = Command::new("python3");
         run(pack
             .args(["-m", "wheel", "pack"])

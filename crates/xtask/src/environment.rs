@@ -3,6 +3,7 @@
 //! Nothing needs root. Missing packages come from PyPI and are unpacked into the cache folder, outside the checkout.
 
 use crate::rocksdb;
+use crate::version::{COMMIT_VARIABLE, commit_of};
 use anyhow::{Context, Result, bail};
 use std::fs;
 use std::path::{Path, PathBuf};
@@ -65,12 +66,15 @@ pub fn plain_cargo(subcommand: &str) -> Result<Command> {
     Ok(command)
 }
 
-/// Returns `cargo <subcommand>` with everything that the build needs: RocksDB's library, and libclang for its bindings.
+/// Returns `cargo <subcommand>` with everything that the build needs: RocksDB's library, libclang for its bindings, and the commit.
 pub fn cargo(subcommand: &str) -> Result<Command> {
     let mut command = plain_cargo(subcommand)?;
     command.envs(rocksdb::variables());
     if std::env::var_os("LIBCLANG_PATH").is_none() {
         command.env("LIBCLANG_PATH", libclang()?).env("BINDGEN_EXTRA_CLANG_ARGS", compiler_include()?);
+    }
+    if std::env::var_os(COMMIT_VARIABLE).is_none() {
+        command.envs(commit_of(&checkout()).map(|commit| (COMMIT_VARIABLE, commit)));
     }
     Ok(command)
 }
@@ -118,7 +122,9 @@ pub fn build_faulty(cargo: fn(&str) -> Result<Command>) -> Result<()> {
 
 /// Returns shell commands that set the variables of `cargo xtask`, so that plain `cargo` shares its build.
 pub fn exports() -> Result<String> {
-    let cargo = cargo("build")?;
+    let mut cargo = cargo("build")?;
+    // The shell would keep it after the next commit.
+    cargo.env_remove(COMMIT_VARIABLE);
     let variables = cargo.get_envs().filter_map(|(name, value)| Some((name.to_str()?, value?.to_str()?)));
     Ok(variables.map(|(name, value)| format!("export {name}='{}'\n", value.replace('\'', r"'\''"))).collect())
 }

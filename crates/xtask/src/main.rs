@@ -26,6 +26,7 @@ mod softhsm;
 mod tasks;
 mod terraform;
 mod upgrade;
+mod version;
 
 use anyhow::{Result, bail};
 use std::process::ExitCode;
@@ -47,7 +48,7 @@ cargo xtask <command>
   coverage [options] the conformance run, then which operations it saw work on both wires, held against docs/operations.md
                      (--write: write it there; --from FILE: the notes of a run instead of a run)
   record             records in tests/golden what this version writes, so that later versions have to read it
-  upgrade-test       upgrades a cluster of the previous release under load, node by node; builds that release once
+  upgrade-test       upgrades a cluster of each release under load, and runs mixed clusters; builds each release once
   chaos [options]    faults against real processes under load, all invariants checked after each run
                      (--minutes M, --seed S, --scenario F1,F7, --cycles N; --list says what there is)
   simulate [options] whole clusters in one process under faults that a seed draws, repeatably

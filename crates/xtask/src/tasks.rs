@@ -15,6 +15,7 @@ use crate::script_linters;
 use crate::sdks;
 use crate::softhsm;
 use crate::terraform;
+use crate::version::{DEVELOPMENT, VERSION};
 use anyhow::{Context, Result, bail, ensure};
 use std::path::PathBuf;
 use std::process::Command;
@@ -161,7 +162,8 @@ fn tests(times: &mut Times) -> Result<(Command, PathBuf)> {
 
 /// Records what this version writes: see `tests/cluster/recorded.rs`.
 pub fn record() -> Result<()> {
-    let archive = checkout().join("tests/golden").join(concat!(env!("CARGO_PKG_VERSION"), ".tar.gz"));
+    ensure!(!VERSION.ends_with(DEVELOPMENT), "{VERSION} is not a release: set the version in Cargo.toml first");
+    let archive = checkout().join(format!("tests/golden/{VERSION}.tar.gz"));
     ensure!(!archive.exists(), "{} exists. If this version is not published yet, remove it first", archive.display());
     let (mut tests, _) = tests(&mut Times::default())?;
     build_product()?;
