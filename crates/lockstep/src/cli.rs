@@ -21,10 +21,15 @@ pub use sign_in::*;
 pub use values::*;
 
 use clap::{Parser, Subcommand};
+use std::sync::LazyLock;
+
+/// What `--version` prints after the program's name.
+static VERSION: LazyLock<String> =
+    LazyLock::new(|| node::version_with_commit(env!("CARGO_PKG_VERSION"), node::commit()));
 
 /// A key service with the APIs of AWS KMS, Parameter Store, Secrets Manager and Certificate Manager, replicated over three zones.
 #[derive(Parser)]
-#[command(name = "lockstep", version, propagate_version = true)]
+#[command(name = "lockstep", version = VERSION.as_str(), propagate_version = true)]
 pub struct Cli {
     #[command(subcommand)]
     pub command: Command,

@@ -5,5 +5,5 @@ static ALLOCATOR: zeroizing_alloc::ZeroAlloc<mimalloc::MiMalloc> = zeroizing_all
 
 fn main() -> std::process::ExitCode {
     faults::arm_from_environment();
-    lockstep::main()
+    lockstep::main(option_env!("LOCKSTEP_COMMIT"))
 }

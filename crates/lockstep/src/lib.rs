@@ -40,8 +40,12 @@ use client::ConfigError;
 use std::process::ExitCode;
 use values::Kind;
 
-/// Runs the command line.
-pub fn main() -> ExitCode {
+/// Runs the command line. `commit` is the one that the program was built from.
+pub fn main(commit: Option<&'static str>) -> ExitCode {
+    if let Some(commit) = commit {
+        node::set_commit(commit);
+    }
+
     let cli = Cli::from_arg_matches(&cli::command().get_matches()).unwrap_or_else(|error| error.exit());
     let protected = match cli.command {
         Command::Exec(_)

@@ -9,5 +9,6 @@ use zeroizing_alloc::ZeroAlloc;
 static ALLOCATOR: ZeroAlloc<MiMalloc> = ZeroAlloc(MiMalloc);
 
 fn main() -> std::process::ExitCode {
-    lockstep::main()
+    // Read here, so that a new commit recompiles only this file. `cargo xtask` sets the variable.
+    lockstep::main(option_env!("LOCKSTEP_COMMIT"))
 }

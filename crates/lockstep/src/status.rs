@@ -84,6 +84,8 @@ pub struct NodeStatus {
     pub endpoint: Option<String>,
     pub metrics: Option<String>,
     pub version: Option<String>,
+    /// The commit that its program was built from, if it knows it.
+    pub commit: Option<String>,
     /// True if its disk is full. The node is then read-only.
     pub disk_full: bool,
     /// True if it knows that it was removed from its cluster.
@@ -165,7 +167,9 @@ pub fn run(arguments: &cli::Status) -> Result<ExitCode> {
         Output::Table => {
             say(&as_table(&nodes));
             // The lines contain texts of other nodes, which must not erase a line.
-            summary(&nodes).iter().for_each(|line| say(&line.replace(char::is_control, " ")));
+            for line in table::versions(&nodes).into_iter().chain(summary(&nodes)) {
+                say(&line.replace(char::is_control, " "));
+            }
         }
     }
     // A node that has joined answers clients before it votes.
@@ -249,6 +253,7 @@ fn describe(answer: StatusResponse) -> NodeStatus {
         endpoint: Some(answer.endpoint),
         metrics: Some(answer.metrics),
         version: Some(answer.version),
+        commit: Some(answer.commit).filter(|commit| !commit.is_empty()),
         disk_full: answer.disk_full,
         removed: answer.removed,
         superseded: answer.superseded,

@@ -13,6 +13,7 @@ mod state;
 mod tasks;
 
 pub use base::clock::SystemClock;
+pub use base::commit::{commit, set_commit, version_with_commit};
 pub use base::config::{
     Acme, Backup, Config, ConfigError, EventWebhook, Hosted, KmsSeal, Limits, Listen, Log, LogFormat, Notifications,
     Process, ProviderKeys, PublicCertificates, RotationFunction, SealConfig, Seals, Tls, TlsVersion, Traces,

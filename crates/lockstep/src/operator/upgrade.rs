@@ -6,16 +6,37 @@ use crate::status::{Named, NodeStatus, ask_cluster};
 use serde_json::json;
 use std::path::Path;
 
-/// The version of a program, and the highest feature level that it knows.
-type Version<'a> = (&'a str, u32);
+/// The program to upgrade to.
+#[derive(Clone, Copy)]
+struct Program<'a> {
+    version: &'a str,
+    commit: Option<&'a str>,
+    /// The highest feature level that it knows.
+    feature_level: u32,
+}
+
+impl Program<'_> {
+    fn runs_on(self, node: &NodeStatus) -> bool {
+        // All builds between two releases have the same version.
+        let commits_differ = self.commit.zip(node.commit.as_deref()).is_some_and(|(own, other)| own != other);
+        node.version.as_deref() == Some(self.version)
+            && node.known_feature_level == Some(self.feature_level)
+            && !commits_differ
+    }
+}
 
 /// Asks every node, and compares it with this program.
 pub(super) async fn plan(socket: &Path) -> Answer {
     let named = Named { name: socket.display().to_string(), zone: String::new(), socket: socket.to_owned() };
-    answer(&ask_cluster(&named).await, (env!("CARGO_PKG_VERSION"), node::newest_feature_level()))
+    let new = Program {
+        version: env!("CARGO_PKG_VERSION"),
+        commit: node::commit(),
+        feature_level: node::newest_feature_level(),
+    };
+    answer(&ask_cluster(&named).await, new)
 }
 
-fn answer(nodes: &[NodeStatus], new: Version<'_>) -> Answer {
+fn answer(nodes: &[NodeStatus], new: Program<'_>) -> Answer {
     let obstacles = obstacles(nodes, new);
     let order: Vec<&str> = order(nodes, new).into_iter().map(|node| node.name.as_str()).collect();
     let level = nodes.iter().find_map(|node| node.feature_level);
@@ -25,18 +46,19 @@ fn answer(nodes: &[NodeStatus], new: Version<'_>) -> Answer {
         [
             node.name.clone(),
             text(&node.version),
+            text(&node.commit),
             number(node.known_feature_level),
             text(&node.role),
             node.health.clone(),
         ]
     };
-    let text = table(&["NODE", "VERSION", "FEATURE LEVEL", "ROLE", "HEALTH"], nodes.iter().map(shown));
+    let text = table(&["NODE", "VERSION", "COMMIT", "FEATURE LEVEL", "ROLE", "HEALTH"], nodes.iter().map(shown));
     let mut explanation = match level {
         Some(level) => format!(
             "The cluster uses feature level {level}. This program has version {}, which knows {}.\n",
-            new.0, new.1
+            new.version, new.feature_level
         ),
-        None => format!("This program has version {}, which knows feature level {}.\n", new.0, new.1),
+        None => format!("This program has version {}, which knows feature level {}.\n", new.version, new.feature_level),
     };
     obstacles.iter().for_each(|obstacle| explanation += &format!("In the way: {obstacle}\n"));
     explanation += &match (obstacles.is_empty(), order.is_empty()) {
@@ -48,8 +70,8 @@ fn answer(nodes: &[NodeStatus], new: Version<'_>) -> Answer {
         json!({ "name": node.name, "version": node.version, "feature_level": node.known_feature_level, "role": node.role })
     });
     let document = json!({
-        "version": new.0,
-        "known_feature_level": new.1,
+        "version": new.version,
+        "known_feature_level": new.feature_level,
         "feature_level": level,
         "nodes": nodes.collect::<Vec<_>>(),
         "in_the_way": obstacles,
@@ -60,7 +82,7 @@ fn answer(nodes: &[NodeStatus], new: Version<'_>) -> Answer {
 }
 
 /// The reasons why a node cannot restart without failed calls.
-fn obstacles(nodes: &[NodeStatus], (version, known): Version<'_>) -> Vec<String> {
+fn obstacles(nodes: &[NodeStatus], new: Program<'_>) -> Vec<String> {
     let mut found = Vec::new();
     for node in nodes {
         let reason = node.reason.as_deref().map(|reason| format!(": {reason}")).unwrap_or_default();
@@ -80,19 +102,18 @@ fn obstacles(nodes: &[NodeStatus], (version, known): Version<'_>) -> Vec<String>
         }
         Some(_) => {}
     }
-    if let Some(level) = nodes.iter().find_map(|node| node.feature_level).filter(|level| *level > known) {
+    if let Some(level) = nodes.iter().find_map(|node| node.feature_level).filter(|level| *level > new.feature_level) {
         found.push(format!(
-            "The cluster uses feature level {level}, which version {version} does not know: it is too old."
+            "The cluster uses feature level {level}, which version {} does not know: it is too old.",
+            new.version
         ));
     }
     found
 }
 
-/// The nodes with another version, the leader last.
-fn order<'a>(nodes: &'a [NodeStatus], (version, known): Version<'_>) -> Vec<&'a NodeStatus> {
-    let has_it =
-        |node: &NodeStatus| node.version.as_deref() == Some(version) && node.known_feature_level == Some(known);
-    let mut order: Vec<&NodeStatus> = nodes.iter().filter(|node| !has_it(node)).collect();
+/// The nodes with another program, the leader last.
+fn order<'a>(nodes: &'a [NodeStatus], new: Program<'_>) -> Vec<&'a NodeStatus> {
+    let mut order: Vec<&NodeStatus> = nodes.iter().filter(|node| !new.runs_on(node)).collect();
     order.sort_by_key(|node| node.role.as_deref() == Some("leader"));
     order
 }
@@ -120,17 +141,29 @@ mod tests {
         vec![node("a", "1", "leader"), node("b", "1", "follower"), node("c", "2", "follower")]
     }
 
+    fn version_2(feature_level: u32) -> Program<'static> {
+        Program { version: "2", commit: Some("new"), feature_level }
+    }
+
+    #[test]
+    fn another_commit_of_the_same_version_is_upgraded() {
+        for (commit, is_current) in [(Some("old"), false), (Some("new"), true), (None, true)] {
+            let status = NodeStatus { commit: commit.map(str::to_owned), ..node("a", "2", "follower") };
+            assert_eq!(version_2(1).runs_on(&status), is_current, "{commit:?}");
+        }
+    }
+
     #[test]
     fn the_leader_is_upgraded_last() {
-        let plan = answer(&three(), ("2", 1));
+        let plan = answer(&three(), version_2(1));
         assert!(plan.explanation.ends_with("one node after the other: b, a."), "{}", plan.explanation);
         assert_eq!(
-            answer(&three(), ("2", 2)).document["order"],
+            answer(&three(), version_2(2)).document["order"],
             json!(["b", "c", "a"]),
             "c knows a lower feature level"
         );
         let done: Vec<NodeStatus> = ["a", "b"].map(|name| node(name, "2", "follower")).into();
-        assert!(answer(&done, ("2", 1)).explanation.ends_with("Every node has this version."));
+        assert!(answer(&done, version_2(1)).explanation.ends_with("Every node has this version."));
     }
 
     #[test]
@@ -138,7 +171,7 @@ mod tests {
         let check = |change: &dyn Fn(&mut Vec<NodeStatus>), known, expected: &[&str]| {
             let mut nodes = three();
             change(&mut nodes);
-            let found = obstacles(&nodes, ("2", known));
+            let found = obstacles(&nodes, version_2(known));
             let fits =
                 found.len() == expected.len() && found.iter().zip(expected).all(|(found, part)| found.contains(part));
             assert!(fits, "{found:?} is not {expected:?}");

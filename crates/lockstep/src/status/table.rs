@@ -2,7 +2,7 @@
 
 use super::{LastBackup, MemberStatus, NodeStatus, OtherRegion, mistakes, replicas};
 use crate::output::table;
-use std::collections::BTreeSet;
+use std::collections::{BTreeMap, BTreeSet};
 
 /// Advice if another node does not answer the asked one.
 const SILENT: &str = "A quarantined or sealed node does not answer its peers either: run `lockstep status` on its machine. If that is \
@@ -34,6 +34,17 @@ pub fn as_table(nodes: &[NodeStatus]) -> String {
         ]
     };
     table(&heading, nodes.iter().map(row))
+}
+
+/// Returns one line for each version and commit, with the nodes that run it.
+pub fn versions(nodes: &[NodeStatus]) -> Vec<String> {
+    let mut names_by_build: BTreeMap<String, Vec<&str>> = BTreeMap::new();
+    for status in nodes {
+        let Some(version) = &status.version else { continue };
+        let build = node::version_with_commit(version, status.commit.as_deref());
+        names_by_build.entry(build).or_default().push(&status.name);
+    }
+    names_by_build.iter().map(|(build, names)| format!("Version {build}: {}.", names.join(", "))).collect()
 }
 
 /// Returns one line for each cluster with the number of failures that it survives, and one line for each dead voter. Of several
@@ -148,6 +159,18 @@ fn behind(other: &OtherRegion) -> String {
 mod tests {
     use super::super::DeadVoter;
     use super::*;
+
+    #[test]
+    fn versions_groups_the_nodes_that_respond_by_their_build() {
+        let node = |name: &str, commit: Option<&str>| NodeStatus {
+            name: name.into(),
+            version: Some("1.0.0".into()),
+            commit: commit.map(str::to_owned),
+            ..NodeStatus::default()
+        };
+        let nodes = [node("a", Some("0123")), node("b", None), node("c", Some("0123")), NodeStatus::default()];
+        assert_eq!(versions(&nodes), ["Version 1.0.0 (commit 0123): a, c.", "Version 1.0.0 (commit unknown): b."]);
+    }
 
     #[test]
     fn the_table_names_each_fault() {

@@ -2,6 +2,7 @@
 
 pub(crate) mod aws_regions;
 pub(crate) mod clock;
+pub(crate) mod commit;
 pub(crate) mod config;
 pub(crate) mod error;
 pub(crate) mod limits;

@@ -6,6 +6,7 @@
 mod catalogue;
 mod replicas;
 
+use crate::base::commit::commit;
 use crate::base::problems::Problem;
 use crate::base::{limits, log_writer, resources};
 use crate::lifecycle::host::Host;
@@ -140,7 +141,8 @@ async fn ready(State(host): State<Arc<Host>>) -> (StatusCode, String) {
 /// Samples the gauges, at scrape time.
 fn measure(host: &Host) {
     metrics::gauge!("lockstep_ready").set(f64::from(u8::from(host.unready().is_none())));
-    metrics::gauge!("lockstep_build_info", "version" => env!("CARGO_PKG_VERSION")).set(1.0);
+    let commit = commit().unwrap_or("unknown");
+    metrics::gauge!("lockstep_build_info", "version" => env!("CARGO_PKG_VERSION"), "commit" => commit).set(1.0);
     let problems = host.problems();
     for problem in Problem::ALL {
         let is_present = problems.contains_key(problem);

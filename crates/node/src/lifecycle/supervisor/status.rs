@@ -1,6 +1,7 @@
 //! A node's readiness, status and problems.
 
 use super::Supervisor;
+use crate::base::commit::commit;
 use crate::base::log_writer;
 use crate::base::messages::v1::{OtherRegion, Phase, StatusResponse};
 use crate::base::problems::{Found, Problem};
@@ -55,6 +56,7 @@ impl Supervisor {
             reason: unready.unwrap_or_default(),
             membership: self.member().map(|member| status::membership(member)),
             version: env!("CARGO_PKG_VERSION").to_owned(),
+            commit: commit().unwrap_or_default().to_owned(),
             disk_full: self.member().is_some_and(|member| member.node.disk_space() != DiskSpace::Enough),
             other_regions: self.member().map_or_else(Vec::new, |member| self.other_regions(member)),
             disk_bytes,

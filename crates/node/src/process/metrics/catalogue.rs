@@ -19,7 +19,7 @@ const GROUPS: &[(&str, &[Metric])] = &[
         (Gauge, "lockstep_ready", "", "1 if the node serves clients."),
         (Gauge, "lockstep_problem", "problem", "1 while the node has this problem. `lockstep status` names the fix."),
         (Gauge, "lockstep_quarantined", "", "1 if the node is quarantined, because its data is damaged or outdated."),
-        (Gauge, "lockstep_build_info", "version", "Always 1."),
+        (Gauge, "lockstep_build_info", "version, commit", "Always 1."),
         (Counter, "lockstep_panics_total", "", "Panics of the process."),
         (Counter, "lockstep_log_lines_lost_total", "", "Log lines that were dropped, because stderr failed or was not read."),
         (Gauge, "lockstep_certificate_ends_seconds", "certificate", "Expiry of the certificate `clients`, `node` or `cluster`, as Unix time."),
