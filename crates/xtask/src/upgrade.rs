@@ -1,46 +1,57 @@
-//! The rolling upgrade from the previous release: builds its program once, and runs `tests/cluster/upgrade.rs` with it.
+//! The upgrade from each release: builds its program once, and runs `tests/cluster/upgrade.rs` with it.
 
 use crate::environment::{build_product, cache, cargo, cargo_for_tests, checkout, note, program, run, scratch, target};
+use crate::version::COMMIT_VARIABLE;
 use anyhow::{Context, Result, ensure};
 use std::fs;
 use std::path::{Path, PathBuf};
 use std::process::{Command, Stdio};
 
-/// The commit of version 0.1.0.
-const PREVIOUS: &str = "0aa6d2a153cb1fa670631651caa48691235dc47d";
-/// The test in the target `cluster`.
-const TEST: &str = "upgrade::a_rolling_upgrade_loses_no_write";
+/// The version and the commit of each release, the latest first.
+const RELEASES: [(&str, &str); 2] =
+    [("0.2.0", "2d95853cf4aea5f2e454404dab39371defd4de25"), ("0.1.0", "0aa6d2a153cb1fa670631651caa48691235dc47d")];
+/// The tests in the target `cluster`.
+const TESTS: [&str; 2] = ["upgrade::a_rolling_upgrade_loses_no_write", "upgrade::either_version_leads_a_mixed_cluster"];
 
-/// Upgrades a cluster of the previous release to the checkout's program.
+/// Tests the checkout's program with that of each release.
 pub fn upgrade_test() -> Result<()> {
-    let previous = previous_program()?;
     build_product()?;
-    let mut test = cargo_for_tests("test")?;
-    test.args(["--release", "--workspace", "--test", "cluster", "--", "--ignored", "--nocapture", "--exact", TEST]);
-    test.env("LOCKSTEP_TEST_PROGRAM", program("lockstep")?).env("LOCKSTEP_TEST_PREVIOUS", previous);
-    test.envs(scratch().map(|directory| ("TMPDIR", directory)));
-    let output = test.stderr(Stdio::inherit()).output().context("cannot start cargo")?;
-    let report = String::from_utf8_lossy(&output.stdout);
-    // Cargo also succeeds if no test has that name.
-    ensure!(output.status.success() && report.contains("ok. 1 passed"), "the upgrade test failed:{report}");
-    note("the upgrade test passed");
+    for (version, commit) in RELEASES {
+        test_with(&released_program(commit)?).with_context(|| format!("the upgrade from {version} failed"))?;
+        note(&format!("the upgrade from {version} passed"));
+    }
     Ok(())
 }
 
-/// Returns the cached program of the previous release. Builds it if it is missing.
-fn previous_program() -> Result<PathBuf> {
-    let directory = cache()?.join("releases").join(PREVIOUS);
+fn test_with(released: &Path) -> Result<()> {
+    let mut test = cargo_for_tests("test")?;
+    test.args(["--release", "--workspace", "--test", "cluster", "--"]);
+    test.args(["--ignored", "--nocapture", "--test-threads=1", "--exact"]).args(TESTS);
+    test.env("LOCKSTEP_TEST_PROGRAM", program("lockstep")?).env("LOCKSTEP_TEST_PREVIOUS", released);
+    test.envs(scratch().map(|directory| ("TMPDIR", directory)));
+    let output = test.stderr(Stdio::inherit()).output().context("cannot start cargo")?;
+
+    // Cargo also succeeds if no test has such a name.
+    let report = String::from_utf8_lossy(&output.stdout);
+    ensure!(output.status.success() && report.contains(&format!("ok. {} passed", TESTS.len())), "{report}");
+    Ok(())
+}
+
+/// Returns the cached program of a release. Builds it if it is missing.
+fn released_program(commit: &str) -> Result<PathBuf> {
+    let directory = cache()?.join("releases").join(commit);
     let cached = directory.join("lockstep");
     if cached.exists() {
         return Ok(cached);
     }
-    note(&format!("building commit {PREVIOUS}, once"));
+    note(&format!("building commit {commit}, once"));
     let (archive, sources) = (directory.join("sources.tar"), directory.join("sources"));
     fs::create_dir_all(&sources)?;
-    run(Command::new("git").current_dir(checkout()).arg("archive").arg("--output").arg(&archive).arg(PREVIOUS))
+    run(Command::new("git").current_dir(checkout()).arg("archive").arg("--output").arg(&archive).arg(commit))
         .context("the checkout lacks that commit: git fetch --unshallow")?;
-    run(Command::new("tar").arg("--extract").arg("--file").arg(&archive).arg("--directory").arg(&sources))?;
-    let built = build(&sources)?;
+    // With the commit's times on the files, cargo would reuse the crates of another release that has the same version.
+    run(Command::new("tar").args(["--extract", "--touch", "--file"]).arg(&archive).arg("--directory").arg(&sources))?;
+    let built = build(&sources, commit)?;
     // The rename is last, so that an interrupted build leaves no program.
     let copy = directory.join("lockstep.new");
     fs::copy(built, &copy)?;
@@ -54,10 +65,11 @@ fn previous_program() -> Result<PathBuf> {
 ///
 /// It shares RocksDB and the compiled dependencies with this checkout. Its own crates have another profile, so their artifacts get
 /// other names and replace none of this checkout's.
-fn build(sources: &Path) -> Result<PathBuf> {
+fn build(sources: &Path, commit: &str) -> Result<PathBuf> {
     let output = sources.join("target");
     let mut command = cargo("build")?;
     command.current_dir(sources).env("CARGO_BUILD_BUILD_DIR", target()?).env("CARGO_TARGET_DIR", &output);
+    command.env(COMMIT_VARIABLE, commit);
     for entry in fs::read_dir(sources.join("crates"))? {
         let name = entry?.file_name().to_string_lossy().into_owned();
         for setting in ["opt-level=0", "debug=false", "incremental=false", "codegen-units=4"] {
