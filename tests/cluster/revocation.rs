@@ -72,7 +72,7 @@ async fn a_revocation_stops_a_running_stack() -> Result<()> {
 }
 
 /// A template that takes over a thousand commits, far longer than a revocation.
-fn long_template(stack: &str) -> String {
+pub(crate) fn long_template(stack: &str) -> String {
     let resource = |number| {
         let properties = json!({"Name": format!("/{stack}/{number}"), "Type": "String", "Value": "v"});
         (format!("P{number}"), json!({"Type": "AWS::SSM::Parameter", "Properties": properties}))
@@ -91,7 +91,7 @@ async fn count_parameters(root: &Client, stack: &str) -> Result<usize> {
     }
 }
 
-async fn final_status(root: &Client, stack: &str) -> Option<String> {
+pub(crate) async fn final_status(root: &Client, stack: &str) -> Option<String> {
     let described = root.call("cloudformation", "DescribeStacks", &json!({"StackName": stack})).await.ok()?;
     let status = described["Stacks"][0]["StackStatus"].as_str()?;
     (!status.ends_with("IN_PROGRESS")).then(|| status.to_owned())

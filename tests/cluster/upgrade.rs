@@ -1,13 +1,15 @@
 //! This version next to a release, in one cluster under load. `cargo xtask upgrade-test` runs these tests for each release.
 
 use crate::failover::{all_nodes_hold, without_refusals};
+use crate::revocation::{final_status, long_template};
 use anyhow::{Context as _, Result, bail, ensure};
 use futures::future::try_join_all;
 use proto::ssm::v1::{ParameterType, PutParameterRequest};
 use rustix::process::Signal;
+use serde_json::json;
 use std::path::{Path, PathBuf};
 use std::time::Duration;
-use tests::{Cluster, Load, Options, Written, metrics, program, series, until_async};
+use tests::{Cluster, Load, Options, Permission, Source, Written, metrics, program, series, until_async};
 
 /// Number of writers.
 const WRITERS: usize = 8;
@@ -64,6 +66,8 @@ async fn either_version_leads_a_mixed_cluster() -> Result<()> {
 
     lead(&mut cluster, &load, OLD, NEW).await.context("the release leads")?;
     lead(&mut cluster, &load, NEW, OLD).await.context("this version leads")?;
+
+    create_stack_with_policy_arns(&cluster).await?;
 
     // An operator can go back until the last node is upgraded.
     crash_and_replace(&mut cluster, &load, &released_program()?).await.context("downgrade")?;
@@ -157,6 +161,24 @@ fn transfer(cluster: &Cluster, from: usize, to: usize) -> Result<()> {
         failures.push(format!("in term {term}: {response:?}, then {:?}", cluster.status(to)));
     }
     bail!("failed to transfer leadership from node {from} to node {to}: {failures:#?}")
+}
+
+/// Begins a long operation at the new node, which the release's leader takes over with the stored caller.
+async fn create_stack_with_policy_arns(cluster: &Cluster) -> Result<()> {
+    cluster.make_leader(OLD)?;
+    let permission = Permission::create(cluster, Source::SessionPolicy).await?;
+    let request = json!({"StackName": "mixed", "TemplateBody": long_template("mixed")});
+    let created = permission.clients[NEW].call("cloudformation", "CreateStack", &request).await;
+    if cluster.document(NEW)?["feature_level"] == 1 {
+        ensure!(created.is_err(), "version 0.1.0 has no stacks");
+        return Ok(());
+    }
+    created?;
+
+    let root = cluster.client(NEW);
+    let status = until_async("the operation ends", 5 * TIMEOUT, async || final_status(&root, "mixed").await).await?;
+    ensure!(status == "CREATE_COMPLETE", "the stack is {status}");
+    Ok(())
 }
 
 /// Checks that each of these nodes returns a value as soon as any of them has acknowledged it.

@@ -312,6 +312,11 @@ impl Authority {
         self.directory.principal_id(view, arn)
     }
 
+    /// See [`Directory::rights`].
+    pub fn rights(&self, view: &dyn View, caller: &Caller) -> Option<Arc<Rights>> {
+        self.directory.rights(view, caller)
+    }
+
     /// See [`Directory::trusts`].
     pub fn trusts(&self, view: &dyn View, role: &Arn, service: &str, conditions: &Conditions<'_>) -> bool {
         self.directory.trusts(view, role, service, conditions)

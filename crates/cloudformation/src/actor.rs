@@ -5,9 +5,9 @@
 use crate::draft::Stored;
 use crate::{CloudFormation, PRINCIPAL, StackError, tables};
 use access::policy::{Policy, PolicyKind};
-use access::{Resource, ResourceArn, ResourceType, Revocable, SignIn, one};
+use access::{Authority, Resource, ResourceArn, ResourceType, Revocable, SignIn, one};
 use async_trait::async_trait;
-use operation::{Call, Details, Fault, FaultKind, Permit, random_uuid};
+use operation::{Call, Details, Fault, FaultKind, Permit, Requester, random_uuid};
 use provision::{Account, Api, CallError, Effect, Request};
 use serde::{Deserialize, Serialize};
 use serde_json::Value;
@@ -24,6 +24,10 @@ const SESSION: &str = "AWSCloudFormation";
 pub(crate) struct Actor {
     /// Hexadecimal digits of [`operation::encode_requester`].
     requester: String,
+    /// The same with the ARNs of managed session policies, if there are any. `requester` has their documents then, and is only for a
+    /// node of version 0.2.0 that takes the operation over.
+    #[serde(default, skip_serializing_if = "Option::is_none")]
+    requester_with_arns: Option<String>,
     /// [`Revocable::seen`]. Version 0.2.0 reads and writes it and the sign-in only here, not in the requester.
     revocations_seen: Option<u64>,
     /// The account, id and `seen` of [`Revocable::sign_in`].
@@ -37,10 +41,18 @@ impl Stored for Actor {
 }
 
 impl Actor {
-    pub(crate) fn of(call: &Call) -> Self {
+    pub(crate) fn of(view: &dyn View, authority: &Authority, call: &Call) -> Self {
+        let encode = |requester: &Requester| hex::encode(operation::encode_requester(requester));
+        let with_arns = Requester::of(call);
+        let with_documents = match authority.rights(view, &call.caller) {
+            Some(rights) => with_arns.clone().with_documents(&rights),
+            None => with_arns.clone(),
+        };
+
         let revocable = call.caller.session.as_ref().and_then(|session| session.revocable.as_ref());
         Self {
-            requester: hex::encode(operation::encode_requester(call)),
+            requester: encode(&with_documents),
+            requester_with_arns: (with_arns != with_documents).then(|| encode(&with_arns)),
             revocations_seen: revocable.map(|revocable| revocable.seen),
             sign_in: revocable
                 .and_then(|revocable| revocable.sign_in.as_ref())
@@ -54,7 +66,8 @@ impl Actor {
 
     /// The call as it was made. `None` if this version cannot read it.
     pub(crate) fn call(&self, region: &Region) -> Option<Call> {
-        let mut call = operation::decode_requester(&hex::decode(&self.requester).ok()?, region)?;
+        let requester = self.requester_with_arns.as_ref().unwrap_or(&self.requester);
+        let mut call = operation::decode_requester(&hex::decode(requester).ok()?, region)?;
         if let Some((session, seen)) = Arc::make_mut(&mut call.caller).session.as_mut().zip(self.revocations_seen) {
             let sign_in = match &self.sign_in {
                 Some((account, id, seen)) => Some(SignIn { account: account.parse().ok()?, id: *id, seen: *seen }),

@@ -7,15 +7,13 @@ use crate::limits::{EVENTS_MAX, REASON_CHARS_MAX};
 use crate::tables::state::Part;
 use crate::tables::{self, FORMAT, OperationRecord, PutStackCommand, PutStackReply, StackRecord};
 use access::{ResourceArn, ResourceType};
-use crypto::Vault;
-use operation::random_uuid;
+use operation::{Host, random_uuid};
 use proto::Enumeration as _;
 use proto::cloudformation::v1::StackStatus;
 use serde::de::DeserializeOwned;
 use serde::{Deserialize, Serialize};
 use state_machine::{AccountId, Key, KeyReader, Region, Row, Table, Timestamp, View, cluster, scan_lazily};
 use std::collections::BTreeMap;
-use std::sync::Arc;
 
 /// The type of a stack itself in its events.
 const STACK_TYPE: &str = "AWS::CloudFormation::Stack";
@@ -52,35 +50,29 @@ pub(crate) struct Draft {
     pub record: StackRecord,
     /// The cluster's time for its changes.
     pub now: Timestamp,
-    vault: Arc<Vault>,
+    pub host: Host,
     sealed_key: Vec<u8>,
     parts: Vec<Part>,
 }
 
 impl Draft {
     /// A stack that exists.
-    pub(crate) fn of(
-        view: &dyn View,
-        vault: &Arc<Vault>,
-        account: &AccountId,
-        record: StackRecord,
-        clock: Timestamp,
-    ) -> Self {
+    pub(crate) fn of(view: &dyn View, host: &Host, account: &AccountId, record: StackRecord, clock: Timestamp) -> Self {
         let sealed_key = tables::sealed_key(view, account, &record.id);
         let (region, now) = (cluster::region(view), cluster::time(view, clock));
-        Self { account: account.clone(), region, record, now, vault: vault.clone(), sealed_key, parts: Vec::new() }
+        Self { account: account.clone(), region, record, now, host: host.clone(), sealed_key, parts: Vec::new() }
     }
 
     /// A new stack without a status.
     pub(crate) fn new(
         view: &dyn View,
-        vault: &Arc<Vault>,
+        host: &Host,
         account: &AccountId,
         name: &str,
         clock: Timestamp,
     ) -> Result<Self, StackError> {
         let (region, now, id) = (cluster::region(view), cluster::time(view, clock), random_uuid().to_string());
-        let sealed_key = vault.new_key_material(&tables::key_identity(&region, account.as_str(), &id))?;
+        let sealed_key = host.vault.new_key_material(&tables::key_identity(&region, account.as_str(), &id))?;
         let record = StackRecord {
             format: FORMAT,
             id,
@@ -88,7 +80,7 @@ impl Draft {
             created_at: now.as_millis(),
             ..StackRecord::default()
         };
-        Ok(Self { account: account.clone(), region, record, now, vault: vault.clone(), sealed_key, parts: Vec::new() })
+        Ok(Self { account: account.clone(), region, record, now, host: host.clone(), sealed_key, parts: Vec::new() })
     }
 
     pub(crate) fn arn(&self) -> ResourceArn {
@@ -121,7 +113,7 @@ impl Draft {
 
     fn decrypt<T: Stored>(&self, name: &str, value: &[u8]) -> Result<T, StackError> {
         let identity = tables::key_identity(&self.region, self.account.as_str(), &self.record.id);
-        let json = self.vault.decrypt(&self.sealed_key, &identity, &context::<T>(name), value)?;
+        let json = self.host.vault.decrypt(&self.sealed_key, &identity, &context::<T>(name), value)?;
         // The parser's error can quote a value.
         serde_json::from_slice(json.expose_secret())
             .map_err(|_| StackError::Internal { cause: format!("failed to decode a stack's {}", T::KIND) })
@@ -130,7 +122,7 @@ impl Draft {
     pub(crate) fn put<T: Stored>(&mut self, name: &str, value: &T) -> Result<(), StackError> {
         let identity = tables::key_identity(&self.region, self.account.as_str(), &self.record.id);
         let json = serde_json::to_vec(value).expect("a part has texts as keys");
-        let value = self.vault.encrypt(&self.sealed_key, &identity, &context::<T>(name), &json)?;
+        let value = self.host.vault.encrypt(&self.sealed_key, &identity, &context::<T>(name), &json)?;
         self.parts.push(Part { kind: T::KIND.to_owned(), name: name.to_owned(), value });
         Ok(())
     }

@@ -60,7 +60,7 @@ impl CloudFormation {
         let tag = |key: &str| tag::values(&record.as_ref()?.tags, key);
         let permit =
             self.host.permit(view, call, action, Resource { tag: &tag, ..Resource::untagged(&arn) }, conditions)?;
-        Ok((permit, record.map(|record| Draft::of(view, &self.host.vault, account, record, call.received_at))))
+        Ok((permit, record.map(|record| Draft::of(view, &self.host, account, record, call.received_at))))
     }
 
     /// As [`Self::lookup`], for a stack that has to exist.

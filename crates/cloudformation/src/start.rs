@@ -118,7 +118,7 @@ impl CloudFormation {
         let (mut permit, draft) = match self.lookup(view, call, (action, stack), &conditions)? {
             (permit, Some(draft)) => (permit, draft),
             (permit, None) if deployment.is_new && !stack.starts_with("arn:") => {
-                (permit, Draft::new(view, &self.host.vault, &call.caller.account, stack, call.received_at)?)
+                (permit, Draft::new(view, &self.host, &call.caller.account, stack, call.received_at)?)
             }
             (_, None) => return Err(StackError::Invalid(format!("Stack [{stack}] does not exist"))),
         };
@@ -239,7 +239,7 @@ impl Draft {
             change_set::delete(self, other);
         }
         self.record.operation = Some(operation);
-        self.put("", &Actor::of(call))?;
+        self.put("", &Actor::of(view, &self.host.authority, call))?;
         self.set_status(status, "User Initiated")
     }
 

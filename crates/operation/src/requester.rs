@@ -21,9 +21,9 @@ pub use state::{Requester, RequesterKind, RequesterRights, RequesterSession};
 /// Characters of a requester's `User-Agent` that are stored. CloudTrail keeps as many.
 const USER_AGENT_CHARS_MAX: usize = 1_024;
 
-/// The caller of a call, with the condition keys of the call, for services that act for it later.
-pub fn encode_requester(call: &Call) -> Vec<u8> {
-    prost::Message::encode_to_vec(&Requester::of(call))
+/// The bytes of a requester, for services that act for it later.
+pub fn encode_requester(requester: &Requester) -> Vec<u8> {
+    prost::Message::encode_to_vec(requester)
 }
 
 /// The call of [`encode_requester`] in `region`. `None` if this version cannot read it.
@@ -69,9 +69,10 @@ impl Requester {
         Self { session: self.session.map(small), user_agent: String::new(), ..self }
     }
 
-    /// The requester for a message to another Region, whose cluster may not have its managed policies. `rights` are its current ones.
+    /// The requester with the session policies of `rights` in place of ARNs. Another Region may not have its managed policies, and
+    /// version 0.2.0 cannot read an ARN.
     #[must_use]
-    pub fn for_region(self, rights: &Rights) -> Self {
+    pub fn with_documents(self, rights: &Rights) -> Self {
         let resolved = |session| RequesterSession { policies: texts(&rights.session_policies), ..session };
         Self { session: self.session.map(resolved), ..self }
     }
@@ -190,7 +191,7 @@ impl RequesterRights {
             boundary: policies(self.boundary.as_slice())?.pop(),
             boundary_name: self.boundary_name.clone(),
             tags: pairs(&self.tags),
-            // They travel in the requester: see `Requester::for_region`.
+            // They travel in the requester: see `Requester::with_documents`.
             session_policies: Vec::new(),
         }))
     }
@@ -276,7 +277,7 @@ mod tests {
         let carried = RequesterRights::of(&rights).read();
         assert_eq!(caller(&stored, carried.clone()), None);
 
-        let received = caller(&stored.for_region(&rights), carried).expect("readable");
+        let received = caller(&stored.with_documents(&rights), carried).expect("readable");
         assert_eq!(received.carried.as_deref(), Some(&rights));
     }
 }

@@ -35,7 +35,7 @@ impl SecretsManager {
     ) -> Result<Replication, SecretsError> {
         for replica in &mut replication.replicas {
             if requester::is_stored(view) {
-                replica.requester = Some(requester::of(view, call));
+                replica.requester = Some(requester::of(view, &self.host.authority, call));
             } else {
                 self.check_addition(view, call, primary, replica)?;
             }

@@ -1,5 +1,6 @@
 //! When records and messages carry the caller of deferred work, as a [`Requester`].
 
+use access::Authority;
 use operation::{Call, Requester};
 use state_machine::{View, feature_level};
 
@@ -8,15 +9,20 @@ pub(crate) fn is_stored(view: &dyn View) -> bool {
     feature_level::of(view) >= feature_level::CALLERS_OF_SECRETS
 }
 
-/// The requester of a call, with the fields that every node knows. A node drops other fields, and would write different bytes.
-pub(crate) fn of(view: &dyn View, call: &Call) -> Requester {
+/// The requester of a call, in a form that every node reads. A node drops unknown fields, and would write different bytes.
+pub(crate) fn of(view: &dyn View, authority: &Authority, call: &Call) -> Requester {
     let mut requester = Requester::of(call);
-    if let Some(session) = &mut requester.session
-        && feature_level::of(view) < feature_level::REVOCABLE_REQUESTERS
-    {
+    if feature_level::of(view) >= feature_level::REVOCABLE_REQUESTERS {
+        return requester;
+    }
+
+    if let Some(session) = &mut requester.session {
         session.revocable = None;
     }
-    requester
+    match authority.rights(view, &call.caller) {
+        Some(rights) => requester.with_documents(&rights),
+        None => requester,
+    }
 }
 
 #[cfg(test)]
@@ -33,11 +39,12 @@ mod tests {
         let revocable = Some(Revocable { seen: 1, sign_in: None });
         Arc::make_mut(&mut call.caller).session = Some(Session { revocable, ..Session::default() });
 
+        let authority = testkit::TestCluster::new(&[]).host().authority;
         let mut tables = crate::tests::TestSecrets::new().tables();
         for (level, is_stored) in [(2, false), (3, true)] {
             let raised = RaiseFeatureLevel { level }.apply(call.received_at, &tables).expect("the next level");
             tables.commit(&raised.writes);
-            let session = of(&tables, &call).session.expect("a session");
+            let session = of(&tables, &authority, &call).session.expect("a session");
             assert_eq!(session.revocable.is_some(), is_stored, "level {level}");
         }
     }

@@ -130,7 +130,7 @@ impl SecretsManager {
                     requester.arn
                 ));
             };
-            command.requester = Some(requester.clone().for_region(&rights));
+            command.requester = Some(requester.clone().with_documents(&rights));
             command.rights = Some(RequesterRights::of(&rights));
             // A Region of version 0.1.0 ignores the requester, so the checks that need none of its tables are made here, too.
             let checked = self.check_addition(&*view, &call, (account, record), replica);

@@ -44,7 +44,7 @@ pub const READ_REPLICAS: u32 = 2;
 pub const PACKED_ROWS: u32 = 2;
 /// From this level on, the chain hash takes a checksum of each entry's writes.
 pub const CHECKSUMS_IN_CHAIN: u32 = 2;
-/// From this level on, the caller who asked for a replica of a secret is stored with the revocations that its session has seen.
+/// From this level on, the caller who asked for a replica of a secret is stored with its session's policy ARNs and revocations.
 pub const REVOCABLE_REQUESTERS: u32 = 3;
 /// The highest level that this version knows.
 const NEWEST: u32 = 3;

@@ -54,7 +54,7 @@ fn begin(view: &dyn View, call: &Call, request: &DeleteStackRequest, draft: &mut
         // The running step ends first, so that its resource is known.
         let operation = draft.operation();
         (operation.cancellation, operation.on_failure) = ("User Initiated".to_owned(), OnFailure::Delete.into());
-        return draft.put("", &Actor::of(call));
+        return draft.put("", &Actor::of(view, &draft.host.authority, call));
     }
     if draft.record.is_running() {
         return Err(StackError::Invalid(format!(

@@ -31,7 +31,7 @@ pub(crate) async fn run(
     let (rows, next_token) = service.page(&*view, &tables::name_rows(account), request.next_token.as_deref())?;
     let records = rows.iter().filter_map(|(_, id)| tables::stack(&*view, account, &String::from_utf8_lossy(id)));
     let stacks =
-        records.map(|record| shown(&*view, Draft::of(&*view, &service.host.vault, account, record, call.received_at)));
+        records.map(|record| shown(&*view, Draft::of(&*view, &service.host, account, record, call.received_at)));
     Ok(DescribeStacksResponse { stacks: stacks.collect::<Result<_, _>>()?, next_token })
 }
 

@@ -72,7 +72,7 @@ impl Run {
         let Some(record) = tables::stack(&*view, account, id).filter(|record| record.is_running()) else {
             return Ok(None);
         };
-        let draft = Draft::of(&*view, &service.host.vault, account, record, now);
+        let draft = Draft::of(&*view, &service.host, account, record, now);
         let actor = match draft.record.role_arn.as_str() {
             "" => draft
                 .get::<Actor>(&*view, "")?
