@@ -189,10 +189,6 @@ impl Changes {
         if ends.into_iter().flatten().any(|end| end <= received_at) {
             return Err(Fault::from(AuthError::ExpiredToken).into());
         }
-        // The operation's own barrier does not cover identities that another Region's replica has.
-        if let Some(services) = services.filter(|services| !services.keeps_identities()) {
-            services.identities.read().await.map_err(Fault::from)?;
-        }
         // A new call: policies see the present time, and a change is not a retry of the first one.
         let attempt = RequestId(*uuid::Uuid::new_v4().as_bytes()).into();
         let call = Call { attempt, received_at, ..(*self.call).clone() };

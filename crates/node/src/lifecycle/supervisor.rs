@@ -243,7 +243,8 @@ impl Supervisor {
             return host;
         }
         let home = Arc::new(self.client_port.home.clone());
-        Host { authority: Authority::new(home, soft_policies::policies(&self.config())), ..host }
+        let replica = home.before(host.replica);
+        Host { replica, authority: Authority::new(home, soft_policies::policies(&self.config())), ..host }
     }
 
     /// The first step of the shutdown. Waits for a bootstrap or join under way: an interrupted one leaves a useless folder.

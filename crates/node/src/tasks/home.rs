@@ -5,7 +5,7 @@
 
 use crate::state::member::Member;
 use access::{Caller, Conditions, DenialReport, Directory, IssueError, IssuedSession, Rights, ServiceSession};
-use state_machine::{Arn, Replica as _, View};
+use state_machine::{Arn, Outcome, Proposal, Replica, Unavailable, View};
 use std::sync::{Arc, OnceLock};
 
 /// The member of the home Region, once it runs.
@@ -24,6 +24,32 @@ impl Home {
     /// The member; `None` while it does not run.
     pub(crate) fn member(&self) -> Option<&Arc<Member>> {
         self.0.get()
+    }
+
+    /// Returns another Region's replica, with a read barrier that also covers the identities. Background work passes no gateway.
+    pub(crate) fn before(&self, own: Arc<dyn Replica>) -> Arc<dyn Replica> {
+        Arc::new(BehindHome { home: self.clone(), own })
+    }
+}
+
+struct BehindHome {
+    home: Home,
+    own: Arc<dyn Replica>,
+}
+
+#[async_trait::async_trait]
+impl Replica for BehindHome {
+    fn local(&self) -> Box<dyn View + '_> {
+        self.own.local()
+    }
+
+    async fn read<'a>(&'a self) -> Result<Box<dyn View + 'a>, Unavailable> {
+        self.home.member().ok_or(Unavailable::NoLeader)?.node.read().await?;
+        self.own.read().await
+    }
+
+    async fn propose(&self, proposal: Proposal) -> Result<Outcome, Unavailable> {
+        self.own.propose(proposal).await
     }
 }
 
