@@ -105,10 +105,9 @@ impl Consensus {
         }
 
         // A new leader knows what its predecessors committed only once it has committed an entry of its own term.
-        let index = match marks.committed.filter(is_own) {
-            Some(committed) => committed.index,
-            None if faults::planted(Bug::LeadBeforeOwnEntry) => self.applied()?,
-            None => return None,
+        let index = match faults::planted(Bug::LeadBeforeOwnEntry) {
+            false => marks.committed.filter(is_own)?.index,
+            true => self.applied()?,
         };
         Some(UnconfirmedRead { leader, index })
     }
