@@ -4,8 +4,8 @@
 use std::path::PathBuf;
 use std::process::{Command, Output};
 
-/// Maximum number of seeds until a planted bug is noticed. Any change of the protocol changes which seeds do.
-const SEEDS_MAX: u64 = 24;
+/// Maximum number of seeds until one has what a test looks for.
+const SEEDS_MAX: u64 = 64;
 /// Maximum number of repetitions of a seed on an overloaded machine.
 const RUNS_MAX: usize = 4;
 
@@ -59,32 +59,42 @@ fn fifty_replicas_serve_reads_and_converge() {
     assert!(text(&output).contains("50 of 50 read replicas served"), "{}", text(&output));
 }
 
+/// Tries `last_hit`, and then the seeds from 1 on. Any change of the protocol changes which seeds hit. A wrong `last_hit` only costs
+/// time, and the output names the new one.
+#[allow(clippy::print_stderr, reason = "it says how to make the test quick again")]
+fn search(last_hit: u64, hits: impl Fn(&str) -> bool) {
+    let others = (1..=SEEDS_MAX).filter(|seed| *seed != last_hit);
+    let hit = std::iter::once(last_hit).chain(others).find(|seed| hits(&seed.to_string()));
+    eprintln!("found with seed {}", hit.unwrap_or_else(|| panic!("no seed up to {SEEDS_MAX} finds it")));
+}
+
+/// Checks that random faults make a planted bug cause a violation that contains `expected`.
+fn check_noticed(bug: &str, replicas: &str, last_hit: u64, expected: &str) {
+    search(last_hit, |seed| {
+        let output = simulate(&["--first", seed, "--replicas", replicas, "--bug", bug]);
+        output.status.success() && text(&output).contains(expected)
+    });
+}
+
 #[test]
 fn a_switchover_keeps_histories_linearizable() {
-    let switches_over = |seed: u64| {
-        let output = simulate(&["--first", &seed.to_string(), "--replicas", "3"]);
+    search(1, |seed| {
+        let output = simulate(&["--first", seed, "--replicas", "3"]);
         assert!(output.status.success(), "{}", text(&output));
         text(&output).contains("switchover")
-    };
-    assert!((1..=SEEDS_MAX).any(switches_over), "no seed up to {SEEDS_MAX} has a switchover");
+    });
 }
 
 #[test]
 fn what_is_broken_on_purpose_is_noticed() {
-    for bug in ["join-round-already-sent", "skip-vote-fsync", "drop-tombstone-in-snapshot"] {
-        let notices =
-            |seed: u64| simulate(&["--first", &seed.to_string(), "--replicas", "0", "--bug", bug]).status.success();
-        assert!((1..=SEEDS_MAX).any(notices), "no seed up to {SEEDS_MAX} notices {bug}");
-    }
+    check_noticed("join-round-already-sent", "0", 1, "was noticed");
+    check_noticed("skip-vote-fsync", "0", 2, "was noticed");
+    check_noticed("drop-tombstone-in-snapshot", "0", 2, "was noticed");
 }
 
 #[test]
 fn stale_reads_of_a_deposed_leader_are_noticed() {
-    for (bug, replicas) in [("replica-confirms-read", "1"), ("confirm-any-vote", "0")] {
-        let notices = |seed: u64| {
-            let output = simulate(&["--first", &seed.to_string(), "--replicas", replicas, "--bug", bug]);
-            text(&output).contains("is not linearizable")
-        };
-        assert!((1..=SEEDS_MAX).any(notices), "no seed up to {SEEDS_MAX} notices {bug}");
-    }
+    check_noticed("replica-confirms-read", "1", 1, "is not linearizable");
+    check_noticed("confirm-any-vote", "0", 2, "is not linearizable");
+    check_noticed("credit-late-ack", "0", 9, "is not linearizable");
 }
