@@ -67,10 +67,17 @@ fn answer(nodes: &[NodeStatus], new: Program<'_>) -> Answer {
         (true, false) => format!("Nothing is in the way. Upgrade one node after the other: {}.", order.join(", ")),
     };
     let nodes = nodes.iter().map(|node| {
-        json!({ "name": node.name, "version": node.version, "feature_level": node.known_feature_level, "role": node.role })
+        json!({
+            "name": node.name,
+            "version": node.version,
+            "commit": node.commit,
+            "feature_level": node.known_feature_level,
+            "role": node.role,
+        })
     });
     let document = json!({
         "version": new.version,
+        "commit": new.commit,
         "known_feature_level": new.feature_level,
         "feature_level": level,
         "nodes": nodes.collect::<Vec<_>>(),
