@@ -270,6 +270,8 @@ pub const EPOCH_GRACE: Duration = Duration::from_secs(37 * 60 * 60);
 pub const EPOCHS_IN_GRACE: u32 = 4;
 /// A change of the keyring waits this long for another change, or for older epochs to be retired.
 pub const ROTATION_TIMEOUT: Duration = Duration::from_secs(10);
+/// A node waits this long for the commit of a keyring that another node has announced in place of its own. That node may have crashed.
+pub const RIVAL_KEYRING_TIMEOUT: Duration = Duration::from_secs(5);
 /// Records that one command seals anew: few, since each wipes its key from every node's cache.
 pub const RESEAL_BATCH: usize = 25;
 /// The pause after each such command. Both limit the rate to 1,000 records a second.

@@ -48,11 +48,25 @@ impl Member {
         keyring.newest_epoch.saturating_sub(keyring.oldest_epoch) + 1 < limits::EPOCHS_MAX
     }
 
-    /// Draws, announces, distributes and commits the next version. Returns `None` when another node changed the keyring at the
-    /// same time.
+    /// Makes the next version. Returns `None` when another node changed the keyring at the same time.
     async fn change_keyring(&self, new_epoch: bool) -> Result<Option<u64>, NodeError> {
         let _one = self.rotating.lock().await;
         let committed = self.committed_keyring().await?;
+        let previous = committed.status.version;
+        if let Some(version) = self.commit_version_after(committed, new_epoch).await? {
+            return Ok(Some(version));
+        }
+
+        // The other node goes first. A new announcement would cancel its version, and its retry would cancel ours.
+        let deadline = Instant::now() + limits::RIVAL_KEYRING_TIMEOUT;
+        while self.committed_keyring().await?.status.version == previous && Instant::now() < deadline {
+            sleep(limits::RECONCILE_INTERVAL).await;
+        }
+        Ok(None)
+    }
+
+    /// Generates, announces, distributes and commits a version. Returns `None` if another one takes its place.
+    async fn commit_version_after(&self, committed: Expected, new_epoch: bool) -> Result<Option<u64>, NodeError> {
         let next = self.keyring.draw_after(&committed, new_epoch)?;
         let status = next.status();
         let (version, hash) = (status.version, status.hash.to_vec());
