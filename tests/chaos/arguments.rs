@@ -18,7 +18,8 @@ chaos [options]
   --env [NODE:]NAME=VALUE   a variable of each node's process, or of one node's (0 is the first)
   --list               says what there is
 chaos --crash-points [POINT,...] [--seed S] [--record FILE]   a crash at every crash point
-chaos --planted [BUG,...] [--seed S] [--record FILE]          every planted bug has to be noticed";
+chaos --planted [BUG,...] [--seed S] [--record FILE]          every planted bug has to be noticed
+chaos --list-crash-points | --list-planted | --list-simulated  their names, and the bugs that are left to the simulation";
 
 /// The parsed command line.
 pub(crate) struct Arguments {

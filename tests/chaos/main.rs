@@ -12,16 +12,25 @@ mod planted;
 use anyhow::Result;
 use arguments::Arguments;
 use batch_arguments::BatchArguments;
+use std::collections::BTreeSet;
 use std::process::ExitCode;
 use std::time::Instant;
+use tests::chaos::planted::{BUGS, SIMULATED};
 use tests::chaos::scenarios::Make;
-use tests::chaos::{Report, RunOptions, net, scenarios, table};
+use tests::chaos::{Report, RunOptions, crash, net, scenarios, table};
 
 fn main() -> Result<ExitCode> {
     let words: Vec<String> = std::env::args().skip(1).collect();
     match words.split_first() {
         Some((word, rest)) if word == "--crash-points" => return crash_points::run(&BatchArguments::parse(rest)?),
         Some((word, rest)) if word == "--planted" => return planted::run(&BatchArguments::parse(rest)?),
+        Some((word, _)) if word == "--list-crash-points" => {
+            return Ok(list(crash::plan().iter().map(|(point, _)| *point)));
+        }
+        Some((word, _)) if word == "--list-planted" => {
+            return Ok(list(BUGS.iter().map(|(bug, _)| *bug).filter(|bug| !SIMULATED.contains(bug))));
+        }
+        Some((word, _)) if word == "--list-simulated" => return Ok(list(SIMULATED)),
         _ => {}
     }
     let arguments = Arguments::parse(std::env::args().skip(1))?;
@@ -80,6 +89,12 @@ fn run_one(arguments: &Arguments, make: Make, seed: u64) -> Result<Report> {
         environment: arguments.environment.clone(),
     };
     isolated::run(make, &options)
+}
+
+/// Prints each name once.
+fn list(names: impl IntoIterator<Item = &'static str>) -> ExitCode {
+    BTreeSet::from_iter(names).into_iter().for_each(say);
+    ExitCode::SUCCESS
 }
 
 fn tell(report: &Report) {

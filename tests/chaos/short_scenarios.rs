@@ -3,19 +3,13 @@
 
 mod deposed_leader;
 
-use std::sync::{Mutex, PoisonError};
 use tests::chaos::{RunOptions, net, run, scenarios};
-
-/// Two scenarios run at the same time, one with an even and one with an odd number. More would disturb each other's faults.
-static SLOTS: [Mutex<()>; 2] = [Mutex::new(()), Mutex::new(())];
 
 /// Number of runs in which a busy machine may explain what was found. The last one counts in any case.
 const RUNS: u64 = 4;
 
 /// Runs one scenario, in namespaces if it needs them. A failure prints the seed.
 fn check(name: &str, test: &str) {
-    let number: usize = name.trim_start_matches('F').parse().unwrap_or_default();
-    let _slot = SLOTS[number % SLOTS.len()].lock().unwrap_or_else(PoisonError::into_inner);
     let all = scenarios::all();
     let make = all.iter().find(|make| make().name() == name).expect("the scenario is in the list");
     if make().needs_namespaces() && !net::is_inside() {

@@ -75,7 +75,7 @@ fn name_in(value: &Value) -> &str {
 
 #[tokio::test]
 async fn no_operation_reaches_a_resource_of_another_account() -> Result<()> {
-    let cluster = crate::cluster()?;
+    let cluster = tests::Cluster::start()?;
     let mut owner = Account::new(&cluster, "222200000001", "canary")?;
     let mut other = Account::new(&cluster, "333300000001", "own")?;
     owner.fill().await?;
@@ -100,7 +100,7 @@ async fn no_operation_reaches_a_resource_of_another_account() -> Result<()> {
 
 #[tokio::test]
 async fn operations_without_a_resource_disclose_nothing_of_another_account() -> Result<()> {
-    let cluster = crate::cluster()?;
+    let cluster = tests::Cluster::start()?;
     let mut owner = Account::new(&cluster, "222200000002", "canary")?;
     let mut other = Account::new(&cluster, "333300000002", "own")?;
     owner.fill().await?;
@@ -121,7 +121,7 @@ async fn operations_without_a_resource_disclose_nothing_of_another_account() -> 
 /// The requests of the tests above are valid, because they succeed for the owner of the resources.
 #[tokio::test]
 async fn every_operation_succeeds_for_the_owner() -> Result<()> {
-    let cluster = crate::cluster()?;
+    let cluster = tests::Cluster::start()?;
     let mut owner = Account::new(&cluster, "222200000003", "canary")?;
     let (mut failures, mut service) = (Vec::new(), "");
     for operation in built(&owner).await? {

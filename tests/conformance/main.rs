@@ -8,21 +8,7 @@ mod sweeps;
 mod wycheproof;
 
 use anyhow::{Context, Result};
-use std::sync::{Arc, Mutex, PoisonError, Weak};
 use tests::{Cluster, Dev, Pytest, node_test, pytest, pytest_in_dev};
-
-/// All concurrent tests share one cluster and use different names. The last one stops it.
-static CLUSTER: Mutex<Weak<Cluster>> = Mutex::new(Weak::new());
-
-fn cluster() -> Result<Arc<Cluster>> {
-    let mut shared = CLUSTER.lock().unwrap_or_else(PoisonError::into_inner);
-    if let Some(running) = shared.upgrade() {
-        return Ok(running);
-    }
-    let started = Arc::new(Cluster::start()?);
-    *shared = Arc::downgrade(&started);
-    Ok(started)
-}
 
 /// These scenarios need a development cluster, for two Regions or for an identity provider on this machine.
 const IN_DEV: [&str; 6] = [
@@ -37,6 +23,9 @@ const IN_DEV: [&str; 6] = [
 /// This scenario's proxy has no TLS. Only development clusters accept that.
 const EXTERNAL_KEY_STORES: &str = "test_kms_custom_key_stores.py";
 
+/// This scenario needs SoftHSM, which the first tier of tests does not have.
+const SECURITY_MODULES: &str = "test_kms_security_modules.py";
+
 /// Runs the scenarios of a service, each over AWS JSON and over gRPC. They record the operations that they saw, for
 /// `cargo xtask coverage`.
 fn scenarios(service: &str, node: usize) -> Result<()> {
@@ -45,21 +34,19 @@ fn scenarios(service: &str, node: usize) -> Result<()> {
     for entry in std::fs::read_dir(tests::checkout().join("tests/python"))? {
         let name = entry?.file_name().to_string_lossy().into_owned();
         let is_in_dev = IN_DEV.contains(&name.as_str()) || name == EXTERNAL_KEY_STORES;
-        if name.starts_with(&prefix) && name.ends_with(".py") && !is_in_dev {
+        if name.starts_with(&prefix) && name.ends_with(".py") && !is_in_dev && name != SECURITY_MODULES {
             scripts.push(name);
         }
     }
     scripts.sort();
     let scripts: Vec<&str> = scripts.iter().map(String::as_str).collect();
-    // Each run uses its own account, because an account's root user has at most two access keys.
-    let place = proto::services().iter().position(|info| info.package() == service);
-    between_accounts(&scripts, node, &format!("2222333344{:02}", place.context("a service of the API")?))
+    between_accounts(&scripts, node, "222233334444")
 }
 
 /// Runs scripts that also call as the root user of another account.
 fn between_accounts(scripts: &[&str], node: usize, other_account: &str) -> Result<()> {
     let (script, arguments) = scripts.split_first().context("a service has scenarios")?;
-    let cluster = cluster()?;
+    let cluster = Cluster::start()?;
     let (access_key_id, secret) = cluster.credential_of(other_account)?;
     let environment = [
         ("LOCKSTEP_OTHER_ACCOUNT", other_account),
@@ -71,7 +58,7 @@ fn between_accounts(scripts: &[&str], node: usize, other_account: &str) -> Resul
 }
 
 fn conform(script: &str, node: usize) -> Result<()> {
-    let cluster = cluster()?;
+    let cluster = Cluster::start()?;
     let endpoint = &cluster.zones()[node].endpoint;
     pytest(&cluster, &Pytest { script, endpoint, arguments: &[], environment: &[] })
 }
@@ -213,6 +200,11 @@ fn stock_clients_call_with_bearer_tokens() -> Result<()> {
 #[test]
 fn kms_answers_alike_on_both_wires() -> Result<()> {
     scenarios("kms", 0)
+}
+
+#[test]
+fn keys_are_used_in_a_security_module() -> Result<()> {
+    between_accounts(&[SECURITY_MODULES], 0, "222233334444")
 }
 
 #[test]
@@ -626,7 +618,7 @@ fn users_and_roles_have_the_permissions_of_their_policies() -> Result<()> {
 
 #[test]
 fn the_javascript_sdk_gets_awss_answers() -> Result<()> {
-    let cluster = cluster()?;
+    let cluster = Cluster::start()?;
     let scripts = ["kms.test.cjs", "ssm.test.cjs", "secrets_manager.test.cjs", "sts.test.cjs"];
     for (script, zone) in scripts.into_iter().zip(cluster.zones().iter().cycle()) {
         node_test(&cluster, script, &zone.endpoint)?;

@@ -30,7 +30,7 @@ const VECTORS: &str = "the crate reads its own vectors";
 
 #[tokio::test]
 async fn macs_are_wycheproofs() -> Result<()> {
-    let cluster = crate::cluster()?;
+    let cluster = tests::Cluster::start()?;
     let client = cluster.client(0);
     let mut run = 0;
     for (spec, algorithm, bits, name) in [
@@ -64,7 +64,7 @@ async fn macs_are_wycheproofs() -> Result<()> {
 
 #[tokio::test]
 async fn shared_secrets_are_wycheproofs() -> Result<()> {
-    let cluster = crate::cluster()?;
+    let cluster = tests::Cluster::start()?;
     let client = cluster.client(1);
     let curves = [
         (KeySpec::EccNistP256, &ECDH_P256, 32, ecdh::TestName::EcdhSecp256r1),
@@ -112,7 +112,7 @@ async fn shared_secrets(
 
 #[tokio::test]
 async fn ciphertexts_under_rsa_are_wycheproofs() -> Result<()> {
-    let cluster = crate::cluster()?;
+    let cluster = tests::Cluster::start()?;
     let client = cluster.client(2);
     let mut run = 0;
     for name in rsa_oaep::TestName::all() {
@@ -150,7 +150,7 @@ async fn ciphertexts_under_rsa_are_wycheproofs() -> Result<()> {
 
 #[tokio::test]
 async fn encapsulated_secrets_are_wycheproofs() -> Result<()> {
-    let cluster = crate::cluster()?;
+    let cluster = tests::Cluster::start()?;
     let client = cluster.client(0);
     let mut run = 0;
     for (spec, number, name) in [
@@ -185,7 +185,7 @@ async fn encapsulated_secrets_are_wycheproofs() -> Result<()> {
 /// Signatures are randomized, so they differ from the vectors. Both must verify with the key.
 #[tokio::test]
 async fn signatures_of_ml_dsa_are_wycheproofs() -> Result<()> {
-    let cluster = crate::cluster()?;
+    let cluster = tests::Cluster::start()?;
     let client = cluster.client(1);
     let (mut run, mut refused) = (0, 0);
     for (spec, number, name) in [
@@ -244,7 +244,7 @@ async fn signatures_of_ml_dsa_are_wycheproofs() -> Result<()> {
 /// material that does not unwrap.
 #[tokio::test]
 async fn wrapped_material_is_wycheproofs() -> Result<()> {
-    let cluster = crate::cluster()?;
+    let cluster = tests::Cluster::start()?;
     let client = cluster.client(2);
     let (key_id, parameters) = new_import(&client, KeySpec::EccNistP256, KeyUsageType::SignVerify).await?;
     let public_key = parameters.public_key.context("a public key")?;

@@ -82,7 +82,13 @@ async fn each_package_brings_a_cluster_of_three_zones() -> Result<()> {
     let packages = folder.path().join("packages");
     let mut package = Command::new(program().with_file_name("xtask"));
     package.args(["package", "--no-clients", "--binary"]).arg(program()).arg("--out").arg(&packages);
-    run(package.env("CARGO_MANIFEST_DIR", checkout().join("crates/xtask")))?;
+    let output = package.env("CARGO_MANIFEST_DIR", checkout().join("crates/xtask")).output()?;
+    let messages = String::from_utf8_lossy(&output.stderr);
+    ensure!(output.status.success(), "{messages}");
+    // The same search rejects a release, and proves nothing unless it finds the crash points of this build.
+    let finding = "contains fault injection: store.append.written, raft.apply.committed, node.rotation.announced";
+    ensure!(messages.contains(finding), "{messages}");
+
     let version = printed(["--version"])?;
     let version = version.split_whitespace().nth(1).context("a version")?;
     let protos =

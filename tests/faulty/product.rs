@@ -1,11 +1,12 @@
-//! The product has no crash points and no planted bugs, and ignores the variables that switch them on.
+//! Nothing switches a fault on in `lockstep`, even in the build of the tests. The program of the packages does not contain any:
+//! `cargo xtask package` checks that.
 
 use faults::Bug;
 use memchr::memmem;
 use std::path::Path;
 use std::process::Command;
 use tests::chaos::faulty;
-use tests::program;
+use tests::{checkout, program};
 
 /// Texts that only the faulty build contains: variables, names of bugs, and the log line before a crash.
 fn traces() -> Vec<&'static str> {
@@ -26,21 +27,28 @@ fn holds(program: &[u8], text: &str) -> bool {
 }
 
 #[test]
-fn the_product_holds_nothing_that_breaks_it_and_the_faulty_program_does() {
+fn only_the_faulty_program_has_switches_for_faults() {
     let read = |path: &Path| std::fs::read(path).expect("the program is readable");
     let (product, broken) = (read(&program()), read(&faulty::program().expect("the faulty program is built")));
-    let points = faulty::points().expect("the sources are readable");
-    let points = points.iter().map(|(point, _)| point.as_str());
-    for trace in traces().into_iter().chain(points) {
+    for (point, _) in faulty::points().expect("the sources are readable") {
+        assert!(holds(&broken, &point), "the faulty program lacks the crash point {point}");
+    }
+    for trace in traces() {
         assert!(holds(&broken, trace), "the faulty program does not hold {trace}: the search proves nothing");
         assert!(!holds(&product, trace), "the product holds {trace}");
     }
 }
 
 #[test]
-fn tests_are_built_without_it_too() {
-    const { assert!(!faults::COMPILED_IN) };
-    assert!(Bug::ALL.iter().all(|bug| !faults::planted(*bug)));
+fn no_crate_turns_injection_on_by_default() {
+    let features = |options: &[&str]| {
+        let mut tree = Command::new(std::env::var_os("CARGO").expect("cargo runs the tests"));
+        tree.args(["tree", "--offline", "--workspace", "--invert=faults", "--depth=0", "--format=[{f}]"]).args(options);
+        let output = tree.current_dir(checkout()).output().expect("cargo starts");
+        String::from_utf8_lossy(&output.stdout).trim().to_owned()
+    };
+    assert_eq!(features(&[]), "[]");
+    assert_eq!(features(&["--features=lockstep/inject"]), "[inject]");
 }
 
 /// The faulty build refuses an unknown bug. The product ignores the variable.

@@ -21,9 +21,6 @@ use tonic::{Code, Status};
 use tonic_prost::ProstCodec;
 use tonic_types::StatusExt as _;
 
-/// Held by the test that runs.
-static MACHINE: tokio::sync::Mutex<()> = tokio::sync::Mutex::const_new(());
-
 const PATH: &str = "/lockstep.kms.v1.KmsService/Encrypt";
 const QUIET_ACCOUNT: &str = "444455556666";
 
@@ -194,7 +191,6 @@ struct Seen {
 #[allow(clippy::print_stderr, reason = "the figures of a run by hand")]
 async fn flood(rounds: usize) -> Result<Seen> {
     const MEMORY_MAX: u64 = 512 << 20;
-    let _alone = MACHINE.lock().await;
     let cluster = Cluster::start()?;
     let leader = cluster.wait_leader()?;
     let term = cluster.status(leader)?.term;
@@ -265,7 +261,7 @@ async fn the_flood_of_one_account_is_throttled_and_fails_no_call_of_another() ->
 }
 
 #[tokio::test(flavor = "multi_thread")]
-#[ignore = "a figure, for a machine that does nothing else: cargo test --test overload p99 -- --ignored --nocapture"]
+#[ignore = "a figure, for a machine that does nothing else: cargo xtask test --test overload p99 -- --ignored --nocapture"]
 async fn the_flood_of_one_account_leaves_the_leader_and_the_p99_of_another_alone() -> Result<()> {
     let Seen { alone, flooded, has_led_on } = flood(ROUNDS).await?;
     let (alone, flooded) = (median(alone), median(flooded));
@@ -300,7 +296,6 @@ async fn many_large_bodies_take_no_more_memory_than_there_is_for_them() -> Resul
     /// Bodies may use 128 MiB in total, and half of that for one access key. The rest is for buffers of connections and
     /// the allocator.
     const GROWTH_MAX: u64 = 256 << 20;
-    let _alone = MACHINE.lock().await;
     let cluster = Cluster::start()?;
     let node = cluster.wait_leader()?;
     let pid = cluster.pids()[node];

@@ -80,10 +80,10 @@ pub fn program() -> PathBuf {
     match std::env::var_os("LOCKSTEP_TEST_PROGRAM") {
         Some(program) => program.into(),
         None => {
-            // target/release/deps/<this test> → target/release/lockstep
+            // target/debug/deps/<this test> → target/debug/lockstep
             let this = std::env::current_exe().expect("a running program has a path");
             let folder = if this.parent().is_some_and(|folder| folder.ends_with("deps")) { 2 } else { 1 };
-            this.ancestors().nth(folder).expect("a test lies in target/release/deps").join("lockstep")
+            this.ancestors().nth(folder).expect("a test lies in target/debug/deps").join("lockstep")
         }
     }
 }

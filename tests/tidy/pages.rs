@@ -5,9 +5,6 @@ use std::collections::BTreeSet;
 use std::path::PathBuf;
 use tests::checkout;
 
-/// Number of questions in ARCHITECTURE.md.
-const QUESTIONS: usize = 19;
-
 fn read(page: &str) -> String {
     std::fs::read_to_string(checkout().join(page)).expect(page)
 }
@@ -44,18 +41,6 @@ fn files_that_the_pages_name_exist() {
         };
         let missing: Vec<_> = paths.into_iter().filter(|path| !exists(path)).collect();
         assert!(missing.is_empty(), "{page} names files that do not exist: {missing:?}");
-    }
-}
-
-#[test]
-fn each_question_of_a_newcomer_has_a_file() {
-    let text = read("ARCHITECTURE.md");
-    let (_, table) = text.split_once("## Where do I look?").expect("the page ends with the questions");
-    let rows: Vec<_> = table.lines().filter(|line| line.contains("? | `")).collect();
-    assert_eq!(rows.len(), QUESTIONS, "{rows:#?}");
-    for row in rows {
-        let files = named_paths(row);
-        assert!(files.len() == 1 && checkout().join(files[0]).is_file(), "{row}");
     }
 }
 

@@ -56,6 +56,7 @@ fn text_files_of_users_are_read_by_textfile() {
     let exempt = [
         "build",
         "console",
+        "manual",
         "testkit",
         "xtask",
         "crypto/src/seal/dev.rs",

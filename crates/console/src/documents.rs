@@ -1,28 +1,50 @@
-//! The documentation, which the build script has rendered.
+//! The documentation, which the crate `manual` has rendered.
 
 use crate::frame::escaped;
 use crate::{Page, files};
 use flate2::read::GzDecoder;
 use std::io::Read as _;
+use std::sync::OnceLock;
 
-/// Path, title and compressed content. Pages have a title, and their content is HTML. The first one is the table of contents.
-const DOCUMENTS: &[(&str, &str, &[u8])] = include!(concat!(env!("OUT_DIR"), "/documents.rs"));
-/// The navigation.
-const CONTENTS: &str = include_str!(concat!(env!("OUT_DIR"), "/contents"));
+static MANUAL: OnceLock<Manual> = OnceLock::new();
 pub(crate) const FRAME: &str = include_str!("../assets/document.html");
+
+/// The documentation in the program.
+pub struct Manual {
+    /// The navigation, in HTML.
+    pub navigation: &'static str,
+    /// The first one is the table of contents.
+    pub documents: &'static [Document],
+}
+
+/// A file of the documentation.
+pub struct Document {
+    /// Its path in the repository.
+    pub path: &'static str,
+    /// Empty unless it is a page.
+    pub title: &'static str,
+    /// The content in gzip. That of a page is HTML.
+    pub compressed: &'static [u8],
+}
+
+/// Sets the documentation that this process serves. Only the first call has an effect.
+pub fn set_manual(manual: Manual) {
+    MANUAL.get_or_init(|| manual);
+}
 
 /// Returns the document at a path such as `docs/backup.md`. The folder itself has the table of contents.
 pub(crate) fn page(path: &str) -> Option<Page> {
-    let path = if matches!(path, "docs" | "docs/") { DOCUMENTS.first()?.0 } else { path };
-    let (_, title, content) = DOCUMENTS.iter().find(|(known, ..)| *known == path)?;
-    let content = unpacked(content)?;
+    let Manual { navigation, documents } = MANUAL.get()?;
+    let path = if matches!(path, "docs" | "docs/") { documents.first()?.path } else { path };
+    let Document { title, compressed, .. } = documents.iter().find(|document| document.path == path)?;
+    let content = unpacked(compressed)?;
     let file = |content_type, text: String| Page { content_type, cache_control: "no-cache", body: text.into_bytes() };
     if title.is_empty() {
         let is_image = path.ends_with(".svg");
         return Some(file(if is_image { "image/svg+xml" } else { "text/plain; charset=utf-8" }, content));
     }
     let link = format!("href=\"{}{path}\"", crate::PATH);
-    let contents = CONTENTS.replace(&link, &format!("{link} aria-current=\"page\""));
+    let contents = navigation.replace(&link, &format!("{link} aria-current=\"page\""));
     let frame = FRAME.replace("{assets}", &files::folder()).replace("{title}", &escaped(title));
     Some(file("text/html; charset=utf-8", frame.replace("{contents}", &contents).replace("{content}", &content)))
 }
@@ -36,8 +58,12 @@ fn unpacked(content: &[u8]) -> Option<String> {
 #[cfg(test)]
 mod tests {
     use super::*;
+    use crate as console;
+
+    const EMBEDDED: Manual = manual::embed!();
 
     fn text(path: &str) -> String {
+        set_manual(EMBEDDED);
         String::from_utf8(page(path).expect(path).body).expect("text")
     }
 
@@ -56,8 +82,8 @@ mod tests {
 
     #[test]
     fn links_lead_to_documents_and_headings() {
-        for (path, title, content) in DOCUMENTS.iter().filter(|(_, title, _)| !title.is_empty()) {
-            let content = unpacked(content).expect(path);
+        for Document { path, title, compressed } in EMBEDDED.documents.iter().filter(|page| !page.title.is_empty()) {
+            let content = unpacked(compressed).expect(path);
             assert!(
                 !content.contains(" style=") && !content.contains("<script"),
                 "{title}: the console does not allow this"

@@ -7,6 +7,7 @@ mod documents;
 mod files;
 mod frame;
 
+pub use documents::{Document, Manual, set_manual};
 pub use frame::Cluster;
 
 /// The path of the console.

@@ -1,8 +1,8 @@
 //! Fault injection for tests: crash points, planted bugs, steps that are left out, and seeded random numbers.
 //!
 //! The product is built without the feature `inject`. Then every function here is empty and compiled away. With the feature,
-//! `lockstep-faulty` and the simulation choose the faults at run time: see [`CRASH_VARIABLE`] and [`BUG_VARIABLE`]. A test checks
-//! that the product's binary contains none of this.
+//! `lockstep-faulty` and the simulation choose the faults at run time: see [`CRASH_VARIABLE`] and [`BUG_VARIABLE`]. Tests share one build
+//! with the feature, whose `lockstep` reads no such variable. `cargo xtask package` checks that its program contains none of this.
 
 mod bug;
 #[cfg(feature = "inject")]

@@ -398,6 +398,7 @@ pub(crate) fn decrypt(
 }
 
 #[cfg(test)]
+#[cfg(feature = "softhsm")]
 mod tests {
     use super::*;
     use kms::KeyStore;

@@ -4,6 +4,7 @@
 static ALLOCATOR: zeroizing_alloc::ZeroAlloc<mimalloc::MiMalloc> = zeroizing_alloc::ZeroAlloc(mimalloc::MiMalloc);
 
 fn main() -> std::process::ExitCode {
+    console::set_manual(manual::embed!());
     faults::arm_from_environment();
     lockstep::main(option_env!("LOCKSTEP_COMMIT"))
 }

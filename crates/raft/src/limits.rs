@@ -127,6 +127,9 @@ pub const CAUGHT_UP_LAG_MAX: u64 = 100;
 /// Time to transfer the lead: one election.
 pub const TRANSFER_TIME_MAX: Duration = Duration::from_secs(3);
 
+/// Time for the target of a transfer to sync its log and ask for votes. Afterwards the leader stands for election itself.
+pub const TAKEOVER_TIME_MAX: Duration = Duration::from_secs(1);
+
 /// Consecutive checks that must find the leader's disk slower than an election before it hands over: about a second.
 pub const SLOW_DISK_LOOKS: u32 = 4;
 

@@ -64,7 +64,7 @@ pub fn install() -> Result<PathBuf> {
     }
     pack(&home)?;
     let (tools, package) = (ClientTools::fetch()?, |end: &str| home.join(format!("{NAME}-{end}")));
-    let mut pip = Command::new(crate::environment::python(&checkout().join("tests/python/requirements.txt"))?);
+    let mut pip = Command::new(crate::python::with_aws_clients()?);
     pip.args(["-m", "pip", "install", "--quiet", "--no-deps", "--no-index", "--pre", NAME, "--find-links"]).arg(&home);
     run(pip.arg("--target").arg(home.join("python")))?;
     write(&home.join("node"), &[("package.json", "{}")])?;

@@ -2,10 +2,11 @@
 //! apt's sources.
 
 use crate::environment::{cache, run};
-use anyhow::{Context, Result, bail};
+use anyhow::{Context, Result, ensure};
 use std::fs;
 use std::path::{Path, PathBuf};
 use std::process::Command;
+use std::sync::Mutex;
 
 /// The public keys of Debian's releases.
 const KEYRING: &str = "/usr/share/keyrings/debian-archive-keyring.gpg";
@@ -29,9 +30,7 @@ pub fn unpack_each(release: Option<&str>, packages: &[&str], root: &Path) -> Res
         Some(release) => own.of_release(release, &folder.join(release))?,
         None => own,
     };
-    apt.clear()?;
-    run(apt.command("apt-get", &["-qq", "download"]).args(packages).current_dir(&apt.archives))?;
-    extract(apt.files()?, root)
+    extract(apt.fetch(packages)?, root)
 }
 
 fn extract(files: Vec<PathBuf>, root: &Path) -> Result<()> {
@@ -91,41 +90,48 @@ impl Apt {
         command
     }
 
+    /// Updates the lists, once in a run.
     fn update(&self) -> Result<()> {
-        run(&mut self.command("apt-get", &["-qq", "update"])).context("Debian's apt-get is needed")
+        static UPDATED: Mutex<Vec<PathBuf>> = Mutex::new(Vec::new());
+        let mut updated = UPDATED.lock().expect("nobody panics with it");
+        if !updated.contains(&self.archives) {
+            run(&mut self.command("apt-get", &["-qq", "update"])).context("Debian's apt-get is needed")?;
+            updated.push(self.archives.clone());
+        }
+        Ok(())
     }
 
     fn unpack(&self, package: &str, is_wanted: impl Fn(&str) -> bool, root: &Path) -> Result<()> {
         extract(self.download(package, is_wanted)?, root)
     }
 
-    /// Updates the lists, and removes earlier downloads.
-    fn clear(&self) -> Result<()> {
-        self.update()?;
-        Ok(self.files()?.into_iter().try_for_each(fs::remove_file)?)
-    }
-
     /// Downloads a package and its dependencies that `is_wanted` selects, even if they are installed.
     fn download(&self, package: &str, is_wanted: impl Fn(&str) -> bool) -> Result<Vec<PathBuf>> {
-        self.clear()?;
+        self.update()?;
         let only_depends = ["recommends", "suggests", "conflicts", "breaks", "replaces", "enhances"];
         let mut depends = self.command("apt-cache", &["depends", "--recurse", package]);
         depends.args(only_depends.map(|other| format!("--no-{other}")));
-        let output = depends.output()?;
-        if !output.status.success() {
-            bail!("{}", String::from_utf8_lossy(&output.stderr).trim());
-        }
-        let listed = String::from_utf8(output.stdout)?;
+        let listed = printed(&mut depends)?;
         // The indented lines in between are the dependencies of each package.
         let names = listed.lines().filter(|line| !line.starts_with([' ', '<']));
         let names = names.filter(|name| *name == package || is_wanted(name));
-        run(self.command("apt-get", &["-qq", "download"]).args(names).current_dir(&self.archives))?;
-        self.files()
+        self.fetch(&names.collect::<Vec<_>>())
     }
 
-    fn files(&self) -> Result<Vec<PathBuf>> {
-        let entries = fs::read_dir(&self.archives)?.collect::<std::io::Result<Vec<_>>>()?;
-        let is_package = |path: &PathBuf| path.extension().is_some_and(|extension| extension == "deb");
-        Ok(entries.into_iter().map(|entry| entry.path()).filter(is_package).collect())
+    /// Returns the files of packages. apt downloads only those that the archives lack.
+    fn fetch(&self, packages: &[&str]) -> Result<Vec<PathBuf>> {
+        self.update()?;
+        run(self.command("apt-get", &["-qq", "download"]).args(packages).current_dir(&self.archives))?;
+
+        // In a directory without packages, apt prints a line for each: its address, then the name of its file.
+        let mut list = self.command("apt-get", &["-qq", "download", "--print-uris"]);
+        let listed = printed(list.args(packages).current_dir(self.archives.join("partial")))?;
+        Ok(listed.lines().filter_map(|line| Some(self.archives.join(line.split(' ').nth(1)?))).collect())
     }
+}
+
+fn printed(command: &mut Command) -> Result<String> {
+    let output = command.output()?;
+    ensure!(output.status.success(), "{}", String::from_utf8_lossy(&output.stderr).trim());
+    Ok(String::from_utf8(output.stdout)?)
 }

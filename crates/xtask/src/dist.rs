@@ -1,7 +1,8 @@
 //! The program for packages: built with the profile `dist`, and with profile-guided optimization (decision 158).
 
+use crate::builds::Build;
 use crate::debian_tools;
-use crate::environment::{cargo, note, program, run, target};
+use crate::environment::{cargo, note, run, target};
 use anyhow::{Context, Result, ensure};
 use serde_json::json;
 use std::fs;
@@ -51,11 +52,11 @@ fn compile(host: &str, flag: &str) -> Result<Command> {
 
 /// Runs `tests/bench/training.rs`. Returns the directory with the counts.
 fn train(instrumented: &Path, directory: &Path) -> Result<PathBuf> {
-    run(cargo("build")?.args(["--release", "--workspace", "--bin", "bench"]))?;
+    Build::Product.compile(&["bench"])?;
     if directory.exists() {
         fs::remove_dir_all(directory)?;
     }
-    let (mut bench, counts) = (Command::new(program("bench")?), directory.join("counts"));
+    let (mut bench, counts) = (Command::new(Build::Product.path("bench")?), directory.join("counts"));
     bench.env("LOCKSTEP_TEST_PROGRAM", instrumented).env("LLVM_PROFILE_FILE", counts.join("%m.profraw"));
     run(bench.arg("train"))?;
     Ok(counts)

@@ -1,4 +1,4 @@
-//! The environment of every command: the cache folder, libclang for RocksDB's bindings, and Python environments.
+//! The environment of every command: the cache folder, libclang for RocksDB's bindings, and packages from PyPI.
 //!
 //! Nothing needs root. Missing packages come from PyPI and are unpacked into the cache folder, outside the checkout.
 
@@ -54,11 +54,6 @@ pub fn scratch() -> Option<PathBuf> {
     usable.then(|| PathBuf::from(MEMORY))
 }
 
-/// Returns the path of a program of this workspace.
-pub fn program(name: &str) -> Result<PathBuf> {
-    Ok(target()?.join("release").join(name))
-}
-
 /// Returns `cargo <subcommand>` for a subcommand that compiles nothing.
 pub fn plain_cargo(subcommand: &str) -> Result<Command> {
     let mut command = Command::new(std::env::var_os("CARGO").unwrap_or_else(|| "cargo".into()));
@@ -77,47 +72,6 @@ pub fn cargo(subcommand: &str) -> Result<Command> {
         command.envs(commit_of(&checkout()).map(|commit| (COMMIT_VARIABLE, commit)));
     }
     Ok(command)
-}
-
-/// Like [`cargo`], for tests. The workspace's own crates are not optimized, so they compile in a quarter of the time.
-/// Their dependencies are optimized and shared with the product's build.
-pub fn cargo_for_tests(subcommand: &str) -> Result<Command> {
-    let mut command = cargo(subcommand)?;
-    for crates in ["crates", "tests"] {
-        for entry in fs::read_dir(checkout().join(crates))? {
-            let folder = entry?;
-            let name = folder.file_name().to_string_lossy().into_owned();
-            if folder.path().join("Cargo.toml").exists() && name != "xtask" {
-                command.arg("--config").arg(format!("profile.release.package.{name}.opt-level=0"));
-            }
-        }
-    }
-    command.args(["--config", "profile.release.package.tests.opt-level=0"]);
-    Ok(command)
-}
-
-/// Builds the product's binary for development clusters, as tests do: see [`cargo_for_tests`]. `cargo xtask package` optimizes it.
-///
-/// With `--workspace`, cargo enables the features of shared dependencies that tests need, so `cargo xtask test` can
-/// reuse them. With `--package lockstep`, most of them would be compiled again.
-pub fn build_product() -> Result<()> {
-    if !program("lockstep")?.exists() {
-        note("first build: about 14 minutes on two cores; later builds compile only what has changed");
-    }
-    run(cargo_for_tests("build")?.args(["--release", "--workspace", "--bin", "lockstep"]))
-}
-
-/// Builds every program, test and benchmark.
-pub fn build() -> Result<()> {
-    run(cargo_for_tests("build")?.args(["--release", "--workspace", "--all-targets"]))
-}
-
-/// Builds the programs with crash points and planted bugs. Cargo keeps their crates apart from the product's, so
-/// neither build invalidates the other. `cargo` is [`cargo`] or [`cargo_for_tests`].
-pub fn build_faulty(cargo: fn(&str) -> Result<Command>) -> Result<()> {
-    let features = ["--features", "lockstep/inject,simulation/inject"];
-    let programs = ["--bin", "lockstep-faulty", "--bin", "simulate"];
-    run(cargo("build")?.args(["--release", "--workspace"]).args(features).args(programs))
 }
 
 /// Returns shell commands that set the variables of `cargo xtask`, so that plain `cargo` shares its build.
@@ -146,26 +100,8 @@ pub fn note(text: &str) {
     eprintln!("xtask: {text}");
 }
 
-/// Returns the Python of an environment with the packages of a requirements file. The environment is replaced when the
-/// file changes.
-pub fn python(requirements: &Path) -> Result<PathBuf> {
-    let wanted = fs::read_to_string(requirements)?;
-    let name = requirements.file_stem().context("a requirements file has a name")?;
-    let folder = cache()?.join("python").join(name);
-    let stamp = folder.join("requirements.installed");
-    let python = folder.join("bin/python");
-    if fs::read_to_string(&stamp).is_ok_and(|installed| installed == wanted) {
-        return Ok(python);
-    }
-    note(&format!("making the Python environment of {}", requirements.display()));
-    make_venv(&folder)?;
-    // The file names every package. Some versions of pip refuse hashes when they resolve dependencies with extras.
-    run(Command::new(&python).args(["-m", "pip", "install", "--quiet", "--no-deps", "-r"]).arg(requirements))?;
-    fs::write(stamp, wanted)?;
-    Ok(python)
-}
-
-fn make_venv(folder: &Path) -> Result<()> {
+/// Creates an empty Python environment.
+pub fn make_venv(folder: &Path) -> Result<()> {
     run(Command::new("python3").args(["-m", "venv", "--clear"]).arg(folder))
         .context("python3 -m venv failed: install Debian's python3-venv")
 }
@@ -187,8 +123,10 @@ pub fn from_pypi(package: &str) -> Result<PathBuf> {
     }
     note(&format!("fetching {package} from PyPI"));
     let venv = cache()?.join("python/fetch");
-    make_venv(&venv)?;
-    let pip = ["-m", "pip", "install", "--quiet", "--no-deps", "--upgrade", package, "--target"];
+    if !Command::new(venv.join("bin/pip")).arg("--version").output().is_ok_and(|output| output.status.success()) {
+        make_venv(&venv)?;
+    }
+    let pip = ["-m", "pip", "install", "--quiet", "--no-deps", "--no-compile", "--upgrade", package, "--target"];
     run(Command::new(venv.join("bin/python")).args(pip).arg(&folder))?;
     fs::write(stamp, package)?;
     Ok(folder)

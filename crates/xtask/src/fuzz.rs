@@ -2,7 +2,8 @@
 //!
 //! The inputs that reach new code stay in the cache folder, and the next run starts from them.
 
-use crate::environment::{cache, cargo, checkout, note, program, run};
+use crate::builds::Build;
+use crate::environment::{cache, checkout, note, run};
 use anyhow::{Context, Result, bail};
 use std::process::Command;
 
@@ -15,6 +16,7 @@ const INPUT_BYTES_MAX: u32 = 4096;
 
 /// Runs the named targets, or all: `fuzz [TARGET ...] [--seconds N]`.
 pub fn fuzz(arguments: &[String]) -> Result<()> {
+    let (build, arguments) = Build::of_campaign(arguments);
     let (mut seconds, mut names) = ("60", Vec::new());
     let mut words = arguments.iter().map(String::as_str);
     while let Some(word) = words.next() {
@@ -25,30 +27,34 @@ pub fn fuzz(arguments: &[String]) -> Result<()> {
         }
     }
     let seconds: u32 = seconds.parse().context("--seconds needs a number")?;
-    build()?;
+    let mut lister = command(build)?;
     if names.is_empty() {
-        let listed = Command::new(program("fuzz")?).output().context("cannot start the program fuzz")?;
+        let listed = lister.output().context("cannot start the program fuzz")?;
         names = String::from_utf8(listed.stdout)?.lines().map(str::to_owned).collect();
     }
-    let failed: Vec<_> = names.iter().filter(|name| run_target(name, seconds).is_err()).collect();
+    let failed: Vec<_> = names.iter().filter(|name| run_target(name, seconds, build).is_err()).collect();
     if !failed.is_empty() {
         bail!("failed: {failed:?}. Copy the input to tests/fuzz/corpus/TARGET/, under a name that says what is wrong");
     }
     Ok(())
 }
 
-/// Builds the program. Only crates of the workspace are compiled apart from the other builds, because only they have counters.
-fn build() -> Result<()> {
+/// Builds the program, and returns its command. Without a target, it lists them.
+///
+/// Only crates of the workspace are compiled apart from the other builds, because only they have counters.
+pub fn command(build: Build) -> Result<Command> {
     let wrapper = checkout().join("tests/fuzz/instrument");
-    let options = ["--release", "--workspace", "--features", "fuzz/engine", "--bin", "fuzz"];
-    run(cargo("build")?.args(options).env("RUSTC_WORKSPACE_WRAPPER", wrapper))
+    let options = ["--features", "fuzz/engine", "--bin", "fuzz"];
+    run(build.cargo("build")?.args(options).env("RUSTC_WORKSPACE_WRAPPER", wrapper))?;
+    Ok(Command::new(build.path("fuzz")?))
 }
 
-fn run_target(name: &str, seconds: u32) -> Result<()> {
+/// Runs one target.
+pub fn run_target(name: &str, seconds: u32, build: Build) -> Result<()> {
     note(&format!("fuzzing {name} for {seconds} s"));
     let folder = cache()?.join("fuzz").join(name);
     let (found, dictionary) = (folder.with_extension("found-"), folder.with_extension("dictionary"));
-    let mut fuzz = Command::new(program("fuzz")?);
+    let mut fuzz = command(build)?;
     fuzz.env("LOCKSTEP_FUZZ_TARGET", name).env("LOCKSTEP_FUZZ_SEEDS", &folder);
     fuzz.arg(format!("-dict={}", dictionary.display())).arg(format!("-artifact_prefix={}", found.display()));
     fuzz.arg(format!("-max_total_time={seconds}")).arg(format!("-timeout={INPUT_SECONDS_MAX}"));

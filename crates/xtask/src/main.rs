@@ -1,10 +1,12 @@
 //! The developer's commands: `cargo xtask <command>`. This program depends on no crate of the workspace and compiles in seconds.
 
 mod browser;
+mod builds;
 mod chaos;
 mod client_packages;
 mod client_tools;
 mod clients;
+mod conda;
 mod coverage;
 mod databases;
 mod debian;
@@ -14,35 +16,46 @@ mod dist;
 mod environment;
 mod fuzz;
 mod generate;
+mod injection;
+mod nextest;
 mod package;
+mod prerequisites;
 mod progress;
 mod proto_linter;
+mod python;
 mod real_servers;
 mod rocksdb;
 mod script_linters;
 mod sdks;
+mod selection;
 mod simulate;
+mod soak;
 mod softhsm;
+mod summary;
 mod tasks;
 mod terraform;
+mod tiers;
 mod upgrade;
 mod version;
 
 use anyhow::{Result, bail};
 use std::process::ExitCode;
+use summary::Summary;
 
 const USAGE: &str = "\
 cargo xtask <command>
   dev [options]      build, then start a cluster of three zones on loopback (options: lockstep dev --help)
-  test [options]     the tests of the repository, with the real clients (options go to cargo test;
-                     --no-faulty: without the build with crash points and planted bugs, whose tests then fail)
+  test               the first tier of tests: units, conformance, golden data, a kill, a partition, a few seeds
+  test OPTIONS       the tests of both tiers that options of cargo test select (-p kms; --test cluster keyring), or nextest's -E
+  verify             lint, the first tier, and the second: clusters, chaos, other people's clients and servers
+  soak [options]     the third tier, from where it last stopped: full chaos, crash points, planted bugs, seeds, fuzzing, upgrades
+                     (--minutes M, 60 by default, 0 only reports; --only CAMPAIGN,...; --journal FILE)
   interop [options]  the tests with other people's servers, and of incidents in production (options go to cargo test)
   lint               only reads: fmt, generated code, licences, protos, lint-scripts, clippy
   lint-scripts       only ruff and mypy for Python, oxlint and tsc for JavaScript (tests/lint lists the exempt files)
-  verify             lint, test and interop
   package [options]  a Python wheel, an npm package and a Debian package with the binary, the protos, and the clients
                      (--binary FILE: this one instead of a build for release; --out FOLDER; --no-clients; --no-program)
-  env                prints the variables that plain cargo needs: eval \"$(cargo xtask env)\"
+  env                prints the variables with which plain cargo shares our RocksDB: eval \"$(cargo xtask env)\"
   fix                writes: generated code, clippy's suggestions, fmt
   generate [--check] protos, validation and error tables from AWS's own model
   coverage [options] the conformance run, then which operations it saw work on both wires, held against docs/operations.md
@@ -55,7 +68,8 @@ cargo xtask <command>
                      (--seeds N, --first S, --bug NAME, --trace, --hashes)
   fuzz [TARGET ...]  damaged and invented requests and files, as LLVM's fuzzer finds them (--seconds N for each target)
   bench [options]    measures the optimized build (--dist: the program of packages, and writes docs/benchmarks.md;
-                     --only headline, --only details: a half of that page; --only PART: one part; --quick: short rounds)";
+                     --only headline, --only details: a half of that page; --only PART: one part; --quick: short rounds)
+soak, chaos, simulate and fuzz take --unoptimized: they then run more slowly, on the build of the tests.";
 
 fn main() -> ExitCode {
     let Err(error) = run() else { return ExitCode::SUCCESS };
@@ -70,17 +84,18 @@ fn run() -> Result<()> {
     let rest: Vec<String> = arguments.collect();
     match command.as_deref() {
         Some("dev") => tasks::dev(&rest),
-        Some("test") => tasks::test(&rest),
-        Some("lint") => tasks::lint(),
+        Some("test") => Summary::of(|summary| tiers::test(&rest, summary)),
+        Some("lint") => Summary::of(tasks::lint),
         Some("lint-scripts") => script_linters::lint(),
-        Some("verify") => tasks::lint().and_then(|()| tasks::test(&[])).and_then(|()| tasks::interop(&[])),
-        Some("interop") => tasks::interop(&rest),
+        Some("verify") => Summary::of(tiers::verify),
+        Some("soak") => soak::soak(&rest),
+        Some("interop") => Summary::of(|summary| tiers::interop(&rest, summary)),
         Some("fix") => tasks::fix(),
         Some("package") => package::package(&rest),
         Some("env") => tasks::env(),
         Some("generate") => generate::generate(&generate::model_folder()?, rest.iter().any(|word| word == "--check")),
-        Some("coverage") => tasks::coverage(&rest),
-        Some("record") => tasks::record(),
+        Some("coverage") => Summary::of(|summary| tiers::coverage(&rest, summary)),
+        Some("record") => Summary::of(tiers::record),
         Some("upgrade-test") => upgrade::upgrade_test(),
         Some("chaos") => chaos::chaos(&rest),
         Some("simulate") => simulate::simulate(&rest),

@@ -1,9 +1,9 @@
 //! `cargo xtask package`: a Python wheel, an npm package and a Debian package with the binary, for machines without Rust. Also
 //! the protos and the client packages.
 
-use crate::dist;
 use crate::environment::{checkout, from_pypi, note, run, target};
 use crate::version::{self, VERSION};
+use crate::{dist, injection};
 use anyhow::{Context, Result, bail, ensure};
 use serde_json::json;
 use std::fs;
@@ -50,6 +50,13 @@ fn program(binary: Option<PathBuf>, out: &Path) -> Result<()> {
 
 /// Writes the packages of a binary to a folder, which is emptied first. A release is compressed for two more minutes.
 pub fn pack(binary: &Path, out: &Path, is_release: bool) -> Result<()> {
+    let traces = injection::traces(binary)?;
+    if !traces.is_empty() {
+        let finding = format!("{} contains fault injection: {}", binary.display(), traces.join(", "));
+        ensure!(!is_release, "{finding}");
+        note(&format!("warning: {finding}. Do not publish these packages"));
+    }
+
     let parts = out.join("parts");
     if out.exists() {
         fs::remove_dir_all(out)?;

@@ -1,12 +1,11 @@
 //! Other people's servers and clients for `cargo xtask interop`. Nothing is installed: all of them go to the cache folder.
 
-use crate::environment::{cache, checkout, from_pypi, note, python, run};
-use crate::{clients, debian_tools};
-use anyhow::{Context as _, Result};
+use crate::environment::{cache, checkout, from_pypi};
+use crate::{clients, conda, debian_tools, python};
+use anyhow::Result;
 use std::ffi::OsString;
 use std::fs;
 use std::os::unix::fs::PermissionsExt as _;
-use std::process::Command;
 
 /// Packages of conda-forge. Debian lacks them.
 const CONDA: [&str; 9] = [
@@ -26,22 +25,14 @@ const SAM: &str = "aws-sam-cli==1.170.0";
 
 /// Fetches what is missing. Returns the variables that name the programs.
 pub fn fetch() -> Result<Vec<(String, OsString)>> {
-    let folder = cache()?.join("tools/conda");
-    let (stamp, wanted) = (folder.join("installed"), CONDA.join(" "));
-    if !fs::read_to_string(&stamp).is_ok_and(|installed| installed == wanted) {
-        note("fetching servers from conda-forge");
-        let mut create = Command::new("micromamba");
-        create.args(["create", "--yes", "--quiet", "--channel", "conda-forge", "--prefix"]).arg(&folder).args(CONDA);
-        run(&mut create).context("these tests need micromamba: https://mamba.readthedocs.io")?;
-        fs::write(stamp, wanted)?;
-    }
+    let programs = conda::fetch("conda", &CONDA)?;
     let processor = if cfg!(target_arch = "aarch64") { "arm64" } else { "x86_64" };
     let emulator = from_pypi(SAM)?.join(format!("samcli/local/rapid/aws-lambda-rie-{processor}"));
     fs::set_permissions(&emulator, fs::Permissions::from_mode(0o755))?;
     let mut variables = debian_tools::fetch(debian_tools::INTEROP)?;
-    variables.push(("LOCKSTEP_TEST_CONDA".to_owned(), folder.join("bin").into()));
+    variables.push(("LOCKSTEP_TEST_CONDA".to_owned(), programs.into()));
     variables.push(("LOCKSTEP_TEST_LAMBDA".to_owned(), emulator.into()));
-    let sam = python(&checkout().join("tests/python/sam.txt"))?.with_file_name("sam");
+    let sam = python::environment(&checkout().join("tests/python/sam.txt"))?.with_file_name("sam");
     let cdk = clients::node_modules(&checkout().join("tests/clients/cdk"), &cache()?.join("tools/cdk"))?;
     variables.push(("LOCKSTEP_TEST_SAM".to_owned(), sam.into()));
     variables.push(("LOCKSTEP_TEST_CDK".to_owned(), cdk.into()));

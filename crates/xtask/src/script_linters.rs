@@ -3,7 +3,8 @@
 //! tests/lint has the versions, the settings and the list of exempt files.
 
 use crate::clients::{node, node_modules};
-use crate::environment::{cache, checkout, note, python, run};
+use crate::environment::{cache, checkout, note, run};
+use crate::python;
 use anyhow::{Context, Result, ensure};
 use std::collections::BTreeSet;
 use std::fs;
@@ -84,7 +85,7 @@ fn is_in(path: &Path, language: &[&str]) -> bool {
 }
 
 fn python_linter(name: &str) -> Result<Command> {
-    let mut command = Command::new(python(&checkout().join(SETTINGS).join("linters.txt"))?);
+    let mut command = Command::new(python::environment(&checkout().join(SETTINGS).join("linters.txt"))?);
     command.args(["-m", name]).current_dir(checkout());
     Ok(command)
 }

@@ -1,6 +1,7 @@
 //! The upgrade from each release: builds its program once, and runs `tests/cluster/upgrade.rs` with it.
 
-use crate::environment::{build_product, cache, cargo, cargo_for_tests, checkout, note, program, run, scratch, target};
+use crate::builds::Build;
+use crate::environment::{cache, cargo, checkout, note, run, scratch, target};
 use crate::version::COMMIT_VARIABLE;
 use anyhow::{Context, Result, ensure};
 use std::fs;
@@ -8,26 +9,30 @@ use std::path::{Path, PathBuf};
 use std::process::{Command, Stdio};
 
 /// The version and the commit of each release, the latest first.
-const RELEASES: [(&str, &str); 2] =
+pub const RELEASES: [(&str, &str); 2] =
     [("0.2.0", "2d95853cf4aea5f2e454404dab39371defd4de25"), ("0.1.0", "0aa6d2a153cb1fa670631651caa48691235dc47d")];
 /// The tests in the target `cluster`.
 const TESTS: [&str; 2] = ["upgrade::a_rolling_upgrade_loses_no_write", "upgrade::either_version_leads_a_mixed_cluster"];
 
 /// Tests the checkout's program with that of each release.
 pub fn upgrade_test() -> Result<()> {
-    build_product()?;
-    for (version, commit) in RELEASES {
-        test_with(&released_program(commit)?).with_context(|| format!("the upgrade from {version} failed"))?;
-        note(&format!("the upgrade from {version} passed"));
-    }
+    RELEASES.iter().try_for_each(|(version, _)| test_from(version))
+}
+
+/// Tests the checkout's program with that of one release.
+pub fn test_from(version: &str) -> Result<()> {
+    let (_, commit) = RELEASES.iter().find(|(known, _)| *known == version).context("no such release")?;
+    Build::Test.compile(&["lockstep"])?;
+    test_with(&released_program(commit)?).with_context(|| format!("the upgrade from {version} failed"))?;
+    note(&format!("the upgrade from {version} passed"));
     Ok(())
 }
 
 fn test_with(released: &Path) -> Result<()> {
-    let mut test = cargo_for_tests("test")?;
-    test.args(["--release", "--workspace", "--test", "cluster", "--"]);
+    let mut test = Build::Test.cargo("test")?;
+    test.args(["--test", "cluster", "--"]);
     test.args(["--ignored", "--nocapture", "--test-threads=1", "--exact"]).args(TESTS);
-    test.env("LOCKSTEP_TEST_PROGRAM", program("lockstep")?).env("LOCKSTEP_TEST_PREVIOUS", released);
+    test.envs(Build::Test.variables()?).env("LOCKSTEP_TEST_PREVIOUS", released);
     test.envs(scratch().map(|directory| ("TMPDIR", directory)));
     let output = test.stderr(Stdio::inherit()).output().context("cannot start cargo")?;
 
@@ -63,8 +68,8 @@ fn released_program(commit: &str) -> Result<PathBuf> {
 
 /// Builds the program of another checkout, unoptimized. Returns its path.
 ///
-/// It shares RocksDB and the compiled dependencies with this checkout. Its own crates have another profile, so their artifacts get
-/// other names and replace none of this checkout's.
+/// It shares RocksDB and the compiled dependencies with this checkout's optimized builds. Its own crates have another profile, so their
+/// artifacts get other names and replace none of this checkout's.
 fn build(sources: &Path, commit: &str) -> Result<PathBuf> {
     let output = sources.join("target");
     let mut command = cargo("build")?;

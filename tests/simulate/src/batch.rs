@@ -24,6 +24,7 @@ pub(crate) struct Options {
     pub(crate) replicas: Option<u64>,
     pub(crate) bug: Option<Bug>,
     pub(crate) record: Option<PathBuf>,
+    pub(crate) fail_fast: bool,
     pub(crate) trace: bool,
     pub(crate) hashes: bool,
     /// Runs the first seed in this process, and prints its report.
@@ -39,6 +40,7 @@ impl Default for Options {
             replicas: None,
             bug: None,
             record: None,
+            fail_fast: false,
             trace: false,
             hashes: false,
             one: false,
@@ -76,6 +78,9 @@ pub(crate) fn run(options: &Options) -> anyhow::Result<bool> {
                         return;
                     }
                     let report = run_apart(seed, options).unwrap_or_else(|error| Report::of_violation(seed, error));
+                    if options.fail_fast && !report.violations.is_empty() {
+                        next.store(end, Ordering::Relaxed);
+                    }
                     totals.lock().expect("nobody panics while holding this").add(&report, options);
                 }
             });

@@ -37,6 +37,7 @@ simulate [options]
   --threads T     how many at once (2)
   --replicas N    how many read replicas (1 to 3 in even seeds); more than 6 make a short run
   --bug NAME      plant a bug, and say which seeds notice it
+  --fail-fast     start no further seed after a violation
   --record FILE   append a line of JSON about the batch
   --trace         show everything that happens, on the standard error
   --hashes        show the hashes of each seed";
@@ -73,6 +74,7 @@ fn read_options(mut words: impl Iterator<Item = String>) -> anyhow::Result<Optio
                 options.bug = Some(name.parse().map_err(anyhow::Error::msg)?);
             }
             "--record" => options.record = Some(words.next().context("--record names a file")?.into()),
+            "--fail-fast" => options.fail_fast = true,
             "--trace" => options.trace = true,
             "--hashes" => options.hashes = true,
             "--one" => options.one = true,

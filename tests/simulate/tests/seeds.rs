@@ -1,4 +1,4 @@
-//! The simulations in `cargo xtask test`: a few seeds pass, one seed gives the same run again, and planted bugs are found. `cargo
+//! The simulations in `cargo xtask verify`: a few seeds pass, one seed gives the same run again, and planted bugs are found. `cargo
 //! xtask simulate` runs whole batches.
 
 use std::path::PathBuf;
@@ -32,11 +32,26 @@ fn hashes(output: &Output, seed: u64) -> String {
     line.unwrap_or_else(|| panic!("no hashes of {seed} in {text}")).to_owned()
 }
 
+fn check_passes(seed: &str) {
+    let output = simulate(&["--first", seed]);
+    assert!(output.status.success(), "{}", text(&output));
+}
+
+#[test]
+fn a_seed_with_voters_passes() {
+    check_passes("3");
+}
+
+#[test]
+fn a_seed_with_replicas_passes() {
+    check_passes("4");
+}
+
 /// One timeout in a run uses the real clock: an h2 server remembers a reset stream for one second, and hyper has no setting for
 /// it. On an overloaded machine, messages may arrive after this second, so that a run differs. The seed is then run again.
 #[test]
 fn seeds_hold_and_the_same_seed_gives_the_same_hashes() {
-    let output = simulate(&["--first", "1", "--seeds", "4", "--hashes"]);
+    let output = simulate(&["--first", "1", "--seeds", "2", "--hashes"]);
     assert!(output.status.success(), "{}", text(&output));
     let mut seen = vec![hashes(&output, 1)];
     assert!(seen[0].len() > 130, "both hashes are there: {}", seen[0]);

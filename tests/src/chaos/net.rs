@@ -256,5 +256,6 @@ pub fn address(number: usize) -> String {
 }
 
 #[cfg(test)]
+#[cfg(feature = "programs")]
 #[path = "net_tests.rs"]
 mod tests;

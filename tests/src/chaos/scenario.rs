@@ -49,7 +49,7 @@ pub struct Setup {
 /// Length of a run.
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]
 pub enum Length {
-    /// A few seconds and one fault, for `cargo xtask test`.
+    /// A few seconds and one fault, for `cargo xtask verify`.
     Short,
     /// About a minute with repeated faults, for `cargo xtask chaos`.
     Full,

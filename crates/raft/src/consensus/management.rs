@@ -2,7 +2,7 @@
 
 use super::core::{Consensus, Observed};
 use super::types::{Payload, Types};
-use crate::limits::{CAUGHT_UP_LAG_MAX, READY_LAG_MAX, TRANSFER_TIME_MAX};
+use crate::limits::{CAUGHT_UP_LAG_MAX, READY_LAG_MAX, TAKEOVER_TIME_MAX, TRANSFER_TIME_MAX};
 use crate::{DiskSpace, ManageError, Member, PeerProgress, Role, Status, Voters};
 use openraft::ChangeMembers;
 use openraft::async_runtime::watch::WatchReceiver as _;
@@ -101,6 +101,7 @@ impl Consensus {
                 return Err(ManageError::NoSuchMember(to));
             }
         }
+        self.postpone_own_election();
         let trigger = self.raft.trigger().transfer_leader(to.0).await;
         trigger.map_err(|error| ManageError::Refused(error.to_string()))?;
         faults::point("raft.transfer.triggered");
@@ -112,6 +113,20 @@ impl Consensus {
             Ok(Err(_)) => Err(ManageError::Refused("the consensus has stopped".to_owned())),
             Err(_) => Err(ManageError::TimedOut(format!("node {to} does not lead"))),
         }
+    }
+
+    /// Gives the target of a transfer time to take over. openraft would take the lead back after one election timeout, which is too
+    /// soon for a slow disk or a distant site.
+    fn postpone_own_election(&self) {
+        let raft = self.raft.clone();
+        let mut observed = self.observed();
+        raft.runtime_config().elect(false);
+
+        // In a task of its own, because the caller may be dropped.
+        tokio::spawn(async move {
+            let _ = timeout(TAKEOVER_TIME_MAX, observed.wait_for(|now| now.role != Role::Leader)).await;
+            raft.runtime_config().elect(true);
+        });
     }
 
     /// Makes a change, after waiting for a change in progress. Returns when the status of this node shows the change.

@@ -38,8 +38,8 @@ pub const BUGS: &[(&str, Make)] = &[
     ("ignore-successor", || Box::new(TwoSites::new(SiteEvent::Loss))),
 ];
 
-/// Bugs without a scenario. The simulation detects them.
-pub const SIMULATED: [&str; 3] = ["replica-confirms-read", "confirm-any-vote", "credit-late-ack"];
+/// Bugs that only the simulation detects.
+pub const SIMULATED: [&str; 4] = ["lagging-term", "replica-confirms-read", "confirm-any-vote", "credit-late-ack"];
 
 /// Bugs that every run of the tests plants.
 pub const QUICK: [&str; 4] = ["reuse-nonce", "ignore-context-in-aad", "read-without-barrier", "stale-auth-revision"];

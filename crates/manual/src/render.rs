@@ -1,50 +1,38 @@
 //! Renders the documentation for the console: `docs/README.md`, and every file of this repository's documentation to which links lead from there.
 //! Links between the files become links of the console. Other files of the repository are not in the program, so their links become text.
-//!
-//! The pages are compressed. This saves space, and a test searches the program for the names of planted bugs, which some pages have.
 
-use flate2::Compression;
-use flate2::write::GzEncoder;
 use pulldown_cmark::{Alignment, Event, HeadingLevel, Options, Parser, Tag, TagEnd, html};
 use std::error::Error;
-use std::fmt::Write as _;
-use std::io::Write as _;
 use std::path::{Component, Path, PathBuf};
 
-/// The top of the repository.
-const ROOT: &str = "../..";
 /// The folders with documentation.
 const FOLDERS: [&str; 2] = ["docs", "deploy"];
 /// The table of contents.
-const FIRST: &str = "docs/README.md";
+pub(crate) const FIRST: &str = "docs/README.md";
 
-fn main() -> Result<(), Box<dyn Error>> {
-    for folder in FOLDERS {
-        println!("cargo::rerun-if-changed={ROOT}/{folder}");
-    }
-    let output = PathBuf::from(std::env::var("OUT_DIR")?);
-    let mut list = String::new();
+/// A rendered file.
+pub(crate) struct Document {
+    pub(crate) path: String,
+    /// Empty unless it is a page.
+    pub(crate) title: String,
+    pub(crate) content: String,
+}
+
+/// Renders the documentation of the checkout at `root`, beginning with the table of contents.
+pub(crate) fn documents(root: &Path) -> Result<Vec<Document>, Box<dyn Error>> {
     let mut paths = vec![PathBuf::from(FIRST)];
-    let mut number = 0;
-    while let Some(path) = paths.get(number).cloned() {
-        let text = std::fs::read_to_string(Path::new(ROOT).join(&path))?;
+    let mut documents = Vec::new();
+    while let Some(path) = paths.get(documents.len()).cloned() {
+        let text = std::fs::read_to_string(root.join(&path))?;
         let is_page = path.extension().is_some_and(|extension| extension == "md");
-        let (title, content) = if is_page { page(&path, &text, &mut paths)? } else { (String::new(), text) };
-        if path == Path::new(FIRST) {
-            std::fs::write(output.join("contents"), contents(&content))?;
-        }
-        let mut packed = GzEncoder::new(Vec::new(), Compression::best());
-        packed.write_all(content.as_bytes())?;
-        std::fs::write(output.join(number.to_string()), packed.finish()?)?;
-        let content = format!("include_bytes!(concat!(env!(\"OUT_DIR\"), \"/{number}\"))");
-        writeln!(list, "    ({:?}, {title:?}, {content}),", path.display().to_string())?;
-        number += 1;
+        let (title, content) = if is_page { page(root, &path, &text, &mut paths)? } else { (String::new(), text) };
+        documents.push(Document { path: path.display().to_string(), title, content });
     }
-    Ok(std::fs::write(output.join("documents.rs"), format!("&[\n{list}]\n"))?)
+    Ok(documents)
 }
 
 /// Renders a page. Returns its title and HTML, and adds the files to which it links.
-fn page(path: &Path, text: &str, paths: &mut Vec<PathBuf>) -> Result<(String, String), Box<dyn Error>> {
+fn page(root: &Path, path: &Path, text: &str, paths: &mut Vec<PathBuf>) -> Result<(String, String), Box<dyn Error>> {
     let mut events: Vec<Event<'_>> = Parser::new_ext(text, Options::ENABLE_TABLES).collect();
     let mut title = String::new();
     let mut is_text = false;
@@ -61,10 +49,10 @@ fn page(path: &Path, text: &str, paths: &mut Vec<PathBuf>) -> Result<(String, St
             // Columns are aligned by the attribute `style`, which the console does not allow.
             Event::Start(Tag::Table(columns)) => columns.fill(Alignment::None),
             Event::Start(Tag::Image { dest_url, .. }) => {
-                let address = address(path, dest_url, paths)?;
+                let address = address(root, path, dest_url, paths)?;
                 *dest_url = address.ok_or_else(|| format!("{dest_url} is no part of the documentation"))?.into();
             }
-            Event::Start(Tag::Link { dest_url, .. }) => match address(path, dest_url, paths)? {
+            Event::Start(Tag::Link { dest_url, .. }) => match address(root, path, dest_url, paths)? {
                 Some(address) => *dest_url = address.into(),
                 None => {
                     is_text = true;
@@ -100,7 +88,7 @@ fn anchor(heading: &str) -> String {
 }
 
 /// Returns the address of a link's target in the console. `None` if the program does not contain the target.
-fn address(page: &Path, link: &str, paths: &mut Vec<PathBuf>) -> Result<Option<String>, Box<dyn Error>> {
+fn address(root: &Path, page: &Path, link: &str, paths: &mut Vec<PathBuf>) -> Result<Option<String>, Box<dyn Error>> {
     if link.starts_with('#') || link.contains("://") {
         return Ok(Some(link.to_owned()));
     }
@@ -115,7 +103,7 @@ fn address(page: &Path, link: &str, paths: &mut Vec<PathBuf>) -> Result<Option<S
     if !FOLDERS.iter().any(|folder| path.starts_with(folder)) {
         return Ok(None);
     }
-    let target = Path::new(ROOT).join(&path);
+    let target = root.join(&path);
     if !target.exists() {
         return Err(format!("{} links to {link}, which does not exist", page.display()).into());
     }
@@ -130,7 +118,7 @@ fn address(page: &Path, link: &str, paths: &mut Vec<PathBuf>) -> Result<Option<S
 }
 
 /// The navigation: headings and links of the rendered table of contents.
-fn contents(page: &str) -> String {
+pub(crate) fn contents(page: &str) -> String {
     let item = |line: &str| {
         if line.starts_with("<h2") {
             return Some(format!("<h2>{}\n", line.split_once('>')?.1));

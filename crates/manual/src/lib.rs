@@ -1,0 +1,47 @@
+//! Compiles the documentation into the program.
+//!
+//! This is a macro so that an edited page recompiles only the program's `main.rs`. A build script would recompile its whole package, and
+//! every crate above it.
+
+mod render;
+
+use flate2::Compression;
+use flate2::write::GzEncoder;
+use proc_macro2::{Literal, TokenStream};
+use quote::quote;
+use std::error::Error;
+use std::io::Write as _;
+use std::path::PathBuf;
+
+/// Expands to the `console::Manual` of the checkout that is being compiled. A link to a missing file is a compile error.
+#[proc_macro]
+pub fn embed(_: proc_macro::TokenStream) -> proc_macro::TokenStream {
+    let expanded = expand().unwrap_or_else(|error| {
+        let message = format!("failed to render the documentation: {error}");
+        quote!(compile_error!(#message))
+    });
+    expanded.into()
+}
+
+fn expand() -> Result<TokenStream, Box<dyn Error>> {
+    let package = PathBuf::from(std::env::var("CARGO_MANIFEST_DIR")?);
+    let root = package.ancestors().find(|directory| directory.join(render::FIRST).is_file());
+    let root = root.ok_or("the package is not in a checkout")?;
+    let rendered = render::documents(root)?;
+    let navigation = render::contents(&rendered[0].content);
+
+    let mut documents = Vec::new();
+    for render::Document { path, title, content } in &rendered {
+        let mut encoder = GzEncoder::new(Vec::new(), Compression::default());
+        encoder.write_all(content.as_bytes())?;
+        let compressed = Literal::byte_string(&encoder.finish()?);
+
+        // The unused constant tells cargo that the caller depends on the file.
+        let source = root.join(path).display().to_string();
+        documents.push(quote!({
+            const _: &[u8] = include_bytes!(#source);
+            console::Document { path: #path, title: #title, compressed: #compressed }
+        }));
+    }
+    Ok(quote!(console::Manual { navigation: #navigation, documents: &[#(#documents),*] }))
+}

@@ -1,0 +1,66 @@
+//! The builds of the workspace. Commands that use the same one share everything that it has compiled.
+
+use crate::environment::{cargo, note, run, target};
+use anyhow::Result;
+use std::path::PathBuf;
+use std::process::Command;
+
+/// Crash points and planted bugs, and the tests that plain `cargo test` leaves out because they need other programs.
+const TEST_FEATURES: &str = "lockstep/inject,simulation/inject,tests/programs,keystore/softhsm";
+/// The option of campaigns that saves the optimized build.
+const UNOPTIMIZED: &str = "--unoptimized";
+
+/// A profile with a set of features.
+#[derive(Debug, Clone, Copy, PartialEq, Eq)]
+pub enum Build {
+    /// For development clusters, tests and clippy. Its `lockstep` has no way to turn a fault on: only `lockstep-faulty` has.
+    Test,
+    /// The same, optimized: for chaos and simulations.
+    Campaign,
+    /// Optimized, without faults: for benchmarks.
+    Product,
+}
+
+impl Build {
+    /// Returns the build that the arguments of a campaign select, and the other arguments.
+    pub fn of_campaign(arguments: &[String]) -> (Self, Vec<String>) {
+        let others: Vec<String> = arguments.iter().filter(|word| *word != UNOPTIMIZED).cloned().collect();
+        let build = if others.len() < arguments.len() { Self::Test } else { Self::Campaign };
+        (build, others)
+    }
+
+    /// Returns cargo's options. With `--workspace`, dependencies have the same features whichever targets are built.
+    pub fn options(self) -> &'static [&'static str] {
+        match self {
+            Self::Test => &["--workspace", "--features", TEST_FEATURES],
+            Self::Campaign => &["--workspace", "--features", TEST_FEATURES, "--release"],
+            Self::Product => &["--workspace", "--release"],
+        }
+    }
+
+    /// Returns `cargo <subcommand>` for this build.
+    pub fn cargo(self, subcommand: &str) -> Result<Command> {
+        let mut command = cargo(subcommand)?;
+        command.args(self.options());
+        Ok(command)
+    }
+
+    /// Builds programs of the workspace.
+    pub fn compile(self, programs: &[&str]) -> Result<()> {
+        if self == Self::Test && !self.path("lockstep")?.exists() {
+            note("first build: about 14 minutes on two cores; later builds compile only what has changed");
+        }
+        run(self.cargo("build")?.args(programs.iter().flat_map(|name| ["--bin", name])))
+    }
+
+    /// Returns the path of a program.
+    pub fn path(self, program: &str) -> Result<PathBuf> {
+        let profile = if self == Self::Test { "debug" } else { "release" };
+        Ok(target()?.join(profile).join(program))
+    }
+
+    /// Returns the variables that name the programs under test.
+    pub fn variables(self) -> Result<[(&'static str, PathBuf); 2]> {
+        Ok([("LOCKSTEP_TEST_PROGRAM", self.path("lockstep")?), ("LOCKSTEP_TEST_FAULTY", self.path("lockstep-faulty")?)])
+    }
+}

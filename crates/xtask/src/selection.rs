@@ -1,0 +1,116 @@
+//! A selection of tests, in the options of nextest.
+
+use crate::builds::Build;
+use anyhow::{Context as _, Result};
+
+/// Packages whose tests need features or programs of the whole workspace.
+const NEED_WORKSPACE: [&str; 3] = ["keystore", "simulation", "tests"];
+
+/// Which tests run, and how.
+#[derive(Debug, Default)]
+pub struct Selection {
+    /// Packages that are named. Only they are built.
+    packages: Vec<String>,
+    /// Filtersets, all of which a test must match.
+    filters: Vec<String>,
+    /// Other options of cargo, and parts of names.
+    cargo_options: Vec<String>,
+    /// Options after `--` that select tests.
+    harness_options: Vec<String>,
+    /// Options that only `nextest run` takes.
+    pub run_options: Vec<String>,
+    /// True if the tests are only built and listed.
+    pub only_lists: bool,
+}
+
+impl Selection {
+    /// Reads the arguments of `cargo test`, and nextest's `-E`.
+    pub fn parse(arguments: &[String]) -> Result<Self> {
+        let mut selection = Self::default();
+        let mut is_for_harness = false;
+        let mut words = arguments.iter().map(String::as_str);
+        while let Some(word) = words.next() {
+            let (option, attached) = word.split_once('=').map_or((word, None), |(option, value)| (option, Some(value)));
+            let mut value = || attached.or_else(|| words.next()).with_context(|| format!("{option} needs a value"));
+            match option {
+                "--" => is_for_harness = true,
+                // All tests share one build, and a failure stops no other test.
+                "--no-faulty" | "--workspace" | "--no-fail-fast" => {}
+                "--list" | "--no-run" => selection.only_lists = true,
+                "-p" | "--package" => selection.packages.push(value()?.to_owned()),
+                "-E" => selection.filters.push(value()?.to_owned()),
+                "-j" | "--jobs" => selection.cargo_options.push(format!("--build-jobs={}", value()?)),
+                "--test-threads" | "--color" => selection.run_options.push(format!("{option}={}", value()?)),
+                "--nocapture" | "--no-capture" => selection.run_options.push("--no-capture".to_owned()),
+                "--show-output" => selection.run_options.push("--success-output=final".to_owned()),
+                "-q" | "--quiet" => selection.run_options.push("--status-level=fail".to_owned()),
+                "--skip" => selection.harness_options.extend([option, value()?].map(str::to_owned)),
+                _ if is_for_harness => selection.harness_options.push(word.to_owned()),
+                _ => selection.cargo_options.push(word.to_owned()),
+            }
+        }
+        Ok(selection)
+    }
+
+    /// Returns true if no argument narrows it.
+    pub fn is_everything(&self) -> bool {
+        let names_tests = self.cargo_options.iter().any(|option| !option.starts_with("--build-jobs"));
+        !names_tests && self.packages.is_empty() && self.filters.is_empty() && self.harness_options.is_empty()
+    }
+
+    /// Keeps only the tests that match a filterset. `default()` is the first tier.
+    pub fn matching(mut self, filter: &str) -> Self {
+        self.filters.push(filter.to_owned());
+        self
+    }
+
+    /// Builds only these test targets.
+    pub fn in_targets(mut self, targets: &[&str]) -> Self {
+        self.cargo_options.extend(targets.iter().map(|target| format!("--test={target}")));
+        self
+    }
+
+    /// Returns nextest's arguments for those of the tests that also match `filter`.
+    pub fn arguments(&self, filter: &str) -> Vec<String> {
+        let mut filters = self.filters.clone();
+        filters.push(filter.to_owned());
+
+        let mut arguments: Vec<String> = Build::Test.options().iter().map(ToString::to_string).collect();
+        if self.packages.iter().any(|name| NEED_WORKSPACE.contains(&name.as_str())) {
+            filters.push(format!("package({})", self.packages.join(") | package(")));
+        } else if !self.packages.is_empty() {
+            arguments = self.packages.iter().map(|name| format!("--package={name}")).collect();
+        }
+
+        arguments.push(format!("--filterset=({})", filters.join(") & (")));
+        arguments.extend(self.cargo_options.iter().cloned());
+        arguments.push("--".to_owned());
+        arguments.extend(self.harness_options.iter().cloned());
+        arguments
+    }
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+
+    #[test]
+    fn options_of_cargo_test_become_those_of_nextest() {
+        for (given, selecting, running) in [
+            ("--no-faulty --lib stages", "BUILD --filterset=(x) --lib stages --", ""),
+            ("-p kms -- a --skip=b", "--package=kms --filterset=(x) -- a --skip b", ""),
+            ("-p kms --package=tests", "BUILD --filterset=(x) & (package(kms) | package(tests)) --", ""),
+            ("-E a|b -- --test-threads 1", "BUILD --filterset=(a|b) & (x) --", "--test-threads=1"),
+            ("--test a -- b --ignored --nocapture", "BUILD --filterset=(x) --test a -- b --ignored", "--no-capture"),
+        ] {
+            let words: Vec<String> = given.split(' ').map(str::to_owned).collect();
+            let selection = Selection::parse(&words).unwrap();
+            assert_eq!(
+                selection.arguments("x").join(" "),
+                selecting.replace("BUILD", &Build::Test.options().join(" "))
+            );
+            assert_eq!(selection.run_options.join(" "), running);
+        }
+        assert!(Selection::parse(&["-p".to_owned()]).is_err());
+    }
+}

@@ -1,0 +1,84 @@
+//! `cargo xtask soak`: the third tier of tests. It takes steps of all campaigns in turn until its time is over, and the next run
+//! continues there.
+
+mod campaign;
+mod journal;
+
+use crate::builds::Build;
+use crate::environment::{cache, checkout, note};
+use crate::version::commit_of;
+use anyhow::{Context as _, Result, bail, ensure};
+use campaign::Campaign;
+use journal::{Journal, Step};
+use std::path::PathBuf;
+use std::time::{Duration, Instant};
+
+const USAGE: &str = "soak [--minutes M] [--only CAMPAIGN,...] [--journal FILE] [--unoptimized]";
+
+struct Options {
+    budget: Duration,
+    campaigns: Vec<Campaign>,
+    journal: PathBuf,
+}
+
+/// Runs steps, and reports what the journal covers. Fails while it has a failed step that has not passed since.
+pub fn soak(arguments: &[String]) -> Result<()> {
+    let (build, arguments) = Build::of_campaign(arguments);
+    let options = parse(&arguments)?;
+    let commit = commit_of(&checkout()).unwrap_or_else(|| "unknown".to_owned());
+    let mut journal = Journal::open(&options.journal)?;
+
+    let outcome = take_steps(&options, build, &commit, &mut journal);
+
+    Campaign::ALL.iter().for_each(|campaign| note(&journal.coverage(*campaign, &commit)));
+    note(&format!("the journal is {}", options.journal.display()));
+    let failures = journal.failures();
+    failures.iter().for_each(|step| note(&format!("FAILED at commit {}: {step}", step.commit)));
+    outcome?;
+    ensure!(failures.is_empty(), "{} steps have failed. Each runs again at the next commit", failures.len());
+    Ok(())
+}
+
+fn take_steps(options: &Options, build: Build, commit: &str, journal: &mut Journal) -> Result<()> {
+    let begun = Instant::now();
+    while begun.elapsed() < options.budget {
+        // The same commit gets no second chance: it could pass by luck.
+        let is_due = |step: &Step| step.commit != commit && options.campaigns.contains(&step.campaign);
+        let mut step = match journal.failures().into_iter().find(is_due) {
+            Some(failed) => failed,
+            None => {
+                let campaign = journal.least_advanced(&options.campaigns);
+                journal.next_step(campaign, &campaign.items(build)?)
+            }
+        };
+
+        note(&format!("soak: {step}"));
+        let outcome = step.campaign.run(&step.item, step.round, build);
+        step.has_passed = outcome.inspect_err(|cause| note(&format!("{cause:#}"))).is_ok();
+        commit.clone_into(&mut step.commit);
+        journal.append(step)?;
+    }
+    Ok(())
+}
+
+fn parse(arguments: &[String]) -> Result<Options> {
+    let mut options = Options {
+        budget: Duration::from_secs(3_600),
+        campaigns: Campaign::ALL.to_vec(),
+        journal: cache()?.join("soak.jsonl"),
+    };
+    let mut words = arguments.iter();
+    while let Some(word) = words.next() {
+        let mut value = || words.next().with_context(|| format!("{word} needs a value: {USAGE}"));
+        match word.as_str() {
+            "--minutes" => {
+                let minutes: f64 = value()?.parse().context("--minutes needs a number")?;
+                options.budget = Duration::try_from_secs_f64(minutes * 60.0).context("--minutes is out of range")?;
+            }
+            "--only" => options.campaigns = value()?.split(',').map(Campaign::named).collect::<Result<_>>()?,
+            "--journal" => options.journal = value()?.into(),
+            other => bail!("unknown option {other}: {USAGE}"),
+        }
+    }
+    Ok(options)
+}

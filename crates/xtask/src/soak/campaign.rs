@@ -1,0 +1,96 @@
+//! The campaigns of a soak. Each has a list of items, and goes through it round after round with new seeds.
+
+use crate::builds::Build;
+use crate::environment::run;
+use crate::{chaos, fuzz, simulate, upgrade};
+use anyhow::{Context as _, Result, ensure};
+use std::process::{Command, Stdio};
+
+/// Simulated seeds in one step.
+const SEEDS_PER_STEP: u64 = 10;
+/// Simulated seeds in one round, and the most that may be needed to detect a planted bug.
+const SEEDS_PER_ROUND: u64 = 300;
+/// Time of a fuzz target in one round.
+const FUZZ_SECONDS: u32 = 60;
+
+/// A kind of long test.
+#[derive(Debug, Clone, Copy, PartialEq, Eq)]
+pub enum Campaign {
+    Seeds,
+    SimulatedBugs,
+    Chaos,
+    CrashPoints,
+    PlantedBugs,
+    Upgrades,
+    Fuzz,
+}
+
+impl Campaign {
+    pub const ALL: [Self; 7] = [
+        Self::Seeds,
+        Self::SimulatedBugs,
+        Self::Chaos,
+        Self::CrashPoints,
+        Self::PlantedBugs,
+        Self::Upgrades,
+        Self::Fuzz,
+    ];
+
+    pub fn name(self) -> &'static str {
+        match self {
+            Self::Seeds => "seeds",
+            Self::SimulatedBugs => "simulated-bugs",
+            Self::Chaos => "chaos",
+            Self::CrashPoints => "crash-points",
+            Self::PlantedBugs => "planted-bugs",
+            Self::Upgrades => "upgrades",
+            Self::Fuzz => "fuzz",
+        }
+    }
+
+    pub fn named(name: &str) -> Result<Self> {
+        let campaign = Self::ALL.into_iter().find(|campaign| campaign.name() == name);
+        campaign.with_context(|| format!("no campaign is called {name}: {}", Self::ALL.map(Self::name).join(", ")))
+    }
+
+    /// Returns the items of one round, at least one. The programs list them, so a new one needs no entry here.
+    pub fn items(self, build: Build) -> Result<Vec<String>> {
+        let items = match self {
+            Self::Seeds => (0..SEEDS_PER_ROUND / SEEDS_PER_STEP).map(|batch| batch.to_string()).collect(),
+            Self::SimulatedBugs => first_words(chaos::command(build)?.arg("--list-simulated"))?,
+            Self::Chaos => first_words(chaos::command(build)?.arg("--list"))?,
+            Self::CrashPoints => first_words(chaos::command(build)?.arg("--list-crash-points"))?,
+            Self::PlantedBugs => first_words(chaos::command(build)?.arg("--list-planted"))?,
+            Self::Upgrades => upgrade::RELEASES.map(|(version, _)| version.to_owned()).to_vec(),
+            Self::Fuzz => first_words(&mut fuzz::command(build)?)?,
+        };
+        ensure!(!items.is_empty(), "the campaign {} has no items", self.name());
+        Ok(items)
+    }
+
+    /// Runs one item. Rounds count from 1, and determine the seeds.
+    pub fn run(self, item: &str, round: u64, build: Build) -> Result<()> {
+        let chaos = |option: &str| run(chaos::command(build)?.args([option, item, "--seed", &round.to_string()]));
+        let simulate = |offset: u64, seeds: u64, options: &[&str]| {
+            let first = (round * SEEDS_PER_ROUND + offset).to_string();
+            run(simulate::command(build)?.args(["--first", &first, "--seeds", &seeds.to_string()]).args(options))
+        };
+        match self {
+            Self::Seeds => simulate(item.parse::<u64>()? * SEEDS_PER_STEP, SEEDS_PER_STEP, &[]),
+            Self::SimulatedBugs => simulate(0, SEEDS_PER_ROUND, &["--bug", item, "--fail-fast"]),
+            Self::Chaos => chaos("--scenario"),
+            Self::CrashPoints => chaos("--crash-points"),
+            Self::PlantedBugs => chaos("--planted"),
+            Self::Upgrades => upgrade::test_from(item),
+            Self::Fuzz => fuzz::run_target(item, FUZZ_SECONDS, build),
+        }
+    }
+}
+
+/// Returns the first word of each line that a command prints.
+fn first_words(command: &mut Command) -> Result<Vec<String>> {
+    let output = command.stderr(Stdio::inherit()).output()?;
+    ensure!(output.status.success(), "{} ended with {}", command.get_program().display(), output.status);
+    let lines = String::from_utf8(output.stdout)?;
+    Ok(lines.lines().filter_map(|line| line.split_whitespace().next()).map(str::to_owned).collect())
+}
