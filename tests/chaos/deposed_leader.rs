@@ -73,7 +73,10 @@ fn check(service: &'static str, operation: &'static str) -> Result<()> {
         servers.proxies.set_requests_stalled(leader, follower, false);
     }
     assert_eq!(servers.succeed(leader, "ssm", "GetParameter", &get)?["Parameter"]["Value"], "new");
-    assert_eq!(servers.respond(leader, "kms", "Decrypt", &decrypt)?.unwrap_err().code, "DisabledException");
+    assert_eq!(
+        servers.respond(leader, "kms", "Decrypt", &decrypt)?.expect_err("it is disabled").code,
+        "DisabledException"
+    );
     Ok(())
 }
 
