@@ -7,6 +7,7 @@ use futures::future::try_join_all;
 use proto::ssm::v1::{ParameterType, PutParameterRequest};
 use rustix::process::Signal;
 use serde_json::json;
+use std::collections::BTreeSet;
 use std::path::{Path, PathBuf};
 use std::time::Duration;
 use tests::{Cluster, Load, Options, Permission, Source, Written, metrics, program, series, until_async};
@@ -76,6 +77,8 @@ async fn either_version_leads_a_mixed_cluster() -> Result<()> {
     let (acknowledged, failed) = load.stop().await?;
     all_nodes_hold(&cluster, &acknowledged).await?;
     eprintln!("the mixed cluster has all {} acknowledged writes; {} calls failed", acknowledged.len(), failed.len());
+    let causes: BTreeSet<String> = failed.iter().map(|error| error.chars().take(120).collect()).collect();
+    causes.iter().for_each(|cause| eprintln!("  {cause}"));
     Ok(())
 }
 

@@ -53,7 +53,9 @@ pub fn command(build: Build) -> Result<Command> {
 pub fn run_target(name: &str, seconds: u32, build: Build) -> Result<()> {
     note(&format!("fuzzing {name} for {seconds} s"));
     let folder = cache()?.join("fuzz").join(name);
-    let (found, dictionary) = (folder.with_extension("found-"), folder.with_extension("dictionary"));
+    // An input that fails stays among the others, so that every run fails until the fault is fixed.
+    let found = folder.join("found-");
+    let dictionary = folder.with_extension("dictionary");
     let mut fuzz = command(build)?;
     fuzz.env("LOCKSTEP_FUZZ_TARGET", name).env("LOCKSTEP_FUZZ_SEEDS", &folder);
     fuzz.arg(format!("-dict={}", dictionary.display())).arg(format!("-artifact_prefix={}", found.display()));

@@ -64,7 +64,9 @@ impl Prerequisite {
             "tests::conformance" => {
                 &[Networks, SecurityModule, DeployTools, Clients, Sdks, Servers, Browser, Databases]
             }
-            "tests::interop" => &[Networks, Clients, Sdks, Servers, Databases, RealServers, ClientPackages],
+            "tests::interop" => {
+                &[Networks, DeployTools, Clients, Sdks, Servers, Databases, RealServers, ClientPackages]
+            }
             _ => &[],
         }
     }

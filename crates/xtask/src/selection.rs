@@ -13,6 +13,8 @@ pub struct Selection {
     packages: Vec<String>,
     /// Filtersets, all of which a test must match.
     filters: Vec<String>,
+    /// Options of cargo that select nothing.
+    build_options: Vec<String>,
     /// Other options of cargo, and parts of names.
     cargo_options: Vec<String>,
     /// Options after `--` that select tests.
@@ -39,7 +41,10 @@ impl Selection {
                 "--list" | "--no-run" => selection.only_lists = true,
                 "-p" | "--package" => selection.packages.push(value()?.to_owned()),
                 "-E" => selection.filters.push(value()?.to_owned()),
-                "-j" | "--jobs" => selection.cargo_options.push(format!("--build-jobs={}", value()?)),
+                "-j" | "--jobs" => selection.build_options.push(format!("--build-jobs={}", value()?)),
+                "--locked" | "--offline" | "--frozen" | "--timings" | "-v" | "--verbose" => {
+                    selection.build_options.push(word.to_owned())
+                }
                 "--test-threads" | "--color" => selection.run_options.push(format!("{option}={}", value()?)),
                 "--nocapture" | "--no-capture" => selection.run_options.push("--no-capture".to_owned()),
                 "--show-output" => selection.run_options.push("--success-output=final".to_owned()),
@@ -54,8 +59,13 @@ impl Selection {
 
     /// Returns true if no argument narrows it.
     pub fn is_everything(&self) -> bool {
-        let names_tests = self.cargo_options.iter().any(|option| !option.starts_with("--build-jobs"));
-        !names_tests && self.packages.is_empty() && self.filters.is_empty() && self.harness_options.is_empty()
+        [&self.cargo_options, &self.packages, &self.filters, &self.harness_options].iter().all(|list| list.is_empty())
+    }
+
+    /// Returns true if an option `--test` names this target.
+    pub fn names_target(&self, target: &str) -> bool {
+        let words: Vec<&str> = self.cargo_options.iter().flat_map(|option| option.split('=')).collect();
+        words.windows(2).any(|pair| pair == ["--test", target])
     }
 
     /// Keeps only the tests that match a filterset. `default()` is the first tier.
@@ -83,7 +93,7 @@ impl Selection {
         }
 
         arguments.push(format!("--filterset=({})", filters.join(") & (")));
-        arguments.extend(self.cargo_options.iter().cloned());
+        arguments.extend(self.build_options.iter().chain(&self.cargo_options).cloned());
         arguments.push("--".to_owned());
         arguments.extend(self.harness_options.iter().cloned());
         arguments
@@ -111,6 +121,7 @@ mod tests {
             );
             assert_eq!(selection.run_options.join(" "), running);
         }
+        assert!(Selection::parse(&["--locked".to_owned()]).unwrap().is_everything());
         assert!(Selection::parse(&["-p".to_owned()]).is_err());
     }
 }

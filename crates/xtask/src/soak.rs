@@ -10,7 +10,9 @@ use crate::version::commit_of;
 use anyhow::{Context as _, Result, bail, ensure};
 use campaign::Campaign;
 use journal::{Journal, Step};
+use std::hash::{BuildHasher as _, BuildHasherDefault, DefaultHasher};
 use std::path::PathBuf;
+use std::process::Command;
 use std::time::{Duration, Instant};
 
 const USAGE: &str = "soak [--minutes M] [--only CAMPAIGN,...] [--journal FILE] [--unoptimized]";
@@ -25,37 +27,49 @@ struct Options {
 pub fn soak(arguments: &[String]) -> Result<()> {
     let (build, arguments) = Build::of_campaign(arguments);
     let options = parse(&arguments)?;
-    let commit = commit_of(&checkout()).unwrap_or_else(|| "unknown".to_owned());
     let mut journal = Journal::open(&options.journal)?;
 
-    let outcome = take_steps(&options, build, &commit, &mut journal);
+    let outcome = take_steps(&options, build, &mut journal);
 
+    let commit = sources()?;
     Campaign::ALL.iter().for_each(|campaign| note(&journal.coverage(*campaign, &commit)));
     note(&format!("the journal is {}", options.journal.display()));
     let failures = journal.failures();
     failures.iter().for_each(|step| note(&format!("FAILED at commit {}: {step}", step.commit)));
     outcome?;
-    ensure!(failures.is_empty(), "{} steps have failed. Each runs again at the next commit", failures.len());
+    ensure!(failures.is_empty(), "{} steps have failed. Each runs again when the sources have changed", failures.len());
     Ok(())
 }
 
-fn take_steps(options: &Options, build: Build, commit: &str, journal: &mut Journal) -> Result<()> {
+/// Names the sources that a step builds: the commit, and a hash of the changes to its files.
+fn sources() -> Result<String> {
+    let commit = commit_of(&checkout()).context("a soak needs a git checkout, to record what it has tested")?;
+    let changes = Command::new("git").current_dir(checkout()).args(["diff", "HEAD"]).output()?.stdout;
+    if changes.is_empty() {
+        return Ok(commit);
+    }
+    let hash = BuildHasherDefault::<DefaultHasher>::default().hash_one(changes);
+    Ok(format!("{commit}+{:08x}", hash as u32))
+}
+
+fn take_steps(options: &Options, build: Build, journal: &mut Journal) -> Result<()> {
     let begun = Instant::now();
     while begun.elapsed() < options.budget {
-        // The same commit gets no second chance: it could pass by luck.
+        // The same sources get no second chance: they could pass by luck.
+        let commit = sources()?;
         let is_due = |step: &Step| step.commit != commit && options.campaigns.contains(&step.campaign);
-        let mut step = match journal.failures().into_iter().find(is_due) {
-            Some(failed) => failed,
-            None => {
-                let campaign = journal.least_advanced(&options.campaigns);
-                journal.next_step(campaign, &campaign.items(build)?)
-            }
-        };
+        let failed = journal.failures().into_iter().find(is_due);
+
+        // This builds the campaign's programs. A compile error ends the soak, and is no failed step.
+        let campaign = failed.as_ref().map_or_else(|| journal.least_advanced(&options.campaigns), |step| step.campaign);
+        let items = campaign.prepare(build)?;
+        let mut step = failed.unwrap_or_else(|| journal.next_step(campaign, &items));
+        ensure!(items.contains(&step.item), "{step} has failed, and no longer exists: remove it from the journal");
 
         note(&format!("soak: {step}"));
         let outcome = step.campaign.run(&step.item, step.round, build);
         step.has_passed = outcome.inspect_err(|cause| note(&format!("{cause:#}"))).is_ok();
-        commit.clone_into(&mut step.commit);
+        step.commit = commit;
         journal.append(step)?;
     }
     Ok(())

@@ -28,8 +28,9 @@ pub fn test(arguments: &[String], summary: &mut Summary) -> Result<()> {
         summary.omit(VERIFY);
         summary.omit(SOAK);
         selection = selection.matching(FIRST_TIER);
-    } else if !arguments.iter().any(|word| INTEROP.iter().any(|target| word.contains(target))) {
+    } else if !INTEROP.iter().any(|target| selection.names_target(target)) {
         // A word that happens to match one of their names must not fetch all those servers.
+        summary.omit("tests that the arguments do not select, and those of `cargo xtask interop`");
         selection = selection.matching(&format!("not (binary({}))", INTEROP.join(") | binary(")));
     }
     with_notes(|variables| run_tests(&selection, variables, summary)).map(drop)

@@ -53,6 +53,8 @@ impl Default for Options {
 struct Totals {
     seeds: u64,
     failed: Vec<u64>,
+    /// Number of those that failed without a history, such as by a killed process. They say nothing about a planted bug.
+    aborted: usize,
     operations: u64,
     unknown: u64,
     installs: u64,
@@ -94,7 +96,7 @@ pub(crate) fn run(options: &Options) -> anyhow::Result<bool> {
         let mut file = OpenOptions::new().create(true).append(true).open(file).context("cannot open the record")?;
         writeln!(file, "{}", totals.line(took, options))?;
     }
-    Ok(totals.failed.is_empty() != options.bug.is_some())
+    Ok(if options.bug.is_some() { totals.failed.len() > totals.aborted } else { totals.failed.is_empty() })
 }
 
 /// Runs one seed in this process, and prints its report.
@@ -146,6 +148,7 @@ impl Totals {
         }
         if !report.violations.is_empty() {
             self.failed.push(report.seed);
+            self.aborted += usize::from(report.operations == 0);
             let replicas = options.replicas.map(|count| format!(" --replicas {count}")).unwrap_or_default();
             println!("seed {} failed: cargo xtask simulate --first {}{replicas}", report.seed, report.seed);
             report.violations.iter().take(5).for_each(|violation| println!("  {violation}"));
@@ -171,7 +174,7 @@ impl Totals {
         match (options.bug, self.failed.as_slice()) {
             (None, []) => println!("no violation"),
             (None, failed) => println!("{} seeds failed: {failed:?}", failed.len()),
-            (Some(bug), []) => println!("{bug} was not noticed"),
+            (Some(bug), failed) if failed.len() == self.aborted => println!("{bug} was not noticed"),
             (Some(bug), failed) => println!("{bug} was noticed by {} seeds: {failed:?}", failed.len()),
         }
     }

@@ -53,15 +53,21 @@ impl Campaign {
         campaign.with_context(|| format!("no campaign is called {name}: {}", Self::ALL.map(Self::name).join(", ")))
     }
 
-    /// Returns the items of one round, at least one. The programs list them, so a new one needs no entry here.
-    pub fn items(self, build: Build) -> Result<Vec<String>> {
+    /// Builds the programs, and returns the items of one round. The programs list them, so a new one needs no entry here.
+    pub fn prepare(self, build: Build) -> Result<Vec<String>> {
         let items = match self {
-            Self::Seeds => (0..SEEDS_PER_ROUND / SEEDS_PER_STEP).map(|batch| batch.to_string()).collect(),
+            Self::Seeds => {
+                build.compile(&["simulate"])?;
+                (0..SEEDS_PER_ROUND / SEEDS_PER_STEP).map(|batch| batch.to_string()).collect()
+            }
             Self::SimulatedBugs => first_words(chaos::command(build)?.arg("--list-simulated"))?,
             Self::Chaos => first_words(chaos::command(build)?.arg("--list"))?,
             Self::CrashPoints => first_words(chaos::command(build)?.arg("--list-crash-points"))?,
             Self::PlantedBugs => first_words(chaos::command(build)?.arg("--list-planted"))?,
-            Self::Upgrades => upgrade::RELEASES.map(|(version, _)| version.to_owned()).to_vec(),
+            Self::Upgrades => {
+                Build::Test.compile(&["lockstep"])?;
+                upgrade::RELEASES.map(|(version, _)| version.to_owned()).to_vec()
+            }
             Self::Fuzz => first_words(&mut fuzz::command(build)?)?,
         };
         ensure!(!items.is_empty(), "the campaign {} has no items", self.name());
