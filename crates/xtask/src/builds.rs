@@ -48,7 +48,7 @@ impl Build {
     /// Builds programs of the workspace.
     pub fn compile(self, programs: &[&str]) -> Result<()> {
         if self == Self::Test && !self.path("lockstep")?.exists() {
-            note("first build: about 14 minutes on two cores; later builds compile only what has changed");
+            note("first build: about 12 minutes on two cores; later builds compile only what has changed");
         }
         run(self.cargo("build")?.args(programs.iter().flat_map(|name| ["--bin", name])))
     }
