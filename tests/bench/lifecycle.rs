@@ -1,5 +1,5 @@
 //! The time to create a cluster, to repair it and to restore it. Each machine is a network namespace, and runs the operator's commands,
-//! those of `docs/operators.md` as written.
+//! those of `docs/production.md` as written.
 
 use crate::failover::put;
 use crate::report::{Report, Task};
@@ -11,7 +11,7 @@ use tests::chaos::net::Network;
 use tests::pages::block;
 use tests::{ACCOUNT, Machine};
 
-const OPERATORS: &str = "docs/operators.md";
+const PRODUCTION: &str = "docs/production.md";
 /// The tasks of a round, in their order, and the number of commands for each.
 const TASKS: [(&str, usize); 5] = [
     ("create a cluster of three machines, and an access key", 4),
@@ -100,7 +100,7 @@ async fn round() -> Result<[f64; TASKS.len()]> {
 
 /// Creates a cluster, and an access key of its root user.
 fn create(first: &Machine, others: [&Machine; 2]) -> Result<AccessKey> {
-    let commands = block(OPERATORS, "lockstep server --install --init")?;
+    let commands = block(PRODUCTION, "lockstep server --install --init")?;
     let (init, _) = commands.split_once('\n').context("two commands")?;
     // The first command prints the command with which other machines join.
     let join = first.run(init)?;
@@ -116,7 +116,7 @@ fn create(first: &Machine, others: [&Machine; 2]) -> Result<AccessKey> {
 
 /// Puts a new machine in the place of the third one.
 fn replace(first: &Machine, new: &Machine) -> Result<()> {
-    let commands = block(OPERATORS, "lockstep operator replace --id 3")?;
+    let commands = block(PRODUCTION, "lockstep operator replace --id 3")?;
     let (replace, join) = commands.split_once('\n').context("two commands")?;
     let token = first.run(replace)?;
     new.run(&join.replace("lockstep-join-…", token.trim())).map(drop)

@@ -1,4 +1,4 @@
-//! Runs the commands of README and `docs/operators.md` for a production cluster as written, each on the machine that the page names.
+//! Runs the commands of README and `docs/production.md` for a production cluster as written, each on the machine that the page names.
 
 use anyhow::{Context as _, Result, ensure};
 use std::time::Duration;
@@ -7,9 +7,9 @@ use tests::pages::block;
 use tests::{Machine, until};
 
 const README: &str = "README.md";
-const OPERATORS: &str = "docs/operators.md";
+const PRODUCTION: &str = "docs/production.md";
 
-/// The address of the first machine in `docs/operators.md`.
+/// The address of the first machine in `docs/production.md`.
 const FIRST: &str = "10.0.0.1";
 
 /// Timeout for a status of the whole cluster, on a busy machine.
@@ -30,7 +30,7 @@ fn three_machines_become_a_cluster_by_three_commands() -> Result<()> {
     // The first command bootstraps the cluster, and prints the join command for the other machines.
     let bootstrap_commands = block(README, "lockstep server --install --init")?;
     ensure!(
-        block(OPERATORS, "lockstep server --install --init")? == bootstrap_commands,
+        block(PRODUCTION, "lockstep server --install --init")? == bootstrap_commands,
         "the pages have different commands"
     );
     let (init, join) = bootstrap_commands.split_once('\n').context("two commands")?;
@@ -52,7 +52,7 @@ fn three_machines_become_a_cluster_by_three_commands() -> Result<()> {
     ensure!(machines[0].run(&fetch)?.contains("<title>Runbook"), "the unit names another page");
 
     // A client creates a key with a new credential.
-    let client_commands = block(OPERATORS, "lockstep operator credential create --account 111122223333 --output env")?;
+    let client_commands = block(PRODUCTION, "lockstep operator credential create --account 111122223333 --output env")?;
     let first = client_commands.replace(FIRST, &machines[0].address);
     run_until(&machines[0], &first, |output| output.contains("KeyMetadata") && rows(output) == 3)?;
 
@@ -73,7 +73,7 @@ fn three_machines_become_a_cluster_by_three_commands() -> Result<()> {
     run_until(&machines[0], "lockstep status || test $? = 3", is_named)?;
 
     // A new machine takes its place.
-    let replaced = block(OPERATORS, "lockstep operator replace")?;
+    let replaced = block(PRODUCTION, "lockstep operator replace")?;
     let (replace, join) = replaced.split_once('\n').context("two commands")?;
     let token = machines[0].run(replace)?;
     machines.push(Machine::start(3, "zone-d", true)?);
@@ -83,7 +83,7 @@ fn three_machines_become_a_cluster_by_three_commands() -> Result<()> {
     // Two machines are lost. The last one continues, and two new ones join.
     machines.truncate(1);
     machines[0].run("while lockstep status --local --ready >/dev/null; do sleep 0.1; done")?;
-    let recover = block(OPERATORS, "lockstep operator recover")?;
+    let recover = block(PRODUCTION, "lockstep operator recover")?;
     // `script` provides the terminal on which the command asks for confirmation.
     let output =
         machines[0].run(&format!("printf 'y\\n' | script --quiet --return --command '{recover}' /dev/null"))?;

@@ -39,9 +39,9 @@ ELSEWHERE = [
     ("docs/kubernetes.md", "create-open-id-connect-provider", "tests/python/test_real_kubernetes.py"),
     ("docs/kubernetes.md", "helm install", "tests/python/test_helm.py"),
     ("docs/load-balancers.md", "", "tests/interop/load_balancers.rs"),
-    ("docs/operators.md", "operator credential create", "tests/deploy/readme.rs"),
-    ("docs/operators.md", "operator replace", "tests/deploy/readme.rs"),
-    ("docs/operators.md", "operator recover", "tests/deploy/readme.rs"),
+    ("docs/production.md", "operator credential create", "tests/deploy/readme.rs"),
+    ("docs/production.md", "operator replace", "tests/deploy/readme.rs"),
+    ("docs/production.md", "operator recover", "tests/deploy/readme.rs"),
     ("docs/replicas.md", "", "tests/cluster/replicas.rs"),
     ("docs/seals.md", "", "tests/cluster/seals.rs"),
     ("docs/sign-in.md", "lockstep sso connect", "it needs an identity provider. The tests of single sign-on have the same command"),
@@ -165,7 +165,7 @@ def test_a_documented_exit_code_is_checked(tmp_path):
 
 
 def test_every_command_of_the_program_is_documented():
-    text = "".join((ROOT / page).read_text() for page in PAGES if page != "docs/commands.md")
+    text = "".join((ROOT / page).read_text() for page in PAGES if page != "docs/reference.md")
     for words in ([], ["operator"]):
         usage = subprocess.run([PROGRAM, *words, "--help"], capture_output=True, text=True, check=True).stdout
         commands = re.findall(r"^  ([a-z-]+)  ", usage.partition("Usage:")[2].partition("Options:")[0], re.MULTILINE)

@@ -1,10 +1,10 @@
-//! Generates `docs/commands.md` from the command line's definition. `UPDATE_EXPECT=1` rewrites the page.
+//! Generates `docs/reference.md` from the command line's definition. `UPDATE_EXPECT=1` rewrites the page.
 
 use crate::args::Cli;
 use clap::{Arg, Command, CommandFactory as _};
 use std::fmt::Write as _;
 
-const HEAD: &str = "# Commands
+const HEAD: &str = "# Command reference
 
 Every command of the program, as `--help` describes it. Results go to standard output, everything else to standard error.
 
@@ -71,5 +71,5 @@ fn the_reference_is_current() {
     for command in program.get_subcommands().filter(|command| command.get_name() != "help") {
         describe(command, &format!("lockstep {}", command.get_name()), &["help", "version"], &mut page);
     }
-    expect_test::expect_file![concat!(env!("CARGO_MANIFEST_DIR"), "/../../docs/commands.md")].assert_eq(&page);
+    expect_test::expect_file![concat!(env!("CARGO_MANIFEST_DIR"), "/../../docs/reference.md")].assert_eq(&page);
 }
