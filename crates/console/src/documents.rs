@@ -84,6 +84,15 @@ mod tests {
     }
 
     #[test]
+    fn redirects_lead_to_documents_and_hide_none() {
+        set_manual(EMBEDDED);
+        for (previous, current) in crate::redirects::MOVED {
+            assert!(page(current).is_some(), "{previous} redirects to {current}, which does not exist");
+            assert!(page(previous).is_none(), "a redirect hides {previous}");
+        }
+    }
+
+    #[test]
     fn links_lead_to_documents_and_headings() {
         for Document { path, title, compressed } in EMBEDDED.documents.iter().filter(|page| !page.title.is_empty()) {
             let content = unpacked(compressed).expect(path);

@@ -6,9 +6,11 @@
 mod documents;
 mod files;
 mod frame;
+mod redirects;
 
 pub use documents::{Document, Manual, set_manual};
 pub use frame::Cluster;
+pub use redirects::redirect;
 
 /// The path of the console.
 pub const PATH: &str = "/console/";

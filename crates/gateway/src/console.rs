@@ -32,14 +32,23 @@ pub(crate) fn respond(gateway: &Gateway, raw: &RawRequest) -> Response<Body> {
         response
     };
 
+    // Browsers would cache a permanent redirect, although a node of an older release has only the previous path.
+    let redirect = |location: &str| {
+        let location = HeaderValue::from_str(location).expect("the console's paths are ASCII");
+        let mut response = respond(StatusCode::FOUND, Vec::new());
+        response.headers_mut().insert(header::LOCATION, location);
+        response
+    };
+
     if let Err(failure) = &raw.body {
         return respond(status::query(None, failure), failure.fault.message.clone().into_bytes());
     }
     let Some(path) = raw.head.uri.path().strip_prefix(PATH) else {
-        let mut response = respond(StatusCode::FOUND, Vec::new());
-        response.headers_mut().insert(header::LOCATION, HeaderValue::from_static(PATH));
-        return response;
+        return redirect(PATH);
     };
+    if let Some(location) = console::redirect(path) {
+        return redirect(&location);
+    }
 
     let cluster = Cluster { regions: gateway.hosted(), is_for_development: gateway.is_for_development() };
     let Some(page) = console::page(path, &cluster) else {

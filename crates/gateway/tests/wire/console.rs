@@ -45,6 +45,22 @@ async fn a_browser_that_opens_the_port_is_redirected() {
 }
 
 #[tokio::test]
+async fn previous_paths_of_the_manual_redirect() {
+    let world = World::new().await;
+    for (line, status, location) in [
+        ("GET /console/docs/operators.md HTTP/1.1", 302, Some("/console/docs/production.md")),
+        ("HEAD /console/docs/operators.md HTTP/1.1", 302, Some("/console/docs/production.md")),
+        ("GET /console/docs/commands.md?from=wiki HTTP/1.1", 302, Some("/console/docs/reference.md")),
+        ("GET /console/docs/profiles.md HTTP/1.1", 302, Some("/console/docs/benchmarks.md")),
+        ("GET /console/docs/operators.md/more HTTP/1.1", 404, None),
+    ] {
+        let response = get(&world, line, "text/html").await;
+        assert_eq!(response.status, status, "{line}");
+        assert_eq!(response.headers.get("location").map(String::as_str), location, "{line}");
+    }
+}
+
+#[tokio::test]
 async fn a_development_cluster_shows_the_console_to_this_machine_only() {
     let world = World::with(Limits::default(), true).await;
     // A foreign host name is what a DNS rebinding attack sends.
