@@ -32,9 +32,9 @@ ELSEWHERE = [
     ("docs/backup.md", "operator restore --secret", "tests/cluster/scheduled_backup.rs"),
     ("docs/backup.md", "operator restore\n", "tests/cluster/scheduled_backup.rs"),
     ("docs/certificates.md", "certbot", "certbot and the cluster would need fixed ports. test_clients_certbot.py chooses them"),
-    ("docs/client-certificates.md", "grpcurl", "grpcurl is not in Debian. test_client_certificates.py makes the same call with grpcio"),
+    ("docs/client-certificates.md", "grpcurl", "it needs a cluster with TLS. test_client_certificates.py makes the same call with grpcio"),
     ("docs/client-packages.md", "alias/app", "tests/interop/grpc_clients.rs"),
-    ("docs/grpc.md", "grpcurl", "grpcurl is not in Debian. test_grpc_tokens.py makes the same call with grpcio"),
+    ("docs/grpc.md", "grpcurl", "it needs a cluster with TLS. test_grpc_tokens.py makes the same call with grpcio"),
     ("docs/import.md", "", "tests/python/test_import.py"),
     ("docs/kubernetes.md", "create-open-id-connect-provider", "tests/python/test_real_kubernetes.py"),
     ("docs/kubernetes.md", "helm install", "tests/python/test_helm.py"),
@@ -70,6 +70,7 @@ NAMED = re.compile(r"# ([\w.-]+\.\w+)\n")
 BEGIN = """set -E
 trap 'echo "$BLOCK failed" >&2' ERR
 cargo() {{ :; }}
+grpcurl() {{ command "$LOCKSTEP_TEST_GRPCURL" "$@"; }}
 lockstep() {{
   case "$* " in
   *" -- "*) command lockstep "$@";;
@@ -121,7 +122,8 @@ def test_the_commands_of_a_page(page, cluster, tmp_path):
         return
     request = urllib.request.Request(f"{ENDPOINT}/_lockstep/reset", method="POST", headers={"x-lockstep-reset": "1"})
     wait_for(lambda: urllib.request.urlopen(request, timeout=60)).close()
-    for place, here in {"http://127.0.0.1:4566": ENDPOINT, "/var/lib/lockstep": FOLDER / "data/us-east-1a", "/backup/": f"{tmp_path}/"}.items():
+    address = ENDPOINT.removeprefix("http://")
+    for place, here in {"127.0.0.1:4566": address, "/var/lib/lockstep": FOLDER / "data/us-east-1a", "/backup/": f"{tmp_path}/"}.items():
         script = script.replace(place, str(here))
     begin = BEGIN.format(endless="|".join(f'"{words} "*' for words in ENDLESS))
     try:
