@@ -1,8 +1,8 @@
 //! One account sends more calls than a node can serve. It is throttled, other accounts keep their latency, the leader
 //! stays the leader, and memory stays bounded.
 //!
-//! The load runs at `nice 10`. On a small machine it then competes with the measured caller only inside the node. Any other
-//! work would starve it until its requests time out, so these tests have a program of their own and take turns.
+//! The large bodies are sent at `nice 10`. Any other work would starve them until they time out, so these tests have a program
+//! of their own and take turns. The flood has normal priority: a busy node would starve it, and its calls would wait in the client.
 
 use anyhow::{Context, Result, ensure};
 use client::{Credentials, Scope, Signing};
@@ -114,14 +114,14 @@ fn is_throttling(status: &Status) -> bool {
     status.code() == Code::ResourceExhausted && reason.is_none_or(|reason| reason == "ThrottlingException")
 }
 
-/// Threads for the load, at low priority.
-struct LowPriorityRuntime(Option<tokio::runtime::Runtime>);
+/// Threads for the load, apart from those of the measured caller.
+struct LoadRuntime(Option<tokio::runtime::Runtime>);
 
-impl LowPriorityRuntime {
-    fn start() -> Result<Self> {
+impl LoadRuntime {
+    fn start(niceness: i32) -> Result<Self> {
         let mut builder = tokio::runtime::Builder::new_multi_thread();
-        let be_nice = || {
-            let _ = rustix::process::nice(10); // on Linux this affects only this thread
+        let be_nice = move || {
+            let _ = rustix::process::nice(niceness); // on Linux this affects only this thread
         };
         Ok(Self(Some(builder.worker_threads(2).enable_all().on_thread_start(be_nice).build()?)))
     }
@@ -134,7 +134,7 @@ impl LowPriorityRuntime {
     }
 }
 
-impl Drop for LowPriorityRuntime {
+impl Drop for LoadRuntime {
     fn drop(&mut self) {
         // A runtime must not block on the end of another one.
         self.0.take().expect("dropped once").shutdown_background();
@@ -205,12 +205,12 @@ async fn flood(rounds: usize) -> Result<Measurements> {
     }
 
     let quiet = Call::of(&cluster, leader, QUIET_ACCOUNT, channel(&cluster, leader).await?).await?;
-    let runtime = LowPriorityRuntime::start()?;
+    let runtime = LoadRuntime::start(0)?;
     let flood = Call::of(&cluster, leader, ACCOUNT, channel(&cluster, leader).await?).await?;
     let mut calls = Vec::new();
     for _ in 0..FLOOD_CHANNELS {
         let endpoint = Endpoint::from_shared(cluster.zones()[leader].endpoint.clone())?;
-        // Connect on the low-priority threads, so that the connection's own task runs there too.
+        // Connect on the load's threads, so that the connection's own task runs there too.
         let channel = runtime.spawn(async move { endpoint.connect().await }).await??;
         calls.push(Call { channel, ..flood.clone() });
     }
@@ -249,7 +249,7 @@ struct FloodedRound {
 }
 
 /// Runs one round with the flood.
-async fn run_flooded_round(runtime: &LowPriorityRuntime, calls: &[Call], quiet: &Call) -> Result<FloodedRound> {
+async fn run_flooded_round(runtime: &LoadRuntime, calls: &[Call], quiet: &Call) -> Result<FloodedRound> {
     let flood = Arc::<Flood>::default();
     let start = |number: usize| {
         let flood = flood.clone();
@@ -330,7 +330,7 @@ async fn many_large_bodies_take_no_more_memory_than_there_is_for_them() -> Resul
     let secret = Arc::new((access_key_id.to_owned(), secret.to_owned()));
     let before = memory(pid, "VmRSS")?;
 
-    let runtime = LowPriorityRuntime::start()?;
+    let runtime = LoadRuntime::start(10)?;
     let senders: Vec<_> = (0..BODIES)
         .map(|_| runtime.spawn(hold_a_large_body(address.clone(), secret.clone(), cluster.region())))
         .collect();

@@ -3,7 +3,7 @@
 use crate::call::signature::Claimed;
 use crate::health::{self, Introspection};
 use crate::overload::admission::Admission;
-use crate::overload::concurrency_limit;
+use crate::overload::load_gauges;
 use crate::overload::network_limit::NetworkLimit;
 use crate::overload::rejection_rate::RejectionRate;
 use crate::overload::request_memory::RequestMemory;
@@ -95,7 +95,7 @@ impl Gateway {
         tokio::select! {
             served = listener::serve(&self, listener, tls, None, shutdown) => served,
             never = health::follow(&self) => match never {},
-            never = concurrency_limit::adapt(&self) => match never {},
+            never = load_gauges::publish(&self.admission) => match never {},
         }
     }
 

@@ -76,7 +76,7 @@ pub(crate) const THROTTLED_KEYS_MAX: usize = 1_024;
 /// Delay before a throttled call gets its error. A client that retries at once gets ten errors a second for each of its
 /// concurrent calls, and one a second on an overloaded node.
 pub(crate) const THROTTLE_DELAY: Duration = Duration::from_millis(100);
-/// Upper bound of [`THROTTLE_DELAY`], which grows with the overload.
+/// Replaces [`THROTTLE_DELAY`] on a flooded node.
 pub(crate) const THROTTLE_DELAY_MAX: Duration = Duration::from_secs(1);
 
 /// Maximum number of delayed rejections, a few kilobytes each. Further ones are sent at once.
@@ -97,24 +97,41 @@ pub(crate) const REJECTION_WAIT_MAX: Duration = Duration::from_secs(5);
 /// Maximum number of callers whose rejections are counted. Beyond it the node forgets them and starts again.
 pub(crate) const REJECTED_CALLERS_MAX: usize = 16_384;
 
-/// A node is overloaded if ready tasks wait longer than this to be scheduled, on average. It is a small part of
-/// a [`TICK`], so that the calls of a tick are done before the next one.
-pub(crate) const DELAY_MAX: Duration = Duration::from_micros(250);
+/// Interval at which the scheduling delay of tasks is measured for its metric.
+pub(crate) const DELAY_SAMPLE_INTERVAL: Duration = Duration::from_millis(10);
+/// Number of measurements over which the scheduling delay is averaged.
+pub(crate) const DELAY_SAMPLES: u32 = 4;
 
-/// The period in which admission control limits how many calls an account starts: a few times the duration of a call.
-pub(crate) const TICK: Duration = Duration::from_millis(5);
+/// A node with more running and waiting calls has a backlog. It is half as many again as make a node any faster.
+pub(crate) const FLOOD_CALLS: usize = 192;
+/// A backlog that lasts this long is a flood. A node with spare capacity clears its queues sooner.
+pub(crate) const FLOOD_ONSET: Duration = Duration::from_millis(400);
+/// A flood ends after this time without a backlog. Its throttled callers have returned by then.
+pub(crate) const FLOOD_LINGER: Duration = THROTTLE_DELAY_MAX;
+/// A flood must be detected anew after this time, because the lowered limit may be all that sustains its backlog.
+/// [`FLOOD_ONSET`] is less than a hundredth of it.
+pub(crate) const FLOOD_RECHECK: Duration = Duration::from_secs(60);
 
-/// Number of ticks over which the scheduling delay is averaged.
-pub(crate) const DELAY_SAMPLES: u32 = 8;
+/// An account is quiet if the busiest has this many times its concurrent calls. Chance does not part equal accounts so far.
+pub(crate) const QUIET_RATIO: usize = 16;
+/// An account's peak of concurrent calls is remembered for one to two such periods, so one call a second keeps it protected.
+pub(crate) const PEAK_PERIOD: Duration = Duration::from_secs(2);
+/// Interval at which a flooded node looks for a quiet account, which takes a pass over all recent accounts.
+pub(crate) const QUIET_REVIEW_INTERVAL: Duration = Duration::from_millis(5);
+/// An account may run this many calls at once in spite of a lowered limit, so that a small burst does not wait.
+pub(crate) const EXEMPT_CALLS_MAX: usize = 8;
 
-/// How long a node counts as shared after calls of two accounts alternated. Only a shared node lowers their limit.
-pub(crate) const SHARED_TIME: Duration = Duration::from_secs(1);
-
-/// Lowest limit on the running calls of one account, and on those that start per tick: 400 a second on an overloaded node.
+/// Lowest limit on the running calls of one account: one can use a processor while the other waits for its peers.
 pub(crate) const TENANT_LIMIT_MIN: usize = 2;
-
-/// The limit on the running calls of one account until the scheduling delay has been measured.
-pub(crate) const TENANT_LIMIT_INITIAL: usize = 32;
+/// The factor by which a flood's running calls may be slower than at [`TENANT_LIMIT_MIN`]. A higher one gives the flood more
+/// throughput, and quiet accounts more latency.
+pub(crate) const LATENCY_TOLERANCE: f64 = 1.25;
+/// Minimum duration of one measurement of that latency: many time slices of the system's scheduler.
+pub(crate) const WINDOW_TIME_MIN: Duration = Duration::from_millis(50);
+/// Minimum number of calls in one measurement.
+pub(crate) const WINDOW_CALLS_MIN: usize = 16;
+/// One of this many measurements is taken at [`TENANT_LIMIT_MIN`], because the calls of a flood can change.
+pub(crate) const WINDOWS_PER_BASELINE: u32 = 32;
 
 /// The requests of one client network may hold this many times the request memory that is still free: three quarters
 /// of it all if the network is alone. The share is large because callers behind a proxy have one address.

@@ -5,13 +5,15 @@
 //! own queue, which is bounded in the same way. The queues are served round-robin, so an account with few calls never
 //! waits behind one with many. If its account's queue is full, a call is throttled.
 //!
-//! While several accounts call, a busy node lowers the limit ([`crate::overload::concurrency_limit`]), and an account
-//! starts at most that many calls per tick of some milliseconds. Calls that start together share a read barrier, and
-//! between ticks the processors are free for others. An account that is alone delays only itself, so its limit stays.
+//! Only a flood beside a quiet account ([`crate::overload::flood`]) lowers the limit ([`crate::overload::concurrency_limit`]).
+//! The flood then waits here, and not in the queues that the quiet account's calls pass, too. No call waits for a timer: the
+//! end of one call starts the next.
 //!
 //! The bound by free slots is the dynamic threshold of shared buffers (Choudhury and Hahne, 1998).
 
 use crate::limits::{self, Limits};
+use crate::overload::concurrency_limit::ConcurrencyLimit;
+use crate::overload::flood::FloodDetector;
 use foldhash::fast::RandomState;
 use state_machine::AccountId;
 use std::collections::{HashMap, VecDeque};
@@ -45,8 +47,16 @@ pub(crate) struct Admission {
 pub(crate) struct Slot {
     admission: Arc<Admission>,
     tenant: Tenant,
+    started_at: Instant,
 }
 
+/// The state of a new call that was not throttled.
+enum Arrival {
+    Running,
+    Waiting(oneshot::Receiver<Slot>),
+}
+
+/// The slots and queues. It reads no clock.
 #[derive(Debug)]
 struct State {
     /// Maximum number of running calls.
@@ -55,14 +65,11 @@ struct State {
     waiting_max: usize,
     /// Maximum number of running calls per tenant.
     tenant_max: usize,
-    /// The limit per tenant while others call too, for running calls and for calls started per tick.
-    tenant_limit: usize,
-    /// The number of the current tick.
-    tick: u64,
-    /// The tenant of the last call.
-    last: Option<Tenant>,
-    /// Until this time, the node counts as shared by several tenants.
-    shared_until: Option<Instant>,
+    flood: FloodDetector,
+    /// The limit per tenant during a flood beside a quiet account.
+    lowered_limit: Option<ConcurrencyLimit>,
+    /// When a flooded node next looks for a quiet account.
+    next_review_at: Instant,
     running: usize,
     waiting: usize,
     /// Tenants with running or waiting calls.
@@ -76,23 +83,20 @@ struct State {
 #[derive(Debug, Default)]
 struct TenantCalls {
     running: usize,
-    /// The last tick in which calls started.
-    last_tick: u64,
-    started_in_last_tick: usize,
     waiting: VecDeque<oneshot::Sender<Slot>>,
 }
 
 impl Admission {
     /// Creates the state without any calls.
     pub fn new(limits: &Limits) -> Arc<Self> {
+        let now = Instant::now();
         let state = State {
             running_max: limits.calls_max,
             waiting_max: limits.waiting_max,
             tenant_max: limits.calls_per_account_max,
-            tenant_limit: limits.calls_per_account_max,
-            tick: 0,
-            last: None,
-            shared_until: None,
+            flood: FloodDetector::new(now),
+            lowered_limit: None,
+            next_review_at: now,
             running: 0,
             waiting: 0,
             tenants: HashMap::default(),
@@ -113,14 +117,10 @@ impl Admission {
     /// [`Throttled`], at once if too many calls of the tenant wait, or else after [`limits::WAIT_MAX`].
     pub async fn enter(self: &Arc<Self>, tenant: Tenant) -> Result<Slot, Throttled> {
         self.called.notify_one();
-        let slot = {
-            let mut state = self.lock();
-            state.record_caller(&tenant);
-            if state.may_run(&tenant) {
-                state.start(&tenant);
-                return Ok(Slot { admission: self.clone(), tenant });
-            }
-            state.wait(tenant)?
+        let now = Instant::now();
+        let arrival = self.lock().arrive(&tenant, now)?;
+        let Arrival::Waiting(slot) = arrival else {
+            return Ok(Slot { admission: self.clone(), tenant, started_at: now });
         };
 
         let slot = tokio::time::timeout(limits::WAIT_MAX, slot).await;
@@ -148,26 +148,15 @@ impl Admission {
         false
     }
 
-    /// Sets the limit per tenant that applies while others call too.
-    pub fn set_tenant_limit(self: &Arc<Self>, limit: usize) {
-        self.lock().tenant_limit = limit;
-        self.next_tick();
+    /// Returns true if the node has a standing backlog of calls.
+    pub fn is_flooded(&self) -> bool {
+        self.lock().flood.is_flooded(Instant::now())
     }
 
-    /// Begins the next tick.
-    pub fn next_tick(self: &Arc<Self>) {
-        let granted = {
-            let mut state = self.lock();
-            state.tick += 1;
-            state.grant()
-        };
-        self.hand_over(granted);
-    }
-
-    /// Returns the factor by which the limit per tenant is lowered. It is 1 on a node that is not overloaded.
-    pub fn overload_factor(&self) -> u32 {
+    /// Returns the number of calls that a busy tenant may run now.
+    pub fn tenant_limit(&self) -> usize {
         let state = self.lock();
-        u32::try_from(state.tenant_max / state.tenant_limit.max(1)).unwrap_or(u32::MAX).max(1)
+        if state.flood.is_flooded(Instant::now()) { state.tenant_limit() } else { state.tenant_max }
     }
 
     /// Returns the numbers of running and of waiting calls.
@@ -178,9 +167,9 @@ impl Admission {
 
     /// Sends slots to waiting calls. The lock must not be held: if a call has stopped waiting, its slot is dropped
     /// here, which takes the lock.
-    fn hand_over(self: &Arc<Self>, granted: Vec<(oneshot::Sender<Slot>, Tenant)>) {
+    fn hand_over(self: &Arc<Self>, granted: Vec<(oneshot::Sender<Slot>, Tenant)>, now: Instant) {
         for (receiver, tenant) in granted {
-            drop(receiver.send(Slot { admission: self.clone(), tenant }));
+            drop(receiver.send(Slot { admission: self.clone(), tenant, started_at: now }));
         }
     }
 
@@ -191,24 +180,49 @@ impl Admission {
 
 impl Drop for Slot {
     fn drop(&mut self) {
-        let granted = self.admission.lock().end(&self.tenant);
-        self.admission.hand_over(granted);
+        let now = Instant::now();
+        let granted = self.admission.lock().end(&self.tenant, self.started_at, now);
+        self.admission.hand_over(granted, now);
     }
 }
 
 impl State {
-    /// Records who called. Two tenants that call alternately share the node.
-    fn record_caller(&mut self, tenant: &Tenant) {
-        if self.last.as_ref() != Some(tenant) {
-            let is_first = self.last.replace(tenant.clone()).is_none();
-            self.shared_until = (!is_first).then(|| Instant::now() + limits::SHARED_TIME);
+    /// Starts a new call, or queues it.
+    fn arrive(&mut self, tenant: &Tenant, now: Instant) -> Result<Arrival, Throttled> {
+        let earlier_calls = self.tenants.get(tenant).map_or(0, TenantCalls::count);
+        self.flood.record_arrival(tenant, earlier_calls + 1, now);
+        // While calls wait, only `end` changes the limit, because it also starts them.
+        if self.waiting == 0 {
+            self.review_limit(now);
+        }
+
+        if !self.may_run(tenant) {
+            return self.wait(tenant.clone()).map(Arrival::Waiting);
+        }
+        self.start(tenant);
+        Ok(Arrival::Running)
+    }
+
+    /// Lowers the limit during a flood beside a quiet account, and restores it afterwards.
+    fn review_limit(&mut self, now: Instant) {
+        if !self.flood.is_flooded(now) {
+            self.lowered_limit = None;
+            return;
+        }
+        if now < self.next_review_at {
+            return;
+        }
+
+        self.next_review_at = now + limits::QUIET_REVIEW_INTERVAL;
+        if !self.flood.has_quiet_account() {
+            self.lowered_limit = None;
+        } else if self.lowered_limit.is_none() {
+            self.lowered_limit = Some(ConcurrencyLimit::new(self.tenant_max, now));
         }
     }
 
-    /// Returns the lowered limit per tenant, if it applies.
-    fn lowered_limit(&self) -> Option<usize> {
-        let is_lower = self.tenant_limit < self.tenant_max;
-        (is_lower && self.shared_until.is_some_and(|until| Instant::now() < until)).then_some(self.tenant_limit)
+    fn tenant_limit(&self) -> usize {
+        self.lowered_limit.as_ref().map_or(self.tenant_max, ConcurrencyLimit::get)
     }
 
     fn waiting_of(&self, tenant: &Tenant) -> usize {
@@ -218,10 +232,8 @@ impl State {
     /// Returns true if the tenant's share has a free slot for the next of `calls`.
     fn has_slot(&self, calls: Option<&TenantCalls>) -> bool {
         let free = self.running_max - self.running;
-        let limit = self.lowered_limit();
-        let running = calls.map_or(0, |calls| calls.running);
-        let started = calls.map_or(0, |calls| calls.started_in(self.tick));
-        running < free.min(limit.unwrap_or(self.tenant_max)) && limit.is_none_or(|limit| started < limit)
+        let limit = if calls.is_some_and(TenantCalls::is_busy) { self.tenant_limit() } else { self.tenant_max };
+        calls.map_or(0, |calls| calls.running) < free.min(limit)
     }
 
     /// Returns true if a new call may start at once. It never overtakes its tenant's waiting calls.
@@ -238,11 +250,9 @@ impl State {
     fn start(&mut self, tenant: &Tenant) {
         self.running += 1;
         match self.tenants.get_mut(tenant) {
-            Some(calls) => calls.start(self.tick),
+            Some(calls) => calls.running += 1,
             None => {
-                let mut calls = TenantCalls::default();
-                calls.start(self.tick);
-                self.tenants.insert(tenant.clone(), calls);
+                self.tenants.insert(tenant.clone(), TenantCalls { running: 1, waiting: VecDeque::new() });
             }
         }
     }
@@ -262,13 +272,21 @@ impl State {
     }
 
     /// Releases a slot, and returns the waiting calls that may start now.
-    fn end(&mut self, tenant: &Tenant) -> Vec<(oneshot::Sender<Slot>, Tenant)> {
+    fn end(&mut self, tenant: &Tenant, started_at: Instant, now: Instant) -> Vec<(oneshot::Sender<Slot>, Tenant)> {
         self.running -= 1;
         let calls = self.tenants.get_mut(tenant).expect("a tenant with a slot is counted");
         calls.running -= 1;
-        if calls.running == 0 && calls.waiting.is_empty() {
+        if calls.is_busy()
+            && let Some(limit) = &mut self.lowered_limit
+        {
+            limit.record(started_at, now);
+        }
+        if calls.count() == 0 {
             self.tenants.remove(tenant);
         }
+
+        self.flood.record_completion(self.running + self.waiting, now);
+        self.review_limit(now);
         self.grant()
     }
 
@@ -288,12 +306,12 @@ impl State {
             let calls = self.tenants.get_mut(&tenant).expect("a tenant with waiting calls is counted");
             let receiver = calls.waiting.pop_front().expect("a tenant in the queue has a waiting call");
             self.waiting -= 1;
+            passed_over = 0;
             // A closed channel belongs to a call that has timed out or was cancelled.
             if !receiver.is_closed() {
                 self.running += 1;
-                calls.start(self.tick);
+                calls.running += 1;
                 granted.push((receiver, tenant.clone()));
-                passed_over = 0;
             }
 
             if !calls.waiting.is_empty() {
@@ -307,16 +325,18 @@ impl State {
 }
 
 impl TenantCalls {
-    fn started_in(&self, tick: u64) -> usize {
-        if self.last_tick == tick { self.started_in_last_tick } else { 0 }
+    fn count(&self) -> usize {
+        self.running + self.waiting.len()
     }
 
-    fn start(&mut self, tick: u64) {
-        self.running += 1;
-        self.started_in_last_tick = self.started_in(tick) + 1;
-        self.last_tick = tick;
+    /// Returns true if a lowered limit applies to the tenant's next call.
+    fn is_busy(&self) -> bool {
+        self.count() >= limits::EXEMPT_CALLS_MAX
     }
 }
+
+#[cfg(test)]
+mod properties;
 
 #[cfg(test)]
 mod tests {
@@ -324,15 +344,15 @@ mod tests {
     use futures::FutureExt as _;
     use std::pin::Pin;
 
-    type Entering = Pin<Box<dyn Future<Output = Result<Slot, Throttled>>>>;
+    pub(super) type Entering = Pin<Box<dyn Future<Output = Result<Slot, Throttled>>>>;
 
-    fn admission(running_max: usize, tenant_max: usize, waiting_max: usize) -> Arc<Admission> {
+    pub(super) fn admission(running_max: usize, tenant_max: usize, waiting_max: usize) -> Arc<Admission> {
         let limits =
             Limits { calls_max: running_max, calls_per_account_max: tenant_max, waiting_max, ..Limits::default() };
         Admission::new(&limits)
     }
 
-    fn account(number: usize) -> Tenant {
+    pub(super) fn account(number: usize) -> Tenant {
         Tenant::Account(format!("{number:012}").parse().expect("an account"))
     }
 
@@ -389,62 +409,17 @@ mod tests {
     }
 
     #[tokio::test]
-    async fn the_lowered_limit_holds_while_several_tenants_call() {
-        let admission = admission(64, 16, 64);
-        admission.set_tenant_limit(2);
-        let alone = enter(&admission, 1, 20);
-        assert_eq!(
-            (alone.running.len(), alone.waiting.len()),
-            (16, 4),
-            "the configured limit holds for a tenant that is alone"
-        );
-        let other = enter(&admission, 2, 5);
-        assert_eq!((other.running.len(), other.waiting.len()), (2, 3));
-        let Calls { mut running, mut waiting, .. } = alone;
-        running.truncate(2);
-        admission.next_tick();
-        assert!(waiting[0].as_mut().now_or_never().is_none(), "its share is taken while the other calls");
-        tokio::time::sleep(limits::SHARED_TIME).await; // the other tenant must not call for this time
-        drop(other);
-        assert!(waiting[0].as_mut().now_or_never().is_some(), "and now it is alone again");
-    }
-
-    #[tokio::test]
     async fn queues_are_served_round_robin_and_in_order() {
-        let admission = admission(64, 2, 64);
-        admission.set_tenant_limit(1);
-        drop((enter(&admission, 1, 1), enter(&admission, 2, 1)));
-        let Calls { running: first, waiting: mut many, .. } = enter(&admission, 1, 10);
-        let Calls { running: second, waiting: mut few, .. } = enter(&admission, 2, 3);
-        admission.next_tick();
-        drop(first);
-        let next = many.remove(0).now_or_never().expect("it is next").expect("a slot");
-        assert!(many[0].as_mut().now_or_never().is_none(), "one at a time");
-        assert!(few[0].as_mut().now_or_never().is_none(), "its own call still runs");
-        drop(second);
-        let other = few.remove(0).now_or_never().expect("it is next").expect("a slot");
-        admission.set_tenant_limit(2);
-        assert!(many[0].as_mut().now_or_never().is_some() && few[0].as_mut().now_or_never().is_some());
-        drop((next, other));
-    }
-
-    #[tokio::test]
-    async fn on_a_busy_node_an_account_starts_few_calls_per_tick() {
-        let admission = admission(64, 16, 64);
-        drop((enter(&admission, 1, 1), enter(&admission, 2, 1))); // both share the node
-        admission.set_tenant_limit(3);
-        let Calls { running, mut waiting, .. } = enter(&admission, 1, 10);
-        assert_eq!((running.len(), waiting.len()), (3, 7));
+        let admission = admission(1, 1, 64);
+        let Calls { running, waiting: mut many, .. } = enter(&admission, 1, 10);
+        let Calls { waiting: mut few, .. } = enter(&admission, 2, 3);
         drop(running);
-        assert!(waiting[0].as_mut().now_or_never().is_none(), "it has started its three");
-        let Calls { running: other, .. } = enter(&admission, 2, 1);
-        assert_eq!(other.len(), 1, "another account runs at once");
-        admission.next_tick();
-        let next: Vec<_> = waiting.iter_mut().map_while(|entering| entering.as_mut().now_or_never()).collect();
-        assert_eq!(next.len(), 3, "together");
-        admission.set_tenant_limit(16);
-        assert!(waiting[3].as_mut().now_or_never().is_some(), "a node that keeps up has no ticks");
-        drop((next, other));
+        for _ in 0..3 {
+            let slot = many.remove(0).now_or_never().expect("it is next").expect("a slot");
+            assert!(few[0].as_mut().now_or_never().is_none(), "one at a time");
+            drop(slot);
+            assert!(few.remove(0).now_or_never().expect("it is next").is_ok());
+        }
     }
 
     #[tokio::test]

@@ -1,96 +1,152 @@
-//! The adaptive limit on running calls per account. It is high on a node that is not overloaded, and low otherwise.
+//! The limit on a tenant's running calls during a flood: as many as can run without delaying each other. It reads no clock.
 //!
-//! On an overloaded node, ready tasks wait before they run. This delay is measured while there are calls. While it is
-//! too long, the limit falls by a factor; otherwise it rises in steps, like TCP's window (RFC 5681). So an account with
-//! many calls keeps the processors busy and their queues short.
+//! Running calls queue in many places: for threads and processors, in read rounds, and in commits. Their latency shows all of
+//! these. As in TCP Vegas, the limit rises while the latency stays near its baseline, and falls otherwise. So calls that only
+//! wait for a network get a high limit. The baseline is measured at the lowest limit, and again at intervals.
 
-use crate::overload::admission::Admission;
-use crate::{Gateway, limits, metrics};
-use std::convert::Infallible;
-use std::sync::Arc;
+use crate::limits;
 use std::time::Duration;
 use tokio::time::Instant;
 
-/// Adapts the limit for as long as the gateway serves.
-pub(crate) async fn adapt(gateway: &Gateway) -> Infallible {
-    let limit_max = gateway.limits.calls_per_account_max;
-    let mut limit = limit_max.min(limits::TENANT_LIMIT_INITIAL);
-    let mut delay = Duration::ZERO;
-    loop {
-        gateway.admission.set_tenant_limit(limit);
-        let (running, waiting) = gateway.admission.counts();
-        metrics::load(delay, limit, running, waiting);
-        if running + waiting == 0 {
-            // An idle node has no delay, and measuring it would be most of the node's work.
-            gateway.admission.next_call().await;
+/// An adaptive limit on running calls.
+#[derive(Debug)]
+pub(crate) struct ConcurrencyLimit {
+    /// Has a fraction, so that small steps add up.
+    limit: f64,
+    limit_max: usize,
+    /// The latency at the lowest limit. Infinite until it has been measured.
+    baseline_seconds: f64,
+    window: Window,
+}
+
+/// The latencies of calls that ran under one value of the limit.
+#[derive(Debug)]
+struct Window {
+    /// Counts up to [`limits::WINDOWS_PER_BASELINE`]. Window 0 measures the baseline.
+    number: u32,
+    started_at: Instant,
+    calls: usize,
+    /// For the geometric mean, which a few stalls, or a few writes among reads, hardly change.
+    sum_of_logarithms: f64,
+}
+
+impl ConcurrencyLimit {
+    /// Starts at the lowest limit.
+    pub fn new(limit_max: usize, now: Instant) -> Self {
+        let limit = limits::TENANT_LIMIT_MIN as f64;
+        Self { limit, limit_max, baseline_seconds: f64::INFINITY, window: Window::new(0, now) }
+    }
+
+    /// Returns the number of calls that a tenant may run.
+    pub fn get(&self) -> usize {
+        let limit = if self.window.is_baseline() { limits::TENANT_LIMIT_MIN } else { self.limit as usize };
+        limit.min(self.limit_max)
+    }
+
+    /// Records a call that ran from `started_at` until `now`.
+    pub fn record(&mut self, started_at: Instant, now: Instant) {
+        if started_at < self.window.started_at {
+            return; // it started under another limit
+        }
+        self.window.add(now - started_at);
+
+        let has_enough_calls = self.window.calls >= self.get().max(limits::WINDOW_CALLS_MIN);
+        if has_enough_calls && now - self.window.started_at >= limits::WINDOW_TIME_MIN {
+            self.adapt(self.window.mean_seconds());
+            self.window = Window::new((self.window.number + 1) % limits::WINDOWS_PER_BASELINE, now);
+        }
+    }
+
+    fn adapt(&mut self, latency_seconds: f64) {
+        let target_seconds = self.baseline_seconds * limits::LATENCY_TOLERANCE;
+        if self.window.is_baseline() {
+            // The baseline rises slowly, so that one disturbed measurement does not let the flood in.
+            self.baseline_seconds = latency_seconds.min(target_seconds);
+            return;
         }
 
-        delay = self::delay(&gateway.admission).await;
-        limit = next(limit, delay, limit_max);
+        // A latency below the baseline shows that the calls have become cheaper. It is no reason for a larger step.
+        let factor = (target_seconds / latency_seconds).min(limits::LATENCY_TOLERANCE);
+        self.limit = (self.limit * factor).min(self.limit_max as f64).max(limits::TENANT_LIMIT_MIN as f64);
+        self.baseline_seconds = self.baseline_seconds.min(latency_seconds);
     }
 }
 
-/// Returns how long a ready task waits until it runs, on average over some ticks. It is measured right after the start
-/// of a tick, when calls that waited for the tick start.
-async fn delay(admission: &Arc<Admission>) -> Duration {
-    let mut waited = Duration::ZERO;
-    for _ in 0..limits::DELAY_SAMPLES {
-        tokio::time::sleep(limits::TICK).await;
-        admission.next_tick();
-        let ready = Instant::now();
-        tokio::task::yield_now().await; // runs after all ready tasks and one poll for I/O
-        waited += ready.elapsed();
+impl Window {
+    fn new(number: u32, started_at: Instant) -> Self {
+        Self { number, started_at, calls: 0, sum_of_logarithms: 0.0 }
     }
-    waited / limits::DELAY_SAMPLES
-}
 
-/// Returns the next limit: half after a very long delay, an eighth less after a long one, and else a little more.
-fn next(limit: usize, delay: Duration, limit_max: usize) -> usize {
-    let wanted = if delay > 2 * limits::DELAY_MAX {
-        limit / 2
-    } else if delay > limits::DELAY_MAX {
-        limit - limit.div_ceil(8)
-    } else {
-        limit + 1 + limit / 16
-    };
-    wanted.clamp(limits::TENANT_LIMIT_MIN.min(limit_max), limit_max)
+    fn is_baseline(&self) -> bool {
+        self.number == 0
+    }
+
+    fn add(&mut self, latency: Duration) {
+        self.calls += 1;
+        // Zero has no logarithm.
+        self.sum_of_logarithms += latency.max(Duration::from_micros(1)).as_secs_f64().ln();
+    }
+
+    fn mean_seconds(&self) -> f64 {
+        (self.sum_of_logarithms / self.calls as f64).exp()
+    }
 }
 
 #[cfg(test)]
 mod tests {
     use super::*;
-    use crate::Limits;
 
-    #[tokio::test]
-    async fn the_delay_is_the_time_for_which_a_ready_task_waits() {
-        const OCCUPIED: Duration = Duration::from_millis(10);
-        let others = tokio::spawn(async {
-            loop {
-                std::thread::sleep(OCCUPIED); // keeps the only thread busy
-                tokio::task::yield_now().await;
+    const LIMIT_MAX: usize = 128;
+
+    /// A model of a node that serves calls in rounds, as read barriers and commits do.
+    struct Cost {
+        round_micros: usize,
+        call_micros: usize,
+    }
+
+    /// Floods the model for 30 seconds, and returns the median limit of the second half of its rounds.
+    fn settle(limit: &mut ConcurrencyLimit, now: &mut Instant, cost: &Cost) -> usize {
+        let end = *now + Duration::from_secs(30);
+        let mut history = Vec::new();
+        while *now < end {
+            let calls = limit.get();
+            assert!((limits::TENANT_LIMIT_MIN..=LIMIT_MAX).contains(&calls));
+            history.push(calls);
+
+            let started_at = *now;
+            *now += Duration::from_micros((cost.round_micros + calls * cost.call_micros) as u64);
+            for _ in 0..calls {
+                limit.record(started_at, *now);
             }
-        });
-        let waited = delay(&Admission::new(&Limits::default())).await;
-        others.abort();
-        assert!(waited >= OCCUPIED, "{waited:?}");
+        }
+
+        let mut settled = history.split_off(history.len() / 2);
+        settled.sort_unstable();
+        settled[settled.len() / 2]
     }
 
     #[test]
-    fn the_limit_falls_fast_and_rises_slowly() {
-        const TOO_LONG: Duration = limits::DELAY_MAX.saturating_add(Duration::from_micros(1));
-        for (limit, delay, expected) in [
-            (128, Duration::ZERO, 128),
-            (64, Duration::ZERO, 69),
-            (8, Duration::ZERO, 9),
-            (64, limits::DELAY_MAX, 69),
-            (64, TOO_LONG, 56),
-            (64, 2 * TOO_LONG, 32),
-            (3, 9 * TOO_LONG, limits::TENANT_LIMIT_MIN),
-            (limits::TENANT_LIMIT_MIN, 9 * TOO_LONG, limits::TENANT_LIMIT_MIN),
+    fn the_limit_settles_at_the_most_calls_within_the_latency_tolerance() {
+        let mut now = Instant::now();
+        let mut limit = ConcurrencyLimit::new(LIMIT_MAX, now);
+        // The same limit follows each change of the flood.
+        for (name, round_micros, call_micros) in [
+            ("a distant leader", 50_000, 20),
+            ("expensive calls", 1_000, 5_000),
+            ("cheap reads", 1_500, 50),
+            ("writes", 4_000, 200),
         ] {
-            assert_eq!(next(limit, delay, 128), expected, "{limit} at {delay:?}");
+            let baseline_micros = round_micros + limits::TENANT_LIMIT_MIN * call_micros;
+            let target_micros = (baseline_micros as f64 * limits::LATENCY_TOLERANCE) as usize;
+            let expected = ((target_micros - round_micros) / call_micros).min(LIMIT_MAX);
+
+            let settled = settle(&mut limit, &mut now, &Cost { round_micros, call_micros });
+            assert!(settled.abs_diff(expected) <= 1, "{name}: {settled} calls instead of {expected}");
         }
-        assert_eq!(next(1, Duration::ZERO, 1), 1, "never above the maximum");
-        assert_eq!(next(1, Duration::from_secs(1), 1), 1);
+    }
+
+    #[test]
+    fn the_configured_limit_outranks_the_lowest() {
+        assert_eq!(ConcurrencyLimit::new(1, Instant::now()).get(), 1);
     }
 }

@@ -2,6 +2,8 @@
 
 pub(crate) mod admission;
 pub(crate) mod concurrency_limit;
+pub(crate) mod flood;
+pub(crate) mod load_gauges;
 pub(crate) mod network;
 pub(crate) mod network_limit;
 pub(crate) mod rejection_rate;

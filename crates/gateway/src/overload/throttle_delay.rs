@@ -19,11 +19,10 @@ impl ThrottleDelay {
         Self { waiting: Semaphore::new(limits::DELAYED_REJECTIONS_MAX), count: AtomicU32::new(0) }
     }
 
-    /// Waits `overload_factor` times as long as on a node that is not overloaded. Does not wait if too many rejections
-    /// already wait.
-    pub async fn wait(&self, overload_factor: u32) {
+    /// Waits, and longer on a flooded node. Does not wait if too many rejections already wait.
+    pub async fn wait(&self, is_flooded: bool) {
         if let Ok(_permit) = self.waiting.try_acquire() {
-            let longest = limits::THROTTLE_DELAY.saturating_mul(overload_factor).min(limits::THROTTLE_DELAY_MAX);
+            let longest = if is_flooded { limits::THROTTLE_DELAY_MAX } else { limits::THROTTLE_DELAY };
             tokio::time::sleep(self.spread(longest)).await;
         }
     }

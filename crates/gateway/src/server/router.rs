@@ -246,7 +246,7 @@ impl Gateway {
 
     /// Delays a rejection for too many calls.
     pub(crate) async fn delay_throttled(&self) {
-        self.throttle_delay.wait(self.admission.overload_factor()).await;
+        self.throttle_delay.wait(self.admission.is_flooded()).await;
     }
 }
 

@@ -163,9 +163,9 @@ async fn one_connection_carries_many_calls_at_once_and_those_beyond_the_share_wa
     let calls: Vec<_> = (0..200).map(|_| connection.call(path, &message, signing())).collect();
 
     let open = async {
-        // 32 is `TENANT_LIMIT_INITIAL`, an account's limit before the load has been measured.
-        until("a share of the calls", async || world.toy.waiting.load(Ordering::SeqCst) >= 32).await;
-        assert!(world.toy.waiting.load(Ordering::SeqCst) <= Limits::default().calls_per_account_max);
+        let share = Limits::default().calls_per_account_max;
+        until("a share of the calls", async || world.toy.waiting.load(Ordering::SeqCst) >= share).await;
+        assert_eq!(world.toy.waiting.load(Ordering::SeqCst), share);
         world.toy.gate.add_permits(200);
     };
     let (responses, ()) = tokio::join!(futures::future::join_all(calls), open);
