@@ -29,8 +29,8 @@ const COPY_TIMEOUT: Duration = Duration::from_secs(60);
 const RESPONSES_AFTER_RECOVERY: usize = 100;
 
 impl ChaosRun {
-    /// Ends the second account's race for its quota, and checks I5. Further calls do nothing.
-    pub(super) fn finish_race(&mut self) -> Result<()> {
+    /// Ends the second account's race for its quota, and checks I5.
+    fn finish_race(&mut self) -> Result<()> {
         if let Some(race) = self.race.take() {
             let violations = self.runtime.block_on(race.check(&self.cluster, &self.running()))?;
             self.violations.extend(violations);

@@ -162,11 +162,6 @@ fn switch_over(run: &mut ChaosRun, site: &str, voters: [usize; 3], standby: [usi
 
 fn measure_lag(run: &mut ChaosRun) -> Result<()> {
     let (wanted, seconds): (u32, u64) = run.length().choose((30, 3), (500, 30));
-    if run.length() == Length::Full {
-        // Six nodes saturate a small machine. Beside another account, admission control would then hold the writers back.
-        run.finish_race()?;
-    }
-
     let leader = run.cluster().wait_leader()?;
     // Some writes are still in flight at the end, so the writers offer 2 % more.
     let writers = Writers::start(run, leader, wanted + wanted / 50)?;
