@@ -1,10 +1,24 @@
 //! Limits of this crate, each with its reason.
 
+use std::time::Duration;
+
 /// Size of the frames of a snapshot: large enough to make their headers cheap, small enough to hold several in memory.
 pub(crate) const SNAPSHOT_FRAME_BYTES: usize = 64 * 1024;
 
 /// Maximum size of a frame. Rows are far smaller, so a larger length means damage, and no memory is reserved for it.
 pub(crate) const SNAPSHOT_FRAME_BYTES_MAX: usize = 64 * 1024 * 1024;
+
+/// A snapshot up to this size is written without a pause.
+pub(crate) const SNAPSHOT_UNPACED_BYTES: usize = 16 * 1024 * 1024;
+
+/// The rest is written and synced in steps of this size. A sync of the log waits for one step at most.
+pub(crate) const SNAPSHOT_STEP_BYTES: usize = 4 * 1024 * 1024;
+
+/// The pause after a step is this many times as long as the step, which leaves a snapshot a tenth of a core.
+pub(crate) const SNAPSHOT_PAUSE_FACTOR: u32 = 9;
+
+/// Longest pause after a step: about two minutes for each GiB. The log is not purged meanwhile.
+pub(crate) const SNAPSHOT_PAUSE_MAX: Duration = Duration::from_millis(500);
 
 /// Size of the batches in which a scrub reads the log.
 pub(crate) const SCRUB_BYTES: usize = 1024 * 1024;
@@ -42,6 +56,10 @@ pub(crate) const WAL_BYTES_MAX: u64 = 64 * 1024 * 1024;
 
 /// Files that RocksDB keeps open: far below the usual limit of 1,024 per process.
 pub(crate) const OPEN_FILES_MAX: i32 = 256;
+
+/// The cache of open files has two shards. RocksDB pins up to a quarter of [`OPEN_FILES_MAX`], which can fill one of its default 64
+/// shards. Each read of another file of that shard would then open it again, and load its whole index and filter.
+pub(crate) const OPEN_FILES_SHARD_BITS: i32 = 1;
 
 /// Threads of RocksDB for flushes and compactions.
 pub(crate) const BACKGROUND_JOBS_MAX: i32 = 2;

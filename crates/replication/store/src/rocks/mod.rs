@@ -22,6 +22,7 @@ mod layout;
 mod log;
 mod open;
 mod options;
+mod paced_file;
 mod preview;
 mod records;
 mod snapshots;

@@ -45,6 +45,7 @@ impl RocksOptions {
         options.set_db_write_buffer_size(self.memtables_bytes);
         options.set_max_total_wal_size(limits::WAL_BYTES_MAX);
         options.set_max_open_files(limits::OPEN_FILES_MAX);
+        options.set_table_cache_num_shard_bits(limits::OPEN_FILES_SHARD_BITS);
         options.set_max_background_jobs(limits::BACKGROUND_JOBS_MAX);
         options.set_bytes_per_sync(limits::BYTES_PER_SYNC);
         options.set_keep_log_file_num(limits::INFO_LOGS_MAX);

@@ -8,6 +8,7 @@ use std::sync::{Arc, Mutex, MutexGuard};
 use rocksdb::WriteBatch;
 
 use super::layout::{Current, Directory, own_key};
+use super::paced_file::PacedFile;
 use super::tables::Tables;
 use super::{Db, files, records};
 use crate::snapshot::{self, SnapshotReader, SnapshotWriter};
@@ -71,13 +72,14 @@ impl Snapshots {
     fn write_view(&self, tables: &Tables, id: &str) -> Result<(), StoreError> {
         const ACTION: &str = "write a snapshot";
         let view = tables.view();
-        let sink = BufWriter::new(files::create(&self.directory.building())?);
+        let file = files::create(&self.directory.building())?;
+        let sink = BufWriter::new(PacedFile::new(&file, &self.db));
         let meta = view.meta()?.unwrap_or_default();
         let mut writer = SnapshotWriter::begin(sink, id, &meta).map_err(StoreError::during(ACTION))?;
         view.each(|key, value| writer.row(key, value).map_err(StoreError::during(ACTION)))?;
-        let (sink, _) = writer.end().map_err(StoreError::during(ACTION))?;
+        writer.end().map_err(StoreError::during(ACTION))?;
         faults::point("store.snapshot.written");
-        sink.get_ref().sync_all().map_err(StoreError::during("sync a snapshot"))
+        file.sync_all().map_err(StoreError::during("sync a snapshot"))
     }
 
     /// Makes `next` current, which the record on disk already names. Removes the previous file.
