@@ -145,7 +145,10 @@ impl TableView for RocksView<'_> {
             && let Some((key, value)) = iterator.item()
         {
             rows.push((key.to_vec(), value.to_vec()));
-            iterator.next();
+            // A step beyond the last row would pass all tombstones and old versions that follow it.
+            if rows.len() < limit {
+                iterator.next();
+            }
         }
         check(&iterator)?;
         Ok(rows)
