@@ -1,22 +1,31 @@
 //! How figures depend on the number of parameters in the account: the cost of a page of GetParametersByPath, a node's
 //! memory, and the time until a restarted node responds.
 
-use crate::cost::{Cost, resident_mib};
+use crate::cost::{Cost, Servers, resident_mib};
 use crate::etcd::Etcd;
 use crate::many_entries;
 use crate::report::{Report, Row, median, worst};
 use crate::signed::Nodes;
 use anyhow::Result;
+use client::Client;
 use proto::ssm::v1::{GetParametersByPathRequest, GetParametersByPathResponse, ParameterType, PutParameterRequest};
 use std::path::Path;
-use std::time::Instant;
-use tests::{ACCOUNT, Cluster};
+use std::time::{Duration, Instant};
+use tests::{ACCOUNT, Cluster, until};
 
 /// Parameters below each path, which fill one page of GetParametersByPath.
 const PER_PATH: usize = 10;
 const WRITERS: usize = 64;
 /// Number of parts in which a large number of writes is measured.
 const PARTS: usize = 10;
+/// On a busy machine, one of a million calls can fail despite the client's own retries.
+const ATTEMPTS_MAX: usize = 20;
+const RETRY_PAUSE: Duration = Duration::from_secs(1);
+/// The directory of snapshots in a node's data directory.
+pub(crate) const SNAPSHOTS: &str = "db/snapshots";
+/// The file in it that is being written.
+pub(crate) const UNFINISHED_SNAPSHOT: &str = "building";
+const SNAPSHOT_TIMEOUT: Duration = Duration::from_secs(600);
 const BY_PATH: &str = "/lockstep.ssm.v1.SsmService/GetParametersByPath";
 
 /// Measures one cluster that grows.
@@ -57,28 +66,15 @@ pub(crate) async fn by_parameters(report: &mut Report) -> Result<()> {
 /// follower needs until it responds.
 pub(crate) async fn million(report: &mut Report) -> Result<()> {
     let mut cluster = Cluster::start()?;
-    let max_size = if report.is_quick() { 10_000 } else { 1_000_000 };
-    let words = ["quota", "set", "--account", ACCOUNT, "ssm-standard-parameters", &max_size.to_string()];
-    cluster.operator(0, &words)?;
+    let max_size = fill_million(report, &cluster).await?;
 
-    let part = max_size / PARTS;
-    let mut rates = Vec::new();
-    for n in 0..PARTS {
-        let begun = Instant::now();
-        fill(&cluster, n * part..(n + 1) * part).await?;
-        rates.push(part as f64 / begun.elapsed().as_secs_f64());
-    }
-    report.note(format!(
-        "{max_size} PutParameter String 256 B of new names, 64 callers, 3 nodes: {:.0} a second in the first tenth, {:.0} in the \
-         slowest, {:.0} in the last, which is {:.2} of the first",
-        rates[0],
-        rates.iter().copied().fold(f64::INFINITY, f64::min),
-        rates[PARTS - 1],
-        rates[PARTS - 1] / rates[0],
-    ));
-
-    // Measure memory, disk and restarts once every node has applied all writes.
+    // Measure memory, disk and restarts once every node has applied all writes, and has finished its snapshot.
     cluster.wait_level()?;
+    for zone in cluster.zones() {
+        let unfinished = zone.data.join(SNAPSHOTS).join(UNFINISHED_SNAPSHOT);
+        until("the snapshot is complete", SNAPSHOT_TIMEOUT, || (!unfinished.exists()).then_some(()))?;
+    }
+
     let resident = cluster.pids().into_iter().map(resident_mib).collect::<Result<Vec<f64>>>()?;
     let data = &cluster.zones()[0].data;
     let disk = disk_mib(data)?;
@@ -95,8 +91,64 @@ pub(crate) async fn million(report: &mut Report) -> Result<()> {
     Ok(())
 }
 
+/// Creates a million parameters, or fewer in a quick run, and returns their number. Prints the cost of each tenth.
+#[allow(clippy::print_stdout, reason = "the figures are what the command is for")]
+pub(crate) async fn fill_million(report: &mut Report, cluster: &Cluster) -> Result<usize> {
+    let size = if report.is_quick() { 10_000 } else { 1_000_000 };
+    cluster.operator(0, &["quota", "set", "--account", ACCOUNT, "ssm-standard-parameters", &size.to_string()])?;
+
+    // The nodes are measured without their metrics, in which a retried call would count as a failure.
+    let nodes = Servers::baseline(cluster.pids());
+    // The callers do the same work in each tenth. If their processor time changes, the speed of the machine has changed.
+    let callers = Servers::baseline(vec![std::process::id()]);
+
+    let part = size / PARTS;
+    let mut costs = Vec::new();
+    for tenth in 1..=PARTS {
+        let writes = async { fill(cluster, (tenth - 1) * part..tenth * part).await.map(|()| part as u64) };
+        let callers_before = callers.processor_seconds()?;
+        let cost = nodes.cost(writes).await?;
+        let callers_us = (callers.processor_seconds()? - callers_before) * 1e6 / part as f64;
+
+        let resident = cluster.pids().into_iter().map(resident_mib).collect::<Result<Vec<f64>>>()?;
+        println!(
+            "tenth {tenth}: {:.0} writes a second, each {:.0} µs of processor time in the nodes and {callers_us:.0} µs in the \
+             callers; per node {:.0} MiB resident and {} MiB of snapshots",
+            cost.rate,
+            cost.cpu_us,
+            median(resident),
+            disk_mib(&cluster.zones()[0].data.join(SNAPSHOTS))?,
+        );
+        costs.push(cost);
+    }
+
+    let first = &costs[0];
+    let last = &costs[PARTS - 1];
+    report.note(format!(
+        "{size} PutParameter String 256 B of new names, 64 callers, 3 nodes: {:.0} a second in the first tenth, {:.0} in the \
+         slowest, {:.0} in the last, which is {:.2} of the first; processor time per write goes from {:.0} to {:.0} µs",
+        first.rate,
+        costs.iter().map(|cost| cost.rate).fold(f64::INFINITY, f64::min),
+        last.rate,
+        last.rate / first.rate,
+        first.cpu_us,
+        last.cpu_us,
+    ));
+    Ok(size)
+}
+
+/// Returns the name of the parameter that [`fill`] creates for this number.
+pub(crate) fn name_of(number: usize) -> String {
+    format!("{}/{}", path_of(number), number % PER_PATH)
+}
+
+/// Returns the path above that parameter.
+pub(crate) fn path_of(number: usize) -> String {
+    format!("/size/{}", number / PER_PATH)
+}
+
 /// Returns the space that a directory takes, with hard links counted once.
-fn disk_mib(directory: &Path) -> Result<u64> {
+pub(crate) fn disk_mib(directory: &Path) -> Result<u64> {
     // The exit status is ignored: `du` prints the sum even if a compaction deletes a file meanwhile.
     let output = std::process::Command::new("du").arg("-sm").arg(directory).output()?;
     Ok(String::from_utf8(output.stdout)?.split('\t').next().unwrap_or_default().parse()?)
@@ -154,14 +206,33 @@ async fn fill(cluster: &Cluster, numbers: std::ops::Range<usize>) -> Result<()> 
         let numbers = numbers.clone();
         async move {
             for n in numbers.skip(first).step_by(WRITERS) {
-                let name = format!("/size/{}/{}", n / PER_PATH, n % PER_PATH);
-                let mut request =
-                    PutParameterRequest { name: Some(name), value: Some("v".repeat(256)), ..Default::default() };
-                request.set_type(ParameterType::String);
-                client.ssm().put_parameter(request).await?;
+                create(&client, n).await?;
             }
             Ok::<(), anyhow::Error>(())
         }
     });
     futures::future::try_join_all(writers).await.map(drop)
+}
+
+#[allow(clippy::print_stderr, reason = "retries explain a low rate")]
+async fn create(client: &Client, number: usize) -> Result<()> {
+    let mut attempt = 1;
+    loop {
+        let request = PutParameterRequest {
+            name: Some(name_of(number)),
+            value: Some("v".repeat(256)),
+            r#type: Some(ParameterType::String.into()),
+            // A failed attempt may have taken effect.
+            overwrite: (attempt > 1).then_some(true),
+            ..Default::default()
+        };
+        match client.ssm().put_parameter(request).await {
+            Ok(_) => return Ok(()),
+            Err(status) if attempt == ATTEMPTS_MAX => return Err(status.into()),
+            Err(status) => eprintln!("failed to create {}, retrying: {}", name_of(number), status.message()),
+        }
+
+        attempt += 1;
+        tokio::time::sleep(RETRY_PAUSE).await;
+    }
 }

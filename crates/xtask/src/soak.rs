@@ -79,11 +79,8 @@ fn take_steps(options: &Options, build: Build, journal: &mut Journal) -> Result<
 }
 
 fn parse(arguments: &[String]) -> Result<Options> {
-    let mut options = Options {
-        budget: Duration::from_secs(3_600),
-        campaigns: Campaign::ALL.to_vec(),
-        journal: cache()?.join("soak.jsonl"),
-    };
+    let mut options =
+        Options { budget: Duration::from_secs(3_600), campaigns: Vec::new(), journal: cache()?.join("soak.jsonl") };
     let mut words = arguments.iter();
     while let Some(word) = words.next() {
         let mut value = || words.next().with_context(|| format!("{word} needs a value: {USAGE}"));
@@ -97,5 +94,24 @@ fn parse(arguments: &[String]) -> Result<Options> {
             other => bail!("unknown option {other}: {USAGE}"),
         }
     }
+
+    if options.campaigns.is_empty() {
+        options.campaigns = Campaign::defaults(options.budget);
+    }
     Ok(options)
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+
+    #[test]
+    fn endurance_runs_only_by_name_or_in_a_long_soak() {
+        let rows =
+            [("", false), ("--only endurance", true), ("--minutes 240", true), ("--only fuzz --minutes 240", false)];
+        for (line, expected) in rows {
+            let arguments: Vec<String> = line.split_whitespace().map(str::to_owned).collect();
+            assert_eq!(parse(&arguments).unwrap().campaigns.contains(&Campaign::Endurance), expected, "{line}");
+        }
+    }
 }

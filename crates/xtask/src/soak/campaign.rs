@@ -6,6 +6,7 @@ use crate::environment::run;
 use crate::{chaos, fuzz, released_clients, simulate, upgrade};
 use anyhow::{Context as _, Result, ensure};
 use std::process::{Command, Stdio};
+use std::time::Duration;
 
 /// Simulated seeds in one step.
 const SEEDS_PER_STEP: u64 = 10;
@@ -15,6 +16,8 @@ const SEEDS_PER_ROUND: u64 = 300;
 const FORK_SEEDS_PER_ROUND: u64 = 20;
 /// Time of a fuzz target in one round.
 const FUZZ_SECONDS: u32 = 60;
+/// The one step of `endurance` takes more than an hour, and would crowd the other campaigns out of a shorter soak.
+const ENDURANCE_BUDGET_MIN: Duration = Duration::from_secs(4 * 3_600);
 
 /// A kind of long test.
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]
@@ -29,10 +32,11 @@ pub enum Campaign {
     ReleasedClients,
     Interop,
     Fuzz,
+    Endurance,
 }
 
 impl Campaign {
-    pub const ALL: [Self; 10] = [
+    pub const ALL: [Self; 11] = [
         Self::Seeds,
         Self::SimulatedBugs,
         Self::Chaos,
@@ -43,7 +47,14 @@ impl Campaign {
         Self::ReleasedClients,
         Self::Interop,
         Self::Fuzz,
+        Self::Endurance,
     ];
+
+    /// Returns the campaigns of a soak that names none.
+    pub fn defaults(budget: Duration) -> Vec<Self> {
+        let fits = |campaign: &Self| *campaign != Self::Endurance || budget >= ENDURANCE_BUDGET_MIN;
+        Self::ALL.into_iter().filter(fits).collect()
+    }
 
     pub fn name(self) -> &'static str {
         match self {
@@ -57,6 +68,7 @@ impl Campaign {
             Self::ReleasedClients => "released-clients",
             Self::Interop => "interop",
             Self::Fuzz => "fuzz",
+            Self::Endurance => "endurance",
         }
     }
 
@@ -87,6 +99,11 @@ impl Campaign {
             }
             Self::Interop => interop::tests()?,
             Self::Fuzz => first_words(&mut fuzz::command(build)?)?,
+            Self::Endurance => {
+                // Always optimized: the memory of an unoptimized program says little about the product's.
+                Build::Campaign.compile(&["lockstep", "bench"])?;
+                vec!["mixed-load".to_owned()]
+            }
         };
         ensure!(!items.is_empty(), "the campaign {} has no items", self.name());
         Ok(items)
@@ -115,6 +132,10 @@ impl Campaign {
             Self::ReleasedClients => released_clients::test(item),
             Self::Interop => interop::run_test(item),
             Self::Fuzz => fuzz::run_target(item, FUZZ_SECONDS, build),
+            Self::Endurance => {
+                let mut bench = Command::new(Build::Campaign.path("bench")?);
+                run(bench.envs(Build::Campaign.variables()?).args(["--report", "/dev/null", "--only", "endurance"]))
+            }
         }
     }
 }
