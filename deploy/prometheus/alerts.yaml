@@ -99,6 +99,14 @@ groups:
           summary: "{{ $labels.zone }} cannot write its audit trail: its callers get errors instead of responses"
           runbook: "https://lockstep.example:8443/console/deploy/runbook.md#answers-withheld"
 
+      # Each delivery resets the gauge, so the alert looks at the peaks between deliveries.
+      - alert: LockstepAuditUndelivered
+        expr: max_over_time(lockstep_audit_undelivered_ratio[10m]) > 0.5
+        labels: { severity: critical }
+        annotations:
+          summary: "{{ $labels.zone }} will delete audit records that a trail has not delivered: half of their retention is used"
+          runbook: "https://lockstep.example:8443/console/deploy/runbook.md#undelivered-audit-records"
+
       - alert: LockstepConnectionsRefused
         expr: rate(lockstep_connections_refused_total[5m]) > 0
         for: 5m

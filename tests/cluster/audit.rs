@@ -1,8 +1,10 @@
 //! Audit records are on a second node within a second. A lost disk costs no more than that, and `lockstep audit verify` names the gap.
 
+use crate::disk::local_status;
 use anyhow::{Context as _, Result, anyhow, ensure};
 use serde_json::{Value, json};
 use std::path::Path;
+use std::process::{Command, Output};
 use std::time::{Duration, Instant};
 use tests::{Cluster, JsonClient, until, until_async};
 
@@ -147,9 +149,71 @@ async fn a_lost_disk_costs_a_second_of_records_and_the_gap_is_named() -> Result<
     Ok(())
 }
 
+#[tokio::test(flavor = "multi_thread")]
+async fn a_read_replica_stores_only_its_own_trail_until_it_has_to_keep_all() -> Result<()> {
+    let mut cluster = Cluster::start()?;
+    let replica = cluster.add_read_replica()?;
+    let replica_data = cluster.zones()[replica].data.clone();
+    let at_replica = client(&cluster, replica);
+    let at_voter = client(&cluster, 0);
+
+    let key = new_key(&at_voter).await?;
+    encrypt(&at_voter, &key, "at-voter").await?;
+    encrypt(&at_replica, &key, "at-replica").await?;
+    let has_both = |data: &Path| {
+        let printed = String::from_utf8(audit(&["print"], data).ok()?.stdout).ok()?;
+        (printed.contains("at-voter") && printed.contains("at-replica")).then_some(())
+    };
+    for voter in &cluster.zones()[..3] {
+        until("each voter has both records", TIMEOUT, || has_both(&voter.data))?;
+    }
+
+    // A search may fail on a busy machine, but none may be incomplete, even right after a call.
+    encrypt(&at_replica, &key, "last").await?;
+    let search = || async { recorded_encryptions(&at_replica, &key).await.ok() };
+    let found = until_async("a search succeeds", TIMEOUT, search).await?;
+    ensure!(found == ["at-replica", "at-voter", "last"], "{found:?}");
+
+    // The read replica's directory never passes for the cluster's.
+    let printed = String::from_utf8(audit(&["print", "--partial"], &replica_data)?.stdout)?;
+    ensure!(printed.contains("at-replica") && !printed.contains("at-voter"), "{printed}");
+    for task in ["verify", "print"] {
+        let output = audit(&[task], &replica_data)?;
+        let error = String::from_utf8_lossy(&output.stderr);
+        ensure!(!output.status.success() && error.contains("lacks the audit records of other nodes"), "{error}");
+    }
+
+    let audit_status = |number: usize| local_status(&cluster, number).ok()?["audit"].as_object().cloned();
+    for (number, has_all_trails) in [(1, true), (replica, false)] {
+        let status = until("the retention is measured", TIMEOUT, || audit_status(number))?;
+        ensure!(
+            status["has_all_trails"] == has_all_trails && status["configured_seconds"] == 90 * 86_400,
+            "{status:?}"
+        );
+    }
+
+    // Another keeper searches when the first one is down.
+    let lost_id = cluster.status(0)?.id;
+    cluster.kill(0)?;
+    cluster.retire(0);
+    ensure!(until_async("another keeper searches", TIMEOUT, search).await? == found);
+
+    // Two voters are too few copies, so the read replica takes the removed one's place.
+    let leader = cluster.wait_leader()?;
+    cluster.operator(leader, &["remove", &lost_id.to_string()])?;
+    until("the read replica has both records", TIMEOUT, || has_both(&replica_data))?;
+    until("it has ended the lost trail", TIMEOUT, || trail_end_time(&replica_data, lost_id).ok().flatten())?;
+    Ok(())
+}
+
+/// Runs `lockstep audit` on a data directory.
+fn audit(arguments: &[&str], data: &Path) -> Result<Output> {
+    Ok(Command::new(tests::program()).arg("audit").args(arguments).arg(data).output()?)
+}
+
 /// When the trail of a node ended without notice, as `lockstep audit verify` says; `None` while its last records are not signed.
 fn trail_end_time(data: &Path, node: u64) -> Result<Option<String>> {
-    let output = std::process::Command::new(tests::program()).args(["audit", "verify"]).arg(data).output()?;
+    let output = audit(&["verify"], data)?;
     let text = String::from_utf8_lossy(&output.stdout).into_owned();
     ensure!(output.status.success(), "{text}");
 

@@ -336,3 +336,17 @@ tests:
           - { labels: '{alertname="LockstepKeysAtOneSite", severity="critical"}', value: 1 }
           - { labels: '{alertname="LockstepUnprovenNotice", severity="critical"}', value: 1 }
       - { expr: 'count by (alertname) (ALERTS{alertstate="firing"})', eval_time: 25m, exp_samples: [] }
+
+  # The bucket works again after twenty minutes, before any record is deleted.
+  - name: a trail cannot deliver its audit records
+    interval: 1m
+    input_series:
+      - { series: 'up{job="lockstep",instance="a",zone="a"}', values: 1x40 }
+      - { series: 'lockstep_audit_undelivered_ratio{job="lockstep",instance="a",zone="a"}', values: 0+0.04x20 0x20 }
+    promql_expr_test:
+      - { expr: 'count by (alertname) (ALERTS{alertstate="firing"})', eval_time: 12m, exp_samples: [] }
+      - expr: count by (alertname, severity) (ALERTS{alertstate="firing"})
+        eval_time: 14m
+        exp_samples:
+          - { labels: '{alertname="LockstepAuditUndelivered", severity="critical"}', value: 1 }
+      - { expr: 'count by (alertname) (ALERTS{alertstate="firing"})', eval_time: 35m, exp_samples: [] }

@@ -15,9 +15,9 @@ use std::process::ExitCode;
 /// Runs one task. Verification fails if anything is wrong.
 pub fn run(arguments: &Audit) -> Result<ExitCode> {
     match &arguments.task {
-        AuditTask::Verify { path, key } => verify(path, key.as_deref()),
-        AuditTask::Export { path, from, to, file } => export(path, &period(*from, *to)?, file),
-        AuditTask::Print { path, from, to } => print_records(path, &period(*from, *to)?),
+        AuditTask::Verify { path, key, partial } => verify(&trails(path, *partial)?, key.as_deref()),
+        AuditTask::Export { path, from, to, file } => export(&trails(path, false)?, &period(*from, *to)?, file),
+        AuditTask::Print { path, from, to, partial } => print_records(&trails(path, *partial)?, &period(*from, *to)?),
     }
 }
 
@@ -54,9 +54,9 @@ fn period(from: Option<Timestamp>, to: Option<Timestamp>) -> Result<(String, Str
 }
 
 fn verify(path: &Path, key: Option<&Path>) -> Result<ExitCode> {
-    let path = &trails(path);
+    let is_partial = audit_trail::is_partial(path);
     path.metadata().with_context(|| format!("cannot read {}", path.display()))?;
-    let key = key.map_or_else(|| if path.is_dir() { path.clone() } else { key_of(path) }, Path::to_owned);
+    let key = key.map_or_else(|| if path.is_dir() { path.to_owned() } else { key_of(path) }, Path::to_owned);
     let keys = audit_trail::read_public_keys(&key).with_context(|| format!("no public key in {}", key.display()))?;
     let (trails, findings) = audit_trail::verify(path, keys.clone(), &Links::new())
         .with_context(|| format!("cannot read {}", path.display()))?;
@@ -72,7 +72,13 @@ fn verify(path: &Path, key: Option<&Path>) -> Result<ExitCode> {
             Some(until) => format!("Records until {until} can be signed with the replaced key {fingerprint}."),
         });
     }
-    note(if findings.is_empty() { "Nothing is changed or missing." } else { "Records were changed or are missing." });
+    note(match (findings.is_empty(), is_partial) {
+        (true, false) => "Nothing is changed or missing.",
+        (true, true) => {
+            "The listed blocks are unchanged. Records of other nodes are not all here, and were not checked."
+        }
+        (false, _) => "Records were changed or are missing.",
+    });
     Ok(if findings.is_empty() { ExitCode::SUCCESS } else { ExitCode::FAILURE })
 }
 
@@ -88,7 +94,6 @@ fn overview(trails: &BTreeMap<TrailName, Summary>) -> String {
 }
 
 fn export(path: &Path, (from, to): &(String, String), file: &Path) -> Result<ExitCode> {
-    let path = &trails(path);
     let keys = audit_trail::read_public_keys(path).with_context(|| format!("no audit trail in {}", path.display()))?;
 
     let created = Replacement::create_new(file).with_context(|| format!("cannot create {}", file.display()))?;
@@ -101,9 +106,8 @@ fn export(path: &Path, (from, to): &(String, String), file: &Path) -> Result<Exi
 }
 
 fn print_records(path: &Path, (from, to): &(String, String)) -> Result<ExitCode> {
-    let path = trails(path);
     let mut output = BufWriter::new(std::io::stdout().lock());
-    let written = audit_trail::write_records(&path, (from, to), &mut output).and_then(|()| output.flush());
+    let written = audit_trail::write_records(path, (from, to), &mut output).and_then(|()| output.flush());
     written.with_context(|| format!("cannot print the records in {}", path.display()))?;
     Ok(ExitCode::SUCCESS)
 }
@@ -116,9 +120,16 @@ fn key_of(export: &Path) -> PathBuf {
 }
 
 /// The trails in a node's data directory. Other paths are used unchanged.
-fn trails(path: &Path) -> PathBuf {
+fn trails(path: &Path, accepts_partial: bool) -> Result<PathBuf> {
     let inside = DataDirectory::audit_in(path);
-    if inside.is_dir() { inside } else { path.to_owned() }
+    let trails = if inside.is_dir() { inside } else { path.to_owned() };
+    ensure!(
+        accepts_partial || !audit_trail::is_partial(&trails),
+        "{} lacks the audit records of other nodes: its node does not store them, or is still copying them. \
+         Run this on a voter. With --partial, `audit verify` and `audit print` read the records that are here",
+        path.display()
+    );
+    Ok(trails)
 }
 
 #[cfg(test)]

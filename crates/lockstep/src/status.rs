@@ -1,5 +1,6 @@
 //! `lockstep status`: shows the status of nodes. A single node reports its whole cluster.
 
+mod audit;
 mod mistakes;
 mod peers;
 mod replicas;
@@ -102,6 +103,8 @@ pub struct NodeStatus {
     pub known_feature_level: Option<u32>,
     /// The Regions to which this Region sends changes.
     pub other_regions: Vec<OtherRegion>,
+    /// Its audit records, and how long it keeps them.
+    pub audit: Option<audit::AuditStatus>,
     /// A hash of each option that all nodes need alike.
     #[serde(skip)]
     pub shared_options: BTreeMap<String, Vec<u8>>,
@@ -170,7 +173,7 @@ pub fn run(arguments: &args::Status) -> Result<ExitCode> {
         Output::Table => {
             say(&as_table(&nodes));
             // The lines contain strings from other nodes, whose control characters could erase a line on the terminal.
-            for line in table::versions(&nodes).into_iter().chain(summary(&nodes)) {
+            for line in table::versions(&nodes).into_iter().chain(audit::lines(&nodes)).chain(summary(&nodes)) {
                 say(&line.replace(char::is_control, " "));
             }
         }
@@ -270,6 +273,7 @@ fn describe(response: StatusResponse) -> NodeStatus {
         // Versions without feature levels send 0, and know the first level.
         known_feature_level: Some(response.feature_level.max(1)),
         other_regions: response.other_regions.into_iter().map(other_region).collect(),
+        audit: response.audit.map(audit::AuditStatus::from),
         name: response.name,
         zone: response.zone,
         ..NodeStatus::default()

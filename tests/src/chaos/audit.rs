@@ -6,7 +6,7 @@ use crate::program;
 use anyhow::{Context as _, Result, ensure};
 use serde::Deserialize;
 use std::borrow::Cow;
-use std::collections::{BTreeMap, BTreeSet, HashSet};
+use std::collections::{BTreeMap, HashSet};
 use std::fs;
 use std::path::Path;
 use std::process::{Command, Output};
@@ -49,14 +49,14 @@ pub fn invariant_trails_are_whole(directory: &Path) -> Result<Option<String>> {
     Ok((!verified.status.success()).then(text))
 }
 
-/// True if every node's trail has the same size in all of these data directories. The nodes may be running.
+/// True if every node's trail has the same size at that node and at each keeper among these data directories. The nodes may be running.
 pub fn are_trails_copied(directories: &[&Path]) -> bool {
     directories.iter().all(|owner| {
         // This file names the directory of the node's own trail.
         let Ok(own) = fs::read_to_string(owner.join("audit/own")) else { return false };
-        let sizes: BTreeSet<u64> =
-            directories.iter().map(|directory| bytes(&directory.join("audit").join(&own))).collect();
-        sizes.len() == 1
+        let size_at = |directory: &Path| bytes(&directory.join("audit").join(&own));
+        let mut keepers = directories.iter().filter(|directory| !directory.join("audit/partial").exists());
+        keepers.all(|keeper| size_at(keeper) == size_at(owner))
     })
 }
 
@@ -66,7 +66,12 @@ fn bytes(directory: &Path) -> u64 {
 }
 
 fn audit(task: &str, directory: &Path) -> Result<Output> {
-    Command::new(program()).args(["audit", task]).arg(directory).output().context("lockstep cannot be started")
+    let mut command = Command::new(program());
+    command.args(["audit", task]).arg(directory);
+    if directory.join("audit/partial").exists() {
+        command.arg("--partial");
+    }
+    command.output().context("lockstep cannot be started")
 }
 
 fn missing(recorded: &Counts, history: &[Record]) -> Vec<String> {
@@ -89,7 +94,7 @@ fn missing(recorded: &Counts, history: &[Record]) -> Vec<String> {
         .collect()
 }
 
-/// Counts different records. Every node has copies of the others' trails.
+/// Counts different records. Keepers have copies of the others' trails.
 fn count<'a>(records: impl Iterator<Item = &'a str>) -> Counts {
     let mut counts = Counts::new();
     let mut seen = HashSet::new();

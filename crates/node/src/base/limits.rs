@@ -197,6 +197,12 @@ pub const AUDIT_KEY_TIMEOUT: Duration = Duration::from_secs(1);
 pub const AUDIT_COPY_WAIT: Duration = Duration::from_secs(5);
 /// The pause after a failed attempt to copy an audit trail.
 pub const AUDIT_COPY_RETRY: Duration = Duration::from_millis(500);
+/// A keeper that searches for a peer waits this long for the peer's last records. It covers several [`AUDIT_COPY_RETRY`].
+pub const AUDIT_SEARCH_COPY_TIMEOUT: Duration = Duration::from_secs(2);
+/// Interval at which it looks for them: about the time to copy them.
+pub const AUDIT_SEARCH_COPY_POLL: Duration = Duration::from_millis(10);
+/// Interval at which the retention of audit records is measured. That walks the index of all blocks.
+pub const AUDIT_MEASURE_INTERVAL: Duration = Duration::from_secs(15);
 /// Length of a piece of an audit trail, in bytes: a block that waited for its signature can be long.
 pub const AUDIT_MESSAGE_BYTES_MAX: usize = 64 << 20;
 /// Default time that audit records are kept, in days: as long as CloudTrail's LookupEvents finds them.

@@ -198,6 +198,12 @@ fn measure_region(supervisor: &Supervisor, labels: Vec<Label>) {
     gauge("lockstep_keyring_committed_version", needed as f64);
     gauge("lockstep_due_oldest_seconds", due_queue::overdue_seconds(&*member.node.local(), member.time()));
 
+    if let Some(audit) = member.audit.status() {
+        gauge("lockstep_audit_bytes", audit.stored_bytes as f64);
+        gauge("lockstep_audit_retention_seconds", audit.retention_seconds as f64);
+        gauge("lockstep_audit_undelivered_ratio", audit.undelivered_percent as f64 / 100.0);
+    }
+
     let backups = backup_catalogue::backups(&member.node.local());
     let age = |at: u64| member.time().millis_since(Timestamp::from_millis(at)) as f64 / 1_000.0;
     let is_usable = |at: u64| {

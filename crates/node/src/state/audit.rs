@@ -1,25 +1,23 @@
 //! The audit trail of a node: every record goes into it before its response is sent. The log may get a copy.
 
 use crate::base::config::{LiveConfig, LogFormat};
+use crate::base::messages::v1::AuditStatus;
 use crate::base::{limits, log_writer};
 use crate::{DataDirectory, NodeError};
-use async_trait::async_trait;
 use audit_record::{LineFormat, LogLines, NotRecorded, Record, Recorder};
-use audit_trail::{Archive, JOURNAL_BYTES_MAX, Page, Piece, Place, Query, Signed, TrailName};
-use cloudtrail::Trails;
+use audit_trail::{Archive, JOURNAL_BYTES_MAX, Piece, TrailName};
 use raft::Fatal;
 use state_machine::{Clock, Region};
 use std::cell::Cell;
-use std::collections::BTreeMap;
 use std::io;
 use std::path::Path;
-use std::sync::{Arc, PoisonError, RwLock};
+use std::sync::{Arc, Mutex, PoisonError, RwLock};
 use std::time::Duration;
 use tokio::sync::{Notify, watch};
 use tokio::time::Instant;
 use tokio_util::sync::CancellationToken;
 
-/// The trails that one Region's node has: its own, and copies of its peers'.
+/// The trails that one Region's node has: its own, and on a keeper, copies of its peers'.
 pub(crate) struct Audit {
     pub(crate) archive: Archive,
     /// Ends the process when a sync fails: the next sync would succeed, although records are lost.
@@ -32,6 +30,8 @@ pub(crate) struct Audit {
     grown: watch::Sender<()>,
     /// Cancelled when peers should not wait any longer.
     pub(crate) ended: CancellationToken,
+    /// The last measurement. A status must not wait for the trails, which are locked while a block is synced.
+    status: Mutex<Option<AuditStatus>>,
 }
 
 impl Audit {
@@ -41,12 +41,27 @@ impl Audit {
     /// When they cannot be read.
     pub(crate) fn open(data_dir: &Path, cluster: &str, node: u64, fatal: Fatal) -> Result<Arc<Self>, NodeError> {
         let directory = DataDirectory::audit_in(data_dir);
+        let is_new = !directory.exists();
         let archive = Archive::open(&directory, cluster, node, crypto::random_bytes());
         let archive = archive.map_err(NodeError::file("cannot open the audit trail in", &directory))?;
+        if is_new {
+            archive.set_partial(true).map_err(NodeError::file("cannot write the audit trail in", &directory))?;
+        }
+
         let full = Notify::new();
         let grown = watch::Sender::new(());
         let ended = CancellationToken::new();
-        Ok(Arc::new(Self { archive, fatal, full, appended: Notify::new(), grown, ended }))
+        Ok(Arc::new(Self { archive, fatal, full, appended: Notify::new(), grown, ended, status: Mutex::default() }))
+    }
+
+    /// The retention of records; `None` before its first measurement.
+    pub(crate) fn status(&self) -> Option<AuditStatus> {
+        let measured = *self.status.lock().unwrap_or_else(PoisonError::into_inner);
+        measured.map(|status| AuditStatus { has_all_trails: !self.archive.is_partial(), ..status })
+    }
+
+    pub(crate) fn set_status(&self, status: AuditStatus) {
+        *self.status.lock().unwrap_or_else(PoisonError::into_inner) = Some(status);
     }
 
     fn append(&self, line: &[u8]) -> io::Result<()> {
@@ -82,13 +97,19 @@ impl Audit {
         done
     }
 
-    /// Returns the records after a position in a trail. Waits for new ones for a while if this node writes the trail.
+    /// Returns the records after a position in a trail. Waits for new ones for up to `wait` if this node writes the trail.
     ///
     /// # Errors
     /// When it cannot be read.
-    pub(crate) async fn read(self: &Arc<Self>, trail: TrailName, block: u64, offset: u64) -> io::Result<Option<Piece>> {
+    pub(crate) async fn read(
+        self: &Arc<Self>,
+        trail: TrailName,
+        block: u64,
+        offset: u64,
+        wait: Duration,
+    ) -> io::Result<Option<Piece>> {
         let mut grown = self.grown.subscribe();
-        let deadline = Instant::now() + limits::AUDIT_COPY_WAIT;
+        let deadline = Instant::now() + wait;
         loop {
             // Before the read, so that a record which arrives after the read ends the wait below.
             grown.mark_unchanged();
@@ -104,26 +125,6 @@ impl Audit {
                 () = tokio::time::sleep_until(deadline) => return Ok(None),
             }
         }
-    }
-}
-
-/// The records that CloudTrail searches.
-pub(crate) struct Records(pub(crate) Arc<Audit>);
-
-#[async_trait]
-impl Trails for Records {
-    async fn search(&self, query: Query, from: Option<Place>, limit: usize) -> io::Result<Page> {
-        self.0.run(move |archive| archive.search(&query, from, limit)).await
-    }
-
-    async fn signed(
-        &self,
-        account: String,
-        after: BTreeMap<TrailName, u64>,
-        since: i64,
-        bytes_max: usize,
-    ) -> io::Result<Signed> {
-        self.0.run(move |archive| archive.signed(&account, after, since, bytes_max)).await
     }
 }
 

@@ -1,4 +1,4 @@
-//! A node's directory of audit logs (trails): the one that it writes, and copies of those of the other nodes.
+//! A node's directory of audit logs (trails): the one that it writes, and on a keeper, copies of those of the other nodes.
 //!
 //! Records are first appended to a journal file. Sealing turns a journal into a signed block of the trail's hash chain.
 
@@ -13,6 +13,7 @@ use std::fs::{self, OpenOptions};
 use std::io::{self, BufRead, BufReader, Write as _};
 use std::os::unix::fs::{DirBuilderExt as _, FileExt as _, OpenOptionsExt as _};
 use std::path::{Path, PathBuf};
+use std::sync::atomic::AtomicBool;
 use std::sync::{Mutex, MutexGuard, PoisonError, RwLock, RwLockReadGuard, RwLockWriteGuard};
 use std::time::Duration;
 
@@ -30,6 +31,8 @@ pub struct Archive {
     /// Held while this node seals its own journals into blocks. Contains the journals left over from before the last
     /// start.
     sealing: Mutex<BTreeSet<u64>>,
+    /// Whether the directory is marked as partial.
+    pub(crate) is_partial: AtomicBool,
 }
 
 /// A part of a trail, for a node that copies it.
@@ -83,7 +86,8 @@ impl Archive {
         let journal = Mutex::new(journal);
         let trails = RwLock::new(trails);
         let sealing = Mutex::new(leftover);
-        Ok(Self { root: root.to_owned(), cluster: cluster.to_owned(), own, journal, trails, sealing })
+        let is_partial = AtomicBool::new(crate::is_partial(root));
+        Ok(Self { root: root.to_owned(), cluster: cluster.to_owned(), own, journal, trails, sealing, is_partial })
     }
 
     /// Checks that no later version wrote the trails in `root`. Changes nothing, and leaves other faults to [`Archive::open`].
@@ -270,6 +274,24 @@ impl Archive {
             Err(cause) if cause.kind() == io::ErrorKind::NotFound => Ok((number, 0)),
             Err(cause) => Err(cause),
         }
+    }
+
+    /// Where this node's own trail ends, in the terms of [`Self::copied`].
+    pub fn written(&self) -> (u64, u64) {
+        let journal = self.journal();
+        (journal.number, journal.length)
+    }
+
+    /// Returns a trail whose copy has not reached the journal of its block in `named`.
+    ///
+    /// The block itself need not be there: its node may name it before a peer has copied it.
+    pub fn lagging_copy(&self, named: &Links) -> Option<TrailName> {
+        for (trail, store) in self.trails().iter() {
+            if named.get(trail).is_some_and(|block| block.number > store.last.number + 1) {
+                return Some(trail.clone());
+            }
+        }
+        None
     }
 
     /// Reads the piece of a trail that follows a position returned by [`Self::copied`]. `None` at the end of the trail.
@@ -464,7 +486,7 @@ fn read_or_empty(path: &Path) -> io::Result<Vec<u8>> {
     }
 }
 
-fn remove_if_exists(path: &Path) -> io::Result<()> {
+pub(crate) fn remove_if_exists(path: &Path) -> io::Result<()> {
     match fs::remove_file(path) {
         Err(cause) if cause.kind() == io::ErrorKind::NotFound => Ok(()),
         removed => removed,

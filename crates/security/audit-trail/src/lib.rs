@@ -1,9 +1,10 @@
 //! The audit trail: records of calls on disk, in signed blocks that form chains.
 //!
-//! Each node writes its own trail, and has copies of the other nodes' trails. An [`Archive`] is the directory with all of them:
+//! Each node writes its own trail. The [`keepers`] also have copies of all other trails. An [`Archive`] is a node's directory:
 //!
 //! ```text
 //! audit/public-key.pem               verifies the signatures
+//! audit/partial                      exists if the node lacks records of other nodes
 //! audit/2-9f1c2a7b/                  a trail: the id of its node, and a random part
 //! audit/2-9f1c2a7b/000000000001.blocks   blocks 1, 2, 3 and so on
 //! audit/2-9f1c2a7b/000000000042.journal  records that are not in a block yet, one to a line
@@ -18,8 +19,11 @@ mod export;
 mod journal;
 mod limits;
 mod name;
+mod partial;
+mod placement;
 mod public_keys;
 mod record;
+mod retention;
 mod search;
 mod store;
 mod sync;
@@ -32,9 +36,12 @@ pub use block::{Header, Link, Links, Sign};
 pub use export::{export, write_records};
 pub use limits::{BLOCK_BYTES, JOURNAL_BYTES_MAX};
 pub use name::TrailName;
+pub use partial::is_partial;
+pub use placement::{Candidate, Role, keepers};
 pub use public_keys::{PublicKey, read_public_keys, write_public_keys};
 pub use record::{Attribute, FoundRecord, FoundResource};
-pub use search::{Page, Place, Query, Signed};
+pub use retention::{Backlog, Retention, RetentionLimits};
+pub use search::{Page, Place, Query, Search, Signed};
 pub use store::Removed;
 pub use sync::is_failed_sync;
 pub use verify::{Summary, verify};

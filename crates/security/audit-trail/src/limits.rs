@@ -19,3 +19,9 @@ pub(crate) const RECORDS_BYTES_MAX: u64 = 1 << 30;
 pub(crate) const PIECE_BYTES_MAX: u64 = 2 << 20;
 /// Records that one search reads, in bytes: about 0.2 s of a core. Its page may then have fewer records than asked for.
 pub(crate) const SEARCH_BYTES_MAX: u64 = 128 << 20;
+/// Nodes of a site that store every trail, each in another zone: records survive the same failures as the keys of three voters.
+pub(crate) const KEEPERS_PER_SITE: usize = 3;
+/// The rate of records is averaged over this time, in seconds: a day, with its busy and its quiet hours.
+pub(crate) const RATE_SECONDS_MAX: u64 = 24 * 3_600;
+/// The shortest time for that average, in seconds: a quiet node signs one block in it.
+pub(crate) const RATE_SECONDS_MIN: u64 = 60;

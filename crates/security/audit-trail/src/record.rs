@@ -1,7 +1,7 @@
 //! The parts of a record that a search looks at. Records are in CloudTrail's JSON, one to a line.
 
 use memchr::memmem::Finder;
-use serde::Deserialize;
+use serde::{Deserialize, Serialize};
 use serde_json::value::RawValue;
 use std::sync::LazyLock;
 
@@ -33,7 +33,7 @@ pub(crate) fn seconds(time: &str) -> Option<i64> {
 }
 
 /// The common attribute of the records in a search, as in LookupEvents.
-#[derive(Debug, Clone, PartialEq, Eq)]
+#[derive(Debug, Clone, PartialEq, Eq, Serialize, Deserialize)]
 pub enum Attribute {
     /// The record's own id.
     EventId(String),
@@ -90,7 +90,7 @@ impl Attribute {
 const ROOT: &str = "root";
 
 /// A record that a search found.
-#[derive(Debug, Clone, PartialEq, Eq)]
+#[derive(Debug, Clone, PartialEq, Eq, Serialize, Deserialize)]
 pub struct FoundRecord {
     /// The record's own id.
     pub event_id: String,
@@ -115,7 +115,7 @@ pub struct FoundRecord {
 }
 
 /// A resource of an operation.
-#[derive(Debug, Clone, PartialEq, Eq, Deserialize)]
+#[derive(Debug, Clone, PartialEq, Eq, Serialize, Deserialize)]
 pub struct FoundResource {
     /// Such as `AWS::KMS::Key`.
     #[serde(rename = "type")]

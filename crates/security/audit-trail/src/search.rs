@@ -8,8 +8,19 @@ use serde::{Deserialize, Serialize};
 use std::collections::BTreeMap;
 use std::{fs, io};
 
+/// The arguments of [`Archive::search`]. Nodes send them and the [`Page`] to each other as JSON, so the names are fixed.
+#[derive(Debug, Serialize, Deserialize)]
+pub struct Search {
+    /// The filter.
+    pub query: Query,
+    /// Where the page begins; `None` for the first one.
+    pub from: Option<Place>,
+    /// The maximum number of records.
+    pub limit: usize,
+}
+
 /// The filter of a search.
-#[derive(Debug, Clone)]
+#[derive(Debug, Clone, Serialize, Deserialize)]
 pub struct Query {
     /// The account of the records.
     pub account: String,
@@ -32,7 +43,7 @@ pub struct Position {
 }
 
 /// A page of records.
-#[derive(Debug)]
+#[derive(Debug, Serialize, Deserialize)]
 pub struct Page {
     /// The latest first.
     pub records: Vec<FoundRecord>,

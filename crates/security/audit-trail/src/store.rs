@@ -8,7 +8,7 @@ use crate::limits::FILE_BYTES;
 use crate::record::seconds;
 use crate::sync::{sync, sync_directory};
 use std::fs::{self, File, OpenOptions};
-use std::io::{self, BufReader, Seek as _, SeekFrom};
+use std::io::{self, BufReader, Read as _, Seek as _, SeekFrom};
 use std::os::unix::fs::{FileExt as _, OpenOptionsExt as _};
 use std::path::{Path, PathBuf};
 
@@ -49,7 +49,12 @@ impl Entry {
     }
 
     fn end(&self) -> u64 {
-        self.offset + self.head + self.records
+        self.offset + self.bytes()
+    }
+
+    /// Length of the block, in bytes.
+    pub(crate) fn bytes(&self) -> u64 {
+        self.head + self.records
     }
 }
 
@@ -76,10 +81,44 @@ impl Store {
         for (index, file) in files.iter().enumerate() {
             let intact_length = store.read_file(*file)?;
             if index + 1 == files.len() {
-                OpenOptions::new().write(true).open(store.path(*file))?.set_len(intact_length)?;
+                store.repair_tail(*file, intact_length)?;
             }
         }
         Ok(store)
+    }
+
+    /// Truncates what follows the last readable block, unless it is a whole block whose header states a wrong length.
+    fn repair_tail(&mut self, file: u64, intact_length: u64) -> io::Result<()> {
+        let path = self.path(file);
+        let mut opened = OpenOptions::new().read(true).write(true).open(&path)?;
+        let mut tail = Vec::new();
+        opened.seek(SeekFrom::Start(intact_length))?;
+        opened.read_to_end(&mut tail)?;
+
+        let mut records = tail.as_slice();
+        let head = try_read_head(&mut records)?;
+        let Some(mut head) = head.filter(|head| head.matches_hash_of(records)) else {
+            return opened.set_len(intact_length);
+        };
+
+        // The hash proves the real length. With that, the header is again the one that was signed.
+        head.header.bytes = records.len() as u64;
+        head.line = serde_json::to_vec(&head.header)?;
+        let lines = head.lines();
+        head.length = lines.len() as u64;
+
+        // The block's journal is gone, so a crash must not tear it.
+        let draft_path = path.with_extension("new");
+        fs::copy(&path, &draft_path)?;
+        let draft = OpenOptions::new().write(true).open(&draft_path)?;
+        draft.set_len(intact_length)?;
+        draft.write_all_at(&[lines.as_slice(), records].concat(), intact_length)?;
+        sync(&draft)?;
+        fs::rename(&draft_path, &path)?;
+        sync_directory(&self.directory)?;
+
+        self.add_to_index(file, intact_length, &head);
+        Ok(())
     }
 
     /// Reads the newest file, and changes nothing. Fails with [`io::ErrorKind::Unsupported`] for a block of a later format.
@@ -151,7 +190,12 @@ impl Store {
 
     /// The lowest block above `number`.
     pub(crate) fn above(&self, number: u64) -> Option<&Entry> {
-        self.entries.get(self.entries.partition_point(|entry| entry.number <= number))
+        self.entries_above(number).first()
+    }
+
+    /// All blocks above `number`, in order.
+    pub(crate) fn entries_above(&self, number: u64) -> &[Entry] {
+        &self.entries[self.entries.partition_point(|entry| entry.number <= number)..]
     }
 
     /// The records of a block, one to a line.
@@ -199,7 +243,7 @@ impl Store {
 
     /// Length of all blocks, in bytes.
     pub(crate) fn bytes(&self) -> u64 {
-        self.entries.iter().map(|entry| entry.head + entry.records).sum()
+        self.entries.iter().map(Entry::bytes).sum()
     }
 
     /// Deletes a file.

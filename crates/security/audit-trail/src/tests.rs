@@ -681,3 +681,111 @@ fn export_skips_an_unfinished_block_and_fails_on_damage() {
     let error = export(&cluster.root(1), ("", "~"), &mut io::sink()).unwrap_err();
     assert!(error.to_string().contains("000000000001.blocks"), "{error}");
 }
+
+#[test]
+fn open_repairs_the_length_of_the_last_block() {
+    for damaged_length in [1, 99_999] {
+        let cluster = Cluster::new("c1");
+        let file = five_blocks(&cluster);
+        let intact = fs::read(&file).unwrap();
+        edit_blocks(&file, |blocks| {
+            let (head, _) = &mut blocks[4];
+            head.header.bytes = damaged_length;
+            head.line = serde_json::to_vec(&head.header).unwrap();
+        });
+
+        let node = cluster.open(1);
+        assert_eq!(search_ids(&node, &query(None), 9).len(), 10);
+        assert_eq!(fs::read(&file).unwrap(), intact);
+    }
+}
+
+#[test]
+fn the_partial_mark_survives_a_restart() {
+    let cluster = Cluster::new("c1");
+    assert!(!cluster.open(1).is_partial(), "earlier releases write no mark, and have all trails");
+    for mark in [true, false] {
+        cluster.open(1).set_partial(mark).unwrap();
+        assert_eq!(cluster.open(1).is_partial(), mark);
+    }
+}
+
+#[test]
+fn a_copy_lags_until_it_reaches_the_journal_of_the_named_block() {
+    let cluster = Cluster::new("c1");
+    let writer = cluster.open(1);
+    let keeper = cluster.open(2);
+    writer.append(line(0, 0, ANN).as_bytes()).unwrap();
+    writer.sync().unwrap();
+    assert!(keeper.copied(writer.own()).unwrap() < writer.written());
+    copy(&writer, &keeper);
+    assert_eq!(keeper.copied(writer.own()).unwrap(), writer.written());
+
+    let lagging = || keeper.lagging_copy(&Links::from([(writer.own().clone(), writer.last())]));
+    cluster.seal(&writer);
+    assert_eq!(lagging(), None);
+
+    writer.append(line(1, 1, ANN).as_bytes()).unwrap();
+    cluster.seal(&writer);
+    assert_eq!(lagging().as_ref(), Some(writer.own()));
+    copy(&writer, &keeper);
+    assert_eq!(lagging(), None);
+}
+
+#[test]
+fn retention_follows_the_rate_and_warns_before_an_undelivered_block_is_deleted() {
+    const START: i64 = 1_795_284_000;
+    const DELIVERED: u64 = 20;
+    let cluster = Cluster::new("c1");
+    let node = cluster.open(1);
+    let limits = RetentionLimits { seconds: 86_400, bytes: 3 * FILE_BYTES };
+    let backlog = |block: u64, from: i64| Backlog {
+        after: [(node.own().clone(), block)].into(),
+        periods: vec![(from, i64::MAX)],
+    };
+
+    // One block every ten seconds, until the first undelivered one is deleted.
+    let mut now = START;
+    let mut percents = Vec::new();
+    for id in 0..360 {
+        node.append(line(id, id * 10, ANN).as_bytes()).unwrap();
+        cluster.seal(&node);
+        now += 10;
+        percents.push(node.retention(limits, &[backlog(DELIVERED, 0)], now).undelivered_percent);
+
+        node.retain(0, limits.bytes).unwrap();
+        if node.trails()[node.own()].above(0).unwrap().number > DELIVERED + 1 {
+            break;
+        }
+    }
+    assert_eq!(percents[..20], [0; 20]);
+    assert!(percents.iter().filter(|percent| (51..100).contains(*percent)).count() > 10, "{percents:?}");
+    assert!((100..105).contains(percents.last().unwrap()), "{percents:?}");
+
+    let retention = node.retention(limits, &[], now);
+    let kept_seconds = 10 * search_ids(&node, &query(None), 9).len() as u64;
+    assert_eq!(retention.kept_since, Some(now - kept_seconds.cast_signed()));
+    assert_eq!(retention.expected_seconds, limits.bytes * kept_seconds / retention.bytes);
+
+    // With enough space, the age decides. Records that nobody wants are not undelivered.
+    let roomy = RetentionLimits { seconds: 2 * kept_seconds, bytes: 1 << 40 };
+    let retention = node.retention(roomy, &[backlog(0, 0)], now);
+    assert_eq!((retention.expected_seconds, retention.undelivered_percent), (roomy.seconds, 50));
+    assert_eq!(node.retention(roomy, &[backlog(0, now)], now).undelivered_percent, 0);
+}
+
+#[test]
+fn the_json_of_a_search_between_nodes_is_pinned() {
+    let search = concat!(
+        r#"{"query":{"account":"1","times":[2,3],"attribute":{"EventName":"Decrypt"}},"#,
+        r#""from":{"1-00000007":{"block":4,"record":5}},"limit":6}"#,
+    );
+    assert_eq!(serde_json::to_string(&serde_json::from_str::<Search>(search).unwrap()).unwrap(), search);
+
+    let page = concat!(
+        r#"{"records":[{"event_id":"1","event_name":"n","event_source":"s","event_time":2,"read_only":true,"#,
+        r#""access_key_id":"k","username":"u","source_identity":"p","resources":[{"type":"t","ARN":"a"}],"#,
+        r#""json":"{}"}],"next":null}"#,
+    );
+    assert_eq!(serde_json::to_string(&serde_json::from_str::<Page>(page).unwrap()).unwrap(), page);
+}

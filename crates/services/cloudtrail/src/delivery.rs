@@ -1,6 +1,6 @@
 //! Delivery: the leader writes the records of trails to their buckets, in log files, and signs digests of them.
 //!
-//! Only signed blocks of records are delivered. All nodes have the same blocks, so that each record is delivered once,
+//! Only signed blocks of records are delivered. All voters have the same blocks, so that each record is delivered once,
 //! whichever node leads. If a leader fails after it writes a log file but before it commits the new position, the next
 //! leader delivers these records again.
 
@@ -11,10 +11,11 @@ use crate::service::BucketKind;
 use crate::tables::state::{AddDigestKeyCommand, DeliverCommand};
 use crate::tables::{self, DeliveryRecord, Digest, DigestKeyRecord, FORMAT, LogFile, TrailRecord};
 use crate::{CloudTrail, advanced_selectors, settings};
-use audit_trail::{FoundRecord, Signed, TrailName};
+use audit_trail::{Backlog, FoundRecord, Signed, TrailName};
 use crypto::{KeyPairSpec, Message, Sha, SignatureScheme, sha256};
 use futures::FutureExt as _;
 use state_machine::{AccountId, Applied, Command, Refusal, Region, RequestId, Timestamp, View, Writes, cluster, kind};
+use std::collections::BTreeMap;
 use std::fmt::Display;
 use std::panic::AssertUnwindSafe;
 
@@ -105,9 +106,9 @@ impl CloudTrail {
             return Err("the key prefix is below the objects of another account".to_owned());
         }
 
-        let after = next.blocks.iter().filter_map(|(name, block)| Some((name.parse::<TrailName>().ok()?, *block)));
+        let after = delivered_blocks(next);
         let since = trail.periods.first().and_then(|period| i64::try_from(period.from).ok()).unwrap_or_default();
-        let signed = self.trails.signed(destination.account.to_string(), after.collect(), since, FILE_BYTES).await;
+        let signed = self.trails.signed(destination.account.to_string(), after, since, FILE_BYTES).await;
         let Signed { records, blocks, is_all } = signed.map_err(error_message)?;
         let records: Vec<FoundRecord> = records.into_iter().filter(|record| selects_record(trail, record)).collect();
 
@@ -224,6 +225,28 @@ impl CloudTrail {
             state_machine::propose(&*self.host.replica, RequestId(crypto::random_bytes()), vec![], command).await;
         proposed.map_err(error_message)?.map_err(|refusal| format!("refused with {refusal:?}"))
     }
+}
+
+/// Returns the records that each trail still has to deliver.
+pub fn backlogs(view: &(impl View + ?Sized)) -> Vec<Backlog> {
+    let mut backlogs = Vec::new();
+    for (account, trail) in tables::all_trails(view) {
+        let delivery = tables::delivery(view, &account, &trail.name);
+        if due_at(&trail, &delivery).is_none() {
+            continue;
+        }
+
+        let periods = trail.periods.iter().map(|period| {
+            let to = if period.to == 0 { i64::MAX } else { period.to.cast_signed() };
+            (period.from.cast_signed(), to)
+        });
+        backlogs.push(Backlog { after: delivered_blocks(&delivery), periods: periods.collect() });
+    }
+    backlogs
+}
+
+fn delivered_blocks(delivery: &DeliveryRecord) -> BTreeMap<TrailName, u64> {
+    delivery.blocks.iter().filter_map(|(name, block)| Some((name.parse::<TrailName>().ok()?, *block))).collect()
 }
 
 fn end_digest_chain(delivery: &mut DeliveryRecord) {

@@ -16,6 +16,7 @@ use crate::base::messages::v1::{
     MemberAddresses, StandbyNode,
 };
 use crate::base::messages::v1::{RateUse, ReportRateUsesRequest, ReportRateUsesResponse};
+use crate::base::messages::v1::{SearchAuditTrailsRequest, SearchAuditTrailsResponse};
 use crate::state::audit::Audit;
 use crate::state::clone_check;
 use crate::state::keys::identity::Identity;
@@ -31,6 +32,7 @@ use crate::state::peers::{leadership, records};
 use crate::state::recovery_claim::{RecoveryClaim, begun_by};
 use crate::tasks::cluster::membership::addresses::AddressBook;
 use crate::tasks::cluster::membership::voter_health;
+use crate::tasks::security::audit_upkeep::search::Records;
 use crate::tasks::security::rotation::{new_keyring, node_certificate};
 use access::Rates;
 use audit_trail::{Piece, TrailName};
@@ -39,6 +41,7 @@ use raft::{Caller, CallerStatus, ExtraRoutes, NodeSlot, PeerName, SharedTls};
 use state_machine::{Clock, Command, NodeId, Refusal, Replica as _, RequestId, Timestamp, cluster, feature_level};
 use std::net::{IpAddr, SocketAddr};
 use std::sync::{Arc, Mutex, PoisonError, Weak};
+use std::time::Duration;
 use tonic::{Request, Response, Status};
 
 /// The calls that need no certificate: those of a joining node, of a sealed one, and of one whose incarnation may have ended.
@@ -244,12 +247,13 @@ impl PeerService for PeerPort {
         request: Request<CopyAuditTrailRequest>,
     ) -> Result<Response<CopyAuditTrailResponse>, Status> {
         self.member(&request)?;
-        let CopyAuditTrailRequest { trail, block, offset } = request.into_inner();
+        let CopyAuditTrailRequest { trail, block, offset, no_wait } = request.into_inner();
         let piece = if trail.is_empty() {
             None
         } else {
             let trail = trail.parse().map_err(Status::invalid_argument)?;
-            let piece = self.audit.read(trail, block, offset).await;
+            let wait = if no_wait { Duration::ZERO } else { limits::AUDIT_COPY_WAIT };
+            let piece = self.audit.read(trail, block, offset, wait).await;
             piece.map_err(|cause| Status::internal(cause.to_string()))?
         };
 
@@ -259,8 +263,20 @@ impl PeerService for PeerPort {
             None => (Vec::new(), Vec::new()),
         };
         let archive = &self.audit.archive;
+        // Before the names: once the mark is cleared, they are all there.
+        let partial = archive.is_partial();
         let trails = archive.names().iter().map(TrailName::to_string).collect();
-        Ok(Response::new(CopyAuditTrailResponse { own: archive.own().to_string(), trails, blocks, lines }))
+        Ok(Response::new(CopyAuditTrailResponse { own: archive.own().to_string(), trails, blocks, lines, partial }))
+    }
+
+    async fn search_audit_trails(
+        &self,
+        request: Request<SearchAuditTrailsRequest>,
+    ) -> Result<Response<SearchAuditTrailsResponse>, Status> {
+        self.member(&request)?;
+        let owner = self.owner()?;
+        let response = Records::of(&owner).respond(request.into_inner()).await;
+        response.map(Response::new).map_err(|cause| Status::unavailable(cause.to_string()))
     }
 
     async fn exchange_addresses(&self, request: Request<MemberAddresses>) -> Result<Response<MemberAddresses>, Status> {
@@ -616,6 +632,8 @@ mod tests {
             assert_eq!(readmitted.expect_err("refused").code(), expected, "readmit, {peer:?}");
             let copied = peers.copy_audit_trail(from(CopyAuditTrailRequest::default(), peer)).await;
             assert_eq!(copied.expect_err("refused").code(), expected, "copy, {peer:?}");
+            let searched = peers.search_audit_trails(from(SearchAuditTrailsRequest::default(), peer)).await;
+            assert_eq!(searched.expect_err("refused").code(), expected, "search, {peer:?}");
             let reported = peers.report_rate_uses(from(ReportRateUsesRequest::default(), peer)).await;
             assert_eq!(reported.is_ok(), expected == Code::Unavailable, "rates, {peer:?}");
             let exchanged = peers.exchange_addresses(from(MemberAddresses::default(), peer)).await;

@@ -71,6 +71,7 @@ impl Supervisor {
             removed: self.member().is_some_and(|member| member.is_removed()),
             superseded: self.member().is_some_and(|member| member.superseded.get().is_some()),
             progress: self.member().map_or(&self.stages, |member| &member.stages).running(),
+            audit: self.member().and_then(|member| member.audit.status()),
         }
     }
 

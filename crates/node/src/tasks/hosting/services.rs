@@ -1,7 +1,6 @@
 //! The list of services, and how they start. A new service is a row of [`SERVICES`] and a line of [`start`].
 
 use crate::base::config::{LiveConfig, SealConfig};
-use crate::state::audit::Records;
 use crate::state::member::Member;
 use crate::tasks::certificates::acme::{self as acme_site, AcmeSite, ChallengeNetwork};
 use crate::tasks::certificates::domain_approval_page::{self, ApprovalSite};
@@ -17,6 +16,7 @@ use crate::tasks::hosting::access_review::Reviewed;
 use crate::tasks::hosting::isolation_gate::IsolationGate;
 use crate::tasks::hosting::public_parameters::ConfiguredCatalogue;
 use crate::tasks::hosting::stack_runtime::{LateGateway, StackRuntime};
+use crate::tasks::security::audit_upkeep::search::Records;
 use crate::{Config, SystemClock};
 use access::{NamedRate, Rates};
 use acm::{Acm, AcmeBackend, Issuer, Mailer, PublicCertificates};
@@ -208,13 +208,13 @@ pub(crate) fn start(
     let acme = AcmeSite(Server::new(Arc::new(AcmeBackend::new(acm.clone(), clock.clone()))));
 
     let targets = gate.wrap(Arc::new(ConfiguredTargets::new(host.clone(), live.clone(), functions, sns.clone())));
-    let events = Arc::new(EventBridge::new(host.clone(), regions, targets, Records(member.audit.clone())));
+    let events = Arc::new(EventBridge::new(host.clone(), regions, targets, Records::of(member)));
 
     let anchors = Arc::new(RolesAnywhere::new(host.clone(), acmpca.clone()));
     let stacks =
         Arc::new(CloudFormation::new(host.clone(), Arc::new(StackRuntime::new(member, config.region(), gateway))));
     let tagging = Arc::new(Tagging::new(host.clone(), SERVICES.iter().flat_map(|service| (service.tagged)())));
-    let cloudtrail = Arc::new(CloudTrail::new(host, Records(member.audit.clone()), buckets));
+    let cloudtrail = Arc::new(CloudTrail::new(host, Records::of(member), buckets));
 
     let running = Running::default().with(&kms).with(&secrets).with(&ssm).with(&ram);
     let running = running.with(&acmpca).with(&acm).with(&cloudtrail).with(&events).with(&sns).with(&cloudwatch);

@@ -220,3 +220,23 @@ fn an_existing_trail_waits_while_its_bucket_or_prefix_is_of_another_account() {
     test.run_json("UpdateTrail", json!({"Name": "t-1", "S3KeyPrefix": "own"})).expect("updated");
     assert_eq!(attempt(), (String::new(), "1".to_owned()));
 }
+
+#[test]
+fn a_trail_has_a_backlog_until_its_last_delivery() {
+    let test = started(json!({}));
+    let service = test.service();
+    let backlogs = || crate::backlogs(&*service.host.replica.local());
+    test.seal();
+    assert!(backlogs()[0].after.is_empty());
+    assert_eq!(backlogs()[0].periods, [(1_700_000_000, i64::MAX)]);
+
+    test.pass_millis(DELIVERY_MILLIS);
+    assert_eq!(test.deliver(), []);
+    assert_eq!(backlogs()[0].after.values().copied().collect::<Vec<u64>>(), [1]);
+
+    test.run_json("StopLogging", json!({"Name": "t-1"})).expect("stopped");
+    assert_eq!(backlogs().len(), 1);
+    test.pass_millis(SETTLE_MILLIS);
+    assert_eq!(test.deliver(), []);
+    assert!(backlogs().is_empty());
+}

@@ -1,6 +1,6 @@
 //! Closes the audit trails of removed nodes, which can no longer sign their last records themselves.
 
-use super::copy::{connect, copy};
+use super::copy::{connect, copy_to_end};
 use super::key::{named_blocks, sign};
 use crate::NodeError;
 use crate::state::member::Member;
@@ -26,10 +26,10 @@ pub(super) async fn end_trails(member: &Arc<Member>, region: &Region) -> Result<
 }
 
 async fn end(member: &Arc<Member>, region: Region, trail: TrailName) -> Result<(), NodeError> {
-    // A peer may have more of the trail than this node. `copy` returns false when the peer has no more.
+    // A peer may have more of the trail than this node.
     for peer in member.others() {
         let mut client = connect(member, &peer).await?;
-        while copy(member, &mut client, &peer, &trail).await? {}
+        copy_to_end(member, &mut client, &peer, &trail).await?;
     }
 
     let key = member.audit_key(&region).await?;

@@ -2,6 +2,8 @@
 
 pub(crate) mod copy;
 pub(crate) mod deliver;
+mod keepers;
 pub(crate) mod key;
 mod lost;
+pub(crate) mod search;
 pub(crate) mod sign;

@@ -1,13 +1,13 @@
 //! Signs the records of this node's trail, block by block, and deletes old ones.
 
-use super::key::{named_blocks, publish, sign};
+use super::key::{key_row, named_blocks, publish, sign};
 use crate::NodeError;
 use crate::base::config::{Limits, LiveConfig};
-use crate::base::messages::v1::AuditKeyRecord;
+use crate::base::messages::v1::{AuditKeyRecord, AuditStatus};
 use crate::base::{limits, pace};
 use crate::state::member::Member;
-use audit_trail::{Archive, BLOCK_BYTES, Links, Removed};
-use state_machine::{Region, Replica as _};
+use audit_trail::{Archive, BLOCK_BYTES, Links, Removed, RetentionLimits};
+use state_machine::{Region, Replica as _, get_message};
 use std::io::ErrorKind;
 use std::sync::Arc;
 use std::time::Duration;
@@ -24,6 +24,7 @@ pub(crate) async fn run(member: Arc<Member>, config: LiveConfig) {
         checkpoint_tried_at: None,
         checkpointed_block: 0,
         retention_checked_at: None,
+        measured_at: None,
         logged_failure: String::new(),
     };
     let audit = upkeep.member.audit.clone();
@@ -56,12 +57,20 @@ struct Upkeep {
     checkpointed_block: u64,
     /// When old records were last looked for.
     retention_checked_at: Option<Instant>,
+    /// When the retention was last measured.
+    measured_at: Option<Instant>,
     /// The last failure that was logged.
     logged_failure: String,
 }
 
 impl Upkeep {
     async fn pass(&mut self) -> Result<(), NodeError> {
+        // First, so that the alert still works while a later step fails.
+        if has_elapsed(self.measured_at, limits::AUDIT_MEASURE_INTERVAL) {
+            self.measured_at = Some(Instant::now());
+            self.measure_retention().await?;
+        }
+
         let audit = self.member.audit.clone();
         let has_records = if audit.archive.is_due(BLOCK_BYTES, limits::AUDIT_BLOCK_AGE) {
             self.seal(false).await?;
@@ -73,7 +82,7 @@ impl Upkeep {
             audit.set_grown();
         }
 
-        if has_records || audit.archive.names().len() > 1 {
+        if has_records || audit.archive.names().len() > 1 || self.is_key_committed() {
             // Get the key before the first block is due. At shutdown there may be no leader to commit it, and an auditor
             // needs it for the copies of the peers' trails.
             let key = self.member.audit_key(&self.region).await?;
@@ -85,6 +94,10 @@ impl Upkeep {
             self.retain().await?;
         }
         self.checkpoint_last_block().await
+    }
+
+    fn is_key_committed(&self) -> bool {
+        get_message::<AuditKeyRecord>(&*self.member.node.local(), key_row().as_bytes()).is_some()
     }
 
     async fn publish(&mut self, key: AuditKeyRecord) -> Result<(), NodeError> {
@@ -138,6 +151,29 @@ impl Upkeep {
             self.checkpoint_tried_at = Some(Instant::now());
             self.checkpointed_block = last.number;
         }
+        Ok(())
+    }
+
+    async fn measure_retention(&self) -> Result<(), NodeError> {
+        let Limits { audit_days, audit_bytes, .. } = self.config.get().limits;
+        let configured = RetentionLimits { seconds: audit_days * 24 * 3_600, bytes: audit_bytes };
+        let now = i64::try_from(self.member.clock.now().as_secs()).unwrap_or(i64::MAX);
+
+        // Records are delivered from the keepers' copies, whatever the other nodes delete.
+        let audit = &self.member.audit;
+        let has_all_trails = !audit.archive.is_partial();
+        let backlogs = if has_all_trails { cloudtrail::backlogs(&*self.member.node.local()) } else { Vec::new() };
+
+        let measured = audit.run(move |archive| Ok(archive.retention(configured, &backlogs, now))).await;
+        let retention = measured.map_err(self.failed())?;
+        audit.set_status(AuditStatus {
+            has_all_trails,
+            stored_bytes: retention.bytes,
+            kept_since: retention.kept_since,
+            retention_seconds: retention.expected_seconds,
+            configured_seconds: configured.seconds,
+            undelivered_percent: retention.undelivered_percent,
+        });
         Ok(())
     }
 
