@@ -1,4 +1,5 @@
 //! What read replicas cost the leader: per call that a replica serves, and per write. The work of idle nodes is not subtracted.
+//! Also what they cost each other.
 
 use crate::cost::{Cost, Servers};
 use crate::h2load::Until;
@@ -7,8 +8,10 @@ use crate::report::Report;
 use crate::signed::Nodes;
 use crate::{encrypt, parameters};
 use anyhow::{Context as _, Result};
+use futures::future::try_join_all;
 use proto::ssm::v1::PutParameterResponse;
-use std::time::Duration;
+use std::path::Path;
+use std::time::{Duration, Instant};
 use tests::Cluster;
 
 /// The numbers of replicas with which writes are measured.
@@ -17,11 +20,14 @@ const REPLICAS: [usize; 3] = [0, 2, 6];
 const CATCH_UP: Duration = Duration::from_millis(500);
 const NO_STABLE_LEADER: &str = "the leader changed in every round";
 
-/// Measures Encrypt at a replica, and PutParameter with each number of replicas.
+/// Measures Encrypt at a replica, PutParameter with each number of replicas, and a replica beside busy ones.
 pub(crate) async fn reads_and_writes(report: &mut Report) -> Result<()> {
     reads(report).await?;
     for replicas in REPLICAS {
         writes(report, replicas).await?;
+    }
+    for replicas in [2, 6] {
+        idle_beside_busy(report, replicas).await?;
     }
     Ok(())
 }
@@ -73,6 +79,57 @@ async fn writes(report: &mut Report, replicas: usize) -> Result<()> {
         summary(&Cost::median(&costs))?
     ));
     Ok(())
+}
+
+/// Reports the processor time and audit records of a read replica without calls, while all other read replicas serve Encrypt.
+async fn idle_beside_busy(report: &mut Report, replicas: usize) -> Result<()> {
+    let mut cluster = Cluster::start()?;
+    let key = encrypt::make_key(&cluster).await?;
+    let idle = cluster.add_read_replica()?;
+    let mut requests = Vec::new();
+    for _ in 1..replicas {
+        let busy = cluster.add_read_replica()?;
+        requests.push(encrypt::at_node(&cluster, busy, &key));
+    }
+    cluster.wait_level()?;
+
+    let process = Servers::baseline(vec![cluster.pids()[idle]]);
+    let trails = cluster.zones()[idle].data.join("audit");
+    // One long round, because this node uses only a few ticks of 10 ms.
+    let duration = report.round_duration() * 3;
+
+    let seconds_before_rest = process.processor_seconds()?;
+    tokio::time::sleep(duration).await;
+    let seconds_before_load = process.processor_seconds()?;
+    let resting_ms = 1e3 * (seconds_before_load - seconds_before_rest) / duration.as_secs_f64();
+
+    let bytes_before = directory_bytes(&trails)?;
+    let begun = Instant::now();
+    let loads = requests.iter().map(|request| request.send(Until::Time(duration)));
+    let calls = try_join_all(loads).await?.into_iter().sum::<u64>() as f64;
+    tokio::time::sleep(CATCH_UP).await;
+
+    let seconds = process.processor_seconds()? - seconds_before_load;
+    let loaded_ms = 1e3 * seconds / begun.elapsed().as_secs_f64();
+    let us_per_call = 1e6 * seconds / calls;
+    let bytes_per_call = directory_bytes(&trails)?.saturating_sub(bytes_before) as f64 / calls;
+    report.note(format!(
+        "one idle read replica of {replicas}, while the others serve {calls:.0} Encrypt calls: {us_per_call:.2} µs and \
+         {bytes_per_call:.1} bytes of audit records per call; {loaded_ms:.0} ms of processor time a second, against \
+         {resting_ms:.0} ms without any calls"
+    ));
+    Ok(())
+}
+
+fn directory_bytes(directory: &Path) -> Result<u64> {
+    let mut bytes = 0;
+    for entry in std::fs::read_dir(directory)? {
+        let entry = entry?;
+        // A journal may have become a block meanwhile.
+        let Ok(metadata) = entry.metadata() else { continue };
+        bytes += if metadata.is_dir() { directory_bytes(&entry.path())? } else { metadata.len() };
+    }
+    Ok(bytes)
 }
 
 fn summary(cost: &Cost) -> Result<String> {
