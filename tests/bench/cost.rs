@@ -97,6 +97,11 @@ impl Servers {
         Self { pids, metrics: Vec::new() }
     }
 
+    /// Returns the processor time of all servers since their start.
+    pub(crate) fn processor_seconds(&self) -> Result<f64> {
+        Ok(self.pids.iter().map(|pid| processor_ticks(*pid)).sum::<Result<f64>>()? / TICKS_PER_SECOND)
+    }
+
     /// Runs a load that returns its number of completed calls.
     pub(crate) async fn cost(&self, load: impl Future<Output = Result<u64>>) -> Result<Cost> {
         self.cost_with_tail(load, Duration::ZERO).await

@@ -5,7 +5,7 @@ use crate::cost::{Cost, Servers};
 use crate::encrypt;
 use crate::load::closed_loop;
 use crate::report::{Report, Row};
-use crate::signed::{GrpcCall, credentials, now};
+use crate::signed::{GrpcCall, assume_role, credentials, now};
 use anyhow::{Context as _, Result};
 use client::{Client, Credentials, Scope, Signing};
 use hyper::HeaderMap;
@@ -13,7 +13,6 @@ use hyper_util::rt::TokioIo;
 use prost::Message as _;
 use proto::kms::v1::{CreateKeyRequest, EncryptRequest, EncryptResponse};
 use proto::rolesanywhere::v1::{CreateProfileRequest, CreateTrustAnchorRequest, Source, SourceData, TrustAnchorType};
-use proto::sts::v1::AssumeRoleRequest;
 use rcgen::{BasicConstraints, CertificateParams, CertifiedIssuer, DnType, IsCa, KeyPair};
 use rustls::{ClientConfig, RootCertStore};
 use rustls_pki_types::pem::PemObject as _;
@@ -111,14 +110,8 @@ async fn role(
     let user = client(Credentials::new(member("AccessKeyId")?, member("SecretAccessKey")?))?;
 
     let role = format!("arn:aws:iam::{ACCOUNT}:role/app");
-    let request = AssumeRoleRequest {
-        role_arn: Some(role.clone()),
-        role_session_name: Some("load".to_owned()),
-        ..Default::default()
-    };
-    let session = user.sts().assume_role(request).await?.into_inner().credentials.context("credentials")?;
-    let key = Credentials::new(session.access_key_id(), session.secret_access_key());
-    Ok((role, Credentials { session_token: session.session_token.map(Into::into), ..key }))
+    let session = assume_role(&user, &role).await?;
+    Ok((role, session))
 }
 
 /// Registers a new CA and a profile for the role in Roles Anywhere. Returns a client certificate and its key.

@@ -3,6 +3,7 @@
 //! The few messages of its API that are needed are defined here: <https://etcd.io/docs/v3.4/dev-guide/api_reference_v3/>
 
 use crate::cost::{Cost, Servers};
+use crate::generator::Load;
 use crate::h2load::Request;
 use crate::load::closed_loop;
 use crate::signed::{GrpcCall, channels};
@@ -60,6 +61,23 @@ pub(crate) type Put = GrpcCall<PutRequest, Reply>;
 #[derive(Clone, PartialEq, prost::Message)]
 pub(crate) struct Reply {}
 
+/// How a node is started, and how its peers reach it.
+pub(crate) struct Placement {
+    /// The words before its command line.
+    pub(crate) wrapper: Vec<String>,
+    pub(crate) peer_port: u16,
+    /// The port to which its peers connect, such as that of a relay.
+    pub(crate) advertised_port: u16,
+}
+
+impl Placement {
+    /// Places three nodes with nothing between them.
+    fn direct() -> Result<Vec<Self>> {
+        let place = |port| Self { wrapper: Vec::new(), peer_port: port, advertised_port: port };
+        Ok(free_ports(3)?.into_iter().map(place).collect())
+    }
+}
+
 /// The running cluster.
 pub(crate) struct Etcd {
     members: Vec<Process>,
@@ -75,21 +93,24 @@ pub(crate) struct Etcd {
 impl Etcd {
     /// Starts three members and waits until they accept a put.
     pub(crate) async fn start() -> Result<Self> {
-        Self::start_with("http", &[]).await
+        Self::start_with("http", &[], &Placement::direct()?).await
     }
 
     /// Like [`Self::start`], with TLS between the members.
     pub(crate) async fn start_with_peer_tls() -> Result<Self> {
-        Self::start_with("https", &["--peer-auto-tls"]).await
+        Self::start_placed(&Placement::direct()?).await
     }
 
-    async fn start_with(peer_scheme: &str, flags: &[&str]) -> Result<Self> {
+    /// Like [`Self::start_with_peer_tls`], with a placement for each of the three members.
+    pub(crate) async fn start_placed(placements: &[Placement]) -> Result<Self> {
+        Self::start_with("https", &["--peer-auto-tls"], placements).await
+    }
+
+    async fn start_with(peer_scheme: &str, flags: &[&str], placements: &[Placement]) -> Result<Self> {
         let program = tool("etcd")?.display().to_string();
         let directory = scratch();
-        // Each of the three members has a client port, followed by a peer port.
-        let ports = free_ports(6)?;
-        let endpoints: Vec<String> = (0..3).map(|n| format!("http://127.0.0.1:{}", ports[2 * n])).collect();
-        let peer = |n: usize| format!("{peer_scheme}://127.0.0.1:{}", ports[2 * n + 1]);
+        let endpoints: Vec<String> = free_ports(3)?.iter().map(|port| format!("http://127.0.0.1:{port}")).collect();
+        let peer = |n: usize| format!("{peer_scheme}://127.0.0.1:{}", placements[n].advertised_port);
         let all: Vec<String> = (0..3).map(|n| format!("m{n}={}", peer(n))).collect();
 
         let mut members = Vec::new();
@@ -107,7 +128,7 @@ impl Etcd {
                 "--advertise-client-urls",
                 client,
                 "--listen-peer-urls",
-                &peer(n),
+                &format!("{peer_scheme}://127.0.0.1:{}", placements[n].peer_port),
                 "--initial-advertise-peer-urls",
                 &peer(n),
                 "--initial-cluster",
@@ -116,7 +137,8 @@ impl Etcd {
                 "new",
             ];
             let log = directory.path().join(format!("m{n}.log"));
-            let line: Vec<String> = words.iter().chain(flags).map(|word| (*word).to_owned()).collect();
+            let mut line = placements[n].wrapper.clone();
+            line.extend(words.iter().chain(flags).map(|word| (*word).to_owned()));
             members.push(Process::start(&line, &[], &log)?);
             command_lines.push((line, log));
         }
@@ -155,6 +177,23 @@ impl Etcd {
     /// Returns a linearizable get of that key at the leader.
     pub(crate) async fn get_at_leader(&self) -> Result<Request> {
         Ok(Request::grpc(&self.endpoints[self.wait_leader().await?], GET_PATH, &get_request(0)))
+    }
+
+    /// Returns puts of `keys` keys at one member.
+    pub(crate) fn puts(&self, member: usize, keys: usize) -> Result<Load> {
+        let put = |n| Request::grpc(self.endpoint(member), PUT_PATH, &put_request(n)).into_call();
+        Ok(Load::new((0..keys).map(put).collect::<Result<_>>()?))
+    }
+
+    /// Returns linearizable gets of the first of those keys.
+    pub(crate) fn gets(&self, member: usize) -> Result<Load> {
+        let get = Request::grpc(self.endpoint(member), GET_PATH, &get_request(0));
+        Ok(Load::new(vec![get.into_call()?.expecting("/bench/0")]))
+    }
+
+    /// Returns a member's URL for clients and metrics.
+    pub(crate) fn endpoint(&self, member: usize) -> &str {
+        &self.endpoints[member]
     }
 
     /// Puts keys 0 to `count`, each once.

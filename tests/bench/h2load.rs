@@ -3,9 +3,9 @@
 //!
 //! AWS and Lockstep accept a signature for five minutes. The servers verify it at every call.
 
-use crate::http1;
+use crate::connection::{Call, authority};
 use anyhow::{Context, Result, ensure};
-use client::{Scope, Signing};
+use client::{Credentials, Scope, Signing};
 use hyper::header::HeaderValue;
 use hyper::{HeaderMap, Method};
 use prost::Message;
@@ -65,20 +65,31 @@ impl Request {
     }
 
     /// Signs the request as the cluster's root user. `target` is the operation of AWS JSON.
-    pub(crate) fn signed(mut self, cluster: &Cluster, service: &str, target: Option<&str>) -> Self {
+    pub(crate) fn signed(self, cluster: &Cluster, service: &str, target: Option<&str>) -> Self {
+        self.signed_by(&crate::signed::credentials(cluster), cluster, service, target)
+    }
+
+    /// Like [`Self::signed`], as any caller.
+    pub(crate) fn signed_by(
+        mut self,
+        caller: &Credentials,
+        cluster: &Cluster,
+        service: &str,
+        target: Option<&str>,
+    ) -> Self {
         // The first five bytes of a gRPC frame are not signed.
         let payload = if self.is_grpc { &self.body[5..] } else { &self.body };
-        let authority = self.endpoint.trim_start_matches("http://");
+        let authority = authority(&self.endpoint);
         let signing = Signing { authority, path: &self.path, target, payload };
         let scope = Scope { region: cluster.region(), service };
-        let signature = client::sign(&crate::signed::credentials(cluster), &scope, &signing, crate::signed::now());
+        let signature = client::sign(caller, &scope, &signing, crate::signed::now());
         self.headers.extend(signature);
         self
     }
 
-    /// Returns the same request for [`http1::send_in_turn`].
-    pub(crate) fn into_http1(self) -> Result<http1::Call> {
-        http1::call(Method::POST, &self.endpoint, &self.path, self.headers, self.body)
+    /// Returns the same request for [`crate::generator`].
+    pub(crate) fn into_call(self) -> Result<Call> {
+        Call::new(Method::POST, &self.endpoint, &self.path, self.headers, self.body)
     }
 
     /// Sends the request repeatedly. Returns the number of calls. All of them returned HTTP 200.

@@ -1,43 +1,49 @@
-//! `cargo xtask bench`: the cost of calls, compared in the same run with a baseline such as etcd.
+//! `cargo xtask bench`: the rates, latencies and costs of calls, compared in the same run with a baseline such as etcd.
 //!
-//! It measures instructions first, because a busy machine does not change them. Then it measures processor time, whose
-//! ratio to the baseline's does not depend on the load generator, and then throughput. Requests are signed once and
-//! sent many times, which AWS allows within five minutes. The servers verify each of them.
+//! Requests are signed once and sent many times, which AWS allows within five minutes. The servers verify each of them.
 
 mod audit;
 mod command;
 mod compare;
+mod connection;
 mod cost;
 mod credentials;
 mod decisions;
 mod echo;
 mod encrypt;
+mod endurance;
 mod etcd;
 mod failover;
+mod generator;
 mod h2load;
-mod http1;
+mod headline;
 mod idle;
 mod instructions;
 mod key_pairs;
-mod latency;
 mod lifecycle;
 mod load;
 mod many_entries;
-mod open_loop;
+mod mix;
 mod openbao;
+mod options;
+mod page;
 mod parameters;
 mod peers;
+mod relay;
 mod replicas;
 mod report;
 mod restore;
 mod sealed;
+mod shapes;
 mod signed;
 mod size;
 mod start;
 mod training;
 mod who;
+mod zones;
 
 use anyhow::{Result, bail};
+use options::Options;
 use report::Report;
 use std::path::Path;
 use tests::chaos::net;
@@ -58,18 +64,8 @@ fn main() -> Result<()> {
             tokio(lifecycle::rounds(rounds.parse()?))
         }
         ["train"] => tokio(training::run()),
-        ["--report", path, rest @ ..] => {
-            let only = rest.iter().position(|word| *word == "--only").and_then(|at| rest.get(at + 1).copied());
-            let quick = rest.contains(&"--quick");
-            // Only a full-length run with `--dist` writes the report.
-            let path = (rest.contains(&"--dist") && !quick).then_some(Path::new(path));
-            // `--only headline` and `--only details` select all parts of that section, and match none of the other.
-            tokio(headline(path, quick, only.filter(|only| *only != "headline")))?;
-            tokio(details(path, quick, only.filter(|only| *only != "details")))
-        }
-        _ => bail!(
-            "bench --report FILE [--dist] [--quick] [--only PART]\nparts: headline (peers latency replicas failover idle) details (instructions decisions encrypt-1 encrypt-3 credentials sign issue create-key sealed start regions size many-entries compare who follower-down transfer million restore lifecycle) audit parameters"
-        ),
+        ["--report", path, rest @ ..] => tokio(run(Path::new(path), &Options::parse(rest)?)),
+        _ => bail!(options::usage()),
     }
 }
 
@@ -77,105 +73,57 @@ fn tokio(future: impl Future<Output = Result<()>>) -> Result<()> {
     tokio::runtime::Runtime::new()?.block_on(future)
 }
 
-/// Measures the headline figures, or one part if `only` names it. A complete run writes their section to `path`.
-async fn headline(path: Option<&Path>, quick: bool, only: Option<&str>) -> Result<()> {
-    let mut report = Report::new(quick);
-    let wanted = |part: &str| only.is_none_or(|only| only == part);
-    if wanted("peers") {
-        peers::all(&mut report).await?;
+/// Measures the selected parts. Each section goes to the page at `path` as soon as it is complete.
+async fn run(path: &Path, options: &Options<'_>) -> Result<()> {
+    for section in page::SECTIONS {
+        let mut report = Report::new(options.quick);
+        for part in section.parts.iter().filter(|part| options.selects(section) || options.names(part)) {
+            measure(part, &mut report).await?;
+        }
+        if options.writes(section) {
+            section.write(path, options.dist, &report.markdown())?;
+        }
     }
-    if wanted("latency") {
-        latency::three_nodes(&mut report).await?;
-    }
-    if wanted("replicas") {
-        replicas::reads_and_writes(&mut report).await?;
-    }
-    if wanted("failover") {
-        failover::leader_kill(&mut report).await?;
-    }
-    if wanted("idle") {
-        idle::three_nodes(&mut report).await?;
-    }
-    if let (Some(path), None) = (path, only) {
-        report.write_headline(path)?;
+
+    for part in options::ON_REQUEST.into_iter().filter(|part| options.names(part)) {
+        measure(part, &mut Report::new(options.quick)).await?;
     }
     Ok(())
 }
 
-/// Like [`headline`], for all other figures.
-async fn details(path: Option<&Path>, quick: bool, only: Option<&str>) -> Result<()> {
-    let mut report = Report::new(quick);
-    let wanted = |part: &str| only.is_none_or(|only| only == part);
-    if wanted("instructions") {
-        instructions::per_call(&mut report).await?;
+async fn measure(part: &str, report: &mut Report) -> Result<()> {
+    match part {
+        "headline" => headline::highest_rates(report).await,
+        "latency" => shapes::callers(report).await,
+        "accounts" => shapes::accounts(report).await,
+        "zones" => zones::beside_etcd(report).await,
+        "peers" => peers::all(report).await,
+        "replicas" => replicas::reads_and_writes(report).await,
+        "failover" => failover::leader_kill(report).await,
+        "idle" => idle::three_nodes(report).await,
+        "instructions" => instructions::per_call(report).await,
+        "decisions" => decisions::on_encrypt(report),
+        "encrypt-1" => encrypt::one_node(report).await,
+        "encrypt-3" => encrypt::three_nodes(report).await,
+        "credentials" => credentials::one_node(report).await.map(drop),
+        "audit" => audit::trail(report).await,
+        "sign" => key_pairs::sign(report).await,
+        "issue" => key_pairs::issue(report).await,
+        "create-key" => key_pairs::create(report).await,
+        "parameters" => peers::only_etcd(report).await,
+        "sealed" => sealed::three_nodes(report).await,
+        "start" => start::first(report).await,
+        "regions" => idle::twelve_regions(report).await,
+        "size" => size::by_parameters(report).await,
+        "many-entries" => many_entries::listings(report).await,
+        "compare" => compare::two_sizes(report).await,
+        "who" => who::two_sizes(report).await,
+        "follower-down" => parameters::follower_down(report).await,
+        "transfer" => failover::transfer(report).await,
+        "million" => size::million(report).await,
+        "restore" => restore::from_file(report).await,
+        "lifecycle" => lifecycle::all_tasks(report),
+        "endurance" => endurance::mixed_load(report).await,
+        _ => bail!("unknown part {part}"),
     }
-    if wanted("decisions") {
-        decisions::on_encrypt(&mut report)?;
-    }
-    if wanted("encrypt-1") {
-        encrypt::one_node(&mut report).await?;
-    }
-    if wanted("encrypt-3") {
-        encrypt::three_nodes(&mut report).await?;
-    }
-    if wanted("credentials") {
-        credentials::one_node(&mut report).await?;
-    }
-    // Only on request, because it measures another program: `lockstep-faulty`.
-    if only == Some("audit") {
-        audit::trail(&mut report).await?;
-    }
-    if wanted("sign") {
-        key_pairs::sign(&mut report).await?;
-    }
-    if wanted("issue") {
-        key_pairs::issue(&mut report).await?;
-    }
-    if wanted("create-key") {
-        key_pairs::create(&mut report).await?;
-    }
-    // Only on request, because `peers` already has these comparisons with etcd.
-    if only == Some("parameters") {
-        peers::only_etcd(&mut report).await?;
-    }
-    if wanted("sealed") {
-        sealed::three_nodes(&mut report).await?;
-    }
-    if wanted("start") {
-        start::first(&mut report).await?;
-    }
-    if wanted("regions") {
-        idle::twelve_regions(&mut report).await?;
-    }
-    if wanted("size") {
-        size::by_parameters(&mut report).await?;
-    }
-    if wanted("many-entries") {
-        many_entries::listings(&mut report).await?;
-    }
-    if wanted("compare") {
-        compare::two_sizes(&mut report).await?;
-    }
-    if wanted("who") {
-        who::two_sizes(&mut report).await?;
-    }
-    if wanted("follower-down") {
-        parameters::follower_down(&mut report).await?;
-    }
-    if wanted("transfer") {
-        failover::transfer(&mut report).await?;
-    }
-    if wanted("million") {
-        size::million(&mut report).await?;
-    }
-    if wanted("restore") {
-        restore::from_file(&mut report).await?;
-    }
-    if wanted("lifecycle") {
-        lifecycle::all_tasks(&mut report)?;
-    }
-    if let (Some(path), None) = (path, only) {
-        report.write_details(path)?;
-    }
-    Ok(())
 }

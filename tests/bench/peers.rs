@@ -3,14 +3,15 @@
 //!
 //! Lockstep verifies a signature and audits each call. OpenBao checks a token and audits to a file. etcd does neither.
 
+use crate::connection::Call;
 use crate::cost::{Cost, Servers};
 use crate::etcd::Etcd;
+use crate::generator::{self, Pace};
 use crate::h2load::{Request, Until};
 use crate::openbao::OpenBao;
 use crate::report::{Report, Row};
-use crate::{encrypt, http1, parameters, sealed};
+use crate::{encrypt, parameters, sealed};
 use anyhow::Result;
-use proto::kms::v1::GenerateRandomRequest;
 use serde_json::{Value, json};
 use std::time::Duration;
 use tests::Cluster;
@@ -36,36 +37,25 @@ pub(crate) async fn only_etcd(report: &mut Report) -> Result<()> {
     compare_with_etcd(report, &Cluster::start()?).await
 }
 
-/// Compares encryption and secrets with OpenBao. A "lower bound" row measures a call that does only a part of the work.
+/// Compares encryption and secrets with OpenBao.
 async fn compare_with_openbao(report: &mut Report, cluster: &Cluster) -> Result<()> {
     let bao = OpenBao::start_cluster()?;
     let value = "v".repeat(VALUE_BYTES);
-    let at_bao = |calls: Vec<http1::Call>| Side { servers: bao.servers(), load: Load::Http1(calls) };
+    let at_bao = |calls: Vec<Call>| Side { servers: bao.servers(), load: Load::Http1(generator::Load::new(calls)) };
 
     let key = encrypt::make_key(cluster).await?;
     let body = encrypt::json(&key);
     let encryption = vec![bao.encryption(&body["Plaintext"])?];
-    let theirs = at_bao(encryption.clone());
+    let theirs = at_bao(encryption);
     let ours = aws_json(cluster, "kms", encrypt::TARGET, &[body])?;
     compare(report, ("Encrypt 256 B, AWS JSON", ours), ("OpenBao transit", theirs)).await?;
     bao.truncate_audit_log()?;
 
-    // GenerateRandom passes the read barrier, is verified, authorized and audited, and uses no resource.
-    let ours = aws_json(cluster, "kms", "TrentService.GenerateRandom", &[json!({"NumberOfBytes": 1})])?;
-    compare(report, ("lower bound of a read: GenerateRandom, AWS JSON", ours), ("OpenBao transit", at_bao(encryption)))
-        .await?;
-    bao.truncate_audit_log()?;
-
     let body = json!({"SecretId": sealed::make_secret(cluster, 0).await?});
     let read = vec![bao.kv_read(&value)?];
-    let theirs = at_bao(read.clone());
+    let theirs = at_bao(read);
     let ours = aws_json(cluster, "secretsmanager", "secretsmanager.GetSecretValue", &[body])?;
     compare(report, ("GetSecretValue 256 B, AWS JSON", ours), ("OpenBao KV read", theirs)).await?;
-    bao.truncate_audit_log()?;
-
-    // As in AWS, each read of a secret has KMS authorize, decrypt and audit its data key.
-    let ours = aws_json(cluster, "kms", "TrentService.Decrypt", &[encrypt::decryption(cluster, &key).await?])?;
-    compare(report, ("lower bound of a secret: Decrypt, AWS JSON", ours), ("OpenBao KV read", at_bao(read))).await?;
     bao.truncate_audit_log()?;
 
     let ours = puts(cluster, "SecureString")?;
@@ -82,22 +72,11 @@ async fn compare_with_etcd(report: &mut Report, cluster: &Cluster) -> Result<()>
     let theirs = at_etcd(etcd.put_at_leader().await?);
     compare(report, ("PutParameter String 256 B, AWS JSON", ours), ("etcd put", theirs)).await?;
 
-    // This load tags a parameter that the previous one has created.
-    let ours = tags(cluster)?;
-    let theirs = at_etcd(etcd.put_at_leader().await?);
-    compare(report, ("lower bound of a write: AddTagsToResource, AWS JSON", ours), ("etcd put", theirs)).await?;
-
     cluster.client(0).ssm().put_parameter(parameters::put_request(0)).await?;
     let get = Request::grpc(leader(cluster)?, parameters::GET_PATH, &parameters::get_request(0));
     let ours = Side { servers: Servers::of(cluster), load: Load::Grpc(get.signed(cluster, "ssm", None)) };
     let theirs = at_etcd(etcd.get_at_leader().await?);
     compare(report, ("GetParameter, gRPC", ours), ("etcd linearizable get", theirs)).await?;
-
-    let message = GenerateRandomRequest { number_of_bytes: Some(1), ..Default::default() };
-    let random = Request::grpc(leader(cluster)?, "/lockstep.kms.v1.KmsService/GenerateRandom", &message);
-    let ours = Side { servers: Servers::of(cluster), load: Load::Grpc(random.signed(cluster, "kms", None)) };
-    let theirs = at_etcd(etcd.get_at_leader().await?);
-    compare(report, ("lower bound of a read: GenerateRandom, gRPC", ours), ("etcd linearizable get", theirs)).await?;
 
     parameters::note_fsync_rate(report)
 }
@@ -134,19 +113,12 @@ fn puts(cluster: &Cluster, kind: &str) -> Result<Side> {
     aws_json(cluster, "ssm", "AmazonSSM.PutParameter", &bodies)
 }
 
-/// Returns a load that overwrites one row, with no version and no event. It is still verified, audited, replicated, synced and
-/// deduplicated, so no layout of PutParameter's rows can cost less.
-fn tags(cluster: &Cluster) -> Result<Side> {
-    let body = json!({"ResourceType": "Parameter", "ResourceId": "/String/0", "Tags": [{"Key": "k", "Value": "v"}]});
-    aws_json(cluster, "ssm", "AmazonSSM.AddTagsToResource", &[body])
-}
-
 /// Returns a load of signed requests, one for each body.
 fn aws_json(cluster: &Cluster, service: &str, target: &str, bodies: &[Value]) -> Result<Side> {
     let endpoint = leader(cluster)?;
-    let sign = |body: &Value| Request::json(endpoint, body).signed(cluster, service, Some(target)).into_http1();
+    let sign = |body: &Value| Request::json(endpoint, body).signed(cluster, service, Some(target)).into_call();
     let calls = bodies.iter().map(sign).collect::<Result<Vec<_>>>()?;
-    Ok(Side { servers: Servers::of(cluster), load: Load::Http1(calls) })
+    Ok(Side { servers: Servers::of(cluster), load: Load::Http1(generator::Load::new(calls)) })
 }
 
 /// Returns the leader's endpoint.
@@ -161,7 +133,7 @@ struct Side {
 }
 
 enum Load {
-    Http1(Vec<http1::Call>),
+    Http1(generator::Load),
     Grpc(Request),
 }
 
@@ -170,7 +142,7 @@ impl Side {
     async fn cost(&self, time: Duration) -> Result<Cost> {
         let load = async {
             match &self.load {
-                Load::Http1(calls) => http1::send_in_turn(calls.clone(), time).await,
+                Load::Http1(load) => Ok(load.run(Pace::Callers(64), time).await?.calls),
                 Load::Grpc(request) => request.send(Until::Time(time)).await,
             }
         };

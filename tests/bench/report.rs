@@ -1,20 +1,19 @@
-//! Collects benchmark results, prints each as it is added, and writes them into docs/benchmarks.md as Markdown tables.
+//! Collects the results of one section, prints each as it is added, and renders them as Markdown.
 
 use crate::cost::Cost;
-use anyhow::{Context as _, Result};
-use std::fmt::Write as _;
-use std::path::Path;
 use std::time::Duration;
 
-/// The results of a run. It also decides the number and the length of the rounds.
+/// The results of a section. It also decides the number and the length of the rounds.
 pub(crate) struct Report {
-    /// The name of each call, and its CPU instructions in thousands.
-    instructions: Vec<(&'static str, f64)>,
-    decisions: Vec<Decision>,
-    rows: Vec<Row>,
+    tables: Vec<Table>,
     notes: Vec<String>,
-    tasks: Vec<Task>,
     quick: bool,
+}
+
+struct Table {
+    /// The names and the alignment of the columns.
+    head: String,
+    lines: Vec<String>,
 }
 
 /// One operation and the baseline with which it is compared, such as a put of etcd.
@@ -50,8 +49,7 @@ pub(crate) struct Task {
 
 impl Report {
     pub(crate) fn new(quick: bool) -> Self {
-        let instructions = Vec::new();
-        Self { instructions, decisions: Vec::new(), rows: Vec::new(), notes: Vec::new(), tasks: Vec::new(), quick }
+        Self { tables: Vec::new(), notes: Vec::new(), quick }
     }
 
     /// Returns true for a quick run, whose results are not kept.
@@ -75,22 +73,44 @@ impl Report {
     }
 
     /// Adds the instructions per call of a row or of a baseline, in thousands.
-    #[allow(clippy::print_stdout, reason = "the figures are what the command is for")]
     pub(crate) fn instructions(&mut self, what: &'static str, thousands: f64) {
-        println!("{what}: {thousands:.1} thousand instructions per call");
-        self.instructions.push((what, thousands));
+        // The names of rows end with the number of callers, which does not apply here.
+        let what = what.trim_end_matches(", 64 callers");
+        self.line("| call | instructions, thousands |\n| --- | ---: |", format!("| {what} | {thousands:.0} |"));
     }
 
-    #[allow(clippy::print_stdout, reason = "the figures are what the command is for")]
-    pub(crate) fn row(&mut self, row: Row) {
-        println!("{}", row.line());
-        self.rows.push(row);
+    /// Adds a row to the table of its setup. The counters that explain it are only printed.
+    pub(crate) fn row(&mut self, Row { what, nodes, cost, baseline, baseline_cost }: Row) {
+        let columns = "calls/s | CPU, µs | baseline | its calls/s | CPU ratio";
+        let head = format!("| {nodes} | {columns} |\n| --- | ---: | ---: | --- | ---: | ---: |");
+        let Cost { rate, cpu_us, .. } = cost;
+        let its_rate = baseline_cost.rate;
+        let ratio = cpu_us / baseline_cost.cpu_us;
+        self.line(&head, format!("| {what} | {rate:.0} | {cpu_us:.0} | {baseline} | {its_rate:.0} | {ratio:.2} |"));
+        progress(&cost.counts());
     }
 
+    pub(crate) fn decision(&mut self, Decision { what, instructions, nanoseconds }: Decision) {
+        let head = "| key policy | instructions | nanoseconds |\n| --- | ---: | ---: |";
+        self.line(head, format!("| {what} | {instructions:.0} | {nanoseconds:.0} |"));
+    }
+
+    pub(crate) fn task(&mut self, Task { what, commands, seconds }: Task) {
+        let head = "| task | commands | median | worst |\n| --- | ---: | ---: | ---: |";
+        let worst = worst(&seconds);
+        self.line(head, format!("| {what} | {commands} | {:.2} s | {worst:.2} s |", median(seconds)));
+    }
+
+    /// Adds a line to the table with this head. The first such line begins the table.
     #[allow(clippy::print_stdout, reason = "the figures are what the command is for")]
-    pub(crate) fn decision(&mut self, decision: Decision) {
-        println!("{}", decision.line());
-        self.decisions.push(decision);
+    pub(crate) fn line(&mut self, head: &str, line: String) {
+        if let Some(table) = self.tables.iter_mut().find(|table| table.head == head) {
+            println!("{line}");
+            table.lines.push(line);
+        } else {
+            println!("\n{head}\n{line}");
+            self.tables.push(Table { head: head.to_owned(), lines: vec![line] });
+        }
     }
 
     #[allow(clippy::print_stdout, reason = "the figures are what the command is for")]
@@ -99,149 +119,23 @@ impl Report {
         self.notes.push(note);
     }
 
-    #[allow(clippy::print_stdout, reason = "the figures are what the command is for")]
-    pub(crate) fn task(&mut self, task: Task) {
-        println!("{}", task.line());
-        self.tasks.push(task);
-    }
-
-    /// Writes the document's section with the headline figures.
-    pub(crate) fn write_headline(&self, path: &Path) -> Result<()> {
-        replace(path, HEADLINE, WRITES, &self.rows_and_notes(HEADLINE_METHOD, "\n")?)
-    }
-
-    /// Renders the machine, the paragraph `method`, the table of rows, the separator `between`, and the notes.
-    fn rows_and_notes(&self, method: &str, between: &str) -> Result<String> {
-        let mut text = format!("\nMeasured on {}.\n{method}{ROWS_HEAD}", machine()?);
-        for row in &self.rows {
-            writeln!(text, "{}", row.line())?;
+    /// Renders the tables and then the list of notes, each after an empty line.
+    pub(crate) fn markdown(&self) -> String {
+        let mut text = String::new();
+        for Table { head, lines } in &self.tables {
+            text += &format!("\n{head}\n{}\n", lines.join("\n"));
         }
-        text.push_str(between);
-        for note in &self.notes {
-            writeln!(text, "- {note}")?;
+        if !self.notes.is_empty() {
+            text += &format!("\n- {}\n", self.notes.join("\n- "));
         }
-        Ok(text)
-    }
-
-    /// Writes the document's other measured sections.
-    pub(crate) fn write_details(&self, path: &Path) -> Result<()> {
-        let mut text = self.rows_and_notes(DETAILS_METHOD, NOTES_HEAD)?;
-
-        text.push_str(TASKS_HEAD);
-        for task in &self.tasks {
-            writeln!(text, "{}", task.line())?;
-        }
-
-        text.push_str(INSTRUCTIONS_HEAD);
-        for (what, thousands) in &self.instructions {
-            // The names of rows end with the number of callers, which does not apply here.
-            writeln!(text, "| {} | {thousands:.0} |", what.trim_end_matches(", 64 callers"))?;
-        }
-
-        text.push_str(DECISIONS_HEAD);
-        for decision in &self.decisions {
-            writeln!(text, "{}", decision.line())?;
-        }
-
-        replace(path, DETAILS, BUILD, &text)
+        text
     }
 }
 
-/// Replaces the text between two headings.
-fn replace(path: &Path, from: &str, to: &str, text: &str) -> Result<()> {
-    let page = std::fs::read_to_string(path)?;
-    let (before, rest) = page.split_once(from).with_context(|| format!("the page lacks {from:?}"))?;
-    let (_, after) = rest.split_once(to).with_context(|| format!("the page lacks {to:?}"))?;
-    Ok(std::fs::write(path, [before, from, text, to, after].concat())?)
-}
-
-impl Row {
-    fn line(&self) -> String {
-        let Self { what, nodes, cost, baseline, baseline_cost } = self;
-        let processor = cost.cpu_us;
-        let of_baseline = baseline_cost.cpu_us;
-        let rate = cost.rate;
-        let baseline_rate = baseline_cost.rate;
-        let counts = cost.counts();
-        let ratio = processor / of_baseline;
-        format!(
-            "| {what} | {rate:.0} | {processor:.0} | {baseline} | {baseline_rate:.0} | {of_baseline:.1} | {ratio:.2} | \
-             {nodes} | {counts} |"
-        )
-    }
-}
-
-impl Decision {
-    fn line(&self) -> String {
-        let Self { what, instructions, nanoseconds } = self;
-        format!("| {what} | {instructions:.0} | {nanoseconds:.0} |")
-    }
-}
-
-impl Task {
-    fn line(&self) -> String {
-        let Self { what, commands, seconds } = self;
-        format!("| {what} | {commands} | {:.2} s | {:.2} s |", median(seconds.clone()), worst(seconds))
-    }
-}
-
-// Headings of docs/benchmarks.md. The generated parts reach from HEADLINE to WRITES, and from DETAILS to BUILD.
-const HEADLINE: &str = "\n## Headline figures\n";
-const WRITES: &str = "\n## What a write costs\n";
-const DETAILS: &str = "\n## Throughput\n";
-const BUILD: &str = "\n## Build and tests\n";
-
-const HEADLINE_METHOD: &str = "\
-`cargo xtask bench --dist --only headline` writes this section. Each system has three nodes, and 64 callers at its leader. The systems alternate for seven
-rounds of four seconds. Latencies count from the time at which a call was due, so there is no coordinated omission.
-";
-
-const DETAILS_METHOD: &str = "\
-`cargo xtask bench --dist --only details` writes this section and the next four. Each operation alternates with its baseline for five rounds of three seconds.
-";
-
-const ROWS_HEAD: &str = "
-| operation | calls per second | CPU time, µs | baseline | its calls per second | its CPU time, µs | CPU ratio | setup | counters |
-| --- | ---: | ---: | --- | ---: | ---: | ---: | --- | --- |
-";
-
-const NOTES_HEAD: &str = "\n## Memory and scale\n\n";
-
-const TASKS_HEAD: &str = "
-## Cluster lifecycle
-
-The time from the start of an operator's first command until the new or repaired nodes have acknowledged a write. The machines are network
-namespaces on one computer, and the cluster is almost empty. Five rounds:
-
-| task | commands | median | worst |
-| --- | ---: | ---: | ---: |
-";
-
-const INSTRUCTIONS_HEAD: &str = "
-## Instructions per call
-
-`cargo xtask bench --dist --only instructions` counts the instructions of one node with callgrind. The counts repeat within about 2 % on any machine, and
-within 5 % for writes. They exclude the work of an idle node, and the blocks of the audit trail, which a node signs once a minute.
-
-| call | instructions, thousands |
-| --- | ---: |
-";
-
-const DECISIONS_HEAD: &str = "
-## Policy evaluation
-
-The policy engine alone decides whether a user with one statement may encrypt:
-
-| key policy | instructions | nanoseconds |
-| --- | ---: | ---: |
-";
-
-/// Describes this machine's processor.
-fn machine() -> Result<String> {
-    let processors = std::fs::read_to_string("/proc/cpuinfo")?;
-    let model = processors.lines().find_map(|line| line.strip_prefix("model name")?.split_once(": "));
-    let cores = std::thread::available_parallelism()?;
-    Ok(format!("{cores} cores of {}", model.map_or(std::env::consts::ARCH, |(_, model)| model)))
+/// Prints a detail that does not belong on the page.
+#[allow(clippy::print_stderr, reason = "standard output has the results")]
+pub(crate) fn progress(detail: &str) {
+    eprintln!("  {detail}");
 }
 
 /// Returns the median.

@@ -2,9 +2,11 @@
 
 use crate::cost::{Cost, Servers};
 use crate::load::closed_loop;
-use anyhow::Result;
-use client::{Credentials, Scope, Signing};
+use anyhow::{Context as _, Result};
+use client::{Client, Credentials, Scope, Signing};
 use prost::Message;
+use proto::sts::v1::AssumeRoleRequest;
+use serde_json::Value;
 use std::time::{Duration, SystemTime};
 use tests::Cluster;
 use tonic::client::Grpc;
@@ -130,6 +132,24 @@ impl<'a> Nodes<'a> {
 pub(crate) fn credentials(cluster: &Cluster) -> Credentials {
     let (access_key_id, secret) = cluster.credentials();
     Credentials::new(access_key_id, secret)
+}
+
+/// Returns the access key that an operator's command has printed.
+pub(crate) fn access_key(printed: &Value) -> Result<Credentials> {
+    let member = |name: &str| printed[name].as_str().with_context(|| format!("the output lacks {name}"));
+    Ok(Credentials::new(member("access_key_id")?, member("secret_access_key")?))
+}
+
+/// Returns a session of a role.
+pub(crate) async fn assume_role(user: &Client, role_arn: &str) -> Result<Credentials> {
+    let request = AssumeRoleRequest {
+        role_arn: Some(role_arn.to_owned()),
+        role_session_name: Some("load".to_owned()),
+        ..Default::default()
+    };
+    let session = user.sts().assume_role(request).await?.into_inner().credentials.context("credentials")?;
+    let key = Credentials::new(session.access_key_id(), session.secret_access_key());
+    Ok(Credentials { session_token: session.session_token.map(Into::into), ..key })
 }
 
 #[allow(clippy::disallowed_methods, reason = "a client signs with the wall clock")]

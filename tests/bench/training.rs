@@ -1,9 +1,11 @@
 //! The load for profile-guided optimization. The compiler optimizes code that never runs here for size.
 
+use crate::generator::{Load, Pace};
 use crate::h2load::Request;
+use crate::mix::LockstepMix;
 use crate::report::Report;
 use crate::signed::Nodes;
-use crate::{credentials, encrypt, http1, sealed};
+use crate::{credentials, encrypt, sealed};
 use anyhow::{Result, anyhow, ensure};
 use proto::Model;
 use proto::{kms::v1 as kms, secretsmanager::v1 as secrets, ssm::v1 as ssm};
@@ -16,13 +18,19 @@ const TIME: Duration = Duration::from_secs(3);
 /// The number of requests that are prepared for each load, and so of the parameters and secrets that they name.
 const NAMES: usize = 64;
 
-/// Sends the frequent operations over both protocols, and with each kind of credential.
+/// Sends the frequent operations over both protocols and with each kind of credential, and the mix of the headline.
 pub(crate) async fn run() -> Result<()> {
     let cluster = Cluster::start()?;
     keys(&cluster).await?;
     parameters(&cluster).await?;
     secrets(&cluster).await?;
     stop(cluster)?;
+
+    let mix = LockstepMix::start().await?;
+    for callers in [1, 4, 16] {
+        mix.load()?.run(Pace::Callers(callers), TIME).await?;
+    }
+    stop(mix.cluster)?;
 
     // A quick run of the benchmark of credentials covers their kinds. It starts and returns its own cluster.
     stop(credentials::one_node(&mut Report::new(true)).await?)
@@ -90,12 +98,12 @@ impl Service<'_> {
         for body in (0..NAMES).map(body) {
             let read = proto::from_json::<Q>(body.to_string().as_bytes());
             messages.push(read.map_err(|cause| anyhow!("{operation}: {cause:?}"))?.0);
-            calls.push(Request::json(leader, &body).signed(cluster, name, Some(&target)).into_http1()?);
+            calls.push(Request::json(leader, &body).signed(cluster, name, Some(&target)).into_call()?);
         }
 
         // The gRPC calls need a `'static` path. The measured costs are discarded.
         let path = format!("/lockstep.{name}.v1.{grpc}/{operation}").leak();
         Nodes::open(cluster).await?.cost::<Q, ()>(path, |n| messages[n % NAMES].clone(), TIME).await?;
-        http1::send_in_turn(calls, TIME).await.map(drop)
+        Load::new(calls).run(Pace::Callers(64), TIME).await.map(drop)
     }
 }

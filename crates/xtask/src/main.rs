@@ -70,8 +70,8 @@ cargo xtask <command>
   simulate [options] whole clusters in one process under random faults, reproducible by seed
                      (--seeds N, --first S, --bug NAME, --trace, --hashes)
   fuzz [TARGET ...]  fuzzes requests and files with libFuzzer (--seconds N for each target)
-  bench [options]    measures the optimized build (--dist: the program of packages, and writes docs/benchmarks.md;
-                     --only headline, --only details: a half of that page; --only PART: one part; --quick: short rounds)
+  bench [options]    measures the release build (--only NAME,...: sections or parts, such as headline; --quick: short rounds;
+                     --write: updates docs/benchmarks.md; --dist: measures the program of packages, and updates it too)
 soak, chaos, simulate and fuzz take --unoptimized: they then run more slowly, on the build of the tests.";
 
 fn main() -> ExitCode {

@@ -56,14 +56,14 @@ pub fn fix() -> Result<()> {
     run(plain_cargo("fmt")?.arg("--all"))
 }
 
-/// Measures and prints the figures. With `--dist`, they are those of the packages, and go to docs/benchmarks.md.
+/// Measures and prints the figures. With `--dist`, they are those of the packages. With it or `--write`, they go to docs/benchmarks.md.
 pub fn bench(arguments: &[String]) -> Result<()> {
     let build = |name: &str| Build::Product.compile(&[name]).and(Build::Product.path(name));
     let is_dist = arguments.iter().any(|word| word == "--dist");
     let measured = if is_dist { crate::dist::build()? } else { build("lockstep")? };
 
     // Only the part `audit` needs `lockstep-faulty`, which takes as long to compile as the product.
-    if arguments.iter().any(|word| word == "audit") {
+    if arguments.iter().flat_map(|word| word.split(',')).any(|name| name == "audit") {
         Build::Campaign.compile(&["lockstep-faulty"])?;
     }
 
