@@ -68,6 +68,8 @@ struct State {
     flood: FloodDetector,
     /// The limit per tenant during a flood beside a quiet account.
     lowered_limit: Option<ConcurrencyLimit>,
+    /// False if the lowered limit applies only to unauthenticated callers, because the flood is theirs.
+    limits_accounts: bool,
     /// When a flooded node next looks for a quiet account.
     next_review_at: Instant,
     running: usize,
@@ -96,6 +98,7 @@ impl Admission {
             tenant_max: limits.calls_per_account_max,
             flood: FloodDetector::new(now),
             lowered_limit: None,
+            limits_accounts: false,
             next_review_at: now,
             running: 0,
             waiting: 0,
@@ -214,6 +217,7 @@ impl State {
         }
 
         self.next_review_at = now + limits::QUIET_REVIEW_INTERVAL;
+        self.limits_accounts = self.flood.is_caused_by_accounts();
         if !self.flood.has_quiet_account() {
             self.lowered_limit = None;
         } else if self.lowered_limit.is_none() {
@@ -229,17 +233,23 @@ impl State {
         self.tenants.get(tenant).map_or(0, |calls| calls.waiting.len())
     }
 
+    /// Returns true if a lowered limit applies to the tenant while it is busy.
+    fn may_limit(&self, tenant: &Tenant) -> bool {
+        self.limits_accounts || *tenant == Tenant::Unauthenticated
+    }
+
     /// Returns true if the tenant's share has a free slot for the next of `calls`.
-    fn has_slot(&self, calls: Option<&TenantCalls>) -> bool {
+    fn has_slot(&self, tenant: &Tenant, calls: Option<&TenantCalls>) -> bool {
         let free = self.running_max - self.running;
-        let limit = if calls.is_some_and(TenantCalls::is_busy) { self.tenant_limit() } else { self.tenant_max };
+        let is_limited = self.may_limit(tenant) && calls.is_some_and(TenantCalls::is_busy);
+        let limit = if is_limited { self.tenant_limit() } else { self.tenant_max };
         calls.map_or(0, |calls| calls.running) < free.min(limit)
     }
 
     /// Returns true if a new call may start at once. It never overtakes its tenant's waiting calls.
     fn may_run(&self, tenant: &Tenant) -> bool {
         let calls = self.tenants.get(tenant);
-        calls.is_none_or(|calls| calls.waiting.is_empty()) && self.has_slot(calls)
+        calls.is_none_or(|calls| calls.waiting.is_empty()) && self.has_slot(tenant, calls)
     }
 
     /// Returns true if the tenant has fewer waiting calls than there are free places in all queues.
@@ -274,9 +284,11 @@ impl State {
     /// Releases a slot, and returns the waiting calls that may start now.
     fn end(&mut self, tenant: &Tenant, started_at: Instant, now: Instant) -> Vec<(oneshot::Sender<Slot>, Tenant)> {
         self.running -= 1;
+        let may_limit = self.may_limit(tenant);
         let calls = self.tenants.get_mut(tenant).expect("a tenant with a slot is counted");
         calls.running -= 1;
-        if calls.is_busy()
+        if may_limit
+            && calls.is_busy()
             && let Some(limit) = &mut self.lowered_limit
         {
             limit.record(started_at, now);
@@ -297,7 +309,7 @@ impl State {
         // Stop after a full round in which no tenant had a slot.
         while passed_over < self.round_robin.len() {
             let tenant = self.round_robin.pop_front().expect("the loop's condition says that there is one");
-            if !self.has_slot(self.tenants.get(&tenant)) {
+            if !self.has_slot(&tenant, self.tenants.get(&tenant)) {
                 self.round_robin.push_back(tenant);
                 passed_over += 1;
                 continue;
@@ -329,7 +341,7 @@ impl TenantCalls {
         self.running + self.waiting.len()
     }
 
-    /// Returns true if a lowered limit applies to the tenant's next call.
+    /// Returns true if the tenant has too many calls to be exempt from a lowered limit.
     fn is_busy(&self) -> bool {
         self.count() >= limits::EXEMPT_CALLS_MAX
     }

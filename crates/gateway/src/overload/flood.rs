@@ -74,6 +74,12 @@ impl FloodDetector {
         accounts.any(|(_, peaks)| peaks.highest() * limits::QUIET_RATIO <= busiest)
     }
 
+    /// Returns true if the recent calls of accounts are enough for a backlog, without those of unauthenticated callers.
+    pub fn is_caused_by_accounts(&self) -> bool {
+        let accounts = self.peaks.iter().filter(|(tenant, _)| **tenant != Tenant::Unauthenticated);
+        accounts.map(|(_, peaks)| peaks.highest()).sum::<usize>() > limits::FLOOD_CALLS
+    }
+
     fn expire_peaks(&mut self, now: Instant) {
         let age = now - self.period_started_at;
         if age < limits::PEAK_PERIOD {

@@ -53,9 +53,13 @@ impl Model {
 
     /// Runs accounts with these numbers of callers. Each caller calls again after its response.
     fn run(&self, callers: &[usize]) -> Outcome {
+        let accounts: Vec<_> = (0..callers.len()).map(account).collect();
+        self.run_tenants(&accounts, callers)
+    }
+
+    fn run_tenants(&self, tenants: &[Tenant], callers: &[usize]) -> Outcome {
         let admission = Admission::new(&Limits::default());
         let mut state = admission.lock();
-        let tenants: Vec<_> = (0..callers.len()).map(account).collect();
         let zeros = vec![0; callers.len()];
         let mut outcome = Outcome { completed: zeros.clone(), delayed: zeros, longest_round: Duration::ZERO };
         // A call whose receiver is dropped counts as cancelled.
@@ -81,7 +85,7 @@ impl Model {
 
             let started_at = now;
             now += self.round_time + self.call_time * state.running as u32;
-            let running_of = |tenant| state.tenants.get(tenant).map_or(0, |calls| calls.running);
+            let running_of = |tenant: &Tenant| state.tenants.get(tenant).map_or(0, |calls| calls.running);
             let round: Vec<_> = tenants.iter().map(running_of).collect();
             for (number, calls) in round.into_iter().enumerate() {
                 for _ in 0..calls {
@@ -101,9 +105,9 @@ fn check_invariants(state: &State) {
     assert!(state.running <= state.running_max && state.waiting <= state.waiting_max);
     assert_eq!(state.running, state.tenants.values().map(|calls| calls.running).sum::<usize>());
     assert_eq!(state.waiting, state.round_robin.iter().map(|tenant| state.waiting_of(tenant)).sum::<usize>());
-    for calls in state.tenants.values() {
+    for (tenant, calls) in &state.tenants {
         assert!(calls.running <= state.tenant_max);
-        assert!(calls.waiting.is_empty() || !state.has_slot(Some(calls)), "a call waits beside a free slot");
+        assert!(calls.waiting.is_empty() || !state.has_slot(tenant, Some(calls)), "a call waits beside a free slot");
     }
 }
 
@@ -150,6 +154,18 @@ fn floods_get_equal_shares_and_a_small_burst_does_not_wait() {
         let Outcome { completed, delayed, .. } = Model::new(&mut random).run(&callers);
         assert_eq!(delayed[0], 0, "seed {seed}");
         assert!(10 * completed[1].abs_diff(completed[2]) < completed[1], "seed {seed}: {completed:?}");
+    }
+}
+
+#[test]
+fn a_flood_without_credentials_lowers_the_limit_of_no_account() {
+    let tenants = [account(0), account(1), Tenant::Unauthenticated];
+    for seed in SEEDS {
+        let mut random = Random::new(seed);
+        let callers = [random.within(64..129), 1, 1_500];
+        let Outcome { completed, delayed, .. } = Model::new(&mut random).run_tenants(&tenants, &callers);
+        assert_eq!(delayed[..2], [0, 0], "seed {seed}");
+        assert!(completed[2] < completed[0], "seed {seed}: {completed:?}");
     }
 }
 
