@@ -12,7 +12,7 @@ use futures::future::try_join_all;
 use proto::ssm::v1::PutParameterResponse;
 use std::path::Path;
 use std::time::{Duration, Instant};
-use tests::Cluster;
+use tests::{Cluster, Options};
 
 /// The numbers of replicas with which writes are measured.
 const REPLICAS: [usize; 3] = [0, 2, 6];
@@ -83,7 +83,8 @@ async fn writes(report: &mut Report, replicas: usize) -> Result<()> {
 
 /// Reports the processor time and audit records of a read replica without calls, while all other read replicas serve Encrypt.
 async fn idle_beside_busy(report: &mut Report, replicas: usize) -> Result<()> {
-    let mut cluster = Cluster::start()?;
+    // As in production, the busy nodes report their calls to the idle one. The load must stay below the Region's rate.
+    let mut cluster = Cluster::start_with(Options { request_rates: true, ..Options::default() })?;
     let key = encrypt::make_key(&cluster).await?;
     let idle = cluster.add_read_replica()?;
     let mut requests = Vec::new();
@@ -114,9 +115,9 @@ async fn idle_beside_busy(report: &mut Report, replicas: usize) -> Result<()> {
     let us_per_call = 1e6 * seconds / calls;
     let bytes_per_call = directory_bytes(&trails)?.saturating_sub(bytes_before) as f64 / calls;
     report.note(format!(
-        "one idle read replica of {replicas}, while the others serve {calls:.0} Encrypt calls: {us_per_call:.2} µs and \
-         {bytes_per_call:.1} bytes of audit records per call; {loaded_ms:.0} ms of processor time a second, against \
-         {resting_ms:.0} ms without any calls"
+        "one idle read replica of {replicas}, with request rates on, while the others serve {calls:.0} Encrypt calls: \
+         {us_per_call:.2} µs and {bytes_per_call:.1} bytes of audit records per call; {loaded_ms:.0} ms of \
+         processor time a second, against {resting_ms:.0} ms without any calls"
     ));
     Ok(())
 }

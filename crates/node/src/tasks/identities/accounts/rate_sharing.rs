@@ -1,5 +1,8 @@
 //! Keeps this node's request rates in step with the tables and with the other nodes. A report that is lost is not sent again: an
 //! account then gets more than its rate for a moment.
+//!
+//! A report is due only once calls have used a twentieth of a second of a rate. All nodes share that rate, so it causes about 20
+//! reports a second at most, however many nodes serve its calls.
 
 use crate::base::config::LiveConfig;
 use crate::base::limits;
@@ -78,5 +81,37 @@ async fn send(member: Arc<Member>, peer: raft::Member, mut reports: mpsc::Receiv
         connection = None;
         tokio::time::sleep(limits::RATE_REPORT_RETRY).await;
         while reports.try_recv().is_ok() {}
+    }
+}
+
+#[cfg(test)]
+mod tests {
+    use crate::tasks::hosting::services;
+    use state_machine::{AccountId, Timestamp};
+    use std::sync::Arc;
+
+    /// Spreads one second of calls at the whole rate over `busy_nodes`. Returns the number of reports that an idle node gets.
+    fn count_reports(busy_nodes: usize) -> usize {
+        const CALLS_PER_SECOND: u64 = 10_000;
+        let account: AccountId = "111122223333".parse().expect("an account");
+        let mut nodes = Vec::new();
+        for _ in 0..busy_nodes {
+            let rates = services::rates("us-west-1".parse().expect("a Region"), Arc::default());
+            rates.share_among(busy_nodes + 1);
+            nodes.push(rates);
+        }
+
+        let mut reports = 0;
+        for (call, rates) in (0..CALLS_PER_SECOND).zip(nodes.iter().cycle()) {
+            let now = Timestamp::from_millis(1_700_000_000_000 + call * 1_000 / CALLS_PER_SECOND);
+            rates.admit(&account, "kms", "Encrypt", now).expect("within the rate");
+            reports += rates.take_uses().len();
+        }
+        reports
+    }
+
+    #[test]
+    fn reports_of_a_rate_do_not_grow_with_the_number_of_busy_nodes() {
+        assert_eq!([1, 2, 5, 10].map(count_reports), [20; 4]);
     }
 }
