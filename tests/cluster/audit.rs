@@ -161,7 +161,8 @@ async fn a_read_replica_stores_only_its_own_trail_until_it_has_to_keep_all() -> 
     encrypt(&at_voter, &key, "at-voter").await?;
     encrypt(&at_replica, &key, "at-replica").await?;
     let has_both = |data: &Path| {
-        let printed = String::from_utf8(audit(&["print"], data).ok()?.stdout).ok()?;
+        let output = audit(&["print"], data).ok().filter(|output| output.status.success())?;
+        let printed = String::from_utf8(output.stdout).ok()?;
         (printed.contains("at-voter") && printed.contains("at-replica")).then_some(())
     };
     for voter in &cluster.zones()[..3] {
@@ -174,14 +175,27 @@ async fn a_read_replica_stores_only_its_own_trail_until_it_has_to_keep_all() -> 
     let found = until_async("a search succeeds", TIMEOUT, search).await?;
     ensure!(found == ["at-replica", "at-voter", "last"], "{found:?}");
 
-    // The read replica's directory never passes for the cluster's.
-    let printed = String::from_utf8(audit(&["print", "--partial"], &replica_data)?.stdout)?;
-    ensure!(printed.contains("at-replica") && !printed.contains("at-voter"), "{printed}");
-    for task in ["verify", "print"] {
-        let output = audit(&[task], &replica_data)?;
+    // Without its node, the read replica's directory shows its own records, and never passes for the cluster's.
+    ensure!(cluster.terminate(replica)?, "a stop signs the records");
+    let printed = audit(&["print"], &replica_data)?;
+    let records = String::from_utf8_lossy(&printed.stdout);
+    ensure!(records.contains("at-replica") && !records.contains("at-voter"), "{records}");
+
+    let scratch = tempfile::tempdir()?;
+    let file = scratch.path().join("export");
+    let export = ["export", replica_data.to_str().context("a path in UTF-8")?];
+    for output in [printed, audit(&["verify"], &replica_data)?, audit(&export, &file)?] {
         let error = String::from_utf8_lossy(&output.stderr);
         ensure!(!output.status.success() && error.contains("lacks the audit records of other nodes"), "{error}");
     }
+
+    // The running node gets the other trails for each command.
+    cluster.run(replica)?;
+    cluster.wait_ready(replica)?;
+    until("print has both records", TIMEOUT, || has_both(&replica_data))?;
+    let succeeds = |arguments: &[&str], path: &Path| audit(arguments, path).ok()?.status.success().then_some(());
+    until("verify succeeds", TIMEOUT, || succeeds(&["verify"], &replica_data.join("audit")))?;
+    until("export succeeds", TIMEOUT, || succeeds(&export, &file))?;
 
     let audit_status = |number: usize| local_status(&cluster, number).ok()?["audit"].as_object().cloned();
     for (number, has_all_trails) in [(1, true), (replica, false)] {
@@ -201,7 +215,8 @@ async fn a_read_replica_stores_only_its_own_trail_until_it_has_to_keep_all() -> 
     // Two voters are too few copies, so the read replica takes the removed one's place.
     let leader = cluster.wait_leader()?;
     cluster.operator(leader, &["remove", &lost_id.to_string()])?;
-    until("the read replica has both records", TIMEOUT, || has_both(&replica_data))?;
+    let is_keeper = || (local_status(&cluster, replica).ok()?["audit"]["has_all_trails"] == true).then_some(());
+    until("the read replica has all trails", TIMEOUT, is_keeper)?;
     until("it has ended the lost trail", TIMEOUT, || trail_end_time(&replica_data, lost_id).ok().flatten())?;
     Ok(())
 }

@@ -1,12 +1,15 @@
-//! `lockstep audit`: verifies, exports and prints the records of calls. It reads files and needs no node.
+//! `lockstep audit`: verifies, exports and prints the records of calls. It reads files.
+//!
+//! Only a directory that lacks other nodes' trails needs its running node, which first copies them from a keeper.
 
 use crate::args::{Audit, AuditTask};
-use anyhow::{Context as _, Result, ensure};
+use anyhow::{Context as _, Result, anyhow, ensure};
 use audit_trail::{Links, Summary, TrailName};
 use cli::files::Replacement;
 use cli::output::{note, print, table};
 use jiff::Timestamp;
 use node::DataDirectory;
+use node::v1::GetAuditTrailsRequest;
 use std::collections::BTreeMap;
 use std::io::{BufWriter, Write as _};
 use std::path::{Path, PathBuf};
@@ -15,9 +18,9 @@ use std::process::ExitCode;
 /// Runs one task. Verification fails if anything is wrong.
 pub fn run(arguments: &Audit) -> Result<ExitCode> {
     match &arguments.task {
-        AuditTask::Verify { path, key, partial } => verify(&trails(path, *partial)?, key.as_deref()),
-        AuditTask::Export { path, from, to, file } => export(&trails(path, false)?, &period(*from, *to)?, file),
-        AuditTask::Print { path, from, to, partial } => print_records(&trails(path, *partial)?, &period(*from, *to)?),
+        AuditTask::Verify { path, key } => verify(path, key.as_deref()),
+        AuditTask::Export { path, from, to, file } => export(path, &period(*from, *to)?, file),
+        AuditTask::Print { path, from, to } => print_records(path, &period(*from, *to)?),
     }
 }
 
@@ -54,9 +57,10 @@ fn period(from: Option<Timestamp>, to: Option<Timestamp>) -> Result<(String, Str
 }
 
 fn verify(path: &Path, key: Option<&Path>) -> Result<ExitCode> {
-    let is_partial = audit_trail::is_partial(path);
+    let path = &trails(path);
     path.metadata().with_context(|| format!("cannot read {}", path.display()))?;
-    let key = key.map_or_else(|| if path.is_dir() { path.to_owned() } else { key_of(path) }, Path::to_owned);
+    let fetched = fetch_missing_trails(path);
+    let key = key.map_or_else(|| if path.is_dir() { path.clone() } else { key_of(path) }, Path::to_owned);
     let keys = audit_trail::read_public_keys(&key).with_context(|| format!("no public key in {}", key.display()))?;
     let (trails, findings) = audit_trail::verify(path, keys.clone(), &Links::new())
         .with_context(|| format!("cannot read {}", path.display()))?;
@@ -72,13 +76,10 @@ fn verify(path: &Path, key: Option<&Path>) -> Result<ExitCode> {
             Some(until) => format!("Records until {until} can be signed with the replaced key {fingerprint}."),
         });
     }
-    note(match (findings.is_empty(), is_partial) {
-        (true, false) => "Nothing is changed or missing.",
-        (true, true) => {
-            "The listed blocks are unchanged. Records of other nodes are not all here, and were not checked."
-        }
-        (false, _) => "Records were changed or are missing.",
-    });
+
+    // Last, so that the trails that are here can still be checked.
+    fetched?;
+    note(if findings.is_empty() { "Nothing is changed or missing." } else { "Records were changed or are missing." });
     Ok(if findings.is_empty() { ExitCode::SUCCESS } else { ExitCode::FAILURE })
 }
 
@@ -94,6 +95,8 @@ fn overview(trails: &BTreeMap<TrailName, Summary>) -> String {
 }
 
 fn export(path: &Path, (from, to): &(String, String), file: &Path) -> Result<ExitCode> {
+    let path = &trails(path);
+    fetch_missing_trails(path)?;
     let keys = audit_trail::read_public_keys(path).with_context(|| format!("no audit trail in {}", path.display()))?;
 
     let created = Replacement::create_new(file).with_context(|| format!("cannot create {}", file.display()))?;
@@ -106,10 +109,38 @@ fn export(path: &Path, (from, to): &(String, String), file: &Path) -> Result<Exi
 }
 
 fn print_records(path: &Path, (from, to): &(String, String)) -> Result<ExitCode> {
+    let path = trails(path);
+    let fetched = fetch_missing_trails(&path);
     let mut output = BufWriter::new(std::io::stdout().lock());
-    let written = audit_trail::write_records(path, (from, to), &mut output).and_then(|()| output.flush());
+    let written = audit_trail::write_records(&path, (from, to), &mut output).and_then(|()| output.flush());
     written.with_context(|| format!("cannot print the records in {}", path.display()))?;
+
+    // Last, so that the records that are here can still be read.
+    fetched?;
     Ok(ExitCode::SUCCESS)
+}
+
+/// Succeeds once `trails` has the records of all nodes.
+fn fetch_missing_trails(trails: &Path) -> Result<()> {
+    if !audit_trail::is_partial(trails) {
+        return Ok(());
+    }
+
+    let runtime = tokio::runtime::Builder::new_current_thread().enable_all().build()?;
+    runtime
+        .block_on(ask_node(trails))
+        .with_context(|| format!("{} lacks the audit records of other nodes (a voter has them all)", trails.display()))
+}
+
+async fn ask_node(trails: &Path) -> Result<()> {
+    // The node would not update a copy that lies beside its own directory.
+    let trails = std::path::absolute(trails)?;
+    let data = trails.parent().filter(|data| DataDirectory::audit_in(data) == trails);
+    let data = data.context("no node writes to this directory")?;
+
+    let mut node = node::admin::connect(&DataDirectory::admin_socket_in(data)).await?;
+    node.get_audit_trails(GetAuditTrailsRequest {}).await.map_err(|status| anyhow!("{}", status.message()))?;
+    Ok(())
 }
 
 /// The file with the public key of an export.
@@ -120,16 +151,9 @@ fn key_of(export: &Path) -> PathBuf {
 }
 
 /// The trails in a node's data directory. Other paths are used unchanged.
-fn trails(path: &Path, accepts_partial: bool) -> Result<PathBuf> {
+fn trails(path: &Path) -> PathBuf {
     let inside = DataDirectory::audit_in(path);
-    let trails = if inside.is_dir() { inside } else { path.to_owned() };
-    ensure!(
-        accepts_partial || !audit_trail::is_partial(&trails),
-        "{} lacks the audit records of other nodes: its node does not store them, or is still copying them. \
-         Run this on a voter. With --partial, `audit verify` and `audit print` read the records that are here",
-        path.display()
-    );
-    Ok(trails)
+    if inside.is_dir() { inside } else { path.to_owned() }
 }
 
 #[cfg(test)]

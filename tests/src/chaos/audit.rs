@@ -32,7 +32,8 @@ pub fn invariant_every_answer_is_in_a_trail(directories: &[&Path], history: &[Re
     let mut trails = Vec::new();
     for directory in directories {
         let printed = audit("print", directory)?;
-        ensure!(printed.status.success(), "audit print: {}", String::from_utf8_lossy(&printed.stderr));
+        let is_printed = printed.status.success() || lacks_other_trails(&printed);
+        ensure!(is_printed, "audit print: {}", String::from_utf8_lossy(&printed.stderr));
         trails.push(String::from_utf8(printed.stdout).context("records are text")?);
     }
     Ok(missing(&count(trails.iter().flat_map(|trail| trail.lines())), history))
@@ -44,6 +45,10 @@ pub fn invariant_every_answer_is_in_a_trail(directories: &[&Path], history: &[Re
 /// If it cannot be started.
 pub fn invariant_trails_are_whole(directory: &Path) -> Result<Option<String>> {
     let verified = audit("verify", directory)?;
+    if lacks_other_trails(&verified) && !has_own_finding(&verified, directory)? {
+        return Ok(None);
+    }
+
     let output = [verified.stdout, verified.stderr].concat();
     let text = || format!("I7: {}: {}", directory.display(), String::from_utf8_lossy(&output));
     Ok((!verified.status.success()).then(text))
@@ -66,12 +71,19 @@ fn bytes(directory: &Path) -> u64 {
 }
 
 fn audit(task: &str, directory: &Path) -> Result<Output> {
-    let mut command = Command::new(program());
-    command.args(["audit", task]).arg(directory);
-    if directory.join("audit/partial").exists() {
-        command.arg("--partial");
-    }
-    command.output().context("lockstep cannot be started")
+    Command::new(program()).args(["audit", task]).arg(directory).output().context("lockstep cannot be started")
+}
+
+/// True if the command has read the whole directory, and failed because its stopped node is no keeper.
+fn lacks_other_trails(output: &Output) -> bool {
+    String::from_utf8_lossy(&output.stderr).contains("lacks the audit records of other nodes")
+}
+
+/// True if `lockstep audit verify` has printed a finding about the node's own trail. The overview has no colon after a name.
+fn has_own_finding(verified: &Output, directory: &Path) -> Result<bool> {
+    let own = fs::read_to_string(directory.join("audit/own"))?;
+    let text = String::from_utf8_lossy(&verified.stdout);
+    Ok(text.contains(&format!("trail {own}:")) || text.contains(&format!("/{own}/")))
 }
 
 fn missing(recorded: &Counts, history: &[Record]) -> Vec<String> {

@@ -65,7 +65,7 @@ impl ChaosRun {
         Ok(())
     }
 
-    /// Waits until every node has the audit trails of the others. A node that was cut off copies them after the cut. What is
+    /// Waits until every keeper has the audit trails of the others. A node that was cut off copies them after the cut. What is
     /// missing at the end is found by [`Self::check_trails`].
     fn wait_copies(&self) {
         let directories: Vec<&Path> =
@@ -210,6 +210,9 @@ impl ChaosRun {
 /// Verifies the audit trails in the data directories. With a `history`, each of its responses also needs a record.
 fn trail_violations(directories: &[&Path], history: Option<&[Record]>) -> Result<Vec<String>> {
     let mut violations = Vec::new();
+    if !directories.is_empty() && directories.iter().all(|directory| directory.join("audit/partial").exists()) {
+        violations.push("I7: no node has all audit trails".to_owned());
+    }
     for directory in directories {
         violations.extend(invariant_trails_are_whole(directory)?);
     }

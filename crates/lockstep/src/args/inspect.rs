@@ -81,9 +81,6 @@ pub enum AuditTask {
         /// The cluster's public key, in PEM. The default is the key stored with the records.
         #[arg(long)]
         key: Option<PathBuf>,
-        /// Accepts a directory that lacks the records of other nodes, such as a read replica's.
-        #[arg(long)]
-        partial: bool,
     },
     /// Writes the signed records of all nodes to a file, and the public key beside it.
     Export {
@@ -108,8 +105,5 @@ pub enum AuditTask {
         /// The end of the range: a date or a time.
         #[arg(long, value_parser = last_time)]
         to: Option<Timestamp>,
-        /// Accepts a directory that lacks the records of other nodes, such as a read replica's.
-        #[arg(long)]
-        partial: bool,
     },
 }

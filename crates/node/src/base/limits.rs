@@ -201,6 +201,8 @@ pub const AUDIT_COPY_RETRY: Duration = Duration::from_millis(500);
 pub const AUDIT_SEARCH_COPY_TIMEOUT: Duration = Duration::from_secs(2);
 /// Interval at which it looks for them: about the time to copy them.
 pub const AUDIT_SEARCH_COPY_POLL: Duration = Duration::from_millis(10);
+/// Passes over a keeper's trails for `lockstep audit`. Each is shorter than the last, but a busy cluster always has new blocks.
+pub const AUDIT_FETCH_PASSES_MAX: usize = 8;
 /// Interval at which the retention of audit records is measured. That walks the index of all blocks.
 pub const AUDIT_MEASURE_INTERVAL: Duration = Duration::from_secs(15);
 /// Length of a piece of an audit trail, in bytes: a block that waited for its signature can be long.

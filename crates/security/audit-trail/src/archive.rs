@@ -286,8 +286,14 @@ impl Archive {
     ///
     /// The block itself need not be there: its node may name it before a peer has copied it.
     pub fn lagging_copy(&self, named: &Links) -> Option<TrailName> {
-        for (trail, store) in self.trails().iter() {
-            if named.get(trail).is_some_and(|block| block.number > store.last.number + 1) {
+        let trails = self.trails();
+        for (trail, block) in named {
+            let is_lagging = match trails.get(trail) {
+                Some(store) => block.number > store.last.number + 1,
+                // A node with another trail has lost this one, so it may never come.
+                None => trails.keys().all(|known| known.node() != trail.node()),
+            };
+            if is_lagging {
                 return Some(trail.clone());
             }
         }
@@ -399,7 +405,7 @@ impl Archive {
         self.trails.read().unwrap_or_else(PoisonError::into_inner)
     }
 
-    fn trails_mut(&self) -> RwLockWriteGuard<'_, BTreeMap<TrailName, Store>> {
+    pub(crate) fn trails_mut(&self) -> RwLockWriteGuard<'_, BTreeMap<TrailName, Store>> {
         self.trails.write().unwrap_or_else(PoisonError::into_inner)
     }
 

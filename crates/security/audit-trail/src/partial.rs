@@ -1,8 +1,8 @@
 //! Marks a directory that lacks records of other nodes, so that no reader takes it for the whole cluster's.
 
-use crate::Archive;
 use crate::archive::remove_if_exists;
 use crate::sync::sync_directory;
+use crate::{Archive, TrailName};
 use std::fs::File;
 use std::io;
 use std::path::Path;
@@ -37,5 +37,22 @@ impl Archive {
 
         self.is_partial.store(is_partial, Ordering::Release);
         Ok(())
+    }
+
+    /// The lowest block that this node has of a trail.
+    pub fn first_block(&self, trail: &TrailName) -> Option<u64> {
+        self.trails().get(trail)?.above(0).map(|entry| entry.number)
+    }
+
+    /// Deletes the old part of a copy that was not updated for longer than a keeper's retention. `first_kept` is that
+    /// keeper's [`Self::first_block`]. Verification would report the expired blocks after that part as missing.
+    ///
+    /// # Errors
+    /// When a file cannot be deleted.
+    pub fn remove_stale_copy(&self, trail: &TrailName, first_kept: u64) -> io::Result<()> {
+        match self.trails_mut().get_mut(trail) {
+            Some(store) => store.remove_before_gap(first_kept),
+            None => Ok(()),
+        }
     }
 }

@@ -8,10 +8,8 @@ use std::collections::BTreeSet;
 /// The role of a node. An earlier one is preferred as a keeper.
 #[derive(Debug, Clone, Copy, PartialEq, Eq, PartialOrd, Ord)]
 pub enum Role {
-    /// Always a keeper, because it may become the leader, which delivers the records.
+    /// Votes while its site is active. Always a keeper, because it may become the leader, which delivers the records.
     Voter,
-    /// Votes once its site is active.
-    Standby,
     /// Never votes.
     ReadReplica,
 }
@@ -66,12 +64,12 @@ mod tests {
     use proptest::sample::select;
     use proptest::test_runner::RngSeed;
 
-    /// Generates the nodes of a cluster, in any order. The site "main" is active.
+    /// Generates the nodes of a cluster, in any order.
     fn clusters() -> impl Strategy<Value = Vec<Candidate<'static>>> {
         let places = vec![
             ("main", Role::Voter),
             ("main", Role::ReadReplica),
-            ("north", Role::Standby),
+            ("north", Role::Voter),
             ("north", Role::ReadReplica),
         ];
         let nodes = proptest::collection::vec((select(places), select(vec!["a", "b", "c", "d"])), 1..20);

@@ -160,7 +160,8 @@ impl Store {
     /// Appends an encoded block. Durable on return.
     pub(crate) fn append(&mut self, head: &Head, block: &[u8]) -> io::Result<()> {
         let (file, offset) = match self.entries.last() {
-            Some(last) if last.end() < FILE_BYTES => (last.file, last.end()),
+            // A gap begins a new file, so that the blocks before it can be deleted.
+            Some(last) if last.end() < FILE_BYTES && last.number + 1 == head.header.number => (last.file, last.end()),
             _ => (head.header.number, 0),
         };
 
@@ -250,6 +251,18 @@ impl Store {
     pub(crate) fn remove(&mut self, file: u64) -> io::Result<()> {
         fs::remove_file(self.path(file))?;
         self.entries.retain(|entry| entry.file != file);
+        Ok(())
+    }
+
+    /// Deletes the files before the last gap below block `number`.
+    pub(crate) fn remove_before_gap(&mut self, number: u64) -> io::Result<()> {
+        let entries = &self.entries[..self.entries.partition_point(|entry| entry.number <= number)];
+        let Some(gap) = entries.windows(2).rfind(|pair| pair[0].number + 1 < pair[1].number) else { return Ok(()) };
+
+        let first_kept = gap[1].file;
+        while self.entries[0].file < first_kept {
+            self.remove(self.entries[0].file)?;
+        }
         Ok(())
     }
 

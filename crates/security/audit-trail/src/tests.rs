@@ -730,6 +730,39 @@ fn a_copy_lags_until_it_reaches_the_journal_of_the_named_block() {
     assert_eq!(lagging().as_ref(), Some(writer.own()));
     copy(&writer, &keeper);
     assert_eq!(lagging(), None);
+
+    let named = Links::from([(writer.own().clone(), writer.last())]);
+    assert_eq!(cluster.open(3).lagging_copy(&named).as_ref(), Some(writer.own()), "a node without any copy");
+}
+
+#[test]
+fn remove_stale_copy_deletes_only_what_precedes_expired_blocks() {
+    let cluster = Cluster::new("c1");
+    let keeper = cluster.open(1);
+    let stale = cluster.open(2);
+    let current = cluster.open(3);
+    let trail = keeper.own();
+    for id in 0..30 {
+        keeper.append(line(id, id, ANN).as_bytes()).unwrap();
+        cluster.seal(&keeper);
+        if id == 0 {
+            copy(&keeper, &stale);
+        }
+    }
+    copy(&keeper, &current);
+    keeper.retain(i64::MAX, 0).unwrap();
+    copy(&keeper, &stale);
+
+    // A gap in the middle of a keeper's trail is damage, and stays visible.
+    stale.remove_stale_copy(trail, 1).unwrap();
+    assert_eq!(cluster.verify(2).len(), 1);
+
+    let first_kept = keeper.first_block(trail).unwrap();
+    for (archive, expected) in [(&stale, first_kept), (&current, 1)] {
+        archive.remove_stale_copy(trail, first_kept).unwrap();
+        assert_eq!(archive.first_block(trail), Some(expected));
+    }
+    assert!(cluster.verify(2).is_empty());
 }
 
 #[test]

@@ -175,8 +175,6 @@ fn missing(trail: &TrailName, first: u64, last: u64) -> String {
 /// Verifies the trails in a directory, or an exported file. `others` are the last blocks that the cluster's log names, if they are
 /// known. Returns the verified part of each trail, and all errors.
 ///
-/// In a [partial](crate::is_partial) directory, missing ends of trails are no error. The caller has to say that it is partial.
-///
 /// # Errors
 /// When a file cannot be read.
 pub fn verify(
@@ -219,9 +217,6 @@ pub fn verify(
         }
     }
 
-    if crate::is_partial(path) {
-        verifier.highest_referenced.clear();
-    }
     Ok(verifier.finish())
 }
 

@@ -248,13 +248,14 @@ impl PeerService for PeerPort {
     ) -> Result<Response<CopyAuditTrailResponse>, Status> {
         self.member(&request)?;
         let CopyAuditTrailRequest { trail, block, offset, no_wait } = request.into_inner();
-        let piece = if trail.is_empty() {
-            None
+        let (piece, first_block) = if trail.is_empty() {
+            (None, 0)
         } else {
-            let trail = trail.parse().map_err(Status::invalid_argument)?;
+            let trail: TrailName = trail.parse().map_err(Status::invalid_argument)?;
             let wait = if no_wait { Duration::ZERO } else { limits::AUDIT_COPY_WAIT };
-            let piece = self.audit.read(trail, block, offset, wait).await;
-            piece.map_err(|cause| Status::internal(cause.to_string()))?
+            let piece = self.audit.read(trail.clone(), block, offset, wait).await;
+            let piece = piece.map_err(|cause| Status::internal(cause.to_string()))?;
+            (piece, self.audit.archive.first_block(&trail).unwrap_or(0))
         };
 
         let (blocks, lines) = match piece {
@@ -266,7 +267,8 @@ impl PeerService for PeerPort {
         // Before the names: once the mark is cleared, they are all there.
         let partial = archive.is_partial();
         let trails = archive.names().iter().map(TrailName::to_string).collect();
-        Ok(Response::new(CopyAuditTrailResponse { own: archive.own().to_string(), trails, blocks, lines, partial }))
+        let own = archive.own().to_string();
+        Ok(Response::new(CopyAuditTrailResponse { own, trails, blocks, lines, partial, first_block }))
     }
 
     async fn search_audit_trails(

@@ -21,10 +21,11 @@ use tonic::{Code, Status};
 use tower::{Service, ServiceExt as _};
 
 /// The commands that change nothing and reveal no credential.
-const READ_ONLY: [&str; 17] = [
+const READ_ONLY: [&str; 18] = [
     "ExplainDenial",
     "FollowEvents",
     "FollowRegionRequests",
+    "GetAuditTrails",
     "GetSupportBundle",
     "GetTime",
     "ListAccounts",

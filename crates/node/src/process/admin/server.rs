@@ -29,6 +29,7 @@ use crate::base::messages::v1::{
     DrillSiteRequest, PromoteRequest, PromoteResponse, PromoteSiteRequest, PromoteSiteResponse, PromotionPlan,
     SwitchOverRequest, SwitchOverResponse,
 };
+use crate::base::messages::v1::{GetAuditTrailsRequest, GetAuditTrailsResponse};
 use crate::base::messages::v1::{
     GetSupportBundleRequest, GetSupportBundleResponse, restore_resources_request::Resource,
 };
@@ -46,6 +47,7 @@ use crate::process::reload;
 use crate::state::member::Member;
 use crate::tasks::cluster::membership::status;
 use crate::tasks::disaster_recovery::snapshot_file;
+use crate::tasks::security::audit_upkeep::fetch;
 use crate::{DataDirectory, Hosted, NodeError};
 
 use futures::StreamExt as _;
@@ -548,6 +550,13 @@ impl AdminService for Admin {
         entry.set("addresses", addresses.join(" "));
         let members = self.member()?.reconnect(&addresses).await.map_err(command_failed)?;
         Ok(Response::new(ReconnectResponse { members }))
+    }
+
+    async fn get_audit_trails(
+        &self,
+        _request: Request<GetAuditTrailsRequest>,
+    ) -> Result<Response<GetAuditTrailsResponse>, Status> {
+        respond(fetch::all_trails(self.member()?).await.map(|()| GetAuditTrailsResponse {}))
     }
 
     async fn get_time(&self, _request: Request<GetTimeRequest>) -> Result<Response<GetTimeResponse>, Status> {

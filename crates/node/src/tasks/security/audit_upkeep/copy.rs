@@ -12,7 +12,7 @@ use crate::state::peers::dial::{Peer, dial};
 use audit_trail::{Piece, TrailName};
 use raft::PeerName;
 use state_machine::{NodeId, Region, Replica as _};
-use std::collections::BTreeMap;
+use std::collections::{BTreeMap, BTreeSet};
 use std::convert::Infallible;
 use std::sync::Arc;
 use std::sync::atomic::{AtomicBool, Ordering};
@@ -42,9 +42,9 @@ enum Wait {
     ForRecords,
 }
 
-/// What one request has copied.
-#[derive(PartialEq, Eq)]
-enum Copied {
+/// What was copied, from the least to the most.
+#[derive(PartialEq, Eq, PartialOrd, Ord)]
+pub(super) enum Copied {
     Nothing,
     Lines,
     Blocks,
@@ -78,12 +78,14 @@ pub(crate) async fn run(member: Arc<Member>, region: Region) {
 
 /// Makes the copiers and the partial mark follow the membership.
 async fn reconcile(member: &Arc<Member>, region: &Region, copiers: &mut Copiers) -> Result<(), NodeError> {
-    let is_keeper = keepers(&*member.node.local()).iter().any(|keeper| keeper.node_id == member.identity.node.0);
     if member.is_removed() {
         // Its directory stays valid for the time until its removal.
         copiers.clear();
         return Ok(());
     }
+
+    let mut other_keepers: BTreeSet<u64> = keepers(&*member.node.local()).iter().map(|node| node.node_id).collect();
+    let is_keeper = other_keepers.remove(&member.identity.node.0);
     if !is_keeper {
         // Its copies stay until they expire, because the new keepers may not have them yet.
         set_partial(member, true).await?;
@@ -93,25 +95,41 @@ async fn reconcile(member: &Arc<Member>, region: &Region, copiers: &mut Copiers)
 
     let others = member.others();
     copiers.retain(|(id, address), _| others.iter().any(|peer| peer.id() == *id && peer.peer_addr == *address));
+
+    // A new keeper asks the keepers first. Another node's own trail can begin earlier or later than their copies,
+    // and copying from both at once would skip the blocks between.
+    let copies_from_all = !member.audit.archive.is_partial() || has_caught_up(copiers, &other_keepers);
     for peer in others {
-        copiers.entry((peer.id(), peer.peer_addr.clone())).or_insert_with(|| {
-            let progress = Arc::new(Progress::default());
-            let stop = member.stop.child_token();
-            member.tasks.spawn(copy_from(member.clone(), peer, progress.clone(), stop.clone()));
-            Copier { progress, _stop: stop.drop_guard() }
-        });
+        if copies_from_all || other_keepers.contains(&peer.node_id) {
+            copiers.entry((peer.id(), peer.peer_addr.clone())).or_insert_with(|| start_copier(member, peer));
+        }
     }
 
-    if has_caught_up(copiers) {
+    if copies_from_all && has_caught_up(copiers, &other_keepers) {
         set_partial(member, false).await?;
+    }
+    if member.audit.archive.is_partial() {
+        return Ok(());
     }
     lost::end_trails(member, region).await
 }
 
-/// True once this node has copied from a peer with all trails, or else from every peer.
-fn has_caught_up(copiers: &Copiers) -> bool {
-    copiers.values().any(|copier| copier.progress.has_all_trails.load(Ordering::Acquire))
-        || copiers.values().all(|copier| copier.progress.caught_up.load(Ordering::Acquire))
+fn start_copier(member: &Arc<Member>, peer: raft::Member) -> Copier {
+    let progress = Arc::new(Progress::default());
+    let stop = member.stop.child_token();
+    member.tasks.spawn(copy_from(member.clone(), peer, progress.clone(), stop.clone()));
+    Copier { progress, _stop: stop.drop_guard() }
+}
+
+/// True once this node has copied from a peer with all trails, or else from every peer that has a copier.
+fn has_caught_up(copiers: &Copiers, other_keepers: &BTreeSet<u64>) -> bool {
+    if copiers.values().any(|copier| copier.progress.has_all_trails.load(Ordering::Acquire)) {
+        return true;
+    }
+
+    // A joining node can have the tables before it knows the membership, and then has no copiers.
+    let covers_keepers = other_keepers.iter().all(|keeper| copiers.keys().any(|(id, _)| id.0 == *keeper));
+    covers_keepers && copiers.values().all(|copier| copier.progress.caught_up.load(Ordering::Acquire))
 }
 
 async fn set_partial(member: &Member, is_partial: bool) -> Result<(), NodeError> {
@@ -198,9 +216,14 @@ pub(super) async fn copy_to_end(
     client: &mut Peer,
     peer: &raft::Member,
     trail: &TrailName,
-) -> Result<(), NodeError> {
-    while copy(member, client, peer, trail, Wait::No).await? != Copied::Nothing {}
-    Ok(())
+) -> Result<Copied, NodeError> {
+    let mut most = Copied::Nothing;
+    loop {
+        match copy(member, client, peer, trail, Wait::No).await? {
+            Copied::Nothing => return Ok(most),
+            copied => most = most.max(copied),
+        }
+    }
 }
 
 /// Copies the next piece of a trail.
@@ -215,7 +238,7 @@ async fn copy(
     let failed = || NodeError::file("cannot copy an audit trail to", audit.archive.directory());
     let (block, offset) = audit.archive.copied(trail).map_err(failed())?;
     let request = CopyAuditTrailRequest { trail: trail.to_string(), block, offset, no_wait: wait == Wait::No };
-    let CopyAuditTrailResponse { blocks, lines, .. } = ask(client, peer, request).await?;
+    let CopyAuditTrailResponse { blocks, lines, partial, first_block, .. } = ask(client, peer, request).await?;
     let (piece, copied) = match (blocks.is_empty(), lines.is_empty()) {
         (true, true) => return Ok(Copied::Nothing),
         (true, false) => (Piece::Lines { number: block, offset, lines }, Copied::Lines),
@@ -223,11 +246,18 @@ async fn copy(
     };
 
     let trail = trail.clone();
-    audit.run(move |archive| archive.copy(&trail, &piece)).await.map_err(failed())?;
+    let written = audit.run(move |archive| {
+        archive.copy(&trail, &piece)?;
+        if archive.is_partial() && !partial {
+            archive.remove_stale_copy(&trail, first_block)?;
+        }
+        Ok(())
+    });
+    written.await.map_err(failed())?;
     Ok(copied)
 }
 
-async fn ask(
+pub(super) async fn ask(
     client: &mut Peer,
     peer: &raft::Member,
     request: CopyAuditTrailRequest,

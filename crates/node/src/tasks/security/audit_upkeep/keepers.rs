@@ -22,12 +22,6 @@ pub(super) fn keepers(view: &(impl View + ?Sized)) -> Vec<NodeRecord> {
 }
 
 fn candidate(node: &NodeRecord) -> Candidate<'_> {
-    let role = if node.votes() {
-        Role::Voter
-    } else if node.standby {
-        Role::Standby
-    } else {
-        Role::ReadReplica
-    };
+    let role = if node.read_replica { Role::ReadReplica } else { Role::Voter };
     Candidate { node: node.node_id, site: &node.site, zone: &node.zone, role }
 }

@@ -2,6 +2,7 @@
 
 pub(crate) mod copy;
 pub(crate) mod deliver;
+pub(crate) mod fetch;
 mod keepers;
 pub(crate) mod key;
 mod lost;

@@ -95,16 +95,19 @@ impl Records {
 
     fn check_not_partial(&self) -> io::Result<()> {
         // A new cluster's only node serves calls before it has cleared the mark.
-        if self.audit.archive.is_partial() && !self.peers().is_empty() {
+        if self.audit.archive.is_partial() && keepers(&*self.node.local()).len() != 1 {
             return Err(io::Error::other("the node lacks the audit trails of other nodes"));
         }
         Ok(())
     }
 
-    /// Also fails at a keeper that was away, and has not copied the blocks of that time yet.
-    async fn check_complete(&self) -> io::Result<()> {
+    pub(super) async fn check_complete(&self) -> io::Result<()> {
         self.check_not_partial()?;
+        self.check_not_lagging().await
+    }
 
+    /// Fails at a keeper that was away, and has not copied the blocks of that time yet.
+    pub(super) async fn check_not_lagging(&self) -> io::Result<()> {
         // Blocks that were lost with a removed node never come. Verification reports those.
         let peers = self.peers();
         let mut named = named_blocks(&*self.node.local());
@@ -153,7 +156,7 @@ impl Records {
     }
 
     /// The keepers except this node, the nearest first.
-    fn other_keepers(&self) -> Vec<raft::Member> {
+    pub(super) fn other_keepers(&self) -> Vec<raft::Member> {
         let view = self.node.local();
         let own = records::node(&*view, self.id).unwrap_or_default();
         let mut keepers = keepers(&*view);
