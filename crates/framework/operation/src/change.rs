@@ -38,6 +38,8 @@ impl Host {
     /// checks everything else again. Decisions that can depend on attributes of a resource, such as tags, always need
     /// one.
     ///
+    /// Apply cannot undo a call to another server. An operation that makes one before it proposes must use [`Self::read`] instead.
+    ///
     /// # Errors
     /// The error of `decide` behind the barrier, or [`Unavailable`] if the barrier fails.
     pub async fn decide<T: Decided, E: From<Unavailable>>(

@@ -28,7 +28,8 @@ impl Host {
 
     /// Lets key material that this call has stored reach the standby site before the caller learns of it.
     pub async fn wait_for_standby(&self) {
-        let applied_at = self.replica.local().applied_at();
+        // A follower learns the outcome of its proposal before it applies it. Without a leader, nobody can wait for the standby.
+        let Ok(applied_at) = self.read().await.map(|view| view.applied_at()) else { return };
         self.replica.wait_for_standby(applied_at).await;
     }
 

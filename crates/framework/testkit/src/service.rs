@@ -224,6 +224,11 @@ impl<S> TestService<S> {
         self.cluster.replica.thaw();
     }
 
+    /// The time up to which a call has waited for writes to reach the standby site.
+    pub fn standby_awaited_at(&self) -> Option<Timestamp> {
+        *self.cluster.replica.standby_awaited_at.lock().expect("no test panics here")
+    }
+
     /// Makes read barriers and proposals fail from now on, as without a quorum.
     pub fn lose_quorum(&self) {
         self.cluster.replica.lose_quorum();

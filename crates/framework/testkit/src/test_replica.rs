@@ -12,13 +12,21 @@ pub(crate) struct TestReplica {
     /// The stale tables that reads without a barrier see while the node lags.
     frozen: Mutex<Option<Tables>>,
     lacks_quorum: AtomicBool,
+    /// The time in the last wait for the standby site.
+    pub(crate) standby_awaited_at: Mutex<Option<Timestamp>>,
 }
 
 impl TestReplica {
     /// With empty tables, at `at`.
     pub(crate) fn new(machine: Machine, at: Timestamp) -> Self {
         let local = Local::new(machine, at);
-        Self { local, proposed: Mutex::default(), frozen: Mutex::default(), lacks_quorum: AtomicBool::default() }
+        Self {
+            local,
+            proposed: Mutex::default(),
+            frozen: Mutex::default(),
+            lacks_quorum: AtomicBool::default(),
+            standby_awaited_at: Mutex::default(),
+        }
     }
 
     /// Freezes the node's own tables, so that the node lags behind the cluster.
@@ -64,5 +72,9 @@ impl Replica for TestReplica {
         self.check_quorum()?;
         self.proposed.lock().expect("no test panics here").push(proposal.clone());
         self.local.propose(proposal).await
+    }
+
+    async fn wait_for_standby(&self, created_at: Timestamp) {
+        *self.standby_awaited_at.lock().expect("no test panics here") = Some(created_at);
     }
 }

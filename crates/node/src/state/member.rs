@@ -233,13 +233,17 @@ impl Member {
         Err(NodeError::Refused(text.to_owned()))
     }
 
-    /// Proposes a command, and waits until it is applied.
+    /// Proposes a command, and waits until this node has applied it.
     ///
     /// # Errors
     /// [`NodeError::Propose`], and [`NodeError::Refused`] when apply rejects the command.
     pub(crate) async fn propose<C: Command>(&self, command: C) -> Result<C::Reply, NodeError> {
         self.require_level(C::LEVEL)?;
         let reply = state_machine::propose(&*self.node, RequestId(crypto::random_bytes()), vec![], command).await?;
+        if !self.leads() {
+            // The command has taken effect even if the barrier fails.
+            let _ = self.node.read().await;
+        }
         reply.map_err(|rejected| NodeError::Refused(records::rejected(&rejected)))
     }
 

@@ -24,7 +24,7 @@ pub(crate) async fn run(
         follow::check_unused(&call.region, &call.caller.account, &found.record, call.time(view))?;
         Ok::<_, AcmError>(found)
     };
-    let Permitted { record, arn, permit } = acm.host.decide(find).await?;
+    let Permitted { record, arn, permit } = find(&*acm.host.read().await?)?;
 
     // The issuer comes first: if the proposal fails, a retry still finds the certificate issued, and repeats both steps.
     acm.revoke_at_authority(&call, &record, reason).await?;

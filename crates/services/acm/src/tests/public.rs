@@ -28,6 +28,7 @@ struct FakeServers {
     order_failure: Mutex<Option<FailureReason>>,
     orders: Mutex<Vec<Order>>,
     registrations: Mutex<u32>,
+    revocations: Mutex<u32>,
     blocked_reason: Mutex<Option<&'static str>>,
     /// The server's response, if it has renewal information.
     advice: Mutex<Option<Result<Option<RenewalInformation>, String>>>,
@@ -98,6 +99,7 @@ impl AcmeIssuer for FakeServers {
     }
 
     async fn revoke(&self, _: &Secret, _: &[u8], _: RevocationReason) -> Result<(), String> {
+        *self.revocations.lock().expect("a lock") += 1;
         Ok(())
     }
 }
@@ -177,6 +179,23 @@ fn a_revocation_fails_while_the_issuer_is_blocked() {
     *servers.blocked_reason.lock().expect("a lock") = None;
     test.acm(ACCOUNT, "RevokeCertificate", body).expect("revoked");
     assert_eq!(described(&test, &arn)["Status"], "REVOKED");
+}
+
+#[test]
+fn a_lagging_node_calls_the_issuer_only_if_the_current_state_allows_it() {
+    let (test, servers) = with_acme_issuer();
+    let arn = request(&test, "DNS");
+    test.pass_millis(1_000);
+    servers.add_record(&described(&test, &arn));
+    test.pass_millis(10_000);
+    export(&test, &arn);
+
+    test.freeze_local();
+    let body = json!({"CertificateArn": arn, "RevocationReason": "KEY_COMPROMISE"});
+    test.acm(ACCOUNT, "RevokeCertificate", body.clone()).expect("revoked");
+    test.acm(ACCOUNT, "RevokeCertificate", body).expect_err("no longer issued");
+
+    assert_eq!(*servers.revocations.lock().expect("a lock"), 1);
 }
 
 #[test]

@@ -49,7 +49,8 @@ pub(crate) async fn run(
         async { Ok((permit, command?, ())) }
     };
 
-    let first = pca.host.decide(&decide).await?;
+    // An error of `prepare` is final, so it must not see a CA certificate that has been replaced.
+    let first = decide(&*pca.host.read().await?)?;
     // If apply returns `Changed`, `change_from` decides and signs again.
     let ((), reply) = pca.host.change_from(&call, first, decide, prepare).await?;
     name.audit_certificate(&call, &reply.serial);

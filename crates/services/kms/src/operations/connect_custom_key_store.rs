@@ -28,7 +28,7 @@ pub(crate) async fn run(
     };
 
     // `change_from` tests the store and proposes the result. If the store has changed meanwhile, it starts over.
-    let first = kms.host.decide(&decide).await?;
+    let first = decide(&*kms.host.read().await?)?;
     let prepare = |decided| connect(&kms, &call, decided);
     kms.host.change_from(&call, first, &decide, prepare).await?;
     Ok(ConnectCustomKeyStoreResponse {})

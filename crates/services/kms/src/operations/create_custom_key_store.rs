@@ -32,7 +32,7 @@ pub(crate) async fn run(
     };
 
     // `change_from` runs `check` after each authorization, so only an authorized caller causes a request to the store.
-    let first = kms.host.decide(&decide).await?;
+    let first = decide(&*kms.host.read().await?)?;
     let prepare = |decided| check(&kms, &call, decided);
     let ((), reply) = kms.host.change_from(&call, first, &decide, prepare).await?;
     Ok(CreateCustomKeyStoreResponse { custom_key_store_id: Some(reply.store_id) })

@@ -80,7 +80,11 @@ pub(crate) async fn run(kms: Arc<Kms>, call: Call, request: CreateKeyRequest) ->
         Ok((permit, command))
     };
 
-    let (permit, command) = kms.host.decide(&decide).await?;
+    let (permit, command) = if request.custom_key_store_id.is_some() {
+        decide(&*kms.host.read().await?)?
+    } else {
+        kms.host.decide(&decide).await?
+    };
     // For a key in a custom key store, the store's own key has to be ready before the command is proposed.
     kms.add_stored_key(&call, &command).await?;
 
@@ -246,6 +250,17 @@ mod tests {
 
     fn check(request: CreateKeyRequest, expected: Expect) {
         expected.assert_eq(&TestKms::new().response(run, request));
+    }
+
+    #[test]
+    fn a_lagging_node_waits_until_the_standby_has_the_new_key() {
+        let test = TestKms::new();
+        test.freeze_local();
+        test.pass_millis(1_000);
+
+        test.create_key();
+
+        assert_eq!(test.standby_awaited_at(), Some(test.tables().applied_at()));
     }
 
     #[test]

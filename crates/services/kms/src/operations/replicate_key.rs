@@ -38,7 +38,7 @@ pub(crate) async fn run(
 
     let decide = |view: &dyn View| request.find(&kms, view, &call);
     let prepare = |primary| request.command(&kms, &call, primary);
-    let first = kms.host.decide(decide).await?;
+    let first = decide(&*kms.host.read().await?)?;
     // Runs `decide` and `prepare` again if a concurrent change interferes.
     let (replica_call, reply) = kms.host.change_from(&call, first, decide, prepare).await?;
 

@@ -30,7 +30,7 @@ pub(crate) async fn run(
         Ok::<_, KmsError>((permit, (record, changed)))
     };
 
-    let first = kms.host.decide(&decide).await?;
+    let first = decide(&*kms.host.read().await?)?;
     let prepare = |(permit, (record, changed))| check(&kms, &call, permit, record, changed);
     // Runs `decide` and `prepare` again if the store has changed before apply.
     kms.host.change_from(&call, first, &decide, prepare).await?;

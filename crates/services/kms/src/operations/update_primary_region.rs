@@ -35,7 +35,7 @@ pub(crate) async fn run(
     };
 
     let prepare = |(permit, key)| command(&kms, &call, &region, permit, key);
-    let first = kms.host.decide(decide).await?;
+    let first = decide(&*kms.host.read().await?)?;
     kms.host.change_from(&call, first, decide, prepare).await?;
     kms.synchronize(&path.account, &path.key_id).await;
     Ok(UpdatePrimaryRegionResponse {})

@@ -32,7 +32,10 @@ impl RestoreContext<'_> {
         }
 
         let is_restored = self.copy_key(&saved).await?;
-        let imports = saved.lost_imports(&*self.past.local(), &*self.member.node.local());
+        let imports = {
+            let present = self.member.node.read().await.map_err(|cause| cause.to_string())?;
+            saved.lost_imports(&*self.past.local(), &*present)
+        };
         let has_imports = is_named && self.add_material(imports).await?;
         let has_material = self.copy_material(&saved).await? || has_imports;
         Ok(match (is_restored, has_material) {
