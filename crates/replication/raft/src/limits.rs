@@ -18,17 +18,11 @@ pub const FORWARD_BYTES_MAX: usize = 1 << 20;
 /// Entries in one group commit, which the leader appends at once. Applying them takes a few milliseconds.
 pub const GROUP_ENTRIES_MAX: usize = 128;
 
-/// Time that a write waits for the commit of the group before it. Between distant zones, several groups are on their way at once.
+/// Time that a write waits for the commit of an earlier group. Between distant zones, more than two groups are on their way at once.
 pub const GROUP_WAIT_MAX: Duration = Duration::from_millis(8);
 
-/// Added to `GROUP_WAIT_MAX` for each entry of the previous group, because a large group takes longer to process.
-pub const GROUP_WAIT_PER_ENTRY: Duration = Duration::from_micros(400);
-
-/// A group of at least this size shows a busy node. The next group then waits briefly to collect more writes.
-pub const GROUP_ENTRIES_BUSY: usize = 16;
-
-/// Interval at which a waiting group counts its writes. A wake-up for each write would cost what the wait saves.
-pub const GROUP_POLL_INTERVAL: Duration = Duration::from_millis(1);
+/// Time that a new commit index waits for entries to travel with. A caller in another zone can send its next write by then.
+pub const COMMIT_NOTICE_DELAY: Duration = Duration::from_millis(5);
 
 /// Time that a read round waits while further callers keep arriving.
 pub const ROUND_WAIT_MAX: Duration = Duration::from_millis(4);

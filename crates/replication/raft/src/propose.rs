@@ -179,7 +179,13 @@ impl Node {
         let results = join_all(envelopes.iter().map(|envelope| self.accept(envelope))).await;
         faults::point("raft.propose.forwarded_answer");
         let results = results.into_iter().map(|result| wire::ProposeResult { result: Some(to_result(result)) });
-        Ok(wire::ProposeResponse { results: results.collect(), applied: self.consensus.applied().unwrap_or(0) })
+
+        // A learner responds to its caller only after it has applied this index.
+        let applied = self.consensus.applied().unwrap_or(0);
+        if !self.consensus.observed().borrow().voters.contains(&from.0) {
+            self.connections.commit_notices.expedite(applied);
+        }
+        Ok(wire::ProposeResponse { results: results.collect(), applied })
     }
 }
 

@@ -4,11 +4,8 @@
 //! The response of a round covers everything that was acknowledged before the round was sent. So a caller may join a round that is
 //! not sent yet, and never one that has been sent.
 //!
-//! Callers that got their responses together tend to call again together. So the next round waits for as many callers as the last one
-//! had, at most for as long as the last one took. A caller that is always alone never waits.
-//!
 //! On a busy node, the requests of further callers have arrived already. So the first caller of a round holds it back while its own thread
-//! finds more of them.
+//! finds more of them. A round never waits for callers whose requests have not arrived.
 
 use crate::limits::ROUND_WAIT_MAX;
 use futures::future::BoxFuture;
@@ -35,10 +32,6 @@ struct State<T> {
     running: bool,
     /// The first caller holds the round back at most until then, in case its future is never polled again.
     held_until: Option<Instant>,
-    /// Number of callers of the last round.
-    expected_callers: usize,
-    /// When the next round starts at the latest.
-    start_by: Instant,
     /// The span of a caller of the next round. A round is part of the trace of only one of its callers.
     span: Span,
 }
@@ -46,8 +39,7 @@ struct State<T> {
 impl<T> State<T> {
     /// Until when the next round waits; `None` if it is complete.
     fn waits_until(&self) -> Option<Instant> {
-        let for_callers = (self.next_callers.len() < self.expected_callers).then_some(self.start_by);
-        self.held_until.max(for_callers).filter(|until| Instant::now() < *until)
+        self.held_until.filter(|until| Instant::now() < *until)
     }
 }
 
@@ -61,14 +53,7 @@ impl<T> Clone for Rounds<T> {
 impl<T: Clone + Send + 'static> Rounds<T> {
     /// Rounds that call `ask` in the current runtime.
     pub(crate) fn new(ask: impl Fn() -> BoxFuture<'static, T> + Send + Sync + 'static) -> Self {
-        let state = State {
-            next_callers: Vec::new(),
-            running: false,
-            held_until: None,
-            expected_callers: 0,
-            start_by: Instant::now(),
-            span: Span::none(),
-        };
+        let state = State { next_callers: Vec::new(), running: false, held_until: None, span: Span::none() };
         let state = Arc::new(Mutex::new(state));
         Self { ask: Arc::new(ask), state, complete: Arc::default(), runtime: Handle::current() }
     }
@@ -149,15 +134,9 @@ impl<T: Clone + Send + 'static> Rounds<T> {
             // The name in the legacy release.
             metrics::histogram!("lockstep_raft_read_round_riders").record(callers.len() as f64);
 
-            let sent_at = Instant::now();
             let response = (self.ask)().instrument(span).await;
-            {
-                let mut state = self.lock();
-                state.expected_callers = callers.len();
-                state.start_by = Instant::now() + sent_at.elapsed();
-                if faults::planted(faults::Bug::JoinRoundAlreadySent) {
-                    callers.append(&mut state.next_callers);
-                }
+            if faults::planted(faults::Bug::JoinRoundAlreadySent) {
+                callers.append(&mut self.lock().next_callers);
             }
 
             for caller in callers {
@@ -167,7 +146,7 @@ impl<T: Clone + Send + 'static> Rounds<T> {
         }
     }
 
-    /// Waits until as many callers have gathered as the last round had. Returns at once if there are none.
+    /// Waits until the first caller has released the round. Returns at once if there are no callers.
     async fn gather(&self) {
         loop {
             let start_by = {
@@ -305,9 +284,8 @@ mod tests {
         assert_eq!(rounds.join().await, Some(7));
     }
 
-    #[tokio::test]
-    async fn the_next_round_waits_for_the_callers_of_the_last_one_and_no_longer_than_it_took() {
-        // Far longer than a step of this test takes on a busy machine.
+    #[tokio::test(start_paused = true)]
+    async fn a_round_does_not_wait_for_the_callers_of_the_last_one() {
         const ROUND: Duration = Duration::from_secs(1);
         let setup = Setup::new();
         let first = [setup.request(), setup.request(), setup.request()];
@@ -317,22 +295,10 @@ mod tests {
         for request in first {
             assert_eq!(request.await.expect("no panic"), Some(1));
         }
-        let back = [setup.request(), setup.request()];
-        setup.until_gathered(2).await;
-        tokio::time::sleep(ROUND / 20).await;
-        assert_eq!(setup.sent.load(Ordering::SeqCst), 1, "one of three is not back yet");
-        let last = setup.request();
+
         let joined = Instant::now();
-        setup.until_sent(2).await;
-        assert!(joined.elapsed() < ROUND / 2, "all are back");
-        tokio::time::sleep(ROUND / 5).await;
         setup.responses.add_permits(1);
-        for request in back.into_iter().chain([last]) {
-            assert_eq!(request.await.expect("no panic"), Some(2));
-        }
-        let _alone = setup.request();
-        let joined = Instant::now();
-        setup.until_sent(3).await;
-        assert!(joined.elapsed() >= ROUND / 10, "it waits for two that do not come");
+        assert_eq!(setup.request().await.expect("no panic"), Some(2));
+        assert_eq!(joined.elapsed(), Duration::ZERO);
     }
 }

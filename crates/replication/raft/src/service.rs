@@ -90,6 +90,9 @@ impl Node {
         let from = self.authorize(caller, request.header.as_ref(), CallKind::Service)?;
         let span = telemetry::below(&request.traceparent, || telemetry::span!("read index"));
         let index = self.read_index_for(from, request.voted_for).instrument(span).await;
+        if let Some(index) = index {
+            self.connections.commit_notices.expedite(index);
+        }
         faults::point("raft.read.answering");
         Ok(wire::ReadIndexResponse { result: Some(index.map_or(R::NotLeading(true), R::Index)) })
     }

@@ -1,16 +1,18 @@
-//! Appends writes in groups. Those that arrive while a group is on its way form the next one.
+//! Appends writes in groups. Two groups are on their way at once, so one is synced while the other crosses the network or is applied.
+//! Writes that arrive meanwhile form the next group.
 //!
-//! Each append costs every node a message, a sync and a commit of its tables, however many entries it has. A write that is alone never waits.
+//! Each append costs every node a message, a sync and a commit of its tables, however many entries it has. A group never waits for
+//! more writes.
 
 use super::core::WriteFailure;
 use super::types::{Proposed, Raft};
-use crate::limits::{GROUP_ENTRIES_BUSY, GROUP_ENTRIES_MAX, GROUP_POLL_INTERVAL, GROUP_WAIT_MAX, GROUP_WAIT_PER_ENTRY};
+use crate::limits::{GROUP_ENTRIES_MAX, GROUP_WAIT_MAX};
 use bytes::Bytes;
 use futures::StreamExt as _;
 use openraft::errors::ClientWriteError;
 use openraft::raft::WriteOption;
 use tokio::sync::{mpsc, oneshot};
-use tokio::time::{Instant, sleep, timeout};
+use tokio::time::timeout;
 
 type Outcome = Result<Vec<u8>, WriteFailure>;
 
@@ -37,12 +39,12 @@ impl GroupCommit {
 }
 
 async fn append_groups(raft: Raft, mut waiting: mpsc::UnboundedReceiver<PendingWrite>) {
+    let mut last_commit = None;
     loop {
         let mut group: Vec<PendingWrite> = Vec::new();
         if waiting.recv_many(&mut group, GROUP_ENTRIES_MAX).await == 0 {
             return;
         }
-        let size = group.len();
 
         // Skip the writes of callers that have stopped waiting.
         group.retain(|(_, caller)| !caller.is_closed());
@@ -63,45 +65,10 @@ async fn append_groups(raft: Raft, mut waiting: mpsc::UnboundedReceiver<PendingW
             std::future::ready(())
         }));
 
-        delay_next_group(size, responding, || waiting.len()).await;
-    }
-}
-
-/// Holds the next group back during the `commit` of one with `size` entries. Callers that got their responses together tend to write
-/// again together, so a busy node also waits for as many new writes, at most as long as the commit took.
-async fn delay_next_group(size: usize, commit: impl Future, waiting: impl Fn() -> usize) {
-    let begun = Instant::now();
-    let wait_max = GROUP_WAIT_MAX + GROUP_WAIT_PER_ENTRY * size as u32;
-    if size == GROUP_ENTRIES_MAX {
-        return;
-    }
-
-    let is_commit_slow = timeout(wait_max, commit).await.is_err();
-    if is_commit_slow || size < GROUP_ENTRIES_BUSY {
-        return;
-    }
-
-    let expected = GROUP_ENTRIES_MAX.min(waiting() + size);
-    let until = Instant::now() + begun.elapsed();
-    while waiting() < expected && Instant::now() < until {
-        sleep(GROUP_POLL_INTERVAL).await;
-    }
-}
-
-#[cfg(test)]
-mod tests {
-    use super::*;
-    use std::time::Duration;
-
-    #[tokio::test(start_paused = true)]
-    async fn only_a_busy_node_waits_beyond_the_commit() {
-        // Entries of the group, milliseconds of its commit, new writes per millisecond, and milliseconds until the next group.
-        let rows = [(1, 5, 0, 5), (15, 5, 1, 5), (20, 5, 10, 7), (20, 5, 0, 10), (20, 150, 1, 16), (128, 5, 1, 0)];
-        for (size, commit, rate, expected) in rows {
-            let begun = Instant::now();
-            let millis = || usize::try_from(begun.elapsed().as_millis()).unwrap();
-            delay_next_group(size, sleep(Duration::from_millis(commit)), || rate * millis()).await;
-            assert_eq!(millis(), expected, "{size} entries, {commit} ms, {rate} writes per ms");
+        if let Some(earlier_commit) = last_commit.replace(responding)
+            && waiting.len() < GROUP_ENTRIES_MAX
+        {
+            let _ = timeout(GROUP_WAIT_MAX, earlier_commit).await;
         }
     }
 }

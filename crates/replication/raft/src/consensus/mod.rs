@@ -2,6 +2,7 @@
 
 mod applied_state;
 mod codec;
+mod commit_notice;
 mod confirmation;
 mod core;
 mod disk_history;
@@ -26,6 +27,7 @@ mod snapshot_pace;
 mod types;
 
 pub(crate) use applied_state::Progress;
+pub(crate) use commit_notice::CommitNotices;
 pub(crate) use core::{Consensus, Observed, WriteFailure};
 pub(crate) use disk_history::DiskHistory;
 pub(crate) use exposed::Exposed;

@@ -110,7 +110,7 @@ impl Peer {
         S: Stream<Item = AppendEntriesRequest<Types>> + Send + Unpin + 'static,
     {
         let Some(first) = input.next().await else { return Ok(None) };
-        let input = futures::stream::iter([first]).chain(input);
+        let input = self.network.connections.commit_notices.piggyback(futures::stream::iter([first]).chain(input));
 
         let sent = Arc::new(SentRequests::default());
         let connections = Arc::clone(&self.network.connections);
