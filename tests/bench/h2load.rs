@@ -18,6 +18,8 @@ pub(crate) const CALLS_IN_FLIGHT: f64 = 64.0;
 // Connections (`-c`) times concurrent streams per connection (`-m`) equals `CALLS_IN_FLIGHT`.
 const HTTP1: [&str; 5] = ["--h1", "-c", "64", "-m", "1"];
 const HTTP2: [&str; 4] = ["-c", "4", "-m", "16"];
+/// 1,500 concurrent calls: more than a node runs and queues for one account.
+const FLOOD: [&str; 4] = ["-c", "10", "-m", "150"];
 
 /// One request.
 pub(crate) struct Request {
@@ -94,13 +96,29 @@ impl Request {
 
     /// Sends the request repeatedly. Returns the number of calls. All of them returned HTTP 200.
     pub(crate) async fn send(&self, until: Until) -> Result<u64> {
+        let summary = self.run(if self.is_grpc { HTTP2.as_slice() } else { &HTTP1 }, until).await?;
+        let calls = completed_calls(&summary)?;
+        // A gRPC error also has HTTP status 200, but no body. Each success has at least the five bytes of a frame header.
+        ensure!(!self.is_grpc || body_bytes(&summary)? >= 5 * calls, "gRPC calls failed: {summary}");
+        Ok(calls)
+    }
+
+    /// Floods a node with a gRPC call. Some calls must succeed, and the others may be throttled.
+    pub(crate) async fn flood(&self, time: Duration) -> Result<()> {
+        let summary = self.run(&FLOOD, Until::Time(time)).await?;
+        ensure!(body_bytes(&summary)? > 0, "no call of the flood succeeded: {summary}");
+        Ok(())
+    }
+
+    /// Returns h2load's summary.
+    async fn run(&self, concurrency: &[&str], until: Until) -> Result<String> {
         let directory = scratch();
         let body = directory.path().join("body");
         std::fs::write(&body, &self.body)?;
 
         let mut h2load = tokio::process::Command::new(tool("h2load")?);
         // One thread (`-t`), which posts the file as the body (`-d`).
-        h2load.args(["-t", "1", "-d"]).arg(body).args(if self.is_grpc { HTTP2.as_slice() } else { &HTTP1 });
+        h2load.args(["-t", "1", "-d"]).arg(body).args(concurrency);
         match until {
             Until::Calls(calls) => h2load.args(["-n", &calls.to_string()]),
             Until::Time(time) => h2load.args(["-D", &time.as_secs().to_string()]),
@@ -110,11 +128,7 @@ impl Request {
         }
 
         let output = h2load.arg(format!("{}{}", self.endpoint, self.path)).kill_on_drop(true).output().await?;
-        let summary = String::from_utf8_lossy(&output.stdout);
-        let calls = completed_calls(&summary)?;
-        // A gRPC error also has HTTP status 200, but no body. Each success has at least the five bytes of a frame header.
-        ensure!(!self.is_grpc || body_bytes(&summary)? >= 5 * calls, "gRPC calls failed: {summary}");
-        Ok(calls)
+        Ok(String::from_utf8_lossy(&output.stdout).into_owned())
     }
 }
 

@@ -14,6 +14,7 @@ mod encrypt;
 mod endurance;
 mod etcd;
 mod failover;
+mod flood;
 mod generator;
 mod h2load;
 mod headline;
@@ -97,6 +98,7 @@ async fn measure(part: &str, report: &mut Report) -> Result<()> {
         "latency" => shapes::callers(report).await,
         "accounts" => shapes::accounts(report).await,
         "zones" => zones::beside_etcd(report).await,
+        "flood" => flood::quiet_account(report).await,
         "peers" => peers::all(report).await,
         "replicas" => replicas::reads_and_writes(report).await,
         "failover" => failover::leader_kill(report).await,

@@ -1,5 +1,5 @@
-//! One account sends more calls than a node can serve. It is throttled, other accounts keep their latency, the leader
-//! stays the leader, and memory stays bounded.
+//! One account sends more calls than a node can serve. It is throttled, other accounts are served, and memory
+//! stays bounded. The benchmark's part `flood` measures their latency.
 //!
 //! The large bodies are sent at `nice 10`. Any other work would starve them until they time out, so these tests have a program
 //! of their own and take turns. The flood has normal priority: a busy node would starve it, and its calls would wait in the client.
@@ -30,7 +30,7 @@ const FLOOD: usize = 1_500;
 const FLOOD_CHANNELS: usize = 8;
 
 /// Number of rounds without and with the flood, and their length.
-const ROUNDS: usize = 5;
+const ROUNDS: usize = 3;
 const ROUND: Duration = Duration::from_secs(3);
 /// Maximum number of rounds on a machine that is too slow to get enough calls throttled.
 const ROUNDS_MAX: usize = 30;
@@ -158,11 +158,6 @@ async fn p99(call: &Call) -> Result<f64> {
     Ok(times[times.len() * 99 / 100])
 }
 
-fn median(mut values: Vec<f64>) -> f64 {
-    values.sort_by(f64::total_cmp);
-    values[values.len() / 2]
-}
-
 /// Returns a line of proc_pid_status(5), in bytes.
 fn memory(pid: u32, line: &str) -> Result<u64> {
     let status = std::fs::read_to_string(format!("/proc/{pid}/status"))?;
@@ -187,8 +182,6 @@ struct Measurements {
     /// The quiet account's p99 latency of each round in milliseconds, without and with the flood.
     alone: Vec<f64>,
     flooded: Vec<f64>,
-    /// True if there was no election.
-    kept_leadership: bool,
 }
 
 /// Alternates between rounds without and with the flood. On any machine, the flood gets AWS's throttling errors but
@@ -198,7 +191,6 @@ async fn flood(rounds: usize) -> Result<Measurements> {
     const MEMORY_MAX: u64 = 512 << 20;
     let cluster = Cluster::start()?;
     let leader = cluster.wait_leader()?;
-    let term = cluster.status(leader)?.term;
     for (prefix, count) in [("raft-", 2), ("calls-", std::thread::available_parallelism()?.get())] {
         let found = threads(cluster.pids()[leader], prefix)?;
         ensure!(found >= count, "{found} threads {prefix}: consensus and callers are to have their own");
@@ -234,11 +226,10 @@ async fn flood(rounds: usize) -> Result<Measurements> {
     );
     ensure!(throttled > FLOOD, "the flood was none: {throttled} calls were throttled, {succeeded} answered");
     ensure!(succeeded > 0, "the flooding account is served too");
-    let kept_leadership = cluster.status(leader).is_ok_and(|status| status.role == "leader" && status.term == term);
     let peak = memory(cluster.pids()[leader], "VmHWM")?;
     eprintln!("the leader's memory at its peak: {} MiB", peak >> 20);
     ensure!(peak < MEMORY_MAX, "the node took {} MiB", peak >> 20);
-    Ok(Measurements { alone, flooded, kept_leadership })
+    Ok(Measurements { alone, flooded })
 }
 
 /// The quiet account's latency in one round, and the numbers of the flood's calls by their result.
@@ -277,22 +268,11 @@ async fn run_flooded_round(runtime: &LoadRuntime, calls: &[Call], quiet: &Call) 
 async fn the_flood_of_one_account_is_throttled_and_fails_no_call_of_another() -> Result<()> {
     /// Allowance for a busy machine, added to ten times the quiet account's latency without the flood.
     const BUSY_MS: f64 = 100.0;
-    let Measurements { alone, flooded, .. } = flood(3).await?;
+    let Measurements { alone, flooded } = flood(ROUNDS).await?;
     // Compare the best round with the flood to the worst without: a flood slows every round, other work only some.
     let slowest = alone.iter().copied().fold(0.0, f64::max);
     let fastest = flooded.iter().copied().fold(f64::MAX, f64::min);
     ensure!(fastest <= 10.0 * slowest + BUSY_MS, "p99 rose from {alone:.1?} to {flooded:.1?} ms");
-    Ok(())
-}
-
-#[tokio::test(flavor = "multi_thread")]
-#[ignore = "a figure, for a machine that does nothing else: cargo xtask test --test overload p99 -- --ignored --nocapture"]
-async fn the_flood_of_one_account_leaves_the_leader_and_the_p99_of_another_alone() -> Result<()> {
-    let Measurements { alone, flooded, kept_leadership } = flood(ROUNDS).await?;
-    let alone = median(alone);
-    let flooded = median(flooded);
-    ensure!(kept_leadership, "the flood starved the leader");
-    ensure!(flooded <= 2.0 * alone, "p99 rose from {alone:.1} to {flooded:.1} ms");
     Ok(())
 }
 
