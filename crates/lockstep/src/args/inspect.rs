@@ -74,7 +74,7 @@ pub struct Audit {
 
 #[derive(Subcommand)]
 pub enum AuditTask {
-    /// Checks that no record is changed or missing. Exits with code 1 otherwise. Needs no running node.
+    /// Checks that no record is changed or missing. Exits with code 1 otherwise. A voter need not be running.
     Verify {
         /// The data directory of a node, a copy of the directory `audit` in it, or an exported file.
         path: PathBuf,
