@@ -4,8 +4,18 @@ use anyhow::{Result, bail, ensure};
 use std::collections::BTreeSet;
 
 const AGGREGATIONS: [&str; 6] = ["sum", "min", "max", "avg", "count", "topk"];
-const FUNCTIONS: [&str; 9] =
-    ["rate", "increase", "changes", "histogram_quantile", "abs", "absent", "time", "predict_linear", "delta"];
+const FUNCTIONS: [&str; 10] = [
+    "rate",
+    "increase",
+    "changes",
+    "histogram_quantile",
+    "abs",
+    "absent",
+    "time",
+    "predict_linear",
+    "delta",
+    "max_over_time",
+];
 /// Keywords that a list of labels follows, as in `by (job)`.
 const WITH_LABELS: [&str; 6] = ["by", "without", "on", "ignoring", "group_left", "group_right"];
 const OPERATORS: [&str; 4] = ["and", "or", "unless", "bool"];
