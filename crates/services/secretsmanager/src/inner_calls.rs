@@ -9,7 +9,7 @@ use audit_record::{Event, Record, Resource};
 use operation::{Call, Fault, FaultKind};
 use proto::secretsmanager::v1::{GetSecretValueRequest, GetSecretValueResponse};
 use proto::{Encoded, Model};
-use state_machine::{Arn, Region, Timestamp};
+use state_machine::{Arn, Region, Timestamp, View};
 
 impl SecretsManager {
     /// Reads a value as GetSecretValue does, with the caller's permissions and as a separate audit event. `call` is
@@ -81,20 +81,6 @@ impl SecretsManager {
         Ok(id.find(&*view).is_some_and(|record| record.deletion_due_at != 0))
     }
 
-    /// True if the version `new` would end an unfinished rotation of the secret. Waits for a read barrier only if the secret rotates.
-    pub(crate) async fn would_abandon_rotation(&self, id: &SecretId, new: &str) -> Result<bool, SecretsError> {
-        let known = id.find(&*self.host.replica.local());
-        if !known.and_then(|record| record.rotation).is_some_and(|rotation| rotation.enabled) {
-            return Ok(false);
-        }
-
-        let view = self.host.read().await?;
-        // If the secret already has the version, the request is a retry and changes nothing.
-        let has_value =
-            |record: &SecretRecord| stages::version(&record.versions, new).is_some_and(|version| !version.lacks_value);
-        Ok(id.find(&*view).is_some_and(|record| !has_value(&record) && rotation::is_abandoned(&record, new)))
-    }
-
     /// Records an event without a call, such as the start of a scheduled rotation. The leader does so before it proposes the change.
     pub(crate) fn record_event(
         &self,
@@ -137,6 +123,15 @@ impl SecretsManager {
         };
         Ok(self.recorder.record(&Record::with_resources(call, event, &used).with_new_id())?)
     }
+}
+
+/// True if the version `new` would end an unfinished rotation of the secret. `view` must be from a read barrier, because a
+/// follower may not have applied the RotateSecret that it has just acknowledged.
+pub(crate) fn would_abandon_rotation(view: &dyn View, id: &SecretId, new: &str) -> bool {
+    // If the secret already has the version, the request is a retry and changes nothing.
+    let has_value =
+        |record: &SecretRecord| stages::version(&record.versions, new).is_some_and(|version| !version.lacks_value);
+    id.find(view).is_some_and(|record| !has_value(&record) && rotation::is_abandoned(&record, new))
 }
 
 fn resource(secret: &Arn) -> Resource<'static> {

@@ -7,6 +7,7 @@
 //! that changes nothing. [`crate::decrypt_permit`] says who may compare. Nothing derived from a value, not even a
 //! digest, is stored for this comparison.
 
+use crate::inner_calls::would_abandon_rotation;
 use crate::secret_event::ROTATION_ABANDONED;
 use crate::secret_id::{SecretId, arn_of_record};
 use crate::secret_value::SecretValue;
@@ -20,6 +21,7 @@ use operation::Call;
 use proto::secretsmanager::v1::{PutSecretValueRequest, PutSecretValueResponse};
 use state_machine::{AccountId, Applied, Command, Refusal, Timestamp, View, Writes, cluster, kind};
 use std::sync::Arc;
+use std::sync::atomic::{AtomicBool, Ordering};
 
 pub(crate) async fn run(
     secrets: Arc<SecretsManager>,
@@ -28,15 +30,14 @@ pub(crate) async fn run(
 ) -> Result<PutSecretValueResponse, SecretsError> {
     let request = ValidRequest::parse(request, &call)?;
     let find = |view: &dyn View| request.find(&secrets, view, &call);
-    let command = |secret| request.command(&secrets, &call, secret);
+    let abandons_rotation = AtomicBool::new(false);
+    let command = |secret| request.command(&secrets, &call, secret, &abandons_rotation);
 
-    // This has to be read before the change, which ends the rotation.
-    let abandons_rotation = secrets.would_abandon_rotation(&request.id, &request.token).await?;
     let Changed { arn, name, reply } = match secrets.change_with_async_command(&call, find, command).await {
         Err(SecretsError::TokenInUse { .. }) => request.respond_to_retry(&secrets, &call).await?,
         changed => changed?,
     };
-    if abandons_rotation {
+    if abandons_rotation.load(Ordering::Relaxed) {
         secrets.record_caused(&call, ROTATION_ABANDONED, &arn)?;
     }
 
@@ -75,16 +76,20 @@ impl ValidRequest {
     }
 
     /// The command that adds the version. The plaintext goes no further.
+    ///
+    /// Also sets `abandons_rotation`, which has to be read before the change, and shares its read barrier.
     async fn command(
         &self,
         secrets: &SecretsManager,
         call: &Call,
         found: Permitted,
+        abandons_rotation: &AtomicBool,
     ) -> Result<(PutSecretValueCommand, Permitted), SecretsError> {
         let Permitted { record, arn, permit } = &found;
         secrets.prepare_key(call, self.id.account(), &record.kms_key_id, permit).await?;
         let sealed = {
             let view = secrets.host.read().await?;
+            abandons_rotation.store(would_abandon_rotation(&*view, &self.id, &self.token), Ordering::Relaxed);
             secrets.seal(&*view, call, arn, &self.token, &record.kms_key_id, &self.value).await?
         };
         let command = PutSecretValueCommand {

@@ -448,6 +448,16 @@ mod tests {
             test.run(update_secret::run, request).expect("updated");
         };
         let changes: [fn(&TestSecrets); 2] = [put, update];
+
+        // In the tables of a lagging node, the secret does not rotate yet.
+        for change in changes {
+            let (test, _) = test();
+            test.freeze_local();
+            test.run(run, request(TOKEN_2)).expect("begun");
+            change(&test);
+            assert_eq!(test.events().iter().filter(|event| *event == "RotationAbandoned ").count(), 1);
+        }
+
         // A rotation has four steps. A failed one waits for its next window.
         for (steps_before, fails) in [(0, false), (1, false), (3, false), (1, true)] {
             for change in changes {

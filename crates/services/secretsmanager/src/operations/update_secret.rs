@@ -14,6 +14,7 @@
 //!
 //! A reused ClientRequestToken with the same value adds no version. With another value it is an error.
 
+use crate::inner_calls::would_abandon_rotation;
 use crate::operations::put_secret_value::add_version;
 use crate::secret_event::ROTATION_ABANDONED;
 use crate::secret_id::SecretId;
@@ -27,6 +28,7 @@ use operation::{Call, one};
 use proto::secretsmanager::v1::{UpdateSecretRequest, UpdateSecretResponse};
 use state_machine::{AccountId, Applied, Arn, Command, Refusal, Timestamp, View, Writes, kind};
 use std::sync::Arc;
+use std::sync::atomic::{AtomicBool, Ordering};
 
 pub(crate) async fn run(
     secrets: Arc<SecretsManager>,
@@ -35,15 +37,11 @@ pub(crate) async fn run(
 ) -> Result<UpdateSecretResponse, SecretsError> {
     let request = ValidRequest::parse(request, &call)?;
     let find = |view: &dyn View| request.find(&secrets, view, &call);
-    let command = |secret| request.command(&secrets, &call, secret);
+    let abandons_rotation = AtomicBool::new(false);
+    let command = |secret| request.command(&secrets, &call, secret, &abandons_rotation);
 
-    // This has to be read before the change, which ends the rotation.
-    let abandons_rotation = match &request.new {
-        Some((token, _)) => secrets.would_abandon_rotation(&request.id, token).await?,
-        None => false,
-    };
     let Changed { arn, name, reply: () } = secrets.change_with_async_command(&call, find, command).await?;
-    if abandons_rotation {
+    if abandons_rotation.load(Ordering::Relaxed) {
         secrets.record_caused(&call, ROTATION_ABANDONED, &arn)?;
     }
 
@@ -105,11 +103,14 @@ impl ValidRequest {
     }
 
     /// The command that makes the change. The plaintexts go no further.
+    ///
+    /// Also sets `abandons_rotation`, which has to be read before the change, and shares its read barrier.
     async fn command(
         &self,
         secrets: &SecretsManager,
         call: &Call,
         found: Permitted,
+        abandons_rotation: &AtomicBool,
     ) -> Result<(UpdateSecretCommand, Permitted), SecretsError> {
         let Permitted { record, arn, permit } = &found;
         let key_id = self.key_id.as_ref().unwrap_or(&record.kms_key_id);
@@ -121,6 +122,10 @@ impl ValidRequest {
         if self.key_id.is_some() || self.new.is_some() {
             secrets.prepare_key(call, self.id.account(), key_id, permit).await?;
             let view = secrets.host.read().await?;
+            if let Some((token, _)) = &self.new {
+                abandons_rotation.store(would_abandon_rotation(&*view, &self.id, token), Ordering::Relaxed);
+            }
+
             // A secret that was deleted and created again has another ARN, so its values cannot be decrypted here.
             // Apply does not find the deleted one, and the request starts over.
             if let Ok(current) = tables::same_secret(&*view, self.id.account(), &record.name, &record.suffix) {
