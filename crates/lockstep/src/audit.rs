@@ -86,7 +86,7 @@ fn verify(path: &Path, key: Option<&Path>) -> Result<ExitCode> {
 fn overview(trails: &BTreeMap<TrailName, Summary>) -> String {
     let row = |(name, summary): (&TrailName, &Summary)| {
         let Summary { first, last, records, unsigned, times: (from, to), interruptions } = summary;
-        let blocks = format!("{first} to {}", last.number);
+        let blocks = if last.number == 0 { "none".to_owned() } else { format!("{first} to {}", last.number) };
         let interruptions = interruptions.join(" ");
         [name.to_string(), blocks, records.to_string(), from.clone(), to.clone(), unsigned.to_string(), interruptions]
     };
@@ -159,6 +159,16 @@ fn trails(path: &Path) -> PathBuf {
 #[cfg(test)]
 mod tests {
     use super::*;
+
+    #[test]
+    fn a_trail_without_blocks_shows_no_range() {
+        let mut signed = Summary { first: 1, ..Summary::default() };
+        signed.last.number = 4;
+        for (summary, blocks) in [(Summary::default(), " none "), (signed, " 1 to 4 ")] {
+            let text = overview(&BTreeMap::from([("2-9f1c2a7b".parse().unwrap(), summary)]));
+            assert!(text.contains(blocks), "{text}");
+        }
+    }
 
     #[test]
     fn a_period_has_times_or_whole_days() {
