@@ -15,11 +15,20 @@ use tokio::time::{Instant, sleep};
 const RECOVERY_TIMEOUT: Duration = Duration::from_secs(180);
 /// Pause between two looks at the node.
 const POLL_INTERVAL: Duration = Duration::from_millis(200);
+/// After the recovery, the node's records count as the whole cluster's.
+const AUDIT_WARNING: &str = "warning: this node may lack the audit records of other nodes. After the recovery, searches and exports omit them \
+                             without an error. Keep the directory `audit` of a voter or a standby node, if one is left.";
 
 /// Shows what may be lost, asks, and waits until the node serves clients.
 pub(super) async fn run(node: &mut AdminClient, socket: &Path, yes: bool) -> Result<Reply> {
     let planned = node.recover(RecoverRequest { confirmed: false }).await.map_err(rejected)?.into_inner();
     note(&describe(&planned.plan.context("the node sent no plan")?));
+
+    let audit = fetch_status(socket).await.and_then(|status| status.audit);
+    if !audit.is_some_and(|audit| audit.has_all_trails) {
+        note(AUDIT_WARNING);
+    }
+
     if !yes && !confirm("Recover the cluster on this node?")? {
         bail!("nothing was changed");
     }

@@ -59,7 +59,7 @@ impl Member {
             keyring_needed,
             ready: status.ready,
             obstacles,
-            warning: status.warning,
+            warning: with_audit_warning(status.warning, self.audit.archive.is_partial()),
         })
     }
 
@@ -165,6 +165,17 @@ impl StandbyNode {
     }
 }
 
+/// Extends the warning of a standby node that has not copied all audit trails yet.
+fn with_audit_warning(mut warning: String, lacks_trails: bool) -> String {
+    if lacks_trails {
+        if !warning.is_empty() {
+            warning.push_str("; ");
+        }
+        warning.push_str("it lacks audit records of other nodes, which searches may omit after a promotion");
+    }
+    warning
+}
+
 /// Orders the nodes that responded, newest log first, and checks that they can continue the cluster. `total` counts all standby nodes.
 fn plan_from_responses(mut nodes: Vec<StandbyNode>, mut warnings: Vec<String>, total: usize) -> PromotionPlan {
     nodes.sort_by_key(|node| (Reverse(node.log_end.map(LogEnd::from)), node.obstacles.len(), node.node_id));
@@ -205,6 +216,17 @@ mod tests {
             keyring_needed: 2,
             ..StandbyNode::default()
         }
+    }
+
+    #[test]
+    fn a_plan_warns_of_missing_audit_records() {
+        let plan = |warning: &str, lacks_trails| {
+            let warning = with_audit_warning(warning.to_owned(), lacks_trails);
+            plan_from_responses(vec![StandbyNode { warning, ..node(4, 1, 1) }], Vec::new(), 1)
+        };
+        assert!(plan("", false).warnings.is_empty());
+        assert!(plan("", true).warnings[0].starts_with("n4: it lacks audit records"));
+        assert!(plan("slow", true).warnings[0].starts_with("n4: slow; it lacks audit records"));
     }
 
     #[test]
