@@ -1,6 +1,7 @@
 //! Audit records are on a second node within a second. A lost disk costs no more than that, and `lockstep audit verify` names the gap.
 
 use crate::disk::local_status;
+use crate::upgrade::{released_cluster, released_program};
 use anyhow::{Context as _, Result, anyhow, ensure};
 use serde_json::{Value, json};
 use std::path::Path;
@@ -219,6 +220,122 @@ async fn a_read_replica_stores_only_its_own_trail_until_it_has_to_keep_all() -> 
     until("the read replica has all trails", TIMEOUT, is_keeper)?;
     until("it has ended the lost trail", TIMEOUT, || trail_end_time(&replica_data, lost_id).ok().flatten())?;
     Ok(())
+}
+
+#[tokio::test(flavor = "multi_thread")]
+async fn a_read_replica_keeps_all_trails_on_request_and_its_recovery_warns_otherwise() -> Result<()> {
+    let mut cluster = Cluster::start()?;
+    let replica = cluster.add_read_replica()?;
+    let data = cluster.zones()[replica].data.clone();
+    let at_voter = client(&cluster, 0);
+    let key = new_key(&at_voter).await?;
+    encrypt(&at_voter, &key, "at-voter").await?;
+
+    std::fs::write(data.join("audit/keep-all"), "")?;
+    wait_copied(&data, "at-voter")?;
+    std::fs::remove_file(data.join("audit/keep-all"))?;
+    wait_partial(&cluster, replica)?;
+
+    for voter in 0..3 {
+        cluster.kill(voter)?;
+    }
+    let output = Command::new(tests::program()).args(["operator", "recover", "--yes", "--node"]).arg(&data).output()?;
+    let notes = String::from_utf8_lossy(&output.stderr);
+    ensure!(output.status.success() && notes.contains("may lack the audit records of other nodes"), "{notes}");
+    Ok(())
+}
+
+#[tokio::test(flavor = "multi_thread")]
+#[ignore = "needs the program of a release: cargo xtask upgrade-test"]
+async fn an_upgrade_keeps_all_trails() -> Result<()> {
+    let mut cluster = released_cluster()?;
+    let replicas = add_released_replicas(&mut cluster)?;
+    let data: Vec<_> = cluster.zones().iter().map(|zone| zone.data.clone()).collect();
+    let key = new_key(&client(&cluster, 0)).await?;
+    encrypt(&client(&cluster, 0), &key, "1-released").await?;
+
+    // Node 0 holds the feature level back, so even a read replica that has opted out copies all trails.
+    if let Some((unchanged, opted_out)) = replicas {
+        upgrade(&mut cluster, unchanged)?;
+        upgrade(&mut cluster, opted_out)?;
+        std::fs::remove_file(data[opted_out].join("audit/keep-all"))?;
+    }
+    upgrade(&mut cluster, 2)?;
+    upgrade(&mut cluster, 1)?;
+    encrypt(&client(&cluster, 1), &key, "2-mixed").await?;
+    for directory in &data {
+        wait_copied(directory, "1-released")?;
+        wait_copied(directory, "2-mixed")?;
+    }
+
+    upgrade(&mut cluster, 0)?;
+    wait_feature_level(&cluster, 3)?;
+    if let Some((_, opted_out)) = replicas {
+        wait_partial(&cluster, opted_out)?;
+    }
+
+    encrypt(&client(&cluster, 0), &key, "3-upgraded").await?;
+    for (number, directory) in data.iter().enumerate() {
+        let node = client(&cluster, number);
+        let is_complete = |found: Vec<String>| found == ["1-released", "2-mixed", "3-upgraded"];
+        let search = || async { recorded_encryptions(&node, &key).await.is_ok_and(is_complete).then_some(()) };
+        until_async("a search finds the records of both versions", TIMEOUT, search).await?;
+        until("verify succeeds", TIMEOUT, || audit(&["verify"], directory).ok()?.status.success().then_some(()))?;
+    }
+
+    // As in the release, the commands need no running node.
+    if let Some((unchanged, _)) = replicas {
+        ensure!(cluster.terminate(unchanged)?, "a stop signs the records");
+        wait_copied(&data[unchanged], "3-upgraded")?;
+
+        let export = ["export", data[unchanged].to_str().context("a path in UTF-8")?];
+        for output in [audit(&["verify"], &data[unchanged])?, audit(&export, &cluster.directory().join("export"))?] {
+            ensure!(output.status.success(), "{output:?}");
+        }
+    }
+    Ok(())
+}
+
+/// Adds two read replicas. Returns `None` for 0.1.0, which has none.
+fn add_released_replicas(cluster: &mut Cluster) -> Result<Option<(usize, usize)>> {
+    let help = Command::new(released_program()?).args(["operator", "token", "--help"]).output()?;
+    ensure!(help.status.success(), "{help:?}");
+    if !String::from_utf8_lossy(&help.stdout).contains("--read-replica") {
+        return Ok(None);
+    }
+
+    wait_feature_level(cluster, 2)?;
+    Ok(Some((cluster.add_read_replica()?, cluster.add_read_replica()?)))
+}
+
+fn wait_feature_level(cluster: &Cluster, level: u64) -> Result<()> {
+    let has_risen = || (cluster.document(0).ok()?["feature_level"].as_u64()? >= level).then_some(());
+    until(&format!("the feature level is {level}"), TIMEOUT, has_risen)
+}
+
+/// Restarts a node with this version.
+fn upgrade(cluster: &mut Cluster, number: usize) -> Result<()> {
+    ensure!(cluster.terminate(number)?, "node {number} did not exit cleanly");
+    cluster.use_program(number, &tests::program());
+    cluster.run(number)?;
+    cluster.wait_ready(number)
+}
+
+/// Waits until a node has copied the record of a call of [`encrypt`] by itself.
+fn wait_copied(data: &Path, name: &str) -> Result<()> {
+    until(&format!("{} has the record {name}", data.display()), TIMEOUT, || {
+        // For a partial directory, `print` would fetch the record.
+        if data.join("audit/partial").exists() {
+            return None;
+        }
+        let output = audit(&["print"], data).ok()?;
+        (output.status.success() && String::from_utf8_lossy(&output.stdout).contains(name)).then_some(())
+    })
+}
+
+fn wait_partial(cluster: &Cluster, number: usize) -> Result<()> {
+    let is_partial = || (local_status(cluster, number).ok()?["audit"]["has_all_trails"] == false).then_some(());
+    until("the node stops copying trails", TIMEOUT, is_partial)
 }
 
 /// Runs `lockstep audit` on a data directory.

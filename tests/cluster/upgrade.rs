@@ -86,11 +86,11 @@ async fn either_version_leads_a_mixed_cluster() -> Result<()> {
     Ok(())
 }
 
-fn released_program() -> Result<PathBuf> {
+pub(crate) fn released_program() -> Result<PathBuf> {
     Ok(std::env::var_os("LOCKSTEP_TEST_PREVIOUS").context("run `cargo xtask upgrade-test`")?.into())
 }
 
-fn released_cluster() -> Result<Cluster> {
+pub(crate) fn released_cluster() -> Result<Cluster> {
     let program = Some(released_program()?);
     Cluster::start_with(Options { program, snapshot_entries: Some(SNAPSHOT_ENTRIES), ..Options::default() })
 }

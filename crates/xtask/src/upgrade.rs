@@ -1,4 +1,4 @@
-//! The upgrade from each release: builds its program once, and runs `tests/cluster/upgrade.rs` with it.
+//! The upgrade from each release: builds its program once, and runs the upgrade tests of `tests/cluster` with it.
 
 use crate::builds::Build;
 use crate::environment::{cache, cargo, checkout, note, run, scratch, target};
@@ -12,7 +12,11 @@ use std::process::{Command, Stdio};
 pub const RELEASES: [(&str, &str); 2] =
     [("0.2.0", "2d95853cf4aea5f2e454404dab39371defd4de25"), ("0.1.0", "0aa6d2a153cb1fa670631651caa48691235dc47d")];
 /// The tests in the target `cluster`.
-const TESTS: [&str; 2] = ["upgrade::a_rolling_upgrade_loses_no_write", "upgrade::either_version_leads_a_mixed_cluster"];
+const TESTS: [&str; 3] = [
+    "upgrade::a_rolling_upgrade_loses_no_write",
+    "upgrade::either_version_leads_a_mixed_cluster",
+    "audit::an_upgrade_keeps_all_trails",
+];
 
 /// Tests the checkout's program with that of each release.
 pub fn upgrade_test() -> Result<()> {

@@ -41,7 +41,7 @@ impl Audit {
     /// When they cannot be read.
     pub(crate) fn open(data_dir: &Path, cluster: &str, node: u64, fatal: Fatal) -> Result<Arc<Self>, NodeError> {
         let directory = DataDirectory::audit_in(data_dir);
-        let is_new = !directory.exists();
+        let is_new = !has_trail(&directory);
         let archive = Archive::open(&directory, cluster, node, crypto::random_bytes());
         let archive = archive.map_err(NodeError::file("cannot open the audit trail in", &directory))?;
         if is_new {
@@ -208,9 +208,26 @@ impl Recorder for AuditRecorder {
     }
 }
 
+/// False before the node's first start, even if an operator has created or mounted the directory.
+fn has_trail(directory: &Path) -> bool {
+    let mut entries = std::fs::read_dir(directory).into_iter().flatten().flatten();
+    entries.any(|entry| entry.file_name().to_string_lossy().parse::<TrailName>().is_ok())
+}
+
 #[cfg(test)]
 mod tests {
     use super::*;
+
+    #[test]
+    fn a_prepared_directory_is_partial_at_first() {
+        let data = tempfile::tempdir().expect("a directory");
+        std::fs::create_dir_all(DataDirectory::audit_in(data.path()).join("lost+found")).expect("created");
+        let open = || Audit::open(data.path(), "cluster", 1, Fatal::abort()).expect("opened");
+        assert!(open().archive.is_partial());
+
+        open().archive.set_partial(false).expect("cleared");
+        assert!(!open().archive.is_partial());
+    }
 
     #[tokio::test(start_paused = true)]
     async fn a_record_on_an_idle_node_waits_no_longer_than_on_a_busy_one() {

@@ -20,6 +20,7 @@ use crate::state::progress::Stages;
 use crate::state::threads::Threads;
 use crate::state::{soft_policies, succession};
 use crate::tasks::hosting::services;
+use crate::tasks::security::audit_upkeep::keepers;
 use crate::{Config, DataDirectory, NodeError, SealConfig};
 use access::Authority;
 use crypto::Vault;
@@ -46,7 +47,8 @@ pub(crate) async fn start(
 ) -> Result<Arc<Member>, NodeError> {
     let LocalState { identity, engine, seal, keyring } = state;
     let fatal = quarantine::fatal(&config.data_dir);
-    formats::check_feature_level(feature_level::of(&EngineView::new(engine.view(), &fatal)))?;
+    let level = feature_level::of(&EngineView::new(engine.view(), &fatal));
+    formats::check_feature_level(level)?;
 
     let vault = keyring.vault();
     let keys = unwrap_key(&*seal, &identity.key_wrapped)?;
@@ -66,6 +68,8 @@ pub(crate) async fn start(
     expiry::record("cluster", &identity.ca_certificate);
 
     let audit = Audit::open(&config.data_dir, &identity.cluster.to_string(), identity.node.0, fatal.clone())?;
+    keepers::keep_all_after_upgrade(&audit.archive, level)?;
+
     let eviction_vault = vault.clone();
     let parts = Parts {
         engine: engine.clone(),

@@ -2,7 +2,7 @@
 //!
 //! A node's directory is marked as partial from before it stops copying until it has caught up again.
 
-use super::keepers::keepers;
+use super::keepers::{is_asked_to_keep_all, keepers};
 use super::lost;
 use crate::NodeError;
 use crate::base::limits;
@@ -86,7 +86,9 @@ async fn reconcile(member: &Arc<Member>, region: &Region, copiers: &mut Copiers)
 
     let mut other_keepers: BTreeSet<u64> = keepers(&*member.node.local()).iter().map(|node| node.node_id).collect();
     let is_keeper = other_keepers.remove(&member.identity.node.0);
-    if !is_keeper {
+    // A node with empty tables knows no keeper, and would count as caught up at once.
+    let keeps_all = is_keeper || (!other_keepers.is_empty() && is_asked_to_keep_all(&member.audit.archive));
+    if !keeps_all {
         // Its copies stay until they expire, because the new keepers may not have them yet.
         set_partial(member, true).await?;
         copiers.clear();

@@ -3,7 +3,7 @@
 pub(crate) mod copy;
 pub(crate) mod deliver;
 pub(crate) mod fetch;
-mod keepers;
+pub(crate) mod keepers;
 pub(crate) mod key;
 mod lost;
 pub(crate) mod search;
