@@ -121,8 +121,8 @@ pub(crate) const QUIET_REVIEW_INTERVAL: Duration = Duration::from_millis(5);
 /// An account may run this many calls at once in spite of a lowered limit, so that a small burst does not wait.
 pub(crate) const EXEMPT_CALLS_MAX: usize = 8;
 
-/// Lowest limit on the running calls of one account: one can use a processor while the other waits for its peers.
-pub(crate) const TENANT_LIMIT_MIN: usize = 2;
+/// Lowest limit on the running calls of one account. Two calls already delay each other, which would inflate the baseline.
+pub(crate) const TENANT_LIMIT_MIN: usize = 1;
 /// The factor by which a flood's running calls may be slower than at [`TENANT_LIMIT_MIN`]. A higher one gives the flood more
 /// throughput, and quiet accounts more latency.
 pub(crate) const LATENCY_TOLERANCE: f64 = 1.25;
