@@ -14,4 +14,5 @@ mod rates;
 mod reload;
 mod resources;
 mod seals;
+mod shutdown;
 mod sites;

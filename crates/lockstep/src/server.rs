@@ -3,8 +3,8 @@
 use crate::{args, installation, setup, systemd};
 use anyhow::{Context as _, Result, bail};
 use cli::output;
-use std::path::Path;
 use std::process::ExitCode;
+use std::time::Duration;
 use tokio::signal::unix::{SignalKind, signal};
 use tokio_util::sync::CancellationToken;
 
@@ -29,11 +29,15 @@ pub fn run(arguments: &args::Server) -> Result<ExitCode> {
         output::say(toml::to_string(&config)?.trim_end());
         return Ok(ExitCode::SUCCESS);
     }
-    serve(config, &arguments.config, async { Ok(()) })
+    serve(config, arguments, async { Ok(()) })
 }
 
 /// Runs a node, and `first_steps` beside it. The node ends if these fail.
-pub fn serve(config: node::Config, path: &Path, first_steps: impl Future<Output = Result<()>>) -> Result<ExitCode> {
+pub fn serve(
+    config: node::Config,
+    arguments: &args::Server,
+    first_steps: impl Future<Output = Result<()>>,
+) -> Result<ExitCode> {
     let runtime = tokio::runtime::Builder::new_multi_thread().enable_all().build()?;
     let _logging = {
         // The export of traces needs a runtime.
@@ -66,7 +70,8 @@ pub fn serve(config: node::Config, path: &Path, first_steps: impl Future<Output 
             done
         };
         let served = async {
-            let served = node::serve(config, Some(path), stop.clone(), systemd::started).await;
+            let delay = Duration::from_secs(arguments.shutdown_delay);
+            let served = node::serve(config, Some(&arguments.config), stop.clone(), delay, systemd::started).await;
             stop.cancel();
             served
         };

@@ -35,7 +35,7 @@ impl RunningNode {
         // What the nodes say is shown with a test that fails.
         let _ = tracing_subscriber::fmt().with_test_writer().with_ansi(false).try_init();
         let stop = CancellationToken::new();
-        let task = tokio::spawn(node::serve(config.clone(), None, stop.clone(), || {}));
+        let task = tokio::spawn(node::serve(config.clone(), None, stop.clone(), Duration::ZERO, || {}));
         Self { data: config.data_dir.clone(), stop, task }
     }
 

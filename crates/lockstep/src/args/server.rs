@@ -23,6 +23,11 @@ pub struct Server {
     /// foreground.
     #[arg(long, conflicts_with = "config")]
     pub install: bool,
+    /// After SIGTERM or SIGINT, the node reports that it is not ready, and serves this much longer, so that load balancers can take it
+    /// out. At most 60. LOCKSTEP_SHUTDOWN_DELAY sets it too.
+    #[arg(long, value_name = "SECONDS", env = "LOCKSTEP_SHUTDOWN_DELAY", hide_env = true, conflicts_with = "install")]
+    #[arg(default_value_t = 0, value_parser = clap::value_parser!(u64).range(0..=60))]
+    pub shutdown_delay: u64,
     #[command(flatten)]
     pub machine: Machine,
 }

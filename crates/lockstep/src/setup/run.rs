@@ -62,7 +62,7 @@ fn without_token(mut arguments: impl Iterator<Item = OsString>) -> Vec<OsString>
 /// Runs the node in this process, and bootstraps or joins a cluster once it responds. If that fails, the node exits.
 fn in_foreground(arguments: &Server, config: Config) -> Result<ExitCode> {
     let steps = begin(arguments, &config, arguments.join.as_deref());
-    server::serve(config.clone(), &arguments.config, steps).map_err(|cause| advise(cause, &arguments.config))
+    server::serve(config.clone(), arguments, steps).map_err(|cause| advise(cause, &arguments.config))
 }
 
 #[cfg(test)]

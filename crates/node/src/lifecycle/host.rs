@@ -10,6 +10,7 @@ use futures::future::{join_all, try_join_all};
 use state_machine::Clock;
 use std::path::{Path, PathBuf};
 use std::sync::{Arc, Mutex, MutexGuard, PoisonError};
+use std::time::Duration;
 use tokio_util::sync::CancellationToken;
 use tokio_util::task::TaskTracker;
 
@@ -171,6 +172,18 @@ impl Host {
     /// Stops the nodes of this process. The loop in `serve` then starts them again.
     pub(crate) fn stop(&self) {
         self.stop.cancel();
+    }
+
+    /// Turns unready, hands leadership over, and serves for `delay`: load balancers send new clients until they notice.
+    pub(crate) async fn serve_unready(&self, delay: Duration) {
+        if delay.is_zero() || self.client_port.closed().is_some() {
+            return;
+        }
+
+        tracing::info!(seconds = delay.as_secs(), "serving until the shutdown delay ends");
+        let supervisors = self.supervisors();
+        join_all(supervisors.iter().map(|supervisor| supervisor.drain())).await;
+        tokio::time::sleep(delay).await;
     }
 
     /// Stops everything: hands leadership over, then closes the clients' port, then ends Raft and the peers' ports.

@@ -11,13 +11,14 @@ use crypto::RootSeal;
 use std::collections::BTreeMap;
 use std::path::{Path, PathBuf};
 use std::sync::Arc;
+use std::time::Duration;
 use tokio::signal::unix::{Signal, SignalKind, signal};
 use tokio::time::{Instant, sleep};
 use tokio_util::sync::CancellationToken;
 
 /// Runs a node until `stop`, and drains it then. A node that recovers its cluster starts anew in between. `started` is called once the
 /// data directory's content runs: a member, or an empty node that waits for init or join. A member may not be ready yet, since it may have no
-/// leader. `path` is the file of `config`, which SIGHUP reloads.
+/// leader. `path` is the file of `config`, which SIGHUP reloads. After `stop`, the node is not ready, but serves for `shutdown_delay`.
 ///
 /// # Errors
 /// [`NodeError`] when it cannot start. A failure of a running node is logged, and ends the process where the node must not go
@@ -26,6 +27,7 @@ pub async fn serve(
     mut config: Config,
     path: Option<&Path>,
     stop: CancellationToken,
+    shutdown_delay: Duration,
     started: impl FnOnce() + Send,
 ) -> Result<(), NodeError> {
     metrics::recorder();
@@ -46,7 +48,9 @@ pub async fn serve(
                 started();
             }
         };
-        let outcome = run(&mut config, &mut open_seals, path, &mut hang_up, &this_start, notify_once).await;
+        // A restart has no delay: the node is needed again at once.
+        let delay = || if stop.is_cancelled() { shutdown_delay } else { Duration::ZERO };
+        let outcome = run(&mut config, &mut open_seals, path, &mut hang_up, &this_start, delay, notify_once).await;
         if stop.is_cancelled() {
             return outcome;
         }
@@ -73,6 +77,7 @@ async fn run(
     path: Option<&Path>,
     hang_up: &mut Signal,
     stop: &CancellationToken,
+    shutdown_delay: impl FnOnce() -> Duration + Send,
     started: impl FnOnce() + Send,
 ) -> Result<(), NodeError> {
     let listener = ports::listen("metrics", config.listen.metrics).await?;
@@ -97,6 +102,8 @@ async fn run(
         }
 
         tracing::info!("stopping");
+        host.serve_unready(shutdown_delay()).await;
+
         // The next start needs the options that were reloaded, and the seals that were migrated.
         *config = host.config();
         // A cancelled `restart` token means that the member has asked for the restart.

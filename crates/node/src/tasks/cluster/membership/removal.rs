@@ -346,7 +346,7 @@ mod tests {
 
     async fn start(config: &Config) -> Running {
         let stop = CancellationToken::new();
-        let ended = tokio::spawn(crate::serve(config.clone(), None, stop.clone(), || {}));
+        let ended = tokio::spawn(crate::serve(config.clone(), None, stop.clone(), std::time::Duration::ZERO, || {}));
         loop {
             match crate::process::admin::connect(&DataDirectory::admin_socket_in(&config.data_dir)).await {
                 Ok(admin) => return Running { admin, stop, ended },
