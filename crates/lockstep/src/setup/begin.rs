@@ -106,9 +106,9 @@ async fn init(node: &mut AdminClient, arguments: &Server, config: &Config) -> Re
     ));
     note(&format!(
         "\nClients need three more variables:\n\n\
-         export AWS_DEFAULT_REGION={} AWS_ENDPOINT_URL=https://{} AWS_CA_BUNDLE={}",
+         export AWS_DEFAULT_REGION={} AWS_ENDPOINT_URL={} AWS_CA_BUNDLE={}",
         config.region,
-        config.listen.clients,
+        config.clients_url(),
         ca.display(),
     ));
     Ok(())

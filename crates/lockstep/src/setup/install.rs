@@ -64,8 +64,7 @@ pub fn install(config: &Config, restarts: bool) -> Result<()> {
 
 /// The unit for a machine without the files of the Debian package.
 fn own_unit(config: &Config) -> String {
-    let scheme = if config.tls.is_some() { "https" } else { "http" };
-    UNIT.replace(PACKAGED_RUNBOOK, &format!("{scheme}://{}{SERVED_RUNBOOK}", config.listen.clients))
+    UNIT.replace(PACKAGED_RUNBOOK, &format!("{}{SERVED_RUNBOOK}", config.clients_url()))
 }
 
 /// Copies this program to where the unit expects it. A running node keeps the previous one.

@@ -9,8 +9,8 @@ use std::net::SocketAddr;
 #[derive(Debug, Clone, PartialEq, Eq, Serialize, Deserialize)]
 #[serde(deny_unknown_fields, default)]
 pub struct Acme {
-    /// The URL of the clients' port, such as `https://lockstep.example:8443`, for the URLs that `DescribeAcmeEndpoint` shows. That of
-    /// the listening address when absent.
+    /// The URL of the clients' port, such as `https://lockstep.example:8443`, for the URLs that `DescribeAcmeEndpoint` shows. The
+    /// node's endpoint in `lockstep status` when absent.
     #[serde(skip_serializing_if = "Option::is_none")]
     pub url: Option<String>,
     /// The DNS server that is asked for names and their records; those of the system when absent.
@@ -31,9 +31,7 @@ impl Default for Acme {
 impl Config {
     /// The URL of a site of this Region, such as `acme`, without a slash at its end.
     pub(crate) fn site_url(&self, site: &str) -> String {
-        let scheme = if self.tls.is_some() { "https" } else { "http" };
-        let own = || format!("{scheme}://{}", self.listen.clients);
-        let port = self.acme.url.clone().unwrap_or_else(own);
+        let port = self.acme.url.clone().unwrap_or_else(|| self.clients_url());
         format!("{}/{site}/{}", port.trim_end_matches('/'), self.region)
     }
 

@@ -139,6 +139,26 @@ impl Config {
         }
     }
 
+    /// The URL at which clients reach this node.
+    pub fn clients_url(&self) -> String {
+        let scheme = if self.tls.is_some() { "https" } else { "http" };
+        format!("{scheme}://{}", self.reachable(self.listen.clients))
+    }
+
+    /// The URL of the metrics port.
+    pub(crate) fn metrics_url(&self) -> String {
+        format!("http://{}", self.reachable(self.listen.metrics))
+    }
+
+    /// A listening address as `host:port` for callers. The host that peers dial replaces `0.0.0.0` and `::`.
+    fn reachable(&self, address: SocketAddr) -> String {
+        let advertised = self.peers_advertised();
+        match advertised.rsplit_once(':') {
+            Some((host, _)) if address.ip().is_unspecified() => format!("{host}:{}", address.port()),
+            _ => address.to_string(),
+        }
+    }
+
     /// The names of this node in a certificate of the cluster's CA.
     pub(crate) fn names_for_clients(&self) -> Vec<String> {
         let advertised = self.peers_advertised();

@@ -329,3 +329,21 @@ fn a_certificate_of_the_cluster_has_every_name_of_the_node() {
     let advertised = "peers_advertised = \"[2001:db8::1]:8444\"\nmetrics =";
     assert_eq!(names("metrics =", advertised), "node-1 127.0.0.1 2001:db8::1 localhost ::1");
 }
+
+#[test]
+fn urls_have_a_host_that_callers_can_reach() {
+    // Rows: the listening address, the advertised host, the host in URLs.
+    for (listens, advertised, host) in [
+        ("10.0.0.1", "zone-a", "10.0.0.1"),
+        ("0.0.0.0", "zone-a", "zone-a"),
+        ("[::]", "[2001:db8::1]", "[2001:db8::1]"),
+    ] {
+        let added = format!("peers_advertised = \"{advertised}:1\"\n[tls]\ncertificate = \"cluster\"\n[seal]");
+        let text = GOOD.replace("127.0.0.1", listens).replace("[seal]", &added);
+        let config = Config::parse(&text, Path::new("t.toml")).expect("valid");
+
+        assert_eq!(config.clients_url(), format!("https://{host}:8443"));
+        assert_eq!(config.metrics_url(), format!("http://{host}:9464"));
+        assert_eq!(config.site_url("acme"), format!("https://{host}:8443/acme/us-east-1"));
+    }
+}

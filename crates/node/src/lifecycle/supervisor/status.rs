@@ -45,15 +45,14 @@ impl Supervisor {
         let (phase, unready) = self.phase_and_unready_reason();
         let problems: Vec<String> =
             self.problems().into_values().filter(|text| Some(text) != unready.as_ref()).collect();
-        let scheme = if self.config().tls.is_some() { "https" } else { "http" };
         let (disk_bytes, disk_free_bytes) = space::size_and_free(&self.config().data_dir).unwrap_or_default();
         StatusResponse {
             name: self.config().name.clone(),
             zone: self.config().zone.clone(),
             region: self.config().region.clone(),
             pid: std::process::id(),
-            endpoint: format!("{scheme}://{}", self.config().listen.clients),
-            metrics: format!("http://{}", self.config().listen.metrics),
+            endpoint: self.config().clients_url(),
+            metrics: self.config().metrics_url(),
             phase: phase.into(),
             ready: unready.is_none(),
             reason: unready.unwrap_or_default(),
