@@ -6,7 +6,10 @@ image:
   tag: ""                           # the chart's appVersion
   pullPolicy: IfNotPresent
 
-# One node per zone: 3 or 5.
+# The Secrets for a private registry, such as [{ name: registry }].
+imagePullSecrets: []
+
+# One node per zone: 3 or 5, or 1 for a trial. 2 is rejected: the failure of either node would stop the cluster.
 nodes: 3
 
 # Further nodes that serve clients and never vote. Remove a read replica from the cluster before you lower this: docs/kubernetes.md.
@@ -40,6 +43,21 @@ storage:
 resources:
   requests: { cpu: 500m, memory: 1Gi }
   limits: { memory: 4Gi }
+# For the init container. `resources` if it is empty, which reserves nothing more.
+initResources: {}
+
+# The pods' service account. Without `create` and `name`, it is the namespace's default. Its token is not mounted.
+serviceAccount:
+  create: false
+  name: ""                          # with `create`, the name of the release if it is empty
+  annotations: {}                   # with `create`
+
+# Further labels and annotations of the pods. Their values are strings.
+podLabels: {}
+podAnnotations: {}
+
+# How long a stopping node serves after it has turned unready, 0 to 60. Services and load balancers must take it out in this time.
+shutdownDelaySeconds: 10
 
 # Serves revocation lists and OCSP of private CAs, on port 80 and without TLS.
 revocation: false
@@ -69,6 +87,8 @@ snapshots:
   keepDays: 14
   size: 20Gi
   className: ""
+  # For their container. If it is empty: requests of 10m and 32Mi, and a limit of 128Mi.
+  resources: {}
 
 networkPolicy:
   enabled: true

@@ -2,6 +2,7 @@
 
 import os
 import re
+import shutil
 import signal
 import subprocess
 
@@ -15,13 +16,15 @@ HELM = os.environ.get("LOCKSTEP_TEST_HELM", "helm")
 CHART = ROOT / "deploy/helm"
 NEEDED = ["sealSecret=seals", "tls.secret=tls"]
 BACKUP = ["backup.bucket=backups", "backup.url=https://s3.example.com", "backup.secret=s3"]
+POD = ["imagePullSecrets[0].name=registry", "serviceAccount.create=true", "serviceAccount.annotations.owner=keys", "podLabels.team=keys",
+       "podAnnotations.mesh=off", "initResources.limits.cpu=50m", "snapshots.resources.limits.cpu=60m", "shutdownDelaySeconds=0"]
 # The oldest that Chart.yaml allows, and the newest.
 VERSIONS = ["1.27.0", "1.37.0"]
 
 
-def render(*values, name="lockstep", command="template", code=0):
+def render(*values, name="lockstep", command="template", chart=CHART, code=0):
     settings = [word for value in values for word in ("--set", value)]
-    ran = subprocess.run([HELM, command, name, CHART, "--namespace", "keys", *settings], capture_output=True, text=True,
+    ran = subprocess.run([HELM, command, name, chart, "--namespace", "keys", *settings], capture_output=True, text=True,
                          timeout=SECONDS_MAX)
     assert ran.returncode == code, ran.stderr
     return ran.stdout if code == 0 else ran.stderr
@@ -37,7 +40,7 @@ def objects(*values, **options):
     ["sealSecret=seals", "tls.inClear=true", "snapshots.enabled=false", "networkPolicy.enabled=false", "requireZones=false"],
     [*NEEDED, "monitoring.enabled=true", "monitoring.labels.release=prometheus", "nodes=5", "storage.className=local",
      "readReplicas=2", "snapshots.className=slow", "nodeSelector.disk=fast", "tolerations[0].operator=Exists",
-     "networkPolicy.clients[0].podSelector.matchLabels.app=shop", "revocation=true", *BACKUP,
+     "networkPolicy.clients[0].podSelector.matchLabels.app=shop", "revocation=true", *BACKUP, *POD,
      "extraEnv[0].name=HTTPS_PROXY", "extraEnv[0].value=http://proxy", "extraVolumes[0].name=ca", "extraVolumes[0].configMap.name=ca",
      "extraVolumeMounts[0].name=ca", "extraVolumeMounts[0].mountPath=/ca"],
 ], ids=["needed", "least", "most"])
@@ -158,6 +161,56 @@ def test_what_is_needed_is_asked_for(values, reason):
     assert reason in render(*values, code=1)
 
 
+def test_the_schema_names_each_invalid_value():
+    invalid = ["nodes=2", "readReplicas=-1", "shutdownDelaySeconds=61", "image.pullPolicy=Often", "snapshots.everyHours=0",
+               "backup.buckte=backups", "podLabels.number=1", "revocation=no"]
+    error = render(*NEEDED, *invalid, code=1)
+    assert "schema" in error
+    for setting in invalid:
+        assert setting.split("=")[0].split(".")[-1] in error
+
+
+@pytest.mark.parametrize("setting", [r"podLabels.app\.kubernetes\.io/component=read-replica", "podAnnotations.checksum/config=own"])
+def test_pods_keep_the_labels_and_annotations_of_the_chart(setting):
+    assert "the chart sets it" in render(*NEEDED, setting, code=1)
+
+
+def test_voters_and_read_replicas_take_the_options_of_pods():
+    rendered = objects(*NEEDED, *POD, "readReplicas=1")
+    assert rendered["ServiceAccount", "lockstep"]["metadata"]["annotations"] == {"owner": "keys"}
+    voter, replica = (rendered["StatefulSet", name]["spec"]["template"] for name in ("lockstep", "lockstep-replica"))
+    assert voter["spec"]["containers"][1]["resources"] == {"limits": {"cpu": "60m"}}
+
+    for pod in (voter, replica):
+        assert pod["metadata"]["labels"]["team"] == "keys"
+        assert pod["metadata"]["annotations"]["mesh"] == "off"
+        assert pod["spec"]["imagePullSecrets"] == [{"name": "registry"}]
+        assert pod["spec"]["serviceAccountName"] == "lockstep"
+        assert pod["spec"]["initContainers"][0]["resources"] == {"limits": {"cpu": "50m"}}
+        assert {"name": "LOCKSTEP_SHUTDOWN_DELAY", "value": "0"} in pod["spec"]["containers"][0]["env"]
+
+
+def test_an_existing_service_account_is_not_created():
+    rendered = objects(*NEEDED, "serviceAccount.name=own")
+    assert rendered["StatefulSet", "lockstep"]["spec"]["template"]["spec"]["serviceAccountName"] == "own"
+    assert all(kind != "ServiceAccount" for kind, _ in rendered)
+
+
+def test_reused_values_get_the_defaults_of_newer_options(tmp_path):
+    """`helm upgrade --reuse-values` puts the values of the installed release in the place of values.yaml."""
+    chart = shutil.copytree(CHART, tmp_path / "chart")
+    shutil.copy(ROOT / "tests/python/helm_values_0.2.0.yaml", chart / "values.yaml")
+    values = [*NEEDED, "nodes=4", "image.tag=20", "global.owner=keys", "tolerations=null"]
+    rendered = objects(*values, chart=chart)
+    assert rendered == objects(*values)
+
+    pod = rendered["StatefulSet", "lockstep"]["spec"]["template"]["spec"]
+    assert "serviceAccountName" not in pod, "the default account may have the secret of the registry"
+    assert pod["initContainers"][0]["resources"] == pod["containers"][0]["resources"]
+    assert {"name": "LOCKSTEP_SHUTDOWN_DELAY", "value": "10"} in pod["containers"][0]["env"]
+    assert pod["terminationGracePeriodSeconds"] == 100
+
+
 @pytest.mark.parametrize("zone", ["eu-central-1b", ""])
 def test_a_node_takes_its_configuration(tmp_path, zone):
     """Runs the first container of a pod, with the folders of the pod in another place."""
@@ -185,7 +238,7 @@ def test_a_node_takes_its_configuration(tmp_path, zone):
 
 
 def test_the_container_of_snapshots_ends_at_once(tmp_path):
-    """Without a handler, a container's first process ignores SIGTERM. Then each pod would need 90 seconds to end."""
+    """Without a handler, a container's first process ignores SIGTERM. Then each pod would need its whole grace period to end."""
     script = objects(*NEEDED)["ConfigMap", "lockstep"]["data"]["snapshots.sh"]
     for name, text in {"lockstep": "exit 1", "sleep": 'echo asleep; exec /bin/sleep "$1"'}.items():
         (tmp_path / name).write_text(f"#!/bin/sh\n{text}\n")

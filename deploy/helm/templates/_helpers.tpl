@@ -34,3 +34,18 @@ helm.sh/chart: {{ .Chart.Name }}-{{ .Chart.Version }}
 {{- define "lockstep.image" -}}
 {{ .Values.image.repository }}:{{ .Values.image.tag | default .Chart.AppVersion }}
 {{- end -}}
+
+{{- /* Empty for the default account of the namespace. */ -}}
+{{- define "lockstep.serviceAccount" -}}
+{{- $account := .Values.serviceAccount | default dict -}}
+{{- if $account.name -}}
+{{ $account.name }}
+{{- else if $account.create -}}
+{{ include "lockstep.name" . }}
+{{- end -}}
+{{- end -}}
+
+{{- /* `helm upgrade --reuse-values` ignores values.yaml, so a newer value needs its default here too. `default` would replace 0. */ -}}
+{{- define "lockstep.shutdownDelay" -}}
+{{- ternary 10 .Values.shutdownDelaySeconds (kindIs "invalid" .Values.shutdownDelaySeconds) -}}
+{{- end -}}

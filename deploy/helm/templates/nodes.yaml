@@ -1,3 +1,10 @@
+{{- $ownLabels := append (include "lockstep.labels" . | fromYaml | keys) "app.kubernetes.io/component" }}
+{{- range $name, $_ := .Values.podLabels }}
+{{- if has $name $ownLabels }}{{ fail (printf "podLabels must not have %s: the chart sets it" $name) }}{{ end }}
+{{- end }}
+{{- if hasKey (.Values.podAnnotations | default dict) "checksum/config" }}
+{{- fail "podAnnotations must not have checksum/config: the chart sets it" }}
+{{- end }}
 {{- include "lockstep.statefulSet" (dict "root" . "isReplica" false) }}
 {{- if gt (int .Values.readReplicas) 0 }}
 ---
@@ -32,14 +39,22 @@ spec:
         {{- if $isReplica }}
         app.kubernetes.io/component: read-replica
         {{- end }}
+        {{- with .Values.podLabels }}{{ toYaml . | nindent 8 }}{{ end }}
       annotations:
         # A changed configuration restarts the nodes.
         checksum/config: {{ include (print .Template.BasePath "/config.yaml") . | sha256sum }}
+        {{- with .Values.podAnnotations }}{{ toYaml . | nindent 8 }}{{ end }}
     spec:
+      {{- with .Values.imagePullSecrets }}
+      imagePullSecrets: {{- toYaml . | nindent 8 }}
+      {{- end }}
+      {{- with include "lockstep.serviceAccount" . }}
+      serviceAccountName: {{ quote . }}
+      {{- end }}
       automountServiceAccountToken: false
       enableServiceLinks: false
-      # Leadership goes to another node, and answers under way go out.
-      terminationGracePeriodSeconds: 90
+      # Leadership goes to another node, the shutdown delay passes, and running calls finish.
+      terminationGracePeriodSeconds: {{ add 90 (include "lockstep.shutdownDelay" .) }}
       securityContext:
         runAsNonRoot: true
         runAsUser: 10001
@@ -88,6 +103,7 @@ spec:
             allowPrivilegeEscalation: false
             readOnlyRootFilesystem: true
             capabilities: { drop: [ALL] }
+          resources: {{- toYaml (.Values.initResources | default .Values.resources) | nindent 12 }}
           volumeMounts:
             - { name: config, mountPath: /etc/lockstep }
             - { name: data, mountPath: /var/lib/lockstep }
@@ -101,6 +117,8 @@ spec:
           env:
             # For `lockstep operator`.
             - { name: LOCKSTEP_NODE, value: /var/lib/lockstep/node }
+            # An older image ignores the variable, but would reject the flag.
+            - { name: LOCKSTEP_SHUTDOWN_DELAY, value: {{ include "lockstep.shutdownDelay" . | quote }} }
             {{- with .Values.extraEnv }}{{ toYaml . | nindent 12 }}{{ end }}
           ports:
             - { name: clients, containerPort: 8443 }
@@ -146,8 +164,10 @@ spec:
             - { name: LOCKSTEP_NODE, value: /var/lib/lockstep/node }
           securityContext: *restricted
           resources:
+            {{- with .Values.snapshots.resources }}{{ toYaml . | nindent 12 }}{{ else }}
             requests: { cpu: 10m, memory: 32Mi }
             limits: { memory: 128Mi }
+            {{- end }}
           volumeMounts:
             - { name: config, mountPath: /etc/lockstep }
             - { name: data, mountPath: /var/lib/lockstep }

@@ -1,0 +1,84 @@
+# The values of the chart, with their defaults. docs/kubernetes.md shows an installation.
+
+# The image of deploy/Dockerfile, in your registry.
+image:
+  repository: lockstep
+  tag: ""                           # the chart's appVersion
+  pullPolicy: IfNotPresent
+
+# One node per zone: 3 or 5.
+nodes: 3
+
+# Further nodes that serve clients and never vote. Remove a read replica from the cluster before you lower this: docs/kubernetes.md.
+readReplicas: 0
+
+# The Region of the cluster, as it stands in ARNs. It cannot be changed.
+region: eu-central-1
+
+# A Secret with the key of each node's seal: `lockstep-0`, `lockstep-1` and so on, and `lockstep-replica-0` and so on. Needed.
+sealSecret: ""
+
+tls:
+  # A Secret of the type kubernetes.io/tls with the certificate that clients see. cert-manager can keep it current.
+  secret: ""
+  # Without a Secret: clients speak in clear. Only where a service mesh encrypts.
+  inClear: false
+
+# Further options of the configuration, as in deploy/lockstep.toml. Tables come last in TOML, so this is added at the end.
+config: ""
+
+# For the node's container: variables such as HTTPS_PROXY, and volumes with the files that `config` names.
+extraEnv: []
+extraVolumes: []
+extraVolumeMounts: []
+
+storage:
+  size: 20Gi
+  # A class with local or replicated disks that honour fsync. The default class if it is empty.
+  className: ""
+
+resources:
+  requests: { cpu: 500m, memory: 1Gi }
+  limits: { memory: 4Gi }
+
+# Serves revocation lists and OCSP of private CAs, on port 80 and without TLS.
+revocation: false
+
+# Which nodes of Kubernetes may have the pods.
+nodeSelector: {}
+tolerations: []
+# With false, two voters may share a zone when there are too few of them.
+requireZones: true
+
+# The cluster saves backups to a bucket on a server with S3's API, tests each, and deletes them when they expire: docs/backup.md.
+backup:
+  # No backups if it is empty.
+  bucket: ""
+  url: ""                           # such as https://s3.eu-central-1.amazonaws.com
+  region: ""                        # for signatures. The cluster's Region if it is empty
+  # A Secret with the access key: `credentials`, a file as the AWS CLI has it.
+  secret: ""
+  everyMinutes: 60
+  keepDays: 7
+
+# Without `backup`, each voter saves the cluster to a volume of its own. Copy the files to another place. With `backup`, set `enabled` to false
+# before the installation: Kubernetes cannot remove the volumes later.
+snapshots:
+  enabled: true
+  everyHours: 24
+  keepDays: 14
+  size: 20Gi
+  className: ""
+
+networkPolicy:
+  enabled: true
+  # Who may call the API, as `from` of a NetworkPolicy. Everybody if it is empty.
+  clients: []
+  # Who may read metrics.
+  metrics:
+    - namespaceSelector: { matchLabels: { kubernetes.io/metadata.name: monitoring } }
+
+# Needs the Prometheus Operator.
+monitoring:
+  enabled: false
+  labels: {}
