@@ -1,4 +1,4 @@
-//! Each package of `cargo xtask package` starts a cluster in an empty environment.
+//! Each package of `cargo xtask package` stores and reads a secret on three nodes, outside the checkout.
 
 use crate::files::{printed, text};
 use anyhow::{Context, Result, ensure};
@@ -79,6 +79,23 @@ fn by_dpkg(package: &Path, directory: &Path) -> Result<PathBuf> {
     Ok(directory.join("usr/bin/lockstep"))
 }
 
+async fn store_and_read_secret(dev: &Dev) -> Result<()> {
+    let writer = dev.json_client(0, "us-east-1", tests::ACCOUNT)?;
+    let secret = json!({
+        "Name": "example", "SecretString": "value", "ClientRequestToken": "00000000-0000-4000-8000-000000000001",
+    });
+    let created = writer.call("secretsmanager", "CreateSecret", secret).await?;
+    ensure!(created.is_ok(), "{created:?}");
+
+    for zone in 0..3 {
+        let reader = dev.json_client(zone, "us-east-1", tests::ACCOUNT)?;
+        let response = reader.call("secretsmanager", "GetSecretValue", json!({ "SecretId": "example" })).await?;
+        let has_value = response.as_ref().is_ok_and(|secret| secret["SecretString"] == "value");
+        ensure!(has_value, "zone {zone}: {response:?}");
+    }
+    Ok(())
+}
+
 #[tokio::test(flavor = "multi_thread")]
 async fn each_package_brings_a_cluster_of_three_zones() -> Result<()> {
     let directory = scratch();
@@ -92,6 +109,12 @@ async fn each_package_brings_a_cluster_of_three_zones() -> Result<()> {
     // Packaging rejects a release that contains crash points. This test build has some, so its search must find them.
     let finding = "contains fault injection: store.append.written, raft.apply.committed, node.rotation.announced";
     ensure!(messages.contains(finding), "{messages}");
+
+    // auditwheel confirms the oldest glibc. Releases are built on Debian 12: a newer system may add newer symbols.
+    let glibc = Command::new("getconf").arg("GNU_LIBC_VERSION").output()?.stdout;
+    let has_promised_tag = messages.contains("-manylinux_2_34_") && !messages.contains("auditwheel's tag");
+    ensure!(glibc != b"glibc 2.36\n" || has_promised_tag, "{messages}");
+    ensure!(!messages.contains("GLIBCXX"), "libstdc++ is linked dynamically: {messages}");
 
     // The archive of the protobuf files is complete.
     let version = printed(["--version"])?;
@@ -124,13 +147,12 @@ async fn each_package_brings_a_cluster_of_three_zones() -> Result<()> {
             plugin_passes(&directory.path().join(kind))?;
         }
 
-        // The installed program serves in all three zones.
+        let mut grep = Command::new("grep");
+        grep.args(["--recursive", "--quiet", "--include=THIRD-PARTY-NOTICES.txt", "with RocksDB"]);
+        run(grep.arg(directory.path().join(kind))).with_context(|| format!("the {kind} lacks the notices"))?;
+
         let dev = Dev::start_program(installed, "us-east-1")?;
-        for zone in 0..3 {
-            let response =
-                dev.json_client(zone, "us-east-1", tests::ACCOUNT)?.call("kms", "ListKeys", json!({})).await?;
-            ensure!(response.is_ok(), "{kind}, zone {zone}: {response:?}");
-        }
+        store_and_read_secret(&dev).await.context(kind)?;
     }
     Ok(())
 }

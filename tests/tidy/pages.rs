@@ -28,6 +28,7 @@ fn files_that_the_pages_name_exist() {
         "ARCHITECTURE.md",
         "CHANGELOG.md",
         "CONTRIBUTING.md",
+        "RELEASING.md",
         "SECURITY.md",
         "docs/adding.md",
         "docs/formats.md",

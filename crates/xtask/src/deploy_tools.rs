@@ -19,7 +19,7 @@ const HELM_VARIABLE: &str = "LOCKSTEP_TEST_HELM";
 const TPM_TOOLS_VARIABLE: &str = "LOCKSTEP_TEST_TPM_TOOLS";
 
 /// conda-forge's package of Helm.
-const HELM: &str = "kubernetes-helm=4.2";
+pub const HELM: &str = "kubernetes-helm=4.2";
 
 /// Fetches missing programs. Returns the variables that name them for the tests.
 pub fn fetch() -> Result<Vec<(&'static str, OsString)>> {

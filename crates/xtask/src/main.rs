@@ -11,20 +11,28 @@ mod coverage;
 mod databases;
 mod debian;
 mod debian_tools;
+mod dependencies;
 mod deploy_tools;
 mod dist;
+mod emulation;
 mod environment;
 mod fuzz;
 mod generate;
 mod injection;
+mod install_test;
+mod manylinux;
 mod nextest;
+mod notices;
+mod output;
 mod package;
+mod platform;
 mod prerequisites;
 mod progress;
 mod proto_linter;
 mod public_api;
 mod python;
 mod real_servers;
+mod release;
 mod released_clients;
 mod rocksdb;
 mod script_linters;
@@ -54,10 +62,17 @@ cargo xtask <command>
   soak [options]     the third tier, from where it last stopped: full chaos, crash points, planted bugs, seeds, fuzzing, upgrades
                      (--minutes M, 60 by default, 0 only reports; --only CAMPAIGN,...; --journal FILE)
   interop [options]  the tests with other people's servers, and of incidents in production (options go to cargo test)
-  lint               only reads: fmt, generated code, licences, protos, lint-scripts, clippy, the API of `client`
+  lint               only reads: fmt, generated code, licences, protos, workflows, lint-scripts, clippy, the API of `client`
   lint-scripts       only ruff and mypy for Python, oxlint and tsc for JavaScript (tests/lint lists the exempt files)
   package [options]  a Python wheel, an npm package and a Debian package with the binary, the protos, and the clients
-                     (--binary FILE: this one instead of a build for release; --out DIR; --no-clients; --no-program)
+                     (--binary FILE: this one instead of a build for release; --target TUPLE; --out DIR; --no-clients; --no-program)
+  release [options]  the packages for x86-64 and arm64, archives, the chart, SBOMs and checksums; publishes nothing (RELEASING.md)
+                     (--target TUPLE; --binary FILE and --client-binary FILE: prebuilt programs; --out DIR; --no-clients)
+  emulate [options]  cross-compiles for arm64, and runs three nodes and the golden archives under qemu-user
+                     (--binary FILE: this program; --no-run: only compiles)
+  install-test       cargo install of the last commit from a git URL, then a secret on three nodes (options go to cargo install)
+  notices            prints the licences of the third-party code in the program
+  advisories         checks the dependencies against RustSec's database, which it fetches
   env                prints the variables with which plain cargo shares our RocksDB: eval \"$(cargo xtask env)\"
   fix                writes: generated code, clippy's suggestions, fmt
   generate [--check] protos, validation and error tables from AWS's own model
@@ -95,6 +110,11 @@ fn run() -> Result<()> {
         Some("interop") => Summary::of(|summary| tiers::interop(&rest, summary)),
         Some("fix") => tasks::fix(),
         Some("package") => package::package(&rest),
+        Some("release") => release::release(&rest),
+        Some("emulate") => emulation::emulate(&rest),
+        Some("install-test") => install_test::from_git(&rest),
+        Some("notices") => notices::print(),
+        Some("advisories") => tasks::deny(&["advisories"]),
         Some("env") => tasks::env(),
         Some("generate") => {
             generate::generate(&generate::model_directory()?, rest.iter().any(|word| word == "--check"))
