@@ -35,6 +35,7 @@ mod saved_files;
 mod scheduled_backup;
 mod seals;
 mod shredding;
+mod smoke;
 mod snapshot;
 mod template_language;
 mod theft;

@@ -2,8 +2,9 @@
 
 use crate::builds::Build;
 use crate::debian_tools;
-use crate::environment::{cargo, note, run, target};
-use anyhow::{Context, Result, ensure};
+use crate::environment::{cargo_for, note, run, target};
+use crate::platform::Platform;
+use anyhow::{Result, ensure};
 use serde_json::json;
 use std::fs;
 use std::path::{Path, PathBuf};
@@ -16,18 +17,37 @@ pub const BUILD: [&str; 4] = ["--profile", "dist", "--package", "lockstep"];
 const CONSTANT_TIME: &str = "(^|[0-9$_])(aes|aes_gcm|cmov|crypto|crypto_bigint|ctr|ctutils|dalek|ghash|ml_dsa|ml_kem|\
                              module_lattice|polyval|subtle|universal_hash|vsss_rs|zeroize)[0-9.]";
 
+/// Builds the whole program, and returns its path. A cross build gets no counts, because the load cannot run on this machine.
+pub fn build_for(platform: Platform) -> Result<PathBuf> {
+    if platform.is_host() {
+        return build();
+    }
+    run(cargo_for(platform, "build")?.arg("--locked").args(BUILD))?;
+    Ok(program_in(&target()?, platform))
+}
+
+/// Builds the client-only program, and returns its path. It has its own build directory, because both programs have the same name.
+pub fn build_client(platform: Platform) -> Result<PathBuf> {
+    let directory = target()?.join("client-only");
+    let mut command = cargo_for(platform, "build")?;
+    run(command.args(["--locked", "--no-default-features"]).args(BUILD).env("CARGO_TARGET_DIR", &directory))?;
+    Ok(program_in(&directory, platform))
+}
+
+fn program_in(build_directory: &Path, platform: Platform) -> PathBuf {
+    build_directory.join(platform.tuple()).join("dist/lockstep")
+}
+
 /// Builds a program that counts its branches, runs a load on it, and builds it again with the counts. Returns its path.
 pub fn build() -> Result<PathBuf> {
     let merger = debian_tools::path(&debian_tools::PROFILE_MERGER)?;
-    let host = Command::new("rustc").args(["--print", "host-tuple"]).output().context("cannot start rustc")?;
-    let host = String::from_utf8(host.stdout)?.trim().to_owned();
-    let built = target()?.join(&host).join("dist/lockstep");
+    let built = program_in(&target()?, Platform::HOST);
     let directory = target()?.join("profiles");
 
     note("building the program twice: most of an hour on two cores");
     // The counters are inserted before the link, so optimizing at link time would only take time. The few functions of main.rs
     // get no counts this way, and the second build warns about them.
-    run(compile(&host, "-Cprofile-generate")?.args(["--", "-Copt-level=0"]))?;
+    run(compile("-Cprofile-generate")?.args(["--", "-Copt-level=0"]))?;
 
     let profile = directory.join("lockstep.profdata");
     // The same program needs no new counts, and with the same counts cargo compiles nothing.
@@ -39,17 +59,17 @@ pub fn build() -> Result<PathBuf> {
             .arg(counts))?;
     }
 
-    run(&mut compile(&host, &format!("-Cprofile-use={}", profile.display()))?)?;
+    run(&mut compile(&format!("-Cprofile-use={}", profile.display()))?)?;
     Ok(built)
 }
 
 /// Returns the command that compiles the program with one more flag. With `--target`, build scripts and macros do not get it.
-fn compile(host: &str, flag: &str) -> Result<Command> {
+fn compile(flag: &str) -> Result<Command> {
     for variable in ["RUSTFLAGS", "CARGO_ENCODED_RUSTFLAGS"] {
         ensure!(std::env::var_os(variable).is_none(), "unset {variable}: cargo would ignore {flag}");
     }
-    let mut command = cargo("rustc")?;
-    command.arg("--locked").args(BUILD).args(["--bin", "lockstep", "--target", host, "--config"]);
+    let mut command = cargo_for(Platform::HOST, "rustc")?;
+    command.arg("--locked").args(BUILD).args(["--bin", "lockstep", "--config"]);
     command.arg(format!(r#"target."cfg(all())".rustflags={}"#, json!([flag])));
     Ok(command)
 }

@@ -2,6 +2,7 @@
 //!
 //! Nothing needs root. Missing packages come from PyPI and are unpacked into the cache directory, outside the checkout.
 
+use crate::platform::Platform;
 use crate::rocksdb;
 use crate::version::{COMMIT_VARIABLE, commit_of};
 use anyhow::{Context, Result, bail};
@@ -63,10 +64,34 @@ pub fn plain_cargo(subcommand: &str) -> Result<Command> {
 
 /// Returns `cargo <subcommand>` with everything that the build needs: RocksDB's library, libclang for its bindings, and the commit.
 pub fn cargo(subcommand: &str) -> Result<Command> {
-    let mut command = plain_cargo(subcommand)?;
+    let mut command = cargo_without_rocksdb(subcommand)?;
     command.envs(rocksdb::variables());
+    Ok(command)
+}
+
+/// Like [`cargo`], with `--target`, and with the cross tools if that is not the host.
+pub fn cargo_for(platform: Platform, subcommand: &str) -> Result<Command> {
+    let mut command = if platform.is_host() { cargo(subcommand)? } else { cross_cargo(platform, subcommand)? };
+    command.args(["--target", platform.tuple()]);
+    Ok(command)
+}
+
+fn cross_cargo(platform: Platform, subcommand: &str) -> Result<Command> {
+    platform.check_toolchain()?;
+    let mut command = cargo_without_rocksdb(subcommand)?;
+    command.envs(rocksdb::cross_variables(platform)?).env(platform.variable("CXX"), platform.cxx());
+
+    let linker = format!("{}_LINKER", platform.variable("CARGO_TARGET").to_uppercase());
+    let includes = format!("{} -I{}/include", compiler_include(platform)?, platform.sysroot()?.display());
+    let defaults = [(linker, platform.tool("gcc")), (platform.variable("BINDGEN_EXTRA_CLANG_ARGS"), includes)];
+    command.envs(defaults.into_iter().filter(|(name, _)| std::env::var_os(name).is_none()));
+    Ok(command)
+}
+
+fn cargo_without_rocksdb(subcommand: &str) -> Result<Command> {
+    let mut command = plain_cargo(subcommand)?;
     if std::env::var_os("LIBCLANG_PATH").is_none() {
-        command.env("LIBCLANG_PATH", libclang()?).env("BINDGEN_EXTRA_CLANG_ARGS", compiler_include()?);
+        command.env("LIBCLANG_PATH", libclang()?).env("BINDGEN_EXTRA_CLANG_ARGS", compiler_include(Platform::HOST)?);
     }
     if std::env::var_os(COMMIT_VARIABLE).is_none() {
         command.envs(commit_of(&checkout()).map(|commit| (COMMIT_VARIABLE, commit)));
@@ -137,10 +162,8 @@ pub fn from_pypi(package: &str) -> Result<PathBuf> {
 }
 
 /// Returns the option for gcc's headers, because PyPI's libclang has none.
-fn compiler_include() -> Result<String> {
-    let output = Command::new("gcc").arg("-print-file-name=include").output();
-    let output = output.context("gcc is missing: install Debian's build-essential")?;
-    Ok(format!("-I{}", String::from_utf8(output.stdout)?.trim()))
+fn compiler_include(platform: Platform) -> Result<String> {
+    Ok(format!("-I{}", platform.compiler_file("include")?.display()))
 }
 
 #[cfg(test)]

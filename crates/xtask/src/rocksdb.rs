@@ -5,6 +5,7 @@
 //! build fails, librocksdb-sys compiles RocksDB itself.
 
 use crate::environment::{cache, checkout, note, plain_cargo, run};
+use crate::platform::Platform;
 use crate::progress::Progress;
 use anyhow::{Context, Result, bail, ensure};
 use serde_json::Value;
@@ -54,10 +55,7 @@ const FLAGS: [&str; 21] = [
 ];
 /// The processor in `.cargo/config.toml`. RocksDB does not check the features of the processor at run time. For
 /// example, `-mpclmul` would end the process on virtual machines that have only x86-64-v2.
-#[cfg(target_arch = "x86_64")]
-const PROCESSOR: &[&str] = &["-march=x86-64-v2"];
-#[cfg(not(target_arch = "x86_64"))]
-const PROCESSOR: &[&str] = &[];
+const X86_64_PROCESSOR: &str = "-march=x86-64-v2";
 
 /// Returns the variables that make librocksdb-sys link the library. The library is built first if it is missing. There
 /// are no variables if the developer has set such variables, or if the build fails.
@@ -69,18 +67,29 @@ pub fn variables() -> Vec<(&'static str, OsString)> {
     }
 
     let directory = DIRECTORY.get_or_init(|| {
-        library().inspect_err(|cause| note(&format!("{cause:#}; cargo compiles RocksDB itself: about an hour"))).ok()
+        library(Platform::HOST)
+            .inspect_err(|cause| note(&format!("{cause:#}; cargo compiles RocksDB itself: about an hour")))
+            .ok()
     });
-    let Some(directory) = directory else { return Vec::new() };
-    vec![("ROCKSDB_LIB_DIR", directory.clone().into()), ("ROCKSDB_STATIC", "1".into())]
+    directory.clone().map(link_variables).unwrap_or_default()
+}
+
+/// Returns the same variables for a cross build. The developer's own do not count, because they name the host's library.
+pub fn cross_variables(platform: Platform) -> Result<Vec<(&'static str, OsString)>> {
+    library(platform).map(link_variables)
+}
+
+fn link_variables(directory: PathBuf) -> Vec<(&'static str, OsString)> {
+    vec![("ROCKSDB_LIB_DIR", directory.into()), ("ROCKSDB_STATIC", "1".into())]
 }
 
 /// Returns the directory of the library, which is built now unless it is up to date.
-fn library() -> Result<PathBuf> {
-    let directory = cache()?.join("rocksdb");
+fn library(platform: Platform) -> Result<PathBuf> {
+    let name = if platform.is_host() { "rocksdb".to_owned() } else { format!("rocksdb-{}", platform.processor()) };
+    let directory = cache()?.join(name);
     fs::create_dir_all(&directory)?;
     let stamp = directory.join("librocksdb.stamp");
-    let wanted = identity()?;
+    let wanted = identity(platform)?;
     let is_built = || directory.join(LIBRARY).exists() && fs::read_to_string(&stamp).is_ok_and(|built| built == wanted);
     if is_built() {
         return Ok(directory);
@@ -101,7 +110,7 @@ fn library() -> Result<PathBuf> {
     if fs::read_to_string(&failure).is_ok_and(|failed| failed == wanted) {
         bail!("RocksDB's build in groups failed before; remove {} to try it again", failure.display());
     }
-    let built = build(&directory.join("build"), &wanted, &Sources::find()?);
+    let built = build(&directory.join("build"), &wanted, &Sources::find(platform)?);
     if built.is_err() {
         fs::write(&failure, &wanted)?;
     }
@@ -115,12 +124,12 @@ fn library() -> Result<PathBuf> {
 }
 
 /// Returns everything that determines the library: version, compiler and flags.
-fn identity() -> Result<String> {
+fn identity(platform: Platform) -> Result<String> {
     let lock = fs::read_to_string(checkout().join("Cargo.lock"))?;
     let version = locked_version(&lock)?;
-    let compiler = Command::new(compiler()).arg("--version").output();
+    let compiler = Command::new(platform.cxx()).arg("--version").output();
     let compiler = String::from_utf8(compiler.context("no C++ compiler: install Debian's build-essential")?.stdout)?;
-    let flags = [&FLAGS, PROCESSOR].concat().join(" ");
+    let flags = flags(platform).join(" ");
     Ok(format!("librocksdb-sys {version}\n{}\n{flags}\n", compiler.lines().next().unwrap_or_default()))
 }
 
@@ -130,23 +139,23 @@ fn locked_version(lock: &str) -> Result<&str> {
     Ok(package.split('"').next().unwrap_or_default())
 }
 
-/// Returns the compiler that librocksdb-sys would use.
-fn compiler() -> OsString {
-    std::env::var_os("CXX").unwrap_or_else(|| "c++".into())
+fn flags(platform: Platform) -> Vec<&'static str> {
+    let processor = (platform == Platform::X86_64).then_some(X86_64_PROCESSOR);
+    FLAGS.into_iter().chain(processor).collect()
 }
 
-/// The directories of the packages with the sources of the library.
+/// The directories of the packages with the sources of the library, and the platform for which they are compiled.
 struct Sources {
+    platform: Platform,
     librocksdb_sys: PathBuf,
     lz4_sys: PathBuf,
 }
 
 impl Sources {
     /// Asks cargo, which fetches missing packages.
-    fn find() -> Result<Self> {
-        let platform = format!("{}-unknown-linux-gnu", std::env::consts::ARCH);
+    fn find(platform: Platform) -> Result<Self> {
         let mut cargo = plain_cargo("metadata")?;
-        cargo.args(["--format-version", "1", "--filter-platform", &platform]).stderr(Stdio::inherit());
+        cargo.args(["--format-version", "1", "--filter-platform", platform.tuple()]).stderr(Stdio::inherit());
         let output = cargo.output()?;
         ensure!(output.status.success(), "cargo metadata failed");
         let metadata: Value = serde_json::from_slice(&output.stdout)?;
@@ -155,15 +164,15 @@ impl Sources {
             Some(Path::new(package["manifest_path"].as_str()?).parent()?.to_owned())
         };
         let directory = |name| directory(name).with_context(|| format!("cargo knows no package {name}"));
-        Ok(Self { librocksdb_sys: directory("librocksdb-sys")?, lz4_sys: directory("lz4-sys")? })
+        Ok(Self { platform, librocksdb_sys: directory("librocksdb-sys")?, lz4_sys: directory("lz4-sys")? })
     }
 
     /// Returns the compiler's command line for one group. The output is renamed from `.part` to `.o` when complete.
     fn compile(&self, group: &Path) -> Command {
         let rocksdb = self.librocksdb_sys.join("rocksdb");
         let includes = [self.lz4_sys.join("liblz4/lib"), rocksdb.join("include"), rocksdb, self.librocksdb_sys.clone()];
-        let mut command = Command::new(compiler());
-        command.args(FLAGS).args(PROCESSOR).args(includes.map(|directory| format!("-I{}", directory.display())));
+        let mut command = Command::new(self.platform.cxx());
+        command.args(flags(self.platform)).args(includes.map(|directory| format!("-I{}", directory.display())));
         command.arg("-c").arg(group).arg("-o").arg(group.with_extension("part"));
         command
     }
@@ -205,7 +214,8 @@ fn build(directory: &Path, identity: &str, sources: &Sources) -> Result<PathBuf>
 
     let library = directory.join(LIBRARY);
     let _ = fs::remove_file(&library);
-    run(Command::new("ar").arg("crs").arg(&library).args(groups.iter().map(|group| group.with_extension("o"))))?;
+    let mut archiver = Command::new(sources.platform.tool("ar"));
+    run(archiver.arg("crs").arg(&library).args(groups.iter().map(|group| group.with_extension("o"))))?;
     Ok(library)
 }
 
@@ -264,7 +274,11 @@ mod tests {
     /// Creates packages with a few small sources, which share a header, in a new directory.
     fn sources(name: &str) -> (PathBuf, Sources) {
         let directory = std::env::temp_dir().join(format!("lockstep-xtask-{name}-{}", std::process::id()));
-        let sources = Sources { librocksdb_sys: directory.join("sources"), lz4_sys: directory.join("lz4") };
+        let sources = Sources {
+            platform: Platform::HOST,
+            librocksdb_sys: directory.join("sources"),
+            lz4_sys: directory.join("lz4"),
+        };
         fs::create_dir_all(sources.librocksdb_sys.join("rocksdb/db")).unwrap();
         let names: Vec<String> = (0..20).map(|number| format!("db/{number}.cc")).collect();
         let write = |name: &str, text: &str| fs::write(sources.librocksdb_sys.join(name), text).unwrap();
