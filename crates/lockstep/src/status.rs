@@ -417,8 +417,14 @@ pub fn operated(path: Option<&Path>) -> PathBuf {
 /// As [`operated`], with a socket for every Region of a development cluster. Its first Region comes first.
 pub fn operated_regions(path: Option<&Path>) -> Vec<PathBuf> {
     let server = Path::new(DEFAULT_DATA);
-    let found = || if server.exists() { None } else { default_dev_cluster(server) };
+    let found = || if may_hold_server(server) { None } else { default_dev_cluster(server) };
     sockets_in(&path.map(Path::to_owned).or_else(found).unwrap_or_else(|| server.to_owned()))
+}
+
+/// False if the data directory is missing, or empty as in a new container. A directory that this user cannot read may hold a server.
+fn may_hold_server(data: &Path) -> bool {
+    let is_empty = std::fs::read_dir(data).is_ok_and(|mut entries| entries.next().is_none());
+    data.exists() && !is_empty
 }
 
 /// Returns the admin socket of a running node of every Region, for the directory of a development cluster. Any other path gives
@@ -485,6 +491,18 @@ mod tests {
         assert_eq!(ambiguity_note(&[&newest, &newest], None), None);
         let shown = ambiguity_note(&[&newest, &older, &newest], None).expect("two clusters");
         assert_eq!(shown, "Several development clusters run. This is /newest. Others: --node /older");
+    }
+
+    #[test]
+    fn an_empty_data_directory_holds_no_server() {
+        let temp = tempfile::tempdir().expect("temp");
+        let file = temp.path().join("file");
+        assert!(!may_hold_server(temp.path()));
+        assert!(!may_hold_server(&file));
+
+        std::fs::write(&file, "").expect("written");
+        assert!(may_hold_server(temp.path()));
+        assert!(may_hold_server(&file), "a path that cannot be listed is not known to be empty");
     }
 
     #[test]

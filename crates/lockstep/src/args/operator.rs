@@ -9,7 +9,7 @@ use std::path::PathBuf;
 #[derive(Args)]
 pub struct Operator {
     /// The node to ask: its data directory or its admin socket, or the directory of a development cluster. The default is
-    /// /var/lib/lockstep. On a machine without that directory, it is the development cluster at AWS_ENDPOINT_URL, then the one that was
+    /// /var/lib/lockstep. If that directory is missing or empty, it is the development cluster at AWS_ENDPOINT_URL, then the one that was
     /// started last.
     #[arg(long, alias = "socket", global = true, env = "LOCKSTEP_NODE")]
     pub node: Option<PathBuf>,
