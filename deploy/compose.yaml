@@ -25,6 +25,7 @@ x-node: &node
   read_only: true
   cap_drop: [ALL]
   security_opt: ["no-new-privileges:true"]
+  # A container does not start if the engine may not raise its hard limits this far, as in rootless mode. Lower them in that case.
   ulimits:
     core: 0
     memlock: 16777216

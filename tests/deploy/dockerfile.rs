@@ -1,12 +1,13 @@
 //! The Dockerfile matches the binary and the sample configuration. The tests read it and need no Docker.
+//! `tests/interop/slow/image.rs` builds and runs the image.
 
 use crate::files::{text, toml, words};
-use crate::node::{NodeSetup, START_TIMEOUT};
+use crate::node::START_TIMEOUT;
 use crate::sample;
 use anyhow::{Context, Result, ensure};
 use std::collections::BTreeSet;
-use std::path::{Path, PathBuf};
-use tests::{Process, scratch, until};
+use std::process::Command;
+use tests::{Process, program, scratch, until};
 
 /// One instruction, with its continued lines joined.
 #[derive(Debug, Clone)]
@@ -48,16 +49,20 @@ fn only_instruction(stage: &[Instruction], name: &str) -> Result<Instruction> {
     Ok(found[0].clone())
 }
 
-/// Path in the image of a file from the stage that builds.
-fn copied(stage: &[Instruction], source: &str) -> Result<String> {
-    let mut copies = stage.iter().filter(|instruction| instruction.name == "COPY");
-    let found = copies.find_map(|copy| copy.rest.strip_prefix(&format!("--from=build {source} ")));
-    found.map(str::to_owned).with_context(|| format!("{source} is not copied"))
+/// Returns the arguments of an instruction that runs the image's program.
+fn arguments(stage: &[Instruction], name: &str) -> Result<Vec<String>> {
+    let line = only_instruction(stage, name)?.list()?;
+    let (path, arguments) = line.split_first().context("an empty command line")?;
+    let is_copied = stage.iter().any(|copy| copy.name == "COPY" && copy.rest.ends_with(&format!(" {path}")));
+    ensure!(is_copied, "{name} runs {path}, which is not copied");
+    Ok(arguments.to_vec())
 }
 
-/// Path of the program in the image.
-fn program_path(stage: &[Instruction]) -> Result<String> {
-    copied(stage, "/out/lockstep")
+/// Returns the exit code of the image's health command.
+fn health(environment: &[(&str, &str)]) -> Result<Option<i32>> {
+    let mut command = Command::new(program());
+    command.args(arguments(&final_stage()?, "HEALTHCHECK")?).env_clear().envs(environment.iter().copied());
+    Ok(command.output()?.status.code())
 }
 
 #[test]
@@ -100,7 +105,8 @@ fn the_image_is_what_the_sample_says() -> Result<()> {
 fn the_image_is_built_with_the_toolchain_and_for_the_debian_that_it_runs_on() -> Result<()> {
     let all = instructions()?;
     // The base images of the build stage and of the final stage.
-    let bases: Vec<&str> = all.iter().filter(|i| i.name == "FROM").map(|i| i.rest.as_str()).collect();
+    let bases = all.iter().filter(|i| i.name == "FROM").map(|i| i.rest.as_str());
+    let bases: Vec<&str> = bases.filter(|base| !base.starts_with("scratch ")).collect();
     ensure!(bases.len() == 2, "{bases:?}");
 
     let toolchain = std::fs::read_to_string(tests::checkout().join("rust-toolchain.toml"))?;
@@ -118,68 +124,45 @@ fn the_image_starts_a_node_and_asks_after_its_health() -> Result<()> {
     let stage = final_stage()?;
     let directory = scratch();
     let node_setup = sample::node_setup(directory.path(), &text("lockstep.toml")?)?;
-    let path = program_path(&stage)?;
-    let line = [only_instruction(&stage, "ENTRYPOINT")?.list()?, only_instruction(&stage, "CMD")?.list()?].concat();
-    let check = node_setup.command_line(&only_instruction(&stage, "HEALTHCHECK")?.list()?, &[&path])?;
+    let mut line = vec![program().display().to_string()];
+    line.extend(arguments(&stage, "ENTRYPOINT")?);
+    line.extend(only_instruction(&stage, "CMD")?.list()?.iter().map(|word| node_setup.mapped(word)));
+    let environment = [("LOCKSTEP_NODE", &*node_setup.data.to_string_lossy())];
 
     // The health check exits with code 3 while no node responds.
-    ensure!(code(&node_setup, &check)? == Some(3), "nobody is there yet");
+    ensure!(health(&environment)? == Some(3), "nobody is there yet");
 
-    let mut node: Process = node_setup.start(&node_setup.command_line(&line, &[&path])?, &[])?;
-    let healthy = || code(&node_setup, &check).ok().filter(|code| *code == Some(0));
+    let mut node = node_setup.start(&line, &[])?;
+    let healthy = || health(&environment).ok().filter(|code| *code == Some(0));
     until("the node is healthy", START_TIMEOUT, healthy).with_context(|| node_setup.log_text())?;
 
     node.kill()?;
-    ensure!(code(&node_setup, &check)? == Some(3), "nobody is there any more");
+    ensure!(health(&environment)? == Some(3), "nobody is there any more");
     Ok(())
 }
 
-fn code(node_setup: &NodeSetup, line: &[String]) -> Result<Option<i32>> {
-    node_setup.exit_code(line)
+#[test]
+fn the_health_command_finds_a_dev_cluster() -> Result<()> {
+    // As in a container, no other cluster is registered.
+    let directory = scratch();
+    let temporary = directory.path().to_string_lossy();
+    let environment = [("TMPDIR", &*temporary), ("XDG_RUNTIME_DIR", &*temporary)];
+
+    let ready = directory.path().join("ready.json");
+    let log = directory.path().join("log");
+    let mut line = vec![program().display().to_string()];
+    line.extend(["dev", "--nodes", "1", "--port", "0", "--ready-file", &ready.to_string_lossy()].map(str::to_owned));
+    let _dev = Process::start(&line, &environment, &log)?;
+    until("the cluster is ready", START_TIMEOUT, || ready.exists().then_some(()))
+        .with_context(|| std::fs::read_to_string(&log).unwrap_or_default())?;
+
+    until("the cluster is healthy", START_TIMEOUT, || health(&environment).ok().filter(|code| *code == Some(0)))?;
+    Ok(())
 }
 
-/// Debian's slim image has no CA certificates. Without this bundle, a node would trust no server.
+/// Debian's slim image has no CA certificates. Without them, a node would trust no server.
 #[test]
 fn the_image_has_the_public_authorities() -> Result<()> {
-    let authorities = "/etc/ssl/certs/ca-certificates.crt";
-    ensure!(copied(&final_stage()?, authorities)? == authorities, "programs do not look there");
+    ensure!(only_instruction(&final_stage()?, "RUN")?.rest.contains(" ca-certificates "));
     Ok(())
-}
-
-/// Docker's build context has every source in Cargo's dep-info file (`lockstep.d`), and nothing that git ignores.
-#[test]
-fn docker_gets_the_sources_of_the_program_and_no_keys() -> Result<()> {
-    let list = tests::program().with_extension("d");
-    let list = std::fs::read_to_string(&list).with_context(|| list.display().to_string())?;
-    let sources: BTreeSet<PathBuf> = list.split_whitespace().filter_map(|path| in_checkout(Path::new(path))).collect();
-    ensure!(sources.len() > 100, "cargo names {} sources", sources.len());
-
-    let workspace = ["Cargo.toml", "Cargo.lock", ".cargo/config.toml", "tests/Cargo.toml"];
-    let needed = sources.into_iter().chain(workspace.map(PathBuf::from));
-    let ignored = text("Dockerfile.dockerignore")?;
-    let missing: Vec<PathBuf> = needed.filter(|path| !is_in_build_context(&ignored, path)).collect();
-    ensure!(missing.is_empty(), "the build lacks {missing:?}");
-
-    let hidden = std::fs::read_to_string(tests::checkout().join(".gitignore"))?;
-    let given: Vec<&str> =
-        hidden.lines().filter(|path| is_in_build_context(&ignored, Path::new(path.trim_start_matches('/')))).collect();
-    ensure!(given.is_empty(), "Docker gets {given:?}");
-    Ok(())
-}
-
-/// True if a file is in the build context. `ignored` is the dockerignore file, whose last matching line decides.
-fn is_in_build_context(ignored: &str, path: &Path) -> bool {
-    let matches = |pattern: &str| match pattern.strip_prefix('*') {
-        Some(end) => path.iter().next().is_some_and(|first| first.to_string_lossy().ends_with(end)),
-        None => path.starts_with(pattern),
-    };
-    let lines = ignored.lines().filter(|line| !line.is_empty() && !line.starts_with('#'));
-    let mut matching = lines.filter(|line| matches(line.trim_start_matches('!')));
-    matching.next_back().is_none_or(|line| line.starts_with('!'))
-}
-
-/// Path of a source below the checkout; `None` for one that the build has generated.
-fn in_checkout(path: &Path) -> Option<PathBuf> {
-    let path = path.canonicalize().ok()?;
-    path.strip_prefix(tests::checkout().canonicalize().ok()?).ok().map(Path::to_owned)
 }

@@ -1,6 +1,7 @@
 //! The files in `deploy/` match the binary. It accepts every sample, and has every command and every metric that they name.
 
 mod birth;
+mod build_context;
 mod compose;
 mod dockerfile;
 mod files;
