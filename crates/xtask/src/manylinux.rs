@@ -3,9 +3,8 @@
 use crate::environment::{from_pypi, note, run};
 use crate::package::WHEEL;
 use crate::platform::Platform;
-use anyhow::{Context as _, Result, bail, ensure};
+use anyhow::{Context as _, Result, ensure};
 use serde_json::Value;
-use std::fs;
 use std::path::Path;
 use std::process::{Command, Stdio};
 
@@ -19,24 +18,16 @@ pub fn promised_tag(platform: Platform) -> String {
     format!("manylinux_2_{OLDEST_GLIBC_MINOR}_{}", platform.processor())
 }
 
-/// Checks a wheel that has the promised tag. If its program needs newer libraries, a release fails, and any other wheel is retagged.
-pub fn audit(wheel: &Path, is_release: bool) -> Result<()> {
+/// Checks a wheel that has the promised tag. If its program needs newer libraries, it gets the tag that auditwheel found.
+pub fn audit(wheel: &Path) -> Result<()> {
     let report = report(wheel)?;
     let tag = report["overall_tag"].as_str().context("auditwheel reports no tag")?;
     if keeps_promise(tag) {
         return Ok(());
     }
 
-    let finding = format!(
-        "the program needs more than a system with glibc 2.{OLDEST_GLIBC_MINOR} has: auditwheel's tag is {tag}, for {}",
-        report["versioned_symbols"]
-    );
-    if is_release {
-        fs::remove_file(wheel)?;
-        bail!("{finding}. Build releases on Debian 12, or pack this program for newer systems with `package --binary`");
-    }
-
-    note(&format!("warning: {finding}"));
+    let symbols = &report["versioned_symbols"];
+    note(&format!("warning: the program does not load on all systems with glibc 2.{OLDEST_GLIBC_MINOR}: it needs {symbols}"));
     let mut retag = Command::new("python3");
     retag.args(["-m", "wheel", "tags", "--remove", "--platform-tag", tag]).arg(wheel);
     run(retag.env("PYTHONPATH", from_pypi(WHEEL)?))

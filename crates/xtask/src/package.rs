@@ -117,7 +117,7 @@ pub fn pack_for(platform: Platform, binary: &Path, out: &Path, is_release: bool)
 
     // All packages have the same program, so the audit of the wheel holds for the others.
     let wheel = wheel(&contents, &parts.join("wheel"), out)?;
-    manylinux::audit(&wheel, is_release)?;
+    manylinux::audit(&wheel)?;
     npm(&contents, &parts.join("npm"), out)?;
     debian(&contents, &parts.join("debian"), out, is_release)?;
     protos(out)?;
@@ -184,11 +184,12 @@ fn wheel(contents: &Contents, directory: &Path, out: &Path) -> Result<PathBuf> {
 }
 
 fn npm(contents: &Contents, directory: &Path, out: &Path) -> Result<()> {
-    // npm has one file for each name and version.
-    let (name, processor) = match contents.platform {
-        Platform::X86_64 => (NAME.to_owned(), "x64"),
-        Platform::Arm64 => (format!("{NAME}-linux-arm64"), "arm64"),
+    let processor = match contents.platform {
+        Platform::X86_64 => "x64",
+        Platform::Arm64 => "arm64",
     };
+    // npm has one file for each name and version.
+    let name = if contents.platform.is_host() { NAME.to_owned() } else { format!("{NAME}-linux-{processor}") };
     let manifest = json!({
         "name": name, "version": VERSION, "description": DESCRIPTION, "license": "Apache-2.0",
         "bin": { "lockstep": "bin/lockstep" }, "os": ["linux"], "cpu": [processor], "libc": ["glibc"],
