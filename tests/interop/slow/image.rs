@@ -25,7 +25,7 @@ name = "zone-a"
 zone = "us-east-1a"
 region = "us-east-1"
 data_dir = "/var/lib/lockstep"
-listen = { clients = "127.0.0.1:8443", peers = "127.0.0.1:8444" }
+listen = { clients = "127.0.0.1:8443", peers = "127.0.0.1:8444", metrics = "127.0.0.1:9464" }
 seal = { kind = "file", path = "/tmp/seal.key" }
 "#;
 
