@@ -36,6 +36,7 @@ jobs:
           fetch-depth: 0 # the upgrade tests build earlier releases
           persist-credentials: false
       - uses: ./.github/actions/setup
+      - run: apt-get install -y -qq buildah mmdebstrap
       - uses: actions/cache/restore@v4
         with:
           path: ~/soak-journal

@@ -7,7 +7,7 @@ use crate::environment::{checkout, note, run, target};
 use crate::output::output_of;
 use crate::platform::Platform;
 use crate::version::{DEVELOPMENT, VERSION};
-use crate::{client_packages, conda, deploy_tools, dist, install_test, notices, package};
+use crate::{client_packages, conda, deploy_tools, dist, install_test, manylinux, notices, package};
 use anyhow::{Context as _, Result, ensure};
 use options::{Options, Target};
 use std::ffi::OsString;
@@ -90,6 +90,12 @@ fn programs(Target { platform, binary, client_binary }: Target, out: &Path) -> R
     }
     fs::remove_dir(staging)?;
 
+    // The wheel has the tag that auditwheel found, and all packages have the same program.
+    let wheel = packages.iter().find(|name| name.to_string_lossy().ends_with(".whl")).context("no wheel was packed")?;
+    let promised_tag = manylinux::promised_tag(platform);
+    let is_portable = wheel.to_string_lossy().ends_with(&format!("-{promised_tag}.whl"));
+    ensure!(is_portable || !is_release, "{} lacks the tag {promised_tag}: build on Debian 12", wheel.display());
+
     let whole = archive("lockstep", platform, &binary, out)?;
     let client = archive("lockstep-client", platform, &client_binary, out)?;
     if !platform.is_host() {
@@ -97,7 +103,6 @@ fn programs(Target { platform, binary, client_binary }: Target, out: &Path) -> R
         return Ok(());
     }
 
-    let wheel = packages.iter().find(|name| name.to_string_lossy().ends_with(".whl")).context("no wheel was packed")?;
     install_test::from_wheel(&out.join(wheel))?;
     install_test::from_archives(&whole, &client)
 }
