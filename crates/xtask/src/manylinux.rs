@@ -27,7 +27,9 @@ pub fn audit(wheel: &Path) -> Result<()> {
     }
 
     let symbols = &report["versioned_symbols"];
-    note(&format!("warning: the program does not load on all systems with glibc 2.{OLDEST_GLIBC_MINOR}: it needs {symbols}"));
+    note(&format!(
+        "warning: the program does not load on all systems with glibc 2.{OLDEST_GLIBC_MINOR}: it needs {symbols}"
+    ));
     let mut retag = Command::new("python3");
     retag.args(["-m", "wheel", "tags", "--remove", "--platform-tag", tag]).arg(wheel);
     run(retag.env("PYTHONPATH", from_pypi(WHEEL)?))
