@@ -417,14 +417,17 @@ pub fn operated(path: Option<&Path>) -> PathBuf {
 /// As [`operated`], with a socket for every Region of a development cluster. Its first Region comes first.
 pub fn operated_regions(path: Option<&Path>) -> Vec<PathBuf> {
     let server = Path::new(DEFAULT_DATA);
-    let found = || if may_hold_server(server) { None } else { default_dev_cluster(server) };
+    let config = Path::new(args::DEFAULT_CONFIG);
+    let found = || if may_hold_server(server, config) { None } else { default_dev_cluster(server) };
     sockets_in(&path.map(Path::to_owned).or_else(found).unwrap_or_else(|| server.to_owned()))
 }
 
-/// False if the data directory is missing, or empty as in a new container. A directory that this user cannot read may hold a server.
-fn may_hold_server(data: &Path) -> bool {
+/// False if the data directory is missing, or empty and without a configuration, as in a new container.
+/// A configured server's directory is empty after a wipe, or while its disk is not mounted. An unreadable path may be a server's.
+fn may_hold_server(data: &Path, config: &Path) -> bool {
     let is_empty = std::fs::read_dir(data).is_ok_and(|mut entries| entries.next().is_none());
-    data.exists() && !is_empty
+    let is_configured = config.try_exists().unwrap_or(true);
+    data.exists() && (!is_empty || is_configured)
 }
 
 /// Returns the admin socket of a running node of every Region, for the directory of a development cluster. Any other path gives
@@ -494,15 +497,18 @@ mod tests {
     }
 
     #[test]
-    fn an_empty_data_directory_holds_no_server() {
+    fn an_empty_data_directory_holds_no_server_unless_one_is_configured() {
         let temp = tempfile::tempdir().expect("temp");
         let file = temp.path().join("file");
-        assert!(!may_hold_server(temp.path()));
-        assert!(!may_hold_server(&file));
+        let missing = temp.path().join("missing");
+        let config = tempfile::NamedTempFile::new().expect("temp");
+        assert!(!may_hold_server(temp.path(), &missing));
+        assert!(may_hold_server(temp.path(), config.path()));
+        assert!(!may_hold_server(&missing, config.path()));
 
         std::fs::write(&file, "").expect("written");
-        assert!(may_hold_server(temp.path()));
-        assert!(may_hold_server(&file), "a path that cannot be listed is not known to be empty");
+        assert!(may_hold_server(temp.path(), &missing));
+        assert!(may_hold_server(&file, &missing), "a path that cannot be listed is not known to be empty");
     }
 
     #[test]

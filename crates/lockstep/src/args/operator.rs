@@ -9,8 +9,8 @@ use std::path::PathBuf;
 #[derive(Args)]
 pub struct Operator {
     /// The node to ask: its data directory or its admin socket, or the directory of a development cluster. The default is
-    /// /var/lib/lockstep. If that directory is missing or empty, it is the development cluster at AWS_ENDPOINT_URL, then the one that was
-    /// started last.
+    /// /var/lib/lockstep. If that directory is missing, or empty on a machine without /etc/lockstep/lockstep.toml, it is the
+    /// development cluster at AWS_ENDPOINT_URL, then the one that was started last.
     #[arg(long, alias = "socket", global = true, env = "LOCKSTEP_NODE")]
     pub node: Option<PathBuf>,
     /// The format of the result on standard output. Explanations go to standard error.
