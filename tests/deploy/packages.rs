@@ -112,7 +112,7 @@ async fn each_package_brings_a_cluster_of_three_zones() -> Result<()> {
 
     // auditwheel confirms the oldest glibc. Releases are built on Debian 12: a newer system may add newer symbols.
     let glibc = Command::new("getconf").arg("GNU_LIBC_VERSION").output()?.stdout;
-    let has_promised_tag = messages.contains("-manylinux_2_34_") && !messages.contains("auditwheel's tag");
+    let has_promised_tag = messages.contains("-manylinux_2_34_") && !messages.contains("does not load on all systems");
     ensure!(glibc != b"glibc 2.36\n" || has_promised_tag, "{messages}");
     ensure!(!messages.contains("GLIBCXX"), "libstdc++ is linked dynamically: {messages}");
 
