@@ -162,12 +162,22 @@ def test_what_is_needed_is_asked_for(values, reason):
 
 
 def test_the_schema_names_each_invalid_value():
-    invalid = ["nodes=2", "readReplicas=-1", "shutdownDelaySeconds=61", "image.pullPolicy=Often", "snapshots.everyHours=0",
-               "backup.buckte=backups", "podLabels.number=1", "revocation=no"]
+    invalid = ["nodes=2", "shutdownDelaySeconds=61", "image.pullPolicy=Often", "podLabels.number=1", "serviceAccount.create=no"]
     error = render(*NEEDED, *invalid, code=1)
     assert "schema" in error
     for setting in invalid:
         assert setting.split("=")[0].split(".")[-1] in error
+
+
+@pytest.mark.parametrize("nodes", [0, 1, 4])
+def test_the_schema_accepts_values_that_worked_without_it(nodes):
+    sections = ["image", "tls", "storage", "backup", "snapshots", "networkPolicy", "monitoring"]
+    unknown = [f"{section}.comment=ours" for section in sections]
+    loosely_typed = ["revocation=1", "monitoring.enabled=0", "readReplicas=", "tolerations=", "extraEnv="]
+    unused = ["backup.keepDays=0", "snapshots.enabled=false", "snapshots.everyHours=0"]
+
+    rendered = objects(*NEEDED, *unknown, *loosely_typed, *unused, f"nodes={nodes}")
+    assert rendered["StatefulSet", "lockstep"]["spec"]["replicas"] == nodes
 
 
 @pytest.mark.parametrize("setting", [r"podLabels.app\.kubernetes\.io/component=read-replica", "podAnnotations.checksum/config=own"])
