@@ -59,6 +59,8 @@ async fn a_low_soft_limit_of_files_is_raised() -> Result<()> {
 #[tokio::test(flavor = "multi_thread")]
 async fn nodes_store_and_serve_more_data_than_their_256_mib() -> Result<()> {
     const LIMIT_KIB: u64 = 256 * 1_024;
+    // An optimized program has about 50 MiB of its own pages resident, and that of the tests twice as much.
+    const PROGRAM_KIB_MAX: u64 = 80 * 1_024;
     // With 64,000 bytes each, they add up to 275 MiB.
     const SECRETS: usize = 4_500;
     let script = format!(
@@ -90,11 +92,12 @@ async fn nodes_store_and_serve_more_data_than_their_256_mib() -> Result<()> {
     // VmHWM is the peak resident memory.
     for pid in cluster.pids() {
         let status = std::fs::read_to_string(format!("/proc/{pid}/status"))?;
-        let peak = status
-            .lines()
-            .find_map(|line| line.strip_prefix("VmHWM:")?.trim().strip_suffix(" kB"))
-            .context("a peak")?;
-        ensure!(peak.parse::<u64>()? < LIMIT_KIB, "{status}");
+        let kibibytes = |field: &str| {
+            let value = status.lines().find_map(|line| line.strip_prefix(field)?.trim().strip_suffix(" kB"));
+            value.and_then(|value| value.parse::<u64>().ok()).with_context(|| format!("no {field} in {status}"))
+        };
+        let unoptimized_code = kibibytes("RssFile:")?.saturating_sub(PROGRAM_KIB_MAX);
+        ensure!(kibibytes("VmHWM:")? - unoptimized_code < LIMIT_KIB, "{status}");
     }
     Ok(())
 }
