@@ -1,5 +1,6 @@
 //! The platforms of the packages, and their tools. Cross tools have Debian's names.
 
+use crate::output::output_of;
 use anyhow::{Context as _, Result, ensure};
 use std::ffi::OsString;
 use std::fs::File;
@@ -119,8 +120,7 @@ impl Platform {
 }
 
 fn printed_path(command: &mut Command) -> Result<PathBuf> {
-    let output = command.output().with_context(|| format!("cannot start {}", command.get_program().display()))?;
-    Ok(String::from_utf8(output.stdout)?.trim().into())
+    Ok(output_of(command)?.trim().into())
 }
 
 #[cfg(test)]

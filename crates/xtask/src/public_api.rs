@@ -8,7 +8,8 @@ mod rustdoc;
 mod syntax;
 
 use crate::environment::{checkout, run};
-use anyhow::{Context as _, Result, ensure};
+use crate::output::output_of;
+use anyhow::{Result, ensure};
 use listing::EXHAUSTIVE;
 use std::collections::BTreeSet;
 use std::process::Command;
@@ -20,7 +21,7 @@ const RELEASED: &str = "tests/lint/released-rust-api.txt";
 pub fn lint() -> Result<()> {
     let mut gzip = Command::new("gzip");
     gzip.args(["--decompress", "--stdout"]).arg(checkout().join(format!("{RELEASED}.gz")));
-    let released = output(&mut gzip)?;
+    let released = output_of(&mut gzip)?;
 
     let findings = compare(&released, &rustdoc::api()?);
     ensure!(findings.is_empty(), "the API of `client` is incompatible: see decision 180\n{}", findings.join("\n"));
@@ -42,14 +43,6 @@ fn compare(released: &str, current: &str) -> Vec<String> {
     let removed = released.difference(&current).map(|line| format!("removed or changed: {line}"));
     let exhaustive = current.difference(&released).filter(|line| line.starts_with(EXHAUSTIVE));
     removed.chain(exhaustive.map(|line| format!("neither released nor #[non_exhaustive]: {line}"))).collect()
-}
-
-/// Runs a command, and returns its standard output.
-fn output(command: &mut Command) -> Result<String> {
-    let program = command.get_program().display().to_string();
-    let output = command.output().with_context(|| format!("cannot start {program}"))?;
-    ensure!(output.status.success(), "{program} failed: {}", String::from_utf8_lossy(&output.stderr));
-    Ok(String::from_utf8(output.stdout)?)
 }
 
 #[cfg(test)]

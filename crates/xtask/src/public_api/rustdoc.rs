@@ -2,9 +2,10 @@
 //!
 //! `cargo rustdoc` takes one package. Its dependencies would get other features than in the workspace, and be compiled again.
 
-use super::{listing, output};
+use super::listing;
 use crate::builds::Build;
 use crate::environment::{checkout, plain_cargo, target};
+use crate::output::output_of;
 use anyhow::{Context as _, Result, ensure};
 use serde_json::Value;
 use std::fs;
@@ -28,8 +29,8 @@ struct Workspace {
 /// Returns the API of the checkout.
 pub fn api() -> Result<String> {
     let clippy = ["--all-targets", "--message-format=json-render-diagnostics", "--", "-D", "warnings"];
-    let messages = output(Build::Test.cargo("clippy")?.args(clippy))?;
-    let metadata = output(plain_cargo("metadata")?.args(["--format-version=1", "--filter-platform=host-tuple"]))?;
+    let messages = output_of(Build::Test.cargo("clippy")?.args(clippy))?;
+    let metadata = output_of(plain_cargo("metadata")?.args(["--format-version=1", "--filter-platform=host-tuple"]))?;
     let workspace = Workspace {
         messages: messages.lines().map(serde_json::from_str).collect::<Result<_, _>>()?,
         metadata: serde_json::from_str(&metadata)?,
@@ -48,7 +49,7 @@ pub fn command(name: &str, source: &Path) -> Command {
 
 /// Runs a [`command`], and returns the crate's API.
 pub fn list(rustdoc: &mut Command) -> Result<String> {
-    let document: Value = serde_json::from_str(&output(rustdoc)?)?;
+    let document: Value = serde_json::from_str(&output_of(rustdoc)?)?;
     let version = &document["format_version"];
     ensure!(*version == FORMAT_VERSION, "rustdoc's JSON has version {version}: adapt xtask's `public_api` to it");
     Ok(listing::of(&document))
