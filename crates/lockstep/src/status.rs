@@ -418,8 +418,19 @@ pub fn operated(path: Option<&Path>) -> PathBuf {
 pub fn operated_regions(path: Option<&Path>) -> Vec<PathBuf> {
     let server = Path::new(DEFAULT_DATA);
     let config = Path::new(args::DEFAULT_CONFIG);
-    let found = || if may_hold_server(server, config) { None } else { default_dev_cluster(server) };
-    sockets_in(&path.map(Path::to_owned).or_else(found).unwrap_or_else(|| server.to_owned()))
+    if path.is_some() || may_hold_server(server, config) {
+        return sockets_in(path.unwrap_or(server));
+    }
+
+    let Some(dev) = default_dev_cluster(server) else { return sockets_in(server) };
+    // The configured server may have another data directory, and nobody must take this cluster's snapshot for its backup.
+    if config.exists() {
+        note(&format!(
+            "This is the development cluster {}. Name a server's data directory with --node.",
+            dev.display()
+        ));
+    }
+    sockets_in(&dev)
 }
 
 /// False if the data directory is missing, or empty and without a configuration, as in a new container.
