@@ -1,5 +1,6 @@
 //! `cargo xtask release`: writes every file of a release into one directory. It publishes nothing. RELEASING.md has the procedure.
 
+mod licences;
 mod options;
 mod sbom;
 
@@ -24,6 +25,7 @@ pub fn release(arguments: &[String]) -> Result<()> {
 
     // These steps fetch tools, which may fail. They come before the long builds.
     chart(&out)?;
+    licences::bundle(&out.join(format!("lockstep-{VERSION}-licenses.yaml")))?;
     for Target { platform, .. } in &targets {
         fs::write(out.join(format!("lockstep-{VERSION}-{}.cdx.json", platform.tuple())), sbom::generate(*platform)?)?;
     }
