@@ -3,6 +3,7 @@
 //! No binfmt handler is needed, so the program cannot start itself, as `lockstep dev` does.
 
 use crate::environment::{cargo_for, checkout, run, target};
+use crate::install_test::check_version;
 use crate::nextest::run_tests;
 use crate::platform::Platform;
 use crate::selection::Selection;
@@ -50,6 +51,7 @@ pub fn check(binary: &Path) -> Result<()> {
     let launcher = write_launcher(binary)?;
     run(Command::new(&launcher).arg("--version"))
         .context("cannot emulate the program: this needs Debian's qemu-user")?;
+    check_version(&launcher)?;
 
     let mut selection = Selection::default().in_targets(&["cluster"]).matching(TESTS);
     // Emulated nodes are slow enough without other clusters beside them.
