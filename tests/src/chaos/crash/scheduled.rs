@@ -57,7 +57,12 @@ pub fn crash_before_scheduled_work(point: &str) -> Result<()> {
     shift_clocks(LATER_MILLIS);
     let ended = until("the crash", STEP_TIMEOUT, || {
         let leader = cluster.leader().unwrap_or(node);
-        let _ = cluster.operator(leader, &["transfer", "--to", &super::arm::id(node)]);
+        if leader == node {
+            // After a jump of the clocks, deletions wait for this. It fails if the node has crashed already.
+            let _ = cluster.operator(node, &["time", "confirm"]);
+        } else {
+            let _ = cluster.operator(leader, &["transfer", "--to", &super::arm::id(node)]);
+        }
         cluster.exit(node)
     })?;
     let is_logged = faulty::has_crashed_at(&cluster.zones()[node].log, point);
