@@ -20,6 +20,8 @@ use tokio::task::JoinHandle;
 
 /// Timeout for elections, restarts and catching up, on a busy machine.
 pub(super) const RECOVERY_TIMEOUT: Duration = Duration::from_secs(60);
+/// Only a start that takes longer is worth a search of the logs.
+const USUAL_START_TIME: Duration = Duration::from_secs(10);
 
 /// A cluster under load.
 pub struct ChaosRun {
@@ -264,8 +266,15 @@ impl ChaosRun {
         self.cluster.signal(number, Signal::CONT)
     }
 
-    /// Waits until a node is ready.
+    /// Waits until a node is ready. Gives up early after a panic of any node, which fails the run anyway.
     pub fn wait_ready(&self, number: usize) -> Result<()> {
+        let ready = || self.cluster.status(number).is_ok_and(|status| status.ready).then_some(());
+        if until("the node is ready", USUAL_START_TIME, ready).is_ok() {
+            return Ok(());
+        }
+
+        let panics = self.logged_panics();
+        ensure!(panics.is_empty(), "{}", panics.join("; "));
         self.cluster.wait_ready(number)
     }
 

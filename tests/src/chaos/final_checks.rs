@@ -170,20 +170,23 @@ impl ChaosRun {
             }
         }
 
-        self.check_logs();
+        self.violations.extend(self.logged_panics());
         let leaks = leak::search(self.cluster.directory(), &texts, marker)?;
         self.violations.extend(leaks.into_iter().map(|place| format!("I6: a secret is in {place}")));
         Ok(())
     }
 
-    fn check_logs(&mut self) {
+    /// Returns a violation for each node whose log has a panic.
+    pub(super) fn logged_panics(&self) -> Vec<String> {
+        let mut violations = Vec::new();
         for zone in self.cluster.zones() {
             let log = std::fs::read(&zone.log).unwrap_or_default();
             let log = String::from_utf8_lossy(&log);
             if let Some(line) = log.lines().find(|line| line.contains("panic")) {
-                self.violations.push(format!("I12: {} logs {line}", zone.name));
+                violations.push(format!("I12: {} logs {line}", zone.name));
             }
         }
+        violations
     }
 
     fn check(&mut self, pool: &ResourcePool, report: &mut Report) {
