@@ -5,6 +5,7 @@
 
 use super::history::{Outcome, Record, Reply};
 use super::sequential::State;
+use super::unknown_calls::{self, Constraint};
 use std::collections::HashSet;
 use std::hash::{DefaultHasher, Hash as _, Hasher as _};
 
@@ -62,6 +63,9 @@ impl<'a> Attempt<'a> {
 /// The events in the order of time, as a linked list. The search removes calls from it and puts them back.
 struct Search<'a> {
     calls: &'a [Attempt<'a>],
+    /// By the index of the call, like `is_placed`.
+    constraints: Vec<Option<Constraint>>,
+    is_placed: Vec<bool>,
     events: Vec<Event>,
     /// Number of completed calls that are not linearized yet.
     remaining: usize,
@@ -112,7 +116,10 @@ impl<'a> Search<'a> {
         events.last_mut().expect("the head is there").after = TAIL;
 
         let remaining = calls.iter().filter(|call| call.response.is_some()).count();
-        Self { calls, events, remaining, placed: 0, tried: HashSet::new() }
+        let records: Vec<&Record> = calls.iter().map(|call| call.record).collect();
+        let constraints = unknown_calls::constraints(&records);
+        let is_placed = vec![false; calls.len()];
+        Self { calls, constraints, is_placed, events, remaining, placed: 0, tried: HashSet::new() }
     }
 
     fn run(&mut self, first: State) -> Verdict {
@@ -162,10 +169,16 @@ impl<'a> Search<'a> {
             None if next == *state => return None,
             _ => {}
         }
+        match self.constraints[event.call] {
+            Some(Constraint::CreatesVersion(version)) if response != Reply::Version(version) => return None,
+            Some(Constraint::Follows(earlier)) if !self.is_placed[earlier] => return None,
+            _ => {}
+        }
         self.tried.insert(self.placed ^ call_hash(event.call) ^ fingerprint(&next)).then_some(next)
     }
 
     fn take_out(&mut self, position: usize) {
+        self.is_placed[self.events[position].call] = true;
         self.placed ^= call_hash(self.events[position].call);
         self.unlink(position);
         if let Some(end) = self.events[position].end {
@@ -176,6 +189,7 @@ impl<'a> Search<'a> {
 
     /// Undoes the latest `take_out`. An unlinked event keeps its neighbours, so they must be linked in reverse order.
     fn put_back(&mut self, position: usize) {
+        self.is_placed[self.events[position].call] = false;
         self.placed ^= call_hash(self.events[position].call);
         if let Some(end) = self.events[position].end {
             self.link(end);
@@ -265,6 +279,8 @@ impl Farthest {
 mod tests {
     use super::super::history::{Call, Resource};
     use super::*;
+    use rand::rngs::StdRng;
+    use rand::{Rng as _, SeedableRng as _};
 
     /// One call: start, end (0: unknown), call, response.
     type Row = (u64, u64, Call, Reply);
@@ -446,6 +462,45 @@ mod tests {
         ];
         for (what, resource, rows) in rows {
             assert!(matches!(check_rows(*resource, rows), Verdict::Violated(_)), "{what}");
+        }
+    }
+
+    #[test]
+    fn many_unknown_writes_are_decided() {
+        let after_unknown_writes = |call: Call, response: Reply| {
+            let mut rows: Vec<Row> = (1..=30).map(|value| (u64::from(value), 0, put(value), Reply::Done)).collect();
+            rows.push((40, 41, call, response));
+            check_rows(Resource::Parameter(0), &rows)
+        };
+        let reversed = Reply::Values((1..=30).rev().collect());
+        assert_eq!(after_unknown_writes(Call::GetParameterHistory, reversed), Verdict::Linearizable);
+        assert_eq!(after_unknown_writes(Call::GetParameter, none()), Verdict::Linearizable);
+        assert_eq!(after_unknown_writes(Call::GetParameter, value(30, 1)), Verdict::Linearizable);
+        assert!(matches!(after_unknown_writes(Call::GetParameter, value(31, 1)), Verdict::Violated(_)));
+    }
+
+    /// The histories come from the specification itself. Half of the writes have no response, and half of those no effect.
+    #[test]
+    fn constraints_on_unknown_calls_reject_no_valid_history() {
+        for seed in 0..1_000 {
+            let mut rng = StdRng::seed_from_u64(seed);
+            let mut state = State::first(Resource::Parameter(0));
+            let mut rows: Vec<Row> = Vec::new();
+            for moment in 10..24u64 {
+                let call = match rng.random_range(0..7) {
+                    0 => Call::GetParameter,
+                    1 => Call::GetParameterHistory,
+                    2 => Call::DeleteParameter,
+                    kind => Call::PutParameter { value: rng.random_range(0..10), overwrite: kind > 3 },
+                };
+                let (response, next) = state.apply(&call);
+                let is_unknown = next != state && rng.random_bool(0.5);
+                if !is_unknown || rng.random_bool(0.5) {
+                    state = next;
+                }
+                rows.push((moment - rng.random_range(0..5), if is_unknown { 0 } else { moment }, call, response));
+            }
+            assert_eq!(check_rows(Resource::Parameter(0), &rows), Verdict::Linearizable, "seed {seed}");
         }
     }
 

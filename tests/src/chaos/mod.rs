@@ -33,6 +33,7 @@ mod sdk_caller;
 pub mod sequential;
 pub mod shim;
 mod tools;
+mod unknown_calls;
 
 pub use chaos_run::{ChaosRun, Probe};
 pub use history::{Call, History, Outcome, Record, Reply, Resource};
