@@ -3,7 +3,7 @@
 
 use super::arm::{Crash, STEP_TIMEOUT, has_crashed, id, recover, restart_armed, wait_crash};
 use crate::chaos::ChaosRun;
-use crate::until;
+use crate::{Process, program, until};
 use anyhow::{Result, bail, ensure};
 use std::time::{Duration, Instant};
 
@@ -145,6 +145,22 @@ pub(super) fn until_crashed(
         run.run_for(Duration::from_millis(50));
     }
     Ok(())
+}
+
+/// Repeats a command of `lockstep operator` until the node has crashed. The command would then wait minutes for the node, so it is killed.
+pub(super) fn operate_until_crashed(run: &mut ChaosRun, node: usize, crash: Crash, arguments: &[&str]) -> Result<()> {
+    let mut argv = vec![program().display().to_string(), "operator".to_owned()];
+    argv.extend(arguments.iter().map(ToString::to_string));
+    argv.push(format!("--node={}", run.cluster().zones()[node].data.display()));
+    let log = run.cluster().directory().join("operator.log");
+
+    let mut command = Process::start(&argv, &[], &log)?;
+    until_crashed(run, node, crash, |_| {
+        // The node rejects the command until it has noticed that it has no leader.
+        if !command.is_running() {
+            command = Process::start(&argv, &[], &log).expect("it has started before");
+        }
+    })
 }
 
 /// Asks for a transfer of leadership. Ignores errors, because the node may still be starting, or crash meanwhile.

@@ -2,7 +2,7 @@
 
 use super::Step;
 use super::arm::{Crash, STEP_TIMEOUT, disarm, start_armed};
-use super::leading::until_crashed;
+use super::leading::{operate_until_crashed, until_crashed};
 use crate::chaos::ChaosRun;
 use crate::cluster::STANDBY_SITE;
 use crate::{ACCOUNT, until};
@@ -25,15 +25,15 @@ pub(super) fn crash(run: &mut ChaosRun, crash: Crash, standby: usize) -> Result<
     run.kill(lost)?;
 
     // After a crash, the next start must complete the promotion without a second command.
-    let promote = |run: &ChaosRun| run.cluster().operator(standby, &["site", "promote", "--yes"]).ok();
+    let promote = ["site", "promote", "--yes"];
     if crash.step == Step::Promote {
         start_armed(run, standby, crash.point, 0)?;
-        until_crashed(run, standby, crash, |run| drop(promote(run)))?;
+        operate_until_crashed(run, standby, crash, &promote)?;
         disarm(run, standby);
     }
     run.start(standby)?;
     if crash.step == Step::Fence {
-        until("the promotion", STEP_TIMEOUT, || promote(run))?;
+        until("the promotion", STEP_TIMEOUT, || run.cluster().operator(standby, &promote).ok())?;
     }
     run.cluster().wait_role(standby, "leader").context("the promotion is not completed")?;
 

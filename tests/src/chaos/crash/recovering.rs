@@ -1,7 +1,7 @@
 //! Crashes of a node that continues a cluster alone. The next start completes the recovery.
 
 use super::arm::{Crash, STEP_TIMEOUT, disarm, start_armed};
-use super::leading::until_crashed;
+use super::leading::operate_until_crashed;
 use crate::chaos::ChaosRun;
 use crate::{ACCOUNT, until};
 use anyhow::{Context as _, Result};
@@ -20,10 +20,7 @@ pub(super) fn crash(run: &mut ChaosRun, crash: Crash, survivor: usize) -> Result
     run.kill(survivor)?;
 
     start_armed(run, survivor, crash.point, 0)?;
-    until_crashed(run, survivor, crash, |run| {
-        // The node may still have to notice that it has no leader.
-        let _ = run.cluster().operator(survivor, &["recover", "--yes"]);
-    })?;
+    operate_until_crashed(run, survivor, crash, &["recover", "--yes"])?;
 
     // The next start must complete the recovery without a second command.
     disarm(run, survivor);
