@@ -69,7 +69,7 @@ fn keep_snapshot(config: &Path) -> Result<()> {
     let often = format!("snapshot_entries = {SNAPSHOT_ENTRIES}\n");
     let never = "snapshot_entries = 1000000\n";
     let text = std::fs::read_to_string(config)?;
-    ensure!(text.contains(&often) || text.contains(never), "{} says nothing of snapshots", config.display());
+    ensure!(text.contains(&often), "{} says nothing of snapshots", config.display());
     Ok(std::fs::write(config, text.replace(&often, never))?)
 }
 
@@ -105,6 +105,11 @@ fn snapshot(data: &Path) -> Result<PathBuf> {
     newest(&data.join("db/snapshots"), "snapshot")
 }
 
+fn wait_for_snapshots(run: &ChaosRun) -> Result<()> {
+    let all_have = || run.cluster().zones().iter().all(|zone| snapshot(&zone.data).is_ok()).then_some(());
+    until("every node has a snapshot", DETECTION_TIMEOUT, all_have)
+}
+
 impl Scenario for BitFlips {
     fn name(&self) -> &'static str {
         "F17"
@@ -120,18 +125,23 @@ impl Scenario for BitFlips {
     }
 
     fn run(&mut self, run: &mut ChaosRun) -> Result<()> {
+        // The leader must stop too: it would send its next snapshot to the victim, in place of the damaged data.
+        wait_for_snapshots(run)?;
+        for zone in run.cluster().zones() {
+            keep_snapshot(&zone.config)?;
+        }
+        run.restart_each()?;
+
         let first = run.pick(TARGETS.len());
         for round in 0..run.length().choose(1, TARGETS.len()) {
             let (what, find) = TARGETS[(first + round) % TARGETS.len()];
-            let all_have = || run.cluster().zones().iter().all(|zone| snapshot(&zone.data).is_ok()).then_some(());
-            until("every node has a snapshot", DETECTION_TIMEOUT, all_have)?;
+            wait_for_snapshots(run)?;
 
             let number = kill_victim(run)?;
             let path = find(&run.cluster().zones()[number].data)?;
             let bit = run.rng().random_range(0..8);
             // The 2 selects the middle of the file.
             flip(&path, 2, bit)?;
-            keep_snapshot(&run.cluster().zones()[number].config)?;
 
             let reason = start_and_expect_quarantine(run, number)?;
             run.observe(format!("node {number}, a bit of {what}: {reason}"));
