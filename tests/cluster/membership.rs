@@ -107,6 +107,19 @@ async fn a_node_may_be_stopped_as_soon_as_it_is_removed() -> Result<()> {
 }
 
 #[tokio::test(flavor = "multi_thread")]
+async fn one_of_two_voters_that_removes_itself_may_be_stopped_at_once() -> Result<()> {
+    let mut cluster = Cluster::start_with(Options { nodes: 2, ..Options::default() })?;
+    let leaving = cluster.wait_leader()?;
+    let survivor = 1 - leaving;
+    cluster.operator(leaving, &["remove", &cluster.status(leaving)?.id.to_string()])?;
+    cluster.kill(leaving)?;
+    cluster.retire(leaving);
+
+    cluster.client_at(survivor).kms().create_key(CreateKeyRequest::default()).await?;
+    Ok(())
+}
+
+#[tokio::test(flavor = "multi_thread")]
 async fn a_node_that_was_removed_while_it_was_down_reports_its_removal() -> Result<()> {
     let mut cluster = Cluster::start()?;
     let away = (cluster.wait_leader()? + 1) % 3;

@@ -88,6 +88,8 @@ pub(crate) struct Member {
     pub(crate) succession: SetOnce<Succession>,
     /// Held while the node records a promotion, or saves the data of an incarnation that has ended.
     pub(crate) fencing: tokio::sync::Mutex<()>,
+    /// Held by the leader while it changes the membership, so that the reconciler does not promote a voter that is being removed.
+    pub(crate) changing_membership: tokio::sync::Mutex<()>,
     /// Cancelled when the node has to start anew, in the same process and with its seal open.
     pub(crate) restart: CancellationToken,
     /// The times of the backups that the bucket lacks, as far as this node has found as the leader.

@@ -82,7 +82,7 @@ pub(super) fn remove(run: &mut ChaosRun, crash: Crash, spare: usize) -> Result<u
 
     recover(run, MEMBER)?;
     until("the removal", STEP_TIMEOUT, || {
-        let _ = run.cluster().operator(MEMBER, &["remove", &id]);
+        run.cluster().operator(MEMBER, &["remove", &id]).ok()?;
         run.cluster().status(MEMBER).is_ok_and(|status| status.voters == voters).then_some(())
     })?;
     run.kill(spare)?;

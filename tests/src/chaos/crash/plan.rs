@@ -116,6 +116,7 @@ pub fn plan() -> Vec<(&'static str, Step)> {
         ("node.recovery.claimed", Recover),
         ("node.recovery.decided", Recover),
         ("node.recovery.identified", Recover),
+        ("node.removal.demoted", Remove),
         ("node.removal.said", Remove),
         ("node.renewal.agreed", Renew),
         ("node.renewal.signed", Renew),
@@ -199,8 +200,8 @@ pub fn plan() -> Vec<(&'static str, Step)> {
 }
 
 /// Points for every run of the tests: in the log, in apply, in a vote, in a snapshot, before a response, around the commit of a new
-/// keyring, in a backup, a shred run and a change of seals, and in a recovery.
-pub const SMOKE_POINTS: [&str; 11] = [
+/// keyring, in a backup, a shred run and a change of seals, in the removal of one of two voters, and in a recovery.
+pub const SMOKE_POINTS: [&str; 12] = [
     "store.append.written",
     "raft.apply.committed",
     "raft.vote.saved",
@@ -211,5 +212,6 @@ pub const SMOKE_POINTS: [&str; 11] = [
     "node.backup.saved",
     "node.shredding.gone",
     "node.seals.identity",
+    "node.removal.said",
     "node.recovery.identified",
 ];

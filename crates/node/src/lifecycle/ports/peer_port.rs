@@ -13,7 +13,7 @@ use crate::base::messages::v1::{
 };
 use crate::base::messages::v1::{
     AwaitStandbyRequest, AwaitStandbyResponse, DescribeStandbyRequest, FoundRequest, FoundResponse, KnownSuccession,
-    MemberAddresses, StandbyNode,
+    MemberAddresses, RemoveVoterRequest, RemoveVoterResponse, StandbyNode,
 };
 use crate::base::messages::v1::{RateUse, ReportRateUsesRequest, ReportRateUsesResponse};
 use crate::base::messages::v1::{SearchAuditTrailsRequest, SearchAuditTrailsResponse};
@@ -240,6 +240,20 @@ impl PeerService for PeerPort {
             .await
             .map_err(|cause| Status::failed_precondition(cause.to_string()))?;
         Ok(Response::new(HandOverResponse { leader_id: leader.0 }))
+    }
+
+    async fn remove_voter(
+        &self,
+        request: Request<RemoveVoterRequest>,
+    ) -> Result<Response<RemoveVoterResponse>, Status> {
+        self.member(&request)?;
+        let member = self.owner()?;
+        let locked = member.changing_membership.lock().await;
+        // The caller may have been removed during the wait.
+        self.member(&request)?;
+        let removed = member.demote_and_remove(NodeId(request.get_ref().node_id), &locked).await;
+        removed.map_err(|cause| Status::failed_precondition(cause.to_string()))?;
+        Ok(Response::new(RemoveVoterResponse {}))
     }
 
     async fn copy_audit_trail(

@@ -128,6 +128,7 @@ pub(crate) async fn start(
         superseded: std::sync::OnceLock::new(),
         succession: tokio::sync::SetOnce::new(),
         fencing: tokio::sync::Mutex::new(()),
+        changing_membership: tokio::sync::Mutex::new(()),
         restart: CancellationToken::new(),
         missing_backups: Mutex::default(),
         stop: CancellationToken::new(),

@@ -10,3 +10,4 @@ pub(crate) mod removal;
 pub(crate) mod status;
 pub(crate) mod transfer;
 pub(crate) mod voter_health;
+mod voter_removal;

@@ -48,6 +48,18 @@ enum Step {
     Update(NodeId),
 }
 
+impl Step {
+    fn gives_vote_to(&self, matches: impl Fn(NodeId) -> bool) -> bool {
+        match self {
+            Self::Promote(id) | Self::Replace { new: id, .. } => matches(*id),
+            Self::Switch(voters) => voters.iter().copied().any(matches),
+            Self::Remove(_) | Self::Yield | Self::Settle | Self::AddLearner(_) | Self::Retire(_) | Self::Update(_) => {
+                false
+            }
+        }
+    }
+}
+
 /// Runs on every node and acts on the leader.
 pub(crate) async fn run(member: Arc<Member>) {
     let mut trigger = member.trigger();
@@ -197,6 +209,11 @@ async fn execute_if_ready(
 
 async fn execute(member: &Member, step: &Step) -> Result<(), NodeError> {
     let node = &member.node;
+    let locked = member.changing_membership.lock().await;
+    if step.gives_vote_to(|id| records::is_removed(&*node.local(), id)) {
+        return Err(NodeError::Refused("a node was removed meanwhile".to_owned()));
+    }
+
     match *step {
         Step::Remove(id) => node.remove(id).await?,
         // The leader itself is replaced, and the new node has caught up. The next leader makes the change.
@@ -220,7 +237,8 @@ async fn execute(member: &Member, step: &Step) -> Result<(), NodeError> {
             faults::point("node.reconciler.retiring");
             member.propose_removal(old).await?;
         }
-        Step::Retire(id) => member.propose_removal(id).await?,
+        Step::Retire(id) if id == member.identity.node => drop(hand_over(node, None).await?),
+        Step::Retire(id) => member.demote_and_remove(id, &locked).await?,
         Step::Update(id) => {
             let record = records::node(&node.local(), id).filter(NodeRecord::belongs);
             let record = record.ok_or_else(|| NodeError::Refused(format!("node {id} was removed")))?;

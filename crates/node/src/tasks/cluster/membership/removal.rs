@@ -1,5 +1,5 @@
 //! Removes nodes permanently. The command revokes the node's certificate at once; the leader then takes the node out of the
-//! membership.
+//! membership. One of an even number of voters loses its vote first: see [`super::voter_removal`].
 
 use crate::NodeError;
 use crate::base::messages::v1::{NodeRecord, RemoveNode, ReportRequest, VotersStanding};
@@ -59,7 +59,16 @@ impl Member {
             yielded.map(drop).or_else(|cause| if force { Ok(()) } else { Err(cause) })?;
         }
 
-        self.propose_removal(node).await?;
+        let is_meant_to_vote = records::node(&self.node.local(), node).is_some_and(|record| record.votes());
+        if !is_meant_to_vote {
+            self.propose_removal(node).await?;
+        } else if let Err(cause) = self.remove_voter(node).await {
+            if !force {
+                return Err(cause);
+            }
+            // A stolen key must be revoked, even at the risk of an outage.
+            self.propose_removal(node).await?;
+        }
         self.wait_until_out(node).await
     }
 
@@ -246,7 +255,7 @@ mod tests {
     use super::*;
     use crate::base::messages::v1::{
         AdmitNode, AdmitRequest, CreateJoinTokenRequest, DeadVoter, FetchKeyringRequest, HandOverRequest, InitRequest,
-        JoinRequest, ReadmitRequest, RemoveRequest, StatusRequest, TakeKeyringRequest,
+        JoinRequest, ReadmitRequest, RemoveRequest, RemoveVoterRequest, StatusRequest, TakeKeyringRequest,
     };
     use crate::lifecycle::start::local_state::LocalState;
     use crate::process::admin::AdminClient;
@@ -429,6 +438,7 @@ mod tests {
             ("FetchKeyring", code(peer.fetch_keyring(FetchKeyringRequest::default()).await.err())),
             ("TakeKeyring", code(peer.take_keyring(TakeKeyringRequest::default()).await.err())),
             ("HandOver", code(peer.hand_over(HandOverRequest { node_id: 99 }).await.err())),
+            ("RemoveVoter", code(peer.remove_voter(RemoveVoterRequest { node_id: 99 }).await.err())),
             ("Readmit", code(peer.readmit(ReadmitRequest::default()).await.err())),
         ];
         let header = Some(RaftHeader { cluster_id: cluster.0.to_vec(), from, to: 1 });

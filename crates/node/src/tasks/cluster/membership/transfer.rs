@@ -3,7 +3,7 @@
 use crate::NodeError;
 use crate::base::messages::v1::HandOverRequest;
 use crate::state::member::Member;
-use crate::state::peers::dial::dial;
+use crate::state::peers::dial::{Peer, dial};
 use crate::state::peers::leadership::hand_over;
 use raft::PeerName;
 use state_machine::{NodeId, Replica as _};
@@ -32,12 +32,18 @@ impl Member {
         }
 
         // Forward the request to the leader. The node id 0 lets it choose the target.
+        let (name, mut peer) = self.dial_leader(leader).await?;
+        let reply = peer.hand_over(HandOverRequest { node_id: to.map_or(0, |to| to.0) }).await;
+        let reply = reply.map_err(|status| NodeError::peer(&name, status.message()))?;
+        Ok(NodeId(reply.into_inner().leader_id))
+    }
+
+    /// Connects to another node that leads. Returns its name for errors, and its client.
+    pub(super) async fn dial_leader(&self, leader: NodeId) -> Result<(String, Peer), NodeError> {
         let found = self.others().into_iter().find(|member| member.id() == leader);
         let found = found.ok_or_else(|| NodeError::Refused("the leader is not a known member".to_owned()))?;
         let name = PeerName { node: leader, cluster: self.cluster() };
-        let mut peer = dial(&found.peer_addr, &name.to_string(), self.client_tls()).await?;
-        let reply = peer.hand_over(HandOverRequest { node_id: to.map_or(0, |to| to.0) }).await;
-        let reply = reply.map_err(|status| NodeError::peer(&found.name, status.message()))?;
-        Ok(NodeId(reply.into_inner().leader_id))
+        let peer = dial(&found.peer_addr, &name.to_string(), self.client_tls()).await?;
+        Ok((found.name, peer))
     }
 }
