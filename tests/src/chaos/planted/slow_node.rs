@@ -105,9 +105,9 @@ impl Scenario for SlowReplica {
     }
 
     fn run(&mut self, run: &mut ChaosRun) -> Result<()> {
-        // Node 3 is the replica.
+        // Node 3 is the replica. With much longer pauses, the leader purges its log even with the planted bug.
         run.kill(3)?;
-        run.cluster_mut().environment(3).push((faulty::SLOW_VARIABLE.to_owned(), "store.append.begun=200".to_owned()));
+        run.cluster_mut().environment(3).push((faulty::SLOW_VARIABLE.to_owned(), "store.append.begun=60".to_owned()));
         run.start(3)?;
 
         for _ in 0..3 {
