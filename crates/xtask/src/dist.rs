@@ -44,7 +44,7 @@ pub fn build() -> Result<PathBuf> {
     let built = program_in(&target()?, Platform::HOST);
     let directory = target()?.join("profiles");
 
-    note("building the program twice: most of an hour on two cores");
+    note("building the program twice: one to two hours on two cores");
     // The counters are inserted before the link, so optimizing at link time would only take time. The few functions of main.rs
     // get no counts this way, and the second build warns about them.
     run(compile("-Cprofile-generate")?.args(["--", "-Copt-level=0"]))?;
