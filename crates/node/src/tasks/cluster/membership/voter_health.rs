@@ -3,9 +3,7 @@
 use crate::base::limits;
 use crate::base::messages::v1::{DeadVoter, NodeRecord, ReplicaStanding, ReportRequest, VotersStanding};
 use crate::state::member::Member;
-use crate::state::peers::dial::dial;
 use crate::state::peers::records;
-use raft::PeerName;
 use state_machine::Replica as _;
 use std::time::Duration;
 
@@ -24,10 +22,7 @@ impl Member {
     }
 
     async fn leaders_voters(&self) -> Option<VotersStanding> {
-        let leader = self.node.leader()?;
-        let found = self.others().into_iter().find(|member| member.id() == leader)?;
-        let name = PeerName { node: leader, cluster: self.cluster() };
-        let mut peer = dial(&found.peer_addr, &name.to_string(), self.client_tls()).await.ok()?;
+        let (_, mut peer) = self.dial_leader(self.node.leader()?).await.ok()?;
         peer.report(ReportRequest {}).await.ok()?.into_inner().voters
     }
 }
