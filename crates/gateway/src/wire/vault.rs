@@ -301,7 +301,12 @@ fn success_body(request_id: &str, data: &Value) -> Value {
 }
 
 fn errors(failure: &Failure) -> Value {
-    json!({ "errors": [format!("{}: {}", failure.fault.code, failure.fault.message)] })
+    // A node that lags accepts the signature of a revoked key, and STS then rejects the call with its own code.
+    let code = match failure.fault.code {
+        "InvalidClientTokenId" => "UnrecognizedClientException",
+        other => other,
+    };
+    json!({ "errors": [format!("{code}: {}", failure.fault.message)] })
 }
 
 /// Vault's clients retry 429 and 5xx, and take 404 for something that does not exist. `reads` is true if the request reads a thing by
@@ -321,4 +326,21 @@ fn http_response(status: StatusCode, body: &Value, request_id: &str) -> Response
     *response.status_mut() = status;
     headers::insert(response.headers_mut(), "application/json", request_id);
     response
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+    use access::AuthError;
+    use operation::Fault;
+
+    #[test]
+    fn a_revoked_key_has_one_error_whichever_layer_rejects_it() {
+        let of_gateway = Failure::from(AuthError::UnknownKey);
+        let message = AuthError::UnknownKey.to_string();
+        let of_sts = Failure::from(Fault::new(FaultKind::Unauthenticated, "InvalidClientTokenId", message));
+
+        assert_eq!(errors(&of_sts), errors(&of_gateway));
+        assert_eq!(status_of(&of_sts, true), status_of(&of_gateway, true));
+    }
 }
