@@ -12,6 +12,7 @@ import sso
 import wires
 from documents import block, shell
 from identities import policy, service, session, signer, trust
+from seeds import seeds
 from test_daily_commands import PROGRAM, VARIABLES, failure, lockstep, run
 from test_sts_web_identity import AUDIENCE, Provider
 from waiting import wait_for
@@ -218,7 +219,7 @@ def test_the_history_finds_an_address_that_iam_does_not_allow(path, unique, prov
     assert [(value["name"], value["state"]) for value in found["values"]] == [(f"{path}/a", "unknown")] * 2
 
 
-@pytest.mark.parametrize("seed", [1, 2])
+@pytest.mark.parametrize("seed", seeds(2, first=1))
 def test_concurrent_changes_leave_exactly_the_granted_paths(seed, unique):
     paths = [f"/{unique}/{name}" for name in ("shop", "shop2", "shop-backup", "Shop")]
     names = {name: path for path in paths for name in (path, f"{path}/a/b")}

@@ -12,6 +12,7 @@ import botocore.awsrequest
 import pytest
 from botocore.exceptions import ClientError
 from conftest import ENDPOINT, REGION
+from seeds import seeds
 from waiting import SECONDS_MAX, wait_for
 
 OTHER = os.environ["LOCKSTEP_OTHER_ACCOUNT"]
@@ -94,7 +95,7 @@ def really_reads(key, name, blob):
     return {kind for kind, result in results.items() if result}
 
 
-@pytest.mark.parametrize("seed", range(6))
+@pytest.mark.parametrize("seed", seeds(6, first=0))
 def test_the_list_agrees_with_real_calls(seed, unique):
     rng = random.Random(seed)
     name = f"/{unique}/shop/db"

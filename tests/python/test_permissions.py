@@ -8,6 +8,7 @@ import uuid
 import policy_reference as reference
 import pytest
 import wires
+from seeds import seeds
 from wires import ACCOUNT, Refused
 
 TEAMS = ["red", "blue"]
@@ -97,7 +98,7 @@ def is_allowed(call, wire, resource):
         return False
 
 
-@pytest.mark.parametrize("seed", [random.randrange(10**9) for _ in range(2)])
+@pytest.mark.parametrize("seed", seeds(2, first=random.randrange(10**9)))
 def test_the_cluster_decides_as_the_reference_does(seed):
     draw = Draw(seed)
     root, (other, _) = wires.Aws(), wires.other_account(wires.Aws())

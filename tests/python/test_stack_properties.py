@@ -1,4 +1,4 @@
-"""Generated updates of a stack with every type. LOCKSTEP_STACK_SEEDS lists the seeds.
+"""Generated updates of a stack with every type.
 
 - After an update, the state equals a fresh creation from that template.
 - After a rollback, it equals the state before.
@@ -7,17 +7,17 @@
 
 import itertools
 import json
-import os
 import random
 
 import pytest
 import wires
 from identities import policy, service, signer
+from seeds import seeds
 from stack_types import everything, inventory, settings
 from stacks import Stack, allow, broken, ref, resource, template, trusting
 from zones import Zones
 
-SEEDS = os.environ.get("LOCKSTEP_STACK_SEEDS", "1").split(",")
+SEEDS = [str(seed) for seed in seeds(1, first=1)]
 ACCOUNTS = itertools.count(710000000000)
 RENAMED = ["SecretPolicy", "ParameterPolicy", "Rotation", "Inline", "UserPolicy", "GroupPolicy", "RolePolicy", "Addition", "TopicPolicy"]
 RENAMED += ["Borrower", "Managed", "Alarm", "Rule"]

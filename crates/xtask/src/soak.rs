@@ -4,6 +4,7 @@
 //! records the finished steps, so that the next soak resumes after them.
 
 mod campaign;
+mod generated;
 mod interop;
 mod journal;
 

@@ -1,6 +1,6 @@
 //! The campaigns of a soak. Each has a list of items, and goes through it round after round with new seeds.
 
-use super::interop;
+use super::{generated, interop};
 use crate::builds::Build;
 use crate::environment::run;
 use crate::{chaos, fuzz, released_clients, simulate, upgrade};
@@ -28,6 +28,7 @@ pub enum Campaign {
     CrashPoints,
     PlantedBugs,
     Forks,
+    Generated,
     Upgrades,
     ReleasedClients,
     Interop,
@@ -36,13 +37,14 @@ pub enum Campaign {
 }
 
 impl Campaign {
-    pub const ALL: [Self; 11] = [
+    pub const ALL: [Self; 12] = [
         Self::Seeds,
         Self::SimulatedBugs,
         Self::Chaos,
         Self::CrashPoints,
         Self::PlantedBugs,
         Self::Forks,
+        Self::Generated,
         Self::Upgrades,
         Self::ReleasedClients,
         Self::Interop,
@@ -64,6 +66,7 @@ impl Campaign {
             Self::CrashPoints => "crash-points",
             Self::PlantedBugs => "planted-bugs",
             Self::Forks => "forks",
+            Self::Generated => "generated",
             Self::Upgrades => "upgrades",
             Self::ReleasedClients => "released-clients",
             Self::Interop => "interop",
@@ -92,6 +95,12 @@ impl Campaign {
                 build.compile(&["lockstep", "lockstep-faulty"])?;
                 run(Build::Test.cargo("test")?.args(["--test=faulty", "--no-run"]))?;
                 (0..FORK_SEEDS_PER_ROUND).map(|seed| seed.to_string()).collect()
+            }
+            Self::Generated => {
+                Build::Test.compile(&["lockstep", "lockstep-faulty"])?;
+                let targets = generated::TARGETS.map(|target| format!("--test={target}"));
+                run(Build::Test.cargo("test")?.args(targets).arg("--no-run"))?;
+                generated::TESTS.map(str::to_owned).to_vec()
             }
             Self::Upgrades | Self::ReleasedClients => {
                 Build::Test.compile(&["lockstep"])?;
@@ -128,6 +137,7 @@ impl Campaign {
                 test.args(["--test=faulty", "--", "--exact", "forks::keys_survive_any_seed"]);
                 run(test.envs(build.variables()?).env("LOCKSTEP_TEST_SEED", seed.to_string()))
             }
+            Self::Generated => generated::run_test(item, round),
             Self::Upgrades => upgrade::test_from(item),
             Self::ReleasedClients => released_clients::test(item),
             Self::Interop => interop::run_test(item),
