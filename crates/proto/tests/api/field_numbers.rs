@@ -8,7 +8,8 @@ use std::collections::BTreeMap;
 const LIST: &str = include_str!("../../../../proto/api/lockstep/field-numbers.lock");
 
 /// For each release: the number of lines of the list, and their FNV-1a hash. A release adds a row. Existing rows never change.
-const RELEASES: &[(usize, u64)] = &[(1156, 0xd55d_f28e_d1be_3ed6), (5212, 0x2043_bb77_2040_6d46)];
+const RELEASES: &[(usize, u64)] =
+    &[(1156, 0xd55d_f28e_d1be_3ed6), (5212, 0x2043_bb77_2040_6d46), (5233, 0x46d8_3324_d546_afab)];
 
 #[test]
 fn lines_of_the_list_never_change() {
