@@ -21,6 +21,11 @@ const TESTS: &str = "test(/^(smoke|recorded|legacy)::/)";
 /// Tests shift a node's clock with a preloaded library. The program gets its own build of it, and the emulator none.
 const LAUNCHER: &str = r#"#!/bin/sh
 here="${0%/*}"
+# Emulated nodes can be too slow to keep a leader with the default heartbeats.
+if [ "$1 $2" = "server --config" ] && ! grep -q heartbeat_ms "$3"; then
+    grep -q '^\[limits\]' "$3" || printf '\n[limits]\n' >> "$3"
+    sed -i '/^\[limits\]/a heartbeat_ms = 400' "$3"
+fi
 set -- "$here/program" "$@"
 if [ -n "$LD_PRELOAD" ]; then
     unset LD_PRELOAD
