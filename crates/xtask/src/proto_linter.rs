@@ -6,11 +6,17 @@ use anyhow::Result;
 
 /// The program in npm's package.
 pub const BUF: &str = "@bufbuild/buf/bin/buf";
-/// `buf build --exclude-source-info` of `proto/api` at commit 2d95853c. A checkout may have no history.
-const RELEASED: &str = "crates/proto/build/api-2d95853c.binpb.gz";
+/// The protos of the latest release. A checkout may have no history.
+const RELEASED: &str = "tests/lint/released-protos.binpb.gz";
 
 /// Runs `buf lint` and `buf breaking`.
 pub fn lint() -> Result<()> {
     run(javascript_linter(BUF)?.args(["lint", "proto/api"]))?;
     run(javascript_linter(BUF)?.args(["breaking", "proto/api", "--against", RELEASED]))
+}
+
+/// Makes the checkout's protos the released ones, if they are compatible with those.
+pub fn record() -> Result<()> {
+    lint()?;
+    run(javascript_linter(BUF)?.args(["build", "proto/api", "--exclude-source-info", "--output", RELEASED]))
 }

@@ -96,6 +96,7 @@ pub fn record(summary: &mut Summary) -> Result<()> {
     ensure!(!archive.exists(), "{} exists. If this version is not published yet, remove it first", archive.display());
 
     summary.step("API of the Rust client", crate::public_api::record)?;
+    summary.step("protos", crate::proto_linter::record)?;
 
     let mut recorder = Build::Test.cargo("test")?;
     for needed in [Program, Networks, Clients] {
