@@ -1,6 +1,7 @@
 //! The wheel's platform tag, which says on which systems the program loads. auditwheel judges it (decision 185).
 
 use crate::environment::{from_pypi, note, run};
+use crate::output::output_of;
 use crate::package::WHEEL;
 use crate::platform::Platform;
 use anyhow::{Context as _, Result, ensure};
@@ -35,6 +36,19 @@ pub fn audit(wheel: &Path) -> Result<()> {
     run(retag.env("PYTHONPATH", from_pypi(WHEEL)?))
 }
 
+/// Fails if a program needs a newer glibc than releases promise. This is for programs that are in no wheel.
+pub fn check_glibc(platform: Platform, program: &Path) -> Result<()> {
+    let headers = output_of(Command::new(platform.tool("objdump")).arg("--private-headers").arg(program))?;
+    let minor = newest_glibc_minor(&headers).context("objdump lists no version of glibc")?;
+    ensure!(minor <= OLDEST_GLIBC_MINOR, "{} needs glibc 2.{minor}: build on Debian 12", program.display());
+    Ok(())
+}
+
+fn newest_glibc_minor(headers: &str) -> Option<u32> {
+    let versions = headers.split_whitespace().filter_map(|word| word.strip_prefix("GLIBC_2."));
+    versions.filter_map(|version| version.split('.').next()?.parse().ok()).max()
+}
+
 fn report(wheel: &Path) -> Result<Value> {
     let packages = AUDITWHEEL.into_iter().map(from_pypi).collect::<Result<Vec<_>>>()?;
     let mut auditwheel = Command::new("python3");
@@ -54,6 +68,13 @@ fn keeps_promise(tag: &str) -> bool {
 #[cfg(test)]
 mod tests {
     use super::*;
+
+    #[test]
+    fn versions_of_glibc_are_compared_as_numbers() {
+        assert_eq!(newest_glibc_minor("02 GLIBC_2.2.5\n 03 GLIBC_2.36\n 04 GLIBC_2.9\n 05 GCC_4.2.0"), Some(36));
+        assert_eq!(newest_glibc_minor("02 GLIBC_2.3.4"), Some(3));
+        assert_eq!(newest_glibc_minor("02 GLIBCXX_3.4.30"), None);
+    }
 
     #[test]
     fn only_tags_up_to_the_oldest_glibc_keep_the_promise() {

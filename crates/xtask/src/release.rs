@@ -37,7 +37,7 @@ pub fn release(arguments: &[String]) -> Result<()> {
         programs(target, &out)?;
     }
 
-    // The checksums come last, so only a complete and tested release has them.
+    // The checksums come last, so only a complete release has them.
     let checksums = output_of(Command::new("sha256sum").args(file_names(&out)?).current_dir(&out))?;
     fs::write(out.join("SHA256SUMS"), &checksums)?;
     note(&format!("the release is in {}:\n{}", out.display(), checksums.trim_end()));
@@ -82,6 +82,9 @@ fn programs(Target { platform, binary, client_binary }: Target, out: &Path) -> R
     let is_release = binary.is_none() || !is_rehearsal();
     let binary = binary.map_or_else(|| dist::build_for(platform), Ok)?;
     let client_binary = client_binary.map_or_else(|| dist::build_client(platform), Ok)?;
+    if is_release {
+        check_client(platform, &client_binary)?;
+    }
 
     // `pack_for` empties its directory.
     let staging = out.join("staging");
@@ -107,6 +110,14 @@ fn programs(Target { platform, binary, client_binary }: Target, out: &Path) -> R
 
     install_test::from_wheel(&out.join(wheel))?;
     install_test::from_archives(&whole, &client)
+}
+
+/// Fails unless the program is portable and has no server. Fault injection exists only in a server.
+fn check_client(platform: Platform, program: &Path) -> Result<()> {
+    // This name is part of RocksDB's file format. Unlike a symbol, it survives `strip`.
+    let has_server = String::from_utf8_lossy(&fs::read(program)?).contains("rocksdb.block.based.table.index.type");
+    ensure!(!has_server, "{} is not client-only: build it with --no-default-features", program.display());
+    manylinux::check_glibc(platform, program)
 }
 
 /// Writes an archive of one directory with the program and its licences. Returns its path.
