@@ -229,8 +229,9 @@ impl Packer<'_> {
         copy("clients/go", &directory)?;
 
         let mut gofmt = Command::new(self.tools.go_program("gofmt"));
-        let unformatted = gofmt.args(["-d", "clients/go", "tests/interop"]).current_dir(checkout()).output()?.stdout;
-        ensure!(unformatted.is_empty(), "gofmt would change:\n{}", String::from_utf8_lossy(&unformatted));
+        let output = gofmt.args(["-d", "clients/go", "tests/interop"]).current_dir(checkout()).output()?;
+        ensure!(output.stdout.is_empty(), "gofmt would change:\n{}", String::from_utf8_lossy(&output.stdout));
+        ensure!(output.status.success(), "gofmt failed: {}", String::from_utf8_lossy(&output.stderr));
         run(Command::new(self.tools.go_program("go")).args(["vet", NAME]).envs(self.tools.go_variables(path)))?;
         self.archive(&format!("{NAME}-go-{VERSION}.tar.gz"), &directory)
     }
