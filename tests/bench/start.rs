@@ -22,11 +22,12 @@ pub(crate) async fn first(report: &mut Report) -> Result<()> {
         worst(&seconds)
     ));
 
-    // The size is that of a stripped copy.
+    // The size is that in the packages, which keep the symbols for backtraces.
     let directory = scratch();
     let program = program();
     let stripped = directory.path().join("lockstep");
-    ensure!(Command::new("strip").arg("-o").arg(&stripped).arg(&program).status()?.success(), "strip failed");
+    let status = Command::new("strip").args(["--strip-debug", "-o"]).arg(&stripped).arg(&program).status()?;
+    ensure!(status.success(), "strip failed");
     report.note(format!("the program has {} MiB without debug information", stripped.metadata()?.len() >> 20));
     Ok(())
 }
