@@ -1,7 +1,9 @@
 """gRPC stubs, compiled from proto/api by grpcio, and an interceptor that signs calls."""
 
 import collections
+import compileall
 import datetime
+import fcntl
 import hashlib
 import hmac
 import os
@@ -19,18 +21,27 @@ CallDetails = collections.namedtuple(
 
 
 def compile_protos():
-    """Compiles the protos so that `import lockstep.kms.v1.messages_pb2` finds them while this process runs."""
-    import grpc_tools
-    from grpc_tools import protoc
+    """Makes `import lockstep.kms.v1.messages_pb2` work. The stubs of the same protos are compiled once, and stay in this Python's
+    environment."""
     root = pathlib.Path(__file__).resolve().parents[2] / "proto" / "api"
-    out = tempfile.TemporaryDirectory(prefix="lockstep-protos-")
-    files = [str(path) for path in root.rglob("*.proto")]
-    builtin = str(pathlib.Path(grpc_tools.__file__).parent / "_proto")
-    status = protoc.main(
-        ["protoc", f"-I{root}", f"-I{builtin}", f"--python_out={out.name}", f"--grpc_python_out={out.name}", *files])
-    assert status == 0
-    sys.path.insert(0, out.name)
-    return out
+    files = sorted(root.rglob("*.proto"))
+    digest = hashlib.sha256(repr([(str(path.relative_to(root)), path.read_bytes()) for path in files]).encode())
+    stubs = pathlib.Path(sys.prefix, "stubs", digest.hexdigest())
+    stubs.parent.mkdir(exist_ok=True)
+    with open(stubs.parent / "lock", "w") as lock:
+        fcntl.flock(lock, fcntl.LOCK_EX)
+        if not stubs.exists():
+            import grpc_tools
+            from grpc_tools import protoc
+            out = tempfile.mkdtemp(dir=stubs.parent)
+            builtin = str(pathlib.Path(grpc_tools.__file__).parent / "_proto")
+            status = protoc.main(
+                ["protoc", f"-I{root}", f"-I{builtin}", f"--python_out={out}", f"--grpc_python_out={out}", *map(str, files)])
+            assert status == 0
+            assert compileall.compile_dir(out, quiet=1)
+            os.rename(out, stubs)
+    sys.path.insert(0, str(stubs))
+    return stubs
 
 
 COMPILED = compile_protos()
