@@ -65,8 +65,11 @@ revocation: false
 # Which nodes of Kubernetes may have the pods.
 nodeSelector: {}
 tolerations: []
-# With false, two voters may share a zone when there are too few of them.
+# The voters must be spread evenly over at least `minZones` zones, or some stay pending. With false, Kubernetes only prefers to spread them.
 requireZones: true
+# With null, a new installation gets 3, and an upgrade keeps what is installed. `helm template` and Argo CD cannot tell these apart, and
+# get 1: set 3 there. Before you raise it for a running cluster, read "Zones" in docs/kubernetes.md.
+minZones: null
 
 # The cluster saves backups to a bucket on a server with S3's API, tests each, and deletes them when they expire: docs/backup.md.
 backup:

@@ -40,7 +40,7 @@ def objects(*values, **options):
     ["sealSecret=seals", "tls.inClear=true", "snapshots.enabled=false", "networkPolicy.enabled=false", "requireZones=false"],
     [*NEEDED, "monitoring.enabled=true", "monitoring.labels.release=prometheus", "nodes=5", "storage.className=local",
      "readReplicas=2", "snapshots.className=slow", "nodeSelector.disk=fast", "tolerations[0].operator=Exists",
-     "networkPolicy.clients[0].podSelector.matchLabels.app=shop", "revocation=true", *BACKUP, *POD,
+     "networkPolicy.clients[0].podSelector.matchLabels.app=shop", "revocation=true", "minZones=3", *BACKUP, *POD,
      "extraEnv[0].name=HTTPS_PROXY", "extraEnv[0].value=http://proxy", "extraVolumes[0].name=ca", "extraVolumes[0].configMap.name=ca",
      "extraVolumeMounts[0].name=ca", "extraVolumeMounts[0].mountPath=/ca"],
 ], ids=["needed", "least", "most"])
@@ -84,6 +84,27 @@ def test_one_node_at_a_time_may_be_away():
     assert all(selector.items() <= pod.items() for selector in selectors)
     assert rendered["PodDisruptionBudget", "lockstep"]["spec"]["maxUnavailable"] == 1
     assert spec.get("updateStrategy", {}).get("type", "RollingUpdate") == "RollingUpdate"
+
+
+@pytest.mark.parametrize("values, expected", [
+    ([], None), (["minZones=1"], None), (["minZones=3", "requireZones=false"], None),
+    (["minZones=3"], 3), (["minZones=3", "nodes=5"], 3), (["minZones=5", "nodes=5"], 5),
+])
+def test_without_a_cluster_only_min_zones_sets_min_domains(values, expected):
+    """Argo CD renders every upgrade as an installation. test_real_kubernetes.py has the cases in which Helm sees the cluster."""
+    rendered = objects(*NEEDED, "readReplicas=1", *values)
+    voter, replica = (rendered["StatefulSet", name]["spec"]["template"]["spec"] for name in ("lockstep", "lockstep-replica"))
+    assert voter["topologySpreadConstraints"][0].get("minDomains") == expected
+    assert "minDomains" not in replica["topologySpreadConstraints"][0]
+
+
+@pytest.mark.parametrize("setting, warns", [
+    ("nodes=3", True), ("nodes=5", True), ("nodes=1", False), ("minZones=1", False), ("minZones=3", False), ("requireZones=false", False),
+])
+def test_helm_warns_unless_the_zones_are_required_or_waived(setting, warns):
+    install = [HELM, "install", "lockstep", CHART, "--dry-run=client", "--set", ",".join([*NEEDED, setting])]
+    ran = subprocess.run(install, capture_output=True, text=True, timeout=SECONDS_MAX, check=True)
+    assert ("WARNING: this release does not require three zones" in ran.stdout) == warns
 
 
 def selects(selector, labels):
@@ -162,7 +183,8 @@ def test_what_is_needed_is_asked_for(values, reason):
 
 
 def test_the_schema_names_each_invalid_value():
-    invalid = ["nodes=2", "shutdownDelaySeconds=61", "image.pullPolicy=Often", "podLabels.number=1", "serviceAccount.create=no"]
+    invalid = ["nodes=2", "shutdownDelaySeconds=61", "image.pullPolicy=Often", "podLabels.number=1", "serviceAccount.create=no",
+               "minZones=0"]
     error = render(*NEEDED, *invalid, code=1)
     assert "schema" in error
     for setting in invalid:

@@ -5,6 +5,7 @@ import base64
 import contextlib
 import hashlib
 import json
+import shutil
 import ssl
 import subprocess
 import urllib.request
@@ -16,6 +17,8 @@ from conftest import ACCOUNT, ENDPOINT, REGION, make_client, refusal
 from documents import PROGRAM, ROOT, block, shell
 from waiting import wait_for
 
+CHART = ROOT / "deploy/helm"
+NEEDED = ["--set", "sealSecret=seals,tls.secret=tls"]
 ISSUER = "https://kubernetes.example.test:6443"
 TLS = ssl.create_default_context(cafile=real.CA)
 TLS.verify_flags &= ~ssl.VERIFY_X509_STRICT
@@ -86,18 +89,60 @@ def test_a_service_account_assumes_a_role(sts):
     assert "not valid for the host name" in refusal(sts.assume_role_with_web_identity, **own)[1]
 
 
-def test_helm_calls_the_nodes_empty_only_after_the_installation():
-    api("/api/v1/namespaces", {"metadata": {"name": "keys"}})
-    config = real.write("kubeconfig", json.dumps({
+@pytest.fixture(scope="module")
+def config():
+    # Helm keeps its releases in secrets, which need the plugin.
+    wait_for(lambda: api("/api/v1/namespaces/shop/secrets", {"metadata": {"generateName": "probe"}}))
+    return real.write("kubeconfig", json.dumps({
         "clusters": [{"name": "test", "cluster": {"server": ISSUER, "certificate-authority": str(real.CA)}}],
         "users": [{"name": "test", "user": {"token": "administrator"}}],
         "contexts": [{"name": "test", "context": {"cluster": "test", "user": "test"}}], "current-context": "test"}))
+
+
+def test_helm_calls_the_nodes_empty_only_after_the_installation(config):
+    api("/api/v1/namespaces", {"metadata": {"name": "keys"}})
     arguments = block("kubernetes.md", "helm install").split("helm install")[1].split()
-    # Helm keeps its releases in secrets, which need the plugin.
-    wait_for(lambda: api("/api/v1/namespaces/keys/secrets", {"metadata": {"generateName": "probe"}}))
 
     assert "The nodes are empty" in real.run("helm", "install", *arguments, cwd=ROOT, KUBECONFIG=str(config))
     upgraded = real.run("helm", "upgrade", *arguments, "--set", "image.tag=next", cwd=ROOT, KUBECONFIG=str(config))
     assert "The cluster keeps its data" in upgraded and "The nodes are empty" not in upgraded and "operator init" not in upgraded
     pod = api("/apis/apps/v1/namespaces/keys/statefulsets/lockstep")["spec"]["template"]["spec"]
     assert pod["containers"][0]["image"] == "registry.example.com/lockstep:next"
+
+
+def zones_after(config, namespace, command, *words):
+    """Runs helm. Returns the voters' minDomains, and whether helm has warned."""
+    notes = real.run("helm", command, "lockstep", *words, "--namespace", namespace, KUBECONFIG=str(config))
+    pod = api(f"/apis/apps/v1/namespaces/{namespace}/statefulsets/lockstep")["spec"]["template"]["spec"]
+    return pod["topologySpreadConstraints"][0].get("minDomains"), "WARNING" in notes
+
+
+def test_a_new_installation_requires_three_zones_through_its_upgrades(config):
+    assert zones_after(config, "new", "upgrade", CHART, *NEEDED, "--install", "--create-namespace") == (3, False)
+    assert zones_after(config, "new", "upgrade", CHART, "--reuse-values") == (3, False)
+    assert zones_after(config, "new", "upgrade", CHART, *NEEDED, "--reset-values") == (3, False)
+    assert zones_after(config, "new", "upgrade", CHART, *NEEDED, "--set", "minZones=1") == (None, False)
+
+
+def test_an_existing_installation_keeps_its_scheduling_until_it_opts_in(config, tmp_path):
+    # As a chart of an earlier release, this one has no `minZones` and sets no minDomains.
+    earlier = shutil.copytree(CHART, tmp_path / "chart")
+    shutil.copy(ROOT / "tests/python/helm_values_0.2.0.yaml", earlier / "values.yaml")
+    nodes = earlier / "templates/nodes.yaml"
+    nodes.write_text(nodes.read_text().replace("minDomains: {{ . }}", ""))
+    assert zones_after(config, "old", "install", earlier, *NEEDED, "--create-namespace")[0] is None
+
+    assert zones_after(config, "old", "upgrade", CHART, "--reuse-values") == (None, True)
+    assert zones_after(config, "old", "upgrade", CHART, *NEEDED) == (None, True)
+    assert zones_after(config, "old", "upgrade", CHART, *NEEDED, "--set", "minZones=3") == (3, False)
+    assert zones_after(config, "old", "upgrade", CHART, *NEEDED, "--reset-values") == (3, False)
+    assert zones_after(config, "old", "rollback", "1")[0] is None
+    assert zones_after(config, "old", "upgrade", CHART, *NEEDED) == (None, True)
+
+
+@pytest.mark.parametrize("claim, expected", [("data-lockstep-1", (None, True)), ("data-lockstep-other-1", (3, False))])
+def test_an_installation_over_the_volumes_of_voters_is_not_new(config, claim, expected):
+    api("/api/v1/namespaces", {"metadata": {"name": claim}})
+    spec = {"accessModes": ["ReadWriteOnce"], "resources": {"requests": {"storage": "20Gi"}}}
+    api(f"/api/v1/namespaces/{claim}/persistentvolumeclaims", {"metadata": {"name": claim}, "spec": spec})
+    assert zones_after(config, claim, "install", CHART, *NEEDED) == expected

@@ -66,6 +66,11 @@ spec:
         - topologyKey: topology.kubernetes.io/zone
           maxSkew: 1
           whenUnsatisfiable: {{ ternary "DoNotSchedule" "ScheduleAnyway" (and .Values.requireZones (not $isReplica)) }}
+          {{- if not $isReplica }}
+          {{- with include "lockstep.minDomains" . }}
+          minDomains: {{ . }}
+          {{- end }}
+          {{- end }}
           labelSelector: {{- include (ternary "lockstep.replicas" "lockstep.voters" $isReplica) . | nindent 12 }}
       affinity:
         podAntiAffinity:
