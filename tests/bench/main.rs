@@ -27,6 +27,7 @@ mod many_entries;
 mod mix;
 mod openbao;
 mod options;
+mod origin;
 mod page;
 mod parameters;
 mod peers;
@@ -45,6 +46,7 @@ mod zones;
 
 use anyhow::{Result, bail};
 use options::Options;
+use origin::Origin;
 use report::Report;
 use std::path::Path;
 use tests::chaos::net;
@@ -77,12 +79,15 @@ fn tokio(future: impl Future<Output = Result<()>>) -> Result<()> {
 /// Measures the selected parts. Each section goes to the page at `path` as soon as it is complete.
 async fn run(path: &Path, options: &Options<'_>) -> Result<()> {
     for section in page::SECTIONS {
+        // Before the rounds, so that an unknown commit does not waste them.
+        let origin = options.writes(section).then(Origin::of_program).transpose()?;
+
         let mut report = Report::new(options.quick);
         for part in section.parts.iter().filter(|part| options.selects(section) || options.names(part)) {
             measure(part, &mut report).await?;
         }
-        if options.writes(section) {
-            section.write(path, options.dist, &report.markdown())?;
+        if let Some(origin) = origin {
+            section.write(path, &origin, options.dist, &report.markdown())?;
         }
     }
 
