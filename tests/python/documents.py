@@ -67,6 +67,8 @@ def shell(script, folder, **variables):
     """Runs a script with `lockstep` and the clients of requirements.txt in the path. Returns what it prints."""
     region = os.environ["LOCKSTEP_REGION"]
     path = os.pathsep.join([str(PROGRAM.parent), os.path.dirname(sys.executable), os.environ["PATH"]])
+    if jq := os.environ.get("LOCKSTEP_TEST_JQ"):
+        path = os.pathsep.join([os.path.dirname(jq), path])
     environment = {**os.environ, "PATH": path, "AWS_ENDPOINT_URL": os.environ["LOCKSTEP_ENDPOINT"], "AWS_REGION": region,
                    "AWS_DEFAULT_REGION": region, "AWS_PAGER": "", "HOME": str(folder), **variables}
     script = EXITS.sub(r"\1 && exit 1 || test $? = \2", script)

@@ -132,12 +132,12 @@ class Site(contextlib.ExitStack):
         assert "LOCKSTEP_TEST_NETWORK" in os.environ, "this test needs its own namespaces: run `cargo xtask interop storage`"
         self.run("""
             mount -t tmpfs tmpfs /run
-            mkdir etc work
-            echo '127.0.0.1 localhost lockstep.example s3.example' "$(hostname)" > etc/hosts
-            printf '%s:x:0:0::/:/bin/sh\n' root mysql > etc/passwd
-            mkdir etc/lockstep
-            mount -t overlay overlay -o lowerdir=/etc,upperdir=etc,workdir=work /etc
-        """)
+            sh "$OVERLAY" "$PWD/changes" /etc
+            rm /etc/hosts /etc/passwd
+            echo '127.0.0.1 localhost lockstep.example s3.example' "$(hostname)" > /etc/hosts
+            printf '%s:x:0:0::/:/bin/sh\n' root mysql > /etc/passwd
+            mkdir -p /etc/lockstep
+        """, OVERLAY=str(documents.ROOT / "tests/src/overlay.sh"))
 
     def create_cluster(self):
         init = f"--init --account {os.environ['LOCKSTEP_ACCOUNT']} --region {REGION}"

@@ -11,6 +11,8 @@ use std::time::Duration;
 
 /// Timeout for the start of the first process.
 const STARTUP_TIMEOUT: Duration = Duration::from_secs(30);
+/// Makes directories writable without changing the real ones.
+const OVERLAY: &str = include_str!("overlay.sh");
 /// Stands for systemd: it runs the command of the unit, and waits until the node responds to its operator.
 const SYSTEMCTL: &str = r#"#!/bin/sh -e
 pid=/var/lib/lockstep.pid socket=/var/lib/lockstep/admin.sock
@@ -68,12 +70,8 @@ impl Machine {
         // A machine finds its address by its route to other networks.
         let ip = tool("ip")?;
         let mut script = format!("hostname {name}\n{} route replace default dev eth0\n", ip.display());
-        for place in ["etc", "usr", "var"] {
-            script += &format!(
-                "mkdir -p {parts}/{place}/new {parts}/{place}/work\n\
-                 mount -t overlay overlay -o lowerdir=/{place},upperdir={parts}/{place}/new,workdir={parts}/{place}/work /{place}\n"
-            );
-        }
+        std::fs::write(directory.path().join("overlay.sh"), OVERLAY)?;
+        script += &format!("sh {parts}/overlay.sh {parts}/changes /etc /usr /var\n");
         if is_installed {
             script += &format!("touch /usr/bin/lockstep\nmount --bind {} /usr/bin/lockstep\n", program().display());
         }
@@ -95,6 +93,10 @@ impl Machine {
         let children = std::fs::read_to_string(format!("/proc/{parent}/task/{parent}/children"))?;
         let pid = children.split_whitespace().next().context("the machine's first process")?.to_owned();
 
+        // The manual's commands call jq by its name.
+        if let Some(jq) = std::env::var_os("LOCKSTEP_TEST_JQ") {
+            std::os::unix::fs::symlink(jq, tools.join("jq"))?;
+        }
         let programs = [
             tools.as_path(),
             program().parent().context("expected the path of a directory")?,
@@ -126,7 +128,7 @@ impl Machine {
 
     /// The last lines of the node's log.
     pub fn log(&self) -> String {
-        let log = std::fs::read_to_string(self.directory.path().join("var/new/log/lockstep.log")).unwrap_or_default();
+        let log = std::fs::read_to_string(format!("/proc/{}/root/var/log/lockstep.log", self.pid)).unwrap_or_default();
         let lines: Vec<&str> = log.lines().collect();
         lines[lines.len().saturating_sub(15)..].join("\n")
     }
