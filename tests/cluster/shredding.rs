@@ -6,10 +6,11 @@ use crypto::{DevSeal, KeyIdentity, RecordOwner, Vault, open_backup_keys, wrapped
 use memchr::memmem;
 use prost::Message as _;
 use proto::kms::v1::{CreateKeyRequest, DecryptRequest, EncryptRequest, ScheduleKeyDeletionRequest};
+use std::io::ErrorKind;
 use std::path::{Path, PathBuf};
 use std::process::{Command, Stdio};
 use std::time::Duration;
-use tests::chaos::leak::files;
+use tests::chaos::leak::{files, read_unless_deleted};
 use tests::thief::{self, cluster_id, root_seals};
 use tests::{Dev, advance, lockstep, program, until};
 
@@ -136,11 +137,13 @@ struct Manifest {
 fn backups(files: &[PathBuf], stolen: &[PathBuf]) -> Result<Vec<Vault>> {
     let cluster_id = cluster_id(files)?;
     let seals = seals(files)?;
-    let read = |path: &PathBuf| std::fs::read(path).unwrap_or_default();
 
     // The seals decrypt the backup keys.
     let mut keys = Vec::new();
-    for sealed in files.iter().map(read).filter(|bytes| bytes.starts_with(BACKUP_KEYS_MAGIC)) {
+    for path in files {
+        let Some(sealed) = read_unless_deleted(path)?.filter(|bytes| bytes.starts_with(BACKUP_KEYS_MAGIC)) else {
+            continue;
+        };
         for seal in root_seals(&seals, wrapped_backup_keys(&sealed))? {
             keys.extend(open_backup_keys(&seal, &sealed).unwrap_or_default());
         }
@@ -150,7 +153,7 @@ fn backups(files: &[PathBuf], stolen: &[PathBuf]) -> Result<Vec<Vault>> {
     let mut vaults = Vec::new();
     for path in stolen.iter().filter(|path| path.parent().is_some_and(|directory| directory.ends_with("backups"))) {
         let name = format!("backups/{}", path.file_name().context("a name")?.to_string_lossy());
-        let object = read(path);
+        let Some(object) = read_unless_deleted(path)? else { continue };
         for (_, key) in &keys {
             let Ok(manifest) = key.decrypt(&name, &object) else { continue };
             let manifest = Manifest::decode(manifest.expose_secret())?;
@@ -172,7 +175,9 @@ fn copy(data: &Path, to: &Path) -> Result<Vec<PathBuf>> {
         let place = to.join(path.strip_prefix(data)?);
         std::fs::create_dir_all(place.parent().context("a folder")?)?;
         // The nodes delete files meanwhile.
-        let _ = std::fs::copy(&path, &place);
+        if let Err(error) = std::fs::copy(&path, &place) {
+            ensure!(error.kind() == ErrorKind::NotFound, "failed to copy {}: {error}", path.display());
+        }
     }
     files(to)
 }

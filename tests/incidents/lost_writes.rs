@@ -5,11 +5,11 @@
 
 use crate::node::{SOON, finding, records, rejection, reports, resolves, single};
 use crate::sites::promote;
-use anyhow::{Context as _, Result, ensure};
+use anyhow::{Context as _, Result, bail, ensure};
 use rustix::process::Signal;
 use serde_json::{Value, json};
-use std::time::Duration;
-use tests::{Cluster, Options, until};
+use std::time::{Duration, Instant};
+use tests::{Cluster, Options, until, until_async};
 
 /// Calls an action such as `kms:CreateKey`.
 async fn call_at(cluster: &Cluster, node: usize, action: &str, request: Value) -> Result<Value> {
@@ -254,24 +254,68 @@ async fn a_merge_is_completed_after_a_crash() -> Result<()> {
     Ok(())
 }
 
+/// Starts a CreateKey at node 0. Returns it, still pending, once its key is committed and later writes are acknowledged. Returns
+/// `None` if it responds before them.
+async fn overtaken_create_key(cluster: &Cluster) -> Result<Option<impl Future<Output = Result<Value>>>> {
+    const LATER_WRITES: usize = 5;
+    let client = cluster.client_at(0);
+    let list_keys = || async { client.call("kms", "ListKeys", &json!({ "Limit": 1000 })).await };
+    let before = list_keys().await?;
+
+    let overtake = async {
+        until_async("the key is committed", SOON, || async { list_keys().await.ok().filter(|keys| *keys != before) })
+            .await?;
+        let request = json!({ "Name": "/later", "Value": "x", "Type": "String", "Overwrite": true });
+        for _ in 0..LATER_WRITES {
+            client.call("ssm", "PutParameter", &request).await?;
+        }
+        anyhow::Ok(())
+    };
+
+    let mut create = Box::pin(create_key(cluster, 0));
+    tokio::select! {
+        biased;
+        created = &mut create => created.map(|_| None),
+        overtaken = overtake => overtaken.map(|()| Some(create)),
+    }
+}
+
 #[tokio::test(flavor = "multi_thread")]
 async fn new_material_waits_for_a_connected_standby_but_not_forever() -> Result<()> {
+    /// Less than the two seconds for which a silent standby counts as connected, and for which new material waits.
+    const STILL_CONNECTED: Duration = Duration::from_millis(1_500);
+    const ATTEMPTS_MAX: usize = 20;
+
+    // Without a standby, the response comes before those of later writes. So their order can show the wait.
     let mut cluster = Cluster::start_with(single())?;
+    let responds_first = || async { overtaken_create_key(&cluster).await.ok()?.is_none().then_some(()) };
+    until_async("a CreateKey that does not wait", SOON, responds_first).await?;
+
     let north = cluster.add_standby("north")?;
-    // CreateKey must wait for the paused standby, and then succeed without it. This is retried, because
-    // on a busy machine the paused node can count as disconnected before the call.
-    let is_held = || async {
-        cluster.wait_level().ok()?;
-        cluster.signal(north, Signal::STOP).ok()?;
-        let mut create = std::pin::pin!(create_key(&cluster, 0));
-        let is_held = tokio::time::timeout(Duration::from_millis(500), &mut create).await.is_err();
-        if is_held {
-            create.await.expect("the wait ends without the standby");
+    let stat = format!("/proc/{}/stat", cluster.pids()[north]);
+    for attempt in 0..ATTEMPTS_MAX {
+        // The standby acknowledges this write, so the leader hears from it after `begun`.
+        let begun = Instant::now();
+        let request = json!({ "Name": format!("/heard/{attempt}"), "Value": "x", "Type": "String" });
+        call_at(&cluster, 0, "ssm:PutParameter", request).await?;
+        call_at(&cluster, north, "kms:ListKeys", json!({})).await?;
+
+        cluster.signal(north, Signal::STOP)?;
+        until("the standby is paused", SOON, || std::fs::read_to_string(&stat).ok()?.contains(") T ").then_some(()))?;
+        if let Some(create) = overtaken_create_key(&cluster).await? {
+            let key = tokio::time::timeout(SOON, create).await.context("the wait ends without the standby")??;
+            cluster.signal(north, Signal::CONT)?;
+            cluster.wait_level()?;
+            ensure!(key_state(&cluster, &key).await? == "Enabled");
+            return Ok(());
         }
-        cluster.signal(north, Signal::CONT).ok()?;
-        is_held.then_some(())
-    };
-    tests::until_async("a CreateKey that waits", SOON, is_held).await
+
+        // Time can only excuse an attempt, on a machine so busy that the wait may have ended. It never passes the test.
+        ensure!(begun.elapsed() > STILL_CONNECTED, "CreateKey responded while a connected standby lacked the key");
+        cluster.signal(north, Signal::CONT)?;
+        cluster.wait_level()?;
+    }
+    bail!("none of {ATTEMPTS_MAX} calls of CreateKey waited for the standby")
 }
 
 #[tokio::test(flavor = "multi_thread")]

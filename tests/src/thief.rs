@@ -1,5 +1,6 @@
 //! The keyrings that a thief can decrypt with the nodes' files and every seal.
 
+use crate::chaos::leak::read_unless_deleted;
 use anyhow::{Context as _, Result};
 use crypto::{KeyringFile, RootSeal, Seal, Vault, stanzas};
 use serde_json::Value;
@@ -14,7 +15,7 @@ pub fn keyrings<S: Seal>(files: &[PathBuf], seals: &[S], region: &str) -> Result
     let mut vaults = Vec::new();
     for path in files {
         // The nodes may delete files meanwhile.
-        let Some(bytes) = std::fs::read(path).ok().filter(|bytes| bytes.starts_with(KEYRING_MAGIC)) else { continue };
+        let Some(bytes) = read_unless_deleted(path)?.filter(|bytes| bytes.starts_with(KEYRING_MAGIC)) else { continue };
         let file = KeyringFile { path: path.clone(), region: region.to_owned(), cluster_id: cluster_id.clone() };
         for seal in root_seals(seals, KeyringFile::wrapped_key(&bytes))? {
             let vault = Vault::locked();

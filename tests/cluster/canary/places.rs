@@ -2,7 +2,7 @@
 
 use anyhow::{Result, ensure};
 use memchr::memmem;
-use tests::chaos::leak::{files, forms};
+use tests::chaos::leak::{forms, read_each};
 use tests::{Cluster, metrics};
 
 /// A secret to search for: its name in failure messages, and its bytes.
@@ -13,10 +13,7 @@ pub(super) type Secret = (&'static str, Vec<u8>);
 /// finds it. Each result is the name of a secret and the name of the place.
 pub(super) async fn search(cluster: &Cluster, secrets: &[Secret]) -> Result<Vec<(&'static str, String)>> {
     let mut places: Vec<(String, Vec<u8>)> = Vec::new();
-    for path in files(cluster.directory())? {
-        // The node may delete files meanwhile.
-        places.push((path.display().to_string(), std::fs::read(&path).unwrap_or_default()));
-    }
+    read_each(cluster.directory(), |path, content| places.push((path.display().to_string(), content)))?;
     for zone in cluster.zones() {
         places.push((format!("metrics of {}", zone.name), metrics(&zone.metrics).await?.into_bytes()));
     }
