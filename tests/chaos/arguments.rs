@@ -2,14 +2,14 @@
 
 use anyhow::{Context as _, Result, bail};
 use std::path::PathBuf;
-use std::time::{Duration, SystemTime};
+use std::time::Duration;
 use tests::chaos::Length;
 use tests::chaos::scenarios::{self, Make};
 
 const USAGE: &str = "\
 chaos [options]
   --minutes M          goes on for so long (default: every scenario once)
-  --seed S             the first run's choices; the next run has the next number (default: the clock)
+  --seed S             the first run's choices; the next run has the next number (default: from the commit)
   --scenario F1,F7     only these (default: all but `kills`)
   --cycles N           goes on until so many faults were seen; the scenario is `kills` unless others are named
   --short              the short form of each, as in the tests
@@ -43,7 +43,7 @@ impl Arguments {
     pub(crate) fn parse(mut words: impl Iterator<Item = String>) -> Result<Self> {
         let mut arguments = Self {
             minutes: None,
-            seed: clock_seed(),
+            seed: tests::seed(),
             length: Length::Full,
             record: None,
             program: None,
@@ -99,11 +99,4 @@ fn variable(text: &str) -> Result<(Option<usize>, String, String)> {
         Some((node, name)) => (Some(node.parse()?), name.to_owned(), value.to_owned()),
         None => (None, name.to_owned(), value.to_owned()),
     })
-}
-
-#[allow(clippy::disallowed_methods, reason = "a seed that nobody had yet; it is printed")]
-fn clock_seed() -> u64 {
-    let since = SystemTime::now().duration_since(SystemTime::UNIX_EPOCH).unwrap_or_default();
-    // Whole seconds, because people read and type seeds.
-    since.as_secs()
 }

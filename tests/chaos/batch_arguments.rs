@@ -14,7 +14,7 @@ pub(crate) struct BatchArguments {
 
 impl BatchArguments {
     pub(crate) fn parse(words: &[String]) -> Result<Self> {
-        let mut parsed = Self { names: Vec::new(), seed: 1, record: None };
+        let mut parsed = Self { names: Vec::new(), seed: tests::seed(), record: None };
         let mut words = words.iter();
         while let Some(word) = words.next() {
             let mut value = || words.next().with_context(|| format!("{word} wants a value"));

@@ -15,7 +15,7 @@ fn check(name: &str, test: &str) {
         return;
     }
 
-    let seed = u64::from(std::process::id());
+    let seed = tests::seed();
     let report = run(*make, &RunOptions::short(seed));
     assert!(report.violations.is_empty(), "seed {seed}: {:#?}\nin {:?}", report.violations, report.directory);
 

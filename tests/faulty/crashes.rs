@@ -10,7 +10,7 @@ fn check(points: &[&str]) {
     let mut groups = crash::groups(|point| points.contains(&point));
     assert_eq!(groups.iter().map(|group| group.points().len()).sum::<usize>(), points.len());
 
-    let seed = u64::from(std::process::id());
+    let seed = tests::seed();
     for group in &mut groups {
         let report = run_scenario(group, &RunOptions::short(seed));
         let directory = report.directory.as_deref().unwrap_or_default();

@@ -1,10 +1,9 @@
 """Generates values that editors and importers tend to change: line ends, blanks, escapes, numbers and special names."""
 
 import json
-import os
 import random
 
-SEED = int(os.environ.get("LOCKSTEP_TEST_SEED") or random.SystemRandom().randrange(1 << 32))
+from seeds import SEED
 
 PIECES = [
     "\n", "\r", "\r\n", "\n\n", " ", "  ", "\t", "\xa0", "\ufeff", "\u2028", "\x85", "\x1b", "\x7f", "\u240d", "\ufffd",

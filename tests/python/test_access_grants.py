@@ -219,7 +219,7 @@ def test_the_history_finds_an_address_that_iam_does_not_allow(path, unique, prov
     assert [(value["name"], value["state"]) for value in found["values"]] == [(f"{path}/a", "unknown")] * 2
 
 
-@pytest.mark.parametrize("seed", seeds(2, first=1))
+@pytest.mark.parametrize("seed", seeds(2))
 def test_concurrent_changes_leave_exactly_the_granted_paths(seed, unique):
     paths = [f"/{unique}/{name}" for name in ("shop", "shop2", "shop-backup", "Shop")]
     names = {name: path for path in paths for name in (path, f"{path}/a/b")}

@@ -95,7 +95,7 @@ def really_reads(key, name, blob):
     return {kind for kind, result in results.items() if result}
 
 
-@pytest.mark.parametrize("seed", seeds(6, first=0))
+@pytest.mark.parametrize("seed", seeds(6))
 def test_the_list_agrees_with_real_calls(seed, unique):
     rng = random.Random(seed)
     name = f"/{unique}/shop/db"

@@ -10,7 +10,6 @@ import collections
 import http.client
 import itertools
 import json
-import os
 import pathlib
 import random
 import re
@@ -20,9 +19,9 @@ import urllib.parse
 import pytest
 import wires
 from conftest import ENDPOINT, REGION
+from seeds import SEED
 from waiting import SECONDS_MAX
 
-SEED = int(os.environ.get("LOCKSTEP_TEST_SEED") or random.SystemRandom().randrange(1 << 32))
 # Time for the random requests of one service.
 SECONDS = 6
 # Maximum length of a value. A request may have up to 1 MiB.

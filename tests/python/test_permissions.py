@@ -98,7 +98,7 @@ def is_allowed(call, wire, resource):
         return False
 
 
-@pytest.mark.parametrize("seed", seeds(2, first=random.randrange(10**9)))
+@pytest.mark.parametrize("seed", seeds(2))
 def test_the_cluster_decides_as_the_reference_does(seed):
     draw = Draw(seed)
     root, (other, _) = wires.Aws(), wires.other_account(wires.Aws())

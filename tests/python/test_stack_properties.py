@@ -17,7 +17,7 @@ from stack_types import everything, inventory, settings
 from stacks import Stack, allow, broken, ref, resource, template, trusting
 from zones import Zones
 
-SEEDS = [str(seed) for seed in seeds(1, first=1)]
+SEEDS = [str(seed) for seed in seeds(1)]
 ACCOUNTS = itertools.count(710000000000)
 RENAMED = ["SecretPolicy", "ParameterPolicy", "Rotation", "Inline", "UserPolicy", "GroupPolicy", "RolePolicy", "Addition", "TopicPolicy"]
 RENAMED += ["Borrower", "Managed", "Alarm", "Rule"]

@@ -19,6 +19,7 @@ mod python;
 mod recordings;
 mod reset;
 mod revocation;
+mod seed;
 pub mod thief;
 mod wait;
 
@@ -39,4 +40,5 @@ pub use python::{Pytest, pytest, pytest_in_dev, python};
 pub use recordings::{recordings, unpack};
 pub use reset::{advance, reset};
 pub use revocation::{Permission, Source, revoke_under_load};
+pub use seed::seed;
 pub use wait::{until, until_async, until_more};

@@ -1,6 +1,9 @@
 //! Compares decisions with a second evaluator, written in Python from AWS's documentation: `tests/python/policy_reference.py`.
 //!
-//! `LOCKSTEP_SEED` reproduces a run, and `LOCKSTEP_POLICY_PAIRS` makes a longer one.
+//! The seed comes from the commit. `LOCKSTEP_TEST_SEED` replaces it, and `LOCKSTEP_POLICY_PAIRS` makes a longer run.
+
+#[path = "../../../../../../tests/src/seed.rs"]
+mod seed;
 
 use crate::policy::{Decision, Denial, Policies, Policy, PolicyKind, Principal, PrincipalKind, Request, decide};
 use serde_json::Value;
@@ -109,9 +112,9 @@ fn our_decision(request: &Value, policies: &Policies<'_>) -> &'static str {
 
 #[test]
 fn decisions_agree_with_the_reference() {
-    let seed = env_number("LOCKSTEP_SEED").unwrap_or_else(|| u64::from(std::process::id()));
+    let seed = seed::seed();
     let pairs = env_number("LOCKSTEP_POLICY_PAIRS").unwrap_or(PAIRS);
-    println!("LOCKSTEP_SEED={seed}");
+    println!("LOCKSTEP_TEST_SEED={seed}");
 
     // The script prints one line for each random set of policies, with requests and their expected decisions.
     let script = concat!(env!("CARGO_MANIFEST_DIR"), "/../../../tests/python/policy_reference.py");
