@@ -12,10 +12,11 @@ mod planted;
 use anyhow::Result;
 use arguments::Arguments;
 use batch_arguments::BatchArguments;
+use faults::Bug;
 use std::collections::BTreeSet;
 use std::process::ExitCode;
 use std::time::Instant;
-use tests::chaos::planted::{BUGS, SIMULATED};
+use tests::chaos::planted::{Proof, in_scenarios, proof};
 use tests::chaos::scenarios::Make;
 use tests::chaos::{Report, RunOptions, crash, net, scenarios, table};
 
@@ -28,9 +29,12 @@ fn main() -> Result<ExitCode> {
             return Ok(list(crash::plan().iter().map(|(point, _)| *point)));
         }
         Some((word, _)) if word == "--list-planted" => {
-            return Ok(list(BUGS.iter().map(|(bug, _)| *bug).filter(|bug| !SIMULATED.contains(bug))));
+            return Ok(list(in_scenarios().iter().map(|planted| planted.bug.name())));
         }
-        Some((word, _)) if word == "--list-simulated" => return Ok(list(SIMULATED)),
+        Some((word, _)) if word == "--list-simulated" => {
+            let simulated = Bug::ALL.iter().filter(|bug| matches!(proof(**bug), Proof::Simulation));
+            return Ok(list(simulated.map(|bug| bug.name())));
+        }
         _ => {}
     }
 

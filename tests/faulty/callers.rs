@@ -5,10 +5,6 @@ use anyhow::Result;
 use tests::chaos::faulty;
 use tests::{Dev, Pytest, pytest_in_dev};
 
-/// The planted bugs that these tests find.
-pub(crate) const BUGS: [&str; 5] =
-    ["skip-tags", "forget-prior-state", "ignore-owners", "forget-endpoint", "forget-ancestors"];
-
 fn run(script: &str, regions: &'static str) -> Result<()> {
     let dev = Dev::start_program(faulty::program()?, regions)?;
     let directory = dev.directory().display().to_string();

@@ -3,13 +3,12 @@
 
 mod world;
 
-use anyhow::{Context as _, Result, ensure};
+use anyhow::{Context as _, Result, bail, ensure};
+use faults::Bug;
 use rand::rngs::StdRng;
 use rand::{Rng as _, SeedableRng as _};
+use tests::chaos::planted::{Proof, proof};
 use world::World;
-
-/// The planted bugs that these tests find.
-pub(crate) const BUGS: [&str; 2] = ["delete-previous-backup-keys", "compare-material-by-version"];
 
 /// What clients and the schedule do. A ciphertext follows each new material.
 #[derive(Debug, Clone, Copy, PartialEq)]
@@ -56,7 +55,7 @@ fn work(rng: &mut StdRng, steps: usize) -> Vec<Work> {
 }
 
 /// Takes one cluster through the first `count` disasters of a seed, optionally with a planted bug.
-fn run(seed: u64, count: usize, bug: Option<&str>) -> Result<()> {
+fn run(seed: u64, count: usize, bug: Option<Bug>) -> Result<()> {
     let mut world = World::start(bug)?;
     disasters(seed)
         .take(count)
@@ -94,14 +93,14 @@ fn keys_survive_restores() -> Result<()> {
     run(seed_with(Rescue::Restore, false), 1, None)
 }
 
-/// `cargo xtask soak` sets the seed.
 #[test]
 fn keys_survive_any_seed() -> Result<()> {
-    run(std::env::var("LOCKSTEP_TEST_SEED").map_or(Ok(1), |seed| seed.parse())?, 3, None)
+    run(tests::seed(), 3, None)
 }
 
-/// Plants a bug, and checks that the run fails with the `expected` message.
-fn check_found(bug: &str, expected: &str) -> Result<()> {
+/// Plants a bug, and checks that the run fails with the finding that its proof names.
+fn check_found(bug: Bug) -> Result<()> {
+    let Proof::Disaster(expected) = proof(bug) else { bail!("no disaster detects {bug}") };
     let error =
         format!("{:#}", run(seed_with(Rescue::Promote, true), 1, Some(bug)).err().context("the bug is not found")?);
     ensure!(error.contains(expected), "{error}");
@@ -110,10 +109,10 @@ fn check_found(bug: &str, expected: &str) -> Result<()> {
 
 #[test]
 fn deleted_keys_of_backups_are_found() -> Result<()> {
-    check_found(BUGS[0], "single-Region key is lost")
+    check_found(Bug::DeletePreviousBackupKeys)
 }
 
 #[test]
 fn a_split_key_is_found() -> Result<()> {
-    check_found(BUGS[1], "multi-Region key is lost")
+    check_found(Bug::CompareMaterialByVersion)
 }

@@ -18,7 +18,7 @@ use std::time::{Duration, Instant};
 use tokio::task::JoinSet;
 
 /// The start of a violation of this invariant: no call succeeds, and no write takes effect, after a revocation was acknowledged.
-pub(crate) const INVARIANT: &str = "I17: ";
+const INVARIANT: &str = "I17: ";
 
 /// Pause between two calls of a client.
 const CALL_PAUSE: Duration = Duration::from_millis(10);

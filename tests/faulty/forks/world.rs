@@ -2,6 +2,7 @@
 
 use super::{Disaster, Rescue, Work};
 use anyhow::{Context as _, Result, ensure};
+use faults::Bug;
 use serde_json::{Value, json};
 use std::collections::BTreeSet;
 use std::fs;
@@ -10,6 +11,8 @@ use tests::chaos::faulty;
 use tests::{Cluster, JsonClient, NodeOptions, Options, until};
 use tokio::runtime::Runtime;
 
+/// The errors of Decrypt for a key or material that is missing.
+const LOSS_CODES: [&str; 3] = ["InvalidCiphertextException", "NotFoundException", "AccessDeniedException"];
 const TIMEOUT: Duration = Duration::from_secs(60);
 const OTHER_REGION: &str = "eu-west-1";
 const PLAINTEXT: &str = "YQ==";
@@ -35,8 +38,8 @@ pub(super) struct World {
 }
 
 impl World {
-    pub(super) fn start(bug: Option<&str>) -> Result<Self> {
-        let environment = bug.map(|bug| (faulty::BUG_VARIABLE.to_owned(), bug.to_owned())).into_iter().collect();
+    pub(super) fn start(bug: Option<Bug>) -> Result<Self> {
+        let environment = bug.map(|bug| (faulty::BUG_VARIABLE.to_owned(), bug.to_string())).into_iter().collect();
         let each = vec![NodeOptions { environment, ..NodeOptions::default() }; 2];
         let options = Options { nodes: 1, program: Some(faulty::program()?), each, ..Options::default() };
         let mut cluster = Cluster::start_with(Options { backups: true, ..options.clone() })?;
@@ -217,6 +220,12 @@ impl World {
     fn check_decrypts(&self, cluster: &Cluster, node: usize, ciphertext: &Ciphertext) -> Result<()> {
         let Ciphertext { key, blob, .. } = ciphertext;
         let decrypted = self.call(cluster, node, "Decrypt", json!({ "CiphertextBlob": blob }));
+        // Only a response about the key or the ciphertext shows a loss. A timeout does not.
+        if let Err(error) = &decrypted {
+            let text = format!("{error:#}");
+            ensure!(LOSS_CODES.iter().any(|code| text.contains(code)), "failed to decrypt with {key}: {text}");
+        }
+
         let is_right = decrypted.as_ref().is_ok_and(|response| response["Plaintext"] == PLAINTEXT);
         let kind = if is_replicated(key) { "multi" } else { "single" };
         ensure!(is_right, "material of a {kind}-Region key is lost: {key} in {}: {decrypted:?}", cluster.region());

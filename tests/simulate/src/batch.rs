@@ -1,5 +1,6 @@
 //! Runs many seeds, several at a time, each in its own process.
 
+use crate::invariant::Invariant;
 use crate::run::Report;
 use anyhow::Context as _;
 use faults::Bug;
@@ -53,8 +54,8 @@ impl Default for Options {
 struct Totals {
     seeds: u64,
     failed: Vec<u64>,
-    /// Number of those that failed without a history, such as by a killed process. They say nothing about a planted bug.
-    aborted: usize,
+    /// Those of them that violated the invariant of the planted bug.
+    noticed: Vec<u64>,
     operations: u64,
     unknown: u64,
     installs: u64,
@@ -67,7 +68,7 @@ struct Totals {
     faults: BTreeMap<String, u64>,
 }
 
-/// Runs the batch and prints the result. Returns true if no seed failed, or with a planted bug, if at least one seed failed.
+/// Runs the batch and prints the result. Returns true if no seed failed, or with a planted bug, if a seed violated its invariant.
 pub(crate) fn run(options: &Options) -> anyhow::Result<bool> {
     let next = AtomicU64::new(options.first);
     let totals = Mutex::new(Totals::default());
@@ -83,7 +84,11 @@ pub(crate) fn run(options: &Options) -> anyhow::Result<bool> {
                         return;
                     }
                     let report = run_in_child(seed, options).unwrap_or_else(|error| Report::of_violation(seed, error));
-                    if options.fail_fast && !report.violations.is_empty() {
+                    let is_found = match options.bug {
+                        Some(bug) => shows(bug, &report),
+                        None => !report.violations.is_empty(),
+                    };
+                    if options.fail_fast && is_found {
                         // No thread starts another seed after this.
                         next.store(end, Ordering::Relaxed);
                     }
@@ -95,6 +100,7 @@ pub(crate) fn run(options: &Options) -> anyhow::Result<bool> {
 
     let mut totals = totals.into_inner().expect("nobody panics while holding this");
     totals.failed.sort_unstable();
+    totals.noticed.sort_unstable();
     let took = begun.elapsed();
     totals.print(took, options);
     if let Some(file) = &options.record {
@@ -102,7 +108,13 @@ pub(crate) fn run(options: &Options) -> anyhow::Result<bool> {
         writeln!(file, "{}", totals.line(took, options))?;
     }
 
-    Ok(if options.bug.is_some() { totals.failed.len() > totals.aborted } else { totals.failed.is_empty() })
+    Ok(if options.bug.is_some() { !totals.noticed.is_empty() } else { totals.failed.is_empty() })
+}
+
+/// True if a run has violated the invariant that must detect `bug`.
+fn shows(bug: Bug, report: &Report) -> bool {
+    let Some(invariant) = Invariant::of(bug) else { return false };
+    report.violations.iter().any(|violation| invariant.is_violated_by(violation))
 }
 
 /// Runs one seed in this process, and prints its report.
@@ -156,7 +168,9 @@ impl Totals {
         }
         if !report.violations.is_empty() {
             self.failed.push(report.seed);
-            self.aborted += usize::from(report.operations == 0);
+            if options.bug.is_some_and(|bug| shows(bug, report)) {
+                self.noticed.push(report.seed);
+            }
             let replicas = options.replicas.map(|count| format!(" --replicas {count}")).unwrap_or_default();
             println!("seed {} failed: cargo xtask simulate --first {}{replicas}", report.seed, report.seed);
             report.violations.iter().take(5).for_each(|violation| println!("  {violation}"));
@@ -182,8 +196,8 @@ impl Totals {
         match (options.bug, self.failed.as_slice()) {
             (None, []) => println!("no violation"),
             (None, failed) => println!("{} seeds failed: {failed:?}", failed.len()),
-            (Some(bug), failed) if failed.len() == self.aborted => println!("{bug} was not noticed"),
-            (Some(bug), failed) => println!("{bug} was noticed by {} seeds: {failed:?}", failed.len()),
+            (Some(bug), _) if self.noticed.is_empty() => println!("{bug} was not noticed"),
+            (Some(bug), _) => println!("{bug} was noticed by {} seeds: {:?}", self.noticed.len(), self.noticed),
         }
     }
 
@@ -193,6 +207,7 @@ impl Totals {
             "seeds": self.seeds,
             "bug": options.bug.map(Bug::name),
             "failed": self.failed,
+            "noticed": self.noticed,
             "seconds": took.as_secs_f64(),
             "simulated_seconds": self.simulated.as_secs(),
             "operations": self.operations,

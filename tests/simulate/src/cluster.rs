@@ -1,5 +1,6 @@
 //! The simulated machines: hosts, disks that survive crashes, and supervisors that restart processes.
 
+use crate::invariant::Invariant;
 use crate::member::{leads, run_node};
 use crate::shared::{Host, NodeStatus, SharedState, lock};
 use rand::Rng as _;
@@ -81,7 +82,7 @@ impl<'a> Cluster<'a> {
             Ok(Ok(_)) if panics.is_empty() => Ok(()),
             Ok(Err(error)) => Err(format!("a host failed: {error}")),
             Ok(Ok(_)) | Err(_) => match panics.into_iter().find(|panic| !self.is_simulated_abort(panic)) {
-                Some(panic) => Err(format!("a panic: {panic}")),
+                Some(panic) => Err(Invariant::NoPanic.violation(&panic)),
                 None => Ok(()),
             },
         }
@@ -98,7 +99,10 @@ impl<'a> Cluster<'a> {
         for id in ended {
             let reasons = lock(&self.hosts[&id].ended).clone();
             if let Some(reason) = reasons.iter().find(|reason| !crate::panics::is_injected_disk_failure(reason)) {
-                self.shared.violation(format!("node {id} ended: {reason}"));
+                let ended = format!("node {id} ended: {reason}");
+                // No fault restores an older disk. So such a node has lost what it had acknowledged.
+                let is_rolled_back = reason.starts_with("the disk was rolled back");
+                self.shared.violation(if is_rolled_back { Invariant::Durable.violation(&ended) } else { ended });
             }
             self.shared.trace_event(&format!("node {id} has ended: {reasons:?}"));
             self.ended_by_themselves += 1;

@@ -6,6 +6,7 @@ mod batch;
 mod cluster;
 mod deposed;
 mod history;
+mod invariant;
 mod keys;
 mod kinds;
 mod member;
@@ -23,8 +24,9 @@ mod switches;
 mod switchover;
 mod workload;
 
-use anyhow::{Context as _, bail};
+use anyhow::{Context as _, bail, ensure};
 use batch::Options;
+use invariant::Invariant;
 use std::process::ExitCode;
 
 #[global_allocator]
@@ -36,8 +38,8 @@ simulate [options]
   --first S       the first of them (1)
   --threads T     how many at once (2)
   --replicas N    how many read replicas (1 to 3 in even seeds); more than 6 make a short run
-  --bug NAME      plant a bug, and say which seeds notice it
-  --fail-fast     start no further seed after a violation
+  --bug NAME      plant a bug, and say which seeds violate its invariant
+  --fail-fast     start no further seed after a violation; with --bug, after one of the bug's invariant
   --record FILE   append a line of JSON about the batch
   --trace         show everything that happens, on the standard error
   --hashes        show the hashes of each seed";
@@ -71,7 +73,9 @@ fn read_options(mut words: impl Iterator<Item = String>) -> anyhow::Result<Optio
             "--replicas" => options.replicas = Some(number()?),
             "--bug" => {
                 let name = words.next().context("--bug names a bug")?;
-                options.bug = Some(name.parse().map_err(anyhow::Error::msg)?);
+                let bug = name.parse().map_err(anyhow::Error::msg)?;
+                ensure!(Invariant::of(bug).is_some(), "no invariant of the simulation detects {bug}");
+                options.bug = Some(bug);
             }
             "--record" => options.record = Some(words.next().context("--record names a file")?.into()),
             "--fail-fast" => options.fail_fast = true,

@@ -1,5 +1,6 @@
 //! The processes of one simulated host: a node, its services and its clients.
 
+use crate::invariant::Invariant;
 use crate::network::{PORT, SimulatedListener, SimulatedTransport};
 use crate::remote_calls;
 use crate::services::{Services, machine};
@@ -241,7 +242,9 @@ impl OrderExecutor {
             let is_about = |event: &EventRecord| event.detail.contains(&format!("\"{name}\""));
             let count = events.iter().filter(|(_, event)| is_about(event)).count() as u64;
             if versions.iter().any(|version| *version != count) {
-                self.shared.violation(format!("{name} has versions {versions:?} and {count} events"));
+                self.shared.violation(
+                    Invariant::Events.violation(&format!("{name} has versions {versions:?} and {count} events")),
+                );
             }
         }
     }

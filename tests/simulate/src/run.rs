@@ -1,6 +1,7 @@
 //! One run: create a cluster, load it under faults, end the faults, and check all guarantees.
 
 use crate::cluster::Cluster;
+use crate::invariant::Invariant;
 use crate::member::member_at;
 use crate::nemesis::Nemesis;
 use crate::registers::invariant_linearizable;
@@ -294,7 +295,9 @@ fn finalize(cluster: &mut Cluster<'_>) -> Result<(), String> {
     let tables = lock(&shared.tables).clone();
     if tables.values().any(|hash| Some(hash) != tables.values().next()) {
         let shown: Vec<_> = tables.iter().map(|(id, hash)| format!("{id} {}", hex::encode(&hash[..4]))).collect();
-        shared.violation(format!("the nodes hold different tables: {}", shown.join(", ")));
+        shared.violation(
+            Invariant::SameState.violation(&format!("the nodes hold different tables: {}", shown.join(", "))),
+        );
     }
     check_versions(&shared);
     Ok(())
@@ -332,7 +335,8 @@ fn check_histories(shared: &SharedState) {
             false => invariant_linearizable(operations),
         };
         if let Some(violation) = violation {
-            shared.violation(format!("{register} is not linearizable: {violation}"));
+            shared
+                .violation(Invariant::Linearizable.violation(&format!("{register} is not linearizable: {violation}")));
         }
     }
 }

@@ -1,6 +1,7 @@
 //! The shared state of a simulated run: the history, the nodes' statuses and the violations.
 
 use crate::history::History;
+use crate::invariant::Invariant;
 use crate::keys::Keys;
 use crate::remote_calls::RemoteCall;
 use crate::shape::Shape;
@@ -304,7 +305,10 @@ impl SharedState {
         let first = *chains.entry(status.applied).or_insert(status.chain);
         drop(chains);
         if first != status.chain {
-            self.violation(format!("node {} has another chain hash at entry {}", host.id, status.applied));
+            self.violation(
+                Invariant::SameState
+                    .violation(&format!("node {} has another chain hash at entry {}", host.id, status.applied)),
+            );
         }
 
         let previous = lock(&host.last_status).replace(status);

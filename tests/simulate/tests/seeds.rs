@@ -1,6 +1,10 @@
 //! The simulations in `cargo xtask verify`: a few seeds pass, one seed gives the same run again, and planted bugs are found. `cargo
 //! xtask simulate` runs whole batches.
 
+#[path = "../../src/seed.rs"]
+mod seed;
+
+use seed::seed;
 use std::path::PathBuf;
 use std::process::{Command, Output};
 
@@ -32,19 +36,20 @@ fn hashes(output: &Output, seed: u64) -> String {
     line.unwrap_or_else(|| panic!("no hashes of {seed} in {text}")).to_owned()
 }
 
-fn check_passes(seed: &str) {
-    let output = simulate(&["--first", seed]);
+fn check_passes(seed: u64) {
+    let output = simulate(&["--first", &seed.to_string()]);
     assert!(output.status.success(), "{}", text(&output));
 }
 
 #[test]
 fn a_seed_with_voters_passes() {
-    check_passes("3");
+    // Only even seeds have read replicas.
+    check_passes(seed() | 1);
 }
 
 #[test]
 fn a_seed_with_replicas_passes() {
-    check_passes("4");
+    check_passes(seed() & !1);
 }
 
 /// One timeout in a run uses the real clock: an h2 server remembers a reset stream for one second, and hyper has no setting for
@@ -85,12 +90,12 @@ fn search(last_hit: u64, hits: impl Fn(&str) -> bool) {
     eprintln!("found with seed {}", hit.unwrap_or_else(|| panic!("no seed up to {SEEDS_MAX} finds it")));
 }
 
-/// Checks that random faults make a planted bug cause a violation that contains `expected`.
-/// `replicas` is the number of read replicas, and `last_hit` the seed to try first.
-fn check_noticed(bug: &str, replicas: &str, last_hit: u64, expected: &str) {
+/// Checks that random faults make a planted bug violate its invariant. `replicas` is the number of read replicas, and
+/// `last_hit` the seed to try first. These seeds do not come from the commit, because most seeds miss a bug.
+fn check_noticed(bug: &str, replicas: &str, last_hit: u64) {
     search(last_hit, |seed| {
         let output = simulate(&["--first", seed, "--replicas", replicas, "--bug", bug]);
-        output.status.success() && text(&output).contains(expected)
+        output.status.success() && text(&output).contains("was noticed")
     });
 }
 
@@ -106,14 +111,14 @@ fn a_switchover_keeps_histories_linearizable() {
 
 #[test]
 fn what_is_broken_on_purpose_is_noticed() {
-    check_noticed("join-round-already-sent", "0", 1, "was noticed");
-    check_noticed("skip-vote-fsync", "0", 2, "was noticed");
-    check_noticed("drop-tombstone-in-snapshot", "0", 2, "was noticed");
+    check_noticed("join-round-already-sent", "0", 1);
+    check_noticed("skip-vote-fsync", "0", 2);
+    check_noticed("drop-tombstone-in-snapshot", "0", 2);
 }
 
 #[test]
 fn stale_reads_of_a_deposed_leader_are_noticed() {
-    check_noticed("replica-confirms-read", "1", 1, "is not linearizable");
-    check_noticed("confirm-any-vote", "0", 2, "is not linearizable");
-    check_noticed("credit-late-ack", "0", 17, "is not linearizable");
+    check_noticed("replica-confirms-read", "1", 1);
+    check_noticed("confirm-any-vote", "0", 2);
+    check_noticed("credit-late-ack", "0", 17);
 }

@@ -273,7 +273,7 @@ impl ChaosRun {
             return Ok(());
         }
 
-        let panics = self.logged_panics();
+        let panics = self.logged_panics()?;
         ensure!(panics.is_empty(), "{}", panics.join("; "));
         self.cluster.wait_ready(number)
     }

@@ -7,10 +7,10 @@ use super::history::{Call, History, Outcome, Record, Reply, Resource};
 use super::invariants::{invariant_linearizable, invariant_no_ciphertext_twice, invariant_no_use_after_disable};
 use super::report::Report;
 use super::resource_pool::ResourcePool;
-use super::{ChaosRun, leak};
+use super::{ChaosRun, Invariant, leak};
 use crate::{Cluster, NodeStatus, metrics, until};
-use anyhow::{Context as _, Result};
-use futures::StreamExt as _;
+use anyhow::{Context as _, Result, bail};
+use futures::{StreamExt as _, TryStreamExt as _};
 use rustix::process::Signal;
 use std::collections::BTreeSet;
 use std::path::Path;
@@ -47,8 +47,8 @@ impl ChaosRun {
 
         let callers = self.callers();
         let history = Arc::clone(&self.history);
-        self.runtime.block_on(read_back(&pool, &history, &callers, Keys::All));
-        let violations = self.runtime.block_on(decrypt_all(&pool, &history, &callers));
+        self.runtime.block_on(read_back(&pool, &history, &callers, Keys::All))?;
+        let violations = self.runtime.block_on(decrypt_all(&pool, &history, &callers))?;
         self.violations.extend(violations);
 
         self.finish_race()?;
@@ -81,14 +81,14 @@ impl ChaosRun {
         let must_be_recorded = (!may_lack_records).then_some(history.as_slice());
         match trail_violations(&directories, must_be_recorded) {
             Ok(violations) => self.violations.extend(violations),
-            Err(cause) => self.violations.push(format!("I7: {cause:#}")),
+            Err(cause) => self.violations.push(format!("undecided: failed to read the audit trails: {cause:#}")),
         }
     }
 
-    /// Returns the violations in a cluster that was restored from a snapshot. It was saved between `begun` and `ended` on
+    /// I21: returns the violations in a cluster that was restored from a snapshot. It was saved between `begun` and `ended` on
     /// the history's clock. Calls that overlap the save may be in the snapshot or not.
-    pub fn check_restored(&self, restored: &Cluster, begun: u64, ended: u64) -> Vec<String> {
-        let Some(load) = &self.load else { return vec!["there is no load".to_owned()] };
+    pub fn check_restored(&self, restored: &Cluster, begun: u64, ended: u64) -> Result<Vec<String>> {
+        let load = self.load.as_ref().context("there is no load")?;
         let before = self.history.records().into_iter().filter(|record| record.invoked < ended);
         let forget_late_outcome = |mut record: Record| {
             if record.ended.is_none_or(|ended| ended >= begun) && !matches!(record.outcome, Some(Outcome::Failed(_))) {
@@ -99,8 +99,13 @@ impl ChaosRun {
 
         let history = self.history.with_records(before.map(forget_late_outcome).collect());
         let callers = [(0, GrpcCaller { client: restored.client_at(0), timeout: TIMEOUT })];
-        self.runtime.block_on(read_back(load.pool(), &history, &callers, Keys::Used));
-        invariant_linearizable(&history.records()).into_iter().map(|what| format!("after a restore: {what}")).collect()
+        self.runtime.block_on(read_back(load.pool(), &history, &callers, Keys::Used))?;
+
+        let describe = |what: String| match Invariant::Linearizable.is_violated_by(&what) {
+            true => format!("{}: after a restore: {what}", Invariant::RestoreIsComplete),
+            false => format!("after a restore: {what}"),
+        };
+        Ok(invariant_linearizable(&history.records()).into_iter().map(describe).collect())
     }
 
     /// Restarts ended nodes, resumes paused ones, and waits until all are ready.
@@ -165,28 +170,38 @@ impl ChaosRun {
             self.ended.insert(number);
             self.cluster.signal(number, Signal::TERM)?;
             let ended = until("it ends", EXIT_TIMEOUT, || self.cluster.exit(number));
-            if !ended.as_ref().is_ok_and(std::process::ExitStatus::success) {
-                self.violations.push(format!("I12: node {number} was asked to end: {ended:?}"));
+            match ended {
+                Ok(status) if status.success() => {}
+                Ok(status) => self.violations.push(format!("I12: node {number} was asked to end: {status}")),
+                Err(cause) => self.violations.push(format!("node {number} was asked to end: {cause:#}")),
             }
         }
 
-        self.violations.extend(self.logged_panics());
-        let leaks = leak::search(self.cluster.directory(), &texts, marker)?;
+        self.violations.extend(self.logged_panics()?);
+        let mut leaks = leak::search(self.cluster.directory(), &texts, marker)?;
+        // A scenario with faulty disks keeps the data in a directory of its own.
+        for number in self.cluster.members() {
+            let data = &self.cluster.zones()[number].data;
+            if !data.starts_with(self.cluster.directory()) {
+                leaks.extend(leak::search(data, &[], marker)?);
+            }
+        }
         self.violations.extend(leaks.into_iter().map(|place| format!("I6: a secret is in {place}")));
         Ok(())
     }
 
     /// Returns a violation for each node whose log has a panic.
-    pub(super) fn logged_panics(&self) -> Vec<String> {
+    pub(super) fn logged_panics(&self) -> Result<Vec<String>> {
         let mut violations = Vec::new();
         for zone in self.cluster.zones() {
-            let log = std::fs::read(&zone.log).unwrap_or_default();
+            // A node that was never started has no log.
+            let Some(log) = leak::read_unless_deleted(&zone.log)? else { continue };
             let log = String::from_utf8_lossy(&log);
             if let Some(line) = log.lines().find(|line| line.contains("panic")) {
                 violations.push(format!("I12: {} logs {line}", zone.name));
             }
         }
-        violations
+        Ok(violations)
     }
 
     fn check(&mut self, pool: &ResourcePool, report: &mut Report) {
@@ -233,7 +248,7 @@ enum Keys {
 }
 
 /// I1: reads every resource at every node. The responses become part of the history.
-async fn read_back(pool: &ResourcePool, history: &History, callers: &[(usize, GrpcCaller)], keys: Keys) {
+async fn read_back(pool: &ResourcePool, history: &History, callers: &[(usize, GrpcCaller)], keys: Keys) -> Result<()> {
     let mut resources: BTreeSet<Resource> = history.records().iter().map(|record| record.resource).collect();
     if keys == Keys::All {
         resources.extend((0..pool.keys()).map(Resource::Key));
@@ -248,17 +263,17 @@ async fn read_back(pool: &ResourcePool, history: &History, callers: &[(usize, Gr
     }
     let read = |(resource, node, caller, call): (Resource, usize, GrpcCaller, Call)| async move {
         let pending = history.invoke(history.new_client(), Some(node), resource, call.clone());
-        history.end(pending, read_once(&caller, pool, resource, &call).await);
+        history.end(pending, read_once(&caller, pool, resource, &call).await?);
+        anyhow::Ok(())
     };
-    futures::stream::iter(reads).map(read).buffer_unordered(CONCURRENCY).collect::<()>().await;
+    futures::stream::iter(reads).map(read).buffer_unordered(CONCURRENCY).try_collect().await
 }
 
-/// Makes one final read. A missing response is a violation.
-async fn read_once(caller: &GrpcCaller, pool: &ResourcePool, resource: Resource, call: &Call) -> Outcome {
+/// Makes one final read. A missing response fails the run, but says nothing about the resource.
+async fn read_once(caller: &GrpcCaller, pool: &ResourcePool, resource: Resource, call: &Call) -> Result<Outcome> {
     match caller.call(pool, resource, call, 0).await {
-        // No specification has this error, so the check of linearizability reports it.
-        Outcome::Unknown(why) | Outcome::Failed(why) => Outcome::Answered(Reply::Refused(format!("no answer: {why}"))),
-        answered @ Outcome::Answered(_) => answered,
+        Outcome::Unknown(why) | Outcome::Failed(why) => bail!("no response to {call:?} of {resource:?}: {why}"),
+        answered @ Outcome::Answered(_) => Ok(answered),
     }
 }
 
@@ -273,12 +288,12 @@ fn last_reads(resource: Resource) -> Vec<Call> {
 
 /// I4: after enabling all keys, every ciphertext can be decrypted, but not with another encryption context. Returns the
 /// violations. Rejected decryptions are in the history.
-async fn decrypt_all(pool: &ResourcePool, history: &History, callers: &[(usize, GrpcCaller)]) -> Vec<String> {
+async fn decrypt_all(pool: &ResourcePool, history: &History, callers: &[(usize, GrpcCaller)]) -> Result<Vec<String>> {
     let (_, first) = &callers[0];
     for key in 0..pool.keys() {
         for call in [Call::CancelKeyDeletion, Call::EnableKey, Call::DecryptElsewhere] {
             let pending = history.invoke(history.new_client(), None, Resource::Key(key), call.clone());
-            history.end(pending, read_once(first, pool, Resource::Key(key), &call).await);
+            history.end(pending, read_once(first, pool, Resource::Key(key), &call).await?);
         }
     }
 
@@ -293,5 +308,5 @@ async fn decrypt_all(pool: &ResourcePool, history: &History, callers: &[(usize, 
     let texts = pool.ciphertexts();
     let violations: Vec<Option<String>> =
         futures::stream::iter(texts.into_iter().enumerate()).map(decrypt).buffer_unordered(CONCURRENCY).collect().await;
-    violations.into_iter().flatten().take(10).collect()
+    Ok(violations.into_iter().flatten().take(10).collect())
 }

@@ -15,7 +15,9 @@ pub fn invariant_linearizable(records: &[Record]) -> Vec<String> {
     {
         Verdict::Linearizable => None,
         Verdict::Violated(why) => Some(format!("I2: {why}")),
-        Verdict::Unknown => Some(format!("I2: {resource:?}: the search was given up after {} calls", records.len())),
+        Verdict::Unknown => {
+            Some(format!("undecided: {resource:?}: the search was given up after {} calls", records.len()))
+        }
     };
     by_resource.iter().filter_map(check).collect()
 }

@@ -71,12 +71,13 @@ impl ChaosRun {
 
     /// Waits until a node's log contains a string `times` times.
     pub fn wait_logged(&self, number: usize, text: &str, times: usize) -> Result<()> {
-        let is_logged = || (self.count_in_log(number, text) >= times).then_some(());
+        let is_logged = || self.count_in_log(number, text).ok().filter(|count| *count >= times).map(drop);
         until(&format!("node {number} says {text:?}"), Duration::from_secs(60), is_logged)
     }
 
     /// Returns the number of occurrences of a string in a node's log.
-    pub fn count_in_log(&self, number: usize, text: &str) -> usize {
-        std::fs::read_to_string(&self.cluster().zones()[number].log).unwrap_or_default().matches(text).count()
+    pub fn count_in_log(&self, number: usize, text: &str) -> Result<usize> {
+        let log = std::fs::read(&self.cluster().zones()[number].log).context("failed to read a node's log")?;
+        Ok(String::from_utf8_lossy(&log).matches(text).count())
     }
 }

@@ -95,6 +95,11 @@ fn finish(run: &mut ChaosRun, outcome: Result<()>, report: &mut Report) {
     }
     if let Err(cause) = run.settle(report) {
         run.violation(format!("the end: {}", brief(&cause)));
+        // The checks have not come to the logs, and a panic may be the cause.
+        match run.logged_panics() {
+            Ok(panics) => run.violations.extend(panics),
+            Err(cause) => run.violation(format!("the end: {}", brief(&cause))),
+        }
         report.count(&run.history().records());
     }
 }

@@ -2,6 +2,7 @@
 //! or by a grant.
 
 use super::{KEYS, Outcome, Worker};
+use crate::invariant::Invariant;
 use crate::services::GUEST;
 use crate::shared::lock;
 use crate::switches::{OFF, ON};
@@ -174,8 +175,11 @@ impl Worker {
             && version != before
         {
             let name = name_of_guest(key);
-            self.shared
-                .violation(format!("{name} went from version {before} to {version} without the grant for its key"));
+            self.shared.violation(
+                Invariant::Revoked.violation(&format!(
+                    "{name} went from version {before} to {version} without the grant for its key"
+                )),
+            );
         }
     }
 

@@ -2,6 +2,7 @@
 
 use super::{Outcome, Worker};
 use crate::history::OperationId;
+use crate::invariant::Invariant;
 use crate::shared::lock;
 use rand::Rng as _;
 use serde_json::{Value, json};
@@ -79,7 +80,10 @@ impl Worker {
         if let Some((_, previous)) = self.version_of(&secret, "AWSPREVIOUS").await
             && previous != format!("v{}", current.value)
         {
-            self.shared.violation(format!("{secret} lost the password v{}: AWSPREVIOUS is {previous}", current.value));
+            self.shared.violation(
+                Invariant::Passwords
+                    .violation(&format!("{secret} lost the password v{}: AWSPREVIOUS is {previous}", current.value)),
+            );
         }
     }
 

@@ -1,5 +1,6 @@
 //! The middle of a node's log is damaged while all nodes are down. The node restarts with a shorter log.
 
+use crate::chaos::scenarios::{exists_at, write_at};
 use crate::chaos::{ChaosRun, Scenario, Setup};
 use crate::until;
 use anyhow::{Context as _, Result, ensure};
@@ -42,6 +43,7 @@ impl Scenario for DamagedLog {
         run.kill(behind)?;
         let from = log_bytes(run, damaged)?;
         run.wait_responses(500)?;
+        let written = write_at(run, leader)?;
 
         run.kill(damaged)?;
         run.kill(leader)?;
@@ -57,7 +59,11 @@ impl Scenario for DamagedLog {
             both.iter().any(|node| run.cluster().status(*node).is_ok_and(|status| status.role == "leader"))
         };
         if until("a leader without the rest of the log", ELECTION, || leads(run).then_some(())).is_ok() {
-            // With the bug, the two elect a leader that lacks acknowledged writes. The final checks find the loss.
+            // With the bug, the two elect a leader that lacks acknowledged writes.
+            if !exists_at(run, behind, &written)? {
+                run.abort(format!("I1: the damage lost an acknowledged write: {written:?}"));
+                return Ok(());
+            }
             run.start(leader)?;
             return run.wait_responses(300);
         }

@@ -1,57 +1,106 @@
-//! The scenario that detects each planted bug.
+//! The test that detects each planted bug, and the invariant by which it must do so.
 
-use super::{any_load, damage, other_region, pause, power, receiver, revoked, shred, slow_node, stale_snapshot, vote};
+use super::{any_load, damage, other_region, power, receiver, revoked, shred, slow_node, stale_snapshot, vote};
 use crate::chaos::scenarios::{Backup, Make, ScheduledBackups, SiteEvent, TwoSites};
-use crate::chaos::{Report, RunOptions, faulty, run};
-use crate::revocation;
+use crate::chaos::{Invariant, Report, RunOptions, faulty, run};
 use anyhow::Result;
+use faults::Bug;
 
-/// Every planted bug by name, and the scenario that detects it. A bug in two parts of the product has a scenario for each.
-pub const BUGS: &[(&str, Make)] = &[
-    ("ack-before-fsync", || Box::new(power::Outage::default())),
-    ("read-without-barrier", || Box::new(slow_node::SlowFollower)),
-    ("join-round-already-sent", || Box::new(slow_node::SlowFollower)),
-    ("skip-vote-fsync", || Box::new(vote::LostVote::default())),
-    ("apply-twice-after-restart", || Box::new(any_load::Restarts)),
-    ("drop-tombstone-in-snapshot", || Box::new(stale_snapshot::Away)),
-    ("reuse-nonce", || Box::new(any_load::Restarts)),
-    ("ignore-context-in-aad", || Box::new(any_load::Restarts)),
-    ("leak-via-debug", || Box::new(any_load::Restarts)),
-    ("skip-audit-on-error", || Box::new(any_load::Restarts)),
-    ("lagging-term", || Box::new(pause::BriefPauses)),
-    ("lead-before-own-entry", || Box::new(slow_node::SlowLeaders)),
-    ("truncating-recovery", || Box::new(damage::DamagedLog)),
-    ("repeat-proposals", || Box::new(any_load::LostResponses)),
-    ("stale-auth-revision", || Box::new(revoked::Revocations)),
-    ("keep-authorization", || Box::new(revoked::Revocations)),
-    ("forget-previous", || Box::new(any_load::Restarts)),
-    ("count-serials", || Box::new(any_load::LostResponses)),
-    ("issue-when-disabled", || Box::new(any_load::LostResponses)),
-    ("count-as-delivered", || Box::new(receiver::Receiver)),
-    ("forget-region", || Box::new(other_region::OtherRegion)),
-    ("shred-unasked", || Box::new(shred::Shredding)),
-    ("lose-rows", || Box::new(Backup)),
-    ("lose-rows", || Box::new(ScheduledBackups)),
-    ("one-event-per-millisecond", || Box::new(any_load::Restarts)),
-    ("purge-waits-for-replica", || Box::new(slow_node::SlowReplica)),
-    ("promote-asked-node", || Box::new(TwoSites::new(SiteEvent::Loss))),
-    ("ignore-successor", || Box::new(TwoSites::new(SiteEvent::Loss))),
-];
+/// How the tests detect a planted bug.
+pub enum Proof {
+    /// Each of these scenarios finds a violation of the invariant. A bug in two parts of the product has a scenario for each.
+    Scenarios(Invariant, Vec<Make>),
+    /// Only the simulation detects it. `tests/simulate/src/invariant.rs` names the invariant.
+    Simulation,
+    /// A disaster of `tests/faulty/forks.rs` ends with this finding.
+    Disaster(&'static str),
+    /// A generated test fails.
+    Generated {
+        /// File name in tests/python.
+        script: &'static str,
+        /// The message of the assertion that must fail.
+        assertion: &'static str,
+    },
+}
 
-/// Bugs that only the simulation detects.
-pub const SIMULATED: [&str; 4] = ["lagging-term", "replica-confirms-read", "confirm-any-vote", "credit-late-ack"];
+/// Returns the proof of a bug. A new bug does not compile without one.
+pub fn proof(bug: Bug) -> Proof {
+    use Invariant::*;
+    let scenario = |invariant, make: Make| Proof::Scenarios(invariant, vec![make]);
+    let restarts = |invariant| scenario(invariant, || Box::new(any_load::Restarts));
+    let lost_responses = |invariant| scenario(invariant, || Box::new(any_load::LostResponses));
+    let lost_site = |invariant| scenario(invariant, || Box::new(TwoSites::new(SiteEvent::Loss)));
+    let stacks = |assertion| Proof::Generated { script: "test_stack_properties.py", assertion };
+    let entrances = |assertion| Proof::Generated { script: "test_entrances.py", assertion };
 
-/// Bugs that every run of the tests plants.
-pub const QUICK: [&str; 4] = ["reuse-nonce", "ignore-context-in-aad", "read-without-barrier", "stale-auth-revision"];
+    match bug {
+        Bug::AckBeforeFsync => scenario(NoLostWrite, || Box::new(power::Outage::default())),
+        Bug::TruncatingRecovery => scenario(NoLostWrite, || Box::new(damage::DamagedLog)),
+        Bug::DropTombstoneInSnapshot => scenario(NoLostWrite, || Box::new(stale_snapshot::Away)),
+        Bug::SkipVoteFsync => scenario(OneLeader, || Box::new(vote::LostVote::default())),
+        Bug::ReadWithoutBarrier => scenario(Linearizable, || Box::new(slow_node::SlowFollower)),
+        Bug::JoinRoundAlreadySent => scenario(Linearizable, || Box::new(slow_node::SlowFollower)),
+        Bug::LeadBeforeOwnEntry => scenario(Linearizable, || Box::new(slow_node::SlowLeaders)),
+        // The state machine asserts the order of its entries, so the node panics before it applies one twice.
+        Bug::ApplyTwiceAfterRestart => restarts(NoPanic),
+        Bug::RepeatProposals => lost_responses(Linearizable),
+        Bug::StaleAuthRevision | Bug::KeepAuthorization => scenario(Revoked, || Box::new(revoked::Revocations)),
+        Bug::ReuseNonce => restarts(UniqueCiphertexts),
+        Bug::IgnoreContextInAad | Bug::ForgetPrevious => restarts(Linearizable),
+        Bug::LeakViaDebug => restarts(NoLeak),
+        Bug::ShredUnasked => scenario(Shredded, || Box::new(shred::Shredding)),
+        Bug::ForgetRegion => scenario(RegionsConverge, || Box::new(other_region::OtherRegion)),
+        Bug::CountSerials | Bug::IssueWhenDisabled => lost_responses(Certificates),
+        Bug::CountAsDelivered => scenario(Events, || Box::new(receiver::Receiver)),
+        Bug::OneEventPerMillisecond => restarts(Events),
+        Bug::SkipAuditOnError => restarts(Audited),
+        Bug::LoseRows => Proof::Scenarios(RestoreIsComplete, vec![|| Box::new(Backup), || Box::new(ScheduledBackups)]),
+        Bug::PurgeWaitsForReplica => scenario(LogIsPurged, || Box::new(slow_node::SlowReplica)),
+        Bug::PromoteAskedNode => lost_site(PromotionKeepsWrites),
+        Bug::IgnoreSuccessor => lost_site(Fenced),
+        Bug::LaggingTerm | Bug::ReplicaConfirmsRead | Bug::ConfirmAnyVote | Bug::CreditLateAck => Proof::Simulation,
+        Bug::DeletePreviousBackupKeys => Proof::Disaster("material of a single-Region key is lost"),
+        Bug::CompareMaterialByVersion => Proof::Disaster("material of a multi-Region key is lost"),
+        Bug::SkipTags => stacks("update"),
+        Bug::ForgetPriorState => stacks("rollback"),
+        Bug::IgnoreOwners => stacks("ownership"),
+        Bug::ForgetEndpoint => entrances("network"),
+        Bug::ForgetAncestors => entrances("origin"),
+    }
+}
 
-/// Returns the first scenario that must detect a bug.
-pub fn find(bug: &str) -> Option<(&'static str, Make)> {
-    BUGS.iter().find(|(name, _)| *name == bug).copied()
+/// A bug in one scenario.
+#[derive(Clone, Copy)]
+pub struct Planted {
+    /// The bug.
+    pub bug: Bug,
+    /// The invariant that it must violate.
+    pub invariant: Invariant,
+    /// The scenario.
+    pub make: Make,
+}
+
+impl Planted {
+    /// Returns the violation that shows the bug. A timeout, or a violation of another invariant, does not.
+    pub fn detection<'a>(&self, report: &'a Report) -> Option<&'a str> {
+        report.violations.iter().map(String::as_str).find(|violation| self.invariant.is_violated_by(violation))
+    }
+}
+
+/// Returns every bug with each of its scenarios.
+pub fn in_scenarios() -> Vec<Planted> {
+    let mut all = Vec::new();
+    for &bug in Bug::ALL {
+        if let Proof::Scenarios(invariant, scenarios) = proof(bug) {
+            all.extend(scenarios.into_iter().map(|make| Planted { bug, invariant, make }));
+        }
+    }
+    all
 }
 
 /// Runs a scenario with the faulty build. Either every node has the bug, or none has. A violation without a bug means
 /// that the scenario proves nothing.
-pub fn run_planted(make: Make, bug: Option<&str>, seed: u64) -> Result<Report> {
+pub fn run_planted(make: Make, bug: Option<Bug>, seed: u64) -> Result<Report> {
     run_planted_with(|make, options| Ok(run(make, options)), make, bug, seed)
 }
 
@@ -59,10 +108,10 @@ pub fn run_planted(make: Make, bug: Option<&str>, seed: u64) -> Result<Report> {
 pub fn run_planted_with(
     runner: fn(Make, &RunOptions) -> Result<Report>,
     make: Make,
-    bug: Option<&str>,
+    bug: Option<Bug>,
     seed: u64,
 ) -> Result<Report> {
-    let environment = bug.map(|bug| (None, faulty::BUG_VARIABLE.to_owned(), bug.to_owned()));
+    let environment = bug.map(|bug| (None, faulty::BUG_VARIABLE.to_owned(), bug.to_string()));
     let options = RunOptions {
         program: Some(faulty::program()?),
         environment: environment.into_iter().collect(),
@@ -74,13 +123,4 @@ pub fn run_planted_with(
         std::fs::remove_dir_all(directory)?;
     }
     Ok(report)
-}
-
-/// True if the run found a violation that shows the bug. A run whose cluster did not come up has no calls, and shows nothing.
-pub fn is_noticed(bug: &str, report: &Report) -> bool {
-    // These bugs can also stall their scenario. A timeout does not show that a revoked permission would be detected.
-    if ["stale-auth-revision", "keep-authorization"].contains(&bug) {
-        return report.violations.iter().any(|violation| violation.starts_with(revocation::INVARIANT));
-    }
-    report.operations > 0 && !report.violations.is_empty()
 }

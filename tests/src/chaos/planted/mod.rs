@@ -1,10 +1,9 @@
-//! Planted bugs. For each, a scenario must detect it, and must pass without it.
+//! Planted bugs. For each, a test must find a violation of one named invariant, and must pass without the bug.
 
 mod any_load;
 mod damage;
 mod list;
 mod other_region;
-mod pause;
 mod power;
 mod receiver;
 mod revoked;
@@ -13,4 +12,4 @@ mod slow_node;
 mod stale_snapshot;
 mod vote;
 
-pub use list::{BUGS, QUICK, SIMULATED, find, is_noticed, run_planted, run_planted_with};
+pub use list::{Planted, Proof, in_scenarios, proof, run_planted, run_planted_with};

@@ -37,7 +37,7 @@ impl Scenario for OtherRegion {
             let expected = round.to_string();
             if found != expected {
                 run.violation(format!(
-                    "no change is missing in the other Region, but the secret is {found}, not {expected}"
+                    "I19: no change is missing in the other Region, but the secret is {found}, not {expected}"
                 ));
             }
         }

@@ -1,6 +1,7 @@
 //! All nodes lose power at once. A majority must have synced every acknowledged write.
 
 use crate::NodeOptions;
+use crate::chaos::scenarios::{exists_at, write_at};
 use crate::chaos::shim::Faults;
 use crate::chaos::{ChaosRun, Scenario, Setup};
 use crate::scratch;
@@ -55,7 +56,10 @@ impl Scenario for Outage {
     }
 
     fn run(&mut self, run: &mut ChaosRun) -> Result<()> {
-        run.wait_responses(500)?;
+        // A restart syncs what a node has so far. Nodes that lose their bootstrap never serve again, which would show no lost write.
+        run.restart_each()?;
+        run.wait_responses(200)?;
+        let written = write_at(run, run.cluster().wait_leader()?)?;
         for node in 0..3 {
             run.kill(node)?;
         }
@@ -72,6 +76,10 @@ impl Scenario for Outage {
         }
         for node in 0..3 {
             run.wait_ready(node)?;
+        }
+        if !exists_at(run, run.cluster().wait_leader()?, &written)? {
+            run.abort(format!("I1: the outage lost an acknowledged write: {written:?}"));
+            return Ok(());
         }
         run.wait_responses(300)
     }

@@ -1,6 +1,6 @@
 //! The keyring's epochs are shredded while a node is away, which still has them.
 
-use crate::chaos::{ChaosRun, Scenario};
+use crate::chaos::{ChaosRun, Scenario, leak};
 use crate::{ACCOUNT, program, thief, until};
 use anyhow::{Context as _, Result, ensure};
 use crypto::{KeyFileSeal, KeyIdentity, RecordOwner, Vault};
@@ -69,7 +69,7 @@ impl Scenario for Shredding {
 
         let count = count_decrypting(run)?;
         if count > 0 {
-            run.violation(format!("after a shred run, {count} keyrings open a record from before"));
+            run.violation(format!("I20: after a shred run, {count} keyrings open a record from before"));
         }
         run.observe(format!("node {away} was away during a shred run"));
         Ok(())
@@ -82,7 +82,7 @@ fn keyrings(run: &ChaosRun) -> Result<Vec<Vault>> {
     let mut seals = Vec::new();
     for zone in run.cluster().zones() {
         seals.push(KeyFileSeal::open(&zone.seal)?);
-        files.extend(std::fs::read_dir(&zone.data)?.flatten().map(|entry| entry.path()));
+        files.extend(leak::files(&zone.data)?);
     }
     thief::keyrings(&files, &seals, run.cluster().region())
 }

@@ -1,5 +1,6 @@
 //! A node returns so late that it receives a snapshot. Rows that were deleted meanwhile must be gone there too.
 
+use crate::chaos::scenarios::{delete_at, exists_at, write_at};
 use crate::chaos::{ChaosRun, Scenario, Setup};
 use crate::until;
 use anyhow::{Result, ensure};
@@ -14,7 +15,7 @@ const AWAY: Duration = Duration::from_secs(180);
 /// The node's log message after it has installed a snapshot.
 const INSTALLED: &str = "installed a snapshot";
 
-/// Stops a follower until only a snapshot can bring it up to date. The run's final checks compare the nodes.
+/// Stops a follower until only a snapshot can bring it up to date, and deletes a parameter meanwhile.
 pub(super) struct Away;
 
 impl Scenario for Away {
@@ -34,9 +35,12 @@ impl Scenario for Away {
     fn run(&mut self, run: &mut ChaosRun) -> Result<()> {
         run.wait_responses(500)?;
         let node = run.follower()?;
+        let written = write_at(run, node)?;
+        ensure!(exists_at(run, node, &written)?, "node {node} lacks {written:?}");
         run.kill(node)?;
 
         let leader = run.cluster().wait_leader()?;
+        delete_at(run, leader, &written)?;
         let goal = run.cluster().status(leader)?.applied + AWAY_ENTRIES;
         let far = || run.cluster().status(leader).is_ok_and(|status| status.applied >= goal);
         until("the others are far ahead", AWAY, || far().then_some(()))?;
@@ -46,6 +50,10 @@ impl Scenario for Away {
         let log = std::fs::read_to_string(&run.cluster().zones()[node].log)?;
         ensure!(log.contains(INSTALLED), "the fault did nothing: node {node} got no snapshot");
         run.observe(format!("node {node} was away and got a snapshot"));
+        if exists_at(run, node, &written)? {
+            run.abort(format!("I1: node {node} lost the acknowledged deletion of {written:?}"));
+            return Ok(());
+        }
         run.wait_responses(300)
     }
 }

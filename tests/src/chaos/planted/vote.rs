@@ -75,7 +75,7 @@ impl LostVote {
         let (second, second_term) =
             until("a leader without the paused one", ELECTION, || leader_of(run, &[voter, previous]))?;
         if second_term == term {
-            run.violation(format!("election safety: nodes {elected} and {second} both lead term {term}"));
+            run.violation(format!("I18: nodes {elected} and {second} both lead term {term}"));
         }
 
         run.resume(elected)?;

@@ -68,7 +68,7 @@ pub(super) fn restore_after_loss(
 
     let (begun, ended) = restore(run, &new)?;
     new.wait_ready(0)?;
-    let wrong = run.check_restored(&new, begun, ended);
+    let wrong = run.check_restored(&new, begun, ended)?;
     wrong.into_iter().for_each(|what| run.violation(what));
 
     drop(new);

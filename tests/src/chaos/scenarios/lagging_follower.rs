@@ -1,14 +1,16 @@
 //! Chaos scenario F25: the next log entry of a follower is already purged. The follower is killed repeatedly while it
 //! receives a snapshot.
 //!
-//! A kill races with the installation and may come too late, which the report then says. The crash points of
-//! `crash::Step::Install` interrupt each step for certain.
+//! A kill races with the installation. One that comes too late does not count, and the run fails without enough that came in time.
+//! The crash points of `crash::Step::Install` interrupt each step for certain.
 
+use super::disks::Disks;
+use crate::chaos::chaos_run::RECOVERY_TIMEOUT;
 use crate::chaos::{ChaosRun, Scenario, Setup};
 use crate::until;
-use anyhow::Result;
+use anyhow::{Result, ensure};
 use proto::ssm::v1::{ParameterType, PutParameterRequest};
-use std::time::Duration;
+use std::time::{Duration, Instant};
 
 /// Entries between snapshots. After a snapshot the log is purged.
 const SNAPSHOT_ENTRIES: u64 = 200;
@@ -24,9 +26,18 @@ const INSTALLED: &str = "installed a snapshot";
 const AHEAD: u64 = 300;
 /// Timeout for the purge of the logs.
 const PURGE_TIMEOUT: Duration = Duration::from_secs(60);
+/// Delay of the follower's syncs. An installation has several, so it lasts long enough for the kill.
+const SLOW_SYNC: Duration = Duration::from_millis(50);
+/// Maximum number of kills that come too late, on a busy machine.
+const LATE_KILLS_MAX: usize = 8;
+/// Time after which the follower is asked whether it has caught up without a snapshot. To ask earlier could delay the kill.
+const USUAL_START_TIME: Duration = Duration::from_secs(10);
 
 /// Scenario F25 of docs/reliability.md.
-pub struct FarBehind;
+#[derive(Default)]
+pub struct FarBehind {
+    disks: Disks,
+}
 
 impl Scenario for FarBehind {
     fn name(&self) -> &'static str {
@@ -39,7 +50,7 @@ impl Scenario for FarBehind {
 
     fn prepare(&mut self, setup: &mut Setup) -> Result<()> {
         setup.options.snapshot_entries = Some(SNAPSHOT_ENTRIES);
-        Ok(())
+        self.disks.prepare(setup)
     }
 
     fn run(&mut self, run: &mut ChaosRun) -> Result<()> {
@@ -48,27 +59,48 @@ impl Scenario for FarBehind {
         run.kill(follower)?;
         purge_past(run, follower, applied)?;
 
-        for kill in 1..=run.length().choose(2, 10) {
-            let transfers = run.count_in_log(follower, RECEIVING);
-            run.start(follower)?;
-            run.wait_logged(follower, RECEIVING, transfers + 1)?;
-            run.kill(follower)?;
-
-            let log = std::fs::read(&run.cluster().zones()[follower].log)?;
-            if ends_during_transfer(&String::from_utf8_lossy(&log)) {
-                run.observe(format!("follower {follower} killed during snapshot {kill}"));
-            } else {
-                run.observe(format!("follower {follower} killed only after it installed snapshot {kill}"));
-                // The follower has caught up, and needs another snapshot only after another purge.
-                let leader = run.cluster().wait_leader()?;
-                let applied = run.cluster().status(leader)?.applied;
-                purge_past(run, follower, applied)?;
+        let disk = self.disks.of(follower)?;
+        disk.slow_syncs(SLOW_SYNC);
+        let mut interrupted = 0;
+        let mut late = 0;
+        while interrupted < run.length().choose(2, 10) {
+            if interrupt_transfer(run, follower)? {
+                interrupted += 1;
+                run.observe(format!("follower {follower} killed during snapshot {interrupted}"));
+                continue;
             }
+
+            late += 1;
+            ensure!(late <= LATE_KILLS_MAX, "the fault did nothing: {late} kills came late, and {interrupted} in time");
+            // The follower has caught up, and needs another snapshot only after another purge.
+            let leader = run.cluster().wait_leader()?;
+            let applied = run.cluster().status(leader)?.applied;
+            purge_past(run, follower, applied)?;
         }
+        disk.heal();
 
         run.start(follower)?;
         run.wait_ready(follower)
     }
+}
+
+/// Starts the follower, and kills it once it receives a snapshot. Returns true if it had not installed that snapshot yet.
+fn interrupt_transfer(run: &mut ChaosRun, follower: usize) -> Result<bool> {
+    let transfers = run.count_in_log(follower, RECEIVING)?;
+    run.start(follower)?;
+
+    // The previous kill may have come between an installation and its log message. Then the follower needs no snapshot.
+    let begun = Instant::now();
+    let is_receiving = until("the follower receives a snapshot", RECOVERY_TIMEOUT, || {
+        if run.count_in_log(follower, RECEIVING).ok()? > transfers {
+            return Some(true);
+        }
+        (begun.elapsed() > USUAL_START_TIME && run.cluster().status(follower).ok()?.ready).then_some(false)
+    })?;
+    run.kill(follower)?;
+
+    let log = std::fs::read(&run.cluster().zones()[follower].log)?;
+    Ok(is_receiving && ends_during_transfer(&String::from_utf8_lossy(&log)))
 }
 
 /// True if a node's log shows no installation of the last snapshot that it began to receive.

@@ -32,6 +32,7 @@ use read_replica::ReadReplica;
 pub(super) use read_replica::{add_replica, purges_past_replica};
 pub(super) use scheduled_backup::ScheduledBackups;
 pub(super) use sites::{SiteEvent, TwoSites};
+pub(super) use writers::{delete_at, exists_at, write_at};
 
 /// Creates a scenario.
 pub type Make = fn() -> Box<dyn Scenario>;
@@ -66,7 +67,7 @@ pub fn all() -> Vec<Make> {
         || Box::new(members::Members),
         || Box::new(rolling::Rolling),
         || Box::new(Backup),
-        || Box::new(lagging_follower::FarBehind),
+        || Box::new(lagging_follower::FarBehind::default()),
         || Box::new(replay::Forged::default()),
         || Box::new(ScheduledBackups),
         || Box::new(TwoSites::new(SiteEvent::Switchover)),

@@ -56,8 +56,8 @@ impl NetworkFault for NarrowLink {
         run.wait_responses(300)?;
 
         let term = run.term()?;
-        let begun = run.count_in_log(follower, "receiving a snapshot");
-        let installed = run.count_in_log(follower, "installed a snapshot");
+        let begun = run.count_in_log(follower, "receiving a snapshot")?;
+        let installed = run.count_in_log(follower, "installed a snapshot")?;
         network.narrow(follower, Some(NARROW_KILOBITS))?;
         run.start(follower)?;
         run.wait_logged(follower, "receiving a snapshot", begun + 1)?;
@@ -65,7 +65,7 @@ impl NetworkFault for NarrowLink {
         let since = Instant::now();
         let answered = run.history().answered();
         run.run_for(Duration::from_secs(run.length().choose(4, 20)));
-        let is_installed = run.count_in_log(follower, "installed a snapshot") > installed;
+        let is_installed = run.count_in_log(follower, "installed a snapshot")? > installed;
         ensure!(!is_installed, "the snapshot came too fast to show anything");
         run.wait_responses(50)?;
 

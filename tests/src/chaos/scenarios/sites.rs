@@ -3,7 +3,7 @@
 //! Each node has its own network namespace. The proxies recognize a site by the source address, because not every kernel has netem.
 
 use super::proxies::Proxies;
-use super::writers::{Writers, verify_at, write_at};
+use super::writers::{Writers, exists_at, verify_at, write_at};
 use crate::chaos::chaos_run::RECOVERY_TIMEOUT;
 use crate::chaos::net::{Network, address};
 use crate::chaos::{ChaosRun, Length, Scenario, Setup};
@@ -208,10 +208,11 @@ fn lose_first_site(run: &mut ChaosRun, proxies: &Proxies) -> Result<()> {
 
     let standby_ids = ids(run, SECOND)?;
     promote(run)?;
-    if let Err(cause) = verify_at(run, LAGGING, &received) {
-        run.abort(format!("I14: the promotion lost a write that the standby had received: {cause:#}"));
+    if !exists_at(run, LAGGING, &received)? {
+        run.abort(format!("I14: the promotion lost a write that the standby had received: {received:?}"));
         return Ok(());
     }
+    verify_at(run, LAGGING, &received)?;
     wait_voting(run, SECOND)?;
     ensure!(ids(run, SECOND)? == standby_ids, "the promotion changed the ids of the standby nodes");
     run.wait_responses(RESPONSES_PER_STEP)?;

@@ -1,10 +1,12 @@
 //! Writes at one node. They are not part of the history.
 
-use crate::Written;
 use crate::chaos::ChaosRun;
-use anyhow::Result;
+use crate::chaos::chaos_run::RECOVERY_TIMEOUT;
+use crate::{Written, until_async};
+use anyhow::{Result, bail};
 use client::Client;
 use proto::ssm::v1::{ParameterType, PutParameterRequest};
+use serde_json::json;
 use std::sync::Arc;
 use std::sync::atomic::{AtomicUsize, Ordering};
 use std::time::Duration;
@@ -60,13 +62,40 @@ impl Writers {
 }
 
 /// Writes a new parameter at a node.
-pub(super) fn write_at(run: &ChaosRun, node: usize) -> Result<Written> {
+pub(in crate::chaos) fn write_at(run: &ChaosRun, node: usize) -> Result<Written> {
     run.block_on(put(&run.cluster().client_at(node), format!("/once/{}", Uuid::new_v4())))
 }
 
 /// Reads a write back at a node.
 pub(super) fn verify_at(run: &ChaosRun, node: usize, written: &Written) -> Result<()> {
     run.block_on(written.verify(&run.cluster().client_at(node)))
+}
+
+/// Returns whether a node has the parameter of [`write_at`]. Without a response it fails, because that shows no loss.
+pub(in crate::chaos) fn exists_at(run: &ChaosRun, node: usize, written: &Written) -> Result<bool> {
+    let request = json!({ "Name": name(written)? });
+    let client = run.cluster().client_at(node);
+    let read = || async {
+        match client.call("ssm", "GetParameter", &request).await {
+            Ok(_) => Some(true),
+            Err(cause) => cause.is("ParameterNotFound").then_some(false),
+        }
+    };
+    run.block_on(until_async("a response to GetParameter", RECOVERY_TIMEOUT, read))
+}
+
+/// Deletes the parameter of [`write_at`] at a node.
+pub(in crate::chaos) fn delete_at(run: &ChaosRun, node: usize, written: &Written) -> Result<()> {
+    let request = json!({ "Name": name(written)? });
+    run.block_on(run.cluster().client_at(node).call("ssm", "DeleteParameter", &request))?;
+    Ok(())
+}
+
+fn name(written: &Written) -> Result<&str> {
+    match written {
+        Written::Parameter(name, _) => Ok(name),
+        other => bail!("{other:?} is not a parameter"),
+    }
 }
 
 async fn put(client: &Client, name: String) -> Result<Written> {
