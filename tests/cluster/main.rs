@@ -37,6 +37,7 @@ mod seals;
 mod shredding;
 mod smoke;
 mod snapshot;
+mod stored_key_policy;
 mod template_language;
 mod theft;
 mod traces;

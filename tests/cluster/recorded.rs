@@ -116,6 +116,29 @@ async fn replay_reads(cluster: &Cluster, recording: &Recording) -> Result<()> {
     Ok(())
 }
 
+/// Checks that keys still work whose policy has a statement without Action or Resource. Later releases store none.
+async fn use_keys_with_incomplete_policies(cluster: &Cluster, recording: &Recording) -> Result<()> {
+    let credentials = (recording.access_key_id.as_str(), recording.secret_access_key.as_str());
+    let client = JsonClient::new(&cluster.zones()[0].endpoint, cluster.region(), credentials);
+    let listed = call(&client, "kms", "ListKeys", &json!({"Limit": 1000})).await?;
+
+    let mut used = 0;
+    for key in listed["Keys"].as_array().context("a list of keys")? {
+        let id = &key["KeyId"];
+        // The scripts have locked some keys on purpose.
+        let Ok(response) = client.call("kms", "GetKeyPolicy", json!({"KeyId": id})).await? else { continue };
+        let policy: Value = serde_json::from_str(response["Policy"].as_str().context("a key has a policy")?)?;
+        let deny = &policy["Statement"][1];
+        if deny["Effect"] == "Deny" && (deny["Action"].is_null() || deny["Resource"].is_null()) {
+            call(&client, "kms", "GenerateDataKey", &json!({"KeyId": id, "KeySpec": "AES_256"})).await?;
+            used += 1;
+        }
+    }
+    // `test_kms_policies.py` has stored one without each element, on each wire.
+    ensure!(used == 4, "{used} keys have an incomplete policy that can be read");
+    Ok(())
+}
+
 fn audit(words: &[&str]) -> Result<()> {
     let output = Command::new(program()).arg("audit").args(words).output()?;
     ensure!(output.status.success(), "{words:?}: {}", String::from_utf8_lossy(&output.stderr));
@@ -147,6 +170,9 @@ async fn check_archive(archive: &Path) -> Result<()> {
     ensure!(outcome.starts_with("restored"), "{restored}");
     replay_resources(&mut cluster, &recording)?;
     restart_today_and_replay(&mut cluster, &recording).await?;
+    if ["0.1.0.tar.gz", "0.2.0.tar.gz", "0.3.0.tar.gz"].iter().any(|name| archive.ends_with(name)) {
+        use_keys_with_incomplete_policies(&cluster, &recording).await?;
+    }
     for records in ["zone-a", "audit-records"] {
         audit(&["verify", &path(records)])?;
     }

@@ -1,5 +1,7 @@
 """Multi-Region keys: one key in several Regions. The cluster has us-east-1 and eu-west-1, and no other Region."""
 
+import json
+
 import pytest
 from aws_cryptographic_material_providers.mpl import AwsCryptographicMaterialProviders
 from aws_cryptographic_material_providers.mpl.config import MaterialProvidersConfig
@@ -70,6 +72,18 @@ def test_a_replica_has_the_same_id_and_its_own_settings(wire, there, key_id):
     assert related(there, key_id) == ("REPLICA", REGION, [OTHER])
     assert there.kms.ListResourceTags(KeyId=key_id)["Tags"] == [{"TagKey": "a", "TagValue": "b"}]
     assert wire.kms.ListResourceTags(KeyId=key_id)["Tags"] == []
+
+
+@pytest.mark.parametrize("member", ["Action", "Resource"])
+def test_a_replica_is_not_created_with_a_statement_without_action_or_resource(wire, there, key_id, member):
+    owner = {"Effect": "Allow", "Principal": {"AWS": ACCOUNT}, "Action": "kms:*", "Resource": "*"}
+    deny = {**owner, "Effect": "Deny"}
+    del deny[member]
+    policy = json.dumps({"Statement": [owner, deny]})
+    assert refusal(wire.kms.ReplicateKey, KeyId=key_id, ReplicaRegion=OTHER, Policy=policy) == (
+        "MalformedPolicyDocumentException", f"Policy statement must contain {member.lower()}s.")
+    assert related(wire, key_id) == ("PRIMARY", REGION, [])
+    assert code_of(there.kms.DescribeKey, KeyId=key_id) == "NotFoundException"
 
 
 def test_what_one_region_encrypts_the_other_decrypts(wire, there, replicated):

@@ -41,12 +41,16 @@ def test_a_policy_is_read_in_the_layout_of_aws(wire):
 
 
 @pytest.mark.parametrize("member", ["Action", "Resource"])
-def test_a_statement_without_action_or_resource_is_accepted(wire, member):
-    document = json.loads(policy(OWNER, ("Deny", ACCOUNT, "kms:*", {})))
+def test_a_statement_without_action_or_resource_is_rejected(wire, member):
+    document = json.loads(policy(OWNER, ("Deny", "*", "kms:ScheduleKeyDeletion", {})))
     del document["Statement"][1][member]
-    key_id = create_key(wire)["KeyId"]
-    assert wire.kms.PutKeyPolicy(KeyId=key_id, Policy=json.dumps(document)) == {}
-    assert wire.kms.DescribeKey(KeyId=key_id)["KeyMetadata"]["Enabled"], "the statement has no effect"
+    incomplete = json.dumps(document)
+    rejected = ("MalformedPolicyDocumentException", f"Policy statement must contain {member.lower()}s.")
+    key_id = create_key(wire, Policy=policy(OWNER))["KeyId"]
+
+    assert refusal(wire.kms.CreateKey, Policy=incomplete) == rejected
+    assert refusal(wire.kms.PutKeyPolicy, KeyId=key_id, Policy=incomplete) == rejected
+    assert json.loads(wire.kms.GetKeyPolicy(KeyId=key_id)["Policy"]) == json.loads(policy(OWNER))
 
 
 @pytest.mark.parametrize("wrong", [

@@ -43,6 +43,25 @@ def test_an_update_or_rollback_ends_as_a_creation_would_and_a_deletion_leaves_no
     assert (inventory(aws), stack.delete(), inventory(aws)) == (CREATED, "DELETE_COMPLETE", DELETED)
 
 
+def test_a_key_policy_needs_a_resource_in_every_statement():
+    aws = new_account()
+    owner = {"Effect": "Allow", "Principal": {"AWS": aws.access_key}, "Action": "kms:*", "Resource": "*"}
+    deny = {"Effect": "Deny", "Principal": "*", "Action": "kms:ScheduleKeyDeletion"}
+
+    def with_policy(*statements):
+        return template({"Key": resource("KMS::Key", KeyPolicy={"Statement": list(statements)})})
+
+    rejected = Stack("rejected", aws)
+    assert rejected.create(with_policy(owner, deny)) == "ROLLBACK_COMPLETE"
+    assert "Policy statement must contain resources." in rejected.failures()["Key"]
+    assert not aws.kms.ListKeys().get("Keys")
+
+    stack = Stack("app", aws)
+    assert stack.create(with_policy(owner)) == "CREATE_COMPLETE"
+    assert stack.update(with_policy(owner, deny)) == "UPDATE_ROLLBACK_COMPLETE"
+    assert json.loads(aws.kms.GetKeyPolicy(KeyId=stack.ids()["Key"])["Policy"]) == {"Statement": [owner]}
+
+
 def test_a_changed_generator_makes_one_new_version_and_a_new_serial_a_new_access_key():
     def keyed(number):
         resources = {

@@ -127,6 +127,7 @@ impl Kms {
         }
 
         let accepted = self.host.accept_policy(view, call, PolicyKind::Key, document).map_err(malformed)?;
+        accepted.policy.check_complete().map_err(malformed)?;
         check_set_operators(&accepted.policy)?;
         // Unique ids can be longer than the ARNs that they replace.
         if accepted.text.len() > KEY_POLICY_BYTES_MAX {

@@ -5,6 +5,7 @@ use crate::key::Key;
 use crate::key_name::KeyPath;
 use crate::key_policy;
 use crate::tables::{self, KeyRecord, KeyState};
+use access::policy::Policy;
 use operation::{Permission, Terms};
 use prost::Message as _;
 use state_machine::{AccountId, KeyReader, Row, Table, View, cluster};
@@ -16,9 +17,12 @@ pub fn of_key(view: &dyn View, account: &AccountId, (_, value): &Row) -> Vec<Per
     let key = Key::of(view, KeyPath::new(&region, account, &record.key_id), record);
     let id = key.record.key_id.as_str();
 
-    // The stored policy names users and roles by their unique ids, but PutKeyPolicy needs their ARNs.
+    // Statements without an action or a resource revoke nothing, and PutKeyPolicy would reject them.
     let stored = key_policy::text(&key, &region);
-    let mut with_arns = stored.to_string();
+    let stored = Policy::without_incomplete_statements(&stored).unwrap_or_else(|| stored.into_owned());
+
+    // The stored policy names users and roles by their unique ids, but PutKeyPolicy needs their ARNs.
+    let mut with_arns = stored.clone();
     for principal in key.record.policy_principals.iter().filter(|principal| !principal.arn.is_empty()) {
         with_arns = with_arns.replace(&format!("\"{}\"", principal.id), &format!("\"{}\"", principal.arn));
     }

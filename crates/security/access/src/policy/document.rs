@@ -7,6 +7,7 @@ use super::keys;
 use super::malformed::Malformed;
 use super::operator::Set;
 use super::resource;
+use super::rewrite::PolicyText;
 use super::statement::Statement;
 use crate::limits::{POLICY_BYTES_MAX, POLICY_PIECE_BYTES};
 use serde_json::value::RawValue;
@@ -154,6 +155,26 @@ impl Policy {
     /// [`Malformed::Version`]
     pub fn check_version(&self) -> Result<(), Malformed> {
         if self.is_latest { Ok(()) } else { Err(Malformed::Version) }
+    }
+
+    /// Rejects a key policy with a statement that names no action or no resource, as KMS does when a policy is written. Such a
+    /// statement has no effect, even if it is a Deny. Other kinds of policies do not parse with one.
+    ///
+    /// AWS: <https://github.com/ministryofjustice/analytical-platform/issues/7691>
+    ///
+    /// # Errors
+    /// [`Malformed::NoActions`], [`Malformed::NoResources`]
+    pub fn check_complete(&self) -> Result<(), Malformed> {
+        self.statements.iter().try_for_each(Statement::check_complete)
+    }
+
+    /// A stored key policy without the statements that [`Self::check_complete`] rejects, for callers that have to write it again. It
+    /// permits and denies the same. Returns `None` if `text` has no such statement, or is not a key policy.
+    pub fn without_incomplete_statements(text: &str) -> Option<String> {
+        let policy = Self::parse(PolicyKind::Key, text).ok().filter(|policy| policy.check_complete().is_err())?;
+        let mut text = PolicyText::parse(text).expect("a policy is JSON");
+        text.retain_statements(|index| policy.statements[index].check_complete().is_ok());
+        Some(text.to_string())
     }
 
     /// Rejects ARNs of resources that cannot exist, as IAM does when a policy is written.

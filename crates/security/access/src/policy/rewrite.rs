@@ -69,6 +69,13 @@ impl PolicyText {
         is_changed
     }
 
+    /// Keeps the statements for whose index `keep` returns true. A single statement becomes a list.
+    pub(super) fn retain_statements(&mut self, keep: impl Fn(usize) -> bool) {
+        let Some(statements) = member(&mut self.0, "Statement") else { return };
+        let kept = items(statements).iter().enumerate().filter(|(index, _)| keep(*index));
+        *statements = Json::List(kept.map(|(_, statement)| statement.clone()).collect());
+    }
+
     /// Changes the document like SNS: the members are in AWS's order, and a list of one action, resource or principal becomes a string.
     pub fn normalize(&mut self) {
         sort_members(&mut self.0);

@@ -96,7 +96,8 @@ impl Statement {
             return Err(Malformed::NoPrincipal);
         }
 
-        // KMS accepts a statement without Action or without Resource, but it has no effect.
+        // A stored key policy can have a statement without Action or without Resource, which has no effect. It must parse, or its
+        // key would be locked. `check_complete` rejects it in a new policy.
         if kind == PolicyKind::Key {
             let nothing = || Element { negated: false, patterns: Vec::new() };
             actions.get_or_insert_with(nothing);
@@ -115,6 +116,17 @@ impl Statement {
             },
             conditions,
         })
+    }
+
+    /// See [`Policy::check_complete`](super::Policy::check_complete). Empty lists do not parse, so an empty element is a missing one.
+    pub(super) fn check_complete(&self) -> Result<(), Malformed> {
+        if self.actions.patterns.is_empty() {
+            return Err(Malformed::NoActions);
+        }
+        if self.resources.as_ref().is_some_and(|resources| resources.patterns.is_empty()) {
+            return Err(Malformed::NoResources);
+        }
+        Ok(())
     }
 
     pub(super) fn users_and_roles(&self) -> impl Iterator<Item = &str> {

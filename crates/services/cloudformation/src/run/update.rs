@@ -6,6 +6,7 @@ use super::runner::Run;
 use crate::error::StackError;
 use crate::preview::learn;
 use crate::slot::{Instance, Slot};
+use access::policy::Policy;
 use proto::cloudformation::v1::ResourceStatus as Status;
 use provision::{Account, CallError, Physical, Prior, managed};
 use template::{Hashes, Version, Wanted};
@@ -121,6 +122,14 @@ async fn write(
     let rejection = updated.as_ref().err().and_then(|cause| cause.downcast_ref::<CallError>());
     if prior.is_some() && rejection.is_some_and(|cause| cause.is("PublicPolicy")) {
         wanted.set("BlockPublicPolicy", false.into());
+        updated = managed::update(account, &wanted, physical).await;
+    } else if prior.is_some()
+        && rejection.is_some_and(|cause| cause.is("MalformedPolicyDocument"))
+        && let Some(policy) = wanted.value("KeyPolicy")
+        && let Some(complete) = Policy::without_incomplete_statements(&policy.to_string())
+    {
+        // The prior policy of a key can have statements that KMS no longer accepts. They had no effect.
+        wanted.set("KeyPolicy", serde_json::from_str(&complete)?);
         updated = managed::update(account, &wanted, physical).await;
     }
     physical.learn(updated?);

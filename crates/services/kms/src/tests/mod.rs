@@ -6,6 +6,7 @@ mod each_operation;
 mod grants;
 mod imported_replicas;
 mod imports;
+mod incomplete_policies;
 mod key_states;
 mod key_stores;
 mod kit;
