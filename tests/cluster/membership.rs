@@ -134,7 +134,7 @@ async fn a_node_that_was_removed_while_it_was_down_reports_its_removal() -> Resu
 
     // It cannot join again with its old data.
     let rejected = cluster.join(away, (away + 1) % 3).expect_err("it has its old data");
-    ensure!(format!("{rejected:#}").contains("empty its data directory"), "{rejected:#}");
+    ensure!(format!("{rejected:#}").contains("move its data aside"), "{rejected:#}");
     Ok(())
 }
 

@@ -198,6 +198,6 @@ fn every_step_can_be_retried_and_every_failure_says_what_to_do() -> Result<()> {
     let data = a.directory.join("data").display().to_string();
     lockstep(&["operator", "remove", "3", "--node", &data, "--output", "json"])?;
     let output = c.run_to_exit(&["--join", &token], &[], Exit::Failure)?;
-    ensure!(output.contains("was removed from its cluster. Stop it, empty its data directory"), "{output}");
+    ensure!(output.contains("was removed from its cluster. Stop it, move its data aside"), "{output}");
     Ok(())
 }

@@ -3,6 +3,7 @@
 mod birth;
 mod build_context;
 mod compose;
+mod container;
 mod dockerfile;
 mod files;
 mod metrics;
@@ -11,5 +12,6 @@ mod packages;
 mod promql;
 mod readme;
 mod runbook;
+mod runbook_outcomes;
 mod sample;
 mod systemd;

@@ -9,6 +9,16 @@ use tests::chaos::net::{self, Network};
 use tests::pages::commands;
 use tests::{Machine, program, scratch};
 
+/// A line of each block that only `runbook_outcomes` runs.
+const ELSEWHERE: [&str; 6] = [
+    "aside-EXAMPLE",
+    "operator credential disable",
+    "cloudtrail lookup-events",
+    "sessions revoke",
+    "iam create-access-key",
+    "operator credential delete",
+];
+
 /// The runbook's blocks of commands that no machine has run yet.
 struct Commands(Vec<String>);
 
@@ -45,6 +55,9 @@ fn every_command_works() -> Result<()> {
     let mut runbook = Commands(commands("deploy/runbook.md")?);
     let steps = [runbook.take("useradd --system")?, runbook.take("operator seal-key")?];
     let install = |number, name| install(number, name, buckets.path(), &steps);
+    for line in ELSEWHERE {
+        runbook.take(line)?;
+    }
 
     let first = install(0, "zone-a")?;
     let second = install(1, "zone-b")?;
@@ -61,7 +74,7 @@ fn every_command_works() -> Result<()> {
     recover(&mut runbook, &first)?;
 
     // The last node is lost, too.
-    run_in_home(&first, "systemctl stop lockstep; rm -r /var/lib/lockstep; systemctl start lockstep")?;
+    runbook.run(&first, "aside=")?;
     run_in_home(&first, &restore)?;
     let kept = run_in_home(&first, "lockstep operator credential list --account 444455556666")?;
     ensure!(kept.contains("AKIA"), "{kept}");
@@ -101,10 +114,6 @@ fn bootstrap(runbook: &mut Commands, first: &Machine, others: [&Machine; 2]) -> 
 /// Works with a healthy cluster. Returns the command that restores a snapshot file.
 fn operate(runbook: &mut Commands, first: &Machine, second: &Machine) -> Result<String> {
     runbook.run(first, "operator credential create --account")?;
-    let listed = run_in_home(first, "lockstep operator credential list --account 444455556666 --output json")?;
-    let listed: serde_json::Value = serde_json::from_str(&listed)?;
-    let leaked = listed["credentials"][0]["access_key_id"].as_str().context("an access key")?;
-    runbook.run_with(first, "operator credential disable", "AKIAEXAMPLE", leaked)?;
 
     // The block's last line restores the file. It runs later, when all nodes are lost.
     let snapshots = runbook.take("operator snapshot save")?.replace("/backup/", "");

@@ -41,7 +41,7 @@ async fn the_old_nodes_serve_nothing_after_a_restore_elsewhere() -> Result<()> {
     (0..3).try_for_each(|number| old.run(number))?;
     ensure!(put(&client(&old, 0), "/lost").await.is_err(), "the old cluster takes writes");
     for number in 0..3 {
-        reports(&old, number, "superseded", "empty its data directory")?;
+        reports(&old, number, "superseded", "move its data aside")?;
         ensure!(page(&old, number, "/readyz")?.0 == 503);
     }
 

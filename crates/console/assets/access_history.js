@@ -19,7 +19,7 @@ const STATES = {
   'not-found': { kind: '', text: 'Not found' },
   'not-decrypted': { kind: '', text: 'Not decrypted' },
 };
-const ADVICE = 'Rotate what is current or unknown. Values are not compared: a new version may still have the old password, and a deleted one may still be valid.';
+const ADVICE = 'Rotate what is current or unknown. Values are not compared: a new version may still have the old password, and a deleted one may still be valid. A database with two users or two passwords accepts the old password until a second rotation.';
 
 /** @param {string | null} person */
 export function historyForm(person) {

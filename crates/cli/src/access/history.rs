@@ -65,7 +65,8 @@ pub(super) async fn run(arguments: &AccessHistory) -> Result<()> {
         output::print(&output::table(&heading, rows.iter().map(Row::cells)))?;
         output::note(&format!(
             "The records of account {} in {} go back to {since}.\n\
-             Rotate what is current or unknown. Values are not compared: a new version may still have the old password.",
+             Rotate what is current or unknown. Values are not compared: a new version may still have the old password.\n\
+             A database with two users or two passwords accepts the old password until a second rotation.",
             account.id,
             client.region()
         ));

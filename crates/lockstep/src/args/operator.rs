@@ -344,7 +344,7 @@ pub enum CredentialTask {
         #[arg(long)]
         account: Option<String>,
     },
-    /// Disables an access key on every node at once. This is the first step after a leak.
+    /// Disables an access key on every node at once. Its role sessions go on: after a leak, follow the runbook.
     Disable {
         /// The access key's id.
         access_key_id: String,

@@ -136,7 +136,7 @@ async fn join(node: &mut AdminClient, path: &Path, config: &Config, token: &str)
         }
         Some(membership) => bail!(
             "this machine is node {} of another cluster, {}. To move it, run `lockstep operator remove {}` on another node of that \
-             cluster, stop the node here, empty {}, and repeat the command",
+             cluster, stop the node here, move the data in {} aside as in the runbook, and repeat the command",
             membership.node_id,
             membership.cluster_id,
             membership.node_id,
@@ -203,7 +203,9 @@ async fn ready(node: &mut AdminClient) -> Result<Option<Membership>> {
             return Ok(status.membership);
         }
         if status.removed {
-            bail!("this node was removed from its cluster. Stop it, empty its data directory, and repeat the command");
+            bail!(
+                "this node was removed from its cluster. Stop it, move its data aside as in the runbook, and repeat the command"
+            );
         }
         if Instant::now() >= deadline {
             let reason = if status.ready { "it does not vote" } else { &status.reason };

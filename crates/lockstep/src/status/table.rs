@@ -54,7 +54,7 @@ pub fn summary(nodes: &[NodeStatus]) -> Vec<String> {
     let advice = |node: &NodeStatus| {
         let name = &node.name;
         format!(
-            "{name} was removed. If `lockstep status` on another node shows a working cluster without it, merge any superseded.snapshot in its data directory there. Then stop it and empty that directory."
+            "{name} was removed. If `lockstep status` on another node shows a working cluster without it, merge any superseded.snapshot in its data directory there. Then stop it, and move its data aside as in the runbook."
         )
     };
     let mut lines: Vec<String> = nodes.iter().filter(|node| node.removed).map(advice).collect();
@@ -232,7 +232,7 @@ mod tests {
         let superseded = NodeStatus { name: "n".into(), superseded: true, ..stopped.clone() };
         assert_eq!(summary(&[superseded]), ["n has stopped serving: other nodes have taken over. See HEALTH."]);
         assert!(summary(&[stopped])[0].starts_with("The cluster has lost its majority"));
-        let advice = "n was removed. If `lockstep status` on another node shows a working cluster without it, merge any superseded.snapshot in its data directory there. Then stop it and empty that directory.";
+        let advice = "n was removed. If `lockstep status` on another node shows a working cluster without it, merge any superseded.snapshot in its data directory there. Then stop it, and move its data aside as in the runbook.";
         assert_eq!(summary(&[removed]), [advice]);
         let full = NodeStatus { voters: Some(3), disk_full: true, ..node(1, Some(0), &[]) };
         assert!(summary(&[full.clone(), full])[0].starts_with("The cluster accepts no writes"));

@@ -203,7 +203,7 @@ impl Supervisor {
     }
 
     fn interrupted_bootstrap(&self) -> NodeError {
-        let reason = "cluster bootstrap was interrupted: empty the data directory and start again";
+        let reason = "cluster bootstrap was interrupted: move the data aside as in the runbook, and start again";
         NodeError::DataDirectory { path: self.directory.root().to_owned(), reason: reason.to_owned() }
     }
 

@@ -33,7 +33,7 @@ pub(crate) fn check(identity: &Identity, view: &dyn View) -> impl Future<Output 
 /// Tells the operator of a copy what to do.
 pub(crate) fn advice(node: NodeId, address: &str) -> String {
     format!(
-        "node {node} runs at {address}, and this is a copy of its data directory. To add a node, empty the directory, choose another \
-         name and zone, and join with a token. To move the node, stop it there, and restart this one"
+        "node {node} runs at {address}, and this is a copy of its data directory. To add a node, move its data aside as in the \
+         runbook, choose another name and zone, and join with a token. To move the node, stop it there, and restart this one"
     )
 }

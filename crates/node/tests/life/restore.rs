@@ -125,5 +125,5 @@ async fn a_join_that_failed_does_not_excuse_a_lost_identity() {
 
     // The failed join must not make the missing identity look like a join in progress.
     std::fs::remove_file(config.data_dir.join("identity.json")).expect("removed");
-    assert_quarantined(&config, "is gone, and the database is there. Stop the node, empty its data directory").await;
+    assert_quarantined(&config, "is gone, and the database is there. Stop the node, move its data aside").await;
 }

@@ -24,7 +24,7 @@ pub(crate) async fn all_or_nothing<T>(
     if result.is_err()
         && let Err(cause) = empty(directory)
     {
-        tracing::error!(%cause, "failed to remove the files of a failed bootstrap: empty the data directory");
+        tracing::error!(%cause, "failed to remove the files of a failed bootstrap: move the data aside as in the runbook");
     }
     result
 }

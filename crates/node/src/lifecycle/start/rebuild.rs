@@ -137,8 +137,8 @@ pub(crate) async fn resume(
 pub(crate) const REBUILD: &str = "Rebuild the node from its peers: lockstep operator rebuild";
 
 /// Advice for an operator whose node cannot be rebuilt.
-pub(crate) const REPLACE_INSTEAD: &str = "Stop the node, empty its data directory, and start it. Then join with a token that \
-     lockstep operator replace prints on another node";
+pub(crate) const REPLACE_INSTEAD: &str = "Stop the node, move its data aside as in the runbook, and start it. Then join with a \
+     token that lockstep operator replace prints on another node. Delete nothing before: this may be the last copy";
 
 fn identity_lost() -> NodeError {
     NodeError::Refused(format!("the node has lost its identity. {REPLACE_INSTEAD}"))

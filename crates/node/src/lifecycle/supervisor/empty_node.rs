@@ -121,8 +121,7 @@ impl Supervisor {
         let guard = self.starting.try_lock().map_err(|_| busy())?;
         if let Some(member) = self.member() {
             let belongs = "this node belongs to a cluster already";
-            let removed =
-                "this node was removed from its cluster. Stop it, empty its data directory, and start it first";
+            let removed = "this node was removed from its cluster. Stop it, move its data aside as in the runbook, and start it first";
             return Err(NodeError::Refused(if member.is_removed() { removed } else { belongs }.to_owned()));
         }
         if let Some(start_failure) = self.start_failure() {

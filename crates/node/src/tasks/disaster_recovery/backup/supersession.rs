@@ -84,8 +84,8 @@ fn reason(member: &Member, objects: &Objects, successor: &Notice) -> String {
     };
     format!(
         "another cluster was restored or recovered from this one (by {}), and uses the bucket. This node neither votes nor serves \
-         clients{advice} merge its superseded.snapshot there, empty its data directory, and join that cluster. If a promoted site is lost, \
-         run `lockstep operator recover` here. To go on with this cluster instead, stop the other, delete {} and {} \
+         clients{advice} merge its superseded.snapshot there, move its data aside as in the runbook, and join that cluster. If a \
+         promoted site is lost, run `lockstep operator recover` here. To go on with this cluster instead, stop the other, delete {} and {} \
          from the bucket, and restart",
         successor.name,
         objects.path(MARKER),
