@@ -9,7 +9,7 @@ FROM rust:1.95-bookworm AS build
 RUN apt-get update \
  && apt-get install --yes --no-install-recommends clang libclang-dev \
  && rm -rf /var/lib/apt/lists/*
-# `cargo xtask env` compiles RocksDB into the cache, and names it and the build folder to cargo.
+# `cargo xtask env --release` compiles RocksDB into the cache, and names it and the build folder to cargo.
 ENV LOCKSTEP_CACHE=/cache LIBCLANG_PATH=/usr/lib/llvm-14/lib
 WORKDIR /source
 COPY . .
@@ -17,7 +17,7 @@ COPY . .
 ARG LOCKSTEP_COMMIT
 RUN --mount=type=cache,target=/usr/local/cargo/registry \
     --mount=type=cache,target=/cache \
-    cargo xtask env >/tmp/env && . /tmp/env \
+    cargo xtask env --release >/tmp/env && . /tmp/env \
  && cargo build --locked --profile dist --package lockstep \
  && install -D "$CARGO_TARGET_DIR/dist/lockstep" /out/lockstep
 

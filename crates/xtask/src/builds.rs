@@ -1,6 +1,6 @@
 //! The builds of the workspace. Commands that use the same one share everything that it has compiled.
 
-use crate::environment::{cargo, note, run, target};
+use crate::environment::{cargo, cargo_for_tests, note, run, target};
 use anyhow::Result;
 use std::path::PathBuf;
 use std::process::Command;
@@ -40,7 +40,7 @@ impl Build {
 
     /// Returns `cargo <subcommand>` for this build.
     pub fn cargo(self, subcommand: &str) -> Result<Command> {
-        let mut command = cargo(subcommand)?;
+        let mut command = if self == Self::Test { cargo_for_tests(subcommand)? } else { cargo(subcommand)? };
         command.args(self.options());
         Ok(command)
     }
@@ -48,7 +48,7 @@ impl Build {
     /// Builds programs of the workspace.
     pub fn compile(self, programs: &[&str]) -> Result<()> {
         if self == Self::Test && !self.path("lockstep")?.exists() {
-            note("first build: about 12 minutes on two cores; later builds compile only what has changed");
+            note("first build: 10 to 20 minutes on two cores; later builds compile only what has changed");
         }
         run(self.cargo("build")?.args(programs.iter().flat_map(|name| ["--bin", name])))
     }

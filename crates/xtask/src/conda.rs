@@ -1,10 +1,15 @@
-//! Programs from conda-forge, for the second tier of tests.
+//! Packages from conda-forge: programs for the second tier of tests, and RocksDB.
 
 use crate::environment::{cache, note, run};
 use anyhow::{Context as _, Result};
 use std::fs;
 use std::path::PathBuf;
 use std::process::Command;
+
+/// Returns true if this machine has micromamba.
+pub fn is_available() -> bool {
+    Command::new("micromamba").arg("--version").output().is_ok_and(|output| output.status.success())
+}
 
 /// Fetches packages into a named environment in the cache directory, unless they are there. Returns the directory of its programs.
 pub fn fetch(environment: &str, packages: &[&str]) -> Result<PathBuf> {

@@ -3,8 +3,8 @@
 //! Nothing needs root. Missing packages come from PyPI and are unpacked into the cache directory, outside the checkout.
 
 use crate::platform::Platform;
-use crate::rocksdb;
 use crate::version::{COMMIT_VARIABLE, commit_of};
+use crate::{clippy, rocksdb};
 use anyhow::{Context, Result, bail};
 use std::fs;
 use std::path::{Path, PathBuf};
@@ -17,6 +17,9 @@ const MEMORY: &str = "/dev/shm";
 const SCRATCH_BYTES: u64 = 4 << 30;
 /// The version of PyPI's `libclang` that builds RocksDB's bindings.
 const LIBCLANG: &str = "libclang==18.1.1";
+
+/// Cargo's variable for the program that compiles the crates of the workspace.
+pub const WORKSPACE_WRAPPER: &str = "RUSTC_WORKSPACE_WRAPPER";
 
 /// Returns the checkout in which cargo runs this program. Several checkouts may share a build directory.
 pub fn checkout() -> PathBuf {
@@ -69,6 +72,13 @@ pub fn cargo(subcommand: &str) -> Result<Command> {
     Ok(command)
 }
 
+/// Like [`cargo`], for the tests' build: clippy compiles the workspace, and RocksDB may be conda-forge's.
+pub fn cargo_for_tests(subcommand: &str) -> Result<Command> {
+    let mut command = cargo_without_rocksdb(subcommand)?;
+    command.envs(rocksdb::test_variables()).envs(clippy::driver().map(|driver| (WORKSPACE_WRAPPER, driver)));
+    Ok(command)
+}
+
 /// Like [`cargo`], with `--target`, and with the cross tools if that is not the host.
 pub fn cargo_for(platform: Platform, subcommand: &str) -> Result<Command> {
     let mut command = if platform.is_host() { cargo(subcommand)? } else { cross_cargo(platform, subcommand)? };
@@ -99,11 +109,10 @@ fn cargo_without_rocksdb(subcommand: &str) -> Result<Command> {
     Ok(command)
 }
 
-/// Returns shell commands that set the variables of `cargo xtask`, so that plain `cargo` shares its build.
-pub fn exports() -> Result<String> {
-    let mut cargo = cargo("build")?;
-    // An exported commit id would be stale after the next commit.
-    cargo.env_remove(COMMIT_VARIABLE);
+/// Returns shell commands that set the variables of a `cargo` command, so that plain `cargo` shares its dependencies.
+pub fn exports(mut cargo: Command) -> Result<String> {
+    // An exported commit id would be stale after the next commit. Clippy would make optimized builds slower.
+    cargo.env_remove(COMMIT_VARIABLE).env_remove(WORKSPACE_WRAPPER);
     let variables = cargo.get_envs().filter_map(|(name, value)| Some((name.to_str()?, value?.to_str()?)));
     Ok(variables.map(|(name, value)| format!("export {name}='{}'\n", value.replace('\'', r"'\''"))).collect())
 }

@@ -3,7 +3,7 @@
 //! The inputs that reach new code stay in the cache directory, and the next run starts from them.
 
 use crate::builds::Build;
-use crate::environment::{cache, checkout, note, run};
+use crate::environment::{WORKSPACE_WRAPPER, cache, checkout, note, run};
 use anyhow::{Context, Result, bail};
 use std::process::Command;
 
@@ -48,7 +48,7 @@ pub fn fuzz(arguments: &[String]) -> Result<()> {
 pub fn command(build: Build) -> Result<Command> {
     let wrapper = checkout().join("tests/fuzz/instrument");
     let options = ["--features", "fuzz/engine", "--bin", "fuzz"];
-    run(build.cargo("build")?.args(options).env("RUSTC_WORKSPACE_WRAPPER", wrapper))?;
+    run(build.cargo("build")?.args(options).env(WORKSPACE_WRAPPER, wrapper))?;
     Ok(Command::new(build.path("fuzz")?))
 }
 

@@ -6,6 +6,7 @@ mod chaos;
 mod client_packages;
 mod client_tools;
 mod clients;
+mod clippy;
 mod conda;
 mod coverage;
 mod databases;
@@ -115,7 +116,7 @@ fn run() -> Result<()> {
         Some("install-test") => install_test::from_git(&rest),
         Some("notices") => notices::print(),
         Some("advisories") => tasks::deny(&["advisories"]),
-        Some("env") => tasks::env(),
+        Some("env") => tasks::env(&rest),
         Some("generate") => {
             generate::generate(&generate::model_directory()?, rest.iter().any(|word| word == "--check"))
         }

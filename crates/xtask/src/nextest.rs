@@ -1,7 +1,7 @@
 //! Runs a selection of tests with nextest, after building and fetching what they need.
 
 use crate::builds::Build;
-use crate::environment::{cargo, checkout, from_pypi, run, scratch};
+use crate::environment::{cargo_for_tests, checkout, from_pypi, run, scratch};
 use crate::prerequisites::Prerequisite;
 use crate::selection::Selection;
 use crate::summary::Summary;
@@ -88,7 +88,7 @@ fn threads() -> String {
 
 fn nextest(program: &Path, subcommand: &str) -> Result<Command> {
     let mut command = Command::new(program);
-    command.envs(cargo("test")?.get_envs().filter_map(|(name, value)| Some((name, value?))));
+    command.envs(cargo_for_tests("test")?.get_envs().filter_map(|(name, value)| Some((name, value?))));
     command.current_dir(checkout()).args(["nextest", subcommand, "--profile=quick", "--ignore-default-filter"]);
     Ok(command)
 }

@@ -241,8 +241,10 @@ mod tests {
     fn the_image_is_built_with_the_environment_and_profile_of_packages() {
         let recipe = fs::read_to_string(checkout().join("deploy/Dockerfile")).unwrap().replace("\\\n", " ");
         let words = recipe.split_whitespace().collect::<Vec<_>>().join(" ");
-        let build =
-            format!("cargo xtask env >/tmp/env && . /tmp/env && cargo build --locked {} ", dist::BUILD.join(" "));
+        let build = format!(
+            "cargo xtask env --release >/tmp/env && . /tmp/env && cargo build --locked {} ",
+            dist::BUILD.join(" ")
+        );
         // The compiled library is kept for the next build of the image.
         for line in [build.as_str(), "ENV LOCKSTEP_CACHE=/cache ", "--mount=type=cache,target=/cache "] {
             assert!(words.contains(line), "deploy/Dockerfile lacks `{line}`");

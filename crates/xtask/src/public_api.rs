@@ -7,32 +7,35 @@ mod listing;
 mod rustdoc;
 mod syntax;
 
+use crate::clippy;
 use crate::environment::{checkout, run};
 use crate::output::output_of;
 use anyhow::{Result, ensure};
 use listing::EXHAUSTIVE;
+use serde_json::Value;
 use std::collections::BTreeSet;
 use std::process::Command;
 
 /// The API of the latest release, without `.gz`. A checkout may have no history.
 const RELEASED: &str = "tests/lint/released-rust-api.txt";
 
-/// Compares the checkout's API with the released one. It uses what clippy has compiled.
-pub fn lint() -> Result<()> {
+/// Compares the checkout's API with the released one. `messages` are cargo's, of the tests' build.
+pub fn lint(messages: &[Value]) -> Result<()> {
     let mut gzip = Command::new("gzip");
     gzip.args(["--decompress", "--stdout"]).arg(checkout().join(format!("{RELEASED}.gz")));
     let released = output_of(&mut gzip)?;
 
-    let findings = compare(&released, &rustdoc::api()?);
+    let findings = compare(&released, &rustdoc::api(messages)?);
     ensure!(findings.is_empty(), "the API of `client` is incompatible: see decision 180\n{}", findings.join("\n"));
     Ok(())
 }
 
 /// Makes the checkout's API the released one, if it is compatible with that.
 pub fn record() -> Result<()> {
-    lint()?;
+    let messages = clippy::lint()?;
+    lint(&messages)?;
     let path = checkout().join(RELEASED);
-    std::fs::write(&path, rustdoc::api()?)?;
+    std::fs::write(&path, rustdoc::api(&messages)?)?;
     run(Command::new("gzip").args(["--best", "--no-name", "--force"]).arg(path))
 }
 

@@ -2,7 +2,9 @@
 //!
 //! librocksdb-sys compiles 342 sources one by one, and each parses the same headers. Here the sources are compiled in a
 //! few groups, which takes a quarter of the processor time. Cargo links the library through `ROCKSDB_LIB_DIR`. If this
-//! build fails, librocksdb-sys compiles RocksDB itself.
+//! build fails, librocksdb-sys compiles RocksDB itself. The tests' build prefers a [`prebuilt`] library.
+
+mod prebuilt;
 
 use crate::environment::{cache, checkout, note, plain_cargo, run};
 use crate::platform::Platform;
@@ -61,8 +63,7 @@ const X86_64_PROCESSOR: &str = "-march=x86-64-v2";
 /// are no variables if the developer has set such variables, or if the build fails.
 pub fn variables() -> Vec<(&'static str, OsString)> {
     static DIRECTORY: OnceLock<Option<PathBuf>> = OnceLock::new();
-    let is_overridden = ["ROCKSDB_LIB_DIR", "ROCKSDB_COMPILE"].iter().any(|name| std::env::var_os(name).is_some());
-    if is_overridden {
+    if is_overridden() {
         return Vec::new();
     }
 
@@ -72,6 +73,23 @@ pub fn variables() -> Vec<(&'static str, OsString)> {
             .ok()
     });
     directory.clone().map(link_variables).unwrap_or_default()
+}
+
+/// Returns the same variables for the tests' build: those of conda-forge's library, if this machine can have it.
+pub fn test_variables() -> Vec<(&'static str, OsString)> {
+    static DIRECTORY: OnceLock<Option<PathBuf>> = OnceLock::new();
+    if is_overridden() {
+        return Vec::new();
+    }
+
+    let directory = DIRECTORY.get_or_init(|| {
+        prebuilt::library().inspect_err(|cause| note(&format!("not using conda-forge's RocksDB: {cause:#}"))).ok()?
+    });
+    directory.clone().map_or_else(variables, link_variables)
+}
+
+fn is_overridden() -> bool {
+    ["ROCKSDB_LIB_DIR", "ROCKSDB_COMPILE"].iter().any(|name| std::env::var_os(name).is_some())
 }
 
 /// Returns the same variables for a cross build. The developer's own do not count, because they name the host's library.

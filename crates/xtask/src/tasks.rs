@@ -1,10 +1,11 @@
 //! The short commands: the development cluster, linters and benchmarks.
 
-use crate::builds::{Build, TEST_FEATURES};
-use crate::environment::{cargo, checkout, exports, from_pypi, plain_cargo, run};
+use crate::builds::Build;
+use crate::environment::{cargo, cargo_for_tests, checkout, exports, from_pypi, plain_cargo, run};
 use crate::summary::Summary;
-use crate::{conda, debian_tools, generate, python, script_linters};
-use anyhow::{Context, Result};
+use crate::version::{COMMIT_VARIABLE, commit_of};
+use crate::{clippy, conda, debian_tools, generate, public_api, python, script_linters};
+use anyhow::{Context, Result, bail};
 use std::process::Command;
 
 /// PyPI's package with the binary of cargo-deny, which checks licences and sources. Compiling it would take minutes.
@@ -18,21 +19,27 @@ pub fn dev(arguments: &[String]) -> Result<()> {
     run(Command::new(Build::Test.path("lockstep")?).arg("dev").args(arguments))
 }
 
-/// Prints the variables for plain `cargo`.
+/// Prints the variables for plain `cargo`. With `--release`, they name the RocksDB of packages.
 #[allow(clippy::print_stdout)]
-pub fn env() -> Result<()> {
-    print!("{}", exports()?);
+pub fn env(arguments: &[String]) -> Result<()> {
+    let command = match arguments {
+        [] => cargo_for_tests("build")?,
+        [option] if option == "--release" => cargo("build")?,
+        _ => bail!("unknown options: env [--release]"),
+    };
+    print!("{}", exports(command)?);
     Ok(())
 }
 
 /// Checks formatting, generated code, licences, and the lints of Python, JavaScript and Rust. Changes nothing.
 pub fn lint(summary: &mut Summary) -> Result<()> {
     lint_without_compiling(summary)?;
-    clippy(summary)
+    build_and_lint(summary)
 }
 
 /// Runs every linter but clippy.
 pub fn lint_without_compiling(summary: &mut Summary) -> Result<()> {
+    python::check_version()?;
     summary.step("fmt", || run(plain_cargo("fmt")?.args(["--all", "--check"])))?;
     summary.step("generated code", || generate::generate(&generate::model_directory()?, true))?;
     summary.step("deny", || deny(&["bans", "licenses", "sources"]))?;
@@ -41,15 +48,11 @@ pub fn lint_without_compiling(summary: &mut Summary) -> Result<()> {
     summary.step("Python and JavaScript", script_linters::lint)
 }
 
-/// Runs clippy on all code, tests included, and checks the public API with what it has compiled.
-pub fn clippy(summary: &mut Summary) -> Result<()> {
-    summary.step("clippy", || run(Build::Test.cargo("clippy")?.args(["--all-targets", "--", "-D", "warnings"])))?;
-    summary.step("API of the Rust client", crate::public_api::lint)?;
-
-    // With `--workspace`, the dependencies keep the features of the first run, and are not checked again.
-    let features = TEST_FEATURES.replace("lockstep/inject,", "");
-    let options = ["--workspace", "--no-default-features", "--features", &features, "--bin", "lockstep"];
-    summary.step("clippy without the server", || run(cargo("clippy")?.args(options).args(["--", "-D", "warnings"])))
+/// Builds all programs and tests with clippy, and checks the public API with what it has compiled.
+pub fn build_and_lint(summary: &mut Summary) -> Result<()> {
+    let messages = summary.step("build with clippy", clippy::lint)?;
+    summary.step("API of the Rust client", || public_api::lint(&messages))?;
+    summary.step("clippy without the server", clippy::lint_without_server)
 }
 
 /// Fixes what `lint` reports, if a program can do it.
@@ -73,6 +76,7 @@ pub fn bench(arguments: &[String]) -> Result<()> {
     let report = checkout().join("docs/benchmarks.md");
     let mut bench = Command::new(build("bench")?);
     bench.env("LOCKSTEP_TEST_PROGRAM", measured);
+    bench.envs(commit_of(&checkout()).map(|commit| (COMMIT_VARIABLE, commit)));
     bench.env("LOCKSTEP_TEST_FAULTY", Build::Campaign.path("lockstep-faulty")?);
     bench.envs(debian_tools::fetch(debian_tools::BENCHMARK)?).envs(debian_tools::fetch(debian_tools::NETWORKS)?);
     bench.env(python::VARIABLE, python::with_all_clients()?);

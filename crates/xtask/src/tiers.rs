@@ -45,7 +45,7 @@ pub fn verify(summary: &mut Summary) -> Result<()> {
     // Downloads mostly wait, so they run beside the compiler. They end before any test begins.
     let compiled = std::thread::scope(|scope| {
         scope.spawn(Prerequisite::prefetch);
-        let checked = tasks::clippy(summary);
+        let checked = tasks::build_and_lint(summary);
         checked.and(summary.step("build of all tests", || run(Build::Test.cargo("test")?.arg("--no-run"))))
     });
 

@@ -1,9 +1,8 @@
-//! Runs rustdoc on the public crates, with the dependencies that clippy has checked.
+//! Runs rustdoc on the public crates, with the dependencies of the tests' build.
 //!
 //! `cargo rustdoc` takes one package. Its dependencies would get other features than in the workspace, and be compiled again.
 
 use super::listing;
-use crate::builds::Build;
 use crate::environment::{checkout, plain_cargo, target};
 use crate::output::output_of;
 use anyhow::{Context as _, Result, ensure};
@@ -20,21 +19,16 @@ const FORMAT_VERSION: u64 = 57;
 /// A cached listing is valid only for this code.
 const LISTING_CODE: [&str; 2] = [include_str!("listing.rs"), include_str!("syntax.rs")];
 
-/// What cargo reports about clippy's build.
-struct Workspace {
-    messages: Vec<Value>,
+/// What cargo reports about the tests' build.
+struct Workspace<'a> {
+    messages: &'a [Value],
     metadata: Value,
 }
 
-/// Returns the API of the checkout.
-pub fn api() -> Result<String> {
-    let clippy = ["--all-targets", "--message-format=json-render-diagnostics", "--", "-D", "warnings"];
-    let messages = output_of(Build::Test.cargo("clippy")?.args(clippy))?;
+/// Returns the API of the checkout, from cargo's messages about the tests' build.
+pub fn api(messages: &[Value]) -> Result<String> {
     let metadata = output_of(plain_cargo("metadata")?.args(["--format-version=1", "--filter-platform=host-tuple"]))?;
-    let workspace = Workspace {
-        messages: messages.lines().map(serde_json::from_str).collect::<Result<_, _>>()?,
-        metadata: serde_json::from_str(&metadata)?,
-    };
+    let workspace = Workspace { messages, metadata: serde_json::from_str(&metadata)? };
     CRATES.iter().map(|name| workspace.api_of(name)).collect()
 }
 
@@ -55,7 +49,7 @@ pub fn list(rustdoc: &mut Command) -> Result<String> {
     Ok(listing::of(&document))
 }
 
-impl Workspace {
+impl Workspace<'_> {
     fn api_of(&self, name: &str) -> Result<String> {
         let package = listing::entries(&self.metadata["packages"]).find(|package| package["name"] == name);
         let id = &package.with_context(|| format!("there is no package {name}"))?["id"];
@@ -82,25 +76,41 @@ impl Workspace {
         let out_dir = self.messages_of(id).find_map(|message| message["out_dir"].as_str());
         rustdoc.envs(out_dir.map(|directory| ("OUT_DIR", directory)));
 
+        let own_metadata = String::from_utf8_lossy(&fs::read(self.library(id)?)?).into_owned();
         let node = listing::entries(&self.metadata["resolve"]["nodes"]).find(|node| node["id"] == *id);
         for dependency in listing::entries(&node.context("cargo has not resolved the package")?["deps"]) {
             // Dependencies of tests and build scripts have a kind.
             if listing::entries(&dependency["dep_kinds"]).any(|edge| edge["kind"].is_null()) {
                 let name = listing::text(&dependency["name"]);
-                rustdoc.arg(format!("--extern={name}={}", self.library(&dependency["pkg"])?));
+                rustdoc.arg(format!("--extern={name}={}", self.dependency(&dependency["pkg"], &own_metadata)?));
             }
         }
         Ok(rustdoc)
     }
 
-    /// Returns the file of a package's library. If build scripts use it too, their copy is an `.rlib`.
+    /// Returns the metadata of one of [`CRATES`], which is compiled once.
     fn library<'a>(&'a self, id: &'a Value) -> Result<&'a str> {
+        self.libraries(id).next().with_context(|| format!("the build lacks {id}"))
+    }
+
+    /// Returns the copy of a dependency that a crate was compiled with. Build scripts may have another, with other features.
+    fn dependency<'a>(&'a self, id: &'a Value, metadata_of_user: &str) -> Result<&'a str> {
+        // The user's metadata has the hash with which the name of that file ends, unless the dependency is unused.
+        let is_used = |file: &&str| {
+            let hash = file.rsplit(['-', '.']).nth(1);
+            hash.is_some_and(|hash| metadata_of_user.contains(hash))
+        };
+        self.libraries(id).find(is_used).map_or_else(|| self.library(id), Ok)
+    }
+
+    /// Returns the files with the metadata of a package's library, or with its procedural macros.
+    fn libraries<'a>(&'a self, id: &'a Value) -> impl Iterator<Item = &'a str> {
         let is_library = |message: &&Value| {
             let kind = listing::text(&message["target"]["kind"][0]);
             message["profile"]["test"] == false && (kind.ends_with("lib") || kind == "proc-macro")
         };
-        let mut files = self.messages_of(id).filter(is_library).filter_map(|message| message["filenames"][0].as_str());
-        files.find(|file| !file.ends_with(".rlib")).with_context(|| format!("clippy has not checked {id}"))
+        let files = self.messages_of(id).filter(is_library).flat_map(|message| listing::entries(&message["filenames"]));
+        files.map(listing::text).filter(|file| !file.ends_with(".rlib"))
     }
 
     fn messages_of<'a>(&'a self, id: &'a Value) -> impl Iterator<Item = &'a Value> {
