@@ -35,6 +35,7 @@ mod python;
 mod real_servers;
 mod release;
 mod released_clients;
+mod releases;
 mod rocksdb;
 mod script_linters;
 mod sdks;
@@ -122,7 +123,7 @@ fn run() -> Result<()> {
         }
         Some("coverage") => Summary::of(|summary| tiers::coverage(&rest, summary)),
         Some("record") => Summary::of(tiers::record),
-        Some("upgrade-test") => upgrade::upgrade_test(),
+        Some("upgrade-test") => upgrade::upgrade_test(&rest),
         Some("chaos") => chaos::chaos(&rest),
         Some("simulate") => simulate::simulate(&rest),
         Some("fuzz") => fuzz::fuzz(&rest),

@@ -2,7 +2,8 @@
 
 use crate::builds::Build;
 use crate::environment::{cache, checkout, note, plain_cargo, run};
-use crate::upgrade::{commit_of_release, extract, run_ignored};
+use crate::releases;
+use crate::upgrade::{extract, run_ignored};
 use anyhow::{Context as _, Result};
 use std::fs;
 use std::path::PathBuf;
@@ -14,7 +15,7 @@ const SOURCES: &str = "tests/cluster/released_clients";
 
 /// Tests the checkout's server with the client of one release.
 pub fn test(version: &str) -> Result<()> {
-    let commit = commit_of_release(version)?;
+    let commit = &releases::named(version)?.commit;
     let names: &[&str] = if version == "0.1.0" { &["since_0_1"] } else { &["since_0_1", "since_0_2"] };
     let programs = programs(commit, names)?;
 

@@ -1,41 +1,37 @@
 //! The upgrade from each release: builds its program once, and runs the upgrade tests of `tests/cluster` with it.
 
 use crate::builds::Build;
-use crate::environment::{cache, cargo, checkout, note, run, scratch, target};
+use crate::environment::{WORKSPACE_WRAPPER, cache, cargo_for_tests, checkout, note, run, scratch, target};
+use crate::releases;
 use crate::version::COMMIT_VARIABLE;
 use anyhow::{Context, Result, ensure};
 use std::fs;
 use std::path::{Path, PathBuf};
 use std::process::{Command, Stdio};
 
-/// The version and the commit of each release, the latest first.
-pub const RELEASES: [(&str, &str); 2] =
-    [("0.2.0", "2d95853cf4aea5f2e454404dab39371defd4de25"), ("0.1.0", "0aa6d2a153cb1fa670631651caa48691235dc47d")];
 /// The tests in the target `cluster`.
-const TESTS: [&str; 3] = [
+const TESTS: [&str; 4] = [
     "upgrade::a_rolling_upgrade_loses_no_write",
     "upgrade::either_version_leads_a_mixed_cluster",
     "audit::an_upgrade_keeps_all_trails",
+    "stored_key_policy::an_incomplete_statement_locks_no_key_and_blocks_no_rollback",
 ];
 
-/// Tests the checkout's program with that of each release.
-pub fn upgrade_test() -> Result<()> {
-    RELEASES.iter().try_for_each(|(version, _)| test_from(version))
+/// Tests the checkout's program with that of each named release, or of all.
+pub fn upgrade_test(versions: &[String]) -> Result<()> {
+    if versions.is_empty() {
+        return releases::earlier()?.iter().try_for_each(|release| test_from(&release.version));
+    }
+    versions.iter().try_for_each(|version| test_from(version))
 }
 
 /// Tests the checkout's program with that of one release.
 pub fn test_from(version: &str) -> Result<()> {
-    let commit = commit_of_release(version)?;
+    let commit = &releases::named(version)?.commit;
     Build::Test.compile(&["lockstep"])?;
     run_ignored(&TESTS, &released_program(commit)?).with_context(|| format!("the upgrade from {version} failed"))?;
     note(&format!("the upgrade from {version} passed"));
     Ok(())
-}
-
-/// Returns the commit of a release.
-pub fn commit_of_release(version: &str) -> Result<&'static str> {
-    let (_, commit) = RELEASES.iter().find(|(known, _)| *known == version).context("no such release")?;
-    Ok(commit)
 }
 
 /// Runs ignored tests of the target `cluster` with a program from a release.
@@ -88,34 +84,16 @@ pub fn extract(commit: &str, directory: &Path) -> Result<PathBuf> {
 
 /// Builds the program of another checkout, unoptimized. Returns its path.
 ///
-/// It shares RocksDB and the compiled dependencies with this checkout's optimized builds. Its own crates have another profile, so their
-/// artifacts get other names and replace none of this checkout's.
+/// It shares RocksDB and most dependencies with the tests' build. Its own crates have another version, so their artifacts get other
+/// names and replace none of this checkout's.
 fn build(sources: &Path, commit: &str) -> Result<PathBuf> {
     let output = sources.join("target");
-    let mut command = cargo("build")?;
+    let mut command = cargo_for_tests("build")?;
     command.current_dir(sources).env("CARGO_BUILD_BUILD_DIR", target()?).env("CARGO_TARGET_DIR", &output);
-    command.env(COMMIT_VARIABLE, commit);
-    for name in crate_names(&sources.join("crates"))? {
-        for setting in ["opt-level=0", "debug=false", "incremental=false", "codegen-units=4"] {
-            command.arg("--config").arg(format!("profile.release.package.{name}.{setting}"));
-        }
-    }
+    command.env(COMMIT_VARIABLE, commit).env_remove(WORKSPACE_WRAPPER);
+    command.env("CARGO_INCREMENTAL", "0").env("CARGO_PROFILE_DEV_DEBUG", "false");
 
     // With `--workspace`, the dependencies have the same features as in this checkout's build.
-    run(command.args(["--release", "--locked", "--workspace", "--bin", "lockstep"]))?;
-    Ok(output.join("release/lockstep"))
-}
-
-/// Returns the names of the crates in a directory, and in its directories of families.
-fn crate_names(directory: &Path) -> Result<Vec<String>> {
-    let mut names = Vec::new();
-    for entry in fs::read_dir(directory)? {
-        let entry = entry?;
-        if entry.path().join("Cargo.toml").exists() {
-            names.push(entry.file_name().to_string_lossy().into_owned());
-        } else {
-            names.extend(crate_names(&entry.path())?);
-        }
-    }
-    Ok(names)
+    run(command.args(["--locked", "--workspace", "--bin", "lockstep"]))?;
+    Ok(output.join("debug/lockstep"))
 }

@@ -3,7 +3,7 @@
 use super::{generated, interop};
 use crate::builds::Build;
 use crate::environment::run;
-use crate::{chaos, fuzz, released_clients, simulate, upgrade};
+use crate::{chaos, fuzz, released_clients, releases, simulate, upgrade};
 use anyhow::{Context as _, Result, ensure};
 use std::process::{Command, Stdio};
 use std::time::Duration;
@@ -104,7 +104,7 @@ impl Campaign {
             }
             Self::Upgrades | Self::ReleasedClients => {
                 Build::Test.compile(&["lockstep"])?;
-                upgrade::RELEASES.map(|(version, _)| version.to_owned()).to_vec()
+                releases::earlier()?.into_iter().map(|release| release.version).collect()
             }
             Self::Interop => interop::tests()?,
             Self::Fuzz => first_words(&mut fuzz::command(build)?)?,
