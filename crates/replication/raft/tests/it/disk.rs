@@ -37,7 +37,7 @@ async fn check_rolled_back(victim_role: Victim) {
 
     // Save a copy of the victim's disk.
     cluster.kill(victim.0).await;
-    let old_disk = cluster.copy_disk(victim.0);
+    let old_disk = cluster.copy_disk(victim.0).await;
     cluster.restart(victim.0).await;
 
     let mut leader = cluster.leader().await;
@@ -57,7 +57,7 @@ async fn check_rolled_back(victim_role: Victim) {
 
     // With the old copy, the node must not start. The others go on.
     cluster.kill(victim.0).await;
-    let now = cluster.copy_disk(victim.0);
+    let now = cluster.copy_disk(victim.0).await;
     cluster.swap_disk(victim.0, old_disk);
     let rejected = cluster.restart_rejected(victim.0).await;
     let StartError::Distrusted(why) = &rejected else { panic!("{rejected:?}") };

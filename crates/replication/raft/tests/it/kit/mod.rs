@@ -262,9 +262,11 @@ impl Cluster {
     }
 
     /// Copies the disk of a stopped node on RocksDB.
-    pub fn copy_disk(&self, id: u64) -> TempDir {
+    pub async fn copy_disk(&self, id: u64) -> TempDir {
         let copy = TempDir::new().expect("a folder");
         let disk = self.host(id).directory.as_ref().expect("it runs on RocksDB");
+        // The database closes after the node, and deletes files until then.
+        until("the database is closed", || !has_open_file(disk.path())).await;
         copy_directory(disk.path(), copy.path());
         copy
     }
@@ -293,6 +295,13 @@ impl Cluster {
         }
         first
     }
+}
+
+/// Returns true if this process has a file below the directory open.
+fn has_open_file(directory: &Path) -> bool {
+    let directory = directory.canonicalize().expect("the directory exists");
+    let descriptors = std::fs::read_dir("/proc/self/fd").expect("Linux lists them").flatten();
+    descriptors.filter_map(|descriptor| descriptor.path().read_link().ok()).any(|file| file.starts_with(&directory))
 }
 
 fn copy_directory(from: &Path, to: &Path) {
