@@ -42,14 +42,18 @@ impl Scenario for LostVote {
     fn run(&mut self, run: &mut ChaosRun) -> Result<()> {
         for _ in 0..ROUNDS {
             run.wait_responses(30)?;
-            self.vote_and_forget(run)?;
+            if let Some(violation) = self.vote_and_forget(run)? {
+                run.abort(violation);
+                break;
+            }
         }
         Ok(())
     }
 }
 
 impl LostVote {
-    fn vote_and_forget(&self, run: &mut ChaosRun) -> Result<()> {
+    /// Returns the violation, if there is one. The nodes have then diverged, and never become ready again.
+    fn vote_and_forget(&self, run: &mut ChaosRun) -> Result<Option<String>> {
         let previous = run.cluster().wait_leader()?;
         let others = [(previous + 1) % 3, (previous + 2) % 3];
         others.iter().for_each(|other| self.disks.faults[*other].slow_syncs(SLOW_SYNC));
@@ -58,7 +62,7 @@ impl LostVote {
             // No vote can be lost without an election, so this round is skipped.
             self.disks.faults.iter().for_each(Faults::heal);
             run.start(previous)?;
-            return run.wait_ready(previous);
+            return run.wait_ready(previous).map(|()| None);
         };
 
         // The voter is the one of the two that was not elected.
@@ -75,14 +79,14 @@ impl LostVote {
         let (second, second_term) =
             until("a leader without the paused one", ELECTION, || leader_of(run, &[voter, previous]))?;
         if second_term == term {
-            run.violation(format!("I18: nodes {elected} and {second} both lead term {term}"));
+            return Ok(Some(format!("I18: nodes {elected} and {second} both lead term {term}")));
         }
 
         run.resume(elected)?;
         for node in 0..3 {
             run.wait_ready(node)?;
         }
-        Ok(())
+        Ok(None)
     }
 }
 
