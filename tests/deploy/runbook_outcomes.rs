@@ -123,7 +123,7 @@ fn step(line: &str, id: &str) -> Result<String> {
 fn disable(node: &Node, id: &str) -> Result<String> {
     let commands = step("operator credential disable", id)?;
     let report = node.machine.run(&commands.replace("# exits with code 3", "|| test $? = 3 #"))?;
-    let row = report.lines().find(|line| line.starts_with(ACCOUNT) && line.contains(id));
+    let row = report.lines().find(|line| line.trim_start().starts_with(ACCOUNT) && line.contains(id));
     Ok(row.and_then(|row| row.split_whitespace().nth(1)).with_context(|| report.clone())?.to_owned())
 }
 
