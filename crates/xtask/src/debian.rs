@@ -3,7 +3,7 @@
 
 use crate::environment::{cache, run};
 use anyhow::{Context, Result, ensure};
-use std::fs;
+use std::fs::{self, File};
 use std::path::{Path, PathBuf};
 use std::process::Command;
 use std::sync::Mutex;
@@ -54,6 +54,8 @@ pub fn write_script(path: &Path, line: &str) -> Result<()> {
 struct Apt {
     options: Vec<String>,
     archives: PathBuf,
+    /// Two commands that update the same lists at once both fail.
+    _lock: File,
 }
 
 impl Apt {
@@ -62,13 +64,17 @@ impl Apt {
         let archives = directory.join("archives");
         fs::create_dir_all(lists.join("partial"))?;
         fs::create_dir_all(archives.join("partial"))?;
+        let lock = File::create(directory.join("xtask.lock"))?;
+        lock.lock()?;
+
         let settings = [
             format!("Dir::State::lists={}", lists.display()),
             format!("Dir::Cache={}", archives.display()),
             "Debug::NoLocking=1".to_owned(),
             "APT::Sandbox::User=root".to_owned(),
         ];
-        Ok(Self { options: settings.into_iter().flat_map(|setting| ["-o".to_owned(), setting]).collect(), archives })
+        let options = settings.into_iter().flat_map(|setting| ["-o".to_owned(), setting]).collect();
+        Ok(Self { options, archives, _lock: lock })
     }
 
     /// Returns apt for another release, from the same mirror.
