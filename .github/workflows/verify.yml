@@ -26,12 +26,7 @@ jobs:
           fetch-depth: 0 # tests build the clients of earlier releases
           persist-credentials: false
       - uses: ./.github/actions/setup
-      - uses: actions/cache@v4
-        with:
-          path: ~/.cache/lockstep/rocksdb
-          key: rocksdb-${{ hashFiles('Cargo.lock', 'crates/xtask/src/rocksdb.rs') }}
-          restore-keys: rocksdb-
-      - run: .ci/run
+      - run: .ci/run verify
 
   client-on-macos:
     runs-on: macos-15

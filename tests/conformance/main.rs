@@ -1,16 +1,18 @@
 //! Unmodified AWS clients with a cluster of three servers that verifies signatures. The scripts use different nodes, so
-//! that followers are tested like the leader: the number after a script or service is the index of its node.
+//! that followers are tested like the leader: the number after a script or service is the index of its node. Scripts about a
+//! client have one server.
 //!
 //! The assertions are in the scripts, mostly in `tests/python`. "Both wires" are AWS's protocol and gRPC.
 
 mod credentials;
 mod cross_account;
+mod programs;
 mod requests;
 mod sweeps;
 mod wycheproof;
 
 use anyhow::{Context, Result};
-use tests::{Cluster, Dev, Pytest, node_test, pytest, pytest_in_dev};
+use tests::{Cluster, Dev, Options, Pytest, node_test, pytest, pytest_in_dev};
 
 /// These scenarios need a development cluster, for two Regions or for an identity provider on this machine.
 const IN_DEV: [&str; 8] = [
@@ -69,6 +71,13 @@ fn conform(script: &str, node: usize) -> Result<()> {
     pytest(&cluster, &Pytest { script, endpoint, arguments: &[], environment: &[] })
 }
 
+/// Runs a pytest script against a single server. This is for scripts whose subject is a client, not replication.
+fn conform_alone(script: &str) -> Result<()> {
+    let cluster = Cluster::start_with(Options { nodes: 1, ..Options::default() })?;
+    let endpoint = &cluster.zones()[0].endpoint;
+    pytest(&cluster, &Pytest { script, endpoint, arguments: &[], environment: &[] })
+}
+
 /// Runs a pytest script against a development cluster.
 fn conform_in_dev(script: &str, dev: &Dev) -> Result<()> {
     pytest_in_dev("us-east-1", &Pytest { script, endpoint: dev.endpoint()?, arguments: &[], environment: &[] })
@@ -101,12 +110,6 @@ fn rotate_by_function(script: &str, path: &str) -> Result<()> {
 #[test]
 fn secrets_rotate_by_their_function() -> Result<()> {
     rotate_by_function("test_rotation.py", "/")
-}
-
-/// The function uses AWS's runtime client.
-#[test]
-fn a_function_for_lambda_rotates_a_secret() -> Result<()> {
-    rotate_by_function("test_rotation_lambda.py", "/2015-03-31/functions/function/invocations")
 }
 
 /// Runs a script on a development cluster with a webhook for rotations and one for events, both named `webhook`, a command for
@@ -162,11 +165,6 @@ fn with_webhook(script: &str, nodes: &str) -> Result<()> {
 }
 
 #[test]
-fn nodes_rotate_secrets_themselves() -> Result<()> {
-    with_webhook("test_rotators.py", "1")
-}
-
-#[test]
 fn a_rotation_outlives_its_leaders() -> Result<()> {
     with_webhook("test_rotation_failover.py", "3")
 }
@@ -181,16 +179,11 @@ fn events_outlive_their_leaders() -> Result<()> {
     with_webhook("test_event_failover.py", "3")
 }
 
-#[test]
-fn notifications_reach_their_subscribers() -> Result<()> {
-    with_webhook("test_notifications.py", "1")
-}
-
 /// The script serves the list of images, and the cluster requests it.
 #[test]
 fn parameters_of_machine_images_wait_for_them() -> Result<()> {
     let port = tests::free_ports(1)?[0].to_string();
-    let dev = Dev::start_with(&["--machine-images", &format!("http://127.0.0.1:{port}/images")])?;
+    let dev = Dev::start_with(&["--nodes", "1", "--machine-images", &format!("http://127.0.0.1:{port}/images")])?;
     let environment = [("LOCKSTEP_IMAGES_PORT", port.as_str())];
     let run = Pytest {
         script: "test_machine_images.py",
@@ -270,7 +263,7 @@ fn vault_and_watch_pass_no_deny() -> Result<()> {
 
 #[test]
 fn stacks_and_copies_keep_to_their_own() -> Result<()> {
-    let dev = Dev::start_everywhere(&[])?;
+    let dev = Dev::start_everywhere(&["--nodes", "1"])?;
     conform_in_dev("test_stack_ownership.py", &dev)?;
     conform_in_dev("test_copy_rights.py", &dev)
 }
@@ -298,7 +291,7 @@ fn certificate_manager_responds_alike_on_both_wires() -> Result<()> {
 
 #[test]
 fn public_certificates_are_issued_and_renewed_in_development_clusters() -> Result<()> {
-    conform_in_dev("test_public_certificates.py", &Dev::start()?)
+    conform_in_dev("test_public_certificates.py", &Dev::start_with(&["--nodes", "1"])?)
 }
 
 #[test]
@@ -312,51 +305,6 @@ fn clients_see_the_state_of_the_cluster() -> Result<()> {
 }
 
 #[test]
-fn the_console_takes_access_keys() -> Result<()> {
-    conform("test_console_server.py", 2)
-}
-
-/// A browser uses the console. The script also serves a rotation function, and kills the leader.
-#[test]
-fn people_use_the_console() -> Result<()> {
-    let port = tests::free_ports(1)?[0].to_string();
-    let url = format!("http://127.0.0.1:{port}/");
-    let dev = Dev::start_with(&["--account", tests::ACCOUNT, "--rotation-function", &url])?;
-    let directory = dev.directory().display().to_string();
-    let modules = std::env::var("LOCKSTEP_TEST_NODE_MODULES").context("run the tests by `cargo xtask test`")?;
-    let environment = [
-        ("LOCKSTEP_FUNCTION_PORT", port.as_str()),
-        ("LOCKSTEP_DEV_FOLDER", &directory),
-        ("LOCKSTEP_TEST_NODE_MODULES", &modules),
-    ];
-    let script = "test_console.py";
-    let run = Pytest { script, endpoint: dev.endpoint()?, arguments: &[], environment: &environment };
-    pytest_in_dev("us-east-1", &run)
-}
-
-/// The last script restarts the node with a mail server.
-#[test]
-fn people_finish_daily_jobs_in_the_console() -> Result<()> {
-    let dev = Dev::start_with(&["--account", tests::ACCOUNT, "--nodes", "1"])?;
-    let directory = dev.directory().display().to_string();
-    let environment = [("LOCKSTEP_DEV_FOLDER", directory.as_str())];
-    let script = "test_console_secrets.py";
-    let arguments = &["test_console_access.py", "test_console_certificates.py"];
-    pytest_in_dev("us-east-1", &Pytest { script, endpoint: dev.endpoint()?, arguments, environment: &environment })
-}
-
-/// Chromium and `lockstep login` sign in at a real OpenID provider. The last script kills the leader.
-#[test]
-fn people_use_single_sign_on() -> Result<()> {
-    let dev = Dev::start_with(&["--account", tests::ACCOUNT])?;
-    let directory = dev.directory().display().to_string();
-    let environment = [("LOCKSTEP_DEV_FOLDER", directory.as_str())];
-    let arguments = &["test_sso_login.py", "test_sso_rejections.py", "test_sso_people.py", "test_sso_failover.py"];
-    let run = Pytest { script: "test_sso_console.py", endpoint: dev.endpoint()?, arguments, environment: &environment };
-    pytest_in_dev("us-east-1", &run)
-}
-
-#[test]
 fn commands_guide_people_in_a_terminal() -> Result<()> {
     let dev = Dev::start_everywhere(&["--nodes", "1"])?;
     let directory = dev.directory().display().to_string();
@@ -367,31 +315,8 @@ fn commands_guide_people_in_a_terminal() -> Result<()> {
 }
 
 #[test]
-fn editors_and_importers_keep_every_byte() -> Result<()> {
-    let dev = Dev::start_with(&["--account", tests::ACCOUNT])?;
-    conform_in_dev("test_command_line_values.py", &dev)?;
-    conform_in_dev("test_console_values.py", &dev)
-}
-
-#[test]
-fn the_console_edits_conditionally_and_moves_many_values() -> Result<()> {
-    let dev = Dev::start_with(&["--nodes", "1", "--account", tests::ACCOUNT])?;
-    conform_in_dev("test_console_jobs.py", &dev)
-}
-
-#[test]
 fn skips_fail_and_free_ports_are_free() -> Result<()> {
-    conform("test_harness.py", 0)
-}
-
-#[test]
-fn every_command_in_the_documentation_works() -> Result<()> {
-    let dev = Dev::start_everywhere(&["--event-webhook", "on-call=http://127.0.0.1:9/"])?;
-    let directory = dev.directory().display().to_string();
-    let environment = [("LOCKSTEP_DEV_FOLDER", directory.as_str())];
-    let run =
-        Pytest { script: "test_documents.py", endpoint: dev.endpoint()?, arguments: &[], environment: &environment };
-    pytest_in_dev("us-east-1", &run)
+    conform_alone("test_harness.py")
 }
 
 /// Runs a script that responds to the challenges of ACME clients.
@@ -401,11 +326,6 @@ fn conform_by_challenges(script: &str) -> Result<()> {
     let environment =
         [("LOCKSTEP_WEB_PORT", web.as_str()), ("LOCKSTEP_TLS_PORT", tls.as_str()), ("LOCKSTEP_DNS_PORT", dns.as_str())];
     pytest_in_dev("us-east-1", &Pytest { script, endpoint: dev.endpoint()?, arguments: &[], environment: &environment })
-}
-
-#[test]
-fn certbot_gets_renews_and_revokes_certificates() -> Result<()> {
-    conform_by_challenges("test_clients_certbot.py")
 }
 
 #[test]
@@ -453,11 +373,6 @@ fn issue_publicly(script: &str, nodes: &str) -> Result<()> {
 #[test]
 fn domains_are_validated_by_dns_and_e_mail() -> Result<()> {
     issue_publicly("test_domain_validation.py", "3")
-}
-
-#[test]
-fn an_acme_server_issues_public_certificates() -> Result<()> {
-    issue_publicly("test_public_acme.py", "1")
 }
 
 #[test]
@@ -554,28 +469,23 @@ fn both_wires_offer_the_same_operations() -> Result<()> {
 }
 
 #[test]
-fn aws_cli_responses_match_aws() -> Result<()> {
-    conform("test_clients_cli2.py", 1)
-}
-
-#[test]
 fn the_encryption_sdk_encrypts_and_decrypts() -> Result<()> {
-    conform("test_clients_encryption_sdk.py", 2)
+    conform_alone("test_clients_encryption_sdk.py")
 }
 
 #[test]
 fn the_caching_client_of_secrets_manager_caches() -> Result<()> {
-    conform("test_clients_secrets_cache.py", 0)
+    conform_alone("test_clients_secrets_cache.py")
 }
 
 #[test]
 fn powertools_get_and_set_parameters_and_secrets() -> Result<()> {
-    conform("test_clients_powertools.py", 1)
+    conform_alone("test_clients_powertools.py")
 }
 
 #[test]
 fn scripts_read_parameters_and_secrets() -> Result<()> {
-    conform("test_references.py", 1)
+    conform_alone("test_references.py")
 }
 
 #[test]
@@ -621,15 +531,6 @@ fn commands_handle_values_and_keys() -> Result<()> {
 }
 
 #[test]
-fn the_console_grants_and_reviews_access() -> Result<()> {
-    let dev = Dev::start_with(&["--nodes", "1", "--account", tests::ACCOUNT])?;
-    let directory = dev.directory().display().to_string();
-    let environment = [("LOCKSTEP_DEV_FOLDER", directory.as_str())];
-    let script = "test_console_grants.py";
-    pytest_in_dev("us-east-1", &Pytest { script, endpoint: dev.endpoint()?, arguments: &[], environment: &environment })
-}
-
-#[test]
 fn commands_grant_and_revoke_access() -> Result<()> {
     let dev = Dev::start_with(&["--nodes", "1", "--account", tests::ACCOUNT])?;
     let directory = dev.directory().display().to_string();
@@ -642,48 +543,18 @@ fn commands_grant_and_revoke_access() -> Result<()> {
 
 #[test]
 fn commands_use_the_credential_chain() -> Result<()> {
-    conform_in_dev("test_credential_chain.py", &Dev::start()?)
-}
-
-#[test]
-fn servers_accept_the_credential_chain_and_certificates() -> Result<()> {
-    credentials::check_servers("test_credential_chain_servers.py")
-}
-
-#[test]
-fn nginx_serves_with_a_followed_certificate() -> Result<()> {
-    conform("test_certificate_follow.py", 2)
+    conform_in_dev("test_credential_chain.py", &Dev::start_with(&["--nodes", "1"])?)
 }
 
 #[test]
 fn kubernetes_encrypts_its_secrets_under_a_key() -> Result<()> {
-    conform("test_kubernetes_kms.py", 1)
-}
-
-#[test]
-fn kubernetes_takes_the_chart() -> Result<()> {
-    conform("test_helm.py", 2)
-}
-
-#[test]
-fn clients_of_vault_encrypt_with_keys_of_kms() -> Result<()> {
-    conform("test_clients_vault.py", 2)
+    conform_alone("test_kubernetes_kms.py")
 }
 
 #[test]
 fn transit_outlasts_its_token_and_a_moved_alias() -> Result<()> {
     conform("test_transit_aliases.py", 2)?;
     conform("test_transit_token_file.py", 2)
-}
-
-#[test]
-fn a_tpm_unseals_a_node() -> Result<()> {
-    conform("test_tpm_seal.py", 0)
-}
-
-#[test]
-fn openbao_unseals_itself_with_a_key_of_kms() -> Result<()> {
-    conform("test_clients_openbao.py", 1)
 }
 
 /// The script starts another cluster, which stands for AWS.
@@ -694,42 +565,12 @@ fn parameters_and_secrets_are_copied_from_aws() -> Result<()> {
 
 #[test]
 fn chamber_keeps_secrets_in_parameter_store() -> Result<()> {
-    conform("test_clients_chamber.py", 0)
+    conform_alone("test_clients_chamber.py")
 }
 
 #[test]
 fn external_secrets_polls_and_pushes() -> Result<()> {
-    conform("test_clients_external_secrets.py", 2)
-}
-
-#[test]
-fn ansible_changes_keys_and_secrets_once() -> Result<()> {
-    conform("test_clients_ansible.py", 2)
-}
-
-/// Without Terraform, `cargo xtask test` leaves out the tests whose names begin with `terraform_applies_`, and says so.
-fn require_terraform() -> Result<()> {
-    let plugins = std::env::var_os("TF_PLUGIN_DIR");
-    plugins.map(drop).context("TF_PLUGIN_DIR does not name a directory with Terraform's AWS provider")
-}
-
-#[test]
-fn terraform_applies_changes_and_destroys() -> Result<()> {
-    require_terraform()?;
-    conform("test_clients_terraform.py", 0)?;
-    conform("test_clients_terraform_authorities.py", 0)?;
-    conform("test_clients_terraform_identities.py", 0)?;
-    conform("test_clients_terraform_anchors.py", 0)?;
-    let dev = Dev::start_in("us-east-1,eu-west-1")?;
-    conform_in_dev("test_clients_terraform_replicas.py", &dev)?;
-    conform_in_dev("test_clients_terraform_events.py", &dev)?;
-    rotate_by_function("test_clients_terraform_rotation.py", "/")
-}
-
-#[test]
-fn terraform_applies_certificates() -> Result<()> {
-    require_terraform()?;
-    conform_in_dev("test_terraform_certificates.py", &Dev::start()?)
+    conform_alone("test_clients_external_secrets.py")
 }
 
 #[test]

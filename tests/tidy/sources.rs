@@ -128,8 +128,13 @@ fn no_file_contains_a_path_of_a_machine() {
 #[test]
 fn every_conformance_script_runs() {
     let runners = rust_files(&checkout().join("tests/interop")).into_iter().chain(
-        ["tests/conformance/main.rs", "tests/faulty/callers.rs", "tests/faulty/stacks.rs"]
-            .map(|path| checkout().join(path)),
+        [
+            "tests/conformance/main.rs",
+            "tests/conformance/programs.rs",
+            "tests/faulty/callers.rs",
+            "tests/faulty/stacks.rs",
+        ]
+        .map(|path| checkout().join(path)),
     );
     let main: String = runners.map(|path| std::fs::read_to_string(path).expect("a source")).collect();
 

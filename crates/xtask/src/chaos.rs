@@ -2,7 +2,8 @@
 
 use crate::builds::Build;
 use crate::debian_tools;
-use crate::environment::{cache, note, run};
+use crate::environment::{cache, checkout, note, run};
+use crate::version::seed_variables;
 use anyhow::Result;
 use std::process::Command;
 
@@ -24,5 +25,6 @@ pub fn command(build: Build) -> Result<Command> {
     build.compile(&["lockstep", "lockstep-faulty", "chaos"])?;
     let mut chaos = Command::new(build.path("chaos")?);
     chaos.envs(build.variables()?).envs(debian_tools::fetch(debian_tools::NETWORKS)?);
+    chaos.envs(seed_variables(&checkout()));
     Ok(chaos)
 }

@@ -51,13 +51,9 @@ const DEBIAN_CLIENTS: [DebianClient; 2] = [
     },
 ];
 
-/// Fetches missing programs. Returns the variables that name them for the tests.
+/// Fetches those of Debian's clients that are missing. Returns the variables that name them for the tests.
 pub fn fetch() -> Result<Vec<(&'static str, OsString)>> {
     let mut variables = Vec::new();
-    match javascript_sdk() {
-        Ok((node, modules)) => variables.extend([(NODE_VARIABLE, node.into()), (MODULES_VARIABLE, modules.into())]),
-        Err(cause) => note(&format!("no Node with the AWS SDK for JavaScript: {cause:#}")),
-    }
     for client in DEBIAN_CLIENTS.iter().filter(|client| std::env::var_os(client.variable).is_none()) {
         match client.fetch() {
             Ok(program) => variables.push((client.variable, program.into())),
@@ -67,9 +63,10 @@ pub fn fetch() -> Result<Vec<(&'static str, OsString)>> {
     Ok(variables)
 }
 
-/// Returns Node and the directory with the packages of tests/clients/node.
-fn javascript_sdk() -> Result<(PathBuf, PathBuf)> {
-    Ok((node()?, node_modules(&checkout().join("tests/clients/node"), &cache()?.join("node"))?))
+/// Fetches Node and the packages of tests/clients/node. Returns the variables that name them for the tests.
+pub fn javascript_sdk() -> Result<[(&'static str, PathBuf); 2]> {
+    let modules = node_modules(&checkout().join("tests/clients/node"), &cache()?.join("node"))?;
+    Ok([(NODE_VARIABLE, node()?), (MODULES_VARIABLE, modules)])
 }
 
 /// Returns the path of Node.

@@ -30,6 +30,9 @@ pub const NETWORKS: &[Tool] = &[
     Tool { name: "nft", package: "nftables", probe: "-V" },
 ];
 
+/// Programs that the manual's commands use.
+pub const MANUAL: &[Tool] = &[Tool { name: "jq", package: "jq", probe: "--version" }];
+
 /// Servers that scenarios start.
 pub const SERVERS: &[Tool] = &[
     Tool { name: "pebble", package: "pebble", probe: "-h" },

@@ -3,6 +3,7 @@
 mod browser;
 mod builds;
 mod chaos;
+mod ci;
 mod client_packages;
 mod client_tools;
 mod clients;
@@ -48,6 +49,7 @@ mod summary;
 mod tasks;
 mod terraform;
 mod tiers;
+mod times;
 mod upgrade;
 mod version;
 
@@ -61,6 +63,8 @@ cargo xtask <command>
   test               the first tier of tests: units, conformance, golden data, a kill, a partition, a few seeds
   test OPTIONS       the tests of both tiers that options of cargo test select (-p kms; --test cluster keyring), or nextest's -E
   verify             lint, the first tier, and the second: clusters, chaos, other people's clients and servers
+  ci --deadline T    verify, until this Unix time: the most important tests always run, and it names the others that did not
+  times [--write]    prints the slowest tests of this machine's runs (--write: updates the times that a new machine plans with)
   soak [options]     the third tier, from where it last stopped: full chaos, crash points, planted bugs, seeds, fuzzing, upgrades
                      (--minutes M, 60 by default, 0 only reports; --only CAMPAIGN,...; --journal FILE)
   interop [options]  the tests with other people's servers, and of incidents in production (options go to cargo test)
@@ -76,12 +80,14 @@ cargo xtask <command>
   notices            prints the licences of the third-party code in the program
   advisories         checks the dependencies against RustSec's database, which it fetches
   env                prints the variables with which plain cargo shares our RocksDB: eval \"$(cargo xtask env)\"
+                     (--release: for optimized builds, never conda-forge's RocksDB)
   fix                writes: generated code, clippy's suggestions, fmt
   generate [--check] protos, validation and error tables from AWS's own model
   coverage [options] runs the conformance tests, and compares the operations that they cover with docs/operations.md
                      (--write: write it there; --from FILE: the notes of a run instead of a run)
   record             records in tests/golden what this version writes, so that later versions have to read it
   upgrade-test       upgrades a cluster of each release under load, and runs mixed clusters; builds each release once
+                     (VERSION ...: only these releases)
   chaos [options]    faults against real processes under load, all invariants checked after each run
                      (--minutes M, --seed S, --scenario F1,F7, --cycles N; --list lists the scenarios)
   simulate [options] whole clusters in one process under random faults, reproducible by seed
@@ -108,6 +114,8 @@ fn run() -> Result<()> {
         Some("lint") => Summary::of(tasks::lint),
         Some("lint-scripts") => script_linters::lint(),
         Some("verify") => Summary::of(tiers::verify),
+        Some("ci") => Summary::of(|summary| ci::ci(&rest, summary)),
+        Some("times") => times::command(&rest),
         Some("soak") => soak::soak(&rest),
         Some("interop") => Summary::of(|summary| tiers::interop(&rest, summary)),
         Some("fix") => tasks::fix(),

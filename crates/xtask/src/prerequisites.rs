@@ -1,10 +1,12 @@
 //! What each suite of tests needs besides its own binary. A run builds and fetches only what its tests need.
 
 use crate::builds::Build;
-use crate::debian_tools::{self, NETWORKS, SERVERS};
+use crate::debian_tools::{self, MANUAL, NETWORKS, SERVERS};
 use crate::environment::note;
+use crate::nextest::Test;
 use crate::{browser, client_packages, clients, databases, deploy_tools, python, real_servers, sdks, softhsm};
 use anyhow::Result;
+use std::collections::BTreeSet;
 use std::process::Command;
 
 /// Something that tests need.
@@ -24,7 +26,9 @@ pub enum Prerequisite {
     SecurityModule,
     /// Programs that read the files of `deploy`.
     DeployTools,
-    /// Node, Debian's clients, and the large packages of Python.
+    /// Node with AWS's SDK, and the programs of the manual's commands.
+    Scripts,
+    /// Debian's clients, and the large packages of Python.
     Clients,
     /// AWS's SDKs for Go, Java and Ruby.
     Sdks,
@@ -43,8 +47,20 @@ pub enum Prerequisite {
 use Prerequisite::*;
 
 impl Prerequisite {
-    /// Returns what the tests of the first tier need in a suite, which is named by its binary id in nextest.
-    pub fn of_first_tier(suite: &str) -> &'static [Self] {
+    /// The downloads for the tests that CI always runs.
+    pub const SMALL_DOWNLOADS: [Self; 4] = [Python, Networks, SecurityModule, Scripts];
+    /// The other downloads, except `Clients`: it adds packages to the Python of the first tier, which must pass without them.
+    pub const LARGE_DOWNLOADS: [Self; 7] =
+        [DeployTools, Servers, Sdks, Browser, Databases, RealServers, ClientPackages];
+
+    /// Returns what a test needs.
+    pub fn of(test: &Test) -> BTreeSet<Self> {
+        let further = if test.is_of_first_tier { &[] } else { Self::of_second_tier(test) };
+        Self::of_first_tier(&test.suite).iter().chain(further).copied().collect()
+    }
+
+    /// Returns what the tests of the first tier need in a suite.
+    fn of_first_tier(suite: &str) -> &'static [Self] {
         match suite {
             "simulation::simulate" => &[Simulator],
             "tests::conformance" | "tests::cluster" => &[Program, Python],
@@ -53,31 +69,30 @@ impl Prerequisite {
         }
     }
 
-    /// Returns what the suite's other tests need besides that.
-    pub fn of_second_tier(suite: &str) -> &'static [Self] {
-        match suite {
+    /// Returns what another test of the suite needs besides that.
+    fn of_second_tier(test: &Test) -> &'static [Self] {
+        match test.suite.as_str() {
             "keystore" => &[SecurityModule],
             "tests" | "tests::chaos" => &[Networks],
             "tests::cluster" => &[Networks, SecurityModule],
-            "tests::faulty" => &[OtherPrograms, Networks, Clients],
-            "tests::deploy" => &[OtherPrograms, Networks, DeployTools, Clients],
+            "tests::faulty" if test.name.starts_with("forks::") => &[OtherPrograms, Networks],
+            "tests::faulty" => &[OtherPrograms, Networks, Scripts, Clients],
+            "tests::deploy" => &[OtherPrograms, Networks, DeployTools, Scripts, Clients],
             "tests::incidents" => &[Python, Networks, SecurityModule, Servers],
-            "tests::conformance" => {
-                &[Networks, SecurityModule, DeployTools, Clients, Sdks, Servers, Browser, Databases]
+            "tests::conformance" if test.name.starts_with("programs::") => {
+                &[Networks, SecurityModule, DeployTools, Scripts, Clients, Sdks, Servers, Browser, Databases]
             }
+            "tests::conformance" => &[Networks, SecurityModule, Scripts],
             "tests::interop" => {
-                &[Networks, DeployTools, Clients, Sdks, Servers, Databases, RealServers, ClientPackages]
+                &[Networks, DeployTools, Scripts, Clients, Sdks, Servers, Databases, RealServers, ClientPackages]
             }
             _ => &[],
         }
     }
 
-    /// Fetches ahead of time what needs no build of the workspace. After a failure, [`Self::provide`] tries again.
-    pub fn prefetch() {
-        let small = [Python, Networks, SecurityModule, DeployTools, Servers];
-        // `Clients` would add packages to the Python of the first tier, which must pass without them.
-        let large = [Sdks, Browser, Databases, RealServers, ClientPackages];
-        for needed in small.into_iter().chain(large) {
+    /// Fetches programs ahead of time. After a failure, [`Self::provide`] tries again.
+    pub fn prefetch(programs: impl IntoIterator<Item = Self>) {
+        for needed in programs {
             // The command never runs. It only takes the variables, which are not needed yet.
             if let Err(cause) = needed.provide(&mut Command::new("true")) {
                 note(&format!("failed to fetch {needed:?}: {cause:#}"));
@@ -95,6 +110,7 @@ impl Prerequisite {
             Networks => tests.envs(debian_tools::fetch(NETWORKS)?),
             SecurityModule => tests.envs(softhsm::fetch()?),
             DeployTools => tests.envs(deploy_tools::fetch()?),
+            Scripts => tests.envs(clients::javascript_sdk()?).envs(debian_tools::fetch(MANUAL)?),
             Clients => tests.env(python::VARIABLE, python::with_all_clients()?).envs(clients::fetch()?),
             Sdks => tests.envs(sdks::fetch()?),
             Servers => tests.envs(debian_tools::fetch(SERVERS)?),

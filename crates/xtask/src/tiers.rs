@@ -38,29 +38,43 @@ pub fn test(arguments: &[String], summary: &mut Summary) -> Result<()> {
 
 /// Runs the linters and the first two tiers.
 pub fn verify(summary: &mut Summary) -> Result<()> {
-    summary.omit(SOAK);
-    // Findings of the linters do not stop the tests. They fail the command at its end.
-    let linted = tasks::lint_without_compiling(summary);
-
-    // Downloads mostly wait, so they run beside the compiler. They end before any test begins.
-    let compiled = std::thread::scope(|scope| {
-        scope.spawn(Prerequisite::prefetch);
-        let checked = tasks::build_and_lint(summary);
-        checked.and(summary.step("build of all tests", || run(Build::Test.cargo("test")?.arg("--no-run"))))
-    });
-
-    // The first tier runs on its own, so that it fails if it needs one of the second tier's programs.
+    let downloads = Prerequisite::SMALL_DOWNLOADS.into_iter().chain(Prerequisite::LARGE_DOWNLOADS);
     let notes = with_notes(|variables| {
-        let first = run_tests(&Selection::default().matching(FIRST_TIER), variables, summary);
-        let second = run_tests(&Selection::default().matching(SECOND_TIER), variables, summary);
-        first.and(second)
+        lint_and_first_tier(downloads.collect(), variables, summary)?;
+        run_tests(&Selection::default().matching(SECOND_TIER), variables, summary)
     })?;
 
+    outside_of_nextest(summary)?;
+    summary.step("table of operations", || coverage::report(&notes, false))
+}
+
+/// Runs the linters, and then what `cargo xtask test` runs. Stops at the first failure.
+pub fn lint_and_first_tier(
+    downloads: Vec<Prerequisite>,
+    variables: &[(&str, &Path)],
+    summary: &mut Summary,
+) -> Result<()> {
+    summary.omit(SOAK);
+    let mut run = || {
+        tasks::lint_without_compiling(summary)?;
+
+        // Downloads mostly wait, so they run beside the compiler. They end before any test begins.
+        std::thread::scope(|scope| {
+            scope.spawn(|| Prerequisite::prefetch(downloads.iter().copied()));
+            tasks::build_and_lint(summary)
+        })?;
+
+        // The first tier runs on its own, so that it fails if it needs one of the second tier's programs.
+        run_tests(&Selection::default().matching(FIRST_TIER), variables, summary)
+    };
+    run().inspect_err(|_| summary.omit("everything after the step that failed"))
+}
+
+/// Runs the tests that nextest cannot run with the others.
+pub fn outside_of_nextest(summary: &mut Summary) -> Result<()> {
     summary.step("examples in doc comments", || run(Build::Test.cargo("test")?.args(["--doc", "--quiet"])))?;
     // No other crate has code that depends on the feature `inject`.
-    summary.step("faults without injection", || run(plain_cargo("test")?.args(["--package=faults", "--lib"])))?;
-    summary.step("table of operations", || coverage::report(&notes, false))?;
-    linted.and(compiled)
+    summary.step("faults without injection", || run(plain_cargo("test")?.args(["--package=faults", "--lib"])))
 }
 
 /// Runs the tests with other people's servers, and those of incidents.
@@ -110,7 +124,7 @@ pub fn record(summary: &mut Summary) -> Result<()> {
 }
 
 /// Calls `tests` with the variable that makes conformance tests note their operations. Returns the file with the notes.
-fn with_notes(tests: impl FnOnce(&[(&str, &Path)]) -> Result<()>) -> Result<PathBuf> {
+pub fn with_notes(tests: impl FnOnce(&[(&str, &Path)]) -> Result<()>) -> Result<PathBuf> {
     let notes = coverage::fresh_notes()?;
     let outcome = tests(&[(coverage::NOTES_VARIABLE, &notes)]);
     outcome.and(coverage::keep(&notes))

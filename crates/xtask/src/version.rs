@@ -29,6 +29,17 @@ pub fn commit_of(checkout: &Path) -> Option<String> {
     output.status.success().then(|| String::from_utf8_lossy(&output.stdout).trim().to_owned())
 }
 
+/// Returns the variables from which tests take their seeds, so that a rerun of a commit repeats them: see `tests/src/seed.rs`.
+pub fn seed_variables(checkout: &Path) -> Vec<(&'static str, String)> {
+    let commit = std::env::var(COMMIT_VARIABLE).ok().or_else(|| commit_of(checkout));
+    let of_commit = commit.as_ref().and_then(|commit| u64::from_str_radix(commit.get(..8)?, 16).ok());
+    let chosen = ["PROPTEST_RNG_SEED", "LOCKSTEP_TEST_SEED"].into_iter().find_map(|name| std::env::var(name).ok());
+
+    let mut variables = vec![("PROPTEST_RNG_SEED", chosen.unwrap_or_else(|| of_commit.unwrap_or(1).to_string()))];
+    variables.extend(commit.map(|commit| (COMMIT_VARIABLE, commit)));
+    variables
+}
+
 #[cfg(test)]
 mod tests {
     use super::*;

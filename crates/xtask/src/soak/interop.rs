@@ -2,6 +2,7 @@
 
 use crate::builds::Build;
 use crate::environment::{run, scratch};
+use crate::nextest::Test;
 use crate::prerequisites::Prerequisite;
 use crate::storage_servers;
 use anyhow::{Result, ensure};
@@ -25,7 +26,7 @@ pub fn tests() -> Result<Vec<String>> {
 /// Fetches the programs of the tests, and runs one test.
 pub fn run_test(name: &str) -> Result<()> {
     let mut test = harness()?;
-    for needed in Prerequisite::of_second_tier(SUITE) {
+    for needed in Prerequisite::of(&Test { suite: SUITE.to_owned(), name: name.to_owned(), is_of_first_tier: false }) {
         needed.provide(&mut test)?;
     }
     test.envs(storage_servers::fetch()?).envs(Build::Test.variables()?);

@@ -1,0 +1,178 @@
+//! Scripts that need other people's programs: a browser, databases, servers, and clients besides AWS's for Python and JavaScript.
+//!
+//! `cargo xtask` fetches those only for the tests of this module.
+
+use crate::{
+    conform, conform_alone, conform_by_challenges, conform_in_dev, credentials, issue_publicly, rotate_by_function,
+    with_webhook,
+};
+use anyhow::{Context as _, Result};
+use tests::{Dev, Pytest, pytest_in_dev};
+
+/// The function uses AWS's runtime client.
+#[test]
+fn a_function_for_lambda_rotates_a_secret() -> Result<()> {
+    rotate_by_function("test_rotation_lambda.py", "/2015-03-31/functions/function/invocations")
+}
+
+#[test]
+fn nodes_rotate_secrets_themselves() -> Result<()> {
+    with_webhook("test_rotators.py", "1")
+}
+
+#[test]
+fn notifications_reach_their_subscribers() -> Result<()> {
+    with_webhook("test_notifications.py", "1")
+}
+
+#[test]
+fn the_console_takes_access_keys() -> Result<()> {
+    conform("test_console_server.py", 2)
+}
+
+/// A browser uses the console. The script also serves a rotation function, and kills the leader.
+#[test]
+fn people_use_the_console() -> Result<()> {
+    let port = tests::free_ports(1)?[0].to_string();
+    let url = format!("http://127.0.0.1:{port}/");
+    let dev = Dev::start_with(&["--account", tests::ACCOUNT, "--rotation-function", &url])?;
+    let directory = dev.directory().display().to_string();
+    let modules = std::env::var("LOCKSTEP_TEST_NODE_MODULES").context("run the tests by `cargo xtask test`")?;
+    let environment = [
+        ("LOCKSTEP_FUNCTION_PORT", port.as_str()),
+        ("LOCKSTEP_DEV_FOLDER", &directory),
+        ("LOCKSTEP_TEST_NODE_MODULES", &modules),
+    ];
+    let script = "test_console.py";
+    let run = Pytest { script, endpoint: dev.endpoint()?, arguments: &[], environment: &environment };
+    pytest_in_dev("us-east-1", &run)
+}
+
+/// The last script restarts the node with a mail server.
+#[test]
+fn people_finish_daily_jobs_in_the_console() -> Result<()> {
+    let dev = Dev::start_with(&["--account", tests::ACCOUNT, "--nodes", "1"])?;
+    let directory = dev.directory().display().to_string();
+    let environment = [("LOCKSTEP_DEV_FOLDER", directory.as_str())];
+    let script = "test_console_secrets.py";
+    let arguments = &["test_console_access.py", "test_console_certificates.py"];
+    pytest_in_dev("us-east-1", &Pytest { script, endpoint: dev.endpoint()?, arguments, environment: &environment })
+}
+
+/// Chromium and `lockstep login` sign in at a real OpenID provider. The last script kills the leader.
+#[test]
+fn people_use_single_sign_on() -> Result<()> {
+    let dev = Dev::start_with(&["--account", tests::ACCOUNT])?;
+    let directory = dev.directory().display().to_string();
+    let environment = [("LOCKSTEP_DEV_FOLDER", directory.as_str())];
+    let arguments = &["test_sso_login.py", "test_sso_rejections.py", "test_sso_people.py", "test_sso_failover.py"];
+    let run = Pytest { script: "test_sso_console.py", endpoint: dev.endpoint()?, arguments, environment: &environment };
+    pytest_in_dev("us-east-1", &run)
+}
+
+#[test]
+fn editors_and_importers_keep_every_byte() -> Result<()> {
+    let dev = Dev::start_with(&["--account", tests::ACCOUNT])?;
+    conform_in_dev("test_command_line_values.py", &dev)?;
+    conform_in_dev("test_console_values.py", &dev)
+}
+
+#[test]
+fn the_console_edits_conditionally_and_moves_many_values() -> Result<()> {
+    let dev = Dev::start_with(&["--nodes", "1", "--account", tests::ACCOUNT])?;
+    conform_in_dev("test_console_jobs.py", &dev)
+}
+
+#[test]
+fn every_command_in_the_documentation_works() -> Result<()> {
+    let dev = Dev::start_everywhere(&["--event-webhook", "on-call=http://127.0.0.1:9/"])?;
+    let directory = dev.directory().display().to_string();
+    let environment = [("LOCKSTEP_DEV_FOLDER", directory.as_str())];
+    let run =
+        Pytest { script: "test_documents.py", endpoint: dev.endpoint()?, arguments: &[], environment: &environment };
+    pytest_in_dev("us-east-1", &run)
+}
+
+#[test]
+fn certbot_gets_renews_and_revokes_certificates() -> Result<()> {
+    conform_by_challenges("test_clients_certbot.py")
+}
+
+#[test]
+fn an_acme_server_issues_public_certificates() -> Result<()> {
+    issue_publicly("test_public_acme.py", "1")
+}
+
+#[test]
+fn aws_cli_responses_match_aws() -> Result<()> {
+    conform_alone("test_clients_cli2.py")
+}
+
+#[test]
+fn the_console_grants_and_reviews_access() -> Result<()> {
+    let dev = Dev::start_with(&["--nodes", "1", "--account", tests::ACCOUNT])?;
+    let directory = dev.directory().display().to_string();
+    let environment = [("LOCKSTEP_DEV_FOLDER", directory.as_str())];
+    let script = "test_console_grants.py";
+    pytest_in_dev("us-east-1", &Pytest { script, endpoint: dev.endpoint()?, arguments: &[], environment: &environment })
+}
+
+#[test]
+fn servers_accept_the_credential_chain_and_certificates() -> Result<()> {
+    credentials::check_servers("test_credential_chain_servers.py")
+}
+
+#[test]
+fn nginx_serves_with_a_followed_certificate() -> Result<()> {
+    conform("test_certificate_follow.py", 2)
+}
+
+#[test]
+fn kubernetes_takes_the_chart() -> Result<()> {
+    conform("test_helm.py", 2)
+}
+
+#[test]
+fn clients_of_vault_encrypt_with_keys_of_kms() -> Result<()> {
+    conform("test_clients_vault.py", 2)
+}
+
+#[test]
+fn a_tpm_unseals_a_node() -> Result<()> {
+    conform("test_tpm_seal.py", 0)
+}
+
+#[test]
+fn openbao_unseals_itself_with_a_key_of_kms() -> Result<()> {
+    conform("test_clients_openbao.py", 1)
+}
+
+#[test]
+fn ansible_changes_keys_and_secrets_once() -> Result<()> {
+    conform_alone("test_clients_ansible.py")
+}
+
+/// Without Terraform, `cargo xtask test` leaves out the tests of this module whose names begin with `terraform_applies_`, and says so.
+fn require_terraform() -> Result<()> {
+    let plugins = std::env::var_os("TF_PLUGIN_DIR");
+    plugins.map(drop).context("TF_PLUGIN_DIR does not name a directory with Terraform's AWS provider")
+}
+
+#[test]
+fn terraform_applies_changes_and_destroys() -> Result<()> {
+    require_terraform()?;
+    conform("test_clients_terraform.py", 0)?;
+    conform("test_clients_terraform_authorities.py", 0)?;
+    conform("test_clients_terraform_identities.py", 0)?;
+    conform("test_clients_terraform_anchors.py", 0)?;
+    let dev = Dev::start_in("us-east-1,eu-west-1")?;
+    conform_in_dev("test_clients_terraform_replicas.py", &dev)?;
+    conform_in_dev("test_clients_terraform_events.py", &dev)?;
+    rotate_by_function("test_clients_terraform_rotation.py", "/")
+}
+
+#[test]
+fn terraform_applies_certificates() -> Result<()> {
+    require_terraform()?;
+    conform_in_dev("test_terraform_certificates.py", &Dev::start()?)
+}
