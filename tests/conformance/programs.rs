@@ -148,6 +148,11 @@ fn openbao_unseals_itself_with_a_key_of_kms() -> Result<()> {
 }
 
 #[test]
+fn an_import_from_openbao_reads_every_page() -> Result<()> {
+    conform_alone("test_import_openbao.py")
+}
+
+#[test]
 fn ansible_changes_keys_and_secrets_once() -> Result<()> {
     conform_alone("test_clients_ansible.py")
 }

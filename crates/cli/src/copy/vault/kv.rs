@@ -7,11 +7,12 @@ use crate::copy::step::text;
 use anyhow::{Context as _, Result, ensure};
 use aws_lc_rs::digest::{SHA256, digest};
 use outbound::HttpError;
+use percent_encoding::{NON_ALPHANUMERIC, utf8_percent_encode};
 use serde::Deserialize;
 use serde::de::IgnoredAny;
 use serde_json::Value;
 use serde_json::value::RawValue;
-use std::collections::BTreeMap;
+use std::collections::{BTreeMap, BTreeSet};
 
 /// The version number of a value of KV 1. Those of KV 2 begin at 1.
 pub const UNVERSIONED: u64 = 0;
@@ -99,8 +100,8 @@ impl Engine {
         let mut directories = vec![top];
         let mut listed = 0;
         while let Some(directory) = directories.pop() {
-            let keys = match self.server.get::<Listing>(&self.index_path(&directory), "?list=true").await {
-                Ok(listing) => listing.map(|listing| listing.keys).unwrap_or_default(),
+            let keys = match self.list_directory(&directory).await {
+                Ok(keys) => keys,
                 Err(cause) if cause.is::<HttpError>() => return Err(cause),
                 Err(cause) => {
                     let problems = vec![format!("failed to list the directory: {cause:#}")];
@@ -118,6 +119,23 @@ impl Engine {
         }
         paths.sort();
         Ok(paths)
+    }
+
+    /// Returns the keys of one directory. A policy of OpenBao can limit a list, and its response does not say so. So this asks for the
+    /// keys after the last one until none is new. Vault ignores `after`, and repeats its list.
+    async fn list_directory(&self, directory: &str) -> Result<BTreeSet<String>> {
+        let mut keys = BTreeSet::new();
+        let mut query = "?list=true".to_owned();
+        // The caller reports too many keys.
+        while keys.len() <= PATHS_MAX {
+            let listing = self.server.get::<Listing>(&self.index_path(directory), &query).await?;
+            let page = listing.map(|listing| listing.keys).unwrap_or_default();
+            let Some(last) = page.last().filter(|_| page.iter().any(|key| !keys.contains(key))) else { break };
+
+            query = format!("?list=true&after={}", utf8_percent_encode(last, NON_ALPHANUMERIC));
+            keys.extend(page);
+        }
+        Ok(keys)
     }
 
     /// Reads a secret, and notes in `entry` what is left out. Fails if the current version cannot be imported.
