@@ -564,6 +564,11 @@ fn parameters_and_secrets_are_copied_from_aws() -> Result<()> {
 }
 
 #[test]
+fn copies_from_aws_keep_their_guards() -> Result<()> {
+    conform("test_import_guards.py", 1)
+}
+
+#[test]
 fn chamber_keeps_secrets_in_parameter_store() -> Result<()> {
     conform_alone("test_clients_chamber.py")
 }

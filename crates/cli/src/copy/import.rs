@@ -1,7 +1,7 @@
 //! `lockstep import`: copies parameters and secrets from AWS, once. A second import resumes where the first one stopped.
 
 use super::route::{Kind, Route, list_resources};
-use super::step::{Comparison, Step, summary, text};
+use super::step::{Comparison, summary, text};
 use super::{parameters, secrets, vault};
 use crate::args::Import;
 use crate::output::{complain, note, print};
@@ -25,6 +25,7 @@ pub fn run(arguments: &Import) -> Result<ExitCode> {
 
     runtime.block_on(async {
         let route = Route { overwrites: arguments.overwrite, ..Route::new(&arguments.options)? };
+        let mut listed = 0;
         let mut compared = 0;
         let mut different = 0;
         let mut failed = 0;
@@ -33,6 +34,10 @@ pub fn run(arguments: &Import) -> Result<ExitCode> {
             let listing = progress::waiting("Listing the source");
             let entries = list_resources(&route.from, kind, within).await?;
             drop(listing);
+            if let Some(within) = within.filter(|_| entries.is_empty()) {
+                note(&format!("warning: the source has no {} at {within}", kind.name()));
+            }
+            listed += entries.len();
 
             let progress_bar =
                 progress::items(if kind == Kind::Secret { "Secrets" } else { "Parameters" }, entries.len());
@@ -45,16 +50,18 @@ pub fn run(arguments: &Import) -> Result<ExitCode> {
 
                 compared += 1;
                 match copy(&route, kind, &entry, arguments.dry_run).await {
-                    Ok(Some(steps)) if steps.is_empty() => {}
-                    Ok(Some(steps)) => {
+                    Ok(Comparison::Steps(steps)) if steps.is_empty() => {}
+                    Ok(Comparison::Steps(steps)) => {
                         different += 1;
                         let action = if arguments.dry_run { "would copy" } else { "copied" };
                         progress_bar.suspend(|| print(&format!("{action} {label} ({})", summary(&steps))))?;
+                        if let Some(warning) = key_warning(&entry) {
+                            progress_bar.suspend(|| note(&format!("{label}: {warning}")));
+                        }
                     }
-                    Ok(None) => {
+                    Ok(Comparison::Conflict(conflict)) => {
                         failed += 1;
-                        progress_bar
-                            .suspend(|| complain(&format!("{label} was changed here. --overwrite replaces it")));
+                        progress_bar.suspend(|| complain(&format!("{label} {conflict}. --overwrite replaces it")));
                     }
                     Err(cause) => {
                         failed += 1;
@@ -64,6 +71,9 @@ pub fn run(arguments: &Import) -> Result<ExitCode> {
             }
         }
 
+        if listed == 0 {
+            note("warning: nothing was selected. Check the Region and the account of the source");
+        }
         let done = if arguments.dry_run { "differ" } else { "copied" };
         note(&format!("{compared} compared, {different} {done}, {failed} failed"));
         Ok(match (failed, different) {
@@ -74,18 +84,25 @@ pub fn run(arguments: &Import) -> Result<ExitCode> {
     })
 }
 
-/// Copies one parameter or secret. Returns what was missing; `None` if the copy was changed.
+/// Copies one parameter or secret. Returns what was missing, or the conflict because of which nothing was written.
 ///
 /// # Errors
 /// If a server rejects a call.
-pub async fn copy(route: &Route, kind: Kind, entry: &Value, is_dry: bool) -> Result<Option<Vec<Step>>> {
+pub async fn copy(route: &Route, kind: Kind, entry: &Value, is_dry: bool) -> Result<Comparison> {
     let compared = match kind {
         Kind::Parameter => parameters::compare(route, entry).await?,
         Kind::Secret => secrets::compare(route, entry).await?,
     };
-    let Comparison::Steps(steps) = compared else { return Ok(None) };
-    if !is_dry {
-        route.apply(&steps).await?;
+    if !is_dry && let Comparison::Steps(steps) = &compared {
+        route.apply(steps).await?;
     }
-    Ok(Some(steps))
+    Ok(compared)
+}
+
+/// Returns the warning for an entry of the source's list that is encrypted under a customer's key. Keys are not copied.
+pub fn key_warning(entry: &Value) -> Option<String> {
+    let key = entry["KeyId"].as_str().or(entry["KmsKeyId"].as_str())?;
+    let is_customers = !key.is_empty() && !key.contains("alias/aws/");
+    is_customers
+        .then(|| format!("warning: its key {key} is not copied, so what restricts that key does not protect the copy"))
 }

@@ -1,9 +1,9 @@
 //! `lockstep mirror`: keeps copies of parameters and secrets current, until it is stopped. Programs read the copies from the cluster,
 //! even while the source is unavailable.
 
-use super::import::copy;
-use super::route::{Kind, Route, list_resources, mirror_tag};
-use super::step::{entries, summary, text};
+use super::import::{copy, key_warning};
+use super::route::{Kind, Route, existing, list_resources, mirror_tag};
+use super::step::{Comparison, entries, summary, text};
 use crate::args::Mirror;
 use crate::output::{complain, note};
 use crate::signals;
@@ -107,13 +107,19 @@ impl Syncer<'_> {
 
         let label = format!("{} {}", kind.name(), key.1);
         match copy(&self.route, kind, entry, false).await {
-            Ok(steps) => {
-                let steps = steps.unwrap_or_default();
+            Ok(Comparison::Steps(steps)) => {
                 if !steps.is_empty() {
                     note(&format!("copied {label} ({})", summary(&steps)));
+                    if let Some(warning) = key_warning(entry) {
+                        note(&format!("{label}: {warning}"));
+                    }
                 }
                 self.seen.insert(key, entry.clone());
                 true
+            }
+            Ok(Comparison::Conflict(conflict)) => {
+                complain(&format!("{label} {conflict}"));
+                false
             }
             Err(cause) => {
                 complain(&format!("{label}: {cause:#}"));
@@ -132,13 +138,14 @@ impl Syncer<'_> {
 
         let label = format!("{} {}", kind.name(), key.1);
         match self.delete_marked(kind, &key.1, mirror_tag).await {
-            Ok(true) => {
+            Ok(Deletion::Done) => {
                 note(&format!("{label}: deleted"));
                 self.seen.remove(&key);
             }
-            Ok(false) => {
+            Ok(Deletion::NotOurs) => {
                 self.seen.insert(key, copy.clone());
             }
+            Ok(Deletion::SourceExists) => {}
             Err(cause) => {
                 complain(&format!("{label}: {cause:#}"));
                 return false;
@@ -147,8 +154,8 @@ impl Syncer<'_> {
         true
     }
 
-    /// Deletes the resource if it has the tag `mirror_tag`, and returns whether it did.
-    async fn delete_marked(&self, kind: Kind, name: &str, mirror_tag: &Value) -> Result<bool> {
+    /// Deletes the resource if it has the tag `mirror_tag`. The source has to confirm that a secret is gone.
+    async fn delete_marked(&self, kind: Kind, name: &str, mirror_tag: &Value) -> Result<Deletion> {
         let to = &self.route.to;
         let (service, tags, operation, request) = match kind {
             Kind::Parameter => {
@@ -162,12 +169,31 @@ impl Syncer<'_> {
             }
         };
 
-        let is_marked = entries(&tags).contains(mirror_tag);
-        if is_marked {
-            to.call(service, operation, &request).await?;
+        if !entries(&tags).contains(mirror_tag) {
+            return Ok(Deletion::NotOurs);
         }
-        Ok(is_marked)
+        if kind == Kind::Secret && self.source_has_secret(name).await? {
+            return Ok(Deletion::SourceExists);
+        }
+        to.call(service, operation, &request).await?;
+        Ok(Deletion::Done)
     }
+
+    /// Asks the source for one secret, because AWS's list of secrets lags behind.
+    async fn source_has_secret(&self, name: &str) -> Result<bool> {
+        let response = self.route.from.call("secretsmanager", "DescribeSecret", &json!({ "SecretId": name })).await;
+        let secret = existing(response, "ResourceNotFound").context("failed to confirm its deletion in the source")?;
+        Ok(secret.is_some_and(|secret| secret["DeletedDate"].is_null()))
+    }
+}
+
+/// What became of a copy that the source's list lacks.
+enum Deletion {
+    Done,
+    /// This mirror has not made it.
+    NotOurs,
+    /// The list was incomplete.
+    SourceExists,
 }
 
 #[cfg(test)]
@@ -177,8 +203,7 @@ mod tests {
     use crate::copy::kit::server;
     use std::cell::Cell;
 
-    #[tokio::test]
-    async fn each_comparison_reads_the_access_keys_again() {
+    fn arguments() -> Mirror {
         let options = CopyOptions {
             from_profile: None,
             from_region: None,
@@ -188,7 +213,33 @@ mod tests {
             key: None,
             caller: Caller { endpoint: None, region: None, profile: None },
         };
-        let arguments = Mirror { every: 60, once: false, options };
+        Mirror { every: 60, once: false, options }
+    }
+
+    /// A cluster's lists never lag, so this needs a mock.
+    #[tokio::test]
+    async fn a_copy_is_deleted_only_if_the_source_confirms_it() {
+        let tag = mirror_tag(&Value::Null);
+        for (source, is_deleted) in [
+            (json!({ "DescribeSecret": { "DeletedDate": 1 } }), Some(true)),
+            (json!({ "DescribeSecret": {} }), Some(false)),
+            // The source rejects the call.
+            (json!({}), None),
+        ] {
+            let load_route = || -> Result<Route> {
+                let to = server(json!({ "DescribeSecret": { "Tags": [tag] }, "DeleteSecret": {} }));
+                Ok(Route { from: server(source.clone()), to, key: None, overwrites: true, is_mirror: true })
+            };
+            let route = load_route().expect("a route");
+            let mirror = Syncer { route, load_route: &load_route, arguments: &arguments(), seen: BTreeMap::new() };
+            let deletion = mirror.delete_marked(Kind::Secret, "app/a", &tag).await.ok();
+            assert_eq!(deletion.map(|deletion| matches!(deletion, Deletion::Done)), is_deleted, "{source}");
+        }
+    }
+
+    #[tokio::test]
+    async fn each_comparison_reads_the_access_keys_again() {
+        let arguments = arguments();
         let is_expired = Cell::new(true);
         let load_route = || -> Result<Route> {
             let responses = if is_expired.get() { json!({}) } else { json!({ "ListSecrets": { "SecretList": [] } }) };

@@ -5,6 +5,7 @@ mod import;
 #[cfg(test)]
 mod kit;
 mod mirror;
+mod own_arn;
 mod parameters;
 mod route;
 mod secrets;

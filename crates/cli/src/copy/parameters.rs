@@ -4,7 +4,7 @@
 //! versions.
 
 use super::route::{Route, all_pages, existing};
-use super::step::{Comparison, Step, entries, missing_tags, text};
+use super::step::{Comparison, Conflict, Step, entries, missing_tags, tag_conflict, text};
 use anyhow::Result;
 use client::AwsClient;
 use serde_json::{Value, json};
@@ -21,7 +21,7 @@ pub async fn compare(route: &Route, metadata: &Value) -> Result<Comparison> {
     let source = history(&route.from, name).await?;
     let destination = existing(history(&route.to, name).await, "ParameterNotFound")?.unwrap_or_default();
     let Some(Progress { common, new }) = progress(&source, &destination, route.overwrites) else {
-        return Ok(Comparison::Changed);
+        return Ok(Comparison::Conflict(Conflict::Value));
     };
 
     let next_number = destination.last().map_or(1, |last| number(last) + 1);
@@ -56,18 +56,34 @@ pub async fn compare(route: &Route, metadata: &Value) -> Result<Comparison> {
         steps.splice(..0, removed_labels(name, &source, &destination));
     }
 
+    // A Deny can depend on a tag or on its absence, so the tags change before any value arrives.
     let destination_tags = if destination.is_empty() { Vec::new() } else { tags(&route.to, name).await? };
     let wanted_tags = route.tags_for_copy(tags(&route.from, name).await?, metadata);
     let removed = route.removed_tags(&wanted_tags, &destination_tags);
     if !removed.is_empty() {
         let request = json!({ "ResourceType": "Parameter", "ResourceId": name, "TagKeys": removed });
-        steps.push(step("removed tag", "RemoveTagsFromResource", request));
+        steps.insert(0, step("removed tag", "RemoveTagsFromResource", request));
     }
 
     let tags = missing_tags(&wanted_tags, &destination_tags);
+    if !route.overwrites
+        && let Some(conflict) = tag_conflict(&tags, &destination_tags)
+    {
+        return Ok(Comparison::Conflict(conflict));
+    }
+
     if !tags.is_empty() {
-        let request = json!({ "ResourceType": "Parameter", "ResourceId": name, "Tags": tags });
-        steps.push(step("tag", "AddTagsToResource", request));
+        match steps.first_mut().filter(|_| destination.is_empty()) {
+            Some(creation) => {
+                creation.request["Tags"] = tags.into();
+                creation.request["Overwrite"] = false.into();
+                creation.also = Some("tag");
+            }
+            None => {
+                let request = json!({ "ResourceType": "Parameter", "ResourceId": name, "Tags": tags });
+                steps.insert(0, step("tag", "AddTagsToResource", request));
+            }
+        }
     }
     Ok(Comparison::Steps(steps))
 }
@@ -149,7 +165,7 @@ async fn tags(server: &AwsClient, name: &str) -> Result<Vec<Value>> {
 }
 
 fn step(subject: &'static str, operation: &'static str, request: Value) -> Step {
-    Step { subject, service: "ssm", operation, request }
+    Step::new(subject, "ssm", operation, request)
 }
 
 /// The request that recreates a version.
@@ -225,7 +241,7 @@ mod tests {
         };
         let tags = json!([{ "Key": "team", "Value": "a" }, { "Key": "lockstep:mirror", "Value": "true" }]);
         for (is_mirror, expected) in [
-            (true, "UnlabelParameterVersion PutParameter RemoveTagsFromResource"),
+            (true, "RemoveTagsFromResource UnlabelParameterVersion PutParameter"),
             // An import keeps them.
             (false, "PutParameter"),
         ] {
@@ -238,7 +254,7 @@ mod tests {
             assert_eq!(operations.join(" "), expected);
             if is_mirror {
                 assert_eq!(
-                    (&steps[0].request["Labels"], &steps[2].request["TagKeys"]),
+                    (&steps[1].request["Labels"], &steps[0].request["TagKeys"]),
                     (&json!(["old"]), &json!(["team"]))
                 );
             }

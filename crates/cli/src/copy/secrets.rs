@@ -3,8 +3,9 @@
 //!
 //! Versions without a stage are not copied, because Secrets Manager may delete them at any time.
 
+use super::own_arn::{self, Arns};
 use super::route::{Route, all_pages, existing};
-use super::step::{Comparison, Step, entries, missing_tags, text};
+use super::step::{Comparison, Conflict, Step, entries, missing_tags, tag_conflict, text};
 use anyhow::Result;
 use client::AwsClient;
 use serde_json::{Map, Value, json};
@@ -32,13 +33,17 @@ pub async fn compare(route: &Route, entry: &Value) -> Result<Comparison> {
     let wanted_stages = stages(&wanted);
     let mut copied_stages = copied.as_ref().map(stages).unwrap_or_default();
 
+    if !route.overwrites && copied.as_ref().is_some_and(|copied| !copied["DeletedDate"].is_null()) {
+        return Ok(Comparison::Conflict(Conflict::Deleted));
+    }
+
     // A current version that the source does not know means that somebody has changed the copy.
     let current = version_with_stage(&copied_stages, CURRENT);
     if !route.overwrites
         && let Some(current) = current
         && !version_ids(&route.from, name).await?.contains(&current)
     {
-        return Ok(Comparison::Changed);
+        return Ok(Comparison::Conflict(Conflict::Value));
     }
 
     let is_staged = |id: &String| copied_stages.iter().any(|(copied, _)| copied == id);
@@ -47,6 +52,10 @@ pub async fn compare(route: &Route, entry: &Value) -> Result<Comparison> {
         let mut others = version_ids(&route.to, name).await?;
         others.retain(|id| !is_staged(id));
         copied_stages.extend(others.into_iter().map(|id| (id, Vec::new())));
+    }
+
+    if !route.overwrites && is_rolled_back(&wanted_stages, &copied_stages) {
+        return Ok(Comparison::Conflict(Conflict::Rollback));
     }
 
     let mut steps = Vec::new();
@@ -96,12 +105,29 @@ pub async fn compare(route: &Route, entry: &Value) -> Result<Comparison> {
         steps.push(step("removed tag", "UntagResource", json!({ "SecretId": name, "TagKeys": removed })));
     }
     let tags = missing_tags(&wanted_tags, copied_tags);
+    if !route.overwrites
+        && let Some(conflict) = tag_conflict(&tags, copied_tags)
+    {
+        return Ok(Comparison::Conflict(conflict));
+    }
     if !tags.is_empty() {
         steps.push(step("tag", "TagResource", json!({ "SecretId": name, "Tags": tags })));
     }
 
-    steps.extend(policy_step(route, name, copied.as_ref()).await?);
+    match compare_policies(route, &wanted, copied.as_ref()).await? {
+        Comparison::Steps(policy_steps) => steps.extend(policy_steps),
+        conflict @ Comparison::Conflict(_) => return Ok(conflict),
+    }
     Ok(Comparison::Steps(values_last(steps)))
+}
+
+/// Returns true if the source's current version has been current in the copy, and no longer is.
+fn is_rolled_back(wanted: &Stages, copied: &Stages) -> bool {
+    let current = version_with_stage(wanted, CURRENT);
+    let Some((_, stages)) = copied.iter().find(|(id, _)| Some(id) == current.as_ref()) else { return false };
+    // A version with only other stages, such as AWSPENDING, is still to become current.
+    let has = |wanted: &str| stages.iter().any(|stage| stage == wanted);
+    !has(CURRENT) && (has(PREVIOUS) || stages.is_empty())
 }
 
 /// The steps that remove the stages of a copy that no version of the source has.
@@ -117,25 +143,38 @@ fn removed_stages(name: &str, wanted: &Stages, copied: &Stages) -> Vec<Step> {
     steps
 }
 
-/// The step that gives the copy the policy of its source, or deletes that of a mirror's copy if the source has none.
-async fn policy_step(route: &Route, name: &str, copied: Option<&Value>) -> Result<Option<Step>> {
-    let wanted = policy(&route.from, name).await?;
-    let (has_policy, is_same) = match copied {
-        None => (false, false),
-        Some(copied) if copied["DeletedDate"].is_null() => {
-            let found = policy(&route.to, name).await?;
-            (!found.is_empty(), is_same_policy(&found, &wanted))
-        }
-        // The policy of a deleted secret cannot be read, and applies again when the secret is restored.
-        Some(_) => (true, false),
+/// Returns the step that gives the copy the policy of its source, or deletes that of a mirror's copy if the source has none.
+async fn compare_policies(route: &Route, source: &Value, copy: Option<&Value>) -> Result<Comparison> {
+    let name = text(source, "Name");
+    let source_arn = text(source, "ARN");
+    let original = policy(&route.from, name).await?;
+    let put = |policy: &str| step("policy", "PutResourcePolicy", json!({ "SecretId": name, "ResourcePolicy": policy }));
+    let steps = |step: Option<Step>| Comparison::Steps(step.into_iter().collect());
+
+    let Some(copy) = copy else {
+        let step = Step { source_arn: Some(source_arn.to_owned()), ..put(&original) };
+        return Ok(steps((!original.is_empty()).then_some(step)));
     };
 
-    if wanted.is_empty() {
+    // The policy of a deleted secret cannot be read, and applies again when the secret is restored.
+    let present = if copy["DeletedDate"].is_null() { Some(policy(&route.to, name).await?) } else { None };
+    let has_policy = present.as_ref().is_none_or(|present| !present.is_empty());
+    if original.is_empty() {
         let deleted = || step("removed policy", "DeleteResourcePolicy", json!({ "SecretId": name }));
-        return Ok((has_policy && route.is_mirror).then(deleted));
+        return Ok(steps((has_policy && route.is_mirror).then(deleted)));
     }
-    let put = || step("policy", "PutResourcePolicy", json!({ "SecretId": name, "ResourcePolicy": wanted }));
-    Ok((!is_same).then(put))
+
+    let wanted = own_arn::rewrite(&original, Arns { source: source_arn, copy: text(copy, "ARN") })?;
+    let is_present = |policy: &str| present.as_ref().is_some_and(|present| is_same_policy(present, policy));
+    if is_present(&wanted) {
+        return Ok(steps(None));
+    }
+
+    // Releases up to 0.3.0 copied the original, with the source's ARN. That is no change by somebody else.
+    if has_policy && !route.overwrites && !is_present(&original) {
+        return Ok(Comparison::Conflict(Conflict::Policy));
+    }
+    Ok(steps(Some(put(&wanted))))
 }
 
 /// Moves the steps of versions behind those of tags and the policy, so that no value is readable without a policy that
@@ -255,7 +294,7 @@ fn create_request(wanted: &Value, key: Option<&str>) -> Value {
 }
 
 fn step(subject: &'static str, operation: &'static str, request: Value) -> Step {
-    Step { subject, service: "secretsmanager", operation, request }
+    Step::new(subject, "secretsmanager", operation, request)
 }
 
 #[cfg(test)]
