@@ -296,7 +296,8 @@ async fn an_upgrade_keeps_all_trails() -> Result<()> {
     Ok(())
 }
 
-/// Adds two read replicas. Returns `None` for 0.1.0, which has none.
+/// Adds two read replicas that store all trails. Returns `None` for 0.1.0, which has no read replicas, and from 0.3.0 on, whose new
+/// ones store only their own.
 fn add_released_replicas(cluster: &mut Cluster) -> Result<Option<(usize, usize)>> {
     let help = Command::new(released_program()?).args(["operator", "token", "--help"]).output()?;
     ensure!(help.status.success(), "{help:?}");
@@ -305,6 +306,9 @@ fn add_released_replicas(cluster: &mut Cluster) -> Result<Option<(usize, usize)>
     }
 
     wait_feature_level(cluster, 2)?;
+    if cluster.document(0)?["feature_level"] != 2 {
+        return Ok(None);
+    }
     Ok(Some((cluster.add_read_replica()?, cluster.add_read_replica()?)))
 }
 
