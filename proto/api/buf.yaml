@@ -4,7 +4,7 @@ lint:
     - STANDARD
   ignore_only:
     # Released names stay.
-    PACKAGE_DIRECTORY_MATCH: [access_review, cluster, exchange, follow, secret_versions, secret_watch, signin, watch]
+    PACKAGE_DIRECTORY_MATCH: [access_review, cluster, exchange, follow, import_values, secret_versions, secret_watch, signin, values, watch]
     # ExchangeToken takes the request of AssumeRoleWithWebIdentity.
     RPC_REQUEST_RESPONSE_UNIQUE: [exchange, lockstep/sts]
     RPC_REQUEST_STANDARD_NAME: [exchange, lockstep]

@@ -17,7 +17,7 @@ const HEAD: &str =
 /// The quiet account's pause between two calls.
 const PAUSE: Duration = Duration::from_millis(5);
 /// Time until the node has detected a flood, and until it has recovered from one.
-const SETTLE: Duration = Duration::from_secs(1);
+pub(crate) const SETTLE: Duration = Duration::from_secs(1);
 
 /// Measures a flood of reads and a flood of writes at the leader.
 pub(crate) async fn quiet_account(report: &mut Report) -> Result<()> {
@@ -68,7 +68,7 @@ async fn compare(report: &mut Report, operation: &str, [quiet, flood]: [Request;
 }
 
 /// Repeats a call. Returns its p99 during `time`, which begins after [`SETTLE`].
-async fn p99_ms(call: &Call, time: Duration) -> Result<f64> {
+pub(crate) async fn p99_ms(call: &Call, time: Duration) -> Result<f64> {
     let begun = Instant::now();
     let mut connection = Connection::open(call, None).await?;
     let mut latencies = Vec::new();

@@ -19,6 +19,7 @@ mod generator;
 mod h2load;
 mod headline;
 mod idle;
+mod import;
 mod instructions;
 mod key_pairs;
 mod lifecycle;
@@ -104,6 +105,7 @@ async fn measure(part: &str, report: &mut Report) -> Result<()> {
         "accounts" => shapes::accounts(report).await,
         "zones" => zones::beside_etcd(report).await,
         "flood" => flood::quiet_account(report).await,
+        "import" => import::beside_single_calls(report).await,
         "peers" => peers::all(report).await,
         "replicas" => replicas::reads_and_writes(report).await,
         "failover" => failover::leader_kill(report).await,

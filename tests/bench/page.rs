@@ -23,6 +23,7 @@ pub(crate) const SECTIONS: &[Section] = &[
     Section { name: "shapes", heading: "Load shapes", parts: &["latency", "accounts"] },
     Section { name: "zones", heading: "Across zones", parts: &["zones"] },
     Section { name: "flood", heading: "Flood by one account", parts: &["flood"] },
+    Section { name: "import", heading: "Atomic import", parts: &["import"] },
     Section { name: "peers", heading: "Throughput", parts: &["peers"] },
     Section {
         name: "operations",

@@ -269,7 +269,7 @@ async fn an_upgrade_keeps_all_trails() -> Result<()> {
     }
 
     upgrade(&mut cluster, 0)?;
-    wait_feature_level(&cluster, 3)?;
+    wait_feature_level(&cluster, 4)?;
     if let Some((_, opted_out)) = replicas {
         wait_partial(&cluster, opted_out)?;
     }

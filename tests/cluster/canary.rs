@@ -19,6 +19,8 @@ const PARAMETER: &str = "canary-parameter-8b1c0e5d6f2349a7";
 const PLAINTEXT: &str = "canary-plaintext-2f7a94d1c05be863";
 const SECRET: &str = "canary-secret-5d3e9b70a1f84c26";
 const BINARY: &str = "canary-binary-c94f17e82ab6d035";
+const ATOMIC_PARAMETER: &str = "canary-atomic-parameter-36f0b8d2c7a1e594";
+const ATOMIC_SECRET: &str = "canary-atomic-secret-a4c81e6f09d3b257";
 const REJECTED: &str = "canary-refused-71e6d2098fb45ac3";
 const UNSIGNED: &str = "canary-unsigned-e02b6ac5d79f1384";
 
@@ -109,6 +111,7 @@ async fn use_secrets(cluster: &Cluster) -> Result<Vec<Secret>> {
 
     let json_client = JsonClient::new(&cluster.zones()[2].endpoint, cluster.region(), cluster.credentials());
     let (json_data_key, random_bytes) = over_json(&json_client, &key_id, &STANDARD.encode(&blob)).await?;
+    in_atomic_calls(&json_client).await?;
     make_rejected_calls(cluster, &json_client).await?;
 
     Ok(vec![
@@ -116,6 +119,8 @@ async fn use_secrets(cluster: &Cluster) -> Result<Vec<Secret>> {
         ("plaintext of a stored ciphertext", PLAINTEXT.into()),
         ("secret", SECRET.into()),
         ("binary secret", BINARY.into()),
+        ("parameter of an atomic write", ATOMIC_PARAMETER.into()),
+        ("secret of an atomic write", ATOMIC_SECRET.into()),
         ("value of a refused call", REJECTED.into()),
         ("value of a call with a wrong signature", UNSIGNED.into()),
         ("data key", data_key),
@@ -160,11 +165,35 @@ async fn over_json(json_client: &JsonClient, key_id: &str, blob: &str) -> Result
     Ok((data_key, random))
 }
 
+/// Writes a parameter and a secret in a dry run, then in earnest, and reads both from one view.
+async fn in_atomic_calls(json_client: &JsonClient) -> Result<()> {
+    let writes = json!([
+        {"PutParameter": {"Name": "/atomic/canary", "Value": ATOMIC_PARAMETER, "Type": "SecureString"}},
+        {"CreateSecret": {"Name": "atomic", "SecretString": ATOMIC_SECRET, "ClientRequestToken": "4".repeat(32)}},
+    ]);
+    for is_dry_run in [true, false] {
+        let written =
+            json_client.call("lockstep", "WriteValues", json!({"Writes": writes, "DryRun": is_dry_run})).await?;
+        ensure!(written.is_ok(), "{written:?}");
+    }
+
+    let reads = json!([
+        {"GetParametersByPath": {"Path": "/atomic", "WithDecryption": true}},
+        {"GetSecretValue": {"SecretId": "atomic"}},
+    ]);
+    let read = format!("{:?}", json_client.call("lockstep", "GetValues", json!({"Reads": reads})).await?);
+    ensure!(read.contains(ATOMIC_PARAMETER) && read.contains(ATOMIC_SECRET), "the values read back: {read}");
+    Ok(())
+}
+
 /// Makes calls that fail at each step: signature, syntax, validation, permission, state.
 async fn make_rejected_calls(cluster: &Cluster, json_client: &JsonClient) -> Result<()> {
     let encoded = STANDARD.encode(REJECTED);
     let no_key = "1234abcd-12ab-34cd-56ef-1234567890ab";
-    let rows: [(&str, &str, Value); 6] = [
+    let put = |name: &str, kind: &str| json!({"PutParameter": {"Name": name, "Value": REJECTED, "Type": kind}});
+    let rows: [(&str, &str, Value); 8] = [
+        ("lockstep", "WriteValues", json!({"Writes": [put("/x", "SecureString"), put("/canary", "SecureString")]})),
+        ("lockstep", "WriteValues", json!({"Writes": [put("/x", "Nonsense")]})),
         ("kms", "Encrypt", json!({"KeyId": no_key, "Plaintext": encoded})),
         ("kms", "Encrypt", json!({"KeyId": no_key, "Plaintext": {"a": REJECTED}})),
         ("kms", "Decrypt", json!({"CiphertextBlob": encoded})),

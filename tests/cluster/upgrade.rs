@@ -6,7 +6,7 @@ use anyhow::{Context as _, Result, bail, ensure};
 use futures::future::try_join_all;
 use proto::ssm::v1::{ParameterType, PutParameterRequest};
 use rustix::process::Signal;
-use serde_json::json;
+use serde_json::{Value, json};
 use std::collections::BTreeSet;
 use std::path::{Path, PathBuf};
 use std::time::Duration;
@@ -51,8 +51,12 @@ async fn a_rolling_upgrade_loses_no_write() -> Result<()> {
         for leader in [cluster.zones().len() - 1, number] {
             cluster.make_leader(leader)?;
             load.progress(WRITES_PER_STEP).await?;
+            if number + 1 < cluster.zones().len() {
+                check_atomic_calls_in_mixed_cluster(&cluster, number).await?;
+            }
         }
     }
+    check_atomic_write_after_upgrade(&cluster).await?;
 
     let acknowledged = without_refusals(load).await?;
     all_nodes_hold(&cluster, &acknowledged).await?;
@@ -73,6 +77,7 @@ async fn either_version_leads_a_mixed_cluster() -> Result<()> {
     lead(&mut cluster, &load, NEW, OLD).await.context("this version leads")?;
 
     create_stack_with_policy_arns(&cluster).await?;
+    check_atomic_calls_in_mixed_cluster(&cluster, NEW).await?;
 
     // An operator can go back until the last node is upgraded.
     crash_and_replace(&mut cluster, &load, &released_program()?).await.context("downgrade")?;
@@ -188,6 +193,53 @@ async fn create_stack_with_policy_arns(cluster: &Cluster) -> Result<()> {
     let status = until_async("the operation ends", 5 * TIMEOUT, async || final_status(&root, "mixed").await).await?;
     ensure!(status == "CREATE_COMPLETE", "the stack is {status}");
     Ok(())
+}
+
+/// Checks a node of this version while another one runs the release: WriteValues is rejected and writes nothing, and GetValues works.
+async fn check_atomic_calls_in_mixed_cluster(cluster: &Cluster, node: usize) -> Result<()> {
+    let client = cluster.client_at(node);
+    for is_dry_run in [true, false] {
+        let written = client.call("lockstep", "WriteValues", &atomic_write(is_dry_run)).await;
+        ensure!(written.as_ref().is_err_and(|error| error.is("UnsupportedOperationException")), "{written:?}");
+    }
+
+    // This write goes through a node of the release.
+    let Written::Parameter(_, value) = overwrite(&cluster.client_at(THIRD)).await? else { bail!("not a parameter") };
+    let values = read_folder(&client).await?;
+    ensure!(values == [value], "GetValues at node {node} returns {values:?}");
+    Ok(())
+}
+
+/// Checks that WriteValues works once the feature level has risen, and that every node returns its values.
+async fn check_atomic_write_after_upgrade(cluster: &Cluster) -> Result<()> {
+    let client = cluster.client_at(NEW);
+    let written = until_async("the feature level rises", TIMEOUT, async || {
+        let written = client.call("lockstep", "WriteValues", &atomic_write(false)).await;
+        (!written.as_ref().is_err_and(|error| error.is("UnsupportedOperationException"))).then_some(written)
+    });
+    written.await??;
+
+    for node in cluster.members() {
+        let values = read_folder(&cluster.client_at(node)).await?;
+        ensure!(values == ["atomic", "atomic"], "GetValues at node {node} returns {values:?}");
+    }
+    Ok(())
+}
+
+/// A request that changes the parameter of [`overwrite`], and creates one beside it.
+fn atomic_write(is_dry_run: bool) -> Value {
+    let put =
+        |name: &str| json!({"PutParameter": {"Name": name, "Value": "atomic", "Type": "String", "Overwrite": true}});
+    json!({"Writes": [put("/upgrade/register"), put("/upgrade/second")], "DryRun": is_dry_run})
+}
+
+/// Returns the values of those parameters, by GetValues.
+async fn read_folder(client: &client::Client) -> Result<Vec<String>> {
+    let request = json!({"Reads": [{"GetParametersByPath": {"Path": "/upgrade"}}]});
+    let response = client.call("lockstep", "GetValues", &request).await?;
+    let parameters = response["Results"][0]["GetParametersByPath"]["Parameters"].as_array();
+    let parameters = parameters.with_context(|| format!("no parameters in {response}"))?;
+    Ok(parameters.iter().filter_map(|parameter| parameter["Value"].as_str().map(str::to_owned)).collect())
 }
 
 /// Checks that each of these nodes returns a value as soon as any of them has acknowledged it.

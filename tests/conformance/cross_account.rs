@@ -2,12 +2,12 @@
 //!
 //! The tests call every operation that the server offers. For each member that names a resource, they try every form of
 //! the name. Operations and members come from AWS's model, so a new operation needs no line here. A member without a
-//! kind in `requests/members.rs` fails the test.
+//! kind in `requests/members.rs` fails the test. An operation that can be a step of WriteValues or GetValues is also called as one.
 
 mod forms;
 
-use crate::requests::{Account, Kind, Operation};
-use anyhow::{Context, Result, anyhow, ensure};
+use crate::requests::{Account, Entrance, Kind, Operation, Outcome, Outcomes};
+use anyhow::{Context, Result, anyhow, bail, ensure};
 use forms::Form;
 use serde_json::{Value, json};
 use tests::Refusal;
@@ -26,11 +26,39 @@ async fn implemented_operations(account: &Account) -> Result<Vec<Operation>> {
     Ok(implemented_operations)
 }
 
-/// Calls an operation as `other`, with one form of the name of a resource of `owner` in one member.
+/// Returns each of those operations with each of its entrances.
+async fn operations_by_entrance(account: &Account) -> Result<Vec<(Operation, Entrance)>> {
+    let mut all = Vec::new();
+    for operation in implemented_operations(account).await? {
+        all.extend(operation.entrances().iter().map(|entrance| (operation.clone(), *entrance)));
+    }
+    Ok(all)
+}
+
+/// Calls an operation as `other`, with one form of the name of a resource of `owner` in one member. All entrances must agree.
 async fn try_form(operation: &Operation, member: &str, form: &Form, owner: &Account, other: &Account) -> Result<()> {
-    let what = format!("{}:{} with {member} by {}", operation.service.name, operation.name, form.name);
+    let mut outcomes = Outcomes::default();
+    for &entrance in operation.entrances() {
+        outcomes.0.push((entrance, try_entrance(entrance, operation, member, form, owner, other).await?));
+    }
+    match outcomes.difference() {
+        Some(difference) => bail!("{} with {member} by {}: {difference}", operation.name, form.name),
+        None => Ok(()),
+    }
+}
+
+/// Makes that call at one entrance, and checks its response.
+async fn try_entrance(
+    entrance: Entrance,
+    operation: &Operation,
+    member: &str,
+    form: &Form,
+    owner: &Account,
+    other: &Account,
+) -> Result<Outcome> {
+    let what = format!("{}:{} ({entrance:?}) with {member} by {}", operation.service.name, operation.name, form.name);
     let body = operation.body(other, Some((member, &form.value)));
-    let response = operation.call(other, &body).await?;
+    let response = operation.call(entrance, other, &body).await?;
 
     // The call must reveal no value. It fails with AWS's error, unless it stays in the caller's own account.
     let response_text = format!("{response:?}");
@@ -50,16 +78,16 @@ async fn try_form(operation: &Operation, member: &str, form: &Form, owner: &Acco
     }
 
     // A resource that does not exist must get the same response, apart from its name.
-    let Some(nonexistent) = &form.nonexistent else { return Ok(()) };
+    let Some(nonexistent) = &form.nonexistent else { return Ok(response) };
     let body = operation.body(other, Some((member, nonexistent)));
-    let nonexistent_response = format!("{:?}", operation.call(other, &body).await?);
+    let nonexistent_response = format!("{:?}", operation.call(entrance, other, &body).await?);
     // The owner's names contain "canary". They also occur inside of other names, as a bus does in the ARN of a rule.
     let same = nonexistent_response.replace(name_in(nonexistent), name_in(&form.value)).replace("imagined", "canary");
     ensure!(
         without_request_id(&same) == without_request_id(&response_text),
         "{what} discloses whether the resource exists: {response_text} and {nonexistent_response}"
     );
-    Ok(())
+    Ok(response)
 }
 
 /// Returns true if a batch operation, such as GetParameters, has succeeded but lists names that it did not find.
@@ -114,13 +142,13 @@ async fn operations_without_a_resource_disclose_nothing_of_another_account() -> 
     let mut other = Account::new(&cluster, "333300000002", "own")?;
     owner.fill().await?;
 
-    for operation in implemented_operations(&other).await? {
+    for (operation, entrance) in operations_by_entrance(&other).await? {
         // Skip operations with a member that names a resource. The test above covers them.
         if operation.members.iter().any(|(_, kind)| *kind != Kind::Plain) {
             continue;
         }
         other.is_kms = operation.service.name == "kms";
-        let response = operation.call(&other, &operation.body(&other, None)).await?;
+        let response = operation.call(entrance, &other, &operation.body(&other, None)).await?;
         let response = response.map_err(|refusal| anyhow!("{}: {refusal:?}", operation.name))?.to_string();
         for word in [owner.id.as_str(), &owner.key_id, "canary"] {
             ensure!(!response.contains(word), "{} discloses {word}: {response}", operation.name);
@@ -136,7 +164,7 @@ async fn every_operation_succeeds_for_the_owner() -> Result<()> {
     let mut owner = Account::new(&cluster, "222200000003", "canary")?;
     let mut failures = Vec::new();
     let mut service = "";
-    for operation in implemented_operations(&owner).await? {
+    for (operation, entrance) in operations_by_entrance(&owner).await? {
         // The previous operation may have deleted resources, but only of its own service. Create them again.
         let filled = if operation.service.name == service { owner.refill(service).await } else { owner.fill().await };
         filled.context(operation.name)?;
@@ -144,7 +172,7 @@ async fn every_operation_succeeds_for_the_owner() -> Result<()> {
         owner.is_kms = operation.service.name == "kms";
 
         let body = operation.body(&owner, None);
-        if let Err(refusal) = operation.call(&owner, &body).await? {
+        if let Err(refusal) = operation.call(entrance, &owner, &body).await? {
             // These errors are expected: the request is valid, but the resource is not in the state that it needs.
             // CancelKeyDeletion needs a key that is pending deletion, DisconnectCustomKeyStore a connected store,
             // DeleteResourcePolicy the id of a parameter's policy, ImportKeyMaterial material that is encrypted for its token,
@@ -183,7 +211,7 @@ async fn every_operation_succeeds_for_the_owner() -> Result<()> {
             ]
             .contains(&(operation.name, refusal.code.as_str()));
             if !is_about_state {
-                failures.push(format!("{} {body}: {refusal:?}", operation.name));
+                failures.push(format!("{} ({entrance:?}) {body}: {refusal:?}", operation.name));
             }
         }
     }

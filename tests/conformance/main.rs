@@ -226,6 +226,11 @@ fn scenarios_for_development_clusters_pass() -> Result<()> {
 }
 
 #[test]
+fn an_accepted_deny_applies() -> Result<()> {
+    conform_in_dev("test_accepted_denies.py", &Dev::start_in("us-east-1,eu-west-1")?)
+}
+
+#[test]
 fn parameter_store_responds_alike_on_both_wires() -> Result<()> {
     scenarios("ssm", 1)
 }
@@ -243,6 +248,21 @@ fn resource_access_manager_responds_alike_on_both_wires() -> Result<()> {
 #[test]
 fn stacks_behave_as_cloudformation_documents() -> Result<()> {
     scenarios("cloudformation", 2)
+}
+
+#[test]
+fn stacks_write_inherited_secrets_only_where_they_are() -> Result<()> {
+    conform("test_stack_inherited.py", 2)
+}
+
+#[test]
+fn the_previous_template_of_a_stack_shows_no_password() -> Result<()> {
+    conform_alone("test_stack_previous_template.py")
+}
+
+#[test]
+fn generated_updates_of_stacks_pass_no_guard() -> Result<()> {
+    conform("test_stack_guards.py", 1)
 }
 
 #[test]
@@ -297,6 +317,11 @@ fn public_certificates_are_issued_and_renewed_in_development_clusters() -> Resul
 #[test]
 fn access_reviews_agree_with_real_calls() -> Result<()> {
     between_accounts(&["test_access_review.py"], 1, "444455556666")
+}
+
+#[test]
+fn statements_that_never_apply_are_named() -> Result<()> {
+    conform_alone("test_ineffective_statements.py")
 }
 
 #[test]
@@ -490,14 +515,21 @@ fn scripts_read_parameters_and_secrets() -> Result<()> {
 
 #[test]
 fn conditional_writes_lose_no_update() -> Result<()> {
+    at_every_node("test_conditional_writes.py")
+}
+
+#[test]
+fn atomic_writes_commit_all_or_nothing() -> Result<()> {
+    at_every_node("test_atomic_writes.py")
+}
+
+/// Runs a script that calls all three nodes.
+fn at_every_node(script: &str) -> Result<()> {
     let cluster = Cluster::start()?;
     let endpoints: Vec<_> = cluster.zones().iter().map(|zone| zone.endpoint.as_str()).collect();
     let joined = endpoints.join(" ");
     let environment = &[("LOCKSTEP_ENDPOINTS", joined.as_str())];
-    pytest(
-        &cluster,
-        &Pytest { script: "test_conditional_writes.py", endpoint: endpoints[0], arguments: &[], environment },
-    )
+    pytest(&cluster, &Pytest { script, endpoint: endpoints[0], arguments: &[], environment })
 }
 
 #[test]
@@ -522,7 +554,19 @@ fn commands_import_compare_and_copy_environments() -> Result<()> {
 
 #[test]
 fn console_and_command_agree_on_settings_files() -> Result<()> {
-    conform_in_dev("test_settings_files.py", &Dev::start_with(&["--nodes", "1"])?)
+    let dev = Dev::start_with(&["--nodes", "1"])?;
+    conform_in_dev("test_settings_files.py", &dev)?;
+    conform_in_dev("test_import_values.py", &dev)
+}
+
+#[test]
+fn commands_read_from_one_view() -> Result<()> {
+    let dev = Dev::start()?;
+    let reader = dev.zone_endpoint(2)?;
+    let older = tests::HttpRelay { endpoint: reader.clone(), unknown_targets: Some("LockstepValues.") }.start()?;
+    let environment = &[("LOCKSTEP_READER_ENDPOINT", reader.as_str()), ("LOCKSTEP_OLDER_ENDPOINT", older.as_str())];
+    let run = Pytest { script: "test_one_view.py", endpoint: dev.endpoint()?, arguments: &[], environment };
+    pytest_in_dev("us-east-1", &run)
 }
 
 #[test]

@@ -1,5 +1,5 @@
-//! Runs two Python suites of generated tests against the faulty program, with the planted bugs that they must find.
-//! One covers CloudFormation stacks. The other checks that every way into the API (entrance) yields the same caller.
+//! Runs the Python suites of generated tests against the faulty program, with the planted bugs that they must find.
+//! They cover CloudFormation stacks, the ways into the API (entrances), and the verdicts of grants and revocations.
 
 use anyhow::Result;
 use tests::chaos::faulty;
@@ -20,4 +20,9 @@ fn stacks_change_what_the_template_says_and_nothing_else() -> Result<()> {
 #[test]
 fn every_entrance_yields_the_same_caller() -> Result<()> {
     run("test_entrances.py", "us-east-1")
+}
+
+#[test]
+fn verdicts_of_grants_and_revocations_agree_with_real_calls() -> Result<()> {
+    run("test_access_verdicts.py", "us-east-1")
 }

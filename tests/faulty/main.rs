@@ -4,6 +4,7 @@
 mod callers;
 mod crashes;
 mod forks;
+mod guards;
 mod keyring;
 mod planted;
 mod product;

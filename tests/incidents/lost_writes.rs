@@ -215,10 +215,60 @@ async fn a_merge_keeps_denies_that_name_an_alias_or_an_arn() -> Result<()> {
     cluster.run(0)?;
     cluster.wait_role(0, "standby")?;
 
-    // A key without its alias could escape a Deny, and so could a secret with a new ARN. Neither may be usable.
-    let merged = finding(&cluster, 0, &["lost-writes", "merge"])?;
+    // A key without its alias could escape a Deny, so it is not usable. The secret comes back with its ARN.
+    let merged = cluster.operator(0, &["lost-writes", "merge"])?;
     ensure!(key_state(&cluster, &key).await? == "Disabled", "{merged}");
-    ensure!(values(&cluster, "/s").await[1].is_null(), "the secret is back under another ARN: {merged}");
+    let read = call_at(&cluster, north, "secretsmanager:GetSecretValue", json!({ "SecretId": "/s" })).await?;
+    ensure!(read["ARN"] == secret["ARN"], "the secret is back under another ARN: {merged}");
+    Ok(())
+}
+
+#[tokio::test(flavor = "multi_thread")]
+async fn a_password_waits_for_the_key_to_which_its_alias_had_moved() -> Result<()> {
+    let mut cluster = Cluster::start_with(single())?;
+    let north = cluster.add_standby("north")?;
+    let alias = |key: &Value| json!({ "AliasName": "alias/db", "TargetKeyId": key });
+    call_at(&cluster, north, "kms:CreateAlias", alias(&create_key(&cluster, north).await?)).await?;
+    let request = json!({ "Name": "/db", "Value": "first", "Type": "SecureString", "KeyId": "alias/db" });
+    call_at(&cluster, north, "ssm:PutParameter", request).await?;
+    call_at(&cluster, north, "secretsmanager:CreateSecret", json!({ "Name": "/db", "KmsKeyId": "alias/db" })).await?;
+    put(&cluster, north, "/db", "first").await?;
+    ensure!(values(&cluster, "/db").await == ["first", "first"]);
+
+    // The lost writes move the alias to a new key, and change the password. They also create both default keys.
+    cluster.kill(north)?;
+    let strict = create_key(&cluster, 0).await?;
+    let strict_id = strict.as_str().context("an id")?;
+    call_at(&cluster, 0, "kms:UpdateAlias", alias(&strict)).await?;
+    put(&cluster, 0, "/db", "lost").await?;
+    let request = json!({ "Name": "/strict", "Value": "lost", "Type": "SecureString", "KeyId": "alias/db" });
+    call_at(&cluster, 0, "ssm:PutParameter", request).await?;
+    put(&cluster, 0, "/default", "lost").await?;
+    promote(&mut cluster, 0, north)?;
+    cluster.run(0)?;
+    cluster.wait_role(0, "standby")?;
+
+    // A restore brings a missing default key along, and names any other.
+    let file = cluster.zones()[0].data.join("superseded.snapshot").display().to_string();
+    let error = rejection(&cluster, 0, &["restore", "--parameter", "/strict", "--from", &file])?;
+    ensure!(error.contains(&format!("restore --key {strict_id}")), "{error}");
+    for option in ["--parameter", "--secret"] {
+        cluster.operator(0, &["restore", option, "/default", "--from", &file])?;
+    }
+    ensure!(values(&cluster, "/default").await == ["lost", "lost"]);
+
+    // The alias still names the previous key, which must not get the password.
+    let merged = finding(&cluster, 0, &["lost-writes", "merge"])?.to_string();
+    ensure!(values(&cluster, "/db").await == ["first", "first"], "{merged}");
+    ensure!(merged.matches(&format!("the value was under key {strict_id}")).count() == 2, "{merged}");
+
+    // The new key came back disabled, because its alias was taken.
+    call_at(&cluster, north, "kms:EnableKey", json!({ "KeyId": strict })).await?;
+    call_at(&cluster, north, "kms:UpdateAlias", alias(&strict)).await?;
+    let merged = cluster.operator(0, &["lost-writes", "merge"]);
+    ensure!(values(&cluster, "/db").await == ["lost", "lost"], "{merged:?}");
+    call_at(&cluster, north, "kms:DisableKey", json!({ "KeyId": strict })).await?;
+    ensure!(values(&cluster, "/db").await.iter().all(Value::is_null), "the password is under another key");
     Ok(())
 }
 

@@ -16,3 +16,4 @@ mod resources;
 mod seals;
 mod shutdown;
 mod sites;
+mod vault_tokens;

@@ -253,6 +253,8 @@ def condition_holds(name, key, wanted, request, effect):
     negated = operator in NEGATED
     operator = NEGATED.get(operator, operator)
     if values is None:
+        if if_exists and qualifier == "ForAnyValue":  # open: [sets] says false, and [operators] true
+            return effect == "Deny"
         if if_exists or qualifier == "ForAllValues":
             return True
         return negated and qualifier != "ForAnyValue"
@@ -274,7 +276,11 @@ def as_list(value):
 def element_holds(statement, name, request, value, fold):
     negated = "Not" + name in statement
     results = []
-    for text in as_list(statement["Not" + name if negated else name]):
+    texts = as_list(statement["Not" + name if negated else name])
+    if name == "Resource" and (statement["Effect"] == "Deny") != negated:  # open: the missing fields of a short ARN
+        starts = [text.removesuffix(":") for text in texts]
+        texts = texts + [start + ":*" * (5 - start.count(":")) for start in starts if 0 < start.count(":") < 5]
+    for text in texts:
         try:
             pattern = tokens(text.lower() if fold else text, request, True, request["variables"] and not fold)
             results.append(YES if matches(pattern, value.lower() if fold else value) else NO)
@@ -450,7 +456,8 @@ ACTIONS = ["kms:Encrypt", "kms:Decrypt", "kms:DescribeKey", "secretsmanager:GetS
 ACTION_PATTERNS = ["*", "kms:*", "KMS:encrypt", "kms:Decrypt", "kms:*crypt", "kms:?ncrypt", "secretsmanager:Get*", "kms:D*", "ssm:*"]
 RESOURCES = ["arn:aws:kms:us-east-1:{}:key/Alice", "arn:aws:kms:us-east-1:{}:key/a*b", "arn:aws:secretsmanager:us-east-1:{}:secret:App/x-AbCdEf"]
 RESOURCE_PATTERNS = ["*", "*", "*", "arn:aws:kms:*:*:key/*", "arn:aws:kms:*:111122223333:key/Alice", "arn:aws:kms:*", "arn:aws:kms:*:*:key/${aws:username}",
-                     "arn:aws:secretsmanager:*:*:secret:App/*-??????", "arn:aws:kms:*:*:key/${aws:PrincipalTag/Team}", "arn:aws:kms:*:*:key/a${*}b"]
+                     "arn:aws:secretsmanager:*:*:secret:App/*-??????", "arn:aws:kms:*:*:key/${aws:PrincipalTag/Team}", "arn:aws:kms:*:*:key/a${*}b",
+                     "arn:aws:kms:us-east-1:111122223333", "arn:aws:secretsmanager:us-east-1"]
 
 
 class Generator:

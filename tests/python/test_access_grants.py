@@ -1,4 +1,4 @@
-"""`lockstep access grant` and `revoke`, checked by the calls of those who get the access."""
+"""`lockstep access grant`, `revoke` and `list`, checked by the calls of those who get the access."""
 
 import concurrent.futures
 import json
@@ -10,6 +10,7 @@ import subprocess
 import pytest
 import sso
 import wires
+from conftest import REGION
 from documents import block, shell
 from identities import policy, service, session, signer, trust
 from seeds import seeds
@@ -24,6 +25,27 @@ STS = wires.Service(ROOT, "sts")
 
 def access(command, path, *words):
     return json.loads(lockstep("access", command, "--read", path, *words, "-o", "json"))
+
+
+def writing(command, path, *words):
+    return json.loads(lockstep("access", command, "--write", path, *words, "-o", "json"))
+
+
+def listed(*words):
+    """Returns the identity, the access and the path of each grant."""
+    grants = json.loads(lockstep("access", "list", *words, "-o", "json"))
+    return [(grant["principal"].split("/")[-1], grant["access"], grant["path"]) for grant in grants]
+
+
+def credentials(user):
+    key = IAM.CreateAccessKey(UserName=user)["AccessKey"]
+    return {"AWS_ACCESS_KEY_ID": key["AccessKeyId"], "AWS_SECRET_ACCESS_KEY": key["SecretAccessKey"]}
+
+
+def create_user(name, *documents):
+    IAM.CreateUser(UserName=name)
+    for number, document in enumerate(documents):
+        IAM.PutUserPolicy(UserName=name, PolicyName=f"inline{number}", PolicyDocument=document)
 
 
 def store(name, key=None):
@@ -175,6 +197,7 @@ def test_edited_roles_and_policies_are_left_alone(path, unique, issuer):
     IAM.CreatePolicyVersion(PolicyArn=granted["policies"][0]["arn"], PolicyDocument=policy("*"), SetAsDefault=True)
     assert "somebody else" in failure("access", "grant", "--read", path, "--user", unique, "--no-console")
     assert "somebody else" in failure("access", "revoke", "--read", path, *words)
+    assert listed("--path", "/any", *words) == [(granted["principal"].split("/")[-1], "unknown", None)]
 
 
 @pytest.mark.parametrize("other", [
@@ -206,15 +229,216 @@ def test_a_grant_does_not_bypass_a_deny_below_its_path(path, unique, action, bel
     assert not is_allowed(signer(IAM, unique).ssm.GetParametersByPath, Path=path)
 
 
+def test_a_deny_outside_the_region_neither_blocks_nor_hides_a_bypass(path, unique):
+    store(f"{path}/admin")
+    store(f"{path}2/a")
+    outside = policy("*", "Deny", StringNotEquals={"aws:RequestedRegion": REGION})
+    create_user(unique, outside, policy("ssm:*", "Deny", f"arn:aws:ssm:*:*:parameter{path}/admin"))
+    caller = signer(IAM, unique)
+
+    for option in ("--read", "--write"):
+        assert "bypasses the Deny" in failure("access", "grant", option, path, "--user", unique)
+    assert not is_allowed(caller.ssm.GetParametersByPath, Path=path)
+
+    assert access("grant", f"{path}2", "--user", unique)["warnings"] == []
+    assert can_read(caller, f"{path}2/a")
+
+
+def test_a_deny_by_tag_stops_a_grant_once_a_value_has_the_tag(path, unique):
+    create_user(unique, policy("ssm:*", "Deny", StringEquals={"aws:ResourceTag/level": "top"}))
+    assert "future values" in access("grant", path, "--user", unique, "--dry-run")["warnings"][0]
+
+    ROOT.ssm.AddTagsToResource(ResourceType="Parameter", ResourceId=f"{path}/a", Tags=[{"Key": "level", "Value": "top"}])
+    assert "bypasses the Deny" in failure("access", "grant", "--read", path, "--user", unique)
+
+
+def test_revoke_reports_a_read_by_a_session_tag(path, unique):
+    create_user(unique)
+    user = IAM.GetUser(UserName=unique)["User"]["Arn"]
+    trusted = {"Effect": "Allow", "Principal": {"AWS": user}, "Action": ["sts:AssumeRole", "sts:TagSession"]}
+    role = IAM.CreateRole(RoleName=unique, AssumeRolePolicyDocument=json.dumps({"Version": "2012-10-17", "Statement": [trusted]}))
+    by_tag = policy(["ssm:GetParameter", "secretsmanager:GetSecretValue"], StringEquals={"aws:PrincipalTag/team": "shop"})
+    IAM.PutRolePolicy(RoleName=unique, PolicyName="by-tag", PolicyDocument=by_tag)
+    access("grant", path, "--role", unique)
+
+    done = run("access", "revoke", "--read", path, "--role", unique, "-o", "json")
+    assert done.returncode == 1, done
+    assert all("aws:PrincipalTag/team" in read["depends_on"] for read in json.loads(done.stdout)["remaining"])
+    assume = wires.Service(signer(IAM, unique), "sts").AssumeRole
+    request = {"RoleArn": role["Role"]["Arn"], "RoleSessionName": "ann"}
+    assert can_read(session(assume(**request, Tags=[{"Key": "team", "Value": "shop"}])), f"{path}/a")
+    assert not can_read(session(assume(**request)), f"{path}/a")
+
+
+@pytest.mark.parametrize("lacking", ["iam:SimulatePrincipalPolicy", "ssm:DescribeParameters", "secretsmanager:ListSecrets"])
+def test_without_a_complete_plan_the_commands_cannot_tell(path, unique, lacking):
+    needed = ["iam:*", "ssm:DescribeParameters", "secretsmanager:ListSecrets"]
+    create_user(f"{unique}-admin", policy(needed), policy(lacking, "Deny"))
+    own = credentials(f"{unique}-admin")
+    words = ["--read", path, "--user", unique, "-o", "json"]
+
+    [warning] = json.loads(lockstep("access", "grant", *words, **own))["warnings"]
+    assert "cannot tell" in warning
+    assert lacking in warning
+    caller = signer(IAM, unique)
+    assert can_read(caller, f"{path}/a")
+    assert "cannot tell" in failure("access", "revoke", *words, **own)
+    assert not can_read(caller, f"{path}/a")
+
+
+def test_grant_warns_of_a_path_that_matches_nothing(path, unique):
+    for mistyped in (f"{path}s", path.removeprefix("/")):
+        [warning] = access("grant", mistyped, "--user", unique)["warnings"]
+        assert "matches no parameter or secret" in warning
+
+
+def test_a_new_access_key_comes_with_a_warning_of_other_rights(path, unique, tmp_path):
+    words = ["--user", unique, "--credentials-out", tmp_path / "key"]
+    access("grant", path, "--user", unique)
+    assert access("grant", path, *words, "--no-console", "--dry-run")["warnings"] == []
+
+    IAM.PutUserPolicy(UserName=unique, PolicyName="keys", PolicyDocument=policy("kms:ListKeys"))
+    IAM.AttachUserPolicy(UserName=unique, PolicyArn="arn:aws:iam::aws:policy/AdministratorAccess")
+    IAM.CreateGroup(GroupName=unique)
+    IAM.AddUserToGroup(GroupName=unique, UserName=unique)
+    [warning] = access("grant", path, *words)["warnings"]
+    assert warning.endswith(f"the policy AdministratorAccess, the policy keys, the group {unique}")
+
+
+@pytest.mark.parametrize("kind", ["secret", "parameter"])
+def test_a_writer_can_use_the_commands(path, unique, key, kind):
+    assert writing("grant", path, "--user", unique)["warnings"] == []
+    own, name = credentials(unique), f"{path}/new"
+    lockstep(kind, "put", name, '{"a": "1"}', "--key", key["Arn"], **own)
+    lockstep(kind, "put", name, "--field", "a", "2", **own)
+    assert lockstep(kind, "get", name, "--field", "a") == b"2"
+
+    for value in (b"1", b"2"):
+        lockstep(kind, "import", f"{path}/env/", "-", "--overwrite", given=b"PORT=" + value, **own)
+        assert lockstep(kind, "get", f"{path}/env/PORT") == value
+    lockstep(kind, "delete", name, "--yes", **own)
+    failure(kind, "get", name)
+    lockstep(kind, "put", path, "v", **own)
+    for outside in (f"{path}2/new", f"{path}-backup"):
+        assert "not authorized" in failure(kind, "put", outside, "v", **own)
+
+    assert writing("revoke", path, "--user", unique)["warnings"] == []
+    assert "not authorized" in failure(kind, "put", f"{path}/a", "v", **own)
+    assert "not authorized" in failure(kind, "get", f"{path}/a", **own)
+
+
+def test_a_writer_cannot_change_what_a_deny_depends_on(path, unique):
+    writing("grant", path, "--user", unique, "--no-console")
+    caller, name = signer(IAM, unique), f"{path}/a"
+    version = caller.secrets.PutSecretValue(SecretId=name, SecretString="new")["VersionId"]
+    arn = caller.ssm.GetParameter(Name=name)["Parameter"]["ARN"]
+    expiration = json.dumps([{"Type": "Expiration", "Version": "1.0", "Attributes": {"Timestamp": "2099-01-01T00:00:00Z"}}])
+    for call, members in [
+        (caller.secrets.ListSecrets, {}),
+        (caller.secrets.UntagResource, {"SecretId": name, "TagKeys": ["level"]}),
+        (caller.secrets.UpdateSecretVersionStage, {"SecretId": name, "VersionStage": "OPEN", "MoveToVersionId": version}),
+        (caller.secrets.UpdateSecret, {"SecretId": name, "KmsKeyId": "alias/aws/secretsmanager"}),
+        (caller.secrets.DeleteResourcePolicy, {"SecretId": name}),
+        (caller.secrets.PutResourcePolicy, {"SecretId": name, "ResourcePolicy": trust(wires.ACCOUNT)}),
+        (caller.secrets.DeleteSecret, {"SecretId": name, "ForceDeleteWithoutRecovery": True}),
+        (caller.ssm.RemoveTagsFromResource, {"ResourceType": "Parameter", "ResourceId": name, "TagKeys": ["level"]}),
+        (caller.ssm.LabelParameterVersion, {"Name": name, "Labels": ["open"]}),
+        (caller.ssm.PutResourcePolicy, {"ResourceArn": arn, "Policy": trust(wires.ACCOUNT)}),
+        (caller.ssm.PutParameter, {"Name": name, "Value": "v", "Overwrite": True, "Tier": "Advanced", "Policies": expiration}),
+    ]:
+        assert not is_allowed(call, **members), members
+
+
+@pytest.mark.parametrize(("put", "service_name"), [("PutParameter", "ssm"), ("PutSecretValue", "secretsmanager")])
+def test_a_write_grant_does_not_bypass_a_deny_of_put(path, unique, put, service_name):
+    resource = f"arn:aws:{service_name}:*:*:*{path}/a*"
+    create_user(unique, policy(f"{service_name}:{put}", "Deny", resource))
+    assert "can replace a value" in failure("access", "grant", "--write", path, "--user", unique)
+
+    actions = [f"{service_name}:{verb}*" for verb in ("Put", "Update", "Delete")]
+    IAM.PutUserPolicy(UserName=unique, PolicyName="inline0", PolicyDocument=policy(actions, "Deny", resource))
+    assert "blocks writes" in writing("grant", path, "--user", unique)["warnings"][0]
+
+
+def test_reads_and_writes_are_revoked_apart(path, unique):
+    access("grant", path, "--write", path, "--user", unique)
+    caller = signer(IAM, unique)
+    assert run("access", "revoke", "--read", path, "--user", unique, "--dry-run").returncode == 1
+    assert "remain possible" in writing("revoke", path, "--user", unique)["warnings"][0]
+    assert can_read(caller, f"{path}/a")
+    assert not is_allowed(caller.secrets.PutSecretValue, SecretId=f"{path}/a", SecretString="new")
+
+    writing("grant", path, "--user", unique)
+    IAM.PutUserPolicy(UserName=unique, PolicyName="other", PolicyDocument=policy("ssm:DeleteParameter"))
+    done = run("access", "revoke", "--write", path, "--user", unique, "-o", "json")
+    assert (done.returncode, {call["action"] for call in json.loads(done.stdout)["remaining"]}) == (1, {"ssm:DeleteParameter"})
+
+
+def test_the_longest_paths_fit_into_a_policy(unique):
+    assert access("grant", f"/{unique}".ljust(512, "a"), "--write", f"/{unique}".ljust(160, "a"), "--user", unique)["changes"]
+    assert "at most 160" in failure("access", "grant", "--write", "/".ljust(161, "a"), "--user", unique)
+
+
+def test_an_identity_can_have_fifty_paths(unique):
+    paths = [f"/{unique}/{number:02}" for number in range(50)]
+    store(f"{paths[0]}/a")
+    store(f"{paths[-1]}/a")
+    lockstep("access", "grant", *(word for path in paths for word in ("--read", path)), "--user", unique)
+    assert listed("--user", unique) == [(unique, "read", path) for path in paths]
+
+    caller = signer(IAM, unique)
+    access("revoke", paths[0], "--user", unique)
+    assert [can_read(caller, f"{path}/a") for path in (paths[0], paths[-1])] == [False, True]
+
+
+def test_list_finds_grants_by_path_and_by_identity(path, unique):
+    ann, bob, group = f"{unique}-ann", f"{unique}-bob", f"{unique}-group"
+    access("grant", f"/{unique}", "--read", f"{path}2", "--user", ann)
+    shared = writing("grant", f"{path}/a", "--user", bob, "--no-console")["policies"][0]
+    IAM.CreateGroup(GroupName=group)
+    IAM.AttachGroupPolicy(GroupName=group, PolicyArn=shared["arn"])
+    IAM.AddUserToGroup(GroupName=group, UserName=ann)
+
+    of_group = (group, "write", f"{path}/a")
+    by_path = [grant for grant in listed("--path", path) if grant[1] != "unknown"]
+    assert by_path == [of_group, (ann, "read", f"/{unique}"), (bob, "write", f"{path}/a")]
+    assert listed("--user", ann) == [of_group, (ann, "read", f"/{unique}"), (ann, "read", f"{path}2")]
+    row = lockstep("access", "list", "--user", bob).decode().splitlines()[1]
+    assert row.split() == [f"user/{bob}", "write", f"{path}/a", REGION, "false", shared["name"]]
+    assert "does not exist" in failure("access", "list", "--user", f"{unique}-missing")
+    assert run("access", "list", "--branch", "main").returncode == 2
+
+
+def test_who_counts_the_values_of_a_folder(path, unique):
+    store(f"{path}/b")
+    whole = access("grant", path, "--user", unique)["principal"]
+    part = access("grant", f"{path}/b", "--user", f"{unique}-part")["principal"]
+    readers = json.loads(lockstep("access", "who", "--path", path, "-o", "json"))
+    direct = {reader["principal"]: reader for reader in readers if not reader["through"]}
+    assert (direct[whole]["value_count"], direct[whole]["resources"]) == (4, None)
+    assert [f"{path}/b" in arn for arn in direct[part]["resources"]] == [True, True]
+    assert "2 of 4" in lockstep("access", "who", "--path", path).decode()
+    assert "matches no parameter or secret" in failure("access", "who", "--path", f"{path}s")
+
+
+def test_who_warns_of_a_statement_that_cannot_apply(path, key):
+    document = json.loads(ROOT.kms.GetKeyPolicy(KeyId=key["Arn"], PolicyName="default")["Policy"])
+    document["Statement"].append({"Effect": "Deny", "Principal": "*", "Action": "kms: Decrypt", "Resource": "*"})
+    own_key = ROOT.kms.CreateKey(Policy=json.dumps(document))["KeyMetadata"]["Arn"]
+    store(f"{path}/b", own_key)
+    for words in (["--key", own_key], ["--path", path]):
+        done = run("access", "who", *words, "-o", "json")
+        assert json.loads(done.stdout), done
+        assert b"Statement 2 can never apply" in done.stderr
+
+
 def test_the_history_finds_an_address_that_iam_does_not_allow(path, unique, provider):
     address = f"o'brien-{unique}@example.com"
     role = access("grant", path, "--sso-group", unique)["principal"]
     assert can_read(sso.assume(provider.sign_in(provider.person(unique, email=address)), role), f"{path}/a")
     # This auditor cannot ask who is signed in. After the sign-in has expired, nobody can.
-    IAM.CreateUser(UserName=unique)
-    IAM.PutUserPolicy(UserName=unique, PolicyName="audit", PolicyDocument=policy("cloudtrail:LookupEvents"))
-    key = IAM.CreateAccessKey(UserName=unique)["AccessKey"]
-    own = {"AWS_ACCESS_KEY_ID": key["AccessKeyId"], "AWS_SECRET_ACCESS_KEY": key["SecretAccessKey"]}
+    create_user(unique, policy("cloudtrail:LookupEvents"))
+    own = credentials(unique)
     found = json.loads(lockstep("access", "history", "--person", address, "-o", "json", **own))
     assert [(value["name"], value["state"]) for value in found["values"]] == [(f"{path}/a", "unknown")] * 2
 

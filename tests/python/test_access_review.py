@@ -1,9 +1,10 @@
-"""`lockstep access who` and ListReaders, compared with real calls."""
+"""`lockstep access who`, ListReaders and PlanAccess, compared with real calls."""
 
 import json
 import os
 import random
 import subprocess
+import urllib.error
 import urllib.request
 
 import boto3
@@ -257,14 +258,25 @@ def test_a_review_needs_both_permissions_and_is_audited(unique):
     wait_for(lambda: arn in str(trail.lookup_events(LookupAttributes=wanted)["Events"]))
 
 
+def post(operation, key=ROOT_KEY, **members):
+    """Returns the response over AWS JSON, or the error."""
+    body = json.dumps(members).encode()
+    headers = {"Content-Type": "application/x-amz-json-1.1", "X-Amz-Target": f"LockstepAccessReview.{operation}"}
+    request = botocore.awsrequest.AWSRequest("POST", f"{ENDPOINT}/", headers, body)
+    credentials = boto3.Session(key["AccessKeyId"], key["SecretAccessKey"]).get_credentials()
+    botocore.auth.SigV4Auth(credentials, "lockstep", REGION).add_auth(request)
+    signed = urllib.request.Request(request.url, body, dict(request.headers.items()))
+    try:
+        with urllib.request.urlopen(signed, timeout=SECONDS_MAX) as response:
+            return json.load(response)
+    except urllib.error.HTTPError as error:
+        return json.load(error)
+
+
 def test_aws_json_returns_the_same_readers(unique):
     SSM.put_parameter(Name=unique, Value="x", Type="String")
-    body = json.dumps({"ParameterName": unique}).encode()
-    headers = {"Content-Type": "application/x-amz-json-1.1", "X-Amz-Target": "LockstepAccessReview.ListReaders"}
-    request = botocore.awsrequest.AWSRequest("POST", f"{ENDPOINT}/", headers, body)
-    botocore.auth.SigV4Auth(boto3.Session(*ROOT_KEY.values()).get_credentials(), "lockstep", REGION).add_auth(request)
-    with urllib.request.urlopen(urllib.request.Request(request.url, body, dict(request.headers.items())), timeout=SECONDS_MAX) as response:
-        assert [row["Principal"] for row in json.load(response)["Readers"]] == [row["principal"] for row in who("parameter", unique)]
+    readers = post("ListReaders", ParameterName=unique)["Readers"]
+    assert [row["Principal"] for row in readers] == [row["principal"] for row in who("parameter", unique)]
 
 
 def test_the_last_row_of_an_identity_says_that_there_may_be_more(unique):
@@ -274,3 +286,81 @@ def test_the_last_row_of_an_identity_says_that_there_may_be_more(unique):
         role(f"{unique}-{number}", allow("sts:AssumeRole", None, Principal={"AWS": arn}), allow("secretsmanager:GetSecretValue", secret))
     rows = [row for row in who("secret", unique) if row["principal"] == arn]
     assert ["more roles" in str(row["reasons"]) for row in rows] == [False] * 9 + [True]
+
+
+def plan(principal, scope, **members):
+    response = post("PlanAccess", Principal=principal, Scopes=[scope], **members)
+    assert "Scopes" in response, response
+    return response["Scopes"][0]
+
+
+def store_folder(unique):
+    """Stores two values in the folder, and two beside it."""
+    for name in (f"/{unique}/db", f"/{unique}2/db"):
+        SSM.put_parameter(Name=name, Value="x", Type="SecureString")
+        SECRETS.create_secret(Name=name, SecretString="x")
+    return f"/{unique}"
+
+
+def test_a_plan_names_only_values_that_its_caller_may_list(unique):
+    folder = store_folder(unique)
+    reader, _ = user(unique, allow(["ssm:Get*", "secretsmanager:Get*"]))
+    simulate = allow("iam:SimulatePrincipalPolicy", reader)
+    lists = ["ssm:DescribeParameters", "secretsmanager:ListSecrets"]
+    for number, allowed in enumerate([[], lists[:1], lists[1:], lists]):
+        _, key = user(f"{unique}-{number}", simulate, *map(allow, allowed))
+        planned = plan(reader, folder, key=key)
+        assert (planned["Verdict"], planned["ValueCount"]) == ("sure", len(allowed))
+        assert planned["Unknown"] == [action for action in lists if action not in allowed]
+        services = {access["Action"].split(":")[0] for access in planned["Possible"] if f"{folder}/db" in access["Resource"]}
+        assert services == {action.split(":")[0] for action in allowed}
+
+    for other in (f"{reader}-0", f"{reader}-missing"):
+        assert "AccessDenied" in post("PlanAccess", key, Principal=other, Scopes=[folder])["__type"]
+
+    wanted = [{"AttributeKey": "EventName", "AttributeValue": "PlanAccess"}]
+    events = wait_for(lambda: client("cloudtrail").lookup_events(LookupAttributes=wanted)["Events"])
+    assert {event["ReadOnly"] for event in events} == {"true"}
+
+
+def test_a_detached_policy_stays_with_a_group(unique):
+    folder = store_folder(unique)
+    arn, _ = user(unique)
+    policy = IAM.create_policy(PolicyName=unique, PolicyDocument=document(allow("ssm:GetParameter")))["Policy"]["Arn"]
+    IAM.attach_user_policy(UserName=unique, PolicyArn=policy)
+    assert plan(arn, folder, DetachedPolicyArns=[policy])["Possible"] == []
+
+    IAM.create_group(GroupName=unique)
+    IAM.attach_group_policy(GroupName=unique, PolicyArn=policy)
+    IAM.add_user_to_group(GroupName=unique, UserName=unique)
+    assert {tuple(access["Policies"]) for access in plan(arn, folder, DetachedPolicyArns=[policy])["Possible"]} == {(unique,)}
+
+
+def test_a_plan_of_writes_for_a_new_role(unique):
+    folder = store_folder(unique)
+    new_role = ROOT.replace(":root", f":role/apps/{unique}")
+    writes = document(allow(["ssm:PutParameter", "secretsmanager:PutSecretValue"]))
+    no_overwrite = document(allow("ssm:*", Effect="Deny", Condition={"Bool": {"ssm:Overwrite": "true"}}))
+    rows = [([], "write", "blocked"), ([writes], "write", "sure"), ([writes], "read", "blocked")]
+    rows.append(([writes, no_overwrite], "write", "blocked"))
+    for policies, access, verdict in rows:
+        assert plan(new_role, folder, AttachedPolicies=policies, Access=access)["Verdict"] == verdict
+
+
+def test_a_plan_rejects_bad_input(unique):
+    arn, _ = user(unique, Path="/apps/")
+    wrong_principals = [ROOT, "ann", arn.replace("/apps/", "/"), arn.replace(":user/", ":group/"), arn.replace(ROOT.split(":")[4], OTHER)]
+    wrong_members = [{"Scopes": scopes} for scopes in ([], ["/"], ["/a/*"], ["/a"] * 51)]
+    wrong_members += [{"Access": "all"}, {"AttachedPolicies": ["{}"]}]
+    for members in [{"Principal": principal} for principal in wrong_principals] + wrong_members:
+        response = post("PlanAccess", **{"Principal": arn, "Scopes": ["/a"], **members})
+        assert response.get("__type") in ("InvalidInput", "ValidationException"), (members, response)
+
+
+def test_a_folder_needs_both_lists_and_each_description(unique):
+    folder = store_folder(unique)
+    needed = ["iam:GetAccountAuthorizationDetails", "ssm:DescribeParameters", "secretsmanager:ListSecrets", "secretsmanager:DescribeSecret"]
+    for number, missing in enumerate(needed):
+        _, key = user(f"{unique}-{number}", allow([action for action in needed if action != missing]))
+        assert missing in str(post("ListReaders", key, Path=folder))
+    assert post("ListReaders", user(unique, allow(needed))[1], Path=folder)["ValueCount"] == 2

@@ -159,6 +159,38 @@ def test_terraform_manages_a_key(vault, unique):
         transit.read_key(unique)
 
 
+@pytest.mark.parametrize("value", ["false", "False", "0", "no", ""])
+def test_a_key_is_deleted_only_if_its_tag_is_true(vault, unique, kms, value):
+    transit = vault.secrets.transit
+    transit.create_key(unique)
+    id_ = kms.describe_key(KeyId=f"alias/{unique}")["KeyMetadata"]["KeyId"]
+    kms.tag_resource(KeyId=id_, Tags=[{"TagKey": "vault:deletion_allowed", "TagValue": value}])
+    with pytest.raises(hvac.exceptions.InvalidRequest, match="may not be deleted"):
+        transit.delete_key(unique)
+    assert kms.describe_key(KeyId=f"alias/{unique}")["KeyMetadata"]["KeyState"] == "Enabled"
+    assert transit.read_key(unique)["data"]["deletion_allowed"] is False
+
+    with pytest.raises(hvac.exceptions.InvalidRequest, match="deletion_allowed must be true or false"):
+        transit.update_key_configuration(unique, deletion_allowed="maybe")
+    transit.update_key_configuration(unique, deletion_allowed="1")
+    transit.delete_key(unique)
+    assert kms.describe_key(KeyId=id_)["KeyMetadata"]["KeyState"] == "PendingDeletion"
+
+
+def test_a_caller_who_may_not_read_tags_deletes_nothing(vault, unique, kms):
+    iam = make_client("iam")
+    vault.secrets.transit.create_key(unique)
+    vault.secrets.transit.update_key_configuration(unique, deletion_allowed=True)
+    iam.create_user(UserName=unique)
+    statement = {"Effect": "Allow", "NotAction": "kms:ListResourceTags", "Resource": "*"}
+    iam.put_user_policy(UserName=unique, PolicyName="p", PolicyDocument=json.dumps({"Version": "2012-10-17", "Statement": [statement]}))
+    key = iam.create_access_key(UserName=unique)["AccessKey"]
+    user = hvac.Client(url=ENDPOINT, token=token(AWS_ACCESS_KEY_ID=key["AccessKeyId"], AWS_SECRET_ACCESS_KEY=key["SecretAccessKey"]))
+    with pytest.raises(hvac.exceptions.Forbidden, match="kms:ListResourceTags"):
+        user.secrets.transit.delete_key(unique)
+    assert kms.describe_key(KeyId=f"alias/{unique}")["KeyMetadata"]["KeyState"] == "Enabled"
+
+
 def test_calls_are_recorded_as_those_of_kms(vault, unique):
     vault.secrets.transit.create_key(unique)
     vault.secrets.transit.encrypt_data(unique, encoded(b"1"))

@@ -307,7 +307,7 @@ def test_a_condition_that_cannot_be_checked_writes_nothing(protocol):
     parameter.write(node, "kept")
     assert outcome(parameter.write, node, "lost", suffix="IfMatch") == "UnknownOperationException"
     assert outcome(parameter.write, node, "lost", token="") == "ValidationException"
-    for call in (node.ssm.DeleteParameter, node.ssm.GetParameter):
+    for call in (node.ssm.GetParameterHistory, node.ssm.GetParameter):
         assert outcome(call, Name=parameter.name, token="1") == "UnsupportedConditionException"
     assert parameter.read(node) == ("1", "kept")
 

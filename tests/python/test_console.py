@@ -177,10 +177,10 @@ def test_a_file_is_imported_as_parameters(browser, unique):
 def test_an_import_names_the_line_that_it_cannot_read(browser):
     browser.sign_in().open("parameters/~import")
     for text, expected in (
-        ("# a comment\n\nPORT=5432\nHOST db.internal\n", 'Line 4 has no "="'),
-        ("PORT=5432\nMY HOST=db.internal\n", "Line 2 has no valid name"),
-        ("db:\n  # usual\n  - host\n", "Line 3 is not of the form"),
-        ('{"db": {"host": "db.internal",}}', "This is not JSON"),
+        ("# a comment\n\nPORT=5432\nHOST db.internal\n", "line 4: expected NAME=value"),
+        ("PORT=5432\nMY HOST=db.internal\n", "line 2: there is no valid name"),
+        ("db:\n  # usual\n  host: &a b\n", "line 3: anchors"),
+        ('{"db": {"host": "db.internal",}}', "line 1: this is not JSON"),
     ):
         browser.run("arguments[0].value = arguments[1]", browser.one("[name=text]"), text)
         browser.press("Preview")

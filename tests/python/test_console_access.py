@@ -40,6 +40,7 @@ class Page(Browser):
 
     def findings(self, text):
         self.enter("[aria-label=Policy]", text)
+        self.one("#findings:not([aria-busy])")
         return self.run("return [...document.querySelectorAll('.finding')].map((one) => one.textContent)")
 
     def check_accessibility(self):
@@ -88,16 +89,19 @@ def test_unknown_names_are_flagged_with_a_suggestion(page):
         ("s3:GetObject", "s3 is not a Lockstep service."),
         ("constructor:Get", "constructor is not a Lockstep service."),
     ]:
-        assert page.findings(policy(action)) == [f"Statement 1: {expected.format(action)}"]
+        # The valid action keeps the statement effective.
+        assert page.findings(policy(["kms:Sign", action])) == [f"Statement 1: {expected.format(action)}"]
     for key, expected in [
         ("aws:SourceIpp", f"{unknown_key} Did you mean aws:SourceIp?"),
-        ("SourceIp", f"{unknown_key} Did you mean aws:SourceIp?"),
         ("aws:ResourceTags/Team", f"{unknown_key} Did you mean aws:ResourceTag/Team?"),
         ("kms:EncryptionContext/App", f"{unknown_key} Did you mean kms:EncryptionContext:App?"),
         ("aws:ResourceTag/", "{} needs a name at its end."),
         ("kms:<img src=x>", unknown_key),
     ]:
         assert page.findings(policy(keys=[key])) == [f"Statement 1: {expected.format(key)}"]
+    spelling, rejection = page.findings(policy(keys=["SourceIp"]))
+    assert spelling == "Statement 1: SourceIp is not a known condition key. Did you mean aws:SourceIp?"
+    assert rejection.startswith("The policy was not checked, because it is not valid")
     page.check_accessibility()
     actions = ["KMS:decrypt", "kms:ReEncrypt*", "ssm:Get?arameter", "ssm:SendCommand", "iam:PassRole", "sns:*"]
     keys = ["AWS:SOURCEIP", "aws:VpceOrgID", "kms:EncryptionContext:aws:s3:arn", "login.example.com:groups", "s3:prefix"]
@@ -111,7 +115,7 @@ def test_every_name_of_the_server_and_of_botocore_is_known(page):
     for service in {service.lower() for service, _ in rows} - {"lambda", "lockstep"}:
         model = botocore.session.get_session().get_service_model("resourcegroupstaggingapi" if service == "tag" else service)
         actions |= {f"{service}:{name}" for name in model.operation_names}
-    names = re.findall(r'^    "([\w-]+:[^"]+)",$', (ACCESS / "policy/keys.rs").read_text(), re.MULTILINE)
+    names = re.findall(r'^    \("([\w-]+:[^"]+)", ', (ACCESS / "policy/keys.rs").read_text(), re.MULTILINE)
     keys = [f"{name}own" if name[-1] in "/:" else name for name in names]
     assert {"lockstep:ListQuotas", "kms:ReEncryptFrom"} <= actions and {"lockstep:AuthType", "aws:RequestTag/own"} <= set(keys)
     page.open("iam/policies/~new")
@@ -151,6 +155,28 @@ def test_the_editors_of_resources_lead_to_the_error(page, key, unique):
         page.press("Save policy")
         assert "Line 2, column 7" in page.one(".problem").text
     page.check_accessibility()
+
+
+def test_the_editors_name_statements_that_can_never_apply(page, key, unique):
+    secret = make_client("secretsmanager").create_secret(Name=unique, SecretString="x")["ARN"]
+    deny = {"Effect": "Deny", "Principal": "*"}
+    alias = "arn:aws:kms:*:*:alias/app"
+    for path, text, cause in [
+        (f"keys/{key['KeyId']}/policy", policy(Resource=alias, **deny), "names an alias"),
+        (f"keys/{key['KeyId']}/policy", policy(Resource=f"{key['Arn']}0", **deny), "does not match this key"),
+        (f"secrets/{unique}/policy", policy("secretsmanager:*", Resource=secret[:-7], **deny), "does not match this secret"),
+        ("iam/policies/~new", policy(Resource=alias), "names an alias"),
+    ]:
+        page.open(path)
+        assert page.findings(text)[-1].startswith(f"Statement 1 can never apply: its Resource {cause}")
+
+    page.run("window.realFetch = fetch; window.fetch = () => Promise.reject(new TypeError('offline'))")
+    try:
+        (found,) = page.findings(policy())
+    finally:
+        page.run("window.fetch = window.realFetch")
+    assert found.startswith("The policy was not checked")
+    assert page.findings(policy()) == ["No findings"]
 
 
 def test_the_sixth_version_replaces_the_oldest_that_is_not_in_effect(page, iam, unique):

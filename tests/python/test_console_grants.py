@@ -1,5 +1,6 @@
 """The console's grants, lists of readers and histories, in Chromium. `lockstep access` is the reference."""
 
+import contextlib
 import hashlib
 import json
 import time
@@ -7,9 +8,9 @@ from urllib.parse import quote
 
 import pytest
 import wires
-from identities import policy, service, signer, trust
+from identities import policy, service, session, signer, trust
 from selenium.webdriver.support.ui import Select
-from test_access_grants import IAM, ROOT, access, can_read, store
+from test_access_grants import IAM, ROOT, access, can_read, is_allowed, store
 from test_access_history import chain, history, user
 from test_console_access import Page
 from test_daily_commands import lockstep
@@ -19,6 +20,13 @@ pytest_plugins = ["sso"]
 ISSUER = "https://issuer.example.com/id/A1"
 OUTCOME = "[data-outcome]"
 ROWS = "return [...arguments[0].querySelectorAll('tbody tr')].map((row) => [...row.cells].map((cell) => cell.innerText))"
+
+REPLACE_PLANS = """
+const [status, body] = arguments;
+window.realFetch = window.fetch;
+const isPlan = (request) => request?.headers?.['x-amz-target']?.endsWith('.PlanAccess');
+window.fetch = async (url, request) => (isPlan(request) ? new Response(body, { status }) : window.realFetch.call(window, url, request));
+"""
 
 
 class AccessPage(Page):
@@ -36,6 +44,15 @@ class AccessPage(Page):
         self.press(f"{job} access", OUTCOME)
         self.wait_for(lambda: self.all(".problem") or not self.all(f"{OUTCOME} [aria-busy]"))
         return self.one(OUTCOME).text
+
+    @contextlib.contextmanager
+    def plans_replaced(self, status, body):
+        """The page gets this response to each call of PlanAccess."""
+        self.run(REPLACE_PLANS, status, body)
+        try:
+            yield
+        finally:
+            self.run("window.fetch = window.realFetch")
 
     def texts(self, selector):
         return [one.get_property("textContent") for one in self.all(selector)]
@@ -79,7 +96,9 @@ def test_grants_equal_those_of_the_command(page, path, kind, name, fields):
     assert page.texts(f"{OUTCOME} li") == [f"Will {change}" for change in expected["changes"]]
     documents = [expected["trust_policy"], expected["policies"][0]["document"]]
     assert [json.loads(text) for text in page.texts("pre")] == [one for one in documents if one]
-    assert "Done: attach" in page.confirm("Grant") and not page.all(".finding.warn")
+    assert "Done: attach" in page.confirm("Grant")
+    [warning] = page.texts(".finding.warn")
+    assert "matches no parameter or secret" in warning
     assert planned()["changes"] == []
 
     assert "No other policy" in page.preview("Revoke", path, kind, name, **fields)
@@ -143,6 +162,99 @@ def test_a_grant_does_not_bypass_a_deny_below_its_path(page, unique):
     access("revoke", path, "--user", unique)
     assert "bypasses the Deny" in page.preview("Grant", path, "user", unique)
     assert not page.all(f"{OUTCOME} button")
+
+
+def test_a_deny_outside_the_region_neither_blocks_reads_nor_hides_a_bypass(page, unique):
+    path = f"/{unique}/shop"
+    store(f"{path}/admin")
+    IAM.CreateUser(UserName=unique)
+    outside = policy("*", "Deny", StringNotEquals={"aws:RequestedRegion": wires.REGION})
+    IAM.PutUserPolicy(UserName=unique, PolicyName="region", PolicyDocument=outside)
+    assert "Will attach" in page.preview("Grant", path, "user", unique) and not page.all(".finding.warn")
+
+    IAM.PutUserPolicy(UserName=unique, PolicyName="deny", PolicyDocument=policy("ssm:*", "Deny", f"arn:aws:ssm:*:*:parameter{path}/admin"))
+    assert "bypasses the Deny" in page.confirm("Grant")
+    assert "bypasses the Deny" in page.preview("Grant", path, "user", unique)
+    assert not is_allowed(signer(IAM, unique).ssm.GetParametersByPath, Path=path)
+
+
+def test_a_read_by_a_session_tag_remains_after_a_revocation(page, unique):
+    path = f"/{unique}/shop"
+    store(f"{path}/db")
+    driver = IAM.CreateUser(UserName=unique)["User"]["Arn"]
+    trusting = trust(driver).replace('"sts:AssumeRole"', '["sts:AssumeRole", "sts:TagSession"]')
+    role = IAM.CreateRole(RoleName=unique, AssumeRolePolicyDocument=trusting)["Role"]["Arn"]
+    by_tag = policy("secretsmanager:GetSecretValue", StringEquals={"aws:PrincipalTag/team": "shop"})
+    IAM.PutRolePolicy(RoleName=unique, PolicyName="tagged", PolicyDocument=by_tag)
+    access("grant", path, "--role", unique)
+
+    assert "may still read" in page.preview("Revoke", path, "role", unique)
+    assert "Done: detach" in page.confirm("Revoke")
+    remaining = {tuple(row[1:]) for row in page.rows("Remaining")}
+    assert remaining == {("secretsmanager:GetSecretValue", f"role_{unique}_tagged", "aws:PrincipalTag/team")}
+    sts = wires.Service(signer(IAM, unique), "sts")
+    tagged = session(sts.AssumeRole(RoleArn=role, RoleSessionName="ann", Tags=[{"Key": "team", "Value": "shop"}]))
+    assert is_allowed(tagged.secrets.GetSecretValue, SecretId=f"{path}/db")
+
+
+def test_a_grant_for_writing_is_not_reported_as_revoked(page, unique):
+    path = f"/{unique}/shop"
+    store(f"{path}/db")
+    access("grant", path, "--write", path, "--user", unique)
+    assert "may still read" in page.preview("Revoke", path, "user", unique)
+    assert "may still read" in page.confirm("Revoke")
+    assert "lockstep access revoke --write" in page.preview("Revoke", path, "user", unique)
+    assert can_read(signer(IAM, unique), f"{path}/db")
+
+
+def test_at_an_older_node_the_page_cannot_tell(page, unique):
+    path = f"/{unique}/shop"
+    with page.plans_replaced(400, '{"__type": "UnknownOperationException"}'):
+        for job in ("Grant", "Revoke"):
+            for shown in (page.preview(job, path, "user", unique), page.confirm(job)):
+                assert "Cannot tell" in shown and "older release" in shown and "No other policy" not in shown
+
+
+def test_a_plan_that_is_cut_short_stops_a_grant_but_no_revocation(page, unique):
+    path = f"/{unique}/shop"
+    access("grant", path, "--user", unique)
+    with page.plans_replaced(200, '{"Scopes": ['):
+        assert "incomplete" in page.preview("Grant", f"{path}2", "user", unique)
+        assert not page.all(f"{OUTCOME} button")
+        for shown in (page.preview("Revoke", path, "user", unique), page.confirm("Revoke")):
+            assert "Cannot tell" in shown and "No other policy" not in shown
+    assert not IAM.ListAttachedUserPolicies(UserName=unique).get("AttachedPolicies")
+
+
+def test_without_a_permission_the_page_cannot_tell(unique):
+    path, admin = f"/{unique}/shop", f"{unique}-admin"
+    store(f"{path}/db")
+    IAM.CreateUser(UserName=admin)
+    IAM.PutUserPolicy(UserName=admin, PolicyName="all", PolicyDocument=policy("*"))
+    credentials = IAM.CreateAccessKey(UserName=admin)["AccessKey"]
+    own = AccessPage()
+    try:
+        own.sign_in(credentials["AccessKeyId"], credentials["SecretAccessKey"])
+        for missing in ("iam:SimulatePrincipalPolicy", "secretsmanager:ListSecrets"):
+            IAM.PutUserPolicy(UserName=admin, PolicyName="deny", PolicyDocument=policy(missing, "Deny"))
+            for job in ("Grant", "Revoke"):
+                for shown in (own.preview(job, path, "user", unique), own.confirm(job)):
+                    assert "Cannot tell" in shown and missing in shown and "No other policy" not in shown
+    finally:
+        own.driver.quit()
+
+
+def test_the_readers_of_a_key_name_a_statement_that_can_never_apply(page, key):
+    document = json.loads(ROOT.kms.GetKeyPolicy(KeyId=key["KeyId"], PolicyName="default")["Policy"])
+    alias = f"arn:aws:kms:{wires.REGION}:{wires.ACCOUNT}:alias/shop"
+    document["Statement"].append({"Effect": "Deny", "Principal": "*", "Action": "kms:Decrypt", "Resource": alias})
+    ROOT.kms.PutKeyPolicy(KeyId=key["KeyId"], PolicyName="default", Policy=json.dumps(document))
+    page.open(f"keys/{key['KeyId']}")
+    page.press("Readers")
+    page.rows("Who can")
+    [warning] = page.texts(".finding.warn")
+    assert "alias" in warning
+    page.check_accessibility()
 
 
 def test_a_user_with_only_a_grant_browses_and_reads_the_path(page, unique, key):

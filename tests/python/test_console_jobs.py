@@ -11,12 +11,14 @@ from browser import Browser
 from conftest import ACCOUNT, make_client
 
 AXE = pathlib.Path(os.environ["LOCKSTEP_TEST_NODE_MODULES"]) / "axe-core/axe.min.js"
-# `isOld` drops the condition, so that the node responds like one without conditional writes. `holds` delays the calls with that text.
+# `isOld` drops the condition, so that the node responds like one without conditional writes. `holds` delays the calls with that text,
+# and `lacks` renames the operations with that text, so that the node does not know them.
 NETWORK = """
 const send = window.fetch;
 window.fetch = async (url, options) => {
   if (network.isOld) delete options.headers?.['lockstep-if-match'];
   if (network.holds && options.headers?.['x-amz-target']?.includes(network.holds)) await new Promise((done) => (network.release = done));
+  if (network.lacks && options.headers?.['x-amz-target']?.includes(network.lacks)) options.headers['x-amz-target'] += 'Unknown';
   const operation = options.headers?.['x-amz-target'] ?? new URLSearchParams(options.body).get('Action');
   if (/Put|Create/.test(operation)) network.lastWrite = operation;
   return send(url, options);
@@ -261,7 +263,7 @@ def test_an_import_keeps_the_rest_of_a_secret(user, unique):
     assert "nothing to store" in user.preview("secrets", unique, "port=2")
     user.preview("secrets", unique, "port=2\nnew=", replace=True)
     user.finish("Store 2 members")
-    assert secret(unique) == '{"id": 1.10, "port": 2, "new": ""}\n'
+    assert secret(unique) == '{"id": 1.10, "port": 2,"new":""}\n'
 
 
 def test_an_import_is_validated_first_and_is_conditional(user, unique):
@@ -272,14 +274,14 @@ def test_an_import_is_validated_first_and_is_conditional(user, unique):
     user.preview("parameters", path, "a=1\nb=2", replace=True)
     for name in "ab":
         put(f"{path}/{name}", "theirs")
-    assert "Stopped after 0 of 2" in user.finish("Store 2 parameters")
+    assert "changed since the preview" in user.finish("Store 2 parameters")
     assert parameters(path) == {"a": "theirs", "b": "theirs"}
 
 
 def test_a_form_that_changes_during_the_read_gets_no_preview(user, unique):
     user.job("parameters", "import", f"/{unique}/prod")
     user.set("[name=text]", "a=1")
-    user.run("network.holds = '.GetParameters'")
+    user.run("network.holds = '.ImportValues'")
     user.press("Preview")
     user.wait_for(lambda: user.run("return 'release' in network"))
     user.set("[name=folder]", f"/{unique}/staging")
@@ -289,15 +291,18 @@ def test_a_form_that_changes_during_the_read_gets_no_preview(user, unique):
     assert f"/{unique}/staging/a" in user.finish("Preview")
 
 
-def test_an_import_stays_encrypted_if_the_parameter_was_created_again(user, unique):
+def test_a_preview_is_void_if_a_parameter_was_created_again(user, unique):
     key = kms.create_key()["KeyMetadata"]["Arn"]
     for name in "ab":
         put(f"/{unique}/{name}", "first", KeyId=key)
     user.preview("parameters", f"/{unique}", "a=hidden\nb=hidden", replace=True)
     ssm.delete_parameter(Name=f"/{unique}/a")
     put(f"/{unique}/a", "plain", Type="String")
-    user.finish("Store 2 parameters")
-    assert ssm.get_parameter(Name=f"/{unique}/a")["Parameter"]["Value"] != "hidden"
+    assert "changed since the preview" in user.finish("Store 2 parameters")
+    assert parameters(f"/{unique}") == {"a": "plain", "b": "first"}
+
+    user.preview("parameters", f"/{unique}", "b=hidden", replace=True)
+    user.finish("Store 1 parameter")
     (kept,) = ssm.describe_parameters(ParameterFilters=[{"Key": "Name", "Values": [f"/{unique}/b"]}])["Parameters"]
     assert (kept["Version"], kept["KeyId"]) == (2, key)
 
@@ -312,7 +317,7 @@ def test_a_writer_who_may_not_read_leaves_a_secure_string_encrypted(unique):
     try:
         writer.sign_in(key["AccessKeyId"], key["SecretAccessKey"]).preview("parameters", f"/{unique}", "a=1\nb=2", replace=True)
         writer.run("arguments[0].click()", writer.one("[name=secret]"))
-        assert "cannot tell which exist" in writer.finish("Preview")
+        assert "You may not read these parameters" in writer.finish("Preview")
         writer.finish("Store 2 parameters")
     finally:
         writer.driver.quit()
@@ -368,7 +373,24 @@ def test_an_error_names_the_file_until_its_text_is_edited(user, unique, tmp_path
     user.job("parameters", "import", f"/{unique}")
     user.one("[type=file]").send_keys(str(tmp_path / "shop.env"))
     user.wait_for(lambda: user.one("[name=text]").get_property("value"))
-    assert "shop.env: Line 2" in user.finish("Preview")
+    assert "shop.env: line 2" in user.finish("Preview")
     user.set("[name=text]", f"\n{text}")
     shown = user.finish("Preview")
-    assert "Line 3" in shown and "shop.env:" not in shown
+    assert "line 3" in shown and "shop.env:" not in shown
+
+
+def test_a_copy_names_the_guards_that_it_does_not_carry(user, unique):
+    secrets.create_secret(Name=f"{unique}/a/db", SecretString="x", Tags=[{"Key": "team", "Value": "dba"}])
+    user.compare("secrets", f"{unique}/a/", f"{unique}/b/")
+    assert 'tag "team" is not carried' in user.finish("Preview the copy")
+    user.press("Select none")
+    assert "Select the values" in user.finish("Preview the copy")
+
+
+def test_an_older_node_must_be_upgraded(user, unique):
+    put(f"/{unique}/a", "1")
+    user.run("network.lacks = 'Values'")
+    assert "must be upgraded" in user.preview("parameters", f"/{unique}", "b=2")
+    assert "must be upgraded" in user.compare("parameters", f"/{unique}", "/other")
+    user.job("parameters", "export", f"/{unique}")
+    assert "must be upgraded" in user.finish("Download")

@@ -53,7 +53,9 @@ def test_policies_see_the_same_keys_at_every_entrance(role, routes):
     common = TRANSPORT | {"aws:PrincipalArn": role.arn, "aws:PrincipalAccount": ACCOUNT, "aws:PrincipalType": "AssumedRole"}
     common |= {"aws:ResourceAccount": ACCOUNT, "aws:MultiFactorAuthPresent": "false", "aws:PrincipalIsAWSService": "false"}
     common |= dict.fromkeys(["aws:SourceArn", "aws:SourceAccount", "aws:MultiFactorAuthAge", "aws:FederatedProvider"])
-    without_session = NO_NETWORK | STACK | dict.fromkeys(["aws:MultiFactorAuthPresent", "aws:SourceIdentity"])
+    audience = f"{role.provider.host}:aud"
+    common |= {audience: None}
+    without_session = NO_NETWORK | STACK | {"aws:SourceIdentity": None}
     cases = {
         "mutual TLS": (
             by_certificate(role.certificate, role.arn),
@@ -62,7 +64,7 @@ def test_policies_see_the_same_keys_at_every_entrance(role, routes):
         "role of a stack": (by_stack(wires.Aws(), RoleARN=role.arn), without_session),
     }
     for name, origin in role.origins.items():
-        own = {"aws:SourceIdentity": origin.person}
+        own = {"aws:SourceIdentity": origin.person, audience: "lockstep" if name in ("sign-in", "web identity") else None}
         cases[name, "chain"] = by_signature(chain(origin.caller, role.arn)), own
         federated = {"aws:FederatedProvider": role.provider.arn} if name in ("sign-in", "web identity") else {}
         cases |= {(name, carrier.__name__): (carrier(origin.caller), own | federated | keys) for carrier, keys in CARRIERS.items()}
@@ -74,6 +76,19 @@ def test_policies_see_the_same_keys_at_every_entrance(role, routes):
             assert probe(port), (name, route)
             role.deny(equal(keys))
             assert not probe(port), (name, route)
+
+
+def test_a_vault_token_has_the_claims_of_its_session(role, routes):
+    probe = by_vault_token(role.origins["web identity"].caller)
+    for audience, is_allowed in [("lockstep", False), ("other", True)]:
+        role.deny({"StringEquals": {f"{role.provider.host}:aud": audience}})
+        assert probe(routes["main"]) == is_allowed
+
+
+def test_a_key_about_the_endpoint_is_withheld_only_there(role, routes):
+    role.deny({"StringEquals": {"aws:VpceAccount": ACCOUNT}})
+    probe = by_signature(role.origins["access key"].caller)
+    assert {route: probe(port) for route, port in routes.items()} == {"main": True, "endpoint": False}
 
 
 @pytest.mark.parametrize("carrier", [*CARRIERS, by_vault_token])

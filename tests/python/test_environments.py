@@ -161,13 +161,16 @@ def test_a_deny_fails_the_job_and_a_second_run_completes_it(unique, tmp_path):
     store("parameters", f"/{unique}/a", {"allowed": "1", "denied": "2"})
     copy = ["parameter", "copy", f"/{unique}/a", f"/{unique}/b"]
     assert "failed to read" in failure(*copy, "--from-profile", "other", **variables)
-    assert "after 1 of 2 writes" in failure(*copy, "--to-profile", "other", **variables)
-    assert column("action", *copy) == {"allowed": "unchanged", "denied": "create"}
+    tried = run(*copy, "--to-profile", "other", "--dry-run", **variables)
+    assert tried.returncode == 0 and f"warning: /{unique}/b/denied would fail: AccessDenied".encode() in tried.stderr
+    assert "after 0 of 2 writes" in failure(*copy, "--to-profile", "other", **variables)
+    assert column("action", *copy) == {"allowed": "create", "denied": "create"}
 
 
-def test_a_job_exceeds_a_page_and_the_request_rate(unique, tmp_path):
-    values = {f"N{number}": str(number) for number in range(160)} | {"LONG": "x" * 5000}
-    lockstep("parameter", "import", f"/{unique}", "-", given=json.dumps(values).encode())
+def test_a_job_exceeds_a_batch_and_the_request_rate(unique, tmp_path):
+    values = {f"N{number}": str(number) for number in range(1100)} | {"LONG": "x" * 5000}
+    done = run("parameter", "import", f"/{unique}", "-", given=json.dumps(values).encode())
+    assert done.returncode == 0 and b"in batches" in done.stderr, done.stderr
     export = ["parameter", "export", f"/{unique}", "-o", "json"]
     assert json.loads(lockstep(*export)) == values
     by_path = {"Effect": "Allow", "Action": "ssm:GetParametersByPath", "Resource": f"arn:aws:ssm:*:*:parameter/{unique}"}
@@ -189,3 +192,78 @@ def test_a_key_is_not_dropped_silently(unique):
             lockstep(kind, "import", f"/{unique}/{name}/", "-", *options, given=b"A=1")
             done = run(kind, "copy", f"/{unique}/{name}/", f"/{unique}/copy/", "--dry-run")
             assert done.returncode == 0 and (b"own KMS key" in done.stderr) == bool(options)
+
+
+def test_a_json_secret_without_a_value_gets_one(unique):
+    secrets.create_secret(Name=unique)
+    assert b"warning" not in run("secret", "import", unique, "-", "--dry-run", given=b"A=1").stderr
+    lockstep("secret", "import", unique, "-", given=b"A=1")
+    assert secret(unique) == '{"A":"1"}'
+
+
+def guard(layout, path, kind, user):
+    """Stores the value `a` with one guard. Returns the statement of an identity policy that this guard needs."""
+    is_parameter = layout == "parameters"
+    name = {"parameters": f"{path}/a", "secrets": f"{path}a", "members": path}[layout]
+    key = make_client("kms").create_key()["KeyMetadata"]["Arn"]
+    tags = [{"Key": "restricted", "Value": "yes"}] if kind == "tag" else []
+    if is_parameter:
+        encryption = {"Type": "SecureString", "KeyId": key} if kind == "key" else {"Type": "String"}
+        ssm.put_parameter(Name=name, Value="1", Tier="Advanced", Tags=tags, **encryption)
+        arn = ssm.get_parameter(Name=name)["Parameter"]["ARN"]
+    else:
+        value = '{"a": "1"}' if layout == "members" else "1"
+        arn = secrets.create_secret(Name=name, SecretString=value, Tags=tags, **({"KmsKeyId": key} if kind == "key" else {}))["ARN"]
+
+    statement = {"Effect": "Deny", "Principal": "*", "Action": "ssm:*" if is_parameter else "secretsmanager:*", "Resource": arn,
+                 "Condition": {"StringEquals": {"aws:username": user}}}
+    document = json.dumps({"Version": "2012-10-17", "Statement": [statement]})
+    if kind == "policy" and is_parameter:
+        ssm.put_resource_policy(ResourceArn=arn, Policy=document)
+    elif kind == "policy":
+        secrets.put_resource_policy(SecretId=arn, ResourcePolicy=document)
+
+    if kind == "key":
+        return {"Effect": "Deny", "Action": "kms:*", "Resource": key}
+    return {"Effect": "Deny", "Action": "*", "Resource": "*", "Condition": {"StringEquals": {"aws:ResourceTag/restricted": "yes"}}}
+
+
+@LAYOUTS
+@pytest.mark.parametrize("kind", ["key", "tag", "policy"])
+def test_copy_carries_a_guard_or_names_it(layout, kind, unique, tmp_path):
+    command, source = place(layout, f"/{unique}/source")
+    plain, guarded = (place(layout, f"/{unique}/{name}")[1] for name in ("plain", "guarded"))
+    variables = profile(tmp_path, unique, {"Effect": "Allow", "Action": "*", "Resource": "*"}, guard(layout, source, kind, unique))
+
+    def is_readable(path):
+        return run(command, "export", path, "--profile", "other", **variables).returncode == 0
+
+    def copy(*words):
+        done = run(command, "copy", source, *words)
+        assert done.returncode == 0, done.stderr
+        return [line for line in done.stderr.decode().splitlines() if "warning" in line]
+
+    assert not is_readable(source)
+    [warning] = copy(plain)
+    assert is_readable(plain) and kind in warning and "not carried" in warning and plain in warning
+    assert copy(guarded, "--with-guards") == []
+    assert not is_readable(guarded) and stored(layout, guarded) == {"a": "1"}
+    assert column("action", command, "copy", source, guarded, "--with-guards") == {"a": "unchanged"}
+
+    # A copy that exists gets a guard only with --overwrite.
+    assert "--overwrite" in failure(command, "copy", source, plain, "--with-guards")
+    assert column("action", command, "copy", source, plain, "--with-guards", "--skip-existing") == {"a": "skip"}
+    assert column("action", command, "copy", source, plain, "--with-guards", "--overwrite") == {"a": "update"}
+    assert not is_readable(plain) and copy(plain) == []
+
+
+@LAYOUTS
+def test_copy_names_the_guards_that_it_cannot_see(layout, unique, tmp_path):
+    command, source = place(layout, f"/{unique}/source")
+    guard(layout, source, "tag", unique)
+    released = ["ssm:GetParametersByPath", "ssm:PutParameter", "secretsmanager:ListSecrets", "secretsmanager:GetSecretValue",
+                "secretsmanager:CreateSecret"]
+    variables = profile(tmp_path, unique, {"Effect": "Allow", "Action": released, "Resource": "*"})
+    done = run(command, "copy", source, place(layout, f"/{unique}/copy")[1], "--profile", "other", **variables)
+    assert done.returncode == 0, done.stderr
+    assert b"cannot see the source's tags" in done.stderr and b"cannot see the source's resource policy" in done.stderr

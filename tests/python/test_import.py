@@ -29,7 +29,8 @@ class Source:
 
     def command(self, name, *arguments):
         files = {"AWS_SHARED_CREDENTIALS_FILE": str(self.folder / "credentials"), "AWS_CONFIG_FILE": "/dev/null"}
-        environment = {**os.environ, **files, "AWS_ENDPOINT_URL": ENDPOINT, "AWS_REGION": REGION}
+        environment = {**os.environ, **files, "AWS_ENDPOINT_URL": ENDPOINT, "AWS_REGION": REGION, "HOME": str(self.folder)}
+        environment.pop("XDG_STATE_HOME", None)
         return [PROGRAM, name, "--from-profile", "aws", "--from-endpoint", self.endpoint, *arguments], environment
 
     def copy(self, *arguments, code=0):
@@ -119,9 +120,9 @@ def test_everything_is_copied_once(source, stored, unique):
     assert shown.splitlines() == [f"would copy parameter /{unique}/hosts (1 version, 1 tag)",
                                   f"would copy parameter /{unique}/password (3 versions, 2 labels)",
                                   f"would copy secret {unique}/db (1 secret, 1 tag, 1 policy, 3 versions)"]
-    assert told == "3 compared, 3 differ, 0 failed\n"
+    assert told.count("identity policy is not carried") == 1 and told.endswith("\n3 compared, 3 differ, 0 failed\n")
     assert value(names[0]) is None
-    assert source.copy(*only) == (shown.replace("would copy", "copied"), "3 compared, 3 copied, 0 failed\n")
+    assert source.copy(*only) == (shown.replace("would copy", "copied"), told.replace("3 differ", "3 copied"))
     for each in names:
         assert parameter(ours("ssm"), each) == parameter(source.client("ssm"), each)
     assert secret(ours("secretsmanager"), name) == secret(source.client("secretsmanager"), name)

@@ -40,7 +40,7 @@ def bao(tmp_path_factory):
 
 
 @pytest.mark.parametrize("version", [1, 2])
-def test_every_page_is_imported(bao, unique, version):
+def test_every_page_is_imported(bao, unique, version, tmp_path):
     mount = "secret" if version == 2 else "old"
     if version == 1:
         bao.sys.enable_secrets_engine("kv", path=mount)
@@ -58,8 +58,36 @@ def test_every_page_is_imported(bao, unique, version):
 
     inherited = {name: value for name, value in os.environ.items() if not name.startswith(("VAULT_", "BAO_"))}
     environment = {**inherited, "AWS_ENDPOINT_URL": ENDPOINT, "AWS_REGION": REGION, "BAO_ADDR": bao.url, "BAO_TOKEN": token}
-    command = [PROGRAM, "import", "--from-vault", f"{mount}/{unique}/"]
+    command = [PROGRAM, "import", "--from-vault", f"{mount}/{unique}/", "--state", tmp_path / "state"]
     done = subprocess.run(command, env=environment, capture_output=True, text=True, timeout=SECONDS_MAX)
     assert done.returncode == 0, done.stderr
     listed = make_client("secretsmanager").list_secrets(Filters=[{"Key": "name", "Values": [unique]}])["SecretList"]
     assert sorted(secret["Name"].removeprefix(f"{unique}/") for secret in listed) == names
+
+
+def test_the_record_tells_a_change_in_vault_from_one_here(bao, unique, tmp_path):
+    here = make_client("secretsmanager")
+    environment = {**os.environ, "AWS_ENDPOINT_URL": ENDPOINT, "AWS_REGION": REGION, "BAO_ADDR": bao.url, "BAO_TOKEN": "root"}
+
+    def change_and_import(team, *options):
+        bao.secrets.kv.v2.create_or_update_secret(unique, {"password": team})
+        bao.secrets.kv.v2.update_metadata(unique, custom_metadata={"team": team})
+        command = [PROGRAM, "import", "--from-vault", f"secret/{unique}", "--state", tmp_path / "state", *options]
+        done = subprocess.run(command, env=environment, capture_output=True, text=True, timeout=SECONDS_MAX)
+        return done.returncode, done.stderr
+
+    def copy():
+        return here.get_secret_value(SecretId=unique)["SecretString"], here.describe_secret(SecretId=unique)["Tags"][0]["Value"]
+
+    code, told = change_and_import("a")
+    assert code == 0 and told.count("policy of Vault is not carried") == 1, told
+    assert change_and_import("b")[0] == 0 and copy() == ('{"password":"b"}', "b")
+
+    here.tag_resource(SecretId=unique, Tags=[{"Key": "team", "Value": "ours"}])
+    code, told = change_and_import("c")
+    assert code == 1 and 'another value of the tag "team"' in told and copy() == ('{"password":"b"}', "ours")
+    assert change_and_import("d", "--overwrite")[0] == 0 and copy() == ('{"password":"d"}', "d")
+
+    here.delete_secret(SecretId=unique, ForceDeleteWithoutRecovery=True)
+    code, told = change_and_import("e")
+    assert code == 1 and "deleted here" in told, told

@@ -1,9 +1,7 @@
-"""The console's importer and the command agree on settings_files.toml, and both read what `export` writes."""
+"""`lockstep parameter import` reads the files of settings_files.toml, and what `export` writes."""
 
 import json
-import os
 import pathlib
-import shutil
 import subprocess
 import tomllib
 
@@ -11,51 +9,15 @@ import awkward_values as awkward
 import pytest
 from test_daily_commands import failure, lockstep
 from test_environments import LAYOUTS, parameters, place, store, stored
-from waiting import SECONDS_MAX
 
 HERE = pathlib.Path(__file__).parent
 FILES = tomllib.loads((HERE / "settings_files.toml").read_text())
-IMPORTER = """
-import { readFileSync } from 'node:fs';
-import { InputError } from './aws.js';
-import { decode, parse } from './settings_file.js';
-try {
-  console.log(JSON.stringify({ values: Object.fromEntries(parse(decode(readFileSync(0)), process.argv[2])) }));
-} catch (cause) {
-  if (!(cause instanceof InputError)) throw cause;
-  console.log(JSON.stringify({ error: cause.message }));
-}
-"""
-
-
-@pytest.fixture(scope="module")
-def console(tmp_path_factory):
-    """Runs the console's importer in Node. aws.js needs a browser, so only its error class is there."""
-    directory = tmp_path_factory.mktemp("console")
-    for name in ("settings_file.js", "json_text.js"):
-        shutil.copy(HERE / "../../crates/console/assets" / name, directory)
-    (directory / "aws.js").write_text("export class InputError extends Error {}")
-    (directory / "package.json").write_text('{"type": "module"}')
-    (directory / "main.js").write_text(IMPORTER)
-    command = [os.environ["LOCKSTEP_TEST_NODE"], directory / "main.js"]
-    return lambda content, *words: json.loads(subprocess.check_output([*command, *words], input=content, timeout=SECONDS_MAX))
 
 
 def encodings(text):
     if "\r" in text:
         return [text.encode()]
     return [text.encode(), text.replace("\n", "\r\n").encode("utf-16"), text.replace("\n", "\r").encode()]
-
-
-@pytest.mark.parametrize("name", FILES)
-def test_the_console_reads_a_file(name, console):
-    case = FILES[name]
-    for result in map(console, encodings(case["text"])):
-        if "values" in case and not case.get("command_only"):
-            assert result == {"values": case["values"]}
-        else:
-            assert case.get("error", "") in result["error"] and "hunter2" not in result["error"]
-            assert f"Line {case.get('line', '')}" in result["error"]
 
 
 @pytest.mark.parametrize("name", FILES)
@@ -75,7 +37,7 @@ def test_the_command_reads_a_file(name, unique, tmp_path):
 
 @LAYOUTS
 @pytest.mark.parametrize("form", ["env", "json", "yaml"])
-def test_an_export_imports_to_the_same_values(layout, form, unique, console, tmp_path):
+def test_an_export_imports_to_the_same_values(layout, form, unique, tmp_path):
     rng = awkward.generator(layout, form)
     values = {f"Name_{number}": awkward.text(rng) for number in range(15)} | {"shell": "'$(echo x)`echo y`\r\n\\"}
     if form != "env":
@@ -91,25 +53,22 @@ def test_an_export_imports_to_the_same_values(layout, form, unique, console, tmp
     assert file.stat().st_mode & 0o777 == 0o600
     lockstep(kind, "import", destination, file)
     assert stored(layout, destination) == values
-    assert console(file.read_bytes()) == {"values": values}
     if form == "env":
         script = '. "$0"; printf "%s\\0" ' + " ".join(f'"${name}"' for name in values)
         assert subprocess.check_output(["sh", "-c", script, file]).decode().split("\0")[:-1] == list(values.values())
 
 
-def test_a_json_secret_keeps_its_types_and_nesting(unique, console):
+def test_a_json_secret_keeps_its_types_and_nesting(unique):
     values = {"port": 10**30 + 1, "text": "1", "db": {"hosts": ["a,b"]}, "a b": None}
     store("members", unique, values)
     exported = lockstep("secret", "export", unique, "--format", "json")
     for name in unique, f"{unique}/copy":
         lockstep("secret", "import", name, "-", given=exported)
         assert stored("members", name) == values
-    assert console(exported, "members")["values"] == {name: json.dumps(value) for name, value in values.items()} | {"text": "1"}
 
 
 @pytest.mark.parametrize("content", [b'{"a+b@c": "1", "d=e": "2"}', b"a+b@c: 1\nd=e: 2\n"])
-def test_a_folder_of_secrets_takes_all_their_names(content, unique, console):
+def test_a_folder_of_secrets_takes_all_their_names(content, unique):
     lockstep("secret", "import", f"{unique}/", "-", given=content)
     exported = json.loads(lockstep("secret", "export", f"{unique}/", "--format", "json"))
-    assert exported == console(content, "secrets")["values"] == {"a+b@c": "1", "d=e": "2"}
-    assert "not a valid name" in console(content)["error"]
+    assert exported == {"a+b@c": "1", "d=e": "2"}

@@ -90,6 +90,7 @@ class World:
         )
 
     def fail_to_update(self, dice, resources, cause):
+        """Returns the stack's status after the rollback."""
         entries = [*resources.items(), ("Broken", broken(*resources))]
         if cause == "intruder":
             entries.insert(dice.randrange(len(entries)), ("Intruder", dice.choice(self.intruders())))
@@ -100,7 +101,7 @@ class World:
         if status == "UPDATE_ROLLBACK_FAILED" and cause == "denial":
             self.stack.api.ContinueUpdateRollback(StackName="app")
             status = self.stack.wait()
-        assert status == "UPDATE_ROLLBACK_COMPLETE"
+        return status
 
 
 def respelled(dice, value):
@@ -122,9 +123,10 @@ def check(seed, causes):
         edit = dice.random()
         if cause:
             before = world.state() | {"password": world.password()}
-            world.fail_to_update(dice, world.resources(edit), cause)
+            status = world.fail_to_update(dice, world.resources(edit), cause)
             assert world.foreign() == foreign, "ownership"
             assert world.state() | {"password": world.password()} == before, "rollback"
+            assert status == "UPDATE_ROLLBACK_COMPLETE"
         else:
             fresh = World()
             assert world.stack.update(template(world.resources(edit))) == "UPDATE_COMPLETE"

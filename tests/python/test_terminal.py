@@ -105,7 +105,8 @@ def test_a_backup_and_a_restore_show_progress_only_on_a_terminal(unique):
     assert re.search(r"Restoring, [1-9]\d* of 5\d\d resources: ", shown) and "Restoring" not in piped
 
 
-def test_an_import_shows_progress_only_on_a_terminal(unique):
+def test_an_import_shows_progress_only_on_a_terminal(unique, tmp_path, monkeypatch):
+    monkeypatch.setenv("XDG_STATE_HOME", str(tmp_path))
     source = make_client("ssm", region="eu-west-1")
     for number in range(3):
         source.put_parameter(Name=f"/{unique}/{number}", Value="v", Type="String")

@@ -27,6 +27,8 @@ pub struct JsonClient {
     credentials: Credentials,
     /// The `amz-sdk-invocation-id`, and the number of the attempt.
     invocation: Option<(String, u32)>,
+    /// A bearer token, which replaces the signature.
+    token: Option<String>,
 }
 
 /// An error as AWS sends it.
@@ -47,7 +49,14 @@ impl JsonClient {
             region: region.to_owned(),
             credentials: Credentials::new(access_key_id, secret),
             invocation: None,
+            token: None,
         }
+    }
+
+    /// The same client with a bearer token in place of its signature.
+    #[must_use]
+    pub fn with_token(&self, token: &str) -> Self {
+        Self { token: Some(token.to_owned()), ..self.clone() }
     }
 
     /// Calls an operation of the service with this signing name. Retries a call that finds no leader, as SDKs do: on a busy machine, a cluster
@@ -56,7 +65,7 @@ impl JsonClient {
     /// # Panics
     /// If there is no such service.
     pub async fn call(&self, service: &str, operation: &str, body: Value) -> Result<Result<Value, Refusal>> {
-        let info = proto::service(service).expect("a service of the model");
+        let info = proto::json_service(service, operation).expect("a service of the model");
         self.call_operation(info, operation, &body).await
     }
 
@@ -72,7 +81,7 @@ impl JsonClient {
         invocation: &str,
         count: u32,
     ) -> Result<Result<Value, Refusal>> {
-        let info = proto::service(service).expect("a service of the model");
+        let info = proto::json_service(service, operation).expect("a service of the model");
         let attempt = Self { invocation: Some((invocation.to_owned(), count)), ..self.clone() };
         attempt.exchange(info, operation, body).await
     }
@@ -128,6 +137,9 @@ impl JsonClient {
         let mut request = hyper::Request::post(&self.endpoint).body(Full::new(Bytes::from(body)))?;
         *request.headers_mut() = headers;
         request.headers_mut().insert("content-type", content_type.parse()?);
+        if let Some(token) = &self.token {
+            request.headers_mut().insert("authorization", format!("Bearer {token}").parse()?);
+        }
         if let Some((invocation, count)) = &self.invocation {
             request.headers_mut().insert("amz-sdk-invocation-id", invocation.parse()?);
             request.headers_mut().insert("amz-sdk-request", format!("attempt={count}").parse()?);

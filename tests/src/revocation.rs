@@ -58,12 +58,17 @@ async fn revoke_while_paused(cluster: &Cluster, permissions: &[Permission], paus
     let running: Vec<_> = cluster.members().filter(|node| !paused.contains(node)).collect();
     let root = cluster.client_at(running[0]);
 
+    // An atomic write starts over after each other write of its value, so under the load it may never succeed.
+    let all_probes = probes(permissions, &nodes);
+    let is_atomic_write = |probe: &Probe| probe.request.operation == "WriteValues";
+    let (atomic_writes, others): (Vec<_>, Vec<_>) = all_probes.iter().cloned().partition(is_atomic_write);
+    let mut allowed = allowed_calls(atomic_writes).await?;
+
     // The load keeps caches filled, and has authorized writes under way when the nodes stop.
     let is_over = Arc::new(AtomicBool::new(false));
     let pause = CALL_PAUSE * u32::try_from(permissions.len())?;
-    let all_probes = probes(permissions, &nodes);
     let load: JoinSet<_> = all_probes.iter().map(|probe| probe.clone().repeat(pause, is_over.clone())).collect();
-    let allowed = allowed_calls(all_probes.clone()).await?;
+    allowed.extend(allowed_calls(others).await?);
     for probe in &all_probes {
         ensure!(allowed.contains(&probe.name), "{} is denied before the revocation", probe.name);
     }

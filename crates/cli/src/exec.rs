@@ -3,10 +3,11 @@
 use crate::args::Exec;
 use crate::follow::{Changes, ChildOutcome, supervise};
 use crate::loader_variables::controls_loading;
+use crate::one_view::note_consistency;
 use crate::output::{complain, note};
-use crate::values::{self, Kind, Store};
+use crate::values::{self, VersionedValue, with_remedy};
 use anyhow::{Context as _, Result, bail, ensure};
-use client::Client;
+use client::{CallError, Client, ValueRead};
 use serde_json::{Value, json};
 use std::collections::BTreeMap;
 use std::io::ErrorKind;
@@ -17,8 +18,8 @@ use std::process::{Command, ExitCode};
 const CANNOT_RUN: u8 = 126;
 const NOT_FOUND: u8 = 127;
 
-/// Maximum number of pages that are read for a path. A page has ten parameters.
-const PAGES_MAX: usize = 1_000;
+/// Maximum number of parameters below a path. The system's limit on the size of an environment is usually reached first.
+const PARAMETERS_MAX: usize = 10_000;
 
 /// Replaces this process with the command. The command gets all signals, and its exit code is that of the process. Returns only
 /// if this fails, or with `--follow`.
@@ -74,19 +75,25 @@ fn check_allowed(variables: &BTreeMap<String, String>, allowed: &[String]) -> Re
     )
 }
 
-/// Returns the variables of all paths and secrets. If two of them have the same variable, the later one wins.
+/// Returns the variables of all paths and secrets, from one view. If two of them have the same variable, the later one wins.
 async fn variables(client: &Client, arguments: &Exec) -> Result<BTreeMap<String, String>> {
+    let paths = arguments.path.iter().map(|path| ValueRead::parameters_below(path));
+    let secrets = arguments.secret.iter().map(|id| ValueRead::secret(id));
+    let values = client.read_values(&paths.chain(secrets).collect::<Vec<_>>()).await?;
+    note_consistency(values.consistency);
+    let mut results = values.results.into_iter();
+
     let mut variables = BTreeMap::new();
-    for path in &arguments.path {
-        let parameters_below = parameters_below(client, path).await.with_context(|| path.clone())?;
+    for (path, result) in arguments.path.iter().zip(&mut results) {
+        let parameters_below = parameters_in(result).with_context(|| path.clone())?;
         if parameters_below.is_empty() {
             ensure!(!arguments.require, "there are no parameters below {path}");
             note(&format!("there are no parameters below {path}"));
         }
         variables.extend(by_variable_name(path, parameters_below, arguments.keep_case)?);
     }
-    for id in &arguments.secret {
-        variables.extend(secret_variables(client, id, arguments).await.with_context(|| id.clone())?);
+    for (id, result) in arguments.secret.iter().zip(results) {
+        variables.extend(secret_variables(id, result, arguments).with_context(|| id.clone())?);
     }
 
     // The program is looked up in the new `PATH`, so this check also protects the lookup.
@@ -98,8 +105,9 @@ async fn variables(client: &Client, arguments: &Exec) -> Result<BTreeMap<String,
 }
 
 /// A secret that is a JSON object gives one variable per member. Any other gives one, named after the secret.
-async fn secret_variables(client: &Client, id: &str, arguments: &Exec) -> Result<BTreeMap<String, String>> {
-    let found = Store { kind: Kind::Secret, client: client.clone() }.get(id, None).await?;
+fn secret_variables(id: &str, result: Result<Value, CallError>, arguments: &Exec) -> Result<BTreeMap<String, String>> {
+    let response = result.map_err(|error| with_remedy(error, &json!({ "SecretId": id })))?;
+    let found = VersionedValue::of_secret(&response)?;
     if let Some(cause) = values::json::error_in_object(&found.value) {
         ensure!(!arguments.require, "the secret is not valid JSON: {cause}");
         complain(&format!("{id} is not valid JSON, so it becomes a single variable: {cause}"));
@@ -118,25 +126,16 @@ async fn secret_variables(client: &Client, id: &str, arguments: &Exec) -> Result
     by_variable_name("", pairs, arguments.keep_case)
 }
 
-/// Returns the names and values of all parameters below a path.
-async fn parameters_below(client: &Client, path: &str) -> Result<Vec<(String, String)>> {
-    let mut request = json!({ "Path": path, "Recursive": true, "WithDecryption": true });
-    let mut found = Vec::new();
-    for _ in 0..PAGES_MAX {
-        let mut response = client.call("ssm", "GetParametersByPath", &request).await?;
-        let Value::Array(page) = response["Parameters"].take() else { bail!("the response has no parameters") };
-        for mut parameter in page {
-            match (parameter["Name"].take(), parameter["Value"].take()) {
-                (Value::String(name), Value::String(value)) => found.push((name, value)),
-                _ => bail!("a parameter has no name or no value"),
-            }
-        }
-        match response["NextToken"].take() {
-            Value::String(next) => request["NextToken"] = next.into(),
-            _ => return Ok(found),
-        }
-    }
-    bail!("there are more than {} parameters", 10 * PAGES_MAX)
+/// Returns the names and values in a result of GetParametersByPath.
+fn parameters_in(result: Result<Value, CallError>) -> Result<Vec<(String, String)>> {
+    let Value::Array(parameters) = result?["Parameters"].take() else { bail!("the response has no parameters") };
+    ensure!(parameters.len() <= PARAMETERS_MAX, "there are more than {PARAMETERS_MAX} parameters");
+
+    let pair = |mut parameter: Value| match (parameter["Name"].take(), parameter["Value"].take()) {
+        (Value::String(name), Value::String(value)) => Ok((name, value)),
+        _ => bail!("a parameter has no name or no value"),
+    };
+    parameters.into_iter().map(pair).collect()
 }
 
 /// Returns the parameters by variable name: `/app/db/pass-word` below `/app` is `DB_PASS_WORD`.

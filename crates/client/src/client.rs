@@ -1,6 +1,8 @@
 //! The client, its builder and its services.
 
-use crate::limits::{CONNECT_TIME_MAX, PING_AFTER, PING_TIME_MAX};
+use crate::limits::{
+    CONNECT_TIME_MAX, PING_AFTER, PING_TIME_MAX, REVIEW_RESPONSE_BYTES_MAX, VALUES_RESPONSE_BYTES_MAX,
+};
 use crate::node::Node;
 use crate::settings::{Source, Sts};
 use crate::signature::{Credentials, bearer_token, is_visible, token};
@@ -23,6 +25,7 @@ use proto::sns::v1::sns_service_client::SnsServiceClient;
 use proto::ssm::v1::ssm_service_client::SsmServiceClient;
 use proto::sts::v1::sts_service_client::StsServiceClient;
 use proto::tagging::v1::tagging_service_client::TaggingServiceClient;
+use proto::values::v1::values_service_client::ValuesServiceClient;
 use std::net::IpAddr;
 use std::time::{Duration, SystemTime};
 use tonic::transport::Endpoint;
@@ -108,9 +111,7 @@ impl Client {
 
     /// Who can read a secret or parameter, or use a key.
     pub fn access_review(&self) -> AccessReviewServiceClient<Transport> {
-        // A list is one response, with up to 16 MiB of names and reasons.
-        const RESPONSE_BYTES_MAX: usize = 32 << 20;
-        AccessReviewServiceClient::new(self.transport.clone()).max_decoding_message_size(RESPONSE_BYTES_MAX)
+        AccessReviewServiceClient::new(self.transport.clone()).max_decoding_message_size(REVIEW_RESPONSE_BYTES_MAX)
     }
 
     /// The key service.
@@ -131,6 +132,11 @@ impl Client {
     /// The authors of a secret's versions, and the destruction of a version.
     pub fn secret_versions(&self) -> SecretVersionsServiceClient<Transport> {
         SecretVersionsServiceClient::new(self.transport.clone())
+    }
+
+    /// Atomic writes and reads of parameters and secrets.
+    pub fn values(&self) -> ValuesServiceClient<Transport> {
+        ValuesServiceClient::new(self.transport.clone()).max_decoding_message_size(VALUES_RESPONSE_BYTES_MAX)
     }
 
     /// The resource access manager.

@@ -3,7 +3,8 @@
 
 use crate::condition::{IF_MATCH, SUFFIX};
 use crate::limits::{
-    ATTEMPT_TIME_MAX, ATTEMPTS_MAX, RESPONSE_BYTES_MAX, ROUND_PAUSE, THROTTLED_PAUSE, THROTTLED_TIMES_MAX,
+    ATTEMPT_TIME_MAX, ATTEMPTS_MAX, ROUND_PAUSE, THROTTLED_PAUSE, THROTTLED_TIMES_MAX, VALUES_ATTEMPT_TIME_MAX,
+    response_bytes_max,
 };
 use crate::node::Node;
 use crate::provider::Doubt;
@@ -17,6 +18,7 @@ use percent_encoding::{AsciiSet, NON_ALPHANUMERIC, utf8_percent_encode};
 use proto::ServiceInfo;
 use serde_json::{Value, json};
 use std::sync::atomic::Ordering;
+use std::time::Duration;
 use tonic::body::Body;
 use tower::{Service as _, ServiceExt as _};
 
@@ -58,13 +60,14 @@ struct Outgoing<'a> {
 
 impl Client {
     /// Calls an operation of the service with this signing name, such as `kms`. The call takes effect at most once, even if it is
-    /// sent to several nodes. A throttled call is sent again after a pause.
+    /// sent to several nodes. A throttled call is sent again after a pause. Lockstep's own operations, such as WriteValues, have the
+    /// signing name `lockstep`.
     ///
     /// # Errors
     /// [`CallError`]
     ///
     /// # Panics
-    /// If AWS's model has no such service.
+    /// If there is no such service.
     pub async fn call(&self, service: &str, operation: &str, request: &Value) -> Result<Value, CallError> {
         self.call_by_name(service, operation, request, None).await
     }
@@ -79,7 +82,7 @@ impl Client {
         let suffix = if if_match.is_some() { SUFFIX } else { "" };
         let name = format!("{operation}{suffix}");
 
-        let service = proto::service(service).expect("callers name services of the model");
+        let service = proto::json_service(service, operation).expect("callers name services of the model");
         let is_query = service.target_prefix.is_empty();
         let (target, body) = match is_query {
             true => (None, form(service, &name, request)),
@@ -128,7 +131,8 @@ impl Shared {
             let node_index = (first + attempt) % self.nodes.len();
             let node = &self.nodes[node_index];
             let request = call.request(self, credentials, node, attempt + 1);
-            let sent = tokio::time::timeout(ATTEMPT_TIME_MAX, Self::exchange(request, node));
+            let (time_max, bytes_max) = call.limits();
+            let sent = tokio::time::timeout(time_max, Self::exchange(request, node, bytes_max));
             match sent.await.unwrap_or_else(|_| Err(CallError::NoAnswer("the node did not respond in time".to_owned())))
             {
                 Err(CallError::NoAnswer(_)) if tls::is_untrusted(&last_error.to_string()) => {}
@@ -143,7 +147,7 @@ impl Shared {
         Err(last_error)
     }
 
-    async fn exchange(request: Request<Body>, node: &Node) -> Result<Value, CallError> {
+    async fn exchange(request: Request<Body>, node: &Node, bytes_max: usize) -> Result<Value, CallError> {
         let unreachable = |cause: tonic::transport::Error| {
             let causes = std::iter::successors(Some(&cause as &dyn std::error::Error), |cause| cause.source());
             let causes: Vec<String> = causes.map(ToString::to_string).collect();
@@ -155,13 +159,19 @@ impl Shared {
         let channel = channel.ready().await.map_err(unreachable)?;
         let response = channel.call(request).await.map_err(unreachable)?;
         let status = response.status();
-        let body =
-            Limited::new(response.into_body(), RESPONSE_BYTES_MAX).collect().await.map_err(truncated)?.to_bytes();
+        let body = Limited::new(response.into_body(), bytes_max).collect().await.map_err(truncated)?.to_bytes();
         read(status, &body)
     }
 }
 
 impl Outgoing<'_> {
+    /// Returns the timeout of an attempt, and the maximum size of its response.
+    fn limits(&self) -> (Duration, usize) {
+        let is_values = std::ptr::eq(self.service, &raw const proto::values::SERVICE);
+        let time_max = if is_values { VALUES_ATTEMPT_TIME_MAX } else { ATTEMPT_TIME_MAX };
+        (time_max, response_bytes_max(self.service.grpc_service))
+    }
+
     fn request(
         &self,
         shared: &Shared,

@@ -16,6 +16,9 @@ pub(crate) const PING_TIME_MAX: Duration = Duration::from_secs(10);
 /// caller's deadline. A node waits 3 s for a leader, so its own error still arrives. A paused node costs this time once.
 pub(crate) const ATTEMPT_TIME_MAX: Duration = Duration::from_secs(4);
 
+/// Time of one attempt of GetValues or WriteValues by name. A node works on one for up to 3 s, after it has waited as long for a leader.
+pub(crate) const VALUES_ATTEMPT_TIME_MAX: Duration = Duration::from_secs(8);
+
 /// Time of one call over all its attempts, if the caller sets no deadline. It is enough for a paused node, an election and a
 /// second paused node.
 pub(crate) const CALL_TIME_MAX: Duration = Duration::from_secs(15);
@@ -37,6 +40,26 @@ pub(crate) const REQUEST_BYTES_MAX: usize = 1024 * 1024;
 
 /// Largest response, in bytes. This is tonic's default limit.
 pub(crate) const RESPONSE_BYTES_MAX: usize = 4 * 1024 * 1024;
+
+/// Largest response of GetValues, in bytes. JSON writes a control character in six.
+pub(crate) const VALUES_RESPONSE_BYTES_MAX: usize = 6 * proto::values::RESPONSE_BYTES_MAX;
+
+/// Largest response of an access review, in bytes. A list is one response, with up to 16 MiB of names and reasons.
+pub(crate) const REVIEW_RESPONSE_BYTES_MAX: usize = 32 << 20;
+
+/// The largest response that a service may send, by its name in gRPC.
+pub(crate) fn response_bytes_max(grpc_service: &str) -> usize {
+    if grpc_service == proto::values::SERVICE.grpc_service {
+        VALUES_RESPONSE_BYTES_MAX
+    } else if grpc_service == proto::access_review::SERVICE.grpc_service {
+        REVIEW_RESPONSE_BYTES_MAX
+    } else {
+        RESPONSE_BYTES_MAX
+    }
+}
+
+/// Maximum number of pages of a list that is read to its end. Ten parameters fit on one, so this is twice their default quotas.
+pub(crate) const LIST_PAGES_MAX: usize = 22_000;
 
 /// Pause after a throttled call. AWS's smallest rate is 5 a second.
 pub(crate) const THROTTLED_PAUSE: Duration = Duration::from_millis(500);

@@ -8,9 +8,9 @@
 //! `resolve:` is also allowed before `ssm`, and blanks are allowed next to the braces. Other braces are left unchanged.
 //! <https://docs.aws.amazon.com/AWSCloudFormation/latest/UserGuide/dynamic-references.html>
 
-use crate::{CallError, Client};
+use crate::{CallError, Client, Consistency, ValueRead};
 use proto::reference::Reference;
-use serde_json::Value;
+use serde_json::{Value, json};
 use std::collections::{BTreeMap, BTreeSet};
 use zeroize::Zeroizing;
 
@@ -69,9 +69,20 @@ pub struct ResolvedPart<'a> {
     pub value: Option<&'a str>,
 }
 
+/// A string with the values of its references.
+pub struct ReferencedValues<'a> {
+    text: &'a str,
+    /// The outcome of each read, by [`read_of`] its references.
+    reads: BTreeMap<Reference, Result<Text, CallError>>,
+    consistency: Consistency,
+}
+
+/// The value in a response, or why it has none.
+type Text = Result<Zeroizing<String>, &'static str>;
+
 impl Client {
-    /// Returns the text with each reference replaced by its value. References inside values are not resolved. A value that occurs
-    /// several times is read once, and all members of a secret's stage come from one version.
+    /// Returns the text with each reference replaced by its value. References inside values are not resolved. The values are read as
+    /// by [`Self::read_references`].
     ///
     /// # Errors
     /// [`ReferenceError`] for the first reference without a value
@@ -92,16 +103,60 @@ impl Client {
     pub async fn resolve_references_with<E: From<ReferenceError>>(
         &self,
         text: &str,
+        emit: impl FnMut(ResolvedPart<'_>) -> Result<(), E>,
+    ) -> Result<(), E> {
+        self.read_references(text).await?.resolve_with(emit)
+    }
+
+    /// Reads the values of all references from one view, as [`Self::read_values`] does. Even where that needs single calls, a value
+    /// that occurs several times is read once, and all members of a secret's stage come from one version.
+    ///
+    /// # Errors
+    /// [`ReferenceError::Invalid`]. [`ReferencedValues::resolve_with`] returns the errors of the reads.
+    pub async fn read_references<'a>(&self, text: &'a str) -> Result<ReferencedValues<'a>, ReferenceError> {
+        let mut requests = BTreeMap::new();
+        let mut rest = text;
+        while let Some(found) = next(rest)? {
+            let (service, operation, request) = found.reference.request();
+            requests.entry(read_of(&found.reference)).or_insert_with(|| ValueRead::new(service, operation, request));
+            rest = found.after;
+        }
+        let (references, requests): (Vec<Reference>, Vec<ValueRead>) = requests.into_iter().unzip();
+        let (results, consistency) = match self.read_values(&requests).await {
+            Ok(values) => (values.results, values.consistency),
+            Err(cause) => (vec![Err(cause); requests.len()], Consistency::OneView),
+        };
+
+        let mut by_arn = BTreeMap::new();
+        let mut reads = BTreeMap::new();
+        for (reference, result) in references.into_iter().zip(results) {
+            let text = result.map(|response| first_text(&reference, response, &mut by_arn));
+            reads.insert(reference, text);
+        }
+        Ok(ReferencedValues { text, reads, consistency })
+    }
+}
+
+impl ReferencedValues<'_> {
+    /// Whether the values are those of one moment.
+    pub fn consistency(&self) -> Consistency {
+        self.consistency
+    }
+
+    /// Passes the parts of the string to `emit` in their order.
+    ///
+    /// # Errors
+    /// [`ReferenceError`] for the first reference without a value, or the first error of `emit`
+    pub fn resolve_with<E: From<ReferenceError>>(
+        &self,
         mut emit: impl FnMut(ResolvedPart<'_>) -> Result<(), E>,
     ) -> Result<(), E> {
-        let mut secrets = Secrets::new();
         let mut known = BTreeMap::<Reference, Zeroizing<String>>::new();
-        let mut rest = text;
+        let mut rest = self.text;
         while let Some(found) = next(rest)? {
             emit(ResolvedPart { source: found.before, value: None })?;
             if !known.contains_key(&found.reference) {
-                let value = self.value(&found, &mut secrets).await?;
-                known.insert(found.reference.clone(), value);
+                known.insert(found.reference.clone(), self.value(&found)?);
             }
             emit(ResolvedPart { source: found.text, value: Some(known[&found.reference].as_str()) })?;
             rest = found.after;
@@ -109,41 +164,40 @@ impl Client {
         emit(ResolvedPart { source: rest, value: None })
     }
 
-    async fn value(&self, found: &Found<'_>, secrets: &mut Secrets) -> Result<Zeroizing<String>, ReferenceError> {
-        let invalid = |reason: &'static str| ReferenceError::Invalid { reference: found.text.to_owned(), reason };
-        let Reference::Secret { id, stage, version, .. } = &found.reference else {
-            let response = self.read_reference(found).await?;
-            return found.reference.value(response).map_err(invalid);
+    fn value(&self, found: &Found<'_>) -> Result<Zeroizing<String>, ReferenceError> {
+        let reference = || found.text.to_owned();
+        let invalid = |reason: &'static str| ReferenceError::Invalid { reference: reference(), reason };
+        let text = match &self.reads[&read_of(&found.reference)] {
+            Ok(text) => text.clone().map_err(invalid)?,
+            Err(cause) => return Err(ReferenceError::NoValue { reference: reference(), cause: cause.clone() }),
         };
-
-        let whole_secret = |id: &str| Reference::Secret {
-            id: id.to_owned(),
-            json_key: None,
-            stage: stage.clone().filter(|stage| stage != "AWSCURRENT"),
-            version: version.clone(),
-        };
-        let as_written = whole_secret(id);
-        if !secrets.contains_key(&as_written) {
-            let response = self.read_reference(found).await?;
-            // Only the response shows that a name and an ARN are the same secret. The first read counts for both.
-            let by_arn = whole_secret(response["ARN"].as_str().unwrap_or(id));
-            let text = as_written.value(response).map_err(invalid)?;
-            let first = secrets.entry(by_arn).or_insert(text).clone();
-            secrets.insert(as_written.clone(), first);
+        match found.reference {
+            Reference::Parameter { .. } => Ok(text),
+            Reference::Secret { .. } => found.reference.value(json!({ "SecretString": *text })).map_err(invalid),
         }
-        let text = secrets[&as_written].as_str();
-        found.reference.value(serde_json::json!({ "SecretString": text })).map_err(invalid)
-    }
-
-    async fn read_reference(&self, found: &Found<'_>) -> Result<Value, ReferenceError> {
-        let (service, operation, request) = found.reference.request();
-        let response = self.call(service, operation, &request).await;
-        response.map_err(|cause| ReferenceError::NoValue { reference: found.text.to_owned(), cause })
     }
 }
 
-/// The secrets that were read for one string, by their references without a JSON key.
-type Secrets = BTreeMap<Reference, Zeroizing<String>>;
+/// Returns the reference to what has to be read for this one. All members of a secret share a read.
+fn read_of(reference: &Reference) -> Reference {
+    let mut whole = reference.clone();
+    if let Reference::Secret { json_key, stage, .. } = &mut whole {
+        *json_key = None;
+        stage.take_if(|stage| stage == "AWSCURRENT");
+    }
+    whole
+}
+
+/// Returns the value in a response. Only the response shows that a name and an ARN are the same secret. Single calls can return two
+/// versions of it, so the first counts for both.
+fn first_text(read: &Reference, response: Value, by_arn: &mut BTreeMap<Reference, Text>) -> Text {
+    let mut resolved = read.clone();
+    if let (Reference::Secret { id, .. }, Some(arn)) = (&mut resolved, response["ARN"].as_str()) {
+        arn.clone_into(id);
+    }
+    let text = read.value(response);
+    by_arn.entry(resolved).or_insert(text).clone()
+}
 
 /// Appends to a secret text. If the text has to move in memory, the old copy is erased.
 fn append(text: &mut Zeroizing<String>, more: &str) {

@@ -5,7 +5,7 @@
 
 use crate::condition::{IF_MATCH, SUFFIX};
 use crate::limits::{
-    ATTEMPT_TIME_MAX, ATTEMPTS_MAX, CALL_TIME_MAX, REQUEST_BYTES_MAX, RESPONSE_BYTES_MAX, ROUND_PAUSE,
+    ATTEMPT_TIME_MAX, ATTEMPTS_MAX, CALL_TIME_MAX, REQUEST_BYTES_MAX, ROUND_PAUSE, response_bytes_max,
 };
 use crate::node::Node;
 use crate::provider::Doubt;
@@ -163,10 +163,11 @@ impl Shared {
 
     /// Sends the call to one node and collects its whole response. An error means that another node should be tried.
     async fn attempt(request: Request<Body>, node: &Node, time_max: Duration) -> Result<Response<Body>, Status> {
+        let bytes_max = response_bytes_max(service_of(request.uri().path()));
         let exchange = async {
             let mut channel = node.channel();
             let channel = channel.ready().await.map_err(unreachable_node)?;
-            collect(channel.call(request).await.map_err(unreachable_node)?).await
+            collect(channel.call(request).await.map_err(unreachable_node)?, bytes_max).await
         };
         match tokio::time::timeout(time_max, exchange).await {
             Ok(response) => response,
@@ -257,7 +258,12 @@ impl Drop for FailoverGuard<'_> {
 impl Outgoing {
     async fn collect(request: Request<Body>) -> Result<Self, Status> {
         let (mut parts, body) = request.into_parts();
-        let body = Limited::new(body, REQUEST_BYTES_MAX + FRAME_BYTES).collect().await;
+        let bytes_max = if service_of(parts.uri.path()) == proto::values::SERVICE.grpc_service {
+            proto::values::REQUEST_BYTES_MAX
+        } else {
+            REQUEST_BYTES_MAX
+        };
+        let body = Limited::new(body, bytes_max + FRAME_BYTES).collect().await;
         let body = body.map_err(|_| Status::invalid_argument("the request is too large"))?.to_bytes();
 
         if parts.headers.contains_key(IF_MATCH) {
@@ -295,15 +301,20 @@ fn signing_name(path: &str) -> Option<&'static str> {
     Some(services.find(|service| !name.is_empty() && service.grpc_service == name)?.name)
 }
 
+/// The service in the path of a call.
+fn service_of(path: &str) -> &str {
+    path.split('/').nth(1).unwrap_or_default()
+}
+
 /// The caller's timeout, from [`tonic::Request::set_timeout`].
 fn deadline(request: &Request<Body>) -> Option<Duration> {
     proto::grpc_timeout(request.headers().get("grpc-timeout")?.to_str().ok()?)
 }
 
 /// Collects the whole response, because a node may die or stall after its first bytes.
-async fn collect(response: Response<Body>) -> Result<Response<Body>, Status> {
+async fn collect(response: Response<Body>, bytes_max: usize) -> Result<Response<Body>, Status> {
     let (parts, body) = response.into_parts();
-    let body = match Limited::new(body, RESPONSE_BYTES_MAX + FRAME_BYTES).collect().await {
+    let body = match Limited::new(body, bytes_max + FRAME_BYTES).collect().await {
         Ok(body) => body,
         // Return the error as a response, so that no other node is tried: each would send the same.
         Err(cause) if cause.is::<LengthLimitError>() => {

@@ -1,8 +1,8 @@
 // The forms that grant and revoke access. Each shows a preview first.
 
 import { conflict, messageOf, shortName } from './access_account.js';
-import { allows, possibleReads } from './access_simulation.js';
 import { GITHUB_ISSUER } from './access_subject.js';
+import { judgeGrant, remainingReads } from './access_verdict.js';
 import { split } from './may.js';
 import { button, check, copyable, field, form, h, section, table, to } from './ui.js';
 
@@ -37,20 +37,21 @@ export const GRANT = {
   title: 'Grant access',
   about: 'Attaches an IAM policy that reads a path in this Region. A missing user is created. Groups and workloads get a role.',
   plan: async (change) => (await loadPlanner()).planGrant(change),
-  preview: async ({ subject, policies }) => [
+  preview: async ({ subject, policies, warnings = [] }) => [
+    warnings.map(warning),
     subject.federation && shownDocument('Trust policy', subject.federation.trustPolicy),
     policies.map(({ document }) => shownDocument('Policy', document)),
   ],
-  result: async (plan, { kind }) => [await denialWarning(plan), credentialsAdvice(plan, kind)],
+  result: async (plan, { kind }) => [await grantWarnings(plan), credentialsAdvice(plan, kind)],
 };
 
 /** @type {Job} */
 export const REVOKE = {
   title: 'Revoke access',
-  about: 'Detaches the policy of a grant. The user or role and its access keys stay.',
+  about: 'Detaches the policy of a grant for reading. The user or role and its access keys stay.',
   plan: async (change) => (await loadPlanner()).planRevocation(change),
   preview: (plan) => remainingAccess(plan, plan.policies.map(({ arn }) => arn)),
-  // Nothing is excluded, because a group of the user may have the same policy.
+  // The result assumes no change, so that it shows the state that the node has.
   result: (plan) => remainingAccess(plan, []),
 };
 
@@ -70,7 +71,7 @@ export function changeForm(job) {
     if (!isPreviewed) throw conflict('The account has changed since the preview. Preview again.');
     const { applyPlan } = await loadPlanner();
     await applyPlan(plan);
-    draw('Result', stepList(plan, 'Done:'), plan.warning && warning(plan.warning), await job.result(plan, change));
+    draw('Result', stepList(plan, 'Done:'), await job.result(plan, change));
   };
 
   let edits = 0;
@@ -83,7 +84,7 @@ export function changeForm(job) {
     const details = await (hasSteps ? job.preview(plan) : job.result(plan, change));
     if (edits !== editsBefore) return;
     const confirm = button(job.title, () => apply(change, plan), { kind: job === REVOKE ? 'danger' : 'primary', place });
-    draw('Preview', stepList(plan, 'Will'), plan.warning && warning(plan.warning), details, hasSteps && h('div', {}, confirm));
+    draw('Preview', stepList(plan, 'Will'), details, hasSteps && h('div', {}, confirm));
   };
   const asked = form('Preview', (_, element) => preview(valuesOf(element)), fields(job), { kind: '' });
   asked.addEventListener('input', () => {
@@ -140,12 +141,12 @@ const shownDocument = (title, document) => [h('h3', {}, title), h('pre', { class
 const warning = (text) => h('p', { class: 'finding warn', role: 'alert' }, split(text)[0]);
 
 /**
- * Only a warning: the simulation lacks the context of a real request, which may satisfy a Deny's condition or not.
+ * Judges the stored policies, without the assumptions of the preview.
  * @param {Plan} plan
  */
-const denialWarning = ({ arn, scope }) => allows(arn, scope).then(
-  (isAllowed) => !isAllowed && warning(`A Deny or a permissions boundary blocks reads of ${scope.name}.`),
-  (cause) => warning(`Failed to check for a Deny: ${messageOf(cause)}`),
+const grantWarnings = ({ arn, scope }) => judgeGrant(arn, scope).then(
+  ({ bypass, warnings }) => [bypass && warning(bypass), warnings.map(warning)],
+  (cause) => warning(`Cannot tell whether the reads work. ${messageOf(cause)}`),
 );
 
 /** @type {(plan: Plan, kind: string) => Element | undefined} */
@@ -156,22 +157,19 @@ function credentialsAdvice({ subject, arn }, kind) {
   return h('p', {}, 'Give the workload the path of its token in AWS_WEB_IDENTITY_TOKEN_FILE, and ', copyable(`AWS_ROLE_ARN=${arn}`, 'the variable'));
 }
 
-/** @type {(plan: Plan, excluded: string[]) => Promise<unknown>} */
-async function remainingAccess({ subject, arn, scope }, excluded) {
-  let reads;
-  try {
-    reads = await possibleReads(arn, scope, excluded);
-  } catch (cause) {
-    return warning(`Failed to check whether access remains: ${messageOf(cause)}`);
-  }
-  const limits = h('p', { class: 'muted' }, 'Not checked: resource policies, and roles that it can assume. The tab “Readers” of a value shows those.');
-  if (!reads.length) return [h('p', { class: 'finding' }, `No other policy of the ${subject} allows these reads.`), limits];
+/** @type {(plan: Plan, detached: string[]) => Promise<unknown>} */
+async function remainingAccess({ subject, arn, scope }, detached) {
+  const { reads, notChecked, doubt } = await remainingReads(arn, scope, { detached });
+  const limits = notChecked.length > 0 && h('p', { class: 'muted' }, `Not checked: ${notChecked.join(', ')}. The tab “Readers” of a value shows those.`);
+  if (!reads.length) return [doubt ? warning(doubt) : h('p', { class: 'finding' }, `No other policy lets the ${subject} read these values.`), limits];
 
-  const rows = reads.slice(0, ROWS_MAX).map((read) => [shortName(read.resource), read.action, read.policies.join(', '), read.dependsOn.join(', ')]);
+  const shown = reads.slice(0, ROWS_MAX);
+  const rows = shown.map(({ Resource, Action, Policies = [], DependsOn = [] }) => [shortName(Resource), Action, Policies.join(', '), DependsOn.join(', ')]);
   return [
     warning(`The ${subject} may still read values through other policies.`),
     table('Remaining access', ['Resource', 'Action', 'Allowed by', 'Depends on'], rows),
     reads.length > ROWS_MAX && h('p', {}, `and ${reads.length - ROWS_MAX} more`),
+    doubt && warning(doubt),
     limits,
   ];
 }

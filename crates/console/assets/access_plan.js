@@ -3,15 +3,15 @@
 import { conflict, messageOf } from './access_account.js';
 import { createPolicy, policyExists, policyOf } from './access_policy.js';
 import { parseScope } from './access_scope.js';
-import { bypassedDeny } from './access_simulation.js';
 import { Subject } from './access_subject.js';
+import { judgeGrant } from './access_verdict.js';
 import { Refusal } from './aws.js';
 
 /** @typedef {import('./access_policy.js').Policy} Policy */
 /** @typedef {import('./access_subject.js').Choice & { path: string, browse?: string }} Change */
 /** @typedef {{ text: string, apply: () => Promise<unknown> }} Step */
 /** @typedef {import('./access_scope.js').Scope} Scope */
-/** @typedef {{ subject: Subject, arn: string, scope: Scope, policies: Policy[], steps: Step[], warning?: string }} Plan */
+/** @typedef {{ subject: Subject, arn: string, scope: Scope, policies: Policy[], steps: Step[], warnings?: string[] }} Plan */
 
 /** @type {(change: Change) => Promise<Plan>} */
 export async function planGrant(change) {
@@ -22,34 +22,21 @@ export async function planGrant(change) {
   const existing = await subject.findForGrant();
   const arn = existing ?? (await subject.plannedArn());
   const attached = existing ? await subject.grants() : [];
+  // This narrows an earlier grant. The reverse detaches nothing, or two concurrent grants could leave none.
+  const narrows = !change.browse && attached.includes(wider.arn) && (await policyExists(wider));
+
+  // An existing grant only gets a warning, so that it can still be narrowed.
   const isGranted = attached.includes(policy.arn) || attached.includes(wider.arn);
-  const warning = existing && (await checkBypass(existing, scope, policy, isGranted));
+  const { bypass, warnings } = await judgeGrant(arn, scope, { attached: [policy.document], detached: narrows ? [wider.arn] : [] });
+  if (bypass && !isGranted) throw conflict(bypass);
+  if (bypass) warnings.unshift(bypass);
 
   const steps = [];
   if (!existing) steps.push({ text: `create the ${subject}`, apply: () => subject.create() });
   if (!(await policyExists(policy))) steps.push({ text: `create the policy ${policy.name}`, apply: () => createPolicy(policy) });
   if (!attached.includes(policy.arn)) steps.push({ text: `attach ${policy.name} to the ${subject}`, apply: () => subject.attach(policy.arn) });
-  // This narrows an earlier grant. The reverse detaches nothing, or two concurrent grants could leave none.
-  if (!change.browse && attached.includes(wider.arn) && (await policyExists(wider))) steps.push(detachStep(subject, wider));
-  return { subject, arn, scope, policies: [policy], steps, warning };
-}
-
-/**
- * Fails if a new grant would bypass a Deny. Returns a warning if an existing one does, or if the caller cannot check it.
- * @type {(principal: string, scope: Scope, policy: Policy, isGranted: boolean) => Promise<string | undefined>}
- */
-async function checkBypass(principal, scope, policy, isGranted) {
-  let denied;
-  try {
-    denied = await bypassedDeny(principal, scope, policy.document);
-  } catch (cause) {
-    return `Failed to check whether the grant bypasses a Deny: ${messageOf(cause)}`;
-  }
-  if (!denied) return undefined;
-  const message = `A grant of ${scope.name} bypasses the Deny on ${denied}, because GetParametersByPath returns everything below a path. `
-    + 'Grant narrower paths, or move the parameter.';
-  if (!isGranted) throw conflict(message);
-  return message;
+  if (narrows) steps.push(detachStep(subject, wider));
+  return { subject, arn, scope, policies: [policy], steps, warnings };
 }
 
 /**
@@ -70,7 +57,8 @@ export async function planRevocation(change) {
   }
   if (!policies.length) {
     const names = attached.map((arn) => arn.split('/').at(-1)).join(', ') || 'none';
-    throw conflict(`The ${subject} has no grant of exactly ${scope.name} in ${scope.region}. Its grants: ${names}.`);
+    const advice = /(^|, )(write|edit)-/.test(names) ? ' To revoke a grant for writing, run “lockstep access revoke --write”.' : '';
+    throw conflict(`The ${subject} has no grant of exactly ${scope.name} for reading in ${scope.region}. Its grants: ${names}.${advice}`);
   }
   return { subject, arn: stored.Arn, scope, policies, steps: policies.map((policy) => detachStep(subject, policy)) };
 }

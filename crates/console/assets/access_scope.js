@@ -22,6 +22,3 @@ export function parseScope(path) {
     secrets: [arnOf('secretsmanager', `secret:${name}-??????`), arnOf('secretsmanager', `secret:${name}/*`)],
   };
 }
-
-/** @type {(scope: Scope, name: string) => boolean} */
-export const covers = (scope, name) => `${name}/`.startsWith(`${scope.name}/`);

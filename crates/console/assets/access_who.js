@@ -17,7 +17,11 @@ const LIMITS = 'By the current policies, tags, grants and shares. A condition co
 export async function whoCanRead(arn) {
   const title = memberFor(arn) === 'KeyId' ? 'Who can decrypt or sign with this key?' : 'Who can read this?';
   const content = await listReaders(arn).then(
-    (readers) => [readers.length ? tableOf(title, readers) : h('p', {}, 'Nobody.'), h('p', { class: 'muted' }, LIMITS)],
+    ({ Readers = [], Warnings = [] }) => [
+      Warnings.map((text) => h('p', { class: 'finding warn' }, text)),
+      Readers.length ? tableOf(title, Readers) : h('p', {}, 'Nobody.'),
+      h('p', { class: 'muted' }, LIMITS),
+    ],
     (cause) => problem(cause, 'Failed to list who has access'),
   );
   return wide(h('h2', {}, title), content);
@@ -29,8 +33,8 @@ export async function whoCanRead(arn) {
  * @type {(principal: string, action: string, arn: string) => Promise<Element | undefined>}
  */
 export async function correctDenial(principal, action, arn) {
-  const readers = memberFor(arn) ? await listReaders(arn).catch(() => []) : [];
-  const direct = readers.find(({ Principal, Through }) => Principal === principal && !Through);
+  const review = memberFor(arn) ? await listReaders(arn).catch(() => undefined) : undefined;
+  const direct = review?.Readers?.find(({ Principal, Through }) => Principal === principal && !Through);
   if (!direct?.Actions?.some((name) => name.toLowerCase() === action.toLowerCase())) return undefined;
   const verdict = direct.Conditions?.length ? state('warn', 'This depends on conditions') : state('good', 'This identity has access');
   return h('div', { class: 'stack' }, h('h2', {}, verdict), tableOf('Reasons', [direct]));
@@ -39,8 +43,8 @@ export async function correctDenial(principal, action, arn) {
 /** @param {string} arn */
 const memberFor = (arn) => MEMBERS[arn.split(':')[2]];
 
-/** @type {(arn: string) => Promise<Reader[]>} */
-const listReaders = async (arn) => (await call('LockstepAccessReview', 'ListReaders', { [memberFor(arn)]: arn }, { quiet: true })).Readers ?? [];
+/** @type {(arn: string) => Promise<{ Readers?: Reader[], Warnings?: string[] }>} */
+const listReaders = (arn) => call('LockstepAccessReview', 'ListReaders', { [memberFor(arn)]: arn }, { quiet: true });
 
 /** @type {(title: string, readers: Reader[]) => Element} */
 function tableOf(title, readers) {

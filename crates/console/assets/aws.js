@@ -12,6 +12,8 @@ const SERVICES = {
   lockstep: { target: 'Lockstep' },
   LockstepSecretVersions: { target: 'LockstepSecretVersions', signedFor: 'secretsmanager' },
   LockstepAccessReview: { target: 'LockstepAccessReview', signedFor: 'lockstep' },
+  LockstepImport: { target: 'LockstepImport', signedFor: 'lockstep' },
+  LockstepValues: { target: 'LockstepValues', signedFor: 'lockstep' },
   LockstepSignIn: { target: 'LockstepSignIn', signedFor: 'lockstep' },
   signin: { target: 'LockstepSignIn', isUnsigned: true },
   iam: { version: '2010-05-08' },

@@ -2,11 +2,11 @@
 
 import { InputError } from './aws.js';
 import { HIDDEN, pathField, readPlace, typeOf } from './bulk.js';
-import { preview } from './bulk_plan.js';
+import { preview } from './bulk_preview.js';
 import { button, form, h, head, REVEALED_SECONDS, state, table } from './ui.js';
 
 /** @typedef {import('./bulk.js').Entry} Entry */
-/** @typedef {import('./bulk.js').Place} Place */
+/** @typedef {import('./bulk.js').Place & { entries: Map<string, Entry> }} Side */
 /** @typedef {{ name: string, left?: Entry, right?: Entry }} Pair */
 
 /** @type {(store: import('./bulk.js').Store, path: string) => unknown[]} */
@@ -15,9 +15,11 @@ export function page(store, path) {
   /** @param {Record<string, string>} values */
   const compare = async ({ from, to }) => {
     if (store.room === 'secrets' && from.endsWith('/') !== to.endsWith('/')) throw new InputError('Give two secrets, or two folders that end with /');
-    const source = await readPlace(store, from, output);
+    /** @param {import('./bulk.js').Place} place */
+    const side = async (place) => ({ ...place, entries: await readPlace(place, output) });
+    const source = await side(store.place(from));
     if (!source.entries.size) throw new InputError(`${from} has no ${source.noun}s.`);
-    output.replaceChildren(...comparison(source, await readPlace(store, to, output)));
+    output.replaceChildren(...comparison(source, await side(store.place(to))));
   };
   const fields = form(undefined, compare, [
     h('div', { class: 'asked' }, pathField('Source', 'from', path), pathField('Destination', 'to', ''), h('button', { class: 'primary' }, 'Compare')),
@@ -35,7 +37,7 @@ function differenceOf({ left, right }) {
   return aspects.length ? `Other ${aspects.join(', ')}` : undefined;
 }
 
-/** @type {(source: Place, destination: Place) => HTMLElement[]} */
+/** @type {(source: Side, destination: Side) => HTMLElement[]} */
 function comparison(source, destination) {
   const names = [...new Set([...source.entries.keys(), ...destination.entries.keys()])].sort();
   const pairs = names.map((name) => ({ name, left: source.entries.get(name), right: destination.entries.get(name) })).filter(differenceOf);
@@ -60,11 +62,13 @@ function comparison(source, destination) {
     for (const box of boxes.values()) box.checked = isChecked;
     plan.replaceChildren();
   };
-  const showPlan = () => {
-    const wanted = new Map([...source.entries].filter(([name]) => boxes.get(name)?.checked));
+  const showPlan = async () => {
+    const Names = [...boxes].filter(([, box]) => box.checked).map(([name]) => name);
+    // Without names, the node would copy all.
+    if (!Names.length) return plan.replaceChildren(h('p', { role: 'status' }, 'Select the values to copy.'));
     // The first write makes the comparison stale.
-    plan.replaceChildren(h('h2', { tabindex: '-1' }, `Copy to ${destination.path}`), ...preview(destination, wanted, { overwrite: true, onStart: () => sides.remove() }));
-    plan.firstChild.focus();
+    const options = { title: `Copy to ${destination.path}`, onStart: () => sides.remove() };
+    return preview(plan, destination, { SourcePath: source.path, Names, Overwrite: true }, options);
   };
   const actions = boxes.size > 0 && [button('Preview the copy', showPlan), button('Select all', () => select(true), { kind: 'plain' }), button('Select none', () => select(false), { kind: 'plain' })];
   const sides = h('div', { class: 'stack' }, h('div', { class: 'row far' }, summary, values.toggle), list, h('div', { class: 'row' }, actions));

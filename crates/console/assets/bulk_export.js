@@ -14,7 +14,9 @@ export function page(store, path) {
   const output = h('div', { class: 'stack near', role: 'status' });
   /** @param {Record<string, string>} values */
   const save = async ({ folder, format }) => {
-    const { entries, noun } = await readPlace(store, folder, output);
+    const place = store.place(folder);
+    const { noun } = place;
+    const entries = await readPlace(place, output);
     if (!entries.size) throw rejection(`${folder} has no ${noun}s.`);
     const settings = [...entries].map(([name, entry]) => ({ ...entry, name })).sort((a, b) => (a.name < b.name ? -1 : 1));
     const file = `${folder.split('/').filter(Boolean).join('-') || store.room}.${format}`;
@@ -42,7 +44,7 @@ function serialize(settings, format) {
     if (!value.isWellFormed()) throw rejection(`${name} has half of a surrogate pair, which UTF-8 cannot store.`);
   }
   if (format === 'env') return serializeEnv(settings);
-  const pairs = settings.map(({ name, value, type }) => `${quote(name)}: ${format === 'json' && type === 'JSON' ? value : quote(value)}`);
+  const pairs = settings.map(({ name, value, type }) => `${quote(name)}: ${format === 'json' && type === 'Json' ? value : quote(value)}`);
   return format === 'json' ? `{\n  ${pairs.join(',\n  ')}\n}\n` : `---\n${pairs.join('\n')}\n`;
 }
 

@@ -1,12 +1,14 @@
-// The page that imports a file of settings as parameters or secrets.
+// The page that imports a file of settings as parameters or secrets. The node parses the file.
 
 import { InputError } from './aws.js';
-import { checkCount, pathField, readPlace } from './bulk.js';
+import { pathField } from './bulk.js';
 import { vaultHint } from './bulk_links.js';
-import { isJson } from './json_text.js';
-import { decode, parse } from './settings_file.js';
+import { preview } from './bulk_preview.js';
 import { setText } from './text_box.js';
 import { check, field, form, h, head, show } from './ui.js';
+
+/** The node's limit of a request, less the other members. */
+const TEXT_BYTES_MAX = 4 * 1024 * 1024 - 4096;
 
 /** @type {(store: import('./bulk.js').Store, path: string) => unknown[]} */
 export function page(store, path) {
@@ -14,17 +16,17 @@ export function page(store, path) {
   const output = h('div', { class: 'stack' });
   const settings = field('Settings', 'text', { lines: true, required: true, rows: 10, hint: 'A .env, JSON or YAML file, or a Kubernetes Secret. Nested names are joined with slashes.' });
   /** Begins each error while the box has the unedited text of a file. */
-  let filePrefix = '';
-  settings.addEventListener('input', () => (filePrefix = ''));
+  let origin = '';
+  settings.addEventListener('input', () => (origin = ''));
   const open = async () => {
     const [file] = chooser.files;
     if (!file) return;
     const area = settings.querySelector('textarea');
     setText(area, '');
     try {
-      const bytes = new Uint8Array(await file.arrayBuffer());
-      filePrefix = `${file.name}: `;
-      setText(area, withErrorPrefix(filePrefix, () => decode(bytes)));
+      const text = await textOf(file);
+      origin = `${file.name}: `;
+      setText(area, text);
       show(fields);
     } catch (cause) {
       show(fields, cause);
@@ -35,15 +37,14 @@ export function page(store, path) {
   /** @param {Record<string, string>} values */
   const plan = async ({ text, folder, secret, overwrite }) => {
     output.replaceChildren();
-    const layout = hasTypes ? 'parameters' : folder.endsWith('/') ? 'secrets' : 'members';
-    const pairs = withErrorPrefix(filePrefix, () => parse(text, layout));
-    const origins = new Map(pairs.map(([name, , line]) => [name, `${filePrefix}Line ${line}: `]));
-    checkCount(pairs.length);
-    const place = await readPlace(store, folder, output, pairs.map(([name]) => name));
-    const { preview } = await import('./bulk_plan.js');
+    if (new Blob([JSON.stringify(text)]).size > TEXT_BYTES_MAX) throw new InputError(`${origin}the console imports up to 4 MiB. Use the lockstep command.`);
     const newType = secret ? 'SecureString' : 'String';
-    const wanted = new Map(pairs.map(([name, value, , type]) => [name, { value, type: type ?? keptType(place.entries.get(name), value) ?? newType }]));
-    output.replaceChildren(...preview(place, wanted, { overwrite: Boolean(overwrite), showsPlain: hasTypes && !secret, origins }));
+    const source = { Text: text, ParameterType: hasTypes ? newType : undefined, Overwrite: Boolean(overwrite), SkipExisting: !overwrite };
+    try {
+      await preview(output, store.place(folder), source, { origin });
+    } catch (/** @type {any} */ cause) {
+      throw cause.code === 'InvalidTextException' ? new InputError(origin + cause.message) : cause;
+    }
   };
   const fields = form('Preview', plan, [
     h('label', {}, 'File', chooser, h('small', {}, 'Or paste its content below. You see the list before anything is stored.')),
@@ -57,23 +58,18 @@ export function page(store, path) {
   return [head(`Import ${store.room}`, { crumbs: store.crumbs(path) }), h('div', { class: 'stack' }, fields, output, vaultHint())];
 }
 
-/** @type {<T>(prefix: string, read: () => T) => T} */
-function withErrorPrefix(prefix, read) {
-  try {
-    return read();
-  } catch (cause) {
-    throw cause instanceof InputError ? new InputError(prefix + cause.message) : cause;
-  }
-}
-
 /**
- * A file has no types, so a value keeps the type of the one that it replaces, if it can.
- * @type {(previous: import('./bulk.js').Entry | undefined, value: string) => string | undefined}
+ * Decodes UTF-8, or UTF-16 with a byte order mark.
+ * @param {File} file
  */
-function keptType(previous, value) {
-  if (previous?.type === 'JSON' && jsonKind(value) !== jsonKind(previous.value)) return 'String';
-  return previous?.type === 'Binary' ? 'String' : previous?.type;
+async function textOf(file) {
+  const bytes = new Uint8Array(await file.arrayBuffer());
+  const encoding = { '255,254': 'utf-16le', '254,255': 'utf-16be' }[bytes.subarray(0, 2).join()] ?? 'utf-8';
+  try {
+    const text = new TextDecoder(encoding, { fatal: true }).decode(bytes);
+    if (!text.includes('\0')) return text; // UTF-16 without its mark, or UTF-32
+  } catch {
+    // The error below names the cause.
+  }
+  throw new InputError(`${file.name}: the file is not text in UTF-8. Save it as UTF-8, and choose it again.`);
 }
-
-/** @param {string} text */
-const jsonKind = (text) => text.trim() === text && isJson(text) && Object.prototype.toString.call(JSON.parse(text));

@@ -297,7 +297,7 @@ async function policy(key) {
     notice('The key policy is saved.');
     await refresh();
   };
-  return [section('Key policy', 'Decides who can use and manage this key. IAM policies only count if it allows the account.', editor(Policy, { service: 'kms', save: key.KeyManager === 'CUSTOMER' && save }))];
+  return [section('Key policy', 'Decides who can use and manage this key. IAM policies only count if it allows the account.', editor(Policy, { service: 'kms', arn: key.Arn, save: key.KeyManager === 'CUSTOMER' && save }))];
 }
 
 async function grants(key) {

@@ -1,6 +1,7 @@
 // An editor for policies, with findings while somebody types.
 
 import { indented, isJson } from './json_text.js';
+import { PolicyCheck } from './policy_check.js';
 import { actionFinding, conditionKeyFinding } from './policy_spelling.js';
 import { syntaxError } from './policy_syntax.js';
 import { setText, textOf } from './text_box.js';
@@ -55,21 +56,31 @@ export function findings(text, service) {
 }
 
 /// The editor. `save` gets the text; without it the policy is only shown.
-/// An empty editor offers `example`. The editor has the policy as it is stored, until the user formats it.
-export function editor(document, { service, save, text: action = 'Save policy', example }) {
+/// `arn` is the resource with the policy. An empty editor offers `example`. The editor has the policy as it is stored, until the user formats it.
+export function editor(document, { service, arn, save, text: action = 'Save policy', example }) {
   const text = save ? document : indented(document);
   const area = h('textarea', { 'aria-label': 'Policy', spellcheck: 'false', value: text, readonly: !save, 'aria-describedby': 'findings' });
   const shown = h('ul', { id: 'findings', 'aria-live': 'polite', class: 'stack near' });
   const insert = h('button', { type: 'button', class: 'slim', onclick: () => fill(JSON.stringify(example)) }, 'Insert an example');
   const format = h('button', { type: 'button', class: 'slim', onclick: () => fill(textOf(area)) }, 'Format');
+  const cluster = new PolicyCheck(service, arn);
   const check = () => {
     area.rows = Math.min(Math.max(area.value.split('\n').length + 1, 8), 32);
     if (!actions.querySelector('.difference')) show(actions); // another's change stays while the user merges it
     insert.hidden = !example || Boolean(area.value.trim());
     format.hidden = !save || !isJson(textOf(area));
-    const found = area.value.trim() && save ? findings(textOf(area), service) : [];
+    const isChecked = Boolean(area.value.trim() && save);
+    const found = isChecked ? findings(textOf(area), service) : [];
+    // The cluster cannot read a text with errors, unless it has stored it.
+    const asks = isChecked && (textOf(area) === document || !found.some(([kind]) => kind === 'bad'));
+    draw(found, asks, asks && h('li', { class: 'muted' }, 'Checking…'));
+    if (asks) cluster.start(textOf(area), (warnings) => draw([...found, ...warnings.map((what) => ['warn', what])], false, h('li', { class: 'finding good' }, 'No findings')));
+    else cluster.cancel();
+  };
+  const draw = (found, isBusy, otherwise) => {
     const items = found.map(([kind, what, offset]) => h('li', { class: `finding ${kind}` }, h('span', {}, what, offset !== undefined && [' ', button('Go to the error', () => select(offset), { kind: 'slim' })])));
-    shown.replaceChildren(...(items.length || !area.value.trim() || !save ? items : [h('li', { class: 'finding good' }, 'No findings')]));
+    shown.ariaBusy = isBusy ? 'true' : null;
+    shown.replaceChildren(...(items.length || !otherwise ? items : [otherwise]));
   };
   const select = (offset) => {
     // A browser scrolls to the caret when the box gets the focus.

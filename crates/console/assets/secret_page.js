@@ -119,5 +119,5 @@ async function policy({ ARN: SecretId }) {
   const reader = { Effect: 'Allow', Principal: { AWS: 'arn:aws:iam::111122223333:role/app' }, Action: 'secretsmanager:GetSecretValue', Resource: '*' };
   const example = { Version: '2012-10-17', Statement: [reader] };
   const about = 'Other accounts need this policy. It also adds to the IAM policies of this account.';
-  return [section('Resource permissions', about, editor(stored, { service: 'secretsmanager', save, example }))];
+  return [section('Resource permissions', about, editor(stored, { service: 'secretsmanager', arn: SecretId, save, example }))];
 }

@@ -10,6 +10,8 @@ fn main() -> Result<(), Box<dyn std::error::Error>> {
         .extern_path(".lockstep.requester.v1.Tag", "::access::Tag")
         .extern_path(".lockstep.requester.v1.Ancestor", "::access::Ancestor")
         .extern_path(".lockstep.requester.v1.SignInTerms", "::access::SignInTerms")
+        .extern_path(".lockstep.requester.v1.ProviderClaims", "::access::ProviderClaims")
+        .extern_path(".lockstep.requester.v1.Claim", "::access::Claim")
         .compile_fds(files)?;
     Ok(())
 }

@@ -29,7 +29,7 @@ impl From<AuthError> for Failure {
 
 impl From<access::Exceeded> for Failure {
     fn from(cause: access::Exceeded) -> Self {
-        Fault::new(FaultKind::Exhausted, "ThrottlingException", cause.to_string()).into()
+        Fault::from(cause).into()
     }
 }
 

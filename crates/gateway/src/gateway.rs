@@ -11,6 +11,7 @@ use crate::overload::throttle_delay::ThrottleDelay;
 use crate::regions::{Regions, StartRegion};
 use crate::server::listener;
 use crate::server::rejections::Rejections;
+use crate::wire::vault::CleartextTokens;
 use crate::{Development, Limits, Proxies, Readiness, Services, Site, limits, metrics};
 use access::VpcEndpoint;
 use audit_record::Recorder;
@@ -35,6 +36,7 @@ pub struct Gateway {
     pub(crate) limits: Limits,
     port: RwLock<Arc<Port>>,
     pub(crate) rejections: Rejections,
+    pub(crate) cleartext_tokens: CleartextTokens,
     /// Never empty.
     regions: Regions,
     /// Starts Regions on first use. Only in a development cluster.
@@ -257,6 +259,7 @@ impl Builder {
             ),
             port: RwLock::new(Port::new(&self.limits, Proxies::default())),
             rejections: Rejections::new(),
+            cleartext_tokens: CleartextTokens::default(),
             clock: self.clock,
             recorder: self.recorder,
             readiness: self.readiness,

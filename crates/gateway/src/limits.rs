@@ -210,6 +210,9 @@ pub(crate) const BODY_BYTES_PER_SECOND_MIN: u64 = 1024;
 /// Shortest time between two log lines about rejected connections of one kind.
 pub(crate) const REJECTIONS_LOG_INTERVAL: Duration = Duration::from_secs(10);
 
+/// Shortest time between two log lines about Vault tokens without TLS. A client that sends one does so in every request.
+pub(crate) const CLEARTEXT_TOKENS_LOG_INTERVAL: Duration = Duration::from_secs(60);
+
 /// How long a node reports that it had no room for a connection: longer than the interval of a scrape.
 pub(crate) const SATURATED_TIME: Duration = Duration::from_secs(60);
 

@@ -156,7 +156,20 @@ async fn run_on_node(socket: &Path, task: &Task) -> Result<Reply> {
         Task::Seal { task } => seal::run(&mut node, task).await,
         Task::Unseal => seal::unseal(&mut node).await,
         Task::Backup { task } => backup::run(&mut node, task).await,
-        Task::Restore { at, secret, parameter, key, account, force, keep_ca, copy, from, from_region, seal_key } => {
+        Task::Restore {
+            at,
+            secret,
+            parameter,
+            key,
+            account,
+            force,
+            keep_ca,
+            copy,
+            from,
+            from_region,
+            seal_key,
+            ignore_guards,
+        } => {
             let secret = secret.clone().map(Resource::Secret);
             let parameter = parameter.clone().map(Resource::Parameter);
             let resource = secret.or(parameter).or_else(|| key.clone().map(Resource::Key));
@@ -174,6 +187,7 @@ async fn run_on_node(socket: &Path, task: &Task) -> Result<Reply> {
                         file: String::new(),
                         region: from_region.clone().unwrap_or_default(),
                         seal_key: lost_writes::absolute(seal_key.as_deref())?,
+                        ignore_guards: *ignore_guards,
                     };
                     backup::restore(&mut node, request, from.as_deref()).await
                 }

@@ -65,6 +65,9 @@ fn rust_type(field: &FieldDescriptor) -> String {
         Kind::Message(message) if message.package_name() == "google.protobuf" => {
             format!("::prost_types::{}", message.name())
         }
+        Kind::Message(message) if message.package_name() != field.parent_message().package_name() => {
+            format!("crate::{}", message.full_name().trim_start_matches("lockstep.").replace('.', "::"))
+        }
         Kind::Message(message) => message.name().to_owned(),
     }
 }

@@ -176,6 +176,22 @@ pub mod access_review {
     }
 }
 
+pub mod values {
+    //! Atomic writes and reads of parameters and secrets, which AWS's API does not have.
+    pub mod v1 {
+        //! Version 1 of our package.
+        tonic::include_proto!("lockstep.values.v1");
+    }
+}
+
+pub mod importvalues {
+    //! Imports and copies that a node plans, which AWS's API does not have.
+    pub mod v1 {
+        //! Version 1 of our package.
+        tonic::include_proto!("lockstep.importvalues.v1");
+    }
+}
+
 pub mod cluster {
     //! The nodes of the cluster and the quotas, which AWS's API does not have.
     pub mod v1 {

@@ -82,6 +82,8 @@ pub fn all_own_services() -> &'static [&'static ServiceInfo] {
         &crate::sign_in::SERVICE,
         &crate::secret_versions::SERVICE,
         &crate::access_review::SERVICE,
+        &crate::values::SERVICE,
+        &crate::import_values::SERVICE,
     ];
     SERVICES
 }
@@ -122,6 +124,14 @@ pub fn services() -> [&'static ServiceInfo; 14] {
 /// Returns a service by its name.
 pub fn service(name: &str) -> Option<&'static ServiceInfo> {
     all_services().iter().copied().find(|service| service.name == name)
+}
+
+/// Returns the service with this signing name that has an operation: one of Lockstep's own that is served over AWS JSON, or else AWS's.
+pub fn json_service(name: &str, operation: &str) -> Option<&'static ServiceInfo> {
+    let has_operation = |own: &&ServiceInfo| {
+        own.name == name && !own.target_prefix.is_empty() && own.operations.iter().any(|info| info.name == operation)
+    };
+    all_own_services().iter().copied().find(has_operation).or_else(|| service(name))
 }
 
 /// Returns every operation of a service; empty for an unknown service.

@@ -92,7 +92,7 @@ pub(crate) const ALARM: &str = "alarm";
 
 /// The root user of an account, and the account's resources.
 pub(crate) struct Account {
-    client: JsonClient,
+    pub(super) client: JsonClient,
     /// For IAM, which speaks AWS Query.
     identities: client::Client,
     pub(crate) id: String,
@@ -173,7 +173,11 @@ impl Account {
     pub(crate) async fn refill(&mut self, service: &str) -> Result<()> {
         match service {
             "kms" => self.new_keys().await,
-            "ssm" => self.put_parameter().await,
+            "ssm" => {
+                // An overwritten parameter would keep its resource policy. It may have been deleted already.
+                let _ = self.call("ssm", "DeleteParameter", &json!({"Name": self.parameter})).await?;
+                self.put_parameter().await
+            }
             "secretsmanager" => self.new_secret().await,
             "acm" => {
                 self.import_certificate().await?;

@@ -14,6 +14,10 @@ use std::sync::LazyLock;
 const CERTIFICATE: &str = include_str!("certificate/certificate.pem");
 const PRIVATE_KEY: &str = include_str!("certificate/key.pem");
 
+/// The messages of the public API.
+pub(super) static DESCRIPTORS: LazyLock<FileDescriptorSet> =
+    LazyLock::new(|| FileDescriptorSet::decode(proto::FILE_DESCRIPTOR_SET).expect("the build wrote it"));
+
 /// The kind of resource that a member names.
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]
 pub(crate) enum Kind {
@@ -296,12 +300,9 @@ fn usage_of(operation: &str) -> Option<&'static str> {
 
 /// Returns the members of an operation's request. The flag is true for types that can contain a name: text, bytes, messages.
 pub(crate) fn members(service: &ServiceInfo, operation: &str) -> Vec<(String, bool)> {
-    static SET: LazyLock<FileDescriptorSet> =
-        LazyLock::new(|| FileDescriptorSet::decode(proto::FILE_DESCRIPTOR_SET).expect("the build wrote it"));
-
     let package = format!("lockstep.{}.v1", service.package());
     let name = format!("{operation}Request");
-    let files = SET.file.iter().filter(|file| file.package() == package);
+    let files = DESCRIPTORS.file.iter().filter(|file| file.package() == package);
     let named = |message: &&DescriptorProto| message.name().eq_ignore_ascii_case(&name);
     let message = files.flat_map(|file| &file.message_type).find(named).expect("every operation has a request");
 

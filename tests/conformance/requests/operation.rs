@@ -1,13 +1,14 @@
 //! An operation of AWS JSON, and a valid request for it.
 
 use super::account::Account;
+use super::entrance::{Entrance, Outcome};
 use super::members::{self, Kind};
 use anyhow::{Result, bail};
 use proto::ServiceInfo;
 use serde_json::{Map, Value};
-use tests::Refusal;
 
 /// An implemented operation.
+#[derive(Clone)]
 pub(crate) struct Operation {
     pub(crate) service: &'static ServiceInfo,
     pub(crate) name: &'static str,
@@ -48,8 +49,13 @@ impl Operation {
         Value::Object(body)
     }
 
+    /// Returns the ways to call the operation.
+    pub(crate) fn entrances(&self) -> &'static [Entrance] {
+        Entrance::all_of(&format!("{}:{}", self.service.name, self.name))
+    }
+
     /// Calls the operation. The inner error is the service's error response.
-    pub(crate) async fn call(&self, caller: &Account, body: &Value) -> Result<Result<Value, Refusal>> {
-        caller.call(self.service.name, self.name, body).await
+    pub(crate) async fn call(&self, entrance: Entrance, caller: &Account, body: &Value) -> Result<Outcome> {
+        entrance.call(&caller.client, self.service, self.name, body).await
     }
 }

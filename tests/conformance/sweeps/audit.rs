@@ -1,13 +1,18 @@
 //! The audit record of a call that a Deny stopped has CloudTrail's code, and names the resource by its stored ARN.
+//! A step of WriteValues or GetValues has such a record too, with the request id of the whole call.
 
 use super::fixture::USER;
 use super::plan::Request;
+use crate::requests::Entrance;
 use anyhow::{Result, ensure};
 use serde::Deserialize;
 use serde_json::Value;
 use std::collections::{BTreeMap, BTreeSet};
 use std::process::Command;
 use tests::Cluster;
+
+/// A part of the message of a call that a Deny stopped.
+const EXPLICIT_DENY: &str = "explicit deny";
 
 /// The ARNs that were denied, by account and operation.
 #[derive(Default)]
@@ -19,7 +24,13 @@ struct Record {
     event_source: String,
     event_name: String,
     recipient_account_id: String,
+    #[serde(rename = "requestID")]
+    request_id: String,
+    #[serde(default)]
+    request_parameters: Value,
+    #[serde(default)]
     error_code: String,
+    #[serde(default)]
     error_message: String,
     #[serde(default)]
     resources: Vec<Value>,
@@ -34,7 +45,10 @@ impl Denied {
     pub(super) fn check_records(&self, cluster: &Cluster) -> Result<Vec<String>> {
         let mut findings = BTreeMap::new();
         let mut checked = BTreeSet::new();
-        for record in denials(cluster)? {
+        let mut recorded = BTreeSet::new();
+        let records = records(cluster)?;
+        let entrances = entrances(&records);
+        for record in records.into_iter().filter(|record| record.error_message.contains(EXPLICIT_DENY)) {
             let service = record.event_source.trim_end_matches(".amazonaws.com");
             let operation = format!("{service}:{}", record.event_name);
             let Some(denied) = self.0.get(&(record.recipient_account_id, operation.clone())) else { continue };
@@ -51,7 +65,18 @@ impl Denied {
                 let finding = format!("AUDIT {operation} names {named:?}, not {denied:?}");
                 findings.insert(operation.clone(), finding);
             }
+            let entrance = entrances.get(&record.request_id).copied().unwrap_or(Entrance::Single);
+            recorded.insert((operation.clone(), entrance));
             checked.insert(operation);
+        }
+
+        for operation in &checked {
+            for &entrance in Entrance::all_of(operation) {
+                if !recorded.contains(&(operation.clone(), entrance)) {
+                    let finding = format!("AUDIT {operation} has no record of a denial as {entrance:?}");
+                    findings.insert(format!("{operation} {entrance:?}"), finding);
+                }
+            }
         }
 
         ensure!(checked.len() > 200, "only {} operations have the record of a denial", checked.len());
@@ -59,14 +84,29 @@ impl Denied {
     }
 }
 
-/// Returns the records of the user's own calls that were explicitly denied, as one node has them.
-fn denials(cluster: &Cluster) -> Result<Vec<Record>> {
+/// Returns the entrance of each call of WriteValues and GetValues, by its request id.
+fn entrances(records: &[Record]) -> BTreeMap<String, Entrance> {
+    let entrance = |record: &Record| {
+        let entrance = match record.event_name.as_str() {
+            "WriteValues" if record.request_parameters["dryRun"] == true => Entrance::DryRun,
+            "WriteValues" => Entrance::Write,
+            "GetValues" => Entrance::Read,
+            _ => return None,
+        };
+        Some((record.request_id.clone(), entrance))
+    };
+    records.iter().filter_map(entrance).collect()
+}
+
+/// Returns the records of the user's own calls that were explicitly denied or have steps, as one node has them.
+fn records(cluster: &Cluster) -> Result<Vec<Record>> {
     let output = Command::new(tests::program()).args(["audit", "print"]).arg(&cluster.zones()[0].data).output()?;
     ensure!(output.status.success(), "failed to print the records: {}", String::from_utf8_lossy(&output.stderr));
 
     let records = String::from_utf8(output.stdout)?;
     let user = format!(r#""userName":"{USER}""#);
     // `invokedBy` marks a call that a service made on behalf of the user.
-    let is_denial = |line: &&str| line.contains("explicit deny") && line.contains(&user) && !line.contains("invokedBy");
-    records.lines().filter(is_denial).map(|line| Ok(serde_json::from_str(line)?)).collect()
+    let is_own = |line: &&str| line.contains(&user) && !line.contains("invokedBy");
+    let is_wanted = |line: &&str| [EXPLICIT_DENY, "WriteValues", "GetValues"].iter().any(|text| line.contains(text));
+    records.lines().filter(is_own).filter(is_wanted).map(|line| Ok(serde_json::from_str(line)?)).collect()
 }

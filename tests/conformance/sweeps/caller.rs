@@ -1,5 +1,7 @@
 //! Calls any operation in the protocol of its service, at each node in turn.
 
+use super::plan::Request;
+use crate::requests::{Entrance, Outcome, Outcomes};
 use anyhow::{Context, Result};
 use aws_lc_rs::hmac;
 use bytes::Bytes;
@@ -17,9 +19,8 @@ use tests::{Cluster, JsonClient, Refusal};
 
 /// Maximum number of attempts of a call that finds no leader.
 const ATTEMPTS_MAX: usize = 10;
-
-/// A response, or AWS's error.
-pub(super) type Outcome = Result<Value, Refusal>;
+/// Lifetime of a bearer token. It outlasts a sweep on a busy machine.
+const TOKEN_LIFETIME: Duration = Duration::from_secs(900);
 
 /// The clients of one access key.
 pub(super) struct Caller {
@@ -31,6 +32,7 @@ pub(super) struct Caller {
 }
 
 /// The clients of one node, for AWS JSON and for AWS Query.
+#[derive(Clone)]
 struct Node {
     endpoint: String,
     json: JsonClient,
@@ -54,6 +56,19 @@ impl Caller {
         }
     }
 
+    /// Returns a caller who uses a bearer token for these services in AWS JSON.
+    pub(super) fn with_token(&self, services: &[&str]) -> Self {
+        let token = self.nodes[0].query.token(TOKEN_LIFETIME, services);
+        let node = |node: &Node| Node { json: node.json.with_token(&token), ..node.clone() };
+        Self {
+            nodes: self.nodes.iter().map(node).collect(),
+            rest: self.rest.clone(),
+            credentials: self.credentials.clone(),
+            region: self.region,
+            calls: AtomicUsize::new(0),
+        }
+    }
+
     /// Returns the number of its calls.
     pub(super) fn calls(&self) -> usize {
         self.calls.load(Ordering::Relaxed)
@@ -61,7 +76,7 @@ impl Caller {
 
     /// Calls an operation. The error of an entry of a batch counts as the error of the call.
     pub(super) async fn call(&self, service: &ServiceInfo, operation: &OperationInfo, body: &Value) -> Result<Outcome> {
-        let node = &self.nodes[self.calls.fetch_add(1, Ordering::Relaxed) % self.nodes.len()];
+        let node = self.next_node();
         let outcome = match operation.http {
             Some(http) => self.call_rest(node, service, http, body).await?,
             // A service without a prefix for `X-Amz-Target` uses AWS Query.
@@ -73,7 +88,29 @@ impl Caller {
             },
             None => node.json.call_operation(service, operation.name, body).await?,
         };
-        Ok(outcome.and_then(|response| entry_error(&response).map_or(Ok(response), Err)))
+        Ok(outcome.and_then(without_entry_error))
+    }
+
+    /// Like [`Self::call`], at one entrance.
+    pub(super) async fn call_at(&self, entrance: Entrance, request: &Request, body: &Value) -> Result<Outcome> {
+        if entrance == Entrance::Single {
+            return self.call(request.service, request.operation, body).await;
+        }
+        let outcome = entrance.call(&self.next_node().json, request.service, request.operation.name, body).await?;
+        Ok(outcome.and_then(without_entry_error))
+    }
+
+    /// Like [`Self::call`], at each entrance of the operation.
+    pub(super) async fn call_everywhere(&self, request: &Request, body: &Value) -> Result<Outcomes> {
+        let mut outcomes = Outcomes::default();
+        for &entrance in Entrance::all_of(&request.label()) {
+            outcomes.0.push((entrance, self.call_at(entrance, request, body).await?));
+        }
+        Ok(outcomes)
+    }
+
+    fn next_node(&self) -> &Node {
+        &self.nodes[self.calls.fetch_add(1, Ordering::Relaxed) % self.nodes.len()]
     }
 
     /// Calls a REST operation, and retries while the cluster is unavailable.
@@ -157,6 +194,10 @@ impl Caller {
         headers.insert("content-type", "application/json".parse()?);
         Ok(headers)
     }
+}
+
+fn without_entry_error(response: Value) -> Outcome {
+    entry_error(&response).map_or(Ok(response), Err)
 }
 
 /// Returns the error of the first entry in the response of a batch.

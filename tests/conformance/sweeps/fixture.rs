@@ -80,6 +80,11 @@ impl Fixture {
         if let Some(key) = &resource.condition_key {
             deny["Condition"] = json!({"StringEquals": {key.as_str(): resource.names[0]}});
         }
+        self.allow_all_but(deny).await
+    }
+
+    /// Allows the user everything that this statement does not deny.
+    pub(super) async fn allow_all_but(&mut self, deny: Value) -> Result<()> {
         let allow = json!({"Effect": "Allow", "Action": "*", "Resource": "*"});
         let policy = json!({"Version": "2012-10-17", "Statement": [allow, deny]});
 

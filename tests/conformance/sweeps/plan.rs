@@ -3,7 +3,7 @@
 use super::caller::Caller;
 use super::fixture::Fixture;
 use super::rules::{Patterns, read_toml};
-use crate::requests::{Operation, UNKNOWN, members};
+use crate::requests::{Entrance, Operation, UNKNOWN, members};
 use anyhow::{Result, ensure};
 use proto::{OperationInfo, ServiceInfo};
 use serde::Deserialize;
@@ -128,6 +128,10 @@ impl Plan {
                 requests.extend(variants.into_iter().map(|variant| Request { variant, ..default.clone() }));
             }
             ensure!(requests.len() > before, "found no operation of {}", service.name);
+        }
+
+        for step in Entrance::steps() {
+            ensure!(requests.iter().any(|request| request.label() == step), "the step {step} has no request");
         }
         Ok(requests)
     }

@@ -1,6 +1,6 @@
 //! The expected errors, and the exceptions to what the sweeps demand. `rules.toml` describes each list.
 
-use super::caller::Outcome;
+use crate::requests::Outcome;
 use anyhow::{Context, Result};
 use serde::Deserialize;
 use serde::de::DeserializeOwned;

@@ -5,6 +5,7 @@ use super::plan::{Plan, Request};
 use super::rules::Rules;
 use super::state::State;
 use super::subscriber::Subscriber;
+use crate::requests::Outcomes;
 use anyhow::{Result, ensure};
 use tests::{Cluster, Options};
 
@@ -67,6 +68,11 @@ impl Sweep {
 
         self.findings.push(format!("CHANGED by {cause}: {}", changes.join("; ")));
         self.replace_fixture().await
+    }
+
+    /// Adds a finding if a step has another verdict than the single call. `call` names the request.
+    pub(super) fn check_entrances(&mut self, call: &str, outcomes: &Outcomes) {
+        self.findings.extend(outcomes.difference().map(|difference| format!("OTHER VERDICT {call}: {difference}")));
     }
 
     /// Goes on in a new account if the nodes are about to delay the errors of this one.

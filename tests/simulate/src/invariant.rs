@@ -19,6 +19,8 @@ pub(crate) enum Invariant {
     Revoked,
     /// A rotation loses no password.
     Passwords,
+    /// No read shows a part of an atomic write. Each takes effect once, and only if its condition holds.
+    Atomic,
 }
 
 impl Invariant {
@@ -40,6 +42,7 @@ impl Invariant {
             Bug::OneEventPerMillisecond => Some(Self::Events),
             Bug::KeepAuthorization => Some(Self::Revoked),
             Bug::ForgetPrevious => Some(Self::Passwords),
+            Bug::IgnoreChangedRows | Bug::CommitEarlierSteps | Bug::NewViewPerStep => Some(Self::Atomic),
             Bug::ReuseNonce
             | Bug::IgnoreContextInAad
             | Bug::LeakViaDebug
@@ -61,7 +64,8 @@ impl Invariant {
             | Bug::ForgetPriorState
             | Bug::IgnoreOwners
             | Bug::ForgetEndpoint
-            | Bug::ForgetAncestors => None,
+            | Bug::ForgetAncestors
+            | Bug::PlanUnknownAsAbsent => None,
         }
     }
 

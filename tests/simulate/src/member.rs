@@ -13,7 +13,7 @@ use rand::rngs::StdRng;
 use rand::{Rng as _, SeedableRng as _};
 use state_machine::cluster::{Birth, ClusterRecord};
 use state_machine::event_log::{self, EventRecord};
-use state_machine::{Clock, NodeId, Replica as _, RequestId, Timestamp, View};
+use state_machine::{Clock, NodeId, Replica as _, RequestId, Timestamp, View, feature_level};
 use std::sync::Arc;
 use std::sync::atomic::Ordering;
 use std::time::Duration;
@@ -98,16 +98,18 @@ pub(crate) async fn run_node(shared: Arc<SharedState>, host: Arc<Host>) -> turmo
         SimulatedListener { me: NodeId(host.id), stalls: Arc::clone(&shared.stalls), cluster: CLUSTER, listener };
     tokio::spawn(serve_listener(Box::new(peer_listener), slot, ExtraRoutes::default(), CancellationToken::new()));
 
-    let services = Arc::new(Services::new(node.clone(), vault));
+    let services = Arc::new(Services::new(node.clone(), vault, Arc::clone(&clock)));
     let shape = shared.shape;
     let is_replica = host.is_replica();
     for number in 0..shape.workers(is_replica) {
         let worker = Worker::new(&shared, &host, &services, &clock, start_number, number);
         tokio::task::spawn_local(worker.work());
     }
-    // A worker's number is part of its seed. Special workers have 96 to 99, apart from the regular ones.
+    // A worker's number is part of its seed. Special workers have 95 to 99, apart from the regular ones.
     if shape.is_large() && is_replica {
         tokio::task::spawn_local(Worker::new(&shared, &host, &services, &clock, start_number, 96).read_mostly());
+    } else {
+        tokio::task::spawn_local(Worker::new(&shared, &host, &services, &clock, start_number, 95).race_for_folders());
     }
     tokio::task::spawn_local(Worker::new(&shared, &host, &services, &clock, start_number, 97).probe());
 
@@ -193,7 +195,8 @@ impl OrderExecutor {
     /// Bootstraps the cluster with this node as its only voter.
     async fn bootstrap(&self) -> Result<(), String> {
         self.node.initialize().await.map_err(|error| error.to_string())?;
-        let cluster = ClusterRecord { region: crate::keys::REGION.to_owned(), ..ClusterRecord::default() };
+        let region = crate::keys::REGION.to_owned();
+        let cluster = ClusterRecord { region, feature_level: feature_level::newest(), ..ClusterRecord::default() };
         let birth = Birth { cluster: Some(cluster), keyring: Some(self.shared.keys.record()) };
         let bootstrapped = state_machine::propose(&*self.node, RequestId([7; 16]), vec![], birth).await;
         bootstrapped.map_err(|error| error.to_string())?.map(drop).map_err(|rejected| format!("{rejected:?}"))

@@ -7,14 +7,15 @@ use crypto::Vault;
 use kms::Kms;
 use operation::{
     Body, Call, Fault, FaultKind, Handler, Host, NoRegion, RegionCommand, RegionResponse, Regions, Running,
-    Service as _,
+    Service as _, Transactions,
 };
 use secretsmanager::SecretsManager;
 use serde_json::Value;
 use ssm::Ssm;
-use state_machine::{Arn, Attempt, Machine, Partition, Region, Replica, Timestamp, View};
+use state_machine::{Arn, Attempt, Clock, Machine, Partition, Region, Replica, Timestamp, View};
 use std::collections::BTreeMap;
 use std::sync::Arc;
+use values::Values;
 
 use crate::keys::REGION;
 
@@ -41,27 +42,39 @@ pub(crate) fn machine() -> Machine {
 /// The services of one node.
 pub(crate) struct Services {
     handlers: BTreeMap<&'static str, Box<dyn Handler>>,
+    replica: Arc<dyn Replica>,
 }
 
 impl Services {
-    /// Creates the services for a replica and its vault.
-    pub(crate) fn new(replica: Arc<dyn Replica>, vault: Arc<Vault>) -> Self {
+    /// Creates the services for a replica, with its vault and its node's clock.
+    pub(crate) fn new(replica: Arc<dyn Replica>, vault: Arc<Vault>, clock: Arc<dyn Clock>) -> Self {
         let authority = Authority::new(Arc::new(TwoUsers::new()), Arc::new(Evaluator::default()));
-        let host = Host { replica, authority, vault };
+        let transactions = Transactions::new(replica.clone(), Arc::new(machine()));
+        let host = Host { replica: transactions.clone(), authority, vault };
         let recorder = Arc::new(NullRecorder);
         let kms = Arc::new(Kms::new(host.clone(), recorder.clone(), Arc::new(NoOtherRegions)));
-        let secrets = Arc::new(SecretsManager::new(host.clone(), kms.clone(), recorder, Arc::new(NoOtherRegions)));
+        let secrets =
+            Arc::new(SecretsManager::new(host.clone(), kms.clone(), recorder.clone(), Arc::new(NoOtherRegions)));
         let ssm = Arc::new(Ssm::new(host, kms.clone(), secrets.clone()));
+        let values = Values::new(transactions, ssm.handlers().into_iter().chain(secrets.handlers()), recorder, clock);
 
         // Handlers are keyed by operation name alone. Only those for tags collide, which the simulation does not call.
         let Running { handlers, .. } = Running::default().with(&ssm).with(&secrets).with(&kms);
-        Self { handlers: handlers.into_iter().map(|handler| (handler.name().1, handler)).collect() }
+        let handlers = handlers.into_iter().chain(values.handlers());
+        Self { handlers: handlers.map(|handler| (handler.name().1, handler)).collect(), replica }
     }
 
     /// Calls an operation as the root user. `now` is the time on this node's clock. `attempt` identifies the change that the call may
     /// propose.
     pub(crate) async fn call(&self, name: &str, body: Value, attempt: Attempt, now: Timestamp) -> Result<Value, Fault> {
-        self.run(name, body, || call(attempt, now)).await
+        let outcome = self.run(name, body, || call(attempt, now)).await;
+
+        // A step fails without a proposal. So the gateway fences a retry, or an earlier attempt could commit after the error.
+        let is_final = |fault: &Fault| !matches!(fault.kind, FaultKind::Unavailable | FaultKind::Internal);
+        if name == "WriteValues" && attempt.is_retry && outcome.as_ref().is_err_and(is_final) {
+            state_machine::fence(&*self.replica, &ACCOUNT.parse().expect("an account"), attempt.id).await?;
+        }
+        outcome
     }
 
     /// Calls an operation as [`GUEST`].

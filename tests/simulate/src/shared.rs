@@ -203,6 +203,8 @@ pub(crate) struct Resources {
     pub(crate) created: BTreeMap<u64, u32>,
     /// The known facts about each value of short-lived parameters.
     pub(crate) short_lived: BTreeMap<u64, ShortLived>,
+    /// For each folder, the value that responses have shown in each version.
+    pub(crate) folder_values: BTreeMap<u64, BTreeMap<u64, u64>>,
     /// The writes of each parameter.
     pub(crate) puts: BTreeMap<String, WriteCounts>,
     /// The version of each parameter at the end, as all nodes returned it.

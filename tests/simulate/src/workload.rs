@@ -2,6 +2,7 @@
 
 mod ends;
 mod failover;
+mod folders;
 mod keys;
 mod parameters;
 mod readers;

@@ -117,6 +117,13 @@ fn what_is_broken_on_purpose_is_noticed() {
 }
 
 #[test]
+fn broken_atomic_writes_and_reads_are_noticed() {
+    check_noticed("ignore-changed-rows", "0", 1);
+    check_noticed("commit-earlier-steps", "0", 1);
+    check_noticed("new-view-per-step", "0", 1);
+}
+
+#[test]
 fn stale_reads_of_a_deposed_leader_are_noticed() {
     check_noticed("replica-confirms-read", "1", 1);
     check_noticed("confirm-any-vote", "0", 2);

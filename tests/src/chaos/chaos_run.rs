@@ -213,6 +213,7 @@ impl ChaosRun {
                     Resource::Alias(_) => Call::ResolveAlias,
                     Resource::Parameter(_) => Call::GetParameter,
                     Resource::Secret(_) => Call::GetCurrent,
+                    Resource::Folder(_) => Call::GetValues,
                 };
                 let pending = history.invoke(history.new_client(), Some(number), resource, call.clone());
                 let outcome = caller.call(&pool, resource, &call, 0).await;

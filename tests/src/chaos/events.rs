@@ -67,8 +67,7 @@ pub fn invariant_each_change_has_an_event(events: &[Event], history: &[Record]) 
         }
     }
 
-    for ((number, change), Bounds { min, max }) in possible_changes(history) {
-        let name = names::parameter(number);
+    for ((name, change), Bounds { min, max }) in possible_changes(history) {
         let count = logged.get(&(name.as_str(), change)).copied().unwrap_or_default();
         if !(min..=max).contains(&count) {
             let verb = if change == Change::Deletion { "deleted" } else { "written" };
@@ -93,23 +92,35 @@ fn first_gap(events: &[Event]) -> Option<String> {
     None
 }
 
-/// Counts the changes in the history, by the parameter's number and the kind of change.
-fn possible_changes(history: &[Record]) -> BTreeMap<(u32, Change), Bounds> {
-    let mut changes: BTreeMap<(u32, Change), Bounds> = BTreeMap::new();
+/// Counts the changes in the history, by the parameter's name and the kind of change.
+fn possible_changes(history: &[Record]) -> BTreeMap<(String, Change), Bounds> {
+    let mut changes: BTreeMap<(String, Change), Bounds> = BTreeMap::new();
     for record in history.iter().filter(|record| record.call.changes()) {
-        let Resource::Parameter(number) = record.resource else { continue };
-        let change = if record.call == Call::DeleteParameter { Change::Deletion } else { Change::Write };
-        let bounds = changes.entry((number, change)).or_default();
-        match &record.outcome {
-            Some(Outcome::Answered(Reply::Refused(_)) | Outcome::Failed(_)) => {}
-            Some(Outcome::Answered(_)) => {
-                bounds.min += 1;
-                bounds.max += 1;
+        let is_deletion = matches!(record.call, Call::DeleteParameter | Call::DeleteValues);
+        let change = if is_deletion { Change::Deletion } else { Change::Write };
+        for name in changed_parameters(record) {
+            let bounds = changes.entry((name, change)).or_default();
+            match &record.outcome {
+                Some(Outcome::Answered(Reply::Refused(_)) | Outcome::Failed(_)) => {}
+                Some(Outcome::Answered(_)) => {
+                    bounds.min += 1;
+                    bounds.max += 1;
+                }
+                Some(Outcome::Unknown(_)) | None => bounds.max += 1,
             }
-            Some(Outcome::Unknown(_)) | None => bounds.max += 1,
         }
     }
     changes
+}
+
+/// Returns the names of the parameters that a write changes if it succeeds.
+fn changed_parameters(record: &Record) -> Vec<String> {
+    match (record.resource, &record.call) {
+        (Resource::Parameter(number), _) => vec![names::parameter(number)],
+        (Resource::Folder(number), Call::PutParameter { .. }) => names::folder_parameters(number)[1..].to_vec(),
+        (Resource::Folder(number), _) => names::folder_parameters(number).into(),
+        (Resource::Key(_) | Resource::Alias(_) | Resource::Secret(_), _) => Vec::new(),
+    }
 }
 
 #[cfg(test)]

@@ -283,6 +283,7 @@ fn last_reads(resource: Resource) -> Vec<Call> {
         Resource::Alias(_) => vec![Call::ResolveAlias],
         Resource::Parameter(_) => vec![Call::GetParameter, Call::GetParameterHistory],
         Resource::Secret(_) => vec![Call::DescribeSecret, Call::GetCurrent],
+        Resource::Folder(_) => vec![Call::GetValues],
     }
 }
 

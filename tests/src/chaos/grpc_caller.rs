@@ -3,8 +3,8 @@
 //! A wrong response becomes `Reply::Refused` with a sentence for a code, which the linearizability check rejects.
 
 use super::history::{Call, Outcome, Reply, Resource};
-use super::names;
 use super::resource_pool::{Ciphertext, ResourcePool};
+use super::{folder_calls, names};
 use client::Client;
 use proto::kms::v1::{
     CancelKeyDeletionRequest, CreateAliasRequest, CreateKeyRequest, DataKeySpec, DecryptRequest, DeleteAliasRequest,
@@ -19,6 +19,8 @@ use proto::ssm::v1::{
     DeleteParameterRequest, GetParameterHistoryRequest, GetParameterHistoryResponse, GetParameterRequest,
     GetParameterResponse, ParameterType, PutParameterRequest,
 };
+use proto::{Encoded, Model};
+use serde_json::Value;
 use std::collections::BTreeMap;
 use std::time::Duration;
 use tonic::{Code, Request, Status};
@@ -26,6 +28,9 @@ use tonic_types::StatusExt as _;
 
 /// The shortest deletion window, in days.
 const DELETION_WINDOW_DAYS: i32 = 7;
+
+/// The error of an atomic write whose steps take too long, as they do if their node is paused or its clock jumps.
+pub(super) const TOO_SLOW: &str = "RequestEntityTooLargeException";
 
 /// Calls through a gRPC client.
 #[derive(Clone)]
@@ -53,6 +58,7 @@ impl GrpcCaller {
                 Resource::Alias(number) => self.call_alias(pool, number, call).await,
                 Resource::Parameter(number) => self.call_parameter(pool, number, call).await,
                 Resource::Secret(number) => self.call_secret(pool, number, call).await,
+                Resource::Folder(number) => self.call_folder(pool, number, call).await,
             }
         };
         // The client has its own deadline. This one only prevents that the run hangs.
@@ -280,6 +286,27 @@ impl GrpcCaller {
             }
         })
     }
+
+    async fn call_folder(&self, pool: &ResourcePool, number: u32, call: &Call) -> CallResult {
+        let (_, operation, body) = folder_calls::request(pool, number, call);
+        let mut values = self.client.values();
+        let response = match operation {
+            "WriteValues" => Encoded::of(values.write_values(self.with_timeout(message(&body))).await?.get_ref()),
+            "GetValues" => Encoded::of(values.get_values(self.with_timeout(message(&body))).await?.get_ref()),
+            _ => {
+                let request = self.with_timeout(message(&body));
+                Encoded::of(self.client.ssm().put_parameter(request).await?.get_ref())
+            }
+        };
+        let response = serde_json::from_slice(&response.json()).expect("a message is written as JSON");
+        Ok(folder_calls::reply(number, call, &response))
+    }
+}
+
+/// Converts a request from AWS JSON.
+fn message<T: Model>(body: &Value) -> T {
+    let Ok((message, _)) = proto::from_json(body.to_string().as_bytes()) else { panic!("the request is invalid") };
+    message
 }
 
 /// Returns the outcome for a gRPC status.
@@ -293,6 +320,7 @@ fn outcome(pool: &ResourcePool, status: &Status) -> Outcome {
             Outcome::Unknown(text())
         }
         (Code::ResourceExhausted | Code::Unauthenticated, Some(reason)) => Outcome::Failed(reason),
+        (_, Some(reason)) if reason == TOO_SLOW => Outcome::Failed(reason),
         (Code::Unavailable | Code::DeadlineExceeded, _) | (_, None) => Outcome::Unknown(text()),
         (_, Some(reason)) => Outcome::Answered(Reply::Refused(reason)),
     }

@@ -17,6 +17,26 @@ pub enum Resource {
     Parameter(u32),
     /// A secret.
     Secret(u32),
+    /// Two parameters and a secret, which atomic calls write and read together.
+    Folder(u32),
+}
+
+/// The contents of a folder.
+#[derive(Debug, Clone, Copy, PartialEq, Eq, Hash, Serialize)]
+pub struct Folder {
+    /// The newest version of each parameter, if it exists.
+    pub parameters: [Option<Written>; 2],
+    /// The secret's current value.
+    pub secret: u32,
+}
+
+/// A version of a parameter.
+#[derive(Debug, Clone, Copy, PartialEq, Eq, Hash, Serialize)]
+pub struct Written {
+    /// Its number.
+    pub version: u64,
+    /// Its value.
+    pub value: u32,
 }
 
 /// A call on a resource. Numbers represent values and versions of secrets.
@@ -46,7 +66,7 @@ pub enum Call {
     DeleteAlias,
     /// DescribeKey by the alias.
     ResolveAlias,
-    /// PutParameter.
+    /// PutParameter. In a folder, it writes only the second parameter.
     PutParameter {
         /// The value.
         value: u32,
@@ -74,6 +94,17 @@ pub enum Call {
     },
     /// DescribeSecret.
     DescribeSecret,
+    /// WriteValues that gives a folder's parameters and its secret one value. It returns the second parameter's version.
+    WriteValues {
+        /// The value.
+        value: u32,
+        /// The version that the second parameter must have. 0 if it must not exist.
+        if_version: Option<u64>,
+    },
+    /// WriteValues that deletes both parameters of a folder.
+    DeleteValues,
+    /// GetValues of a whole folder.
+    GetValues,
 }
 
 /// A response.
@@ -105,6 +136,8 @@ pub enum Reply {
         /// The version with AWSPREVIOUS.
         previous: Option<u32>,
     },
+    /// The contents of a folder.
+    Folder(Folder),
     /// An error code that depends on the resource's state.
     Refused(String),
 }
@@ -232,6 +265,7 @@ impl Call {
                 | Self::GetCurrent
                 | Self::GetPrevious
                 | Self::DescribeSecret
+                | Self::GetValues
         )
     }
 }

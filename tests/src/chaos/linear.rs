@@ -277,7 +277,8 @@ impl Farthest {
 
 #[cfg(test)]
 mod tests {
-    use super::super::history::{Call, Resource};
+    use super::super::history::{Call, Folder, Resource, Written};
+    use super::super::resource_pool::{Kind, Plan, ResourcePool};
     use super::*;
     use rand::rngs::StdRng;
     use rand::{Rng as _, SeedableRng as _};
@@ -462,6 +463,72 @@ mod tests {
         ];
         for (what, resource, rows) in rows {
             assert!(matches!(check_rows(*resource, rows), Verdict::Violated(_)), "{what}");
+        }
+    }
+
+    fn write_values(value: u32, if_version: Option<u64>) -> Call {
+        Call::WriteValues { value, if_version }
+    }
+
+    /// A folder with the version and value of each parameter, and the secret's value.
+    fn folder(first: (u64, u32), second: (u64, u32), secret: u32) -> Reply {
+        let parameters = [first, second].map(|(version, value)| (version > 0).then_some(Written { version, value }));
+        Reply::Folder(Folder { parameters, secret })
+    }
+
+    #[test]
+    fn an_atomic_write_takes_effect_whole_and_once() {
+        use Reply::{Done, Version};
+        let pending = || (1, 9, write_values(7, None), Version(1));
+        let unknown = || (1, 0, write_values(7, None), Done);
+        let read = |response| (3, 4, Call::GetValues, response);
+        let mismatch = Reply::Refused("PreconditionFailedException".to_owned());
+        let rejected = || (1, 2, write_values(7, Some(5)), mismatch.clone());
+        let create = |value, version| (1, 2, write_values(value, Some(0)), Version(version));
+        let overwrite = || (1, 2, put(8), Version(2));
+        for (what, rows, is_valid) in [
+            ("all of it", vec![pending(), read(folder((1, 7), (1, 7), 7))], true),
+            ("none of it", vec![pending(), read(folder((0, 0), (0, 0), 1))], true),
+            ("one parameter", vec![pending(), read(folder((1, 7), (0, 0), 1))], false),
+            ("the secret alone", vec![pending(), read(folder((0, 0), (0, 0), 7))], false),
+            ("an unknown write", vec![unknown(), read(folder((1, 7), (1, 7), 7))], true),
+            ("an unknown write twice", vec![unknown(), read(folder((2, 7), (2, 7), 7))], false),
+            ("a single write after it", vec![unknown(), overwrite(), read(folder((1, 7), (2, 8), 7))], true),
+            ("a rejected write", vec![rejected(), read(folder((0, 0), (0, 0), 1))], true),
+            ("steps of a rejected write", vec![rejected(), read(folder((1, 7), (0, 0), 7))], false),
+            ("two writes on one condition", vec![create(7, 1), create(8, 2)], false),
+        ] {
+            match check_rows(Resource::Folder(0), &rows) {
+                Verdict::Linearizable => assert!(is_valid, "{what}"),
+                verdict => assert!(!is_valid && verdict != Verdict::Unknown, "{what}: {verdict:?}"),
+            }
+        }
+    }
+
+    /// The check of a restore makes all calls during the save unknown, which can be all that a folder has.
+    #[test]
+    fn a_folder_with_only_unknown_writes_is_decided() {
+        let resource = Resource::Folder(0);
+        for seed in 0..10 {
+            let mut rng = StdRng::seed_from_u64(seed);
+            let pool = ResourcePool::new(String::new());
+            let Plan::Create(slot, _) = pool.plan(&mut rng, &[Kind::Folder], false) else { panic!("there is none") };
+            pool.finish_creation(slot, Some(resource));
+
+            let mut state = State::first(resource);
+            let mut rows: Vec<Row> = Vec::new();
+            while let Plan::Call(_, _, call) = pool.plan(&mut rng, &[Kind::Folder], false) {
+                let (response, next) = state.apply(&call);
+                pool.learn(slot, resource, &call, &Outcome::Answered(response.clone()));
+                rows.push((rng.random_range(1..10), 0, call, response));
+                state = next;
+            }
+
+            let then_read = |response| [&rows[..], &[(10, 11, Call::GetValues, response)]].concat();
+            let valid = then_read(state.apply(&Call::GetValues).0);
+            assert_eq!(check_rows(resource, &valid), Verdict::Linearizable, "seed {seed}");
+            let invalid = then_read(folder((0, 0), (0, 0), u32::MAX));
+            assert!(matches!(check_rows(resource, &invalid), Verdict::Violated(_)), "seed {seed}");
         }
     }
 

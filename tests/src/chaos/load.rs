@@ -1,10 +1,10 @@
-//! The load: twelve clients with one call at a time each, on keys, aliases, parameters and secrets.
+//! The load: twelve clients with one call at a time each, on keys, aliases, parameters, secrets and folders.
 //!
 //! Six clients are pinned to one node each. Four know all nodes. Two retry as AWS SDKs do. After a call with an unknown
 //! outcome, a new client continues, and only reads until it gets a response. So a long fault leaves few writes with an
 //! unknown effect.
 
-use super::grpc_caller::GrpcCaller;
+use super::grpc_caller::{GrpcCaller, TOO_SLOW};
 use super::history::{Call, History, Outcome, Resource};
 use super::resource_pool::{ALIAS_TARGETS, Kind, Plan, ResourcePool};
 use super::sdk_caller::SdkCaller;
@@ -19,7 +19,9 @@ use tokio::task::JoinHandle;
 use tokio::time::{Instant, MissedTickBehavior};
 
 /// Resources of gRPC clients.
-const EVERYTHING: [Kind; 4] = [Kind::Key, Kind::Alias, Kind::Parameter, Kind::Secret];
+const EVERYTHING: [Kind; 5] = [Kind::Key, Kind::Alias, Kind::Parameter, Kind::Secret, Kind::Folder];
+/// Resources of clients that retry as SDKs do.
+const RETRIED: [Kind; 2] = [Kind::Parameter, Kind::Folder];
 
 /// Options of the load.
 #[derive(Debug, Clone)]
@@ -39,7 +41,7 @@ pub struct LoadOptions {
 
 impl Default for LoadOptions {
     fn default() -> Self {
-        let may_fail = vec!["ThrottlingException", "LimitExceededException"];
+        let may_fail = vec!["ThrottlingException", "LimitExceededException", TOO_SLOW];
         let timeout = Duration::from_secs(5);
         let pinned_timeout = Duration::from_secs(3);
         Self { clients: 12, rate: 500, timeout, pinned_timeout, may_fail }
@@ -132,7 +134,7 @@ impl Worker {
         let mut only_reads = false;
         while !self.stop.load(Ordering::Relaxed) {
             ticks.tick().await;
-            let kinds: &[Kind] = if matches!(self.caller, Caller::Sdk(_)) { &[Kind::Parameter] } else { &EVERYTHING };
+            let kinds: &[Kind] = if matches!(self.caller, Caller::Sdk(_)) { &RETRIED } else { &EVERYTHING };
             match self.pool.plan(&mut self.rng, kinds, only_reads) {
                 Plan::Create(slot_index, kind) => self.create(slot_index, kind).await,
                 Plan::Call(slot_index, resource, call) => {
@@ -151,24 +153,27 @@ impl Worker {
 
     async fn call(&mut self, resource: Resource, call: &Call) -> Outcome {
         let chance = self.rng.random();
-        match (&mut self.caller, resource) {
-            (Caller::Grpc(caller), _) => caller.call(&self.pool, resource, call, chance).await,
-            (Caller::Sdk(sdk), Resource::Parameter(number)) => {
+        match &mut self.caller {
+            Caller::Grpc(caller) => caller.call(&self.pool, resource, call, chance).await,
+            Caller::Sdk(sdk) => {
                 let invocation = format!("{:032x}", self.rng.random::<u128>());
-                sdk.call(&self.pool, number, call, &invocation).await
+                sdk.call(&self.pool, resource, call, &invocation).await
             }
-            (Caller::Sdk(_), other) => unreachable!("an SDK was given {other:?}"),
         }
     }
 
-    /// Creates a key or a secret. It is not used if its creation was not acknowledged.
+    /// Creates a key, a secret or a folder. It is not used if its creation was not acknowledged.
     async fn create(&mut self, slot_index: usize, kind: Kind) {
-        let Caller::Grpc(caller) = &self.caller else { unreachable!("SDKs are given parameters") };
+        let Caller::Grpc(caller) = &self.caller else {
+            // An SDK leaves it to the next client.
+            return self.pool.finish_creation(slot_index, None);
+        };
         let created = match kind {
             Kind::Key => caller.create_key(&self.pool).await.map(Resource::Key),
             _ => {
                 let number = self.pool.next(kind);
-                caller.create_secret(&self.pool, number).await.map(|()| Resource::Secret(number))
+                let resource = if kind == Kind::Folder { Resource::Folder(number) } else { Resource::Secret(number) };
+                caller.create_secret(&self.pool, number).await.map(|()| resource)
             }
         };
         self.pool.finish_creation(slot_index, created.ok());

@@ -8,6 +8,7 @@ mod event_receiver;
 mod events;
 pub mod faulty;
 mod final_checks;
+mod folder_calls;
 mod grpc_caller;
 mod history;
 mod invariants;
@@ -37,7 +38,7 @@ mod tools;
 mod unknown_calls;
 
 pub use chaos_run::{ChaosRun, Probe};
-pub use history::{Call, History, Outcome, Record, Reply, Resource};
+pub use history::{Call, Folder, History, Outcome, Record, Reply, Resource, Written};
 pub use load::{Load, LoadOptions};
 pub use numbering::Invariant;
 pub use report::{Report, table};

@@ -18,6 +18,16 @@ pub fn parameter_value(pool: &ResourcePool, number: u32, value: u32) -> String {
     format!("{of}-{value}")
 }
 
+/// Path of a folder. Its secret is the one with the same number.
+pub fn folder(number: u32) -> String {
+    format!("/chaos/folder-{number}")
+}
+
+/// Names of a folder's parameters: a String, and a SecureString.
+pub fn folder_parameters(number: u32) -> [String; 2] {
+    ["first", "second"].map(|name| format!("{}/{name}", folder(number)))
+}
+
 /// Name of an alias.
 pub fn alias(number: u32) -> String {
     format!("alias/chaos-{number}")

@@ -15,11 +15,14 @@ const CALLS: u32 = 2_000;
 const UNKNOWN: u32 = 6;
 /// Maximum number of versions of a parameter. They fit on one page of its history.
 const PARAMETER_VERSIONS: u32 = 45;
+/// Maximum number of writes to a folder. They are few, so that the search ends even if no outcome is known.
+const FOLDER_WRITES: u32 = 16;
 /// Numbers of resources in use at a time. They are small, so that calls overlap.
 const KEYS: usize = 3;
 const ALIASES: usize = 1;
 const PARAMETERS: usize = 4;
 const SECRETS: usize = 2;
+const FOLDERS: usize = 1;
 /// Targets of aliases. The load never disables them.
 pub const ALIAS_TARGETS: [u32; 2] = [0, 1];
 
@@ -66,6 +69,8 @@ struct Slot {
     acknowledged: Vec<u32>,
     /// The last known version of a secret with AWSCURRENT.
     current: u32,
+    /// The last known version of a folder's second parameter. 0 if it does not exist.
+    folder_version: u64,
     is_being_created: bool,
 }
 
@@ -80,12 +85,14 @@ pub enum Kind {
     Parameter,
     /// Secrets.
     Secret,
+    /// Folders.
+    Folder,
 }
 
 /// The next step of a client. The number is the index of the resource's slot.
 #[derive(Debug, Clone)]
 pub enum Plan {
-    /// Create a key or a secret.
+    /// Create a key, a secret, or the secret of a folder.
     Create(usize, Kind),
     /// Call.
     Call(usize, Resource, Call),
@@ -94,7 +101,13 @@ pub enum Plan {
 impl ResourcePool {
     /// An empty pool. All secret values will contain `marker`.
     pub fn new(marker: String) -> Self {
-        let kinds = [(Kind::Key, KEYS), (Kind::Alias, ALIASES), (Kind::Parameter, PARAMETERS), (Kind::Secret, SECRETS)];
+        let kinds = [
+            (Kind::Key, KEYS),
+            (Kind::Alias, ALIASES),
+            (Kind::Parameter, PARAMETERS),
+            (Kind::Secret, SECRETS),
+            (Kind::Folder, FOLDERS),
+        ];
         let slots =
             kinds.into_iter().flat_map(|(kind, count)| std::iter::repeat_with(move || Slot::empty(kind)).take(count));
         Self { marker, known: Mutex::default(), slots: Mutex::new(slots.collect()) }
@@ -117,7 +130,7 @@ impl ResourcePool {
         if slot.is_used_up() {
             match slot.kind {
                 // These must exist before their first call. Aliases and parameters begin as unused names.
-                Kind::Key | Kind::Secret => {
+                Kind::Key | Kind::Secret | Kind::Folder => {
                     slot.is_being_created = true;
                     return Plan::Create(slot_index, slot.kind);
                 }
@@ -142,7 +155,7 @@ impl ResourcePool {
         let next = match kind {
             Kind::Key | Kind::Alias => &mut known.next_alias,
             Kind::Parameter => &mut known.next_parameter,
-            Kind::Secret => &mut known.next_secret,
+            Kind::Secret | Kind::Folder => &mut known.next_secret,
         };
         *next += 1;
         *next - 1
@@ -176,6 +189,10 @@ impl ResourcePool {
             (Call::MoveCurrent { to, .. }, Outcome::Answered(Reply::Done)) => slot.current = *to,
             (_, Outcome::Answered(Reply::SecretVersion(version))) if *call == Call::GetCurrent => {
                 slot.current = *version;
+            }
+            (Call::WriteValues { .. }, Outcome::Answered(Reply::Version(version))) => slot.folder_version = *version,
+            (Call::GetValues, Outcome::Answered(Reply::Folder(folder))) => {
+                slot.folder_version = folder.parameters[1].map_or(0, |written| written.version);
             }
             _ => {}
         }
@@ -248,13 +265,14 @@ impl Slot {
             versions: 0,
             acknowledged: Vec::new(),
             current: FIRST_VERSION,
+            folder_version: 0,
             is_being_created: false,
         }
     }
 
     fn take(&mut self, resource: Resource) {
         *self = Self { resource: Some(resource), ..Self::empty(self.kind) };
-        if self.kind == Kind::Secret {
+        if matches!(self.kind, Kind::Secret | Kind::Folder) {
             self.versions = FIRST_VERSION;
             self.acknowledged.push(FIRST_VERSION);
         }
@@ -265,6 +283,7 @@ impl Slot {
             Kind::Parameter => PARAMETER_VERSIONS,
             // Secrets Manager keeps a hundred versions that are younger than a day.
             Kind::Secret => VERSIONS_MAX.min(95),
+            Kind::Folder => FIRST_VERSION + FOLDER_WRITES,
             Kind::Key | Kind::Alias => u32::MAX,
         };
         self.resource.is_none() || self.calls > CALLS || self.unknown >= UNKNOWN || self.versions >= versions
@@ -276,6 +295,7 @@ impl Slot {
             Kind::Alias if only_reads => Call::ResolveAlias,
             Kind::Parameter if only_reads => Call::GetParameter,
             Kind::Secret if only_reads => Call::GetCurrent,
+            Kind::Folder if only_reads => Call::GetValues,
             Kind::Key => generate_key(rng),
             Kind::Alias => {
                 let to = ALIAS_TARGETS[rng.random_range(0..ALIAS_TARGETS.len())];
@@ -289,7 +309,22 @@ impl Slot {
             }
             Kind::Parameter => self.generate_parameter(rng),
             Kind::Secret => self.generate_secret(rng),
+            Kind::Folder => self.generate_folder(rng),
         }
+    }
+
+    fn generate_folder(&mut self, rng: &mut StdRng) -> Call {
+        let value = self.versions + 1;
+        let calls = [
+            (16, Call::WriteValues { value, if_version: None }),
+            (20, Call::WriteValues { value, if_version: Some(self.folder_version) }),
+            (10, Call::PutParameter { value, overwrite: true }),
+            (4, Call::DeleteValues),
+            (50, Call::GetValues),
+        ];
+        let call = weighted(rng, &calls);
+        self.versions += u32::from(call.changes());
+        call
     }
 
     fn generate_parameter(&mut self, rng: &mut StdRng) -> Call {

@@ -1,9 +1,9 @@
-//! Parameter calls as an AWS SDK sends them. All attempts of a call have the same `amz-sdk-invocation-id`, and
+//! Calls on parameters and folders, as an AWS SDK sends them. All attempts of a call have the same `amz-sdk-invocation-id`, and
 //! `amz-sdk-request` counts them. The returned versions show whether the cluster made a change only once.
 
-use super::history::{Call, Outcome, Reply};
-use super::names;
+use super::history::{Call, Outcome, Reply, Resource};
 use super::resource_pool::ResourcePool;
+use super::{folder_calls, names};
 use crate::{Cluster, JsonClient, Refusal};
 use serde_json::{Value, json};
 use std::time::{Duration, Instant};
@@ -12,8 +12,8 @@ use std::time::{Duration, Instant};
 const ATTEMPT: Duration = Duration::from_secs(4);
 /// Pause between attempts.
 const PAUSE: Duration = Duration::from_millis(100);
-/// Errors about a parameter. All others are retried.
-const FINAL: [&str; 2] = ["ParameterNotFound", "ParameterAlreadyExists"];
+/// Errors about a resource. All others are retried.
+const FINAL: [&str; 3] = ["ParameterNotFound", "ParameterAlreadyExists", "PreconditionFailedException"];
 
 /// An SDK with all nodes as endpoints.
 pub struct SdkCaller {
@@ -30,8 +30,20 @@ impl SdkCaller {
     }
 
     /// Retries a call until there is a response or the timeout expires.
-    pub async fn call(&mut self, pool: &ResourcePool, number: u32, call: &Call, invocation: &str) -> Outcome {
-        let (operation, body) = request(pool, number, call);
+    pub async fn call(&mut self, pool: &ResourcePool, resource: Resource, call: &Call, invocation: &str) -> Outcome {
+        let (service, operation, body) = match resource {
+            Resource::Parameter(number) => {
+                let (operation, body) = request(pool, number, call);
+                ("ssm", operation, body)
+            }
+            Resource::Folder(number) => folder_calls::request(pool, number, call),
+            other => unreachable!("an SDK was given {other:?}"),
+        };
+        let read = |response: &Value| match resource {
+            Resource::Folder(number) => folder_calls::reply(number, call, response),
+            _ => read(call, response),
+        };
+
         let begun = Instant::now();
         let mut last_error = String::new();
         let mut count = 0;
@@ -41,8 +53,9 @@ impl SdkCaller {
             count += 1;
             // The results are nested: the timeout, then the transport, then the service's response.
             last_error =
-                match tokio::time::timeout(timeout, client.attempt("ssm", operation, &body, invocation, count)).await {
-                    Ok(Ok(Ok(response))) => return Outcome::Answered(read(call, &response)),
+                match tokio::time::timeout(timeout, client.attempt(service, operation, &body, invocation, count)).await
+                {
+                    Ok(Ok(Ok(response))) => return Outcome::Answered(read(&response)),
                     Ok(Ok(Err(Refusal { code, .. }))) if FINAL.contains(&code.as_str()) => {
                         return Outcome::Answered(Reply::Refused(code));
                     }

@@ -1,6 +1,6 @@
 //! The sequential specification of each kind of resource. Histories are checked against it.
 
-use super::history::{Call, Reply, Resource};
+use super::history::{Call, Folder, Reply, Resource, Written};
 use std::sync::Arc;
 
 /// The state of one resource.
@@ -21,6 +21,8 @@ pub enum State {
         /// The existing versions, as bits.
         versions: u128,
     },
+    /// A folder.
+    Folder(Folder),
 }
 
 /// The states of a key that occur under the load.
@@ -49,6 +51,7 @@ impl State {
             Resource::Secret(_) => {
                 Self::Secret { current: FIRST_VERSION, previous: None, versions: 1 << FIRST_VERSION }
             }
+            Resource::Folder(_) => Self::Folder(Folder { parameters: [None; 2], secret: FIRST_VERSION }),
         }
     }
 
@@ -71,6 +74,10 @@ impl State {
                 (response, Self::Parameter(values))
             }
             Self::Secret { current, previous, versions } => secret(*current, *previous, *versions, call),
+            Self::Folder(contents) => {
+                let (response, contents) = folder(*contents, call);
+                (response, Self::Folder(contents))
+            }
         }
     }
 }
@@ -154,5 +161,27 @@ fn secret(current: u32, previous: Option<u32>, versions: u128, call: &Call) -> (
         Call::MoveCurrent { from, to } => (Reply::Done, State::Secret { current: to, previous: Some(from), versions }),
         Call::DescribeSecret => (Reply::Stages { current, previous }, same()),
         ref other => panic!("{other:?} is not an operation on a secret"),
+    }
+}
+
+fn folder(folder: Folder, call: &Call) -> (Reply, Folder) {
+    let [first, second] = folder.parameters;
+    let version = |parameter: Option<Written>| parameter.map_or(0, |written| written.version);
+    let put = |parameter, value| Some(Written { version: version(parameter) + 1, value });
+    let next_version = Reply::Version(version(second) + 1);
+    match *call {
+        Call::WriteValues { if_version: Some(expected), .. } if expected != version(second) => {
+            (rejected("PreconditionFailedException"), folder)
+        }
+        Call::WriteValues { value, .. } => {
+            (next_version, Folder { parameters: [put(first, value), put(second, value)], secret: value })
+        }
+        Call::PutParameter { value, overwrite: true } => {
+            (next_version, Folder { parameters: [first, put(second, value)], ..folder })
+        }
+        Call::DeleteValues if first.is_none() || second.is_none() => (rejected("ParameterNotFound"), folder),
+        Call::DeleteValues => (Reply::Done, Folder { parameters: [None; 2], ..folder }),
+        Call::GetValues => (Reply::Folder(folder), folder),
+        ref other => panic!("{other:?} is not an operation on a folder"),
     }
 }

@@ -3,7 +3,7 @@
 //! A constraint only excludes orders, so it cannot hide a violation. If there is a valid order, one of them meets the constraints.
 
 use super::history::{Call, Outcome, Record, Reply};
-use std::collections::HashMap;
+use std::collections::{HashMap, HashSet};
 
 /// What must hold if a call with an unknown outcome takes effect.
 #[derive(Debug, Clone, Copy)]
@@ -17,6 +17,7 @@ pub(super) enum Constraint {
 /// Returns the constraints of the calls on one resource, by their index.
 pub(super) fn constraints(records: &[&Record]) -> Vec<Option<Constraint>> {
     let versions = versions_of_read_values(records);
+    let folder_values = values_read_in_folders(records);
     let is_only_writer = |value: u32| {
         let writes_it = |call: &Call| matches!(call, Call::PutParameter { value: written, .. } if *written == value);
         records.iter().filter(|record| writes_it(&record.call)).count() == 1
@@ -37,6 +38,14 @@ pub(super) fn constraints(records: &[&Record]) -> Vec<Option<Constraint>> {
                 constraints[index] = Some(Constraint::CreatesVersion(versions[value]));
                 continue;
             }
+            // A value is written to a folder only once.
+            Call::WriteValues { value, .. } if versions.contains_key(value) => {
+                constraints[index] = Some(Constraint::CreatesVersion(versions[value]));
+                continue;
+            }
+            Call::WriteValues { value, if_version } if !folder_values.contains(value) => {
+                Effect::UnreadValues { if_version: *if_version }
+            }
             call => Effect::Of(call),
         };
 
@@ -54,17 +63,34 @@ enum Effect<'a> {
     UnreadValue {
         overwrite: bool,
     },
+    /// The same for an atomic write.
+    UnreadValues {
+        if_version: Option<u64>,
+    },
     Of(&'a Call),
 }
 
+/// Of a folder, only the second parameter counts, because writes return its version.
 fn versions_of_read_values(records: &[&Record]) -> HashMap<u32, u64> {
     let mut versions = HashMap::new();
     for record in records {
         match &record.outcome {
             Some(Outcome::Answered(Reply::Value { version, value })) => _ = versions.insert(*value, *version),
             Some(Outcome::Answered(Reply::Values(values))) => versions.extend(values.iter().copied().zip(1..)),
+            Some(Outcome::Answered(Reply::Folder(folder))) => {
+                versions.extend(folder.parameters[1].map(|written| (written.value, written.version)));
+            }
             _ => {}
         }
     }
     versions
+}
+
+/// An atomic write gives the secret its value, and no call changes the first parameter's without the secret's.
+fn values_read_in_folders(records: &[&Record]) -> HashSet<u32> {
+    let secret = |record: &&Record| match &record.outcome {
+        Some(Outcome::Answered(Reply::Folder(folder))) => Some(folder.secret),
+        _ => None,
+    };
+    records.iter().filter_map(secret).collect()
 }

@@ -81,7 +81,24 @@ pub(super) struct Request {
 
 impl Request {
     pub(super) async fn send(&self, client: &Client) -> Result<Value, CallError> {
-        client.call(self.service, self.operation, &self.body).await
+        let response = client.call(self.service, self.operation, &self.body).await?;
+
+        // GetValues has the error of a read in its result.
+        let error = &response["Results"][0]["Error"];
+        match error["Code"].as_str() {
+            Some(code) => Err(CallError::Refused { code: code.to_owned(), message: error["Message"].to_string() }),
+            None => Ok(response),
+        }
+    }
+
+    /// Returns the call as the only step of an atomic read or write. KMS has no steps.
+    fn as_step(&self) -> Option<Self> {
+        let steps = json!([{self.operation: self.body}]);
+        match (self.service, self.operation.starts_with("Get")) {
+            ("kms", _) => None,
+            (_, true) => Some(request("lockstep", "GetValues", json!({"Reads": steps}))),
+            (_, false) => Some(request("lockstep", "WriteValues", json!({"Writes": steps}))),
+        }
     }
 }
 
@@ -108,7 +125,9 @@ impl Permission {
         let mut setup = Setup::new(cluster).await?;
         let revocation = setup.allow(source).await.with_context(|| format!("failed to set up {source:?}"))?;
         let clients = cluster.members().map(|node| setup.client(node)).collect::<Result<_>>()?;
-        Ok(Self { source, clients, requests: setup.requests, name: setup.name, revocation })
+        let steps = setup.requests.iter().filter_map(Request::as_step);
+        let requests = setup.requests.iter().cloned().chain(steps).collect();
+        Ok(Self { source, clients, requests, name: setup.name, revocation })
     }
 
     /// Revokes the permission with a client of the root user.

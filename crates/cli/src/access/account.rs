@@ -21,7 +21,10 @@ impl Account {
     }
 
     pub fn arn(&self, service: &str, resource: &str) -> String {
-        let region = if service == "iam" { "" } else { self.client.region() };
+        self.arn_in(if service == "iam" { "" } else { self.client.region() }, service, resource)
+    }
+
+    pub fn arn_in(&self, region: &str, service: &str, resource: &str) -> String {
         format!("arn:{}:{service}:{region}:{}:{resource}", self.partition, self.id)
     }
 
@@ -31,6 +34,20 @@ impl Account {
 
     pub async fn iam(&self, operation: &str, request: Value) -> Result<Value, CallError> {
         self.client.call("iam", operation, &request).await
+    }
+
+    /// All pages of a list of IAM.
+    pub async fn pages(&self, operation: &str, mut request: Value) -> Result<Vec<Value>, CallError> {
+        let mut pages = Vec::new();
+        loop {
+            let mut page = self.iam(operation, request.clone()).await?;
+            let marker = page["Marker"].take();
+            pages.push(page);
+            if marker.is_null() {
+                return Ok(pages);
+            }
+            request["Marker"] = marker;
+        }
     }
 
     /// Reads an entity of IAM; `None` if it does not exist.
@@ -58,4 +75,14 @@ pub(super) fn text(member: &Value) -> &str {
 /// A list in a response. Empty if it is absent.
 pub(super) fn entries(member: &Value) -> &[Value] {
     member.as_array().map(Vec::as_slice).unwrap_or_default()
+}
+
+/// The entries of the list `member` in all pages.
+pub(super) fn all_entries<'a>(pages: &'a [Value], member: &'a str) -> impl Iterator<Item = &'a Value> {
+    pages.iter().flat_map(move |page| entries(&page[member]))
+}
+
+/// `user/ann` for that user's ARN.
+pub(super) fn short_name(name: &str) -> String {
+    name.splitn(6, ':').nth(5).unwrap_or(name).to_owned()
 }

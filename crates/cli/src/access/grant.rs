@@ -2,9 +2,9 @@
 
 use super::account::Account;
 use super::credentials_file::CredentialsFile;
+use super::findings::Findings;
 use super::policy::{Policy, Reader};
-use super::scope::Scope;
-use super::simulation::Simulation;
+use super::scope::Grant;
 use super::subject::Subject;
 use crate::args::GrantAccess;
 use crate::output::{self, Output};
@@ -14,18 +14,23 @@ use std::collections::BTreeSet;
 
 pub(super) async fn run(arguments: &GrantAccess) -> Result<()> {
     let change = &arguments.change;
-    let scopes = Scope::parse_all(&change.read)?;
+    let grants = Grant::parse_all(change)?;
     let account = Account::of(&change.shown.caller).await?;
-    let subject = Subject::parse(&account, change).await?;
-    let is_program = arguments.no_console || change.service_account.is_some() || change.github.is_some();
+    let subject = Subject::parse(&account, &change.grantee).await?;
+    let is_program =
+        arguments.no_console || change.grantee.service_account.is_some() || change.grantee.github.is_some();
     let reader = if is_program { Reader::Program } else { Reader::Console };
 
-    let plan = Plan::new(&account, &subject, &scopes, reader).await?;
+    let plan = Plan::new(&account, &subject, &grants, reader).await?;
     let mut changes: Vec<String> = plan.steps.iter().map(|step| step.describe(&subject)).collect();
     changes.extend(arguments.credentials_out.iter().map(|path| format!("write an access key to {}", path.display())));
 
     arguments.credentials_out.as_deref().map_or(Ok(()), CredentialsFile::check)?;
     let mut warnings = plan.warnings.clone();
+    if arguments.credentials_out.is_some() && plan.subject_exists {
+        warnings.extend(warn_of_other_rights(&account, &subject, &grants).await);
+    }
+
     if !change.dry_run {
         let file = arguments.credentials_out.as_deref().map(CredentialsFile::create).transpose()?;
         for (index, step) in plan.steps.iter().enumerate() {
@@ -34,10 +39,9 @@ pub(super) async fn run(arguments: &GrantAccess) -> Result<()> {
         if let Some(file) = file {
             file.write_new_key(&account, &subject.name).await.with_context(|| failure(&changes, plan.steps.len()))?;
         }
-        warnings.extend(denials(&account, &plan.arn, &scopes).await);
     }
 
-    let policies: Vec<Policy> = scopes.iter().map(|scope| Policy::new(&account, scope, reader)).collect();
+    let policies: Vec<Policy> = grants.iter().map(|grant| Policy::new(&account, grant, reader)).collect();
     if change.shown.output == Output::Json {
         output::print_json_line(&json!({
             "principal": plan.arn,
@@ -62,36 +66,36 @@ pub(super) async fn run(arguments: &GrantAccess) -> Result<()> {
 struct Plan {
     /// The ARN of the user or role.
     arn: String,
+    subject_exists: bool,
     steps: Vec<Step>,
     warnings: Vec<String>,
 }
 
 impl Plan {
-    async fn new(account: &Account, subject: &Subject, scopes: &BTreeSet<Scope>, reader: Reader) -> Result<Self> {
+    async fn new(account: &Account, subject: &Subject, grants: &BTreeSet<Grant>, reader: Reader) -> Result<Self> {
         let existing = subject.find_for_grant(account).await?;
-        let exists = existing.is_some();
-        let attached = if exists { subject.grants(account).await? } else { BTreeSet::new() };
-        let mut plan = match existing {
-            Some(arn) => Self { arn, steps: Vec::new(), warnings: Vec::new() },
-            None => Self {
-                arn: subject.planned_arn(account).await?,
-                steps: vec![Step::CreateSubject],
-                warnings: Vec::new(),
-            },
+        let subject_exists = existing.is_some();
+        let attached = if subject_exists { subject.grants(account).await? } else { BTreeSet::new() };
+        let (arn, steps) = match existing {
+            Some(arn) => (arn, Vec::new()),
+            None => (subject.planned_arn(account).await?, vec![Step::CreateSubject]),
         };
+        let mut plan = Self { arn, subject_exists, steps, warnings: Vec::new() };
 
-        for scope in scopes {
-            let policy = Policy::new(account, scope, reader);
-            let wider = Policy::new(account, scope, Reader::Console);
-            if exists {
-                let simulation = Simulation { account, principal: &plan.arn, excluded: &[], added: Some(&policy) };
+        for grant in grants {
+            let policy = Policy::new(account, grant, reader);
+            let wider = Policy::new(account, grant, Reader::Console);
+            let findings = Findings::of(account, &plan.arn, grant, &policy).await.context("nothing was changed")?;
+            if let Some(bypass) = findings.bypass {
+                // Failing would not end a bypass that exists already.
                 let is_granted = attached.contains(&policy.arn) || attached.contains(&wider.arn);
-                let warning = check_bypass(&simulation, scope, is_granted).await?;
-                plan.warnings.extend(warning);
+                ensure!(is_granted, "nothing was changed: {bypass}");
+                plan.warnings.push(bypass);
             }
+            plan.warnings.extend(findings.warnings);
 
             if !policy.exists(account).await? {
-                plan.steps.push(Step::CreatePolicy(Policy::new(account, scope, reader)));
+                plan.steps.push(Step::CreatePolicy(Policy::new(account, grant, reader)));
             }
             if !attached.contains(&policy.arn) {
                 plan.steps.push(Step::Attach(policy));
@@ -104,24 +108,6 @@ impl Plan {
         }
         Ok(plan)
     }
-}
-
-/// Fails if a new grant would bypass a Deny. Returns a warning if an existing one does, or if the caller cannot check it.
-async fn check_bypass(simulation: &Simulation<'_>, scope: &Scope, is_granted: bool) -> Result<Option<String>> {
-    let path = scope.name();
-    let denied = match simulation.bypassed_deny(scope).await {
-        Ok(Some(denied)) => denied,
-        Ok(None) => return Ok(None),
-        Err(cause) => {
-            return Ok(Some(format!("failed to check whether the grant bypasses a Deny below {path}: {cause:#}")));
-        }
-    };
-    let message = format!(
-        "a grant of {path} bypasses the Deny on {denied}, because GetParametersByPath returns everything below a path. \
-         Grant narrower paths, or move the parameter"
-    );
-    ensure!(is_granted, "nothing was changed: {message}");
-    Ok(Some(message))
 }
 
 enum Step {
@@ -158,18 +144,15 @@ fn failure(changes: &[String], failed: usize) -> String {
     lines.join("\n")
 }
 
-/// Only warnings: the simulation lacks the context of a real request, which may satisfy a Deny's condition or not.
-async fn denials(account: &Account, principal: &str, scopes: &BTreeSet<Scope>) -> Vec<String> {
-    let simulation = Simulation { account, principal, excluded: &[], added: None };
-    let mut warnings = Vec::new();
-    for scope in scopes {
-        match simulation.allows(scope).await {
-            Ok(true) => {}
-            Ok(false) => warnings.push(format!("a Deny or a permissions boundary blocks reads of {}", scope.name())),
-            Err(cause) => warnings.push(format!("failed to check for a Deny on {}: {cause:#}", scope.name())),
-        }
+/// An access key has all rights of its user, but the file is meant for a program that needs only these grants.
+async fn warn_of_other_rights(account: &Account, subject: &Subject, grants: &BTreeSet<Grant>) -> Option<String> {
+    let arns_of = |grant| [Reader::Program, Reader::Console].map(|reader| Policy::new(account, grant, reader).arn);
+    let own: BTreeSet<String> = grants.iter().flat_map(arns_of).collect();
+    match subject.other_rights(account, &own).await {
+        Ok(rights) if rights.is_empty() => None,
+        Ok(rights) => Some(format!("the access key also has the other rights of the {subject}: {}", rights.join(", "))),
+        Err(cause) => Some(format!("cannot tell whether the access key has other rights of the {subject}: {cause:#}")),
     }
-    warnings
 }
 
 fn print_text(subject: &Subject, policies: &[Policy], changes: &[String], dry_run: bool) -> std::io::Result<()> {
@@ -194,10 +177,10 @@ fn credentials_advice(arguments: &GrantAccess, subject: &Subject, arn: &str) -> 
                 .to_owned(),
         );
     }
-    if arguments.change.user.is_some() {
+    if arguments.change.grantee.user.is_some() {
         return Some("If the user needs an access key, run this again with --credentials-out FILE.".to_owned());
     }
-    if arguments.change.sso_group.is_some() {
+    if arguments.change.grantee.sso_group.is_some() {
         return Some(format!("Members sign in to the console, or with `lockstep login --role {}`.", subject.name));
     }
     subject.trust_policy().map(|_| {

@@ -2,13 +2,15 @@
 
 mod account;
 mod credentials_file;
+mod findings;
 mod grant;
 mod history;
+mod list;
+mod plan;
 mod policy;
 mod reads;
 mod revoke;
 mod scope;
-mod simulation;
 mod subject;
 mod trail;
 pub mod who;
@@ -23,6 +25,7 @@ pub async fn run(command: Access) -> anyhow::Result<()> {
     match command {
         Access::Grant(arguments) => grant::run(&arguments).await,
         Access::Revoke(arguments) => revoke::run(&arguments).await,
+        Access::List(arguments) => list::run(&arguments).await,
         Access::Who(arguments) => who::run(arguments).await,
         Access::History(arguments) => history::run(&arguments).await,
     }

@@ -1,19 +1,31 @@
 //! The managed policy of a grant.
 //!
-//! Its name and document follow from the scope. It is created once and never edited, so concurrent commands cannot undo each
+//! Its name and document follow from the grant. It is created once and never edited, so concurrent commands cannot undo each
 //! other's changes. Inline policies would not do: a user's 2,048 characters hold only one grant.
 
-use super::account::{Account, text};
-use super::scope::Scope;
+use super::account::{Account, entries, text};
+use super::scope::{Grant, Permission, Scope};
 use anyhow::{Context as _, Result, ensure};
 use serde::Serialize;
 use serde_json::{Value, json};
 
-/// The IAM path of the policies and roles that `grant` creates.
+/// The IAM path of the policies and roles that `grant` creates. IAM has a separate limit for attached policies in it.
 pub(super) const IAM_PATH: &str = "/lockstep-access/";
 
 /// With its hash, a name then fits into the 64 characters of a role's name.
 const LABEL_CHARS_MAX: usize = 50;
+
+/// A parameter policy can delete a parameter, without the permission to delete it.
+const PARAMETER_POLICIES: &str = "ssm:Policies";
+
+/// Deletion without recovery frees the name at once, for a secret without the resource policy and tags of the old one.
+const FORCED_DELETION: &str = "secretsmanager:ForceDeleteWithoutRecovery";
+
+/// Under another key, the values that others write to a secret would be out of the reach of its key's Denies.
+const NEW_KEY: &str = "secretsmanager:KmsKeyId";
+
+/// The condition keys that a request under a write grant must not have.
+pub(super) const EXCLUDED_KEYS: [&str; 3] = [PARAMETER_POLICIES, FORCED_DELETION, NEW_KEY];
 
 /// Who reads under a policy.
 #[derive(Clone, Copy, PartialEq, Eq)]
@@ -21,6 +33,13 @@ pub(super) enum Reader {
     Program,
     /// Also lists names and versions.
     Console,
+}
+
+/// What a stored policy grants.
+pub(super) struct Recognized {
+    pub grant: Grant,
+    pub reader: Reader,
+    pub region: String,
 }
 
 #[derive(Serialize)]
@@ -31,11 +50,41 @@ pub(super) struct Policy {
 }
 
 impl Policy {
-    pub fn new(account: &Account, scope: &Scope, reader: Reader) -> Self {
-        let verb = if reader == Reader::Console { "browse" } else { "read" };
-        let name = unique_name(&format!("{verb} {}", scope.name()), account.client.region());
+    pub fn new(account: &Account, grant: &Grant, reader: Reader) -> Self {
+        Self::in_region(account, account.client.region(), grant, reader)
+    }
+
+    fn in_region(account: &Account, region: &str, grant: &Grant, reader: Reader) -> Self {
+        let verb = match (grant.permission, reader) {
+            (Permission::Read, Reader::Program) => "read",
+            (Permission::Read, Reader::Console) => "browse",
+            (Permission::Write, Reader::Program) => "write",
+            (Permission::Write, Reader::Console) => "edit",
+        };
+        let name = unique_name(&format!("{verb} {}", grant.scope.name()), region);
         let arn = account.arn("iam", &format!("policy{IAM_PATH}{name}"));
-        Self { name, arn, document: document(account, scope, reader) }
+        Self { name, arn, document: document(account, region, grant, reader) }
+    }
+
+    /// `None` unless `grant` would create exactly this policy.
+    pub fn recognize(account: &Account, arn: &str, document: &Value) -> Option<Recognized> {
+        // The name has only a hash of the scope, but every document has the pattern of the secrets below it.
+        let resources = entries(&document["Statement"]).iter().flat_map(|statement| entries(&statement["Resource"]));
+        let (prefix, name) =
+            resources.map(text).find_map(|pattern| pattern.strip_suffix("/*")?.split_once(":secret:"))?;
+        let region = prefix.split(':').nth(3)?;
+        let scope = Scope::parse(name, "path").ok()?;
+
+        for permission in [Permission::Read, Permission::Write] {
+            for reader in [Reader::Program, Reader::Console] {
+                let grant = Grant { scope: scope.clone(), permission };
+                let policy = Self::in_region(account, region, &grant, reader);
+                if policy.arn == arn && policy.document == *document {
+                    return Some(Recognized { grant, reader, region: region.to_owned() });
+                }
+            }
+        }
+        None
     }
 
     /// Fails if the stored document differs. Attaching it could allow more, and detaching it could remove a Deny.
@@ -62,11 +111,11 @@ impl Policy {
 }
 
 /// Stored policies are compared with this document. A release that changes it needs new names, and must still revoke the old.
-fn document(account: &Account, scope: &Scope, reader: Reader) -> Value {
-    let region = account.client.region();
+fn document(account: &Account, region: &str, grant: &Grant, reader: Reader) -> Value {
     let mut statements = Vec::new();
-    for service in services(scope).into_iter().filter(|service| !service.resources.is_empty()) {
-        let arns: Vec<String> = service.resources.iter().map(|resource| account.arn(service.name, resource)).collect();
+    for service in services(grant).into_iter().filter(|service| !service.resources.is_empty()) {
+        let arns = service.resources.iter().map(|resource| account.arn_in(region, service.name, resource));
+        let arns: Vec<String> = arns.collect();
         let mut actions = service.read_actions.to_vec();
         if reader == Reader::Console {
             actions.push(service.history_action);
@@ -80,10 +129,20 @@ fn document(account: &Account, scope: &Scope, reader: Reader) -> Value {
         }
         statements.push(json!({"Effect": "Allow", "Action": actions, "Resource": arns}));
 
+        let mut key_actions = json!("kms:Decrypt");
+        if grant.permission == Permission::Write {
+            key_actions = json!(service.write_key_actions);
+            for Writes { actions, excluded_key } in service.writes {
+                let condition = json!({"Null": {(*excluded_key): "true"}});
+                statements
+                    .push(json!({"Effect": "Allow", "Action": actions, "Resource": arns, "Condition": condition}));
+            }
+        }
+
         // Any key, so that a value can move to another one. The conditions limit it to these values.
         statements.push(json!({
             "Effect": "Allow",
-            "Action": "kms:Decrypt",
+            "Action": key_actions,
             "Resource": format!("arn:{}:kms:{region}:*:key/*", account.partition),
             "Condition": {
                 "StringEquals": {"kms:ViaService": format!("{}.{region}.amazonaws.com", service.name)},
@@ -102,9 +161,25 @@ struct Service {
     history_action: &'static str,
     list_action: &'static str,
     context_key: &'static str,
+    /// None of them changes tags or resource policies, on which a Deny can depend.
+    writes: &'static [Writes],
+    write_key_actions: &'static [&'static str],
 }
 
-fn services(scope: &Scope) -> [Service; 2] {
+/// Actions that a writer may call in requests without a condition key.
+struct Writes {
+    actions: &'static [&'static str],
+    excluded_key: &'static str,
+}
+
+fn services(Grant { scope, permission }: &Grant) -> [Service; 2] {
+    let mut secrets = scope.secrets();
+    if *permission == Permission::Write {
+        // A missing secret is authorized on its name without a suffix. `put` and `import` create one only after they were
+        // told that it is missing.
+        secrets.push(format!("secret:{}", scope.name()));
+    }
+
     [
         Service {
             name: "ssm",
@@ -113,14 +188,33 @@ fn services(scope: &Scope) -> [Service; 2] {
             history_action: "ssm:GetParameterHistory",
             list_action: "ssm:DescribeParameters",
             context_key: "kms:EncryptionContext:PARAMETER_ARN",
+            // DeleteParameters would bypass a Deny of DeleteParameter.
+            writes: &[Writes {
+                actions: &["ssm:PutParameter", "ssm:DeleteParameter"],
+                excluded_key: PARAMETER_POLICIES,
+            }],
+            write_key_actions: &["kms:Decrypt", "kms:Encrypt", "kms:GenerateDataKey"],
         },
         Service {
             name: "secretsmanager",
-            resources: scope.secrets(),
+            resources: secrets,
             read_actions: &["secretsmanager:GetSecretValue", "secretsmanager:DescribeSecret"],
             history_action: "secretsmanager:ListSecretVersionIds",
             list_action: "secretsmanager:ListSecrets",
             context_key: "kms:EncryptionContext:SecretARN",
+            writes: &[
+                Writes {
+                    actions: &[
+                        "secretsmanager:CreateSecret",
+                        "secretsmanager:PutSecretValue",
+                        "secretsmanager:DeleteSecret",
+                        "secretsmanager:RestoreSecret",
+                    ],
+                    excluded_key: FORCED_DELETION,
+                },
+                Writes { actions: &["secretsmanager:UpdateSecret"], excluded_key: NEW_KEY },
+            ],
+            write_key_actions: &["kms:Decrypt", "kms:GenerateDataKey"],
         },
     ]
 }

@@ -1,9 +1,9 @@
 //! Who gets a grant: an IAM user or role. A group, a service account or a repository has a role of its own.
 
-use super::account::{Account, entries, text};
+use super::account::{Account, all_entries, text};
 use super::policy::{IAM_PATH, Policy, decode, unique_name};
 use super::scope::is_word;
-use crate::args::AccessChange;
+use crate::args::Grantee;
 use anyhow::{Context as _, Result, anyhow, bail, ensure};
 use proto::sign_in::v1::ListSignInProvidersRequest;
 use serde_json::{Value, json};
@@ -30,7 +30,16 @@ pub(super) enum SubjectKind {
 }
 
 impl Subject {
-    pub async fn parse(account: &Account, arguments: &AccessChange) -> Result<Self> {
+    /// For a command that needs none.
+    pub async fn parse_optional(account: &Account, arguments: &Grantee) -> Result<Option<Self>> {
+        let Grantee { user, role, sso_group, service_account, github, .. } = arguments;
+        if [user, role, sso_group, service_account, github].into_iter().all(Option::is_none) {
+            return Ok(None);
+        }
+        Self::parse(account, arguments).await.map(Some)
+    }
+
+    pub async fn parse(account: &Account, arguments: &Grantee) -> Result<Self> {
         if let Some(name) = arguments.user.as_ref().or(arguments.role.as_ref()) {
             ensure!(
                 is_word(name, "_+=,.@-") && name.len() <= NAME_BYTES_MAX,
@@ -65,9 +74,13 @@ impl Subject {
         Ok(Self { name, kind: SubjectKind::Federated { issuer, trust_policy } })
     }
 
+    pub fn is_user(&self) -> bool {
+        matches!(self.kind, SubjectKind::User)
+    }
+
     /// The word in IAM's operations and members.
     fn entity(&self) -> &'static str {
-        if matches!(self.kind, SubjectKind::User) { "User" } else { "Role" }
+        if self.is_user() { "User" } else { "Role" }
     }
 
     fn request(&self, mut members: Value) -> Value {
@@ -130,17 +143,25 @@ impl Subject {
 
     /// The ARNs of the attached policies that are in the path of grants.
     pub async fn grants(&self, account: &Account) -> Result<BTreeSet<String>> {
+        self.attached(account, IAM_PATH).await
+    }
+
+    async fn attached(&self, account: &Account, path: &str) -> Result<BTreeSet<String>> {
         let operation = format!("ListAttached{}Policies", self.entity());
-        let mut request = self.request(json!({"PathPrefix": IAM_PATH}));
-        let mut arns = BTreeSet::new();
-        loop {
-            let page = account.iam(&operation, request.clone()).await?;
-            arns.extend(entries(&page["AttachedPolicies"]).iter().map(|policy| text(&policy["PolicyArn"]).to_owned()));
-            if page["Marker"].is_null() {
-                return Ok(arns);
-            }
-            request["Marker"] = page["Marker"].clone();
-        }
+        let pages = account.pages(&operation, self.request(json!({"PathPrefix": path}))).await?;
+        Ok(all_entries(&pages, "AttachedPolicies").map(|policy| text(&policy["PolicyArn"]).to_owned()).collect())
+    }
+
+    /// A user's groups and policies, for people, except the managed policies with these ARNs.
+    pub async fn other_rights(&self, account: &Account, except: &BTreeSet<String>) -> Result<Vec<String>> {
+        let attached = self.attached(account, "/").await?;
+        let inline = account.pages("ListUserPolicies", self.request(json!({}))).await?;
+        let groups = account.pages("ListGroupsForUser", self.request(json!({}))).await?;
+
+        let managed = attached.difference(except).filter_map(|arn| arn.rsplit('/').next());
+        let policies = managed.chain(all_entries(&inline, "PolicyNames").map(text));
+        let groups = all_entries(&groups, "Groups").map(|group| format!("the group {}", text(&group["GroupName"])));
+        Ok(policies.map(|name| format!("the policy {name}")).chain(groups).collect())
     }
 
     pub async fn attach(&self, account: &Account, policy: &Policy) -> Result<()> {
@@ -170,7 +191,7 @@ struct Claim<'a> {
 }
 
 impl<'a> Claim<'a> {
-    fn parse(arguments: &'a AccessChange) -> Result<Self> {
+    fn parse(arguments: &'a Grantee) -> Result<Self> {
         if let Some(group) = &arguments.sso_group {
             let name = arguments.claim.as_deref().unwrap_or("groups");
             ensure!(is_word(name, "_.:/-"), "--claim {name:?}: use letters, digits and _.:/-");

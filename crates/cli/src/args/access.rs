@@ -7,24 +7,33 @@ use std::path::PathBuf;
 
 const GRANT_EXAMPLES: &str = "Examples:
   lockstep access grant --read /prod/shop --user shop --no-console --credentials-out shop.credentials
-  lockstep access grant --read /staging --sso-group developers
+  lockstep access grant --read /prod --write /staging --sso-group developers
   lockstep access grant --read /prod/shop --service-account shop/app --provider https://k8s.example.com
   lockstep access grant --read ci/npm --github example/shop --branch main
 
 Start a program as the user of the first example:
   AWS_SHARED_CREDENTIALS_FILE=shop.credentials lockstep exec --profile default --path /prod/shop -- npm start";
 
+const LIST_HELP: &str = "Examples:
+  lockstep access list --path /prod/shop
+  lockstep access list --sso-group developers
+
+Other policies can allow reads too: `lockstep access who` lists all readers. You need iam:GetAccountAuthorizationDetails.";
+
 #[derive(Subcommand)]
 pub enum Access {
-    /// Lets a user, a role, an SSO group, a Kubernetes service account or a GitHub repository read parameters and secrets.
-    /// Attaches an IAM policy, and prints it.
+    /// Lets a user, a role, an SSO group, a Kubernetes service account or a GitHub repository read or write parameters and
+    /// secrets. Attaches an IAM policy, and prints it.
     #[command(after_help = GRANT_EXAMPLES)]
     Grant(GrantAccess),
     /// Detaches the policy that `grant` attached with the same options. Fails if another policy of the user or role still
-    /// allows a read.
+    /// allows that access.
     #[command(after_help = "Example:\n  lockstep access revoke --read /prod/shop --user shop")]
     Revoke(AccessChange),
-    /// Lists who can read a secret or parameter, or use a key, and why.
+    /// Lists the grants of the account, or those of a path or an identity.
+    #[command(after_help = LIST_HELP)]
+    List(ListGrants),
+    /// Lists who can read a secret, a parameter or a folder, or use a key, and why.
     Who(Who),
     /// Lists the secrets and parameters that a person has read through any role, and which of them are still current.
     #[command(after_help = "Example:\n  lockstep access history --person ann@example.com")]
@@ -45,12 +54,38 @@ pub struct GrantAccess {
 }
 
 #[derive(Args)]
-#[command(group = ArgGroup::new("subject").required(true))]
+#[command(group = ArgGroup::new("paths").required(true).multiple(true), group = ArgGroup::new("subject").required(true))]
 pub struct AccessChange {
     /// A name and everything below it, without wildcards. /prod/shop covers parameters and secrets, but not the secret
     /// prod/shop. A name without a leading slash covers only secrets. Can be repeated.
-    #[arg(long, value_name = "PATH", required = true)]
+    #[arg(long, value_name = "PATH", group = "paths")]
     pub read: Vec<String>,
+    /// Like --read, and also to create, change and delete the values. Not their tags, labels or policies. Can be repeated.
+    #[arg(long, value_name = "PATH", group = "paths")]
+    pub write: Vec<String>,
+    #[command(flatten)]
+    pub grantee: Grantee,
+    /// Prints the changes, and makes none.
+    #[arg(long)]
+    pub dry_run: bool,
+    #[command(flatten)]
+    pub shown: Shown,
+}
+
+#[derive(Args)]
+#[command(group = ArgGroup::new("subject"))]
+pub struct ListGrants {
+    /// Lists only the grants that cover this name, or something below it.
+    #[arg(long)]
+    pub path: Option<String>,
+    #[command(flatten)]
+    pub grantee: Grantee,
+    #[command(flatten)]
+    pub shown: Shown,
+}
+
+#[derive(Args)]
+pub struct Grantee {
     /// An IAM user. `grant` creates it if it is missing.
     #[arg(long, value_name = "NAME", group = "subject")]
     pub user: Option<String>,
@@ -67,22 +102,17 @@ pub struct AccessChange {
     #[arg(long, value_name = "OWNER/REPOSITORY", group = "subject")]
     pub github: Option<String>,
     /// The issuer of the tokens. The default is the only provider of single sign-on for --sso-group, and GitHub's for --github.
-    #[arg(long, value_name = "URL", conflicts_with_all = ["user", "role"])]
+    #[arg(long, value_name = "URL", requires = "subject", conflicts_with_all = ["user", "role"])]
     pub provider: Option<String>,
     /// The claim that lists a person's groups. The default is groups.
-    #[arg(long, conflicts_with_all = ["user", "role", "service_account", "github"])]
+    #[arg(long, requires = "subject", conflicts_with_all = ["user", "role", "service_account", "github"])]
     pub claim: Option<String>,
     /// The branch of the GitHub jobs. The default is main.
-    #[arg(long, conflicts_with_all = ["user", "role", "sso_group", "service_account"])]
+    #[arg(long, requires = "subject", conflicts_with_all = ["user", "role", "sso_group", "service_account"])]
     pub branch: Option<String>,
     /// The environment of the GitHub jobs, instead of a branch.
-    #[arg(long, conflicts_with_all = ["user", "role", "sso_group", "service_account", "branch"])]
+    #[arg(long, requires = "subject", conflicts_with_all = ["user", "role", "sso_group", "service_account", "branch"])]
     pub environment: Option<String>,
-    /// Prints the changes, and makes none.
-    #[arg(long)]
-    pub dry_run: bool,
-    #[command(flatten)]
-    pub shown: Shown,
 }
 
 #[derive(Args)]

@@ -167,9 +167,13 @@ pub struct Import {
     /// Only lists the differences. Exits with code 3 if there are any.
     #[arg(long)]
     pub dry_run: bool,
-    /// Also replaces copies that were changed in the cluster, by the newest version of the source.
+    /// Also replaces copies that were changed or deleted in the cluster, by the newest version and the guards of the source.
     #[arg(long)]
     pub overwrite: bool,
+    /// The record of what imports have written, which tells a change in the source from one in the cluster. The default is a file in
+    /// $XDG_STATE_HOME/lockstep or ~/.local/state/lockstep.
+    #[arg(long, value_name = "FILE")]
+    pub state: Option<PathBuf>,
     #[command(flatten)]
     pub options: CopyOptions,
 }

@@ -91,6 +91,9 @@ pub struct CopyValues {
     /// Copies only this name, as `compare` lists it. Can be repeated.
     #[arg(long, value_name = "NAME")]
     pub only: Vec<String>,
+    /// Also copies tags, resource policies and KMS keys. Without this, each one that a copy does not get is named.
+    #[arg(long)]
+    pub with_guards: bool,
     #[command(flatten)]
     pub options: BulkWrite,
     #[command(flatten)]
@@ -120,7 +123,7 @@ pub struct BulkWrite {
     /// Stores only the names that are new.
     #[arg(long, conflicts_with = "overwrite")]
     pub skip_existing: bool,
-    /// Lists the changes without making them.
+    /// Lists the changes without making them. Warns of those that a policy or a quota would reject.
     #[arg(long)]
     pub dry_run: bool,
     /// The KMS key of new secrets and SecureStrings. Those that exist keep their key.

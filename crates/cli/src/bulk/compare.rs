@@ -1,15 +1,16 @@
 //! `compare`: lists the differences between two places.
 
-use super::object::quote;
-use super::place::{Entry, Keep, Place, Tier, ValueType};
+use super::open;
 use crate::args::CompareValues;
 use crate::output::{self, Output};
-use crate::progress;
 use crate::values::Kind;
+use crate::{one_view, progress};
 use anyhow::Result;
 use futures::future::try_join;
 use serde::Serialize;
 use std::collections::BTreeSet;
+use transfer::object::quote;
+use transfer::place::{Entry, Keep, Tier, ValueType};
 
 /// Exit code of --check for a difference, as that of `lockstep apply --check`.
 const DIFFERENT: i32 = 3;
@@ -33,11 +34,15 @@ struct Side<'a> {
 }
 
 pub async fn run(kind: Kind, arguments: &CompareValues) -> Result<()> {
-    let [from, to] = Place::pair(kind, &arguments.paths, &arguments.shown.caller)?;
+    let servers = open::servers(&arguments.paths, &arguments.shown.caller)?;
+    let [from, to] = open::pair(kind, &arguments.paths, &servers)?;
     let keep = if arguments.show_values { Keep::Value } else { Keep::Digest };
     let reading = progress::count("Reading");
-    let (source, destination) = try_join(from.read_source(keep, &reading), to.read(keep, &reading)).await?;
+    let advance = |count| reading.inc(count as u64);
+    let (source, destination) = try_join(from.read_source(keep, &advance), to.read(keep, &advance)).await?;
     drop(reading);
+    one_view::note_place(&from, &source);
+    one_view::note_place(&to, &destination);
 
     let names: BTreeSet<&String> = source.entries.keys().chain(destination.entries.keys()).collect();
     let mut rows = Vec::new();

@@ -2,22 +2,29 @@
 //!
 //! The file is flat, because `db` and `db/host` can both have a value. Only the members of a JSON secret can stay nested, in JSON.
 
-use super::file::env;
-use super::limits::{FILE_BYTES_MAX, SETTINGS_MAX};
-use super::object::quote;
-use super::place::{Entry, Keep, Place, ValueType, members};
-use super::plan::abridged;
 use crate::args::{ExportFormat, ExportValues};
+use crate::server::Server;
 use crate::values::Kind;
-use crate::{files, output, progress};
+use crate::{files, one_view, output, progress};
 use anyhow::{Result, bail, ensure};
 use std::collections::BTreeMap;
 use std::io::IsTerminal as _;
 use std::path::Path;
+use transfer::abridged;
+use transfer::file::env;
+use transfer::limits::{FILE_BYTES_MAX, SETTINGS_MAX};
+use transfer::object::quote;
+use transfer::place::{Entry, Keep, Place, ValueType, is_name_character, members};
 
 pub async fn run(kind: Kind, arguments: &ExportValues) -> Result<()> {
-    let place = Place::new(kind, &arguments.path, arguments.caller.client()?)?;
-    let entries = place.read_source(Keep::Value, &progress::count("Reading")).await?.entries;
+    let server = Server::Cluster(arguments.caller.client()?);
+    let place = Place::new(kind.into(), &arguments.path, &server)?;
+    let reading = progress::count("Reading");
+    let contents = place.read_source(Keep::Value, &|count| reading.inc(count as u64)).await?;
+    drop(reading);
+    one_view::note_place(&place, &contents);
+    let entries = contents.entries;
+
     let text = serialize(&entries, arguments.format)?;
     if text.len() > FILE_BYTES_MAX || entries.len() > SETTINGS_MAX {
         output::note("This export is too large for one import. Export its paths one by one, or use `copy`.");
@@ -62,7 +69,7 @@ fn serialize_env(entries: &BTreeMap<String, Entry>) -> Result<String> {
         ensure!(!name.is_empty(), "a name is empty. Use --format json");
         ensure!(!entry.value.contains('\0'), "{name} has a NUL, which no variable can hold. Use --format json");
 
-        let variable = name.replace(|character: char| !env::is_name_character(character), "_");
+        let variable = name.replace(|character: char| !is_name_character(character), "_");
         if let Some(other) = names_by_variable.insert(variable.clone(), name) {
             bail!("{other} and {name} would both be {variable}. Use --format json");
         }
@@ -81,8 +88,8 @@ fn serialize_env(entries: &BTreeMap<String, Entry>) -> Result<String> {
 #[cfg(test)]
 mod tests {
     use super::*;
-    use crate::bulk::file;
-    use crate::bulk::place::Layout;
+    use transfer::file;
+    use transfer::place::Layout;
 
     #[test]
     fn every_short_value_survives_every_format() {

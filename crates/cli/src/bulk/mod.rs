@@ -1,16 +1,13 @@
 //! The commands on many parameters or secrets: `import`, `export`, `compare` and `copy`.
 //!
-//! `file` knows the formats, and `place` the API calls. `import` and `copy` both write through `plan`.
+//! The crate `transfer` parses the files, reads the places, and plans and makes the writes.
 
 mod compare;
 mod copy;
 mod export;
-mod file;
 mod import;
-mod limits;
-mod object;
-mod place;
-mod plan;
+mod open;
+mod report;
 
 use crate::args::Bulk;
 use crate::values::Kind;

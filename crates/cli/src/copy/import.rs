@@ -1,14 +1,18 @@
 //! `lockstep import`: copies parameters and secrets from AWS, once. A second import resumes where the first one stopped.
 
-use super::route::{Kind, Route, list_resources};
-use super::step::{Comparison, summary, text};
-use super::{parameters, secrets, vault};
+use super::servers::Servers;
+use super::state::{Ends, State};
+use super::vault;
+use super::writer::{Sent, VALUES_PER_ROUND, Writer, explain};
 use crate::args::Import;
 use crate::output::{complain, note, print};
 use crate::progress;
-use anyhow::Result;
-use serde_json::Value;
+use anyhow::{Context as _, Result};
+use std::collections::BTreeSet;
 use std::process::ExitCode;
+use transfer::plan::{Differences, Home};
+use transfer::route::{Route, list};
+use transfer::{Api, Destination, Kind, Note};
 
 /// Exit code of a dry run that finds differences.
 pub const DIFFERENT: u8 = 3;
@@ -19,90 +23,125 @@ pub const DIFFERENT: u8 = 3;
 /// If the settings are invalid, or the source cannot be listed.
 pub fn run(arguments: &Import) -> Result<ExitCode> {
     let runtime = tokio::runtime::Builder::new_current_thread().enable_all().build()?;
-    if let Some(path) = &arguments.vault.from_vault {
-        return runtime.block_on(vault::run(arguments, path));
+    match &arguments.vault.from_vault {
+        Some(path) => runtime.block_on(vault::run(arguments, path)),
+        None => runtime.block_on(from_aws(arguments)),
+    }
+}
+
+impl Import {
+    pub(super) fn differences(&self) -> Differences {
+        if self.overwrite { Differences::Overwrite } else { Differences::Reject }
     }
 
-    runtime.block_on(async {
-        let route = Route { overwrites: arguments.overwrite, ..Route::new(&arguments.options)? };
-        let mut listed = 0;
-        let mut compared = 0;
-        let mut different = 0;
-        let mut failed = 0;
+    pub(super) async fn load_state(&self, to: &dyn Api, source: &str, endpoint: &str, home: &Home) -> Result<State> {
+        let profile = self.options.caller.profile.clone().or_else(|| std::env::var("AWS_PROFILE").ok());
+        let destination = Destination::connect(to).await.with_context(|| format!("failed to call {endpoint}"))?;
+        let cluster_id = destination.cluster_id.as_deref();
+        State::load(self.state.as_deref(), &Ends { source, endpoint, home, cluster_id, profile: profile.as_deref() })
+    }
+}
 
-        for (kind, within) in arguments.options.selected() {
-            let listing = progress::waiting("Listing the source");
-            let entries = list_resources(&route.from, kind, within).await?;
-            drop(listing);
-            if let Some(within) = within.filter(|_| entries.is_empty()) {
-                note(&format!("warning: the source has no {} at {within}", kind.name()));
-            }
-            listed += entries.len();
+struct Importer<'a> {
+    route: Route<'a>,
+    writer: Writer<'a, ()>,
+    is_dry: bool,
+    /// Paths and prefixes can overlap, and no value may be planned twice.
+    listed: BTreeSet<(Kind, String)>,
+    compared: usize,
+    different: usize,
+    failed: usize,
+}
 
-            let progress_bar =
-                progress::items(if kind == Kind::Secret { "Secrets" } else { "Parameters" }, entries.len());
-            for entry in progress_bar.wrap_iter(entries.into_iter()) {
-                let label = format!("{} {}", kind.name(), text(&entry, "Name"));
-                if kind == Kind::Secret && secrets::is_managed(&entry) {
-                    progress_bar.suspend(|| note(&format!("{label} is left out: an AWS service manages it")));
-                    continue;
-                }
+async fn from_aws(arguments: &Import) -> Result<ExitCode> {
+    let servers = Servers::connect(&arguments.options).await?;
+    let mut writer = Writer::new(&servers.to, arguments.dry_run, Note::IdentityPolicies);
+    writer.state = Some(arguments.load_state(&servers.to, &servers.source, &servers.endpoint, &servers.home).await?);
+    let mut importer = Importer {
+        route: servers.route(&arguments.options, arguments.differences()),
+        writer,
+        is_dry: arguments.dry_run,
+        listed: BTreeSet::new(),
+        compared: 0,
+        different: 0,
+        failed: 0,
+    };
 
-                compared += 1;
-                match copy(&route, kind, &entry, arguments.dry_run).await {
-                    Ok(Comparison::Steps(steps)) if steps.is_empty() => {}
-                    Ok(Comparison::Steps(steps)) => {
-                        different += 1;
-                        let action = if arguments.dry_run { "would copy" } else { "copied" };
-                        progress_bar.suspend(|| print(&format!("{action} {label} ({})", summary(&steps))))?;
-                        if let Some(warning) = key_warning(&entry) {
-                            progress_bar.suspend(|| note(&format!("{label}: {warning}")));
-                        }
-                    }
-                    Ok(Comparison::Conflict(conflict)) => {
-                        failed += 1;
-                        progress_bar.suspend(|| complain(&format!("{label} {conflict}. --overwrite replaces it")));
-                    }
-                    Err(cause) => {
-                        failed += 1;
-                        progress_bar.suspend(|| complain(&format!("{label}: {cause:#}")));
-                    }
-                }
-            }
+    let mut listing = Ok(());
+    for (kind, within) in arguments.options.selected() {
+        listing = importer.add(kind, within).await;
+        if listing.is_err() {
+            break;
         }
+    }
+    // What was listed is copied, even if another list has failed.
+    let sent = importer.writer.finish().await;
+    importer.report(sent)?;
+    listing?;
 
-        if listed == 0 {
-            note("warning: nothing was selected. Check the Region and the account of the source");
-        }
-        let done = if arguments.dry_run { "differ" } else { "copied" };
-        note(&format!("{compared} compared, {different} {done}, {failed} failed"));
-        Ok(match (failed, different) {
-            (1.., _) => ExitCode::FAILURE,
-            (0, 1..) if arguments.dry_run => DIFFERENT.into(),
-            _ => ExitCode::SUCCESS,
-        })
+    let Importer { listed, compared, different, failed, .. } = importer;
+    if listed.is_empty() {
+        note("warning: nothing was selected. Check the Region and the account of the source");
+    }
+    let done = if arguments.dry_run { "differ" } else { "copied" };
+    note(&format!("{compared} compared, {different} {done}, {failed} failed"));
+    Ok(match (failed, different) {
+        (1.., _) => ExitCode::FAILURE,
+        (0, 1..) if arguments.dry_run => DIFFERENT.into(),
+        _ => ExitCode::SUCCESS,
     })
 }
 
-/// Copies one parameter or secret. Returns what was missing, or the conflict because of which nothing was written.
-///
-/// # Errors
-/// If a server rejects a call.
-pub async fn copy(route: &Route, kind: Kind, entry: &Value, is_dry: bool) -> Result<Comparison> {
-    let compared = match kind {
-        Kind::Parameter => parameters::compare(route, entry).await?,
-        Kind::Secret => secrets::compare(route, entry).await?,
-    };
-    if !is_dry && let Comparison::Steps(steps) = &compared {
-        route.apply(steps).await?;
-    }
-    Ok(compared)
-}
+impl Importer<'_> {
+    /// Plans the parameters below a path, or the secrets with a prefix.
+    async fn add(&mut self, kind: Kind, within: Option<&str>) -> Result<()> {
+        let listing = progress::waiting("Listing the source");
+        let mut values = list(self.route.from, kind, within).await?;
+        drop(listing);
+        if let Some(within) = within.filter(|_| values.is_empty()) {
+            self.writer.tell(Note::NothingSelected(kind, Some(within.to_owned())));
+        }
 
-/// Returns the warning for an entry of the source's list that is encrypted under a customer's key. Keys are not copied.
-pub fn key_warning(entry: &Value) -> Option<String> {
-    let key = entry["KeyId"].as_str().or(entry["KmsKeyId"].as_str())?;
-    let is_customers = !key.is_empty() && !key.contains("alias/aws/");
-    is_customers
-        .then(|| format!("warning: its key {key} is not copied, so what restricts that key does not protect the copy"))
+        values.retain(|value| self.listed.insert((kind, value.name.clone())));
+        for managed in values.extract_if(.., |value| value.is_managed()) {
+            note(&format!("{} is left out: an AWS service manages it", managed.subject()));
+        }
+        self.compared += values.len();
+
+        let progress_bar = progress::items(if kind == Kind::Secret { "Secrets" } else { "Parameters" }, values.len());
+        for values in values.chunks(VALUES_PER_ROUND) {
+            let plans = self.route.plan(values, self.writer.records()).await;
+            progress_bar.suspend(|| {
+                for (value, plan) in values.iter().zip(plans) {
+                    match plan {
+                        Ok(plan) => self.writer.push((), plan),
+                        Err(obstacle) => self.fail(&explain(&value.subject(), &obstacle)),
+                    }
+                }
+            });
+
+            let sent = self.writer.send_if_full().await;
+            progress_bar.suspend(|| self.report(sent))?;
+            progress_bar.inc(values.len() as u64);
+        }
+        Ok(())
+    }
+
+    fn report(&mut self, sent: Vec<Sent<()>>) -> Result<()> {
+        for sent in sent.iter().filter(|sent| !sent.plan.is_empty()) {
+            if let Some(problem) = sent.problem() {
+                self.fail(&format!("{}: {problem}", sent.plan.subject()));
+                continue;
+            }
+            self.different += 1;
+            let action = if self.is_dry { "would copy" } else { "copied" };
+            print(&format!("{action} {} ({})", sent.plan.subject(), sent.plan.summary()))?;
+        }
+        Ok(())
+    }
+
+    fn fail(&mut self, problem: &str) {
+        self.failed += 1;
+        complain(problem);
+    }
 }

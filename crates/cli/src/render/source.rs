@@ -3,6 +3,7 @@
 use super::escape::Escaper;
 use crate::args::{Escape, Render};
 use crate::files;
+use crate::one_view::note_consistency;
 use anyhow::{Context as _, Result, anyhow, ensure};
 use client::{Client, ReferenceError, Referenced, ResolvedPart};
 
@@ -52,7 +53,9 @@ impl Template {
             line += part.source.matches('\n').count();
             Ok(())
         };
-        let resolved = client.resolve_references_with(&self.text, append).await;
+        let values = client.read_references(&self.text).await?;
+        note_consistency(values.consistency());
+        let resolved = values.resolve_with(append);
         resolved.with_context(|| format!("{}, line {line}", self.name))?;
         Ok(result)
     }

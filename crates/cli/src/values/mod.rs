@@ -14,7 +14,7 @@ mod write;
 
 pub use deletion::{destroy_secret_version, restore_secret};
 pub use store::Kind;
-pub(crate) use store::{Store, pages};
+pub(crate) use store::{Store, VersionedValue, pages, with_remedy};
 
 use crate::args::{Caller, Get, PutParameter, Values};
 use crate::output::{self, Output};

@@ -35,6 +35,26 @@ pub struct VersionedValue {
     pub is_encrypted: bool,
 }
 
+impl VersionedValue {
+    /// The version in a response of GetSecretValue.
+    ///
+    /// # Errors
+    /// If a binary value is not base64.
+    pub fn of_secret(response: &Value) -> Result<Self> {
+        let value = match response["SecretString"].as_str() {
+            Some(text) => text.as_bytes().to_vec(),
+            None => BASE64_STANDARD.decode(response["SecretBinary"].as_str().unwrap_or_default())?,
+        };
+        Ok(Self {
+            name: text(&response["Name"]),
+            version: text(&response["VersionId"]),
+            value,
+            is_binary: response["SecretString"].is_null(),
+            is_encrypted: true,
+        })
+    }
+}
+
 /// The entries in `member` of all pages of a list.
 ///
 /// # Errors
@@ -78,7 +98,7 @@ fn list(value: &Value) -> Value {
 }
 
 /// Adds the command that helps. AWS's codes are too general to tell these errors from others, so the message decides.
-pub(super) fn with_remedy(mut error: CallError, request: &Value) -> CallError {
+pub fn with_remedy(mut error: CallError, request: &Value) -> CallError {
     if let CallError::Refused { message, .. } = &mut error {
         if message.contains("marked for deletion") {
             let name = text(&request["SecretId"]);
@@ -121,18 +141,7 @@ impl Store {
             });
         }
 
-        let response = self.get_secret_value(name, at).await?;
-        let value = match response["SecretString"].as_str() {
-            Some(text) => text.as_bytes().to_vec(),
-            None => BASE64_STANDARD.decode(response["SecretBinary"].as_str().unwrap_or_default())?,
-        };
-        Ok(VersionedValue {
-            name: text(&response["Name"]),
-            version: text(&response["VersionId"]),
-            value,
-            is_binary: response["SecretString"].is_null(),
-            is_encrypted: true,
-        })
+        VersionedValue::of_secret(&self.get_secret_value(name, at).await?)
     }
 
     /// The current version, if there is one.

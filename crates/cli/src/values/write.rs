@@ -96,7 +96,10 @@ impl Store {
         let update = if description.is_some() || key.is_some() { "UpdateSecret" } else { "PutSecretValue" };
         let may_create = expected.allows_creation() && !name.starts_with("arn:");
         let mut response = self.call_if(update, request("SecretId"), expected).await;
-        if may_create && response.as_ref().is_err_and(|error| error.is("ResourceNotFound")) {
+        // A writer may choose the key of a new secret, though not change that of an existing one.
+        let may_be_missing =
+            |error: &CallError| error.is("ResourceNotFound") || (key.is_some() && error.is("AccessDenied"));
+        if may_create && response.as_ref().is_err_and(may_be_missing) {
             response = self.call("CreateSecret", request("Name")).await;
         }
         // Another caller may have created the secret between the two calls.

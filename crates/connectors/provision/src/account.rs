@@ -1,6 +1,6 @@
 //! Calls to one account and Region.
 
-use crate::{Api, CallError, Effect, Request};
+use crate::{Api, CallError, Effect, Protection, Request};
 use anyhow::{Context as _, Result};
 use serde_json::{Map, Value};
 use std::sync::{Arc, Mutex, MutexGuard, PoisonError};
@@ -20,6 +20,9 @@ const NOT_FOUND: [&str; 8] = [
     "UnknownResource",
 ];
 
+/// The operations that write a value, change its key, or make another version current.
+const VALUE_WRITES: [&str; 4] = ["PutParameter", "PutSecretValue", "UpdateSecret", "UpdateSecretVersionStage"];
+
 /// Maximum number of pages that are read for a list. IAM's quotas for one user, group or role fit into one page.
 const PAGES_MAX: usize = 100;
 
@@ -32,6 +35,8 @@ pub struct Account {
     name: String,
     /// An idempotency token, which is the same in every attempt at a step. `None` outside of a stack's step.
     token: Option<String>,
+    /// The condition of its [`VALUE_WRITES`].
+    condition: Option<String>,
     progress: Arc<Mutex<Progress>>,
 }
 
@@ -47,7 +52,7 @@ struct Progress {
 impl Account {
     /// A client of the account with this number. `token` identifies a step of a stack.
     pub fn new(api: Arc<dyn Api>, region: &str, name: &str, token: Option<String>) -> Self {
-        Self { api, region: region.to_owned(), name: name.to_owned(), token, progress: Arc::default() }
+        Self { api, region: region.to_owned(), name: name.to_owned(), token, condition: None, progress: Arc::default() }
     }
 
     /// `None` if no call has changed anything. Otherwise the attributes of the resource that was created, as far as they are known.
@@ -72,6 +77,21 @@ impl Account {
     /// See [`Api::has_created`].
     pub(crate) async fn has_created(&self, service: &str) -> Result<bool> {
         Ok(self.api.has_created(service).await?)
+    }
+
+    /// See [`Api::protection`].
+    pub(crate) async fn protection(
+        &self,
+        service: &str,
+        name: &str,
+        key_name: Option<&str>,
+    ) -> Result<Option<Protection>> {
+        Ok(self.api.protection(service, name, key_name).await?)
+    }
+
+    /// The same client, which writes a value only under this [`Protection::token`].
+    pub(crate) fn with_condition(&self, condition: Option<String>) -> Self {
+        Self { condition, ..self.clone() }
     }
 
     pub(crate) async fn pause(&self, duration: Duration) {
@@ -141,7 +161,9 @@ impl Account {
             false => Effect::Write,
         };
 
-        let response = self.api.call(Request { region: &self.region, service, operation, body, effect }).await?;
+        let condition = self.condition.as_deref().filter(|_| VALUE_WRITES.contains(&operation));
+        let request = Request { region: &self.region, service, operation, body, effect, condition };
+        let response = self.api.call(request).await?;
         if effect != Effect::Read {
             self.progress().written.get_or_insert_default();
         }

@@ -1,5 +1,6 @@
 //! The interface through which this crate calls a cluster's API.
 
+use crate::Protection;
 use async_trait::async_trait;
 use serde_json::Value;
 use std::time::Duration;
@@ -13,6 +14,17 @@ pub trait Api: Send + Sync {
     /// True if an earlier attempt's call of [`Effect::Creation`] to this service has taken effect.
     async fn has_created(&self, _service: &str) -> Result<bool, CallError> {
         Ok(false)
+    }
+
+    /// How the value of a secret or parameter is stored, for a write that names `key_name` or else keeps the key. `None` if the
+    /// cluster does not show that, as over the network.
+    async fn protection(
+        &self,
+        _service: &str,
+        _name: &str,
+        _key_name: Option<&str>,
+    ) -> Result<Option<Protection>, CallError> {
+        Ok(None)
     }
 
     /// Waits.
@@ -31,6 +43,8 @@ pub struct Request<'a> {
     pub body: Value,
     /// What it does.
     pub effect: Effect,
+    /// The [`Protection::token`] without which it must not take effect.
+    pub condition: Option<&'a str>,
 }
 
 /// What a call does.

@@ -6,11 +6,13 @@
 
 mod account;
 mod api;
+pub mod custody;
 mod inputs;
 pub mod managed;
 mod physical;
 mod plan;
 mod prior;
+mod protection;
 mod resources;
 mod settings;
 
@@ -20,4 +22,5 @@ pub use inputs::{environment, resolve, resolve_public};
 pub use physical::Physical;
 pub use plan::Plan;
 pub use prior::Prior;
+pub use protection::{Protection, StoredVersion};
 pub use settings::Setting;

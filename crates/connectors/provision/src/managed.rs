@@ -5,7 +5,8 @@
 //! A *setting* is something that one resource puts on another, such as a secret's policy.
 
 use crate::account::if_permitted;
-use crate::{Account, Physical, Prior, resources};
+use crate::custody::{self, Custody};
+use crate::{Account, CallError, Physical, Prior, resources};
 use anyhow::{Context as _, Result, ensure};
 use serde_json::Value;
 use std::collections::{BTreeMap, BTreeSet};
@@ -42,10 +43,19 @@ pub async fn inspect(
     next: &Physical,
     prior: &mut Prior,
 ) -> Result<BTreeMap<String, Value>> {
+    let protection = custody::read(account, next, None).await?;
     let found = find_own(account, wanted, next).await?;
     let settings = resources::read_settings(account, next, found.as_ref()).await?;
     let found = found.unwrap_or_default();
     template::check_changeable(wanted, &found)?;
+
+    if let Some(protection) = protection {
+        // The key must be that of the value which was found.
+        let after = custody::read(account, next, None).await?;
+        let is_unchanged = after.is_some_and(|after| after.current == protection.current);
+        ensure!(is_unchanged, CallError::Transient("the value has just changed".to_owned()));
+        prior.record_value(wanted, next, &found, protection);
+    }
 
     if resources::has_document_per_holder(next) {
         let mut previous = next.clone();
@@ -111,17 +121,28 @@ pub async fn awaited(account: &Account, created: &Physical) -> Result<Option<Str
 /// Brings the changed properties of a resource to their wanted values. Returns the attributes that have changed with them.
 ///
 /// # Errors
-/// If a call fails, or the resource is gone.
-pub async fn update(account: &Account, wanted: &Wanted<'_>, live: &Physical) -> Result<Attributes> {
+/// If a call fails, the resource is gone, or `custody` does not allow the write of its value.
+pub async fn update(
+    account: &Account,
+    wanted: &Wanted<'_>,
+    live: &Physical,
+    custody: &Custody<'_>,
+) -> Result<Attributes> {
     let kind = wanted.resource.kind;
     let name = live.address();
-    let found = find_own(account, wanted, live).await?.unwrap_or_default();
+    let protection = custody::read(account, live, None).await?;
+    let mut found = find_own(account, wanted, live).await?.unwrap_or_default();
     let edits = compare_versions(wanted, &found)?;
     if edits.is_empty() {
         return Ok(Attributes::new());
     }
 
-    resources::change(account, wanted, name, &found, &edits).await?;
+    let mut condition = None;
+    if let Some(protection) = protection {
+        let change = custody::Change { wanted, physical: live, edits: &edits, live: protection };
+        condition = custody.check(account, &change, &mut found).await?;
+    }
+    resources::change(&account.with_condition(condition), wanted, name, &found, &edits).await?;
 
     // `detach` takes a resource, so describe the removed entries as one that has only these.
     let removed = edits.iter().map(|edit| {

@@ -1,5 +1,6 @@
 //! The physical resource: the state that a stack stores for each of its resources.
 
+use crate::protection::Written;
 use serde::{Deserialize, Serialize};
 use serde_json::Value;
 use std::collections::BTreeMap;
@@ -24,6 +25,9 @@ pub struct Physical {
     /// The settings that existed before the stack asked for them, with their values. They outlive the resource.
     #[serde(default, skip_serializing_if = "BTreeMap::is_empty")]
     pub(crate) borrowed: BTreeMap<String, Value>,
+    /// The stack's last write of a secret's or parameter's value. A node of 0.3.0 or earlier drops it when it changes the resource.
+    #[serde(default, skip_serializing_if = "Option::is_none")]
+    pub(crate) written: Option<Written>,
 }
 
 impl Physical {
@@ -39,6 +43,7 @@ impl Physical {
             version,
             fingerprint: None,
             borrowed: BTreeMap::new(),
+            written: None,
         }
     }
 

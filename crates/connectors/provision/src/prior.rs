@@ -4,12 +4,12 @@
 //! A member is a property, such as `Tags`, and an entry is one key of it. A setting is something that the resource puts
 //! on a holder, such as an inline policy on a role.
 
-use crate::{Account, Physical, resources};
+use crate::{Account, Physical, Protection, resources};
 use anyhow::Result;
 use serde::{Deserialize, Serialize};
 use serde_json::Value;
-use std::collections::BTreeMap;
-use template::{Edit, Found, Wanted};
+use std::collections::{BTreeMap, BTreeSet};
+use template::{Edit, Found, TypeName, VALUE_PROPERTIES, Wanted};
 
 /// Members that cannot be written as they are read. The previous template restores them.
 const NOT_RESTORED: [&str; 6] =
@@ -25,6 +25,12 @@ pub struct Prior {
     documents: BTreeMap<String, Value>,
     /// `VersionIdsToStages` of a secret.
     stages: Option<Value>,
+    /// How a secret or parameter was stored before its value, type or key changed. Release 0.3.0 records none.
+    #[serde(default, skip_serializing_if = "Option::is_none")]
+    protection: Option<Protection>,
+    /// The digests of the secrets in that value, if the stack had written it.
+    #[serde(default, skip_serializing_if = "Option::is_none")]
+    secrets: Option<BTreeSet<String>>,
 }
 
 impl Prior {
@@ -44,6 +50,38 @@ impl Prior {
                 entries.entry(key.clone()).or_insert_with(|| Vec::from_iter(live_value.get(key).cloned()));
             }
         }
+    }
+
+    /// Adds how a secret or parameter is stored, if the step is the first to change that. Call it before [`Self::record`].
+    pub(crate) fn record_value(&mut self, wanted: &Wanted<'_>, physical: &Physical, found: &Found, live: Protection) {
+        let changes_value = VALUE_PROPERTIES.iter().chain(&["KmsKeyId", "Type"]).any(|name| wanted.is_changed(name));
+        // An earlier release may have recorded a value. The present key need not be that value's.
+        if !changes_value || self.protection.is_some() || self.value().is_some() {
+            return;
+        }
+
+        // Also if the parameter has the new value or type already. The previous template must not replace those.
+        if physical.kind().name == TypeName::Parameter {
+            for name in ["Type", "Value"] {
+                self.members.extend(found.members.get(name).map(|value| (name.to_owned(), value.clone())));
+            }
+        }
+        let own = physical.written.as_ref().filter(|written| written.version == live.current);
+        self.secrets = own.and_then(|written| written.secrets.clone());
+        self.protection = Some(live);
+    }
+
+    /// The value that a parameter had.
+    pub(crate) fn value(&self) -> Option<&Value> {
+        self.members.get("Value")
+    }
+
+    pub(crate) fn protection(&self) -> Option<&Protection> {
+        self.protection.as_ref()
+    }
+
+    pub(crate) fn secrets(&self) -> Option<&BTreeSet<String>> {
+        self.secrets.as_ref()
     }
 
     /// Adds the policies among these settings, before this resource or another one overwrites them.
@@ -94,8 +132,10 @@ impl Prior {
             wanted.set(name, all.into());
         }
 
+        // A secret's value never comes from the previous template. Without stages, the update has written none.
+        wanted.changed.get_or_insert_default().retain(|name| !name.ends_with("SecretString"));
         match &self.stages {
-            Some(stages) => resources::restore_stages(account, wanted, live.address(), stages).await,
+            Some(stages) => resources::restore_stages(account, live, stages).await,
             None => Ok(()),
         }
     }

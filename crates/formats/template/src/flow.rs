@@ -2,6 +2,9 @@
 //!
 //! A template is a graph of parameters, conditions, properties and outputs. A secret is used as before if no node that is derived from it
 //! has changed, nor anything that such a node depends on. Nothing is evaluated for this, because an error could leak a secret.
+//!
+//! This keeps a secret out of new places, such as outputs and conditions. It says nothing of who can read a secret or parameter that
+//! gets it again: that depends on the cluster, so the stack checks it when it writes.
 
 use crate::expression::{Condition, Expression, Part, REF, Reference};
 use crate::{Resource, Template, TypeName, property};

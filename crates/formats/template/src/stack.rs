@@ -10,7 +10,8 @@ use crate::template::{OutputDeclaration, RETENTIONS};
 use crate::types::TypeName;
 use crate::value::Value;
 use crate::wanted::{Desired, Evaluator, Goal, Wanted};
-use crate::{Attribute, Hashes, Policies, Problem, Resource, Retention, Template, Version, selection};
+use crate::{Attribute, Hashes, Policies, Problem, Resource, Retention, SecretInput, Template, Version};
+use crate::{secret_inputs, selection};
 use serde_json::Value as Json;
 use std::collections::{BTreeMap, BTreeSet};
 
@@ -144,6 +145,12 @@ impl Stack {
         }
 
         secrets
+    }
+
+    /// The secrets that a resource gets in the properties whose names pass `filter`.
+    pub fn secret_inputs(&self, resource: &Resource, known: &Known, filter: fn(&str) -> bool) -> Vec<SecretInput> {
+        let own = resource.properties.iter().filter(|property| filter(property.member.name));
+        secret_inputs::find(&self.inputs, &self.resources, known, own.collect())
     }
 
     /// True if the value of a resource's secret property has the braces that begin a dynamic reference.

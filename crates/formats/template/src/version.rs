@@ -79,6 +79,11 @@ impl Version {
         })
     }
 
+    /// True if the stack has certainly written this value to the property.
+    pub fn has_value(&self, name: &str, value: &Json) -> bool {
+        !self.is_in_doubt(name) && self.resolved.get(name) == Some(&hash(value.clone()))
+    }
+
     /// True if the cluster can have any value for the property.
     pub fn is_in_doubt(&self, name: &str) -> bool {
         self.hashes.get(name).is_some_and(String::is_empty)

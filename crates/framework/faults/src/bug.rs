@@ -106,6 +106,14 @@ bugs! {
     ForgetEndpoint = "forget-endpoint",
     /// A chained session outlives the revocation of the sessions before it.
     ForgetAncestors = "forget-ancestors",
+    /// The plan of a grant or revocation takes unknown condition keys for absent.
+    PlanUnknownAsAbsent = "plan-unknown-as-absent",
+    /// A transaction commits although a row that its steps have read has changed since.
+    IgnoreChangedRows = "ignore-changed-rows",
+    /// An atomic write whose step fails commits the steps before it.
+    CommitEarlierSteps = "commit-earlier-steps",
+    /// An atomic read takes a new view for each step and page.
+    NewViewPerStep = "new-view-per-step",
 }
 
 impl fmt::Display for Bug {

@@ -168,8 +168,8 @@ impl Call {
 
     /// The values of a condition key: those of the `operation`, or else of the call. No operation can set `aws:Source*`, because
     /// policies trust these keys to identify a service's own calls.
-    pub(crate) fn condition_with(&self, view: &dyn View, operation: &Conditions<'_>, key: &str) -> Option<Vec<String>> {
-        let from_operation = if key.starts_with("aws:Source") { None } else { operation(key) };
+    pub(crate) fn condition_with(&self, view: &dyn View, operation: Conditions<'_>, key: &str) -> Option<Vec<String>> {
+        let from_operation = if key.starts_with("aws:Source") { None } else { operation.get(key) };
         from_operation.or_else(|| self.condition(view, key))
     }
 
@@ -195,7 +195,14 @@ impl Call {
                 one(self.auth_type().unwrap_or("Signature"))
             }
             "aws:ViaAWSService" => one(self.via.is_some()),
+            "aws:CalledVia" | "aws:CalledViaFirst" | "aws:CalledViaLast" if self.caller.kind != CallerKind::Service => {
+                let (service, _region) = self.via.as_ref()?.split_once('.')?;
+                one(format!("{service}.amazonaws.com"))
+            }
             "aws:RequestedRegion" => one(&self.region),
+            // A service that acts as a role has no session here. In AWS, it has a new one without MFA.
+            "aws:MultiFactorAuthPresent" if self.is_by_role_of_service() => one(false),
+            "aws:TokenIssueTime" if self.is_by_role_of_service() => one(self.received_at.as_secs()),
             // Absent for long-term access keys.
             "aws:MultiFactorAuthPresent" => one(self.caller.session.as_ref()?.mfa_at.is_some()),
             // In seconds. Absent without MFA.
@@ -205,5 +212,9 @@ impl Call {
             "aws:UserAgent" if !self.user_agent.is_empty() => one(&self.user_agent),
             _ => None,
         }
+    }
+
+    fn is_by_role_of_service(&self) -> bool {
+        matches!(self.caller.kind, CallerKind::Role { .. }) && self.caller.session.is_none()
     }
 }

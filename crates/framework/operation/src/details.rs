@@ -1,5 +1,6 @@
 //! What an operation reports about its call: values and resources for the audit record, and what it has committed.
 
+use crate::Fault;
 use access::ResourceArn;
 use state_machine::RequestId;
 use std::sync::{Arc, Mutex, MutexGuard, PoisonError};
@@ -26,9 +27,57 @@ struct Added {
     resources: Mutex<Vec<UsedResource>>,
     /// The proposals that the log has accepted.
     committed: Mutex<Vec<RequestId>>,
+    /// Present if the call is a step of a transaction.
+    deferred: Option<Deferred>,
+}
+
+type Effect = Box<dyn FnOnce() -> Result<(), Fault> + Send>;
+
+/// Effects outside of the tables, which wait for the commit of a transaction.
+#[derive(Default)]
+struct Deferred(Mutex<Vec<Effect>>);
+
+impl std::fmt::Debug for Deferred {
+    fn fmt(&self, formatter: &mut std::fmt::Formatter<'_>) -> std::fmt::Result {
+        formatter.write_str("Deferred")
+    }
 }
 
 impl Details {
+    /// The details of a step of a [`crate::Transaction`].
+    pub fn staged() -> Self {
+        Self(Arc::new(Added { deferred: Some(Deferred::default()), ..Added::default() }))
+    }
+
+    /// True for a step of a transaction. Its change is not committed when its proposal returns, and may never be. So it must not
+    /// pass the change on to another server.
+    pub fn is_staged(&self) -> bool {
+        self.0.deferred.is_some()
+    }
+
+    /// Runs an effect of a change that the call has proposed: at once, or in a transaction after the commit.
+    ///
+    /// # Errors
+    /// That of `effect`, if it runs at once.
+    pub fn after_commit<E: Into<Fault>>(
+        &self,
+        effect: impl FnOnce() -> Result<(), E> + Send + 'static,
+    ) -> Result<(), E> {
+        let Some(deferred) = &self.0.deferred else { return effect() };
+        deferred.0.lock().unwrap_or_else(PoisonError::into_inner).push(Box::new(|| effect().map_err(Into::into)));
+        Ok(())
+    }
+
+    /// Runs the effects that have waited for the commit.
+    ///
+    /// # Errors
+    /// That of the first effect that fails.
+    pub fn run_deferred(&self) -> Result<(), Fault> {
+        let Some(deferred) = &self.0.deferred else { return Ok(()) };
+        let effects = std::mem::take(&mut *deferred.0.lock().unwrap_or_else(PoisonError::into_inner));
+        effects.into_iter().try_for_each(|effect| effect())
+    }
+
     /// Sets a value, by CloudTrail's name, such as the id of the key material that Encrypt used. In CloudTrail's JSON it is in
     /// `additionalEventData`. An operation that runs again replaces it.
     pub fn set(&self, name: &'static str, value: String) {

@@ -90,6 +90,12 @@ impl From<ProposeError> for Fault {
     }
 }
 
+impl From<access::Exceeded> for Fault {
+    fn from(cause: access::Exceeded) -> Self {
+        Fault::new(FaultKind::Exhausted, "ThrottlingException", cause.to_string())
+    }
+}
+
 impl From<access::Denied> for Fault {
     fn from(denied: access::Denied) -> Self {
         match denied {

@@ -50,11 +50,11 @@ impl Host {
         call: &Call,
         action: &'static str,
         resource: Resource<'_>,
-        conditions: &Conditions<'_>,
+        conditions: Conditions<'_>,
     ) -> Result<(), Denied> {
         let _span = telemetry::within(|| telemetry::span!("authorize", action)).entered();
-        let conditions = &|key: &str| call.condition_with(view, conditions, key);
-        let checked = self.authority.check(view, &question(call, action, resource, conditions));
+        let lookup = |key: &str| call.condition_with(view, conditions, key);
+        let checked = self.authority.check(view, &question(call, action, resource, Conditions::of(&lookup)));
         audit(call, resource.arn, checked.is_ok());
         checked
     }
@@ -66,10 +66,10 @@ impl Host {
         call: &Call,
         action: &'static str,
         resource: Resource<'_>,
-        conditions: &Conditions<'_>,
+        conditions: Conditions<'_>,
     ) -> bool {
-        let conditions = &|key: &str| call.condition_with(view, conditions, key);
-        self.authority.denies(view, &question(call, action, resource, conditions))
+        let lookup = |key: &str| call.condition_with(view, conditions, key);
+        self.authority.denies(view, &question(call, action, resource, Conditions::of(&lookup)))
     }
 
     /// Like [`Self::check`], for a change. The command is proposed with the returned permission.
@@ -82,11 +82,11 @@ impl Host {
         call: &Call,
         action: &'static str,
         resource: Resource<'_>,
-        conditions: &Conditions<'_>,
+        conditions: Conditions<'_>,
     ) -> Result<Permit, Denied> {
         let _span = telemetry::within(|| telemetry::span!("authorize", action)).entered();
-        let conditions = &|key: &str| call.condition_with(view, conditions, key);
-        let permit = self.authority.permit(view, &question(call, action, resource, conditions));
+        let lookup = |key: &str| call.condition_with(view, conditions, key);
+        let permit = self.authority.permit(view, &question(call, action, resource, Conditions::of(&lookup)));
         audit(call, resource.arn, permit.is_ok());
         permit
     }
@@ -98,9 +98,9 @@ impl Host {
     pub fn permit_function(&self, view: &dyn View, call: &Call, function: &Arn) -> Result<Permit, Denied> {
         const ACTION: &str = "lambda:InvokeFunction";
         let [given, local] = call.function_arns(function);
-        let is_denied = given != local && self.denies(view, call, ACTION, Resource::untagged(&local), &|_| None);
+        let is_denied = given != local && self.denies(view, call, ACTION, Resource::untagged(&local), Conditions::NONE);
         // If the local ARN is denied, authorize that one, so that the caller gets its error.
-        self.permit(view, call, ACTION, Resource::untagged(if is_denied { &local } else { &given }), &|_| None)
+        self.permit(view, call, ACTION, Resource::untagged(if is_denied { &local } else { &given }), Conditions::NONE)
     }
 
     /// The permission to create a resource with these tags. The first action creates it. Tags need the second action, too.
@@ -115,10 +115,10 @@ impl Host {
         [create, add_tags]: [&'static str; 2],
         resource: Resource<'_>,
         tags: &[Tag],
-        conditions: &Conditions<'_>,
+        conditions: Conditions<'_>,
     ) -> Result<Permit, Denied> {
-        let conditions = |key: &str| conditions(key).or_else(|| tag::condition(tags, key));
-        let permit = |action| self.permit(view, call, action, resource, &conditions);
+        let conditions = |key: &str| conditions.get(key).or_else(|| tag::condition(tags, key));
+        let permit = |action| self.permit(view, call, action, resource, Conditions::of(&conditions));
         let create_permit = permit(create)?;
         if tags.is_empty() { Ok(create_permit) } else { Ok(create_permit.and(permit(add_tags)?)) }
     }
@@ -128,7 +128,7 @@ impl Host {
     /// # Errors
     /// [`Denied`]
     pub fn check_any(&self, view: &dyn View, call: &Call, action: &'static str) -> Result<(), Denied> {
-        self.check(view, call, action, Resource::untagged(&any(call, action)), &|_| None)
+        self.check(view, call, action, Resource::untagged(&any(call, action)), Conditions::NONE)
     }
 
     /// Like [`Self::permit`], for an action without a resource.
@@ -140,7 +140,7 @@ impl Host {
         view: &dyn View,
         call: &Call,
         action: &'static str,
-        conditions: &Conditions<'_>,
+        conditions: Conditions<'_>,
     ) -> Result<Permit, Denied> {
         self.permit(view, call, action, Resource::untagged(&any(call, action)), conditions)
     }
@@ -151,7 +151,7 @@ fn question<'a>(
     call: &'a Call,
     action: &'static str,
     resource: Resource<'a>,
-    conditions: &'a Conditions<'a>,
+    conditions: Conditions<'a>,
 ) -> Question<'a> {
     let endpoint = call.endpoint.as_deref().filter(|_| call.via.is_none());
     let endpoint_policy = endpoint.and_then(|endpoint| endpoint.policy.as_ref());

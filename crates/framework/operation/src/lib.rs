@@ -28,8 +28,9 @@ mod requester;
 mod service;
 pub mod share;
 pub mod tag;
+mod transaction;
 
-pub use access::{Ancestor, SignInTerms};
+pub use access::{Ancestor, ProviderClaims, SignInTerms};
 pub use access::{Conditions, Permit, Rate, Resource, ResourceArn, ResourceType, Tag, one};
 pub use call::Call;
 pub use change::Decided;
@@ -53,6 +54,7 @@ pub use regions::{NoRegion, RegionCommand, RegionFailure, RegionResponse, Region
 pub use requester::{Requester, RequesterKind, RequesterRights, RequesterSession, decode_requester, encode_requester};
 pub use service::{Declared, Operations, RecordsOf, Running, SealedRecords, Service};
 pub use state_machine::{Applied, Command, ProposeError, Refusal, Region, Timestamp, Unavailable, View, Writes};
+pub use transaction::{Transaction, Transactions};
 
 // The derived code refers to this crate by name, also in its own tests.
 #[cfg(test)]

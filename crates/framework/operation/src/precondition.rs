@@ -50,6 +50,11 @@ impl Precondition {
         Self { token: token.to_owned(), guard: Mutex::default() }
     }
 
+    /// True if the operation checks a condition.
+    pub fn is_checked_by(service: &str, operation: &str) -> bool {
+        conditional_operations(service).contains(&operation)
+    }
+
     pub(crate) fn take_guard(&self) -> Option<Guard> {
         self.guard().take()
     }
@@ -118,6 +123,36 @@ impl Call {
     /// True if `view` has the reply of an earlier attempt of this call.
     pub fn has_taken_effect(&self, view: &dyn View) -> bool {
         matches!(deduplication::outcome(view, self.attempt.id), Some(Outcome::Reply(_)))
+    }
+}
+
+/// The operations that check a condition. One that is listed and does not check it cannot propose: see [`Call::propose`].
+fn conditional_operations(service: &str) -> &'static [&'static str] {
+    match service {
+        "iam" => &[
+            "CreatePolicyVersion",
+            "DeleteGroupPolicy",
+            "DeletePolicy",
+            "DeletePolicyVersion",
+            "DeleteRolePolicy",
+            "DeleteUserPolicy",
+            "PutGroupPolicy",
+            "PutRolePolicy",
+            "PutUserPolicy",
+            "SetDefaultPolicyVersion",
+            "UpdateAssumeRolePolicy",
+        ],
+        "kms" => &["PutKeyPolicy"],
+        "secretsmanager" => &[
+            "DeleteResourcePolicy",
+            "DeleteSecret",
+            "PutResourcePolicy",
+            "PutSecretValue",
+            "UpdateSecret",
+            "UpdateSecretVersionStage",
+        ],
+        "ssm" => &["DeleteParameter", "DeleteResourcePolicy", "PutParameter", "PutResourcePolicy"],
+        _ => &[],
     }
 }
 

@@ -67,8 +67,13 @@ impl Requester {
     /// Drops the fields that only authorization needs. The rest is enough for an audit record.
     #[must_use]
     pub fn for_record(self) -> Self {
-        let without_permissions =
-            |session| RequesterSession { policies: Vec::new(), tags: Vec::new(), revocable: None, ..session };
+        let without_permissions = |session| RequesterSession {
+            policies: Vec::new(),
+            tags: Vec::new(),
+            revocable: None,
+            claims: None,
+            ..session
+        };
         Self { session: self.session.map(without_permissions), user_agent: String::new(), ..self }
     }
 
@@ -137,6 +142,7 @@ impl RequesterSession {
             tags: tags(&session.tags),
             source_identity: session.source_identity.clone(),
             provider: session.provider.clone(),
+            claims: session.claims.clone(),
             mfa_at: session.mfa_at.map(|at| at.as_millis()),
             has_certificate: session.certificate.is_some(),
             revocable: session.revocable.as_ref().map(RequesterRevocable::of),
@@ -157,6 +163,7 @@ impl RequesterSession {
             transitive_tag_keys: Vec::new(),
             source_identity: self.source_identity.clone(),
             provider: self.provider.clone(),
+            claims: self.claims.clone(),
             mfa_at: self.mfa_at.map(Timestamp::from_millis),
             // The certificate was checked when the call was made, like temporary credentials. This proof always holds.
             certificate: self
@@ -280,6 +287,7 @@ mod tests {
                 sign_in: Some(sign_in),
                 ancestors: vec![access::Ancestor::default()],
             }),
+            claims: Some(access::ProviderClaims { provider: "id.example.com".to_owned(), known: Vec::new() }),
             ..Session::default()
         }
     }

@@ -88,7 +88,7 @@ impl Directory for TestIdentities {
     }
 
     /// Every service may assume a role whose name does not begin with `closed`.
-    fn trusts(&self, _view: &dyn View, role: &Arn, _service: &str, _conditions: &Conditions<'_>) -> bool {
+    fn trusts(&self, _view: &dyn View, role: &Arn, _service: &str, _conditions: Conditions<'_>) -> bool {
         self.find(role).is_some() && !role.resource().starts_with("role/closed")
     }
 }

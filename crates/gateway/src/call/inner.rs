@@ -28,8 +28,8 @@ impl Gateway {
         let services = self.serving(&call.region, service)?;
         let started_at = Instant::now();
         call.region = services.region.clone();
-        let target =
-            proto::service(service).map_or_else(|| Target::unknown(operation), |info| Target::of(info, operation));
+        let target = proto::json_service(service, operation)
+            .map_or_else(|| Target::unknown(operation), |info| Target::of(info, operation));
 
         let details = call.details.clone();
         let mut audit =

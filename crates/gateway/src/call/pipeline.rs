@@ -94,7 +94,9 @@ impl Gateway {
 
         // Every rejection writes an audit record, so each caller's rejections are rate-limited.
         if outcome.as_ref().is_err_and(Failure::is_client_error) {
-            let delay = self.rejection_rate.delay(audit.caller.rejection_key(), raw.message().len())?;
+            // The record of a call on many values has none of them.
+            let recorded_bytes = if raw.target.is_on_many_values() { 0 } else { raw.message().len() };
+            let delay = self.rejection_rate.delay(audit.caller.rejection_key(), recorded_bytes)?;
             if !delay.is_zero() {
                 drop(raw.guard.replace_slot(None)); // so that the account's other calls do not wait for it
                 tokio::time::sleep(delay).await;

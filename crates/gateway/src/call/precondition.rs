@@ -22,7 +22,7 @@ pub(crate) fn plain_name<'a>(name: &'a str, headers: &HeaderMap) -> &'a str {
 pub(super) fn read(headers: &HeaderMap, service: &str, operation: &str) -> Result<Option<Arc<Precondition>>, Fault> {
     let mut values = headers.get_all(&IF_MATCH).iter();
     let Some(value) = values.next() else { return Ok(None) };
-    if !conditional_operations(service).contains(&operation) {
+    if !Precondition::is_checked_by(service, operation) {
         return Err(PreconditionError::UnsupportedOperation.into());
     }
 
@@ -34,31 +34,6 @@ pub(super) fn read(headers: &HeaderMap, service: &str, operation: &str) -> Resul
         )));
     }
     Ok(Some(Arc::new(Precondition::new(token))))
-}
-
-/// The operations that check a condition. One that is listed and does not check it cannot propose: see [`operation::Call::propose`].
-fn conditional_operations(service: &str) -> &'static [&'static str] {
-    match service {
-        "iam" => &[
-            "CreatePolicyVersion",
-            "DeleteGroupPolicy",
-            "DeletePolicy",
-            "DeletePolicyVersion",
-            "DeleteRolePolicy",
-            "DeleteUserPolicy",
-            "PutGroupPolicy",
-            "PutRolePolicy",
-            "PutUserPolicy",
-            "SetDefaultPolicyVersion",
-            "UpdateAssumeRolePolicy",
-        ],
-        "kms" => &["PutKeyPolicy"],
-        "secretsmanager" => {
-            &["DeleteResourcePolicy", "PutResourcePolicy", "PutSecretValue", "UpdateSecret", "UpdateSecretVersionStage"]
-        }
-        "ssm" => &["DeleteResourcePolicy", "PutParameter", "PutResourcePolicy"],
-        _ => &[],
-    }
 }
 
 #[cfg(test)]
@@ -75,8 +50,8 @@ mod tests {
             }
             read(&headers, "ssm", operation).map(|condition| condition.is_some()).map_err(|fault| fault.code)
         };
-        assert_eq!(check("DeleteParameter", &[]), Ok(false));
-        assert_eq!(check("DeleteParameter", &[b"1"]), Err("UnsupportedConditionException"));
+        assert_eq!(check("DeleteParameters", &[]), Ok(false));
+        assert_eq!(check("DeleteParameters", &[b"1"]), Err("UnsupportedConditionException"));
         assert_eq!(check("PutParameter", &[b"1"]), Ok(true));
         assert_eq!(check("PutParameter", &[b""]), Err("ValidationException"));
         assert_eq!(check("PutParameter", &[b"\xff"]), Err("ValidationException"));

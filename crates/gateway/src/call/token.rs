@@ -118,7 +118,10 @@ pub(super) fn expires_at(raw: &RawRequest) -> Option<Timestamp> {
 pub(super) fn check(raw: &RawRequest, service: &str, operation: &str) -> Result<(), Failure> {
     let Some(Ok(token)) = of(&raw.head) else { return Ok(()) };
 
-    if !token.covers(service) {
+    // An operation that calls other services needs a token for those.
+    let called =
+        if raw.target.is_on_many_values() { &["ssm", "secretsmanager"] } else { std::slice::from_ref(&service) };
+    if let Some(service) = called.iter().find(|service| !token.covers(service)) {
         return Err(access_denied(format!("The bearer token is not valid for the service {service}.")));
     }
     if access::token_rights(service, operation) != Some(Tokens::Accepted) {

@@ -96,9 +96,15 @@ impl Target {
         matches!(self, Self::Known { service: "monitoring", operation: "PutMetricData" })
     }
 
+    /// Returns true if the operation is composed of those of Parameter Store and Secrets Manager.
+    pub fn is_on_many_values(&self) -> bool {
+        matches!(self, Self::Known { service: "lockstep", operation: "GetValues" | "ImportValues" | "WriteValues" })
+    }
+
     /// Returns the length of the longest body that the operation accepts, in bytes.
     pub fn body_bytes_max(&self) -> usize {
         match self.service() {
+            _ if self.is_on_many_values() => proto::values::REQUEST_BYTES_MAX,
             Some("kms") => limits::BODY_BYTES_MAX_KMS,
             Some(_) => limits::BODY_BYTES_MAX,
             None => limits::BODY_BYTES_MAX_SMALL,

@@ -6,10 +6,13 @@
 //! <https://developer.hashicorp.com/vault/api-docs/secret/transit>
 
 mod calls;
+mod cleartext;
 mod keys;
 mod random;
 mod signatures;
 mod system;
+
+pub(crate) use cleartext::CleartextTokens;
 
 use super::{headers, status};
 use crate::Gateway;
@@ -141,6 +144,7 @@ pub(crate) async fn respond(gateway: &Arc<Gateway>, raw: Box<RawRequest>) -> Res
 }
 
 async fn process(gateway: &Arc<Gateway>, raw: Box<RawRequest>) -> Result<Response<Body>, CallDropped> {
+    gateway.cleartext_tokens.observe(&raw);
     if let Some(body) = system::respond(gateway, &raw) {
         return Ok(http_response(StatusCode::OK, &body, ""));
     }

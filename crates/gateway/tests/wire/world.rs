@@ -282,6 +282,7 @@ impl Credentials for TestCredentials {
             transitive_tag_keys: Vec::new(),
             source_identity: None,
             provider: None,
+            claims: None,
             mfa_at: None,
             certificate: None,
             revocable: None,

@@ -173,10 +173,10 @@ pub enum Task {
         /// The moment to go back to, such as 2026-05-04T12:00:00Z. The last backup before it is used. The default is the last backup.
         #[arg(long)]
         at: Option<jiff::Timestamp>,
-        /// The name of a secret. Its value becomes a new version.
+        /// The name of a secret. A missing one comes back whole, and any other gets the value as a new version.
         #[arg(long, group = "resource")]
         secret: Option<String>,
-        /// The name of a parameter. Its value becomes a new version.
+        /// The name of a parameter. A missing one comes back whole, and any other gets the value as a new version.
         #[arg(long, group = "resource")]
         parameter: Option<String>,
         /// The id, ARN or alias of a KMS key. One that was lost or deleted, or waits for its deletion, is disabled afterwards. Any other
@@ -207,6 +207,9 @@ pub enum Task {
         /// The seal key of the node that saved the file or backup, if this node's seals cannot decrypt it.
         #[arg(long, value_name = "FILE", requires = "resource")]
         seal_key: Option<PathBuf>,
+        /// Restores a secret or parameter even if its policy, tags or key may now let more callers read the value.
+        #[arg(long, requires = "resource", conflicts_with = "key")]
+        ignore_guards: bool,
     },
     /// Lists what a promotion, a recovery or a restore has lost, and what a file or a backup still has. Exits with code 3 if there is any.
     LostWrites {

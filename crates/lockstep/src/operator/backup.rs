@@ -119,13 +119,19 @@ pub(super) async fn restore(
     let source = if source.is_empty() { format!("the backup of {}", time(done.saved_at)) } else { source };
     let mut rows = Vec::new();
     let mut resources = Vec::new();
-    for RestoredResource { kind, name, outcome, .. } in &done.resources {
-        rows.push([kind.clone(), name.clone(), outcome.clone()]);
-        resources.push(json!({ "kind": kind, "name": name, "outcome": outcome }));
+    for RestoredResource { kind, name, outcome, differences, .. } in &done.resources {
+        let remarks: Vec<&str> = std::iter::once(outcome).chain(differences).map(String::as_str).collect();
+        rows.push([kind.clone(), name.clone(), remarks.join("; ")]);
+        resources.push(json!({ "kind": kind, "name": name, "outcome": outcome, "differences": differences }));
     }
     let text = table(&["KIND", "NAME", "OUTCOME"], rows);
-    let document = json!({ "saved_at": time(done.saved_at), "resources": resources });
-    let explanation = format!("From {source}: {}.", totals(&done.resources));
+    let document =
+        json!({ "saved_at": time(done.saved_at), "resources": resources, "wider_access": done.wider_access });
+    let mut explanation = format!("From {source}: {}.", totals(&done.resources));
+    if !done.wider_access.is_empty() {
+        explanation.push_str("\nNo restore changes these, and they may let more callers read the values than before:");
+        explanation.extend(done.wider_access.iter().map(|name| format!("\n  {name}")));
+    }
     let response = Reply::value(document, text, explanation);
     let has_failure = done.resources.iter().any(|resource| resource.failed);
     Ok(if has_failure { response.with_finding() } else { response })

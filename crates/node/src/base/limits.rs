@@ -308,6 +308,12 @@ pub const RECONCILE_INTERVAL: Duration = Duration::from_millis(200);
 /// Longest pause between them. A change that only the clock or the disk shows is noticed this late.
 pub const IDLE_INTERVAL: Duration = Duration::from_secs(2);
 
+/// How long a command waits for feature levels that every member knows. The leader raises one in each [`IDLE_INTERVAL`].
+pub(crate) const LEVEL_WAIT_MAX: Duration = Duration::from_secs(20);
+
+/// How often it looks at the level meanwhile.
+pub(crate) const LEVEL_POLL_INTERVAL: Duration = Duration::from_millis(250);
+
 /// Epochs in a keyring: 16 of them are 180 KiB, and fit a peer's message.
 pub const EPOCHS_MAX: u32 = 16;
 /// An epoch is kept this long after the next one takes over. It encrypts session tokens, which last up to 36 hours.
@@ -385,6 +391,18 @@ pub const JOB_INTERVAL: Duration = Duration::from_secs(1);
 pub const SLOW_COMMAND_PAUSE: Duration = Duration::from_secs(10);
 /// Threads of one account that evaluate templates, and those that run the operations of its stacks.
 pub const STACK_THREADS_MAX: usize = 4;
+/// Concurrent calls of ImportValues in a Region. Each takes a thread, and can hold some hundred MiB.
+pub const IMPORT_THREADS_MAX: usize = 2;
+/// After this time, ImportValues starts no further call. The gateway allows 10 seconds, which leaves time for the last one.
+pub const IMPORT_TIME_MAX: Duration = Duration::from_secs(7);
+/// Pause of ImportValues after a throttled call.
+pub const IMPORT_THROTTLED_PAUSE: Duration = Duration::from_millis(100);
+/// Size of the responses after which ImportValues starts no further call: a full GetValues for each side of a copy, and their lists.
+pub const IMPORT_READ_BYTES_MAX: usize = 48 << 20;
+/// Line ends, quotes and separators in the text of ImportValues: 25 for each of the most values.
+pub const IMPORT_MARKS_MAX: usize = 250_000;
+/// Characters of a value that a preview shows.
+pub const IMPORT_EXCERPT_CHARS: usize = 80;
 /// Commands of the due queue that are proposed before the leader checks again that it leads.
 pub const DUE_BATCH: usize = 100;
 /// Batches of [`DUE_BATCH`] commands between two pauses. With only one, twenty accounts with schedules for every minute

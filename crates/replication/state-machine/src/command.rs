@@ -36,6 +36,8 @@ pub mod kind {
     pub const FORGET_ORIGINALS: u32 = 14;
     /// Another command with a [`crate::Guard`].
     pub const GUARDED: u32 = 15;
+    /// The commands of a [`crate::Draft`].
+    pub const TRANSACTION: u32 = 16;
     /// `state_machine::shredding::BeginShred`
     pub const BEGIN_SHRED: u32 = 20;
     /// `state_machine::shredding::EndShred`

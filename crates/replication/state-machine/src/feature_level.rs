@@ -68,8 +68,16 @@ pub const DESTROYED_VERSIONS: u32 = 3;
 pub const CERTIFICATE_EXPIRY: u32 = 3;
 /// From this level on, a repeated expiry of a private CA's idempotency token leaves a later use of the token alone.
 pub const REUSED_AUTHORITY_TOKENS: u32 = 3;
+/// From this level on, one log entry can contain a transaction of several commands.
+pub const TRANSACTIONS: u32 = 4;
+/// From this level on, a missing parameter or secret can be brought back whole.
+pub const RESTORED_VALUES: u32 = 4;
+/// From this level on, the caller who asked for a replica of a secret is stored with the claims of its identity provider.
+pub const CLAIMS_OF_REQUESTERS: u32 = 4;
+/// From this level on, the policies of `lockstep access grant` have their own limit for each user and role.
+pub const GRANTS_COUNTED_APART: u32 = 4;
 /// The highest level that this version knows.
-const NEWEST: u32 = 3;
+const NEWEST: u32 = 4;
 
 /// The highest level that this node knows.
 pub fn newest() -> u32 {

@@ -47,7 +47,7 @@ impl Guard {
         let Attempt { id, is_retry } = attempt;
         let guarded = Guarded { row: self.row, checksum: self.checksum, kind: C::KIND, body: command.encode_to_vec() };
         let proposal = Proposal { id, is_retry, access, kind: kind::GUARDED, body: guarded.encode_to_vec() };
-        crate::reply_of::<C>(replica.propose(proposal).await?)
+        crate::reply_of(replica.propose(proposal).await?)
     }
 }
 
@@ -66,12 +66,22 @@ impl Guarded {
     /// The rejection of the command; `None` if its guard holds.
     pub(crate) fn rejection(&self, view: &dyn View) -> Option<Refusal> {
         let holds = !self.row.is_empty() && checksum(view, &self.row) == self.checksum;
-        (!holds).then(|| Refusal { starts_over: true, ..Refusal::new(ROW_CHANGED, []) })
+        (!holds).then(row_changed)
     }
 }
 
-fn checksum(view: &dyn View, row: &[u8]) -> Option<u64> {
-    view.get(row).map(|value| rapidhash_v3(&value))
+/// The rejection of a command whose proposer has to read again.
+pub(crate) fn row_changed() -> Refusal {
+    Refusal { starts_over: true, ..Refusal::new(ROW_CHANGED, []) }
+}
+
+/// The checksum of a row; `None` if it does not exist.
+pub(crate) fn checksum(view: &dyn View, row: &[u8]) -> Option<u64> {
+    view.get(row).as_deref().map(checksum_of)
+}
+
+pub(crate) fn checksum_of(value: &[u8]) -> u64 {
+    rapidhash_v3(value)
 }
 
 #[cfg(test)]

@@ -13,6 +13,7 @@ pub mod cluster;
 mod command;
 pub mod deduplication;
 pub mod delivery;
+mod draft;
 pub mod due;
 mod envelope;
 pub mod event_log;
@@ -31,12 +32,14 @@ pub mod table_size;
 pub mod tables;
 pub mod testing;
 mod time;
+mod transaction;
 pub mod trusted_time;
 mod view;
 mod writes;
 
 pub use arn::{AccountId, Arn, Partition, Region};
 pub use command::{Applied, Command, Malformed, Refusal, kind};
+pub use draft::Draft;
 pub use envelope::{AccessVersion, Envelope, Outcome, Proposal};
 pub use fence::fence;
 pub use guard::Guard;
@@ -51,7 +54,6 @@ pub use view::{Row, View, get_message, get_number, scan_all, scan_lazily};
 pub use writes::{SharedRows, Write, Writes, is_under_auth_revision};
 
 use async_trait::async_trait;
-use prost::Message as _;
 
 /// Access to the replicated state: views and proposals.
 #[async_trait]
@@ -104,12 +106,16 @@ pub async fn propose<C: Command>(
 ) -> Result<Result<C::Reply, Refusal>, ProposeError> {
     let Attempt { id, is_retry } = attempt.into();
     let proposal = Proposal { id, is_retry, access, kind: C::KIND, body: command.encode_to_vec() };
-    reply_of::<C>(replica.propose(proposal).await?)
+    reply_of(replica.propose(proposal).await?)
 }
 
-fn reply_of<C: Command>(outcome: Outcome) -> Result<Result<C::Reply, Refusal>, ProposeError> {
+/// The reply or the rejection in the outcome of a proposal.
+///
+/// # Errors
+/// As [`propose`].
+pub fn reply_of<R: prost::Message + Default>(outcome: Outcome) -> Result<Result<R, Refusal>, ProposeError> {
     match outcome {
-        Outcome::Reply(bytes) => match C::Reply::decode(bytes.as_slice()) {
+        Outcome::Reply(bytes) => match R::decode(bytes.as_slice()) {
             Ok(reply) => Ok(Ok(reply)),
             // A node with a newer version wrote a reply that this binary cannot read.
             Err(_) => Err(ProposeError::Unavailable(Unavailable::Unknown)),

@@ -3,7 +3,7 @@
 use crate::{
     Applied, Command, Envelope, Malformed, Outcome, Proposal, RequestId, SealedRows, Timestamp, View, Writes,
     access_version, advance, cluster, deduplication, event_log, feature_level, fence, guard, kind, reset, sealed,
-    shredding, table_size, trusted_time,
+    shredding, table_size, transaction, trusted_time,
 };
 use std::collections::BTreeMap;
 
@@ -42,7 +42,7 @@ pub struct Predecessor {
 type ErasedApply = fn(&[u8], Timestamp, &dyn View) -> Result<(Writes, Outcome), Malformed>;
 
 #[derive(Clone, Copy)]
-struct RegisteredCommand {
+pub(crate) struct RegisteredCommand {
     /// The feature level from which the command exists.
     level: u32,
     apply: ErasedApply,
@@ -121,7 +121,7 @@ impl Machine {
         }
 
         let at = time(view, envelope);
-        let (mut writes, outcome) = self.run_command(envelope, at, view)?;
+        let (mut writes, outcome) = self.run_proposal(proposal, at, view)?;
         event_log::append(view, &mut writes);
         let (mut writes, outcome) = self.count_sealed(view, writes, outcome);
 
@@ -153,7 +153,7 @@ impl Machine {
             return Ok(DryRun::Repeated(outcome));
         }
 
-        let (writes, outcome) = self.run_command(envelope, time(view, envelope), view)?;
+        let (writes, outcome) = self.run_proposal(&envelope.proposal, time(view, envelope), view)?;
         let (_, outcome) = self.count_sealed(view, writes, outcome);
         Ok(match outcome {
             Outcome::Reply(_) => DryRun::Accepted,
@@ -166,30 +166,53 @@ impl Machine {
     }
 
     /// Checks the feature level, the access versions and the guard, then runs the command.
-    fn run_command(&self, envelope: &Envelope, at: Timestamp, view: &dyn View) -> Result<(Writes, Outcome), Malformed> {
-        let proposal = &envelope.proposal;
+    pub(crate) fn run_proposal(
+        &self,
+        proposal: &Proposal,
+        at: Timestamp,
+        view: &dyn View,
+    ) -> Result<(Writes, Outcome), Malformed> {
+        if let Some(transaction) = transaction::decode(proposal, view)? {
+            if is_stale(proposal, view) {
+                return Ok((Writes::new(), Outcome::Reauthorize));
+            }
+            return transaction.apply(self, at, view);
+        }
+
         let guarded = guard::decode(proposal, view)?;
         let (kind, body) = match &guarded {
             Some(guarded) => (guarded.kind, &guarded.body),
             None => (proposal.kind, &proposal.body),
         };
-        let RegisteredCommand { level, apply } = *self.commands.get(&kind).ok_or(Malformed::UnknownKind(kind))?;
-        if level > feature_level::FIRST && level > feature_level::of(view) {
-            return Err(Malformed::NotYet { kind, level });
-        }
+        let command = self.command(kind, view)?;
 
-        // The authorization is stale if a credential, policy or grant has changed since the proposer checked it.
-        let access_changed =
-            proposal.access.iter().any(|seen| access_version::read(view, &seen.account) != seen.version);
-        if access_changed && !faults::planted(faults::Bug::KeepAuthorization) {
+        if is_stale(proposal, view) {
             return Ok((Writes::new(), Outcome::Reauthorize));
         }
-
         if let Some(refusal) = guarded.as_ref().and_then(|guarded| guarded.rejection(view)) {
             return Ok((Writes::new(), Outcome::Refused(refusal)));
         }
+        self.run_command(command, body, at, view)
+    }
 
-        let (mut writes, outcome) = apply(body, at, view)?;
+    /// The command with this number, if it exists at the feature level of `view`.
+    pub(crate) fn command(&self, kind: u32, view: &dyn View) -> Result<RegisteredCommand, Malformed> {
+        let command = *self.commands.get(&kind).ok_or(Malformed::UnknownKind(kind))?;
+        if command.level > feature_level::FIRST && command.level > feature_level::of(view) {
+            return Err(Malformed::NotYet { kind, level: command.level });
+        }
+        Ok(command)
+    }
+
+    /// Runs a command, and adds the rows that follow from its writes.
+    pub(crate) fn run_command(
+        &self,
+        command: RegisteredCommand,
+        body: &[u8],
+        at: Timestamp,
+        view: &dyn View,
+    ) -> Result<(Writes, Outcome), Malformed> {
+        let (mut writes, outcome) = (command.apply)(body, at, view)?;
         self.followers.iter().for_each(|follower| follower(view, at, &mut writes));
         table_size::update(view, &mut writes);
         Ok((writes, outcome))
@@ -204,6 +227,12 @@ impl Machine {
             Err(sealed::Retired) => (Writes::new(), Outcome::Reauthorize),
         }
     }
+}
+
+/// True if a credential, policy or grant has changed since the proposer checked it.
+fn is_stale(proposal: &Proposal, view: &dyn View) -> bool {
+    let has_changed = proposal.access.iter().any(|seen| access_version::read(view, &seen.account) != seen.version);
+    has_changed && !faults::planted(faults::Bug::KeepAuthorization)
 }
 
 /// The time of an entry. It never decreases from one entry to the next, unless an operator resets it.

@@ -3,8 +3,8 @@
 use crate::{Key, RequestId, Row, View, Write, Writes, deduplication};
 use foldhash::fast::RandomState;
 use std::collections::{BTreeSet, HashMap};
-use std::ops::RangeInclusive;
-use std::sync::{Mutex, MutexGuard, OnceLock, PoisonError};
+use std::ops::{Deref, RangeInclusive};
+use std::sync::{Arc, Mutex, MutexGuard, OnceLock, PoisonError};
 
 /// A scan or a batched lookup has a high fixed cost, so a few rows are read one by one.
 const READAHEAD_ROWS_MIN: usize = 8;
@@ -17,7 +17,7 @@ const ROWS_PER_ENTRY: usize = 7;
 ///
 /// Rows of the base are read once, even if every entry of a batch reads them.
 pub struct Overlay<'a> {
-    base: &'a dyn View,
+    base: Base<'a>,
     /// The pending rows, and the rows of the base that were read.
     rows: Mutex<KnownRows>,
     /// The keys of the pending rows, from the first scan on. Most batches have no scan.
@@ -26,6 +26,22 @@ pub struct Overlay<'a> {
     entries_left: usize,
     /// Ranges of keys in which `rows` has every row of the base.
     read_ahead: Mutex<Vec<RangeInclusive<Vec<u8>>>>,
+}
+
+enum Base<'a> {
+    Borrowed(&'a dyn View),
+    Shared(Arc<dyn View>),
+}
+
+impl<'a> Deref for Base<'a> {
+    type Target = dyn View + 'a;
+
+    fn deref(&self) -> &Self::Target {
+        match self {
+            Self::Borrowed(view) => *view,
+            Self::Shared(view) => &**view,
+        }
+    }
 }
 
 /// Their order differs between nodes, so no result may depend on it.
@@ -45,6 +61,15 @@ impl<'a> Overlay<'a> {
 
     /// As [`Self::new`], for a batch of `entries` log entries. The number affects only the speed.
     pub fn for_batch(base: &'a dyn View, entries: usize) -> Self {
+        Self::with_base(Base::Borrowed(base), entries)
+    }
+
+    /// As [`Self::new`], for an overlay that outlives its creator.
+    pub(crate) fn shared(base: Arc<dyn View>) -> Self {
+        Self::with_base(Base::Shared(base), 0)
+    }
+
+    fn with_base(base: Base<'a>, entries: usize) -> Self {
         let rows = Mutex::new(KnownRows::with_capacity_and_hasher(entries * ROWS_PER_ENTRY, RandomState::default()));
         Self { base, rows, pending_keys: OnceLock::new(), entries_left: entries, read_ahead: Mutex::default() }
     }

@@ -32,8 +32,8 @@ const OTHER_OPERATIONS: &[(&str, Tokens, &str)] = &[
     ("acm", Accepted, "FollowCertificate"),
     ("acm-pca", Accepted, "BatchCreateCertificateAuthorityReplica"),
     ("kms", Accepted, "ReEncrypt"),
-    ("lockstep", Accepted, "ListSignedInPeople"),
-    ("lockstep", Rejected, "DeleteSignInProvider ListReaders PutSignInDeviceClient PutSignInProvider"),
+    ("lockstep", Accepted, "CheckPolicy GetValues ImportValues ListSignedInPeople WriteValues"),
+    ("lockstep", Rejected, "DeleteSignInProvider ListReaders PlanAccess PutSignInDeviceClient PutSignInProvider"),
     ("secretsmanager", Accepted, "ListSecretVersionAuthors Watch"),
     ("SNS", Accepted, "PublishBatch"),
     ("ssm", Accepted, "Watch"),
@@ -229,7 +229,8 @@ pub fn token_rights(service: &str, operation: &str) -> Option<Tokens> {
     BY_OPERATION.get(&(prefix, operation)).copied()
 }
 
-fn rows() -> impl Iterator<Item = (String, &'static [ResourceType])> {
+/// Each action, such as `kms:Encrypt`, with its types of resources.
+pub(crate) fn rows() -> impl Iterator<Item = (String, &'static [ResourceType])> {
     ACTIONS.iter().flat_map(|&(service, types, _, actions)| {
         actions.split_whitespace().map(move |action| (format!("{service}:{action}"), types))
     })

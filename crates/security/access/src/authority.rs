@@ -5,8 +5,10 @@
 //! Revoked rights cannot be used, although a view can be stale. [`Authority::check`] is final only on a view that was taken after a
 //! read barrier. A write carries a [`Permit`] with the access versions of its view, and apply rejects it if one of them has changed.
 
-use crate::policy::{Decision, Denial, Layer, Policy, PolicyKind, Position};
-use crate::{Caller, DenialReport, Denied, ResourceArn, Session, resource_types};
+use crate::policy::{
+    Availability, Calls, Decision, Denial, Layer, Policy, PolicyKind, Position, availability, withheld,
+};
+use crate::{Caller, CallerKind, Conditions, DenialReport, Denied, ResourceArn, Session, one, resource_types};
 use state_machine::{AccessVersion, Arn, Timestamp, View, access_version};
 use std::sync::{Arc, LazyLock};
 
@@ -21,7 +23,7 @@ pub trait Directory: Send + Sync + 'static {
     fn principal_id(&self, view: &dyn View, arn: &Arn) -> Option<String>;
 
     /// True if the trust policy of a role lets a service such as `events.amazonaws.com` assume it.
-    fn trusts(&self, _view: &dyn View, _role: &Arn, _service: &str, _conditions: &Conditions<'_>) -> bool {
+    fn trusts(&self, _view: &dyn View, _role: &Arn, _service: &str, _conditions: Conditions<'_>) -> bool {
         false
     }
 
@@ -60,7 +62,7 @@ pub struct ServiceSession<'a> {
     /// Managed session policies.
     pub policy_arns: &'a [String],
     /// Further condition keys for the trust policy.
-    pub conditions: &'a Conditions<'a>,
+    pub conditions: Conditions<'a>,
 }
 
 /// The temporary credentials of a [`ServiceSession`]. They are secret, so there is no Debug.
@@ -153,7 +155,7 @@ pub struct Question<'a> {
     /// The resource.
     pub resource: Resource<'a>,
     /// The condition keys of the request.
-    pub conditions: &'a Conditions<'a>,
+    pub conditions: Conditions<'a>,
     /// The policy of the VPC endpoint at which the request arrived.
     pub endpoint_policy: Option<&'a Policy>,
 }
@@ -185,15 +187,6 @@ pub struct ResourcePolicy<'a> {
 /// See [`Resource::tag`]. Policies ignore the case of tag keys, so several tags can match.
 pub type TagLookup<'a> = dyn Fn(&str) -> Option<Vec<String>> + Send + Sync + 'a;
 
-/// Looks up a condition key in AWS's spelling, such as `kms:ViaService`. Returns `None` if the request does not have the key.
-/// Only called for keys that a policy names, so it costs nothing without conditions.
-pub type Conditions<'a> = dyn Fn(&str) -> Option<Vec<String>> + Send + Sync + 'a;
-
-/// The values of a condition key that has one value.
-pub fn one(value: impl ToString) -> Option<Vec<String>> {
-    Some(vec![value.to_string()])
-}
-
 impl<'a> Resource<'a> {
     /// A resource without tags and policy, or one that does not exist.
     pub fn untagged(arn: &'a ResourceArn) -> Self {
@@ -221,6 +214,34 @@ impl Question<'_> {
         if let Some(tag_key) = resource_tag(self.resource.arn, key) {
             return (self.resource.tag)(tag_key);
         }
+        match availability(key) {
+            Some(Availability::OfPrincipal | Availability::Supplied) => self.supplied(key),
+            Some(Availability::Withheld(calls)) if self.is_among(calls) => withheld(),
+            Some(Availability::Withheld(_)) => self.conditions.get(key),
+            Some(Availability::Absent) => None,
+            None => {
+                // A provider's user has no session yet when a trust policy is evaluated. The operation then has the claims.
+                let claim = self.caller.session.as_ref().and_then(|session| session.claim(key));
+                claim.or_else(|| self.conditions.get(key))
+            }
+        }
+    }
+
+    fn is_among(&self, calls: Calls) -> bool {
+        match calls {
+            Calls::Of(action) => self.action == action,
+            Calls::AtEndpoint => self.conditions.get("aws:SourceVpce").is_some(),
+            Calls::OfStack => {
+                // Only the user agent marks a stack's calls. A client that imitates it gains nothing from a withheld key.
+                let is_by_stack = self.conditions.get("aws:UserAgent") == one("cloudformation.amazonaws.com");
+                // A stack's own role has no credential. Its calls are direct ones, as in AWS.
+                let has_credential = self.caller.session.is_some() || !self.caller.access_key_id.is_empty();
+                self.caller.kind != CallerKind::Service && is_by_stack && has_credential
+            }
+        }
+    }
+
+    fn supplied(&self, key: &str) -> Option<Vec<String>> {
         match key {
             "aws:PrincipalArn" => one(&self.caller.arn),
             "aws:PrincipalAccount" => one(&self.caller.account),
@@ -229,7 +250,7 @@ impl Question<'_> {
                 let session_value = self.caller.session.as_ref().and_then(|session| session.condition(key));
                 match session_value {
                     Some(value) => one(value),
-                    None => (self.conditions)(key),
+                    None => self.conditions.get(key),
                 }
             }
         }
@@ -323,7 +344,7 @@ impl Authority {
     }
 
     /// See [`Directory::trusts`].
-    pub fn trusts(&self, view: &dyn View, role: &Arn, service: &str, conditions: &Conditions<'_>) -> bool {
+    pub fn trusts(&self, view: &dyn View, role: &Arn, service: &str, conditions: Conditions<'_>) -> bool {
         self.directory.trusts(view, role, service, conditions)
     }
 
@@ -419,7 +440,7 @@ impl Permit {
 #[cfg(test)]
 mod tests {
     use super::*;
-    use crate::{CallerKind, Evaluator, ResourceType, Session};
+    use crate::{Evaluator, ResourceType, Session};
     use state_machine::testing::Tables;
     use state_machine::{AccountId, Partition, Region, Timestamp, Writes};
 
@@ -464,8 +485,28 @@ mod tests {
             caller,
             action: ACTION,
             resource: Resource::untagged(key),
-            conditions: &|_| None,
+            conditions: Conditions::NONE,
             endpoint_policy: None,
+        }
+    }
+
+    #[test]
+    fn a_key_is_withheld_only_in_the_calls_in_which_aws_has_it() {
+        let key = ResourceArn::new(ResourceType::Key, &region(), &account("111122223333"), "k");
+        for (kind, (given, value), asked, expected) in [
+            (CallerKind::User, ("aws:CalledVia", "ssm.amazonaws.com"), "aws:CalledVia", one("ssm.amazonaws.com")),
+            (CallerKind::User, ("aws:ViaAWSService", "false"), "aws:CalledVia", None),
+            (CallerKind::Service, ("aws:UserAgent", "cloudformation.amazonaws.com"), "aws:CalledVia", None),
+            (CallerKind::User, ("aws:UserAgent", "cloudformation.amazonaws.com"), "aws:CalledViaFirst", withheld()),
+            (CallerKind::User, ("aws:SourceVpce", "vpce-1"), "aws:VpceAccount", withheld()),
+            (CallerKind::User, ("aws:SourceIp", "192.0.2.1"), "aws:VpceAccount", None),
+            (CallerKind::User, ("aws:SourceIp", "192.0.2.1"), "iam:AssociatedResourceArn", None),
+            (CallerKind::User, ("aws:PrincipalOrgID", "o-1"), "aws:PrincipalOrgID", None),
+        ] {
+            let caller = caller(kind);
+            let lookup = |key: &str| one(value).filter(|_| key == given);
+            let question = Question { conditions: Conditions::of(&lookup), ..question(&caller, &key) };
+            assert_eq!(question.condition(asked), expected, "{asked} with {given}={value}");
         }
     }
 
@@ -482,13 +523,14 @@ mod tests {
             transitive_tag_keys: vec![],
             source_identity: Some("ann".to_owned()),
             provider: None,
+            claims: None,
             mfa_at: None,
             certificate: None,
             revocable: None,
         });
         let question = Question {
             resource: Resource { tag: &|key| if key == "team" { one("a") } else { None }, ..Resource::untagged(&key) },
-            conditions: &|key| if key == "kms:ViaService" { one("ssm") } else { None },
+            conditions: Conditions::of(&|key| if key == "kms:ViaService" { one("ssm") } else { None }),
             ..question(&caller, &key)
         };
 

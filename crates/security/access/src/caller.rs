@@ -3,7 +3,7 @@
 //! A caller is authenticated before the read barrier, and connections, streams and stacks keep it. So it has only identifiers and the
 //! facts that its credential fixes. What can change belongs to [`Rights`], which each authorization reads from its own view.
 
-use crate::{CertificateProof, Rights};
+use crate::{CertificateProof, ProviderClaims, Rights};
 use state_machine::{AccountId, Partition, Timestamp};
 use std::sync::Arc;
 
@@ -73,6 +73,8 @@ pub struct Session {
     pub source_identity: Option<String>,
     /// `aws:FederatedProvider`: the identity provider that vouched for the caller.
     pub provider: Option<String>,
+    /// The claims of the provider at the start of its chain of roles. Read them by [`Self::known_claims`].
+    pub claims: Option<ProviderClaims>,
     /// When the user gave the code of an MFA device. `None` without one.
     pub mfa_at: Option<Timestamp>,
     /// For a caller with a client certificate in place of temporary credentials.

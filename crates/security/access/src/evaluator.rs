@@ -124,7 +124,7 @@ fn with_session_tags(own: &[(String, String)], session: &[(String, String)]) -> 
 mod tests {
     use super::*;
     use crate::policy::{Policy, PolicyKind};
-    use crate::{Resource, ResourceArn, ResourcePolicy, ResourceType, Session};
+    use crate::{Conditions, Resource, ResourceArn, ResourcePolicy, ResourceType, Session};
     use state_machine::{Partition, Region};
     use std::sync::Arc;
 
@@ -138,8 +138,13 @@ mod tests {
         let key = ResourceArn::new(ResourceType::Key, &region, &OWNER.parse().expect("an account"), "k");
         let policy = policy.map(|text| ResourcePolicy { kind: PolicyKind::Key, text });
         let resource = Resource { policy, ..Resource::untagged(&key) };
-        let question =
-            Question { caller: &caller, action: "kms:Encrypt", resource, conditions: &|_| None, endpoint_policy: None };
+        let question = Question {
+            caller: &caller,
+            action: "kms:Encrypt",
+            resource,
+            conditions: Conditions::NONE,
+            endpoint_policy: None,
+        };
         evaluator.decide(&question, &Rights::default())
     }
 
@@ -210,7 +215,7 @@ mod tests {
                 caller: &caller,
                 action: "kms:Encrypt",
                 resource,
-                conditions: &|_| None,
+                conditions: Conditions::NONE,
                 endpoint_policy: None,
             };
             let rights = Rights {

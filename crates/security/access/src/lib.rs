@@ -6,6 +6,7 @@ mod authority;
 mod caller;
 mod certificate_rejection;
 mod client_certificate;
+mod conditions;
 mod credentials;
 mod denial_report;
 mod denied;
@@ -14,6 +15,7 @@ pub mod limits;
 pub mod memory;
 mod parsed_policies;
 pub mod policy;
+mod provider_claims;
 pub mod quota;
 mod rates;
 mod resource_arn;
@@ -28,17 +30,19 @@ mod web_token;
 
 pub use actions::{Tokens, resource_types, token_rights};
 pub use authority::{
-    Authority, Conditions, Directory, IssueError, IssuedSession, Permit, Policies, Question, Resource, ResourcePolicy,
-    Rights, ServiceSession, TagLookup, credential_stands, one,
+    Authority, Directory, IssueError, IssuedSession, Permit, Policies, Question, Resource, ResourcePolicy, Rights,
+    ServiceSession, TagLookup, credential_stands,
 };
 pub use caller::{Ancestor, Caller, CallerKind, Revocable, Session, SessionPolicy, SignIn, SignInTerms};
 pub use certificate_rejection::CertificateRejection;
 pub use client_certificate::{CertificateProof, Certified, Presented, TrustAnchors};
+pub use conditions::{Conditions, one};
 pub use credentials::{Credentials, Found, Signer, SignerUnavailable};
 pub use denial_report::{DenialReport, MESSAGE_PREFIX, ReportedStatement};
 pub use denied::Denied;
 pub use evaluator::Evaluator;
 pub use parsed_policies::ParsedPolicies;
+pub use provider_claims::{Claim, ProviderClaims};
 pub use rates::{Exceeded, NamedRate, Rate, RateOf, RateUse, Rates};
 pub use resource_arn::ResourceArn;
 pub use resource_type::ResourceType;

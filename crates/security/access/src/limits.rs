@@ -49,6 +49,10 @@ pub const POLICY_BYTES_MAX: usize = 131_072;
 /// Deny does. So no policy or encryption context keeps a thread busy for more than a millisecond.
 pub const POLICY_STEPS_MAX: usize = 500_000;
 
+/// Maximum number of comparisons in a search for statements that can never apply. Each item of Action takes one for each of the 1,200 known
+/// actions, so this is enough for more items than a stored policy can have.
+pub(crate) const POLICY_CHECK_STEPS_MAX: usize = 10_000_000;
+
 /// Memory of the cached parsed policies, in bytes, as [`crate::policy::Policy::memory_bytes`] estimates it. Most take a few KB.
 pub const PARSED_POLICY_BYTES_MAX: usize = 32 << 20;
 
@@ -70,3 +74,18 @@ pub const REVIEW_EVALUATIONS_MAX: usize = 2_000_000;
 
 /// The text in the result of an access review, which is one response.
 pub const REVIEW_BYTES_MAX: usize = 16 << 20;
+
+/// The length of a scope, which is that of the longest name of a secret.
+pub(crate) const REVIEW_SCOPE_BYTES_MAX: usize = 512;
+
+/// Parsing this much of a resource's policy counts as one of [`REVIEW_EVALUATIONS_MAX`].
+pub(crate) const REVIEW_PARSED_BYTES_PER_EVALUATION: usize = 256;
+
+/// The same for the search for statements that can never apply, which compares each item of Action with all known actions.
+pub(crate) const REVIEW_CHECKED_BYTES_PER_EVALUATION: usize = 4;
+
+/// In a plan, an evaluation counts once more for this much of the identity's policies, which is about ten grants.
+pub(crate) const PLAN_POLICY_BYTES_PER_EVALUATION: usize = 16 << 10;
+
+/// What an entry of a plan adds to [`REVIEW_BYTES_MAX`] besides its names: the action, and the names of the members.
+pub(crate) const PLAN_ACCESS_BYTES: usize = 80;

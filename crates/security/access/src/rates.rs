@@ -25,12 +25,14 @@ pub struct Rate {
     pub seconds: u64,
     /// The message for callers that exceed the rate.
     pub refusal: &'static str,
+    /// The most that one request counts, in calls. It is 1, unless the rate counts the values in a request.
+    pub cost_max: u64,
 }
 
 impl Rate {
     /// A number of calls per second.
     pub const fn per_second(bucket: &'static str, calls: u64) -> Self {
-        Self { bucket, calls, seconds: 1, refusal: "Rate exceeded" }
+        Self { bucket, calls, seconds: 1, refusal: "Rate exceeded", cost_max: 1 }
     }
 }
 
@@ -204,13 +206,40 @@ impl Rates {
         rate: Rate,
         now: Timestamp,
     ) -> Result<(), Exceeded> {
-        if self.take(owner, service, resource, rate, now) { Ok(()) } else { Err(Exceeded(rate.refusal)) }
+        self.take(owner, NamedRate { service, rate }, resource, Cost::IfAdmitted(1), now)
     }
 
-    /// Returns true if the call is admitted. `resource` is empty for a limit of the account's calls.
-    fn take(&self, account: &AccountId, service: &'static str, resource: &str, rate: Rate, now: Timestamp) -> bool {
+    /// Counts a request as `cost` calls. It is admitted if one call would be, and later requests wait until its debt is paid.
+    ///
+    /// # Errors
+    /// As [`Rates::admit`]
+    pub fn admit_costing(
+        &self,
+        account: &AccountId,
+        rate: NamedRate,
+        cost: u64,
+        now: Timestamp,
+    ) -> Result<(), Exceeded> {
+        self.take(account, rate, "", Cost::IfAdmitted(cost), now)
+    }
+
+    /// Adds to the cost of a request that was admitted.
+    pub fn charge(&self, account: &AccountId, rate: NamedRate, cost: u64, now: Timestamp) {
+        // It fails only if the account has no bucket.
+        let _ = self.take(account, rate, "", Cost::Owed(cost), now);
+    }
+
+    /// Takes from a bucket. `resource` is empty for a limit of the account's calls.
+    fn take(
+        &self,
+        account: &AccountId,
+        NamedRate { service, rate }: NamedRate,
+        resource: &str,
+        cost: Cost,
+        now: Timestamp,
+    ) -> Result<(), Exceeded> {
         if !self.is_enabled() {
-            return true;
+            return Ok(());
         }
 
         let mut accounts = self.accounts();
@@ -218,26 +247,36 @@ impl Rates {
         let rate = accounts.rate(account, service, rate);
         let pace = Pace::of(rate, self.nodes.load(Ordering::Relaxed));
         let key = || BucketKey { service, bucket: rate.bucket, resource: resource.to_owned() };
-        let Some(bucket) = accounts.bucket(account, key(), now) else { return false };
+        let bucket = accounts.bucket(account, key(), now).ok_or(Exceeded(rate.refusal))?;
 
-        if !bucket.take(pace, now) {
-            if bucket.is_log_due(now) {
-                drop(accounts);
-                log_throttled(account, NamedRate { service, rate });
+        match cost {
+            Cost::IfAdmitted(_) if !bucket.has_room(pace, now) => {
+                if bucket.is_log_due(now) {
+                    drop(accounts);
+                    log_throttled(account, NamedRate { service, rate });
+                }
+                return Err(Exceeded(rate.refusal));
             }
-            return false;
+            Cost::IfAdmitted(calls) | Cost::Owed(calls) => bucket.take(pace, calls, now),
         }
 
         if bucket.is_report_due(pace) {
             accounts.to_report.push((account.clone(), key()));
             (self.on_use)();
         }
-        true
+        Ok(())
     }
 
     fn accounts(&self) -> MutexGuard<'_, Accounts> {
         self.accounts.lock().unwrap_or_else(PoisonError::into_inner)
     }
+}
+
+/// What a request takes from a bucket, in calls.
+#[derive(Clone, Copy)]
+enum Cost {
+    IfAdmitted(u64),
+    Owed(u64),
 }
 
 fn nanos(at: Timestamp) -> u64 {
@@ -480,5 +519,18 @@ mod tests {
         assert_eq!(call(0, 10), Ok(()), "who is known goes on");
         assert_eq!(call(RATED_ACCOUNTS_MAX, 1_000), Ok(()), "the others' buckets are full again");
         assert!(rates.accounts.lock().expect("sound").buckets.len() <= 2);
+    }
+
+    #[test]
+    fn a_costly_request_is_admitted_and_later_ones_wait_for_its_debt() {
+        let rate = NamedRate { service: "lockstep", rate: Rate { cost_max: 1_000, ..Rate::per_second("values", 10) } };
+        let rates = Rates::new("us-east-1".parse().unwrap(), []);
+        let account: AccountId = "111122223333".parse().unwrap();
+        let at = |seconds: u64| Timestamp::from_millis(1_000_000 + seconds * 1_000);
+        let is_admitted = |cost, seconds| rates.admit_costing(&account, rate, cost, at(seconds)).is_ok();
+
+        assert_eq!([is_admitted(1_000, 0), is_admitted(1, 99), is_admitted(1, 100)], [true, false, true]);
+        rates.charge(&account, rate, 500, at(200));
+        assert_eq!([is_admitted(1, 249), is_admitted(1, 250)], [false, true]);
     }
 }

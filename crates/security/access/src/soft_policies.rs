@@ -36,7 +36,7 @@ impl Policies for SoftPolicies {
 #[cfg(test)]
 mod tests {
     use super::*;
-    use crate::{Caller, CallerKind, Resource, ResourceArn, ResourceType};
+    use crate::{Caller, CallerKind, Conditions, Resource, ResourceArn, ResourceType};
     use state_machine::{Partition, Region};
     use std::sync::{Arc, Mutex};
 
@@ -60,7 +60,7 @@ mod tests {
                 caller: &caller,
                 action,
                 resource: Resource::untagged(&arn),
-                conditions: &|_| None,
+                conditions: Conditions::NONE,
                 endpoint_policy: None,
             };
             assert_eq!(policies.decide(&question, &Rights::default()), Decision::Allowed);

@@ -4,6 +4,7 @@
 const READ_ONLY_PREFIXES: &[&str] = &[
     "AssumeRole",
     "BatchGet",
+    "CheckPolicy",
     "Decapsulate",
     "DecodeAuthorizationMessage",
     "Decrypt",
@@ -17,6 +18,7 @@ const READ_ONLY_PREFIXES: &[&str] = &[
     "Get",
     "List",
     "Lookup",
+    "PlanAccess",
     "ReEncrypt",
     "Sign",
     "Simulate",
@@ -48,6 +50,7 @@ mod tests {
             ("Encrypt", true),
             ("GenerateDataKeyWithoutPlaintext", true),
             ("DescribeKey", true),
+            ("PlanAccess", true),
             ("GetParametersByPath", true),
             ("AssumeRoleWithWebIdentity", true),
             ("CreateKey", false),

@@ -612,6 +612,7 @@ mod tests {
             transitive_tag_keys: vec![],
             source_identity: Some("ann".to_owned()),
             provider: Some("arn:aws:iam::111122223333:oidc-provider/example.com".to_owned()),
+            claims: None,
             mfa_at: None,
             certificate: None,
             revocable: None,

@@ -8,7 +8,7 @@ use crate::operations::export_certificate::check_exportable;
 use crate::tables::state::{FollowCertificateCommand, Follower};
 use crate::tables::{self, CertificateRecord};
 use crate::{Acm, AcmError};
-use operation::Call;
+use operation::{Call, Conditions};
 use proto::follow::v1::{FollowCertificateRequest, FollowCertificateResponse};
 use state_machine::{AccountId, Applied, Arn, Command, Refusal, Region, Timestamp, View, Writes, kind};
 use std::sync::Arc;
@@ -22,7 +22,7 @@ pub(crate) async fn run(
     let arn = request.certificate_arn.as_deref();
     let follower = request.follower();
     let find = |view: &dyn View| {
-        let found = acm.permitted(view, &call, "acm:ExportCertificate", arn, &|_| None)?;
+        let found = acm.permitted(view, &call, "acm:ExportCertificate", arn, Conditions::NONE)?;
         check_exportable(&found.record)?;
         Ok::<_, AcmError>((found, call.time(view)))
     };

@@ -8,7 +8,7 @@ use crate::service::Permitted;
 use crate::tables::state::CertificateKey;
 use crate::{Acm, AcmError};
 use crypto::Secret;
-use operation::{Call, Permit};
+use operation::{Call, Conditions, Permit};
 use proto::kms::v1::{DataKeySpec, DecryptRequest, GenerateDataKeyRequest};
 use state_machine::{Arn, View};
 use std::collections::BTreeMap;
@@ -71,7 +71,7 @@ impl Acm {
         call: &Call,
         arn: Option<&str>,
     ) -> Result<(Permitted, KeyPermit), AcmError> {
-        let found = self.permitted(view, call, "acm:ExportCertificate", arn, &|_| None)?;
+        let found = self.permitted(view, call, "acm:ExportCertificate", arn, Conditions::NONE)?;
         let permit = KeyPermit(found.arn.clone().into());
         Ok((found, permit))
     }

@@ -80,7 +80,7 @@ impl Acm {
         action: &'static str,
         arn: Option<&str>,
     ) -> Result<Permitted<()>, AcmError> {
-        resolve(view, call, arn, |resource, _| self.host.check(view, call, action, resource, &|_| None))
+        resolve(view, call, arn, |resource, _| self.host.check(view, call, action, resource, Conditions::NONE))
     }
 
     /// The certificate with this ARN in `view`, and the permission to change it by `action`.
@@ -90,11 +90,11 @@ impl Acm {
         call: &Call,
         action: &'static str,
         arn: Option<&str>,
-        conditions: &Conditions<'_>,
+        conditions: Conditions<'_>,
     ) -> Result<Permitted, AcmError> {
         resolve(view, call, arn, |resource, record| {
-            let conditions = |key: &str| conditions(key).or_else(|| condition(record?, action, key));
-            self.host.permit(view, call, action, resource, &conditions)
+            let conditions = |key: &str| conditions.get(key).or_else(|| condition(record?, action, key));
+            self.host.permit(view, call, action, resource, Conditions::of(&conditions))
         })
     }
 
@@ -105,7 +105,7 @@ impl Acm {
         call: &Call,
         action: &'static str,
         tags: &[Tag],
-        conditions: &Conditions<'_>,
+        conditions: Conditions<'_>,
     ) -> Result<Permit, Denied> {
         let actions = [action, "acm:AddTagsToCertificate"];
         let arn = call.all_resources("acm", "certificate/*");

@@ -74,7 +74,7 @@ impl AcmPca {
         let record = tables::authority(view, &name.account, &name.id);
         let template =
             |key: &str| if key == "acm-pca:TemplateArn" { one(template_arn::default(&call.region)) } else { None };
-        let permit = |action| self.authorize(view, call, action, &name, record.as_ref(), &template);
+        let permit = |action| self.authorize(view, call, action, &name, record.as_ref(), Conditions::of(&template));
         Ok(Some(permit("acm-pca:IssueCertificate")?.and(permit("acm-pca:GetCertificate")?)))
     }
 
@@ -92,7 +92,7 @@ impl AcmPca {
         call: &Call,
         action: &'static str,
         name: &AuthorityArn,
-        conditions: &Conditions<'_>,
+        conditions: Conditions<'_>,
     ) -> Result<(Authority, Permit), PcaError> {
         let record = tables::authority(view, &name.account, &name.id);
         let permit = self.authorize(view, call, action, name, record.as_ref(), conditions)?;
@@ -107,7 +107,7 @@ impl AcmPca {
         action: &'static str,
         name: &AuthorityArn,
         record: Option<&AuthorityRecord>,
-        conditions: &Conditions<'_>,
+        conditions: Conditions<'_>,
     ) -> Result<Permit, Denied> {
         let is_own = name.account == call.caller.account;
         // A service that acts for the owner needs a permission from CreatePermission.
@@ -147,7 +147,7 @@ impl AcmPca {
         call: &Call,
         action: &'static str,
         name: &AuthorityArn,
-        conditions: &Conditions<'_>,
+        conditions: Conditions<'_>,
         command: impl Fn(&dyn View, &Authority) -> Result<C, PcaError>,
     ) -> Result<C::Reply, PcaError> {
         let decide = |view: &dyn View| {

@@ -5,7 +5,7 @@
 use crate::authority_arn::AuthorityArn;
 use crate::{AcmPca, PcaError, tables, template_arn};
 use operation::share::SharedResource;
-use operation::{Call, Permit, Principal};
+use operation::{Call, Conditions, Permit, Principal};
 use state_machine::{AccountId, View};
 
 /// The authority as a RAM resource.
@@ -39,7 +39,7 @@ impl AcmPca {
         arn: &str,
     ) -> Result<(Permit, SharedResource), PcaError> {
         let name = AuthorityArn::parse(Some(arn), call)?;
-        let (authority, permit) = self.find(view, call, "acm-pca:PutPolicy", &name, &|_| None)?;
+        let (authority, permit) = self.find(view, call, "acm-pca:PutPolicy", &name, Conditions::NONE)?;
         authority.record.check_not_deleted()?;
         Ok((permit, resource(&name.account, &name.id)))
     }

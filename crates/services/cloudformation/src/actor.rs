@@ -7,11 +7,11 @@ use crate::{CloudFormation, PRINCIPAL, StackError, tables};
 use access::policy::{Policy, PolicyKind};
 use access::{Authority, Caller, Resource, ResourceArn, ResourceType, SignIn, one};
 use async_trait::async_trait;
-use operation::{Call, Details, Fault, FaultKind, Permit, Requester, random_uuid};
-use provision::{Account, Api, CallError, Effect, Request};
+use operation::{Call, Conditions, Details, Fault, FaultKind, Permit, Precondition, Requester, random_uuid};
+use provision::{Account, Api, CallError, Effect, Protection, Request};
 use serde::{Deserialize, Serialize};
 use serde_json::Value;
-use state_machine::{AccountId, Arn, Attempt, Partition, Region, RequestId, View};
+use state_machine::{AccountId, Arn, Attempt, Partition, Region, RequestId, View, feature_level};
 use std::sync::Arc;
 use std::time::Duration;
 use uuid::Uuid;
@@ -97,7 +97,8 @@ impl CloudFormation {
             .filter(|role| role.account() == call.caller.account.as_str());
         let role = role.ok_or_else(|| unusable_role(text))?;
         let passed = |key: &str| if key == "iam:PassedToService" { one(PRINCIPAL) } else { None };
-        let permit = self.host.permit(view, call, "iam:PassRole", Resource::untagged(&role), &passed)?;
+        let permit =
+            self.host.permit(view, call, "iam:PassRole", Resource::untagged(&role), Conditions::of(&passed))?;
         self.assume(view, stack, text).map(|_| permit)
     }
 
@@ -112,7 +113,10 @@ impl CloudFormation {
 
         let authority = &self.host.authority;
         let conditions = |key: &str| service_call.condition(view, key);
-        let role = role_arn.parse().ok().filter(|role: &Arn| authority.trusts(view, role, PRINCIPAL, &conditions));
+        let role = role_arn
+            .parse()
+            .ok()
+            .filter(|role: &Arn| authority.trusts(view, role, PRINCIPAL, Conditions::of(&conditions)));
         let caller =
             role.and_then(|role| authority.role_caller(view, &role, account, &Partition::of(&region), SESSION));
         let caller = caller.ok_or_else(|| unusable_role(role_arn))?;
@@ -176,10 +180,15 @@ impl Api for InProcessApi {
             }
         }
 
+        // While a node of 0.2.0 is a member, no write can have a condition. The step has then only checked it just before.
+        let has_guards = feature_level::of(&*self.service.host.replica.local()) >= feature_level::GUARDS;
+        let precondition = request.condition.filter(|_| has_guards).map(|token| Arc::new(Precondition::new(token)));
+
         let call = Call {
             request_id: random_uuid().to_string(),
             event_id: random_uuid(),
             attempt,
+            precondition,
             region: request
                 .region
                 .parse()
@@ -200,6 +209,16 @@ impl Api for InProcessApi {
     async fn has_created(&self, service: &str) -> Result<bool, CallError> {
         let Some(step) = &self.step else { return Ok(false) };
         self.service.runtime.has_taken_effect(&self.actor, service, step.id).await.map_err(to_call_error)
+    }
+
+    async fn protection(
+        &self,
+        service: &str,
+        name: &str,
+        key_name: Option<&str>,
+    ) -> Result<Option<Protection>, CallError> {
+        let view = self.service.host.read().await.map_err(|cause| to_call_error(cause.into()))?;
+        Ok(Some(self.service.runtime.protection(&*view, &self.actor, service, name, key_name)))
     }
 
     async fn pause(&self, duration: Duration) {

@@ -7,7 +7,7 @@ use crate::draft::{Draft, Stored};
 use crate::preview::Changes;
 use crate::service::{checked_name, missing};
 use crate::{CloudFormation, StackError, tables};
-use operation::{Call, Permit, one, random_uuid};
+use operation::{Call, Conditions, Permit, one, random_uuid};
 use proto::cloudformation::v1::{ChangeSetStatus, ExecutionStatus, StackStatus};
 use serde::{Deserialize, Serialize};
 use state_machine::{Arn, View, scan_lazily};
@@ -118,7 +118,7 @@ impl CloudFormation {
         };
 
         let conditions = |key: &str| if key == "cloudformation:ChangeSetName" { one(&name) } else { None };
-        let (permit, draft) = self.lookup(view, call, action, &stack, &conditions)?;
+        let (permit, draft) = self.lookup(view, call, action, &stack, Conditions::of(&conditions))?;
         let draft = draft.ok_or_else(|| missing(&stack))?;
 
         let stored = draft

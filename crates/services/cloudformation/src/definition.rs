@@ -1,9 +1,9 @@
 //! A template with everything that its evaluation needs, so that every node evaluates it alike at any later time.
 
 use crate::draft::{Draft, Stored};
-use crate::inheritance::{self, Inherited};
+use crate::inheritance::Inheritance;
 use crate::limits::{DESCRIPTION_BYTES_MAX, NAME_CHARS_MAX, PARAMETER_BYTES_MAX, PARAMETERS_MAX, TEMPLATE_BYTES_MAX};
-use crate::{CloudFormation, StackError, exports};
+use crate::{CloudFormation, StackError, exports, inherited_uses};
 use operation::{Tag, tag};
 use proto::Enumeration as _;
 use proto::cloudformation::v1::{self as api, Capability};
@@ -42,9 +42,12 @@ pub(crate) struct Definition {
     /// The values of the `ssm` references that steps have read.
     #[serde(default)]
     pub references: BTreeMap<String, String>,
-    /// The logical ids of the resources with an inherited secret. They cannot get another name.
-    #[serde(default)]
-    pub confined: BTreeSet<String>,
+    /// What its request has not supplied. `None` if a node of 0.3.0 or earlier has stored it.
+    #[serde(default, skip_serializing_if = "Option::is_none")]
+    pub inheritance: Option<Inheritance>,
+    /// The logical ids of the resources with an inherited secret. It is all that 0.3.0 keeps of `inheritance`. 0.2.0 keeps nothing.
+    #[serde(default, skip_serializing_if = "Option::is_none")]
+    pub confined: Option<BTreeSet<String>>,
 }
 
 impl Stored for Definition {
@@ -150,10 +153,10 @@ pub(crate) fn capability(template: &Template) -> Option<Capability> {
 }
 
 impl Definition {
-    /// True if both are equal, apart from `capabilities`, `references` and `confined`.
+    /// True if both are equal, apart from `capabilities`, `references` and what they inherit.
     pub(crate) fn is_equivalent(&self, other: &Self) -> bool {
-        let Self { capabilities, references, confined, .. } = other.clone();
-        Self { capabilities, references, confined, ..self.clone() } == *other
+        let Self { capabilities, references, inheritance, confined, .. } = other.clone();
+        Self { capabilities, references, inheritance, confined, ..self.clone() } == *other
     }
 
     fn skips_unknown_types(&self) -> bool {
@@ -235,14 +238,15 @@ impl CloudFormation {
         reader: &Account,
         draft: &Draft,
         submitted: Submitted,
-        inherited: &Inherited<'_>,
+        previous: &Definition,
+        inheritance: Inheritance,
     ) -> Result<(Definition, Stack), StackError> {
-        let mut definition = submitted.definition(inherited.previous)?;
+        let mut definition = submitted.definition(previous)?;
         if definition.skips_unknown_types() && !self.host.is_dev() {
             return Err(StackError::Invalid(format!("Only a development cluster takes the tag {SKIP_TAG}")));
         }
 
-        let template = inherited.parse(&definition)?;
+        let template = inheritance.parse(&definition, previous)?;
         definition.apply_declarations(&template)?;
 
         let environment = provision::environment(reader, "", &template, &definition.parameters).await;
@@ -255,15 +259,16 @@ impl CloudFormation {
             }
         }
 
-        let destinations = inherited.destinations(&template, &definition)?;
+        let destinations = inheritance.destinations(&template, &definition, previous)?;
         let exports = match template.has_imports() {
             true => exports::values(&*self.host.read().await?, &draft.account, &draft.record.id),
             false => BTreeMap::new(),
         };
 
         let stack = definition.evaluate(template, draft, exports)?;
-        inheritance::check_reworded(&stack, &destinations)?;
-        definition.confined = destinations.all;
+        inherited_uses::check_reworded(&stack, &destinations)?;
+        definition.confined = Some(destinations.all);
+        definition.inheritance = Some(inheritance);
         definition.imports = stack.imports();
         check(&stack, draft)?;
         Ok((definition, stack))

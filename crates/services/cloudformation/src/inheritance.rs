@@ -1,56 +1,77 @@
-//! Keeps a stack update from revealing secrets that its caller does not know.
+//! Which secrets an update inherits: those that the stack has, and that the request has not supplied.
 //!
-//! An update inherits the stack's access keys, and `NoEcho` parameters with `UsePreviousValue`. A new template could
-//! copy them to an output. So it may use each only where the previous template did, as [`Flow`] determines.
+//! They are `NoEcho` parameters with `UsePreviousValue`, the secrets of existing access keys, and the text of the previous template.
+//! [`crate::inherited_uses`] keeps them out of new places, and [`provision::custody`] decides each write of them.
 
 use crate::CloudFormation;
 use crate::definition::{Definition, Submitted};
-use crate::error::StackError;
 use crate::slot::Slot;
 use access::{Resource, ResourceArn, ResourceType};
-use operation::{Call, Details};
+use operation::{Call, Conditions, Details};
+use provision::custody::{InheritedSecret, ValueSecret};
+use serde::{Deserialize, Serialize};
 use serde_json::json;
-use std::collections::BTreeMap;
+use std::collections::{BTreeMap, BTreeSet};
 use std::sync::Arc;
-use template::{Destinations, Flow, SecretSource, Stack, Template, TypeName};
+use template::{SecretInput, SecretOrigin, TypeName, Wanted};
 
-/// What a request inherits.
-pub(crate) struct Inherited<'a> {
-    pub previous: &'a Definition,
+/// What a request inherits. It is stored with the request's definition.
+#[derive(Clone, Default, PartialEq, Serialize, Deserialize)]
+pub(crate) struct Inheritance {
     /// `NoEcho` parameters whose value the request does not have.
-    parameters: Vec<&'a str>,
-    /// The logical ids of access keys that the caller could not have created.
-    access_keys: Vec<&'a str>,
+    pub parameters: BTreeSet<String>,
+    /// The access keys that exist, by logical id.
+    pub access_keys: BTreeMap<String, InheritedKey>,
+    pub template: TemplateOrigin,
+}
+
+/// An access key that an earlier operation has created.
+#[derive(Clone, PartialEq, Serialize, Deserialize)]
+pub(crate) struct InheritedKey {
+    id: String,
+    /// True if the caller could create one for the same user.
+    pub is_obtainable: bool,
+}
+
+/// Where the template of a request comes from.
+#[derive(Clone, Copy, Default, PartialEq, Serialize, Deserialize)]
+pub(crate) enum TemplateOrigin {
+    #[default]
+    Supplied,
+    /// `UsePreviousTemplate`, by a caller who may call GetTemplate.
+    Readable,
+    /// `UsePreviousTemplate`, by any other caller.
+    Hidden,
 }
 
 impl CloudFormation {
     /// `caller` has the rights of the request: its own, or those of a role that it passes.
-    pub(crate) async fn inherited<'a>(
+    pub(crate) async fn inheritance(
         self: &Arc<Self>,
         caller: &Call,
         submitted: &Submitted,
-        previous: &'a Definition,
-        slots: &'a BTreeMap<String, Slot>,
-    ) -> Inherited<'a> {
-        let mut parameters = Vec::new();
+        template: TemplateOrigin,
+        previous: &Definition,
+        slots: &BTreeMap<String, Slot>,
+    ) -> Inheritance {
+        let mut parameters = BTreeSet::new();
         for name in &previous.hidden {
             let given = submitted.parameters.iter().find(|given| given.parameter_key() == name);
             // A default in the previous template is inherited, too.
             if given.map_or(submitted.uses_previous_template, |given| given.use_previous_value()) {
-                parameters.push(name.as_str());
+                parameters.insert(name.clone());
             }
         }
 
-        let mut access_keys = Vec::new();
+        let mut access_keys = BTreeMap::new();
         for (id, slot) in slots {
             let Some(key) = slot.live.as_ref().filter(|live| live.physical.kind().name == TypeName::AccessKey) else {
                 continue;
             };
-            if self.permit_access_key(caller, &key.physical.name).await.is_none() {
-                access_keys.push(id.as_str());
-            }
+            let is_obtainable = self.permit_access_key(caller, &key.physical.name).await.is_some();
+            access_keys.insert(id.clone(), InheritedKey { id: key.physical_id.clone(), is_obtainable });
         }
-        Inherited { previous, parameters, access_keys }
+        Inheritance { parameters, access_keys, template }
     }
 
     /// `Some` if the caller may create an access key for this user. Any failure counts as a denial.
@@ -67,76 +88,65 @@ impl CloudFormation {
         };
 
         let view = self.host.read().await.ok()?;
-        self.host
-            .check(&*view, &caller, "iam:CreateAccessKey", Resource { tag: &tag, ..Resource::untagged(&arn) }, &|_| {
-                None
-            })
-            .ok()
+        let resource = Resource { tag: &tag, ..Resource::untagged(&arn) };
+        self.host.check(&*view, &caller, "iam:CreateAccessKey", resource, Conditions::NONE).ok()
     }
 }
 
-impl Inherited<'_> {
-    /// Parses a template without the inherited values, and checks that they stay hidden. A loop or a read from Parameter Store would show them.
-    pub(crate) fn parse(&self, definition: &Definition) -> Result<Template, StackError> {
-        if self.parameters.is_empty() {
-            return definition.template();
-        }
-        let mut redacted = definition.clone();
-        redacted.parameters.extend(self.parameters.iter().map(|name| ((*name).to_owned(), String::new())));
-        let template = redacted.template()?;
-
-        let previous = self.previous.template()?;
-        for declared in template.declarations().filter(|declared| self.parameters.contains(&declared.name.as_str())) {
-            if !declared.is_secret
-                || !previous.declarations().any(|old| old.name == declared.name && old.kind == declared.kind)
-            {
-                return Err(new_use_error(SecretSource::Parameter(&declared.name), "its declaration"));
+impl Inheritance {
+    /// Takes every secret among `inputs` for inherited. So does a rollback, which has no request with values.
+    pub(crate) fn of_all(inputs: &[SecretInput], template: TemplateOrigin) -> Self {
+        let mut all = Self { template, ..Self::default() };
+        for input in inputs {
+            match &input.origin {
+                SecretOrigin::Parameter(name) => drop(all.parameters.insert(name.clone())),
+                SecretOrigin::AccessKey { logical_id, key_id } => {
+                    all.access_keys
+                        .insert(logical_id.clone(), InheritedKey { id: key_id.clone(), is_obtainable: false });
+                }
+                SecretOrigin::Template => {}
             }
         }
-        Ok(template)
+        all
     }
 
-    /// Returns where the secrets go, unless the template uses one in a new way.
-    pub(crate) fn destinations(
-        &self,
-        template: &Template,
-        definition: &Definition,
-    ) -> Result<Destinations, StackError> {
-        let mut all = Destinations::default();
-        if self.parameters.is_empty() && self.access_keys.is_empty() {
-            return Ok(all);
-        }
-        let previous = Flow::new(&self.previous.template()?, &self.previous.parameters, &self.previous.stored);
-        let flow = Flow::new(template, &definition.parameters, &definition.stored);
+    /// Says of each secret of a resource whether it is inherited. `slot` has the resource that it may replace.
+    pub(crate) fn classify(&self, wanted: &Wanted<'_>, slot: &Slot, mut inputs: Vec<SecretInput>) -> Vec<ValueSecret> {
+        // The text of a plain parameter is no secret, unless the template says so with NoEcho.
+        let is_encrypted = wanted.resource.kind.name == TypeName::Secret
+            || wanted.value("Type").is_some_and(|kind| kind == "SecureString")
+            || wanted.previous.text("Type") == "SecureString"
+            || slot.live.as_ref().is_some_and(|live| live.physical.version.text("Type") == "SecureString");
+        inputs.retain(|input| is_encrypted || input.origin != SecretOrigin::Template);
 
-        let parameters = self.parameters.iter().copied().map(SecretSource::Parameter);
-        for source in parameters.chain(self.access_keys.iter().copied().map(SecretSource::AccessKey)) {
-            let destinations = flow.destinations(&previous, source).map_err(|place| new_use_error(source, &place))?;
-            all.all.extend(destinations.all);
-            all.reworded.extend(destinations.reworded);
-        }
-        Ok(all)
+        // Text around another secret is not the password, so writing it cannot bring an old one back.
+        let has_only_text = inputs.iter().all(|input| input.origin == SecretOrigin::Template);
+        let is_text_alone = has_only_text && wanted.value("GenerateSecretString").is_none();
+        let classify =
+            |SecretInput { origin, digest }| ValueSecret { digest, inherited: self.get(&origin, is_text_alone) };
+        inputs.into_iter().map(classify).collect()
     }
-}
 
-/// Rejects a changed value that combines an inherited secret with a dynamic reference.
-/// The reference would put the secret into a call, its error and its audit record.
-pub(crate) fn check_reworded(stack: &Stack, destinations: &Destinations) -> Result<(), StackError> {
-    match destinations.reworded.iter().find(|id| stack.has_braces_in_value(id)) {
-        Some(id) => Err(StackError::Invalid(format!(
-            "The new value of {id} combines an inherited secret with a dynamic reference. Give the value of the secret again."
-        ))),
-        None => Ok(()),
+    fn get(&self, origin: &SecretOrigin, is_text_alone: bool) -> Option<InheritedSecret> {
+        let (is_obtainable, remedy) = match origin {
+            SecretOrigin::Parameter(name) => {
+                self.parameters.get(name)?;
+                (false, format!("Give the value of {name} again, in place of UsePreviousValue."))
+            }
+            SecretOrigin::AccessKey { logical_id, key_id } => {
+                // A key that this operation has created is not inherited.
+                let key = self.access_keys.get(logical_id).filter(|key| key.id == *key_id)?;
+                (key.is_obtainable, format!("Raise the Serial of {logical_id}, which creates a new access key."))
+            }
+            SecretOrigin::Template => {
+                let is_obtainable = match self.template {
+                    TemplateOrigin::Hidden => false,
+                    TemplateOrigin::Readable if is_text_alone => true,
+                    TemplateOrigin::Readable | TemplateOrigin::Supplied => return None,
+                };
+                (is_obtainable, "Send the template again, in place of UsePreviousTemplate.".to_owned())
+            }
+        };
+        Some(InheritedSecret { is_obtainable, remedy })
     }
-}
-
-fn new_use_error(source: SecretSource<'_>, place: &str) -> StackError {
-    StackError::Invalid(match source {
-        SecretSource::Parameter(name) => format!(
-            "The NoEcho parameter {name} is used in a new way by {place}. Give its value again, in place of UsePreviousValue."
-        ),
-        SecretSource::AccessKey(id) => format!(
-            "The secret of {id} is used in a new way by {place}. That needs iam:GetUser and iam:CreateAccessKey on its user."
-        ),
-    })
 }

@@ -10,6 +10,7 @@ mod draft;
 mod error;
 mod exports;
 mod inheritance;
+mod inherited_uses;
 mod limits;
 mod operations;
 mod preview;
@@ -22,6 +23,7 @@ mod start;
 mod tables;
 
 use error::StackError;
+pub use provision::{Protection, StoredVersion};
 pub use runtime::{Runtime, Work};
 pub use service::CloudFormation;
 

@@ -3,7 +3,8 @@
 use async_trait::async_trait;
 use futures::future::BoxFuture;
 use operation::{Call, Fault};
-use state_machine::{AccountId, RequestId, Timestamp};
+use provision::Protection;
+use state_machine::{AccountId, RequestId, Timestamp, View};
 use std::time::Duration;
 
 /// The kinds of work whose concurrency is limited per account.
@@ -23,6 +24,10 @@ pub trait Runtime: Send + Sync + 'static {
 
     /// True if the call with this id to a service has taken effect.
     async fn has_taken_effect(&self, call: &Call, service: &str, id: RequestId) -> Result<bool, Fault>;
+
+    /// See [`provision::Api::protection`]. It authorizes nothing, so no response may show the result.
+    fn protection(&self, view: &dyn View, call: &Call, service: &str, name: &str, key_name: Option<&str>)
+    -> Protection;
 
     /// Runs `task` on a thread of its own, where it may compute for long. It is dropped when the node stops.
     fn spawn(&self, account: &AccountId, work: Work, task: BoxFuture<'static, ()>);

@@ -44,7 +44,7 @@ impl CloudFormation {
         call: &Call,
         action: &'static str,
         stack: &str,
-        conditions: &Conditions<'_>,
+        conditions: Conditions<'_>,
     ) -> Result<(Permit, Option<Draft>), StackError> {
         let account = &call.caller.account;
         let parsed = ResourceArn::parse(ResourceType::Stack, &call.region, stack).filter(|arn| call.owns(arn));
@@ -73,7 +73,7 @@ impl CloudFormation {
         action: &'static str,
         stack: &str,
     ) -> Result<(Permit, Draft), StackError> {
-        let (permit, draft) = self.lookup(view, call, action, stack, &|_| None)?;
+        let (permit, draft) = self.lookup(view, call, action, stack, Conditions::NONE)?;
         Ok((permit, draft.ok_or_else(|| missing(stack))?))
     }
 

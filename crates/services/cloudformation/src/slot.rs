@@ -118,4 +118,20 @@ mod tests {
         let physical: Physical = serde_json::from_str(stored).expect("a resource");
         assert_eq!(serde_json::to_string(&physical).expect("JSON"), stored);
     }
+
+    #[test]
+    fn the_stored_form_of_a_written_value_is_pinned() {
+        let version = r#"{"id":"1","written_at":2,"key":"k"}"#;
+        let stored = format!(
+            r#"{{"kind":"AWS::SSM::Parameter","name":"n","arn":null,"attributes":{{}},"version":{{"hashes":{{}},"members":{{}}}},"written":{{"version":{version},"secrets":["d"]}}}}"#
+        );
+        let physical: Physical = serde_json::from_str(&stored).expect("a resource");
+        assert_eq!(serde_json::to_string(&physical).expect("JSON"), stored);
+
+        let stored = format!(
+            r#"{{"members":{{}},"entries":{{}},"documents":{{}},"stages":null,"protection":{{"current":{version},"previous_id":"0","key_name":"a","next_key":"k","is_covered":true}},"secrets":["d"]}}"#
+        );
+        let prior: Prior = serde_json::from_str(&stored).expect("a prior state");
+        assert_eq!(serde_json::to_string(&prior).expect("JSON"), stored);
+    }
 }

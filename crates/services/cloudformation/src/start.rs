@@ -4,13 +4,14 @@ use crate::actor::Actor;
 use crate::change_set::{self, ChangeSet};
 use crate::definition::{CURRENT, Definition, STABLE, Submitted};
 use crate::draft::{Draft, Event};
+use crate::inheritance::TemplateOrigin;
 use crate::limits::{ATTEMPTS_MAX, RUN_TIME};
 use crate::preview::{self, Changes};
 use crate::service::{Decision, earlier_reply};
 use crate::tables::{OperationRecord, PutStackReply};
 use crate::{CloudFormation, StackError, Work};
 use futures::future::select;
-use operation::{Call, Permit, Tag, one, random_uuid, tag};
+use operation::{Call, Conditions, Permit, Tag, one, random_uuid, tag};
 use proto::Enumeration as _;
 use proto::cloudformation::v1::{OnFailure, StackStatus as Status};
 use state_machine::{ProposeError, View};
@@ -103,10 +104,12 @@ impl CloudFormation {
         let slots = draft.all(&*view)?;
         // Only a role that this request passes counts for inherited secrets. One that is stored in the stack does not.
         let entitled = if deployment.role_arn.is_some() { &actor } else { call };
-        let inherited = self.inherited(entitled, &deployment.submitted, &previous, &slots).await;
+        let origin = self.template_origin(&*view, call, deployment);
+        let inheritance = self.inheritance(entitled, &deployment.submitted, origin, &previous, &slots).await;
 
         let reader = self.account(actor, None);
-        let (definition, stack) = self.define(&reader, &draft, deployment.submitted.clone(), &inherited).await?;
+        let submitted = deployment.submitted.clone();
+        let (definition, stack) = self.define(&reader, &draft, submitted, &previous, inheritance).await?;
         let changes = preview::changes(&reader, &stack, &slots).await?;
         let is_same = definition.is_equivalent(&previous);
         let is_empty = changes.0.is_empty() && is_same && role_arn == draft.record.role_arn && !has_failed(&draft);
@@ -118,6 +121,16 @@ impl CloudFormation {
         Ok(Decision::Change(permit, Box::new(draft), reply))
     }
 
+    fn template_origin(&self, view: &dyn View, call: &Call, deployment: &Deployment) -> TemplateOrigin {
+        if !deployment.submitted.uses_previous_template {
+            return TemplateOrigin::Supplied;
+        }
+        match self.lookup(view, call, "cloudformation:GetTemplate", &deployment.stack, Conditions::NONE) {
+            Ok(_) => TemplateOrigin::Readable,
+            Err(_) => TemplateOrigin::Hidden,
+        }
+    }
+
     fn target(&self, view: &dyn View, call: &Call, deployment: &Deployment) -> Result<Target, StackError> {
         let Deployment { action, stack, role_arn, change_set, submitted, .. } = deployment;
         let tags: &[Tag] = submitted.tags.as_deref().unwrap_or_default();
@@ -126,7 +139,7 @@ impl CloudFormation {
             "cloudformation:ChangeSetName" => one(change_set.as_ref()?),
             _ => tag::condition(tags, key),
         };
-        let (mut permit, draft) = match self.lookup(view, call, action, stack, &conditions)? {
+        let (mut permit, draft) = match self.lookup(view, call, action, stack, Conditions::of(&conditions))? {
             (permit, Some(draft)) => (permit, draft),
             (permit, None) if deployment.is_new && !stack.starts_with("arn:") => {
                 (permit, Draft::new(view, &self.host, &call.caller.account, stack, call.received_at)?)
@@ -142,7 +155,7 @@ impl CloudFormation {
             || change_set.is_none()
             || ["cloudformation:ExecuteChangeSet", "cloudformation:UpdateStack"]
                 .into_iter()
-                .any(|action| self.lookup(view, call, action, stack, &conditions).is_ok());
+                .any(|action| self.lookup(view, call, action, stack, Conditions::of(&conditions)).is_ok());
         let role_arn = role_arn.as_ref().unwrap_or(&draft.record.role_arn).clone();
         let actor = if role_arn.is_empty() || !may_use_role {
             call.clone()
@@ -182,7 +195,7 @@ impl CloudFormation {
         role_arn: Option<&str>,
     ) -> Result<(Permit, Option<Draft>), StackError> {
         let conditions = |key: &str| role_arn.filter(|_| key == "cloudformation:RoleArn").and_then(one);
-        let (mut permit, mut draft) = self.lookup(view, call, action, stack, &conditions)?;
+        let (mut permit, mut draft) = self.lookup(view, call, action, stack, Conditions::of(&conditions))?;
         if let Some((draft, role_arn)) = draft.as_mut().zip(role_arn) {
             permit = permit.and(self.pass_role(view, call, &draft.arn(), role_arn)?);
             role_arn.clone_into(&mut draft.record.role_arn);

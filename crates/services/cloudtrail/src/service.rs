@@ -90,7 +90,7 @@ impl CloudTrail {
         action: &'static str,
         arn: &Arn,
     ) -> Result<(TrailRecord, Permit), CloudTrailError> {
-        self.find_with_conditions(view, call, action, arn, &|_| None)
+        self.find_with_conditions(view, call, action, arn, Conditions::NONE)
     }
 
     fn find_with_conditions(
@@ -99,7 +99,7 @@ impl CloudTrail {
         call: &Call,
         action: &'static str,
         arn: &Arn,
-        conditions: &Conditions<'_>,
+        conditions: Conditions<'_>,
     ) -> Result<(TrailRecord, Permit), CloudTrailError> {
         let unknown = || no_trail(arn.as_str(), call.caller.account.as_str());
         let arn = &ResourceArn::parse(ResourceType::Trail, &call.region, arn.as_str()).ok_or_else(unknown)?;
@@ -123,7 +123,7 @@ impl CloudTrail {
         call: &Call,
         action: &'static str,
         arn: &Arn,
-        conditions: &Conditions<'_>,
+        conditions: Conditions<'_>,
     ) -> Result<(TrailRecord, Permit), CloudTrailError> {
         self.find_with_conditions(view, call, action, arn, conditions).map_err(|error| match error {
             CloudTrailError::NoTrail { .. } => CloudTrailError::NoResource { arn: arn.to_string() },

@@ -32,7 +32,7 @@ impl CloudWatch {
         call: &Call,
         action: &'static str,
         name: &str,
-        conditions: &Conditions<'_>,
+        conditions: Conditions<'_>,
     ) -> Result<(), CloudWatchError> {
         self.permit_alarm(view, call, action, name, conditions).map(drop)
     }
@@ -45,7 +45,7 @@ impl CloudWatch {
         action: &'static str,
     ) -> Result<(), CloudWatchError> {
         let all = call.all_resources("cloudwatch", "alarm:*");
-        Ok(self.host.check(view, call, action, Resource::untagged(&all), &|_| None)?)
+        Ok(self.host.check(view, call, action, Resource::untagged(&all), Conditions::NONE)?)
     }
 
     /// Like [`Self::check_alarm`], for a change.
@@ -55,7 +55,7 @@ impl CloudWatch {
         call: &Call,
         action: &'static str,
         name: &str,
-        conditions: &Conditions<'_>,
+        conditions: Conditions<'_>,
     ) -> Result<Permit, CloudWatchError> {
         let record = self.alarm(view, call, name);
         let arn = arn(&call.region, &call.caller.account, name);
@@ -75,9 +75,9 @@ impl CloudWatch {
         // The alarms have one account and no policies of their own, so all permits are equal.
         let mut last_permit = None;
         for name in names {
-            last_permit = Some(self.permit_alarm(view, call, action, name, &|_| None)?);
+            last_permit = Some(self.permit_alarm(view, call, action, name, Conditions::NONE)?);
         }
-        last_permit.map_or_else(|| Ok(self.host.permit_any(view, call, action, &|_| None)?), Ok)
+        last_permit.map_or_else(|| Ok(self.host.permit_any(view, call, action, Conditions::NONE)?), Ok)
     }
 
     fn alarm(&self, view: &dyn View, call: &Call, name: &str) -> Option<AlarmRecord> {

@@ -59,7 +59,7 @@ impl EventBridge {
         call: &Call,
         action: &'static str,
         (owner, name): (&AccountId, &str),
-        conditions: &Conditions<'_>,
+        conditions: Conditions<'_>,
     ) -> Result<(Option<BusRecord>, Permit), Denied> {
         let bus = tables::bus(view, owner, name);
         let tag = |key: &str| tag::values(&bus.as_ref()?.tags, key);

@@ -7,7 +7,7 @@ use crate::tables::BusRecord;
 use crate::tables::state::SetBusPolicyCommand;
 use crate::{EventBridge, EventsError, bus, tables};
 use access::policy::{PolicyKind, items};
-use operation::{AcceptedPolicy, Call};
+use operation::{AcceptedPolicy, Call, Conditions};
 use serde_json::{Value, json};
 use state_machine::{AccountId, Applied, Arn, Command, Refusal, Timestamp, View, Writes, access_version, kind};
 
@@ -30,7 +30,7 @@ impl EventBridge {
         let name = name.unwrap_or_else(|| bus::DEFAULT.to_owned());
         let decide = |view: &dyn View| {
             let (stored_bus, permit) =
-                self.permitted_bus(view, call, action, (&call.caller.account, &name), &|_| None)?;
+                self.permitted_bus(view, call, action, (&call.caller.account, &name), Conditions::NONE)?;
             let record = stored_bus.ok_or_else(|| EventsError::UnknownBus { name: name.clone() })?;
 
             let present = self.shown_policy(view, call, &record);

@@ -12,7 +12,7 @@ use crate::tables::state::{ForwardEventsCommand, ForwardEventsReply, NewEvent};
 use crate::{EventBridge, EventsError, bus, tables};
 use access::policy::PolicyKind;
 use access::{CallerKind, ResourcePolicy, one};
-use operation::{Call, Fault, NoRegion, Permit, Resource, tag};
+use operation::{Call, Conditions, Fault, NoRegion, Permit, Resource, tag};
 use state_machine::delivery::{Failure, Sent};
 use state_machine::event_log::EventRecord;
 use state_machine::{
@@ -95,7 +95,7 @@ impl EventBridge {
         let details = if is_own { call.details.clone() } else { operation::Details::default() };
         let call_in_target_region = Call { region: target.region.clone(), details, ..call.clone() };
         let conditions = |key: &str| if key == "events:eventBusInvocation" { one(true) } else { None };
-        let permit = self.host.permit(view, &call_in_target_region, PUT_EVENTS, resource, &conditions);
+        let permit = self.host.permit(view, &call_in_target_region, PUT_EVENTS, resource, Conditions::of(&conditions));
         Ok(permit.map_err(|denied| bus::redact_for_caller(denied, call, &arn))?)
     }
 
@@ -172,7 +172,7 @@ impl EventBridge {
             |key: &str| if key.starts_with("aws:Source") { service_call.condition(view, key) } else { None };
         let authority = &self.host.authority;
         let role = role_arn.parse().ok().filter(|role: &Arn| role.account() == account.as_str());
-        let role = role.filter(|role| authority.trusts(view, role, SERVICE, &conditions));
+        let role = role.filter(|role| authority.trusts(view, role, SERVICE, Conditions::of(&conditions)));
         let caller =
             role.and_then(|role| authority.role_caller(view, &role, account, &Partition::of(&region), SESSION));
         let caller =
@@ -191,7 +191,7 @@ impl EventBridge {
 
         let owner: AccountId = event.owner.parse().map_err(|_| EventsError::parameter("EventBusName"))?;
         let bus = (&owner, event.bus.as_str());
-        let (stored_bus, _) = self.permitted_bus(view, call, PUT_EVENTS, bus, &conditions)?;
+        let (stored_bus, _) = self.permitted_bus(view, call, PUT_EVENTS, bus, Conditions::of(&conditions))?;
         stored_bus.map(drop).ok_or_else(|| EventsError::UnknownBus { name: event.bus.clone() })
     }
 }

@@ -102,7 +102,7 @@ impl EventBridge {
         call: &Call,
         action: &'static str,
         (owner, bus, name): (&AccountId, &str, &str),
-        conditions: &Conditions<'_>,
+        conditions: Conditions<'_>,
     ) -> Result<(Option<RuleRecord>, Permit), EventsError> {
         let rule = tables::rule(view, owner, bus, name);
         let stored_bus = tables::bus(view, owner, bus);
@@ -112,9 +112,9 @@ impl EventBridge {
         let resource = Resource { tag: &tag, policy: bus::policy(stored_bus.as_ref()), ..Resource::untagged(&arn) };
         let conditions = |key: &str| match key {
             "events:creatorAccount" => rule.as_ref().and_then(|rule| one(creator(owner, rule))),
-            _ => conditions(key),
+            _ => conditions.get(key),
         };
-        let permit = self.host.permit(view, call, action, resource, &conditions);
+        let permit = self.host.permit(view, call, action, resource, Conditions::of(&conditions));
         let permit = permit.map_err(|denied| bus::redact_for_caller(denied, call, &arn))?;
 
         stored_bus.ok_or_else(|| EventsError::UnknownBus { name: bus.to_owned() })?;

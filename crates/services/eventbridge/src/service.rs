@@ -5,7 +5,7 @@ use crate::forwarding::SERVICE;
 use crate::targets::Targets;
 use crate::{EventsError, tables};
 use cloudtrail::Trails;
-use operation::{Call, Host, Permit, Regions, Resource, ResourceArn, ResourceType, one};
+use operation::{Call, Conditions, Host, Permit, Regions, Resource, ResourceArn, ResourceType, one};
 use state_machine::{Arn, Command, View};
 use std::sync::atomic::AtomicU64;
 use std::sync::{Arc, Mutex};
@@ -53,7 +53,7 @@ impl EventBridge {
         resource: &'static str,
     ) -> Result<(), EventsError> {
         let any = call.all_resources("events", resource);
-        Ok(self.host.check(view, call, action, Resource::untagged(&any), &|_| None)?)
+        Ok(self.host.check(view, call, action, Resource::untagged(&any), Conditions::NONE)?)
     }
 
     /// Checks that the caller may pass a role of its account to this service. Any other string needs no check, because
@@ -62,7 +62,7 @@ impl EventBridge {
         let role = ResourceArn::parse(ResourceType::Role, &call.region, role_arn);
         let Some(role) = role.filter(|role| role.account() == call.caller.account.as_str()) else { return Ok(()) };
         let passed = |key: &str| if key == "iam:PassedToService" { one(SERVICE) } else { None };
-        Ok(self.host.check(view, call, "iam:PassRole", Resource::untagged(&role), &passed)?)
+        Ok(self.host.check(view, call, "iam:PassRole", Resource::untagged(&role), Conditions::of(&passed))?)
     }
 
     /// Decides on a command and proposes it; see [`Host::change`].

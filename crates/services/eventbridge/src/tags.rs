@@ -65,7 +65,7 @@ impl EventBridge {
         call: &Call,
         action: &'static str,
         text: &str,
-        conditions: &Conditions<'_>,
+        conditions: Conditions<'_>,
     ) -> Result<(String, String, Permit), EventsError> {
         let arn: Arn = text.parse().map_err(|_| EventsError::arn(text))?;
         let parts: Vec<&str> = arn.resource().split('/').collect();

@@ -54,7 +54,7 @@ impl AssumableRole {
         view: &dyn View,
         call: &Call,
         action: &'static str,
-        conditions: &Conditions<'_>,
+        conditions: Conditions<'_>,
     ) -> Result<(), IamError> {
         let text = self.record.as_ref().map_or("", |role| &role.trust_policy);
         let lookup: &TagLookup<'_> = &|key| tag::values(&self.record.as_ref()?.tags, key);

@@ -67,7 +67,7 @@ impl EntityName {
         }
     }
 
-    fn resource_type(&self) -> ResourceType {
+    pub(crate) fn resource_type(&self) -> ResourceType {
         match self {
             Self::User(_) => ResourceType::User,
             Self::Group(_) => ResourceType::Group,
@@ -282,7 +282,7 @@ impl Iam {
         call: &Call,
         action: &'static str,
         named: &EntityLookup,
-        conditions: &Conditions<'_>,
+        conditions: Conditions<'_>,
     ) -> Result<Permit, IamError> {
         let permit = named.with_resource(|resource| self.host.permit(view, call, action, resource, conditions));
         Ok(permit.map_err(|denied| denied.about(&named.title()))?)
@@ -301,7 +301,7 @@ impl Iam {
     ) -> Result<Entity, IamError> {
         let named = self.resolve_entity(view, call, name);
         let checked = named.with_resource(|resource| {
-            self.host.check(view, call, action, resource, &|key| named.condition(action, key))
+            self.host.check(view, call, action, resource, Conditions::of(&|key| named.condition(action, key)))
         });
         checked.map_err(|denied| denied.about(&named.title()))?;
         named.entity

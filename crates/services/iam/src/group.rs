@@ -7,7 +7,7 @@ use crate::limits::GROUPS_PER_USER_MAX;
 use crate::tables::{self, GroupRecord, SetMembershipCommand, UserRecord, named_key};
 use crate::user::{no_such_user, timestamp};
 use crate::{Iam, IamError, listing};
-use operation::{Call, ResourceType};
+use operation::{Call, Conditions, ResourceType};
 use proto::iam::v1::Group;
 use state_machine::{AccountId, Applied, Command, Refusal, Table, Timestamp, View, Writes, access_version, kind};
 
@@ -50,7 +50,7 @@ impl Iam {
 
         let decide = |view: &dyn View| {
             let named = self.resolve_entity(view, call, &group);
-            let permit = self.permit(view, call, action, &named, &|_| None)?;
+            let permit = self.permit(view, call, action, &named, Conditions::NONE)?;
             call.details.add_resource(&self.resolve_entity(view, call, &EntityName::User(user.clone())).arn);
             let account = call.caller.account.to_string();
             let group = group.as_str().to_owned();

@@ -201,7 +201,7 @@ impl Directory for Identities {
         is_exact.then_some(id)
     }
 
-    fn trusts(&self, view: &dyn View, role: &Arn, service: &str, conditions: &Conditions<'_>) -> bool {
+    fn trusts(&self, view: &dyn View, role: &Arn, service: &str, conditions: Conditions<'_>) -> bool {
         self.allows_service(view, role, service, &[], &["sts:AssumeRole"], conditions)
     }
 

@@ -70,7 +70,7 @@ impl Iam {
         call: &Call,
         action: &'static str,
         name: &str,
-        conditions: &Conditions<'_>,
+        conditions: Conditions<'_>,
     ) -> Result<(Permit, Result<InstanceProfileRecord, IamError>), IamError> {
         let account = &call.caller.account;
         let profile = find(view, account, name);
@@ -102,11 +102,13 @@ impl Iam {
         let profile = profile.unwrap_or_default();
         let role = EntityName::role(role);
         let decide = |view: &dyn View| {
-            let (permit, profile) = self.authorize_profile(view, call, action, &profile, &|_| None)?;
+            let (permit, profile) = self.authorize_profile(view, call, action, &profile, Conditions::NONE)?;
             let named = self.resolve_entity(view, call, &role);
             if is_member {
                 let conditions = |key: &str| if key == "iam:PassedToService" { one(PASSED_TO) } else { None };
-                named.with_resource(|role| self.host.check(view, call, "iam:PassRole", role, &conditions))?;
+                named.with_resource(|role| {
+                    self.host.check(view, call, "iam:PassRole", role, Conditions::of(&conditions))
+                })?;
             }
             call.details.add_resource(&named.arn);
 
@@ -135,7 +137,7 @@ impl Iam {
             Change::Untag(TagKeyList { keys }) => tag::keys_condition(keys.iter(), key),
         };
         let decide = |view: &dyn View| {
-            let (permit, profile) = self.authorize_profile(view, call, action, &name, &conditions)?;
+            let (permit, profile) = self.authorize_profile(view, call, action, &name, Conditions::of(&conditions))?;
             let account = call.caller.account.to_string();
             let name = profile?.name;
             Ok((permit, TagInstanceProfileCommand { account, name, change: Some(change.clone()) }))

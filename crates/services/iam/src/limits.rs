@@ -27,6 +27,10 @@ pub(crate) const GROUPS_PER_USER_MAX: usize = 10;
 /// Managed policies attached to one user, group or role.
 pub(crate) const ATTACHED_POLICIES_MAX: usize = 10;
 
+/// Policies of `lockstep access grant` attached to one user or role, besides the others. Not AWS's: it allows reads and
+/// writes of 50 paths, and is as many policies as a user's groups can have.
+pub(crate) const ATTACHED_GRANTS_MAX: usize = 100;
+
 /// Characters of all inline policies of a user, without white space.
 pub(crate) const USER_POLICY_CHARACTERS_MAX: usize = 2_048;
 

@@ -3,7 +3,7 @@
 use crate::limits::{PAGE_DEFAULT, PAGE_MAX};
 use crate::tables::{GroupRecord, InstanceProfileRecord, RoleRecord, UserRecord};
 use crate::{Iam, IamError};
-use operation::{Call, Resource, page};
+use operation::{Call, Conditions, Resource, page};
 use proto::iam::v1::Tag;
 use state_machine::{Key, Row, Table, View};
 
@@ -146,7 +146,7 @@ impl Iam {
         let account = &call.caller.account;
         let prefix = path_prefix.unwrap_or_else(|| "/".to_owned());
         let arn = self.wildcard_arn(account, &[R::KIND, &prefix].concat());
-        self.host.check(view, call, action, Resource::untagged(&arn), &|_| None)?;
+        self.host.check(view, call, action, Resource::untagged(&arn), Conditions::NONE)?;
 
         let record = |(row, value): Row| (row, R::decode(value.as_slice()).expect("a row holds what its table is for"));
         self.page(call, [action, &prefix], range, |from| {

@@ -34,7 +34,7 @@ impl Iam {
         call: &Call,
         action: &'static str,
         arn: &str,
-        conditions: &Conditions<'_>,
+        conditions: Conditions<'_>,
     ) -> Result<(Permit, Cow<'static, PolicyRecord>), IamError> {
         parse_arn(arn)?;
         let not_found = || IamError::PolicyNotFound { arn: arn.to_owned() };
@@ -59,7 +59,7 @@ impl Iam {
         call: &Call,
         action: &'static str,
         arn: &str,
-        conditions: &Conditions<'_>,
+        conditions: Conditions<'_>,
     ) -> Result<(Permit, PolicyRecord), IamError> {
         // A customer's policy is decoded from the tables, and so is owned. AWS's policies are borrowed from a static list.
         let (permit, Cow::Owned(policy)) = self.managed_policy(view, call, action, arn, conditions)? else {
@@ -92,7 +92,7 @@ impl Iam {
         };
 
         let decide = |view: &dyn View| {
-            let (permit, policy) = self.customer_policy(view, call, action, &arn, &conditions)?;
+            let (permit, policy) = self.customer_policy(view, call, action, &arn, Conditions::of(&conditions))?;
             let account = account.clone();
             let change = Some(change.clone());
             Ok((permit, ChangePolicyCommand { account, name: policy.name, change }))

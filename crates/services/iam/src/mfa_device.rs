@@ -94,7 +94,7 @@ impl Iam {
         call: &Call,
         action: &'static str,
         serial_number: &str,
-        conditions: &Conditions<'_>,
+        conditions: Conditions<'_>,
     ) -> Result<(Permit, MfaDeviceRecord), IamError> {
         let account = &call.caller.account;
         let device = find(view, account, serial_number);
@@ -123,7 +123,7 @@ impl Iam {
         shown: &ConsecutiveCodes,
     ) -> Result<(Permit, SyncMfaDeviceCommand), IamError> {
         let named = self.resolve_entity(view, call, &shown.user);
-        let permit = self.permit(view, call, action, &named, &|_| None)?;
+        let permit = self.permit(view, call, action, &named, Conditions::NONE)?;
         let user = named.entity?.into_user().name;
 
         let account = call.caller.account.to_string();
@@ -161,7 +161,8 @@ impl Iam {
             Change::Untag(TagKeyList { keys }) => tag::keys_condition(keys.iter(), key),
         };
         let decide = |view: &dyn View| {
-            let (permit, device) = self.authorize_device(view, call, action, &serial_number, &conditions)?;
+            let (permit, device) =
+                self.authorize_device(view, call, action, &serial_number, Conditions::of(&conditions))?;
             let account = call.caller.account.to_string();
             let device = device.serial_number;
             Ok((permit, TagMfaDeviceCommand { account, device, change: Some(change.clone()) }))

@@ -34,7 +34,7 @@ impl Iam {
         call: &Call,
         action: &'static str,
         arn: Option<&str>,
-        conditions: &Conditions<'_>,
+        conditions: Conditions<'_>,
     ) -> Result<(Permit, NamedProvider), IamError> {
         let text = arn.unwrap_or_default();
         let account = &call.caller.account;
@@ -77,7 +77,8 @@ impl Iam {
         };
 
         let decide = |view: &dyn View| {
-            let (permit, provider) = self.authorize_provider(view, call, action, arn.as_deref(), &conditions)?;
+            let (permit, provider) =
+                self.authorize_provider(view, call, action, arn.as_deref(), Conditions::of(&conditions))?;
             let account = call.caller.account.to_string();
             let url = provider.record?.url;
             Ok((permit, ChangeProviderCommand { account, url, change: Some(change.clone()) }))

@@ -6,7 +6,7 @@ use crate::entity::{Entity, EntityName};
 use crate::{Iam, IamError};
 use access::Rights;
 use access::policy::Policy;
-use operation::Call;
+use operation::{Call, Conditions};
 use state_machine::{Arn, View};
 use std::sync::Arc;
 
@@ -43,6 +43,14 @@ impl<'a> PolicyName<'a> {
         }
         Self::Managed(text)
     }
+
+    /// The member SourcePolicyId of a simulation's result.
+    pub(crate) fn source_id(&self) -> String {
+        match self {
+            Self::Inline { owner, name } => format!("{}_{}_{name}", owner.kind(), owner.as_str()),
+            Self::Managed(arn) => arn.rsplit('/').next().unwrap_or_default().to_owned(),
+        }
+    }
 }
 
 impl Iam {
@@ -61,7 +69,7 @@ impl Iam {
         let (arn, name) = entity_name(arn)?;
         // Not `authorize_and_find`: here AWS's text of a denial has the ARN.
         let named = self.resolve_entity(view, call, &name);
-        named.with_resource(|resource| self.host.check(view, call, action, resource, &|_| None))?;
+        named.with_resource(|resource| self.host.check(view, call, action, resource, Conditions::NONE))?;
         let entity = named.entity?;
 
         let rights = self.identities.policies_of(view, account, &arn);

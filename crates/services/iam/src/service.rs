@@ -2,7 +2,7 @@
 
 use crate::error::IamError;
 use crate::{Identities, IdentityProviders};
-use operation::{Call, Host, Permit, Resource, ResourceArn};
+use operation::{Call, Conditions, Host, Permit, Resource, ResourceArn};
 use state_machine::{Command, Region, View};
 use std::sync::Arc;
 
@@ -56,7 +56,7 @@ impl Iam {
     /// [`IamError::Denied`]
     pub(crate) fn check_account(&self, view: &dyn View, call: &Call, action: &'static str) -> Result<(), IamError> {
         let arn = self.wildcard_arn(&call.caller.account, "*");
-        Ok(self.host.check(view, call, action, Resource::untagged(&arn), &|_| None)?)
+        Ok(self.host.check(view, call, action, Resource::untagged(&arn), Conditions::NONE)?)
     }
 
     /// Like [`Self::check_account`], for a change.
@@ -70,7 +70,7 @@ impl Iam {
         action: &'static str,
     ) -> Result<Permit, IamError> {
         let arn = self.wildcard_arn(&call.caller.account, "*");
-        Ok(self.host.permit(view, call, action, Resource::untagged(&arn), &|_| None)?)
+        Ok(self.host.permit(view, call, action, Resource::untagged(&arn), Conditions::NONE)?)
     }
 
     /// Stands in for the resource of an action that has none: `*`, or the path of a listing.

@@ -8,6 +8,7 @@ use crate::tables::{self, FORMAT, SessionClaims, Tag};
 use crate::unique_id::IdKind;
 use crate::user::timestamp;
 use crate::{Iam, IamError, tags};
+use access::ProviderClaims;
 use access::policy::{Policy, PolicyKind};
 use crypto::Vault;
 use operation::Call;
@@ -104,6 +105,8 @@ impl SessionClaims {
     /// Those of [`Iam::issue`].
     pub(crate) fn seal(self, vault: &Vault, token_bytes_min: Option<i32>) -> Result<Issued, IamError> {
         let mut claims = Self { format: FORMAT, ..self };
+        // They get the space that everything else leaves, so they never make a request fail.
+        let provider_claims = claims.provider_claims.take();
         let id = IdKind::TemporaryAccessKey.generate();
         let (mut secret, mut token) = vault.new_session(&id, &claims.encode_to_vec())?;
 
@@ -116,6 +119,12 @@ impl SessionClaims {
                 true => IamError::PackedPolicyTooLarge { percent },
                 false => IamError::SessionTagsTooLarge { percent },
             });
+        }
+
+        if provider_claims.is_some() {
+            // Base64 encodes three bytes as four characters.
+            claims.add_provider_claims(provider_claims, (SESSION_TOKEN_BYTES_MAX - token.len()) / 4 * 3);
+            (secret, token) = vault.new_session(&id, &claims.encode_to_vec())?;
         }
 
         let token_bytes_min = usize::try_from(token_bytes_min.unwrap_or_default()).unwrap_or_default();
@@ -139,6 +148,15 @@ impl SessionClaims {
                 expiration: Some(timestamp(claims.expires_at)),
             },
         })
+    }
+
+    /// Adds the claims that fit into `free_bytes`. The session withholds the others.
+    fn add_provider_claims(&mut self, provider_claims: Option<ProviderClaims>, free_bytes: usize) {
+        let bytes_max = self.encoded_len() + free_bytes;
+        self.provider_claims = provider_claims;
+        while self.encoded_len() > bytes_max {
+            self.provider_claims = self.provider_claims.take().and_then(ProviderClaims::without_largest);
+        }
     }
 }
 

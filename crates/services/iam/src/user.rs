@@ -4,7 +4,7 @@ use crate::entity::EntityName;
 use crate::tables::{self, UserRecord};
 use crate::{Iam, IamError, tags};
 use access::CallerKind;
-use operation::{Call, Permit, Resource, ResourceType};
+use operation::{Call, Conditions, Permit, Resource, ResourceType};
 use proto::iam::v1::{AttachedPermissionsBoundary, PermissionsBoundaryAttachmentType, User};
 use state_machine::{AccountId, View};
 
@@ -56,10 +56,10 @@ impl Iam {
     ) -> Result<(Permit, Option<UserRecord>), IamError> {
         let Subject::User(name) = subject else {
             let arn = call.own_resource(ResourceType::Root, "");
-            return Ok((self.host.permit(view, call, action, Resource::untagged(&arn), &|_| None)?, None));
+            return Ok((self.host.permit(view, call, action, Resource::untagged(&arn), Conditions::NONE)?, None));
         };
         let named = self.resolve_entity(view, call, &EntityName::User(name.clone()));
-        let permit = self.permit(view, call, action, &named, &|_| None)?;
+        let permit = self.permit(view, call, action, &named, Conditions::NONE)?;
         let user = named.entity?.into_user();
         Ok((permit, Some(user)))
     }

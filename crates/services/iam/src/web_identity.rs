@@ -7,8 +7,8 @@ use crate::session::session_tags;
 use crate::tables::{ProviderRecord, SessionClaims, Tag};
 use crate::{Iam, IamError};
 use access::policy::withheld;
-use access::{Caller, CallerKind, UnverifiedToken, WebClaims};
-use operation::{Call, one, tag};
+use access::{Caller, CallerKind, Claim, ProviderClaims, UnverifiedToken, WebClaims};
+use operation::{Call, Conditions, one, tag};
 use state_machine::{Timestamp, View};
 use std::sync::Arc;
 
@@ -94,9 +94,10 @@ impl WebUser<'_> {
 
         // Every claim can deny. In STS, only those that are condition keys on AWS can allow, so both evaluations must pass.
         let check = |action: &'static str| -> Result<(), IamError> {
-            role.check(iam, view, &call, action, &|key| conditions(key, VisibleClaims::All)).map_err(mask_denial)?;
+            role.check(iam, view, &call, action, Conditions::of(&|key| conditions(key, VisibleClaims::All)))
+                .map_err(mask_denial)?;
             if !is_signed_in {
-                role.check(iam, view, &call, action, &|key| conditions(key, VisibleClaims::AwsOnly))
+                role.check(iam, view, &call, action, Conditions::of(&|key| conditions(key, VisibleClaims::AwsOnly)))
                     .map_err(mask_denial)?;
             }
             Ok(())
@@ -115,8 +116,24 @@ impl WebUser<'_> {
             transitive_tag_keys: transitive,
             source_identity,
             provider,
+            provider_claims: Some(self.carried_claims()),
             ..SessionClaims::default()
         })
+    }
+
+    /// The claims that stay condition keys during the session.
+    fn carried_claims(&self) -> ProviderClaims {
+        // Only a sign-in queries UserInfo, where many providers list the groups.
+        let names = ["sub", "aud", "amr"].into_iter().chain(self.is_signed_in.then_some("groups"));
+
+        let mut known = Vec::new();
+        for name in names {
+            let values = any_claim(self.url, self.claims, &format!("{}:{name}", self.url), false);
+            if values != withheld() {
+                known.push(Claim { name: name.to_owned(), values: values.unwrap_or_default() });
+            }
+        }
+        ProviderClaims { provider: self.url.to_owned(), known }
     }
 }
 

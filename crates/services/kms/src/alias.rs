@@ -7,7 +7,7 @@ pub(crate) mod previous_keys;
 use crate::key_name::{AliasPath, KeyName, KeyPath};
 use crate::{Kms, KmsError, conditions, tables};
 use access::quota::{self, Quota};
-use operation::{Call, Permit, Resource};
+use operation::{Call, Conditions, Permit, Resource};
 use state_machine::{AccountId, View, cluster};
 
 const PREFIX: &str = "alias/";
@@ -61,11 +61,11 @@ impl Kms {
     ) -> Result<Permit, KmsError> {
         for key in keys {
             let name = KeyName::Key((*key).clone());
-            let _found = self.checked_key(view, call, action, &name, &|_| None)?;
+            let _found = self.checked_key(view, call, action, &name, Conditions::NONE)?;
         }
 
         let conditions = |condition: &str| conditions::of_call(call, condition);
-        Ok(self.host.permit(view, call, action, Resource::untagged(&alias.arn), &conditions)?)
+        Ok(self.host.permit(view, call, action, Resource::untagged(&alias.arn), Conditions::of(&conditions))?)
     }
 
     /// Adds the quota and the usage to [`KmsError::AliasQuota`], as in AWS's message. The error from apply does not

@@ -147,7 +147,7 @@ struct NeededPermissions {
 
 impl NeededPermissions {
     /// `None` if no grant can permit the action.
-    fn new(call: &Call, action: Action<'_>, conditions: &Conditions<'_>) -> Option<Self> {
+    fn new(call: &Call, action: Action<'_>, conditions: Conditions<'_>) -> Option<Self> {
         let operation = action.name.strip_prefix("kms:")?;
         let mut operations = bit(operation);
         if operations == 0 {
@@ -163,11 +163,11 @@ impl NeededPermissions {
         let mut source_arn = call.source_arn.as_ref().map(ToString::to_string);
 
         if operation == "CreateGrant" {
-            let passed_on = conditions("kms:GrantOperations").unwrap_or_default();
+            let passed_on = conditions.get("kms:GrantOperations").unwrap_or_default();
             operations |= passed_on.iter().map(|name| bit(name)).fold(0, |bits, bit| bits | bit);
-            is_exact = conditions("kms:GrantConstraintType").is_some_and(|kinds| kinds == [EXACT]);
+            is_exact = conditions.get("kms:GrantConstraintType").is_some_and(|kinds| kinds == [EXACT]);
             // A grantee can only pass on a grant for the same resource.
-            source_arn = source_arn.filter(|arn| conditions(SOURCE_ARN).is_some_and(|new| new == [arn.as_str()]));
+            source_arn = source_arn.filter(|arn| conditions.get(SOURCE_ARN).is_some_and(|new| new == [arn.as_str()]));
         }
         Some(Self { operations, pairs, is_exact, source_arn })
     }
@@ -194,7 +194,7 @@ impl Kms {
         call: &Call,
         key: &Key,
         action: Action<'_>,
-        conditions: &Conditions<'_>,
+        conditions: Conditions<'_>,
     ) -> Option<String> {
         if key.record.grants == 0 {
             return None;

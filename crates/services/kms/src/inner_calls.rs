@@ -122,6 +122,7 @@ mod tests {
     use crate::tests::{TestKms, context};
     use expect_test::expect;
     use futures::executor::block_on;
+    use operation::Conditions;
 
     fn request(key_id: &str) -> EncryptRequest {
         EncryptRequest {
@@ -138,7 +139,7 @@ mod tests {
         let any = operation::Resource::untagged(&any);
         // The outer call has an audit record of its own.
         let outer = Call { details: operation::Details::default(), ..call.clone() };
-        kms.host.permit(&test.tables(), &outer, "ssm:PutParameter", any, &|_| None).expect("permitted")
+        kms.host.permit(&test.tables(), &outer, "ssm:PutParameter", any, Conditions::NONE).expect("permitted")
     }
 
     #[test]

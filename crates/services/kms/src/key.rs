@@ -271,10 +271,10 @@ impl Kms {
         call: &Call,
         action: impl Into<Action<'a>>,
         name: &KeyName,
-        conditions: &Conditions<'_>,
+        conditions: Conditions<'_>,
     ) -> Result<Key, KmsError> {
         let action = action.into();
-        let check = |resource: Resource<'_>, conditions: &Conditions<'_>| {
+        let check = |resource: Resource<'_>, conditions: Conditions<'_>| {
             self.host.check(view, call, action.name, resource, conditions)
         };
         let (key, ()) = self.resolve(view, call, action, name, conditions, check)?;
@@ -288,7 +288,7 @@ impl Kms {
         call: &Call,
         action: impl Into<Action<'a>>,
         name: &KeyName,
-        conditions: &Conditions<'_>,
+        conditions: Conditions<'_>,
     ) -> Result<UsableKey, KmsError> {
         let action = action.into();
         let key = self.checked_key(view, call, action, name, conditions)?.usable(action.name)?;
@@ -301,14 +301,14 @@ impl Kms {
     pub(crate) fn check_any(&self, view: &dyn View, call: &Call, action: &'static str) -> Result<(), KmsError> {
         let any_key = call.all_resources("kms", "*");
         let conditions = |condition: &str| conditions::of_call(call, condition);
-        Ok(self.host.check(view, call, action, Resource::untagged(&any_key), &conditions)?)
+        Ok(self.host.check(view, call, action, Resource::untagged(&any_key), Conditions::of(&conditions))?)
     }
 
     /// The permission for a change that names no key, such as `kms:CreateCustomKeyStore`.
     pub(crate) fn permit_any(&self, view: &dyn View, call: &Call, action: &'static str) -> Result<Permit, KmsError> {
         let any_key = call.all_resources("kms", "*");
         let conditions = |condition: &str| conditions::of_call(call, condition);
-        Ok(self.host.permit(view, call, action, Resource::untagged(&any_key), &conditions)?)
+        Ok(self.host.permit(view, call, action, Resource::untagged(&any_key), Conditions::of(&conditions))?)
     }
 
     /// The key that `name` names, and the permission to change it by `action`.
@@ -318,10 +318,10 @@ impl Kms {
         call: &Call,
         action: impl Into<Action<'a>>,
         name: &KeyName,
-        conditions: &Conditions<'_>,
+        conditions: Conditions<'_>,
     ) -> Result<(Key, Permit), KmsError> {
         let action = action.into();
-        let permit = |resource: Resource<'_>, conditions: &Conditions<'_>| {
+        let permit = |resource: Resource<'_>, conditions: Conditions<'_>| {
             self.host.permit(view, call, action.name, resource, conditions)
         };
         self.resolve(view, call, action, name, conditions, permit)
@@ -334,10 +334,10 @@ impl Kms {
         call: &Call,
         action: &'static str,
         name: &KeyName,
-        conditions: &Conditions<'_>,
+        conditions: Conditions<'_>,
     ) -> Result<(), KmsError> {
         // `check` runs only after an explicit Deny, to build its error.
-        let check = |resource: Resource<'_>, conditions: &Conditions<'_>| {
+        let check = |resource: Resource<'_>, conditions: Conditions<'_>| {
             if !self.host.denies(view, call, action, resource, conditions) {
                 return Ok(());
             }
@@ -355,7 +355,7 @@ impl Kms {
         key_id: Option<&str>,
     ) -> Result<Key, KmsError> {
         let name = KeyName::Key(KeyPath::parse(key_id.unwrap_or_default(), call)?);
-        self.checked_key(view, call, action, &name, &|_| None)
+        self.checked_key(view, call, action, &name, Conditions::NONE)
     }
 
     /// Proposes a command about the key that a request names by id or ARN, if the caller may do `action`. Returns the
@@ -365,7 +365,7 @@ impl Kms {
         call: &Call,
         action: &'static str,
         key_id: Option<&str>,
-        conditions: &Conditions<'_>,
+        conditions: Conditions<'_>,
         command: impl Fn(Key) -> Result<C, KmsError>,
     ) -> Result<(String, C::Reply), KmsError> {
         let path = KeyPath::parse(key_id.unwrap_or_default(), call)?;
@@ -421,8 +421,8 @@ impl Kms {
         call: &Call,
         action: Action<'_>,
         name: &KeyName,
-        conditions: &Conditions<'_>,
-        authorize: impl FnOnce(Resource<'_>, &Conditions<'_>) -> Result<T, Denied>,
+        conditions: Conditions<'_>,
+        authorize: impl FnOnce(Resource<'_>, Conditions<'_>) -> Result<T, Denied>,
     ) -> Result<(Key, T), KmsError> {
         let is_own = name.account() == &call.caller.account;
         let is_visible = is_own || ACTIONS_ACROSS_ACCOUNTS.contains(&action.name);
@@ -430,7 +430,7 @@ impl Kms {
         let key = path.and_then(|path| Key::find(view, path)).map(|key| key.with_expiry(view, call));
 
         let grantee = key.as_ref().and_then(|key| self.grantee(view, call, key, action, conditions));
-        let authorize = |resource: Resource<'_>, conditions: &Conditions<'_>| {
+        let authorize = |resource: Resource<'_>, conditions: Conditions<'_>| {
             authorize(Resource { grantee: grantee.as_deref(), ..resource }, conditions)
         };
         let decision = authorize_on_key(view, call, name, key.as_ref(), conditions, authorize);
@@ -451,8 +451,8 @@ pub(crate) fn authorize_on_key<T>(
     call: &Call,
     name: &KeyName,
     key: Option<&Key>,
-    conditions: &Conditions<'_>,
-    authorize: impl FnOnce(Resource<'_>, &Conditions<'_>) -> Result<T, Denied>,
+    conditions: Conditions<'_>,
+    authorize: impl FnOnce(Resource<'_>, Conditions<'_>) -> Result<T, Denied>,
 ) -> Result<T, Denied> {
     let arn = key.map_or(name.arn(), |key| &key.arn);
     let tag = |tag_key: &str| tag::values(&key?.record.tags, tag_key);
@@ -462,9 +462,12 @@ pub(crate) fn authorize_on_key<T>(
     let shared = key.filter(|key| key.account != call.caller.account).and_then(|key| sharing::policy(view, key));
     let shared = shared.as_deref().map(|text| ResourcePolicy { kind: PolicyKind::Key, text });
 
-    authorize(Resource { policy, shared, tag: &tag, ..Resource::untagged(arn) }, &|condition| {
-        conditions(condition).or_else(|| conditions::of_key(view, call, name, key, condition))
-    })
+    authorize(
+        Resource { policy, shared, tag: &tag, ..Resource::untagged(arn) },
+        Conditions::of(&|condition| {
+            conditions.get(condition).or_else(|| conditions::of_key(view, call, name, key, condition))
+        }),
+    )
 }
 
 /// Converts a date of a request. Dates before 1970 become millisecond 1, because records use 0 for no date.

@@ -9,7 +9,7 @@ use crate::tables::{KeyRecord, Principal};
 use crate::{Kms, KmsError, managed_key, service_key, sharing};
 use access::Denied;
 use access::policy::{Malformed, Policy, PolicyKind, PolicyText};
-use operation::{Call, one};
+use operation::{Call, Conditions, one};
 use state_machine::{AccountId, Partition, Region, View, Writes, access_version};
 use std::borrow::Cow;
 
@@ -156,9 +156,10 @@ impl Kms {
         let name = KeyName::Key(KeyPath::new(&call.region, &key.account, &key.record.key_id));
         // The caller must be able to change the default policy. RAM manages the other one.
         let conditions = |condition: &str| name_condition(Some(NAME), condition);
-        let response = authorize_on_key(view, call, &name, Some(key), &conditions, |resource, conditions| {
-            self.host.check(view, call, "kms:PutKeyPolicy", resource, conditions)
-        });
+        let response =
+            authorize_on_key(view, call, &name, Some(key), Conditions::of(&conditions), |resource, conditions| {
+                self.host.check(view, call, "kms:PutKeyPolicy", resource, conditions)
+            });
         response.map_err(|denied| match denied {
             Denied::Credential => denied.into(),
             _ => KmsError::MalformedPolicy {

@@ -8,7 +8,7 @@ use crate::tables::{self, GrantRecord};
 use crate::{Kms, KmsError, conditions, grant, key_policy, sharing};
 use access::policy::{PolicyKind, withheld};
 use access::review::{Check, Grant, Target};
-use operation::{Call, one};
+use operation::{Call, Conditions, one};
 use prost::Message as _;
 use state_machine::{View, scan_all};
 use std::collections::{BTreeMap, BTreeSet};
@@ -47,7 +47,7 @@ impl Kms {
     /// # Errors
     /// Those of DescribeKey.
     pub fn review(&self, view: &dyn View, call: &Call, key_id: &str) -> Result<Target, KmsError> {
-        let key = self.checked_key(view, call, "kms:DescribeKey", &KeyName::parse(key_id, call)?, &|_| None)?;
+        let key = self.checked_key(view, call, "kms:DescribeKey", &KeyName::parse(key_id, call)?, Conditions::NONE)?;
         let actions =
             SECRET_USES.into_iter().filter(|action| usage_of(action.trim_start_matches("kms:")) == key.kind().usage);
         let uses = actions.map(|action| self.review_use(view, call, &key, action, None)).collect();
@@ -65,12 +65,14 @@ impl Kms {
 
             // An evaluation would reveal the other account's policy and grants.
             if key.account != call.caller.account {
-                target.key_exceptions.insert(format!("it may use {}, a key of another account", key.arn));
+                let condition = format!("it may use {}, a key of another account", key.arn);
+                target.key_exceptions.insert(condition, current.contains(key_id));
                 continue;
             }
 
             let mut add = |action: &'static str, via: Option<String>| {
                 let mut check = self.review_use(view, call, &key, action, Some(&stored.context));
+                check.is_main = via.is_some() && current.contains(key_id);
                 check.fix("aws:ViaAWSService", one(via.is_some()));
                 if !current.contains(key_id) {
                     check.condition = Some(format!("only versions that are encrypted under key/{key_id}"));
@@ -122,6 +124,7 @@ impl Kms {
         }
 
         for (_, row) in scan_all(view, tables::grant_rows(&key.account, key_id).as_bytes()) {
+            check.rows_read += 1;
             add_grant(&mut check, &GrantRecord::decode(row.as_slice()).expect("a row of grants is a grant"), context);
         }
         check

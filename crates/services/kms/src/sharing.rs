@@ -8,7 +8,7 @@ use crate::tables::Principal;
 use crate::{Kms, KmsError, key_policy, tables};
 use access::policy::PolicyText;
 use operation::share::SharedResource;
-use operation::{Call, Permit};
+use operation::{Call, Conditions, Permit};
 use state_machine::{AccountId, View};
 
 /// The name of RAM's policy.
@@ -44,7 +44,7 @@ impl Kms {
     ) -> Result<(Permit, SharedResource), KmsError> {
         let name = KeyName::Key(KeyPath::parse(arn, call)?);
         let conditions = |condition: &str| key_policy::name_condition(Some(POLICY_NAME), condition);
-        let (key, permit) = self.permitted_key(view, call, "kms:PutKeyPolicy", &name, &conditions)?;
+        let (key, permit) = self.permitted_key(view, call, "kms:PutKeyPolicy", &name, Conditions::of(&conditions))?;
         Ok((permit, resource(&key.account, &key.record.key_id)))
     }
 

@@ -6,7 +6,7 @@ use crate::key_name::KeyName;
 use crate::tables::MaterialRecord;
 use crate::{Kms, KmsError, ciphertext, forked_material, material, record_details, tables};
 use crypto::{KeyIdentity, Secret};
-use operation::Call;
+use operation::{Call, Conditions};
 use proto::kms::v1::DryRunModifierType;
 use state_machine::{MINUTE_MILLIS, Partition, Region, Timestamp, View};
 use std::collections::BTreeMap;
@@ -24,7 +24,13 @@ impl Kms {
         name: &KeyName,
         encryption: &Encryption<'_>,
     ) -> Result<UsableKey, KmsError> {
-        let key = self.usable_key(view, call, encryption.action(action), name, &|key| encryption.condition(key))?;
+        let key = self.usable_key(
+            view,
+            call,
+            encryption.action(action),
+            name,
+            Conditions::of(&|key| encryption.condition(key)),
+        )?;
         encryption.check(&key)?;
         Ok(key)
     }

@@ -80,7 +80,7 @@ impl Ram {
         call: &Call,
         action: &'static str,
         arn: &ResourceArn,
-        conditions: &Conditions<'_>,
+        conditions: Conditions<'_>,
     ) -> Result<Permit, Denied> {
         call.details.add_resource(arn);
         // Access across accounts needs an Allow from the resource, too. This stand-in policy gives it.
@@ -100,7 +100,7 @@ impl Ram {
     ) -> Result<(Share, PrincipalRecord, Permit), RamError> {
         let parsed = parse(call, requested_arn)?;
         let conditions = |key: &str| if key == "ram:ShareOwnerAccountId" { one(parsed.account()) } else { None };
-        let permit = self.permit_received(view, call, action, &parsed, &conditions)?;
+        let permit = self.permit_received(view, call, action, &parsed, Conditions::of(&conditions))?;
 
         let is_named = |(share, invitee): &(Share, PrincipalRecord)| {
             arn(&call.region, &share.owner, &invitee.invitation_id) == parsed

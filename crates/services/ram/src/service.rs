@@ -30,7 +30,7 @@ impl Ram {
         call: &Call,
         action: &'static str,
         arn: &str,
-        conditions: &Conditions<'_>,
+        conditions: Conditions<'_>,
     ) -> Result<(Share, Permit), RamError> {
         let parsed = share::parse_arn(call, arn)?;
         // Only the caller's own shares are looked up, so that the response does not reveal other shares.
@@ -41,11 +41,11 @@ impl Ram {
         let conditions = |key: &str| match key {
             "ram:ResourceShareName" => one(&record?.name),
             "ram:AllowsExternalPrincipals" => one(!record?.internal),
-            _ => conditions(key),
+            _ => conditions.get(key),
         };
 
         let resource = Resource { tag: &tag, ..Resource::untagged(&parsed) };
-        let permit = self.host.permit(view, call, action, resource, &conditions);
+        let permit = self.host.permit(view, call, action, resource, Conditions::of(&conditions));
         let is_callers = parsed.account() == call.caller.account.as_str();
         let permit = permit.map_err(|denied| if is_callers { denied } else { denied.across_accounts(&parsed) })?;
         Ok((own.ok_or_else(|| RamError::UnknownShare { arn: arn.to_owned() })?, permit))
@@ -58,7 +58,7 @@ impl Ram {
         call: &Call,
         action: &'static str,
         arn: &str,
-        conditions: &Conditions<'_>,
+        conditions: Conditions<'_>,
     ) -> Result<(Share, Permit), RamError> {
         let (share, permit) = self.permitted_share(view, call, action, arn, conditions)?;
         if share.policy.is_some() {

@@ -10,7 +10,7 @@ use access::{
     Caller, CertificateRejection, Certified, Presented, ResourceArn, ResourceType, ServiceSession, Session,
     TrustAnchors,
 };
-use operation::Call;
+use operation::{Call, Conditions};
 use state_machine::{AccountId, Arn, Timestamp, View, cluster};
 use x509_parser::prelude::{FromDer as _, X509Certificate};
 
@@ -115,6 +115,7 @@ impl RolesAnywhere {
         let session = Session { tags, ..session.clone() };
 
         calls.iter().find_map(|call| {
+            let conditions = |key: &str| call.condition(view, key);
             let wanted = ServiceSession {
                 service: PRINCIPAL,
                 role: &role,
@@ -122,7 +123,7 @@ impl RolesAnywhere {
                 session: &session,
                 policy: &profile.session_policy,
                 policy_arns: &profile.managed_policy_arns,
-                conditions: &|key: &str| call.condition(view, key),
+                conditions: Conditions::of(&conditions),
             };
             self.host.authority.start_session(view, &wanted)
         })

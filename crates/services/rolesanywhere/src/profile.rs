@@ -5,7 +5,7 @@ use crate::tables::ResourceRecord;
 use crate::tables::state::Profile;
 use crate::{PRINCIPAL, RolesAnywhere, TrustError};
 use access::policy::{Policy, PolicyKind};
-use operation::{Call, Resource, ResourceArn, ResourceType, one};
+use operation::{Call, Conditions, Resource, ResourceArn, ResourceType, one};
 use proto::rolesanywhere::v1::{ProfileDetail, TipConfiguration, TipStatus};
 use proto::timestamp;
 use state_machine::{Arn, View};
@@ -26,7 +26,7 @@ impl RolesAnywhere {
                 ResourceArn::parse(ResourceType::Role, &call.region, text).filter(|role| role.account() == account);
             let role = role.ok_or_else(|| TrustError::invalid(format!("{text} is not a role of this account.")))?;
             let passed = |key: &str| if key == "iam:PassedToService" { one(PRINCIPAL) } else { None };
-            self.host.check(view, call, "iam:PassRole", Resource::untagged(&role), &passed)?;
+            self.host.check(view, call, "iam:PassRole", Resource::untagged(&role), Conditions::of(&passed))?;
         }
 
         let exists = |arn: Arn| self.host.authority.principal_id(view, &arn).is_some();

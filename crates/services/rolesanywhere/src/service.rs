@@ -80,7 +80,7 @@ impl RolesAnywhere {
         call: &Call,
         action: &'static str,
         target: &Target,
-        conditions: &Conditions<'_>,
+        conditions: Conditions<'_>,
     ) -> Result<(Permit, ResourceRecord), TrustError> {
         // A missing resource is reported only after the authorization, so a denied caller does not learn of it.
         let record = target.find(view, call);
@@ -102,7 +102,7 @@ impl RolesAnywhere {
         target: &Target,
     ) -> Result<ResourceRecord, TrustError> {
         let view = self.host.read().await?;
-        let (_permit, record) = self.find_and_authorize(&*view, call, action, target, &|_| None)?;
+        let (_permit, record) = self.find_and_authorize(&*view, call, action, target, Conditions::NONE)?;
         Ok(record)
     }
 
@@ -141,7 +141,8 @@ impl RolesAnywhere {
         let decide = |view: &dyn View| {
             let any = call.all_resources("rolesanywhere", "*");
             let actions = [action, "rolesanywhere:TagResource"];
-            let permit = self.host.permit_new(view, call, actions, Resource::untagged(&any), &tags, &|_| None)?;
+            let permit =
+                self.host.permit_new(view, call, actions, Resource::untagged(&any), &tags, Conditions::NONE)?;
 
             let now = call.time(view).as_millis();
             let mut record = ResourceRecord {
@@ -170,7 +171,7 @@ impl RolesAnywhere {
         call: &Call,
         action: &'static str,
         target: &Target,
-        conditions: &Conditions<'_>,
+        conditions: Conditions<'_>,
         edit: impl Fn(&dyn View, &mut ResourceRecord) -> Result<(), TrustError>,
     ) -> Result<ResourceRecord, TrustError> {
         let decide = |view: &dyn View| {
@@ -194,7 +195,7 @@ impl RolesAnywhere {
             record.enabled = enabled;
             Ok(())
         };
-        self.update(call, action, target, &|_| None, edit).await
+        self.update(call, action, target, Conditions::NONE, edit).await
     }
 
     /// Deletes a resource, and returns it as it was.
@@ -205,7 +206,7 @@ impl RolesAnywhere {
         target: &Target,
     ) -> Result<ResourceRecord, TrustError> {
         let decide = |view: &dyn View| {
-            let (permit, record) = self.find_and_authorize(view, call, action, target, &|_| None)?;
+            let (permit, record) = self.find_and_authorize(view, call, action, target, Conditions::NONE)?;
             let account = call.caller.account.to_string();
             let kind = target.kind.label().to_owned();
             Ok((permit, DeleteResourceCommand { account, kind, id: record.id.clone() }, record))

@@ -5,7 +5,7 @@
 //! steps, so that the replica has the change before the response.
 
 use crate::cross_account_replica::{self, ACCEPT};
-use crate::decrypt_permit::{DecryptPermit, READ, any_version};
+use crate::decrypt_permit::{ANY_VERSION, DecryptPermit, READ};
 use crate::limits::{COPIES_PER_CALL, REPLICA_VALUES_BYTES_MAX};
 use crate::secret_id::arn_of_record;
 use crate::secret_replica::UpdatedReplica;
@@ -14,7 +14,7 @@ use crate::tables::state::{AccountReplica, CopiedValues, CopyToAccountCommand, N
 use crate::tables::{self, SecretRecord};
 use crate::{SecretsError, SecretsManager};
 use access::{Caller, Denied};
-use operation::{Call, Fault};
+use operation::{Call, Conditions, Fault};
 use prost::Message as _;
 use state_machine::{
     AccountId, Applied, Arn, Command, Partition, Refusal, Timestamp, View, Writes, cluster, due, feature_level, kind,
@@ -170,9 +170,9 @@ impl SecretsManager {
             self.service_call(view, &arn_of_record(&cluster::region(view), account, primary), primary.changed_at);
         if !role_arn.is_empty() {
             call.caller = Arc::new(self.assume_role(view, &call, role_arn)?);
-            self.check_record(view, &call, READ, (account, primary), &any_version)?;
+            self.check_record(view, &call, READ, (account, primary), ANY_VERSION)?;
         }
-        self.check_record(view, &call, ACCEPT, replica, &|_| None)?;
+        self.check_record(view, &call, ACCEPT, replica, Conditions::NONE)?;
         Ok(call)
     }
 
@@ -182,7 +182,10 @@ impl SecretsManager {
         let account = service_call.caller.account.clone();
         let conditions =
             |key: &str| if key.starts_with("aws:Source") { service_call.condition(view, key) } else { None };
-        let role = role_arn.parse().ok().filter(|role: &Arn| authority.trusts(view, role, SERVICE, &conditions));
+        let role = role_arn
+            .parse()
+            .ok()
+            .filter(|role: &Arn| authority.trusts(view, role, SERVICE, Conditions::of(&conditions)));
         let untrusted =
             || Denied::Reworded { text: format!("{SERVICE} cannot assume the role {role_arn}."), message: None };
         let partition = Partition::of(&service_call.region);

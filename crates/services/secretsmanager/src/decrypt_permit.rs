@@ -9,7 +9,7 @@ use crate::service::Permitted;
 use crate::tables::state::Version;
 use crate::tables::{self, SecretRecord};
 use crate::{SecretsError, SecretsManager, stages};
-use operation::{Call, Region, ResourceArn, one};
+use operation::{Call, Conditions, Region, ResourceArn, one};
 use proto::secretsmanager::v1::GetSecretValueRequest;
 use state_machine::{AccountId, View};
 
@@ -89,7 +89,7 @@ impl SecretsManager {
             "secretsmanager:VersionStage" => request.version_stage.as_ref().and_then(one),
             _ => None,
         };
-        Ok(Readable { found: self.readable(view, call, READ, id, &conditions)?.live()?, request })
+        Ok(Readable { found: self.readable(view, call, READ, id, Conditions::of(&conditions))?.live()?, request })
     }
 
     /// The permit to compare the value of a retried write with the version that has its token. The access key that wrote the version
@@ -106,7 +106,8 @@ impl SecretsManager {
         let written_by = tables::version(view, account, &record.name, token)?.value?.written_by;
         let is_writer = !written_by.is_empty() && written_by == call.caller.access_key_id;
         let conditions = |key: &str| if key == "secretsmanager:VersionId" { one(token) } else { None };
-        let is_permitted = is_writer || self.check_record(view, call, READ, (account, record), &conditions).is_ok();
+        let is_permitted =
+            is_writer || self.check_record(view, call, READ, (account, record), Conditions::of(&conditions)).is_ok();
         let arn = arn_of_record(&call.region, account, record);
         is_permitted.then_some(DecryptPermit { arn, name: &record.name, version })
     }
@@ -114,6 +115,5 @@ impl SecretsManager {
 
 /// The condition keys of a copy, which reads every version. Any condition on the version or label holds in a Deny,
 /// and none in an Allow.
-pub(crate) fn any_version(key: &str) -> Option<Vec<String>> {
-    access::policy::withheld().filter(|_| ["secretsmanager:VersionId", "secretsmanager:VersionStage"].contains(&key))
-}
+pub(crate) const ANY_VERSION: Conditions<'_> =
+    Conditions::withholding(&["secretsmanager:VersionId", "secretsmanager:VersionStage"]);

@@ -254,6 +254,10 @@ pub(crate) enum SecretsError {
     #[error("The secret is being changed by other requests. Try again.")]
     #[aws(State, "InvalidRequestException", refusal = 7, starts_over)]
     Contended,
+    /// A transaction cannot include another Region or account.
+    #[error("A secret that has replicas or is one cannot be a part of an atomic write. Use a single call.")]
+    #[aws(Unimplemented, "UnsupportedOperationException")]
+    ReplicatedInTransaction,
     /// A policy denies the call.
     #[error(transparent)]
     #[aws(transparent)]

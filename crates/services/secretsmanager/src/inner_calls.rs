@@ -10,6 +10,7 @@ use operation::{Call, Fault, FaultKind};
 use proto::secretsmanager::v1::{GetSecretValueRequest, GetSecretValueResponse};
 use proto::{Encoded, Model};
 use state_machine::{Arn, Region, Timestamp, View};
+use std::sync::Arc;
 
 impl SecretsManager {
     /// Reads a value as GetSecretValue does, with the caller's permissions and as a separate audit event. `call` is
@@ -70,9 +71,15 @@ impl SecretsManager {
     }
 
     /// Records an event that a successful call has caused, such as the start of a deletion. The gateway records the call itself.
-    pub(crate) fn record_caused(&self, call: &Call, name: &'static str, secret: &str) -> Result<(), SecretsError> {
+    pub(crate) fn record_caused(
+        self: &Arc<Self>,
+        call: &Call,
+        name: &'static str,
+        secret: &str,
+    ) -> Result<(), SecretsError> {
         let secret = secret.parse().expect("a secret has an ARN");
-        self.record_event(&call.region, call.received_at, name, &secret, None)
+        let (secrets, region, at) = (self.clone(), call.region.clone(), call.received_at);
+        call.details.after_commit(move || secrets.record_event(&region, at, name, &secret, None))
     }
 
     /// True if the secret is scheduled for deletion.

@@ -16,6 +16,7 @@ mod limits;
 mod listing;
 mod operations;
 mod precondition;
+mod protection;
 mod random_characters;
 mod rates;
 mod replica_authorization;
@@ -34,6 +35,7 @@ mod secret;
 mod secret_event;
 mod secret_id;
 mod secret_policy;
+mod secret_recreation;
 mod secret_replica;
 mod secret_value;
 mod service;
@@ -45,11 +47,15 @@ mod tags;
 #[cfg(test)]
 mod tests;
 mod watch;
+mod whole_secret;
+pub mod whole_value;
 
-pub use destroyed_versions::{is_destroyed, lost_destructions};
+pub use destroyed_versions::lost_destructions;
 use error::SecretsError;
+pub use protection::protection;
 pub use saved_secret::without_deletion;
 pub use service::SecretsManager;
+pub use whole_secret::WholeSecret;
 
 use operation::tag::TaggedRows;
 use operation::{Handlers, Jobs, Operations, Rate, Region, Service};

@@ -75,3 +75,5 @@ pub(crate) const WATCHED_EVENTS_MAX: usize = 1_000;
 pub(crate) const ROTATION_FAILURE_CHARS_MAX: usize = 256;
 /// Copy commands that a write proposes for a cross-account replica before it responds. The due queue copies the rest.
 pub(crate) const COPIES_PER_CALL: usize = 4;
+/// Bytes of the values with which a missing secret comes back, besides those with labels. They share one log entry.
+pub(crate) const RECREATED_BYTES_MAX: usize = 8 << 20;

@@ -1,10 +1,10 @@
 //! Conditional writes of a secret's value and policy. See [`operation::Precondition`].
 
-use crate::SecretsError;
 use crate::secret_value::account_of;
 use crate::service::Permitted;
 use crate::stages::{self, CURRENT};
 use crate::tables::{self, SecretRecord};
+use crate::{SecretsError, protection};
 use operation::{Call, Host};
 use state_machine::{Key, View};
 
@@ -12,7 +12,8 @@ impl Permitted {
     /// The secret, unless the call expects another current version.
     pub(crate) fn if_version_matches(self, view: &dyn View, call: &Call) -> Result<Self, SecretsError> {
         let current = || stages::holder(&self.record.versions, CURRENT).map(|version| version.version_id.clone());
-        call.check_version(view, || self.row(), current)?;
+        let read = |key: Option<&str>| protection::of_record(view, call, &account_of(&self.arn), &self.record, key);
+        kms::Protection::check(view, call, || self.row(), current, read)?;
         Ok(self)
     }
 

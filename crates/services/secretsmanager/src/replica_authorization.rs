@@ -4,7 +4,7 @@
 //! that is overwritten, need no Allow, as in AWS. But their Deny holds. Once a replica exists, it follows every write of the primary
 //! secret without further checks.
 
-use crate::decrypt_permit::{READ, any_version};
+use crate::decrypt_permit::{ANY_VERSION, READ};
 use crate::operations::replicate_secret_to_regions::ACTION as REPLICATE;
 use crate::secret_id::arn_of_record;
 use crate::secret_value::{is_default_key, key_condition};
@@ -12,7 +12,7 @@ use crate::service::given;
 use crate::tables::SecretRecord;
 use crate::tables::state::{Replica, Replication};
 use crate::{SecretsError, SecretsManager, replication, requester};
-use operation::{Call, one, tag};
+use operation::{Call, Conditions, one, tag};
 use state_machine::{AccountId, View};
 
 /// The action that removes replicas.
@@ -57,10 +57,10 @@ impl SecretsManager {
 
         // The replica must not give the caller a value that a Deny keeps from them here. This is tested for a read
         // that names any version or label, and for a read that names none.
-        for version_conditions in [any_version, |_: &str| None] {
-            let denied = self.check_not_denied(view, call, READ, (account, record), &version_conditions);
+        for version_conditions in [ANY_VERSION, Conditions::NONE] {
+            let denied = self.check_not_denied(view, call, READ, (account, record), version_conditions);
             if denied.is_err()
-                && self.check_record(view, &remote_call, READ, (account, &secret), &version_conditions).is_ok()
+                && self.check_record(view, &remote_call, READ, (account, &secret), version_conditions).is_ok()
             {
                 return denied;
             }
@@ -79,8 +79,8 @@ impl SecretsManager {
     ) -> Result<(), SecretsError> {
         let remote_call = call_in(call, replica);
         let secret = replication::replica_record(&call.region, record, replica);
-        self.check_record(view, &remote_call, REMOVE, (account, &secret), &|_| None)?;
-        self.check_not_denied(view, &remote_call, DELETE, (account, &secret), &|_| None)
+        self.check_record(view, &remote_call, REMOVE, (account, &secret), Conditions::NONE)?;
+        self.check_not_denied(view, &remote_call, DELETE, (account, &secret), Conditions::NONE)
     }
 }
 
@@ -99,7 +99,7 @@ impl SecretsManager {
             let of_key = || key_condition(view, call, account, Some(secret.kms_key_id.as_str()), key);
             condition(call, secret, overwrite, key).or_else(of_key)
         };
-        self.check_not_denied(view, call, CREATE, (account, secret), &conditions)?;
+        self.check_not_denied(view, call, CREATE, (account, secret), Conditions::of(&conditions))?;
 
         // No policy can give the default key to another account. As in AWS, a replica under it needs no permission of KMS.
         if *account != call.caller.account && is_default_key(&secret.kms_key_id, call, account) {
@@ -118,7 +118,7 @@ impl SecretsManager {
         overwrite: bool,
     ) -> Result<(), SecretsError> {
         let conditions = |key: &str| condition(call, secret, overwrite, key);
-        self.check_record(view, call, REPLICATE, (account, other), &conditions)?;
+        self.check_record(view, call, REPLICATE, (account, other), Conditions::of(&conditions))?;
 
         // An older replica has no value of its own.
         if other.is_replica() {
@@ -126,9 +126,9 @@ impl SecretsManager {
         }
         let force_delete =
             |key: &str| if key == "secretsmanager:ForceDeleteWithoutRecovery" { one(true) } else { None };
-        OVERWRITE
-            .into_iter()
-            .try_for_each(|action| self.check_not_denied(view, call, action, (account, other), &force_delete))
+        OVERWRITE.into_iter().try_for_each(|action| {
+            self.check_not_denied(view, call, action, (account, other), Conditions::of(&force_delete))
+        })
     }
 
     fn check_replicate(
@@ -143,9 +143,9 @@ impl SecretsManager {
             // The caller may have written the secret's policy, so its Allow must not open another Region to them.
             // The second check includes the policy, for its Deny.
             let without_policy = SecretRecord { policy: String::new(), ..secret.clone() };
-            self.check_record(view, call, REPLICATE, (account, &without_policy), &conditions)?;
+            self.check_record(view, call, REPLICATE, (account, &without_policy), Conditions::of(&conditions))?;
         }
-        self.check_record(view, call, REPLICATE, (account, secret), &conditions)
+        self.check_record(view, call, REPLICATE, (account, secret), Conditions::of(&conditions))
     }
 }
 

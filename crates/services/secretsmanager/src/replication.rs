@@ -24,6 +24,11 @@ impl SecretRecord {
         self.replication.as_ref().map_or(&[], |replication| &replication.replicas)
     }
 
+    /// True if it has a replica or is one, in another Region or account.
+    pub(crate) fn is_replicated(&self) -> bool {
+        self.primary_region().is_some() || self.check_unassociated().is_err()
+    }
+
     /// The Region of the primary secret; `None` for a secret that is not replicated.
     pub(crate) fn primary_region(&self) -> Option<&str> {
         if self.is_replica() {

@@ -10,10 +10,10 @@ use crate::secret_value::SecretValue;
 use crate::synchronization::{FAILED, lasting_failure};
 use crate::tables::state::{NewVersion, ReplicaOrigin, UpdateSecretReplicaCommand, UpdateSecretReplicaReply, Version};
 use crate::tables::{self, FORMAT, SecretRecord};
-use crate::{SecretsError, SecretsManager, requester, stages};
+use crate::{SecretsError, SecretsManager, destroyed_versions, requester, stages};
 use access::Denied;
 use access::quota::{self, Quota};
-use operation::{Call, Fault, Region, Resource, ResourceArn};
+use operation::{Call, Conditions, Fault, Region, Resource, ResourceArn};
 use proto::secretsmanager::v1::{DeleteSecretRequest, ReplicaRegionType, ReplicateSecretToRegionsRequest};
 use state_machine::{
     AccountId, Applied, Command, Refusal, Timestamp, View, Writes, access_version, cluster, feature_level, kind,
@@ -120,7 +120,7 @@ impl SecretsManager {
                 self.check_replacement(&*view, call, (account, other), secret, update.overwrite)?;
             }
             let action = "secretsmanager:ReplicateSecretToRegions";
-            self.host.permit(&*view, service_call, action, Resource::untagged(&arn), &|_| None)?
+            self.host.permit(&*view, service_call, action, Resource::untagged(&arn), Conditions::NONE)?
         };
 
         let creator = update.requester.as_ref().filter(|_| update.has_changes);
@@ -327,6 +327,7 @@ impl Command for UpdateSecretReplicaCommand {
             NameHolder::Other(other) => {
                 cancel_removal(&mut writes, &account, other);
                 tables::delete_secret(&mut writes, &account, other);
+                destroyed_versions::keep(view, &mut writes, &account, other);
             }
         }
 

@@ -111,7 +111,7 @@ pub(crate) fn key_condition(
 }
 
 /// The key id for KMS. An id or alias without an ARN means a key in the secret's account, not in the caller's.
-fn qualified_key_id<'a>(key_id: &'a str, call: &Call, owner: &AccountId) -> Cow<'a, str> {
+pub(crate) fn qualified_key_id<'a>(key_id: &'a str, call: &Call, owner: &AccountId) -> Cow<'a, str> {
     let key_id = if key_id.is_empty() { DEFAULT_KEY } else { key_id };
     if *owner == call.caller.account || key_id.starts_with("arn:") {
         return key_id.into();
@@ -426,7 +426,8 @@ pub(crate) fn account_of(arn: &Arn) -> AccountId {
     arn.account().parse().expect("the ARN of a secret names an account")
 }
 
-fn context(arn: &Arn, version_id: &str) -> BTreeMap<String, String> {
+/// The encryption context of a version.
+pub(crate) fn context(arn: &Arn, version_id: &str) -> BTreeMap<String, String> {
     BTreeMap::from([("SecretARN".to_owned(), arn.to_string()), ("SecretVersionId".to_owned(), version_id.to_owned())])
 }
 

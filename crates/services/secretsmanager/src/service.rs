@@ -95,7 +95,7 @@ impl SecretsManager {
     /// Rejects a caller who may not do `action`, which names no secret, such as `secretsmanager:ListSecrets`.
     pub(crate) fn check_any(&self, view: &dyn View, call: &Call, action: &'static str) -> Result<(), SecretsError> {
         let any = call.all_resources("secretsmanager", "secret:*");
-        Ok(self.host.check(view, call, action, Resource::untagged(&any), &|_| None)?)
+        Ok(self.host.check(view, call, action, Resource::untagged(&any), Conditions::NONE)?)
     }
 
     /// The secret that `id` names in `view`, if the caller may read it by `action`.
@@ -105,7 +105,7 @@ impl SecretsManager {
         call: &Call,
         action: &'static str,
         id: &SecretId,
-        conditions: &Conditions<'_>,
+        conditions: Conditions<'_>,
     ) -> Result<Permitted<()>, SecretsError> {
         resolve(view, call, id, conditions, |resource, conditions| {
             self.host.check(view, call, action, resource, conditions)
@@ -119,7 +119,7 @@ impl SecretsManager {
         call: &Call,
         action: &'static str,
         id: &SecretId,
-        conditions: &Conditions<'_>,
+        conditions: Conditions<'_>,
     ) -> Result<Permitted, SecretsError> {
         resolve(view, call, id, conditions, |resource, conditions| {
             self.host.permit(view, call, action, resource, conditions)
@@ -134,7 +134,7 @@ impl SecretsManager {
         action: &'static str,
         id: &SecretId,
         changed: &SecretRecord,
-        conditions: &Conditions<'_>,
+        conditions: Conditions<'_>,
     ) -> Result<(), SecretsError> {
         let decision = authorize_secret(call, id, Some(changed), conditions, |resource, conditions| {
             self.host.check(view, call, action, resource, conditions)
@@ -153,7 +153,7 @@ impl SecretsManager {
         call: &Call,
         action: &'static str,
         (account, record): (&AccountId, &SecretRecord),
-        conditions: &Conditions<'_>,
+        conditions: Conditions<'_>,
     ) -> Result<(), SecretsError> {
         let id = SecretId::parse(arn_of_record(&call.region, account, record).as_str(), call)?;
         let checked = authorize_secret(call, &id, Some(record), conditions, |resource, conditions| {
@@ -172,7 +172,7 @@ impl SecretsManager {
         call: &Call,
         action: &'static str,
         (account, record): (&AccountId, &SecretRecord),
-        conditions: &Conditions<'_>,
+        conditions: Conditions<'_>,
     ) -> Result<(), SecretsError> {
         let id = SecretId::parse(arn_of_record(&call.region, account, record).as_str(), call)?;
         let is_denied = authorize_secret(call, &id, Some(record), conditions, |resource, conditions| {
@@ -204,6 +204,10 @@ impl SecretsManager {
         F: Future<Output = Result<(C, Permitted), SecretsError>>,
     {
         let first = self.host.decide(&find).await?;
+        if call.details.is_staged() && first.record.is_replicated() {
+            return Err(SecretsError::ReplicatedInTransaction);
+        }
+
         let prepare = |secret| {
             let command = command(secret);
             async {
@@ -230,8 +234,8 @@ fn resolve<P>(
     view: &dyn View,
     call: &Call,
     id: &SecretId,
-    conditions: &Conditions<'_>,
-    authorize: impl FnOnce(Resource<'_>, &Conditions<'_>) -> Result<P, Denied>,
+    conditions: Conditions<'_>,
+    authorize: impl FnOnce(Resource<'_>, Conditions<'_>) -> Result<P, Denied>,
 ) -> Result<Permitted<P>, SecretsError> {
     let record = id.find(view);
     let decision = authorize_secret(call, id, record.as_ref(), conditions, authorize);
@@ -250,8 +254,8 @@ fn authorize_secret<T>(
     call: &Call,
     id: &SecretId,
     record: Option<&SecretRecord>,
-    conditions: &Conditions<'_>,
-    authorize: impl FnOnce(Resource<'_>, &Conditions<'_>) -> Result<T, Denied>,
+    conditions: Conditions<'_>,
+    authorize: impl FnOnce(Resource<'_>, Conditions<'_>) -> Result<T, Denied>,
 ) -> Result<T, Denied> {
     let secret_arn = record.map(|record| arn_of_record(&call.region, id.account(), record));
     let arn = secret_arn.as_ref().unwrap_or(id.named());
@@ -261,15 +265,18 @@ fn authorize_secret<T>(
     let shared = record.and_then(SecretRecord::acceptance_policy);
     let shared = shared.as_deref().map(|text| ResourcePolicy { kind: PolicyKind::Resource, text });
 
-    authorize(Resource { policy, shared, tag: &tag, ..Resource::untagged(arn) }, &|key| match key {
-        "secretsmanager:SecretId" => one(arn),
-        "secretsmanager:SecretPrimaryRegion" => {
-            one(record.and_then(SecretRecord::primary_region).unwrap_or(call.region.as_str()))
-        }
-        "secretsmanager:resource/AllowRotationLambdaArn" => given(&record?.rotation.as_ref()?.function),
-        "secretsmanager:resource/Type" => given(&record?.partner),
-        _ => conditions(key),
-    })
+    authorize(
+        Resource { policy, shared, tag: &tag, ..Resource::untagged(arn) },
+        Conditions::of(&|key| match key {
+            "secretsmanager:SecretId" => one(arn),
+            "secretsmanager:SecretPrimaryRegion" => {
+                one(record.and_then(SecretRecord::primary_region).unwrap_or(call.region.as_str()))
+            }
+            "secretsmanager:resource/AllowRotationLambdaArn" => given(&record?.rotation.as_ref()?.function),
+            "secretsmanager:resource/Type" => given(&record?.partner),
+            _ => conditions.get(key),
+        }),
+    )
 }
 
 /// The values of a condition key; `None` for an empty string.

@@ -324,6 +324,11 @@ pub(crate) fn delete_version(writes: &mut Writes, account: &AccountId, name: &st
     writes.delete(version_row(account, name, version_id));
 }
 
+/// The row with the destroyed versions of a deleted secret.
+pub(crate) fn destroyed_row(account: &AccountId, record: &SecretRecord) -> Key {
+    Key::of(Table::Secrets, account).text("destroyed").text(&record.name).text(&record.suffix)
+}
+
 fn version_row(account: &AccountId, name: &str, version_id: &str) -> Key {
     Key::of(Table::SecretVersions, account).text(name).text(version_id)
 }

@@ -5,7 +5,7 @@ use crate::change_log::SOURCE;
 use crate::limits::WATCHED_EVENTS_MAX;
 use crate::secret_id::SecretId;
 use crate::{SecretsError, SecretsManager};
-use operation::Call;
+use operation::{Call, Conditions};
 use proto::secret_watch::v1::{SecretChange, WatchRequest, WatchResponse};
 use state_machine::View;
 use state_machine::event_log::{self, EventRecord, WATCH_BUS};
@@ -69,7 +69,7 @@ pub(crate) async fn run(
 
 /// Rejects a caller who may not read the secret. A secret that does not exist can be watched.
 fn check_watchable(secrets: &SecretsManager, view: &dyn View, call: &Call, id: &SecretId) -> Result<(), SecretsError> {
-    match secrets.readable(view, call, "secretsmanager:GetSecretValue", id, &|_| None) {
+    match secrets.readable(view, call, "secretsmanager:GetSecretValue", id, Conditions::NONE) {
         Ok(_) | Err(SecretsError::SecretNotFound) => Ok(()),
         Err(denied) => Err(denied),
     }

@@ -10,7 +10,7 @@ use crate::{Sns, SnsError, notification, tables};
 use access::Denied;
 use base64::Engine as _;
 use base64::engine::general_purpose::STANDARD as BASE64;
-use operation::{Call, Fault, FaultKind, Permit};
+use operation::{Call, Conditions, Fault, FaultKind, Permit};
 use proto::sns::v1::{MessageAttributeValue, PublishResponse};
 use serde_json::{Map, Number, Value, json};
 use state_machine::delivery::Failure;
@@ -150,7 +150,7 @@ impl Sns {
         messages: Vec<NewMessage>,
     ) -> Result<Vec<PublishResponse>, SnsError> {
         let decide = |view: &dyn View| {
-            let (_, permit) = self.permitted_topic(view, call, "SNS:Publish", topic, &|_| None)?;
+            let (_, permit) = self.permitted_topic(view, call, "SNS:Publish", topic, Conditions::NONE)?;
             let account = topic.account.to_string();
             let topic = topic.name.clone();
             Ok((permit, PublishCommand { account, topic, messages: messages.clone() }))
@@ -173,7 +173,7 @@ impl Sns {
         topic: &str,
     ) -> Result<Permit, Denied> {
         let topic = TopicName::new(&call.region, account, topic);
-        let (_, permit) = self.permit_topic(view, call, "SNS:Publish", &topic, &|_| None)?;
+        let (_, permit) = self.permit_topic(view, call, "SNS:Publish", &topic, Conditions::NONE)?;
         Ok(permit)
     }
 

@@ -3,7 +3,7 @@
 use crate::SnsError;
 use crate::endpoints::Endpoints;
 use access::{Denied, Resource};
-use operation::{Call, Host, Permit};
+use operation::{Call, Conditions, Host, Permit};
 use state_machine::{Command, View};
 use std::sync::Arc;
 
@@ -23,7 +23,7 @@ impl Sns {
 
     /// Returns the permission for an action without a resource.
     pub(crate) fn permit_any(&self, view: &dyn View, call: &Call, action: &'static str) -> Result<Permit, Denied> {
-        self.host.permit(view, call, action, Resource::untagged(&call.all_resources("sns", "*")), &|_| None)
+        self.host.permit(view, call, action, Resource::untagged(&call.all_resources("sns", "*")), Conditions::NONE)
     }
 
     /// Decides on a command and proposes it; see [`Host::change`].

@@ -5,7 +5,7 @@ use crate::tables::state::{SetTopicAttributesCommand, TopicAttributes};
 use crate::topic::TopicName;
 use crate::{Sns, SnsError};
 use access::policy::items;
-use operation::Call;
+use operation::{Call, Conditions};
 use serde_json::Value;
 use state_machine::View;
 
@@ -51,7 +51,7 @@ impl Sns {
     ) -> Result<(), SnsError> {
         let topic = TopicName::parse(topic_arn, "TopicArn", &call.region)?;
         let decide = |view: &dyn View| {
-            let (record, permit) = self.permitted_topic(view, call, action, &topic, &|_| None)?;
+            let (record, permit) = self.permitted_topic(view, call, action, &topic, Conditions::NONE)?;
 
             let policy = self.shown_policy(view, call, &topic, &record);
             let mut policy = proto::read_document(policy.as_bytes()).expect("an accepted policy is JSON");

@@ -106,7 +106,7 @@ impl Sns {
         call: &Call,
         action: &'static str,
         name: &TopicName,
-        conditions: &Conditions<'_>,
+        conditions: Conditions<'_>,
     ) -> Result<(TopicRecord, Permit), SnsError> {
         let (topic, permit) = self.permit_topic(view, call, action, name, conditions)?;
         Ok((topic.ok_or(SnsError::UnknownTopic)?, permit))
@@ -119,7 +119,7 @@ impl Sns {
         call: &Call,
         action: &'static str,
         name: &TopicName,
-        conditions: &Conditions<'_>,
+        conditions: Conditions<'_>,
     ) -> Result<(Option<TopicRecord>, Permit), Denied> {
         let topic = tables::topic(view, &name.account, &name.name);
         let authorize = |resource: Resource<'_>| self.host.permit(view, call, action, resource, conditions);
@@ -144,7 +144,7 @@ impl Sns {
         let consent = (!is_own).then(|| policy_for_account(&call.caller.account, action));
         let shared = consent.as_deref().map(|text| ResourcePolicy { kind: PolicyKind::Resource, text });
         authorize_topic(call, &name, topic.as_ref(), |resource| {
-            self.host.permit(view, call, action, Resource { shared, ..resource }, &|_| None)
+            self.host.permit(view, call, action, Resource { shared, ..resource }, Conditions::NONE)
         })
     }
 
@@ -154,7 +154,7 @@ impl Sns {
             return Ok(false);
         }
         let view = self.host.read().await?;
-        let (topic, _) = self.permitted_topic(&*view, call, "SNS:Publish", name, &|_| None)?;
+        let (topic, _) = self.permitted_topic(&*view, call, "SNS:Publish", name, Conditions::NONE)?;
         Ok(topic.aws_only.get("ContentBasedDeduplication").is_none_or(|value| value != "true"))
     }
 

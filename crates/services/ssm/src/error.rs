@@ -233,6 +233,10 @@ pub(crate) enum SsmError {
     #[error(transparent)]
     #[aws(transparent)]
     Precondition(#[from] operation::PreconditionError),
+    /// The version would be written later than its transaction, or never.
+    #[error("A value of the data type aws:ec2:image that is validated later cannot be a part of an atomic write.")]
+    #[aws(Unimplemented, "UnsupportedOperationException")]
+    ImageInTransaction,
     /// The key cannot be used.
     #[error("{message}")]
     #[aws(Invalid, "InvalidKeyId")]

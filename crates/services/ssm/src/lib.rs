@@ -15,8 +15,10 @@ mod operations;
 mod parameter;
 mod parameter_name;
 mod parameter_policy;
+mod parameter_recreation;
 mod path;
 mod policy_enforcement;
+mod protection;
 mod public_parameter;
 mod rates;
 mod read_permit;
@@ -38,13 +40,16 @@ mod tests;
 mod tier;
 mod value;
 mod watch;
+mod whole_parameter;
 
 pub use catalogue::Catalogue;
 use error::SsmError;
+pub use protection::protection;
 pub use public_parameter::PublicParameters;
 pub use selector::parameter_arn;
 pub use service::Ssm;
 pub use sharing::{ParameterPolicy, end_policy, is_shareable};
+pub use whole_parameter::WholeParameter;
 
 use operation::tag::TaggedRows;
 use operation::{Handlers, Jobs, Operations, Rate, Region, Service};

@@ -42,3 +42,5 @@ pub(crate) const HOSTNAME_CHARS_MAX: usize = 253;
 pub(crate) const LABEL_CHARS_MAX: usize = 100;
 /// Labels of a parameter together, in bytes. Each change of the parameter writes all of them at every node.
 pub(crate) const LABELS_BYTES_MAX: usize = 16 * 1024;
+/// Bytes of the previous versions with which a missing parameter comes back. They share one log entry.
+pub(crate) const RECREATED_BYTES_MAX: usize = 8 << 20;

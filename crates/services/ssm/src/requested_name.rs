@@ -6,7 +6,7 @@ use crate::referenced_secret::SecretReference;
 use crate::selector::Reference;
 use crate::tables::ParameterRecord;
 use crate::{Ssm, SsmError};
-use operation::Call;
+use operation::{Call, Conditions};
 use proto::ssm::v1::Parameter;
 use state_machine::View;
 
@@ -46,7 +46,7 @@ impl RequestedName {
         match self {
             Self::Parameter(reference) => ssm.permit_read(view, call, action, reference),
             Self::Secret(reference) => {
-                ssm.check(view, call, action, &reference.arn(call), &|_| None)?;
+                ssm.check(view, call, action, &reference.arn(call), Conditions::NONE)?;
                 Ok(None)
             }
         }
@@ -66,7 +66,7 @@ impl Ssm {
         if matches!(named, Err(SsmError::Validation(_))) {
             let view = self.read(call).await?;
             let any = call.all_resources("ssm", "*");
-            self.check(&view, call, action, &any, &|_| None)?;
+            self.check(&view, call, action, &any, Conditions::NONE)?;
         }
         named
     }

@@ -11,7 +11,7 @@ use crate::tables::{ParameterRecord, ParameterType, parameter_row};
 use crate::{Ssm, SsmError};
 use access::policy::{Malformed, PolicyKind};
 use crypto::sha256;
-use operation::{AcceptedPolicy, Call, Permit};
+use operation::{AcceptedPolicy, Call, Conditions, Permit};
 use state_machine::{AccountId, View};
 
 /// The parameter whose ARN a request about resource policies contains.
@@ -44,7 +44,7 @@ impl Ssm {
         account: &AccountId,
         name: &ParameterName,
     ) -> Result<Permit, SsmError> {
-        let (parameter, permit) = self.permitted_parameter(view, call, action, account, name, &|_| None)?;
+        let (parameter, permit) = self.permitted_parameter(view, call, action, account, name, Conditions::NONE)?;
         let policy = parameter.and_then(|parameter| parameter.policy);
         let current = || policy.map(|policy| self.host.shown_policy(view, call, &policy.text, &policy.as_given));
         call.check_policy(view, || parameter_row(account, name.as_str()), current)?;

@@ -157,6 +157,7 @@ impl Ssm {
 
 type Context = BTreeMap<String, String>;
 
-fn context(arn: &Arn) -> Context {
+/// The encryption context of a parameter.
+pub(crate) fn context(arn: &Arn) -> Context {
     BTreeMap::from([(CONTEXT.to_owned(), arn.to_string())])
 }

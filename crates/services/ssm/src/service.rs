@@ -48,7 +48,7 @@ impl Ssm {
         call: &Call,
         action: &'static str,
         arn: &ResourceArn,
-        conditions: &Conditions<'_>,
+        conditions: Conditions<'_>,
     ) -> Result<(), SsmError> {
         Ok(self.host.check(view, call, action, Resource::untagged(arn), conditions)?)
     }
@@ -65,12 +65,14 @@ impl Ssm {
         let action = "ssm:GetParametersByPath";
         let conditions = |key: &str| if key == "ssm:Recursive" { one(recursive) } else { None };
         let [given, bare] = path.arns(&call.region, &call.caller.account);
-        self.check(view, call, action, &given, &conditions)?;
+        self.check(view, call, action, &given, Conditions::of(&conditions))?;
 
         // The path without its slash needs no Allow. If it is explicitly denied, the second check produces the error.
         let has_trailing_slash = given.as_str() != bare.as_str();
-        if has_trailing_slash && self.host.denies(view, call, action, Resource::untagged(&bare), &conditions) {
-            self.check(view, call, action, &bare, &conditions)?;
+        if has_trailing_slash
+            && self.host.denies(view, call, action, Resource::untagged(&bare), Conditions::of(&conditions))
+        {
+            self.check(view, call, action, &bare, Conditions::of(&conditions))?;
         }
         Ok(())
     }
@@ -84,7 +86,7 @@ impl Ssm {
         account: &AccountId,
         name: &ParameterName,
     ) -> Result<Option<ParameterRecord>, SsmError> {
-        let check = |resource: Resource<'_>| self.host.check(view, call, action, resource, &|_| None);
+        let check = |resource: Resource<'_>| self.host.check(view, call, action, resource, Conditions::NONE);
         let (parameter, ()) = resolve(view, call, action, account, name, check)?;
         Ok(parameter)
     }
@@ -96,7 +98,7 @@ impl Ssm {
         call: &Call,
         action: &'static str,
         name: &ParameterName,
-        conditions: &Conditions<'_>,
+        conditions: Conditions<'_>,
     ) -> Result<Permit, SsmError> {
         let own = &call.caller.account;
         self.permitted_parameter(view, call, action, own, name, conditions).map(|(_, permit)| permit)
@@ -110,7 +112,7 @@ impl Ssm {
         action: &'static str,
         account: &AccountId,
         name: &ParameterName,
-        conditions: &Conditions<'_>,
+        conditions: Conditions<'_>,
     ) -> Result<(Option<ParameterRecord>, Permit), SsmError> {
         let permit = |resource: Resource<'_>| self.host.permit(view, call, action, resource, conditions);
         resolve(view, call, action, account, name, permit)

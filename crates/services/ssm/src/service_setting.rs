@@ -6,7 +6,7 @@
 use crate::tables::state::{ServiceSettingRecord, UpdateServiceSettingCommand};
 use crate::tables::{self, FORMAT};
 use crate::{Ssm, SsmError};
-use operation::{Call, Resource, ResourceArn, ResourceType};
+use operation::{Call, Conditions, Resource, ResourceArn, ResourceType};
 use proto::ssm::v1::ServiceSetting;
 use proto::timestamp;
 use state_machine::{AccountId, Applied, Command, Refusal, Timestamp, View, Writes, cluster, kind};
@@ -57,7 +57,7 @@ impl Setting {
         action: &'static str,
     ) -> Result<ServiceSetting, SsmError> {
         let arn = self.arn(call);
-        ssm.check(view, call, action, &arn, &|_| None)?;
+        ssm.check(view, call, action, &arn, Conditions::NONE)?;
 
         let record = tables::service_setting(view, &call.caller.account, self.id);
         let status = if record.is_some() { "Customized" } else { "Default" };
@@ -92,7 +92,7 @@ impl Setting {
 
         let arn = self.arn(call);
         let decide = |view: &dyn View| {
-            let permit = ssm.host.permit(view, call, action, Resource::untagged(&arn), &|_| None)?;
+            let permit = ssm.host.permit(view, call, action, Resource::untagged(&arn), Conditions::NONE)?;
             let command = UpdateServiceSettingCommand {
                 account: call.caller.account.to_string(),
                 setting_id: self.id.to_owned(),

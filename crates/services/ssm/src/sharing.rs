@@ -6,7 +6,7 @@ use crate::resource_policy::{self, check_shareable};
 use crate::tables::{self, ParameterRecord, canonical};
 use crate::{Ssm, SsmError};
 use operation::share::SharedResource;
-use operation::{Call, Fault, Permit};
+use operation::{Call, Conditions, Fault, Permit};
 use state_machine::{AccountId, View, Writes, access_version, scan_all};
 
 /// The resource policy of a parameter.
@@ -62,7 +62,7 @@ impl Ssm {
     fn permit_shared(&self, view: &dyn View, call: &Call, arn: &str) -> Result<(Permit, SharedResource), SsmError> {
         let (account, name) = resource_policy::parameter(Some(arn), call)?;
         let (found, permit) =
-            self.permitted_parameter(view, call, "ssm:PutResourcePolicy", &account, &name, &|_| None)?;
+            self.permitted_parameter(view, call, "ssm:PutResourcePolicy", &account, &name, Conditions::NONE)?;
         check_shareable(&found.ok_or(SsmError::SharedNotFound)?)?;
         Ok((permit, resource(&account, name.as_str())))
     }

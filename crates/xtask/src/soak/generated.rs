@@ -9,11 +9,13 @@ use std::path::Path;
 /// The test targets that contain [`TESTS`].
 pub const TARGETS: [&str; 2] = ["faulty", "conformance"];
 /// Each takes its seeds from `tests/python/seeds.py`.
-pub const TESTS: [&str; 4] = [
+pub const TESTS: [&str; 6] = [
     "callers::stacks_change_what_the_template_says_and_nothing_else",
+    "callers::verdicts_of_grants_and_revocations_agree_with_real_calls",
     "access_reviews_agree_with_real_calls",
     "callers_of_two_accounts_have_the_permissions_of_the_reference",
     "commands_grant_and_revoke_access",
+    "programs::every_mover_keeps_every_guard",
 ];
 /// More than any of the tests uses in one run.
 const SEEDS_PER_ROUND: u64 = 100;

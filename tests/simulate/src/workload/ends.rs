@@ -1,5 +1,6 @@
 //! Setup and final reads of a workload: creates all resources, and reads them at the end.
 
+use super::folders::{self, FOLDERS};
 use super::keys::{grant_of, parameter_of_guest};
 use super::rotation::{self, Rotated, Version};
 use super::{KEYS, Outcome, PARAMETERS, SECRETS, SWITCHERS, SWITCHES, Worker};
@@ -20,6 +21,11 @@ impl Worker {
             let token = self.token();
             let body = json!({"Name": name, "SecretString": "v0", "ClientRequestToken": token});
             self.create("CreateSecret", body).await?;
+        }
+
+        for number in 0..FOLDERS {
+            let body = self.new_folder(number);
+            self.create("WriteValues", body).await?;
         }
 
         for _ in 0..KEYS {
@@ -74,6 +80,12 @@ impl Worker {
 
         for number in 0..SECRETS {
             self.get_secret(number).await.ok_or_else(missing(format!("secret {number}")))?;
+        }
+        for number in 0..FOLDERS {
+            let version = self.read_folder(number).await.ok_or_else(missing(format!("folder {number}")))?;
+            for name in folders::parameters(number) {
+                lock(&self.shared.resources).versions.entry(name).or_default().insert(version);
+            }
         }
         for node in 1..=SWITCHERS {
             self.get_rotated(node).await.ok_or_else(missing(rotation::name(node)))?;

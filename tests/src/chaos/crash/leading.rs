@@ -9,13 +9,24 @@ use std::time::{Duration, Instant};
 
 /// Maximum number of passes before the crash at a frequent point.
 const PASSES_MAX: usize = 40;
+/// The same for a point of atomic writes, which are few in the load.
+const ATOMIC_PASSES_MAX: usize = 4;
 /// Maximum number of killed leaders until the armed node votes.
 const ELECTIONS_MAX: usize = 8;
 
 /// A serving follower crashes.
 pub(super) fn follow(run: &mut ChaosRun, crash: Crash) -> Result<usize> {
+    crash_follower(run, crash, PASSES_MAX)
+}
+
+/// A follower crashes in an atomic write.
+pub(super) fn write_values(run: &mut ChaosRun, crash: Crash) -> Result<usize> {
+    crash_follower(run, crash, ATOMIC_PASSES_MAX)
+}
+
+fn crash_follower(run: &mut ChaosRun, crash: Crash, passes_max: usize) -> Result<usize> {
     let node = run.follower()?;
-    let passes = run.pick(PASSES_MAX) as u64;
+    let passes = run.pick(passes_max) as u64;
     restart_armed(run, node, crash.point, passes)?;
     wait_crash(run, node, crash.point)?;
     Ok(node)

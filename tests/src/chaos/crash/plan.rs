@@ -7,6 +7,8 @@ pub enum Step {
     Follow,
     /// It serves clients as the leader.
     Lead,
+    /// It serves an atomic write as a follower.
+    WriteValues,
     /// The leader is killed.
     Vote,
     /// It transfers its leadership.
@@ -196,6 +198,8 @@ pub fn plan() -> Vec<(&'static str, Step)> {
         ("store.sync.done", Follow),
         ("store.truncate.done", Truncate),
         ("store.truncate.lowered", Truncate),
+        ("values.write.committed", WriteValues),
+        ("values.write.staged", WriteValues),
     ]
 }
 

@@ -128,6 +128,7 @@ fn crash_and_restart(run: &mut ChaosRun, crash: Crash, turn: usize) -> Result<us
     let node = match crash.step {
         Step::Follow => leading::follow(run, crash)?,
         Step::Lead => leading::lead(run, crash)?,
+        Step::WriteValues => leading::write_values(run, crash)?,
         Step::Vote => return leading::vote(run, crash),
         Step::HandOver => leading::hand_over(run, crash)?,
         Step::TakeOver => leading::take_over(run, crash)?,

@@ -44,6 +44,7 @@ pub fn proof(bug: Bug) -> Proof {
         // The state machine asserts the order of its entries, so the node panics before it applies one twice.
         Bug::ApplyTwiceAfterRestart => restarts(NoPanic),
         Bug::RepeatProposals => lost_responses(Linearizable),
+        Bug::IgnoreChangedRows | Bug::CommitEarlierSteps | Bug::NewViewPerStep => restarts(Linearizable),
         Bug::StaleAuthRevision | Bug::KeepAuthorization => scenario(Revoked, || Box::new(revoked::Revocations)),
         Bug::ReuseNonce => restarts(UniqueCiphertexts),
         Bug::IgnoreContextInAad | Bug::ForgetPrevious => restarts(Linearizable),
@@ -66,6 +67,7 @@ pub fn proof(bug: Bug) -> Proof {
         Bug::IgnoreOwners => stacks("ownership"),
         Bug::ForgetEndpoint => entrances("network"),
         Bug::ForgetAncestors => entrances("origin"),
+        Bug::PlanUnknownAsAbsent => Proof::Generated { script: "test_access_verdicts.py", assertion: "verdict" },
     }
 }
 

@@ -3,7 +3,7 @@
 use super::limits::{PATHS_MAX, VALUE_BYTES_MAX, VERSIONS_MAX};
 use super::report::{Entry, Report};
 use super::server::Server;
-use crate::copy::step::text;
+use super::tags;
 use anyhow::{Context as _, Result, ensure};
 use aws_lc_rs::digest::{SHA256, digest};
 use outbound::HttpError;
@@ -13,9 +13,9 @@ use serde::de::IgnoredAny;
 use serde_json::Value;
 use serde_json::value::RawValue;
 use std::collections::{BTreeMap, BTreeSet};
-
-/// The version number of a value of KV 1. Those of KV 2 begin at 1.
-pub const UNVERSIONED: u64 = 0;
+use transfer::Kind;
+use transfer::plan::vault::UNVERSIONED;
+use transfer::resource::{self, Content, Guard, History, Resource};
 
 /// A mounted KV engine.
 pub struct Engine {
@@ -72,15 +72,21 @@ impl Engine {
         let response = server.get::<Value>(&format!("sys/internal/ui/mounts/{full_path}"), "").await;
         let described = response.with_context(missing)?.with_context(missing)?;
 
-        let mount = text(&described, "path").to_owned();
-        let kind = text(&described, "type");
+        let text = |member: &str| described[member].as_str().unwrap_or_default();
+        let mount = text("path").to_owned();
+        let kind = text("type");
         ensure!(["kv", "generic"].contains(&kind), "{mount} has the type {kind}: only KV engines can be imported");
         ensure!(
             format!("{full_path}/").starts_with(&mount),
             "{full_path} does not begin with its mount {mount}. A namespace belongs in VAULT_NAMESPACE"
         );
         let is_versioned = described["options"]["version"] == "2";
-        Ok(Self { server, mount, uuid: text(&described, "uuid").to_owned(), is_versioned })
+        Ok(Self { server, mount, uuid: text("uuid").to_owned(), is_versioned })
+    }
+
+    /// Identifies it, whatever the address of its server is.
+    pub fn id(&self) -> String {
+        format!("vault {} {}", self.uuid, self.mount)
     }
 
     /// Returns the sorted paths of the secrets at and below `root`. Reports the directories that cannot be listed.
@@ -207,6 +213,25 @@ impl Engine {
     fn origin(&self, path: &str, created_time: &str) -> u64 {
         let hash = digest(&SHA256, format!("{} {created_time} {path}", self.uuid).as_bytes());
         u64::from_be_bytes(hash.as_ref()[..8].try_into().expect("the slice has eight bytes"))
+    }
+}
+
+impl Secret {
+    /// Describes it for the planner, under the name of its copy. Adds the metadata that cannot be a tag to `problems`.
+    pub fn into_resource(self, name: &str, problems: &mut Vec<String>) -> Resource {
+        let Self { origin, versions, custom_metadata } = self;
+        let version = |Version { number, value }| resource::Version {
+            id: number.to_string(),
+            content: Some(Content { value, ..Content::default() }),
+            ..resource::Version::default()
+        };
+
+        let mut secret = Resource::new(Kind::Secret, name, History::Vault { origin });
+        if !versions.is_empty() {
+            secret.tags = Guard::Known(tags::of_metadata(custom_metadata, problems));
+        }
+        secret.versions = versions.into_iter().map(version).collect();
+        secret
     }
 }
 

@@ -18,7 +18,7 @@ pub const VERSIONS_MAX: usize = 100;
 pub const VALUE_BYTES_MAX: usize = 65_536;
 /// Longest name in Secrets Manager.
 pub const NAME_BYTES_MAX: usize = 512;
-/// Tags of a secret. Vault allows 64 entries of custom metadata.
-pub const TAGS_MAX: usize = 50;
+/// The values that are read before they are compared with their copies: those of one atomic write.
+pub const ROUND_BYTES_MAX: usize = 4 * 1024 * 1024;
 /// Longest value of a tag. Vault allows 512 bytes, and limits keys as AWS does.
 pub const TAG_VALUE_CHARS_MAX: usize = 256;

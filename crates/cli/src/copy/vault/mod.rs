@@ -8,7 +8,6 @@ mod options;
 mod report;
 mod server;
 mod tags;
-mod target;
 mod variables;
 
 pub use import::run;

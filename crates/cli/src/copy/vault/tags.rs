@@ -1,41 +1,20 @@
 //! Turns Vault's custom metadata into tags.
 
-use super::limits::{TAG_VALUE_CHARS_MAX, TAGS_MAX};
-use serde_json::{Value, json};
+use super::limits::TAG_VALUE_CHARS_MAX;
 use std::collections::BTreeMap;
+use transfer::resource::Tags;
 
-/// Returns the tags to set on a secret that has the tags `known`. Adds what is left out to `problems`.
-pub fn missing(
-    metadata: &BTreeMap<String, String>,
-    known: &[Value],
-    overwrites: bool,
-    problems: &mut Vec<String>,
-) -> Vec<Value> {
-    let mut tags = Vec::new();
-    let mut count = known.len();
-    for (key, value) in metadata {
-        let tag = json!({ "Key": key, "Value": value });
-        if known.contains(&tag) {
-            continue;
-        }
-
-        let is_new = !known.iter().any(|other| other["Key"] == tag["Key"]);
-        let reason = if !is_valid(key, value) {
-            "it is not valid as a tag"
-        } else if is_new && count >= TAGS_MAX {
-            "the secret has too many tags"
-        } else if !is_new && !overwrites {
-            "the tag has another value here. --overwrite replaces it"
-        } else {
-            count += usize::from(is_new);
-            tags.push(tag);
-            continue;
-        };
-        problems.push(format!("the metadata {key:?} is left out: {reason}"));
-    }
-    tags
+/// Returns the entries that are valid as tags. Adds the others to `problems`.
+pub fn of_metadata(mut metadata: BTreeMap<String, String>, problems: &mut Vec<String>) -> Tags {
+    metadata.retain(|key, value| {
+        let is_valid = !key.to_ascii_lowercase().starts_with("aws:") && value.chars().count() <= TAG_VALUE_CHARS_MAX;
+        problems.extend((!is_valid).then(|| left_out(key, "it is not valid as a tag")));
+        is_valid
+    });
+    metadata
 }
 
-fn is_valid(key: &str, value: &str) -> bool {
-    !key.to_ascii_lowercase().starts_with("aws:") && value.chars().count() <= TAG_VALUE_CHARS_MAX
+/// Returns the problem of an entry that does not become a tag.
+pub fn left_out(key: &str, reason: &str) -> String {
+    format!("the metadata {key:?} is not carried: {reason}")
 }

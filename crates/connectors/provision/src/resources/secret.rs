@@ -4,7 +4,7 @@
 
 use super::{added_tags, members, tags, wanted_tags, with};
 use crate::account::if_permitted;
-use crate::{Account, Physical};
+use crate::{Account, Physical, custody};
 use anyhow::{Context as _, Result, ensure};
 use serde_json::value::RawValue;
 use serde_json::{Map, Value, json};
@@ -12,6 +12,7 @@ use std::collections::BTreeMap;
 use template::{Attribute, Attributes, Edit, Found, Wanted};
 
 const SERVICE: &str = "secretsmanager";
+const MOVE_STAGE: &str = "UpdateSecretVersionStage";
 const TAG: [&str; 2] = ["Key", "Value"];
 const REPLICA: [&str; 2] = ["Region", "KmsKeyId"];
 const VALUES: [&str; 2] = ["SecretString", "GenerateSecretString"];
@@ -155,28 +156,39 @@ pub(crate) async fn secret_arn(account: &Account, id: &str) -> Result<Option<Str
     Ok(secret.map(|secret| super::text(&secret["ARN"])))
 }
 
-/// Moves AWSCURRENT and AWSPREVIOUS back to their `prior` versions. The value is then no longer among the wanted changes.
-pub(crate) async fn restore_stages(account: &Account, wanted: &mut Wanted<'_>, id: &str, prior: &Value) -> Result<()> {
-    for stage in ["AWSCURRENT", "AWSPREVIOUS"] {
-        let Some(version) = version_with(prior, stage) else { continue };
-        let secret = account.call(SERVICE, "DescribeSecret", json!({ "SecretId": id })).await?;
-        let present = version_with(&secret["VersionIdsToStages"], stage);
-        if present == Some(version) {
-            continue;
-        }
+/// Moves AWSCURRENT and AWSPREVIOUS back to their `prior` versions.
+pub(crate) async fn restore_stages(account: &Account, secret: &Physical, prior: &Value) -> Result<()> {
+    // A secret cannot lose its first value.
+    let Some(version) = version_with(prior, "AWSCURRENT") else { return Ok(()) };
+    let id = secret.address();
+    let moving = |stage: &str, from: Option<&String>, to: Option<&String>| json!({ "SecretId": id, "VersionStage": stage, "RemoveFromVersionId": from, "MoveToVersionId": to });
 
-        let request = json!({ "SecretId": id, "VersionStage": stage, "MoveToVersionId": version, "RemoveFromVersionId": present });
-        let moved = account.call(SERVICE, "UpdateSecretVersionStage", request).await;
-        // If the caller may not move stages, leave it to the update to write the template's value again. A generated
-        // value cannot be written again, so there the error counts.
-        if wanted.value("SecretString").is_none() {
-            moved?;
-        } else if if_permitted(moved)?.is_none() {
-            return Ok(());
-        }
+    let current = holder(account, id, "AWSCURRENT").await?;
+    if current.as_ref() != Some(version) {
+        let account = account.with_condition(Some(custody::check_stage_move(account, secret, version).await?));
+        account.call(SERVICE, MOVE_STAGE, moving("AWSCURRENT", current.as_ref(), Some(version))).await?;
     }
-    wanted.changed.get_or_insert_default().retain(|name| !VALUES.contains(&name.as_str()));
+
+    let previous = holder(account, id, "AWSPREVIOUS").await?;
+    let version = version_with(prior, "AWSPREVIOUS");
+    if previous.as_ref() == version {
+        return Ok(());
+    }
+    let is_moved = version.is_some()
+        && account.find(SERVICE, MOVE_STAGE, moving("AWSPREVIOUS", previous.as_ref(), version)).await?.is_some();
+
+    // There was no such version, or it was destroyed. The update's value must still lose the label: going back to the
+    // previous key would encrypt it under that key.
+    if !is_moved && previous.is_some() {
+        account.call(SERVICE, MOVE_STAGE, moving("AWSPREVIOUS", previous.as_ref(), None)).await?;
+    }
     Ok(())
+}
+
+/// The id of the version that has this label now.
+async fn holder(account: &Account, id: &str, stage: &str) -> Result<Option<String>> {
+    let secret = account.call(SERVICE, "DescribeSecret", json!({ "SecretId": id })).await?;
+    Ok(version_with(&secret["VersionIdsToStages"], stage).cloned())
 }
 
 fn version_with<'a>(versions: &'a Value, stage: &str) -> Option<&'a String> {

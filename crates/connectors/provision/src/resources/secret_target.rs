@@ -5,8 +5,8 @@
 
 use super::secret::{with_member, without_member};
 use super::text;
-use crate::{Account, Physical};
-use anyhow::{Context as _, Result};
+use crate::{Account, Physical, Protection};
+use anyhow::{Context as _, Result, ensure};
 use serde_json::{Map, Value, json};
 use template::{Attributes, Found, Version, Wanted};
 
@@ -73,21 +73,36 @@ pub(super) async fn find(account: &Account, wanted: &Wanted<'_>, secret: &str) -
 }
 
 pub(super) async fn put(account: &Account, wanted: &Wanted<'_>, secret: &str) -> Result<Attributes> {
-    let secret_value = read(account, secret).await?.with_context(|| format!("the secret {secret} has no value"))?;
-    rewrite(account, secret, &secret_value, &wanted.previous, connection_members(&wanted.request(&TARGET))?).await?;
+    let present = Present::read(account, secret).await?.with_context(|| format!("the secret {secret} has no value"))?;
+    rewrite(account, secret, present, &wanted.previous, connection_members(&wanted.request(&TARGET))?).await?;
     Ok(Attributes::new())
 }
 
 pub(super) async fn delete(account: &Account, target: &Physical) -> Result<()> {
-    let Some(secret_value) = read(account, target.address()).await? else { return Ok(()) };
-    rewrite(account, target.address(), &secret_value, &target.version, Map::new()).await
+    let Some(present) = Present::read(account, target.address()).await? else { return Ok(()) };
+    rewrite(account, target.address(), present, &target.version, Map::new()).await
+}
+
+/// The value that a target changes.
+struct Present {
+    value: String,
+    /// `None` outside of a stack.
+    protection: Option<Protection>,
+}
+
+impl Present {
+    async fn read(account: &Account, secret: &str) -> Result<Option<Self>> {
+        // The protection comes first, so that its condition covers the value.
+        let protection = account.protection(SERVICE, secret, None).await?;
+        Ok(read(account, secret).await?.map(|value| Self { value, protection }))
+    }
 }
 
 /// Replaces the members of the `previous` target by `added`.
 async fn rewrite(
     account: &Account,
     secret: &str,
-    secret_value: &str,
+    present: Present,
     previous: &Version,
     mut added: Map<String, Value>,
 ) -> Result<()> {
@@ -101,7 +116,7 @@ async fn rewrite(
         }
     }
 
-    let mut value = secret_value.to_owned();
+    let mut value = present.value.clone();
     for name in &surplus {
         value = without_member(&value, name).context("the secret is not a JSON object")?;
     }
@@ -109,7 +124,13 @@ async fn rewrite(
         value = with_member(&value, name, member).context("the secret is not a JSON object")?;
     }
 
-    if value != secret_value {
+    if value != present.value {
+        ensure!(
+            present.protection.as_ref().is_none_or(Protection::keeps_key),
+            "the value of the secret {secret} would be written under another key than it has. Call UpdateSecret with its \
+             KmsKeyId first, which encrypts the value again."
+        );
+        let account = account.with_condition(present.protection.map(|protection| protection.token));
         let request = json!({ "SecretId": secret, "SecretString": value, "ClientRequestToken": account.token() });
         account.call(SERVICE, "PutSecretValue", request).await?;
     }

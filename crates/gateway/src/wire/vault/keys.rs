@@ -28,7 +28,7 @@ const SIGNING_TYPES: [SigningType; 6] = [
     SigningType { vault_type: "rsa-4096", kms_spec: "RSA_4096", public_key_name: "rsa-4096" },
 ];
 
-/// The tag of keys that may be deleted. As in Vault, deleting any other key is rejected.
+/// The tag that says whether a key may be deleted. As in Vault, deletion is rejected unless the value is true.
 const DELETABLE: &str = "vault:deletion_allowed";
 
 /// Settings that KMS does not support, each with the values that leave it off.
@@ -54,6 +54,21 @@ fn check_supported(params: Map<String, Value>) -> Result<Map<String, Value>, Fai
         Some((name, _)) => Err(Failure::serialization(format!("{name} is not supported for keys of KMS"))),
         None => Ok(params),
     }
+}
+
+/// Reads a boolean in the spellings that Vault accepts, which are those of Go's `strconv.ParseBool`.
+fn parse_bool(text: &str) -> Option<bool> {
+    match text {
+        "true" | "True" | "TRUE" | "t" | "T" | "1" => Some(true),
+        "false" | "False" | "FALSE" | "f" | "F" | "0" => Some(false),
+        _ => None,
+    }
+}
+
+/// Returns the setting `deletion_allowed`, if the request has it.
+fn deletion_allowed(params: &Map<String, Value>) -> Result<Option<bool>, Failure> {
+    let Some(text) = member(params, "deletion_allowed") else { return Ok(None) };
+    parse_bool(&text).map(Some).ok_or_else(|| Failure::serialization("deletion_allowed must be true or false"))
 }
 
 /// Returns the request of CreateKey for the key type that the client asks for.
@@ -129,12 +144,11 @@ impl Calls<'_> {
         alias: &str,
         params: Result<Map<String, Value>, Failure>,
     ) -> Result<Value, CallError> {
-        let params = params.and_then(check_supported);
-        let wanted = params.as_ref().ok().and_then(|params| member(params, "deletion_allowed"));
-        let metadata = self.metadata(alias, params.map(drop)).await?;
+        let wanted = params.and_then(check_supported).and_then(|params| deletion_allowed(&params));
+        let metadata = self.metadata(alias, wanted.clone().map(drop)).await?;
         let id = &metadata["KeyId"];
         let was_deletable = self.is_deletable(id).await?;
-        let is_deletable = wanted.map_or(was_deletable, |wanted| wanted == "true");
+        let is_deletable = wanted?.unwrap_or(was_deletable);
 
         if is_deletable && !was_deletable {
             let tags = json!([{ "TagKey": DELETABLE, "TagValue": "true" }]);
@@ -201,9 +215,20 @@ impl Calls<'_> {
         Ok(self.call(("kms", "DescribeKey"), request).await?["KeyMetadata"].take())
     }
 
+    /// Reads the tag [`DELETABLE`]. A caller who may not read tags gets that error, and so deletes nothing.
     async fn is_deletable(&mut self, id: &Value) -> Result<bool, CallError> {
-        let tags = self.kms("ListResourceTags", json!({ "KeyId": id })).await?;
-        Ok(tags["Tags"].as_array().into_iter().flatten().any(|tag| tag["TagKey"] == DELETABLE))
+        let mut request = json!({ "KeyId": id });
+        loop {
+            let page = self.kms("ListResourceTags", request).await?;
+            if let Some(tag) = page["Tags"].as_array().into_iter().flatten().find(|tag| tag["TagKey"] == DELETABLE) {
+                return Ok(tag["TagValue"].as_str().and_then(parse_bool) == Some(true));
+            }
+            // The tags of a stack can fill a second page.
+            if page["NextMarker"].is_null() {
+                return Ok(false);
+            }
+            request = json!({ "KeyId": id, "Marker": page["NextMarker"] });
+        }
     }
 }
 

@@ -6,6 +6,7 @@ use crate::base::messages::v1::restore_resources_request::Resource;
 use crate::base::messages::v1::{RestoreResourcesRequest, RestoreResourcesResponse, RestoredResource};
 use crate::state::keys::seal;
 use crate::state::member::Member;
+use crate::tasks::cluster::membership::feature_level;
 use crate::tasks::disaster_recovery::backup::{self, Past, RestoreContext, RestoreLog, Wanted};
 use crate::tasks::hosting::services;
 use crate::{Config, NodeError};
@@ -68,9 +69,11 @@ impl Supervisor {
         } else {
             backup::open_file(member, &config, request.file.as_ref()).await?
         };
-        let services = self.both_services(member, past.clone());
-        let resources = backup::restore_resources(&services.moments(member, account), wanted).await?;
-        Ok(RestoreResourcesResponse { saved_at: past.saved_at.as_millis(), resources })
+
+        // A deleted value needs the newest level. The backup is chosen first, because a later one may lack that value.
+        feature_level::wait_for_raises(member).await;
+        let services = self.both_services(member, past);
+        backup::restore_resources(&services.moments(member, account), wanted, request.ignore_guards).await
     }
 
     async fn restore_from_region(
@@ -86,8 +89,8 @@ impl Supervisor {
         let outcome =
             backup::request_key(member, &*self.client_port.other_regions(), &source_region, account, &name).await;
         let outcome = outcome.map_err(NodeError::Refused)?.to_owned();
-        let resources = vec![RestoredResource { kind: "key".to_owned(), name, outcome, failed: false }];
-        Ok(RestoreResourcesResponse { saved_at: self.clock.now().as_millis(), resources })
+        let resources = vec![RestoredResource { kind: "key".to_owned(), name, outcome, ..RestoredResource::default() }];
+        Ok(RestoreResourcesResponse { saved_at: self.clock.now().as_millis(), resources, wider_access: Vec::new() })
     }
 
     /// The configuration, with the key in this file as its only seal unless the path is empty.

@@ -3,7 +3,7 @@
 use crate::base::messages::v1::{Member as MemberRecord, StatusResponse};
 use crate::state::member::Member;
 use crate::tasks::cluster::membership::status;
-use operation::{Call, Fault, FaultKind, Handlers, Operations, Resource, ResourceType};
+use operation::{Call, Conditions, Fault, FaultKind, Handlers, Operations, Resource, ResourceType};
 use proto::cluster::v1::{
     ClusterNode, DescribeClusterRequest, DescribeClusterResponse, ListQuotasRequest, ListQuotasResponse, QuotaUse,
     RegionLag,
@@ -38,7 +38,7 @@ impl ClusterApi {
         let home = self.home.upgrade().ok_or_else(stopping)?;
         let host = home.iam.host();
         let arn = call.own_resource(ResourceType::Cluster, "");
-        let check = |view: &dyn View| host.check(view, call, action, Resource::untagged(&arn), &|_| None);
+        let check = |view: &dyn View| host.check(view, call, action, Resource::untagged(&arn), Conditions::NONE);
         if check(&*host.replica.local()).is_ok() {
             return Ok(());
         }

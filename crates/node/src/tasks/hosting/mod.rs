@@ -1,7 +1,9 @@
 //! Starts AWS's services on a node, and runs their jobs.
 
 mod access_review;
+mod caller_api;
 pub(crate) mod due_queue;
+mod import_values;
 mod isolation_gate;
 pub(crate) mod public_parameters;
 pub(crate) mod services;

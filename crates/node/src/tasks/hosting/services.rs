@@ -13,6 +13,7 @@ use crate::tasks::disaster_recovery::backup_catalogue;
 use crate::tasks::disaster_recovery::new_material;
 use crate::tasks::disaster_recovery::tracked_tables;
 use crate::tasks::hosting::access_review::Reviewed;
+use crate::tasks::hosting::import_values;
 use crate::tasks::hosting::isolation_gate::IsolationGate;
 use crate::tasks::hosting::public_parameters::ConfiguredCatalogue;
 use crate::tasks::hosting::stack_runtime::{LateGateway, StackRuntime};
@@ -31,7 +32,7 @@ use gateway::Services;
 use iam::Iam;
 use keystore::Stores;
 use kms::Kms;
-use operation::{Declared, Handlers, Host, Jobs, Meter, Regions, Running, Service as _};
+use operation::{Declared, Handlers, Host, Jobs, Meter, Regions, Running, Service as _, Transactions};
 use ram::Ram;
 use rolesanywhere::RolesAnywhere;
 use secretsmanager::SecretsManager;
@@ -41,6 +42,7 @@ use state_machine::{Machine, Region, Replica};
 use std::sync::Arc;
 use tagging::Tagging;
 use tokio::sync::Notify;
+use values::Values;
 
 #[cfg(test)]
 mod recorded_logs;
@@ -128,6 +130,7 @@ pub(crate) fn rates_of_operations(region: &Region) -> Vec<(&'static str, NamedRa
             rates.extend(rate(region, operation).map(|rate| (operation, NamedRate { service, rate })));
         }
     }
+    rates.extend(values::RATES.map(|named| (named.rate.bucket, named)));
     rates
 }
 
@@ -168,6 +171,8 @@ pub(crate) fn start(
     // Key store proxies reject signatures with a skewed time, so this is the system clock, not the node's.
     let clock = Arc::new(SystemClock);
     let vault = host.vault.clone();
+    let transactions = Transactions::new(host.replica, Arc::new(machine()));
+    let host = Host { replica: transactions.clone(), ..host };
 
     // Wrap any new client that changes another system, or a copy restored for a drill would act on production.
     let gate = IsolationGate { replica: member.node.clone() };
@@ -191,6 +196,9 @@ pub(crate) fn start(
     let ssm = Ssm::new(host.clone(), kms.clone(), secrets.clone());
     let ssm = Arc::new(ssm.with_catalogue(Arc::new(ConfiguredCatalogue::new(config))));
 
+    let steps = ssm.handlers().into_iter().chain(secrets.handlers());
+    let values = Values::new(transactions, steps, recorder.clone(), clock.clone()).with_rates(member.rates.clone());
+
     let buckets = Arc::new(LiveBuckets { config: live.clone(), replica: host.replica.clone() });
     let acmpca = AcmPca::new(host.clone(), kms.clone(), recorder, regions.clone()).with_buckets(buckets.clone());
     let reloadable = live.clone();
@@ -210,6 +218,7 @@ pub(crate) fn start(
     let targets = gate.wrap(Arc::new(ConfiguredTargets::new(host.clone(), live.clone(), functions, sns.clone())));
     let events = Arc::new(EventBridge::new(host.clone(), regions, targets, Records::of(member)));
 
+    let imports = import_values::handlers(gateway.clone(), member.clock.clone());
     let anchors = Arc::new(RolesAnywhere::new(host.clone(), acmpca.clone()));
     let stacks =
         Arc::new(CloudFormation::new(host.clone(), Arc::new(StackRuntime::new(member, config.region(), gateway))));
@@ -218,7 +227,9 @@ pub(crate) fn start(
 
     let running = Running::default().with(&kms).with(&secrets).with(&ssm).with(&ram);
     let running = running.with(&acmpca).with(&acm).with(&cloudtrail).with(&events).with(&sns).with(&cloudwatch);
-    let Running { mut names, handlers, mut jobs } = running.with(&anchors).with(&stacks).with(&tagging);
+    let Running { mut names, mut handlers, mut jobs } = running.with(&anchors).with(&stacks).with(&tagging);
+    handlers.extend(values.handlers());
+    handlers.extend(imports);
     // IAM already runs as a part of the member.
     names.insert(0, Iam::NAME);
     member.iam.jobs(&mut jobs);

@@ -2,11 +2,11 @@
 
 use crate::base::limits;
 use crate::state::member::Member;
-use cloudformation::{Runtime, Work};
+use cloudformation::{Protection, Runtime, StoredVersion, Work};
 use futures::future::BoxFuture;
 use gateway::Gateway;
 use operation::{Call, Fault};
-use state_machine::{AccountId, Clock, Region, RequestId, Timestamp, Unavailable};
+use state_machine::{AccountId, Clock, Region, RequestId, Timestamp, Unavailable, View};
 use std::collections::BTreeMap;
 use std::sync::{Arc, Mutex, PoisonError, Weak};
 use std::time::Duration;
@@ -67,6 +67,26 @@ impl Runtime for StackRuntime {
             .has_taken_effect(&call.region, service, id)
             .await
             .unwrap_or_else(|| Err(self.unserved(&call.region)))
+    }
+
+    fn protection(
+        &self,
+        view: &dyn View,
+        call: &Call,
+        service: &str,
+        name: &str,
+        key_name: Option<&str>,
+    ) -> Protection {
+        let read = if service == "ssm" { ssm::protection } else { secretsmanager::protection };
+        let stored = read(view, call, name, key_name);
+        Protection {
+            token: stored.token(key_name),
+            current: StoredVersion { id: stored.version, written_at: stored.written_at, key: stored.key },
+            previous_id: stored.previous_version,
+            key_name: stored.key_name,
+            next_key: stored.next_key,
+            is_covered: stored.is_covered,
+        }
     }
 
     fn spawn(&self, account: &AccountId, work: Work, task: BoxFuture<'static, ()>) {

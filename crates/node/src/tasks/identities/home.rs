@@ -66,7 +66,7 @@ impl Directory for Home {
         member.iam.identities().principal_id(&*member.node.local(), arn)
     }
 
-    fn trusts(&self, _view: &dyn View, role: &Arn, service: &str, conditions: &Conditions<'_>) -> bool {
+    fn trusts(&self, _view: &dyn View, role: &Arn, service: &str, conditions: Conditions<'_>) -> bool {
         let trusts =
             |member: &Arc<Member>| member.iam.identities().trusts(&*member.node.local(), role, service, conditions);
         self.member().is_some_and(trusts)

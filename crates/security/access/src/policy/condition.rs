@@ -84,7 +84,7 @@ impl Condition {
         if self.operator.comparison == Comparison::Null {
             return self.values.contains(&TypedValue::Bool(values.is_none()));
         }
-        let Some(values) = values else { return self.operator.holds_without_key() };
+        let Some(values) = values else { return self.operator.holds_without_key(effect) };
 
         let bytes: usize = values.iter().map(String::len).sum();
         if !context.budget.take(bytes + values.len() * self.values.len()) {

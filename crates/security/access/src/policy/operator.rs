@@ -2,6 +2,7 @@
 //!
 //! <https://docs.aws.amazon.com/IAM/latest/UserGuide/reference_policies_elements_condition_operators.html>
 
+use super::statement::Effect;
 use base64::prelude::{BASE64_STANDARD, Engine as _};
 use jiff::{Timestamp, civil, tz::TimeZone};
 use std::cmp::Ordering;
@@ -97,16 +98,16 @@ impl Operator {
         Some(Self { set, comparison, negated, if_exists })
     }
 
-    /// True if it holds for a request without the key.
+    /// True if it holds for a request without the key, in a statement with this effect.
     ///
     /// <https://docs.aws.amazon.com/IAM/latest/UserGuide/reference_policies_condition-single-vs-multi-valued-context-keys.html>
-    pub(super) fn holds_without_key(self) -> bool {
-        self.if_exists
-            || match self.set {
-                Some(Set::All) => true,
-                Some(Set::Any) => false,
-                None => self.negated,
-            }
+    pub(super) fn holds_without_key(self, effect: Effect) -> bool {
+        match self.set {
+            Some(Set::All) => true,
+            // AWS documents `ForAnyValue` as false without the key, and `IfExists` as true. Together they fail closed.
+            Some(Set::Any) => self.if_exists && effect == Effect::Deny,
+            None => self.if_exists || self.negated,
+        }
     }
 }
 

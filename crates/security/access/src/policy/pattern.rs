@@ -176,6 +176,17 @@ impl Pattern {
         if let Some(Piece::Text(text)) = self.pieces.first() { text } else { "" }
     }
 
+    /// Its text, with wildcards as `*` and `?`. `None` if it has a variable.
+    pub(super) fn text_without_variables(&self) -> Option<String> {
+        let texts = self.pieces.iter().map(|piece| match piece {
+            Piece::Text(text) => Some(text.as_str()),
+            Piece::AnyChar => Some("?"),
+            Piece::AnyString => Some("*"),
+            Piece::Variable { .. } => None,
+        });
+        texts.collect()
+    }
+
     /// The pattern with `*` in place of each variable.
     pub(super) fn widened(&self) -> Self {
         let mut widened = Self { pieces: Vec::new() };

@@ -3,6 +3,7 @@
 //! More Allows and fewer Denies never cause a denial. So every real decision lies between two evaluations: one in which each
 //! withheld key favours the caller, and one in which none does.
 
+use super::condition::Condition;
 use super::decision::evaluate;
 use super::request::Context;
 use super::statement::Statement;
@@ -25,6 +26,26 @@ pub(crate) struct Influence<'p> {
     pub(crate) open_keys: BTreeSet<&'p str>,
 }
 
+impl Influence<'_> {
+    /// True if it applies for all values for which `other` does. The two can come from different requests. False in doubt.
+    pub(crate) fn applies_whenever(&self, other: &Influence<'_>) -> bool {
+        let statement = self.statement();
+        // A variable in Resource is compared with another resource in each request.
+        let only_in_conditions = |key: &&str| {
+            let in_conditions = statement.conditions.iter().flat_map(Condition::context_keys);
+            in_conditions.filter(|used| used == key).count()
+                == statement.context_keys().filter(|used| used == key).count()
+        };
+        self.open_keys == other.open_keys
+            && statement.conditions == other.statement().conditions
+            && self.open_keys.iter().all(only_in_conditions)
+    }
+
+    fn statement(&self) -> &Statement {
+        &self.policy.statements[self.position.statement]
+    }
+}
+
 /// Returns `None` if the request is denied for all values.
 pub(crate) fn possible<'p>(request: &Request<'_>, policies: &Policies<'p>) -> Option<Possible<'p>> {
     let best_case = favouring(Effect::Allow, request, policies);
@@ -33,7 +54,11 @@ pub(crate) fn possible<'p>(request: &Request<'_>, policies: &Policies<'p>) -> Op
         return None;
     }
     let is_certain = evaluate(&favouring(Effect::Deny, request, policies), policies).is_ok();
+    Some(Possible { is_certain, statements: influences(request, policies) })
+}
 
+/// The statements that apply for at least some values.
+pub(crate) fn influences<'p>(request: &Request<'_>, policies: &Policies<'p>) -> Vec<Influence<'p>> {
     let layers: [(Layer, Vec<&'p Policy>); 3] = [
         (Layer::Identity, policies.identity.iter().map(|policy| &**policy).collect()),
         (Layer::Boundary, policies.boundary.into_iter().collect()),
@@ -53,7 +78,7 @@ pub(crate) fn possible<'p>(request: &Request<'_>, policies: &Policies<'p>) -> Op
             }
         }
     }
-    Some(Possible { is_certain, statements })
+    statements
 }
 
 /// True if a Deny applies for all values.

@@ -91,7 +91,7 @@ impl Principal<'_> {
         let value = match (key, self.kind) {
             ("aws:PrincipalIsAWSService", Kind::Service) => "true",
             ("aws:PrincipalIsAWSService", _) => "false",
-            ("aws:PrincipalServiceName", Kind::Service) => self.arn,
+            ("aws:PrincipalServiceName" | "aws:PrincipalServiceNamesList", Kind::Service) => self.arn,
             (_, Kind::Service | Kind::IdentityProvider) => return None,
             ("aws:PrincipalAccount", _) => self.account,
             // AWS compares the role, not its session.

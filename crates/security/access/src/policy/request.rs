@@ -1,6 +1,6 @@
 //! Requests to evaluate, and their condition keys.
 
-use super::keys;
+use super::keys::{Availability, availability};
 use super::pattern::Budget;
 use super::principal::Principal;
 use super::statement::Effect;
@@ -96,7 +96,9 @@ impl<'a> Context<'a> {
     pub(super) fn key(&self, key: &str) -> Option<Vec<String>> {
         let values = self.request.keys.replaced(key).or_else(|| match key {
             "aws:ResourceAccount" => Some(vec![self.request.resource_account.to_owned()]),
-            _ if keys::is_principal_key(key) => self.request.principal.key(key).map(|value| vec![value]),
+            _ if availability(key) == Some(Availability::OfPrincipal) => {
+                self.request.principal.key(key).map(|value| vec![value])
+            }
             _ => self.request.keys.get(key),
         });
         let values = values.filter(|values| !values.is_empty())?;

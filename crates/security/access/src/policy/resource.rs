@@ -35,6 +35,20 @@ pub(super) fn parse(text: &str, variables: bool) -> Result<Pattern, Malformed> {
         .ok_or_else(|| Malformed::Syntax(format!("Resource {text:?} has a variable that is not written as AWS's")))
 }
 
+/// For an ARN with fewer than six fields, such as `arn:aws:kms:us-east-1`, the pattern in which the missing ones match everything.
+pub(super) fn completed(pattern: &Pattern) -> Option<Pattern> {
+    // A pattern with a variable has all fields: `parse` rejects a variable in the first five.
+    let text = pattern.text_without_variables()?;
+    let is_short = text != "*" && text.splitn(6, ':').nth(5).is_none_or(str::is_empty);
+    if !is_short {
+        return None;
+    }
+
+    // After a final colon, the field is missing too.
+    let start = text.strip_suffix(':').unwrap_or(&text);
+    Pattern::parse(&format!("{start}:*"), Syntax { wildcards: true, variables: false })
+}
+
 /// Checks the partition and the Region of a valid resource.
 pub(super) fn check(text: &str) -> Result<(), Malformed> {
     let parts: Vec<&str> = text.splitn(6, ':').collect();

@@ -12,6 +12,10 @@ use super::principal::{NamedAs, PrincipalElement};
 use super::request::Context;
 use super::{action, resource};
 
+/// The actions that repair a key policy, in lower case. Up to release 0.3.0 a Deny on a short ARN had no effect, and so passed the
+/// lockout check. If it applied to these, an upgrade could lock a key for good.
+const REPAIR_ACTIONS: [&str; 2] = ["kms:getkeypolicy", "kms:putkeypolicy"];
+
 /// The effect of a statement.
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]
 pub enum Effect {
@@ -48,6 +52,8 @@ pub(super) struct Statement {
     actions: Element,
     /// `None` in a role's trust policy, which always applies to the role.
     resources: Option<Element>,
+    /// In a key policy with a short ARN: the resources as written, which decide [`REPAIR_ACTIONS`].
+    written_resources: Option<Element>,
     pub(super) conditions: Vec<Condition>,
 }
 
@@ -61,7 +67,7 @@ impl Statement {
         let mut effect = None;
         let mut principal = None;
         let mut actions = None;
-        let mut resources = None;
+        let mut resources: Option<Element> = None;
         let mut conditions = Vec::new();
         for (name, json) in members {
             let negated = name.starts_with("Not");
@@ -104,9 +110,21 @@ impl Statement {
             resources.get_or_insert_with(nothing);
         }
 
+        // The missing fields of a short ARN match everything only where a match takes access away: in the Resource of a Deny, and in
+        // the NotResource of an Allow. The ARN as it was written stays, because its `*` can match colons.
+        let effect = effect.ok_or_else(|| Malformed::Syntax("Statement has no Effect".to_owned()))?;
+        let mut written_resources = None;
+        if let Some(element) = resources.as_mut().filter(|element| (effect == Effect::Deny) != element.negated) {
+            let completed: Vec<_> = element.patterns.iter().filter_map(resource::completed).collect();
+            if kind == PolicyKind::Key && !completed.is_empty() {
+                written_resources = Some(element.clone());
+            }
+            element.patterns.extend(completed);
+        }
+
         Ok(Self {
             sid: sid.filter(|sid| !sid.is_empty()),
-            effect: effect.ok_or_else(|| Malformed::Syntax("Statement has no Effect".to_owned()))?,
+            effect,
             principal,
             actions: actions.ok_or(Malformed::NoActions)?,
             resources: match (resources, kind) {
@@ -114,6 +132,7 @@ impl Statement {
                 (None, _) => return Err(Malformed::NoResources),
                 (resources, _) => resources,
             },
+            written_resources,
             conditions,
         })
     }
@@ -197,15 +216,16 @@ impl Statement {
             return Err(Mismatch::Action);
         }
 
-        if let Some(resources) = &self.resources {
+        let written = self.written_resources.as_ref().filter(|_| REPAIR_ACTIONS.contains(&context.action.as_str()));
+        if let Some(resources) = written.or(self.resources.as_ref()) {
             let resource = context.resource(effect, resources.negated);
             context.saw_withheld.set(false);
             let holds = resources.holds(effect, |pattern| pattern.matches(resource, context));
 
-            // A withheld variable can have any value, so a Deny that uses one applies.
+            // A withheld variable can have any value, so a Deny that uses one applies, and NotResource may exclude anything.
             let applies = match (context.saw_withheld.get(), context.withheld_favours) {
                 (false, _) => holds,
-                (true, Effect::Deny) => holds || effect == Effect::Deny,
+                (true, Effect::Deny) => effect == Effect::Deny || (holds && !resources.negated),
                 (true, Effect::Allow) => resources.holds_at_best(effect, resource, context),
             };
             if !applies {

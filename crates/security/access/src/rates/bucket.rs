@@ -18,13 +18,15 @@ pub(super) struct Pace {
     interval: u64,
     /// The largest burst: a second, or one call.
     capacity: u64,
+    /// The time that one request can take beyond that of a call.
+    overdraft: u64,
     nodes: u64,
 }
 
 impl Pace {
     pub(super) fn of(rate: Rate, nodes: u64) -> Self {
         let interval = rate.seconds * SECOND / rate.calls;
-        Self { interval, capacity: interval.max(SECOND), nodes }
+        Self { interval, capacity: interval.max(SECOND), overdraft: (rate.cost_max - 1) * interval, nodes }
     }
 }
 
@@ -41,8 +43,8 @@ pub(super) struct Bucket {
 }
 
 impl Bucket {
-    /// Takes one call. Returns false if the bucket is empty.
-    pub(super) fn take(&mut self, pace: Pace, now: u64) -> bool {
+    /// Returns false if the bucket is empty.
+    pub(super) fn has_room(&mut self, pace: Pace, now: u64) -> bool {
         self.advance(pace, now);
 
         // While other nodes use the bucket too, each may admit only its part of a burst without reporting it. So the
@@ -56,13 +58,16 @@ impl Bucket {
         }
 
         // The bucket is empty if refilling it after this call would take longer than its capacity.
-        if self.full_at + pace.interval - now > pace.capacity {
-            return false;
-        }
+        self.full_at + pace.interval - now <= pace.capacity
+    }
 
-        self.full_at += pace.interval;
-        self.unreported += u64::from(pace.nodes > 1);
-        true
+    /// Takes calls of this node, also from an empty bucket.
+    pub(super) fn take(&mut self, pace: Pace, calls: u64, now: u64) {
+        self.advance(pace, now);
+        self.full_at = self.full_at.saturating_add(calls.saturating_mul(pace.interval));
+        if pace.nodes > 1 {
+            self.unreported += calls;
+        }
     }
 
     /// Takes calls of another node, also from an empty bucket.
@@ -74,7 +79,7 @@ impl Bucket {
 
     /// Fills the bucket up to `now`. The debt is at most a burst of each node, so a clock that was set back locks nobody out.
     fn advance(&mut self, pace: Pace, now: u64) {
-        self.full_at = self.full_at.clamp(now, now.saturating_add(pace.capacity * pace.nodes));
+        self.full_at = self.full_at.clamp(now, now.saturating_add((pace.capacity + pace.overdraft) * pace.nodes));
     }
 
     pub(super) fn is_full(&self, now: u64) -> bool {

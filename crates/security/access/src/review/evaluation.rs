@@ -3,12 +3,12 @@
 use super::actor::{ALLOW_ALL, Actor};
 use super::{Check, Target};
 use crate::policy::{self, Decision, Denial, Effect, Influence, Keys, Layer, Policies, Request, withheld};
-use crate::{CallerKind, one, tag};
+use crate::{CallerKind, ResourceArn, one, tag};
 use std::cell::RefCell;
 use std::collections::{BTreeMap, BTreeSet};
 
 /// How a caller gets access.
-#[derive(Debug, Default)]
+#[derive(Debug, Clone, Default)]
 pub struct Route {
     /// The actions that it can call.
     pub actions: BTreeSet<&'static str>,
@@ -16,19 +16,37 @@ pub struct Route {
     pub reasons: BTreeSet<String>,
     /// What the access depends on. Empty if it depends on nothing.
     pub conditions: BTreeSet<String>,
+    /// The short form of `reasons`, for a plan: the names of the policies.
+    pub(super) policies: BTreeSet<String>,
+    /// The short form of `conditions`: a statement is represented by its open keys.
+    pub(super) depends_on: BTreeSet<String>,
 }
 
 impl Route {
+    pub(super) fn depending_on(condition: &str) -> Self {
+        let mut route = Self::default();
+        route.add_condition(condition.to_owned());
+        route
+    }
+
+    pub(super) fn add_condition(&mut self, condition: String) {
+        self.depends_on.insert(condition.clone());
+        self.conditions.insert(condition);
+    }
+
     /// Merges alternatives. One without conditions makes those of the others irrelevant.
     pub(super) fn any(routes: impl Iterator<Item = Self>) -> Option<Self> {
         routes.reduce(|mut merged, route| {
             if merged.conditions.is_empty() || route.conditions.is_empty() {
                 merged.conditions.clear();
+                merged.depends_on.clear();
             } else {
                 merged.conditions.extend(route.conditions);
+                merged.depends_on.extend(route.depends_on);
             }
             merged.actions.extend(route.actions);
             merged.reasons.extend(route.reasons);
+            merged.policies.extend(route.policies);
             merged
         })
     }
@@ -37,13 +55,14 @@ impl Route {
 impl Target {
     /// Returns `None` if no request of the caller returns the value.
     pub(super) fn route(&self, actor: &Actor) -> Option<Route> {
-        let mut route = Route::any(self.reads.iter().filter_map(|check| check.route(actor)))?;
+        let mut route = Route::any(self.calls.iter().filter_map(|check| check.route(actor)))?;
         if self.needs_key {
-            let exception = |text: &String| Route { conditions: BTreeSet::from([text.clone()]), ..Route::default() };
+            let exceptions = self.key_exceptions.keys().map(|condition| Route::depending_on(condition));
             let keys = self.keys.iter().filter_map(|check| check.route(actor));
-            let key = Route::any(keys.chain(self.key_exceptions.iter().map(exception)))?;
+            let key = Route::any(keys.chain(exceptions))?;
             route.reasons.extend(key.reasons);
             route.conditions.extend(key.conditions);
+            route.depends_on.extend(key.depends_on);
         }
         Some(route)
     }
@@ -61,13 +80,41 @@ impl Check {
             let mut route = self.evaluate(actor, Some(grantee))?;
             route.reasons.insert(format!("grant {}", grant.id));
             if grant.is_conditional {
-                route.conditions.insert(format!("the request meets the constraints of grant {}", grant.id));
+                route.add_condition(format!("the request meets the constraints of grant {}", grant.id));
             }
             Some(route)
         });
         let mut route = Route::any(self.evaluate(actor, None).into_iter().chain(granted))?;
-        route.conditions.extend(self.condition.iter().chain(&actor.condition).cloned());
+        for condition in self.condition.iter().chain(&actor.condition) {
+            route.add_condition(condition.clone());
+        }
         Some(route)
+    }
+
+    /// The Denies that can apply to its action on `resource`.
+    pub(super) fn denies<'a>(&'a self, actor: &'a Actor, resource: &ResourceArn) -> Vec<Influence<'a>> {
+        let policies = self.policies(actor, None);
+        let keys = KnownKeys { check: self, actor, policies, matters: RefCell::default() };
+        let request = Request {
+            principal: &actor.principal(),
+            action: self.action,
+            resource: resource.as_str(),
+            resource_account: self.arn.account(),
+            keys: &keys,
+        };
+        let mut statements = policy::influences(&request, &policies);
+        statements.retain(|statement| statement.effect == Effect::Deny);
+        statements
+    }
+
+    /// The policy of one of [`Self::denies`], and what the Deny depends on.
+    pub(super) fn denial(&self, actor: &Actor, deny: &Influence<'_>) -> Route {
+        let mut route = Route::default();
+        route.policies.extend(self.source(actor, deny));
+        for key in &deny.open_keys {
+            route.add_condition((*key).to_owned());
+        }
+        route
     }
 
     fn evaluate(&self, actor: &Actor, grantee: Option<&str>) -> Option<Route> {
@@ -81,15 +128,7 @@ impl Check {
             principal.account = "";
         }
         let resource_account = self.arn.account();
-        let policies = Policies {
-            identity: &actor.rights.policies,
-            boundary: actor.rights.boundary.as_deref(),
-            session: Some(ALLOW_ALL.policies.as_slice()),
-            resource: self.policy.as_ref(),
-            shared: self.shared.as_ref().filter(|_| actor.account != resource_account),
-            grantee,
-            ..Policies::default()
-        };
+        let policies = self.policies(actor, grantee);
         let keys = KnownKeys { check: self, actor, policies, matters: RefCell::default() };
         let request =
             Request { principal: &principal, action, resource: self.arn.as_str(), resource_account, keys: &keys };
@@ -100,16 +139,22 @@ impl Check {
             route.reasons.insert("root of the account".to_owned());
         }
         for statement in &possible.statements {
-            let Some(source) = self.source(actor, statement) else { continue };
+            let Some(policy) = self.source(actor, statement) else { continue };
+            let source = format!("{policy} #{}", statement.position.statement + 1);
             if !possible.is_certain && !statement.open_keys.is_empty() {
                 route.conditions.insert(format!("{source} {}", self.dependency(statement)));
+                route.depends_on.extend(statement.open_keys.iter().map(|key| (*key).to_owned()));
             }
             if statement.effect == Effect::Allow {
                 route.reasons.insert(source);
+                // A boundary only limits.
+                if statement.position.layer != Layer::Boundary {
+                    route.policies.insert(policy);
+                }
             }
         }
         if !possible.is_certain && route.conditions.is_empty() {
-            route.conditions.insert("the policies are too complex to evaluate without a request".to_owned());
+            route.add_condition("the policies are too complex to evaluate without a request".to_owned());
         }
 
         if let Some(other) = &self.unless_denied {
@@ -118,27 +163,38 @@ impl Check {
                 return None;
             }
             if matches!(policy::decide(&request, &policies), Decision::Denied(Denial::Explicit(_))) {
-                route.conditions.insert(format!("no Deny on {other} applies to the request"));
+                route.add_condition(format!("no Deny on {other} applies to the request"));
             }
         }
         Some(route)
+    }
+
+    fn policies<'a>(&'a self, actor: &'a Actor, grantee: Option<&'a str>) -> Policies<'a> {
+        Policies {
+            identity: &actor.rights.policies,
+            boundary: actor.rights.boundary.as_deref(),
+            session: Some(ALLOW_ALL.policies.as_slice()),
+            resource: self.policy.as_ref(),
+            shared: self.shared.as_ref().filter(|_| actor.account != self.arn.account()),
+            grantee,
+            ..Policies::default()
+        }
     }
 
     fn is_trust(&self) -> bool {
         self.action == "sts:AssumeRole"
     }
 
-    /// Names a statement. `None` for that of [`ALLOW_ALL`].
+    /// Names the policy of a statement. `None` for that of [`ALLOW_ALL`].
     fn source(&self, actor: &Actor, statement: &Influence<'_>) -> Option<String> {
         let position = statement.position;
-        let policy = match position.layer {
+        Some(match position.layer {
             Layer::Identity => actor.rights.policy_names.get(position.policy)?.clone(),
             Layer::Boundary => format!("boundary {}", actor.rights.boundary_name),
             _ if self.is_trust() => "trust policy".to_owned(),
             _ if position.policy > 0 || self.policy.is_none() => format!("share of {}", self.arn.resource()),
             _ => format!("policy of {}", self.arn.resource()),
-        };
-        Some(format!("{policy} #{}", position.statement + 1))
+        })
     }
 
     /// Says what a statement depends on. Only IAM's documents are quoted, because the reviewer may not be allowed to read others.
@@ -175,21 +231,26 @@ impl Keys for KnownKeys<'_> {
             return withheld();
         }
         if let Some(name) = crate::authority::resource_tag(&self.check.arn, key) {
-            return tag::values(&self.check.tags, name);
+            return if self.check.has_any_tags { unknown() } else { tag::values(&self.check.tags, name) };
         }
         if key == "kms:CallerAccount" && self.check.arn.service() == "kms" {
             return one(&self.actor.account);
         }
-        self.check.facts.get(&key.to_ascii_lowercase()).cloned().unwrap_or_else(withheld)
+        self.check.facts.get(&key.to_ascii_lowercase()).cloned().unwrap_or_else(unknown)
     }
 
     fn replaced(&self, key: &str) -> Option<Vec<String>> {
         if !self.actor.is_open(key) {
             return None;
         }
-        let Some(values) = self.actor.open_values(key, self.check.arn.account()) else { return withheld() };
+        let Some(values) = self.actor.open_values(key, self.check.arn.account()) else { return unknown() };
         let mut cache = self.matters.borrow_mut();
         let matters = *cache.entry(key.to_owned()).or_insert_with(|| values.matters(key, &self.policies));
-        if matters { withheld() } else { None }
+        if matters { unknown() } else { None }
     }
+}
+
+/// The values of a key that differs between requests.
+fn unknown() -> Option<Vec<String>> {
+    if faults::planted(faults::Bug::PlanUnknownAsAbsent) { None } else { withheld() }
 }

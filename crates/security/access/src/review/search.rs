@@ -29,19 +29,7 @@ pub struct TooLarge;
 /// # Errors
 /// [`TooLarge`]. No principal is ever left out.
 pub fn readers(identities: &[Identity], target: &Target) -> Result<Vec<Reader>, TooLarge> {
-    let mut search = Search::new(identities, target);
-    search.find_direct()?;
-
-    let mut visited = BTreeSet::new();
-    while let Some(role) = search.roles.pop_front() {
-        if visited.insert(role.index) {
-            search.find_assumers(role)?;
-        }
-    }
-
-    search.readers.sort_by(|a, b| (&a.principal, &a.through).cmp(&(&b.principal, &b.through)));
-    mark_row_limit(&mut search.readers);
-    Ok(search.readers)
+    Search::new(identities, &target.arn).run(target)
 }
 
 /// Adds a note to the last row of each identity for which the search has stopped. `readers` are sorted.
@@ -76,13 +64,39 @@ enum Subject {
 /// The callers as which each principal can act.
 type Candidates = BTreeMap<Subject, Vec<Actor>>;
 
-struct Search<'a> {
+/// The identities whose policies can allow one action, by the prefixes of the resources. This avoids trying all of them.
+#[derive(Default)]
+struct Allowed<'a> {
+    by_prefix: HashMap<&'a str, Vec<usize>>,
+    prefix_lengths: BTreeSet<usize>,
+}
+
+impl<'a> Allowed<'a> {
+    fn new(identities: &'a [Identity], action: &str) -> Self {
+        let mut allowed = Self::default();
+        for (index, identity) in identities.iter().enumerate() {
+            for prefix in identity.rights.policies.iter().flat_map(|policy| policy.allowed_prefixes(action)) {
+                allowed.by_prefix.entry(prefix).or_default().push(index);
+                allowed.prefix_lengths.insert(prefix.len());
+            }
+        }
+        allowed
+    }
+
+    fn on(&self, arn: &str) -> BTreeSet<usize> {
+        let lists = self.prefix_lengths.iter().filter_map(|end| self.by_prefix.get(arn.get(..*end)?));
+        lists.flatten().copied().collect()
+    }
+}
+
+/// Searches in one account. All its runs share the limit on evaluations.
+pub(super) struct Search<'a> {
     identities: &'a [Identity],
-    target: &'a Target,
+    partition: String,
     root: Actor,
     by_id: HashMap<&'a str, usize>,
-    /// The identities whose policies allow AssumeRole, by the prefix of the roles' ARNs. This avoids trying all pairs.
-    by_role_prefix: HashMap<&'a str, Vec<usize>>,
+    /// By action.
+    allowed: HashMap<&'static str, Allowed<'a>>,
     /// Those without conditions come first, so that a role is visited with its best route.
     roles: VecDeque<FoundRole>,
     readers: Vec<Reader>,
@@ -93,38 +107,49 @@ struct Search<'a> {
 }
 
 impl<'a> Search<'a> {
-    fn new(identities: &'a [Identity], target: &'a Target) -> Self {
-        let mut by_id = HashMap::new();
-        let mut by_role_prefix: HashMap<&str, Vec<usize>> = HashMap::new();
-        for (index, identity) in identities.iter().enumerate() {
-            by_id.insert(identity.rights.id.as_str(), index);
-            for prefix in identity.rights.policies.iter().flat_map(|policy| policy.allowed_prefixes("sts:AssumeRole")) {
-                by_role_prefix.entry(prefix).or_default().push(index);
-            }
-        }
-
-        let root = Actor::root(target.arn.partition(), target.arn.account());
-        let rows = vec![0; identities.len()];
+    /// `resource` is any resource of the account.
+    pub(super) fn new(identities: &'a [Identity], resource: &Arn) -> Self {
+        let by_id = identities.iter().enumerate().map(|(index, identity)| (identity.rights.id.as_str(), index));
         Self {
             identities,
-            target,
-            root,
-            by_id,
-            by_role_prefix,
+            partition: resource.partition().to_owned(),
+            root: Actor::root(resource.partition(), resource.account()),
+            by_id: by_id.collect(),
+            allowed: HashMap::new(),
             roles: VecDeque::new(),
             readers: Vec::new(),
-            rows,
+            rows: vec![0; identities.len()],
             evaluations: 0,
             bytes: 0,
         }
     }
 
-    fn find_direct(&mut self) -> Result<(), TooLarge> {
-        let target = self.target;
-        let checks = target.reads.len() + target.keys.len();
+    /// See [`readers`].
+    pub(super) fn run(&mut self, target: &Target) -> Result<Vec<Reader>, TooLarge> {
+        self.rows.fill(0);
+        self.bytes = 0;
+        self.spend(target.cost())?;
+        self.find_direct(target)?;
+
+        let mut visited = BTreeSet::new();
+        while let Some(role) = self.roles.pop_front() {
+            if visited.insert(role.index) {
+                self.find_assumers(role)?;
+            }
+        }
+
+        let mut readers = std::mem::take(&mut self.readers);
+        readers.sort_by(|a, b| (&a.principal, &a.through).cmp(&(&b.principal, &b.through)));
+        mark_row_limit(&mut readers);
+        Ok(readers)
+    }
+
+    fn find_direct(&mut self, target: &Target) -> Result<(), TooLarge> {
+        let checks = target.calls.len() + target.keys.len();
         let names: BTreeMap<String, String> =
-            target.reads.iter().chain(&target.keys).flat_map(|check| check.names.clone()).collect();
-        let mut candidates = self.candidates(&names, 0..self.rows.len());
+            target.calls.iter().chain(&target.keys).flat_map(|check| check.names.clone()).collect();
+        let unnamed = self.unnamed_callers(target);
+        let mut candidates = self.candidates(&names, unnamed.into_iter());
         candidates.insert(Subject::Root, vec![self.root.clone()]);
 
         let prefix = format!("arn:{}:sts::{}:federated-user/", target.arn.partition(), target.arn.account());
@@ -151,33 +176,48 @@ impl<'a> Search<'a> {
     fn find_assumers(&mut self, role: FoundRole) -> Result<(), TooLarge> {
         let identities = self.identities;
         let trust = identities[role.index].trust.as_ref().expect("only roles are queued");
-        let mut candidates = self.candidates(&trust.names, self.unnamed_assumers(trust).into_iter());
+        let unnamed = self.unnamed_assumers(trust);
+        let mut candidates = self.candidates(&trust.names, unnamed.into_iter());
         candidates.remove(&Subject::Own(role.index));
 
         for (subject, actors) in candidates {
             self.spend(actors.len())?;
             let Some(mut route) = Route::any(actors.iter().filter_map(|actor| trust.route(actor))) else { continue };
             if role.is_conditional {
-                route.conditions.insert(format!("the conditions of {}", trust.arn.resource()));
+                route.add_condition(format!("the conditions of {}", trust.arn.resource()));
             }
             self.add(subject, Some(trust.arn.to_string()), route)?;
         }
         Ok(())
     }
 
-    /// The identities that may be able to assume a role although its trust policy does not name them.
-    fn unnamed_assumers(&self, trust: &Check) -> BTreeSet<usize> {
-        let has_room = |index: &usize| self.rows[*index] < REVIEW_ROUTES_MAX;
-        if trust.names.contains_key(ANY) {
-            return (0..self.rows.len()).filter(has_room).collect();
+    /// The identities that may be able to make one of the target's calls although no policy names them.
+    fn unnamed_callers(&mut self, target: &Target) -> BTreeSet<usize> {
+        // Without a policy or grant of the resource, only an identity's own policies can allow a call.
+        if target.calls.iter().any(|call| !call.names.is_empty()) {
+            return (0..self.identities.len()).collect();
         }
-        if !trust.names.contains_key(&self.root.account) {
-            return BTreeSet::new();
-        }
+        target.calls.iter().flat_map(|call| self.allowed_by_own_policies(call)).collect()
+    }
 
-        let arn = trust.arn.as_str();
-        let allowed = (0..=arn.len()).filter_map(|end| self.by_role_prefix.get(arn.get(..end)?));
-        allowed.flatten().copied().filter(has_room).collect()
+    /// The identities that may be able to assume a role although its trust policy does not name them.
+    fn unnamed_assumers(&mut self, trust: &Check) -> BTreeSet<usize> {
+        let mut indexes = if trust.names.contains_key(ANY) {
+            (0..self.identities.len()).collect()
+        } else if trust.names.contains_key(&self.root.account) {
+            self.allowed_by_own_policies(trust)
+        } else {
+            BTreeSet::new()
+        };
+        indexes.retain(|index| self.rows[*index] < REVIEW_ROUTES_MAX);
+        indexes
+    }
+
+    /// Includes all identities whose policies allow the check.
+    fn allowed_by_own_policies(&mut self, check: &Check) -> BTreeSet<usize> {
+        let identities = self.identities;
+        let allowed = self.allowed.entry(check.action).or_insert_with(|| Allowed::new(identities, check.action));
+        allowed.on(check.arn.as_str())
     }
 
     /// The identities with these indexes, and the principals with these names.
@@ -195,7 +235,7 @@ impl<'a> Search<'a> {
     fn named(&self, name: &str, arn: &str) -> Option<(Subject, Actor)> {
         let outsider = |kind: &'static str, name: &str| Subject::Outsider { kind, name: name.to_owned() };
         if name == ANY || name.parse::<AccountId>().is_ok() {
-            let actor = Actor::other_account(self.target.arn.partition(), name);
+            let actor = Actor::other_account(&self.partition, name);
             return (name != self.root.account).then_some((outsider("account", name), actor));
         }
         // The unique id decides, because a user can be renamed.
@@ -251,7 +291,7 @@ impl<'a> Search<'a> {
         if self.bytes > REVIEW_BYTES_MAX { Err(TooLarge) } else { Ok(()) }
     }
 
-    fn spend(&mut self, evaluations: usize) -> Result<(), TooLarge> {
+    pub(super) fn spend(&mut self, evaluations: usize) -> Result<(), TooLarge> {
         self.evaluations += evaluations;
         if self.evaluations > REVIEW_EVALUATIONS_MAX { Err(TooLarge) } else { Ok(()) }
     }

@@ -1,6 +1,7 @@
-//! The authorizations that a read of a resource needs.
+//! The authorizations that a read or write of a resource needs.
 
-use crate::policy::{Policy, PolicyKind};
+use crate::limits::{REVIEW_CHECKED_BYTES_PER_EVALUATION, REVIEW_PARSED_BYTES_PER_EVALUATION};
+use crate::policy::{Policy, PolicyKind, ineffective_statements};
 use crate::{ResourceArn, Tag};
 use std::collections::{BTreeMap, BTreeSet};
 
@@ -8,14 +9,14 @@ use std::collections::{BTreeMap, BTreeSet};
 pub struct Target {
     /// Its ARN.
     pub arn: ResourceArn,
-    /// The calls that return its value. A reader passes at least one.
-    pub reads: Vec<Check>,
+    /// The calls that return its value, or those that change it. A reader passes at least one.
+    pub calls: Vec<Check>,
     /// True if a reader must also pass one of `keys`, or meet one of `key_exceptions`.
     pub needs_key: bool,
     /// The uses of KMS keys that decrypt a version.
     pub keys: Vec<Check>,
-    /// The conditions under which somebody can read without passing any of `keys`.
-    pub key_exceptions: BTreeSet<String>,
+    /// The conditions under which somebody can read without passing any of `keys`. True for those that hold for a main call.
+    pub key_exceptions: BTreeMap<String, bool>,
 }
 
 /// One authorization, without its caller.
@@ -26,6 +27,14 @@ pub struct Check {
     pub arn: ResourceArn,
     /// Its tags.
     pub tags: Vec<Tag>,
+    /// True for a pattern, which stands for future values.
+    pub has_any_tags: bool,
+    /// True if it is part of the call that a program normally makes, such as GetParameter of the current version.
+    pub is_main: bool,
+    /// The values that the call returns.
+    pub reach: Reach,
+    /// The rows that were read to build it. They count against the limit of a review.
+    pub rows_read: usize,
     /// Another resource on which the action must not be denied explicitly.
     pub unless_denied: Option<ResourceArn>,
     /// True if no other account can make the call.
@@ -44,6 +53,17 @@ pub struct Check {
     pub(super) facts: BTreeMap<String, Option<Vec<String>>>,
 }
 
+/// The values that an authorization covers.
+#[derive(Clone, Copy, PartialEq, Eq, Hash)]
+pub enum Reach {
+    /// The resource itself.
+    Value,
+    /// Those directly below the resource, which is a path.
+    Children,
+    /// All below it.
+    Descendants,
+}
+
 /// A KMS grant.
 pub struct Grant {
     /// Its id.
@@ -54,8 +74,41 @@ pub struct Grant {
 
 impl Target {
     /// A resource that needs no key.
-    pub fn new(arn: ResourceArn, reads: Vec<Check>) -> Self {
-        Self { arn, reads, needs_key: false, keys: Vec::new(), key_exceptions: BTreeSet::new() }
+    pub fn new(arn: ResourceArn, calls: Vec<Check>) -> Self {
+        Self { arn, calls, needs_key: false, keys: Vec::new(), key_exceptions: BTreeMap::new() }
+    }
+
+    /// Names the statements that can never apply, in its policy and in those of its keys. Skips the resources in `checked`, and
+    /// adds the others to it.
+    pub fn warnings(&self, checked: &mut BTreeSet<ResourceArn>) -> Vec<String> {
+        let mut warnings = Vec::new();
+        for check in self.calls.iter().chain(&self.keys) {
+            let Some(policy) = &check.policy else { continue };
+            if !checked.insert(check.arn.clone()) {
+                continue;
+            }
+            let kind = if check.arn.service() == "kms" { PolicyKind::Key } else { PolicyKind::Resource };
+            for warning in ineffective_statements(policy.text(), kind, Some(check.arn.as_str())) {
+                warnings.push(format!("policy of {}: {warning}", check.arn.resource()));
+            }
+        }
+        warnings
+    }
+
+    /// The work of [`Self::warnings`], in evaluations.
+    pub(super) fn warnings_cost(&self, checked: &BTreeSet<ResourceArn>) -> usize {
+        let unchecked = self.calls.iter().chain(&self.keys).filter(|check| !checked.contains(&check.arn));
+        let bytes: usize = unchecked.filter_map(|check| Some(check.policy.as_ref()?.text().len())).sum();
+        bytes / REVIEW_CHECKED_BYTES_PER_EVALUATION
+    }
+
+    /// The work of building it, in evaluations.
+    pub(super) fn cost(&self) -> usize {
+        let cost = |check: &Check| {
+            let bytes: usize = check.policy.iter().chain(&check.shared).map(|policy| policy.text().len()).sum();
+            1 + check.rows_read + bytes / REVIEW_PARSED_BYTES_PER_EVALUATION
+        };
+        self.calls.iter().chain(&self.keys).map(cost).sum()
     }
 }
 
@@ -66,6 +119,10 @@ impl Check {
             action,
             arn: arn.clone(),
             tags: tags.to_vec(),
+            has_any_tags: false,
+            is_main: false,
+            reach: Reach::Value,
+            rows_read: 0,
             unless_denied: None,
             is_private: false,
             condition: None,

@@ -91,7 +91,7 @@ impl Acm {
         call: &Call,
         action: &'static str,
         arn: Option<&str>,
-        conditions: &Conditions<'_>,
+        conditions: Conditions<'_>,
     ) -> Result<AuthorizedRecord, AcmeError> {
         let given = arn.unwrap_or_default();
         let invalid = || AcmeError::invalid(format!("The ARN {given} is not valid."));
@@ -134,7 +134,7 @@ impl Acm {
         call: &Call,
         action: &'static str,
         arn: Option<&str>,
-        conditions: &Conditions<'_>,
+        conditions: Conditions<'_>,
         change: impl Fn(&mut AcmeRecord) -> Result<(), AcmeError>,
     ) -> Result<AcmeRecord, AcmeError> {
         let decide = |view: &dyn View| {
@@ -154,7 +154,7 @@ impl Acm {
         arn: Option<&str>,
     ) -> Result<(), AcmeError> {
         let decide = |view: &dyn View| {
-            let found = self.find_acme_record(view, call, action, arn, &|_| None)?;
+            let found = self.find_acme_record(view, call, action, arn, Conditions::NONE)?;
             // An ARN of another account names no record, even if a record has the same id.
             // The empty endpoint id makes the command delete nothing.
             let endpoint_id = if call.owns(&found.arn) { found.place.endpoint_id.clone() } else { String::new() };
@@ -173,7 +173,7 @@ impl Acm {
         arn: Option<&str>,
         url: &str,
     ) -> Result<AuthorizedRecord, AcmeError> {
-        let endpoint = self.find_acme_record(view, call, action, arn, &|_| None)?;
+        let endpoint = self.find_acme_record(view, call, action, arn, Conditions::NONE)?;
         endpoint.check_exists()?;
 
         let id = url.rsplit_once(&format!("/{}/account/", endpoint.place.endpoint_id)).map(|(_, id)| id);

@@ -52,7 +52,9 @@ impl Acm {
             _ => None,
         };
         let authority = &self.host.authority;
-        authority.principal_id(view, role).filter(|_| authority.trusts(view, role, SERVICE, &conditions))
+        authority
+            .principal_id(view, role)
+            .filter(|_| authority.trusts(view, role, SERVICE, Conditions::of(&conditions)))
     }
 
     /// A call as the role of an ACME account.
@@ -96,6 +98,7 @@ impl Acm {
                 transitive_tag_keys: Vec::new(),
                 source_identity: Some(source_identity),
                 provider: None,
+                claims: None,
                 mfa_at: None,
                 certificate: None,
                 revocable: None,
@@ -126,7 +129,7 @@ impl Acm {
             "acm:CertificateTransparencyLogging" | "acm:Export" => access::one("ENABLED"),
             _ => None,
         };
-        self.check_role(view, call, "acm:RequestCertificate", None, &[], &conditions)?;
+        self.check_role(view, call, "acm:RequestCertificate", None, &[], Conditions::of(&conditions))?;
         if tags.is_empty() {
             return Ok(());
         }
@@ -135,7 +138,7 @@ impl Acm {
             "acm:CertificateKeyPairOrigin" => access::one("ACME"),
             _ => tag::condition(tags, key),
         };
-        self.check_role(view, call, "acm:AddTagsToCertificate", None, tags, &conditions)
+        self.check_role(view, call, "acm:AddTagsToCertificate", None, tags, Conditions::of(&conditions))
     }
 
     /// Rejects the revocation of an order's certificate if the role of the ACME account does not allow it.
@@ -146,7 +149,7 @@ impl Acm {
         };
         let certificate = crate::tables::certificate(view, &call.caller.account, &order.order_id);
         let tags = certificate.map(|record| record.tags).unwrap_or_default();
-        self.check_role(view, call, "acm:RevokeCertificate", Some(&order.order_id), &tags, &conditions)
+        self.check_role(view, call, "acm:RevokeCertificate", Some(&order.order_id), &tags, Conditions::of(&conditions))
     }
 
     fn check_role(
@@ -156,7 +159,7 @@ impl Acm {
         action: &'static str,
         certificate_id: Option<&str>,
         tags: &[Tag],
-        conditions: &Conditions<'_>,
+        conditions: Conditions<'_>,
     ) -> Result<(), Problem> {
         let arn = match certificate_id {
             Some(id) => crate::service::arn_of(call, id),

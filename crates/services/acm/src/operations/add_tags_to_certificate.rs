@@ -4,7 +4,7 @@
 
 use crate::tables::state::TagCertificateCommand;
 use crate::{Acm, AcmError, tables};
-use operation::{Call, tag};
+use operation::{Call, Conditions, tag};
 use proto::acm::v1::{AddTagsToCertificateRequest, AddTagsToCertificateResponse};
 use state_machine::{AccountId, Applied, Command, Refusal, Timestamp, View, Writes, kind};
 use std::sync::Arc;
@@ -17,7 +17,8 @@ pub(crate) async fn run(
     let tags = tag::parse(request.tags)?;
     let arn = request.certificate_arn.as_deref();
     let conditions = |key: &str| tag::condition(&tags, key);
-    let find = |view: &dyn View| acm.permitted(view, &call, "acm:AddTagsToCertificate", arn, &conditions);
+    let find =
+        |view: &dyn View| acm.permitted(view, &call, "acm:AddTagsToCertificate", arn, Conditions::of(&conditions));
 
     let account = call.caller.account.to_string();
     let command = |id: &str| TagCertificateCommand { account: account.clone(), id: id.to_owned(), tags: tags.clone() };

@@ -7,7 +7,7 @@ use crate::Acm;
 use crate::acme::{AcmeError, new_record, set_scope};
 use crate::tables::state::acme_record::Content;
 use crate::tables::state::{AcmeDomainContent, AcmeKind, AcmePlace, AcmeRecord};
-use operation::{Call, tag};
+use operation::{Call, Conditions, tag};
 use proto::acm::v1::{
     AcmeDomainValidationStatus, CreateAcmeDomainValidationRequest, CreateAcmeDomainValidationResponse,
     DnsPrevalidationOptions, PrevalidationOptions,
@@ -38,7 +38,8 @@ pub(crate) async fn run(
     let action = "acm:CreateAcmeDomainValidation";
     let arn = request.acme_endpoint_arn.as_deref();
     let find = |view: &dyn View| {
-        let found = acm.find_acme_record(view, &call, action, arn, &|key| tag::condition(&tags, key))?;
+        let found =
+            acm.find_acme_record(view, &call, action, arn, Conditions::of(&|key| tag::condition(&tags, key)))?;
         found.check_exists()?;
         Ok::<_, AcmeError>(found)
     };

@@ -8,7 +8,7 @@ use crate::Acm;
 use crate::acme::{AcmeError, new_record};
 use crate::tables::state::acme_record::Content;
 use crate::tables::state::{AcmeEndpointContent, AcmePlace, AcmeRecord};
-use operation::{Call, Tag, tag};
+use operation::{Call, Conditions, Tag, tag};
 use proto::acm::v1::{AcmeContact, CertificateAuthority, CreateAcmeEndpointRequest, CreateAcmeEndpointResponse};
 use state_machine::{Arn, View};
 use std::sync::Arc;
@@ -34,7 +34,7 @@ pub(crate) async fn run(
 
     let permit = |view: &dyn View| {
         let conditions = |key: &str| tag::condition(&tags, key);
-        Ok(acm.host.permit_any(view, &call, "acm:CreateAcmeEndpoint", &conditions)?)
+        Ok(acm.host.permit_any(view, &call, "acm:CreateAcmeEndpoint", Conditions::of(&conditions))?)
     };
     let (place, _) = acm.acme_create(&call, &place, &record, permit).await?;
     Ok(CreateAcmeEndpointResponse { acme_endpoint_arn: Some(place.arn(&call.region).to_string()) })

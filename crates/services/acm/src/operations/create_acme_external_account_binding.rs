@@ -7,7 +7,7 @@ use crate::Acm;
 use crate::acme::{AcmeError, SERVICE, new_record, responses};
 use crate::tables::state::acme_record::Content;
 use crate::tables::state::{AcmeBindingContent, AcmeKind, AcmePlace};
-use operation::{Call, Permit, Resource, ResourceArn, ResourceType, one, tag};
+use operation::{Call, Conditions, Permit, Resource, ResourceArn, ResourceType, one, tag};
 use proto::acm::v1::{
     CreateAcmeExternalAccountBindingRequest, CreateAcmeExternalAccountBindingResponse, Expiration, TimeType,
 };
@@ -35,7 +35,8 @@ pub(crate) async fn run(
     let action = "acm:CreateAcmeExternalAccountBinding";
     let arn = request.acme_endpoint_arn.as_deref();
     let find = |view: &dyn View| {
-        let found = acm.find_acme_record(view, &call, action, arn, &|key| tag::condition(&tags, key))?;
+        let found =
+            acm.find_acme_record(view, &call, action, arn, Conditions::of(&|key| tag::condition(&tags, key)))?;
         found.check_exists()?;
         Ok::<_, AcmeError>(found)
     };
@@ -62,7 +63,7 @@ fn pass_role(acm: &Acm, view: &dyn View, call: &Call, role: &str) -> Result<Perm
     let rejected = || AcmeError::invalid(format!("{SERVICE} cannot assume the role {role}."));
     let arn = ResourceArn::parse(ResourceType::Role, &call.region, role).ok_or_else(rejected)?;
     let conditions = |key: &str| if key == "iam:PassedToService" { one(SERVICE) } else { None };
-    let permit = acm.host.permit(view, call, "iam:PassRole", Resource::untagged(&arn), &conditions)?;
+    let permit = acm.host.permit(view, call, "iam:PassRole", Resource::untagged(&arn), Conditions::of(&conditions))?;
 
     let is_own = arn.account() == call.caller.account.as_str();
     match acm.acme_role_id(view, &arn, "acme-verification", "acm-acme-verification").filter(|_| is_own) {

@@ -6,7 +6,7 @@
 use crate::tables::state::DeleteCertificateCommand;
 use crate::tables::{self, CertificateRecord};
 use crate::{Acm, AcmError, follow, quota};
-use operation::Call;
+use operation::{Call, Conditions};
 use proto::acm::v1::{DeleteCertificateRequest, DeleteCertificateResponse};
 use state_machine::{AccountId, Applied, Command, Refusal, Timestamp, View, Writes, cluster, kind};
 use std::sync::Arc;
@@ -17,7 +17,7 @@ pub(crate) async fn run(
     request: DeleteCertificateRequest,
 ) -> Result<DeleteCertificateResponse, AcmError> {
     let arn = request.certificate_arn.as_deref();
-    let find = |view: &dyn View| acm.permitted(view, &call, "acm:DeleteCertificate", arn, &|_| None);
+    let find = |view: &dyn View| acm.permitted(view, &call, "acm:DeleteCertificate", arn, Conditions::NONE);
 
     let account = call.caller.account.to_string();
     let command = |record: &CertificateRecord| match record.is_from_acme_endpoint() {

@@ -4,7 +4,7 @@
 
 use crate::Acm;
 use crate::acme::{AcmeError, responses};
-use operation::Call;
+use operation::{Call, Conditions};
 use proto::acm::v1::{DescribeAcmeDomainValidationRequest, DescribeAcmeDomainValidationResponse};
 use std::sync::Arc;
 
@@ -19,7 +19,7 @@ pub(crate) async fn run(
         &call,
         "acm:DescribeAcmeDomainValidation",
         request.acme_domain_validation_arn.as_deref(),
-        &|_| None,
+        Conditions::NONE,
     )?;
 
     let shown = responses::domain(&call.region, &found.place, found.record()?.clone());

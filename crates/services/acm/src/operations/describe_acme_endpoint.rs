@@ -4,7 +4,7 @@
 
 use crate::Acm;
 use crate::acme::AcmeError;
-use operation::Call;
+use operation::{Call, Conditions};
 use proto::acm::v1::{DescribeAcmeEndpointRequest, DescribeAcmeEndpointResponse};
 use std::sync::Arc;
 
@@ -15,7 +15,7 @@ pub(crate) async fn run(
 ) -> Result<DescribeAcmeEndpointResponse, AcmeError> {
     let view = acm.host.read().await?;
     let arn = request.acme_endpoint_arn.as_deref();
-    let found = acm.find_acme_record(&*view, &call, "acm:DescribeAcmeEndpoint", arn, &|_| None)?;
+    let found = acm.find_acme_record(&*view, &call, "acm:DescribeAcmeEndpoint", arn, Conditions::NONE)?;
     let shown = acm.endpoint_response(&call.region, &found.place, found.record()?.clone());
     Ok(DescribeAcmeEndpointResponse { acme_endpoint: Some(shown) })
 }

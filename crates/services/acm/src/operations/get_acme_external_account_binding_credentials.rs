@@ -7,7 +7,7 @@ use crate::acme::AcmeError;
 use crate::tables::state::acme_record::Content;
 use base64::Engine as _;
 use base64::prelude::BASE64_URL_SAFE_NO_PAD;
-use operation::Call;
+use operation::{Call, Conditions};
 use proto::acm::v1::{
     GetAcmeExternalAccountBindingCredentialsRequest, GetAcmeExternalAccountBindingCredentialsResponse,
 };
@@ -21,7 +21,7 @@ pub(crate) async fn run(
     let view = acm.host.read().await?;
     let action = "acm:GetAcmeExternalAccountBindingCredentials";
     let arn = request.acme_external_account_binding_arn.as_deref();
-    let found = acm.find_acme_record(&*view, &call, action, arn, &|_| None)?;
+    let found = acm.find_acme_record(&*view, &call, action, arn, Conditions::NONE)?;
 
     let Some(Content::Binding(binding)) = &found.record()?.content else {
         return Err(AcmeError::NotFound { name: found.arn.to_string() });

@@ -11,7 +11,7 @@ use crate::tables::state::{CertificateReply, ImportCertificateCommand, IssuedCer
 use crate::tables::{self, CertificateRecord, FORMAT};
 use crate::{Acm, AcmError, chain, events, pem, quota};
 use crypto::{CertificateKey, Secret};
-use operation::{Call, Permit, Tag, tag};
+use operation::{Call, Conditions, Permit, Tag, tag};
 use proto::Enumeration as _;
 use proto::acm::v1::{
     CertificateStatus, CertificateType, ExtendedKeyUsageName, ImportCertificateRequest, ImportCertificateResponse,
@@ -36,7 +36,13 @@ pub(crate) async fn run(
         }
         None => {
             let decide = |view: &dyn View| {
-                Ok::<_, AcmError>(acm.permit_new(view, &call, "acm:ImportCertificate", &import.tags, &|_| None)?)
+                Ok::<_, AcmError>(acm.permit_new(
+                    view,
+                    &call,
+                    "acm:ImportCertificate",
+                    &import.tags,
+                    Conditions::NONE,
+                )?)
             };
             (arn_of(&call, &operation::random_uuid().to_string()), acm.host.decide(decide).await?)
         }
@@ -91,7 +97,7 @@ impl Import {
 
     /// The certificate that is replaced, if this one may replace it.
     fn find(&self, acm: &Acm, view: &dyn View, call: &Call, arn: &str) -> Result<Permitted, AcmError> {
-        let found = acm.permitted(view, call, "acm:ImportCertificate", Some(arn), &|_| None)?;
+        let found = acm.permitted(view, call, "acm:ImportCertificate", Some(arn), Conditions::NONE)?;
         if found.record.origin() != CertificateType::Imported {
             return Err(AcmError::validation("Only an imported certificate can be reimported."));
         }

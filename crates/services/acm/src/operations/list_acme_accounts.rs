@@ -5,7 +5,7 @@
 use crate::Acm;
 use crate::acme::{AcmeError, responses, tables};
 use crate::tables::state::AcmeKind;
-use operation::Call;
+use operation::{Call, Conditions};
 use proto::acm::v1::{ListAcmeAccountsRequest, ListAcmeAccountsResponse};
 use std::sync::Arc;
 
@@ -15,8 +15,13 @@ pub(crate) async fn run(
     request: ListAcmeAccountsRequest,
 ) -> Result<ListAcmeAccountsResponse, AcmeError> {
     let view = acm.host.read().await?;
-    let found =
-        acm.find_acme_record(&*view, &call, "acm:ListAcmeAccounts", request.acme_endpoint_arn.as_deref(), &|_| None)?;
+    let found = acm.find_acme_record(
+        &*view,
+        &call,
+        "acm:ListAcmeAccounts",
+        request.acme_endpoint_arn.as_deref(),
+        Conditions::NONE,
+    )?;
     found.check_exists()?;
 
     let rows = tables::rows(&call.caller.account, &found.place.endpoint_id, AcmeKind::Account);

@@ -5,7 +5,7 @@
 use crate::Acm;
 use crate::acme::{AcmeError, responses, tables};
 use crate::tables::state::AcmeKind;
-use operation::Call;
+use operation::{Call, Conditions};
 use proto::acm::v1::{ListAcmeDomainValidationsRequest, ListAcmeDomainValidationsResponse};
 use std::sync::Arc;
 
@@ -20,7 +20,7 @@ pub(crate) async fn run(
         &call,
         "acm:ListAcmeDomainValidations",
         request.acme_endpoint_arn.as_deref(),
-        &|_| None,
+        Conditions::NONE,
     )?;
     found.check_exists()?;
 

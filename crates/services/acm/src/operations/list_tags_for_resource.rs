@@ -5,7 +5,7 @@
 
 use crate::Acm;
 use crate::acme::AcmeError;
-use operation::{Call, tag};
+use operation::{Call, Conditions, tag};
 use proto::acm::v1::{ListTagsForResourceRequest, ListTagsForResourceResponse};
 use std::sync::Arc;
 
@@ -15,7 +15,12 @@ pub(crate) async fn run(
     request: ListTagsForResourceRequest,
 ) -> Result<ListTagsForResourceResponse, AcmeError> {
     let view = acm.host.read().await?;
-    let found =
-        acm.find_acme_record(&*view, &call, "acm:ListTagsForResource", request.resource_arn.as_deref(), &|_| None)?;
+    let found = acm.find_acme_record(
+        &*view,
+        &call,
+        "acm:ListTagsForResource",
+        request.resource_arn.as_deref(),
+        Conditions::NONE,
+    )?;
     Ok(ListTagsForResourceResponse { tags: tag::shown(&found.record()?.tags) })
 }

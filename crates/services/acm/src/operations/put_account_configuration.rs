@@ -6,7 +6,7 @@ use crate::limits::TOKEN_MILLIS;
 use crate::tables::state::PutAccountConfigurationCommand;
 use crate::tables::{self, AccountRecord, FORMAT};
 use crate::{Acm, AcmError, expiry_events};
-use operation::Call;
+use operation::{Call, Conditions};
 use proto::acm::v1::{PutAccountConfigurationRequest, PutAccountConfigurationResponse};
 use state_machine::{AccountId, Applied, Command, Refusal, Timestamp, View, Writes, kind};
 use std::sync::Arc;
@@ -18,7 +18,7 @@ pub(crate) async fn run(
 ) -> Result<PutAccountConfigurationResponse, AcmError> {
     let days = request.expiry_events.and_then(|events| events.days_before_expiry);
     let decide = |view: &dyn View| {
-        let permit = acm.host.permit_any(view, &call, "acm:PutAccountConfiguration", &|_| None)?;
+        let permit = acm.host.permit_any(view, &call, "acm:PutAccountConfiguration", Conditions::NONE)?;
         let current_days = tables::days_before_expiry(view, &call.caller.account);
         let command = PutAccountConfigurationCommand {
             account: call.caller.account.to_string(),

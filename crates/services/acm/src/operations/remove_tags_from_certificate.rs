@@ -5,7 +5,7 @@
 
 use crate::tables::state::{RemovedTag, UntagCertificateCommand};
 use crate::{Acm, AcmError, tables};
-use operation::{Call, tag};
+use operation::{Call, Conditions, tag};
 use proto::acm::v1::{RemoveTagsFromCertificateRequest, RemoveTagsFromCertificateResponse};
 use state_machine::{AccountId, Applied, Command, Refusal, Timestamp, View, Writes, kind};
 use std::sync::Arc;
@@ -26,7 +26,8 @@ pub(crate) async fn run(
         .collect();
     let conditions = |key: &str| tag::condition(&request_tags, key);
     let arn = request.certificate_arn.as_deref();
-    let find = |view: &dyn View| acm.permitted(view, &call, "acm:RemoveTagsFromCertificate", arn, &conditions);
+    let find =
+        |view: &dyn View| acm.permitted(view, &call, "acm:RemoveTagsFromCertificate", arn, Conditions::of(&conditions));
 
     let account = call.caller.account.to_string();
     let command =

@@ -8,7 +8,7 @@ use crate::renewal::is_being_renewed;
 use crate::tables::state::{RenewCertificateCommand, Renewal};
 use crate::tables::{self, CertificateRecord};
 use crate::{Acm, AcmError};
-use operation::Call;
+use operation::{Call, Conditions};
 use proto::acm::v1::{RenewCertificateRequest, RenewCertificateResponse, RenewalStatus};
 use state_machine::{AccountId, Applied, Command, Refusal, Timestamp, View, Writes, kind};
 use std::sync::Arc;
@@ -19,7 +19,7 @@ pub(crate) async fn run(
     request: RenewCertificateRequest,
 ) -> Result<RenewCertificateResponse, AcmError> {
     let arn = request.certificate_arn.as_deref();
-    let find = |view: &dyn View| acm.permitted(view, &call, "acm:RenewCertificate", arn, &|_| None);
+    let find = |view: &dyn View| acm.permitted(view, &call, "acm:RenewCertificate", arn, Conditions::NONE);
     let account = call.caller.account.to_string();
     let command = |record: &CertificateRecord| {
         check_issued(record)?;

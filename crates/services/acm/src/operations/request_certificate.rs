@@ -11,7 +11,7 @@ use crate::tables::{self, CertificateRecord, FORMAT, RequestRecord};
 use crate::{Acm, AcmError, domain_validation, quota};
 use access::quota::Quota;
 use crypto::sha256;
-use operation::{Call, Permit, one, tag};
+use operation::{Call, Conditions, Permit, one, tag};
 use proto::Enumeration as _;
 use proto::acm::v1::{
     CertificateExport, CertificateStatus, CertificateTransparencyLoggingPreference, CertificateType, DomainStatus,
@@ -67,7 +67,7 @@ fn authorize(acm: &Acm, view: &dyn View, call: &Call, wanted: &CertificateRecord
         "acm:CertificateKeyPairOrigin" => one(key_pair_origin(wanted).aws_name()),
         _ => None,
     };
-    let permit = acm.permit_new(view, call, "acm:RequestCertificate", &wanted.tags, &conditions)?;
+    let permit = acm.permit_new(view, call, "acm:RequestCertificate", &wanted.tags, Conditions::of(&conditions))?;
 
     let names_max = access::quota::limit(view, &call.caller.account, Quota::NamesPerCertificate);
     if wanted.names.len() as u64 > names_max {

@@ -7,7 +7,7 @@ use crate::renewal::is_being_renewed;
 use crate::tables::state::{Domain, ResendEmailCommand};
 use crate::tables::{self, CertificateRecord};
 use crate::{Acm, AcmError, domain_validation};
-use operation::Call;
+use operation::{Call, Conditions};
 use proto::acm::v1::{
     CertificateStatus, ResendValidationEmailRequest, ResendValidationEmailResponse, ValidationMethod,
 };
@@ -22,7 +22,7 @@ pub(crate) async fn run(
     let name = request.domain();
     let validation_domain = request.validation_domain().to_ascii_lowercase();
     let find = |view: &dyn View| {
-        acm.permitted(view, &call, "acm:ResendValidationEmail", request.certificate_arn.as_deref(), &|_| None)
+        acm.permitted(view, &call, "acm:ResendValidationEmail", request.certificate_arn.as_deref(), Conditions::NONE)
     };
     let is_development = acm.public.is_none() && acm.host.is_dev();
     let command = |record: &CertificateRecord| {

@@ -6,7 +6,7 @@ use crate::Acm;
 use crate::acme::AcmeError;
 use crate::tables::state::AcmeRecord;
 use crate::tables::state::acme_record::Content;
-use operation::Call;
+use operation::{Call, Conditions};
 use proto::acm::v1::{RevokeAcmeExternalAccountBindingRequest, RevokeAcmeExternalAccountBindingResponse};
 use std::sync::Arc;
 
@@ -27,6 +27,6 @@ pub(crate) async fn run(
     };
 
     let arn = request.acme_external_account_binding_arn.as_deref();
-    acm.acme_change(&call, "acm:RevokeAcmeExternalAccountBinding", arn, &|_| None, change).await?;
+    acm.acme_change(&call, "acm:RevokeAcmeExternalAccountBinding", arn, Conditions::NONE, change).await?;
     Ok(RevokeAcmeExternalAccountBindingResponse {})
 }

@@ -6,7 +6,7 @@ use crate::service::Permitted;
 use crate::tables::state::RevokeCertificateCommand;
 use crate::tables::{self, CertificateRecord};
 use crate::{Acm, AcmError, events, follow};
-use operation::Call;
+use operation::{Call, Conditions};
 use proto::acm::v1::{CertificateStatus, CertificateType, RevokeCertificateRequest, RevokeCertificateResponse};
 use state_machine::{AccountId, Applied, Command, Refusal, Timestamp, View, Writes, kind};
 use std::sync::Arc;
@@ -19,7 +19,7 @@ pub(crate) async fn run(
     let arn = request.certificate_arn.as_deref();
     let reason = request.revocation_reason();
     let find = |view: &dyn View| {
-        let found = acm.permitted(view, &call, "acm:RevokeCertificate", arn, &|_| None)?;
+        let found = acm.permitted(view, &call, "acm:RevokeCertificate", arn, Conditions::NONE)?;
         check(&found.record)?;
         follow::check_unused(&call.region, &call.caller.account, &found.record, call.time(view))?;
         Ok::<_, AcmError>(found)

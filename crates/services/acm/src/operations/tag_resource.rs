@@ -6,7 +6,7 @@ use crate::Acm;
 use crate::acme::AcmeError;
 use crate::operations::create_acme_endpoint::update_authority_from_tags;
 use crate::tables::state::AcmeRecord;
-use operation::{Call, tag};
+use operation::{Call, Conditions, tag};
 use proto::acm::v1::{TagResourceRequest, TagResourceResponse};
 use std::sync::Arc;
 
@@ -22,6 +22,7 @@ pub(crate) async fn run(
         // The tag `lockstep:certificate-authority` selects an endpoint's private CA, so update that as well.
         update_authority_from_tags(record)
     };
-    acm.acme_change(&call, "acm:TagResource", request.resource_arn.as_deref(), &conditions, change).await?;
+    acm.acme_change(&call, "acm:TagResource", request.resource_arn.as_deref(), Conditions::of(&conditions), change)
+        .await?;
     Ok(TagResourceResponse {})
 }

@@ -6,7 +6,7 @@ use crate::Acm;
 use crate::acme::AcmeError;
 use crate::operations::create_acme_endpoint::update_authority_from_tags;
 use crate::tables::state::AcmeRecord;
-use operation::{Call, tag};
+use operation::{Call, Conditions, tag};
 use proto::acm::v1::{UntagResourceRequest, UntagResourceResponse};
 use std::sync::Arc;
 
@@ -24,6 +24,7 @@ pub(crate) async fn run(
         // Fails if an endpoint would lose the tag that names its private CA.
         update_authority_from_tags(record)
     };
-    acm.acme_change(&call, "acm:UntagResource", request.resource_arn.as_deref(), &conditions, change).await?;
+    acm.acme_change(&call, "acm:UntagResource", request.resource_arn.as_deref(), Conditions::of(&conditions), change)
+        .await?;
     Ok(UntagResourceResponse {})
 }

@@ -8,7 +8,7 @@ use crate::acme::{AcmeError, set_scope};
 use crate::operations::create_acme_domain_validation::dns_options;
 use crate::tables::state::AcmeRecord;
 use crate::tables::state::acme_record::Content;
-use operation::Call;
+use operation::{Call, Conditions};
 use proto::acm::v1::{UpdateAcmeDomainValidationRequest, UpdateAcmeDomainValidationResponse};
 use std::sync::Arc;
 
@@ -34,6 +34,6 @@ pub(crate) async fn run(
     };
 
     let arn = request.acme_domain_validation_arn.as_deref();
-    acm.acme_change(&call, "acm:UpdateAcmeDomainValidation", arn, &|_| None, change).await?;
+    acm.acme_change(&call, "acm:UpdateAcmeDomainValidation", arn, Conditions::NONE, change).await?;
     Ok(UpdateAcmeDomainValidationResponse {})
 }

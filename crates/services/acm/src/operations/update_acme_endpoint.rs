@@ -6,7 +6,7 @@ use crate::Acm;
 use crate::acme::AcmeError;
 use crate::operations::create_acme_endpoint::key_algorithms;
 use crate::tables::state::acme_record::Content;
-use operation::Call;
+use operation::{Call, Conditions};
 use proto::acm::v1::{AcmeContact, UpdateAcmeEndpointRequest, UpdateAcmeEndpointResponse};
 use std::sync::Arc;
 
@@ -30,6 +30,6 @@ pub(crate) async fn run(
         Ok(())
     };
 
-    acm.acme_change(&call, "acm:UpdateAcmeEndpoint", arn, &|_| None, change).await?;
+    acm.acme_change(&call, "acm:UpdateAcmeEndpoint", arn, Conditions::NONE, change).await?;
     Ok(UpdateAcmeEndpointResponse {})
 }

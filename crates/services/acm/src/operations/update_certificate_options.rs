@@ -6,7 +6,8 @@
 use crate::tables::state::UpdateOptionsCommand;
 use crate::tables::{self, CertificateRecord};
 use crate::{Acm, AcmError};
-use operation::Call;
+use operation::{Call, Conditions, one};
+use proto::Enumeration as _;
 use proto::acm::v1::{
     CertificateType, UpdateCertificateOptionsRequest, UpdateCertificateOptionsResponse, ValidationMethod,
 };
@@ -20,7 +21,10 @@ pub(crate) async fn run(
 ) -> Result<UpdateCertificateOptionsResponse, AcmError> {
     let arn = request.certificate_arn.as_deref();
     let options = request.options.unwrap_or_default();
-    let find = |view: &dyn View| acm.permitted(view, &call, "acm:UpdateCertificateOptions", arn, &|_| None);
+    let method = options.validation_method.and_then(ValidationMethod::name_of);
+    let conditions = |key: &str| if key == "acm:ValidationMethod" { one(method?) } else { None };
+    let find =
+        |view: &dyn View| acm.permitted(view, &call, "acm:UpdateCertificateOptions", arn, Conditions::of(&conditions));
     let command = |record: &CertificateRecord| {
         if record.origin() != CertificateType::AmazonIssued {
             let kind = if record.origin() == CertificateType::Imported { "imported" } else { "private" };

@@ -13,7 +13,7 @@ use crate::tables::{self, AuthorityRecord, FORMAT};
 use crate::{AcmPca, PcaError, idempotency_token, revocation_settings};
 use crypto::KeyPairSpec;
 use kms::GeneratedKey;
-use operation::{Call, Permit, Resource, Tag, tag};
+use operation::{Call, Conditions, Permit, Resource, Tag, tag};
 use pki::{PublicKey, Request, SigningAlgorithm};
 use prost::Message as _;
 use proto::Enumeration as _;
@@ -90,7 +90,7 @@ pub(super) fn permit(pca: &AcmPca, view: &dyn View, call: &Call, tags: &[Tag]) -
     let tag = |tag_key: &str| tag::values(tags, tag_key);
     let resource = Resource { tag: &tag, ..Resource::untagged(&arn) };
     let actions = ["acm-pca:CreateCertificateAuthority", "acm-pca:TagCertificateAuthority"];
-    Ok(pca.host.permit_new(view, call, actions, resource, tags, &|_| None)?)
+    Ok(pca.host.permit_new(view, call, actions, resource, tags, Conditions::NONE)?)
 }
 
 const DEFAULT_STANDARD: KeyStorageSecurityStandard = KeyStorageSecurityStandard::Fips1402Level3OrHigher;

@@ -9,7 +9,7 @@ use crate::limits::REPORT_PAUSE_MILLIS;
 use crate::tables::state::CreateAuditReportCommand;
 use crate::tables::{self, AuditReportRecord, AuthorityRecord, FORMAT};
 use crate::{AcmPca, PcaError, audit_report};
-use operation::Call;
+use operation::{Call, Conditions};
 use proto::acmpca::v1::{
     AuditReportResponseFormat as Format, CertificateAuthorityStatus as Status,
     CreateCertificateAuthorityAuditReportRequest, CreateCertificateAuthorityAuditReportResponse,
@@ -32,7 +32,7 @@ pub(crate) async fn run(
     let _only = pca.reporting.lock().await;
     let (permit, report) = {
         let view = pca.host.read().await?;
-        let (authority, permit) = pca.find(&*view, &call, ACTION, &name, &|_| None)?;
+        let (authority, permit) = pca.find(&*view, &call, ACTION, &name, Conditions::NONE)?;
         authority.record.check_not_deleted()?;
         let now = call.time(&*view);
         if ![Status::Active, Status::Disabled].contains(&authority.status(now)) {

@@ -8,8 +8,7 @@ use crate::authority_arn::AuthorityArn;
 use crate::tables::state::{AddReplicaCommand, AddReplicaReply};
 use crate::tables::{self, AuthorityRecord, ReplicaRecord};
 use crate::{AcmPca, PcaError};
-use access::policy::withheld;
-use operation::{Call, Permit, tag};
+use operation::{Call, Conditions, Permit, tag};
 use proto::acmpca::v1::{
     CertificateAuthorityStatus as Status, CreateCertificateAuthorityReplicaRequest,
     CreateCertificateAuthorityReplicaResponse, GetCertificateAuthorityCertificateRequest, Replica,
@@ -51,7 +50,8 @@ pub(super) fn decide(
     requested: &ReplicaRecord,
 ) -> Result<Decision, PcaError> {
     let conditions = |key: &str| tag::condition(&requested.tags, key);
-    let (primary, permit) = pca.find(view, call, "acm-pca:CreateCertificateAuthorityReplica", name, &conditions)?;
+    let (primary, permit) =
+        pca.find(view, call, "acm-pca:CreateCertificateAuthorityReplica", name, Conditions::of(&conditions))?;
 
     let is_other = |region: &Region| *region != call.region && Partition::of(region) == Partition::of(&call.region);
     let region = requested.region.parse().ok().filter(is_other);
@@ -60,10 +60,11 @@ pub(super) fn decide(
     let permit = permit.and(create_certificate_authority::permit(pca, view, &replica_call, &requested.tags)?);
 
     // The replica gets the key and the certificate, but not the policy. So the caller must be allowed to read the
-    // certificate, and to issue with any template: with `withheld`, a condition holds in every Deny and in no Allow.
-    let any_template = |key: &str| withheld().filter(|_| key == "acm-pca:TemplateArn");
-    let permit = permit.and(pca.find(view, call, "acm-pca:IssueCertificate", name, &any_template)?.1);
-    let permit = permit.and(pca.find(view, call, "acm-pca:GetCertificateAuthorityCertificate", name, &|_| None)?.1);
+    // certificate, and to issue with any template.
+    let any_template = Conditions::withholding(&["acm-pca:TemplateArn"]);
+    let permit = permit.and(pca.find(view, call, "acm-pca:IssueCertificate", name, any_template)?.1);
+    let permit =
+        permit.and(pca.find(view, call, "acm-pca:GetCertificateAuthorityCertificate", name, Conditions::NONE)?.1);
 
     primary.record.check_primary()?;
     check_state(&primary.record, call.time(view))?;

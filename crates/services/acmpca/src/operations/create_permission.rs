@@ -5,7 +5,7 @@
 use crate::authority_arn::AuthorityArn;
 use crate::tables::state::{CreatePermissionCommand, PermissionRecord};
 use crate::{AcmPca, PcaError, tables};
-use operation::Call;
+use operation::{Call, Conditions};
 use proto::Enumeration as _;
 use proto::acmpca::v1::{ActionType, CreatePermissionRequest, CreatePermissionResponse};
 use state_machine::{Applied, Command, Refusal, Timestamp, View, access_version, kind};
@@ -44,7 +44,7 @@ pub(crate) async fn run(
             permission: Some(permission.clone()),
         })
     };
-    pca.change(&call, "acm-pca:CreatePermission", &name, &|_| None, command).await?;
+    pca.change(&call, "acm-pca:CreatePermission", &name, Conditions::NONE, command).await?;
     Ok(CreatePermissionResponse {})
 }
 

@@ -8,7 +8,7 @@ use crate::limits::{RESTORE_DAYS_DEFAULT, ROWS_REMOVED_MAX};
 use crate::tables::state::{DeleteAuthorityCommand, RemoveAuthorityCommand};
 use crate::tables::{self, AuthorityRecord};
 use crate::{AcmPca, Authority, PcaError, expiry_index, sharing};
-use operation::Call;
+use operation::{Call, Conditions};
 use proto::acmpca::v1::{
     CertificateAuthorityStatus as Status, DeleteCertificateAuthorityRequest, DeleteCertificateAuthorityResponse,
 };
@@ -28,7 +28,7 @@ pub(crate) async fn run(
         let authority_id = name.id.clone();
         Ok(DeleteAuthorityCommand { account, authority_id, window_millis })
     };
-    pca.change(&call, "acm-pca:DeleteCertificateAuthority", &name, &|_| None, command).await?;
+    pca.change(&call, "acm-pca:DeleteCertificateAuthority", &name, Conditions::NONE, command).await?;
     Ok(DeleteCertificateAuthorityResponse {})
 }
 

@@ -5,7 +5,7 @@
 use crate::authority_arn::AuthorityArn;
 use crate::tables::state::DeletePermissionCommand;
 use crate::{AcmPca, Authority, PcaError, tables};
-use operation::Call;
+use operation::{Call, Conditions};
 use proto::acmpca::v1::{DeletePermissionRequest, DeletePermissionResponse};
 use state_machine::{Applied, Command, Refusal, Timestamp, View, access_version, kind};
 use std::sync::Arc;
@@ -23,7 +23,7 @@ pub(crate) async fn run(
             principal: request.principal().to_owned(),
         })
     };
-    pca.change(&call, "acm-pca:DeletePermission", &name, &|_| None, command).await?;
+    pca.change(&call, "acm-pca:DeletePermission", &name, Conditions::NONE, command).await?;
     Ok(DeletePermissionResponse {})
 }
 

@@ -5,7 +5,7 @@
 use crate::authority_arn::AuthorityArn;
 use crate::tables::state::PutPolicyCommand;
 use crate::{AcmPca, Authority, PcaError};
-use operation::Call;
+use operation::{Call, Conditions};
 use proto::acmpca::v1::{DeletePolicyRequest, DeletePolicyResponse};
 use state_machine::View;
 use std::sync::Arc;
@@ -22,6 +22,6 @@ pub(crate) async fn run(
         // Putting an empty policy deletes the current one.
         Ok(PutPolicyCommand { account, authority_id, ..PutPolicyCommand::default() })
     };
-    pca.change(&call, "acm-pca:DeletePolicy", &name, &|_| None, command).await?;
+    pca.change(&call, "acm-pca:DeletePolicy", &name, Conditions::NONE, command).await?;
     Ok(DeletePolicyResponse {})
 }

@@ -4,7 +4,7 @@
 
 use crate::authority_arn::AuthorityArn;
 use crate::{AcmPca, PcaError};
-use operation::Call;
+use operation::{Call, Conditions};
 use proto::acmpca::v1::{DescribeCertificateAuthorityRequest, DescribeCertificateAuthorityResponse};
 use std::sync::Arc;
 
@@ -15,6 +15,6 @@ pub(crate) async fn run(
 ) -> Result<DescribeCertificateAuthorityResponse, PcaError> {
     let name = AuthorityArn::parse(request.certificate_authority_arn.as_deref(), &call)?;
     let view = pca.host.read().await?;
-    let (authority, _) = pca.find(&*view, &call, "acm-pca:DescribeCertificateAuthority", &name, &|_| None)?;
+    let (authority, _) = pca.find(&*view, &call, "acm-pca:DescribeCertificateAuthority", &name, Conditions::NONE)?;
     Ok(DescribeCertificateAuthorityResponse { certificate_authority: Some(authority.to_response(call.time(&*view))) })
 }

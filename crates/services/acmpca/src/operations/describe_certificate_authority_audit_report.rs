@@ -5,7 +5,7 @@
 use crate::authority_arn::AuthorityArn;
 use crate::tables::{self, AuditReportRecord};
 use crate::{AcmPca, PcaError};
-use operation::Call;
+use operation::{Call, Conditions};
 use proto::acmpca::v1::{
     AuditReportStatus, DescribeCertificateAuthorityAuditReportRequest, DescribeCertificateAuthorityAuditReportResponse,
 };
@@ -21,7 +21,7 @@ pub(crate) async fn run(
     let name = AuthorityArn::parse(request.certificate_authority_arn.as_deref(), &call)?;
     let view = pca.host.read().await?;
     // Authorizes the call, and checks that the authority exists.
-    let _found = pca.find(&*view, &call, "acm-pca:DescribeCertificateAuthorityAuditReport", &name, &|_| None)?;
+    let _found = pca.find(&*view, &call, "acm-pca:DescribeCertificateAuthorityAuditReport", &name, Conditions::NONE)?;
 
     let row = tables::report_rows(&name.account, &name.id).text(request.audit_report_id());
     let report: Option<AuditReportRecord> = get_message(&*view, row.as_bytes());

@@ -7,7 +7,7 @@ use crate::authority::response_pem;
 use crate::authority_arn::AuthorityArn;
 use crate::tables::{self, IssuedRecord};
 use crate::{AcmPca, Authority, PcaError};
-use operation::Call;
+use operation::{Call, Conditions};
 use pki::Certificate;
 use proto::acmpca::v1::{CertificateAuthorityStatus, GetCertificateRequest, GetCertificateResponse};
 use std::sync::Arc;
@@ -21,7 +21,7 @@ pub(crate) async fn run(
     let serial = name.serial(request.certificate_arn.as_deref())?;
 
     let view = pca.host.read().await?;
-    let (authority, _) = pca.find(&*view, &call, "acm-pca:GetCertificate", &name, &|_| None)?;
+    let (authority, _) = pca.find(&*view, &call, "acm-pca:GetCertificate", &name, Conditions::NONE)?;
     if authority.record.status == i32::from(CertificateAuthorityStatus::Deleted) {
         let message = format!("{} is not in the correct state to have issued certificates.", name.arn);
         return Err(PcaError::InvalidState(message));

@@ -5,7 +5,7 @@
 use crate::authority::response_pem;
 use crate::authority_arn::AuthorityArn;
 use crate::{AcmPca, PcaError};
-use operation::Call;
+use operation::{Call, Conditions};
 use proto::acmpca::v1::{
     CertificateAuthorityStatus, GetCertificateAuthorityCertificateRequest, GetCertificateAuthorityCertificateResponse,
 };
@@ -18,7 +18,8 @@ pub(crate) async fn run(
 ) -> Result<GetCertificateAuthorityCertificateResponse, PcaError> {
     let name = AuthorityArn::parse(request.certificate_authority_arn.as_deref(), &call)?;
     let view = pca.host.read().await?;
-    let (authority, _) = pca.find(&*view, &call, "acm-pca:GetCertificateAuthorityCertificate", &name, &|_| None)?;
+    let (authority, _) =
+        pca.find(&*view, &call, "acm-pca:GetCertificateAuthorityCertificate", &name, Conditions::NONE)?;
 
     let record = &authority.record;
     if record.certificate.is_empty() || record.status == i32::from(CertificateAuthorityStatus::Deleted) {

@@ -5,7 +5,7 @@
 
 use crate::authority_arn::AuthorityArn;
 use crate::{AcmPca, PcaError};
-use operation::Call;
+use operation::{Call, Conditions};
 use proto::acmpca::v1::{GetPolicyRequest, GetPolicyResponse};
 use std::sync::Arc;
 
@@ -16,7 +16,7 @@ pub(crate) async fn run(
 ) -> Result<GetPolicyResponse, PcaError> {
     let name = AuthorityArn::parse(request.resource_arn.as_deref(), &call)?;
     let view = pca.host.read().await?;
-    let (authority, _) = pca.find(&*view, &call, "acm-pca:GetPolicy", &name, &|_| None)?;
+    let (authority, _) = pca.find(&*view, &call, "acm-pca:GetPolicy", &name, Conditions::NONE)?;
 
     let record = &authority.record;
     let policy = match record.policy.as_str() {

@@ -6,7 +6,7 @@ use crate::authority_arn::AuthorityArn;
 use crate::limits::{CHAIN_BYTES_MAX, CHAIN_CERTIFICATES_MAX};
 use crate::tables::state::ImportAuthorityCertificateCommand;
 use crate::{AcmPca, Authority, PcaError, tables};
-use operation::Call;
+use operation::{Call, Conditions};
 use pki::{Certificate, Request, Unverified};
 use proto::acmpca::v1::{
     CertificateAuthorityStatus as Status, ImportCertificateAuthorityCertificateRequest,
@@ -57,7 +57,7 @@ pub(crate) async fn run(
             chain: chain.iter().map(|issuer| issuer.der().to_vec()).collect(),
         })
     };
-    pca.change(&call, "acm-pca:ImportCertificateAuthorityCertificate", &name, &|_| None, command).await?;
+    pca.change(&call, "acm-pca:ImportCertificateAuthorityCertificate", &name, Conditions::NONE, command).await?;
     Ok(ImportCertificateAuthorityCertificateResponse {})
 }
 

@@ -14,7 +14,7 @@ use crate::limits::{
 use crate::tables::state::{IssueCertificateCommand, IssueCertificateReply};
 use crate::tables::{self, AuthorityRecord, FORMAT, IssuedRecord};
 use crate::{AcmPca, Authority, NAMES_NOT_PERMITTED, PcaError, idempotency_token, validity};
-use operation::{Call, Permit, one};
+use operation::{Call, Conditions, Permit, one};
 use pki::{Certificate, Content, Issuer, Request, SigningAlgorithm, Template};
 use prost::Message as _;
 use proto::Enumeration as _;
@@ -36,9 +36,10 @@ pub(crate) async fn run(
     let conditions = |key: &str| if key == "acm-pca:TemplateArn" { one(&requested.template_arn) } else { None };
 
     let decide = |view: &dyn View| -> Result<_, PcaError> {
-        let (authority, mut permit) = pca.find(view, &call, "acm-pca:IssueCertificate", &name, &conditions)?;
+        let (authority, mut permit) =
+            pca.find(view, &call, "acm-pca:IssueCertificate", &name, Conditions::of(&conditions))?;
         if returns_certificate {
-            permit = permit.and(pca.find(view, &call, "acm-pca:GetCertificate", &name, &|_| None)?.1);
+            permit = permit.and(pca.find(view, &call, "acm-pca:GetCertificate", &name, Conditions::NONE)?.1);
         }
         check_state(&authority.record, requested.template.is_root, call.time(view))?;
         Ok((permit, authority))

@@ -5,7 +5,7 @@
 use crate::limits::PAGE_MAX;
 use crate::{AcmPca, Authority, PcaError, sharing, tables};
 use operation::share::shared_with;
-use operation::{Call, page};
+use operation::{Call, Conditions, page};
 use proto::acmpca::v1::{ListCertificateAuthoritiesRequest, ListCertificateAuthoritiesResponse, ResourceOwner};
 use state_machine::{View, scan_all};
 use std::sync::Arc;
@@ -22,7 +22,7 @@ pub(crate) async fn run(
     let limit = page::limit(request.max_results, PAGE_MAX, PAGE_MAX);
 
     let view = pca.host.read().await?;
-    let _permit = pca.host.permit_any(&*view, &call, "acm-pca:ListCertificateAuthorities", &|_| None)?;
+    let _permit = pca.host.permit_any(&*view, &call, "acm-pca:ListCertificateAuthorities", Conditions::NONE)?;
     let mut listed = if is_own { own(&*view, &call) } else { shared(&pca, &*view, &call) };
 
     // There are at most some hundreds, so all are read and sorted for every page.
@@ -50,7 +50,9 @@ fn shared(pca: &AcmPca, view: &dyn View, call: &Call) -> Vec<Authority> {
         let record = &authority.record;
         *authority.account() != call.caller.account
             && (!record.policy.is_empty() || received.contains(&sharing::resource(&name.account, &name.id)))
-            && pca.authorize(view, call, "acm-pca:DescribeCertificateAuthority", name, Some(record), &|_| None).is_ok()
+            && pca
+                .authorize(view, call, "acm-pca:DescribeCertificateAuthority", name, Some(record), Conditions::NONE)
+                .is_ok()
     };
     pca.authorities(view, &call.region).filter(is_shared).collect()
 }

@@ -5,7 +5,7 @@
 use crate::authority_arn::AuthorityArn;
 use crate::limits::PAGE_MAX;
 use crate::{AcmPca, PcaError};
-use operation::{Call, page};
+use operation::{Call, Conditions, page};
 use proto::acmpca::v1::{
     CertificateAuthorityStatus as Status, ListCertificateAuthorityReplicasRequest,
     ListCertificateAuthorityReplicasResponse,
@@ -24,7 +24,7 @@ pub(crate) async fn run(
     let limit = page::limit(request.max_results, PAGE_MAX, PAGE_MAX);
 
     let view = pca.host.read().await?;
-    let (primary, _) = pca.find(&*view, &call, "acm-pca:ListCertificateAuthorityReplicas", &name, &|_| None)?;
+    let (primary, _) = pca.find(&*view, &call, "acm-pca:ListCertificateAuthorityReplicas", &name, Conditions::NONE)?;
     primary.record.check_primary()?;
 
     let mut listed: Vec<_> =

@@ -6,7 +6,7 @@
 use crate::authority_arn::AuthorityArn;
 use crate::tables::state::PermissionRecord;
 use crate::{AcmPca, PcaError};
-use operation::Call;
+use operation::{Call, Conditions};
 use proto::acmpca::v1::{ActionType, ListPermissionsRequest, ListPermissionsResponse, Permission};
 use proto::{Enumeration as _, timestamp};
 use serde_json::json;
@@ -24,7 +24,7 @@ pub(crate) async fn run(
     }
 
     let view = pca.host.read().await?;
-    let (authority, _) = pca.find(&*view, &call, "acm-pca:ListPermissions", &name, &|_| None)?;
+    let (authority, _) = pca.find(&*view, &call, "acm-pca:ListPermissions", &name, Conditions::NONE)?;
     authority.record.check_not_deleted()?;
 
     let shown = |permission: PermissionRecord| Permission {

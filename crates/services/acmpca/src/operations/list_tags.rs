@@ -5,7 +5,7 @@
 use crate::authority_arn::AuthorityArn;
 use crate::limits::PAGE_MAX;
 use crate::{AcmPca, PcaError};
-use operation::{Call, page, tag};
+use operation::{Call, Conditions, page, tag};
 use proto::acmpca::v1::{ListTagsRequest, ListTagsResponse};
 use std::sync::Arc;
 
@@ -18,7 +18,7 @@ pub(crate) async fn run(pca: Arc<AcmPca>, call: Call, request: ListTagsRequest) 
     let limit = page::limit(request.max_results, PAGE_MAX, PAGE_MAX);
 
     let view = pca.host.read().await?;
-    let (authority, _) = pca.find(&*view, &call, "acm-pca:ListTags", &name, &|_| None)?;
+    let (authority, _) = pca.find(&*view, &call, "acm-pca:ListTags", &name, Conditions::NONE)?;
 
     let mut listed = authority.record.tags;
     listed.sort_by(|a, b| a.key.cmp(&b.key));

@@ -8,7 +8,7 @@ use crate::limits::POLICY_BYTES_MAX;
 use crate::tables::state::PutPolicyCommand;
 use crate::{AcmPca, Authority, PcaError, sharing, tables};
 use access::policy::{Malformed, PolicyKind, PolicyText, items};
-use operation::Call;
+use operation::{Call, Conditions};
 use proto::acmpca::v1::{PutPolicyRequest, PutPolicyResponse};
 use serde_json::Value;
 use state_machine::{Applied, Command, Refusal, Timestamp, View, access_version, kind};
@@ -47,7 +47,7 @@ pub(crate) async fn run(
         let authority_id = name.id.clone();
         Ok(PutPolicyCommand { account, authority_id, policy, policy_as_given })
     };
-    pca.change(&call, "acm-pca:PutPolicy", &name, &|_| None, command).await?;
+    pca.change(&call, "acm-pca:PutPolicy", &name, Conditions::NONE, command).await?;
     Ok(PutPolicyResponse {})
 }
 

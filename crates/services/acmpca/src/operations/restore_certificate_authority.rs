@@ -6,7 +6,7 @@ use super::delete_certificate_authority::removal_command;
 use crate::authority_arn::AuthorityArn;
 use crate::tables::state::RestoreAuthorityCommand;
 use crate::{AcmPca, Authority, PcaError, tables};
-use operation::Call;
+use operation::{Call, Conditions};
 use proto::acmpca::v1::{
     CertificateAuthorityStatus as Status, RestoreCertificateAuthorityRequest, RestoreCertificateAuthorityResponse,
 };
@@ -22,7 +22,7 @@ pub(crate) async fn run(
     let command = |_: &dyn View, _: &Authority| {
         Ok(RestoreAuthorityCommand { account: name.account.to_string(), authority_id: name.id.clone() })
     };
-    pca.change(&call, "acm-pca:RestoreCertificateAuthority", &name, &|_| None, command).await?;
+    pca.change(&call, "acm-pca:RestoreCertificateAuthority", &name, Conditions::NONE, command).await?;
     Ok(RestoreCertificateAuthorityResponse {})
 }
 

@@ -7,7 +7,7 @@ use crate::authority_event::AuthorityEvent;
 use crate::tables::state::RevokeCertificateCommand;
 use crate::tables::{self, FORMAT, RevokedRecord};
 use crate::{AcmPca, Authority, PcaError, revocation_settings, trust_anchors};
-use operation::{Call, Sample};
+use operation::{Call, Conditions, Sample};
 use pki::Certificate;
 use proto::acmpca::v1::{CertificateAuthorityStatus as Status, RevokeCertificateRequest, RevokeCertificateResponse};
 use state_machine::{Applied, Command, Refusal, Timestamp, View, Writes, kind};
@@ -30,7 +30,7 @@ pub(crate) async fn run(
             reason: request.revocation_reason.unwrap_or_default(),
         })
     };
-    pca.change(&call, "acm-pca:RevokeCertificate", &name, &|_| None, command).await?;
+    pca.change(&call, "acm-pca:RevokeCertificate", &name, Conditions::NONE, command).await?;
 
     let record = tables::authority(&*pca.host.replica.local(), &name.account, &name.id);
     if record.is_some_and(|record| revocation_settings::has_list(&record)) {

@@ -5,7 +5,7 @@
 use crate::authority_arn::AuthorityArn;
 use crate::tables::state::TagAuthorityCommand;
 use crate::{AcmPca, Authority, PcaError, tables};
-use operation::{Call, tag};
+use operation::{Call, Conditions, tag};
 use proto::acmpca::v1::{TagCertificateAuthorityRequest, TagCertificateAuthorityResponse};
 use state_machine::{Applied, Command, Refusal, Timestamp, View, kind};
 use std::sync::Arc;
@@ -24,7 +24,7 @@ pub(crate) async fn run(
         Ok(TagAuthorityCommand { account, authority_id, tags: tags.clone() })
     };
     let conditions = |key: &str| tag::condition(&tags, key);
-    pca.change(&call, "acm-pca:TagCertificateAuthority", &name, &conditions, command).await?;
+    pca.change(&call, "acm-pca:TagCertificateAuthority", &name, Conditions::of(&conditions), command).await?;
     Ok(TagCertificateAuthorityResponse {})
 }
 

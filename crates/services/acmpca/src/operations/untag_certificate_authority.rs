@@ -5,7 +5,7 @@
 use crate::authority_arn::AuthorityArn;
 use crate::tables::state::{TagToRemove, UntagAuthorityCommand};
 use crate::{AcmPca, Authority, PcaError, tables};
-use operation::{Call, tag};
+use operation::{Call, Conditions, tag};
 use proto::acmpca::v1::{UntagCertificateAuthorityRequest, UntagCertificateAuthorityResponse};
 use state_machine::{Applied, Command, Refusal, Timestamp, View, kind};
 use std::sync::Arc;
@@ -26,7 +26,7 @@ pub(crate) async fn run(
         Ok(UntagAuthorityCommand { account, authority_id, tags: tags.clone() })
     };
     let conditions = |key: &str| tag::keys_condition(tags.iter().map(|tag| &tag.key), key);
-    pca.change(&call, "acm-pca:UntagCertificateAuthority", &name, &conditions, command).await?;
+    pca.change(&call, "acm-pca:UntagCertificateAuthority", &name, Conditions::of(&conditions), command).await?;
     Ok(UntagCertificateAuthorityResponse {})
 }
 

@@ -6,7 +6,7 @@
 use crate::authority_arn::AuthorityArn;
 use crate::tables::state::UpdateAuthorityCommand;
 use crate::{AcmPca, Authority, PcaError, revocation_settings, tables};
-use operation::Call;
+use operation::{Call, Conditions};
 use prost::Message as _;
 use proto::acmpca::v1::{
     CertificateAuthorityStatus as Status, UpdateCertificateAuthorityRequest, UpdateCertificateAuthorityResponse,
@@ -35,7 +35,7 @@ pub(crate) async fn run(
             revocation: revocation.clone(),
         })
     };
-    pca.change(&call, "acm-pca:UpdateCertificateAuthority", &name, &|_| None, command).await?;
+    pca.change(&call, "acm-pca:UpdateCertificateAuthority", &name, Conditions::NONE, command).await?;
     Ok(UpdateCertificateAuthorityResponse {})
 }
 

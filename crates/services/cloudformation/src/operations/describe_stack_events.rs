@@ -5,7 +5,7 @@
 use crate::draft::Event;
 use crate::shown::{enum_number, non_empty};
 use crate::{CloudFormation, StackError};
-use operation::Call;
+use operation::{Call, Conditions};
 use proto::cloudformation::v1::{DescribeStackEventsRequest, DescribeStackEventsResponse, ResourceStatus, StackEvent};
 use proto::timestamp;
 use std::sync::Arc;
@@ -17,7 +17,7 @@ pub(crate) async fn run(
 ) -> Result<DescribeStackEventsResponse, StackError> {
     let view = service.host.read().await?;
     let (_, draft) =
-        service.lookup(&*view, &call, "cloudformation:DescribeStackEvents", request.stack_name(), &|_| None)?;
+        service.lookup(&*view, &call, "cloudformation:DescribeStackEvents", request.stack_name(), Conditions::NONE)?;
     // The CDK matches this text.
     let draft = draft.ok_or_else(|| StackError::Invalid(format!("Stack [{}] does not exist", request.stack_name())))?;
 

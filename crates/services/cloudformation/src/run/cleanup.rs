@@ -105,7 +105,13 @@ impl Run {
                 self.begin_step().await?;
             }
             let shared = settings_of(self.kept_instances(id, slot, kept).into_iter());
-            self.delete(&instance, shared).await?
+            match self.delete(&instance, shared).await? {
+                // A target is a part of its secret's value, and goes with that.
+                (Status::DeleteFailed, _) if self.deletes_secret_of(&instance, kept) => {
+                    (Status::DeleteComplete, String::new())
+                }
+                ended => ended,
+            }
         };
 
         // A teardown that is not forced keeps an undeleted resource in its slot, for a later DeleteStack.
@@ -135,12 +141,22 @@ impl Run {
     async fn delete(&mut self, instance: &Instance, mut shared: BTreeSet<String>) -> Result<(Status, String), Pause> {
         let deleting = async {
             shared.extend(self.orphaned_settings(&instance.physical, &instance.dependencies).await?);
-            managed::delete(&self.account()?, &instance.physical, &shared).await
+            managed::delete(&self.account()?, &instance.physical, &shared).await?;
+            self.follow_target(&instance.physical).await
         };
         match deleting.await {
             Ok(()) => Ok((Status::DeleteComplete, String::new())),
             Err(cause) => self.pause_if_retryable(&cause).map(|()| (Status::DeleteFailed, format!("{cause:#}"))),
         }
+    }
+
+    /// True if `target` is the target attachment of a secret that this phase deletes.
+    fn deletes_secret_of(&mut self, target: &Instance, kept: &BTreeSet<String>) -> bool {
+        let retained = self.draft.operation().skipped.clone();
+        let leaving = self.slots.iter().filter(|(id, _)| !kept.contains(*id) && !retained.contains(id));
+        let mut resources = leaving.filter_map(|(_, slot)| slot.live.as_ref());
+        resources
+            .any(|live| target.physical.is_target_of(&live.physical) && live.policies.deletion == Retention::Delete)
     }
 
     fn is_retained(&mut self, id: &str, slot: &Slot, field: SlotField, instance: &Instance) -> bool {

@@ -12,6 +12,7 @@ use crate::shown::HIDDEN;
 use crate::slot::{Instance, Slot, Stage};
 use anyhow::{anyhow, ensure};
 use proto::cloudformation::v1::{ResourceStatus as Status, StackStatus};
+use provision::custody::{self, Custody};
 use provision::{Physical, managed};
 use template::{Hashes, Identity, Known, Problem, Resource, Stack, TypeName, Version};
 
@@ -55,6 +56,8 @@ pub(super) struct Task<'a> {
     pub resource: &'a Resource,
     pub known: &'a mut Known,
     pub slot: Slot,
+    /// [`Run::new_parameters`]
+    pub new_parameters: &'a [String],
 }
 
 impl Run {
@@ -62,13 +65,15 @@ impl Run {
         let mut definition = self.definition(CURRENT).await?;
         let stack = definition.stack(&self.draft)?;
         let mut known = stack.known();
+        let new_parameters = &self.new_parameters(&definition).await?;
         if !self.is_rollback() {
             self.invalidate_duplicates(&stack);
         }
 
         for resource in stack.resources() {
             let slot = self.slots.remove(&resource.id).unwrap_or_default();
-            let mut task = Task { stack: &stack, definition: &mut definition, resource, known: &mut known, slot };
+            let mut task =
+                Task { stack: &stack, definition: &mut definition, resource, known: &mut known, slot, new_parameters };
             let failure = match self.converge_resource(&mut task).await {
                 Ok(()) => None,
                 Err(Halt::Pause(pause)) => return Err(pause),
@@ -207,6 +212,9 @@ impl Run {
         )
         .await?;
 
+        let created = task.slot.creating.clone().expect("the step has its resource");
+        self.follow_target(&created.physical).await?;
+
         let new = task.slot.creating.take().expect("the step has its resource");
         task.slot.replace(Instance { stage: Stage::Complete, ..new });
         self.end_step(task, done).await
@@ -233,11 +241,7 @@ impl Run {
             "CloudFormation cannot update a stack when a custom-named resource requires replacing. Rename {} and update the stack again.",
             physical.name
         );
-        let is_renamed = slot.live.as_ref().is_some_and(|live| live.physical.name != physical.name);
-        ensure!(
-            !is_renamed || !definition.confined.contains(&resource.id),
-            "its new name would move an inherited secret. Give the secret again"
-        );
+        custody::check_creation(&self.secrets(task, &wanted, |_| true))?;
 
         let existing = managed::inspect_new(&account, &wanted, &mut physical).await?;
         self.claim(task, &mut physical, &existing).await?;
@@ -261,7 +265,9 @@ impl Run {
     /// Makes the calls that create the resource. Its stage is `Made` as soon as it exists, also after an error.
     async fn send_create_calls(&self, task: &mut Task<'_>, hashes: Hashes) -> anyhow::Result<()> {
         let account = self.creating_account(&task.resource.id)?;
-        let Task { stack, definition, resource, known, slot } = task;
+        let stack = task.stack;
+        let resource = task.resource;
+        let Task { definition, known, slot, .. } = task;
         let new = slot.creating.as_mut().expect("the step has its resource");
         learn(stack, resource, new, known)?;
         provision::resolve(&account, stack, resource, known, definition.references.clone()).await?;
@@ -283,7 +289,13 @@ impl Run {
             learn(stack, resource, new, known)?;
             new.physical_id = stack.physical_id(resource, known).unwrap_or_else(|| new.physical.name.clone());
         }
-        outcome
+        outcome?;
+
+        let secrets = self.value_secrets(task, &wanted);
+        let new = task.slot.creating.as_mut().expect("the step has its resource");
+        Custody { secrets: &secrets, prior: None, is_rollback: false }
+            .record(&account, &wanted, &mut new.physical)
+            .await
     }
 
     /// Returns when the new resource is ready.

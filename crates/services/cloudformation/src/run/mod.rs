@@ -8,4 +8,5 @@ mod cleanup;
 mod converge;
 mod outcome;
 mod runner;
+mod secrets;
 mod update;

@@ -8,6 +8,7 @@ use crate::preview::learn;
 use crate::slot::{Instance, Slot};
 use access::policy::Policy;
 use proto::cloudformation::v1::ResourceStatus as Status;
+use provision::custody::Custody;
 use provision::{Account, CallError, Physical, Prior, managed};
 use template::{Hashes, Version, Wanted};
 
@@ -46,14 +47,15 @@ impl Run {
         // Properties that the template has dropped return to their defaults.
         wanted.succeed(before.physical.removable(&shared), changed);
 
-        let mut prior = self.prior(&resource.id).await?.unwrap_or_default();
+        let mut prior = self.prior(&resource.id).await?;
         if is_first_attempt {
             if !self.is_rollback() {
-                let existing = managed::inspect(&self.account()?, &wanted, &next.physical, &mut prior).await?;
+                let prior = prior.get_or_insert_default();
+                let existing = managed::inspect(&self.account()?, &wanted, &next.physical, prior).await?;
                 self.claim(task, &mut next.physical, &existing).await?;
                 // A rollback deletes a replacement, and needs the prior state of the resource before it.
                 if task.slot.replaced.is_none() && !faults::planted(faults::Bug::ForgetPriorState) {
-                    self.draft.put(&resource.id, &prior)?;
+                    self.draft.put(&resource.id, &*prior)?;
                 }
             }
 
@@ -66,13 +68,20 @@ impl Run {
         }
 
         let account = self.account()?;
-        if let Err(cause) = write(&account, wanted, &mut next.physical, self.is_rollback().then_some(&prior)).await {
-            // Nothing was written, so a rollback needs no call, and no permission that the caller may lack.
+        let secrets = self.value_secrets(task, &wanted);
+        let custody = Custody { secrets: &secrets, prior: prior.as_ref(), is_rollback: self.is_rollback() };
+        if let Err(cause) = write(&account, &mut wanted, &mut next.physical, &custody).await {
             if is_first_attempt && account.written().is_none() {
+                // Nothing was written, so a rollback needs no call, and no permission that the caller may lack.
                 task.slot.live = Some(before);
+            } else {
+                let live = task.slot.live.as_mut().expect("the resource exists");
+                custody.record(&account, &wanted, &mut live.physical).await?;
             }
             return Err(cause.into());
         }
+        custody.record(&account, &wanted, &mut next.physical).await?;
+        self.follow_target(&next.physical).await?;
 
         if has_new_value {
             self.invalidate_targets(task, &next.physical)?;
@@ -105,32 +114,35 @@ impl Run {
     }
 }
 
-/// Makes the calls that update the resource. A rollback has a `prior` state.
+/// Makes the calls that update the resource. A rollback first changes `wanted` to the prior state.
 async fn write(
     account: &Account,
-    mut wanted: Wanted<'_>,
+    wanted: &mut Wanted<'_>,
     physical: &mut Physical,
-    prior: Option<&Prior>,
+    custody: &Custody<'_>,
 ) -> anyhow::Result<()> {
-    if let Some(prior) = prior {
-        prior.restore(account, &mut wanted, physical).await?;
+    let is_rollback = custody.is_rollback;
+    if is_rollback {
+        if let Some(prior) = custody.prior {
+            prior.restore(account, wanted, physical).await?;
+        }
         wanted.set("RotateImmediatelyOnUpdate", false.into());
     }
 
-    let mut updated = managed::update(account, &wanted, physical).await;
+    let mut updated = managed::update(account, wanted, physical, custody).await;
     // The prior policy of a secret can be public, and a rollback has to restore it anyway.
     let rejection = updated.as_ref().err().and_then(|cause| cause.downcast_ref::<CallError>());
-    if prior.is_some() && rejection.is_some_and(|cause| cause.is("PublicPolicy")) {
+    if is_rollback && rejection.is_some_and(|cause| cause.is("PublicPolicy")) {
         wanted.set("BlockPublicPolicy", false.into());
-        updated = managed::update(account, &wanted, physical).await;
-    } else if prior.is_some()
+        updated = managed::update(account, wanted, physical, custody).await;
+    } else if is_rollback
         && rejection.is_some_and(|cause| cause.is("MalformedPolicyDocument"))
         && let Some(policy) = wanted.value("KeyPolicy")
         && let Some(complete) = Policy::without_incomplete_statements(&policy.to_string())
     {
         // The prior policy of a key can have statements that KMS no longer accepts. They had no effect.
         wanted.set("KeyPolicy", serde_json::from_str(&complete)?);
-        updated = managed::update(account, &wanted, physical).await;
+        updated = managed::update(account, wanted, physical, custody).await;
     }
     physical.learn(updated?);
     Ok(())

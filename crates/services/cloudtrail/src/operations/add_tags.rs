@@ -5,7 +5,7 @@
 use crate::tables;
 use crate::tables::state::AddTagsCommand;
 use crate::{CloudTrail, CloudTrailError, trail_name};
-use operation::{Call, tag};
+use operation::{Call, Conditions, tag};
 use proto::cloudtrail::v1::{AddTagsRequest, AddTagsResponse};
 use state_machine::{AccountId, Applied, Command, Refusal, Timestamp, View, Writes, kind};
 use std::sync::Arc;
@@ -19,7 +19,8 @@ pub(crate) async fn run(
     let tags = tag::parse(request.tags_list)?;
     let conditions = |key: &str| tag::condition(&tags, key);
     let decide = |view: &dyn View| {
-        let (trail, permit) = cloudtrail.find_tagged(view, &call, "cloudtrail:AddTags", &arn, &conditions)?;
+        let (trail, permit) =
+            cloudtrail.find_tagged(view, &call, "cloudtrail:AddTags", &arn, Conditions::of(&conditions))?;
 
         // Check the limits on a copy before proposing. Apply adds the tags to those that the trail has by then.
         let mut all = trail.tags;

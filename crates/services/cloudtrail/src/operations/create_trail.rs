@@ -7,7 +7,7 @@ use crate::settings::{aws_only, check_scope, parse_prefix, response, shown};
 use crate::tables::state::{CreateTrailCommand, TrailReply};
 use crate::tables::{self, FORMAT, TrailRecord};
 use crate::{CloudTrail, CloudTrailError, trail_name};
-use operation::{Call, Resource, tag};
+use operation::{Call, Conditions, Resource, tag};
 use proto::cloudtrail::v1::{CreateTrailRequest, CreateTrailResponse};
 use state_machine::{AccountId, Applied, Command, Refusal, Timestamp, View, Writes, kind};
 use std::sync::Arc;
@@ -37,7 +37,7 @@ pub(crate) async fn run(
     let decide = |view: &dyn View| {
         let actions = ["cloudtrail:CreateTrail", "cloudtrail:AddTags"];
         let resource = Resource::untagged(&arn);
-        let permit = cloudtrail.host.permit_new(view, &call, actions, resource, &trail.tags, &|_| None)?;
+        let permit = cloudtrail.host.permit_new(view, &call, actions, resource, &trail.tags, Conditions::NONE)?;
         cloudtrail.check_bucket(&trail.bucket, &call.caller.account)?;
         let aws_only = trail.aws_only.clone().map(|settings| settings.with_key_arn(view, &call));
         let trail = Some(TrailRecord { aws_only, tags: call.with_stack_tags(&trail.tags), ..trail.clone() });

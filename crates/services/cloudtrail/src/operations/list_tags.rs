@@ -3,7 +3,7 @@
 //! <https://docs.aws.amazon.com/awscloudtrail/latest/APIReference/API_ListTags.html>. One response has all of them.
 
 use crate::{CloudTrail, CloudTrailError, trail_name};
-use operation::{Call, tag};
+use operation::{Call, Conditions, tag};
 use proto::cloudtrail::v1::{ListTagsRequest, ListTagsResponse, ResourceTag, Tag};
 use std::sync::Arc;
 
@@ -15,7 +15,7 @@ pub(crate) async fn run(
     let view = cloudtrail.host.read().await?;
     let tags = |resource: &String| {
         let arn = trail_name::of_resource(Some(resource))?;
-        let (trail, _) = cloudtrail.find_tagged(&*view, &call, "cloudtrail:ListTags", &arn, &|_| None)?;
+        let (trail, _) = cloudtrail.find_tagged(&*view, &call, "cloudtrail:ListTags", &arn, Conditions::NONE)?;
 
         let mut tags_list: Vec<Tag> = tag::shown(&trail.tags);
         for tag in &mut tags_list {

@@ -5,7 +5,7 @@
 use crate::tables;
 use crate::tables::state::RemoveTagsCommand;
 use crate::{CloudTrail, CloudTrailError, trail_name};
-use operation::{Call, tag};
+use operation::{Call, Conditions, tag};
 use proto::cloudtrail::v1::{RemoveTagsRequest, RemoveTagsResponse};
 use state_machine::{AccountId, Applied, Command, Refusal, Timestamp, View, Writes, kind};
 use std::sync::Arc;
@@ -21,7 +21,8 @@ pub(crate) async fn run(
 
     let conditions = |key: &str| tag::keys_condition(keys.iter(), key);
     let decide = |view: &dyn View| {
-        let (trail, permit) = cloudtrail.find_tagged(view, &call, "cloudtrail:RemoveTags", &arn, &conditions)?;
+        let (trail, permit) =
+            cloudtrail.find_tagged(view, &call, "cloudtrail:RemoveTags", &arn, Conditions::of(&conditions))?;
         let account = call.caller.account.to_string();
         Ok((permit, RemoveTagsCommand { account, name: trail.name, keys: keys.clone() }))
     };

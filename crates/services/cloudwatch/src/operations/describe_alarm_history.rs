@@ -5,7 +5,7 @@
 use crate::limits::{ALARMS_PAGE_DEFAULT, ALARMS_PAGE_MAX};
 use crate::tables::{self, AlarmHistoryRecord};
 use crate::{CloudWatch, CloudWatchError};
-use operation::{Call, page};
+use operation::{Call, Conditions, page};
 use prost::Message as _;
 use proto::cloudwatch::v1::{
     AlarmHistoryItem, AlarmType, DescribeAlarmHistoryRequest, DescribeAlarmHistoryResponse, ScanBy,
@@ -21,7 +21,9 @@ pub(crate) async fn run(
 ) -> Result<DescribeAlarmHistoryResponse, CloudWatchError> {
     let view = cloudwatch.host.read().await?;
     match request.alarm_name.as_deref() {
-        Some(name) => cloudwatch.check_alarm(&*view, &call, "cloudwatch:DescribeAlarmHistory", name, &|_| None)?,
+        Some(name) => {
+            cloudwatch.check_alarm(&*view, &call, "cloudwatch:DescribeAlarmHistory", name, Conditions::NONE)?
+        }
         None => cloudwatch.check_all_alarms(&*view, &call, "cloudwatch:DescribeAlarmHistory")?,
     }
 

@@ -5,7 +5,7 @@
 use crate::limits::{ALARMS_PAGE_DEFAULT, ALARMS_PAGE_MAX};
 use crate::tables::{self, AlarmRecord};
 use crate::{CloudWatch, CloudWatchError};
-use operation::{Call, page};
+use operation::{Call, Conditions, page};
 use proto::cloudwatch::v1::{AlarmType, DescribeAlarmsRequest, DescribeAlarmsResponse};
 use std::sync::Arc;
 
@@ -21,7 +21,7 @@ pub(crate) async fn run(
         cloudwatch.check_all_alarms(&*view, &call, "cloudwatch:DescribeAlarms")?;
     }
     for name in &request.alarm_names {
-        cloudwatch.check_alarm(&*view, &call, "cloudwatch:DescribeAlarms", name, &|_| None)?;
+        cloudwatch.check_alarm(&*view, &call, "cloudwatch:DescribeAlarms", name, Conditions::NONE)?;
     }
 
     let account = &call.caller.account;

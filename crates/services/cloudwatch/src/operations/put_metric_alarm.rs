@@ -10,7 +10,7 @@ use crate::tables::state::PutAlarmCommand;
 use crate::tables::{self, AlarmConfiguration, AlarmRecord, AlarmState, FORMAT};
 use crate::{CloudWatch, CloudWatchError, alarm_configuration, time};
 use access::quota::{self, Quota};
-use operation::{Call, tag};
+use operation::{Call, Conditions, tag};
 use prost::Message as _;
 use proto::Enumeration as _;
 use proto::cloudwatch::v1::{
@@ -43,7 +43,8 @@ pub(crate) async fn run(
     let name = request.alarm_name();
 
     let decide = |view: &dyn View| {
-        let mut permit = cloudwatch.permit_alarm(view, &call, "cloudwatch:PutMetricAlarm", name, &conditions)?;
+        let mut permit =
+            cloudwatch.permit_alarm(view, &call, "cloudwatch:PutMetricAlarm", name, Conditions::of(&conditions))?;
         // The default policy of a topic admits every alarm of its account. So the caller must be allowed to publish directly.
         for topic in &topics {
             let account = &call.caller.account;
@@ -53,7 +54,7 @@ pub(crate) async fn run(
         // An update ignores the tags, so only a new alarm needs the permission to tag.
         let is_update = tables::alarm(view, &call.caller.account, name).is_some();
         if !tags.is_empty() && !is_update {
-            cloudwatch.check_alarm(view, &call, "cloudwatch:TagResource", name, &conditions)?;
+            cloudwatch.check_alarm(view, &call, "cloudwatch:TagResource", name, Conditions::of(&conditions))?;
         }
 
         let command = PutAlarmCommand {

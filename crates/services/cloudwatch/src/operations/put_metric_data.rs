@@ -8,7 +8,7 @@ use crate::metric::Metric;
 use crate::summary::Summary;
 use crate::tables::state::{MetricPoints, Point, PutPointsCommand};
 use crate::{CloudWatch, CloudWatchError, point_retention, time};
-use operation::{Call, one};
+use operation::{Call, Conditions, one};
 use proto::cloudwatch::v1::{
     Dimension, MetricDatum, PutMetricDataRequest, PutMetricDataResponse, StandardUnit, StatisticSet,
 };
@@ -23,7 +23,7 @@ pub(crate) async fn run(
     let namespace = request.namespace();
     let condition = |key: &str| if key == "cloudwatch:namespace" { one(namespace) } else { None };
     let decide = |view: &dyn View| {
-        let permit = cloudwatch.host.permit_any(view, &call, "cloudwatch:PutMetricData", &condition)?;
+        let permit = cloudwatch.host.permit_any(view, &call, "cloudwatch:PutMetricData", Conditions::of(&condition))?;
         let now = call.time(view);
         // Apply checks it again. Checking here keeps rejected retries out of the log.
         point_retention::check_rate(view, &call.caller.account, now)?;

@@ -4,7 +4,7 @@
 
 use crate::tables::state::SetAlarmStateCommand;
 use crate::{CloudWatch, CloudWatchError, tables};
-use operation::Call;
+use operation::{Call, Conditions};
 use proto::cloudwatch::v1::{SetAlarmStateRequest, SetAlarmStateResponse};
 use state_machine::View;
 use std::sync::Arc;
@@ -21,7 +21,7 @@ pub(crate) async fn run(
     }
 
     let decide = |view: &dyn View| {
-        let permit = cloudwatch.permit_alarm(view, &call, "cloudwatch:SetAlarmState", name, &|_| None)?;
+        let permit = cloudwatch.permit_alarm(view, &call, "cloudwatch:SetAlarmState", name, Conditions::NONE)?;
         tables::alarm(view, &call.caller.account, name).ok_or(CloudWatchError::UnknownAlarm)?;
         let command = SetAlarmStateCommand {
             account: call.caller.account.to_string(),

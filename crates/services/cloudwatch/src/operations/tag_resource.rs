@@ -4,7 +4,7 @@
 
 use crate::tables::state::TagAlarmCommand;
 use crate::{CloudWatch, CloudWatchError, alarm, tables};
-use operation::{Call, tag};
+use operation::{Call, Conditions, tag};
 use proto::cloudwatch::v1::{TagResourceRequest, TagResourceResponse};
 use state_machine::{AccountId, Applied, Command, Refusal, Timestamp, View, Writes, kind};
 use std::sync::Arc;
@@ -18,7 +18,8 @@ pub(crate) async fn run(
     let tags = tag::parse(request.tags)?;
     let conditions = |key: &str| tag::condition(&tags, key);
     let decide = |view: &dyn View| {
-        let permit = cloudwatch.permit_alarm(view, &call, "cloudwatch:TagResource", &name, &conditions)?;
+        let permit =
+            cloudwatch.permit_alarm(view, &call, "cloudwatch:TagResource", &name, Conditions::of(&conditions))?;
         let account = call.caller.account.to_string();
         let name = name.clone();
         Ok::<_, CloudWatchError>((permit, TagAlarmCommand { account, name, tags: tags.clone(), removed: Vec::new() }))

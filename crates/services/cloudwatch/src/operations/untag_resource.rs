@@ -4,7 +4,7 @@
 
 use crate::tables::state::TagAlarmCommand;
 use crate::{CloudWatch, CloudWatchError, alarm};
-use operation::{Call, tag};
+use operation::{Call, Conditions, tag};
 use proto::cloudwatch::v1::{UntagResourceRequest, UntagResourceResponse};
 use state_machine::View;
 use std::sync::Arc;
@@ -19,7 +19,8 @@ pub(crate) async fn run(
 
     let conditions = |key: &str| tag::keys_condition(request.tag_keys.iter(), key);
     let decide = |view: &dyn View| {
-        let permit = cloudwatch.permit_alarm(view, &call, "cloudwatch:UntagResource", &name, &conditions)?;
+        let permit =
+            cloudwatch.permit_alarm(view, &call, "cloudwatch:UntagResource", &name, Conditions::of(&conditions))?;
         let account = call.caller.account.to_string();
         let name = name.clone();
         Ok::<_, CloudWatchError>((

@@ -6,7 +6,7 @@ use crate::limits::BUSES_MAX;
 use crate::tables::state::CreateBusCommand;
 use crate::tables::{BusRecord, FORMAT};
 use crate::{EventBridge, EventsError, bus, tables, tags};
-use operation::{Call, tag};
+use operation::{Call, Conditions, tag};
 use prost::Message as _;
 use proto::events::v1::{CreateEventBusRequest, CreateEventBusResponse};
 use state_machine::{AccountId, Applied, Command, Refusal, Timestamp, View, Writes, kind};
@@ -45,7 +45,7 @@ pub(crate) async fn run(
     let decide = |view: &dyn View| {
         let conditions = |key: &str| tag::condition(&tags, key);
         let bus = (&call.caller.account, name.as_str());
-        let permit = |action| Ok(events.permitted_bus(view, &call, action, bus, &conditions)?.1);
+        let permit = |action| Ok(events.permitted_bus(view, &call, action, bus, Conditions::of(&conditions))?.1);
         let permit = tags::permit_new("events:CreateEventBus", &tags, permit)?;
         Ok((permit, CreateBusCommand { account: call.caller.account.to_string(), bus: Some(record.clone()) }))
     };

@@ -4,7 +4,7 @@
 
 use crate::tables::state::DeleteBusCommand;
 use crate::{EventBridge, EventsError, bus, tables};
-use operation::Call;
+use operation::{Call, Conditions};
 use proto::events::v1::{DeleteEventBusRequest, DeleteEventBusResponse};
 use state_machine::{AccountId, Applied, Command, Refusal, Timestamp, View, Writes, access_version, kind};
 use std::sync::Arc;
@@ -21,7 +21,7 @@ pub(crate) async fn run(
 
     let decide = |view: &dyn View| {
         let bus = (&call.caller.account, name.as_str());
-        let (_, permit) = events.permitted_bus(view, &call, "events:DeleteEventBus", bus, &|_| None)?;
+        let (_, permit) = events.permitted_bus(view, &call, "events:DeleteEventBus", bus, Conditions::NONE)?;
         Ok((permit, DeleteBusCommand { account: call.caller.account.to_string(), name: name.clone() }))
     };
     events.change(&call, decide).await?;

@@ -4,7 +4,7 @@
 
 use crate::tables::state::DeleteRuleCommand;
 use crate::{EventBridge, EventsError, bus, schedule, tables};
-use operation::Call;
+use operation::{Call, Conditions};
 use proto::events::v1::{DeleteRuleRequest, DeleteRuleResponse};
 use state_machine::{AccountId, Applied, Command, Refusal, Timestamp, View, Writes, kind};
 use std::sync::Arc;
@@ -17,7 +17,8 @@ pub(crate) async fn run(
     let name = request.name.unwrap_or_default();
     let (owner, bus) = bus::owner_and_name(&call, request.event_bus_name.as_deref())?;
     let decide = |view: &dyn View| {
-        let (_, permit) = events.permitted_rule(view, &call, "events:DeleteRule", (&owner, &bus, &name), &|_| None)?;
+        let (_, permit) =
+            events.permitted_rule(view, &call, "events:DeleteRule", (&owner, &bus, &name), Conditions::NONE)?;
         Ok((permit, DeleteRuleCommand { account: owner.to_string(), bus: bus.clone(), name: name.clone() }))
     };
     events.change(&call, decide).await?;

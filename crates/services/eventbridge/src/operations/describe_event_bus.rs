@@ -4,7 +4,7 @@
 
 use crate::operations::list_event_buses::shown;
 use crate::{EventBridge, EventsError, bus};
-use operation::Call;
+use operation::{Call, Conditions};
 use prost::Message as _;
 use proto::events::v1::{CreateEventBusResponse, DescribeEventBusRequest, DescribeEventBusResponse, EventBus};
 use std::sync::Arc;
@@ -17,7 +17,7 @@ pub(crate) async fn run(
     let name = bus::name(&call, request.name.as_deref())?;
     let view = events.host.read().await?;
     let bus = (&call.caller.account, name.as_str());
-    let (found, _) = events.permitted_bus(&*view, &call, "events:DescribeEventBus", bus, &|_| None)?;
+    let (found, _) = events.permitted_bus(&*view, &call, "events:DescribeEventBus", bus, Conditions::NONE)?;
     let record = found.ok_or(EventsError::UnknownBus { name })?;
 
     // A development cluster stores the settings of unsupported features as an encoded `CreateEventBusResponse`.

@@ -4,7 +4,7 @@
 
 use crate::operations::list_rules::shown;
 use crate::{EventBridge, EventsError, bus, rule};
-use operation::Call;
+use operation::{Call, Conditions};
 use proto::events::v1::{DescribeRuleRequest, DescribeRuleResponse, Rule};
 use std::sync::Arc;
 
@@ -16,7 +16,8 @@ pub(crate) async fn run(
     let name = request.name.unwrap_or_default();
     let (owner, bus) = bus::owner_and_name(&call, request.event_bus_name.as_deref())?;
     let view = events.host.read().await?;
-    let (found, _) = events.permitted_rule(&*view, &call, "events:DescribeRule", (&owner, &bus, &name), &|_| None)?;
+    let (found, _) =
+        events.permitted_rule(&*view, &call, "events:DescribeRule", (&owner, &bus, &name), Conditions::NONE)?;
     let found = found.ok_or_else(|| rule::unknown(&bus, &name))?;
 
     let created_by = Some(rule::creator(&owner, &found).to_owned());

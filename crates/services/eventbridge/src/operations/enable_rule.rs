@@ -5,7 +5,7 @@
 use crate::tables::state::SetRuleStateCommand;
 use crate::tables::{self, RuleRecord};
 use crate::{EventBridge, EventsError, bus, rule, schedule};
-use operation::Call;
+use operation::{Call, Conditions};
 use proto::events::v1::{EnableRuleRequest, EnableRuleResponse};
 use state_machine::{AccountId, Applied, Command, Refusal, Timestamp, View, Writes, kind};
 use std::sync::Arc;
@@ -31,7 +31,8 @@ pub(crate) async fn set_state(
     let name = name.unwrap_or_default();
     let (owner, bus) = bus::owner_and_name(call, bus.as_deref())?;
     let decide = |view: &dyn View| {
-        let (stored_rule, permit) = events.permitted_rule(view, call, action, (&owner, &bus, &name), &|_| None)?;
+        let (stored_rule, permit) =
+            events.permitted_rule(view, call, action, (&owner, &bus, &name), Conditions::NONE)?;
         stored_rule.ok_or_else(|| rule::unknown(&bus, &name))?;
         let account = owner.to_string();
         Ok((permit, SetRuleStateCommand { account, bus: bus.clone(), name: name.clone(), disabled }))

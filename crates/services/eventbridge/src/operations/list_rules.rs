@@ -4,7 +4,7 @@
 
 use crate::tables::RuleRecord;
 use crate::{EventBridge, EventsError, bus, rule, tables};
-use operation::Call;
+use operation::{Call, Conditions};
 use proto::events::v1::{ListRulesRequest, ListRulesResponse, Rule};
 use state_machine::AccountId;
 use std::sync::Arc;
@@ -24,7 +24,7 @@ pub(crate) async fn run(
         bus::existing(&*view, &owner, &bus)?;
     } else {
         // The policy of another account's bus must allow the action on all rules of that bus.
-        events.permitted_rule(&*view, &call, "events:ListRules", (&owner, &bus, "*"), &|_| None).map(drop)?;
+        events.permitted_rule(&*view, &call, "events:ListRules", (&owner, &bus, "*"), Conditions::NONE).map(drop)?;
     }
 
     let rules = tables::rules(&*view, &owner, &bus).into_iter();

@@ -4,7 +4,7 @@
 
 use crate::tags::Tagged;
 use crate::{EventBridge, EventsError};
-use operation::{Call, tag};
+use operation::{Call, Conditions, tag};
 use proto::events::v1::{ListTagsForResourceRequest, ListTagsForResourceResponse};
 use std::sync::Arc;
 
@@ -15,7 +15,8 @@ pub(crate) async fn run(
 ) -> Result<ListTagsForResourceResponse, EventsError> {
     let arn = request.resource_arn.unwrap_or_default();
     let view = events.host.read().await?;
-    let (bus, rule, _) = events.permitted_tagged(&*view, &call, "events:ListTagsForResource", &arn, &|_| None)?;
+    let (bus, rule, _) =
+        events.permitted_tagged(&*view, &call, "events:ListTagsForResource", &arn, Conditions::NONE)?;
     let mut tagged = Tagged::existing(&*view, &call.caller.account, &bus, &rule)?;
     Ok(ListTagsForResourceResponse { tags: tag::shown(tagged.tags()) })
 }

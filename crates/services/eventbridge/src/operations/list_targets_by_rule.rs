@@ -4,7 +4,7 @@
 
 use crate::tables::TargetSettings;
 use crate::{EventBridge, EventsError, bus, rule, tables};
-use operation::Call;
+use operation::{Call, Conditions};
 use prost::Message as _;
 use proto::events::v1::{InputTransformer, ListTargetsByRuleRequest, ListTargetsByRuleResponse, RetryPolicy, Target};
 use std::sync::Arc;
@@ -20,7 +20,7 @@ pub(crate) async fn run(
 
     let view = events.host.read().await?;
     let rule = (&owner, bus.as_str(), name.as_str());
-    let (found, _) = events.permitted_rule(&*view, &call, "events:ListTargetsByRule", rule, &|_| None)?;
+    let (found, _) = events.permitted_rule(&*view, &call, "events:ListTargetsByRule", rule, Conditions::NONE)?;
     found.ok_or_else(|| rule::unknown(&bus, &name))?;
 
     let targets = tables::targets(&*view, &owner, &bus, &name).into_iter();

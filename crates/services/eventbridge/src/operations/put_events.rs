@@ -6,7 +6,7 @@ use crate::limits::{DETAIL_TYPE_CHARS_MAX, ENTRIES_BYTES_MAX};
 use crate::tables::state::{NewEvent, PutEventsCommand};
 use crate::{EventBridge, EventsError, bus, tables};
 use access::one;
-use operation::Call;
+use operation::{Call, Conditions};
 use proto::events::v1::{PutEventsRequest, PutEventsRequestEntry, PutEventsResponse, PutEventsResultEntry};
 use state_machine::event_log::EventRecord;
 use state_machine::{AccountId, Applied, Command, Refusal, Timestamp, View, Writes, kind};
@@ -96,7 +96,8 @@ impl EventBridge {
                     "events:eventBusInvocation" => one(false),
                     _ => None,
                 };
-                let permitted = self.permitted_bus(view, call, "events:PutEvents", (owner, bus), &conditions);
+                let permitted =
+                    self.permitted_bus(view, call, "events:PutEvents", (owner, bus), Conditions::of(&conditions));
                 let (_, bus_permit) = permitted
                     .map_err(|denied| bus::redact_for_caller(denied, call, &bus::arn(&call.region, owner, bus)))?;
                 permit = Some(match permit {

@@ -7,7 +7,7 @@ use crate::tables::state::PutRuleCommand;
 use crate::tables::{FORMAT, RuleRecord};
 use crate::{EventBridge, EventsError, bus, rule, schedule, tables, tags};
 use event_pattern::Pattern;
-use operation::{Call, tag};
+use operation::{Call, Conditions, tag};
 use proto::events::v1::{PutRuleRequest, PutRuleResponse, RuleState};
 use state_machine::{AccountId, Applied, Command, Refusal, Timestamp, View, Writes, kind};
 use std::sync::Arc;
@@ -62,7 +62,9 @@ pub(crate) async fn run(
             _ => tag::condition(&tags, key),
         };
         let permit = |action| {
-            events.permitted_rule(view, &call, action, (&owner, &bus, &name), &conditions).map(|(_, permit)| permit)
+            events
+                .permitted_rule(view, &call, action, (&owner, &bus, &name), Conditions::of(&conditions))
+                .map(|(_, permit)| permit)
         };
         let permit = tags::permit_new("events:PutRule", &tags, permit)?;
         events.check_pass_role(view, &call, &record.role_arn)?;

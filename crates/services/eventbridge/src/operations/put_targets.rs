@@ -7,7 +7,7 @@ use crate::limits::{TARGETS_BYTES_MAX, TARGETS_MAX};
 use crate::tables::state::{InputTransformer, PutTargetsCommand};
 use crate::tables::{FORMAT, TargetKey, TargetRecord, TargetSettings};
 use crate::{EventBridge, EventsError, bus, rule, tables, target_input};
-use operation::Call;
+use operation::{Call, Conditions};
 use prost::Message as _;
 use proto::events::v1::{PutTargetsRequest, PutTargetsResponse, Target};
 use state_machine::delivery::Progress;
@@ -35,7 +35,8 @@ pub(crate) async fn run(
 
     let decide = |view: &dyn View| {
         let rule = (&owner, bus.as_str(), name.as_str());
-        let (stored_rule, mut permit) = events.permitted_rule(view, &call, "events:PutTargets", rule, &conditions)?;
+        let (stored_rule, mut permit) =
+            events.permitted_rule(view, &call, "events:PutTargets", rule, Conditions::of(&conditions))?;
         targets.iter().try_for_each(|target| events.check_pass_role(view, &call, &target.role_arn))?;
 
         // A rule must not give its caller a target that the caller may not use directly.

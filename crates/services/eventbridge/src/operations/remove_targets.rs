@@ -5,7 +5,7 @@
 use crate::tables::TargetKey;
 use crate::tables::state::{RemoveTargetsCommand, RemoveTargetsReply};
 use crate::{EventBridge, EventsError, bus, rule};
-use operation::Call;
+use operation::{Call, Conditions};
 use proto::events::v1::{RemoveTargetsRequest, RemoveTargetsResponse, RemoveTargetsResultEntry};
 use state_machine::{AccountId, Applied, Command, Refusal, Timestamp, View, Writes, kind};
 use std::sync::Arc;
@@ -21,7 +21,8 @@ pub(crate) async fn run(
 
     let decide = |view: &dyn View| {
         let rule = (&owner, bus.as_str(), name.as_str());
-        let (stored_rule, permit) = events.permitted_rule(view, &call, "events:RemoveTargets", rule, &|_| None)?;
+        let (stored_rule, permit) =
+            events.permitted_rule(view, &call, "events:RemoveTargets", rule, Conditions::NONE)?;
         stored_rule.ok_or_else(|| rule::unknown(&bus, &name))?;
         let account = owner.to_string();
         Ok((permit, RemoveTargetsCommand { account, bus: bus.clone(), rule: name.clone(), ids: ids.clone() }))

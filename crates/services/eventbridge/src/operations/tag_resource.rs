@@ -5,7 +5,7 @@
 use crate::tables::state::ChangeTagsCommand;
 use crate::tags::Tagged;
 use crate::{EventBridge, EventsError, rule};
-use operation::{Call, tag};
+use operation::{Call, Conditions, tag};
 use proto::events::v1::{TagResourceRequest, TagResourceResponse};
 use state_machine::{AccountId, Applied, Command, Refusal, Timestamp, View, Writes, kind};
 use std::sync::Arc;
@@ -20,7 +20,8 @@ pub(crate) async fn run(
     let conditions = |key: &str| tag::condition(&added, key);
     let decide = |view: &dyn View| {
         // `rule` is empty if the ARN names a bus.
-        let (bus, rule, permit) = events.permitted_tagged(view, &call, "events:TagResource", &arn, &conditions)?;
+        let (bus, rule, permit) =
+            events.permitted_tagged(view, &call, "events:TagResource", &arn, Conditions::of(&conditions))?;
         let account = call.caller.account.to_string();
         Ok((permit, ChangeTagsCommand { account, bus, rule, added: added.clone(), removed: Vec::new() }))
     };

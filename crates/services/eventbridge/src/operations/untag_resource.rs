@@ -4,7 +4,7 @@
 
 use crate::tables::state::ChangeTagsCommand;
 use crate::{EventBridge, EventsError};
-use operation::{Call, tag};
+use operation::{Call, Conditions, tag};
 use proto::events::v1::{UntagResourceRequest, UntagResourceResponse};
 use state_machine::View;
 use std::sync::Arc;
@@ -21,7 +21,8 @@ pub(crate) async fn run(
     let conditions = |key: &str| tag::keys_condition(removed.iter(), key);
     let decide = |view: &dyn View| {
         // `rule` is empty if the ARN names a bus.
-        let (bus, rule, permit) = events.permitted_tagged(view, &call, "events:UntagResource", &arn, &conditions)?;
+        let (bus, rule, permit) =
+            events.permitted_tagged(view, &call, "events:UntagResource", &arn, Conditions::of(&conditions))?;
         let account = call.caller.account.to_string();
         Ok((permit, ChangeTagsCommand { account, bus, rule, added: Vec::new(), removed: removed.clone() }))
     };

@@ -6,7 +6,7 @@ use crate::operations::list_event_buses::shown;
 use crate::tables::BusRecord;
 use crate::tables::state::UpdateBusCommand;
 use crate::{EventBridge, EventsError, bus, tables};
-use operation::Call;
+use operation::{Call, Conditions};
 use prost::Message as _;
 use proto::events::v1::{EventBus, UpdateEventBusRequest, UpdateEventBusResponse};
 use state_machine::{AccountId, Applied, Command, Refusal, Timestamp, View, Writes, kind};
@@ -23,7 +23,7 @@ pub(crate) async fn run(
 
     let decide = |view: &dyn View| {
         let bus = (&call.caller.account, name.as_str());
-        let (_, permit) = events.permitted_bus(view, &call, "events:UpdateEventBus", bus, &|_| None)?;
+        let (_, permit) = events.permitted_bus(view, &call, "events:UpdateEventBus", bus, Conditions::NONE)?;
         let account = call.caller.account.to_string();
         let name = name.clone();
         let description = description.clone();

@@ -2,15 +2,18 @@
 
 use super::{Entity, EntityName};
 use crate::limits::{
-    ATTACHED_POLICIES_MAX, GROUP_POLICY_CHARACTERS_MAX, ROLE_POLICY_CHARACTERS_MAX, USER_POLICY_CHARACTERS_MAX,
+    ATTACHED_GRANTS_MAX, ATTACHED_POLICIES_MAX, GROUP_POLICY_CHARACTERS_MAX, ROLE_POLICY_CHARACTERS_MAX,
+    USER_POLICY_CHARACTERS_MAX,
 };
 use crate::role::SERVICE_ROLE_PATH;
 use crate::tables::state::{InlinePolicy, TrustPolicy};
 use crate::tables::{self, ChangeEntityCommand, EntityRef, RoleRecord, TagKeyList, TagList};
 use crate::{Iam, IamError, aws_managed, managed_policy, policy_document, tags};
 use access::tag;
-use operation::{Call, one};
-use state_machine::{AccountId, Applied, Command, Refusal, Timestamp, View, Writes, access_version, kind};
+use operation::{Call, Conditions, one};
+use state_machine::{
+    AccountId, Applied, Command, Refusal, Timestamp, View, Writes, access_version, feature_level, kind,
+};
 
 pub(crate) use crate::tables::state::change_entity_command::Change;
 
@@ -20,6 +23,9 @@ const NOT_FOR_ROLES: &str = "Cannot attach a Service Role Policy to a Customer R
 /// The same for users, groups and permissions boundaries.
 const NOT_FOR_OTHERS: &str =
     "AWS service role policies can only be attached to the service-linked role for that service.";
+
+/// What follows the account in the ARN of a policy that `lockstep access grant` creates.
+const GRANT_RESOURCE: &str = "policy/lockstep-access/";
 
 impl Iam {
     /// Changes an entity of the caller's account.
@@ -43,7 +49,7 @@ impl Iam {
         let decide = |view: &dyn View| {
             let named = self.resolve_entity(view, call, &name);
             let conditions = |key: &str| change.condition(key).or_else(|| named.condition(action, key));
-            let permit = self.permit(view, call, action, &named, &conditions)?;
+            let permit = self.permit(view, call, action, &named, Conditions::of(&conditions))?;
 
             // The audit record names the policy, too, unless it belongs to another account.
             if let Change::AttachPolicy(arn) | Change::DetachPolicy(arn) | Change::SetBoundary(arn) = &change
@@ -210,13 +216,23 @@ impl EntityEditor<'_> {
         if managed.contains(&arn) {
             return Ok(());
         }
-        if managed.len() >= ATTACHED_POLICIES_MAX {
-            let quota = match name {
-                EntityName::User(_) => "PoliciesPerUser",
-                EntityName::Group(_) => "PoliciesPerGroup",
-                EntityName::Role(_) => "PoliciesPerRole",
+
+        // Groups keep one limit, because a user can be in ten of them.
+        let counts_grants_apart = !matches!(name, EntityName::Group(_))
+            && feature_level::is_reached(self.view, feature_level::GRANTS_COUNTED_APART);
+        let is_grant = |arn: &str| {
+            counts_grants_apart
+                && arn.splitn(6, ':').nth(5).is_some_and(|resource| resource.starts_with(GRANT_RESOURCE))
+        };
+        let (counted, max) =
+            if is_grant(&arn) { ("Grants", ATTACHED_GRANTS_MAX) } else { ("Policies", ATTACHED_POLICIES_MAX) };
+        if managed.iter().filter(|own| is_grant(own) == is_grant(&arn)).count() >= max {
+            let owner = match name {
+                EntityName::User(_) => "User",
+                EntityName::Group(_) => "Group",
+                EntityName::Role(_) => "Role",
             };
-            return Err(IamError::QuotaExceeded { quota: quota.to_owned(), max: ATTACHED_POLICIES_MAX });
+            return Err(IamError::QuotaExceeded { quota: format!("{counted}Per{owner}"), max });
         }
 
         tables::put_policy_use(self.view, &mut self.writes, self.account, &arn, name.policy_use(), name.as_str())?;

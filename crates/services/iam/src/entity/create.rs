@@ -6,7 +6,7 @@ use crate::role::SERVICE_ROLE_PATH;
 use crate::tables::state::TrustPolicy;
 use crate::tables::{self, CreateEntityCommand, EntityRecord, FORMAT};
 use crate::{Iam, IamError, managed_policy, table_size};
-use operation::{Call, Resource, one};
+use operation::{Call, Conditions, Resource, one};
 use state_machine::{AccountId, Applied, Command, Refusal, Timestamp, View, Writes, access_version, kind};
 
 impl Iam {
@@ -30,7 +30,8 @@ impl Iam {
         let decide = |view: &dyn View| {
             let actions = [action, tag_action(&new)];
             let resource = Resource::untagged(&arn);
-            let permit = self.host.permit_new(view, call, actions, resource, new.tags(), &conditions)?;
+            let permit =
+                self.host.permit_new(view, call, actions, resource, new.tags(), Conditions::of(&conditions))?;
             self.check_policy_arn(new.boundary())?;
 
             let mut new = new.clone();

@@ -5,7 +5,7 @@ use crate::instance_profile::REMOVE_ROLES;
 use crate::role::{DELETE_SERVICE_ROLE, SERVICE_ROLE_PATH};
 use crate::tables::{self, DeleteEntityCommand, EntityRef};
 use crate::{Iam, IamError};
-use operation::Call;
+use operation::{Call, Conditions};
 use state_machine::{AccountId, Applied, Command, Refusal, Timestamp, View, Writes, access_version, kind};
 
 impl Iam {
@@ -16,7 +16,8 @@ impl Iam {
     pub(crate) async fn delete(&self, call: &Call, action: &'static str, name: EntityName) -> Result<(), IamError> {
         let decide = |view: &dyn View| {
             let named = self.resolve_entity(view, call, &name);
-            let permit = self.permit(view, call, action, &named, &|key| named.condition(action, key))?;
+            let permit =
+                self.permit(view, call, action, &named, Conditions::of(&|key| named.condition(action, key)))?;
             let entity = named.entity?;
             check_operation(&entity, action)?;
             let entity = Some(EntityRef { entity: Some(entity.name()) });

@@ -22,7 +22,7 @@ impl Identities {
         service: &str,
         tags: &[(String, String)],
         actions: &[&str],
-        conditions: &Conditions<'_>,
+        conditions: Conditions<'_>,
     ) -> bool {
         let name = role.resource().rsplit('/').next().unwrap_or_default();
         let record = role.account().parse().ok().and_then(|account| tables::role(view, &account, name));
@@ -35,7 +35,7 @@ impl Identities {
                 action,
                 resource: role.as_str(),
                 resource_account: role.account(),
-                keys: &|key: &str| conditions(key),
+                keys: &|key: &str| conditions.get(key),
             };
             let policies = Policies { resource: policy.as_deref(), ..Policies::default() };
             policy::decide(&request, &policies) == Decision::Allowed
@@ -50,10 +50,10 @@ impl Identities {
         let conditions = |key: &str| match key {
             "sts:RoleSessionName" => one(name),
             "sts:SourceIdentity" => one(session.source_identity.as_ref()?),
-            _ => (wanted.conditions)(key),
+            _ => wanted.conditions.get(key),
         };
         let actions = ["sts:AssumeRole", "sts:TagSession", "sts:SetSourceIdentity"];
-        if !self.allows_service(view, role, service, &session.tags, &actions, &conditions) {
+        if !self.allows_service(view, role, service, &session.tags, &actions, Conditions::of(&conditions)) {
             return None;
         }
 

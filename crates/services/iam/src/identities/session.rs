@@ -40,6 +40,7 @@ impl Identities {
             transitive_tag_keys: claims.transitive_tag_keys,
             source_identity: Some(claims.source_identity).filter(|name| !name.is_empty()),
             provider: Some(claims.provider).filter(|name| !name.is_empty()),
+            claims: claims.provider_claims,
             mfa_at: Some(claims.mfa_at).filter(|at| *at > 0).map(Timestamp::from_millis),
             certificate: None,
             revocable,

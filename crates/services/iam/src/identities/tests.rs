@@ -8,6 +8,7 @@ use crate::tables::{
 };
 use crate::testing::{Cluster, NOW, account, iam, region};
 use access::{AuthError, PayloadHash, Session, SignedRequest, Verifier};
+use operation::Conditions;
 use state_machine::{Table, Writes, access_version};
 
 const OWNER: &str = "111122223333";
@@ -79,7 +80,7 @@ async fn a_role_trusts_the_services_in_its_trust_policy() {
     ] {
         let arn = format!("arn:aws:iam::{OWNER}:role/{role}").parse().expect("an ARN");
         let conditions = |key: &str| (key == "aws:SourceAccount").then(|| vec![source.to_owned()]);
-        let trusts = cluster.iam.identities.trusts(&*cluster.view(), &arn, service, &conditions);
+        let trusts = cluster.iam.identities.trusts(&*cluster.view(), &arn, service, Conditions::of(&conditions));
         assert_eq!(trusts, expected, "{role} {service} {source}");
     }
 }
@@ -264,6 +265,7 @@ async fn a_users_session_ends_with_the_access_key_that_asked_for_it() {
         transitive_tag_keys: vec![],
         source_identity: None,
         provider: None,
+        claims: None,
         mfa_at: None,
         certificate: None,
         revocable: None,

@@ -10,9 +10,10 @@ use crate::session::session_tags;
 use crate::tables::{SessionClaims, Tag};
 use crate::{Iam, IamError};
 use access::{CallerKind, Session};
-use operation::{Call, one, tag};
+use operation::{Call, Conditions, one, tag};
 use proto::sts::v1::{AssumeRoleRequest, AssumeRoleResponse};
 use state_machine::{Timestamp, View};
+use std::borrow::Cow;
 use std::sync::Arc;
 
 pub(crate) async fn run(iam: Arc<Iam>, call: Call, request: AssumeRoleRequest) -> Result<AssumeRoleResponse, IamError> {
@@ -61,7 +62,7 @@ fn assume(
         "aws:MultiFactorAuthAge" if mfa_at.is_some() => mfa_age_seconds.and_then(one),
         _ => tag::condition(&requested, key),
     };
-    let check = |action| role.check(iam, view, call, action, &conditions);
+    let check = |action| role.check(iam, view, call, action, Conditions::of(&conditions));
     check("sts:AssumeRole")?;
     if !tags.is_empty() {
         check("sts:TagSession")?;
@@ -84,6 +85,8 @@ fn assume(
         source_identity: source_identity.clone().unwrap_or_default(),
         // The code in the request is for the role's trust policy only. The new session has the MFA of the caller's session.
         mfa_at: caller_session.and_then(|session| session.mfa_at).map_or(0, |at| at.as_millis()),
+        // Otherwise a provider's user could escape a Deny on a claim by assuming another role.
+        provider_claims: caller_session.and_then(Session::known_claims).map(Cow::into_owned),
         ..SessionClaims::default()
     };
     // A chained session is revoked together with the caller's. If the chain began with a sign-in, that limits it, too.

@@ -6,7 +6,7 @@ use crate::limits::INSTANCE_PROFILES_PER_ACCOUNT_MAX;
 use crate::tables::{FORMAT, InstanceProfileRecord, state::CreateInstanceProfileCommand};
 use crate::unique_id::IdKind;
 use crate::{Iam, IamError, instance_profile, table_size, tags};
-use operation::{Call, Resource};
+use operation::{Call, Conditions, Resource};
 use proto::iam::v1::{CreateInstanceProfileRequest, CreateInstanceProfileResponse};
 use state_machine::{AccountId, Applied, Command, Refusal, Table, Timestamp, View, Writes, kind};
 use std::sync::Arc;
@@ -29,7 +29,7 @@ pub(crate) async fn run(
     let decide = |view: &dyn View| {
         let actions = ["iam:CreateInstanceProfile", "iam:TagInstanceProfile"];
         let resource = Resource::untagged(&arn);
-        let permit = iam.host.permit_new(view, &call, actions, resource, &profile.tags, &|_| None)?;
+        let permit = iam.host.permit_new(view, &call, actions, resource, &profile.tags, Conditions::NONE)?;
         let account = account.to_string();
         let profile = Some(profile.clone());
         Ok((permit, CreateInstanceProfileCommand { account, profile }))

@@ -7,7 +7,7 @@ use crate::limits::PROVIDERS_PER_ACCOUNT_MAX;
 use crate::tables::state::CreateProviderCommand;
 use crate::tables::{self, FORMAT, ProviderRecord};
 use crate::{Iam, IamError, oidc_provider, table_size, tags};
-use operation::{Call, Resource};
+use operation::{Call, Conditions, Resource};
 use proto::iam::v1::{CreateOpenIdConnectProviderRequest, CreateOpenIdConnectProviderResponse};
 use state_machine::{AccountId, Applied, Command, Refusal, Table, Timestamp, View, Writes, kind};
 use std::sync::Arc;
@@ -33,7 +33,7 @@ pub(crate) async fn run(
     let decide = |view: &dyn View| {
         let actions = ["iam:CreateOpenIDConnectProvider", "iam:TagOpenIDConnectProvider"];
         let resource = Resource::untagged(&arn);
-        let permit = iam.host.permit_new(view, &call, actions, resource, &provider.tags, &|_| None)?;
+        let permit = iam.host.permit_new(view, &call, actions, resource, &provider.tags, Conditions::NONE)?;
         Ok((permit, CreateProviderCommand { account: account.to_string(), provider: Some(provider.clone()) }))
     };
     iam.change(&call, decide).await?;

@@ -6,7 +6,7 @@ use crate::limits::POLICIES_PER_ACCOUNT_MAX;
 use crate::tables::{self, CreatePolicyCommand, CreatedPolicyVersion, FORMAT, PolicyRecord, PolicyVersion};
 use crate::unique_id::IdKind;
 use crate::{Iam, IamError, policy_document, table_size, tags};
-use operation::{Call, Resource, ResourceType};
+use operation::{Call, Conditions, Resource, ResourceType};
 use proto::iam::v1::{self as api, CreatePolicyRequest, CreatePolicyResponse};
 use state_machine::{AccountId, Applied, Command, Refusal, Table, Timestamp, View, Writes, kind};
 use std::sync::Arc;
@@ -37,7 +37,7 @@ pub(crate) async fn run(
     let decide = |view: &dyn View| {
         let actions = ["iam:CreatePolicy", "iam:TagPolicy"];
         let resource = Resource::untagged(&arn);
-        let permit = iam.host.permit_new(view, &call, actions, resource, &policy.tags, &|_| None);
+        let permit = iam.host.permit_new(view, &call, actions, resource, &policy.tags, Conditions::NONE);
         // AWS's denial has the name of a new policy, but the ARN of other new resources.
         let permit = permit.map_err(|denied| denied.about(&format!("policy {}", policy.name)))?;
 

@@ -7,7 +7,7 @@ use crate::managed_policy::version_id;
 use crate::tables::{self, CreatePolicyVersionCommand, CreatedPolicyVersion};
 use crate::user::timestamp;
 use crate::{Iam, IamError, policy_document};
-use operation::Call;
+use operation::{Call, Conditions};
 use proto::iam::v1::{CreatePolicyVersionRequest, CreatePolicyVersionResponse, PolicyVersion};
 use state_machine::{AccountId, Applied, Command, Refusal, Timestamp, View, Writes, access_version, kind};
 use std::sync::Arc;
@@ -22,7 +22,7 @@ pub(crate) async fn run(
     let document = request.policy_document.unwrap_or_default();
 
     let decide = |view: &dyn View| {
-        let (permit, policy) = iam.customer_policy(view, &call, "iam:CreatePolicyVersion", &arn, &|_| None)?;
+        let (permit, policy) = iam.customer_policy(view, &call, "iam:CreatePolicyVersion", &arn, Conditions::NONE)?;
         let account = call.caller.account.to_string();
         let document = policy_document::managed(&document)?;
         Ok((permit, CreatePolicyVersionCommand { account, name: policy.name, document, is_default }))

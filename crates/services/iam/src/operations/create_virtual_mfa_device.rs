@@ -7,7 +7,7 @@ use crate::limits::{MFA_DEVICES_PER_ACCOUNT_MAX, SERIAL_NUMBER_CHARACTERS_MAX};
 use crate::tables::state::{CreateMfaDeviceCommand, CreatedMfaDevice};
 use crate::tables::{self, FORMAT, MfaDeviceRecord};
 use crate::{Iam, IamError, mfa_device, qr_code, table_size, tags};
-use operation::{Call, Resource, ResourceType};
+use operation::{Call, Conditions, Resource, ResourceType};
 use proto::iam::v1::{CreateVirtualMfaDeviceRequest, CreateVirtualMfaDeviceResponse, VirtualMfaDevice};
 use state_machine::{AccountId, Applied, Command, Refusal, Table, Timestamp, View, Writes, kind};
 use std::sync::Arc;
@@ -40,7 +40,7 @@ pub(crate) async fn run(
     let decide = |view: &dyn View| {
         let actions = ["iam:CreateVirtualMFADevice", "iam:TagMFADevice"];
         let resource = Resource::untagged(&arn);
-        let permit = iam.host.permit_new(view, &call, actions, resource, &device.tags, &|_| None)?;
+        let permit = iam.host.permit_new(view, &call, actions, resource, &device.tags, Conditions::NONE)?;
         Ok((permit, CreateMfaDeviceCommand { account: account.to_string(), device: Some(device.clone()) }))
     };
 

@@ -7,7 +7,7 @@ use crate::identities::DENIAL_SCOPE;
 use crate::{Iam, IamError};
 use access::DenialReport;
 use crypto::CryptoError;
-use operation::{Call, Resource, ResourceArn};
+use operation::{Call, Conditions, Resource, ResourceArn};
 use proto::sts::v1::{DecodeAuthorizationMessageRequest, DecodeAuthorizationMessageResponse};
 use std::sync::Arc;
 
@@ -19,7 +19,7 @@ pub(crate) async fn run(
     let view = iam.host.read().await?;
     let account = &call.caller.account;
     let any = ResourceArn::all_global("sts", &iam.identities.partition, account, "*");
-    iam.host.check(&*view, &call, "sts:DecodeAuthorizationMessage", Resource::untagged(&any), &|_| None)?;
+    iam.host.check(&*view, &call, "sts:DecodeAuthorizationMessage", Resource::untagged(&any), Conditions::NONE)?;
 
     let report = iam.denial_report(&request.encoded_message.unwrap_or_default())?;
     if report.account() != account.as_str() {
@@ -57,8 +57,13 @@ mod tests {
         let mut call = call(CallerKind::Root, OWNER, "");
         call.caller = Arc::new(caller.clone());
         let conditions = |key: &str| if key == "kms:EncryptionContext:dept" { one("secret") } else { None };
-        let denied =
-            cluster.iam.host.check(&*cluster.view(), &call, "kms:Encrypt", Resource::untagged(&key), &conditions);
+        let denied = cluster.iam.host.check(
+            &*cluster.view(),
+            &call,
+            "kms:Encrypt",
+            Resource::untagged(&key),
+            Conditions::of(&conditions),
+        );
         let denied = denied.expect_err("it is denied");
         assert!(matches!(denied, Denied::Policy { .. }));
         denied.message().map(str::to_owned)

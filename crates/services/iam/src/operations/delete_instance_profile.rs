@@ -5,7 +5,7 @@
 use crate::instance_profile::{self, REMOVE_ROLES};
 use crate::tables::{named_key, state::DeleteInstanceProfileCommand};
 use crate::{Iam, IamError};
-use operation::Call;
+use operation::{Call, Conditions};
 use proto::iam::v1::{DeleteInstanceProfileRequest, DeleteInstanceProfileResponse};
 use state_machine::{AccountId, Applied, Command, Refusal, Table, Timestamp, View, Writes, kind};
 use std::sync::Arc;
@@ -17,7 +17,8 @@ pub(crate) async fn run(
 ) -> Result<DeleteInstanceProfileResponse, IamError> {
     let name = request.instance_profile_name.unwrap_or_default();
     let decide = |view: &dyn View| {
-        let (permit, profile) = iam.authorize_profile(view, &call, "iam:DeleteInstanceProfile", &name, &|_| None)?;
+        let (permit, profile) =
+            iam.authorize_profile(view, &call, "iam:DeleteInstanceProfile", &name, Conditions::NONE)?;
         let account = call.caller.account.to_string();
         let name = profile?.name;
         Ok((permit, DeleteInstanceProfileCommand { account, name }))

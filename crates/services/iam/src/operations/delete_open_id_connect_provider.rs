@@ -5,7 +5,7 @@
 
 use crate::tables::{self, state::DeleteProviderCommand};
 use crate::{Iam, IamError, sso};
-use operation::Call;
+use operation::{Call, Conditions};
 use proto::iam::v1::{DeleteOpenIdConnectProviderRequest, DeleteOpenIdConnectProviderResponse};
 use state_machine::{AccountId, Applied, Command, Refusal, Timestamp, View, Writes, kind};
 use std::sync::Arc;
@@ -18,7 +18,7 @@ pub(crate) async fn run(
     let arn = request.open_id_connect_provider_arn.as_deref();
     let decide = |view: &dyn View| {
         let (permit, provider) =
-            iam.authorize_provider(view, &call, "iam:DeleteOpenIDConnectProvider", arn, &|_| None)?;
+            iam.authorize_provider(view, &call, "iam:DeleteOpenIDConnectProvider", arn, Conditions::NONE)?;
         Ok((permit, DeleteProviderCommand { account: call.caller.account.to_string(), url: provider.url }))
     };
     iam.change(&call, decide).await?;

@@ -4,7 +4,7 @@
 
 use crate::tables::{self, DeletePolicyCommand, named_key};
 use crate::{Iam, IamError};
-use operation::Call;
+use operation::{Call, Conditions};
 use proto::iam::v1::{DeletePolicyRequest, DeletePolicyResponse};
 use state_machine::{AccountId, Applied, Command, Refusal, Table, Timestamp, View, Writes, access_version, kind};
 use std::sync::Arc;
@@ -16,7 +16,7 @@ pub(crate) async fn run(
 ) -> Result<DeletePolicyResponse, IamError> {
     let arn = request.policy_arn.unwrap_or_default();
     let decide = |view: &dyn View| {
-        let (permit, policy) = iam.customer_policy(view, &call, "iam:DeletePolicy", &arn, &|_| None)?;
+        let (permit, policy) = iam.customer_policy(view, &call, "iam:DeletePolicy", &arn, Conditions::NONE)?;
         Ok((permit, DeletePolicyCommand { account: call.caller.account.to_string(), name: policy.name }))
     };
     match iam.change(&call, decide).await {

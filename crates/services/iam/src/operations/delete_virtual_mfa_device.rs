@@ -4,7 +4,7 @@
 
 use crate::tables::{mfa_device_key, mfa_use_key, state::DeleteMfaDeviceCommand};
 use crate::{Iam, IamError, mfa_device};
-use operation::Call;
+use operation::{Call, Conditions};
 use proto::iam::v1::{DeleteVirtualMfaDeviceRequest, DeleteVirtualMfaDeviceResponse};
 use state_machine::{AccountId, Applied, Command, Refusal, Timestamp, View, Writes, kind};
 use std::sync::Arc;
@@ -17,7 +17,7 @@ pub(crate) async fn run(
     let serial_number = request.serial_number.unwrap_or_default();
     let decide = |view: &dyn View| {
         let (permit, device) =
-            iam.authorize_device(view, &call, "iam:DeleteVirtualMFADevice", &serial_number, &|_| None)?;
+            iam.authorize_device(view, &call, "iam:DeleteVirtualMFADevice", &serial_number, Conditions::NONE)?;
         let account = call.caller.account.to_string();
         let device = device.serial_number;
         Ok((permit, DeleteMfaDeviceCommand { account, device }))

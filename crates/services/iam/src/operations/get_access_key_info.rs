@@ -4,7 +4,7 @@
 
 use crate::{Iam, IamError, tables};
 use access::Found;
-use operation::{Call, Resource, ResourceArn};
+use operation::{Call, Conditions, Resource, ResourceArn};
 use proto::sts::v1::{GetAccessKeyInfoRequest, GetAccessKeyInfoResponse};
 use std::sync::Arc;
 
@@ -17,7 +17,7 @@ pub(crate) async fn run(
     let view = iam.host.read().await?;
     let caller = &*call.caller;
     let any = ResourceArn::all_global("sts", &iam.identities.partition, &caller.account, "*");
-    iam.host.check(&*view, &call, "sts:GetAccessKeyInfo", Resource::untagged(&any), &|_| None)?;
+    iam.host.check(&*view, &call, "sts:GetAccessKeyInfo", Resource::untagged(&any), Conditions::NONE)?;
 
     let id = request.access_key_id.unwrap_or_default();
     let account = if id == caller.access_key_id {

@@ -7,7 +7,7 @@ use super::get_session_token::session_seconds;
 use crate::session::session_tags;
 use crate::tables::{SessionClaims, SessionKind};
 use crate::{Iam, IamError};
-use operation::{Call, Resource, ResourceArn, ResourceType, tag};
+use operation::{Call, Conditions, Resource, ResourceArn, ResourceType, tag};
 use proto::sts::v1::{FederatedUser, GetFederationTokenRequest, GetFederationTokenResponse};
 use std::sync::Arc;
 
@@ -30,7 +30,7 @@ pub(crate) async fn run(
 
     let conditions = |key: &str| tag::condition(&tags, key);
     let check = |action| {
-        let checked = iam.host.check(&*view, &call, action, Resource::untagged(&arn), &conditions);
+        let checked = iam.host.check(&*view, &call, action, Resource::untagged(&arn), Conditions::of(&conditions));
         checked.map_err(|denied| denied.without_reason())
     };
     check("sts:GetFederationToken")?;
@@ -65,6 +65,7 @@ mod tests {
     use super::*;
     use crate::testing::{ALLOW_ALL, Cluster};
     use access::Directory as _;
+    use operation::Conditions;
 
     const OWNER: &str = "111122223333";
 
@@ -101,8 +102,13 @@ mod tests {
             assert!(cluster.iam.identities.rights(&*cluster.view(), &visitor).is_some());
             let mut call = crate::testing::call(access::CallerKind::Root, OWNER, "");
             call.caller = Arc::new(visitor);
-            let checked =
-                cluster.iam.host.check(&*cluster.view(), &call, "kms:Encrypt", Resource::untagged(&key), &|_| None);
+            let checked = cluster.iam.host.check(
+                &*cluster.view(),
+                &call,
+                "kms:Encrypt",
+                Resource::untagged(&key),
+                Conditions::NONE,
+            );
             assert_eq!(checked.is_ok(), allowed, "{user_policy} {policy:?}");
         }
     }

@@ -5,7 +5,7 @@
 use crate::oidc_provider::shown_tags;
 use crate::user::timestamp;
 use crate::{Iam, IamError};
-use operation::Call;
+use operation::{Call, Conditions};
 use proto::iam::v1::{GetOpenIdConnectProviderRequest, GetOpenIdConnectProviderResponse};
 use std::sync::Arc;
 
@@ -16,7 +16,7 @@ pub(crate) async fn run(
 ) -> Result<GetOpenIdConnectProviderResponse, IamError> {
     let view = iam.host.read().await?;
     let arn = request.open_id_connect_provider_arn.as_deref();
-    let (_, provider) = iam.authorize_provider(&*view, &call, "iam:GetOpenIDConnectProvider", arn, &|_| None)?;
+    let (_, provider) = iam.authorize_provider(&*view, &call, "iam:GetOpenIDConnectProvider", arn, Conditions::NONE)?;
     let provider = provider.record?;
     Ok(GetOpenIdConnectProviderResponse {
         url: Some(provider.url),

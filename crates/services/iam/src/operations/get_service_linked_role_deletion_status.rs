@@ -5,7 +5,7 @@
 use crate::operations::delete_service_linked_role::task_scope;
 use crate::{Iam, IamError};
 use crypto::CryptoError;
-use operation::{Call, Resource, ResourceArn, ResourceType};
+use operation::{Call, Conditions, Resource, ResourceArn, ResourceType};
 use proto::iam::v1::{
     DeletionTaskStatusType, GetServiceLinkedRoleDeletionStatusRequest, GetServiceLinkedRoleDeletionStatusResponse,
 };
@@ -30,7 +30,7 @@ pub(crate) async fn run(
         account,
         role.strip_prefix('/').unwrap_or(role),
     );
-    iam.host.check(&*view, &call, ACTION, Resource::untagged(&arn), &|_| None)?;
+    iam.host.check(&*view, &call, ACTION, Resource::untagged(&arn), Conditions::NONE)?;
 
     // Only a completed deletion issues a token for this account and role, so a token that decrypts proves success.
     iam.host.vault.open_token(&task_scope(&call, role), token).map_err(|error| match error {

@@ -6,7 +6,7 @@ use crate::entity::{Entity, EntityName};
 use crate::listing::PageRequest;
 use crate::tables::{self, PolicyUse};
 use crate::{Iam, IamError};
-use operation::Call;
+use operation::{Call, Conditions};
 use proto::iam::v1::{
     EntityType, ListEntitiesForPolicyRequest, ListEntitiesForPolicyResponse, PolicyGroup, PolicyRole, PolicyUser,
 };
@@ -26,7 +26,7 @@ pub(crate) async fn run(
     let usage = request.policy_usage_filter();
     let arn = request.policy_arn.unwrap_or_default();
     // Authorizes the call, and checks that the policy exists.
-    let (_, _) = iam.managed_policy(&*view, &call, ACTION, &arn, &|_| None)?;
+    let (_, _) = iam.managed_policy(&*view, &call, ACTION, &arn, Conditions::NONE)?;
 
     let path_prefix = request.path_prefix.unwrap_or_else(|| "/".to_owned());
     let mut uses = tables::policy_uses(&*view, account, &arn);

@@ -4,7 +4,7 @@
 
 use crate::listing::PageRequest;
 use crate::{Iam, IamError};
-use operation::Call;
+use operation::{Call, Conditions};
 use proto::iam::v1::{ListInstanceProfileTagsRequest, ListInstanceProfileTagsResponse};
 use std::sync::Arc;
 
@@ -17,7 +17,7 @@ pub(crate) async fn run(
 ) -> Result<ListInstanceProfileTagsResponse, IamError> {
     let view = iam.host.read().await?;
     let name = request.instance_profile_name.unwrap_or_default();
-    let (_, profile) = iam.authorize_profile(&*view, &call, ACTION, &name, &|_| None)?;
+    let (_, profile) = iam.authorize_profile(&*view, &call, ACTION, &name, Conditions::NONE)?;
     let range = PageRequest { marker: request.marker, max_items: request.max_items };
     let page = iam.page_of_tags(&call, [ACTION, &name], range, profile?.tags)?;
     Ok(ListInstanceProfileTagsResponse { is_truncated: page.is_truncated(), tags: page.entries, marker: page.marker })

@@ -4,7 +4,7 @@
 
 use crate::listing::PageRequest;
 use crate::{Iam, IamError};
-use operation::Call;
+use operation::{Call, Conditions};
 use proto::iam::v1::{ListOpenIdConnectProviderTagsRequest, ListOpenIdConnectProviderTagsResponse};
 use std::sync::Arc;
 
@@ -17,7 +17,7 @@ pub(crate) async fn run(
 ) -> Result<ListOpenIdConnectProviderTagsResponse, IamError> {
     let view = iam.host.read().await?;
     let arn = request.open_id_connect_provider_arn.as_deref();
-    let (_, provider) = iam.authorize_provider(&*view, &call, ACTION, arn, &|_| None)?;
+    let (_, provider) = iam.authorize_provider(&*view, &call, ACTION, arn, Conditions::NONE)?;
     let range = PageRequest { marker: request.marker, max_items: request.max_items };
     let page = iam.page_of_tags(&call, [ACTION, &provider.url], range, provider.record?.tags)?;
     Ok(ListOpenIdConnectProviderTagsResponse {

@@ -4,7 +4,7 @@
 
 use crate::tables::ProviderRecord;
 use crate::{Iam, IamError};
-use operation::{Call, Resource};
+use operation::{Call, Conditions, Resource};
 use prost::Message as _;
 use proto::iam::v1::{
     ListOpenIdConnectProvidersRequest, ListOpenIdConnectProvidersResponse, OpenIdConnectProviderListEntry,
@@ -20,7 +20,7 @@ pub(crate) async fn run(
     let view = iam.host.read().await?;
     let account = &call.caller.account;
     let any = iam.wildcard_arn(account, "oidc-provider/*");
-    iam.host.check(&*view, &call, "iam:ListOpenIDConnectProviders", Resource::untagged(&any), &|_| None)?;
+    iam.host.check(&*view, &call, "iam:ListOpenIDConnectProviders", Resource::untagged(&any), Conditions::NONE)?;
 
     let entry = |(_, row): Row| {
         let provider = ProviderRecord::decode(row.as_slice()).expect("a row of IamProviders is a provider");

@@ -6,7 +6,7 @@ use crate::listing::PageRequest;
 use crate::managed_policy::listed_version;
 use crate::tables::PolicyVersion;
 use crate::{Iam, IamError};
-use operation::Call;
+use operation::{Call, Conditions};
 use proto::iam::v1::{ListPolicyVersionsRequest, ListPolicyVersionsResponse};
 use std::sync::Arc;
 
@@ -19,7 +19,7 @@ pub(crate) async fn run(
 ) -> Result<ListPolicyVersionsResponse, IamError> {
     let view = iam.host.read().await?;
     let arn = request.policy_arn.unwrap_or_default();
-    let (_, policy) = iam.managed_policy(&*view, &call, ACTION, &arn, &|_| None)?;
+    let (_, policy) = iam.managed_policy(&*view, &call, ACTION, &arn, Conditions::NONE)?;
 
     let range = PageRequest { marker: request.marker, max_items: request.max_items };
     let newest_first = policy.versions.iter().rev();

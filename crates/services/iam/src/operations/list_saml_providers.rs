@@ -3,7 +3,7 @@
 //! <https://docs.aws.amazon.com/IAM/latest/APIReference/API_ListSAMLProviders.html>
 
 use crate::{Iam, IamError};
-use operation::{Call, Resource};
+use operation::{Call, Conditions, Resource};
 use proto::iam::v1::{ListSamlProvidersRequest, ListSamlProvidersResponse};
 use std::sync::Arc;
 
@@ -15,6 +15,6 @@ pub(crate) async fn run(
     let view = iam.host.read().await?;
     let account = &call.caller.account;
     let any = iam.wildcard_arn(account, "saml-provider/*");
-    iam.host.check(&*view, &call, "iam:ListSAMLProviders", Resource::untagged(&any), &|_| None)?;
+    iam.host.check(&*view, &call, "iam:ListSAMLProviders", Resource::untagged(&any), Conditions::NONE)?;
     Ok(ListSamlProvidersResponse { saml_provider_list: vec![] })
 }

@@ -5,7 +5,7 @@
 
 use crate::listing::PageRequest;
 use crate::{Iam, IamError};
-use operation::{Call, Resource};
+use operation::{Call, Conditions, Resource};
 use proto::iam::v1::{ListServerCertificatesRequest, ListServerCertificatesResponse, ServerCertificateMetadata};
 use std::sync::Arc;
 
@@ -20,7 +20,7 @@ pub(crate) async fn run(
     let account = &call.caller.account;
     let any =
         iam.wildcard_arn(account, &["server-certificate", request.path_prefix.as_deref().unwrap_or("/")].concat());
-    iam.host.check(&*view, &call, ACTION, Resource::untagged(&any), &|_| None)?;
+    iam.host.check(&*view, &call, ACTION, Resource::untagged(&any), Conditions::NONE)?;
 
     // Paginate the empty list, so that an invalid marker is still rejected.
     let range = PageRequest { marker: request.marker, max_items: request.max_items };

@@ -5,7 +5,7 @@
 
 use crate::listing::PageRequest;
 use crate::{Iam, IamError};
-use operation::{Call, Resource};
+use operation::{Call, Conditions, Resource};
 use proto::iam::v1::{
     ListServiceSpecificCredentialsRequest, ListServiceSpecificCredentialsResponse, ServiceSpecificCredentialMetadata,
 };
@@ -22,7 +22,7 @@ pub(crate) async fn run(
         let view = iam.host.read().await?;
         let account = &call.caller.account;
         let any = iam.wildcard_arn(account, "user/*");
-        iam.host.check(&*view, &call, ACTION, Resource::untagged(&any), &|_| None)?;
+        iam.host.check(&*view, &call, ACTION, Resource::untagged(&any), Conditions::NONE)?;
     } else {
         // Authorizes the call, and checks that the user exists.
         iam.authorize_user(&call, ACTION, request.user_name).await?;

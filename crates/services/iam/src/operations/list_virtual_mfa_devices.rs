@@ -5,7 +5,7 @@
 use crate::listing::PageRequest;
 use crate::user::timestamp;
 use crate::{Iam, IamError, mfa_device, tables};
-use operation::{Call, Resource};
+use operation::{Call, Conditions, Resource};
 use proto::iam::v1::{
     AssignmentStatusType, ListVirtualMfaDevicesRequest, ListVirtualMfaDevicesResponse, VirtualMfaDevice,
 };
@@ -21,7 +21,7 @@ pub(crate) async fn run(
     let view = iam.host.read().await?;
     let account = &call.caller.account;
     let any = iam.wildcard_arn(account, "mfa/");
-    iam.host.check(&*view, &call, ACTION, Resource::untagged(&any), &|_| None)?;
+    iam.host.check(&*view, &call, ACTION, Resource::untagged(&any), Conditions::NONE)?;
 
     // A device is assigned if it has a user. `filter_name` binds the pagination marker to the filter.
     let mut devices = mfa_device::all(&*view, account);

@@ -84,24 +84,14 @@ fn own_boundary(entity: &Entity, rights: &Rights, excluded: &[PolicyIdentifier])
 }
 
 fn source(policy: &Arc<Policy>, name: &PolicyName<'_>) -> Source {
-    let (kind, id) = match name {
-        PolicyName::Inline { owner, name } => {
-            let kind = match owner {
-                EntityName::User(_) => PolicySourceType::User,
-                EntityName::Group(_) => PolicySourceType::Group,
-                EntityName::Role(_) => PolicySourceType::Role,
-            };
-            (kind, format!("{}_{}_{name}", owner.kind(), owner.as_str()))
-        }
-        PolicyName::Managed(arn) => {
-            let kind = match aws_managed::is_arn(arn) {
-                true => PolicySourceType::AwsManaged,
-                false => PolicySourceType::UserManaged,
-            };
-            (kind, arn.rsplit('/').next().unwrap_or_default().to_owned())
-        }
+    let kind = match name {
+        PolicyName::Inline { owner: EntityName::User(_), .. } => PolicySourceType::User,
+        PolicyName::Inline { owner: EntityName::Group(_), .. } => PolicySourceType::Group,
+        PolicyName::Inline { owner: EntityName::Role(_), .. } => PolicySourceType::Role,
+        PolicyName::Managed(arn) if aws_managed::is_arn(arn) => PolicySourceType::AwsManaged,
+        PolicyName::Managed(_) => PolicySourceType::UserManaged,
     };
-    Source::new(policy.clone(), kind, id)
+    Source::new(policy.clone(), kind, name.source_id())
 }
 
 /// Rejects an excluded ARN that is malformed, or has wildcards that AWS does not allow.

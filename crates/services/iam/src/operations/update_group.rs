@@ -7,7 +7,7 @@ use crate::limits::RENAMED_BYTES_MAX;
 use crate::tables::state::RenameGroupCommand;
 use crate::tables::{self, GroupRecord, PolicyUse, named_key};
 use crate::{Iam, IamError, group};
-use operation::{Call, Resource, ResourceType};
+use operation::{Call, Conditions, Resource, ResourceType};
 use prost::Message as _;
 use proto::iam::v1::{UpdateGroupRequest, UpdateGroupResponse};
 use state_machine::{AccountId, Applied, Command, Refusal, Table, Timestamp, View, Writes, access_version, kind};
@@ -24,14 +24,14 @@ pub(crate) async fn run(
     let name = EntityName::group(request.group_name);
     let decide = |view: &dyn View| {
         let named = iam.resolve_entity(view, &call, &name);
-        let permit = iam.permit(view, &call, ACTION, &named, &|_| None)?;
+        let permit = iam.permit(view, &call, ACTION, &named, Conditions::NONE)?;
         let group = named.entity?.into_group();
 
         let new_name = request.new_group_name.clone().unwrap_or_else(|| group.name.clone());
         let new_path = request.new_path.clone().unwrap_or(group.path);
         // The caller also needs the permission for the new name.
         let arn = tables::entity_arn(&iam.identities.partition, account, ResourceType::Group, &new_path, &new_name);
-        iam.host.check(view, &call, ACTION, Resource::untagged(&arn), &|_| None)?;
+        iam.host.check(view, &call, ACTION, Resource::untagged(&arn), Conditions::NONE)?;
 
         if new_name != group.name {
             let members = group::members(view, account, &group.name, Vec::new());

@@ -4,7 +4,7 @@
 
 use crate::tables::{self, state::UpdateThumbprintsCommand};
 use crate::{Iam, IamError, oidc_provider};
-use operation::Call;
+use operation::{Call, Conditions};
 use proto::iam::v1::{UpdateOpenIdConnectProviderThumbprintRequest, UpdateOpenIdConnectProviderThumbprintResponse};
 use state_machine::{AccountId, Applied, Command, Refusal, Timestamp, View, Writes, kind};
 use std::sync::Arc;
@@ -19,7 +19,7 @@ pub(crate) async fn run(
 
     let decide = |view: &dyn View| {
         let (permit, provider) =
-            iam.authorize_provider(view, &call, "iam:UpdateOpenIDConnectProviderThumbprint", arn, &|_| None)?;
+            iam.authorize_provider(view, &call, "iam:UpdateOpenIDConnectProviderThumbprint", arn, Conditions::NONE)?;
         let account = call.caller.account.to_string();
         let url = provider.record?.url;
         Ok((permit, UpdateThumbprintsCommand { account, url, thumbprints: thumbprints.clone() }))

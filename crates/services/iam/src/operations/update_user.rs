@@ -6,7 +6,7 @@ use crate::entity::EntityName;
 use crate::tables::{self, MfaDeviceRecord, PolicyUse, RenameUserCommand, UserRecord, named_key};
 use crate::user::no_such_user;
 use crate::{Iam, IamError, mfa_device};
-use operation::{Call, Resource};
+use operation::{Call, Conditions, Resource};
 use proto::iam::v1::{UpdateUserRequest, UpdateUserResponse};
 use state_machine::{AccountId, Applied, Command, Key, Refusal, Table, Timestamp, View, Writes, access_version, kind};
 use std::sync::Arc;
@@ -16,7 +16,7 @@ pub(crate) async fn run(iam: Arc<Iam>, call: Call, request: UpdateUserRequest) -
     let name = EntityName::user(request.user_name);
     let decide = |view: &dyn View| {
         let named = iam.resolve_entity(view, &call, &name);
-        let permit = iam.permit(view, &call, "iam:UpdateUser", &named, &|_| None)?;
+        let permit = iam.permit(view, &call, "iam:UpdateUser", &named, Conditions::NONE)?;
         let mut user = named.entity?.into_user();
         let name = user.name.clone();
         user.name = request.new_user_name.clone().unwrap_or(user.name);
@@ -24,7 +24,7 @@ pub(crate) async fn run(iam: Arc<Iam>, call: Call, request: UpdateUserRequest) -
 
         // The caller also needs the permission for the new name.
         let arn = tables::user_arn(&iam.identities.partition, account, &user);
-        iam.host.check(view, &call, "iam:UpdateUser", Resource::untagged(&arn), &|_| None)?;
+        iam.host.check(view, &call, "iam:UpdateUser", Resource::untagged(&arn), Conditions::NONE)?;
         Ok((permit, RenameUserCommand { account: account.to_string(), name, new_name: user.name, new_path: user.path }))
     };
     iam.change(&call, decide).await?;

@@ -12,7 +12,7 @@ use crate::tables::{self, FORMAT, ProviderRecord};
 use crate::web_identity::invalid;
 use crate::{Iam, IamError};
 use crypto::{RecordOwner, Secret};
-use operation::{Call, Permit, SealedRecords};
+use operation::{Call, Conditions, Permit, SealedRecords};
 use proto::sign_in::v1::{
     DeleteSignInProviderRequest, DeleteSignInProviderResponse, ListSignInProvidersRequest, ListSignInProvidersResponse,
     PutSignInDeviceClientRequest, PutSignInDeviceClientResponse, PutSignInProviderRequest, PutSignInProviderResponse,
@@ -155,7 +155,7 @@ fn permit(
         return Err(IamError::NotForCaller { reason: "These temporary credentials cannot change IAM." });
     }
     let arn = iam.provider_arn(&call.caller.account, url).to_string();
-    let (permit, named) = iam.authorize_provider(view, call, action, Some(&arn), &|_| None)?;
+    let (permit, named) = iam.authorize_provider(view, call, action, Some(&arn), Conditions::NONE)?;
     super::check_level(view, feature_level::SINGLE_SIGN_ON)?;
     Ok((permit, named.record?))
 }

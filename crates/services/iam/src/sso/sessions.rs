@@ -10,7 +10,7 @@ use crate::web_identity::{WebUser, invalid};
 use crate::{Iam, IamError, revocation};
 use access::{SignIn, SignInTerms, WebClaims};
 use crypto::CryptoError;
-use operation::{Call, Resource, ResourceType};
+use operation::{Call, Conditions, Resource, ResourceType};
 use prost::Message as _;
 use proto::sign_in::v1::{
     AssumeRoleWithSignInRequest, AssumeRoleWithSignInResponse, EndSignInRequest, EndSignInResponse,
@@ -135,7 +135,7 @@ pub(super) async fn revoke(
     let cluster = call.own_resource(ResourceType::Cluster, "");
     let decide = |view: &dyn View| {
         let permit =
-            iam.host.permit(view, &call, "lockstep:RevokeSessions", Resource::untagged(&cluster), &|_| None)?;
+            iam.host.permit(view, &call, "lockstep:RevokeSessions", Resource::untagged(&cluster), Conditions::NONE)?;
         super::check_level(view, feature_level::SINGLE_SIGN_ON)?;
 
         let subject = match (&request.person, &request.role_name) {
@@ -174,7 +174,7 @@ pub(super) async fn list_people(
 ) -> Result<ListSignedInPeopleResponse, IamError> {
     let view = iam.host.read().await?;
     let cluster = call.own_resource(ResourceType::Cluster, "");
-    iam.host.check(&*view, &call, "lockstep:RevokeSessions", Resource::untagged(&cluster), &|_| None)?;
+    iam.host.check(&*view, &call, "lockstep:RevokeSessions", Resource::untagged(&cluster), Conditions::NONE)?;
 
     let matched = people::matching(&*view, &call.caller.account, request.person(), call.received_at);
     Ok(ListSignedInPeopleResponse::default().with_people(matched.into_iter().map(|person| person.name)))

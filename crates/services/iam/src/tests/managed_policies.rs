@@ -3,6 +3,8 @@
 use super::{Client, allow, check};
 use expect_test::expect;
 use serde_json::{Value, json};
+use state_machine::cluster::{self, ClusterRecord};
+use state_machine::{Replica as _, Writes, feature_level};
 use std::time::Duration;
 
 #[test]
@@ -242,6 +244,44 @@ fn quotas_are_those_of_aws() {
     assert!(rejected.starts_with("LimitExceeded: A managed policy can have up to 5 versions."), "{rejected}");
     assert_eq!(call("DeletePolicyVersion", json!({"PolicyArn": arn, "VersionId": "v2"})), Ok(()));
     assert_eq!(call("CreatePolicyVersion", version(100)), Ok(()));
+}
+
+#[test]
+fn grants_have_their_own_limit_from_their_feature_level_on() {
+    let mut client = Client::new();
+    client.as_root("CreateUser", json!({"UserName": "ann"})).expect("created");
+    client.as_root("CreateGroup", json!({"GroupName": "ann"})).expect("created");
+
+    // Attaches new policies until one is rejected. Returns their number and the error.
+    let mut number = 0;
+    let mut fill = |client: &mut Client, entity: &str, path: &str| {
+        let mut count = 0;
+        loop {
+            number += 1;
+            let body = json!({"PolicyName": format!("p{number}"), "Path": path, "PolicyDocument": allow("kms:*")});
+            let policy = client.as_root("CreatePolicy", body).expect("created");
+            let body = json!({format!("{entity}Name"): "ann", "PolicyArn": policy["Policy"]["Arn"]});
+            match client.as_root(&format!("Attach{entity}Policy"), body) {
+                Ok(_) => count += 1,
+                Err(error) => {
+                    return format!("{count}, {}", error.replace("LimitExceeded: Cannot exceed quota for ", ""));
+                }
+            }
+        }
+    };
+    assert_eq!(fill(&mut client, "User", "/lockstep-access/"), "10, PoliciesPerUser: 10");
+
+    let record = cluster::record(&*client.cluster.local.local()).expect("the cluster is bootstrapped");
+    let mut writes = Writes::new();
+    writes.put_message(
+        cluster::record_row(),
+        &ClusterRecord { feature_level: feature_level::GRANTS_COUNTED_APART, ..record },
+    );
+    client.cluster.local.commit(&writes);
+
+    assert_eq!(fill(&mut client, "User", "/lockstep-access/"), "90, GrantsPerUser: 100");
+    assert_eq!(fill(&mut client, "User", "/"), "10, PoliciesPerUser: 10");
+    assert_eq!(fill(&mut client, "Group", "/lockstep-access/"), "10, PoliciesPerGroup: 10");
 }
 
 #[test]

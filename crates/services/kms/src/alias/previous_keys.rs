@@ -44,7 +44,7 @@ impl PreviousKey {
         view: &dyn View,
         call: &Call,
         action: &'static str,
-        conditions: &Conditions<'_>,
+        conditions: Conditions<'_>,
     ) -> Result<(), KmsError> {
         call.details.add_resource(&self.alias.arn);
 
@@ -57,9 +57,9 @@ impl PreviousKey {
             let conditions = |condition: &str| match condition {
                 "kms:RequestAlias" => one(&self.alias.name),
                 "kms:ResourceAliases" => Some(aliases.clone()),
-                _ => conditions(condition),
+                _ => conditions.get(condition),
             };
-            kms.check_not_denied(view, call, action, &self.name, &conditions)?;
+            kms.check_not_denied(view, call, action, &self.name, Conditions::of(&conditions))?;
         }
         Ok(())
     }

@@ -8,7 +8,7 @@ use crate::key::Key;
 use crate::tables::state::CancelKeyDeletionCommand;
 use crate::tables::{KeyOrigin, KeyRecord, KeyState};
 use crate::{Kms, KmsError, key_due, key_state};
-use operation::Call;
+use operation::{Call, Conditions};
 use proto::kms::v1::{CancelKeyDeletionRequest, CancelKeyDeletionResponse};
 use state_machine::{Applied, Command, Refusal, Timestamp, View, Writes, kind};
 use std::sync::Arc;
@@ -21,7 +21,7 @@ pub(crate) async fn run(
     let command =
         |key: Key| Ok(CancelKeyDeletionCommand { account: key.account.to_string(), key_id: key.record.key_id });
     let (key_id, ()) =
-        kms.change_key(&call, "kms:CancelKeyDeletion", request.key_id.as_deref(), &|_| None, command).await?;
+        kms.change_key(&call, "kms:CancelKeyDeletion", request.key_id.as_deref(), Conditions::NONE, command).await?;
     Ok(CancelKeyDeletionResponse { key_id: Some(key_id) })
 }
 

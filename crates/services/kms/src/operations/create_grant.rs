@@ -13,7 +13,7 @@ use crate::symmetric::{check_dry_run, missing_member};
 use crate::tables::state::{CreateGrantCommand, CreateGrantReply, DeleteGrantCommand};
 use crate::tables::{self, FORMAT, GrantConstraint, GrantRecord, KeyRecord, Principal};
 use crate::{Kms, KmsError, key_state};
-use operation::{Call, one};
+use operation::{Call, Conditions, one};
 use prost::Message;
 use proto::Enumeration;
 use proto::kms::v1::{CreateGrantRequest, CreateGrantResponse, GrantConstraints, GrantOperation};
@@ -37,7 +37,7 @@ pub(crate) async fn run(
     let constraint = requested.constraint.as_ref().map(|constraint| &constraint.pairs);
     let action = Action { name: "kms:CreateGrant", context: constraint };
     let decide = |view: &dyn View| {
-        let (key, permit) = kms.permitted_key(view, &call, action, &name, &conditions)?;
+        let (key, permit) = kms.permitted_key(view, &call, action, &name, Conditions::of(&conditions))?;
         check_key(&key, &requested)?;
         check_level(view, &requested)?;
 

@@ -17,7 +17,7 @@ use crate::tables::{self, KeyOrigin, KeyRecord, KeyState, MultiRegion};
 use crate::{Kms, KmsError, conditions, record_details, tags};
 use access::quota::{self, Quota};
 use crypto::{MULTI_REGION_PREFIX, SealedKeyPair};
-use operation::{Call, Permit, Resource, one, tag};
+use operation::{Call, Conditions, Permit, Resource, one, tag};
 use proto::Enumeration;
 use proto::kms::v1::{
     CreateKeyRequest, CreateKeyResponse, CustomerMasterKeySpec, KeySpec, KeyUsageType, MultiRegionKeyType, OriginType,
@@ -44,7 +44,7 @@ pub(crate) async fn run(kms: Arc<Kms>, call: Call, request: CreateKeyRequest) ->
 
     let key_id = new_key_id(is_multi_region);
     let decide = |view: &dyn View| -> Result<_, KmsError> {
-        let permit = kms.host.permit_new(view, &call, ACTIONS, resource, &tags, &conditions)?;
+        let permit = kms.host.permit_new(view, &call, ACTIONS, resource, &tags, Conditions::of(&conditions))?;
         let (key_spec, key_usage) = kind.stored();
         let ids = place.as_ref().map(|place| place.ids(view, &call, &key_id)).transpose()?;
         let (key_store_id, stored_key_id) = ids.unwrap_or_default();

@@ -6,7 +6,7 @@
 use crate::key_name::KeyName;
 use crate::symmetric::check_dry_run;
 use crate::{Kms, KmsError, grant};
-use operation::{Call, one};
+use operation::{Call, Conditions, one};
 use proto::Enumeration;
 use proto::kms::v1::{DecapsulateRequest, DecapsulateResponse, EncapsulationAlgorithmSpec};
 use std::sync::Arc;
@@ -22,7 +22,7 @@ pub(crate) async fn run(
     grant::check_tokens(&request.grant_tokens)?;
 
     let view = kms.host.read().await?;
-    let key = kms.usable_key(&*view, &call, "kms:Decapsulate", &name, &conditions)?;
+    let key = kms.usable_key(&*view, &call, "kms:Decapsulate", &name, Conditions::of(&conditions))?;
     key.key().kind().check_algorithm(algorithm)?;
 
     let (sealed, identity) = kms.newest_material(&*view, &call, &key);

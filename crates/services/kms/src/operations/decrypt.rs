@@ -10,7 +10,7 @@ use crate::key::UsableKey;
 use crate::key_name::KeyName;
 use crate::symmetric::{check_dry_run, check_recipient, ignores_ciphertext, missing_member};
 use crate::{Kms, KmsError, grant};
-use operation::Call;
+use operation::{Call, Conditions};
 use proto::kms::v1::{DecryptRequest, DecryptResponse};
 use state_machine::View;
 use std::sync::Arc;
@@ -43,7 +43,13 @@ pub(crate) async fn decrypt(
             let usable = |name: &KeyName| kms.cipher_key(view, call, ACTION, name, &encryption);
             match PreviousKey::find(view, call, key_id, blob) {
                 Some(previous) => {
-                    previous.check_alias_not_denied(kms, view, call, ACTION, &|key| encryption.condition(key))?;
+                    previous.check_alias_not_denied(
+                        kms,
+                        view,
+                        call,
+                        ACTION,
+                        Conditions::of(&|key| encryption.condition(key)),
+                    )?;
                     usable(&previous.name)?
                 }
                 None => ciphertext::named_key(view, call, key_id, blob, &encryption, usable)?,

@@ -9,7 +9,7 @@ use crate::key_spec::KeyKind;
 use crate::tables::KeyState;
 use crate::tables::state::{DeleteImportedKeyMaterialCommand, DeleteImportedKeyMaterialReply};
 use crate::{Kms, KmsError, key_state};
-use operation::Call;
+use operation::{Call, Conditions};
 use proto::kms::v1::{DeleteImportedKeyMaterialRequest, DeleteImportedKeyMaterialResponse};
 use state_machine::{Applied, Command, Refusal, Timestamp, View, kind};
 use std::sync::Arc;
@@ -30,8 +30,9 @@ pub(crate) async fn run(
         })
     };
 
-    let (key_id, reply) =
-        kms.change_key(&call, "kms:DeleteImportedKeyMaterial", request.key_id.as_deref(), &|_| None, command).await?;
+    let (key_id, reply) = kms
+        .change_key(&call, "kms:DeleteImportedKeyMaterial", request.key_id.as_deref(), Conditions::NONE, command)
+        .await?;
     Ok(DeleteImportedKeyMaterialResponse {
         key_id: Some(key_id),
         key_material_id: (!reply.material_id.is_empty()).then(|| hex::encode(reply.material_id)),

@@ -6,7 +6,7 @@ use crate::key_name::KeyName;
 use crate::symmetric::{check_dry_run, check_recipient};
 use crate::{Kms, KmsError, grant};
 use crypto::CryptoError;
-use operation::{Call, one};
+use operation::{Call, Conditions, one};
 use proto::Enumeration;
 use proto::kms::v1::{DeriveSharedSecretRequest, DeriveSharedSecretResponse, KeyAgreementAlgorithmSpec};
 use std::sync::Arc;
@@ -23,7 +23,7 @@ pub(crate) async fn run(
     let conditions = |key: &str| if key == "kms:KeyAgreementAlgorithm" { one(algorithm) } else { None };
 
     let view = kms.host.read().await?;
-    let key = kms.usable_key(&*view, &call, "kms:DeriveSharedSecret", &name, &conditions)?;
+    let key = kms.usable_key(&*view, &call, "kms:DeriveSharedSecret", &name, Conditions::of(&conditions))?;
     key.key().kind().check_algorithm(algorithm)?;
 
     let (sealed, identity) = kms.newest_material(&*view, &call, &key);

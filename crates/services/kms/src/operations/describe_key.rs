@@ -4,7 +4,7 @@
 
 use crate::key_name::KeyName;
 use crate::{Kms, KmsError, conditions, managed_key};
-use operation::{Call, Resource};
+use operation::{Call, Conditions, Resource};
 use proto::kms::v1::{DescribeKeyRequest, DescribeKeyResponse};
 use state_machine::View;
 use std::sync::Arc;
@@ -18,7 +18,7 @@ pub(crate) async fn run(
     create_if_predefined(&kms, &call, &name).await?;
 
     let view = kms.host.read().await?;
-    let key = kms.checked_key(&*view, &call, "kms:DescribeKey", &name, &|_| None)?;
+    let key = kms.checked_key(&*view, &call, "kms:DescribeKey", &name, Conditions::NONE)?;
     Ok(DescribeKeyResponse { key_metadata: Some(key.metadata()) })
 }
 
@@ -30,7 +30,7 @@ async fn create_if_predefined(kms: &Kms, call: &Call, name: &KeyName) -> Result<
     let resource = Resource::untagged(&alias.arn);
     let permit = |view: &dyn View| {
         let conditions = |condition: &str| conditions::of_key(view, call, name, None, condition);
-        Ok::<_, KmsError>(kms.host.permit(view, call, "kms:DescribeKey", resource, &conditions)?)
+        Ok::<_, KmsError>(kms.host.permit(view, call, "kms:DescribeKey", resource, Conditions::of(&conditions))?)
     };
     let permit = kms.host.decide(permit).await?;
     kms.ensure_managed_key(call, alias, permit).await

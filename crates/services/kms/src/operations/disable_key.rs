@@ -7,7 +7,7 @@ use crate::key_state;
 use crate::tables::KeyState;
 use crate::tables::state::DisableKeyCommand;
 use crate::{Kms, KmsError};
-use operation::Call;
+use operation::{Call, Conditions};
 use proto::kms::v1::{DisableKeyRequest, DisableKeyResponse};
 use state_machine::{Applied, Command, Refusal, Timestamp, View, kind};
 use std::sync::Arc;
@@ -17,7 +17,7 @@ pub(crate) async fn run(kms: Arc<Kms>, call: Call, request: DisableKeyRequest) -
     let key_id = request.key_id.as_deref();
     // Policies can test `kms:TrailingDaysWithoutKeyUsage`.
     let conditions = |condition: &str| kms.usage_condition(&call, key_id, condition);
-    kms.change_key(&call, "kms:DisableKey", key_id, &conditions, command).await?;
+    kms.change_key(&call, "kms:DisableKey", key_id, Conditions::of(&conditions), command).await?;
     Ok(DisableKeyResponse {})
 }
 

@@ -8,7 +8,7 @@ use crate::multi_region::{check_can_change_shared, with_next_revision};
 use crate::tables::KeyRecord;
 use crate::tables::state::DisableKeyRotationCommand;
 use crate::{Kms, KmsError, key_due, key_state};
-use operation::Call;
+use operation::{Call, Conditions};
 use proto::kms::v1::{DisableKeyRotationRequest, DisableKeyRotationResponse};
 use state_machine::{Applied, Command, Refusal, Timestamp, View, Writes, kind};
 use std::sync::Arc;
@@ -22,7 +22,7 @@ pub(crate) async fn run(
         key.check_rotates_on_schedule()?;
         Ok(DisableKeyRotationCommand { account: key.account.to_string(), key_id: key.record.key_id })
     };
-    kms.change_key(&call, "kms:DisableKeyRotation", request.key_id.as_deref(), &|_| None, command).await?;
+    kms.change_key(&call, "kms:DisableKeyRotation", request.key_id.as_deref(), Conditions::NONE, command).await?;
     Ok(DisableKeyRotationResponse {})
 }
 

@@ -7,14 +7,14 @@ use crate::key_state;
 use crate::tables::KeyState;
 use crate::tables::state::EnableKeyCommand;
 use crate::{Kms, KmsError};
-use operation::Call;
+use operation::{Call, Conditions};
 use proto::kms::v1::{EnableKeyRequest, EnableKeyResponse};
 use state_machine::{Applied, Command, Refusal, Timestamp, View, kind};
 use std::sync::Arc;
 
 pub(crate) async fn run(kms: Arc<Kms>, call: Call, request: EnableKeyRequest) -> Result<EnableKeyResponse, KmsError> {
     let command = |key: Key| Ok(EnableKeyCommand { account: key.account.to_string(), key_id: key.record.key_id });
-    kms.change_key(&call, "kms:EnableKey", request.key_id.as_deref(), &|_| None, command).await?;
+    kms.change_key(&call, "kms:EnableKey", request.key_id.as_deref(), Conditions::NONE, command).await?;
     Ok(EnableKeyResponse {})
 }
 

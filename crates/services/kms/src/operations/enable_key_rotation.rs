@@ -9,7 +9,7 @@ use crate::multi_region::{check_can_change_shared, with_next_revision};
 use crate::tables::state::EnableKeyRotationCommand;
 use crate::tables::{KeyRecord, Rotation};
 use crate::{Kms, KmsError, key_due, key_state};
-use operation::{Call, one};
+use operation::{Call, Conditions, one};
 use proto::kms::v1::{EnableKeyRotationRequest, EnableKeyRotationResponse};
 use state_machine::{Applied, Command, DAY_MILLIS, Refusal, Timestamp, View, Writes, kind};
 use std::sync::Arc;
@@ -28,7 +28,8 @@ pub(crate) async fn run(
         Ok(EnableKeyRotationCommand { account, key_id, period_days })
     };
 
-    kms.change_key(&call, "kms:EnableKeyRotation", request.key_id.as_deref(), &conditions, command).await?;
+    kms.change_key(&call, "kms:EnableKeyRotation", request.key_id.as_deref(), Conditions::of(&conditions), command)
+        .await?;
     Ok(EnableKeyRotationResponse {})
 }
 

@@ -9,7 +9,7 @@ use crate::key_spec::Spec;
 use crate::symmetric::{Context, check_dry_run, check_recipient};
 use crate::{Kms, KmsError, grant, record_details};
 use crypto::Secret;
-use operation::{Call, one};
+use operation::{Call, Conditions, one};
 use proto::Enumeration;
 use proto::kms::v1::{DataKeyPairSpec, GenerateDataKeyPairRequest, GenerateDataKeyPairResponse, KeySpec};
 use std::sync::Arc;
@@ -77,7 +77,8 @@ pub(crate) async fn generate(
     // The view is released before the key pair is generated, which can take seconds.
     let (key, (sealed, identity)) = {
         let view = kms.host.read().await?;
-        let key = kms.usable_key(&*view, call, encryption.action(parameters.action), &name, &conditions)?;
+        let key =
+            kms.usable_key(&*view, call, encryption.action(parameters.action), &name, Conditions::of(&conditions))?;
         // Keys in custom key stores do not support data key pairs.
         key.key().check_not_in_key_store()?;
         encryption.check(&key)?;

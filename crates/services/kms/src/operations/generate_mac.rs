@@ -5,7 +5,7 @@
 use crate::key_name::KeyName;
 use crate::symmetric::check_dry_run;
 use crate::{Kms, KmsError, grant};
-use operation::{Call, one};
+use operation::{Call, Conditions, one};
 use proto::Enumeration;
 use proto::kms::v1::{GenerateMacRequest, GenerateMacResponse, MacAlgorithmSpec};
 use std::sync::Arc;
@@ -21,7 +21,7 @@ pub(crate) async fn run(
 
     grant::check_tokens(&request.grant_tokens)?;
     let view = kms.host.read().await?;
-    let key = kms.usable_key(&*view, &call, "kms:GenerateMac", &name, &conditions)?;
+    let key = kms.usable_key(&*view, &call, "kms:GenerateMac", &name, Conditions::of(&conditions))?;
     key.key().kind().check_algorithm(algorithm)?;
     check_dry_run(request.dry_run)?;
 

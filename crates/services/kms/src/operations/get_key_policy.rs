@@ -4,7 +4,7 @@
 
 use crate::key_name::{KeyName, KeyPath};
 use crate::{Kms, KmsError, key_policy, sharing};
-use operation::Call;
+use operation::{Call, Conditions};
 use proto::kms::v1::{GetKeyPolicyRequest, GetKeyPolicyResponse};
 use std::sync::Arc;
 
@@ -17,7 +17,7 @@ pub(crate) async fn run(
     let policy_name = request.policy_name.as_deref();
     let conditions = |condition: &str| key_policy::name_condition(policy_name, condition);
     let view = kms.host.read().await?;
-    let key = kms.checked_key(&*view, &call, "kms:GetKeyPolicy", &name, &conditions)?;
+    let key = kms.checked_key(&*view, &call, "kms:GetKeyPolicy", &name, Conditions::of(&conditions))?;
 
     // A key that is shared through RAM has a second policy, named `AWS_RAM`.
     let name = policy_name.unwrap_or(key_policy::NAME);

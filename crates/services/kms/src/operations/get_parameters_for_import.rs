@@ -9,7 +9,7 @@ use crate::limits::IMPORT_TOKEN_MILLIS;
 use crate::symmetric::key_identity;
 use crate::{Kms, KmsError};
 use crypto::{ImportParameters, KeyPairSpec, WrappingAlgorithm};
-use operation::{Call, one};
+use operation::{Call, Conditions, one};
 use proto::Enumeration;
 use proto::kms::v1::{
     AlgorithmSpec, GetParametersForImportRequest, GetParametersForImportResponse, KeySpec, WrappingKeySpec,
@@ -33,7 +33,7 @@ pub(crate) async fn run(
     let name = KeyName::Key(KeyPath::parse(request.key_id.as_deref().unwrap_or_default(), &call)?);
     let (key, now) = {
         let view = kms.host.read().await?;
-        let key = kms.checked_key(&*view, &call, "kms:GetParametersForImport", &name, &conditions)?;
+        let key = kms.checked_key(&*view, &call, "kms:GetParametersForImport", &name, Conditions::of(&conditions))?;
         (key, call.time(&*view))
     };
 

@@ -5,7 +5,7 @@
 use crate::key_name::KeyName;
 use crate::key_state::Needs;
 use crate::{Kms, KmsError, grant, material};
-use operation::Call;
+use operation::{Call, Conditions};
 use proto::kms::v1::{GetPublicKeyRequest, GetPublicKeyResponse};
 use std::sync::Arc;
 
@@ -18,7 +18,7 @@ pub(crate) async fn run(
     grant::check_tokens(&request.grant_tokens)?;
 
     let view = kms.host.read().await?;
-    let key = kms.checked_key(&*view, &call, "kms:GetPublicKey", &name, &|_| None)?;
+    let key = kms.checked_key(&*view, &call, "kms:GetPublicKey", &name, Conditions::NONE)?;
     if key.kind().spec.key_pair().is_none() {
         return Err(KmsError::NoPublicKey);
     }

@@ -16,7 +16,7 @@ use crate::tables::MaterialRecord;
 use crate::tables::state::{ImportKeyMaterialCommand, ImportKeyMaterialReply, NewMaterial};
 use crate::{Kms, KmsError, multi_region};
 use crypto::CryptoError;
-use operation::{Call, one};
+use operation::{Call, Conditions, one};
 use proto::Enumeration;
 use proto::kms::v1::{ExpirationModelType, ImportKeyMaterialRequest, ImportKeyMaterialResponse, ImportType};
 use state_machine::{Applied, Command, DAY_MILLIS, Refusal, Timestamp, View, kind};
@@ -39,7 +39,8 @@ pub(crate) async fn run(
     let arn = path.arn.to_string();
     let name = KeyName::Key(path.clone());
     let decide = |view: &dyn View| {
-        let (key, permit) = kms.permitted_key(view, &call, "kms:ImportKeyMaterial", &name, &conditions)?;
+        let (key, permit) =
+            kms.permitted_key(view, &call, "kms:ImportKeyMaterial", &name, Conditions::of(&conditions))?;
         Ok((permit, command(&kms, view, &call, key, &request, valid_to)?))
     };
 

@@ -5,8 +5,8 @@
 use crate::key_name::{KeyName, KeyPath};
 use crate::limits::{LIST_GRANTS_PAGE_DEFAULT, LIST_GRANTS_PAGE_MAX};
 use crate::{Kms, KmsError, grant, tables};
-use operation::Call;
 use operation::page::{self, Page};
+use operation::{Call, Conditions};
 use proto::kms::v1::{ListGrantsRequest, ListGrantsResponse};
 use std::sync::Arc;
 
@@ -20,7 +20,7 @@ pub(crate) async fn run(kms: Arc<Kms>, call: Call, request: ListGrantsRequest) -
 
     let view = kms.host.read().await?;
     let conditions = |condition: &str| grant::is_for_service(&call, condition);
-    kms.checked_key(&*view, &call, "kms:ListGrants", &KeyName::Key(path.clone()), &conditions)?;
+    kms.checked_key(&*view, &call, "kms:ListGrants", &KeyName::Key(path.clone()), Conditions::of(&conditions))?;
     let KeyPath { account, key_id, .. } = &path;
 
     let grantee = match request.grantee_principal.as_deref() {

@@ -9,7 +9,7 @@ use crate::symmetric::missing_member;
 use crate::tables::Principal;
 use crate::{Kms, KmsError, conditions, grant, tables};
 use operation::page::{self, Page};
-use operation::{Call, Resource, ResourceArn};
+use operation::{Call, Conditions, Resource, ResourceArn};
 use proto::kms::v1::{ListRetirableGrantsRequest, ListRetirableGrantsResponse};
 use state_machine::{Partition, View};
 use std::sync::Arc;
@@ -60,7 +60,7 @@ fn permitted_principal(kms: &Kms, view: &dyn View, call: &Call, name: &str) -> R
     let arn = ResourceArn::all_global(arn.service(), &Partition::of(&call.region), &owner, arn.resource());
 
     let conditions = |condition: &str| conditions::of_call(call, condition);
-    let allowed = kms.host.check(view, call, ACTION, Resource::untagged(&arn), &conditions);
+    let allowed = kms.host.check(view, call, ACTION, Resource::untagged(&arn), Conditions::of(&conditions));
     allowed
         .map_err(|denied| if arn.account() == call.caller.account.as_str() { denied } else { denied.undisclosed() })?;
     kms.principal(view, call, name).ok_or_else(unknown)

@@ -10,7 +10,7 @@ use crate::key_policy::AcceptedPolicy;
 use crate::tables::KeyRecord;
 use crate::tables::state::PutKeyPolicyCommand;
 use crate::{Kms, KmsError, key_policy, key_state, tables};
-use operation::{Call, one};
+use operation::{Call, Conditions, one};
 use proto::kms::v1::{PutKeyPolicyRequest, PutKeyPolicyResponse};
 use state_machine::{Applied, Command, Refusal, Timestamp, View, Writes, access_version, kind};
 use std::sync::Arc;
@@ -30,7 +30,7 @@ pub(crate) async fn run(
 
     let policy = request.policy.clone().unwrap_or_default();
     let decide = |view: &dyn View| {
-        let (key, permit) = kms.permitted_key(view, &call, "kms:PutKeyPolicy", &name, &conditions)?;
+        let (key, permit) = kms.permitted_key(view, &call, "kms:PutKeyPolicy", &name, Conditions::of(&conditions))?;
         key_policy::check_name(request.policy_name.as_deref())?;
         let row = || tables::key_row(&key.account, &key.record.key_id);
         call.check_policy(view, row, || Some(kms.shown_policy(view, &call, &key)))?;

@@ -10,7 +10,7 @@ use crate::key::UsableKey;
 use crate::key_name::KeyName;
 use crate::symmetric::{check_dry_run, ignores_ciphertext, missing_member};
 use crate::{Kms, KmsError, grant};
-use operation::{Call, ResourceArn, one};
+use operation::{Call, Conditions, ResourceArn, one};
 use proto::kms::v1::{ReEncryptRequest, ReEncryptResponse};
 use state_machine::View;
 use std::sync::Arc;
@@ -80,7 +80,8 @@ fn authorized_keys(
 
     let usable = |name: &KeyName| -> Result<UsableKey, KmsError> {
         let arn = resolved(view, call, name);
-        let key = kms.usable_key(view, call, from.action(FROM), name, &|key| condition(&from, &arn, key))?;
+        let key =
+            kms.usable_key(view, call, from.action(FROM), name, Conditions::of(&|key| condition(&from, &arn, key)))?;
         from.check(&key)?;
         Ok(key)
     };
@@ -88,7 +89,7 @@ fn authorized_keys(
         (Some(key_id), Some(blob)) => match PreviousKey::find(view, call, key_id, blob) {
             Some(previous) => {
                 let conditions = |key: &str| condition(&from, previous.name.arn(), key);
-                previous.check_alias_not_denied(kms, view, call, FROM, &conditions)?;
+                previous.check_alias_not_denied(kms, view, call, FROM, Conditions::of(&conditions))?;
                 usable(&previous.name)?
             }
             None => ciphertext::named_key(view, call, key_id, blob, &from, usable)?,
@@ -104,7 +105,8 @@ fn authorized_keys(
 
     let action = to.action("kms:ReEncryptTo");
     let source_arn = &source.key().arn;
-    let destination = kms.usable_key(view, call, action, &destination_name, &|key| condition(&to, source_arn, key))?;
+    let destination =
+        kms.usable_key(view, call, action, &destination_name, Conditions::of(&|key| condition(&to, source_arn, key)))?;
     to.check(&destination)?;
     Ok((source, destination))
 }

@@ -13,8 +13,7 @@ use crate::other_region::{call_in_region, check_primary};
 use crate::tables::state::{ReplicaSettings, ReplicateKeyCommand, ReplicateKeyReply};
 use crate::tables::{KeyRecord, Replica};
 use crate::{Kms, KmsError, conditions, key_due, key_state, tags};
-use access::policy::withheld;
-use operation::{Call, Permit, Resource, Tag, one, tag};
+use operation::{Call, Conditions, Permit, Resource, Tag, one, tag};
 use proto::Enumeration as _;
 use proto::kms::v1::{KeyMetadata, KeyState, MultiRegionKeyType, ReplicateKeyRequest, ReplicateKeyResponse};
 use state_machine::{Applied, Command, Refusal, Timestamp, View, Writes, kind};
@@ -73,7 +72,8 @@ impl ValidRequest {
     /// The primary key, and the permission to replicate it.
     fn find(&self, kms: &Kms, view: &dyn View, call: &Call) -> Result<(Permit, Key), KmsError> {
         let conditions = |condition: &str| if condition == "kms:ReplicaRegion" { one(&self.region) } else { None };
-        let (key, permit) = kms.permitted_key(view, call, "kms:ReplicateKey", &self.name, &conditions)?;
+        let (key, permit) =
+            kms.permitted_key(view, call, "kms:ReplicateKey", &self.name, Conditions::of(&conditions))?;
         check_primary(&key)?;
         self.check_no_deny_bypass(kms, view, call, &key)?;
         Ok((permit, key))
@@ -84,8 +84,8 @@ impl ValidRequest {
     fn check_no_deny_bypass(&self, kms: &Kms, view: &dyn View, call: &Call, key: &Key) -> Result<(), KmsError> {
         let replica_call = call_in_region(call, &self.region)?;
         let replica = KeyPath::new(&replica_call.region, &key.account, &key.record.key_id);
-        // A later request can have any value for these condition keys. `withheld` matches every condition of a Deny.
-        let any_request = |name: &str| withheld().filter(|_| REQUEST_KEYS.iter().any(|start| name.starts_with(start)));
+        // A later request can have any value for these condition keys.
+        let any_request = Conditions::withholding(&REQUEST_KEYS);
 
         for action in secret_key_actions(key) {
             // A Deny that also covers the replica without conditions cannot be bypassed, so it is no reason to reject.
@@ -100,11 +100,11 @@ impl ValidRequest {
                 &replica_call,
                 action,
                 Resource { tag: &note_lookup, ..Resource::untagged(&replica.arn) },
-                &note_lookup,
+                Conditions::of(&note_lookup),
             );
 
             if !is_denied_there || has_conditions.into_inner() {
-                kms.check_not_denied(view, call, action, &self.name, &any_request)?;
+                kms.check_not_denied(view, call, action, &self.name, any_request)?;
             }
         }
         Ok(())
@@ -144,7 +144,9 @@ impl ValidRequest {
         let any_key = replica_call.all_resources("kms", "*");
         let conditions = |condition: &str| self.condition(replica_call, key, condition);
         let resource = Resource::untagged(&any_key);
-        kms.host.permit_new(view, replica_call, create_key::ACTIONS, resource, &self.tags, &conditions).map(drop)?;
+        kms.host
+            .permit_new(view, replica_call, create_key::ACTIONS, resource, &self.tags, Conditions::of(&conditions))
+            .map(drop)?;
 
         let policy = self.policy.as_deref().map(|policy| kms.accept_policy(view, replica_call, policy)).transpose()?;
         let AcceptedPolicy { text: policy, principals: policy_principals } = policy.unwrap_or_default();

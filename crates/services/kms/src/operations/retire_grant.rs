@@ -11,7 +11,7 @@ use crate::tables::{self, GrantRecord};
 use crate::{Kms, KmsError, conditions, grant};
 use access::Denied;
 use crypto::CryptoError;
-use operation::{Call, Permit, Resource, tag};
+use operation::{Call, Conditions, Permit, Resource, one, tag};
 use prost::Message;
 use proto::kms::v1::{RetireGrantRequest, RetireGrantResponse};
 use state_machine::View;
@@ -86,8 +86,13 @@ fn permit(kms: &Kms, view: &dyn View, call: &Call, key: &Key, grant: &GrantRecor
     let name = KeyName::Key(KeyPath::new(&call.region, &key.account, &key.record.key_id));
     let tag = |tag_key: &str| tag::values(&key.record.tags, tag_key);
     let resource = Resource { tag: &tag, grantee: grantee.as_deref(), ..Resource::untagged(&key.arn) };
-    let conditions = |condition: &str| conditions::of_key(view, call, &name, Some(key), condition);
-    let permit = kms.host.permit(view, call, ACTION, resource, &conditions);
+    let constraint = grant.constraint.as_ref();
+    let conditions = |condition: &str| match condition {
+        "kms:GrantConstraintType" => one(if constraint?.is_exact { grant::EXACT } else { grant::SUBSET }),
+        _ => conditions::of_key(view, call, &name, Some(key), condition)
+            .or_else(|| conditions::of_context(&constraint?.pairs, condition)),
+    };
+    let permit = kms.host.permit(view, call, ACTION, resource, Conditions::of(&conditions));
     permit.map_err(|denied| if key.account == call.caller.account { denied } else { denied.undisclosed() })
 }
 

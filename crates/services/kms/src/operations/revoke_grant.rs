@@ -8,7 +8,7 @@ use crate::symmetric::check_dry_run;
 use crate::tables::state::DeleteGrantCommand;
 use crate::tables::{self, KeyRecord};
 use crate::{Kms, KmsError, grant, key_state};
-use operation::Call;
+use operation::{Call, Conditions};
 use proto::kms::v1::{RevokeGrantRequest, RevokeGrantResponse};
 use state_machine::{Applied, Command, Refusal, Timestamp, View, Writes, access_version, kind};
 use std::sync::Arc;
@@ -24,7 +24,7 @@ pub(crate) async fn run(
 
     let conditions = |condition: &str| grant::is_for_service(&call, condition);
     let decide = |view: &dyn View| {
-        let (key, permit) = kms.permitted_key(view, &call, "kms:RevokeGrant", &name, &conditions)?;
+        let (key, permit) = kms.permitted_key(view, &call, "kms:RevokeGrant", &name, Conditions::of(&conditions))?;
         let account = key.account.to_string();
         let key_id = key.record.key_id;
         if tables::grant(view, &key.account, &key_id, &grant_id).is_none() {

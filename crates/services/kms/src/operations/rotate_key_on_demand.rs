@@ -13,7 +13,7 @@ use crate::tables::{self, KeyRecord, MaterialCause};
 use crate::{Kms, KmsError, key_due, key_event, key_state, material};
 use access::quota::{self, Quota};
 use crypto::MULTI_REGION_PREFIX;
-use operation::Call;
+use operation::{Call, Conditions};
 use proto::kms::v1::{RotateKeyOnDemandRequest, RotateKeyOnDemandResponse};
 use state_machine::{Applied, Command, Refusal, Timestamp, View, Writes, kind};
 use std::sync::Arc;
@@ -35,7 +35,7 @@ pub(crate) async fn run(
     };
 
     let (key_id, ()) =
-        kms.change_key(&call, "kms:RotateKeyOnDemand", request.key_id.as_deref(), &|_| None, command).await?;
+        kms.change_key(&call, "kms:RotateKeyOnDemand", request.key_id.as_deref(), Conditions::NONE, command).await?;
     Ok(RotateKeyOnDemandResponse { key_id: Some(key_id) })
 }
 

@@ -9,7 +9,7 @@ use crate::multi_region::await_replicas;
 use crate::tables::state::{ScheduleKeyDeletionCommand, ScheduleKeyDeletionReply};
 use crate::tables::{KeyRecord, KeyState};
 use crate::{Kms, KmsError, key_due, key_state, record_details};
-use operation::{Call, one};
+use operation::{Call, Conditions, one};
 use proto::kms::v1::{KeyState as PublicState, ScheduleKeyDeletionRequest, ScheduleKeyDeletionResponse};
 use proto::timestamp;
 use state_machine::{Applied, Command, DAY_MILLIS, Refusal, Timestamp, View, Writes, kind};
@@ -32,8 +32,9 @@ pub(crate) async fn run(
         Ok(ScheduleKeyDeletionCommand { account, key_id, window_days })
     };
 
-    let (key_id, reply) =
-        kms.change_key(&call, "kms:ScheduleKeyDeletion", request.key_id.as_deref(), &conditions, command).await?;
+    let (key_id, reply) = kms
+        .change_key(&call, "kms:ScheduleKeyDeletion", request.key_id.as_deref(), Conditions::of(&conditions), command)
+        .await?;
 
     // The waiting period of a primary key begins when its last replica is deleted.
     let waits_for_replicas = reply.deletion_at == 0;

@@ -6,7 +6,7 @@ use crate::key_name::KeyName;
 use crate::signing::Signing;
 use crate::symmetric::check_dry_run;
 use crate::{Kms, KmsError, grant};
-use operation::Call;
+use operation::{Call, Conditions};
 use proto::kms::v1::{SignRequest, SignResponse};
 use std::sync::Arc;
 
@@ -16,7 +16,7 @@ pub(crate) async fn run(kms: Arc<Kms>, call: Call, request: SignRequest) -> Resu
     grant::check_tokens(&request.grant_tokens)?;
 
     let view = kms.host.read().await?;
-    let key = kms.usable_key(&*view, &call, "kms:Sign", &name, &|key| signing.condition(key))?;
+    let key = kms.usable_key(&*view, &call, "kms:Sign", &name, Conditions::of(&|key| signing.condition(key)))?;
     // Rejects an algorithm or a message type that does not fit the key.
     let (spec, scheme, message) = signing.inputs_for(&key)?;
     check_dry_run(request.dry_run)?;

@@ -6,7 +6,7 @@ use crate::key::Key;
 use crate::key_state::Needs;
 use crate::tables::state::TagResourceCommand;
 use crate::{Kms, KmsError, key_policy, key_state, tables, tags};
-use operation::{Call, tag};
+use operation::{Call, Conditions, tag};
 use proto::kms::v1::{TagResourceRequest, TagResourceResponse};
 use state_machine::{Applied, Command, Refusal, Timestamp, View, Writes, kind};
 use std::sync::Arc;
@@ -23,7 +23,7 @@ pub(crate) async fn run(
         let key_id = key.record.key_id;
         Ok(TagResourceCommand { account, key_id, tags: tags.clone() })
     };
-    kms.change_key(&call, "kms:TagResource", request.key_id.as_deref(), &conditions, command).await?;
+    kms.change_key(&call, "kms:TagResource", request.key_id.as_deref(), Conditions::of(&conditions), command).await?;
     Ok(TagResourceResponse {})
 }
 

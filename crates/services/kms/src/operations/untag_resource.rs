@@ -6,7 +6,7 @@ use crate::key::Key;
 use crate::key_state::Needs;
 use crate::tables::state::UntagResourceCommand;
 use crate::{Kms, KmsError, key_policy, key_state, tables};
-use operation::{Call, tag};
+use operation::{Call, Conditions, tag};
 use proto::kms::v1::{UntagResourceRequest, UntagResourceResponse};
 use state_machine::{Applied, Command, Refusal, Timestamp, View, Writes, kind};
 use std::sync::Arc;
@@ -25,7 +25,7 @@ pub(crate) async fn run(
         let key_id = key.record.key_id;
         Ok(UntagResourceCommand { account, key_id, tag_keys: tag_keys.clone() })
     };
-    kms.change_key(&call, "kms:UntagResource", request.key_id.as_deref(), &conditions, command).await?;
+    kms.change_key(&call, "kms:UntagResource", request.key_id.as_deref(), Conditions::of(&conditions), command).await?;
     Ok(UntagResourceResponse {})
 }
 

@@ -7,7 +7,7 @@ use crate::key_state::Needs;
 use crate::tables::KeyRecord;
 use crate::tables::state::UpdateKeyDescriptionCommand;
 use crate::{Kms, KmsError, key_state, tables};
-use operation::Call;
+use operation::{Call, Conditions};
 use proto::kms::v1::{UpdateKeyDescriptionRequest, UpdateKeyDescriptionResponse};
 use state_machine::{Applied, Command, Refusal, Timestamp, View, Writes, kind};
 use std::sync::Arc;
@@ -23,7 +23,7 @@ pub(crate) async fn run(
         let description = request.description.clone().unwrap_or_default();
         Ok(UpdateKeyDescriptionCommand { account, key_id, description })
     };
-    kms.change_key(&call, "kms:UpdateKeyDescription", request.key_id.as_deref(), &|_| None, command).await?;
+    kms.change_key(&call, "kms:UpdateKeyDescription", request.key_id.as_deref(), Conditions::NONE, command).await?;
     Ok(UpdateKeyDescriptionResponse {})
 }
 

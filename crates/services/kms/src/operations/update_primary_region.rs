@@ -12,7 +12,7 @@ use crate::other_region::{call_in_region, check_primary};
 use crate::tables::state::{ExamineReplicaReply, UpdatePrimaryRegionCommand};
 use crate::tables::{KeyState, Replica};
 use crate::{Kms, KmsError, key_due, key_state};
-use operation::{Call, Permit, one};
+use operation::{Call, Conditions, Permit, one};
 use proto::kms::v1::{UpdatePrimaryRegionRequest, UpdatePrimaryRegionResponse};
 use state_machine::{Applied, Command, Refusal, Timestamp, View, Writes, kind};
 use std::sync::Arc;
@@ -29,7 +29,7 @@ pub(crate) async fn run(
     let region = request.primary_region.unwrap_or_default();
     let conditions = |condition: &str| if condition == "kms:PrimaryRegion" { one(&region) } else { None };
     let decide = |view: &dyn View| {
-        let (key, permit) = kms.permitted_key(view, &call, ACTION, &name, &conditions)?;
+        let (key, permit) = kms.permitted_key(view, &call, ACTION, &name, Conditions::of(&conditions))?;
         check_primary(&key)?;
         Ok((permit, key))
     };
@@ -62,9 +62,14 @@ async fn command(
         _ => None,
     };
     let view = kms.host.read().await?;
-    authorize_on_key(&*view, &remote_call, &name, Some(&replica), &conditions, |resource, conditions| {
-        kms.host.check(&*view, &remote_call, ACTION, resource, conditions)
-    })?;
+    authorize_on_key(
+        &*view,
+        &remote_call,
+        &name,
+        Some(&replica),
+        Conditions::of(&conditions),
+        |resource, conditions| kms.host.check(&*view, &remote_call, ACTION, resource, conditions),
+    )?;
     replica.check_state(Needs::Use)?;
 
     let account = replica.account.to_string();

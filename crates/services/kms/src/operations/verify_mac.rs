@@ -5,7 +5,7 @@
 use crate::key_name::KeyName;
 use crate::symmetric::check_dry_run;
 use crate::{Kms, KmsError, grant};
-use operation::{Call, one};
+use operation::{Call, Conditions, one};
 use proto::Enumeration;
 use proto::kms::v1::{MacAlgorithmSpec, VerifyMacRequest, VerifyMacResponse};
 use std::sync::Arc;
@@ -17,7 +17,7 @@ pub(crate) async fn run(kms: Arc<Kms>, call: Call, request: VerifyMacRequest) ->
 
     grant::check_tokens(&request.grant_tokens)?;
     let view = kms.host.read().await?;
-    let key = kms.usable_key(&*view, &call, "kms:VerifyMac", &name, &conditions)?;
+    let key = kms.usable_key(&*view, &call, "kms:VerifyMac", &name, Conditions::of(&conditions))?;
     key.key().kind().check_algorithm(algorithm)?;
 
     let (sealed, identity) = kms.newest_material(&*view, &call, &key);

@@ -13,7 +13,7 @@ use crate::operations::{
     retire_grant, revoke_grant,
 };
 use crate::tables;
-use operation::{Call, Fault, FaultKind};
+use operation::{Call, Conditions, Fault, FaultKind};
 use proto::kms::v1::GrantOperation::{self, CreateGrant, Decrypt, DescribeKey, Encrypt, GenerateDataKey, RetireGrant};
 use proto::kms::v1::{
     CreateAliasRequest, CreateGrantRequest, DataKeySpec, DecryptRequest, DescribeKeyRequest, EncryptRequest,
@@ -169,7 +169,7 @@ fn a_large_encryption_context_costs_few_reads() {
     let grantee = |tables: &Watched| {
         let key = Key::find(tables, KeyPath::parse(&key_id, &call).expect("a key id")).expect("created");
         let action = Action { name: "kms:Encrypt", context: Some(&pairs) };
-        test.service().grantee(tables, &call, &key, action, &|_| None)
+        test.service().grantee(tables, &call, &key, action, Conditions::NONE)
     };
 
     // No grant allows Encrypt. Finding that out must not take a scan for each of the 3,000 pairs.
@@ -212,7 +212,7 @@ fn only_a_grant_that_permits_the_request_is_read() {
     let pairs = context(&[dept, id("2")]);
     let key = Key::find(&tables, KeyPath::parse(&key_id, &call).expect("a key id")).expect("created");
     let action = Action { name: "kms:Encrypt", context: Some(&pairs) };
-    assert_eq!(test.service().grantee(&tables, &call, &key, action, &|_| None), None);
+    assert_eq!(test.service().grantee(&tables, &call, &key, action, Conditions::NONE), None);
 }
 
 #[test]

@@ -9,7 +9,7 @@ use crate::share::{self, Share};
 use crate::tables::state::{AssociateCommand, ShareReply};
 use crate::tables::{InvitationState, PrincipalRecord};
 use crate::{Ram, RamError, tables};
-use operation::Call;
+use operation::{Call, Conditions};
 use proto::ram::v1::{AssociateResourceShareRequest, AssociateResourceShareResponse, ResourceShareAssociationStatus};
 use state_machine::{Applied, Command, Refusal, Timestamp, View, Writes, kind};
 use std::sync::Arc;
@@ -28,7 +28,8 @@ pub(crate) async fn run(
     let arn = resource_share_arn.unwrap_or_default();
     let conditions = |key: &str| request_condition(&resource_arns, &principals, key);
     let decide = |view: &dyn View| {
-        let (share, permit) = ram.changeable_share(view, &call, "ram:AssociateResourceShare", &arn, &conditions)?;
+        let (share, permit) =
+            ram.changeable_share(view, &call, "ram:AssociateResourceShare", &arn, Conditions::of(&conditions))?;
         let permit = if principals.is_empty() { permit } else { ram.permit_principals(view, &call, permit, &share)? };
         let record = share.record;
         let (permit, resources) = ram.permit_resources(view, &call, permit, &resource_arns, &record.permissions)?;

@@ -8,7 +8,7 @@ use crate::share::{self, Share};
 use crate::tables::state::{CreateShareCommand, NewResource, ShareReply};
 use crate::tables::{FORMAT, PrincipalRecord, ShareRecord};
 use crate::{Ram, RamError, permission, resource, tables};
-use operation::{Call, Resource, one, tag};
+use operation::{Call, Conditions, Resource, one, tag};
 use prost::Message as _;
 use proto::ram::v1::{CreateResourceShareRequest, CreateResourceShareResponse};
 use state_machine::table_size::TableSize;
@@ -44,7 +44,13 @@ pub(crate) async fn run(
     let share_id = operation::random_uuid().to_string();
     let decide = |view: &dyn View| {
         let all = share::all(&call);
-        let permit = ram.host.permit(view, &call, "ram:CreateResourceShare", Resource::untagged(&all), &conditions)?;
+        let permit = ram.host.permit(
+            view,
+            &call,
+            "ram:CreateResourceShare",
+            Resource::untagged(&all),
+            Conditions::of(&conditions),
+        )?;
         let (permit, resources) = ram.permit_resources(view, &call, permit, &resource_arns, &permissions)?;
         let share = ShareRecord {
             format: FORMAT,

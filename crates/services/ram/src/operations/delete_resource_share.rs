@@ -6,7 +6,7 @@
 
 use crate::tables::state::{DeleteShareCommand, ForgetShareCommand};
 use crate::{Ram, RamError, share, tables};
-use operation::Call;
+use operation::{Call, Conditions};
 use proto::ram::v1::{DeleteResourceShareRequest, DeleteResourceShareResponse};
 use state_machine::{AccountId, Applied, Command, Refusal, Timestamp, View, Writes, due, kind};
 use std::sync::Arc;
@@ -18,7 +18,7 @@ pub(crate) async fn run(
 ) -> Result<DeleteResourceShareResponse, RamError> {
     let arn = request.resource_share_arn.unwrap_or_default();
     let decide = |view: &dyn View| {
-        let (share, permit) = ram.changeable_share(view, &call, "ram:DeleteResourceShare", &arn, &|_| None)?;
+        let (share, permit) = ram.changeable_share(view, &call, "ram:DeleteResourceShare", &arn, Conditions::NONE)?;
         let account = call.caller.account.to_string();
         Ok((permit, DeleteShareCommand { account, share_id: share.record.share_id }))
     };

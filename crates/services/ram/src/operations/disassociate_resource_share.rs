@@ -40,8 +40,8 @@ pub(crate) async fn run(
 
     let decide = |view: &dyn View| {
         let (share, permit) = match &foreign_share_arn {
-            Some(arn) => ram.share_to_leave(view, &call, arn, &conditions)?,
-            None => ram.changeable_share(view, &call, ACTION, &arn, &conditions)?,
+            Some(arn) => ram.share_to_leave(view, &call, arn, Conditions::of(&conditions))?,
+            None => ram.changeable_share(view, &call, ACTION, &arn, Conditions::of(&conditions))?,
         };
         resource_arns.iter().try_for_each(|arn| check_contains_resource(view, &share, arn))?;
         let command = DisassociateCommand {
@@ -71,7 +71,7 @@ impl Ram {
         view: &dyn View,
         call: &Call,
         arn: &Arn,
-        conditions: &Conditions<'_>,
+        conditions: Conditions<'_>,
     ) -> Result<(Share, Permit), RamError> {
         let permit = self.permit_received(view, call, ACTION, &share::parse_arn(call, arn.as_str())?, conditions)?;
         let arn = arn.to_string();

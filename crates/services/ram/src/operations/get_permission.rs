@@ -4,7 +4,7 @@
 
 use crate::permission::{self, Permission, VERSION};
 use crate::{Ram, RamError};
-use operation::{Call, Resource, ResourceArn, one};
+use operation::{Call, Conditions, Resource, ResourceArn, one};
 use proto::ram::v1::{
     GetPermissionRequest, GetPermissionResponse, PermissionFeatureSet, PermissionStatus, PermissionType,
     ResourceSharePermissionDetail,
@@ -29,7 +29,7 @@ pub(crate) async fn run(
         _ => None,
     };
     let view = ram.host.read().await?;
-    ram.host.check(&*view, &call, "ram:GetPermission", Resource::untagged(&arn), &conditions)?;
+    ram.host.check(&*view, &call, "ram:GetPermission", Resource::untagged(&arn), Conditions::of(&conditions))?;
 
     if let Some(version) = request.permission_version.filter(|version| *version != VERSION) {
         return Err(RamError::Unknown { what: format!("Version {version} of permission {arn}") });

@@ -4,7 +4,7 @@
 
 use crate::share::{self, Share, filter_by_arns};
 use crate::{Ram, RamError, permission};
-use operation::{Call, Resource};
+use operation::{Call, Conditions, Resource};
 use proto::ram::v1::{GetResourceSharesRequest, GetResourceSharesResponse, ResourceOwner, TagFilter};
 use state_machine::Partition;
 use std::sync::Arc;
@@ -23,7 +23,7 @@ pub(crate) async fn run(
     let permission = permission::parse(permission, &Partition::of(&call.region))?;
 
     let view = ram.host.read().await?;
-    ram.host.check(&*view, &call, "ram:GetResourceShares", Resource::untagged(&share::all(&call)), &|_| None)?;
+    ram.host.check(&*view, &call, "ram:GetResourceShares", Resource::untagged(&share::all(&call)), Conditions::NONE)?;
     let shares = filter_by_arns(ram.shares(&*view, &call, owner), &request.resource_share_arns, &call.region)?;
 
     let is_wanted = |share: &Share| {

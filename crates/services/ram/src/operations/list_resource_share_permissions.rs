@@ -3,7 +3,7 @@
 //! <https://docs.aws.amazon.com/ram/latest/APIReference/API_ListResourceSharePermissions.html>
 
 use crate::{Ram, RamError};
-use operation::Call;
+use operation::{Call, Conditions};
 use proto::ram::v1::{ListResourceSharePermissionsRequest, ListResourceSharePermissionsResponse};
 use state_machine::Partition;
 use std::sync::Arc;
@@ -15,7 +15,7 @@ pub(crate) async fn run(
 ) -> Result<ListResourceSharePermissionsResponse, RamError> {
     let view = ram.host.read().await?;
     let arn = request.resource_share_arn.unwrap_or_default();
-    let (share, _) = ram.permitted_share(&*view, &call, "ram:ListResourceSharePermissions", &arn, &|_| None)?;
+    let (share, _) = ram.permitted_share(&*view, &call, "ram:ListResourceSharePermissions", &arn, Conditions::NONE)?;
 
     let partition = Partition::of(&call.region);
     let permissions = share.permissions(&*view).into_iter();

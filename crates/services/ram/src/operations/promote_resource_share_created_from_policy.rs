@@ -8,7 +8,7 @@ use crate::created_from_policy::{PolicyGrant, share_id};
 use crate::tables::state::CreateShareCommand;
 use crate::tables::{PrincipalRecord, ShareRecord};
 use crate::{Ram, RamError};
-use operation::Call;
+use operation::{Call, Conditions};
 use proto::ram::v1::{PromoteResourceShareCreatedFromPolicyRequest, PromoteResourceShareCreatedFromPolicyResponse};
 use state_machine::View;
 use std::sync::Arc;
@@ -22,7 +22,7 @@ pub(crate) async fn run(
 ) -> Result<PromoteResourceShareCreatedFromPolicyResponse, RamError> {
     let arn = request.resource_share_arn.unwrap_or_default();
     let decide = |view: &dyn View| {
-        let (share, permit) = ram.permitted_share(view, &call, ACTION, &arn, &|_| None)?;
+        let (share, permit) = ram.permitted_share(view, &call, ACTION, &arn, Conditions::NONE)?;
 
         // Such a share is not stored, but derived from a resource policy. Find that policy.
         let Some(parameter) = share.policy else {

@@ -4,7 +4,7 @@
 
 use crate::tables::state::UpdateShareCommand;
 use crate::{Ram, RamError};
-use operation::{Call, tag};
+use operation::{Call, Conditions, tag};
 use proto::ram::v1::{TagResourceRequest, TagResourceResponse};
 use state_machine::View;
 use std::sync::Arc;
@@ -22,7 +22,8 @@ pub(crate) async fn run(
     let tags = tag::parse(request.tags)?;
     let decide = |view: &dyn View| {
         let conditions = |key: &str| tag::condition(&tags, key);
-        let (share, permit) = ram.changeable_share(view, &call, "ram:TagResource", &arn, &conditions)?;
+        let (share, permit) =
+            ram.changeable_share(view, &call, "ram:TagResource", &arn, Conditions::of(&conditions))?;
         let account = call.caller.account.to_string();
         let share_id = share.record.share_id;
         Ok((permit, UpdateShareCommand { account, share_id, tags: tags.clone(), ..UpdateShareCommand::default() }))

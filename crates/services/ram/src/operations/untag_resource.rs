@@ -4,7 +4,7 @@
 
 use crate::tables::state::UpdateShareCommand;
 use crate::{Ram, RamError};
-use operation::{Call, tag};
+use operation::{Call, Conditions, tag};
 use proto::ram::v1::{UntagResourceRequest, UntagResourceResponse};
 use state_machine::View;
 use std::sync::Arc;
@@ -23,7 +23,8 @@ pub(crate) async fn run(
     let decide = |view: &dyn View| {
         tag::check_removable(&keys)?;
         let conditions = |key: &str| tag::keys_condition(keys.iter(), key);
-        let (share, permit) = ram.changeable_share(view, &call, "ram:UntagResource", &arn, &conditions)?;
+        let (share, permit) =
+            ram.changeable_share(view, &call, "ram:UntagResource", &arn, Conditions::of(&conditions))?;
         let account = call.caller.account.to_string();
         let share_id = share.record.share_id;
         Ok((

@@ -5,7 +5,7 @@
 use crate::share::{self, Share};
 use crate::tables::state::{ShareReply, UpdateShareCommand};
 use crate::{Ram, RamError, tables};
-use operation::{Call, one, tag};
+use operation::{Call, Conditions, one, tag};
 use proto::ram::v1::{UpdateResourceShareRequest, UpdateResourceShareResponse};
 use state_machine::{Applied, Command, Refusal, Timestamp, View, Writes, kind};
 use std::sync::Arc;
@@ -24,7 +24,8 @@ pub(crate) async fn run(
     };
 
     let decide = |view: &dyn View| {
-        let (share, permit) = ram.changeable_share(view, &call, "ram:UpdateResourceShare", &arn, &conditions)?;
+        let (share, permit) =
+            ram.changeable_share(view, &call, "ram:UpdateResourceShare", &arn, Conditions::of(&conditions))?;
         // There are no organizations here, so every principal is external.
         if allow_external_principals == Some(false) && !share.record.principals.is_empty() {
             let text = "The resource share has external principals. Remove them first.";

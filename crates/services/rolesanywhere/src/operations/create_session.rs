@@ -9,7 +9,7 @@ use crate::{PRINCIPAL, RolesAnywhere, TrustError, path};
 use access::{
     Caller, CertificateRejection, IssueError, IssuedSession, ServiceSession, Session, X509Algorithm, X509Signature,
 };
-use operation::{Call, Resource, ResourceArn, ResourceType};
+use operation::{Call, Conditions, Resource, ResourceArn, ResourceType};
 use proto::rolesanywhere::v1::{
     AssumedRoleUser, CreateSessionRequest, CreateSessionResponse, CredentialResponse, Credentials,
 };
@@ -45,7 +45,7 @@ pub(crate) async fn run(
     let view = service.host.read().await?;
     check_certificate(&*view, &call, &anchor, &leaf, &signed.chain)?;
     // Only the policy of a VPC endpoint can deny this.
-    service.host.check(&*view, &call, "rolesanywhere:CreateSession", Resource::untagged(&anchor), &|_| None)?;
+    service.host.check(&*view, &call, "rolesanywhere:CreateSession", Resource::untagged(&anchor), Conditions::NONE)?;
 
     let profile = find_profile(&*view, &call, &profile, &request)?;
     let attributes = Attributes::of(&leaf).map_err(rejected)?;
@@ -178,6 +178,7 @@ fn issue(
         source_identity: Some(attributes.source_identity),
         ..Session::default()
     };
+    let conditions = |key: &str| call.condition(view, key);
     let wanted = ServiceSession {
         service: PRINCIPAL,
         role,
@@ -185,7 +186,7 @@ fn issue(
         session: &session,
         policy: &profile.session_policy,
         policy_arns: &profile.managed_policy_arns,
-        conditions: &|key: &str| call.condition(view, key),
+        conditions: Conditions::of(&conditions),
     };
 
     service.host.authority.issue_session(view, &wanted).map_err(|cause| match cause {

@@ -5,7 +5,7 @@
 use crate::service::Target;
 use crate::tables::{Kind, ResourceRecord};
 use crate::{RolesAnywhere, TrustError, profile};
-use operation::Call;
+use operation::{Call, Conditions};
 use proto::rolesanywhere::v1::{DeleteAttributeMappingRequest, DeleteAttributeMappingResponse};
 use state_machine::View;
 use std::sync::Arc;
@@ -25,6 +25,6 @@ pub(crate) async fn run(
         service.check_profile(view, &call, profile, &[])
     };
 
-    let record = service.update(&call, "rolesanywhere:DeleteAttributeMapping", &target, &|_| None, edit).await?;
+    let record = service.update(&call, "rolesanywhere:DeleteAttributeMapping", &target, Conditions::NONE, edit).await?;
     Ok(DeleteAttributeMappingResponse { profile: Some(profile::to_response(&call, record)) })
 }

@@ -5,7 +5,7 @@
 use crate::service::Target;
 use crate::tables::{Kind, ResourceRecord};
 use crate::{RolesAnywhere, TrustError, profile};
-use operation::Call;
+use operation::{Call, Conditions};
 use proto::rolesanywhere::v1::{MappingRule, PutAttributeMappingRequest, PutAttributeMappingResponse};
 use state_machine::View;
 use std::sync::Arc;
@@ -25,6 +25,6 @@ pub(crate) async fn run(
         service.check_profile(view, &call, profile, &[])
     };
 
-    let record = service.update(&call, "rolesanywhere:PutAttributeMapping", &target, &|_| None, edit).await?;
+    let record = service.update(&call, "rolesanywhere:PutAttributeMapping", &target, Conditions::NONE, edit).await?;
     Ok(PutAttributeMappingResponse { profile: Some(profile::to_response(&call, record)) })
 }

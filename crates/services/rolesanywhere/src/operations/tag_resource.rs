@@ -5,7 +5,7 @@
 use crate::service::Target;
 use crate::tables::ResourceRecord;
 use crate::{RolesAnywhere, TrustError};
-use operation::{Call, tag};
+use operation::{Call, Conditions, tag};
 use proto::rolesanywhere::v1::{TagResourceRequest, TagResourceResponse};
 use state_machine::View;
 use std::sync::Arc;
@@ -18,6 +18,8 @@ pub(crate) async fn run(
     let target = Target::of_arn(&call, request.resource_arn())?;
     let tags = tag::parse(request.tags)?;
     let edit = |_: &dyn View, record: &mut ResourceRecord| Ok(tag::add(&mut record.tags, tags.clone())?);
-    service.update(&call, "rolesanywhere:TagResource", &target, &|key| tag::condition(&tags, key), edit).await?;
+    service
+        .update(&call, "rolesanywhere:TagResource", &target, Conditions::of(&|key| tag::condition(&tags, key)), edit)
+        .await?;
     Ok(TagResourceResponse {})
 }

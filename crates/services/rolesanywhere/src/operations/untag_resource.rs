@@ -5,7 +5,7 @@
 use crate::service::Target;
 use crate::tables::ResourceRecord;
 use crate::{RolesAnywhere, TrustError};
-use operation::{Call, tag};
+use operation::{Call, Conditions, tag};
 use proto::rolesanywhere::v1::{UntagResourceRequest, UntagResourceResponse};
 use state_machine::View;
 use std::sync::Arc;
@@ -22,6 +22,6 @@ pub(crate) async fn run(
     };
 
     let conditions = |key: &str| tag::keys_condition(request.tag_keys.iter(), key);
-    service.update(&call, "rolesanywhere:UntagResource", &target, &conditions, edit).await?;
+    service.update(&call, "rolesanywhere:UntagResource", &target, Conditions::of(&conditions), edit).await?;
     Ok(UntagResourceResponse {})
 }

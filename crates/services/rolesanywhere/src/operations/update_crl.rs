@@ -5,7 +5,7 @@
 use crate::service::Target;
 use crate::tables::{Kind, ResourceRecord};
 use crate::{RolesAnywhere, TrustError, crl};
-use operation::Call;
+use operation::{Call, Conditions};
 use proto::rolesanywhere::v1::{UpdateCrlRequest, UpdateCrlResponse};
 use state_machine::View;
 use std::sync::Arc;
@@ -26,6 +26,6 @@ pub(crate) async fn run(
         record.rename(request.name.as_ref(), request.alias_name())
     };
 
-    let record = service.update(&call, "rolesanywhere:UpdateCrl", &target, &|_| None, edit).await?;
+    let record = service.update(&call, "rolesanywhere:UpdateCrl", &target, Conditions::NONE, edit).await?;
     Ok(UpdateCrlResponse { crl: Some(crl::to_response(&call, record)) })
 }

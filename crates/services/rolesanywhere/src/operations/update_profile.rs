@@ -5,7 +5,7 @@
 use crate::service::Target;
 use crate::tables::{Kind, ResourceRecord};
 use crate::{RolesAnywhere, TrustError, profile};
-use operation::Call;
+use operation::{Call, Conditions};
 use proto::rolesanywhere::v1::{UpdateProfileRequest, UpdateProfileResponse};
 use state_machine::View;
 use std::sync::Arc;
@@ -38,6 +38,6 @@ pub(crate) async fn run(
         record.rename(request.name.as_ref(), request.alias_name())
     };
 
-    let record = service.update(&call, "rolesanywhere:UpdateProfile", &target, &|_| None, edit).await?;
+    let record = service.update(&call, "rolesanywhere:UpdateProfile", &target, Conditions::NONE, edit).await?;
     Ok(UpdateProfileResponse { profile: Some(profile::to_response(&call, record)) })
 }

@@ -5,7 +5,7 @@
 use crate::service::Target;
 use crate::tables::{Kind, ResourceRecord};
 use crate::{RolesAnywhere, TrustError, anchor};
-use operation::Call;
+use operation::{Call, Conditions};
 use proto::rolesanywhere::v1::{UpdateTrustAnchorRequest, UpdateTrustAnchorResponse};
 use state_machine::View;
 use std::sync::Arc;
@@ -26,6 +26,6 @@ pub(crate) async fn run(
         record.rename(request.name.as_ref(), request.alias_name())
     };
 
-    let record = service.update(&call, "rolesanywhere:UpdateTrustAnchor", &target, &|_| None, edit).await?;
+    let record = service.update(&call, "rolesanywhere:UpdateTrustAnchor", &target, Conditions::NONE, edit).await?;
     Ok(UpdateTrustAnchorResponse { trust_anchor: Some(anchor::to_response(&call, record)) })
 }

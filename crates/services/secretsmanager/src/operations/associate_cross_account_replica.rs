@@ -11,7 +11,7 @@ use crate::service::Permitted;
 use crate::tables::state::{AccountReplica, AssociateReplicaCommand, Association};
 use crate::tables::{self, SecretRecord};
 use crate::{SecretsError, SecretsManager};
-use operation::{Call, Permit, Resource, ResourceArn, ResourceType, one};
+use operation::{Call, Conditions, Permit, Resource, ResourceArn, ResourceType, one};
 use proto::secretsmanager::v1::{
     AssociateCrossAccountReplicaRequest, AssociateCrossAccountReplicaResponse, ReplicaRestrictionType,
 };
@@ -59,20 +59,21 @@ fn find(
     request: &AssociateCrossAccountReplicaRequest,
 ) -> Result<Permitted, SecretsError> {
     let action = "secretsmanager:AssociateCrossAccountReplica";
-    let primary = secrets.permitted(view, call, action, id, &|_| None)?.changeable()?;
+    let primary = secrets.permitted(view, call, action, id, Conditions::NONE)?.changeable()?;
     let replica_arn = request.cross_account_replica_arn();
     cross_account_replica::check_arn("CrossAccountReplicaARN", replica_arn, call, id.account())?;
     if *id.account() != call.caller.account {
         return Err(SecretsError::InvalidRequest("Only the account of a secret can associate a replica.".to_owned()));
     }
 
-    let mut permit = primary.permit.and(secrets.permitted(view, call, READ, id, &|_| None)?.permit);
+    let mut permit = primary.permit.and(secrets.permitted(view, call, READ, id, Conditions::NONE)?.permit);
     if let Some(role_arn) = &request.replication_role_arn {
         permit = permit.and(permit_role(secrets, view, call, role_arn)?);
     }
 
     replica_of(view, primary.arn.as_str(), replica_arn)?;
-    permit = permit.and(secrets.permitted(view, call, ACCEPT, &SecretId::parse(replica_arn, call)?, &|_| None)?.permit);
+    permit = permit
+        .and(secrets.permitted(view, call, ACCEPT, &SecretId::parse(replica_arn, call)?, Conditions::NONE)?.permit);
 
     // No account here belongs to an organization.
     if request.replica_restriction() != ReplicaRestrictionType::NoRestriction && !cluster::is_dev(view) {
@@ -89,7 +90,7 @@ fn permit_role(secrets: &SecretsManager, view: &dyn View, call: &Call, role_arn:
     let role =
         role.ok_or_else(|| SecretsError::invalid("ReplicationRoleARN must be the ARN of a role in your account."))?;
     let conditions = |key: &str| if key == "iam:PassedToService" { one(SERVICE) } else { None };
-    Ok(secrets.host.permit(view, call, "iam:PassRole", Resource::untagged(&role), &conditions)?)
+    Ok(secrets.host.permit(view, call, "iam:PassRole", Resource::untagged(&role), Conditions::of(&conditions))?)
 }
 
 /// Tests whether the caller can decrypt the secret and encrypt for the replica. Then the same for whoever copies the values.

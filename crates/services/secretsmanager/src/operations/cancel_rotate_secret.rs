@@ -8,7 +8,7 @@ use crate::stages::{self, PENDING};
 use crate::tables::state::{CancelRotationCommand, CancelRotationReply};
 use crate::tables::{self, SecretRecord};
 use crate::{SecretsError, SecretsManager, rotation};
-use operation::Call;
+use operation::{Call, Conditions};
 use proto::secretsmanager::v1::{CancelRotateSecretRequest, CancelRotateSecretResponse};
 use state_machine::{AccountId, Applied, Command, Refusal, Timestamp, View, Writes, kind};
 use std::sync::Arc;
@@ -20,7 +20,7 @@ pub(crate) async fn run(
 ) -> Result<CancelRotateSecretResponse, SecretsError> {
     let id = SecretId::parse(request.secret_id.as_deref().unwrap_or_default(), &call)?;
     let action = "secretsmanager:CancelRotateSecret";
-    let find = |view: &dyn View| secrets.permitted(view, &call, action, &id, &|_| None)?.changeable();
+    let find = |view: &dyn View| secrets.permitted(view, &call, action, &id, Conditions::NONE)?.changeable();
     let command = |record: &SecretRecord| CancelRotationCommand {
         account: id.account().to_string(),
         name: record.name.clone(),

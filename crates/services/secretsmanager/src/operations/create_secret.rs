@@ -14,7 +14,7 @@ use crate::{
 };
 use access::Denied;
 use access::quota::{self, Quota};
-use operation::{Call, Permit, Resource, ResourceArn, Tag, one, tag};
+use operation::{Call, Conditions, Permit, Resource, ResourceArn, Tag, one, tag};
 use proto::secretsmanager::v1::{CreateSecretRequest, CreateSecretResponse};
 use state_machine::{Applied, Arn, Command, Refusal, Timestamp, View, Writes, kind};
 use std::sync::Arc;
@@ -29,6 +29,10 @@ pub(crate) async fn run(
     let arn = arn_of(&call.region, &call.caller.account, &format!("{}-{suffix}", request.name.as_str()));
 
     let permit = secrets.host.decide(|view| request.authorize(&secrets, view, &call, &arn)).await?;
+    if call.details.is_staged() && (request.replication.is_some() || !request.primary_arn.is_empty()) {
+        return Err(SecretsError::ReplicatedInTransaction);
+    }
+
     let replication = request.replicas(&secrets, &call, &suffix).await?;
     let version = request.seal(&secrets, &call, &arn, &permit).await?;
     let command = CreateSecretCommand {
@@ -120,12 +124,15 @@ impl ValidRequest {
         let with_requested_name = |denied: Denied| denied.about(self.name.as_str());
         let permit = secrets
             .host
-            .permit_new(view, call, actions, resource, &self.tags, &conditions)
+            .permit_new(view, call, actions, resource, &self.tags, Conditions::of(&conditions))
             .map_err(with_requested_name)?;
 
         if self.replication.is_some() {
             let action = replicate_secret_to_regions::ACTION;
-            secrets.host.check(view, call, action, resource, &conditions).map_err(with_requested_name)?;
+            secrets
+                .host
+                .check(view, call, action, resource, Conditions::of(&conditions))
+                .map_err(with_requested_name)?;
         }
         if self.primary_arn.is_empty() {
             return Ok(permit);
@@ -134,7 +141,8 @@ impl ValidRequest {
         // A replica gives the other account access, as a resource policy would. That access is never public.
         let conditions =
             |key: &str| if key == "secretsmanager:BlockPublicPolicy" { one(true) } else { conditions(key) };
-        let sharing = secrets.host.permit(view, call, "secretsmanager:PutResourcePolicy", resource, &conditions);
+        let sharing =
+            secrets.host.permit(view, call, "secretsmanager:PutResourcePolicy", resource, Conditions::of(&conditions));
         let permit = permit.and(sharing.map_err(with_requested_name)?);
         // During an upgrade, such replicas are rejected until every node knows them.
         cross_account_replica::check_level(view)?;

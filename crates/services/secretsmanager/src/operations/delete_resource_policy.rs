@@ -8,7 +8,7 @@ use crate::service::Changed;
 use crate::tables::SecretRecord;
 use crate::tables::state::PutSecretPolicyCommand;
 use crate::{SecretsError, SecretsManager, secret_policy};
-use operation::Call;
+use operation::{Call, Conditions};
 use proto::secretsmanager::v1::{DeleteResourcePolicyRequest, DeleteResourcePolicyResponse};
 use state_machine::View;
 use std::sync::Arc;
@@ -24,7 +24,7 @@ pub(crate) async fn run(
     let action = "secretsmanager:DeleteResourcePolicy";
     // `configurable` rejects a replica of another Region's secret, and a secret that is scheduled for deletion.
     let find = |view: &dyn View| {
-        let secret = secrets.permitted(view, &call, action, &id, &|_| None)?.configurable()?;
+        let secret = secrets.permitted(view, &call, action, &id, Conditions::NONE)?.configurable()?;
         secret.if_policy_matches(&secrets.host, view, &call)
     };
     let command = |record: &SecretRecord| PutSecretPolicyCommand {

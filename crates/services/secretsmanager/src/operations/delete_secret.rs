@@ -8,9 +8,9 @@ use crate::secret_id::{SecretId, arn_of_record};
 use crate::service::{Changed, Permitted};
 use crate::tables::state::{DeleteSecretCommand, DeleteSecretReply, RemoveSecretCommand};
 use crate::tables::{self, SecretRecord};
-use crate::{SecretsError, SecretsManager, replication};
+use crate::{SecretsError, SecretsManager, destroyed_versions, replication};
 use access::quota::{self, Quota};
-use operation::{Call, Fault, one};
+use operation::{Call, Conditions, Fault, one};
 use proto::maybe_timestamp;
 use proto::secretsmanager::v1::{DeleteSecretRequest, DeleteSecretResponse};
 use state_machine::{AccountId, Applied, Command, DAY_MILLIS, Refusal, Timestamp, View, Writes, cluster, due, kind};
@@ -34,7 +34,7 @@ pub(crate) async fn run(
     // If a secret that is already scheduled for deletion is deleted at once, the start must not be recorded twice.
     let has_started = window == Window::AtOnce && secrets.is_scheduled_for_deletion(&id).await?;
     let Changed { arn, name, reply } = match secrets.change(&call, find, command).await {
-        Err(SecretsError::SecretNotFound) if window == Window::AtOnce && !id.name().is_empty() => {
+        Err(SecretsError::SecretNotFound) if window == Window::AtOnce && may_be_missing(&secrets, &call, &id) => {
             return Ok(respond_to_unknown(call.time(&*secrets.host.replica.local()), &id));
         }
         changed => changed?,
@@ -102,12 +102,23 @@ fn find(
     window: Window,
 ) -> Result<Permitted, SecretsError> {
     // Only apply rejects a secret that is already scheduled for deletion. A check here would reject an SDK's retry.
-    let secret = secrets.permitted(view, call, "secretsmanager:DeleteSecret", id, &|key| window.condition(key))?;
+    let secret = secrets.permitted(
+        view,
+        call,
+        "secretsmanager:DeleteSecret",
+        id,
+        Conditions::of(&|key| window.condition(key)),
+    )?;
     replication::check_primary(&secret.record)?;
-    Ok(secret)
+    secret.if_version_matches(view, call)
 }
 
-/// Immediate deletion succeeds for a missing secret, but not for an ARN that no secret here can have.
+/// Immediate deletion succeeds for a missing secret, but not for an ARN that no secret here can have. A condition expects the
+/// secret, unless an earlier attempt of the call has deleted it.
+fn may_be_missing(secrets: &SecretsManager, call: &Call, id: &SecretId) -> bool {
+    !id.name().is_empty() && (call.precondition.is_none() || call.has_taken_effect(&*secrets.host.replica.local()))
+}
+
 fn respond_to_unknown(at: Timestamp, id: &SecretId) -> DeleteSecretResponse {
     DeleteSecretResponse {
         arn: Some(id.named().to_string()),
@@ -215,6 +226,7 @@ pub(crate) fn remove(view: &dyn View, writes: &mut Writes, at: Timestamp, accoun
     secret_event::emit(view, writes, at, account, record, DELETION_DONE);
     cancel_removal(writes, account, record);
     tables::delete_secret(writes, account, record);
+    destroyed_versions::keep(view, writes, account, record);
     quota::give_back(view, writes, account, Quota::Secrets, 1);
 }
 

@@ -4,7 +4,7 @@
 
 use crate::secret_id::SecretId;
 use crate::{SecretsError, SecretsManager, secret};
-use operation::Call;
+use operation::{Call, Conditions};
 use proto::secretsmanager::v1::{DescribeSecretRequest, DescribeSecretResponse};
 use std::sync::Arc;
 
@@ -15,7 +15,7 @@ pub(crate) async fn run(
 ) -> Result<DescribeSecretResponse, SecretsError> {
     let id = SecretId::parse(request.secret_id.as_deref().unwrap_or_default(), &call)?;
     let view = secrets.host.read().await?;
-    let mut permitted = secrets.readable(&*view, &call, "secretsmanager:DescribeSecret", &id, &|_| None)?;
+    let mut permitted = secrets.readable(&*view, &call, "secretsmanager:DescribeSecret", &id, Conditions::NONE)?;
 
     // LastAccessedDate includes the reads that this node has not written to the tables yet.
     secrets.reads.add_to(id.account(), &mut permitted.record);

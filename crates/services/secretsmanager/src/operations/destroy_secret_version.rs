@@ -10,7 +10,7 @@ use crate::stages::{self, CURRENT, PENDING};
 use crate::tables::state::DestroySecretVersionCommand;
 use crate::tables::{self, SecretRecord};
 use crate::{SecretsError, SecretsManager, replication};
-use operation::{Call, one};
+use operation::{Call, Conditions, one};
 use proto::secret_versions::v1::{DestroySecretVersionRequest, DestroySecretVersionResponse};
 use state_machine::{AccountId, Applied, Command, Refusal, Timestamp, View, Writes, feature_level, kind};
 use std::sync::Arc;
@@ -24,7 +24,8 @@ pub(crate) async fn run(
     let version_id = request.version_id.unwrap_or_default();
     let conditions = |key: &str| if key == "secretsmanager:VersionId" { one(&version_id) } else { None };
     let find = |view: &dyn View| -> Result<Permitted, SecretsError> {
-        let secret = secrets.permitted(view, &call, "secretsmanager:DestroySecretVersion", &id, &conditions)?;
+        let secret =
+            secrets.permitted(view, &call, "secretsmanager:DestroySecretVersion", &id, Conditions::of(&conditions))?;
         if feature_level::of(view) < DestroySecretVersionCommand::LEVEL {
             return Err(SecretsError::InvalidRequest(
                 "You can't destroy a version until all nodes are upgraded.".to_owned(),
@@ -143,7 +144,7 @@ fn retry_failed_replicas(at: Timestamp, record: &mut SecretRecord) {
 mod tests {
     use super::*;
     use crate::tests::{ACCOUNT, FUNCTION, TOKEN, TOKEN_2, TOKEN_3, TestSecrets};
-    use crate::{is_destroyed, lost_destructions};
+    use crate::{destroyed_versions, lost_destructions};
     use serde_json::{Value, json};
 
     /// The secret `a`, whose previous version is [`TOKEN`].
@@ -174,7 +175,9 @@ mod tests {
         let after = test.tables();
 
         assert_eq!(tables::version(&after, &account, "a", TOKEN), None);
-        assert!(is_destroyed(&after, &account, "a", TOKEN) && !is_destroyed(&before, &account, "a", TOKEN));
+        let saved = tables::secret(&before, &account, "a").expect("the secret");
+        assert_eq!(destroyed_versions::ids(&after, &account, &saved), [TOKEN]);
+        assert!(destroyed_versions::ids(&before, &account, &saved).is_empty());
         assert_eq!(lost_destructions(&after, &before, &account, "a"), [TOKEN]);
         assert!(lost_destructions(&after, &after, &account, "a").is_empty());
     }

@@ -7,7 +7,7 @@ use crate::service::Changed;
 use crate::tables::state::{Association, DisassociateReplicaCommand};
 use crate::tables::{self, SecretRecord};
 use crate::{SecretsError, SecretsManager, cross_account_replica};
-use operation::Call;
+use operation::{Call, Conditions};
 use proto::secretsmanager::v1::{DisassociateCrossAccountReplicaRequest, DisassociateCrossAccountReplicaResponse};
 use state_machine::{AccountId, Applied, Command, Refusal, Timestamp, View, Writes, feature_level, kind};
 use std::sync::Arc;
@@ -21,7 +21,7 @@ pub(crate) async fn run(
     let replica_arn = request.cross_account_replica_arn();
     let find = |view: &dyn View| {
         let action = "secretsmanager:DisassociateCrossAccountReplica";
-        let secret = secrets.permitted(view, &call, action, &id, &|_| None)?;
+        let secret = secrets.permitted(view, &call, action, &id, Conditions::NONE)?;
         // Only apply checks the link. A check here would reject an SDK's retry, whose first attempt removed the link.
         tables::check_changeable(&secret.record)?;
         cross_account_replica::check_arn("CrossAccountReplicaARN", replica_arn, &call, id.account())?;

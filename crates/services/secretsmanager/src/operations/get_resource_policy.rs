@@ -5,7 +5,7 @@
 use crate::secret_id::SecretId;
 use crate::tables::SecretRecord;
 use crate::{SecretsError, SecretsManager, secret_policy};
-use operation::Call;
+use operation::{Call, Conditions};
 use proto::secretsmanager::v1::{GetResourcePolicyRequest, GetResourcePolicyResponse};
 use std::sync::Arc;
 
@@ -16,7 +16,7 @@ pub(crate) async fn run(
 ) -> Result<GetResourcePolicyResponse, SecretsError> {
     let id = SecretId::parse(request.secret_id.as_deref().unwrap_or_default(), &call)?;
     let view = secrets.host.read().await?;
-    let secret = secrets.readable(&*view, &call, "secretsmanager:GetResourcePolicy", &id, &|_| None)?.live()?;
+    let secret = secrets.readable(&*view, &call, "secretsmanager:GetResourcePolicy", &id, Conditions::NONE)?.live()?;
 
     // A secret has at most one policy, whose name is fixed.
     if request.policy_name.is_some_and(|name| name != secret_policy::NAME) {

@@ -4,7 +4,7 @@
 
 use crate::secret_id::SecretId;
 use crate::{SecretsError, SecretsManager, secret_policy};
-use operation::Call;
+use operation::{Call, Conditions};
 use proto::secretsmanager::v1::{ListResourcePoliciesRequest, ListResourcePoliciesResponse, ResourcePolicySummary};
 use std::sync::Arc;
 
@@ -15,7 +15,8 @@ pub(crate) async fn run(
 ) -> Result<ListResourcePoliciesResponse, SecretsError> {
     let id = SecretId::parse(request.secret_id.as_deref().unwrap_or_default(), &call)?;
     let view = secrets.host.read().await?;
-    let secret = secrets.readable(&*view, &call, "secretsmanager:ListResourcePolicies", &id, &|_| None)?.live()?;
+    let secret =
+        secrets.readable(&*view, &call, "secretsmanager:ListResourcePolicies", &id, Conditions::NONE)?.live()?;
 
     // There is always one page, so no token is valid.
     if request.next_token.is_some() {

@@ -4,7 +4,7 @@
 
 use crate::secret_id::SecretId;
 use crate::{SecretsError, SecretsManager, tables};
-use operation::Call;
+use operation::{Call, Conditions};
 use proto::secret_versions::v1::{ListSecretVersionAuthorsRequest, ListSecretVersionAuthorsResponse, VersionAuthor};
 use std::sync::Arc;
 
@@ -15,7 +15,7 @@ pub(crate) async fn run(
 ) -> Result<ListSecretVersionAuthorsResponse, SecretsError> {
     let id = SecretId::parse(request.secret_id.as_deref().unwrap_or_default(), &call)?;
     let view = secrets.host.read().await?;
-    let record = secrets.readable(&*view, &call, "secretsmanager:ListSecretVersionIds", &id, &|_| None)?.record;
+    let record = secrets.readable(&*view, &call, "secretsmanager:ListSecretVersionIds", &id, Conditions::NONE)?.record;
 
     let mut authors = Vec::new();
     for version in record.versions {

@@ -8,7 +8,7 @@ use crate::secret_value::is_default_key;
 use crate::service::Permitted;
 use crate::tables::state::Version;
 use crate::{SecretsError, SecretsManager, stages};
-use operation::{Call, page};
+use operation::{Call, Conditions, page};
 use proto::maybe_timestamp;
 use proto::secretsmanager::v1::{ListSecretVersionIdsRequest, ListSecretVersionIdsResponse, SecretVersionsListEntry};
 use state_machine::AccountId;
@@ -24,7 +24,7 @@ pub(crate) async fn run(
 ) -> Result<ListSecretVersionIdsResponse, SecretsError> {
     let id = SecretId::parse(request.secret_id.as_deref().unwrap_or_default(), &call)?;
     let view = secrets.host.read().await?;
-    let permitted = secrets.readable(&*view, &call, "secretsmanager:ListSecretVersionIds", &id, &|_| None)?;
+    let permitted = secrets.readable(&*view, &call, "secretsmanager:ListSecretVersionIds", &id, Conditions::NONE)?;
     let Permitted { mut record, arn, .. } = permitted;
     secrets.reads.add_to(id.account(), &mut record);
 

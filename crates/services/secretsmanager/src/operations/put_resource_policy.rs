@@ -8,7 +8,7 @@ use crate::service::{Changed, Permitted};
 use crate::tables::state::PutSecretPolicyCommand;
 use crate::tables::{self, SecretRecord};
 use crate::{SecretsError, SecretsManager, secret_policy};
-use operation::{Call, one};
+use operation::{Call, Conditions, one};
 use proto::secretsmanager::v1::{PutResourcePolicyRequest, PutResourcePolicyResponse};
 use state_machine::{AccountId, Applied, Command, Refusal, Timestamp, View, Writes, access_version, kind};
 use std::sync::Arc;
@@ -27,8 +27,9 @@ pub(crate) async fn run(
         _ => None,
     };
     let find = |view: &dyn View| {
-        let secret =
-            secrets.permitted(view, &call, "secretsmanager:PutResourcePolicy", &id, &conditions)?.configurable()?;
+        let secret = secrets
+            .permitted(view, &call, "secretsmanager:PutResourcePolicy", &id, Conditions::of(&conditions))?
+            .configurable()?;
         let secret = secret.if_policy_matches(&secrets.host, view, &call)?;
         let accepted = secrets.accept_policy(view, &call, &policy)?;
         if accepted.policy.is_public() && request.block_public_policy == Some(true) {

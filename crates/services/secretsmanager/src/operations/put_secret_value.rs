@@ -17,7 +17,7 @@ use crate::tables::state::{NewVersion, PutSecretValueCommand, PutSecretValueRepl
 use crate::tables::{self, SecretRecord};
 use crate::{SecretsError, SecretsManager, request_token, rotation, stages};
 use access::quota::{self, Quota};
-use operation::Call;
+use operation::{Call, Conditions};
 use proto::secretsmanager::v1::{PutSecretValueRequest, PutSecretValueResponse};
 use state_machine::{AccountId, Applied, Command, Refusal, Timestamp, View, Writes, cluster, kind};
 use std::sync::Arc;
@@ -71,7 +71,8 @@ impl ValidRequest {
     fn find(&self, secrets: &SecretsManager, view: &dyn View, call: &Call) -> Result<Permitted, SecretsError> {
         let stages = || Some(self.stages.clone()).filter(|stages| !stages.is_empty());
         let conditions = |key: &str| if key == "secretsmanager:VersionStage" { stages() } else { None };
-        let secret = secrets.permitted(view, call, "secretsmanager:PutSecretValue", &self.id, &conditions)?;
+        let secret =
+            secrets.permitted(view, call, "secretsmanager:PutSecretValue", &self.id, Conditions::of(&conditions))?;
         secret.changeable()?.if_version_matches_or_exists(view, call, &self.token)
     }
 
@@ -89,6 +90,10 @@ impl ValidRequest {
         secrets.prepare_key(call, self.id.account(), &record.kms_key_id, permit).await?;
         let sealed = {
             let view = secrets.host.read().await?;
+            if call.precondition.is_some() {
+                // The condition can cover the key, whose alias may have moved since the decision.
+                self.find(secrets, &*view, call)?;
+            }
             abandons_rotation.store(would_abandon_rotation(&*view, &self.id, &self.token), Ordering::Relaxed);
             secrets.seal(&*view, call, arn, &self.token, &record.kms_key_id, &self.value).await?
         };

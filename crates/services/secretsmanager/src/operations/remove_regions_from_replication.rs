@@ -7,7 +7,7 @@ use crate::secret_id::SecretId;
 use crate::service::Permitted;
 use crate::tables::state::{RemoveReplicasCommand, Replica, ReplicationReply, UnlinkReplicaCommand};
 use crate::{SecretsError, SecretsManager, replica_link, replication, requester, tables};
-use operation::{Call, Permit, Requester};
+use operation::{Call, Conditions, Permit, Requester};
 use proto::secretsmanager::v1::{RemoveRegionsFromReplicationRequest, RemoveRegionsFromReplicationResponse};
 use state_machine::{AccountId, Applied, Command, Refusal, Timestamp, View, Writes, kind};
 use std::sync::Arc;
@@ -18,7 +18,7 @@ pub(crate) async fn run(
     request: RemoveRegionsFromReplicationRequest,
 ) -> Result<RemoveRegionsFromReplicationResponse, SecretsError> {
     let id = SecretId::parse(request.secret_id.as_deref().unwrap_or_default(), &call)?;
-    let find = |view: &dyn View| secrets.permitted(view, &call, REMOVE, &id, &|_| None)?.changeable();
+    let find = |view: &dyn View| secrets.permitted(view, &call, REMOVE, &id, Conditions::NONE)?.changeable();
     let prepare = |secret| command(&secrets, &call, id.account(), &request.remove_replica_regions, secret);
     let first = secrets.host.decide(find).await?;
     let (Removed { arn, unlinks }, reply) = secrets.host.change_from(&call, first, find, prepare).await?;

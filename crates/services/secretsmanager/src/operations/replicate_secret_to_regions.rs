@@ -3,7 +3,7 @@
 //! <https://docs.aws.amazon.com/secretsmanager/latest/apireference/API_ReplicateSecretToRegions.html>. The command adds
 //! the replicas to the secret's record. [`crate::synchronization`] creates them.
 
-use crate::decrypt_permit::{READ, any_version};
+use crate::decrypt_permit::{ANY_VERSION, READ};
 use crate::secret_id::SecretId;
 use crate::secret_value::{account_of, is_default_key};
 use crate::service::{Changed, Permitted};
@@ -11,7 +11,7 @@ use crate::stages::CURRENT;
 use crate::tables::SecretRecord;
 use crate::tables::state::{ReplicateSecretCommand, Replication, ReplicationReply};
 use crate::{SecretsError, SecretsManager, replication, tables};
-use operation::{Call, one};
+use operation::{Call, Conditions, one};
 use proto::secretsmanager::v1::{
     GetSecretValueRequest, ReplicateSecretToRegionsRequest, ReplicateSecretToRegionsResponse,
 };
@@ -28,7 +28,7 @@ pub(crate) async fn run(
 
     let find = |view: &dyn View| {
         let conditions = |key: &str| condition(replication.as_ref(), key);
-        secrets.permitted(view, &call, ACTION, &id, &conditions)?.changeable()
+        secrets.permitted(view, &call, ACTION, &id, Conditions::of(&conditions))?.changeable()
     };
     let command = |secret| command(&secrets, &call, &id, replication.clone(), secret);
     let Changed { arn, reply, .. } = secrets.change_with_async_command(&call, find, command).await?;
@@ -84,7 +84,7 @@ impl SecretsManager {
         // The caller is authorized as for a direct call. The shared `details` carry the secret into the inner record.
         let recorded = call.through("secretsmanager", 0);
         let reading = Call { details: recorded.details.clone(), ..call.clone() };
-        self.check_record(view, &reading, READ, (&account_of(arn), record), &any_version)?;
+        self.check_record(view, &reading, READ, (&account_of(arn), record), ANY_VERSION)?;
 
         let request = GetSecretValueRequest { secret_id: Some(arn.to_string()), ..GetSecretValueRequest::default() };
         self.record(&recorded, "GetSecretValue", &request, None)

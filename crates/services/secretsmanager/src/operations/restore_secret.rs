@@ -9,7 +9,7 @@ use crate::service::Changed;
 use crate::tables::state::RestoreSecretCommand;
 use crate::tables::{self, SecretRecord};
 use crate::{SecretsError, SecretsManager, replication};
-use operation::Call;
+use operation::{Call, Conditions};
 use proto::secretsmanager::v1::{RestoreSecretRequest, RestoreSecretResponse};
 use state_machine::{AccountId, Applied, Command, Refusal, Timestamp, View, Writes, kind};
 use std::sync::Arc;
@@ -20,7 +20,7 @@ pub(crate) async fn run(
     request: RestoreSecretRequest,
 ) -> Result<RestoreSecretResponse, SecretsError> {
     let id = SecretId::parse(request.secret_id.as_deref().unwrap_or_default(), &call)?;
-    let find = |view: &dyn View| secrets.permitted(view, &call, "secretsmanager:RestoreSecret", &id, &|_| None);
+    let find = |view: &dyn View| secrets.permitted(view, &call, "secretsmanager:RestoreSecret", &id, Conditions::NONE);
     let command = |record: &SecretRecord| RestoreSecretCommand {
         account: id.account().to_string(),
         name: record.name.clone(),

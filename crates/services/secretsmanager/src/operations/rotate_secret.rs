@@ -7,10 +7,10 @@
 
 use crate::secret_id::{SecretId, arn_of_record};
 use crate::service::{Changed, Permitted};
-use crate::tables::state::{RotateSecretCommand, RotationRules, RotationRun};
+use crate::tables::state::{RotateSecretCommand, RotationRun};
 use crate::tables::{self, SecretRecord};
 use crate::{SecretsError, SecretsManager, request_token, rotation, rotation_schedule, stages};
-use operation::{Call, Tag, one};
+use operation::{Call, Conditions, Tag, one};
 use proto::secretsmanager::v1::{ExternalSecretRotationMetadataItem, RotateSecretRequest, RotateSecretResponse};
 use state_machine::{AccountId, Applied, Arn, Command, Refusal, Timestamp, View, Writes, cluster, kind};
 use std::sync::Arc;
@@ -28,7 +28,13 @@ pub(crate) async fn run(
     let function = request.rotation_lambda_arn;
     let immediately = request.rotate_immediately.unwrap_or(true);
 
-    let find = |view: &dyn View| find(&secrets, view, &call, &id, function.as_deref(), rules.as_ref(), immediately);
+    let requested = Requested {
+        function: function.as_deref(),
+        modifies_rules: rules.is_some(),
+        immediately,
+        partner_role: &partner_role,
+    };
+    let find = |view: &dyn View| find(&secrets, view, &call, &id, requested);
     let rotation_token = operation::random_uuid().to_string();
     let command = |record: &SecretRecord| RotateSecretCommand {
         account: id.account().to_string(),
@@ -60,22 +66,33 @@ fn metadata(item: ExternalSecretRotationMetadataItem) -> Tag {
     Tag { key: item.key.unwrap_or_default(), value: item.value.unwrap_or_default() }
 }
 
+/// The members of the request that are condition keys.
+#[derive(Clone, Copy)]
+struct Requested<'a> {
+    function: Option<&'a str>,
+    modifies_rules: bool,
+    immediately: bool,
+    /// Empty without one.
+    partner_role: &'a str,
+}
+
 fn find(
     secrets: &SecretsManager,
     view: &dyn View,
     call: &Call,
     id: &SecretId,
-    function: Option<&str>,
-    rules: Option<&RotationRules>,
-    immediately: bool,
+    requested: Requested<'_>,
 ) -> Result<Permitted, SecretsError> {
+    let Requested { function, modifies_rules, immediately, partner_role } = requested;
     let conditions = |key: &str| match key {
         "secretsmanager:RotationLambdaARN" => Some(function_arn_variants(secrets, call, id, function?)),
         "secretsmanager:RotateImmediately" => one(immediately),
-        "secretsmanager:ModifyRotationRules" => one(rules.is_some()),
+        "secretsmanager:ModifyRotationRules" => one(modifies_rules),
+        "secretsmanager:ExternalSecretRotationRoleArn" if !partner_role.is_empty() => one(partner_role),
         _ => None,
     };
-    let secret = secrets.permitted(view, call, "secretsmanager:RotateSecret", id, &conditions)?.changeable()?;
+    let secret =
+        secrets.permitted(view, call, "secretsmanager:RotateSecret", id, Conditions::of(&conditions))?.changeable()?;
 
     let current_function = secret.record.rotation.as_ref().map(|rotation| rotation.function.as_str());
     let function = function.filter(|arn| !arn.is_empty()).or(current_function).filter(|arn| !arn.is_empty());

@@ -8,7 +8,7 @@ use crate::service::{Changed, Permitted};
 use crate::tables::SecretRecord;
 use crate::tables::state::{PromoteReplicaCommand, ReplicaOrigin, UnlinkReplicaCommand};
 use crate::{SecretsError, SecretsManager, cross_account_replica, replica_link, tables};
-use operation::{Call, Region, RegionCommand};
+use operation::{Call, Conditions, Region, RegionCommand};
 use prost::Message as _;
 use proto::secretsmanager::v1::{StopReplicationToReplicaRequest, StopReplicationToReplicaResponse};
 use state_machine::{AccountId, Applied, Command, Refusal, Timestamp, View, Writes, cluster, kind};
@@ -24,13 +24,13 @@ pub(crate) async fn run(
 
     // Apply checks that it is a replica. A retry finds the secret already promoted and must still succeed.
     let find = |view: &dyn View| {
-        let secret = secrets.permitted(view, &call, action, &id, &|_| None)?;
+        let secret = secrets.permitted(view, &call, action, &id, Conditions::NONE)?;
         if secret.record.account_primary.is_none() {
             return Ok(secret);
         }
 
         // The other account loses its permission on the secret.
-        let removal = secrets.permitted(view, &call, "secretsmanager:DeleteResourcePolicy", &id, &|_| None)?;
+        let removal = secrets.permitted(view, &call, "secretsmanager:DeleteResourcePolicy", &id, Conditions::NONE)?;
         Ok(Permitted { permit: secret.permit.and(removal.permit), ..secret })
     };
     let command = |record: &SecretRecord| PromoteReplicaCommand {

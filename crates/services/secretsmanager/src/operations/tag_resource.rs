@@ -6,7 +6,7 @@ use crate::secret_id::SecretId;
 use crate::tables::SecretRecord;
 use crate::tables::state::TagSecretCommand;
 use crate::{SecretsError, SecretsManager, tables, tags};
-use operation::{Call, tag};
+use operation::{Call, Conditions, tag};
 use proto::secretsmanager::v1::{TagResourceRequest, TagResourceResponse};
 use state_machine::{AccountId, Applied, Command, Refusal, Timestamp, View, Writes, kind};
 use std::sync::Arc;
@@ -22,10 +22,10 @@ pub(crate) async fn run(
     let conditions = |key: &str| tag::condition(&tags, key);
     let action = "secretsmanager:TagResource";
     let find = |view: &dyn View| {
-        let secret = secrets.permitted(view, &call, action, &id, &conditions)?.configurable()?;
+        let secret = secrets.permitted(view, &call, action, &id, Conditions::of(&conditions))?.configurable()?;
         let mut tagged = secret.record.clone();
         tag::add(&mut tagged.tags, tags.clone())?;
-        secrets.check_lockout(view, &call, action, &id, &tagged, &conditions)?;
+        secrets.check_lockout(view, &call, action, &id, &tagged, Conditions::of(&conditions))?;
         Ok(secret)
     };
 

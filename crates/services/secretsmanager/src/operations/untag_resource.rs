@@ -6,7 +6,7 @@ use crate::secret_id::SecretId;
 use crate::tables::SecretRecord;
 use crate::tables::state::UntagSecretCommand;
 use crate::{SecretsError, SecretsManager, tables, tags};
-use operation::{Call, tag};
+use operation::{Call, Conditions, tag};
 use proto::secretsmanager::v1::{UntagResourceRequest, UntagResourceResponse};
 use state_machine::{AccountId, Applied, Command, Refusal, Timestamp, View, Writes, kind};
 use std::sync::Arc;
@@ -23,10 +23,10 @@ pub(crate) async fn run(
     let conditions = |key: &str| tag::keys_condition(keys.iter(), key);
     let action = "secretsmanager:UntagResource";
     let find = |view: &dyn View| {
-        let secret = secrets.permitted(view, &call, action, &id, &conditions)?.configurable()?;
+        let secret = secrets.permitted(view, &call, action, &id, Conditions::of(&conditions))?.configurable()?;
         let mut untagged = secret.record.clone();
         untagged.tags.retain(|tag| !keys.contains(&tag.key));
-        secrets.check_lockout(view, &call, action, &id, &untagged, &conditions)?;
+        secrets.check_lockout(view, &call, action, &id, &untagged, Conditions::of(&conditions))?;
         Ok(secret)
     };
 

@@ -24,7 +24,7 @@ use crate::stages::{self, CURRENT, PENDING, PREVIOUS};
 use crate::tables::state::{NewVersion, SeenKey, UpdateSecretCommand, Version};
 use crate::tables::{self, SecretRecord};
 use crate::{SecretsError, SecretsManager, cross_account_replica, request_token};
-use operation::{Call, one};
+use operation::{Call, Conditions, one};
 use proto::secretsmanager::v1::{UpdateSecretRequest, UpdateSecretResponse};
 use state_machine::{AccountId, Applied, Arn, Command, Refusal, Timestamp, View, Writes, kind};
 use std::sync::Arc;
@@ -87,7 +87,8 @@ impl ValidRequest {
             "secretsmanager:Type" => self.partner.as_ref().and_then(one),
             _ => key_condition(view, call, self.id.account(), self.key_id.as_deref(), key),
         };
-        let secret = secrets.permitted(view, call, "secretsmanager:UpdateSecret", &self.id, &conditions)?;
+        let secret =
+            secrets.permitted(view, call, "secretsmanager:UpdateSecret", &self.id, Conditions::of(&conditions))?;
         let secret = secret.if_version_matches(view, call)?;
 
         // A replica, in another account or Region, has its own key. That is all that this operation may change in it.
@@ -122,6 +123,10 @@ impl ValidRequest {
         if self.key_id.is_some() || self.new.is_some() {
             secrets.prepare_key(call, self.id.account(), key_id, permit).await?;
             let view = secrets.host.read().await?;
+            if call.precondition.is_some() {
+                // The condition can cover the key, whose alias may have moved since the decision.
+                self.find(secrets, &*view, call)?;
+            }
             if let Some((token, _)) = &self.new {
                 abandons_rotation.store(would_abandon_rotation(&*view, &self.id, token), Ordering::Relaxed);
             }

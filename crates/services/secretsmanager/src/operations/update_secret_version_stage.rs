@@ -8,7 +8,7 @@ use crate::tables::SecretRecord;
 use crate::tables::state::{UpdateSecretVersionStageCommand, Version};
 use crate::{SecretsError, SecretsManager, rotation, stages, tables};
 use access::quota::{self, Quota};
-use operation::{Call, one};
+use operation::{Call, Conditions, one};
 use proto::secretsmanager::v1::{UpdateSecretVersionStageRequest, UpdateSecretVersionStageResponse};
 use state_machine::{AccountId, Applied, Command, Refusal, Timestamp, View, Writes, kind};
 use std::sync::Arc;
@@ -37,7 +37,10 @@ pub(crate) async fn run_for_rotation(
     let conditions = |key: &str| if key == "secretsmanager:VersionStage" { one(&stage) } else { None };
     let action = "secretsmanager:UpdateSecretVersionStage";
     let find = |view: &dyn View| {
-        secrets.permitted(view, &call, action, &id, &conditions)?.changeable()?.if_version_matches(view, &call)
+        secrets
+            .permitted(view, &call, action, &id, Conditions::of(&conditions))?
+            .changeable()?
+            .if_version_matches(view, &call)
     };
     let from = request.remove_from_version_id.unwrap_or_default();
     let to = request.move_to_version_id.unwrap_or_default();

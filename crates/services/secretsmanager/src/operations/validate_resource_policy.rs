@@ -6,7 +6,7 @@
 use crate::secret_id::SecretId;
 use crate::tables::SecretRecord;
 use crate::{SecretsError, SecretsManager};
-use operation::Call;
+use operation::{Call, Conditions};
 use proto::secretsmanager::v1::{ValidateResourcePolicyRequest, ValidateResourcePolicyResponse, ValidationErrorsEntry};
 use state_machine::View;
 use std::sync::Arc;
@@ -30,7 +30,7 @@ pub(crate) async fn run(
     }
     if let (Some(id), Some(record)) = (&id, secret) {
         let changed = record.with_policy(accepted)?;
-        match secrets.check_lockout(&*view, &call, PUT, id, &changed, &|_| None) {
+        match secrets.check_lockout(&*view, &call, PUT, id, &changed, Conditions::NONE) {
             Err(error @ SecretsError::LockedOut) => errors.push(entry("LockOutCheck", &error)),
             response => response?,
         }
@@ -48,7 +48,7 @@ fn find(
     let mut secret = None;
     for action in ["secretsmanager:ValidateResourcePolicy", PUT] {
         match id {
-            Some(id) => secret = Some(secrets.readable(view, call, action, id, &|_| None)?.live()?.record),
+            Some(id) => secret = Some(secrets.readable(view, call, action, id, Conditions::NONE)?.live()?.record),
             None => secrets.check_any(view, call, action)?,
         }
     }

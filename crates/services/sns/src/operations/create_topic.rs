@@ -9,7 +9,7 @@ use crate::tables::{self, FORMAT, TopicRecord};
 use crate::topic::TopicName;
 use crate::{Sns, SnsError};
 use access::Resource;
-use operation::{Call, tag};
+use operation::{Call, Conditions, tag};
 use proto::sns::v1::{CreateTopicRequest, CreateTopicResponse};
 use state_machine::{AccountId, Applied, Command, Refusal, Timestamp, View, Writes, access_version, kind};
 use std::sync::Arc;
@@ -32,7 +32,8 @@ pub(crate) async fn run(
     let topic = TopicName::new(&call.region, &call.caller.account, &name);
     let decide = |view: &dyn View| {
         let actions = ["SNS:CreateTopic", "SNS:TagResource"];
-        let permit = sns.host.permit_new(view, &call, actions, Resource::untagged(&topic.arn), &tags, &|_| None)?;
+        let permit =
+            sns.host.permit_new(view, &call, actions, Resource::untagged(&topic.arn), &tags, Conditions::NONE)?;
 
         let mut attributes = TopicAttributes::default();
         for (name, value) in &request.attributes {

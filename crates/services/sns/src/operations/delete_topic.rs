@@ -5,7 +5,7 @@
 use crate::tables::state::DeleteTopicCommand;
 use crate::topic::TopicName;
 use crate::{Sns, SnsError, tables};
-use operation::Call;
+use operation::{Call, Conditions};
 use proto::sns::v1::{DeleteTopicRequest, DeleteTopicResponse};
 use state_machine::{AccountId, Applied, Command, Refusal, Timestamp, View, Writes, access_version, kind};
 use std::sync::Arc;
@@ -17,7 +17,7 @@ pub(crate) async fn run(
 ) -> Result<DeleteTopicResponse, SnsError> {
     let topic = TopicName::parse(request.topic_arn.as_deref(), "TopicArn", &call.region)?;
     let decide = |view: &dyn View| {
-        let (_, permit) = sns.permit_topic(view, &call, "SNS:DeleteTopic", &topic, &|_| None)?;
+        let (_, permit) = sns.permit_topic(view, &call, "SNS:DeleteTopic", &topic, Conditions::NONE)?;
         Ok((permit, DeleteTopicCommand { account: topic.account.to_string(), name: topic.name.clone() }))
     };
     sns.change(&call, decide).await?;

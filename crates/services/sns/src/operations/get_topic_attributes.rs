@@ -5,7 +5,7 @@
 use crate::topic::TopicName;
 use crate::{Sns, SnsError, tables};
 use access::policy::PolicyText;
-use operation::Call;
+use operation::{Call, Conditions};
 use proto::sns::v1::{GetTopicAttributesRequest, GetTopicAttributesResponse};
 use serde_json::{Value, json};
 use state_machine::cluster;
@@ -18,7 +18,7 @@ pub(crate) async fn run(
 ) -> Result<GetTopicAttributesResponse, SnsError> {
     let name = TopicName::parse(request.topic_arn.as_deref(), "TopicArn", &call.region)?;
     let view = sns.host.read().await?;
-    let (topic, _) = sns.permitted_topic(&*view, &call, "SNS:GetTopicAttributes", &name, &|_| None)?;
+    let (topic, _) = sns.permitted_topic(&*view, &call, "SNS:GetTopicAttributes", &name, Conditions::NONE)?;
 
     let mut subscriptions = tables::subscriptions(&*view, &name.account, &name.name);
     subscriptions.retain(|(_, subscription)| !subscription.is_ended);

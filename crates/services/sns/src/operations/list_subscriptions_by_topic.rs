@@ -6,7 +6,7 @@ use crate::subscription::listed;
 use crate::tables::{self, SubscriptionKey, SubscriptionRecord};
 use crate::topic::TopicName;
 use crate::{Sns, SnsError};
-use operation::Call;
+use operation::{Call, Conditions};
 use prost::Message as _;
 use proto::sns::v1::{ListSubscriptionsByTopicRequest, ListSubscriptionsByTopicResponse};
 use std::sync::Arc;
@@ -18,7 +18,7 @@ pub(crate) async fn run(
 ) -> Result<ListSubscriptionsByTopicResponse, SnsError> {
     let topic = TopicName::parse(request.topic_arn.as_deref(), "TopicArn", &call.region)?;
     let view = sns.host.read().await?;
-    let _topic = sns.permitted_topic(&*view, &call, "SNS:ListSubscriptionsByTopic", &topic, &|_| None)?;
+    let _topic = sns.permitted_topic(&*view, &call, "SNS:ListSubscriptionsByTopic", &topic, Conditions::NONE)?;
 
     let prefix = tables::subscriptions_of(&topic.account, &topic.name);
     let token = request.next_token.as_deref();

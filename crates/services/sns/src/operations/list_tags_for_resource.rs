@@ -4,7 +4,7 @@
 
 use crate::topic::TopicName;
 use crate::{Sns, SnsError, tags};
-use operation::{Call, tag};
+use operation::{Call, Conditions, tag};
 use proto::sns::v1::{ListTagsForResourceRequest, ListTagsForResourceResponse};
 use std::sync::Arc;
 
@@ -15,7 +15,7 @@ pub(crate) async fn run(
 ) -> Result<ListTagsForResourceResponse, SnsError> {
     let topic = TopicName::parse(request.resource_arn.as_deref(), "ResourceArn", &call.region)?;
     let view = sns.host.read().await?;
-    let found = sns.permitted_topic(&*view, &call, "SNS:ListTagsForResource", &topic, &|_| None);
+    let found = sns.permitted_topic(&*view, &call, "SNS:ListTagsForResource", &topic, Conditions::NONE);
     let (topic, _) = found.map_err(tags::unknown)?;
     Ok(ListTagsForResourceResponse { tags: tag::shown(&topic.tags) })
 }

@@ -6,7 +6,7 @@ use crate::limits::{BATCH_MAX, ENTRY_ID_CHARS_MAX, MESSAGE_BYTES_MAX};
 use crate::publishing::Draft;
 use crate::topic::TopicName;
 use crate::{Sns, SnsError};
-use operation::{Call, Fault};
+use operation::{Call, Conditions, Fault};
 use proto::sns::v1::{
     BatchResultErrorEntry, PublishBatchRequest, PublishBatchRequestEntry, PublishBatchResponse, PublishBatchResultEntry,
 };
@@ -48,7 +48,7 @@ pub(crate) async fn run(
     let responses = if messages.is_empty() {
         // Without a message, the response still depends on the permission.
         let view = sns.host.read().await?;
-        let _topic = sns.permitted_topic(&*view, &call, "SNS:Publish", &topic, &|_| None)?;
+        let _topic = sns.permitted_topic(&*view, &call, "SNS:Publish", &topic, Conditions::NONE)?;
         Vec::new()
     } else {
         sns.publish(&call, &topic, messages).await?

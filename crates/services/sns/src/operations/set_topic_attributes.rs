@@ -6,7 +6,7 @@ use crate::attributes::Support;
 use crate::tables::state::{SetTopicAttributesCommand, TopicAttributes};
 use crate::topic::TopicName;
 use crate::{Sns, SnsError, tables};
-use operation::Call;
+use operation::{Call, Conditions};
 use proto::sns::v1::{SetTopicAttributesRequest, SetTopicAttributesResponse};
 use state_machine::{AccountId, Applied, Command, Refusal, Timestamp, View, Writes, access_version, kind};
 use std::sync::Arc;
@@ -21,7 +21,7 @@ pub(crate) async fn run(
     let value = request.attribute_value.unwrap_or_default();
 
     let decide = |view: &dyn View| {
-        let (_, permit) = sns.permitted_topic(view, &call, "SNS:SetTopicAttributes", &topic, &|_| None)?;
+        let (_, permit) = sns.permitted_topic(view, &call, "SNS:SetTopicAttributes", &topic, Conditions::NONE)?;
 
         let mut attributes = TopicAttributes::default();
         if sns.read_topic_attribute(view, &call, &mut attributes, &name, &value)? == Support::Unsupported {

@@ -10,7 +10,7 @@ use crate::tables::{self, FORMAT, SubscriptionKey, SubscriptionRecord, Subscript
 use crate::topic::TopicName;
 use crate::{Sns, SnsError, attributes};
 use access::{CallerKind, one};
-use operation::Call;
+use operation::{Call, Conditions};
 use proto::sns::v1::{SubscribeRequest, SubscribeResponse};
 use state_machine::delivery::Progress;
 use state_machine::{AccountId, Applied, Arn, Command, Refusal, Timestamp, View, Writes, kind};
@@ -72,7 +72,7 @@ pub(crate) async fn run(sns: Arc<Sns>, call: Call, request: SubscribeRequest) ->
         _ => None,
     };
     let decide = |view: &dyn View| {
-        let (_, mut permit) = sns.permitted_topic(view, &call, "SNS:Subscribe", &topic, &conditions)?;
+        let (_, mut permit) = sns.permitted_topic(view, &call, "SNS:Subscribe", &topic, Conditions::of(&conditions))?;
         if let Some(function) = &function {
             permit = permit.and(sns.host.permit_function(view, &call, function)?);
         }

@@ -5,7 +5,7 @@
 use crate::tables::state::ChangeTopicTagsCommand;
 use crate::topic::TopicName;
 use crate::{Sns, SnsError, tables, tags};
-use operation::{Call, tag};
+use operation::{Call, Conditions, tag};
 use proto::sns::v1::{TagResourceRequest, TagResourceResponse};
 use state_machine::{AccountId, Applied, Command, Refusal, Timestamp, View, Writes, kind};
 use std::sync::Arc;
@@ -20,7 +20,7 @@ pub(crate) async fn run(
 
     let decide = |view: &dyn View| {
         let conditions = |key: &str| tag::condition(&added, key);
-        let found = sns.permitted_topic(view, &call, "SNS:TagResource", &topic, &conditions);
+        let found = sns.permitted_topic(view, &call, "SNS:TagResource", &topic, Conditions::of(&conditions));
         // Tag operations have their own error code for an unknown topic.
         let (_, permit) = found.map_err(tags::unknown)?;
 

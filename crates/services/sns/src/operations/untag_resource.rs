@@ -5,7 +5,7 @@
 use crate::tables::state::ChangeTopicTagsCommand;
 use crate::topic::TopicName;
 use crate::{Sns, SnsError, tags};
-use operation::{Call, tag};
+use operation::{Call, Conditions, tag};
 use proto::sns::v1::{UntagResourceRequest, UntagResourceResponse};
 use state_machine::View;
 use std::sync::Arc;
@@ -21,7 +21,7 @@ pub(crate) async fn run(
     let decide = |view: &dyn View| {
         tag::check_removable(&removed)?;
         let conditions = |key: &str| tag::keys_condition(removed.iter(), key);
-        let found = sns.permitted_topic(view, &call, "SNS:UntagResource", &topic, &conditions);
+        let found = sns.permitted_topic(view, &call, "SNS:UntagResource", &topic, Conditions::of(&conditions));
         // Tag operations have their own error code for an unknown topic.
         let (_, permit) = found.map_err(tags::unknown)?;
 

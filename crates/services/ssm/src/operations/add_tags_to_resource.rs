@@ -4,7 +4,7 @@
 
 use crate::tables::state::AddTagsCommand;
 use crate::{Ssm, SsmError, tables, tags};
-use operation::{Call, tag};
+use operation::{Call, Conditions, tag};
 use proto::ssm::v1::{AddTagsToResourceRequest, AddTagsToResourceResponse};
 use state_machine::{AccountId, Applied, Command, Refusal, Timestamp, View, Writes, kind};
 use std::sync::Arc;
@@ -19,7 +19,7 @@ pub(crate) async fn run(
 
     let conditions = |key: &str| tag::condition(&tags, key);
     let decide = |view: &dyn View| {
-        let permit = ssm.permit_parameter(view, &call, "ssm:AddTagsToResource", &name, &conditions)?;
+        let permit = ssm.permit_parameter(view, &call, "ssm:AddTagsToResource", &name, Conditions::of(&conditions))?;
         let account = call.caller.account.to_string();
         let name = name.as_str().to_owned();
         Ok((permit, AddTagsCommand { account, name, tags: tags.clone() }))

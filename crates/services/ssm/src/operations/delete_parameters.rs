@@ -10,7 +10,7 @@ use crate::tables::state::{DeleteParametersCommand, DeleteParametersReply};
 use crate::tier::quota_of;
 use crate::{Ssm, SsmError, image_search, policy_enforcement, sharing, tables};
 use access::quota;
-use operation::{Call, Permit};
+use operation::{Call, Conditions, Permit};
 use proto::ssm::v1::{DeleteParametersRequest, DeleteParametersResponse};
 use state_machine::{AccountId, Applied, Command, Overlay, Refusal, Timestamp, View, Writes, access_version, kind};
 use std::sync::Arc;
@@ -46,7 +46,7 @@ fn permit(
 ) -> Result<Permit, SsmError> {
     let mut permit: Option<Permit> = None;
     for name in names {
-        let next = ssm.permit_parameter(view, call, action, name, &|_| None)?;
+        let next = ssm.permit_parameter(view, call, action, name, Conditions::NONE)?;
         // One permit stands for all. They differ only in whether they depend on the resource, as a policy about tags
         // does, so keep such a permit if there is one.
         if !permit.as_ref().is_some_and(Permit::depends_on_resource) {
@@ -65,6 +65,13 @@ pub(crate) async fn delete(
 ) -> Result<Vec<String>, SsmError> {
     let decide = |view: &dyn View| {
         let permit = permit(ssm, view, call, action, names)?;
+        // Only DeleteParameter can have a condition.
+        if let [name] = names {
+            let account = &call.caller.account;
+            let version = || Some(tables::parameter(view, account, name.as_str())?.newest?.version.to_string());
+            call.check_version(view, || tables::parameter_row(account, name.as_str()), version)?;
+        }
+
         let names = names.iter().map(|name| name.as_str().to_owned()).collect();
         Ok((permit, DeleteParametersCommand { account: call.caller.account.to_string(), names }))
     };

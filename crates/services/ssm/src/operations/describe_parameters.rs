@@ -12,7 +12,7 @@ use crate::parameter_name::arn_of;
 use crate::tables::{ParameterRecord, ParameterType};
 use crate::{Ssm, SsmError, parameter_policy, sharing, tier};
 use operation::share::shared_with;
-use operation::{Call, page};
+use operation::{Call, Conditions, page};
 use proto::ssm::v1::{DescribeParametersRequest, DescribeParametersResponse, ParameterMetadata};
 use proto::timestamp;
 use state_machine::{Arn, View};
@@ -28,7 +28,7 @@ pub(crate) async fn run(
     let account = &call.caller.account;
     let view = ssm.read(&call).await?;
     let any = call.all_resources("ssm", "*");
-    ssm.check(&view, &call, "ssm:DescribeParameters", &any, &|_| None)?;
+    ssm.check(&view, &call, "ssm:DescribeParameters", &any, Conditions::NONE)?;
 
     let is_shared = request.shared.unwrap_or_default();
     let owners = if is_shared { "shared" } else { "own" };

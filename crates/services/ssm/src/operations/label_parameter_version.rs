@@ -10,7 +10,7 @@ use crate::parameter_name::ParameterName;
 use crate::tables::state::{LabelParameterVersionCommand, LabelParameterVersionReply};
 use crate::{Ssm, SsmError, tables};
 use access::quota::{self, Quota};
-use operation::Call;
+use operation::{Call, Conditions};
 use proto::ssm::v1::{LabelParameterVersionRequest, LabelParameterVersionResponse};
 use state_machine::{AccountId, Applied, Command, Refusal, Timestamp, View, Writes, kind};
 use std::sync::Arc;
@@ -25,7 +25,7 @@ pub(crate) async fn run(
     let version = label::version_number(request.parameter_version, &name)?;
 
     let decide = |view: &dyn View| {
-        let permit = ssm.permit_parameter(view, &call, "ssm:LabelParameterVersion", &name, &|_| None)?;
+        let permit = ssm.permit_parameter(view, &call, "ssm:LabelParameterVersion", &name, Conditions::NONE)?;
         let command = LabelParameterVersionCommand {
             account: call.caller.account.to_string(),
             name: name.as_str().to_owned(),

@@ -20,7 +20,7 @@ use crate::tables::{ParameterType, VersionRecord, parameter_row};
 use crate::tier::RequestedTier;
 use crate::value::{PatternCache, PatternSource};
 use crate::{Ssm, SsmError, data_type, parameter_policy, tier, value};
-use operation::{Call, Decided, Permit, Tag, one, tag};
+use operation::{Call, Conditions, Decided, Permit, Tag, one, tag};
 use proto::ssm::v1::{PutParameterRequest, PutParameterResponse};
 use state_machine::{Timestamp, View, feature_level};
 use std::sync::Arc;
@@ -146,13 +146,15 @@ impl ValidRequest {
         let account = &call.caller.account;
         let conditions = |key: &str| self.condition(key);
         let (parameter, permit) =
-            ssm.permitted_parameter(view, call, "ssm:PutParameter", account, &self.name, &conditions)?;
+            ssm.permitted_parameter(view, call, "ssm:PutParameter", account, &self.name, Conditions::of(&conditions))?;
         if !self.tags.is_empty() {
-            ssm.permit_parameter(view, call, "ssm:AddTagsToResource", &self.name, &conditions).map(drop)?;
+            ssm.permit_parameter(view, call, "ssm:AddTagsToResource", &self.name, Conditions::of(&conditions))
+                .map(drop)?;
         }
 
         let version = || Some(parameter.as_ref()?.newest.as_ref()?.version.to_string());
-        call.check_version(view, || parameter_row(account, self.name.as_str()), version)?;
+        let read = |key: Option<&str>| crate::protection(view, call, self.name.as_str(), key);
+        kms::Protection::check(view, call, || parameter_row(account, self.name.as_str()), version, read)?;
 
         // Whether the name of a new parameter is taken is left to apply: a check here would reject an SDK's retry.
         // A request without a type cannot have created the parameter, so it can be rejected here.
@@ -169,6 +171,9 @@ impl ValidRequest {
         let kept_data_type = existing.as_ref().map(|existing| existing.data_type.clone()).unwrap_or_default();
         let data_type = self.data_type.as_ref().unwrap_or(&kept_data_type);
         let awaits_image = self.check_data_type(ssm, data_type, r#type)?;
+        if awaits_image && call.details.is_staged() {
+            return Err(SsmError::ImageInTransaction);
+        }
 
         let needs_advanced = self.needs_advanced() || data_type::needs_advanced(data_type);
         let advanced = requested.resolve(view, account, existing.as_ref(), needs_advanced)?;
@@ -259,6 +264,10 @@ impl ValidRequest {
             // Boxed for the same reason as in [`Ssm::value`].
             let encrypting = Box::pin(async {
                 let view = ssm.view_with_key(call, &key_id, &permit, self.needs_read_barrier()).await?;
+                if call.precondition.is_some() {
+                    // The condition can cover the key, whose alias may have moved since the decision.
+                    self.resolve(ssm, &*view, call)?;
+                }
                 ssm.encrypt(&*view, call, &arn, &key_id, &self.value, advanced).await
             });
             (encrypting.await?, key_id)

@@ -4,7 +4,7 @@
 
 use crate::tables::state::RemoveTagsCommand;
 use crate::{Ssm, SsmError, tables, tags};
-use operation::{Call, tag};
+use operation::{Call, Conditions, tag};
 use proto::ssm::v1::{RemoveTagsFromResourceRequest, RemoveTagsFromResourceResponse};
 use state_machine::{AccountId, Applied, Command, Refusal, Timestamp, View, Writes, kind};
 use std::sync::Arc;
@@ -19,7 +19,8 @@ pub(crate) async fn run(
 
     let conditions = |key: &str| tag::keys_condition(request.tag_keys.iter(), key);
     let decide = |view: &dyn View| {
-        let permit = ssm.permit_parameter(view, &call, "ssm:RemoveTagsFromResource", &name, &conditions)?;
+        let permit =
+            ssm.permit_parameter(view, &call, "ssm:RemoveTagsFromResource", &name, Conditions::of(&conditions))?;
         let account = call.caller.account.to_string();
         let name = name.as_str().to_owned();
         Ok((permit, RemoveTagsCommand { account, name, keys: request.tag_keys.clone() }))

@@ -7,7 +7,7 @@ use crate::label;
 use crate::parameter_name::ParameterName;
 use crate::tables::state::{UnlabelParameterVersionCommand, UnlabelParameterVersionReply};
 use crate::{Ssm, SsmError, tables};
-use operation::Call;
+use operation::{Call, Conditions};
 use proto::ssm::v1::{UnlabelParameterVersionRequest, UnlabelParameterVersionResponse};
 use state_machine::{AccountId, Applied, Command, Refusal, Timestamp, View, Writes, kind};
 use std::sync::Arc;
@@ -20,7 +20,7 @@ pub(crate) async fn run(
     let name = ParameterName::parse(request.name.as_deref().unwrap_or_default())?;
     let version = label::version_number(request.parameter_version, &name)?.unwrap_or_default();
     let decide = |view: &dyn View| {
-        let permit = ssm.permit_parameter(view, &call, "ssm:UnlabelParameterVersion", &name, &|_| None)?;
+        let permit = ssm.permit_parameter(view, &call, "ssm:UnlabelParameterVersion", &name, Conditions::NONE)?;
         let account = call.caller.account.to_string();
         let name = name.as_str().to_owned();
         Ok((permit, UnlabelParameterVersionCommand { account, name, version, labels: request.labels.clone() }))

@@ -28,6 +28,22 @@ pub(crate) async fn run(member: Arc<Member>) {
     }
 }
 
+/// Waits for the levels that the leader is about to raise, such as in the first seconds after an upgrade. Returns at once if a member
+/// is older.
+pub(crate) async fn wait_for_raises(member: &Member) {
+    let raised = async {
+        loop {
+            let next = feature_level::of(&member.node.local()) + 1;
+            if next > feature_level::newest() || !is_supported_by_all(member, next).await {
+                return;
+            }
+            tokio::time::sleep(limits::LEVEL_POLL_INTERVAL).await;
+        }
+    };
+    // The caller checks the level that it needs.
+    let _ = tokio::time::timeout(limits::LEVEL_WAIT_MAX, raised).await;
+}
+
 /// True if every other member reports that it supports `level`. False if one does not respond, because it may come
 /// back with an older version.
 async fn is_supported_by_all(member: &Member, level: u32) -> bool {

@@ -66,6 +66,14 @@ impl RestoreContext<'_> {
         Ok(is_restored)
     }
 
+    /// Copies the default key of a service, or the material that it lacks. It gets its alias only if that is free.
+    pub(super) async fn copy_default_key(&self, key_id: &str) -> Result<(), String> {
+        let Some(mut saved) = kms::saved_key(&*self.past.local(), &self.account, key_id) else { return Ok(()) };
+        saved.for_merge(false, |_| true);
+        self.copy_key(&saved).await?;
+        self.copy_material(&saved).await.map(drop)
+    }
+
     /// Copies the material that an existing key lacks. Returns false if there is none.
     pub(crate) async fn copy_material(&self, saved: &SavedKey) -> Result<bool, String> {
         let lost = {

@@ -3,6 +3,7 @@
 mod chunks;
 mod cluster_restore;
 mod drill;
+mod guard_comparison;
 mod inheritance;
 mod key_restore;
 pub(crate) mod lost_writes;
@@ -18,6 +19,7 @@ mod schedule;
 mod scratch_database;
 pub(crate) mod sign_of_life;
 pub(crate) mod supersession;
+mod value_restore;
 
 pub(crate) use cluster_restore::{SnapshotFile, find};
 pub(crate) use key_restore::request_key;

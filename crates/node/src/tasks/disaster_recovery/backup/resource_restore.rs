@@ -1,16 +1,17 @@
 //! Restores single resources of an account from a backup, into the running cluster.
 //!
-//! Secrets and parameters are read and written by the operations of their services. A value becomes a new version, so the present
-//! one stays in the history. KMS keys are copied by a command of `kms`, because no operation returns their material.
+//! `value_restore` moves secrets and parameters, and `key_restore` KMS keys.
 
+use super::guard_comparison::wider_access;
 use super::past_replica::Past;
 use super::restore_record::RestoreLog;
 use crate::NodeError;
-use crate::base::messages::v1::{RestoredResource, progress::Stage};
+use crate::base::messages::v1::{RestoreResourcesResponse, RestoredResource, progress::Stage};
 use crate::state::member::Member;
-use access::tag::{STACK_PREFIX, Tag};
 use operation::{Body, Call, Fault, Handlers};
-use serde_json::{Map, Value, json};
+use secretsmanager::WholeSecret;
+use serde_json::{Value, json};
+use ssm::WholeParameter;
 use state_machine::{AccountId, Region, Replica as _};
 
 /// Rows of a page when a whole account is restored.
@@ -42,7 +43,17 @@ pub(crate) struct RestoreContext<'a> {
     pub(crate) log: RestoreLog<'a>,
 }
 
-/// Restores resources. Returns what happened to each.
+/// What became of a resource.
+pub(super) struct Restored {
+    pub(super) outcome: &'static str,
+    /// The guards and other parts of a secret or parameter that are not as they were.
+    pub(super) differences: Vec<String>,
+}
+
+/// The outcome for a resource that did not change since the backup.
+pub(super) const UNCHANGED: &str = "unchanged";
+
+/// Restores resources. Returns what happened to each. `ignores_guards` applies to a single secret or parameter.
 ///
 /// # Errors
 /// When the backup has no such resource, or it cannot be restored. With [`Wanted::All`], the other resources are restored anyway, and
@@ -50,12 +61,13 @@ pub(crate) struct RestoreContext<'a> {
 pub(crate) async fn restore_resources(
     moments: &RestoreContext<'_>,
     wanted: Wanted,
-) -> Result<Vec<RestoredResource>, NodeError> {
+    ignores_guards: bool,
+) -> Result<RestoreResourcesResponse, NodeError> {
     let (kind, name, outcome) = match &wanted {
-        Wanted::Key(id) => ("key", id, moments.restore_key(id, true).await),
-        Wanted::Parameter(name) => ("parameter", name, moments.restore_parameter(name).await),
-        Wanted::Secret(name) => ("secret", name, moments.restore_secret(name).await),
-        Wanted::All => return moments.restore_all().await.map_err(NodeError::Refused),
+        Wanted::Key(id) => ("key", id, moments.restore_key(id, true).await.map(Restored::from)),
+        Wanted::Parameter(id) => ("parameter", id, moments.restore_value::<WholeParameter>(id, ignores_guards).await),
+        Wanted::Secret(id) => ("secret", id, moments.restore_value::<WholeSecret>(id, ignores_guards).await),
+        Wanted::All => return Ok(moments.response(moments.restore_all().await.map_err(NodeError::Refused)?)),
     };
     moments.record(kind, name, &outcome).map_err(NodeError::Refused)?;
 
@@ -68,23 +80,22 @@ pub(crate) async fn restore_resources(
         )
     };
     let outcome = outcome.map_err(|cause| NodeError::Refused(rejected(cause)))?;
-    Ok(vec![restored(kind, name, Ok(outcome))])
+    Ok(moments.response(vec![restored(kind, name, Ok(outcome))]))
 }
 
-fn restored(kind: &str, name: &str, outcome: Result<&str, String>) -> RestoredResource {
-    let failed = outcome.is_err();
-    let outcome = outcome.map_or_else(|cause| cause, str::to_owned);
-    RestoredResource { kind: kind.to_owned(), name: name.to_owned(), outcome, failed }
+fn restored(kind: &str, name: &str, outcome: Result<Restored, String>) -> RestoredResource {
+    let resource = RestoredResource { kind: kind.to_owned(), name: name.to_owned(), ..RestoredResource::default() };
+    match outcome {
+        Ok(Restored { outcome, differences }) => RestoredResource { outcome: outcome.into(), differences, ..resource },
+        Err(cause) => RestoredResource { outcome: cause, failed: true, ..resource },
+    }
 }
 
-/// The key of parameters that name none. Every caller who can read the parameter can use it.
-const DEFAULT_KEY: &str = "alias/aws/ssm";
-
-/// The outcome for a resource that did not change since the backup.
-pub(super) const UNCHANGED: &str = "unchanged";
-const RESTORED: &str = "restored";
-/// The outcome for a recreated secret that had rotation or replicas. Its function and replicas may be gone, too.
-const RESTORED_ALONE: &str = "restored, without its rotation and replicas";
+impl From<&'static str> for Restored {
+    fn from(outcome: &'static str) -> Self {
+        Self { outcome, differences: Vec::new() }
+    }
+}
 
 impl RestoreContext<'_> {
     /// The same for another account.
@@ -108,9 +119,9 @@ impl RestoreContext<'_> {
         for (kind, names) in [("key", keys), ("secret", secrets), ("parameter", parameters)] {
             for name in names {
                 let outcome = match kind {
-                    "key" => self.restore_key(&name, false).await,
-                    "secret" => self.restore_secret(&name).await,
-                    _ => self.restore_parameter(&name).await,
+                    "key" => self.restore_key(&name, false).await.map(Restored::from),
+                    "secret" => self.restore_value::<WholeSecret>(&name, false).await,
+                    _ => self.restore_value::<WholeParameter>(&name, false).await,
                 };
                 self.record(kind, &name, &outcome)?;
                 all.push(restored(kind, &name, outcome));
@@ -124,10 +135,19 @@ impl RestoreContext<'_> {
         Ok(all)
     }
 
+    fn response(&self, resources: Vec<RestoredResource>) -> RestoreResourcesResponse {
+        // Also for an unchanged value: an interrupted run may have restored it, and has reported nothing.
+        let has_value = resources.iter().any(|resource| resource.kind != "key" && !resource.failed);
+        // The local view is current: the restore of a value has passed a read barrier.
+        let wider_access =
+            if has_value { wider_access(&*self.past.local(), &*self.member.node.local()) } else { Vec::new() };
+        RestoreResourcesResponse { saved_at: self.past.saved_at.as_millis(), resources, wider_access }
+    }
+
     /// Keeps an audit record, unless nothing had to be changed.
-    fn record(&self, kind: &str, name: &str, outcome: &Result<&str, String>) -> Result<(), String> {
+    fn record(&self, kind: &str, name: &str, outcome: &Result<Restored, String>) -> Result<(), String> {
         match outcome {
-            Ok(done) if *done == UNCHANGED => Ok(()),
+            Ok(done) if done.outcome == UNCHANGED => Ok(()),
             Ok(_) => self.log.record(kind, name, None),
             Err(cause) => self.log.record(kind, name, Some(cause)),
         }
@@ -148,236 +168,39 @@ impl RestoreContext<'_> {
         }
     }
 
-    pub(crate) async fn restore_secret(&self, id: &str) -> Result<&'static str, String> {
-        let request = json!({ "SecretId": id });
-        let then = self.call_past("secretsmanager", "DescribeSecret", &request).await.map_err(describe_fault)?;
-        if !then["DeletedDate"].is_null() {
-            // Only in the temporary database, so that the value can be read.
-            self.past.cancel_deletion(&self.account, then["Name"].as_str().unwrap_or_default())?;
-        }
-        let value = match self.call_past("secretsmanager", "GetSecretValue", &request).await {
-            Ok(value) => {
-                if self.is_destroyed(&value).await? {
-                    return Err("the version in this backup has been destroyed since".to_owned());
-                }
-                pick(&value, &["SecretString", "SecretBinary"])
-            }
-            Err(fault) if fault.code == "ResourceNotFoundException" => json!({}), // it never had a value
-            Err(fault) => return Err(describe_fault(fault)),
-        };
-        let policy = self.call_past("secretsmanager", "GetResourcePolicy", &request).await.map_err(describe_fault)?;
-
-        match self.call_present("secretsmanager", "DescribeSecret", &request).await {
-            Ok(now) => {
-                if !now["DeletedDate"].is_null() {
-                    self.call_present("secretsmanager", "RestoreSecret", &request).await.map_err(describe_fault)?;
-                }
-
-                let current = self.call_present("secretsmanager", "GetSecretValue", &request).await;
-                // An earlier restore whose policy was rejected has left a secret without a value. It still needs the policy.
-                let is_empty = current.as_ref().is_err_and(|fault| fault.code == "ResourceNotFoundException");
-                let is_current = |current: Value| pick(&current, &["SecretString", "SecretBinary"]) == value;
-                if value == json!({}) || current.is_ok_and(is_current) {
-                    return Ok(if now["DeletedDate"].is_null() { UNCHANGED } else { RESTORED });
-                }
-
-                let present =
-                    self.call_present("secretsmanager", "GetResourcePolicy", &request).await.map_err(describe_fault)?;
-                let needs_policy = is_empty && present["ResourcePolicy"].is_null();
-                let policy = if needs_policy { policy } else { Value::Null };
-                self.put_policy_and_value(&request, &policy, &value).await?;
-            }
-            Err(fault) if fault.code == "ResourceNotFoundException" => {
-                let settings = pick(&then, &["Name", "Description", "KmsKeyId", "Tags"]);
-                let create = merged([&settings, &json!({ "ClientRequestToken": request_token() })]);
-                self.call_present("secretsmanager", "CreateSecret", &create).await.map_err(describe_fault)?;
-                self.put_policy_and_value(&json!({ "SecretId": then["Name"] }), &policy, &value).await?;
-                let has_replicas = then["ReplicationStatus"].as_array().is_some_and(|replicas| !replicas.is_empty());
-                if has_replicas || then["RotationEnabled"] == true {
-                    return Ok(RESTORED_ALONE);
-                }
-            }
-            Err(fault) => return Err(describe_fault(fault)),
-        }
-        Ok(RESTORED)
-    }
-
-    /// True if the running cluster has destroyed the version in this response of GetSecretValue.
-    pub(crate) async fn is_destroyed(&self, value: &Value) -> Result<bool, String> {
-        let name = value["Name"].as_str().unwrap_or_default();
-        let version_id = value["VersionId"].as_str().unwrap_or_default();
-        let view = self.member.node.read().await.map_err(|cause| cause.to_string())?;
-        Ok(secretsmanager::is_destroyed(&*view, &self.account, name, version_id))
-    }
-
-    /// Makes the calls of [`policy_and_value_calls`].
-    async fn put_policy_and_value(&self, secret: &Value, policy: &Value, value: &Value) -> Result<(), String> {
-        for (operation, request) in policy_and_value_calls(secret, policy, value) {
-            self.call_present("secretsmanager", operation, &request).await.map_err(describe_fault)?;
-        }
-        Ok(())
-    }
-
-    pub(crate) async fn restore_parameter(&self, name: &str) -> Result<&'static str, String> {
-        let request = json!({ "Name": name, "WithDecryption": true });
-        let then = self.call_past("ssm", "GetParameter", &request).await.map_err(describe_fault)?["Parameter"].take();
-        let value = pick(&then, &["Name", "Value", "Type"]);
-        let filter = json!({ "ParameterFilters": [{ "Key": "Name", "Values": [value["Name"]] }] });
-        let described = self.call_past("ssm", "DescribeParameters", &filter).await.map_err(describe_fault)?;
-        let described = &described["Parameters"][0];
-
-        match self.call_present("ssm", "GetParameter", &request).await {
-            Ok(now) if pick(&now["Parameter"], &["Name", "Value", "Type"]) == value => return Ok(UNCHANGED),
-            Ok(_) => {
-                let present = self.call_present("ssm", "DescribeParameters", &filter).await.map_err(describe_fault)?;
-                let settings = settings_of_value(&present["Parameters"][0], described);
-                let put = merged([&value, &settings, &json!({ "Overwrite": true })]);
-                self.call_present("ssm", "PutParameter", &put).await.map_err(describe_fault)?;
-            }
-            Err(fault) if fault.code == "ParameterNotFound" => {
-                let settings = pick(described, &["Description", "KeyId", "Tier", "AllowedPattern", "DataType"]);
-                let tags = json!({ "ResourceType": "Parameter", "ResourceId": value["Name"] });
-                let tags = self.call_past("ssm", "ListTagsForResource", &tags).await.map_err(describe_fault)?;
-                let tags = pick(&json!({ "Tags": tags["TagList"] }), &["Tags"]);
-                let create = |policies: &Value| merged([&value, &settings, &tags, policies]);
-                let created = self.call_present("ssm", "PutParameter", &create(&policies(described, true))).await;
-                match created {
-                    // The parameter's expiration has passed, so restore it without that policy.
-                    Err(fault) if fault.code == "InvalidPolicyAttributeException" => self
-                        .call_present("ssm", "PutParameter", &create(&policies(described, false)))
-                        .await
-                        .map_err(describe_fault)?,
-                    created => created.map_err(describe_fault)?,
-                };
-            }
-            Err(fault) => return Err(describe_fault(fault)),
-        }
-        Ok(RESTORED)
-    }
-
     /// Calls an operation on the backup's tables.
     pub(crate) async fn call_past(&self, service: &str, operation: &str, request: &Value) -> Result<Value, Fault> {
-        self.call(self.then, service, operation, request).await
+        self.call(self.then, self.operator_call(), (service, operation), request).await
     }
 
     /// Calls an operation on the running cluster.
     pub(crate) async fn call_present(&self, service: &str, operation: &str, request: &Value) -> Result<Value, Fault> {
-        self.call(self.now, service, operation, request).await
+        self.call(self.now, self.operator_call(), (service, operation), request).await
     }
 
-    async fn call(&self, handlers: &Handlers, service: &str, operation: &str, request: &Value) -> Result<Value, Fault> {
-        let handler =
-            handlers.iter().find(|handler| handler.name() == (service, operation)).expect("the operation is built");
-        let mut request = request.clone();
-        let stack_tags = take_stack_tags(&mut request);
-        let request = serde_json::to_vec(&request).expect("a value is JSON");
-        let prepared = handler.read(Body::Json(&request));
-        let prepared = prepared.map_err(|_| Fault::validation(format!("{operation} does not take this resource")))?;
+    /// A new call for the account.
+    pub(super) fn operator_call(&self) -> Call {
+        Call::by_service("backup", &self.region, self.account.clone(), self.member.clock.now()).delegated()
+    }
 
-        let call = Call::by_service("backup", &self.region, self.account.clone(), self.member.clock.now());
-        let response = prepared.run(Call { stack_tags, ..call.delegated() }).await?;
+    /// `action` is a service and its operation.
+    pub(super) async fn call(
+        &self,
+        handlers: &Handlers,
+        call: Call,
+        action: (&str, &str),
+        request: &Value,
+    ) -> Result<Value, Fault> {
+        let handler = handlers.iter().find(|handler| handler.name() == action).expect("the operation is built");
+        let request = serde_json::to_vec(request).expect("a value is JSON");
+        let prepared = handler.read(Body::Json(&request));
+        let prepared = prepared.map_err(|_| Fault::validation(format!("{} does not take this resource", action.1)))?;
+
+        let response = prepared.run(call).await?;
         Ok(proto::read_document(&response.json()).expect("a response is JSON"))
     }
 }
 
-/// Removes the tags that no request can have. Returns those of a stack, on which a policy can depend.
-fn take_stack_tags(request: &mut Value) -> Vec<Tag> {
-    let Some(Value::Array(tags)) = request.get_mut("Tags") else { return Vec::new() };
-    let reserved = tags.extract_if(.., |tag| tag["Key"].as_str().is_some_and(|key| key.starts_with("aws:")));
-    let reserved = reserved
-        .filter_map(|tag| Some(Tag { key: tag["Key"].as_str()?.to_owned(), value: tag["Value"].as_str()?.to_owned() }));
-    reserved.filter(|tag| tag.key.starts_with(STACK_PREFIX)).collect()
-}
-
-/// The calls that give a secret its policy and its value. The policy comes first, because it may deny access to the value. It is rejected
-/// if it names a deleted user or role.
-fn policy_and_value_calls(secret: &Value, policy: &Value, value: &Value) -> Vec<(&'static str, Value)> {
-    let mut calls = Vec::new();
-    if !policy["ResourcePolicy"].is_null() {
-        calls.push(("PutResourcePolicy", merged([secret, &pick(policy, &["ResourcePolicy"])])));
-    }
-    if *value != json!({}) {
-        calls.push(("PutSecretValue", merged([secret, &json!({ "ClientRequestToken": request_token() }), value])));
-    }
-    calls
-}
-
 pub(crate) fn describe_fault(fault: Fault) -> String {
     if fault.message.is_empty() { fault.code.to_owned() } else { format!("{}: {}", fault.code, fault.message) }
-}
-
-/// These members of a document, as far as it has them.
-fn pick(document: &Value, names: &[&str]) -> Value {
-    let existing = names.iter().filter(|name| !document[**name].is_null());
-    existing.map(|name| ((*name).to_owned(), document[*name].clone())).collect::<Map<_, _>>().into()
-}
-
-/// The settings that a previous value needs in an existing parameter. Somebody may have created this one again, without the key that only
-/// some callers can use, or with a tier for shorter values.
-fn settings_of_value(present: &Value, described: &Value) -> Value {
-    let has_own_key = present["KeyId"].as_str().is_some_and(|key| key != DEFAULT_KEY);
-    let key = if has_own_key { json!({}) } else { pick(described, &["KeyId"]) };
-    let tier = if described["Tier"] == "Advanced" { pick(described, &["Tier"]) } else { json!({}) };
-    merged([&key, &tier])
-}
-
-/// The policies of a described parameter, as PutParameter takes them. Unless it `expires`, the expiration and the
-/// notifications about it are left out.
-fn policies(described: &Value, expires: bool) -> Value {
-    let policies = described["Policies"].as_array().into_iter().flatten();
-    let kept = policies.filter(|policy| expires || policy["PolicyType"] == "NoChangeNotification");
-    let texts: Vec<&str> = kept.filter_map(|policy| policy["PolicyText"].as_str()).collect();
-    if texts.is_empty() { json!({}) } else { json!({ "Policies": format!("[{}]", texts.join(",")) }) }
-}
-
-fn merged<'a>(documents: impl IntoIterator<Item = &'a Value>) -> Value {
-    let members = documents.into_iter().filter_map(Value::as_object).flatten();
-    members.map(|(name, value)| (name.clone(), value.clone())).collect::<Map<_, _>>().into()
-}
-
-/// A random `ClientRequestToken`.
-fn request_token() -> String {
-    hex::encode(crypto::random_bytes::<16>())
-}
-
-#[cfg(test)]
-mod tests {
-    use super::*;
-
-    #[test]
-    fn a_secret_gets_its_policy_before_its_value() {
-        let secret = json!({ "SecretId": "a" });
-        let none = json!({});
-        let policy = json!({ "Name": "a", "ResourcePolicy": "{}" });
-        let value = json!({ "SecretString": "1" });
-        for (policy, value, expected) in [
-            (&policy, &value, vec!["PutResourcePolicy", "PutSecretValue"]),
-            (&none, &value, vec!["PutSecretValue"]),
-            (&Value::Null, &value, vec!["PutSecretValue"]),
-            (&policy, &none, vec!["PutResourcePolicy"]),
-        ] {
-            let calls = policy_and_value_calls(&secret, policy, value);
-            assert!(
-                calls.iter().all(|(_, request)| request["SecretId"] == "a" && request["Name"].is_null()),
-                "{calls:?}"
-            );
-            assert_eq!(calls.into_iter().map(|(operation, _)| operation).collect::<Vec<_>>(), expected);
-        }
-    }
-
-    #[test]
-    fn a_previous_value_keeps_its_key_in_a_parameter_that_was_created_again() {
-        let secure = |key: &str, tier: &str| json!({ "KeyId": key, "Tier": tier, "Description": "d" });
-        let plain = json!({ "Tier": "Standard" });
-        let own = secure("alias/own", "Standard");
-        for (present, previous, expected) in [
-            (&plain, &own, json!({ "KeyId": "alias/own" })),
-            (&secure(DEFAULT_KEY, "Standard"), &own, json!({ "KeyId": "alias/own" })),
-            (&secure("alias/other", "Standard"), &own, json!({})),
-            (&plain, &secure("alias/own", "Advanced"), json!({ "KeyId": "alias/own", "Tier": "Advanced" })),
-            (&own, &plain, json!({})),
-        ] {
-            assert_eq!(settings_of_value(present, previous), expected, "{present} from {previous}");
-        }
-    }
 }

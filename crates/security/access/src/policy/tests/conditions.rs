@@ -123,7 +123,7 @@ fn a_missing_key_fails_operators_that_are_not_negated() {
         ("NumericLessThan", r#""1""#, false),
         ("ForAllValues:StringEquals", r#""a""#, true),
         ("ForAnyValue:StringEquals", r#""a""#, false),
-        ("ForAnyValue:StringEqualsIfExists", r#""a""#, true),
+        ("ForAllValues:StringEqualsIfExists", r#""a""#, true),
         ("ForAnyValue:StringNotEquals", r#""a""#, false),
         ("Null", r#""true""#, true),
         ("Null", r#""false""#, false),
@@ -254,4 +254,14 @@ fn long_lists_of_values_are_looked_up_a_few_times() {
         assert!(!allows(&policy, &keys));
         assert!(looked_up.get() < 20, "{condition}");
     }
+}
+
+#[test]
+fn for_any_value_if_exists_fails_closed_without_the_key() {
+    for operator in ["ForAnyValue:StringEqualsIfExists", "ForAnyValue:StringNotLikeIfExists"] {
+        assert_eq!(holds(operator, r#""a""#, None), (false, true), "{operator}");
+        assert_eq!(holds(operator, r#""a""#, Some(&[])), (false, true), "{operator} without values");
+    }
+    assert_eq!(holds("ForAnyValue:StringEqualsIfExists", r#""a""#, Some(&["a", "b"])), (true, true));
+    assert_eq!(holds("ForAnyValue:StringEqualsIfExists", r#""a""#, Some(&["b"])), (false, false));
 }

@@ -2,6 +2,7 @@
 
 mod conditions;
 mod decisions;
+mod ineffective;
 mod language;
 mod patterns;
 mod principals;

@@ -175,3 +175,52 @@ fn actions_ignore_case_and_resources_do_not() {
         assert_eq!(allows(&policy, &|_: &str| None), expected, "{element} {value}");
     }
 }
+
+/// Returns whether an Allow with this element applies to the key, and whether a Deny does.
+fn applies(element: &str, value: &str, keys: &dyn crate::policy::Keys) -> (bool, bool) {
+    let statement = |effect: &str| format!(r#"{{"Effect": "{effect}", "Action": "*", "{element}": "{value}"}}"#);
+    let policy = |statements: &str| format!(r#"{{"Version": "2012-10-17", "Statement": [{statements}]}}"#);
+    let with_deny = format!(r#"{{"Effect": "Allow", "Action": "*", "Resource": "*"}}, {}"#, statement("Deny"));
+    (allows(&policy(&statement("Allow")), keys), !allows(&policy(&with_deny), keys))
+}
+
+#[test]
+fn missing_fields_of_a_short_arn_only_take_access_away() {
+    const FAILS_CLOSED: [(bool, bool); 2] = [(false, true), (false, true)];
+    const MATCHES: [(bool, bool); 2] = [(true, true), (false, false)];
+    const DIFFERS: [(bool, bool); 2] = [(false, false), (true, true)];
+    for (arn, expected) in [
+        ("arn:aws:kms:us-east-1:111122223333", FAILS_CLOSED),
+        ("arn:aws:kms:us-east-1:111122223333:", FAILS_CLOSED),
+        ("arn:aws:kms:*:111122223333", FAILS_CLOSED),
+        ("arn:aws:kms:us-east-1", FAILS_CLOSED),
+        ("arn:aws:kms:us-east-1:", FAILS_CLOSED),
+        ("arn:aws:kms:", FAILS_CLOSED),
+        ("arn:aws:kms:us-*", MATCHES),
+        ("arn:aws:kms:*abcd", MATCHES),
+        ("arn:aws:kms:us-east-1:444455556666", DIFFERS),
+        ("arn:aws:kms:us-east-1:1111", DIFFERS),
+        ("arn:aws:kms:us-east-1:111122223333:key", DIFFERS),
+        ("arn:aws:ssm:us-east-1", DIFFERS),
+    ] {
+        assert_eq!(
+            ["Resource", "NotResource"].map(|element| applies(element, arn, &|_: &str| None)),
+            expected,
+            "{arn}"
+        );
+    }
+}
+
+#[test]
+fn a_condition_rejects_a_short_arn() {
+    let text = super::allow(r#""Condition": {"ArnLike": {"aws:SourceArn": "arn:aws:sns:us-east-1:111122223333"}}"#);
+    assert!(crate::policy::Policy::parse(crate::policy::PolicyKind::Identity, &text).is_err());
+}
+
+#[test]
+fn a_withheld_variable_in_a_resource_fails_closed() {
+    for element in ["Resource", "NotResource"] {
+        let keys = |_: &str| crate::policy::withheld();
+        assert_eq!(applies(element, "arn:aws:kms:*:*:key/${a:b}", &keys), (false, true), "{element}");
+    }
+}

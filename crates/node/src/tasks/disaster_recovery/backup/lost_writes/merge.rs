@@ -8,14 +8,20 @@ use crate::NodeError;
 use crate::base::limits;
 use crate::base::messages::v1::lost_write::State;
 use crate::base::messages::v1::{CredentialChange, LostWrite, NoteMergedRows};
+use crate::tasks::disaster_recovery::backup::guard_comparison::{Difference, Guard};
 use crate::tasks::disaster_recovery::backup::key_restore::CONFLICT;
+use crate::tasks::disaster_recovery::backup::resource_restore::Restored;
+use crate::tasks::disaster_recovery::backup::value_restore::Comparison;
 use crate::tasks::disaster_recovery::backup::{RestoreContext, describe_fault};
 use crate::tasks::disaster_recovery::tracked_tables::hash;
 use acmpca::merge::LostAuthority;
 use operation::ApiCall;
+use secretsmanager::WholeSecret;
+use secretsmanager::whole_value::{Absence, WholeValue};
 use serde_json::{Value, json};
+use ssm::WholeParameter;
 use state_machine::{ProposeError, Replica as _};
-use std::collections::BTreeMap;
+use std::collections::{BTreeMap, BTreeSet};
 
 /// The operator's choices.
 #[derive(Clone, Copy)]
@@ -40,6 +46,8 @@ struct Merge {
     has_open_revocation: bool,
     /// The rows that this merge has changed, as it left them.
     changed: BTreeMap<Vec<u8>, Option<Vec<u8>>>,
+    /// The rows in which a dry run would have reapplied a revocation.
+    would_change: BTreeSet<Vec<u8>>,
 }
 
 /// Takes the steps of a plan. One that fails does not stop the others.
@@ -57,6 +65,7 @@ pub(crate) async fn merge(moments: &RestoreContext<'_>, plan: Plan, mode: Mode) 
         mode,
         has_open_revocation: mode.follows_open_revocation && !mode.ignores_revocations,
         changed: BTreeMap::new(),
+        would_change: BTreeSet::new(),
     };
     let mut writes = Vec::new();
     for Item { account, name, step } in items {
@@ -177,22 +186,23 @@ impl Merge {
             }
             Step::Authority(lost) => self.authority(moments, *lost).await,
             Step::Secret(change, forked_at) => {
-                let verdict = values::of_secret(moments, &change, forked_at).await?;
-                Ok(match self.value(verdict, moments.restore_secret(name)).await? {
-                    Outcome::Done(_) if change.present.is_none() => {
-                        Outcome::Done("with a new ARN, and without rotation or replicas".to_owned())
-                    }
-                    outcome => outcome,
-                })
+                // The comparison comes first. The write then fails if a client changes the value after the verdict.
+                let comparison = moments.compare::<WholeSecret>(name, Absence::Lost).await?;
+                let verdict = values::of_secret(moments, &change, forked_at, comparison.is_destroyed).await?;
+                self.value(moments, &change, comparison, verdict).await
             }
             Step::Parameter(change) => {
-                self.value(values::of_parameter(moments, &change).await?, moments.restore_parameter(name)).await
+                let comparison = moments.compare::<WholeParameter>(name, Absence::Lost).await?;
+                let verdict = values::of_parameter(moments, &change).await?;
+                self.value(moments, &change, comparison, verdict).await
             }
         }
     }
 
     async fn revoke(&mut self, moments: &RestoreContext<'_>, call: ApiCall, change: Change) -> Result<Outcome, String> {
-        if !self.mode.is_dry_run {
+        if self.mode.is_dry_run {
+            self.would_change.insert(change.row);
+        } else {
             // The row must be as the plan saw it, or as this merge last left it. Otherwise a client has changed it.
             if present_row(moments, &change).await? != *self.changed.get(&change.row).unwrap_or(&change.present) {
                 return Ok(Outcome::Manual("it was changed during the merge".to_owned()));
@@ -222,19 +232,45 @@ impl Merge {
         Ok(Outcome::Done(remark))
     }
 
-    /// Acts on the verdict for a secret or parameter. `restore` runs only if the value is really merged.
-    async fn value(
+    /// Merges a secret or parameter, if the verdict and its guards allow it.
+    async fn value<V: WholeValue>(
         &self,
+        moments: &RestoreContext<'_>,
+        change: &Change,
+        comparison: Comparison<V>,
         verdict: Verdict,
-        restore: impl Future<Output = Result<&'static str, String>>,
     ) -> Result<Outcome, String> {
-        Ok(match verdict {
-            Verdict::Nothing => Outcome::Nothing,
-            Verdict::Manual(reason) => Outcome::Manual(reason.to_owned()),
-            Verdict::Merge if self.has_open_revocation => Outcome::Manual(BLOCKED_BY_REVOCATIONS.to_owned()),
-            Verdict::Merge if self.mode.is_dry_run => Outcome::Done(String::new()),
-            Verdict::Merge => Outcome::Done(restore.await?.to_owned()),
-        })
+        match verdict {
+            Verdict::Nothing => return Ok(Outcome::Nothing),
+            Verdict::Manual(reason) => return Ok(Outcome::Manual(reason.to_owned())),
+            Verdict::Merge => {}
+        }
+
+        // A merge does not choose between two keys or types, even where either would be safe.
+        let is_obstacle = |difference: &&Difference| match difference.guard {
+            Guard::Policy if self.would_change.contains(&change.row) => false,
+            Guard::Key if !comparison.is_missing() => true,
+            _ => difference.may_expose,
+        };
+        let obstacles = comparison.differences.iter().filter(is_obstacle);
+        let obstacles: Vec<&str> = obstacles.map(|difference| difference.text.as_str()).collect();
+        if !obstacles.is_empty() {
+            let obstacles = obstacles.join("; ");
+            return Ok(Outcome::Manual(format!(
+                "{obstacles}. Change that, and merge again or use `operator restore --from`"
+            )));
+        }
+        if self.has_open_revocation {
+            return Ok(Outcome::Manual(BLOCKED_BY_REVOCATIONS.to_owned()));
+        }
+        if self.mode.is_dry_run {
+            moments.check_level(&comparison)?;
+            return Ok(Outcome::Done(String::new()));
+        }
+
+        let Restored { outcome, mut differences } = moments.write(comparison, false).await?;
+        differences.insert(0, outcome.to_owned());
+        Ok(Outcome::Done(differences.join("; ")))
     }
 }
 

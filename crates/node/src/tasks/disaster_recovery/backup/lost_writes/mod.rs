@@ -6,7 +6,7 @@
 mod histories;
 mod merge;
 mod plan;
-mod revocations;
+pub(super) mod revocations;
 mod values;
 
 pub(crate) use histories::settlement;

@@ -2,11 +2,11 @@
 
 use super::histories::{Change, Histories};
 use super::revocations;
-use super::values::is_in_policies;
 use crate::NodeError;
 use crate::base::messages::v1::{Inheritance, NoteMergedRows};
 use crate::state::member::Member;
 use crate::tasks::disaster_recovery::backup::Past;
+use crate::tasks::disaster_recovery::backup::guard_comparison::{ALIASES, is_in_policies};
 use crate::tasks::disaster_recovery::tracked_tables::{Meaning, TRACKED, Tracked};
 use acmpca::merge::LostAuthority;
 use kms::SavedKey;
@@ -108,7 +108,7 @@ fn compare(histories: &Histories<'_>, only_keys: bool) -> Plan {
     let notes = histories.notes(changes.iter().map(|(_, change)| change));
 
     // If a policy has a condition on aliases, moving an alias may have revoked access.
-    let policies_use_aliases = LazyCell::new(|| is_in_policies(histories.past, "kms:resourcealiases"));
+    let policies_use_aliases = LazyCell::new(|| is_in_policies(histories.past, ALIASES));
     for (table, change) in changes {
         if table.table == Table::KmsAliases && moves_alias(histories, &change) && *policies_use_aliases {
             items.push(Item {

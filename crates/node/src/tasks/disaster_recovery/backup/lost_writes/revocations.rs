@@ -12,14 +12,14 @@ const RULES_PER_STATEMENT_MAX: usize = 10_000;
 
 /// Access that the cluster gives, and the lost writes do not.
 #[derive(Debug, PartialEq, Eq)]
-pub(super) struct Revocation {
-    pub(super) name: String,
+pub(crate) struct Revocation {
+    pub(crate) name: String,
     /// The call that reapplies it. `None` if there is none, or if it would also permit something new.
     pub(super) call: Option<ApiCall>,
 }
 
 /// Compares what one row permits in the two histories.
-pub(super) fn between(past: &[Permission], present: &[Permission]) -> Vec<Revocation> {
+pub(crate) fn between(past: &[Permission], present: &[Permission]) -> Vec<Revocation> {
     let names: BTreeSet<&String> = past.iter().chain(present).map(|permission| &permission.name).collect();
     let mut revocations = Vec::new();
     for name in names {

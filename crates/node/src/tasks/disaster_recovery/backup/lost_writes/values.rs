@@ -1,4 +1,4 @@
-//! Decides whether the lost value of a secret or parameter may become its current one.
+//! Decides whether the lost value of a secret or parameter is newer than the cluster's. `guard_comparison` compares their guards.
 //!
 //! `RestoreContext::call_past` calls an operation on the tables with the lost writes,
 //! and `RestoreContext::call_present` on the running cluster.
@@ -6,7 +6,7 @@
 use super::histories::Change;
 use crate::tasks::disaster_recovery::backup::{RestoreContext, describe_fault};
 use serde_json::{Value, json};
-use state_machine::{Key, Replica as _, Table, View, scan_lazily};
+use state_machine::Replica as _;
 
 /// The decision.
 pub(super) enum Verdict {
@@ -19,48 +19,37 @@ pub(super) enum Verdict {
 
 const CONTESTED: &str =
     "the cluster may have changed or deleted it since. `operator restore --from` takes the lost value";
-const OTHER_PROTECTION: &str =
-    "the lost value has another KMS key or other tags. Set these, and use `operator restore --from`";
 
 pub(super) async fn of_parameter(moments: &RestoreContext<'_>, change: &Change) -> Result<Verdict, String> {
     let request = json!({ "Name": change.name, "WithDecryption": true });
-    let mut is_protected_alike = true;
     if change.present.is_some() {
         let [lost, own] = call_past_and_present(moments, "ssm", "GetParameter", &request).await?;
         if fields_match(&lost["Parameter"], &own["Parameter"], &["Value", "Type"]) {
             return Ok(Verdict::Nothing);
         }
-
-        let name = &lost["Parameter"]["Name"];
-        let filter = json!({ "ParameterFilters": [{ "Key": "Name", "Values": [name] }] });
-        let [lost, own] = call_past_and_present(moments, "ssm", "DescribeParameters", &filter).await?;
-        let resource = json!({ "ResourceType": "Parameter", "ResourceId": name });
-        let [lost_tags, own_tags] = call_past_and_present(moments, "ssm", "ListTagsForResource", &resource).await?;
-        is_protected_alike =
-            fields_match(&lost["Parameters"][0], &own["Parameters"][0], &["KeyId"]) && lost_tags == own_tags;
     }
 
     Ok(if change.is_contested || present_row(moments, change).await? != change.present {
         Verdict::Manual(CONTESTED)
-    } else if is_protected_alike {
-        Verdict::Merge
     } else {
-        Verdict::Manual(OTHER_PROTECTION)
+        Verdict::Merge
     })
 }
 
-/// Decides by the secret's versions, because its row also changes when the secret is only read.
+/// Decides by the secret's versions, because its row also changes when the secret is only read. `is_destroyed` says
+/// whether the cluster has destroyed the lost value.
 pub(super) async fn of_secret(
     moments: &RestoreContext<'_>,
     change: &Change,
     forked_at: Option<u64>,
+    is_destroyed: bool,
 ) -> Result<Verdict, String> {
     let request = json!({ "SecretId": change.name });
     let lost = moments.call_past(SECRETS, "DescribeSecret", &request).await.map_err(describe_fault)?;
     let is_deleted = !lost["DeletedDate"].is_null();
     let is_replica = lost["PrimaryRegion"].as_str().is_some_and(|primary| primary != moments.region.as_str());
 
-    // The cluster has no such secret, so a merge would create it, with a new ARN.
+    // The cluster has no such secret, so a merge would create it, with all its versions.
     if present_row(moments, change).await?.is_none() {
         return Ok(if is_deleted {
             Verdict::Nothing
@@ -68,10 +57,6 @@ pub(super) async fn of_secret(
             Verdict::Manual("it is a replica: replicate its primary secret again")
         } else if change.is_contested || change.present.is_some() {
             Verdict::Manual(CONTESTED)
-        } else if is_in_policy(moments, change, &lost) {
-            Verdict::Manual("a policy names its ARN, and `operator restore --from` gives it another")
-        } else if has_staged_version(&lost, &Value::Null) {
-            Verdict::Manual(STAGED)
         } else {
             Verdict::Merge
         });
@@ -101,7 +86,7 @@ pub(super) async fn of_secret(
         return Ok(Verdict::Nothing);
     }
 
-    if moments.is_destroyed(&lost_value).await? {
+    if is_destroyed {
         return Ok(Verdict::Nothing);
     }
 
@@ -123,8 +108,7 @@ pub(super) async fn of_secret(
         return Ok(Verdict::Manual(CONTESTED));
     }
 
-    let is_protected_alike = fields_match(&lost, &own, &["KmsKeyId", "Tags"]);
-    Ok(if is_protected_alike { Verdict::Merge } else { Verdict::Manual(OTHER_PROTECTION) })
+    Ok(Verdict::Merge)
 }
 
 /// True if the cluster lacks a version that is neither the current nor the previous one. During a rotation, it can be the real password.
@@ -135,20 +119,6 @@ fn has_staged_version(lost: &Value, own: &Value) -> bool {
             stages.as_array().into_iter().flatten().any(|stage| stage == "AWSCURRENT" || stage == "AWSPREVIOUS");
         !is_usual && own["VersionIdsToStages"][id].is_null()
     })
-}
-
-/// True if a policy of the lost history has the secret's name with its random suffix. A Deny would miss the new secret.
-fn is_in_policy(moments: &RestoreContext<'_>, change: &Change, described: &Value) -> bool {
-    let resource = described["ARN"].as_str().and_then(|arn| arn.rsplit(':').next()).unwrap_or_default();
-    let is_in_own = change.past.as_ref().is_some_and(|value| String::from_utf8_lossy(value).contains(resource));
-    is_in_own || is_in_policies(&*moments.past.local(), &resource.to_lowercase())
-}
-
-/// True if the policy of an identity or of a key contains this string, which is in lower case.
-pub(super) fn is_in_policies(view: &dyn View, needle: &str) -> bool {
-    let tables = [Table::IamUsers, Table::IamGroups, Table::IamRoles, Table::IamPolicies, Table::KmsKeys];
-    let mut rows = tables.into_iter().flat_map(|table| scan_lazily(view, Key::cluster(table))).map(|(_, value)| value);
-    rows.any(|value| String::from_utf8_lossy(&value).to_lowercase().contains(needle))
 }
 
 const STAGED: &str = "the lost writes have a version such as AWSPENDING, which no merge brings back";

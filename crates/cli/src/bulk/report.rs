@@ -1,0 +1,68 @@
+//! Runs the job of `import` or `copy`, and prints what it has done.
+
+use crate::args::BulkWrite;
+use crate::output::{self, Output};
+use crate::progress;
+use anyhow::Result;
+use serde_json::json;
+use transfer::update::{Action, Existing, Job, Options, Rejection};
+
+pub fn options(arguments: &BulkWrite) -> Options {
+    let existing = match (arguments.overwrite, arguments.skip_existing) {
+        (true, _) => Existing::Overwrite,
+        (false, true) => Existing::Skip,
+        (false, false) => Existing::Reject,
+    };
+    Options { existing, key: arguments.key.clone(), new_type: None }
+}
+
+pub async fn run(job: &Job<'_>, arguments: &BulkWrite, form: Output) -> Result<()> {
+    job.check()?;
+    // The notes come first: a job that stops halfway has already moved some values.
+    for note in &job.notes {
+        output::note(&note.to_string());
+    }
+
+    if arguments.dry_run {
+        warn_of_failures(job).await;
+    } else {
+        let storing = progress::items("Storing", job.values());
+        let notes = job.run(&|count| storing.inc(count as u64)).await?;
+        drop(storing);
+        for note in notes.iter().filter(|note| !job.notes.contains(note)) {
+            output::note(&note.to_string());
+        }
+    }
+
+    let rows = job.rows.iter().map(|row| [json!(row.name), json!(row.action)]).collect();
+    output::print_list(form, ["NAME", "ACTION"], rows)?;
+
+    let count = |wanted: Action| job.rows.iter().filter(|row| row.action == wanted).count();
+    let prefix = if arguments.dry_run { "Dry run, nothing was stored: " } else { "" };
+    output::note(&format!(
+        "{prefix}{} new, {} changed, {} unchanged, {} skipped.",
+        count(Action::Create),
+        count(Action::Update),
+        count(Action::Unchanged),
+        count(Action::Skip)
+    ));
+    if count(Action::Empty) > 0 {
+        output::note(&format!("{} left out: only the members of a JSON secret can be empty.", count(Action::Empty)));
+    }
+    Ok(())
+}
+
+/// These are only warnings, because a caller who may not write can make a dry run.
+async fn warn_of_failures(job: &Job<'_>) {
+    let warnings: Vec<String> = match job.dry_run().await {
+        Ok(rejections) => {
+            let warning =
+                |rejection: Rejection| format!("warning: {} would fail: {}", rejection.full_name, rejection.cause);
+            rejections.into_iter().map(warning).collect()
+        }
+        Err(cause) => vec![format!("warning: {cause}")],
+    };
+    if !warnings.is_empty() {
+        output::note(&transfer::abridged(&warnings, "\n"));
+    }
+}

@@ -1,0 +1,146 @@
+//! The source and the destination of `lockstep import --from-aws` and `lockstep mirror`.
+
+use crate::args::CopyOptions;
+use crate::server::Server;
+use anyhow::{Context as _, Result, anyhow};
+use client::{AwsClient, Environment, Settings};
+use std::collections::BTreeMap;
+use transfer::plan::{Differences, Home, Mode};
+use transfer::route::Route;
+use transfer::{Api as _, CallError, Destination, Kind};
+
+pub struct Servers {
+    pub from: Server,
+    pub to: Server,
+    /// The address and the Region of the source.
+    pub source: String,
+    /// The address of the destination.
+    pub endpoint: String,
+    pub home: Home,
+}
+
+impl Servers {
+    /// Reads the settings of both servers, and asks the destination for its account.
+    ///
+    /// # Errors
+    /// If the settings are missing or invalid, or a cluster does not name the account.
+    pub async fn connect(options: &CopyOptions) -> Result<Self> {
+        let target = options.caller.settings()?;
+        let region = target.environment.cluster_region();
+        let endpoint = target.environment.cluster_endpoint().to_owned();
+        let authorities = target.environment.authorities.as_deref();
+
+        let mut source = match &options.from_profile {
+            Some(profile) => Settings::of_profile(profile)?,
+            None => Settings::load(None)?,
+        };
+        // Without --from-profile, the endpoint and Region are the cluster's. Keep only the source of the credentials.
+        let profile = if options.from_profile.is_some() { source.environment } else { Environment::default() };
+        source.environment = options.source(profile, authorities);
+        let address = source.environment.endpoint.clone().unwrap_or_else(|| "aws".to_owned());
+        let from = client_of(source, region)?;
+        let source = format!("{} {}", address.trim_end_matches('/'), from.region());
+
+        // A cluster has HTTP/2, and STS at the same endpoint. AWS has an endpoint for each service.
+        let provider = target.cluster_provider()?;
+        let other = AwsClient::with_provider(region, provider.clone(), Some(&endpoint), authorities)?;
+        let cluster = Server::Cluster(target.client().provider(provider).build()?);
+        let (to, home) = match Home::find(&cluster).await {
+            Ok(home) if home.account.is_some() => (cluster, home),
+            // Taking a cluster for AWS would give up its atomic and conditional writes.
+            Err(cause @ CallError::Rejected { .. }) if is_cluster(&cluster).await => {
+                return Err(anyhow!(cause).context(format!("failed to find the account of {endpoint}")));
+            }
+            _ => (Server::Aws { client: Box::new(other), region: region.to_owned() }, Home::in_region(region)),
+        };
+        Ok(Self { from, to, source, endpoint, home })
+    }
+
+    pub fn route(&self, options: &CopyOptions, differences: Differences) -> Route<'_> {
+        Route {
+            from: &self.from,
+            to: &self.to,
+            mode: Mode { differences, key: options.key.clone(), home: self.home.clone() },
+        }
+    }
+}
+
+async fn is_cluster(server: &Server) -> bool {
+    Destination::connect(server).await.is_ok_and(|destination| destination.cluster_id.is_some())
+}
+
+/// Returns the client of a source, which also serves the STS calls of its credentials. `region` is used if the source has none.
+fn client_of(mut settings: Settings, region: &str) -> Result<Server> {
+    let region = settings.environment.region.get_or_insert_with(|| region.to_owned()).clone();
+    let source = &settings.environment;
+    let sts = source.service_endpoints.get("sts").or(source.endpoint.as_ref());
+    let provider = settings.provider(sts.map(String::as_str));
+    let provider = provider.context("the source needs an access key or other credentials: see --from-profile")?;
+
+    let mut client =
+        AwsClient::with_provider(&region, provider, source.endpoint.as_deref(), source.authorities.as_deref())?;
+    for (service, name) in [("ssm", "ssm"), ("secretsmanager", "secrets_manager")] {
+        if let Some(endpoint) = source.service_endpoints.get(name) {
+            client = client.service_endpoint(service, endpoint)?;
+        }
+    }
+    Ok(Server::Aws { client: Box::new(client), region })
+}
+
+impl CopyOptions {
+    /// The settings of the source: those in the options, then those of its profile. The server of --from-endpoint has a certificate of the
+    /// cluster's `authorities`. AWS has certificates that every system trusts.
+    fn source(&self, profile: Environment, authorities: Option<&[u8]>) -> Environment {
+        let region = self.from_region.clone().or(profile.region);
+        let Some(endpoint) = self.from_endpoint.clone() else { return Environment { region, ..profile } };
+        Environment {
+            credentials: profile.credentials,
+            region,
+            endpoint: Some(endpoint),
+            service_endpoints: BTreeMap::new(),
+            authorities: authorities.map(<[u8]>::to_vec),
+        }
+    }
+
+    /// The selected resources: kinds with a path or a prefix. Everything if it is empty.
+    pub fn selected(&self) -> Vec<(Kind, Option<&str>)> {
+        if self.path.is_empty() && self.secrets.is_empty() {
+            return vec![(Kind::Parameter, None), (Kind::Secret, None)];
+        }
+        let paths = self.path.iter().map(|path| (Kind::Parameter, Some(path.as_str())));
+        paths.chain(self.secrets.iter().map(|prefix| (Kind::Secret, Some(prefix.as_str())))).collect()
+    }
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+    use crate::args::Caller;
+
+    #[test]
+    fn the_source_has_the_settings_of_its_profile_unless_an_option_has_others() {
+        let source = |region: Option<&str>, endpoint: Option<&str>| {
+            let options = CopyOptions {
+                from_profile: Some("aws".to_owned()),
+                from_region: region.map(str::to_owned),
+                from_endpoint: endpoint.map(str::to_owned),
+                path: Vec::new(),
+                secrets: Vec::new(),
+                key: None,
+                caller: Caller { endpoint: None, region: None, profile: None },
+            };
+            let profile = Environment {
+                region: Some("eu-west-1".to_owned()),
+                endpoint: Some("https://all".to_owned()),
+                service_endpoints: BTreeMap::from([("ssm".to_owned(), "https://ssm".to_owned())]),
+                ..Environment::default()
+            };
+            let found = options.source(profile, None);
+            let services: Vec<String> = found.service_endpoints.into_values().collect();
+            [found.region.unwrap_or_default(), found.endpoint.unwrap_or_default(), services.join(" ")]
+        };
+        assert_eq!(source(None, None), ["eu-west-1", "https://all", "https://ssm"]);
+        assert_eq!(source(Some("eu-north-1"), None), ["eu-north-1", "https://all", "https://ssm"]);
+        assert_eq!(source(None, Some("https://other")), ["eu-west-1", "https://other", ""]);
+    }
+}

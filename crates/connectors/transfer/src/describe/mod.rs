@@ -1,0 +1,7 @@
+//! Reads parameters and secrets of a server as [`crate::resource::Resource`]s, one part of many values at a time.
+
+pub mod parameter;
+mod reader;
+pub mod secret;
+
+pub use reader::{Described, Reader, Response, all_pages, reserved_tags, tags, text};

@@ -1,0 +1,89 @@
+//! The errors of a job on a place. None of them quotes a value.
+
+use crate::CallError;
+use crate::limits::REPORTED_MAX;
+
+/// Why a job has failed.
+#[derive(Debug, thiserror::Error)]
+pub enum Error {
+    /// A path of parameters is malformed.
+    #[error("{0:?} is not a path such as /prod/shop")]
+    InvalidPath(String),
+    /// The options do not fit each other, or the place.
+    #[error("{0}")]
+    InvalidOptions(&'static str),
+    /// A place could not be read.
+    #[error("failed to read {path}: {cause}")]
+    Read {
+        /// The place.
+        path: String,
+        /// What has failed.
+        cause: ReadError,
+    },
+    /// A source has no values, so its path is probably mistyped.
+    #[error("there are no values in {path}. {hint}")]
+    EmptySource {
+        /// The source.
+        path: String,
+        /// What to check.
+        hint: &'static str,
+    },
+    /// A source lacks a selected name.
+    #[error("{path} has no {name}")]
+    NoSuchName {
+        /// The source.
+        path: String,
+        /// The name within it.
+        name: String,
+    },
+    /// Values are invalid, or differ from those that exist. Each problem begins with the origin of its value.
+    #[error("nothing was stored:\n{}", abridged(.0, "\n"))]
+    Problems(Vec<String>),
+    /// The destination has rejected a dry run as a whole, or has not responded to it.
+    #[error("failed to try the writes: {0}")]
+    Destination(CallError),
+    /// The server has rejected a write, or has not responded.
+    #[error("{}\n{}", abridged(.failures, "\n"), stopped(*.stored, *.total, .cause))]
+    Write {
+        /// The values that have failed, each with its cause.
+        failures: Vec<String>,
+        /// The first cause.
+        cause: CallError,
+        /// How many values were stored.
+        stored: usize,
+        /// How many were to be stored.
+        total: usize,
+    },
+}
+
+/// Why a read has failed.
+#[derive(Debug, thiserror::Error)]
+pub enum ReadError {
+    /// A call has failed.
+    #[error(transparent)]
+    Call(#[from] CallError),
+    /// The call for one value has failed.
+    #[error("{name}: {cause}")]
+    Value {
+        /// Its full name.
+        name: String,
+        /// The error of the call.
+        cause: CallError,
+    },
+    /// A response or a stored value is not what it has to be.
+    #[error("{0}")]
+    Invalid(String),
+}
+
+/// Joins the first items, and counts the others.
+pub fn abridged(items: &[String], separator: &str) -> String {
+    if items.len() <= REPORTED_MAX {
+        return items.join(separator);
+    }
+    format!("{}{separator}and {} more", items[..REPORTED_MAX].join(separator), items.len() - REPORTED_MAX)
+}
+
+fn stopped(stored: usize, total: usize, cause: &CallError) -> String {
+    let doubt = if matches!(cause, CallError::NoResponse(_)) { " More may have taken effect." } else { "" };
+    format!("Stopped after {stored} of {total} writes.{doubt} Running the command again makes the others.")
+}

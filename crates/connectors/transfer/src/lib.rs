@@ -1,0 +1,30 @@
+//! Moves parameters and secrets with their guards: the tags, policies, keys and types that decide who can read them.
+//!
+//! A source only reads, and describes each value as a [`resource::Resource`]: `update` has files and other places, and `route` has AWS
+//! and Vault. [`plan::plan`] turns a source and its copy into writes, and a [`Destination`] sends them.
+//!
+//! This crate calls servers through [`Api`]. It prints nothing and reads no files, so the program and the node can both use it.
+
+mod api;
+mod describe;
+mod error;
+mod execute;
+pub mod file;
+#[cfg(test)]
+mod kit;
+pub mod limits;
+mod note;
+pub mod object;
+pub mod place;
+pub mod plan;
+mod record;
+pub mod resource;
+pub mod route;
+pub mod update;
+
+pub use api::{Api, CallError, Condition, Progress, Request};
+pub use error::{Error, ReadError, abridged};
+pub use execute::{AfterFailure, Destination, Failure, Outcome, Report, Size};
+pub use note::{Fate, GuardName, Note};
+pub use record::{Record, Records};
+pub use resource::Kind;

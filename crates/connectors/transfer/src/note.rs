@@ -1,0 +1,128 @@
+//! What a job has to tell its user besides its result.
+
+use crate::Kind;
+use std::fmt;
+
+/// A remark on a job. It never quotes a value.
+#[derive(Debug, Clone, PartialEq, Eq, PartialOrd, Ord)]
+pub enum Note {
+    /// A guard that may not protect a copy.
+    Guard {
+        /// Such as `parameter /app/db`, or `25 parameters`.
+        subject: String,
+        /// Which one.
+        guard: GuardName,
+        /// What becomes of it.
+        fate: Fate,
+    },
+    /// No move carries the policies of users and roles, or resource shares.
+    IdentityPolicies,
+    /// `copy` carries only current versions.
+    Labels,
+    /// Vault's policies have no counterpart.
+    VaultPolicies,
+    /// The caller may not describe the source's parameters.
+    TiersUnseen,
+    /// The source lists no such value at this path or prefix, or none at all.
+    NothingSelected(Kind, Option<String>),
+    /// The job is too large for one call of WriteValues.
+    Batches,
+    /// The destination does not have WriteValues.
+    SingleCalls,
+    /// This value, such as `secret app/db`, cannot be in one atomic write with the others.
+    Apart(String),
+}
+
+/// Names a guard of one value.
+#[derive(Debug, Clone, PartialEq, Eq, PartialOrd, Ord)]
+pub enum GuardName {
+    /// A KMS key, by its id, ARN or alias if that is known.
+    Key(Option<String>),
+    /// A tag, by its key if that is known.
+    Tag(Option<String>),
+    /// The resource policy.
+    Policy,
+    /// The type SecureString.
+    Type,
+}
+
+/// What becomes of a guard.
+#[derive(Debug, Clone, Copy, PartialEq, Eq, PartialOrd, Ord)]
+pub enum Fate {
+    /// The source has it, and the copy does not get it.
+    NotCarried,
+    /// The caller may not read it in the source.
+    Unseen,
+    /// The source names its key by an alias, which may have moved since the value was encrypted.
+    Aliased,
+    /// The copy gets it, but it names the account or the Region of the source.
+    NamesSource,
+    /// The copy has it, and loses it.
+    Removed,
+    /// The copy has it, and gets another one.
+    Replaced,
+    /// The caller may not read it in the destination, where it is replaced.
+    ReplacedUnseen,
+    /// The source has lost it, and the copy keeps it.
+    Kept,
+}
+
+impl Note {
+    /// True if it says what a write does to a guard. Any other note stays true from one run to the next.
+    pub fn is_about_a_write(&self) -> bool {
+        matches!(self, Self::Guard { fate: Fate::Removed | Fate::Replaced | Fate::ReplacedUnseen, .. })
+    }
+}
+
+impl fmt::Display for Note {
+    fn fmt(&self, formatter: &mut fmt::Formatter<'_>) -> fmt::Result {
+        let text = match self {
+            Self::Guard { subject, guard, fate } => &format!("{subject}: warning: {}", describe(guard, *fate)),
+            Self::IdentityPolicies => {
+                "An identity policy is not carried, nor is a resource share. One that names a source may not cover its copy."
+            }
+            Self::Labels => "Earlier versions and their labels are not carried.",
+            Self::VaultPolicies => {
+                "A policy of Vault is not carried. The cluster's policies alone decide who can read a copy."
+            }
+            Self::TiersUnseen => {
+                "Tiers and descriptions are not copied: that needs ssm:DescribeParameters and ssm:GetParameters."
+            }
+            Self::NothingSelected(kind, None) => &format!("warning: the source has no {}", kind.name()),
+            Self::NothingSelected(kind, Some(within)) => {
+                &format!("warning: the source has no {} at {within}", kind.name())
+            }
+            Self::Batches => {
+                "This is too much for one atomic write, so it goes in batches. If it stops, running it again resumes it."
+            }
+            Self::SingleCalls => {
+                "The destination has no atomic writes, so this goes in single calls. If it stops, running it again resumes it."
+            }
+            Self::Apart(subject) => &format!("{subject} is written in several calls of its own, guards first."),
+        };
+        formatter.write_str(text)
+    }
+}
+
+fn describe(guard: &GuardName, fate: Fate) -> String {
+    let guard = match guard {
+        GuardName::Key(Some(key)) => format!("own KMS key {key}"),
+        GuardName::Key(None) => "key".to_owned(),
+        GuardName::Tag(Some(key)) => format!("tag {key:?}"),
+        GuardName::Tag(None) => "tags".to_owned(),
+        GuardName::Policy => "resource policy".to_owned(),
+        GuardName::Type => "type SecureString".to_owned(),
+    };
+    match fate {
+        Fate::NotCarried => format!("its {guard} is not carried, so a Deny that depends on it does not cover the copy"),
+        Fate::Unseen => format!("cannot see the source's {guard}. What is not seen is not carried"),
+        Fate::Aliased => format!("cannot see whether its {guard} still names the key of its value"),
+        Fate::NamesSource => format!(
+            "a Deny in its {guard} names the source's account or Region, so its effect is not carried. Check whom it denies here"
+        ),
+        Fate::Removed => format!("the copy's {guard} is not carried over: it is removed"),
+        Fate::Replaced => format!("the copy's {guard} is not carried over: it is replaced"),
+        Fate::ReplacedUnseen => format!("cannot see the copy's {guard}, over which the source's is written"),
+        Fate::Kept => format!("the removal of its {guard} is not carried: the copy keeps it"),
+    }
+}

@@ -1,0 +1,117 @@
+//! Where a place is, and how it is read.
+
+use super::{Contents, Keep, members, parameters, secrets};
+use crate::{Api, CallError, Error, Kind, Progress, Request};
+use serde_json::Value;
+use std::collections::BTreeSet;
+
+/// How a place holds its values.
+#[derive(Debug, Clone, Copy, PartialEq, Eq)]
+pub enum Layout {
+    /// The parameters below a path.
+    Parameters,
+    /// The secrets with a prefix.
+    Secrets,
+    /// The members of one JSON secret.
+    Members,
+}
+
+/// A place on a server.
+#[derive(Clone)]
+pub struct Place<'a> {
+    pub(crate) api: &'a dyn Api,
+    /// How it holds its values.
+    pub layout: Layout,
+    /// The name of the JSON secret, or a prefix that ends with a slash.
+    pub path: String,
+    /// The names that are read. `None` for all.
+    pub(super) only: Option<BTreeSet<String>>,
+}
+
+impl<'a> Place<'a> {
+    /// For secrets, a path that ends with a slash is a prefix, and any other names one JSON secret.
+    ///
+    /// # Errors
+    /// [`Error::InvalidPath`]
+    pub fn new(kind: Kind, path: &str, api: &'a dyn Api) -> Result<Self, Error> {
+        if kind == Kind::Secret {
+            let layout = if path.ends_with('/') { Layout::Secrets } else { Layout::Members };
+            return Ok(Self { api, layout, path: path.to_owned(), only: None });
+        }
+
+        let bare = path.strip_suffix('/').unwrap_or(path);
+        let is_valid = path == "/" || bare.strip_prefix('/').is_some_and(parameters::is_valid_name);
+        if !is_valid {
+            return Err(Error::InvalidPath(path.to_owned()));
+        }
+        Ok(Self { api, layout: Layout::Parameters, path: format!("{bare}/"), only: None })
+    }
+
+    /// Makes reads return only these parameters or secrets. They then need no permission to list, and none on other values.
+    /// Parameters have no tiers, patterns, descriptions or keys. A JSON secret is always read whole.
+    #[must_use]
+    pub fn restricted_to(self, names: BTreeSet<String>) -> Self {
+        Self { only: Some(names), ..self }
+    }
+
+    /// The service that holds its values.
+    pub fn kind(&self) -> Kind {
+        if self.layout == Layout::Parameters { Kind::Parameter } else { Kind::Secret }
+    }
+
+    /// Checks that two places can be compared or copied.
+    ///
+    /// # Errors
+    /// [`Error::InvalidOptions`]
+    pub fn check_layout(&self, other: &Place<'_>) -> Result<(), Error> {
+        if self.layout == other.layout {
+            return Ok(());
+        }
+        Err(Error::InvalidOptions("end both names with / for prefixes, or neither for two JSON secrets"))
+    }
+
+    /// Reads the current values, from one view if the server can. A place that does not exist is empty.
+    ///
+    /// # Errors
+    /// [`Error::Read`]
+    pub async fn read(&self, keep: Keep, progress: Progress<'_>) -> Result<Contents, Error> {
+        let contents = match self.layout {
+            Layout::Parameters => parameters::read(self, keep, progress).await,
+            Layout::Secrets => secrets::read(self, keep, progress).await,
+            Layout::Members => members::read(self, keep).await,
+        };
+        contents.map_err(|cause| Error::Read { path: self.path.clone(), cause })
+    }
+
+    /// Reads a source. An empty one is an error, because its path is probably mistyped.
+    ///
+    /// # Errors
+    /// [`Error::Read`], [`Error::EmptySource`]
+    pub async fn read_source(&self, keep: Keep, progress: Progress<'_>) -> Result<Contents, Error> {
+        let contents = self.read(keep, progress).await?;
+        if contents.entries.is_empty() {
+            let is_members = self.layout == Layout::Members;
+            let hint = if is_members { members::PREFIX_HINT } else { "Check the path and the profile" };
+            return Err(Error::EmptySource { path: self.path.clone(), hint });
+        }
+        Ok(contents)
+    }
+
+    pub(crate) fn full_name(&self, name: &str) -> String {
+        format!("{}{name}", self.path)
+    }
+
+    pub(super) fn relative_name<'n>(&self, full_name: &'n str) -> &'n str {
+        // A parameter directly below the root may lack its slash.
+        full_name.strip_prefix(self.path.as_str()).unwrap_or(full_name)
+    }
+
+    pub(crate) async fn call(&self, service: &str, operation: &str, body: &Value) -> Result<Value, CallError> {
+        self.api.call(Request::new(service, operation, body)).await
+    }
+}
+
+/// True for the characters of one level of a parameter's name.
+pub fn is_name_character(character: char) -> bool {
+    character.is_ascii_alphanumeric() || "._-".contains(character)
+}

@@ -1,0 +1,113 @@
+//! Decides on the tags of a copy. A Deny can depend on a tag, on its value, or on its absence.
+
+use super::conflict::{Conflict, Difference};
+use super::planner::Planner;
+use super::write::{Plan, Write};
+use crate::Kind;
+use crate::limits::TAGS_MAX;
+use crate::note::{Fate, GuardName};
+use crate::record::digest;
+use crate::resource::{Guard, Tags};
+use serde_json::{Value, json};
+
+static NO_TAGS: Tags = Tags::new();
+
+#[derive(Default)]
+pub(super) struct Changes {
+    pub set: Tags,
+    removed: Vec<String>,
+    /// True if the new tags fit only after the removal.
+    pub needs_room: bool,
+}
+
+pub(super) fn compare(planner: &mut Planner<'_>, wanted: &Guard<Tags>) -> Result<Changes, Conflict> {
+    let present = planner.guard(|copy| &copy.tags, &NO_TAGS);
+    match (wanted, present) {
+        (Guard::Known(wanted), Some(present)) => return carry(planner, wanted, present),
+        (Guard::Known(wanted), None) if !wanted.is_empty() => {
+            planner.check_overwrites(Difference::Unseen("tags"))?;
+            planner.note(GuardName::Tag(None), Fate::ReplacedUnseen);
+            return Ok(Changes { set: wanted.clone(), ..Changes::default() });
+        }
+        (Guard::NotCarried(wanted), _) => {
+            let present = present.unwrap_or(&NO_TAGS);
+            for (key, _) in wanted.iter().filter(|(key, value)| present.get(*key) != Some(*value)) {
+                planner.note(GuardName::Tag(Some(key.clone())), Fate::NotCarried);
+            }
+        }
+        (Guard::CannotSee, _) => planner.note(GuardName::Tag(None), Fate::Unseen),
+        (Guard::Known(_) | Guard::NotApplicable, _) => {}
+    }
+    Ok(Changes::default())
+}
+
+fn carry(planner: &mut Planner<'_>, wanted: &Tags, present: &Tags) -> Result<Changes, Conflict> {
+    let recorded = planner.record.map_or(&NO_TAGS, |record| &record.tags);
+    let mut changes = Changes::default();
+    for (key, value) in wanted {
+        planner.next.tags.insert(key.clone(), digest(value));
+        if present.get(key) == Some(value) {
+            continue;
+        }
+
+        let own = present.get(key).map(|value| digest(value));
+        let difference = if own.is_some() { Difference::Tag(key.clone()) } else { Difference::MissingTag(key.clone()) };
+        planner.check_guard(own.as_deref(), recorded.get(key).map(String::as_str), difference)?;
+        if own.is_some() {
+            planner.note(GuardName::Tag(Some(key.clone())), Fate::Replaced);
+        }
+        changes.set.insert(key.clone(), value.clone());
+    }
+
+    for (key, value) in present.iter().filter(|(key, _)| !wanted.contains_key(*key)) {
+        if planner.reverts() {
+            planner.note(GuardName::Tag(Some(key.clone())), Fate::Removed);
+            changes.removed.push(key.clone());
+        } else if recorded.get(key) == Some(&digest(value)) {
+            // An import needs no permission to remove a tag.
+            planner.note(GuardName::Tag(Some(key.clone())), Fate::Kept);
+            planner.next.tags.insert(key.clone(), digest(value));
+        }
+    }
+    changes.needs_room = wanted.len() + changes.removed.len() > TAGS_MAX;
+    Ok(changes)
+}
+
+impl Changes {
+    /// Moves the tags into the write that creates the copy.
+    pub fn add_to_creation(&mut self, creation: &mut Write) {
+        if !self.set.is_empty() {
+            creation.body["Tags"] = list(&std::mem::take(&mut self.set));
+            creation.parts.push("tag");
+        }
+    }
+
+    pub fn addition(&self, plan: &Plan) -> Option<Write> {
+        let members = ["AddTagsToResource", "TagResource"];
+        (!self.set.is_empty()).then(|| write(plan, "tag", members, "Tags", list(&self.set)))
+    }
+
+    pub fn removal(&self, plan: &Plan) -> Option<Write> {
+        let members = ["RemoveTagsFromResource", "UntagResource"];
+        (!self.removed.is_empty()).then(|| write(plan, "removed tag", members, "TagKeys", json!(self.removed)))
+    }
+}
+
+fn write(
+    plan: &Plan,
+    part: &'static str,
+    [of_parameter, of_secret]: [&'static str; 2],
+    member: &str,
+    list: Value,
+) -> Write {
+    match plan.kind {
+        Kind::Parameter => {
+            Write::new(part, of_parameter, json!({"ResourceType": "Parameter", "ResourceId": plan.name, member: list}))
+        }
+        Kind::Secret => Write::new(part, of_secret, json!({"SecretId": plan.name, member: list})),
+    }
+}
+
+fn list(tags: &Tags) -> Value {
+    tags.iter().map(|(key, value)| json!({"Key": key, "Value": value})).collect()
+}

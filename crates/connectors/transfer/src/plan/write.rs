@@ -1,0 +1,146 @@
+//! The result of the planner: the writes to one copy.
+
+use super::own_arn::{self, Arns, PolicyError};
+use crate::record::Record;
+use crate::{Condition, Kind, Note};
+use serde_json::{Value, json};
+
+/// The writes that bring one copy up to date. It contains values, so it has no Debug.
+pub struct Plan {
+    /// The service of the copy.
+    pub kind: Kind,
+    /// The full name of the copy.
+    pub name: String,
+    /// The guards that may not protect it.
+    pub notes: Vec<Note>,
+    /// What to remember once all writes are made, with its key in [`crate::Records`].
+    pub record: Option<(String, Record)>,
+    /// How many tags it sets.
+    pub tags: usize,
+    /// In an order that is also safe as single calls.
+    pub(crate) writes: Vec<Write>,
+    pub(crate) delivery: Delivery,
+}
+
+/// How the writes of a plan can be sent.
+#[derive(Debug, Clone, Copy, PartialEq, Eq)]
+pub(crate) enum Delivery {
+    Any,
+    /// WriteValues would reject them.
+    SingleCalls,
+    /// A guard has to follow its value, which single calls would expose in between.
+    Atomic,
+}
+
+/// One operation with its request.
+#[derive(Clone)]
+pub(crate) struct Write {
+    /// The member of the message `Write` of WriteValues that has its request.
+    pub member: &'static str,
+    pub body: Value,
+    pub condition: Option<Condition>,
+    /// What it copies or removes, such as `version` or `removed tag`. [`Plan::summary`] counts these.
+    pub parts: Vec<&'static str>,
+    /// For the policy of a new secret that has to name the secret's exact ARN. `body` then has a pattern in its place.
+    pub unresolved: Option<Original>,
+}
+
+/// A policy as its source has it.
+#[derive(Clone)]
+pub(crate) struct Original {
+    pub document: String,
+    pub arn: String,
+}
+
+impl Plan {
+    /// Creates a plan without writes.
+    pub fn new(kind: Kind, name: &str) -> Self {
+        let name = name.to_owned();
+        Self { kind, name, notes: Vec::new(), record: None, tags: 0, writes: Vec::new(), delivery: Delivery::Any }
+    }
+
+    /// True if the copy is up to date.
+    pub fn is_empty(&self) -> bool {
+        self.writes.is_empty()
+    }
+
+    /// Its writes in the order for one atomic write. No reader sees the order then, so a new secret gets its policy last: that may deny
+    /// every further version.
+    pub(crate) fn in_one_write(&self) -> Vec<&Write> {
+        let mut writes: Vec<&Write> = self.writes.iter().collect();
+        if writes.first().is_some_and(|first| first.member == "CreateSecret") {
+            writes.sort_by_key(|write| write.member == "PutSecretPolicy");
+        }
+        writes
+    }
+
+    /// Names the copy for people: `parameter /app/db`.
+    pub fn subject(&self) -> String {
+        format!("{} {}", self.kind.name(), self.name)
+    }
+
+    /// How many versions it writes.
+    pub fn versions(&self) -> usize {
+        self.versions_among(self.writes.len())
+    }
+
+    /// How many versions its first `writes` write.
+    pub fn versions_among(&self, writes: usize) -> usize {
+        self.writes.iter().take(writes).filter(|write| write.parts.contains(&"version")).count()
+    }
+
+    /// Lists what it writes: `3 versions, 1 label`.
+    pub fn summary(&self) -> String {
+        let mut counted: Vec<(&str, usize)> = Vec::new();
+        for &part in self.writes.iter().flat_map(|write| &write.parts) {
+            match counted.iter_mut().find(|(counted, _)| *counted == part) {
+                Some((_, count)) => *count += 1,
+                None => counted.push((part, 1)),
+            }
+        }
+
+        let shown = |(part, count): &(&str, usize)| format!("{count} {part}{}", if *count == 1 { "" } else { "s" });
+        counted.iter().map(shown).collect::<Vec<_>>().join(", ")
+    }
+}
+
+impl Write {
+    pub fn new(part: &'static str, member: &'static str, mut body: Value) -> Self {
+        // Not every server takes `null` for an absent member.
+        body.as_object_mut().expect("a request is an object").retain(|_, member| !member.is_null());
+        Self { member, body, condition: None, parts: vec![part], unresolved: None }
+    }
+
+    /// The name of its single call. Both services have the operations on resource policies, so their members have other names.
+    pub fn operation(&self) -> &'static str {
+        match self.member {
+            "PutParameterPolicy" | "PutSecretPolicy" => "PutResourcePolicy",
+            "DeleteSecretPolicy" => "DeleteResourcePolicy",
+            member => member,
+        }
+    }
+
+    #[must_use]
+    pub fn when(self, condition: Option<Condition>) -> Self {
+        Self { condition, ..self }
+    }
+
+    /// Returns it as an item of WriteValues.
+    pub fn item(&self) -> Value {
+        let mut item = json!({ self.member: self.body });
+        if let Some(condition) = &self.condition {
+            item["IfMatch"] = condition.token().into();
+        }
+        item
+    }
+
+    /// Returns it for the secret that has got this ARN.
+    pub fn resolved(&self, arn: &str) -> Result<Self, PolicyError> {
+        let mut write = Self { unresolved: None, ..self.clone() };
+        if let Some(original) = &self.unresolved {
+            let rewritten = own_arn::rewrite(&original.document, Arns { source: &original.arn, copy: arn })?;
+            write.body["ResourcePolicy"] = rewritten.document.into();
+        }
+        Ok(write)
+    }
+}

@@ -1,0 +1,93 @@
+//! Plans the deletion of a mirror's copy whose source is gone.
+
+use super::aws::Route;
+use super::listed::{Listed, MIRROR_TAG_KEY};
+use crate::describe::{secret, tags};
+use crate::plan::{Plan, Write};
+use crate::resource::{Guard, Tags};
+use crate::{CallError, Condition, Kind, ReadError, Request};
+use serde_json::json;
+
+/// What becomes of a value in the destination that the source's list lacks.
+pub enum Deletion {
+    /// This plan deletes it.
+    Planned(Box<Plan>),
+    /// This mirror has not made it.
+    NotOurs,
+    /// The list was incomplete.
+    SourceExists,
+}
+
+impl Route<'_> {
+    /// Plans the deletion of a value if its mirror's tag is `mark`. The source has to confirm that a secret is gone.
+    ///
+    /// # Errors
+    /// If a server rejects a read.
+    pub async fn plan_deletion(&self, copy: &Listed, mark: &str) -> Result<Deletion, ReadError> {
+        let name = copy.name.as_str();
+        let is_marked = |tags: &Tags| tags.get(MIRROR_TAG_KEY).is_some_and(|value| value == mark);
+        let (write, version) = match copy.kind {
+            Kind::Parameter => {
+                let request = json!({"ResourceType": "Parameter", "ResourceId": name});
+                let response = self.to.call(Request::new("ssm", "ListTagsForResource", &request)).await?;
+                if !is_marked(&tags(&response["TagList"])) {
+                    return Ok(Deletion::NotOurs);
+                }
+                let version = copy.entry["Version"].as_u64().map(|number| number.to_string());
+                (Write::new("deletion", "DeleteParameter", json!({"Name": name})), version)
+            }
+            Kind::Secret => {
+                let request = json!({"SecretId": name});
+                let describe = Request::new("secretsmanager", "DescribeSecret", &request);
+                let described = secret::from_description(name, self.to.call(describe).await)?;
+                let Some(own) = described.filter(|own| matches!(&own.tags, Guard::Known(tags) if is_marked(tags)))
+                else {
+                    return Ok(Deletion::NotOurs);
+                };
+
+                // AWS's list of secrets lags behind.
+                let source = secret::from_description(name, self.from.call(describe).await).map_err(unconfirmed)?;
+                if source.is_some_and(|source| !source.is_deleted) {
+                    return Ok(Deletion::SourceExists);
+                }
+                (Write::new("deletion", "DeleteSecret", request), own.current().map(|current| current.id.clone()))
+            }
+        };
+
+        let writes = vec![write.when(version.map(Condition::Version))];
+        Ok(Deletion::Planned(Box::new(Plan { writes, ..Plan::new(copy.kind, name) })))
+    }
+}
+
+fn unconfirmed(cause: CallError) -> ReadError {
+    ReadError::Invalid(format!("failed to confirm its deletion in the source: {cause}"))
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+    use crate::kit::{Mock, rejected};
+    use crate::plan::{Differences, Home, Mode};
+    use futures::FutureExt as _;
+    use serde_json::Value;
+
+    /// A cluster's lists never lag, so this needs a mock.
+    #[test]
+    fn a_copy_is_deleted_only_if_the_source_confirms_it() {
+        for (response, is_deleted) in [
+            (Ok(json!({"DeletedDate": 1})), Some(true)),
+            (Err(rejected("ResourceNotFoundException", "")), Some(true)),
+            (Ok(json!({})), Some(false)),
+            (Err(rejected("AccessDeniedException", "")), None),
+        ] {
+            let from = Mock::new(|_| response.clone());
+            let to = Mock::new(|_| Ok(json!({"Tags": [{"Key": MIRROR_TAG_KEY, "Value": "true"}]})));
+            let mode = Mode { differences: Differences::Revert, key: None, home: Home::in_region("us-east-1") };
+            let route = Route { from: &from, to: &to, mode };
+
+            let copy = Listed { kind: Kind::Secret, name: "app/a".to_owned(), entry: Value::Null };
+            let deletion = route.plan_deletion(&copy, "true").now_or_never().unwrap().ok();
+            assert_eq!(deletion.map(|deletion| matches!(deletion, Deletion::Planned(_))), is_deleted, "{response:?}");
+        }
+    }
+}

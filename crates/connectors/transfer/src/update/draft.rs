@@ -1,0 +1,224 @@
+//! Decides on each name of an update, validates what is to be stored, and has the planner plan it.
+
+use super::guards::{Guards, content_of, resource_of};
+use super::job::{Action, Job, Row};
+use super::options::{Existing, Options};
+use super::{check, fingerprint};
+use crate::execute::Destination;
+use crate::limits::REPORTED_MAX;
+use crate::note::Fate;
+use crate::place::{Contents, Entry, Layout, Place, Write, members};
+use crate::plan::{Conflict, Delivery, Differences, Mode, Plan, plan};
+use crate::resource::{History, Resource, Version};
+use crate::{Error, Note, Records};
+use std::collections::BTreeMap;
+
+const REMEDIES: &str = "--overwrite replaces it, and --skip-existing keeps it";
+
+/// A value that the destination should have.
+pub(super) struct Wanted {
+    pub name: String,
+    pub entry: Entry,
+    /// Names its source in problems, such as a file and a line.
+    pub origin: String,
+}
+
+/// A job while it is planned.
+struct Draft<'a, 'd> {
+    place: &'d Place<'a>,
+    current: &'d Contents,
+    options: &'d Options,
+    guards: &'d Guards,
+    job: Job<'a>,
+}
+
+/// Plans the update of a place that has the contents `current`.
+pub(super) async fn job<'a>(
+    place: &Place<'a>,
+    current: &Contents,
+    wanted: &[Wanted],
+    options: &Options,
+    guards: &Guards,
+) -> Result<Job<'a>, Error> {
+    let notes = guards.notes.clone();
+    let job = Job {
+        rows: Vec::new(),
+        notes,
+        fingerprint: fingerprint::of(wanted, current),
+        problems: Vec::new(),
+        destination: None,
+        plans: Vec::new(),
+        if_exists: None,
+    };
+    let mut draft = Draft { place, current, options, guards, job };
+    for value in wanted {
+        draft.add_row(value);
+    }
+    if place.layout == Layout::Members && draft.job.problems.is_empty() {
+        draft.add_members(wanted);
+    }
+
+    let mut job = draft.job;
+    job.rows.sort_by(|one, other| one.name.cmp(&other.name));
+    count_unseen(&mut job.notes, place);
+    if job.plans.is_empty() {
+        return Ok(job);
+    }
+
+    let destination = Destination::connect(place.api).await.map_err(Error::Destination)?;
+    for plan in job.plans.iter().filter(|plan| plan.delivery == Delivery::Atomic && !destination.has_batches()) {
+        let cause = "would be readable until its resource policy follows, because the destination has no atomic writes";
+        job.problems.push(format!("{} {cause}", plan.name));
+    }
+    job.notes.extend(destination.notes(&job.plans.iter().collect::<Vec<_>>()));
+    job.destination = Some(destination);
+    Ok(job)
+}
+
+impl Draft<'_, '_> {
+    fn add_row(&mut self, Wanted { name, entry, origin }: &Wanted) {
+        let write = Write { name, new: entry, previous: self.current.entries.get(name) };
+        let mut action = self.decide(&write);
+        let mut problem = matches!(action, Action::Create | Action::Update).then(|| self.problem(&write)).flatten();
+
+        // A value that is unchanged can still lack a guard.
+        let is_planned = matches!(action, Action::Create | Action::Update | Action::Unchanged);
+        if is_planned && problem.is_none() && self.place.layout != Layout::Members {
+            match self.add_plan(&write, action) {
+                Ok(planned) => action = planned,
+                Err(conflict) => {
+                    action = if action == Action::Unchanged { Action::Update } else { action };
+                    problem = Some(explain(name, &conflict));
+                }
+            }
+        }
+
+        self.job.problems.extend(problem.iter().map(|problem| format!("{origin}: {problem}")));
+        self.job.rows.push(Row { name: name.clone(), action, value_type: entry.value_type, tier: entry.tier, problem });
+    }
+
+    /// All members change in one version of the secret, whose name is the place's own. The rows are still in the order of `wanted`.
+    fn add_members(&mut self, wanted: &[Wanted]) {
+        let is_written = |(_, row): &(&Wanted, &Row)| matches!(row.action, Action::Create | Action::Update);
+        let written = wanted.iter().zip(&self.job.rows).filter(is_written);
+        let members: Vec<Write<'_>> =
+            written.map(|(member, _)| Write { name: &member.name, new: &member.entry, previous: None }).collect();
+        let previous = self.current.secret.as_ref();
+        if members.is_empty() && previous.is_none() {
+            return;
+        }
+
+        let merged = members::merge(previous, &members);
+        let write = Write { name: "", new: &merged, previous };
+        self.job.problems.extend(check::secret(self.place, &write));
+        match self.add_plan(&write, if members.is_empty() { Action::Unchanged } else { Action::Update }) {
+            // Only the guards differ, and they are those of every member.
+            Ok(action) if members.is_empty() => {
+                let unchanged = self.job.rows.iter_mut().filter(|row| row.action == Action::Unchanged);
+                unchanged.for_each(|row| row.action = action);
+            }
+            Ok(_) => {}
+            Err(conflict) => self.job.problems.push(explain(&self.place.path, &conflict)),
+        }
+
+        if previous.is_none() && !self.guards.copies.contains_key("") {
+            let without_value = Resource::new(self.place.kind(), &self.place.path, History::NotCarried);
+            let planned = self.plan(&write, Some(&without_value)).ok();
+            self.job.if_exists = planned.filter(|plan| plan.writes.len() == 1);
+        }
+    }
+
+    /// Plans one parameter or secret whose value calls for `action`. Returns the action with its guards.
+    fn add_plan(&mut self, write: &Write<'_>, action: Action) -> Result<Action, Conflict> {
+        let listed = write.previous.or(self.current.without_value.get(write.name));
+        let listed = listed.map(|entry| resource_of(self.place, write.name, entry));
+        let mut plan = match self.plan(write, self.guards.copies.get(write.name).or(listed.as_ref())) {
+            Err(Conflict::Differs { .. }) if action == Action::Unchanged && self.options.existing == Existing::Skip => {
+                return Ok(Action::Skip);
+            }
+            plan => plan?,
+        };
+
+        for mut note in std::mem::take(&mut plan.notes) {
+            if let (Note::Guard { subject, .. }, Some(source)) = (&mut note, self.guards.sources.get(write.name)) {
+                *subject = format!("{} {} to {}", source.kind.name(), source.name, plan.name);
+            }
+            self.job.notes.push(note);
+        }
+        if plan.is_empty() {
+            return Ok(action);
+        }
+        self.job.plans.push(plan);
+        Ok(if action == Action::Unchanged { Action::Update } else { action })
+    }
+
+    fn plan(&self, write: &Write<'_>, present: Option<&Resource>) -> Result<Plan, Conflict> {
+        let mut wanted = Resource::new(self.place.kind(), &self.place.full_name(write.name), History::NotCarried);
+        wanted.versions.push(Version { content: Some(content_of(write.new)), ..Version::default() });
+        wanted.description.clone_from(&write.new.description);
+        if let Some(source) = self.guards.sources.get(write.name) {
+            wanted = wanted.with_guards_of(source);
+        }
+
+        let overwrites = self.options.existing == Existing::Overwrite;
+        let differences = if overwrites { Differences::Overwrite } else { Differences::Reject };
+        let mode = Mode { differences, key: self.options.key.clone(), home: self.guards.home.clone() };
+        plan(&wanted, present, &Records::new(), &mode)
+    }
+
+    fn decide(&self, write: &Write<'_>) -> Action {
+        match write.previous {
+            None if write.new.value.is_empty() && self.place.layout != Layout::Members => Action::Empty,
+            None => Action::Create,
+            Some(previous) if content_of(write.new).is_stored_as(Some(&content_of(previous))) => Action::Unchanged,
+            Some(_) if self.options.existing == Existing::Skip => Action::Skip,
+            Some(_) => Action::Update,
+        }
+    }
+
+    fn problem(&self, write: &Write<'_>) -> Option<String> {
+        let (place, name) = (self.place, write.name);
+        if self.current.deleted.contains(name) {
+            return Some(format!("{}{name} is scheduled for deletion. Restore it first", place.path));
+        }
+        // Leaving it out would keep a value that the file clears.
+        if place.layout != Layout::Members && write.new.value.is_empty() {
+            return Some(format!("{name} exists, and cannot become empty. Delete it first"));
+        }
+        if write.previous.is_some() && self.options.existing != Existing::Overwrite {
+            return Some(format!("{name} differs in {}. {REMEDIES}", place.path));
+        }
+
+        match place.layout {
+            Layout::Parameters => check::parameter(place, write),
+            Layout::Secrets => check::secret(place, write),
+            Layout::Members => None,
+        }
+    }
+}
+
+fn explain(name: &str, conflict: &Conflict) -> String {
+    match conflict {
+        Conflict::Differs { .. } => format!("{name} {conflict}. --overwrite replaces it"),
+        _ => format!("{name} {conflict}"),
+    }
+}
+
+/// A caller who may not read a guard of one value often may not for any. Many such notes become one with their number.
+fn count_unseen(notes: &mut Vec<Note>, place: &Place<'_>) {
+    let mut counts = BTreeMap::new();
+    for note in notes.iter() {
+        if let Note::Guard { guard, fate: Fate::Unseen, .. } = note {
+            *counts.entry(guard.clone()).or_insert(0) += 1;
+        }
+    }
+
+    for (unseen, count) in counts.into_iter().filter(|(_, count)| *count > REPORTED_MAX) {
+        notes.retain(|note| !matches!(note, Note::Guard { guard, fate: Fate::Unseen, .. } if *guard == unseen));
+        notes.push(Note::Guard {
+            subject: format!("{count} {}s", place.kind().name()),
+            guard: unseen,
+            fate: Fate::Unseen,
+        });
+    }
+}

@@ -1,0 +1,69 @@
+//! Settings as a source. They have values and perhaps types, and no guards.
+
+use super::draft::{self, Wanted};
+use super::guards::Guards;
+use super::job::Job;
+use super::options::Options;
+use crate::place::{Entry, Keep, Place, ValueType};
+use crate::{Error, Kind, Progress};
+use serde::de::IgnoredAny;
+
+/// A setting to store. It contains a value, so it has no Debug.
+pub struct Input {
+    /// The name within the place. No other input has it.
+    pub name: String,
+    /// In plaintext.
+    pub value: String,
+    /// `None` keeps the type of the value that it replaces, and gives a new one [`Options::new_type`].
+    pub value_type: Option<ValueType>,
+    /// Names its source in problems, such as a file and a line.
+    pub origin: String,
+}
+
+/// Reads a place, and plans the writes after which it has these settings. `progress` counts the values that are read.
+///
+/// # Errors
+/// [`Error::InvalidOptions`], [`Error::Read`], [`Error::Destination`]. An invalid setting is no error here, but the problem of its row.
+pub async fn import<'a>(
+    place: &Place<'a>,
+    inputs: Vec<Input>,
+    options: &Options,
+    progress: Progress<'_>,
+) -> Result<Job<'a>, Error> {
+    options.check(place.kind())?;
+    let default_type = if place.kind() == Kind::Parameter { ValueType::SecureString } else { ValueType::String };
+    let new_type = options.new_type.unwrap_or(default_type);
+    let current = place.read(Keep::Value, progress).await?;
+
+    let mut wanted = Vec::new();
+    for Input { name, value, value_type, origin } in inputs {
+        let kept = current.entries.get(&name).map(|previous| kept_type(previous, &value));
+        let value_type = value_type.or(kept).unwrap_or(new_type);
+        wanted.push(Wanted { name, entry: Entry { value, value_type, ..Entry::default() }, origin });
+    }
+    draft::job(place, &current, &wanted, options, &Guards::none(place)).await
+}
+
+/// A value without a type keeps that of the one that it replaces, if it can.
+fn kept_type(previous: &Entry, value: &str) -> ValueType {
+    match previous.value_type {
+        ValueType::Json if json_kind(value) != json_kind(&previous.value) => ValueType::String,
+        ValueType::Binary => ValueType::String,
+        kept => kept,
+    }
+}
+
+/// Returns the kind of a JSON value. `None` for a string, and for anything but exactly one value.
+fn json_kind(text: &str) -> Option<&'static str> {
+    if text.trim() != text || serde_json::from_str::<IgnoredAny>(text).is_err() {
+        return None;
+    }
+    match text.chars().next()? {
+        '"' => None,
+        '{' => Some("object"),
+        '[' => Some("array"),
+        't' | 'f' => Some("boolean"),
+        'n' => Some("null"),
+        _ => Some("number"),
+    }
+}

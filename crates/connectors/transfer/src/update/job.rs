@@ -1,0 +1,130 @@
+//! The planned update of a place: what happens to each name, and the writes.
+
+use crate::execute::{AfterFailure, Destination, Outcome};
+use crate::plan::Plan;
+use crate::resource::{Tier, ValueType};
+use crate::{CallError, Error, Note, Progress};
+use serde::Serialize;
+
+/// A planned update. Each write is conditional on the version that was read.
+pub struct Job<'a> {
+    /// One for each name, sorted by name.
+    pub rows: Vec<Row>,
+    /// What the user should know before it runs, such as guards that are not carried.
+    pub notes: Vec<Note>,
+    /// Equal for two jobs that were planned from the same values. It is their digest, so it is only for those who may read them.
+    pub fingerprint: Vec<u8>,
+    /// Those of the rows and of the place as a whole, each after its origin, in the order of the source.
+    pub(super) problems: Vec<String>,
+    /// `None` if there is nothing to write.
+    pub(super) destination: Option<Destination<'a>>,
+    /// Each has a write.
+    pub(super) plans: Vec<Plan>,
+    /// Replaces the creation of a JSON secret that exists without a value. Only another permission would show that in advance.
+    pub(super) if_exists: Option<Plan>,
+}
+
+/// What happens to one name. It has no value.
+#[derive(Debug, Clone, PartialEq, Eq)]
+pub struct Row {
+    /// The name within the place.
+    pub name: String,
+    /// What the job does, if no row has a problem.
+    pub action: Action,
+    /// The type that is stored.
+    pub value_type: ValueType,
+    /// That of its source, if it has one.
+    pub tier: Option<Tier>,
+    /// Why it cannot be stored.
+    pub problem: Option<String>,
+}
+
+/// What a job does with a name.
+#[derive(Debug, Clone, Copy, PartialEq, Eq, Serialize)]
+#[serde(rename_all = "lowercase")]
+pub enum Action {
+    /// It does not exist.
+    Create,
+    /// It differs.
+    Update,
+    /// It is equal.
+    Unchanged,
+    /// It differs, and [`super::Existing::Skip`] keeps it.
+    Skip,
+    /// Left out, because only a member can be empty.
+    Empty,
+}
+
+/// A value that the server would not store.
+#[derive(Debug, Clone, PartialEq, Eq)]
+pub struct Rejection {
+    /// The name of the parameter or secret.
+    pub full_name: String,
+    /// Such as a denial or a quota.
+    pub cause: CallError,
+}
+
+impl Job<'_> {
+    /// How many parameters or secrets it writes.
+    pub fn values(&self) -> usize {
+        self.plans.len()
+    }
+
+    /// Checks that it can run, without a call.
+    ///
+    /// # Errors
+    /// [`Error::Problems`]
+    pub fn check(&self) -> Result<(), Error> {
+        if self.problems.is_empty() { Ok(()) } else { Err(Error::Problems(self.problems.clone())) }
+    }
+
+    /// Returns the values that the server would reject. A server without WriteValues finds none.
+    ///
+    /// # Errors
+    /// [`Error::Problems`], [`Error::Destination`]
+    pub async fn dry_run(&self) -> Result<Vec<Rejection>, Error> {
+        self.check()?;
+        let Some(destination) = &self.destination else { return Ok(Vec::new()) };
+        let plans: Vec<&Plan> = self.plans.iter().collect();
+        let mut failures = destination.dry_run(&plans).await.map_err(Error::Destination)?;
+        if let Some(plan) = self.replacement(failures[0].as_ref().map(|failure| &failure.cause)) {
+            failures = destination.dry_run(&[plan]).await.map_err(Error::Destination)?;
+        }
+
+        let failed = plans.into_iter().zip(failures).filter_map(|(plan, failure)| Some((plan, failure?)));
+        Ok(failed.map(|(plan, failure)| Rejection { full_name: plan.name.clone(), cause: failure.cause }).collect())
+    }
+
+    /// Makes the writes, all or none unless a note says otherwise. Returns the notes that have arisen during the run. `progress` counts
+    /// the values that are stored.
+    ///
+    /// # Errors
+    /// [`Error::Problems`], [`Error::Write`]
+    pub async fn run(&self, progress: Progress<'_>) -> Result<Vec<Note>, Error> {
+        self.check()?;
+        let Some(destination) = &self.destination else { return Ok(Vec::new()) };
+        let plans: Vec<&Plan> = self.plans.iter().collect();
+        let mut report = destination.write(&plans, AfterFailure::Stop, progress).await;
+        if let Outcome::Failed(failure) = &report.outcomes[0]
+            && let Some(plan) = self.replacement(Some(&failure.cause))
+        {
+            report = destination.write(&[plan], AfterFailure::Stop, progress).await;
+        }
+
+        let mut failures = Vec::new();
+        let mut first_cause = None;
+        for (plan, outcome) in plans.iter().zip(&report.outcomes) {
+            if let Outcome::Failed(failure) = outcome {
+                failures.push(format!("failed to store {}: {failure}", plan.name));
+                first_cause.get_or_insert(&failure.cause);
+            }
+        }
+        let Some(cause) = first_cause.cloned() else { return Ok(report.notes) };
+        let stored = report.outcomes.iter().filter(|outcome| **outcome == Outcome::Done).count();
+        Err(Error::Write { failures, cause, stored, total: plans.len() })
+    }
+
+    fn replacement(&self, cause: Option<&CallError>) -> Option<&Plan> {
+        self.if_exists.as_ref().filter(|_| cause.is_some_and(|cause| cause.is("ResourceExists")))
+    }
+}

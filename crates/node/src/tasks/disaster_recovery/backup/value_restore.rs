@@ -1,0 +1,278 @@
+//! Moves a secret or parameter from the tables of a backup or snapshot file into the running cluster.
+//!
+//! A missing resource comes back whole, by one command of its service. An existing one gets a new version by the service's
+//! operation, and keeps its history and its guards. Restores and merges first [compare](RestoreContext::compare), then decide
+//! whether the differences are acceptable, and then [write](RestoreContext::write).
+
+use super::guard_comparison::{Difference, Guard, Move, is_in_policies};
+use super::resource_restore::{RestoreContext, Restored, UNCHANGED, describe_fault};
+use access::Directory as _;
+use base64::Engine as _;
+use base64::engine::general_purpose::STANDARD as BASE64;
+use iam::Identities;
+use operation::{Call, Precondition};
+use secretsmanager::whole_value::{Absence, Ciphertext, Guards, NewVersion, Recreation, Request, WholeValue};
+use serde_json::{Value, json};
+use state_machine::{Arn, Command as _, Replica as _, RequestId, View, feature_level};
+use std::collections::BTreeMap;
+use std::sync::Arc;
+
+const RESTORED: &str = "restored";
+/// The outcome for a recreated secret that had rotation or replicas. Its function and replicas may be gone, too.
+const RESTORED_ALONE: &str = "restored, without its rotation and replicas";
+/// The outcome for a parameter of the data type `aws:ec2:image`.
+const PENDING: &str = "put, and takes effect if its image is found";
+
+/// A saved resource, compared with one view of the running cluster.
+pub(super) struct Comparison<V: WholeValue> {
+    saved: V,
+    step: Step<V>,
+    pub(super) is_destroyed: bool,
+    pub(super) differences: Vec<Difference>,
+}
+
+enum Step<V: WholeValue> {
+    Recreate(Recreation<V::Recreate>),
+    AddVersion { existing: V, version: NewVersion, is_current: bool },
+}
+
+impl<V: WholeValue> Comparison<V> {
+    /// True if the cluster lacks the resource.
+    pub(super) fn is_missing(&self) -> bool {
+        matches!(self.step, Step::Recreate(_))
+    }
+}
+
+impl RestoreContext<'_> {
+    /// Restores the resource with this name or ARN. Unless it `ignores_guards`, it fails if the value may be exposed.
+    pub(super) async fn restore_value<V: WholeValue>(
+        &self,
+        id: &str,
+        ignores_guards: bool,
+    ) -> Result<Restored, String> {
+        let comparison = self.compare::<V>(id, Absence::Deleted).await?;
+        let needs_new_version = matches!(&comparison.step, Step::Recreate(recreation) if recreation.needs_new_version);
+        let restored = self.write(comparison, ignores_guards).await?;
+        if needs_new_version {
+            let written = self.write(self.compare::<V>(id, Absence::Deleted).await?, ignores_guards).await;
+            written.map_err(|cause| format!("it is back with its last value, but not with this one: {cause}"))?;
+        }
+        Ok(restored)
+    }
+
+    /// Reads both sides. Decrypts and changes nothing. `absence` only counts if the cluster lacks the resource.
+    pub(super) async fn compare<V: WholeValue>(&self, id: &str, absence: Absence) -> Result<Comparison<V>, String> {
+        let present = self.member.node.read().await.map_err(|cause| cause.to_string())?;
+        let present = &*present;
+        let past = self.past.local();
+        let past = &*past;
+        let call = self.operator_call();
+
+        let saved = V::find(past, &call, id).map_err(describe_fault)?;
+        let is_mentioned = |mention: &str| is_in_policies(past, mention) || is_in_policies(present, mention);
+        let unmoved = Move {
+            saved: saved.guards(),
+            destination: saved.guards(),
+            key: saved.guards().keys.first(),
+            keys_in_history: None,
+            is_mentioned: &is_mentioned,
+        };
+
+        let (step, differences) = match V::find(present, &call, saved.name()) {
+            Ok(existing) => {
+                let version = saved.new_version(present, &call, &existing);
+                let kept = saved.keys_in_history(present, &call, &existing);
+                let destination = existing.guards();
+                let planned =
+                    Move { destination, key: version.key.as_ref(), keys_in_history: kept.as_deref(), ..unmoved };
+                let differences = planned.differences();
+                let is_current = kept.is_some() && saved.version() == existing.version();
+                (Step::AddVersion { existing, version, is_current }, differences)
+            }
+            // The name is valid, so the only error is that the resource does not exist.
+            Err(_) => {
+                let recreation = saved.recreation(past, present, &call, absence);
+                let mut differences = Move { destination: &recreation.guards, ..unmoved }.differences();
+                differences.extend(self.lapsed_denies(past, present, saved.guards()));
+                (Step::Recreate(recreation), differences)
+            }
+        };
+        Ok(Comparison { is_destroyed: saved.is_destroyed(present), saved, step, differences })
+    }
+
+    /// A stored policy names users and roles by their unique ids. Its Deny misses one that was created again.
+    fn lapsed_denies(&self, past: &dyn View, present: &dyn View, guards: &Guards) -> Vec<Difference> {
+        let mut lapsed = Vec::new();
+        for arn in guards.denied_principals.iter().filter_map(|arn| arn.parse::<Arn>().ok()) {
+            let identities = Identities::new(self.member.vault.clone(), &self.region);
+            let Some(saved_id) = identities.principal_id(past, &arn) else { continue };
+            let (text, may_expose) = match identities.principal_id(present, &arn) {
+                Some(id) if id == saved_id => continue,
+                Some(_) => (format!("its policy denies a previous {arn}, but not the present one"), true),
+                None => (format!("its policy denies {arn}, which does not exist: a new one will not be denied"), false),
+            };
+            lapsed.push(Difference { guard: Guard::Policy, text, may_expose });
+        }
+        lapsed
+    }
+
+    /// Rejects a step that the cluster's feature level does not have.
+    pub(super) fn check_level<V: WholeValue>(&self, comparison: &Comparison<V>) -> Result<(), String> {
+        let level = if comparison.is_missing() { V::Recreate::LEVEL } else { feature_level::FIRST };
+        self.member.require_level(level).map_err(|cause| format!("it has to be created again, and {cause}. Remove any older member that is gone for good (lockstep operator remove)"))
+    }
+
+    /// Takes the step of a comparison. From feature level 3 on, it fails if the value has changed since.
+    pub(super) async fn write<V: WholeValue>(
+        &self,
+        comparison: Comparison<V>,
+        ignores_guards: bool,
+    ) -> Result<Restored, String> {
+        if comparison.is_destroyed {
+            return Err("the version in this backup has been destroyed since".to_owned());
+        }
+        self.check_level(&comparison)?;
+
+        let Comparison { saved, step, differences, is_destroyed: _ } = comparison;
+        let guarded = if ignores_guards { Ok(()) } else { check_guarded(&differences) };
+        let mut differences: Vec<String> = differences.into_iter().map(|difference| difference.text).collect();
+        let outcome = match step {
+            Step::Recreate(recreation) => {
+                guarded?;
+                self.recreate::<V>(recreation, &mut differences).await?
+            }
+            Step::AddVersion { existing, version, is_current } => {
+                let content = self.saved_content(&saved).await?;
+                let mut unchanged = UNCHANGED;
+                if let Some(request) = existing.cancel_deletion() {
+                    // The deletion is not cancelled for a value that would then be rejected.
+                    if content.is_some() && !is_current {
+                        guarded.clone()?;
+                    }
+                    self.send::<V>(&request, self.operator_call()).await?;
+                    unchanged = RESTORED;
+                }
+                match content {
+                    Some(content) if version.changes_type || !self.has_content(&existing, &content).await => {
+                        guarded?;
+                        self.add_version(&existing, version.request, content).await?
+                    }
+                    _ => unchanged,
+                }
+            }
+        };
+        Ok(Restored { outcome, differences })
+    }
+
+    /// Creates a missing resource, if its value can be read afterwards. Adds what does not come back to `differences`.
+    async fn recreate<V: WholeValue>(
+        &self,
+        recreation: Recreation<V::Recreate>,
+        differences: &mut Vec<String>,
+    ) -> Result<&'static str, String> {
+        let Recreation { command, current, history, left_out, is_detached, .. } = recreation;
+        self.check_decrypts(&current).await?;
+        differences.extend(left_out);
+
+        // Versions with the same keys and key material decrypt alike, so one of them stands for all.
+        let mut groups: BTreeMap<_, Vec<_>> = BTreeMap::new();
+        for version in &history {
+            let headers = version.iter().filter_map(|ciphertext| crypto::parse_blob(&ciphertext.blob));
+            let headers: Vec<_> = headers.map(|header| (header.key_id, header.material_version)).collect();
+            groups.entry(headers).or_default().push(version);
+        }
+        for versions in groups.into_values() {
+            if let Err(cause) = self.check_decrypts(versions[0]).await {
+                differences.push(format!("{} of its other versions cannot be read: {cause}", versions.len()));
+            }
+        }
+
+        let id = RequestId(crypto::random_bytes());
+        let reply = state_machine::propose(&*self.member.node, id, vec![], command).await;
+        reply.map_err(|cause| cause.to_string())?.map_err(|refusal| describe_fault(V::fault(&refusal)))?;
+        Ok(if is_detached { RESTORED_ALONE } else { RESTORED })
+    }
+
+    /// Fails unless the running cluster can decrypt one of the ciphertexts of a version. Accepts a version without any.
+    async fn check_decrypts(&self, ciphertexts: &[Ciphertext]) -> Result<(), String> {
+        let mut failure = None;
+        for Ciphertext { blob, context, key } in ciphertexts {
+            let request = json!({ "CiphertextBlob": BASE64.encode(blob), "EncryptionContext": context });
+            let mut decrypted = self.call_present("kms", "Decrypt", &request).await.map(drop);
+            // Lost writes can have created or rotated a default key. It has no guards of its own to leave to the operator.
+            if decrypted.is_err() && key.is_default {
+                self.copy_default_key(&key.id).await?;
+                decrypted = self.call_present("kms", "Decrypt", &request).await.map(drop);
+            }
+
+            let Err(fault) = decrypted else { return Ok(()) };
+            let id = &key.id;
+            failure.get_or_insert(match fault.code {
+                "DisabledException" => format!("key {id} is disabled: enable it first"),
+                // KMS does not reveal that a key is missing.
+                "AccessDeniedException" | "InvalidCiphertextException" => format!(
+                    "key {id} or some of its material is missing: `operator restore --key {id}` from the same source brings it back"
+                ),
+                _ => format!("key {id} cannot decrypt it: {}", describe_fault(fault)),
+            });
+        }
+        failure.map_or(Ok(()), Err)
+    }
+
+    /// The plaintext of a saved value. `None` for a secret without one.
+    async fn saved_content<V: WholeValue>(&self, saved: &V) -> Result<Option<Value>, String> {
+        if saved.version().is_none() {
+            return Ok(None);
+        }
+        if saved.cancel_deletion().is_some() {
+            // Only in the temporary database, so that the value can be read.
+            self.past.cancel_deletion(&self.account, saved.name())?;
+        }
+        let Request { operation, members } = saved.read();
+        let response = self.call_past(V::SERVICE, operation, &members).await.map_err(describe_fault)?;
+        Ok(Some(V::content(&response)))
+    }
+
+    /// True if the value of `existing` can be read, and is `content`.
+    async fn has_content<V: WholeValue>(&self, existing: &V, content: &Value) -> bool {
+        let response = self.send::<V>(&existing.read(), self.operator_call()).await;
+        response.is_ok_and(|response| V::content(&response) == *content)
+    }
+
+    async fn add_version<V: WholeValue>(
+        &self,
+        existing: &V,
+        mut request: Request,
+        content: Value,
+    ) -> Result<&'static str, String> {
+        if let (Value::Object(members), Value::Object(content)) = (&mut request.members, content) {
+            members.extend(content);
+        }
+        let mut call = self.operator_call();
+        if self.member.require_level(feature_level::GUARDS).is_ok() {
+            call.precondition = Some(Arc::new(Precondition::new(existing.version().as_deref().unwrap_or("none"))));
+        }
+        self.send::<V>(&request, call).await?;
+
+        let present = self.member.node.read().await.map_err(|cause| cause.to_string())?;
+        let written = V::find(&*present, &self.operator_call(), existing.name());
+        Ok(if written.is_ok_and(|written| written.version() == existing.version()) { PENDING } else { RESTORED })
+    }
+
+    async fn send<V: WholeValue>(&self, request: &Request, call: Call) -> Result<Value, String> {
+        self.call(self.now, call, (V::SERVICE, request.operation), &request.members).await.map_err(describe_fault)
+    }
+}
+
+/// Rejects the differences that may expose a value.
+fn check_guarded(differences: &[Difference]) -> Result<(), String> {
+    let exposing = differences.iter().filter(|difference| difference.may_expose);
+    let exposing: Vec<&str> = exposing.map(|difference| difference.text.as_str()).collect();
+    if exposing.is_empty() {
+        return Ok(());
+    }
+    Err(format!(
+        "the value would be less guarded than it was: {}. Change that, or restore this resource with --ignore-guards",
+        exposing.join("; ")
+    ))
+}

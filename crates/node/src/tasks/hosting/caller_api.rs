@@ -1,0 +1,154 @@
+//! The calls that a node makes for the caller of ImportValues. Each is authorized, limited and recorded as that caller's own.
+
+use crate::base::limits::{IMPORT_READ_BYTES_MAX, IMPORT_THROTTLED_PAUSE};
+use gateway::Gateway;
+use operation::{Call, Details, Fault, FaultKind, Precondition};
+use serde_json::Value;
+use state_machine::{Attempt, Clock, RequestId, Unavailable};
+use std::collections::BTreeMap;
+use std::sync::{Arc, Mutex, MutexGuard, PoisonError};
+use tokio::time::Instant;
+use transfer::{Api, CallError, Request};
+
+const THROTTLING: &str = "ThrottlingException";
+
+/// The API for the duration of one outer call.
+pub(super) struct CallerApi {
+    gateway: Arc<Gateway>,
+    clock: Arc<dyn Clock>,
+    outer: Call,
+    /// No call starts after it.
+    deadline: Instant,
+    usage: Mutex<Usage>,
+}
+
+#[derive(Default)]
+struct Usage {
+    response_bytes: usize,
+    /// The kind of each code that a call has failed with.
+    kinds: BTreeMap<&'static str, FaultKind>,
+}
+
+impl CallerApi {
+    pub(super) fn new(gateway: Arc<Gateway>, clock: Arc<dyn Clock>, outer: Call, deadline: Instant) -> Self {
+        Self { gateway, clock, outer, deadline, usage: Mutex::default() }
+    }
+
+    /// Returns the outer call's error for that of an inner one.
+    pub(super) fn fault(&self, cause: &CallError, message: String) -> Fault {
+        let CallError::Rejected { code, .. } = cause else { return Fault { message, ..Unavailable::Unknown.into() } };
+        match self.usage().kinds.get_key_value(code.as_str()) {
+            // Clients would retry a throttled call, which starts over and ends at the same point.
+            Some((&THROTTLING, _)) => Fault::new(FaultKind::Exhausted, "LimitExceededException", message),
+            Some((code, kind)) => Fault::new(*kind, code, message),
+            // Any other code is from a result of GetValues.
+            None if cause.is("AccessDenied") => Fault::new(FaultKind::Denied, "AccessDeniedException", message),
+            None => Fault::new(FaultKind::State, "InvalidRequestException", message),
+        }
+    }
+
+    async fn call_until_deadline(&self, request: Request<'_>) -> Result<Value, Fault> {
+        // The gateway has checked a bearer token only for these.
+        if !["lockstep", "secretsmanager", "ssm"].contains(&request.service) {
+            let message = format!("ImportValues makes no calls to {}.", request.service);
+            return Err(Fault::new(FaultKind::Denied, "AccessDeniedException", message));
+        }
+
+        while Instant::now() < self.deadline {
+            if self.usage().response_bytes > IMPORT_READ_BYTES_MAX {
+                return Err(too_large());
+            }
+
+            let body = request.body.to_string().into_bytes();
+            let response = self.gateway.call(self.inner_call(request), request.service, request.operation, body).await;
+            match response.ok_or(Unavailable::NoLeader)? {
+                Err(fault) if fault.code == THROTTLING => tokio::time::sleep(IMPORT_THROTTLED_PAUSE).await,
+                Err(fault) => return Err(fault),
+                Ok(response) => {
+                    self.usage().response_bytes += response.len();
+                    return Ok(serde_json::from_slice(&response).expect("a response is JSON"));
+                }
+            }
+        }
+        Err(Fault::new(FaultKind::Exhausted, THROTTLING, "The time for one call of ImportValues is used up."))
+    }
+
+    fn inner_call(&self, request: Request<'_>) -> Call {
+        Call {
+            event_id: operation::call_uuid(),
+            attempt: Attempt { id: inner_id(self.outer.attempt.id, request), ..self.outer.attempt },
+            precondition: request.condition.map(|condition| Arc::new(Precondition::new(&condition.token()))),
+            received_at: self.clock.now(),
+            details: Details::default(),
+            ..self.outer.clone()
+        }
+    }
+
+    fn usage(&self) -> MutexGuard<'_, Usage> {
+        self.usage.lock().unwrap_or_else(PoisonError::into_inner)
+    }
+}
+
+#[async_trait::async_trait]
+impl Api for CallerApi {
+    async fn call(&self, request: Request<'_>) -> Result<Value, CallError> {
+        self.call_until_deadline(request).await.map_err(|Fault { code, message, kind }| {
+            self.usage().kinds.insert(code, kind);
+            match kind {
+                FaultKind::Unavailable | FaultKind::Internal => CallError::NoResponse(message),
+                _ => CallError::Rejected { code: code.to_owned(), message },
+            }
+        })
+    }
+
+    fn region(&self) -> &str {
+        self.outer.region.as_str()
+    }
+}
+
+fn too_large() -> Fault {
+    let message = format!("ImportValues reads up to {} MiB. Use the lockstep command.", IMPORT_READ_BYTES_MAX >> 20);
+    Fault::new(FaultKind::Exhausted, "LimitExceededException", message)
+}
+
+/// The same write of a retry gets the same id, so it takes effect once. A counter would not do: a retry can make other writes, and
+/// would get the response of the one that had their number.
+fn inner_id(outer: RequestId, request: Request<'_>) -> RequestId {
+    let mut body = request.body.clone();
+    remove_request_tokens(&mut body);
+    let condition = request.condition.map(transfer::Condition::token);
+    let input = serde_json::json!([outer.0, request.service, request.operation, condition, body]);
+
+    let mut id = [0; 16];
+    id.copy_from_slice(&crypto::sha256(input.to_string().as_bytes())[..16]);
+    RequestId(id)
+}
+
+/// Each attempt generates its own.
+fn remove_request_tokens(value: &mut Value) {
+    match value {
+        Value::Object(members) => {
+            members.shift_remove("ClientRequestToken");
+            members.values_mut().for_each(remove_request_tokens);
+        }
+        Value::Array(items) => items.iter_mut().for_each(remove_request_tokens),
+        _ => {}
+    }
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+    use serde_json::json;
+
+    #[test]
+    fn only_the_same_write_of_a_retry_has_the_same_id() {
+        let id = |outer: u8, name: &str, token: &str| {
+            let body = json!({"Writes": [{"CreateSecret": {"Name": name, "ClientRequestToken": token}}]});
+            inner_id(RequestId([outer; 16]), Request::new("lockstep", "WriteValues", &body))
+        };
+        assert_eq!(id(1, "a", "first"), id(1, "a", "second"));
+        assert_ne!(id(1, "a", "first"), id(1, "b", "first"));
+        assert_ne!(id(1, "a", "first"), id(2, "a", "first"));
+    }
+}
