@@ -8,6 +8,7 @@ import re
 import signal
 import socket
 import subprocess
+import sys
 import threading
 import urllib.request
 
@@ -107,6 +108,11 @@ def test_each_preloaded_worker_of_gunicorn_has_a_current_cache(unique, tmp_path)
         assert kept in both_workers_with("2")
 
     assert (tmp_path / "log").read_text().count("Booting worker") == 3, "a worker has crashed"
+
+
+def test_no_fork_directly_after_a_call_hangs():
+    variables = {**os.environ, "AWS_ENDPOINT_URL": protos.ENDPOINT, "AWS_REGION": wires.REGION}
+    subprocess.run([sys.executable, "-m", "forking_app"], env=variables, check=True, timeout=2 * SECONDS_MAX)
 
 
 def test_asyncio_calls_share_one_refresh_and_do_not_block_the_loop():

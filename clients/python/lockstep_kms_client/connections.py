@@ -10,7 +10,7 @@ import grpc
 
 from .credentials import Certificate, CertificateFiles
 from .errors import timed_out, typed
-from .forks import ForkAware
+from .forks import ForkAware, keep_grpc_initialized
 from .profile import read_text
 from .renewal import RenewedCertificate
 from .retries import CHANNEL_CONFIG
@@ -126,6 +126,7 @@ class Connections(ForkAware):
             connection.channel.close()
 
     def _connect(self, certificate: Certificate | None) -> grpc.Channel:
+        keep_grpc_initialized()
         if self._is_local:
             return grpc.insecure_channel(self._url.netloc, [*OPTIONS, ("grpc.enable_http_proxy", 0)])
 

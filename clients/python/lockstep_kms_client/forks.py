@@ -1,8 +1,21 @@
 """Tells objects about forks. A child inherits no threads, and grpcio can abort in it if a thread of the parent was in a call."""
 
+import functools
 import itertools
 import os
 import weakref
+
+import grpc
+
+
+@functools.cache
+def keep_grpc_initialized() -> grpc.Channel:
+    """Creates a channel that never connects, and lasts as long as the process.
+
+    After its last channel is closed, grpcio shuts down in the background. A fork during that time can copy a locked mutex, for which
+    the child's first channel waits forever.
+    """
+    return grpc.insecure_channel("unused.invalid")
 
 
 class ForkAware:
