@@ -5,6 +5,7 @@
 pub mod env;
 mod json;
 mod kubernetes;
+mod surrogates;
 mod tree;
 mod yaml;
 

@@ -1,14 +1,16 @@
 //! Parses a YAML file into a tree. Scalars stay as they are written, so `007` and `no` are strings.
 
+use super::surrogates;
 use super::tree::{self, Content, Node};
 use anyhow::{Context as _, Result, anyhow, bail, ensure};
-use saphyr_parser::{Event, Parser, ScalarStyle, StrInput};
+use saphyr_parser::{Event, Parser, ScalarStyle, ScanError, StrInput};
 use std::collections::BTreeMap;
 
 const NULLS: [&str; 5] = ["", "~", "null", "Null", "NULL"];
 
 pub fn parse(text: &str) -> Result<Node> {
-    let mut reader = Reader { parser: Parser::new_from_str(text), line: 1 };
+    let text = surrogates::join_pairs(text).map_err(|cause| syntax_error(&cause))?;
+    let mut reader = Reader { parser: Parser::new_from_str(&text), line: 1 };
     let mut root = None;
     let mut document_line = 1;
     loop {
@@ -26,6 +28,12 @@ pub fn parse(text: &str) -> Result<Node> {
     }
 }
 
+fn syntax_error(cause: &ScanError) -> anyhow::Error {
+    // One message of the parser ends with a character of the value.
+    let reason = cause.info().split(": `").next().unwrap_or_default();
+    anyhow!("line {}: this is not YAML: {reason}", cause.marker().line())
+}
+
 struct Reader<'a> {
     parser: Parser<'a, StrInput<'a>>,
     /// The line of the last event.
@@ -35,11 +43,7 @@ struct Reader<'a> {
 impl<'a> Reader<'a> {
     fn event(&mut self) -> Result<Event<'a>> {
         let Some(next) = self.parser.next_event() else { return Ok(Event::StreamEnd) };
-        let (event, span) = next.map_err(|cause| {
-            // One message of the parser ends with a character of the value.
-            let reason = cause.info().split(": `").next().unwrap_or_default();
-            anyhow!("line {}: this is not YAML: {reason}", cause.marker().line())
-        })?;
+        let (event, span) = next.map_err(|cause| syntax_error(&cause))?;
         self.line = span.start.line();
         Ok(event)
     }
