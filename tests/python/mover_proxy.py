@@ -28,6 +28,8 @@ DENIED = "denied"
 LOST = "lost"
 #: The call is forwarded, and the command is killed before it sees the response.
 KILLED = "killed"
+#: No attempt of the call is forwarded. Each gets HTTP 503.
+MISSED = "missed"
 
 
 class Failure(NamedTuple):
@@ -60,12 +62,15 @@ class Run:
     calls: list[str] = dataclasses.field(default_factory=list)
     writes: list[str] = dataclasses.field(default_factory=list)
     failed_call: str | None = None
+    #: The invocation ids of the calls that are MISSED.
+    missed_invocations: set[str] = dataclasses.field(default_factory=set)
     is_over: bool = False
     #: An exception in a thread of the proxy, which the test has to raise.
     crash: BaseException | None = None
 
-    def respond(self, target, body, forward):
-        if self.is_over:
+    def respond(self, headers, body, forward):
+        target, invocation = headers.get("x-amz-target", ""), headers.get("amz-sdk-invocation-id")
+        if self.is_over or invocation in self.missed_invocations:
             return error("ServiceUnavailableException", 503)
         if self.is_node_old and target.startswith("LockstepValues."):
             return error("UnknownOperationException")
@@ -76,6 +81,9 @@ class Run:
         how = self.count(operation, is_write)
         if how == DENIED:
             return error("AccessDeniedException")
+        if how == MISSED:
+            self.missed_invocations.add(invocation)
+            return error("ServiceUnavailableException", 503)
 
         if is_write and self.edit:
             body = json.dumps(json.loads(body, object_hook=lambda members: self.edit(members) or members)).encode()
@@ -140,7 +148,7 @@ class Handler(http.server.BaseHTTPRequestHandler):
         run = self.server.runs[self.headers["x-amz-security-token"]]
         with self.server.turn:
             try:
-                response = run.respond(self.headers.get("x-amz-target", ""), body, lambda sent: self.server.forward(self.headers, sent))
+                response = run.respond(self.headers, body, lambda sent: self.server.forward(self.headers, sent))
             except BaseException as crash:
                 run.crash = crash
                 response = error("ProxyCrashed")

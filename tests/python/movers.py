@@ -69,11 +69,16 @@ class OtherPath(Source):
         self.write(value)
         if self.case.has_lax_source and value.change is guards.TAG:
             resource.tag(guards.UNRESTRICTED)
-        if self.case.has_lax_source and value.change is guards.RESOURCE_POLICY and not self.case.rejects_policies:
+        if self.case.has_lax_source and value.change is guards.RESOURCE_POLICY and self.can_carry_policy(value):
             resource.attach_deny("nobody")
         if value.guard:
             self.protect(value, resource)
             assert self.hidden(value), f"the {value.guard.name} has no effect in the source"
+
+    def can_carry_policy(self, value):
+        # These guards move a parameter to the AWS managed key. It keeps its policy then, but no copy under that key can get one.
+        has_default_key = value.guard in (guards.TYPE, guards.EARLIER_KEY)
+        return not (self.case.rejects_policies or (has_default_key and self.case.mover.run is copy_with_guards))
 
     def protect(self, value, resource):
         value.guard.apply(resource, new_marker())

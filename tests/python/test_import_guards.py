@@ -379,7 +379,7 @@ def test_aws_gets_single_calls_with_the_guards_first(source, like_aws, unique):
     words = ["import", "--from-aws", "--secrets", unique, "--endpoint", f"http://127.0.0.1:{like_aws.server_port}"]
     done = run(source, *words, AWS_ACCESS_KEY_ID="444455556666")
     assert done.returncode == 0 and "single calls" in done.stderr, done.stderr
-    writes = [operation for operation in like_aws.operations if not operation.startswith(("Get", "Describe"))]
+    writes = [operation for operation in like_aws.operations if not operation.startswith(("Get", "Describe", "List"))]
     assert writes == ["CreateSecret", "PutResourcePolicy", "PutSecretValue"]
     assert run(source, *words, "--dry-run", AWS_ACCESS_KEY_ID="444455556666").returncode == 0
 

@@ -19,7 +19,7 @@ import pytest
 import wires
 from conftest import ACCOUNT
 from mover_oracle import FALSE_SUCCESS, LEAK, UNDONE, Case, Plant, World
-from mover_proxy import DENIED, KILLED, LOST, Failure, Proxy
+from mover_proxy import DENIED, KILLED, LOST, MISSED, Failure, Proxy
 from movers import MEMBERS, MOVERS, PARAMETER, SECRET, TAGS_AND_POLICY, Outcome
 from seeds import SEED
 from test_import_openbao import bao  # noqa: F401
@@ -97,6 +97,22 @@ def test_a_deletion_stays_after_a_run_that_failed_to_find_its_account(world, nam
     case = Case(world, MOVER[name], MOVER[name].kinds[0], MODES[mode], [(None, guards.DELETION)])
     failures = iter([Failure(DENIED, 0), None, None])
     case.play(lambda: next(failures))
+    check(case)
+
+
+@pytest.mark.parametrize(("name", "kind"), [("import-aws", PARAMETER), ("mirror", SECRET)])
+def test_a_cluster_that_misses_the_first_call_gets_an_atomic_write(world, name, kind):
+    case = Case(world, MOVER[name], kind, False, [(guards.TAG, None)])
+    case.move("first", Failure(MISSED, 0))
+    check(case)
+
+
+def test_a_parameter_whose_copy_cannot_get_its_policy_is_not_copied(world):
+    case = Case(world, MOVER["copy-with-guards"], PARAMETER, False, [(guards.RESOURCE_POLICY, None)])
+    (value,) = case.values
+    case.source.resource(value).encrypt(guards.new_marker(), "alias/aws/ssm")
+    assert not case.move("first", may_conflict=True)
+    assert "customer managed key" in case.describe() and not value.copy.versions()
     check(case)
 
 

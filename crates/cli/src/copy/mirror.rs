@@ -26,12 +26,14 @@ pub fn run(arguments: &Mirror) -> Result<ExitCode> {
     let runtime = tokio::runtime::Builder::new_current_thread().enable_all().build()?;
     runtime.block_on(async {
         let mut memory = Memory::default();
-        let servers = Servers::connect(&arguments.options).await?;
         if arguments.once {
+            let servers = Servers::connect(&arguments.options).await?;
             let is_current = sync(&servers, &arguments.options, &mut memory).await?;
             return Ok(if is_current { ExitCode::SUCCESS } else { ExitCode::FAILURE });
         }
 
+        // A mirror may start before its servers do.
+        Servers::check_settings(&arguments.options)?;
         tokio::select! {
             never = follow(arguments, &mut memory) => match never {},
             stopped = signals::stop() => stopped?,

@@ -2,12 +2,13 @@
 
 use crate::args::CopyOptions;
 use crate::server::Server;
-use anyhow::{Context as _, Result, anyhow};
+use anyhow::{Context as _, Result};
 use client::{AwsClient, Environment, Settings};
+use serde_json::json;
 use std::collections::BTreeMap;
 use transfer::plan::{Differences, Home, Mode};
 use transfer::route::Route;
-use transfer::{Api as _, CallError, Destination, Kind};
+use transfer::{Api as _, CallError, Destination, Kind, Request};
 
 pub struct Servers {
     pub from: Server,
@@ -23,8 +24,48 @@ impl Servers {
     /// Reads the settings of both servers, and asks the destination for its account.
     ///
     /// # Errors
-    /// If the settings are missing or invalid, or a cluster does not name the account.
+    /// If the settings are missing or invalid, the destination does not respond, or a cluster does not name the account.
     pub async fn connect(options: &CopyOptions) -> Result<Self> {
+        let clients = Clients::load(options)?;
+        let (first_kind, _) = options.selected()[0];
+        let home = clients.find_cluster(first_kind).await;
+
+        let Clients { from, cluster, other, source, endpoint } = clients;
+        let (home, to) = match home.with_context(|| format!("failed to find the account of {endpoint}"))? {
+            Some(home) => (home, cluster),
+            None => (Home::in_region(other.region()), other),
+        };
+        Ok(Self { from, to, source, endpoint, home })
+    }
+
+    /// Checks the settings of both servers, without a call.
+    ///
+    /// # Errors
+    /// If they are missing or invalid.
+    pub fn check_settings(options: &CopyOptions) -> Result<()> {
+        Clients::load(options).map(drop)
+    }
+
+    pub fn route(&self, options: &CopyOptions, differences: Differences) -> Route<'_> {
+        Route {
+            from: &self.from,
+            to: &self.to,
+            mode: Mode { differences, key: options.key.clone(), home: self.home.clone() },
+        }
+    }
+}
+
+/// The clients, before it is known whether `cluster` or `other` fits the destination.
+struct Clients {
+    from: Server,
+    cluster: Server,
+    other: Server,
+    source: String,
+    endpoint: String,
+}
+
+impl Clients {
+    fn load(options: &CopyOptions) -> Result<Self> {
         let target = options.caller.settings()?;
         let region = target.environment.cluster_region();
         let endpoint = target.environment.cluster_endpoint().to_owned();
@@ -41,32 +82,46 @@ impl Servers {
         let from = client_of(source, region)?;
         let source = format!("{} {}", address.trim_end_matches('/'), from.region());
 
-        // A cluster has HTTP/2, and STS at the same endpoint. AWS has an endpoint for each service.
         let provider = target.cluster_provider()?;
-        let other = AwsClient::with_provider(region, provider.clone(), Some(&endpoint), authorities)?;
+        let client = AwsClient::with_provider(region, provider.clone(), Some(&endpoint), authorities)?;
+        let other = Server::Aws { client: Box::new(client), region: region.to_owned() };
         let cluster = Server::Cluster(target.client().provider(provider).build()?);
-        let (to, home) = match Home::find(&cluster).await {
-            Ok(home) if home.account.is_some() => (cluster, home),
-            // Taking a cluster for AWS would give up its atomic and conditional writes.
-            Err(cause @ CallError::Rejected { .. }) if is_cluster(&cluster).await => {
-                return Err(anyhow!(cause).context(format!("failed to find the account of {endpoint}")));
-            }
-            _ => (Server::Aws { client: Box::new(other), region: region.to_owned() }, Home::in_region(region)),
-        };
-        Ok(Self { from, to, source, endpoint, home })
+        Ok(Self { from, cluster, other, source, endpoint })
     }
 
-    pub fn route(&self, options: &CopyOptions, differences: Differences) -> Route<'_> {
-        Route {
-            from: &self.from,
-            to: &self.to,
-            mode: Mode { differences, key: options.key.clone(), home: self.home.clone() },
+    /// Returns the home of a destination that is a cluster, or `None` for another server.
+    ///
+    /// A cluster has HTTP/2, and STS at the same endpoint. Taking it for AWS would give up its atomic and conditional writes.
+    async fn find_cluster(&self, kind: Kind) -> Result<Option<Home>, CallError> {
+        let mut identity = Home::find(&self.cluster).await;
+        // AWS does not respond to that call, but neither does a cluster during an outage. So ask again once the server is up.
+        if matches!(identity, Err(CallError::NoResponse(_))) {
+            check_responds(&self.other, kind).await?;
+            identity = Home::find(&self.cluster).await;
+        }
+        let cause = match identity {
+            Ok(home) => return Ok(home.account.is_some().then_some(home)),
+            Err(cause) => cause,
+        };
+
+        match (Destination::connect(&self.cluster).await, &cause) {
+            (Ok(destination), _) if destination.cluster_id.is_none() => Ok(None),
+            (Err(CallError::NoResponse(_)), CallError::NoResponse(_)) => Ok(None),
+            _ => Err(cause),
         }
     }
 }
 
-async fn is_cluster(server: &Server) -> bool {
-    Destination::connect(server).await.is_ok_and(|destination| destination.cluster_id.is_some())
+/// Makes a call that every server of this kind of value knows. A rejection is a response, so it needs no permission.
+async fn check_responds(server: &Server, kind: Kind) -> Result<(), CallError> {
+    let (service, operation) = match kind {
+        Kind::Parameter => ("ssm", "DescribeParameters"),
+        Kind::Secret => ("secretsmanager", "ListSecrets"),
+    };
+    match server.call(Request::new(service, operation, &json!({"MaxResults": 1}))).await {
+        Ok(_) | Err(CallError::Rejected { .. }) => Ok(()),
+        Err(cause) => Err(cause),
+    }
 }
 
 /// Returns the client of a source, which also serves the STS calls of its credentials. `region` is used if the source has none.
