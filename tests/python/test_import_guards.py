@@ -354,7 +354,7 @@ def test_what_a_parameter_loses_is_named(source, unique):
 
 @pytest.fixture
 def like_aws(source):
-    """A destination that has only HTTP/1.1, as AWS does. It forwards to the source's cluster, and lists the operations."""
+    """A server that has only HTTP/1.1, as AWS does. It forwards to the source's cluster, and lists the operations."""
     class Handler(http.server.BaseHTTPRequestHandler):
         def do_POST(self):
             self.server.operations.append(self.headers["X-Amz-Target"].split(".")[1])
@@ -363,10 +363,11 @@ def like_aws(source):
             self.send_response(response.status_code)
             self.send_header("Connection", "close")
             self.end_headers()
-            self.wfile.write(response.content)
+            self.wfile.write(self.server.edit(response.content))
 
     with http.server.ThreadingHTTPServer(("127.0.0.1", 0), Handler) as listener:
         listener.operations = []
+        listener.edit = lambda content: content
         threading.Thread(target=listener.serve_forever, daemon=True).start()
         yield listener
         listener.shutdown()
@@ -382,6 +383,25 @@ def test_aws_gets_single_calls_with_the_guards_first(source, like_aws, unique):
     writes = [operation for operation in like_aws.operations if not operation.startswith(("Get", "Describe", "List"))]
     assert writes == ["CreateSecret", "PutResourcePolicy", "PutSecretValue"]
     assert run(source, *words, "--dry-run", AWS_ACCESS_KEY_ID="444455556666").returncode == 0
+
+
+def test_a_mirror_keeps_a_parameter_that_only_the_list_lacks(source, like_aws, unique):
+    def without_last_parameter(content):
+        response = json.loads(content)
+        if like_aws.operations[-1] == "DescribeParameters":
+            response["Parameters"].pop()
+        return json.dumps(response).encode()
+
+    names = [f"/{unique}/a", f"/{unique}/b"]
+    for name in names:
+        source.client("ssm").put_parameter(Name=name, Value="1", Type="String")
+    words, environment = source.command("mirror", "--once", "--path", f"/{unique}")
+    words[words.index(source.endpoint)] = f"http://127.0.0.1:{like_aws.server_port}"
+    subprocess.run(words, env=environment, check=True, timeout=SECONDS_MAX)
+
+    like_aws.edit = without_last_parameter
+    subprocess.run(words, env=environment, check=True, timeout=SECONDS_MAX)
+    assert [value(name) for name in names] == ["1", "1"]
 
 
 def test_a_secret_whose_policy_forbids_new_versions_is_copied(source, unique):

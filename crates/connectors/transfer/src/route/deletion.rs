@@ -19,7 +19,7 @@ pub enum Deletion {
 }
 
 impl Route<'_> {
-    /// Plans the deletion of a value if its mirror's tag is `mark`. The source has to confirm that a secret is gone.
+    /// Plans the deletion of a value if its mirror's tag is `mark`. The source has to confirm that it is gone.
     ///
     /// # Errors
     /// If a server rejects a read.
@@ -32,6 +32,9 @@ impl Route<'_> {
                 let response = self.to.call(Request::new("ssm", "ListTagsForResource", &request)).await?;
                 if !is_marked(&tags(&response["TagList"])) {
                     return Ok(Deletion::NotOurs);
+                }
+                if self.source_has_parameter(name).await? {
+                    return Ok(Deletion::SourceExists);
                 }
                 let version = copy.entry["Version"].as_u64().map(|number| number.to_string());
                 (Write::new("deletion", "DeleteParameter", json!({"Name": name})), version)
@@ -57,6 +60,17 @@ impl Route<'_> {
         let writes = vec![write.when(version.map(Condition::Version))];
         Ok(Deletion::Planned(Box::new(Plan { writes, ..Plan::new(copy.kind, name) })))
     }
+
+    /// A list of several pages is not that of one moment, and the deletion of a parameter is final.
+    async fn source_has_parameter(&self, name: &str) -> Result<bool, ReadError> {
+        let request = json!({"Name": name, "MaxResults": 1});
+        match self.from.call(Request::new("ssm", "GetParameterHistory", &request)).await {
+            Ok(_) => Ok(true),
+            // A permission that depends on a tag ends with its parameter.
+            Err(error) if error.is("ParameterNotFound") || error.is("AccessDenied") => Ok(false),
+            Err(cause) => Err(unconfirmed(cause)),
+        }
+    }
 }
 
 fn unconfirmed(cause: CallError) -> ReadError {
@@ -74,18 +88,23 @@ mod tests {
     /// A cluster's lists never lag, so this needs a mock.
     #[test]
     fn a_copy_is_deleted_only_if_the_source_confirms_it() {
-        for (response, is_deleted) in [
-            (Ok(json!({"DeletedDate": 1})), Some(true)),
-            (Err(rejected("ResourceNotFoundException", "")), Some(true)),
-            (Ok(json!({})), Some(false)),
-            (Err(rejected("AccessDeniedException", "")), None),
+        for (kind, response, is_deleted) in [
+            (Kind::Secret, Ok(json!({"DeletedDate": 1})), Some(true)),
+            (Kind::Secret, Err(rejected("ResourceNotFoundException", "")), Some(true)),
+            (Kind::Secret, Ok(json!({})), Some(false)),
+            (Kind::Secret, Err(rejected("AccessDeniedException", "")), None),
+            (Kind::Parameter, Err(rejected("ParameterNotFound", "")), Some(true)),
+            (Kind::Parameter, Err(rejected("AccessDeniedException", "")), Some(true)),
+            (Kind::Parameter, Ok(json!({})), Some(false)),
+            (Kind::Parameter, Err(rejected("ThrottlingException", "")), None),
         ] {
             let from = Mock::new(|_| response.clone());
-            let to = Mock::new(|_| Ok(json!({"Tags": [{"Key": MIRROR_TAG_KEY, "Value": "true"}]})));
+            let tags = json!([{"Key": MIRROR_TAG_KEY, "Value": "true"}]);
+            let to = Mock::new(|_| Ok(json!({"Tags": tags, "TagList": tags})));
             let mode = Mode { differences: Differences::Revert, key: None, home: Home::in_region("us-east-1") };
             let route = Route { from: &from, to: &to, mode };
 
-            let copy = Listed { kind: Kind::Secret, name: "app/a".to_owned(), entry: Value::Null };
+            let copy = Listed { kind, name: "app/a".to_owned(), entry: Value::Null };
             let deletion = route.plan_deletion(&copy, "true").now_or_never().unwrap().ok();
             assert_eq!(deletion.map(|deletion| matches!(deletion, Deletion::Planned(_))), is_deleted, "{response:?}");
         }
