@@ -152,6 +152,11 @@ def test_a_read_by_a_session_tag_remains():
     assert check(case) == ("sure", "remains")
 
 
+def test_a_deny_of_recursive_reads_is_not_bypassed_by_other_reads():
+    case = Case(inline=[statement("Deny", "*", "*", {"Bool": {"ssm:Recursive": "true"}})])
+    assert check(case) == ("blocked", "nothing remains")
+
+
 @pytest.fixture(scope="module")
 def zones():
     zones = Zones()

@@ -134,12 +134,13 @@ class World:
         """The parameters with an explicit Deny that a read of a path returns, encrypted or not."""
         ssm = caller.ssm
 
-        def has_deny(name):
-            outcomes = [attempt(ssm.GetParameter, Name=name), attempt(ssm.GetParametersByPath, Path=name, Recursive=True)]
+        # A Deny of recursive reads is not bypassed by a read that is not recursive.
+        def has_deny(name, recursive):
+            outcomes = [attempt(ssm.GetParameter, Name=name), attempt(ssm.GetParametersByPath, Path=name, Recursive=recursive)]
             return any(is_denied(outcome) and "explicit deny" in outcome.message for outcome in outcomes)
 
-        returned = {name for members in self.path_reads() for name in names_in(attempt(ssm.GetParametersByPath, **members))}
-        return {name for name in returned if has_deny(name)}
+        returned = {(name, read["Recursive"]) for read in self.path_reads() for name in names_in(attempt(ssm.GetParametersByPath, **read))}
+        return {name for name, recursive in returned if has_deny(name, recursive)}
 
     def failing(self, caller):
         """The calls that fail, of those that a grant is meant to allow."""
