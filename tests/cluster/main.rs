@@ -19,6 +19,8 @@ mod legacy;
 mod locked_memory;
 mod lost_response;
 mod membership;
+mod offboard_upgrade;
+mod old_credentials;
 mod operator;
 mod peer_clusters;
 mod quotas;

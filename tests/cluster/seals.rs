@@ -141,6 +141,39 @@ fn blocks(language: &str) -> Result<Vec<String>> {
     Ok(blocks.filter_map(|block| block.strip_prefix(language)?.strip_prefix('\n')).map(str::to_owned).collect())
 }
 
+#[tokio::test(flavor = "multi_thread")]
+async fn after_the_runbooks_steps_a_lost_seal_key_no_longer_opens_the_node() -> Result<()> {
+    let mut cluster = Cluster::start_with(Options { nodes: 1, ..Options::default() })?;
+    let secret = serde_json::json!({"Name": "db", "SecretString": "kept", "ClientRequestToken": "0".repeat(32)});
+    cluster.client(0).call("secretsmanager", "CreateSecret", &secret).await?;
+    let config = cluster.zones()[0].config.clone();
+    let use_key = |path: &Path| configure(&config, &format!("[seal]\nkind = \"file\"\npath = {path:?}\n"));
+    let lost_key = cluster.directory().join("lost.key");
+    std::fs::rename(&cluster.zones()[0].seal, &lost_key)?;
+
+    let new_key = cluster.directory().join("new.key");
+    lockstep(&["operator", "seal-key", &new_key.display().to_string(), "--output", "json"])?;
+    use_key(&new_key)?;
+    for command in tests::pages::block("deploy/runbook.md", "operator seal migrate")?.trim().lines() {
+        let command = command.replace("migrate", &format!("migrate --config {}", config.display()));
+        cluster.operator(0, &command.split_whitespace().skip(2).collect::<Vec<_>>())?;
+    }
+
+    ensure!(cluster.terminate(0)?, "the node ends");
+    use_key(&lost_key)?;
+    cluster.run(0)?;
+    wait_sealed(&cluster, 0, "file: ")?;
+
+    cluster.kill(0)?;
+    use_key(&new_key)?;
+    cluster.run(0)?;
+    cluster.wait_ready(0)?;
+    let read =
+        cluster.client(0).call("secretsmanager", "GetSecretValue", &serde_json::json!({"SecretId": "db"})).await?;
+    assert_eq!(read["SecretString"], "kept");
+    Ok(())
+}
+
 /// Replaces the seals in a configuration.
 fn configure(config: &Path, seals: &str) -> Result<()> {
     let mut in_seal = false;

@@ -1,7 +1,9 @@
 //! A node's data directory and seal key are stolen. The test runs the runbook's commands as written. After that, every
-//! node rejects the copy.
+//! node rejects the copy, and the credentials that it could know.
 
+use crate::old_credentials::{Credential, accepted};
 use anyhow::{Context, Result, ensure};
+use serde_json::json;
 use std::path::PathBuf;
 use std::process::Command;
 use std::time::Duration;
@@ -59,6 +61,13 @@ async fn after_the_runbooks_steps_a_stolen_node_gets_nothing() -> Result<()> {
     let load = Load::start(&cluster, 2);
     load.progress(20).await?;
 
+    let root = cluster.client(0);
+    root.call("iam", "CreateUser", &json!({"UserName": "shop"})).await?;
+    let key = Credential::of(&root.call("iam", "CreateAccessKey", &json!({"UserName": "shop"})).await?)?;
+    let session = Credential::of(&root.call("sts", "GetSessionToken", &json!({})).await?)?;
+    assert_eq!(accepted(&cluster, [&key, &session]).await?, [true, true]);
+    let old_token = cluster.operator(0, &["token"])?;
+
     // Copy a follower's disk. The follower then runs again.
     let victim = (cluster.wait_leader()? + 1) % 3;
     let id = cluster.status(victim)?.id;
@@ -77,6 +86,8 @@ async fn after_the_runbooks_steps_a_stolen_node_gets_nothing() -> Result<()> {
         let words: Vec<&str> = step.iter().map(String::as_str).collect();
         let response = cluster.operator(other, &words)?;
         if step[0] == "token" {
+            let joined = cluster.operator(3, &["join", "--token", old_token["token"].as_str().context("a token")?]);
+            ensure!(joined.is_err(), "a join token from before the theft admits a node");
             cluster.operator(3, &["join", "--token", response["token"].as_str().context("a token")?])?;
             // Followers vote, and so does a leader.
             let votes = |role: &str| ["follower", "leader"].contains(&role);
@@ -84,10 +95,15 @@ async fn after_the_runbooks_steps_a_stolen_node_gets_nothing() -> Result<()> {
             until("the new node votes", SOON, is_voter)?;
         }
         if step[0] == "rotate-ca" {
-            ensure!(response["waiting_for"] == serde_json::json!([]), "{response}");
+            ensure!(response["waiting_for"] == json!([]), "{response}");
         }
     }
     cluster.retire(victim);
+
+    // Step 3 has ended the sessions. Access keys need step 5.
+    assert_eq!(accepted(&cluster, [&key, &session]).await?, [true, false]);
+    cluster.operator(other, &["credential", "disable", &key.id])?;
+    assert_eq!(accepted(&cluster, [&key]).await?, [false]);
 
     // The thief starts the copy. It is rejected, and changes neither the voters nor the leader.
     let before = cluster.status(other)?;

@@ -77,6 +77,16 @@ fn people_use_single_sign_on() -> Result<()> {
 }
 
 #[test]
+fn offboarding_ends_every_credential() -> Result<()> {
+    let dev = Dev::start_with(&["--account", tests::ACCOUNT])?;
+    let directory = dev.directory().display().to_string();
+    let environment = [("LOCKSTEP_DEV_FOLDER", directory.as_str())];
+    let run =
+        Pytest { script: "test_offboard.py", endpoint: dev.endpoint()?, arguments: &[], environment: &environment };
+    pytest_in_dev("us-east-1", &run)
+}
+
+#[test]
 fn editors_and_importers_keep_every_byte() -> Result<()> {
     let dev = Dev::start_with(&["--account", tests::ACCOUNT])?;
     conform_in_dev("test_command_line_values.py", &dev)?;

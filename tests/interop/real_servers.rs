@@ -33,6 +33,11 @@ fn the_current_secret_works_after_rotations() -> Result<()> {
 }
 
 #[test]
+fn a_leaked_password_stops_working() -> Result<()> {
+    isolated_on("3", "a_leaked_password_stops_working", "test_real_leak.py")
+}
+
+#[test]
 fn aws_sam_and_cdk_deploy_stacks_while_leaders_die() -> Result<()> {
     isolated_on("3", "aws_sam_and_cdk_deploy_stacks_while_leaders_die", "test_real_stacks.py")
 }

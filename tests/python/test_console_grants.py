@@ -3,7 +3,6 @@
 import contextlib
 import hashlib
 import json
-import time
 from urllib.parse import quote
 
 import pytest
@@ -14,7 +13,6 @@ from test_access_grants import IAM, ROOT, access, can_read, is_allowed, store
 from test_access_history import chain, history, user
 from test_console_access import Page
 from test_daily_commands import lockstep
-from waiting import wait_for
 
 pytest_plugins = ["sso"]
 ISSUER = "https://issuer.example.com/id/A1"
@@ -26,6 +24,12 @@ const [status, body] = arguments;
 window.realFetch = window.fetch;
 const isPlan = (request) => request?.headers?.['x-amz-target']?.endsWith('.PlanAccess');
 window.fetch = async (url, request) => (isPlan(request) ? new Response(body, { status }) : window.realFetch.call(window, url, request));
+"""
+
+#: The request is changed before it is signed.
+SMALL_PAGES = """
+const stringify = JSON.stringify;
+JSON.stringify = (value, ...more) => stringify(value?.Person ? { ...value, MaxRecords: 1 } : value, ...more);
 """
 
 
@@ -322,7 +326,6 @@ def test_the_history_follows_a_chain_of_roles_like_the_command(page, unique):
     caller.ssm.GetParametersByPath(Path=f"/{unique}/app", WithDecryption=True)
     caller.ssm.GetParameter(Name=hidden)
     caller.secrets.GetSecretValue(SecretId=unique)
-    read_at = time.monotonic()
     # Another person's sessions have the same name.
     chain(user(f"{unique}-other"), roles).secrets.GetSecretValue(SecretId=hidden)
 
@@ -333,8 +336,6 @@ def test_the_history_follows_a_chain_of_roles_like_the_command(page, unique):
         return page.one(OUTCOME).text
 
     assert "Check the spelling" in search("nobody")
-    # A version counts as new only if it is written some seconds after the read.
-    wait_for(lambda: time.monotonic() > read_at + 7)
     lockstep("parameter", "put", changed, "new")
     ROOT.ssm.DeleteParameter(Name=deleted)
     search(unique)
@@ -359,3 +360,16 @@ def test_the_history_knows_hashed_names_versions_and_created_keys(page, unique):
     page.sees("go back to")
     page.sees(f"access key for the user {unique}")
     assert [(name, state.strip()) for name, state, *_ in page.rows("Values read")] == [(unique, "New version")]
+
+
+def test_the_history_joins_its_pages(page, unique):
+    caller = user(unique)
+    for value in ("old", "new"):
+        caller.ssm.PutParameter(Name=f"/{unique}", Value=value, Type="String", Overwrite=True)
+        caller.ssm.GetParameter(Name=f"/{unique}")
+    page.open(f"access/history?person={unique}")
+    page.run(SMALL_PAGES)
+    page.press("Search")
+    page.sees("go back to")
+    [(name, state, *_, reads, writes)] = page.rows("Values read")
+    assert (name, state.strip(), reads, writes) == (f"/{unique}", "Current", "2", "2")

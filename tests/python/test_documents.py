@@ -39,6 +39,7 @@ ELSEWHERE = [
     ("docs/kubernetes.md", "create-open-id-connect-provider", "tests/python/test_real_kubernetes.py"),
     ("docs/kubernetes.md", "helm install", "tests/python/test_helm.py"),
     ("docs/load-balancers.md", "", "tests/interop/load_balancers.rs"),
+    ("docs/onboarding.md", "access offboard", "tests/python/test_offboard.py"),
     ("docs/production.md", "operator credential create", "tests/deploy/readme.rs"),
     ("docs/production.md", "operator replace", "tests/deploy/readme.rs"),
     ("docs/production.md", "operator recover", "tests/deploy/readme.rs"),

@@ -3,8 +3,8 @@
 
 use crate::condition::{IF_MATCH, SUFFIX};
 use crate::limits::{
-    ATTEMPT_TIME_MAX, ATTEMPTS_MAX, ROUND_PAUSE, THROTTLED_PAUSE, THROTTLED_TIMES_MAX, VALUES_ATTEMPT_TIME_MAX,
-    response_bytes_max,
+    ATTEMPT_TIME_MAX, ATTEMPTS_MAX, PROBE_ATTEMPT_TIME_MAX, ROUND_PAUSE, THROTTLED_PAUSE, THROTTLED_TIMES_MAX,
+    VALUES_ATTEMPT_TIME_MAX, response_bytes_max,
 };
 use crate::node::Node;
 use crate::provider::Doubt;
@@ -168,7 +168,14 @@ impl Outgoing<'_> {
     /// Returns the timeout of an attempt, and the maximum size of its response.
     fn limits(&self) -> (Duration, usize) {
         let is_values = std::ptr::eq(self.service, &raw const proto::values::SERVICE);
-        let time_max = if is_values { VALUES_ATTEMPT_TIME_MAX } else { ATTEMPT_TIME_MAX };
+        let is_probe = self.target.as_deref() == Some("LockstepSecretVersions.ProbeSecretLogin");
+        let time_max = if is_values {
+            VALUES_ATTEMPT_TIME_MAX
+        } else if is_probe {
+            PROBE_ATTEMPT_TIME_MAX
+        } else {
+            ATTEMPT_TIME_MAX
+        };
         (time_max, response_bytes_max(self.service.grpc_service))
     }
 

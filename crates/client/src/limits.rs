@@ -19,6 +19,9 @@ pub(crate) const ATTEMPT_TIME_MAX: Duration = Duration::from_secs(4);
 /// Time of one attempt of GetValues or WriteValues by name. A node works on one for up to 3 s, after it has waited as long for a leader.
 pub(crate) const VALUES_ATTEMPT_TIME_MAX: Duration = Duration::from_secs(8);
 
+/// Time of one attempt of ProbeSecretLogin by name. A node waits up to 10 s for the database, and 3 s for a leader.
+pub(crate) const PROBE_ATTEMPT_TIME_MAX: Duration = Duration::from_secs(14);
+
 /// Time of one call over all its attempts, if the caller sets no deadline. It is enough for a paused node, an election and a
 /// second paused node.
 pub(crate) const CALL_TIME_MAX: Duration = Duration::from_secs(15);

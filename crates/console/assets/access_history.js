@@ -1,16 +1,12 @@
-// What a person has read through any chain of roles, and which of those values are still current.
+// What a person has read and written through any chain of roles, and which of those values are still in use. The node decides that.
 
 import { isOwn, shortName } from './access_account.js';
-import { Activity } from './access_reads.js';
-import { beginning, callsOf } from './access_trail.js';
-import { call, Refusal, session, sha256 } from './aws.js';
-import { split } from './may.js';
+import { Refusal, session } from './aws.js';
+import { callNewer } from './bulk.js';
 import { field, form, h, moment, state, table, to, wide } from './ui.js';
 
-/** @typedef {import('./access_reads.js').Value} Value */
+/** @typedef {{ Kind: string, Name: string, Arn: string, State: keyof typeof STATES, LastRead: string, Reads: number, Writes: number, Through: string[] }} Value */
 
-/** The length of a source identity. */
-const PERSON_CHARS_MAX = 64;
 /** The most urgent first. */
 const STATES = {
   current: { kind: 'bad', text: 'Current' },
@@ -19,7 +15,7 @@ const STATES = {
   'not-found': { kind: '', text: 'Not found' },
   'not-decrypted': { kind: '', text: 'Not decrypted' },
 };
-const ADVICE = 'Rotate what is current or unknown. Values are not compared: a new version may still have the old password, and a deleted one may still be valid. A database with two users or two passwords accepts the old password until a second rotation.';
+const ADVICE = 'Rotate what is current or unknown. Values are not compared: a new version may still have the old password, and a deleted one may still be valid.';
 
 /** @param {string | null} person */
 export function historyForm(person) {
@@ -28,7 +24,7 @@ export function historyForm(person) {
     h('div', { class: 'asked' },
       field('Person', 'person', { required: true, value: person, class: 'mono', placeholder: 'ann@example.com' }),
       h('button', { class: 'primary' }, 'Search')),
-    h('p', { class: 'small muted' }, 'The address that the person signs in with, or the name of an IAM user. Lists what they have read, through any chain of roles.'),
+    h('p', { class: 'small muted' }, 'The address that the person signs in with, or the name of an IAM user. Lists what they have read and written, through any chain of roles.'),
   ]);
   return wide(asked, place);
 }
@@ -45,19 +41,13 @@ async function search(person, place) {
   };
 
   try {
-    const activity = new Activity();
-    const calls = callsOf(await namesInRecords(person), () => progress(`Searching… ${activity.calls} calls found.`));
-    for await (const record of calls) activity.add(record);
-    if (!activity.calls) activity.warnings.add(`No record names ${person}. Check the spelling and its case.`);
+    const { calls, values, warnings, since } = await historyOf(person, progress);
+    if (!calls) warnings.add(`No record names ${person}. Check the spelling and its case.`);
 
-    const values = await activity.values(() => progress('Looking up the current versions…'));
-    for (const text of activity.warnings) status.before(h('p', { class: 'finding warn' }, split(text)[0]));
+    for (const text of warnings) status.before(h('p', { class: 'finding warn' }, text));
     if (values.length) status.before(tableOf(values), h('p', {}, ADVICE));
-    else if (activity.calls) status.before(h('p', {}, `No recorded call of ${person} has read a value.`));
-
-    const since = await beginning(activity.firstCall, () => progress('Searching for the oldest record…'));
-    if (since) status.replaceChildren(`The records of account ${session.account} in ${session.region} go back to `, moment(since), '.');
-    else status.replaceChildren('The account has no audit records.');
+    else if (calls) status.before(h('p', {}, `No recorded call of ${person} has read or written a value.`));
+    status.replaceChildren(`The records of account ${session.account} in ${session.region} go back to `, moment(since), '.');
   } catch (cause) {
     status.replaceChildren('The search is incomplete.');
     throw cause;
@@ -65,42 +55,59 @@ async function search(person, place) {
 }
 
 /**
- * Adds the source identities of a person who is still signed in. Auditors may not list those, so a failure is ignored.
- * @type {(person: string) => Promise<Set<string>>}
+ * Joins the pages of GetAccessHistory.
+ * @type {(person: string, progress: (text: string) => void) => Promise<{ calls: number, values: Value[], warnings: Set<string>, since: string }>}
  */
-async function namesInRecords(Person) {
-  const { People = [] } = await call('LockstepSignIn', 'ListSignedInPeople', { Person }, { quiet: true }).catch(() => ({}));
-  return new Set([Person, await sourceIdentity(Person), ...People]);
+async function historyOf(Person, progress) {
+  /** @type {Map<string, Value>} */
+  const values = new Map();
+  const warnings = new Set();
+  let calls = 0;
+  /** @type {any} */
+  let page = {};
+  do {
+    progress(`Searching… ${calls} calls found.`);
+    page = await callNewer('LockstepAccessReview', 'GetAccessHistory', { Person, NextToken: page.NextToken });
+    calls += page.Calls;
+    for (const text of page.Warnings) warnings.add(text);
+    for (const value of page.Values) values.set(value.Arn, merged(value, values.get(value.Arn)));
+  } while (page.NextToken);
+  return { calls, values: [...values.values()], warnings, since: page.RecordsSince };
 }
 
-/**
- * The name that single sign-on gives a person, as in IAM's `sso::people`. It differs for an address with an apostrophe.
- * @param {string} person
- */
-async function sourceIdentity(person) {
-  const allowed = person.replace(/[^\w+=,.@-]/gu, '-');
-  if (allowed === person && person.length >= 2 && person.length <= PERSON_CHARS_MAX) return person;
-  const suffix = `=${(await sha256(person)).slice(0, 16)}`;
-  return allowed.slice(0, PERSON_CHARS_MAX - suffix.length) + suffix;
-}
-
-/** @param {Value[]} values */
-function tableOf(values) {
-  const order = Object.keys(STATES);
-  const sorted = values.toSorted((a, b) => order.indexOf(a.state) - order.indexOf(b.state) || a.name.localeCompare(b.name));
-  const rows = sorted.map((value) => [
-    linkTo(value),
-    state(STATES[value.state].kind, STATES[value.state].text),
-    value.kind,
-    [...value.through].sort().map((arn) => h('div', {}, shortName(arn))),
-    moment(value.last),
-    value.count,
-  ]);
-  return table('Values read', ['Name', ['State', 'tight'], ['Kind', 'tight'], 'Through', ['Last read', 'tight'], ['Reads', 'tight end number']], rows);
+/** @type {(value: Value, other: Value | undefined) => Value} */
+function merged(value, other) {
+  if (!other) return value;
+  return {
+    ...(rank(value) < rank(other) ? value : other),
+    LastRead: value.LastRead > other.LastRead ? value.LastRead : other.LastRead,
+    Reads: value.Reads + other.Reads,
+    Writes: value.Writes + other.Writes,
+    Through: [...new Set([...value.Through, ...other.Through])],
+  };
 }
 
 /** @param {Value} value */
-function linkTo({ arn, kind, name, state }) {
-  if (!isOwn(arn)) return arn;
-  return state === 'not-found' ? name : h('a', { href: to(`${kind}s`, name) }, name);
+const rank = (value) => Object.keys(STATES).indexOf(value.State);
+
+/** @param {Value[]} values */
+function tableOf(values) {
+  const sorted = values.toSorted((a, b) => rank(a) - rank(b) || a.Name.localeCompare(b.Name));
+  const rows = sorted.map((value) => [
+    linkTo(value),
+    state(STATES[value.State].kind, STATES[value.State].text),
+    value.Kind,
+    value.Through.toSorted().map((arn) => h('div', {}, shortName(arn))),
+    moment(value.LastRead),
+    String(value.Reads),
+    String(value.Writes),
+  ]);
+  const counts = [['Reads', 'tight end number'], ['Writes', 'tight end number']];
+  return table('Values read', ['Name', ['State', 'tight'], ['Kind', 'tight'], 'Through', ['Last call', 'tight'], ...counts], rows);
+}
+
+/** @param {Value} value */
+function linkTo({ Arn, Kind, Name, State }) {
+  if (!isOwn(Arn)) return Arn;
+  return State === 'not-found' ? Name : h('a', { href: to(`${Kind}s`, Name) }, Name);
 }

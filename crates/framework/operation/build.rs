@@ -9,6 +9,7 @@ fn main() -> Result<(), Box<dyn std::error::Error>> {
         .build_server(false)
         .extern_path(".lockstep.requester.v1.Tag", "::access::Tag")
         .extern_path(".lockstep.requester.v1.Ancestor", "::access::Ancestor")
+        .extern_path(".lockstep.requester.v1.Origin", "::access::Origin")
         .extern_path(".lockstep.requester.v1.SignInTerms", "::access::SignInTerms")
         .extern_path(".lockstep.requester.v1.ProviderClaims", "::access::ProviderClaims")
         .extern_path(".lockstep.requester.v1.Claim", "::access::Claim")

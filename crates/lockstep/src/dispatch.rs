@@ -62,6 +62,7 @@ pub fn main(commit: Option<&'static str>) -> ExitCode {
         }
         Command::Secret(SecretCommand::Restore { name, options }) => run(values::restore_secret(&name, &options)),
         Command::Secret(SecretCommand::Destroy(arguments)) => run(values::destroy_secret_version(&arguments)),
+        Command::Secret(SecretCommand::Rotate(arguments)) => run_with_code(values::rotate_secret(&arguments)),
         Command::Parameter(command) => run(values::run(Kind::Parameter, command, std::convert::identity)),
         Command::Key(command) => run(key::run(command)),
         #[cfg(feature = "server")]
@@ -84,7 +85,7 @@ pub fn main(commit: Option<&'static str>) -> ExitCode {
         Command::Credentials(arguments) => run(sign_in::credentials(&arguments.name())),
         Command::Sso(arguments) => run(sign_in::sso(arguments)),
         Command::Sessions(arguments) => run(sign_in::sessions(arguments)),
-        Command::Access(command) => run(cli::access::run(*command)),
+        Command::Access(command) => run_with_code(cli::access::run(*command)),
         Command::Token(arguments) => token::bearer(&arguments),
         #[cfg(feature = "server")]
         Command::Explain(arguments) => explain::run(&arguments),
@@ -115,8 +116,11 @@ fn describe(error: &anyhow::Error) -> String {
 }
 
 fn run(command: impl Future<Output = anyhow::Result<()>>) -> anyhow::Result<ExitCode> {
-    tokio::runtime::Builder::new_current_thread().enable_all().build()?.block_on(command)?;
-    Ok(ExitCode::SUCCESS)
+    run_with_code(async { command.await.map(|()| ExitCode::SUCCESS) })
+}
+
+fn run_with_code(command: impl Future<Output = anyhow::Result<ExitCode>>) -> anyhow::Result<ExitCode> {
+    tokio::runtime::Builder::new_current_thread().enable_all().build()?.block_on(command)
 }
 
 fn completions(shell: clap_complete::Shell) -> anyhow::Result<ExitCode> {

@@ -1,4 +1,6 @@
-//! ListReaders, PlanAccess and CheckPolicy, which AWS does not have. Their messages are in `proto/api/access_review`.
+//! ListReaders, PlanAccess, CheckPolicy and GetAccessHistory, which AWS does not have. Their messages are in `proto/api/access_review`.
+
+mod history;
 
 use crate::constraints::{ANY_NUMBER, ANY_TEXT, Length, Text};
 pub use crate::messages::access_review::v1;
@@ -14,6 +16,7 @@ pub static SERVICE: ServiceInfo = ServiceInfo {
     xml_namespace: "",
     operations: &[
         OperationInfo { name: v1::CheckPolicyRequest::NAME, has_output: true, http: None },
+        OperationInfo { name: v1::GetAccessHistoryRequest::NAME, has_output: true, http: None },
         OperationInfo { name: v1::ListReadersRequest::NAME, has_output: true, http: None },
         OperationInfo { name: v1::PlanAccessRequest::NAME, has_output: true, http: None },
     ],

@@ -1,5 +1,4 @@
-//! DestroySecretVersion and ListSecretVersionAuthors, which AWS does not have. Their messages are in
-//! `proto/api/secret_versions`.
+//! Calls on the versions of a secret, which AWS does not have. Their messages are in `proto/api/secret_versions`.
 
 use crate::constraints::{ANY_TEXT, Length, Text};
 pub use crate::messages::secret_versions::v1;
@@ -15,7 +14,9 @@ pub static SERVICE: ServiceInfo = ServiceInfo {
     xml_namespace: "",
     operations: &[
         OperationInfo { name: v1::DestroySecretVersionRequest::NAME, has_output: true, http: None },
+        OperationInfo { name: v1::ListSecretLoginsRequest::NAME, has_output: true, http: None },
         OperationInfo { name: v1::ListSecretVersionAuthorsRequest::NAME, has_output: true, http: None },
+        OperationInfo { name: v1::ProbeSecretLoginRequest::NAME, has_output: true, http: None },
     ],
 };
 
@@ -23,6 +24,7 @@ const TEXT: Kind = Kind::Text(&ANY_TEXT);
 
 static SECRET_ID: Text = Text::any().min(1).max(2_048);
 static VERSION_ID: Text = Text::any().min(32).max(64);
+static VERSION_STAGE: Text = Text::any().min(1).max(256);
 
 static DESTROY_REQUEST: Message = Message {
     members: &[
@@ -38,6 +40,29 @@ static LIST_REQUEST: Message = Message { members: &[Member::one("SecretId", 1, K
 static LIST_RESPONSE: Message =
     Message { members: &[Member::list("Authors", 1, Kind::Structure(&AUTHOR), Length::any()).written_empty()] };
 static AUTHOR: Message = Message { members: &[Member::one("VersionId", 1, TEXT), Member::one("Author", 2, TEXT)] };
+static LOGINS_REQUEST: Message = Message {
+    members: &[
+        Member::one("SecretId", 1, Kind::Text(&SECRET_ID)).required(),
+        Member::one("VersionId", 2, Kind::Text(&VERSION_ID)),
+        Member::one("VersionStage", 3, Kind::Text(&VERSION_STAGE)),
+    ],
+};
+static LOGINS_RESPONSE: Message =
+    Message { members: &[Member::list("Logins", 1, Kind::Structure(&LOGIN), Length::any()).written_empty()] };
+static LOGIN: Message = Message {
+    members: &[
+        Member::one("VersionId", 1, TEXT),
+        Member::one("Validity", 2, TEXT),
+        Member::one("WasEnded", 3, Kind::Truth),
+    ],
+};
+static PROBE_REQUEST: Message = Message {
+    members: &[
+        Member::one("SecretId", 1, Kind::Text(&SECRET_ID)).required(),
+        Member::one("VersionId", 2, Kind::Text(&VERSION_ID)).required(),
+    ],
+};
+static PROBE_RESPONSE: Message = Message { members: &[Member::one("Result", 1, TEXT), Member::one("Reason", 2, TEXT)] };
 
 impl Model for v1::DestroySecretVersionRequest {
     const MODEL: &'static Message = &DESTROY_REQUEST;
@@ -65,4 +90,32 @@ impl Operation for v1::ListSecretVersionAuthorsRequest {
     type Output = v1::ListSecretVersionAuthorsResponse;
     const SERVICE: &'static str = "secretsmanager";
     const NAME: &'static str = "ListSecretVersionAuthors";
+}
+
+impl Model for v1::ListSecretLoginsRequest {
+    const MODEL: &'static Message = &LOGINS_REQUEST;
+}
+
+impl Model for v1::ListSecretLoginsResponse {
+    const MODEL: &'static Message = &LOGINS_RESPONSE;
+}
+
+impl Operation for v1::ListSecretLoginsRequest {
+    type Output = v1::ListSecretLoginsResponse;
+    const SERVICE: &'static str = "secretsmanager";
+    const NAME: &'static str = "ListSecretLogins";
+}
+
+impl Model for v1::ProbeSecretLoginRequest {
+    const MODEL: &'static Message = &PROBE_REQUEST;
+}
+
+impl Model for v1::ProbeSecretLoginResponse {
+    const MODEL: &'static Message = &PROBE_RESPONSE;
+}
+
+impl Operation for v1::ProbeSecretLoginRequest {
+    type Output = v1::ProbeSecretLoginResponse;
+    const SERVICE: &'static str = "secretsmanager";
+    const NAME: &'static str = "ProbeSecretLogin";
 }

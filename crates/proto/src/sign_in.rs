@@ -100,7 +100,13 @@ service! {
     ],
     "ListSignedInPeople": ListSignedInPeopleRequest [
         Member::one("Person", 1, Kind::Text(&SHORT)).required(),
-    ] => ListSignedInPeopleResponse [Member::list("People", 1, TEXT, Length::any()).written_empty()],
+    ] => ListSignedInPeopleResponse [
+        Member::list("People", 1, TEXT, Length::any()).written_empty(),
+        Member::one("UserId", 2, TEXT),
+        Member::one("HasActiveAccessKey", 3, Kind::Truth),
+        Member::one("RevokesByOrigin", 4, Kind::Truth),
+        Member::one("IsCaller", 5, Kind::Truth),
+    ],
     "PutSignInDeviceClient": PutSignInDeviceClientRequest [
         url(1),
         Member::one("ClientId", 2, Kind::Text(&SHORT)).required(),

@@ -10,11 +10,12 @@ use std::path::{Path, PathBuf};
 use std::process::{Command, Stdio};
 
 /// The tests in the target `cluster`.
-const TESTS: [&str; 7] = [
+const TESTS: [&str; 8] = [
     "upgrade::a_rolling_upgrade_loses_no_write",
     "upgrade::either_version_leads_a_mixed_cluster",
     "audit::an_upgrade_keeps_all_trails",
     "stored_key_policy::an_incomplete_statement_locks_no_key_and_blocks_no_rollback",
+    "offboard_upgrade::offboard_names_the_sessions_of_a_release",
     "stack_upgrade::stacks_of_a_release_need_their_password_once",
     "restored_values::a_mixed_cluster_restores_only_into_an_existing_resource",
     "restored_values::a_version_that_a_release_has_destroyed_stays_destroyed",

@@ -11,7 +11,7 @@ use serde_json::{Value, json};
 use std::collections::{BTreeSet, HashMap};
 
 /// IAM's largest page.
-const PAGE_MAX: usize = 1_000;
+pub(super) const PAGE_MAX: usize = 1_000;
 
 /// A policy of a grant, attached to a user, group or role.
 struct Row<'a> {
@@ -54,7 +54,7 @@ pub(super) async fn run(arguments: &ListGrants) -> Result<()> {
 }
 
 /// The policies that are as `grant` creates them, by their ARNs.
-fn recognize_all<'a>(account: &Account, pages: &'a [Value]) -> Result<HashMap<&'a str, Recognized>> {
+pub(super) fn recognize_all<'a>(account: &Account, pages: &'a [Value]) -> Result<HashMap<&'a str, Recognized>> {
     let mut grants = HashMap::new();
     for policy in all_entries(pages, "Policies").filter(|policy| policy["Path"] == IAM_PATH) {
         let arn = text(&policy["Arn"]);

@@ -6,9 +6,9 @@ mod findings;
 mod grant;
 mod history;
 mod list;
+mod offboard;
 mod plan;
 mod policy;
-mod reads;
 mod revoke;
 mod scope;
 mod subject;
@@ -16,17 +16,20 @@ mod trail;
 pub mod who;
 
 use crate::args::Access;
+use std::process::ExitCode;
 
 /// Runs a command.
 ///
 /// # Errors
 /// If an argument is invalid, a call fails, or access remains after `revoke`.
-pub async fn run(command: Access) -> anyhow::Result<()> {
+pub async fn run(command: Access) -> anyhow::Result<ExitCode> {
     match command {
-        Access::Grant(arguments) => grant::run(&arguments).await,
-        Access::Revoke(arguments) => revoke::run(&arguments).await,
-        Access::List(arguments) => list::run(&arguments).await,
-        Access::Who(arguments) => who::run(arguments).await,
-        Access::History(arguments) => history::run(&arguments).await,
+        Access::Grant(arguments) => grant::run(&arguments).await?,
+        Access::Revoke(arguments) => revoke::run(&arguments).await?,
+        Access::List(arguments) => list::run(&arguments).await?,
+        Access::Who(arguments) => who::run(arguments).await?,
+        Access::History(arguments) => history::run(&arguments).await?,
+        Access::Offboard(arguments) => return offboard::run(&arguments).await,
     }
+    Ok(ExitCode::SUCCESS)
 }

@@ -1,64 +1,138 @@
-//! Searches the audit trail for a person's calls, and for the beginning of the records.
+//! A person's history at a node without GetAccessHistory: by LookupEvents, and the lists of versions.
 
-use super::account::{entries, text};
+use super::account::{Account, entries, text};
+use super::scope::is_word;
 use crate::progress;
+use crate::values::pages;
+use access_history::{
+    AGE_SECONDS_MAX, Activity, History, Person, Record, Search, Source, Stored, Term, ValueKind, Versions,
+};
 use anyhow::{Context as _, Result};
-use client::Client;
+use client::{CallError, Client};
 use jiff::Timestamp;
+use proto::sign_in::v1::ListSignedInPeopleRequest;
 use serde_json::{Value, json};
-use std::collections::{BTreeSet, HashSet};
-
-/// LookupEvents finds no older records.
-const AGE_SECONDS_MAX: i64 = 90 * 24 * 3_600;
+use std::collections::{BTreeMap, BTreeSet, HashSet};
 
 /// The precision of [`beginning`]. It takes up to 17 requests, of which an account may send two a second.
 const PRECISION_SECONDS: i64 = 60;
 
-/// Visits each record of the callers with these names once, and those of all sessions that descend from theirs.
-///
-/// A session without a source identity can have any name. Only the record that issued its access key links it to the person.
-pub(super) async fn visit_calls(
-    client: &Client,
-    names: &BTreeSet<String>,
-    mut visit: impl FnMut(&Value, Timestamp),
-) -> Result<()> {
-    let line = progress::waiting("searching the audit trail");
-    let mut names = names.iter();
-    let mut events = HashSet::new();
-    let mut issued_keys: Vec<String> = Vec::new();
-    // A search that finds one call of a session finds all of them.
+/// The length of a source identity.
+const PERSON_CHARS_MAX: usize = 64;
+
+pub(super) async fn history(account: &Account, person: &str) -> Result<History> {
+    let client = &account.client;
+    let mut activity = Activity::new(person, &account.id);
+    visit_calls(client, names_in_records(client, person).await, &mut activity).await?;
+
+    let stored = stored_values(account, &activity).await;
+    let mut history = History::of_pages([activity.into_history(|_, arn, _| stored[arn].clone())]);
+    let known = time_of_a_record(client, None).await?.context("the account has no audit records")?;
+    history.records_since = beginning(client, known).await?.to_string();
+    history.warnings.insert(
+        "searched by LookupEvents, which misses the calls under a later name of the user. A changed value counts as unknown".to_owned(),
+    );
+    Ok(history)
+}
+
+/// Adds the source identities of a person who is still signed in. Auditors may not list those, so a failure is ignored.
+async fn names_in_records(client: &Client, person: &str) -> BTreeSet<String> {
+    let request = ListSignedInPeopleRequest::default().with_person(person);
+    let response = client.sign_in().list_signed_in_people(request).await;
+    let people = response.map(|response| response.into_inner().people).unwrap_or_default();
+    people.into_iter().chain([person.to_owned(), source_identity(person)]).collect()
+}
+
+/// The name that single sign-on of release 0.3.0 gives a person. It differs for `o'brien@example.com`.
+fn source_identity(person: &str) -> String {
+    let allowed = person.replace(|letter: char| !is_word(&letter.to_string(), "_+=,.@-"), "-");
+    if allowed == person && (2..=PERSON_CHARS_MAX).contains(&person.len()) {
+        return allowed;
+    }
+    let hash = crypto::sha256(person.as_bytes());
+    let suffix = format!("={:016x}", u64::from_be_bytes(std::array::from_fn(|index| hash[index])));
+    allowed.chars().take(PERSON_CHARS_MAX - suffix.len()).chain(suffix.chars()).collect()
+}
+
+async fn visit_calls(client: &Client, names: BTreeSet<String>, activity: &mut Activity) -> Result<()> {
+    let _line = progress::waiting("searching the audit trail");
+    let mut search = Search::new(Person { names: names.clone(), id: None }, Source::LookupEvents);
+    // The search for one of `names` has counted all calls of these sessions.
     let mut searched_keys: HashSet<String> = HashSet::new();
 
     loop {
-        let attribute = match names.next() {
-            Some(name) => json!({"AttributeKey": "Username", "AttributeValue": name}),
-            None => match issued_keys.pop() {
-                Some(key) if searched_keys.contains(&key) => continue,
-                Some(key) => json!({"AttributeKey": "AccessKeyId", "AttributeValue": key}),
-                None => return Ok(()),
-            },
-        };
-
-        let mut search = Search { client, request: Some(json!({"LookupAttributes": [attribute]})) };
-        while let Some(records) = search.next_page().await? {
-            for record in records.iter().filter(|record| events.insert(identity(record))) {
-                searched_keys.insert(text(&record["userIdentity"]["accessKeyId"]).to_owned());
-                issued_keys
-                    .extend(record["responseElements"]["credentials"]["accessKeyId"].as_str().map(str::to_owned));
-                visit(record, event_time(record)?);
+        let mut visited = HashSet::new();
+        for term in search.terms() {
+            let (key, value) = match &term {
+                Term::Name(name) => ("Username", name.as_str()),
+                Term::AccessKey(key) if searched_keys.contains(key) => continue,
+                Term::AccessKey(key) => ("AccessKeyId", key.as_str()),
+                Term::Operation(name) => ("EventName", *name),
+                Term::Id(_) => unreachable!("a search by LookupEvents has no ids"),
+            };
+            let request = json!({"LookupAttributes": [{"AttributeKey": key, "AttributeValue": value}]});
+            let mut lookup = Lookup { client, request: Some(request) };
+            while let Some(records) = lookup.next_page().await? {
+                for record in records.iter().filter(|record| visited.insert(record.id())) {
+                    search.visit(record, activity);
+                }
+                if matches!(&term, Term::Name(name) if names.contains(name)) {
+                    searched_keys.extend(records.iter().filter_map(Record::access_key_id).map(str::to_owned));
+                }
             }
-            line.set_message(format!("searching the audit trail, {} calls found", events.len()));
+        }
+        if !search.next_round() {
+            return Ok(());
         }
     }
 }
 
-/// Tells records apart. Those that 0.2.0 wrote for one BatchGetSecretValue share their id.
-fn identity(record: &Value) -> String {
-    format!("{}{}", record["eventID"], record["resources"])
+/// The current version of each value, by its ARN. The API does not say which others are out of use.
+async fn stored_values(account: &Account, activity: &Activity) -> BTreeMap<String, Stored> {
+    let has_parameters = activity.values().any(|(kind, _)| kind == ValueKind::Parameter);
+    let parameters = if has_parameters { stored_parameters(&account.client).await } else { Ok(BTreeMap::new()) };
+
+    let mut values = BTreeMap::new();
+    for (kind, arn) in activity.values() {
+        let stored = match (kind, &parameters) {
+            (ValueKind::Secret, _) => stored_secret(&account.client, arn).await,
+            (ValueKind::Parameter, _) if !account.owns(arn) => {
+                Stored::Unknown("a parameter belongs to another account".to_owned())
+            }
+            (ValueKind::Parameter, Ok(parameters)) => parameters.get(arn).cloned().unwrap_or(Stored::Missing),
+            (ValueKind::Parameter, Err(cause)) => Stored::Unknown(cause.to_string()),
+        };
+        values.insert(arn.to_owned(), stored);
+    }
+    values
+}
+
+async fn stored_parameters(client: &Client) -> Result<BTreeMap<String, Stored>, CallError> {
+    let listed = pages(client, ["ssm", "DescribeParameters", "Parameters"], json!({"MaxResults": 50})).await?;
+    let stored = |parameter: &Value| current(parameter["Version"].to_string(), &parameter["LastModifiedDate"]);
+    Ok(listed.iter().map(|parameter| (text(&parameter["ARN"]).to_owned(), stored(parameter))).collect())
+}
+
+async fn stored_secret(client: &Client, arn: &str) -> Stored {
+    let versions =
+        match pages(client, ["secretsmanager", "ListSecretVersionIds", "Versions"], json!({"SecretId": arn})).await {
+            Ok(versions) => versions,
+            Err(error) if error.is("ResourceNotFound") => return Stored::Missing,
+            Err(error) => return Stored::Unknown(error.to_string()),
+        };
+    match versions.iter().find(|version| entries(&version["VersionStages"]).contains(&json!("AWSCURRENT"))) {
+        Some(version) => current(text(&version["VersionId"]).to_owned(), &version["CreatedDate"]),
+        None => Stored::Unknown(format!("{arn} has none")),
+    }
+}
+
+fn current(version: String, written_at: &Value) -> Stored {
+    let in_use_since = written_at.as_f64().unwrap_or_default() as i64;
+    Stored::Found(Versions { in_use: [version].into(), ended: BTreeSet::new(), in_use_since })
 }
 
 /// The time of one of the account's oldest records, by bisection. `known` is the time of any record.
-pub(super) async fn beginning(client: &Client, known: Timestamp) -> Result<Timestamp> {
+async fn beginning(client: &Client, known: Timestamp) -> Result<Timestamp> {
     let _line = progress::waiting("searching for the oldest record");
     let mut oldest = known;
     let mut empty_until = known.as_second() - AGE_SECONDS_MAX;
@@ -73,29 +147,25 @@ pub(super) async fn beginning(client: &Client, known: Timestamp) -> Result<Times
 }
 
 /// The time of some record up to `end`, which is in seconds since 1970. `None` if there is no such record.
-pub(super) async fn time_of_a_record(client: &Client, end: Option<i64>) -> Result<Option<Timestamp>> {
-    let mut search = Search { client, request: Some(json!({"EndTime": end})) };
-    while let Some(records) = search.next_page().await? {
+async fn time_of_a_record(client: &Client, end: Option<i64>) -> Result<Option<Timestamp>> {
+    let mut lookup = Lookup { client, request: Some(json!({"EndTime": end})) };
+    while let Some(records) = lookup.next_page().await? {
         if let Some(record) = records.last() {
-            return event_time(record).map(Some);
+            return Ok(Some(record.time()));
         }
     }
     Ok(None)
 }
 
-fn event_time(record: &Value) -> Result<Timestamp> {
-    text(&record["eventTime"]).parse::<Timestamp>().context("failed to parse the time of an audit record")
-}
-
 /// The pages of LookupEvents. Any of them can be empty.
-struct Search<'a> {
+struct Lookup<'a> {
     client: &'a Client,
     /// `None` after the last page.
     request: Option<Value>,
 }
 
-impl Search<'_> {
-    async fn next_page(&mut self) -> Result<Option<Vec<Value>>> {
+impl Lookup<'_> {
+    async fn next_page(&mut self) -> Result<Option<Vec<Record>>> {
         let Some(mut request) = self.request.take() else { return Ok(None) };
         let page = self.client.call("cloudtrail", "LookupEvents", &request).await?;
         if page["NextToken"].is_string() {
@@ -103,10 +173,8 @@ impl Search<'_> {
             self.request = Some(request);
         }
 
-        let records: serde_json::Result<Vec<Value>> = entries(&page["Events"])
-            .iter()
-            .map(|event| serde_json::from_str(text(&event["CloudTrailEvent"])))
-            .collect();
+        let records: serde_json::Result<Vec<Record>> =
+            entries(&page["Events"]).iter().map(|event| Record::parse(text(&event["CloudTrailEvent"]))).collect();
         records.map(Some).context("failed to parse an audit record")
     }
 }

@@ -20,6 +20,12 @@ const LIST_HELP: &str = "Examples:
 
 Other policies can allow reads too: `lockstep access who` lists all readers. You need iam:GetAccountAuthorizationDetails.";
 
+const OFFBOARD_HELP: &str = "Examples:
+  lockstep access offboard --person ann --dry-run
+  lockstep access offboard --person ann@example.com --accept provider --accept parameter:/prod/shop/PORT
+
+Exits with code 3 while anything is valid or unknown, and with 1 if a step fails. It can be run again.";
+
 #[derive(Subcommand)]
 pub enum Access {
     /// Lets a user, a role, an SSO group, a Kubernetes service account or a GitHub repository read or write parameters and
@@ -38,6 +44,9 @@ pub enum Access {
     /// Lists the secrets and parameters that a person has read through any role, and which of them are still current.
     #[command(after_help = "Example:\n  lockstep access history --person ann@example.com")]
     History(AccessHistory),
+    /// Ends a person's access keys, sessions and grants. Lists the credentials that they created, and the values to rotate.
+    #[command(after_help = OFFBOARD_HELP)]
+    Offboard(Offboard),
 }
 
 #[derive(Args)]
@@ -113,6 +122,22 @@ pub struct Grantee {
     /// The environment of the GitHub jobs, instead of a branch.
     #[arg(long, requires = "subject", conflicts_with_all = ["user", "role", "sso_group", "service_account", "branch"])]
     pub environment: Option<String>,
+}
+
+#[derive(Args)]
+pub struct Offboard {
+    /// The address that the person signs in with, or the name or unique id of an IAM user.
+    #[arg(long, value_name = "NAME")]
+    pub person: String,
+    /// A finding that you have ended where the command cannot see it, or that may stay. It no longer causes exit code 3. Can be
+    /// repeated.
+    #[arg(long, value_name = "ID")]
+    pub accept: Vec<String>,
+    /// Prints the present state, and changes nothing.
+    #[arg(long)]
+    pub dry_run: bool,
+    #[command(flatten)]
+    pub shown: Shown,
 }
 
 #[derive(Args)]

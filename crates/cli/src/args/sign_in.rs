@@ -107,7 +107,7 @@ pub enum Sessions {
     /// Ends all sessions of a person or role at once, on every node. Does not prevent new sessions.
     #[command(group = clap::ArgGroup::new("whose").required(true))]
     Revoke {
-        /// The person, as audit records have it in sourceIdentity. Their sign-ins end too.
+        /// The person, as audit records have it in sourceIdentity, or an IAM user. Sign-ins end too, but access keys do not.
         #[arg(long, group = "whose")]
         person: Option<String>,
         /// The name of the role.

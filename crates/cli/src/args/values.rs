@@ -24,6 +24,12 @@ pub enum SecretCommand {
     ///
     /// Example: lockstep secret destroy db 0b5c7e1a-6f0d-4c58-9a3e-2d41f8b7c690
     Destroy(Destroy),
+    /// Runs the secret's rotation function, and waits until the new version is current.
+    ///
+    /// The previous password can stay valid. After a leak, use --invalidate.
+    ///
+    /// Example: lockstep secret rotate db --invalidate
+    Rotate(RotateSecret),
 }
 
 /// `P` are the further options of `put`.
@@ -177,6 +183,29 @@ pub struct Destroy {
     /// Skips the confirmation prompt.
     #[arg(short, long)]
     pub yes: bool,
+    #[command(flatten)]
+    pub options: ChangeOptions,
+}
+
+#[derive(Args)]
+pub struct RotateSecret {
+    /// The name or ARN.
+    pub name: String,
+    /// The ARN of the rotation function. The default is the one that the secret has.
+    #[arg(long, value_name = "ARN", value_parser = NonEmptyStringValueParser::new())]
+    pub function: Option<String>,
+    /// Rotates twice if necessary, and tries the login of every earlier version. Exits with code 3 unless all are rejected.
+    #[arg(long)]
+    pub invalidate: bool,
+    /// Tries only this version from `history`. Can be repeated.
+    #[arg(long, value_name = "VERSION", requires = "invalidate")]
+    pub only: Vec<String>,
+    /// Waits before a second rotation, so that applications can read the value of the first.
+    #[arg(long, value_name = "SECONDS", default_value_t = 0, requires = "invalidate")]
+    pub grace: u32,
+    /// How long to wait for each rotation.
+    #[arg(long, value_name = "SECONDS", default_value_t = 300, value_parser = clap::value_parser!(u32).range(1..))]
+    pub timeout: u32,
     #[command(flatten)]
     pub options: ChangeOptions,
 }

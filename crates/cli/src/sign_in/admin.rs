@@ -6,8 +6,8 @@ use crate::output::{self, Output};
 use anyhow::{Context as _, Result, ensure};
 use client::Client;
 use proto::sign_in::v1::{
-    DeleteSignInProviderRequest, ListSignInProvidersRequest, ListSignedInPeopleRequest, PutSignInDeviceClientRequest,
-    PutSignInProviderRequest, RevokeSessionsRequest,
+    DeleteSignInProviderRequest, ListSignInProvidersRequest, ListSignedInPeopleRequest, ListSignedInPeopleResponse,
+    PutSignInDeviceClientRequest, PutSignInProviderRequest, RevokeSessionsRequest,
 };
 use proto::sts::v1::GetCallerIdentityRequest;
 use serde_json::json;
@@ -50,27 +50,51 @@ pub async fn sessions(args::Sessions::Revoke { person, role, caller }: args::Ses
     Ok(())
 }
 
-/// The source identities that match `person`.
-async fn signed_in_people(client: &Client, person: &str) -> Result<Vec<String>> {
+/// The sign-ins and the IAM user that match `person`.
+async fn signed_in_people(client: &Client, person: &str) -> Result<ListSignedInPeopleResponse> {
     let request = ListSignedInPeopleRequest::default().with_person(person);
-    Ok(response(client.sign_in().list_signed_in_people(request).await)?.people)
+    response(client.sign_in().list_signed_in_people(request).await)
 }
 
 /// The note to print after `person` was revoked.
-fn revocation_summary(person: &str, matched: Result<Vec<String>>) -> String {
-    match matched {
-        Ok(people) if people.is_empty() => format!(
+fn revocation_summary(person: &str, matched: Result<ListSignedInPeopleResponse>) -> String {
+    let matched = match matched {
+        Ok(matched) => matched,
+        Err(cause) => {
+            return format!("warning: revoked the sessions of {person}, but failed to list who matched: {cause}");
+        }
+    };
+
+    let mut lines = Vec::new();
+    if !matched.people.is_empty() {
+        lines.push(format!(
+            "Ended the sign-ins of {}, with their sessions. To prevent new ones, disable the person at the provider.",
+            matched.people.join(", ")
+        ));
+    } else if matched.user_id.is_none() {
+        lines.push(format!(
             "warning: nobody is signed in as {person} at this cluster. Check the spelling.\n\
-             Sessions of certificates, of other clusters and of version 0.2.0 are not listed. If any has exactly this \
-             name, it has ended."
-        ),
-        Ok(people) => format!(
-            "Ended the sign-ins of {}, with their sessions. To prevent new ones, disable the person at the provider.\n\
-             Sessions from AssumeRoleWithWebIdentity without this source identity end only by --role.",
-            people.join(", ")
-        ),
-        Err(cause) => format!("warning: revoked the sessions of {person}, but failed to list who matched: {cause}"),
+             Sessions of certificates, of web identities, of a user's unique id, of other clusters and of version \
+             0.2.0 are not listed. If any has exactly this name, it has ended."
+        ));
     }
+
+    if !matched.revokes_by_origin() {
+        lines.push(
+            "warning: until every node is upgraded, the role sessions of an IAM user or a web identity end only by \
+             --role, or by their source identity."
+                .to_owned(),
+        );
+    } else if matched.user_id.is_some() {
+        lines.push(format!("Ended the sessions of the IAM user {person}, except those from version 0.3.0 or older."));
+    }
+    if matched.has_active_access_key() {
+        lines.push(format!(
+            "warning: the access keys of {person} still work, and can start new sessions. To end them: lockstep \
+             access offboard --person {person}"
+        ));
+    }
+    lines.join("\n")
 }
 
 async fn connect(arguments: args::Connect) -> Result<()> {

@@ -4,15 +4,19 @@ mod deletion;
 mod diff;
 mod edit;
 mod field;
+mod invalidate;
 pub(crate) mod json;
+mod logins;
 mod outcome;
 mod prompt;
 mod put;
 mod rollback;
+mod rotate;
 mod store;
 mod write;
 
 pub use deletion::{destroy_secret_version, restore_secret};
+pub use rotate::rotate_secret;
 pub use store::Kind;
 pub(crate) use store::{Store, VersionedValue, pages, with_remedy};
 

@@ -1,9 +1,11 @@
 //! `rollback`: makes an earlier value the current one.
 
+use super::logins::{self, Validity};
 use super::outcome::Outcome;
 use super::store::{Kind, Store};
 use super::write::{Expected, Settings};
 use crate::args::Rollback;
+use crate::output;
 use anyhow::{Result, ensure};
 use serde_json::json;
 
@@ -27,6 +29,14 @@ pub(super) async fn run(store: &Store, Rollback { name, to, if_version, options 
         target.version
     );
 
+    if store.kind == Kind::Secret
+        && let Some(warning) = login_warning(store, name, to.as_deref(), &target.version).await
+    {
+        output::complain(&format!(
+            "warning: {warning}. A rollback changes only the secret, not the server that checks it."
+        ));
+    }
+
     if options.dry_run {
         let summary = format!("Would roll {name} back from version {} to {}.", current.version, target.version);
         return Outcome::without_version(name, summary).print(options);
@@ -46,4 +56,27 @@ pub(super) async fn run(store: &Store, Rollback { name, to, if_version, options 
         }
     };
     Outcome::stored(name, version).print(options)
+}
+
+/// Why applications may fail to log in with `version`, which the user has named as `to`.
+async fn login_warning(store: &Store, name: &str, to: Option<&str>, version: &str) -> Option<String> {
+    // Select the version as its read did, so that the same permission applies.
+    let selector = if to == Some(version) { "VersionId" } else { "VersionStage" };
+    let request = json!({"SecretId": name, selector: to.unwrap_or("AWSPREVIOUS")});
+    let unknown = format!("cannot know whether a rotation has ended the password of version {version}");
+
+    match logins::list(store, request).await {
+        Ok(Some(logins)) => match logins.iter().find(|login| login.version_id == version) {
+            Some(login) if login.was_ended => Some(format!("a rotation has ended the password of version {version}")),
+            Some(login) if matches!(login.validity, Validity::Works | Validity::NoRotator) => None,
+            _ => Some(unknown),
+        },
+        Ok(None) => {
+            let described = store.call("DescribeSecret", json!({"SecretId": name})).await;
+            let never_rotated = described
+                .is_ok_and(|secret| secret["RotationLambdaARN"].is_null() && secret["LastRotatedDate"].is_null());
+            (!never_rotated).then_some(unknown)
+        }
+        Err(cause) => Some(format!("{unknown} ({cause})")),
+    }
 }

@@ -8,6 +8,25 @@ use crate::postgresql::PostgreSql;
 use crate::redis::Redis;
 use crate::redshift::Redshift;
 use async_trait::async_trait;
+use operation::Probed;
+
+/// The passwords that a user has after [`Database::set_password`].
+pub(crate) enum Passwords {
+    /// Only the new one.
+    New,
+    /// The new one and the one that it replaces.
+    NewAndReplaced,
+    /// The new one, and perhaps others that no rotation has set.
+    NewAndManual,
+}
+
+/// Whether failed logins can lock an account.
+pub(crate) enum Lockout {
+    /// The server has no such rule for it.
+    Never,
+    /// It has one, or does not show its rules.
+    Possible,
+}
 
 /// A kind of database. Errors are shown to those who can describe the secret, and never contain a password.
 #[async_trait]
@@ -23,6 +42,15 @@ pub(crate) trait Database: Send + Sync {
 
     /// Checks that the database accepts these credentials.
     async fn log_in(&self, network: &DatabaseRotator, login: &Login) -> Result<(), String>;
+
+    /// Tries a login that is expected to fail. Any failure but the server's error for a wrong password is an error.
+    async fn try_password(&self, network: &DatabaseRotator, login: &Login) -> Result<Probed, String>;
+
+    /// Logs in, and finds out whether a wrong password could lock this user out.
+    async fn lockout(&self, network: &DatabaseRotator, login: &Login) -> Result<Lockout, String>;
+
+    /// States which passwords survive [`Self::set_password`].
+    fn passwords(&self) -> Passwords;
 
     /// Sets the password of the user of `next`, as `administrator`. If that user is the clone of the user of `current`, it is
     /// created, or updated to match that user again. A second call with the same values changes nothing.

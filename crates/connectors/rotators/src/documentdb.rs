@@ -4,16 +4,19 @@
 
 use crate::DatabaseRotator;
 use crate::bson::{self, Document, Value, member};
-use crate::database::Database;
+use crate::database::{Database, Lockout, Passwords};
 use crate::limits::{DOCUMENT_BYTES_MAX, STATEMENT_TIMEOUT};
 use crate::login::Login;
 use crate::network::Stream;
 use async_trait::async_trait;
 use crypto::{ScramClient, ScramHash, Secret, mongodb_password_digest};
+use operation::Probed;
 use tokio::io::{AsyncReadExt as _, AsyncWriteExt as _};
 
 /// The authentication database of users that are not defined in `dbname`. DocumentDB has all users there.
 const ADMIN_DATABASE: &str = "admin";
+/// The server's error code for a wrong password.
+const AUTHENTICATION_FAILED: i32 = 18;
 /// The operation code of every message.
 const OP_MSG: i32 = 2013;
 /// The length field, with which every message begins.
@@ -32,6 +35,23 @@ impl Database for DocumentDb {
 
     async fn log_in(&self, network: &DatabaseRotator, login: &Login) -> Result<(), String> {
         Session::open(network, login).await?.run(vec![number("ping", 1)]).await.map(drop)
+    }
+
+    async fn try_password(&self, network: &DatabaseRotator, login: &Login) -> Result<Probed, String> {
+        let mut session = Session::connect(network, login).await?;
+        match session.log_in(login).await {
+            Ok(()) => Ok(Probed::Accepted),
+            Err(_) if session.error_code == Some(Value::Number(AUTHENTICATION_FAILED)) => Ok(Probed::Rejected),
+            Err(cause) => Err(cause),
+        }
+    }
+
+    async fn lockout(&self, network: &DatabaseRotator, login: &Login) -> Result<Lockout, String> {
+        self.log_in(network, login).await.map(|()| Lockout::Never)
+    }
+
+    fn passwords(&self) -> Passwords {
+        Passwords::New
     }
 
     async fn set_password(
@@ -74,28 +94,39 @@ fn number(name: &str, number: i32) -> (String, Value) {
     (name.to_owned(), Value::Number(number))
 }
 
-/// A connection after its login.
+/// A connection to a server.
 struct Session {
     stream: Stream,
     /// The database of its commands: at first the one with its user.
     database: String,
+    /// The error code in the last response.
+    error_code: Option<Value>,
 }
 
 impl Session {
     async fn open(network: &DatabaseRotator, login: &Login) -> Result<Self, String> {
-        let mut session = Self { stream: network.open(login, 27017).await?, database: ADMIN_DATABASE.to_owned() };
+        let mut session = Self::connect(network, login).await?;
+        session.log_in(login).await?;
+        Ok(session)
+    }
+
+    async fn connect(network: &DatabaseRotator, login: &Login) -> Result<Self, String> {
+        Ok(Self { stream: network.open(login, 27017).await?, database: ADMIN_DATABASE.to_owned(), error_code: None })
+    }
+
+    async fn log_in(&mut self, login: &Login) -> Result<(), String> {
         let mut has_sha256 = false;
         // Find the database that defines the user: the server lists mechanisms only for a user that exists. Trying to
         // log in at each database instead could lock the user.
         for database in login.dbname.as_deref().into_iter().chain([ADMIN_DATABASE]) {
             let user = format!("{database}.{}", login.username);
             // Unlike `hello`, `isMaster` works with every version.
-            let response = session.run(vec![number("isMaster", 1), text("saslSupportedMechs", &user)]).await?;
+            let response = self.run(vec![number("isMaster", 1), text("saslSupportedMechs", &user)]).await?;
             if let Some(Value::Array(names)) =
                 member(&response, "saslSupportedMechs").filter(|names| **names != Value::Array(vec![]))
             {
                 has_sha256 = names.contains(&Value::Text("SCRAM-SHA-256".to_owned()));
-                database.clone_into(&mut session.database);
+                database.clone_into(&mut self.database);
                 break;
             }
         }
@@ -105,8 +136,7 @@ impl Session {
             true => (ScramHash::Sha256, "SCRAM-SHA-256", password()),
             false => (ScramHash::Sha1, "SCRAM-SHA-1", mongodb_password_digest(&login.username, &login.password)),
         };
-        session.authenticate(name, &ScramClient::new(hash, &login.username, password)).await?;
-        Ok(session)
+        self.authenticate(name, &ScramClient::new(hash, &login.username, password)).await
     }
 
     async fn authenticate(&mut self, mechanism: &str, client: &ScramClient) -> Result<(), String> {
@@ -178,6 +208,7 @@ impl Session {
         let document =
             bson::decode(&response[PREFIX_BYTES - LENGTH_BYTES..]).ok_or("the server's answer is malformed")?;
 
+        self.error_code = member(&document, "code").cloned();
         let is_good =
             matches!(member(&document, "ok"), Some(Value::Double(1.0) | Value::Number(1) | Value::Bool(true)));
         match member(&document, "errmsg") {

@@ -12,6 +12,7 @@ mod limits;
 mod login;
 mod mysql;
 mod network;
+mod old_logins;
 mod password;
 mod postgresql;
 mod redis;

@@ -7,6 +7,8 @@ pub(crate) const STEP_TIMEOUT: Duration = Duration::from_secs(30);
 /// Maximum time of a statement in a database. It is shorter than the step's time, so that a statement of a stopped step
 /// does not take effect later.
 pub(crate) const STATEMENT_TIMEOUT: Duration = Duration::from_secs(10);
+/// Maximum time of the logins of one probe. A caller waits for it.
+pub(crate) const PROBE_TIMEOUT: Duration = Duration::from_secs(10);
 /// Length of a new password, as in AWS's functions.
 pub(crate) const PASSWORD_CHARS: usize = 32;
 /// Longest response of Redis, in bytes. INFO has a line for each replica.

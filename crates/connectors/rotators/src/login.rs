@@ -98,6 +98,11 @@ impl Login {
         std::iter::once(self.clone()).chain(self.servers.iter().map(at)).collect()
     }
 
+    /// True if both secrets log in as one user at one place. MongoDB's users and PostgreSQL's rules depend on the database.
+    pub(crate) fn is_same_user(&self, other: &Self) -> bool {
+        self.has_same_servers(other) && self.dbname == other.dbname && self.username == other.username
+    }
+
     /// True if both secrets name the same engine and servers. Rotations check this, so that no secret can send an
     /// administrator's password elsewhere.
     pub(crate) fn has_same_servers(&self, other: &Self) -> bool {

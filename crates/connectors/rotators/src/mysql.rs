@@ -6,7 +6,7 @@
 mod account;
 
 use crate::DatabaseRotator;
-use crate::database::Database;
+use crate::database::{Database, Lockout, Passwords};
 use crate::limits::STATEMENT_TIMEOUT;
 use crate::login::Login;
 use account::Account;
@@ -14,8 +14,11 @@ use async_trait::async_trait;
 use crypto::mysql_password_hash;
 use mysql_async::prelude::Queryable as _;
 use mysql_async::{Conn, Error, OptsBuilder, SslOpts};
+use operation::Probed;
 use outbound::authorities;
 
+/// The server's error code for a wrong password. A locked account has other codes.
+const ACCESS_DENIED: u16 = 1045;
 /// The server's error code for a statement with a syntax error. Its text quotes the statement.
 const PARSE_ERROR: u16 = 1064;
 /// MariaDB's error codes for a hash while it validates passwords: of SET PASSWORD, and of ALTER USER.
@@ -44,6 +47,34 @@ impl Database for MySql {
 
     async fn log_in(&self, network: &DatabaseRotator, login: &Login) -> Result<(), String> {
         open(network, login).await?.ping().await.map_err(cause)
+    }
+
+    async fn try_password(&self, network: &DatabaseRotator, login: &Login) -> Result<Probed, String> {
+        match Conn::new(options(network, login)?).await {
+            Ok(_) => Ok(Probed::Accepted),
+            Err(Error::Server(error)) if error.code == ACCESS_DENIED => Ok(Probed::Rejected),
+            Err(error) => Err(cause(error)),
+        }
+    }
+
+    async fn lockout(&self, network: &DatabaseRotator, login: &Login) -> Result<Lockout, String> {
+        let mut session = open(network, login).await?;
+        // MariaDB has one limit for all accounts, which is off at its maximum. MySQL has one for each account.
+        let limit: Option<(String, String)> =
+            session.query_first("SHOW GLOBAL VARIABLES LIKE 'max_password_errors'").await.map_err(cause)?;
+        let is_unlimited = if let Some((_, limit)) = limit {
+            limit == u32::MAX.to_string()
+        } else {
+            let account: Option<Vec<u8>> =
+                session.query_first("SHOW CREATE USER CURRENT_USER()").await.map_err(cause)?;
+            account.is_some_and(|account| !String::from_utf8_lossy(&account).contains("FAILED_LOGIN_ATTEMPTS"))
+        };
+        Ok(if is_unlimited { Lockout::Never } else { Lockout::Possible })
+    }
+
+    fn passwords(&self) -> Passwords {
+        // A secondary password stays, and so do the user's accounts for other hosts.
+        Passwords::NewAndManual
     }
 
     async fn set_password(
@@ -113,6 +144,10 @@ fn literal(text: &str) -> String {
 }
 
 async fn open(network: &DatabaseRotator, login: &Login) -> Result<Conn, String> {
+    Conn::new(options(network, login)?).await.map_err(cause)
+}
+
+fn options(network: &DatabaseRotator, login: &Login) -> Result<OptsBuilder, String> {
     network.check(&login.host)?;
     let mut options = OptsBuilder::default()
         .ip_or_hostname(&login.host)
@@ -125,7 +160,7 @@ async fn open(network: &DatabaseRotator, login: &Login) -> Result<Conn, String> 
         let authorities = authorities.map(|certificate| certificate.to_vec().into()).collect();
         options = options.ssl_opts(SslOpts::default().with_root_certs(authorities).with_disable_built_in_roots(true));
     }
-    Conn::new(options).await.map_err(cause)
+    Ok(options)
 }
 
 /// Returns the text of an error, without the statement.

@@ -5,10 +5,11 @@
 mod clone;
 
 use crate::DatabaseRotator;
-use crate::database::Database;
+use crate::database::{Database, Lockout, Passwords};
 use crate::limits::STATEMENT_TIMEOUT;
 use crate::login::Login;
 use async_trait::async_trait;
+use operation::Probed;
 use postgres_protocol::escape::{escape_identifier, escape_literal};
 use postgres_protocol::password::scram_sha_256;
 use rustls::pki_types::ServerName;
@@ -18,6 +19,7 @@ use std::task::{Context, Poll};
 use tokio::io::{AsyncRead, AsyncWrite, ReadBuf};
 use tokio::net::TcpStream;
 use tokio_postgres::config::SslMode;
+use tokio_postgres::error::SqlState;
 use tokio_postgres::tls::{ChannelBinding, TlsConnect, TlsStream};
 use tokio_postgres::{Client, Config, NoTls, SimpleQueryMessage};
 use tokio_rustls::TlsConnector;
@@ -36,6 +38,22 @@ impl Database for PostgreSql {
 
     async fn log_in(&self, network: &DatabaseRotator, login: &Login) -> Result<(), String> {
         open(network, login, DEFAULTS).await?.batch_execute("SELECT 1").await.map_err(cause)
+    }
+
+    async fn try_password(&self, network: &DatabaseRotator, login: &Login) -> Result<Probed, String> {
+        try_password(network, login, DEFAULTS).await
+    }
+
+    async fn lockout(&self, network: &DatabaseRotator, login: &Login) -> Result<Lockout, String> {
+        // PostgreSQL itself locks nobody out. The extension credcheck does.
+        let client = open(network, login, DEFAULTS).await?;
+        let limit = rows(&client, "SELECT pg_catalog.current_setting('credcheck.max_auth_failure', true)").await?;
+        let is_unlimited = limit.iter().flatten().all(|limit| limit.is_empty() || limit == "0");
+        Ok(if is_unlimited { Lockout::Never } else { Lockout::Possible })
+    }
+
+    fn passwords(&self) -> Passwords {
+        Passwords::New
     }
 
     async fn set_password(
@@ -86,11 +104,29 @@ pub(crate) async fn rows(client: &Client, query: &str) -> Result<Vec<Vec<String>
 }
 
 /// Logs in. The last argument has the engine's default port and database.
-pub(crate) async fn open(
+pub(crate) async fn open(network: &DatabaseRotator, login: &Login, defaults: (u16, &str)) -> Result<Client, String> {
+    handshake(network, login, defaults).await?.map_err(cause)
+}
+
+/// See [`Database::try_password`]. A rejection by `pg_hba.conf` or `NOLOGIN` has another code.
+pub(crate) async fn try_password(
+    network: &DatabaseRotator,
+    login: &Login,
+    defaults: (u16, &str),
+) -> Result<Probed, String> {
+    match handshake(network, login, defaults).await? {
+        Ok(_) => Ok(Probed::Accepted),
+        Err(error) if error.code() == Some(&SqlState::INVALID_PASSWORD) => Ok(Probed::Rejected),
+        Err(error) => Err(cause(error)),
+    }
+}
+
+/// The outer error is a failure to connect, and the inner one a failure of the login.
+async fn handshake(
     network: &DatabaseRotator,
     login: &Login,
     (port, dbname): (u16, &str),
-) -> Result<Client, String> {
+) -> Result<Result<Client, tokio_postgres::Error>, String> {
     let mut config = Config::new();
     config.user(&login.username).password(&login.password).dbname(login.dbname.as_deref().unwrap_or(dbname));
     config.application_name("lockstep");
@@ -98,14 +134,17 @@ pub(crate) async fn open(
     let stream = network.connect(login, port).await?;
     if login.ssl {
         let (connector, server) = network.tls(login)?;
-        let (client, connection) =
-            config.ssl_mode(SslMode::Require).connect_raw(stream, Tls { connector, server }).await.map_err(cause)?;
-        tokio::spawn(connection);
-        return Ok(client);
+        let session = config.ssl_mode(SslMode::Require).connect_raw(stream, Tls { connector, server }).await;
+        return Ok(session.map(spawn_connection));
     }
-    let (client, connection) = config.ssl_mode(SslMode::Disable).connect_raw(stream, NoTls).await.map_err(cause)?;
+    Ok(config.ssl_mode(SslMode::Disable).connect_raw(stream, NoTls).await.map(spawn_connection))
+}
+
+fn spawn_connection(
+    (client, connection): (Client, impl Future<Output = Result<(), tokio_postgres::Error>> + Send + 'static),
+) -> Client {
     tokio::spawn(connection);
-    Ok(client)
+    client
 }
 
 /// Returns an error with its causes. The server's errors may quote a statement.

@@ -7,12 +7,13 @@
 //! <https://redis.io/docs/latest/operate/oss_and_stack/management/security/acl/>
 
 use crate::DatabaseRotator;
-use crate::database::Database;
+use crate::database::{Database, Lockout, Passwords};
 use crate::limits::REDIS_RESPONSE_BYTES_MAX;
 use crate::login::Login;
 use crate::network::Stream;
 use async_trait::async_trait;
 use crypto::sha256;
+use operation::Probed;
 use std::collections::BTreeMap;
 use tokio::io::{AsyncBufReadExt as _, AsyncReadExt as _, AsyncWriteExt as _};
 
@@ -20,6 +21,8 @@ use tokio::io::{AsyncBufReadExt as _, AsyncReadExt as _, AsyncWriteExt as _};
 const PORT: u16 = 6379;
 /// The code of the error for a command that the user's ACL does not permit.
 const DENIED: &str = "NOPERM";
+/// The start of the error for a wrong password or a disabled user.
+const WRONG_PASSWORD: &str = "WRONGPASS ";
 
 /// Rotates the passwords of Redis and Valkey users.
 pub(crate) struct Redis;
@@ -36,6 +39,22 @@ impl Database for Redis {
 
     async fn log_in(&self, network: &DatabaseRotator, login: &Login) -> Result<(), String> {
         Session::open(network, login).await.map(drop)
+    }
+
+    async fn try_password(&self, network: &DatabaseRotator, login: &Login) -> Result<Probed, String> {
+        match Session::open(network, login).await {
+            Ok(_) => Ok(Probed::Accepted),
+            Err(cause) if cause.starts_with(WRONG_PASSWORD) => Ok(Probed::Rejected),
+            Err(cause) => Err(cause),
+        }
+    }
+
+    async fn lockout(&self, network: &DatabaseRotator, login: &Login) -> Result<Lockout, String> {
+        self.log_in(network, login).await.map(|()| Lockout::Never)
+    }
+
+    fn passwords(&self) -> Passwords {
+        Passwords::NewAndReplaced
     }
 
     async fn set_password(

@@ -3,10 +3,11 @@
 //! <https://docs.aws.amazon.com/redshift/latest/dg/r_ALTER_USER.html>
 
 use crate::DatabaseRotator;
-use crate::database::Database;
+use crate::database::{Database, Lockout, Passwords};
 use crate::login::Login;
-use crate::postgresql::{begin, cause, open, rows};
+use crate::postgresql::{begin, cause, open, rows, try_password};
 use async_trait::async_trait;
+use operation::Probed;
 use postgres_protocol::escape::{escape_identifier, escape_literal};
 
 /// The default port and database.
@@ -23,6 +24,19 @@ impl Database for Redshift {
 
     async fn log_in(&self, network: &DatabaseRotator, login: &Login) -> Result<(), String> {
         open(network, login, DEFAULTS).await?.batch_execute("SELECT 1").await.map_err(cause)
+    }
+
+    async fn try_password(&self, network: &DatabaseRotator, login: &Login) -> Result<Probed, String> {
+        try_password(network, login, DEFAULTS).await
+    }
+
+    async fn lockout(&self, network: &DatabaseRotator, login: &Login) -> Result<Lockout, String> {
+        // No query for its rules has been tested against Redshift itself.
+        self.log_in(network, login).await.map(|()| Lockout::Possible)
+    }
+
+    fn passwords(&self) -> Passwords {
+        Passwords::New
     }
 
     async fn set_password(

@@ -15,6 +15,30 @@ pub struct UsedResource {
     pub arn: ResourceArn,
     /// False if the caller was denied.
     pub is_permitted: bool,
+    /// Of a parameter or secret: the versions that the call returns or writes.
+    pub versions: Vec<ValueVersion>,
+}
+
+/// A version of a parameter or secret in a call.
+#[derive(Debug, Clone, PartialEq, Eq)]
+pub struct ValueVersion {
+    /// Its id or number. `None` for a write that has not got its number.
+    pub id: Option<String>,
+    /// Such as `SecureString` or `SecretBinary`.
+    pub value_type: &'static str,
+    /// What the call does with it.
+    pub access: ValueAccess,
+}
+
+/// What a call does with a version.
+#[derive(Debug, Clone, Copy, PartialEq, Eq)]
+pub enum ValueAccess {
+    /// It returns the plaintext.
+    Read,
+    /// It returns the ciphertext.
+    ReadCiphertext,
+    /// It has the plaintext in its request.
+    Write,
 }
 
 /// The resources of a call, and values that neither its request nor its response contains. All clones of a call share them.
@@ -104,6 +128,18 @@ impl Details {
         self.add(arn, true);
     }
 
+    /// Adds a version that the call returns or writes. A write adds it before it proposes, because it may never learn the outcome.
+    /// A call writes one version of a value, so adding that again replaces it.
+    pub fn add_version(&self, arn: &ResourceArn, version: ValueVersion) {
+        let mut resources = self.resources();
+        let Some(resource) = resources.iter_mut().find(|used| used.arn == *arn) else {
+            // Also beyond the limit: a person's history must miss no value.
+            return resources.push(UsedResource { arn: arn.clone(), is_permitted: true, versions: vec![version] });
+        };
+        resource.versions.retain(|known| known.access != ValueAccess::Write && *known != version);
+        resource.versions.push(version);
+    }
+
     /// Removes and returns the resources that were added since the last audit record.
     pub fn take_resources(&self) -> Vec<UsedResource> {
         std::mem::take(&mut *self.resources())
@@ -119,7 +155,7 @@ impl Details {
         if let Some(known) = resources.iter_mut().find(|used| used.arn == *arn) {
             known.is_permitted |= is_permitted;
         } else if resources.len() < RESOURCES_MAX {
-            resources.push(UsedResource { arn: arn.clone(), is_permitted });
+            resources.push(UsedResource { arn: arn.clone(), is_permitted, versions: Vec::new() });
         }
     }
 

@@ -19,6 +19,55 @@ pub trait Functions: Send + Sync {
     /// # Errors
     /// Why it failed, for the operator's log.
     async fn invoke(&self, arn: &str, event: Vec<u8>, secret: &dyn RotatedSecret) -> Result<(), String>;
+
+    /// What the function knows about the values that it replaces.
+    ///
+    /// # Errors
+    /// Why it cannot know whether they still work, for the caller.
+    fn logins(&self, arn: &str) -> Result<Box<dyn Logins>, String>;
+}
+
+/// A rotation function's knowledge of which values of a secret still log in.
+#[async_trait]
+pub trait Logins: Send + Sync {
+    /// States what a rotation from `replaced` to `new` does to `old`, which can be `replaced` itself. Calls no server.
+    fn fate(&self, old: &StoredLogin, replaced: &StoredLogin, new: &StoredLogin) -> LoginFate;
+
+    /// Tries `old` at its servers. The login of the same user in `current` or `previous` is the control.
+    ///
+    /// # Errors
+    /// Why the result is unknown, without a password.
+    async fn probe(&self, old: &Secret, current: &Secret, previous: Option<&Secret>) -> Result<Probed, String>;
+}
+
+/// A version of a secret that rotates.
+pub struct StoredLogin {
+    /// The id of the version.
+    pub version_id: String,
+    /// Its value.
+    pub value: Secret,
+    /// True if a rotation has created the version.
+    pub is_generated: bool,
+}
+
+/// What a rotation does to an earlier value.
+#[derive(Debug, Clone, Copy, PartialEq, Eq)]
+pub enum LoginFate {
+    /// It stays valid.
+    Kept,
+    /// Its password is overwritten.
+    Ended,
+    /// The function cannot tell.
+    Unknown,
+}
+
+/// The response to a login.
+#[derive(Debug, Clone, Copy, PartialEq, Eq)]
+pub enum Probed {
+    /// The login succeeded.
+    Accepted,
+    /// It failed with the server's error for a wrong password.
+    Rejected,
 }
 
 /// The secret of a running rotation, for functions inside the node. Each call is authorized and recorded as a call of

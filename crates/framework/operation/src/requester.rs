@@ -52,6 +52,7 @@ impl Requester {
             user_id: caller.user_id.clone(),
             access_key_id: caller.access_key_id.clone(),
             session: caller.session.as_ref().map(RequesterSession::of),
+            origin: caller.inherited_origin.clone(),
             request_id: call.request_id.clone(),
             received_at: call.received_at.as_millis(),
             // Release 0.2.0 needs an address, so 0.0.0.0 stands for none.
@@ -107,11 +108,12 @@ impl Requester {
         let arn = self.arn.clone();
         let user_id = self.user_id.clone();
         let access_key_id = self.access_key_id.clone();
+        let inherited_origin = self.origin.clone();
         let endpoint = || Arc::new(VpcEndpoint { id: self.endpoint_id.clone(), vpc: self.vpc.clone(), policy: None });
         Some(Call {
             endpoint: (!self.endpoint_id.is_empty()).then(endpoint),
             request_id: self.request_id.clone(),
-            caller: Arc::new(Caller { account, kind, arn, user_id, access_key_id, session, carried }),
+            caller: Arc::new(Caller { account, kind, arn, user_id, access_key_id, session, carried, inherited_origin }),
             source_ip: Some(self.source_ip.parse().ok()?).filter(|address: &IpAddr| !address.is_unspecified()),
             user_agent: self.user_agent.clone(),
             secure_transport: self.secure_transport,
@@ -297,6 +299,15 @@ mod tests {
         let stored = RequesterSession::of(&limited_session());
         assert_eq!(policies(&stored.policies), None, "version 0.2.0 parses each entry, and must reject the requester");
         assert_eq!(caller(&requester(stored), None).expect("readable").session, Some(limited_session()));
+    }
+
+    #[test]
+    fn a_requester_keeps_its_origin() {
+        let origin = Some(access::Origin { id: "AIDAANN".to_owned(), account: "444455556666".to_owned(), seen: 5 });
+        let stored = Requester { origin: origin.clone(), ..requester(RequesterSession::default()) };
+        let call = stored.call(&"us-east-1".parse().expect("a Region"), None).expect("readable");
+        assert_eq!(call.caller.origin(), Some("AIDAANN"));
+        assert_eq!(Requester::of(&call).for_record().origin, origin);
     }
 
     #[test]

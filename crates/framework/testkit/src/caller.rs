@@ -44,7 +44,16 @@ impl TestIdentities {
                 (CallerKind::Role { role: arn.to_string() }, session, format!("{id}:s"))
             }
         };
-        Caller { account, kind, arn, user_id, access_key_id: "AKIAUSER".to_owned(), session: None, carried: None }
+        Caller {
+            account,
+            kind,
+            arn,
+            user_id,
+            access_key_id: "AKIAUSER".to_owned(),
+            session: None,
+            carried: None,
+            inherited_origin: None,
+        }
     }
 
     fn find(&self, arn: &Arn) -> Option<Arc<Rights>> {

@@ -119,8 +119,11 @@ pub(super) fn check(raw: &RawRequest, service: &str, operation: &str) -> Result<
     let Some(Ok(token)) = of(&raw.head) else { return Ok(()) };
 
     // An operation that calls other services needs a token for those.
-    let called =
-        if raw.target.is_on_many_values() { &["ssm", "secretsmanager"] } else { std::slice::from_ref(&service) };
+    let called: &[&str] = match (service, operation) {
+        ("lockstep", "GetAccessHistory") => &["cloudtrail", "ssm", "secretsmanager"],
+        _ if raw.target.is_on_many_values() => &["ssm", "secretsmanager"],
+        _ => std::slice::from_ref(&service),
+    };
     if let Some(service) = called.iter().find(|service| !token.covers(service)) {
         return Err(access_denied(format!("The bearer token is not valid for the service {service}.")));
     }

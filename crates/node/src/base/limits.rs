@@ -391,6 +391,15 @@ pub const JOB_INTERVAL: Duration = Duration::from_secs(1);
 pub const SLOW_COMMAND_PAUSE: Duration = Duration::from_secs(10);
 /// Threads of one account that evaluate templates, and those that run the operations of its stacks.
 pub const STACK_THREADS_MAX: usize = 4;
+/// After this time, a page of GetAccessHistory reads no further batch. Pages wait for each other, within the clients' timeouts.
+pub const HISTORY_PAGE_TIME: Duration = Duration::from_millis(500);
+/// Audit records of such a page. Each can add a session or a credential to the response.
+pub const HISTORY_PAGE_RECORDS_MAX: usize = 20_000;
+/// With this many values, a page reads no further batch. Each is authorized and looked up.
+pub const HISTORY_PAGE_VALUES: usize = 2_000;
+/// Audit records of a batch: about those of a block, which each batch parses whole.
+pub const HISTORY_BATCH_RECORDS: usize = 1_000;
+
 /// Concurrent calls of ImportValues in a Region. Each takes a thread, and can hold some hundred MiB.
 pub const IMPORT_THREADS_MAX: usize = 2;
 /// After this time, ImportValues starts no further call. The gateway allows 10 seconds, which leaves time for the last one.

@@ -76,6 +76,10 @@ pub const RESTORED_VALUES: u32 = 4;
 pub const CLAIMS_OF_REQUESTERS: u32 = 4;
 /// From this level on, the policies of `lockstep access grant` have their own limit for each user and role.
 pub const GRANTS_COUNTED_APART: u32 = 4;
+/// From this level on, every node passes the origin of a session on, and ends the sessions of a revoked origin.
+pub const SESSION_ORIGINS: u32 = 4;
+/// From this level on, a secret records which of its versions still log in.
+pub const KNOWN_LOGINS: u32 = 4;
 /// The highest level that this version knows.
 const NEWEST: u32 = 4;
 

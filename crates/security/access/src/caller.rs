@@ -3,7 +3,7 @@
 //! A caller is authenticated before the read barrier, and connections, streams and stacks keep it. So it has only identifiers and the
 //! facts that its credential fixes. What can change belongs to [`Rights`], which each authorization reads from its own view.
 
-use crate::{CertificateProof, ProviderClaims, Rights};
+use crate::{CertificateProof, Origin, ProviderClaims, Rights};
 use state_machine::{AccountId, Partition, Timestamp};
 use std::sync::Arc;
 
@@ -24,6 +24,8 @@ pub struct Caller {
     pub session: Option<Session>,
     /// Rights that deferred work brings along, in place of those in this cluster's tables. `None` for every signed request.
     pub carried: Option<Arc<Rights>>,
+    /// Who is behind a session or a stack's role. Read its id by [`Self::origin`], which covers all kinds of callers.
+    pub inherited_origin: Option<Origin>,
 }
 
 /// Kinds of callers.
@@ -170,6 +172,7 @@ impl Caller {
             account,
             session: None,
             carried: None,
+            inherited_origin: None,
         })
     }
 }
@@ -198,6 +201,7 @@ impl Caller {
             access_key_id: String::new(),
             session: None,
             carried: None,
+            inherited_origin: None,
         }
     }
 
@@ -218,7 +222,8 @@ impl Caller {
         let ancestors = revocable.into_iter().flat_map(|revocable| &revocable.ancestors);
         let issuers = self.certificate().into_iter().flat_map(|proof| &proof.issuers);
         let direct = std::iter::once(&self.account).chain(sign_in).chain(issuers).cloned();
-        direct.chain(ancestors.filter_map(|ancestor| ancestor.account.parse().ok()))
+        let origin = self.inherited_origin.as_ref().and_then(|origin| origin.account.parse().ok());
+        direct.chain(origin).chain(ancestors.filter_map(|ancestor| ancestor.account.parse().ok()))
     }
 
     /// The name of the user. `None` if the caller is not a user.

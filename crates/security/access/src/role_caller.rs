@@ -29,6 +29,7 @@ impl Authority {
             account,
             session: None,
             carried: None,
+            inherited_origin: None,
         })
     }
 }

@@ -21,7 +21,7 @@ impl<'a> Record<'a> {
     /// The record of a call with the resources that it `used`. Their owners get a record, too, unless the caller was denied.
     pub fn with_resources(call: &'a Call, event: Event<'a>, used: &'a [UsedResource]) -> Self {
         let owners = used.iter().filter(|used| used.is_permitted).map(|used| used.arn.account());
-        Self::of(call, Event { resources: Resource::list(used), ..event }).with_owners(owners)
+        Self::of(call, Event { resources: Resource::list(used), ..event }).with_owners(owners).with_versions_of(used)
     }
 }
 
@@ -37,6 +37,7 @@ mod tests {
         let used = |kind, account: &str, is_permitted| UsedResource {
             arn: ResourceArn::new(kind, &region, &account.parse().unwrap(), "a"),
             is_permitted,
+            versions: Vec::new(),
         };
         let used = [
             used(ResourceType::Alias, "111122223333", true),

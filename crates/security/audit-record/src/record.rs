@@ -6,6 +6,7 @@
 mod identity;
 mod json;
 mod members;
+mod value_versions;
 
 pub(crate) use json::write_timestamp;
 
@@ -15,7 +16,7 @@ use access::{CallerKind, VpcEndpoint};
 use identity::{WebIdentityUser, write_principal};
 use json::{Object, write_time};
 use members::{write_members, write_request_for};
-use operation::{Call, Fault};
+use operation::{Call, Fault, UsedResource};
 use proto::Encoded;
 use state_machine::{Region, Timestamp};
 use std::borrow::Cow;
@@ -96,6 +97,8 @@ pub struct Record<'a> {
     link_account: Option<&'a str>,
     /// The operator who made the call on a node.
     operator: Option<&'a str>,
+    /// The resources whose versions are recorded.
+    used: &'a [UsedResource],
 }
 
 /// `eventType` of calls.
@@ -124,6 +127,7 @@ impl<'a> Record<'a> {
             shared_id,
             link_account: None,
             operator: None,
+            used: &[],
         }
     }
 
@@ -153,6 +157,10 @@ impl<'a> Record<'a> {
         self
     }
 
+    pub(crate) fn with_versions_of(self, used: &'a [UsedResource]) -> Self {
+        Self { used, ..self }
+    }
+
     /// The record of a service's own action, such as the end of a rotation. The caller is the service.
     pub fn of_service_event(call: &'a Call, event: Event<'a>) -> Self {
         Self { event_type: SERVICE_EVENT, ..Self::of(call, event) }
@@ -177,6 +185,7 @@ impl<'a> Record<'a> {
             shared_id,
             link_account: None,
             operator: None,
+            used: &[],
         }
     }
 
@@ -277,20 +286,24 @@ impl<'a> Record<'a> {
     }
 
     /// Writes the values that the operation added. Another account gets them only if it owns all resources of the call.
+    /// It always gets the versions of its own parameters and secrets.
     fn write_details(&self, object: &mut Object<'_>, owner: Option<&str>) {
         let event = &self.event;
         let Caller::Authenticated(call) = self.caller else { return };
         let values = call.details.values();
         let is_foreign = |owner: &str| event.resources.iter().any(|resource| resource.account_id != owner);
-        if values.is_empty() || owner.is_some_and(is_foreign) {
+        let values = if owner.is_some_and(is_foreign) { &[] } else { values.as_slice() };
+        let versions = value_versions::listed(self.used, event.error, owner);
+        if values.is_empty() && versions.is_empty() {
             return;
         }
 
         let name = if kms_members::has_event_details(event) { "serviceEventDetails" } else { "additionalEventData" };
         let mut details = Object::begin(object.member(name));
-        for &(name, ref value) in values.iter() {
+        for &(name, ref value) in values {
             details.text(name, value);
         }
+        value_versions::write(&mut details, &versions);
         details.end();
     }
 
@@ -323,6 +336,7 @@ impl<'a> Record<'a> {
         let response = self.event.response.filter(|_| has_user)?;
         Some(WebIdentityUser {
             person: response.text("Person"),
+            source_identity: response.text("SourceIdentity"),
             provider: response.text("Provider")?,
             audience: response.text("Audience")?,
             subject: response.text("SubjectFromWebIdentityToken")?,
@@ -643,8 +657,8 @@ mod tests {
             written += "\n";
         }
         expect![[r#"
-            {"type":"IAMUser","principalId":"AIDA1","arn":"arn:aws:iam::111122223333:user/ops/ann","accountId":"111122223333","accessKeyId":"ASIAEXAMPLE","userName":"ann"}
-            {"type":"IAMUser","principalId":"AIDA1","arn":"arn:aws:iam::111122223333:user/ops/ann","accountId":"111122223333","accessKeyId":"ASIAEXAMPLE","userName":"ann","sessionContext":{"attributes":{"creationDate":"2026-11-21T18:49:03Z","mfaAuthenticated":"true"}}}
+            {"type":"IAMUser","principalId":"AIDA1","arn":"arn:aws:iam::111122223333:user/ops/ann","accountId":"111122223333","accessKeyId":"ASIAEXAMPLE","userName":"ann","originId":"AIDA1"}
+            {"type":"IAMUser","principalId":"AIDA1","arn":"arn:aws:iam::111122223333:user/ops/ann","accountId":"111122223333","accessKeyId":"ASIAEXAMPLE","userName":"ann","originId":"AIDA1","sessionContext":{"attributes":{"creationDate":"2026-11-21T18:49:03Z","mfaAuthenticated":"true"}}}
             {"type":"AssumedRole","principalId":"AROA1:s","arn":"arn:aws:sts::111122223333:assumed-role/deploy/s","accountId":"111122223333","accessKeyId":"ASIAEXAMPLE","sessionContext":{"sessionIssuer":{"type":"Role","principalId":"AROA1","arn":"arn:aws:iam::111122223333:role/ops/deploy","accountId":"111122223333","userName":"deploy"},"webIdFederationData":{"federatedProvider":"arn:aws:iam::111122223333:oidc-provider/example.com"},"attributes":{"creationDate":"2026-11-21T18:49:03Z","mfaAuthenticated":"false"},"sourceIdentity":"ann"}}
             {"type":"FederatedUser","principalId":"111122223333:v","arn":"arn:aws:sts::111122223333:federated-user/v","accountId":"111122223333","accessKeyId":"ASIAEXAMPLE","sessionContext":{"sessionIssuer":{"type":"Root","principalId":"111122223333","arn":"arn:aws:iam::111122223333:root","accountId":"111122223333"},"attributes":{"creationDate":"2026-11-21T18:49:03Z","mfaAuthenticated":"false"}}}
             {"type":"FederatedUser","principalId":"111122223333:v","arn":"arn:aws:sts::111122223333:federated-user/v","accountId":"111122223333","accessKeyId":"ASIAEXAMPLE","sessionContext":{"sessionIssuer":{"type":"IAMUser","arn":"arn:aws:iam::111122223333:user/ops/ann","accountId":"111122223333","userName":"ann"},"attributes":{"creationDate":"2026-11-21T18:49:03Z","mfaAuthenticated":"false"}}}

@@ -2,8 +2,8 @@
 
 use crate::journal::whole_lines;
 use crate::limits::SEARCH_BYTES_MAX;
-use crate::record::{Attribute, FoundRecord, lines as lines_of, parse};
-use crate::{Archive, TrailName};
+use crate::record::{Attribute, FoundRecord, event_time, lines as lines_of, parse, seconds};
+use crate::{Archive, Prefilter, TrailName};
 use serde::{Deserialize, Serialize};
 use std::collections::BTreeMap;
 use std::{fs, io};
@@ -28,6 +28,9 @@ pub struct Query {
     pub times: (i64, i64),
     /// An attribute that the records must have.
     pub attribute: Option<Attribute>,
+    /// Records that fail it may be left out.
+    #[serde(default, skip_serializing_if = "Option::is_none")]
+    pub prefilter: Option<Prefilter>,
 }
 
 /// The position of a search in each trail. Later records are not included.
@@ -49,6 +52,9 @@ pub struct Page {
     pub records: Vec<FoundRecord>,
     /// Where the next page begins; `None` on the last one.
     pub next: Option<Place>,
+    /// Seconds since 1970 of about the oldest record of the account that was searched, whether it matched or not.
+    #[serde(default, skip_serializing_if = "Option::is_none")]
+    pub oldest: Option<i64>,
 }
 
 /// Signed records that follow known blocks.
@@ -70,6 +76,8 @@ struct TrailScan {
     found: Vec<(usize, FoundRecord)>,
     /// The remaining bytes of the trail that this search may read.
     bytes_left: u64,
+    /// As [`Page::oldest`].
+    oldest: Option<i64>,
 }
 
 /// The position of a trail that was searched to its beginning.
@@ -121,11 +129,12 @@ impl Archive {
         }
 
         records.sort_by_key(|record| std::cmp::Reverse(record.event_time));
+        let oldest = scans.iter().filter_map(|scan| scan.oldest).min();
         if scans.iter().all(TrailScan::is_done) {
-            return Ok(Page { records, next: None });
+            return Ok(Page { records, next: None, oldest });
         }
         let next = scans.into_iter().map(|scan| (scan.trail, scan.position)).collect();
-        Ok(Page { records, next: Some(next) })
+        Ok(Page { records, next: Some(next), oldest })
     }
 
     /// The signed records of an account from `since` on (seconds since 1970) that follow the blocks `after`. Stops after `bytes_max`.
@@ -139,7 +148,7 @@ impl Archive {
         since: i64,
         bytes_max: usize,
     ) -> io::Result<Signed> {
-        let query = Query { account: account.to_owned(), times: (since, i64::MAX), attribute: None };
+        let query = Query { account: account.to_owned(), times: (since, i64::MAX), attribute: None, prefilter: None };
         let mut signed = Signed { records: Vec::new(), blocks: after, is_all: true };
         let mut bytes_left = bytes_max;
 
@@ -176,6 +185,7 @@ impl Archive {
         let Position { block, record } = scan.position;
         let lines = self.lines(&scan.trail, block, query.times)?.unwrap_or_default();
         scan.bytes_left = scan.bytes_left.saturating_sub(lines.len() as u64);
+        scan.oldest = first_time(&lines, query).or(scan.oldest);
         scan.found = matches(&lines, record, query);
         if scan.found.is_empty() {
             scan.position = self.below(&scan.trail, block);
@@ -211,7 +221,7 @@ impl Archive {
 
 impl TrailScan {
     fn new((trail, position): (TrailName, Position), bytes_left: u64) -> Self {
-        Self { trail, position, found: Vec::new(), bytes_left }
+        Self { trail, position, found: Vec::new(), bytes_left, oldest: None }
     }
 
     fn is_done(&self) -> bool {
@@ -219,10 +229,22 @@ impl TrailScan {
     }
 }
 
+/// The member that all records of the query's account have.
+fn account_member(query: &Query) -> String {
+    format!("\"recipientAccountId\":\"{}\"", query.account)
+}
+
+/// The time of the account's first record in a block, or the beginning of the query if that is later.
+fn first_time(lines: &[u8], query: &Query) -> Option<i64> {
+    let member = memchr::memmem::find(lines, account_member(query).as_bytes())?;
+    let start = memchr::memrchr(b'\n', &lines[..member]).unwrap_or_default();
+    Some(seconds(event_time(&lines[start..member])?)?.max(query.times.0))
+}
+
 /// The matching records below number `end`, with their numbers.
 fn matches(lines: &[u8], end: usize, query: &Query) -> Vec<(usize, FoundRecord)> {
     // Filter by substring first, so that only likely matches are parsed.
-    let account = format!("\"recipientAccountId\":\"{}\"", query.account);
+    let account = account_member(query);
     let needles = [Some(account.as_str()), query.attribute.as_ref().map(Attribute::needle)];
     let finders: Vec<_> = needles.into_iter().flatten().map(memchr::memmem::Finder::new).collect();
     if finders.iter().any(|finder| finder.find(lines).is_none()) {
@@ -230,9 +252,13 @@ fn matches(lines: &[u8], end: usize, query: &Query) -> Vec<(usize, FoundRecord)>
     }
 
     let (from, to) = query.times;
+    let prefilter = query.prefilter.as_ref().map(Prefilter::matcher);
     let mut records = Vec::new();
     for (number, line) in lines_of(lines).enumerate().take(end) {
         if finders.iter().any(|finder| finder.find(line).is_none()) {
+            continue;
+        }
+        if prefilter.as_ref().is_some_and(|selects| !selects(line)) {
             continue;
         }
         let Some(record) = parse(line, &query.account) else { continue };

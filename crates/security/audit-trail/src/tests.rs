@@ -86,7 +86,7 @@ const ANN: &str = "111122223333";
 const BOB: &str = "222233334444";
 
 fn query(attribute: Option<Attribute>) -> Query {
-    Query { account: ANN.to_owned(), times: (0, i64::MAX), attribute }
+    Query { account: ANN.to_owned(), times: (0, i64::MAX), attribute, prefilter: None }
 }
 
 /// The event ids of all results of a search, newest first. `limit` is the page size.

@@ -5,7 +5,7 @@
 use crate::draft::Stored;
 use crate::{CloudFormation, PRINCIPAL, StackError, tables};
 use access::policy::{Policy, PolicyKind};
-use access::{Authority, Caller, Resource, ResourceArn, ResourceType, SignIn, one};
+use access::{Authority, Caller, Origin, Resource, ResourceArn, ResourceType, SignIn, one};
 use async_trait::async_trait;
 use operation::{Call, Conditions, Details, Fault, FaultKind, Permit, Precondition, Requester, random_uuid};
 use provision::{Account, Api, CallError, Effect, Protection, Request};
@@ -99,11 +99,17 @@ impl CloudFormation {
         let passed = |key: &str| if key == "iam:PassedToService" { one(PRINCIPAL) } else { None };
         let permit =
             self.host.permit(view, call, "iam:PassRole", Resource::untagged(&role), Conditions::of(&passed))?;
-        self.assume(view, stack, text).map(|_| permit)
+        self.assume(view, stack, text, None).map(|_| permit)
     }
 
-    /// A call by a stack's role, if its trust policy allows that.
-    pub(crate) fn assume(&self, view: &dyn View, stack: &Arn, role_arn: &str) -> Result<Call, StackError> {
+    /// A call by a stack's role, if its trust policy allows that. It has the origin of `starter`, who began the operation.
+    pub(crate) fn assume(
+        &self,
+        view: &dyn View,
+        stack: &Arn,
+        role_arn: &str,
+        starter: Option<&Caller>,
+    ) -> Result<Call, StackError> {
         let region: Region = stack.region().parse().expect("a stack's ARN");
         let account: AccountId = stack.account().parse().expect("a stack's ARN");
         let service_call = Call {
@@ -120,6 +126,7 @@ impl CloudFormation {
         let caller =
             role.and_then(|role| authority.role_caller(view, &role, account, &Partition::of(&region), SESSION));
         let caller = caller.ok_or_else(|| unusable_role(role_arn))?;
+        let caller = Caller { inherited_origin: starter.and_then(Origin::of), ..caller };
         Ok(Call { caller: Arc::new(caller), via: None, source_arn: None, ..service_call })
     }
 

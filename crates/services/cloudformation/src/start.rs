@@ -160,7 +160,7 @@ impl CloudFormation {
         let actor = if role_arn.is_empty() || !may_use_role {
             call.clone()
         } else {
-            self.assume(view, &draft.arn(), &role_arn)?
+            self.assume(view, &draft.arn(), &role_arn, Some(&call.caller))?
         };
         Ok(Target { permit, draft, role_arn, actor })
     }

@@ -82,6 +82,10 @@ impl Identities {
 
     /// The rights of the caller's user or role, without session policies. `None` if its credential is no longer valid.
     fn principal_rights(&self, view: &dyn View, caller: &Caller) -> Option<Arc<Rights>> {
+        if caller.inherited_origin.as_ref().is_some_and(|origin| self.is_origin_revoked(view, origin)) {
+            return None;
+        }
+
         // Except for those of roles, sessions end with the access key that requested them.
         let long_term_key_id = caller.session.as_ref().map_or(&caller.access_key_id, |session| &session.issued_by);
 

@@ -35,6 +35,7 @@ mod role;
 pub mod row_permissions;
 mod service;
 mod session;
+mod session_origin;
 mod sign_in;
 mod sso;
 mod table_size;

@@ -213,5 +213,7 @@ pub(crate) const SESSION_NAME_CHARS: std::ops::RangeInclusive<usize> = 2..=64;
 pub(crate) const WEB_TOKEN_GRACE_MILLIS: u64 = 5 * 60_000;
 /// Distinct roles that can precede a session in role chaining. The session token lists them all.
 pub(crate) const ANCESTORS_MAX: usize = 20;
+/// Characters of a web identity's `sub` in its origin. OpenID Connect allows no longer subject.
+pub(crate) const ORIGIN_SUBJECT_CHARS_MAX: usize = 255;
 /// Size of a person's alias, such as an email address, in bytes. Longer ones are dropped. Tokens contain up to four.
 pub(crate) const ALIAS_BYTES_MAX: usize = 128;

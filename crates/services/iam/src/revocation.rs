@@ -4,15 +4,15 @@
 //! token carries `seen`: the account's last number in the view that issued it. A row with a higher number was therefore written
 //! after that view, and ends the session. No clocks are compared. A sign-out adds the id of its one sign-in to the row instead.
 //!
-//! Role chaining does not escape a revocation: a session also carries its sign-in and the earlier roles of its chain, each with
-//! its own `seen`. A row is deleted only after the sessions that it ended have expired.
+//! Role chaining does not escape a revocation: a session also carries its origin, its sign-in and the earlier roles of its chain,
+//! each with its own `seen`. A row is deleted only after the sessions that it ended have expired.
 
 use crate::limits::{ANCESTORS_MAX, ENDED_SIGN_INS_MAX, REVOCATION_KEPT_MILLIS, REVOCATIONS_PER_ACCOUNT_MAX};
 use crate::sso::provider;
 use crate::tables::state::{RevocationRecord, RevokeSessionsCommand};
 use crate::tables::{FORMAT, SessionClaims};
 use crate::{IamError, Identities};
-use access::{Ancestor, Caller, CallerKind, Revocable, SignIn};
+use access::{Ancestor, Caller, CallerKind, Origin, Revocable, SignIn};
 use prost::Message as _;
 use state_machine::{
     AccountId, Applied, Command, Key, Refusal, Table, Timestamp, View, Writes, access_version, feature_level,
@@ -22,7 +22,7 @@ use state_machine::{
 /// The name of the row with the account's last revocation number. It is never deleted.
 const LAST: &str = "last";
 
-/// The name of a person's row.
+/// The name of a person's row. An IAM user's row has the user's unique id as `name`.
 pub(crate) fn of_person(name: &str) -> String {
     format!("person/{}", name.to_lowercase())
 }
@@ -68,12 +68,12 @@ impl SessionClaims {
         let Some(session) = &caller.session else { return Ok(None) };
 
         // A caller with a client certificate has no `seen`: each call begins a new session, so use the current number.
-        let origin = session
+        let parent = session
             .revocable
             .clone()
             .unwrap_or_else(|| Revocable { seen: last(view, &caller.account), ..Revocable::default() });
 
-        self.ancestors = origin.ancestors;
+        self.ancestors = parent.ancestors;
         // The user id of a role session is `<role id>:<session name>`.
         let role_id = caller.user_id.split(':').next().unwrap_or_default().to_owned();
         // A role that is already in the chain keeps its earlier `seen`, which covers the later one.
@@ -83,7 +83,7 @@ impl SessionClaims {
             self.ancestors.push(Ancestor {
                 account: caller.account.to_string(),
                 role_id,
-                seen: origin.seen,
+                seen: parent.seen,
                 role_name,
             });
         }
@@ -93,7 +93,7 @@ impl SessionClaims {
             });
         }
 
-        let Some(sign_in) = origin.sign_in else { return Ok(None) };
+        let Some(sign_in) = parent.sign_in else { return Ok(None) };
         self.follow(&sign_in);
         Ok(Some(sign_in.terms.map_or(session.expires_at, |terms| Timestamp::from_millis(terms.expires_at))))
     }
@@ -111,7 +111,7 @@ impl SessionClaims {
 }
 
 impl Identities {
-    /// True if the caller's session of the role with this unique id was revoked, or anything that it comes from.
+    /// True if the caller's session of the role with this unique id was revoked, or a session or sign-in that it comes from.
     pub(crate) fn is_revoked(&self, view: &dyn View, caller: &Caller, role_id: &str) -> bool {
         let Some(session) = &caller.session else { return false };
         let Some(Revocable { seen, sign_in, ancestors }) = &session.revocable else { return false };
@@ -123,10 +123,20 @@ impl Identities {
         {
             return true;
         }
-        if self.has_revoked_since(view, &caller.account, *seen, role_id, person) {
+
+        // Each account of the chain can end it by either name.
+        let names = [person, caller.inherited_origin.as_ref().map(Origin::name)];
+        if self.has_revoked_since(view, &caller.account, *seen, role_id, &names) {
             return true;
         }
-        ancestors.iter().any(|ancestor| self.is_ancestor_revoked(view, ancestor, person))
+        ancestors.iter().any(|ancestor| self.is_ancestor_revoked(view, ancestor, &names))
+    }
+
+    /// True if the sessions of this user or web identity were revoked after the chain began.
+    pub(crate) fn is_origin_revoked(&self, view: &dyn View, origin: &Origin) -> bool {
+        let Ok(account) = origin.account.parse::<AccountId>() else { return false };
+        self.last_revocation(view, &account) > origin.seen
+            && record(view, &account, &of_person(origin.name())).is_some_and(|row| row.number > origin.seen)
     }
 
     fn is_sign_in_revoked(&self, view: &dyn View, sign_in: &SignIn, person: &str) -> bool {
@@ -140,7 +150,7 @@ impl Identities {
         self.last_revocation(view, &sign_in.account) > sign_in.seen && has_ended(view, sign_in, person)
     }
 
-    fn is_ancestor_revoked(&self, view: &dyn View, ancestor: &Ancestor, person: Option<&str>) -> bool {
+    fn is_ancestor_revoked(&self, view: &dyn View, ancestor: &Ancestor, names: &[Option<&str>]) -> bool {
         let Ok(account) = ancestor.account.parse::<AccountId>() else { return true };
 
         // Nobody could revoke the sessions of a deleted role, so its deletion ends them.
@@ -149,7 +159,7 @@ impl Identities {
             return true;
         }
 
-        self.has_revoked_since(view, &account, ancestor.seen, &ancestor.role_id, person)
+        self.has_revoked_since(view, &account, ancestor.seen, &ancestor.role_id, names)
     }
 
     /// True if the role or the person has a revocation with a number above `seen`.
@@ -159,12 +169,12 @@ impl Identities {
         account: &AccountId,
         seen: u64,
         role_id: &str,
-        person: Option<&str>,
+        names: &[Option<&str>],
     ) -> bool {
         if self.last_revocation(view, account) <= seen {
             return false;
         }
-        let subjects = person.map(of_person).into_iter().chain([of_role(role_id)]);
+        let subjects = names.iter().flatten().copied().map(of_person).chain([of_role(role_id)]);
         subjects.filter_map(|subject| record(view, account, &subject)).any(|row| row.number > seen)
     }
 

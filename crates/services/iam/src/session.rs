@@ -14,7 +14,7 @@ use crypto::Vault;
 use operation::Call;
 use prost::Message as _;
 use proto::sts::v1::{Credentials, PolicyDescriptorType};
-use state_machine::{AccountId, Arn, View};
+use state_machine::{AccountId, Arn, View, feature_level};
 
 /// Temporary credentials, and how much of a session token they take.
 pub(crate) struct Issued {
@@ -94,7 +94,7 @@ impl Iam {
             expires_at,
             ..claims
         };
-        claims.seal(&self.host.vault, token_bytes_min)
+        claims.seal(&*self.host.replica.local(), &self.host.vault, token_bytes_min)
     }
 }
 
@@ -103,9 +103,10 @@ impl SessionClaims {
     ///
     /// # Errors
     /// Those of [`Iam::issue`].
-    pub(crate) fn seal(self, vault: &Vault, token_bytes_min: Option<i32>) -> Result<Issued, IamError> {
+    pub(crate) fn seal(self, view: &dyn View, vault: &Vault, token_bytes_min: Option<i32>) -> Result<Issued, IamError> {
         let mut claims = Self { format: FORMAT, ..self };
-        // They get the space that everything else leaves, so they never make a request fail.
+        // These two are added after the check of the size, so they never make a request fail.
+        let origin = claims.origin.take();
         let provider_claims = claims.provider_claims.take();
         let id = IdKind::TemporaryAccessKey.generate();
         let (mut secret, mut token) = vault.new_session(&id, &claims.encode_to_vec())?;
@@ -121,9 +122,12 @@ impl SessionClaims {
             });
         }
 
-        if provider_claims.is_some() {
+        if origin.is_some() || provider_claims.is_some() {
             // Base64 encodes three bytes as four characters.
-            claims.add_provider_claims(provider_claims, (SESSION_TOKEN_BYTES_MAX - token.len()) / 4 * 3);
+            let bytes_max = claims.encoded_len() + (SESSION_TOKEN_BYTES_MAX - token.len()) / 4 * 3;
+            claims.origin = origin;
+            claims.provider_claims = provider_claims;
+            claims.shrink_to(view, bytes_max);
             (secret, token) = vault.new_session(&id, &claims.encode_to_vec())?;
         }
 
@@ -150,11 +154,13 @@ impl SessionClaims {
         })
     }
 
-    /// Adds the claims that fit into `free_bytes`. The session withholds the others.
-    fn add_provider_claims(&mut self, provider_claims: Option<ProviderClaims>, free_bytes: usize) {
-        let bytes_max = self.encoded_len() + free_bytes;
-        self.provider_claims = provider_claims;
-        while self.encoded_len() > bytes_max {
+    /// Drops the provider's claims that do not fit, which the session then withholds. The origin stays. It can exceed `bytes_max`
+    /// only if it is a long `sub`, or while an older node, which cannot read compact claims, is a member.
+    fn shrink_to(&mut self, view: &dyn View, bytes_max: usize) {
+        if self.encoded_len() > bytes_max && feature_level::of(view) >= feature_level::SESSION_ORIGINS {
+            self.compact();
+        }
+        while self.encoded_len() > bytes_max && self.provider_claims.is_some() {
             self.provider_claims = self.provider_claims.take().and_then(ProviderClaims::without_largest);
         }
     }

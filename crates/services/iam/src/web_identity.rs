@@ -2,12 +2,12 @@
 
 use crate::assumable_role::AssumableRole;
 use crate::identity_providers::ProviderError;
-use crate::limits::WEB_TOKEN_LEEWAY_SECONDS;
+use crate::limits::{ORIGIN_SUBJECT_CHARS_MAX, WEB_TOKEN_LEEWAY_SECONDS};
 use crate::session::session_tags;
 use crate::tables::{ProviderRecord, SessionClaims, Tag};
-use crate::{Iam, IamError};
+use crate::{Iam, IamError, session_origin};
 use access::policy::withheld;
-use access::{Caller, CallerKind, Claim, ProviderClaims, UnverifiedToken, WebClaims};
+use access::{Caller, CallerKind, Claim, Origin, ProviderClaims, UnverifiedToken, WebClaims};
 use operation::{Call, Conditions, one, tag};
 use state_machine::{Timestamp, View};
 use std::sync::Arc;
@@ -110,12 +110,20 @@ impl WebUser<'_> {
             check("sts:SetSourceIdentity")?;
         }
 
+        let origin = match source_identity.filter(|name| !name.is_empty()) {
+            Some(name) => Origin::person(name),
+            None => {
+                let subject: String = claims.subject.chars().take(ORIGIN_SUBJECT_CHARS_MAX).collect();
+                session_origin::revocable(view, &role.account, Origin::person(&subject))
+            }
+        };
         let source_identity = source_identity.unwrap_or_default().to_owned();
         Ok(SessionClaims {
             tags,
             transitive_tag_keys: transitive,
             source_identity,
             provider,
+            origin: Some(origin),
             provider_claims: Some(self.carried_claims()),
             ..SessionClaims::default()
         })

@@ -29,6 +29,10 @@ pub(crate) const ROTATION_HOURS_MIN: u64 = 4;
 pub(crate) const ROTATION_HOURS_MAX: u64 = 23;
 /// Longest time between rotations by a `rate()` expression in days.
 pub(crate) const ROTATION_DAYS_MAX: u64 = 999;
+/// Earlier versions that a rotation reads to state which of them it ends. Without changes by hand, there is at most one.
+pub(crate) const STATED_VERSIONS_MAX: usize = 10;
+/// Versions of a secret whose validity is recorded: twice AWS's quota, since deleted versions stay in the audit trail.
+pub(crate) const KNOWN_LOGINS_MAX: usize = 200;
 /// Retries of a rotation step. After that, the rotation starts again in its next window.
 pub(crate) const ROTATION_FAILURES_MAX: u32 = 5;
 /// Base of the exponential backoff of a rotation step, in milliseconds: the delay after n failures is this times 2^n.

@@ -20,6 +20,9 @@ pub(crate) fn rate(_region: &Region, operation: &'static str) -> Option<Rate> {
         | "StopReplicationToReplica" => Rate::per_second("changes", 50),
         // AWS has neither. They have the rates of DeleteSecret and ListSecretVersionIds.
         "DestroySecretVersion" | "ListSecretVersionAuthors" => Rate::per_second(operation, 50),
+        "ListSecretLogins" => Rate::per_second(operation, 50),
+        // A probe holds a connection to a database for up to 10 seconds.
+        "ProbeSecretLogin" => Rate::per_second(operation, 10),
         "RotateSecret" | "CancelRotateSecret" => Rate::per_second("rotation", 50),
         "TagResource" | "UntagResource" => Rate::per_second("tags", 50),
         "CreateSecret" | "DeleteSecret" | "RestoreSecret" | "GetRandomPassword" | "ListSecretVersionIds" => {

@@ -107,7 +107,8 @@ pub(crate) fn revised<'a>(previous: Option<&SecretRecord>, record: &'a SecretRec
 /// The part of a record that replicas share.
 fn replicated_fields(record: &SecretRecord) -> SecretRecord {
     let version = |version: &Version| Version { kms_key_id: String::new(), accessed_on: 0, ..version.clone() };
-    let rotation = record.rotation.clone().map(|rotation| Rotation { run: None, ..rotation });
+    // The other Region may be below the feature level of `logins`.
+    let rotation = record.rotation.clone().map(|rotation| Rotation { run: None, logins: None, ..rotation });
     SecretRecord {
         versions: record.versions.iter().map(version).collect(),
         rotation,

@@ -13,7 +13,7 @@ pub(crate) fn can_be_stored(view: &dyn View) -> bool {
 /// The requester of a call, limited to the fields that every node knows. An older node would drop unknown fields,
 /// and so write different bytes to its tables.
 pub(crate) fn of(view: &dyn View, authority: &Authority, call: &Call) -> Requester {
-    let mut requester = Requester::of(call);
+    let mut requester = with_storable_origin(view, call);
     // Without its claims, the requester withholds them.
     if feature_level::of(view) < feature_level::CLAIMS_OF_REQUESTERS
         && let Some(session) = &mut requester.session
@@ -34,6 +34,19 @@ pub(crate) fn of(view: &dyn View, authority: &Authority, call: &Call) -> Request
     }
 }
 
+/// As [`of`], with only the fields that an audit record needs.
+pub(crate) fn for_record(view: &dyn View, call: &Call) -> Requester {
+    with_storable_origin(view, call).for_record()
+}
+
+fn with_storable_origin(view: &dyn View, call: &Call) -> Requester {
+    let mut requester = Requester::of(call);
+    if feature_level::of(view) < feature_level::SESSION_ORIGINS {
+        requester.origin = None;
+    }
+    requester
+}
+
 #[cfg(test)]
 mod tests {
     use super::*;
@@ -43,11 +56,12 @@ mod tests {
     use std::sync::Arc;
 
     #[test]
-    fn revocations_and_claims_are_stored_from_their_feature_levels_on() {
+    fn revocations_claims_and_origins_are_stored_from_their_feature_levels_on() {
         let mut call = testkit::call_of(testkit::ACCOUNT);
         let revocable = Some(Revocable { seen: 1, ..Revocable::default() });
         let claims = Some(ProviderClaims::default());
         Arc::make_mut(&mut call.caller).session = Some(Session { revocable, claims, ..Session::default() });
+        Arc::make_mut(&mut call.caller).inherited_origin = Some(access::Origin::person("ann"));
 
         let authority = testkit::TestCluster::new(&[]).host().authority;
         let mut tables = crate::tests::TestSecrets::new().tables();
@@ -56,6 +70,9 @@ mod tests {
             tables.commit(&raised.writes);
             let session = of(&tables, &authority, &call).session.expect("a session");
             assert_eq!((session.revocable.is_some(), session.claims.is_some()), expected, "level {level}");
+            for requester in [of(&tables, &authority, &call), for_record(&tables, &call)] {
+                assert_eq!(requester.origin.is_some(), level == 4, "level {level}");
+            }
         }
     }
 }

@@ -39,37 +39,14 @@ impl RotatedSecret {
         step: RunRotationStepCommand,
         role: Option<&str>,
     ) -> Result<Self, String> {
-        let call = Call {
-            request_id: random_uuid().to_string(),
-            event_id: random_uuid(),
-            attempt: RequestId(crypto::random_bytes()).into(),
-            caller: Arc::new(caller(&secrets, view, arn, role)?),
-            region: cluster::region(view),
-            // `due_at` is in the cluster's time, which can be ahead. A call has the time of the node's clock.
-            received_at: Timestamp::from_millis(run.due_at.saturating_sub(cluster::ahead(view))),
-            source_ip: None,
-            user_agent: "secretsmanager.amazonaws.com".to_owned(),
-            secure_transport: true,
-            source_arn: None,
-            token_expires_at: None,
-            x509_signature: None,
-            precondition: None,
-            stack_tags: Vec::new(),
-            is_transit: false,
-            endpoint: None,
-            via: None,
-            details: Details::default(),
-        };
+        // `due_at` is in the cluster's time, which can be ahead. A call has the time of the node's clock.
+        let at = Timestamp::from_millis(run.due_at.saturating_sub(cluster::ahead(view)));
+        let call = role_call(&secrets, view, arn, role, at)?;
         Ok(Self { secrets, call, arn: arn.to_string(), run, step })
     }
 
-    fn next_call(&self) -> Call {
-        let attempt = RequestId(crypto::random_bytes()).into();
-        Call { request_id: random_uuid().to_string(), event_id: random_uuid(), attempt, ..self.call.clone() }
-    }
-
     async fn value(&self, request: GetSecretValueRequest) -> Result<Option<Secret>, String> {
-        match self.secrets.get_secret_value(&self.next_call(), request).await {
+        match self.secrets.get_secret_value(&next_call(&self.call), request).await {
             Ok(response) => Ok(response.secret_string.map(|text| Secret::new(text.into_bytes()))),
             Err(fault) if fault.code == "ResourceNotFoundException" => Ok(None),
             Err(fault) => Err(cause(&fault)),
@@ -122,7 +99,7 @@ impl operation::RotatedSecret for RotatedSecret {
             ..PutSecretValueRequest::default()
         };
 
-        let call = self.next_call();
+        let call = next_call(&self.call);
         let response = put_secret_value::run(self.secrets.clone(), call.clone(), request.clone()).await;
         match self.secrets.recorded(&call, "PutSecretValue", &request, response) {
             // A previous leader has already written a value, which stays.
@@ -144,7 +121,7 @@ impl operation::RotatedSecret for RotatedSecret {
             move_to_version_id: Some(self.run.version_id.clone()),
         };
 
-        let call = self.next_call();
+        let call = next_call(&self.call);
         let secrets = self.secrets.clone();
         let token = self.run.token.clone();
         let response =
@@ -160,7 +137,44 @@ impl operation::RotatedSecret for RotatedSecret {
     }
 }
 
-fn cause(fault: &Fault) -> String {
+/// The template for the calls of a function with the permissions of `role`, about the secret `arn`.
+pub(crate) fn role_call(
+    secrets: &SecretsManager,
+    view: &dyn View,
+    arn: &Arn,
+    role: Option<&str>,
+    at: Timestamp,
+) -> Result<Call, String> {
+    Ok(Call {
+        request_id: random_uuid().to_string(),
+        event_id: random_uuid(),
+        attempt: RequestId(crypto::random_bytes()).into(),
+        caller: Arc::new(caller(secrets, view, arn, role)?),
+        region: cluster::region(view),
+        received_at: at,
+        source_ip: None,
+        user_agent: "secretsmanager.amazonaws.com".to_owned(),
+        secure_transport: true,
+        source_arn: None,
+        token_expires_at: None,
+        x509_signature: None,
+        precondition: None,
+        stack_tags: Vec::new(),
+        is_transit: false,
+        endpoint: None,
+        via: None,
+        details: Details::default(),
+    })
+}
+
+/// A call like `template`, with its own ids.
+pub(crate) fn next_call(template: &Call) -> Call {
+    let attempt = RequestId(crypto::random_bytes()).into();
+    Call { request_id: random_uuid().to_string(), event_id: random_uuid(), attempt, ..template.clone() }
+}
+
+/// The error of a function's call, as the reason of a failure.
+pub(crate) fn cause(fault: &Fault) -> String {
     format!("{}: {}", fault.code, fault.message)
 }
 

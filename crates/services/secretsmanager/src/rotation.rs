@@ -14,7 +14,7 @@ use crate::tables::state::{
     Version,
 };
 use crate::tables::{self, SecretRecord};
-use crate::{SecretsError, secret_event};
+use crate::{SecretsError, secret_event, version_validity};
 use access::quota::{self, Quota};
 use operation::ResourceArn;
 use state_machine::{AccountId, Applied, Command, Refusal, Timestamp, View, Writes, due, kind};
@@ -86,6 +86,7 @@ pub(crate) fn begin(
 
     let event = if run.is_test { "TestRotationStarted" } else { "RotationStarted" };
     secret_event::emit(view, writes, at, account, record, event);
+    version_validity::forget(record, &run.version_id);
     record.rotation.get_or_insert_default().run = Some(run);
     record.changed_at = at.as_millis();
     Ok(())
@@ -301,7 +302,14 @@ fn advance(at: Timestamp, record: &mut SecretRecord, outcome: &StepOutcome) -> O
         stages::detach(&mut record.versions, PENDING);
         record.revision += 1;
         record.changed_at = at.as_millis();
+        if let Some(statement) = run.statement {
+            version_validity::record_rotation(record, statement);
+        }
         return Some("RotationSucceeded");
+    }
+
+    if run.step() == RotationStep::Set {
+        run.statement.clone_from(&outcome.statement);
     }
 
     let next = match run.step() {

@@ -2,11 +2,12 @@
 
 use crate::limits::ROTATION_FAILURE_CHARS_MAX;
 use crate::rotated_secret::RotatedSecret;
+use crate::rotation_logins::RotationLogins;
 use crate::secret_value::account_of;
 use crate::tables::state::{BeginRotationCommand, RotationStep, RunRotationStepCommand, StepOutcome};
-use crate::{SecretsError, SecretsManager, rotation};
+use crate::{SecretsError, SecretsManager, rotation, tables};
 use async_trait::async_trait;
-use operation::{Fault, Functions};
+use operation::{Fault, Functions, Logins};
 use serde_json::json;
 use state_machine::{AccountId, Arn, Timestamp, View, cluster, feature_level};
 use std::sync::Arc;
@@ -29,6 +30,10 @@ impl Functions for NoFunctions {
     }
 
     async fn invoke(&self, _arn: &str, _event: Vec<u8>, _secret: &dyn operation::RotatedSecret) -> Result<(), String> {
+        Err("the node's configuration has no rotation functions".to_owned())
+    }
+
+    fn logins(&self, _arn: &str) -> Result<Box<dyn Logins>, String> {
         Err("the node's configuration has no rotation functions".to_owned())
     }
 }
@@ -58,7 +63,16 @@ impl SecretsManager {
 
         let role = self.functions.role(&rotation.function);
         let secret = RotatedSecret::new(self.clone(), &*view, &arn, run.clone(), command.clone(), role.as_deref());
+        let record = tables::same_secret(&*view, &account_of(&arn), &command.name, &command.suffix)?;
+        let at = Timestamp::from_millis(run.due_at.saturating_sub(cluster::ahead(&*view)));
+        let logins = RotationLogins::new(&self, &*view, &arn, &record, at);
         drop(view);
+
+        // Its reads precede the step, because a single user's applications fail from setSecret until finishSecret.
+        let statement = match logins {
+            Ok(logins) if run.step() == RotationStep::Set => logins.statement(&run.version_id).await,
+            _ => None,
+        };
 
         let step = match run.step() {
             _ if run.is_test => "testSecret",
@@ -93,9 +107,12 @@ impl SecretsManager {
         // The cause enters the command only once every node can store it. The audit record always has it.
         let can_store_failure = feature_level::of(&*view) >= feature_level::ROTATION_FAILURES;
         let stored = if can_store_failure { failure.clone() } else { String::new() };
-        let outcome = StepOutcome { succeeded: response.is_ok(), failure: stored };
+
+        // After a change of the labels, the step may have read other values than the statement.
+        let revision = tables::secret(&*view, &account_of(&arn), &command.name).map(|record| record.revision);
+        let statement = statement.filter(|_| revision == Some(record.revision));
+        let outcome = StepOutcome { succeeded: response.is_ok(), failure: stored, statement };
         if let Some(event) = rotation::event_of(&*view, &command, &outcome) {
-            let at = Timestamp::from_millis(run.due_at.saturating_sub(cluster::ahead(&*view)));
             self.record_rotation_event(&cluster::region(&*view), at, event, &failure, &arn)?;
         }
         Ok(RunRotationStepCommand { outcome: Some(outcome), ..command })

@@ -9,7 +9,7 @@ use crate::tables::state::{NewVersion, Sealed, Version};
 use crate::{SecretsError, SecretsManager, requester, tables};
 use access::{Caller, CallerKind, Permit};
 use crypto::{Secret, Vault, sha256};
-use operation::{Call, one};
+use operation::{Call, ResourceArn, ValueAccess, ValueVersion, one};
 use proto::kms::v1::{DataKeySpec, DecryptRequest, EncryptRequest, GenerateDataKeyRequest};
 use state_machine::{AccountId, Arn, View, feature_level};
 use std::borrow::Cow;
@@ -47,6 +47,12 @@ impl SecretValue {
             return Err(SecretsError::invalid("A secret value can have at most 65536 bytes."));
         }
         Ok(Some(value))
+    }
+
+    /// Adds the version with this value to the call's audit record.
+    pub(crate) fn record_version(&self, call: &Call, arn: &ResourceArn, version_id: &str, access: ValueAccess) {
+        let value_type = if self.binary { "SecretBinary" } else { "SecretString" };
+        call.details.add_version(arn, ValueVersion { id: Some(version_id.to_owned()), value_type, access });
     }
 
     /// The value as the members `SecretString` and `SecretBinary`.

@@ -283,6 +283,7 @@ fn turned_off(saved: Rotation) -> Rotation {
         window_closes_at: _,
         run: _,
         failure: _,
+        logins: _,
     } = saved;
     Rotation { function, rules, rotated_at, partner_metadata, partner_role, ..Rotation::default() }
 }

@@ -7,6 +7,7 @@ mod change_event;
 mod data_type;
 mod error;
 mod filter;
+mod history;
 mod image_search;
 mod label;
 mod limits;

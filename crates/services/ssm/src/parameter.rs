@@ -3,10 +3,10 @@
 use crate::read_permit::ReadPermit;
 use crate::selector::SelectedVersion;
 use crate::tables::{ParameterType, VersionRecord};
-use crate::{Ssm, SsmError};
+use crate::{Ssm, SsmError, history};
 use base64::Engine as _;
 use base64::engine::general_purpose::STANDARD as BASE64;
-use operation::Call;
+use operation::{Call, ValueAccess};
 use proto::ssm::v1::Parameter;
 use proto::timestamp;
 use state_machine::View;
@@ -46,6 +46,10 @@ impl Ssm {
         version: &VersionRecord,
         with_decryption: bool,
     ) -> Result<String, SsmError> {
+        let is_ciphertext = version.r#type() == ParameterType::SecureString && !with_decryption;
+        let access = if is_ciphertext { ValueAccess::ReadCiphertext } else { ValueAccess::Read };
+        history::record_version(call, permit.arn(), Some(version.version), version.r#type(), access);
+
         match (version.r#type(), with_decryption) {
             // Boxed, so that reads of other parameters do not copy and wipe the state of a decryption.
             (ParameterType::SecureString, true) => Box::pin(self.decrypt(view, call, permit, version)).await,

@@ -89,7 +89,7 @@ impl Ssm {
         vec![target(scope.name()), target(&format!("{}*", scope.prefix()))]
     }
 
-    fn check_review(&self, view: &dyn View, call: &Call) -> Result<(), SsmError> {
+    pub(crate) fn check_review(&self, view: &dyn View, call: &Call) -> Result<(), SsmError> {
         self.check(view, call, Self::LIST_ACTION, &call.all_resources("ssm", "*"), Conditions::NONE)
     }
 

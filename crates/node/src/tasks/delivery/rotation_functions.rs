@@ -4,7 +4,7 @@ use crate::base::config::{LiveConfig, RotationFunction, admits};
 use crate::base::limits;
 use crate::tasks::delivery::invoke::invoke;
 use async_trait::async_trait;
-use operation::{Functions, RotatedSecret};
+use operation::{Functions, Logins, RotatedSecret};
 use rotators::{DatabaseRotator, WebhookRotator};
 use state_machine::{AccountId, Arn};
 use std::collections::BTreeMap;
@@ -110,6 +110,14 @@ impl Functions for ConfiguredFunctions {
             None => {}
         }
         invoke(&self.external(arn, &account).ok_or("the configuration does not have this function")?, event).await
+    }
+
+    fn logins(&self, arn: &str) -> Result<Box<dyn Logins>, String> {
+        match self.built_in(arn) {
+            Some(BuiltIn::Database(rotator)) => Ok(Box::new(rotator)),
+            Some(BuiltIn::Webhook(_)) => Err("only the webhook's service knows which values it has revoked".to_owned()),
+            None => Err("only the external rotation function knows which values it has revoked".to_owned()),
+        }
     }
 }
 

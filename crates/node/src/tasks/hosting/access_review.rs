@@ -19,6 +19,7 @@ use tokio::runtime::Handle;
 use tokio::sync::Mutex;
 
 /// The services whose resources can be reviewed.
+#[derive(Clone)]
 pub(super) struct Reviewed {
     pub(super) host: Host,
     pub(super) kms: Arc<Kms>,
@@ -126,7 +127,7 @@ async fn with_views<T: Send + 'static>(
 }
 
 /// Runs `work` on a thread that may block. It keeps its turn until it ends, even if the caller has left.
-async fn in_turn<T: Send + 'static>(
+pub(super) async fn in_turn<T: Send + 'static>(
     queue: Arc<Mutex<()>>,
     work: impl FnOnce() -> Result<T, Fault> + Send + 'static,
 ) -> Result<T, Fault> {

@@ -11,7 +11,7 @@ use acm::{AcmeIssuer, Mailer, Order, RenewalInformation};
 use async_trait::async_trait;
 use crypto::Secret;
 use eventbridge::{Message, Targets};
-use operation::{Call, Functions, Permit, RotatedSecret};
+use operation::{Call, Functions, Logins, Permit, RotatedSecret};
 use proto::acm::v1::{FailureReason, RevocationReason};
 use sns::{Endpoints, Outgoing};
 use state_machine::delivery::{Failure, Sent};
@@ -96,6 +96,10 @@ impl<C: Functions> Functions for Gated<C> {
 
     async fn invoke(&self, arn: &str, event: Vec<u8>, secret: &dyn RotatedSecret) -> Result<(), String> {
         self.unless_isolated()?.invoke(arn, event, secret).await
+    }
+
+    fn logins(&self, arn: &str) -> Result<Box<dyn Logins>, String> {
+        self.unless_isolated()?.logins(arn)
     }
 }
 

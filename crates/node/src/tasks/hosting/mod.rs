@@ -1,5 +1,6 @@
 //! Starts AWS's services on a node, and runs their jobs.
 
+mod access_history;
 mod access_review;
 mod caller_api;
 pub(crate) mod due_queue;

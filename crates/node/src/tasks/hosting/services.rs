@@ -12,6 +12,7 @@ use crate::tasks::delivery::sns_endpoints::{self, ConfiguredEndpoints, Notificat
 use crate::tasks::disaster_recovery::backup_catalogue;
 use crate::tasks::disaster_recovery::new_material;
 use crate::tasks::disaster_recovery::tracked_tables;
+use crate::tasks::hosting::access_history::Searched;
 use crate::tasks::hosting::access_review::Reviewed;
 use crate::tasks::hosting::import_values;
 use crate::tasks::hosting::isolation_gate::IsolationGate;
@@ -139,6 +140,7 @@ pub(crate) struct Served {
     /// All operations but those of `iam`.
     handlers: Handlers,
     reviewed: Reviewed,
+    searched: Searched,
     acme: AcmeSite,
     approvals: ApprovalSite,
     notifications: NotificationSite,
@@ -205,6 +207,7 @@ pub(crate) fn start(
     let acmpca = acmpca.with_retention_days(move || reloadable.get().limits.expired_certificate_days);
     let acmpca = Arc::new(acmpca.with_meter(cloudwatch.clone()));
     let reviewed = Reviewed { host: host.clone(), kms: kms.clone(), secrets: secrets.clone(), ssm: ssm.clone() };
+    let searched = Searched { services: reviewed.clone(), records: Records::of(member), rates: member.rates.clone() };
     let ram = Arc::new(Ram::new(host.clone(), kms.clone(), ssm.clone(), acmpca.clone()));
 
     let network = ChallengeNetwork::new(&config.acme, config.seal == SealConfig::Dev);
@@ -242,6 +245,7 @@ pub(crate) fn start(
         Served {
             handlers,
             reviewed,
+            searched,
             acme,
             approvals,
             notifications,
@@ -259,7 +263,7 @@ pub(crate) fn start(
 pub(crate) fn served(region: Region, replica: Arc<dyn Replica>, served: Served, home: &Arc<Iam>) -> Services {
     let services = Services::new(region, replica, home.host().replica.clone(), home.identities().clone());
     let services = services.with(served.handlers).with(home.handlers()).metered(served.meter).trusting(served.anchors);
-    let services = services.with(served.reviewed.handlers(home.clone()));
+    let services = services.with(served.reviewed.handlers(home.clone())).with(served.searched.handlers(home.clone()));
     let services = services.with_site(acme_site::PATH, Arc::new(served.acme));
     let services = services.with_site(domain_approval_page::PATH, Arc::new(served.approvals));
     services.with_site(sns_endpoints::PATH, Arc::new(served.notifications))

@@ -14,6 +14,7 @@ pub(super) struct WebIdentityUser<'a> {
     pub(super) subject: &'a str,
     /// The name of somebody who has signed in.
     pub(super) person: Option<&'a str>,
+    pub(super) source_identity: Option<&'a str>,
 }
 
 impl WebIdentityUser<'_> {
@@ -22,6 +23,7 @@ impl WebIdentityUser<'_> {
         identity.text("principalId", &[self.provider, self.audience, self.subject].join(":"));
         identity.text("userName", self.person.unwrap_or(self.subject));
         identity.text("identityProvider", self.provider);
+        identity.text("originId", &format!("person:{}", self.person.or(self.source_identity).unwrap_or(self.subject)));
     }
 }
 
@@ -51,6 +53,9 @@ pub(super) fn write_principal(identity: &mut Object<'_>, caller: &access::Caller
     identity.text("accessKeyId", &caller.access_key_id);
     if let Some(name) = caller.user_name() {
         identity.text("userName", name);
+    }
+    if let Some(origin) = caller.origin() {
+        identity.text("originId", origin);
     }
     if let Some(session) = &caller.session {
         write_session(identity, caller, session);

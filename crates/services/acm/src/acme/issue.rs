@@ -104,6 +104,7 @@ impl Acm {
                 revocable: None,
             }),
             carried: None,
+            inherited_origin: None,
         };
         Ok(Call { attempt: state_machine::RequestId(request).into(), caller: Arc::new(caller), ..service_call })
     }

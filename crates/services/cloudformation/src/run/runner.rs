@@ -83,9 +83,10 @@ impl Run {
 
         let draft = Draft::of(&*view, &service.host, account, record, now);
         let origin = draft.get::<Actor>(&*view, "")?.and_then(|actor| actor.call(&draft.region));
+        let starter = origin.as_ref().map(|call| &*call.caller);
         let actor = match draft.record.role_arn.as_str() {
             "" => origin.clone().ok_or_else(|| "the caller is not known".to_owned()),
-            role_arn => service.assume(&*view, &draft.arn(), role_arn).map_err(|cause| cause.to_string()),
+            role_arn => service.assume(&*view, &draft.arn(), role_arn, starter).map_err(|cause| cause.to_string()),
         };
         let origin = origin.map(|call| call.caller).filter(|_| !draft.record.role_arn.is_empty());
 

@@ -66,7 +66,7 @@ fn query(call: &Call, request: &LookupEventsRequest, now: i64) -> Result<Query, 
 
     let oldest = now - AGE_MAX_SECONDS;
     let times = (start.unwrap_or(oldest).max(oldest), end.unwrap_or(i64::MAX));
-    Ok(Query { account: call.caller.account.to_string(), times, attribute })
+    Ok(Query { account: call.caller.account.to_string(), times, attribute, prefilter: None })
 }
 
 fn invalid(text: impl Into<String>) -> CloudTrailError {

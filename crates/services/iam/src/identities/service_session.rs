@@ -5,8 +5,8 @@ use crate::tables::{self, SessionClaims, SessionKind, Tag};
 use crate::{IamError, revocation};
 use access::policy::{self, Decision, Policies, PolicyKind, Principal, PrincipalKind, Request};
 use access::{
-    Caller, CallerKind, Conditions, Directory as _, IssueError, IssuedSession, ServiceSession, Session, SessionPolicy,
-    one,
+    Caller, CallerKind, Conditions, Directory as _, IssueError, IssuedSession, Origin, ServiceSession, Session,
+    SessionPolicy, one,
 };
 use state_machine::{Arn, Timestamp, View};
 
@@ -73,6 +73,7 @@ impl Identities {
             access_key_id: String::new(),
             session: Some(Session { policies: Some(policies).filter(|all| !all.is_empty()), ..session.clone() }),
             carried: None,
+            inherited_origin: session.source_identity.as_deref().map(Origin::person),
         })
     }
 
@@ -82,7 +83,8 @@ impl Identities {
         view: &dyn View,
         wanted: &ServiceSession<'_>,
     ) -> Result<IssuedSession, IssueError> {
-        let Caller { account, arn, user_id, .. } = self.service_session(view, wanted).ok_or(IssueError::NotAllowed)?;
+        let Caller { account, arn, user_id, inherited_origin, .. } =
+            self.service_session(view, wanted).ok_or(IssueError::NotAllowed)?;
         let session = wanted.session;
         let role_name = wanted.role.resource().rsplit('/').next().unwrap_or_default();
         let role = tables::role(view, &account, role_name).ok_or(IssueError::NotAllowed)?;
@@ -106,11 +108,12 @@ impl Identities {
             policy_arns: wanted.policy_arns.to_vec(),
             tags: session.tags.iter().cloned().map(|(key, value)| Tag { key, value }).collect(),
             source_identity: session.source_identity.clone().unwrap_or_default(),
+            origin: inherited_origin,
             seen: revocation::last(view, &account),
             ..SessionClaims::default()
         };
 
-        let issued = claims.seal(&self.vault, None).map_err(|cause| match cause {
+        let issued = claims.seal(view, &self.vault, None).map_err(|cause| match cause {
             IamError::PackedPolicyTooLarge { percent } | IamError::SessionTagsTooLarge { percent } => {
                 IssueError::TooLarge { percent }
             }

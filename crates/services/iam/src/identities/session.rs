@@ -19,6 +19,7 @@ impl Identities {
 
     /// The caller of temporary credentials. It depends on the token alone, so it cannot become stale.
     fn session_caller(access_key_id: &str, claims: SessionClaims) -> Option<Caller> {
+        let claims = claims.expand()?;
         let revocable = (claims.kind() == SessionKind::Role).then(|| claims.revocable());
         let kind = match claims.kind() {
             SessionKind::Root => CallerKind::Root,
@@ -54,6 +55,7 @@ impl Identities {
             access_key_id: access_key_id.to_owned(),
             session: Some(session),
             carried: None,
+            inherited_origin: claims.origin,
         })
     }
 }

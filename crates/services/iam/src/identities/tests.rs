@@ -278,6 +278,7 @@ async fn a_users_session_ends_with_the_access_key_that_asked_for_it() {
         access_key_id: "ASIA".to_owned(),
         session: Some(session),
         carried: None,
+        inherited_origin: None,
     };
     let federated =
         Caller { kind: CallerKind::FederatedUser { user: arn }, user_id: "f".to_owned(), ..of_user.clone() };

@@ -8,7 +8,7 @@ use crate::assumable_role::AssumableRole;
 use crate::limits::CHAINED_SESSION_SECONDS_MAX;
 use crate::session::session_tags;
 use crate::tables::{SessionClaims, Tag};
-use crate::{Iam, IamError};
+use crate::{Iam, IamError, session_origin};
 use access::{CallerKind, Session};
 use operation::{Call, Conditions, one, tag};
 use proto::sts::v1::{AssumeRoleRequest, AssumeRoleResponse};
@@ -87,6 +87,7 @@ fn assume(
         mfa_at: caller_session.and_then(|session| session.mfa_at).map_or(0, |at| at.as_millis()),
         // Otherwise a provider's user could escape a Deny on a claim by assuming another role.
         provider_claims: caller_session.and_then(Session::known_claims).map(Cow::into_owned),
+        origin: session_origin::of_session(view, caller),
         ..SessionClaims::default()
     };
     // A chained session is revoked together with the caller's. If the chain began with a sign-in, that limits it, too.
@@ -386,6 +387,21 @@ mod tests {
         let rejected =
             cluster.run_as(&ann, run, request(|request| request.tags = tags)).await.expect_err("15 long tags");
         assert!(rejected.starts_with("Packed size of session tags consumes 1"), "{rejected}");
+    }
+
+    #[tokio::test]
+    async fn a_token_without_an_origin_passes_none_on() {
+        let cluster = Cluster::production().await;
+        cluster.put_role(OWNER, "deploy", &trust("*", r#""sts:*""#, ""));
+        let ann = cluster.put_user(OWNER, "ann", ALLOW_ALL);
+        let assume = async |caller: &Caller| {
+            let response = cluster.run_as(caller, run, request(|_| ())).await.expect("a session");
+            cluster.session(response.credentials).expect("the session is valid")
+        };
+
+        let first = assume(&ann).await;
+        assert_eq!(assume(&first).await.origin(), Some(ann.user_id.as_str()));
+        assert_eq!(assume(&Caller { inherited_origin: None, ..first }).await.origin(), None);
     }
 
     #[tokio::test]

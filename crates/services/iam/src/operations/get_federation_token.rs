@@ -6,7 +6,7 @@
 use super::get_session_token::session_seconds;
 use crate::session::session_tags;
 use crate::tables::{SessionClaims, SessionKind};
-use crate::{Iam, IamError};
+use crate::{Iam, IamError, session_origin};
 use operation::{Call, Conditions, Resource, ResourceArn, ResourceType, tag};
 use proto::sts::v1::{FederatedUser, GetFederationTokenRequest, GetFederationTokenResponse};
 use std::sync::Arc;
@@ -46,6 +46,7 @@ pub(crate) async fn run(
         user_id: user_id.clone(),
         entity: caller.arn.clone(),
         tags,
+        origin: session_origin::of_session(&*view, caller),
         ..SessionClaims::default()
     };
     claims.limit(&*view, account, request.policy, request.policy_arns)?;

@@ -6,7 +6,7 @@
 
 use crate::limits::ROOT_SESSION_SECONDS_MAX;
 use crate::tables::{SessionClaims, SessionKind};
-use crate::{Iam, IamError};
+use crate::{Iam, IamError, session_origin};
 use access::{CallerKind, credential_stands};
 use operation::Call;
 use proto::sts::v1::{GetSessionTokenRequest, GetSessionTokenResponse};
@@ -37,6 +37,7 @@ pub(crate) async fn run(
             arn: caller.arn.clone(),
             user_id: caller.user_id.clone(),
             mfa_at: mfa_at.map_or(0, |at| at.as_millis()),
+            origin: session_origin::of_session(view, caller),
             ..SessionClaims::default()
         };
         let seconds = session_seconds(&caller.kind, request.duration_seconds);

@@ -1,6 +1,7 @@
 //! Single sign-on: people get role sessions from an OpenID Connect provider, with the node as its client.
 
 mod flow;
+mod history;
 mod people;
 pub(crate) mod provider;
 mod sessions;

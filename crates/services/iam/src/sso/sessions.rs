@@ -4,11 +4,11 @@ use super::people;
 use super::provider::Connected;
 use crate::assumable_role::AssumableRole;
 use crate::limits::SIGN_IN_SESSION_SECONDS_MAX;
-use crate::tables;
 use crate::tables::state::{RevokeSessionsCommand, SignInClaims};
+use crate::tables::{self, CredentialStatus};
 use crate::web_identity::{WebUser, invalid};
 use crate::{Iam, IamError, revocation};
-use access::{SignIn, SignInTerms, WebClaims};
+use access::{Origin, SignIn, SignInTerms, WebClaims};
 use crypto::CryptoError;
 use operation::{Call, Conditions, Resource, ResourceType};
 use prost::Message as _;
@@ -153,18 +153,26 @@ pub(super) async fn revoke(
     iam.change(&call, decide).await?;
 
     let Some(person) = &request.person else { return Ok(RevokeSessionsResponse {}) };
-    let matched = people::matching(&*iam.host.read().await?, account, person, call.received_at);
-
-    // Also revokes by the provider's subject, because earlier sessions can have another e-mail address. And by the
-    // session name, which may be hashed, because sessions of release 0.2.0 have no other name.
-    let mut names: BTreeSet<_> = matched.iter().map(|matched| matched.subject.clone()).collect();
-    names.insert(people::session_name(person));
+    let names = other_names(&*iam.host.read().await?, &call, person);
     for name in names.iter().filter(|name| *name != person) {
         // The first change authorized the call. A second check would deny callers who have just revoked themselves.
         let subject = revocation::of_person(name);
         iam.propose(RevokeSessionsCommand { account: account.to_string(), subject, sign_in: None }).await?;
     }
     Ok(RevokeSessionsResponse {})
+}
+
+/// The other names under which a person can have sessions.
+fn other_names(view: &dyn View, call: &Call, person: &str) -> BTreeSet<String> {
+    let account = &call.caller.account;
+
+    // Earlier sessions can have another e-mail address, but have the same subject.
+    let matched = people::matching(view, account, person, call.received_at);
+    let mut names: BTreeSet<_> = matched.into_iter().map(|matched| matched.subject).collect();
+    // Sessions of release 0.2.0 have only the session name, which may be hashed.
+    names.insert(people::session_name(person));
+    names.extend(tables::user(view, account, person).map(|user| user.id));
+    names
 }
 
 pub(super) async fn list_people(
@@ -176,6 +184,21 @@ pub(super) async fn list_people(
     let cluster = call.own_resource(ResourceType::Cluster, "");
     iam.host.check(&*view, &call, "lockstep:RevokeSessions", Resource::untagged(&cluster), Conditions::NONE)?;
 
-    let matched = people::matching(&*view, &call.caller.account, request.person(), call.received_at);
-    Ok(ListSignedInPeopleResponse::default().with_people(matched.into_iter().map(|person| person.name)))
+    let account = &call.caller.account;
+    let person = request.person();
+    let matched = people::matching(&*view, account, person, call.received_at);
+    let mut response = ListSignedInPeopleResponse::default().with_people(matched.into_iter().map(|person| person.name));
+    response.revokes_by_origin = Some(feature_level::of(&*view) >= feature_level::SESSION_ORIGINS);
+
+    let mut names = other_names(&*view, &call, person);
+    names.extend(response.people.iter().cloned().chain([person.to_owned()]));
+    let is_named = |origin: Origin| names.iter().any(|name| name.eq_ignore_ascii_case(origin.name()));
+    response.is_caller = Some(Origin::of(&call.caller).is_some_and(is_named));
+
+    if let Some(user) = tables::user(&*view, account, person) {
+        let mut keys = user.access_keys.iter().filter_map(|id| tables::credential(&*view, account, id));
+        response.has_active_access_key = Some(keys.any(|key| key.status() == CredentialStatus::Active));
+        response.user_id = Some(user.id);
+    }
+    Ok(response)
 }

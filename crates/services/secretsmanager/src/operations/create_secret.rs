@@ -14,7 +14,7 @@ use crate::{
 };
 use access::Denied;
 use access::quota::{self, Quota};
-use operation::{Call, Conditions, Permit, Resource, ResourceArn, Tag, one, tag};
+use operation::{Call, Conditions, Permit, Resource, ResourceArn, Tag, ValueAccess, one, tag};
 use proto::secretsmanager::v1::{CreateSecretRequest, CreateSecretResponse};
 use state_machine::{Applied, Arn, Command, Refusal, Timestamp, View, Writes, kind};
 use std::sync::Arc;
@@ -48,6 +48,7 @@ pub(crate) async fn run(
         primary_arn: request.primary_arn.clone(),
     };
 
+    request.record_version(&call, &arn);
     let response = match secrets.host.propose(&call, permit, command).await {
         Ok(reply) => request.response(&call, reply),
         Err(SecretsError::AlreadyExists { .. }) => request.respond_to_retry(&secrets, &call).await?,
@@ -195,10 +196,17 @@ impl ValidRequest {
         }
     }
 
+    fn record_version(&self, call: &Call, arn: &ResourceArn) {
+        if let Some((token, value)) = &self.first {
+            value.record_version(call, arn, token, ValueAccess::Write);
+        }
+    }
+
     fn response(&self, call: &Call, reply: CreateSecretReply) -> CreateSecretResponse {
         let name = self.name.as_str();
         let arn = arn_of(&call.region, &call.caller.account, &format!("{name}-{}", reply.suffix));
         call.details.set_created(&arn);
+        self.record_version(call, &arn);
         CreateSecretResponse {
             arn: Some(arn.to_string()),
             name: Some(name.to_owned()),

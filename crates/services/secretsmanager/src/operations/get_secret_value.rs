@@ -8,7 +8,7 @@ use crate::stages::{self, CURRENT};
 use crate::tables::SecretRecord;
 use crate::tables::state::Version;
 use crate::{SecretsError, SecretsManager};
-use operation::Call;
+use operation::{Call, ValueAccess};
 use proto::maybe_timestamp;
 use proto::secretsmanager::v1::{GetSecretValueRequest, GetSecretValueResponse};
 use state_machine::View;
@@ -35,8 +35,10 @@ pub(crate) async fn get(
     let record = secret.record();
     let permit = secret.permit()?;
 
-    let (secret_string, secret_binary) = secrets.read_version(view, call, &permit).await?.into_members()?;
+    let value = secrets.read_version(view, call, &permit).await?;
     let version = permit.version();
+    value.record_version(call, permit.arn(), &version.version_id, ValueAccess::Read);
+    let (secret_string, secret_binary) = value.into_members()?;
     secrets.reads.note(id.account(), record, version, call.time(view));
 
     Ok(GetSecretValueResponse {

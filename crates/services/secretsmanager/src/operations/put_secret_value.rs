@@ -17,7 +17,7 @@ use crate::tables::state::{NewVersion, PutSecretValueCommand, PutSecretValueRepl
 use crate::tables::{self, SecretRecord};
 use crate::{SecretsError, SecretsManager, request_token, rotation, stages};
 use access::quota::{self, Quota};
-use operation::{Call, Conditions};
+use operation::{Call, Conditions, ValueAccess};
 use proto::secretsmanager::v1::{PutSecretValueRequest, PutSecretValueResponse};
 use state_machine::{AccountId, Applied, Command, Refusal, Timestamp, View, Writes, cluster, kind};
 use std::sync::Arc;
@@ -97,6 +97,7 @@ impl ValidRequest {
             abandons_rotation.store(would_abandon_rotation(&*view, &self.id, &self.token), Ordering::Relaxed);
             secrets.seal(&*view, call, arn, &self.token, &record.kms_key_id, &self.value).await?
         };
+        self.value.record_version(call, arn, &self.token, ValueAccess::Write);
         let command = PutSecretValueCommand {
             account: self.id.account().to_string(),
             name: record.name.clone(),

@@ -7,7 +7,7 @@ use crate::secret_id::SecretId;
 use crate::service::Permitted;
 use crate::tables::state::{RemoveReplicasCommand, Replica, ReplicationReply, UnlinkReplicaCommand};
 use crate::{SecretsError, SecretsManager, replica_link, replication, requester, tables};
-use operation::{Call, Conditions, Permit, Requester};
+use operation::{Call, Conditions, Permit};
 use proto::secretsmanager::v1::{RemoveRegionsFromReplicationRequest, RemoveRegionsFromReplicationResponse};
 use state_machine::{AccountId, Applied, Command, Refusal, Timestamp, View, Writes, kind};
 use std::sync::Arc;
@@ -50,7 +50,7 @@ async fn command(
         name: record.name.clone(),
         suffix: record.suffix.clone(),
         // During an upgrade, commands cannot carry the caller yet. `can_be_stored` checks the feature level.
-        requester: requester::can_be_stored(&*view).then(|| Requester::of(call).for_record()),
+        requester: requester::can_be_stored(&*view).then(|| requester::for_record(&*view, call)),
         ..RemoveReplicasCommand::default()
     };
 

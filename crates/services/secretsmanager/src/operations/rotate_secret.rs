@@ -76,6 +76,21 @@ struct Requested<'a> {
     partner_role: &'a str,
 }
 
+/// The secret, if the caller may rotate it now with its own function and rules. A policy can demand or forbid that
+/// a request names the function, and both requests have the same effect.
+pub(super) fn find_rotatable(
+    secrets: &SecretsManager,
+    view: &dyn View,
+    call: &Call,
+    id: &SecretId,
+) -> Result<Permitted, SecretsError> {
+    let function = id.find(view).and_then(|record| record.rotation).map(|rotation| rotation.function);
+    let requested =
+        Requested { function: function.as_deref(), modifies_rules: false, immediately: true, partner_role: "" };
+    find(secrets, view, call, id, Requested { function: None, ..requested })
+        .or_else(|_| find(secrets, view, call, id, requested))
+}
+
 fn find(
     secrets: &SecretsManager,
     view: &dyn View,

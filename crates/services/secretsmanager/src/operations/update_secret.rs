@@ -24,7 +24,7 @@ use crate::stages::{self, CURRENT, PENDING, PREVIOUS};
 use crate::tables::state::{NewVersion, SeenKey, UpdateSecretCommand, Version};
 use crate::tables::{self, SecretRecord};
 use crate::{SecretsError, SecretsManager, cross_account_replica, request_token};
-use operation::{Call, Conditions, one};
+use operation::{Call, Conditions, ResourceArn, ValueAccess, one};
 use proto::secretsmanager::v1::{UpdateSecretRequest, UpdateSecretResponse};
 use state_machine::{AccountId, Applied, Arn, Command, Refusal, Timestamp, View, Writes, kind};
 use std::sync::Arc;
@@ -169,11 +169,13 @@ impl ValidRequest {
         secrets: &SecretsManager,
         view: &dyn View,
         call: &Call,
-        arn: &Arn,
+        arn: &ResourceArn,
         record: &SecretRecord,
         key_id: &str,
     ) -> Result<Option<NewVersion>, SecretsError> {
         let Some((token, value)) = &self.new else { return Ok(None) };
+        value.record_version(call, arn, token, ValueAccess::Write);
+
         let in_use = || SecretsError::TokenInUse { token: token.clone(), arn: arn.to_string() };
         if let Some(permit) = secrets.permit_retry(view, call, self.id.account(), record, token) {
             let is_same = secrets.read_version(view, call, &permit).await?.is(value);

@@ -6,7 +6,7 @@ use crate::secret_id::SecretId;
 use crate::service::Changed;
 use crate::tables::SecretRecord;
 use crate::tables::state::{UpdateSecretVersionStageCommand, Version};
-use crate::{SecretsError, SecretsManager, rotation, stages, tables};
+use crate::{SecretsError, SecretsManager, rotation, stages, tables, version_validity};
 use access::quota::{self, Quota};
 use operation::{Call, Conditions, one};
 use proto::secretsmanager::v1::{UpdateSecretVersionStageRequest, UpdateSecretVersionStageResponse};
@@ -87,6 +87,9 @@ impl Command for UpdateSecretVersionStageCommand {
         if changed.versions != record.versions {
             changed.changed_at = at.as_millis();
             changed.revision += 1;
+            if self.stage == stages::CURRENT && self.rotation_token.is_empty() {
+                version_validity::outdate(&mut changed);
+            }
             tables::put_secret(&mut writes, &account, Some(&record), &changed);
         }
         Ok(writes.into())

@@ -24,7 +24,7 @@ pub(super) fn body(operation: &str, id: &str) -> Value {
         "UntagResource" => json!({"SecretId": id, "TagKeys": ["old"]}),
         "DeleteSecret" => json!({"SecretId": id, "ForceDeleteWithoutRecovery": true}),
         "BatchGetSecretValue" => json!({"SecretIdList": [id]}),
-        "DestroySecretVersion" => json!({"SecretId": id, "VersionId": TOKEN}),
+        "DestroySecretVersion" | "ProbeSecretLogin" => json!({"SecretId": id, "VersionId": TOKEN}),
         "Watch" => json!({"SecretIds": [id]}),
         "PutResourcePolicy" | "ValidateResourcePolicy" => json!({"SecretId": id, "ResourcePolicy": open_to("*")}),
         "ReplicateSecretToRegions" => json!({"SecretId": id, "AddReplicaRegions": [{"Region": "eu-west-1"}]}),

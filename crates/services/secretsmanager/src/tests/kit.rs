@@ -82,6 +82,10 @@ impl Functions for TestFunctions {
         }
         if self.fails.load(Ordering::Relaxed) { Err("a defect".to_owned()) } else { Ok(()) }
     }
+
+    fn logins(&self, _arn: &str) -> Result<Box<dyn operation::Logins>, String> {
+        Err("the values of tests are no logins".to_owned())
+    }
 }
 
 const COMMANDS: [fn(&mut Machine); 2] = [SecretsManager::register, Kms::register];

@@ -19,8 +19,8 @@ use crate::tables::state::{Inherited, InlinePolicies, PutParameterCommand};
 use crate::tables::{ParameterType, VersionRecord, parameter_row};
 use crate::tier::RequestedTier;
 use crate::value::{PatternCache, PatternSource};
-use crate::{Ssm, SsmError, data_type, parameter_policy, tier, value};
-use operation::{Call, Conditions, Decided, Permit, Tag, one, tag};
+use crate::{Ssm, SsmError, data_type, history, parameter_policy, tier, value};
+use operation::{Call, Conditions, Decided, Permit, Tag, ValueAccess, one, tag};
 use proto::ssm::v1::{PutParameterRequest, PutParameterResponse};
 use state_machine::{Timestamp, View, feature_level};
 use std::sync::Arc;
@@ -37,7 +37,10 @@ pub(crate) async fn run(
     let first = request.resolve_first(&ssm, &call).await?;
     let resolve = |view: &dyn View| request.resolve(&ssm, view, &call);
     let command = |resolved| request.command(&ssm, &call, resolved);
-    let ((), reply) = ssm.host.change_from(&call, first, resolve, command).await?;
+    let (r#type, reply) = ssm.host.change_from(&call, first, resolve, command).await?;
+
+    let arn = request.name.arn(&call.region, &call.caller.account);
+    history::record_version(&call, &arn, Some(reply.version), r#type, ValueAccess::Write);
     Ok(PutParameterResponse {
         version: Some(public_version(reply.version)),
         tier: Some(tier::public(reply.advanced).into()),
@@ -256,11 +259,11 @@ impl ValidRequest {
         ssm: &Ssm,
         call: &Call,
         resolved: ResolvedRequest,
-    ) -> Result<(Permit, PutParameterCommand, ()), SsmError> {
+    ) -> Result<(Permit, PutParameterCommand, ParameterType), SsmError> {
         let ResolvedRequest { permit, r#type, key_id, advanced, intelligent, default_tier, awaits_image, inherited } =
             resolved;
+        let arn = self.name.arn(&call.region, &call.caller.account);
         let (value, key_id) = if r#type == ParameterType::SecureString {
-            let arn = self.name.arn(&call.region, &call.caller.account);
             // Boxed for the same reason as in [`Ssm::value`].
             let encrypting = Box::pin(async {
                 let view = ssm.view_with_key(call, &key_id, &permit, self.needs_read_barrier()).await?;
@@ -294,7 +297,8 @@ impl ValidRequest {
             default_tier: default_tier.to_owned(),
             awaits_image,
         };
-        Ok((permit, command, ()))
+        history::record_version(call, &arn, None, r#type, ValueAccess::Write);
+        Ok((permit, command, r#type))
     }
 }
 

@@ -91,7 +91,7 @@ fn prepare_command(test: &TestSsm, request: PutParameterRequest) -> PutParameter
     let call = test.call(ACCOUNT);
     let request = ValidRequest::parse(request, &call).expect("valid");
     let resolved = request.resolve(&ssm, &test.tables(), &call).expect("allowed");
-    let (_, command, ()) = futures::executor::block_on(request.command(&ssm, &call, resolved)).expect("encrypted");
+    let (_, command, _) = futures::executor::block_on(request.command(&ssm, &call, resolved)).expect("encrypted");
     command
 }
 

@@ -1,0 +1,79 @@
+//! The credentials that the person has created or exported. Others may depend on them, so they are only checked.
+
+use super::person::access_keys;
+use super::report::{Finding, Kind, Report};
+use crate::access::account::{Account, entries, text};
+use access_history::{Credential, CredentialKind};
+use client::CallError;
+use serde_json::json;
+
+/// GetAccessKeyLastUsed has the same error code for an unknown key as for a denial.
+const NO_SUCH_KEY: &str = "The account has no access key with this id.";
+
+pub(super) async fn review(account: &Account, person: &str, credentials: &[Credential], report: &mut Report) {
+    for Credential { kind, id, owner, .. } in credentials {
+        let unchecked = |kind, cause| Finding::unknown(kind, id, format!("of {owner}. Failed to check it: {cause}"));
+        let finding = match kind {
+            CredentialKind::AccessKey if report.has(Kind::AccessKey, id) => continue,
+            CredentialKind::AccessKey => {
+                let is_own = owner.eq_ignore_ascii_case(person);
+                access_key(account, id, is_own).await.unwrap_or_else(|cause| unchecked(Kind::CreatedAccessKey, cause))
+            }
+            CredentialKind::KeyGrant => {
+                key_grant(account, id, owner).await.unwrap_or_else(|cause| unchecked(Kind::CreatedKeyGrant, cause))
+            }
+            CredentialKind::Certificate => {
+                Finding::unknown(Kind::CreatedCertificate, id, "the person may have its private key. Revoke it")
+            }
+            CredentialKind::Other => {
+                let id = if owner.is_empty() { id.clone() } else { format!("{id}:{owner}") };
+                Finding::unknown(Kind::CreatedOther, &id, "check that this call left the person no access")
+            }
+        };
+        report.add(finding);
+    }
+}
+
+async fn access_key(account: &Account, id: &str, is_own: bool) -> Result<Finding, CallError> {
+    let kind = Kind::CreatedAccessKey;
+    // The key is found by its id, because its user may have been renamed.
+    match account.iam("GetAccessKeyLastUsed", json!({"AccessKeyId": id})).await {
+        Err(CallError::Refused { message, .. }) if message == NO_SUCH_KEY => {}
+        response => {
+            let last_use = response?;
+            let user = text(&last_use["UserName"]);
+            if user.is_empty() {
+                return Ok(Finding::unknown(kind, id, "of the root user. Replace it, and delete it"));
+            }
+            if access_keys(account, user).await?.get(id) != Some(&false) {
+                return Ok(Finding::valid(kind, id, format!("of the user {user}. Treat it as leaked")));
+            }
+        }
+    }
+
+    // The reads and role sessions of another user's key outlive it, and are not in the person's history.
+    if !is_own && may_have_calls(account, id).await? {
+        return Ok(Finding::unknown(kind, id, "no longer works, but was used. Check its reads and role sessions"));
+    }
+    Ok(Finding::ended(kind, id, "inactive or deleted"))
+}
+
+async fn may_have_calls(account: &Account, id: &str) -> Result<bool, CallError> {
+    let request = json!({"LookupAttributes": [{"AttributeKey": "AccessKeyId", "AttributeValue": id}], "MaxResults": 1});
+    let page = account.client.call("cloudtrail", "LookupEvents", &request).await?;
+    Ok(!entries(&page["Events"]).is_empty() || !page["NextToken"].is_null())
+}
+
+async fn key_grant(account: &Account, id: &str, key: &str) -> Result<Finding, CallError> {
+    let kind = Kind::CreatedKeyGrant;
+    let listed = match account.client.call("kms", "ListGrants", &json!({"KeyId": key, "GrantId": id})).await {
+        Err(error) if error.is("NotFound") && key.starts_with(&account.arn("kms", "key/")) => {
+            return Ok(Finding::ended(kind, id, "its key was deleted"));
+        }
+        response => response?,
+    };
+    Ok(match entries(&listed["Grants"]).first() {
+        Some(grant) => Finding::valid(kind, id, format!("lets {} use {key}", text(&grant["GranteePrincipal"]))),
+        None => Finding::ended(kind, id, "revoked or retired"),
+    })
+}

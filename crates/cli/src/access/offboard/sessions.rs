@@ -1,0 +1,47 @@
+//! The person's sessions. Nodes store none, so a committed revocation is the evidence of their end.
+
+use super::person::Person;
+use super::report::{Finding, Kind, Report};
+use crate::access::account::Account;
+use access_history::History;
+use jiff::Timestamp;
+use proto::sign_in::v1::RevokeSessionsRequest;
+use std::collections::BTreeSet;
+
+/// This machine's clock may be ahead of the nodes' by as much as a signature allows.
+const CLOCK_SKEW_SECONDS_MAX: i64 = 15 * 60;
+
+/// Returns true if the revocation was committed.
+pub(super) async fn revoke(account: &Account, name: &str, report: &mut Report) -> bool {
+    let request = RevokeSessionsRequest { person: Some(name.to_owned()), role_name: None };
+    let response = account.client.sign_in().revoke_sessions(request).await;
+    let response = response.map_err(|status| status.message().to_owned());
+    report.check(&format!("revoke the sessions of {name}"), response).is_some()
+}
+
+/// Reports what a revocation has ended, and the roles with sessions that it cannot reach.
+pub(super) fn review(person: &Person, history: Option<&History>, is_revoked: bool, report: &mut Report) {
+    let now = Timestamp::now().as_second() - CLOCK_SKEW_SECONDS_MAX;
+    let sessions = history.into_iter().flat_map(|history| &history.sessions);
+    let unexpired: Vec<_> = sessions.filter(|session| session.expires_at.is_none_or(|end| end >= now)).collect();
+
+    let name = &person.name;
+    if !person.is_revocable_by_origin {
+        let advice = "older nodes do not end all of them. Finish the upgrade, and run the command again";
+        report.add(Finding::unknown(Kind::Sessions, name, advice));
+    } else if is_revoked {
+        report.add(Finding::ended(Kind::Sessions, name, "revoked, with their tokens and chains of roles"));
+    } else if !report.dry_run {
+        report.add(Finding::unknown(Kind::Sessions, name, "run the command again"));
+    } else if person.is_signed_in || !unexpired.is_empty() {
+        let advice = "not expired. A run without --dry-run ends those that were not revoked before";
+        report.add(Finding::unknown(Kind::Sessions, name, advice));
+    }
+
+    let untraced = unexpired.iter().filter(|session| !session.has_origin);
+    for role in untraced.map(|session| session.role.as_str()).collect::<BTreeSet<_>>() {
+        let name = role.rsplit('/').next().unwrap_or(role);
+        let advice = format!("not tied to the person. In the role's account: lockstep sessions revoke --role {name}");
+        report.add(Finding::unknown(Kind::UntracedSessions, role, advice));
+    }
+}

@@ -1,0 +1,239 @@
+//! GetAccessHistory: searches the audit trails for a person's calls, and compares the versions in them with the tables.
+//!
+//! The node keeps no search. Its state is in the page token, so any node continues it.
+
+use super::access_review::{Reviewed, in_turn};
+use crate::base::limits::{HISTORY_BATCH_RECORDS, HISTORY_PAGE_RECORDS_MAX, HISTORY_PAGE_TIME, HISTORY_PAGE_VALUES};
+use crate::tasks::security::audit_upkeep::search::Records;
+use access::Rates;
+use access_history::{AGE_SECONDS_MAX, Activity, History, Record, Search, Source, Stored, Term, ValueKind};
+use audit_trail::{Place, Prefilter, Query};
+use cloudtrail::Trails as _;
+use iam::Iam;
+use operation::{Call, Details, Fault, FaultKind, Handlers, Operations as _, page};
+use proto::access_review::v1::{
+    CreatedCredential, GetAccessHistoryRequest, GetAccessHistoryResponse, IssuedSession, KnownValue,
+};
+use serde::{Deserialize, Serialize};
+use state_machine::View;
+use std::fmt::Display;
+use std::sync::Arc;
+use tokio::runtime::Handle;
+use tokio::sync::Mutex;
+use tokio::time::Instant;
+
+const ACTION: &str = "cloudtrail:LookupEvents";
+
+/// The records and values of a Region.
+pub(super) struct Searched {
+    pub(super) services: Reviewed,
+    pub(super) records: Records,
+    pub(super) rates: Arc<Rates>,
+}
+
+struct Histories {
+    region: Searched,
+    iam: Arc<Iam>,
+    /// One page is searched at a time, because it takes a core.
+    turn: Arc<Mutex<()>>,
+}
+
+/// The content of a page token.
+#[derive(Serialize, Deserialize)]
+struct Cursor {
+    search: Search,
+    /// `None` at the beginning of a round.
+    place: Option<Place>,
+    /// The oldest record of the account that was seen, in seconds since 1970.
+    oldest: i64,
+    is_complete: bool,
+}
+
+impl Searched {
+    /// The operation for the gateway.
+    pub(super) fn handlers(self, iam: Arc<Iam>) -> Handlers {
+        operation::handlers(Arc::new(Histories { region: self, iam, turn: Arc::default() }), |list| {
+            list.add::<GetAccessHistoryRequest, _, _, _>(get_access_history);
+        })
+    }
+}
+
+async fn get_access_history(
+    histories: Arc<Histories>,
+    call: Call,
+    request: GetAccessHistoryRequest,
+) -> Result<GetAccessHistoryResponse, Fault> {
+    let Searched { services, rates, .. } = &histories.region;
+    services.host.check_any(&*services.host.read().await?, &call, ACTION)?;
+    rates.admit(&call.caller.account, "cloudtrail", "LookupEvents", call.received_at)?;
+
+    in_turn(histories.turn.clone(), move || Handle::current().block_on(histories.page(&call, &request))).await
+}
+
+impl Histories {
+    async fn page(&self, call: &Call, request: &GetAccessHistoryRequest) -> Result<GetAccessHistoryResponse, Fault> {
+        let host = &self.region.services.host;
+        let account = call.caller.account.as_str();
+        let person = request.person();
+        let scope = ["lockstep", "GetAccessHistory", account, person];
+        let mut cursor = match &request.next_token {
+            Some(token) => self.resume(&scope, token)?,
+            None => self.begin(call, person).await?,
+        };
+
+        let mut activity = Activity::new(person, account);
+        let records_max = page::limit(request.max_records, HISTORY_PAGE_RECORDS_MAX, HISTORY_PAGE_RECORDS_MAX);
+        self.search(call, &mut cursor, &mut activity, records_max).await?;
+
+        // This view has every version that the records name.
+        let view = host.read().await?;
+        host.check_any(&*view, call, ACTION)?;
+        let mut history = self.compare(&*view, call, activity);
+
+        if !cursor.is_complete {
+            let token = host.vault.seal_token(&scope, &serde_json::to_vec(&cursor).map_err(internal)?);
+            return Ok(public_history(history).with_next_token(token.map_err(internal)?));
+        }
+
+        history.user_ids.extend(cursor.search.user_ids().cloned());
+        if history.user_ids.len() > 1 {
+            let ids = Vec::from_iter(history.user_ids.iter().map(String::as_str)).join(", ");
+            history
+                .warnings
+                .insert(format!("several users have had the name {person}: {ids}. Search for an id to see one"));
+        }
+        let since = jiff::Timestamp::from_second(cursor.oldest).map_err(internal)?;
+        Ok(public_history(history).with_records_since(since.to_string()))
+    }
+
+    async fn begin(&self, call: &Call, name: &str) -> Result<Cursor, Fault> {
+        let person = self.iam.person_in_records(&*self.iam.host().read().await?, call, name);
+        let oldest = call.received_at.as_secs().cast_signed();
+        Ok(Cursor { search: Search::new(person, Source::Trails), place: None, oldest, is_complete: false })
+    }
+
+    fn resume(&self, scope: &[&str], token: &str) -> Result<Cursor, Fault> {
+        let json = self.region.services.host.vault.open_token(scope, token).ok();
+        let cursor = json.and_then(|json| serde_json::from_slice(&json).ok());
+        cursor.ok_or_else(|| Fault::validation("NextToken does not continue this search."))
+    }
+
+    /// Reads records until the search is complete or the page is full.
+    async fn search(
+        &self,
+        call: &Call,
+        cursor: &mut Cursor,
+        activity: &mut Activity,
+        mut records_left: usize,
+    ) -> Result<(), Fault> {
+        let deadline = Instant::now() + HISTORY_PAGE_TIME;
+        loop {
+            let query = Query {
+                account: call.caller.account.to_string(),
+                times: (call.received_at.as_secs().cast_signed() - AGE_SECONDS_MAX, i64::MAX),
+                attribute: None,
+                prefilter: Some(prefilter(cursor.search.terms())),
+            };
+            let limit = records_left.min(HISTORY_BATCH_RECORDS);
+            let batch = self.region.records.search(query, cursor.place.take(), limit).await.map_err(internal)?;
+            for found in &batch.records {
+                cursor.search.visit(&Record::parse(&found.json).map_err(internal)?, activity);
+            }
+
+            let times = batch.records.iter().map(|found| found.event_time).chain(batch.oldest);
+            cursor.oldest = times.fold(cursor.oldest, i64::min);
+            cursor.place = batch.next;
+            cursor.is_complete = cursor.place.is_none() && !cursor.search.next_round();
+
+            records_left = records_left.saturating_sub(batch.records.len());
+            let is_full = records_left == 0 || activity.values().len() >= HISTORY_PAGE_VALUES;
+            if cursor.is_complete || is_full || Instant::now() >= deadline {
+                return Ok(());
+            }
+        }
+    }
+
+    fn compare(&self, view: &dyn View, call: &Call, activity: Activity) -> History {
+        // The values stay out of this call's record, which their owners in other accounts would get, with the person's name.
+        let call = Call { details: Details::default(), ..call.clone() };
+        let Reviewed { ssm, secrets, .. } = &self.region.services;
+        activity.into_history(|kind, arn, known| {
+            let stored = match kind {
+                ValueKind::Parameter => ssm.stored_versions(view, &call, arn, known),
+                ValueKind::Secret => secrets.stored_versions(view, &call, arn, known),
+            };
+            stored.unwrap_or_else(|fault| {
+                let cause = fault.message.split(access::MESSAGE_PREFIX).next().unwrap_or_default();
+                Stored::Unknown(format!("{}: {}", fault.code, cause.trim_end()))
+            })
+        })
+    }
+}
+
+fn prefilter(terms: Vec<Term>) -> Prefilter {
+    let mut prefilter = Prefilter::default();
+    let substrings = &mut prefilter.substrings;
+    for term in terms {
+        match term {
+            // A name can be the end of a string, such as of an ARN, so only its closing quote is kept.
+            Term::Name(name) => substrings.push(quoted(&name).split_off(1)),
+            Term::Id(id) => {
+                substrings.extend(["principalId", "originId"].map(|member| format!(r#""{member}":{}"#, quoted(&id))))
+            }
+            Term::Operation(name) => substrings.push(format!(r#""eventName":"{name}""#)),
+            Term::AccessKey(key) => {
+                prefilter.access_keys.insert(key);
+            }
+        }
+    }
+    prefilter
+}
+
+/// A string as a record has it.
+fn quoted(text: &str) -> String {
+    let mut json = Vec::new();
+    proto::walk::write_json_text(&mut json, text);
+    String::from_utf8(json).expect("JSON is UTF-8")
+}
+
+fn public_history(history: History) -> GetAccessHistoryResponse {
+    let values = history.values.into_iter().map(|row| {
+        KnownValue::default()
+            .with_kind(row.kind)
+            .with_name(row.name)
+            .with_arn(row.arn)
+            .with_state(row.state.name())
+            .with_last_read(row.last_read)
+            .with_reads(row.reads.cast_signed())
+            .with_writes(row.writes.cast_signed())
+            .with_through(row.through)
+    });
+    let credentials = history.credentials.into_iter().map(|credential| {
+        CreatedCredential::default()
+            .with_kind(credential.kind.name())
+            .with_id(credential.id)
+            .with_owner(credential.owner)
+    });
+    let sessions = history.sessions.into_iter().map(|session| {
+        let mut message = IssuedSession::default().with_access_key_id(session.access_key_id).with_role(session.role);
+        message.expires_at = session.expires_at;
+        message.with_has_origin(session.has_origin)
+    });
+
+    GetAccessHistoryResponse::default()
+        .with_calls(history.calls.cast_signed())
+        .with_user_ids(history.user_ids)
+        .with_values(values)
+        .with_credentials(credentials)
+        .with_sessions(sessions)
+        .with_warnings(history.warnings)
+}
+
+fn internal(cause: impl Display) -> Fault {
+    tracing::error!(%cause, "failed to search the audit trails for a history");
+    Fault::new(
+        FaultKind::Internal,
+        "InternalFailure",
+        "Failed to search the audit trails. The node's log has the cause.",
+    )
+}

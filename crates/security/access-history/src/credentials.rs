@@ -1,0 +1,126 @@
+//! The credentials that a call has created or shown. They can outlive the caller's own.
+
+use crate::Record;
+use crate::limits::SESSION_SECONDS_MAX;
+use crate::record::text;
+use jiff::Timestamp;
+use jiff::civil::DateTime;
+use jiff::tz::Offset;
+use serde::{Deserialize, Serialize};
+
+/// CloudTrail's format of the times in a response, in UTC.
+const TIME_FORMAT: &str = "%b %d, %Y, %I:%M:%S %p";
+
+/// A credential that a person has created or exported.
+#[derive(Debug, Clone, PartialEq, Eq, PartialOrd, Ord, Serialize, Deserialize)]
+#[serde(rename_all(deserialize = "PascalCase"))]
+pub struct Credential {
+    /// It says what the other fields are.
+    pub kind: CredentialKind,
+    /// The credential.
+    pub id: String,
+    /// What it belongs to. Can be empty.
+    pub owner: String,
+}
+
+/// Kinds of credentials.
+#[derive(Debug, Clone, Copy, PartialEq, Eq, PartialOrd, Ord, Serialize, Deserialize)]
+#[serde(rename_all = "kebab-case")]
+pub enum CredentialKind {
+    /// An access key id, and the name that its user had.
+    AccessKey,
+    /// The ARN of a certificate whose private key the person can have, and that of its private CA.
+    Certificate,
+    /// The id of a grant, and the ARN of its KMS key.
+    KeyGrant,
+    /// The name of an operation, and the ARN of its resource.
+    #[serde(other)]
+    Other,
+}
+
+impl CredentialKind {
+    /// The word in responses and output.
+    pub fn name(self) -> &'static str {
+        match self {
+            Self::AccessKey => "access-key",
+            Self::Certificate => "certificate",
+            Self::KeyGrant => "key-grant",
+            Self::Other => "other",
+        }
+    }
+}
+
+/// A session of a role that was issued to a person, or that has their name.
+#[derive(Debug, Clone, PartialEq, Eq, Serialize, Deserialize)]
+#[serde(rename_all(deserialize = "PascalCase"))]
+pub struct Session {
+    /// Its access key.
+    pub access_key_id: String,
+    /// The ARN of the role.
+    pub role: String,
+    /// When it expires at the latest, in seconds since 1970.
+    pub expires_at: Option<i64>,
+    /// True if its token is known to name the person as its origin.
+    pub has_origin: bool,
+}
+
+impl Credential {
+    /// The credential of a successful call.
+    pub(crate) fn of(record: &Record) -> Option<Self> {
+        let response = record.response();
+        let resource = record.resources().next().unwrap_or_default();
+        let credential = |kind, id: &str, owner: &str| Some(Self { kind, id: id.to_owned(), owner: owner.to_owned() });
+
+        match record.operation() {
+            "CreateAccessKey" => {
+                let key = &response["accessKey"];
+                credential(CredentialKind::AccessKey, text(&key["accessKeyId"]), text(&key["userName"]))
+            }
+            // Certificate Manager keeps the private key of what it requests for a caller.
+            "IssueCertificate" if record.identity()["invokedBy"] != "acm.amazonaws.com" => {
+                credential(CredentialKind::Certificate, text(&response["certificateArn"]), resource)
+            }
+            "ExportCertificate" | "FollowCertificate" | "ImportCertificate" => {
+                credential(CredentialKind::Certificate, resource, "")
+            }
+            "CreateGrant" => credential(CredentialKind::KeyGrant, text(&response["grantId"]), resource),
+            operation @ ("CreateOpenIDConnectProvider"
+            | "CreateServiceSpecificCredential"
+            | "CreateTrustAnchor"
+            | "GetAcmeExternalAccountBindingCredentials"
+            | "ImportKeyMaterial"
+            | "PutSignInProvider"
+            | "UpdateTrustAnchor") => credential(CredentialKind::Other, operation, resource),
+            _ => None,
+        }
+    }
+}
+
+impl Session {
+    /// The session that has made a call which does not name the person as its origin. Somebody else may have obtained it.
+    pub(crate) fn of_caller(record: &Record) -> Option<Self> {
+        record.session_name()?;
+        let access_key_id = record.access_key_id().filter(|key| key.starts_with("ASIA"))?.to_owned();
+        let created_at = text(&record.identity()["sessionContext"]["attributes"]["creationDate"]).parse::<Timestamp>();
+        let expires_at = created_at.ok().map(|time| time.as_second() + SESSION_SECONDS_MAX);
+        Some(Self { access_key_id, role: record.principal().to_owned(), expires_at, has_origin: false })
+    }
+
+    /// Keeps one entry of each session, with the best that any of its records knows.
+    pub(crate) fn deduplicate(sessions: &mut Vec<Self>) {
+        sessions.sort_by_cached_key(|session| {
+            (session.access_key_id.clone(), !session.has_origin, session.expires_at.unwrap_or(i64::MAX))
+        });
+        sessions.dedup_by(|later, first| later.access_key_id == first.access_key_id);
+    }
+
+    /// The session that a successful call has issued.
+    pub(crate) fn of(record: &Record, has_origin: bool) -> Option<Self> {
+        let access_key_id = record.issued_key()?.to_owned();
+        let role = record.request()["roleArn"].as_str()?.to_owned();
+
+        let expiration = DateTime::strptime(TIME_FORMAT, text(&record.response()["credentials"]["expiration"]));
+        let expires_at = expiration.and_then(|time| Offset::UTC.to_timestamp(time)).ok().map(|time| time.as_second());
+        Some(Self { access_key_id, role, expires_at, has_origin })
+    }
+}

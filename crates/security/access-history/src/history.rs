@@ -1,0 +1,91 @@
+//! The result of a search. It is read from the JSON of GetAccessHistory, and written as that of the commands.
+
+use crate::{Credential, Session, State};
+use serde::{Deserialize, Serialize};
+use std::collections::btree_map::Entry;
+use std::collections::{BTreeMap, BTreeSet};
+
+/// A person's history, or one page of it.
+#[derive(Debug, Clone, Default, PartialEq, Serialize, Deserialize)]
+#[serde(default, rename_all(deserialize = "PascalCase"))]
+pub struct History {
+    /// The time of one of the account's oldest records, in ISO 8601. Only the last page has it.
+    pub records_since: String,
+    /// The number of the person's records.
+    pub calls: u64,
+    /// The unique id of each IAM user who has or had the person's name.
+    pub user_ids: BTreeSet<String>,
+    /// What the person has read or written.
+    pub values: Vec<Row>,
+    /// What the person has created or exported.
+    pub credentials: Vec<Credential>,
+    /// The sessions of roles, also expired ones.
+    pub sessions: Vec<Session>,
+    /// What the history does not cover.
+    pub warnings: BTreeSet<String>,
+}
+
+/// A value in a history.
+#[derive(Debug, Clone, PartialEq, Eq, Serialize, Deserialize)]
+#[serde(rename_all(deserialize = "PascalCase"))]
+pub struct Row {
+    /// `secret` or `parameter`.
+    pub kind: String,
+    /// The name. That of a parameter begins with a slash.
+    pub name: String,
+    /// The ARN.
+    pub arn: String,
+    /// Whether it has to be rotated.
+    pub state: State,
+    /// The time of the last read or write, in ISO 8601.
+    pub last_read: String,
+    /// The number of reads.
+    pub reads: u64,
+    /// The ARNs of the users and roles that made the calls.
+    pub through: BTreeSet<String>,
+    /// The number of writes.
+    pub writes: u64,
+}
+
+impl History {
+    /// Joins all pages. The most urgent values come first.
+    pub fn of_pages(pages: impl IntoIterator<Item = Self>) -> Self {
+        let mut whole = Self::default();
+        let mut rows: BTreeMap<String, Row> = BTreeMap::new();
+        for Self { records_since, calls, user_ids, values, credentials, sessions, warnings } in pages {
+            whole.records_since = records_since;
+            whole.calls += calls;
+            whole.user_ids.extend(user_ids);
+            whole.credentials.extend(credentials);
+            whole.sessions.extend(sessions);
+            whole.warnings.extend(warnings);
+            for row in values {
+                match rows.entry(row.arn.clone()) {
+                    Entry::Occupied(known) => known.into_mut().merge(row),
+                    Entry::Vacant(new) => {
+                        new.insert(row);
+                    }
+                }
+            }
+        }
+
+        whole.values = rows.into_values().collect();
+        whole.values.sort_by_key(|row| row.state);
+        whole.credentials.sort();
+        whole.credentials.dedup();
+        Session::deduplicate(&mut whole.sessions);
+        whole
+    }
+}
+
+impl Row {
+    fn merge(&mut self, other: Self) {
+        self.state = self.state.min(other.state);
+        self.reads += other.reads;
+        self.writes += other.writes;
+        self.through.extend(other.through);
+        if other.last_read > self.last_read {
+            self.last_read = other.last_read;
+        }
+    }
+}

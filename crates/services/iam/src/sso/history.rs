@@ -1,0 +1,23 @@
+//! The names and the id by which audit records know a person.
+
+use super::people;
+use crate::{Iam, tables};
+use access_history::Person;
+use operation::Call;
+use state_machine::View;
+
+impl Iam {
+    /// Looks up the name or unique id of a user, or any name of somebody who is signed in, in the caller's account.
+    pub fn person_in_records(&self, view: &dyn View, call: &Call, name: &str) -> Person {
+        let account = &call.caller.account;
+        let signed_in = people::matching(view, account, name, call.received_at).into_iter().map(|person| person.name);
+        let names = signed_in.chain([name.to_owned(), people::session_name(name)]).collect();
+
+        let id = match tables::user(view, account, name) {
+            Some(user) => Some(user.id),
+            None if name == "root" => Some(account.to_string()),
+            None => name.starts_with(Person::USER_ID_PREFIX).then(|| name.to_owned()),
+        };
+        Person { names, id }
+    }
+}
