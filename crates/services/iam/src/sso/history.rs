@@ -1,6 +1,6 @@
 //! The names and the id by which audit records know a person.
 
-use super::people;
+use super::{people, sessions};
 use crate::{Iam, tables};
 use access_history::Person;
 use operation::Call;
@@ -11,7 +11,9 @@ impl Iam {
     pub fn person_in_records(&self, view: &dyn View, call: &Call, name: &str) -> Person {
         let account = &call.caller.account;
         let signed_in = people::matching(view, account, name, call.received_at).into_iter().map(|person| person.name);
-        let names = signed_in.chain([name.to_owned(), people::session_name(name)]).collect();
+        // These are the names whose sessions RevokeSessions ends, which a history reports as the person's own.
+        let mut names = sessions::other_names(view, call, name);
+        names.extend(signed_in.chain([name.to_owned()]));
 
         let id = match tables::user(view, account, name) {
             Some(user) => Some(user.id),

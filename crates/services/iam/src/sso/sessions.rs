@@ -163,7 +163,7 @@ pub(super) async fn revoke(
 }
 
 /// The other names under which a person can have sessions.
-fn other_names(view: &dyn View, call: &Call, person: &str) -> BTreeSet<String> {
+pub(super) fn other_names(view: &dyn View, call: &Call, person: &str) -> BTreeSet<String> {
     let account = &call.caller.account;
 
     // Earlier sessions can have another e-mail address, but have the same subject.
