@@ -182,6 +182,13 @@ def test_claims_take_no_space_from_tags(account, of_pull_requests):
         assert not account.reads(full), "sub is withheld"
     assert account.reads(job(MAIN * 4, fits - 400))
 
+    account.give(ALLOW_ALL)
+    assert account.reads(full)
+    revoke = [os.environ["LOCKSTEP_TEST_PROGRAM"], "sessions", "revoke", "--person", MAIN * 4]
+    variables = {"AWS_ENDPOINT_URL": os.environ["LOCKSTEP_ENDPOINT"], "AWS_REGION": os.environ["LOCKSTEP_REGION"]}
+    subprocess.run(revoke, env={**os.environ, **variables}, check=True)
+    assert wires.code_of(full.secrets.ListSecrets) == "UnrecognizedClientException"
+
 
 def test_a_stack_has_the_claims_of_its_caller(account, of_pull_requests):
     account.give(ALLOW_ALL, deny("ssm:PutParameter", **of_pull_requests))

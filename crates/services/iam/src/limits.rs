@@ -215,5 +215,7 @@ pub(crate) const WEB_TOKEN_GRACE_MILLIS: u64 = 5 * 60_000;
 pub(crate) const ANCESTORS_MAX: usize = 20;
 /// Characters of a web identity's `sub` in its origin. OpenID Connect allows no longer subject.
 pub(crate) const ORIGIN_SUBJECT_CHARS_MAX: usize = 255;
+/// Size of an origin's name that fits into the room that compact claims leave, in bytes.
+pub(crate) const ORIGIN_NAME_BYTES_FITTING: usize = 28;
 /// Size of a person's alias, such as an email address, in bytes. Longer ones are dropped. Tokens contain up to four.
 pub(crate) const ALIAS_BYTES_MAX: usize = 128;

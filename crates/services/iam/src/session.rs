@@ -155,13 +155,16 @@ impl SessionClaims {
     }
 
     /// Drops the provider's claims that do not fit, which the session then withholds. The origin stays. It can exceed `bytes_max`
-    /// only if it is a long `sub`, or while an older node, which cannot read compact claims, is a member.
+    /// only while an older node, which cannot read compact claims, is a member.
     fn shrink_to(&mut self, view: &dyn View, bytes_max: usize) {
         if self.encoded_len() > bytes_max && feature_level::of(view) >= feature_level::SESSION_ORIGINS {
             self.compact();
         }
         while self.encoded_len() > bytes_max && self.provider_claims.is_some() {
             self.provider_claims = self.provider_claims.take().and_then(ProviderClaims::without_largest);
+        }
+        if self.encoded_len() > bytes_max {
+            self.shorten_origin();
         }
     }
 }

@@ -3,6 +3,7 @@
 //! A request that fits into a token without its origin must succeed. The origin is never left out, or a caller could escape
 //! revocations and the audit trail by a long session policy. So a full token omits the claims that follow from its other ones.
 
+use crate::limits::ORIGIN_NAME_BYTES_FITTING;
 use crate::revocation;
 use crate::tables::{SessionClaims, SessionKind};
 use access::{Caller, CallerKind, Origin};
@@ -21,6 +22,12 @@ pub(crate) fn revocable(view: &dyn View, account: &AccountId, origin: Origin) ->
     Origin { account: account.to_string(), seen: revocation::last(view, account), ..origin }
 }
 
+/// What stands for a long name in the origin of a full token. `None` for a name that always fits.
+pub(crate) fn hashed_name(name: &str) -> Option<String> {
+    (name.len() > ORIGIN_NAME_BYTES_FITTING)
+        .then(|| format!("={}", hex::encode(&crypto::sha256(name.as_bytes())[..12])))
+}
+
 impl SessionClaims {
     /// Omits what [`Self::expand`] restores. That frees at least 59 bytes, and the origin of a user takes 47.
     pub(crate) fn compact(&mut self) {
@@ -28,6 +35,15 @@ impl SessionClaims {
         self.arn.clear();
         if self.origin == Some(Origin::person(&self.source_identity)) {
             self.origin = Some(Origin::default());
+        }
+    }
+
+    /// Replaces a long `sub` in the origin by its hashed name, which revocations and histories of that `sub` cover too.
+    pub(crate) fn shorten_origin(&mut self) {
+        if let Some(origin) = &mut self.origin
+            && let Some(hashed) = hashed_name(origin.name())
+        {
+            origin.id = Origin::person(&hashed).id;
         }
     }
 

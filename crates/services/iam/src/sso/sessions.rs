@@ -169,6 +169,10 @@ pub(super) fn other_names(view: &dyn View, call: &Call, person: &str) -> BTreeSe
     // Earlier sessions can have another e-mail address, but have the same subject.
     let matched = people::matching(view, account, person, call.received_at);
     let mut names: BTreeSet<_> = matched.into_iter().map(|matched| matched.subject).collect();
+    // A full token has the hash of a long subject.
+    let subjects = names.iter().map(String::as_str).chain([person]);
+    let hashed: Vec<_> = subjects.filter_map(crate::session_origin::hashed_name).collect();
+    names.extend(hashed);
     // Sessions of release 0.2.0 have only the session name, which may be hashed.
     names.insert(people::session_name(person));
     names.extend(tables::user(view, account, person).map(|user| user.id));
