@@ -1,0 +1,1 @@
+//! Decisions about members, keyrings and sites, without I/O.

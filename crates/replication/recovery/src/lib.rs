@@ -1,0 +1,1 @@
+//! Backups, snapshot files, restores, and the merge of lost writes.

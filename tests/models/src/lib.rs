@@ -1,0 +1,1 @@
+//! Exhaustive checks of the protocols above the consensus.

@@ -1,0 +1,1 @@
+//! The models, with the bounds of CI.
