@@ -5,6 +5,15 @@ fn main() -> Result<(), Box<dyn std::error::Error>> {
     println!("cargo::rerun-if-changed={include}/lockstep/node");
     let files = ["admin", "backup", "peers", "records", "sites"].map(|name| format!("lockstep/node/v1/{name}.proto"));
     let files = protox::compile(files, [include])?;
-    tonic_prost_build::configure().btree_map(".").compile_fds(files)?;
+
+    // The crate `recovery` compiles its own messages.
+    let mut builder = tonic_prost_build::configure().btree_map(".");
+    for file in files.file.iter().filter(|file| file.name().ends_with("/recovery.proto")) {
+        let messages = file.message_type.iter().map(|message| message.name());
+        for name in messages.chain(file.enum_type.iter().map(|enumeration| enumeration.name())) {
+            builder = builder.extern_path(format!(".lockstep.node.v1.{name}"), format!("::recovery::messages::{name}"));
+        }
+    }
+    builder.compile_fds(files)?;
     Ok(())
 }

@@ -43,8 +43,9 @@ fn restricted_dependencies_are_used_by_their_crates_only() {
         ("rocksdb", &["store"]),
         ("aes-gcm", &["crypto"]),
         ("rcgen", &["crypto", "tests"]),
-        ("store", &["raft", "node", "simulation", "fuzz"]),
-        ("raft", &["node", "simulation"]),
+        ("store", &["raft", "node", "recovery", "simulation", "fuzz"]),
+        ("recovery", &["node"]),
+        ("raft", &["node", "recovery", "simulation"]),
         ("gateway", &["node", "fuzz"]),
         ("node", &["lockstep", "simulation"]),
         // `lockstep login` receives the browser's redirect.

@@ -78,7 +78,7 @@ fn files_with(words: &[&str], without: &[String]) -> BTreeSet<PathBuf> {
             || path.starts_with("crates/client/src/references.rs")
             || path.starts_with("crates/proto/src/reference.rs")
             // A restore of single resources calls the operations of their services.
-            || path.starts_with("crates/node/src/tasks/disaster_recovery/backup")
+            || path.starts_with("crates/replication/recovery/src")
             // Its commands are frozen.
             || path.starts_with("crates/replication/legacy")
             // The tests fetch a client of each.

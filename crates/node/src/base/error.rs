@@ -1,7 +1,7 @@
 //! Errors of a node. The messages are for its operator.
 
 use crypto::CryptoError;
-use std::fmt::Display;
+use recovery::UnknownFormat;
 use std::net::SocketAddr;
 use std::path::PathBuf;
 
@@ -60,6 +60,18 @@ pub enum NodeError {
     /// The request cannot be done.
     #[error("{0}")]
     Refused(String),
+    /// A request to the bucket of backups failed.
+    #[error(transparent)]
+    Bucket(#[from] recovery::backup::objects::BucketError),
+    /// A backup cannot be read.
+    #[error(transparent)]
+    Backup(#[from] recovery::backup::ReadError),
+    /// A backup or snapshot file cannot be loaded.
+    #[error(transparent)]
+    Load(#[from] recovery::scratch_database::LoadError),
+    /// A restore of resources or a merge failed.
+    #[error(transparent)]
+    Restore(#[from] recovery::RestoreError),
     /// Cryptography failed.
     #[error("{doing}: {cause}")]
     Crypto {
@@ -91,34 +103,6 @@ pub enum NodeError {
         /// The cause.
         reason: String,
     },
-}
-
-/// Stored data has a format of a later version. It is not damaged.
-#[derive(Debug, thiserror::Error)]
-#[error(
-    "{what} has format {found}, and this version ({version}) reads formats up to {known}: install a version that reads it",
-    version = env!("CARGO_PKG_VERSION")
-)]
-pub struct UnknownFormat {
-    what: String,
-    found: u64,
-    known: u64,
-}
-
-impl UnknownFormat {
-    /// Rejects a format above `known`.
-    pub(crate) fn check(what: impl Display, found: impl Into<u64>, known: impl Into<u64>) -> Result<(), Self> {
-        let found = found.into();
-        let known = known.into();
-        if found > known { Err(Self { what: what.to_string(), found, known }) } else { Ok(()) }
-    }
-
-    /// Rejects bytes that begin like `magic`, but have a higher format in the place of its last byte.
-    pub(crate) fn check_magic(what: impl Display, bytes: &[u8], magic: &[u8]) -> Result<(), Self> {
-        let Some((known, name)) = magic.split_last() else { return Ok(()) };
-        let found = bytes.strip_prefix(name).and_then(<[u8]>::first);
-        found.map_or(Ok(()), |found| Self::check(what, *found, *known))
-    }
 }
 
 impl NodeError {

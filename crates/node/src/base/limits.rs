@@ -245,8 +245,6 @@ pub const BACKUP_REPORT_INTERVAL: Duration = Duration::from_secs(60 * 60);
 pub const BACKUP_DELETION_TIMEOUT: Duration = Duration::from_secs(60 * 60);
 /// The pause after an expired backup could not be deleted.
 pub const BACKUP_DELETION_RETRY: Duration = Duration::from_secs(60);
-/// Time to delete the objects of a save that failed. The rest stays in the bucket, and is useless.
-pub const BACKUP_DISCARD_TIMEOUT: Duration = Duration::from_secs(5);
 /// An operator who asks for a backup waits this long for it and its drill (a test restore). The backup goes on anyway.
 pub const BACKUP_TIMEOUT: Duration = Duration::from_secs(10 * 60);
 /// Shortest time between two shred runs for keys of expired backups.
@@ -497,13 +495,8 @@ pub const INHERITED_AT_ONCE: usize = 200;
 /// How long a node that has to restart waits for operator commands, whose responses and audit records would be lost.
 pub const RESTART_COMMANDS_TIMEOUT: Duration = Duration::from_secs(15);
 
-/// How long a restore waits for a key from another Region.
-pub const KEY_REQUEST_TIMEOUT: Duration = Duration::from_secs(60);
-
 /// A replaced key of audit trails stays valid for this long, until every node has applied the next one.
 pub const AUDIT_KEY_GRACE_SECONDS: u64 = 60;
 
-/// Rows in one `NoteMergedRows` command, during a merge of lost writes.
-pub const MERGED_ROWS_AT_ONCE: usize = 200;
 /// Longest retention of expired certificates that may be configured, in days: ten years.
 pub const EXPIRED_CERTIFICATE_DAYS_MAX: u64 = 3_660;

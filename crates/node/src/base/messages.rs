@@ -3,5 +3,7 @@
 /// Generated from `proto/state/lockstep/node/v1`.
 #[allow(missing_docs, clippy::all)]
 pub mod v1 {
+    pub use recovery::messages::*;
+
     tonic::include_proto!("lockstep.node.v1");
 }

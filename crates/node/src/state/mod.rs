@@ -9,7 +9,6 @@ pub(crate) mod keys;
 pub(crate) mod member;
 pub(crate) mod peer_clusters;
 pub(crate) mod peers;
-pub(crate) mod progress;
 pub(crate) mod recovery_claim;
 pub(crate) mod soft_policies;
 pub(crate) mod succession;

@@ -1,6 +1,5 @@
 //! Rejects a data directory that a later version wrote, before anything in it changes. It is not damaged, and must not be quarantined.
 
-use crate::base::error::UnknownFormat;
 use crate::state::disk::{database, quarantine};
 use crate::state::keys::identity;
 use crate::state::peers::known_peers;
@@ -9,6 +8,7 @@ use crate::{Config, DataDirectory, NodeError};
 use base64::prelude::{BASE64_STANDARD, Engine as _};
 use crypto::{KeyringFile, RootSeal};
 use prost::Message as _;
+use recovery::UnknownFormat;
 use serde_json::Value;
 use state_machine::cluster::{self, ClusterRecord};
 use state_machine::feature_level;

@@ -10,10 +10,11 @@ use crate::base::messages::v1::{BackupRecord, Inheritance, LostWritesRequest, Lo
 use crate::state::member::Member;
 use crate::state::succession;
 use crate::tasks::cluster::membership::status;
-use crate::tasks::disaster_recovery::backup::lost_writes::{self, Mode};
-use crate::tasks::disaster_recovery::backup::{self, Past};
-use crate::tasks::disaster_recovery::inherited_backups;
+use crate::tasks::disaster_recovery::backup;
 use crate::{Config, DataDirectory, NodeError};
+use recovery::Past;
+use recovery::inherited_backups;
+use recovery::lost_writes::{self, Mode};
 use state_machine::{ProposeError, Replica as _, feature_level};
 use std::cmp::Reverse;
 use std::collections::BTreeSet;
@@ -65,7 +66,7 @@ impl Supervisor {
             let plan = lost_writes::plan(member.clone(), past.clone(), has_newer_source).await?;
             let services = self.both_services(member, past.clone());
             let writes =
-                lost_writes::merge(&services.moments(member, account_or_first(member, "")?), plan, mode).await?;
+                lost_writes::merge(&services.context(member, account_or_first(member, "")?), plan, mode).await?;
             mode.follows_open_revocation |= writes.iter().any(|write| write.is_open_revocation());
 
             let is_done = !is_dry_run && writes.iter().all(|write| write.state() == State::Merged);
@@ -133,7 +134,7 @@ async fn find_sources(
     {
         response.sources.push(LostWritesSource {
             name: "the bucket".to_owned(),
-            failure,
+            failure: failure.to_string(),
             ..LostWritesSource::default()
         });
     }

@@ -7,12 +7,14 @@ use crate::base::messages::v1::{RestoreResourcesRequest, RestoreResourcesRespons
 use crate::state::keys::seal;
 use crate::state::member::Member;
 use crate::tasks::cluster::membership::feature_level;
-use crate::tasks::disaster_recovery::backup::{self, Past, RestoreContext, RestoreLog, Wanted};
+use crate::tasks::disaster_recovery::backup;
 use crate::tasks::hosting::services;
 use crate::{Config, NodeError};
 use access::{Authority, SoftPolicies};
 use audit_record::Recorder;
 use operation::{Handlers, Host, Service as _};
+use recovery::Past;
+use recovery::restore::{self, RestoreContext, RestoreLog, Wanted};
 use state_machine::{AccountId, Region, Replica as _, cluster};
 use std::sync::Arc;
 use tokio::sync::MutexGuard;
@@ -28,7 +30,7 @@ pub(super) struct BothServices {
 
 impl BothServices {
     /// Returns the past and the present state, for a restore of resources of `account`.
-    pub(super) fn moments<'a>(&'a self, member: &'a Member, account: AccountId) -> RestoreContext<'a> {
+    pub(super) fn context<'a>(&'a self, member: &'a Member, account: AccountId) -> RestoreContext<'a> {
         let region = self.region.clone();
         let log = RestoreLog {
             recorder: &*self.recorder,
@@ -36,7 +38,7 @@ impl BothServices {
             account: account.clone(),
             now: member.clock.now(),
         };
-        RestoreContext { member, account, region, past: &self.past, then: &self.then, now: &self.now, log }
+        RestoreContext { host: member, account, region, past: &self.past, then: &self.then, now: &self.now, log }
     }
 }
 
@@ -63,7 +65,7 @@ impl Supervisor {
         let past = if request.file.is_empty() {
             if !request.seal_key.is_empty() {
                 // The given key may open backups of other incarnations that this node could not read so far.
-                member.inherit_backups(&config).await.map_err(NodeError::Refused)?;
+                member.inherit_backups(&config).await?;
             }
             backup::open_past(member, &config, request.at).await?
         } else {
@@ -73,7 +75,7 @@ impl Supervisor {
         // A deleted value needs the newest level. The backup is chosen first, because a later one may lack that value.
         feature_level::wait_for_raises(member).await;
         let services = self.both_services(member, past);
-        backup::restore_resources(&services.moments(member, account), wanted, request.ignore_guards).await
+        Ok(restore::restore_resources(&services.context(member, account), wanted, request.ignore_guards).await?)
     }
 
     async fn restore_from_region(
@@ -87,8 +89,8 @@ impl Supervisor {
             return Err(NodeError::Refused("--from-region needs --key, and a Region such as eu-west-1".to_owned()));
         };
         let outcome =
-            backup::request_key(member, &*self.client_port.other_regions(), &source_region, account, &name).await;
-        let outcome = outcome.map_err(NodeError::Refused)?.to_owned();
+            restore::request_key(member, &*self.client_port.other_regions(), &source_region, account, &name).await;
+        let outcome = outcome?.to_owned();
         let resources = vec![RestoredResource { kind: "key".to_owned(), name, outcome, ..RestoredResource::default() }];
         Ok(RestoreResourcesResponse { saved_at: self.clock.now().as_millis(), resources, wider_access: Vec::new() })
     }

@@ -8,6 +8,7 @@ use crate::state::keys::seal;
 use crate::{Config, DataDirectory, NodeError};
 use crypto::{BackupKey, CryptoError, Expected, KeyringFile, KeyringStatus, NextKeyring, Seal, Vault};
 use raft::{ClusterId, Member};
+use recovery::snapshot_file::is_legacy_keyring;
 use rustls::ClientConfig;
 use state_machine::{View, cluster};
 use std::os::unix::fs::MetadataExt as _;
@@ -89,7 +90,7 @@ impl Keyring {
 
     /// Migrates a file of the legacy release to the version `committed` at most. Leaves any other file as it is.
     pub(crate) fn migrate(&self, committed: u64) -> Result<(), NodeError> {
-        if !std::fs::read(&self.file.path).is_ok_and(|file| is_legacy(&file)) {
+        if !std::fs::read(&self.file.path).is_ok_and(|file| is_legacy_keyring(&file)) {
             return Ok(());
         }
         match self.file.migrate(&*self.seal, committed) {
@@ -269,11 +270,6 @@ impl Keyring {
         let metadata = std::fs::metadata(&self.file.path).ok()?;
         Some(FileMark { inode: metadata.ino(), bytes: metadata.len(), modified: metadata.modified().ok() })
     }
-}
-
-/// Returns true for a keyring's file of the legacy release. Its key is not under a root key.
-pub(crate) fn is_legacy(file: &[u8]) -> bool {
-    KeyringFile::wrapped_key(file).is_some_and(|wrapped| crypto::stanzas(wrapped).is_none())
 }
 
 /// The committed version; `None` before the cluster's first entry is applied here.

@@ -4,12 +4,12 @@
 //! The tables hold the secret's hash: the keys on a node's disk cannot make another token.
 
 use crate::NodeError;
-use crate::base::error::UnknownFormat;
 use crate::base::limits;
 use crate::base::messages::v1::JoinTokenText;
 use base64::prelude::{BASE64_URL_SAFE_NO_PAD, Engine as _};
 use crypto::sha256;
 use prost::Message as _;
+use recovery::UnknownFormat;
 
 /// Prefix of every token, for people and secret scanners.
 const PREFIX: &str = "lockstep-join-";

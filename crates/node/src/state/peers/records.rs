@@ -6,6 +6,8 @@ use std::iter::successors;
 
 /// The codes with which apply rejects this crate's commands.
 pub(crate) mod refusal {
+    pub(crate) use recovery::codes::refusal::{NO_SUCH_BACKUP, OTHER_BACKUP};
+
     /// The token was never made, has admitted another node, or has expired.
     pub(crate) const TOKEN_SPENT: u32 = 1;
     /// A node of this name belongs to the cluster.
@@ -32,10 +34,6 @@ pub(crate) mod refusal {
     pub(crate) const THIRD_SITE: u32 = 12;
     /// The cluster has as many nodes without a vote as it may.
     pub(crate) const TOO_MANY_REPLICAS: u32 = 13;
-    /// There is no such backup, or it has not expired yet.
-    pub(crate) const NO_SUCH_BACKUP: u32 = 40;
-    /// Another leader has saved or deleted a backup meanwhile.
-    pub(crate) const OTHER_BACKUP: u32 = 41;
 }
 
 /// The operator's message for a rejected command.
@@ -71,7 +69,7 @@ pub(crate) fn rejected(rejected: &Refusal) -> String {
     }
 }
 
-/// The numbers of this crate's commands. Append-only.
+/// The numbers of this crate's commands. Append-only. `recovery::codes` has more of the same range.
 pub(crate) mod command {
     use state_machine::kind;
 
@@ -105,34 +103,14 @@ pub(crate) mod command {
     pub(crate) const SWITCH_SITE: u32 = kind::NODE + 13;
     /// [`crate::base::messages::v1::TakeOver`]
     pub(crate) const TAKE_OVER: u32 = kind::NODE + 14;
-    /// [`crate::base::messages::v1::AskForBackup`]
-    pub(crate) const ASK_FOR_BACKUP: u32 = kind::NODE + 40;
-    /// [`crate::base::messages::v1::AddBackup`]
-    pub(crate) const ADD_BACKUP: u32 = kind::NODE + 41;
-    /// [`crate::base::messages::v1::ReportBackupFailure`]
-    pub(crate) const REPORT_BACKUP_FAILURE: u32 = kind::NODE + 42;
-    /// [`crate::base::messages::v1::RecordDrill`]
-    pub(crate) const RECORD_DRILL: u32 = kind::NODE + 43;
-    /// [`crate::base::messages::v1::ExpireBackup`]
-    pub(crate) const EXPIRE_BACKUP: u32 = kind::NODE + 44;
     /// [`crate::base::messages::v1::ConfirmMaterials`]
     pub(crate) const CONFIRM_MATERIALS: u32 = kind::NODE + 15;
     /// [`crate::base::messages::v1::RotateAuditKey`]
     pub(crate) const ROTATE_AUDIT_KEY: u32 = kind::NODE + 16;
-    /// [`crate::base::messages::v1::SettleLostWrites`]
-    pub(crate) const SETTLE_LOST_WRITES: u32 = kind::NODE + 17;
     /// [`crate::base::messages::v1::ConnectCopy`]
     pub(crate) const CONNECT_COPY: u32 = kind::NODE + 18;
-    /// [`crate::base::messages::v1::InheritBackups`]
-    pub(crate) const INHERIT_BACKUPS: u32 = kind::NODE + 45;
-    /// [`crate::base::messages::v1::JudgeInheritance`]
-    pub(crate) const JUDGE_INHERITANCE: u32 = kind::NODE + 46;
-    /// [`crate::base::messages::v1::ExpireInheritedBackup`]
-    pub(crate) const EXPIRE_INHERITED_BACKUP: u32 = kind::NODE + 47;
     /// [`crate::base::messages::v1::MembershipKey`]
     pub(crate) const MEMBERSHIP_KEY: u32 = kind::NODE + 48;
-    /// `NoteMergedRows`
-    pub(crate) const NOTE_MERGED_ROWS: u32 = kind::NODE + 49;
 }
 
 /// The row of a node.

@@ -7,7 +7,7 @@ use crate::state::keys::expiry;
 use crate::state::member::Member;
 use crate::state::succession;
 use crate::tasks::cluster::cluster_time;
-use crate::tasks::disaster_recovery::inherited_backups;
+use recovery::inherited_backups;
 use state_machine::{Replica as _, cluster};
 use std::sync::Arc;
 

@@ -1,8 +1,6 @@
-//! Backups, snapshot files, restores, and the merge of lost writes.
+//! The tasks of a node that run backups, snapshot files and restores. The crate `recovery` handles their data.
 
 pub(crate) mod backup;
-pub(crate) mod backup_catalogue;
-pub(crate) mod inherited_backups;
+mod host;
 pub(crate) mod new_material;
-pub mod snapshot_file;
-pub(crate) mod tracked_tables;
+pub(crate) mod snapshot_file;

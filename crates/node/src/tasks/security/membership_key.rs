@@ -1,6 +1,7 @@
 //! A key that only present members have, and whoever can decrypt a recent backup. The keyring is no such secret: a removed node keeps
 //! it until the next rotation. The leader generates a new membership key after each removal.
 
+use crate::NodeError;
 use crate::base::limits;
 use crate::base::messages::v1::MembershipKey;
 use crate::state::member::Member;
@@ -30,15 +31,18 @@ pub(crate) fn open_all(member: &Member) -> Vec<BackupKey> {
 }
 
 /// Generates the key if it is missing, once the log no longer goes to any removed node.
-pub(crate) async fn renew(member: &Member) -> Result<(), String> {
+pub(crate) async fn renew(member: &Member) -> Result<(), NodeError> {
     let number = number(&member.node.local());
     let is_leaving = member.node.members().iter().any(|one| records::is_removed(&member.node.local(), one.id()));
     if is_leaving || current(&member.node.local()).is_some() || member.require_level(feature_level::FORKS).is_err() {
         return Ok(());
     }
 
-    let sealed = member.vault.seal_backup_key(number, &BackupKey::generate()).map_err(|cause| cause.to_string())?;
-    member.propose(MembershipKey { number, sealed }).await.map_err(|cause| cause.to_string())
+    let sealed = member
+        .vault
+        .seal_backup_key(number, &BackupKey::generate())
+        .map_err(NodeError::crypto("sealing the membership key"))?;
+    member.propose(MembershipKey { number, sealed }).await
 }
 
 /// For the rotation of the keyring.

@@ -3,8 +3,9 @@
 use crate::base::messages::v1::Succession;
 use crate::state::member::Member;
 use crate::state::succession::{self, rejoin_file};
-use crate::tasks::disaster_recovery::snapshot_file::{self, Reader};
+use crate::tasks::disaster_recovery::snapshot_file;
 use crate::{DataDirectory, NodeError};
+use recovery::snapshot_file::Reader;
 use state_machine::{Replica as _, cluster};
 use std::fs::{self, File};
 use std::path::{Path, PathBuf};

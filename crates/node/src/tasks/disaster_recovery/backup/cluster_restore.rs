@@ -1,15 +1,14 @@
 //! Finds a backup for a node without any data, and turns it into a snapshot file for the restore.
 
-use super::chunks::rows;
-use super::objects::{Objects, keys_of, manifest_of};
-use super::open_backup::OpenBackup;
-use super::time;
 use crate::base::messages::v1::progress::Stage;
 use crate::state::keys::seal::{self, GivenShares};
-use crate::state::progress::{Counter, Stages};
-use crate::tasks::disaster_recovery::snapshot_file::Writer;
 use crate::{Config, NodeError};
 use crypto::{BackupKey, RootSeal, Seal, open_backup_keys, wrapped_backup_keys};
+use recovery::backup::OpenBackup;
+use recovery::backup::objects::{Objects, keys_of, manifest_of};
+use recovery::progress::{Counter, Stages};
+use recovery::snapshot_file::Writer;
+use recovery::time;
 use std::collections::BTreeMap;
 use std::io::{self, BufWriter, ErrorKind, PipeReader, PipeWriter};
 use std::sync::{Arc, OnceLock};
@@ -67,10 +66,10 @@ impl Keys {
     /// # Errors
     /// When the bucket cannot be read, or the seals decrypt no node's keys.
     pub(super) async fn read(config: &Config, shares: &GivenShares) -> Result<Option<Self>, NodeError> {
-        let Some(objects) = Objects::new(config, String::new()) else {
+        let Some(objects) = config.backup_objects(String::new()) else {
             return Err(NodeError::Refused("this node has no [backup] configured".to_owned()));
         };
-        let Some(index) = objects.index().await.map_err(NodeError::Refused)? else { return Ok(None) };
+        let Some(index) = objects.index().await? else { return Ok(None) };
         let seal = seal::new(config, index.dev).await?;
 
         let newest_directory = index.folder.clone();
@@ -91,7 +90,7 @@ impl Keys {
             let is_newest = directory == newest_directory;
             let incarnation_objects = objects.in_directory(directory);
             for node in nodes {
-                let Some(sealed) = incarnation_objects.find(&keys_of(&node)).await.map_err(NodeError::Refused)? else {
+                let Some(sealed) = incarnation_objects.find(&keys_of(&node)).await? else {
                     continue;
                 };
                 let wrapped = wrapped_backup_keys(&sealed).unwrap_or_default();
@@ -131,7 +130,7 @@ impl Keys {
             return Ok(());
         }
 
-        let last_saved = self.directories[0].last().await.map_err(NodeError::Refused)?;
+        let last_saved = self.directories[0].last().await?;
         if self.has_keys_of_newest && last_saved.is_none_or(|last_saved| last_saved <= last_decrypted) {
             return Ok(());
         }
@@ -148,7 +147,7 @@ impl Keys {
     /// The directory of a backup. Those from before a recovery are in that of a previous incarnation.
     pub(super) async fn directory_with(&self, saved_at: u64) -> Result<Objects, NodeError> {
         for incarnation_objects in &self.directories {
-            if incarnation_objects.has(&manifest_of(saved_at)).await.map_err(NodeError::Refused)? {
+            if incarnation_objects.has(&manifest_of(saved_at)).await? {
                 return Ok(incarnation_objects.clone());
             }
         }
@@ -229,8 +228,8 @@ impl RestorableBackup {
         let mut writer = Writer::begin(BufWriter::new(sink), &self.backup.head(), keyring)?;
         for chunk in &self.backup.manifest.chunks {
             read.add(chunk.bytes);
-            let chunk = runtime.block_on(self.backup.rows(chunk)).map_err(io::Error::other)?;
-            for (key, value) in rows(&chunk).ok_or_else(|| io::Error::other("a chunk is malformed"))? {
+            let rows = runtime.block_on(self.backup.rows(chunk)).map_err(io::Error::other)?;
+            for (key, value) in rows {
                 writer.row(&key, &value)?;
             }
         }

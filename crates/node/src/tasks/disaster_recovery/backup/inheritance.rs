@@ -3,26 +3,31 @@
 //!
 //! The nodes of two sites rarely share a seal. So each leader also leaves the keys of its backups under the membership key.
 
-use super::lost_writes;
-use super::objects::{CATALOGUE, Objects, PreviousDirectory, directory_of, keys_of, manifest_of};
 use super::past_replica::{load_backup, seal_for};
-use super::scratch_database::ScratchPlace;
-use crate::Config;
 use crate::base::limits;
 use crate::base::messages::v1::{BackupCatalogue, BackupRecord, ExpireInheritedBackup, InheritBackups, Inheritance};
 use crate::state::member::Member;
-use crate::tasks::disaster_recovery::backup_catalogue;
-use crate::tasks::disaster_recovery::inherited_backups;
 use crate::tasks::security::membership_key;
+use crate::{Config, NodeError};
 use crypto::{BackupKey, open_backup_keys, wrapped_backup_keys};
 use prost::Message as _;
+use recovery::backup::objects::{
+    BucketError, CATALOGUE, Objects, PreviousDirectory, directory_of, keys_of, manifest_of,
+};
+use recovery::backup_catalogue;
+use recovery::inherited_backups;
+use recovery::lost_writes;
 use state_machine::{DAY_MILLIS, Replica as _, feature_level};
 use std::collections::BTreeMap;
 use std::sync::Arc;
 use tokio::time::timeout;
 
 /// Writes the catalogue that a later incarnation reads.
-pub(super) async fn write_catalogue(member: &Member, objects: &Objects, own: &[BackupRecord]) -> Result<(), String> {
+pub(super) async fn write_catalogue(
+    member: &Member,
+    objects: &Objects,
+    own: &[BackupRecord],
+) -> Result<(), BucketError> {
     let wrapping = membership_key::open_current(member);
     let mut backups = [own, &inherited_backups::all(&member.node.local())].concat();
     for backup in &mut backups {
@@ -36,8 +41,8 @@ pub(super) async fn write_catalogue(member: &Member, objects: &Objects, own: &[B
 
 impl Member {
     /// Records the backups of other incarnations in the bucket, with the keys that this node or the seals of `config` decrypt.
-    pub(crate) async fn inherit_backups(&self, config: &Config) -> Result<(), String> {
-        let Some(bucket) = Objects::new(config, String::new()) else { return Ok(()) };
+    pub(crate) async fn inherit_backups(&self, config: &Config) -> Result<(), NodeError> {
+        let Some(bucket) = config.backup_objects(String::new()) else { return Ok(()) };
         let index = bucket.index().await?.filter(|index| index.cluster_id == self.cluster().to_string());
         let Some(index) = index.filter(|_| self.require_level(feature_level::FORKS).is_ok()) else { return Ok(()) };
 
@@ -66,7 +71,7 @@ impl Member {
             }
 
             for batch in new.chunks(limits::INHERITED_AT_ONCE) {
-                self.propose(InheritBackups { backups: batch.to_vec() }).await.map_err(|cause| cause.to_string())?;
+                self.propose(InheritBackups { backups: batch.to_vec() }).await?;
             }
         }
         Ok(())
@@ -78,7 +83,7 @@ impl Member {
         config: &Config,
         objects: &Objects,
         nodes: &[String],
-    ) -> Result<BTreeMap<u64, BackupRecord>, String> {
+    ) -> Result<BTreeMap<u64, BackupRecord>, NodeError> {
         let mut keys: BTreeMap<u64, BackupKey> = BTreeMap::new();
         let mut backups = BTreeMap::new();
 
@@ -111,7 +116,10 @@ impl Member {
                 BackupRecord { saved_at, expires_at, folder: objects.folder.clone(), ..BackupRecord::default() };
             let backup = backups.entry(saved_at).or_insert(unlisted);
             if let Some(key) = keys.get(&saved_at) {
-                backup.key_sealed = self.vault.seal_backup_key(saved_at, key).map_err(|cause| cause.to_string())?;
+                backup.key_sealed = self
+                    .vault
+                    .seal_backup_key(saved_at, key)
+                    .map_err(NodeError::crypto("sealing the key of a backup"))?;
             }
         }
         Ok(backups)
@@ -119,7 +127,7 @@ impl Member {
 
     /// The time of the last backup in the bucket, if this node does not know it and it is later than `changed_at`.
     pub(crate) async fn backup_after(&self, config: &Config, changed_at: u64) -> Option<u64> {
-        let bucket = Objects::new(config, String::new())?;
+        let bucket = config.backup_objects(String::new())?;
         let last = async {
             let index = bucket.index().await.ok()?.filter(|index| index.cluster_id == self.cluster().to_string())?;
             bucket.in_directory(index.folder).last().await.ok()?
@@ -131,22 +139,26 @@ impl Member {
 }
 
 /// On the leader: examines one inherited backup, or deletes one that has expired.
-pub(super) async fn examine_or_expire(member: &Arc<Member>, config: &Config, bucket: &Objects) -> Result<(), String> {
+pub(super) async fn examine_or_expire(
+    member: &Arc<Member>,
+    config: &Config,
+    bucket: &Objects,
+) -> Result<(), NodeError> {
     let backups = inherited_backups::all(&member.node.local());
     if let Some(backup) = backups.iter().rfind(|backup| backup.inheritance() == Inheritance::Unexamined) {
         // A backup that cannot be read may have the last copy of a key. `Keys` keeps it from expiring.
-        let inheritance = match load_backup(member, config, backup, ScratchPlace::drill(config)).await {
+        let inheritance = match load_backup(member, config, backup, config.drill_place()).await {
             Ok(past) => lost_writes::examine(member.clone(), past).await.unwrap_or(Inheritance::Keys),
             Err(_) => Inheritance::Keys,
         };
-        return member.propose(backup.judged(inheritance)).await.map_err(|cause| cause.to_string());
+        return member.propose(backup.judged(inheritance)).await;
     }
 
     let now = member.settled_time().as_millis();
     let expired = backups.into_iter().find(|backup| !backup.is_held() && backup.expires_at <= now);
     let Some(BackupRecord { folder, saved_at, .. }) = expired.filter(|_| is_backed_up(member)) else { return Ok(()) };
     bucket.in_directory(folder.clone()).delete(&manifest_of(saved_at)).await?;
-    member.propose(ExpireInheritedBackup { folder, saved_at }).await.map_err(|cause| cause.to_string())
+    member.propose(ExpireInheritedBackup { folder, saved_at }).await
 }
 
 /// True if this incarnation has a complete backup. Until then, those of the previous ones are the last.

@@ -3,14 +3,15 @@
 //! Its author must be a present member, as after a promotion or a recovery. Or it must have data of the cluster from after the last
 //! removal of a node, as after a restore. Access to the bucket proves neither, and neither does the disk of a removed node.
 
+use crate::NodeError;
 use crate::base::limits;
 use crate::base::messages::v1::BackupRecord;
 use crate::state::member::Member;
-use crate::tasks::disaster_recovery::backup_catalogue;
-use crate::tasks::disaster_recovery::inherited_backups;
 use crate::tasks::security::membership_key;
 use crypto::{BackupKey, sha256};
 use raft::PeerName;
+use recovery::backup_catalogue;
+use recovery::inherited_backups;
 use serde::{Deserialize, Serialize};
 use state_machine::{NodeId, Replica as _};
 
@@ -34,12 +35,12 @@ impl Notice {
     }
 
     /// This node's notice for the incarnation in `folder`.
-    pub(super) async fn of(member: &Member, folder: &str) -> Result<Self, String> {
+    pub(super) async fn of(member: &Member, folder: &str) -> Result<Self, NodeError> {
         let mut notice = Self { node_id: member.identity.node.0, ..Self::unproven(member.node.status().member.name) };
         let statement = notice.statement(folder);
 
         let vouchers = member.own_identity.vouch_for(signed_name(member), sha256(statement.as_bytes())).await;
-        notice.vouchers = vouchers.map_err(|cause| cause.to_string())?.iter().map(hex::encode).collect();
+        notice.vouchers = vouchers?.iter().map(hex::encode).collect();
 
         // After a restore to an earlier moment, the tables may lack the last membership key. The key of that
         // incarnation's last backup is then the proof.

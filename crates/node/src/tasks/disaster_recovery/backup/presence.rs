@@ -1,9 +1,6 @@
 //! Checks that the backups in the catalogue are still in the bucket, and lists them from there.
 
 use super::cluster_restore::Keys;
-use super::objects::{Objects, manifest_of, rows_of};
-use super::open_backup::OpenBackup;
-use super::time;
 use crate::base::config::LiveConfig;
 use crate::base::messages::v1::{Backup, BackupRecord, ListBackupsResponse};
 use crate::base::problems::Problem;
@@ -11,16 +8,19 @@ use crate::base::{limits, pace};
 use crate::state::keys::seal::GivenShares;
 use crate::state::member::Member;
 use crate::tasks::cluster::membership::status;
-use crate::tasks::disaster_recovery::backup_catalogue;
 use crate::{Config, NodeError};
 use futures::{StreamExt as _, TryStreamExt as _, stream};
+use recovery::backup::OpenBackup;
+use recovery::backup::objects::{Objects, manifest_of, rows_of};
+use recovery::backup_catalogue;
+use recovery::time;
 use state_machine::{DAY_MILLIS, Replica as _, trusted_time};
 use std::collections::{BTreeMap, BTreeSet};
 use std::sync::{Arc, PoisonError};
 use tokio::time::Instant;
 
 /// Returns true if the bucket has every chunk of a backup. `present` are the chunks that were found before: backups share most.
-async fn has_chunks(backup: &OpenBackup, present: &mut BTreeSet<String>) -> Result<bool, String> {
+async fn has_chunks(backup: &OpenBackup, present: &mut BTreeSet<String>) -> Result<bool, NodeError> {
     let names: Vec<String> =
         backup.manifest.chunks.iter().map(|chunk| chunk.name.clone()).filter(|name| !present.contains(name)).collect();
     let has_chunk = |name: String| async move { backup.objects.has(&rows_of(&name)).await };
@@ -43,8 +43,8 @@ async fn has_chunks(backup: &OpenBackup, present: &mut BTreeSet<String>) -> Resu
 async fn missing_if_unreadable(
     objects: &Objects,
     saved_at: u64,
-    checked: Result<bool, String>,
-) -> Result<bool, String> {
+    checked: Result<bool, NodeError>,
+) -> Result<bool, NodeError> {
     let Err(cause) = &checked else { return checked };
     // No backup has the time 0, so this request fails only if the bucket does.
     objects.has(&manifest_of(0)).await?;
@@ -52,8 +52,8 @@ async fn missing_if_unreadable(
     Ok(false)
 }
 
-fn report_unreadable(saved_at: u64, cause: &str) {
-    tracing::warn!(saved_at, cause, "failed to read a backup; it counts as missing");
+fn report_unreadable(saved_at: u64, cause: &NodeError) {
+    tracing::warn!(saved_at, %cause, "failed to read a backup; it counts as missing");
 }
 
 impl Member {
@@ -64,15 +64,15 @@ impl Member {
     pub(crate) async fn list_backups(&self, config: &Config) -> Result<ListBackupsResponse, NodeError> {
         let own = backup_catalogue::backups(&self.node.local()).into_iter().map(|record| (record, false));
         let mut records: Vec<_> = own.collect();
-        for record in crate::tasks::disaster_recovery::inherited_backups::all(&self.node.local()) {
+        for record in recovery::inherited_backups::all(&self.node.local()) {
             records.insert(records.partition_point(|(other, _)| other.saved_at < record.saved_at), (record, true));
         }
 
         let mut present = BTreeSet::new();
         let mut backups = Vec::new();
         for (record, inherited) in records {
-            let is_there = match Objects::new(config, record.folder.clone()) {
-                Some(objects) => self.is_in_bucket(objects, &record, &mut present).await.map_err(NodeError::Refused)?,
+            let is_there = match config.backup_objects(record.folder.clone()) {
+                Some(objects) => self.is_in_bucket(objects, &record, &mut present).await?,
                 None => true,
             };
             backups.push(Backup {
@@ -90,7 +90,7 @@ impl Member {
         objects: Objects,
         record: &BackupRecord,
         present: &mut BTreeSet<String>,
-    ) -> Result<bool, String> {
+    ) -> Result<bool, NodeError> {
         let checked = self.has_backup_objects(objects.clone(), record, present).await;
         missing_if_unreadable(&objects, record.saved_at, checked).await
     }
@@ -100,7 +100,7 @@ impl Member {
         objects: Objects,
         record: &BackupRecord,
         present: &mut BTreeSet<String>,
-    ) -> Result<bool, String> {
+    ) -> Result<bool, NodeError> {
         if !objects.has(&manifest_of(record.saved_at)).await? {
             return Ok(false);
         }
@@ -109,7 +109,7 @@ impl Member {
             return Ok(true);
         }
         let key = self.vault.open_backup_key(record.saved_at, &record.key_sealed);
-        let key = key.map_err(|cause| format!("failed to decrypt the key of a backup: {cause}"))?;
+        let key = key.map_err(NodeError::crypto("failed to decrypt the key of a backup"))?;
         match OpenBackup::find(objects, record.saved_at, key).await? {
             Some(backup) => has_chunks(&backup, present).await,
             None => Ok(false),
@@ -135,8 +135,8 @@ pub(crate) async fn list_bucket(config: &Config, shares: &GivenShares) -> Result
             let mut listed = Backup { saved_at, expires_at: saved_at + keep, missing: true, ..Backup::default() };
             let read = async {
                 let objects = keys.directory_with(saved_at).await?;
-                if let Some(backup) = OpenBackup::find(objects, saved_at, key).await.map_err(NodeError::Refused)? {
-                    listed.missing = !has_chunks(&backup, &mut present).await.map_err(NodeError::Refused)?;
+                if let Some(backup) = OpenBackup::find(objects, saved_at, key).await? {
+                    listed.missing = !has_chunks(&backup, &mut present).await?;
                     listed.bytes = backup.manifest.chunks.iter().map(|chunk| chunk.bytes).sum();
                     listed.saved_by = backup.head().saved_by;
                 }
@@ -144,7 +144,7 @@ pub(crate) async fn list_bucket(config: &Config, shares: &GivenShares) -> Result
             };
             // The bucket has just returned the keys, so a failure concerns only this backup.
             if let Err(cause) = read.await {
-                report_unreadable(saved_at, &cause.to_string());
+                report_unreadable(saved_at, &cause);
             }
             backups.push(listed);
         }
@@ -161,7 +161,7 @@ pub(crate) async fn watch(member: Arc<Member>, config: LiveConfig) {
         let mut examined = None;
         loop {
             pace::sleep(limits::BUCKET_CHECK_INTERVAL).await;
-            let bucket = Objects::new(&config.get(), String::new()).filter(|_| member.leads());
+            let bucket = config.get().backup_objects(String::new()).filter(|_| member.leads());
             let asked_at = backup_catalogue::state(&member.node.local()).asked_at;
             check_versioning(&member, bucket.as_ref(), &mut examined).await;
 
@@ -213,7 +213,7 @@ async fn find_missing(member: &Member, bucket: &Objects, next_full_check: &mut I
         // A manifest that exists may still be unreadable.
         member.is_in_bucket(objects, last, &mut BTreeSet::new()).await.ok()?
     } else {
-        let checked = objects.has(&manifest_of(last.saved_at)).await;
+        let checked = objects.has(&manifest_of(last.saved_at)).await.map_err(NodeError::from);
         missing_if_unreadable(&objects, last.saved_at, checked).await.ok()?
     };
 
@@ -268,18 +268,18 @@ mod tests {
         let temp = tempfile::tempdir().unwrap();
         let schedule = crate::Backup { bucket: "backups".to_owned(), every_minutes: 60, keep_days: 7 };
         let config = Config { buckets: Some(temp.path().to_owned()), backup: Some(schedule), ..Config::for_tests() };
-        let objects = Objects::new(&config, "cluster-1".to_owned()).unwrap();
+        let objects = config.backup_objects("cluster-1".to_owned()).unwrap();
         let bucket = temp.path().join("backups");
 
         // A directory in place of the manifest exists, but cannot be read.
         std::fs::create_dir_all(bucket.join(objects.path(&manifest_of(1)))).unwrap();
-        let cause = objects.find(&manifest_of(1)).await.unwrap_err();
-        assert_eq!(missing_if_unreadable(&objects, 1, Err(cause.clone())).await, Ok(false));
-        assert_eq!(missing_if_unreadable(&objects, 2, Ok(true)).await, Ok(true));
+        let failed_read = async || Err(objects.find(&manifest_of(1)).await.unwrap_err().into());
+        assert!(!missing_if_unreadable(&objects, 1, failed_read().await).await.unwrap());
+        assert!(missing_if_unreadable(&objects, 2, Ok(true)).await.unwrap());
 
         // With a file in place of the bucket, every request fails.
         std::fs::remove_dir_all(&bucket).unwrap();
         std::fs::write(&bucket, "").unwrap();
-        assert!(missing_if_unreadable(&objects, 1, Err(cause)).await.is_err());
+        assert!(missing_if_unreadable(&objects, 1, failed_read().await).await.is_err());
     }
 }

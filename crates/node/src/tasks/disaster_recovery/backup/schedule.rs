@@ -3,11 +3,6 @@
 //!
 //! A restore, recovery or promotion begins a new incarnation of the cluster, with its own directory in the bucket.
 
-use super::drill::drill;
-use super::objects::{CATALOGUE, Index, Objects, PreviousDirectory, directory_of, keys_of, manifest_of, rows_of};
-use super::open_backup::OpenBackup;
-use super::save::save;
-use super::scratch_database::{self, ScratchPlace};
 use super::{inheritance, supersession};
 use crate::base::config::LiveConfig;
 use crate::base::messages::v1::{
@@ -17,12 +12,19 @@ use crate::base::{limits, pace};
 use crate::state::isolation;
 use crate::state::member::Member;
 use crate::tasks::cluster::membership::status;
-use crate::tasks::disaster_recovery::backup_catalogue;
-use crate::tasks::disaster_recovery::inherited_backups;
 use crate::tasks::disaster_recovery::new_material;
+use crate::tasks::disaster_recovery::snapshot_file;
+use crate::tasks::hosting::services::sealed;
 use crate::tasks::security::membership_key;
 use crate::{Config, NodeError};
 use crypto::{BackupKey, Stanza};
+use recovery::backup::objects::{
+    BucketError, CATALOGUE, Index, Objects, PreviousDirectory, directory_of, keys_of, manifest_of, rows_of,
+};
+use recovery::backup::{DrillError, NewBackup, OpenBackup, ReadError, SaveError, drill, save};
+use recovery::backup_catalogue;
+use recovery::inherited_backups;
+use recovery::scratch_database::{self, ScratchPlace};
 use state_machine::{Region, Replica as _, feature_level, trusted_time};
 use std::collections::BTreeSet;
 use std::sync::atomic::Ordering;
@@ -34,11 +36,23 @@ use tokio::time::{Instant, sleep};
 /// A follower reports a failure only after this many in a row.
 const FOLLOWER_FAILURES: u32 = 3;
 
-/// Why this cluster must not save backups to the bucket.
+/// Why a step of the schedule failed.
 #[derive(Debug, thiserror::Error)]
-enum OwnershipError {
-    #[error("{0}")]
-    Unreadable(String),
+enum ScheduleError {
+    #[error(transparent)]
+    Bucket(#[from] BucketError),
+    #[error(transparent)]
+    Read(#[from] ReadError),
+    #[error(transparent)]
+    Save(#[from] SaveError),
+    #[error(transparent)]
+    Drill(#[from] DrillError),
+    #[error(transparent)]
+    Node(#[from] NodeError),
+    #[error(transparent)]
+    Unavailable(#[from] state_machine::Unavailable),
+    #[error("the {0} failed; see the log")]
+    Panicked(&'static str),
     #[error("the bucket has the backups of cluster {0}. Restore that cluster to an empty node, or use another bucket")]
     OtherCluster(String),
     /// Its nodes came back after a restore or a recovery. If they saved, a later restore would return their state.
@@ -94,7 +108,7 @@ pub(crate) async fn run(member: Arc<Member>, live: LiveConfig) {
 
 /// Follows the schedule of a configuration until that `is_reloaded`.
 async fn run_until(member: &Arc<Member>, config: &Config, is_reloaded: impl Fn() -> bool) {
-    let (Some(backup), Some(bucket)) = (&config.backup, Objects::new(config, String::new())) else {
+    let (Some(backup), Some(bucket)) = (&config.backup, config.backup_objects(String::new())) else {
         return without_schedule(member, is_reloaded).await;
     };
     let schedule = Schedule {
@@ -104,7 +118,7 @@ async fn run_until(member: &Arc<Member>, config: &Config, is_reloaded: impl Fn()
         region: config.region(),
         every: Duration::from_secs(60 * backup.every_minutes),
         keep: Duration::from_secs(24 * 60 * 60 * backup.keep_days),
-        scratch: ScratchPlace::drill(config),
+        scratch: config.drill_place(),
         last_saved_at: Mutex::new(Instant::now()),
     };
 
@@ -125,6 +139,7 @@ async fn run_until(member: &Arc<Member>, config: &Config, is_reloaded: impl Fn()
             failures = 0;
             continue;
         };
+        let cause = cause.to_string();
         failures += 1;
         metrics::counter!("lockstep_backup_failures_total").increment(1);
         if cause != logged_failure {
@@ -185,7 +200,7 @@ impl Schedule {
     }
 
     /// Runs the tasks that are due. `written_keys` is the state for which this node last wrote its keys.
-    async fn run_due_tasks(&self, written_keys: &mut Option<KeysState>) -> Result<(), String> {
+    async fn run_due_tasks(&self, written_keys: &mut Option<KeysState>) -> Result<(), ScheduleError> {
         if self.member.unready().is_some() || self.member.is_isolated() {
             return Ok(());
         }
@@ -207,11 +222,11 @@ impl Schedule {
         if written_keys.as_ref() != Some(&keys) {
             self.write_keys(&backups).await?;
             if !keys.leads {
-                self.reject_other_bucket(backups.last()).await.map_err(|cause| cause.to_string())?;
+                self.reject_other_bucket(backups.last()).await?;
             } else if let Some(last) = backups.last() {
                 self.objects().set_last(last.saved_at).await?;
                 // A superseded cluster says so when it starts.
-                self.own_index().await.map_err(|cause| cause.to_string())?;
+                self.own_index().await?;
             }
             *written_keys = Some(keys);
         }
@@ -260,12 +275,12 @@ impl Schedule {
     }
 
     /// Replaces this node's object with the keys of all backups that have not expired.
-    async fn write_keys(&self, backups: &[BackupRecord]) -> Result<(), String> {
+    async fn write_keys(&self, backups: &[BackupRecord]) -> Result<(), ScheduleError> {
         let keys = backups
             .iter()
             .map(|backup| self.key_of(backup).map(|key| (backup.saved_at, key)))
             .collect::<Result<Vec<_>, _>>()?;
-        let sealed = self.member.keyring.seal_backup_keys(&keys).map_err(|cause| cause.to_string())?;
+        let sealed = self.member.keyring.seal_backup_keys(&keys)?;
         self.objects().put(&keys_of(&self.member.node.status().member.name), sealed).await?;
         if self.member.leads() {
             inheritance::write_catalogue(&self.member, &self.objects(), backups).await?;
@@ -274,18 +289,18 @@ impl Schedule {
     }
 
     /// Rejects a directory that the nodes do not share: the backups would be spread over them, and each would lack the others' keys.
-    async fn reject_other_bucket(&self, last: Option<&BackupRecord>) -> Result<(), OwnershipError> {
+    async fn reject_other_bucket(&self, last: Option<&BackupRecord>) -> Result<(), ScheduleError> {
         let Some(last) = last else { return Ok(()) };
         let objects = self.bucket.in_directory(last.folder.clone());
         let name = manifest_of(last.saved_at);
-        if objects.find(&name).await.map_err(OwnershipError::Unreadable)?.is_some() {
+        if objects.find(&name).await?.is_some() {
             return Ok(());
         }
         let node = self.member.node.status().member.name;
-        Err(OwnershipError::NotShared { node, saved_by: last.saved_by.clone() })
+        Err(ScheduleError::NotShared { node, saved_by: last.saved_by.clone() })
     }
 
-    async fn save(&self, backups: &[BackupRecord], asked_at: u64) -> Result<(), String> {
+    async fn save(&self, backups: &[BackupRecord], asked_at: u64) -> Result<(), ScheduleError> {
         let last = backups.last();
         let (now, asked_at) = self.next_times(backups, asked_at);
         self.claim_index(now).await?;
@@ -299,13 +314,17 @@ impl Schedule {
         };
 
         // A new leader, or one that was paused, may lack writes that were acknowledged before `now`.
-        self.member.node.read().await.map(drop).map_err(|cause| cause.to_string())?;
+        self.member.node.read().await.map(drop)?;
         let materials = new_material::counts(&self.member.node.local()).added;
         let membership_key = self.membership_key();
-        let keep = millis(self.keep);
+        let expires_at = now + millis(self.keep);
         let place = objects.clone();
-        let saving = tokio::task::spawn_blocking(move || save(&member, &objects, previous, now, keep, &runtime));
-        let (backup, written) = saving.await.map_err(|_| "the save failed; see the log".to_owned())??;
+        let saving = tokio::task::spawn_blocking(move || {
+            let (view, head, keyring) = snapshot_file::begin(&member)?;
+            let backup = NewBackup { view: &*view, head, keyring: &keyring.vault, previous, saved_at: now, expires_at };
+            save(&*member, &objects, backup, &runtime).map_err(ScheduleError::from)
+        });
+        let (backup, written) = saving.await.map_err(|_| ScheduleError::Panicked("save"))??;
         faults::point("node.backup.saved");
         tracing::info!(rows = backup.rows, bytes = backup.bytes, new_bytes = backup.new_bytes, "saved a backup");
 
@@ -318,7 +337,7 @@ impl Schedule {
         if let Err(NodeError::Refused(_)) = &added {
             place.discard(&written).await;
         }
-        added.map_err(|cause| cause.to_string())
+        added.map_err(ScheduleError::from)
     }
 
     /// False for a backup that failed its drill, is in another directory than `objects`, or is missing from the bucket.
@@ -329,10 +348,10 @@ impl Schedule {
     }
 
     /// Reads the index, unless the bucket belongs to another cluster. Its backups there may be the only ones that it has.
-    async fn own_index(&self) -> Result<Option<Index>, OwnershipError> {
-        let Some(index) = self.bucket.index().await.map_err(OwnershipError::Unreadable)? else { return Ok(None) };
+    async fn own_index(&self) -> Result<Option<Index>, ScheduleError> {
+        let Some(index) = self.bucket.index().await? else { return Ok(None) };
         if index.cluster_id != self.member.cluster().to_string() {
-            return Err(OwnershipError::OtherCluster(index.cluster_id));
+            return Err(ScheduleError::OtherCluster(index.cluster_id));
         }
 
         let folder = folder(&self.member);
@@ -340,16 +359,16 @@ impl Schedule {
             backup_catalogue::backups(&self.member.node.local()).iter().any(|backup| backup.folder == folder);
         // The index names another incarnation. If this one has used the bucket before, that one is its successor.
         if index.folder != folder && (has_saved || index.former.iter().any(|former| former.folder == folder)) {
-            return Err(OwnershipError::Superseded);
+            return Err(ScheduleError::Superseded);
         }
         Ok(Some(index))
     }
 
     /// Writes the index, and deletes the keys of nodes that have gone.
-    async fn claim_index(&self, now: u64) -> Result<(), String> {
+    async fn claim_index(&self, now: u64) -> Result<(), ScheduleError> {
         let cluster_id = self.member.cluster().to_string();
         let folder = folder(&self.member);
-        let stored_index = self.own_index().await.map_err(|cause| cause.to_string())?;
+        let stored_index = self.own_index().await?;
         let mut nodes: Vec<String> = self.member.node.members().into_iter().map(|member| member.name).collect();
         nodes.sort();
         self.member.inherit_backups(&self.config).await?;
@@ -380,7 +399,10 @@ impl Schedule {
     }
 
     /// Deletes the keys of previous incarnations whose backups have all expired. Returns the other directories.
-    async fn expire_directories(&self, directories: Vec<PreviousDirectory>) -> Result<Vec<PreviousDirectory>, String> {
+    async fn expire_directories(
+        &self,
+        directories: Vec<PreviousDirectory>,
+    ) -> Result<Vec<PreviousDirectory>, ScheduleError> {
         let inherited = inherited_backups::all(&self.member.node.local());
         // Below the feature level FORKS, nothing examines those backups for the last copy of a key.
         let may_expire =
@@ -398,32 +420,34 @@ impl Schedule {
         Ok(left)
     }
 
-    async fn drill(&self, record: &BackupRecord) -> Result<(), String> {
+    async fn drill(&self, record: &BackupRecord) -> Result<(), ScheduleError> {
         let mut restored = self.restore_for_test(record).await;
         if restored.is_err() {
             sleep(limits::BACKUP_RETRY).await; // the bucket may have been away for a moment
             restored = self.restore_for_test(record).await;
         }
 
-        let failure = restored.err().unwrap_or_default();
+        let failure = restored.err().map(|cause| cause.to_string()).unwrap_or_default();
         if !failure.is_empty() {
             tracing::error!(failure, "failed to verify a backup: it cannot be restored");
         }
         faults::point("node.backup.drilled");
         let drilled = self.member.propose(RecordDrill { saved_at: record.saved_at, failure }).await;
-        drilled.map_err(|cause| cause.to_string())
+        drilled.map_err(ScheduleError::from)
     }
 
-    async fn restore_for_test(&self, record: &BackupRecord) -> Result<(), String> {
+    async fn restore_for_test(&self, record: &BackupRecord) -> Result<(), ScheduleError> {
         let backup = self.open(record).await?;
         let record = record.clone();
         let region = self.region.clone();
         let place = self.scratch.clone();
         let runtime = Handle::current();
         let member = self.member.clone();
-        let drilling = tokio::task::spawn_blocking(move || drill(&backup, &record, &region, &place, &runtime, &member));
-        let outcome = drilling.await.map_err(|_| "the drill failed; see the log".to_owned())?;
-        outcome.map_err(|cause| cause.to_string())
+        let drilling = tokio::task::spawn_blocking(move || {
+            drill(&backup, &record, &region, &sealed::kinds(), &place, &runtime, &*member)
+        });
+        let outcome = drilling.await.map_err(|_| ScheduleError::Panicked("drill"))?;
+        outcome.map_err(ScheduleError::from)
     }
 
     /// Deletes a backup that has expired, if any. False if this has to be tried again later.
@@ -440,18 +464,18 @@ impl Schedule {
 
         let deleted = match next {
             Some(index) => self.expire(&backups, index, now).await,
-            None => inheritance::examine_or_expire(&self.member, &self.config, &self.bucket).await,
+            None => inheritance::examine_or_expire(&self.member, &self.config, &self.bucket).await.map_err(Into::into),
         };
         if let Err(cause) = &deleted {
             metrics::counter!("lockstep_backup_failures_total").increment(1);
-            tracing::warn!(cause, "failed to delete an expired backup; retrying");
+            tracing::warn!(%cause, "failed to delete an expired backup; retrying");
         }
         deleted.is_ok()
     }
 
     /// Deletes the objects that no other backup uses, and then the key. After a while, the key is deleted even if the bucket does not
     /// respond.
-    async fn expire(&self, backups: &[BackupRecord], index: usize, now: u64) -> Result<(), String> {
+    async fn expire(&self, backups: &[BackupRecord], index: usize, now: u64) -> Result<(), ScheduleError> {
         let expired = &backups[index];
         let overdue = Duration::from_millis(now.saturating_sub(expired.expires_at));
         self.delete_objects(backups, index).await.or_else(|cause| ignore_if_overdue(cause, overdue))?;
@@ -460,10 +484,10 @@ impl Schedule {
         self.replace_keys(&rest).await.or_else(|cause| ignore_if_overdue(cause, overdue))?;
         faults::point("node.backup.expiring");
         let expired = self.member.propose(ExpireBackup { saved_at: expired.saved_at }).await;
-        expired.map_err(|cause| cause.to_string())
+        expired.map_err(ScheduleError::from)
     }
 
-    async fn delete_objects(&self, backups: &[BackupRecord], index: usize) -> Result<(), String> {
+    async fn delete_objects(&self, backups: &[BackupRecord], index: usize) -> Result<(), ScheduleError> {
         let expired = &backups[index];
         let objects = self.bucket.in_directory(expired.folder.clone());
         let name = manifest_of(expired.saved_at);
@@ -472,7 +496,7 @@ impl Schedule {
         }
         if expired.folder != folder(&self.member) {
             // Backups that the previous incarnation saved later can share its chunks.
-            return objects.delete(&name).await;
+            return Ok(objects.delete(&name).await?);
         }
 
         // A backup reuses chunks only from the one before it. So a chunk that neither neighbour has is in no other.
@@ -496,26 +520,26 @@ impl Schedule {
                 objects.delete(&rows_of(&chunk.name)).await?;
             }
         }
-        objects.delete(&name).await
+        Ok(objects.delete(&name).await?)
     }
 
     /// Removes an expired key from the bucket. Writes this node's object first, so that there is always one. Then deletes
     /// those of the others: a node that is down would keep the key, and those that run write theirs again.
-    async fn replace_keys(&self, rest: &[BackupRecord]) -> Result<(), String> {
+    async fn replace_keys(&self, rest: &[BackupRecord]) -> Result<(), ScheduleError> {
         self.write_keys(rest).await?;
         let others: Vec<_> = self.member.others().into_iter().map(|member| member.name).collect();
-        delete_keys(&self.objects(), &others).await
+        Ok(delete_keys(&self.objects(), &others).await?)
     }
 
-    async fn open(&self, record: &BackupRecord) -> Result<OpenBackup, String> {
+    async fn open(&self, record: &BackupRecord) -> Result<OpenBackup, ScheduleError> {
         let key = self.key_of(record)?;
         OpenBackup::open(self.bucket.in_directory(record.folder.clone()), record.saved_at, key)
             .await
-            .map_err(|cause| cause.to_string())
+            .map_err(ScheduleError::from)
     }
 
     /// Opens a backup. Returns `None` if it was reported missing and still has no usable manifest.
-    async fn open_unless_lost(&self, record: &BackupRecord) -> Result<Option<OpenBackup>, String> {
+    async fn open_unless_lost(&self, record: &BackupRecord) -> Result<Option<OpenBackup>, ScheduleError> {
         if !self.member.is_backup_missing(record.saved_at) {
             return self.open(record).await.map(Some);
         }
@@ -525,26 +549,26 @@ impl Schedule {
 
         // The report can be an hour old, and an operator may have put the objects back since.
         let key = self.key_of(record)?;
-        OpenBackup::find(self.bucket.in_directory(record.folder.clone()), record.saved_at, key).await
+        Ok(OpenBackup::find(self.bucket.in_directory(record.folder.clone()), record.saved_at, key).await?)
     }
 
-    fn key_of(&self, record: &BackupRecord) -> Result<BackupKey, String> {
+    fn key_of(&self, record: &BackupRecord) -> Result<BackupKey, ScheduleError> {
         let key = self.member.vault.open_backup_key(record.saved_at, &record.key_sealed);
-        key.map_err(|cause| format!("the key of a backup: {cause}"))
+        Ok(key.map_err(NodeError::crypto("the key of a backup"))?)
     }
 }
 
 /// Ignores a failed deletion in the bucket once the backup is `overdue` for too long, so that its key still expires.
-fn ignore_if_overdue(cause: String, overdue: Duration) -> Result<(), String> {
+fn ignore_if_overdue(cause: ScheduleError, overdue: Duration) -> Result<(), ScheduleError> {
     if overdue < limits::BACKUP_DELETION_TIMEOUT {
         return Err(cause);
     }
-    tracing::warn!(cause, "failed to delete the objects of an expired backup");
+    tracing::warn!(%cause, "failed to delete the objects of an expired backup");
     Ok(())
 }
 
 /// Deletes the keys that these nodes have sealed.
-async fn delete_keys(objects: &Objects, nodes: &[String]) -> Result<(), String> {
+async fn delete_keys(objects: &Objects, nodes: &[String]) -> Result<(), BucketError> {
     for node in nodes {
         objects.delete(&keys_of(node)).await?;
     }
@@ -552,7 +576,7 @@ async fn delete_keys(objects: &Objects, nodes: &[String]) -> Result<(), String> 
 }
 
 /// Deletes all keys in the directory of an incarnation.
-pub(super) async fn delete_all_keys(objects: &Objects, nodes: &[String]) -> Result<(), String> {
+pub(super) async fn delete_all_keys(objects: &Objects, nodes: &[String]) -> Result<(), BucketError> {
     objects.delete(CATALOGUE).await?;
     delete_keys(objects, nodes).await
 }

@@ -1,13 +1,13 @@
 //! The leader writes a heartbeat to the backup bucket, so that a restore can tell that the cluster still runs.
 //! Asking the members in the backup is not enough: the cluster may have replaced all of them.
 
-use super::objects::{Objects, directory_of};
 use crate::base::config::LiveConfig;
 use crate::base::{limits, pace};
 use crate::state::member::Member;
 use crate::tasks::disaster_recovery::snapshot_file::RESTORE_ADVICE;
 use crate::{Config, NodeError};
 use raft::ClusterId;
+use recovery::backup::objects::directory_of;
 use std::sync::Arc;
 use tokio::time::{sleep, timeout};
 
@@ -17,11 +17,11 @@ const OBJECT: &str = "alive";
 pub(crate) async fn keep(member: Arc<Member>, config: LiveConfig) {
     loop {
         pace::sleep(limits::BUCKET_CHECK_INTERVAL).await;
-        let objects = Objects::new(&config.get(), directory_of(member.cluster(), member.identity.incarnation));
+        let objects = config.get().backup_objects(directory_of(member.cluster(), member.identity.incarnation));
         if let Some(objects) = objects.filter(|_| member.leads() && member.unready().is_none() && !member.is_isolated())
         {
             // The schedule reports a bucket that fails.
-            let _ = objects.put(OBJECT, super::time(member.clock.now().as_millis()).into_bytes()).await;
+            let _ = objects.put(OBJECT, recovery::time(member.clock.now().as_millis()).into_bytes()).await;
         }
     }
 }
@@ -30,7 +30,7 @@ pub(crate) async fn keep(member: Arc<Member>, config: LiveConfig) {
 /// checking the heartbeat's age, works even if a clock is wrong.
 pub(super) async fn is_alive(config: &Config, cluster: ClusterId) -> bool {
     let changes = async {
-        let bucket = Objects::new(config, String::new())?;
+        let bucket = config.backup_objects(String::new())?;
         let index = bucket.index().await.ok()?.filter(|index| index.cluster_id == cluster.to_string())?;
         let objects = bucket.in_directory(index.folder);
 

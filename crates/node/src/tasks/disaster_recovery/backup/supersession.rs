@@ -6,7 +6,6 @@
 //! the object before.
 
 use super::notice::Notice;
-use super::objects::{Objects, directory_of};
 use super::sign_of_life;
 use crate::base::config::LiveConfig;
 use crate::base::problems::Problem;
@@ -14,6 +13,7 @@ use crate::base::{limits, pace};
 use crate::state::member::Member;
 use crate::state::peers::{records, roles};
 use crate::{Config, DataDirectory, NodeError};
+use recovery::backup::objects::{BucketError, Objects, directory_of};
 use state_machine::{NodeId, Replica as _, feature_level};
 use std::sync::Arc;
 use tokio::time::{sleep, timeout};
@@ -26,8 +26,8 @@ const MARKER: &str = "superseded";
 enum NoticeError {
     #[error("the bucket did not respond")]
     Timeout,
-    #[error("{0}")]
-    Bucket(String),
+    #[error(transparent)]
+    Bucket(BucketError),
     #[error(
         "the bucket says, without a proof, that another cluster has replaced this one, which goes on. If that is true, stop one of \
          the two. If not, find out who wrote {marker} or {index}, and delete them"
@@ -36,13 +36,14 @@ enum NoticeError {
 }
 
 /// Marks the incarnation in the directory of `objects` as replaced by that of `member`.
-pub(super) async fn mark(objects: &Objects, member: &Member) -> Result<(), String> {
+pub(super) async fn mark(objects: &Objects, member: &Member) -> Result<(), NodeError> {
     let notice = Notice::of(member, &objects.folder).await?;
-    objects.put(MARKER, serde_json::to_vec(&notice).expect("strings and a number serialize")).await
+    objects.put(MARKER, serde_json::to_vec(&notice).expect("strings and a number serialize")).await?;
+    Ok(())
 }
 
 fn own_objects(member: &Member, config: &Config) -> Option<Objects> {
-    Objects::new(config, directory_of(member.cluster(), member.identity.incarnation))
+    config.backup_objects(directory_of(member.cluster(), member.identity.incarnation))
 }
 
 /// The successor of the incarnation in the directory of `objects`, if it has one. A notice without a proof is an error.
@@ -63,7 +64,7 @@ async fn successor(member: &Member, objects: &Objects) -> Result<Option<Notice>,
 }
 
 /// Reads the notice without verifying it. A malformed one counts as a notice without a proof.
-async fn read_notice(objects: &Objects) -> Result<Option<Notice>, String> {
+async fn read_notice(objects: &Objects) -> Result<Option<Notice>, BucketError> {
     if let Some(marker) = objects.find(MARKER).await? {
         return Ok(Some(serde_json::from_slice(&marker).unwrap_or_default()));
     }
@@ -191,7 +192,7 @@ impl Member {
 /// and checks again. It holds while the bucket responds within the timeouts.
 async fn announce<Check: Future<Output = Result<(), NodeError>>>(
     reject_rival: impl Fn() -> Check,
-    write_notice: impl Future<Output = Result<(), String>>,
+    write_notice: impl Future<Output = Result<(), NodeError>>,
 ) -> Result<(), NodeError> {
     reject_rival().await?;
     if !matches!(timeout(limits::SUPERSESSION_TIMEOUT, write_notice).await, Ok(Ok(()))) {

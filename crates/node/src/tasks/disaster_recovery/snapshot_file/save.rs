@@ -1,14 +1,13 @@
 //! Saves a snapshot: one view of the tables after a read barrier, streamed frame by frame.
 
-use super::format::{FRAME_BYTES, HEAD_FORMAT};
-use super::write::Writer;
 use crate::NodeError;
 use crate::base::limits;
 use crate::base::messages::v1::{BackupHead, IncarnationRecord, NodeRecord, SnapshotFilePiece};
 use crate::state::keys::keyring::Sealed;
 use crate::state::member::Member;
-use crate::tasks::disaster_recovery::backup_catalogue;
 use prost::Message;
+use recovery::backup_catalogue;
+use recovery::snapshot_file::{FRAME_BYTES, HEAD_FORMAT, Writer};
 use state_machine::cluster::{ClusterRecord, KeyringRecord};
 use state_machine::{Key, Replica as _, Table};
 use std::io::{self, BufWriter, Write};

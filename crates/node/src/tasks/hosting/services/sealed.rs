@@ -4,12 +4,12 @@
 
 use super::SERVICES;
 use crate::base::messages::v1::AuditKeyRecord;
-use crate::tasks::disaster_recovery::backup_catalogue;
 use crate::tasks::security::audit_upkeep::key;
 use crate::tasks::security::membership_key;
 use crypto::RecordOwner;
 use operation::SealedRecords;
 use prost::Message as _;
+use recovery::backup_catalogue;
 use state_machine::cluster::{self, ClusterRecord};
 use state_machine::{Region, SealedRows, Table, View};
 

@@ -1,13 +1,13 @@
 //! Restores single resources of an account from a backup, into the running cluster.
 //!
-//! `value_restore` moves secrets and parameters, and `key_restore` KMS keys.
+//! `values` moves secrets and parameters, and `keys` KMS keys.
 
+use super::audit::RestoreLog;
 use super::guard_comparison::wider_access;
-use super::past_replica::Past;
-use super::restore_record::RestoreLog;
-use crate::NodeError;
-use crate::base::messages::v1::{RestoreResourcesResponse, RestoredResource, progress::Stage};
-use crate::state::member::Member;
+use crate::Host;
+use crate::Past;
+use crate::RestoreError;
+use crate::messages::{RestoreResourcesResponse, RestoredResource, progress::Stage};
 use operation::{Body, Call, Fault, Handlers};
 use secretsmanager::WholeSecret;
 use serde_json::{Value, json};
@@ -18,7 +18,7 @@ use state_machine::{AccountId, Region, Replica as _};
 const PAGE: u64 = 50;
 
 /// The resources to restore.
-pub(crate) enum Wanted {
+pub enum Wanted {
     /// A secret, by name or ARN.
     Secret(String),
     /// A parameter, by name.
@@ -31,63 +31,66 @@ pub(crate) enum Wanted {
 
 /// The operations of all services, on the tables of the backup and on the present ones.
 #[derive(Clone)]
-pub(crate) struct RestoreContext<'a> {
-    pub(crate) member: &'a Member,
-    pub(crate) account: AccountId,
-    pub(crate) region: Region,
-    pub(crate) past: &'a Past,
+pub struct RestoreContext<'a> {
+    /// The running cluster.
+    pub host: &'a dyn Host,
+    /// The account that owns the resources.
+    pub account: AccountId,
+    /// The cluster's Region.
+    pub region: Region,
+    /// The tables of the backup or snapshot file.
+    pub past: &'a Past,
     /// The operations on the backup's tables.
-    pub(crate) then: &'a Handlers,
+    pub then: &'a Handlers,
     /// The operations on the running cluster.
-    pub(crate) now: &'a Handlers,
-    pub(crate) log: RestoreLog<'a>,
+    pub now: &'a Handlers,
+    /// Where each restore is recorded.
+    pub log: RestoreLog<'a>,
 }
 
 /// What became of a resource.
-pub(super) struct Restored {
-    pub(super) outcome: &'static str,
+pub(crate) struct Restored {
+    pub(crate) outcome: &'static str,
     /// The guards and other parts of a secret or parameter that are not as they were.
-    pub(super) differences: Vec<String>,
+    pub(crate) differences: Vec<String>,
 }
 
 /// The outcome for a resource that did not change since the backup.
-pub(super) const UNCHANGED: &str = "unchanged";
+pub(crate) const UNCHANGED: &str = "unchanged";
 
 /// Restores resources. Returns what happened to each. `ignores_guards` applies to a single secret or parameter.
 ///
 /// # Errors
 /// When the backup has no such resource, or it cannot be restored. With [`Wanted::All`], the other resources are restored anyway, and
 /// the response has the errors. Also when the audit record cannot be kept.
-pub(crate) async fn restore_resources(
-    moments: &RestoreContext<'_>,
+pub async fn restore_resources(
+    context: &RestoreContext<'_>,
     wanted: Wanted,
     ignores_guards: bool,
-) -> Result<RestoreResourcesResponse, NodeError> {
+) -> Result<RestoreResourcesResponse, RestoreError> {
     let (kind, name, outcome) = match &wanted {
-        Wanted::Key(id) => ("key", id, moments.restore_key(id, true).await.map(Restored::from)),
-        Wanted::Parameter(id) => ("parameter", id, moments.restore_value::<WholeParameter>(id, ignores_guards).await),
-        Wanted::Secret(id) => ("secret", id, moments.restore_value::<WholeSecret>(id, ignores_guards).await),
-        Wanted::All => return Ok(moments.response(moments.restore_all().await.map_err(NodeError::Refused)?)),
+        Wanted::Key(id) => ("key", id, context.restore_key(id, true).await.map(Restored::from)),
+        Wanted::Parameter(id) => ("parameter", id, context.restore_value::<WholeParameter>(id, ignores_guards).await),
+        Wanted::Secret(id) => ("secret", id, context.restore_value::<WholeSecret>(id, ignores_guards).await),
+        Wanted::All => return Ok(context.response(context.restore_all().await?)),
     };
-    moments.record(kind, name, &outcome).map_err(NodeError::Refused)?;
+    context.record(kind, name, &outcome)?;
 
-    let account = &moments.account;
-    let from = super::time(moments.past.saved_at.as_millis());
-    let rejected = |cause: String| {
-        let cause = cause.trim_end_matches('.');
-        format!(
-            "{kind} {name} of account {account}, from the backup of {from}: {cause}. --account and --at choose others"
-        )
-    };
-    let outcome = outcome.map_err(|cause| NodeError::Refused(rejected(cause)))?;
-    Ok(moments.response(vec![restored(kind, name, Ok(outcome))]))
+    let outcome = outcome.map_err(|cause| RestoreError::Resource {
+        kind,
+        name: name.clone(),
+        account: context.account.clone(),
+        saved_at: context.past.saved_at.as_millis(),
+        cause: Box::new(cause),
+    })?;
+    Ok(context.response(vec![restored(kind, name, Ok(outcome))]))
 }
 
-fn restored(kind: &str, name: &str, outcome: Result<Restored, String>) -> RestoredResource {
+fn restored(kind: &str, name: &str, outcome: Result<Restored, RestoreError>) -> RestoredResource {
     let resource = RestoredResource { kind: kind.to_owned(), name: name.to_owned(), ..RestoredResource::default() };
     match outcome {
         Ok(Restored { outcome, differences }) => RestoredResource { outcome: outcome.into(), differences, ..resource },
-        Err(cause) => RestoredResource { outcome: cause, failed: true, ..resource },
+        Err(cause) => RestoredResource { outcome: cause.to_string(), failed: true, ..resource },
     }
 }
 
@@ -108,14 +111,14 @@ impl RestoreContext<'_> {
     }
 
     /// Keys first, since secrets and parameters may be encrypted with them.
-    async fn restore_all(&self) -> Result<Vec<RestoredResource>, String> {
+    async fn restore_all(&self) -> Result<Vec<RestoredResource>, RestoreError> {
         let mut all = Vec::new();
         let keys = kms::customer_keys(&*self.past.local(), &self.account);
         let secrets = self.names("secretsmanager", "ListSecrets", "SecretList").await?;
         let parameters = self.names("ssm", "DescribeParameters", "Parameters").await?;
 
         let total = keys.len() + secrets.len() + parameters.len();
-        let progress = self.member.stages.begin(Stage::RestoringResources, Some(total as u64));
+        let progress = self.host.stages().begin(Stage::RestoringResources, Some(total as u64));
         for (kind, names) in [("key", keys), ("secret", secrets), ("parameter", parameters)] {
             for name in names {
                 let outcome = match kind {
@@ -130,7 +133,7 @@ impl RestoreContext<'_> {
         }
 
         if all.is_empty() {
-            return Err(format!("the backup has no keys, secrets or parameters of the account {}", self.account));
+            return Err(RestoreError::EmptyAccount(self.account.clone()));
         }
         Ok(all)
     }
@@ -140,25 +143,25 @@ impl RestoreContext<'_> {
         let has_value = resources.iter().any(|resource| resource.kind != "key" && !resource.failed);
         // The local view is current: the restore of a value has passed a read barrier.
         let wider_access =
-            if has_value { wider_access(&*self.past.local(), &*self.member.node.local()) } else { Vec::new() };
+            if has_value { wider_access(&*self.past.local(), &*self.host.replica().local()) } else { Vec::new() };
         RestoreResourcesResponse { saved_at: self.past.saved_at.as_millis(), resources, wider_access }
     }
 
     /// Keeps an audit record, unless nothing had to be changed.
-    fn record(&self, kind: &str, name: &str, outcome: &Result<Restored, String>) -> Result<(), String> {
+    fn record(&self, kind: &str, name: &str, outcome: &Result<Restored, RestoreError>) -> Result<(), RestoreError> {
         match outcome {
             Ok(done) if done.outcome == UNCHANGED => Ok(()),
             Ok(_) => self.log.record(kind, name, None),
-            Err(cause) => self.log.record(kind, name, Some(cause)),
+            Err(cause) => self.log.record(kind, name, Some(&cause.to_string())),
         }
     }
 
     /// The names of all resources that an operation listed at that time.
-    async fn names(&self, service: &str, operation: &str, member: &str) -> Result<Vec<String>, String> {
+    async fn names(&self, service: &str, operation: &str, member: &str) -> Result<Vec<String>, RestoreError> {
         let mut names = Vec::new();
         let mut request = json!({ "MaxResults": PAGE });
         loop {
-            let page = self.call_past(service, operation, &request).await.map_err(describe_fault)?;
+            let page = self.call_past(service, operation, &request).await?;
             let listed = page[member].as_array().into_iter().flatten();
             names.extend(listed.filter_map(|resource| Some(resource["Name"].as_str()?.to_owned())));
             if page["NextToken"].is_null() {
@@ -179,12 +182,12 @@ impl RestoreContext<'_> {
     }
 
     /// A new call for the account.
-    pub(super) fn operator_call(&self) -> Call {
-        Call::by_service("backup", &self.region, self.account.clone(), self.member.clock.now()).delegated()
+    pub(crate) fn operator_call(&self) -> Call {
+        Call::by_service("backup", &self.region, self.account.clone(), self.host.clock().now()).delegated()
     }
 
     /// `action` is a service and its operation.
-    pub(super) async fn call(
+    pub(crate) async fn call(
         &self,
         handlers: &Handlers,
         call: Call,
@@ -199,8 +202,4 @@ impl RestoreContext<'_> {
         let response = prepared.run(call).await?;
         Ok(proto::read_document(&response.json()).expect("a response is JSON"))
     }
-}
-
-pub(crate) fn describe_fault(fault: Fault) -> String {
-    if fault.message.is_empty() { fault.code.to_owned() } else { format!("{}: {}", fault.code, fault.message) }
 }

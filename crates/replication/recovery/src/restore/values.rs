@@ -5,7 +5,8 @@
 //! whether the differences are acceptable, and then [write](RestoreContext::write).
 
 use super::guard_comparison::{Difference, Guard, Move, is_in_policies};
-use super::resource_restore::{RestoreContext, Restored, UNCHANGED, describe_fault};
+use super::resources::{RestoreContext, Restored, UNCHANGED};
+use crate::RestoreError;
 use access::Directory as _;
 use base64::Engine as _;
 use base64::engine::general_purpose::STANDARD as BASE64;
@@ -24,11 +25,11 @@ const RESTORED_ALONE: &str = "restored, without its rotation and replicas";
 const PENDING: &str = "put, and takes effect if its image is found";
 
 /// A saved resource, compared with one view of the running cluster.
-pub(super) struct Comparison<V: WholeValue> {
+pub(crate) struct Comparison<V: WholeValue> {
     saved: V,
     step: Step<V>,
-    pub(super) is_destroyed: bool,
-    pub(super) differences: Vec<Difference>,
+    pub(crate) is_destroyed: bool,
+    pub(crate) differences: Vec<Difference>,
 }
 
 enum Step<V: WholeValue> {
@@ -38,37 +39,41 @@ enum Step<V: WholeValue> {
 
 impl<V: WholeValue> Comparison<V> {
     /// True if the cluster lacks the resource.
-    pub(super) fn is_missing(&self) -> bool {
+    pub(crate) fn is_missing(&self) -> bool {
         matches!(self.step, Step::Recreate(_))
     }
 }
 
 impl RestoreContext<'_> {
     /// Restores the resource with this name or ARN. Unless it `ignores_guards`, it fails if the value may be exposed.
-    pub(super) async fn restore_value<V: WholeValue>(
+    pub(crate) async fn restore_value<V: WholeValue>(
         &self,
         id: &str,
         ignores_guards: bool,
-    ) -> Result<Restored, String> {
+    ) -> Result<Restored, RestoreError> {
         let comparison = self.compare::<V>(id, Absence::Deleted).await?;
         let needs_new_version = matches!(&comparison.step, Step::Recreate(recreation) if recreation.needs_new_version);
         let restored = self.write(comparison, ignores_guards).await?;
         if needs_new_version {
             let written = self.write(self.compare::<V>(id, Absence::Deleted).await?, ignores_guards).await;
-            written.map_err(|cause| format!("it is back with its last value, but not with this one: {cause}"))?;
+            written.map_err(|cause| RestoreError::RecreatedWithoutVersion(Box::new(cause)))?;
         }
         Ok(restored)
     }
 
     /// Reads both sides. Decrypts and changes nothing. `absence` only counts if the cluster lacks the resource.
-    pub(super) async fn compare<V: WholeValue>(&self, id: &str, absence: Absence) -> Result<Comparison<V>, String> {
-        let present = self.member.node.read().await.map_err(|cause| cause.to_string())?;
+    pub(crate) async fn compare<V: WholeValue>(
+        &self,
+        id: &str,
+        absence: Absence,
+    ) -> Result<Comparison<V>, RestoreError> {
+        let present = self.host.replica().read().await?;
         let present = &*present;
         let past = self.past.local();
         let past = &*past;
         let call = self.operator_call();
 
-        let saved = V::find(past, &call, id).map_err(describe_fault)?;
+        let saved = V::find(past, &call, id)?;
         let is_mentioned = |mention: &str| is_in_policies(past, mention) || is_in_policies(present, mention);
         let unmoved = Move {
             saved: saved.guards(),
@@ -104,7 +109,7 @@ impl RestoreContext<'_> {
     fn lapsed_denies(&self, past: &dyn View, present: &dyn View, guards: &Guards) -> Vec<Difference> {
         let mut lapsed = Vec::new();
         for arn in guards.denied_principals.iter().filter_map(|arn| arn.parse::<Arn>().ok()) {
-            let identities = Identities::new(self.member.vault.clone(), &self.region);
+            let identities = Identities::new(self.host.vault().clone(), &self.region);
             let Some(saved_id) = identities.principal_id(past, &arn) else { continue };
             let (text, may_expose) = match identities.principal_id(present, &arn) {
                 Some(id) if id == saved_id => continue,
@@ -117,28 +122,28 @@ impl RestoreContext<'_> {
     }
 
     /// Rejects a step that the cluster's feature level does not have.
-    pub(super) fn check_level<V: WholeValue>(&self, comparison: &Comparison<V>) -> Result<(), String> {
+    pub(crate) fn check_level<V: WholeValue>(&self, comparison: &Comparison<V>) -> Result<(), RestoreError> {
         let level = if comparison.is_missing() { V::Recreate::LEVEL } else { feature_level::FIRST };
-        self.member.require_level(level).map_err(|cause| format!("it has to be created again, and {cause}. Remove any older member that is gone for good (lockstep operator remove)"))
+        self.host.require_level(level).map_err(|cause| RestoreError::CannotRecreate(Box::new(cause)))
     }
 
     /// Takes the step of a comparison. From feature level 3 on, it fails if the value has changed since.
-    pub(super) async fn write<V: WholeValue>(
+    pub(crate) async fn write<V: WholeValue>(
         &self,
         comparison: Comparison<V>,
         ignores_guards: bool,
-    ) -> Result<Restored, String> {
+    ) -> Result<Restored, RestoreError> {
         if comparison.is_destroyed {
-            return Err("the version in this backup has been destroyed since".to_owned());
+            return Err(RestoreError::VersionDestroyed);
         }
         self.check_level(&comparison)?;
 
-        let Comparison { saved, step, differences, is_destroyed: _ } = comparison;
-        let guarded = if ignores_guards { Ok(()) } else { check_guarded(&differences) };
-        let mut differences: Vec<String> = differences.into_iter().map(|difference| difference.text).collect();
+        let Comparison { saved, step, differences: guards, is_destroyed: _ } = comparison;
+        let check_guards = || if ignores_guards { Ok(()) } else { check_guarded(&guards) };
+        let mut differences: Vec<String> = guards.iter().map(|difference| difference.text.clone()).collect();
         let outcome = match step {
             Step::Recreate(recreation) => {
-                guarded?;
+                check_guards()?;
                 self.recreate::<V>(recreation, &mut differences).await?
             }
             Step::AddVersion { existing, version, is_current } => {
@@ -147,14 +152,14 @@ impl RestoreContext<'_> {
                 if let Some(request) = existing.cancel_deletion() {
                     // The deletion is not cancelled for a value that would then be rejected.
                     if content.is_some() && !is_current {
-                        guarded.clone()?;
+                        check_guards()?;
                     }
                     self.send::<V>(&request, self.operator_call()).await?;
                     unchanged = RESTORED;
                 }
                 match content {
                     Some(content) if version.changes_type || !self.has_content(&existing, &content).await => {
-                        guarded?;
+                        check_guards()?;
                         self.add_version(&existing, version.request, content).await?
                     }
                     _ => unchanged,
@@ -169,7 +174,7 @@ impl RestoreContext<'_> {
         &self,
         recreation: Recreation<V::Recreate>,
         differences: &mut Vec<String>,
-    ) -> Result<&'static str, String> {
+    ) -> Result<&'static str, RestoreError> {
         let Recreation { command, current, history, left_out, is_detached, .. } = recreation;
         self.check_decrypts(&current).await?;
         differences.extend(left_out);
@@ -188,13 +193,13 @@ impl RestoreContext<'_> {
         }
 
         let id = RequestId(crypto::random_bytes());
-        let reply = state_machine::propose(&*self.member.node, id, vec![], command).await;
-        reply.map_err(|cause| cause.to_string())?.map_err(|refusal| describe_fault(V::fault(&refusal)))?;
+        let reply = state_machine::propose(self.host.replica(), id, vec![], command).await;
+        reply?.map_err(|refusal| V::fault(&refusal))?;
         Ok(if is_detached { RESTORED_ALONE } else { RESTORED })
     }
 
     /// Fails unless the running cluster can decrypt one of the ciphertexts of a version. Accepts a version without any.
-    async fn check_decrypts(&self, ciphertexts: &[Ciphertext]) -> Result<(), String> {
+    async fn check_decrypts(&self, ciphertexts: &[Ciphertext]) -> Result<(), RestoreError> {
         let mut failure = None;
         for Ciphertext { blob, context, key } in ciphertexts {
             let request = json!({ "CiphertextBlob": BASE64.encode(blob), "EncryptionContext": context });
@@ -206,21 +211,19 @@ impl RestoreContext<'_> {
             }
 
             let Err(fault) = decrypted else { return Ok(()) };
-            let id = &key.id;
+            let id = key.id.clone();
             failure.get_or_insert(match fault.code {
-                "DisabledException" => format!("key {id} is disabled: enable it first"),
+                "DisabledException" => RestoreError::KeyDisabled { id },
                 // KMS does not reveal that a key is missing.
-                "AccessDeniedException" | "InvalidCiphertextException" => format!(
-                    "key {id} or some of its material is missing: `operator restore --key {id}` from the same source brings it back"
-                ),
-                _ => format!("key {id} cannot decrypt it: {}", describe_fault(fault)),
+                "AccessDeniedException" | "InvalidCiphertextException" => RestoreError::KeyMissing { id },
+                _ => RestoreError::KeyUnusable { id, fault: Box::new(fault) },
             });
         }
         failure.map_or(Ok(()), Err)
     }
 
     /// The plaintext of a saved value. `None` for a secret without one.
-    async fn saved_content<V: WholeValue>(&self, saved: &V) -> Result<Option<Value>, String> {
+    async fn saved_content<V: WholeValue>(&self, saved: &V) -> Result<Option<Value>, RestoreError> {
         if saved.version().is_none() {
             return Ok(None);
         }
@@ -229,7 +232,7 @@ impl RestoreContext<'_> {
             self.past.cancel_deletion(&self.account, saved.name())?;
         }
         let Request { operation, members } = saved.read();
-        let response = self.call_past(V::SERVICE, operation, &members).await.map_err(describe_fault)?;
+        let response = self.call_past(V::SERVICE, operation, &members).await?;
         Ok(Some(V::content(&response)))
     }
 
@@ -244,35 +247,32 @@ impl RestoreContext<'_> {
         existing: &V,
         mut request: Request,
         content: Value,
-    ) -> Result<&'static str, String> {
+    ) -> Result<&'static str, RestoreError> {
         if let (Value::Object(members), Value::Object(content)) = (&mut request.members, content) {
             members.extend(content);
         }
         let mut call = self.operator_call();
-        if self.member.require_level(feature_level::GUARDS).is_ok() {
+        if self.host.require_level(feature_level::GUARDS).is_ok() {
             call.precondition = Some(Arc::new(Precondition::new(existing.version().as_deref().unwrap_or("none"))));
         }
         self.send::<V>(&request, call).await?;
 
-        let present = self.member.node.read().await.map_err(|cause| cause.to_string())?;
+        let present = self.host.replica().read().await?;
         let written = V::find(&*present, &self.operator_call(), existing.name());
         Ok(if written.is_ok_and(|written| written.version() == existing.version()) { PENDING } else { RESTORED })
     }
 
-    async fn send<V: WholeValue>(&self, request: &Request, call: Call) -> Result<Value, String> {
-        self.call(self.now, call, (V::SERVICE, request.operation), &request.members).await.map_err(describe_fault)
+    async fn send<V: WholeValue>(&self, request: &Request, call: Call) -> Result<Value, RestoreError> {
+        self.call(self.now, call, (V::SERVICE, request.operation), &request.members).await.map_err(RestoreError::from)
     }
 }
 
 /// Rejects the differences that may expose a value.
-fn check_guarded(differences: &[Difference]) -> Result<(), String> {
+fn check_guarded(differences: &[Difference]) -> Result<(), RestoreError> {
     let exposing = differences.iter().filter(|difference| difference.may_expose);
-    let exposing: Vec<&str> = exposing.map(|difference| difference.text.as_str()).collect();
+    let exposing: Vec<String> = exposing.map(|difference| difference.text.clone()).collect();
     if exposing.is_empty() {
         return Ok(());
     }
-    Err(format!(
-        "the value would be less guarded than it was: {}. Change that, or restore this resource with --ignore-guards",
-        exposing.join("; ")
-    ))
+    Err(RestoreError::LessGuarded { differences: exposing })
 }

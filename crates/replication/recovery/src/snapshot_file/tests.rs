@@ -3,7 +3,7 @@
 use super::format::FRAME_BYTES;
 use super::write::Writer;
 use super::{BackupError, Reader, inspect};
-use crate::base::messages::v1::BackupHead;
+use crate::messages::BackupHead;
 use crypto::{KeyFileSeal, KeyringFile, Vault};
 use raft::SavedState;
 use store::Row;

@@ -1,15 +1,15 @@
 //! The progress of long-running tasks. The node's status reports it, and operator commands display it.
 
-use crate::base::messages::v1::{Progress, progress::Stage};
+use crate::messages::{Progress, progress::Stage};
 use std::sync::atomic::{AtomicU64, Ordering};
 use std::sync::{Arc, Mutex, PoisonError, Weak};
 
 /// The stages that run on a node.
 #[derive(Default)]
-pub(crate) struct Stages(Mutex<Vec<Weak<Counter>>>);
+pub struct Stages(Mutex<Vec<Weak<Counter>>>);
 
 /// Counts the work of one stage. The stage ends when the counter is dropped.
-pub(crate) struct Counter {
+pub struct Counter {
     stage: Stage,
     done: AtomicU64,
     total: Option<u64>,
@@ -17,7 +17,7 @@ pub(crate) struct Counter {
 
 impl Stages {
     /// Starts a stage. `total` is its amount of work, if known.
-    pub(crate) fn begin(&self, stage: Stage, total: Option<u64>) -> Arc<Counter> {
+    pub fn begin(&self, stage: Stage, total: Option<u64>) -> Arc<Counter> {
         let counter = Arc::new(Counter { stage, done: AtomicU64::new(0), total });
         let mut stages = self.0.lock().unwrap_or_else(PoisonError::into_inner);
         stages.retain(|stage| stage.strong_count() > 0);
@@ -25,7 +25,8 @@ impl Stages {
         counter
     }
 
-    pub(crate) fn running(&self) -> Vec<Progress> {
+    /// The progress of the stages that have not ended.
+    pub fn running(&self) -> Vec<Progress> {
         let progress = |counter: Arc<Counter>| Progress {
             stage: counter.stage.into(),
             done: counter.done.load(Ordering::Relaxed),
@@ -36,7 +37,8 @@ impl Stages {
 }
 
 impl Counter {
-    pub(crate) fn add(&self, done: u64) {
+    /// Adds finished work.
+    pub fn add(&self, done: u64) {
         self.done.fetch_add(done, Ordering::Relaxed);
     }
 }

@@ -4,32 +4,32 @@
 use super::histories::Change;
 use super::plan::{Item, Plan, Step};
 use super::values::{self, Verdict, present_row};
-use crate::NodeError;
-use crate::base::limits;
-use crate::base::messages::v1::lost_write::State;
-use crate::base::messages::v1::{CredentialChange, LostWrite, NoteMergedRows};
-use crate::tasks::disaster_recovery::backup::guard_comparison::{Difference, Guard};
-use crate::tasks::disaster_recovery::backup::key_restore::CONFLICT;
-use crate::tasks::disaster_recovery::backup::resource_restore::Restored;
-use crate::tasks::disaster_recovery::backup::value_restore::Comparison;
-use crate::tasks::disaster_recovery::backup::{RestoreContext, describe_fault};
-use crate::tasks::disaster_recovery::tracked_tables::hash;
+use crate::RestoreError;
+use crate::limits;
+use crate::messages::lost_write::State;
+use crate::messages::{LostWrite, NoteMergedRows};
+use crate::restore::RestoreContext;
+use crate::restore::guard_comparison::{Difference, Guard};
+use crate::restore::resources::Restored;
+use crate::restore::values::Comparison;
+use crate::tracked_tables::hash;
 use acmpca::merge::LostAuthority;
 use operation::ApiCall;
 use secretsmanager::WholeSecret;
 use secretsmanager::whole_value::{Absence, WholeValue};
 use serde_json::{Value, json};
 use ssm::WholeParameter;
-use state_machine::{ProposeError, Replica as _};
 use std::collections::{BTreeMap, BTreeSet};
 
 /// The operator's choices.
 #[derive(Clone, Copy)]
-pub(crate) struct Mode {
-    pub(crate) is_dry_run: bool,
-    pub(crate) ignores_revocations: bool,
+pub struct Mode {
+    /// True if nothing is changed.
+    pub is_dry_run: bool,
+    /// True if keys and values come back although a revocation is left to the operator.
+    pub ignores_revocations: bool,
     /// True if a newer source has left a revocation to the operator.
-    pub(crate) follows_open_revocation: bool,
+    pub follows_open_revocation: bool,
 }
 
 /// What became of an item.
@@ -54,11 +54,11 @@ struct Merge {
 ///
 /// # Errors
 /// When an audit record cannot be kept.
-pub(crate) async fn merge(moments: &RestoreContext<'_>, plan: Plan, mode: Mode) -> Result<Vec<LostWrite>, NodeError> {
+pub async fn merge(context: &RestoreContext<'_>, plan: Plan, mode: Mode) -> Result<Vec<LostWrite>, RestoreError> {
     let Plan { items, mut notes } = plan;
     // The notes let a later merge tell this one's writes from a client's. They come first, in case it is interrupted.
     if !mode.is_dry_run {
-        note(moments, &notes).await?;
+        note(context, &notes).await?;
     }
 
     let mut merge = Merge {
@@ -69,24 +69,24 @@ pub(crate) async fn merge(moments: &RestoreContext<'_>, plan: Plan, mode: Mode) 
     };
     let mut writes = Vec::new();
     for Item { account, name, step } in items {
-        let moments = moments.of_account(&account);
+        let context = context.of_account(&account);
         let kind = step.kind();
         let row = step.restored_row();
-        let (state, detail) = match merge.run_step(&moments, &name, step).await {
+        let (state, detail) = match merge.run_step(&context, &name, step).await {
             Ok(Outcome::Nothing) => continue,
             Ok(Outcome::Done(remark)) => (if mode.is_dry_run { State::Lost } else { State::Merged }, remark),
             Ok(Outcome::Manual(reason)) => (State::Manual, reason),
-            Err(cause) => (State::Failed, cause),
+            Err(cause) => (State::Failed, cause.to_string()),
         };
 
         if let Some(row) = row.filter(|_| state == State::Merged) {
-            let value = moments.member.node.read().await.map_err(ProposeError::from)?.get(&row);
+            let value = context.host.replica().read().await?.get(&row);
             merge.changed.insert(row, value);
         }
         let is_open = matches!(state, State::Manual | State::Failed);
         merge.has_open_revocation |= kind == REVOCATION && is_open && !mode.ignores_revocations;
         if !mode.is_dry_run && state != State::Manual {
-            moments.log.record(kind, &name, is_open.then_some(&detail)).map_err(NodeError::Refused)?;
+            context.log.record(kind, &name, is_open.then_some(&detail))?;
         }
         writes.push(LostWrite {
             kind: kind.to_owned(),
@@ -102,13 +102,13 @@ pub(crate) async fn merge(moments: &RestoreContext<'_>, plan: Plan, mode: Mode) 
     for note in &mut notes.rows {
         note.hashes = vec![hash(merge.changed[&note.row].as_deref())];
     }
-    note(moments, &notes).await?;
+    note(context, &notes).await?;
     Ok(writes)
 }
 
-async fn note(moments: &RestoreContext<'_>, notes: &NoteMergedRows) -> Result<(), NodeError> {
+async fn note(context: &RestoreContext<'_>, notes: &NoteMergedRows) -> Result<(), RestoreError> {
     for rows in notes.rows.chunks(limits::MERGED_ROWS_AT_ONCE) {
-        moments.member.propose(NoteMergedRows { fork: notes.fork, rows: rows.to_vec() }).await?;
+        context.host.propose(NoteMergedRows { fork: notes.fork, rows: rows.to_vec() }).await?;
     }
     Ok(())
 }
@@ -119,7 +119,7 @@ const DISABLED: &str = "disabled, because revocations are left to repeat";
 
 impl LostWrite {
     /// True for a revocation that no merge reapplies.
-    pub(crate) fn is_open_revocation(&self) -> bool {
+    pub fn is_open_revocation(&self) -> bool {
         self.kind == REVOCATION && matches!(self.state(), State::Manual | State::Failed)
     }
 }
@@ -147,23 +147,28 @@ impl Step {
 }
 
 impl Merge {
-    async fn run_step(&mut self, moments: &RestoreContext<'_>, name: &str, step: Step) -> Result<Outcome, String> {
+    async fn run_step(
+        &mut self,
+        context: &RestoreContext<'_>,
+        name: &str,
+        step: Step,
+    ) -> Result<Outcome, RestoreError> {
         let should_write = !self.mode.is_dry_run;
         match step {
-            Step::Revoke(call, change) => self.revoke(moments, call, change).await,
+            Step::Revoke(call, change) => self.revoke(context, call, change).await,
             Step::RevokeByHand(reason) => Ok(Outcome::Manual(reason.to_owned())),
             Step::Other(happened, _) => Ok(Outcome::Manual(format!("{happened} in the lost writes"))),
             Step::MaterialAtRisk(reason) => {
                 Ok(Outcome::Manual(format!("{reason}. `operator restore --key --from` keeps it")))
             }
-            Step::Conflict => Ok(Outcome::Manual(CONFLICT.to_owned())),
+            Step::Conflict => Ok(Outcome::Manual(RestoreError::ConflictingMaterial.to_string())),
             Step::Material(_) if self.has_open_revocation => Ok(Outcome::Manual(BLOCKED_BY_REVOCATIONS.to_owned())),
             Step::Key(mut saved) => {
                 // An open revocation makes the key return disabled. The plan has filtered its aliases already.
                 saved.for_merge(self.has_open_revocation, |_| true);
                 if should_write {
-                    moments.copy_key(&saved).await?;
-                    moments.copy_material(&saved).await?;
+                    context.copy_key(&saved).await?;
+                    context.copy_material(&saved).await?;
                 }
                 Ok(Outcome::Done(
                     if saved.is_disabled() { "disabled: check its aliases and who may use it" } else { "" }.to_owned(),
@@ -171,49 +176,51 @@ impl Merge {
             }
             Step::Material(saved) => {
                 if should_write {
-                    moments.copy_material(&saved).await?;
+                    context.copy_material(&saved).await?;
                 }
                 Ok(Outcome::Done(String::new()))
             }
             Step::CancelDeletion => {
                 if should_write {
-                    moments
-                        .call_present("kms", "CancelKeyDeletion", &json!({ "KeyId": name }))
-                        .await
-                        .map_err(describe_fault)?;
+                    context.call_present("kms", "CancelKeyDeletion", &json!({ "KeyId": name })).await?;
                 }
                 Ok(Outcome::Done("by kms:CancelKeyDeletion, which leaves it disabled".to_owned()))
             }
-            Step::Authority(lost) => self.authority(moments, *lost).await,
+            Step::Authority(lost) => self.authority(context, *lost).await,
             Step::Secret(change, forked_at) => {
                 // The comparison comes first. The write then fails if a client changes the value after the verdict.
-                let comparison = moments.compare::<WholeSecret>(name, Absence::Lost).await?;
-                let verdict = values::of_secret(moments, &change, forked_at, comparison.is_destroyed).await?;
-                self.value(moments, &change, comparison, verdict).await
+                let comparison = context.compare::<WholeSecret>(name, Absence::Lost).await?;
+                let verdict = values::of_secret(context, &change, forked_at, comparison.is_destroyed).await?;
+                self.value(context, &change, comparison, verdict).await
             }
             Step::Parameter(change) => {
-                let comparison = moments.compare::<WholeParameter>(name, Absence::Lost).await?;
-                let verdict = values::of_parameter(moments, &change).await?;
-                self.value(moments, &change, comparison, verdict).await
+                let comparison = context.compare::<WholeParameter>(name, Absence::Lost).await?;
+                let verdict = values::of_parameter(context, &change).await?;
+                self.value(context, &change, comparison, verdict).await
             }
         }
     }
 
-    async fn revoke(&mut self, moments: &RestoreContext<'_>, call: ApiCall, change: Change) -> Result<Outcome, String> {
+    async fn revoke(
+        &mut self,
+        context: &RestoreContext<'_>,
+        call: ApiCall,
+        change: Change,
+    ) -> Result<Outcome, RestoreError> {
         if self.mode.is_dry_run {
             self.would_change.insert(change.row);
         } else {
             // The row must be as the plan saw it, or as this merge last left it. Otherwise a client has changed it.
-            if present_row(moments, &change).await? != *self.changed.get(&change.row).unwrap_or(&change.present) {
+            if present_row(context, &change).await? != *self.changed.get(&change.row).unwrap_or(&change.present) {
                 return Ok(Outcome::Manual("it was changed during the merge".to_owned()));
             }
-            reapply_revocation(moments, &call).await?;
-            self.changed.insert(change.row.clone(), present_row(moments, &change).await?);
+            reapply_revocation(context, &call).await?;
+            self.changed.insert(change.row.clone(), present_row(context, &change).await?);
         }
         Ok(Outcome::Done(format!("by {}", call.action)))
     }
 
-    async fn authority(&self, moments: &RestoreContext<'_>, mut lost: LostAuthority) -> Result<Outcome, String> {
+    async fn authority(&self, context: &RestoreContext<'_>, mut lost: LostAuthority) -> Result<Outcome, RestoreError> {
         let issued = lost.lost.certificates.iter().filter(|certificate| certificate.issued.is_some()).count();
         let revoked = lost.lost.certificates.iter().filter(|certificate| certificate.revoked.is_some()).count();
         let mut remark = format!("certificates: {issued} issued, {revoked} revoked");
@@ -223,10 +230,10 @@ impl Merge {
         }
 
         if !self.mode.is_dry_run {
-            kms::saved_key(&*moments.member.node.local(), &lost.account, &lost.key_id)
-                .ok_or("its private key is missing")?;
+            kms::saved_key(&*context.host.replica().local(), &lost.account, &lost.key_id)
+                .ok_or(RestoreError::MissingCaKey)?;
             for command in lost.commands() {
-                moments.member.propose(command).await.map_err(|cause| cause.to_string())?;
+                context.host.propose(command).await?;
             }
         }
         Ok(Outcome::Done(remark))
@@ -235,11 +242,11 @@ impl Merge {
     /// Merges a secret or parameter, if the verdict and its guards allow it.
     async fn value<V: WholeValue>(
         &self,
-        moments: &RestoreContext<'_>,
+        context: &RestoreContext<'_>,
         change: &Change,
         comparison: Comparison<V>,
         verdict: Verdict,
-    ) -> Result<Outcome, String> {
+    ) -> Result<Outcome, RestoreError> {
         match verdict {
             Verdict::Nothing => return Ok(Outcome::Nothing),
             Verdict::Manual(reason) => return Ok(Outcome::Manual(reason.to_owned())),
@@ -264,26 +271,25 @@ impl Merge {
             return Ok(Outcome::Manual(BLOCKED_BY_REVOCATIONS.to_owned()));
         }
         if self.mode.is_dry_run {
-            moments.check_level(&comparison)?;
+            context.check_level(&comparison)?;
             return Ok(Outcome::Done(String::new()));
         }
 
-        let Restored { outcome, mut differences } = moments.write(comparison, false).await?;
+        let Restored { outcome, mut differences } = context.write(comparison, false).await?;
         differences.insert(0, outcome.to_owned());
         Ok(Outcome::Done(differences.join("; ")))
     }
 }
 
 /// Reapplies a revocation in the running cluster.
-async fn reapply_revocation(moments: &RestoreContext<'_>, call: &ApiCall) -> Result<(), String> {
+async fn reapply_revocation(context: &RestoreContext<'_>, call: &ApiCall) -> Result<(), RestoreError> {
     let request: Value = call.members.iter().cloned().collect();
     // The API lets only the root user itself change its access keys.
     if call.action == "iam:UpdateAccessKey" && request["UserName"].is_null() {
         let id = request["AccessKeyId"].as_str().expect("the call names its key");
-        let disabled = moments.member.change_credential(id, CredentialChange::Disable).await;
-        return disabled.map(drop).map_err(|cause| cause.to_string());
+        return context.host.disable_access_key(id).await.map_err(RestoreError::Host);
     }
 
     let (service, operation) = call.action.split_once(':').expect("an action begins with its service");
-    moments.call_present(service, operation, &request).await.map(drop).map_err(describe_fault)
+    context.call_present(service, operation, &request).await.map(drop).map_err(RestoreError::from)
 }

@@ -2,13 +2,14 @@
 
 use super::open_backup::{OpenBackup, ReadError};
 use super::save::measure;
-use super::scratch_database::{Scratch, ScratchPlace};
-use crate::base::messages::v1::{BackupRecord, progress::Stage};
-use crate::state::member::Member;
-use crate::tasks::hosting::services::sealed;
+use crate::Host;
+use crate::messages::{BackupRecord, progress::Stage};
+use crate::scratch_database::{LoadError, Scratch, ScratchPlace};
 use crypto::RecordOwner;
+use operation::SealedRecords;
 use raft::SavedState;
 use state_machine::Region;
+use store::StoreError;
 use tokio::runtime::Handle;
 
 /// Rows that are read at once.
@@ -16,10 +17,12 @@ const ROWS_AT_ONCE: usize = 128;
 
 /// Why a backup has failed its test restore.
 #[derive(Debug, thiserror::Error)]
-pub(super) enum DrillError {
-    /// The temporary database could not be loaded or read.
-    #[error("{0}")]
-    Database(String),
+#[allow(missing_docs, reason = "each variant has its message")]
+pub enum DrillError {
+    #[error(transparent)]
+    Load(#[from] LoadError),
+    #[error("the restored tables: {0}")]
+    Store(#[from] StoreError),
     #[error(transparent)]
     Backup(#[from] ReadError),
     #[error("{restored} rows were restored, and they are not the {saved} rows that were saved")]
@@ -36,30 +39,27 @@ pub(super) enum DrillError {
 ///
 /// # Errors
 /// Why the backup is of no use.
-pub(super) fn drill(
+pub fn drill(
     backup: &OpenBackup,
     record: &BackupRecord,
     region: &Region,
+    sealed_kinds: &[SealedRecords],
     place: &ScratchPlace,
     runtime: &Handle,
-    member: &Member,
+    host: &dyn Host,
 ) -> Result<(), DrillError> {
-    let stages = &member.stages;
-    let scratch = Scratch::load(backup, place, &backup.begin(stages, Stage::TestingBytes), runtime, member.stopping())
-        .map_err(DrillError::Database)?;
+    let stages = host.stages();
+    let scratch = Scratch::load(backup, place, &backup.begin(stages, Stage::TestingBytes), runtime, host.stopping())?;
     let compared = stages.begin(Stage::ComparingRows, Some(record.rows));
     let tables = scratch.tables();
-    let page = |prefix: &[u8], from: &[u8]| {
-        tables.scan(prefix, from, ROWS_AT_ONCE).map_err(|cause| format!("the restored tables: {cause}"))
-    };
+    let page = |prefix: &[u8], from: &[u8]| tables.scan(prefix, from, ROWS_AT_ONCE);
 
-    let (content, rows) = measure(|from| page(&[], from).inspect(|rows| compared.add(rows.len() as u64)))
-        .map_err(DrillError::Database)?;
+    let (content, rows) = measure(|from| page(&[], from).inspect(|rows| compared.add(rows.len() as u64)))?;
     if content != record.content || rows != record.rows {
         return Err(DrillError::RowsDiffer { restored: rows, saved: record.rows });
     }
 
-    let meta = tables.meta().map_err(|cause| DrillError::Database(cause.to_string()))?;
+    let meta = tables.meta()?;
     let applied_state = meta.and_then(|meta| SavedState::read(&meta)).ok_or(DrillError::NoAppliedState)?;
     if applied_state.chain().as_slice() != record.chain || applied_state.applied() != record.applied {
         return Err(DrillError::ChainDiffers);
@@ -67,10 +67,10 @@ pub(super) fn drill(
 
     // Resealing proves that a record decrypts without exposing its plaintext here.
     let vault = backup.vault()?;
-    for kind in sealed::kinds() {
+    for kind in sealed_kinds {
         let mut from = Vec::new();
         loop {
-            let rows = page(kind.rows.prefix.as_bytes(), &from).map_err(DrillError::Database)?;
+            let rows = page(kind.rows.prefix.as_bytes(), &from)?;
             let Some((last, _)) = rows.last() else { break };
             // The next page begins at the least key above `last`.
             from = [last.as_slice(), &[0]].concat();

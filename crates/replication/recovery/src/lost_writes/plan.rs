@@ -2,23 +2,23 @@
 
 use super::histories::{Change, Histories};
 use super::revocations;
-use crate::NodeError;
-use crate::base::messages::v1::{Inheritance, NoteMergedRows};
-use crate::state::member::Member;
-use crate::tasks::disaster_recovery::backup::Past;
-use crate::tasks::disaster_recovery::backup::guard_comparison::{ALIASES, is_in_policies};
-use crate::tasks::disaster_recovery::tracked_tables::{Meaning, TRACKED, Tracked};
+use crate::Host;
+use crate::Past;
+use crate::RestoreError;
+use crate::messages::{Inheritance, NoteMergedRows};
+use crate::restore::guard_comparison::{ALIASES, is_in_policies};
+use crate::tracked_tables::{Meaning, TRACKED, Tracked};
 use acmpca::merge::LostAuthority;
 use kms::SavedKey;
 use operation::{ApiCall, Terms};
-use state_machine::{AccountId, ProposeError, Replica as _, Table, View, shredding};
+use state_machine::{AccountId, Replica as _, Table, View, shredding};
 use std::cell::LazyCell;
 use std::collections::BTreeSet;
 use std::sync::Arc;
 
 /// The lost writes of one source.
 #[derive(Default)]
-pub(crate) struct Plan {
+pub struct Plan {
     pub(super) items: Vec<Item>,
     pub(super) notes: NoteMergedRows,
 }
@@ -56,20 +56,20 @@ pub(super) enum Step {
 
 /// Compares a state with the cluster's. `only_keys` limits the plan to keys and CAs, for when a later state of the
 /// same history covers everything else.
-pub(crate) async fn plan(member: Arc<Member>, past: Arc<Past>, only_keys: bool) -> Result<Plan, NodeError> {
+pub async fn plan(host: Arc<dyn Host>, past: Arc<Past>, only_keys: bool) -> Result<Plan, RestoreError> {
     // A read barrier, so that the local view below is current.
-    drop(member.node.read().await.map_err(ProposeError::from)?);
+    drop(host.replica().read().await?);
     let compared = tokio::task::spawn_blocking(move || {
         let past = past.local();
-        let present = member.node.local();
+        let present = host.replica().local();
         compare(&Histories::new(&*past, &*present), only_keys)
     });
-    compared.await.map_err(|_| NodeError::Refused("the node failed; see its log".to_owned()))
+    compared.await.map_err(|_| RestoreError::Panicked)
 }
 
 /// What a backup has that the cluster lacks.
-pub(crate) async fn examine(member: Arc<Member>, past: Arc<Past>) -> Result<Inheritance, NodeError> {
-    let items = plan(member, past, false).await?.items;
+pub async fn examine(host: Arc<dyn Host>, past: Arc<Past>) -> Result<Inheritance, RestoreError> {
+    let items = plan(host, past, false).await?.items;
     let has_keys = items.iter().any(|item| {
         matches!(
             item.step,

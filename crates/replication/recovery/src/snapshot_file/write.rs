@@ -1,13 +1,13 @@
 //! Writes a snapshot file as a stream.
 
 use super::format::{CHECK_BYTES, FRAME_BYTES, FRAME_HEAD_BYTES, MAGIC, kind};
-use crate::base::messages::v1::BackupHead;
+use crate::messages::BackupHead;
 use crypto::sha256;
 use prost::Message as _;
 use std::io::{Result, Write};
 
 /// Writes rows, given ascending, into a snapshot file.
-pub(crate) struct Writer<W> {
+pub struct Writer<W> {
     sink: W,
     /// The input of the next checksum: the previous frame's checksum, space for this frame's head, and its payload.
     frame: Vec<u8>,
@@ -20,7 +20,7 @@ const PAYLOAD: usize = CHECK_BYTES + FRAME_HEAD_BYTES;
 
 impl<W: Write> Writer<W> {
     /// Begins a file with its head and the sealed keyring.
-    pub(crate) fn begin(mut sink: W, head: &BackupHead, keyring: &[u8]) -> Result<Self> {
+    pub fn begin(mut sink: W, head: &BackupHead, keyring: &[u8]) -> Result<Self> {
         sink.write_all(MAGIC)?;
         let frame = [sha256(MAGIC).as_slice(), &[0; FRAME_HEAD_BYTES]].concat();
         let mut writer = Self { sink, frame, bytes: MAGIC.len() as u64, rows: 0 };
@@ -33,7 +33,7 @@ impl<W: Write> Writer<W> {
     }
 
     /// Adds a row.
-    pub(crate) fn row(&mut self, key: &[u8], value: &[u8]) -> Result<()> {
+    pub fn row(&mut self, key: &[u8], value: &[u8]) -> Result<()> {
         for field in [key, value] {
             let length = u32::try_from(field.len()).expect("keys and values are far below 4 GiB");
             self.frame.extend_from_slice(&length.to_be_bytes());
@@ -47,7 +47,7 @@ impl<W: Write> Writer<W> {
     }
 
     /// Ends the file with the proof that `prove` returns for its hash. Returns the sink, and the numbers of rows and bytes.
-    pub(crate) fn end(mut self, prove: impl FnOnce(&[u8; CHECK_BYTES]) -> Result<Vec<u8>>) -> Result<(W, u64, u64)> {
+    pub fn end(mut self, prove: impl FnOnce(&[u8; CHECK_BYTES]) -> Result<Vec<u8>>) -> Result<(W, u64, u64)> {
         if self.frame.len() > PAYLOAD {
             self.end_frame(kind::ROWS)?;
         }

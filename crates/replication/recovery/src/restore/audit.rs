@@ -1,16 +1,21 @@
 //! The audit record of a restore: `StartRestoreJob`, as at AWS Backup. Rules can select it as any call.
 
+use crate::RestoreError;
 use audit_record::{Event, Record, Recorder, Resource};
 use operation::{Call, Fault, FaultKind};
 use state_machine::{AccountId, Arn, Region, Timestamp};
 
 /// Writes the audit records of a restore.
 #[derive(Clone)]
-pub(crate) struct RestoreLog<'a> {
-    pub(crate) recorder: &'a dyn Recorder,
-    pub(crate) region: Region,
-    pub(crate) account: AccountId,
-    pub(crate) now: Timestamp,
+pub struct RestoreLog<'a> {
+    /// The node's audit trail.
+    pub recorder: &'a dyn Recorder,
+    /// The cluster's Region.
+    pub region: Region,
+    /// The account that owns the resources.
+    pub account: AccountId,
+    /// The time of the records.
+    pub now: Timestamp,
 }
 
 impl RestoreLog<'_> {
@@ -18,7 +23,7 @@ impl RestoreLog<'_> {
     ///
     /// # Errors
     /// When the record cannot be kept.
-    pub(crate) fn record(&self, kind: &str, name: &str, failure: Option<&str>) -> Result<(), String> {
+    pub fn record(&self, kind: &str, name: &str, failure: Option<&str>) -> Result<(), RestoreError> {
         let (kind, arn) = match kind {
             "secret" => ("AWS::SecretsManager::Secret", self.arn("secretsmanager", &format!("secret:{name}"), name)),
             "parameter" => {
@@ -40,7 +45,7 @@ impl RestoreLog<'_> {
     ///
     /// # Errors
     /// When the record cannot be kept.
-    pub(crate) fn record_cluster(&self) -> Result<(), String> {
+    pub fn record_cluster(&self) -> Result<(), RestoreError> {
         self.write("Lockstep::Cluster", self.arn("lockstep", "cluster", ""), None)
     }
 
@@ -52,7 +57,7 @@ impl RestoreLog<'_> {
         }
     }
 
-    fn write(&self, kind: &'static str, arn: String, failure: Option<&str>) -> Result<(), String> {
+    fn write(&self, kind: &'static str, arn: String, failure: Option<&str>) -> Result<(), RestoreError> {
         let call = Call::by_service("backup", &self.region, self.account.clone(), self.now);
         let fault = failure.map(|cause| Fault::new(FaultKind::State, "RestoreFailed", cause));
         let event = Event {
@@ -64,7 +69,7 @@ impl RestoreLog<'_> {
             error: fault.as_ref(),
         };
         let recorded = self.recorder.record(&Record::of(&call, event));
-        recorded.map_err(|cause| format!("the restore could not be recorded: {cause}"))
+        recorded.map_err(|cause| RestoreError::Unrecorded(cause.into()))
     }
 }
 

@@ -3,8 +3,8 @@
 //! Every difference is named. One "may expose" the value unless it is known to let nobody else read it. Nothing here
 //! evaluates a policy, so a harmless difference can count as exposing.
 
-use super::lost_writes::revocations;
-use crate::tasks::disaster_recovery::tracked_tables::{Meaning, TRACKED};
+use crate::lost_writes::revocations;
+use crate::tracked_tables::{Meaning, TRACKED};
 use operation::Permission;
 use secretsmanager::whole_value::{Guards, ValueKey};
 use state_machine::{Key, Table, View, scan_lazily};
@@ -15,20 +15,20 @@ const POLICY_TABLES: [Table; 5] =
     [Table::IamUsers, Table::IamGroups, Table::IamRoles, Table::IamPolicies, Table::KmsKeys];
 
 /// The condition key by which a policy depends on the aliases of a key.
-pub(super) const ALIASES: &str = "kms:ResourceAliases";
+pub(crate) const ALIASES: &str = "kms:ResourceAliases";
 
 /// A guard that is not as it was.
 #[derive(Debug, Clone, PartialEq, Eq)]
-pub(super) struct Difference {
-    pub(super) guard: Guard,
+pub(crate) struct Difference {
+    pub(crate) guard: Guard,
     /// For people.
-    pub(super) text: String,
+    pub(crate) text: String,
     /// True if somebody may be able to read the value who could not.
-    pub(super) may_expose: bool,
+    pub(crate) may_expose: bool,
 }
 
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]
-pub(super) enum Guard {
+pub(crate) enum Guard {
     Policy,
     Attribute,
     Replica,
@@ -37,19 +37,19 @@ pub(super) enum Guard {
 }
 
 /// A saved value and its place in the running cluster.
-pub(super) struct Move<'a> {
-    pub(super) saved: &'a Guards,
-    pub(super) destination: &'a Guards,
+pub(crate) struct Move<'a> {
+    pub(crate) saved: &'a Guards,
+    pub(crate) destination: &'a Guards,
     /// The key that will encrypt the value. `None` for plaintext.
-    pub(super) key: Option<&'a ValueKey>,
+    pub(crate) key: Option<&'a ValueKey>,
     /// The keys of the saved version, if the destination's history still has it. Its readers can read the value already.
-    pub(super) keys_in_history: Option<&'a [ValueKey]>,
+    pub(crate) keys_in_history: Option<&'a [ValueKey]>,
     /// True if the policy of an identity or key contains this string, in the saved or in the running cluster.
-    pub(super) is_mentioned: &'a dyn Fn(&str) -> bool,
+    pub(crate) is_mentioned: &'a dyn Fn(&str) -> bool,
 }
 
 impl Move<'_> {
-    pub(super) fn differences(&self) -> Vec<Difference> {
+    pub(crate) fn differences(&self) -> Vec<Difference> {
         let mut differences = Vec::new();
         // A caller who may read only the current version cannot read the value in the history.
         let limits_versions = || self.saved.version_mention.is_some_and(|mention| self.depends_on(mention));
@@ -138,7 +138,7 @@ fn describe(key: &ValueKey) -> String {
 }
 
 /// True if the policy of an identity or of a key may contain this string.
-pub(super) fn is_in_policies(view: &dyn View, mention: &str) -> bool {
+pub(crate) fn is_in_policies(view: &dyn View, mention: &str) -> bool {
     let mut rows = POLICY_TABLES.into_iter().flat_map(|table| scan_lazily(view, Key::cluster(table)));
     rows.any(|(_, value)| mentions(&String::from_utf8_lossy(&value), mention))
 }
@@ -157,7 +157,7 @@ fn mentions(document: &str, mention: &str) -> bool {
 
 /// The permissions of identities and keys that may permit more in `present` than in `past`. They guard values, but no
 /// restore of a value changes them. Those of identities and keys that only one side has are left out.
-pub(super) fn wider_access(past: &dyn View, present: &dyn View) -> Vec<String> {
+pub(crate) fn wider_access(past: &dyn View, present: &dyn View) -> Vec<String> {
     let mut names = Vec::new();
     for tracked in TRACKED.iter().filter(|tracked| POLICY_TABLES.contains(&tracked.table)) {
         let Meaning::Permissions(list) = tracked.meaning else { continue };

@@ -6,9 +6,9 @@
 mod histories;
 mod merge;
 mod plan;
-pub(super) mod revocations;
+pub(crate) mod revocations;
 mod values;
 
-pub(crate) use histories::settlement;
-pub(crate) use merge::{Mode, merge};
-pub(crate) use plan::{examine, plan};
+pub use histories::settlement;
+pub use merge::{Mode, merge};
+pub use plan::{Plan, examine, plan};

@@ -1,10 +1,9 @@
 //! Reads a snapshot file as a stream. A frame is used only once its checksum is verified, and the file only once its tail is.
 
 use super::format::{CHECK_BYTES, FRAME_BYTES_MAX, FRAME_HEAD_BYTES, HEAD_FORMAT, LEGACY_MAGIC, MAGIC, kind};
-use crate::base::error::UnknownFormat;
-use crate::base::messages::v1::BackupHead;
-use crate::state::keys::keyring;
-use crypto::{Vault, sha256};
+use crate::UnknownFormat;
+use crate::messages::BackupHead;
+use crypto::{KeyringFile, Vault, sha256};
 use prost::Message as _;
 use raft::{ClusterId, Incarnation, SavedState};
 use std::io::{ErrorKind, Read};
@@ -33,7 +32,7 @@ pub enum BackupError {
 }
 
 /// Reads a file frame by frame.
-pub(crate) struct Reader<R> {
+pub struct Reader<R> {
     source: R,
     position: u64,
     /// The checksum of the last frame, which covers all frames before it.
@@ -41,15 +40,15 @@ pub(crate) struct Reader<R> {
     rows: u64,
     last_key: Option<Vec<u8>>,
     /// What the file is.
-    pub(crate) head: BackupHead,
+    pub head: BackupHead,
     /// The cluster that it was saved from.
-    pub(crate) cluster: ClusterId,
+    pub cluster: ClusterId,
     /// The cluster's incarnation.
-    pub(crate) incarnation: Incarnation,
+    pub incarnation: Incarnation,
     /// Raft's position in the tables.
-    pub(crate) standing: SavedState,
+    pub standing: SavedState,
     /// The keyring's file, sealed.
-    pub(crate) keyring: Vec<u8>,
+    pub keyring: Vec<u8>,
     proof: Option<Proof>,
     /// True for a file of the legacy release, which has no proof.
     is_legacy: bool,
@@ -67,7 +66,7 @@ impl<R: Read> Reader<R> {
     ///
     /// # Errors
     /// [`BackupError`]
-    pub(crate) fn begin(mut source: R) -> Result<Self, BackupError> {
+    pub fn begin(mut source: R) -> Result<Self, BackupError> {
         let mut magic = [0; MAGIC.len()];
         read_exact(&mut source, &mut magic, 0)?;
         UnknownFormat::check_magic("the snapshot file", &magic, MAGIC)?;
@@ -91,7 +90,7 @@ impl<R: Read> Reader<R> {
 
         let keyring = frames.next_of(kind::KEYRING)?;
         // Only legacy files have such a keyring. So nobody can strip the proof from a later file by changing its format.
-        let is_legacy = magic == *LEGACY_MAGIC && keyring::is_legacy(&keyring);
+        let is_legacy = magic == *LEGACY_MAGIC && is_legacy_keyring(&keyring);
 
         let Frames { source, position, check } = frames;
         Ok(Self {
@@ -114,7 +113,7 @@ impl<R: Read> Reader<R> {
     ///
     /// # Errors
     /// [`BackupError`]
-    pub(crate) fn rows(&mut self) -> Result<Option<Vec<Row>>, BackupError> {
+    pub fn rows(&mut self) -> Result<Option<Vec<Row>>, BackupError> {
         let at = self.position;
         let mut frames = Frames { source: &mut self.source, position: at, check: self.check };
         let (kind, payload) = frames.next()?;
@@ -138,7 +137,7 @@ impl<R: Read> Reader<R> {
     ///
     /// # Errors
     /// [`BackupError::Changed`]
-    pub(crate) fn verify(&self, vault: &Vault) -> Result<(), BackupError> {
+    pub fn verify(&self, vault: &Vault) -> Result<(), BackupError> {
         let proof = self.proof.as_ref().ok_or(BackupError::Changed)?;
         if self.is_legacy {
             tracing::warn!(
@@ -150,17 +149,17 @@ impl<R: Read> Reader<R> {
     }
 
     /// Bytes read so far; the size of the file at its end.
-    pub(crate) fn bytes(&self) -> u64 {
+    pub fn bytes(&self) -> u64 {
         self.position
     }
 
     /// Rows read so far.
-    pub(crate) fn rows_read(&self) -> u64 {
+    pub fn rows_read(&self) -> u64 {
         self.rows
     }
 
     /// The hash over everything that was read.
-    pub(crate) fn hash(&self) -> [u8; CHECK_BYTES] {
+    pub fn hash(&self) -> [u8; CHECK_BYTES] {
         self.check
     }
 
@@ -178,6 +177,11 @@ impl<R: Read> Reader<R> {
         self.last_key = rows.last().map(|(key, _)| key.clone()).or(self.last_key.take());
         Ok(rows)
     }
+}
+
+/// Returns true for a keyring's file of the legacy release. Its key is not under a root key.
+pub fn is_legacy_keyring(file: &[u8]) -> bool {
+    KeyringFile::wrapped_key(file).is_some_and(|wrapped| crypto::stanzas(wrapped).is_none())
 }
 
 /// The chain of frames.

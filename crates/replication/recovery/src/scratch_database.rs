@@ -1,12 +1,10 @@
 //! A temporary database with the rows of a backup. It has no keyring on disk, so its files are as unreadable as the node's own
 //! without theirs.
 
-use super::chunks::rows;
-use super::open_backup::OpenBackup;
-use crate::base::limits;
-use crate::state::disk::space;
-use crate::state::progress::Counter;
-use crate::{Config, DataDirectory};
+use crate::backup::{OpenBackup, ReadError};
+use crate::limits;
+use crate::progress::Counter;
+use crate::snapshot_file::BackupError;
 use raft::{EngineView, Fatal};
 use state_machine::Writes;
 use std::io::{self, BufWriter, Write};
@@ -23,43 +21,72 @@ const LOAD_BYTES: usize = 1 << 20;
 const DRILL: &str = "drill";
 const PAST: &str = "past";
 
+/// Why a backup or snapshot file could not be loaded.
+#[derive(Debug, thiserror::Error)]
+#[allow(missing_docs, reason = "each variant has its message")]
+pub enum LoadError {
+    #[error(transparent)]
+    Backup(#[from] ReadError),
+    #[error(transparent)]
+    File(#[from] BackupError),
+    #[error("the temporary database: {0}")]
+    Store(#[from] StoreError),
+    #[error("the temporary database: {0}")]
+    Io(#[from] io::Error),
+    #[error("the disk has too little space for the restored tables")]
+    DiskFull,
+    #[error("the node is stopping")]
+    Stopping,
+}
+
 /// Where a temporary database is, beside the node's own.
 #[derive(Clone)]
-pub(super) struct ScratchPlace {
+pub struct ScratchPlace {
     directory: PathBuf,
     /// Free space that the node itself needs, in bytes.
     reserve: u64,
 }
 
 impl ScratchPlace {
-    pub(super) fn drill(config: &Config) -> Self {
-        Self { directory: config.data_dir.join(DRILL), reserve: config.limits.disk_reserve_bytes }
+    /// The place for the leader's drills. `reserve` is the free space that the node itself needs, in bytes.
+    pub fn drill(data_dir: &Path, reserve: u64) -> Self {
+        Self { directory: data_dir.join(DRILL), reserve }
     }
 
-    pub(super) fn past(config: &Config) -> Self {
-        Self { directory: config.data_dir.join(PAST), ..Self::drill(config) }
+    /// The place for the operator's restores and merges.
+    pub fn past(data_dir: &Path, reserve: u64) -> Self {
+        Self { directory: data_dir.join(PAST), reserve }
     }
 
     /// Fails rather than fill the disk, which would block the node's writes. The engine copies the received bytes once more.
-    fn reject_full_disk(&self, received: u64) -> Result<(), String> {
-        let free = space::size_and_free(&self.directory).map_or(u64::MAX, |(_, free)| free);
+    fn reject_full_disk(&self, received: u64) -> Result<(), LoadError> {
+        let disk = rustix::fs::statvfs(&self.directory);
+        let free = disk.map_or(u64::MAX, |disk| disk.f_bavail.saturating_mul(disk.f_frsize));
         // With the margin of a quarter that the node requires after a shortage of space.
         let needed = received.saturating_add(self.reserve.saturating_add(self.reserve / 4));
-        if free >= needed { Ok(()) } else { Err("the disk has too little space for the restored tables".to_owned()) }
+        if free >= needed { Ok(()) } else { Err(LoadError::DiskFull) }
     }
 }
 
 /// Deletes the temporary databases of a killed process.
-pub(super) fn remove_leftovers(data_dir: &Path) {
+pub fn remove_leftovers(data_dir: &Path) {
     for name in [DRILL, PAST] {
-        if let Err(cause) = DataDirectory::remove_directory(&data_dir.join(name)) {
+        if let Err(cause) = remove_directory(&data_dir.join(name)) {
             tracing::warn!(%cause, "failed to delete a temporary database");
         }
     }
 }
 
+/// Needs no sync: the next start deletes what a power failure has brought back.
+fn remove_directory(path: &Path) -> io::Result<()> {
+    match std::fs::remove_dir_all(path) {
+        Err(cause) if cause.kind() == io::ErrorKind::NotFound => Ok(()),
+        result => result,
+    }
+}
+
 /// The database. Dropping it deletes its files.
-pub(super) struct Scratch {
+pub(crate) struct Scratch {
     /// `None` only during `drop`.
     engine: Option<RocksEngine>,
     directory: PathBuf,
@@ -68,32 +95,30 @@ pub(super) struct Scratch {
 
 impl Scratch {
     /// Loads a backup into a new database. Runs on a blocking thread.
-    pub(super) fn load(
+    pub(crate) fn load(
         backup: &OpenBackup,
         place: &ScratchPlace,
         read: &Counter,
         runtime: &Handle,
         stop: &CancellationToken,
-    ) -> Result<Self, String> {
+    ) -> Result<Self, LoadError> {
         let chunks = backup.manifest.chunks.iter().map(|chunk| {
             read.add(chunk.bytes);
-            let bytes = runtime.block_on(backup.rows(chunk)).map_err(|cause| cause.to_string())?;
-            rows(&bytes).ok_or_else(|| "a chunk of rows is malformed".to_owned())
+            Ok(runtime.block_on(backup.rows(chunk))?)
         });
         Self::of_rows(&backup.head().standing, chunks, place, stop)
     }
 
     /// Loads ascending rows into a new database. Runs on a blocking thread.
-    pub(super) fn of_rows(
+    pub(crate) fn of_rows(
         standing: &[u8],
-        chunks: impl Iterator<Item = Result<Vec<store::Row>, String>>,
+        chunks: impl Iterator<Item = Result<Vec<store::Row>, LoadError>>,
         place: &ScratchPlace,
         stop: &CancellationToken,
-    ) -> Result<Self, String> {
-        let describe = |cause: &dyn std::fmt::Display| format!("the temporary database: {cause}");
+    ) -> Result<Self, LoadError> {
         let directory = place.directory.clone();
-        DataDirectory::remove_directory(&directory).map_err(|cause| describe(&cause))?;
-        let engine = RocksEngine::open(&directory, &limits::DEV_ENGINE).map_err(|cause| describe(&cause))?;
+        remove_directory(&directory)?;
+        let engine = RocksEngine::open(&directory, &limits::SCRATCH_ENGINE)?;
         // An error ends the call that reads, and not the node.
         let fatal = Fatal::hook(|reason| tracing::error!(reason, "failed to use a temporary database"));
         let scratch = Self { engine: Some(engine), directory, fatal };
@@ -101,25 +126,25 @@ impl Scratch {
         // The engine receives the rows as it would a leader's snapshot. After an error, dropping `scratch` cleans up.
         let engine = scratch.engine();
         let id = hex::encode(crypto::random_bytes::<16>());
-        engine.begin_receive(&id).map_err(|cause| describe(&cause))?;
+        engine.begin_receive(&id)?;
         let sink = BufWriter::with_capacity(LOAD_BYTES, Sink(engine));
-        let mut writer = SnapshotWriter::begin(sink, &id, standing).map_err(|cause| describe(&cause))?;
+        let mut writer = SnapshotWriter::begin(sink, &id, standing)?;
 
         let mut received = 0;
         for chunk in chunks {
             if stop.is_cancelled() {
-                return Err("the node is stopping".to_owned());
+                return Err(LoadError::Stopping);
             }
             let chunk = chunk?;
             received += chunk.iter().map(|(key, value)| (key.len() + value.len()) as u64).sum::<u64>();
             place.reject_full_disk(received)?;
             for (key, value) in chunk {
-                writer.row(&key, &value).map_err(|cause| describe(&cause))?;
+                writer.row(&key, &value)?;
             }
         }
 
-        writer.end().map_err(|cause| describe(&cause))?;
-        engine.install_received().map_err(|cause| describe(&cause))?;
+        writer.end()?;
+        engine.install_received()?;
         Ok(scratch)
     }
 
@@ -128,7 +153,7 @@ impl Scratch {
     }
 
     /// Changes the tables.
-    pub(super) fn write(&self, writes: Writes) -> Result<(), StoreError> {
+    pub(crate) fn write(&self, writes: Writes) -> Result<(), StoreError> {
         let change = |write| match write {
             state_machine::Write::Put { key, value } => Change::Put(key, value),
             state_machine::Write::Delete { key } => Change::Delete(key),
@@ -138,12 +163,12 @@ impl Scratch {
     }
 
     /// The tables of that time.
-    pub(super) fn tables(&self) -> Box<dyn TableView + '_> {
+    pub(crate) fn tables(&self) -> Box<dyn TableView + '_> {
         self.engine().view()
     }
 
     /// The same, as services read them.
-    pub(super) fn view(&self) -> EngineView<'_> {
+    pub(crate) fn view(&self) -> EngineView<'_> {
         EngineView::new(self.tables(), &self.fatal)
     }
 }
@@ -152,7 +177,7 @@ impl Drop for Scratch {
     fn drop(&mut self) {
         // Close the database before its files are deleted.
         drop(self.engine.take());
-        if let Err(cause) = DataDirectory::remove_directory(&self.directory) {
+        if let Err(cause) = remove_directory(&self.directory) {
             tracing::warn!(%cause, "failed to delete a temporary database");
         }
     }

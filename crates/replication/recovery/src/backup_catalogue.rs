@@ -1,10 +1,10 @@
-//! The scheduled backups in the tables, with their keys. The schedule itself is in `backup`.
+//! The scheduled backups in the tables, with their keys. The schedule itself is in `node`.
 
-use crate::base::messages::v1::{
+use crate::codes::{command, refusal};
+use crate::messages::{
     AddBackup, AskForBackup, AskForBackupReply, BackupRecord, BackupState, ExpireBackup, RecordDrill,
     ReportBackupFailure,
 };
-use crate::state::peers::records::{command, refusal};
 use crypto::RecordOwner;
 use operation::SealedRecords;
 use prost::Message as _;
@@ -16,7 +16,7 @@ use state_machine::{
 
 /// Every backup that has not expired, in the order of their saves. After a wrong clock, that is not the order of
 /// their times.
-pub(crate) fn backups(view: &(impl View + ?Sized)) -> Vec<BackupRecord> {
+pub fn backups(view: &(impl View + ?Sized)) -> Vec<BackupRecord> {
     let mut backups: Vec<_> =
         scan_all(view, Key::cluster(Table::Backups).as_bytes()).iter().map(|(_, row)| decode(row)).collect();
     if has_trusted_time(view) {
@@ -26,50 +26,50 @@ pub(crate) fn backups(view: &(impl View + ?Sized)) -> Vec<BackupRecord> {
 }
 
 /// True if the cluster has the feature level from which backups go on while its time is wrong.
-pub(crate) fn has_trusted_time(view: &(impl View + ?Sized)) -> bool {
+pub fn has_trusted_time(view: &(impl View + ?Sized)) -> bool {
     feature_level::of(view) >= feature_level::TRUSTED_TIME
 }
 
 /// True if the backup was saved after an operator's request.
-pub(crate) fn follows(backup: &BackupRecord, asked_at: u64) -> bool {
+pub fn follows(backup: &BackupRecord, asked_at: u64) -> bool {
     // Below the feature level TRUSTED_TIME, a backup records no request, so its time decides.
     asked_at <= if backup.asked_at == 0 { backup.saved_at } else { backup.asked_at }
 }
 
 /// The position of a backup that a wrong clock has dated in the future, once a later one is complete. A restore would take it for the
 /// newest, and it would outlive its retention.
-pub(crate) fn next_misdated(view: &(impl View + ?Sized), backups: &[BackupRecord], now: Timestamp) -> Option<usize> {
+pub fn next_misdated(view: &(impl View + ?Sized), backups: &[BackupRecord], now: Timestamp) -> Option<usize> {
     let is_future = |backup: &BackupRecord| trusted_time::is_future(view, backup.saved_at, now);
     let replacement = backups.iter().rposition(|backup| is_complete(backup) && !is_future(backup))?;
     backups[..replacement].iter().position(is_future)
 }
 
 /// The state of the schedule.
-pub(crate) fn state(view: &(impl View + ?Sized)) -> BackupState {
+pub fn state(view: &(impl View + ?Sized)) -> BackupState {
     get_message(view, state_row().as_bytes()).unwrap_or_default()
 }
 
 /// True if a backup was restored for a test, and was complete.
-pub(crate) fn is_complete(backup: &BackupRecord) -> bool {
+pub fn is_complete(backup: &BackupRecord) -> bool {
     backup.drilled_at > 0 && backup.drill_failure.is_empty()
 }
 
 /// The position of the next backup to delete. The last complete one stays until there is a later one, also after its retention.
-pub(crate) fn next_expired(backups: &[BackupRecord], now: u64) -> Option<usize> {
+pub fn next_expired(backups: &[BackupRecord], now: u64) -> Option<usize> {
     let last_complete = backups.iter().rposition(is_complete);
     (0..backups.len()).find(|at| backups[*at].expires_at <= now && Some(*at) != last_complete)
 }
 
 /// True for a row that snapshot files and backups contain: every one outside of the catalogue. With the keys in the catalogue, they
 /// would decrypt backups that have expired.
-pub(crate) fn is_saved(key: &[u8]) -> bool {
+pub fn is_saved(key: &[u8]) -> bool {
     let is_in = |table: Table| key.first() == Some(&(table as u8));
     let is_lost = is_in(Table::SsmParameterVersions) && faults::planted(faults::Bug::LoseRows);
     !(is_in(Table::Backups) || is_in(Table::InheritedBackups) || is_lost)
 }
 
 /// The keys of the backups, for the rotation of the keyring.
-pub(crate) fn sealed(table: Table) -> SealedRecords {
+pub fn sealed(table: Table) -> SealedRecords {
     SealedRecords { rows: SealedRows { prefix: Key::cluster(table), epochs: key_epochs }, records: sealed_keys }
 }
 
@@ -86,7 +86,7 @@ fn sealed_keys(_region: &Region, _row_key: &[u8], row: &[u8]) -> Vec<(RecordOwne
 }
 
 /// Registers the commands.
-pub(crate) fn register(machine: &mut Machine) {
+pub fn register(machine: &mut Machine) {
     machine.register::<AskForBackup>();
     machine.register::<AddBackup>();
     machine.register::<ReportBackupFailure>();

@@ -71,7 +71,7 @@ impl Tracked {
 }
 
 /// Runs on the writes of every command. After a fork, stores the hash that a tracked row had before its first change.
-pub(crate) fn keep_originals(view: &dyn View, _at: Timestamp, writes: &mut Writes) {
+pub fn keep_originals(view: &dyn View, _at: Timestamp, writes: &mut Writes) {
     let rows = writes.as_slice().iter().map(|write| write.key());
     let tracked = rows.filter(|row| TRACKED.iter().any(|table| table.parse(row).is_some()));
     let tracked: Vec<_> = tracked.map(<[u8]>::to_vec).collect();

@@ -1,34 +1,63 @@
 //! Saves a backup: the rows of one view, in chunks. Chunks that the previous backup has are not written again.
 
 use super::chunks::{Chunker, content_hash};
-use super::objects::{Objects, manifest_of, rows_of};
+use super::objects::{BucketError, Objects, manifest_of, rows_of};
 use super::open_backup::OpenBackup;
-use crate::base::messages::v1::{BackupChunk, BackupManifest, BackupRecord, progress::Stage};
-use crate::state::member::Member;
-use crate::tasks::disaster_recovery::backup_catalogue;
-use crate::tasks::disaster_recovery::snapshot_file;
-use crypto::{BackupKey, sha256};
+use crate::Host;
+use crate::backup_catalogue;
+use crate::messages::{BackupChunk, BackupHead, BackupManifest, BackupRecord, progress::Stage};
+use crypto::{BackupKey, CryptoError, Vault, sha256};
 use lz4_flex::block::compress_prepend_size;
 use prost::Message as _;
 use raft::SavedState;
 use std::collections::BTreeMap;
-use store::Row;
+use store::{Row, StoreError, TableView};
 use tokio::runtime::Handle;
 
 /// Rows that are read at once.
 const ROWS_AT_ONCE: usize = 128;
 
-/// Saves the backup that `saved_at` identifies. Also returns the names of the new objects. Runs on a blocking thread.
-pub(super) fn save(
-    member: &Member,
+/// The content and the times of a backup that is about to be saved.
+pub struct NewBackup<'a> {
+    /// The tables.
+    pub view: &'a dyn TableView,
+    /// Their position.
+    pub head: BackupHead,
+    /// The keyring that they need.
+    pub keyring: &'a Vault,
+    /// A backup whose chunks can be reused.
+    pub previous: Option<OpenBackup>,
+    /// Milliseconds since the Unix epoch. Also the backup's number.
+    pub saved_at: u64,
+    /// Milliseconds since the Unix epoch.
+    pub expires_at: u64,
+}
+
+/// Why no backup was saved.
+#[derive(Debug, thiserror::Error)]
+#[allow(missing_docs, reason = "each variant has its message")]
+pub enum SaveError {
+    #[error(transparent)]
+    Bucket(#[from] BucketError),
+    #[error(transparent)]
+    Store(#[from] StoreError),
+    #[error(transparent)]
+    Crypto(#[from] CryptoError),
+    #[error("the tables have no position")]
+    NoAppliedState,
+    #[error("the node is stopping")]
+    Stopping,
+}
+
+/// Saves a backup. Also returns the names of the new objects. Runs on a blocking thread.
+pub fn save(
+    host: &dyn Host,
     objects: &Objects,
-    previous: Option<OpenBackup>,
-    saved_at: u64,
-    keep_millis: u64,
+    backup: NewBackup<'_>,
     runtime: &Handle,
-) -> Result<(BackupRecord, Vec<String>), String> {
+) -> Result<(BackupRecord, Vec<String>), SaveError> {
     let mut written = Vec::new();
-    let saved = write(member, objects, &mut written, previous, saved_at, keep_millis, runtime);
+    let saved = write(host, objects, &mut written, backup, runtime);
     if saved.is_err() {
         runtime.block_on(objects.discard(&written));
     }
@@ -36,16 +65,14 @@ pub(super) fn save(
 }
 
 fn write(
-    member: &Member,
+    host: &dyn Host,
     objects: &Objects,
     written: &mut Vec<String>,
-    previous: Option<OpenBackup>,
-    saved_at: u64,
-    keep_millis: u64,
+    backup: NewBackup<'_>,
     runtime: &Handle,
-) -> Result<BackupRecord, String> {
-    let (view, head, keyring) = snapshot_file::begin(member).map_err(|cause| cause.to_string())?;
-    let standing = SavedState::read(&head.standing).ok_or("the tables have no position")?;
+) -> Result<BackupRecord, SaveError> {
+    let NewBackup { view, head, keyring, previous, saved_at, expires_at } = backup;
+    let standing = SavedState::read(&head.standing).ok_or(SaveError::NoAppliedState)?;
     let key = BackupKey::generate();
     let mut writer = ChunkWriter {
         objects,
@@ -60,9 +87,9 @@ fn write(
     let mut chunker = Chunker::default();
     let mut count = 0;
     let mut from = Vec::new();
-    let saved = member.stages.begin(Stage::SavingRows, None);
+    let saved = host.stages().begin(Stage::SavingRows, None);
     loop {
-        let rows = view.scan(&[], &from, ROWS_AT_ONCE).map_err(|cause| cause.to_string())?;
+        let rows = view.scan(&[], &from, ROWS_AT_ONCE)?;
         for row in rows.iter().filter(|(key, _)| backup_catalogue::is_saved(key)) {
             if let Some(chunk) = chunker.add(row) {
                 writer.add(&chunk)?;
@@ -72,8 +99,8 @@ fn write(
         }
         let Some((last, _)) = rows.last() else { break };
         from = [last.as_slice(), &[0]].concat(); // the least key above it
-        if member.stopping().is_cancelled() {
-            return Err("the node is stopping".to_owned());
+        if host.stopping().is_cancelled() {
+            return Err(SaveError::Stopping);
         }
     }
     if let Some(chunk) = chunker.end() {
@@ -83,8 +110,8 @@ fn write(
     let ChunkWriter { chunks, new_bytes, written, .. } = writer;
     let record = BackupRecord {
         saved_at,
-        expires_at: saved_at + keep_millis,
-        key_sealed: member.vault.seal_backup_key(saved_at, &key).map_err(|cause| cause.to_string())?,
+        expires_at,
+        key_sealed: host.vault().seal_backup_key(saved_at, &key)?,
         applied: standing.applied(),
         chain: standing.chain().to_vec(),
         content: content_hash(chunks.iter().map(|chunk| chunk.sha256.as_slice())),
@@ -96,7 +123,7 @@ fn write(
         ..BackupRecord::default()
     };
 
-    let keyring = keyring.vault.keyring_sealed_by(&key).map_err(|cause| cause.to_string())?;
+    let keyring = keyring.keyring_sealed_by(&key)?;
     let manifest = BackupManifest { head: Some(head), keyring, chunks };
     let name = manifest_of(saved_at);
     written.push(name.clone());
@@ -129,7 +156,7 @@ struct ChunkWriter<'a> {
 }
 
 impl ChunkWriter<'_> {
-    fn add(&mut self, rows: &[u8]) -> Result<(), String> {
+    fn add(&mut self, rows: &[u8]) -> Result<(), BucketError> {
         let sha256 = sha256(rows).to_vec();
         let chunk = match self.reuse(&sha256) {
             Some(chunk) => chunk,
@@ -148,7 +175,7 @@ impl ChunkWriter<'_> {
         Some(BackupChunk { key_wrapped: self.key.wrap_key(&name, &key), ..chunk.clone() })
     }
 
-    fn write(&mut self, rows: &[u8], sha256: Vec<u8>) -> Result<BackupChunk, String> {
+    fn write(&mut self, rows: &[u8], sha256: Vec<u8>) -> Result<BackupChunk, BucketError> {
         let id = hex::encode(crypto::random_bytes::<16>());
         let key = BackupKey::generate();
         let name = rows_of(&id);
@@ -164,7 +191,9 @@ impl ChunkWriter<'_> {
 }
 
 /// The hash over all rows, and their number, as [`save`] records them.
-pub(super) fn measure(mut page: impl FnMut(&[u8]) -> Result<Vec<Row>, String>) -> Result<(Vec<u8>, u64), String> {
+pub(super) fn measure(
+    mut page: impl FnMut(&[u8]) -> Result<Vec<Row>, StoreError>,
+) -> Result<(Vec<u8>, u64), StoreError> {
     let mut chunker = Chunker::default();
     let mut hashes = Vec::new();
     let mut count = 0;

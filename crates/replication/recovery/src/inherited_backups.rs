@@ -1,33 +1,33 @@
-//! The records of backups that previous incarnations saved without this one. `backup::inheritance` finds and examines them.
+//! The records of backups that previous incarnations saved without this one. `node` finds and examines them.
 
-use crate::base::messages::v1::{
+use crate::backup_catalogue;
+use crate::codes::command;
+use crate::messages::{
     BackupRecord, BackupState, ExpireInheritedBackup, InheritBackups, Inheritance, JudgeInheritance,
 };
-use crate::state::peers::records::command;
-use crate::tasks::disaster_recovery::backup_catalogue;
 use state_machine::{
     Applied, Command, Key, Refusal, Table, Timestamp, View, Writes, feature_level, get_message, scan_all,
 };
 
 /// All inherited backups, oldest first.
-pub(crate) fn all(view: &(impl View + ?Sized)) -> Vec<BackupRecord> {
+pub fn all(view: &(impl View + ?Sized)) -> Vec<BackupRecord> {
     let rows = scan_all(view, Key::cluster(Table::InheritedBackups).as_bytes());
     rows.iter().map(|(_, row)| backup_catalogue::decode(row)).collect()
 }
 
 impl BackupRecord {
     /// True if this inherited backup must not expire.
-    pub(crate) fn is_held(&self) -> bool {
+    pub fn is_held(&self) -> bool {
         matches!(self.inheritance(), Inheritance::Unexamined | Inheritance::Keys)
     }
 
     /// Its name as a source of lost writes.
-    pub(crate) fn source_name(&self) -> String {
+    pub fn source_name(&self) -> String {
         format!("backup:{}", jiff::Timestamp::from_millisecond(self.saved_at.cast_signed()).unwrap_or_default())
     }
 
     /// The command that sets its state, and that of the earlier backups of its incarnation.
-    pub(crate) fn judged(&self, inheritance: Inheritance) -> JudgeInheritance {
+    pub fn judged(&self, inheritance: Inheritance) -> JudgeInheritance {
         JudgeInheritance { folder: self.folder.clone(), saved_at: self.saved_at, inheritance: inheritance.into() }
     }
 }

@@ -24,16 +24,16 @@ pub(super) const CHECK_BYTES: usize = 32;
 /// The length of a frame's kind and length fields, in bytes.
 pub(super) const FRAME_HEAD_BYTES: usize = 5;
 /// Rows are packed into frames of about this size, in bytes.
-pub(super) const FRAME_BYTES: usize = 64 * 1024;
+pub const FRAME_BYTES: usize = 64 * 1024;
 /// The largest payload, in bytes: a keyring fits. A longer length is damage, and no memory is allocated for it.
 pub(super) const FRAME_BYTES_MAX: usize = 32 * 1024 * 1024;
 /// Format number of the head's message.
-pub(super) const HEAD_FORMAT: u32 = 1;
+pub const HEAD_FORMAT: u32 = 1;
 
 /// Kinds of frames. Append-only.
 pub(super) mod kind {
-    pub(in crate::tasks::disaster_recovery::snapshot_file) const HEAD: u8 = 1;
-    pub(in crate::tasks::disaster_recovery::snapshot_file) const KEYRING: u8 = 2;
-    pub(in crate::tasks::disaster_recovery::snapshot_file) const ROWS: u8 = 3;
-    pub(in crate::tasks::disaster_recovery::snapshot_file) const TAIL: u8 = 4;
+    pub(crate) const HEAD: u8 = 1;
+    pub(crate) const KEYRING: u8 = 2;
+    pub(crate) const ROWS: u8 = 3;
+    pub(crate) const TAIL: u8 = 4;
 }

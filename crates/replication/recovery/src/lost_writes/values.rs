@@ -4,9 +4,9 @@
 //! and `RestoreContext::call_present` on the running cluster.
 
 use super::histories::Change;
-use crate::tasks::disaster_recovery::backup::{RestoreContext, describe_fault};
+use crate::RestoreError;
+use crate::restore::RestoreContext;
 use serde_json::{Value, json};
-use state_machine::Replica as _;
 
 /// The decision.
 pub(super) enum Verdict {
@@ -20,16 +20,16 @@ pub(super) enum Verdict {
 const CONTESTED: &str =
     "the cluster may have changed or deleted it since. `operator restore --from` takes the lost value";
 
-pub(super) async fn of_parameter(moments: &RestoreContext<'_>, change: &Change) -> Result<Verdict, String> {
+pub(super) async fn of_parameter(context: &RestoreContext<'_>, change: &Change) -> Result<Verdict, RestoreError> {
     let request = json!({ "Name": change.name, "WithDecryption": true });
     if change.present.is_some() {
-        let [lost, own] = call_past_and_present(moments, "ssm", "GetParameter", &request).await?;
+        let [lost, own] = call_past_and_present(context, "ssm", "GetParameter", &request).await?;
         if fields_match(&lost["Parameter"], &own["Parameter"], &["Value", "Type"]) {
             return Ok(Verdict::Nothing);
         }
     }
 
-    Ok(if change.is_contested || present_row(moments, change).await? != change.present {
+    Ok(if change.is_contested || present_row(context, change).await? != change.present {
         Verdict::Manual(CONTESTED)
     } else {
         Verdict::Merge
@@ -39,18 +39,18 @@ pub(super) async fn of_parameter(moments: &RestoreContext<'_>, change: &Change) 
 /// Decides by the secret's versions, because its row also changes when the secret is only read. `is_destroyed` says
 /// whether the cluster has destroyed the lost value.
 pub(super) async fn of_secret(
-    moments: &RestoreContext<'_>,
+    context: &RestoreContext<'_>,
     change: &Change,
     forked_at: Option<u64>,
     is_destroyed: bool,
-) -> Result<Verdict, String> {
+) -> Result<Verdict, RestoreError> {
     let request = json!({ "SecretId": change.name });
-    let lost = moments.call_past(SECRETS, "DescribeSecret", &request).await.map_err(describe_fault)?;
+    let lost = context.call_past(SECRETS, "DescribeSecret", &request).await?;
     let is_deleted = !lost["DeletedDate"].is_null();
-    let is_replica = lost["PrimaryRegion"].as_str().is_some_and(|primary| primary != moments.region.as_str());
+    let is_replica = lost["PrimaryRegion"].as_str().is_some_and(|primary| primary != context.region.as_str());
 
     // The cluster has no such secret, so a merge would create it, with all its versions.
-    if present_row(moments, change).await?.is_none() {
+    if present_row(context, change).await?.is_none() {
         return Ok(if is_deleted {
             Verdict::Nothing
         } else if is_replica {
@@ -62,7 +62,7 @@ pub(super) async fn of_secret(
         });
     }
 
-    let own = moments.call_present(SECRETS, "DescribeSecret", &request).await.map_err(describe_fault)?;
+    let own = context.call_present(SECRETS, "DescribeSecret", &request).await?;
     let is_deleted_in_cluster = !own["DeletedDate"].is_null();
     if is_deleted && is_deleted_in_cluster {
         return Ok(Verdict::Nothing);
@@ -78,8 +78,8 @@ pub(super) async fn of_secret(
         return Ok(Verdict::Manual(STAGED));
     }
 
-    let lost_value = null_if_not_found(moments.call_past(SECRETS, "GetSecretValue", &request).await)?;
-    let own_value = null_if_not_found(moments.call_present(SECRETS, "GetSecretValue", &request).await)?;
+    let lost_value = null_if_not_found(context.call_past(SECRETS, "GetSecretValue", &request).await)?;
+    let own_value = null_if_not_found(context.call_present(SECRETS, "GetSecretValue", &request).await)?;
     let is_untouched = forked_at.is_some_and(|forked_at| millis(&lost["LastChangedDate"]) < forked_at);
     if lost_value.is_null() || is_untouched || fields_match(&lost_value, &own_value, &["SecretString", "SecretBinary"])
     {
@@ -93,7 +93,7 @@ pub(super) async fn of_secret(
     // A contested row is still merged if the cluster's value is from before the fork and the lost one from after it.
     // The exception is an AWSPREVIOUS that is newer than the current version: somebody rolled back, at an unknown time.
     let previous = json!({ "SecretId": change.name, "VersionStage": "AWSPREVIOUS" });
-    let previous = null_if_not_found(moments.call_present(SECRETS, "GetSecretValue", &previous).await)?;
+    let previous = null_if_not_found(context.call_present(SECRETS, "GetSecretValue", &previous).await)?;
     let own_created_at = millis(&own_value["CreatedDate"]);
     let fork_is_between = forked_at
         .is_some_and(|forked_at| own_created_at <= forked_at && forked_at <= millis(&lost_value["CreatedDate"]));
@@ -125,25 +125,28 @@ const STAGED: &str = "the lost writes have a version such as AWSPENDING, which n
 const SECRETS: &str = "secretsmanager";
 
 /// The row now. Clients go on writing during a merge.
-pub(super) async fn present_row(moments: &RestoreContext<'_>, change: &Change) -> Result<Option<Vec<u8>>, String> {
-    Ok(moments.member.node.read().await.map_err(|cause| cause.to_string())?.get(&change.row))
+pub(super) async fn present_row(
+    context: &RestoreContext<'_>,
+    change: &Change,
+) -> Result<Option<Vec<u8>>, RestoreError> {
+    Ok(context.host.replica().read().await?.get(&change.row))
 }
 
 /// The responses of the lost history and of the cluster.
 async fn call_past_and_present(
-    moments: &RestoreContext<'_>,
+    context: &RestoreContext<'_>,
     service: &str,
     operation: &str,
     request: &Value,
-) -> Result<[Value; 2], String> {
-    let lost = moments.call_past(service, operation, request).await.map_err(describe_fault)?;
-    Ok([lost, moments.call_present(service, operation, request).await.map_err(describe_fault)?])
+) -> Result<[Value; 2], RestoreError> {
+    let lost = context.call_past(service, operation, request).await?;
+    Ok([lost, context.call_present(service, operation, request).await?])
 }
 
-fn null_if_not_found(response: Result<Value, operation::Fault>) -> Result<Value, String> {
+fn null_if_not_found(response: Result<Value, operation::Fault>) -> Result<Value, RestoreError> {
     match response {
         Err(fault) if fault.code == "ResourceNotFoundException" => Ok(Value::Null),
-        response => response.map_err(describe_fault),
+        response => response.map_err(RestoreError::from),
     }
 }
 

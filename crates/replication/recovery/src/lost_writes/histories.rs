@@ -4,10 +4,9 @@
 //! change of a row after a fork stores its "original", the hash that it had at the fork. So while originals are kept, a
 //! row without one is unchanged. A "position" orders the states of one history.
 
-use crate::base::messages::v1::{MergedRow, NoteMergedRows, SettleLostWrites};
-use crate::state::peers::records::command;
-use crate::state::succession;
-use crate::tasks::disaster_recovery::tracked_tables::{Tracked, hash};
+use crate::codes::command;
+use crate::messages::{IncarnationId, MergedRow, NoteMergedRows, SettleLostWrites};
+use crate::tracked_tables::{Tracked, hash};
 use state_machine::forks::{self, Fork};
 use state_machine::{
     AccountId, Applied, Command, Key, Refusal, Table, Timestamp, View, Writes, feature_level, get_message, get_number,
@@ -44,7 +43,7 @@ impl<'a> Histories<'a> {
     pub(super) fn new(past: &'a dyn View, present: &'a dyn View) -> Self {
         let theirs = forks::all(past);
         let ours = forks::all(present);
-        let past_id = succession::incarnation(past).id;
+        let past_id = incarnation_id(past);
 
         // The two lists of forks first differ at the index `fork_index`.
         let fork_index = ours.iter().zip(&theirs).take_while(|(ours, theirs)| ours == theirs).count();
@@ -67,7 +66,7 @@ impl<'a> Histories<'a> {
 
     /// True if `past` is an earlier state of the cluster itself. What the cluster lacks of that, somebody has deleted.
     pub(super) fn is_ancestor(&self) -> bool {
-        succession::incarnation(self.past).id == succession::incarnation(self.present).id
+        incarnation_id(self.past) == incarnation_id(self.present)
             || self.fork.as_ref().is_some_and(|(_, fork)| trusted_time::position(self.past) < fork.position)
     }
 
@@ -172,8 +171,13 @@ impl<'a> Histories<'a> {
 }
 
 /// The command that settles the lost writes up to `past`. An older file or backup would bring back what they have deleted.
-pub(crate) fn settlement(past: &dyn View) -> SettleLostWrites {
-    SettleLostWrites { incarnation_id: succession::incarnation(past).id, position: trusted_time::position(past) }
+pub fn settlement(past: &dyn View) -> SettleLostWrites {
+    SettleLostWrites { incarnation_id: incarnation_id(past), position: trusted_time::position(past) }
+}
+
+fn incarnation_id(view: &dyn View) -> Vec<u8> {
+    let row = Key::cluster(Table::Settings).text("incarnation");
+    get_message::<IncarnationId>(view, row.as_bytes()).unwrap_or_default().id
 }
 
 fn settled_row(incarnation_id: &[u8]) -> Key {

@@ -1,0 +1,13 @@
+//! Snapshot files: the whole content of a cluster at one moment, sealed as it is on disk. `docs/backup.md` is for operators.
+
+mod format;
+mod inspect;
+mod read;
+#[cfg(test)]
+mod tests;
+mod write;
+
+pub use format::{FRAME_BYTES, HEAD_FORMAT};
+pub use inspect::{Inspection, Lineage, inspect, lineage};
+pub use read::{BackupError, Reader, is_legacy_keyring};
+pub use write::Writer;
