@@ -1,5 +1,7 @@
 //! The storage engine trait: a log, tables, small records and snapshots, all as opaque bytes.
 
+use std::path::PathBuf;
+
 use crate::StoreError;
 
 /// An entry of the log: its position and its bytes.
@@ -37,6 +39,15 @@ pub struct SnapshotInfo {
     pub bytes: u64,
 }
 
+/// Files that another program has deleted, and whose data the engine has written again.
+#[derive(Debug, Clone, Default, PartialEq, Eq)]
+pub struct RestoredFiles {
+    /// Their paths.
+    pub paths: Vec<PathBuf>,
+    /// True if the engine frees no disk space until it is opened again.
+    pub needs_reopen: bool,
+}
+
 /// The tables at one moment. Later commits and installations do not change it.
 pub trait TableView: Send + Sync {
     /// The row at `key`.
@@ -69,6 +80,12 @@ pub trait Engine: Send + Sync + 'static {
     fn scrub(&self, stop: &dyn Fn() -> bool) -> Result<(), StoreError> {
         let _ = stop;
         Ok(())
+    }
+
+    /// Restores files that another program has deleted. Every sync does so too, before it counts. Returns what was restored since
+    /// the last call. An engine in memory has no files.
+    fn restore_files(&self) -> Result<RestoredFiles, StoreError> {
+        Ok(RestoredFiles::default())
     }
 
     /// Writes a small named record, such as the vote. With `sync`, it is on disk on return. Without, a crash may lose it, but

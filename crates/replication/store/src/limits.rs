@@ -72,3 +72,9 @@ pub(crate) const INFO_LOGS_MAX: usize = 2;
 
 /// Size of one of RocksDB's own log files.
 pub(crate) const INFO_LOG_BYTES_MAX: usize = 4 * 1024 * 1024;
+
+/// Pause before a deleted directory or write-ahead log is replaced, in which a running `rm -r` ends.
+pub(crate) const RESTORE_PAUSE: Duration = Duration::from_millis(100);
+
+/// Passes over the files before their restoration fails. One deletion takes two or three.
+pub(crate) const RESTORE_PASSES_MAX: usize = 16;

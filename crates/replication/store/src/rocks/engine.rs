@@ -5,6 +5,7 @@ use std::sync::Arc;
 
 use rocksdb::Options;
 
+use super::file_guard::FileGuard;
 use super::install::InstallStep;
 use super::log::Log;
 use super::open::{self, Opened};
@@ -13,7 +14,7 @@ use super::records::SyncedRecords;
 use super::snapshots::Snapshots;
 use super::tables::Tables;
 use super::{Db, records};
-use crate::{Change, Done, Engine, LogEntry, SnapshotInfo, StoreError, TableView};
+use crate::{Change, Done, Engine, LogEntry, RestoredFiles, SnapshotInfo, StoreError, TableView};
 
 /// Log, tables and snapshots in a directory.
 pub struct RocksEngine {
@@ -22,6 +23,7 @@ pub struct RocksEngine {
     tables: Tables,
     snapshots: Snapshots,
     synced_records: SyncedRecords,
+    guard: Arc<FileGuard>,
     db: Arc<Db>,
     /// The options for the column family that the installation of a snapshot creates.
     family: Options,
@@ -48,7 +50,7 @@ impl RocksEngine {
     /// Opens a directory, and creates it if it is missing. Fails if another process has it open. Reads and checks the whole log and
     /// all records. That is fast because the log is short. [`Engine::scrub`] checks the tables and the snapshot.
     pub fn open(directory: &Path, options: &RocksOptions) -> Result<RocksEngine, StoreError> {
-        let Opened { log, tables, snapshots, synced_records, db, family } = open::open(directory, options)?;
+        let Opened { log, tables, snapshots, synced_records, guard, db, family } = open::open(directory, options)?;
         log.check(&|| false)?;
         records::check(&db)?;
 
@@ -68,6 +70,7 @@ impl RocksEngine {
             tables,
             snapshots,
             synced_records,
+            guard,
             db,
             family,
             lost,
@@ -109,8 +112,19 @@ impl Engine for RocksEngine {
         self.snapshots.check(stop)
     }
 
+    fn restore_files(&self) -> Result<RestoredFiles, StoreError> {
+        let mut restored = self.guard.restore()?;
+        restored.paths.extend(self.log.restore_mark()?);
+        restored.paths.extend(self.synced_records.restore_mark()?);
+        Ok(restored)
+    }
+
     fn put_record(&self, name: &'static str, value: &[u8], sync: bool) -> Result<(), StoreError> {
-        if sync { self.synced_records.put(&self.db, name, value) } else { records::put_unsynced(&self.db, name, value) }
+        if !sync {
+            return records::put_unsynced(&self.db, name, value);
+        }
+        self.synced_records.put(&self.db, name, value)?;
+        self.guard.confirm_sync()
     }
 
     fn record(&self, name: &'static str) -> Result<Option<Vec<u8>>, StoreError> {
@@ -122,11 +136,13 @@ impl Engine for RocksEngine {
     }
 
     fn truncate_from(&self, index: u64) -> Result<(), StoreError> {
-        self.log.truncate_from(index)
+        self.log.truncate_from(index)?;
+        self.guard.confirm_sync()
     }
 
     fn purge_to(&self, index: u64) -> Result<(), StoreError> {
-        self.log.purge_to(index)
+        self.log.purge_to(index)?;
+        self.guard.confirm_sync()
     }
 
     fn entries(&self, first: u64, end: u64, bytes_max: usize) -> Result<Vec<LogEntry>, StoreError> {
@@ -146,7 +162,9 @@ impl Engine for RocksEngine {
     }
 
     fn build_snapshot(&self, id: &str) -> Result<SnapshotInfo, StoreError> {
-        self.snapshots.build(&self.tables, id)
+        let info = self.snapshots.build(&self.tables, id)?;
+        self.guard.confirm_sync()?;
+        Ok(info)
     }
 
     fn current_snapshot(&self) -> Result<Option<SnapshotInfo>, StoreError> {
@@ -170,6 +188,8 @@ impl Engine for RocksEngine {
     }
 
     fn install_received(&self) -> Result<SnapshotInfo, StoreError> {
-        self.snapshots.install(&self.tables, &self.family, |step| self.reached(step))
+        let info = self.snapshots.install(&self.tables, &self.family, |step| self.reached(step))?;
+        self.guard.confirm_sync()?;
+        Ok(info)
     }
 }

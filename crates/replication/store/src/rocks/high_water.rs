@@ -11,7 +11,7 @@
 
 use std::fs::{File, OpenOptions};
 use std::os::unix::fs::FileExt;
-use std::path::Path;
+use std::path::{Path, PathBuf};
 
 use super::files;
 use super::layout::number;
@@ -24,6 +24,7 @@ const SLOT_DISTANCE_BYTES: u64 = 4096;
 
 /// The mark.
 pub(super) struct HighWater {
+    path: PathBuf,
     file: File,
     writes: u64,
     index: Option<u64>,
@@ -39,7 +40,7 @@ impl HighWater {
     /// Opens the mark, or creates it.
     pub(super) fn open(path: &Path) -> Result<HighWater, StoreError> {
         if !path.exists() {
-            return HighWater::create(path);
+            return HighWater::create(path, None);
         }
         let file = OpenOptions::new().read(true).write(true).open(path);
         let file = file.map_err(StoreError::during("open the high-water mark"))?;
@@ -47,16 +48,25 @@ impl HighWater {
         let slots = [read_slot(&file, 0), read_slot(&file, 1)];
         let newest = slots.into_iter().flatten().max_by_key(|slot| slot.writes);
         let Slot { writes, index } = newest.ok_or_else(|| StoreError::damaged("the high-water mark"))?;
-        Ok(HighWater { file, writes, index })
+        Ok(HighWater { path: path.to_owned(), file, writes, index })
     }
 
-    fn create(path: &Path) -> Result<HighWater, StoreError> {
+    fn create(path: &Path, index: Option<u64>) -> Result<HighWater, StoreError> {
         // A crash must not leave a mark without a valid slot, which the next open would report as damage.
         let temporary = path.with_extension("new");
-        let mut mark = HighWater { file: files::create(&temporary)?, writes: 0, index: None };
-        mark.write_synced(None)?;
+        let mut mark = HighWater { path: path.to_owned(), file: files::create(&temporary)?, writes: 0, index: None };
+        mark.write_synced(index)?;
         files::rename(&temporary, path)?;
         Ok(mark)
+    }
+
+    /// Writes the file again if it was deleted, and returns its path then.
+    pub(super) fn restore(&mut self) -> Result<Option<PathBuf>, StoreError> {
+        if self.path.exists() {
+            return Ok(None);
+        }
+        *self = HighWater::create(&self.path, self.index)?;
+        Ok(Some(self.path.clone()))
     }
 
     /// The log was synced at least up to this index.

@@ -38,6 +38,8 @@ pub(super) mod own_key {
     pub(in crate::rocks) const CURRENT: &str = "current";
     /// Count of the caller's synced records: a number.
     pub(in crate::rocks) const SYNCED: &str = "synced";
+    /// Never stored. Its deletion is a write without an effect.
+    pub(in crate::rocks) const ABSENT: &str = "absent";
 }
 
 /// The current generation of the tables and the current snapshot. Stored in one record, so that both change in one step.

@@ -3,10 +3,12 @@
 //! An append is readable at once, and acknowledged only after the flusher has synced it. The high-water mark rises after a sync and is
 //! lowered before a truncation. So a log that ends below its mark has lost synced entries.
 
+use std::path::PathBuf;
 use std::sync::{Arc, Mutex, MutexGuard};
 
 use rocksdb::{BoundColumnFamily, ReadOptions, WriteBatch};
 
+use super::file_guard::FileGuard;
 use super::flusher::Flusher;
 use super::high_water::HighWater;
 use super::layout::{entry_place, family, number, own_key};
@@ -46,11 +48,11 @@ impl Bounds {
 
 impl Log {
     /// Reads the bounds and starts the flusher.
-    pub(super) fn open(db: Arc<Db>, mark: HighWater) -> Result<Log, StoreError> {
+    pub(super) fn open(db: Arc<Db>, mark: HighWater, guard: Arc<FileGuard>) -> Result<Log, StoreError> {
         let purged = records::get_number(&db, own_key::PURGED)?;
         let held = find_held(&db, purged)?;
         let bounds = Arc::new(Mutex::new(Bounds { purged, held, truncations: 0, mark }));
-        let flusher = Flusher::start(sync_with(db.clone(), bounds.clone()))?;
+        let flusher = Flusher::start(sync_with(db.clone(), bounds.clone(), guard))?;
         Ok(Log { flusher, db, bounds })
     }
 
@@ -58,6 +60,11 @@ impl Log {
     pub(super) fn ends(&self) -> (Option<u64>, Option<u64>) {
         let bounds = self.bounds();
         (bounds.end(), bounds.mark.index())
+    }
+
+    /// See [`HighWater::restore`].
+    pub(super) fn restore_mark(&self) -> Result<Option<PathBuf>, StoreError> {
+        self.bounds().mark.restore()
     }
 
     pub(super) fn append(&self, entries: &[LogEntry], done: Done) {
@@ -199,10 +206,15 @@ impl Log {
 }
 
 /// Syncs the log and raises the mark, in each round of the flusher.
-fn sync_with(db: Arc<Db>, bounds: Arc<Mutex<Bounds>>) -> impl FnMut(Tail) -> Result<(), StoreError> {
+fn sync_with(
+    db: Arc<Db>,
+    bounds: Arc<Mutex<Bounds>>,
+    guard: Arc<FileGuard>,
+) -> impl FnMut(Tail) -> Result<(), StoreError> {
     move |tail| {
         faults::point("store.sync.begun");
         db.flush_wal(true).map_err(StoreError::during("sync the log"))?;
+        guard.confirm_sync()?;
         faults::point("store.sync.done");
 
         let mut bounds = lock(&bounds);

@@ -13,9 +13,11 @@
 //! ```
 
 mod engine;
+mod file_guard;
 mod files;
 mod flusher;
 mod headers;
+mod held_file;
 mod high_water;
 mod install;
 mod layout;

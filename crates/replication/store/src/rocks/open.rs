@@ -7,6 +7,7 @@ use std::sync::Arc;
 
 use rocksdb::{Cache, ColumnFamilyDescriptor, Options};
 
+use super::file_guard::FileGuard;
 use super::high_water::HighWater;
 use super::layout::{self, Current, Directory, family, own_key};
 use super::log::Log;
@@ -23,6 +24,7 @@ pub(super) struct Opened {
     pub(super) tables: Tables,
     pub(super) snapshots: Snapshots,
     pub(super) synced_records: SyncedRecords,
+    pub(super) guard: Arc<FileGuard>,
     pub(super) db: Arc<Db>,
     pub(super) family: Options,
 }
@@ -43,11 +45,14 @@ pub(super) fn open(root: &Path, options: &RocksOptions) -> Result<Opened, StoreE
     drop_stale_tables(&db, &families, current, &family)?;
     remove_stale_snapshots(&directory, current)?;
 
+    let snapshots = Snapshots::open(db.clone(), directory.clone(), current)?;
+    let guard = Arc::new(FileGuard::open(db.clone(), directory.clone())?);
     Ok(Opened {
-        log: Log::open(db.clone(), HighWater::open(&directory.high_water())?)?,
+        log: Log::open(db.clone(), HighWater::open(&directory.high_water())?, guard.clone())?,
         tables: Tables::open(db.clone(), current.generation),
         synced_records: SyncedRecords::new(HighWater::open(&directory.synced_records())?),
-        snapshots: Snapshots::open(db.clone(), directory, current)?,
+        snapshots,
+        guard,
         db,
         family,
     })
@@ -101,7 +106,7 @@ fn check_form(db: &Db) -> Result<(), StoreError> {
     db.put_opt(place, next, &records::synced()).map_err(StoreError::during("write a record"))
 }
 
-fn read_current(db: &Db) -> Result<Current, StoreError> {
+pub(super) fn read_current(db: &Db) -> Result<Current, StoreError> {
     let Some(value) = records::get(db, own_key::CURRENT)? else { return Ok(Current::default()) };
     Current::from_bytes(&value).ok_or_else(|| StoreError::damaged("the record current"))
 }

@@ -1,5 +1,6 @@
 //! The engine's own records, and the small records of the caller. Each value is stored after a checksum of name and value.
 
+use std::path::PathBuf;
 use std::sync::{Arc, Mutex};
 
 use rocksdb::{BoundColumnFamily, WriteBatch, WriteOptions};
@@ -84,6 +85,11 @@ impl SyncedRecords {
             return Err(StoreError::damaged("the database, which lacks a record that was synced,"));
         }
         Ok(())
+    }
+
+    /// See [`HighWater::restore`].
+    pub(super) fn restore_mark(&self) -> Result<Option<PathBuf>, StoreError> {
+        self.mark.lock().expect("no code panics while it holds this lock").restore()
     }
 
     /// Writes a record. Durable on return.

@@ -7,6 +7,7 @@ use std::sync::{Arc, Mutex, MutexGuard};
 
 use rocksdb::WriteBatch;
 
+use super::held_file::if_found;
 use super::layout::{Current, Directory, own_key};
 use super::paced_file::PacedFile;
 use super::tables::Tables;
@@ -138,7 +139,8 @@ impl Snapshots {
         let mut receiving = lock(&self.receiving);
         let Receiving { id, file } = receiving.as_mut().ok_or(NOT_RECEIVING)?;
         file.flush().map_err(StoreError::during("receive a snapshot"))?;
-        let file = File::open(self.directory.received()).map_err(StoreError::during("open the received snapshot"))?;
+        let file = if_found(File::open(self.directory.received()))?;
+        let file = file.ok_or(StoreError::Rejected { cause: "its file was deleted" })?;
         snapshot::check(BufReader::new(file), id)
     }
 
