@@ -92,9 +92,9 @@ impl Forwarder {
     /// Makes one call. An error is the result of every proposal.
     async fn send(&self, proposals: Vec<Vec<u8>>) -> Result<Vec<wire::ProposeResult>, ForwardResult> {
         let mut observed = self.consensus.observed();
-        let (role, term, leader) = {
+        let (term, leader) = {
             let now = observed.borrow_and_update();
-            (now.role, now.term, now.leader.and_then(|id| now.members.get(&id)).cloned())
+            (now.term, now.leader.and_then(|id| now.members.get(&id)).cloned())
         };
         let Some(leader) = leader.filter(|leader| leader.node_id != self.connections.me.0) else {
             return Err(ForwardResult::NotAccepted(true));
@@ -107,8 +107,9 @@ impl Forwarder {
         let proposing = self.connections.exchange(&leader, ConnectionKind::Log, Call::Propose(request));
         let proposing = async {
             let reply = proposing.await?;
-            // A learner responds only after it has applied the write itself: what a standby node has acknowledged
-            // must survive the loss of the voters.
+            // A learner responds only after it has applied the write itself, and `propose.rs` then waits for its disk. The role is
+            // read now, because a switchover may have demoted this node during the call.
+            let role = self.consensus.observed().borrow().role;
             if let (Reply::Propose(response), Role::Learner) = (&reply, role) {
                 let applied =
                     self.consensus.progress().wait_for(|now| now.applied >= Some(response.applied)).await.map(drop);

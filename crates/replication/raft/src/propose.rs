@@ -54,10 +54,18 @@ impl Node {
             traceparent: telemetry::context(),
         };
         faults::point("raft.propose.tried");
-        match self.decide_locally(&envelope).await? {
-            Some(outcome) => Ok(outcome),
-            None => self.propose_with_retry(&envelope, deadline).await,
+        let outcome = match self.decide_locally(&envelope).await? {
+            Some(outcome) => outcome,
+            None => self.propose_with_retry(&envelope, deadline).await?,
+        };
+
+        // What a standby node has acknowledged must survive the loss of the voters, and its own loss of power. It has applied
+        // the write by now: the forwarder has waited for that, or the outcome is from its own tables.
+        let is_learner = self.consensus.observed().borrow().role == Role::Learner;
+        if is_learner && matches!(outcome, Outcome::Reply(_)) {
+            timeout_at(deadline, self.consensus.wait_synced()).await.map_err(|_| Unavailable::Unknown)?;
         }
+        Ok(outcome)
     }
 
     /// Returns the outcome without a log entry, if the proposal was applied before or apply would reject it.

@@ -157,6 +157,11 @@ impl Consensus {
         &self.syncs
     }
 
+    /// Waits until everything that this node has applied is on its own disk. An installed snapshot always is.
+    pub(crate) async fn wait_synced(&self) {
+        self.log.own_sync.wait().await;
+    }
+
     /// The revisions of the tables.
     pub(crate) fn revisions(&self) -> &Revisions {
         &self.revisions

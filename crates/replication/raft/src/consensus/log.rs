@@ -9,6 +9,7 @@
 use super::applied_state::AppliedState;
 use super::codec;
 use super::disk_history::{DiskHistory, Seen};
+use super::own_sync::OwnSync;
 use super::recent::Recent;
 use super::types::{Entry, LogId, Payload, Types, Vote};
 use crate::blocking::run_blocking;
@@ -41,6 +42,7 @@ pub(super) struct Log {
     pub(super) fatal: Fatal,
     recent: Arc<Mutex<Recent>>,
     pub(super) syncs: Arc<Syncs>,
+    pub(super) own_sync: Arc<OwnSync>,
     disk_history: Arc<DiskHistory>,
     /// The last vote that was saved or is being saved. No other node has seen a higher vote of this node.
     vote: Arc<Mutex<Option<Vote>>>,
@@ -48,7 +50,15 @@ pub(super) struct Log {
 
 impl Log {
     pub(super) fn new(engine: Arc<dyn Engine>, fatal: Fatal, disk_history: Arc<DiskHistory>) -> Self {
-        Self { engine, fatal, recent: Arc::default(), syncs: Arc::default(), disk_history, vote: Arc::default() }
+        Self {
+            engine,
+            fatal,
+            recent: Arc::default(),
+            syncs: Arc::default(),
+            own_sync: Arc::default(),
+            disk_history,
+            vote: Arc::default(),
+        }
     }
 
     /// The last vote that was saved or is being saved.
@@ -202,6 +212,8 @@ impl RaftLogStorage<Types> for Log {
         I: IntoIterator<Item = Entry> + OptionalSend,
         I::IntoIter: OptionalSend,
     {
+        let own_sync = Arc::clone(&self.own_sync);
+        let append_number = own_sync.begin();
         let mut stored = Vec::new();
         let mut last = None;
         let mut spans = Vec::new();
@@ -225,6 +237,9 @@ impl RaftLogStorage<Types> for Log {
         let on_synced = move |synced: Result<(), StoreError>| {
             syncs.ended();
             drop(spans);
+            if synced.is_ok() {
+                own_sync.record_synced(append_number);
+            }
             if synced.is_ok() && last.is_some() {
                 disk_history.synced(last);
             }

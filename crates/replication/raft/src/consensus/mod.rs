@@ -15,6 +15,7 @@ mod log;
 mod machine;
 mod management;
 mod network;
+mod own_sync;
 mod protocol;
 mod read_index;
 mod recent;

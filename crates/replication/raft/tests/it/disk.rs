@@ -156,3 +156,29 @@ async fn a_leader_without_room_hands_over() {
     until("another leads", || cluster.running().iter().all(|node| follows_new_leader(node))).await;
     put(&follower, 3..6).await;
 }
+
+#[tokio::test(flavor = "multi_thread")]
+async fn a_learner_acknowledges_a_write_and_its_retry_only_after_its_own_sync() {
+    let mut cluster = Cluster::start(1).await;
+    cluster.add_host(2).await;
+    cluster.node(1).add_learner(cluster.host(2).member.clone()).await.expect("added");
+    let learner = cluster.node(2);
+    put(&learner, 0..1).await;
+
+    let disk = cluster.host(2).disk.clone();
+    disk.hold_syncs(true);
+    let write = || async {
+        put(&learner, 1..2).await;
+        assert_eq!(disk.appends_waiting(), 0, "acknowledged before the sync");
+    };
+    let retry_and_sync = async {
+        until("the learner has applied the write", || crate::kit::has(&*learner.local(), "k1")).await;
+        // The retry finds its outcome in the learner's tables.
+        let mut retry = std::pin::pin!(write());
+        assert!(futures::FutureExt::now_or_never(&mut retry).is_none());
+        disk.hold_syncs(false);
+        disk.sync();
+        retry.await;
+    };
+    tokio::join!(write(), retry_and_sync);
+}
