@@ -5,7 +5,10 @@ use crate::consensus::{CommitNotices, DiskHistory, Exposed, LateAcks};
 use crate::disk_space::DiskSpaces;
 use crate::exchange::Streams;
 use crate::learners::CutOff;
-use crate::limits::{CONNECT_TIME_MAX, LATE_RESPONSES_MAX, MESSAGE_BYTES_MAX, RECONNECT_PAUSE};
+use crate::limits::{
+    BULK_PING_TIME_MAX, CONNECT_TIME_MAX, LATE_RESPONSES_MAX, MESSAGE_BYTES_MAX, PING_INTERVAL, PING_TIME_MAX,
+    RECONNECT_PAUSE,
+};
 use crate::wire::raft_peer_client::RaftPeerClient;
 use crate::{ClusterId, Config, Connection, Incarnation, Member, PeerName, Transport, wire};
 use hyper_util::rt::TokioIo;
@@ -26,8 +29,9 @@ pub(crate) enum ConnectionKind {
     Control,
     /// Log entries and proposals.
     Log,
-    /// Snapshots.
-    Snapshot,
+    /// A snapshot, or the entries for a peer that is far behind. Each transfer has a new connection, so that it never waits behind
+    /// one that has stalled.
+    Bulk,
 }
 
 /// A client of a peer.
@@ -113,9 +117,13 @@ impl PeerConnections {
     /// A client for `member`. It connects on the first call.
     pub(crate) fn client(&self, member: &Member, kind: ConnectionKind) -> PeerClient {
         let address = self.address_of(member);
-        let key = (member.node_id, address.clone(), kind);
-        let mut channels = self.channels.lock().unwrap_or_else(PoisonError::into_inner);
-        let channel = channels.entry(key).or_insert_with(|| self.open(member.id(), address)).clone();
+        let channel = if kind == ConnectionKind::Bulk {
+            self.open(member.id(), address, BULK_PING_TIME_MAX)
+        } else {
+            let key = (member.node_id, address.clone(), kind);
+            let mut channels = self.channels.lock().unwrap_or_else(PoisonError::into_inner);
+            channels.entry(key).or_insert_with(|| self.open(member.id(), address, PING_TIME_MAX)).clone()
+        };
         RaftPeerClient::new(channel)
             .max_decoding_message_size(MESSAGE_BYTES_MAX)
             .max_encoding_message_size(MESSAGE_BYTES_MAX)
@@ -160,7 +168,7 @@ impl PeerConnections {
         }
     }
 
-    fn open(&self, node: NodeId, address: String) -> Channel {
+    fn open(&self, node: NodeId, address: String, ping_time_max: Duration) -> Channel {
         let dialer = Arc::new(Dialer {
             address,
             peer: PeerName { node, cluster: self.cluster },
@@ -176,8 +184,8 @@ impl PeerConnections {
             .initial_connection_window_size(8 << 20)
             .http2_max_concurrent_reset_streams(LATE_RESPONSES_MAX.0)
             .http2_reset_stream_duration(LATE_RESPONSES_MAX.1)
-            .http2_keep_alive_interval(Duration::from_secs(1))
-            .keep_alive_timeout(Duration::from_secs(2))
+            .http2_keep_alive_interval(PING_INTERVAL)
+            .keep_alive_timeout(ping_time_max)
             // Idle connections are not pinged: the next call detects a broken one.
             .keep_alive_while_idle(false)
             .connect_with_connector_lazy(tower::service_fn(move |_| {

@@ -5,6 +5,7 @@
 //!
 //! To see why a read is never stale, read `read_barrier.rs`, then `consensus/read_index.rs`. A write starts in `propose.rs`.
 
+mod arrivals;
 mod authorize;
 mod blocking;
 mod caller;

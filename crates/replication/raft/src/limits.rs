@@ -45,8 +45,26 @@ pub const COMMAND_BYTES_MAX: usize = MESSAGE_BYTES_MAX - (1 << 20);
 /// Maximum size of a message between peers. Batches of log entries are cut at about one mebibyte, unless a single entry is larger.
 pub const MESSAGE_BYTES_MAX: usize = 16 << 20;
 
-/// Size of the pieces in which a snapshot is sent.
-pub const SNAPSHOT_PIECE_BYTES: usize = 512 << 10;
+/// Size of the pieces in which a snapshot is sent. One has to arrive within [`STREAM_STALL_MAX`], even on a slow link.
+pub const SNAPSHOT_PIECE_BYTES: usize = 32 << 10;
+
+/// Least time between two reports of a receiver that a transfer makes progress. Well below [`PING_INTERVAL`].
+pub const PROGRESS_INTERVAL: Duration = Duration::from_millis(250);
+
+/// Least number of bytes of log entries between two such reports: one frame of HTTP/2.
+pub const PROGRESS_BYTES: usize = 16 << 10;
+
+/// A stream of entries that begins with this many bytes of commands is a bulk transfer: its peer is far behind.
+pub const BULK_BYTES_MIN: usize = 128 << 10;
+
+/// A connection with an open call is pinged after this time of silence.
+pub const PING_INTERVAL: Duration = Duration::from_secs(1);
+
+/// Time for the response to a ping.
+pub const PING_TIME_MAX: Duration = Duration::from_secs(2);
+
+/// The same for bulk transfers, where a ping queues behind megabytes. They detect a dead peer by [`STREAM_STALL_MAX`].
+pub const BULK_PING_TIME_MAX: Duration = Duration::from_secs(120);
 
 /// Time to open a connection to a peer, including the TLS handshake.
 pub const CONNECT_TIME_MAX: Duration = Duration::from_secs(1);
@@ -66,7 +84,7 @@ pub const LATE_RESPONSES_MAX: (usize, Duration) = (1_024, Duration::from_secs(60
 /// A stream between peers fails when a response is outstanding and nothing arrives for this long.
 pub const STREAM_STALL_MAX: Duration = Duration::from_secs(3);
 
-/// Time to send and install a snapshot: enough for the largest.
+/// Time to send and install a snapshot at a peer whose version reports no progress.
 pub const SNAPSHOT_INSTALL_TIME_MAX: Duration = Duration::from_secs(120);
 
 /// Time of one read round. A healthy one takes one or two round trips.

@@ -465,6 +465,7 @@ fn register_counters() {
         "lockstep_raft_connect_failures_total",
         "lockstep_raft_poison_total",
         "lockstep_raft_slow_disk_handovers_total",
+        "lockstep_raft_snapshot_received_bytes_total",
         "lockstep_raft_snapshots_built_total",
         "lockstep_raft_snapshots_installed_total",
         "lockstep_raft_snapshots_refused_total",

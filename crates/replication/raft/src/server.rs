@@ -3,6 +3,7 @@
 //! A connection without a member's certificate may make one kind of call, in bounded memory and time. It never takes the slot of
 //! a member.
 
+use crate::arrivals::Arrivals;
 use crate::limits::{
     CONNECTIONS_MAX, HANDSHAKES_MAX, HEADER_BYTES_MAX, UNAUTHENTICATED_BYTES_MAX, UNAUTHENTICATED_CONNECTIONS_MAX,
     UNAUTHENTICATED_STREAMS_MAX, UNAUTHENTICATED_TIME_MAX,
@@ -205,7 +206,7 @@ impl Port {
         };
         if is_allowed {
             request.extensions_mut().insert(caller.clone());
-            return Box::pin(self.router.clone().oneshot(request));
+            return Box::pin(self.router.clone().oneshot(Arrivals::observe(request)));
         }
 
         if self.open_paths.contains(&request.uri().path()) {

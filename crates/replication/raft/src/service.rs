@@ -1,6 +1,8 @@
 //! The gRPC service for peers.
 
+use crate::arrivals::Arrivals;
 use crate::authorize::CallKind;
+use crate::consensus::Reception;
 use crate::limits::MESSAGE_BYTES_MAX;
 use crate::wire::exchange_request::Call;
 use crate::wire::exchange_response::Reply;
@@ -43,6 +45,18 @@ impl PeerService {
         let node = self.node()?;
         let from = node.authorize(request.extensions().get(), header(request.get_ref()), call)?;
         Ok((node, from, request.into_inner()))
+    }
+
+    /// Authorizes the sender of a snapshot by its first piece, which alone has a header.
+    async fn begin_reception(
+        &self,
+        caller: Option<&Caller>,
+        pieces: &mut Streaming<wire::SnapshotPiece>,
+    ) -> Result<Reception, Status> {
+        let node = self.node()?;
+        let first = pieces.message().await?.ok_or_else(|| Status::invalid_argument("a snapshot without pieces"))?;
+        node.authorize(caller, first.header.as_ref(), CallKind::Consensus)?;
+        Reception::begin(Arc::clone(&node.consensus), first)
     }
 }
 
@@ -100,7 +114,9 @@ impl Node {
 
 #[tonic::async_trait]
 impl RaftPeer for PeerService {
-    type AppendStreamStream = ReceiverStream<Result<wire::AppendResponse, Status>>;
+    type AppendStreamStream = BoxStream<'static, Result<wire::AppendResponse, Status>>;
+
+    type TransferSnapshotStream = ReceiverStream<Result<wire::SnapshotProgress, Status>>;
 
     type ExchangeStream = BoxStream<'static, Result<wire::ExchangeResponse, Status>>;
 
@@ -128,13 +144,14 @@ impl RaftPeer for PeerService {
     ) -> RpcResult<Self::AppendStreamStream> {
         let node = Arc::clone(self.node()?);
         let caller: Option<Caller> = request.extensions().get().cloned();
+        let arrivals: Arrivals = request.extensions().get().cloned().unwrap_or_default();
         let admitting = Arc::clone(&node);
         let admitted = request.into_inner().map(move |request| {
             let request = request?;
             admitting.authorize(caller.as_ref(), request.header.as_ref(), CallKind::Consensus)?;
             Ok(request)
         });
-        Ok(Response::new(node.consensus.append_stream(admitted)))
+        Ok(Response::new(arrivals.report_among(node.consensus.append_stream(admitted))))
     }
 
     async fn vote(&self, request: Request<wire::VoteRequest>) -> RpcResult<wire::VoteResponse> {
@@ -151,14 +168,18 @@ impl RaftPeer for PeerService {
         &self,
         request: Request<Streaming<wire::SnapshotPiece>>,
     ) -> RpcResult<wire::SnapshotResponse> {
-        let node = self.node()?;
-        let caller: Option<Caller> = request.extensions().get().cloned();
-        let mut pieces = request.into_inner();
+        let (_, extensions, mut pieces) = request.into_parts();
+        let reception = self.begin_reception(extensions.get(), &mut pieces).await?;
+        Ok(Response::new(reception.receive_whole(pieces).await?))
+    }
 
-        // Only the first piece has a header to authorize.
-        let first = pieces.message().await?.ok_or_else(|| Status::invalid_argument("a snapshot without pieces"))?;
-        node.authorize(caller.as_ref(), first.header.as_ref(), CallKind::Consensus)?;
-        Ok(Response::new(node.consensus.install_snapshot(first, pieces).await?))
+    async fn transfer_snapshot(
+        &self,
+        request: Request<Streaming<wire::SnapshotPiece>>,
+    ) -> RpcResult<Self::TransferSnapshotStream> {
+        let (_, extensions, mut pieces) = request.into_parts();
+        let reception = self.begin_reception(extensions.get(), &mut pieces).await?;
+        Ok(Response::new(reception.resume(pieces)))
     }
 
     async fn transfer_leader(&self, request: Request<wire::TransferRequest>) -> RpcResult<wire::TransferResponse> {

@@ -91,6 +91,7 @@ const GROUPS: &[(&str, &[Metric])] = &[
         (Counter, "lockstep_raft_read_rounds_total", "outcome", "ReadIndex rounds."),
         (Histogram, "lockstep_raft_read_round_callers", "", "Reads that share one ReadIndex round."),
         (Summary, "lockstep_raft_read_round_riders", "", "Deprecated: use `lockstep_raft_read_round_callers`."),
+        (Counter, "lockstep_raft_snapshot_received_bytes_total", "", "Bytes of snapshots received from a leader."),
         (Counter, "lockstep_raft_peer_calls_total", "", "Calls to peers."),
         (Counter, "lockstep_raft_connect_failures_total", "", "Failed attempts to connect to a peer."),
         (Counter, "lockstep_raft_peers_refused_total", "reason", "Rejected connections and calls of peers."),

@@ -8,6 +8,7 @@ use super::log::Log;
 use super::machine::StateMachine;
 use super::network::Network;
 use super::rollback_check;
+use super::snapshot_receiver::PartialSnapshot;
 use super::types::{LogId, Raft, Types};
 use crate::connections::PeerConnections;
 use crate::hedge::Hedge;
@@ -40,7 +41,7 @@ pub(crate) struct Consensus {
     syncs: Arc<Syncs>,
     revisions: Revisions,
     /// Held from the first piece of a snapshot until it is installed: the engine receives one snapshot at a time.
-    pub(super) receiving: Arc<Mutex<()>>,
+    pub(super) receiving: Arc<Mutex<Option<PartialSnapshot>>>,
     pub(super) observed: watch::Receiver<Observed>,
     progress: watch::Receiver<Progress>,
     /// Confirms the read rounds of a leader.

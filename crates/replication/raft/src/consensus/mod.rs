@@ -25,6 +25,8 @@ mod runtime;
 mod saved_state;
 mod snapshot;
 mod snapshot_pace;
+mod snapshot_receiver;
+mod snapshot_sender;
 mod types;
 
 pub(crate) use applied_state::Progress;
@@ -37,3 +39,4 @@ pub(crate) use late_acks::LateAcks;
 pub(crate) use read_index::NotLeading;
 pub use recovery::{LogEnd, commands_after, continue_alone, log_end};
 pub use saved_state::SavedState;
+pub(crate) use snapshot_receiver::Reception;

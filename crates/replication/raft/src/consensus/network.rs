@@ -1,10 +1,12 @@
 //! Implements openraft's network.
 
 use super::codec::{self, Undecodable};
-use super::snapshot::{self, Snapshot, SnapshotData};
-use super::types::{LogId, Types, Vote};
+use super::snapshot::{Snapshot, SnapshotData};
+use super::snapshot_sender;
+use super::types::{LogId, Payload, Types, Vote};
+use crate::arrivals::PROGRESS_HEADER;
 use crate::connections::{ConnectionKind, PeerClient, PeerConnections};
-use crate::limits::{CALL_TIME_MIN, STREAM_STALL_MAX};
+use crate::limits::{BULK_BYTES_MIN, CALL_TIME_MIN, STREAM_STALL_MAX};
 use crate::wire::exchange_request::Call;
 use crate::wire::exchange_response::Reply;
 use crate::{Member, wire};
@@ -24,6 +26,7 @@ use std::time::Duration;
 use store::Engine;
 use tokio::time::{Instant, timeout};
 use tonic::Code;
+use tonic::metadata::MetadataValue;
 
 /// Creates clients for peers.
 #[derive(Clone)]
@@ -110,6 +113,7 @@ impl Peer {
         S: Stream<Item = AppendEntriesRequest<Types>> + Send + Unpin + 'static,
     {
         let Some(first) = input.next().await else { return Ok(None) };
+        let mut client = self.client(connection_for(&first));
         let input = self.network.connections.commit_notices.piggyback(futures::stream::iter([first]).chain(input));
 
         let sent = Arc::new(SentRequests::default());
@@ -123,12 +127,22 @@ impl Peer {
             codec::append_request(connections.header(to), &request, connections.disk_history.disks(to))
         });
 
-        let mut client = self.client(ConnectionKind::Log);
+        let mut requests = tonic::Request::new(requests);
+        requests.metadata_mut().insert(PROGRESS_HEADER, MetadataValue::from_static("1"));
         let responses = self.call(STREAM_STALL_MAX, client.append_stream(requests)).await?;
         let connections = Arc::clone(&self.network.connections);
         let peer = self.member.node_id;
         Ok(Some(Responses { responses, sent, received: 0, connections, peer }))
     }
+}
+
+/// Selects the connection of a stream by its first request.
+fn connection_for(first: &AppendEntriesRequest<Types>) -> ConnectionKind {
+    let sizes = first.entries.iter().map(|entry| match &entry.payload {
+        Payload::Normal(proposed) => proposed.0.len(),
+        Payload::Blank | Payload::Membership(_) => 0,
+    });
+    if sizes.sum::<usize>() >= BULK_BYTES_MIN { ConnectionKind::Bulk } else { ConnectionKind::Log }
 }
 
 /// State of the requests on one stream.
@@ -188,17 +202,20 @@ struct Responses {
 }
 
 impl Responses {
-    /// The next response, or an error if it is overdue.
+    /// The next response, or an error if the peer neither responds nor reports progress.
     async fn next(&mut self) -> Option<Result<AppendResult<Types>, RPCError<Types>>> {
         loop {
             let was_outstanding = self.sent.count.load(Ordering::Relaxed) > self.received;
             match timeout(STREAM_STALL_MAX, self.responses.next()).await {
                 Ok(response) => {
-                    self.received += 1;
                     // End the stream to a slow learner that keeps the log from being purged.
                     if self.connections.cut_off.take(self.peer) {
                         return Some(Err(timeout_error("a learner")));
                     }
+                    if matches!(response, Some(Ok(wire::AppendResponse { receiving: true, .. }))) {
+                        continue;
+                    }
+                    self.received += 1;
                     return response.map(|response| self.decode_and_record(response));
                 }
                 Err(_) if was_outstanding => return Some(Err(timeout_error("an answer to log entries"))),
@@ -320,7 +337,7 @@ impl RaftNetworkV2<Types> for Peer {
         let Network { connections, engine } = &self.network;
         let response = tokio::select! {
             closed = cancel => return Err(StreamingError::Closed(closed)),
-            response = snapshot::send(engine, connections, &self.member, vote, snapshot) => response?,
+            response = snapshot_sender::send(engine, connections, &self.member, vote, snapshot) => response?,
         };
         let vote =
             codec::read_vote(response.vote).map_err(|error| StreamingError::Network(NetworkError::new(&error)))?;

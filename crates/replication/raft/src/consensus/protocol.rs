@@ -1,30 +1,23 @@
 //! The receiving side of the Raft RPCs: decodes the calls of peers, and passes them to openraft.
 
-use super::applied_state::AppliedState;
 use super::codec::{self, Undecodable};
 use super::core::Consensus;
 use super::log::Log;
-use super::snapshot::SnapshotData;
 use super::types::{Entry, LogId, Payload, Types};
-use crate::blocking::run_blocking;
 use crate::connections::PeerConnections;
-use crate::limits::STREAM_STALL_MAX;
 use crate::{DiskSpace, wire};
 use futures::{Stream, StreamExt as _};
-use openraft::Snapshot;
 use openraft::raft::{AppendEntriesRequest, TransferLeaderError, TransferLeaderRequest};
 use std::fmt::Display;
 use std::future::ready;
 use std::pin::pin;
 use std::sync::{Arc, Mutex, PoisonError};
-use store::{Engine, StoreError};
 use tokio::sync::mpsc;
-use tokio::time::timeout;
 use tokio_stream::wrappers::ReceiverStream;
 use tonic::Status;
 
 /// Error for the sender of log entries or of a snapshot.
-const DISK_FULL: &str = "there is no space left on this node's disk";
+pub(super) const DISK_FULL: &str = "there is no space left on this node's disk";
 
 /// Pending responses of one stream.
 const APPENDS_OUTSTANDING_MAX: usize = 64;
@@ -35,7 +28,7 @@ impl From<Undecodable> for Status {
     }
 }
 
-fn stopped(error: impl Display) -> Status {
+pub(super) fn stopped(error: impl Display) -> Status {
     Status::unavailable(error.to_string())
 }
 
@@ -134,80 +127,6 @@ impl Consensus {
             }
         };
         Ok(wire::TransferResponse { refusal })
-    }
-
-    /// Receives a snapshot in pieces, then installs it.
-    pub(crate) async fn install_snapshot(
-        &self,
-        first: wire::SnapshotPiece,
-        mut pieces: impl Stream<Item = Result<wire::SnapshotPiece, Status>> + Send + Unpin,
-    ) -> Result<wire::SnapshotResponse, Status> {
-        let Ok(receive_guard) = Arc::clone(&self.receiving).try_lock_owned() else {
-            return Err(Status::unavailable("another snapshot is coming in"));
-        };
-        if self.connections.disk_spaces.own() != DiskSpace::Enough {
-            return Err(Status::resource_exhausted(DISK_FULL));
-        }
-
-        let vote = codec::read_vote(first.vote)?;
-        let state = AppliedState::from_message(first.state.ok_or(Undecodable("applied state"))?)?;
-        tracing::info!(id = first.id, applied = ?state.applied, "receiving a snapshot");
-        let id = first.id.clone();
-        self.engine_step(move |engine| engine.begin_receive(&id)).await?;
-
-        loop {
-            let next = timeout(STREAM_STALL_MAX, pieces.next()).await;
-            let piece = next.map_err(|_| Status::deadline_exceeded("the snapshot stopped coming"))?;
-            let piece = piece.ok_or_else(|| Status::aborted("the snapshot broke off"))??;
-            let bytes = piece.bytes;
-            if !bytes.is_empty() {
-                self.engine_step(move |engine| engine.receive(&bytes)).await?;
-            }
-            if piece.last {
-                break;
-            }
-        }
-        faults::point("raft.install.received");
-        self.verify_received_snapshot(&first.id, &state).await?;
-
-        let snapshot = Snapshot { meta: state.snapshot_meta(), snapshot: SnapshotData::Received };
-        let raft = self.raft.clone();
-        // In a separate task: the installation continues if the sender disconnects, and no other snapshot may be received before
-        // it ends.
-        let installing = tokio::spawn(async move {
-            let _receive_guard = receive_guard;
-            raft.install_full_snapshot(vote, snapshot).await
-        });
-        let response = installing.await.map_err(stopped)?.map_err(stopped)?;
-        Ok(wire::SnapshotResponse { vote: Some(codec::vote(&response.vote)) })
-    }
-
-    /// Rejects an invalid snapshot. The sender retries. Nothing was installed, and the disk of this node is not at fault.
-    async fn verify_received_snapshot(&self, id: &str, announced: &AppliedState) -> Result<(), Status> {
-        let checked = run_blocking(&self.engine, |engine| engine.check_received()).await.map_err(stopped)?;
-        let refused = match checked {
-            Ok(info) if AppliedState::decode(Some(&info.meta)).as_ref() == Ok(announced) => return Ok(()),
-            Ok(_) => "it is not the one that was announced".to_owned(),
-            Err(StoreError::Rejected { cause }) => cause.to_owned(),
-            Err(StoreError::Full { .. }) => return Err(Status::resource_exhausted(DISK_FULL)),
-            Err(error) => return Err(stopped(self.fatal.disk(&error))),
-        };
-        tracing::warn!(id, refused, "rejected a snapshot from a peer");
-        metrics::counter!("lockstep_raft_snapshots_refused_total").increment(1);
-        Err(Status::data_loss(format!("the snapshot is refused: {refused}")))
-    }
-
-    /// Runs a blocking step of receiving a snapshot. Any store error except a full disk is fatal for the node.
-    async fn engine_step(
-        &self,
-        step: impl FnOnce(&dyn Engine) -> Result<(), StoreError> + Send + 'static,
-    ) -> Result<(), Status> {
-        let done = run_blocking(&self.engine, step).await.map_err(stopped)?;
-        done.map_err(|error| match error {
-            // The next attempt discards the received pieces.
-            StoreError::Full { .. } => Status::resource_exhausted(error.to_string()),
-            error => stopped(self.fatal.disk(&error)),
-        })
     }
 }
 

@@ -124,7 +124,9 @@ async fn certificate_claim_and_membership_must_agree() {
     }
 
     // Consensus calls are checked, too: the certificate is node 1's, but the header claims node 2.
-    for method in ["Vote", "PreVote", "Append", "AppendStream", "InstallSnapshot", "TransferLeader", "Recall"] {
+    for method in
+        ["Vote", "PreVote", "Append", "AppendStream", "InstallSnapshot", "TransferSnapshot", "TransferLeader", "Recall"]
+    {
         let response = call(&member, certificate(1, CLUSTER), method, header(CLUSTER, 2, 1)).await;
         assert_eq!(response.expect_err(method).message(), "forged_id", "{method}");
     }

@@ -48,6 +48,7 @@ async fn a_call_without_a_certificate_is_rejected_before_its_message_is_read() {
         "Vote",
         "PreVote",
         "InstallSnapshot",
+        "TransferSnapshot",
         "TransferLeader",
         "Propose",
         "ReadIndex",
