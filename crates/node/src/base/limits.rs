@@ -419,6 +419,18 @@ pub const DUE_BATCHES_MAX: usize = 10;
 /// A call waits this long for its Region to start on first use: it takes seconds, and up to a minute on a machine that is
 /// busy building. SDKs wait a minute for a response.
 pub const REGION_START_TIMEOUT: Duration = Duration::from_secs(50);
+/// Interval at which a node calls its leader to find out whether it is ready.
+pub const PROBE_INTERVAL: Duration = Duration::from_secs(1);
+/// The same after a failed probe. It bounds the delay until a node is ready again.
+pub const PROBE_RETRY: Duration = Duration::from_millis(50);
+/// Timeout of each step of a probe: twice that of a read round.
+pub const PROBE_TIMEOUT: Duration = Duration::from_secs(2);
+/// A node stays ready for this long after a failed probe: longer than an election.
+pub const PROBE_GRACE: Duration = Duration::from_secs(2);
+/// Interval of the check for deleted files. A crash within it loses them.
+pub const FILE_CHECK_INTERVAL: Duration = Duration::from_secs(1);
+/// Deleted files are reported for this long: until a daily job has run again.
+pub const DELETED_FILES_REPORTED: Duration = Duration::from_secs(25 * 60 * 60);
 /// Shortest pause between two readiness checks of a Region that starts.
 pub const REGION_READY_INTERVAL: Duration = Duration::from_millis(20);
 /// Memory of one database in a development cluster: a machine has one for each zone of each Region.

@@ -31,6 +31,8 @@ pub(crate) enum Problem {
     ClientCertificate,
     /// Clients are rejected for lack of connections.
     Connections,
+    /// Another program has deleted files of the data directory.
+    DeletedFiles,
     /// Log lines are lost.
     Log,
     /// The configuration file is invalid, or needs a restart.
@@ -51,6 +53,7 @@ impl Problem {
         Self::Seal,
         Self::ClientCertificate,
         Self::Connections,
+        Self::DeletedFiles,
         Self::Log,
         Self::Configuration,
     ];
@@ -70,6 +73,7 @@ impl Problem {
             Self::Seal => "seal",
             Self::ClientCertificate => "client_certificate",
             Self::Connections => "connections",
+            Self::DeletedFiles => "deleted_files",
             Self::Log => "log",
             Self::Configuration => "configuration",
         }

@@ -96,6 +96,8 @@ pub(crate) struct Member {
     pub(crate) missing_backups: Mutex<BTreeSet<u64>>,
     pub(crate) stop: CancellationToken,
     pub(crate) tasks: TaskTracker,
+    /// Why this node cannot serve calls through its leader. Set until the first probe has succeeded.
+    pub(crate) probe_failure: Mutex<Option<raft::ProbeError>>,
     /// Why the peers' port failed.
     pub(crate) peer_port_failure: Arc<OnceLock<String>>,
     /// Raft and the peers' port run here.
@@ -139,7 +141,9 @@ impl Member {
         if !self.keyring.is_current(&self.node.local()) {
             return Some("the node does not hold the committed keyring".to_owned());
         }
-        None
+
+        let probe_failure = self.probe_failure.lock().unwrap_or_else(std::sync::PoisonError::into_inner);
+        probe_failure.as_ref().filter(|_| status.role != Role::Leader).map(ToString::to_string)
     }
 
     /// The cluster's time, which apply compares with what is due.

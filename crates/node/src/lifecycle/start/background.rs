@@ -8,7 +8,7 @@ use crate::state::member::Member;
 use crate::state::peers::known_peers;
 use crate::tasks::cluster::membership::{addresses, feature_level, reconciler, removal};
 use crate::tasks::cluster::sites::fencing;
-use crate::tasks::cluster::{cluster_time, problem_watch};
+use crate::tasks::cluster::{cluster_time, deleted_files, leader_probe, problem_watch};
 use crate::tasks::disaster_recovery::backup;
 use crate::tasks::disaster_recovery::new_material;
 use crate::tasks::hosting::due_queue;
@@ -49,6 +49,8 @@ pub(crate) fn start(member: &Arc<Member>, live: &LiveConfig, jobs: Jobs) {
     member.tasks.spawn(feature_level::run(member.clone()));
     member.tasks.spawn(cluster_time::tick(member.clone()));
     member.tasks.spawn(problem_watch::run(member.clone()));
+    spawn_until_stop(member, leader_probe::run(member.clone()));
+    member.tasks.spawn(deleted_files::run(member.clone()));
     member.tasks.spawn(wipe_idle_keys(member.clone()));
     member.tasks.spawn(key_inventory::count_keys(member.clone()));
     member.tasks.spawn(node_certificate::keep_valid(member.clone()));

@@ -133,6 +133,7 @@ pub(crate) async fn start(
         missing_backups: Mutex::default(),
         stop: CancellationToken::new(),
         tasks: TaskTracker::new(),
+        probe_failure: Mutex::new(Some(raft::ProbeError::NoLeader)),
         peer_port_failure: Arc::default(),
         threads,
     });

@@ -46,7 +46,7 @@ impl DataDirectory {
             return reject(format!("it belongs to user {owner}; run the node as that user, not as user {own_uid}"));
         }
 
-        let path = root.join("lock");
+        let path = Self::lock_in(root);
         let options = OpenOptions::new().create(true).truncate(false).write(true).mode(0o600).to_owned();
         let lock = options.open(&path).map_err(NodeError::file("cannot create", &path))?;
         flock(&lock, FlockOperation::NonBlockingLockExclusive)
@@ -76,7 +76,17 @@ impl DataDirectory {
 
     /// The keyring, beside the database and never in it.
     pub fn keyring(&self) -> PathBuf {
-        self.root.join("keyring")
+        Self::keyring_in(&self.root)
+    }
+
+    /// The keyring of the node with this data directory.
+    pub(crate) fn keyring_in(root: &Path) -> PathBuf {
+        root.join("keyring")
+    }
+
+    /// The file that the owner of this data directory locks.
+    pub(crate) fn lock_in(root: &Path) -> PathBuf {
+        root.join("lock")
     }
 
     /// The identity. Its existence makes the node a member.

@@ -43,6 +43,11 @@ impl OwnIdentity {
         self.current.lock().await
     }
 
+    /// As [`OwnIdentity::lock`]; `None` while another task has the lock.
+    pub(crate) fn try_lock(&self) -> Option<MutexGuard<'_, Identity>> {
+        self.current.try_lock().ok()
+    }
+
     /// Vouches for a node that is admitted. Returns the new voucher, followed by those for this node.
     pub(crate) async fn vouch_for(&self, node: PeerName, key: KeyHash) -> Result<Vec<Vec<u8>>, NodeError> {
         let own = self.lock().await;

@@ -1,0 +1,158 @@
+//! Writes files of the data directory again that another program has deleted, while this process still has their content. The
+//! engine does so for the database. Without this, the loss would show only at the next start.
+
+use crate::base::problems::Problem;
+use crate::base::{limits, pace};
+use crate::state::keys::seal::ticket;
+use crate::state::member::Member;
+use crate::state::succession;
+use crate::{DataDirectory, NodeError, SealConfig};
+use std::collections::{BTreeMap, BTreeSet};
+use std::path::{Path, PathBuf};
+use std::sync::Arc;
+
+/// The file in the data directory that names the last deleted file. It keeps the problem reported over a restart.
+const NOTE: &str = "deleted-files";
+
+/// Checks the files once a second, and a last time when the node stops.
+pub(crate) async fn run(member: Arc<Member>) {
+    let mut watch = Watch { member: member.clone(), seen: BTreeSet::new(), contents: BTreeMap::new() };
+    loop {
+        let is_last = member.stop.is_cancelled();
+        let checking = tokio::task::spawn_blocking(move || {
+            watch.check();
+            watch
+        });
+        watch = match checking.await {
+            Ok(_) if is_last => return,
+            Ok(watch) => watch,
+            Err(cause) => return tracing::error!(%cause, "failed to check the data directory"),
+        };
+        member.stop.run_until_cancelled(pace::sleep(limits::FILE_CHECK_INTERVAL)).await;
+    }
+}
+
+struct Watch {
+    member: Arc<Member>,
+    /// Files that have existed at an earlier check.
+    seen: BTreeSet<PathBuf>,
+    /// The last content of the small files that have no secret.
+    contents: BTreeMap<PathBuf, Vec<u8>>,
+}
+
+impl Watch {
+    fn check(&mut self) {
+        let problem = match self.restore() {
+            Ok(()) => describe_note(&self.member.data_dir.join(NOTE)),
+            Err(cause) => Some(format!(
+                "failed to check or restore the files of the data directory: {cause}. Before this node stops: lockstep operator \
+                 snapshot save FILE"
+            )),
+        };
+        self.member.problems.set(Problem::DeletedFiles, problem);
+    }
+
+    fn restore(&mut self) -> Result<(), NodeError> {
+        // The engine comes first, because it creates a missing data directory. If it fails, the keys are still worth saving.
+        let database = self.member.engine.restore_files();
+        let mut deleted = self.restore_plain_files()?;
+        deleted.extend(self.restore_sealed_files()?);
+        let database = database?;
+        deleted.extend(database.paths);
+
+        let created_at_start = self.missing_files_of_start();
+        let needs_restart = database.needs_reopen || !created_at_start.is_empty();
+        deleted.extend(created_at_start);
+
+        if let Some(first) = deleted.first() {
+            tracing::error!(files = ?deleted, needs_restart, "another program has deleted files of this node");
+            DataDirectory::replace(&self.member.data_dir.join(NOTE), first.as_os_str().as_encoded_bytes())?;
+        }
+        if needs_restart {
+            self.member.restart.cancel();
+        }
+        Ok(())
+    }
+
+    fn restore_plain_files(&mut self) -> Result<Vec<PathBuf>, NodeError> {
+        let root = &self.member.data_dir;
+        let mut paths = vec![DataDirectory::known_peers_in(root)];
+        // Without these, a node that must not serve would do so after a restart.
+        if self.member.is_removed() || self.member.superseded.get().is_some() {
+            paths.extend([
+                DataDirectory::removal_in(root),
+                DataDirectory::supersession_in(root),
+                succession::path(root),
+            ]);
+        }
+
+        let mut restored = Vec::new();
+        for path in paths {
+            if let Ok(content) = std::fs::read(&path) {
+                self.contents.insert(path, content);
+            } else if let Some(content) = self.contents.get(&path).filter(|_| !path.exists()) {
+                DataDirectory::replace(&path, content)?;
+                restored.push(path);
+            }
+        }
+        Ok(restored)
+    }
+
+    /// Seals these files anew: an earlier copy could have a retired epoch or a previous seal.
+    fn restore_sealed_files(&mut self) -> Result<Vec<PathBuf>, NodeError> {
+        let member = self.member.clone();
+        let mut restored = Vec::new();
+        // A change of the node's key or of its seals has the lock, and is writing these files.
+        let Some(identity) = member.own_identity.try_lock() else { return Ok(restored) };
+
+        if !member.own_identity.path.exists() {
+            identity.write(&member.own_identity.path)?;
+            restored.push(member.own_identity.path.clone());
+        }
+        if member.keyring.held().is_none() {
+            return Ok(restored);
+        }
+
+        let keyring = DataDirectory::keyring_in(&member.data_dir);
+        if !keyring.exists() {
+            member.keyring.rewrite()?;
+            restored.push(keyring);
+        }
+
+        let seals = member.seals();
+        let ticket = DataDirectory::ticket_in(&member.data_dir);
+        if seals.iter().any(|seal| *seal == SealConfig::Peers) && self.has_vanished(&ticket) {
+            let now = member.clock.now().as_secs();
+            ticket::renew(&seals, &member.data_dir, identity.name(), &member.vault, &member.seal, now)?;
+            restored.push(ticket);
+        }
+        Ok(restored)
+    }
+
+    /// The deleted files that only a start creates.
+    fn missing_files_of_start(&mut self) -> Vec<PathBuf> {
+        let root = &self.member.data_dir;
+        let paths = [DataDirectory::lock_in(root), DataDirectory::admin_socket_in(root), DataDirectory::audit_in(root)];
+        let missing = paths.into_iter().filter(|path| self.has_vanished(path)).collect();
+        // A node that stops removes its socket itself.
+        if self.member.stop.is_cancelled() { Vec::new() } else { missing }
+    }
+
+    fn has_vanished(&mut self, path: &Path) -> bool {
+        if path.exists() {
+            self.seen.insert(path.to_owned());
+            return false;
+        }
+        self.seen.contains(path)
+    }
+}
+
+fn describe_note(note: &Path) -> Option<String> {
+    let age = note.metadata().ok()?.modified().ok()?.elapsed().unwrap_or_default();
+    let file = std::fs::read_to_string(note).ok().filter(|_| age < limits::DELETED_FILES_REPORTED)?;
+    Some(format!(
+        "another program has deleted files of this node, such as {file}. The database and the keys are on disk again. Keep \
+         clean-up jobs out of the data directory, then remove {}",
+        note.display()
+    ))
+}
