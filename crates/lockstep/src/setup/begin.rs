@@ -18,10 +18,29 @@ const STARTS_WITHIN: Duration = Duration::from_secs(60);
 /// Pause between two looks at the node.
 const POLL_INTERVAL: Duration = Duration::from_millis(100);
 
+/// The node is a member, and did not become ready in time.
+#[derive(Debug)]
+pub struct NotReady {
+    reason: String,
+}
+
+impl std::fmt::Display for NotReady {
+    fn fmt(&self, f: &mut std::fmt::Formatter<'_>) -> std::fmt::Result {
+        write!(
+            f,
+            "the node is not ready: {}. It keeps running. Check that the nodes reach each other's peer ports in both directions, \
+             and repeat the command",
+            self.reason
+        )
+    }
+}
+
+impl std::error::Error for NotReady {}
+
 /// Initializes the node as requested on the command line.
 ///
 /// # Errors
-/// The node's error, with a remedy.
+/// The node's error, with a remedy, or [`NotReady`].
 pub async fn begin(arguments: &Server, config: &Config, token: Option<&str>) -> Result<()> {
     let socket = node::DataDirectory::admin_socket_in(&config.data_dir);
     let mut node = connect(&socket).await?;
@@ -38,7 +57,7 @@ pub fn advise(cause: anyhow::Error, config: &Path) -> anyhow::Error {
     let is_cut_off =
         ["Connection refused", "No route to host", "no connection in time"].iter().any(|why| message.contains(why));
     // An error can pass here twice, so each case checks that its own advice is not in the message yet.
-    if is_cut_off && !message.contains("no node responds") {
+    if is_cut_off && !cause.is::<NotReady>() && !message.contains("no node responds") {
         let text = "no node responds: check that the cluster is running, and that no firewall blocks it. Then repeat the command";
         return cause.context(text);
     }
@@ -87,7 +106,7 @@ async fn init(node: &mut AdminClient, arguments: &Server, config: &Config) -> Re
         }
     };
 
-    let Some(membership) = ready(node).await? else { return Ok(()) };
+    let membership = ready(node).await?;
     let ca = files::write_ca(&arguments.config, &membership.ca_certificate)?;
     if *nodes == 1 {
         let id = membership.node_id;
@@ -144,16 +163,11 @@ async fn join(node: &mut AdminClient, path: &Path, config: &Config, token: &str)
         ),
     }
 
-    if let Some(membership) = ready(node).await? {
-        files::write_ca(path, &membership.ca_certificate)?;
-        note(&format!(
-            "This is node {} of the cluster, which has {} now.",
-            membership.node_id,
-            membership.members.len()
-        ));
-        remind_of_seal_keys(config);
-        warn_of_mistakes(config).await;
-    }
+    let membership = ready(node).await?;
+    files::write_ca(path, &membership.ca_certificate)?;
+    note(&format!("This is node {} of the cluster, which has {} now.", membership.node_id, membership.members.len()));
+    remind_of_seal_keys(config);
+    warn_of_mistakes(config).await;
     Ok(())
 }
 
@@ -194,13 +208,15 @@ fn knows_cluster(status: &StatusResponse) -> bool {
     status.membership.as_ref().is_some_and(|membership| !membership.ca_fingerprint.is_empty())
 }
 
-/// Waits until the node serves clients and has its role. `None` if it does not in time: it may wait for other nodes, and goes on.
-async fn ready(node: &mut AdminClient) -> Result<Option<Membership>> {
+/// Waits until the node serves clients and has its role.
+async fn ready(node: &mut AdminClient) -> Result<Membership> {
     let deadline = Instant::now() + STARTS_WITHIN;
     loop {
         let status = node.status(StatusRequest {}).await.map_err(rejected)?.into_inner();
-        if status.ready && status.membership.as_ref().is_some_and(has_final_role) {
-            return Ok(status.membership);
+        if status.ready
+            && let Some(membership) = status.membership.filter(has_final_role)
+        {
+            return Ok(membership);
         }
         if status.removed {
             bail!(
@@ -209,8 +225,7 @@ async fn ready(node: &mut AdminClient) -> Result<Option<Membership>> {
         }
         if Instant::now() >= deadline {
             let reason = if status.ready { "it does not vote" } else { &status.reason };
-            note(&format!("The node is not ready yet: {reason}. Repeat the command when it is."));
-            return Ok(None);
+            return Err(NotReady { reason: reason.to_owned() }.into());
         }
         sleep(POLL_INTERVAL).await;
     }

@@ -1,6 +1,6 @@
 //! The steps of `lockstep server --init`, `--join` and `--install`.
 
-use super::begin::{advise, begin};
+use super::begin::{NotReady, advise, begin};
 use super::{files, install};
 use crate::args::{JOIN_TOKEN, Server};
 use crate::server;
@@ -61,7 +61,16 @@ fn without_token(mut arguments: impl Iterator<Item = OsString>) -> Vec<OsString>
 
 /// Runs the node in this process, and bootstraps or joins a cluster once it responds. If that fails, the node exits.
 fn in_foreground(arguments: &Server, config: Config) -> Result<ExitCode> {
-    let steps = begin(arguments, &config, arguments.join.as_deref());
+    let steps = async {
+        match begin(arguments, &config, arguments.join.as_deref()).await {
+            // A member must not end: the nodes that it waits for may need its vote.
+            Err(cause) if cause.is::<NotReady>() => {
+                cli::output::complain(&cause.to_string());
+                Ok(())
+            }
+            done => done,
+        }
+    };
     server::serve(config.clone(), arguments, steps).map_err(|cause| advise(cause, &arguments.config))
 }
 
