@@ -361,6 +361,14 @@ groups:
           summary: "a seal would not open {{ $labels.zone }} after a restart"
           runbook: "https://lockstep.example:8443/console/deploy/runbook.md#broken-seal"
 
+      - alert: LockstepFilesDeleted
+        expr: lockstep_problem{problem="deleted_files"} == 1
+        for: 1m
+        labels: { severity: critical }
+        annotations:
+          summary: "another program deletes files in the data directory of {{ $labels.zone }}"
+          runbook: "https://lockstep.example:8443/console/deploy/runbook.md#deleted-files"
+
       - alert: LockstepLogLinesLost
         expr: lockstep_problem{problem="log"} == 1
         for: 5m

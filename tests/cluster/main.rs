@@ -13,6 +13,7 @@ mod disk;
 mod disk_full;
 mod events;
 mod failover;
+mod health;
 mod identities;
 mod keyring;
 mod legacy;

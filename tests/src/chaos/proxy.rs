@@ -64,6 +64,10 @@ struct State {
     request_delay: Duration,
     response_delay: Duration,
     jitter: Duration,
+    /// Bandwidth towards the target, which all connections share.
+    bits_per_second: Option<u32>,
+    /// When that link has sent the pieces that it has taken.
+    link_free_at: Instant,
     /// Longest time that a connection takes to resume after a stall.
     resume_spread: Duration,
     /// Sources whose connections are not delayed.
@@ -87,6 +91,8 @@ impl Proxy {
                 request_delay: Duration::ZERO,
                 response_delay: Duration::ZERO,
                 jitter: Duration::ZERO,
+                bits_per_second: None,
+                link_free_at: Instant::now(),
                 resume_spread: Duration::ZERO,
                 undelayed_sources: Vec::new(),
                 tampering: None,
@@ -116,6 +122,11 @@ impl Proxy {
         state.request_delay = requests;
         state.response_delay = responses;
         state.jitter = jitter;
+    }
+
+    /// Limits the bandwidth towards the target. Connections take turns, and each has a queue without a bound.
+    pub fn narrow(&self, bits_per_second: u32) {
+        self.shared.state().bits_per_second = Some(bits_per_second);
     }
 
     /// Exempts the connections from these sources from delays.
@@ -226,6 +237,15 @@ impl Shared {
             self.held_up.fetch_add(1, Ordering::Relaxed);
         }
         Instant::now() + held_up
+    }
+
+    /// Queues a piece at a narrow link, and returns when it has passed. `None` without such a link.
+    fn reserve_link(&self, direction: Direction, bytes: usize) -> Option<Instant> {
+        let mut state = self.state();
+        let bits_per_second = state.bits_per_second.filter(|_| direction == Direction::Requests)?;
+        let transmission = Duration::from_secs(8 * bytes as u64) / bits_per_second;
+        state.link_free_at = state.link_free_at.max(Instant::now()) + transmission;
+        Some(state.link_free_at)
     }
 
     /// Waits while this direction is stalled.
@@ -345,6 +365,9 @@ async fn write(
     while let Some((due, piece)) = pieces.recv().await {
         sleep_until(due).await;
         shared.wait_flowing(source, direction).await;
+        if let Some(passed_at) = shared.reserve_link(direction, piece.len()) {
+            sleep_until(passed_at).await;
+        }
         if to.write_all(&piece).await.is_err() {
             return;
         }
