@@ -107,6 +107,14 @@ groups:
           summary: "{{ $labels.zone }} will delete audit records that a trail has not delivered: half of their retention is used"
           runbook: "https://lockstep.example:8443/console/deploy/runbook.md#undelivered-audit-records"
 
+      - alert: LockstepAuditRecordsMissing
+        expr: lockstep_problem{problem="audit_records_missing"} == 1
+        for: 2m
+        labels: { severity: critical }
+        annotations:
+          summary: "{{ $labels.zone }} lacks audit records that no peer supplies: searches and deliveries of that time fail"
+          runbook: "https://lockstep.example:8443/console/deploy/runbook.md#missing-audit-records"
+
       - alert: LockstepConnectionsRefused
         expr: rate(lockstep_connections_refused_total[5m]) > 0
         for: 5m

@@ -1,5 +1,7 @@
 //! Audit records are on a second node within a second. A lost disk costs no more than that, and `lockstep audit verify` names the gap.
 
+mod holes;
+
 use crate::disk::local_status;
 use crate::upgrade::{released_cluster, released_program};
 use anyhow::{Context as _, Result, anyhow, ensure};
@@ -176,25 +178,32 @@ async fn a_read_replica_stores_only_its_own_trail_until_it_has_to_keep_all() -> 
     let found = until_async("a search succeeds", TIMEOUT, search).await?;
     ensure!(found == ["at-replica", "at-voter", "last"], "{found:?}");
 
-    // Without its node, the read replica's directory shows its own records, and never passes for the cluster's.
+    // A copy of the read replica's directory shows its own records, and never passes for the cluster's.
     ensure!(cluster.terminate(replica)?, "a stop signs the records");
-    let printed = audit(&["print"], &replica_data)?;
+    let scratch = tempfile::tempdir()?;
+    let copy = scratch.path().join("audit");
+    ensure!(Command::new("cp").arg("-R").arg(replica_data.join("audit")).arg(&copy).status()?.success());
+    let printed = audit(&["print"], &copy)?;
     let records = String::from_utf8_lossy(&printed.stdout);
     ensure!(records.contains("at-replica") && !records.contains("at-voter"), "{records}");
 
-    let scratch = tempfile::tempdir()?;
     let file = scratch.path().join("export");
-    let export = ["export", replica_data.to_str().context("a path in UTF-8")?];
-    for output in [printed, audit(&["verify"], &replica_data)?, audit(&export, &file)?] {
+    let export = ["export", copy.to_str().context("a path in UTF-8")?];
+    for output in [printed, audit(&["verify"], &copy)?, audit(&export, &file)?] {
         let error = String::from_utf8_lossy(&output.stderr);
         ensure!(!output.status.success() && error.contains("lacks the audit records of other nodes"), "{error}");
     }
 
-    // The running node gets the other trails for each command.
+    // At the stopped node, each command asks a keeper.
+    let succeeds = |arguments: &[&str], path: &Path| audit(arguments, path).ok()?.status.success().then_some(());
+    until("print has both records", TIMEOUT, || has_both(&replica_data))?;
+    until("verify succeeds", TIMEOUT, || succeeds(&["verify"], &replica_data))?;
+
+    // The running node does that for the command.
     cluster.run(replica)?;
     cluster.wait_ready(replica)?;
     until("print has both records", TIMEOUT, || has_both(&replica_data))?;
-    let succeeds = |arguments: &[&str], path: &Path| audit(arguments, path).ok()?.status.success().then_some(());
+    let export = ["export", replica_data.to_str().context("a path in UTF-8")?];
     until("verify succeeds", TIMEOUT, || succeeds(&["verify"], &replica_data.join("audit")))?;
     until("export succeeds", TIMEOUT, || succeeds(&export, &file))?;
 

@@ -337,6 +337,18 @@ tests:
           - { labels: '{alertname="LockstepUnprovenNotice", severity="critical"}', value: 1 }
       - { expr: 'count by (alertname) (ALERTS{alertstate="firing"})', eval_time: 25m, exp_samples: [] }
 
+  - name: audit records are missing until their loss is accepted
+    interval: 1m
+    input_series:
+      - { series: 'up{job="lockstep",instance="a",zone="a"}', values: 1x30 }
+      - { series: 'lockstep_problem{job="lockstep",instance="a",zone="a",problem="audit_records_missing"}', values: 0x5 1x14 0x10 }
+    promql_expr_test:
+      - expr: count by (alertname, severity) (ALERTS{alertstate="firing"})
+        eval_time: 10m
+        exp_samples:
+          - { labels: '{alertname="LockstepAuditRecordsMissing", severity="critical"}', value: 1 }
+      - { expr: 'count by (alertname) (ALERTS{alertstate="firing"})', eval_time: 25m, exp_samples: [] }
+
   # The bucket works again after twenty minutes, before any record is deleted.
   - name: a trail cannot deliver its audit records
     interval: 1m

@@ -1,8 +1,8 @@
 //! `lockstep audit`: verifies, exports and prints the records of calls. It reads files.
 //!
-//! Only a directory that lacks other nodes' trails needs its running node, which first copies them from a keeper.
+//! Only a directory that lacks other nodes' trails needs the cluster: they are first copied from a keeper.
 
-use crate::args::{Audit, AuditTask};
+use crate::args::{Audit, AuditTask, DEFAULT_CONFIG};
 use anyhow::{Context as _, Result, anyhow, ensure};
 use audit_trail::{Links, Summary, TrailName};
 use cli::files::Replacement;
@@ -98,6 +98,7 @@ fn export(path: &Path, (from, to): &(String, String), file: &Path) -> Result<Exi
     let path = &trails(path);
     fetch_missing_trails(path)?;
     let keys = audit_trail::read_public_keys(path).with_context(|| format!("no audit trail in {}", path.display()))?;
+    check_for_holes(path, from, to)?;
 
     let created = Replacement::create_new(file).with_context(|| format!("cannot create {}", file.display()))?;
     let mut output = BufWriter::new(created);
@@ -117,7 +118,24 @@ fn print_records(path: &Path, (from, to): &(String, String)) -> Result<ExitCode>
 
     // Last, so that the records that are here can still be read.
     fetched?;
+    check_for_holes(&path, from, to)?;
     Ok(ExitCode::SUCCESS)
+}
+
+/// Fails if a directory lacks records of a [`period`]. Only warns if an operator has accepted their loss.
+fn check_for_holes(trails: &Path, from: &str, to: &str) -> Result<()> {
+    if !trails.is_dir() {
+        return Ok(());
+    }
+
+    let seconds = |text: &str, open_end: i64| text.parse().map_or(open_end, Timestamp::as_second);
+    let times = (seconds(from, i64::MIN), seconds(to, i64::MAX));
+    let holes = audit_trail::holes_in(trails).with_context(|| format!("cannot read {}", trails.display()))?;
+    for hole in holes.iter().filter(|hole| hole.overlaps(times)) {
+        ensure!(hole.is_accepted, "{hole}. Another keeper may have the records");
+        note(&format!("warning: {hole}. An operator has accepted the loss."));
+    }
+    Ok(())
 }
 
 /// Succeeds once `trails` has the records of all nodes.
@@ -128,17 +146,19 @@ fn fetch_missing_trails(trails: &Path) -> Result<()> {
 
     let runtime = tokio::runtime::Builder::new_current_thread().enable_all().build()?;
     runtime
-        .block_on(ask_node(trails))
+        .block_on(ask_keeper(trails))
         .with_context(|| format!("{} lacks the audit records of other nodes (a voter has them all)", trails.display()))
 }
 
-async fn ask_node(trails: &Path) -> Result<()> {
+async fn ask_keeper(trails: &Path) -> Result<()> {
     // The node would not update a copy that lies beside its own directory.
     let trails = std::path::absolute(trails)?;
     let data = trails.parent().filter(|data| DataDirectory::audit_in(data) == trails);
     let data = data.context("no node writes to this directory")?;
 
-    let mut node = node::admin::connect(&DataDirectory::admin_socket_in(data)).await?;
+    let Ok(mut node) = node::admin::connect(&DataDirectory::admin_socket_in(data)).await else {
+        return Ok(node::fetch_audit_trails(data, Path::new(DEFAULT_CONFIG)).await?);
+    };
     node.get_audit_trails(GetAuditTrailsRequest {}).await.map_err(|status| anyhow!("{}", status.message()))?;
     Ok(())
 }

@@ -2,6 +2,7 @@
 
 mod access_keys;
 mod account;
+mod audit_loss;
 mod backup;
 mod credential;
 mod inventory;
@@ -197,6 +198,7 @@ async fn run_on_node(socket: &Path, task: &Task) -> Result<Reply> {
             lost_writes::run(node, from.as_deref(), seal_key.as_deref(), task.as_ref()).await
         }
         Task::ConnectCopy { yes } => backup::connect_copy(&mut node, *yes).await,
+        Task::AcceptAuditLoss { yes } => audit_loss::accept(&mut node, *yes).await,
         Task::RotateAuditKey => {
             let rotated =
                 node.rotate_audit_key(node::v1::RotateAuditKeyRequest {}).await.map_err(rejected)?.into_inner();

@@ -33,3 +33,4 @@ pub use state::keys::seal::make_seal_key;
 pub use state::peers::join_token::JoinToken;
 pub use state::soft_policies::SoftDenial;
 pub use state_machine::feature_level::newest as newest_feature_level;
+pub use tasks::security::audit_upkeep::fetch::fetch_audit_trails;

@@ -158,6 +158,12 @@ pub enum Task {
     RotateCa,
     /// Replaces the key that signs audit records. Earlier records still verify. Needed after a theft of a node's disk and seal.
     RotateAuditKey,
+    /// Lists the audit records that no node has any longer, and lets searches and deliveries omit them.
+    AcceptAuditLoss {
+        /// Skips the confirmation prompt.
+        #[arg(short, long)]
+        yes: bool,
+    },
     /// Saves the cluster to a file, inspects the file, or restores a cluster from it.
     Snapshot {
         #[command(subcommand)]

@@ -201,6 +201,19 @@ pub const AUDIT_COPY_RETRY: Duration = Duration::from_millis(500);
 pub const AUDIT_SEARCH_COPY_TIMEOUT: Duration = Duration::from_secs(2);
 /// Interval at which it looks for them: about the time to copy them.
 pub const AUDIT_SEARCH_COPY_POLL: Duration = Duration::from_millis(10);
+/// Before a search, a node has this long to catch up with the voters. It passes the search on otherwise. With
+/// [`AUDIT_SEARCH_COPY_TIMEOUT`], it fits into [`PEER_CALL_TIMEOUT`].
+pub const AUDIT_CATCH_UP_TIMEOUT: Duration = Duration::from_secs(5);
+/// Once a majority of the voters has responded, a search waits this long for the others. A silent voter adds it to each page.
+pub const AUDIT_CATCH_UP_GRACE: Duration = Duration::from_millis(250);
+/// Shortest interval at which a keeper compares all trails with a peer. With an idle one, it is [`AUDIT_COPY_WAIT`].
+pub const AUDIT_EXCHANGE_INTERVAL: Duration = Duration::from_secs(2);
+/// A hole in an audit trail is reported once it has lasted this long: longer than [`AUDIT_COPY_WAIT`].
+pub const AUDIT_HOLE_INTERVAL: Duration = Duration::from_secs(8);
+/// A removal waits this long for the copies of the node's audit records: two exchanges with an idle node.
+pub const AUDIT_HANDOVER_TIMEOUT: Duration = Duration::from_secs(12);
+/// Keepers copy from a node for this long after it has left, so that they get the records of its last calls.
+pub const AUDIT_COPY_LINGER: Duration = Duration::from_secs(1);
 /// Passes over a keeper's trails for `lockstep audit`. Each is shorter than the last, but a busy cluster always has new blocks.
 pub const AUDIT_FETCH_PASSES_MAX: usize = 8;
 /// Interval at which the retention of audit records is measured. That walks the index of all blocks.

@@ -25,6 +25,8 @@ pub(crate) enum Problem {
     BackupMissing,
     /// The bucket of backups keeps previous versions of their keys.
     BackupVersioned,
+    /// An audit trail lacks blocks, and no peer has supplied them.
+    AuditRecordsMissing,
     /// One of the node's seals would not unseal it.
     Seal,
     /// The certificate for clients has expired.
@@ -50,6 +52,7 @@ impl Problem {
         Self::UnprovenNotice,
         Self::BackupMissing,
         Self::BackupVersioned,
+        Self::AuditRecordsMissing,
         Self::Seal,
         Self::ClientCertificate,
         Self::Connections,
@@ -70,6 +73,7 @@ impl Problem {
             Self::UnprovenNotice => "unproven_notice",
             Self::BackupMissing => "backup_missing",
             Self::BackupVersioned => "backup_versioned",
+            Self::AuditRecordsMissing => "audit_records_missing",
             Self::Seal => "seal",
             Self::ClientCertificate => "client_certificate",
             Self::Connections => "connections",

@@ -96,6 +96,9 @@ async fn run(
     let outcome = host.restart().await;
     if outcome.is_ok() {
         open_seals.clear();
+        if let Some(path) = path {
+            host.supervisors().iter().for_each(|supervisor| supervisor.directory.set_config_path(path));
+        }
         started();
         while stop.run_until_cancelled(hang_up.recv()).await.is_some() {
             admin::record_hang_up(&host, &reload::reload(&host)).await;

@@ -7,11 +7,11 @@ use crate::{DataDirectory, NodeError};
 use audit_record::{LineFormat, LogLines, NotRecorded, Record, Recorder};
 use audit_trail::{Archive, JOURNAL_BYTES_MAX, Piece, TrailName};
 use raft::Fatal;
-use state_machine::{Clock, Region};
+use state_machine::{Clock, NodeId, Region};
 use std::cell::Cell;
 use std::io;
 use std::path::Path;
-use std::sync::{Arc, Mutex, PoisonError, RwLock};
+use std::sync::{Arc, Mutex, PoisonError, RwLock, Weak};
 use std::time::Duration;
 use tokio::sync::{Notify, watch};
 use tokio::time::Instant;
@@ -32,7 +32,11 @@ pub(crate) struct Audit {
     pub(crate) ended: CancellationToken,
     /// The last measurement. A status must not wait for the trails, which are locked while a block is synced.
     status: Mutex<Option<AuditStatus>>,
+    sources: Mutex<Vec<Weak<NodeId>>>,
 }
+
+/// While it exists, this node may store records that it gets from that peer.
+pub(crate) type SourceGuard = Arc<NodeId>;
 
 impl Audit {
     /// Opens the trails in a data directory.
@@ -51,7 +55,16 @@ impl Audit {
         let full = Notify::new();
         let grown = watch::Sender::new(());
         let ended = CancellationToken::new();
-        Ok(Arc::new(Self { archive, fatal, full, appended: Notify::new(), grown, ended, status: Mutex::default() }))
+        Ok(Arc::new(Self {
+            archive,
+            fatal,
+            full,
+            appended: Notify::new(),
+            grown,
+            ended,
+            status: Mutex::default(),
+            sources: Mutex::default(),
+        }))
     }
 
     /// The retention of records; `None` before its first measurement.
@@ -62,6 +75,34 @@ impl Audit {
 
     pub(crate) fn set_status(&self, status: AuditStatus) {
         *self.status.lock().unwrap_or_else(PoisonError::into_inner) = Some(status);
+    }
+
+    /// Announces that this node copies from a peer.
+    pub(crate) fn add_source(&self, peer: NodeId) -> SourceGuard {
+        let guard = Arc::new(peer);
+        let mut sources = self.sources.lock().unwrap_or_else(PoisonError::into_inner);
+        sources.retain(|source| source.strong_count() > 0);
+        sources.push(Arc::downgrade(&guard));
+        guard
+    }
+
+    /// True while records from this peer may still arrive.
+    pub(crate) fn has_source(&self, peer: NodeId) -> bool {
+        let sources = self.sources.lock().unwrap_or_else(PoisonError::into_inner);
+        sources.iter().filter_map(Weak::upgrade).any(|source| *source == peer)
+    }
+
+    /// Writes this node's latest records to disk, so that peers get them now.
+    pub(crate) async fn sync(self: &Arc<Self>) -> io::Result<()> {
+        if self.run(Archive::sync).await? {
+            self.set_grown();
+        }
+        Ok(())
+    }
+
+    /// Adds the directory to an error of [`Self::run`].
+    pub(crate) fn failed(&self) -> impl FnOnce(io::Error) -> NodeError {
+        NodeError::file("cannot write the audit trail in", self.archive.directory())
     }
 
     fn append(&self, line: &[u8]) -> io::Result<()> {
@@ -113,15 +154,17 @@ impl Audit {
         loop {
             // Before the read, so that a record which arrives after the read ends the wait below.
             grown.mark_unchanged();
+            let has_ended = self.ended.is_cancelled();
             let name = trail.clone();
             let piece = self.run(move |archive| archive.read(&name, block, offset)).await?;
-            if piece.is_some() || trail != *self.archive.own() || self.ended.is_cancelled() {
+            if piece.is_some() || trail != *self.archive.own() || has_ended {
                 return Ok(piece);
             }
 
             tokio::select! {
                 _ = grown.changed() => {}
-                () = self.ended.cancelled() => return Ok(None),
+                // A stopping node has just signed its last block, which must not stay the only copy.
+                () = self.ended.cancelled() => {}
                 () = tokio::time::sleep_until(deadline) => return Ok(None),
             }
         }

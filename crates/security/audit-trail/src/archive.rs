@@ -2,16 +2,16 @@
 //!
 //! Records are first appended to a journal file. Sealing turns a journal into a signed block of the trail's hash chain.
 
-use crate::block::{End, Head, Links, Place, Sign, encode};
-use crate::journal::{self, Journal, whole_lines};
-use crate::limits::{PIECE_BYTES_MAX, READ_BYTES};
-use crate::store::{Removed, Store, file_numbers};
-use crate::sync::{sync, sync_directory};
-use crate::{Link, TrailName};
+use crate::block::{Block, End, Head, Links, Place, Sign, encode};
+use crate::journal::{Journal, whole_lines};
+use crate::limits::READ_BYTES;
+use crate::store::{Removed, Store, trail_names};
+use crate::sync::{replace, sync};
+use crate::{Link, PublicKey, TrailName, read_public_keys};
 use std::collections::{BTreeMap, BTreeSet};
-use std::fs::{self, OpenOptions};
-use std::io::{self, BufRead, BufReader, Write as _};
-use std::os::unix::fs::{DirBuilderExt as _, FileExt as _, OpenOptionsExt as _};
+use std::fs;
+use std::io::{self, BufRead, BufReader};
+use std::os::unix::fs::DirBuilderExt as _;
 use std::path::{Path, PathBuf};
 use std::sync::atomic::AtomicBool;
 use std::sync::{Mutex, MutexGuard, PoisonError, RwLock, RwLockReadGuard, RwLockWriteGuard};
@@ -20,14 +20,16 @@ use std::time::Duration;
 /// The file with the name of the trail that the node writes.
 const OWN: &str = "own";
 
+pub(crate) type Trails = BTreeMap<TrailName, Store>;
+
 /// The trails that a node has.
 pub struct Archive {
     root: PathBuf,
-    cluster: String,
+    pub(crate) cluster: String,
     own: TrailName,
     /// Lock order: never acquire `trails` while holding this lock.
     journal: Mutex<Journal>,
-    trails: RwLock<BTreeMap<TrailName, Store>>,
+    trails: RwLock<Trails>,
     /// Held while this node seals its own journals into blocks. Contains the journals left over from before the last
     /// start.
     sealing: Mutex<BTreeSet<u64>>,
@@ -35,54 +37,31 @@ pub struct Archive {
     pub(crate) is_partial: AtomicBool,
 }
 
-/// A part of a trail, for a node that copies it.
-#[derive(Debug, Clone, PartialEq, Eq)]
-pub enum Piece {
-    /// Encoded blocks, one after the other.
-    Blocks(Vec<u8>),
-    /// Lines of the journal that becomes the block with this number.
-    Lines {
-        /// The number.
-        number: u64,
-        /// Where in the journal they begin, in bytes.
-        offset: u64,
-        /// The lines.
-        lines: Vec<u8>,
-    },
-}
-
 impl Archive {
-    /// Opens the directory of node `node` in the cluster `cluster`. A node without a trail starts one with the `random` part in its
-    /// name.
+    /// Opens the directory of node `node` in the cluster `cluster`. A node without a trail that it can continue starts
+    /// one with the `random` part in its name.
     ///
     /// # Errors
     /// When the directory cannot be read or written.
     pub fn open(root: &Path, cluster: &str, node: u64, random: [u8; 4]) -> io::Result<Self> {
         fs::DirBuilder::new().recursive(true).mode(0o700).create(root)?;
-        let mut trails = BTreeMap::new();
-        for entry in fs::read_dir(root)? {
-            let entry = entry?;
-            if let Some(name) = entry.file_name().to_str().and_then(|name| name.parse::<TrailName>().ok()) {
-                trails.insert(name, Store::open(&entry.path())?);
-            }
+        let keys = read_public_keys(root).unwrap_or_default();
+        let mut trails = Trails::new();
+        for name in trail_names(root)? {
+            let store = Store::open(root, &name, &keys)?;
+            trails.insert(name, store);
         }
 
-        let own = own_name(root, TrailName::new(node, random))?;
-        if !trails.contains_key(&own) {
-            trails.insert(own.clone(), Store::open(&root.join(own.to_string()))?);
-        }
+        let own = match continued_trail(root, node, &mut trails)? {
+            Some(own) => own,
+            None => begin_trail(root, TrailName::new(node, random), &mut trails)?,
+        };
+        let store = trails.get_mut(&own).expect("the own trail is open");
+        let leftover: BTreeSet<u64> = store.journals.range(store.last.number + 1..).copied().collect();
 
-        // A crash can leave a journal behind after its block was written.
-        let store = &trails[&own];
-        let (sealed, leftover): (BTreeSet<u64>, BTreeSet<u64>) = file_numbers(&store.directory, journal::EXTENSION)?
-            .into_iter()
-            .partition(|number| *number <= store.last.number);
-        for number in sealed {
-            remove_if_exists(&store.journal(number))?;
-        }
-
-        let number = leftover.last().copied().unwrap_or(0).max(store.last.number) + 1;
+        let number = leftover.last().copied().unwrap_or(store.last.number) + 1;
         let journal = Journal::create(&store.journal(number), number)?;
+        store.journals.insert(number);
         let journal = Mutex::new(journal);
         let trails = RwLock::new(trails);
         let sealing = Mutex::new(leftover);
@@ -95,8 +74,8 @@ impl Archive {
     /// # Errors
     /// [`io::ErrorKind::Unsupported`], with both formats.
     pub fn check_format(root: &Path) -> io::Result<()> {
-        let trails = fs::read_dir(root).into_iter().flatten().flatten();
-        let mut errors = trails.filter_map(|trail| Store::read_newest(&trail.path()).err());
+        let trails = trail_names(root).unwrap_or_default();
+        let mut errors = trails.iter().filter_map(|trail| Store::check_format(root, trail).err());
         errors.find(|cause| cause.kind() == io::ErrorKind::Unsupported).map_or(Ok(()), Err)
     }
 
@@ -156,6 +135,20 @@ impl Archive {
         Ok(true)
     }
 
+    /// Writes the open journal again if another program has deleted it, and returns its path then.
+    ///
+    /// # Errors
+    /// When the directory cannot be written.
+    pub fn restore_journal(&self) -> io::Result<Option<PathBuf>> {
+        let mut journal = self.journal();
+        let directory = journal.path.parent().expect("a journal is in a directory");
+        if !directory.exists() || !self.root.join(OWN).exists() {
+            fs::DirBuilder::new().recursive(true).mode(0o700).create(directory)?;
+            replace(&self.root.join(OWN), self.own.to_string().as_bytes())?;
+        }
+        Ok(journal.restore()?.then(|| journal.path.clone()))
+    }
+
     /// True if the journal should be sealed into a block: it has reached `bytes`, its oldest record has reached `age`,
     /// or earlier journals are still unsealed.
     pub fn is_due(&self, bytes: u64, age: Duration) -> bool {
@@ -191,10 +184,8 @@ impl Archive {
             let block = encode(&place, journal, sign)?;
             let head = Head::read(&mut block.as_slice())?.expect("a block has a header");
 
-            // The block must be durable before its journal is deleted.
-            self.trails_mut().get_mut(&self.own).expect("the own trail stays").append(&head, &block)?;
+            self.trails_mut().get_mut(&self.own).expect("the own trail stays").insert(&head, &block)?;
             leftover.remove(&number);
-            remove_if_exists(&path)?;
         }
     }
 
@@ -210,7 +201,14 @@ impl Archive {
 
         let path = self.trails()[&self.own].journal(number + 1);
         let next = Journal::create(&path, number + 1)?;
-        *self.journal() = next;
+
+        // Under one lock, so that a reader of the trails knows every journal with records.
+        let mut trails = self.trails_mut();
+        trails.get_mut(&self.own).expect("the own trail stays").journals.insert(number + 1);
+        let mut journal = self.journal();
+        // A deleted journal would become an empty block.
+        journal.restore()?;
+        *journal = next;
         Ok(number + 1)
     }
 
@@ -221,17 +219,30 @@ impl Archive {
     /// As [`Self::seal`].
     pub fn close(&self, others: &Links, sign: Sign<'_>) -> io::Result<()> {
         self.seal(others, sign)?;
-        let trails = self.trails();
+        self.close_unsigned()
+    }
+
+    /// As [`Self::close`], but any records stay in their journals until the next start.
+    ///
+    /// # Errors
+    /// When the directory cannot be written.
+    pub fn close_unsigned(&self) -> io::Result<()> {
+        let mut trails = self.trails_mut();
+        let store = trails.get_mut(&self.own).expect("the own trail stays");
         let mut journal = self.journal();
         journal.is_closed = true;
         if journal.length > 0 {
-            return Ok(()); // a record came in after its seal
+            return Ok(());
         }
-        remove_if_exists(&trails[&self.own].journal(journal.number))
+
+        // Without the journal's number, only the ledger tells the next start where the trail ended.
+        store.ledger.signed = store.signed();
+        store.save_ledger()?;
+        store.remove_journal(journal.number)
     }
 
-    /// Closes the copy of a lost node's trail. Its last records become a block that is marked as incomplete. Does nothing if the
-    /// trail has ended.
+    /// Closes a trail that nobody writes any longer. Its last records become a block that is marked as incomplete. Does
+    /// nothing if the trail has ended.
     ///
     /// # Errors
     /// When it cannot be signed or written.
@@ -241,39 +252,24 @@ impl Archive {
             return Ok(());
         };
 
-        // A node that was rebuilt with another id can have several trails.
-        let journals = file_numbers(&store.directory, journal::EXTENSION)?;
+        // If the last block is lost, so is its hash.
+        let number = store.signed();
+        let previous =
+            if number == store.last.number { store.last.clone() } else { Link { number, ..Link::default() } };
         let mut lines = Vec::new();
-        for number in journals.iter().filter(|number| **number > store.last.number) {
-            lines.extend_from_slice(whole_lines(&read_or_empty(&store.journal(*number))?));
+        for number in store.journals.range(previous.number + 1..) {
+            lines.extend(whole_lines(&read_or_empty(&store.journal(*number))?));
         }
 
-        let place = Place { cluster: &self.cluster, trail, previous: &store.last, end: End::Lost, others };
+        let place = Place { cluster: &self.cluster, trail, previous: &previous, end: End::Lost, others };
         let block = encode(&place, lines.as_slice(), sign)?;
         let head = Head::read(&mut block.as_slice())?.expect("a block has a header");
-        store.append(&head, &block)?;
-
-        journals.iter().try_for_each(|number| remove_if_exists(&store.journal(*number)))
+        store.insert(&head, &block)
     }
 
-    /// True if a trail is closed permanently, because its node is gone.
+    /// True if a trail is closed permanently.
     pub fn has_ended(&self, trail: &TrailName) -> bool {
         self.trails().get(trail).is_some_and(|store| store.has_ended)
-    }
-
-    /// Where this node's copy of a trail ends: the number of the next block, and how much of its journal is there, in bytes.
-    ///
-    /// # Errors
-    /// When the journal's metadata cannot be read.
-    pub fn copied(&self, trail: &TrailName) -> io::Result<(u64, u64)> {
-        let trails = self.trails();
-        let Some(store) = trails.get(trail) else { return Ok((1, 0)) };
-        let number = store.last.number + 1;
-        match fs::metadata(store.journal(number)) {
-            Ok(journal) => Ok((number, journal.len())),
-            Err(cause) if cause.kind() == io::ErrorKind::NotFound => Ok((number, 0)),
-            Err(cause) => Err(cause),
-        }
     }
 
     /// Where this node's own trail ends, in the terms of [`Self::copied`].
@@ -282,89 +278,32 @@ impl Archive {
         (journal.number, journal.length)
     }
 
-    /// Returns a trail whose copy has not reached the journal of its block in `named`.
-    ///
-    /// The block itself need not be there: its node may name it before a peer has copied it.
-    pub fn lagging_copy(&self, named: &Links) -> Option<TrailName> {
-        let trails = self.trails();
-        for (trail, block) in named {
-            let is_lagging = match trails.get(trail) {
-                Some(store) => block.number > store.last.number + 1,
-                // A node with another trail has lost this one, so it may never come.
-                None => trails.keys().all(|known| known.node() != trail.node()),
-            };
-            if is_lagging {
-                return Some(trail.clone());
-            }
-        }
-        None
-    }
-
-    /// Reads the piece of a trail that follows a position returned by [`Self::copied`]. `None` at the end of the trail.
-    ///
-    /// # Errors
-    /// When the files cannot be read.
-    pub fn read(&self, trail: &TrailName, number: u64, offset: u64) -> io::Result<Option<Piece>> {
-        let trails = self.trails();
-        let Some(store) = trails.get(trail) else { return Ok(None) };
-        let blocks = store.read(number, PIECE_BYTES_MAX)?;
-        if !blocks.is_empty() {
-            return Ok(Some(Piece::Blocks(blocks)));
-        }
-
-        let file = match fs::File::open(store.journal(number)) {
-            Err(cause) if cause.kind() == io::ErrorKind::NotFound => return Ok(None),
-            opened => opened?,
-        };
-        let length = self.readable(trail, number, &file)?.saturating_sub(offset).min(PIECE_BYTES_MAX);
-        if length == 0 {
-            return Ok(None);
-        }
-
-        let mut lines = vec![0; usize::try_from(length).map_err(io::Error::other)?];
-        file.read_exact_at(&mut lines, offset)?;
-        Ok(Some(Piece::Lines { number, offset, lines }))
-    }
-
-    /// How much of a journal others may read, in bytes. Of this node's own trail, only what is on disk.
-    fn readable(&self, trail: &TrailName, number: u64, file: &fs::File) -> io::Result<u64> {
-        let length = file.metadata()?.len();
-        if *trail != self.own {
-            return Ok(length);
-        }
-
+    /// How much of this node's open journal is on disk, in bytes; `None` if it has another number.
+    pub(crate) fn synced_length(&self, number: u64) -> Option<u64> {
         let journal = self.journal();
-        if journal.number == number {
-            return Ok(journal.synced.min(length));
-        }
-        // Appends must not wait for the sync below.
-        drop(journal);
-
-        // The journal is closed, but its block is not written yet. Nobody else syncs it.
-        sync(file)?;
-        Ok(length)
+        (journal.number == number).then_some(journal.synced)
     }
 
-    /// Adds a piece to the copy of another node's trail. A piece that does not follow the copy's end is ignored, so that several peers
-    /// can send the same.
-    ///
-    /// # Errors
-    /// When it is damaged or of another cluster, or cannot be written.
-    pub fn copy(&self, trail: &TrailName, piece: &Piece) -> io::Result<()> {
-        if *trail == self.own {
-            return Err(io::Error::other("a node does not copy its own trail"));
+    /// As [`Store::read_block`], but a damaged block becomes a hole.
+    pub(crate) fn block(&self, trail: &TrailName, number: u64, keys: &[PublicKey]) -> io::Result<Option<Block>> {
+        if let Some(block) = self.trails()[trail].read_block(number, keys)? {
+            return Ok(Some(block));
         }
 
+        // Read again, because another reader may have found the damage, and a peer replaced the block.
         let mut trails = self.trails_mut();
-        if !trails.contains_key(trail) {
-            trails.insert(trail.clone(), Store::open(&self.root.join(trail.to_string()))?);
+        let store = self.store_in(&mut trails, trail)?;
+        let block = store.read_block(number, keys)?;
+        if block.is_none() && store.entry(number).is_some() {
+            tracing::warn!(%trail, block = number, "a block of an audit trail is damaged");
+            store.drop_from_index(number);
         }
-        let store = trails.get_mut(trail).expect("it was just added");
+        Ok(block)
+    }
 
-        match piece {
-            Piece::Blocks(blocks) => copy_blocks(store, &self.cluster, trail, blocks),
-            Piece::Lines { number, offset, lines } => copy_lines(store, *number, *offset, lines),
-        }
+    /// The next block above `number`.
+    pub(crate) fn above(&self, trail: &TrailName, number: u64) -> Option<u64> {
+        self.trails().get(trail)?.above(number).map(|entry| entry.number)
     }
 
     /// Deletes files whose records are all from before `oldest` (seconds since 1970), and the oldest files while all blocks
@@ -390,10 +329,12 @@ impl Archive {
                 break;
             }
 
-            trails.get_mut(&name).expect("it was just listed").remove(file)?;
+            trails.get_mut(&name).expect("it was just listed").expire(file)?;
             bytes -= candidate.bytes;
             removed.push(Removed { is_early: !is_old, ..candidate });
         }
+
+        trails.values_mut().try_for_each(|store| store.expire_losses(oldest))?;
         Ok(removed)
     }
 
@@ -401,79 +342,51 @@ impl Archive {
         self.journal.lock().unwrap_or_else(PoisonError::into_inner)
     }
 
-    pub(crate) fn trails(&self) -> RwLockReadGuard<'_, BTreeMap<TrailName, Store>> {
+    pub(crate) fn trails(&self) -> RwLockReadGuard<'_, Trails> {
         self.trails.read().unwrap_or_else(PoisonError::into_inner)
     }
 
-    pub(crate) fn trails_mut(&self) -> RwLockWriteGuard<'_, BTreeMap<TrailName, Store>> {
+    pub(crate) fn trails_mut(&self) -> RwLockWriteGuard<'_, Trails> {
         self.trails.write().unwrap_or_else(PoisonError::into_inner)
     }
 
-    /// The number of the newest journal of a trail. The file may not exist.
-    pub(crate) fn newest(&self, trail: &TrailName, store: &Store) -> u64 {
-        if *trail == self.own { self.journal().number } else { store.last.number + 1 }
+    /// The files of a trail. Adds the trail if it is new.
+    pub(crate) fn store_in<'a>(&self, trails: &'a mut Trails, trail: &TrailName) -> io::Result<&'a mut Store> {
+        if !trails.contains_key(trail) {
+            trails.insert(trail.clone(), Store::open(&self.root, trail, &[])?);
+        }
+        Ok(trails.get_mut(trail).expect("it was just added"))
     }
 }
 
-fn copy_blocks(store: &mut Store, cluster: &str, trail: &TrailName, mut blocks: &[u8]) -> io::Result<()> {
-    while let Some(head) = Head::read(&mut &*blocks)? {
-        let length = usize::try_from(head.length + head.header.bytes).map_err(io::Error::other)?;
-        let block = blocks.get(..length).ok_or(io::ErrorKind::UnexpectedEof)?;
-        blocks = &blocks[length..];
+/// The trail of the node's last start, unless its last block is missing. The next block could not link to that one, and
+/// must not take its number, because the keepers have it. Such a trail becomes a copy, which they repair.
+fn continued_trail(root: &Path, node: u64, trails: &mut Trails) -> io::Result<Option<TrailName>> {
+    let name: Option<TrailName> = String::from_utf8_lossy(&read_or_empty(&root.join(OWN))?).parse().ok();
+    let Some(store) = name.filter(|name| name.node() == node).and_then(|name| trails.get_mut(&name)) else {
+        return Ok(None);
+    };
 
-        let number = head.header.number;
-        if number <= store.last.number {
-            continue;
-        }
-
-        let records = &block[usize::try_from(head.length).map_err(io::Error::other)?..];
-        // After a gap in the numbers, this node lacks the previous block, so it cannot check the link.
-        let follows = head.header.previous == store.last.sha256 || number > store.last.number + 1;
-        if head.header.cluster != cluster || head.header.trail != *trail || !follows || !head.matches_hash_of(records) {
-            return Err(io::Error::other(format!(
-                "cannot copy block {number} of trail {trail}: it is damaged or from another chain"
-            )));
-        }
-
-        store.append(&head, block)?;
-        for journal in
-            file_numbers(&store.directory, journal::EXTENSION)?.into_iter().filter(|journal| *journal <= number)
-        {
-            remove_if_exists(&store.journal(journal))?;
-        }
+    // Journals are signed in order, so each number below the first one was a block.
+    let first_journal = store.journals.range(store.last.number + 1..).next();
+    let signed = first_journal.map_or(0, |number| number - 1).max(store.signed());
+    if signed == store.last.number && !store.has_ended {
+        return Ok(Some(store.name.clone()));
     }
-    Ok(())
+
+    tracing::warn!(trail = %store.name, block = signed, "cannot continue the node's audit trail; beginning a new one");
+    store.ledger.signed = signed;
+    store.save_ledger()?;
+    Ok(None)
 }
 
-fn copy_lines(store: &Store, number: u64, offset: u64, lines: &[u8]) -> io::Result<()> {
-    if number != store.last.number + 1 {
-        return Ok(());
+fn begin_trail(root: &Path, mut name: TrailName, trails: &mut Trails) -> io::Result<TrailName> {
+    while trails.contains_key(&name) {
+        name = name.successor();
     }
-    let options = OpenOptions::new().create(true).truncate(false).write(true).mode(0o600).to_owned();
-    let journal = options.open(store.journal(number))?;
-    if journal.metadata()?.len() == offset {
-        journal.write_all_at(lines, offset)?;
-    }
-    Ok(())
-}
-
-/// The trail that the node writes: the one of its earlier starts, or a new one. Copies of its lost trails, which it got back from its
-/// peers, are not its own any longer.
-fn own_name(root: &Path, new: TrailName) -> io::Result<TrailName> {
-    let path = root.join(OWN);
-    let known: Option<TrailName> = String::from_utf8(read_or_empty(&path)?).ok().and_then(|name| name.parse().ok());
-    if let Some(known) = known.filter(|known| known.node() == new.node()) {
-        return Ok(known);
-    }
-
-    // Write and rename, so that a crash cannot leave a partial name.
-    let draft = root.join(format!("{OWN}.new"));
-    let mut file = fs::File::create(&draft)?;
-    file.write_all(new.to_string().as_bytes())?;
-    sync(&file)?;
-    fs::rename(&draft, &path)?;
-    sync_directory(root)?;
-    Ok(new)
+    trails.insert(name.clone(), Store::open(root, &name, &[])?);
+    replace(&root.join(OWN), name.to_string().as_bytes())?;
+    Ok(name)
 }
 
 /// Opens a file for reading. A missing file reads as empty.
@@ -485,7 +398,7 @@ fn open_or_empty(path: &Path) -> io::Result<Box<dyn BufRead>> {
 }
 
 /// Reads a file. A missing file reads as empty.
-fn read_or_empty(path: &Path) -> io::Result<Vec<u8>> {
+pub(crate) fn read_or_empty(path: &Path) -> io::Result<Vec<u8>> {
     match fs::read(path) {
         Err(cause) if cause.kind() == io::ErrorKind::NotFound => Ok(Vec::new()),
         read => read,

@@ -4,12 +4,12 @@
 //! the first in base64. The header contains the hash of the records and the hash of the previous block's header. So after any
 //! change, removal or insertion, all later blocks would need new signatures.
 
-use crate::TrailName;
 use crate::journal::is_whole;
 use crate::limits::{HEADER_BYTES_MAX, RECORDS_BYTES_MAX};
 use crate::record::event_time;
+use crate::{PublicKey, TrailName};
 use base64::prelude::{BASE64_STANDARD, Engine as _};
-use crypto::sha256;
+use crypto::{KeyPairSpec, Message, Sha, SignatureScheme, sha256};
 use lz4_flex::frame::{BlockSize, FrameDecoder, FrameEncoder, FrameInfo};
 use serde::{Deserialize, Serialize};
 use std::collections::BTreeMap;
@@ -86,7 +86,7 @@ impl Head {
     /// Reads both lines; `None` at the end of the input.
     pub(crate) fn read(input: &mut impl BufRead) -> io::Result<Option<Self>> {
         let Some(line) = read_line(input)? else { return Ok(None) };
-        check_format(&line)?;
+        check_format("a block", &line, FORMAT)?;
         let signature = read_line(input)?.ok_or(io::ErrorKind::UnexpectedEof)?;
         let header: Header = serde_json::from_slice(&line).map_err(io::Error::other)?;
         if header.format != FORMAT {
@@ -124,6 +124,47 @@ impl Head {
     pub(crate) fn matches_hash_of(&self, records: &[u8]) -> bool {
         hex::encode(sha256(records)) == self.header.sha256
     }
+
+    pub(crate) fn is_signed_by(&self, key: &PublicKey) -> bool {
+        let scheme = SignatureScheme::Ecdsa(Sha::Sha256);
+        crypto::verify(KeyPairSpec::P256, scheme, &key.der, Message::Raw(&self.line), &self.signature)
+    }
+
+    /// True if one of `keys` has signed the header, or there is none to check it with.
+    pub(crate) fn passes(&self, keys: &[PublicKey]) -> bool {
+        keys.is_empty() || keys.iter().any(|key| self.is_signed_by(key))
+    }
+}
+
+/// A block whose records have the hash that its header states.
+pub(crate) struct Block {
+    pub head: Head,
+    pub encoded: Vec<u8>,
+}
+
+impl Block {
+    /// Returns `None` for a damaged block.
+    pub(crate) fn parse(encoded: Vec<u8>) -> Option<Self> {
+        let mut records = encoded.as_slice();
+        let head = Head::read(&mut records).ok()??;
+        head.matches_hash_of(records).then_some(Self { head, encoded })
+    }
+
+    /// Its records, one to a line.
+    pub(crate) fn lines(&self) -> io::Result<Vec<u8>> {
+        decompress(self.records())
+    }
+
+    /// True if its records begin with `lines`. Decompresses no more than that.
+    pub(crate) fn starts_with(&self, lines: &[u8]) -> io::Result<bool> {
+        let mut start = Vec::with_capacity(lines.len());
+        FrameDecoder::new(self.records()).take(lines.len() as u64).read_to_end(&mut start)?;
+        Ok(start == lines)
+    }
+
+    fn records(&self) -> &[u8] {
+        &self.encoded[self.head.length as usize..]
+    }
 }
 
 /// Reads the head and the compressed records of the next block; `None` at the end of the input.
@@ -133,16 +174,16 @@ pub(crate) fn read_block(input: &mut impl BufRead) -> io::Result<Option<(Head, V
     Ok(Some((head, compressed)))
 }
 
-/// Rejects the header of a later format, whose other members may differ, with [`io::ErrorKind::Unsupported`].
-fn check_format(header: &[u8]) -> io::Result<()> {
+/// Rejects JSON of a later format, whose other members may differ, with [`io::ErrorKind::Unsupported`].
+pub(crate) fn check_format(subject: &str, json: &[u8], known: u32) -> io::Result<()> {
     #[derive(Deserialize)]
     struct Format {
         format: u32,
     }
-    match serde_json::from_slice(header) {
-        Ok(Format { format }) if format > FORMAT => {
+    match serde_json::from_slice(json) {
+        Ok(Format { format }) if format > known => {
             let text = format!(
-                "a block has format {format}, and this version reads formats up to {FORMAT}: install a version that reads it"
+                "{subject} has format {format}, and this version reads formats up to {known}: install a version that reads it"
             );
             Err(io::Error::new(io::ErrorKind::Unsupported, text))
         }
@@ -182,7 +223,7 @@ pub(crate) enum End {
     Lost,
 }
 
-/// Makes the block of a journal, one record to a line. A line that was cut off ends it.
+/// Makes the block of a journal, one record to a line. A line that is cut off or damaged is left out.
 pub(crate) fn encode(place: &Place<'_>, journal: impl BufRead, sign: Sign<'_>) -> io::Result<Vec<u8>> {
     let Compressed { records, count, from, to } = compress(journal)?;
     let header = Header {
@@ -225,7 +266,12 @@ fn compress(mut journal: impl BufRead) -> io::Result<Compressed> {
     let mut compressed = Compressed::default();
     let mut line = Vec::new();
 
-    while journal.read_until(b'\n', &mut line)? > 0 && is_whole(&line) {
+    while journal.read_until(b'\n', &mut line)? > 0 {
+        if !is_whole(&line) {
+            line.clear();
+            continue;
+        }
+
         encoder.write_all(&line)?;
         compressed.count += 1;
         if let Some(time) = event_time(&line) {

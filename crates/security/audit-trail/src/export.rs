@@ -68,7 +68,7 @@ pub fn write_records(path: &Path, (from, to): (&str, &str), output: &mut impl Wr
         })?;
 
         for number in file_numbers(trail, journal::EXTENSION)?.into_iter().filter(|number| *number > last) {
-            write(whole_lines(&fs::read(journal_path(trail, number))?))?;
+            write(&whole_lines(&fs::read(journal_path(trail, number))?))?;
         }
     }
     Ok(())
@@ -96,6 +96,10 @@ fn each_block_of(file: &Path, tail: Tail, mut each: impl FnMut(&Head, &[u8]) -> 
     let mut offset = 0;
     loop {
         match read_block(&mut input) {
+            Ok(Some((head, compressed))) if !head.matches_hash_of(&compressed) => {
+                let text = format!("failed to read {}: block {} is damaged", file.display(), head.header.number);
+                return Err(io::Error::new(io::ErrorKind::InvalidData, text));
+            }
             Ok(Some((head, compressed))) => {
                 each(&head, &compressed)?;
                 offset += head.length + head.header.bytes;

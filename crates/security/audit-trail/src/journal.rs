@@ -2,12 +2,12 @@
 
 use crate::limits::BLOCK_BYTES;
 use crate::record::lines;
-use crate::sync::sync_directory;
+use crate::sync::{replace, sync_directory};
 use rustix::fs::{FallocateFlags, fallocate};
 use std::fs::{File, OpenOptions};
 use std::io::{self, Write as _};
-use std::os::unix::fs::OpenOptionsExt as _;
-use std::path::Path;
+use std::os::unix::fs::{FileExt as _, OpenOptionsExt as _};
+use std::path::{Path, PathBuf};
 use std::time::Instant;
 
 /// The file extension of journals.
@@ -17,6 +17,7 @@ pub(crate) const EXTENSION: &str = "journal";
 pub(crate) struct Journal {
     /// The number of the block that it becomes.
     pub number: u64,
+    pub path: PathBuf,
     file: File,
     /// Its length in bytes.
     pub length: u64,
@@ -31,14 +32,14 @@ pub(crate) struct Journal {
 impl Journal {
     /// Creates an empty journal. Its name is on disk on return.
     pub(crate) fn create(path: &Path, number: u64) -> io::Result<Self> {
-        let file = OpenOptions::new().create(true).append(true).mode(0o600).open(path)?;
+        let file = OpenOptions::new().create(true).read(true).append(true).mode(0o600).open(path)?;
         file.set_len(0)?;
 
         // Reserved space lets calls succeed for a while on a full disk. If reserving fails, they only fail sooner.
         let _ = fallocate(&file, FallocateFlags::KEEP_SIZE, 0, 2 * BLOCK_BYTES);
 
         sync_directory(path.parent().expect("a journal is in a directory"))?;
-        Ok(Self { number, file, length: 0, synced: 0, since: None, is_closed: false })
+        Ok(Self { number, path: path.to_owned(), file, length: 0, synced: 0, since: None, is_closed: false })
     }
 
     /// Appends a line without syncing. The line survives a crash of the process, but not a power loss.
@@ -57,6 +58,19 @@ impl Journal {
         Ok(())
     }
 
+    /// Writes the file again if another program has deleted it, and returns true then.
+    pub(crate) fn restore(&mut self) -> io::Result<bool> {
+        if self.is_closed || self.path.exists() {
+            return Ok(false);
+        }
+
+        let mut content = vec![0; self.length as usize];
+        self.file.read_exact_at(&mut content, 0)?;
+        replace(&self.path, &content)?;
+        self.file = OpenOptions::new().read(true).append(true).open(&self.path)?;
+        Ok(true)
+    }
+
     /// The file to sync, and its length. `None` if everything is on disk.
     pub(crate) fn unsynced(&self) -> io::Result<Option<(File, u64)>> {
         if self.synced == self.length {
@@ -66,10 +80,19 @@ impl Journal {
     }
 }
 
-/// The complete lines at the start of a journal. The rest was cut off when the process or machine stopped.
-pub(crate) fn whole_lines(journal: &[u8]) -> &[u8] {
-    let whole: usize = lines(journal).take_while(|line| is_whole(line)).map(<[u8]>::len).sum();
-    &journal[..whole]
+/// Removes the zeros that a power failure can leave at the end of a journal. A copy then fetches that part again.
+pub(crate) fn truncate_unwritten(path: &Path) -> io::Result<()> {
+    let content = std::fs::read(path)?;
+    let written = content.iter().rposition(|byte| *byte != 0).map_or(0, |last| last + 1);
+    if written == content.len() {
+        return Ok(());
+    }
+    OpenOptions::new().write(true).open(path)?.set_len(written as u64)
+}
+
+/// The complete lines of a journal. Any other one is damaged, or was cut off when the process or machine stopped.
+pub(crate) fn whole_lines(journal: &[u8]) -> Vec<u8> {
+    lines(journal).filter(|line| is_whole(line)).collect::<Vec<_>>().concat()
 }
 
 /// True if a line has the beginning and the end of a record.
@@ -83,8 +106,9 @@ mod tests {
 
     #[test]
     fn a_torn_end_is_no_record() {
-        let rows: [(&[u8], &[u8]); 5] = [
+        let rows: [(&[u8], &[u8]); 6] = [
             (b"", b""),
+            (b"{1}\nz2}\n{3}\n", b"{1}\n{3}\n"),
             (b"{1}\n{2}\n", b"{1}\n{2}\n"),
             (b"{1}\n{2}", b"{1}\n"),
             (b"{1}\n{2", b"{1}\n"),

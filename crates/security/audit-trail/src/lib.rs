@@ -5,6 +5,7 @@
 //! ```text
 //! audit/public-key.pem               verifies the signatures
 //! audit/partial                      exists if the node lacks records of other nodes
+//! audit/ledger-2-9f1c2a7b.json       which blocks of a trail exist, have expired or are lost
 //! audit/2-9f1c2a7b/                  a trail: the id of its node, and a random part
 //! audit/2-9f1c2a7b/000000000001.blocks   blocks 1, 2, 3 and so on
 //! audit/2-9f1c2a7b/000000000042.journal  records that are not in a block yet, one to a line
@@ -15,14 +16,19 @@
 
 mod archive;
 mod block;
+mod copies;
 mod export;
+mod holding;
+mod holes;
 mod journal;
+mod ledger_file;
 mod limits;
 mod name;
 mod partial;
 mod placement;
 mod prefilter;
 mod public_keys;
+mod ranges;
 mod record;
 mod retention;
 mod search;
@@ -32,15 +38,19 @@ mod sync;
 mod tests;
 mod verify;
 
-pub use archive::{Archive, Piece};
+pub use archive::Archive;
 pub use block::{Header, Link, Links, Sign};
+pub use copies::Piece;
 pub use export::{export, write_records};
+pub use holding::{Holding, Inventory, Ledger, has_heard_enough};
+pub use holes::{Hole, holes_in};
 pub use limits::{BLOCK_BYTES, JOURNAL_BYTES_MAX};
 pub use name::TrailName;
 pub use partial::is_partial;
 pub use placement::{Candidate, Role, keepers};
 pub use prefilter::Prefilter;
 pub use public_keys::{PublicKey, read_public_keys, write_public_keys};
+pub use ranges::Ranges;
 pub use record::{Attribute, FoundRecord, FoundResource};
 pub use retention::{Backlog, Retention, RetentionLimits};
 pub use search::{Page, Place, Query, Search, Signed};

@@ -15,7 +15,7 @@ pub(crate) const FILE_BYTES: u64 = if cfg!(test) { 8 << 10 } else { 32 << 20 };
 pub(crate) const HEADER_BYTES_MAX: u64 = 256 * 1024;
 /// Maximum length of the records of a block, in bytes: a journal may grow beyond its size while it cannot be signed.
 pub(crate) const RECORDS_BYTES_MAX: u64 = 1 << 30;
-/// Blocks and lines that a peer gets at a time, in bytes. One block may be longer.
+/// Blocks and lines that a peer gets at a time, in bytes. The last block may exceed it.
 pub(crate) const PIECE_BYTES_MAX: u64 = 2 << 20;
 /// Records that one search reads, in bytes: about 0.2 s of a core. Its page may then have fewer records than asked for.
 pub(crate) const SEARCH_BYTES_MAX: u64 = 128 << 20;
@@ -25,3 +25,6 @@ pub(crate) const KEEPERS_PER_SITE: usize = 3;
 pub(crate) const RATE_SECONDS_MAX: u64 = 24 * 3_600;
 /// The shortest time for that average, in seconds: a quiet node signs one block in it.
 pub(crate) const RATE_SECONDS_MIN: u64 = 60;
+/// A record has the time at which its call began, so it can be older than earlier ones. By this much, in seconds, the
+/// period of a hole reaches into its neighbours.
+pub(crate) const RECORD_DELAY_SECONDS_MAX: i64 = 300;

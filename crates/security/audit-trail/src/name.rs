@@ -20,6 +20,11 @@ impl TrailName {
         Self { node, random: u32::from_be_bytes(random) }
     }
 
+    /// Another name for a trail of the same node.
+    pub(crate) fn successor(&self) -> Self {
+        Self { node: self.node, random: self.random.wrapping_add(1) }
+    }
+
     /// The node that writes or wrote the trail.
     pub fn node(&self) -> u64 {
         self.node

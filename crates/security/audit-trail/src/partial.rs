@@ -44,14 +44,18 @@ impl Archive {
         self.trails().get(trail)?.above(0).map(|entry| entry.number)
     }
 
-    /// Deletes the old part of a copy that was not updated for longer than a keeper's retention. `first_kept` is that
-    /// keeper's [`Self::first_block`]. Verification would report the expired blocks after that part as missing.
+    /// Deletes the old part of a copy that was not updated for longer than a keeper's retention. `first_kept` is the
+    /// first block that has not expired there. Verification would report the expired blocks after that part as missing.
     ///
     /// # Errors
     /// When a file cannot be deleted.
     pub fn remove_stale_copy(&self, trail: &TrailName, first_kept: u64) -> io::Result<()> {
-        match self.trails_mut().get_mut(trail) {
-            Some(store) => store.remove_before_gap(first_kept),
+        match self.trails_mut().get_mut(trail).filter(|_| trail != self.own()) {
+            Some(store) => {
+                store.ledger.expired = store.ledger.expired.max(first_kept.saturating_sub(1));
+                store.save_ledger()?;
+                store.remove_before_gap(first_kept)
+            }
             None => Ok(()),
         }
     }

@@ -1,15 +1,16 @@
-//! Searches all trails and merges their records, newest first.
+//! Searches all trails and merges their records, newest first. A search over a hole fails.
 
+use crate::archive::read_or_empty;
 use crate::journal::whole_lines;
 use crate::limits::SEARCH_BYTES_MAX;
 use crate::record::{Attribute, FoundRecord, event_time, lines as lines_of, parse, seconds};
-use crate::{Archive, Prefilter, TrailName};
+use crate::{Archive, Hole, Prefilter, TrailName};
 use serde::{Deserialize, Serialize};
 use std::collections::BTreeMap;
-use std::{fs, io};
+use std::io;
 
 /// The arguments of [`Archive::search`]. Nodes send them and the [`Page`] to each other as JSON, so the names are fixed.
-#[derive(Debug, Serialize, Deserialize)]
+#[derive(Debug, Clone, Serialize, Deserialize)]
 pub struct Search {
     /// The filter.
     pub query: Query,
@@ -55,6 +56,9 @@ pub struct Page {
     /// Seconds since 1970 of about the oldest record of the account that was searched, whether it matched or not.
     #[serde(default, skip_serializing_if = "Option::is_none")]
     pub oldest: Option<i64>,
+    /// The accepted losses of records that the search might have found, as sentences.
+    #[serde(default, skip_serializing_if = "Vec::is_empty")]
+    pub losses: Vec<String>,
 }
 
 /// Signed records that follow known blocks.
@@ -87,7 +91,7 @@ impl Archive {
     /// Up to `limit` records. There may be fewer before the last page, since a search reads a limited part of the trails at a time.
     ///
     /// # Errors
-    /// When a file cannot be read.
+    /// When a file cannot be read, or the query's period has a [`Hole`] that is not accepted.
     pub fn search(&self, query: &Query, from: Option<Place>, limit: usize) -> io::Result<Page> {
         self.search_within(query, from, limit, SEARCH_BYTES_MAX)
     }
@@ -99,6 +103,7 @@ impl Archive {
         limit: usize,
         bytes_max: u64,
     ) -> io::Result<Page> {
+        self.accepted_losses(query)?;
         let places = from.unwrap_or_else(|| self.newest_places());
         // Split the read budget between the trails, so that every page makes progress in all of them.
         let bytes_left = (bytes_max / places.len().max(1) as u64).max(1);
@@ -130,17 +135,25 @@ impl Archive {
 
         records.sort_by_key(|record| std::cmp::Reverse(record.event_time));
         let oldest = scans.iter().filter_map(|scan| scan.oldest).min();
+        // Again, because another reader may have found damage that this one has then skipped.
+        let losses = self.accepted_losses(query)?;
         if scans.iter().all(TrailScan::is_done) {
-            return Ok(Page { records, next: None, oldest });
+            return Ok(Page { records, next: None, oldest, losses });
         }
         let next = scans.into_iter().map(|scan| (scan.trail, scan.position)).collect();
-        Ok(Page { records, next: Some(next), oldest })
+        Ok(Page { records, next: Some(next), oldest, losses })
+    }
+
+    /// Describes the holes in the query's period. Fails for one that is not accepted.
+    fn accepted_losses(&self, query: &Query) -> io::Result<Vec<String>> {
+        let holes = self.holes().into_iter().filter(|hole| hole.overlaps(query.times));
+        holes.map(|hole| if hole.is_accepted { Ok(hole.to_string()) } else { Err(io::Error::other(hole)) }).collect()
     }
 
     /// The signed records of an account from `since` on (seconds since 1970) that follow the blocks `after`. Stops after `bytes_max`.
     ///
     /// # Errors
-    /// When a file cannot be read.
+    /// When a file cannot be read, or only blocks in or behind a [`Hole`] are left. So a hole holds up no other trail.
     pub fn signed(
         &self,
         account: &str,
@@ -151,39 +164,58 @@ impl Archive {
         let query = Query { account: account.to_owned(), times: (since, i64::MAX), attribute: None, prefilter: None };
         let mut signed = Signed { records: Vec::new(), blocks: after, is_all: true };
         let mut bytes_left = bytes_max;
+        let mut has_advanced = false;
+        let mut obstacle = None;
 
         for trail in self.names() {
             let last = signed.blocks.entry(trail.clone()).or_default();
-            while let Some(number) = self.above(&trail, *last) {
+            loop {
+                let number = match self.next_signed(&trail, *last, query.times) {
+                    Ok(Some(number)) => number,
+                    Ok(None) => break,
+                    Err(hole) => {
+                        obstacle = Some(hole);
+                        break;
+                    }
+                };
                 if bytes_left == 0 {
                     signed.is_all = false;
                     return Ok(signed);
                 }
 
-                let lines = self.lines(&trail, number, query.times)?.unwrap_or_default();
+                let lines = self.block_lines(&trail, number, query.times)?;
                 signed.records.extend(matches(&lines, usize::MAX, &query).into_iter().map(|(_, record)| record));
                 bytes_left = bytes_left.saturating_sub(lines.len());
                 *last = number;
+                has_advanced = true;
             }
         }
-        Ok(signed)
+
+        match obstacle {
+            Some(hole) if !has_advanced => Err(io::Error::other(hole)),
+            _ => Ok(Signed { is_all: obstacle.is_none(), ..signed }),
+        }
     }
 
-    /// The next block above `number`.
-    fn above(&self, trail: &TrailName, number: u64) -> Option<u64> {
-        self.trails().get(trail)?.above(number).map(|entry| entry.number)
+    /// The next block above `last`, or the hole in front of it that can have records of these times.
+    fn next_signed(&self, trail: &TrailName, last: u64, times: (i64, i64)) -> Result<Option<u64>, Hole> {
+        let trails = self.trails();
+        let store = &trails[trail];
+        let next = store.above(last).map(|entry| entry.number);
+
+        let is_between = |hole: &Hole| hole.blocks.1 > last && hole.blocks.0 <= next.unwrap_or(u64::MAX);
+        let mut holes = store.holes().into_iter().filter(is_between);
+        holes.find(|hole| !hole.is_accepted && hole.overlaps(times)).map_or(Ok(next), Err)
     }
 
     fn newest_places(&self) -> Place {
-        let trails = self.trails();
-        let newest = trails.iter().map(|(name, store)| (name.clone(), self.newest(name, store)));
-        newest.map(|(name, block)| (name, Position { block, record: usize::MAX })).collect()
+        self.names().into_iter().map(|trail| (trail.clone(), self.below(&trail, u64::MAX))).collect()
     }
 
     /// Searches the current block of a trail, and moves to the next one if it has no match.
     fn advance(&self, scan: &mut TrailScan, query: &Query) -> io::Result<()> {
         let Position { block, record } = scan.position;
-        let lines = self.lines(&scan.trail, block, query.times)?.unwrap_or_default();
+        let lines = self.lines(&scan.trail, block, query.times)?;
         scan.bytes_left = scan.bytes_left.saturating_sub(lines.len() as u64);
         scan.oldest = first_time(&lines, query).or(scan.oldest);
         scan.found = matches(&lines, record, query);
@@ -196,26 +228,34 @@ impl Archive {
     /// The place of the next block or journal below `number`.
     fn below(&self, trail: &TrailName, number: u64) -> Position {
         let trails = self.trails();
-        let block = trails.get(trail).and_then(|store| match number > store.last.number + 1 {
-            true => Some(number - 1), // a journal that waits for its signature
-            false => store.below(number).map(|entry| entry.number),
-        });
-        block.map_or(DONE, |block| Position { block, record: usize::MAX })
+        let Some(store) = trails.get(trail) else { return DONE };
+        let block = store.entries_below(number).last().map(|entry| entry.number);
+        let journal = store.journals.range(..number).next_back().copied();
+        block.max(journal).map_or(DONE, |block| Position { block, record: usize::MAX })
     }
 
-    /// The records of a block or journal, one to a line; `None` if it has none from these times.
-    fn lines(&self, trail: &TrailName, number: u64, (from, to): (i64, i64)) -> io::Result<Option<Vec<u8>>> {
+    /// The records of a block or journal, one to a line. Empty if it has expired, or has none from these times.
+    fn lines(&self, trail: &TrailName, number: u64, times: (i64, i64)) -> io::Result<Vec<u8>> {
         let trails = self.trails();
-        let Some(store) = trails.get(trail) else { return Ok(None) };
-        let Some(entry) = store.entry(number) else {
-            return match fs::read(store.journal(number)) {
-                Ok(journal) => Ok(Some(whole_lines(&journal).to_vec())),
-                Err(cause) if cause.kind() == io::ErrorKind::NotFound => Ok(None),
-                Err(cause) => Err(cause),
-            };
-        };
-        let is_wanted = entry.times.is_some_and(|(first, last)| first <= to && last >= from);
-        if is_wanted { store.lines(entry).map(Some) } else { Ok(None) }
+        let Some(store) = trails.get(trail) else { return Ok(Vec::new()) };
+        if store.entry(number).is_none() {
+            return Ok(whole_lines(&read_or_empty(&store.journal(number))?));
+        }
+
+        drop(trails);
+        self.block_lines(trail, number, times)
+    }
+
+    fn block_lines(&self, trail: &TrailName, number: u64, (from, to): (i64, i64)) -> io::Result<Vec<u8>> {
+        let entry = self.trails()[trail].entry(number).copied();
+        if entry.is_some_and(|entry| entry.times.is_none_or(|(first, last)| first > to || last < from)) {
+            return Ok(Vec::new());
+        }
+
+        match self.block(trail, number, &[])? {
+            Some(block) => block.lines(),
+            None => Err(io::Error::other(self.trails()[trail].hole((number, number)))),
+        }
     }
 }
 

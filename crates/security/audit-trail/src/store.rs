@@ -1,14 +1,23 @@
-//! The append-only files of one node's audit log (its trail), with an index in memory.
+//! The files of one node's audit log (its trail), with an index in memory.
 //!
-//! A file is a sequence of blocks. A block is a signed header followed by compressed audit records.
+//! A file is a run of consecutive blocks. A block is a signed header followed by compressed audit records.
 
-use crate::block::{HEADER_START, Head, Header, Link, decompress};
-use crate::journal;
+mod damage;
+mod load;
+
+pub(crate) use load::is_damaged_at;
+
+use crate::archive::remove_if_exists;
+use crate::block::{Block, Head, Header, Link};
 use crate::limits::FILE_BYTES;
 use crate::record::seconds;
 use crate::sync::{sync, sync_directory};
+use crate::{Ledger, PublicKey, Ranges, TrailName, journal, ledger_file};
+use rustix::io::Errno;
+use std::collections::BTreeSet;
 use std::fs::{self, File, OpenOptions};
-use std::io::{self, BufReader, Read as _, Seek as _, SeekFrom};
+use std::io;
+use std::ops::Range;
 use std::os::unix::fs::{FileExt as _, OpenOptionsExt as _};
 use std::path::{Path, PathBuf};
 
@@ -17,13 +26,22 @@ const EXTENSION: &str = "blocks";
 
 /// The blocks of one trail. A file is named after its first block.
 pub(crate) struct Store {
+    pub name: TrailName,
     pub directory: PathBuf,
-    /// Every block, in the order of numbers.
+    /// Every readable block, in the order of numbers.
     entries: Vec<Entry>,
-    /// The last block.
+    /// Their numbers, without those of blocks whose successor links to another block.
+    pub blocks: Ranges,
+    /// The numbers of the journals.
+    pub journals: BTreeSet<u64>,
+    /// The last block. It stays if that block is damaged later.
     pub last: Link,
-    /// True if nothing follows the last block, since its node is gone.
+    /// True if nothing follows the last block, since nobody writes the trail.
     pub has_ended: bool,
+    pub ledger: Ledger,
+    saved_ledger: Option<Ledger>,
+    /// The files that are not exactly one run of `entries`.
+    damaged_files: BTreeSet<u64>,
 }
 
 /// The location of a block in its file.
@@ -33,19 +51,35 @@ pub(crate) struct Entry {
     /// The number of the file's first block.
     pub file: u64,
     offset: u64,
-    /// Length of the lines in front of the records, in bytes.
-    head: u64,
-    /// Length of the compressed records, in bytes.
-    records: u64,
+    length: u64,
+    /// The [`short_hash`] of its header, and the one that it states for its predecessor.
+    hash: Option<u64>,
+    previous: Option<u64>,
     /// Seconds since 1970 of the earliest and the latest record; `None` without records.
     pub times: Option<(i64, i64)>,
 }
 
 impl Entry {
-    fn new(file: u64, offset: u64, head: &Head) -> Self {
-        let Header { number, bytes, from, to, .. } = &head.header;
-        let times = seconds(from).zip(seconds(to));
-        Self { number: *number, file, offset, head: head.length, records: *bytes, times }
+    fn new(file: u64, offset: u64, head: &Head, link: &Link) -> Self {
+        let Header { number, bytes, from, to, previous, .. } = &head.header;
+        Self {
+            number: *number,
+            file,
+            offset,
+            length: head.length + bytes,
+            hash: short_hash(&link.sha256),
+            previous: short_hash(previous),
+            times: seconds(from).zip(seconds(to)),
+        }
+    }
+
+    /// True if `next` follows another block with this number.
+    fn is_disowned_by(&self, next: &Self) -> bool {
+        next.number == self.number + 1 && next.previous.is_some() && next.previous != self.hash
+    }
+
+    fn span(&self) -> Range<usize> {
+        self.offset as usize..self.end() as usize
     }
 
     fn end(&self) -> u64 {
@@ -54,7 +88,7 @@ impl Entry {
 
     /// Length of the block, in bytes.
     pub(crate) fn bytes(&self) -> u64 {
-        self.head + self.records
+        self.length
     }
 }
 
@@ -70,111 +104,102 @@ pub struct Removed {
 }
 
 impl Store {
-    /// Builds the index from the files. A torn last block is truncated: its records are still in the journal.
-    ///
-    /// A damaged block in front of an intact one stays on disk, where verification reports it.
-    pub(crate) fn open(directory: &Path) -> io::Result<Self> {
-        fs::create_dir_all(directory)?;
-        let mut store = Self::empty(directory);
+    /// The highest block that is known to exist.
+    pub(crate) fn signed(&self) -> u64 {
+        self.ledger.signed.max(self.last.number)
+    }
 
-        let files = file_numbers(directory, EXTENSION)?;
-        for (index, file) in files.iter().enumerate() {
-            let intact_length = store.read_file(*file)?;
-            if index + 1 == files.len() {
-                store.repair_tail(*file, intact_length)?;
+    /// Writes the ledger if it has changed. Durable on return.
+    pub(crate) fn save_ledger(&mut self) -> io::Result<()> {
+        if self.saved_ledger.as_ref() != Some(&self.ledger) {
+            ledger_file::write(self.root(), &self.name, &self.ledger)?;
+            self.saved_ledger = Some(self.ledger.clone());
+        }
+        Ok(())
+    }
+
+    /// True if the trail has no block of this number, or one that has to give way to this one.
+    pub(crate) fn needs(&self, head: &Head) -> bool {
+        let number = head.header.number;
+        let Some(present) = self.entry(number) else { return true };
+        if self.has_ended && number == self.last.number {
+            return !head.header.lost;
+        }
+
+        let next = self.above(number).filter(|next| present.is_disowned_by(next));
+        next.is_some_and(|next| next.previous == short_hash(&head.link().sha256))
+    }
+
+    /// Stores an encoded block, in the place of any block or journal of its number. Durable on return.
+    pub(crate) fn insert(&mut self, head: &Head, block: &[u8]) -> io::Result<()> {
+        let number = head.header.number;
+        self.drop_from_index(number);
+        self.save_ledger()?;
+        // Readers take the files in the order of their names, so no file may span the new block.
+        if number <= self.last.number || self.damaged_files.contains(&number) {
+            self.clean_damaged_files()?;
+        }
+
+        let (file, offset) = match self.entries_below(number).last() {
+            Some(previous) if previous.number + 1 == number && self.has_room_after(previous) => {
+                (previous.file, previous.end())
+            }
+            _ => (number, 0),
+        };
+        self.write_at(file, offset, block)?;
+
+        let link = head.link();
+        self.add_to_index(Entry::new(file, offset, head, &link));
+        self.raise_last(head, link);
+        self.journals_replaced_by(&head.header).into_iter().try_for_each(|journal| self.remove_journal(journal))
+    }
+
+    fn has_room_after(&self, entry: &Entry) -> bool {
+        entry.end() < FILE_BYTES && !self.damaged_files.contains(&entry.file)
+    }
+
+    fn write_at(&self, file: u64, offset: u64, block: &[u8]) -> io::Result<()> {
+        let opened = open_for_writing(&self.path(file))?;
+        opened.set_len(offset)?; // an earlier attempt may have failed halfway
+        opened.write_all_at(block, offset)?;
+        sync(&opened)?;
+        if offset == 0 { sync_directory(&self.directory) } else { Ok(()) }
+    }
+
+    fn add_to_index(&mut self, entry: Entry) {
+        let index = self.entries_below(entry.number).len();
+        self.entries.insert(index, entry);
+
+        let neighbours = &self.entries[index.saturating_sub(1)..self.entries.len().min(index + 2)];
+        if neighbours.windows(2).any(|pair| pair[0].is_disowned_by(&pair[1])) {
+            self.update_ranges();
+        } else {
+            self.blocks.insert(entry.number, entry.number);
+        }
+    }
+
+    fn update_ranges(&mut self) {
+        self.blocks = Ranges::default();
+        for (index, entry) in self.entries.iter().enumerate() {
+            if !self.entries.get(index + 1).is_some_and(|next| entry.is_disowned_by(next)) {
+                self.blocks.insert(entry.number, entry.number);
             }
         }
-        Ok(store)
     }
 
-    /// Truncates what follows the last readable block, unless it is a whole block whose header states a wrong length.
-    fn repair_tail(&mut self, file: u64, intact_length: u64) -> io::Result<()> {
-        let path = self.path(file);
-        let mut opened = OpenOptions::new().read(true).write(true).open(&path)?;
-        let mut tail = Vec::new();
-        opened.seek(SeekFrom::Start(intact_length))?;
-        opened.read_to_end(&mut tail)?;
-
-        let mut records = tail.as_slice();
-        let head = try_read_head(&mut records)?;
-        let Some(mut head) = head.filter(|head| head.matches_hash_of(records)) else {
-            return opened.set_len(intact_length);
-        };
-
-        // The hash proves the real length. With that, the header is again the one that was signed.
-        head.header.bytes = records.len() as u64;
-        head.line = serde_json::to_vec(&head.header)?;
-        let lines = head.lines();
-        head.length = lines.len() as u64;
-
-        // The block's journal is gone, so a crash must not tear it.
-        let draft_path = path.with_extension("new");
-        fs::copy(&path, &draft_path)?;
-        let draft = OpenOptions::new().write(true).open(&draft_path)?;
-        draft.set_len(intact_length)?;
-        draft.write_all_at(&[lines.as_slice(), records].concat(), intact_length)?;
-        sync(&draft)?;
-        fs::rename(&draft_path, &path)?;
-        sync_directory(&self.directory)?;
-
-        self.add_to_index(file, intact_length, &head);
-        Ok(())
-    }
-
-    /// Reads the newest file, and changes nothing. Fails with [`io::ErrorKind::Unsupported`] for a block of a later format.
-    pub(crate) fn read_newest(directory: &Path) -> io::Result<()> {
-        if let Some(newest) = file_numbers(directory, EXTENSION)?.last() {
-            Self::empty(directory).read_file(*newest)?;
+    fn raise_last(&mut self, head: &Head, link: Link) {
+        if link.number >= self.last.number {
+            self.last = link;
+            self.has_ended = head.header.lost;
         }
-        Ok(())
     }
 
-    fn empty(directory: &Path) -> Self {
-        Self { directory: directory.to_owned(), entries: Vec::new(), last: Link::default(), has_ended: false }
-    }
-
-    /// Adds the readable blocks of a file to the index. Returns the offset at which the last of them ends.
-    fn read_file(&mut self, file: u64) -> io::Result<u64> {
-        let path = self.path(file);
-        let blocks = match read_intact_file(&path)? {
-            Some(blocks) => blocks,
-            None => salvage_blocks(&fs::read(&path)?)?,
-        };
-
-        for block in &blocks {
-            self.add_to_index(file, block.offset, &block.head);
-        }
-        Ok(blocks.last().map_or(0, LocatedBlock::end))
-    }
-
-    fn add_to_index(&mut self, file: u64, offset: u64, head: &Head) {
-        self.entries.push(Entry::new(file, offset, head));
-        self.last = head.link();
-        self.has_ended = head.header.lost;
+    fn root(&self) -> &Path {
+        self.directory.parent().expect("a trail is in a directory")
     }
 
     fn path(&self, file: u64) -> PathBuf {
         numbered_path(&self.directory, file, EXTENSION)
-    }
-
-    /// Appends an encoded block. Durable on return.
-    pub(crate) fn append(&mut self, head: &Head, block: &[u8]) -> io::Result<()> {
-        let (file, offset) = match self.entries.last() {
-            // A gap begins a new file, so that the blocks before it can be deleted.
-            Some(last) if last.end() < FILE_BYTES && last.number + 1 == head.header.number => (last.file, last.end()),
-            _ => (head.header.number, 0),
-        };
-
-        let opened = OpenOptions::new().create(true).truncate(false).write(true).mode(0o600).open(self.path(file))?;
-        opened.set_len(offset)?; // an earlier attempt may have failed halfway
-        opened.write_all_at(block, offset)?;
-        sync(&opened)?;
-        if offset == 0 {
-            sync_directory(&self.directory)?;
-        }
-
-        self.add_to_index(file, offset, head);
-        Ok(())
     }
 
     /// The block with this number.
@@ -183,10 +208,9 @@ impl Store {
         Some(&self.entries[index])
     }
 
-    /// The highest block below `number`.
-    pub(crate) fn below(&self, number: u64) -> Option<&Entry> {
-        let index = self.entries.partition_point(|entry| entry.number < number);
-        index.checked_sub(1).map(|index| &self.entries[index])
+    /// All blocks below `number`, in order.
+    pub(crate) fn entries_below(&self, number: u64) -> &[Entry] {
+        &self.entries[..self.entries.partition_point(|entry| entry.number < number)]
     }
 
     /// The lowest block above `number`.
@@ -199,32 +223,17 @@ impl Store {
         &self.entries[self.entries.partition_point(|entry| entry.number <= number)..]
     }
 
-    /// The records of a block, one to a line.
-    pub(crate) fn lines(&self, entry: &Entry) -> io::Result<Vec<u8>> {
-        let mut records = vec![0; usize::try_from(entry.records).map_err(io::Error::other)?];
-        File::open(self.path(entry.file))?.read_exact_at(&mut records, entry.offset + entry.head)?;
-        decompress(&records)
-    }
-
-    /// Reads encoded blocks, starting with the first whose number is at least `number`. Returns as many as fit in
-    /// `bytes_max`, but at least one if any exists.
-    pub(crate) fn read(&self, number: u64, bytes_max: u64) -> io::Result<Vec<u8>> {
-        let index = self.entries.partition_point(|entry| entry.number < number);
-        let Some(first) = self.entries.get(index) else { return Ok(Vec::new()) };
-
-        let mut last = first;
-        for next in &self.entries[index + 1..] {
-            // A damaged block leaves a gap between its neighbours.
-            let is_adjacent = next.file == last.file && next.offset == last.end();
-            if !is_adjacent || next.end() - first.offset > bytes_max {
-                break;
-            }
-            last = next;
+    /// Reads a block; `None` if it is missing or damaged. Its signature is checked only if there are `keys`.
+    pub(crate) fn read_block(&self, number: u64, keys: &[PublicKey]) -> io::Result<Option<Block>> {
+        let Some(entry) = self.entry(number) else { return Ok(None) };
+        let mut encoded = vec![0; entry.span().len()];
+        match File::open(self.path(entry.file)).and_then(|file| file.read_exact_at(&mut encoded, entry.offset)) {
+            Err(cause) if is_damage(&cause) => return Ok(None),
+            read => read?,
         }
 
-        let mut blocks = vec![0; usize::try_from(last.end() - first.offset).map_err(io::Error::other)?];
-        File::open(self.path(first.file))?.read_exact_at(&mut blocks, first.offset)?;
-        Ok(blocks)
+        let is_intact = |block: &Block| short_hash(&block.head.link().sha256) == entry.hash && block.head.passes(keys);
+        Ok(Block::parse(encoded).filter(is_intact))
     }
 
     /// The files that may be deleted, each with its number, its length and the latest record time up to its end. The
@@ -247,10 +256,43 @@ impl Store {
         self.entries.iter().map(Entry::bytes).sum()
     }
 
-    /// Deletes a file.
-    pub(crate) fn remove(&mut self, file: u64) -> io::Result<()> {
-        fs::remove_file(self.path(file))?;
+    /// Deletes the oldest file for good.
+    pub(crate) fn expire(&mut self, file: u64) -> io::Result<()> {
+        let last = self.entries.iter().rfind(|entry| entry.file == file).map_or(0, |entry| entry.number);
+        self.ledger.deleted = self.ledger.deleted.max(last);
+
+        // The ledger comes first, so that a crash leaves no hole. On a full disk, the deletion has to make room for it.
+        match self.save_ledger() {
+            Err(cause)
+                if matches!(cause.kind(), io::ErrorKind::StorageFull | io::ErrorKind::QuotaExceeded)
+                    && !crate::is_failed_sync(&cause) => {}
+            saved => saved?,
+        }
+        self.remove(file)?;
+        self.save_ledger()
+    }
+
+    /// Forgets an accepted loss at the beginning of the trail once it is from before `oldest`, and deletes the journals
+    /// of expired blocks.
+    pub(crate) fn expire_losses(&mut self, oldest: i64) -> io::Result<()> {
+        let first = self.ledger.deleted + 1;
+        let leading = self.holes().into_iter().find(|hole| hole.is_accepted && hole.blocks.0 == first);
+        if let Some(hole) = leading.filter(|hole| hole.times.1 < oldest) {
+            self.ledger.deleted = hole.blocks.1;
+            self.save_ledger()?;
+        }
+
+        while let Some(&number) = self.journals.range(..=self.ledger.deleted).next() {
+            self.remove_journal(number)?;
+        }
+        Ok(())
+    }
+
+    fn remove(&mut self, file: u64) -> io::Result<()> {
+        remove_if_exists(&self.path(file))?;
         self.entries.retain(|entry| entry.file != file);
+        self.damaged_files.remove(&file);
+        self.update_ranges();
         Ok(())
     }
 
@@ -270,88 +312,78 @@ impl Store {
     pub(crate) fn journal(&self, number: u64) -> PathBuf {
         journal_path(&self.directory, number)
     }
-}
 
-/// The head of a block, and where the block starts in its file.
-struct LocatedBlock {
-    offset: u64,
-    head: Head,
-}
-
-impl LocatedBlock {
-    fn end(&self) -> u64 {
-        // A damaged header can state any length.
-        (self.offset + self.head.length).saturating_add(self.head.header.bytes)
-    }
-}
-
-/// Lists a file's blocks by seeking from one header to the next. Returns `None` if the file is torn or damaged.
-fn read_intact_file(path: &Path) -> io::Result<Option<Vec<LocatedBlock>>> {
-    let file = File::open(path)?;
-    let length = file.metadata()?.len();
-    let mut input = BufReader::new(file);
-
-    let mut blocks = Vec::new();
-    let mut offset = 0;
-    while offset < length {
-        input.seek(SeekFrom::Start(offset))?;
-        let Some(head) = try_read_head(&mut input)? else { return Ok(None) };
-        let block = LocatedBlock { offset, head };
-
-        // Each append is synced before the next, so only the last block can be torn. Only its hash is checked.
-        let is_last = block.end() == length;
-        if block.end() > length || (is_last && !block.head.matches_hash_of(&block.head.read_records(&mut input)?)) {
-            return Ok(None);
-        }
-
-        offset = block.end();
-        blocks.push(block);
-    }
-    Ok(Some(blocks))
-}
-
-/// True if the block at `offset` is unreadable although it was finished: it has a successor, or all of its records.
-pub(crate) fn is_damaged_at(path: &Path, offset: u64) -> io::Result<bool> {
-    let content = fs::read(path)?;
-    if let Some(next_readable) = salvage_blocks(&content)?.iter().find(|block| block.offset >= offset) {
-        return Ok(next_readable.offset > offset);
-    }
-
-    // If the hash matches the rest of the file, only the stated length is wrong.
-    let start = usize::try_from(offset).map_err(io::Error::other)?;
-    let mut rest = content.get(start..).unwrap_or_default();
-    let head = try_read_head(&mut rest)?;
-    Ok(head.is_some_and(|head| head.matches_hash_of(rest)))
-}
-
-/// Lists the readable blocks of a torn or damaged file, by searching all of its content for headers.
-fn salvage_blocks(content: &[u8]) -> io::Result<Vec<LocatedBlock>> {
-    let mut blocks: Vec<LocatedBlock> = Vec::new();
-    for start in memchr::memmem::find_iter(content, HEADER_START) {
-        let offset = start as u64;
-        if blocks.last().is_some_and(|previous| offset < previous.end()) {
-            continue;
-        }
-
-        let mut rest = &content[start..];
-        let Some(head) = try_read_head(&mut rest)? else { continue };
-        let Ok(records) = head.read_records(&mut rest) else { continue };
-
-        // Either the next header or the hash has to confirm the length that this header states.
-        if rest.starts_with(HEADER_START) || head.matches_hash_of(&records) {
-            blocks.push(LocatedBlock { offset, head });
+    /// The length of a journal in bytes; 0 if there is none.
+    pub(crate) fn journal_length(&self, number: u64) -> io::Result<u64> {
+        match fs::metadata(self.journal(number)) {
+            Err(cause) if cause.kind() == io::ErrorKind::NotFound => Ok(0),
+            metadata => Ok(metadata?.len()),
         }
     }
-    Ok(blocks)
+
+    /// Appends to a copied journal what it lacks of `lines`, which begin at `offset`.
+    pub(crate) fn extend_journal(&mut self, number: u64, offset: u64, lines: &[u8]) -> io::Result<()> {
+        let length = self.journal_length(number)?;
+        let new = length.checked_sub(offset).and_then(|known| lines.get(usize::try_from(known).ok()?..));
+        let Some(new) = new.filter(|_| !self.is_signed(number)) else { return Ok(()) };
+
+        let journal = open_for_writing(&self.journal(number))?;
+        self.journals.insert(number);
+        journal.write_all_at(new, length)
+    }
+
+    pub(crate) fn sync_journals(&self) -> io::Result<()> {
+        for number in &self.journals {
+            sync(&open_for_writing(&self.journal(*number))?)?;
+            sync_directory(&self.directory)?;
+        }
+        Ok(())
+    }
+
+    /// The journals whose records a block has. The one that ends a trail has those of all later journals.
+    pub(crate) fn journals_replaced_by(&self, header: &Header) -> Vec<u64> {
+        let last = if header.lost { u64::MAX } else { header.number };
+        self.journals.range(header.number..=last).copied().collect()
+    }
+
+    pub(crate) fn remove_journal(&mut self, number: u64) -> io::Result<()> {
+        remove_if_exists(&self.journal(number))?;
+        self.journals.remove(&number);
+        Ok(())
+    }
+
+    /// True if a block here has the records of this journal.
+    fn is_signed(&self, journal: u64) -> bool {
+        self.entry(journal).is_some() || (self.has_ended && journal > self.last.number)
+    }
 }
 
-/// Returns `None` for an unreadable head. Fails for one of a later format, which must not be truncated as torn.
-fn try_read_head(input: &mut impl io::BufRead) -> io::Result<Option<Head>> {
-    match Head::read(input) {
-        Ok(head) => Ok(head),
-        Err(cause) if cause.kind() == io::ErrorKind::Unsupported => Err(cause),
-        Err(_) => Ok(None),
+/// The beginning of a hexadecimal hash. It reveals damage, and keeps the index small. Verification compares whole hashes.
+fn short_hash(sha256: &str) -> Option<u64> {
+    u64::from_str_radix(sha256.get(..16)?, 16).ok()
+}
+
+/// True if a read has failed because the data is gone, and not for lack of a resource.
+fn is_damage(cause: &io::Error) -> bool {
+    let is_gone = matches!(cause.kind(), io::ErrorKind::NotFound | io::ErrorKind::UnexpectedEof);
+    is_gone || Errno::from_io_error(cause) == Some(Errno::IO)
+}
+
+/// Also creates the trail's directory again if somebody has deleted it.
+fn open_for_writing(path: &Path) -> io::Result<File> {
+    fs::create_dir_all(path.parent().expect("a file is in a directory"))?;
+    OpenOptions::new().create(true).truncate(false).write(true).mode(0o600).open(path)
+}
+
+/// The trails that have a directory or a ledger in `root`.
+pub(crate) fn trail_names(root: &Path) -> io::Result<BTreeSet<TrailName>> {
+    let mut names = BTreeSet::new();
+    for entry in fs::read_dir(root)? {
+        let file_name = entry?.file_name();
+        let file_name = file_name.to_string_lossy();
+        names.extend(file_name.parse().ok().or_else(|| ledger_file::trail_of(&file_name)));
     }
+    Ok(names)
 }
 
 /// The path of a journal of the trail in `directory`.
@@ -366,8 +398,13 @@ fn numbered_path(directory: &Path, number: u64, extension: &str) -> PathBuf {
 
 /// The numbers of a directory's files with this extension, in order.
 pub(crate) fn file_numbers(directory: &Path, extension: &str) -> io::Result<Vec<u64>> {
+    let entries = match fs::read_dir(directory) {
+        Err(cause) if cause.kind() == io::ErrorKind::NotFound => return Ok(Vec::new()),
+        entries => entries?,
+    };
+
     let mut numbers = Vec::new();
-    for entry in fs::read_dir(directory)? {
+    for entry in entries {
         let name = entry?.file_name();
         let number: Option<u64> =
             name.to_str().and_then(|name| name.strip_suffix(extension)?.strip_suffix('.')?.parse().ok());

@@ -1,8 +1,9 @@
 //! Syncs files and directories. Callers can distinguish a failed sync from other errors.
 
 use std::fmt::{self, Display, Formatter};
-use std::fs::File;
-use std::io;
+use std::fs::{self, File, OpenOptions};
+use std::io::{self, Write as _};
+use std::os::unix::fs::OpenOptionsExt as _;
 use std::path::Path;
 
 /// A failed fsync. It must not be retried: the kernel reports lost writes once, and the next one succeeds without them.
@@ -25,6 +26,17 @@ pub(crate) fn sync(file: &File) -> io::Result<()> {
 /// Syncs the names in a directory. Some file systems do not write new names when only the data is synced.
 pub(crate) fn sync_directory(directory: &Path) -> io::Result<()> {
     File::open(directory)?.sync_all().map_err(failed)
+}
+
+/// Replaces a file atomically. Durable on return.
+pub(crate) fn replace(path: &Path, content: &[u8]) -> io::Result<()> {
+    let draft_path = path.with_extension("new");
+    let mut draft = OpenOptions::new().create(true).truncate(true).write(true).mode(0o600).open(&draft_path)?;
+    draft.write_all(content)?;
+    sync(&draft)?;
+
+    fs::rename(&draft_path, path)?;
+    sync_directory(path.parent().expect("a file is in a directory"))
 }
 
 fn failed(cause: io::Error) -> io::Error {

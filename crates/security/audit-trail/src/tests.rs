@@ -1,5 +1,7 @@
 //! Tests with complete trails: records are found on the node and in copies, and changes are detected.
 
+mod repair;
+
 use crate::limits::FILE_BYTES;
 use crate::*;
 use crypto::{DevSeal, KeyIdentity, KeyPairSpec, KeyringFile, Message, SealedKeyPair, Sha, SignatureScheme, Vault};
@@ -548,8 +550,10 @@ fn a_copy_takes_no_damaged_block_and_no_directory_but_its_own() {
     copy(&node1, &node2);
     assert_eq!(node2.copied(node1.own()).unwrap(), (6, 0));
 
-    // A node accepts no copy of its own trail.
-    assert!(node1.copy(node1.own(), &Piece::Blocks(vec![])).is_err());
+    // No peer continues a node's own trail.
+    let lines = line(99, 99, ANN).into_bytes();
+    node1.copy(node1.own(), &Piece::Lines { number: node1.written().0, offset: 0, lines }).unwrap();
+    assert_eq!(search_ids(&node1, &query(None), 9).len(), 10);
 }
 
 #[test]
@@ -631,6 +635,8 @@ fn open_keeps_the_blocks_after_a_damaged_header() {
 
         let peer = cluster.open(2);
         copy(&node, &peer);
+        assert!(Hole::is_cause_of(&peer.search(&query(None), None, 9).unwrap_err()));
+        peer.accept_loss(&peer.holes()[0], 0).unwrap();
         assert_eq!(search_ids(&peer, &query(None), 9), ["9", "8", "7", "6", "3", "2", "1", "0"]);
     }
 }
@@ -642,6 +648,7 @@ fn open_truncates_a_torn_last_block() {
     let mut bytes = fs::read(&file).unwrap();
     bytes.pop();
     fs::write(&file, &bytes).unwrap();
+    fs::write(file.with_file_name("000000000005.journal"), line(8, 8, ANN)).unwrap();
 
     assert_eq!(cluster.open(1).last().number, 4);
     assert_eq!(cluster.verify(1), [""; 0]);
@@ -721,7 +728,11 @@ fn a_copy_lags_until_it_reaches_the_journal_of_the_named_block() {
     copy(&writer, &keeper);
     assert_eq!(keeper.copied(writer.own()).unwrap(), writer.written());
 
-    let lagging = || keeper.lagging_copy(&Links::from([(writer.own().clone(), writer.last())]));
+    let lagging_at = |archive: &Archive| {
+        archive.expect_blocks(&Links::from([(writer.own().clone(), writer.last())])).unwrap();
+        archive.holes().pop().map(|hole| hole.trail)
+    };
+    let lagging = || lagging_at(&keeper);
     cluster.seal(&writer);
     assert_eq!(lagging(), None);
 
@@ -731,8 +742,7 @@ fn a_copy_lags_until_it_reaches_the_journal_of_the_named_block() {
     copy(&writer, &keeper);
     assert_eq!(lagging(), None);
 
-    let named = Links::from([(writer.own().clone(), writer.last())]);
-    assert_eq!(cluster.open(3).lagging_copy(&named).as_ref(), Some(writer.own()), "a node without any copy");
+    assert_eq!(lagging_at(&cluster.open(3)).as_ref(), Some(writer.own()), "a node without any copy");
 }
 
 #[test]

@@ -5,9 +5,8 @@
 
 use crate::block::{Head, Links, decompress, read_block};
 use crate::journal::{self, whole_lines};
-use crate::store::{block_files, file_numbers, journal_path};
-use crate::{Link, PublicKey, TrailName};
-use crypto::{KeyPairSpec, Message, Sha, SignatureScheme};
+use crate::store::{block_files, file_numbers, journal_path, trail_names};
+use crate::{Ledger, Link, PublicKey, Ranges, TrailName, ledger_file};
 use std::collections::BTreeMap;
 use std::fs::{self, File};
 use std::io::{self, BufReader, Read as _};
@@ -84,7 +83,7 @@ impl Verifier {
         let number = header.number;
         let mut problems = Vec::new();
 
-        let signer = self.keys.iter().find(|key| is_signed_by(head, key));
+        let signer = self.keys.iter().find(|key| head.is_signed_by(key));
         let is_signed = signer.is_some();
         if let Some(until) = signer.and_then(|key| key.valid_until.as_ref()).filter(|until| header.to > **until) {
             problems.push(format!("is signed with a key that was replaced before {until}, and has later records"));
@@ -153,6 +152,20 @@ impl Verifier {
         }
     }
 
+    /// Checks both ends of a trail against what its node knew of them.
+    fn check_ends(&mut self, trail: &TrailName, ledger: &Ledger) {
+        let found = self.trails.get(trail).map(|summary| Ranges::span(summary.first.max(1), summary.last.number));
+        let found = found.unwrap_or_default();
+        for (first, last) in ledger.missing(&found).runs() {
+            if last < found.last() {
+                self.findings.push(missing(trail, first, last));
+            } else {
+                let highest_referenced = self.highest_referenced.entry(trail.clone()).or_default();
+                *highest_referenced = last.max(*highest_referenced);
+            }
+        }
+    }
+
     /// Returns the verified part of each trail, and all findings.
     fn finish(mut self) -> (BTreeMap<TrailName, Summary>, Vec<String>) {
         for (trail, number) in &self.highest_referenced {
@@ -191,6 +204,12 @@ pub fn verify(
         return Ok(verifier.finish());
     }
 
+    // A ledger is not signed, so it only adds findings. Read before the files, it names no block that came after them.
+    let mut ledgers = BTreeMap::new();
+    for name in trail_names(path)? {
+        ledgers.extend(ledger_file::read(path, &name)?.map(|ledger| (name, ledger)));
+    }
+
     // A running node keeps appending blocks. Record all file lengths first and ignore later blocks, which could refer
     // to blocks that this run has not read.
     let mut files = Vec::new();
@@ -213,16 +232,14 @@ pub fn verify(
             file_numbers(&directory, journal::EXTENSION)?.into_iter().filter(|number| *number > summary.last.number)
         {
             let journal = fs::read(journal_path(&directory, number)).unwrap_or_default(); // it may be a block by now
-            summary.unsigned += memchr::memchr_iter(b'\n', whole_lines(&journal)).count() as u64;
+            summary.unsigned += memchr::memchr_iter(b'\n', &whole_lines(&journal)).count() as u64;
         }
     }
 
+    for (name, ledger) in &ledgers {
+        verifier.check_ends(name, ledger);
+    }
     Ok(verifier.finish())
-}
-
-fn is_signed_by(head: &Head, key: &PublicKey) -> bool {
-    let scheme = SignatureScheme::Ecdsa(Sha::Sha256);
-    crypto::verify(KeyPairSpec::P256, scheme, &key.der, Message::Raw(&head.line), &head.signature)
 }
 
 /// The trails in a directory.

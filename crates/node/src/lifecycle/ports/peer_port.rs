@@ -17,7 +17,6 @@ use crate::base::messages::v1::{
 };
 use crate::base::messages::v1::{RateUse, ReportRateUsesRequest, ReportRateUsesResponse};
 use crate::base::messages::v1::{SearchAuditTrailsRequest, SearchAuditTrailsResponse};
-use crate::state::audit::Audit;
 use crate::state::clone_check;
 use crate::state::keys::identity::Identity;
 use crate::state::keys::keyring;
@@ -33,15 +32,14 @@ use crate::state::recovery_claim::{RecoveryClaim, begun_by};
 use crate::tasks::cluster::membership::addresses::AddressBook;
 use crate::tasks::cluster::membership::voter_health;
 use crate::tasks::security::audit_upkeep::search::Records;
+use crate::tasks::security::audit_upkeep::serve;
 use crate::tasks::security::rotation::{new_keyring, node_certificate};
 use access::Rates;
-use audit_trail::{Piece, TrailName};
 use crypto::{CryptoError, KeyHash, KeyringStatus, Ticket, Vault, sha256};
 use raft::{Caller, CallerStatus, ExtraRoutes, NodeSlot, PeerName, SharedTls};
 use state_machine::{Clock, Command, NodeId, Refusal, Replica as _, RequestId, Timestamp, cluster, feature_level};
 use std::net::{IpAddr, SocketAddr};
 use std::sync::{Arc, Mutex, PoisonError, Weak};
-use std::time::Duration;
 use tonic::{Request, Response, Status};
 
 /// The calls that need no certificate: those of a joining node, of a sealed one, and of one whose incarnation may have ended.
@@ -71,7 +69,6 @@ pub(crate) struct PeerPort {
     pub(crate) own_identity: Arc<OwnIdentity>,
     pub(crate) clock: Arc<dyn Clock>,
     pub(crate) status: StatusSlot,
-    pub(crate) audit: Arc<Audit>,
     /// The reason for the last rejection of a ticket.
     pub(crate) ticket_refusal: Mutex<Option<String>>,
     pub(crate) recovery: Arc<RecoveryClaim>,
@@ -261,28 +258,8 @@ impl PeerService for PeerPort {
         request: Request<CopyAuditTrailRequest>,
     ) -> Result<Response<CopyAuditTrailResponse>, Status> {
         self.member(&request)?;
-        let CopyAuditTrailRequest { trail, block, offset, no_wait } = request.into_inner();
-        let (piece, first_block) = if trail.is_empty() {
-            (None, 0)
-        } else {
-            let trail: TrailName = trail.parse().map_err(Status::invalid_argument)?;
-            let wait = if no_wait { Duration::ZERO } else { limits::AUDIT_COPY_WAIT };
-            let piece = self.audit.read(trail.clone(), block, offset, wait).await;
-            let piece = piece.map_err(|cause| Status::internal(cause.to_string()))?;
-            (piece, self.audit.archive.first_block(&trail).unwrap_or(0))
-        };
-
-        let (blocks, lines) = match piece {
-            Some(Piece::Blocks(blocks)) => (blocks, Vec::new()),
-            Some(Piece::Lines { lines, .. }) => (Vec::new(), lines),
-            None => (Vec::new(), Vec::new()),
-        };
-        let archive = &self.audit.archive;
-        // Before the names: once the mark is cleared, they are all there.
-        let partial = archive.is_partial();
-        let trails = archive.names().iter().map(TrailName::to_string).collect();
-        let own = archive.own().to_string();
-        Ok(Response::new(CopyAuditTrailResponse { own, trails, blocks, lines, partial, first_block }))
+        let owner = self.owner()?;
+        serve::respond(&owner, request.into_inner()).await.map(Response::new)
     }
 
     async fn search_audit_trails(
@@ -592,7 +569,6 @@ mod tests {
             own_identity,
             clock: Arc::new(SystemClock),
             status: StatusSlot::default(),
-            audit: Audit::open(directory.root(), &CLUSTER.to_string(), 1, raft::Fatal::abort()).expect("a trail"),
             ticket_refusal: Mutex::default(),
             recovery: Arc::default(),
             owner: Weak::new(),

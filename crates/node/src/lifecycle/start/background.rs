@@ -13,7 +13,7 @@ use crate::tasks::disaster_recovery::backup;
 use crate::tasks::disaster_recovery::new_material;
 use crate::tasks::hosting::due_queue;
 use crate::tasks::identities::accounts::rate_sharing;
-use crate::tasks::security::audit_upkeep::{copy, sign};
+use crate::tasks::security::audit_upkeep::{copy, holes, sign};
 use crate::tasks::security::key_inventory;
 use crate::tasks::security::rotation::{epoch_retirement, node_certificate, seals, shredding};
 use crate::{Config, DataDirectory};
@@ -58,6 +58,8 @@ pub(crate) fn start(member: &Arc<Member>, live: &LiveConfig, jobs: Jobs) {
     member.tasks.spawn(seals::check(member.clone()));
     member.tasks.spawn(sign::run(member.clone(), live.clone()));
     member.tasks.spawn(copy::run(member.clone(), config.region()));
+    member.tasks.spawn(holes::scrub(member.clone()));
+    spawn_until_stop(member, holes::watch(member.clone()));
     member.tasks.spawn(backup::run(member.clone(), live.clone()));
     member.tasks.spawn(backup::presence::watch(member.clone(), live.clone()));
     member.tasks.spawn(backup::supersession::watch(member.clone(), live.clone()));

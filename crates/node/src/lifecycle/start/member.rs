@@ -183,7 +183,6 @@ fn serve_peers(member: &Arc<Member>, listener: TcpListener, is_home: bool) {
         own_identity: member.own_identity.clone(),
         clock: member.clock.clone(),
         status: member.status.clone(),
-        audit: member.audit.clone(),
         ticket_refusal: Mutex::default(),
         recovery: member.recovery.clone(),
         rates: member.rates.clone(),

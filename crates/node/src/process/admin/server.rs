@@ -4,6 +4,7 @@ use super::audit::{Audited, Entry};
 use super::support_bundle;
 use crate::base::limits;
 use crate::base::messages::v1::admin_service_server::{AdminService, AdminServiceServer};
+use crate::base::messages::v1::{AcceptAuditLossRequest, AcceptAuditLossResponse};
 use crate::base::messages::v1::{
     AddRegionRequest, AddRegionResponse, ChangeCredentialRequest, ChangeCredentialResponse, CreateJoinTokenRequest,
     CreateJoinTokenResponse, CreateRootCredentialRequest, CreateRootCredentialResponse, CreateUserRequest,
@@ -47,7 +48,7 @@ use crate::process::reload;
 use crate::state::member::Member;
 use crate::tasks::cluster::membership::status;
 use crate::tasks::disaster_recovery::snapshot_file;
-use crate::tasks::security::audit_upkeep::fetch;
+use crate::tasks::security::audit_upkeep::{fetch, holes};
 use crate::{DataDirectory, Hosted, NodeError};
 
 use futures::StreamExt as _;
@@ -550,6 +551,18 @@ impl AdminService for Admin {
         entry.set("addresses", addresses.join(" "));
         let members = self.member()?.reconnect(&addresses).await.map_err(command_failed)?;
         Ok(Response::new(ReconnectResponse { members }))
+    }
+
+    async fn accept_audit_loss(
+        &self,
+        request: Request<AcceptAuditLossRequest>,
+    ) -> Result<Response<AcceptAuditLossResponse>, Status> {
+        let (entry, request) = Entry::split(request);
+        entry.set("holes", request.holes.join("; "));
+        if request.holes.is_empty() {
+            entry.dry_run();
+        }
+        respond(holes::accept_loss(self.member()?, &request.holes).await.map(|holes| AcceptAuditLossResponse { holes }))
     }
 
     async fn get_audit_trails(

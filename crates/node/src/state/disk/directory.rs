@@ -11,6 +11,8 @@ use std::path::{Path, PathBuf};
 
 /// The admin socket's name in the directory.
 const ADMIN_SOCKET: &str = "admin.sock";
+/// The file with the path of the configuration at the last start.
+const CONFIG_PATH: &str = "config-path";
 
 /// A data directory that this process owns.
 #[derive(Debug)]
@@ -67,6 +69,19 @@ impl DataDirectory {
     /// The admin socket.
     pub fn admin_socket(&self) -> PathBuf {
         Self::admin_socket_in(&self.root)
+    }
+
+    /// The configuration file of the node's last start, for commands that run while it is stopped.
+    pub(crate) fn config_path(&self) -> Option<PathBuf> {
+        std::fs::read_to_string(self.root.join(CONFIG_PATH)).ok().filter(|path| !path.is_empty()).map(PathBuf::from)
+    }
+
+    /// Records [`Self::config_path`]. The node runs without it, so a failure is only logged.
+    pub(crate) fn set_config_path(&self, path: &Path) {
+        let write = |path: PathBuf| std::fs::write(self.root.join(CONFIG_PATH), path.as_os_str().as_encoded_bytes());
+        if let Err(cause) = std::path::absolute(path).and_then(write) {
+            tracing::warn!(%cause, "failed to record the path of the configuration");
+        }
     }
 
     /// The database.

@@ -83,7 +83,7 @@ impl Histories {
 
         let mut activity = Activity::new(person, account);
         let records_max = page::limit(request.max_records, HISTORY_PAGE_RECORDS_MAX, HISTORY_PAGE_RECORDS_MAX);
-        self.search(call, &mut cursor, &mut activity, records_max).await?;
+        let losses = self.search(call, &mut cursor, &mut activity, records_max).await?;
 
         // This view has every version that the records name.
         let view = host.read().await?;
@@ -95,6 +95,7 @@ impl Histories {
             return Ok(public_history(history).with_next_token(token.map_err(internal)?));
         }
 
+        history.warnings.extend(losses.iter().map(|loss| format!("the history may be incomplete: {loss}")));
         history.user_ids.extend(cursor.search.user_ids().cloned());
         if history.user_ids.len() > 1 {
             let ids = Vec::from_iter(history.user_ids.iter().map(String::as_str)).join(", ");
@@ -118,14 +119,14 @@ impl Histories {
         cursor.ok_or_else(|| Fault::validation("NextToken does not continue this search."))
     }
 
-    /// Reads records until the search is complete or the page is full.
+    /// Reads records until the search is complete or the page is full. Returns the known losses of records.
     async fn search(
         &self,
         call: &Call,
         cursor: &mut Cursor,
         activity: &mut Activity,
         mut records_left: usize,
-    ) -> Result<(), Fault> {
+    ) -> Result<Vec<String>, Fault> {
         let deadline = Instant::now() + HISTORY_PAGE_TIME;
         loop {
             let query = Query {
@@ -148,7 +149,7 @@ impl Histories {
             records_left = records_left.saturating_sub(batch.records.len());
             let is_full = records_left == 0 || activity.values().len() >= HISTORY_PAGE_VALUES;
             if cursor.is_complete || is_full || Instant::now() >= deadline {
-                return Ok(());
+                return Ok(batch.losses);
             }
         }
     }

@@ -60,7 +60,7 @@ struct Records(Arc<Mutex<Vec<FoundRecord>>>);
 #[async_trait]
 impl Trails for Records {
     async fn search(&self, _query: Query, _from: Option<Place>, _limit: usize) -> io::Result<Page> {
-        Ok(Page { records: Vec::new(), next: None, oldest: None })
+        Ok(Page { records: Vec::new(), next: None, oldest: None, losses: Vec::new() })
     }
 
     async fn signed(

@@ -1,21 +1,20 @@
 //! A keeper copies the trails of all other nodes, so that it can search all records, and none is lost with a disk.
 //!
+//! It follows the trail that each peer writes, and every few seconds fetches whatever else that peer has and it lacks.
 //! A node's directory is marked as partial from before it stops copying until it has caught up again.
 
 use super::keepers::{is_asked_to_keep_all, keepers};
 use super::lost;
+use super::source::Source;
 use crate::NodeError;
 use crate::base::limits;
-use crate::base::messages::v1::{CopyAuditTrailRequest, CopyAuditTrailResponse};
 use crate::state::member::Member;
-use crate::state::peers::dial::{Peer, dial};
-use audit_trail::{Piece, TrailName};
-use raft::PeerName;
 use state_machine::{NodeId, Region, Replica as _};
 use std::collections::{BTreeMap, BTreeSet};
 use std::convert::Infallible;
 use std::sync::Arc;
 use std::sync::atomic::{AtomicBool, Ordering};
+use tokio::time::Instant;
 use tokio_util::sync::{CancellationToken, DropGuard};
 
 /// One task for each peer and address.
@@ -24,6 +23,8 @@ type Copiers = BTreeMap<(NodeId, String), Copier>;
 /// The task that copies from one peer. Dropping it cancels the task.
 struct Copier {
     progress: Arc<Progress>,
+    /// Since when the peer is no member at this address.
+    left_at: Option<Instant>,
     _stop: DropGuard,
 }
 
@@ -33,21 +34,6 @@ struct Progress {
     caught_up: AtomicBool,
     /// The peer had the records of all nodes then.
     has_all_trails: AtomicBool,
-}
-
-/// Whether a peer without new records holds a request.
-#[derive(PartialEq, Eq)]
-enum Wait {
-    No,
-    ForRecords,
-}
-
-/// What was copied, from the least to the most.
-#[derive(PartialEq, Eq, PartialOrd, Ord)]
-pub(super) enum Copied {
-    Nothing,
-    Lines,
-    Blocks,
 }
 
 /// Copies from every other member while this node is a keeper. Runs until the node stops.
@@ -69,7 +55,8 @@ pub(crate) async fn run(member: Arc<Member>, region: Region) {
 
         // The progress of copiers does not wake the trigger.
         let is_catching_up = member.audit.archive.is_partial() && !copiers.is_empty();
-        let idle = if is_catching_up { limits::RECONCILE_INTERVAL } else { limits::IDLE_INTERVAL };
+        let is_lingering = copiers.values().any(|copier| copier.left_at.is_some());
+        let idle = if is_catching_up || is_lingering { limits::RECONCILE_INTERVAL } else { limits::IDLE_INTERVAL };
         if !trigger.next(limits::RECONCILE_INTERVAL, idle).await {
             return;
         }
@@ -96,21 +83,22 @@ async fn reconcile(member: &Arc<Member>, region: &Region, copiers: &mut Copiers)
     }
 
     let others = member.others();
-    copiers.retain(|(id, address), _| others.iter().any(|peer| peer.id() == *id && peer.peer_addr == *address));
-
-    // A new keeper asks the keepers first. Another node's own trail can begin earlier or later than their copies,
-    // and copying from both at once would skip the blocks between.
-    let copies_from_all = !member.audit.archive.is_partial() || has_caught_up(copiers, &other_keepers);
+    copiers.retain(|(id, address), copier| {
+        let is_member = others.iter().any(|peer| peer.id() == *id && peer.peer_addr == *address);
+        copier.left_at = (!is_member).then(|| copier.left_at.unwrap_or_else(Instant::now));
+        copier.left_at.is_none_or(|left_at| left_at.elapsed() < limits::AUDIT_COPY_LINGER)
+    });
     for peer in others {
-        if copies_from_all || other_keepers.contains(&peer.node_id) {
-            copiers.entry((peer.id(), peer.peer_addr.clone())).or_insert_with(|| start_copier(member, peer));
-        }
+        copiers.entry((peer.id(), peer.peer_addr.clone())).or_insert_with(|| start_copier(member, peer));
     }
 
-    if copies_from_all && has_caught_up(copiers, &other_keepers) {
+    if has_caught_up(copiers, &other_keepers) {
         set_partial(member, false).await?;
     }
-    if member.audit.archive.is_partial() {
+
+    // One keeper signs the end of a trail and the others copy it, so that all have the same chain.
+    let is_first_keeper = is_keeper && other_keepers.iter().all(|other| *other > member.identity.node.0);
+    if !is_first_keeper || member.audit.archive.is_partial() {
         return Ok(());
     }
     lost::end_trails(member, region).await
@@ -120,7 +108,7 @@ fn start_copier(member: &Arc<Member>, peer: raft::Member) -> Copier {
     let progress = Arc::new(Progress::default());
     let stop = member.stop.child_token();
     member.tasks.spawn(copy_from(member.clone(), peer, progress.clone(), stop.clone()));
-    Copier { progress, _stop: stop.drop_guard() }
+    Copier { progress, left_at: None, _stop: stop.drop_guard() }
 }
 
 /// True once this node has copied from a peer with all trails, or else from every peer that has a copier.
@@ -140,10 +128,12 @@ async fn set_partial(member: &Member, is_partial: bool) -> Result<(), NodeError>
         return Ok(());
     }
     let marked = audit.run(move |archive| archive.set_partial(is_partial)).await;
-    marked.map_err(NodeError::file("cannot write the audit trail in", audit.archive.directory()))
+    marked.map_err(audit.failed())
 }
 
 async fn copy_from(member: Arc<Member>, peer: raft::Member, progress: Arc<Progress>, stop: CancellationToken) {
+    // Also between two connections.
+    let _guard = member.audit.add_source(peer.id());
     let copying = async {
         let mut reported = false;
         loop {
@@ -159,111 +149,18 @@ async fn copy_from(member: Arc<Member>, peer: raft::Member, progress: Arc<Progre
     stop.run_until_cancelled(copying).await;
 }
 
-/// Copies all trails that a peer has, and then the new records of its own trail.
+/// Alternates between an exchange of all trails and the new records of the peer's own trail.
 async fn follow(member: &Member, peer: &raft::Member, progress: &Progress) -> Result<Infallible, NodeError> {
-    let mut client = connect(member, peer).await?;
-    let own = catch_up(member, &mut client, peer, progress).await?;
-
-    // The peer holds each request for a while if it has no new records, so this loop does not spin.
+    let mut source = Source::of(member, peer).await?;
     loop {
-        copy(member, &mut client, peer, &own, Wait::ForRecords).await?;
+        let (listing, _) = source.exchange().await?;
+        progress.caught_up.store(true, Ordering::Release);
+        progress.has_all_trails.store(!listing.is_partial, Ordering::Release);
 
-        // The peer may have got the other trails meanwhile.
-        if member.audit.archive.is_partial() {
-            catch_up(member, &mut client, peer, progress).await?;
+        // The peer holds each request for a while if it has no new records, so this loop does not spin.
+        let exchanged_at = Instant::now();
+        while exchanged_at.elapsed() < limits::AUDIT_EXCHANGE_INTERVAL {
+            source.follow(&listing.own).await?;
         }
     }
-}
-
-/// Copies the trails that a peer has now. Returns the one that it writes.
-async fn catch_up(
-    member: &Member,
-    client: &mut Peer,
-    peer: &raft::Member,
-    progress: &Progress,
-) -> Result<TrailName, NodeError> {
-    // A request without a trail lists the peer's trails.
-    let CopyAuditTrailResponse { own, trails, partial, .. } =
-        ask(client, peer, CopyAuditTrailRequest::default()).await?;
-    let parse_name = |text: String| text.parse::<TrailName>().map_err(|cause| NodeError::peer(&peer.peer_addr, cause));
-    let own = parse_name(own)?;
-
-    let others = member.others();
-    for trail in trails {
-        let trail = parse_name(trail)?;
-        // A previous keeper's copy may end long before the blocks that the writer still has. That would leave a gap.
-        let has_better_source = partial && others.iter().any(|writer| writer.node_id == trail.node());
-        if trail != own && trail != *member.audit.archive.own() && !has_better_source {
-            copy_to_end(member, client, peer, &trail).await?;
-        }
-    }
-
-    // A busy peer always has more, so reaching its journal has to be enough.
-    while copy(member, client, peer, &own, Wait::No).await? == Copied::Blocks {}
-
-    progress.caught_up.store(true, Ordering::Release);
-    progress.has_all_trails.store(!partial, Ordering::Release);
-    Ok(own)
-}
-
-pub(super) async fn connect(member: &Member, peer: &raft::Member) -> Result<Peer, NodeError> {
-    let name = PeerName { node: peer.id(), cluster: member.cluster() }.to_string();
-    let client = dial(&peer.peer_addr, &name, member.client_tls()).await?;
-    Ok(client.max_decoding_message_size(limits::AUDIT_MESSAGE_BYTES_MAX))
-}
-
-/// Copies a trail until the peer has no more.
-pub(super) async fn copy_to_end(
-    member: &Member,
-    client: &mut Peer,
-    peer: &raft::Member,
-    trail: &TrailName,
-) -> Result<Copied, NodeError> {
-    let mut most = Copied::Nothing;
-    loop {
-        match copy(member, client, peer, trail, Wait::No).await? {
-            Copied::Nothing => return Ok(most),
-            copied => most = most.max(copied),
-        }
-    }
-}
-
-/// Copies the next piece of a trail.
-async fn copy(
-    member: &Member,
-    client: &mut Peer,
-    peer: &raft::Member,
-    trail: &TrailName,
-    wait: Wait,
-) -> Result<Copied, NodeError> {
-    let audit = &member.audit;
-    let failed = || NodeError::file("cannot copy an audit trail to", audit.archive.directory());
-    let (block, offset) = audit.archive.copied(trail).map_err(failed())?;
-    let request = CopyAuditTrailRequest { trail: trail.to_string(), block, offset, no_wait: wait == Wait::No };
-    let CopyAuditTrailResponse { blocks, lines, partial, first_block, .. } = ask(client, peer, request).await?;
-    let (piece, copied) = match (blocks.is_empty(), lines.is_empty()) {
-        (true, true) => return Ok(Copied::Nothing),
-        (true, false) => (Piece::Lines { number: block, offset, lines }, Copied::Lines),
-        (false, _) => (Piece::Blocks(blocks), Copied::Blocks),
-    };
-
-    let trail = trail.clone();
-    let written = audit.run(move |archive| {
-        archive.copy(&trail, &piece)?;
-        if archive.is_partial() && !partial {
-            archive.remove_stale_copy(&trail, first_block)?;
-        }
-        Ok(())
-    });
-    written.await.map_err(failed())?;
-    Ok(copied)
-}
-
-pub(super) async fn ask(
-    client: &mut Peer,
-    peer: &raft::Member,
-    request: CopyAuditTrailRequest,
-) -> Result<CopyAuditTrailResponse, NodeError> {
-    let response = client.copy_audit_trail(request).await;
-    Ok(response.map_err(|status| NodeError::peer(&peer.peer_addr, status.message()))?.into_inner())
 }

@@ -7,13 +7,13 @@ use crate::base::messages::v1::{
     AuditBlockRecord, AuditKeyRecord, NameAuditBlock, ReplacedAuditKey, RotateAuditKey, SetAuditKey,
 };
 use crate::state::member::Member;
-use crate::state::peers::records::{command, refusal};
-use audit_trail::{Link, Links, PublicKey};
+use crate::state::peers::records::{self, command, refusal};
+use audit_trail::{Archive, Link, Links, PublicKey};
 use crypto::{KeyIdentity, KeyPairSpec, Message, Sha, SignatureScheme, Vault};
 use prost::Message as _;
 use state_machine::{
-    Applied, Command, Key, KeyReader, Partition, ProposeError, Refusal, Region, Replica as _, Table, Timestamp, View,
-    Writes, get_message, scan_all,
+    Applied, Command, Key, KeyReader, NodeId, Partition, ProposeError, Refusal, Region, Replica as _, Table, Timestamp,
+    View, Writes, get_message, scan_all,
 };
 use std::io;
 use std::path::Path;
@@ -51,6 +51,15 @@ pub(crate) fn named_blocks(view: &(impl View + ?Sized)) -> Links {
     rows.into_iter().filter_map(link).collect()
 }
 
+/// The named blocks that a keeper has to have. A restored or recovered cluster can lack the whole trail of a removed
+/// node, which its operator was told.
+pub(super) fn expected_blocks(view: &(impl View + ?Sized), archive: &Archive) -> Links {
+    let known = archive.names();
+    let mut named = named_blocks(view);
+    named.retain(|trail, _| known.contains(trail) || !records::is_removed(view, NodeId(trail.node())));
+    named
+}
+
 /// Signs the header of a block.
 pub(crate) fn sign(vault: &Vault, region: &Region, key: &AuditKeyRecord, header: &[u8]) -> io::Result<Vec<u8>> {
     let scheme = SignatureScheme::Ecdsa(Sha::Sha256);
@@ -85,7 +94,8 @@ pub(super) fn publish(directory: &Path, key: &AuditKeyRecord, now: Timestamp) ->
             keys.push(published);
         }
     }
-    audit_trail::write_public_keys(directory, &keys)
+    // With the trailing slash, a deleted directory is an error. Without it, a file would take its name.
+    audit_trail::write_public_keys(&directory.join(""), &keys)
 }
 
 fn valid_until(replaced_at: u64) -> String {

@@ -1,37 +1,63 @@
-//! Closes the audit trails of removed nodes, which can no longer sign their last records themselves.
+//! Closes the audit trails that nobody writes any longer: those of removed nodes, and those that a node has abandoned.
 
-use super::copy::{connect, copy_to_end};
 use super::key::{named_blocks, sign};
+use super::serve::inventory;
+use super::source::Source;
 use crate::NodeError;
 use crate::state::member::Member;
 use crate::state::peers::records::is_removed;
-use audit_trail::TrailName;
+use audit_trail::{Holding, Inventory, TrailName};
 use state_machine::{NodeId, Region, Replica as _};
-use std::sync::Arc;
 
-/// Signs the last records of each removed node, once every other member has sent its copy of them.
-pub(super) async fn end_trails(member: &Arc<Member>, region: &Region) -> Result<(), NodeError> {
-    let archive = &member.audit.archive;
-    if member.is_removed() {
+/// Signs the last records of each such trail, once every other member has sent its copy of them.
+pub(super) async fn end_trails(member: &Member, region: &Region) -> Result<(), NodeError> {
+    let candidates = candidates(member);
+    if candidates.is_empty() {
         return Ok(());
     }
 
-    for trail in archive.names() {
-        let is_lost = trail != *archive.own() && is_removed(&*member.node.local(), NodeId(trail.node()));
-        if is_lost && !archive.has_ended(&trail) {
+    let mut peers = Vec::new();
+    for peer in member.others() {
+        peers.push(fetch_from(member, &peer, &candidates).await?);
+    }
+
+    let own = inventory(member).await.map_err(member.audit.failed())?;
+    for trail in candidates {
+        if own.may_end(&trail, &peers) {
             end(member, region.clone(), trail).await?;
         }
     }
     Ok(())
 }
 
-async fn end(member: &Arc<Member>, region: Region, trail: TrailName) -> Result<(), NodeError> {
-    // A peer may have more of the trail than this node.
-    for peer in member.others() {
-        let mut client = connect(member, &peer).await?;
-        copy_to_end(member, &mut client, &peer, &trail).await?;
+/// The open trails whose node was removed, or has another open one.
+fn candidates(member: &Member) -> Vec<TrailName> {
+    let archive = &member.audit.archive;
+    let mut open = archive.names();
+    open.retain(|trail| !archive.has_ended(trail));
+
+    let view = member.node.local();
+    let has_sibling = |trail: &TrailName| open.iter().any(|other| other != trail && other.node() == trail.node());
+    open.iter().filter(|trail| is_removed(&*view, NodeId(trail.node())) || has_sibling(trail)).cloned().collect()
+}
+
+/// Fetches what a peer has of `trails`, and returns its inventory.
+async fn fetch_from(member: &Member, peer: &raft::Member, trails: &[TrailName]) -> Result<Inventory, NodeError> {
+    let mut source = Source::of(member, peer).await?;
+    let listing = source.list().await?;
+    for trail in trails {
+        source.fetch(&listing, trail).await?;
     }
 
+    // A peer up to release 0.3.0 has just sent all that it has, and signs any later records itself.
+    Ok(listing.inventory.unwrap_or_else(|| Inventory {
+        node: peer.node_id,
+        trails: [(listing.own, Holding { is_own: true, ..Holding::default() })].into(),
+        dismissed: trails.iter().map(TrailName::node).collect(),
+    }))
+}
+
+async fn end(member: &Member, region: Region, trail: TrailName) -> Result<(), NodeError> {
     let key = member.audit_key(&region).await?;
     // The last block of each trail, as recorded in the tables.
     let others = named_blocks(&*member.node.local());
@@ -40,5 +66,5 @@ async fn end(member: &Arc<Member>, region: Region, trail: TrailName) -> Result<(
         let sign = |header: &[u8]| sign(&vault, &region, &key, header);
         archive.end(&trail, &others, &sign)
     });
-    ended.await.map_err(NodeError::file("cannot write an audit trail to", member.audit.archive.directory()))
+    ended.await.map_err(member.audit.failed())
 }

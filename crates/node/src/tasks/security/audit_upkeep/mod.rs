@@ -3,8 +3,12 @@
 pub(crate) mod copy;
 pub(crate) mod deliver;
 pub(crate) mod fetch;
+pub(crate) mod handover;
+pub(crate) mod holes;
 pub(crate) mod keepers;
 pub(crate) mod key;
 mod lost;
 pub(crate) mod search;
+pub(crate) mod serve;
 pub(crate) mod sign;
+mod source;

@@ -1,7 +1,10 @@
-//! Reads the audit records of all nodes. A node that lacks some asks a keeper, and fails if none has them all.
+//! Reads the audit records of all nodes. A keeper first catches up with the voters. A node that still lacks records
+//! asks another keeper, and fails if none has them all.
 
 use super::keepers::keepers;
-use super::key::named_blocks;
+use super::key::{expected_blocks, named_blocks};
+use super::source::{Listing, Source};
+use crate::NodeError;
 use crate::base::limits;
 use crate::base::messages::v1::{SearchAuditTrailsRequest, SearchAuditTrailsResponse};
 use crate::state::audit::Audit;
@@ -9,8 +12,10 @@ use crate::state::member::Member;
 use crate::state::peers::dial::dial;
 use crate::state::peers::records;
 use async_trait::async_trait;
-use audit_trail::{Page, Place, Query, Search, Signed, TrailName};
+use audit_trail::{Hole, Page, Place, Query, Search, Signed, TrailName, has_heard_enough};
 use cloudtrail::Trails;
+use futures::StreamExt as _;
+use futures::stream::FuturesUnordered;
 use raft::{ClusterId, Node, PeerName, SharedTls};
 use state_machine::{NodeId, Replica as _};
 use std::collections::BTreeMap;
@@ -31,22 +36,26 @@ pub(crate) struct Records {
 impl Trails for Records {
     async fn search(&self, query: Query, from: Option<Place>, limit: usize) -> io::Result<Page> {
         let search = Search { query, from, limit };
-        let Err(local_failure) = self.check_complete().await else {
-            return self.search_locally(search).await;
+        let local_failure = match self.search_locally(&search).await {
+            Ok(page) => return Ok(page),
+            Err(cause) => cause,
         };
 
         let request = self.request_for(&search).await?;
         let mut failures = vec![local_failure.to_string()];
         for keeper in self.other_keepers() {
             match self.search_at(&keeper, request.clone()).await {
-                Ok(page) => return Ok(page),
+                Ok(response) if response.checked_for_holes || !Hole::is_cause_of(&local_failure) => {
+                    return Ok(serde_json::from_slice(&response.page)?);
+                }
+                Ok(_) => failures.push(format!("{}: its version does not notice missing blocks", keeper.name)),
                 Err(cause) => failures.push(format!("{}: {cause}", keeper.name)),
             }
         }
 
-        // This node may have caught up meanwhile.
-        if self.check_complete().await.is_ok() {
-            return self.search_locally(search).await;
+        // This node may have caught up meanwhile, or can now fetch a block that the first attempt found damaged.
+        if let Ok(page) = self.search_locally(&search).await {
+            return Ok(page);
         }
         Err(io::Error::other(format!("failed to search all audit trails: {}", failures.join("; "))))
     }
@@ -58,7 +67,7 @@ impl Trails for Records {
         since: i64,
         bytes_max: usize,
     ) -> io::Result<Signed> {
-        // Only the leader reads these. It is a keeper, but may be a new one.
+        // Only the leader reads these. It is a keeper, but may be a new one. Blocks that it gets later come with a later call.
         self.check_not_partial()?;
         self.audit.run(move |archive| archive.signed(&account, after, since, bytes_max)).await
     }
@@ -83,17 +92,84 @@ impl Records {
         let search: Search = serde_json::from_slice(&request.search)?;
         let trail = request.trail.parse::<TrailName>().map_err(io::Error::other)?;
 
-        self.check_complete().await?;
+        self.check_not_partial()?;
         self.wait_for_copy(trail, (request.block, request.offset)).await?;
-        let page = self.search_locally(search).await?;
-        Ok(SearchAuditTrailsResponse { page: serde_json::to_vec(&page)? })
+        let page = self.search_locally(&search).await?;
+        Ok(SearchAuditTrailsResponse { page: serde_json::to_vec(&page)?, checked_for_holes: true })
     }
 
-    async fn search_locally(&self, search: Search) -> io::Result<Page> {
-        self.audit.run(move |archive| archive.search(&search.query, search.from, search.limit)).await
+    async fn search_locally(&self, search: &Search) -> io::Result<Page> {
+        self.check_not_partial()?;
+        let expected = expected_blocks(&*self.node.local(), &self.audit.archive);
+        let caught_up = tokio::time::timeout(limits::AUDIT_CATCH_UP_TIMEOUT, self.catch_up()).await;
+        caught_up.map_err(|_| io::Error::other("timed out copying audit records from the voters"))??;
+
+        let Search { query, from, limit } = search.clone();
+        let searched = self.audit.run(move |archive| {
+            archive.expect_blocks(&expected)?;
+            archive.search(&query, from, limit)
+        });
+        let mut page = searched.await?;
+        page.losses.extend(self.absent_trails(search.query.times.0));
+        Ok(page)
     }
 
-    fn check_not_partial(&self) -> io::Result<()> {
+    /// Fetches what the voters have now. Only they can tell this node what it missed while it was paused or cut off.
+    async fn catch_up(&self) -> io::Result<()> {
+        for (mut source, listing) in self.ask_voters().await? {
+            for trail in &listing.trails {
+                // Releases up to 0.2.0 hold every request for the end of their own trail.
+                if listing.inventory.is_some() || *trail != listing.own {
+                    source.fetch(&listing, trail).await.map_err(|cause| io::Error::other(cause.to_string()))?;
+                }
+            }
+        }
+        Ok(())
+    }
+
+    /// Returns the listings of enough other voters, and of all that are not much slower.
+    async fn ask_voters(&self) -> io::Result<Vec<(Source, Listing)>> {
+        let voters = self.node.status().voters;
+        let others = voters.iter().filter(|voter| voter.id() != self.id);
+        let mut pending: FuturesUnordered<_> = others.map(|voter| self.list_at(voter)).collect();
+        let own_count = voters.len() - pending.len();
+
+        let mut listings = Vec::new();
+        while !has_heard_enough(own_count + listings.len(), voters.len()) {
+            let listed = pending.next().await.ok_or_else(|| io::Error::other("no majority of the voters responds"))?;
+            listings.extend(listed.ok());
+        }
+
+        let deadline = Instant::now() + limits::AUDIT_CATCH_UP_GRACE;
+        while let Ok(Some(listed)) = tokio::time::timeout_at(deadline, pending.next()).await {
+            listings.extend(listed.ok());
+        }
+        Ok(listings)
+    }
+
+    async fn list_at(&self, voter: &raft::Member) -> Result<(Source, Listing), NodeError> {
+        let name = PeerName { node: voter.id(), cluster: self.cluster };
+        let tls = self.tls.get().client.clone();
+        let mut source = Source::connect(&self.audit, &voter.peer_addr, name, tls).await?;
+        let listing = source.list().await?;
+        Ok((source, listing))
+    }
+
+    /// Describes the trails that a restore or recovery has left behind since `from`, in seconds since 1970.
+    fn absent_trails(&self, from: i64) -> Vec<String> {
+        let view = self.node.local();
+        let known = self.audit.archive.names();
+        let mut losses = Vec::new();
+        for trail in named_blocks(&*view).into_keys().filter(|trail| !known.contains(trail)) {
+            let removed = records::node(&*view, NodeId(trail.node())).filter(|node| !node.belongs());
+            if removed.is_some_and(|node| (node.removed_at / 1_000).cast_signed() >= from) {
+                losses.push(format!("audit trail {trail} of a removed node is not in this cluster"));
+            }
+        }
+        losses
+    }
+
+    pub(super) fn check_not_partial(&self) -> io::Result<()> {
         // A new cluster's only node serves calls before it has cleared the mark.
         if self.audit.archive.is_partial() && keepers(&*self.node.local()).len() != 1 {
             return Err(io::Error::other("the node lacks the audit trails of other nodes"));
@@ -101,30 +177,10 @@ impl Records {
         Ok(())
     }
 
-    pub(super) async fn check_complete(&self) -> io::Result<()> {
-        self.check_not_partial()?;
-        self.check_not_lagging().await
-    }
-
-    /// Fails at a keeper that was away, and has not copied the blocks of that time yet.
-    pub(super) async fn check_not_lagging(&self) -> io::Result<()> {
-        // Blocks that were lost with a removed node never come. Verification reports those.
-        let peers = self.peers();
-        let mut named = named_blocks(&*self.node.local());
-        named.retain(|trail, _| peers.iter().any(|peer| peer.node_id == trail.node()));
-
-        match self.audit.run(move |archive| Ok(archive.lagging_copy(&named))).await? {
-            Some(trail) => Err(io::Error::other(format!("the node's copy of audit trail {trail} is behind"))),
-            None => Ok(()),
-        }
-    }
-
     /// Names the end of this node's trail, so that the keeper finds every call that this node has served.
     async fn request_for(&self, search: &Search) -> io::Result<SearchAuditTrailsRequest> {
         let (block, offset) = self.audit.archive.written();
-        if self.audit.run(|archive| archive.sync()).await? {
-            self.audit.set_grown();
-        }
+        self.audit.sync().await?;
 
         let trail = self.audit.archive.own().to_string();
         Ok(SearchAuditTrailsRequest { search: serde_json::to_vec(search)?, trail, block, offset })
@@ -144,15 +200,18 @@ impl Records {
         }
     }
 
-    async fn search_at(&self, keeper: &raft::Member, request: SearchAuditTrailsRequest) -> io::Result<Page> {
+    async fn search_at(
+        &self,
+        keeper: &raft::Member,
+        request: SearchAuditTrailsRequest,
+    ) -> io::Result<SearchAuditTrailsResponse> {
         let name = PeerName { node: keeper.id(), cluster: self.cluster }.to_string();
         let tls = self.tls.get().client.clone();
         let client = dial(&keeper.peer_addr, &name, tls).await.map_err(|cause| io::Error::other(cause.to_string()))?;
         let mut client = client.max_decoding_message_size(limits::AUDIT_MESSAGE_BYTES_MAX);
 
         let response = client.search_audit_trails(request).await;
-        let response = response.map_err(|status| io::Error::other(status.message().to_owned()))?.into_inner();
-        Ok(serde_json::from_slice(&response.page)?)
+        Ok(response.map_err(|status| io::Error::other(status.message().to_owned()))?.into_inner())
     }
 
     /// The keepers except this node, the nearest first.

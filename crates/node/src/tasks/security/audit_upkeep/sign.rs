@@ -201,7 +201,7 @@ impl Upkeep {
     }
 
     fn failed(&self) -> impl FnOnce(std::io::Error) -> NodeError {
-        NodeError::file("cannot write the audit trail in", self.member.audit.archive.directory())
+        self.member.audit.failed()
     }
 }
 

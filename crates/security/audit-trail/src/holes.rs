@@ -1,0 +1,155 @@
+//! Finds the blocks that a node should have and lacks, so that no reader passes over them in silence.
+
+use crate::limits::RECORD_DELAY_SECONDS_MAX;
+use crate::store::{Store, trail_names};
+use crate::{Archive, Links, Ranges, TrailName, read_public_keys};
+use std::fmt::{self, Display, Formatter};
+use std::io;
+use std::path::Path;
+
+/// A run of missing or damaged blocks.
+#[derive(Debug, Clone, PartialEq, Eq)]
+pub struct Hole {
+    /// Their trail.
+    pub trail: TrailName,
+    /// The first and the last number.
+    pub blocks: (u64, u64),
+    /// The earliest and the latest time that their records can have, in seconds since 1970.
+    pub times: (i64, i64),
+    /// True if an operator has accepted the loss.
+    pub is_accepted: bool,
+}
+
+impl Hole {
+    /// True if the hole can have records of this period.
+    pub fn overlaps(&self, (from, to): (i64, i64)) -> bool {
+        self.times.0 <= to && self.times.1 >= from
+    }
+
+    /// True if a hole is the cause of an error of an [`Archive`].
+    pub fn is_cause_of(error: &io::Error) -> bool {
+        error.get_ref().is_some_and(|inner| inner.is::<Self>())
+    }
+}
+
+impl Display for Hole {
+    fn fmt(&self, formatter: &mut Formatter<'_>) -> fmt::Result {
+        write!(formatter, "audit trail {} lacks ", self.trail)?;
+        match self.blocks {
+            (first, last) if first == last => write!(formatter, "block {first}")?,
+            (first, last) => write!(formatter, "blocks {first} to {last}")?,
+        }
+
+        // An open end is no valid timestamp.
+        for (word, seconds) in [("after", self.times.0), ("before", self.times.1)] {
+            if let Ok(time) = jiff::Timestamp::from_second(seconds) {
+                write!(formatter, ", {word} {time}")?;
+            }
+        }
+        Ok(())
+    }
+}
+
+impl std::error::Error for Hole {}
+
+/// The holes in a directory of trails. Changes nothing, so its node may be running.
+///
+/// # Errors
+/// When a file cannot be read.
+pub fn holes_in(root: &Path) -> io::Result<Vec<Hole>> {
+    let keys = read_public_keys(root).unwrap_or_default();
+    let mut holes = Vec::new();
+    for trail in trail_names(root)? {
+        holes.extend(Store::load(root, &trail, &keys)?.holes());
+    }
+    Ok(holes)
+}
+
+impl Archive {
+    /// The holes in all trails.
+    pub fn holes(&self) -> Vec<Hole> {
+        self.trails().values().flat_map(Store::holes).collect()
+    }
+
+    /// Records that the blocks which the cluster's log names exist.
+    ///
+    /// # Errors
+    /// When a ledger cannot be written.
+    pub fn expect_blocks(&self, named: &Links) -> io::Result<()> {
+        for (trail, block) in named {
+            // A peer may name a block just before the keepers copy it. They have its records from the journal.
+            let signed = if trail.node() == self.own().node() { block.number } else { block.number.saturating_sub(1) };
+            let known = self.trails().get(trail).map_or(0, Store::signed);
+            if signed > known {
+                let mut trails = self.trails_mut();
+                let store = self.store_in(&mut trails, trail)?;
+                store.ledger.signed = store.ledger.signed.max(signed);
+                store.save_ledger()?;
+            }
+        }
+        Ok(())
+    }
+
+    /// Lets readers pass over a hole. Its blocks are still fetched if they turn up. `now` is in seconds since 1970.
+    ///
+    /// # Errors
+    /// When the ledger cannot be written.
+    pub fn accept_loss(&self, hole: &Hole, now: i64) -> io::Result<()> {
+        let mut trails = self.trails_mut();
+        let store = self.store_in(&mut trails, &hole.trail)?;
+        store.ledger.lost.insert(hole.blocks.0, hole.blocks.1);
+        store.ledger.lost_before = store.ledger.lost_before.max(now);
+        store.settle()
+    }
+
+    /// Saves the ledgers, and moves damaged bytes out of the trails that have no hole left.
+    ///
+    /// # Errors
+    /// When a file cannot be written.
+    pub fn settle(&self) -> io::Result<()> {
+        self.trails_mut().values_mut().try_for_each(Store::settle)
+    }
+
+    /// Checks the hash and the signature of every block, until `is_cancelled`. A damaged one becomes a hole.
+    ///
+    /// # Errors
+    /// When a file cannot be read for another reason than damage.
+    pub fn scrub(&self, is_cancelled: &dyn Fn() -> bool) -> io::Result<()> {
+        // Later blocks may be signed with a later key.
+        let ends: Vec<_> = self.trails().values().map(|store| (store.name.clone(), store.last.number)).collect();
+        let keys = read_public_keys(self.directory()).unwrap_or_default();
+
+        for (trail, end) in ends {
+            let mut last = 0;
+            while let Some(number) = self.above(&trail, last).filter(|number| *number <= end && !is_cancelled()) {
+                self.block(&trail, number, &keys)?;
+                last = number;
+            }
+        }
+        Ok(())
+    }
+}
+
+impl Store {
+    /// The holes that are not accepted come first, in the order of their blocks.
+    pub(crate) fn holes(&self) -> Vec<Hole> {
+        let open = self.ledger.holes(&self.blocks);
+        let accepted: Ranges = self.ledger.missing(&self.blocks).without(&open);
+        open.runs().chain(accepted.runs()).map(|blocks| self.hole(blocks)).collect()
+    }
+
+    pub(crate) fn hole(&self, (first, last): (u64, u64)) -> Hole {
+        let is_accepted = self.ledger.lost.contains(first);
+        let open_end = if is_accepted { self.ledger.lost_before } else { i64::MAX };
+
+        let previous = self.entries_below(first).iter().rev().find_map(|entry| entry.times);
+        let next = self.entries_above(last).iter().find_map(|entry| entry.times);
+        let after = previous.map_or(i64::MIN, |(_, to)| to);
+        let before = next.map_or(open_end, |(from, _)| from);
+
+        // The clock may have been set back between the two neighbours.
+        let from = after.min(before).saturating_sub(RECORD_DELAY_SECONDS_MAX);
+        let to = after.max(before).saturating_add(RECORD_DELAY_SECONDS_MAX);
+        Hole { trail: self.name.clone(), blocks: (first, last), times: (from, to), is_accepted }
+    }
+}
