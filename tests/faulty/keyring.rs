@@ -22,3 +22,23 @@ fn slow_rotations_at_two_nodes_both_succeed() -> Result<()> {
         Ok(())
     })
 }
+
+/// The first node dies with a version that a majority has. The removal withdraws it, and later changes are not held up.
+#[test]
+fn a_removal_withdraws_the_announced_keyring() -> Result<()> {
+    let environment = vec![(faulty::CRASH_VARIABLE.to_owned(), "node.rotation.spread".to_owned())];
+    let each = vec![NodeOptions { environment, ..NodeOptions::default() }];
+    let cluster = Cluster::start_with(Options { program: Some(faulty::program()?), each, ..Options::default() })?;
+    cluster.make_leader(1)?;
+    assert!(cluster.operator(0, &["rotate-keyring"]).is_err(), "the node crashes");
+
+    cluster.operator(1, &["remove", "1"])?;
+    let has_logged = |node: usize| {
+        std::fs::read_to_string(&cluster.zones()[node].log)
+            .is_ok_and(|log| log.contains("withdrew the announced keyring"))
+    };
+    tests::until("the withdrawal", std::time::Duration::from_secs(60), || {
+        (has_logged(1) || has_logged(2)).then_some(())
+    })?;
+    cluster.operator(2, &["rotate-keyring"]).map(drop)
+}

@@ -9,5 +9,6 @@ mod keyring;
 mod planted;
 mod product;
 mod promotion;
+mod rejoin;
 mod stacks;
 mod upgrade;

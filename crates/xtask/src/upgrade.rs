@@ -10,12 +10,14 @@ use std::path::{Path, PathBuf};
 use std::process::{Command, Stdio};
 
 /// The tests in the target `cluster`.
-const TESTS: [&str; 10] = [
+const TESTS: [&str; 12] = [
     "upgrade::a_rolling_upgrade_loses_no_write",
     "upgrade::either_version_leads_a_mixed_cluster",
     "audit::an_upgrade_keeps_all_trails",
     "audit::holes::an_upgrade_repairs_the_trails_of_a_release",
     "health::links::an_upgraded_cluster_notices_bad_links_and_deleted_files",
+    "removal::a_removal_asks_the_voters_of_a_release",
+    "rejoin_upgrade::a_rejoin_that_a_release_has_begun_is_recovered",
     "stored_key_policy::an_incomplete_statement_locks_no_key_and_blocks_no_rollback",
     "offboard_upgrade::offboard_names_the_sessions_of_a_release",
     "stack_upgrade::stacks_of_a_release_need_their_password_once",

@@ -70,7 +70,7 @@ fn describe(plan: &RecoveryPlan) -> String {
     }
     if !plan.answering.is_empty() {
         text += &format!(
-            "{} still responds. Compare APPLIED in `lockstep status --local` there, and recover the node with the highest number.\n",
+            "{} still responds. Run this command there without confirming, and recover the node with the highest entry.\n",
             plan.answering.join(", ")
         );
     }

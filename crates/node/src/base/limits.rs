@@ -362,7 +362,7 @@ pub const KEY_COUNT_PAUSE: Duration = Duration::from_millis(25);
 /// The pause between two counts.
 pub const KEY_COUNT_INTERVAL: Duration = Duration::from_secs(10);
 
-/// An operator who removes a node waits this long for a leader that knows which voters are alive: longer than an election.
+/// An operator who removes a node waits this long for a majority of the remaining voters to be ready: longer than an election.
 pub const VOTERS_TIMEOUT: Duration = Duration::from_secs(5);
 /// An operator waits this long for a removed node to leave the membership. The leader needs one or two runs of its
 /// reconciler.

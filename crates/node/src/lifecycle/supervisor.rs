@@ -15,10 +15,11 @@ use crate::base::limits;
 use crate::base::messages::v1::{GiveShareResponse, ListSealsResponse, RecoveryPlan};
 use crate::lifecycle::ports;
 use crate::lifecycle::ports::client_port::{ClientPort, ReservedPort};
-use crate::lifecycle::start::{background, migration, recovery};
+use crate::lifecycle::start::{abandoned_rejoin, background, migration, recovery};
 use crate::state::keys::seal::{self, GivenShares};
 use crate::state::member::Member;
 use crate::state::{soft_policies, succession};
+use crate::tasks::cluster::sites::kept_history;
 use crate::tasks::disaster_recovery::new_material::WithStandby;
 use crate::tasks::hosting::services;
 use crate::tasks::identities::identity_copy;
@@ -180,7 +181,10 @@ impl Supervisor {
     pub(crate) async fn plan_recovery(&self) -> Result<(&Arc<Member>, RecoveryPlan), NodeError> {
         let member = self.member().ok_or_else(|| NodeError::Refused(self.without_member()))?;
         member.reject_second_recovery(&self.config()).await?;
-        let plan = member.plan_recovery().await?;
+        let plan = match member.recovers_from_file() {
+            true => abandoned_rejoin::plan(&self.config(), &self.directory, member).await?,
+            false => member.plan_recovery().await?,
+        };
         let newer_backup_at = member.backup_after(&self.config(), plan.last_change_at).await;
         Ok((member, RecoveryPlan { newer_backup_at, ..plan }))
     }
@@ -195,7 +199,11 @@ impl Supervisor {
 
         // The lock keeps a promotion from being recorded between the two writes.
         let _fencing = member.fencing.lock().await;
-        let incarnation = recovery::decide(&self.directory)?;
+        let abandoned = member.recovers_from_file().then_some(member.identity.incarnation);
+        if abandoned.is_some() {
+            kept_history::keep_partial_database(member).await?;
+        }
+        let incarnation = recovery::decide(&self.directory, abandoned)?;
         if let Some(promotion) = known_promotion {
             succession::write(self.directory.root(), promotion, succession::Next::Recover)?;
         }

@@ -4,16 +4,18 @@
 //! The founder is the standby node whose log continues, and the fork is the last entry that both incarnations share.
 //! A node writes the file when it learns of the promotion, and deletes it once a start finds that in its tables.
 
-use crate::base::messages::v1::{self, IncarnationRecord, ReportRequest, Succession};
+use crate::base::messages::v1::{self, IncarnationRecord, ReportRequest, StatusRequest, Succession};
 use crate::state::peers::dial::dial;
 use crate::state::peers::records;
 use crate::{DataDirectory, NodeError};
 use futures::future::join_all;
+use membership::promotion::Promotion;
 use prost::Message as _;
 use raft::{Incarnation, LogEnd};
 use rustls::ClientConfig;
 use serde::{Deserialize, Serialize};
 use state_machine::{Key, NodeId, Table, View};
+use std::os::unix::fs::MetadataExt as _;
 use std::path::{Path, PathBuf};
 use std::sync::Arc;
 
@@ -46,21 +48,20 @@ struct Stored {
 }
 
 impl Succession {
+    /// The promotion, with the decisions that follow from it. Incarnations are in their wire form.
+    pub(crate) fn promotion(&self) -> Promotion<Vec<u8>, LogEnd> {
+        Promotion {
+            incarnation: self.incarnation_id.clone(),
+            ended: self.former_ids.clone(),
+            founder: NodeId(self.founder_id),
+            followers: self.follower_ids.iter().copied().map(NodeId).collect(),
+            fork: self.fork(),
+        }
+    }
+
     /// True if the promotion has ended this incarnation.
     pub(crate) fn ends(&self, incarnation: Incarnation) -> bool {
-        self.former_ids.contains(&incarnation.to_wire())
-    }
-
-    /// True if a node of `incarnation` keeps its log and id: it is the founder, or a follower whose log ends at the
-    /// fork or before.
-    pub(crate) fn keeps(&self, node: NodeId, incarnation: Incarnation, end: LogEnd) -> bool {
-        let follows = self.follower_ids.contains(&node.0) && end <= self.fork();
-        self.former_ids.last() == Some(&incarnation.to_wire()) && (self.founder_id == node.0 || follows)
-    }
-
-    /// True if the promoted site has every committed entry of a log. The fork says nothing about earlier incarnations.
-    pub(crate) fn covers(&self, incarnation: Incarnation, end: LogEnd) -> bool {
-        self.former_ids.last() == Some(&incarnation.to_wire()) && end <= self.fork()
+        self.promotion().ends(&incarnation.to_wire())
     }
 
     /// The last entry of the previous incarnation that the new one has.
@@ -173,6 +174,24 @@ pub(crate) fn rejoin_file(data_dir: &Path) -> PathBuf {
     data_dir.join("rejoin.snapshot")
 }
 
+/// Gives the file of a rejoin a second name, so that it stays as lost writes. Durable on return.
+///
+/// # Errors
+/// [`NodeError::File`]
+pub(crate) fn keep_rejoin_file(data_dir: &Path) -> Result<(), NodeError> {
+    let path = rejoin_file(data_dir);
+    let inode = |file: &Path| file.metadata().ok().map(|metadata| metadata.ino());
+    if !path.exists() || kept_files(data_dir).iter().any(|kept| inode(kept) == inode(&path)) {
+        return Ok(());
+    }
+
+    let kept = next_kept_file(data_dir);
+    std::fs::hard_link(&path, &kept).map_err(NodeError::file("cannot create", &kept))?;
+    std::fs::File::open(data_dir)
+        .and_then(|directory| directory.sync_all())
+        .map_err(NodeError::file("cannot sync", data_dir))
+}
+
 /// Those of `peers` (address and name) that respond from a later incarnation. The others would admit a node to the one that has ended.
 pub(crate) async fn successors(
     peers: Vec<(String, String)>,
@@ -180,8 +199,12 @@ pub(crate) async fn successors(
     ended: &Succession,
 ) -> Vec<(String, String)> {
     let ask = |(address, name): (String, String)| async move {
-        let report = dial(&address, &name, tls.clone()).await.ok()?.report(ReportRequest {}).await.ok()?;
-        (!ended.former_ids.contains(&report.into_inner().incarnation_id?)).then_some((address, name))
+        let mut peer = dial(&address, &name, tls.clone()).await.ok()?;
+        let incarnation_id = peer.report(ReportRequest {}).await.ok()?.into_inner().incarnation_id?;
+        // A peer that is rejoining has the new incarnation before its data. It is no sign that the promoted site still exists.
+        let theirs = peer.status(StatusRequest {}).await.ok()?.into_inner().membership?;
+        let has_caught_up = theirs.members.iter().any(|member| member.node_id == theirs.node_id);
+        (has_caught_up && !ended.former_ids.contains(&incarnation_id)).then_some((address, name))
     };
     join_all(peers.into_iter().map(ask)).await.into_iter().flatten().collect()
 }
@@ -204,7 +227,9 @@ mod tests {
     fn only_followers_whose_log_the_founder_covers_keep_it() {
         let first = Incarnation::default();
         let last = Incarnation::generated([7; 16]);
-        let keeps = |node, incarnation, end| succession().keeps(NodeId(node), incarnation, end);
+        let keeps = |node, incarnation: Incarnation, end| {
+            succession().promotion().keeps(NodeId(node), &incarnation.to_wire(), &end)
+        };
         assert!(keeps(4, last, end(3, 11)) && keeps(5, last, end(3, 10)) && keeps(5, last, end(2, 99)));
         assert!(!keeps(5, last, end(3, 11)) && !keeps(5, first, end(1, 1)) && !keeps(1, last, end(1, 1)));
         assert!(

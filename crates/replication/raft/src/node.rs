@@ -224,12 +224,6 @@ impl Node {
         self.consensus.status()
     }
 
-    /// Returns true if `nodes` include a majority of the voters. During a membership change, of both the old and the new ones.
-    pub fn is_quorum(&self, nodes: &[NodeId]) -> bool {
-        let ids: Vec<u64> = nodes.iter().map(|node| node.0).collect();
-        self.consensus.observed().borrow().is_quorum(&ids)
-    }
-
     /// Which voters are alive. `None` on a follower: it hears the leader only.
     pub fn voters(&self) -> Option<Voters> {
         self.consensus.voters()

@@ -227,6 +227,7 @@ impl PeerService for PeerPort {
         new_keyring::take(&self.keyring, self.node()?, &from, next, &tls)
             .await
             .map_err(|cause| Status::failed_precondition(cause.to_string()))?;
+        self.owner()?.wait_for_voter_change().await;
         Ok(Response::new(TakeKeyringResponse {}))
     }
 
@@ -248,7 +249,8 @@ impl PeerService for PeerPort {
         let locked = member.changing_membership.lock().await;
         // The caller may have been removed during the wait.
         self.member(&request)?;
-        let removed = member.demote_and_remove(NodeId(request.get_ref().node_id), &locked).await;
+        let RemoveVoterRequest { node_id, force } = request.into_inner();
+        let removed = member.remove_as_leader(NodeId(node_id), force, &locked).await;
         removed.map_err(|cause| Status::failed_precondition(cause.to_string()))?;
         Ok(Response::new(RemoveVoterResponse {}))
     }
@@ -297,9 +299,11 @@ impl PeerService for PeerPort {
         &self,
         request: Request<ClaimRecoveryRequest>,
     ) -> Result<Response<ClaimRecoveryResponse>, Status> {
-        let peer = self.member(&request)?;
+        // During a rejoin, the tables of this node may lack the peer.
+        let peer = self.authenticate(&request)?;
+        let node = self.node()?;
         if let Err(other) = self.recovery.grant(peer) {
-            return Err(Status::failed_precondition(begun_by(&self.node()?.local(), other)));
+            return Err(Status::failed_precondition(begun_by(&node.local(), other)));
         }
         tracing::warn!(node = %peer, "a peer is recovering the cluster");
         Ok(Response::new(ClaimRecoveryResponse {}))

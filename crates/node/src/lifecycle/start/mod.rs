@@ -1,5 +1,6 @@
 //! Starting a node: from its data directory, or from an empty one by bootstrap, join or restore.
 
+pub(crate) mod abandoned_rejoin;
 pub(crate) mod background;
 pub(crate) mod bootstrap;
 mod copy_identity;

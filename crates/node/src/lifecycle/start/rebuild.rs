@@ -18,7 +18,7 @@ use crate::state::keys::seal::{self, GivenShares};
 use crate::state::peers::dial::dial;
 use crate::state::peers::known_peers::KnownPeers;
 use crate::state::peers::member_keys::MemberKeys;
-use crate::state::succession::successors;
+use crate::state::succession::{keep_rejoin_file, successors};
 use crate::{Config, DataDirectory, NodeError};
 use crypto::{Expected, RootSeal};
 use raft::{ClusterId, Incarnation};
@@ -71,7 +71,10 @@ pub(crate) async fn rebuild(
     }
 
     let admitted = request_readmission(&candidates, &old_tls, &request).await?;
-    if ended.is_some() {
+    if let Some(ended) = &ended {
+        if !ended.promotion().speaks_for(&admitted.incarnation) {
+            keep_rejoin_file(directory.root())?;
+        }
         // The previous site may have generated keyring versions that the cluster never had.
         DataDirectory::remove(&directory.keyring().with_extension("next"))?;
         DataDirectory::remove(&directory.keyring())?;

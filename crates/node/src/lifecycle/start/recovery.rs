@@ -7,6 +7,7 @@
 //! 4. A command removes the other nodes. The decision is deleted then, and clients are served.
 
 use crate::base::messages::v1::RecoverCluster;
+use crate::lifecycle::start::abandoned_rejoin;
 use crate::lifecycle::start::local_state::{LocalState, reject_other_cluster};
 use crate::lifecycle::start::new_cluster::propose_fork;
 use crate::state::disk::{database, quarantine};
@@ -18,32 +19,45 @@ use raft::Incarnation;
 use std::sync::Arc;
 use store::Engine;
 
+/// The operator's decision. Its file has one line for each incarnation.
+#[derive(Debug, Clone, Copy)]
+pub(crate) struct Decision {
+    /// The incarnation to begin.
+    pub(crate) incarnation: Incarnation,
+    /// The one that the node was rejoining, if the recovery continues `rejoin.snapshot` instead of the database.
+    pub(crate) abandoned: Option<Incarnation>,
+}
+
 /// Records the decision to recover. Durable on return.
 ///
 /// # Errors
 /// [`NodeError::File`]
-pub(crate) fn decide(directory: &DataDirectory) -> Result<Incarnation, NodeError> {
+pub(crate) fn decide(directory: &DataDirectory, abandoned: Option<Incarnation>) -> Result<Incarnation, NodeError> {
     let incarnation = Incarnation::generated(crypto::random_bytes());
-    DataDirectory::replace(&directory.recovery(), incarnation.to_string().as_bytes())?;
+    let text = abandoned.map_or_else(|| incarnation.to_string(), |abandoned| format!("{incarnation}\n{abandoned}"));
+    DataDirectory::replace(&directory.recovery(), text.as_bytes())?;
     faults::point("node.recovery.decided");
     Ok(incarnation)
 }
 
-/// Returns the incarnation to begin; `None` if no recovery was decided or it is complete.
+/// Returns `None` if no recovery was decided or it is complete.
 ///
 /// # Errors
 /// If the file is damaged.
-pub(crate) fn decided(directory: &DataDirectory) -> Result<Option<Incarnation>, NodeError> {
+pub(crate) fn decided(directory: &DataDirectory) -> Result<Option<Decision>, NodeError> {
     let path = directory.recovery();
     let text = match std::fs::read_to_string(&path) {
         Err(cause) if cause.kind() == std::io::ErrorKind::NotFound => return Ok(None),
         read => read.map_err(NodeError::file("cannot read", &path))?,
     };
-    let damaged = |_| NodeError::DataDirectory {
-        path,
-        reason: "this is not an incarnation id: delete the file, and recover again".to_owned(),
-    };
-    text.parse().map(Some).map_err(damaged)
+    match text.lines().map(str::parse).collect::<Result<Vec<Incarnation>, _>>().as_deref() {
+        Ok(&[incarnation]) => Ok(Some(Decision { incarnation, abandoned: None })),
+        Ok(&[incarnation, abandoned]) => Ok(Some(Decision { incarnation, abandoned: Some(abandoned) })),
+        _ => {
+            let reason = "this is not an incarnation id: delete the file, and recover again".to_owned();
+            Err(NodeError::DataDirectory { path, reason })
+        }
+    }
 }
 
 /// Prepares the disk for the new incarnation.
@@ -54,9 +68,13 @@ pub(crate) async fn prepare(
     config: &Config,
     directory: &DataDirectory,
     identity: Identity,
-    incarnation: Incarnation,
+    Decision { incarnation, abandoned }: Decision,
     shares: &GivenShares,
 ) -> Result<LocalState, NodeError> {
+    if abandoned == Some(identity.incarnation) {
+        return abandoned_rejoin::load_file(config, directory, identity, incarnation, shares).await;
+    }
+
     let own = raft_member(config, identity.node);
     let fatal = quarantine::fatal(directory.root());
     change_incarnation(config, directory, identity, incarnation, shares, |engine| {

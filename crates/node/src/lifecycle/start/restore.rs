@@ -171,7 +171,7 @@ async fn create<R: Read + Send + 'static>(
     let saved_at = header.head.saved_at;
 
     let loading =
-        load(database::open(config, directory)?, reader, vault, header.standing.clone(), first_node, header.copy);
+        load(database::open(config, directory)?, reader, vault, header.standing.clone(), first_node, header.copy, None);
     let (engine, rows) = loading.await?;
     faults::point("node.restore.loaded");
 
@@ -179,14 +179,16 @@ async fn create<R: Read + Send + 'static>(
     Ok(Restored { member, rows, applied, chain, saved_at })
 }
 
-/// Stages every row, and installs the rows as the tables once the file and its proof are verified.
-async fn load<R: Read + Send + 'static>(
+/// Stages every row, and installs the rows as the tables once the file and its proof are verified. `extra_row` is added, or
+/// replaces the row with its key.
+pub(super) async fn load<R: Read + Send + 'static>(
     engine: Arc<dyn Engine>,
     mut reader: Reader<R>,
     vault: Vault,
     standing: SavedState,
     first_node: raft::Member,
     copy: Option<CopyIdentity>,
+    mut extra_row: Option<store::Row>,
 ) -> Result<(Arc<dyn Engine>, u64), NodeError> {
     blocking(move || {
         let id = hex::encode(crypto::random_bytes::<16>());
@@ -200,9 +202,20 @@ async fn load<R: Read + Send + 'static>(
             // Skip the row that counts sealed records per epoch. It includes the keys of backups, which a backup lacks,
             // so their epochs could never be retired.
             for (key, value) in rows.into_iter().filter(|(key, _)| !state_machine::sealed::is_counts(key)) {
+                // The writer needs the rows in the order of their keys.
+                if let Some((extra_key, extra_value)) = extra_row.take_if(|(extra_key, _)| *extra_key <= key) {
+                    writer.row(&extra_key, &extra_value).map_err(failed)?;
+                    if extra_key == key {
+                        continue;
+                    }
+                }
                 let value = copy.and_then(|copy| copy.rewrite(&key, &value)).unwrap_or(value);
                 writer.row(&key, &value).map_err(failed)?;
             }
+        }
+
+        if let Some((key, value)) = extra_row {
+            writer.row(&key, &value).map_err(failed)?;
         }
 
         reader.verify(&vault)?;
@@ -315,7 +328,7 @@ async fn first_step(directory: &DataDirectory, member: Arc<Member>, command: Res
     DataDirectory::remove(&directory.bootstrap_marker())
 }
 
-async fn blocking<T: Send + 'static>(
+pub(super) async fn blocking<T: Send + 'static>(
     work: impl FnOnce() -> Result<T, NodeError> + Send + 'static,
 ) -> Result<T, NodeError> {
     let joined = tokio::task::spawn_blocking(work).await;

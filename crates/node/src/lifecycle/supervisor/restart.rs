@@ -4,14 +4,14 @@ use super::{StartFailure, Supervisor};
 use crate::base::messages::v1::{RebuildResponse, Succession};
 use crate::lifecycle::start::local_state::LocalState;
 use crate::lifecycle::start::rebuild::{REBUILD, REPLACE_INSTEAD, rebuild, resume};
-use crate::lifecycle::start::{formats, member, migration, recovery, succession};
+use crate::lifecycle::start::{abandoned_rejoin, formats, member, migration, recovery, succession};
 use crate::state::clone_check;
 use crate::state::disk::quarantine::{self, Finding};
 use crate::state::disk::space::Space;
 use crate::state::keys::identity::Identity;
 use crate::state::succession::Next;
 use crate::{DataDirectory, NodeError};
-use raft::{EngineView, Incarnation};
+use raft::EngineView;
 use std::sync::Arc;
 
 impl Supervisor {
@@ -59,7 +59,8 @@ impl Supervisor {
             NodeError::Sealed(_) => StartFailure::Sealed(cause.to_string()),
             _ if matches!(crate::state::succession::read(self.directory.root()), Ok(Some((_, Next::Rejoin)))) => {
                 StartFailure::Rejoining(format!(
-                    "the standby site was promoted, and this node cannot rejoin yet: {cause}"
+                    "the standby site was promoted, and this node cannot rejoin yet: {cause}. If that site has lost its \
+                     majority, run `lockstep operator recover` on the node that responds"
                 ))
             }
             _ => return Err(cause),
@@ -134,10 +135,11 @@ impl Supervisor {
         if pending_recovery.is_some() && migration::is_pending(&member) {
             migration::run(&member).await;
         }
-        if pending_recovery.is_some() {
+        if let Some(decision) = pending_recovery {
             let abandoned = pending_promotion
                 .filter(|(_, next)| *next == Next::Recover)
-                .map(|(promotion, _)| promotion.incarnation_id);
+                .map(|(promotion, _)| promotion.incarnation_id)
+                .or(decision.abandoned.map(|rejoined| rejoined.to_wire()));
             recovery::finish(&self.config(), &self.directory, &member, abandoned).await?;
         } else if let Some((promotion, Next::Continue)) = pending_promotion {
             succession::finish(&self.directory, &member, promotion).await?;
@@ -173,7 +175,7 @@ impl Supervisor {
     async fn open_state(
         &self,
         identity: Identity,
-        pending_recovery: Option<Incarnation>,
+        pending_recovery: Option<recovery::Decision>,
         pending_promotion: Option<&(Succession, Next)>,
     ) -> Result<LocalState, NodeError> {
         let config = &self.config();
@@ -184,14 +186,16 @@ impl Supervisor {
                 resume(config, directory, identity, shares).await
             }
             (_, _, Some((_, Next::Rejoin))) => {
-                match rebuild(config, directory, Finding::new("the standby site was promoted"), shares).await {
+                match rebuild(config, directory, Finding::new(abandoned_rejoin::FINDING), shares).await {
                     // No promoted node responds. Start on the old data, so that an operator can save it or recover.
-                    Err(NodeError::NoSuccessor) => LocalState::from_disk(config, directory, identity, shares).await,
+                    Err(NodeError::NoSuccessor) => {
+                        abandoned_rejoin::open_previous(config, directory, identity, shares).await
+                    }
                     rebuilt => rebuilt,
                 }
             }
             (Some(finding), ..) => Err(NodeError::Quarantine(finding.what)),
-            (None, Some(incarnation), _) => recovery::prepare(config, directory, identity, incarnation, shares).await,
+            (None, Some(decision), _) => recovery::prepare(config, directory, identity, decision, shares).await,
             (None, None, Some((promotion, Next::Continue))) => {
                 succession::prepare(config, directory, identity, promotion, shares).await
             }

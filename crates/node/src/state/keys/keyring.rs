@@ -281,7 +281,7 @@ pub(crate) fn committed(view: &(impl View + ?Sized)) -> Option<Expected> {
 /// The last announced version, which the cluster may commit next.
 pub(crate) fn announced(view: &(impl View + ?Sized)) -> Option<Expected> {
     let record = cluster::keyring(view)?;
-    let next = record.next?;
+    let next = membership::keyring::announced(&record)?.clone();
     Some(Expected { status: status(next.version, next.hash), oldest_epoch: record.oldest_epoch })
 }
 

@@ -6,6 +6,7 @@
 
 use crate::NodeError;
 use crate::state::keys::identity::Identity;
+use crate::state::peers::dial::ANY_MEMBER;
 use crate::state::peers::member_keys::MemberKeys;
 use crypto::{NodeKeyPair, sha256};
 use raft::{Caller, CallerStatus, PeerName, PeerTls};
@@ -204,7 +205,9 @@ fn verify_member(
 ) -> Result<ServerCertVerified, Error> {
     let chain: Vec<_> = std::iter::once(end_entity).chain(intermediates).cloned().collect();
     match member_keys.identify(&chain).status() {
-        CallerStatus::Member(name) if called.to_str() == name.to_string() => Ok(ServerCertVerified::assertion()),
+        CallerStatus::Member(name) if called.to_str() == name.to_string() || called.to_str() == ANY_MEMBER => {
+            Ok(ServerCertVerified::assertion())
+        }
         _ => Err(Error::General("the key that the peer shows is not that of the member that was called".to_owned())),
     }
 }

@@ -14,7 +14,7 @@ use tokio_rustls::TlsConnector;
 use tonic::transport::{Channel, Endpoint};
 use tower::service_fn;
 
-/// TLS needs a name. Where the CA is pinned, the name is not checked.
+/// The name for a call that any member may respond to. The peer still has to show a member's key, or the pinned CA.
 pub(crate) const ANY_MEMBER: &str = "member.lockstep";
 
 /// A peer's client.

@@ -1,8 +1,8 @@
 //! The tables of nodes and join tokens.
 
 use crate::base::messages::v1::{NodeRecord, TokenRecord};
+use membership::nodes::{Node, Role, predecessors};
 use state_machine::{Key, NodeId, Refusal, Table, View, Writes, get_message, scan_all};
-use std::iter::successors;
 
 /// The codes with which apply rejects this crate's commands.
 pub(crate) mod refusal {
@@ -155,12 +155,26 @@ pub(crate) fn nodes(view: &(impl View + ?Sized)) -> Vec<NodeRecord> {
     rows.into_iter().map(decode).collect()
 }
 
-/// The predecessors of a node that replaces `replaced` (0 for none), newest first. One of them may still belong to the cluster,
-/// or vote, when its successor is replaced in turn.
+/// The table of nodes for the decisions of the crate `membership`.
+pub(crate) fn roster(nodes: &[NodeRecord]) -> Vec<Node> {
+    let node = |record: &NodeRecord| {
+        let role = match (record.belongs(), record.votes()) {
+            (false, _) => Role::Removed,
+            (true, true) => Role::Voter,
+            (true, false) => Role::Learner,
+        };
+        Node { id: NodeId(record.node_id), role, replaces: optional_id(record.replaces) }
+    };
+    nodes.iter().map(node).collect()
+}
+
+/// The [`predecessors`] of a node that replaces `replaced` (0 for none).
 pub(crate) fn place(nodes: &[NodeRecord], replaced: u64) -> Vec<u64> {
-    let before = |id: &u64| nodes.iter().find(|node| node.node_id == *id).map(|node| node.replaces);
-    // Ids rise, so the chain ends.
-    successors(Some(replaced), before).take_while(|id| *id != 0).collect()
+    predecessors(&roster(nodes), optional_id(replaced)).map(|id| id.0).collect()
+}
+
+fn optional_id(stored: u64) -> Option<NodeId> {
+    (stored != 0).then_some(NodeId(stored))
 }
 
 /// True if the node was removed from the cluster.

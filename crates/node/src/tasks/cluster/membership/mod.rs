@@ -9,5 +9,6 @@ pub(crate) mod recovery;
 pub(crate) mod removal;
 pub(crate) mod status;
 pub(crate) mod transfer;
+mod voter_change;
 pub(crate) mod voter_health;
 mod voter_removal;

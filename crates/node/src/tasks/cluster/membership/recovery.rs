@@ -6,14 +6,13 @@ use crate::base::limits;
 use crate::base::messages::v1::{ClaimRecoveryRequest, IncarnationRecord, NodeRecord, RecoverCluster, RecoveryPlan};
 use crate::state::keys::keyring;
 use crate::state::member::Member;
-use crate::state::peers::dial::dial;
+use crate::state::peers::dial::{ANY_MEMBER, dial};
 use crate::state::peers::records::{self, command, node_key, refusal};
 use crate::state::recovery_claim::begun_by;
 use crate::state::succession::{self, incarnation_key};
-use crate::tasks::cluster::membership::removal::refusal_of;
+use crate::tasks::cluster::membership::removal::refusal_at;
 use crate::tasks::disaster_recovery::snapshot_file::{Liveness, probe_member};
 use futures::future::join_all;
-use raft::PeerName;
 use state_machine::{
     Applied, Command, Key, NodeId, Refusal, Replica as _, Table, Timestamp, View, Writes, cluster, forks,
 };
@@ -84,8 +83,6 @@ impl Member {
             if continues || self.reaches_successor(promotion).await {
                 return reject("the standby site was promoted: this node rejoins it by itself".to_owned());
             }
-        } else if let Some(advice) = self.unfinished_rejoin() {
-            return reject(advice);
         }
 
         // `ready` alone does not prove that the cluster works. A removed leader stops with its last state, and a
@@ -108,7 +105,7 @@ impl Member {
 
         // A peer responds with PermissionDenied if it has removed this node. A recovery here would then leave two
         // diverging clusters with the same keys.
-        let refusals = join_all(alive.iter().map(|other| refusal_of(self, other))).await;
+        let refusals = join_all(alive.iter().map(|other| refusal_at(self, &other.peer_addr, ANY_MEMBER))).await;
         if let Some(index) = refusals.iter().position(|refusal| *refusal == Some(Code::PermissionDenied)) {
             return reject(format!(
                 "{} has removed this node: the cluster continues there, or can be recovered there. To use this machine again, merge any \
@@ -171,11 +168,14 @@ impl Member {
     /// [`NodeError::Refused`] if another node recovers the cluster, or if one of the others no longer responds.
     pub(crate) async fn claim_recovery(&self, answering: &[String]) -> Result<(), NodeError> {
         let own = self.identity.node;
-        let mut others: Vec<raft::Member> = self.others();
-        others.retain(|other| answering.contains(&other.name));
+        let own_name = self.node.status().member.name;
+        let mut others = self.members_to_recover()?;
+        // Nodes that are rejoining agree only on their previous ids.
+        let rank = others.iter().find(|member| member.name == own_name).map_or(own, raft::Member::id);
+        others.retain(|other| other.id() != own && answering.contains(&other.name));
         others.sort_by_key(raft::Member::id);
 
-        let (lower_ids, higher_ids) = others.split_at(others.partition_point(|other| other.id() < own));
+        let (lower_ids, higher_ids) = others.split_at(others.partition_point(|other| other.id() < rank));
         self.claim_at(lower_ids).await?;
         self.recovery.grant(own).map_err(|other| NodeError::Refused(begun_by(&self.node.local(), other)))?;
         self.claim_at(higher_ids).await.inspect_err(|_| self.recovery.withdraw())
@@ -183,12 +183,12 @@ impl Member {
 
     async fn claim_at(&self, peers: &[raft::Member]) -> Result<(), NodeError> {
         for peer in peers {
-            let name = PeerName { node: peer.id(), cluster: self.cluster() };
             let silent = |cause: &dyn std::fmt::Display| {
                 NodeError::Refused(format!("{} no longer responds: {cause}. Repeat the command", peer.name))
             };
+            // The peer has a new id if it has begun to rejoin.
             let mut client =
-                dial(&peer.peer_addr, &name.to_string(), self.client_tls()).await.map_err(|cause| silent(&cause))?;
+                dial(&peer.peer_addr, ANY_MEMBER, self.client_tls()).await.map_err(|cause| silent(&cause))?;
             match client.claim_recovery(ClaimRecoveryRequest {}).await {
                 Ok(_) => {}
                 Err(status) if status.code() == Code::Unimplemented => {} // it has a version without claims

@@ -1,18 +1,22 @@
-//! Removes nodes permanently. The command revokes the node's certificate at once; the leader then takes the node out of the
-//! membership. One of an even number of voters loses its vote first: see [`super::voter_removal`].
+//! Removes nodes permanently: the operator's command, and how a removed node learns of it. [`super::voter_removal`] has the leader's part.
 
+use super::voter_change::ChangeError;
+use super::voter_removal::{vote_still_counts, wait_until_removable};
 use crate::NodeError;
-use crate::base::messages::v1::{NodeRecord, RemoveNode, ReportRequest, VotersStanding};
+use crate::base::messages::v1::{NodeRecord, RemoveNode, ReportRequest};
 use crate::base::{limits, pace};
 use crate::state::disk::directory::DataDirectory;
 use crate::state::member::Member;
 use crate::state::peers::dial::dial;
 use crate::state::peers::records::{self, command, node_key, refusal};
+use crate::state::peers::roles;
+use crate::tasks::security::audit_upkeep::handover::wait_for_copies;
 use futures::StreamExt as _;
 use futures::future::ready;
 use futures::stream::FuturesUnordered;
 use raft::PeerName;
 use state_machine::{Applied, Command, NodeId, Refusal, Replica as _, Timestamp, View, Writes};
+use std::collections::BTreeSet;
 use std::sync::Arc;
 use std::sync::atomic::Ordering;
 use tonic::Code;
@@ -42,27 +46,19 @@ impl Command for RemoveNode {
 }
 
 impl Member {
-    /// Removes a node, from whichever member the operator asks. Without `force`, fails when the remaining voters that are alive
-    /// would be no majority.
+    /// Removes a node, from whichever member the operator asks. Without `force`, fails unless a majority of the remaining voters
+    /// responds.
     pub(crate) async fn remove(&self, node: NodeId, force: bool) -> Result<(), NodeError> {
         if !force {
-            let standing = self.wait_voters().await?;
-            // Read after the wait: another node may have left meanwhile.
-            let voters: Vec<NodeId> = self.node.status().voters.iter().map(raft::Member::id).collect();
-            prevent_loss_of_quorum(&voters, &standing, node)?;
-            self.prevent_loss_of_standby(&standing, node)?;
+            self.check_removal(node).await?;
         }
 
-        if self.node.leader() == Some(node) && self.node.status().voters.len() > 1 {
+        if self.node.leader() == Some(node) && self.voter_ids().len() > 1 {
             // Transfer leadership first, because peers reject a removed leader at once.
-            let yielded = self.transfer(None).await;
-            yielded.map(drop).or_else(|cause| if force { Ok(()) } else { Err(cause) })?;
+            self.replace_leader(node).await.or_else(|cause| if force { Ok(()) } else { Err(cause) })?;
         }
 
-        let is_meant_to_vote = records::node(&self.node.local(), node).is_some_and(|record| record.votes());
-        if !is_meant_to_vote {
-            self.propose_removal(node).await?;
-        } else if let Err(cause) = self.remove_voter(node).await {
+        if let Err(cause) = self.remove_at_leader(node, force).await {
             if !force {
                 return Err(cause);
             }
@@ -72,19 +68,35 @@ impl Member {
         self.wait_until_out(node).await
     }
 
+    /// The checks that `--force` skips.
+    async fn check_removal(&self, node: NodeId) -> Result<(), NodeError> {
+        self.prevent_loss_of_standby(node).await?;
+
+        // The voters are asked last, so that their responses are fresh. A lost quorum is the more urgent error.
+        let copied = wait_for_copies(self, node).await;
+        wait_until_removable(node, || self.ask_remaining_voters(node)).await?;
+        copied
+    }
+
+    /// The leader asks too, but not before it hands over, and not in 0.3.0.
+    async fn ask_remaining_voters(&self, node: NodeId) -> Result<(), ChangeError> {
+        self.catch_up().await.map_err(|_| ChangeError::NoLeader)?;
+        match self.plan_removal(node) {
+            Some(removal) => self.ask_voters(&removal.change).await.map(drop),
+            None => Ok(()),
+        }
+    }
+
     /// Rejects the removal of a standby node while its whole site is silent. That site may have been promoted, and
     /// this one would reject the news from a removed node.
-    fn prevent_loss_of_standby(&self, standing: &VotersStanding, node: NodeId) -> Result<(), NodeError> {
-        let standby = || {
-            standing
-                .replicas
-                .iter()
-                .filter(|replica| replica.member.as_ref().is_some_and(|member| member.role == "standby"))
-        };
-        let is_standby =
-            standby().any(|replica| replica.member.as_ref().is_some_and(|member| member.node_id == node.0));
-        let is_member = self.node.members().iter().any(|member| member.id() == node);
-        if !is_standby || !is_member || standby().any(|replica| replica.up) {
+    async fn prevent_loss_of_standby(&self, node: NodeId) -> Result<(), NodeError> {
+        let nodes = records::nodes(&self.node.local());
+        let standby: BTreeSet<NodeId> = roles::standby(&nodes).map(|record| NodeId(record.node_id)).collect();
+        let is_learner = self.node.status().learners.iter().any(|learner| learner.id() == node);
+        if !standby.contains(&node) || !is_learner {
+            return Ok(());
+        }
+        if self.ask_members(standby).any(|response| ready(response.is_some())).await {
             return Ok(());
         }
 
@@ -104,36 +116,17 @@ impl Member {
         nodes.iter().filter(follows).map(|node| node.node_id).collect()
     }
 
-    /// Returns the voters as the leader sees them. Unlike a status request, it waits for the end of an election.
-    async fn wait_voters(&self) -> Result<VotersStanding, NodeError> {
-        let polling = async {
-            loop {
-                if let Some(standing) = self.voters().await {
-                    return standing;
-                }
-                tokio::time::sleep(limits::RECONCILE_INTERVAL).await;
-            }
-        };
-        tokio::time::timeout(limits::VOTERS_TIMEOUT, polling).await.map_err(|_| {
-            NodeError::Refused("no leader knows which nodes are alive; --force removes the node anyway".to_owned())
-        })
-    }
-
-    /// Waits until the membership does not contain the node any longer. Its vote may count until then, and operators stop a node
+    /// Waits until a committed membership does not contain the node. Its vote may count until then, and operators stop a node
     /// as soon as this returns.
     async fn wait_until_out(&self, node: NodeId) -> Result<(), NodeError> {
-        let is_in = || self.node.members().iter().any(|member| member.id() == node);
-        let left = async {
-            // A removed node does not receive later changes of the membership.
-            while node != self.identity.node && is_in() {
-                tokio::time::sleep(limits::RECONCILE_INTERVAL).await;
-            }
-        };
-        tokio::time::timeout(limits::REMOVAL_TIMEOUT, left).await.map_err(|_| {
-            NodeError::Refused(format!(
-                "node {node} was removed, but its vote still counts: stop it once `lockstep status` does not list it"
-            ))
-        })
+        if node == self.identity.node {
+            // A removed node does not receive that change. It has the leader's response.
+            return Ok(());
+        }
+        let is_out =
+            |status: &raft::Status| status.voters.iter().chain(&status.learners).all(|member| member.id() != node);
+        let left = tokio::time::timeout(limits::REMOVAL_TIMEOUT, self.wait_for_membership(is_out)).await;
+        left.map(drop).map_err(|_| NodeError::Refused(vote_still_counts(node)))
     }
 
     /// True if a peer has reported this node's removal, before this start or now. Lost nodes of a recovered cluster may be a majority
@@ -176,24 +169,6 @@ impl Member {
         faults::point("node.removal.said");
         Ok(())
     }
-}
-
-/// Rejects a removal that would leave no majority alive: only a restore could bring such a cluster back.
-fn prevent_loss_of_quorum(voters: &[NodeId], standing: &VotersStanding, node: NodeId) -> Result<(), NodeError> {
-    let dead = |id: &NodeId| standing.dead.iter().any(|dead| dead.node_id == id.0);
-    let remaining: Vec<&NodeId> = voters.iter().filter(|id| **id != node).collect();
-    let alive = remaining.iter().filter(|id| !dead(id)).count();
-    // The removal of a node without a vote is harmless, and apply rejects that of the last voter.
-    if remaining.len() == voters.len() || remaining.is_empty() || alive > remaining.len() / 2 {
-        return Ok(());
-    }
-
-    let text = format!(
-        "without node {node}, {alive} of {} voters would be alive, which is not a majority: the cluster would stop. Bring \
-         the others back or remove them first; --force removes the node anyway",
-        remaining.len()
-    );
-    Err(NodeError::Refused(text))
 }
 
 /// Asks the peers, while no leader is known, whether this node was removed: the log entry that removes it is not sent to it. A leader asks
@@ -244,9 +219,14 @@ fn unreachable_peers(member: &Member) -> Vec<raft::Member> {
 
 /// The status code with which a peer rejects this node; `None` if it accepts the call, or is down.
 /// `PermissionDenied` means that the peer has removed this node.
-pub(super) async fn refusal_of(member: &Member, peer: &raft::Member) -> Option<Code> {
+async fn refusal_of(member: &Member, peer: &raft::Member) -> Option<Code> {
     let name = PeerName { node: peer.id(), cluster: member.cluster() };
-    let mut client = dial(&peer.peer_addr, &name.to_string(), member.client_tls()).await.ok()?;
+    refusal_at(member, &peer.peer_addr, &name.to_string()).await
+}
+
+/// As [`refusal_of`], for the member with this address and certificate name.
+pub(super) async fn refusal_at(member: &Member, address: &str, name: &str) -> Option<Code> {
+    let mut client = dial(address, name, member.client_tls()).await.ok()?;
     Some(client.report(ReportRequest {}).await.err()?.code())
 }
 
@@ -254,7 +234,7 @@ pub(super) async fn refusal_of(member: &Member, peer: &raft::Member) -> Option<C
 mod tests {
     use super::*;
     use crate::base::messages::v1::{
-        AdmitNode, AdmitRequest, CreateJoinTokenRequest, DeadVoter, FetchKeyringRequest, HandOverRequest, InitRequest,
+        AdmitNode, AdmitRequest, CreateJoinTokenRequest, FetchKeyringRequest, HandOverRequest, InitRequest,
         JoinRequest, ReadmitRequest, RemoveRequest, RemoveVoterRequest, StatusRequest, TakeKeyringRequest,
     };
     use crate::lifecycle::start::local_state::LocalState;
@@ -292,28 +272,7 @@ mod tests {
         let applied = tables.apply(Timestamp::from_millis(6), again);
         assert_eq!(applied.map(|reply| reply.node_id), Ok(3), "its name is free, its number is not");
     }
-    #[test]
-    fn a_removal_leaves_a_majority_alive() {
-        // Rows: voters, those that are dead, who is removed, whether that may be.
-        let rows: [(&[u64], &[u64], u64, bool); 9] = [
-            (&[1, 2, 3], &[], 3, true),
-            (&[1, 2, 3], &[3], 3, true),
-            (&[1, 2, 3], &[3], 2, false),
-            (&[1, 2, 3], &[2, 3], 3, false),
-            (&[1, 2, 3], &[3], 9, true), // a learner, or nobody
-            (&[1, 2], &[], 2, true),
-            (&[1, 2, 3, 4, 5], &[4, 5], 3, false),
-            (&[1, 2, 3, 4, 5], &[4, 5], 4, true),
-            (&[1], &[], 1, true), // refused by apply, in words of its own
-        ];
-        for (voters, dead, node, is_allowed) in rows {
-            let voters: Vec<NodeId> = voters.iter().copied().map(NodeId).collect();
-            let dead = dead.iter().map(|&node_id| DeadVoter { node_id, ..DeadVoter::default() }).collect();
-            let standing = VotersStanding { dead, ..VotersStanding::default() };
-            let rejected = prevent_loss_of_quorum(&voters, &standing, NodeId(node));
-            assert_eq!(rejected.is_ok(), is_allowed, "{voters:?} without {node}, {standing:?}");
-        }
-    }
+
     /// A call of Raft's between peers, as far as its header goes.
     #[derive(Clone, PartialEq, prost::Message)]
     struct RaftCall {
@@ -438,7 +397,7 @@ mod tests {
             ("FetchKeyring", code(peer.fetch_keyring(FetchKeyringRequest::default()).await.err())),
             ("TakeKeyring", code(peer.take_keyring(TakeKeyringRequest::default()).await.err())),
             ("HandOver", code(peer.hand_over(HandOverRequest { node_id: 99 }).await.err())),
-            ("RemoveVoter", code(peer.remove_voter(RemoveVoterRequest { node_id: 99 }).await.err())),
+            ("RemoveVoter", code(peer.remove_voter(RemoveVoterRequest { node_id: 99, force: false }).await.err())),
             ("Readmit", code(peer.readmit(ReadmitRequest::default()).await.err())),
         ];
         let header = Some(RaftHeader { cluster_id: cluster.0.to_vec(), from, to: 1 });

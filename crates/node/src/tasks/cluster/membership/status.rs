@@ -160,7 +160,7 @@ pub(crate) async fn of_peers(member: &Member) -> Vec<PeerStatus> {
     join_all(member.others().into_iter().map(ask)).await
 }
 
-async fn of_peer(member: &Member, peer: &raft::Member) -> Result<StatusResponse, NodeError> {
+pub(super) async fn of_peer(member: &Member, peer: &raft::Member) -> Result<StatusResponse, NodeError> {
     let name = PeerName { node: peer.id(), cluster: member.cluster() };
     let mut client = dial(&peer.peer_addr, &name.to_string(), member.client_tls()).await?;
     let response = client.status(StatusRequest {}).await;

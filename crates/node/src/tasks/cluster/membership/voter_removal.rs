@@ -1,45 +1,52 @@
-//! Takes a voter's vote before its key is revoked.
+//! The leader's part of a removal, in the order of [`membership::removal`].
 //!
-//! A change of the membership needs a majority of the old voters too. With an odd number of voters, a majority of those that stay is
-//! one. With an even number, it may take the vote of the leaving node. But no peer connects to a revoked node, so a restart between
-//! the revocation and the change would stop the cluster for good.
-//!
-//! If the leader fails between the two steps, the node is a learner, and the reconciler gives its vote back.
+//! If the leader fails after a demotion, the reconciler gives the node its vote back. After the revocation, it completes the removal.
 
+use super::voter_change::ChangeError;
 use crate::NodeError;
+use crate::base::limits;
 use crate::base::messages::v1::RemoveVoterRequest;
 use crate::state::member::Member;
 use crate::state::peers::records;
-use state_machine::{NodeId, ProposeError, Replica as _};
-use std::collections::BTreeSet;
+use membership::removal::{self, Removal};
+use state_machine::{NodeId, Replica as _};
 use tokio::sync::MutexGuard;
+use tokio::time::{Instant, sleep};
 use tonic::Code;
 
 impl Member {
-    /// Has the leader run [`Self::demote_and_remove`]. Even a learner needs that, because it may be about to get a vote.
-    pub(super) async fn remove_voter(&self, node: NodeId) -> Result<(), NodeError> {
-        // A read waits for the end of an election.
-        self.node.read().await.map_err(ProposeError::from)?;
-        let leader = self.node.leader().ok_or_else(|| NodeError::Refused("no leader is known".to_owned()))?;
-        if leader == node && self.node.status().voters.len() == 1 {
+    /// Has the leader run [`Self::remove_as_leader`]. Even a learner needs that, because it may be about to get a vote.
+    pub(super) async fn remove_at_leader(&self, node: NodeId, force: bool) -> Result<(), NodeError> {
+        self.catch_up().await?;
+        let leader = self.node.leader().ok_or(ChangeError::NoLeader)?;
+        if leader == node && self.voter_ids().len() == 1 {
             // Apply rejects the removal of the last voter.
             return self.propose_removal(node).await;
         }
         if leader == self.identity.node {
-            return self.demote_and_remove(node, &self.changing_membership.lock().await).await;
+            return self.remove_as_leader(node, force, &self.changing_membership.lock().await).await;
         }
 
         let (name, mut peer) = self.dial_leader(leader).await?;
-        match peer.remove_voter(RemoveVoterRequest { node_id: node.0 }).await {
+        match peer.remove_voter(RemoveVoterRequest { node_id: node.0, force }).await {
             Ok(_) => Ok(()),
             // A leader of 0.2.0 or earlier can only revoke first.
             Err(status) if status.code() == Code::Unimplemented => self.propose_removal(node).await,
+            Err(status) if status.code() == Code::FailedPrecondition => {
+                Err(NodeError::Refused(status.message().to_owned()))
+            }
             Err(status) => Err(NodeError::peer(&name, status.message())),
         }
     }
 
-    /// Removes another node, after taking its vote if the change may need it. Runs on the leader, with the lock of `changing_membership`.
-    pub(crate) async fn demote_and_remove(&self, node: NodeId, _locked: &MutexGuard<'_, ()>) -> Result<(), NodeError> {
+    /// Removes another node, with the lock of `changing_membership`. Returns once a membership without it is committed.
+    pub(crate) async fn remove_as_leader(
+        &self,
+        node: NodeId,
+        force: bool,
+        locked: &MutexGuard<'_, ()>,
+    ) -> Result<(), NodeError> {
+        self.catch_up().await?;
         if !self.leads() || node == self.identity.node {
             return Err(NodeError::Refused("the leader has changed: try again".to_owned()));
         }
@@ -47,18 +54,48 @@ impl Member {
             self.node.settle().await?;
         }
 
-        let mut voters = self.unrevoked_voters();
-        let counts = [voters.len(), self.node.status().voters.len()];
-        if voters.remove(&node) && counts.iter().any(|count| count.is_multiple_of(2)) {
-            self.node.set_voters(voters).await?;
-            faults::point("node.removal.demoted");
+        if let Some(Removal { change, demotes_first }) = self.plan_removal(node) {
+            if !force {
+                wait_until_removable(node, || self.prepare_change(&change, locked)).await?;
+            }
+            if demotes_first {
+                self.node.set_voters(change.to).await?;
+                faults::point("node.removal.demoted");
+            }
         }
-        self.propose_removal(node).await
+
+        self.propose_removal(node).await?;
+        match self.node.remove(node).await {
+            Ok(()) | Err(raft::ManageError::NoSuchMember(_)) => Ok(()),
+            Err(cause) => Err(NodeError::Refused(format!("{} ({cause})", vote_still_counts(node)))),
+        }
     }
 
-    fn unrevoked_voters(&self) -> BTreeSet<NodeId> {
-        let view = self.node.local();
-        let voters = self.node.status().voters;
-        voters.iter().map(raft::Member::id).filter(|id| !records::is_removed(&*view, *id)).collect()
+    /// As [`removal::plan`], for this node's tables and membership.
+    pub(super) fn plan_removal(&self, node: NodeId) -> Option<Removal> {
+        let nodes = records::nodes(&self.node.local());
+        removal::plan(&records::roster(&nodes), &self.voter_ids(), node)
     }
+}
+
+/// Repeats a check for a while: healthy voters are not ready for a moment after an election or a change of the keyring.
+pub(super) async fn wait_until_removable<Check>(node: NodeId, check: impl Fn() -> Check) -> Result<(), NodeError>
+where
+    Check: Future<Output = Result<(), ChangeError>>,
+{
+    let deadline = Instant::now() + limits::VOTERS_TIMEOUT;
+    while let Err(cause) = check().await {
+        if Instant::now() >= deadline {
+            return Err(NodeError::Refused(format!(
+                "node {node} was not removed: {cause}. Bring the other voters back or remove them first; --force removes the node anyway"
+            )));
+        }
+        sleep(limits::RECONCILE_INTERVAL).await;
+    }
+    Ok(())
+}
+
+/// Tells an operator of a removal that is only half done.
+pub(super) fn vote_still_counts(node: NodeId) -> String {
+    format!("node {node} was removed, but its vote still counts: stop it once `lockstep status` does not list it")
 }

@@ -192,16 +192,13 @@ impl Member {
 
     /// Stops this node if `theirs` ends its incarnation.
     pub(crate) async fn hear_of(&self, theirs: Option<Succession>) -> Result<(), NodeError> {
-        let Some(succession) = theirs.filter(|theirs| theirs.ends(self.identity.incarnation)) else { return Ok(()) };
+        let Some(succession) = theirs else { return Ok(()) };
         if faults::planted(faults::Bug::IgnoreSuccessor) && !succession.follower_ids.contains(&self.identity.node.0) {
             return Ok(());
         }
 
-        // A founder hears of its own promotion if it crashed before recording it. The founder and the node that reports it are
-        // two nodes, which is a majority only of up to three standby nodes.
-        if succession.founder_id == self.identity.node.0
-            && roles::standby(&records::nodes(&self.node.local())).count() > 3
-        {
+        let standby_nodes = roles::standby(&records::nodes(&self.node.local())).count();
+        if !succession.promotion().fences(self.identity.node, &self.identity.incarnation.to_wire(), standby_nodes) {
             return Ok(());
         }
         self.end_incarnation(&succession).await
@@ -222,7 +219,7 @@ impl Member {
         let is_saved = succession::read(&self.data_dir)? == Some((succession.clone(), Next::Rejoin));
         let next = if is_saved {
             Next::Rejoin
-        } else if succession.keeps(self.identity.node, self.identity.incarnation, log_end) {
+        } else if succession.promotion().keeps(self.identity.node, &self.identity.incarnation.to_wire(), &log_end) {
             Next::Continue
         } else {
             Next::Save

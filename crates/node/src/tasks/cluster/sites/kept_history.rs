@@ -2,9 +2,11 @@
 
 use crate::base::messages::v1::Succession;
 use crate::state::member::Member;
+use crate::state::peers::records;
 use crate::state::succession::{self, rejoin_file};
 use crate::tasks::disaster_recovery::snapshot_file;
 use crate::{DataDirectory, NodeError};
+use membership::rejoin::Rejoin;
 use recovery::snapshot_file::Reader;
 use state_machine::{Replica as _, cluster};
 use std::fs::{self, File};
@@ -26,20 +28,20 @@ pub(super) async fn keep(member: &Arc<Member>) -> Result<PathBuf, NodeError> {
 }
 
 /// Saves the node's data before a rejoin deletes its database.
-pub(super) async fn keep_for_rejoin(member: &Arc<Member>, promotion: &Succession) -> Result<(), NodeError> {
+pub(super) async fn keep_for_rejoin(member: &Arc<Member>, ended: &Succession) -> Result<(), NodeError> {
     let path = rejoin_file(&member.data_dir);
+    if !is_own(member, &path) {
+        // The last rejoin did not end, so its file may have more than the database.
+        succession::keep_rejoin_file(&member.data_dir)?;
+    }
     // Empty tables have nothing to save.
     if cluster::record(&member.node.local()).is_none() {
         return Ok(());
     }
-    if path.exists() && !is_own(member, &path) {
-        // The last rejoin did not end, so this file may have more than the database.
-        fs::rename(&path, succession::next_kept_file(&member.data_dir))
-            .map_err(NodeError::file("cannot rename", &path))?;
-    }
 
     // If the promoted site has this whole log, no write is lost, and the file is needed only until the rejoin ends.
-    if promotion.covers(member.identity.incarnation, raft::log_end(&member.engine, &member.fatal)?) {
+    let log_end = raft::log_end(&member.engine, &member.fatal)?;
+    if ended.promotion().covers(&member.identity.incarnation.to_wire(), &log_end) {
         return snapshot_file::save_to(member.clone(), path).await;
     }
 
@@ -50,10 +52,27 @@ pub(super) async fn keep_for_rejoin(member: &Arc<Member>, promotion: &Succession
     fs::hard_link(kept, &path).map_err(NodeError::file("cannot create", &path))
 }
 
+/// Saves what a rejoining node has received from the promoted site, before a recovery replaces its database.
+pub(crate) async fn keep_partial_database(member: &Arc<Member>) -> Result<(), NodeError> {
+    if cluster::record(&member.node.local()).is_none() {
+        return Ok(());
+    }
+    keep(member).await.map(drop)
+}
+
+/// Reads the head of the file of a rejoin.
+pub(crate) fn open_rejoin_file(data_dir: &Path) -> Result<Reader<File>, NodeError> {
+    let path = rejoin_file(data_dir);
+    let file = File::open(&path).map_err(NodeError::file("cannot read", &path))?;
+    Reader::begin(file).map_err(|cause| NodeError::DataDirectory { path, reason: cause.to_string() })
+}
+
 /// Deletes the file of a rejoin once the node has the cluster's data.
 pub(super) async fn end_rejoin(member: &Member) {
     let path = rejoin_file(&member.data_dir);
-    if path.exists()
+    // A recovery that was decided may need the file at the next start.
+    let is_fenced = member.superseded.get().is_some() || member.holds_recovery_claim();
+    if member.rejoin().is_some_and(|rejoin| rejoin.may_delete_file(is_fenced))
         && member.unready().is_none()
         && member.can_read().await
         && let Err(cause) = DataDirectory::remove(&path)
@@ -70,15 +89,33 @@ fn is_own(member: &Member, path: &Path) -> bool {
 }
 
 impl Member {
-    /// Why the database of a rejoining node must not continue the cluster.
-    pub(crate) fn unfinished_rejoin(&self) -> Option<String> {
+    /// True if the node has begun to rejoin, and its database cannot continue the cluster yet.
+    pub(crate) fn recovers_from_file(&self) -> bool {
+        self.rejoin().is_some_and(Rejoin::recovers_from_file)
+    }
+
+    /// The members of the history that a recovery on this node continues.
+    pub(crate) fn members_to_recover(&self) -> Result<Vec<raft::Member>, NodeError> {
+        if !self.recovers_from_file() {
+            return Ok(self.node.members());
+        }
+        Ok(open_rejoin_file(&self.data_dir)?.standing.members().into_iter().map(|(member, _)| member).collect())
+    }
+
+    /// Why a rejoining node cannot be promoted.
+    pub(super) fn unfinished_rejoin(&self) -> Option<String> {
+        let advice = "it has not caught up since it rejoined. If the other site is lost: lockstep operator recover";
+        self.recovers_from_file().then(|| advice.to_owned())
+    }
+
+    /// How far the rejoin is; `None` without its file.
+    fn rejoin(&self) -> Option<Rejoin> {
         let path = rejoin_file(&self.data_dir);
-        (path.exists() && self.unready().is_some()).then(|| {
-            format!(
-                "the node has not caught up since it rejoined. If the other site is lost, run on an empty node with the same seal: \
-                 lockstep operator snapshot restore {}",
-                path.display()
-            )
-        })
+        if !path.exists() {
+            return None;
+        }
+        let view = self.node.local();
+        let has_caught_up = records::node(&view, self.identity.node).is_some() && self.keyring.is_current(&view);
+        Some(Rejoin { has_left: !is_own(self, &path), has_caught_up })
     }
 }

@@ -2,7 +2,7 @@
 //! has the reasons.
 
 pub(crate) mod fencing;
-mod kept_history;
+pub(crate) mod kept_history;
 mod promotion;
 mod standby;
 mod switchover;

@@ -14,7 +14,8 @@ use crate::state::peers::records::{self, command, refusal};
 use crate::state::peers::roles;
 use crate::state::succession::{self, incarnation_key};
 use futures::future::join_all;
-use raft::Incarnation;
+use membership::promotion::{is_agreed, may_found};
+use raft::{Incarnation, LogEnd};
 use state_machine::{
     Applied, Command, NodeId, Refusal, Replica as _, Timestamp, View, Writes, cluster, feature_level, forks,
 };
@@ -148,15 +149,16 @@ impl Member {
     pub(crate) async fn found(&self) -> Result<Incarnation, NodeError> {
         let plan = self.plan().await?;
         let log_end = raft::log_end(&self.engine, &self.fatal)?;
-        let is_newest = plan.nodes.first().is_some_and(|first| first.log_end.map(Into::into) <= Some(log_end));
-        if !plan.obstacles.is_empty() || !is_newest {
+        let nodes = records::nodes(&self.node.local());
+        let standby_nodes = roles::standby(&nodes).count();
+        let log_ends: Vec<LogEnd> = plan.nodes.iter().map(|node| node.log_end.unwrap_or_default().into()).collect();
+        if !plan.obstacles.is_empty() || !may_found(&log_end, &log_ends, standby_nodes) {
             return Err(PromotionError::PlanOutdated.into());
         }
 
         let names: Vec<_> = plan.nodes.iter().map(|node| node.name.clone()).collect();
         self.claim_recovery(&names).await?;
 
-        let nodes = records::nodes(&self.node.local());
         let previous_ids = self.known_succession().unwrap_or_default().former_ids;
         let own_id = self.identity.node.0;
         let site = nodes.iter().find(|node| node.node_id == own_id).map(|own| &own.site);
@@ -177,8 +179,7 @@ impl Member {
             join_all(standby_followers.map(|follower| self.exchange_succession(follower, Some(&succession)))).await;
         let recorded_by_others =
             responses.iter().flatten().filter(|theirs| theirs.succession.as_ref() == Some(&succession)).count();
-        let recorded = 1 + recorded_by_others;
-        if recorded > roles::standby(&nodes).count() / 2 {
+        if is_agreed(recorded_by_others, standby_nodes) {
             self.end_incarnation(&succession).await?;
         }
 

@@ -8,7 +8,7 @@ use crate::state::peers::records::{self, command, node_key, refusal};
 use crate::state::peers::roles;
 use state_machine::{Applied, Command, NodeId, Refusal, Replica as _, Timestamp, View, Writes};
 use std::collections::BTreeSet;
-use tokio::time::{sleep, timeout};
+use tokio::time::timeout;
 
 impl Command for PromoteNode {
     const KIND: u32 = command::PROMOTE_NODE;
@@ -131,14 +131,7 @@ impl Member {
         failure: &str,
         is_done: impl Fn(&raft::Status) -> bool,
     ) -> Result<raft::Status, NodeError> {
-        let done = async {
-            loop {
-                match self.node.status() {
-                    status if !status.is_changing && is_done(&status) => return status,
-                    _ => sleep(limits::RECONCILE_INTERVAL).await,
-                }
-            }
-        };
+        let done = self.wait_for_membership(is_done);
         timeout(limits::SWITCHOVER_TIMEOUT, done).await.map_err(|_| NodeError::Refused(failure.to_owned()))
     }
 }

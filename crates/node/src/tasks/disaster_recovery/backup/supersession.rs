@@ -130,7 +130,8 @@ impl Member {
         true
     }
 
-    fn holds_recovery_claim(&self) -> bool {
+    /// True if this node has begun to recover the cluster.
+    pub(crate) fn holds_recovery_claim(&self) -> bool {
         // Node ids begin at 1, so any holder is other than node 0.
         self.recovery.other_than(NodeId(0)) == Some(self.identity.node)
     }

@@ -59,9 +59,8 @@ async fn retire(member: &Arc<Member>, region: &Region) -> Result<(), NodeError> 
     // While the time is in doubt, the grace does not end.
     let now = member.settled_time();
     let oldest_in_grace = oldest_to_keep(&keyring, now);
-    // An operator who has keys shredded at once does not wait for listings and temporary credentials to end.
-    let oldest_epoch = urgent_shred_epoch.map_or(0, |epoch| epoch + 1).max(oldest_in_grace).min(keyring.newest_epoch);
-    if oldest_epoch > keyring.oldest_epoch {
+    let next_oldest = membership::keyring::retire_before(&keyring, oldest_in_grace, urgent_shred_epoch);
+    if let Some(oldest_epoch) = next_oldest {
         reject_undeclared_records(member, oldest_epoch).await?;
         let command = RetireEpochs { oldest_epoch };
         let retired = state_machine::propose(&*member.node, RequestId(crypto::random_bytes()), vec![], command).await?;
@@ -71,7 +70,7 @@ async fn retire(member: &Arc<Member>, region: &Region) -> Result<(), NodeError> 
     }
 
     // The tables have retired epochs that the keyring still contains.
-    if member.vault.oldest_epoch() < Some(keyring.oldest_epoch.max(oldest_epoch)) {
+    if member.vault.oldest_epoch() < Some(next_oldest.unwrap_or(keyring.oldest_epoch)) {
         member.drop_retired_epochs().await?;
     }
     Ok(())

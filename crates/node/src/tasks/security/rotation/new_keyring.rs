@@ -2,7 +2,7 @@
 //!
 //! The log announces a version, a majority of the voters store it beside the committed one, and the log commits it. Each node
 //! replaces its file when it applies the commit. A node that was down fetches the version then. An interrupted change has sealed
-//! nothing; the next change generates a new version.
+//! nothing; the next change generates a new version. [`membership::keyring`] has the rules for a change of the voters meanwhile.
 
 use crate::NodeError;
 use crate::base::limits;
@@ -12,6 +12,7 @@ use crate::state::member::Member;
 use crate::state::peers::dial::dial;
 use crate::state::peers::{records, roles};
 use crypto::{Expected, KeyringStatus};
+use membership::keyring::{CommitError, Distribution};
 use raft::PeerName;
 use state_machine::cluster::{self, AnnounceKeyring, AnnouncedKeyring, CommitKeyring};
 use state_machine::{Command, NodeId, Replica as _, RequestId};
@@ -49,7 +50,7 @@ impl Member {
         keyring.newest_epoch.saturating_sub(keyring.oldest_epoch) + 1 < limits::EPOCHS_MAX
     }
 
-    /// Makes the next version. Returns `None` when another node changed the keyring at the same time.
+    /// Makes the next version. Returns `None` when the keyring or the voters changed at the same time.
     async fn change_keyring(&self, new_epoch: bool) -> Result<Option<u64>, NodeError> {
         let _rotating = self.rotating.lock().await;
         let committed = self.committed_keyring().await?;
@@ -60,7 +61,9 @@ impl Member {
 
         // The other node goes first. A new announcement would cancel its version, and its retry would cancel ours.
         let deadline = Instant::now() + limits::RIVAL_KEYRING_TIMEOUT;
-        while self.committed_keyring().await?.status.version == previous && Instant::now() < deadline {
+        while self.announced_keyring().await?.is_some_and(|rival| rival.version == previous + 1)
+            && Instant::now() < deadline
+        {
             sleep(limits::RECONCILE_INTERVAL).await;
         }
         Ok(None)
@@ -86,7 +89,9 @@ impl Member {
         faults::point("node.rotation.prepared");
 
         let holders = self.send_keyring_to_peers(&status).await;
+        self.wait_for_voter_change().await;
         faults::point("node.rotation.spread");
+        let leader = self.node.leader();
 
         // Another node may have announced its own version meanwhile, which replaces this one on the nodes' disks.
         if self.announced_keyring().await? != Some(status) {
@@ -94,7 +99,11 @@ impl Member {
         }
 
         // The voters are counted after the barrier of that read, because they may have changed since they were asked.
-        let held = self.require_quorum(&holders)?;
+        let held = match self.count_holders(&holders, leader) {
+            Ok(held) => held,
+            Err(CommitError::VotersMayChange) => return self.withdraw_keyring().await.map(|()| None),
+            Err(cause) => return Err(NodeError::Refused(cause.to_string())),
+        };
         if !self.agree_on_keyring(CommitKeyring { hash }).await? {
             return Ok(None);
         }
@@ -140,15 +149,25 @@ impl Member {
         holders
     }
 
-    /// Returns the number of voters among the `holders` of a new keyring, if they are a quorum.
-    fn require_quorum(&self, holders: &[NodeId]) -> Result<usize, NodeError> {
-        let voters = self.node.status().voters;
-        let held = voters.iter().filter(|voter| holders.contains(&voter.id())).count();
-        if !self.node.is_quorum(holders) {
-            let text = format!("{held} of {} nodes have the new keyring; a majority is needed", voters.len());
-            return Err(NodeError::Refused(text));
+    /// Waits for the end of a change of the voters that this node makes as the leader. Its next change sees the announcement.
+    pub(crate) async fn wait_for_voter_change(&self) {
+        drop(self.changing_membership.lock().await);
+    }
+
+    /// Returns the number of voters among the `holders` of a new keyring, if it may be committed.
+    fn count_holders(&self, holders: &[NodeId], leader: Option<NodeId>) -> Result<usize, CommitError> {
+        let status = self.node.status();
+        let voters = status.voters.iter().map(raft::Member::id).collect();
+        Distribution { holders, voters: &voters, is_changing: status.is_changing, leader }.check()
+    }
+
+    /// Withdraws the announced version, so that the next attempt does not wait for its commit.
+    async fn withdraw_keyring(&self) -> Result<(), NodeError> {
+        let keyring = cluster::keyring(&self.node.local()).unwrap_or_default();
+        match membership::keyring::withdrawal(&keyring) {
+            Some(withdrawal) => self.agree_on_keyring(withdrawal).await.map(drop),
+            None => Ok(()),
         }
-        Ok(held)
     }
 
     async fn send_keyring(&self, next: &KeyringStatus, voter: &raft::Member) -> Result<(), NodeError> {

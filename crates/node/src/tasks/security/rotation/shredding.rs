@@ -9,6 +9,7 @@ use crate::base::messages::v1::ShredResponse;
 use crate::state::member::Member;
 use crate::state::peers::records;
 use crate::tasks::cluster::membership::status;
+use membership::keyring::{ShredStep, may_hold, shred_step};
 use recovery::backup_catalogue;
 use recovery::inherited_backups;
 use state_machine::shredding::{self, BeginShred, EndShred, ShredRun};
@@ -65,14 +66,10 @@ async fn step(member: &Member) -> Result<(), NodeError> {
         return Ok(());
     };
 
-    // The run's epoch can be retired only once there is a newer one.
-    if keyring.newest_epoch <= run.epoch {
-        return member.rotate_keyring().await.map(drop);
-    }
-
-    // Wait until `epoch_retirement` has removed it from the tables and from this node's keyring.
-    if keyring.oldest_epoch <= run.epoch || member.vault.oldest_epoch() <= Some(run.epoch) {
-        return Ok(());
+    match shred_step(&keyring, run.epoch, member.vault.oldest_epoch()) {
+        ShredStep::AddEpoch => return member.rotate_keyring().await.map(drop),
+        ShredStep::AwaitRetirement => return Ok(()),
+        ShredStep::AskMembers => {}
     }
 
     let holders = holders_of_epoch(member, run.epoch).await?;
@@ -107,9 +104,8 @@ async fn holders_of_epoch(member: &Member, epoch: u32) -> Result<Vec<String>, No
     // After the responses, and behind a barrier: a node that joined meanwhile may have got the old keyring from one that responded.
     let view = member.node.read().await.map_err(state_machine::ProposeError::from)?;
     let nodes = records::nodes(&*view).into_iter().filter(|node| node.belongs());
-    // A node that does not report its oldest epoch counts as a holder.
-    let silent_holds = !faults::planted(faults::Bug::ShredUnasked);
-    let holders = nodes.filter(|node| oldest_stored(node.node_id).map_or(silent_holds, |oldest| oldest <= epoch));
+    let assumed_oldest = faults::planted(faults::Bug::ShredUnasked).then_some(u32::MAX);
+    let holders = nodes.filter(|node| may_hold(oldest_stored(node.node_id).or(assumed_oldest), epoch));
     let mut names: Vec<_> =
         holders.map(|node| format!("{} ({} {})", node.name, node.role().unwrap_or("node"), node.node_id)).collect();
 
