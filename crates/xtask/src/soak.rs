@@ -7,6 +7,7 @@ mod campaign;
 mod generated;
 mod interop;
 mod journal;
+mod models;
 
 use crate::builds::Build;
 use crate::environment::{cache, checkout, note};

@@ -1,6 +1,6 @@
 //! The campaigns of a soak. Each has a list of items, and goes through it round after round with new seeds.
 
-use super::{generated, interop};
+use super::{generated, interop, models};
 use crate::builds::Build;
 use crate::environment::run;
 use crate::{chaos, fuzz, released_clients, releases, simulate, upgrade};
@@ -29,6 +29,7 @@ pub enum Campaign {
     PlantedBugs,
     Forks,
     Generated,
+    Models,
     Upgrades,
     ReleasedClients,
     Interop,
@@ -37,7 +38,7 @@ pub enum Campaign {
 }
 
 impl Campaign {
-    pub const ALL: [Self; 12] = [
+    pub const ALL: [Self; 13] = [
         Self::Seeds,
         Self::SimulatedBugs,
         Self::Chaos,
@@ -45,6 +46,7 @@ impl Campaign {
         Self::PlantedBugs,
         Self::Forks,
         Self::Generated,
+        Self::Models,
         Self::Upgrades,
         Self::ReleasedClients,
         Self::Interop,
@@ -67,6 +69,7 @@ impl Campaign {
             Self::PlantedBugs => "planted-bugs",
             Self::Forks => "forks",
             Self::Generated => "generated",
+            Self::Models => "models",
             Self::Upgrades => "upgrades",
             Self::ReleasedClients => "released-clients",
             Self::Interop => "interop",
@@ -102,6 +105,7 @@ impl Campaign {
                 run(Build::Test.cargo("test")?.args(targets).arg("--no-run"))?;
                 generated::TESTS.map(str::to_owned).to_vec()
             }
+            Self::Models => models::tests()?,
             Self::Upgrades | Self::ReleasedClients => {
                 Build::Test.compile(&["lockstep"])?;
                 releases::earlier()?.into_iter().map(|release| release.version).collect()
@@ -138,6 +142,7 @@ impl Campaign {
                 run(test.envs(build.variables()?).env("LOCKSTEP_TEST_SEED", seed.to_string()))
             }
             Self::Generated => generated::run_test(item, round),
+            Self::Models => models::run_test(item),
             Self::Upgrades => upgrade::test_from(item),
             Self::ReleasedClients => released_clients::test(item),
             Self::Interop => interop::run_test(item),

@@ -1,1 +1,5 @@
 //! The models, with the bounds of CI.
+
+mod audit;
+mod members;
+mod sites;
