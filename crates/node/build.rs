@@ -8,6 +8,7 @@ fn main() -> Result<(), Box<dyn std::error::Error>> {
 
     // The crate `recovery` compiles its own messages.
     let mut builder = tonic_prost_build::configure().btree_map(".");
+    builder = builder.extern_path(".lockstep.replica.v1", "::state_machine::forks");
     for file in files.file.iter().filter(|file| file.name().ends_with("/recovery.proto")) {
         let messages = file.message_type.iter().map(|message| message.name());
         for name in messages.chain(file.enum_type.iter().map(|enumeration| enumeration.name())) {

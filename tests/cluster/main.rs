@@ -20,6 +20,7 @@ mod legacy;
 mod locked_memory;
 mod lost_response;
 mod membership;
+mod merges;
 mod offboard_upgrade;
 mod old_credentials;
 mod operator;

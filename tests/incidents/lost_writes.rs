@@ -185,9 +185,13 @@ async fn a_backup_is_held_for_its_keys_and_values_wait_for_revocations() -> Resu
     ensure!(key_state(&cluster, &key).await? == "Disabled" && values(&cluster, "/new").await[0].is_null(), "{merged}");
     resolves(&cluster, north, "lost_writes")?;
     call_at(&cluster, north, "iam:PutUserPolicy", user_policy("own", "sns:*")).await?;
-    cluster.operator(north, &["lost-writes", "merge"])?;
-    ensure!(values(&cluster, "/new").await == ["lost", "lost"]);
-    Ok(())
+    let merged = finding(&cluster, north, &["lost-writes", "merge"])?.to_string();
+    ensure!(values(&cluster, "/new").await == ["lost", "lost"] && merged.contains("rotate-keyring"), "{merged}");
+
+    // The key's state and the rotation of the keyring are left.
+    call_at(&cluster, north, "kms:EnableKey", json!({ "KeyId": key })).await?;
+    cluster.operator(north, &["rotate-keyring"])?;
+    cluster.operator(north, &["lost-writes", "merge"]).map(drop)
 }
 
 #[tokio::test(flavor = "multi_thread")]
@@ -216,7 +220,7 @@ async fn a_merge_keeps_denies_that_name_an_alias_or_an_arn() -> Result<()> {
     cluster.wait_role(0, "standby")?;
 
     // A key without its alias could escape a Deny, so it is not usable. The secret comes back with its ARN.
-    let merged = cluster.operator(0, &["lost-writes", "merge"])?;
+    let merged = finding(&cluster, 0, &["lost-writes", "merge"])?;
     ensure!(key_state(&cluster, &key).await? == "Disabled", "{merged}");
     let read = call_at(&cluster, north, "secretsmanager:GetSecretValue", json!({ "SecretId": "/s" })).await?;
     ensure!(read["ARN"] == secret["ARN"], "the secret is back under another ARN: {merged}");

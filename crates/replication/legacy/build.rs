@@ -14,6 +14,7 @@ fn main() -> Result<(), Box<dyn std::error::Error>> {
         .build_client(false)
         .build_server(false)
         .btree_map(".")
+        .extern_path(".lockstep.replica.v1", "::state_machine::forks")
         .extern_path(".lockstep.requester.v1", "::operation")
         .compile_fds(files)?;
     Ok(())

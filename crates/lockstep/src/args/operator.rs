@@ -486,8 +486,11 @@ pub enum QuotaTask {
 /// What to do with lost writes.
 #[derive(Debug, Subcommand)]
 pub enum LostWritesTask {
-    /// Reapplies revocations, and brings back keys, rotations, CAs and values. Replaces no newer value, widens no access, and revives
-    /// nothing that was deleted. Exits with code 3 if something is left.
+    /// Brings back keys, rotations, CAs and values, and repeats the revocations that permit nothing new. Replaces no newer value.
+    /// Then compares again, and lists every change that the cluster still lacks as `manual`.
+    ///
+    /// Exits with code 3 if something is left, and keeps that file or backup. Otherwise it deletes the node's own file, and
+    /// lets the backups expire.
     Merge {
         /// Only shows what it would do.
         #[arg(long)]

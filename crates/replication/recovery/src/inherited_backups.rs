@@ -21,6 +21,13 @@ impl BackupRecord {
         matches!(self.inheritance(), Inheritance::Unexamined | Inheritance::Keys)
     }
 
+    /// True if `other` is this backup, or an earlier one of its incarnation. After the clocks were set back, a later one
+    /// can have an earlier time. Only a backup that no catalogue lists lacks its log index.
+    pub fn includes(&self, other: &Self) -> bool {
+        let is_later_in_log = self.applied != 0 && other.applied > self.applied;
+        other.folder == self.folder && other.saved_at <= self.saved_at && !is_later_in_log
+    }
+
     /// Its name as a source of lost writes.
     pub fn source_name(&self) -> String {
         format!("backup:{}", jiff::Timestamp::from_millisecond(self.saved_at.cast_signed()).unwrap_or_default())
@@ -62,10 +69,14 @@ impl Command for JudgeInheritance {
 
     fn apply(self, _at: Timestamp, view: &dyn View) -> Result<Applied, Refusal> {
         let mut writes = Writes::new();
+        let stored = get_message(view, row(self.saved_at, &self.folder).as_bytes());
+        let by_time_only = BackupRecord { folder: self.folder, saved_at: self.saved_at, ..BackupRecord::default() };
+        let has_level = feature_level::is_reached(view, feature_level::COMPLETE_MERGES);
+        let judged = stored.filter(|_| has_level).unwrap_or(by_time_only);
+
         for backup in all(view) {
             // A state only rises, so a slow examination does not undo a merge.
-            if backup.folder == self.folder && backup.saved_at <= self.saved_at && backup.inheritance < self.inheritance
-            {
+            if judged.includes(&backup) && backup.inheritance < self.inheritance {
                 let row = row(backup.saved_at, &backup.folder);
                 writes.put_message(row, &BackupRecord { inheritance: self.inheritance, ..backup });
             }

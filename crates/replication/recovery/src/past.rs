@@ -6,7 +6,8 @@ use crate::scratch_database::{LoadError, Scratch, ScratchPlace};
 use crate::snapshot_file::Reader;
 use async_trait::async_trait;
 use crypto::Vault;
-use state_machine::{AccountId, Outcome, Proposal, Replica, Timestamp, Unavailable, View};
+use state_machine::forks::LogPosition;
+use state_machine::{AccountId, Outcome, Proposal, Replica, Timestamp, Unavailable, View, Writes};
 use std::io::Read;
 use std::sync::Arc;
 use tokio::runtime::Handle;
@@ -19,6 +20,8 @@ pub struct Past {
     pub vault: Arc<Vault>,
     /// When the backup or file was saved.
     pub saved_at: Timestamp,
+    /// The last entry that it has. Releases up to 0.3.0 did not record it.
+    pub(crate) log_end: Option<LogPosition>,
 }
 
 impl Past {
@@ -32,7 +35,7 @@ impl Past {
     ) -> Result<Self, LoadError> {
         let vault = Arc::new(backup.vault()?);
         let tables = Scratch::load(backup, place, read, &Handle::current(), stop)?;
-        Ok(Self { tables, vault, saved_at })
+        Ok(Self { tables, vault, saved_at, log_end: backup.head().log_end })
     }
 
     /// Loads a snapshot file, and verifies its proof. `vault` has the file's keyring. Runs on a blocking thread.
@@ -46,7 +49,19 @@ impl Past {
         let chunks = std::iter::from_fn(|| reader.rows().map_err(LoadError::File).transpose());
         let tables = Scratch::of_rows(&head.standing, chunks, place, stop)?;
         reader.verify(&vault)?;
-        Ok(Self { tables, vault: Arc::new(vault), saved_at: Timestamp::from_millis(head.saved_at) })
+        Ok(Self {
+            tables,
+            vault: Arc::new(vault),
+            saved_at: Timestamp::from_millis(head.saved_at),
+            log_end: head.log_end,
+        })
+    }
+
+    /// Replaces a row, in the temporary database only.
+    pub(crate) fn replace(&self, row: &[u8], value: &[u8]) -> Result<(), LoadError> {
+        let mut writes = Writes::new();
+        writes.put(row.to_vec(), value.to_vec());
+        self.tables.write(writes).map_err(LoadError::Store)
     }
 
     /// Makes a secret readable that was scheduled for deletion.

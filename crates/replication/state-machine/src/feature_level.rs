@@ -70,6 +70,8 @@ pub const CERTIFICATE_EXPIRY: u32 = 3;
 pub const REUSED_AUTHORITY_TOKENS: u32 = 3;
 /// From this level on, one log entry can contain a transaction of several commands.
 pub const TRANSACTIONS: u32 = 4;
+/// From this level on, a fork records its log position, and the original fields of every row that a merge compares.
+pub const COMPLETE_MERGES: u32 = 4;
 /// From this level on, a missing parameter or secret can be brought back whole.
 pub const RESTORED_VALUES: u32 = 4;
 /// From this level on, the caller who asked for a replica of a secret is stored with the claims of its identity provider.

@@ -1,13 +1,13 @@
 //! Forks of the history. A restore, a recovery or a promotion begins an incarnation that can lack the last writes of the previous one.
 //!
 //! A merge must know which side has changed a row. So for [`ORIGINALS_MILLIS`] after a fork, the first change of a row
-//! stores the hash of its original value. The crate `node` chooses the tables and runs the merge.
+//! stores hashes of its original value. The crate `recovery` chooses the tables and runs the merge.
 
 use crate::cluster::{self, setting};
 use crate::{Applied, Command, DAY_MILLIS, Key, Refusal, Table, Timestamp, View, Writes};
-use crate::{due, event_log, get_message, kind, trusted_time};
+use crate::{due, event_log, feature_level, get_message, kind, trusted_time};
 
-pub use crate::envelope::state::{ForgetOriginals, Fork, Forks};
+pub use crate::envelope::state::{ForgetOriginals, Fork, Forks, LogPosition};
 
 /// How long the hashes of original rows are kept. Deleted rows also leave a hash, so without a limit the table would
 /// keep growing.
@@ -20,8 +20,9 @@ pub fn all(view: &(impl View + ?Sized)) -> Vec<Fork> {
     get_message::<Forks>(view, setting("forks").as_bytes()).unwrap_or_default().forks
 }
 
-/// Records a fork, in the first command of an incarnation.
-pub fn begin(view: &dyn View, writes: &mut Writes, at: Timestamp, ended_id: Vec<u8>) {
+/// Records a fork, in the first command of an incarnation. `log_end` is the last entry that it has of the ended one.
+pub fn begin(view: &dyn View, writes: &mut Writes, at: Timestamp, ended_id: Vec<u8>, log_end: Option<LogPosition>) {
+    let has_level = feature_level::is_reached(view, feature_level::COMPLETE_MERGES);
     let mut forks = all(view);
     let due_at = at.plus_millis(ORIGINALS_MILLIS);
     due::schedule(writes, due_at, &ForgetOriginals { fork: forks.len() as u64, due_at: due_at.as_millis() });
@@ -33,6 +34,8 @@ pub fn begin(view: &dyn View, writes: &mut Writes, at: Timestamp, ended_id: Vec<
         last_event: event_log::next_position(view) - 1,
         first_event: event_log::skip_positions(view, writes, at),
         has_originals: true,
+        log_end: log_end.filter(|_| has_level),
+        has_fields: has_level,
     });
     writes.put_message(setting("forks"), &Forks { forks });
 }
@@ -42,17 +45,23 @@ pub fn is_lost_event(view: &(impl View + ?Sized), position: u64) -> bool {
     all(view).iter().any(|fork| fork.last_event < position && position < fork.first_event)
 }
 
-/// Keeps the hashes of those `rows` that change for the first time since the last fork.
-pub fn keep_originals(view: &dyn View, writes: &mut Writes, rows: &[Vec<u8>], hash: fn(Option<&[u8]>) -> Vec<u8>) {
+/// Keeps the hashes of those `rows` that change for the first time since the last fork. `hash_row` returns `None` for a row
+/// that this fork does not keep.
+pub fn keep_originals(
+    view: &dyn View,
+    writes: &mut Writes,
+    rows: &[Vec<u8>],
+    hash_row: impl Fn(&Fork, &[u8]) -> Option<Vec<u8>>,
+) {
     let forks = all(view);
-    if !forks.last().is_some_and(|fork| fork.has_originals) {
-        return;
-    }
+    let Some(fork) = forks.last().filter(|fork| fork.has_originals) else { return };
 
     for row in rows {
         let original = original_rows(forks.len() as u64 - 1).bytes(row);
-        if view.get(original.as_bytes()).is_none() {
-            writes.put(original, hash(view.get(row).as_deref()));
+        if view.get(original.as_bytes()).is_none()
+            && let Some(hashes) = hash_row(fork, row)
+        {
+            writes.put(original, hashes);
         }
     }
 }

@@ -11,6 +11,17 @@ macro_rules! tables {
         }
 
         impl Table {
+            /// Every table, by its number.
+            pub const ALL: &[Self] = &[$(Self::$name,)+];
+
+            /// The table of the row with this key. `None` if this version has no such table.
+            pub fn of_row(key: &[u8]) -> Option<Self> {
+                match key.first()? {
+                    $($number => Some(Self::$name),)+
+                    _ => None,
+                }
+            }
+
             /// The name of the table with this number. `None` if this version has no such table.
             pub fn name_of(number: u8) -> Option<&'static str> {
                 match number {

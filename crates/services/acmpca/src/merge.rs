@@ -2,7 +2,7 @@
 //! `kms`.
 
 use crate::expiry_index::{self, Entry, ExpiryIndex};
-use crate::tables::state::{MergeAuthorityCommand, MergedCertificate};
+use crate::tables::state::{MergeAuthorityCommand, MergedCertificate, RestoreAuthorityCommand};
 use crate::{tables, trust_anchors};
 use operation::{Permission, Terms};
 use proto::acmpca::v1::CertificateAuthorityStatus as Status;
@@ -96,6 +96,11 @@ fn lost_certificates(past: &dyn View, present: &dyn View, account: &AccountId, i
         }
     }
     certificates
+}
+
+/// The command of RestoreCertificateAuthority. No permission of an authority lets a service call that operation.
+pub fn cancel_deletion(account: &AccountId, authority_id: &str) -> RestoreAuthorityCommand {
+    RestoreAuthorityCommand { account: account.to_string(), authority_id: authority_id.to_owned() }
 }
 
 /// What a row of `Authorities` permits.

@@ -44,11 +44,6 @@ pub fn is_pending_deletion(value: &[u8]) -> bool {
     matches!(record.state(), KeyState::PendingDeletion | KeyState::PendingReplicaDeletion)
 }
 
-/// True if the key in a row of `KmsKeys` lacks imported material.
-pub fn is_pending_import(value: &[u8]) -> bool {
-    KeyRecord::decode(value).is_ok_and(|record| record.state() == KeyState::PendingImport)
-}
-
 /// The permission in a row of `KmsGrants`: the grant, which RevokeGrant removes.
 pub fn of_grant(_view: &dyn View, _account: &AccountId, (row, _): &Row) -> Vec<Permission> {
     // The row's key begins with the account, followed by the id of the KMS key.

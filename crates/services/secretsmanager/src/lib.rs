@@ -48,6 +48,7 @@ mod tagged;
 mod tags;
 #[cfg(test)]
 mod tests;
+mod version_history;
 mod version_validity;
 mod watch;
 mod whole_secret;
@@ -58,6 +59,7 @@ use error::SecretsError;
 pub use protection::protection;
 pub use saved_secret::without_deletion;
 pub use service::SecretsManager;
+pub use version_history::VersionHistory;
 pub use whole_secret::WholeSecret;
 
 use operation::tag::TaggedRows;

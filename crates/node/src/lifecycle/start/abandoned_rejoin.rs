@@ -157,6 +157,9 @@ pub(crate) async fn load_file(
     let seal = seal::open(config, directory, identity.dev, shares).await?;
     let VerifiedFile { vault, last_change_at, site } = verify(config, directory, &seal).await?;
     let file = open_rejoin_file(directory.root())?;
+    if let Some(log_end) = file.head.log_end {
+        super::fork_position::keep(directory, log_end)?;
+    }
 
     DataDirectory::remove_directory(&directory.database())?;
     DataDirectory::remove(&directory.known_peers())?;

@@ -4,6 +4,7 @@ pub(crate) mod abandoned_rejoin;
 pub(crate) mod background;
 pub(crate) mod bootstrap;
 mod copy_identity;
+mod fork_position;
 pub(crate) mod formats;
 pub(crate) mod join;
 pub(crate) mod local_state;

@@ -8,6 +8,7 @@
 
 use crate::base::messages::v1::RecoverCluster;
 use crate::lifecycle::start::abandoned_rejoin;
+use crate::lifecycle::start::fork_position;
 use crate::lifecycle::start::local_state::{LocalState, reject_other_cluster};
 use crate::lifecycle::start::new_cluster::propose_fork;
 use crate::state::disk::{database, quarantine};
@@ -34,6 +35,7 @@ pub(crate) struct Decision {
 /// [`NodeError::File`]
 pub(crate) fn decide(directory: &DataDirectory, abandoned: Option<Incarnation>) -> Result<Incarnation, NodeError> {
     let incarnation = Incarnation::generated(crypto::random_bytes());
+    fork_position::forget(directory)?;
     let text = abandoned.map_or_else(|| incarnation.to_string(), |abandoned| format!("{incarnation}\n{abandoned}"));
     DataDirectory::replace(&directory.recovery(), text.as_bytes())?;
     faults::point("node.recovery.decided");
@@ -77,7 +79,11 @@ pub(crate) async fn prepare(
 
     let own = raft_member(config, identity.node);
     let fatal = quarantine::fatal(directory.root());
+    let has_previous_log = identity.incarnation != incarnation;
     change_incarnation(config, directory, identity, incarnation, shares, |engine| {
+        if has_previous_log {
+            fork_position::keep(directory, raft::log_end(engine, &fatal)?.into())?;
+        }
         Ok(raft::continue_alone(engine, &fatal, &own, &[])?)
     })
     .await
@@ -125,6 +131,7 @@ pub(crate) async fn finish(
         peer_address: config.peers_advertised(),
         client_address: config.listen.clients.to_string(),
         records_fork: true,
+        log_end: fork_position::read(directory),
         abandoned_id,
     };
     propose_fork(member, command).await?;
@@ -132,5 +139,6 @@ pub(crate) async fn finish(
 
     tracing::warn!(incarnation = %member.identity.incarnation, "recovered the cluster with this node as its only member");
     DataDirectory::remove(&crate::state::succession::path(directory.root()))?;
+    fork_position::forget(directory)?;
     DataDirectory::remove(&directory.recovery())
 }

@@ -287,6 +287,7 @@ async fn start_incarnation(
         client_address: config.listen.clients.to_string(),
         public_key_hash: keys.public_key_hash().to_vec(),
         records_fork: true,
+        log_end: head.log_end,
         is_copy: copy.is_some(),
     };
     let (member, ()) = end_on_failure(member.clone(), first_step(directory, member, command)).await?;

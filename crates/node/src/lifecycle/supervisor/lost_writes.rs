@@ -14,9 +14,8 @@ use crate::tasks::disaster_recovery::backup;
 use crate::{Config, DataDirectory, NodeError};
 use recovery::Past;
 use recovery::inherited_backups;
-use recovery::lost_writes::{self, Mode};
+use recovery::lost_writes::{self, Mode, Position};
 use state_machine::{ProposeError, Replica as _, feature_level};
-use std::cmp::Reverse;
 use std::collections::BTreeSet;
 use std::path::PathBuf;
 use std::sync::Arc;
@@ -58,11 +57,13 @@ impl Supervisor {
         }
 
         // The newest source of each incarnation decides, because it knows what was deleted and revoked.
-        let mut incarnations = BTreeSet::new();
+        let mut merged: Vec<Position> = Vec::new();
         for source in newest_first(member, &config, sources, &mut response).await {
             let past = source.open(member, &config).await?;
-            let settlement = lost_writes::settlement(&*past.local());
-            let has_newer_source = !incarnations.insert(settlement.incarnation_id.clone());
+            let position = Position::of(&past);
+            let settlement = position.settlement(&member.node.local());
+            let has_newer_source = merged.iter().any(|newer| newer.includes(&position));
+            merged.push(position);
             let plan = lost_writes::plan(member.clone(), past.clone(), has_newer_source).await?;
             let services = self.both_services(member, past.clone());
             let writes =
@@ -103,7 +104,7 @@ impl Supervisor {
         for source in sources {
             // An unreadable source is released too, but has no position to settle.
             if let Ok(past) = source.open(member, &config).await {
-                let settlement = lost_writes::settlement(&*past.local());
+                let settlement = Position::of(&past).settlement(&member.node.local());
                 member.propose(settlement).await?;
             }
             source.release(member).await?;
@@ -161,27 +162,27 @@ async fn find_sources(
     named.collect()
 }
 
-/// Orders the sources that can be read, and reports the others. Of an incarnation's backups, the last readable one is enough.
+/// Orders the sources that can be read, and reports the others. A backup that a readable one includes is left out.
 async fn newest_first(
     member: &Member,
     config: &Config,
     sources: Vec<Source>,
     response: &mut LostWritesResponse,
 ) -> Vec<Source> {
-    let mut readable = Vec::new();
-    let mut read_directories = BTreeSet::new();
+    let mut readable: Vec<(Position, Source)> = Vec::new();
     let mut failed_directories = BTreeSet::new();
     for source in sources {
         // The backups of one incarnation share a directory. Each file counts as a directory of its own.
         let directory =
             if let Source::Backup(backup) = &source { backup.folder.clone() } else { source.to_report().name };
-        if read_directories.contains(&directory) {
+        if readable.iter().any(|(_, read)| read.includes(&source)) {
             continue;
         }
         match source.open(member, config).await {
             Ok(past) => {
-                read_directories.insert(directory);
-                readable.push((lost_writes::settlement(&*past.local()).position, source));
+                let position = Position::of(&past);
+                let place = readable.iter().position(|(other, _)| position.is_merged_before(other));
+                readable.insert(place.unwrap_or(readable.len()), (position, source));
             }
             Err(cause) if failed_directories.insert(directory) => {
                 response.sources.push(LostWritesSource { failure: cause.to_string(), ..source.to_report() });
@@ -190,11 +191,14 @@ async fn newest_first(
         }
     }
 
-    readable.sort_by_key(|(position, _)| Reverse(*position));
     readable.into_iter().map(|(_, source)| source).collect()
 }
 
 impl Source {
+    fn includes(&self, other: &Self) -> bool {
+        matches!((self, other), (Self::Backup(own), Self::Backup(other)) if own.includes(other))
+    }
+
     fn to_report(&self) -> LostWritesSource {
         let name = match self {
             Self::NodeFile(path) | Self::OperatorFile(path) => path.display().to_string(),

@@ -34,7 +34,7 @@ use kms::Kms;
 use operation::{Declared, Handlers, Host, Jobs, Meter, Regions, Running, Service as _, Transactions};
 use ram::Ram;
 use recovery::backup_catalogue;
-use recovery::tracked_tables;
+use recovery::originals;
 use rolesanywhere::RolesAnywhere;
 use secretsmanager::SecretsManager;
 use sns::Sns;
@@ -100,7 +100,7 @@ pub(crate) fn machine() -> Machine {
     machine.register::<crate::base::messages::v1::MembershipKey>();
 
     // These hooks see the writes of every command.
-    machine.follow(tracked_tables::keep_originals);
+    machine.follow(originals::keep);
     machine.follow(new_material::count);
 
     backup_catalogue::register(&mut machine);

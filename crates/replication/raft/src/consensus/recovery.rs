@@ -29,6 +29,12 @@ pub struct LogEnd {
     pub index: u64,
 }
 
+impl From<LogEnd> for state_machine::forks::LogPosition {
+    fn from(LogEnd { term, leader, index }: LogEnd) -> Self {
+        Self { term, leader, index }
+    }
+}
+
 /// The end of the log in an engine, or of its snapshot.
 ///
 /// # Errors

@@ -4,7 +4,7 @@ use super::applied_state::AppliedState;
 use super::codec;
 use super::log::record;
 use super::types::{LeaderId, Membership, StoredMembership, Vote};
-use crate::Member;
+use crate::{LogEnd, Member};
 use prost::Message as _;
 use std::collections::{BTreeMap, BTreeSet};
 use store::{Engine, StoreError};
@@ -28,6 +28,12 @@ impl SavedState {
     /// The term of that entry.
     pub fn term(&self) -> u64 {
         self.0.applied.map_or(0, |id| id.leader_id.term)
+    }
+
+    /// That entry, as the end of a log.
+    pub fn log_end(&self) -> LogEnd {
+        let leader = self.0.applied.map_or(0, |id| id.leader_id.node_id);
+        LogEnd { term: self.term(), leader, index: self.applied() }
     }
 
     /// The chain hash over all writes.

@@ -1,17 +1,19 @@
 //! A three-way comparison of the cluster's tables, those of a backup or snapshot file, and the rows at their fork.
 //!
-//! A restore, recovery or promotion forks the history: what the previous incarnation wrote afterwards is lost. The first
-//! change of a row after a fork stores its "original", the hash that it had at the fork. So while originals are kept, a
-//! row without one is unchanged. A "position" orders the states of one history.
+//! A restore, recovery or promotion forks the history: what the previous incarnation wrote afterwards is lost. A row that
+//! differs is a lost change, unless its [`Original`] or a [`Position`] proves that it is not.
 
+use super::change::Change;
+use super::position::{Position, incarnation};
 use crate::codes::command;
-use crate::messages::{IncarnationId, MergedRow, NoteMergedRows, SettleLostWrites};
-use crate::tracked_tables::{Tracked, hash};
+use crate::messages::{MergedRow, NoteMergedRows};
+use crate::originals::{self, Original, hash};
+use crate::tracked_tables;
 use state_machine::forks::{self, Fork};
 use state_machine::{
-    AccountId, Applied, Command, Key, Refusal, Table, Timestamp, View, Writes, feature_level, get_message, get_number,
-    scan_lazily, trusted_time,
+    Applied, Command, Key, Refusal, Table, Timestamp, View, Writes, event_log, feature_level, get_message, scan_lazily,
 };
+use std::cmp::Ordering;
 
 /// Two states of one cluster.
 pub(super) struct Histories<'a> {
@@ -19,182 +21,187 @@ pub(super) struct Histories<'a> {
     pub(super) past: &'a dyn View,
     /// The tables of the running cluster.
     pub(super) present: &'a dyn View,
-    /// The fork at which the cluster left the history of `past`, with its index in `forks::all`. `None` if unknown.
-    fork: Option<(usize, Fork)>,
-    /// The index of the fork at which `past` left the cluster's history, if it left first.
-    their_fork: Option<usize>,
+    /// The position of `past`.
+    position: Position,
+    /// The number of forks that both have, and so the index of the one at which they part.
+    fork_index: usize,
+    parting: Parting,
 }
 
-/// A row that the lost writes have changed, or may have.
-#[derive(Clone)]
-pub(super) struct Change {
-    pub(super) account: AccountId,
-    pub(super) name: String,
-    pub(super) row: Vec<u8>,
-    pub(super) past: Option<Vec<u8>>,
-    pub(super) present: Option<Vec<u8>>,
-    /// True if the cluster has changed it since, too, or if nobody can tell.
-    pub(super) is_contested: bool,
-    /// True if the cluster's row is as the merge of an earlier state has left it.
-    pub(super) is_merged: bool,
+/// Where two histories part.
+enum Parting {
+    /// At a fork of the cluster. `order` compares `past` with the state at that fork, if that is known.
+    Ours {
+        fork: Fork,
+        order: Option<Ordering>,
+    },
+    /// At a fork of `past`, which left the common history first.
+    Theirs(Fork),
+    Unknown,
 }
 
 impl<'a> Histories<'a> {
-    pub(super) fn new(past: &'a dyn View, present: &'a dyn View) -> Self {
+    pub(super) fn new(past: &'a dyn View, position: Position, present: &'a dyn View) -> Self {
         let theirs = forks::all(past);
         let ours = forks::all(present);
-        let past_id = incarnation_id(past);
+        // The originals of a common fork may have expired on one side only.
+        let identity = |fork: &Fork| Fork { has_originals: false, ..fork.clone() };
+        let fork_index =
+            ours.iter().zip(&theirs).take_while(|(ours, theirs)| identity(ours) == identity(theirs)).count();
 
-        // The two lists of forks first differ at the index `fork_index`.
-        let fork_index = ours.iter().zip(&theirs).take_while(|(ours, theirs)| ours == theirs).count();
-        let has_left_first = ours.get(fork_index).zip(theirs.get(fork_index)).is_some_and(|(ours, theirs)| {
-            ours.ended_id == theirs.ended_id && theirs.position < ours.position && theirs.has_originals
-        });
-
-        // Our fork there is the common base if `past` is of the incarnation that it ended, or has left that one no earlier.
-        let fork = ours.into_iter().nth(fork_index).filter(|fork| match theirs.get(fork_index) {
-            None => fork.ended_id == past_id,
-            Some(later) => fork.ended_id == later.ended_id && fork.position <= later.position,
-        });
-        Self {
-            past,
-            present,
-            fork: fork.map(|fork| (fork_index, fork)),
-            their_fork: has_left_first.then_some(fork_index),
-        }
+        let parting = match (ours.into_iter().nth(fork_index), theirs.into_iter().nth(fork_index)) {
+            (Some(fork), None) if fork.ended_id == position.incarnation_id => {
+                // A fork of 0.3.0 has no log position, but a later event proves a later entry.
+                let has_later_event = event_log::next_position(past) > fork.last_event + 1;
+                let order = position.order(&Position::of_fork(&fork)).or(has_later_event.then_some(Ordering::Greater));
+                Parting::Ours { fork, order }
+            }
+            (Some(fork), Some(their_fork)) if fork.ended_id == their_fork.ended_id => {
+                match Position::of_fork(&their_fork).order(&Position::of_fork(&fork)) {
+                    Some(Ordering::Less) => Parting::Theirs(their_fork),
+                    order => Parting::Ours { fork, order: order.and(Some(Ordering::Greater)) },
+                }
+            }
+            _ => Parting::Unknown,
+        };
+        Self { past, present, position, fork_index, parting }
     }
 
     /// True if `past` is an earlier state of the cluster itself. What the cluster lacks of that, somebody has deleted.
     pub(super) fn is_ancestor(&self) -> bool {
-        incarnation_id(self.past) == incarnation_id(self.present)
-            || self.fork.as_ref().is_some_and(|(_, fork)| trusted_time::position(self.past) < fork.position)
+        self.position.incarnation_id == incarnation(self.present).id || self.order_to_fork() == Some(Ordering::Less)
     }
 
     /// True if the cluster has had this state of that history or a later one, by the fork or by an operator's merge or discard.
     pub(super) fn is_settled(&self) -> bool {
-        let SettleLostWrites { incarnation_id, position } = settlement(self.past);
-        let forked_at = self.fork.as_ref().map(|(_, fork)| fork.position);
-        // `None` is less than any position, so this is false if neither is known.
-        Some(position) <= get_number(self.present, &settled_row(&incarnation_id)).max(forked_at)
+        self.is_ancestor() || self.order_to_fork() == Some(Ordering::Equal) || self.position.is_settled(self.present)
     }
 
-    /// The time of the fork, if it is known.
-    pub(super) fn forked_at(&self) -> Option<u64> {
-        self.fork.as_ref().map(|(_, fork)| fork.last_change_at)
+    /// True if `past` has had a restore, recovery or promotion that the cluster has not.
+    pub(super) fn has_past_forked(&self) -> bool {
+        forks::all(self.past).len() > self.fork_index
+    }
+
+    fn order_to_fork(&self) -> Option<Ordering> {
+        match self.parting {
+            Parting::Ours { order, .. } => order,
+            Parting::Theirs(_) | Parting::Unknown => None,
+        }
     }
 
     /// True if the cluster is known to have changed a row since the fork.
     pub(super) fn has_changed(&self, row: &[u8]) -> bool {
-        self.fork.as_ref().is_some_and(|(fork_index, _)| forks::original(self.present, *fork_index, row).is_some())
+        matches!(self.parting, Parting::Ours { .. }) && Original::read(self.present, self.fork_index, row).is_some()
     }
 
-    /// True if a row existed at the fork, and both histories are known to have changed it.
+    /// True if a row existed at the fork, and the lost writes are known to have changed it.
     pub(super) fn has_lost_change(&self, row: &[u8]) -> bool {
-        let original = self.fork.as_ref().and_then(|(fork_index, _)| forks::original(self.present, *fork_index, row));
-        let past = self.past.get(row);
-        let was_merged_and_deleted = past.is_none() && self.note(row).is_some();
-        was_merged_and_deleted
-            || original.is_some_and(|original| !original.is_empty() && original != hash(past.as_deref()))
+        self.original(row).is_some_and(|original| original.existed() && !original.is(self.past.get(row).as_deref()))
     }
 
-    /// The index of the fork, while its originals are kept.
-    fn fork_index(&self) -> Option<usize> {
-        self.fork.as_ref().filter(|(_, fork)| fork.has_originals).map(|(fork_index, _)| *fork_index)
+    /// A tracked row as it was at the fork, if that is known.
+    pub(super) fn original(&self, row: &[u8]) -> Option<Original> {
+        let (view, fork) = match &self.parting {
+            Parting::Ours { fork, .. } => (self.present, fork),
+            Parting::Theirs(fork) => (self.past, fork),
+            Parting::Unknown => return None,
+        };
+        let unchanged = || Original::of(view.get(row).as_deref());
+        originals::is_kept(fork, row).then(|| Original::read(view, self.fork_index, row).unwrap_or_else(unchanged))
     }
 
-    /// What an earlier merge has recorded about a row.
-    fn note(&self, row: &[u8]) -> Option<MergedRow> {
-        get_message(self.present, forks::merge_note(self.fork_index()? as u64, row).as_bytes())
+    /// The changes of all tracked tables.
+    pub(super) fn changes(&self) -> impl Iterator<Item = Change> {
+        tracked_tables::tables().flat_map(move |table| {
+            let rows = |view| scan_lazily(view, Key::cluster(table)).map(|(row, _)| row);
+            let deleted = rows(self.present).filter(|row| self.past.get(row).is_none());
+            rows(self.past).chain(deleted).filter_map(move |row| self.change(table, row))
+        })
     }
 
-    /// What a merge of these changes notes before it begins.
-    pub(super) fn notes<'c>(&self, changes: impl Iterator<Item = &'c Change>) -> NoteMergedRows {
-        let Some(fork_index) = self.fork_index() else { return NoteMergedRows::default() };
-        let position = trusted_time::position(self.past);
-        let rows = changes.map(|change| {
-            // A contested row gets no hashes, so that it stays contested in the merge of a later state.
-            let states = [&change.past, &change.present].into_iter().filter(|_| !change.is_contested);
-            MergedRow {
-                row: change.row.clone(),
-                position,
-                hashes: states.map(|state| hash(state.as_deref())).collect(),
-            }
-        });
-        NoteMergedRows { fork: fork_index as u64, rows: rows.collect() }
-    }
-
-    /// The changes of a table.
-    pub(super) fn changes(&self, table: &Tracked) -> Vec<Change> {
-        let rows = |view| scan_lazily(view, Key::cluster(table.table)).map(|(row, _)| row);
-        let deleted = rows(self.present).filter(|row| self.past.get(row).is_none());
-        rows(self.past).chain(deleted).filter_map(|row| self.change(table, row)).collect()
-    }
-
-    fn change(&self, table: &Tracked, row: Vec<u8>) -> Option<Change> {
-        let (account, name) = table.parse(&row)?;
+    fn change(&self, table: Table, row: Vec<u8>) -> Option<Change> {
+        let tracked = tracked_tables::of_row(&row)?;
         let past = self.past.get(&row);
         let present = self.present.get(&row);
-        // Nothing is lost if the rows are equal, or if `past` has not changed the row since its own fork.
-        if past == present
-            || self.their_fork.is_some_and(|fork_index| forks::original(self.past, fork_index, &row).is_none())
-        {
+        if past == present {
             return None;
-        }
-
-        // Another state of the lost history was merged before. If that one was later, this one has nothing to add.
-        // Otherwise this one may overwrite the row, unless a client has changed it since that merge.
-        let position = trusted_time::position(self.past);
-        if let Some(note) = self.note(&row).filter(|note| note.position != position) {
-            if note.position > position {
-                return None;
-            }
-            let is_merged = note.hashes.contains(&hash(present.as_deref()));
-            return Some(Change { account, name, row, past, present, is_contested: !is_merged, is_merged });
         }
 
         // If `past` still has the row as it was at the fork, only the cluster has changed it.
-        let fork_index = self.fork_index();
-        let original = fork_index.and_then(|fork_index| forks::original(self.present, fork_index, &row));
-        if original == Some(hash(past.as_deref())) && self.note(&row).is_none() {
+        let original = self.original(&row);
+        let note = self.note(&row);
+        if note.is_none() && original.as_ref().is_some_and(|original| original.is(past.as_deref())) {
             return None;
         }
+
+        let is_after_fork = self.order_to_fork() == Some(Ordering::Greater);
+        let mut is_contested = original.is_none() || !is_after_fork || self.has_changed(&row);
+        let mut follows_merge = note.as_ref().is_some_and(|note| note.follows_merge);
+
+        // Another lost state was merged before. If that one was later, this one has nothing to add. If it was earlier,
+        // this one may overwrite the row, unless a client has changed it since that merge.
+        if let Some(note) = note.filter(|note| !self.is_of_this_state(note)) {
+            let merged = self.position_of(&note);
+            if merged.includes(&self.position) {
+                return None;
+            }
+            is_contested = !self.position.includes(&merged) || !note.hashes.contains(&hash(present.as_deref()));
+            follows_merge = true;
+        }
+
+        let (account, name) = tracked.parse(&row);
         Some(Change {
+            table,
+            tracked,
             account,
             name,
             row,
             past,
             present,
-            is_contested: fork_index.is_none() || original.is_some(),
-            is_merged: false,
+            original,
+            is_contested,
+            is_after_fork,
+            follows_merge,
         })
     }
-}
 
-/// The command that settles the lost writes up to `past`. An older file or backup would bring back what they have deleted.
-pub fn settlement(past: &dyn View) -> SettleLostWrites {
-    SettleLostWrites { incarnation_id: incarnation_id(past), position: trusted_time::position(past) }
-}
+    /// Notes are stored with the originals of the cluster's fork, and expire with them.
+    fn keeps_note(&self, row: &[u8]) -> bool {
+        matches!(&self.parting, Parting::Ours { fork, .. } if originals::is_kept(fork, row))
+    }
 
-fn incarnation_id(view: &dyn View) -> Vec<u8> {
-    let row = Key::cluster(Table::Settings).text("incarnation");
-    get_message::<IncarnationId>(view, row.as_bytes()).unwrap_or_default().id
-}
+    /// What an earlier merge has recorded about a row.
+    fn note(&self, row: &[u8]) -> Option<MergedRow> {
+        let key = forks::merge_note(self.fork_index as u64, row);
+        get_message(self.present, key.as_bytes()).filter(|_| self.keeps_note(row))
+    }
 
-fn settled_row(incarnation_id: &[u8]) -> Key {
-    Key::cluster(Table::Settings).text("lost-writes").bytes(incarnation_id)
-}
+    fn position_of(&self, note: &MergedRow) -> Position {
+        let incarnation_id = note.incarnation_id.as_ref().unwrap_or(&self.position.incarnation_id).clone();
+        Position { incarnation_id, log_end: note.log_end, time: note.position }
+    }
 
-impl Command for SettleLostWrites {
-    const KIND: u32 = command::SETTLE_LOST_WRITES;
-    const LEVEL: u32 = feature_level::FORKS;
-    type Reply = ();
+    fn is_of_this_state(&self, note: &MergedRow) -> bool {
+        // A note from before feature level 4 has only the time.
+        Position { log_end: note.log_end.or(self.position.log_end), ..self.position_of(note) } == self.position
+    }
 
-    fn apply(self, _at: Timestamp, view: &dyn View) -> Result<Applied, Refusal> {
-        let row = settled_row(&self.incarnation_id);
-        let position = get_number(view, &row).unwrap_or_default().max(self.position);
-        let mut writes = Writes::new();
-        writes.put(row, position.to_be_bytes());
-        Ok(writes.into())
+    /// What a merge of these changes notes before it begins.
+    pub(super) fn notes(&self, changes: &[Change]) -> NoteMergedRows {
+        let has_level = feature_level::is_reached(self.present, feature_level::COMPLETE_MERGES);
+        let rows = changes.iter().filter(|change| self.keeps_note(&change.row)).map(|change| {
+            // A contested row gets no hashes, so that it stays contested in the merge of a later state.
+            let states = [&change.past, &change.present].into_iter().filter(|_| !change.is_contested);
+            MergedRow {
+                row: change.row.clone(),
+                position: self.position.time,
+                hashes: states.map(|state| hash(state.as_deref())).collect(),
+                log_end: self.position.log_end.filter(|_| has_level),
+                incarnation_id: has_level.then(|| self.position.incarnation_id.clone()),
+                follows_merge: has_level && change.follows_merge,
+            }
+        });
+        NoteMergedRows { fork: self.fork_index as u64, rows: rows.collect() }
     }
 }
 
@@ -208,8 +215,8 @@ impl Command for NoteMergedRows {
         for mut note in self.rows {
             let key = forks::merge_note(self.fork, &note.row);
             // A note for the same state adds to the hashes. One for another state replaces them.
-            let repeated =
-                get_message::<MergedRow>(view, key.as_bytes()).filter(|earlier| earlier.position == note.position);
+            let repeated = get_message::<MergedRow>(view, key.as_bytes())
+                .filter(|earlier| earlier.position == note.position && earlier.log_end == note.log_end);
             note.hashes.extend(repeated.unwrap_or_default().hashes);
             note.hashes.sort();
             note.hashes.dedup();

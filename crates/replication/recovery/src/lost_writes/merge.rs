@@ -1,25 +1,26 @@
 //! Merges lost writes into the cluster, or reports what a merge would do. Lost writes are changes that a backup or a
 //! snapshot file has, and that the cluster lacks since a restore or a failover.
 
-use super::histories::Change;
+use super::change::Change;
 use super::plan::{Item, Plan, Step};
-use super::values::{self, Verdict, present_row};
+use super::remainder::Reported;
+use super::values::{self, LostValue, Verdict, present_row};
 use crate::RestoreError;
 use crate::limits;
 use crate::messages::lost_write::State;
 use crate::messages::{LostWrite, NoteMergedRows};
+use crate::originals::hash;
 use crate::restore::RestoreContext;
 use crate::restore::guard_comparison::{Difference, Guard};
 use crate::restore::resources::Restored;
-use crate::restore::values::Comparison;
-use crate::tracked_tables::hash;
+use crate::restore::values::{Comparison, PENDING};
 use acmpca::merge::LostAuthority;
 use operation::ApiCall;
 use secretsmanager::WholeSecret;
 use secretsmanager::whole_value::{Absence, WholeValue};
 use serde_json::{Value, json};
 use ssm::WholeParameter;
-use std::collections::{BTreeMap, BTreeSet};
+use std::collections::BTreeMap;
 
 /// The operator's choices.
 #[derive(Clone, Copy)]
@@ -46,16 +47,15 @@ struct Merge {
     has_open_revocation: bool,
     /// The rows that this merge has changed, as it left them.
     changed: BTreeMap<Vec<u8>, Option<Vec<u8>>>,
-    /// The rows in which a dry run would have reapplied a revocation.
-    would_change: BTreeSet<Vec<u8>>,
+    reported: Reported,
 }
 
-/// Takes the steps of a plan. One that fails does not stop the others.
+/// Takes the steps of a plan, and then names what the cluster still lacks. A step that fails does not stop the others.
 ///
 /// # Errors
 /// When an audit record cannot be kept.
 pub async fn merge(context: &RestoreContext<'_>, plan: Plan, mode: Mode) -> Result<Vec<LostWrite>, RestoreError> {
-    let Plan { items, mut notes } = plan;
+    let Plan { sides, items, mut notes } = plan;
     // The notes let a later merge tell this one's writes from a client's. They come first, in case it is interrupted.
     if !mode.is_dry_run {
         note(context, &notes).await?;
@@ -65,36 +65,11 @@ pub async fn merge(context: &RestoreContext<'_>, plan: Plan, mode: Mode) -> Resu
         mode,
         has_open_revocation: mode.follows_open_revocation && !mode.ignores_revocations,
         changed: BTreeMap::new(),
-        would_change: BTreeSet::new(),
+        reported: Reported::default(),
     };
     let mut writes = Vec::new();
-    for Item { account, name, step } in items {
-        let context = context.of_account(&account);
-        let kind = step.kind();
-        let row = step.restored_row();
-        let (state, detail) = match merge.run_step(&context, &name, step).await {
-            Ok(Outcome::Nothing) => continue,
-            Ok(Outcome::Done(remark)) => (if mode.is_dry_run { State::Lost } else { State::Merged }, remark),
-            Ok(Outcome::Manual(reason)) => (State::Manual, reason),
-            Err(cause) => (State::Failed, cause.to_string()),
-        };
-
-        if let Some(row) = row.filter(|_| state == State::Merged) {
-            let value = context.host.replica().read().await?.get(&row);
-            merge.changed.insert(row, value);
-        }
-        let is_open = matches!(state, State::Manual | State::Failed);
-        merge.has_open_revocation |= kind == REVOCATION && is_open && !mode.ignores_revocations;
-        if !mode.is_dry_run && state != State::Manual {
-            context.log.record(kind, &name, is_open.then_some(&detail))?;
-        }
-        writes.push(LostWrite {
-            kind: kind.to_owned(),
-            account: account.to_string(),
-            name,
-            state: state.into(),
-            detail,
-        });
+    for item in items {
+        writes.extend(merge.take(context, item).await?);
     }
 
     // Add the hashes of the rows as this merge has left them. Contested rows have no hashes, and get none.
@@ -103,6 +78,10 @@ pub async fn merge(context: &RestoreContext<'_>, plan: Plan, mode: Mode) -> Resu
         note.hashes = vec![hash(merge.changed[&note.row].as_deref())];
     }
     note(context, &notes).await?;
+
+    for item in sides.remainder(std::mem::take(&mut merge.reported)).await? {
+        writes.extend(merge.take(context, item).await?);
+    }
     Ok(writes)
 }
 
@@ -115,7 +94,7 @@ async fn note(context: &RestoreContext<'_>, notes: &NoteMergedRows) -> Result<()
 
 const REVOCATION: &str = "revocation";
 const BLOCKED_BY_REVOCATIONS: &str = "it waits until the revocations are repeated, or for --ignore-revocations";
-const DISABLED: &str = "disabled, because revocations are left to repeat";
+const ONLY_DECRYPTS: &str = "its material decrypts again. Rotate the key to replace the current one";
 
 impl LostWrite {
     /// True for a revocation that no merge reapplies.
@@ -125,28 +104,62 @@ impl LostWrite {
 }
 
 impl Step {
-    fn restored_row(&self) -> Option<Vec<u8>> {
-        match self {
-            Self::Key(saved) => Some(saved.row()),
-            Self::Secret(change, _) | Self::Parameter(change) => Some(change.row.clone()),
-            _ => None,
-        }
+    /// True if it writes its row, and is no revocation.
+    fn restores_row(&self) -> bool {
+        self.cancels_deletion() || matches!(self, Self::Key(..) | Self::Secret(_) | Self::Parameter(_))
+    }
+
+    fn cancels_deletion(&self) -> bool {
+        matches!(self, Self::CancelKeyDeletion | Self::CancelAuthorityDeletion)
     }
 
     fn kind(&self) -> &'static str {
         match self {
             Self::Revoke(..) | Self::RevokeByHand(_) => REVOCATION,
-            Self::Key(_) | Self::CancelDeletion | Self::Conflict | Self::MaterialAtRisk(_) => "key",
+            Self::Key(..) | Self::CancelKeyDeletion | Self::KeyByHand(_) => "key",
             Self::Material(_) => "rotation",
-            Self::Authority(_) => "ca",
-            Self::Secret(..) => "secret",
+            Self::Authority(..) | Self::CancelAuthorityDeletion => "ca",
+            Self::Secret(_) => "secret",
             Self::Parameter(_) => "parameter",
-            Self::Other(..) => "other",
+            Self::Other(_) => "other",
         }
     }
 }
 
 impl Merge {
+    /// Takes the step of an item. Returns its line of the report, unless there was nothing to do.
+    async fn take(&mut self, context: &RestoreContext<'_>, item: Item) -> Result<Option<LostWrite>, RestoreError> {
+        let Item { account, name, row, step } = item;
+        let context = context.of_account(account.as_ref().unwrap_or(&context.account));
+        let kind = step.kind();
+        let restores_row = step.restores_row();
+        let is_call = step.cancels_deletion() || matches!(step, Step::Revoke(..));
+        let (state, detail) = match self.run_step(&context, &name, step).await {
+            Ok(Outcome::Nothing) => return Ok(None),
+            Ok(Outcome::Done(remark)) => (if self.mode.is_dry_run { State::Lost } else { State::Merged }, remark),
+            Ok(Outcome::Manual(reason)) => (State::Manual, reason),
+            Err(cause) => (State::Failed, cause.to_string()),
+        };
+
+        if state == State::Lost && is_call {
+            self.reported.would_change.insert(row.clone());
+        }
+        if state != State::Merged {
+            self.reported.open.insert(row);
+        } else if restores_row {
+            let value = context.host.replica().read().await?.get(&row);
+            self.changed.insert(row, value);
+        }
+
+        if !self.mode.is_dry_run && state != State::Manual {
+            context.log.record(kind, &name, (state == State::Failed).then_some(&detail))?;
+        }
+        let account = account.map(|account| account.to_string()).unwrap_or_default();
+        let write = LostWrite { kind: kind.to_owned(), account, name, state: state.into(), detail };
+        self.has_open_revocation |= write.is_open_revocation() && !self.mode.ignores_revocations;
+        Ok(Some(write))
+    }
+
     async fn run_step(
         &mut self,
         context: &RestoreContext<'_>,
@@ -155,50 +168,69 @@ impl Merge {
     ) -> Result<Outcome, RestoreError> {
         let should_write = !self.mode.is_dry_run;
         match step {
-            Step::Revoke(call, change) => self.revoke(context, call, change).await,
-            Step::RevokeByHand(reason) => Ok(Outcome::Manual(reason.to_owned())),
-            Step::Other(happened, _) => Ok(Outcome::Manual(format!("{happened} in the lost writes"))),
-            Step::MaterialAtRisk(reason) => {
-                Ok(Outcome::Manual(format!("{reason}. `operator restore --key --from` keeps it")))
-            }
-            Step::Conflict => Ok(Outcome::Manual(RestoreError::ConflictingMaterial.to_string())),
+            Step::Revoke(call, change) => self.revoke(context, call, *change).await,
+            Step::RevokeByHand(reason) | Step::KeyByHand(reason) | Step::Other(reason) => Ok(Outcome::Manual(reason)),
+            Step::Key(saved, escaping) => self.key(context, *saved, escaping).await,
             Step::Material(_) if self.has_open_revocation => Ok(Outcome::Manual(BLOCKED_BY_REVOCATIONS.to_owned())),
-            Step::Key(mut saved) => {
-                // An open revocation makes the key return disabled. The plan has filtered its aliases already.
-                saved.for_merge(self.has_open_revocation, |_| true);
-                if should_write {
-                    context.copy_key(&saved).await?;
-                    context.copy_material(&saved).await?;
-                }
-                Ok(Outcome::Done(
-                    if saved.is_disabled() { "disabled: check its aliases and who may use it" } else { "" }.to_owned(),
-                ))
-            }
             Step::Material(saved) => {
                 if should_write {
                     context.copy_material(&saved).await?;
                 }
-                Ok(Outcome::Done(String::new()))
+                Ok(Outcome::Done(ONLY_DECRYPTS.to_owned()))
             }
-            Step::CancelDeletion => {
+            Step::CancelKeyDeletion => {
                 if should_write {
                     context.call_present("kms", "CancelKeyDeletion", &json!({ "KeyId": name })).await?;
                 }
                 Ok(Outcome::Done("by kms:CancelKeyDeletion, which leaves it disabled".to_owned()))
             }
-            Step::Authority(lost) => self.authority(context, *lost).await,
-            Step::Secret(change, forked_at) => {
-                // The comparison comes first. The write then fails if a client changes the value after the verdict.
-                let comparison = context.compare::<WholeSecret>(name, Absence::Lost).await?;
-                let verdict = values::of_secret(context, &change, forked_at, comparison.is_destroyed).await?;
-                self.value(context, &change, comparison, verdict).await
+            Step::CancelAuthorityDeletion => {
+                if should_write {
+                    context.host.propose(acmpca::merge::cancel_deletion(&context.account, name)).await?;
+                }
+                Ok(Outcome::Done("by acm-pca:RestoreCertificateAuthority".to_owned()))
             }
-            Step::Parameter(change) => {
-                let comparison = context.compare::<WholeParameter>(name, Absence::Lost).await?;
-                let verdict = values::of_parameter(context, &change).await?;
-                self.value(context, &change, comparison, verdict).await
+            Step::Authority(lost, escaping) => self.authority(context, *lost, escaping).await,
+            Step::Secret(lost) => {
+                // The comparison comes first. The write then fails if a client changes the value after the verdict.
+                let mut comparison = compare::<WholeSecret>(context, &lost).await?;
+                if let Some(id) = values::unused_version_id(&lost.change) {
+                    comparison.set_version_id(id);
+                }
+                let verdict = values::of_secret(context, &lost.change, comparison.is_destroyed).await?;
+                self.value(context, &lost, comparison, verdict).await
+            }
+            Step::Parameter(lost) => {
+                let comparison = compare::<WholeParameter>(context, &lost).await?;
+                let verdict = values::of_parameter(context, &lost.change).await?;
+                self.value(context, &lost, comparison, verdict).await
             }
         }
+    }
+
+    /// The remark for a key or CA that must come back disabled. `escaping` is a principal who could escape its policy.
+    fn reason_to_disable(&self, escaping: Option<String>) -> Option<String> {
+        match escaping.filter(|_| !self.mode.ignores_revocations) {
+            Some(principal) => Some(format!("disabled, because its policy would not deny a new {principal}")),
+            None => self.has_open_revocation.then(|| "disabled, because revocations are left to repeat".to_owned()),
+        }
+    }
+
+    async fn key(
+        &self,
+        context: &RestoreContext<'_>,
+        mut saved: kms::SavedKey,
+        escaping: Option<String>,
+    ) -> Result<Outcome, RestoreError> {
+        let reason = self.reason_to_disable(escaping);
+        // The plan has filtered its aliases already.
+        saved.for_merge(reason.is_some(), |_| true);
+        if !self.mode.is_dry_run {
+            context.copy_key(&saved).await?;
+            context.copy_material(&saved).await?;
+        }
+        let remark = reason.unwrap_or_else(|| "disabled: check its aliases and who may use it".to_owned());
+        Ok(Outcome::Done(if saved.is_disabled() { remark } else { String::new() }))
     }
 
     async fn revoke(
@@ -207,9 +239,7 @@ impl Merge {
         call: ApiCall,
         change: Change,
     ) -> Result<Outcome, RestoreError> {
-        if self.mode.is_dry_run {
-            self.would_change.insert(change.row);
-        } else {
+        if !self.mode.is_dry_run {
             // The row must be as the plan saw it, or as this merge last left it. Otherwise a client has changed it.
             if present_row(context, &change).await? != *self.changed.get(&change.row).unwrap_or(&change.present) {
                 return Ok(Outcome::Manual("it was changed during the merge".to_owned()));
@@ -220,13 +250,18 @@ impl Merge {
         Ok(Outcome::Done(format!("by {}", call.action)))
     }
 
-    async fn authority(&self, context: &RestoreContext<'_>, mut lost: LostAuthority) -> Result<Outcome, RestoreError> {
+    async fn authority(
+        &self,
+        context: &RestoreContext<'_>,
+        mut lost: LostAuthority,
+        escaping: Option<String>,
+    ) -> Result<Outcome, RestoreError> {
         let issued = lost.lost.certificates.iter().filter(|certificate| certificate.issued.is_some()).count();
         let revoked = lost.lost.certificates.iter().filter(|certificate| certificate.revoked.is_some()).count();
         let mut remark = format!("certificates: {issued} issued, {revoked} revoked");
-        if self.has_open_revocation && lost.lost.authority.is_some() {
+        if let Some(reason) = self.reason_to_disable(escaping).filter(|_| lost.lost.authority.is_some()) {
             lost.disable();
-            remark = format!("{remark}; {DISABLED}");
+            remark = format!("{remark}; {reason}");
         }
 
         if !self.mode.is_dry_run {
@@ -243,7 +278,7 @@ impl Merge {
     async fn value<V: WholeValue>(
         &self,
         context: &RestoreContext<'_>,
-        change: &Change,
+        lost: &LostValue,
         comparison: Comparison<V>,
         verdict: Verdict,
     ) -> Result<Outcome, RestoreError> {
@@ -253,9 +288,15 @@ impl Merge {
             Verdict::Merge => {}
         }
 
+        if let Some(principal) = lost.escaping.as_ref().filter(|_| !self.mode.ignores_revocations) {
+            return Ok(Outcome::Manual(format!(
+                "its policy restricts the lost {principal}. Create that, and merge again; or use --ignore-revocations"
+            )));
+        }
+
         // A merge does not choose between two keys or types, even where either would be safe.
         let is_obstacle = |difference: &&Difference| match difference.guard {
-            Guard::Policy if self.would_change.contains(&change.row) => false,
+            Guard::Policy if self.reported.would_change.contains(&lost.change.row) => false,
             Guard::Key if !comparison.is_missing() => true,
             _ => difference.may_expose,
         };
@@ -277,8 +318,17 @@ impl Merge {
 
         let Restored { outcome, mut differences } = context.write(comparison, false).await?;
         differences.insert(0, outcome.to_owned());
-        Ok(Outcome::Done(differences.join("; ")))
+        let remark = differences.join("; ");
+        Ok(if outcome == PENDING { Outcome::Manual(remark) } else { Outcome::Done(remark) })
     }
+}
+
+/// Compares a lost value with the cluster's, after its Deny statements have moved to the cluster's principals.
+async fn compare<V: WholeValue>(context: &RestoreContext<'_>, lost: &LostValue) -> Result<Comparison<V>, RestoreError> {
+    if lost.change.past.as_ref() != Some(&lost.record) {
+        context.past.replace(&lost.change.row, &lost.record)?;
+    }
+    context.compare(&lost.change.name, Absence::Lost).await
 }
 
 /// Reapplies a revocation in the running cluster.

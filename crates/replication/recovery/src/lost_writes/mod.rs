@@ -1,14 +1,19 @@
 //! Lost writes: what a snapshot file or a backup of another incarnation has, and the cluster lacks.
 //!
-//! `histories` tells which side has changed a row, `plan` lists the differences, and `merge` brings them back. Nothing is recorded
-//! between the steps of a merge: a retry finds what is still missing.
+//! `histories` tells which side has changed a row, `plan` lists what can be brought back, and `merge` does that. Then
+//! `remainder` compares again, and names every difference that is left. A retry finds what is still missing.
 
+mod change;
 mod histories;
 mod merge;
+mod nodes;
 mod plan;
+mod position;
+mod principals;
+mod remainder;
 pub(crate) mod revocations;
 mod values;
 
-pub use histories::settlement;
 pub use merge::{Mode, merge};
 pub use plan::{Plan, examine, plan};
+pub use position::Position;

@@ -1,86 +1,95 @@
-//! Lists lost writes in the order of their merge: revocations first, so that nothing comes back to somebody who had lost access to it.
+//! Lists the steps of a merge in their order: revocations first, so that nothing comes back to somebody who had lost
+//! access to it. A lost write without a step is left to `remainder`.
 
-use super::histories::{Change, Histories};
-use super::revocations;
-use crate::Host;
-use crate::Past;
-use crate::RestoreError;
+use super::change::Change;
+use super::histories::Histories;
+use super::position::Position;
+use super::principals::LapsedPrincipals;
+use super::remainder::{self, Reported};
+use super::values::{self, LostValue};
+use super::{nodes, revocations};
 use crate::messages::{Inheritance, NoteMergedRows};
 use crate::restore::guard_comparison::{ALIASES, is_in_policies};
-use crate::tracked_tables::{Meaning, TRACKED, Tracked};
+use crate::tracked_tables::Meaning;
+use crate::{Host, Past, RestoreError};
 use acmpca::merge::LostAuthority;
 use kms::SavedKey;
 use operation::{ApiCall, Terms};
-use state_machine::{AccountId, Replica as _, Table, View, shredding};
+use state_machine::{AccountId, Key, Replica as _, Table, View, shredding};
 use std::cell::LazyCell;
 use std::collections::BTreeSet;
 use std::sync::Arc;
 
 /// The lost writes of one source.
-#[derive(Default)]
 pub struct Plan {
+    pub(super) sides: Sides,
     pub(super) items: Vec<Item>,
     pub(super) notes: NoteMergedRows,
 }
 
+/// A source and the running cluster.
+#[derive(Clone)]
+pub(super) struct Sides {
+    host: Arc<dyn Host>,
+    past: Arc<Past>,
+    only_keys: bool,
+}
+
 /// One lost write.
-pub(crate) struct Item {
-    pub(super) account: AccountId,
+pub(super) struct Item {
+    /// `None` if it concerns the whole cluster.
+    pub(super) account: Option<AccountId>,
     pub(super) name: String,
+    pub(super) row: Vec<u8>,
     pub(super) step: Step,
 }
 
 /// What brings it back.
 pub(super) enum Step {
     /// A call, if the row is still as it was seen.
-    Revoke(ApiCall, Change),
+    Revoke(ApiCall, Box<Change>),
     /// The operator has to reapply it, for this reason.
-    RevokeByHand(&'static str),
-    /// A key that the cluster lacks.
-    Key(Box<SavedKey>),
+    RevokeByHand(String),
+    /// A key that the cluster lacks, and a principal who could escape its policy.
+    Key(Box<SavedKey>, Option<String>),
     /// A key that the cluster has, but without some of its material.
     Material(Box<SavedKey>),
-    /// Each history has imported other material into a key that can use only one.
-    Conflict,
     /// The cluster is about to delete a key whose owner has taken that back.
-    CancelDeletion,
-    /// Key material that the cluster has deleted, or will delete. Only `restore --key` keeps it. With the reason.
-    MaterialAtRisk(&'static str),
-    Authority(Box<LostAuthority>),
-    /// With the time of the fork.
-    Secret(Change, Option<u64>),
-    Parameter(Change),
-    /// Something that no merge brings back. With what happened to it.
-    Other(&'static str, Table),
+    CancelKeyDeletion,
+    /// The same for a CA.
+    CancelAuthorityDeletion,
+    /// Key material that only the operator can save, and how.
+    KeyByHand(String),
+    /// A CA or its certificates, and a principal who could escape its policy.
+    Authority(Box<LostAuthority>, Option<String>),
+    Secret(Box<LostValue>),
+    Parameter(Box<LostValue>),
+    /// Something that no merge brings back, and what happened to it.
+    Other(String),
 }
 
 /// Compares a state with the cluster's. `only_keys` limits the plan to keys and CAs, for when a later state of the
 /// same history covers everything else.
 pub async fn plan(host: Arc<dyn Host>, past: Arc<Past>, only_keys: bool) -> Result<Plan, RestoreError> {
-    // A read barrier, so that the local view below is current.
-    drop(host.replica().read().await?);
-    let compared = tokio::task::spawn_blocking(move || {
-        let past = past.local();
-        let present = host.replica().local();
-        compare(&Histories::new(&*past, &*present), only_keys)
-    });
-    compared.await.map_err(|_| RestoreError::Panicked)
+    let sides = Sides { host, past, only_keys };
+    let (items, notes) = sides.compare(move |histories| steps(histories, only_keys)).await?;
+    Ok(Plan { sides, items, notes })
 }
 
 /// What a backup has that the cluster lacks.
 pub async fn examine(host: Arc<dyn Host>, past: Arc<Past>) -> Result<Inheritance, RestoreError> {
-    let items = plan(host, past, false).await?.items;
-    let has_keys = items.iter().any(|item| {
-        matches!(
-            item.step,
-            Step::Key(_)
-                | Step::Material(_)
-                | Step::CancelDeletion
-                | Step::Conflict
-                | Step::MaterialAtRisk(_)
-                | Step::Authority(_)
-                | Step::Other(_, Table::AcmKeys)
-        )
+    let Plan { sides, mut items, .. } = plan(host, past.clone(), false).await?;
+    items.extend(sides.remainder(Reported::default()).await?);
+
+    let has_keys = items.iter().any(|item| match item.step {
+        Step::Key(..)
+        | Step::Material(_)
+        | Step::CancelKeyDeletion
+        | Step::CancelAuthorityDeletion
+        | Step::KeyByHand(_)
+        | Step::Authority(..) => true,
+        Step::Other(_) => Table::of_row(&item.row) == Some(Table::AcmKeys) && past.local().get(&item.row).is_some(),
+        Step::Revoke(..) | Step::RevokeByHand(_) | Step::Secret(_) | Step::Parameter(_) => false,
     });
     Ok(match (has_keys, items.is_empty()) {
         (true, _) => Inheritance::Keys,
@@ -89,53 +98,77 @@ pub async fn examine(host: Arc<dyn Host>, past: Arc<Past>) -> Result<Inheritance
     })
 }
 
-fn compare(histories: &Histories<'_>, only_keys: bool) -> Plan {
-    if histories.is_ancestor() {
-        return Plan::default();
-    }
-
-    let deleted = deleted_keys(histories.present);
-    let mut items = key_items(histories, &deleted);
-    for lost in acmpca::merge::lost(histories.past, histories.present) {
-        if !deleted.contains(&lost.key_id) {
-            let name = lost.lost.authority_id.clone();
-            items.push(Item { account: lost.account.clone(), name, step: Step::Authority(Box::new(lost)) });
+impl Sides {
+    /// The lost changes that the cluster lacks now.
+    pub(super) async fn remainder(&self, reported: Reported) -> Result<Vec<Item>, RestoreError> {
+        if self.only_keys {
+            return Ok(Vec::new());
         }
+        self.compare(move |histories| remainder::find(histories, &reported)).await
     }
 
-    let tables = TRACKED.iter().filter(|_| !only_keys && !histories.is_settled());
-    let changes: Vec<_> = tables.flat_map(|table| std::iter::repeat(table).zip(histories.changes(table))).collect();
-    let notes = histories.notes(changes.iter().map(|(_, change)| change));
+    async fn compare<T: Send + 'static>(
+        &self,
+        compare: impl FnOnce(&Histories<'_>) -> T + Send + 'static,
+    ) -> Result<T, RestoreError> {
+        let Self { host, past, .. } = self.clone();
+        // A read barrier, so that the local view below is current.
+        drop(host.replica().read().await?);
+        let compared = tokio::task::spawn_blocking(move || {
+            let lost = past.local();
+            let present = host.replica().local();
+            compare(&Histories::new(&*lost, Position::of(&past), &*present))
+        });
+        compared.await.map_err(|_| RestoreError::Panicked)
+    }
+}
 
+impl Item {
+    pub(super) fn of(change: &Change, name: String, step: Step) -> Self {
+        Self { account: change.account.clone(), name, row: change.row.clone(), step }
+    }
+}
+
+fn steps(histories: &Histories<'_>, only_keys: bool) -> (Vec<Item>, NoteMergedRows) {
+    if histories.is_ancestor() {
+        return Default::default();
+    }
+
+    let principals = LapsedPrincipals::find(histories);
+    let deleted = deleted_keys(histories.present);
+    let mut items = key_items(histories, &principals, &deleted);
+    items.extend(authority_items(histories, &principals, &deleted));
+    if only_keys || histories.is_settled() {
+        return (items, NoteMergedRows::default());
+    }
+
+    items.extend(nodes::lost_changes(histories));
+    let changes: Vec<Change> = histories.changes().filter(|change| !values::follows_primary(change)).collect();
     // If a policy has a condition on aliases, moving an alias may have revoked access.
     let policies_use_aliases = LazyCell::new(|| is_in_policies(histories.past, ALIASES));
-    for (table, change) in changes {
-        if table.table == Table::KmsAliases && moves_alias(histories, &change) && *policies_use_aliases {
-            items.push(Item {
-                account: change.account,
-                name: change.name,
-                step: Step::RevokeByHand("policies depend on the aliases of keys"),
-            });
-            continue;
+    for change in &changes {
+        if change.table == Table::KmsAliases && moves_alias(histories, change) && *policies_use_aliases {
+            let step = Step::RevokeByHand("policies depend on the aliases of keys".to_owned());
+            items.push(Item::of(change, change.name.clone(), step));
         }
-        items.extend(revocations_in(histories, table, &change));
-        if table.table == Table::Secrets {
-            items.extend(destructions_in(histories, &change));
+        items.extend(revocations_in(histories, &principals, change));
+        if change.table == Table::Secrets {
+            items.extend(destructions_in(histories, change));
         }
-        items.extend(remaining_item(histories, table, change));
+        let step = cancelled_deletion(change).or_else(|| values::step(histories, &principals, change));
+        items.extend(step.map(|step| Item::of(change, change.name.clone(), step)));
     }
 
     // Revocations first. The sort is stable, so keys stay ahead of the secrets and parameters that need them.
     items.sort_by_key(|item| !matches!(item.step, Step::Revoke(..) | Step::RevokeByHand(_)));
-    Plan { items, notes }
+    (items, histories.notes(&changes))
 }
 
 /// True if a key that the cluster has gains or loses the alias.
 fn moves_alias(histories: &Histories<'_>, change: &Change) -> bool {
-    let [lost, own] =
-        [histories.past, histories.present].map(|view| kms::saved_key(view, &change.account, &change.name));
-    let is_same = lost.as_ref().map(SavedKey::key_id) == own.as_ref().map(SavedKey::key_id);
-    !is_same && (own.is_some() || !comes_with_key(histories, change))
+    let [lost, own] = change.fields().map(|alias| alias.text("target_key_id"));
+    let comes_with_key = own.is_empty() && kms::is_lost(histories.past, histories.present, change.owner(), &lost);
+    lost != own && !comes_with_key
 }
 
 /// The ids of the keys that somebody has deleted on purpose.
@@ -146,136 +179,130 @@ fn deleted_keys(view: &dyn View) -> BTreeSet<String> {
 }
 
 /// The steps for KMS keys and their material. `deleted` has the ids of keys that were deleted on purpose.
-fn key_items(histories: &Histories<'_>, deleted: &BTreeSet<String>) -> Vec<Item> {
+fn key_items(histories: &Histories<'_>, principals: &LapsedPrincipals, deleted: &BTreeSet<String>) -> Vec<Item> {
+    let Histories { past, present, .. } = *histories;
     let mut items = Vec::new();
-    for (account, name) in kms::all_keys(histories.past) {
-        let mut saved = kms::saved_key(histories.past, &account, &name).expect("it is listed");
-        if !saved.is_missing_in(histories.present) {
+    for (account, name) in kms::all_keys(past) {
+        let mut saved = kms::saved_key(past, &account, &name).expect("it is listed");
+        let row = saved.row();
+        let mut add =
+            |step| items.push(Item { account: Some(account.clone()), name: name.clone(), row: row.clone(), step });
+
+        if !saved.is_missing_in(present) {
             // The cluster has the key, but may lack some of its material.
-            let only_cluster_changed = histories.has_changed(&saved.row()) && !histories.has_lost_change(&saved.row());
-            if !only_cluster_changed && !saved.lost_imports(histories.past, histories.present).materials.is_empty() {
-                let step = Step::MaterialAtRisk(
-                    "the lost writes have imported material that the cluster lacks, or lets expire",
-                );
-                items.push(Item { account: account.clone(), name: name.clone(), step });
+            let only_cluster_changed = histories.has_changed(&row) && !histories.has_lost_change(&row);
+            if !only_cluster_changed && !saved.lost_imports(past, present).materials.is_empty() {
+                add(at_risk("the lost writes have imported material that the cluster lacks, or lets expire", &name));
             }
-            if !saved.lost_material(histories.past, histories.present).materials.is_empty() {
-                let step = if saved.takes_more_material(histories.present) {
-                    Step::Material(Box::new(saved))
-                } else {
-                    Step::Conflict
-                };
-                items.push(Item { account, name, step });
+            if !saved.lost_material(past, present).materials.is_empty() {
+                add(match saved.takes_more_material(present) {
+                    true => Step::Material(Box::new(saved)),
+                    false => Step::KeyByHand(RestoreError::ConflictingMaterial.to_string()),
+                });
             }
         } else if !deleted.contains(&name) {
             // The key is lost. It returns with those aliases that the cluster neither has nor has changed.
-            saved.for_merge(false, |alias| !histories.has_changed(alias) && histories.present.get(alias).is_none());
-            items.push(Item { account, name, step: Step::Key(Box::new(saved)) });
-        } else if !saved.is_pending_deletion() && histories.has_lost_change(&saved.row()) {
+            saved.for_merge(false, |alias| !histories.has_changed(alias) && present.get(alias).is_none());
+            add(Step::Key(Box::new(saved), principals.escaping(past, &row, &past.get(&row).unwrap_or_default())));
+        } else if !saved.is_pending_deletion() && histories.has_lost_change(&row) {
             // The cluster may have carried out a deletion that the lost writes had cancelled.
-            items.push(Item { account, name, step: Step::MaterialAtRisk("the cluster has deleted it") });
+            add(at_risk("the cluster has deleted it", &name));
         }
     }
     items
 }
 
-fn revocations_in(histories: &Histories<'_>, table: &Tracked, change: &Change) -> Vec<Item> {
-    let item = |name, step| Item { account: change.account.clone(), name, step };
-    let resource_name = format!("{} {}", table.noun, change.name);
+fn authority_items(histories: &Histories<'_>, principals: &LapsedPrincipals, deleted: &BTreeSet<String>) -> Vec<Item> {
+    let Histories { past, present, .. } = *histories;
     let mut items = Vec::new();
-    match (&table.meaning, &change.present) {
-        (Meaning::Permissions(list), Some(present)) => {
-            let mut own = list(histories.present, &change.account, &(change.row.clone(), present.clone()));
-            // A deletion is listed by itself, and not as a change of tags.
-            own.retain(|permission| change.past.is_some() || !matches!(permission.terms, Terms::Opaque(_)));
-            let lost =
-                change.past.clone().map(|value| list(histories.past, &change.account, &(change.row.clone(), value)));
-            for revocation in revocations::between(&lost.unwrap_or_default(), &own) {
-                let step = match revocation.call {
-                    _ if change.is_contested => Step::RevokeByHand("the cluster may have a newer decision"),
-                    Some(call) => Step::Revoke(call, change.clone()),
-                    None => Step::RevokeByHand("the lost writes changed or removed it"),
-                };
-                items.push(item(revocation.name, step));
-            }
-        }
-        (Meaning::Access, Some(_)) => {
-            items.push(item(resource_name, Step::RevokeByHand("the lost writes changed or removed it")))
-        }
-        (Meaning::Revocations, _) if change.past.is_some() => {
-            items.push(item(resource_name, Step::RevokeByHand("it is in the lost writes")))
-        }
-        _ => {}
+    for lost in acmpca::merge::lost(past, present) {
+        let name = lost.lost.authority_id.clone();
+        let row: Vec<u8> = Key::of(Table::Authorities, &lost.account).text(&name).into();
+        let account = Some(lost.account.clone());
+        let step = if !deleted.contains(&lost.key_id) {
+            Step::Authority(Box::new(lost), principals.escaping(past, &row, &past.get(&row).unwrap_or_default()))
+        } else if histories.has_lost_change(&row) {
+            at_risk("the cluster has deleted this CA with its key", &lost.key_id)
+        } else {
+            continue;
+        };
+        items.push(Item { account, name, row, step });
     }
     items
+}
+
+fn at_risk(reason: &str, key_id: &str) -> Step {
+    Step::KeyByHand(format!("{reason}. `operator restore --key {key_id} --from` keeps it; then merge again"))
+}
+
+/// The step for a key or CA that only the cluster is about to delete.
+fn cancelled_deletion(change: &Change) -> Option<Step> {
+    let rows = [change.past.as_deref()?, change.present.as_deref()?];
+    let (is_pending, deadline, step, operation) = match change.table {
+        Table::KmsKeys => {
+            let is_pending = rows.map(kms::row_permissions::is_pending_deletion);
+            (is_pending, "deletion_at", Step::CancelKeyDeletion, "CancelKeyDeletion")
+        }
+        Table::Authorities => {
+            let is_pending = change.fields().map(|authority| authority.number("deletion_due_at") != 0);
+            (is_pending, "deletion_due_at", Step::CancelAuthorityDeletion, "RestoreCertificateAuthority")
+        }
+        _ => return None,
+    };
+    if is_pending != [false, true] {
+        return None;
+    }
+    if !change.is_contested {
+        return Some(step);
+    }
+    let advice = format!("only the cluster waits for its deletion. {operation} keeps it");
+    change.may_have_lost(deadline).then_some(Step::KeyByHand(advice))
+}
+
+fn revocations_in(histories: &Histories<'_>, principals: &LapsedPrincipals, change: &Change) -> Vec<Item> {
+    if change.past.is_some() && change.present.is_some() && change.differences(principals).is_empty() {
+        return Vec::new();
+    }
+
+    let by_hand = |reason: &str| Step::RevokeByHand(reason.to_owned());
+    let whole_row = |reason| vec![Item::of(change, change.title(), by_hand(reason))];
+    let list = match change.tracked.meaning {
+        Meaning::Permissions(list) if change.present.is_some() => list,
+        Meaning::Access if change.present.is_some() => return whole_row("the lost writes changed or removed it"),
+        Meaning::Revocations if change.past.is_some() => return whole_row("it is in the lost writes"),
+        _ => return Vec::new(),
+    };
+
+    let permissions = |view: &dyn View, value: &Option<Vec<u8>>| match value {
+        Some(value) => list(view, change.owner(), &(change.row.clone(), principals.with_present_ids(value))),
+        None => Vec::new(),
+    };
+    let lost = permissions(histories.past, &change.past);
+    let mut own = permissions(histories.present, &change.present);
+    // A deletion is listed by itself, and not as a change of tags.
+    own.retain(|permission| change.past.is_some() || !matches!(permission.terms, Terms::Opaque(_)));
+
+    let obstacle =
+        change.past.as_ref().and_then(|value| principals.obstacle_to_put(histories.past, &change.row, value));
+    let items = revocations::between(&lost, &own).into_iter().map(|revocation| {
+        let step = match (revocation.call, &obstacle) {
+            _ if change.is_contested => by_hand("the cluster may have a newer decision"),
+            (Some(call), Some(obstacle)) if call.action.contains(":Put") => by_hand(obstacle),
+            (Some(call), _) => Step::Revoke(call, Box::new(change.clone())),
+            (None, _) => by_hand("the lost writes changed or removed it"),
+        };
+        Item::of(change, revocation.name, step)
+    });
+    items.collect()
 }
 
 /// The versions of a secret that only the lost writes have destroyed. These do not count as revocations, which would
 /// hold back the new value that has to replace such a version first.
 fn destructions_in(histories: &Histories<'_>, change: &Change) -> Vec<Item> {
-    let versions = secretsmanager::lost_destructions(histories.past, histories.present, &change.account, &change.name);
-    let item = |version_id: String| Item {
-        account: change.account.clone(),
-        name: format!("version {version_id} of secret {}", change.name),
-        step: Step::Other("it was destroyed", Table::Secrets),
+    let versions = secretsmanager::lost_destructions(histories.past, histories.present, change.owner(), &change.name);
+    let item = |version_id: String| {
+        let name = format!("version {version_id} of secret {}", change.name);
+        Item::of(change, name, Step::Other("it was destroyed in the lost writes".to_owned()))
     };
     versions.into_iter().map(item).collect()
-}
-
-/// The part of a change that is neither a revocation nor key material.
-fn remaining_item(histories: &Histories<'_>, table: &Tracked, change: Change) -> Option<Item> {
-    use kms::row_permissions::{is_pending_deletion, is_pending_import};
-    let account = change.account.clone();
-    let happened = match (table.table, &change.past, &change.present) {
-        (Table::Secrets, Some(_), _) => {
-            return Some(Item {
-                account,
-                name: change.name.clone(),
-                step: Step::Secret(change, histories.forked_at()),
-            });
-        }
-        (Table::SsmParameters, Some(_), _) => {
-            return Some(Item { account, name: change.name.clone(), step: Step::Parameter(change) });
-        }
-        (Table::KmsKeys, Some(past), Some(present)) if is_pending_deletion(past) != is_pending_deletion(present) => {
-            match (is_pending_deletion(past), change.is_contested) {
-                (true, _) => "its deletion was scheduled",
-                (false, true) => {
-                    return Some(Item {
-                        account,
-                        name: change.name,
-                        step: Step::MaterialAtRisk("only the cluster waits for its deletion"),
-                    });
-                }
-                (false, false) => return Some(Item { account, name: change.name, step: Step::CancelDeletion }),
-            }
-        }
-        (Table::KmsKeys, Some(past), Some(present)) if is_pending_import(past) && !is_pending_import(present) => {
-            "its imported material was deleted"
-        }
-        (Table::Secrets | Table::SsmParameters | Table::IamUsers | Table::IamRoles, None, _)
-            if histories.has_lost_change(&change.row) =>
-        {
-            "it was deleted"
-        }
-        // Skip contested rows, except for keys of ACM that the lost history has. Without a known fork every difference
-        // is contested, so the list would have everything that the cluster has done since.
-        (other, ..) if change.is_contested && (other != Table::AcmKeys || change.past.is_none()) => return None,
-        // The steps for keys, CAs and revocations cover these.
-        (Table::KmsKeys | Table::Authorities, Some(_), _) | (Table::KmsGrants | Table::IamCredentials, None, _) => {
-            return None;
-        }
-        (Table::KmsGrants | Table::KmsAliases, Some(_), None) if comes_with_key(histories, &change) => return None,
-        (_, Some(_), None) if !matches!(table.meaning, Meaning::Revocations) => "it was created",
-        (_, None, _) if !matches!(table.meaning, Meaning::Access | Meaning::Revocations) => "it was deleted",
-        (Table::KmsAliases | Table::AcmKeys, ..) => "it was changed",
-        _ => return None,
-    };
-    Some(Item { account, name: format!("{} {}", table.noun, change.name), step: Step::Other(happened, table.table) })
-}
-
-/// True for a grant or an alias of a key that the cluster lacks.
-fn comes_with_key(histories: &Histories<'_>, change: &Change) -> bool {
-    let name = change.name.split(' ').next().unwrap_or_default();
-    kms::is_lost(histories.past, histories.present, &change.account, name)
 }

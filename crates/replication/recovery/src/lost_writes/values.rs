@@ -1,12 +1,31 @@
-//! Decides whether the lost value of a secret or parameter is newer than the cluster's. `guard_comparison` compares their guards.
-//!
-//! `RestoreContext::call_past` calls an operation on the tables with the lost writes,
-//! and `RestoreContext::call_present` on the running cluster.
+//! Decides whether the lost value of a secret or parameter is newer than the cluster's. `guard_comparison` compares their
+//! guards. No decision depends on a time, because the clocks may have been wrong on either side.
 
-use super::histories::Change;
+use super::change::Change;
+use super::histories::Histories;
+use super::plan::Step;
+use super::principals::LapsedPrincipals;
 use crate::RestoreError;
 use crate::restore::RestoreContext;
+use secretsmanager::VersionHistory;
 use serde_json::{Value, json};
+use std::collections::BTreeSet;
+
+const SECRET: Option<&str> = Some("secretsmanager.SecretRecord");
+const PARAMETER: Option<&str> = Some("ssm.ParameterRecord");
+
+const CONTESTED: &str =
+    "the cluster may have changed or deleted it since. `operator restore --from` takes the lost value";
+const STAGED: &str = "the lost writes have a version such as AWSPENDING, which no merge brings back";
+
+/// A secret or parameter whose value the lost writes may have changed.
+pub(super) struct LostValue {
+    pub(super) change: Change,
+    /// The lost row, whose Deny statements name the cluster's principals.
+    pub(super) record: Vec<u8>,
+    /// A principal who could still escape its policy.
+    pub(super) escaping: Option<String>,
+}
 
 /// The decision.
 pub(super) enum Verdict {
@@ -17,8 +36,56 @@ pub(super) enum Verdict {
     Manual(&'static str),
 }
 
-const CONTESTED: &str =
-    "the cluster may have changed or deleted it since. `operator restore --from` takes the lost value";
+/// The step for a row, if it has a value that may be lost.
+pub(super) fn step(histories: &Histories<'_>, principals: &LapsedPrincipals, change: &Change) -> Option<Step> {
+    let step = match change.tracked.message {
+        SECRET if may_have_lost_versions(change) => Step::Secret,
+        PARAMETER if change.may_have_lost("newest") => Step::Parameter,
+        _ => return None,
+    };
+    let record = principals.with_moved_denies(histories.past, &change.row, change.past.as_deref()?);
+    let escaping = principals.escaping(histories.past, &change.row, &record);
+    Some(step(Box::new(LostValue { change: change.clone(), record, escaping })))
+}
+
+/// The list of versions also changes when a secret is only read. Its revision does not.
+fn may_have_lost_versions(change: &Change) -> bool {
+    change.may_have_lost("revision") || change.may_have_lost("suffix")
+}
+
+/// The versions of a secret that both sides have: the lost ones, and the cluster's.
+fn version_histories(change: &Change) -> Option<[VersionHistory; 2]> {
+    let rows = [change.past.as_deref()?, change.present.as_deref()?];
+    (change.tracked.message == SECRET).then(|| rows.map(VersionHistory::of_row))
+}
+
+/// True for a secret that is a replica on both sides. Its primary Region sends it again after a fork.
+pub(super) fn follows_primary(change: &Change) -> bool {
+    version_histories(change).is_some_and(|sides| sides.iter().all(|side| side.is_replica))
+}
+
+/// The id of a secret's lost value, unless the cluster has used it. Replicas recognize the value by its id.
+pub(super) fn unused_version_id(change: &Change) -> Option<String> {
+    let [lost, own] = version_histories(change)?;
+    lost.current.filter(|id| !own.has_had(id))
+}
+
+/// The labels of a secret that are not where the lost writes had them. The step of its value covers AWSCURRENT.
+pub(super) fn lost_labels(change: &Change) -> Vec<String> {
+    let Some([lost, own]) = version_histories(change).filter(|_| may_have_lost_versions(change)) else {
+        return Vec::new();
+    };
+    let mut labels: BTreeSet<&str> =
+        lost.other_labels.keys().chain(own.other_labels.keys()).map(String::as_str).collect();
+    labels.retain(|label| lost.other_labels.get(*label) != own.other_labels.get(*label));
+
+    // A merged value makes the cluster's last one the previous, whatever was between them.
+    let has_lost_previous = lost.previous.as_ref().is_none_or(|id| own.has_had(id));
+    if lost.current == own.current && has_lost_previous && lost.previous != own.previous {
+        labels.insert("AWSPREVIOUS");
+    }
+    labels.into_iter().map(|label| format!("label {label}")).collect()
+}
 
 pub(super) async fn of_parameter(context: &RestoreContext<'_>, change: &Change) -> Result<Verdict, RestoreError> {
     let request = json!({ "Name": change.name, "WithDecryption": true });
@@ -29,100 +96,74 @@ pub(super) async fn of_parameter(context: &RestoreContext<'_>, change: &Change) 
         }
     }
 
-    Ok(if change.is_contested || present_row(context, change).await? != change.present {
-        Verdict::Manual(CONTESTED)
-    } else {
-        Verdict::Merge
-    })
+    let is_newer = !change.is_contested || (change.is_after_fork && change.has_cluster_kept("newest") == Some(true));
+    let is_unchanged = present_row(context, change).await? == change.present;
+    Ok(if is_newer && is_unchanged { Verdict::Merge } else { Verdict::Manual(CONTESTED) })
 }
 
-/// Decides by the secret's versions, because its row also changes when the secret is only read. `is_destroyed` says
-/// whether the cluster has destroyed the lost value.
+/// `is_destroyed` says whether the cluster has destroyed the lost value.
 pub(super) async fn of_secret(
     context: &RestoreContext<'_>,
     change: &Change,
-    forked_at: Option<u64>,
     is_destroyed: bool,
 ) -> Result<Verdict, RestoreError> {
-    let request = json!({ "SecretId": change.name });
-    let lost = context.call_past(SECRETS, "DescribeSecret", &request).await?;
-    let is_deleted = !lost["DeletedDate"].is_null();
-    let is_replica = lost["PrimaryRegion"].as_str().is_some_and(|primary| primary != context.region.as_str());
-
-    // The cluster has no such secret, so a merge would create it, with all its versions.
-    if present_row(context, change).await?.is_none() {
-        return Ok(if is_deleted {
-            Verdict::Nothing
-        } else if is_replica {
-            Verdict::Manual("it is a replica: replicate its primary secret again")
-        } else if change.is_contested || change.present.is_some() {
-            Verdict::Manual(CONTESTED)
-        } else {
-            Verdict::Merge
-        });
+    let lost = VersionHistory::of_row(change.past.as_deref().expect("the lost writes have the secret"));
+    let own = present_row(context, change).await?.as_deref().map(VersionHistory::of_row);
+    if own != change.present.as_deref().map(VersionHistory::of_row) {
+        return Ok(Verdict::Manual("it was changed during the merge"));
     }
 
-    let own = context.call_present(SECRETS, "DescribeSecret", &request).await?;
-    let is_deleted_in_cluster = !own["DeletedDate"].is_null();
-    if is_deleted && is_deleted_in_cluster {
-        return Ok(Verdict::Nothing);
-    }
-    if is_deleted {
-        return Ok(Verdict::Manual("the lost writes have deleted it"));
-    }
-    if is_deleted_in_cluster {
-        return Ok(Verdict::Manual(CONTESTED));
-    }
-
-    if has_staged_version(&lost, &own) {
+    let Some(own) = own else { return Ok(of_missing_secret(change, &lost)) };
+    // During a rotation, such a version can be the real password.
+    let is_usual = |id: &String| [&lost.current, &lost.previous].into_iter().flatten().any(|usual| usual == id);
+    if lost.other_labels.values().any(|id| !is_usual(id) && !own.has_had(id)) {
         return Ok(Verdict::Manual(STAGED));
     }
 
-    let lost_value = null_if_not_found(context.call_past(SECRETS, "GetSecretValue", &request).await)?;
-    let own_value = null_if_not_found(context.call_present(SECRETS, "GetSecretValue", &request).await)?;
-    let is_untouched = forked_at.is_some_and(|forked_at| millis(&lost["LastChangedDate"]) < forked_at);
-    if lost_value.is_null() || is_untouched || fields_match(&lost_value, &own_value, &["SecretString", "SecretBinary"])
-    {
+    if lost.current.is_none() || is_destroyed {
         return Ok(Verdict::Nothing);
     }
-
-    if is_destroyed {
-        return Ok(Verdict::Nothing);
+    if lost.is_deleted || own.is_deleted {
+        return Ok(match (lost.current == own.current, lost.is_deleted) {
+            (true, _) => Verdict::Nothing,
+            (false, true) => Verdict::Manual("the lost writes have deleted it, with another value"),
+            (false, false) => Verdict::Manual(CONTESTED),
+        });
     }
 
-    // A contested row is still merged if the cluster's value is from before the fork and the lost one from after it.
-    // The exception is an AWSPREVIOUS that is newer than the current version: somebody rolled back, at an unknown time.
-    let previous = json!({ "SecretId": change.name, "VersionStage": "AWSPREVIOUS" });
-    let previous = null_if_not_found(context.call_present(SECRETS, "GetSecretValue", &previous).await)?;
-    let own_created_at = millis(&own_value["CreatedDate"]);
-    let fork_is_between = forked_at
-        .is_some_and(|forked_at| own_created_at <= forked_at && forked_at <= millis(&lost_value["CreatedDate"]));
-    let was_rolled_back = millis(&previous["CreatedDate"]) > own_created_at;
-    if change.is_contested && (!fork_is_between || was_rolled_back) {
-        return Ok(Verdict::Manual(CONTESTED));
+    // Callers choose the ids of versions, so two histories can have different values under one id.
+    if own.current.is_some() {
+        let request = json!({ "SecretId": change.name });
+        let [lost, own] = call_past_and_present(context, "secretsmanager", "GetSecretValue", &request).await?;
+        if fields_match(&lost, &own, &["SecretString", "SecretBinary"]) {
+            return Ok(Verdict::Nothing);
+        }
+    }
+    if !change.is_contested {
+        return Ok(Verdict::Merge);
     }
 
-    // A value that the cluster got after the fork is replaced only if an earlier merge wrote it.
-    let may_follow_fork = forked_at.is_none_or(|forked_at| own_created_at > forked_at);
-    if may_follow_fork && !change.is_merged {
-        return Ok(Verdict::Manual(CONTESTED));
-    }
-
-    Ok(Verdict::Merge)
+    let has_kept_versions = match change.has_cluster_kept("revision") {
+        Some(is_kept) => is_kept && change.has_cluster_kept("suffix") == Some(true),
+        // Without the fields of the original, the versions show which side has continued the other.
+        None if own.continues(&lost) && own.previous == lost.current => return Ok(Verdict::Nothing),
+        None => lost.continues(&own) && !change.is_new(),
+    };
+    Ok(if has_kept_versions && change.is_after_fork { Verdict::Merge } else { Verdict::Manual(CONTESTED) })
 }
 
-/// True if the cluster lacks a version that is neither the current nor the previous one. During a rotation, it can be the real password.
-fn has_staged_version(lost: &Value, own: &Value) -> bool {
-    let mut versions = lost["VersionIdsToStages"].as_object().into_iter().flatten();
-    versions.any(|(id, stages)| {
-        let is_usual =
-            stages.as_array().into_iter().flatten().any(|stage| stage == "AWSCURRENT" || stage == "AWSPREVIOUS");
-        !is_usual && own["VersionIdsToStages"][id].is_null()
-    })
+/// A merge would create the secret, with all its versions.
+fn of_missing_secret(change: &Change, lost: &VersionHistory) -> Verdict {
+    if lost.is_deleted {
+        Verdict::Manual("it was scheduled for deletion in the lost writes. `operator restore --from` brings it back")
+    } else if lost.is_replica {
+        Verdict::Manual("it is a replica: replicate its primary secret again")
+    } else if change.is_contested {
+        Verdict::Manual(CONTESTED)
+    } else {
+        Verdict::Merge
+    }
 }
-
-const STAGED: &str = "the lost writes have a version such as AWSPENDING, which no merge brings back";
-const SECRETS: &str = "secretsmanager";
 
 /// The row now. Clients go on writing during a merge.
 pub(super) async fn present_row(
@@ -143,18 +184,6 @@ async fn call_past_and_present(
     Ok([lost, context.call_present(service, operation, request).await?])
 }
 
-fn null_if_not_found(response: Result<Value, operation::Fault>) -> Result<Value, RestoreError> {
-    match response {
-        Err(fault) if fault.code == "ResourceNotFoundException" => Ok(Value::Null),
-        response => response.map_err(RestoreError::from),
-    }
-}
-
 fn fields_match(first: &Value, second: &Value, members: &[&str]) -> bool {
     members.iter().all(|member| first[*member] == second[*member])
-}
-
-/// A time of AWS's JSON, which is in seconds. 0 if there is none.
-fn millis(time: &Value) -> u64 {
-    (time.as_f64().unwrap_or_default() * 1_000.0).round() as u64
 }

@@ -4,7 +4,7 @@
 //! evaluates a policy, so a harmless difference can count as exposing.
 
 use crate::lost_writes::revocations;
-use crate::tracked_tables::{Meaning, TRACKED};
+use crate::tracked_tables::{self, Meaning};
 use operation::Permission;
 use secretsmanager::whole_value::{Guards, ValueKey};
 use state_machine::{Key, Table, View, scan_lazily};
@@ -159,10 +159,11 @@ fn mentions(document: &str, mention: &str) -> bool {
 /// restore of a value changes them. Those of identities and keys that only one side has are left out.
 pub(crate) fn wider_access(past: &dyn View, present: &dyn View) -> Vec<String> {
     let mut names = Vec::new();
-    for tracked in TRACKED.iter().filter(|tracked| POLICY_TABLES.contains(&tracked.table)) {
-        let Meaning::Permissions(list) = tracked.meaning else { continue };
-        for saved in scan_lazily(past, Key::cluster(tracked.table)) {
-            let Some((account, _)) = tracked.parse(&saved.0) else { continue };
+    for table in POLICY_TABLES {
+        for saved in scan_lazily(past, Key::cluster(table)) {
+            let meaning = tracked_tables::of_row(&saved.0).map(|tracked| tracked.meaning);
+            let Some(Meaning::Permissions(list)) = meaning else { continue };
+            let (Some(account), _) = tracked_tables::split_account(&saved.0) else { continue };
             let Some(own) = present.get(&saved.0).filter(|own| *own != saved.1) else { continue };
             let own = list(present, &account, &(saved.0.clone(), own));
             for wider in revocations::between(&list(past, &account, &saved), &own) {
@@ -172,10 +173,12 @@ pub(crate) fn wider_access(past: &dyn View, present: &dyn View) -> Vec<String> {
     }
 
     if is_in_policies(past, ALIASES) {
-        let aliases = TRACKED.iter().find(|tracked| tracked.table == Table::KmsAliases).expect("aliases are tracked");
         let moved = scan_lazily(past, Key::cluster(Table::KmsAliases))
             .filter(|(row, saved)| present.get(row).as_ref() != Some(saved))
-            .filter_map(|(row, _)| aliases.parse(&row));
+            .filter_map(|(row, _)| {
+                let (account, mut parts) = tracked_tables::split_account(&row);
+                account.zip(parts.text())
+            });
         names.extend(moved.map(|(account, alias)| format!("{alias} in account {account}")));
     }
     names

@@ -22,7 +22,7 @@ const RESTORED: &str = "restored";
 /// The outcome for a recreated secret that had rotation or replicas. Its function and replicas may be gone, too.
 const RESTORED_ALONE: &str = "restored, without its rotation and replicas";
 /// The outcome for a parameter of the data type `aws:ec2:image`.
-const PENDING: &str = "put, and takes effect if its image is found";
+pub(crate) const PENDING: &str = "put, and takes effect if its image is found";
 
 /// A saved resource, compared with one view of the running cluster.
 pub(crate) struct Comparison<V: WholeValue> {
@@ -41,6 +41,15 @@ impl<V: WholeValue> Comparison<V> {
     /// True if the cluster lacks the resource.
     pub(crate) fn is_missing(&self) -> bool {
         matches!(self.step, Step::Recreate(_))
+    }
+}
+
+impl Comparison<secretsmanager::WholeSecret> {
+    /// Gives the new version this id instead of a random one.
+    pub(crate) fn set_version_id(&mut self, id: String) {
+        if let Step::AddVersion { version, .. } = &mut self.step {
+            version.request.members["ClientRequestToken"] = id.into();
+        }
     }
 }
 
@@ -113,6 +122,8 @@ impl RestoreContext<'_> {
             let Some(saved_id) = identities.principal_id(past, &arn) else { continue };
             let (text, may_expose) = match identities.principal_id(present, &arn) {
                 Some(id) if id == saved_id => continue,
+                // A merge has moved the Deny to the present id.
+                Some(id) if guards.policies.values().any(|policy| policy.contains(&id)) => continue,
                 Some(_) => (format!("its policy denies a previous {arn}, but not the present one"), true),
                 None => (format!("its policy denies {arn}, which does not exist: a new one will not be denied"), false),
             };

@@ -61,7 +61,7 @@ impl Command for RecoverCluster {
             ..IncarnationRecord::default()
         };
         if self.records_fork {
-            forks::begin(view, &mut writes, at, succession::incarnation(view).id);
+            forks::begin(view, &mut writes, at, succession::incarnation(view).id, self.log_end);
         }
         writes.put_message(incarnation_row, &record);
         Ok(writes.into())
@@ -213,6 +213,7 @@ mod tests {
     fn recover(node_id: u64, incarnation: u8) -> RecoverCluster {
         RecoverCluster {
             records_fork: false,
+            log_end: None,
             abandoned_id: None,
             incarnation_id: vec![incarnation; 16],
             node_id,

@@ -69,6 +69,7 @@ impl Command for TakeOver {
         writes.put_message(cluster::record_row(), &cluster);
 
         let id = succession.incarnation_id.clone();
+        let log_end = succession.fork.map(|end| LogEnd::from(end).into());
         let record = IncarnationRecord {
             id,
             restored_at: at.as_millis(),
@@ -77,7 +78,7 @@ impl Command for TakeOver {
             abandoned_id: None,
         };
         if feature_level::of(view) >= feature_level::FORKS {
-            forks::begin(view, &mut writes, at, succession::incarnation(view).id);
+            forks::begin(view, &mut writes, at, succession::incarnation(view).id, log_end);
         }
         writes.put_message(incarnation_key(), &record);
 

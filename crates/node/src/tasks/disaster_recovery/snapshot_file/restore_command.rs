@@ -37,7 +37,7 @@ impl Command for RestoreCluster {
             ..IncarnationRecord::default()
         };
         if self.records_fork {
-            forks::begin(view, &mut writes, at, succession::incarnation(view).id);
+            forks::begin(view, &mut writes, at, succession::incarnation(view).id, self.log_end);
         }
         if self.is_copy {
             isolation::begin(&mut writes);

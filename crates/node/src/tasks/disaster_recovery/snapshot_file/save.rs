@@ -139,6 +139,7 @@ pub(super) fn head(
         saved_at: member.clock.now().as_millis(),
         saved_by: member.node.status().member.name,
         version: env!("CARGO_PKG_VERSION").to_owned(),
+        log_end: raft::SavedState::read(&standing).map(|state| state.log_end().into()),
         standing,
         keyring_held: sealed.version,
         keyring_needed: keyring.version,

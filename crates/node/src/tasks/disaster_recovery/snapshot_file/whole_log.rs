@@ -29,6 +29,7 @@ pub(super) fn write(member: &Member, sink: impl Write) -> Result<(u64, u64), Nod
     let applied = meta.as_deref().and_then(SavedState::read).map_or(0, |standing| standing.applied());
     let tables = EngineView::new(tables, &member.fatal);
 
+    let log_end = raft::log_end(&member.engine, &member.fatal)?;
     let machine = services::machine();
     let mut rows = Overlay::new(&tables);
     for command in raft::commands_after(&member.engine, &member.fatal, applied).map_err(failed)? {
@@ -43,7 +44,9 @@ pub(super) fn write(member: &Member, sink: impl Write) -> Result<(u64, u64), Nod
     member.keyring.open_own()?;
 
     let view = WholeLog { rows, meta };
-    let (head, keyring) = save::head(member, &view, member.keyring.held().map(|held| held.version))?;
+    let (mut head, keyring) = save::head(member, &view, member.keyring.held().map(|held| held.version))?;
+    // If the log has changed meanwhile, nobody knows where the rows end.
+    head.log_end = (raft::log_end(&member.engine, &member.fatal)? == log_end).then(|| log_end.into());
     save::write(&view, &head, &keyring, sink)
 }
 

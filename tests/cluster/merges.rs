@@ -1,0 +1,5 @@
+//! `lockstep operator lost-writes merge` repeats or names every lost write, and keeps its source until then.
+
+mod cases;
+mod sites;
+mod upgrade;
