@@ -82,6 +82,10 @@ pub const GRANTS_COUNTED_APART: u32 = 4;
 pub const SESSION_ORIGINS: u32 = 4;
 /// From this level on, a secret records which of its versions still log in.
 pub const KNOWN_LOGINS: u32 = 4;
+/// From this level on, the identities of an account have a version vector, and a copy of them never goes back.
+pub const IDENTITY_VERSIONS: u32 = 4;
+/// From this level on, replicas are compared again after a fork, and a lost Region can be removed.
+pub const COMPARED_REGIONS: u32 = 4;
 /// The highest level that this version knows.
 const NEWEST: u32 = 4;
 

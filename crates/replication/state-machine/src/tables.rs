@@ -92,7 +92,7 @@ tables! {
     IdentityChanges = 28,
     /// *Cluster*: Region → position of its copy of the identities.
     IdentityCopies = 29,
-    /// *Cluster*: position of this cluster's copy, and rows of accounts that are not complete yet.
+    /// *Cluster*: position of this cluster's copy, rows of accounts that are not complete yet, and the versions of accounts.
     CopiedIdentities = 30,
     /// IAM: the account's latest credential report.
     IamCredentialReports = 31,

@@ -106,7 +106,7 @@ impl EntityName {
     }
 
     /// How it uses its managed policies.
-    fn policy_use(&self) -> PolicyUse {
+    pub(crate) fn policy_use(&self) -> PolicyUse {
         match self {
             Self::User(_) => PolicyUse::User,
             Self::Group(_) => PolicyUse::Group,
@@ -115,7 +115,7 @@ impl EntityName {
     }
 
     /// How it uses its permissions boundary. Groups have none.
-    fn boundary_use(&self) -> PolicyUse {
+    pub(crate) fn boundary_use(&self) -> PolicyUse {
         match self {
             Self::User(_) => PolicyUse::UserBoundary,
             Self::Role(_) => PolicyUse::RoleBoundary,
@@ -207,7 +207,7 @@ impl Entity {
         of_each!(self, record => record.policies.as_ref())
     }
 
-    fn policies_mut(&mut self) -> &mut PolicySet {
+    pub(crate) fn policies_mut(&mut self) -> &mut PolicySet {
         of_each!(self, record => record.policies.get_or_insert_default())
     }
 

@@ -25,6 +25,7 @@ mod operations;
 mod operator;
 mod password_policy;
 mod per_revision;
+mod permission_rules;
 mod policy_document;
 mod policy_simulation;
 mod policy_source;
@@ -49,13 +50,16 @@ mod unique_id;
 mod user;
 mod web_identity;
 
-pub use copy::{Copier, CopyError, CopyProgress, copies};
+pub use copy::{
+    AccountAhead, AccountMerge, Copier, CopyError, CopyPosition, CopyProgress, LostIdentity, copies, held_accounts,
+};
 pub use error::IamError;
 pub use identities::Identities;
 pub use identity_providers::{IdentityProviders, OAuthClient, OAuthError, Progress, Proof, ProviderError, Started};
 pub use operator::create_root_credential::RootCredential;
 pub use operator::list_credentials::ListedCredential;
 pub use operator::report_access_keys::ReportedAccessKey;
+pub use permission_rules::permits_more;
 pub use service::Iam;
 pub use tables::CredentialStatus;
 pub use unique_id::AccessKeyId;
@@ -69,6 +73,7 @@ impl Service for Iam {
 
     fn register(machine: &mut Machine) {
         tables::state::register(machine);
+        machine.follow(copy::track);
         machine.follow(copy::count);
     }
 

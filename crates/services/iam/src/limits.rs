@@ -180,6 +180,9 @@ pub(crate) const COPY_RESPONSE_BYTES: usize = 3 << 20;
 /// Size of the rows and keys in a command that copies identities, in bytes. The log accepts 15 MB.
 pub(crate) const COPY_COMMAND_BYTES: usize = 4 << 20;
 
+/// A copy takes a revocation itself if its home does not respond within this time. A client's attempt has 4 s.
+pub(crate) const HOME_PROBE_TIMEOUT: std::time::Duration = std::time::Duration::from_secs(2);
+
 /// Hashes of deleted rows in a response to a copy, 34 bytes each.
 pub(crate) const COPY_GONE_MAX: usize = 30_000;
 

@@ -36,6 +36,11 @@ fn key(account: &AccountId, subject: &str) -> Key {
     Key::of(Table::IamRevocations, account).text(subject)
 }
 
+/// The row with the account's last revocation number.
+pub(crate) fn last_key(account: &AccountId) -> Key {
+    key(account, LAST)
+}
+
 fn record(view: &dyn View, account: &AccountId, subject: &str) -> Option<RevocationRecord> {
     get_message(view, key(account, subject).as_bytes())
 }

@@ -2,9 +2,10 @@
 
 use crate::error::IamError;
 use crate::{Identities, IdentityProviders};
-use operation::{Call, Conditions, Host, Permit, Resource, ResourceArn};
+use access::credential_stands;
+use operation::{Call, Conditions, Host, Permit, Regions, Resource, ResourceArn};
 use state_machine::{Command, Region, View};
-use std::sync::Arc;
+use std::sync::{Arc, OnceLock};
 
 /// Accounts, identities and their policies, and temporary credentials.
 pub struct Iam {
@@ -13,19 +14,27 @@ pub struct Iam {
     pub(crate) identities: Arc<Identities>,
     pub(crate) identity_providers: Arc<dyn IdentityProviders>,
     /// The Region of the home cluster, if this cluster has a copy of its identities.
-    home: Option<Region>,
+    pub(crate) home: Option<Region>,
+    /// Empty until the node's services run.
+    pub(crate) regions: OnceLock<Arc<dyn Regions>>,
 }
 
 impl Iam {
     /// The service on `host`, with the callers in `identities`.
     pub fn new(host: Host, identities: Arc<Identities>, identity_providers: Arc<dyn IdentityProviders>) -> Self {
-        Self { host, identities, identity_providers, home: None }
+        Self { host, identities, identity_providers, home: None, regions: OnceLock::new() }
     }
 
-    /// The same service in a cluster that copies its identities from the Region `home`, if given. It rejects changes to them.
+    /// The same service in a cluster that copies its identities from the Region `home`, if given. It rejects changes to them,
+    /// except for revocations that the home cannot take.
     #[must_use]
     pub fn copied_from(self, home: Option<Region>) -> Self {
         Self { home, ..self }
+    }
+
+    /// Lets the service reach its home, or its copies.
+    pub fn connect(&self, regions: Arc<dyn Regions>) {
+        self.regions.get_or_init(|| regions);
     }
 
     /// The host of the service.
@@ -45,7 +54,14 @@ impl Iam {
         call: &Call,
         decide: impl Fn(&dyn View) -> Result<(Permit, C), IamError>,
     ) -> Result<C::Reply, IamError> {
-        self.check_home()?;
+        let account = &call.caller.account;
+        self.check_home_or_cut_off(account).await?;
+        let decide = move |view: &dyn View| -> Result<(Permit, C), IamError> {
+            let (permit, command) = decide(view)?;
+            self.check_home_or_revocation(view, account, &command)?;
+            Ok((permit, command))
+        };
+
         let first = self.host.decide(&decide).await?;
         self.host.change_reauthorized(call, first, decide).await
     }
@@ -71,6 +87,16 @@ impl Iam {
     ) -> Result<Permit, IamError> {
         let arn = self.wildcard_arn(&call.caller.account, "*");
         Ok(self.host.permit(view, call, action, Resource::untagged(&arn), Conditions::NONE)?)
+    }
+
+    /// Rejects a caller whose credential has ended, for a call that needs no permission.
+    ///
+    /// # Errors
+    /// [`IamError::CredentialGone`], [`IamError::Propose`]
+    pub async fn check_credential(&self, call: &Call) -> Result<(), IamError> {
+        let view = self.host.read().await?;
+        credential_stands(&*self.identities, &*view, &call.caller).map_err(|_| IamError::CredentialGone)?;
+        Ok(())
     }
 
     /// Stands in for the resource of an action that has none: `*`, or the path of a listing.

@@ -1,7 +1,7 @@
 //! Change tracking for the replication of IAM between Regions, on the primary ("home") cluster. Each change of an
 //! account gets a sequence number. Each replica ("copy") reports the number that it has reached: its position.
 
-use super::rows;
+use super::{command, home, rows, versions};
 use crate::limits::COPIES_MAX;
 use crate::tables::FORMAT;
 use crate::tables::state::{ConfirmCopyCommand, CopyProgressRecord};
@@ -26,9 +26,33 @@ pub struct CopyProgress {
     pub behind_since: Option<Timestamp>,
 }
 
+/// A change in the history of a home cluster.
+pub struct CopyPosition {
+    /// Names the home's incarnation. The numbers of different ones cannot be compared.
+    pub history: Vec<u8>,
+    /// The number of the change.
+    pub change: u64,
+}
+
+impl CopyPosition {
+    /// This cluster's last change of an account, or of any.
+    pub fn of_home(view: &dyn View, account: Option<&AccountId>) -> Self {
+        let change = account.map_or_else(|| newest(view), |account| last_of(view, account));
+        Self { history: home::history_id(view), change }
+    }
+
+    /// The change up to which this cluster has seen all of its home's.
+    pub fn of_copy(view: &dyn View) -> Self {
+        let copied = command::copied(view);
+        Self { history: copied.home, change: copied.position }
+    }
+}
+
 /// Numbers the changes of identities in the `writes` of a command.
 pub(crate) fn count(view: &dyn View, at: Timestamp, writes: &mut Writes) {
-    let mut changed: BTreeSet<_> = writes.as_slice().iter().filter_map(|write| rows::owner(write.key())).collect();
+    // A discard changes only the version, which the copy must learn too.
+    let owner = |key: &[u8]| rows::owner(key).or_else(|| versions::owner(key));
+    let mut changed: BTreeSet<_> = writes.as_slice().iter().filter_map(|write| owner(write.key())).collect();
     if changed.is_empty() {
         return;
     }
@@ -52,6 +76,11 @@ pub(crate) fn count(view: &dyn View, at: Timestamp, writes: &mut Writes) {
 /// The number of the last change.
 pub(super) fn newest(view: &dyn View) -> u64 {
     view.get(newest_key().as_bytes()).map_or(0, |bytes| number(&bytes))
+}
+
+/// The number of an account's last change.
+pub(super) fn last_of(view: &dyn View, account: &AccountId) -> u64 {
+    view.get(change_key(account).as_bytes()).map_or(0, |bytes| number(&bytes))
 }
 
 /// Of the accounts changed after `position`, the one with the oldest last change, and the number of that change. A copy asks next for

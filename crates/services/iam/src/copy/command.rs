@@ -3,7 +3,7 @@
 //! The changes of a large account arrive in parts. New rows and deletions wait in the table CopiedIdentities, and the
 //! last part applies all of them in one commit.
 
-use super::rows;
+use super::{rows, versions};
 use crate::IamError;
 use crate::account_alias::{alias_key, owner_key};
 use crate::tables::state::{AccountAliasRecord, AliasOwnerRecord, CopiedRecord, CopyIdentitiesCommand, IdentityRow};
@@ -17,6 +17,14 @@ use std::collections::HashSet;
 /// The state of this cluster's copy.
 pub(super) fn copied(view: &dyn View) -> CopiedRecord {
     get_message(view, state_key().as_bytes()).unwrap_or_default()
+}
+
+/// Makes apply reject the parts that were prepared before another change of the copy.
+pub(super) fn raise_revision(view: &dyn View, writes: &mut Writes) {
+    let state = copied(view);
+    if !state.home.is_empty() {
+        writes.put_message(state_key(), &CopiedRecord { revision: state.revision + 1, ..state });
+    }
 }
 
 /// The new rows of an account that wait for the last part, read as the iterator needs them.
@@ -68,7 +76,7 @@ impl Command for CopyIdentitiesCommand {
         }
 
         let mut writes = Writes::new();
-        let Self { revision, home, position, account, rows, deleted, withdrawn, is_complete } = self;
+        let Self { revision, home, position, account, rows, deleted, withdrawn, is_complete, version } = self;
         let state = CopiedRecord { format: FORMAT, home, position, revision: revision + 1 };
         writes.put_message(state_key(), &state);
 
@@ -101,12 +109,13 @@ impl Command for CopyIdentitiesCommand {
             delete(view, &mut writes, &account, key, new_keys.contains(&**key));
         }
         new_rows.into_iter().for_each(|row| put(&mut writes, &account, row));
+        versions::follow(view, &mut writes, &account, version);
         Ok(writes.into())
     }
 }
 
 /// Deletes a row, and the rows derived from it. `is_replaced` is true if a new version of it follows.
-fn delete(view: &dyn View, writes: &mut Writes, account: &AccountId, key: &[u8], is_replaced: bool) {
+pub(super) fn delete(view: &dyn View, writes: &mut Writes, account: &AccountId, key: &[u8], is_replaced: bool) {
     let Some(value) = view.get(key) else { return };
     let row = IdentityRow { key: key.to_vec(), value };
     writes.delete(key);
@@ -143,7 +152,7 @@ fn delete(view: &dyn View, writes: &mut Writes, account: &AccountId, key: &[u8],
 }
 
 /// Writes a row, and its entry in the cluster-wide index of access keys or aliases.
-fn put(writes: &mut Writes, account: &AccountId, row: IdentityRow) {
+pub(super) fn put(writes: &mut Writes, account: &AccountId, row: IdentityRow) {
     if let Some(record) = row.credential() {
         let owner = AccessKeyRecord { format: FORMAT, account: account.to_string() };
         writes.put_message(tables::access_key_key(&record.access_key_id), &owner);

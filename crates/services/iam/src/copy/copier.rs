@@ -3,13 +3,12 @@
 //!
 //! A large account comes in parts, which are staged until the last one. Other accounts are copied in between.
 
-use super::rows::{self, RowSecret};
-use super::{command, secret_context};
+use super::peer::Peer;
+use super::{command, hold, rows, versions};
 use crate::limits::{COPY_COMMAND_BYTES, COPY_OVERTAKING_MAX};
 use crate::tables::state::copy_question::Question;
 use crate::tables::state::{
-    ChangeAnswer, ChangeQuestion, ConfirmCopyCommand, CopiedRecord, CopyIdentitiesCommand, CopyQuestion, IdentityRow,
-    RowsAnswer, RowsQuestion,
+    ChangeAnswer, ChangeQuestion, ConfirmCopyCommand, CopiedRecord, CopyIdentitiesCommand, IdentityRow, RowsAnswer,
 };
 use crate::{Iam, IamError};
 use operation::{NoRegion, Regions, apply_in};
@@ -34,6 +33,8 @@ pub struct Copier {
     /// True once all accounts of this cluster were put in `waiting`, to compare them with the home cluster. The cluster may
     /// have had identities of its own before.
     is_compared: bool,
+    /// True if both clusters keep the versions of accounts.
+    has_versions: bool,
     /// The position last reported to the home cluster.
     confirmed: Option<u64>,
 }
@@ -48,15 +49,18 @@ struct PendingAccount {
 /// The reason why the copy is not current.
 #[derive(Debug, thiserror::Error)]
 pub enum CopyError {
-    /// The home cluster does not respond.
-    #[error("failed to fetch identities from the home cluster: {0}")]
+    /// The other cluster does not respond.
+    #[error("failed to fetch identities from the other cluster: {0}")]
     Home(#[from] NoRegion),
     /// This cluster cannot apply the response at present.
     #[error("identities are not copied: {0}")]
     Own(#[from] IamError),
     /// The response is malformed.
-    #[error("the home cluster sent a malformed response")]
+    #[error("the other cluster sent a malformed response")]
     Malformed,
+    /// One of the clusters has changed the account while they compared it.
+    #[error("the identities were changed meanwhile: try again")]
+    Changed,
 }
 
 /// A row's key, and the hash by which the two clusters compare the row.
@@ -100,6 +104,7 @@ impl Copier {
             waiting,
             overtaking: 0,
             is_compared: false,
+            has_versions: false,
             confirmed,
         }
     }
@@ -113,16 +118,27 @@ impl Copier {
         if self.revision.replace(copied.revision) != Some(copied.revision) {
             // This copier is new, or the copy has changed without it. It continues at the stored position, from which
             // the home cluster names the changed accounts again.
-            self.waiting.retain(|turn| turn.first_missing_change.is_none());
+            self.waiting.clear();
+            self.is_compared = false;
             self.last_listed_change = copied.position;
         }
 
         let question = Question::Change(ChangeQuestion { position: self.last_listed_change });
-        let ChangeAnswer { home, account, position } = self.ask(question).await?;
+        let ChangeAnswer { home, account, position, has_versions } = self.peer().ask(question).await?;
+        let has_versions = has_versions && versions::are_kept(&*self.iam.host.replica.local());
+        // After an upgrade, unchanged accounts need their versions too.
+        self.is_compared &= has_versions == self.has_versions;
+        self.has_versions = has_versions;
+
         if home != copied.home {
+            if has_versions && hold::hold_unversioned(&self.iam).await? {
+                return Ok(true);
+            }
+
             // Another cluster, or one restored from a backup. Its change numbers are different.
             self.waiting.clear();
             self.is_compared = false;
+            self.confirmed = None;
             let start = CopyIdentitiesCommand { revision: copied.revision, home, ..Default::default() };
             self.iam.propose(start).await?;
             return Ok(true);
@@ -197,27 +213,24 @@ impl Copier {
 
     /// Copies the next part of an account. Returns true if it was the last one.
     async fn copy(&mut self, account: &AccountId, copied: &CopiedRecord) -> Result<bool, CopyError> {
-        let (region, known) = {
+        let (own, known) = {
             let view = self.iam.host.read().await.map_err(IamError::from)?;
-            (cluster::region(&*view), LocalRows::read(&*view, account))
+            (versions::of(&*view, account), LocalRows::read(&*view, account))
         };
-        let question = RowsQuestion {
-            account: account.to_string(),
-            region: region.to_string(),
-            region_key: self.iam.host.vault.region_key().map_err(IamError::from)?,
-            known: known.live.iter().chain(&known.waiting).map(|row| row.hash.clone()).collect(),
-        };
-        let RowsAnswer { rows, gone, is_complete } = self.ask(Question::Rows(question)).await?;
+        let hashes = known.live.iter().chain(&known.waiting).map(|row| row.hash.clone()).collect();
+        let RowsAnswer { mut rows, gone, is_complete, version } = self.peer().rows(account, hashes).await?;
 
-        let is_current = is_complete && gone.is_empty() && rows.is_empty() && !known.is_partial;
-        if is_current && self.position() == copied.position {
+        let version = version.filter(|_| self.has_versions);
+        if own.is_shared && !version.clone().unwrap_or_default().includes(&own.vector()) {
+            return self.hold(account, copied).await;
+        }
+
+        let has_version = version.is_none() || (own.is_shared && own.version == version);
+        let is_current = is_complete && gone.is_empty() && rows.is_empty() && !known.is_partial && has_version;
+        if is_current && !own.is_held && self.position() == copied.position {
             return Ok(true);
         }
 
-        let mut rows = rows
-            .into_iter()
-            .map(|row| self.validate_and_reseal(&region, account, row))
-            .collect::<Result<Vec<_>, _>>()?;
         let gone: HashSet<Vec<u8>> = gone.into_iter().collect();
         let mut bytes_left = Some(COPY_COMMAND_BYTES.saturating_sub(rows.iter().map(IdentityRow::encoded_len).sum()));
         let withdrawn = outdated(&known.waiting, &gone, &mut bytes_left);
@@ -241,38 +254,30 @@ impl Copier {
             deleted,
             withdrawn,
             is_complete: is_applied,
+            version,
         };
         self.iam.propose(command).await?;
         self.revision = Some(copied.revision + 1);
         Ok(is_last)
     }
 
-    /// Checks a row, and seals its secret with this cluster's keyring.
-    fn validate_and_reseal(
-        &self,
-        region: &Region,
-        account: &AccountId,
-        row: IdentityRow,
-    ) -> Result<IdentityRow, CopyError> {
-        if !row.is_of(account) {
-            return Err(CopyError::Malformed);
-        }
-        let Some(RowSecret { id, sealed }) = row.secret().filter(|secret| !secret.sealed.is_empty()) else {
-            return Ok(row);
-        };
+    /// The turn of an account with changes that the home lacks. Returns false if it needs another one.
+    async fn hold(&mut self, account: &AccountId, copied: &CopiedRecord) -> Result<bool, CopyError> {
+        let turn = hold::run_turn(&self.peer(), account, self.has_versions).await?;
+        let revision = copied.revision + turn.commands;
+        self.revision = Some(revision);
 
-        let vault = &self.iam.host.vault;
-        let context = secret_context(region.as_str(), account, &id);
-        let secret = vault.open_value_from_region(&sealed, &context).map_err(IamError::from)?;
-        let sealed = vault.seal_access_key(account.as_str(), &id, secret.expose_secret()).map_err(IamError::from)?;
-        let value = row.value_with(sealed).expect("the row has a secret");
-        Ok(IdentityRow { value, ..row })
+        let position = self.position();
+        if !turn.is_released && position != copied.position {
+            let advance = CopyIdentitiesCommand { revision, home: copied.home.clone(), position, ..Default::default() };
+            self.iam.propose(advance).await?;
+            self.revision = Some(revision + 1);
+        }
+        Ok(!turn.is_released)
     }
 
-    async fn ask<A: Message + Default>(&self, question: Question) -> Result<A, CopyError> {
-        let question = CopyQuestion { question: Some(question) }.encode_to_vec();
-        let response = self.regions.ask(&self.home, question).await?;
-        A::decode(response.as_slice()).map_err(|_| CopyError::Malformed)
+    fn peer(&self) -> Peer<'_> {
+        Peer { iam: &self.iam, regions: &*self.regions, region: &self.home }
     }
 }
 

@@ -1,11 +1,14 @@
 //! The server side of IAM's replication between Regions, on the primary ("home") cluster. A replica ("copy") asks which
 //! account has changed. Then it sends the hashes of its rows of that account, and gets the difference.
+//! For a merge, a copy responds to its home in the same way.
 
 use super::rows::{self, RowSecret};
-use super::{changes, secret_context};
+use super::{changes, secret_context, versions};
 use crate::limits::{COPY_GONE_MAX, COPY_RESPONSE_BYTES};
 use crate::tables::state::copy_question::Question;
-use crate::tables::state::{ChangeAnswer, CopyQuestion, IdentityRow, RowsAnswer, RowsQuestion};
+use crate::tables::state::{
+    BaseAnswer, BaseQuestion, ChangeAnswer, CopyQuestion, IdentityRow, RowsAnswer, RowsQuestion, VersionsAnswer,
+};
 use crate::{Iam, IamError};
 use crypto::CryptoError;
 use prost::Message as _;
@@ -22,15 +25,23 @@ impl Iam {
         let question = CopyQuestion::decode(question).ok().and_then(|question| question.question);
         let view = self.host.read().await?;
         match question.ok_or(IamError::Malformed)? {
+            // Two clusters that name each other as their home must not copy each other.
+            Question::Change(_) if self.home.is_some() => self.check_home().map(|()| Vec::new()),
             Question::Change(question) => {
                 let (account, position) = match changes::next(&*view, question.position) {
                     Some((account, number)) => (account.to_string(), number),
                     // An empty account tells the copy that there is no later change.
                     None => (String::new(), question.position),
                 };
-                Ok(ChangeAnswer { home: history_id(&*view), account, position }.encode_to_vec())
+                let has_versions = versions::are_kept(&*view);
+                Ok(ChangeAnswer { home: history_id(&*view), account, position, has_versions }.encode_to_vec())
             }
             Question::Rows(question) => Ok(self.rows(&*view, question)?.encode_to_vec()),
+            Question::Base(question) => Ok(base(&*view, &question)?.encode_to_vec()),
+            Question::Versions(_) => {
+                let accounts = versions::shared(&*view).map(|(account, record)| (account.to_string(), record.vector()));
+                Ok(VersionsAnswer { accounts: accounts.collect() }.encode_to_vec())
+            }
         }
     }
 
@@ -84,12 +95,28 @@ impl Iam {
             let value = row.value_with(sealed).expect("the row has a secret");
             rows.push(IdentityRow { value, ..row });
         }
-        Ok(RowsAnswer { rows, gone, is_complete })
+        let version = versions::are_kept(view).then(|| versions::of(view, &account).vector());
+        Ok(RowsAnswer { rows, gone, is_complete, version })
     }
 }
 
+fn base(view: &dyn View, question: &BaseQuestion) -> Result<BaseAnswer, IamError> {
+    let account: AccountId = question.account.parse().map_err(|_| IamError::Malformed)?;
+    let mut response = BaseAnswer { record: Some(versions::of(view, &account)), rows: Vec::new(), is_complete: true };
+    let mut bytes = 0;
+    for row in versions::base_rows(view, &account).filter(|row| row.key > question.after) {
+        if bytes >= COPY_RESPONSE_BYTES {
+            response.is_complete = false;
+            break;
+        }
+        bytes += row.encoded_len();
+        response.rows.push(row);
+    }
+    Ok(response)
+}
+
 /// Identifies this cluster and its history. A restored cluster has a new CA, and its change numbers start again.
-fn history_id(view: &dyn View) -> Vec<u8> {
+pub(super) fn history_id(view: &dyn View) -> Vec<u8> {
     let record = cluster::record(view).unwrap_or_default();
     let parts = [&*record.cluster_id, &record.incarnation.to_be_bytes(), &record.ca_certificate];
     crypto::sha256(&parts.concat()).to_vec()

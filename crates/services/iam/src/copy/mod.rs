@@ -11,19 +11,31 @@
 //!
 //! The home cluster only responds to requests. So only the home cluster in the configuration can change a copy. The copy's
 //! revision lets apply reject responses that arrive late.
+//!
+//! A copy never goes back. If the [`versions`] show that the home lacks a change, the copy puts the account on [`hold`]
+//! until the home has run a [`merge`].
 
 mod changes;
 mod command;
 mod copier;
+mod hold;
 mod home;
+mod merge;
+mod peer;
+mod reconcile;
 mod rows;
 #[cfg(test)]
 mod tests;
+mod versions;
 
-pub use changes::{CopyProgress, copies};
+pub use changes::{CopyPosition, CopyProgress, copies};
 pub use copier::{Copier, CopyError};
+pub use hold::held_accounts;
+pub use merge::{AccountAhead, AccountMerge};
+pub use reconcile::plan::LostIdentity;
 
 pub(crate) use changes::{confirm, count};
+pub(crate) use versions::track;
 
 use state_machine::AccountId;
 use std::collections::BTreeMap;

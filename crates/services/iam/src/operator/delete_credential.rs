@@ -14,10 +14,8 @@ impl Iam {
     /// # Errors
     /// [`IamError::NoSuchAccessKey`], [`IamError::Propose`].
     pub async fn delete_credential(&self, account: &AccountId, access_key_id: &str) -> Result<(), IamError> {
-        self.check_home()?;
         let command = DeleteCredentialCommand { account: account.to_string(), access_key_id: access_key_id.to_owned() };
-        self.propose(command).await?;
-        Ok(())
+        self.propose_revocation(account, command).await
     }
 }
 

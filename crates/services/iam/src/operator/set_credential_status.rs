@@ -19,14 +19,12 @@ impl Iam {
         access_key_id: &str,
         status: CredentialStatus,
     ) -> Result<(), IamError> {
-        self.check_home()?;
         let command = SetCredentialStatusCommand {
             account: account.to_string(),
             access_key_id: access_key_id.to_owned(),
             status: status.into(),
         };
-        self.propose(command).await?;
-        Ok(())
+        self.propose_revocation(account, command).await
     }
 }
 
