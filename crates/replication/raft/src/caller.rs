@@ -19,12 +19,15 @@ pub enum CallerStatus {
 /// The caller of a connection, as an extension of every request. Its status is looked up for each request: a member may be
 /// removed while its connection is open.
 #[derive(Clone)]
-pub struct Caller(Arc<dyn Fn() -> CallerStatus + Send + Sync>);
+pub struct Caller {
+    look_up: Arc<dyn Fn() -> CallerStatus + Send + Sync>,
+    other_ca: Option<[u8; 32]>,
+}
 
 impl Caller {
     /// A caller whose status `look_up` returns.
     pub fn new(look_up: impl Fn() -> CallerStatus + Send + Sync + 'static) -> Self {
-        Self(Arc::new(look_up))
+        Self { look_up: Arc::new(look_up), other_ca: None }
     }
 
     /// A caller whose status does not change.
@@ -32,8 +35,18 @@ impl Caller {
         Self::new(move || status)
     }
 
+    /// A node of the other cluster whose CA has this fingerprint.
+    pub fn of_other_cluster(ca: [u8; 32]) -> Self {
+        Self { other_ca: Some(ca), ..Self::fixed(CallerStatus::OtherCluster) }
+    }
+
+    /// The fingerprint of the caller's CA, if it is a node of another cluster.
+    pub fn other_ca(&self) -> Option<[u8; 32]> {
+        self.other_ca
+    }
+
     /// The current status.
     pub fn status(&self) -> CallerStatus {
-        (self.0)()
+        (self.look_up)()
     }
 }

@@ -50,8 +50,10 @@ pub(crate) fn member(
 /// Identifies a caller: a member by its key, a node of a peer cluster by its CA.
 fn identify(member_keys: &Arc<MemberKeys>, chain: &[CertificateDer<'_>]) -> Caller {
     let caller = member_keys.identify(chain);
-    if caller.status() == CallerStatus::Unknown && member_keys.peer_cas.iter().any(|ca| is_signed_by(*ca, chain)) {
-        return Caller::fixed(CallerStatus::OtherCluster);
+    if caller.status() == CallerStatus::Unknown
+        && let Some(ca) = member_keys.peer_cas.iter().find(|ca| is_signed_by(**ca, chain))
+    {
+        return Caller::of_other_cluster(*ca);
     }
     caller
 }
