@@ -17,6 +17,7 @@ pub mod key;
 pub mod kubernetes_kms;
 mod loader_variables;
 mod one_view;
+pub mod other_regions;
 pub mod output;
 pub mod progress;
 pub mod render;

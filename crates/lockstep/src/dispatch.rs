@@ -83,8 +83,8 @@ pub fn main(commit: Option<&'static str>) -> ExitCode {
         Command::Logout(arguments) => run(sign_in::logout(&arguments.name())),
         Command::Whoami(arguments) => run(sign_in::whoami(arguments)),
         Command::Credentials(arguments) => run(sign_in::credentials(&arguments.name())),
-        Command::Sso(arguments) => run(sign_in::sso(arguments)),
-        Command::Sessions(arguments) => run(sign_in::sessions(arguments)),
+        Command::Sso(arguments) => run_with_code(sign_in::sso(arguments)),
+        Command::Sessions(arguments) => run_with_code(sign_in::sessions(arguments)),
         Command::Access(command) => run_with_code(cli::access::run(*command)),
         Command::Token(arguments) => token::bearer(&arguments),
         #[cfg(feature = "server")]

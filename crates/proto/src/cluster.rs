@@ -1,4 +1,4 @@
-//! DescribeCluster and ListQuotas, which AWS does not have. Their messages are in `proto/api/cluster`.
+//! DescribeCluster, ListQuotas and ListIdentityRegions, which AWS does not have. Their messages are in `proto/api/cluster`.
 
 use crate::constraints::{ANY_NUMBER, ANY_TEXT, Length};
 pub use crate::messages::cluster::v1;
@@ -15,6 +15,7 @@ pub static SERVICE: ServiceInfo = ServiceInfo {
     operations: &[
         OperationInfo { name: v1::DescribeClusterRequest::NAME, has_output: true, http: None },
         OperationInfo { name: v1::ListQuotasRequest::NAME, has_output: true, http: None },
+        OperationInfo { name: v1::ListIdentityRegionsRequest::NAME, has_output: true, http: None },
     ],
 };
 
@@ -61,6 +62,9 @@ static QUOTAS: Message = Message { members: &[Member::list("Quotas", 1, Kind::St
 static QUOTA: Message = Message {
     members: &[Member::one("Name", 1, TEXT), Member::one("Used", 2, NUMBER), Member::one("Limit", 3, NUMBER)],
 };
+static IDENTITY_REGIONS: Message =
+    Message { members: &[Member::list("Regions", 1, Kind::Structure(&IDENTITY_REGION), Length::any())] };
+static IDENTITY_REGION: Message = Message { members: &[Member::one("Region", 1, TEXT), Member::one("Doubt", 2, TEXT)] };
 
 impl Model for v1::DescribeClusterRequest {
     const MODEL: &'static Message = &EMPTY;
@@ -78,6 +82,14 @@ impl Model for v1::ListQuotasResponse {
     const MODEL: &'static Message = &QUOTAS;
 }
 
+impl Model for v1::ListIdentityRegionsRequest {
+    const MODEL: &'static Message = &EMPTY;
+}
+
+impl Model for v1::ListIdentityRegionsResponse {
+    const MODEL: &'static Message = &IDENTITY_REGIONS;
+}
+
 impl Operation for v1::DescribeClusterRequest {
     type Output = v1::DescribeClusterResponse;
     const SERVICE: &'static str = "lockstep";
@@ -88,4 +100,10 @@ impl Operation for v1::ListQuotasRequest {
     type Output = v1::ListQuotasResponse;
     const SERVICE: &'static str = "lockstep";
     const NAME: &'static str = "ListQuotas";
+}
+
+impl Operation for v1::ListIdentityRegionsRequest {
+    type Output = v1::ListIdentityRegionsResponse;
+    const SERVICE: &'static str = "lockstep";
+    const NAME: &'static str = "ListIdentityRegions";
 }

@@ -25,7 +25,7 @@ use std::process::ExitCode;
 pub async fn run(command: Access) -> anyhow::Result<ExitCode> {
     match command {
         Access::Grant(arguments) => grant::run(&arguments).await?,
-        Access::Revoke(arguments) => revoke::run(&arguments).await?,
+        Access::Revoke(arguments) => return revoke::run(&arguments).await,
         Access::List(arguments) => list::run(&arguments).await?,
         Access::Who(arguments) => who::run(arguments).await?,
         Access::History(arguments) => history::run(&arguments).await?,

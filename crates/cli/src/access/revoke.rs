@@ -6,16 +6,18 @@ use super::policy::{Policy, Reader};
 use super::scope::{Grant, Permission, Scope};
 use super::subject::Subject;
 use crate::args::AccessChange;
+use crate::other_regions;
 use crate::output::{self, Output};
 use anyhow::{Context as _, Result, bail, ensure};
 use proto::access_review::v1::Access;
 use serde_json::{Value, json};
 use std::collections::BTreeSet;
+use std::process::ExitCode;
 
 /// A wide policy allows every read in the scope. The table shows this many, and JSON has all.
 const ROWS_MAX: usize = 20;
 
-pub(super) async fn run(arguments: &AccessChange) -> Result<()> {
+pub(super) async fn run(arguments: &AccessChange) -> Result<ExitCode> {
     let grants = Grant::parse_all(arguments)?;
     let account = Account::of(&arguments.shown.caller).await?;
     let subject = Subject::parse(&account, &arguments.grantee).await?;
@@ -32,6 +34,7 @@ pub(super) async fn run(arguments: &AccessChange) -> Result<()> {
             output::note(&format!("Detached {} from the {subject}.", policy.name));
         }
     }
+    let code = if arguments.dry_run { ExitCode::SUCCESS } else { other_regions::report(&account.client).await };
 
     // A real run plans no change, so that it reports the state that it has left, with any concurrent grant.
     let detached: &[Policy] = if arguments.dry_run { &policies } else { &[] };
@@ -62,7 +65,7 @@ pub(super) async fn run(arguments: &AccessChange) -> Result<()> {
         verbs.join("s and "),
         Vec::from_iter(not_checked).join(", and ")
     ));
-    Ok(())
+    Ok(code)
 }
 
 /// The access that other policies allow.

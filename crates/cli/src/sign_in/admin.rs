@@ -1,8 +1,8 @@
 //! `lockstep sso` and `lockstep sessions`.
 
 use super::support::{NoAnswer, response};
-use crate::args;
 use crate::output::{self, Output};
+use crate::{args, other_regions};
 use anyhow::{Context as _, Result, ensure};
 use client::Client;
 use proto::sign_in::v1::{
@@ -12,6 +12,7 @@ use proto::sign_in::v1::{
 use proto::sts::v1::GetCallerIdentityRequest;
 use serde_json::json;
 use std::path::Path;
+use std::process::ExitCode;
 
 /// More than any client secret has.
 const SECRET_FILE_BYTES_MAX: u64 = 4_096;
@@ -20,13 +21,15 @@ const SECRET_FILE_BYTES_MAX: u64 = 4_096;
 ///
 /// # Errors
 /// If a call fails.
-pub async fn sso(command: args::Sso) -> Result<()> {
+pub async fn sso(command: args::Sso) -> Result<ExitCode> {
     match command {
-        args::Sso::Connect(arguments) => connect(arguments).await,
-        args::Sso::List(arguments) => list(&arguments).await,
+        args::Sso::Connect(arguments) => connect(arguments).await.map(|()| ExitCode::SUCCESS),
+        args::Sso::List(arguments) => list(&arguments).await.map(|()| ExitCode::SUCCESS),
         args::Sso::Disconnect { url, caller } => {
             let request = DeleteSignInProviderRequest { url: Some(url) };
-            response(caller.client()?.sign_in().delete_sign_in_provider(request).await).map(drop)
+            let client = caller.client()?;
+            response(client.sign_in().delete_sign_in_provider(request).await)?;
+            Ok(other_regions::report(&client).await)
         }
     }
 }
@@ -35,7 +38,7 @@ pub async fn sso(command: args::Sso) -> Result<()> {
 ///
 /// # Errors
 /// If the call fails.
-pub async fn sessions(args::Sessions::Revoke { person, role, caller }: args::Sessions) -> Result<()> {
+pub async fn sessions(args::Sessions::Revoke { person, role, caller }: args::Sessions) -> Result<ExitCode> {
     let client = caller.client()?;
     // The list comes first, because callers can revoke their own session. Its failure does not stop the revocation.
     let summary = match &person {
@@ -47,7 +50,7 @@ pub async fn sessions(args::Sessions::Revoke { person, role, caller }: args::Ses
 
     response(client.sign_in().revoke_sessions(RevokeSessionsRequest { person, role_name: role }).await)?;
     output::note(&summary);
-    Ok(())
+    Ok(other_regions::report(&client).await)
 }
 
 /// The sign-ins and the IAM user that match `person`.

@@ -33,6 +33,7 @@ const OTHER_OPERATIONS: &[(&str, Tokens, &str)] = &[
     ("acm-pca", Accepted, "BatchCreateCertificateAuthorityReplica"),
     ("kms", Accepted, "ReEncrypt"),
     ("lockstep", Accepted, "CheckPolicy GetAccessHistory GetValues ImportValues ListSignedInPeople WriteValues"),
+    ("lockstep", Accepted, "ListIdentityRegions"),
     ("lockstep", Rejected, "DeleteSignInProvider ListReaders PlanAccess PutSignInDeviceClient PutSignInProvider"),
     ("secretsmanager", Accepted, "ListSecretLogins ListSecretVersionAuthors ProbeSecretLogin Watch"),
     ("SNS", Accepted, "PublishBatch"),

@@ -6,6 +6,7 @@ use super::{created, sessions};
 use crate::access::account::{Account, text};
 use crate::access::history;
 use crate::args::Offboard;
+use crate::other_regions::{self, OtherRegion};
 use access_history::History;
 use anyhow::{Context as _, Result, ensure};
 use jiff::Timestamp;
@@ -47,6 +48,7 @@ pub(in crate::access) async fn run(arguments: &Offboard) -> Result<ExitCode> {
     let read_back = person.read_back(&account, &mut report).await;
     report.check("read the user's keys and grants", read_back);
     sessions::review(&person, history.as_ref(), is_revoked, &mut report);
+    review_other_regions(&account, &mut report).await;
     if let Some(history) = history {
         review_other_identities(&person, &identities, &history, &mut report);
         review_gaps(&account, &person, &history, &mut report);
@@ -54,6 +56,21 @@ pub(in crate::access) async fn run(arguments: &Offboard) -> Result<ExitCode> {
         report.add_history(history);
     }
     report.finish(arguments.shown.output)
+}
+
+/// Adds the Regions that share the identities, and may lack what the command has changed.
+async fn review_other_regions(account: &Account, report: &mut Report) {
+    let regions = match other_regions::ask(&account.client).await {
+        Err(error) if error.is("UnknownOperation") => {
+            return report.warn("an older node cannot tell whether other Regions have the changes".to_owned());
+        }
+        response => report.check("ask the other Regions", response).unwrap_or_default(),
+    };
+    for OtherRegion { region, doubt } in regions {
+        if let Some(doubt) = doubt {
+            report.add(Finding::unknown(Kind::OtherRegion, &region, format!("{doubt}. Run this command there, too")));
+        }
+    }
 }
 
 /// Adds the accounts and the time in which the person is known to have had access, and which the history does not cover.

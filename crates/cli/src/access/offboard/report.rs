@@ -33,6 +33,7 @@ pub(super) enum Kind {
     Sessions,
     UntracedSessions,
     OtherAccount,
+    OtherRegion,
     MissingRecords,
     SignIn,
     RenamedUser,
