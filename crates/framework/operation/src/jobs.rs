@@ -1,6 +1,7 @@
 //! Background jobs of a service: preparing due commands, accepting commands from other Regions, and tasks that run once
 //! per second on every node or on the leader.
 
+use crate::replicated::Replicated;
 use crate::{Call, Fault};
 use access::{Caller, CallerKind};
 use futures::FutureExt as _;
@@ -82,6 +83,8 @@ pub struct Jobs {
     /// Functions that check commands from other Regions, by command number.
     accepted: BTreeMap<u32, Box<Prepare>>,
     unsent: Vec<ListUnsent>,
+    /// The services with resources in several Regions, by [`Replicated::kind`].
+    replicated: BTreeMap<&'static str, Arc<dyn Replicated>>,
     /// The numbers of commands that are prepared outside the queue.
     slow: BTreeSet<u32>,
     /// Functions that return the sender of a command, by command number.
@@ -196,7 +199,21 @@ impl Jobs {
     ///
     /// # Panics
     /// If the command was already added.
-    pub fn accept<S, C: Command>(&mut self, service: Arc<S>, prepare: impl Preparation<S, C>) {
+    pub fn accept<S: Replicated, C: Command>(&mut self, service: Arc<S>, prepare: impl Preparation<S, C>) {
+        self.replicated.insert(service.kind(), service.clone());
+        self.accept_without_replicas(service, prepare);
+    }
+
+    /// The services whose resources are compared with other Regions after a fork.
+    pub fn replicated(&self) -> Vec<Arc<dyn Replicated>> {
+        self.replicated.values().cloned().collect()
+    }
+
+    /// Like [`Jobs::accept`], for a command that leaves nothing to compare after a fork, such as the delivery of an event.
+    ///
+    /// # Panics
+    /// If the command was already added.
+    pub fn accept_without_replicas<S, C: Command>(&mut self, service: Arc<S>, prepare: impl Preparation<S, C>) {
         let previous = self.accepted.insert(C::KIND, prepare.with(service));
         assert!(previous.is_none(), "the command {} is accepted twice", C::KIND);
     }

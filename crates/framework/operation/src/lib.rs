@@ -24,6 +24,7 @@ mod permission;
 mod precondition;
 mod principal;
 mod regions;
+pub mod replicated;
 mod requester;
 mod service;
 pub mod share;

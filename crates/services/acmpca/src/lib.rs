@@ -19,6 +19,7 @@ pub mod merge;
 mod operations;
 mod rates;
 mod replica_authority;
+mod replica_comparison;
 mod replication;
 mod revocation_responder;
 mod revocation_settings;
@@ -79,6 +80,7 @@ impl Service for AcmPca {
         jobs.accept(self.clone(), AcmPca::accept_examination);
         jobs.accept(self.clone(), AcmPca::accept_replica);
         jobs.accept(self.clone(), AcmPca::accept_note);
+        jobs.accept(self.clone(), AcmPca::accept_reset);
         jobs.count_unsent(replication::unsent);
         jobs.lead_slow(self.clone(), expiry::run);
     }

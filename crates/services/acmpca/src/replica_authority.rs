@@ -139,9 +139,12 @@ impl Command for ExamineRegionCommand {
     fn apply(self, _at: Timestamp, view: &dyn View) -> Result<Applied<ExamineRegionReply>, Refusal> {
         let account = self.account.parse().expect("a command names an account");
         let exists = tables::find_by_id_or_key_hash(view, self.authority_id.as_bytes()).is_some();
+        let authority = tables::authority(view, &account, &self.authority_id);
+        let has_level = feature_level::of(view) >= feature_level::COMPARED_REGIONS;
+        let status = authority.filter(|_| has_level).map(|authority| authority.status);
         Ok(Applied {
             writes: Writes::new(),
-            reply: ExamineRegionReply { exists, is_full: tables::is_full(view, &account) },
+            reply: ExamineRegionReply { exists, status, is_full: tables::is_full(view, &account) },
         })
     }
 }

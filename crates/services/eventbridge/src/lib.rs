@@ -56,7 +56,7 @@ impl Service for EventBridge {
         jobs.lead(self.clone(), |events| async move { events.route().await });
         let account = |command: DeliverEventsCommand| command.account;
         jobs.add_delivery(self.clone(), account, EventBridge::deliver);
-        jobs.accept(self.clone(), EventBridge::accept_events);
+        jobs.accept_without_replicas(self.clone(), EventBridge::accept_events);
         jobs.add_scheduled::<EmitScheduledEventCommand>();
     }
 }

@@ -90,7 +90,7 @@ impl Service for Iam {
 
     fn jobs(self: &Arc<Self>, jobs: &mut Jobs) {
         jobs.repeat(self.clone(), |iam| async move { iam.record_uses().await });
-        jobs.accept(self.clone(), copy::confirm);
+        jobs.accept_without_replicas(self.clone(), copy::confirm);
     }
 
     fn sealed() -> Vec<SealedRecords> {

@@ -10,6 +10,8 @@
 //! 3. If that Region has more material, it schedules an offer in return.
 //!
 //! Offers are rows of the due queue, so `status` shows them as unsent.
+//!
+//! Step 1 is what Regions of release 0.3.0 understand. [`crate::replica_comparison`] starts at step 2, and also reports missing keys.
 
 use crate::multi_region::with_next_revision;
 use crate::symmetric::key_identity;
@@ -19,10 +21,10 @@ use crate::tables::state::{
     RequestKeyCommand, RequestKeyReply,
 };
 use crate::tables::{self, KeyOrigin, KeyRecord, KeyState, MaterialRecord, MultiRegion, Replica};
-use crate::{Kms, KmsError, forked_material, key_due, key_state, limits};
+use crate::{Kms, KmsError, forked_material, key_due, key_state, limits, lost_rotations};
 use access::quota::{self, Quota};
 use operation::page::{self, Page};
-use operation::{Fault, RegionResponse};
+use operation::{Fault, RegionResponse, replicated};
 use prost::Message as _;
 use state_machine::{
     AccountId, Applied, Command, Key, Refusal, Region, Table, Timestamp, Unavailable, View, Writes, cluster, due,
@@ -59,7 +61,7 @@ pub(crate) fn offer_to_related(writes: &mut Writes, at: Timestamp, account: &Acc
     }
 }
 
-fn offer(at: Timestamp, account: &str, key_id: &str, region: &str) -> OfferMaterialCommand {
+pub(crate) fn offer(at: Timestamp, account: &str, key_id: &str, region: &str) -> OfferMaterialCommand {
     OfferMaterialCommand {
         account: account.to_owned(),
         key_id: key_id.to_owned(),
@@ -77,7 +79,7 @@ fn shared_material(view: &dyn View, account: &AccountId, record: &KeyRecord) -> 
     }
 }
 
-fn is_related(record: &KeyRecord, region: &str) -> bool {
+pub(crate) fn is_related(record: &KeyRecord, region: &str) -> bool {
     record.multi_region.iter().flat_map(MultiRegion::other_regions).any(|other| other == region)
 }
 
@@ -91,7 +93,7 @@ pub(crate) async fn prepare(kms: Arc<Kms>, command: OfferMaterialCommand) -> Res
 }
 
 impl Kms {
-    async fn send_offer(&self, offer: &OfferMaterialCommand) -> Result<(), KmsError> {
+    pub(crate) async fn send_offer(&self, offer: &OfferMaterialCommand) -> Result<(), KmsError> {
         let other_region: Region = offer.region.parse().expect("a command names a Region");
         let own_region = cluster::region(&*self.host.read().await?);
         // An offer without an account asks the other Region to offer all of its related keys.
@@ -266,12 +268,16 @@ impl Command for ExchangeMaterialCommand {
             create(view, writes, at, &account, remote_key, &offered);
             return Ok(applied);
         };
+        let with_role = with_lost_promotion(view, &local_key, &remote_key);
+        let adoption = lost_rotations::adopt(view, writes, &account, &with_role, &remote_key, &offered);
         for (version, material) in &new_materials {
-            forked_material::put(writes, &account, &local_key.key_id, *version, material);
+            if !adoption.material_ids.contains(&material.material_id) {
+                forked_material::put(writes, &account, &local_key.key_id, *version, material);
+            }
         }
 
         let sender = remote_key.multi_region.unwrap_or_default();
-        let reconciled = reconcile(at, &local_key, &sender);
+        let reconciled = reconcile(view, at, &adoption.record, &sender);
         let sender_lacks_material = known.iter().any(|(version, own)| {
             !offered.iter().any(|(number, other)| {
                 number == version && forked_material::is_same(&own.material_id, &other.material_id)
@@ -295,15 +301,37 @@ fn revision(record: &KeyRecord) -> u64 {
     record.multi_region.as_ref().map_or(0, |own| own.revision)
 }
 
+/// Makes a replica the primary key again if its Region has lost UpdatePrimaryRegion. Otherwise no key would be primary.
+fn with_lost_promotion(view: &dyn View, local_key: &KeyRecord, remote_key: &KeyRecord) -> KeyRecord {
+    let mut record = local_key.clone();
+    let (Some(own), Some(sender)) = (&mut record.multi_region, &remote_key.multi_region) else { return record };
+    // A sender that is `Updating` is still handing the role over.
+    let was_promoted = sender.primary_region == own.region
+        && sender.revision > own.revision
+        && remote_key.state() != KeyState::Updating;
+    if own.is_primary() || !was_promoted || feature_level::of(view) < feature_level::COMPARED_REGIONS {
+        return record;
+    }
+
+    own.primary_region.clone_from(&own.region);
+    own.replicas = sender.replicas.iter().map(|replica| Replica { revision: 0, ..replica.clone() }).collect();
+    if record.state() == KeyState::Updating {
+        record.set_state(KeyState::Enabled);
+    }
+    record
+}
+
 /// Corrects what a primary key knows of the sender, so that the next synchronization reaches it and is newer than what it has.
-fn reconcile(at: Timestamp, local_key: &KeyRecord, sender: &MultiRegion) -> KeyRecord {
+fn reconcile(view: &dyn View, at: Timestamp, local_key: &KeyRecord, sender: &MultiRegion) -> KeyRecord {
     let mut record = local_key.clone();
     let Some(own) = record.multi_region.as_mut().filter(|own| own.is_primary()) else { return record };
 
-    // Two keys are primary if a Region has lost UpdatePrimaryRegion. The one with the later revision stays primary.
-    let sender_stays_primary = sender.is_primary() && sender.revision >= own.revision;
+    // Two keys are primary if a Region has lost UpdatePrimaryRegion. The one with the later revision stays primary,
+    // unless its Region was removed.
+    let sender_stays_primary =
+        sender.is_primary() && sender.revision >= own.revision && !replicated::is_removed(view, &sender.region);
     let is_known = own.replica(&sender.region).is_some();
-    if sender_stays_primary || (is_known && sender.revision == own.revision) {
+    if sender_stays_primary || (is_known && !sender.is_primary() && sender.revision == own.revision) {
         return record;
     }
     if !is_known {

@@ -8,7 +8,7 @@ use crate::synchronization::in_other_region;
 use crate::tables::state::{ForgetReplicaCommand, ForgetReplicaReply, ReportReplicaDeletionCommand};
 use crate::tables::{self, KeyRecord};
 use crate::{Kms, KmsError, key_due, limits};
-use operation::Fault;
+use operation::{Fault, replicated};
 use state_machine::{AccountId, Applied, Command, Refusal, Timestamp, Unavailable, View, Writes, cluster, due, kind};
 use std::sync::Arc;
 
@@ -48,6 +48,9 @@ impl Kms {
 
         let mut asked_region = command.primary_region.clone();
         for _ in 0..limits::PRIMARY_SEARCH_MAX {
+            if replicated::is_removed(&*self.host.replica.local(), &asked_region) {
+                return Ok(());
+            }
             let region = asked_region.parse().expect("a record names Regions");
             let ForgetReplicaReply { primary_region } = self.apply_in(&region, &forget).await?.outcome;
             // The reply is empty if the key is gone there. A Region that names itself has the primary key.

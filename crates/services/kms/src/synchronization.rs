@@ -18,6 +18,7 @@ use crate::tables::{self, KeyOrigin, KeyRecord, KeyState, MaterialCause, Materia
 use crate::{Kms, KmsError, forked_material, key_due, key_event, limits, material_exchange};
 use access::quota::{self, Quota};
 use crypto::MULTI_REGION_PREFIX;
+use operation::replicated::{self, Shared};
 use operation::{Fault, FaultKind, RegionResponse, Unsent};
 use prost::Message as _;
 use state_machine::due::{self, Due};
@@ -97,6 +98,17 @@ impl Kms {
         related: &Replica,
     ) -> Result<(), KmsError> {
         let remote_region: Region = related.region.parse().expect("a record names Regions");
+        // After a fork, the replica can be ahead. The exchange takes its rotations before this update could undo them.
+        if replicated::awaits_comparison(&*self.host.replica.local(), &related.region) {
+            let key = Shared { account: account.clone(), name: record.key_id.clone() };
+            self.exchange_with(&remote_region, &key).await?;
+            if tables::key(&*self.host.read().await?, account, &record.key_id)
+                .is_none_or(|now| now.material_id != record.material_id)
+            {
+                return Err(Unavailable::Unknown.into());
+            }
+        }
+
         let own = tables::materials(&*self.host.replica.local(), account, &record.key_id);
         let mut command = UpdateReplicaCommand {
             account: account.to_string(),

@@ -21,6 +21,8 @@ mod protection;
 mod random_characters;
 mod rates;
 mod replica_authorization;
+mod replica_comparison;
+mod replica_divergence;
 mod replica_link;
 mod replication;
 mod request_token;
@@ -111,6 +113,7 @@ impl Service for SecretsManager {
 
         jobs.accept(self.clone(), SecretsManager::accept_replica);
         jobs.accept(self.clone(), SecretsManager::accept_unlink);
+        jobs.accept(self.clone(), SecretsManager::accept_report);
         jobs.count_unsent(synchronization::unsent);
         jobs.repeat(self.clone(), |secrets| async move { secrets.record_reads().await });
     }

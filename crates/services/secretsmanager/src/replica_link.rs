@@ -1,7 +1,7 @@
 //! Ends the link between a primary secret and a replica. RemoveRegionsFromReplication deletes the replica in its
 //! Region. StopReplicationToReplica removes it from the record of the primary secret.
 
-use crate::limits::{MESSAGE_UNDER_WAY_MILLIS, REPLICA_WAIT};
+use crate::limits::{MESSAGE_UNDER_WAY_MILLIS, REPLICA_WAIT, UNSENT_MAX};
 use crate::operations::delete_secret::remove;
 use crate::secret_id::arn_of_record;
 use crate::synchronization::in_other_region;
@@ -11,6 +11,7 @@ use crate::{SecretsError, SecretsManager};
 use futures::FutureExt as _;
 use futures::future::join_all;
 use operation::{Fault, NoRegion, Region, ServiceError as _, apply_in};
+use prost::Message as _;
 use proto::secretsmanager::v1::RemoveRegionsFromReplicationRequest;
 use state_machine::{AccountId, Applied, Command, Refusal, Timestamp, Unavailable, View, Writes, cluster, due, kind};
 use std::sync::Arc;
@@ -22,6 +23,23 @@ pub(crate) fn unlink(writes: &mut Writes, at: Timestamp, to: &str, unlink: &Unli
         let command = SendUnlinkCommand { unlink: Some(unlink.clone()), to: to.to_owned(), due_at: at.as_millis() };
         due::schedule(writes, at, &command);
     }
+}
+
+/// The messages about a secret's removed replicas that are due, and may not have arrived.
+pub(crate) fn unsent_removals(view: &dyn View, account: &AccountId, name: &str) -> Vec<SendUnlinkCommand> {
+    let is_removal = |command: &SendUnlinkCommand| {
+        let Some(unlink) = &command.unlink else { return false };
+        unlink.account == account.as_str() && unlink.name == name && unlink.region == command.to
+    };
+
+    let mut removals = Vec::new();
+    let mut rows = due::until(view, view.applied_at(), UNSENT_MAX);
+    while let Some(last) = rows.last() {
+        let unlinks = rows.iter().filter(|row| row.kind == SendUnlinkCommand::KIND);
+        removals.extend(unlinks.filter_map(|row| SendUnlinkCommand::decode(&*row.body).ok()).filter(is_removal));
+        rows = due::behind(view, last, view.applied_at(), UNSENT_MAX);
+    }
+    removals
 }
 
 impl SecretsManager {
@@ -101,9 +119,20 @@ impl Command for SendUnlinkCommand {
     const KIND: u32 = kind::SECRETSMANAGER + 20;
     type Reply = ();
 
-    fn apply(self, _at: Timestamp, _view: &dyn View) -> Result<Applied, Refusal> {
+    fn apply(self, _at: Timestamp, view: &dyn View) -> Result<Applied, Refusal> {
         let mut writes = Writes::new();
         due::cancel(&mut writes, Timestamp::from_millis(self.due_at), &self);
+
+        // The replica may have reported itself before the message deleted it.
+        let unlink = self.unlink.unwrap_or_default();
+        let is_deleted =
+            |replica: &Replica| replica.is_unlinked && replica.region == unlink.region && replica.since <= unlink.since;
+        if let Ok(account) = unlink.account.parse::<AccountId>()
+            && let Ok(record) = tables::same_secret(view, &account, &unlink.name, &unlink.suffix)
+            && record.replicas().iter().any(is_deleted)
+        {
+            tables::put_secret(&mut writes, &account, Some(&record), &without(&record, is_deleted));
+        }
         Ok(writes.into())
     }
 }

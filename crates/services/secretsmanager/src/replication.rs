@@ -8,9 +8,9 @@ use crate::SecretsError;
 use crate::secret_value::DEFAULT_KEY;
 use crate::tables::SecretRecord;
 use crate::tables::state::{Replica, ReplicaOrigin, Replication, Rotation, SynchronizeSecretCommand, Version};
-use operation::{Call, Region};
+use operation::{Call, Region, replicated};
 use proto::secretsmanager::v1::{ReplicaRegionType, ReplicationStatusType, StatusType};
-use state_machine::{AccountId, Partition, Timestamp, Writes, due};
+use state_machine::{AccountId, Partition, Timestamp, View, Writes, due};
 use std::borrow::Cow;
 
 impl SecretRecord {
@@ -41,7 +41,19 @@ impl SecretRecord {
     /// The replicas without the current revision.
     pub(crate) fn outdated_replicas(&self) -> impl Iterator<Item = &Replica> {
         let revision = self.replication.as_ref().map_or(0, |replication| replication.revision);
-        self.replicas().iter().filter(move |replica| replica.revision < revision)
+        self.replicas().iter().filter(move |replica| replica.awaits(revision))
+    }
+}
+
+impl Replica {
+    /// True if this revision has yet to be sent to it.
+    fn awaits(&self, revision: u64) -> bool {
+        self.revision < revision && !self.is_unlinked
+    }
+
+    /// The last revision that it has applied, as far as the primary secret knows.
+    pub(crate) fn applied_revision(&self) -> u64 {
+        if self.failure.is_empty() { self.revision } else { self.confirmed_revision }
     }
 }
 
@@ -127,7 +139,12 @@ fn replicated_fields(record: &SecretRecord) -> SecretRecord {
 /// The record of a replica, made from the primary secret in `region`.
 pub(crate) fn replica_record(region: &Region, record: &SecretRecord, replica: &Replica) -> SecretRecord {
     let revision = record.replication.as_ref().map_or(0, |replication| replication.revision);
-    let origin = ReplicaOrigin { primary_region: region.to_string(), since: replica.since, revision };
+    let origin = ReplicaOrigin {
+        primary_region: region.to_string(),
+        since: replica.since,
+        revision,
+        ..ReplicaOrigin::default()
+    };
     SecretRecord {
         kms_key_id: replica.kms_key_id.clone(),
         changed_at: record.changed_at,
@@ -137,11 +154,13 @@ pub(crate) fn replica_record(region: &Region, record: &SecretRecord, replica: &R
 }
 
 /// The replicas in the wire format.
-pub(crate) fn statuses(replication: Option<&Replication>) -> Vec<ReplicationStatusType> {
+pub(crate) fn statuses(view: &dyn View, replication: Option<&Replication>) -> Vec<ReplicationStatusType> {
     let Some(replication) = replication else { return Vec::new() };
     let status = |replica: &Replica| {
         let (status, message) = match replica.failure.as_str() {
-            _ if replica.revision < replication.revision => (StatusType::InProgress, None),
+            _ if replica.awaits(replication.revision) => (StatusType::InProgress, None),
+            // Its confirmation is from before a fork.
+            "" if replicated::awaits_comparison(view, &replica.region) => (StatusType::InProgress, None),
             "" => (StatusType::InSync, Some("Replication succeeded".to_owned())),
             failure => (StatusType::Failed, Some(failure.to_owned())),
         };

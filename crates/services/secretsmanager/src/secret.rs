@@ -10,7 +10,7 @@ use proto::secretsmanager::v1::{
     DescribeSecretResponse, ExternalSecretRotationMetadataItem, RotationRulesType, SecretListEntry,
     SecretVersionStagesTypeList,
 };
-use state_machine::{Arn, Timestamp};
+use state_machine::{Arn, Timestamp, View};
 use std::collections::BTreeMap;
 
 fn non_empty(text: String) -> Option<String> {
@@ -90,13 +90,13 @@ macro_rules! shown {
 }
 
 /// The response of DescribeSecret.
-pub(crate) fn described(arn: &Arn, record: SecretRecord) -> DescribeSecretResponse {
+pub(crate) fn described(view: &dyn View, arn: &Arn, record: SecretRecord) -> DescribeSecretResponse {
     // While the rotation is disabled, AWS shows the date in ListSecrets only.
     let rotated_at = record.rotation.as_ref().filter(|rotation| rotation.enabled).map(|rotation| rotation.rotated_at);
     DescribeSecretResponse {
         last_rotated_date: maybe_timestamp(rotated_at.unwrap_or_default()),
         version_ids_to_stages: staged(&record),
-        replication_status: replication::statuses(record.replication.as_ref()),
+        replication_status: replication::statuses(view, record.replication.as_ref()),
         cross_account_replicas: record.account_replica.iter().map(AccountReplica::shown).collect(),
         ..shown!(DescribeSecretResponse, arn, record)
     }

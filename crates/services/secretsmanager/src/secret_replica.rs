@@ -10,7 +10,7 @@ use crate::secret_value::SecretValue;
 use crate::synchronization::{FAILED, lasting_failure};
 use crate::tables::state::{NewVersion, ReplicaOrigin, UpdateSecretReplicaCommand, UpdateSecretReplicaReply, Version};
 use crate::tables::{self, FORMAT, SecretRecord};
-use crate::{SecretsError, SecretsManager, destroyed_versions, requester, stages};
+use crate::{SecretsError, SecretsManager, destroyed_versions, replica_divergence, requester, stages};
 use access::Denied;
 use access::quota::{self, Quota};
 use operation::{Call, Conditions, Fault, Region, Resource, ResourceArn};
@@ -38,8 +38,15 @@ impl SecretsManager {
             if feature_level::of(&*view) < feature_level::DESTROYED_VERSIONS {
                 secret.destroyed_versions.clear();
             }
+            let name_holder = tables::secret(&*view, &account, &secret.name);
+            if feature_level::of(&*view) < feature_level::COMPARED_REGIONS {
+                command.confirmed_revision = None;
+            }
+            if command.confirmed_revision.is_none() {
+                replica_divergence::keep_sender(name_holder.as_ref(), &mut secret);
+            }
             let service_call = self.service_call(&*view, &arn_of_record(&region, &account, &secret), secret.changed_at);
-            (tables::secret(&*view, &account, &secret.name), service_call, requester::can_be_stored(&*view))
+            (name_holder, service_call, requester::can_be_stored(&*view))
         };
 
         let existing = command.find(&region, &secret, name_holder.as_ref()).ok();
@@ -248,25 +255,44 @@ impl UpdateSecretReplicaCommand {
             UpdateSecretReplicaReply { failure, ..UpdateSecretReplicaReply::default() }
         };
 
+        // After a fork, the owner must learn that the replica is missing, so it stays in the primary secret's list.
+        let missing = || match self.confirmed_revision {
+            Some(_) => failed(format!("has no such replica in {region}. ReplicateSecretToRegions creates it again.")),
+            None => gone(),
+        };
+
         let Some(name_holder) = name_holder else {
-            return if self.create { Ok(NameHolder::Nothing) } else { Err(gone()) };
+            return if self.create { Ok(NameHolder::Nothing) } else { Err(missing()) };
+        };
+        let check_nothing_undone = || match self.would_undo(name_holder, secret) {
+            Some(writes) => Err(failed(format!(
+                "has writes in {region} that the primary Region has lost: {writes}. Merge or repeat them, or discard \
+                 them by ReplicateSecretToRegions with ForceOverwriteReplicaSecret."
+            ))),
+            None => Ok(()),
         };
         if is_linked(name_holder, secret) {
+            check_nothing_undone()?;
             return Ok(NameHolder::Replica(name_holder));
         }
 
         let since = |record: &SecretRecord| record.origin.as_ref().map_or(0, |origin| origin.since);
         let has_same_arn = name_holder.suffix == secret.suffix;
         if !self.create || (has_same_arn && since(name_holder) >= since(secret)) {
-            // It was promoted, or replicated again.
-            return Err(gone());
+            let was_promoted = has_same_arn && !name_holder.is_replica() && since(name_holder) >= since(secret);
+            return Err(if was_promoted { gone() } else { missing() });
         }
 
         // The primary Region has only one secret of a name at a time. So an older replica from that Region belongs to a
         // secret that was deleted there, and whose unlink has not arrived yet.
         let is_previous = name_holder.primary_region() == secret.primary_region() && since(name_holder) < since(secret);
         match name_holder.is_replica() {
-            true if has_same_arn || is_previous => Ok(NameHolder::Other(name_holder)),
+            true if has_same_arn || is_previous => {
+                if !self.overwrite {
+                    check_nothing_undone()?;
+                }
+                Ok(NameHolder::Other(name_holder))
+            }
             true => Err(failed(format!("is currently replicated to {region} with a different ARN."))),
             false
                 if self.overwrite && name_holder.replicas().is_empty() && name_holder.check_unassociated().is_ok() =>
@@ -297,7 +323,13 @@ impl Command for UpdateSecretReplicaCommand {
         let name_holder = tables::secret(view, &account, &secret.name);
         let name_holder = match self.find(&cluster::region(view), &secret, name_holder.as_ref()) {
             Ok(name_holder) => name_holder,
-            Err(reply) => return response(writes, reply),
+            Err(reply) => {
+                // A replica that keeps lost writes still takes a new Deny.
+                if let Some(replica) = name_holder.as_ref().filter(|holder| is_linked(holder, &secret)) {
+                    replica_divergence::take_denies(view, &mut writes, &account, replica, &secret);
+                }
+                return response(writes, reply);
+            }
         };
 
         let current = if let NameHolder::Replica(current) = name_holder { Some(current) } else { None };
@@ -378,11 +410,10 @@ impl UpdatedReplica {
 
     /// True if there is something to write.
     fn has_changes(&self, current: Option<&SecretRecord>, sent: &[NewVersion]) -> bool {
-        let revision = |record: &SecretRecord| record.origin.as_ref().map_or(0, |origin| origin.revision);
         if !self.missing.is_empty() {
             return !sent.is_empty();
         }
-        current.is_none_or(|current| revision(current) < revision(&self.record))
+        current.is_none_or(|current| replica_divergence::is_newer(&self.record, current))
     }
 
     /// Writes the replica, with the values in `sent`.

@@ -18,7 +18,7 @@ use crate::tables::state::{
     UpdateSecretReplicaReply,
 };
 use crate::tables::{self, SecretRecord};
-use crate::{SecretsError, SecretsManager, requester};
+use crate::{SecretsError, SecretsManager, replica_divergence, requester};
 use access::Denied;
 use futures::FutureExt as _;
 use futures::future::join_all;
@@ -27,7 +27,9 @@ use operation::{
 };
 use prost::Message as _;
 use state_machine::due::{self, Due};
-use state_machine::{AccountId, Applied, Command, Refusal, Timestamp, Unavailable, View, Writes, cluster, kind};
+use state_machine::{
+    AccountId, Applied, Command, Refusal, Timestamp, Unavailable, View, Writes, cluster, feature_level, kind,
+};
 use std::sync::Arc;
 
 /// The start of AWS's StatusMessage for a failed replica.
@@ -105,7 +107,7 @@ impl SecretsManager {
     }
 
     /// Creates or updates one replica.
-    async fn update_replica(
+    pub(crate) async fn update_replica(
         &self,
         region: &Region,
         account: &AccountId,
@@ -113,9 +115,12 @@ impl SecretsManager {
         replica: &Replica,
     ) -> Result<SynchronizedReplica, SecretsError> {
         let replica_region: Region = replica.region.parse().expect("a record names Regions");
+        let mut secret = replica_record(region, record, replica);
+        replica_divergence::name_sender(&*self.host.replica.local(), &mut secret);
         let mut command = UpdateSecretReplicaCommand {
             account: account.to_string(),
-            secret: Some(replica_record(region, record, replica)),
+            secret: Some(secret),
+            confirmed_revision: Some(replica.applied_revision()),
             create: !replica.created,
             overwrite: replica.overwrite,
             ..UpdateSecretReplicaCommand::default()
@@ -280,7 +285,9 @@ fn record_result(view: &dyn View, record: &mut SecretRecord, result: Synchronize
     let is_same = |replica: &Replica| (&replica.region, replica.since) == (&result.region, result.since);
     if result.gone {
         replication.replicas.retain(|replica| !is_same(replica));
-    } else if let Some(replica) = replication.replicas.iter_mut().find(|replica| is_same(replica)) {
+    } else if let Some(replica) =
+        replication.replicas.iter_mut().find(|replica| is_same(replica) && !replica.is_unlinked)
+    {
         replica.created |= result.failure.is_empty();
         if replica.requester.is_some() {
             // Only the first attempt may overwrite. A later one could meet another secret, or rights that the caller did not have.
@@ -294,6 +301,9 @@ fn record_result(view: &dyn View, record: &mut SecretRecord, result: Synchronize
         // depends on the feature level, which `can_be_stored` checks.
         if result.revision < replica.revision && requester::can_be_stored(view) {
             return;
+        }
+        if feature_level::of(view) >= feature_level::COMPARED_REGIONS {
+            replica.confirmed_revision = if result.failure.is_empty() { 0 } else { replica.applied_revision() };
         }
         replica.revision = replica.revision.max(result.revision);
         replica.failure = result.failure;

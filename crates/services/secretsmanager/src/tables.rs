@@ -152,6 +152,15 @@ pub(crate) fn secret(view: &(impl View + ?Sized), account: &AccountId, name: &st
     get_message(view, secret_row(account, name).as_bytes())
 }
 
+/// Every secret of the cluster, with its account, read as the iterator needs them.
+pub(crate) fn all_secrets(view: &dyn View) -> impl Iterator<Item = (AccountId, SecretRecord)> {
+    state_machine::scan_lazily(view, Key::cluster(Table::Secrets)).filter_map(|(row, value)| {
+        let mut reader = KeyReader::new(&row, Table::Secrets)?;
+        let account = reader.text()?.parse().ok()?;
+        (reader.text()? == Order::Name.label()).then(|| (account, decode_secret(&value)))
+    })
+}
+
 /// Replaces the empty values of index rows by the records of the secrets. Rows of the order by name already contain them.
 pub(crate) fn add_records<K>(
     view: &dyn View,

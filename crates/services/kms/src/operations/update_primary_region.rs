@@ -2,7 +2,7 @@
 //!
 //! <https://docs.aws.amazon.com/kms/latest/APIReference/API_UpdatePrimaryRegion.html>. The command first makes the
 //! current primary key a replica; then [`crate::synchronization`] promotes the new one. So there are never two primary
-//! keys.
+//! keys. If the primary key's Region was removed, the call goes to the replica instead: see [`crate::removed_region`].
 
 use crate::key::{Key, authorize_on_key};
 use crate::key_name::{KeyName, KeyPath};
@@ -11,7 +11,7 @@ use crate::multi_region::{self, arn_in, with_next_revision};
 use crate::other_region::{call_in_region, check_primary};
 use crate::tables::state::{ExamineReplicaReply, UpdatePrimaryRegionCommand};
 use crate::tables::{KeyState, Replica};
-use crate::{Kms, KmsError, key_due, key_state};
+use crate::{Kms, KmsError, key_due, key_state, removed_region};
 use operation::{Call, Conditions, Permit, one};
 use proto::kms::v1::{UpdatePrimaryRegionRequest, UpdatePrimaryRegionResponse};
 use state_machine::{Applied, Command, Refusal, Timestamp, View, Writes, kind};
@@ -30,7 +30,9 @@ pub(crate) async fn run(
     let conditions = |condition: &str| if condition == "kms:PrimaryRegion" { one(&region) } else { None };
     let decide = |view: &dyn View| {
         let (key, permit) = kms.permitted_key(view, &call, ACTION, &name, Conditions::of(&conditions))?;
-        check_primary(&key)?;
+        if !removed_region::can_take_over(view, &key.record, &region) {
+            check_primary(&key)?;
+        }
         Ok((permit, key))
     };
 
@@ -83,6 +85,10 @@ impl Command for UpdatePrimaryRegionCommand {
 
     fn apply(self, at: Timestamp, view: &dyn View) -> Result<Applied, Refusal> {
         let (account, record) = key_state::key_if_allowed(view, &self.account, &self.key_id, Needs::Use)?;
+        if removed_region::can_take_over(view, &record, &self.region) {
+            return Ok(removed_region::take_over(view, at, &account, &record).into());
+        }
+
         let arn = || key_state::arn(view, &account, &self.key_id);
         let primary = multi_region::primary(&record, arn)?;
         if primary.region == self.region {

@@ -50,7 +50,7 @@ pub(crate) async fn run(
 
     request.record_version(&call, &arn);
     let response = match secrets.host.propose(&call, permit, command).await {
-        Ok(reply) => request.response(&call, reply),
+        Ok(reply) => request.response(&*secrets.host.replica.local(), &call, reply),
         Err(SecretsError::AlreadyExists { .. }) => request.respond_to_retry(&secrets, &call).await?,
         Err(error) => return Err(error),
     };
@@ -202,7 +202,7 @@ impl ValidRequest {
         }
     }
 
-    fn response(&self, call: &Call, reply: CreateSecretReply) -> CreateSecretResponse {
+    fn response(&self, view: &dyn View, call: &Call, reply: CreateSecretReply) -> CreateSecretResponse {
         let name = self.name.as_str();
         let arn = arn_of(&call.region, &call.caller.account, &format!("{name}-{}", reply.suffix));
         call.details.set_created(&arn);
@@ -212,7 +212,7 @@ impl ValidRequest {
             name: Some(name.to_owned()),
             version_id: Some(reply.version_id).filter(|version| !version.is_empty()),
             // As in AWS, the response has the status `InProgress`, although the replicas may already exist.
-            replication_status: replication::statuses(self.replication.clone().map(in_progress).as_ref()),
+            replication_status: replication::statuses(view, self.replication.clone().map(in_progress).as_ref()),
         }
     }
 
@@ -232,7 +232,7 @@ impl ValidRequest {
         if !secrets.read_version(&*view, call, &permit).await?.is(value) {
             return Err(SecretsError::TokenInUse { token: token.clone(), arn: permit.arn().to_string() });
         }
-        Ok(self.response(call, CreateSecretReply { suffix: record.suffix.clone(), version_id: token.clone() }))
+        Ok(self.response(&*view, call, CreateSecretReply { suffix: record.suffix.clone(), version_id: token.clone() }))
     }
 }
 

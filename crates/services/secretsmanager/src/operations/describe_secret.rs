@@ -20,7 +20,7 @@ pub(crate) async fn run(
     // LastAccessedDate includes the reads that this node has not written to the tables yet.
     secrets.reads.add_to(id.account(), &mut permitted.record);
     let cross_account_primary = permitted.record.shown_primary(&*view);
-    Ok(DescribeSecretResponse { cross_account_primary, ..secret::described(&permitted.arn, permitted.record) })
+    Ok(DescribeSecretResponse { cross_account_primary, ..secret::described(&*view, &permitted.arn, permitted.record) })
 }
 
 #[cfg(test)]

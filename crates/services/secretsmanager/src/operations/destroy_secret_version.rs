@@ -9,7 +9,8 @@ use crate::service::{Changed, Permitted};
 use crate::stages::{self, CURRENT, PENDING};
 use crate::tables::state::DestroySecretVersionCommand;
 use crate::tables::{self, SecretRecord};
-use crate::{SecretsError, SecretsManager, replication};
+use crate::{SecretsError, SecretsManager, replica_link, replication};
+use operation::replicated::{self, Agreement};
 use operation::{Call, Conditions, one};
 use proto::secret_versions::v1::{DestroySecretVersionRequest, DestroySecretVersionResponse};
 use state_machine::{AccountId, Applied, Command, Refusal, Timestamp, View, Writes, feature_level, kind};
@@ -52,12 +53,49 @@ pub(crate) async fn run(
     };
     let Changed { arn, name, reply: () } = secrets.change(&call, find, command).await?;
 
-    let view = secrets.host.read().await?;
-    let replicas = unconfirmed_replicas(&tables::secret(&*view, id.account(), &name).unwrap_or_default());
-    if !replicas.is_empty() {
-        return Err(SecretsError::DestructionUnconfirmed { replicas: replicas.join(", ") });
-    }
+    check_replicas(&secrets, id.account(), &name).await?;
+    check_compared(&*secrets.host.read().await?)?;
     Ok(response(arn, name))
+}
+
+/// Fails unless every replica confirms the secret's state during this call. Its Region may have lost an earlier confirmation.
+async fn check_replicas(secrets: &Arc<SecretsManager>, account: &AccountId, name: &str) -> Result<(), SecretsError> {
+    let view = secrets.host.read().await?;
+    let record = tables::secret(&*view, account, name).unwrap_or_default();
+    let removals = replica_link::unsent_removals(&*view, account, name);
+    drop(view);
+
+    let mut unconfirmed = unconfirmed_replicas(&record);
+    for replica in record.replicas() {
+        if !unconfirmed.contains(&replica.region)
+            && !matches!(secrets.confirm_replica(account, &record, replica).await, Ok(Agreement::Agrees))
+        {
+            unconfirmed.push(replica.region.clone());
+        }
+    }
+    for removal in removals {
+        let region = removal.to.clone();
+        if !unconfirmed.contains(&region) && secrets.clone().send_unlink(removal).await.is_err() {
+            unconfirmed.push(region);
+        }
+    }
+
+    if unconfirmed.is_empty() {
+        return Ok(());
+    }
+    Err(SecretsError::DestructionUnconfirmed { replicas: unconfirmed.join(", ") })
+}
+
+/// Fails while another Region can have a replica that the secret does not list.
+fn check_compared(view: &dyn View) -> Result<(), SecretsError> {
+    let regions = replicated::regions_in(view, &replicated::comparison_rows());
+    match regions.iter().find(|region| replicated::awaits_comparison(view, region.as_str())) {
+        None => Ok(()),
+        Some(region) => Err(SecretsError::InvalidRequest(format!(
+            "The version is destroyed in this Region, but {region} may still return it: one of the two may have lost \
+             writes. Destroy it again when `lockstep operator region list` shows that Region as compared or removed."
+        ))),
+    }
 }
 
 /// The Regions or ARNs of the replicas that are behind, or whose last update has failed.

@@ -24,7 +24,7 @@ pub(crate) async fn run(
     let (Removed { arn, unlinks }, reply) = secrets.host.change_from(&call, first, find, prepare).await?;
 
     secrets.wait_for_unlinks(id.account(), unlinks).await;
-    let replication_status = replication::statuses(reply.replication.as_ref());
+    let replication_status = replication::statuses(&*secrets.host.replica.local(), reply.replication.as_ref());
     Ok(RemoveRegionsFromReplicationResponse { arn: Some(arn), replication_status })
 }
 

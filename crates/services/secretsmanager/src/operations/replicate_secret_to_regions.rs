@@ -33,7 +33,7 @@ pub(crate) async fn run(
     let command = |secret| command(&secrets, &call, &id, replication.clone(), secret);
     let Changed { arn, reply, .. } = secrets.change_with_async_command(&call, find, command).await?;
 
-    let replication_status = replication::statuses(reply.replication.as_ref());
+    let replication_status = replication::statuses(&*secrets.host.replica.local(), reply.replication.as_ref());
     Ok(ReplicateSecretToRegionsResponse { arn: Some(arn), replication_status })
 }
 

@@ -30,7 +30,7 @@ fn commands_and_records_are_pinned() {
         failure: text("f"),
         created: true,
         overwrite: true,
-        requester: None,
+        ..Replica::default()
     };
     let replication = Some(Replication { region: text("o"), revision: 3, replicas: vec![replica] });
     let replicate = ReplicateSecretCommand {
@@ -75,7 +75,7 @@ fn commands_and_records_are_pinned() {
     check(&synchronize, "0a016112016e1a017320072a0f0a0172100118022201662a016b3001");
 
     // Updating the replica in its own Region, and the reply.
-    let origin = Some(ReplicaOrigin { primary_region: text("p"), since: 4, revision: 5 });
+    let origin = Some(ReplicaOrigin { primary_region: text("p"), since: 4, revision: 5, ..ReplicaOrigin::default() });
     let secret =
         SecretRecord { name: name.clone(), replication, origin, partner: text("t"), ..SecretRecord::default() };
     let update = UpdateSecretReplicaCommand {
