@@ -152,6 +152,30 @@ groups:
           summary: "{{ $labels.role }} node {{ $labels.peer }} of site {{ $labels.site }} does not respond to the leader"
           runbook: "https://lockstep.example:8443/console/deploy/runbook.md#replica-down"
 
+      - alert: LockstepRegionDown
+        expr: min by (job, peer_region) (lockstep_region_up) == 0
+        for: 2m
+        labels: { severity: warning }
+        annotations:
+          summary: "{{ $labels.peer_region }} does not respond to heartbeats; revocations may not arrive"
+          runbook: "https://lockstep.example:8443/console/deploy/runbook.md#region-down"
+
+      - alert: LockstepRegionDiffers
+        expr: max by (job, peer_region) (lockstep_region_differs) == 1
+        for: 5m
+        labels: { severity: critical }
+        annotations:
+          summary: "replicas differ from {{ $labels.peer_region }}; one Region may serve an old value or policy"
+          runbook: "https://lockstep.example:8443/console/deploy/runbook.md#replicas-differ"
+
+      - alert: LockstepRegionBehind
+        expr: min by (job, peer_region) (lockstep_region_lag_seconds) > 60
+        for: 2m
+        labels: { severity: warning }
+        annotations:
+          summary: "{{ $labels.peer_region }} lacks changes, which can be revocations"
+          runbook: "https://lockstep.example:8443/console/deploy/runbook.md#region-down"
+
       # A promotion keeps every write that a node of the site has, so the node with the least lag counts.
       - alert: LockstepStandbyBehind
         expr: min by (job, site) (lockstep_replica_lag_seconds{role="standby"}) > 10
@@ -331,6 +355,14 @@ groups:
         annotations:
           summary: "{{ $labels.zone }} knows a file or backup with writes that the cluster lacks; shredding waits for it"
           runbook: "https://lockstep.example:8443/console/deploy/runbook.md#lost-writes"
+
+      - alert: LockstepIdentitiesDiffer
+        expr: lockstep_problem{problem="identities"} == 1
+        for: 1m
+        labels: { severity: critical }
+        annotations:
+          summary: "{{ $labels.zone }} and another Region have different identities; one may lack a revocation"
+          runbook: "https://lockstep.example:8443/console/deploy/runbook.md#identities-differ"
 
       - alert: LockstepKeysAtOneSite
         expr: lockstep_problem{problem="keys_at_one_site"} == 1

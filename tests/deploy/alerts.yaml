@@ -337,6 +337,34 @@ tests:
           - { labels: '{alertname="LockstepUnprovenNotice", severity="critical"}', value: 1 }
       - { expr: 'count by (alertname) (ALERTS{alertstate="firing"})', eval_time: 25m, exp_samples: [] }
 
+  - name: a restore leaves replicas that differ
+    interval: 1m
+    input_series:
+      - { series: 'up{job="lockstep",instance="a",zone="a"}', values: 1x30 }
+      - { series: 'lockstep_region_differs{job="lockstep",instance="a",zone="a",peer_region="eu-west-1"}', values: 0x5 1x14 0x10 }
+    promql_expr_test:
+      - expr: count by (alertname, severity) (ALERTS{alertstate="firing"})
+        eval_time: 15m
+        exp_samples:
+          - { labels: '{alertname="LockstepRegionDiffers", severity="critical"}', value: 1 }
+      - { expr: 'count by (alertname) (ALERTS{alertstate="firing"})', eval_time: 25m, exp_samples: [] }
+
+  - name: a Region is cut off, and takes a revocation itself
+    interval: 1m
+    input_series:
+      - { series: 'up{job="lockstep",instance="a",zone="a"}', values: 1x30 }
+      - { series: 'lockstep_region_up{job="lockstep",instance="a",zone="a",peer_region="eu-west-1"}', values: 1x5 0x14 1x10 }
+      - { series: 'lockstep_region_lag_seconds{job="lockstep",instance="a",zone="a",peer_region="eu-west-1"}', values: 0x5 60+60x14 0x10 }
+      - { series: 'lockstep_problem{job="lockstep",instance="a",zone="a",problem="identities"}', values: 0x5 1x14 0x10 }
+    promql_expr_test:
+      - expr: count by (alertname, severity) (ALERTS{alertstate="firing"})
+        eval_time: 12m
+        exp_samples:
+          - { labels: '{alertname="LockstepRegionDown", severity="warning"}', value: 1 }
+          - { labels: '{alertname="LockstepRegionBehind", severity="warning"}', value: 1 }
+          - { labels: '{alertname="LockstepIdentitiesDiffer", severity="critical"}', value: 1 }
+      - { expr: 'count by (alertname) (ALERTS{alertstate="firing"})', eval_time: 25m, exp_samples: [] }
+
   - name: audit records are missing until their loss is accepted
     interval: 1m
     input_series:

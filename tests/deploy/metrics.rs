@@ -82,6 +82,8 @@ fn panels() -> Result<Vec<(String, String)>> {
 /// Starts three voters and a read replica. The leader has some metrics only while there is a replica.
 fn start_with_replica() -> Result<Cluster> {
     let mut cluster = Cluster::start_with(Options { spares: 1, ..Options::default() })?;
+    // Others need a peer cluster, which need not respond.
+    cluster.add_peer_cluster(&Cluster::start_with(Options { nodes: 1, region: "eu-west-1", ..Options::default() })?)?;
     cluster.run(3)?;
     let token = cluster.operator(0, &["token", "--read-replica"])?;
     cluster.operator(3, &["join", "--token", token["token"].as_str().context("a token")?])?;

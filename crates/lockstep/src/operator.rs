@@ -10,6 +10,7 @@ mod lost_writes;
 mod quota;
 mod rate;
 mod recover;
+mod region;
 mod response;
 mod seal;
 mod shred;
@@ -116,6 +117,7 @@ async fn run_on_node(socket: &Path, task: &Task) -> Result<Reply> {
         Task::Credential { task } => credential::run(&mut node, task).await,
         Task::Quota { account, task } => quota::run(&mut node, account.as_deref(), task.as_ref()).await,
         Task::Rate { account, task } => rate::run(&mut node, account.as_deref(), task.as_ref()).await,
+        Task::Region { task } => region::run(&mut node, task).await,
         Task::Time { task } => time::run(&mut node, task.as_ref()).await,
         Task::Reconnect { addresses } => {
             let found =

@@ -111,7 +111,7 @@ pub struct NodeStatus {
 }
 
 /// The replication lag of another Region.
-#[derive(Debug, Clone, PartialEq, Eq, Serialize)]
+#[derive(Debug, Clone, Default, PartialEq, Eq, Serialize)]
 pub struct OtherRegion {
     pub region: String,
     /// Number of changes that it does not have yet.
@@ -120,6 +120,16 @@ pub struct OtherRegion {
     pub behind_ms: u64,
     /// The reason why it does not respond to the node.
     pub failure: Option<String>,
+    /// Its home of identities. Like the next two, it comes from its last heartbeat.
+    pub home: Option<String>,
+    /// Changes with each restore, recovery or promotion, and if the cluster is built anew.
+    pub incarnation: Option<String>,
+    /// Its applied index.
+    pub position: Option<u64>,
+    /// Why its identities differ until an operator acts.
+    pub identities: Option<String>,
+    /// Its state in `lockstep operator region list`.
+    pub replicas: Option<String>,
 }
 
 /// The last scheduled backup of the cluster.
@@ -252,6 +262,11 @@ fn describe(response: StatusResponse) -> NodeStatus {
         region: other.region,
         changes: other.changes,
         behind_ms: other.behind_ms,
+        home: other.home,
+        incarnation: other.incarnation,
+        position: other.position,
+        identities: other.identities,
+        replicas: other.replicas,
         failure: Some(other.failure).filter(|failure| !failure.is_empty()),
     };
     let status = NodeStatus {

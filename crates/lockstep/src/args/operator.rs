@@ -139,6 +139,11 @@ pub enum Task {
         #[command(subcommand)]
         task: Option<TimeTask>,
     },
+    /// Shows what differs from other Regions after a disaster, gives up a lost Region, or takes it back.
+    Region {
+        #[command(subcommand)]
+        task: RegionTask,
+    },
     /// Transfers leadership to another node.
     Transfer {
         /// The id of the new leader. The default is the node with the least lag.
@@ -426,6 +431,33 @@ pub enum SnapshotTask {
 }
 
 #[derive(Subcommand)]
+pub enum RegionTask {
+    /// Lists the other Regions, and the keys, secrets and CAs that differ. Exits with code 3 unless each is compared or removed.
+    List,
+    /// Gives up a lost Region, so that multi-Region keys no longer wait for it. If it returns, it is rejected until `merge`.
+    Remove {
+        /// The lost Region.
+        #[arg(value_name = "REGION")]
+        peer: String,
+        /// Does not ask for confirmation.
+        #[arg(long)]
+        yes: bool,
+    },
+    /// Fetches the key material of a removed Region that has returned, and accepts the Region again.
+    Merge {
+        /// The Region that has returned.
+        #[arg(value_name = "REGION")]
+        peer: String,
+    },
+    /// Stops reporting the present differences with a Region. Changes no resource.
+    Dismiss {
+        /// The other Region.
+        #[arg(value_name = "REGION")]
+        peer: String,
+    },
+}
+
+#[derive(Subcommand)]
 pub enum TimeTask {
     /// Confirms that the clocks are right after a jump or a long downtime. Deletions and expiries that are due run at once.
     Confirm,
@@ -498,6 +530,9 @@ pub enum LostWritesTask {
         /// Merges values, and leaves keys enabled, even if some revocations remain for you to reapply manually.
         #[arg(long)]
         ignore_revocations: bool,
+        /// Gives a key that only lost users or roles can manage to the present ones with their names.
+        #[arg(long)]
+        trust_names: bool,
     },
     /// Discards the lost writes: deletes this node's files, and lets the backups expire. Lists the writes first, and asks for confirmation.
     Discard {

@@ -5,11 +5,12 @@ use super::rejected;
 use super::response::Reply;
 use crate::args::CredentialTask;
 use anyhow::{Context as _, Result};
+use cli::other_regions::OtherRegion;
 use cli::output::table;
 use node::admin::AdminClient;
 use node::v1::{
-    ChangeCredentialRequest, CreateRootCredentialRequest, CreateUserRequest, Credential, CredentialChange,
-    ListCredentialsRequest, ListedCredential,
+    ChangeCredentialRequest, ChangeCredentialResponse, CreateRootCredentialRequest, CreateUserRequest, Credential,
+    CredentialChange, IdentityRegion, ListCredentialsRequest, ListedCredential,
 };
 use serde_json::{Value, json};
 
@@ -75,9 +76,18 @@ pub(super) fn document(created: &Credential) -> Value {
 
 async fn change(node: &mut AdminClient, id: &str, change: CredentialChange, done: &str) -> Result<Reply> {
     let request = ChangeCredentialRequest { access_key_id: id.to_owned(), change: change.into() };
-    let account = node.change_credential(request).await.map_err(rejected)?.into_inner().account;
-    let explanation = format!("Access key {id} of account {account} is {done}, on every node.");
-    Ok(Reply::done(json!({ "account": account, "access_key_id": id, "status": done }), explanation))
+    let response = node.change_credential(request).await.map_err(rejected)?;
+    let ChangeCredentialResponse { account, other_regions } = response.into_inner();
+    let read = |IdentityRegion { region, doubt }| OtherRegion { region, doubt: (!doubt.is_empty()).then_some(doubt) };
+    let others: Vec<_> = other_regions.into_iter().map(read).collect();
+
+    let mut lines = vec![format!("Access key {id} of account {account} is {done}, on every node of this cluster.")];
+    lines.extend(others.iter().map(OtherRegion::describe));
+    let document = json!({ "account": account, "access_key_id": id, "status": done, "other_regions": others });
+    let reply = Reply::done(document, lines.join("\n"));
+
+    let may_still_work = change != CredentialChange::Enable && others.iter().any(|other| other.doubt.is_some());
+    Ok(if may_still_work { reply.with_finding() } else { reply })
 }
 
 fn list(account: &str, listed: &[ListedCredential]) -> Reply {

@@ -13,6 +13,8 @@ use std::path::Path;
 
 /// The prefix of a backup's name as a source. Its time follows.
 const BACKUP: &str = "backup:";
+/// The prefix of the name of a Region's copy of the identities.
+const REGION: &str = "region:";
 
 /// Runs a task with a node.
 pub(super) async fn run(
@@ -25,12 +27,14 @@ pub(super) async fn run(
     let sources = match from {
         None => Vec::new(),
         Some(backup) if backup_time(backup).is_some() => vec![backup.to_owned()],
+        Some(copy) if copy.starts_with(REGION) => vec![copy.to_owned()],
         Some(file) => vec![absolute(Some(Path::new(file)))?],
     };
     let request = LostWritesRequest {
         sources,
         seal_key: absolute(seal_key)?,
         ignore_revocations: matches!(task, Some(LostWritesTask::Merge { ignore_revocations: true, .. })),
+        trust_names: matches!(task, Some(LostWritesTask::Merge { trust_names: true, .. })),
     };
 
     if matches!(task, Some(LostWritesTask::Merge { dry_run: false, .. })) {
@@ -49,21 +53,33 @@ pub(super) async fn run(
 
     let listed = node.list_lost_writes(request).await.map_err(rejected)?.into_inner();
     // Only what the operator has seen is discarded.
-    let names = listed.sources.iter().map(|source| source.name.clone());
-    let sources: Vec<_> = names.filter(|name| name.starts_with(BACKUP) || Path::new(name).is_absolute()).collect();
+    let discardable = listed.sources.iter().filter(|source| can_be_discarded(source));
+    let sources: Vec<_> = discardable.map(|source| source.name.clone()).collect();
     // A listing, a dry run and a discard without sources end here.
     let Some(LostWritesTask::Discard { yes }) = task.filter(|_| !sources.is_empty()) else {
         return Ok(response(&listed, "Nothing was changed. Next: lockstep operator lost-writes merge"));
     };
 
     note(&text(&listed));
+    if sources.iter().any(|name| name.starts_with(REGION)) {
+        note(
+            "The copy of the identities goes back, too: revoked access returns, and a key that names only a lost user is locked.",
+        );
+    }
     if !yes && !confirm("Discard all of this? What a lost key has encrypted can never be decrypted.")? {
         bail!("nothing was changed");
     }
 
     let request = LostWritesRequest { sources, ..LostWritesRequest::default() };
-    let discarded = node.discard_lost_writes(request).await.map_err(rejected)?.into_inner();
+    let mut discarded = node.discard_lost_writes(request).await.map_err(rejected)?.into_inner();
+    let is_unread_copy = |source: &LostWritesSource| source.name.starts_with(REGION) && !can_be_discarded(source);
+    discarded.sources.extend(listed.sources.into_iter().filter(is_unread_copy));
     Ok(response(&LostWritesResponse { elsewhere: listed.elsewhere, ..discarded }, ""))
+}
+
+fn can_be_discarded(source: &LostWritesSource) -> bool {
+    let is_read_copy = source.name.starts_with(REGION) && source.failure.is_empty();
+    is_read_copy || source.name.starts_with(BACKUP) || Path::new(&source.name).is_absolute()
 }
 
 /// The time in the name of a backup, in milliseconds since the Unix epoch.
@@ -101,8 +117,11 @@ fn text(response: &LostWritesResponse) -> String {
         let verdict = match source {
             _ if !source.failure.is_empty() => format!("cannot be read: {}", source.failure),
             _ if source.is_released && source.name.starts_with(BACKUP) => "is done, and will expire".to_owned(),
+            _ if source.is_released && source.name.starts_with(REGION) => {
+                "is done, and will follow its home".to_owned()
+            }
             _ if source.is_released => "is done, and was deleted".to_owned(),
-            _ if source.writes.is_empty() => "has nothing more that the cluster lacks. A merge releases it".to_owned(),
+            _ if source.writes.is_empty() => "has nothing more that the cluster lacks".to_owned(),
             _ => "has lost writes".to_owned(),
         };
         parts.push(printable(&format!("{} {verdict}", source.name)));

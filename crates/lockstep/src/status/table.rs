@@ -160,8 +160,15 @@ fn last_backup(backup: &LastBackup) -> String {
 
 /// Describes the changes that another Region does not have yet.
 fn behind(other: &OtherRegion) -> String {
-    let OtherRegion { region, changes, behind_ms, failure } = other;
+    let OtherRegion { region, changes, behind_ms, failure, .. } = other;
+    let replicas = other.replicas.as_deref().unwrap_or_default();
     let lacks = match changes {
+        _ if ["removed", "merging"].contains(&replicas) => format!("{region} was removed, and is rejected"),
+        _ if replicas == "rejected" => format!("{region} has removed this Region, and rejects it"),
+        _ if replicas == "differs" => format!("{region} has replicas that differ: see `lockstep operator region list`"),
+        0 if replicas == "comparing" => format!("{region} has yet to be compared, because writes may be lost"),
+        0 if other.identities.is_some() => format!("{region} has other identities"),
+        0 if failure.is_some() => format!("{region} may lack changes"),
         0 => format!("{region} has every change"),
         1 => format!("{region} lacks a change, made {} s ago", behind_ms / 1_000),
         _ => format!("{region} lacks {changes} changes, the oldest made {} s ago", behind_ms / 1_000),
@@ -267,6 +274,7 @@ mod tests {
             changes,
             behind_ms,
             failure: failure.map(str::to_owned),
+            ..OtherRegion::default()
         };
         let other_regions =
             vec![other("a", 0, 0, None), other("b", 1, 1_500, None), other("c", 2, 61_000, Some("h:1: refused"))];

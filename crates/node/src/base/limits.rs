@@ -311,6 +311,12 @@ pub const PEER_MESSAGE_BYTES_MAX: usize = 256 * 1024;
 /// Length of a message between clusters, in bytes: a question about the identities of an account has a hash for each of its rows, up to
 /// 120,000.
 pub const REGION_MESSAGE_BYTES_MAX: usize = 8 << 20;
+/// Interval of each node's heartbeats to a peer cluster.
+pub const REGION_HEARTBEAT_INTERVAL: Duration = Duration::from_secs(1);
+/// A revoking command waits this long for the copies of identities: several times [`COPY_INTERVAL`], within the clients' timeouts.
+pub const REVOCATION_WAIT: Duration = Duration::from_secs(3);
+/// Interval of the heartbeats during that wait.
+pub const REVOCATION_POLL_INTERVAL: Duration = Duration::from_millis(200);
 /// Interval at which a cluster polls its home cluster for changed identities. A revocation can arrive this much later.
 pub const COPY_INTERVAL: Duration = Duration::from_millis(500);
 
@@ -398,6 +404,17 @@ pub const METRICS_UPKEEP_INTERVAL: Duration = Duration::from_secs(5);
 
 /// The leader reads the due queue this often, and every node runs its periodic jobs. Rows are due by the day.
 pub const JOB_INTERVAL: Duration = Duration::from_secs(1);
+
+/// Resources that are compared with another Region at a time.
+pub const COMPARISONS_AT_ONCE: usize = 16;
+/// Differences with a Region that are stored by name. They share one row, which DescribeSecret reads.
+pub const REGION_DIFFERENCES_MAX: usize = 100;
+/// The length of a difference's text, in characters.
+pub const REGION_DIFFERENCE_CHARS_MAX: usize = 600;
+/// The pause before differences are checked again, for each of them. A check costs the other Region a log entry.
+pub const REGION_RECHECK_PAUSE: Duration = Duration::from_secs(1);
+/// After this time, `operator region merge` starts no further attempt. It covers several backoffs of both links.
+pub const REGION_MERGE_TIMEOUT: Duration = Duration::from_secs(60);
 /// Pause after the failure of a slow command. It may have called a server that counts calls, such as a public certificate authority.
 pub const SLOW_COMMAND_PAUSE: Duration = Duration::from_secs(10);
 /// Threads of one account that evaluate templates, and those that run the operations of its stacks.

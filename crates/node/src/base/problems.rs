@@ -17,6 +17,8 @@ pub(crate) enum Problem {
     Superseded,
     /// A file of this node, or a backup, has writes that the cluster lacks.
     LostWrites,
+    /// A copy of identities has changes that its home lacks, or two Regions name different homes.
+    Identities,
     /// The standby site lacks key material.
     KeysAtOneSite,
     /// The bucket has a notice of supersession without a valid proof.
@@ -48,6 +50,7 @@ impl Problem {
         Self::ClusterCa,
         Self::Superseded,
         Self::LostWrites,
+        Self::Identities,
         Self::KeysAtOneSite,
         Self::UnprovenNotice,
         Self::BackupMissing,
@@ -69,6 +72,7 @@ impl Problem {
             Self::ClusterCa => "cluster_ca",
             Self::Superseded => "superseded",
             Self::LostWrites => "lost_writes",
+            Self::Identities => "identities",
             Self::KeysAtOneSite => "keys_at_one_site",
             Self::UnprovenNotice => "unproven_notice",
             Self::BackupMissing => "backup_missing",

@@ -270,7 +270,7 @@ impl Supervisor {
             services::start(host, (regions.clone(), self.client_port.gateway.clone()), &member, recorder, &self.config);
         background::start(&member, &self.config, jobs);
         member.tasks.spawn(deliver::run(member.clone(), served.cloudtrail.clone(), self.config().region()));
-        identity_copy::start(&member, regions, &self.config());
+        identity_copy::start(&member, regions);
 
         match port {
             Some(port) => self.client_port.open(member, served, port),

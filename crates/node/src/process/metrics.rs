@@ -4,6 +4,7 @@
 //! alert has to name, with the days that AWS counts.
 
 mod catalogue;
+mod regions;
 mod replicas;
 
 use crate::base::commit::commit;
@@ -190,6 +191,7 @@ fn measure_region(supervisor: &Supervisor, labels: Vec<Label>) {
     gauge("lockstep_raft_learners", status.learners.iter().filter(awaits_vote).count() as f64);
     gauge("lockstep_read_replicas", replicas.len() as f64);
     if labels.is_empty() {
+        regions::measure(member);
         replicas::measure(member.own_voters().unwrap_or_default().replicas);
     }
 

@@ -10,6 +10,7 @@ use crate::state::isolation;
 use crate::state::keys::identity::Identity;
 use crate::state::keys::keyring::Keyring;
 use crate::state::keys::own_identity::OwnIdentity;
+use crate::state::peer_clusters::PeerClusters;
 use crate::state::peers::dial::{Peer, dial};
 use crate::state::peers::leadership::hand_over;
 use crate::state::peers::member_keys::MemberKeys;
@@ -49,6 +50,8 @@ pub(crate) struct Member {
     pub(crate) keyring: Arc<Keyring>,
     pub(crate) tls: Arc<SharedTls>,
     pub(crate) iam: Arc<Iam>,
+    /// Only the first Region of a process has any.
+    pub(crate) peer_clusters: Arc<PeerClusters>,
     pub(crate) clock: Arc<dyn Clock>,
     /// The jobs of the services, once these run.
     pub(crate) jobs: Arc<OnceLock<Jobs>>,

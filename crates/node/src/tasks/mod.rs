@@ -7,4 +7,5 @@ pub(crate) mod development;
 pub(crate) mod disaster_recovery;
 pub(crate) mod hosting;
 pub(crate) mod identities;
+pub(crate) mod regions;
 pub(crate) mod security;

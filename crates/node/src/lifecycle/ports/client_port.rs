@@ -3,6 +3,7 @@
 //! that callers name.
 
 use crate::base::config::{ConfigError, LiveConfig, Tls};
+use crate::base::messages::v1::Removal;
 use crate::base::problems::{Found, Problem, Problems};
 use crate::base::resources;
 use crate::base::{aws_regions, limits};
@@ -13,7 +14,7 @@ use crate::state::keys::client_port_certificate::OwnCertificate;
 use crate::state::keys::client_tls;
 use crate::state::keys::client_tls::ClientCertificate;
 use crate::state::member::Member;
-use crate::state::peer_clusters::PeerClusters;
+use crate::state::peer_clusters::standing;
 use crate::state::threads::Threads;
 use crate::tasks::cluster::cluster_api;
 use crate::tasks::development::{advance, reset};
@@ -50,7 +51,6 @@ pub(crate) struct ClientPort {
     /// The members of the Regions that are served, the first Region's first.
     members: RwLock<Vec<Arc<Member>>>,
     pub(crate) region_requests: RegionRequests,
-    pub(crate) peer_clusters: PeerClusters,
     /// The certificate that clients see, once the port is open.
     certificate: Arc<OnceLock<Arc<ClientCertificate>>>,
     /// Why the port failed.
@@ -89,7 +89,6 @@ impl ClientPort {
         let certificate = Arc::default();
         let stop = CancellationToken::new();
         let tasks = TaskTracker::new();
-        let peer_clusters = PeerClusters::new(&config);
         tasks.spawn(client_tls::follow(Arc::clone(&certificate), stop.clone()));
         let config = LiveConfig::new(config);
         Ok(Arc::new(Self {
@@ -103,7 +102,6 @@ impl ClientPort {
             home: Home::default(),
             members: RwLock::default(),
             region_requests: RegionRequests::default(),
-            peer_clusters,
             certificate,
             endpoints: OnceLock::new(),
             failure: OnceLock::new(),
@@ -470,8 +468,12 @@ impl Regions for OtherRegions {
 
     async fn ask(&self, region: &Region, question: Vec<u8>) -> Result<Vec<u8>, NoRegion> {
         let port = self.0.upgrade().ok_or(NoRegion::Unavailable)?;
-        let link = port.peer_clusters.link(region).ok_or(NoRegion::Disabled)?;
-        link.copy_identities(&port.peer_caller()?.own_identity, question).await
+        let caller = port.peer_caller()?;
+        let link = caller.peer_clusters.link(region).ok_or(NoRegion::Disabled)?;
+        if standing::removal(&*caller.node.local(), region.as_str()) != Removal::None {
+            return Err(NoRegion::Disabled);
+        }
+        link.copy_identities(&caller.own_identity, question).await
     }
 }
 
@@ -491,8 +493,13 @@ impl ClientPort {
     }
 
     async fn apply_in(&self, region: &Region, command: RegionCommand) -> Result<RegionResponse, NoRegion> {
-        if let Some(link) = self.peer_clusters.link(region) {
-            return link.apply(&self.peer_caller()?.own_identity, command).await;
+        if self.config().peer_clusters.iter().any(|peer| peer.region == region.as_str()) {
+            let caller = self.peer_caller()?;
+            let link = caller.peer_clusters.link(region).ok_or(NoRegion::Disabled)?;
+            if standing::removal(&*caller.node.local(), region.as_str()) == Removal::Removed {
+                return Err(NoRegion::Disabled);
+            }
+            return link.apply(&caller.own_identity, command).await;
         }
 
         let member = match self.member_of(region) {

@@ -13,6 +13,7 @@ use crate::tasks::disaster_recovery::backup;
 use crate::tasks::disaster_recovery::new_material;
 use crate::tasks::hosting::due_queue;
 use crate::tasks::identities::accounts::rate_sharing;
+use crate::tasks::regions::comparison;
 use crate::tasks::security::audit_upkeep::{copy, holes, sign};
 use crate::tasks::security::key_inventory;
 use crate::tasks::security::rotation::{epoch_retirement, node_certificate, seals, shredding};
@@ -43,7 +44,7 @@ pub(crate) fn start(member: &Arc<Member>, live: &LiveConfig, jobs: Jobs) {
     spawn_until_stop(member, removal::learn_of_removal(member.clone()));
     member.tasks.spawn(fencing::run(member.clone()));
     spawn_until_stop(member, new_material::watch(member.clone()));
-    spawn_until_stop(member, compare_related_keys(member.clone(), config.clone()));
+    spawn_until_stop(member, comparison::run(member.clone()));
     spawn_until_stop(member, backup::sign_of_life::keep(member.clone(), live.clone()));
     member.tasks.spawn(addresses::keep_current(member.clone()));
     member.tasks.spawn(feature_level::run(member.clone()));
@@ -97,18 +98,6 @@ async fn keep_keyring_current(member: Arc<Member>) {
         if !trigger.next(limits::RECONCILE_INTERVAL, idle).await {
             return;
         }
-    }
-}
-
-/// On the leader, proposes the comparison of multi-Region keys with their related keys, once in each incarnation.
-async fn compare_related_keys(member: Arc<Member>, config: Arc<Config>) {
-    let peers: Vec<String> = config.peer_clusters.iter().map(|peer| peer.region.clone()).collect();
-    loop {
-        let pending = member.leads().then(|| kms::pending_comparison(&*member.node.local(), peers.clone()));
-        if let Some(command) = pending.flatten() {
-            let _ = member.propose(command).await;
-        }
-        pace::sleep(limits::IDLE_INTERVAL).await;
     }
 }
 

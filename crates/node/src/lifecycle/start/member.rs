@@ -13,6 +13,7 @@ use crate::state::keys::identity::{Identity, unwrap_key};
 use crate::state::keys::own_identity::OwnIdentity;
 use crate::state::keys::{expiry, peer_tls};
 use crate::state::member::{Member, raft_member};
+use crate::state::peer_clusters::PeerClusters;
 use crate::state::peer_clusters::port::RegionPort;
 use crate::state::peers::known_peers::KnownPeers;
 use crate::state::peers::member_keys::MemberKeys;
@@ -92,7 +93,8 @@ pub(crate) async fn start(
     let host = Host { replica: node.clone(), authority, vault: vault.clone() };
     let identity_providers =
         Arc::new(ProviderKeyCache::new(&config.identity_providers, config.seal == SealConfig::Dev));
-    let copied_from = config.home_of_identities().filter(|home| *home != config.region());
+    let peer_clusters = Arc::new(PeerClusters::new(config));
+    let copied_from = peer_clusters.copied_from().cloned();
     let iam = Arc::new(Iam::new(host, identities, identity_providers).copied_from(copied_from));
 
     let rate_uses = Arc::<tokio::sync::Notify>::default();
@@ -103,6 +105,7 @@ pub(crate) async fn start(
         keyring,
         tls,
         iam,
+        peer_clusters,
         clock,
         jobs: Arc::default(),
         rates: Arc::new(services::rates(config.region(), rate_uses.clone())),
@@ -138,7 +141,7 @@ pub(crate) async fn start(
         threads,
     });
 
-    serve_peers(&member, peers, config.home_of_identities() == Some(config.region()));
+    serve_peers(&member, peers);
     background::watch_disk(&member, config);
     Ok(member)
 }
@@ -170,8 +173,8 @@ fn evict(vault: &Vault, eviction: Eviction<'_>) {
     }
 }
 
-/// Serves the peers' port. `is_home` is true if this Region is the home of the identities.
-fn serve_peers(member: &Arc<Member>, listener: TcpListener, is_home: bool) {
+/// Serves the peers' port.
+fn serve_peers(member: &Arc<Member>, listener: TcpListener) {
     let slot = NodeSlot::new();
     slot.attach(member.node.clone());
     let port = PeerPort {
@@ -195,7 +198,7 @@ fn serve_peers(member: &Arc<Member>, listener: TcpListener, is_home: bool) {
         vault: member.vault.clone(),
         jobs: member.jobs.clone(),
         iam: member.iam.clone(),
-        is_home,
+        peer_clusters: member.peer_clusters.clone(),
     };
 
     let routes = peer_port::routes(port, other_clusters);

@@ -11,6 +11,7 @@ use crate::state::member::Member;
 use crate::state::succession;
 use crate::tasks::cluster::membership::status;
 use crate::tasks::disaster_recovery::backup;
+use crate::tasks::identities::lost_identities::{self, Task};
 use crate::{Config, DataDirectory, NodeError};
 use recovery::Past;
 use recovery::inherited_backups;
@@ -38,8 +39,11 @@ impl Supervisor {
         is_dry_run: bool,
     ) -> Result<LostWritesResponse, NodeError> {
         let _claim = lock_scratch_database(member)?;
-        let mut mode =
-            Mode { is_dry_run, follows_open_revocation: false, ignores_revocations: request.ignore_revocations };
+        let mut mode = Mode {
+            is_dry_run,
+            follows_open_revocation: false,
+            ignores_revocations: request.ignore_revocations,
+        };
         let config = self.config_with_seal_key(member, &request.seal_key).await?;
         let mut response = LostWritesResponse::default();
         let sources = find_sources(member, &config, request, &mut response).await?;
@@ -56,21 +60,35 @@ impl Supervisor {
             )));
         }
 
+        // Copies come first: they bring back the users and roles that the policies of lost keys name.
+        let copies =
+            lost_identities::sources(member, request, if is_dry_run { Task::List } else { Task::Merge }).await?;
+        mode.follows_open_revocation |=
+            copies.iter().flat_map(|copy| &copy.writes).any(|write| write.is_open_revocation());
+        response.sources.extend(copies);
+
         // The newest source of each incarnation decides, because it knows what was deleted and revoked.
         let mut merged: Vec<Position> = Vec::new();
+        let mut unfinished: Vec<Position> = Vec::new();
         for source in newest_first(member, &config, sources, &mut response).await {
             let past = source.open(member, &config).await?;
             let position = Position::of(&past);
             let settlement = position.settlement(&member.node.local());
             let has_newer_source = merged.iter().any(|newer| newer.includes(&position));
-            merged.push(position);
+            merged.push(position.clone());
             let plan = lost_writes::plan(member.clone(), past.clone(), has_newer_source).await?;
             let services = self.both_services(member, past.clone());
             let writes =
                 lost_writes::merge(&services.context(member, account_or_first(member, "")?), plan, mode).await?;
             mode.follows_open_revocation |= writes.iter().any(|write| write.is_open_revocation());
 
-            let is_done = !is_dry_run && writes.iter().all(|write| write.state() == State::Merged);
+            // Only the keys of an included source were compared. The rest is done when the newer source is.
+            let is_complete = writes.iter().all(|write| write.state() == State::Merged);
+            let is_done = !is_dry_run && is_complete && !unfinished.iter().any(|newer| newer.includes(&position));
+            if !is_done {
+                unfinished.push(position);
+            }
+
             if is_done {
                 // The settlement keeps an older file or backup from bringing back what these writes have deleted.
                 member.propose(settlement).await?;
@@ -97,10 +115,11 @@ impl Supervisor {
         let sources = find_sources(member, &config, request, &mut response).await?;
         if request.sources.is_empty() || sources.iter().any(|source| matches!(source, Source::OperatorFile(_))) {
             return Err(NodeError::Refused(
-                "only files and backups that the node lists by itself can be discarded".to_owned(),
+                "the node discards only what it lists by itself: delete a file of your own yourself".to_owned(),
             ));
         }
 
+        response.sources.extend(lost_identities::sources(member, request, Task::Discard).await?);
         for source in sources {
             // An unreadable source is released too, but has no position to settle.
             if let Ok(past) = source.open(member, &config).await {
@@ -152,7 +171,7 @@ async fn find_sources(
             .collect());
     }
 
-    let named = request.sources.iter().map(|name| {
+    let named = request.sources.iter().filter(|name| !name.starts_with(lost_identities::PREFIX)).map(|name| {
         if let Some(backup) = backups.iter().find(|backup| backup.source_name() == *name) {
             return Ok(Source::Backup(backup.clone().into()));
         }

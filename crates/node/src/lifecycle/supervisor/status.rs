@@ -3,11 +3,10 @@
 use super::Supervisor;
 use crate::base::commit::commit;
 use crate::base::log_writer;
-use crate::base::messages::v1::{OtherRegion, Phase, StatusResponse};
+use crate::base::messages::v1::{Phase, StatusResponse};
 use crate::base::problems::{Found, Problem};
 use crate::lifecycle::start::migration;
 use crate::state::disk::space;
-use crate::state::member::Member;
 use crate::tasks::cluster::membership::status;
 use raft::DiskSpace;
 use state_machine::feature_level;
@@ -60,7 +59,7 @@ impl Supervisor {
             version: env!("CARGO_PKG_VERSION").to_owned(),
             commit: commit().unwrap_or_default().to_owned(),
             disk_full: self.member().is_some_and(|member| member.node.disk_space() != DiskSpace::Enough),
-            other_regions: self.member().map_or_else(Vec::new, |member| self.other_regions(member)),
+            other_regions: self.member().map_or_else(Vec::new, |member| status::other_regions(member)),
             disk_bytes,
             disk_free_bytes,
             certificate_ends_at: self.member().map_or(0, |member| member.own_identity.certificate_ends_at()),
@@ -80,12 +79,5 @@ impl Supervisor {
         found.extend(log_writer::stderr().problem().map(|text| (Problem::Log, text)));
         found.extend(self.member().map(|member| status::problems(member)).unwrap_or_default());
         found
-    }
-
-    fn other_regions(&self, member: &Member) -> Vec<OtherRegion> {
-        let mut regions = status::other_regions(member, &self.client_port.peer_clusters);
-        // Only the first Region of a process has peer clusters.
-        regions.retain(|other| self.is_first || other.changes > 0);
-        regions
     }
 }

@@ -21,7 +21,7 @@ use tonic::{Code, Status};
 use tower::{Service, ServiceExt as _};
 
 /// The commands that change nothing and reveal no credential.
-const READ_ONLY: [&str; 18] = [
+const READ_ONLY: [&str; 19] = [
     "ExplainDenial",
     "FollowEvents",
     "FollowRegionRequests",
@@ -36,6 +36,7 @@ const READ_ONLY: [&str; 18] = [
     "ListPeers",
     "ListQuotas",
     "ListRates",
+    "ListRegions",
     "ListSeals",
     "ListUndeliveredEvents",
     "ReportAccessKeys",

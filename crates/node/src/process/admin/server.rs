@@ -21,6 +21,7 @@ use crate::base::messages::v1::{
     SaveSnapshotRequest, SetQuotaProfileRequest, SetQuotaProfileResponse, SetQuotaRequest, SetQuotaResponse,
     ShredRequest, ShredResponse, StatusRequest, StatusResponse, TransferRequest, TransferResponse,
 };
+use crate::base::messages::v1::{ChangeRegionRequest, ListRegionsRequest, ListRegionsResponse, RegionReport};
 use crate::base::messages::v1::{ChangeTimeRequest, GetTimeRequest, GetTimeResponse};
 use crate::base::messages::v1::{
     ConnectCopy, ConnectCopyRequest, ConnectCopyResponse, LostWritesRequest, LostWritesResponse, RotateAuditKeyRequest,
@@ -48,6 +49,8 @@ use crate::process::reload;
 use crate::state::member::Member;
 use crate::tasks::cluster::membership::status;
 use crate::tasks::disaster_recovery::snapshot_file;
+use crate::tasks::identities::other_regions;
+use crate::tasks::regions;
 use crate::tasks::security::audit_upkeep::{fetch, holes};
 use crate::{DataDirectory, Hosted, NodeError};
 
@@ -260,7 +263,11 @@ impl AdminService for Admin {
         let account =
             self.member()?.change_credential(&request.access_key_id, request.change()).await.map_err(command_failed)?;
         entry.account(&account).set("accessKeyId", &request.access_key_id);
-        Ok(Response::new(ChangeCredentialResponse { account: account.to_string() }))
+
+        let unchecked =
+            |cause| Status::unavailable(format!("changed the key, but failed to check other Regions: {cause}"));
+        let other_regions = other_regions::confirm(self.member()?, &account).await.map_err(unchecked)?;
+        Ok(Response::new(ChangeCredentialResponse { account: account.to_string(), other_regions }))
     }
 
     async fn status(&self, _request: Request<StatusRequest>) -> Result<Response<StatusResponse>, Status> {
@@ -458,7 +465,7 @@ impl AdminService for Admin {
         request: Request<LostWritesRequest>,
     ) -> Result<Response<LostWritesResponse>, Status> {
         let (entry, request) = Entry::split(request);
-        entry.set("ignoreRevocations", request.ignore_revocations);
+        entry.set("ignoreRevocations", request.ignore_revocations).set("trustNames", request.trust_names);
         let merged =
             self.supervisor.merge_lost_writes(self.member()?, &request, false).await.map_err(command_failed)?;
         entry.set("sources", merged.sources.iter().map(|source| source.name.as_str()).collect::<Vec<_>>().join(" "));
@@ -580,6 +587,21 @@ impl AdminService for Admin {
         let (entry, request) = Entry::split(request);
         entry.set("change", request.change().as_str_name().trim_start_matches("TIME_CHANGE_"));
         respond(self.member()?.change_time(request).await)
+    }
+
+    async fn list_regions(
+        &self,
+        _request: Request<ListRegionsRequest>,
+    ) -> Result<Response<ListRegionsResponse>, Status> {
+        let member = self.member()?;
+        respond(regions::commands::list(member).await.map_err(NodeError::from))
+    }
+
+    async fn change_region(&self, request: Request<ChangeRegionRequest>) -> Result<Response<RegionReport>, Status> {
+        let (entry, request) = Entry::split(request);
+        entry.set("region", &request.region);
+        entry.set("change", request.change().as_str_name().trim_start_matches("REGION_CHANGE_"));
+        respond(regions::commands::change(self.member()?, &request).await.map_err(NodeError::from))
     }
 
     async fn get_support_bundle(

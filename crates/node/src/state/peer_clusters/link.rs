@@ -1,5 +1,6 @@
 //! The gRPC client for the cluster of another Region. It fails over between its nodes, and backs off if all fail.
 
+use super::heartbeat::Heard;
 use crate::NodeError;
 use crate::base::config::PeerCluster;
 use crate::base::limits;
@@ -33,6 +34,7 @@ struct State {
     client: Option<Client>,
     /// Why the last call got no response.
     failure: Option<String>,
+    heard: Heard,
     /// The rejection that was logged last, so that retries do not log it again.
     logged_rejection: String,
     /// No call before this time, so that commands for a cluster that is down do not delay others.
@@ -70,6 +72,7 @@ impl Link {
             address: 0,
             client: None,
             failure: None,
+            heard: Heard::NotYet,
             logged_rejection: String::new(),
             backoff_until,
             next_backoff,
@@ -77,9 +80,53 @@ impl Link {
         Self { cluster, state: Mutex::new(state) }
     }
 
-    /// Why the cluster does not respond; `None` if it did, or was never called.
+    pub(super) fn ca_fingerprint(&self) -> [u8; 32] {
+        self.cluster.ca_fingerprint()
+    }
+
+    /// Why the cluster does not respond; `None` if it does.
     pub(crate) fn failure(&self) -> Option<String> {
-        self.lock().failure.clone()
+        match self.heard() {
+            Heard::NotYet => Some("no heartbeat yet".to_owned()),
+            Heard::Failed(cause) => Some(cause),
+            Heard::OlderVersion | Heard::Beat(_) => self.lock().failure.clone(),
+        }
+    }
+
+    /// The result of the last heartbeat.
+    pub(crate) fn heard(&self) -> Heard {
+        self.lock().heard.clone()
+    }
+
+    /// Sends a heartbeat. It neither waits for the backoff nor starts one, and the first success ends it.
+    pub(crate) async fn heartbeat(&self, own: &OwnIdentity) -> Heard {
+        let send = |mut client: Client| async move {
+            match client.copy_identities(CopyIdentitiesRequest { is_heartbeat: true, ..Default::default() }).await {
+                Err(status) if status.code() == Code::FailedPrecondition => Ok(Response::new(None)),
+                response => response.map(|response| response.map(|response| response.heartbeat)),
+            }
+        };
+        let heard = match self.try_nodes(|| self.try_node(own, &send)).await {
+            Ok(Some(beat)) if beat.region == self.cluster.region => Heard::Beat(beat),
+            Ok(Some(beat)) => Heard::Failed(format!("its addresses are those of {}", beat.region)),
+            Ok(None) => Heard::OlderVersion,
+            Err(CallError::Rejected(cause)) => Heard::Failed(cause),
+            Err(CallError::Node(cause)) => Heard::Failed(cause.to_string()),
+        };
+
+        let previous = std::mem::replace(&mut self.lock().heard, heard.clone());
+        match (previous, &heard) {
+            (Heard::Failed(_), Heard::Failed(_)) => {}
+            (_, Heard::Failed(cause)) => {
+                tracing::warn!(region = self.cluster.region, cause, "failed to send a heartbeat")
+            }
+            (Heard::Failed(_) | Heard::NotYet, _) => {
+                self.record_response();
+                self.lock().backoff_until = Instant::now();
+            }
+            _ => {}
+        }
+        heard
     }
 
     /// Sends a command to the cluster, which applies it.
@@ -100,7 +147,7 @@ impl Link {
 
     /// Asks the cluster for its identities.
     pub(crate) async fn copy_identities(&self, own: &OwnIdentity, question: Vec<u8>) -> Result<Vec<u8>, NoRegion> {
-        let request = CopyIdentitiesRequest { region: self.cluster.region.clone(), question };
+        let request = CopyIdentitiesRequest { region: self.cluster.region.clone(), question, is_heartbeat: false };
         let send = |mut client: Client| {
             let request = request.clone();
             async move { client.copy_identities(request).await }

@@ -1,12 +1,13 @@
-//! DescribeCluster and ListQuotas: facts about the cluster for clients. The console shows them.
+//! DescribeCluster, ListQuotas and ListIdentityRegions: facts about the cluster for clients.
 
 use crate::base::messages::v1::{Member as MemberRecord, StatusResponse};
 use crate::state::member::Member;
 use crate::tasks::cluster::membership::status;
+use crate::tasks::identities::other_regions;
 use operation::{Call, Conditions, Fault, FaultKind, Handlers, Operations, Resource, ResourceType};
 use proto::cluster::v1::{
-    ClusterNode, DescribeClusterRequest, DescribeClusterResponse, ListQuotasRequest, ListQuotasResponse, QuotaUse,
-    RegionLag,
+    ClusterNode, DescribeClusterRequest, DescribeClusterResponse, IdentityRegion, ListIdentityRegionsRequest,
+    ListIdentityRegionsResponse, ListQuotasRequest, ListQuotasResponse, QuotaUse, RegionLag,
 };
 use state_machine::{Replica as _, View, cluster};
 use std::sync::{Arc, Weak};
@@ -24,6 +25,7 @@ pub(crate) fn handlers(member: &Arc<Member>, home: &Arc<Member>) -> Handlers {
     operation::handlers(api, |list| {
         list.add::<DescribeClusterRequest, _, _, _>(describe);
         list.add::<ListQuotasRequest, _, _, _>(quotas);
+        list.add::<ListIdentityRegionsRequest, _, _, _>(identity_regions);
     })
 }
 
@@ -142,6 +144,24 @@ async fn quotas(api: Arc<ClusterApi>, call: Call, _: ListQuotasRequest) -> Resul
         limit: Some(to_i64(quota.limit)),
     });
     Ok(ListQuotasResponse { quotas: quotas.collect() })
+}
+
+/// Needs no permission, so that whoever may revoke anything learns where it has arrived. It names no node.
+async fn identity_regions(
+    api: Arc<ClusterApi>,
+    call: Call,
+    _: ListIdentityRegionsRequest,
+) -> Result<ListIdentityRegionsResponse, Fault> {
+    let home = api.home.upgrade().ok_or_else(stopping)?;
+    home.iam.check_credential(&call).await?;
+
+    let mut response = ListIdentityRegionsResponse::default();
+    for other in other_regions::confirm(&home, &call.caller.account).await? {
+        let mut region = IdentityRegion::default().with_region(other.region);
+        region.doubt = Some(other.doubt).filter(|doubt| !doubt.is_empty());
+        response.regions.push(region);
+    }
+    Ok(response)
 }
 
 /// A number of a status that is 0 if it is unknown.

@@ -2,6 +2,7 @@
 
 use crate::base::config::{LiveConfig, SealConfig};
 use crate::state::member::Member;
+use crate::state::peer_clusters::standing;
 use crate::tasks::certificates::acme::{self as acme_site, AcmeSite, ChallengeNetwork};
 use crate::tasks::certificates::domain_approval_page::{self, ApprovalSite};
 use crate::tasks::certificates::revocation_port::RevocationSite;
@@ -104,6 +105,7 @@ pub(crate) fn machine() -> Machine {
     machine.follow(new_material::count);
 
     backup_catalogue::register(&mut machine);
+    standing::register(&mut machine);
     for service in SERVICES {
         (service.register)(&mut machine);
     }
@@ -236,6 +238,7 @@ pub(crate) fn start(
     // IAM already runs as a part of the member.
     names.insert(0, Iam::NAME);
     member.iam.jobs(&mut jobs);
+    standing::accept_requests(&mut jobs);
     assert_eq!(names, SERVICES.map(|service| service.name), "every service runs");
 
     let approvals = ApprovalSite(acm.clone());

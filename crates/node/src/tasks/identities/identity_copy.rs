@@ -1,6 +1,6 @@
 //! The leader replicates IAM identities from their home: the cluster that manages them ([`iam::Copier`]).
 
-use crate::Config;
+use super::other_regions;
 use crate::base::limits;
 use crate::state::member::Member;
 use iam::{Copier, CopyError};
@@ -8,10 +8,12 @@ use operation::{NoRegion, Regions};
 use state_machine::Region;
 use std::sync::Arc;
 
-/// Starts the task, if the configuration names another cluster as the home.
-pub(crate) fn start(member: &Arc<Member>, regions: Arc<dyn Regions>, config: &Config) {
-    if let Some(home) = config.home_of_identities().filter(|home| *home != config.region()) {
-        member.tasks.spawn(run(member.clone(), regions, home));
+/// Starts the heartbeats, and the copy if the configuration names another cluster as the home.
+pub(crate) fn start(member: &Arc<Member>, regions: Arc<dyn Regions>) {
+    member.iam.connect(regions.clone());
+    member.tasks.spawn(member.stop.clone().run_until_cancelled_owned(other_regions::send_heartbeats(member.clone())));
+    if let Some(home) = member.peer_clusters.copied_from() {
+        member.tasks.spawn(run(member.clone(), regions, home.clone()));
     }
 }
 
@@ -38,6 +40,8 @@ async fn copy_while_leader(member: &Member, mut copier: Copier) {
             Ok(false) => logged_failure = None,
             // The link logs why it has no response.
             Err(CopyError::Home(NoRegion::Unavailable)) => {}
+            // The next step compares the account again.
+            Err(CopyError::Changed) => {}
             Err(error) => {
                 let cause = error.to_string();
                 if logged_failure.as_ref() != Some(&cause) {

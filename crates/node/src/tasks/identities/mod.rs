@@ -3,3 +3,5 @@
 pub(crate) mod accounts;
 pub(crate) mod home;
 pub(crate) mod identity_copy;
+pub(crate) mod lost_identities;
+pub(crate) mod other_regions;

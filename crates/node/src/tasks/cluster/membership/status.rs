@@ -9,16 +9,19 @@ use crate::base::messages::v1::{
 use crate::base::problems::{Found, Problem};
 use crate::state::keys::keyring;
 use crate::state::member::Member;
-use crate::state::peer_clusters::PeerClusters;
+use crate::state::peer_clusters::heartbeat::Heard;
+use crate::state::peer_clusters::link::Link;
+use crate::state::peer_clusters::standing::Standing;
 use crate::state::peers::{dial::dial, records};
 use crate::tasks::cluster::problem_watch;
 use crate::tasks::hosting::services::sealed;
+use crate::tasks::identities::other_regions::{lasting_doubt, missing_changes};
 use crypto::sha256;
 use futures::future::join_all;
 use raft::PeerName;
 use recovery::backup_catalogue;
 use state_machine::cluster::ClusterRecord;
-use state_machine::{Region, Replica as _, cluster, feature_level, shredding};
+use state_machine::{Region, Replica as _, View, cluster, feature_level, shredding};
 use std::collections::BTreeMap;
 
 /// The status of this member's cluster.
@@ -121,13 +124,12 @@ pub(crate) fn backup(record: BackupRecord) -> Backup {
 }
 
 /// How far other Regions are behind: those of peer clusters, and others that lack a change.
-pub(crate) fn other_regions(member: &Member, peer_clusters: &PeerClusters) -> Vec<OtherRegion> {
+pub(crate) fn other_regions(member: &Member) -> Vec<OtherRegion> {
     let view = member.node.local();
     let now = member.time();
     let mut regions: BTreeMap<Region, OtherRegion> = BTreeMap::new();
-    for (region, link) in peer_clusters.links() {
-        let failure = link.failure().unwrap_or_default();
-        regions.insert(region.clone(), OtherRegion { failure, ..OtherRegion::default() });
+    for (region, link) in member.peer_clusters.links() {
+        regions.insert(region.clone(), peer_cluster(member, &*view, region, link));
     }
 
     for unsent in member.jobs.get().map(|jobs| jobs.unsent(&view, now)).unwrap_or_default() {
@@ -136,14 +138,29 @@ pub(crate) fn other_regions(member: &Member, peer_clusters: &PeerClusters) -> Ve
         behind.behind_ms = behind.behind_ms.max(now.millis_since(unsent.since));
     }
 
-    for copy in iam::copies(&view) {
-        // A removed peer cluster stays in the tables.
-        if let (Some(behind), Some(since)) = (regions.get_mut(&copy.region), copy.behind_since) {
-            behind.changes += copy.changes;
-            behind.behind_ms = behind.behind_ms.max(now.millis_since(since));
-        }
-    }
     regions.into_iter().map(|(region, behind)| OtherRegion { region: region.to_string(), ..behind }).collect()
+}
+
+/// A peer cluster by its last heartbeat, with the changes of identities that it lacks.
+fn peer_cluster(member: &Member, view: &dyn View, region: &Region, link: &Link) -> OtherRegion {
+    let heard = link.heard();
+    let changes = missing_changes(member, view, region, &heard, &iam::CopyPosition::of_home(view, None)).unwrap_or(0);
+    let copy = iam::copies(view).into_iter().find(|copy| copy.region == *region && changes > 0);
+    let mut other = OtherRegion {
+        changes,
+        behind_ms: copy.and_then(|copy| copy.behind_since).map_or(0, |since| member.time().millis_since(since)),
+        failure: link.failure().unwrap_or_default(),
+        replicas: Some(Standing::observed(view, &member.peer_clusters, region).name().to_owned()),
+        identities: lasting_doubt(member, view, region, &heard, None).map(|doubt| doubt.to_string()),
+        ..OtherRegion::default()
+    };
+
+    if let Heard::Beat(beat) = heard {
+        other.home = Some(beat.home).filter(|home| !home.is_empty());
+        other.incarnation = Some(hex::encode([beat.cluster_id, beat.incarnation_id].concat()));
+        other.position = Some(beat.position);
+    }
+    other
 }
 
 /// The status of the other members. All are asked at once; for one that does not respond, the reason is returned.
