@@ -28,6 +28,7 @@ mod peer_clusters;
 mod quotas;
 mod recorded;
 mod recovery;
+mod region_disasters;
 mod regions;
 mod rejoin_upgrade;
 mod released_clients;

@@ -3,64 +3,69 @@
 
 use anyhow::{Context, Result, ensure};
 use serde_json::{Value, json};
+use std::path::PathBuf;
 use std::time::Duration;
 use tests::{Cluster, JsonClient, Options, Refusal, until_async};
 
-const US: &str = "us-east-1";
-const EU: &str = "eu-west-1";
+pub(crate) const US: &str = "us-east-1";
+pub(crate) const EU: &str = "eu-west-1";
 /// Timeout for the Regions to become equal, on a busy machine.
-const TIMEOUT: Duration = Duration::from_secs(60);
+pub(crate) const TIMEOUT: Duration = Duration::from_secs(60);
 
 /// A cluster of one node, and its client.
-struct Region {
-    cluster: Cluster,
+pub(crate) struct Region {
+    pub(crate) cluster: Cluster,
     client: JsonClient,
 }
 
 impl Region {
     fn start(region: &'static str) -> Result<Self> {
-        let cluster = Cluster::start_with(Options { nodes: 1, region, ..Options::default() })?;
+        Self::start_program(region, None)
+    }
+
+    pub(crate) fn start_program(region: &'static str, program: Option<PathBuf>) -> Result<Self> {
+        let cluster = Cluster::start_with(Options { nodes: 1, region, program, ..Options::default() })?;
         let client = JsonClient::new(&cluster.zones()[0].endpoint, region, cluster.credentials());
         Ok(Self { cluster, client })
     }
 
     /// Adds `other` to the configuration as a peer cluster, and restarts the node.
-    fn add_peer(&mut self, other: &Self) -> Result<()> {
+    pub(crate) fn add_peer(&mut self, other: &Self) -> Result<()> {
         self.cluster.add_peer_cluster(&other.cluster)?;
         self.restart()
     }
 
-    fn restart(&mut self) -> Result<()> {
+    pub(crate) fn restart(&mut self) -> Result<()> {
         ensure!(self.cluster.terminate(0)?, "the node does not end well");
         self.revive()
     }
 
-    fn revive(&mut self) -> Result<()> {
+    pub(crate) fn revive(&mut self) -> Result<()> {
         self.cluster.run(0)?;
         self.cluster.wait_ready(0)
     }
 
-    async fn kms(&self, operation: &str, body: Value) -> Result<Value> {
+    pub(crate) async fn kms(&self, operation: &str, body: Value) -> Result<Value> {
         self.call("kms", operation, body).await
     }
 
-    async fn call(&self, service: &str, operation: &str, body: Value) -> Result<Value> {
+    pub(crate) async fn call(&self, service: &str, operation: &str, body: Value) -> Result<Value> {
         let response = self.client.call(service, operation, body.clone()).await?;
         response.map_err(|refusal| anyhow::anyhow!("{operation} {body}: {refusal:?}"))
     }
 
     /// Calls an operation of Secrets Manager on the secret `shared`.
-    async fn secret(&self, operation: &str, mut body: Value) -> Result<Value> {
+    pub(crate) async fn secret(&self, operation: &str, mut body: Value) -> Result<Value> {
         body["SecretId"] = json!("shared");
         self.call("secretsmanager", operation, body).await
     }
 
-    async fn put_value(&self, value: &str, token: u32) -> Result<()> {
+    pub(crate) async fn put_value(&self, value: &str, token: u32) -> Result<()> {
         let body = json!({"SecretString": value, "ClientRequestToken": format!("{token:032}")});
         self.secret("PutSecretValue", body).await.map(drop)
     }
 
-    async fn wait_value(&self, value: &str) -> Result<()> {
+    pub(crate) async fn wait_value(&self, value: &str) -> Result<()> {
         until_async(value, TIMEOUT, async || {
             let response = self.secret("GetSecretValue", json!({})).await.ok()?;
             (response["SecretString"] == value).then_some(())
@@ -75,21 +80,21 @@ impl Region {
         response.err().with_context(|| format!("{operation} is not refused"))
     }
 
-    async fn describe(&self, key: &str) -> Result<Value> {
+    pub(crate) async fn describe(&self, key: &str) -> Result<Value> {
         Ok(self.kms("DescribeKey", json!({"KeyId": key})).await?["KeyMetadata"].take())
     }
 
-    async fn create_key(&self, multi_region: bool) -> Result<String> {
+    pub(crate) async fn create_key(&self, multi_region: bool) -> Result<String> {
         let created = self.kms("CreateKey", json!({"MultiRegion": multi_region})).await?;
         Ok(created["KeyMetadata"]["KeyId"].as_str().context("an id")?.to_owned())
     }
 
-    async fn encrypt(&self, key: &str) -> Result<Value> {
+    pub(crate) async fn encrypt(&self, key: &str) -> Result<Value> {
         Ok(self.kms("Encrypt", json!({"KeyId": key, "Plaintext": "YQ=="})).await?["CiphertextBlob"].take())
     }
 
     /// Returns true if this Region decrypts a ciphertext of [`Self::encrypt`].
-    async fn decrypts(&self, blob: &Value) -> bool {
+    pub(crate) async fn decrypts(&self, blob: &Value) -> bool {
         self.kms("Decrypt", json!({"CiphertextBlob": blob})).await.is_ok_and(|response| response["Plaintext"] == "YQ==")
     }
 
@@ -100,7 +105,7 @@ impl Region {
 }
 
 /// Waits until both Regions use the same key material, and returns its id.
-async fn wait_same_material(here: &Region, there: &Region, key: &str) -> Result<Value> {
+pub(crate) async fn wait_same_material(here: &Region, there: &Region, key: &str) -> Result<Value> {
     until_async("the same material in both Regions", TIMEOUT, async || {
         let here = here.describe(key).await.ok()?;
         let there = there.describe(key).await.ok()?;

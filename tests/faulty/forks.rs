@@ -1,6 +1,8 @@
 //! Generated disasters on real nodes, with two sites and a second Region. After each, one site serves, and every ciphertext decrypts
-//! whose material has reached a disk that is left, a backup or the other Region.
+//! whose material has reached a disk that is left, a backup or the other Region. Replicated secrets have their last value and every
+//! Deny in both Regions.
 
+mod secrets;
 mod world;
 
 use anyhow::{Context as _, Result, bail, ensure};
@@ -17,6 +19,8 @@ enum Work {
     CreateReplicated,
     RotateAll,
     BackUp,
+    /// A new value and a new Deny for the replicated secrets.
+    ChangeSecrets,
 }
 
 /// How the operator continues on the standby's machine.
@@ -35,6 +39,8 @@ struct Disaster {
     /// True if the failed site's data is gone for good.
     loses_disk: bool,
     rescue: Rescue,
+    /// True if the new active site rotates the multi-Region keys before it reaches the other Region.
+    rotates_alone: bool,
     /// Work at the new active site, before it merges the lost writes.
     before_merge: Vec<Work>,
 }
@@ -45,12 +51,13 @@ fn disasters(seed: u64) -> impl Iterator<Item = Disaster> {
         while_cut_off: work(&mut rng, 5),
         loses_disk: rng.random(),
         rescue: [Rescue::Promote, Rescue::Recover, Rescue::Restore][rng.random_range(0..3)],
+        rotates_alone: rng.random(),
         before_merge: work(&mut rng, 2),
     })
 }
 
 fn work(rng: &mut StdRng, steps: usize) -> Vec<Work> {
-    let kinds = [Work::Create, Work::CreateReplicated, Work::RotateAll, Work::BackUp];
+    let kinds = [Work::Create, Work::CreateReplicated, Work::RotateAll, Work::BackUp, Work::ChangeSecrets];
     (0..steps).map(|_| kinds[rng.random_range(0..kinds.len())]).collect()
 }
 
@@ -64,6 +71,7 @@ fn run(seed: u64, count: usize, bug: Option<Bug>) -> Result<()> {
 
 /// Returns the first seed whose first disaster has these properties and puts much key material at risk: both sites
 /// rotate, a backup has a key that the standby lacks, and the last step before the failure creates a multi-Region key.
+/// The standby also misses a change of the secrets.
 fn seed_with(rescue: Rescue, loses_disk: bool) -> u64 {
     let fits = |disaster: Disaster| {
         let rotates =
@@ -72,10 +80,12 @@ fn seed_with(rescue: Rescue, loses_disk: bool) -> u64 {
         disaster.rescue == rescue
             && disaster.loses_disk == loses_disk
             && rotates
+            && disaster.rotates_alone == loses_disk
+            && disaster.while_cut_off.contains(&Work::ChangeSecrets)
             && saves_key
             && disaster.while_cut_off[4] == Work::CreateReplicated
     };
-    (0..u64::MAX).find(|seed| disasters(*seed).next().is_some_and(fits)).expect("one in some thousands fits")
+    (0..u64::MAX).find(|seed| disasters(*seed).next().is_some_and(fits)).expect("some seed fits")
 }
 
 #[test]

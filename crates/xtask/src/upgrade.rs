@@ -10,7 +10,7 @@ use std::path::{Path, PathBuf};
 use std::process::{Command, Stdio};
 
 /// The tests in the target `cluster`.
-const TESTS: [&str; 14] = [
+const TESTS: [&str; 16] = [
     "upgrade::a_rolling_upgrade_loses_no_write",
     "upgrade::either_version_leads_a_mixed_cluster",
     "audit::an_upgrade_keeps_all_trails",
@@ -20,8 +20,10 @@ const TESTS: [&str; 14] = [
     "rejoin_upgrade::a_rejoin_that_a_release_has_begun_is_recovered",
     "stored_key_policy::an_incomplete_statement_locks_no_key_and_blocks_no_rollback",
     "offboard_upgrade::offboard_names_the_sessions_of_a_release",
+    "region_disasters::replicas_of_a_release_survive_restores",
     "merges::upgrade::an_upgraded_cluster_drops_nothing",
     "merges::upgrade::a_fork_of_a_release_drops_nothing",
+    "identities::disasters::an_upgraded_copy_keeps_what_the_backup_of_a_release_lacks",
     "stack_upgrade::stacks_of_a_release_need_their_password_once",
     "restored_values::a_mixed_cluster_restores_only_into_an_existing_resource",
     "restored_values::a_version_that_a_release_has_destroyed_stays_destroyed",

@@ -1,5 +1,6 @@
 //! Two machines with different seals that take turns as the active site, a cluster in another Region, and what must survive.
 
+use super::secrets::{Endpoint, ReplicatedSecret};
 use super::{Disaster, Rescue, Work};
 use anyhow::{Context as _, Result, ensure};
 use faults::Bug;
@@ -8,7 +9,7 @@ use std::collections::BTreeSet;
 use std::fs;
 use std::time::Duration;
 use tests::chaos::faulty;
-use tests::{Cluster, JsonClient, NodeOptions, Options, until};
+use tests::{Cluster, NodeOptions, Options, until};
 use tokio::runtime::Runtime;
 
 /// The errors of Decrypt for a key or material that is missing.
@@ -35,6 +36,12 @@ pub(super) struct World {
     sites: usize,
     /// The ciphertexts that must decrypt after every disaster.
     ciphertexts: Vec<Ciphertext>,
+    /// Its primary is in the cluster that has the disasters.
+    outgoing: ReplicatedSecret,
+    /// Its primary is in the other Region.
+    incoming: ReplicatedSecret,
+    /// True between a rescue and the end of the merge.
+    lacks_writes: bool,
 }
 
 impl World {
@@ -51,7 +58,20 @@ impl World {
         restart(&mut cluster, 0)?;
         restart(&mut cluster, 1)?;
 
-        let mut world = Self { cluster, other, runtime: Runtime::new()?, active: 0, sites: 0, ciphertexts: Vec::new() };
+        let runtime = Runtime::new()?;
+        let outgoing = ReplicatedSecret::create("outgoing", &Endpoint::new(&runtime, &cluster, 0), OTHER_REGION)?;
+        let incoming = ReplicatedSecret::create("incoming", &Endpoint::new(&runtime, &other, 0), cluster.region())?;
+        let mut world = Self {
+            cluster,
+            other,
+            runtime,
+            active: 0,
+            sites: 0,
+            ciphertexts: Vec::new(),
+            outgoing,
+            incoming,
+            lacks_writes: false,
+        };
         world.work(&[Work::Create, Work::CreateReplicated])?;
         Ok(world)
     }
@@ -75,7 +95,15 @@ impl World {
         }
 
         self.active = standby;
+        self.lacks_writes = true;
+        if disaster.rotates_alone {
+            self.other.kill(0)?;
+        }
         self.rescue(disaster.rescue)?;
+        if disaster.rotates_alone {
+            self.rotate_before_other_region_returns()?;
+        }
+        self.outgoing.check_nothing_undone(&self.here(), &self.there())?;
         self.work(&disaster.before_merge)?;
         self.work(&[Work::BackUp])?;
         self.cluster.run(failed)?;
@@ -102,7 +130,44 @@ impl World {
         }
 
         self.fetch_from_other_region()?;
-        self.check().with_context(|| format!("after {merged:?}"))
+        if disaster.loses_disk {
+            self.outgoing.repeat_lost_change(&self.here(), &self.there())?;
+        }
+        self.lacks_writes = false;
+        self.check().and_then(|()| self.check_secrets()).with_context(|| format!("after {merged:?}"))
+    }
+
+    /// Gives the version numbers of lost rotations to other material.
+    fn rotate_before_other_region_returns(&mut self) -> Result<()> {
+        let keys: Vec<String> = self.keys().into_iter().filter(|key| is_replicated(key) && self.has(key)).collect();
+        for key in &keys {
+            self.kms("RotateKeyOnDemand", json!({ "KeyId": key }))?;
+        }
+        self.other.run(0)?;
+        self.other.wait_ready(0)?;
+        keys.iter().try_for_each(|key| self.encrypt(key))
+    }
+
+    fn check_secrets(&self) -> Result<()> {
+        self.outgoing.wait_in_sync(&self.here())?;
+        // The other Region knows of the fork only after its next heartbeat.
+        retry(|| self.incoming.check(&self.here()))?;
+        self.incoming.wait_in_sync(&self.there())?;
+
+        let standby = Endpoint::new(&self.runtime, &self.cluster, 1 - self.active);
+        for endpoint in [self.here(), standby, self.there()] {
+            self.outgoing.check(&endpoint)?;
+            self.incoming.check(&endpoint)?;
+        }
+        Ok(())
+    }
+
+    fn here(&self) -> Endpoint {
+        Endpoint::new(&self.runtime, &self.cluster, self.active)
+    }
+
+    fn there(&self) -> Endpoint {
+        Endpoint::new(&self.runtime, &self.other, 0)
     }
 
     fn rescue(&mut self, rescue: Rescue) -> Result<()> {
@@ -169,6 +234,13 @@ impl World {
                             self.kms("RotateKeyOnDemand", json!({ "KeyId": key }))?;
                             self.encrypt(&key)?;
                         }
+                    }
+                }
+                Work::ChangeSecrets => {
+                    self.incoming.change(&self.there())?;
+                    // A merge leaves a secret that both sides have changed to the operator.
+                    if !self.lacks_writes {
+                        self.outgoing.change(&self.here())?;
                     }
                 }
                 Work::BackUp => {
@@ -245,10 +317,7 @@ impl World {
     }
 
     fn call(&self, cluster: &Cluster, node: usize, operation: &str, request: Value) -> Result<Value> {
-        self.runtime.block_on(async {
-            let client = JsonClient::new(&cluster.zones()[node].endpoint, cluster.region(), cluster.credentials());
-            client.call("kms", operation, request).await?.map_err(|error| anyhow::anyhow!("{operation}: {error:?}"))
-        })
+        Endpoint::new(&self.runtime, cluster, node).call("kms", operation, request)
     }
 }
 
@@ -263,6 +332,6 @@ fn restart(cluster: &mut Cluster, node: usize) -> Result<()> {
 }
 
 /// Retries a step until it succeeds. Returns its error if it never does.
-fn retry<T>(step: impl Fn() -> Result<T>) -> Result<T> {
+pub(super) fn retry<T>(step: impl Fn() -> Result<T>) -> Result<T> {
     until("the step", TIMEOUT, || step().ok()).or_else(|_| step())
 }
