@@ -1,6 +1,9 @@
 //! Replication of IAM between two clusters: one is the home of the identities, and the other a copy. The link breaks, and each
 //! cluster loses its leader.
 
+mod disasters;
+mod regions;
+
 use anyhow::{Context, Result, ensure};
 use client::{CallError, Client};
 use serde_json::{Value, json};
@@ -145,10 +148,8 @@ fn policy(effect: &str, action: &str) -> Value {
 #[tokio::test(flavor = "multi_thread")]
 async fn users_and_their_policies_are_valid_in_a_cluster_that_copies_them() -> Result<()> {
     let mut pair = block_in_place(Pair::start)?;
-    let root_key =
-        |cluster: &Cluster| -> Key { (cluster.credentials().0.to_owned(), cluster.credentials().1.to_owned()) };
-    let home_root = root_key(&pair.home);
-    let copy_root = root_key(&pair.copy);
+    let home_root = regions::root_key(&pair.home);
+    let copy_root = regions::root_key(&pair.copy);
     let root = client(&pair.home, &home_root);
 
     // The home's identities replace those that the copy had.
