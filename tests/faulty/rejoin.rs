@@ -8,7 +8,7 @@ use tests::{Cluster, Options, until};
 
 const TIMEOUT: Duration = Duration::from_secs(90);
 /// Log entries between two snapshots.
-const SNAPSHOT_ENTRIES: u64 = 30;
+const SNAPSHOT_ENTRIES: u64 = 100;
 const PLAINTEXT: &str = "c2VjcmV0";
 /// The node has its old identity and database, and the keyring of the promoted site.
 const KEYRING_REPLACED: &str = "node.rebuild.announced";
@@ -47,7 +47,7 @@ async fn recover_keeps_what_a_node_has_received_from_the_promoted_site() -> Resu
     let mut sites = Promoted::start(options).await?;
     let north = sites.cluster.client_at(sites.north);
     let key = north.call("kms", "CreateKey", &json!({})).await?;
-    for _ in 0..3 * SNAPSHOT_ENTRIES {
+    for _ in 0..2 * SNAPSHOT_ENTRIES {
         north.call("kms", "CreateKey", &json!({})).await?;
     }
     sites.rejoin_until(&["raft.install.done"])?;
