@@ -36,6 +36,30 @@ async fn work_that_is_requested_at_the_copy_waits_for_connect_copy() -> Result<(
     check_calls_wait_for_connect_copy(&copy, systems, &certificate_arn).await
 }
 
+#[tokio::test(flavor = "multi_thread")]
+async fn production_rejects_the_sessions_of_its_copy() -> Result<()> {
+    let production = Cluster::start_with(Options { seal: SEAL, backups: true, ..single() })?;
+    production.operator(0, &["backup", "now"])?;
+    let copy = empty_node_beside(&production)?;
+    copy.operator(0, &["restore", "--copy"])?;
+    copy.wait_ready(0)?;
+
+    let issued = copy.client(0).call("sts", "GetSessionToken", &json!({})).await?;
+    let member = |name: &str| issued["Credentials"][name].as_str().expect("a string");
+    let list_keys = async |cluster: &Cluster| {
+        let client = ::client::Client::builder(cluster.region())
+            .credentials(member("AccessKeyId"), member("SecretAccessKey"))
+            .session_token(member("SessionToken"))
+            .endpoint(&cluster.zones()[0].endpoint);
+        client.build().expect("valid options").call("kms", "ListKeys", &json!({})).await
+    };
+
+    list_keys(&copy).await?;
+    let error = list_keys(&production).await.expect_err("production accepts the session");
+    assert!(error.is("UnrecognizedClient"), "{error}");
+    Ok(())
+}
+
 /// Loopback stand-ins for the systems that one cluster calls. The listeners never respond, so that work stays due.
 /// After an error, it would wait for a backoff instead.
 struct ExternalSystems {

@@ -320,8 +320,14 @@ async fn first_step(directory: &DataDirectory, member: Arc<Member>, command: Res
         propose_first(&member, legacy::MigrateTables {}).await?;
     }
 
+    let is_copy = command.is_copy;
     propose_fork(&member, command).await?;
     faults::point("node.restore.founded");
+
+    // Sessions and other tokens are sealed under the newest epoch. Production would accept those under one of its own.
+    if is_copy {
+        member.add_epoch_of_copy().await?;
+    }
 
     // A failed join leaves this file. With it, a node that lost its identity would look empty.
     DataDirectory::remove(&directory.joining_key())?;

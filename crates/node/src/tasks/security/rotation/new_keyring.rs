@@ -40,6 +40,13 @@ impl Member {
         }
     }
 
+    /// Adds the first epoch that only a restored copy has. It may be one above [`limits::EPOCHS_MAX`], because a copy that is still
+    /// being restored cannot wait for a retirement.
+    pub(crate) async fn add_epoch_of_copy(&self) -> Result<(), NodeError> {
+        let version = self.change_keyring(true).await?;
+        version.map(drop).ok_or_else(|| NodeError::Refused("the keyring changed during the restore".to_owned()))
+    }
+
     /// Removes retired epochs from the keyring.
     pub(crate) async fn drop_retired_epochs(&self) -> Result<(), NodeError> {
         self.change_keyring(false).await.map(drop)
