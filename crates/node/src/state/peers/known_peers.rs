@@ -77,6 +77,14 @@ impl KnownPeers {
         Self { as_of: admitted.members_as_of, last_node: admitted.last_node, peers: others.map(known).collect() }
     }
 
+    /// True if the tables are not older than this list. The time stands still after the clocks were set back, so equal
+    /// times alone do not prove that.
+    pub(crate) fn is_reached_by(&self, view: &(impl View + ?Sized)) -> bool {
+        let time = trusted_time::position(view);
+        let has_last_node = || self.last_node == 0 || records::node(view, NodeId(self.last_node)).is_some();
+        time > self.as_of || (time == self.as_of && has_last_node())
+    }
+
     /// For the response to a node that is admitted.
     pub(crate) fn known_members(&self) -> Vec<KnownMember> {
         let known = |peer: &KnownPeer| KnownMember {
@@ -118,9 +126,10 @@ pub(crate) async fn keep_current(node: Arc<Node>, me: NodeId, path: PathBuf, sto
     let mut trigger = Trigger::new(&node, stop);
     let mut written = KnownPeers::read(&path);
     loop {
+        // While a node catches up, its tables are older than the list that it got at admission.
+        let has_caught_up = written.is_reached_by(&node.local());
         let current = KnownPeers::of_tables(&node.local()).without(me);
-        // Compare `as_of`: while a node catches up, its tables are older than the list that it got at admission.
-        if current.as_of >= written.as_of && !current.peers.is_empty() && current.peers != written.peers {
+        if has_caught_up && !current.peers.is_empty() && current.peers != written.peers {
             match current.write(&path) {
                 Ok(()) => written = current,
                 Err(cause) => tracing::warn!(%cause, "failed to save the peers' addresses"),

@@ -168,8 +168,8 @@ impl MemberKeys {
             (None, None) => None,
         };
 
-        let reached = view.as_ref().map(trusted_time::position);
-        if reached.is_none_or(|reached| reached == 0 || reached < self.fallback_peers.as_of) {
+        let filled = view.as_ref().filter(|view| trusted_time::position(*view) != 0);
+        if filled.is_none_or(|view| !self.fallback_peers.is_reached_by(view)) {
             if let Some(peer) = self.fallback_peers.peers.iter().find(|peer| peer.node_id == node.0) {
                 let keys = peer.keys.iter().filter_map(|key| hex::decode(key).ok()).collect();
                 return Some(KnownNode { belongs: true, keys });
@@ -192,9 +192,7 @@ impl MemberKeys {
     fn ca(&self) -> [u8; 32] {
         let view = self.tables.as_ref().map(|(engine, fatal)| EngineView::new(engine.view(), fatal));
         // Tables that lag may have the CA from before a restore.
-        let is_current = |view: &EngineView<'_>| {
-            !legacy::is_legacy(view) && trusted_time::position(view) >= self.fallback_peers.as_of
-        };
+        let is_current = |view: &EngineView<'_>| !legacy::is_legacy(view) && self.fallback_peers.is_reached_by(view);
         let record = view.filter(is_current).and_then(|view| cluster::record(&view));
         record.map_or(self.own_ca, |record| sha256(&record.ca_certificate))
     }
