@@ -156,7 +156,13 @@ pub(super) async fn recreated_user(mut sites: Sites) -> Result<()> {
     sites.promote()?;
 
     let stale_policy = "names the lost user bob";
-    sites.merge()?.leaves(&["user bob: it was created", "restricts the lost user bob", stale_policy, ": state"])?;
+    // This option does not cover a resource's own Deny.
+    sites.merge_with(&["--ignore-revocations"])?.leaves(&[
+        "user bob: it was created",
+        "restricts the lost user bob",
+        stale_policy,
+        "it was enabled",
+    ])?;
     create_user(&sites).await?;
     let access_key = sites.call("iam:CreateAccessKey", json!({ "UserName": "bob" })).await?["AccessKey"].take();
     let [id, secret] = ["AccessKeyId", "SecretAccessKey"].map(|member| access_key[member].as_str().unwrap_or_default());
@@ -164,7 +170,7 @@ pub(super) async fn recreated_user(mut sites: Sites) -> Result<()> {
     check_denied(&bob, &key).await?;
 
     // The secret comes back with a Deny of the new user. The key waits for its policy.
-    sites.merge()?.leaves(&[stale_policy, ": state"])?;
+    sites.merge()?.leaves(&[stale_policy, "it was enabled"])?;
     ensure!(sites.secret("db").await? == "lost");
     check_denied(&bob, &key).await?;
 
@@ -175,7 +181,7 @@ pub(super) async fn recreated_user(mut sites: Sites) -> Result<()> {
 }
 
 /// Creates bob, whose own policy permits everything.
-async fn create_user(sites: &Sites) -> Result<()> {
+pub(super) async fn create_user(sites: &Sites) -> Result<()> {
     sites.call("iam:CreateUser", json!({ "UserName": "bob" })).await?;
     let policy = json!({ "Version": "2012-10-17", "Statement": { "Effect": "Allow", "Action": "*", "Resource": "*" } });
     let request = json!({ "UserName": "bob", "PolicyName": "all", "PolicyDocument": policy.to_string() });

@@ -80,8 +80,12 @@ impl Sites {
 
     /// Merges the first node's file, which must stay exactly as long as something is left.
     pub(super) fn merge(&self) -> Result<Report> {
+        self.merge_with(&[])
+    }
+
+    pub(super) fn merge_with(&self, options: &[&str]) -> Result<Report> {
         let data = &self.cluster.zones()[FIRST].data;
-        let report = Report::of_merge(data, &[])?;
+        let report = Report::of_merge(data, options)?;
         ensure!(data.join("superseded.snapshot").exists() != report.left().is_empty(), "{report:?}");
         Ok(report)
     }

@@ -43,12 +43,16 @@ async fn a_fork_of_a_release_drops_nothing() -> Result<()> {
     sites.cluster.operator(FIRST, &["snapshot", "restore", &restored, "--force"])?;
     sites.cluster.wait_ready(FIRST)?;
 
-    // A node of the release applies the merge, too. Earlier releases have no merges.
-    if records_forks {
-        sites.cluster.add_read_replica()?;
-    }
-    upgrade(&mut sites.cluster, FORKS)?;
-    let report = Report::of_merge(&data, &["--from", &lost])?;
+    // This version joins and merges, while the release leads. Earlier releases have no merges.
+    let merging = if records_forks {
+        sites.cluster.use_program(FIRST + 1, &program());
+        sites.cluster.add_read_replica()?
+    } else {
+        upgrade(&mut sites.cluster, FORKS)?;
+        FIRST
+    };
+    let seal = sites.cluster.zones()[FIRST].seal.display().to_string();
+    let report = Report::of_merge(&sites.cluster.zones()[merging].data, &["--from", &lost, "--seal-key", &seal])?;
     let left = report.left().join("\n");
     ensure!(left.contains("account alias"), "{left}");
     if !records_forks {
@@ -56,6 +60,7 @@ async fn a_fork_of_a_release_drops_nothing() -> Result<()> {
         return Ok(());
     }
 
+    report.leaves(&["account alias"])?;
     ensure!(sites.key_state(&key).await? == "Disabled" && sites.secret("db").await? == "lost", "{report:?}");
     sites.call("iam:CreateAccountAlias", json!({ "AccountAlias": "lost" })).await?;
     let statuses = sites.cluster.wait_level()?;

@@ -31,12 +31,27 @@ fn by_number(message: &str, number: u32) -> Option<&'static Field> {
 
 /// The numbers and payloads of the fields in an encoded message. Other bytes count as a single field.
 pub(crate) fn split(encoded: &[u8]) -> Vec<(u32, &[u8])> {
-    try_split(encoded).unwrap_or_else(|| vec![(WHOLE_VALUE, encoded)])
+    let Some(fields) = try_split(encoded) else { return vec![(WHOLE_VALUE, encoded)] };
+    fields.into_iter().map(|field| (field.number, field.payload)).collect()
 }
 
-fn try_split(mut rest: &[u8]) -> Option<Vec<(u32, &[u8])>> {
+/// An encoded message with only the fields whose numbers `is_wanted` accepts.
+pub(crate) fn select(encoded: &[u8], is_wanted: impl Fn(u32) -> bool) -> Vec<u8> {
+    let fields = try_split(encoded).expect("a stored record is a message").into_iter();
+    fields.filter(|field| is_wanted(field.number)).flat_map(|field| field.whole).copied().collect()
+}
+
+struct EncodedField<'a> {
+    number: u32,
+    payload: &'a [u8],
+    /// With its tag and length.
+    whole: &'a [u8],
+}
+
+fn try_split(mut rest: &[u8]) -> Option<Vec<EncodedField<'_>>> {
     let mut fields = Vec::new();
     while !rest.is_empty() {
+        let start = rest;
         let (number, wire_type) = decode_key(&mut rest).ok()?;
         let length = match wire_type {
             WireType::Varint => rest.iter().position(|byte| byte & 0x80 == 0)? + 1,
@@ -46,7 +61,7 @@ fn try_split(mut rest: &[u8]) -> Option<Vec<(u32, &[u8])>> {
             WireType::StartGroup | WireType::EndGroup => return None,
         };
         let (payload, after) = rest.split_at_checked(length)?;
-        fields.push((number, payload));
+        fields.push(EncodedField { number, payload, whole: &start[..start.len() - after.len()] });
         rest = after;
     }
     Some(fields)
@@ -107,6 +122,14 @@ impl Fields {
     pub(crate) fn differences(&self, other: &Self) -> Vec<String> {
         let paths: BTreeSet<&String> = self.0.keys().chain(other.0.keys()).collect();
         paths.into_iter().filter(|path| self.0.get(*path) != other.0.get(*path)).cloned().collect()
+    }
+
+    /// The elements of a list of messages, or of a map. Their paths begin with `path`.
+    pub(crate) fn messages(&self, path: &str) -> impl Iterator<Item = &Self> {
+        self.0.get(path).into_iter().flatten().filter_map(|element| match element {
+            Element::Message(fields) => Some(fields),
+            Element::Scalar(_) => None,
+        })
     }
 
     /// A field of bytes; empty if it is absent.

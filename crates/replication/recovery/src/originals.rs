@@ -12,9 +12,9 @@ const HASH_BYTES: usize = 32;
 const FIELD_HASH_BYTES: usize = 16;
 const FIELD_BYTES: usize = size_of::<u32>() + FIELD_HASH_BYTES;
 
-/// A stored original.
+/// A stored original. The notes of a merge describe a row in the same form.
 #[derive(Clone)]
-pub(crate) struct Original(Vec<u8>);
+pub(crate) struct Original(pub(crate) Vec<u8>);
 
 impl Original {
     /// The original at the fork with this index. `None` if the row has not changed since, or is not kept.
@@ -23,8 +23,15 @@ impl Original {
     }
 
     pub(crate) fn of(value: Option<&[u8]>) -> Self {
-        let mut stored = hash(value);
-        for (number, field_hash) in field_hashes(value.unwrap_or_default()) {
+        Self::without(value, &[])
+    }
+
+    /// Describes a row so that the fields with these numbers match nothing. With any, neither does the whole row.
+    pub(crate) fn without(value: Option<&[u8]>, numbers: &[u32]) -> Self {
+        let mut stored = if numbers.is_empty() { hash(value) } else { vec![0; HASH_BYTES] };
+        let mut hashes = field_hashes(value.unwrap_or_default());
+        hashes.extend(numbers.iter().map(|number| (*number, vec![0; FIELD_HASH_BYTES])));
+        for (number, field_hash) in hashes {
             stored.extend(number.to_be_bytes());
             stored.extend(field_hash);
         }

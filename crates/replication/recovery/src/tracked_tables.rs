@@ -184,7 +184,7 @@ fn of_settings(label: &str) -> Option<Tracked> {
 
 fn of_audit_trails(label: &str) -> Option<Tracked> {
     match label {
-        "key" => Some(record("audit key", "node.AuditKeyRecord").labelled().except(&["sealed", "replaced"])),
+        "key" => Some(record("audit key", "node.AuditKeyRecord").labelled().except(&["sealed"])),
         "block" => None,
         _ => Some(opaque("audit setting")),
     }
@@ -285,6 +285,9 @@ const PARAMETER: Tracked =
         "newest.value",
         "newest.version",
         "oldest_version",
+        // They are compared by the values that they select.
+        "labels",
+        // Bookkeeping.
         "newest.format",
         "newest.modified_at",
         "newest.modified_by",

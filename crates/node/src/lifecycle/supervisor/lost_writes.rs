@@ -43,6 +43,7 @@ impl Supervisor {
             is_dry_run,
             follows_open_revocation: false,
             ignores_revocations: request.ignore_revocations,
+            trusts_names: request.trust_names,
         };
         let config = self.config_with_seal_key(member, &request.seal_key).await?;
         let mut response = LostWritesResponse::default();
@@ -65,6 +66,8 @@ impl Supervisor {
             lost_identities::sources(member, request, if is_dry_run { Task::List } else { Task::Merge }).await?;
         mode.follows_open_revocation |=
             copies.iter().flat_map(|copy| &copy.writes).any(|write| write.is_open_revocation());
+        // A copy that is merged later can bring back an access key whose deletion only a file or backup knows.
+        let may_release = !is_dry_run && copies.iter().all(|copy| copy.is_released);
         response.sources.extend(copies);
 
         // The newest source of each incarnation decides, because it knows what was deleted and revoked.
@@ -84,7 +87,7 @@ impl Supervisor {
 
             // Only the keys of an included source were compared. The rest is done when the newer source is.
             let is_complete = writes.iter().all(|write| write.state() == State::Merged);
-            let is_done = !is_dry_run && is_complete && !unfinished.iter().any(|newer| newer.includes(&position));
+            let is_done = may_release && is_complete && !unfinished.iter().any(|newer| newer.includes(&position));
             if !is_done {
                 unfinished.push(position);
             }

@@ -1,10 +1,13 @@
 //! One row in both histories, and the fields that the lost writes have changed in it.
 
 use super::principals::LapsedPrincipals;
-use crate::fields::{self, Fields};
-use crate::originals::Original;
+use crate::fields::{self, Field, Fields};
+use crate::originals::{Original, hash};
 use crate::tracked_tables::Tracked;
 use state_machine::{AccountId, Table};
+
+/// The fields that the calls of a merge change to revoke access.
+pub(super) const REVOCABLE: [&str; 6] = ["policy", "policies.inline", "policies.managed", "groups", "state", "status"];
 
 /// A row that the lost writes have changed, or may have.
 #[derive(Clone)]
@@ -21,6 +24,10 @@ pub(super) struct Change {
     pub(super) original: Option<Original>,
     /// True if the cluster has changed it since, too, or if nobody can tell.
     pub(super) is_contested: bool,
+    /// The row as the fork or the last merge has left it. No client has changed a field that matches one of these.
+    pub(super) baselines: Vec<Original>,
+    /// True if an earlier merge of this state has put the value of this secret or parameter.
+    pub(super) is_value_merged: bool,
     /// True if the lost state is known to be later than the fork.
     pub(super) is_after_fork: bool,
     /// True if another lost state of the row was merged. A field that is as at the fork may then have been changed back.
@@ -57,14 +64,42 @@ impl Change {
 
     /// False if the lost writes are known to have left a field as it was.
     pub(super) fn may_have_lost(&self, path: &str) -> bool {
-        self.follows_merge || self.is_original(self.past.as_deref(), path) != Some(true)
+        let may_be_merged = self.follows_merge && (self.baselines.is_empty() || !self.contests(path));
+        may_be_merged || self.is_original(self.past.as_deref(), path) != Some(true)
     }
 
     /// False if the lost writes are known to have changed only harmless fields.
     pub(super) fn may_have_lost_any(&self) -> bool {
-        let Some(message) = self.tracked.message else { return true };
-        let mut own_fields = fields::SCHEMA.iter().filter(|field| field.message == message);
-        own_fields.any(|field| !self.tracked.is_harmless(field.name) && self.may_have_lost(field.name))
+        let is_lost = |field: &Field| !self.tracked.is_harmless(field.name) && self.may_have_lost(field.name);
+        self.tracked.message.is_none() || self.top_level_fields().any(is_lost)
+    }
+
+    /// The lost row, with the cluster's value in each field that the lost writes have left alone.
+    pub(super) fn rebased(&self) -> Option<Vec<u8>> {
+        let (Some(past), Some(present)) = (&self.past, &self.present) else { return self.past.clone() };
+        let untouched = self.numbers_of(|name| !self.may_have_lost(name));
+        let lost_fields = fields::select(past, |number| !untouched.contains(&number));
+        Some([lost_fields, fields::select(present, |number| untouched.contains(&number))].concat())
+    }
+
+    /// True if a client of the cluster has changed a field, or may have. Reads and background jobs write to rows, too,
+    /// so a contested row alone says little.
+    pub(super) fn contests(&self, path: &str) -> bool {
+        let is_unchanged = |baseline| self.matches(baseline, self.present.as_deref(), path) == Some(true);
+        self.is_contested && !self.baselines.iter().any(is_unchanged)
+    }
+
+    /// The baselines for a later merge, if this one leaves the row with `value`. What is contested stays so.
+    pub(super) fn next_baselines(&self, value: Option<&[u8]>, has_fields: bool) -> Vec<Vec<u8>> {
+        let mut baselines = Vec::new();
+        if !self.is_contested {
+            // The merge may be interrupted after it has copied the row.
+            baselines.push(hash(self.past.as_deref()));
+            baselines.push(if has_fields { Original::of(value).0 } else { hash(value) });
+        } else if has_fields && self.top_level_fields().any(|field| !self.contests(field.name)) {
+            baselines.push(Original::without(value, &self.numbers_of(|name| self.contests(name))).0);
+        }
+        baselines
     }
 
     /// Whether the cluster has left a field as it was. `None` if that is unknown.
@@ -77,8 +112,20 @@ impl Change {
         self.original.as_ref().is_some_and(|original| !original.existed())
     }
 
+    fn top_level_fields(&self) -> impl Iterator<Item = &'static Field> {
+        fields::SCHEMA.iter().filter(|field| Some(field.message) == self.tracked.message)
+    }
+
+    fn numbers_of(&self, is_wanted: impl Fn(&str) -> bool) -> Vec<u32> {
+        self.top_level_fields().filter(|field| is_wanted(field.name)).map(|field| field.number).collect()
+    }
+
     fn is_original(&self, value: Option<&[u8]>, path: &str) -> Option<bool> {
+        self.matches(self.original.as_ref()?, value, path)
+    }
+
+    fn matches(&self, state: &Original, value: Option<&[u8]>, path: &str) -> Option<bool> {
         let top_level = fields::by_name(self.tracked.message?, path.split('.').next()?)?;
-        self.original.as_ref()?.has_field_of(value?, top_level.number)
+        state.has_field_of(value?, top_level.number)
     }
 }

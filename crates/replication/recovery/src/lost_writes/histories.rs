@@ -4,15 +4,13 @@
 //! differs is a lost change, unless its [`Original`] or a [`Position`] proves that it is not.
 
 use super::change::Change;
+use super::notes::UNKNOWN_SOURCE;
 use super::position::{Position, incarnation};
-use crate::codes::command;
 use crate::messages::{MergedRow, NoteMergedRows};
-use crate::originals::{self, Original, hash};
+use crate::originals::{self, Original};
 use crate::tracked_tables;
 use state_machine::forks::{self, Fork};
-use state_machine::{
-    Applied, Command, Key, Refusal, Table, Timestamp, View, Writes, event_log, feature_level, get_message, scan_lazily,
-};
+use state_machine::{Key, Table, View, event_log, feature_level, get_message, scan_lazily};
 use std::cmp::Ordering;
 
 /// Two states of one cluster.
@@ -135,22 +133,12 @@ impl<'a> Histories<'a> {
         }
 
         let is_after_fork = self.order_to_fork() == Some(Ordering::Greater);
-        let mut is_contested = original.is_none() || !is_after_fork || self.has_changed(&row);
-        let mut follows_merge = note.as_ref().is_some_and(|note| note.follows_merge);
-
-        // Another lost state was merged before. If that one was later, this one has nothing to add. If it was earlier,
-        // this one may overwrite the row, unless a client has changed it since that merge.
-        if let Some(note) = note.filter(|note| !self.is_of_this_state(note)) {
-            let merged = self.position_of(&note);
-            if merged.includes(&self.position) {
-                return None;
-            }
-            is_contested = !self.position.includes(&merged) || !note.hashes.contains(&hash(present.as_deref()));
-            follows_merge = true;
-        }
-
         let (account, name) = tracked.parse(&row);
-        Some(Change {
+        let change = Change {
+            is_contested: original.is_none() || !is_after_fork || self.has_changed(&row),
+            baselines: Vec::from_iter(original.clone().filter(|_| is_after_fork)),
+            is_value_merged: false,
+            follows_merge: false,
             table,
             tracked,
             account,
@@ -159,10 +147,38 @@ impl<'a> Histories<'a> {
             past,
             present,
             original,
-            is_contested,
             is_after_fork,
-            follows_merge,
-        })
+        };
+        match note {
+            Some(note) => self.after_merge(change, note),
+            None => Some(change),
+        }
+    }
+
+    /// What is left of a change whose row an earlier merge has noted.
+    fn after_merge(&self, mut change: Change, note: MergedRow) -> Option<Change> {
+        let merged = self.position_of(&note);
+        let is_same_state = self.is_of_this_state(&note);
+        if is_same_state && !note.has_fields() {
+            return Some(change);
+        }
+
+        // A later state has decided already.
+        let is_outdated = match merged.incarnation_id.as_slice() {
+            UNKNOWN_SOURCE => iam::AccountMerge::has_covered(self.present, self.past, &change.row),
+            _ => !is_same_state && merged.includes(&self.position),
+        };
+        if is_outdated {
+            return None;
+        }
+
+        // This state may overwrite what an earlier one has brought, unless a client has changed that since.
+        let may_overwrite = is_same_state || self.position.includes(&merged);
+        change.baselines = note.hashes.into_iter().filter(|_| may_overwrite).map(Original).collect();
+        change.is_contested = !change.baselines.iter().any(|baseline| baseline.is(change.present.as_deref()));
+        change.follows_merge = note.follows_merge || !is_same_state;
+        change.is_value_merged = note.has_value && is_same_state;
+        Some(change)
     }
 
     /// Notes are stored with the originals of the cluster's fork, and expire with them.
@@ -189,39 +205,15 @@ impl<'a> Histories<'a> {
     /// What a merge of these changes notes before it begins.
     pub(super) fn notes(&self, changes: &[Change]) -> NoteMergedRows {
         let has_level = feature_level::is_reached(self.present, feature_level::COMPLETE_MERGES);
-        let rows = changes.iter().filter(|change| self.keeps_note(&change.row)).map(|change| {
-            // A contested row gets no hashes, so that it stays contested in the merge of a later state.
-            let states = [&change.past, &change.present].into_iter().filter(|_| !change.is_contested);
-            MergedRow {
-                row: change.row.clone(),
-                position: self.position.time,
-                hashes: states.map(|state| hash(state.as_deref())).collect(),
-                log_end: self.position.log_end.filter(|_| has_level),
-                incarnation_id: has_level.then(|| self.position.incarnation_id.clone()),
-                follows_merge: has_level && change.follows_merge,
-            }
+        let rows = changes.iter().filter(|change| self.keeps_note(&change.row)).map(|change| MergedRow {
+            row: change.row.clone(),
+            position: self.position.time,
+            hashes: change.next_baselines(change.present.as_deref(), has_level),
+            has_value: change.is_value_merged,
+            log_end: self.position.log_end.filter(|_| has_level),
+            incarnation_id: has_level.then(|| self.position.incarnation_id.clone()),
+            follows_merge: has_level && change.follows_merge,
         });
         NoteMergedRows { fork: self.fork_index as u64, rows: rows.collect() }
-    }
-}
-
-impl Command for NoteMergedRows {
-    const KIND: u32 = command::NOTE_MERGED_ROWS;
-    const LEVEL: u32 = feature_level::FORKS;
-    type Reply = ();
-
-    fn apply(self, _at: Timestamp, view: &dyn View) -> Result<Applied, Refusal> {
-        let mut writes = Writes::new();
-        for mut note in self.rows {
-            let key = forks::merge_note(self.fork, &note.row);
-            // A note for the same state adds to the hashes. One for another state replaces them.
-            let repeated = get_message::<MergedRow>(view, key.as_bytes())
-                .filter(|earlier| earlier.position == note.position && earlier.log_end == note.log_end);
-            note.hashes.extend(repeated.unwrap_or_default().hashes);
-            note.hashes.sort();
-            note.hashes.dedup();
-            writes.put_message(key, &note);
-        }
-        Ok(writes.into())
     }
 }

@@ -1,15 +1,15 @@
 //! Merges lost writes into the cluster, or reports what a merge would do. Lost writes are changes that a backup or a
 //! snapshot file has, and that the cluster lacks since a restore or a failover.
 
-use super::change::Change;
-use super::plan::{Item, Plan, Step};
+use super::change::{Change, REVOCABLE};
+use super::notes;
+use super::plan::{Item, LostKey, Plan, Step, Steps};
 use super::remainder::Reported;
 use super::values::{self, LostValue, Verdict, present_row};
 use crate::RestoreError;
-use crate::limits;
+use crate::fields::Fields;
+use crate::messages::LostWrite;
 use crate::messages::lost_write::State;
-use crate::messages::{LostWrite, NoteMergedRows};
-use crate::originals::hash;
 use crate::restore::RestoreContext;
 use crate::restore::guard_comparison::{Difference, Guard};
 use crate::restore::resources::Restored;
@@ -20,7 +20,7 @@ use secretsmanager::WholeSecret;
 use secretsmanager::whole_value::{Absence, WholeValue};
 use serde_json::{Value, json};
 use ssm::WholeParameter;
-use std::collections::BTreeMap;
+use std::collections::{BTreeMap, BTreeSet};
 
 /// The operator's choices.
 #[derive(Clone, Copy)]
@@ -29,6 +29,8 @@ pub struct Mode {
     pub is_dry_run: bool,
     /// True if keys and values come back although a revocation is left to the operator.
     pub ignores_revocations: bool,
+    /// True if a key that only lost principals can manage goes to the present ones with their names.
+    pub trusts_names: bool,
     /// True if a newer source has left a revocation to the operator.
     pub follows_open_revocation: bool,
 }
@@ -47,6 +49,8 @@ struct Merge {
     has_open_revocation: bool,
     /// The rows that this merge has changed, as it left them.
     changed: BTreeMap<Vec<u8>, Option<Vec<u8>>>,
+    /// The rows of the secrets and parameters whose values it has put.
+    merged_values: BTreeSet<Vec<u8>>,
     reported: Reported,
 }
 
@@ -55,16 +59,17 @@ struct Merge {
 /// # Errors
 /// When an audit record cannot be kept.
 pub async fn merge(context: &RestoreContext<'_>, plan: Plan, mode: Mode) -> Result<Vec<LostWrite>, RestoreError> {
-    let Plan { sides, items, mut notes } = plan;
+    let Plan { sides, steps: Steps { items, changes, mut notes } } = plan;
     // The notes let a later merge tell this one's writes from a client's. They come first, in case it is interrupted.
     if !mode.is_dry_run {
-        note(context, &notes).await?;
+        notes::store(context.host, &notes).await?;
     }
 
     let mut merge = Merge {
         mode,
         has_open_revocation: mode.follows_open_revocation && !mode.ignores_revocations,
         changed: BTreeMap::new(),
+        merged_values: BTreeSet::new(),
         reported: Reported::default(),
     };
     let mut writes = Vec::new();
@@ -72,12 +77,15 @@ pub async fn merge(context: &RestoreContext<'_>, plan: Plan, mode: Mode) -> Resu
         writes.extend(merge.take(context, item).await?);
     }
 
-    // Add the hashes of the rows as this merge has left them. Contested rows have no hashes, and get none.
-    notes.rows.retain(|note| merge.changed.contains_key(&note.row) && !note.hashes.is_empty());
+    // Note the rows as this merge has left them.
+    let changes: BTreeMap<&[u8], &Change> = changes.iter().map(|change| (change.row.as_slice(), change)).collect();
+    notes.rows.retain(|note| merge.changed.contains_key(&note.row));
     for note in &mut notes.rows {
-        note.hashes = vec![hash(merge.changed[&note.row].as_deref())];
+        let value = merge.changed[&note.row].as_deref();
+        note.hashes = changes[note.row.as_slice()].next_baselines(value, note.has_fields());
+        note.has_value |= note.has_fields() && merge.merged_values.contains(&note.row);
     }
-    note(context, &notes).await?;
+    notes::store(context.host, &notes).await?;
 
     for item in sides.remainder(std::mem::take(&mut merge.reported)).await? {
         writes.extend(merge.take(context, item).await?);
@@ -85,16 +93,9 @@ pub async fn merge(context: &RestoreContext<'_>, plan: Plan, mode: Mode) -> Resu
     Ok(writes)
 }
 
-async fn note(context: &RestoreContext<'_>, notes: &NoteMergedRows) -> Result<(), RestoreError> {
-    for rows in notes.rows.chunks(limits::MERGED_ROWS_AT_ONCE) {
-        context.host.propose(NoteMergedRows { fork: notes.fork, rows: rows.to_vec() }).await?;
-    }
-    Ok(())
-}
-
 const REVOCATION: &str = "revocation";
 const BLOCKED_BY_REVOCATIONS: &str = "it waits until the revocations are repeated, or for --ignore-revocations";
-const ONLY_DECRYPTS: &str = "its material decrypts again. Rotate the key to replace the current one";
+const ONLY_DECRYPTS: &str = "its material is back, but does not replace a current one";
 
 impl LostWrite {
     /// True for a revocation that no merge reapplies.
@@ -133,6 +134,7 @@ impl Merge {
         let context = context.of_account(account.as_ref().unwrap_or(&context.account));
         let kind = step.kind();
         let restores_row = step.restores_row();
+        let is_value = matches!(step, Step::Secret(_) | Step::Parameter(_));
         let is_call = step.cancels_deletion() || matches!(step, Step::Revoke(..));
         let (state, detail) = match self.run_step(&context, &name, step).await {
             Ok(Outcome::Nothing) => return Ok(None),
@@ -148,6 +150,7 @@ impl Merge {
             self.reported.open.insert(row);
         } else if restores_row {
             let value = context.host.replica().read().await?.get(&row);
+            self.merged_values.extend(is_value.then(|| row.clone()));
             self.changed.insert(row, value);
         }
 
@@ -170,7 +173,7 @@ impl Merge {
         match step {
             Step::Revoke(call, change) => self.revoke(context, call, *change).await,
             Step::RevokeByHand(reason) | Step::KeyByHand(reason) | Step::Other(reason) => Ok(Outcome::Manual(reason)),
-            Step::Key(saved, escaping) => self.key(context, *saved, escaping).await,
+            Step::Key(lost) => self.key(context, *lost).await,
             Step::Material(_) if self.has_open_revocation => Ok(Outcome::Manual(BLOCKED_BY_REVOCATIONS.to_owned())),
             Step::Material(saved) => {
                 if should_write {
@@ -210,18 +213,20 @@ impl Merge {
 
     /// The remark for a key or CA that must come back disabled. `escaping` is a principal who could escape its policy.
     fn reason_to_disable(&self, escaping: Option<String>) -> Option<String> {
-        match escaping.filter(|_| !self.mode.ignores_revocations) {
+        match escaping {
             Some(principal) => Some(format!("disabled, because its policy would not deny a new {principal}")),
             None => self.has_open_revocation.then(|| "disabled, because revocations are left to repeat".to_owned()),
         }
     }
 
-    async fn key(
-        &self,
-        context: &RestoreContext<'_>,
-        mut saved: kms::SavedKey,
-        escaping: Option<String>,
-    ) -> Result<Outcome, RestoreError> {
+    async fn key(&self, context: &RestoreContext<'_>, lost: LostKey) -> Result<Outcome, RestoreError> {
+        let LostKey { mut saved, escaping, heirs } = lost;
+        if let Some(heirs) = heirs.as_ref().filter(|_| !self.mode.trusts_names) {
+            return Ok(Outcome::Manual(format!(
+                "only a previous {heirs} can manage it. --trust-names gives it to the present one"
+            )));
+        }
+
         let reason = self.reason_to_disable(escaping);
         // The plan has filtered its aliases already.
         saved.for_merge(reason.is_some(), |_| true);
@@ -229,8 +234,10 @@ impl Merge {
             context.copy_key(&saved).await?;
             context.copy_material(&saved).await?;
         }
-        let remark = reason.unwrap_or_else(|| "disabled: check its aliases and who may use it".to_owned());
-        Ok(Outcome::Done(if saved.is_disabled() { remark } else { String::new() }))
+        let reason = reason.unwrap_or_else(|| "disabled: check its aliases and who may use it".to_owned());
+        let mut remarks = Vec::from_iter(heirs.map(|heirs| format!("its policy names the present {heirs}")));
+        remarks.extend(saved.is_disabled().then_some(reason));
+        Ok(Outcome::Done(remarks.join("; ")))
     }
 
     async fn revoke(
@@ -240,8 +247,11 @@ impl Merge {
         change: Change,
     ) -> Result<Outcome, RestoreError> {
         if !self.mode.is_dry_run {
-            // The row must be as the plan saw it, or as this merge last left it. Otherwise a client has changed it.
-            if present_row(context, &change).await? != *self.changed.get(&change.row).unwrap_or(&change.present) {
+            // Access must be as the plan saw it, or as this merge last left it. Otherwise a client has changed it.
+            let read = |value: &Option<Vec<u8>>| Fields::read(&change.tracked, value.as_deref().unwrap_or_default());
+            let expected = read(self.changed.get(&change.row).unwrap_or(&change.present));
+            let changed = expected.differences(&read(&present_row(context, &change).await?));
+            if changed.iter().any(|path| REVOCABLE.contains(&path.as_str())) {
                 return Ok(Outcome::Manual("it was changed during the merge".to_owned()));
             }
             reapply_revocation(context, &call).await?;
@@ -288,9 +298,9 @@ impl Merge {
             Verdict::Merge => {}
         }
 
-        if let Some(principal) = lost.escaping.as_ref().filter(|_| !self.mode.ignores_revocations) {
+        if let Some(principal) = &lost.escaping {
             return Ok(Outcome::Manual(format!(
-                "its policy restricts the lost {principal}. Create that, and merge again; or use --ignore-revocations"
+                "its policy restricts the lost {principal}. Create that, and merge again; or use `operator restore --from`"
             )));
         }
 

@@ -5,15 +5,20 @@
 
 mod change;
 mod histories;
+mod labels;
 mod merge;
 mod nodes;
+mod notes;
 mod plan;
 mod position;
 mod principals;
 mod remainder;
 pub(crate) mod revocations;
+mod sessions;
 mod values;
 
 pub use merge::{Mode, merge};
+pub use notes::note_copied_rows;
+pub(crate) use notes::rows_of_lost_key;
 pub use plan::{Plan, examine, plan};
 pub use position::Position;

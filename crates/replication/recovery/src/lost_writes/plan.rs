@@ -1,13 +1,13 @@
 //! Lists the steps of a merge in their order: revocations first, so that nothing comes back to somebody who had lost
 //! access to it. A lost write without a step is left to `remainder`.
 
-use super::change::Change;
+use super::change::{Change, REVOCABLE};
 use super::histories::Histories;
 use super::position::Position;
 use super::principals::LapsedPrincipals;
 use super::remainder::{self, Reported};
 use super::values::{self, LostValue};
-use super::{nodes, revocations};
+use super::{nodes, revocations, sessions};
 use crate::messages::{Inheritance, NoteMergedRows};
 use crate::restore::guard_comparison::{ALIASES, is_in_policies};
 use crate::tracked_tables::Meaning;
@@ -15,7 +15,7 @@ use crate::{Host, Past, RestoreError};
 use acmpca::merge::LostAuthority;
 use kms::SavedKey;
 use operation::{ApiCall, Terms};
-use state_machine::{AccountId, Key, Replica as _, Table, View, shredding};
+use state_machine::{AccountId, Key, Overlay, Replica as _, Table, View, Writes, shredding};
 use std::cell::LazyCell;
 use std::collections::BTreeSet;
 use std::sync::Arc;
@@ -23,7 +23,13 @@ use std::sync::Arc;
 /// The lost writes of one source.
 pub struct Plan {
     pub(super) sides: Sides,
+    pub(super) steps: Steps,
+}
+
+#[derive(Default)]
+pub(super) struct Steps {
     pub(super) items: Vec<Item>,
+    pub(super) changes: Vec<Change>,
     pub(super) notes: NoteMergedRows,
 }
 
@@ -50,8 +56,7 @@ pub(super) enum Step {
     Revoke(ApiCall, Box<Change>),
     /// The operator has to reapply it, for this reason.
     RevokeByHand(String),
-    /// A key that the cluster lacks, and a principal who could escape its policy.
-    Key(Box<SavedKey>, Option<String>),
+    Key(Box<LostKey>),
     /// A key that the cluster has, but without some of its material.
     Material(Box<SavedKey>),
     /// The cluster is about to delete a key whose owner has taken that back.
@@ -68,17 +73,26 @@ pub(super) enum Step {
     Other(String),
 }
 
+/// A key that the cluster lacks.
+pub(super) struct LostKey {
+    pub(super) saved: SavedKey,
+    /// A principal who could escape its policy.
+    pub(super) escaping: Option<String>,
+    /// The principals of the cluster who get the key for their names, because only lost ones could manage it.
+    pub(super) heirs: Option<String>,
+}
+
 /// Compares a state with the cluster's. `only_keys` limits the plan to keys and CAs, for when a later state of the
 /// same history covers everything else.
 pub async fn plan(host: Arc<dyn Host>, past: Arc<Past>, only_keys: bool) -> Result<Plan, RestoreError> {
     let sides = Sides { host, past, only_keys };
-    let (items, notes) = sides.compare(move |histories| steps(histories, only_keys)).await?;
-    Ok(Plan { sides, items, notes })
+    let steps = sides.compare(move |histories| steps(histories, only_keys)).await?;
+    Ok(Plan { sides, steps })
 }
 
 /// What a backup has that the cluster lacks.
 pub async fn examine(host: Arc<dyn Host>, past: Arc<Past>) -> Result<Inheritance, RestoreError> {
-    let Plan { sides, mut items, .. } = plan(host, past.clone(), false).await?;
+    let Plan { sides, steps: Steps { mut items, .. } } = plan(host, past.clone(), false).await?;
     items.extend(sides.remainder(Reported::default()).await?);
 
     let has_keys = items.iter().any(|item| match item.step {
@@ -129,9 +143,9 @@ impl Item {
     }
 }
 
-fn steps(histories: &Histories<'_>, only_keys: bool) -> (Vec<Item>, NoteMergedRows) {
+fn steps(histories: &Histories<'_>, only_keys: bool) -> Steps {
     if histories.is_ancestor() {
-        return Default::default();
+        return Steps::default();
     }
 
     let principals = LapsedPrincipals::find(histories);
@@ -139,7 +153,7 @@ fn steps(histories: &Histories<'_>, only_keys: bool) -> (Vec<Item>, NoteMergedRo
     let mut items = key_items(histories, &principals, &deleted);
     items.extend(authority_items(histories, &principals, &deleted));
     if only_keys || histories.is_settled() {
-        return (items, NoteMergedRows::default());
+        return Steps { items, ..Steps::default() };
     }
 
     items.extend(nodes::lost_changes(histories));
@@ -161,7 +175,7 @@ fn steps(histories: &Histories<'_>, only_keys: bool) -> (Vec<Item>, NoteMergedRo
 
     // Revocations first. The sort is stable, so keys stay ahead of the secrets and parameters that need them.
     items.sort_by_key(|item| !matches!(item.step, Step::Revoke(..) | Step::RevokeByHand(_)));
-    (items, histories.notes(&changes))
+    Steps { items, notes: histories.notes(&changes), changes }
 }
 
 /// True if a key that the cluster has gains or loses the alias.
@@ -183,7 +197,7 @@ fn key_items(histories: &Histories<'_>, principals: &LapsedPrincipals, deleted: 
     let Histories { past, present, .. } = *histories;
     let mut items = Vec::new();
     for (account, name) in kms::all_keys(past) {
-        let mut saved = kms::saved_key(past, &account, &name).expect("it is listed");
+        let saved = kms::saved_key(past, &account, &name).expect("it is listed");
         let row = saved.row();
         let mut add =
             |step| items.push(Item { account: Some(account.clone()), name: name.clone(), row: row.clone(), step });
@@ -201,15 +215,43 @@ fn key_items(histories: &Histories<'_>, principals: &LapsedPrincipals, deleted: 
                 });
             }
         } else if !deleted.contains(&name) {
-            // The key is lost. It returns with those aliases that the cluster neither has nor has changed.
-            saved.for_merge(false, |alias| !histories.has_changed(alias) && present.get(alias).is_none());
-            add(Step::Key(Box::new(saved), principals.escaping(past, &row, &past.get(&row).unwrap_or_default())));
+            add(lost_key(histories, principals, &account, saved));
         } else if !saved.is_pending_deletion() && histories.has_lost_change(&row) {
             // The cluster may have carried out a deletion that the lost writes had cancelled.
             add(at_risk("the cluster has deleted it", &name));
         }
     }
     items
+}
+
+fn lost_key(
+    histories: &Histories<'_>,
+    principals: &LapsedPrincipals,
+    account: &AccountId,
+    mut saved: SavedKey,
+) -> Step {
+    let Histories { past, present, .. } = *histories;
+    let row = saved.row();
+    let mut record = past.get(&row).expect("the lost writes have the key");
+
+    let heirs = principals.sole_managers(past, &row, &record);
+    if heirs.is_some() {
+        record = principals.with_present_ids(&record);
+        if let Some(missing) = principals.sole_managers(past, &row, &record) {
+            return Step::KeyByHand(format!(
+                "only the lost {missing} can manage it. Create that, and merge with --trust-names"
+            ));
+        }
+        let mut writes = Writes::new();
+        writes.put(row.clone(), record.clone());
+        let mut renamed = Overlay::new(past);
+        renamed.push(writes);
+        saved = kms::saved_key(&renamed, account, saved.key_id()).expect("only its policy has changed");
+    }
+
+    // It returns with those aliases that the cluster neither has nor has changed.
+    saved.for_merge(false, |alias| !histories.has_changed(alias) && present.get(alias).is_none());
+    Step::Key(Box::new(LostKey { saved, escaping: principals.escaping(past, &row, &record), heirs }))
 }
 
 fn authority_items(histories: &Histories<'_>, principals: &LapsedPrincipals, deleted: &BTreeSet<String>) -> Vec<Item> {
@@ -238,21 +280,21 @@ fn at_risk(reason: &str, key_id: &str) -> Step {
 /// The step for a key or CA that only the cluster is about to delete.
 fn cancelled_deletion(change: &Change) -> Option<Step> {
     let rows = [change.past.as_deref()?, change.present.as_deref()?];
-    let (is_pending, deadline, step, operation) = match change.table {
+    let (is_pending, [state, deadline], step, operation) = match change.table {
         Table::KmsKeys => {
             let is_pending = rows.map(kms::row_permissions::is_pending_deletion);
-            (is_pending, "deletion_at", Step::CancelKeyDeletion, "CancelKeyDeletion")
+            (is_pending, ["state", "deletion_at"], Step::CancelKeyDeletion, "CancelKeyDeletion")
         }
         Table::Authorities => {
             let is_pending = change.fields().map(|authority| authority.number("deletion_due_at") != 0);
-            (is_pending, "deletion_due_at", Step::CancelAuthorityDeletion, "RestoreCertificateAuthority")
+            (is_pending, ["status", "deletion_due_at"], Step::CancelAuthorityDeletion, "RestoreCertificateAuthority")
         }
         _ => return None,
     };
     if is_pending != [false, true] {
         return None;
     }
-    if !change.is_contested {
+    if !change.contests(deadline) && !change.contests(state) {
         return Some(step);
     }
     let advice = format!("only the cluster waits for its deletion. {operation} keeps it");
@@ -260,9 +302,17 @@ fn cancelled_deletion(change: &Change) -> Option<Step> {
 }
 
 fn revocations_in(histories: &Histories<'_>, principals: &LapsedPrincipals, change: &Change) -> Vec<Item> {
-    if change.past.is_some() && change.present.is_some() && change.differences(principals).is_empty() {
+    if change.table == Table::IamRevocations {
+        return Vec::from_iter(sessions::lost_revocation(histories, change));
+    }
+    let differences = change.differences(principals);
+    if change.past.is_some() && change.present.is_some() && differences.is_empty() {
         return Vec::new();
     }
+    let is_contested = match change.past {
+        Some(_) => differences.iter().any(|path| REVOCABLE.contains(&path.as_str()) && change.contests(path)),
+        None => change.is_contested,
+    };
 
     let by_hand = |reason: &str| Step::RevokeByHand(reason.to_owned());
     let whole_row = |reason| vec![Item::of(change, change.title(), by_hand(reason))];
@@ -277,7 +327,7 @@ fn revocations_in(histories: &Histories<'_>, principals: &LapsedPrincipals, chan
         Some(value) => list(view, change.owner(), &(change.row.clone(), principals.with_present_ids(value))),
         None => Vec::new(),
     };
-    let lost = permissions(histories.past, &change.past);
+    let lost = permissions(histories.past, &change.rebased());
     let mut own = permissions(histories.present, &change.present);
     // A deletion is listed by itself, and not as a change of tags.
     own.retain(|permission| change.past.is_some() || !matches!(permission.terms, Terms::Opaque(_)));
@@ -286,14 +336,23 @@ fn revocations_in(histories: &Histories<'_>, principals: &LapsedPrincipals, chan
         change.past.as_ref().and_then(|value| principals.obstacle_to_put(histories.past, &change.row, value));
     let items = revocations::between(&lost, &own).into_iter().map(|revocation| {
         let step = match (revocation.call, &obstacle) {
-            _ if change.is_contested => by_hand("the cluster may have a newer decision"),
+            _ if is_contested => by_hand("the cluster may have a newer decision"),
             (Some(call), Some(obstacle)) if call.action.contains(":Put") => by_hand(obstacle),
             (Some(call), _) => Step::Revoke(call, Box::new(change.clone())),
             (None, _) => by_hand("the lost writes changed or removed it"),
         };
         Item::of(change, revocation.name, step)
     });
-    items.collect()
+
+    // Policies can depend on these fields, which their services do not list as permissions.
+    let attributes = differences.iter().filter(|path| {
+        let is_attribute =
+            matches!((change.table, path.as_str()), (Table::IamUsers, "path") | (Table::Authorities, "tags"));
+        is_attribute && change.past.is_some()
+    });
+    let attributes = attributes
+        .map(|path| Item::of(change, format!("{path} of {}", change.title()), by_hand("policies can depend on it")));
+    items.chain(attributes).collect()
 }
 
 /// The versions of a secret that only the lost writes have destroyed. These do not count as revocations, which would

@@ -1,7 +1,7 @@
 //! Users and roles whose unique ids have "lapsed": the lost writes have them, and the cluster does not.
 //!
 //! A resource's policy names principals by these ids, and one that is created again gets another. So it would escape a
-//! merged Deny. A merge moves a Deny to the new id where it can. It never moves an Allow: the name may be somebody else's now.
+//! merged Deny. A merge moves a Deny to the new id where it can. It moves an Allow only on request: the name may be somebody else's now.
 
 use super::histories::Histories;
 use super::plan::{Item, Step};
@@ -10,7 +10,7 @@ use crate::tracked_tables::{self, Meaning};
 use operation::Terms;
 use serde_json::Value;
 use state_machine::{Key, Table, View, scan_lazily};
-use std::collections::BTreeMap;
+use std::collections::{BTreeMap, BTreeSet};
 
 /// The length of a unique id, such as `AIDACKCEVSQ6C2EXAMPLE`.
 const ID_BYTES: usize = 21;
@@ -95,6 +95,26 @@ impl LapsedPrincipals {
         })
     }
 
+    /// The principals of a key's policy, if only lapsed ones are sure to be allowed to change it. Nobody could repair that.
+    pub(super) fn sole_managers(&self, past: &dyn View, row: &[u8], value: &[u8]) -> Option<String> {
+        let allowed = self.occurrences(value).filter(|(_, lapsed)| lapsed.mentions(past, row, value).allowed > 0);
+        let titles: BTreeSet<&str> = allowed.map(|(_, lapsed)| lapsed.title.as_str()).collect();
+        if titles.is_empty() {
+            return None;
+        }
+
+        let is_present = |principal: &Value| self.occurrences(principal.to_string().as_bytes()).next().is_none();
+        let has_manager = |statement: &Value| {
+            let principals = statement["Principal"].get("AWS").map(one_or_many).unwrap_or_default();
+            let is_unconditional_allow = statement["Effect"] == "Allow" && statement["Condition"].is_null();
+            is_unconditional_allow
+                && one_or_many(&statement["Action"]).iter().any(includes_put_key_policy)
+                && principals.iter().any(is_present)
+        };
+        let policy: Value = serde_json::from_str(&policies(past, row, value).concat()).unwrap_or_default();
+        (!one_or_many(&policy["Statement"]).iter().any(has_manager)).then(|| Vec::from_iter(titles).join(", "))
+    }
+
     /// Why the policies of a row cannot be put by the names of their principals.
     pub(super) fn obstacle_to_put(&self, past: &dyn View, row: &[u8], value: &[u8]) -> Option<String> {
         self.occurrences(value).find_map(|(_, lapsed)| {
@@ -146,14 +166,23 @@ impl Lapsed {
         for document in policies(past, row, value) {
             mentions.all += document.matches(&self.id).count();
             let document: Value = serde_json::from_str(&document).unwrap_or_default();
-            let statements = &document["Statement"];
-            for statement in statements.as_array().map_or(std::slice::from_ref(statements), Vec::as_slice) {
+            for statement in one_or_many(&document["Statement"]) {
                 let count = if statement["Effect"] == "Allow" { &mut mentions.allowed } else { &mut mentions.denied };
                 *count += statement["Principal"].to_string().matches(&self.id).count();
             }
         }
         mentions
     }
+}
+
+fn includes_put_key_policy(action: &Value) -> bool {
+    const ACTION: &str = "kms:putkeypolicy";
+    let pattern = action.as_str().unwrap_or_default().to_lowercase();
+    pattern == ACTION || pattern.strip_suffix('*').is_some_and(|prefix| ACTION.starts_with(prefix))
+}
+
+fn one_or_many(value: &Value) -> &[Value] {
+    value.as_array().map_or(std::slice::from_ref(value), Vec::as_slice)
 }
 
 fn policies(view: &dyn View, row: &[u8], value: &[u8]) -> Vec<String> {

@@ -2,23 +2,26 @@
 //!
 //! A difference is left out only if `tracked_tables` declares its field harmless, or a rule here finds both sides equivalent.
 
-use super::change::Change;
+use super::change::{Change, REVOCABLE};
 use super::histories::Histories;
 use super::plan::{Item, Step};
 use super::principals::LapsedPrincipals;
-use super::values;
+use super::{labels, values};
 use crate::fields::Fields;
 use crate::tracked_tables::{self, Meaning};
 use access::quota::Quota;
 use state_machine::{Key, Table, View, scan_lazily};
 use std::collections::BTreeSet;
 
+/// `KEY_STATE_ENABLED` of `kms.proto`.
+const KEY_ENABLED: u64 = 1;
+
 /// The rows for which the report has a line already.
 #[derive(Default)]
 pub(super) struct Reported {
     /// Their steps have not been taken.
     pub(super) open: BTreeSet<Vec<u8>>,
-    /// A dry run would have changed them by a call, so their fields afterwards are unknown.
+    /// A dry run would have changed them by a call, so their policies and states afterwards are unknown.
     pub(super) would_change: BTreeSet<Vec<u8>>,
 }
 
@@ -55,7 +58,10 @@ impl Remainder<'_> {
             (_, true, false) if is_open => true,
             (Table::KmsGrants | Table::IamCredentials, false, _) if is_open => true,
             (_, false, _) if is_open && matches!(change.tracked.meaning, Meaning::Access) => true,
-            (_, true, true) if self.reported.would_change.contains(&change.row) => true,
+            // `sessions` names those that are left.
+            (Table::IamRevocations, ..) => true,
+            // Nothing deletes these, so the cluster has created them.
+            (Table::AuditTrails | Table::TrailKeys, false, _) => true,
 
             // A merge disables a deleted access key.
             (Table::IamCredentials, false, _) => {
@@ -93,6 +99,9 @@ impl Remainder<'_> {
             (Some(_), Some(_)) => return self.describe_fields(change),
             (None, _) if is_known => "it was deleted in the lost writes",
             (None, _) => "it was deleted in the lost writes, or the cluster has created it since",
+            _ if change.table == Table::IamAccounts => {
+                "it was created in the lost writes. `lockstep operator credential create --account` creates it again"
+            }
             _ if change.is_new() => "it was created in the lost writes",
             _ if !is_known => "it was created in the lost writes, or the cluster has deleted it since",
             _ if change.may_have_lost_any() => "it was changed in the lost writes, and the cluster has deleted it",
@@ -107,7 +116,7 @@ impl Remainder<'_> {
         paths.retain(|path| !self.is_equivalent(change, path, &lost, &own));
 
         let mut differences: Vec<String> = paths.iter().map(|path| explain(change.table, path, &lost)).collect();
-        differences.extend(values::lost_labels(change));
+        differences.extend(labels::lost(self.histories, change).iter().map(|label| format!("label {label}")));
         if differences.is_empty() {
             return None;
         }
@@ -120,19 +129,35 @@ impl Remainder<'_> {
     fn is_equivalent(&self, change: &Change, path: &str, lost: &Fields, own: &Fields) -> bool {
         let has_caught_up = own.number(path) >= lost.number(path);
         let is_renewed = change.is_new() || change.has_cluster_kept(path) == Some(false);
+        let would_change = self.reported.would_change.contains(&change.row);
+        let is_of_deletion = path.starts_with("deletion_") || path == "former_status";
         match (change.table, path) {
+            _ if would_change && REVOCABLE.contains(&path) => true,
+            (Table::KmsKeys | Table::Authorities, _) if would_change && is_of_deletion && lost.number(path) == 0 => {
+                true
+            }
             // What is created again gets another id. `principals` names the resources that have the lost one.
-            (_, "id") => change.is_new(),
+            (_, "id") => is_renewed,
             // A deletion that is scheduled again comes later.
             (_, "deletion_at" | "deletion_due_at") => lost.number(path) != 0 && has_caught_up,
             (Table::KmsKeys, "material_version") => {
                 let is_merged = forked_material(self.histories.present, change, lost.number(path)).next().is_some();
                 has_caught_up || is_merged || self.reported.open.contains(&change.row)
             }
+            // One key can be named by its id or by its ARN.
+            (Table::SsmParameters, "newest.key_id") => {
+                lost.text(path).rsplit(":key/").next() == own.text(path).rsplit(":key/").next()
+            }
             // Material is sealed again under the cluster's keyring. Deleted material has no bytes.
             (Table::KmsMaterial, "sealed") => lost.bytes(path).is_empty() == own.bytes(path).is_empty(),
             (Table::Settings, "newest_epoch") | (Table::KmsKeyStores, "revision") => has_caught_up,
-            (Table::Settings, "ca_certificate") | (Table::AuditTrails, "public_key") => is_renewed,
+            // A restore makes a new CA before it records its fork, so no original shows that.
+            (Table::Settings, "ca_certificate") => {
+                is_renewed || issued_at(own.bytes(path)) >= issued_at(lost.bytes(path))
+            }
+            (Table::AuditTrails, "public_key" | "replaced") => {
+                is_renewed || own.messages("replaced").count() >= lost.messages("replaced").count()
+            }
             (Table::Trails, "started_at" | "stopped_at") => is_renewed && is_logging(lost) == is_logging(own),
             _ => false,
         }
@@ -151,12 +176,19 @@ fn explain(table: Table, path: &str, lost: &Fields) -> String {
         (Table::KmsMaterial, "sealed") => "its material was imported".to_owned(),
         (Table::Settings, "newest_epoch") => "run `lockstep operator rotate-keyring`".to_owned(),
         (Table::Settings, "ca_certificate") => "its CA (`lockstep operator rotate-ca`)".to_owned(),
+        (Table::KmsKeys, "state") if lost.number(path) == KEY_ENABLED => "it was enabled".to_owned(),
         (Table::Secrets, "suffix") => "ARN".to_owned(),
         _ => path.trim_start_matches("newest.").trim_end_matches(".empty").replace(['.', '_'], " "),
     }
 }
 
 fn title(change: &Change) -> String {
+    // These rows are stored by their ids.
+    if matches!(change.table, Table::Stacks | Table::Shares | Table::TrustResources | Table::KmsKeyStores) {
+        let [lost, own] = change.fields().map(|record| record.text("name"));
+        return format!("{} ({})", change.title(), if lost.is_empty() { own } else { lost });
+    }
+
     let is_limit = change.table == Table::QuotaLimits && change.account.is_some();
     let quota = is_limit.then(|| tracked_tables::split_account(&change.row).1.number()).flatten();
     match quota.and_then(|number| Quota::numbered(number.try_into().ok()?)) {
@@ -180,6 +212,12 @@ fn has_key_at_risk(change: &Change) -> bool {
 fn permits_anything(present: &dyn View, change: &Change) -> bool {
     let (Some(account), Some(value)) = (&change.account, &change.present) else { return false };
     !iam::row_permissions::of_credential(present, account, &(change.row.clone(), value.clone())).is_empty()
+}
+
+/// In seconds since the Unix epoch.
+fn issued_at(certificate: &[u8]) -> Option<i64> {
+    let (_, certificate) = x509_parser::parse_x509_certificate(certificate).ok()?;
+    Some(certificate.validity().not_before.timestamp())
 }
 
 fn is_logging(trail: &Fields) -> bool {

@@ -9,10 +9,9 @@ use crate::RestoreError;
 use crate::restore::RestoreContext;
 use secretsmanager::VersionHistory;
 use serde_json::{Value, json};
-use std::collections::BTreeSet;
 
 const SECRET: Option<&str> = Some("secretsmanager.SecretRecord");
-const PARAMETER: Option<&str> = Some("ssm.ParameterRecord");
+pub(super) const PARAMETER: Option<&str> = Some("ssm.ParameterRecord");
 
 const CONTESTED: &str =
     "the cluster may have changed or deleted it since. `operator restore --from` takes the lost value";
@@ -39,6 +38,9 @@ pub(super) enum Verdict {
 /// The step for a row, if it has a value that may be lost.
 pub(super) fn step(histories: &Histories<'_>, principals: &LapsedPrincipals, change: &Change) -> Option<Step> {
     let step = match change.tracked.message {
+        _ if change.is_value_merged => return None,
+        // The value of another account's replica comes from its primary secret.
+        SECRET if change.fields().iter().all(|secret| !secret.bytes("account_primary.arn").is_empty()) => return None,
         SECRET if may_have_lost_versions(change) => Step::Secret,
         PARAMETER if change.may_have_lost("newest") => Step::Parameter,
         _ => return None,
@@ -49,12 +51,12 @@ pub(super) fn step(histories: &Histories<'_>, principals: &LapsedPrincipals, cha
 }
 
 /// The list of versions also changes when a secret is only read. Its revision does not.
-fn may_have_lost_versions(change: &Change) -> bool {
+pub(super) fn may_have_lost_versions(change: &Change) -> bool {
     change.may_have_lost("revision") || change.may_have_lost("suffix")
 }
 
 /// The versions of a secret that both sides have: the lost ones, and the cluster's.
-fn version_histories(change: &Change) -> Option<[VersionHistory; 2]> {
+pub(super) fn version_histories(change: &Change) -> Option<[VersionHistory; 2]> {
     let rows = [change.past.as_deref()?, change.present.as_deref()?];
     (change.tracked.message == SECRET).then(|| rows.map(VersionHistory::of_row))
 }
@@ -70,23 +72,6 @@ pub(super) fn unused_version_id(change: &Change) -> Option<String> {
     lost.current.filter(|id| !own.has_had(id))
 }
 
-/// The labels of a secret that are not where the lost writes had them. The step of its value covers AWSCURRENT.
-pub(super) fn lost_labels(change: &Change) -> Vec<String> {
-    let Some([lost, own]) = version_histories(change).filter(|_| may_have_lost_versions(change)) else {
-        return Vec::new();
-    };
-    let mut labels: BTreeSet<&str> =
-        lost.other_labels.keys().chain(own.other_labels.keys()).map(String::as_str).collect();
-    labels.retain(|label| lost.other_labels.get(*label) != own.other_labels.get(*label));
-
-    // A merged value makes the cluster's last one the previous, whatever was between them.
-    let has_lost_previous = lost.previous.as_ref().is_none_or(|id| own.has_had(id));
-    if lost.current == own.current && has_lost_previous && lost.previous != own.previous {
-        labels.insert("AWSPREVIOUS");
-    }
-    labels.into_iter().map(|label| format!("label {label}")).collect()
-}
-
 pub(super) async fn of_parameter(context: &RestoreContext<'_>, change: &Change) -> Result<Verdict, RestoreError> {
     let request = json!({ "Name": change.name, "WithDecryption": true });
     if change.present.is_some() {
@@ -96,7 +81,7 @@ pub(super) async fn of_parameter(context: &RestoreContext<'_>, change: &Change) 
         }
     }
 
-    let is_newer = !change.is_contested || (change.is_after_fork && change.has_cluster_kept("newest") == Some(true));
+    let is_newer = !change.contests("newest");
     let is_unchanged = present_row(context, change).await? == change.present;
     Ok(if is_newer && is_unchanged { Verdict::Merge } else { Verdict::Manual(CONTESTED) })
 }
@@ -139,17 +124,19 @@ pub(super) async fn of_secret(
             return Ok(Verdict::Nothing);
         }
     }
-    if !change.is_contested {
+    if !change.contests("revision") && !change.contests("suffix") {
         return Ok(Verdict::Merge);
     }
 
-    let has_kept_versions = match change.has_cluster_kept("revision") {
-        Some(is_kept) => is_kept && change.has_cluster_kept("suffix") == Some(true),
-        // Without the fields of the original, the versions show which side has continued the other.
-        None if own.continues(&lost) && own.previous == lost.current => return Ok(Verdict::Nothing),
-        None => lost.continues(&own) && !change.is_new(),
-    };
-    Ok(if has_kept_versions && change.is_after_fork { Verdict::Merge } else { Verdict::Manual(CONTESTED) })
+    // Without the fields of the original, the versions show which side has continued the other.
+    let lacks_fields = change.has_cluster_kept("revision").is_none();
+    Ok(if lacks_fields && own.continues(&lost) && own.previous == lost.current {
+        Verdict::Nothing
+    } else if lacks_fields && lost.continues(&own) && change.is_after_fork && !change.is_new() {
+        Verdict::Merge
+    } else {
+        Verdict::Manual(CONTESTED)
+    })
 }
 
 /// A merge would create the secret, with all its versions.

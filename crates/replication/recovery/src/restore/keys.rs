@@ -25,6 +25,10 @@ impl RestoreContext<'_> {
             return Err(RestoreError::MultiRegionKey);
         }
 
+        if saved.is_missing_in(&*self.host.replica().local()) {
+            let rows = crate::lost_writes::rows_of_lost_key(self, &saved);
+            crate::lost_writes::note_copied_rows(self.host, rows).await?;
+        }
         let is_restored = self.copy_key(&saved).await?;
         let imports = {
             let present = self.host.replica().read().await?;

@@ -32,6 +32,17 @@ pub struct AccountMerge {
 }
 
 impl AccountMerge {
+    /// The keys of the rows that it writes.
+    pub fn rows(&self) -> Vec<Vec<u8>> {
+        self.plan.steps.iter().flatten().map(|row| row.key.clone()).collect()
+    }
+
+    /// True for a row of identities, if `present` has merged or discarded all changes that `past` has of its account.
+    pub fn has_covered(present: &dyn View, past: &dyn View, row: &[u8]) -> bool {
+        let Some(account) = rows::owner(row) else { return false };
+        versions::of(present, &account).vector().includes(&versions::of(past, &account).vector())
+    }
+
     /// What the copy has changed.
     pub fn changes(&self) -> &[LostIdentity] {
         &self.plan.changes
