@@ -1,6 +1,6 @@
 //! A search is complete or fails: after damage, after a keeper was away, and after the only node was replaced.
 
-use super::{TIMEOUT, audit, client, encrypt, new_key, recorded_encryptions, upgrade, wait_copied};
+use super::{TIMEOUT, audit, client, encrypt, new_key, recorded_encryptions, upgrade, wait_copied, wait_feature_level};
 use crate::upgrade::released_cluster;
 use anyhow::{Context as _, Result, ensure};
 use rustix::process::Signal;
@@ -17,7 +17,13 @@ async fn the_keepers_repair_a_damaged_last_block() -> Result<()> {
     // The keepers take the blocks that follow the damaged one.
     encrypt(&client(&cluster, 2), &key, "2-later").await?;
     restart(&mut cluster, 2)?;
-    check_all_nodes(&cluster, &key, &["1-damaged", "2-later"]).await
+    check_all_nodes(&cluster, &key, &["1-damaged", "2-later"]).await?;
+
+    // A copy that is deleted under a running keeper comes back, too.
+    let keeper = &cluster.zones()[0].data;
+    let copy = keeper.join("audit").join(own_trail(&cluster.zones()[2].data)?).join("000000000001.blocks");
+    until("the block is copied", TIMEOUT, || fs::remove_file(&copy).ok())?;
+    wait_copied(keeper, "2-later")
 }
 
 #[tokio::test(flavor = "multi_thread")]
@@ -91,12 +97,12 @@ async fn an_upgrade_repairs_the_trails_of_a_release() -> Result<()> {
 
     // One upgraded keeper is enough to have all records.
     upgrade(&mut cluster, 1)?;
-    wait_copied(&cluster.zones()[1].data, "2-forked")?;
     let all = ["1-damaged", "2-forked", "3-rejected"];
-    check_search(&cluster, 1, &key, &all).await?;
+    all.iter().try_for_each(|name| wait_copied(&cluster.zones()[1].data, name))?;
 
     upgrade(&mut cluster, 2)?;
     upgrade(&mut cluster, 0)?;
+    wait_feature_level(&cluster, 4)?;
     check_all_nodes(&cluster, &key, &all).await?;
     pause_a_keeper_while_a_writer_dies(&mut cluster).await
 }

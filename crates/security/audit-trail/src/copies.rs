@@ -186,7 +186,7 @@ impl Archive {
             tracing::warn!(
                 trail = %header.trail,
                 block = header.number,
-                "replacing a block of an audit trail by its writer's; buckets and rules that got the first do not get it"
+                "replacing a block of an audit trail by another one of its writer"
             );
         }
         for number in store.journals_replaced_by(header) {

@@ -102,6 +102,11 @@ impl Archive {
         store.settle()
     }
 
+    /// Makes holes of the files that were deleted under the running node, without waiting for a reader to miss them.
+    pub fn drop_deleted_files(&self) {
+        self.trails_mut().values_mut().for_each(Store::drop_deleted_files);
+    }
+
     /// Saves the ledgers, and moves damaged bytes out of the trails that have no hole left.
     ///
     /// # Errors

@@ -45,7 +45,7 @@ pub(crate) fn trail_of(file_name: &str) -> Option<TrailName> {
     file_name.strip_prefix("ledger-")?.strip_suffix(".json")?.parse().ok()
 }
 
-fn path(root: &Path, trail: &TrailName) -> PathBuf {
+pub(crate) fn path(root: &Path, trail: &TrailName) -> PathBuf {
     root.join(format!("ledger-{trail}.json"))
 }
 

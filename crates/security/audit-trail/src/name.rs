@@ -25,6 +25,11 @@ impl TrailName {
         Self { node: self.node, random: self.random.wrapping_add(1) }
     }
 
+    /// The name under which a reader's position notes the block that ended this trail.
+    pub(crate) fn end_marker(&self) -> Self {
+        Self { node: self.node, random: !self.random }
+    }
+
     /// The node that writes or wrote the trail.
     pub fn node(&self) -> u64 {
         self.node

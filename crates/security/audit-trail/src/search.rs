@@ -66,7 +66,7 @@ pub struct Page {
 pub struct Signed {
     /// In the order of each trail.
     pub records: Vec<FoundRecord>,
-    /// The last block of each trail that was read.
+    /// The last block of each trail that was read. For a trail that has ended, also under a second name.
     pub blocks: BTreeMap<TrailName, u64>,
     /// False if there are more blocks.
     pub is_all: bool,
@@ -168,9 +168,10 @@ impl Archive {
         let mut obstacle = None;
 
         for trail in self.names() {
-            let last = signed.blocks.entry(trail.clone()).or_default();
+            self.rewind_if_continued(&trail, &mut signed.blocks);
             loop {
-                let number = match self.next_signed(&trail, *last, query.times) {
+                let last = *signed.blocks.entry(trail.clone()).or_default();
+                let number = match self.next_signed(&trail, last, query.times) {
                     Ok(Some(number)) => number,
                     Ok(None) => break,
                     Err(hole) => {
@@ -183,10 +184,13 @@ impl Archive {
                     return Ok(signed);
                 }
 
+                if self.trails()[&trail].ends_with(number) {
+                    signed.blocks.insert(trail.end_marker(), number);
+                }
                 let lines = self.block_lines(&trail, number, query.times)?;
                 signed.records.extend(matches(&lines, usize::MAX, &query).into_iter().map(|(_, record)| record));
                 bytes_left = bytes_left.saturating_sub(lines.len());
-                *last = number;
+                signed.blocks.insert(trail.clone(), number);
                 has_advanced = true;
             }
         }
@@ -194,6 +198,17 @@ impl Archive {
         match obstacle {
             Some(hole) if !has_advanced => Err(io::Error::other(hole)),
             _ => Ok(Signed { is_all: obstacle.is_none(), ..signed }),
+        }
+    }
+
+    /// Moves a reader back if it has read the end of a trail, and a block of the writer has since taken that number.
+    fn rewind_if_continued(&self, trail: &TrailName, blocks: &mut BTreeMap<TrailName, u64>) {
+        let trails = self.trails();
+        let store = &trails[trail];
+        let Some(&end) = blocks.get(&trail.end_marker()) else { return };
+        if store.blocks.contains(end) && !store.ends_with(end) {
+            blocks.remove(&trail.end_marker());
+            blocks.insert(trail.clone(), end - 1);
         }
     }
 

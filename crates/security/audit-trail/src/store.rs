@@ -109,9 +109,14 @@ impl Store {
         self.ledger.signed.max(self.last.number)
     }
 
-    /// Writes the ledger if it has changed. Durable on return.
+    /// True if this block ends the trail.
+    pub(crate) fn ends_with(&self, number: u64) -> bool {
+        self.has_ended && number == self.last.number
+    }
+
+    /// Writes the ledger if it has changed, or was deleted. Durable on return.
     pub(crate) fn save_ledger(&mut self) -> io::Result<()> {
-        if self.saved_ledger.as_ref() != Some(&self.ledger) {
+        if self.saved_ledger.as_ref() != Some(&self.ledger) || !ledger_file::path(self.root(), &self.name).exists() {
             ledger_file::write(self.root(), &self.name, &self.ledger)?;
             self.saved_ledger = Some(self.ledger.clone());
         }
@@ -122,7 +127,7 @@ impl Store {
     pub(crate) fn needs(&self, head: &Head) -> bool {
         let number = head.header.number;
         let Some(present) = self.entry(number) else { return true };
-        if self.has_ended && number == self.last.number {
+        if self.ends_with(number) {
             return !head.header.lost;
         }
 
@@ -155,7 +160,7 @@ impl Store {
     }
 
     fn has_room_after(&self, entry: &Entry) -> bool {
-        entry.end() < FILE_BYTES && !self.damaged_files.contains(&entry.file)
+        entry.end() < FILE_BYTES && !self.damaged_files.contains(&entry.file) && self.path(entry.file).exists()
     }
 
     fn write_at(&self, file: u64, offset: u64, block: &[u8]) -> io::Result<()> {

@@ -127,6 +127,8 @@ impl Verifier {
         let is_first = !self.trails.contains_key(trail);
         let summary = self.trails.entry(trail.clone()).or_default();
 
+        // The end of a trail has no link if the block before it was lost then. That block can still turn up.
+        let is_unlinked_end = header.lost && header.previous.is_empty();
         let (earliest, latest) = &mut summary.times;
         if is_first {
             summary.first = number;
@@ -135,7 +137,7 @@ impl Verifier {
             self.findings.push(missing(trail, summary.last.number + 1, number - 1));
         } else if number <= summary.last.number {
             self.findings.push(format!("trail {trail}: block {number} is there twice, or not in its place"));
-        } else if header.previous != summary.last.sha256 {
+        } else if header.previous != summary.last.sha256 && !is_unlinked_end {
             self.findings.push(format!("trail {trail}: block {number} follows another block {}", number - 1));
         }
 

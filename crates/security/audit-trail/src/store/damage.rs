@@ -18,6 +18,20 @@ impl Store {
         self.update_ranges();
     }
 
+    /// Makes holes of the files that somebody has deleted.
+    pub(crate) fn drop_deleted_files(&mut self) {
+        let mut files: Vec<u64> = self.entries.iter().map(|entry| entry.file).collect();
+        files.dedup();
+        for file in files {
+            if self.path(file).try_exists().is_ok_and(|exists| !exists) {
+                tracing::warn!(path = %self.path(file).display(), "a file of an audit trail was deleted");
+                self.ledger.signed = self.signed();
+                self.entries.retain(|entry| entry.file != file);
+                self.update_ranges();
+            }
+        }
+    }
+
     /// Saves the ledger, and cleans the damaged files if no hole is left.
     pub(crate) fn settle(&mut self) -> io::Result<()> {
         if self.ledger.holes(&self.blocks).is_empty() { self.clean_damaged_files() } else { self.save_ledger() }

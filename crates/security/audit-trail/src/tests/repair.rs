@@ -144,6 +144,7 @@ fn records_that_turn_up_after_the_end_of_their_trail_are_kept() {
         let (_, keeper) = stopped_writer(&cluster);
         let writer = cluster.open(1);
         keeper.end(writer.own(), &Links::new(), &|header| cluster.sign(header)).unwrap();
+        let delivered = keeper.signed(ANN, Signed::default().blocks, 0, usize::MAX).unwrap();
 
         sign_each(&cluster, &writer, 4..signed_until);
         for id in signed_until..7 {
@@ -156,6 +157,13 @@ fn records_that_turn_up_after_the_end_of_their_trail_are_kept() {
         exchange(&keeper, &rejoined);
         exchange(&rejoined, &keeper);
         assert_eq!([found(&rejoined), found(&keeper)], ["654321"; 2], "{signed_until}");
+
+        for trail in keeper.names() {
+            keeper.end(&trail, &Links::new(), &|header| cluster.sign(header)).unwrap();
+        }
+        let late = keeper.signed(ANN, delivered.blocks, 0, usize::MAX).unwrap();
+        assert_eq!(late.records.iter().map(|record| record.event_id.as_str()).collect::<String>(), "456");
+        assert!(keeper.signed(ANN, late.blocks, 0, usize::MAX).unwrap().records.is_empty());
         assert_eq!((cluster.verify(1), cluster.verify(2)), (vec![], vec![]));
     }
 }

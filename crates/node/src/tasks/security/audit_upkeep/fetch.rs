@@ -79,17 +79,20 @@ fn config_of(directory: &DataDirectory, default: &Path) -> Result<Config, NodeEr
 
 /// Fetches from every peer that responds, because one keeper may lag. Returns the listing of one with all trails.
 async fn fetch_from(sources: Vec<Result<Source, NodeError>>) -> Result<Listing, NodeError> {
-    let mut complete = None;
+    let mut complete = Vec::new();
     let mut failures = Vec::new();
     for source in sources {
         match async { fetch_until_quiet(source?).await }.await {
-            Ok(listing) => complete = Some(listing),
+            Ok(listing) => complete.push(listing),
             Err(cause @ NodeError::Peer { .. }) => failures.push(cause.to_string()),
             Err(cause) => return Err(cause),
         }
     }
+
+    // Releases up to 0.3.0 send no keys, and a keeper that lags has fewer.
+    let best = complete.into_iter().max_by_key(|listing| listing.public_keys.as_ref().map(|keys| keys.replaced.len()));
     let failures = failures.join("; ");
-    complete.ok_or_else(|| NodeError::Refused(format!("failed to copy audit trails from a keeper: {failures}")))
+    best.ok_or_else(|| NodeError::Refused(format!("failed to copy audit trails from a keeper: {failures}")))
 }
 
 async fn fetch_until_quiet(mut source: Source) -> Result<Listing, NodeError> {

@@ -88,6 +88,7 @@ async fn open_holes(member: &Member) -> Result<Vec<Hole>, NodeError> {
 
     let expected = expected_blocks(&*member.node.local(), &audit.archive);
     let holes = audit.run(move |archive| {
+        archive.drop_deleted_files();
         archive.expect_blocks(&expected)?;
         archive.settle()?;
         Ok(archive.holes().into_iter().filter(|hole| !hole.is_accepted).collect())
