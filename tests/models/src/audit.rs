@@ -14,7 +14,9 @@ use std::collections::BTreeSet;
 /// Only a damaged or lost last copy takes a record from the members.
 pub const NOTHING_IS_DROPPED: &str = "nothing is dropped";
 /// The copying rests only when all running members have the same records.
-pub const COPIES_CONVERGE: &str = "copies converge";
+const COPIES_CONVERGE: &str = "copies converge";
+/// The same, for the case that release 0.3.0 got wrong: the writer is a member, and is down.
+pub const DEAD_WRITER_IS_COPIED: &str = "the records of a dead writer reach every keeper";
 /// A search that succeeds has what a majority has, and every block that a responding voter knows of.
 pub const SEARCHES_ARE_COMPLETE: &str = "searches are complete";
 
@@ -208,6 +210,9 @@ impl Model for Audit {
         vec![
             Property::<Self>::always(NOTHING_IS_DROPPED, |_, state| state.owed == state.records()),
             Property::always(COPIES_CONVERGE, Self::converges),
+            Property::<Self>::always(DEAD_WRITER_IS_COPIED, |model, state| {
+                !state.nodes[WRITER].is_down || state.is_writer_removed || model.converges(state)
+            }),
             Property::always(SEARCHES_ARE_COMPLETE, Self::are_searches_complete),
             Property::<Self>::sometimes("every member has a hole", |_, state| {
                 state.members().all(|id| state.nodes[id].disk.has_holes())

@@ -1,6 +1,6 @@
 //! Audit copying holds, and did not with the rules of release 0.3.0.
 
-use models::audit::{Action, Audit, COPIES_CONVERGE, Fault, NOTHING_IS_DROPPED, SEARCHES_ARE_COMPLETE};
+use models::audit::{Audit, DEAD_WRITER_IS_COPIED, Fault, NOTHING_IS_DROPPED, SEARCHES_ARE_COMPLETE};
 use models::check::{refute, verify};
 
 const SMALL: Audit = Audit { nodes: 3, records: 2, failures: 1, fault: None };
@@ -29,8 +29,7 @@ fn more_failures_and_five_keepers_lose_no_record() {
 
 #[test]
 fn a_keeper_that_follows_only_writers_misses_the_records_of_a_dead_one() {
-    let steps = refute(with(Fault::ExchangesOnlyOnConnect), COPIES_CONVERGE);
-    assert!(steps.contains(&Action::Crash(0)), "{steps:?}");
+    refute(with(Fault::ExchangesOnlyOnConnect), DEAD_WRITER_IS_COPIED);
 }
 
 #[test]
