@@ -9,6 +9,7 @@
 mod audit;
 mod caller;
 mod fixture;
+mod lost_writes;
 mod plan;
 mod rules;
 mod spellings;

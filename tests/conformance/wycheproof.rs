@@ -364,7 +364,7 @@ fn wrap(public_key: &[u8], material: &[u8]) -> Result<Vec<u8>> {
 }
 
 /// Encrypts a secret key with RSA-OAEP.
-fn encrypt_key(public_key: &[u8], key: &[u8]) -> Result<Vec<u8>> {
+pub(crate) fn encrypt_key(public_key: &[u8], key: &[u8]) -> Result<Vec<u8>> {
     let public_key = OaepPublicEncryptingKey::new(PublicEncryptingKey::from_der(public_key)?)?;
     let mut encrypted_key = vec![0; public_key.ciphertext_size()];
     public_key.encrypt(&OAEP_SHA256_MGF1SHA256, key, &mut encrypted_key, None)?;

@@ -194,7 +194,7 @@ impl Cluster {
     }
 
     /// Configures one more node, and returns its number.
-    fn prepare_zone(&mut self) -> Result<usize> {
+    pub fn prepare_zone(&mut self) -> Result<usize> {
         let number = self.zones.len();
         let letter = LETTERS.get(number).with_context(|| format!("a test cluster has at most {NODES_MAX} nodes"))?;
         let node_options = self.options.each.get(number).cloned().unwrap_or_default();

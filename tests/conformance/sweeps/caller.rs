@@ -56,6 +56,14 @@ impl Caller {
         }
     }
 
+    /// Returns a caller with the same access key, who calls only this node.
+    pub(super) fn at(&self, cluster: &Cluster, node: usize) -> Self {
+        let key = (self.credentials.access_key_id.as_str(), self.credentials.secret_access_key.as_str());
+        let mut caller = Self::new(cluster, key);
+        caller.nodes = vec![caller.nodes.swap_remove(node)];
+        caller
+    }
+
     /// Returns a caller who uses a bearer token for these services in AWS JSON.
     pub(super) fn with_token(&self, services: &[&str]) -> Self {
         let token = self.nodes[0].query.token(TOKEN_LIFETIME, services);

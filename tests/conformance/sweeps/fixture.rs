@@ -16,10 +16,12 @@ pub(super) const USER: &str = "sweeper";
 pub(super) struct Fixture {
     pub(super) account: Account,
     pub(super) root: Caller,
+    /// The root user of a second account.
+    pub(super) other: Caller,
     /// Has no policy until [`Self::deny`].
     pub(super) user: Caller,
     /// The values of the placeholders in `requests.toml`.
-    values: BTreeMap<String, String>,
+    pub(super) values: BTreeMap<String, String>,
     /// The user's policy.
     policy: Value,
 }
@@ -50,16 +52,16 @@ impl Fixture {
         values.extend(outside_authority()?);
 
         let user = Caller::new(cluster, (&key.0, &key.1));
-        let mut fixture = Self { account, root, user, values, policy: Value::Null };
+        let mut fixture = Self { account, root, other, user, values, policy: Value::Null };
         for step in &plan.setup {
-            fixture.run(step, &other, subscriber).await?;
+            fixture.run(step, subscriber).await?;
         }
         Ok(fixture)
     }
 
-    /// Makes a setup call, and keeps values of its response as placeholders. `other` is a second account's root user.
-    async fn run(&mut self, step: &Step, other: &Caller, subscriber: &mut Subscriber) -> Result<()> {
-        let caller = if step.by_other_account { other } else { &self.root };
+    /// Makes a setup call, and keeps values of its response as placeholders.
+    async fn run(&mut self, step: &Step, subscriber: &mut Subscriber) -> Result<()> {
+        let caller = if step.by_other_account { &self.other } else { &self.root };
         let request = self.expand(&step.request);
         let response = call_ok(caller, &step.call, &request).await?;
         for (name, pointer) in &step.keep {

@@ -10,7 +10,7 @@ use serde::Deserialize;
 use serde_json::{Map, Value, json};
 use std::collections::BTreeMap;
 
-type Members = Map<String, Value>;
+pub(super) type Members = Map<String, Value>;
 
 /// The contents of `requests.toml`.
 #[derive(Deserialize)]
@@ -98,6 +98,13 @@ impl Request {
     /// Returns a name such as `kms:Encrypt`.
     pub(super) fn label(&self) -> String {
         format!("{}:{}", self.service.name, self.operation.name)
+    }
+
+    /// Returns the same request with other values for these members.
+    pub(super) fn with(&self, members: &Members) -> Self {
+        let mut request = self.clone();
+        request.variant.extend(members.clone());
+        request
     }
 }
 

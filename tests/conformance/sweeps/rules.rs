@@ -1,5 +1,6 @@
 //! The expected errors, and the exceptions to what the sweeps demand. `rules.toml` describes each list.
 
+use super::plan::Request;
 use crate::requests::Outcome;
 use anyhow::{Context, Result};
 use serde::Deserialize;
@@ -19,7 +20,7 @@ pub(super) struct Rules {
     /// Members for which an unknown name is no error.
     pub(super) ignores_unknown: Patterns,
     /// Reads that are left out when states are compared.
-    pub(super) volatile_reads: Patterns,
+    volatile_reads: Patterns,
     /// Members of responses that depend on the node or on the time.
     pub(super) volatile_members: Vec<String>,
     /// For each error code, the calls in which it means a denial.
@@ -29,12 +30,18 @@ pub(super) struct Rules {
 }
 
 /// Patterns of operations such as `kms:Encrypt`, or of members such as `kms:Encrypt/KeyId`. `*` matches any characters.
-#[derive(Deserialize)]
+#[derive(Default, Deserialize)]
 pub(super) struct Patterns(Vec<String>);
 
 impl Rules {
     pub(super) fn read() -> Result<Self> {
         read_toml("rules.toml")
+    }
+
+    /// Returns true if the response to a request is a part of an account's state.
+    pub(super) fn reads_state(&self, request: &Request) -> bool {
+        let is_read = ["Describe", "Get", "List"].iter().any(|verb| request.operation.name.starts_with(verb));
+        is_read && !self.volatile_reads.has(&request.label())
     }
 
     /// Returns true if authorization denied the call.
@@ -54,9 +61,10 @@ impl Patterns {
     }
 }
 
-fn matches(pattern: &str, text: &str) -> bool {
+pub(super) fn matches(pattern: &str, text: &str) -> bool {
     let Some((prefix, pattern)) = pattern.split_once('*') else { return pattern == text };
-    text.strip_prefix(prefix).is_some_and(|rest| (0..=rest.len()).any(|skipped| matches(pattern, &rest[skipped..])))
+    text.strip_prefix(prefix)
+        .is_some_and(|rest| (0..=rest.len()).filter_map(|skipped| rest.get(skipped..)).any(|end| matches(pattern, end)))
 }
 
 /// Reads a file of this directory.

@@ -22,8 +22,7 @@ impl State {
     pub(super) async fn read(plan: &Plan, rules: &Rules, requests: &[Request], fixture: &mut Fixture) -> Result<Self> {
         let mut reads = Vec::new();
         for request in requests {
-            let is_read = ["Describe", "Get", "List"].iter().any(|verb| request.operation.name.starts_with(verb));
-            if is_read && !rules.volatile_reads.has(&request.label()) {
+            if rules.reads_state(request) {
                 reads.push((request, plan.body(request, fixture)?));
             }
         }
