@@ -84,7 +84,7 @@ fn upgrade(cluster: &mut Cluster, node: usize) -> Result<()> {
 }
 
 /// Runs a command of this version as the root user.
-fn run(cluster: &Cluster, node: usize, arguments: &[&str]) -> Result<Output> {
+pub(crate) fn run(cluster: &Cluster, node: usize, arguments: &[&str]) -> Result<Output> {
     let (access_key_id, secret) = cluster.credentials();
     let mut command = Command::new(program());
     command.args(arguments).args(["--endpoint", &cluster.zones()[node].endpoint, "--region", cluster.region()]);

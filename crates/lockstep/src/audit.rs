@@ -69,6 +69,10 @@ fn verify(path: &Path, key: Option<&Path>) -> Result<ExitCode> {
     for finding in &findings {
         print(finding)?;
     }
+    let unreadable: Vec<&String> = trails.values().flat_map(|summary| &summary.unreadable).collect();
+    for damage in &unreadable {
+        note(&format!("warning: {damage}. They are lost, unless a keeper had copied them."));
+    }
     for key in &keys {
         let fingerprint = key.fingerprint();
         note(&match &key.valid_until {
@@ -79,13 +83,17 @@ fn verify(path: &Path, key: Option<&Path>) -> Result<ExitCode> {
 
     // Last, so that the trails that are here can still be checked.
     fetched?;
-    note(if findings.is_empty() { "Nothing is changed or missing." } else { "Records were changed or are missing." });
+    note(match (findings.is_empty(), unreadable.is_empty()) {
+        (true, true) => "Nothing is changed or missing.",
+        (true, false) => "No signed record is changed or missing.",
+        (false, _) => "Records were changed or are missing.",
+    });
     Ok(if findings.is_empty() { ExitCode::SUCCESS } else { ExitCode::FAILURE })
 }
 
 fn overview(trails: &BTreeMap<TrailName, Summary>) -> String {
     let row = |(name, summary): (&TrailName, &Summary)| {
-        let Summary { first, last, records, unsigned, times: (from, to), interruptions } = summary;
+        let Summary { first, last, records, unsigned, times: (from, to), interruptions, .. } = summary;
         let blocks = if last.number == 0 { "none".to_owned() } else { format!("{first} to {}", last.number) };
         let interruptions = interruptions.join(" ");
         [name.to_string(), blocks, records.to_string(), from.clone(), to.clone(), unsigned.to_string(), interruptions]

@@ -1,9 +1,11 @@
 //! A search is complete or fails: after damage, after a keeper was away, and after the only node was replaced.
 
 use super::{TIMEOUT, audit, client, encrypt, new_key, recorded_encryptions, upgrade, wait_copied, wait_feature_level};
+use crate::offboard_upgrade::run;
 use crate::upgrade::released_cluster;
 use anyhow::{Context as _, Result, ensure};
 use rustix::process::Signal;
+use serde_json::json;
 use std::fs;
 use std::path::{Path, PathBuf};
 use tests::{Cluster, Options, until, until_async};
@@ -35,7 +37,9 @@ async fn a_lost_block_fails_every_reader_until_its_loss_is_accepted() -> Result<
     encrypt(&client(&cluster, 0), &key, "2-later").await?;
 
     let searched = recorded_encryptions(&client(&cluster, 0), &key).await;
-    ensure!(searched.as_ref().is_err_and(|cause| cause.to_string().contains("Internal")), "{searched:?}");
+    ensure!(searched.as_ref().is_err_and(|cause| cause.to_string().contains("lacks block")), "{searched:?}");
+    let history = run(&cluster, 0, &["access", "history", "--person", "ann"])?;
+    ensure!(String::from_utf8_lossy(&history.stderr).contains("lacks block"), "{history:?}");
     let export = ["export", data.to_str().context("a path in UTF-8")?];
     let file = cluster.directory().join("export");
     for output in [audit(&["verify"], &data)?, audit(&["print"], &data)?, audit(&export, &file)?] {
@@ -54,6 +58,11 @@ async fn a_lost_block_fails_every_reader_until_its_loss_is_accepted() -> Result<
     let exported = audit(&export, &file)?;
     let warns = String::from_utf8_lossy(&exported.stderr).contains("accepted the loss");
     ensure!(exported.status.success() && warns, "{exported:?}");
+
+    cluster.client_at(0).call("iam", "CreateUser", &json!({"UserName": "ann"})).await?;
+    let report = run(&cluster, 0, &["access", "offboard", "--person", "ann"])?;
+    let names_the_loss = String::from_utf8_lossy(&report.stdout).contains("audit records are lost");
+    ensure!(report.status.code() == Some(3) && names_the_loss, "{report:?}");
     Ok(())
 }
 

@@ -3,7 +3,7 @@
 //! Records are first appended to a journal file. Sealing turns a journal into a signed block of the trail's hash chain.
 
 use crate::block::{Block, End, Head, Links, Place, Sign, encode};
-use crate::journal::{Journal, whole_lines};
+use crate::journal::Journal;
 use crate::limits::READ_BYTES;
 use crate::store::{Removed, Store, trail_names};
 use crate::sync::{replace, sync};
@@ -258,7 +258,9 @@ impl Archive {
             if number == store.last.number { store.last.clone() } else { Link { number, ..Link::default() } };
         let mut lines = Vec::new();
         for number in store.journals.range(previous.number + 1..) {
-            lines.extend(whole_lines(&read_or_empty(&store.journal(*number))?));
+            lines.extend(read_or_empty(&store.journal(*number))?);
+            // A copy can end within a line.
+            lines.truncate(memchr::memrchr(b'\n', &lines).map_or(0, |last| last + 1));
         }
 
         let place = Place { cluster: &self.cluster, trail, previous: &previous, end: End::Lost, others };

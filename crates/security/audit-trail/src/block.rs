@@ -12,6 +12,7 @@ use base64::prelude::{BASE64_STANDARD, Engine as _};
 use crypto::{KeyPairSpec, Message, Sha, SignatureScheme, sha256};
 use lz4_flex::frame::{BlockSize, FrameDecoder, FrameEncoder, FrameInfo};
 use serde::{Deserialize, Serialize};
+use serde_json::value::RawValue;
 use std::collections::BTreeMap;
 use std::io::{self, BufRead, Read as _, Write as _};
 
@@ -54,6 +55,9 @@ pub struct Header {
     /// True in the last block of a node that is gone. Another node signed it, and records of the last second may be missing.
     #[serde(default, skip_serializing_if = "std::ops::Not::not")]
     pub lost: bool,
+    /// True if the journal had a damaged record. A keeper with an intact copy of it keeps that in a further trail.
+    #[serde(default, skip_serializing_if = "std::ops::Not::not")]
+    pub unreadable: bool,
     /// The last blocks of the cluster's trails, as its log named them when this block was signed.
     #[serde(default, skip_serializing_if = "BTreeMap::is_empty")]
     pub others: Links,
@@ -225,7 +229,7 @@ pub(crate) enum End {
 
 /// Makes the block of a journal, one record to a line. A line that is cut off or damaged is left out.
 pub(crate) fn encode(place: &Place<'_>, journal: impl BufRead, sign: Sign<'_>) -> io::Result<Vec<u8>> {
-    let Compressed { records, count, from, to } = compress(journal)?;
+    let Compressed { records, count, from, to, unreadable } = compress(journal, place.end)?;
     let header = Header {
         format: FORMAT,
         cluster: place.cluster.to_owned(),
@@ -239,6 +243,7 @@ pub(crate) fn encode(place: &Place<'_>, journal: impl BufRead, sign: Sign<'_>) -
         sha256: hex::encode(sha256(&records)),
         interrupted: place.end == End::Interrupted,
         lost: place.end == End::Lost,
+        unreadable,
         others: place.others.clone(),
     };
 
@@ -256,10 +261,11 @@ struct Compressed {
     count: u64,
     from: String,
     to: String,
+    unreadable: bool,
 }
 
 /// Reads the journal line by line: on a busy node it has megabytes, which would not stay in the processor's caches.
-fn compress(mut journal: impl BufRead) -> io::Result<Compressed> {
+fn compress(mut journal: impl BufRead, end: End) -> io::Result<Compressed> {
     // The encoder's buffers are as large as its blocks, and are wiped when they are freed.
     let frame = FrameInfo::new().block_size(BlockSize::Max64KB);
     let mut encoder = FrameEncoder::with_frame_info(frame, Vec::new());
@@ -267,6 +273,7 @@ fn compress(mut journal: impl BufRead) -> io::Result<Compressed> {
     let mut line = Vec::new();
 
     while journal.read_until(b'\n', &mut line)? > 0 {
+        compressed.unreadable |= is_damaged(&line, end);
         if !is_whole(&line) {
             line.clear();
             continue;
@@ -288,6 +295,13 @@ fn compress(mut journal: impl BufRead) -> io::Result<Compressed> {
 
     compressed.records = encoder.finish().map_err(io::Error::other)?;
     Ok(compressed)
+}
+
+/// True for a line that was written to its end, and is no record now.
+fn is_damaged(line: &[u8], end: End) -> bool {
+    // Parsing would slow a busy node down, and its open journal is at most a minute old.
+    let is_malformed = || end != End::Open && serde_json::from_slice::<&RawValue>(line).is_err();
+    line.ends_with(b"\n") && (!is_whole(line) || is_malformed())
 }
 
 /// The lines of compressed records.

@@ -33,6 +33,14 @@ pub enum Piece {
 }
 
 impl Archive {
+    /// The trails that peers can copy. A reused disk can also have those of another cluster, whose blocks they reject.
+    pub fn offered(&self) -> Vec<TrailName> {
+        let is_foreign = |store: &Store| store.cluster.as_ref().is_some_and(|cluster| *cluster != self.cluster);
+        let trails = self.trails();
+        let offered = trails.values().filter(|store| store.name == *self.own() || !is_foreign(store));
+        offered.map(|store| store.name.clone()).collect()
+    }
+
     /// What this node has of a trail.
     ///
     /// # Errors

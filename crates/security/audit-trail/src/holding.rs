@@ -78,7 +78,12 @@ impl Holding {
 
     /// The next piece to fetch from `peer`, from block `from` on: a block's number, and an offset in its journal.
     pub fn next_wanted(&self, peer: &Self, from: u64) -> Option<(u64, u64)> {
-        let from = from.max(self.ledger.deleted + 1);
+        // A read replica can have an old copy. Expired blocks that do not reach up to this node's would open a hole.
+        let excused = self.ledger.excused(&self.blocks);
+        let adjoining = peer.blocks.runs().find(|(first, last)| (*first..=*last).contains(&excused));
+        let first_useful = adjoining.map_or(excused.saturating_add(1), |(first, _)| first);
+
+        let from = from.max(first_useful).max(self.ledger.deleted + 1);
         let block = peer.blocks.without(&self.blocks).first_from(from);
         let mut journals = peer.journals.range(from..);
         let journal = journals.find(|(number, length)| self.wants_journal(**number, **length));

@@ -3,12 +3,13 @@
 use crate::limits::RECORD_DELAY_SECONDS_MAX;
 use crate::store::{Store, trail_names};
 use crate::{Archive, Links, Ranges, TrailName, read_public_keys};
+use serde::{Deserialize, Serialize};
 use std::fmt::{self, Display, Formatter};
 use std::io;
 use std::path::Path;
 
-/// A run of missing or damaged blocks.
-#[derive(Debug, Clone, PartialEq, Eq)]
+/// A run of missing or damaged blocks. Nodes send it to each other as JSON, so the names are fixed.
+#[derive(Debug, Clone, PartialEq, Eq, Serialize, Deserialize)]
 pub struct Hole {
     /// Their trail.
     pub trail: TrailName,
@@ -28,7 +29,17 @@ impl Hole {
 
     /// True if a hole is the cause of an error of an [`Archive`].
     pub fn is_cause_of(error: &io::Error) -> bool {
-        error.get_ref().is_some_and(|inner| inner.is::<Self>())
+        Self::of(error).is_some()
+    }
+
+    /// The hole that has caused an error of an [`Archive`].
+    pub fn of(error: &io::Error) -> Option<&Self> {
+        error.get_ref()?.downcast_ref()
+    }
+
+    /// The message for a caller whose search has failed here.
+    pub fn search_failure(&self) -> String {
+        format!("Records of this period are missing: {self}. `lockstep status` at a voter names the remedy.")
     }
 }
 
@@ -63,6 +74,10 @@ pub fn holes_in(root: &Path) -> io::Result<Vec<Hole>> {
         holes.extend(Store::load(root, &trail, &keys)?.holes());
     }
     Ok(holes)
+}
+
+pub(crate) fn describe_unreadable(trail: &TrailName, block: u64) -> String {
+    format!("records of audit trail {trail} were damaged before block {block} was signed")
 }
 
 impl Archive {
@@ -141,6 +156,14 @@ impl Store {
         let open = self.ledger.holes(&self.blocks);
         let accepted: Ranges = self.ledger.missing(&self.blocks).without(&open);
         open.runs().chain(accepted.runs()).map(|blocks| self.hole(blocks)).collect()
+    }
+
+    /// Describes the blocks of a period that had records which were damaged before they were signed.
+    pub(crate) fn unreadable_records(&self, times: (i64, i64)) -> Vec<String> {
+        let numbers = self.entries_above(0).iter().filter(|entry| entry.has_unreadable).map(|entry| entry.number);
+        // Their times are unknown, as those of a hole are.
+        let in_period = numbers.filter(|number| self.hole((*number, *number)).overlaps(times));
+        in_period.map(|number| describe_unreadable(&self.name, number)).collect()
     }
 
     pub(crate) fn hole(&self, (first, last): (u64, u64)) -> Hole {

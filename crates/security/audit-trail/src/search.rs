@@ -56,7 +56,7 @@ pub struct Page {
     /// Seconds since 1970 of about the oldest record of the account that was searched, whether it matched or not.
     #[serde(default, skip_serializing_if = "Option::is_none")]
     pub oldest: Option<i64>,
-    /// The accepted losses of records that the search might have found, as sentences.
+    /// The known losses of records that the search might have found, as sentences.
     #[serde(default, skip_serializing_if = "Vec::is_empty")]
     pub losses: Vec<String>,
 }
@@ -136,7 +136,8 @@ impl Archive {
         records.sort_by_key(|record| std::cmp::Reverse(record.event_time));
         let oldest = scans.iter().filter_map(|scan| scan.oldest).min();
         // Again, because another reader may have found damage that this one has then skipped.
-        let losses = self.accepted_losses(query)?;
+        let mut losses = self.accepted_losses(query)?;
+        losses.extend(self.trails().values().flat_map(|store| store.unreadable_records(query.times)));
         if scans.iter().all(TrailScan::is_done) {
             return Ok(Page { records, next: None, oldest, losses });
         }

@@ -36,6 +36,8 @@ pub(crate) struct Store {
     pub journals: BTreeSet<u64>,
     /// The last block. It stays if that block is damaged later.
     pub last: Link,
+    /// The cluster that has signed it.
+    pub cluster: Option<String>,
     /// True if nothing follows the last block, since nobody writes the trail.
     pub has_ended: bool,
     pub ledger: Ledger,
@@ -57,6 +59,8 @@ pub(crate) struct Entry {
     previous: Option<u64>,
     /// Seconds since 1970 of the earliest and the latest record; `None` without records.
     pub times: Option<(i64, i64)>,
+    /// As [`Header::unreadable`].
+    pub has_unreadable: bool,
 }
 
 impl Entry {
@@ -70,6 +74,7 @@ impl Entry {
             hash: short_hash(&link.sha256),
             previous: short_hash(previous),
             times: seconds(from).zip(seconds(to)),
+            has_unreadable: head.header.unreadable,
         }
     }
 
@@ -195,6 +200,7 @@ impl Store {
     fn raise_last(&mut self, head: &Head, link: Link) {
         if link.number >= self.last.number {
             self.last = link;
+            self.cluster = Some(head.header.cluster.clone());
             self.has_ended = head.header.lost;
         }
     }

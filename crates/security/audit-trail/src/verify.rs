@@ -4,6 +4,7 @@
 //! last blocks of other trails, which reveals a trail that was truncated before such a block.
 
 use crate::block::{Head, Links, decompress, read_block};
+use crate::holes::describe_unreadable;
 use crate::journal::{self, whole_lines};
 use crate::store::{block_files, file_numbers, journal_path, trail_names};
 use crate::{Ledger, Link, PublicKey, Ranges, TrailName, ledger_file};
@@ -39,6 +40,8 @@ pub struct Summary {
     /// The time of the last record before each unclean shutdown. If the machine lost power or its disk, up to a second
     /// of records is missing there.
     pub interruptions: Vec<String>,
+    /// A sentence for each block with records that were damaged before it was signed.
+    pub unreadable: Vec<String>,
 }
 
 impl Verifier {
@@ -143,6 +146,7 @@ impl Verifier {
 
         summary.last = head.link();
         summary.records += header.records;
+        summary.unreadable.extend(header.unreadable.then(|| describe_unreadable(trail, number)));
         if !header.to.is_empty() {
             latest.clone_from(&header.to);
         }

@@ -21,6 +21,10 @@ pub(crate) enum CloudTrailError {
     #[error("The token is invalid.")]
     #[aws(Invalid, "InvalidNextTokenException")]
     InvalidNextToken,
+    /// No keeper has all records of the period. Clients would retry an internal error until they are throttled.
+    #[error("{0}")]
+    #[aws(State, "OperationNotPermittedException")]
+    RecordsMissing(String),
     /// The name breaks a rule for names of trails.
     #[error("{0}")]
     #[aws(Invalid, "InvalidTrailNameException")]

@@ -31,7 +31,7 @@ use crate::state::peers::{leadership, records};
 use crate::state::recovery_claim::{RecoveryClaim, begun_by};
 use crate::tasks::cluster::membership::addresses::AddressBook;
 use crate::tasks::cluster::membership::voter_health;
-use crate::tasks::security::audit_upkeep::search::Records;
+use crate::tasks::security::audit_upkeep::search::{self, Records};
 use crate::tasks::security::audit_upkeep::serve;
 use crate::tasks::security::rotation::{new_keyring, node_certificate};
 use access::Rates;
@@ -271,7 +271,7 @@ impl PeerService for PeerPort {
         self.member(&request)?;
         let owner = self.owner()?;
         let response = Records::of(&owner).respond(request.into_inner()).await;
-        response.map(Response::new).map_err(|cause| Status::unavailable(cause.to_string()))
+        response.map(Response::new).map_err(|cause| search::status_of(&cause))
     }
 
     async fn exchange_addresses(&self, request: Request<MemberAddresses>) -> Result<Response<MemberAddresses>, Status> {

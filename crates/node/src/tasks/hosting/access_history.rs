@@ -7,7 +7,7 @@ use crate::base::limits::{HISTORY_BATCH_RECORDS, HISTORY_PAGE_RECORDS_MAX, HISTO
 use crate::tasks::security::audit_upkeep::search::Records;
 use access::Rates;
 use access_history::{AGE_SECONDS_MAX, Activity, History, Record, Search, Source, Stored, Term, ValueKind};
-use audit_trail::{Place, Prefilter, Query};
+use audit_trail::{Hole, Place, Prefilter, Query};
 use cloudtrail::Trails as _;
 use iam::Iam;
 use operation::{Call, Details, Fault, FaultKind, Handlers, Operations as _, page};
@@ -95,6 +95,7 @@ impl Histories {
             return Ok(public_history(history).with_next_token(token.map_err(internal)?));
         }
 
+        // `lockstep access offboard` looks for the beginning of this text.
         history.warnings.extend(losses.iter().map(|loss| format!("the history may be incomplete: {loss}")));
         history.user_ids.extend(cursor.search.user_ids().cloned());
         if history.user_ids.len() > 1 {
@@ -136,7 +137,8 @@ impl Histories {
                 prefilter: Some(prefilter(cursor.search.terms())),
             };
             let limit = records_left.min(HISTORY_BATCH_RECORDS);
-            let batch = self.region.records.search(query, cursor.place.take(), limit).await.map_err(internal)?;
+            let batch = self.region.records.search(query, cursor.place.take(), limit).await;
+            let batch = batch.map_err(|cause| search_failed(&cause))?;
             for found in &batch.records {
                 cursor.search.visit(&Record::parse(&found.json).map_err(internal)?, activity);
             }
@@ -228,6 +230,13 @@ fn public_history(history: History) -> GetAccessHistoryResponse {
         .with_credentials(credentials)
         .with_sessions(sessions)
         .with_warnings(history.warnings)
+}
+
+fn search_failed(cause: &std::io::Error) -> Fault {
+    match Hole::of(cause) {
+        Some(hole) => Fault::new(FaultKind::State, "OperationNotPermittedException", hole.search_failure()),
+        None => internal(cause),
+    }
 }
 
 fn internal(cause: impl Display) -> Fault {

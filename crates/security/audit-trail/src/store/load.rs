@@ -50,6 +50,7 @@ impl Store {
             entries: Vec::new(),
             blocks: Ranges::default(),
             last: Link::default(),
+            cluster: None,
             has_ended: false,
             ledger: saved_ledger.clone().unwrap_or(Ledger { deleted, ..Ledger::default() }),
             saved_ledger,

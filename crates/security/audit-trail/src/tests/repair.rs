@@ -4,7 +4,7 @@ use super::*;
 
 /// Copies what `from` has and `to` lacks, as a keeper does.
 fn exchange(from: &Archive, to: &Archive) {
-    for trail in from.names() {
+    for trail in from.offered() {
         let theirs = from.holding(&trail).unwrap();
         for _ in 0..20 {
             let Some((number, offset)) = to.holding(&trail).unwrap().next_wanted(&theirs, 0) else { break };
@@ -184,6 +184,58 @@ fn expired_blocks_are_no_hole_and_are_not_fetched_again() {
     exchange(&writer, &newcomer);
     assert_eq!(found(&newcomer), found(&writer));
     assert_eq!((cluster.verify(2), cluster.verify(3)), (vec![], vec![]));
+}
+
+#[test]
+fn an_old_copy_opens_no_hole_at_a_new_keeper() {
+    let cluster = Cluster::new("c1");
+    let [writer, replica, newcomer] = [1, 2, 3].map(|node| cluster.open(node));
+    sign_each(&cluster, &writer, 0..2);
+    exchange(&writer, &replica);
+    sign_each(&cluster, &writer, 2..30);
+    writer.retain(i64::MAX, 0).unwrap();
+
+    exchange(&writer, &newcomer);
+    exchange(&replica, &newcomer);
+    assert_eq!(found(&newcomer), found(&writer));
+}
+
+#[test]
+fn a_damaged_unsigned_record_is_reported_and_a_torn_one_is_not() {
+    let record = line(2, 2, ANN);
+    let rows = [(record.replacen('{', "z", 1), 1), (record.replacen(':', ";", 1), 1), (record[..9].to_owned(), 0)];
+    for (last_line, reports) in rows {
+        let cluster = Cluster::new("c1");
+        let [writer, keeper] = [1, 2].map(|node| cluster.open(node));
+        writer.append([line(1, 1, ANN), last_line].concat().as_bytes()).unwrap();
+        writer.sync().unwrap();
+        exchange(&writer, &keeper);
+        keeper.end(writer.own(), &Links::new(), &|header| cluster.sign(header)).unwrap();
+        drop(writer);
+        let writer = cluster.open(1);
+        cluster.seal(&writer);
+
+        for node in [&writer, &keeper] {
+            assert_eq!(found(node), "1");
+            assert_eq!(node.search(&query(None), None, 9).unwrap().losses.len(), reports);
+            let keys = vec![PublicKey::new(cluster.key.public_key.clone())];
+            let (trails, _) = verify(node.directory(), keys, &Links::new()).unwrap();
+            assert_eq!(trails[writer.own()].unreadable.len(), reports);
+        }
+    }
+}
+
+#[test]
+fn the_trail_of_another_cluster_on_a_reused_disk_is_no_hole() {
+    let previous = Cluster::new("c0");
+    sign_each(&previous, &previous.open(1), 1..2);
+    let cluster = Cluster::new("c1");
+    let reused = Archive::open(&previous.root(1), cluster.id, 2, [0; 4]).unwrap();
+    sign_each(&cluster, &reused, 2..3);
+
+    let keeper = cluster.open(3);
+    exchange(&reused, &keeper);
+    assert_eq!(found(&keeper), "2");
 }
 
 #[test]

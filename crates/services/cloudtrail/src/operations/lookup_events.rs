@@ -4,7 +4,7 @@
 //! at once, and on the others within a second.
 
 use crate::{CloudTrail, CloudTrailError};
-use audit_trail::{Attribute, FoundRecord, Query};
+use audit_trail::{Attribute, FoundRecord, Hole, Query};
 use operation::{Call, page};
 use proto::cloudtrail::v1::{
     Event, LookupAttribute, LookupAttributeKey, LookupEventsRequest, LookupEventsResponse, Resource as EventResource,
@@ -44,9 +44,16 @@ pub(crate) async fn run(
     }
 
     let limit = page::limit(request.max_results, PAGE_MAX, PAGE_MAX);
-    let page = cloudtrail.trails.search(query, from, limit).await.map_err(CloudTrailError::internal)?;
+    let page = cloudtrail.trails.search(query, from, limit).await.map_err(|cause| search_failed(&cause))?;
     let next = page.next.map(|next| serde_json::to_vec(&next)).transpose().map_err(CloudTrailError::internal)?;
     Ok(LookupEventsResponse { events: page.records.into_iter().map(event).collect(), next_token: pages.marker(next)? })
+}
+
+fn search_failed(cause: &std::io::Error) -> CloudTrailError {
+    match Hole::of(cause) {
+        Some(hole) => CloudTrailError::RecordsMissing(hole.search_failure()),
+        None => CloudTrailError::internal(cause),
+    }
 }
 
 /// Builds the search for a request. `now` is in seconds since the Unix epoch.

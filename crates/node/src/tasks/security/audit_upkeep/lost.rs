@@ -33,7 +33,7 @@ pub(super) async fn end_trails(member: &Member, region: &Region) -> Result<(), N
 /// The open trails whose node was removed, or has another open one.
 fn candidates(member: &Member) -> Vec<TrailName> {
     let archive = &member.audit.archive;
-    let mut open = archive.names();
+    let mut open = archive.offered();
     open.retain(|trail| !archive.has_ended(trail));
 
     let view = member.node.local();

@@ -22,6 +22,7 @@ use std::collections::BTreeMap;
 use std::io;
 use std::sync::Arc;
 use tokio::time::Instant;
+use tonic::{Code, Status};
 
 /// The records that CloudTrail and EventBridge read.
 pub(crate) struct Records {
@@ -43,21 +44,24 @@ impl Trails for Records {
 
         let request = self.request_for(&search).await?;
         let mut failures = vec![local_failure.to_string()];
+        let mut keepers_hole = None;
         for keeper in self.other_keepers() {
             match self.search_at(&keeper, request.clone()).await {
                 Ok(response) if response.checked_for_holes || !Hole::is_cause_of(&local_failure) => {
                     return Ok(serde_json::from_slice(&response.page)?);
                 }
                 Ok(_) => failures.push(format!("{}: its version does not notice missing blocks", keeper.name)),
+                Err(cause) if Hole::is_cause_of(&cause) => keepers_hole = Some(cause),
                 Err(cause) => failures.push(format!("{}: {cause}", keeper.name)),
             }
         }
 
         // This node may have caught up meanwhile, or can now fetch a block that the first attempt found damaged.
-        if let Ok(page) = self.search_locally(&search).await {
-            return Ok(page);
+        let failure = || io::Error::other(format!("failed to search all audit trails: {}", failures.join("; ")));
+        match self.search_locally(&search).await {
+            Err(cause) if !Hole::is_cause_of(&cause) => Err(keepers_hole.unwrap_or_else(failure)),
+            searched => searched,
         }
-        Err(io::Error::other(format!("failed to search all audit trails: {}", failures.join("; "))))
     }
 
     async fn signed(
@@ -211,7 +215,7 @@ impl Records {
         let mut client = client.max_decoding_message_size(limits::AUDIT_MESSAGE_BYTES_MAX);
 
         let response = client.search_audit_trails(request).await;
-        Ok(response.map_err(|status| io::Error::other(status.message().to_owned()))?.into_inner())
+        Ok(response.map_err(|status| failure_of(&status))?.into_inner())
     }
 
     /// The keepers except this node, the nearest first.
@@ -227,5 +231,18 @@ impl Records {
 
     fn peers(&self) -> Vec<raft::Member> {
         self.node.members().into_iter().filter(|member| member.id() != self.id).collect()
+    }
+}
+
+/// Tells a peer why [`Records::respond`] has failed. The details have the hole, if that is the cause.
+pub(crate) fn status_of(failure: &io::Error) -> Status {
+    let hole = Hole::of(failure).map(|hole| serde_json::to_vec(hole).expect("strings and numbers serialize"));
+    Status::with_details(Code::Unavailable, failure.to_string(), hole.unwrap_or_default().into())
+}
+
+fn failure_of(status: &Status) -> io::Error {
+    match serde_json::from_slice::<Hole>(status.details()) {
+        Ok(hole) => io::Error::other(hole),
+        Err(_) => io::Error::other(status.message().to_owned()),
     }
 }

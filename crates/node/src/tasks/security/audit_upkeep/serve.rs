@@ -50,7 +50,7 @@ pub(super) async fn inventory(member: &Member) -> io::Result<Inventory> {
 
     let trails = member.audit.run(|archive| {
         let mut trails = BTreeMap::new();
-        for trail in archive.names() {
+        for trail in archive.offered() {
             trails.insert(trail.clone(), archive.holding(&trail)?);
         }
         Ok(trails)
