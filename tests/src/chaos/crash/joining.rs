@@ -68,7 +68,7 @@ pub(super) fn replace(run: &mut ChaosRun, crash: Crash, spare: usize) -> Result<
     Ok(MEMBER)
 }
 
-/// A node crashes while it removes another. The other one is removed in the end.
+/// The leader crashes while it removes another node. The other one is removed in the end.
 pub(super) fn remove(run: &mut ChaosRun, crash: Crash, spare: usize) -> Result<usize> {
     let voters = run.cluster().status(MEMBER)?.voters;
     run.start(spare)?;
@@ -78,6 +78,7 @@ pub(super) fn remove(run: &mut ChaosRun, crash: Crash, spare: usize) -> Result<u
     finish(run, spare, &token, voters + 1)?;
 
     restart_armed(run, MEMBER, crash.point, 0)?;
+    lead(run)?;
     until_crashed(run, MEMBER, crash, |run| drop(run.cluster().operator(MEMBER, &["remove", &id])))?;
 
     recover(run, MEMBER)?;
