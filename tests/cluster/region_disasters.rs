@@ -117,6 +117,26 @@ async fn a_restored_primary_undoes_nothing_in_its_replicas() -> Result<()> {
 }
 
 #[tokio::test(flavor = "multi_thread")]
+async fn a_key_that_has_lost_its_demotion_keeps_its_successors_rotation() -> Result<()> {
+    let (mut us, mut eu) = start_pair(None).await?;
+    let key = us.create_replicated_key(&eu).await?;
+    us.wait_all_sent()?;
+    us.wait_state("compared")?;
+    let backup = us.save()?;
+    us.kms("UpdatePrimaryRegion", json!({"KeyId": key, "PrimaryRegion": EU})).await?;
+    let material = until_async("a rotation", TIMEOUT, async || eu.rotate(&key).await.ok()).await?;
+
+    // The change gives the restored key the later revision.
+    eu.cluster.kill(0)?;
+    us.cluster.kill(0)?;
+    us.restore(&backup)?;
+    us.kms("EnableKeyRotation", json!({"KeyId": key})).await?;
+    eu.revive()?;
+    ensure!(wait_same_material(&us, &eu, &key).await? == material, "the rotation was undone");
+    Ok(())
+}
+
+#[tokio::test(flavor = "multi_thread")]
 async fn region_remove_frees_keys_and_region_merge_loses_no_material() -> Result<()> {
     let (mut us, mut eu) = start_pair(None).await?;
     let rotated = us.create_replicated_key(&eu).await?;

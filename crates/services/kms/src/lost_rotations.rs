@@ -49,12 +49,14 @@ pub(crate) fn adopt(
     adoption
 }
 
-/// True if `replica` has a state that `primary` can only have sent before a fork.
+/// True if `replica` has a state that `primary` has lost in a fork.
 fn is_ahead(view: &dyn View, replica: &KeyRecord, primary: &KeyRecord) -> bool {
     let (Some(theirs), Some(own)) = (&replica.multi_region, &primary.multi_region) else { return false };
+    // A key that has lost its demotion stays primary if it has changed since. It must not undo its successor's rotations.
+    let will_follow = theirs.primary_region == own.region || theirs.revision < own.revision;
     feature_level::of(view) >= feature_level::COMPARED_REGIONS
         && own.is_primary()
-        && theirs.primary_region == own.region
+        && will_follow
         && primary.origin() != KeyOrigin::External
         && !replicated::is_removed(view, &theirs.region)
         && (theirs.revision > own.revision || replica.material_version > primary.material_version)
