@@ -60,6 +60,72 @@ async fn a_restore_of_the_home_undoes_nothing_in_the_copy() -> Result<()> {
 }
 
 #[tokio::test(flavor = "multi_thread")]
+async fn revocations_reach_the_copy_after_a_second_restore_of_one_backup() -> Result<()> {
+    let mut regions = Regions::start(None).await?;
+    let ann = regions.user("ann").await?;
+    regions.back_up_home()?;
+    regions.restore_home()?;
+    let bob = regions.user("bob").await?;
+    regions.wait_for(&bob, "allowed").await?;
+    regions.wait_held(false).await?;
+
+    // A running copy could notice the restore while it is under way.
+    ensure!(regions.copy.terminate(0)?);
+    regions.restore_home()?;
+    regions.copy.run(0)?;
+    regions.wait_held(true).await?;
+
+    // The revocation gets a change number that the copy has seen before.
+    operator(&regions.home, &["credential", "disable", &ann.0], 3)?;
+    regions.wait_for(&ann, "rejected").await
+}
+
+#[tokio::test(flavor = "multi_thread")]
+async fn a_revocation_names_a_silent_home_and_a_removed_region_that_runs() -> Result<()> {
+    let mut regions = Regions::start(None).await?;
+    let ann = regions.user("ann").await?;
+    let disable = ["credential", "disable", &ann.0];
+    until("a confirmation", TIMEOUT, || operator(&regions.home, &disable, 0).ok())?;
+
+    ensure!(regions.copy.terminate(0)?);
+    operator(&regions.home, &["region", "remove", EU, "--yes"], 0)?;
+    until("no doubt about a lost Region", TIMEOUT, || operator(&regions.home, &disable, 0).ok())?;
+    regions.copy.run(0)?;
+    regions.copy.wait_ready(0)?;
+    until("a doubt about its return", TIMEOUT, || operator(&regions.home, &disable, 3).ok())?;
+
+    // The copy has nothing to change, but the key is valid at the home.
+    operator(&regions.home, &["credential", "enable", &ann.0], 0)?;
+    ensure!(regions.home.terminate(0)?);
+    let disabled = operator(&regions.copy, &disable, 3)?;
+    assert_eq!(disabled["other_regions"], json!([{"region": US, "doubt": "it does not respond"}]));
+    Ok(())
+}
+
+#[tokio::test(flavor = "multi_thread")]
+async fn a_lost_rename_escapes_no_revocation_of_either_side() -> Result<()> {
+    let mut regions = Regions::start(None).await?;
+    let bob = regions.user("bob").await?;
+    regions.back_up_home()?;
+    let rename = json!({"UserName": "bob", "NewUserName": "rob"});
+    regions.iam("UpdateUser", rename.clone()).await?;
+    regions.iam("DeleteUserPolicy", json!({"UserName": "rob", "PolicyName": "Allow"})).await?;
+    regions.wait_for(&regions.user("ann").await?, "allowed").await?;
+
+    regions.restore_home()?;
+    regions.iam("PutUserPolicy", inline("bob", "Deny", "ssm:*")).await?;
+    regions.wait_held(true).await?;
+    let merged = lines(&operator(&regions.home, &["lost-writes", "merge", "--ignore-revocations"], 3)?);
+    ensure!(merged.iter().any(|line| line == "manual identity: user rob"), "{merged:?}");
+
+    regions.iam("UpdateUser", rename).await?;
+    until("a complete merge", TIMEOUT, || operator(&regions.home, &MERGE, 0).ok())?;
+    assert_eq!(regions.iam("ListUserPolicies", json!({"UserName": "rob"})).await?["PolicyNames"], json!(["Deny"]));
+    assert_eq!(access(&regions.home, [&bob]).await, ["denied"]);
+    Ok(())
+}
+
+#[tokio::test(flavor = "multi_thread")]
 async fn an_empty_home_gets_all_identities_from_the_copy() -> Result<()> {
     let mut regions = Regions::start(None).await?;
     regions.user("ann").await?;

@@ -23,7 +23,10 @@ pub(crate) enum Task {
 /// Why a copy cannot be read.
 #[derive(Debug, thiserror::Error)]
 enum SourceError {
-    #[error("it does not respond, and may have newer identities: {0}")]
+    #[error(
+        "it does not respond, and may have newer identities: {0}. If it is lost for good, run `lockstep operator region \
+         remove`"
+    )]
     Silent(String),
     #[error(transparent)]
     OtherHome(Doubt),

@@ -8,6 +8,7 @@ use crate::state::peer_clusters::heartbeat::Heard;
 use crate::state::peer_clusters::link::Link;
 use futures::future::join_all;
 use iam::CopyPosition;
+use operation::replicated;
 use state_machine::{AccountId, Region, Replica as _, Unavailable, View};
 use std::sync::Arc;
 
@@ -18,6 +19,10 @@ pub(crate) enum Doubt {
     Silent,
     #[error("it has not copied the change yet")]
     Behind,
+    #[error("it runs although it was removed, and gets no changes until `lockstep operator region merge` here")]
+    Removed,
+    #[error("it has removed this Region")]
+    Rejects,
     #[error("`identities_from` is {theirs} there and {ours} here, so neither gets the other's changes")]
     OtherHome { theirs: String, ours: String },
     #[error(
@@ -56,8 +61,7 @@ fn problem(member: &Member) -> Option<String> {
 /// The links, except to Regions that an operator has removed. An isolated copy uses none.
 pub(crate) fn links_in_use(member: &Member) -> Vec<(&Region, &Link)> {
     let view = member.node.local();
-    let is_used =
-        |region: &Region| !member.is_isolated() && !operation::replicated::is_removed(&*view, region.as_str());
+    let is_used = |region: &Region| !member.is_isolated() && !replicated::is_removed(&*view, region.as_str());
     member.peer_clusters.links().filter(|(region, _)| is_used(region)).collect()
 }
 
@@ -113,64 +117,101 @@ pub(crate) fn missing_changes(
         return None;
     }
     match heard {
-        Heard::Beat(HeartbeatResponse { home, copied_history, copied_change, .. }) => {
-            // A position in the history of another incarnation says nothing about this one.
-            let copied = if *copied_history == wanted.history { *copied_change } else { 0 };
-            (*home == member.identity.region).then(|| wanted.change.saturating_sub(copied))
-        }
+        Heard::Beat(beat) => (beat.home == member.identity.region).then(|| changes_after(beat, wanted)),
         _ => iam::copies(view).into_iter().find(|copy| copy.region == *region).map(|copy| copy.changes),
     }
 }
 
+/// The number of changes up to `wanted` that the copy with this heartbeat lacks.
+fn changes_after(beat: &HeartbeatResponse, wanted: &CopyPosition) -> u64 {
+    // A position in the history of another incarnation says nothing about this one.
+    let copied = if beat.copied_history == wanted.history { beat.copied_change } else { 0 };
+    wanted.change.saturating_sub(copied)
+}
+
 /// Waits until each Region that shares the identities has all earlier changes of the account, or the time is up.
 pub(crate) async fn confirm(member: &Member, account: &AccountId) -> Result<Vec<IdentityRegion>, Unavailable> {
-    let links = links_in_use(member);
-    if links.is_empty() || member.peer_clusters.home().is_none() {
+    let peers = &member.peer_clusters;
+    if member.is_isolated() || peers.home().is_none() {
         return Ok(Vec::new());
     }
 
-    let wanted = CopyPosition::of_home(&*member.node.read().await?, Some(account));
-    let asked = links.into_iter().map(|(region, link)| confirm_in(member, region, link, account, &wanted));
+    let wanted = {
+        let view = member.node.read().await?;
+        if peers.is_home() { CopyPosition::of_home(&*view, Some(account)) } else { CopyPosition::of_copy(&*view) }
+    };
+    let mut asked = Vec::new();
+    for (region, link) in peers.links() {
+        asked.push(Confirmation { member, region, link, account, wanted: &wanted }.ask());
+    }
     Ok(join_all(asked).await.into_iter().flatten().collect())
 }
 
-async fn confirm_in(
-    member: &Member,
-    region: &Region,
-    link: &Link,
-    account: &AccountId,
-    wanted: &CopyPosition,
-) -> Option<IdentityRegion> {
-    // A copy sends no changes, so it has nothing to wait for.
-    let (heard, delay) = match member.peer_clusters.is_home() {
-        true => wait_for_copy(member, region, link, wanted).await,
-        false => (link.heard(), None),
-    };
-    let doubt = delay.or_else(|| lasting_doubt(member, &*member.node.local(), region, &heard, Some(account)));
-    let doubt = doubt.map(|doubt| doubt.to_string()).unwrap_or_default();
-    may_share(member, region, &heard).then(|| IdentityRegion { region: region.to_string(), doubt })
+/// Asks one Region whether it has the changes of an account.
+struct Confirmation<'a> {
+    member: &'a Member,
+    region: &'a Region,
+    link: &'a Link,
+    account: &'a AccountId,
+    wanted: &'a CopyPosition,
 }
 
-/// Returns the last heartbeat, and why the copy has not reached `wanted`. Earlier heartbeats do not count.
-async fn wait_for_copy(member: &Member, region: &Region, link: &Link, wanted: &CopyPosition) -> (Heard, Option<Doubt>) {
-    let mut last = (Heard::NotYet, Some(Doubt::Silent));
-    let asking = async {
-        loop {
-            let heard = link.heartbeat(&member.own_identity).await;
-            let missing = missing_changes(member, &*member.node.local(), region, &heard, wanted);
-            let delay = match (&heard, missing) {
-                (Heard::NotYet | Heard::Failed(_), _) => Some(Doubt::Silent),
-                (_, Some(0)) | (Heard::Beat(_), None) => None,
-                _ => Some(Doubt::Behind),
-            };
-            let is_done = delay.is_none();
-            last = (heard, delay);
-            if is_done {
-                return;
+impl Confirmation<'_> {
+    /// `None` if the Region has identities of its own, or is lost.
+    async fn ask(self) -> Option<IdentityRegion> {
+        let is_removed = replicated::is_removed(&*self.member.node.local(), self.region.as_str());
+        let last = self.link.heard();
+        let (heard, doubt) = match (self.lasting_doubt(&last), last) {
+            (_, Heard::NotYet | Heard::Failed(_)) if is_removed => return None,
+            (_, last) if is_removed => (last, Some(Doubt::Removed)),
+            // A copy sends no changes, so waiting does not help.
+            (held @ Some(Doubt::HeldHere { .. }), last) => (last, held),
+            _ => self.wait().await,
+        };
+
+        let doubt = doubt.or_else(|| self.lasting_doubt(&heard));
+        let doubt = doubt.map(|doubt| doubt.to_string()).unwrap_or_default();
+        may_share(self.member, self.region, &heard).then(|| IdentityRegion { region: self.region.to_string(), doubt })
+    }
+
+    fn lasting_doubt(&self, heard: &Heard) -> Option<Doubt> {
+        lasting_doubt(self.member, &*self.member.node.local(), self.region, heard, Some(self.account))
+    }
+
+    /// Returns the last heartbeat, and why the Region has not reached `wanted`. Earlier heartbeats do not count.
+    async fn wait(&self) -> (Heard, Option<Doubt>) {
+        let mut last = (Heard::NotYet, Some(Doubt::Silent));
+        let asking = async {
+            loop {
+                let heard = self.link.heartbeat(&self.member.own_identity).await;
+                let delay = self.delay(&heard);
+                let is_done = delay.is_none();
+                last = (heard, delay);
+                if is_done {
+                    return;
+                }
+                tokio::time::sleep(limits::REVOCATION_POLL_INTERVAL).await;
             }
-            tokio::time::sleep(limits::REVOCATION_POLL_INTERVAL).await;
-        }
-    };
-    let _ = tokio::time::timeout(limits::REVOCATION_WAIT, asking).await;
-    last
+        };
+        let _ = tokio::time::timeout(limits::REVOCATION_WAIT, asking).await;
+        last
+    }
+
+    /// A doubt that waiting may end.
+    fn delay(&self, heard: &Heard) -> Option<Doubt> {
+        let peers = &self.member.peer_clusters;
+        let is_behind = match heard {
+            Heard::NotYet | Heard::Failed(_) => return Some(Doubt::Silent),
+            Heard::Beat(beat) if beat.has_removed_caller => return Some(Doubt::Rejects),
+            _ if peers.home() == Some(self.region) => false,
+            Heard::Beat(beat) if peers.home().is_none_or(|home| home.as_str() != beat.home) => false,
+            // Another copy of the same home skips changes while it holds the account.
+            Heard::Beat(beat) if !peers.is_home() && beat.held_accounts.contains(&self.account.to_string()) => true,
+            Heard::Beat(beat) => changes_after(beat, self.wanted) > 0,
+            Heard::OlderVersion => {
+                missing_changes(self.member, &*self.member.node.local(), self.region, heard, self.wanted) != Some(0)
+            }
+        };
+        is_behind.then_some(Doubt::Behind)
+    }
 }

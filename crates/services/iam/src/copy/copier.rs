@@ -131,7 +131,9 @@ impl Copier {
         self.has_versions = has_versions;
 
         if home != copied.home {
-            if has_versions && hold::hold_unversioned(&self.iam).await? {
+            // An upgrade of the home extends its id, and loses nothing.
+            let is_upgrade = !copied.home.is_empty() && home.starts_with(&copied.home);
+            if has_versions && !is_upgrade && hold::hold_unversioned(&self.iam).await? {
                 return Ok(true);
             }
 
@@ -201,6 +203,10 @@ impl Copier {
     /// Reports the position of the copy to the home cluster.
     async fn confirm(&mut self, position: u64) -> Result<(), CopyError> {
         if self.confirmed == Some(position) {
+            return Ok(());
+        }
+        // A held account takes nothing from an older home, which would show the copy as current.
+        if !self.has_versions && !hold::held_accounts(&*self.iam.host.replica.local()).is_empty() {
             return Ok(());
         }
 

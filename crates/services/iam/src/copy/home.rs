@@ -11,6 +11,7 @@ use crate::tables::state::{
 };
 use crate::{Iam, IamError};
 use crypto::CryptoError;
+use operation::replicated;
 use prost::Message as _;
 use state_machine::{AccountId, View, cluster};
 use std::collections::HashSet;
@@ -115,9 +116,15 @@ fn base(view: &dyn View, question: &BaseQuestion) -> Result<BaseAnswer, IamError
     Ok(response)
 }
 
-/// Identifies this cluster and its history. A restored cluster has a new CA, and its change numbers start again.
+/// Identifies this cluster and its history. After a fork, change numbers are used again.
 pub(super) fn history_id(view: &dyn View) -> Vec<u8> {
     let record = cluster::record(view).unwrap_or_default();
     let parts = [&*record.cluster_id, &record.incarnation.to_be_bytes(), &record.ca_certificate];
-    crypto::sha256(&parts.concat()).to_vec()
+    let mut id = crypto::sha256(&parts.concat()).to_vec();
+
+    // Two restores of one backup differ only in this part. Nodes of release 0.3.0 leave it out, and all nodes must agree.
+    if versions::are_kept(view) {
+        id.extend(replicated::incarnation_id(view));
+    }
+    id
 }

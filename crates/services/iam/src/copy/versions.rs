@@ -7,7 +7,8 @@
 use super::{changes, command, rows};
 use crate::tables::FORMAT;
 use crate::tables::state::{AccountVersion, AccountVersionRecord, IdentityRow, RowState};
-use prost::Message;
+use operation::replicated;
+use prost::Message as _;
 use state_machine::{
     AccountId, Key, KeyReader, Table, Timestamp, View, Write, Writes, cluster, feature_level, get_message, scan_lazily,
 };
@@ -165,17 +166,9 @@ fn clear_base(view: &dyn View, writes: &mut Writes, account: &AccountId) {
 
 /// This incarnation's entry in vectors.
 pub(super) fn own_writer(view: &dyn View) -> u64 {
-    /// The first field of the node's `IncarnationRecord`.
-    #[derive(Clone, PartialEq, Message)]
-    struct Incarnation {
-        #[prost(bytes = "vec", tag = "1")]
-        id: Vec<u8>,
-    }
-
     let cluster = cluster::record(view).unwrap_or_default();
-    let row = Key::cluster(Table::Settings).text("incarnation");
-    let incarnation: Incarnation = get_message(view, row.as_bytes()).unwrap_or_default();
-    short_hash(&[&*cluster.cluster_id, &cluster.incarnation.to_be_bytes(), &incarnation.id].concat())
+    let incarnation_id = replicated::incarnation_id(view);
+    short_hash(&[&*cluster.cluster_id, &cluster.incarnation.to_be_bytes(), &incarnation_id].concat())
 }
 
 fn short_hash(bytes: &[u8]) -> u64 {

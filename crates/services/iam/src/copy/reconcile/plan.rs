@@ -9,10 +9,11 @@ use crate::tables::named_key;
 use crate::tables::state::{AccountVersion, AccountVersionRecord, RevocationRecord, RowState};
 use prost::Message as _;
 use state_machine::{AccountId, Key, Overlay, Table, View, scan_lazily};
-use std::collections::BTreeSet;
+use std::collections::{BTreeMap, BTreeSet};
 
 const CONTESTED: &str = "this cluster has changed it, too";
 const SAME_NAME: &str = "this cluster has another one of this name: delete or rename that";
+const RENAMED: &str = "it was renamed from one that this cluster has changed or deleted: rename that here";
 const NO_BASE: &str = "nothing tells which side is newer. --ignore-revocations adds what only the copy has";
 const WAITS: &str = "it waits until the revocations are repeated, or for --ignore-revocations";
 
@@ -98,13 +99,31 @@ impl Comparison<'_> {
         let mut wanted: Vec<_> = keys.map(|key| RowState::read(self.source, key)).collect();
         wanted.sort_by_key(order);
 
-        let mut planner = Planner { sides: self, mode, draft: Overlay::new(self.target), plan: Plan::default() };
+        let draft = Overlay::new(self.target);
+        let mut planner =
+            Planner { sides: self, mode, earlier_keys: self.earlier_keys(), draft, plan: Plan::default() };
         wanted.iter().for_each(|row| planner.compare(row));
         planner.plan
     }
 
     fn base_row(&self, key: &[u8]) -> RowState {
         RowState { key: key.to_vec(), value: self.base.and_then(|base| base.get(key)) }
+    }
+
+    /// The keys of the users and groups in the base, or else in the target, by their ids. Roles cannot be renamed.
+    fn earlier_keys(&self) -> BTreeMap<String, Vec<u8>> {
+        let view: &dyn View = match self.base {
+            Some(base) => base,
+            None => self.target,
+        };
+        let mut keys = BTreeMap::new();
+        for table in [Table::IamUsers, Table::IamGroups] {
+            for (key, value) in scan_lazily(view, Key::of(table, self.account)) {
+                let row = RowState { key, value: Some(value) };
+                keys.insert(row.entity_id().expect("the row is an entity"), row.key);
+            }
+        }
+        keys
     }
 
     /// True if the source has the entity in `row` under any name.
@@ -139,6 +158,7 @@ fn order(row: &RowState) -> i8 {
 struct Planner<'a> {
     sides: &'a Comparison<'a>,
     mode: Mode,
+    earlier_keys: BTreeMap<String, Vec<u8>>,
     /// The target after the steps so far.
     draft: Overlay<'a>,
     plan: Plan,
@@ -188,7 +208,7 @@ impl Planner<'_> {
     }
 
     fn compare_parts(&mut self, own: &RowState, wanted: &RowState) {
-        let base_parts = self.sides.base_row(&wanted.key).parts();
+        let base_parts = self.sides.base_row(self.key_before_rename(wanted).unwrap_or(&wanted.key)).parts();
         let own_parts = own.parts();
         let wanted_parts = wanted.parts();
 
@@ -205,6 +225,17 @@ impl Planner<'_> {
                 is_contested: base_parts.get(part) != own_parts.get(part),
             });
         }
+    }
+
+    /// `None` unless the row has a user or group that had another name.
+    fn key_before_rename(&self, row: &RowState) -> Option<&[u8]> {
+        self.earlier_keys.get(&row.entity_id()?).filter(|key| **key != row.key).map(Vec::as_slice)
+    }
+
+    /// True if `next` would escape what the target has decided under its earlier name, such as a Deny or its deletion.
+    fn is_contested_rename(&self, own: &RowState, next: &RowState) -> bool {
+        let has_changed = |key: &[u8]| self.sides.base_row(key) != RowState::read(self.sides.target, key);
+        own.entity_id() != next.entity_id() && self.key_before_rename(next).is_some_and(has_changed)
     }
 
     /// Revocations of sessions only add up, so they need no base.
@@ -242,6 +273,7 @@ impl Planner<'_> {
         let references = References { view: &self.draft, source: self.sides.source, account };
         let step = match self.objection(&change, effect) {
             _ if is_namesake => Err(SAME_NAME.to_owned()),
+            _ if self.is_contested_rename(&own, &change.next) => Err(RENAMED.to_owned()),
             Some(objection) => Err(objection.to_owned()),
             None => references.replace(&change.next).map_err(|obstacle| obstacle.to_string()),
         };
