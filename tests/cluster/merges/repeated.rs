@@ -1,7 +1,7 @@
 //! The operator merges several times, while clients and other commands change the cluster.
 
 use super::cases::create_user;
-use super::sites::{FIRST, NORTH, Sites};
+use super::sites::{FIRST, NORTH, Report, Sites};
 use anyhow::{Context as _, Result, ensure};
 use serde_json::{Value, json};
 use tests::ACCOUNT;
@@ -69,6 +69,8 @@ async fn keys_come_back_neither_locked_nor_with_a_revoked_grant() -> Result<()> 
     sites.call("kms:RevokeGrant", grant.clone()).await?;
     sites.promote()?;
 
+    let locking = ["restore", "--key", bobs_key.as_str().context("an id")?, "--from", &with_grant];
+    ensure!(sites.cluster.operator(FIRST, &locking).is_err_and(|error| format!("{error:#}").contains("--trust-names")));
     sites.cluster.operator(FIRST, &["restore", "--key", key.as_str().context("an id")?, "--from", &with_grant])?;
     sites.call("kms:EnableKey", json!({ "KeyId": key })).await?;
     sites.merge()?.leaves(&["manual grant", "only the lost user bob", "user bob: it was created"])?;
@@ -83,4 +85,26 @@ async fn keys_come_back_neither_locked_nor_with_a_revoked_grant() -> Result<()> 
     let bob = sites.cluster.client_of_key((id, secret), NORTH);
     bob.call("kms", "Encrypt", &json!({ "KeyId": bobs_key, "Plaintext": "YQ==" })).await?;
     Ok(())
+}
+
+#[tokio::test(flavor = "multi_thread")]
+async fn a_later_file_names_a_permission_that_the_operator_has_repeated() -> Result<()> {
+    let mut sites = Sites::start()?;
+    create_user(&sites).await?;
+    let request = json!({ "Policy": policy_for(&["root"]) });
+    let key = sites.call("kms:CreateKey", request).await?["KeyMetadata"]["KeyId"].take();
+    let wider = json!({ "KeyId": key, "Policy": policy_for(&["root", "user/bob"]) });
+
+    sites.cut_off().await?;
+    sites.call("kms:PutKeyPolicy", wider.clone()).await?;
+    let earlier = sites.cluster.directory().join("earlier").display().to_string();
+    sites.cluster.operator(FIRST, &["snapshot", "save", &earlier])?;
+    sites.call("kms:PutKeyPolicy", json!({ "KeyId": key, "Policy": policy_for(&["root"]) })).await?;
+    sites.promote()?;
+
+    Report::of_merge(&sites.cluster.zones()[FIRST].data, &["--from", &earlier])?.leaves(&[": policy"])?;
+    sites.call("kms:PutKeyPolicy", wider).await?;
+    // Otherwise the row would equal the earlier file's, and the merge would narrow the policy by itself.
+    sites.call("kms:UpdateKeyDescription", json!({ "KeyId": key, "Description": "by hand" })).await?;
+    sites.merge()?.leaves(&["policy of key", ": description, policy"])
 }

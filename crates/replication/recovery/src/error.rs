@@ -41,6 +41,8 @@ pub enum RestoreError {
 
     #[error("the backup has no such key")]
     NoSuchKey,
+    #[error("only the lost {managers} can manage it. Create that, and use `operator lost-writes merge --trust-names`")]
+    UnmanageableKey { managers: String },
     #[error("the keyring in the backup does not open it")]
     UndecryptableMaterial,
     #[error("this multi-Region key is restored by CancelKeyDeletion, or from another Region")]

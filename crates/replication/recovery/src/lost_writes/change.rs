@@ -64,7 +64,9 @@ impl Change {
 
     /// False if the lost writes are known to have left a field as it was.
     pub(super) fn may_have_lost(&self, path: &str) -> bool {
-        let may_be_merged = self.follows_merge && (self.baselines.is_empty() || !self.contests(path));
+        // The merge or the operator may have repeated a change that this state takes back. Versions never go back.
+        let is_version = matches!(path, "revision" | "suffix" | "newest");
+        let may_be_merged = self.follows_merge && !is_version;
         may_be_merged || self.is_original(self.past.as_deref(), path) != Some(true)
     }
 

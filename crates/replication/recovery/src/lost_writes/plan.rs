@@ -112,6 +112,20 @@ pub async fn examine(host: Arc<dyn Host>, past: Arc<Past>) -> Result<Inheritance
     })
 }
 
+/// Rejects the restore of a lost key that nobody could manage afterwards. Only a merge can give it to other principals.
+pub(crate) fn check_manageable(host: &dyn Host, past: &Past, key: &SavedKey) -> Result<(), RestoreError> {
+    let lost = past.local();
+    let present = host.replica().local();
+    let histories = Histories::new(&*lost, Position::of(past), &*present);
+    if histories.is_ancestor() || deleted_keys(&*present).contains(key.key_id()) {
+        return Ok(());
+    }
+
+    let record = lost.get(&key.row()).expect("the source has the key");
+    let managers = LapsedPrincipals::find(&histories).sole_managers(&*lost, &key.row(), &record);
+    managers.map_or(Ok(()), |managers| Err(RestoreError::UnmanageableKey { managers }))
+}
+
 impl Sides {
     /// The lost changes that the cluster lacks now.
     pub(super) async fn remainder(&self, reported: Reported) -> Result<Vec<Item>, RestoreError> {

@@ -26,6 +26,7 @@ impl RestoreContext<'_> {
         }
 
         if saved.is_missing_in(&*self.host.replica().local()) {
+            crate::lost_writes::check_manageable(self.host, self.past, &saved)?;
             let rows = crate::lost_writes::rows_of_lost_key(self, &saved);
             crate::lost_writes::note_copied_rows(self.host, rows).await?;
         }
