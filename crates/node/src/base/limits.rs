@@ -459,6 +459,8 @@ pub const PROBE_TIMEOUT: Duration = Duration::from_secs(2);
 pub const PROBE_GRACE: Duration = Duration::from_secs(2);
 /// Interval of the check for deleted files. A crash within it loses them.
 pub const FILE_CHECK_INTERVAL: Duration = Duration::from_secs(1);
+/// Checks without a further deletion before a node restarts to create its files anew.
+pub const QUIET_CHECKS_BEFORE_RESTART: u32 = 5;
 /// Deleted files are reported for this long: until a daily job has run again.
 pub const DELETED_FILES_REPORTED: Duration = Duration::from_secs(25 * 60 * 60);
 /// Shortest pause between two readiness checks of a Region that starts.

@@ -43,9 +43,9 @@ impl OwnIdentity {
         self.current.lock().await
     }
 
-    /// As [`OwnIdentity::lock`]; `None` while another task has the lock.
-    pub(crate) fn try_lock(&self) -> Option<MutexGuard<'_, Identity>> {
-        self.current.try_lock().ok()
+    /// As [`OwnIdentity::lock`], on a thread that may block.
+    pub(crate) fn blocking_lock(&self) -> MutexGuard<'_, Identity> {
+        self.current.blocking_lock()
     }
 
     /// Vouches for a node that is admitted. Returns the new voucher, followed by those for this node.

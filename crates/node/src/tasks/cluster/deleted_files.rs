@@ -16,7 +16,13 @@ const NOTE: &str = "deleted-files";
 
 /// Checks the files once a second, and a last time when the node stops.
 pub(crate) async fn run(member: Arc<Member>) {
-    let mut watch = Watch { member: member.clone(), seen: BTreeSet::new(), contents: BTreeMap::new() };
+    let mut watch = Watch {
+        member: member.clone(),
+        seen: BTreeSet::new(),
+        contents: BTreeMap::new(),
+        needs_restart: false,
+        quiet_checks: 0,
+    };
     loop {
         let is_last = member.stop.is_cancelled();
         let checking = tokio::task::spawn_blocking(move || {
@@ -38,12 +44,22 @@ struct Watch {
     seen: BTreeSet<PathBuf>,
     /// The last content of the small files that have no secret.
     contents: BTreeMap<PathBuf, Vec<u8>>,
+    needs_restart: bool,
+    /// Consecutive checks that have found every file.
+    quiet_checks: u32,
 }
 
 impl Watch {
     fn check(&mut self) {
-        let problem = match self.restore() {
-            Ok(()) => describe_note(&self.member.data_dir.join(NOTE)),
+        let restored = self.restore();
+        // A restart closes the files and drops the keyring, so the other program must have finished.
+        self.quiet_checks = if matches!(restored, Ok(0)) { self.quiet_checks.saturating_add(1) } else { 0 };
+        if self.needs_restart && self.quiet_checks >= limits::QUIET_CHECKS_BEFORE_RESTART {
+            self.member.restart.cancel();
+        }
+
+        let problem = match restored {
+            Ok(_) => describe_note(&self.member.data_dir.join(NOTE)),
             Err(cause) => Some(format!(
                 "failed to check or restore the files of the data directory: {cause}. Before this node stops: lockstep operator \
                  snapshot save FILE"
@@ -52,7 +68,8 @@ impl Watch {
         self.member.problems.set(Problem::DeletedFiles, problem);
     }
 
-    fn restore(&mut self) -> Result<(), NodeError> {
+    /// Returns the number of files that were deleted since the last call.
+    fn restore(&mut self) -> Result<usize, NodeError> {
         // The engine comes first, because it creates a missing data directory. If it fails, the keys are still worth saving.
         let database = self.member.engine.restore_files();
         let mut deleted = self.restore_plain_files()?;
@@ -61,17 +78,17 @@ impl Watch {
         deleted.extend(database.paths);
 
         let created_at_start = self.missing_files_of_start();
-        let needs_restart = database.needs_reopen || !created_at_start.is_empty();
+        self.needs_restart |= database.needs_reopen || !created_at_start.is_empty();
         deleted.extend(created_at_start);
 
+        let archive = &self.member.audit.archive;
+        deleted.extend(archive.restore_journal().map_err(NodeError::file("cannot write", archive.directory()))?);
+
         if let Some(first) = deleted.first() {
-            tracing::error!(files = ?deleted, needs_restart, "another program has deleted files of this node");
+            tracing::error!(files = ?deleted, restarts = self.needs_restart, "another program has deleted files of this node");
             DataDirectory::replace(&self.member.data_dir.join(NOTE), first.as_os_str().as_encoded_bytes())?;
         }
-        if needs_restart {
-            self.member.restart.cancel();
-        }
-        Ok(())
+        Ok(deleted.len())
     }
 
     fn restore_plain_files(&mut self) -> Result<Vec<PathBuf>, NodeError> {
@@ -102,8 +119,8 @@ impl Watch {
     fn restore_sealed_files(&mut self) -> Result<Vec<PathBuf>, NodeError> {
         let member = self.member.clone();
         let mut restored = Vec::new();
-        // A change of the node's key or of its seals has the lock, and is writing these files.
-        let Some(identity) = member.own_identity.try_lock() else { return Ok(restored) };
+        // A change of the node's key or of its seals writes these files under the same lock.
+        let identity = member.own_identity.blocking_lock();
 
         if !member.own_identity.path.exists() {
             identity.write(&member.own_identity.path)?;
@@ -123,13 +140,15 @@ impl Watch {
         let ticket = DataDirectory::ticket_in(&member.data_dir);
         if seals.iter().any(|seal| *seal == SealConfig::Peers) && self.has_vanished(&ticket) {
             let now = member.clock.now().as_secs();
+            // If this fails, the next check tries again.
+            self.seen.insert(ticket.clone());
             ticket::renew(&seals, &member.data_dir, identity.name(), &member.vault, &member.seal, now)?;
             restored.push(ticket);
         }
         Ok(restored)
     }
 
-    /// The deleted files that only a start creates.
+    /// The deleted files that only a start creates, or reads.
     fn missing_files_of_start(&mut self) -> Vec<PathBuf> {
         let root = &self.member.data_dir;
         let paths = [DataDirectory::lock_in(root), DataDirectory::admin_socket_in(root), DataDirectory::audit_in(root)];
@@ -138,18 +157,20 @@ impl Watch {
         if self.member.stop.is_cancelled() { Vec::new() } else { missing }
     }
 
+    /// Returns true once for each deletion.
     fn has_vanished(&mut self, path: &Path) -> bool {
         if path.exists() {
             self.seen.insert(path.to_owned());
             return false;
         }
-        self.seen.contains(path)
+        self.seen.remove(path)
     }
 }
 
 fn describe_note(note: &Path) -> Option<String> {
     let age = note.metadata().ok()?.modified().ok()?.elapsed().unwrap_or_default();
-    let file = std::fs::read_to_string(note).ok().filter(|_| age < limits::DELETED_FILES_REPORTED)?;
+    let path_bytes = std::fs::read(note).ok().filter(|_| age < limits::DELETED_FILES_REPORTED)?;
+    let file = String::from_utf8_lossy(&path_bytes);
     Some(format!(
         "another program has deleted files of this node, such as {file}. The database and the keys are on disk again. Keep \
          clean-up jobs out of the data directory, then remove {}",
