@@ -2,6 +2,8 @@
 
 /// The messages of strerror(3) for a full disk: ENOSPC and EDQUOT.
 const NO_ROOM: [&str; 2] = ["No space left on device", "Disk quota exceeded"];
+/// Those for a lack of descriptors or memory: EMFILE, ENFILE and ENOMEM.
+const EXHAUSTED: [&str; 2] = ["Too many open files", "Cannot allocate memory"];
 /// The first words of RocksDB's errors for changed or missing data (`Status::ToString`).
 const DAMAGE: [&str; 2] = ["Corruption", "IO error: No such file or directory"];
 
@@ -59,6 +61,11 @@ impl StoreError {
             return StoreError::damaged(format!("the database ({action}: {cause})"));
         }
         StoreError::Engine { action, cause }
+    }
+
+    /// Returns true if the process lacks descriptors or memory, which says nothing about the disk.
+    pub(crate) fn is_exhaustion(&self) -> bool {
+        matches!(self, StoreError::Engine { cause, .. } if EXHAUSTED.iter().any(|words| cause.contains(words)))
     }
 
     /// Wraps the error of a library: `.map_err(StoreError::during("sync the log"))`.

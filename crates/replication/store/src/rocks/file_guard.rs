@@ -106,10 +106,22 @@ impl Files {
                     return Ok(());
                 }
                 Ok(()) => {}
+                // A flood of connections must not end a healthy node. The next check opens the new files.
+                Err(error) if error.is_exhaustion() && self.are_held_files_in_place()? => return Ok(()),
                 Err(error) => failure = error,
             }
         }
         Err(failure)
+    }
+
+    /// The part of the check that opens no file.
+    fn are_held_files_in_place(&mut self) -> Result<bool, StoreError> {
+        for held in self.immutable.values().chain(&self.manifest) {
+            if !held.is_at_path()? {
+                return Ok(false);
+            }
+        }
+        Ok(self.newest_lost_wal()? < Some(self.first_needed_wal()?))
     }
 
     fn restore_once(&mut self) -> Result<(), StoreError> {
