@@ -8,7 +8,8 @@ use crate::Node;
 use crate::limits::{SLOW_DISK_CHECKS, SLOW_DISK_PAUSE};
 use std::collections::VecDeque;
 use std::sync::{Mutex, MutexGuard, PoisonError};
-use std::time::{Duration, Instant};
+use std::time::Duration;
+use tokio::time::Instant;
 
 /// Appends that the disk of this node has to sync.
 #[derive(Default)]
