@@ -173,7 +173,8 @@ async fn a_damaged_keyring_is_replaced_by_that_of_a_peer() -> Result<()> {
 #[tokio::test(flavor = "multi_thread")]
 async fn a_sync_that_fails_ends_the_process_and_is_never_tried_again() -> Result<()> {
     let directory = scratch();
-    // The faults of one node are in all its data, those of the other only in its audit trail.
+    // The faults of one node are in its database, those of the other in its audit trail. The two sync independently, so a sync of
+    // one is no retry of the other.
     let faulty = |name: &str, part: &str| -> Result<(Faults, NodeOptions)> {
         let data = directory.path().join(name);
         std::fs::DirBuilder::new().mode(0o700).create(&data)?;
@@ -182,7 +183,7 @@ async fn a_sync_that_fails_ends_the_process_and_is_never_tried_again() -> Result
         Ok((faults, NodeOptions { data: Some(data), environment, ..NodeOptions::default() }))
     };
     let (audit_faults, node_1) = faulty("one", "audit")?;
-    let (data_faults, node_2) = faulty("two", "")?;
+    let (data_faults, node_2) = faulty("two", "db")?;
     let mut cluster =
         Cluster::start_with(Options { each: vec![NodeOptions::default(), node_1, node_2], ..Options::default() })?;
     let mut written = write(&cluster, 0, "/before", 20).await?;
