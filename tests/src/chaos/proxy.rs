@@ -124,7 +124,8 @@ impl Proxy {
         state.jitter = jitter;
     }
 
-    /// Limits the bandwidth towards the target. Connections take turns, and each has a queue without a bound.
+    /// Limits the bandwidth towards the target. Connections take turns. Each has a queue without a bound, which is lost when its
+    /// sender gives up.
     pub fn narrow(&self, bits_per_second: u32) {
         self.shared.state().bits_per_second = Some(bits_per_second);
     }
@@ -367,6 +368,9 @@ async fn write(
         shared.wait_flowing(source, direction).await;
         if let Some(passed_at) = shared.reserve_link(direction, piece.len()) {
             sleep_until(passed_at).await;
+            if pieces.is_closed() {
+                return;
+            }
         }
         if to.write_all(&piece).await.is_err() {
             return;
