@@ -111,7 +111,7 @@ fn a_switchover_keeps_histories_linearizable() {
 
 #[test]
 fn what_is_broken_on_purpose_is_noticed() {
-    check_noticed("join-round-already-sent", "0", 1);
+    check_noticed("join-round-already-sent", "0", 4);
     check_noticed("skip-vote-fsync", "0", 2);
     check_noticed("drop-tombstone-in-snapshot", "0", 2);
 }
