@@ -87,9 +87,15 @@ async fn a_restored_primary_undoes_nothing_in_its_replicas() -> Result<()> {
     let message = us.wait_status("shared", "Failed").await?;
     ensure!(message.contains(&token(2)) && message.contains("its policy"), "{message}");
     eu.check_denies("a").await?;
-    us.deny(&["a", "b"]).await?;
+
+    // The owner may not know of the lost Deny.
+    us.deny(&["b"]).await?;
     us.wait_status("shared", "Failed").await?;
+    eu.check_denies("a").await?;
     eu.check_denies("b").await?;
+    us.deny(&["c", "b", "a"]).await?;
+    us.wait_status("shared", "Failed").await?;
+    eu.check_denies("c").await?;
     ensure!(eu.value_of("shared").await? == "two");
 
     ensure!(wait_same_material(&us, &eu, &key).await? == material, "the rotation was undone");

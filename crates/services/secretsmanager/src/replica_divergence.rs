@@ -4,6 +4,7 @@
 //! the primary secret never had, and with it the last copy of a password or of a Deny. It then rejects every update that would
 //! undo them. The first update that it applies makes it follow the new incarnation.
 
+use crate::limits::DIVERGED_POLICY_BYTES_MAX;
 use crate::stages::{self, PREVIOUS};
 use crate::tables::state::{ReplicaOrigin, UpdateSecretReplicaCommand};
 use crate::tables::{self, SecretRecord};
@@ -55,7 +56,7 @@ impl UpdateSecretReplicaCommand {
     }
 }
 
-/// Takes the policy of a rejected update, if it only denies more.
+/// Adds the new Denies of a rejected update to the replica's policy.
 pub(crate) fn take_denies(
     view: &dyn View,
     writes: &mut Writes,
@@ -63,13 +64,42 @@ pub(crate) fn take_denies(
     replica: &SecretRecord,
     update: &SecretRecord,
 ) {
-    if replica.policy == update.policy || !adds_only_denies(replica, update) {
-        return;
-    }
-    let policy = update.policy.clone();
-    let policy_as_given = update.policy_as_given.clone();
+    let Some(stricter) = with_denies_of(update, replica) else { return };
     access_version::raise(view, writes, account);
-    tables::put_secret(writes, account, Some(replica), &SecretRecord { policy, policy_as_given, ..replica.clone() });
+    tables::put_secret(writes, account, Some(replica), &stricter);
+}
+
+/// The replica with the Denies that only a later update has. `None` if there are none, or if they do not fit into its policy.
+fn with_denies_of(update: &SecretRecord, replica: &SecretRecord) -> Option<SecretRecord> {
+    let stored = statements(&replica.policy)?;
+    let sent = statements(&update.policy)?;
+    let is_new_deny = |index: &usize| sent[*index]["Effect"] == "Deny" && !stored.contains(&sent[*index]);
+    let added: Vec<usize> = (0..sent.len()).filter(is_new_deny).collect();
+    if added.is_empty() || origin(update).revision <= origin(replica).revision {
+        return None;
+    }
+
+    // Both forms of a policy have their statements in the same order.
+    let policy = with_statements(&replica.policy, &update.policy, &added)?;
+    let policy_as_given = with_statements(as_given(replica), as_given(update), &added)?;
+    (policy.len() <= DIVERGED_POLICY_BYTES_MAX).then(|| SecretRecord { policy, policy_as_given, ..replica.clone() })
+}
+
+/// Appends the statements of `sent` at these indexes to `stored`. `None` if their versions differ, and so the meaning of variables.
+fn with_statements(stored: &str, sent: &str, indexes: &[usize]) -> Option<String> {
+    let mut document: Value = serde_json::from_str(sent).ok()?;
+    if serde_json::from_str::<Value>(stored).is_ok_and(|stored| stored["Version"] != document["Version"]) {
+        return None;
+    }
+
+    let sent = statements(sent)?;
+    let added = indexes.iter().filter_map(|index| sent.get(*index).cloned());
+    document["Statement"] = statements(stored)?.into_iter().chain(added).collect();
+    Some(document.to_string())
+}
+
+fn as_given(record: &SecretRecord) -> &str {
+    if record.policy_as_given.is_empty() { &record.policy } else { &record.policy_as_given }
 }
 
 fn origin(record: &SecretRecord) -> ReplicaOrigin {
@@ -105,12 +135,17 @@ fn adds_only_denies(replica: &SecretRecord, update: &SecretRecord) -> bool {
         && sent.iter().all(|statement| stored.contains(statement) || statement["Effect"] == "Deny")
 }
 
+/// The statements without their `Sid`, which has no effect, and which two policies can share.
 fn statements(policy: &str) -> Option<Vec<Value>> {
     if policy.is_empty() {
         return Some(Vec::new());
     }
-    match serde_json::from_str::<Value>(policy).ok()?.get("Statement")? {
-        Value::Array(statements) => Some(statements.clone()),
-        statement => Some(vec![statement.clone()]),
+    let mut statements = match serde_json::from_str::<Value>(policy).ok()?.get("Statement")? {
+        Value::Array(statements) => statements.clone(),
+        statement => vec![statement.clone()],
+    };
+    for statement in &mut statements {
+        statement.as_object_mut()?.shift_remove("Sid");
     }
+    Some(statements)
 }
