@@ -64,7 +64,7 @@ impl RegionPort {
     async fn check_not_removed(&self, caller: &Region, kind: Option<u32>) -> Result<(), Status> {
         let node = self.slot.node().ok_or_else(|| Status::unavailable("the node is starting"))?;
         let view = node.read().await.map_err(|cause| Status::unavailable(cause.to_string()))?;
-        if standing::may_call(&*view, caller.as_str(), kind) {
+        if standing::may_call(&*view, &self.peer_clusters, caller, kind) {
             return Ok(());
         }
         let text =

@@ -9,7 +9,7 @@ use crate::base::messages::v1::{
 use operation::Jobs;
 use operation::replicated::{awaits_comparison, comparison_rows, removal_rows};
 use state_machine::{
-    Applied, Command, Machine, Refusal, Region, Timestamp, View, Writes, feature_level, get_message, kind,
+    Applied, Command, Machine, Refusal, Region, Timestamp, View, Writes, cluster, feature_level, get_message, kind,
 };
 use std::sync::Arc;
 
@@ -77,13 +77,23 @@ pub(crate) fn removal(view: &dyn View, region: &str) -> Removal {
     get_message::<RegionRemoval>(view, removal_rows().text(region).as_bytes()).unwrap_or_default().removal()
 }
 
-/// True if a Region may make a call. `kind` is the number of its command, if it has one.
-pub(crate) fn may_call(view: &dyn View, region: &str, kind: Option<u32>) -> bool {
-    match removal(view, region) {
+/// True if a Region may make a call. `command` is the number of its command, if it has one.
+pub(crate) fn may_call(view: &dyn View, peers: &PeerClusters, region: &Region, command: Option<u32>) -> bool {
+    match removal(view, region.as_str()) {
         Removal::None => true,
-        Removal::Merging => kind.is_some_and(kms::is_part_of_merge),
+        Removal::Merging if gives_way_to(view, peers, region) => {
+            command.is_some_and(|command| (kind::KMS..kind::SSM).contains(&command))
+        }
+        Removal::Merging => command.is_some_and(kms::is_part_of_merge),
         Removal::Removed => false,
     }
+}
+
+/// True if this Region lets another one demote its keys during a merge. Two that have removed each other can both have a primary
+/// key, and each merge waits until the other's is demoted. Their names break the tie.
+fn gives_way_to(view: &dyn View, peers: &PeerClusters, region: &Region) -> bool {
+    let Some(Heard::Beat(beat)) = peers.link(region).map(Link::heard) else { return false };
+    beat.has_removed_caller && region.as_str() < cluster::region(view).as_str()
 }
 
 pub(crate) fn register(machine: &mut Machine) {
