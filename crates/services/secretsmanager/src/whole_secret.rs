@@ -14,7 +14,7 @@ use crate::{SecretsError, destroyed_versions};
 use operation::{Call, Fault, ServiceError as _};
 use prost::Message as _;
 use serde_json::{Value, json};
-use state_machine::{AccountId, Refusal, View};
+use state_machine::{AccountId, Key, Refusal, View};
 
 /// A secret. Its value is the version with AWSCURRENT.
 pub struct WholeSecret {
@@ -41,6 +41,10 @@ impl WholeValue for WholeSecret {
 
     fn name(&self) -> &str {
         &self.record.name
+    }
+
+    fn row(&self, account: &AccountId) -> Key {
+        tables::secret_row(account, &self.record.name)
     }
 
     fn guards(&self) -> &Guards {

@@ -5,7 +5,7 @@
 
 use operation::{Call, Fault, Tag};
 use serde_json::Value;
-use state_machine::{Command, Refusal, View};
+use state_machine::{AccountId, Command, Key, Refusal, View};
 use std::collections::{BTreeMap, BTreeSet};
 
 /// A secret or parameter as one view has it.
@@ -26,6 +26,9 @@ pub trait WholeValue: Sized + Send + Sync {
 
     /// Its name.
     fn name(&self) -> &str;
+
+    /// The key of its record.
+    fn row(&self, account: &AccountId) -> Key;
 
     /// What decides who can read its value.
     fn guards(&self) -> &Guards;

@@ -17,7 +17,7 @@ use prost::Message as _;
 use proto::Enumeration as _;
 use secretsmanager::whole_value::{Absence, Ciphertext, Guards, NewVersion, Recreation, Request, ValueKey, WholeValue};
 use serde_json::{Value, json};
-use state_machine::{Arn, Refusal, Timestamp, View, scan_all};
+use state_machine::{AccountId, Arn, Key, Refusal, Timestamp, View, scan_all};
 
 /// A parameter. Its value is the newest version, unless its name has a version number or a label.
 pub struct WholeParameter {
@@ -43,6 +43,10 @@ impl WholeValue for WholeParameter {
 
     fn name(&self) -> &str {
         &self.record.name
+    }
+
+    fn row(&self, account: &AccountId) -> Key {
+        tables::parameter_row(account, &self.record.name)
     }
 
     fn guards(&self) -> &Guards {

@@ -19,7 +19,7 @@ mod values;
 
 pub use merge::{Mode, merge};
 pub use notes::note_copied_rows;
-pub(crate) use notes::rows_of_lost_key;
+pub(crate) use notes::{rows_of_lost_key, rows_of_lost_value};
 pub(crate) use plan::check_manageable;
 pub use plan::{Plan, examine, plan};
 pub use position::Position;

@@ -5,6 +5,7 @@
 use super::position::incarnation;
 use crate::codes::command;
 use crate::messages::{MergedRow, NoteMergedRows};
+use crate::originals::Original;
 use crate::restore::RestoreContext;
 use crate::{Host, RestoreError, limits, tracked_tables};
 use state_machine::{
@@ -40,7 +41,7 @@ pub async fn note_copied_rows(host: &dyn Host, mut rows: Vec<Vec<u8>>) -> Result
 /// The rows of a key, its grants and its aliases. Empty if the source is of the cluster's own incarnation.
 pub(crate) fn rows_of_lost_key(context: &RestoreContext<'_>, key: &kms::SavedKey) -> Vec<Vec<u8>> {
     let past = context.past.local();
-    if incarnation(&*past).id == incarnation(&*context.host.replica().local()).id {
+    if is_own_incarnation(context) {
         return Vec::new();
     }
 
@@ -51,6 +52,23 @@ pub(crate) fn rows_of_lost_key(context: &RestoreContext<'_>, key: &kms::SavedKey
         Some(Vec::from(Key::of(Table::KmsAliases, &context.account).text(&parts.text()?)))
     });
     rows_of(Table::KmsGrants).chain(aliases).chain([key.row()]).collect()
+}
+
+/// The row of a secret or parameter, if lost writes may have created it. After their deletion it would look unchanged.
+pub(crate) fn rows_of_lost_value(context: &RestoreContext<'_>, row: Vec<u8>) -> Vec<Vec<u8>> {
+    let present = context.host.replica().local();
+    let existed_at = |fork| match Original::read(&*present, fork, &row) {
+        Some(original) => original.existed(),
+        None => present.get(&row).is_some(),
+    };
+    if is_own_incarnation(context) || (0..forks::all(&*present).len()).all(existed_at) {
+        return Vec::new();
+    }
+    vec![row]
+}
+
+fn is_own_incarnation(context: &RestoreContext<'_>) -> bool {
+    incarnation(&*context.past.local()).id == incarnation(&*context.host.replica().local()).id
 }
 
 pub(super) async fn store(host: &dyn Host, notes: &NoteMergedRows) -> Result<(), RestoreError> {

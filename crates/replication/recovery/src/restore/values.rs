@@ -6,7 +6,7 @@
 
 use super::guard_comparison::{Difference, Guard, Move, is_in_policies};
 use super::resources::{RestoreContext, Restored, UNCHANGED};
-use crate::RestoreError;
+use crate::{RestoreError, lost_writes};
 use access::Directory as _;
 use base64::Engine as _;
 use base64::engine::general_purpose::STANDARD as BASE64;
@@ -62,6 +62,11 @@ impl RestoreContext<'_> {
     ) -> Result<Restored, RestoreError> {
         let comparison = self.compare::<V>(id, Absence::Deleted).await?;
         let needs_new_version = matches!(&comparison.step, Step::Recreate(recreation) if recreation.needs_new_version);
+        let rows = lost_writes::rows_of_lost_value(self, comparison.saved.row(&self.account).into());
+        if ignores_guards || check_guarded(&comparison.differences).is_ok() {
+            lost_writes::note_copied_rows(self.host, rows).await?;
+        }
+
         let restored = self.write(comparison, ignores_guards).await?;
         if needs_new_version {
             let written = self.write(self.compare::<V>(id, Absence::Deleted).await?, ignores_guards).await;
