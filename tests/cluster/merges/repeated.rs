@@ -5,6 +5,7 @@ use super::sites::{FIRST, NORTH, Report, Sites};
 use anyhow::{Context as _, Result, ensure};
 use serde_json::{Value, json};
 use tests::ACCOUNT;
+use tests::chaos::shim::Faults;
 
 /// A key policy that allows everything to these principals, such as `user/bob`.
 fn policy_for(names: &[&str]) -> String {
@@ -107,4 +108,47 @@ async fn a_later_file_names_a_permission_that_the_operator_has_repeated() -> Res
     // Otherwise the row would equal the earlier file's, and the merge would narrow the policy by itself.
     sites.call("kms:UpdateKeyDescription", json!({ "KeyId": key, "Description": "by hand" })).await?;
     sites.merge()?.leaves(&["policy of key", ": description, policy"])
+}
+
+#[tokio::test(flavor = "multi_thread")]
+async fn the_lost_deletion_of_a_value_that_was_restored_by_hand_is_named() -> Result<()> {
+    let mut sites = Sites::start()?;
+    sites.cut_off().await?;
+    sites.call("ssm:PutParameter", parameter("leaked")).await?;
+    for name in ["deleted", "kept"] {
+        sites.call("secretsmanager:CreateSecret", json!({ "Name": name })).await?;
+        sites.put_secret(name, "first").await?;
+    }
+    let earlier = sites.cluster.directory().join("earlier").display().to_string();
+    sites.cluster.operator(FIRST, &["snapshot", "save", &earlier])?;
+
+    let deletion = json!({ "SecretId": "deleted", "ForceDeleteWithoutRecovery": true });
+    sites.call("secretsmanager:DeleteSecret", deletion).await?;
+    sites.call("ssm:DeleteParameter", json!({ "Name": "/db" })).await?;
+    sites.promote()?;
+
+    for (kind, name) in [("--parameter", "/db"), ("--secret", "deleted"), ("--secret", "kept")] {
+        sites.cluster.operator(FIRST, &["restore", kind, name, "--from", &earlier])?;
+    }
+    sites.merge()?.leaves(&["/db: it was deleted", "secret deleted"])
+}
+
+#[tokio::test(flavor = "multi_thread")]
+async fn a_lost_ca_is_named_although_the_previous_one_has_a_later_date() -> Result<()> {
+    let mut sites = Sites::start()?;
+    let cluster = &mut sites.cluster;
+    let clock = Faults::new(&cluster.directory().join("clock"), &cluster.zones()[FIRST].data)?;
+    cluster.environment(FIRST).extend(clock.environment());
+    cluster.kill(FIRST)?;
+    clock.shift_clock(120_000);
+    cluster.run(FIRST)?;
+    cluster.wait_ready(FIRST)?;
+    cluster.operator(FIRST, &["rotate-ca"])?;
+    clock.shift_clock(0);
+
+    sites.cut_off().await?;
+    // The command waits in vain for the standby's new key, and says so. The CA is replaced all the same.
+    let _ = sites.cluster.operator(FIRST, &["rotate-ca"]);
+    sites.promote()?;
+    sites.merge()?.leaves(&["rotate-ca"])
 }

@@ -14,6 +14,7 @@ struct Node {
     row: Vec<u8>,
     id: u64,
     name: String,
+    public_key_hash: Vec<u8>,
     admitted_at: u64,
     /// 0 for a member.
     removed_at: u64,
@@ -52,6 +53,13 @@ pub(super) fn lost_changes(histories: &Histories<'_>) -> Vec<Item> {
     items
 }
 
+/// True if the cluster knows each member of the lost history, by the key that it has there.
+pub(super) fn have_same_keys(histories: &Histories<'_>) -> bool {
+    let ours = all(histories.present);
+    let is_known = |lost: &Node| ours.iter().any(|node| node.is(lost) && node.public_key_hash == lost.public_key_hash);
+    members(&all(histories.past)).all(is_known)
+}
+
 fn members(nodes: &[Node]) -> impl Iterator<Item = &Node> {
     nodes.iter().filter(|node| node.removed_at == 0)
 }
@@ -64,6 +72,7 @@ fn all(view: &dyn View) -> Vec<Node> {
             row,
             id: fields.number("node_id"),
             name: fields.text("name"),
+            public_key_hash: fields.bytes("public_key_hash").to_vec(),
             admitted_at: fields.number("admitted_at"),
             removed_at: fields.number("removed_at"),
             replaces: fields.number("replaces"),

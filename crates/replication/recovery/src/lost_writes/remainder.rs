@@ -6,7 +6,7 @@ use super::change::{Change, REVOCABLE};
 use super::histories::Histories;
 use super::plan::{Item, Step};
 use super::principals::LapsedPrincipals;
-use super::{labels, values};
+use super::{labels, nodes, values};
 use crate::fields::Fields;
 use crate::tracked_tables::{self, Meaning};
 use access::quota::Quota;
@@ -151,9 +151,9 @@ impl Remainder<'_> {
             // Material is sealed again under the cluster's keyring. Deleted material has no bytes.
             (Table::KmsMaterial, "sealed") => lost.bytes(path).is_empty() == own.bytes(path).is_empty(),
             (Table::Settings, "newest_epoch") | (Table::KmsKeyStores, "revision") => has_caught_up,
-            // A restore makes a new CA before it records its fork, so no original shows that.
+            // Without an original, the nodes tell: a rotation gives each of them a new key.
             (Table::Settings, "ca_certificate") => {
-                is_renewed || issued_at(own.bytes(path)) >= issued_at(lost.bytes(path))
+                is_renewed || (change.original.is_none() && nodes::have_same_keys(self.histories))
             }
             (Table::AuditTrails, "public_key" | "replaced") => {
                 is_renewed || own.messages("replaced").count() >= lost.messages("replaced").count()
@@ -212,12 +212,6 @@ fn has_key_at_risk(change: &Change) -> bool {
 fn permits_anything(present: &dyn View, change: &Change) -> bool {
     let (Some(account), Some(value)) = (&change.account, &change.present) else { return false };
     !iam::row_permissions::of_credential(present, account, &(change.row.clone(), value.clone())).is_empty()
-}
-
-/// In seconds since the Unix epoch.
-fn issued_at(certificate: &[u8]) -> Option<i64> {
-    let (_, certificate) = x509_parser::parse_x509_certificate(certificate).ok()?;
-    Some(certificate.validity().not_before.timestamp())
 }
 
 fn is_logging(trail: &Fields) -> bool {

@@ -4,7 +4,7 @@
 use crate::base::messages::v1::{IncarnationRecord, NodeRecord, RestoreCluster, RestoreClusterReply};
 use crate::state::peers::records::{self, command, node_key, refusal};
 use crate::state::{isolation, succession};
-use state_machine::{Applied, Command, Key, NodeId, Refusal, Table, Timestamp, View, Writes, cluster, forks};
+use state_machine::{Applied, Command, Key, NodeId, Overlay, Refusal, Table, Timestamp, View, Writes, cluster, forks};
 
 impl Command for RestoreCluster {
     const KIND: u32 = command::RESTORE_CLUSTER;
@@ -37,7 +37,13 @@ impl Command for RestoreCluster {
             ..IncarnationRecord::default()
         };
         if self.records_fork {
-            forks::begin(view, &mut writes, at, succession::incarnation(view).id, self.log_end);
+            let mut fork = Writes::new();
+            forks::begin(view, &mut fork, at, succession::incarnation(view).id, self.log_end);
+            // The new CA is the first change after the fork, so a merge can tell it from a lost one.
+            let mut forked = Overlay::new(view);
+            forked.push(fork.clone());
+            recovery::originals::keep(&forked, at, &mut writes);
+            writes.extend(fork);
         }
         if self.is_copy {
             isolation::begin(&mut writes);
