@@ -5,9 +5,12 @@ use client::{CallError, Client};
 use serde::Serialize;
 use serde_json::{Value, json};
 use std::process::ExitCode;
+use std::time::Duration;
 
 /// The exit code while another Region may lack a revocation.
 const UNCONFIRMED: u8 = 3;
+/// The longest that the question before a revocation delays it.
+const QUESTION_TIMEOUT: Duration = Duration::from_secs(2);
 
 /// Another Region that shares the identities.
 #[derive(Serialize)]
@@ -39,18 +42,35 @@ pub(crate) async fn ask(client: &Client) -> Result<Vec<OtherRegion>, CallError> 
     Ok(response["Regions"].as_array().into_iter().flatten().map(read).collect())
 }
 
-/// Prints where a revocation has arrived, and returns the command's exit code.
-pub(crate) async fn report(client: &Client) -> ExitCode {
-    let is_doubtful = match ask(client).await {
-        Ok(regions) => {
-            regions.iter().for_each(|region| output::note(&region.describe()));
-            regions.iter().any(|region| region.doubt.is_some())
-        }
-        Err(cause) => {
-            output::note(&format!("Other Regions were not checked: {cause}"));
-            // An older node rejects the call, and so does any node after callers have revoked their own session.
-            matches!(cause, CallError::NoAnswer(_))
-        }
-    };
-    if is_doubtful { UNCONFIRMED.into() } else { ExitCode::SUCCESS }
+/// Reports a revocation. It begins before the change, because callers who revoke their own session cannot ask afterwards.
+pub(crate) struct Confirmation<'a> {
+    client: &'a Client,
+    /// True if there is no other Region, or if the node is of a release without confirmations.
+    has_none_to_ask: bool,
+}
+
+impl<'a> Confirmation<'a> {
+    pub(crate) async fn begin(client: &'a Client) -> Self {
+        let has_none_to_ask = match tokio::time::timeout(QUESTION_TIMEOUT, ask(client)).await {
+            Ok(Ok(regions)) => regions.is_empty(),
+            Ok(Err(cause)) => cause.is("UnknownOperation"),
+            Err(_elapsed) => false,
+        };
+        Self { client, has_none_to_ask }
+    }
+
+    /// Prints where the revocation has arrived, and returns the command's exit code.
+    pub(crate) async fn report(self) -> ExitCode {
+        let is_doubtful = match ask(self.client).await {
+            Ok(regions) => {
+                regions.iter().for_each(|region| output::note(&region.describe()));
+                regions.iter().any(|region| region.doubt.is_some())
+            }
+            Err(cause) => {
+                output::note(&format!("Other Regions were not checked: {cause}"));
+                !self.has_none_to_ask && !cause.is("UnknownOperation")
+            }
+        };
+        if is_doubtful { UNCONFIRMED.into() } else { ExitCode::SUCCESS }
+    }
 }

@@ -316,3 +316,13 @@ async fn identities(root: &Client) -> Result<[Value; 3]> {
         root.call("iam", "ListAccessKeys", &json!({"UserName": "ann"})).await?,
     ])
 }
+
+#[tokio::test(flavor = "multi_thread")]
+async fn a_caller_who_cannot_ask_after_a_revocation_gets_no_success() -> Result<()> {
+    let mut regions = Regions::start(None).await?;
+    regions.wait_for(&regions.user("ann").await?, "allowed").await?;
+    ensure!(regions.copy.terminate(0)?);
+    let revoked = regions.revoke_own_session().await?;
+    ensure!(revoked.code == Some(3) && revoked.notes.contains("were not checked"), "{revoked:?}");
+    Ok(())
+}

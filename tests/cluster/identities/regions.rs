@@ -100,10 +100,29 @@ impl Regions {
         command.env("AWS_ACCESS_KEY_ID", &self.root.0).env("AWS_SECRET_ACCESS_KEY", &self.root.1);
         run(command.env_remove("AWS_SESSION_TOKEN"))
     }
-}
 
-pub(super) fn one_node(region: &'static str, program: Option<PathBuf>) -> Result<Cluster> {
-    Cluster::start_with(Options { nodes: 1, region, program, ..Options::default() })
+    /// A new session at the home revokes the sessions of its own role.
+    pub async fn revoke_own_session(&self) -> Result<Ran> {
+        let policy = |statement: Value| json!({"Version": "2012-10-17", "Statement": [statement]}).to_string();
+        let trust = policy(json!({"Effect": "Allow", "Principal": {"AWS": "*"}, "Action": "sts:AssumeRole"}));
+        let role = self.iam("CreateRole", json!({"RoleName": "admin", "AssumeRolePolicyDocument": trust})).await?;
+        let all = policy(json!({"Effect": "Allow", "Action": "*", "Resource": "*"}));
+        self.iam("PutRolePolicy", json!({"RoleName": "admin", "PolicyName": "all", "PolicyDocument": all})).await?;
+        let request = json!({"RoleArn": role["Role"]["Arn"], "RoleSessionName": "own"});
+        let session = client(&self.home, &self.user("admin").await?).call("sts", "AssumeRole", &request).await?;
+
+        let mut command = Command::new(program());
+        command.args(["sessions", "revoke", "--role", "admin"]);
+        command.args(["--endpoint", &self.home.zones()[0].endpoint, "--region", self.home.region()]);
+        for (variable, member) in [
+            ("AWS_ACCESS_KEY_ID", "AccessKeyId"),
+            ("AWS_SECRET_ACCESS_KEY", "SecretAccessKey"),
+            ("AWS_SESSION_TOKEN", "SessionToken"),
+        ] {
+            command.env(variable, session["Credentials"][member].as_str().unwrap_or_default());
+        }
+        run(&mut command)
+    }
 }
 
 pub(super) fn root_key(cluster: &Cluster) -> Key {

@@ -26,6 +26,7 @@ pub(super) async fn run(arguments: &AccessChange) -> Result<ExitCode> {
         stored.with_context(|| format!("the {subject} does not exist. Use the same options as for `grant`"))?;
     let policies = granted_policies(&account, &subject, &grants).await?;
 
+    let confirmation = other_regions::Confirmation::begin(&account.client).await;
     for policy in &policies {
         if arguments.dry_run {
             output::note(&format!("Would detach {} from the {subject}.", policy.name));
@@ -34,7 +35,7 @@ pub(super) async fn run(arguments: &AccessChange) -> Result<ExitCode> {
             output::note(&format!("Detached {} from the {subject}.", policy.name));
         }
     }
-    let code = if arguments.dry_run { ExitCode::SUCCESS } else { other_regions::report(&account.client).await };
+    let code = if arguments.dry_run { ExitCode::SUCCESS } else { confirmation.report().await };
 
     // A real run plans no change, so that it reports the state that it has left, with any concurrent grant.
     let detached: &[Policy] = if arguments.dry_run { &policies } else { &[] };

@@ -28,8 +28,9 @@ pub async fn sso(command: args::Sso) -> Result<ExitCode> {
         args::Sso::Disconnect { url, caller } => {
             let request = DeleteSignInProviderRequest { url: Some(url) };
             let client = caller.client()?;
+            let confirmation = other_regions::Confirmation::begin(&client).await;
             response(client.sign_in().delete_sign_in_provider(request).await)?;
-            Ok(other_regions::report(&client).await)
+            Ok(confirmation.report().await)
         }
     }
 }
@@ -48,9 +49,10 @@ pub async fn sessions(args::Sessions::Revoke { person, role, caller }: args::Ses
             .to_owned(),
     };
 
+    let confirmation = other_regions::Confirmation::begin(&client).await;
     response(client.sign_in().revoke_sessions(RevokeSessionsRequest { person, role_name: role }).await)?;
     output::note(&summary);
-    Ok(other_regions::report(&client).await)
+    Ok(confirmation.report().await)
 }
 
 /// The sign-ins and the IAM user that match `person`.
