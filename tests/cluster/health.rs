@@ -2,3 +2,4 @@
 
 mod deleted_files;
 mod links;
+mod standby_sync;
