@@ -41,14 +41,11 @@ async fn stacks_of_a_release_need_their_password_once() -> Result<()> {
     for kind in KINDS {
         update_stable_stack(&Login::new(&root, "stable", kind)).await?;
 
-        // Version 0.2.0 records neither the state before an update, nor which secrets a request has supplied.
-        let [rolled_back, executed] = match level {
-            2 => [("UPDATE_ROLLBACK_FAILED", "second"), (ROLLED_BACK, "first")],
-            _ => [(ROLLED_BACK, "first"), (UPDATED, "second")],
-        };
+        // Version 0.2.0 does not record the state before an update.
+        let rolled_back = if level == 2 { ("UPDATE_ROLLBACK_FAILED", "second") } else { (ROLLED_BACK, "first") };
         Login::new(&root, "failed", kind).check("RollbackStack", json!({}), rolled_back).await?;
         let planned = Login::new(&root, "planned", kind);
-        planned.check("ExecuteChangeSet", json!({"ChangeSetName": "plan"}), executed).await?;
+        planned.check("ExecuteChangeSet", json!({"ChangeSetName": "plan"}), (UPDATED, "second")).await?;
     }
     Ok(())
 }
