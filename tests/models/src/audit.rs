@@ -148,7 +148,7 @@ impl Model for Audit {
                 actions.push(Action::Crash(id));
                 actions.extend(node.disk.blocks.keys().map(|number| Action::Damage(id, *number)));
             }
-            let is_copying = state.delayed.as_ref().is_some_and(|open| (open.keeper, open.peer) == (id, WRITER));
+            let is_copying = state.delayed.as_ref().is_some_and(|open| open.keeper == id && open.peer == WRITER);
             if state.is_writer_removed && !node.has_dismissed_writer && !is_copying {
                 actions.push(Action::Dismiss(id));
             }

@@ -150,12 +150,10 @@ impl Store {
             self.clean_damaged_files()?;
         }
 
-        let (file, offset) = match self.entries_below(number).last() {
-            Some(previous) if previous.number + 1 == number && self.has_room_after(previous) => {
-                (previous.file, previous.end())
-            }
-            _ => (number, 0),
-        };
+        let previous = self.entries_below(number).last();
+        let previous = previous.filter(|previous| previous.number + 1 == number && self.has_room_after(previous));
+        let file = previous.map_or(number, |previous| previous.file);
+        let offset = previous.map_or(0, Entry::end);
         self.write_at(file, offset, block)?;
 
         let link = head.link();

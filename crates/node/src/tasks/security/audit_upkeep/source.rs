@@ -166,12 +166,12 @@ impl Source {
     async fn copy(&mut self, trail: &TrailName, request: CopyAuditTrailRequest) -> Result<Copied, NodeError> {
         let CopyAuditTrailRequest { block: number, offset, .. } = request;
         let CopyAuditTrailResponse { blocks, lines, .. } = self.ask(request).await?;
-        let (piece, copied) = match (blocks.is_empty(), lines.is_empty()) {
-            (true, true) => return Ok(Copied::Nothing),
-            (true, false) => (Piece::Lines { number, offset, lines }, Copied::Lines),
-            (false, _) => (Piece::Blocks(blocks), Copied::Blocks),
-        };
+        if blocks.is_empty() && lines.is_empty() {
+            return Ok(Copied::Nothing);
+        }
 
+        let copied = if blocks.is_empty() { Copied::Lines } else { Copied::Blocks };
+        let piece = if blocks.is_empty() { Piece::Lines { number, offset, lines } } else { Piece::Blocks(blocks) };
         self.on_disk(trail, move |archive, trail| archive.copy(trail, &piece)).await?;
         Ok(copied)
     }
