@@ -15,6 +15,14 @@ from waiting import wait_for
 
 AXE = pathlib.Path(os.environ["LOCKSTEP_TEST_NODE_MODULES"]) / "axe-core/axe.min.js"
 NESTED = '{"db":{"host":"a","port":5432},"key":"one\\ntwo","id":1.10}'
+#: Adds a node's warning of lost audit records to each response, until `window.realFetch` is put back.
+ADD_AUDIT_LOSS = """
+window.realFetch = window.fetch;
+window.fetch = async (...request) => {
+  const { body, status } = await window.realFetch(...request);
+  return new Response(body, { status, headers: { 'x-lockstep-audit-loss': 'audit trail 1-a lacks block 2' } });
+};
+"""
 secrets, ssm, iam = map(make_client, ["secretsmanager", "ssm", "iam"])
 
 
@@ -260,6 +268,18 @@ def test_readers_are_listed_without_the_calls_of_the_console(user, unique, kind)
         user.check("events")
         user.press("Show the console’s metadata calls")
         user.sees("DescribeSecret")
+
+
+def test_searches_warn_of_lost_audit_records(user, unique):
+    secrets.create_secret(Name=unique, SecretString="x")
+    user.run(ADD_AUDIT_LOSS)
+    try:
+        for path in ("trail", f"secrets/{unique}/readers"):
+            user.open(path)
+            user.sees("Events may be missing: audit trail 1-a lacks block 2.")
+        assert "Nobody has read" not in user.one("main").text
+    finally:
+        user.run("window.fetch = window.realFetch")
 
 
 def test_a_database_login_is_stored_with_its_rotation_and_a_failure_is_shown(user, unique, closed_port):

@@ -61,7 +61,7 @@ struct Outgoing<'a> {
 impl Client {
     /// Calls an operation of the service with this signing name, such as `kms`. The call takes effect at most once, even if it is
     /// sent to several nodes. A throttled call is sent again after a pause. Lockstep's own operations, such as WriteValues, have the
-    /// signing name `lockstep`.
+    /// signing name `lockstep`. A page of LookupEvents that may lack lost records has the additional member `AuditLoss`.
     ///
     /// # Errors
     /// [`CallError`]
@@ -159,8 +159,14 @@ impl Shared {
         let channel = channel.ready().await.map_err(unreachable)?;
         let response = channel.call(request).await.map_err(unreachable)?;
         let status = response.status();
+        let audit_loss = response.headers().get("x-lockstep-audit-loss").cloned();
         let body = Limited::new(response.into_body(), bytes_max).collect().await.map_err(truncated)?.to_bytes();
-        read(status, &body)
+
+        let mut members = read(status, &body)?;
+        if let Some(loss) = audit_loss {
+            members["AuditLoss"] = String::from_utf8_lossy(loss.as_bytes()).into();
+        }
+        Ok(members)
     }
 }
 

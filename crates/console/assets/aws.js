@@ -148,6 +148,8 @@ async function send(service, region, headers, body, invocation, attempt, signal)
     Object.assign(all, { 'amz-sdk-invocation-id': invocation, 'amz-sdk-request': `attempt=${attempt}` });
     const response = await fetch('/', { method: 'POST', headers: all, body, signal, credentials: 'omit', cache: 'no-store' });
     const value = await response.json().catch(() => ({}));
+    const loss = response.headers.get('x-lockstep-audit-loss');
+    if (loss) value.AuditLoss = loss;
     if (response.ok) return { response, value: unwrapped(value) };
     const error = value.Error ?? value;
     const code = (error.Code ?? error.__type ?? `HTTP ${response.status}`).split('#').pop();

@@ -1,6 +1,7 @@
 // The tab "Readers" of a secret or parameter: who can read its value, and who has read it by the event history.
 
 import { whoCanRead } from './access_who.js';
+import { lossWarning } from './audit_loss.js';
 import { call } from './aws.js';
 import { button, callerOf, h, moment, problem, show, table, time, wide } from './ui.js';
 
@@ -32,6 +33,8 @@ async function pastReaders(arn, isRead) {
   let NextToken;
   /** @type {number | undefined} */
   let since;
+  /** @type {string | undefined} */
+  let loss;
   const readPage = async () => {
     const input = { LookupAttributes: [{ AttributeKey: 'ResourceName', AttributeValue: arn }], MaxResults: 50, NextToken };
     const page = await call('cloudtrail', 'LookupEvents', input, { quiet: Boolean(NextToken) });
@@ -41,12 +44,14 @@ async function pastReaders(arn, isRead) {
       since = event.EventTime;
     }
     NextToken = page.NextToken;
+    loss ??= page.AuditLoss;
   };
   const list = h('div', {});
   const status = h('p', { class: 'muted', role: 'status', tabindex: '-1' });
   /** @param {boolean} isSearching */
   const draw = (isSearching) => {
-    list.replaceChildren(readers.size ? tableOf(readers) : h('p', {}, NextToken ? 'No reads so far.' : 'Nobody has read the value.'));
+    list.replaceChildren(readers.size ? tableOf(readers) : h('p', {}, NextToken || loss ? 'No reads so far.' : 'Nobody has read the value.'));
+    if (loss) list.prepend(lossWarning(loss));
     const range = NextToken ? ['Earlier events are not counted yet.', ...(since ? [' The oldest so far: ', moment(since)] : [])] : ['All events of the last 90 days that the cluster keeps are counted.'];
     status.replaceChildren(...(isSearching ? ['Searching…'] : range));
     if (!NextToken && document.activeElement === earlier) status.focus();

@@ -1,5 +1,6 @@
 // The event history: who did what, and when. It is searched like CloudTrail's.
 
+import { lossWarning } from './audit_loss.js';
 import { call } from './aws.js';
 import { button, callerOf, check, empty, field, form, h, head, link, moment, show, to } from './ui.js';
 
@@ -67,6 +68,12 @@ function eventList(earlier, isAskedFor) {
   const own = check('Show the console’s metadata calls', 'console', { onchange: () => update() });
   const hiddenCount = h('span', { class: 'muted' });
   const options = h('div', { class: 'row' }, own, hiddenCount);
+  const warning = h('div', { hidden: true });
+  const warn = ({ AuditLoss }) => {
+    if (!AuditLoss || !warning.hidden) return;
+    warning.replaceChildren(lossWarning(AuditLoss));
+    warning.hidden = false;
+  };
   const shownCount = () => list.querySelectorAll(':scope > :not([hidden])').length;
   const entries = ({ Events = [] }) => Events.filter(({ CloudTrailEvent }) => !known.has(CloudTrailEvent) && known.add(CloudTrailEvent)).map(entry);
   const update = () => {
@@ -80,6 +87,7 @@ function eventList(earlier, isAskedFor) {
     events.hidden = !nothing.hidden;
   };
   const append = (page) => {
+    warn(page);
     list.append(...entries(page));
     next = page.NextToken;
     update();
@@ -95,15 +103,17 @@ function eventList(earlier, isAskedFor) {
     }
   };
   const prepend = (page) => {
+    warn(page);
     list.prepend(...entries(page));
     update();
   };
   const replace = (page) => {
     known.clear();
+    warning.hidden = true;
     list.replaceChildren();
     return fill(page);
   };
-  return { place: h('div', { class: 'stack' }, options, events, nothing, more), prepend, replace };
+  return { place: h('div', { class: 'stack' }, warning, options, events, nothing, more), prepend, replace };
 }
 
 async function watch(place, isOn, look) {

@@ -19,6 +19,7 @@ pub(crate) const FILES: &[(&str, &str, &str)] = files! {
     "document.css": STYLE,
     "icon.svg": "image/svg+xml",
     "app.js": SCRIPT,
+    "audit_loss.js": SCRIPT,
     "aws.js": SCRIPT,
     "focus.js": SCRIPT,
     "may.js": SCRIPT,

@@ -4,6 +4,7 @@ use super::{TIMEOUT, audit, client, encrypt, new_key, recorded_encryptions, upgr
 use crate::offboard_upgrade::run;
 use crate::upgrade::released_cluster;
 use anyhow::{Context as _, Result, ensure};
+use proto::cloudtrail::v1::LookupEventsRequest;
 use rustix::process::Signal;
 use serde_json::json;
 use std::fs;
@@ -54,6 +55,7 @@ async fn a_lost_block_fails_every_reader_until_its_loss_is_accepted() -> Result<
     check_search(&cluster, 0, &key, &["2-later"]).await?;
 
     // The loss stays visible.
+    check_named_loss(&cluster, "lacks block").await?;
     ensure!(!audit(&["verify"], &data)?.status.success());
     let exported = audit(&export, &file)?;
     let warns = String::from_utf8_lossy(&exported.stderr).contains("accepted the loss");
@@ -64,6 +66,25 @@ async fn a_lost_block_fails_every_reader_until_its_loss_is_accepted() -> Result<
     let names_the_loss = String::from_utf8_lossy(&report.stdout).contains("audit records are lost");
     ensure!(report.status.code() == Some(3) && names_the_loss, "{report:?}");
     Ok(())
+}
+
+#[tokio::test(flavor = "multi_thread")]
+async fn lookup_events_names_a_damaged_unsigned_record() -> Result<()> {
+    let mut cluster = Cluster::start_with(Options { nodes: 1, ..Options::default() })?;
+    let data = cluster.zones()[0].data.clone();
+    sign(&mut cluster, 0, "signed").await?;
+    let complete = cluster.client_at(0).call("cloudtrail", "LookupEvents", &json!({})).await?;
+    ensure!(complete.get("AuditLoss").is_none(), "{complete}");
+
+    cluster.kill(0)?;
+    for entry in fs::read_dir(data.join("audit").join(own_trail(&data)?))? {
+        let path = entry?.path();
+        if path.extension().is_some_and(|extension| extension == "journal") {
+            fs::write(&path, fs::read_to_string(&path)?.replacen(':', ";", 1))?;
+        }
+    }
+    start(&mut cluster, 0)?;
+    check_named_loss(&cluster, "were damaged").await
 }
 
 #[tokio::test(flavor = "multi_thread")]
@@ -181,6 +202,22 @@ async fn check_search(cluster: &Cluster, number: usize, key: &str, expected: &[&
     let found =
         until_async("a search succeeds", TIMEOUT, || async { recorded_encryptions(&node, key).await.ok() }).await?;
     ensure!(found == expected, "node {number} finds {found:?}");
+    Ok(())
+}
+
+/// LookupEvents names a loss in both protocols, and so does an access history.
+async fn check_named_loss(cluster: &Cluster, expected: &str) -> Result<()> {
+    let node = cluster.client_at(0);
+    let page = node.call("cloudtrail", "LookupEvents", &json!({})).await?;
+    ensure!(page["AuditLoss"].as_str().is_some_and(|loss| loss.contains(expected)), "{}", page["AuditLoss"]);
+
+    let search = || async { node.cloudtrail().lookup_events(LookupEventsRequest::default()).await.ok() };
+    let response = until_async("a search is not throttled", TIMEOUT, search).await?;
+    let loss = response.metadata().get("x-lockstep-audit-loss").context("gRPC names no loss")?;
+    ensure!(loss.to_str()?.contains(expected), "{loss:?}");
+
+    let history = run(cluster, 0, &["access", "history", "--person", "ann"])?;
+    ensure!(String::from_utf8_lossy(&history.stderr).contains(expected), "{history:?}");
     Ok(())
 }
 

@@ -9,6 +9,9 @@ use access_history::{History, Row};
 use anyhow::{Context as _, Result, ensure};
 use serde_json::json;
 
+/// The beginning of the warning about lost records. Nodes use the same one.
+pub(super) const LOST_RECORDS: &str = "the history may be incomplete";
+
 pub(super) async fn run(arguments: &AccessHistory) -> Result<()> {
     let person = &arguments.person;
     ensure!(!person.is_empty(), "--person is empty");

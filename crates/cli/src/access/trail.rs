@@ -1,6 +1,7 @@
 //! A person's history at a node without GetAccessHistory: by LookupEvents, and the lists of versions.
 
 use super::account::{Account, entries, text};
+use super::history::LOST_RECORDS;
 use super::scope::is_word;
 use crate::progress;
 use crate::values::pages;
@@ -23,7 +24,7 @@ const PERSON_CHARS_MAX: usize = 64;
 pub(super) async fn history(account: &Account, person: &str) -> Result<History> {
     let client = &account.client;
     let mut activity = Activity::new(person, &account.id);
-    visit_calls(client, names_in_records(client, person).await, &mut activity).await?;
+    let losses = visit_calls(client, names_in_records(client, person).await, &mut activity).await?;
 
     let stored = stored_values(account, &activity).await;
     let mut history = History::of_pages([activity.into_history(|_, arn, _| stored[arn].clone())]);
@@ -32,6 +33,7 @@ pub(super) async fn history(account: &Account, person: &str) -> Result<History> 
     history.warnings.insert(
         "searched by LookupEvents, which misses the calls under a later name of the user. A changed value counts as unknown".to_owned(),
     );
+    history.warnings.extend(losses.iter().map(|loss| format!("{LOST_RECORDS}: {loss}")));
     Ok(history)
 }
 
@@ -54,11 +56,13 @@ fn source_identity(person: &str) -> String {
     allowed.chars().take(PERSON_CHARS_MAX - suffix.len()).chain(suffix.chars()).collect()
 }
 
-async fn visit_calls(client: &Client, names: BTreeSet<String>, activity: &mut Activity) -> Result<()> {
+/// Returns the losses of records that the node has named.
+async fn visit_calls(client: &Client, names: BTreeSet<String>, activity: &mut Activity) -> Result<BTreeSet<String>> {
     let _line = progress::waiting("searching the audit trail");
     let mut search = Search::new(Person { names: names.clone(), id: None }, Source::LookupEvents);
     // The search for one of `names` has counted all calls of these sessions.
     let mut searched_keys: HashSet<String> = HashSet::new();
+    let mut losses = BTreeSet::new();
 
     loop {
         let mut visited = HashSet::new();
@@ -71,7 +75,7 @@ async fn visit_calls(client: &Client, names: BTreeSet<String>, activity: &mut Ac
                 Term::Id(_) => unreachable!("a search by LookupEvents has no ids"),
             };
             let request = json!({"LookupAttributes": [{"AttributeKey": key, "AttributeValue": value}]});
-            let mut lookup = Lookup { client, request: Some(request) };
+            let mut lookup = Lookup::new(client, request);
             while let Some(records) = lookup.next_page().await? {
                 for record in records.iter().filter(|record| visited.insert(record.id())) {
                     search.visit(record, activity);
@@ -80,9 +84,10 @@ async fn visit_calls(client: &Client, names: BTreeSet<String>, activity: &mut Ac
                     searched_keys.extend(records.iter().filter_map(Record::access_key_id).map(str::to_owned));
                 }
             }
+            losses.extend(lookup.losses);
         }
         if !search.next_round() {
-            return Ok(());
+            return Ok(losses);
         }
     }
 }
@@ -148,7 +153,7 @@ async fn beginning(client: &Client, known: Timestamp) -> Result<Timestamp> {
 
 /// The time of some record up to `end`, which is in seconds since 1970. `None` if there is no such record.
 async fn time_of_a_record(client: &Client, end: Option<i64>) -> Result<Option<Timestamp>> {
-    let mut lookup = Lookup { client, request: Some(json!({"EndTime": end})) };
+    let mut lookup = Lookup::new(client, json!({"EndTime": end}));
     while let Some(records) = lookup.next_page().await? {
         if let Some(record) = records.last() {
             return Ok(Some(record.time()));
@@ -162,12 +167,19 @@ struct Lookup<'a> {
     client: &'a Client,
     /// `None` after the last page.
     request: Option<Value>,
+    /// The lost records that the pages so far may lack.
+    losses: BTreeSet<String>,
 }
 
-impl Lookup<'_> {
+impl<'a> Lookup<'a> {
+    fn new(client: &'a Client, request: Value) -> Self {
+        Self { client, request: Some(request), losses: BTreeSet::new() }
+    }
+
     async fn next_page(&mut self) -> Result<Option<Vec<Record>>> {
         let Some(mut request) = self.request.take() else { return Ok(None) };
         let page = self.client.call("cloudtrail", "LookupEvents", &request).await?;
+        self.losses.extend(page["AuditLoss"].as_str().map(str::to_owned));
         if page["NextToken"].is_string() {
             request["NextToken"] = page["NextToken"].clone();
             self.request = Some(request);

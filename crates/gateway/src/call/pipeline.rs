@@ -38,6 +38,8 @@ pub(crate) struct Reply {
     pub outcome: Result<Bytes, Failure>,
     /// The denials of policies that are not enforced.
     pub soft_denials: Vec<String>,
+    /// The lost records that a search of the audit trails might have found.
+    pub audit_loss: Option<String>,
     /// The call, if its response is a stream that continues.
     pub call: Option<Box<Call>>,
 }
@@ -113,12 +115,13 @@ impl Gateway {
             audit.measure(&**meter, &raw.target, outcome.as_ref().err(), elapsed);
         }
 
+        let audit_loss = audit.audit_loss();
         let AuditData { caller, soft_denials, .. } = audit;
         let call = match &caller {
             Caller::Authenticated(call) if grpc::is_stream(&raw.target) => Some(Box::new(call.clone())),
             _ => None,
         };
-        Ok(Reply { request_id: caller.into_request_id(), target: raw.target, outcome, soft_denials, call })
+        Ok(Reply { request_id: caller.into_request_id(), target: raw.target, outcome, soft_denials, audit_loss, call })
     }
 
     /// Authenticates, admits and executes a call. Returns the response twice: in the form of the request, and for the audit record.

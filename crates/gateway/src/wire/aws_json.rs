@@ -97,6 +97,7 @@ pub(super) fn http_response(reply: Reply, content_type: &'static str) -> Respons
     *response.status_mut() = status;
     headers::insert(response.headers_mut(), content_type, &reply.request_id);
     headers::insert_soft_denials(response.headers_mut(), &reply.soft_denials);
+    headers::insert_audit_loss(response.headers_mut(), reply.audit_loss.as_deref());
     if status == StatusCode::REQUEST_TIMEOUT {
         response.headers_mut().insert(header::CONNECTION, HeaderValue::from_static("close"));
     }

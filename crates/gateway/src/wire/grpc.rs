@@ -128,6 +128,7 @@ pub(super) fn http_response(reply: Reply) -> Response<Body> {
     response.headers_mut().insert("grpc-accept-encoding", HeaderValue::from_static("identity,gzip"));
     headers::insert_request_id(response.headers_mut(), &reply.request_id);
     headers::insert_soft_denials(response.headers_mut(), &reply.soft_denials);
+    headers::insert_audit_loss(response.headers_mut(), reply.audit_loss.as_deref());
     response
 }
 
@@ -219,6 +220,7 @@ mod tests {
             target: WATCH,
             outcome: Err(failure),
             soft_denials: Vec::new(),
+            audit_loss: None,
             call: None,
         };
         let response = http_response(reply);

@@ -26,3 +26,10 @@ pub(crate) fn insert_soft_denials(headers: &mut HeaderMap, denials: &[String]) {
         headers.append("x-lockstep-would-deny", denial);
     }
 }
+
+/// Inserts the warning that a search of the audit trails may be incomplete.
+pub(crate) fn insert_audit_loss(headers: &mut HeaderMap, loss: Option<&str>) {
+    let Some(loss) = loss else { return };
+    let value = HeaderValue::from_str(loss).unwrap_or_else(|_| HeaderValue::from_static("audit records are lost"));
+    headers.insert("x-lockstep-audit-loss", value);
+}

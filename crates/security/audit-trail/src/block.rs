@@ -4,7 +4,7 @@
 //! the first in base64. The header contains the hash of the records and the hash of the previous block's header. So after any
 //! change, removal or insertion, all later blocks would need new signatures.
 
-use crate::journal::is_whole;
+use crate::journal::{is_damaged, is_whole};
 use crate::limits::{HEADER_BYTES_MAX, RECORDS_BYTES_MAX};
 use crate::record::event_time;
 use crate::{PublicKey, TrailName};
@@ -12,7 +12,6 @@ use base64::prelude::{BASE64_STANDARD, Engine as _};
 use crypto::{KeyPairSpec, Message, Sha, SignatureScheme, sha256};
 use lz4_flex::frame::{BlockSize, FrameDecoder, FrameEncoder, FrameInfo};
 use serde::{Deserialize, Serialize};
-use serde_json::value::RawValue;
 use std::collections::BTreeMap;
 use std::io::{self, BufRead, Read as _, Write as _};
 
@@ -273,7 +272,9 @@ fn compress(mut journal: impl BufRead, end: End) -> io::Result<Compressed> {
     let mut line = Vec::new();
 
     while journal.read_until(b'\n', &mut line)? > 0 {
-        compressed.unreadable |= is_damaged(&line, end);
+        // Parsing every line would slow a busy node down, and its open journal is at most a minute old.
+        let is_suspect = end != End::Open || !is_whole(&line);
+        compressed.unreadable |= is_suspect && is_damaged(&line);
         if !is_whole(&line) {
             line.clear();
             continue;
@@ -295,13 +296,6 @@ fn compress(mut journal: impl BufRead, end: End) -> io::Result<Compressed> {
 
     compressed.records = encoder.finish().map_err(io::Error::other)?;
     Ok(compressed)
-}
-
-/// True for a line that was written to its end, and is no record now.
-fn is_damaged(line: &[u8], end: End) -> bool {
-    // Parsing would slow a busy node down, and its open journal is at most a minute old.
-    let is_malformed = || end != End::Open && serde_json::from_slice::<&RawValue>(line).is_err();
-    line.ends_with(b"\n") && (!is_whole(line) || is_malformed())
 }
 
 /// The lines of compressed records.

@@ -4,6 +4,7 @@ use crate::limits::BLOCK_BYTES;
 use crate::record::lines;
 use crate::sync::{replace, sync_directory};
 use rustix::fs::{FallocateFlags, fallocate};
+use serde_json::value::RawValue;
 use std::fs::{File, OpenOptions};
 use std::io::{self, Write as _};
 use std::os::unix::fs::{FileExt as _, OpenOptionsExt as _};
@@ -98,6 +99,11 @@ pub(crate) fn whole_lines(journal: &[u8]) -> Vec<u8> {
 /// True if a line has the beginning and the end of a record.
 pub(crate) fn is_whole(line: &[u8]) -> bool {
     line.starts_with(b"{") && line.ends_with(b"}\n")
+}
+
+/// True for a line that was written to its end, and is no record now.
+pub(crate) fn is_damaged(line: &[u8]) -> bool {
+    line.ends_with(b"\n") && (!is_whole(line) || serde_json::from_slice::<&RawValue>(line).is_err())
 }
 
 #[cfg(test)]

@@ -1,7 +1,8 @@
 //! Searches all trails and merges their records, newest first. A search over a hole fails.
 
 use crate::archive::read_or_empty;
-use crate::journal::whole_lines;
+use crate::holes::describe_unreadable;
+use crate::journal::{is_damaged, whole_lines};
 use crate::limits::SEARCH_BYTES_MAX;
 use crate::record::{Attribute, FoundRecord, event_time, lines as lines_of, parse, seconds};
 use crate::{Archive, Hole, Prefilter, TrailName};
@@ -82,6 +83,8 @@ struct TrailScan {
     bytes_left: u64,
     /// As [`Page::oldest`].
     oldest: Option<i64>,
+    /// As [`Page::losses`], in the journals that were read.
+    losses: Vec<String>,
 }
 
 /// The position of a trail that was searched to its beginning.
@@ -138,6 +141,7 @@ impl Archive {
         // Again, because another reader may have found damage that this one has then skipped.
         let mut losses = self.accepted_losses(query)?;
         losses.extend(self.trails().values().flat_map(|store| store.unreadable_records(query.times)));
+        losses.extend(scans.iter().flat_map(|scan| scan.losses.iter().cloned()));
         if scans.iter().all(TrailScan::is_done) {
             return Ok(Page { records, next: None, oldest, losses });
         }
@@ -231,7 +235,7 @@ impl Archive {
     /// Searches the current block of a trail, and moves to the next one if it has no match.
     fn advance(&self, scan: &mut TrailScan, query: &Query) -> io::Result<()> {
         let Position { block, record } = scan.position;
-        let lines = self.lines(&scan.trail, block, query.times)?;
+        let lines = self.lines(scan, query.times)?;
         scan.bytes_left = scan.bytes_left.saturating_sub(lines.len() as u64);
         scan.oldest = first_time(&lines, query).or(scan.oldest);
         scan.found = matches(&lines, record, query);
@@ -250,16 +254,26 @@ impl Archive {
         block.max(journal).map_or(DONE, |block| Position { block, record: usize::MAX })
     }
 
-    /// The records of a block or journal, one to a line. Empty if it has expired, or has none from these times.
-    fn lines(&self, trail: &TrailName, number: u64, times: (i64, i64)) -> io::Result<Vec<u8>> {
+    /// The records of the current block or journal, one to a line. Empty if it has expired, or has none from these times.
+    fn lines(&self, scan: &mut TrailScan, times: (i64, i64)) -> io::Result<Vec<u8>> {
+        let trail = &scan.trail;
+        let number = scan.position.block;
         let trails = self.trails();
         let Some(store) = trails.get(trail) else { return Ok(Vec::new()) };
-        if store.entry(number).is_none() {
-            return Ok(whole_lines(&read_or_empty(&store.journal(number))?));
+        if store.entry(number).is_some() {
+            drop(trails);
+            return self.block_lines(trail, number, times);
         }
 
+        let journal = read_or_empty(&store.journal(number))?;
+        // The time of a damaged record is unknown, as those of a hole are.
+        let is_in_period = store.hole((number, number)).overlaps(times);
         drop(trails);
-        self.block_lines(trail, number, times)
+
+        if is_in_period && lines_of(&journal).any(is_damaged) {
+            scan.losses.push(describe_unreadable(trail, number));
+        }
+        Ok(whole_lines(&journal))
     }
 
     fn block_lines(&self, trail: &TrailName, number: u64, (from, to): (i64, i64)) -> io::Result<Vec<u8>> {
@@ -277,7 +291,7 @@ impl Archive {
 
 impl TrailScan {
     fn new((trail, position): (TrailName, Position), bytes_left: u64) -> Self {
-        Self { trail, position, found: Vec::new(), bytes_left, oldest: None }
+        Self { trail, position, found: Vec::new(), bytes_left, oldest: None, losses: Vec::new() }
     }
 
     fn is_done(&self) -> bool {

@@ -17,9 +17,6 @@ use std::time::Duration;
 /// The records of other nodes reach a search within a second.
 const RECORDS_DELAY: Duration = Duration::from_secs(2);
 
-/// The beginning of a node's warning that it knows of lost records.
-const LOST_RECORDS: &str = "the history may be incomplete";
-
 pub(in crate::access) async fn run(arguments: &Offboard) -> Result<ExitCode> {
     ensure!(!arguments.person.is_empty(), "--person is empty");
     let account = Account::of(&arguments.shown.caller).await?;
@@ -90,7 +87,7 @@ fn review_gaps(account: &Account, person: &Person, history: &History, report: &m
     if let Some(created_at) = person.created_at().filter(|created_at| *created_at < since) {
         let advice = format!("the user dates from {created_at}, before the oldest record. Rotate what it could read");
         report.add(Finding::unknown(Kind::MissingRecords, "records", advice));
-    } else if history.warnings.iter().any(|warning| warning.starts_with(LOST_RECORDS)) {
+    } else if history.warnings.iter().any(|warning| warning.starts_with(history::LOST_RECORDS)) {
         let advice = "audit records are lost: see the warning. Rotate what the person could read then";
         report.add(Finding::unknown(Kind::MissingRecords, "records", advice));
     }

@@ -52,16 +52,21 @@ async fn access_key(account: &Account, id: &str, is_own: bool) -> Result<Finding
     }
 
     // The reads and role sessions of another user's key outlive it, and are not in the person's history.
-    if !is_own && may_have_calls(account, id).await? {
-        return Ok(Finding::unknown(kind, id, "no longer works, but was used. Check its reads and role sessions"));
+    if !is_own && let Some(usage) = past_usage(account, id).await? {
+        let advice = format!("no longer works, but {usage}. Check its reads and role sessions");
+        return Ok(Finding::unknown(kind, id, advice));
     }
     Ok(Finding::ended(kind, id, "inactive or deleted"))
 }
 
-async fn may_have_calls(account: &Account, id: &str) -> Result<bool, CallError> {
+/// `None` if the audit records show that an access key was not used.
+async fn past_usage(account: &Account, id: &str) -> Result<Option<&'static str>, CallError> {
     let request = json!({"LookupAttributes": [{"AttributeKey": "AccessKeyId", "AttributeValue": id}], "MaxResults": 1});
     let page = account.client.call("cloudtrail", "LookupEvents", &request).await?;
-    Ok(!entries(&page["Events"]).is_empty() || !page["NextToken"].is_null())
+    if !entries(&page["Events"]).is_empty() || !page["NextToken"].is_null() {
+        return Ok(Some("was used"));
+    }
+    Ok(page["AuditLoss"].is_string().then_some("the records of its use may be lost"))
 }
 
 async fn key_grant(account: &Account, id: &str, key: &str) -> Result<Finding, CallError> {

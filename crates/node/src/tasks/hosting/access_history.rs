@@ -16,6 +16,7 @@ use proto::access_review::v1::{
 };
 use serde::{Deserialize, Serialize};
 use state_machine::View;
+use std::collections::BTreeSet;
 use std::fmt::Display;
 use std::sync::Arc;
 use tokio::runtime::Handle;
@@ -89,14 +90,14 @@ impl Histories {
         let view = host.read().await?;
         host.check_any(&*view, call, ACTION)?;
         let mut history = self.compare(&*view, call, activity);
+        // `lockstep access offboard` looks for the beginning of this text.
+        history.warnings.extend(losses.iter().map(|loss| format!("the history may be incomplete: {loss}")));
 
         if !cursor.is_complete {
             let token = host.vault.seal_token(&scope, &serde_json::to_vec(&cursor).map_err(internal)?);
             return Ok(public_history(history).with_next_token(token.map_err(internal)?));
         }
 
-        // `lockstep access offboard` looks for the beginning of this text.
-        history.warnings.extend(losses.iter().map(|loss| format!("the history may be incomplete: {loss}")));
         history.user_ids.extend(cursor.search.user_ids().cloned());
         if history.user_ids.len() > 1 {
             let ids = Vec::from_iter(history.user_ids.iter().map(String::as_str)).join(", ");
@@ -127,8 +128,9 @@ impl Histories {
         cursor: &mut Cursor,
         activity: &mut Activity,
         mut records_left: usize,
-    ) -> Result<Vec<String>, Fault> {
+    ) -> Result<BTreeSet<String>, Fault> {
         let deadline = Instant::now() + HISTORY_PAGE_TIME;
+        let mut losses = BTreeSet::new();
         loop {
             let query = Query {
                 account: call.caller.account.to_string(),
@@ -145,13 +147,14 @@ impl Histories {
 
             let times = batch.records.iter().map(|found| found.event_time).chain(batch.oldest);
             cursor.oldest = times.fold(cursor.oldest, i64::min);
+            losses.extend(batch.losses);
             cursor.place = batch.next;
             cursor.is_complete = cursor.place.is_none() && !cursor.search.next_round();
 
             records_left = records_left.saturating_sub(batch.records.len());
             let is_full = records_left == 0 || activity.values().len() >= HISTORY_PAGE_VALUES;
             if cursor.is_complete || is_full || Instant::now() >= deadline {
-                return Ok(batch.losses);
+                return Ok(losses);
             }
         }
     }

@@ -62,7 +62,8 @@ fn check_repair(damage: impl FnOnce(&Path)) {
     exchange(&writer, &keeper);
     exchange(&keeper, &writer);
     assert_eq!([found(&writer), found(&keeper)], ["4321"; 2]);
-    assert_eq!((cluster.verify(1), cluster.verify(2)), (vec![], vec![]));
+    assert_eq!(cluster.verify(1), Vec::<String>::new());
+    assert_eq!(cluster.verify(2), Vec::<String>::new());
     drop(writer);
     assert_eq!(found(&cluster.open(1)), "4321");
 }
@@ -108,7 +109,8 @@ fn a_hole_stops_only_its_period_and_its_trail_until_it_is_accepted() {
     let deliver = |after: &Signed| keeper.signed(ANN, after.blocks.clone(), 0, usize::MAX);
     let ids = |signed: &Signed| signed.records.iter().map(|record| record.event_id.clone()).collect::<String>();
     let first = deliver(&Signed::default()).unwrap();
-    assert_eq!((ids(&first).as_str(), first.is_all), ("14", false));
+    assert_eq!(ids(&first), "14");
+    assert!(!first.is_all);
     assert!(Hole::is_cause_of(&deliver(&first).unwrap_err()));
 
     writer.accept_loss(&writer.holes()[0], 0).unwrap();
@@ -134,7 +136,8 @@ fn a_writer_that_reuses_a_number_costs_no_record() {
     exchange(&writer, &keeper);
     exchange(&keeper, &writer);
     assert_eq!([found(&writer), found(&keeper)], ["54321"; 2]);
-    assert_eq!((cluster.verify(1), cluster.verify(2)), (vec![], vec![]));
+    assert_eq!(cluster.verify(1), Vec::<String>::new());
+    assert_eq!(cluster.verify(2), Vec::<String>::new());
 }
 
 #[test]
@@ -164,7 +167,8 @@ fn records_that_turn_up_after_the_end_of_their_trail_are_kept() {
         let late = keeper.signed(ANN, delivered.blocks, 0, usize::MAX).unwrap();
         assert_eq!(late.records.iter().map(|record| record.event_id.as_str()).collect::<String>(), "456");
         assert!(keeper.signed(ANN, late.blocks, 0, usize::MAX).unwrap().records.is_empty());
-        assert_eq!((cluster.verify(1), cluster.verify(2)), (vec![], vec![]));
+        assert_eq!(cluster.verify(1), Vec::<String>::new());
+        assert_eq!(cluster.verify(2), Vec::<String>::new());
     }
 }
 
@@ -183,7 +187,8 @@ fn expired_blocks_are_no_hole_and_are_not_fetched_again() {
     assert_eq!([found(&keeper), found(&newcomer)], [kept.as_str(); 2]);
     exchange(&writer, &newcomer);
     assert_eq!(found(&newcomer), found(&writer));
-    assert_eq!((cluster.verify(2), cluster.verify(3)), (vec![], vec![]));
+    assert_eq!(cluster.verify(2), Vec::<String>::new());
+    assert_eq!(cluster.verify(3), Vec::<String>::new());
 }
 
 #[test]
@@ -209,6 +214,7 @@ fn a_damaged_unsigned_record_is_reported_and_a_torn_one_is_not() {
         let [writer, keeper] = [1, 2].map(|node| cluster.open(node));
         writer.append([line(1, 1, ANN), last_line].concat().as_bytes()).unwrap();
         writer.sync().unwrap();
+        assert_eq!(writer.search(&query(None), None, 9).unwrap().losses.len(), reports, "before it is signed");
         exchange(&writer, &keeper);
         keeper.end(writer.own(), &Links::new(), &|header| cluster.sign(header)).unwrap();
         drop(writer);

@@ -16,6 +16,10 @@ use std::sync::Arc;
 const PAGE_MAX: usize = 50;
 /// Older records may still be there, but AWS finds none.
 const AGE_MAX_SECONDS: i64 = 90 * 24 * 3_600;
+/// AWS's response has no member for a warning. The gateway sends the value with this name as a header.
+const AUDIT_LOSS: &str = "auditLoss";
+/// Proxies and gRPC clients limit the size of headers.
+const NAMED_LOSSES_MAX: usize = 5;
 
 pub(crate) async fn run(
     cloudtrail: Arc<CloudTrail>,
@@ -45,8 +49,19 @@ pub(crate) async fn run(
 
     let limit = page::limit(request.max_results, PAGE_MAX, PAGE_MAX);
     let page = cloudtrail.trails.search(query, from, limit).await.map_err(|cause| search_failed(&cause))?;
+    if !page.losses.is_empty() {
+        call.details.set(AUDIT_LOSS, summarize(&page.losses));
+    }
+
     let next = page.next.map(|next| serde_json::to_vec(&next)).transpose().map_err(CloudTrailError::internal)?;
     Ok(LookupEventsResponse { events: page.records.into_iter().map(event).collect(), next_token: pages.marker(next)? })
+}
+
+fn summarize(losses: &[String]) -> String {
+    if losses.len() <= NAMED_LOSSES_MAX {
+        return losses.join("; ");
+    }
+    format!("{}; and {} more", losses[..NAMED_LOSSES_MAX].join("; "), losses.len() - NAMED_LOSSES_MAX)
 }
 
 fn search_failed(cause: &std::io::Error) -> CloudTrailError {
