@@ -81,6 +81,3 @@ pub(crate) const ROTATION_FAILURE_CHARS_MAX: usize = 256;
 pub(crate) const COPIES_PER_CALL: usize = 4;
 /// Bytes of the values with which a missing secret comes back, besides those with labels. They share one log entry.
 pub(crate) const RECREATED_BYTES_MAX: usize = 8 << 20;
-
-/// The policy of a replica that keeps lost writes, with the Denies that it has taken since: three times AWS's limit for one policy.
-pub(crate) const DIVERGED_POLICY_BYTES_MAX: usize = 3 * 20_480;

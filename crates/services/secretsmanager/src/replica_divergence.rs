@@ -3,10 +3,12 @@
 //! Revisions order the updates of one incarnation of the primary Region. After a fork there, the replica can have a revision that
 //! the primary secret never had, and with it the last copy of a password or of a Deny. It then rejects every update that would
 //! undo them. The first update that it applies makes it follow the new incarnation.
+//!
+//! A rejected update may revoke access. Two policies cannot be merged into one that allows only what both do, and any change of a
+//! tag can revoke. So the replica stores the update's policy and tags as a [`Restriction`], and a call must pass both.
 
-use crate::limits::DIVERGED_POLICY_BYTES_MAX;
 use crate::stages::{self, PREVIOUS};
-use crate::tables::state::{ReplicaOrigin, UpdateSecretReplicaCommand};
+use crate::tables::state::{ReplicaOrigin, Restriction, UpdateSecretReplicaCommand};
 use crate::tables::{self, SecretRecord};
 use operation::replicated;
 use serde_json::Value;
@@ -32,74 +34,113 @@ pub(crate) fn is_newer(update: &SecretRecord, replica: &SecretRecord) -> bool {
     let sent = origin(update);
     let stored = origin(replica);
     let names_first_sender = sent.revision == stored.revision && sent.cluster_id != stored.cluster_id;
-    sent.revision > stored.revision || has_forked(&stored, &sent) || names_first_sender
+    let is_later = sent.revision > stored.revision || has_forked(&stored, &sent) || names_first_sender;
+    is_later && !is_overtaken(update, replica)
+}
+
+/// True if the replica has rejected a later update of the same sender.
+fn is_overtaken(update: &SecretRecord, replica: &SecretRecord) -> bool {
+    let sent = Restriction::of(update);
+    replica.restrictions().iter().any(|stored| stored.has_sender_of(&sent) && stored.revision > sent.revision)
 }
 
 impl UpdateSecretReplicaCommand {
     /// The writes that only `replica` has and that `update` would undo, for the status message.
     pub(crate) fn would_undo(&self, replica: &SecretRecord, update: &SecretRecord) -> Option<String> {
         let stored = origin(replica);
-        if stored.revision <= self.confirmed_revision? || !has_forked(&stored, &origin(update)) {
-            return None;
+        let own = Restriction::of(replica);
+        let sent = Restriction::of(update);
+        let mut undone = Vec::new();
+        if stored.revision > self.confirmed_revision? && has_forked(&stored, &origin(update)) {
+            undone = moved_labels(replica, update);
+            if !sent.keeps_policy_of(&own) {
+                undone.push("its policy".to_owned());
+            }
+            if !sent.has_tags_of(&own) {
+                undone.push("its tags".to_owned());
+            }
+            let revived = update.versions.iter().filter(|version| replica.has_destroyed(&version.version_id));
+            undone.extend(revived.map(|version| format!("the destruction of version {}", version.version_id)));
         }
 
-        let mut undone = moved_labels(replica, update);
-        if replica.policy != update.policy && !adds_only_denies(replica, update) {
-            undone.push("its policy".to_owned());
+        // After a second fork, a restriction can be the last copy of a Deny, too.
+        let is_lost = |earlier: &Restriction| {
+            let is_kept = sent.keeps_policy_of(earlier) && sent.has_tags_of(earlier);
+            !is_kept && !earlier.has_sender_of(&sent) && !earlier.has_effect_of(&own)
+        };
+        if replica.restrictions().iter().any(is_lost) {
+            undone.push("the policy or tags that the primary secret had between two forks".to_owned());
         }
-        if replica.tags.len() != update.tags.len() || replica.tags.iter().any(|tag| !update.tags.contains(tag)) {
-            undone.push("its tags".to_owned());
-        }
-        let revived = update.versions.iter().filter(|version| replica.has_destroyed(&version.version_id));
-        undone.extend(revived.map(|version| format!("the destruction of version {}", version.version_id)));
         (!undone.is_empty()).then(|| undone.join(", "))
     }
+
+    /// Stores the policy and tags of an update that `replica` rejects because of its lost writes.
+    pub(crate) fn restrict(
+        &self,
+        view: &dyn View,
+        writes: &mut Writes,
+        account: &AccountId,
+        replica: &SecretRecord,
+        update: &SecretRecord,
+    ) {
+        // ReplicateSecretToRegions gives a failed replica a later link, which the replica rejects as well.
+        let is_of_its_primary =
+            replica.is_replica() && replica.suffix == update.suffix && origin(replica).since <= origin(update).since;
+        if !is_of_its_primary || self.would_undo(replica, update).is_none() || is_overtaken(update, replica) {
+            return;
+        }
+
+        // A fork alone revokes nothing, so a lost Allow holds until the primary secret changes.
+        let sent = Restriction::of(update);
+        let is_unchanged = self.confirmed_revision == Some(sent.revision) && replica.restrictions().is_empty();
+        if is_unchanged || replica.restrictions().contains(&sent) {
+            return;
+        }
+
+        let mut restricted = replica.clone();
+        let restrictions = &mut restricted.origin.get_or_insert_default().restrictions;
+        restrictions.retain(|earlier| !earlier.has_sender_of(&sent) && !earlier.has_effect_of(&sent));
+        restrictions.push(sent);
+        access_version::raise(view, writes, account);
+        tables::put_secret(writes, account, Some(replica), &restricted);
+    }
 }
 
-/// Adds the new Denies of a rejected update to the replica's policy.
-pub(crate) fn take_denies(
-    view: &dyn View,
-    writes: &mut Writes,
-    account: &AccountId,
-    replica: &SecretRecord,
-    update: &SecretRecord,
-) {
-    let Some(stricter) = with_denies_of(update, replica) else { return };
-    access_version::raise(view, writes, account);
-    tables::put_secret(writes, account, Some(replica), &stricter);
-}
-
-/// The replica with the Denies that only a later update has. `None` if there are none, or if they do not fit into its policy.
-fn with_denies_of(update: &SecretRecord, replica: &SecretRecord) -> Option<SecretRecord> {
-    let stored = statements(&replica.policy)?;
-    let sent = statements(&update.policy)?;
-    let is_new_deny = |index: &usize| sent[*index]["Effect"] == "Deny" && !stored.contains(&sent[*index]);
-    let added: Vec<usize> = (0..sent.len()).filter(is_new_deny).collect();
-    if added.is_empty() || origin(update).revision <= origin(replica).revision {
-        return None;
+impl SecretRecord {
+    /// What a call must pass besides the secret's own policy and tags. A promoted replica keeps them until its policy is set.
+    pub(crate) fn restrictions(&self) -> &[Restriction] {
+        self.origin.as_ref().map_or(&[], |origin| &origin.restrictions)
     }
 
-    // Both forms of a policy have their statements in the same order.
-    let policy = with_statements(&replica.policy, &update.policy, &added)?;
-    let policy_as_given = with_statements(as_given(replica), as_given(update), &added)?;
-    (policy.len() <= DIVERGED_POLICY_BYTES_MAX).then(|| SecretRecord { policy, policy_as_given, ..replica.clone() })
+    pub(crate) fn without_restrictions(self) -> Self {
+        let origin = self.origin.map(|origin| ReplicaOrigin { restrictions: Vec::new(), ..origin });
+        Self { origin, ..self }
+    }
 }
 
-/// Appends the statements of `sent` at these indexes to `stored`. `None` if their versions differ, and so the meaning of variables.
-fn with_statements(stored: &str, sent: &str, indexes: &[usize]) -> Option<String> {
-    let mut document: Value = serde_json::from_str(sent).ok()?;
-    if serde_json::from_str::<Value>(stored).is_ok_and(|stored| stored["Version"] != document["Version"]) {
-        return None;
+impl Restriction {
+    fn of(record: &SecretRecord) -> Self {
+        let ReplicaOrigin { cluster_id, incarnation_id, revision, .. } = origin(record);
+        Self { cluster_id, incarnation_id, revision, policy: record.policy.clone(), tags: record.tags.clone() }
     }
 
-    let sent = statements(sent)?;
-    let added = indexes.iter().filter_map(|index| sent.get(*index).cloned());
-    document["Statement"] = statements(stored)?.into_iter().chain(added).collect();
-    Some(document.to_string())
-}
+    fn has_sender_of(&self, other: &Self) -> bool {
+        self.cluster_id == other.cluster_id && self.incarnation_id == other.incarnation_id
+    }
 
-fn as_given(record: &SecretRecord) -> &str {
-    if record.policy_as_given.is_empty() { &record.policy } else { &record.policy_as_given }
+    fn has_effect_of(&self, other: &Self) -> bool {
+        self.policy == other.policy && self.has_tags_of(other)
+    }
+
+    fn has_tags_of(&self, other: &Self) -> bool {
+        self.tags.len() == other.tags.len() && other.tags.iter().all(|tag| self.tags.contains(tag))
+    }
+
+    /// True for the same policy, and for a later one that only adds Denies. An earlier one could bring back a Deny that the lost
+    /// writes had removed.
+    fn keeps_policy_of(&self, other: &Self) -> bool {
+        self.policy == other.policy || (self.revision > other.revision && adds_only_denies(&other.policy, &self.policy))
+    }
 }
 
 fn origin(record: &SecretRecord) -> ReplicaOrigin {
@@ -126,12 +167,10 @@ fn moved_labels(replica: &SecretRecord, update: &SecretRecord) -> Vec<String> {
     moved
 }
 
-/// True if a later update has every statement of the replica's policy, and besides them only Denies. An earlier one could bring
-/// back a Deny that the lost writes had removed.
-fn adds_only_denies(replica: &SecretRecord, update: &SecretRecord) -> bool {
-    let (Some(stored), Some(sent)) = (statements(&replica.policy), statements(&update.policy)) else { return false };
-    origin(update).revision > origin(replica).revision
-        && stored.iter().all(|statement| sent.contains(statement))
+/// True if `sent` has every statement of `stored`, and besides them only Denies.
+fn adds_only_denies(stored: &str, sent: &str) -> bool {
+    let (Some(stored), Some(sent)) = (statements(stored), statements(sent)) else { return false };
+    stored.iter().all(|statement| sent.contains(statement))
         && sent.iter().all(|statement| stored.contains(statement) || statement["Effect"] == "Deny")
 }
 

@@ -324,9 +324,8 @@ impl Command for UpdateSecretReplicaCommand {
         let name_holder = match self.find(&cluster::region(view), &secret, name_holder.as_ref()) {
             Ok(name_holder) => name_holder,
             Err(reply) => {
-                // A replica that keeps lost writes still takes a new Deny.
-                if let Some(replica) = name_holder.as_ref().filter(|holder| is_linked(holder, &secret)) {
-                    replica_divergence::take_denies(view, &mut writes, &account, replica, &secret);
+                if let Some(replica) = &name_holder {
+                    self.restrict(view, &mut writes, &account, replica, &secret);
                 }
                 return response(writes, reply);
             }

@@ -11,8 +11,9 @@ use access::policy::PolicyKind;
 use access::{Denied, ResourcePolicy};
 use audit_record::Recorder;
 use kms::Kms;
-use operation::{Call, Conditions, Decided, Functions, Host, Permit, Regions, Resource, ResourceArn, one, tag};
+use operation::{Call, Conditions, Decided, Functions, Host, Permit, Regions, Resource, ResourceArn, Tag, one, tag};
 use state_machine::{AccountId, Arn, Command, Timestamp, View, cluster};
+use std::cell::Cell;
 use std::future::{Future, ready};
 use std::sync::Arc;
 
@@ -175,11 +176,13 @@ impl SecretsManager {
         conditions: Conditions<'_>,
     ) -> Result<(), SecretsError> {
         let id = SecretId::parse(arn_of_record(&call.region, account, record).as_str(), call)?;
-        let is_denied = authorize_secret(call, &id, Some(record), conditions, |resource, conditions| {
-            Ok(self.host.denies(view, call, action, resource, conditions))
+        let is_denied = Cell::new(false);
+        authorize_secret(call, &id, Some(record), conditions, |resource, conditions| {
+            is_denied.set(is_denied.get() || self.host.denies(view, call, action, resource, conditions));
+            Ok(())
         })?;
         // `check_record` only runs to build the error of the denial.
-        if is_denied { self.check_record(view, call, action, (account, record), conditions) } else { Ok(()) }
+        if is_denied.get() { self.check_record(view, call, action, (account, record), conditions) } else { Ok(()) }
     }
 
     /// Finds a secret and proposes a change to it; see [`operation::change`]. This node's tables may show a secret that
@@ -235,7 +238,7 @@ fn resolve<P>(
     call: &Call,
     id: &SecretId,
     conditions: Conditions<'_>,
-    authorize: impl FnOnce(Resource<'_>, Conditions<'_>) -> Result<P, Denied>,
+    authorize: impl Fn(Resource<'_>, Conditions<'_>) -> Result<P, Denied>,
 ) -> Result<Permitted<P>, SecretsError> {
     let record = id.find(view);
     let decision = authorize_secret(call, id, record.as_ref(), conditions, authorize);
@@ -249,34 +252,40 @@ fn resolve<P>(
     Ok(Permitted { arn, record, permit })
 }
 
-/// Authorizes a request about a secret with its policy, tags and condition keys.
+/// Authorizes a request about a secret with its policy, tags and condition keys, and with each of its restrictions.
 fn authorize_secret<T>(
     call: &Call,
     id: &SecretId,
     record: Option<&SecretRecord>,
     conditions: Conditions<'_>,
-    authorize: impl FnOnce(Resource<'_>, Conditions<'_>) -> Result<T, Denied>,
+    authorize: impl Fn(Resource<'_>, Conditions<'_>) -> Result<T, Denied>,
 ) -> Result<T, Denied> {
     let secret_arn = record.map(|record| arn_of_record(&call.region, id.account(), record));
     let arn = secret_arn.as_ref().unwrap_or(id.named());
-    let tag = |tag_key: &str| tag::values(&record?.tags, tag_key);
-    let policy = record.map(|record| record.policy.as_str()).filter(|text| !text.is_empty());
-    let policy = policy.map(|text| ResourcePolicy { kind: PolicyKind::Resource, text });
     let shared = record.and_then(SecretRecord::acceptance_policy);
     let shared = shared.as_deref().map(|text| ResourcePolicy { kind: PolicyKind::Resource, text });
 
-    authorize(
-        Resource { policy, shared, tag: &tag, ..Resource::untagged(arn) },
-        Conditions::of(&|key| match key {
-            "secretsmanager:SecretId" => one(arn),
-            "secretsmanager:SecretPrimaryRegion" => {
-                one(record.and_then(SecretRecord::primary_region).unwrap_or(call.region.as_str()))
-            }
-            "secretsmanager:resource/AllowRotationLambdaArn" => given(&record?.rotation.as_ref()?.function),
-            "secretsmanager:resource/Type" => given(&record?.partner),
-            _ => conditions.get(key),
-        }),
-    )
+    let condition = |key: &str| match key {
+        "secretsmanager:SecretId" => one(arn),
+        "secretsmanager:SecretPrimaryRegion" => {
+            one(record.and_then(SecretRecord::primary_region).unwrap_or(call.region.as_str()))
+        }
+        "secretsmanager:resource/AllowRotationLambdaArn" => given(&record?.rotation.as_ref()?.function),
+        "secretsmanager:resource/Type" => given(&record?.partner),
+        _ => conditions.get(key),
+    };
+    let authorize_with = |text: &str, tags: &[Tag]| {
+        let tag = |tag_key: &str| tag::values(tags, tag_key);
+        let policy = (!text.is_empty()).then_some(ResourcePolicy { kind: PolicyKind::Resource, text });
+        authorize(Resource { policy, shared, tag: &tag, ..Resource::untagged(arn) }, Conditions::of(&condition))
+    };
+
+    let Some(record) = record else { return authorize_with("", &[]) };
+    // The last permit is enough, because a new restriction raises the access version.
+    for restriction in record.restrictions() {
+        authorize_with(&restriction.policy, &restriction.tags)?;
+    }
+    authorize_with(&record.policy, &record.tags)
 }
 
 /// The values of a condition key; `None` for an empty string.

@@ -63,8 +63,14 @@ impl Command for PutSecretPolicyCommand {
         let mut writes = Writes::new();
         let policy = self.policy;
         let policy_as_given = self.policy_as_given;
-        if (&record.policy, &record.policy_as_given) != (&policy, &policy_as_given) {
-            let changed = SecretRecord { policy, policy_as_given, changed_at: at.as_millis(), ..record.clone() };
+        if (&record.policy, &record.policy_as_given) != (&policy, &policy_as_given) || !record.restrictions().is_empty()
+        {
+            let changed = SecretRecord {
+                policy,
+                policy_as_given,
+                changed_at: at.as_millis(),
+                ..record.clone().without_restrictions()
+            };
             tables::put_secret(&mut writes, &account, Some(&record), &changed);
             access_version::raise(view, &mut writes, &account);
         }
