@@ -7,10 +7,11 @@ use crate::tables::state::{Replica, ReportSecretReplicaCommand, ReportSecretRepl
 use crate::tables::{self, SecretRecord};
 use crate::{SecretsError, SecretsManager};
 use async_trait::async_trait;
-use operation::replicated::{Agreement, Replicated, Shared};
+use operation::replicated::{Agreement, Replicated, Shared, comparison_rows};
 use operation::{Fault, Region, ServiceError as _, apply_in};
 use state_machine::{
-    AccountId, Applied, Command, Refusal, Timestamp, Unavailable, View, Writes, cluster, feature_level, kind,
+    AccountId, Applied, Command, Refusal, Timestamp, Unavailable, View, Writes, cluster, feature_level, get_message,
+    kind,
 };
 use std::sync::Arc;
 
@@ -18,6 +19,20 @@ const UNLINKED: &str = "Replication failed: The replica gets no updates, because
                         Region, ReplicateSecretToRegions links it again, and RemoveRegionsFromReplication deletes it.";
 const ORPHANED: &str = "The primary secret does not exist. Merge the lost writes there, or promote this replica by \
                         StopReplicationToReplica.";
+pub(crate) const REJECTED: &str = "Replication failed: The replica's Region has removed this Region. An operator takes it \
+                                   back there by `lockstep operator region merge`.";
+
+/// One field of `node`'s `RegionComparison`.
+#[derive(Clone, PartialEq, prost::Message)]
+struct Rejection {
+    #[prost(bool, tag = "9")]
+    is_rejected: bool,
+}
+
+/// True if a Region has removed this one. Its replicas get no updates, and may have been promoted.
+pub(crate) fn is_rejected_by(view: &dyn View, region: &str) -> bool {
+    get_message::<Rejection>(view, comparison_rows().text(region).as_bytes()).is_some_and(|last| last.is_rejected)
+}
 
 #[async_trait]
 impl Replicated for SecretsManager {

@@ -5,6 +5,7 @@
 //! changes to it.
 
 use crate::SecretsError;
+use crate::replica_comparison::{REJECTED, is_rejected_by};
 use crate::secret_value::DEFAULT_KEY;
 use crate::tables::SecretRecord;
 use crate::tables::state::{Replica, ReplicaOrigin, Replication, Rotation, SynchronizeSecretCommand, Version};
@@ -158,6 +159,7 @@ pub(crate) fn statuses(view: &dyn View, replication: Option<&Replication>) -> Ve
     let Some(replication) = replication else { return Vec::new() };
     let status = |replica: &Replica| {
         let (status, message) = match replica.failure.as_str() {
+            _ if is_rejected_by(view, &replica.region) => (StatusType::Failed, Some(REJECTED.to_owned())),
             _ if replica.awaits(replication.revision) => (StatusType::InProgress, None),
             // Its confirmation is from before a fork.
             "" if replicated::awaits_comparison(view, &replica.region) => (StatusType::InProgress, None),

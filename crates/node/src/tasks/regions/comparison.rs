@@ -65,9 +65,9 @@ impl Peer<'_> {
     }
 
     async fn step(&mut self) -> Result<(), RegionError> {
-        // Store a fork first, so that no node shows a replica as `InSync` during the comparison.
+        // Store a fork or a rejection first, so that no node shows a replica as `InSync` meanwhile.
         let Some(current) = self.current() else { return Ok(()) };
-        if self.stored().is_some_and(|stored| stored != current) {
+        if self.stored().map_or(current.is_rejected, |stored| stored != current) {
             self.record(current).await?;
         }
 
@@ -106,6 +106,9 @@ impl Peer<'_> {
             ..stored.clone()
         };
         current.is_complete &= current == stored;
+        // Whatever the Region did while it rejected this one is found by a comparison afterwards.
+        current.is_rejected = beat.has_removed_caller;
+        current.is_complete &= current.is_rejected || !stored.is_rejected;
         Some(current)
     }
 
