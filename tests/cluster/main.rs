@@ -2,6 +2,7 @@
 //! acknowledged write back from each node.
 
 mod acme;
+mod all_nodes;
 mod apply;
 mod audit;
 mod backup;

@@ -1,18 +1,19 @@
 //! Two clusters in different Regions that name each other in their configuration. They have multi-Region keys and
 //! replicated secrets, also while one of the clusters is down.
 
+use crate::all_nodes;
 use anyhow::{Context, Result, ensure};
 use serde_json::{Value, json};
 use std::path::PathBuf;
 use std::time::Duration;
-use tests::{Cluster, JsonClient, Options, Refusal, until_async};
+use tests::{Cluster, JsonClient, Refusal, until_async};
 
 pub(crate) const US: &str = "us-east-1";
 pub(crate) const EU: &str = "eu-west-1";
 /// Timeout for the Regions to become equal, on a busy machine.
 pub(crate) const TIMEOUT: Duration = Duration::from_secs(60);
 
-/// A cluster of one node, and its client.
+/// A cluster, and a client of its first node.
 pub(crate) struct Region {
     pub(crate) cluster: Cluster,
     client: JsonClient,
@@ -24,25 +25,19 @@ impl Region {
     }
 
     pub(crate) fn start_program(region: &'static str, program: Option<PathBuf>) -> Result<Self> {
-        let cluster = Cluster::start_with(Options { nodes: 1, region, program, ..Options::default() })?;
+        let cluster = all_nodes::start(region, program)?;
         let client = JsonClient::new(&cluster.zones()[0].endpoint, region, cluster.credentials());
         Ok(Self { cluster, client })
     }
 
-    /// Adds `other` to the configuration as a peer cluster, and restarts the node.
+    /// Adds `other` to the configuration as a peer cluster, and restarts the nodes.
     pub(crate) fn add_peer(&mut self, other: &Self) -> Result<()> {
         self.cluster.add_peer_cluster(&other.cluster)?;
-        self.restart()
-    }
-
-    pub(crate) fn restart(&mut self) -> Result<()> {
-        ensure!(self.cluster.terminate(0)?, "the node does not end well");
-        self.revive()
+        all_nodes::restart(&mut self.cluster)
     }
 
     pub(crate) fn revive(&mut self) -> Result<()> {
-        self.cluster.run(0)?;
-        self.cluster.wait_ready(0)
+        all_nodes::revive(&mut self.cluster)
     }
 
     pub(crate) async fn kms(&self, operation: &str, body: Value) -> Result<Value> {

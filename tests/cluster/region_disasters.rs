@@ -1,16 +1,24 @@
 //! Replicated secrets, keys and CAs when one of two Regions is restored, or is lost and removed. `us` has the primaries.
 
+use crate::all_nodes;
 use crate::peer_clusters::{EU, Region, TIMEOUT, US, wait_same_material};
 use crate::upgrade::released_program;
 use anyhow::{Context as _, Result, ensure};
 use serde_json::{Value, json};
 use std::path::PathBuf;
-use std::process::Command;
+use std::process::{Child, Command};
 use tests::{Authority, program, until, until_async};
+
+/// An account that only a secret's policy gives access.
+const GUEST: &str = "444455556666";
 
 #[tokio::test(flavor = "multi_thread")]
 async fn a_restored_region_catches_up_and_what_it_lacks_is_named() -> Result<()> {
-    let (us, mut eu) = start_pair(None).await?;
+    let (us, eu) = start_pair(None).await?;
+    restore_replicas(us, eu).await
+}
+
+async fn restore_replicas(us: Region, mut eu: Region) -> Result<()> {
     us.create_replicated("removed").await?;
     let authority = Authority::create(&us.cluster.client(0)).await?;
     let moved = us.create_replicated_key(&eu).await?;
@@ -31,7 +39,7 @@ async fn a_restored_region_catches_up_and_what_it_lacks_is_named() -> Result<()>
     us.wait_all_sent()?;
 
     // An earlier confirmation does not count.
-    eu.cluster.kill(0)?;
+    eu.kill()?;
     expect_error(us.destroy("shared"), "may still return it")?;
 
     eu.restore(&backup)?;
@@ -67,7 +75,11 @@ async fn a_restored_region_catches_up_and_what_it_lacks_is_named() -> Result<()>
 
 #[tokio::test(flavor = "multi_thread")]
 async fn a_restored_primary_undoes_nothing_in_its_replicas() -> Result<()> {
-    let (mut us, eu) = start_pair(None).await?;
+    let (us, eu) = start_pair(None).await?;
+    restore_primaries(us, eu).await
+}
+
+async fn restore_primaries(mut us: Region, eu: Region) -> Result<()> {
     let key = us.create_replicated_key(&eu).await?;
     let authority = Authority::create(&us.cluster.client(0)).await?;
     let backup = us.save()?;
@@ -79,7 +91,7 @@ async fn a_restored_primary_undoes_nothing_in_its_replicas() -> Result<()> {
     let replicate = json!({"CertificateAuthorityArn": authority.arn, "ReplicaRegion": EU});
     us.call("acm-pca", "CreateCertificateAuthorityReplica", replicate).await?;
     us.wait_all_sent()?;
-    us.cluster.kill(0)?;
+    us.kill()?;
     us.restore(&backup)?;
 
     // Every write sends the whole secret, with its old value and policy.
@@ -123,6 +135,81 @@ async fn a_restored_primary_undoes_nothing_in_its_replicas() -> Result<()> {
 }
 
 #[tokio::test(flavor = "multi_thread")]
+async fn a_replica_that_keeps_lost_writes_takes_every_revocation() -> Result<()> {
+    let (mut us, eu) = start_pair(None).await?;
+    let guest = eu.cluster.client_of_account(GUEST, 0)?;
+    us.cluster.credential_of(GUEST)?;
+    let request = json!({"SecretId": eu.secret("DescribeSecret", json!({})).await?["ARN"]});
+    let guest_may = async |operation: &str| match guest.call("secretsmanager", operation, &request).await {
+        Err(error) if error.is("AccessDenied") => Ok(false),
+        response => response.map(|_| true),
+    };
+    let tag = |team: &str| json!({"Tags": [{"Key": "team", "Value": team}]});
+    us.secret("TagResource", tag("blue")).await?;
+    us.wait_status("shared", "InSync").await?;
+    let backup = us.save()?;
+    us.put_value("two", 2).await?;
+    us.secret("PutResourcePolicy", allow_guest("*Secret*")).await?;
+    us.wait_status("shared", "InSync").await?;
+    let lost_policy = eu.secret("GetResourcePolicy", json!({})).await?;
+
+    us.kill()?;
+    us.restore(&backup)?;
+    us.wait_status("shared", "Failed").await?;
+    ensure!(guest_may("ListSecretVersionIds").await?, "the restore alone has undone an Allow");
+
+    for (operation, change, expected) in [
+        ("PutResourcePolicy", allow_guest("Describe*"), [true, false]),
+        ("TagResource", tag("red"), [false, false]),
+        ("TagResource", tag("blue"), [true, false]),
+        ("PutResourcePolicy", allow_guest("*"), [true, true]),
+        ("DeleteResourcePolicy", json!({}), [false, false]),
+    ] {
+        us.secret(operation, change.clone()).await?;
+        us.wait_status("shared", "Failed").await?;
+        let allowed = [guest_may("DescribeSecret").await?, guest_may("ListSecretVersionIds").await?];
+        ensure!(allowed == expected, "{operation} {change}: {allowed:?}");
+        ensure!(!guest_may("GetResourcePolicy").await?, "{operation} {change} has widened the lost policy");
+    }
+    ensure!(eu.secret("GetResourcePolicy", json!({})).await? == lost_policy);
+
+    // A revocation also arrives after a failed attempt to link the replica again.
+    us.replicate_again("shared", false).await?;
+    us.deny(&["a"]).await?;
+    us.wait_status("shared", "Failed").await?;
+    eu.check_denies("a").await?;
+
+    // A second restore loses that Deny. It holds although the writes of the first loss are repeated.
+    us.kill()?;
+    us.restore(&backup)?;
+    us.put_value("two", 2).await?;
+    us.secret("PutResourcePolicy", allow_guest("*Secret*")).await?;
+    let message = us.wait_status("shared", "Failed").await?;
+    ensure!(message.contains("between two forks"), "{message}");
+    eu.check_denies("a").await?;
+
+    eu.secret("StopReplicationToReplica", json!({})).await?;
+    eu.check_denies("a").await?;
+    eu.secret("PutResourcePolicy", allow_guest("*Secret*")).await?;
+    ensure!(guest_may("DescribeSecret").await? && eu.value_of("shared").await? == "two");
+    Ok(())
+}
+
+#[tokio::test(flavor = "multi_thread")]
+async fn a_removed_region_shows_no_replica_as_in_sync() -> Result<()> {
+    let (mut us, eu) = start_pair(None).await?;
+    us.wait_state("compared")?;
+    us.kill()?;
+    eu.remove(US)?;
+    us.revive()?;
+    let message = us.wait_status("shared", "Failed").await?;
+    ensure!(message.contains("region merge"), "{message}");
+
+    eu.merge(US)?;
+    us.wait_status("shared", "InSync").await.map(drop)
+}
+
+#[tokio::test(flavor = "multi_thread")]
 async fn a_key_that_has_lost_its_demotion_keeps_its_successors_rotation() -> Result<()> {
     let (mut us, mut eu) = start_pair(None).await?;
     let key = us.create_replicated_key(&eu).await?;
@@ -133,8 +220,8 @@ async fn a_key_that_has_lost_its_demotion_keeps_its_successors_rotation() -> Res
     let material = until_async("a rotation", TIMEOUT, async || eu.rotate(&key).await.ok()).await?;
 
     // The change gives the restored key the later revision.
-    eu.cluster.kill(0)?;
-    us.cluster.kill(0)?;
+    eu.kill()?;
+    us.kill()?;
     us.restore(&backup)?;
     us.kms("EnableKeyRotation", json!({"KeyId": key})).await?;
     eu.revive()?;
@@ -144,7 +231,11 @@ async fn a_key_that_has_lost_its_demotion_keeps_its_successors_rotation() -> Res
 
 #[tokio::test(flavor = "multi_thread")]
 async fn region_remove_frees_keys_and_region_merge_loses_no_material() -> Result<()> {
-    let (mut us, mut eu) = start_pair(None).await?;
+    let (us, eu) = start_pair(None).await?;
+    remove_and_merge(us, eu).await
+}
+
+async fn remove_and_merge(mut us: Region, mut eu: Region) -> Result<()> {
     let rotated = us.create_replicated_key(&eu).await?;
     let deleted = us.create_replicated_key(&eu).await?;
     let promoted = eu.create_replicated_key(&us).await?;
@@ -152,7 +243,7 @@ async fn region_remove_frees_keys_and_region_merge_loses_no_material() -> Result
     expect_error(us.remove(EU), "responds")?;
     expect_error(us.remove("eu-west-9"), "not the Region of a peer")?;
 
-    eu.cluster.kill(0)?;
+    eu.kill()?;
     expect_error(us.kms("UpdatePrimaryRegion", promote.clone()).await, "UnsupportedOperation")?;
     us.kms("ScheduleKeyDeletion", json!({"KeyId": deleted})).await?;
     us.remove(EU)?;
@@ -169,13 +260,13 @@ async fn region_remove_frees_keys_and_region_merge_loses_no_material() -> Result
     eu.revive()?;
     eu.kms("RotateKeyOnDemand", json!({"KeyId": promoted})).await?;
     eu.wait_state("rejected")?;
-    let is_rejected =
-        || std::fs::read_to_string(&eu.cluster.zones()[0].log).is_ok_and(|log| log.contains("region merge"));
+    let logs = || eu.cluster.zones().iter().filter_map(|zone| std::fs::read_to_string(&zone.log).ok());
+    let is_rejected = || logs().any(|log| log.contains("region merge"));
     until("the rejection", TIMEOUT, || is_rejected().then_some(()))?;
     ensure!(us.describe(&promoted).await?["MultiRegionConfiguration"]["MultiRegionKeyType"] == "PRIMARY");
 
     // It gives up this Region in turn, and so encrypts with material that only it has.
-    us.cluster.kill(0)?;
+    us.kill()?;
     eu.remove(US)?;
     until_async("its own material", TIMEOUT, async || eu.rotate(&promoted).await.ok()).await?;
     ensure!(eu.describe(&promoted).await?["CurrentKeyMaterialId"] != material);
@@ -195,6 +286,46 @@ async fn region_remove_frees_keys_and_region_merge_loses_no_material() -> Result
 }
 
 #[tokio::test(flavor = "multi_thread")]
+async fn two_regions_whose_offers_cross_both_finish_their_merge() -> Result<()> {
+    let (mut us, mut eu) = start_pair(None).await?;
+    let key = us.create_replicated_key(&eu).await?;
+    us.wait_all_sent()?;
+    eu.kill()?;
+    us.remove(EU)?;
+    us.kill()?;
+    eu.revive()?;
+    eu.remove(US)?;
+    eu.kms("UpdatePrimaryRegion", json!({"KeyId": key, "PrimaryRegion": EU})).await?;
+    eu.rotate(&key).await?;
+    let from_eu = eu.encrypt(&key).await?;
+    us.revive()?;
+
+    // After an interrupted merge, a Region takes offers and cannot finish. So both keys list each other before it goes on.
+    let mut interrupted = eu.start_merge(US)?;
+    eu.wait_state("merging")?;
+    eu.kill()?;
+    ensure!(!interrupted.wait()?.success());
+    eu.revive()?;
+    let mut merge = us.start_merge(EU)?;
+    for region in [&eu, &us] {
+        until_async("the key lists a replica", TIMEOUT, async || {
+            region.describe(&key).await.ok()?["MultiRegionConfiguration"]["ReplicaKeys"].get(0).map(drop)
+        })
+        .await?;
+    }
+
+    eu.merge(US)?;
+    ensure!(merge.wait()?.success() && us.decrypts(&from_eu).await);
+    wait_same_material(&us, &eu, &key).await?;
+    until_async("one primary key", TIMEOUT, async || {
+        let here = us.describe(&key).await.ok()?["MultiRegionConfiguration"].take();
+        let there = eu.describe(&key).await.ok()?["MultiRegionConfiguration"].take();
+        (here["PrimaryKey"] == there["PrimaryKey"]).then_some(())
+    })
+    .await
+}
+
+#[tokio::test(flavor = "multi_thread")]
 async fn a_promoted_key_leads_a_third_region_and_the_previous_primary() -> Result<()> {
     const AP: &str = "ap-south-1";
     let mut regions =
@@ -210,7 +341,7 @@ async fn a_promoted_key_leads_a_third_region_and_the_previous_primary() -> Resul
     us.replicate_key(&key, &ap).await?;
     us.wait_all_sent()?;
 
-    us.cluster.kill(0)?;
+    us.kill()?;
     eu.remove(US)?;
     ap.remove(US)?;
     eu.kms("UpdatePrimaryRegion", json!({"KeyId": key, "PrimaryRegion": EU})).await?;
@@ -242,21 +373,46 @@ async fn replicas_of_a_release_survive_restores() -> Result<()> {
     let us_backup = us.save()?;
     let eu_backup = eu.save()?;
 
-    us.upgrade()?;
-    us.put_value("two", 2).await?;
+    // Each mix of versions sends, and then each receives.
+    for (step, node) in (2..8).zip((0..3).cycle()) {
+        let region = if step < 5 { &mut us } else { &mut eu };
+        all_nodes::upgrade_node(&mut region.cluster, node)?;
+        us.put_value(&step.to_string(), step).await?;
+        eu.wait_value(&step.to_string()).await?;
+    }
     us.deny(&["a"]).await?;
     us.wait_status("shared", "InSync").await?;
 
-    eu.cluster.kill(0)?;
-    eu.cluster.use_program(0, &program());
+    eu.kill()?;
     eu.restore(&eu_backup)?;
-    eu.wait_value("two").await?;
+    eu.wait_value("7").await?;
 
-    us.cluster.kill(0)?;
+    us.kill()?;
     us.restore(&us_backup)?;
     us.wait_status("shared", "Failed").await?;
-    ensure!(eu.value_of("shared").await? == "two");
+    ensure!(eu.value_of("shared").await? == "7");
     eu.check_denies("a").await
+}
+
+#[tokio::test(flavor = "multi_thread")]
+#[ignore = "needs the program of a release: cargo xtask upgrade-test"]
+async fn upgraded_regions_are_restored_removed_and_merged() -> Result<()> {
+    let (us, eu) = upgraded_pair().await?;
+    restore_replicas(us, eu).await.context("the replicas' Region is restored")?;
+    let (us, eu) = upgraded_pair().await?;
+    restore_primaries(us, eu).await.context("the primary Region is restored")?;
+    let (us, eu) = upgraded_pair().await?;
+    remove_and_merge(us, eu).await.context("a Region is removed")
+}
+
+/// As [`start_pair`], with three nodes each, after a rolling upgrade from a release.
+async fn upgraded_pair() -> Result<(Region, Region)> {
+    let (mut us, mut eu) = start_pair(Some(released_program()?)).await?;
+    all_nodes::upgrade(&mut eu.cluster)?;
+    all_nodes::upgrade(&mut us.cluster)?;
+    us.wait_state("compared")?;
+    eu.wait_state("compared")?;
+    Ok((us, eu))
 }
 
 /// Two peer clusters, with the replicated secret `shared`.
@@ -267,6 +423,15 @@ async fn start_pair(program: Option<PathBuf>) -> Result<(Region, Region)> {
     eu.add_peer(&us)?;
     us.create_replicated("shared").await?;
     Ok((us, eu))
+}
+
+/// A request of PutResourcePolicy that allows [`GUEST`] some actions while the secret's team is blue.
+fn allow_guest(actions: &str) -> Value {
+    let statement = json!({
+        "Effect": "Allow", "Principal": {"AWS": GUEST}, "Action": format!("secretsmanager:{actions}"), "Resource": "*",
+        "Condition": {"StringEquals": {"aws:ResourceTag/team": "blue"}},
+    });
+    json!({"ResourcePolicy": json!({"Version": "2012-10-17", "Statement": [statement]}).to_string()})
 }
 
 fn token(number: u32) -> String {
@@ -286,17 +451,12 @@ impl Region {
         Ok(file)
     }
 
-    /// Restores the stopped node from a file.
-    fn restore(&mut self, file: &str) -> Result<()> {
-        std::fs::remove_dir_all(&self.cluster.zones()[0].data)?;
-        self.cluster.run(0)?;
-        self.cluster.operator(0, &["snapshot", "restore", file, "--force", "--keep-ca"])?;
-        self.cluster.wait_ready(0)
+    fn kill(&mut self) -> Result<()> {
+        all_nodes::kill(&mut self.cluster)
     }
 
-    fn upgrade(&mut self) -> Result<()> {
-        self.cluster.use_program(0, &program());
-        self.restart()
+    fn restore(&mut self, file: &str) -> Result<()> {
+        all_nodes::restore(&mut self.cluster, file)
     }
 
     fn remove(&self, region: &str) -> Result<Value> {
@@ -305,6 +465,11 @@ impl Region {
 
     fn merge(&self, region: &str) -> Result<Value> {
         self.cluster.operator(0, &["region", "merge", region])
+    }
+
+    fn start_merge(&self, region: &str) -> Result<Child> {
+        let merge = ["operator", "region", "merge", region, "--node"];
+        Ok(Command::new(program()).args(merge).arg(&self.cluster.zones()[0].data).spawn()?)
     }
 
     /// Waits for a state of the other Region in `operator region list`, and returns its report.

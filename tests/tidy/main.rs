@@ -5,6 +5,7 @@ mod edges;
 mod layers;
 mod pages;
 mod points;
+mod replicas;
 mod sources;
 mod version;
 

@@ -10,7 +10,7 @@ use std::path::{Path, PathBuf};
 use std::process::{Command, Stdio};
 
 /// The tests in the target `cluster`.
-const TESTS: [&str; 16] = [
+const TESTS: [&str; 18] = [
     "upgrade::a_rolling_upgrade_loses_no_write",
     "upgrade::either_version_leads_a_mixed_cluster",
     "audit::an_upgrade_keeps_all_trails",
@@ -21,9 +21,11 @@ const TESTS: [&str; 16] = [
     "stored_key_policy::an_incomplete_statement_locks_no_key_and_blocks_no_rollback",
     "offboard_upgrade::offboard_names_the_sessions_of_a_release",
     "region_disasters::replicas_of_a_release_survive_restores",
+    "region_disasters::upgraded_regions_are_restored_removed_and_merged",
     "merges::upgrade::an_upgraded_cluster_drops_nothing",
     "merges::upgrade::a_fork_of_a_release_drops_nothing",
     "identities::disasters::an_upgraded_copy_keeps_what_the_backup_of_a_release_lacks",
+    "identities::disasters::upgraded_regions_lose_no_identity",
     "stack_upgrade::stacks_of_a_release_need_their_password_once",
     "restored_values::a_mixed_cluster_restores_only_into_an_existing_resource",
     "restored_values::a_version_that_a_release_has_destroyed_stays_destroyed",

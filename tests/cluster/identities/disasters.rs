@@ -1,21 +1,23 @@
 //! A copy of identities never goes back, and no command claims a revocation that a Region lacks.
 
-use super::regions::{
-    Regions, access, configure, document, inline, one_node, operator, other_region, restart, root_key, wait_gauge,
-};
+use super::regions::{Regions, access, configure, document, inline, operator, other_region, root_key, wait_gauge};
 use super::{EU, TIMEOUT, US, client};
+use crate::all_nodes::{self, upgrade, wait_upgraded};
 use crate::upgrade::released_program;
-use anyhow::{Result, ensure};
+use anyhow::{Context as _, Result, ensure};
 use client::Client;
 use serde_json::{Value, json};
-use tests::{ACCOUNT, Cluster, program, until};
+use tests::{ACCOUNT, until};
 
 const MERGE: [&str; 2] = ["lost-writes", "merge"];
 const DISCARD: [&str; 3] = ["lost-writes", "discard", "--yes"];
 
 #[tokio::test(flavor = "multi_thread")]
 async fn a_restore_of_the_home_undoes_nothing_in_the_copy() -> Result<()> {
-    let mut regions = Regions::start(None).await?;
+    restored_home(Regions::start(None).await?).await
+}
+
+async fn restored_home(mut regions: Regions) -> Result<()> {
     let deleted = regions.user("deleted").await?;
     let denied = regions.user("denied").await?;
     let later = regions.user("later").await?;
@@ -127,7 +129,10 @@ async fn a_lost_rename_escapes_no_revocation_of_either_side() -> Result<()> {
 
 #[tokio::test(flavor = "multi_thread")]
 async fn an_empty_home_gets_all_identities_from_the_copy() -> Result<()> {
-    let mut regions = Regions::start(None).await?;
+    empty_home(Regions::start(None).await?).await
+}
+
+async fn empty_home(mut regions: Regions) -> Result<()> {
     regions.user("ann").await?;
     let managed = format!("arn:aws:iam::{ACCOUNT}:policy/read");
     let trust = json!({"Statement": {"Effect": "Allow", "Principal": {"AWS": ACCOUNT}, "Action": "sts:AssumeRole"}});
@@ -147,7 +152,7 @@ async fn an_empty_home_gets_all_identities_from_the_copy() -> Result<()> {
     regions.wait_for(&bob, "allowed").await?;
     let before = identities(&regions.at_home()).await?;
 
-    regions.home = one_node(US, None)?;
+    regions.home = all_nodes::start(US, None)?;
     regions.link()?;
     regions.wait_held(true).await?;
     assert_eq!(identities(&regions.at_copy()).await?, before);
@@ -195,12 +200,15 @@ async fn a_contested_revocation_holds_back_new_users_until_a_decision() -> Resul
 
 #[tokio::test(flavor = "multi_thread")]
 async fn a_region_that_is_cut_off_is_named_and_takes_revocations_itself() -> Result<()> {
-    let mut regions = Regions::start(None).await?;
+    cut_off_region(Regions::start(None).await?).await
+}
+
+async fn cut_off_region(mut regions: Regions) -> Result<()> {
     let ann = regions.user("ann").await?;
     let bob = regions.user("bob").await?;
     regions.wait_for(&bob, "allowed").await?;
 
-    ensure!(regions.copy.terminate(0)?);
+    all_nodes::kill(&mut regions.copy)?;
     let disabled = operator(&regions.home, &["credential", "disable", &ann.0], 3)?;
     assert_eq!(disabled["other_regions"], json!([{"region": EU, "doubt": "it does not respond"}]));
     let revoked = regions.command(&regions.home, &["sessions", "revoke", "--person", "ann"])?;
@@ -211,8 +219,8 @@ async fn a_region_that_is_cut_off_is_named_and_takes_revocations_itself() -> Res
     ensure!(findings.any(|finding| finding["kind"] == "other-region" && finding["id"] == EU), "{report:?}");
     wait_gauge(&regions.home, "lockstep_region_up{peer_region=\"eu-west-1\"}", false).await?;
 
-    ensure!(regions.home.terminate(0)?);
-    regions.copy.run(0)?;
+    all_nodes::kill(&mut regions.home)?;
+    all_nodes::revive(&mut regions.copy)?;
     regions.wait_for(&bob, "allowed").await?;
     operator(&regions.copy, &["credential", "disable", &bob.0], 3)?;
     regions.at_copy().call("iam", "PutUserPolicy", &inline("ann", "Deny", "kms:*")).await?;
@@ -228,7 +236,7 @@ async fn a_region_that_is_cut_off_is_named_and_takes_revocations_itself() -> Res
     assert_eq!(access(&regions.copy, [&ann, &bob]).await, ["denied", "rejected"]);
 
     // The home's return brings its revocation, and undoes none.
-    regions.home.run(0)?;
+    all_nodes::revive(&mut regions.home)?;
     regions.wait_held(true).await?;
     assert_eq!(access(&regions.copy, [&ann, &bob]).await, ["rejected"; 2]);
     operator(&regions.home, &MERGE, 0)?;
@@ -242,7 +250,10 @@ async fn a_region_that_is_cut_off_is_named_and_takes_revocations_itself() -> Res
 
 #[tokio::test(flavor = "multi_thread")]
 async fn two_homes_alert_and_lose_nothing_when_one_steps_back() -> Result<()> {
-    let mut regions = Regions::start(None).await?;
+    two_homes(Regions::start(None).await?).await
+}
+
+async fn two_homes(mut regions: Regions) -> Result<()> {
     let ann = regions.user("ann").await?;
     regions.wait_for(&ann, "allowed").await?;
     configure(&mut regions.copy, EU, &regions.home)?;
@@ -291,14 +302,21 @@ async fn an_upgraded_copy_keeps_what_the_backup_of_a_release_lacks() -> Result<(
     Ok(())
 }
 
-fn upgrade(cluster: &mut Cluster) -> Result<()> {
-    cluster.use_program(0, &program());
-    restart(cluster)?;
-    wait_upgraded(cluster)
+#[tokio::test(flavor = "multi_thread")]
+#[ignore = "needs the program of a release: cargo xtask upgrade-test"]
+async fn upgraded_regions_lose_no_identity() -> Result<()> {
+    restored_home(upgraded().await?).await.context("restored home")?;
+    empty_home(upgraded().await?).await.context("empty home")?;
+    cut_off_region(upgraded().await?).await.context("cut off region")?;
+    two_homes(upgraded().await?).await.context("two homes")
 }
 
-fn wait_upgraded(cluster: &Cluster) -> Result<()> {
-    until("feature level 4", TIMEOUT, || (cluster.document(0).ok()?["feature_level"].as_u64()? >= 4).then_some(()))
+/// Regions of three nodes each, after a rolling upgrade from a release.
+async fn upgraded() -> Result<Regions> {
+    let mut regions = Regions::start(Some(released_program()?)).await?;
+    upgrade(&mut regions.home)?;
+    upgrade(&mut regions.copy)?;
+    Ok(regions)
 }
 
 /// The lost writes of the first source: "STATE KIND: NAME".
@@ -321,7 +339,7 @@ async fn identities(root: &Client) -> Result<[Value; 3]> {
 async fn a_caller_who_cannot_ask_after_a_revocation_gets_no_success() -> Result<()> {
     let mut regions = Regions::start(None).await?;
     regions.wait_for(&regions.user("ann").await?, "allowed").await?;
-    ensure!(regions.copy.terminate(0)?);
+    all_nodes::kill(&mut regions.copy)?;
     let revoked = regions.revoke_own_session().await?;
     ensure!(revoked.code == Some(3) && revoked.notes.contains("were not checked"), "{revoked:?}");
     Ok(())

@@ -1,13 +1,14 @@
-//! Clusters of one node each that share their identities, and the disasters of their home.
+//! Clusters that share their identities, and the disasters of their home.
 
 use super::{EU, Key, TIMEOUT, US, ca_fingerprint, client, new_key, peers};
+use crate::all_nodes;
 use anyhow::{Context as _, Result, ensure};
 use client::Client;
 use serde_json::{Value, json};
 use std::fs;
 use std::path::PathBuf;
 use std::process::Command;
-use tests::{Cluster, Options, program, until, until_async};
+use tests::{Cluster, program, until, until_async};
 
 pub(super) struct Regions {
     pub home: Cluster,
@@ -26,9 +27,9 @@ pub(super) struct Ran {
 
 impl Regions {
     pub async fn start(program: Option<PathBuf>) -> Result<Self> {
-        let home = one_node(US, program.clone())?;
+        let home = all_nodes::start(US, program.clone())?;
         let root = root_key(&home);
-        let mut regions = Self { home, copy: one_node(EU, program)?, root };
+        let mut regions = Self { home, copy: all_nodes::start(EU, program)?, root };
         regions.link()?;
         regions.wait_for(&regions.root, "allowed").await?;
         Ok(regions)
@@ -63,11 +64,9 @@ impl Regions {
     }
 
     pub fn restore_home(&mut self) -> Result<()> {
-        self.home.kill(0)?;
-        fs::remove_dir_all(&self.home.zones()[0].data)?;
-        self.home.run(0)?;
-        self.home.operator(0, &["snapshot", "restore", "--force", "--keep-ca", &self.backup_file()])?;
-        self.home.wait_ready(0)
+        let file = self.backup_file();
+        all_nodes::kill(&mut self.home)?;
+        all_nodes::restore(&mut self.home, &file)
     }
 
     fn backup_file(&self) -> String {
@@ -129,26 +128,21 @@ pub(super) fn root_key(cluster: &Cluster) -> Key {
     (cluster.credentials().0.to_owned(), cluster.credentials().1.to_owned())
 }
 
-/// Replaces the home and the peer cluster in the configuration, and restarts the node.
+/// Replaces the home and the peer cluster in the configuration, and restarts the nodes.
 pub(super) fn configure(cluster: &mut Cluster, home: &str, other: &Cluster) -> Result<()> {
-    let path = cluster.zones()[0].config.clone();
-    let text = fs::read_to_string(&path)?;
-    let own_lines = text.lines().take_while(|line| *line != "[[peer_clusters]]");
-    let own = own_lines.filter(|line| !line.starts_with("identities_from")).collect::<Vec<_>>().join("\n");
     let peer = format!(
         "region = {:?}\naddresses = {:?}\nca_fingerprint = {:?}",
         other.region(),
         peers(other)?,
         ca_fingerprint(other)?
     );
-    fs::write(path, format!("identities_from = {home:?}\n{own}\n[[peer_clusters]]\n{peer}\n"))?;
-    restart(cluster)
-}
-
-pub(super) fn restart(cluster: &mut Cluster) -> Result<()> {
-    ensure!(cluster.terminate(0)?, "the node did not exit cleanly");
-    cluster.run(0)?;
-    cluster.wait_ready(0)
+    for zone in cluster.zones() {
+        let text = fs::read_to_string(&zone.config)?;
+        let own_lines = text.lines().take_while(|line| *line != "[[peer_clusters]]");
+        let own = own_lines.filter(|line| !line.starts_with("identities_from")).collect::<Vec<_>>().join("\n");
+        fs::write(&zone.config, format!("identities_from = {home:?}\n{own}\n[[peer_clusters]]\n{peer}\n"))?;
+    }
+    all_nodes::restart(cluster)
 }
 
 pub(super) fn other_region(cluster: &Cluster) -> Result<Value> {

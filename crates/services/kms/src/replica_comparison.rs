@@ -106,7 +106,8 @@ impl Kms {
         let own = record.multi_region.clone().unwrap_or_default();
 
         // Once its Region is accepted, such a key could undo the promotion with a later revision. An offer would raise that
-        // revision. If both Regions have removed each other, neither key lists the other, and the later one stays primary.
+        // revision. If both Regions have removed each other, crossing offers make each key the other's rival. `node` then
+        // lets only one Region demote the other's key (`gives_way_to`).
         let is_rival =
             !related.is_replica() && own.primary_region != region.as_str() && is_related(&related, &own.region);
         if !is_rival {
