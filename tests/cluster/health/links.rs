@@ -60,6 +60,8 @@ async fn an_upgraded_cluster_notices_bad_links_and_deleted_files() -> Result<()>
     pair.cluster.run(LEADER)?;
     pair.cluster.wait_ready(LEADER)?;
     // The first release has no standby nodes.
+    let level = || pair.cluster.document(LEADER).ok()?["feature_level"].as_u64();
+    until("the upgrade is complete", TIMEOUT, || level().filter(|level| *level >= 4))?;
     pair.cluster.add_standby("north")?;
     pair.check_snapshot_resumes().await?;
 
