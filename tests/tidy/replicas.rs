@@ -1,7 +1,7 @@
 //! A new type with replicas needs a new command between Regions. The compiler only checks that its service implements
 //! `Replicated`, which an existing service does for its other type.
 
-use crate::sources::{product, rust_files};
+use crate::sources::rust_files;
 use std::collections::BTreeMap;
 
 /// How many commands each service accepts from other Regions.
@@ -11,7 +11,8 @@ const ACCEPTED: [(&str, usize); 5] = [("acmpca", 4), ("eventbridge", 1), ("iam",
 fn no_command_from_another_region_misses_the_comparison() {
     let mut accepted = BTreeMap::new();
     for path in rust_files(&tests::checkout().join("crates/services")) {
-        for _ in product(&path).matches("jobs.accept") {
+        let source = std::fs::read_to_string(&path).expect("a source file");
+        for _ in source.matches("jobs.accept") {
             *accepted.entry(crate::crate_of(&path)).or_insert(0) += 1;
         }
     }
