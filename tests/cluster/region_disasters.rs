@@ -159,6 +159,8 @@ async fn a_replica_that_keeps_lost_writes_takes_every_revocation() -> Result<()>
     ensure!(guest_may("ListSecretVersionIds").await?, "the restore alone has undone an Allow");
 
     for (operation, change, expected) in [
+        // The restored secret has no policy, so this changes only the replica.
+        ("DeleteResourcePolicy", json!({}), [false, false]),
         ("PutResourcePolicy", allow_guest("Describe*"), [true, false]),
         ("TagResource", tag("red"), [false, false]),
         ("TagResource", tag("blue"), [true, false]),

@@ -8,11 +8,11 @@
 //! tag can revoke. So the replica stores the update's policy and tags as a [`Restriction`], and a call must pass both.
 
 use crate::stages::{self, PREVIOUS};
-use crate::tables::state::{ReplicaOrigin, Restriction, UpdateSecretReplicaCommand};
+use crate::tables::state::{Replica, ReplicaOrigin, Restriction, UpdateSecretReplicaCommand};
 use crate::tables::{self, SecretRecord};
 use operation::replicated;
 use serde_json::Value;
-use state_machine::{AccountId, View, Writes, access_version, cluster};
+use state_machine::{AccountId, Timestamp, View, Writes, access_version, cluster, feature_level};
 
 /// Marks an update as one of this cluster and incarnation.
 pub(crate) fn name_sender(view: &dyn View, update: &mut SecretRecord) {
@@ -42,6 +42,21 @@ pub(crate) fn is_newer(update: &SecretRecord, replica: &SecretRecord) -> bool {
 fn is_overtaken(update: &SecretRecord, replica: &SecretRecord) -> bool {
     let sent = Restriction::of(update);
     replica.restrictions().iter().any(|stored| stored.has_sender_of(&sent) && stored.revision > sent.revision)
+}
+
+/// For a call that leaves the policy and tags of a primary secret as they are. It may still revoke what lost writes have allowed
+/// in a replica, so it gets a revision.
+pub(crate) fn resend(view: &dyn View, writes: &mut Writes, at: Timestamp, account: &AccountId, record: &SecretRecord) {
+    let may_differ =
+        |replica: &Replica| !replica.failure.is_empty() || replicated::awaits_comparison(view, &replica.region);
+    if !record.replicas().iter().any(may_differ) || !feature_level::is_reached(view, feature_level::COMPARED_REGIONS) {
+        return;
+    }
+
+    let mut revised = record.clone();
+    let replication = revised.replication.as_mut().expect("the secret has replicas");
+    replication.revision = at.as_millis().max(replication.revision + 1);
+    tables::put_secret(writes, account, Some(record), &revised);
 }
 
 impl UpdateSecretReplicaCommand {

@@ -73,6 +73,8 @@ impl Command for PutSecretPolicyCommand {
             };
             tables::put_secret(&mut writes, &account, Some(&record), &changed);
             access_version::raise(view, &mut writes, &account);
+        } else {
+            crate::replica_divergence::resend(view, &mut writes, at, &account, &record);
         }
         Ok(writes.into())
     }

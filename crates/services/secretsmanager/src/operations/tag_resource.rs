@@ -52,6 +52,8 @@ impl Command for TagSecretCommand {
         if changed.tags != record.tags {
             changed.changed_at = at.as_millis();
             tables::put_secret(&mut writes, &account, Some(&record), &changed);
+        } else {
+            crate::replica_divergence::resend(view, &mut writes, at, &account, &record);
         }
         Ok(writes.into())
     }

@@ -56,6 +56,8 @@ impl Command for UntagSecretCommand {
             changed.untagged = changed.tags.is_empty();
             changed.changed_at = at.as_millis();
             tables::put_secret(&mut writes, &account, Some(&record), &changed);
+        } else {
+            crate::replica_divergence::resend(view, &mut writes, at, &account, &record);
         }
         Ok(writes.into())
     }
