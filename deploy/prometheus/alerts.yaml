@@ -335,6 +335,13 @@ groups:
           summary: "deletions and expiries wait: the clocks have jumped, or the cluster was down"
           runbook: "https://lockstep.example:8443/console/deploy/runbook.md#time-in-doubt"
 
+      - alert: LockstepLowSpace
+        expr: lockstep_problem{problem="low_space"} == 1
+        labels: { severity: warning }
+        annotations:
+          summary: "the accounts are near what the disk of {{ $labels.zone }} can hold: the largest will be throttled"
+          runbook: "https://lockstep.example:8443/console/deploy/runbook.md#runaway-account"
+
       - alert: LockstepClusterCaInvalid
         expr: lockstep_problem{problem="cluster_ca"} == 1
         labels: { severity: critical }

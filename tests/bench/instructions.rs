@@ -21,6 +21,8 @@ const METRICS_SYMBOL: &str = "for cloudwatch::service::CloudWatch>::measure";
 /// The function that seals a block of the audit trail. It runs about once a minute, and so in only some measurements.
 /// Its instructions are subtracted.
 const SEAL_BLOCK_SYMBOL: &str = "trail::archive::Archive::seal";
+/// The functions that count the bytes of accounts: in apply, and in the dry run.
+const COUNTING_SYMBOLS: [&str; 2] = ["stored_bytes::update", "stored_bytes::is_limited"];
 /// Timeout for callgrind to write its counts.
 const DUMP_TIMEOUT: Duration = Duration::from_secs(60);
 
@@ -57,6 +59,26 @@ pub(crate) async fn per_call(report: &mut Report) -> Result<()> {
             report.note(format!("the metrics of CloudWatch take {metrics:.0} instructions of each call"));
         }
     }
+    Ok(())
+}
+
+/// Finds the share of PutParameter's instructions that count bytes. It is the cheapest write, and replaces two rows that it has not read.
+pub(crate) async fn counting(report: &mut Report) -> Result<()> {
+    let directory = scratch();
+    let node = NodeOptions { wrapper: command(directory.path())?, ..NodeOptions::default() };
+    let cluster = Cluster::start_with(Options { nodes: 1, each: vec![node], ..Options::default() })?;
+    let request = Request::grpc(&cluster.zones()[0].endpoint, parameters::PUT_PATH, &parameters::put_request(0));
+    let request = request.signed(&cluster, "ssm", None);
+    let (thousands, counts) = count(&Servers::of(&cluster), cluster.pids()[0], directory.path(), &request).await?;
+
+    let mut counting = 0.0;
+    for symbol in COUNTING_SYMBOLS {
+        let instructions = inclusive(&counts, symbol)?;
+        ensure!(instructions > 0.0, "{symbol} did not run");
+        counting += instructions / CALLS as f64;
+    }
+    let percent = 100.0 * counting / (thousands * 1e3);
+    report.note(format!("counting bytes takes {counting:.0} instructions of each PutParameter: {percent:.1} %"));
     Ok(())
 }
 

@@ -24,6 +24,7 @@ mod instructions;
 mod key_pairs;
 mod lifecycle;
 mod load;
+mod many_accounts;
 mod many_entries;
 mod mix;
 mod openbao;
@@ -111,6 +112,7 @@ async fn measure(part: &str, report: &mut Report) -> Result<()> {
         "failover" => failover::leader_kill(report).await,
         "idle" => idle::three_nodes(report).await,
         "instructions" => instructions::per_call(report).await,
+        "counting" => instructions::counting(report).await,
         "decisions" => decisions::on_encrypt(report),
         "encrypt-1" => encrypt::one_node(report).await,
         "encrypt-3" => encrypt::three_nodes(report).await,
@@ -124,6 +126,7 @@ async fn measure(part: &str, report: &mut Report) -> Result<()> {
         "start" => start::first(report).await,
         "regions" => idle::twelve_regions(report).await,
         "size" => size::by_parameters(report).await,
+        "many-accounts" => many_accounts::against_four(report).await,
         "many-entries" => many_entries::listings(report).await,
         "compare" => compare::two_sizes(report).await,
         "who" => who::two_sizes(report).await,

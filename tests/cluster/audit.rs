@@ -1,6 +1,7 @@
 //! Audit records are on a second node within a second. A lost disk costs no more than that, and `lockstep audit verify` names the gap.
 
 mod holes;
+mod shares;
 
 use crate::disk::local_status;
 use crate::upgrade::{released_cluster, released_program};

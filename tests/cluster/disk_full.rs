@@ -4,13 +4,13 @@
 use crate::disk::{local_status, put, run, utf8, write};
 use crate::failover::all_nodes_hold;
 use anyhow::{Context as _, Result, ensure};
-use proto::ssm::v1::GetParameterRequest;
+use proto::ssm::v1::{DeleteParameterRequest, GetParameterRequest};
 use std::fs::File;
-use std::io::Write as _;
+use std::io::Read as _;
 use std::path::{Path, PathBuf};
 use std::process::Command;
 use std::time::{Duration, Instant};
-use tests::{Cluster, NodeOptions, Options, Written, scratch, until};
+use tests::{ACCOUNT, Cluster, NodeOptions, Options, Written, scratch, until};
 
 /// The mount options of each tmpfs. It has space for a small database, the reserve, and a margin.
 const DISK: &str = "size=256m,mode=700";
@@ -44,6 +44,8 @@ async fn inside_of_a_namespace() -> Result<()> {
 
     let mut cluster = Cluster::start_with(Options { each, ..Options::default() })?;
     let mut written = write(&cluster, 0, "/before", 30).await?;
+    put(&cluster.client(0), "/deleted", "x").await?;
+    let (access_key_id, _) = cluster.credential_of(ACCOUNT)?;
     for number in 0..3 {
         until("the reserve is there", NOTICED_WITHIN, || reserve(&cluster, number).exists().then_some(()))?;
     }
@@ -52,7 +54,7 @@ async fn inside_of_a_namespace() -> Result<()> {
     let follower = (cluster.wait_leader()? + 1) % 3;
     fill(&cluster, follower)?;
     written.extend(write(&cluster, follower, "/follower", 30).await?);
-    // The full node stores no log entries, so it cannot serve reads of newer data. The others can.
+    // The full node stores log entries only while its reserve lasts. The others serve reads in any case.
     check_reads(&cluster, &written, &[(follower + 1) % 3, (follower + 2) % 3]).await?;
     make_room(&cluster, follower)?;
     all_nodes_hold(&cluster, &written).await?;
@@ -71,6 +73,15 @@ async fn inside_of_a_namespace() -> Result<()> {
         check_write_rejected(&cluster, number).await?;
     }
     check_reads(&cluster, &written, &[0, 1, 2]).await?;
+
+    // The reserve keeps deletions, revocations and operator commands working.
+    cluster
+        .client(follower)
+        .ssm()
+        .delete_parameter(DeleteParameterRequest { name: Some("/deleted".to_owned()) })
+        .await?;
+    cluster.operator(leader, &["credential", "disable", &access_key_id])?;
+    cluster.operator(follower, &["quota", "set", "kms-keys", "1", "--account", ACCOUNT])?;
 
     // The process ends on a disk without any space, and restarts with only its reserve.
     cluster.kill(follower)?;
@@ -101,16 +112,14 @@ fn fill(cluster: &Cluster, number: usize) -> Result<()> {
     })
 }
 
-/// Appends to a file until its file system is full.
+/// Appends to a file as much as is free now. The node may release its reserve meanwhile, which stays free.
 fn write_until_full(path: &Path) -> Result<()> {
     let mut file = File::options().create(true).append(true).open(path)?;
-    let megabyte = vec![7; 1 << 20];
-    let full = loop {
-        if let Err(cause) = file.write_all(&megabyte) {
-            break cause;
-        }
-    };
-    ensure!(full.kind() == std::io::ErrorKind::StorageFull, "{full}");
+    let disk = rustix::fs::statvfs(path)?;
+    let mut ballast = std::io::repeat(7).take(disk.f_bavail * disk.f_frsize);
+    if let Err(cause) = std::io::copy(&mut ballast, &mut file) {
+        ensure!(cause.kind() == std::io::ErrorKind::StorageFull, "{cause}");
+    }
     Ok(())
 }
 

@@ -1,8 +1,11 @@
 //! Replication of IAM between two clusters: one is the home of the identities, and the other a copy. The link breaks, and each
 //! cluster loses its leader.
 
+mod closure;
 mod disasters;
+mod policies;
 mod regions;
+mod suspension;
 
 use anyhow::{Context, Result, ensure};
 use client::{CallError, Client};

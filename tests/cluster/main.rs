@@ -1,6 +1,9 @@
 //! Clusters of real processes under real faults. Each test checks that its fault took effect, and reads every
 //! acknowledged write back from each node.
 
+mod account_closure;
+mod account_policies;
+mod account_usage;
 mod acme;
 mod all_nodes;
 mod apply;
@@ -14,6 +17,7 @@ mod disk;
 mod disk_full;
 mod events;
 mod failover;
+mod fair_shares;
 mod health;
 mod identities;
 mod keyring;
@@ -47,6 +51,7 @@ mod shredding;
 mod smoke;
 mod snapshot;
 mod stack_upgrade;
+mod stored_bytes;
 mod stored_key_policy;
 mod template_language;
 mod theft;

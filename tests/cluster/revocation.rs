@@ -4,7 +4,7 @@ use anyhow::{Context as _, Result, ensure};
 use client::Client;
 use serde_json::{Map, Value, json};
 use std::time::Duration;
-use tests::{Cluster, Options, Permission, Source, revoke_under_load, until_async};
+use tests::{Cluster, Options, Permission, Source, revoke_under_load, suspend_while_paused, until_async};
 use tonic::Code;
 
 /// Timeout for background work, on a busy machine.
@@ -15,6 +15,14 @@ async fn no_call_succeeds_after_a_revocation() -> Result<()> {
     let cluster = Cluster::start_with(Options { read_replicas: 1, ..Options::default() })?;
     let violations = revoke_under_load(&cluster).await?;
     ensure!(violations.is_empty(), "{violations:#?}");
+    Ok(())
+}
+
+#[tokio::test(flavor = "multi_thread")]
+async fn no_call_succeeds_after_a_suspension() -> Result<()> {
+    let cluster = Cluster::start_with(Options { read_replicas: 1, ..Options::default() })?;
+    let allowed = suspend_while_paused(&cluster).await?;
+    ensure!(allowed.is_empty(), "these succeeded after the suspension: {allowed:#?}");
     Ok(())
 }
 

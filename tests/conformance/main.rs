@@ -373,6 +373,18 @@ fn openssl_sees_revocations() -> Result<()> {
 }
 
 #[test]
+fn a_suspension_stops_streams_and_scheduled_work() -> Result<()> {
+    let port = tests::free_ports(1)?[0].to_string();
+    let dev = Dev::start_everywhere(&["--nodes", "1", "--rotation-function", &format!("http://127.0.0.1:{port}/")])?;
+    let server = dev.ready()["nodes"][0]["revocation"].as_str().context("a node has a port for revocation lists")?;
+    let directory = dev.directory().display().to_string();
+    let environment =
+        [("LOCKSTEP_REVOCATION", server), ("LOCKSTEP_DEV_FOLDER", &directory), ("LOCKSTEP_FUNCTION_PORT", &port)];
+    let script = "test_suspension.py";
+    pytest_in_dev("us-east-1", &Pytest { script, endpoint: dev.endpoint()?, arguments: &[], environment: &environment })
+}
+
+#[test]
 fn expired_certificates_are_deleted() -> Result<()> {
     let dev = Dev::start_with(&["--nodes", "1"])?;
     let node = dev.ready()["nodes"][0].to_string();

@@ -8,13 +8,16 @@
 
 mod audit;
 mod caller;
+mod closure;
 mod fixture;
 mod lost_writes;
 mod plan;
 mod rules;
 mod spellings;
 mod state;
+mod storage;
 mod subscriber;
+mod suspension;
 mod sweep;
 
 use crate::requests::{Entrance, FIRST_WRITE, Outcome, Outcomes};

@@ -19,6 +19,10 @@ const ELSEWHERE: [&str; 6] = [
     "operator credential delete",
 ];
 
+/// A line of each block that `tests/incidents/runaway_account.rs` runs.
+const RUNAWAY_ACCOUNT: [&str; 6] =
+    ["account list --details", "account suspend", "AKIARUNAWAY", "account resume", "list-secrets", "AKIACLEANUP"];
+
 /// The runbook's blocks of commands that no machine has run yet.
 struct Commands(Vec<String>);
 
@@ -55,7 +59,7 @@ fn every_command_works() -> Result<()> {
     let mut runbook = Commands(commands("deploy/runbook.md")?);
     let steps = [runbook.take("useradd --system")?, runbook.take("operator seal-key")?];
     let install = |number, name| install(number, name, buckets.path(), &steps);
-    for line in ELSEWHERE {
+    for line in ELSEWHERE.into_iter().chain(RUNAWAY_ACCOUNT) {
         runbook.take(line)?;
     }
 

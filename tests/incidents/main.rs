@@ -3,6 +3,7 @@
 
 mod addresses;
 mod bucket;
+mod bystander;
 mod clocks;
 mod isolated_copy;
 mod log;
@@ -13,6 +14,7 @@ mod proxies;
 mod rates;
 mod reload;
 mod resources;
+mod runaway_account;
 mod seals;
 mod shutdown;
 mod sites;

@@ -133,7 +133,8 @@ class Role:
         key, certificate = trust_anchors.client(authority, name)
         self.certificate = FOLDER / f"{name}.pem"
         self.certificate.write_bytes(issuers.key_pem(key) + issuers.pem(certificate))
-        issued = trust_anchors.create_session("aws", key, [certificate], self.anchored.members())["credentials"]
+        self.create_session = lambda: trust_anchors.create_session("aws", key, [certificate], self.anchored.members())
+        issued = self.create_session()["credentials"]
         login = provider.person("developers")
         provider.command("fault", {"claims": {"https://aws.amazon.com/source_identity": f"web-{name}"}})
         self.sign_in = provider.sign_in(login)

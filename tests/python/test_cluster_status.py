@@ -67,7 +67,7 @@ def test_a_user_needs_permissions(unique):
     iam.create_user(UserName=unique)
     key = iam.create_access_key(UserName=unique)["AccessKey"]
     credentials = (key["AccessKeyId"], key["SecretAccessKey"])
-    for operation in ("DescribeCluster", "ListQuotas"):
+    for operation in ("DescribeAccount", "DescribeCluster", "ListQuotas"):
         code, text = over_json(operation, credentials)
         assert code == "AccessDeniedException" and f"lockstep:{operation}" in text
         with pytest.raises(grpc.RpcError) as refused:

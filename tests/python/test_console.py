@@ -288,6 +288,13 @@ def test_another_account_sees_its_quotas_but_no_nodes(browser):
     browser.sees("Customer managed keys")
 
 
+def test_the_cluster_page_shows_the_usage_of_the_account(browser):
+    browser.sign_in("444455556666", "any").open("keys")
+    browser.open("cluster")
+    for text in ("bytes", "in the last 5 minutes", "kms:ListKeys"):
+        browser.sees(text)
+
+
 def test_replicas_are_not_counted_as_voters(browser):
     """A development cluster has only voters. If these four were voters too, it would have no majority."""
     silent = {"Zone": "far", "Health": "NO_ANSWER", "Lag": 12}

@@ -11,6 +11,7 @@ from conftest import ENDPOINT, make_client
 from domain_owner import Dns, Mailboxes
 from openssl import openssl
 from ports import free_port
+from suspension import suspended
 from test_acm_requests import ACTIONS, described
 from test_development import clock
 from waiting import SECONDS_MAX, wait_for
@@ -118,6 +119,8 @@ def test_the_owner_of_a_domain_approves_by_e_mail(wire, mailboxes, unique):
     code, page = open_link(link)
     assert code == 200 and name in page and status(wire, arn) == "PENDING_VALIDATION"
     assert open_link(link[:-1] + ("A" if link[-1] != "A" else "B"), b"")[0] == 404
+    with suspended():
+        assert (open_link(link)[0], open_link(link, b"")[0]) == (403, 403)
     assert open_link(link, b"")[0] == 200
     assert described(wire, arn)["Status"] == "ISSUED"
     assert open_link(link, b"")[0] == 404

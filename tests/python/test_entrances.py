@@ -9,6 +9,7 @@ import pytest
 import sso
 import wires
 from entrances import ADDRESS, AGENT, VPC, VPCE, Role, by_bearer_token, by_certificate, by_signature, by_stack, by_vault_token, chain
+from suspension import assert_suspended, suspended
 from wires import ACCOUNT, code_of
 
 pytest_plugins = ["sso", "entrances"]
@@ -138,7 +139,8 @@ REVOCATIONS = {
 }
 
 
-def check_revocation(role, routes, way="person"):
+def session_probes(role):
+    """The name of each origin with each of its probes, also those through a role of another account."""
     iam = identities.service(wires.Aws(access_key=sso.OTHER_ACCOUNT))
     trust = json.dumps({"Version": "2012-10-17", "Statement": {"Effect": "Allow", "Action": "sts:*", "Principal": {"AWS": "*"}}})
     far = iam.CreateRole(RoleName=role.name, AssumeRolePolicyDocument=trust)["Role"]["Arn"]
@@ -150,6 +152,11 @@ def check_revocation(role, routes, way="person"):
             (name, by_signature(chained)),
             (name, by_bearer_token(chained)),
         ]
+    return probes
+
+
+def check_revocation(role, routes, way="person"):
+    probes = session_probes(role)
     assert all(probe(routes["main"]) for _, probe in probes)
 
     revoke, ended = REVOCATIONS[way]
@@ -160,6 +167,43 @@ def check_revocation(role, routes, way="person"):
 @pytest.mark.parametrize("way", REVOCATIONS)
 def test_a_revocation_ends_everything_that_comes_from_its_origin(role, routes, way):
     check_revocation(role, routes, way)
+
+
+def test_a_suspension_closes_every_entrance_until_it_ends(role, routes):
+    role.iam.PutUserPolicy(UserName=role.name, PolicyName="p", PolicyDocument=identities.policy("*"))
+    probes = session_probes(role)
+    probes += [("user", carrier(role.user)) for carrier in [*CARRIERS, by_vault_token]]
+    probes += [
+        ("root", by_signature(wires.Aws())),
+        ("session of a user", by_signature(identities.session(role.user.call("sts", "GetSessionToken")))),
+        ("user in another account", by_signature(chain(role.user, f"arn:aws:iam::{sso.OTHER_ACCOUNT}:role/{role.name}"))),
+        ("mutual TLS", by_certificate(role.certificate, role.arn)),
+    ]
+    # This also fills the caches of tokens and certificates.
+    assert [name for name, probe in probes if not probe(routes["main"])] == []
+
+    other_iam = identities.service(wires.Aws(access_key=sso.OTHER_ACCOUNT))
+    other_iam.CreateUser(UserName=role.name)
+    other_iam.PutUserPolicy(UserName=role.name, PolicyName="p", PolicyDocument=identities.policy("*"))
+    stranger = identities.signer(other_iam, role.name)
+    flow = role.provider.authorize(role.provider.person("developers"))
+    new_sessions = [
+        role.by_id_token,
+        role.create_session,
+        role.provider.start,
+        lambda: sso.call("FinishSignIn", **flow),
+        lambda: sso.assume(role.sign_in, role.arn),
+        lambda: chain(stranger, role.arn),
+        lambda: chain(role.user, role.arn),
+    ]
+    with suspended():
+        for start in new_sessions:
+            assert_suspended(start)
+        assert [name for name, probe in probes for port in routes.values() if probe(port)] == []
+        assert by_signature(stranger)(routes["main"])
+        sso.call("EndSignIn", SignInToken=role.sign_in["SignInToken"])
+
+    assert [(name, probe(routes["main"])) for name, probe in probes] == [(name, name != "sign-in") for name, _ in probes]
 
 
 def test_a_chain_ends_with_its_sign_in(role):

@@ -3,6 +3,7 @@
 mod authority;
 pub mod chaos;
 mod checkout;
+pub mod closure;
 mod cluster;
 pub mod data_files;
 mod dev;
@@ -41,6 +42,6 @@ pub use process::{Process, program, raise_open_files, scratch};
 pub use python::{Pytest, pytest, pytest_in_dev, python};
 pub use recordings::{recordings, unpack};
 pub use reset::{advance, reset};
-pub use revocation::{Permission, Source, revoke_under_load};
+pub use revocation::{Permission, Source, revoke_under_load, suspend_while_paused};
 pub use seed::seed;
 pub use wait::{until, until_async, until_more};

@@ -20,6 +20,9 @@ use tokio::task::JoinSet;
 /// The start of a violation of this invariant: no call succeeds, and no write takes effect, after a revocation was acknowledged.
 const INVARIANT: &str = "I17: ";
 
+const VOTERS: usize = 3;
+const READ_REPLICA: usize = 3;
+
 /// Pause between two calls of a client.
 const CALL_PAUSE: Duration = Duration::from_millis(10);
 /// Timeout for a call with its retries, on a busy machine.
@@ -31,8 +34,6 @@ const CALL_TIMEOUT: Duration = Duration::from_secs(60);
 /// # Errors
 /// If the cluster does not serve, or denies a caller who has the permission.
 pub async fn revoke_under_load(cluster: &Cluster) -> Result<Vec<String>> {
-    const VOTERS: usize = 3;
-    const READ_REPLICA: usize = 3;
     cluster.wait_role(READ_REPLICA, "replica")?;
 
     // One at a time, so that no revocation clears the caches for another.
@@ -51,6 +52,33 @@ pub async fn revoke_under_load(cluster: &Cluster) -> Result<Vec<String>> {
         permissions.push(Permission::create(cluster, source).await?);
     }
     revoke_while_paused(cluster, &permissions, &[cluster.wait_leader()?, READ_REPLICA]).await
+}
+
+/// Suspends the first account while a follower and the read replica are paused. Returns the calls that succeed afterwards.
+///
+/// # Errors
+/// As [`revoke_under_load`].
+pub async fn suspend_while_paused(cluster: &Cluster) -> Result<Vec<String>> {
+    // The caller of a share is in another account.
+    let mut permissions = Vec::new();
+    for source in [Source::AccessKey, Source::RoleSession, Source::Grant, Source::Share] {
+        permissions.push(Permission::create(cluster, source).await?);
+    }
+    let nodes: Vec<_> = cluster.members().collect();
+    for probe in probes(&permissions, &nodes) {
+        ensure!(probe.is_allowed().await?, "{} is denied before the suspension", probe.name);
+    }
+
+    let leader = cluster.wait_leader()?;
+    let paused = [(leader + 1) % VOTERS, READ_REPLICA];
+    let stopped = Paused::stop(cluster, &paused)?;
+    cluster.operator(leader, &["account", "suspend", crate::ACCOUNT])?;
+
+    let waiting = tokio::spawn(allowed_calls(probes(&permissions, &nodes)));
+    let mut allowed = allowed_calls(probes(&permissions, &[leader])).await?;
+    drop(stopped);
+    allowed.extend(waiting.await??);
+    Ok(allowed)
 }
 
 async fn revoke_while_paused(cluster: &Cluster, permissions: &[Permission], paused: &[usize]) -> Result<Vec<String>> {

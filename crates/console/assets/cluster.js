@@ -1,5 +1,6 @@
-// The nodes of the cluster, live, and the quotas of the account.
+// The nodes of the cluster, live, and the usage and quotas of the account.
 
+import { usageSection } from './account_usage.js';
 import { call, Refusal, session } from './aws.js';
 import { bar, facts, h, head, notice, problem, section, state, table, time, wide } from './ui.js';
 
@@ -10,16 +11,16 @@ const REPLICAS = {
   replica: ['Read replica', 'read replica', 'read replicas'],
   standby: ['Standby', 'standby node', 'standby nodes'],
 };
-const QUOTAS = { 'kms-keys': 'Customer managed keys', 'ssm-standard-parameters': 'Standard parameters', 'ssm-advanced-parameters': 'Advanced parameters', secrets: 'Secrets', certificates: 'Certificates', alarms: 'Alarms' };
+const QUOTAS = { 'kms-keys': 'Customer managed keys', 'ssm-standard-parameters': 'Standard parameters', 'ssm-advanced-parameters': 'Advanced parameters', secrets: 'Secrets', certificates: 'Certificates', alarms: 'Alarms', 'storage-bytes': 'Stored bytes' };
 const count = (number, one, many) => `${number.toLocaleString('en')} ${number === 1 ? one : many}`;
 const isReplica = (node) => node.Role in REPLICAS;
 const roleLabel = (role) => REPLICAS[role]?.[0] ?? role[0].toUpperCase() + role.slice(1);
 
 export async function page() {
   const asked = call('lockstep', 'ListQuotas', {}, { quiet: true }).then(({ Quotas = [] }) => quotaTable(Quotas), problem);
-  const [first, used] = await Promise.all([call('lockstep', 'DescribeCluster').catch(denied), asked]);
+  const [first, used, usage] = await Promise.all([call('lockstep', 'DescribeCluster').catch(denied), asked, usageSection()]);
   const quotas = section('Quotas', 'What this account uses in this Region.', used);
-  if (first instanceof Refusal) return [head('Cluster', { crumbs: [[session.region]] }), section('Nodes', undefined, whyNoNodes(first)), quotas];
+  if (first instanceof Refusal) return [head('Cluster', { crumbs: [[session.region]] }), section('Nodes', undefined, whyNoNodes(first)), usage, quotas];
   const voters = h('span', { class: 'voters', 'aria-hidden': 'true' });
   const verdict = h('span', { 'aria-live': 'polite' });
   const zones = h('div', { class: 'zones' });
@@ -38,7 +39,7 @@ export async function page() {
   };
   draw(first);
   follow(top, draw);
-  return [top, wide(zones, first.OtherRegions?.length > 0 && others), section('Live changes', undefined, changes), quotas];
+  return [top, wide(zones, first.OtherRegions?.length > 0 && others), section('Live changes', undefined, changes), usage, quotas];
 }
 
 /// Returns a denial, because the page then still has the quotas. Other errors are thrown.
@@ -143,7 +144,8 @@ const region = ({ Region, Changes, BehindMillis, Failure }) =>
 function quotaTable(quotas) {
   const rows = quotas.filter((quota) => quota.Used !== undefined).map(({ Name, Used, Limit }) => {
     const part = Used / Limit;
-    return [QUOTAS[Name] ?? Name, bar(part, part >= 1 ? 'bad' : part > 0.8 ? 'warn' : ''), h('span', { class: 'number' }, `${Used.toLocaleString('en')} of ${Limit.toLocaleString('en')}`)];
+    const limit = Limit >= Number.MAX_SAFE_INTEGER ? 'unlimited' : Limit.toLocaleString('en');
+    return [QUOTAS[Name] ?? Name, bar(part, part >= 1 ? 'bad' : part > 0.8 ? 'warn' : ''), h('span', { class: 'number' }, `${Used.toLocaleString('en')} of ${limit}`)];
   });
   return table('Quotas', ['Quota', ['', 'half'], ['Used', 'tight end']], rows);
 }

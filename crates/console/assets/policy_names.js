@@ -178,7 +178,7 @@ export const ACTIONS = {
     'UpdateFunctionConfiguration UpdateFunctionEventInvokeConfig UpdateFunctionUrlConfig UpdateMicrovmImage UpdateMicrovmImageVersion',
     'UpdateNetworkConnector',
   ],
-  lockstep: ['DescribeCluster ListQuotas RevokeSessions'],
+  lockstep: ['DescribeAccount DescribeCluster ListQuotas RevokeSessions'],
   ram: [
     'AcceptResourceShareInvitation AssociateResourceShare AssociateResourceSharePermission CreatePermission CreatePermissionVersion',
     'CreateResourceShare DeletePermission DeletePermissionVersion DeleteResourceShare DisassociateResourceShare',

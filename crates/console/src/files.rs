@@ -18,6 +18,7 @@ pub(crate) const FILES: &[(&str, &str, &str)] = files! {
     "console.css": STYLE,
     "document.css": STYLE,
     "icon.svg": "image/svg+xml",
+    "account_usage.js": SCRIPT,
     "app.js": SCRIPT,
     "audit_loss.js": SCRIPT,
     "aws.js": SCRIPT,

@@ -7,6 +7,7 @@ use crate::overload::load_gauges;
 use crate::overload::network_limit::NetworkLimit;
 use crate::overload::rejection_rate::RejectionRate;
 use crate::overload::request_memory::RequestMemory;
+use crate::overload::stream_limit::StreamLimit;
 use crate::overload::throttle_delay::ThrottleDelay;
 use crate::regions::{Regions, StartRegion};
 use crate::server::listener;
@@ -48,7 +49,7 @@ pub struct Gateway {
     pub(crate) connections: Arc<NetworkLimit>,
     pub(crate) introspection: Introspection,
     /// Streams of changed parameters and renewed certificates.
-    pub(crate) change_streams: Arc<NetworkLimit>,
+    pub(crate) change_streams: StreamLimit,
     /// Only in a development cluster.
     pub(crate) development: Option<Arc<dyn Development>>,
     /// If set, this site handles every request, and no API is served.
@@ -253,10 +254,7 @@ impl Builder {
             request_memory: RequestMemory::new(self.limits.requests_bytes_max),
             connections: NetworkLimit::new("lockstep_connections", self.limits.of_connections()),
             introspection: Introspection::new(&self.limits),
-            change_streams: NetworkLimit::new(
-                "lockstep_change_streams",
-                self.limits.of_streams(limits::CHANGE_STREAMS_MAX),
-            ),
+            change_streams: StreamLimit::new(self.limits.of_streams(limits::CHANGE_STREAMS_MAX)),
             port: RwLock::new(Port::new(&self.limits, Proxies::default())),
             rejections: Rejections::new(),
             cleartext_tokens: CleartextTokens::default(),

@@ -4,7 +4,7 @@
 
 use crate::args::{Audit, AuditTask, DEFAULT_CONFIG};
 use anyhow::{Context as _, Result, anyhow, ensure};
-use audit_trail::{Links, Summary, TrailName};
+use audit_trail::{Links, Summary, TrailName, describe_deletion};
 use cli::files::Replacement;
 use cli::output::{note, print, table};
 use jiff::Timestamp;
@@ -73,6 +73,13 @@ fn verify(path: &Path, key: Option<&Path>) -> Result<ExitCode> {
     for damage in &unreadable {
         note(&format!("warning: {damage}. They are lost, unless a keeper had copied them."));
     }
+    let mut has_deletions = false;
+    for (trail, summary) in &trails {
+        for (account, (_, until)) in &summary.deleted {
+            note(&format!("warning: trail {trail}: {}.", describe_deletion(account, *until)));
+            has_deletions = true;
+        }
+    }
     for key in &keys {
         let fingerprint = key.fingerprint();
         note(&match &key.valid_until {
@@ -84,6 +91,7 @@ fn verify(path: &Path, key: Option<&Path>) -> Result<ExitCode> {
     // Last, so that the trails that are here can still be checked.
     fetched?;
     note(match (findings.is_empty(), unreadable.is_empty()) {
+        (true, _) if has_deletions => "No other record is changed or missing.",
         (true, true) => "Nothing is changed or missing.",
         (true, false) => "No signed record is changed or missing.",
         (false, _) => "Records were changed or are missing.",
@@ -130,14 +138,20 @@ fn print_records(path: &Path, (from, to): &(String, String)) -> Result<ExitCode>
     Ok(ExitCode::SUCCESS)
 }
 
-/// Fails if a directory lacks records of a [`period`]. Only warns if an operator has accepted their loss.
+/// Fails if a directory lacks records of a [`period`]. Only warns if an operator has accepted their loss, or if they
+/// exceeded a share.
 fn check_for_holes(trails: &Path, from: &str, to: &str) -> Result<()> {
+    let seconds = |text: &str, open_end: i64| text.parse().map_or(open_end, Timestamp::as_second);
+    let times = (seconds(from, i64::MIN), seconds(to, i64::MAX));
+    let deletions =
+        audit_trail::deletions_in(trails, times).with_context(|| format!("cannot read {}", trails.display()))?;
+    for (account, (_, until)) in deletions {
+        note(&format!("warning: {}.", describe_deletion(&account, until)));
+    }
     if !trails.is_dir() {
         return Ok(());
     }
 
-    let seconds = |text: &str, open_end: i64| text.parse().map_or(open_end, Timestamp::as_second);
-    let times = (seconds(from, i64::MIN), seconds(to, i64::MAX));
     let holes = audit_trail::holes_in(trails).with_context(|| format!("cannot read {}", trails.display()))?;
     for hole in holes.iter().filter(|hole| hole.overlaps(times)) {
         ensure!(hole.is_accepted, "{hole}. Another keeper may have the records");

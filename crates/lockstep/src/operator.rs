@@ -2,15 +2,20 @@
 
 mod access_keys;
 mod account;
+mod account_attributes;
+mod account_details;
 mod audit_loss;
 mod backup;
+mod closure;
 mod credential;
+mod dependents;
 mod inventory;
 mod lost_writes;
 mod quota;
 mod rate;
 mod recover;
 mod region;
+mod reset_policy;
 mod response;
 mod seal;
 mod shred;
@@ -18,6 +23,7 @@ mod site;
 mod snapshot;
 mod stages;
 mod support_bundle;
+mod suspension;
 mod time;
 mod upgrade;
 
@@ -70,6 +76,9 @@ pub fn run(arguments: Operator) -> Result<ExitCode> {
         Task::Credential { task: CredentialTask::Report { account } } => {
             runtime.block_on(access_keys::run(&operated_regions(arguments.node.as_deref()), account.as_deref()))?
         }
+        Task::ResetPolicy { arn, force } => {
+            runtime.block_on(reset_policy::run(&operated_regions(arguments.node.as_deref()), arn, *force))?
+        }
         task => runtime.block_on(run_on_node(&operated(arguments.node.as_deref()), task))?,
     };
 
@@ -109,7 +118,17 @@ async fn run_on_node(socket: &Path, task: &Task) -> Result<Reply> {
             Ok(Reply::value(json!({ "cluster_id": cluster_id, "node_id": node_id }), node_id, explanation))
         }
         Task::Account { task: AccountTask::Create } => credential::create(&mut node, "").await,
-        Task::Account { task: AccountTask::List } => account::list(&mut node).await,
+        Task::Account { task: AccountTask::Suspend { account } } => suspension::suspend(&mut node, account).await,
+        Task::Account { task: AccountTask::Resume { account } } => suspension::resume(&mut node, account).await,
+        Task::Account { task: AccountTask::Close { account, confirm, force } } => {
+            closure::close(&mut node, account, confirm.as_deref(), *force).await
+        }
+        Task::Account { task: AccountTask::Closure { account } } => closure::show(&mut node, account).await,
+        Task::Account { task: AccountTask::List { details: false } } => account::list(&mut node).await,
+        Task::Account { task: AccountTask::List { details: true } } => account_details::list(&mut node).await,
+        Task::Account { task: AccountTask::Set { account, attributes } } => {
+            account_attributes::set(&mut node, account, attributes).await
+        }
         Task::User { task: UserTask::Create { name, account, admin } } => {
             let account = Account::choose(&mut node, account.as_deref()).await?;
             Ok(account.warn_if_new(credential::create_user(&mut node, &account.id, name, *admin).await?))
@@ -216,7 +235,7 @@ async fn run_on_node(socket: &Path, task: &Task) -> Result<Reply> {
         }
         Task::Recover { yes } => recover::run(&mut node, socket, *yes).await,
         Task::Remove { id, force } => remove(&mut node, *id, *force).await,
-        Task::SealKey { .. } | Task::CryptoInventory { .. } | Task::Upgrade { .. } => {
+        Task::SealKey { .. } | Task::CryptoInventory { .. } | Task::ResetPolicy { .. } | Task::Upgrade { .. } => {
             unreachable!("these tasks do not ask a single node")
         }
     }
@@ -304,6 +323,7 @@ pub fn rejected(status: tonic::Status) -> anyhow::Error {
         Code::Unknown | Code::Unavailable | Code::Cancelled => {
             anyhow!("the node stopped responding ({}). It may have run the command", status.message())
         }
+        Code::Unimplemented => anyhow!("this node runs an older version, which lacks the command: finish the upgrade"),
         _ => anyhow!("{}", status.message()),
     }
 }

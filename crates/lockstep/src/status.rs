@@ -67,6 +67,8 @@ pub struct NodeStatus {
     pub records_to_reseal: Option<u64>,
     /// Deleted keys whose material can still be opened from a node's disk.
     pub keys_to_shred: Option<u64>,
+    /// The accounts that are being closed, and still have data.
+    pub closing_accounts: Vec<String>,
     /// True in a copy that calls no other system.
     pub isolated: Option<bool>,
     /// The last scheduled backup.
@@ -331,6 +333,7 @@ fn with_membership(status: NodeStatus, membership: Membership) -> NodeStatus {
         keyring_needed: Some(membership.keyring_needed),
         records_to_reseal: Some(membership.records_to_reseal),
         keys_to_shred: Some(membership.keys_to_shred),
+        closing_accounts: membership.closing_accounts,
         isolated: Some(membership.is_isolated),
         last_backup: membership.last_backup.map(|backup| LastBackup {
             saved_at_ms: backup.saved_at,

@@ -12,6 +12,7 @@ mod process;
 mod state;
 mod tasks;
 
+pub use access::quota::{Quota, UNLIMITED};
 pub use base::clock::SystemClock;
 pub use base::commit::{commit, set_commit, version_with_commit};
 pub use base::config::{

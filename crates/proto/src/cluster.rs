@@ -1,4 +1,4 @@
-//! DescribeCluster, ListQuotas and ListIdentityRegions, which AWS does not have. Their messages are in `proto/api/cluster`.
+//! The operations on the cluster and on accounts, which AWS does not have. Their messages are in `proto/api/cluster`.
 
 use crate::constraints::{ANY_NUMBER, ANY_TEXT, Length};
 pub use crate::messages::cluster::v1;
@@ -16,6 +16,7 @@ pub static SERVICE: ServiceInfo = ServiceInfo {
         OperationInfo { name: v1::DescribeClusterRequest::NAME, has_output: true, http: None },
         OperationInfo { name: v1::ListQuotasRequest::NAME, has_output: true, http: None },
         OperationInfo { name: v1::ListIdentityRegionsRequest::NAME, has_output: true, http: None },
+        OperationInfo { name: v1::DescribeAccountRequest::NAME, has_output: true, http: None },
     ],
 };
 
@@ -65,6 +66,35 @@ static QUOTA: Message = Message {
 static IDENTITY_REGIONS: Message =
     Message { members: &[Member::list("Regions", 1, Kind::Structure(&IDENTITY_REGION), Length::any())] };
 static IDENTITY_REGION: Message = Message { members: &[Member::one("Region", 1, TEXT), Member::one("Doubt", 2, TEXT)] };
+static ACCOUNT: Message = Message {
+    members: &[
+        Member::one("Account", 1, TEXT),
+        Member::one("Name", 2, TEXT),
+        Member::one("OrganizationId", 3, TEXT),
+        Member::one("StoredBytes", 4, NUMBER),
+        Member::one("RecentMinutes", 5, NUMBER),
+        Member::list("RecentCalls", 6, Kind::Structure(&OPERATION_USE), Length::any()),
+        Member::one("IsIncomplete", 7, Kind::Truth),
+    ],
+};
+static OPERATION_USE: Message = Message {
+    members: &[
+        Member::one("Operation", 1, TEXT),
+        Member::one("Calls", 2, NUMBER),
+        Member::one("ThrottledCalls", 3, NUMBER),
+        Member::one("RateName", 4, TEXT),
+        Member::one("RateCalls", 5, NUMBER),
+        Member::one("RateSeconds", 6, NUMBER),
+    ],
+};
+
+impl Model for v1::DescribeAccountRequest {
+    const MODEL: &'static Message = &EMPTY;
+}
+
+impl Model for v1::DescribeAccountResponse {
+    const MODEL: &'static Message = &ACCOUNT;
+}
 
 impl Model for v1::DescribeClusterRequest {
     const MODEL: &'static Message = &EMPTY;
@@ -106,4 +136,10 @@ impl Operation for v1::ListIdentityRegionsRequest {
     type Output = v1::ListIdentityRegionsResponse;
     const SERVICE: &'static str = "lockstep";
     const NAME: &'static str = "ListIdentityRegions";
+}
+
+impl Operation for v1::DescribeAccountRequest {
+    type Output = v1::DescribeAccountResponse;
+    const SERVICE: &'static str = "lockstep";
+    const NAME: &'static str = "DescribeAccount";
 }

@@ -10,7 +10,7 @@ use std::path::{Path, PathBuf};
 use std::process::{Command, Stdio};
 
 /// The tests in the target `cluster`.
-const TESTS: [&str; 18] = [
+const TESTS: &[&str] = &[
     "upgrade::a_rolling_upgrade_loses_no_write",
     "upgrade::either_version_leads_a_mixed_cluster",
     "audit::an_upgrade_keeps_all_trails",
@@ -26,6 +26,8 @@ const TESTS: [&str; 18] = [
     "merges::upgrade::a_fork_of_a_release_drops_nothing",
     "identities::disasters::an_upgraded_copy_keeps_what_the_backup_of_a_release_lacks",
     "identities::disasters::upgraded_regions_lose_no_identity",
+    "identities::suspension::a_copy_of_a_release_confirms_no_suspension",
+    "stored_bytes::the_rows_of_a_release_are_counted_while_they_change",
     "stack_upgrade::stacks_of_a_release_need_their_password_once",
     "restored_values::a_mixed_cluster_restores_only_into_an_existing_resource",
     "restored_values::a_version_that_a_release_has_destroyed_stays_destroyed",
@@ -43,7 +45,7 @@ pub fn upgrade_test(versions: &[String]) -> Result<()> {
 pub fn test_from(version: &str) -> Result<()> {
     let commit = &releases::named(version)?.commit;
     Build::Test.compile(&["lockstep"])?;
-    run_ignored(&TESTS, &released_program(commit)?).with_context(|| format!("the upgrade from {version} failed"))?;
+    run_ignored(TESTS, &released_program(commit)?).with_context(|| format!("the upgrade from {version} failed"))?;
     note(&format!("the upgrade from {version} passed"));
     Ok(())
 }

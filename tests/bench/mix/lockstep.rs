@@ -1,20 +1,24 @@
 //! The mix as AWS JSON. A tenant is an account, and calls with the session of a role.
 
-use super::{NAMES, Operation, Step, TENANTS, plaintext, steps, value};
+use super::{HEADLINE, Operation, Size, Step, plaintext, steps, value};
 use crate::connection::{Call, trusting};
 use crate::generator::Load;
 use crate::h2load::Request;
 use crate::signed::{access_key, assume_role};
 use anyhow::{Context as _, Result};
 use client::{Client, Credentials};
+use futures::{StreamExt as _, TryStreamExt as _};
 use serde_json::{Value, json};
 use tests::{Cluster, Options};
+
+const CREATED_AT_ONCE: usize = 16;
 
 /// A cluster with the data of the mix.
 pub(crate) struct LockstepMix {
     pub(crate) cluster: Cluster,
     /// The certificates of all nodes, in PEM.
     certificates: Vec<u8>,
+    size: Size,
     tenants: Vec<Tenant>,
 }
 
@@ -26,20 +30,26 @@ struct Tenant {
 
 impl LockstepMix {
     pub(crate) async fn start() -> Result<Self> {
+        Self::start_with(HEADLINE).await
+    }
+
+    pub(crate) async fn start_with(size: Size) -> Result<Self> {
         let cluster = Cluster::start_with(Options { tls: true, ..Options::default() })?;
         let mut certificates = Vec::new();
         for zone in cluster.zones() {
             certificates.extend(std::fs::read(cluster.directory().join(format!("{}.pem", zone.name)))?);
         }
 
-        let mut mix = Self { cluster, certificates, tenants: Vec::new() };
-        mix.tenants = futures::future::try_join_all((0..TENANTS).map(|tenant| mix.create_tenant(tenant))).await?;
+        let mut mix = Self { cluster, certificates, size, tenants: Vec::new() };
+        let creations = futures::stream::iter(0..size.tenants).map(|tenant| mix.create_tenant(tenant));
+        let tenants = creations.buffered(CREATED_AT_ONCE).try_collect().await?;
+        mix.tenants = tenants;
         Ok(mix)
     }
 
     /// Returns the load. Its signatures are valid for five minutes.
     pub(crate) fn load(&self) -> Result<Load> {
-        let calls = steps().into_iter().map(|step| self.call(step)).collect::<Result<_>>()?;
+        let calls = steps(self.size).into_iter().map(|step| self.call(step)).collect::<Result<_>>()?;
         Ok(Load::new(calls).over_tls(trusting(&self.certificates)?))
     }
 
@@ -84,7 +94,7 @@ impl LockstepMix {
             .access_key(access_key(&user)?)
             .build()?;
 
-        for name in 0..NAMES {
+        for name in 0..self.size.names {
             let token = format!("{name:032}");
             let secret = json!({"Name": format!("app/{name}"), "SecretString": value(tenant, name), "ClientRequestToken": token});
             admin.call("secretsmanager", "CreateSecret", &secret).await?;

@@ -14,6 +14,16 @@ const TENANTS: usize = 4;
 /// Each tenant has this many secrets, and as many parameters.
 const NAMES: usize = 100;
 
+/// The size of a mix.
+#[derive(Clone, Copy)]
+pub(crate) struct Size {
+    pub(crate) tenants: usize,
+    /// See [`NAMES`].
+    pub(crate) names: usize,
+}
+
+const HEADLINE: Size = Size { tenants: TENANTS, names: NAMES };
+
 /// The operations of twenty calls.
 const SHARES: [(Operation, usize); 5] = [
     (Operation::ReadSecret, 8),
@@ -41,15 +51,15 @@ struct Step {
 }
 
 /// Returns one cycle of the mix. It has every operation for every name of every tenant.
-fn steps() -> Vec<Step> {
+fn steps(Size { tenants, names }: Size) -> Vec<Step> {
     let mut steps = Vec::new();
-    for block in 0..TENANTS * NAMES {
+    for block in 0..tenants * names {
         let operations = SHARES.into_iter().flat_map(|(operation, share)| std::iter::repeat_n(operation, share));
         for (slot, operation) in operations.enumerate() {
             // Consecutive calls differ in node, tenant and name.
             let node = steps.len() % NODES;
-            let tenant = (block + slot) % TENANTS;
-            let name = (block / TENANTS + 5 * slot) % NAMES;
+            let tenant = (block + slot) % tenants;
+            let name = (block / tenants + 5 * slot) % names;
             steps.push(Step { operation, node, tenant, name });
         }
     }
@@ -58,7 +68,7 @@ fn steps() -> Vec<Step> {
 
 /// Returns 256 bytes that differ for each tenant and name, so that a wrong response is noticed.
 fn value(tenant: usize, name: usize) -> String {
-    format!("t{tenant:02}n{name:04}").repeat(32)
+    format!("t{tenant:03}n{name:03}").repeat(32)
 }
 
 /// Returns what a tenant encrypts, in base64.

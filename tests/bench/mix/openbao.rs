@@ -1,6 +1,6 @@
 //! The mix for OpenBao. A tenant is a token whose policy allows one transit key and one path of the KV engine.
 
-use super::{NAMES, NODES, Operation, Step, TENANTS, plaintext, steps, value};
+use super::{HEADLINE, NAMES, NODES, Operation, Step, TENANTS, plaintext, steps, value};
 use crate::connection::Call;
 use crate::generator::Load;
 use crate::openbao::{OpenBao, START_TIMEOUT, get, post};
@@ -35,7 +35,7 @@ impl OpenBaoMix {
     }
 
     pub(crate) fn load(&self) -> Result<Load> {
-        self.load_of(steps())
+        self.load_of(steps(HEADLINE))
     }
 
     fn load_of(&self, steps: Vec<Step>) -> Result<Load> {

@@ -197,7 +197,7 @@ fn own_trail(data: &Path) -> Result<String> {
 }
 
 /// A search may fail on a busy machine, but the first that succeeds has to be complete.
-async fn check_search(cluster: &Cluster, number: usize, key: &str, expected: &[&str]) -> Result<()> {
+pub(super) async fn check_search(cluster: &Cluster, number: usize, key: &str, expected: &[&str]) -> Result<()> {
     let node = client(cluster, number);
     let found =
         until_async("a search succeeds", TIMEOUT, || async { recorded_encryptions(&node, key).await.ok() }).await?;
@@ -232,12 +232,12 @@ async fn check_all_nodes(cluster: &Cluster, key: &str, expected: &[&str]) -> Res
 }
 
 /// A stop signs the node's records.
-fn restart(cluster: &mut Cluster, number: usize) -> Result<()> {
+pub(super) fn restart(cluster: &mut Cluster, number: usize) -> Result<()> {
     ensure!(cluster.terminate(number)?, "node {number} did not exit cleanly");
     start(cluster, number)
 }
 
-fn start(cluster: &mut Cluster, number: usize) -> Result<()> {
+pub(super) fn start(cluster: &mut Cluster, number: usize) -> Result<()> {
     cluster.run(number)?;
     cluster.wait_ready(number)
 }

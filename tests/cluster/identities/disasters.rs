@@ -320,7 +320,7 @@ async fn upgraded() -> Result<Regions> {
 }
 
 /// The lost writes of the first source: "STATE KIND: NAME".
-fn lines(report: &Value) -> Vec<String> {
+pub(super) fn lines(report: &Value) -> Vec<String> {
     let line = |write: &Value| format!("{} {}: {}", write["state"], write["kind"], write["name"]).replace('"', "");
     report["sources"][0]["writes"].as_array().into_iter().flatten().map(line).collect()
 }

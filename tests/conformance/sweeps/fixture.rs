@@ -168,7 +168,7 @@ fn outside_authority() -> Result<[(String, String); 2]> {
 }
 
 /// Calls an operation such as `iam:CreateUser`, which has to succeed.
-async fn call_ok(caller: &Caller, label: &str, body: &Value) -> Result<Value> {
+pub(super) async fn call_ok(caller: &Caller, label: &str, body: &Value) -> Result<Value> {
     let (service, name) = label.split_once(':').context("a service and an operation")?;
     let service = proto::service(service).with_context(|| format!("the service of {label}"))?;
     let operation = service.operations.iter().find(|operation| operation.name == name).context(label.to_owned())?;

@@ -30,6 +30,13 @@ async fn a_merge_repeats_or_names_each_operation() -> Result<()> {
     run.play().await
 }
 
+/// The scripts have a valid call of every mutating operation, so they also serve the sweep of the quota `storage-bytes`.
+#[tokio::test(flavor = "multi_thread")]
+async fn storage_bytes_rejects_every_creation_and_no_revocation() -> Result<()> {
+    let cases = Cases::read()?;
+    Run::start(&cases, &cases.together).await?.play_without_room().await
+}
+
 /// Commands change what belongs to no account, so each has a fork of its own. So has signing in, which needs another cluster.
 #[tokio::test(flavor = "multi_thread")]
 async fn a_merge_repeats_or_names_each_operator_command() -> Result<()> {

@@ -13,7 +13,7 @@ use rand::rngs::StdRng;
 use rand::{Rng as _, SeedableRng as _};
 use state_machine::cluster::{Birth, ClusterRecord};
 use state_machine::event_log::{self, EventRecord};
-use state_machine::{Clock, NodeId, Replica as _, RequestId, Timestamp, View, feature_level};
+use state_machine::{Clock, NodeId, Replica as _, RequestId, Timestamp, View, feature_level, stored_bytes};
 use std::sync::Arc;
 use std::sync::atomic::Ordering;
 use std::time::Duration;
@@ -222,6 +222,7 @@ impl OrderExecutor {
         reader.read_everything().await?;
         let view = self.node.read().await.map_err(|error| error.to_string())?;
         self.invariant_each_change_has_an_event(&*view);
+        self.invariant_bytes_equal_a_recount(&*view);
 
         let mut bytes = Vec::new();
         for (key, value) in state_machine::scan_all(&*view, &[]) {
@@ -232,6 +233,14 @@ impl OrderExecutor {
         }
         lock(&self.shared.tables).insert(self.host.id, crypto::sha256(&bytes));
         Ok(())
+    }
+
+    fn invariant_bytes_equal_a_recount(&self, view: &dyn View) {
+        let counted = stored_bytes::all(view);
+        let recounted = stored_bytes::recount(view);
+        if counted.as_ref() != Some(&recounted) {
+            self.shared.violation(format!("node {}: counted {counted:?} bytes, and has {recounted:?}", self.host.id));
+        }
     }
 
     /// Checks that the event log has no gap, and one event for each version of a parameter.

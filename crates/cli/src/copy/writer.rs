@@ -5,7 +5,7 @@ use crate::output::note;
 use std::collections::BTreeSet;
 use transfer::plan::{Conflict, Plan};
 use transfer::route::Obstacle;
-use transfer::{AfterFailure, Api, Destination, Failure, Note, Outcome, Records, Size};
+use transfer::{AfterFailure, Api, Destination, Failure, Note, Outcome, Records, Size, organization};
 
 /// How many values are read before their plans are collected.
 pub const VALUES_PER_ROUND: usize = 100;
@@ -69,6 +69,7 @@ impl<'a, T> Writer<'a, T> {
         self.size = Size::default();
         let queue = std::mem::take(&mut self.queue);
         let plans: Vec<&Plan> = queue.iter().map(|(_, plan)| plan).collect();
+        organization::notes(self.api, &plans).await.into_iter().for_each(|note| self.tell(note));
         let outcomes = if plans.iter().all(|plan| plan.is_empty()) {
             vec![Outcome::Done; plans.len()]
         } else if self.is_dry {

@@ -15,6 +15,7 @@ mod kit;
 pub mod limits;
 mod note;
 pub mod object;
+pub mod organization;
 pub mod place;
 pub mod plan;
 mod record;

@@ -1,6 +1,7 @@
 //! What a job has to tell its user besides its result.
 
 use crate::Kind;
+use crate::organization::Membership;
 use std::fmt;
 
 /// A remark on a job. It never quotes a value.
@@ -14,6 +15,15 @@ pub enum Note {
         guard: GuardName,
         /// What becomes of it.
         fate: Fate,
+    },
+    /// A copied policy names organizations that may not be the destination's.
+    Organization {
+        /// Such as `secret app/db`.
+        subject: String,
+        /// Their ids, or paths of their units.
+        named: Vec<String>,
+        /// That of the destination.
+        membership: Membership,
     },
     /// No move carries the policies of users and roles, or resource shares.
     IdentityPolicies,
@@ -78,6 +88,9 @@ impl fmt::Display for Note {
     fn fmt(&self, formatter: &mut fmt::Formatter<'_>) -> fmt::Result {
         let text = match self {
             Self::Guard { subject, guard, fate } => &format!("{subject}: warning: {}", describe(guard, *fate)),
+            Self::Organization { subject, named, membership } => {
+                &format!("{subject}: warning: {}", describe_organization(named, membership))
+            }
             Self::IdentityPolicies => {
                 "An identity policy is not carried, nor is a resource share. One that names a source may not cover its copy."
             }
@@ -102,6 +115,22 @@ impl fmt::Display for Note {
         };
         formatter.write_str(text)
     }
+}
+
+fn describe_organization(named: &[String], membership: &Membership) -> String {
+    let here = match membership {
+        Membership::Member(_) if named.iter().all(|name| name.contains('/')) => {
+            "there are no organizational units here"
+        }
+        Membership::Member(id) => &format!("this account belongs to {id}"),
+        Membership::Outside => "this account belongs to none",
+        Membership::Unknown => "lockstep:DescribeAccount did not return this account's",
+    };
+    format!(
+        "its resource policy names the organization {}, but {here}. A Deny may lock everybody out of the copy. \
+         `lockstep operator account set` assigns an organization",
+        named.join(", ")
+    )
 }
 
 fn describe(guard: &GuardName, fate: Fate) -> String {

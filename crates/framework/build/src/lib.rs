@@ -34,6 +34,8 @@ pub fn service(name: &str, service: &str) -> Result<(), Box<dyn Error>> {
         .extern_path(format!(".lockstep.{name}.v1.Tag"), "::access::Tag")
         .extern_path(".lockstep.acme.v1", "::acme")
         .extern_path(".lockstep.delivery.v1", "::state_machine::delivery")
+        .extern_path(".lockstep.iam.v1.AccountRecord", "::state_machine::account::AccountRecord")
+        .extern_path(".lockstep.iam.v1.AccountState", "::state_machine::account::AccountState")
         .extern_path(".lockstep.requester.v1", "::operation")
         .compile_fds(files)?;
     Ok(())

@@ -1,5 +1,7 @@
 //! Parses the `#[aws]` attribute that `#[derive(ServiceError)]` requires on each variant of an error enum.
 
+use proc_macro2::TokenStream;
+use quote::quote;
 use syn::parse::{Parse, ParseStream};
 use syn::{Error, Ident, LitInt, LitStr, Result, Token, Variant};
 
@@ -9,8 +11,8 @@ mod word {
 
 /// The attribute of one variant.
 pub(crate) enum AwsAttribute {
-    /// `#[aws(transparent)]`
-    Transparent,
+    /// `#[aws(transparent)]` or `#[aws(transparent, limit = "LimitExceeded")]`, with the expression that makes a fault of `cause`.
+    Transparent { conversion: TokenStream },
     /// `#[aws(State, "DisabledException", refusal = 5)]`
     Own { kind: Ident, code: LitStr, refusal: Option<RefusalCode> },
     /// `#[aws(Internal, "InternalFailure", crypto)]`
@@ -28,7 +30,14 @@ impl Parse for AwsAttribute {
     fn parse(input: ParseStream<'_>) -> Result<Self> {
         let kind: Ident = input.parse()?;
         if kind == "transparent" {
-            return Ok(Self::Transparent);
+            if input.is_empty() {
+                return Ok(Self::Transparent { conversion: quote!(cause.into()) });
+            }
+            input.parse::<Token![,]>()?;
+            expect_word(input, "limit")?;
+            input.parse::<Token![=]>()?;
+            let code: LitStr = input.parse()?;
+            return Ok(Self::Transparent { conversion: quote!(::operation::Fault::of_proposal(cause, #code)) });
         }
 
         input.parse::<Token![,]>()?;

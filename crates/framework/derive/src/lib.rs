@@ -33,8 +33,8 @@ fn expand(input: &DeriveInput) -> Result<Tokens> {
     for variant in &data.variants {
         let ident = &variant.ident;
         let (kind, code, refusal) = match AwsAttribute::of(variant)? {
-            AwsAttribute::Transparent => {
-                into_fault_arms.push(quote!(#name::#ident(cause) => cause.into()));
+            AwsAttribute::Transparent { conversion } => {
+                into_fault_arms.push(quote!(#name::#ident(cause) => #conversion));
                 continue;
             }
             AwsAttribute::Own { kind, code, refusal } => (kind, code, refusal),

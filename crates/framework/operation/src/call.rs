@@ -1,11 +1,12 @@
 //! The data of one call, as determined by the gateway.
 
 use crate::{Details, Precondition};
+use access::organization::Parties;
 use access::tag::Tag;
 use access::{Caller, CallerKind, Conditions, ResourceArn, ResourceType, VpcEndpoint, X509Signature, one};
 use state_machine::{
-    AccessVersion, AccountId, Arn, Attempt, Command, Partition, ProposeError, Refusal, Region, Replica, RequestId,
-    Timestamp, Unavailable, View, cluster,
+    AccessVersion, AccountId, Arn, Attempt, Command, Partition, Proposal, ProposeError, Refusal, Region, Replica,
+    RequestId, Timestamp, Unavailable, View, cluster,
 };
 use std::net::IpAddr;
 use std::sync::Arc;
@@ -103,17 +104,20 @@ impl Call {
         access: Vec<AccessVersion>,
         command: C,
     ) -> Result<Result<C::Reply, Refusal>, ProposeError> {
-        let outcome = match &self.precondition {
-            None => state_machine::propose(replica, self.attempt, access, command).await?,
-            Some(precondition) => {
-                let Some(guard) = precondition.take_guard() else {
-                    let kind = C::KIND;
-                    tracing::error!(kind, "rejected a command: its call's condition was not checked");
-                    return Err(Unavailable::Poison.into());
-                };
-                guard.propose(replica, self.attempt, access, command).await?
-            }
-        };
+        let mut proposal = Proposal::new(self.attempt, access, &command);
+        if let Some(precondition) = &self.precondition {
+            let Some(guard) = precondition.take_guard() else {
+                let kind = C::KIND;
+                tracing::error!(kind, "rejected a command: its call's condition was not checked");
+                return Err(Unavailable::Poison.into());
+            };
+            proposal = guard.protect(proposal);
+        }
+        if self.caller.is_restore() {
+            proposal = state_machine::mark_as_operators(&*replica.local(), proposal);
+        }
+
+        let outcome = state_machine::reply_of(replica.propose(proposal).await?)?;
         if outcome.is_ok() {
             self.details.committed().push(self.attempt.id);
         }
@@ -168,9 +172,16 @@ impl Call {
 
     /// The values of a condition key: those of the `operation`, or else of the call. No operation can set `aws:Source*`, because
     /// policies trust these keys to identify a service's own calls.
-    pub(crate) fn condition_with(&self, view: &dyn View, operation: Conditions<'_>, key: &str) -> Option<Vec<String>> {
+    pub(crate) fn condition_with(
+        &self,
+        view: &dyn View,
+        resource: &ResourceArn,
+        operation: Conditions<'_>,
+        key: &str,
+    ) -> Option<Vec<String>> {
+        let of_organization = Parties::of(&self.caller, resource).condition(view, key);
         let from_operation = if key.starts_with("aws:Source") { None } else { operation.get(key) };
-        from_operation.or_else(|| self.condition(view, key))
+        of_organization.or(from_operation).or_else(|| self.condition(view, key))
     }
 
     /// The values of a condition key that is the same in all services.
@@ -186,9 +197,9 @@ impl Call {
             "aws:SourceVpce" => one(&self.endpoint.as_ref()?.id),
             "aws:SourceVpc" => one(&self.endpoint.as_ref()?.vpc),
             "aws:SourceArn" => one(self.source_arn.as_ref()?),
-            "aws:SourceAccount" | "aws:SourceOwner" => {
-                let is_by_service = self.caller.kind == CallerKind::Service || self.source_arn.is_some();
-                one(is_by_service.then_some(&self.caller.account)?)
+            "aws:SourceAccount" | "aws:SourceOwner" => one(self.source_account()?),
+            "aws:SourceOrgID" | "aws:SourceOrgPaths" => {
+                Parties { source: self.source_account(), ..Parties::default() }.condition(view, key)
             }
             "aws:SecureTransport" => one(self.secure_transport),
             "lockstep:AuthType" if !self.caller.access_key_id.is_empty() => {
@@ -212,6 +223,12 @@ impl Call {
             "aws:UserAgent" if !self.user_agent.is_empty() => one(&self.user_agent),
             _ => None,
         }
+    }
+
+    /// The account for which a service calls.
+    fn source_account(&self) -> Option<&str> {
+        let is_by_service = self.caller.kind == CallerKind::Service || self.source_arn.is_some();
+        is_by_service.then(|| self.caller.account.as_str())
     }
 
     fn is_by_role_of_service(&self) -> bool {

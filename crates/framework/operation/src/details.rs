@@ -68,6 +68,10 @@ impl std::fmt::Debug for Deferred {
 }
 
 impl Details {
+    /// The value that LookupEvents sets if its result may be incomplete. The gateway also sends it as a header, because AWS's
+    /// response has no member for it.
+    pub const AUDIT_LOSS: &str = "auditLoss";
+
     /// The details of a step of a [`crate::Transaction`].
     pub fn staged() -> Self {
         Self(Arc::new(Added { deferred: Some(Deferred::default()), ..Added::default() }))

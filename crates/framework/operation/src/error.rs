@@ -22,6 +22,7 @@ use state_machine::{ProposeError, Refusal, Unavailable};
 ///   variant has the field `cause` with its text. Keys that this node cannot open yet make the service unavailable instead.
 /// - `#[aws(transparent)]` returns the value in the variant, which is a [`Fault`] or can be converted to one.
 /// - One variant has `#[from] ProposeError`. The derived conversion from [`Unavailable`] uses it.
+///   `#[aws(transparent, limit = "LimitExceeded")]` gives it another code than LimitExceededException for the quota `storage-bytes`.
 pub trait ServiceError: From<ProposeError> + From<Unavailable> + Into<Fault> + Into<Refusal> {
     /// The error with which apply rejected a command; `None` if only a newer version of this program knows it.
     fn read(refusal: &Refusal) -> Option<Self>;

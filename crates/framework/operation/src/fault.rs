@@ -54,6 +54,14 @@ impl Fault {
         Self::new(kind, code, error.to_string())
     }
 
+    /// The error of a failed proposal, in a service whose limits have the code `limit_code`.
+    pub fn of_proposal(cause: ProposeError, limit_code: &'static str) -> Self {
+        match cause {
+            ProposeError::StorageQuota => Self { code: limit_code, ..cause.into() },
+            cause => cause.into(),
+        }
+    }
+
     /// A ValidationException.
     pub fn validation(message: impl Into<String>) -> Self {
         Self::new(FaultKind::Invalid, "ValidationException", message)
@@ -72,7 +80,12 @@ impl From<Unavailable> for Fault {
             Unavailable::DiskFull => Fault::new(
                 FaultKind::Unavailable,
                 "ServiceUnavailableException",
-                "The service's disk is full: it is read-only until there is room.",
+                "The service's disk is full: it takes no new data until there is room.",
+            ),
+            Unavailable::AboveShare => Fault::new(
+                FaultKind::Exhausted,
+                "ThrottlingException",
+                "Disk space is low, and the account stores or writes more than its share. Delete data, or write less.",
             ),
             Unavailable::Poison => {
                 Fault::new(FaultKind::Internal, "InternalFailure", "The request failed because of an internal error.")
@@ -85,6 +98,11 @@ impl From<ProposeError> for Fault {
     fn from(cause: ProposeError) -> Self {
         match cause {
             ProposeError::Unavailable(cause) => cause.into(),
+            ProposeError::StorageQuota => Fault::new(
+                FaultKind::Exhausted,
+                "LimitExceededException",
+                "The request would exceed the account's quota storage-bytes. Delete resources, or ask the operator for more.",
+            ),
             ProposeError::Reauthorize => Fault::new(FaultKind::Reauthorize, "ServiceUnavailableException", ""),
         }
     }

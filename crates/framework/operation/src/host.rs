@@ -53,7 +53,7 @@ impl Host {
         conditions: Conditions<'_>,
     ) -> Result<(), Denied> {
         let _span = telemetry::within(|| telemetry::span!("authorize", action)).entered();
-        let lookup = |key: &str| call.condition_with(view, conditions, key);
+        let lookup = |key: &str| call.condition_with(view, resource.arn, conditions, key);
         let checked = self.authority.check(view, &question(call, action, resource, Conditions::of(&lookup)));
         audit(call, resource.arn, checked.is_ok());
         checked
@@ -68,7 +68,7 @@ impl Host {
         resource: Resource<'_>,
         conditions: Conditions<'_>,
     ) -> bool {
-        let lookup = |key: &str| call.condition_with(view, conditions, key);
+        let lookup = |key: &str| call.condition_with(view, resource.arn, conditions, key);
         self.authority.denies(view, &question(call, action, resource, Conditions::of(&lookup)))
     }
 
@@ -85,7 +85,7 @@ impl Host {
         conditions: Conditions<'_>,
     ) -> Result<Permit, Denied> {
         let _span = telemetry::within(|| telemetry::span!("authorize", action)).entered();
-        let lookup = |key: &str| call.condition_with(view, conditions, key);
+        let lookup = |key: &str| call.condition_with(view, resource.arn, conditions, key);
         let permit = self.authority.permit(view, &question(call, action, resource, Conditions::of(&lookup)));
         audit(call, resource.arn, permit.is_ok());
         permit

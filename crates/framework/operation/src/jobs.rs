@@ -1,12 +1,15 @@
 //! Background jobs of a service: preparing due commands, accepting commands from other Regions, and tasks that run once
 //! per second on every node or on the leader.
+//!
+//! Work for one account is a due command or an [`AccountTask`]. The node shares its capacity among the accounts, and stops their work
+//! while they are suspended. The other tasks are the cluster's own, and always run.
 
 use crate::replicated::Replicated;
-use crate::{Call, Fault};
+use crate::{Call, Fault, FaultKind};
 use access::{Caller, CallerKind};
 use futures::FutureExt as _;
 use state_machine::due::Due;
-use state_machine::{Command, Partition, Region, Timestamp, View};
+use state_machine::{AccountId, Command, Partition, Region, Timestamp, View};
 use std::collections::{BTreeMap, BTreeSet};
 use std::future::Future;
 use std::panic::AssertUnwindSafe;
@@ -17,7 +20,8 @@ type JobFuture<T> = Pin<Box<dyn Future<Output = T> + Send>>;
 /// Turns an encoded command into the body to propose.
 type Prepare = dyn Fn(Vec<u8>) -> JobFuture<Result<Vec<u8>, Fault>> + Send + Sync;
 type PeriodicTask = dyn Fn() -> JobFuture<()> + Send + Sync;
-type SendingOf = dyn Fn(&[u8]) -> Option<Sending> + Send + Sync;
+type ResourceOf = dyn Fn(&[u8]) -> Option<String> + Send + Sync;
+type PlanTasks = dyn Fn() -> Vec<AccountTask> + Send + Sync;
 type ListUnsent = fn(&dyn View, Timestamp) -> Vec<Unsent>;
 
 /// A change that another Region has not received yet.
@@ -29,14 +33,40 @@ pub struct Unsent {
     pub since: Timestamp,
 }
 
-/// The sender of a slow command's messages or changes. Each account has a limited number of such commands at a time.
-#[derive(Debug, Clone, PartialEq, Eq)]
-pub struct Sending {
+/// The pool in which a due command runs. Commands do not wait for those of other lanes.
+#[derive(Debug, Clone, Copy, PartialEq, Eq, PartialOrd, Ord)]
+pub enum Lane {
+    /// Commands that wait for nothing but the log.
+    Quick,
+    /// Messages to receivers outside of the clusters.
+    Messages,
+    /// Changes of resources, to other Regions.
+    Changes,
+    /// Any other slow command has a lane of its own, with its number.
+    Slow(u32),
+}
+
+/// Work of the leader for one account. It is dropped if the account is not active, or if its previous task of this job still runs.
+pub struct AccountTask {
     /// The account.
-    pub account: String,
-    /// The resource whose change other Regions get. Changes of a resource are sent one after the other, also those of different commands.
-    /// `None` for messages to receivers outside of the clusters.
-    pub resource: Option<String>,
+    pub account: AccountId,
+    /// The work.
+    pub run: JobFuture<()>,
+}
+
+/// The code of [`Fault::until_active`]. No client sees it.
+const UNTIL_ACTIVE: &str = "AccountNotActive";
+
+impl Fault {
+    /// The result of a preparation that cannot go on until `account` is active. The leader parks the command for that time.
+    pub fn until_active(account: &AccountId) -> Self {
+        Self::new(FaultKind::State, UNTIL_ACTIVE, account.as_str())
+    }
+
+    /// The account of [`Fault::until_active`].
+    pub fn awaited_account(&self) -> Option<AccountId> {
+        self.message.parse().ok().filter(|_| self.code == UNTIL_ACTIVE)
+    }
 }
 
 impl Call {
@@ -85,10 +115,10 @@ pub struct Jobs {
     unsent: Vec<ListUnsent>,
     /// The services with resources in several Regions, by [`Replicated::kind`].
     replicated: BTreeMap<&'static str, Arc<dyn Replicated>>,
-    /// The numbers of commands that are prepared outside the queue.
-    slow: BTreeSet<u32>,
-    /// Functions that return the sender of a command, by command number.
-    sending: BTreeMap<u32, Box<SendingOf>>,
+    /// The lanes of slow commands, by command number.
+    lanes: BTreeMap<u32, Lane>,
+    /// Functions that return the resource whose change a command sends, by command number.
+    resources: BTreeMap<u32, Box<ResourceOf>>,
     /// The numbers of commands that make up for all missed times at once.
     catching_up: BTreeSet<u32>,
     /// The numbers of commands that destroy data.
@@ -99,6 +129,8 @@ pub struct Jobs {
     leader_tasks: Vec<Box<PeriodicTask>>,
     /// The leader's tasks that run beside the due queue.
     slow_leader_tasks: Vec<Box<PeriodicTask>>,
+    /// Functions that list the leader's tasks for accounts.
+    account_jobs: Vec<Box<PlanTasks>>,
 }
 
 impl Jobs {
@@ -122,52 +154,42 @@ impl Jobs {
     /// Like [`Jobs::add`].
     pub fn add_slow<S, C: Command>(&mut self, service: Arc<S>, prepare: impl Preparation<S, C>) {
         self.add(service, prepare);
-        self.slow.insert(C::KIND);
+        self.lanes.insert(C::KIND, Lane::Slow(C::KIND));
     }
 
-    /// Like [`Jobs::add_slow`], for a `prepare` that sends messages of an account. It holds them in memory, so an account has a limited
-    /// number of deliveries at a time.
+    /// Like [`Jobs::add_slow`], for a `prepare` that sends messages, which it holds in memory.
     ///
     /// # Panics
     /// Like [`Jobs::add`].
-    pub fn add_delivery<S, C: Command>(
-        &mut self,
-        service: Arc<S>,
-        account: fn(C) -> String,
-        prepare: impl Preparation<S, C>,
-    ) {
-        self.add_slow(service, prepare);
-        let sending = move |command| Sending { account: account(command), resource: None };
-        self.sending.insert(C::KIND, Box::new(move |body: &[u8]| C::decode(body).ok().map(sending)));
+    pub fn add_delivery<S, C: Command>(&mut self, service: Arc<S>, prepare: impl Preparation<S, C>) {
+        self.add(service, prepare);
+        self.lanes.insert(C::KIND, Lane::Messages);
     }
 
-    /// Like [`Jobs::add_slow`], for a `prepare` that sends a change to other Regions. `resource` returns the account and the name of the
-    /// changed resource. A Region that is down, or an account with many changes, does not delay other accounts.
+    /// Like [`Jobs::add_slow`], for a `prepare` that sends a change to other Regions. `resource` returns the name of the changed
+    /// resource. Its changes are sent one after the other, also those of different commands.
     ///
     /// # Panics
     /// Like [`Jobs::add`].
     pub fn add_replication<S, C: Command>(
         &mut self,
         service: Arc<S>,
-        resource: fn(C) -> (String, String),
+        resource: fn(C) -> String,
         prepare: impl Preparation<S, C>,
     ) {
-        self.add_slow(service, prepare);
-        let sending = move |command| {
-            let (account, resource) = resource(command);
-            Sending { account, resource: Some(resource) }
-        };
-        self.sending.insert(C::KIND, Box::new(move |body: &[u8]| C::decode(body).ok().map(sending)));
+        self.add(service, prepare);
+        self.lanes.insert(C::KIND, Lane::Changes);
+        self.resources.insert(C::KIND, Box::new(move |body: &[u8]| C::decode(body).ok().map(resource)));
     }
 
-    /// Returns the sender of a command's messages or changes. `None` if the command sends none.
-    pub fn sending(&self, kind: u32, body: &[u8]) -> Option<Sending> {
-        self.sending.get(&kind)?(body)
+    /// The resource whose change a command sends to other Regions. `None` if it sends none.
+    pub fn resource(&self, due: &Due) -> Option<String> {
+        self.resources.get(&due.kind)?(&due.body)
     }
 
-    /// Whether preparing this kind of command may take minutes.
-    pub fn is_slow(&self, kind: u32) -> bool {
-        self.slow.contains(&kind)
+    /// The lane of this kind of command.
+    pub fn lane(&self, kind: u32) -> Lane {
+        self.lanes.get(&kind).copied().unwrap_or(Lane::Quick)
     }
 
     /// Adds a due `C` that recurs on a schedule. Hundreds can be due at a time, so later commands do not wait for it. One run
@@ -261,6 +283,19 @@ impl Jobs {
     {
         let run = move || -> JobFuture<()> { Box::pin(run(service.clone())) };
         self.slow_leader_tasks.push(Box::new(run));
+    }
+
+    /// Registers a job with tasks for single accounts. The leader calls `plan` once per second.
+    pub fn lead_accounts<S: Send + Sync + 'static>(&mut self, service: Arc<S>, plan: fn(&Arc<S>) -> Vec<AccountTask>) {
+        self.account_jobs.push(Box::new(move || plan(&service)));
+    }
+
+    /// The present tasks of each job of [`Jobs::lead_accounts`]. A job that panics has none.
+    pub fn plan_account_tasks(&self) -> Vec<Vec<AccountTask>> {
+        self.account_jobs
+            .iter()
+            .map(|plan| std::panic::catch_unwind(AssertUnwindSafe(plan)).unwrap_or_default())
+            .collect()
     }
 
     /// Runs all tasks of the leader once, in sequence, except the slow ones. A panic ends only one of them.

@@ -136,7 +136,10 @@ pub async fn receive(
     let proposal = Proposal { id: RequestId(crypto::random_bytes()), is_retry: false, access: Vec::new(), kind, body };
     match replica.propose(proposal).await {
         Ok(outcome) => Ok(RegionResponse { outcome, region_key }),
-        Err(cause @ Unavailable::Poison) => Err(RegionFailure::Refused(cause.to_string())),
+        // The sender pauses all commands for an unavailable Region. Without space, revocations still have to arrive.
+        Err(cause @ (Unavailable::Poison | Unavailable::DiskFull | Unavailable::AboveShare)) => {
+            Err(RegionFailure::Refused(cause.to_string()))
+        }
         Err(cause) => Err(unavailable(&cause)),
     }
 }

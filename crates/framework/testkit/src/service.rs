@@ -177,6 +177,8 @@ impl<S> TestService<S> {
         let mut commands = 0;
         for due in due::until(&self.tables(), at, usize::MAX) {
             let kind = due.kind;
+            let names_account = due.account().is_some() || !due::needs_active_account(kind);
+            assert!(names_account, "the command {kind} has no account in the field that due/terms.rs declares");
             let id = self.call(ACCOUNT).attempt.id;
             let Ok(body) = block_on(self.jobs.prepare(due)) else { continue };
             let outcome =
@@ -190,6 +192,14 @@ impl<S> TestService<S> {
 
 /// Tables.
 impl<S> TestService<S> {
+    /// Suspends or resumes an account. It has an effect after [`Self::finish_upgrade`].
+    pub fn set_account_state(&self, id: &str, state: state_machine::account::AccountState) {
+        let tables = self.tables();
+        let record = state_machine::account::record(&tables, id).with_state(state, self.now().as_millis());
+        let id = id.parse().expect("an account");
+        self.commit(|writes| state_machine::account::put(&tables, writes, self.now(), &id, record));
+    }
+
     /// A copy of the cluster's tables.
     pub fn tables(&self) -> Tables {
         self.cluster.replica.local.tables()

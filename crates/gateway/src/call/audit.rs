@@ -11,9 +11,6 @@ use state_machine::{Attempt, Timestamp};
 use std::sync::Arc;
 use std::time::Duration;
 
-/// The value that LookupEvents sets if its result may be incomplete.
-const AUDIT_LOSS: &str = "auditLoss";
-
 /// The data of a call for its audit record. The pipeline fills it.
 pub(crate) struct AuditData {
     /// The caller.
@@ -75,7 +72,7 @@ impl AuditData {
 
     /// The lost records that a search of the audit trails might have found.
     pub fn audit_loss(&self) -> Option<String> {
-        self.details.values().iter().find(|(name, _)| *name == AUDIT_LOSS).map(|(_, loss)| loss.clone())
+        self.details.values().iter().find(|(name, _)| *name == Details::AUDIT_LOSS).map(|(_, loss)| loss.clone())
     }
 
     /// Measures the completed call, if its caller is authenticated.

@@ -182,6 +182,10 @@ impl Gateway {
             rates.admit(&call.caller.account, service, operation, call.received_at)?;
         }
         self.enter(call, raw).await?;
+        if raw.form == Form::Protobuf && grpc::is_stream(&raw.target) {
+            let permit = self.change_streams.acquire(&call.caller.account, raw.peer.network());
+            raw.guard.replace_change_stream(Some(permit.ok_or_else(Failure::throttled)?));
+        }
 
         let members = raw.decompressed(members?)?;
         let certificate_retry = chain.map(|chain| (chain, members.clone()));
@@ -323,9 +327,19 @@ async fn run_and_fence(
     // up, and this attempt knows the outcome.
     let may_still_commit = call.attempt.is_retry && !call.has_committed() && !audit_record::is_read_only(operation);
     if may_still_commit && outcome.as_ref().is_err_and(Failure::is_final) {
+        // The stack repeats this call under the same id when its account resumes, so the id must stay unused.
+        if is_of_suspended_stack(services, call) {
+            return Err(Failure::timed_out());
+        }
         state_machine::fence(&*services.replica, &call.caller.account, call.attempt.id).await.map_err(Fault::from)?;
     }
     outcome
+}
+
+/// Only the user agent marks a stack's calls. A client that imitates it only gets another error.
+fn is_of_suspended_stack(services: &Services, call: &Call) -> bool {
+    call.user_agent == "cloudformation.amazonaws.com"
+        && !state_machine::account::is_active(&*services.replica.local(), call.caller.account.as_str())
 }
 
 /// Runs the request. Runs it again, from its authorization, if permissions changed meanwhile.

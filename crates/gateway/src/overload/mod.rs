@@ -8,4 +8,5 @@ pub(crate) mod network;
 pub(crate) mod network_limit;
 pub(crate) mod rejection_rate;
 pub(crate) mod request_memory;
+pub(crate) mod stream_limit;
 pub(crate) mod throttle_delay;

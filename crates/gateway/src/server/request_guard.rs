@@ -3,6 +3,7 @@
 use crate::overload::admission::Slot;
 use crate::overload::network_limit::NetworkPermit;
 use crate::overload::request_memory::Reservation;
+use crate::overload::stream_limit::StreamPermit;
 use crate::server::timeouts::Exchange;
 use bytes::Bytes;
 use http::Response;
@@ -19,6 +20,8 @@ pub(crate) struct RequestGuard {
     pub memory: Option<Reservation>,
     /// Its permit, if it is a stream that stays open.
     pub stream: Option<NetworkPermit>,
+    /// Its permit, if it asks for a stream of changes: from its authentication until the stream takes it over.
+    change_stream: Mutex<Option<StreamPermit>>,
     /// Its slot among the running calls, while it has one.
     slot: Mutex<Option<Slot>>,
     /// Its entry in the connection's activity.
@@ -28,7 +31,12 @@ pub(crate) struct RequestGuard {
 impl RequestGuard {
     /// Creates the guard of a request that has only its entry in the connection's activity.
     pub fn new(exchange: Exchange) -> Self {
-        Self { memory: None, stream: None, slot: Mutex::default(), exchange }
+        Self { memory: None, stream: None, change_stream: Mutex::default(), slot: Mutex::default(), exchange }
+    }
+
+    /// Replaces the permit for a stream of changes, and returns the previous one.
+    pub fn replace_change_stream(&self, permit: Option<StreamPermit>) -> Option<StreamPermit> {
+        std::mem::replace(&mut *self.change_stream.lock().unwrap_or_else(PoisonError::into_inner), permit)
     }
 
     /// Replaces the slot among the running calls, and returns the previous one.

@@ -5,8 +5,8 @@
 use super::{grpc, headers};
 use crate::failure::Failure;
 use crate::overload::admission::Tenant;
-use crate::overload::network_limit::NetworkPermit;
 use crate::overload::rejection_rate::CallDropped;
+use crate::overload::stream_limit::StreamPermit;
 use crate::server::request::{RawRequest, Target};
 use crate::{Gateway, limits};
 use access::AuthError;
@@ -39,7 +39,7 @@ struct ChangeStream {
     is_behind: bool,
     ends_at: Instant,
     sent_at: Instant,
-    _permit: NetworkPermit,
+    permit: StreamPermit,
 }
 
 /// A request for a stream.
@@ -114,17 +114,14 @@ impl Request {
 
 /// Handles a request for a stream.
 pub(super) async fn respond(gateway: &Arc<Gateway>, raw: Box<RawRequest>) -> Result<Response<Body>, CallDropped> {
-    let Ok(permit) = gateway.change_streams.acquire(raw.peer.network()) else {
-        return Ok(grpc::error_status(raw.target.service(), &Failure::throttled()).into_http());
-    };
-
     let target = raw.target.clone();
     let guard = raw.guard.clone();
     let request = Request::decode(&target, raw.message());
     let mut reply = gateway.respond(raw).await?;
     let first = reply.outcome.as_ref().ok().cloned();
     let call = reply.call.take();
-    let (Some(first), Some(request), Some(call)) = (first, request, call) else {
+    let permit = guard.replace_change_stream(None);
+    let (Some(first), Some(request), Some(call), Some(permit)) = (first, request, call, permit) else {
         return Ok(grpc::http_response(reply));
     };
 
@@ -132,8 +129,7 @@ pub(super) async fn respond(gateway: &Arc<Gateway>, raw: Box<RawRequest>) -> Res
     let now = Instant::now();
     let gateway = gateway.clone();
     let ends_at = now + limits::CHANGE_STREAM_TIME;
-    let mut changes =
-        ChangeStream { gateway, call, target, request, is_behind: false, ends_at, sent_at: now, _permit: permit };
+    let mut changes = ChangeStream { gateway, call, target, request, is_behind: false, ends_at, sent_at: now, permit };
     changes.advance(&first);
 
     // The state becomes `None` once the trailers are sent.
@@ -163,7 +159,7 @@ impl ChangeStream {
 
         loop {
             tokio::time::sleep(self.request.interval(self.is_behind)).await;
-            if Instant::now() >= self.ends_at {
+            if Instant::now() >= self.ends_at || self.permit.is_excess() {
                 return Ok(None);
             }
             // A node that stops or has lost its cluster has no new changes. The client must connect to another node.

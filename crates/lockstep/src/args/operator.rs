@@ -110,6 +110,15 @@ pub enum Task {
         #[command(subcommand)]
         task: CredentialTask,
     },
+    /// Ends a lockout: restores the default policy of a resource, and prints the previous one. Its Denies no longer apply. Exits
+    /// with code 3 if a replica has not confirmed it.
+    ResetPolicy {
+        /// The complete ARN of a KMS key, secret, parameter, private CA, event bus or topic.
+        arn: String,
+        /// Also resets a replica secret, and promotes it to an independent secret.
+        #[arg(long)]
+        force: bool,
+    },
     /// Shows an account's quotas and its use of them, or sets quotas.
     Quota {
         /// The account, twelve digits. The default is the one that the cluster was created with.
@@ -309,12 +318,63 @@ pub enum SealTask {
     },
 }
 
+#[derive(clap::Args)]
+#[group(required = true, multiple = true)]
+pub struct AccountAttributes {
+    /// A name for people. The account sees it, too.
+    #[arg(long)]
+    pub name: Option<String>,
+    /// The id that policies see in aws:PrincipalOrgID and aws:ResourceOrgID, such as o-a1b2c3d4e5.
+    #[arg(long, value_name = "ID", value_parser = clap::builder::NonEmptyStringValueParser::new())]
+    pub organization: Option<String>,
+    /// Takes the account out of its organization.
+    #[arg(long, conflicts_with = "organization")]
+    pub no_organization: bool,
+}
+
 #[derive(Subcommand)]
 pub enum AccountTask {
     /// Creates an account with a new number, and an access key for its root user. Prints the secret once.
     Create,
+    /// Stops all calls, rotations and deliveries of an account, and keeps its data. Exits with code 3 if a Region has not confirmed.
+    Suspend {
+        /// The account's number.
+        account: String,
+    },
+    /// Undoes `suspend`, or `close` within its waiting time. Exits with code 3 if a Region has not confirmed.
+    Resume {
+        /// The account's number.
+        account: String,
+    },
+    /// Suspends an account, and deletes all its keys and data after 30 days. Exits with code 3 if a Region has not confirmed.
+    Close {
+        /// The account's number.
+        account: String,
+        /// The number again. Without it, the command asks.
+        #[arg(long, value_name = "ACCOUNT")]
+        confirm: Option<String>,
+        /// Closes it although other accounts or Regions depend on its keys, or that is unknown.
+        #[arg(long)]
+        force: bool,
+    },
+    /// Shows how far this Region has got with `close`. Exits with code 3 if the closure does not proceed.
+    Closure {
+        /// The account's number.
+        account: String,
+    },
     /// Lists the accounts that have had an access key or a policy.
-    List,
+    List {
+        /// Also shows each account's name, state, stored bytes, resources and recent calls. Exits with code 3 if a node does not respond.
+        #[arg(long)]
+        details: bool,
+    },
+    /// Sets the name or the organization of an account. Exits with code 3 if another Region has not confirmed it.
+    Set {
+        /// The account's number.
+        account: String,
+        #[command(flatten)]
+        attributes: AccountAttributes,
+    },
 }
 
 #[derive(Subcommand)]
@@ -507,6 +567,10 @@ pub enum QuotaTask {
         /// The quota, such as kms-keys.
         name: String,
     },
+    /// Reads all rows, and shows the bytes of each account beside its counter. Changes nothing.
+    ///
+    /// Exits with code 3 if a counter differs, or is still unknown.
+    Recount,
     /// Sets the default limits of all accounts.
     Profile {
         /// `classic` allows 1,000 KMS keys, and `aws` 100,000.

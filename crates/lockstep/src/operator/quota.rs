@@ -7,7 +7,11 @@ use crate::args::QuotaTask;
 use anyhow::{Result, ensure};
 use cli::output::table;
 use node::admin::AdminClient;
-use node::v1::{ListQuotasRequest, ListQuotasResponse, SetQuotaProfileRequest, SetQuotaRequest};
+use node::v1::{
+    ListQuotasRequest, ListQuotasResponse, RecountedBytes, ReportStoredBytesRequest, SetQuotaProfileRequest,
+    SetQuotaRequest,
+};
+use node::{Quota, UNLIMITED};
 use serde_json::{Value, json};
 
 /// Runs one task, or shows the quotas of `account`.
@@ -15,7 +19,7 @@ pub(super) async fn run(node: &mut AdminClient, account: Option<&str>, task: Opt
     // In `quota --account A set ...`, A looks like the task's account, but would be ignored.
     ensure!(
         account.is_none() || task.is_none(),
-        "--account belongs after set or reset; a profile applies to all accounts"
+        "--account belongs after set or reset; profile and recount apply to all accounts"
     );
 
     match task {
@@ -41,12 +45,38 @@ pub(super) async fn run(node: &mut AdminClient, account: Option<&str>, task: Opt
             let explanation = format!("Account {account} has the profile's limit of {name} again.");
             Ok(Reply::done(json!({ "account": account, "quota": name, "limit": "of the profile" }), explanation))
         }
+        Some(QuotaTask::Recount) => {
+            let response = node.report_stored_bytes(ReportStoredBytesRequest {}).await.map_err(rejected)?;
+            Ok(recount_reply(&response.into_inner().accounts))
+        }
         Some(QuotaTask::Profile { profile }) => {
             node.set_quota_profile(SetQuotaProfileRequest { profile: profile.clone() }).await.map_err(rejected)?;
             let explanation = format!("The profile {profile} applies to every account without its own limit.");
             Ok(Reply::done(json!({ "profile": profile }), explanation))
         }
     }
+}
+
+fn recount_reply(accounts: &[RecountedBytes]) -> Reply {
+    let entry = |bytes: &RecountedBytes| json!({ "account": bytes.account, "counted": bytes.counted, "recounted": bytes.recounted });
+    let row = |bytes: &RecountedBytes| {
+        let counted = bytes.counted.map_or_else(|| "unknown".to_owned(), |counted| counted.to_string());
+        [bytes.account.clone(), counted, bytes.recounted.to_string()]
+    };
+    let document = json!({ "accounts": accounts.iter().map(entry).collect::<Vec<_>>() });
+    let columns = table(&["ACCOUNT", "COUNTED", "RECOUNTED"], accounts.iter().map(row));
+
+    let finding = match accounts.iter().find(|bytes| bytes.counted != Some(bytes.recounted)) {
+        None => return Reply::value(document, columns, "Every counter equals its recount."),
+        Some(RecountedBytes { counted: None, .. }) => {
+            "The counters are unknown until every node is upgraded, and the leader has counted the existing rows."
+                .to_owned()
+        }
+        Some(RecountedBytes { account, .. }) => {
+            format!("The counter of account {account} differs from its rows. That is a bug: please report it.")
+        }
+    };
+    Reply::value(document, columns, finding).with_finding()
 }
 
 fn document(account: &str, listed: &ListQuotasResponse) -> Value {
@@ -63,9 +93,11 @@ fn columns(document: &Value) -> String {
     let row = |quota: &Value| {
         let origin = if quota["own"] == true { "operator" } else { document["profile"].as_str().unwrap_or_default() };
         // Quotas for the content of a single resource have no count for the account.
-        let used = quota["used"].as_u64().map_or_else(|| "-".to_owned(), |used| used.to_string());
+        let absent = if quota["name"] == Quota::StorageBytes.name() { "unknown" } else { "-" };
+        let used = quota["used"].as_u64().map_or_else(|| absent.to_owned(), |used| used.to_string());
         let name = quota["name"].as_str().unwrap_or_default().to_owned();
-        [name, used, quota["limit"].to_string(), origin.to_owned()]
+        let limit = if quota["limit"] == UNLIMITED { "unlimited".to_owned() } else { quota["limit"].to_string() };
+        [name, used, limit, origin.to_owned()]
     };
     table(&["QUOTA", "USED", "LIMIT", "SET BY"], quotas.iter().map(row))
 }
@@ -82,6 +114,7 @@ mod tests {
             standing("kms-keys", Some(3), 7, true),
             standing("secrets", Some(0), 500_000, false),
             standing("kms-aliases-per-key", None, 50, false),
+            standing("storage-bytes", None, UNLIMITED, false),
         ];
         let listed = ListQuotasResponse { profile: "classic".to_owned(), quotas };
         let columns = columns(&document("111122223333", &listed));
@@ -90,5 +123,6 @@ mod tests {
         assert_eq!(words[1], ["kms-keys", "3", "7", "operator"]);
         assert_eq!(words[2], ["secrets", "0", "500000", "classic"]);
         assert_eq!(words[3], ["kms-aliases-per-key", "-", "50", "classic"]);
+        assert_eq!(words[4], ["storage-bytes", "unknown", "unlimited", "classic"]);
     }
 }

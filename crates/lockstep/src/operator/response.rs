@@ -3,7 +3,8 @@
 
 use anyhow::{Context as _, Result};
 use cli::output::{OperatorOutput, note, print, table};
-use serde_json::Value;
+use node::v1::IdentityRegion;
+use serde_json::{Value, json};
 
 /// The result of a command.
 #[derive(Debug)]
@@ -27,6 +28,22 @@ impl Reply {
     /// The result of a check that found something.
     pub(super) fn with_finding(self) -> Self {
         Self { has_finding: true, ..self }
+    }
+
+    /// Adds which other Regions have a change. One that has not confirmed it is a finding.
+    pub(super) fn with_other_regions(mut self, regions: &[IdentityRegion]) -> Self {
+        let mut entries = Vec::new();
+        for IdentityRegion { region, doubt } in regions {
+            let doubt = Some(doubt).filter(|doubt| !doubt.is_empty());
+            self.explanation += &match doubt {
+                None => format!("\n{region} has the change, too."),
+                Some(doubt) => format!("\nwarning: not confirmed in {region}: {doubt}"),
+            };
+            self.has_finding |= doubt.is_some();
+            entries.push(json!({ "region": region, "doubt": doubt }));
+        }
+        self.document["other_regions"] = entries.into();
+        self
     }
 
     /// A change without a result.
@@ -90,7 +107,6 @@ fn quoted(text: &str) -> String {
 #[cfg(test)]
 mod tests {
     use super::*;
-    use serde_json::json;
     use std::process::Command;
 
     #[test]

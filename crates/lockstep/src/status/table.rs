@@ -132,6 +132,9 @@ pub fn summary(nodes: &[NodeStatus]) -> Vec<String> {
         if reporter.isolated == Some(true) {
             lines.push("This cluster is a copy, and calls no other system.".to_owned());
         }
+        for account in &reporter.closing_accounts {
+            lines.push(format!("Account {account} is being closed: lockstep operator account closure {account}"));
+        }
         if let Some(left @ 1..) = reporter.keys_to_shred {
             lines.push(format!("Deleted keys that a copy of a node's disk may still reveal: {left}."));
         }

@@ -50,8 +50,6 @@ pub const BOOTSTRAP_TIMEOUT: Duration = Duration::from_secs(10);
 
 /// Time for one step of a rotation function: the longest that a function of Lambda may run.
 pub const ROTATION_FUNCTION_TIMEOUT: Duration = Duration::from_secs(15 * 60);
-/// Rotation functions of one account that run at a time. Each has a connection.
-pub const ROTATIONS_PER_ACCOUNT: usize = 100;
 /// Largest response of a rotation function, in bytes.
 pub const ROTATION_RESPONSE_BYTES_MAX: usize = 1 << 20;
 
@@ -61,8 +59,8 @@ pub const EVENT_TARGET_TIMEOUT: Duration = Duration::from_secs(10);
 pub const SUBSCRIBER_RESPONSE_BYTES_MAX: usize = 64 * 1024;
 /// Events are sent to a target for this long before the progress is committed. A new leader resends those after it.
 pub const EVENT_DELIVERY_TIME: Duration = Duration::from_secs(2);
-/// Deliveries of events and messages that an account has at a time. Each holds up to 5 MB of memory, and a slow receiver takes seconds. The
-/// same limit applies to changes that are sent to other Regions.
+/// Concurrent deliveries of events and messages, which the accounts share. Each holds up to 5 MB of memory, and a slow receiver takes
+/// seconds. As many changes are sent to other Regions.
 pub const DELIVERIES_MAX: usize = 32;
 
 /// Interval at which the document of public parameters is looked at for changes.
@@ -94,6 +92,22 @@ pub const DISK_SPACE_INTERVAL: Duration = Duration::from_millis(200);
 pub const AMPLE_SPACE_INTERVAL: Duration = Duration::from_secs(1);
 /// Free bytes beyond the reserve that count as ample: more than is written in one [`AMPLE_SPACE_INTERVAL`].
 pub const AMPLE_SPACE_BYTES: u64 = 8 << 30;
+/// A disk is at least this many times as large as the memtables. The write-ahead log and each flush take as much space as they do.
+pub const DISK_PER_MEMTABLES: u64 = 32;
+/// The size of the memtables on the smallest disks.
+pub const MEMTABLES_BYTES_MIN: u64 = 4 << 20;
+/// What RocksDB allocates for its manifest.
+pub const MANIFEST_BYTES: u64 = 4 << 20;
+/// An account with at most this many bytes is never above its share of the disks.
+pub const DISK_SHARE_MIN: u64 = 1 << 20;
+/// Fewer bytes than this are not worth a snapshot and a compaction.
+pub const RECLAIM_BYTES_MIN: u64 = 1 << 20;
+/// Least pause between two attempts to free space on a full disk, and before the first.
+pub const RECLAIM_PAUSE: Duration = Duration::from_secs(2);
+/// That pause is at least this many times as long as the last attempt.
+pub const RECLAIM_PAUSE_FACTOR: u32 = 4;
+/// The room for the database is the largest of this many measurements. Deleted files keep their space while they are open.
+pub const ROOM_MEASUREMENTS: usize = 10;
 /// A node that could not start on a full disk tries again after this pause.
 pub const DISK_FULL_RETRY: Duration = Duration::from_secs(1);
 
@@ -191,6 +205,12 @@ pub const AUDIT_BLOCK_AGE: Duration = Duration::from_secs(60);
 pub const AUDIT_NAME_INTERVAL: Duration = Duration::from_secs(60);
 /// Interval at which old audit records are deleted.
 pub const AUDIT_RETENTION_INTERVAL: Duration = Duration::from_secs(600);
+/// Interval at which the size of the audit trails is checked. A flood exceeds their space by what it writes in this time.
+pub const AUDIT_SHARE_INTERVAL: Duration = Duration::from_secs(2);
+/// On a disk that cannot hold `[limits] audit_bytes`, audit records get this fraction of the usable space: a quarter.
+pub const AUDIT_DISK_DIVISOR: u64 = 4;
+/// They get at least this much, in bytes: the largest block of a busy node.
+pub const AUDIT_SMALL_DISK_BYTES_MIN: u64 = 8 << 20;
 /// Time to make the key for audit trails. A stopping node may have no leader.
 pub const AUDIT_KEY_TIMEOUT: Duration = Duration::from_secs(1);
 /// A peer that copies an audit trail waits this long for new records. It has [`PEER_CALL_TIMEOUT`] for the call.
@@ -295,6 +315,22 @@ pub const CATCH_UP_TIMEOUT: Duration = Duration::from_secs(1);
 pub const LEADER_STATUS_TIMEOUT: Duration = Duration::from_millis(500);
 /// Time for a peer's status, connection included.
 pub const PEER_STATUS_TIMEOUT: Duration = Duration::from_secs(2);
+
+/// Whole minutes for which a node remembers the calls of accounts, besides the present one.
+pub const RECENT_CALLS_MINUTES: u64 = 5;
+/// Accounts with a series of their own in each metric by account.
+pub const ACCOUNT_GAUGES_MAX: usize = 10;
+/// Calls of DescribeAccount per second and account. Each opens a connection to every node.
+pub const DESCRIBE_ACCOUNT_PER_SECOND: u64 = 5;
+/// Length of an account's name: <https://docs.aws.amazon.com/organizations/latest/APIReference/API_CreateAccount.html>
+pub const ACCOUNT_NAME_CHARS_MAX: usize = 50;
+/// Length of an organization's id after `o-`: <https://docs.aws.amazon.com/organizations/latest/APIReference/API_Organization.html>
+pub const ORGANIZATION_ID_CHARS: std::ops::RangeInclusive<usize> = 10..=32;
+/// How long the reset of a secret's policy waits for its replicas.
+pub const POLICY_REPLICAS_TIMEOUT: Duration = Duration::from_secs(5);
+/// Interval at which it reads their status.
+pub const POLICY_REPLICAS_INTERVAL: Duration = Duration::from_millis(100);
+
 /// Time for which a node's claim to recover the cluster holds. The start that follows can take minutes.
 pub const RECOVERY_CLAIM: Duration = Duration::from_secs(10 * 60);
 /// A cluster whose majority confirms no read within this time counts as down, and may be recovered.
@@ -417,7 +453,7 @@ pub const REGION_RECHECK_PAUSE: Duration = Duration::from_secs(1);
 pub const REGION_MERGE_TIMEOUT: Duration = Duration::from_secs(60);
 /// Pause after the failure of a slow command. It may have called a server that counts calls, such as a public certificate authority.
 pub const SLOW_COMMAND_PAUSE: Duration = Duration::from_secs(10);
-/// Threads of one account that evaluate templates, and those that run the operations of its stacks.
+/// Threads that evaluate templates, and those that run the operations of stacks. The accounts share them.
 pub const STACK_THREADS_MAX: usize = 4;
 /// After this time, a page of GetAccessHistory reads no further batch. Pages wait for each other, within the clients' timeouts.
 pub const HISTORY_PAGE_TIME: Duration = Duration::from_millis(500);
@@ -440,11 +476,16 @@ pub const IMPORT_READ_BYTES_MAX: usize = 48 << 20;
 pub const IMPORT_MARKS_MAX: usize = 250_000;
 /// Characters of a value that a preview shows.
 pub const IMPORT_EXCERPT_CHARS: usize = 80;
-/// Commands of the due queue that are proposed before the leader checks again that it leads.
+/// Rows of the due queue that are read at a time.
 pub const DUE_BATCH: usize = 100;
-/// Batches of [`DUE_BATCH`] commands between two pauses. With only one, twenty accounts with schedules for every minute
-/// could delay the deletions of all others.
-pub const DUE_BATCHES_MAX: usize = 10;
+/// Due commands of one account that run or wait in one lane. The others stay on disk until a later pass.
+pub const DUE_PER_ACCOUNT_MAX: usize = 1_000;
+/// Concurrent slow commands of one kind, such as steps of rotations, which the accounts share. Each can have a connection.
+pub const SLOW_COMMANDS_MAX: usize = 100;
+/// The keys of an account's rows that one pass parks, in bytes: some thousand rows.
+pub const PARKED_BYTES_MAX: usize = 256 * 1024;
+/// Accounts for which one job of the leader runs at a time. The delivery of a trail holds a log file in memory.
+pub const ACCOUNT_TASKS_MAX: usize = 4;
 
 /// A call waits this long for its Region to start on first use: it takes seconds, and up to a minute on a machine that is
 /// busy building. SDKs wait a minute for a response.
@@ -544,3 +585,20 @@ pub const AUDIT_KEY_GRACE_SECONDS: u64 = 60;
 
 /// Longest retention of expired certificates that may be configured, in days: ten years.
 pub const EXPIRED_CERTIFICATE_DAYS_MAX: u64 = 3_660;
+
+/// How long the closure of an account can be undone: AWS's longest wait for the deletion of a key.
+pub const CLOSURE_WAIT_MILLIS: u64 = 30 * state_machine::DAY_MILLIS;
+/// The longest pause between two searches for the dependents that block a closure.
+pub const CLOSURE_RETRY_MAX: Duration = Duration::from_secs(3_600);
+/// The dependents that one Region lists. A peer's response passes through its log.
+pub const DEPENDENTS_MAX: usize = 200;
+/// The rows of a closed account that one command deletes. The writes of all accounts wait behind it.
+pub const ERASED_ROWS_MAX: usize = 500;
+/// The same for KMS keys, each of which goes with all its material.
+pub const ERASED_KEYS_MAX: usize = 20;
+/// The size of those rows, which apply reads. The last row can exceed it.
+pub const ERASED_BYTES_MAX: usize = 256 << 10;
+/// The rows that the leader reads at a time while it looks for them. One can have a megabyte.
+pub const ERASURE_READ_ROWS: usize = 32;
+/// The pause between two such commands, which leaves the log to clients.
+pub const ERASURE_PAUSE: Duration = Duration::from_millis(10);

@@ -37,6 +37,8 @@ pub(crate) enum Problem {
     Connections,
     /// Another program has deleted files of the data directory.
     DeletedFiles,
+    /// The accounts are near what the disks can hold.
+    LowSpace,
     /// Log lines are lost.
     Log,
     /// The configuration file is invalid, or needs a restart.
@@ -60,6 +62,7 @@ impl Problem {
         Self::ClientCertificate,
         Self::Connections,
         Self::DeletedFiles,
+        Self::LowSpace,
         Self::Log,
         Self::Configuration,
     ];
@@ -82,6 +85,7 @@ impl Problem {
             Self::ClientCertificate => "client_certificate",
             Self::Connections => "connections",
             Self::DeletedFiles => "deleted_files",
+            Self::LowSpace => "low_space",
             Self::Log => "log",
             Self::Configuration => "configuration",
         }

@@ -22,6 +22,7 @@ use crate::state::{soft_policies, succession};
 use crate::tasks::cluster::sites::kept_history;
 use crate::tasks::disaster_recovery::new_material::WithStandby;
 use crate::tasks::hosting::services;
+use crate::tasks::identities::accounts::{closure, dependents};
 use crate::tasks::identities::identity_copy;
 use crate::tasks::security::audit_upkeep::deliver;
 use crate::{Config, DataDirectory, NodeError};
@@ -266,8 +267,10 @@ impl Supervisor {
         let recorder = self.client_port.recorder();
         recorder.add(self.config().region(), member.audit.clone());
 
-        let (served, jobs) =
+        closure::leader::start(&member, recorder.clone(), self.is_first);
+        let (served, mut jobs) =
             services::start(host, (regions.clone(), self.client_port.gateway.clone()), &member, recorder, &self.config);
+        dependents::accept_questions(&member, &mut jobs);
         background::start(&member, &self.config, jobs);
         member.tasks.spawn(deliver::run(member.clone(), served.cloudtrail.clone(), self.config().region()));
         identity_copy::start(&member, regions);

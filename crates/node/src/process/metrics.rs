@@ -1,8 +1,9 @@
 //! The metrics port: `/metrics` for Prometheus, `/healthz` and `/readyz` for health checks.
 //!
-//! Names are `lockstep_*` in base units; labels never hold an id of a key, an account or a caller. The exception are certificates, which an
-//! alert has to name, with the days that AWS counts.
+//! Names are `lockstep_*` in base units; labels never hold an id of a key or a caller. They name a bounded number of accounts, and
+//! of certificates with the days that AWS counts.
 
+mod accounts;
 mod catalogue;
 mod regions;
 mod replicas;
@@ -119,7 +120,8 @@ pub(crate) fn text(host: &Host) -> String {
     measure(host);
     let recorder = recorder();
     recorder.run_upkeep();
-    recorder.render() + &certificates(host)
+    let by_account = host.supervisors()[0].member().map(|member| accounts::text(member)).unwrap_or_default();
+    recorder.render() + &certificates(host) + &by_account
 }
 
 /// The days until the end of each certificate of Certificate Manager. They are written here, because the recorder would keep those of

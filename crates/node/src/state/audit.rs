@@ -11,6 +11,7 @@ use state_machine::{Clock, NodeId, Region};
 use std::cell::Cell;
 use std::io;
 use std::path::Path;
+use std::sync::atomic::AtomicU64;
 use std::sync::{Arc, Mutex, PoisonError, RwLock, Weak};
 use std::time::Duration;
 use tokio::sync::{Notify, watch};
@@ -32,6 +33,8 @@ pub(crate) struct Audit {
     pub(crate) ended: CancellationToken,
     /// The last measurement. A status must not wait for the trails, which are locked while a block is synced.
     status: Mutex<Option<AuditStatus>>,
+    /// The size of the trails, as last measured.
+    pub(crate) measured_bytes: AtomicU64,
     sources: Mutex<Vec<Weak<NodeId>>>,
 }
 
@@ -63,6 +66,7 @@ impl Audit {
             grown,
             ended,
             status: Mutex::default(),
+            measured_bytes: AtomicU64::new(0),
             sources: Mutex::default(),
         }))
     }

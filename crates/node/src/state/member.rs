@@ -15,6 +15,7 @@ use crate::state::peers::dial::{Peer, dial};
 use crate::state::peers::leadership::hand_over;
 use crate::state::peers::member_keys::MemberKeys;
 use crate::state::peers::records;
+use crate::state::recent_calls::RecentCalls;
 use crate::state::recovery_claim::RecoveryClaim;
 use crate::state::succession;
 use crate::state::threads::Threads;
@@ -58,6 +59,7 @@ pub(crate) struct Member {
     pub(crate) rates: Arc<Rates>,
     /// Wakes the task that reports admitted calls to the other nodes.
     pub(crate) rate_uses: Arc<Notify>,
+    pub(crate) recent_calls: Arc<RecentCalls>,
     /// The KMS keys, as last counted.
     pub(crate) key_counts: Mutex<KeyCounts>,
     /// Held while this node changes the keyring.
@@ -74,6 +76,8 @@ pub(crate) struct Member {
     pub(crate) member_keys: Arc<MemberKeys>,
     /// Held while a snapshot is saved for the operator.
     pub(crate) saving: Arc<tokio::sync::Mutex<()>>,
+    /// In the first Region of a development cluster: the members of the other Regions in this process.
+    pub(crate) further_regions: tokio::sync::Mutex<Vec<std::sync::Weak<Member>>>,
     pub(crate) status: StatusSlot,
     pub(crate) stages: Stages,
     /// What this member's tasks have found.

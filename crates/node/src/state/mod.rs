@@ -2,6 +2,7 @@
 
 pub(crate) mod audit;
 pub(crate) mod clone_check;
+pub(crate) mod closure;
 pub(crate) mod disk;
 pub(crate) mod identity_providers;
 pub(crate) mod isolation;
@@ -9,6 +10,7 @@ pub(crate) mod keys;
 pub(crate) mod member;
 pub(crate) mod peer_clusters;
 pub(crate) mod peers;
+pub(crate) mod recent_calls;
 pub(crate) mod recovery_claim;
 pub(crate) mod soft_policies;
 pub(crate) mod succession;

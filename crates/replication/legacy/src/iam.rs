@@ -1,11 +1,12 @@
 //! Legacy commands for access keys and quotas.
 
 use crate::messages::iam::{
-    AccessKeyRecord, AccountRecord, CreateCredentialCommand, CredentialKind, CredentialRecord, CredentialStatus,
+    AccessKeyRecord, CreateCredentialCommand, CredentialKind, CredentialRecord, CredentialStatus,
     DeleteCredentialCommand, SetCredentialStatusCommand, SetQuotaCommand, SetQuotaProfileCommand,
 };
 use crate::transaction::{FORMAT, Transaction, ensure, refusal};
 use access::quota::{self, Profile, Quota};
+use state_machine::account::AccountRecord;
 use state_machine::{AccountId, Key, Refusal, Table, access_version, scan_lazily};
 
 // Rejections.
@@ -29,7 +30,7 @@ pub(crate) fn create_credential(tx: &mut Transaction<'_>, command: CreateCredent
     // The first access key creates its account.
     let account_row = Key::of(Table::IamAccounts, &account);
     if tx.view.get(account_row.as_bytes()).is_none() {
-        tx.writes.put_message(account_row, &AccountRecord { format: FORMAT, created_at: tx.at });
+        tx.writes.put_message(account_row, &AccountRecord { format: FORMAT, created_at: tx.at, ..Default::default() });
     }
 
     let owner = AccessKeyRecord { format: FORMAT, account: account.to_string() };

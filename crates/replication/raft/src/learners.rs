@@ -63,7 +63,8 @@ impl Node {
     /// Ends the streams to learners that still need entries which are due to be purged. On the leader.
     pub(crate) fn cut_off_slow_learners(&self) {
         let status = self.status();
-        let purgeable = status.snapshot.and_then(|index| index.checked_sub(self.config.log_tail_kept));
+        let tail = if self.connections.disk_spaces.is_purging() { 0 } else { self.config.log_tail_kept };
+        let purgeable = status.snapshot.and_then(|index| index.checked_sub(tail));
         let is_purge_due = status.purged < purgeable && !faults::planted(faults::Bug::PurgeWaitsForReplica);
 
         let is_learner = |node| status.learners.iter().any(|learner| learner.id() == node);

@@ -5,6 +5,7 @@
 //!
 //! To see why a read is never stale, read `read_barrier.rs`, then `consensus/read_index.rs`. A write starts in `propose.rs`.
 
+mod admission;
 mod arrivals;
 mod authorize;
 mod blocking;
@@ -40,6 +41,7 @@ mod transport;
 mod view;
 mod wire;
 
+pub use admission::Shortage;
 pub use caller::{Caller, CallerStatus};
 pub use changes::Changes;
 pub use config::{Config, Eviction, Parts, Timing};
@@ -57,3 +59,4 @@ pub use status::{DeadVoter, PeerProgress, Role, Status, Voters};
 pub use tls::{Identify, PeerTls, SharedTls};
 pub use transport::{Connection, Duplex, Handshake, PeerListener, Transport};
 pub use view::EngineView;
+pub use wire::DiskBudget;

@@ -1,5 +1,6 @@
 //! Limits of this crate, each with its reason.
 
+use crate::admission::Allowance;
 use std::time::Duration;
 
 /// Total time of a proposal over all attempts: several failovers. Callers get a response within five seconds.
@@ -116,6 +117,21 @@ pub const PEER_HEARD_MAX: Duration = Duration::from_secs(2);
 
 /// Pause before a snapshot that did not fit on the disk is tried again.
 pub const SNAPSHOT_RETRY_PAUSE: Duration = Duration::from_secs(10);
+
+/// Time that a purge of the whole log waits for peers that still need its entries. Afterwards they need a snapshot.
+pub const PURGE_WAIT_MAX: Duration = Duration::from_secs(5);
+
+/// The commands that each account may write while a log is too long: four of the largest secrets a second.
+pub(crate) const LONG_LOG_WRITES: Allowance = Allowance { bytes: 256 << 10, period: Duration::from_secs(1) };
+
+/// What an account above its share may add by policies: two of the largest a minute.
+pub(crate) const ABOVE_SHARE_GROWTH: Allowance = Allowance { bytes: 64 << 10, period: Duration::from_secs(60) };
+
+/// Growth up to this many bytes does not count for that, because a deletion or revocation adds a date or an event.
+pub const SMALL_GROWTH_MAX: u64 = 1 << 10;
+
+/// Bytes that a command of the cluster may add to accounts on a full disk: the largest policy. The batches of a restore wait for space.
+pub const RESERVE_GROWTH_MAX: u64 = 40 << 10;
 
 /// Time of one call that asks a peer what it remembers of this node's disk, including the connection.
 pub const ROLLBACK_CHECK_CALL_TIME_MAX: Duration = Duration::from_secs(1);

@@ -1,5 +1,6 @@
 //! A node of the cluster.
 
+use crate::admission::Admission;
 use crate::clocks::{ClockCheck, Clocks};
 use crate::connections::PeerConnections;
 use crate::consensus::Consensus;
@@ -38,6 +39,7 @@ pub struct Node {
     pub(crate) consensus: Arc<Consensus>,
     pub(crate) rounds: ReadRounds,
     pub(crate) forwarder: Forwarder,
+    pub(crate) admission: Mutex<Admission>,
     /// Slots for requests that wait for a leader.
     pub(crate) waiting: Arc<Semaphore>,
     /// Peers whose lag was exported last.
@@ -95,6 +97,7 @@ impl Node {
             rounds: rounds(&consensus, &connections),
             forwarder: Forwarder::new(&consensus, &connections),
             waiting: Arc::new(Semaphore::new(config.waiting_max)),
+            admission: Mutex::default(),
             lags_exported: Mutex::default(),
             stop: CancellationToken::new(),
             config,
@@ -300,13 +303,19 @@ impl Node {
         self.connections.disk_spaces.own()
     }
 
-    /// Checks whether this node may accept a change if it leads.
-    pub(crate) fn check_disk_space(&self) -> disk_space::WriteCheck {
+    /// Builds a snapshot, and purges every entry that is applied by now. The caller has checked that the snapshot fits on the disk.
+    /// Returns false if the entries are still there.
+    pub fn purge_log(&self) -> BoxFuture<'_, bool> {
+        Box::pin(self.consensus.purge_log())
+    }
+
+    /// Checks whether this node, if it leads, may accept a change that needs this much space.
+    pub(crate) fn check_disk_space(&self, needed: DiskSpace) -> disk_space::WriteCheck {
         let observed = self.consensus.observed();
         let now = observed.borrow();
         let clocks = &self.connections.clocks;
         let is_new = now.since.elapsed() <= PEER_HEARD_MAX;
-        self.connections.disk_spaces.check(self.id().0, &now.quorums, |peer| clocks.hears(peer), is_new)
+        self.connections.disk_spaces.check(self.id().0, needed, &now.quorums, |peer| clocks.hears(peer), is_new)
     }
 
     /// Followers keep connections to every peer open, so that a new leader can start at once. Returns when to check again.
@@ -348,17 +357,18 @@ impl Node {
         }
     }
 
-    /// A leader with a full disk hands over to a voter with space.
-    async fn hand_over_if_disk_is_full(&self) {
+    /// A leader with a full disk hands over to a voter with the `needed` space.
+    async fn hand_over_if_disk_is_full(&self, needed: DiskSpace) {
         let observed = self.consensus.observed().borrow().clone();
-        if observed.role != Role::Leader || self.check_disk_space() != disk_space::WriteCheck::Elsewhere {
+        if observed.role != Role::Leader || self.check_disk_space(needed) != disk_space::WriteCheck::Elsewhere {
             return;
         }
 
         let me = self.id().0;
         let connections = &self.connections;
-        let can_lead =
-            |id: &&u64| **id != me && connections.clocks.hears(**id) && !connections.disk_spaces.is_full(**id);
+        let can_lead = |id: &&u64| {
+            **id != me && connections.clocks.hears(**id) && connections.disk_spaces.of(me, **id).space <= needed
+        };
         let Some(to) = observed.voters.iter().find(can_lead).copied() else { return };
 
         tracing::error!(to, "transferring leadership: this node's disk is full");
@@ -412,7 +422,8 @@ async fn maintain(node: Weak<Node>, stop: CancellationToken) {
         let is_leader = observed.borrow_and_update().role == Role::Leader;
         let pause = if is_leader {
             running.hand_over_if_clock_is_off().await;
-            running.hand_over_if_disk_is_full().await;
+            running.hand_over_if_disk_is_full(DiskSpace::Enough).await;
+            running.hand_over_if_disk_is_full(DiskSpace::Low).await;
             running.hand_over_if_disk_is_slow().await;
             running.hand_over_if_demoted().await;
             running.cut_off_slow_learners();

@@ -8,7 +8,7 @@ use crate::consensus::WriteFailure;
 use crate::leader_wait::LeaderWait;
 use crate::limits::COMMAND_BYTES_MAX;
 use crate::wire::propose_result::Result as ForwardResult;
-use crate::{Node, Role, disk_space, wire};
+use crate::{Node, Role, wire};
 use futures::future::join_all;
 use state_machine::{DryRun, Envelope, NodeId, Outcome, Proposal, Replica as _, Timestamp, Unavailable, View};
 use std::panic::{AssertUnwindSafe, catch_unwind};
@@ -20,8 +20,8 @@ enum Attempt {
     Applied(Outcome),
     /// The proposal is in no log.
     NotAccepted,
-    /// The proposal is in no log: less than a quorum has free disk space.
-    DiskFull,
+    /// The proposal is in no log: there is no disk space for it.
+    NoSpace(Unavailable),
     /// The proposal may be in a log, and may still be committed.
     Unknown,
 }
@@ -40,6 +40,7 @@ impl Node {
             Err(Unavailable::Overloaded) => "overloaded",
             Err(Unavailable::Poison) => "poison",
             Err(Unavailable::DiskFull) => "disk_full",
+            Err(Unavailable::AboveShare) => "above_share",
         };
         metrics::counter!("lockstep_raft_proposals_total", "outcome" => outcome).increment(1);
         result
@@ -113,8 +114,8 @@ impl Node {
             match timeout_at(deadline, self.attempt(envelope)).await {
                 Ok(Attempt::Applied(outcome)) => return Ok(outcome),
                 Ok(Attempt::NotAccepted) => {}
-                Ok(Attempt::DiskFull) if !may_be_committed => return Err(Unavailable::DiskFull),
-                Ok(Attempt::DiskFull) => return Err(Unavailable::Unknown),
+                Ok(Attempt::NoSpace(cause)) if !may_be_committed => return Err(cause),
+                Ok(Attempt::NoSpace(_)) => return Err(Unavailable::Unknown),
                 Ok(Attempt::Unknown) | Err(_) => {
                     may_be_committed = true;
                     // Only a retry can learn the outcome, so wait for a leader until the full deadline.
@@ -133,7 +134,8 @@ impl Node {
             return match self.accept(envelope).await {
                 Ok(outcome) => decode_outcome(&outcome),
                 Err(WriteFailure::NotLeading) => Attempt::NotAccepted,
-                Err(WriteFailure::DiskFull) => Attempt::DiskFull,
+                Err(WriteFailure::DiskFull) => Attempt::NoSpace(Unavailable::DiskFull),
+                Err(WriteFailure::AboveShare) => Attempt::NoSpace(Unavailable::AboveShare),
                 Err(WriteFailure::Unknown) => Attempt::Unknown,
             };
         }
@@ -159,12 +161,7 @@ impl Node {
             return Err(WriteFailure::NotLeading);
         }
 
-        match self.check_disk_space() {
-            disk_space::WriteCheck::Allowed => {}
-            // The caller retries, until this leader has handed over or has heard its peers.
-            disk_space::WriteCheck::Elsewhere | disk_space::WriteCheck::Unsure => return Err(WriteFailure::NotLeading),
-            disk_space::WriteCheck::Nowhere => return Err(WriteFailure::DiskFull),
-        }
+        self.admit(envelope)?;
 
         let entry = envelope.encode_for_log(Timestamp::from_millis(now), telemetry::context());
         faults::point("raft.propose.stamped");
@@ -210,6 +207,7 @@ fn to_result(accepted: Result<Vec<u8>, WriteFailure>) -> ForwardResult {
         Ok(outcome) => ForwardResult::Outcome(outcome),
         Err(WriteFailure::NotLeading) => ForwardResult::NotAccepted(true),
         Err(WriteFailure::DiskFull) => ForwardResult::DiskFull(true),
+        Err(WriteFailure::AboveShare) => ForwardResult::AboveShare(true),
         Err(WriteFailure::Unknown) => ForwardResult::Unknown(true),
     }
 }
@@ -218,7 +216,8 @@ fn read_result(result: ForwardResult) -> Attempt {
     match result {
         ForwardResult::Outcome(outcome) => decode_outcome(&outcome),
         ForwardResult::NotAccepted(_) => Attempt::NotAccepted,
-        ForwardResult::DiskFull(_) => Attempt::DiskFull,
+        ForwardResult::DiskFull(_) => Attempt::NoSpace(Unavailable::DiskFull),
+        ForwardResult::AboveShare(_) => Attempt::NoSpace(Unavailable::AboveShare),
         ForwardResult::Unknown(_) => Attempt::Unknown,
     }
 }

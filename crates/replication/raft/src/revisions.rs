@@ -20,11 +20,12 @@ use std::sync::{Arc, PoisonError, RwLock};
 
 const KINDS: usize = SharedRows::ALL.len();
 
-/// Maximum number of shared rows of a kind. Above it, all are dropped and read again.
-const SHARED_ROWS_MAX: usize = 10_000;
+/// Maximum number of shared rows of a kind. Above it, all are dropped and read again. A thousand accounts with three
+/// keys each need more than 10,000.
+const SHARED_ROWS_MAX: usize = 20_000;
 
 /// The same for their size in bytes. The row of a key with a long policy has 64 KB.
-const SHARED_BYTES_MAX: usize = 4 << 20;
+const SHARED_BYTES_MAX: usize = 8 << 20;
 
 /// The revisions of the tables, and the rows that were read under them.
 #[derive(Debug, Clone, Default)]

@@ -44,6 +44,11 @@ impl View for EngineView<'_> {
         }
     }
 
+    fn value_len(&self, key: &[u8]) -> Option<usize> {
+        let value = self.tables.get(key).unwrap_or_else(|error| self.fatal.end_by_disk(&error));
+        value.map(|value| value.len())
+    }
+
     fn get_many(&self, keys: &[Key]) -> Vec<Option<Vec<u8>>> {
         // Only single reads use the cache of shared rows.
         if self.revisions.is_some() && keys.iter().any(|key| state_machine::is_under_auth_revision(key.as_bytes())) {

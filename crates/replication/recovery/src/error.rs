@@ -30,6 +30,8 @@ pub enum RestoreError {
     #[error("this needs the present version on every node: finish the upgrade (lockstep operator upgrade plan)")]
     UpgradeUnfinished,
 
+    #[error("account {0} is closed. Only a cluster that is restored from an earlier backup can read its data")]
+    ClosedAccount(AccountId),
     #[error("the backup has no keys, secrets or parameters of the account {0}")]
     EmptyAccount(AccountId),
     #[error(

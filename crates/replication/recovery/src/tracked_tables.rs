@@ -73,7 +73,7 @@ fn rows_of(table: Table) -> Rows {
         QuotaLimits => opaque("quota"),
 
         // A sealed field changes with each rotation of the keyring. Another field identifies its plaintext.
-        IamAccounts => record("account", "iam.AccountRecord"),
+        IamAccounts => record("account", "iam.AccountRecord").except(&["state_since", "closes_at", "is_close_forced"]),
         IamCredentials => {
             record("access key", "iam.CredentialRecord").permits(identities::of_credential).except(&["sealed_secret"])
         }
@@ -148,11 +148,11 @@ fn rows_of(table: Table) -> Rows {
         SecretVersions | SsmParameterVersions | StackKeys | StackParts | DeletedKeys => return Rows::Untracked,
 
         // Indexes, counts and schedules, which follow from other rows.
-        AccessVersions | AccessKeys | KeyDirectory | Due | QuotaUse | AccountAliases | TableSizes | IamGroupMembers
-        | IamPolicyUses | KmsKeyAliases | KmsGrantees | KmsRetirableGrants | KmsStoredKeys | SsmParameterPolicies
-        | SharedResources | SharesReceived | AuthorityNames | CertificateExpiries | CertificateCounts | AcmeNames
-        | SnsSubscribers | SnsTopicCounts | AlarmConfigurations | AnchoredKeys | StackNames | StackExports
-        | StackImports => return Rows::Untracked,
+        AccessVersions | AccessKeys | KeyDirectory | Due | ParkedDue | QuotaUse | AccountAliases | TableSizes
+        | IamGroupMembers | IamPolicyUses | KmsKeyAliases | KmsGrantees | KmsRetirableGrants | KmsStoredKeys
+        | SsmParameterPolicies | SharedResources | SharesReceived | AuthorityNames | CertificateExpiries
+        | CertificateCounts | AcmeNames | SnsSubscribers | SnsTopicCounts | AlarmConfigurations | AnchoredKeys
+        | StackNames | StackExports | StackImports | StoredBytes => return Rows::Untracked,
 
         // Tokens for a retry or a join.
         Requests | PinnedRequests | JoinTokens | ShareTokens | AuthorityTokens | AcmRequests => return Rows::Untracked,
@@ -165,6 +165,8 @@ fn rows_of(table: Table) -> Rows {
         Events | EventShares | EventsRouted | UndeliveredEvents | SnsLastMessages | SnsProgress | TrailDeliveries
         | IdentityChanges | IdentityCopies | CopiedIdentities => return Rows::Untracked,
 
+        // A fork ends the wait of a closure. The account's own record shows a lost one.
+        AccountClosures => return Rows::Untracked,
         // Each incarnation creates its own when it needs them.
         Backups | InheritedBackups | OriginalRows | MembershipKeys | AcmIssuers | SnsSigner => return Rows::Untracked,
     })

@@ -102,6 +102,11 @@ impl fmt::Display for Region {
 pub struct AccountId([u8; 12]);
 
 impl AccountId {
+    /// `None` unless all bytes are digits.
+    pub(crate) fn from_digits(digits: [u8; 12]) -> Option<Self> {
+        digits.iter().all(u8::is_ascii_digit).then_some(Self(digits))
+    }
+
     /// As written in an ARN.
     pub fn as_str(&self) -> &str {
         std::str::from_utf8(&self.0).expect("digits are text")
@@ -122,8 +127,8 @@ impl FromStr for AccountId {
     type Err = NotA;
 
     fn from_str(text: &str) -> Result<Self, NotA> {
-        let digits = text.as_bytes().try_into().ok().filter(|digits: &[u8; 12]| digits.iter().all(u8::is_ascii_digit));
-        digits.map(Self).ok_or_else(|| NotA(text.to_owned(), "account id"))
+        let digits = text.as_bytes().try_into().ok();
+        digits.and_then(Self::from_digits).ok_or_else(|| NotA(text.to_owned(), "account id"))
     }
 }
 

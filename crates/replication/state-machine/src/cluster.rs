@@ -124,6 +124,9 @@ impl Command for Birth {
         let mut writes = Writes::new();
         writes.put_message(setting("cluster"), &cluster);
         writes.put_message(setting("keyring"), &self.keyring.unwrap_or_default());
+        if cluster.feature_level >= crate::feature_level::STORED_BYTES {
+            writes.extend(crate::stored_bytes::count_step(view));
+        }
         Ok(writes.into())
     }
 }

@@ -1,6 +1,6 @@
 //! Commands: messages that every node applies with the same result.
 
-use crate::{Timestamp, View, Writes};
+use crate::{Purpose, Timestamp, View, Writes};
 
 pub use crate::envelope::state::Refusal;
 
@@ -42,6 +42,10 @@ pub mod kind {
     pub const BEGIN_SHRED: u32 = 20;
     /// `state_machine::shredding::EndShred`
     pub const END_SHRED: u32 = 21;
+    /// [`crate::stored_bytes::CountStoredBytes`]
+    pub const COUNT_STORED_BYTES: u32 = 30;
+    /// Another command, after [`crate::mark_as_operators`].
+    pub const OPERATOR_CALL: u32 = 31;
     /// First number of the crate `iam`.
     pub const IAM: u32 = 100;
     /// First number of the crate `kms`.
@@ -70,6 +74,12 @@ pub mod kind {
     pub const ROLESANYWHERE: u32 = 1300;
     /// First number of the crate `cloudformation`.
     pub const CLOUDFORMATION: u32 = 1400;
+    /// First number of the commands about whole accounts.
+    pub const ACCOUNTS: u32 = 1500;
+    /// [`crate::due::ParkDue`]
+    pub const PARK_DUE: u32 = ACCOUNTS + 10;
+    /// [`crate::due::UnparkDue`]
+    pub const UNPARK_DUE: u32 = ACCOUNTS + 11;
 }
 
 /// A change of the state. Random values are generated and secrets are sealed before the command is proposed.
@@ -80,6 +90,12 @@ pub trait Command: prost::Message + Default + Send + 'static {
     const LEVEL: u32 = crate::feature_level::FIRST;
     /// The reply of a successful command. Must not contain secrets, because outcomes are stored.
     type Reply: prost::Message + Default + 'static;
+
+    /// Decides whether a lack of room rejects the command. One that only deletes rows, or that has no caller, needs no other than
+    /// the default. Apply depends on the result, so a change needs a feature level.
+    fn purpose(&self, _view: &dyn View) -> Purpose {
+        Purpose::Storage
+    }
 
     /// Returns the change, or rejects the command. Depends on its arguments only: no clock, random numbers or I/O. `at` never decreases
     /// from one entry to the next, except by an operator's [`crate::trusted_time::ResetTime`].

@@ -7,6 +7,7 @@
 //! - Everything else, such as a quota, is decided by apply, which runs again at the commit.
 
 use crate::envelope::state::{ReadRow, Transaction, TransactionStep};
+use crate::machine::Accounting;
 use crate::{
     AccessVersion, AccountId, Attempt, Machine, Malformed, Outcome, Overlay, Proposal, Row, SharedRows, Table,
     Timestamp, View, Writes, access_version, cluster, guard, kind,
@@ -44,7 +45,8 @@ impl Draft {
     /// # Errors
     /// As [`Machine::apply`].
     pub fn stage(&mut self, machine: &Machine, proposal: Proposal) -> Result<Outcome, Malformed> {
-        let (writes, outcome) = machine.run_proposal(&proposal, self.at, &self.tables)?;
+        let mut accounting = Accounting::trial(&proposal);
+        let (writes, outcome) = machine.run_proposal(&proposal, self.at, &self.tables, &mut accounting)?;
         if !matches!(outcome, Outcome::Reply(_)) {
             return Ok(outcome);
         }

@@ -4,14 +4,21 @@
 //! are due. Apply then checks whether the command is still needed, and deletes the row. So an outdated row is harmless: its
 //! command changes nothing.
 
+mod parking;
+mod terms;
+
 use crate::command::Command;
-use crate::{Key, KeyReader, Table, Timestamp, View, Writes};
+use crate::{AccountId, Key, KeyReader, Table, Timestamp, View, Writes};
+
+pub use parking::{ParkDue, UnparkDue, accounts_to_unpark, can_cancel, mark_begun};
+pub(crate) use terms::rejection;
+pub use terms::{account, needs_active_account};
 
 /// The format of every row that this binary writes.
 const FORMAT: u8 = 1;
 
-/// A scheduled command.
-#[derive(Debug, Clone, PartialEq, Eq)]
+/// A scheduled command. They are ordered as in the queue.
+#[derive(Debug, Clone, PartialEq, Eq, PartialOrd, Ord)]
 pub struct Due {
     /// The earliest time of the proposal.
     pub at: Timestamp,
@@ -21,8 +28,26 @@ pub struct Due {
     pub body: Vec<u8>,
 }
 
+impl Due {
+    /// The key of its row.
+    pub fn key(&self) -> Key {
+        place(self.at, self.kind, &self.body)
+    }
+
+    /// Its account; `None` if it is the cluster's own.
+    pub fn account(&self) -> Option<AccountId> {
+        account(self.kind, &self.body)
+    }
+}
+
+/// The account of a row of the queue; `None` if it is the cluster's own.
+pub fn account_of_row(key: &[u8]) -> Option<AccountId> {
+    read(key)?.account()
+}
+
 /// Schedules `command` for `at`. Random values are left out and generated when it is proposed.
 pub fn schedule<C: Command>(writes: &mut Writes, at: Timestamp, command: &C) {
+    const { assert!(terms::is_declared(C::KIND), "declare the due command in due/terms.rs") };
     writes.put(row(at, command), [FORMAT]);
 }
 
@@ -62,14 +87,15 @@ pub fn until(view: &(impl View + ?Sized), now: Timestamp, limit: usize) -> Vec<D
 
 /// As [`until`], but only commands after `last`. For callers that cannot remove `last` from the queue.
 pub fn behind(view: &(impl View + ?Sized), last: &Due, now: Timestamp, limit: usize) -> Vec<Due> {
-    let mut from = place(last.at, last.kind, &last.body).as_bytes().to_vec();
-    from.push(0); // the smallest key after it
-    scan(view, &from, now, limit)
+    scan(view, &last.key().after(), now, limit)
 }
 
 fn scan(view: &(impl View + ?Sized), from: &[u8], now: Timestamp, limit: usize) -> Vec<Due> {
     let rows = view.scan(Key::cluster(Table::Due).as_bytes(), from, limit);
-    rows.iter().map(|(key, _)| read(key)).take_while(|due| due.at <= now).collect()
+    rows.iter()
+        .map(|(key, _)| read(key).expect("a row names its time and its command"))
+        .take_while(|due| due.at <= now)
+        .collect()
 }
 
 fn row<C: Command>(at: Timestamp, command: &C) -> Key {
@@ -80,22 +106,107 @@ fn place(at: Timestamp, kind: u32, body: &[u8]) -> Key {
     Key::cluster(Table::Due).number(at.as_millis()).number(u64::from(kind)).bytes(body)
 }
 
-fn read(key: &[u8]) -> Due {
-    let mut reader = KeyReader::new(key, Table::Due).expect("a row of its table");
-    let at = Timestamp::from_millis(reader.number().expect("a row names its time"));
-    let kind = reader.number().and_then(|kind| kind.try_into().ok()).expect("a row names its command");
-    Due { at, kind, body: reader.bytes().expect("a row holds its command") }
+fn read(key: &[u8]) -> Option<Due> {
+    let mut reader = KeyReader::new(key, Table::Due)?;
+    let at = Timestamp::from_millis(reader.number()?);
+    let kind = reader.number()?.try_into().ok()?;
+    Some(Due { at, kind, body: reader.bytes()? })
 }
 
 #[cfg(test)]
 mod tests {
     use super::*;
-    use crate::cluster::{Birth, ClusterRecord};
+    use crate::account::{AccountRecord, AccountState};
+    use crate::cluster::{self, Birth, ClusterRecord};
     use crate::testing::Tables;
+    use crate::{Applied, Machine, Outcome, Proposal, Refusal, RequestId, feature_level, kind};
 
-    fn command(id: &str) -> Birth {
-        let cluster = ClusterRecord { cluster_id: id.as_bytes().to_vec(), ..ClusterRecord::default() };
-        Birth { cluster: Some(cluster), keyring: None }
+    const FIRST: &str = "111122223333";
+    const SECOND: &str = "444455556666";
+
+    /// Stands for the deletion of a key.
+    #[derive(Clone, PartialEq, prost::Message)]
+    struct Deletion {
+        #[prost(string, tag = "1")]
+        account: String,
+    }
+
+    impl Command for Deletion {
+        const KIND: u32 = kind::KMS + 9;
+        type Reply = ();
+
+        fn apply(self, _at: Timestamp, _view: &dyn View) -> Result<Applied, Refusal> {
+            Ok(Writes::new().into())
+        }
+    }
+
+    fn command(account: &str) -> Deletion {
+        Deletion { account: account.to_owned() }
+    }
+
+    fn set_state(tables: &mut Tables, account: &str, state: AccountState) {
+        let mut writes = Writes::new();
+        let cluster = ClusterRecord { feature_level: feature_level::ACCOUNT_STATES, ..ClusterRecord::default() };
+        writes.put_message(cluster::record_row(), &cluster);
+        let record = AccountRecord { state: state.into(), ..AccountRecord::default() };
+        crate::account::put(&*tables, &mut writes, at(300), &account.parse().unwrap(), record);
+        tables.commit(&writes);
+    }
+
+    #[test]
+    fn apply_rejects_a_deletion_that_was_proposed_before_the_suspension() {
+        let mut machine = Machine::new();
+        machine.register::<Deletion>();
+        let is_applied = |tables: &Tables, account: &str| {
+            let body = prost::Message::encode_to_vec(&command(account));
+            let id = RequestId([1; 16]);
+            let proposal = Proposal { id, is_retry: false, access: Vec::new(), kind: Deletion::KIND, body };
+            let mut accounting = crate::machine::Accounting::trial(&proposal);
+            matches!(machine.run_proposal(&proposal, at(1), tables, &mut accounting).unwrap().1, Outcome::Reply(_))
+        };
+
+        let mut tables = Tables::default();
+        for state in [AccountState::Suspended, AccountState::Closing, AccountState::Active] {
+            set_state(&mut tables, FIRST, state);
+            assert_eq!(is_applied(&tables, FIRST), state == AccountState::Active);
+            assert!(is_applied(&tables, SECOND));
+        }
+    }
+
+    #[test]
+    fn deletions_are_parked_until_a_day_after_their_account_has_resumed() {
+        let mut tables = Tables::default();
+        let mut writes = Writes::new();
+        for (time, account) in [(100, FIRST), (200, FIRST), (300, SECOND)] {
+            schedule(&mut writes, at(time), &command(account));
+        }
+        set_state(&mut tables, FIRST, AccountState::Active);
+        mark_begun(&tables, &mut writes, at(200), &command(FIRST));
+        tables.commit(&writes);
+        let all = until(&tables, at(300), 9);
+        let rows = all[..2].iter().map(|due| due.key().into()).collect();
+        let park = ParkDue { account: FIRST.to_owned(), rows };
+        let unpark = UnparkDue { account: FIRST.to_owned() };
+
+        tables.apply(at(300), park.clone()).unwrap();
+        assert_eq!(until(&tables, at(300), 9), all);
+
+        set_state(&mut tables, FIRST, AccountState::Suspended);
+        tables.apply(at(300), park).unwrap();
+        tables.apply(at(300), unpark.clone()).unwrap();
+        assert_eq!(until(&tables, at(300), 9), all[2..]);
+        let next_day = at(crate::DAY_MILLIS + 1_000);
+        assert!(accounts_to_unpark(&tables, next_day).is_empty());
+
+        set_state(&mut tables, FIRST, AccountState::Active);
+        assert!(can_cancel(&tables, at(100), &command(FIRST), at(400)));
+        assert!(!can_cancel(&tables, at(100), &command(FIRST), next_day));
+        assert!(!can_cancel(&tables, at(200), &command(FIRST), at(400)), "it has begun");
+        assert!(accounts_to_unpark(&tables, at(400)).is_empty());
+        assert_eq!(accounts_to_unpark(&tables, next_day), [FIRST.parse::<AccountId>().unwrap()]);
+        tables.apply(next_day, unpark).unwrap();
+        assert_eq!(until(&tables, at(300), 9), all);
+        assert!(accounts_to_unpark(&tables, next_day).is_empty());
     }
 
     fn at(millis: u64) -> Timestamp {
@@ -120,7 +231,7 @@ mod tests {
         assert_eq!(due(1_000, 9), [100, 200, 300]);
         assert_eq!(due(1_000, 2), [100, 200]);
         let first = &until(&tables, at(100), 1)[0];
-        assert_eq!((first.kind, &first.body), (Birth::KIND, &prost::Message::encode_to_vec(&command("a"))));
+        assert_eq!((first.kind, &first.body), (Deletion::KIND, &prost::Message::encode_to_vec(&command("a"))));
     }
 
     #[test]

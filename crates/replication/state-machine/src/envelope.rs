@@ -1,6 +1,6 @@
 //! Proposals, log entries and their outcomes.
 
-use crate::{AccountId, Malformed, NodeId, Refusal, RequestId, Timestamp};
+use crate::{AccountId, Attempt, Command, Malformed, NodeId, Refusal, RequestId, Timestamp};
 use prost::Message as _;
 
 /// Generated code of the messages on disk.
@@ -25,6 +25,12 @@ pub struct Proposal {
 }
 
 impl Proposal {
+    /// The proposal of a command.
+    pub fn new<C: Command>(attempt: Attempt, access: Vec<AccessVersion>, command: &C) -> Self {
+        let Attempt { id, is_retry } = attempt;
+        Self { id, is_retry, access, kind: C::KIND, body: command.encode_to_vec() }
+    }
+
     /// The account of the caller; `None` for proposals of the cluster itself.
     pub fn account(&self) -> Option<&AccountId> {
         self.access.first().map(|seen| &seen.account)

@@ -5,11 +5,16 @@
 //! Above [`EVENTS_MAX`] or [`EVENTS_BYTES_MAX`], the oldest events are dropped: those of an account that has more than half of the log,
 //! else those of all. So one account cannot make the others lose events that were not delivered yet.
 
+mod blanking;
+mod space;
+
 use crate::{AccountId, Arn, Key, KeyReader, Region, Table, Timestamp, View, Writes, cluster, feature_level};
 use prost::Message as _;
 use std::collections::{BTreeMap, BTreeSet};
 
-pub use crate::envelope::state::EventRecord;
+pub use crate::envelope::state::{DropOldEvents, EventRecord};
+pub use blanking::{blank, has_content_of};
+pub use space::{bytes, bytes_by_account};
 
 /// How many events a Region keeps. At 500 bytes each, about 50 MB.
 pub const EVENTS_MAX: u64 = 100_000;
@@ -249,27 +254,46 @@ fn drop_oldest(view: &dyn View, writes: &mut Writes, log: &mut LogHeader, usages
             continue; // it was dropped as an event of the largest account
         }
 
-        let size = event.encoded_len() as u64;
         let usage = usage_of(usages, view, &event.account, log.next);
-        usage.dropped = usage.dropped.max(position);
-        if position >= usage.counted_from {
-            usage.events = usage.events.saturating_sub(1);
-            usage.bytes = usage.bytes.saturating_sub(size);
-            let index = account_row(&event.account, position);
-            // Reading ahead pays only for the largest account. The others may have few events each.
-            let is_indexed = || {
-                if is_of_largest { view.get_sequential(index.as_bytes()) } else { view.get(index.as_bytes()) }.is_some()
-            };
-            // Without `newest`, rows are not packed yet, so every event has an index row.
-            if usage.newest.is_none() || is_indexed() {
-                writes.delete(index);
-            }
-        }
-
-        log.events = log.events.saturating_sub(1);
-        log.bytes = log.bytes.saturating_sub(size);
-        writes.delete(row(position));
+        let event = DroppedEvent { position, event, is_of_largest };
+        drop_event(view, writes, log, usage, event);
     }
+}
+
+/// The oldest event of its account.
+struct DroppedEvent {
+    position: u64,
+    event: EventRecord,
+    is_of_largest: bool,
+}
+
+/// Deletes an event, and takes it out of the counts.
+fn drop_event(
+    view: &dyn View,
+    writes: &mut Writes,
+    log: &mut LogHeader,
+    usage: &mut AccountUsage,
+    dropped: DroppedEvent,
+) {
+    let DroppedEvent { position, event, is_of_largest } = dropped;
+    let size = event.encoded_len() as u64;
+    usage.dropped = usage.dropped.max(position);
+    if position >= usage.counted_from {
+        usage.events = usage.events.saturating_sub(1);
+        usage.bytes = usage.bytes.saturating_sub(size);
+        let index = account_row(&event.account, position);
+        // Reading ahead pays only for the largest account. The others may have few events each.
+        let is_indexed =
+            || if is_of_largest { view.get_sequential(index.as_bytes()) } else { view.get(index.as_bytes()) }.is_some();
+        // Without `newest`, rows are not packed yet, so every event has an index row.
+        if usage.newest.is_none() || is_indexed() {
+            writes.delete(index);
+        }
+    }
+
+    log.events = log.events.saturating_sub(1);
+    log.bytes = log.bytes.saturating_sub(size);
+    writes.delete(row(position));
 }
 
 /// The usage of an account, with the changes of this entry.
@@ -317,6 +341,11 @@ fn oldest_of_account(view: &dyn View, account: &str, usage: &AccountUsage) -> Op
 /// The position that the next event gets. The first event has position 1.
 pub fn next_position(view: &(impl View + ?Sized)) -> u64 {
     LogHeader::of(view).next
+}
+
+/// The size of an account's events, in bytes.
+pub fn bytes_of(view: &(impl View + ?Sized), account: &AccountId) -> u64 {
+    AccountUsage::of(view, account.as_str(), 0).bytes
 }
 
 /// The position of the last event of an account that was dropped. 0 if there is none.

@@ -70,6 +70,8 @@ pub const CERTIFICATE_EXPIRY: u32 = 3;
 pub const REUSED_AUTHORITY_TOKENS: u32 = 3;
 /// From this level on, one log entry can contain a transaction of several commands.
 pub const TRANSACTIONS: u32 = 4;
+/// Old events of an account are dropped when disk space is low.
+pub const DROPPED_EVENTS: u32 = 4;
 /// From this level on, a fork records its log position, and the original fields of every row that a merge compares.
 pub const COMPLETE_MERGES: u32 = 4;
 /// From this level on, a missing parameter or secret can be brought back whole.
@@ -86,6 +88,14 @@ pub const KNOWN_LOGINS: u32 = 4;
 pub const IDENTITY_VERSIONS: u32 = 4;
 /// From this level on, replicas are compared again after a fork, and a lost Region can be removed.
 pub const COMPARED_REGIONS: u32 = 4;
+/// From this level on, every node can copy the excerpts of audit trails, so accounts share the space for records.
+pub const AUDIT_EXCERPTS: u32 = 4;
+/// From this level on, an account can be suspended or closed.
+pub const ACCOUNT_STATES: u32 = 4;
+/// From this level on, the operator can reset the policy of a resource.
+pub const POLICY_RESETS: u32 = 4;
+/// From this level on, apply counts the bytes of each account, and a quota can limit them.
+pub const STORED_BYTES: u32 = 4;
 /// The highest level that this version knows.
 const NEWEST: u32 = 4;
 

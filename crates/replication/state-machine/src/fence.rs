@@ -5,7 +5,8 @@
 
 use crate::command::{Applied, Command, Refusal, kind};
 use crate::{
-    AccessVersion, AccountId, Outcome, Proposal, Replica, RequestId, Timestamp, Unavailable, View, access_version,
+    AccessVersion, AccountId, Outcome, Proposal, Purpose, Replica, RequestId, Timestamp, Unavailable, View,
+    access_version,
 };
 use prost::Message as _;
 
@@ -39,6 +40,10 @@ pub(crate) fn is_fenced(refusal: &Refusal) -> bool {
 impl Command for Fence {
     const KIND: u32 = kind::FENCE;
     type Reply = ();
+
+    fn purpose(&self, _view: &dyn View) -> Purpose {
+        Purpose::Upkeep
+    }
 
     fn apply(self, _: Timestamp, _: &dyn View) -> Result<Applied, Refusal> {
         // The rejection is stored as the outcome of the request id. A late attempt gets it instead of being applied.

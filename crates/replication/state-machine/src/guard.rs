@@ -4,10 +4,7 @@
 //! copy of the row.
 
 use crate::envelope::state::Guarded;
-use crate::{
-    AccessVersion, Attempt, Command, Key, Malformed, Proposal, ProposeError, Refusal, Replica, View, feature_level,
-    kind,
-};
+use crate::{Key, Malformed, Proposal, Refusal, View, feature_level, kind};
 use prost::Message as _;
 use rapidhash::v3::rapidhash_v3;
 
@@ -32,22 +29,11 @@ impl Guard {
         Self { row: Vec::new(), checksum: None }
     }
 
-    /// Like [`crate::propose`]. If the guard does not hold, the command gets a rejection that starts over. The state must have
+    /// Adds the guard to a proposal. If it does not hold, the command gets a rejection that starts over. The state must have
     /// [`feature_level::GUARDS`].
-    ///
-    /// # Errors
-    /// As [`crate::propose`].
-    pub async fn propose<C: Command>(
-        self,
-        replica: &dyn Replica,
-        attempt: Attempt,
-        access: Vec<AccessVersion>,
-        command: C,
-    ) -> Result<Result<C::Reply, Refusal>, ProposeError> {
-        let Attempt { id, is_retry } = attempt;
-        let guarded = Guarded { row: self.row, checksum: self.checksum, kind: C::KIND, body: command.encode_to_vec() };
-        let proposal = Proposal { id, is_retry, access, kind: kind::GUARDED, body: guarded.encode_to_vec() };
-        crate::reply_of(replica.propose(proposal).await?)
+    pub fn protect(self, proposal: Proposal) -> Proposal {
+        let guarded = Guarded { row: self.row, checksum: self.checksum, kind: proposal.kind, body: proposal.body };
+        Proposal { kind: kind::GUARDED, body: guarded.encode_to_vec(), ..proposal }
     }
 }
 
@@ -88,7 +74,7 @@ pub(crate) fn checksum_of(value: &[u8]) -> u64 {
 mod tests {
     use super::*;
     use crate::testing::{Local, Tables};
-    use crate::{Applied, Machine, RequestId, Table, Timestamp, Writes, get_number};
+    use crate::{Applied, Command, Machine, Replica as _, RequestId, Table, Timestamp, Writes, get_number};
     use futures::executor::block_on;
 
     #[derive(Clone, PartialEq, prost::Message)]
@@ -119,8 +105,9 @@ mod tests {
         let replica = Local::new(machine, Timestamp::default());
         let current = || Guard::unchanged(&replica.tables(), &row());
         let set = |guard: Guard, id: u8| {
-            let proposing = guard.propose(&replica, RequestId([id; 16]).into(), Vec::new(), Set { number: id.into() });
-            block_on(proposing).expect("proposed").map_err(|refusal| refusal.starts_over)
+            let proposal = Proposal::new(RequestId([id; 16]).into(), Vec::new(), &Set { number: id.into() });
+            let outcome = block_on(replica.propose(guard.protect(proposal))).expect("proposed");
+            crate::reply_of::<()>(outcome).expect("decided").map_err(|refusal| refusal.starts_over)
         };
 
         let absent = current();

@@ -8,6 +8,8 @@ use crate::{AccountId, Table};
 const ESCAPE: u8 = 0x00;
 const ESCAPED_ZERO: u8 = 0xFF;
 const END: u8 = 0x01;
+/// The bytes after a string part.
+pub(crate) const END_OF_PART: [u8; 2] = [ESCAPE, END];
 /// Initial capacity: enough for an account, a UUID and a number, so that most keys are built without reallocation.
 const KEY_BYTES_TYPICAL: usize = 80;
 
@@ -28,7 +30,7 @@ impl Key {
         let mut key = Self::cluster(table);
         // Digits need no escapes.
         key.0.extend_from_slice(account.as_bytes());
-        key.0.extend_from_slice(&[ESCAPE, END]);
+        key.0.extend_from_slice(&END_OF_PART);
         key
     }
 
@@ -51,7 +53,7 @@ impl Key {
         } else {
             self.0.extend_from_slice(part); // as nearly always
         }
-        self.0.extend_from_slice(&[ESCAPE, END]);
+        self.0.extend_from_slice(&END_OF_PART);
         self
     }
 

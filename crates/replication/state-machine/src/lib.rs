@@ -7,8 +7,10 @@
 //! This crate uses no clock, random numbers, disk, network or async runtime, and knows no AWS service.
 
 pub mod access_version;
+pub mod account;
 pub mod advance;
 pub mod arn;
+mod by_operator;
 pub mod cluster;
 mod command;
 pub mod deduplication;
@@ -20,14 +22,17 @@ pub mod event_log;
 pub mod feature_level;
 mod fence;
 pub mod forks;
+mod growth;
 mod guard;
 mod ids;
 mod key;
 mod machine;
 mod overlay;
+pub mod ownership;
 pub mod reset;
 pub mod sealed;
 pub mod shredding;
+pub mod stored_bytes;
 pub mod table_size;
 pub mod tables;
 pub mod testing;
@@ -38,10 +43,12 @@ mod view;
 mod writes;
 
 pub use arn::{AccountId, Arn, Partition, Region};
+pub use by_operator::mark_as_operators;
 pub use command::{Applied, Command, Malformed, Refusal, kind};
 pub use draft::Draft;
 pub use envelope::{AccessVersion, Envelope, Outcome, Proposal};
 pub use fence::fence;
+pub use growth::{Growth, Purpose};
 pub use guard::Guard;
 pub use ids::{Attempt, NodeId, RequestId};
 pub use key::{Key, KeyReader};
@@ -91,6 +98,9 @@ pub enum Unavailable {
     /// Less than a quorum has free disk space. Nothing was proposed. Reads still work.
     #[error("the disks of the cluster are full; changes are taken again when there is room")]
     DiskFull,
+    /// Disk space is low, and an account takes more than its share. Nothing was proposed.
+    #[error("disk space is low, and the account stores or writes more than its share")]
+    AboveShare,
 }
 
 /// Proposes a command. Returns its reply or its rejection.
@@ -104,8 +114,7 @@ pub async fn propose<C: Command>(
     access: Vec<AccessVersion>,
     command: C,
 ) -> Result<Result<C::Reply, Refusal>, ProposeError> {
-    let Attempt { id, is_retry } = attempt.into();
-    let proposal = Proposal { id, is_retry, access, kind: C::KIND, body: command.encode_to_vec() };
+    let proposal = Proposal::new(attempt.into(), access, &command);
     reply_of(replica.propose(proposal).await?)
 }
 
@@ -122,6 +131,7 @@ pub fn reply_of<R: prost::Message + Default>(outcome: Outcome) -> Result<Result<
         },
         // Another attempt of this call has failed and used up the request id, so this one had no effect: see `fence`.
         Outcome::Refused(refusal) if fence::is_fenced(&refusal) => Err(ProposeError::Unavailable(Unavailable::Unknown)),
+        Outcome::Refused(refusal) if stored_bytes::is_over_quota(&refusal) => Err(ProposeError::StorageQuota),
         Outcome::Refused(refusal) => Ok(Err(refusal)),
         Outcome::Reauthorize => Err(ProposeError::Reauthorize),
     }
@@ -136,4 +146,7 @@ pub enum ProposeError {
     /// A credential, policy or grant of an account changed between authorization and apply.
     #[error("permissions changed during the request")]
     Reauthorize,
+    /// The command would take an account above its quota `storage-bytes`. Nothing changed.
+    #[error("the account's quota storage-bytes is reached")]
+    StorageQuota,
 }

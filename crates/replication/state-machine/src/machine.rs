@@ -1,9 +1,9 @@
 //! The state machine: the list of commands, and the function that applies a log entry.
 
 use crate::{
-    Applied, Command, Envelope, Malformed, Outcome, Proposal, RequestId, SealedRows, Timestamp, View, Writes,
-    access_version, advance, cluster, deduplication, event_log, feature_level, fence, guard, kind, reset, sealed,
-    shredding, table_size, transaction, trusted_time,
+    Applied, Command, Envelope, Growth, Malformed, Outcome, Proposal, Purpose, Refusal, RequestId, SealedRows,
+    Timestamp, View, Writes, access_version, advance, by_operator, cluster, deduplication, event_log, feature_level,
+    fence, guard, kind, reset, sealed, shredding, stored_bytes, table_size, transaction, trusted_time,
 };
 use std::collections::BTreeMap;
 
@@ -39,7 +39,42 @@ pub struct Predecessor {
     pub apply: fn(&Envelope, &dyn View) -> Result<AppliedEntry, Malformed>,
 }
 
-type ErasedApply = fn(&[u8], Timestamp, &dyn View) -> Result<(Writes, Outcome), Malformed>;
+type ErasedApply = fn(&[u8], Timestamp, &dyn View) -> Result<Executed, Malformed>;
+
+/// The result of a command's own code.
+struct Executed {
+    writes: Writes,
+    outcome: Outcome,
+    purpose: Purpose,
+}
+
+/// How the bytes of one proposal's commands are accounted for.
+pub(crate) struct Accounting {
+    /// False if the writes are discarded. Then bytes are counted only where a limit could reject them, which saves the reads.
+    commits: bool,
+    /// False for the cluster's own work and for operator commands.
+    has_caller: bool,
+    /// The lowest purpose of the commands that have run.
+    purpose: Purpose,
+}
+
+impl Accounting {
+    /// For a run whose writes are discarded.
+    pub(crate) fn trial(proposal: &Proposal) -> Self {
+        let has_caller = proposal.account().is_some() && proposal.kind != kind::OPERATOR_CALL;
+        Self { commits: false, has_caller, purpose: Purpose::Withdrawal }
+    }
+
+    /// Counts the writes of a command with the `declared` purpose, or rejects them.
+    fn count(&mut self, view: &dyn View, writes: &mut Writes, declared: Purpose) -> Result<(), Refusal> {
+        let purpose = if declared == Purpose::Storage && !self.has_caller { Purpose::Upkeep } else { declared };
+        self.purpose = self.purpose.min(purpose);
+        if !self.commits && !stored_bytes::is_limited(view, writes) {
+            return Ok(());
+        }
+        stored_bytes::update(view, writes, purpose)
+    }
+}
 
 #[derive(Clone, Copy)]
 pub(crate) struct RegisteredCommand {
@@ -69,14 +104,18 @@ impl Machine {
         machine.register::<reset::Reset>();
         machine.register::<advance::AdvanceTime>();
         machine.register::<crate::forks::ForgetOriginals>();
+        machine.register::<crate::due::ParkDue>();
+        machine.register::<crate::due::UnparkDue>();
         machine.register::<trusted_time::TickTime>();
         machine.register::<trusted_time::ConfirmTime>();
         machine.register::<trusted_time::ResetTime>();
+        machine.register::<event_log::DropOldEvents>();
         machine.register::<fence::Fence>();
         machine.register::<sealed::Reseal>();
         machine.register::<sealed::RetireEpochs>();
         machine.register::<shredding::BeginShred>();
         machine.register::<shredding::EndShred>();
+        machine.register::<stored_bytes::CountStoredBytes>();
         machine
     }
 
@@ -121,7 +160,8 @@ impl Machine {
         }
 
         let at = time(view, envelope);
-        let (mut writes, outcome) = self.run_proposal(proposal, at, view)?;
+        let mut accounting = Accounting { commits: true, ..Accounting::trial(proposal) };
+        let (mut writes, outcome) = self.run_proposal(proposal, at, view, &mut accounting)?;
         event_log::append(view, &mut writes);
         let (mut writes, outcome) = self.count_sealed(view, writes, outcome);
 
@@ -153,12 +193,28 @@ impl Machine {
             return Ok(DryRun::Repeated(outcome));
         }
 
-        let (writes, outcome) = self.run_proposal(&envelope.proposal, time(view, envelope), view)?;
+        let mut accounting = Accounting::trial(&envelope.proposal);
+        let (writes, outcome) = self.run_proposal(&envelope.proposal, time(view, envelope), view, &mut accounting)?;
         let (_, outcome) = self.count_sealed(view, writes, outcome);
         Ok(match outcome {
             Outcome::Reply(_) => DryRun::Accepted,
             Outcome::Refused(_) | Outcome::Reauthorize => DryRun::Refused(outcome),
         })
+    }
+
+    /// Returns what [`Self::apply`] would add for each account, at any feature level. It costs more reads than a dry run.
+    ///
+    /// # Errors
+    /// As [`Self::apply`].
+    pub fn growth(&self, envelope: &Envelope, view: &dyn View) -> Result<Growth, Malformed> {
+        let proposal = &envelope.proposal;
+        if self.predecessor_for(proposal, view).is_some() || earlier_outcome(view, proposal.id).is_some() {
+            return Ok(Growth { purpose: Purpose::Upkeep, accounts: Vec::new() });
+        }
+
+        let mut accounting = Accounting::trial(proposal);
+        let (writes, _) = self.run_proposal(proposal, time(view, envelope), view, &mut accounting)?;
+        Ok(Growth::of(view, writes, accounting.purpose))
     }
 
     fn predecessor_for(&self, proposal: &Proposal, view: &dyn View) -> Option<Predecessor> {
@@ -171,12 +227,16 @@ impl Machine {
         proposal: &Proposal,
         at: Timestamp,
         view: &dyn View,
+        accounting: &mut Accounting,
     ) -> Result<(Writes, Outcome), Malformed> {
+        let unmarked = by_operator::decode(proposal, view)?;
+        let proposal = unmarked.as_ref().unwrap_or(proposal);
+
         if let Some(transaction) = transaction::decode(proposal, view)? {
             if is_stale(proposal, view) {
                 return Ok((Writes::new(), Outcome::Reauthorize));
             }
-            return transaction.apply(self, at, view);
+            return transaction.apply(self, at, view, accounting);
         }
 
         let guarded = guard::decode(proposal, view)?;
@@ -189,10 +249,13 @@ impl Machine {
         if is_stale(proposal, view) {
             return Ok((Writes::new(), Outcome::Reauthorize));
         }
+        if let Some(refusal) = crate::due::rejection(view, kind, body) {
+            return Ok((Writes::new(), Outcome::Refused(refusal)));
+        }
         if let Some(refusal) = guarded.as_ref().and_then(|guarded| guarded.rejection(view)) {
             return Ok((Writes::new(), Outcome::Refused(refusal)));
         }
-        self.run_command(command, body, at, view)
+        self.run_command(command, body, at, view, accounting)
     }
 
     /// The command with this number, if it exists at the feature level of `view`.
@@ -211,11 +274,17 @@ impl Machine {
         body: &[u8],
         at: Timestamp,
         view: &dyn View,
+        accounting: &mut Accounting,
     ) -> Result<(Writes, Outcome), Malformed> {
-        let (mut writes, outcome) = (command.apply)(body, at, view)?;
+        let Executed { mut writes, outcome, purpose } = (command.apply)(body, at, view)?;
         self.followers.iter().for_each(|follower| follower(view, at, &mut writes));
         table_size::update(view, &mut writes);
-        Ok((writes, outcome))
+
+        // No row of an account may be written after this.
+        Ok(match accounting.count(view, &mut writes, purpose) {
+            Ok(()) => (writes, outcome),
+            Err(refusal) => (Writes::new(), Outcome::Refused(refusal)),
+        })
     }
 
     /// Counts the sealed records in the writes of a command.
@@ -257,12 +326,14 @@ fn starts_over(outcome: &Outcome) -> bool {
     }
 }
 
-fn apply_erased<C: Command>(body: &[u8], at: Timestamp, view: &dyn View) -> Result<(Writes, Outcome), Malformed> {
+fn apply_erased<C: Command>(body: &[u8], at: Timestamp, view: &dyn View) -> Result<Executed, Malformed> {
     let command = C::decode(body).map_err(|_| Malformed::Body(C::KIND))?;
-    Ok(match command.apply(at, view) {
+    let purpose = command.purpose(view);
+    let (writes, outcome) = match command.apply(at, view) {
         Ok(Applied { writes, reply }) => (writes, Outcome::Reply(prost::Message::encode_to_vec(&reply))),
         Err(refusal) => (Writes::new(), Outcome::Refused(refusal)),
-    })
+    };
+    Ok(Executed { writes, outcome, purpose })
 }
 
 #[cfg(test)]

@@ -166,6 +166,13 @@ impl View for Overlay<'_> {
         }
     }
 
+    fn value_len(&self, key: &[u8]) -> Option<usize> {
+        match self.lock().get(key) {
+            Some(row) => row.value.as_ref().map(Vec::len),
+            None => self.base.value_len(key),
+        }
+    }
+
     fn get_sequential(&self, key: &[u8]) -> Option<Vec<u8>> {
         if self.try_read_ahead(key) { self.lock().get(key)?.value.clone() } else { self.get(key) }
     }

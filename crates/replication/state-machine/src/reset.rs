@@ -17,7 +17,7 @@ pub mod refusal {
 
 /// Tables that are kept: the cluster's records, its nodes, the operator's settings, its backups, and the stored outcomes. All other
 /// tables are emptied, including tables of later versions.
-const KEPT: [Table; 8] = [
+const KEPT: [Table; 9] = [
     Table::Settings,
     Table::Requests,
     Table::AccessVersions,
@@ -26,6 +26,8 @@ const KEPT: [Table; 8] = [
     Table::QuotaLimits,
     Table::AuditTrails,
     Table::Backups,
+    // The counters follow the deletions.
+    Table::StoredBytes,
 ];
 
 /// Number of rows that are in memory at once.

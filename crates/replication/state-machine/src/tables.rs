@@ -258,4 +258,10 @@ IamPeople = 198,
     InheritedBackups = 232,
     /// *Cluster*: keys that only present members have, sealed, by number.
     MembershipKeys = 233,
+    /// *Cluster*: account → the bytes of its rows, and how far the rows are counted.
+    StoredBytes = 234,
+    /// Due commands that wait until the account is active, by their key in [`Table::Due`].
+    ParkedDue = 237,
+    /// *Cluster*: account → how far this Region has got with its closure.
+    AccountClosures = 240,
 }

@@ -5,6 +5,7 @@
 //! starts over, and finds the error on its new view.
 
 use crate::envelope::state::Transaction;
+use crate::machine::Accounting;
 use crate::{Machine, Malformed, Outcome, Overlay, Proposal, Timestamp, View, Writes, feature_level, guard, kind};
 use prost::Message as _;
 
@@ -26,6 +27,7 @@ impl Transaction {
         machine: &Machine,
         at: Timestamp,
         view: &dyn View,
+        accounting: &mut Accounting,
     ) -> Result<(Writes, Outcome), Malformed> {
         let start_over = || Ok((Writes::new(), Outcome::Refused(guard::row_changed())));
         let has_changed = self.rows.iter().any(|read| guard::checksum(view, &read.row) != read.checksum);
@@ -37,7 +39,7 @@ impl Transaction {
         let mut all_writes = Writes::new();
         for step in &self.steps {
             let command = machine.command(step.kind, &tables)?;
-            let (writes, Outcome::Reply(_)) = machine.run_command(command, &step.body, at, &tables)? else {
+            let (writes, Outcome::Reply(_)) = machine.run_command(command, &step.body, at, &tables, accounting)? else {
                 return start_over();
             };
             tables.push(writes.as_slice().iter().cloned().collect());

@@ -20,6 +20,11 @@ pub trait View: Send + Sync {
         }
     }
 
+    /// The length of the value at `key`. For a row that is about to be replaced, so no cache takes it in.
+    fn value_len(&self, key: &[u8]) -> Option<usize> {
+        self.get(key).map(|value| value.len())
+    }
+
     /// As [`Self::get`], for a row of a queue whose next rows the next entries will probably read. A batch reads them ahead.
     fn get_sequential(&self, key: &[u8]) -> Option<Vec<u8>> {
         self.get(key)
@@ -53,6 +58,10 @@ impl<V: View + ?Sized> View for Box<V> {
 
     fn with_value(&self, key: &[u8], read: &mut dyn FnMut(&[u8])) {
         (**self).with_value(key, read);
+    }
+
+    fn value_len(&self, key: &[u8]) -> Option<usize> {
+        (**self).value_len(key)
     }
 
     fn get_sequential(&self, key: &[u8]) -> Option<Vec<u8>> {

@@ -176,7 +176,7 @@ pub enum SharedRows {
     Secrets,
     /// The records of nodes, by which each message of a peer is authenticated.
     Nodes,
-    /// The time of the last entry, and the counts of sealed records. They change too often for the auth revision.
+    /// The time of the last entry, and the counts of sealed records and of bytes. They change too often for the auth revision.
     Counters,
 }
 
@@ -187,10 +187,11 @@ impl SharedRows {
 
     /// The kind of the row with this key; `None` if views do not share it.
     pub fn of(key: &[u8]) -> Option<Self> {
-        const TABLES: [(Table, SharedRows); 16] = [
+        const TABLES: [(Table, SharedRows); 18] = [
             (Table::Settings, SharedRows::Authorization),
             (Table::AccessVersions, SharedRows::Authorization),
             (Table::AccessKeys, SharedRows::Authorization),
+            (Table::IamAccounts, SharedRows::Authorization),
             (Table::IamCredentials, SharedRows::Authorization),
             (Table::QuotaLimits, SharedRows::Authorization),
             (Table::SsmServiceSettings, SharedRows::Authorization),
@@ -204,6 +205,7 @@ impl SharedRows {
             (Table::Secrets, SharedRows::Secrets),
             (Table::SecretVersions, SharedRows::Secrets),
             (Table::Nodes, SharedRows::Nodes),
+            (Table::StoredBytes, SharedRows::Counters),
         ];
         let (_, rows) = TABLES.into_iter().find(|(table, _)| key.first() == Some(&(*table as u8)))?;
         Some(if cluster::is_applied_at(key) || sealed::is_counts(key) { Self::Counters } else { rows })

@@ -48,6 +48,17 @@ pub struct RestoredFiles {
     pub needs_reopen: bool,
 }
 
+/// The space that an engine takes on its disk, in bytes.
+#[derive(Debug, Clone, Copy, Default, PartialEq, Eq)]
+pub struct DiskUsage {
+    /// All files, including incomplete ones.
+    pub total: u64,
+    /// The files of the log, without the write-ahead log.
+    pub log: u64,
+    /// The files of the tables, including rows that were overwritten or deleted.
+    pub tables: u64,
+}
+
 /// The tables at one moment. Later commits and installations do not change it.
 pub trait TableView: Send + Sync {
     /// The row at `key`.
@@ -86,6 +97,16 @@ pub trait Engine: Send + Sync + 'static {
     /// the last call. An engine in memory has no files.
     fn restore_files(&self) -> Result<RestoredFiles, StoreError> {
         Ok(RestoredFiles::default())
+    }
+
+    /// The space that the files take. An engine in memory has none.
+    fn disk_usage(&self) -> Result<DiskUsage, StoreError> {
+        Ok(DiskUsage::default())
+    }
+
+    /// Frees the space of purged entries, and of overwritten and deleted rows. Needs room for a copy of the remaining rows.
+    fn compact(&self) -> Result<(), StoreError> {
+        Ok(())
     }
 
     /// Writes a small named record, such as the vote. With `sync`, it is on disk on return. Without, a crash may lose it, but

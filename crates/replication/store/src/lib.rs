@@ -11,6 +11,6 @@ mod snapshot;
 #[cfg(test)]
 mod suite;
 
-pub use engine::{Change, Done, Engine, LogEntry, RestoredFiles, Row, SnapshotInfo, TableView};
+pub use engine::{Change, DiskUsage, Done, Engine, LogEntry, RestoredFiles, Row, SnapshotInfo, TableView};
 pub use error::StoreError;
 pub use snapshot::SnapshotWriter;

@@ -148,7 +148,7 @@ const ACTIONS: &[(&str, &[ResourceType], Tokens, &str)] = &[
         UpdateAlias UpdateKeyDescription UpdatePrimaryRegion Verify VerifyMac"),
     ("kms", &[Key, Alias, All], Accepted, "TagResource"),
     ("lambda", &[Function], Accepted, "InvokeFunction"),
-    ("lockstep", &[Cluster], Accepted, "DescribeCluster ListQuotas RevokeSessions"),
+    ("lockstep", &[Cluster], Accepted, "DescribeAccount DescribeCluster ListQuotas RevokeSessions"),
     ("ram", &[All], Accepted, "\
         CreateResourceShare GetResourceShareAssociations GetResourceShareInvitations GetResourceShares \
         ListPermissions ListPrincipals ListResourceTypes ListResources"),

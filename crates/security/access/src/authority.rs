@@ -8,7 +8,9 @@
 use crate::policy::{
     Availability, Calls, Decision, Denial, Layer, Policy, PolicyKind, Position, availability, withheld,
 };
-use crate::{Caller, CallerKind, Conditions, DenialReport, Denied, ResourceArn, Session, one, resource_types};
+use crate::{
+    Caller, CallerKind, Conditions, DenialReport, Denied, ResourceArn, Session, one, resource_types, suspension,
+};
 use state_machine::{AccessVersion, Arn, Timestamp, View, access_version};
 use std::sync::{Arc, LazyLock};
 
@@ -231,6 +233,7 @@ impl Question<'_> {
         match calls {
             Calls::Of(action) => self.action == action,
             Calls::AtEndpoint => self.conditions.get("aws:SourceVpce").is_some(),
+            Calls::InOrganization(id_key) => self.conditions.get(id_key).is_some(),
             Calls::OfStack => {
                 // Only the user agent marks a stack's calls. A client that imitates it gains nothing from a withheld key.
                 let is_by_stack = self.conditions.get("aws:UserAgent") == one("cloudformation.amazonaws.com");
@@ -316,7 +319,8 @@ impl Authority {
         }
 
         let denial = match self.policies.decide(question, &rights) {
-            Decision::Allowed => return Ok(rights),
+            // Policies come first, or the error would show strangers which resources exist.
+            Decision::Allowed => return suspension::check_owner(view, question).map(|()| rights),
             Decision::Denied(denial) => denial,
         };
 
@@ -338,8 +342,9 @@ impl Authority {
         self.directory.principal_id(view, arn)
     }
 
-    /// See [`Directory::rights`].
+    /// See [`Directory::rights`]. A suspended caller has none.
     pub fn rights(&self, view: &dyn View, caller: &Caller) -> Option<Arc<Rights>> {
+        suspension::check_caller(view, caller).ok()?;
         self.directory.rights(view, caller)
     }
 
@@ -392,7 +397,7 @@ impl Authority {
 /// Checks that the credential that signed the request is still valid in `view`. For operations that need no permission.
 ///
 /// # Errors
-/// [`Denied::Credential`]
+/// [`Denied::Credential`], [`Denied::Suspended`]
 pub fn credential_stands(directory: &dyn Directory, view: &dyn View, caller: &Caller) -> Result<(), Denied> {
     current_rights(directory, view, caller).map(drop)
 }
@@ -401,7 +406,7 @@ pub fn credential_stands(directory: &dyn Directory, view: &dyn View, caller: &Ca
 fn current_rights(directory: &dyn Directory, view: &dyn View, caller: &Caller) -> Result<Arc<Rights>, Denied> {
     let certificate_is_valid = caller.certificate().is_none_or(|proof| (proof.stands)(view));
     match directory.rights(view, caller) {
-        Some(rights) if certificate_is_valid => Ok(rights),
+        Some(rights) if certificate_is_valid => suspension::check_caller(view, caller).map(|()| rights),
         _ => Err(Denied::Credential),
     }
 }
@@ -501,7 +506,9 @@ mod tests {
             (CallerKind::User, ("aws:SourceVpce", "vpce-1"), "aws:VpceAccount", withheld()),
             (CallerKind::User, ("aws:SourceIp", "192.0.2.1"), "aws:VpceAccount", None),
             (CallerKind::User, ("aws:SourceIp", "192.0.2.1"), "iam:AssociatedResourceArn", None),
-            (CallerKind::User, ("aws:PrincipalOrgID", "o-1"), "aws:PrincipalOrgID", None),
+            (CallerKind::User, ("aws:VpceOrgID", "o-1"), "aws:VpceOrgID", None),
+            (CallerKind::User, ("aws:PrincipalOrgID", "o-1"), "aws:PrincipalOrgPaths", withheld()),
+            (CallerKind::User, ("aws:PrincipalOrgID", "o-1"), "aws:ResourceOrgPaths", None),
         ] {
             let caller = caller(kind);
             let lookup = |key: &str| one(value).filter(|_| key == given);
@@ -638,6 +645,7 @@ mod tests {
                 Err(Denied::Policy { .. } | Denied::Undisclosed { .. }) => "policy",
                 Err(Denied::Credential) => "credential",
                 Err(Denied::Reworded { .. }) => "reworded",
+                Err(Denied::Suspended { .. }) => "suspended",
             };
             assert_eq!(found, expected, "{kind:?} {owner}");
         }

@@ -205,6 +205,11 @@ impl Caller {
         }
     }
 
+    /// True for an operator's restore or merge. Only they call as this service.
+    pub fn is_restore(&self) -> bool {
+        self.kind == CallerKind::Service && self.user_id == "backup.amazonaws.com"
+    }
+
     /// The proof of its client certificate, if it has one.
     pub fn certificate(&self) -> Option<&CertificateProof> {
         self.session.as_ref()?.certificate.as_ref()
@@ -217,13 +222,19 @@ impl Caller {
 
     /// The accounts that can revoke its credential: its own, those of its sign-in and its chain, and the issuers of its certificate.
     pub(crate) fn revoking_accounts(&self) -> impl Iterator<Item = AccountId> {
-        let revocable = self.session.as_ref().and_then(|session| session.revocable.as_ref());
-        let sign_in = revocable.and_then(|revocable| Some(&revocable.sign_in.as_ref()?.account));
-        let ancestors = revocable.into_iter().flat_map(|revocable| &revocable.ancestors);
         let issuers = self.certificate().into_iter().flat_map(|proof| &proof.issuers);
-        let direct = std::iter::once(&self.account).chain(sign_in).chain(issuers).cloned();
-        let origin = self.inherited_origin.as_ref().and_then(|origin| origin.account.parse().ok());
-        direct.chain(origin).chain(ancestors.filter_map(|ancestor| ancestor.account.parse().ok()))
+        let earlier = self.earlier_accounts().filter_map(|account| account.parse().ok());
+        std::iter::once(&self.account).chain(issuers).cloned().chain(earlier)
+    }
+
+    /// The accounts through which its chain of credentials has come: those of its sign-in, its origin and its earlier roles.
+    pub(crate) fn earlier_accounts(&self) -> impl Iterator<Item = &str> {
+        let revocable = self.session.as_ref().and_then(|session| session.revocable.as_ref());
+        let sign_in = revocable.and_then(|revocable| Some(revocable.sign_in.as_ref()?.account.as_str()));
+        let origin = self.inherited_origin.as_ref().map(|origin| origin.account.as_str());
+        let ancestors = revocable.into_iter().flat_map(|revocable| &revocable.ancestors);
+        let accounts = sign_in.into_iter().chain(origin).chain(ancestors.map(|ancestor| ancestor.account.as_str()));
+        accounts.filter(|account| !account.is_empty())
     }
 
     /// The name of the user. `None` if the caller is not a user.

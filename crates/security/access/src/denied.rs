@@ -11,6 +11,11 @@ use std::fmt;
 pub enum Denied {
     /// The credential was deactivated or deleted after the signature was verified: UnrecognizedClientException.
     Credential,
+    /// The operator has stopped the account of the caller or of the resource: AccessDeniedException.
+    Suspended {
+        /// The account's number.
+        account: String,
+    },
     /// No policy allows it, or one denies it: AccessDeniedException.
     Policy {
         /// The caller's ARN.
@@ -45,7 +50,7 @@ impl Denied {
     #[must_use]
     pub fn reworded(self, text: impl Into<String>) -> Self {
         let message = match self {
-            Denied::Credential => return self,
+            Denied::Credential | Denied::Suspended { .. } => return self,
             Denied::Undisclosed { .. } => None,
             Denied::Policy { message, .. } | Denied::Reworded { message, .. } => message,
         };
@@ -98,7 +103,7 @@ impl Denied {
     pub fn message(&self) -> Option<&str> {
         match self {
             Denied::Policy { message, .. } | Denied::Reworded { message, .. } => message.as_deref(),
-            Denied::Credential | Denied::Undisclosed { .. } => None,
+            Denied::Credential | Denied::Suspended { .. } | Denied::Undisclosed { .. } => None,
         }
     }
 }
@@ -108,6 +113,7 @@ impl fmt::Display for Denied {
     fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
         match self {
             Denied::Credential => AuthError::UnknownKey.fmt(f),
+            Denied::Suspended { account } => write!(f, "The account {account} is suspended by the cluster's operator."),
             Denied::Policy { caller, action, resource, because, .. } => {
                 write!(
                     f,

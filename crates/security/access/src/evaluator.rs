@@ -1,7 +1,7 @@
 //! Decides authorization requests with the policies of the caller and of the resource.
 
 use crate::policy::{self, Decision, Denial, Keys, Layer, Policy, Principal, PrincipalKind, Request};
-use crate::{Caller, CallerKind, DenialReport, ParsedPolicies, Policies, Question, Rights};
+use crate::{Caller, CallerKind, DenialReport, ParsedPolicies, Policies, Question, ResourceArn, Rights};
 use std::cell::RefCell;
 use std::collections::BTreeMap;
 
@@ -68,17 +68,11 @@ impl Evaluator {
             _ => &rights.tags,
         };
 
-        // AWS's managed policies and public parameters belong to every account.
-        let resource_account = match question.resource.arn.account() {
-            "aws" | "" => question.caller.account.as_str(),
-            account => account,
-        };
-
         let request = Request {
             principal: &principal(question.caller, &rights.id, tags),
             action: question.action,
             resource: question.resource.arn.as_str(),
-            resource_account,
+            resource_account: resource_account(question.caller, question.resource.arn),
             keys,
         };
         let policies = policy::Policies {
@@ -95,8 +89,16 @@ impl Evaluator {
     }
 }
 
+/// The owner of a resource. AWS's managed policies and public parameters belong to every account.
+pub(crate) fn resource_account<'a>(caller: &'a Caller, resource: &'a ResourceArn) -> &'a str {
+    match resource.account() {
+        "aws" | "" => caller.account.as_str(),
+        account => account,
+    }
+}
+
 /// `id` is the unique id of the user or role whose rights the caller has.
-fn principal<'a>(caller: &'a Caller, id: &'a str, tags: &'a [(String, String)]) -> Principal<'a> {
+pub(crate) fn principal<'a>(caller: &'a Caller, id: &'a str, tags: &'a [(String, String)]) -> Principal<'a> {
     let kind = match &caller.kind {
         CallerKind::Root | CallerKind::DevRoot => PrincipalKind::Root,
         // A service that carries rights acts for an account: see `Caller::delegate`.
@@ -124,7 +126,7 @@ fn with_session_tags(own: &[(String, String)], session: &[(String, String)]) -> 
 mod tests {
     use super::*;
     use crate::policy::{Policy, PolicyKind};
-    use crate::{Conditions, Resource, ResourceArn, ResourcePolicy, ResourceType, Session};
+    use crate::{Conditions, Resource, ResourcePolicy, ResourceType, Session};
     use state_machine::{Partition, Region};
     use std::sync::Arc;
 

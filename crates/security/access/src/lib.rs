@@ -13,6 +13,7 @@ mod denied;
 mod evaluator;
 pub mod limits;
 pub mod memory;
+pub mod organization;
 mod origin;
 mod parsed_policies;
 pub mod policy;
@@ -25,6 +26,7 @@ pub mod review;
 mod role_caller;
 mod sigv4;
 mod soft_policies;
+mod suspension;
 pub mod tag;
 mod vpc_endpoint;
 mod web_token;
@@ -52,6 +54,7 @@ pub use sigv4::{
     AuthError, BearerToken, PayloadHash, SignedRequest, VaultToken, Verified, Verifier, X509Algorithm, X509Signature,
 };
 pub use soft_policies::{DenialObserver, SoftPolicies};
+pub use suspension::check_active;
 pub use tag::{Tag, TagRule};
 pub use vpc_endpoint::VpcEndpoint;
 pub use web_token::{UnreadableToken, UnverifiedToken, WebClaims, WebKeySet, WebTags};

@@ -9,10 +9,13 @@
 //! <https://docs.aws.amazon.com/acm/latest/userguide/acm-limits.html>,
 //! <https://docs.aws.amazon.com/AmazonCloudWatch/latest/monitoring/cloudwatch_limits.html>
 
-use state_machine::{AccountId, Key, KeyReader, Table, View, Writes, get_number, scan_all};
+use state_machine::{AccountId, Key, KeyReader, Table, View, Writes, get_number, scan_all, stored_bytes};
 use std::fmt;
 use std::ops::RangeInclusive;
 use std::str::FromStr;
+
+/// The limit of a quota that has none. It is a number, like all limits, and the largest that every reader of JSON keeps exact.
+pub const UNLIMITED: u64 = (1 << 53) - 1;
 
 /// The quotas. The numbers are on disk: append-only.
 #[derive(Debug, Clone, Copy, PartialEq, Eq, Hash, PartialOrd, Ord)]
@@ -46,6 +49,8 @@ pub enum Quota {
     NamesPerCertificate = 31,
     /// Alarms of CloudWatch.
     Alarms = 60,
+    /// The bytes of all rows of the account. [`stored_bytes`] counts and enforces it.
+    StorageBytes = stored_bytes::QUOTA,
 }
 
 /// A set of limits for all quotas.
@@ -94,7 +99,7 @@ pub struct LimitOutOfRange {
 pub struct Usage {
     /// The quota.
     pub quota: Quota,
-    /// The use. `None` if it is not counted per account.
+    /// The use. `None` if it is not counted per account, or not known yet.
     pub used: Option<u64>,
     /// The limit.
     pub limit: u64,
@@ -104,7 +109,7 @@ pub struct Usage {
 
 impl Quota {
     /// Every quota.
-    pub const ALL: [Self; 14] = [
+    pub const ALL: [Self; 15] = [
         Self::KmsKeys,
         Self::KmsAliasesPerKey,
         Self::KmsRotationsPerKey,
@@ -119,6 +124,7 @@ impl Quota {
         Self::Certificates,
         Self::NamesPerCertificate,
         Self::Alarms,
+        Self::StorageBytes,
     ];
 
     /// The name for operators.
@@ -138,10 +144,11 @@ impl Quota {
             Self::Certificates => "certificates",
             Self::NamesPerCertificate => "names-per-certificate",
             Self::Alarms => "alarms",
+            Self::StorageBytes => "storage-bytes",
         }
     }
 
-    /// True if the use is counted per account. The other quotas limit parts of one resource.
+    /// True if the quota limits the number of an account's resources.
     pub const fn is_counted(self) -> bool {
         matches!(
             self,
@@ -164,6 +171,7 @@ impl Quota {
     pub const fn limits(self) -> RangeInclusive<u64> {
         match self {
             Self::KmsGrantsPerKey => 1..=50_000,
+            Self::StorageBytes => 0..=UNLIMITED,
             quota if quota.is_counted() => 0..=100_000_000,
             _ => 1..=1_000,
         }
@@ -195,6 +203,7 @@ impl Quota {
             (Self::Certificates, _) => 2_500,
             (Self::NamesPerCertificate, _) => 10,
             (Self::Alarms, _) => 5_000,
+            (Self::StorageBytes, _) => UNLIMITED,
         }
     }
 }
@@ -281,11 +290,14 @@ pub fn uses(view: &(impl View + ?Sized), quota: Quota) -> Vec<(AccountId, u64)> 
 }
 
 /// An account's use and limit of every quota.
-pub fn standings(view: &(impl View + ?Sized), account: &AccountId) -> Vec<Usage> {
+pub fn standings(view: &dyn View, account: &AccountId) -> Vec<Usage> {
     let profile = profile(view);
     let usage = |quota: Quota| {
         let account_limit = get_number(view, &limit_row(account, quota));
-        let used = quota.is_counted().then(|| used(view, account, quota));
+        let used = match quota {
+            Quota::StorageBytes => stored_bytes::of(view, account),
+            _ => quota.is_counted().then(|| used(view, account, quota)),
+        };
         Usage {
             quota,
             used,

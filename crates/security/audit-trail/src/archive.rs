@@ -2,18 +2,18 @@
 //!
 //! Records are first appended to a journal file. Sealing turns a journal into a signed block of the trail's hash chain.
 
-use crate::block::{Block, End, Head, Links, Place, Sign, encode};
+use crate::block::{End, Head, Links, Place, Sign, encode};
 use crate::journal::Journal;
-use crate::limits::READ_BYTES;
+use crate::limits::{FILE_BYTES, FILES_MIN, READ_BYTES};
 use crate::store::{Removed, Store, trail_names};
 use crate::sync::{replace, sync};
-use crate::{Link, PublicKey, TrailName, read_public_keys};
+use crate::{Link, TrailName, read_public_keys};
 use std::collections::{BTreeMap, BTreeSet};
 use std::fs;
 use std::io::{self, BufRead, BufReader};
 use std::os::unix::fs::DirBuilderExt as _;
 use std::path::{Path, PathBuf};
-use std::sync::atomic::AtomicBool;
+use std::sync::atomic::{AtomicBool, AtomicU64, Ordering};
 use std::sync::{Mutex, MutexGuard, PoisonError, RwLock, RwLockReadGuard, RwLockWriteGuard};
 use std::time::Duration;
 
@@ -35,6 +35,8 @@ pub struct Archive {
     sealing: Mutex<BTreeSet<u64>>,
     /// Whether the directory is marked as partial.
     pub(crate) is_partial: AtomicBool,
+    /// The size at which a file of blocks is followed by another one.
+    file_bytes: AtomicU64,
 }
 
 impl Archive {
@@ -66,7 +68,17 @@ impl Archive {
         let trails = RwLock::new(trails);
         let sealing = Mutex::new(leftover);
         let is_partial = AtomicBool::new(crate::is_partial(root));
-        Ok(Self { root: root.to_owned(), cluster: cluster.to_owned(), own, journal, trails, sealing, is_partial })
+        let file_bytes = AtomicU64::new(FILE_BYTES);
+        Ok(Self {
+            root: root.to_owned(),
+            cluster: cluster.to_owned(),
+            own,
+            journal,
+            trails,
+            sealing,
+            is_partial,
+            file_bytes,
+        })
     }
 
     /// Checks that no later version wrote the trails in `root`. Changes nothing, and leaves other faults to [`Archive::open`].
@@ -184,7 +196,8 @@ impl Archive {
             let block = encode(&place, journal, sign)?;
             let head = Head::read(&mut block.as_slice())?.expect("a block has a header");
 
-            self.trails_mut().get_mut(&self.own).expect("the own trail stays").insert(&head, &block)?;
+            let mut trails = self.trails_mut();
+            trails.get_mut(&self.own).expect("the own trail stays").insert(&head, &block, self.file_bytes())?;
             leftover.remove(&number);
         }
     }
@@ -266,7 +279,7 @@ impl Archive {
         let place = Place { cluster: &self.cluster, trail, previous: &previous, end: End::Lost, others };
         let block = encode(&place, lines.as_slice(), sign)?;
         let head = Head::read(&mut block.as_slice())?.expect("a block has a header");
-        store.insert(&head, &block)
+        store.insert(&head, &block, self.file_bytes())
     }
 
     /// True if a trail is closed permanently.
@@ -286,26 +299,18 @@ impl Archive {
         (journal.number == number).then_some(journal.synced)
     }
 
-    /// As [`Store::read_block`], but a damaged block becomes a hole.
-    pub(crate) fn block(&self, trail: &TrailName, number: u64, keys: &[PublicKey]) -> io::Result<Option<Block>> {
-        if let Some(block) = self.trails()[trail].read_block(number, keys)? {
-            return Ok(Some(block));
-        }
+    /// Adapts the size of new files to the space for all trails, in bytes.
+    pub fn set_capacity(&self, capacity: u64) {
+        self.file_bytes.store(FILE_BYTES.min(capacity / FILES_MIN), Ordering::Relaxed);
+    }
 
-        // Read again, because another reader may have found the damage, and a peer replaced the block.
-        let mut trails = self.trails_mut();
-        let store = self.store_in(&mut trails, trail)?;
-        let block = store.read_block(number, keys)?;
-        if block.is_none() && store.entry(number).is_some() {
-            tracing::warn!(%trail, block = number, "a block of an audit trail is damaged");
-            store.drop_from_index(number);
-        }
-        Ok(block)
+    pub(crate) fn file_bytes(&self) -> u64 {
+        self.file_bytes.load(Ordering::Relaxed)
     }
 
     /// The next block above `number`.
     pub(crate) fn above(&self, trail: &TrailName, number: u64) -> Option<u64> {
-        self.trails().get(trail)?.above(number).map(|entry| entry.number)
+        self.trails().get(trail)?.next_number(number)
     }
 
     /// Deletes files whose records are all from before `oldest` (seconds since 1970), and the oldest files while all blocks
@@ -315,24 +320,29 @@ impl Archive {
     /// When a file cannot be deleted.
     pub fn retain(&self, oldest: i64, bytes_max: u64) -> io::Result<Vec<Removed>> {
         let mut trails = self.trails_mut();
+        for store in trails.values_mut() {
+            // A crash can leave the files behind that an excerpt has replaced.
+            store.remove_unused_files(0)?;
+        }
+
         let mut bytes: u64 = trails.values().map(Store::bytes).sum();
         let mut files = Vec::new();
         for (name, store) in trails.iter() {
-            for (file, candidate) in store.removable() {
-                files.push((candidate, name.clone(), file));
+            for (part, candidate) in store.removable() {
+                files.push((candidate, name.clone(), part.last));
             }
         }
         files.sort_by_key(|(candidate, ..)| candidate.to);
 
         let mut removed = Vec::new();
-        for (candidate, name, file) in files {
+        for (candidate, name, last) in files {
             let is_old = candidate.to < oldest;
             if !is_old && bytes <= bytes_max {
                 break;
             }
 
-            trails.get_mut(&name).expect("it was just listed").expire(file)?;
-            bytes -= candidate.bytes;
+            trails.get_mut(&name).expect("it was just listed").expire(last)?;
+            bytes = bytes.saturating_sub(candidate.bytes);
             removed.push(Removed { is_early: !is_old, ..candidate });
         }
 

@@ -6,8 +6,8 @@
 
 use crate::journal::{is_damaged, is_whole};
 use crate::limits::{HEADER_BYTES_MAX, RECORDS_BYTES_MAX};
-use crate::record::event_time;
-use crate::{PublicKey, TrailName};
+use crate::record::{event_time, seconds};
+use crate::{Extent, PublicKey, TrailName};
 use base64::prelude::{BASE64_STANDARD, Engine as _};
 use crypto::{KeyPairSpec, Message, Sha, SignatureScheme, sha256};
 use lz4_flex::frame::{BlockSize, FrameDecoder, FrameEncoder, FrameInfo};
@@ -60,6 +60,27 @@ pub struct Header {
     /// The last blocks of the cluster's trails, as its log named them when this block was signed.
     #[serde(default, skip_serializing_if = "BTreeMap::is_empty")]
     pub others: Links,
+    /// Present if this is an excerpt. `number` is then the last block that it stands for, `from` and `to` include the
+    /// deleted records, and `records` includes its line of notes.
+    #[serde(default, skip_serializing_if = "Option::is_none")]
+    pub excerpt: Option<Extent>,
+}
+
+impl Header {
+    /// The first block that it stands for.
+    pub(crate) fn first(&self) -> u64 {
+        self.excerpt.map_or(self.number, |extent| extent.first)
+    }
+
+    /// The number of audit records.
+    pub(crate) fn record_count(&self) -> u64 {
+        self.records.saturating_sub(u64::from(self.excerpt.is_some()))
+    }
+
+    /// `from` and `to` in seconds since 1970.
+    pub(crate) fn times(&self) -> Option<(i64, i64)> {
+        seconds(&self.from).zip(seconds(&self.to))
+    }
 }
 
 /// The last known block of each trail.
@@ -228,6 +249,12 @@ pub(crate) enum End {
 
 /// Makes the block of a journal, one record to a line. A line that is cut off or damaged is left out.
 pub(crate) fn encode(place: &Place<'_>, journal: impl BufRead, sign: Sign<'_>) -> io::Result<Vec<u8>> {
+    let (header, records) = prepare(place, journal)?;
+    assemble(&header, &records, sign)
+}
+
+/// Returns the header and the compressed records of a block.
+pub(crate) fn prepare(place: &Place<'_>, journal: impl BufRead) -> io::Result<(Header, Vec<u8>)> {
     let Compressed { records, count, from, to, unreadable } = compress(journal, place.end)?;
     let header = Header {
         format: FORMAT,
@@ -244,12 +271,16 @@ pub(crate) fn encode(place: &Place<'_>, journal: impl BufRead, sign: Sign<'_>) -
         lost: place.end == End::Lost,
         unreadable,
         others: place.others.clone(),
+        excerpt: None,
     };
+    Ok((header, records))
+}
 
-    let mut block = serde_json::to_vec(&header).expect("texts and numbers serialise");
+pub(crate) fn assemble(header: &Header, records: &[u8], sign: Sign<'_>) -> io::Result<Vec<u8>> {
+    let mut block = serde_json::to_vec(header).expect("texts and numbers serialise");
     let signature = sign(&block)?;
     write!(block, "\n{}\n", BASE64_STANDARD.encode(signature))?;
-    block.extend_from_slice(&records);
+    block.extend_from_slice(records);
     Ok(block)
 }
 

@@ -8,7 +8,7 @@ use crate::block::{Block, Head};
 use crate::journal::is_whole;
 use crate::limits::PIECE_BYTES_MAX;
 use crate::record::lines;
-use crate::store::Store;
+use crate::store::{Origin, Store};
 use crate::sync::{sync, sync_directory};
 use crate::{Archive, Holding, TrailName};
 use std::collections::{BTreeMap, HashSet};
@@ -19,7 +19,7 @@ use std::os::unix::fs::FileExt as _;
 /// A part of a trail, for a node that copies it.
 #[derive(Debug, Clone, PartialEq, Eq)]
 pub enum Piece {
-    /// Encoded blocks, one after the other.
+    /// Encoded blocks and excerpts, one after the other.
     Blocks(Vec<u8>),
     /// Lines of the journal that becomes the block with this number.
     Lines {
@@ -84,7 +84,7 @@ impl Archive {
     pub fn copied(&self, trail: &TrailName) -> io::Result<(u64, u64)> {
         let trails = self.trails();
         let Some(store) = trails.get(trail) else { return Ok((1, 0)) };
-        let number = store.last.number.max(store.ledger.deleted) + 1;
+        let number = store.last.number.max(store.blocks.last()).max(store.ledger.deleted) + 1;
         Ok((number, store.journal_length(number)?))
     }
 
@@ -111,10 +111,11 @@ impl Archive {
         let mut blocks = Vec::new();
         let mut last = number.saturating_sub(1);
         while let Some(next) = self.above(trail, last).filter(|_| (blocks.len() as u64) < PIECE_BYTES_MAX) {
-            if let Some(block) = self.block(trail, next, &[])? {
-                blocks.extend_from_slice(&block.encoded);
-            }
             last = next;
+            if let Some(stored) = self.stored(trail, next, &[])? {
+                blocks.extend_from_slice(&stored.block.encoded);
+                last = stored.last;
+            }
         }
         Ok((!blocks.is_empty()).then_some(Piece::Blocks(blocks)))
     }
@@ -187,6 +188,10 @@ impl Archive {
         if !self.accepts(store, header.number) || !store.needs(&block.head) {
             return Ok(());
         }
+        if header.excerpt.is_some() {
+            store.insert_excerpt(block, Origin::Peer)?;
+            return store.settle();
+        }
 
         let mut replaced =
             store.read_block(header.number, &[])?.map(|old| old.lines()).transpose()?.unwrap_or_default();
@@ -203,7 +208,7 @@ impl Archive {
         self.rescue(trails, &replaced, block)?;
 
         let store = self.store_in(trails, &header.trail)?;
-        store.insert(&block.head, &block.encoded)?;
+        store.insert(&block.head, &block.encoded, self.file_bytes())?;
         store.settle()
     }
 

@@ -1,9 +1,11 @@
 //! Exports signed blocks into one file, or their records as JSON Lines.
 
 use crate::block::{Head, Header, decompress, read_block};
+use crate::excerpt::{Deletions, Notes, add_deletions, overlaps};
 use crate::journal::{self, whole_lines};
+use crate::read_lock::lock_for_reading;
 use crate::record::{event_time, lines};
-use crate::store::{block_files, file_numbers, is_damaged_at, journal_path};
+use crate::store::{block_files, excerpt_files, file_numbers, is_damaged_at, journal_path};
 use crate::verify::directories;
 use std::fs::{self, File};
 use std::io::{self, BufReader, Write};
@@ -17,27 +19,30 @@ use std::path::Path;
 /// # Errors
 /// When a file cannot be read, or the output cannot be written.
 pub fn export(directory: &Path, (from, to): (&str, &str), output: &mut impl Write) -> io::Result<u64> {
+    let _lock = lock_for_reading(directory)?;
     // Times in this format sort lexicographically.
     let is_wanted = |header: &Header| header.records > 0 && header.to.as_str() >= from && header.from.as_str() <= to;
     let mut records = 0;
     for trail in directories(directory)?.values() {
         // The first pass finds the first and the last wanted block. The second copies that range.
-        let mut first = None;
-        let mut last = None;
+        let mut first = u64::MAX;
+        let mut last = 0;
         each_block(trail, |head, _| {
             if is_wanted(&head.header) {
-                first.get_or_insert(head.header.number);
-                last = Some(head.header.number);
+                first = first.min(head.header.first());
+                last = last.max(head.header.number);
             }
             Ok(())
         })?;
-        let Some((first, last)) = first.zip(last) else { continue };
+        if last < first {
+            continue;
+        }
 
         each_block(trail, |head, compressed| {
-            if !(first..=last).contains(&head.header.number) {
+            if head.header.number < first || head.header.first() > last {
                 return Ok(());
             }
-            records += head.header.records;
+            records += head.header.record_count();
             output.write_all(&head.lines())?;
             output.write_all(compressed)
         })?;
@@ -51,6 +56,7 @@ pub fn export(directory: &Path, (from, to): (&str, &str), output: &mut impl Writ
 /// # Errors
 /// As [`export`].
 pub fn write_records(path: &Path, (from, to): (&str, &str), output: &mut impl Write) -> io::Result<()> {
+    let _lock = lock_for_reading(path)?;
     let mut write = |records: &[u8]| {
         let is_wanted = |line: &&[u8]| event_time(line).is_some_and(|time| from <= time && time <= to);
         lines(records).filter(is_wanted).try_for_each(|line| output.write_all(line))
@@ -63,7 +69,7 @@ pub fn write_records(path: &Path, (from, to): (&str, &str), output: &mut impl Wr
     for trail in directories(path)?.values() {
         let mut last = 0;
         each_block(trail, |head, compressed| {
-            last = head.header.number;
+            last = last.max(head.header.number);
             write(&decompress(compressed)?)
         })?;
 
@@ -74,6 +80,34 @@ pub fn write_records(path: &Path, (from, to): (&str, &str), output: &mut impl Wr
     Ok(())
 }
 
+/// The early deletions within a period, in seconds since 1970. `path` is as in [`write_records`].
+///
+/// # Errors
+/// When a file cannot be read.
+pub fn deletions_in(path: &Path, times: (i64, i64)) -> io::Result<Deletions> {
+    let _lock = lock_for_reading(path)?;
+    let mut files = Vec::new();
+    if path.is_dir() {
+        for trail in directories(path)?.values() {
+            files.extend(excerpt_files(trail)?.into_values());
+        }
+    } else if path.is_file() {
+        files.push(path.to_owned());
+    }
+
+    let mut deletions = Deletions::new();
+    for file in files {
+        each_block_of(&file, Tail::Complete, |head, compressed| {
+            if head.header.excerpt.is_some() {
+                let deleted = Notes::read(&decompress(compressed)?)?.deleted;
+                add_deletions(&mut deletions, deleted.into_iter().filter(|(_, period)| overlaps(*period, times)));
+            }
+            Ok(())
+        })?;
+    }
+    Ok(deletions)
+}
+
 /// How a file of blocks may end.
 #[derive(Clone, Copy, PartialEq, Eq)]
 enum Tail {
@@ -82,9 +116,12 @@ enum Tail {
     Growing,
 }
 
-/// Calls `each` with every whole block of a trail.
+/// Calls `each` with every excerpt of a trail, and then with every whole block.
 fn each_block(trail: &Path, mut each: impl FnMut(&Head, &[u8]) -> io::Result<()>) -> io::Result<()> {
+    // Listed first, because an excerpt exists before the blocks that it replaces are deleted.
     let files = block_files(trail)?;
+    excerpt_files(trail)?.values().try_for_each(|file| each_block_of(file, Tail::Complete, &mut each))?;
+
     let Some((newest, older)) = files.split_last() else { return Ok(()) };
     older.iter().try_for_each(|file| each_block_of(file, Tail::Complete, &mut each))?;
     each_block_of(newest, Tail::Growing, each)

@@ -1,6 +1,7 @@
 //! Finds the blocks that a node should have and lacks, so that no reader passes over them in silence.
 
 use crate::limits::RECORD_DELAY_SECONDS_MAX;
+use crate::read_lock::lock_for_reading;
 use crate::store::{Store, trail_names};
 use crate::{Archive, Links, Ranges, TrailName, read_public_keys};
 use serde::{Deserialize, Serialize};
@@ -68,6 +69,7 @@ impl std::error::Error for Hole {}
 /// # Errors
 /// When a file cannot be read.
 pub fn holes_in(root: &Path) -> io::Result<Vec<Hole>> {
+    let _lock = lock_for_reading(root)?;
     let keys = read_public_keys(root).unwrap_or_default();
     let mut holes = Vec::new();
     for trail in trail_names(root)? {
@@ -135,15 +137,15 @@ impl Archive {
     /// # Errors
     /// When a file cannot be read for another reason than damage.
     pub fn scrub(&self, is_cancelled: &dyn Fn() -> bool) -> io::Result<()> {
-        // Later blocks may be signed with a later key.
+        // A busy trail would never end.
         let ends: Vec<_> = self.trails().values().map(|store| (store.name.clone(), store.last.number)).collect();
-        let keys = read_public_keys(self.directory()).unwrap_or_default();
 
         for (trail, end) in ends {
             let mut last = 0;
             while let Some(number) = self.above(&trail, last).filter(|number| *number <= end && !is_cancelled()) {
-                self.block(&trail, number, &keys)?;
-                last = number;
+                // Each time, because a new excerpt can be signed with a new key.
+                let keys = read_public_keys(self.directory()).unwrap_or_default();
+                last = self.stored(&trail, number, &keys)?.map_or(number, |stored| stored.last);
             }
         }
         Ok(())
@@ -171,9 +173,8 @@ impl Store {
         let open_end = if is_accepted { self.ledger.lost_before } else { i64::MAX };
 
         let previous = self.entries_below(first).iter().rev().find_map(|entry| entry.times);
-        let next = self.entries_above(last).iter().find_map(|entry| entry.times);
         let after = previous.map_or(i64::MIN, |(_, to)| to);
-        let before = next.map_or(open_end, |(from, _)| from);
+        let before = self.time_after(last).unwrap_or(open_end);
 
         // The clock may have been set back between the two neighbours.
         let from = after.min(before).saturating_sub(RECORD_DELAY_SECONDS_MAX);

@@ -8,6 +8,7 @@
 //! audit/ledger-2-9f1c2a7b.json       which blocks of a trail exist, have expired or are lost
 //! audit/2-9f1c2a7b/                  a trail: the id of its node, and a random part
 //! audit/2-9f1c2a7b/000000000001.blocks   blocks 1, 2, 3 and so on
+//! audit/2-9f1c2a7b/layer1.excerpt        what is left of some blocks after a flood
 //! audit/2-9f1c2a7b/000000000042.journal  records that are not in a block yet, one to a line
 //! ```
 //!
@@ -16,7 +17,10 @@
 
 mod archive;
 mod block;
+mod census;
+mod claim;
 mod copies;
+mod excerpt;
 mod export;
 mod holding;
 mod holes;
@@ -29,10 +33,13 @@ mod placement;
 mod prefilter;
 mod public_keys;
 mod ranges;
+mod read_lock;
 mod record;
 mod retention;
 mod search;
+mod shares;
 mod store;
+mod stored;
 mod sync;
 #[cfg(test)]
 mod tests;
@@ -40,8 +47,10 @@ mod verify;
 
 pub use archive::Archive;
 pub use block::{Header, Link, Links, Sign};
+pub use census::Census;
 pub use copies::Piece;
-pub use export::{export, write_records};
+pub use excerpt::{Deletions, Extent, describe_deletion};
+pub use export::{deletions_in, export, write_records};
 pub use holding::{Holding, Inventory, Ledger, has_heard_enough};
 pub use holes::{Hole, holes_in};
 pub use limits::{BLOCK_BYTES, JOURNAL_BYTES_MAX};

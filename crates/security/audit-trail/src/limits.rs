@@ -28,3 +28,11 @@ pub(crate) const RATE_SECONDS_MIN: u64 = 60;
 /// A record has the time at which its call began, so it can be older than earlier ones. By this much, in seconds, the
 /// period of a hole reaches into its neighbours.
 pub(crate) const RECORD_DELAY_SECONDS_MAX: i64 = 300;
+/// Files are smaller if fewer than this many fit into a node's space, because the last one of each trail cannot be shortened.
+pub(crate) const FILES_MIN: u64 = 32;
+/// An excerpt ends once its records have this length, in bytes. It is read whole, as the block of a busy node is.
+pub(crate) const EXCERPT_BYTES: u64 = if cfg!(test) { 32 << 10 } else { 4 << 20 };
+/// Excerpts are joined only if they end within the same period of this length, in seconds: a day.
+pub(crate) const EXCERPT_SECONDS: i64 = 24 * 3_600;
+/// A deletion can go below a share by this fraction of it: an eighth.
+pub(crate) const SHARE_SLACK_DIVISOR: u64 = 8;

@@ -41,7 +41,7 @@ impl Archive {
 
     /// The lowest block that this node has of a trail.
     pub fn first_block(&self, trail: &TrailName) -> Option<u64> {
-        self.trails().get(trail)?.above(0).map(|entry| entry.number)
+        self.above(trail, 0)
     }
 
     /// Deletes the old part of a copy that was not updated for longer than a keeper's retention. `first_kept` is the

@@ -1,6 +1,6 @@
 //! Measures how long a node really keeps records, and how close undelivered ones are to their deletion.
 //!
-//! Times are seconds since 1970. Only signed records count. [`Archive::retain`] does the deleting.
+//! Times are seconds since 1970. Only signed records count. [`Archive::retain`] and [`Archive::share_space`] delete.
 
 use crate::limits::{RATE_SECONDS_MAX, RATE_SECONDS_MIN};
 use crate::store::{Entry, Store};
@@ -70,16 +70,20 @@ impl Backlog {
 
     fn oldest_in(&self, trail: &TrailName, store: &Store) -> Option<i64> {
         let delivered = self.after.get(trail).copied().unwrap_or(0);
-        let mut times = store.entries_above(delivered).iter().filter_map(|entry| entry.times);
-        let (_, end) = times.find(|(first, last)| self.periods.iter().any(|(from, to)| first <= to && last >= from))?;
-        Some(end)
+        let excerpts = store.excerpts.visible.iter().filter(|part| part.last > delivered).filter_map(|part| part.times);
+        let times = store.entries_above(delivered).iter().filter_map(|entry| entry.times).chain(excerpts);
+        let wanted = times.filter(|(first, last)| self.periods.iter().any(|(from, to)| first <= to && last >= from));
+        wanted.map(|(_, end)| end).min()
     }
 }
 
 fn kept_since(trails: &BTreeMap<TrailName, Store>) -> Option<i64> {
     // A quiet trail's only file is never deleted, so the oldest record says nothing about the other trails.
     let shortened = trails.values().filter(|store| store.entry(1).is_none());
-    shortened.filter_map(first_time).max().or_else(|| trails.values().filter_map(first_time).min())
+    let excerpts = trails.values().flat_map(|store| &store.excerpts.visible);
+    let excerpted_until = excerpts.filter_map(|part| part.times).map(|(_, to)| to);
+    let complete_since = shortened.filter_map(first_time).chain(excerpted_until).max();
+    complete_since.or_else(|| trails.values().filter_map(first_time).min())
 }
 
 fn first_time(store: &Store) -> Option<i64> {

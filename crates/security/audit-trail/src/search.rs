@@ -1,6 +1,7 @@
 //! Searches all trails and merges their records, newest first. A search over a hole fails.
 
 use crate::archive::read_or_empty;
+use crate::excerpt::{Content, overlaps};
 use crate::holes::describe_unreadable;
 use crate::journal::{is_damaged, whole_lines};
 use crate::limits::SEARCH_BYTES_MAX;
@@ -9,6 +10,7 @@ use crate::{Archive, Hole, Prefilter, TrailName};
 use serde::{Deserialize, Serialize};
 use std::collections::BTreeMap;
 use std::io;
+use std::ops::RangeBounds;
 
 /// The arguments of [`Archive::search`]. Nodes send them and the [`Page`] to each other as JSON, so the names are fixed.
 #[derive(Debug, Clone, Serialize, Deserialize)]
@@ -39,12 +41,12 @@ pub struct Query {
 pub type Place = BTreeMap<TrailName, Position>;
 
 /// A cursor in one trail. The records before it are still to be searched.
-#[derive(Debug, Clone, Copy, PartialEq, Eq, Serialize, Deserialize)]
+#[derive(Debug, Clone, Copy, PartialEq, Eq, PartialOrd, Ord, Serialize, Deserialize)]
 pub struct Position {
     /// The number of a block, or of the journal that becomes it.
-    block: u64,
+    pub(crate) block: u64,
     /// The number of a record in it; `usize::MAX` if the whole block is still to be searched.
-    record: usize,
+    pub(crate) record: usize,
 }
 
 /// A page of records.
@@ -60,6 +62,9 @@ pub struct Page {
     /// The known losses of records that the search might have found, as sentences.
     #[serde(default, skip_serializing_if = "Vec::is_empty")]
     pub losses: Vec<String>,
+    /// Up to this time, in seconds since 1970, records that the page might have had were deleted for exceeding a share.
+    #[serde(default, skip_serializing_if = "Option::is_none")]
+    pub deleted_until: Option<i64>,
 }
 
 /// Signed records that follow known blocks.
@@ -77,14 +82,18 @@ pub struct Signed {
 struct TrailScan {
     trail: TrailName,
     position: Position,
-    /// Records of the current block that match, the latest last, with their numbers.
-    found: Vec<(usize, FoundRecord)>,
+    /// Records of the current block that match, the latest last, with their positions.
+    found: Vec<(Position, FoundRecord)>,
+    /// The current block, or the first one of the current excerpt.
+    first_block: u64,
     /// The remaining bytes of the trail that this search may read.
     bytes_left: u64,
     /// As [`Page::oldest`].
     oldest: Option<i64>,
-    /// As [`Page::losses`], in the journals that were read.
+    /// As [`Page::losses`], in what was read.
     losses: Vec<String>,
+    /// As [`Page::deleted_until`].
+    deleted_until: Option<i64>,
 }
 
 /// The position of a trail that was searched to its beginning.
@@ -128,11 +137,11 @@ impl Archive {
             let Some(scan) = latest.max_by_key(|scan| scan.found.last().map(|(_, record)| record.event_time)) else {
                 break;
             };
-            let (number, record) = scan.found.pop().expect("it has one");
+            let (position, record) = scan.found.pop().expect("it has one");
             records.push(record);
-            scan.position.record = number;
+            scan.position = position;
             if scan.found.is_empty() {
-                scan.position = self.below(&scan.trail, scan.position.block);
+                scan.position = self.below(&scan.trail, scan.first_block);
             }
         }
 
@@ -142,11 +151,15 @@ impl Archive {
         let mut losses = self.accepted_losses(query)?;
         losses.extend(self.trails().values().flat_map(|store| store.unreadable_records(query.times)));
         losses.extend(scans.iter().flat_map(|scan| scan.losses.iter().cloned()));
+        losses.sort();
+        losses.dedup();
+
+        let deleted_until = scans.iter().filter_map(|scan| scan.deleted_until).max();
         if scans.iter().all(TrailScan::is_done) {
-            return Ok(Page { records, next: None, oldest, losses });
+            return Ok(Page { records, next: None, oldest, losses, deleted_until });
         }
         let next = scans.into_iter().map(|scan| (scan.trail, scan.position)).collect();
-        Ok(Page { records, next: Some(next), oldest, losses })
+        Ok(Page { records, next: Some(next), oldest, losses, deleted_until })
     }
 
     /// Describes the holes in the query's period. Fails for one that is not accepted.
@@ -192,10 +205,11 @@ impl Archive {
                 if self.trails()[&trail].ends_with(number) {
                     signed.blocks.insert(trail.end_marker(), number);
                 }
-                let lines = self.block_lines(&trail, number, query.times)?;
-                signed.records.extend(matches(&lines, usize::MAX, &query).into_iter().map(|(_, record)| record));
-                bytes_left = bytes_left.saturating_sub(lines.len());
-                signed.blocks.insert(trail.clone(), number);
+                let content = self.signed_content(&trail, number, query.times)?;
+                let start = Position { block: number, record: 0 };
+                signed.records.extend(matches(&content, start.., &query).into_iter().map(|(_, record)| record));
+                bytes_left = bytes_left.saturating_sub(content.lines.len());
+                signed.blocks.insert(trail.clone(), content.last);
                 has_advanced = true;
             }
         }
@@ -221,7 +235,7 @@ impl Archive {
     fn next_signed(&self, trail: &TrailName, last: u64, times: (i64, i64)) -> Result<Option<u64>, Hole> {
         let trails = self.trails();
         let store = &trails[trail];
-        let next = store.above(last).map(|entry| entry.number);
+        let next = store.next_number(last);
 
         let is_between = |hole: &Hole| hole.blocks.1 > last && hole.blocks.0 <= next.unwrap_or(u64::MAX);
         let mut holes = store.holes().into_iter().filter(is_between);
@@ -234,13 +248,19 @@ impl Archive {
 
     /// Searches the current block of a trail, and moves to the next one if it has no match.
     fn advance(&self, scan: &mut TrailScan, query: &Query) -> io::Result<()> {
-        let Position { block, record } = scan.position;
-        let lines = self.lines(scan, query.times)?;
+        let content = self.content(&scan.trail, scan.position.block, query.times)?;
+        let Content { lines, notes, .. } = &content;
+        scan.first_block = content.first;
         scan.bytes_left = scan.bytes_left.saturating_sub(lines.len() as u64);
-        scan.oldest = first_time(&lines, query).or(scan.oldest);
-        scan.found = matches(&lines, record, query);
+        scan.oldest = first_time(lines, query).or(scan.oldest);
+
+        scan.losses.extend(notes.unreadable.iter().map(|number| describe_unreadable(&scan.trail, *number)));
+        let deleted = notes.deleted.get(&query.account).filter(|period| overlaps(**period, query.times));
+        scan.deleted_until = scan.deleted_until.max(deleted.map(|(_, until)| *until));
+
+        scan.found = matches(&content, ..scan.position, query);
         if scan.found.is_empty() {
-            scan.position = self.below(&scan.trail, block);
+            scan.position = self.below(&scan.trail, scan.first_block);
         }
         Ok(())
     }
@@ -251,18 +271,18 @@ impl Archive {
         let Some(store) = trails.get(trail) else { return DONE };
         let block = store.entries_below(number).last().map(|entry| entry.number);
         let journal = store.journals.range(..number).next_back().copied();
-        block.max(journal).map_or(DONE, |block| Position { block, record: usize::MAX })
+        let highest = block.max(journal).max(store.excerpts.below(number));
+        highest.map_or(DONE, |block| Position { block, record: usize::MAX })
     }
 
-    /// The records of the current block or journal, one to a line. Empty if it has expired, or has none from these times.
-    fn lines(&self, scan: &mut TrailScan, times: (i64, i64)) -> io::Result<Vec<u8>> {
-        let trail = &scan.trail;
-        let number = scan.position.block;
+    /// The records of a journal, a block, or the excerpt that stands for it. Empty if it has expired, or has none from
+    /// these times.
+    fn content(&self, trail: &TrailName, number: u64, times: (i64, i64)) -> io::Result<Content> {
         let trails = self.trails();
-        let Some(store) = trails.get(trail) else { return Ok(Vec::new()) };
-        if store.entry(number).is_some() {
+        let Some(store) = trails.get(trail) else { return Ok(Content::of_lines(number, Vec::new())) };
+        if store.part_at(number).is_some() {
             drop(trails);
-            return self.block_lines(trail, number, times);
+            return self.signed_content(trail, number, times);
         }
 
         let journal = read_or_empty(&store.journal(number))?;
@@ -270,20 +290,21 @@ impl Archive {
         let is_in_period = store.hole((number, number)).overlaps(times);
         drop(trails);
 
+        let mut content = Content::of_lines(number, whole_lines(&journal));
         if is_in_period && lines_of(&journal).any(is_damaged) {
-            scan.losses.push(describe_unreadable(trail, number));
+            content.notes.unreadable.insert(number);
         }
-        Ok(whole_lines(&journal))
+        Ok(content)
     }
 
-    fn block_lines(&self, trail: &TrailName, number: u64, (from, to): (i64, i64)) -> io::Result<Vec<u8>> {
-        let entry = self.trails()[trail].entry(number).copied();
-        if entry.is_some_and(|entry| entry.times.is_none_or(|(first, last)| first > to || last < from)) {
-            return Ok(Vec::new());
+    fn signed_content(&self, trail: &TrailName, number: u64, times: (i64, i64)) -> io::Result<Content> {
+        let part = self.trails()[trail].part_at(number);
+        if let Some(part) = part.filter(|part| !part.times.is_some_and(|period| overlaps(period, times))) {
+            return Ok(Content { first: part.first, last: part.last, ..Content::default() });
         }
 
-        match self.block(trail, number, &[])? {
-            Some(block) => block.lines(),
+        match self.stored(trail, number, &[])? {
+            Some(stored) => stored.decode(),
             None => Err(io::Error::other(self.trails()[trail].hole((number, number)))),
         }
     }
@@ -291,7 +312,16 @@ impl Archive {
 
 impl TrailScan {
     fn new((trail, position): (TrailName, Position), bytes_left: u64) -> Self {
-        Self { trail, position, found: Vec::new(), bytes_left, oldest: None, losses: Vec::new() }
+        Self {
+            trail,
+            position,
+            found: Vec::new(),
+            bytes_left,
+            oldest: None,
+            losses: Vec::new(),
+            first_block: position.block,
+            deleted_until: None,
+        }
     }
 
     fn is_done(&self) -> bool {
@@ -311,20 +341,20 @@ fn first_time(lines: &[u8], query: &Query) -> Option<i64> {
     Some(seconds(event_time(&lines[start..member])?)?.max(query.times.0))
 }
 
-/// The matching records below number `end`, with their numbers.
-fn matches(lines: &[u8], end: usize, query: &Query) -> Vec<(usize, FoundRecord)> {
+/// The matching records within `range`, with their positions.
+fn matches(content: &Content, range: impl RangeBounds<Position>, query: &Query) -> Vec<(Position, FoundRecord)> {
     // Filter by substring first, so that only likely matches are parsed.
     let account = account_member(query);
     let needles = [Some(account.as_str()), query.attribute.as_ref().map(Attribute::needle)];
     let finders: Vec<_> = needles.into_iter().flatten().map(memchr::memmem::Finder::new).collect();
-    if finders.iter().any(|finder| finder.find(lines).is_none()) {
+    if finders.iter().any(|finder| finder.find(&content.lines).is_none()) {
         return Vec::new();
     }
 
     let (from, to) = query.times;
     let prefilter = query.prefilter.as_ref().map(Prefilter::matcher);
     let mut records = Vec::new();
-    for (number, line) in lines_of(lines).enumerate().take(end) {
+    for (position, line) in content.records().filter(|(position, _)| range.contains(position)) {
         if finders.iter().any(|finder| finder.find(line).is_none()) {
             continue;
         }
@@ -334,7 +364,7 @@ fn matches(lines: &[u8], end: usize, query: &Query) -> Vec<(usize, FoundRecord)>
         let Some(record) = parse(line, &query.account) else { continue };
         let has_attribute = query.attribute.as_ref().is_none_or(|attribute| attribute.matches(&record));
         if has_attribute && (from..=to).contains(&record.event_time) {
-            records.push((number, record));
+            records.push((position, record));
         }
     }
     records

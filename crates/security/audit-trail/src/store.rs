@@ -3,16 +3,19 @@
 //! A file is a run of consecutive blocks. A block is a signed header followed by compressed audit records.
 
 mod damage;
+mod excerpts;
 mod load;
+mod parts;
 
+pub(crate) use excerpts::{Origin, excerpt_files};
 pub(crate) use load::is_damaged_at;
+pub(crate) use parts::Part;
 
 use crate::archive::remove_if_exists;
 use crate::block::{Block, Head, Header, Link};
-use crate::limits::FILE_BYTES;
-use crate::record::seconds;
 use crate::sync::{sync, sync_directory};
 use crate::{Ledger, PublicKey, Ranges, TrailName, journal, ledger_file};
+use excerpts::Excerpts;
 use rustix::io::Errno;
 use std::collections::BTreeSet;
 use std::fs::{self, File, OpenOptions};
@@ -30,7 +33,8 @@ pub(crate) struct Store {
     pub directory: PathBuf,
     /// Every readable block, in the order of numbers.
     entries: Vec<Entry>,
-    /// Their numbers, without those of blocks whose successor links to another block.
+    pub excerpts: Excerpts,
+    /// The numbers of both, without those of blocks whose successor links to another block.
     pub blocks: Ranges,
     /// The numbers of the journals.
     pub journals: BTreeSet<u64>,
@@ -65,7 +69,7 @@ pub(crate) struct Entry {
 
 impl Entry {
     fn new(file: u64, offset: u64, head: &Head, link: &Link) -> Self {
-        let Header { number, bytes, from, to, previous, .. } = &head.header;
+        let Header { number, bytes, previous, .. } = &head.header;
         Self {
             number: *number,
             file,
@@ -73,7 +77,7 @@ impl Entry {
             length: head.length + bytes,
             hash: short_hash(&link.sha256),
             previous: short_hash(previous),
-            times: seconds(from).zip(seconds(to)),
+            times: head.header.times(),
             has_unreadable: head.header.unreadable,
         }
     }
@@ -111,7 +115,7 @@ pub struct Removed {
 impl Store {
     /// The highest block that is known to exist.
     pub(crate) fn signed(&self) -> u64 {
-        self.ledger.signed.max(self.last.number)
+        self.ledger.signed.max(self.last.number).max(self.blocks.last())
     }
 
     /// True if this block ends the trail.
@@ -131,6 +135,11 @@ impl Store {
     /// True if the trail has no block of this number, or one that has to give way to this one.
     pub(crate) fn needs(&self, head: &Head) -> bool {
         let number = head.header.number;
+        if head.header.excerpt.is_some() || self.excerpts.at(number).is_some() {
+            let first = head.header.first().max(self.ledger.deleted + 1);
+            return !Ranges::span(first, number).without(&self.blocks).is_empty();
+        }
+
         let Some(present) = self.entry(number) else { return true };
         if self.ends_with(number) {
             return !head.header.lost;
@@ -140,8 +149,9 @@ impl Store {
         next.is_some_and(|next| next.previous == short_hash(&head.link().sha256))
     }
 
-    /// Stores an encoded block, in the place of any block or journal of its number. Durable on return.
-    pub(crate) fn insert(&mut self, head: &Head, block: &[u8]) -> io::Result<()> {
+    /// Stores an encoded block, in the place of any block or journal of its number. A file that has reached
+    /// `file_bytes` is not continued. Durable on return.
+    pub(crate) fn insert(&mut self, head: &Head, block: &[u8], file_bytes: u64) -> io::Result<()> {
         let number = head.header.number;
         self.drop_from_index(number);
         self.save_ledger()?;
@@ -151,7 +161,8 @@ impl Store {
         }
 
         let previous = self.entries_below(number).last();
-        let previous = previous.filter(|previous| previous.number + 1 == number && self.has_room_after(previous));
+        let previous =
+            previous.filter(|previous| previous.number + 1 == number && self.has_room_after(previous, file_bytes));
         let file = previous.map_or(number, |previous| previous.file);
         let offset = previous.map_or(0, Entry::end);
         self.write_at(file, offset, block)?;
@@ -162,8 +173,8 @@ impl Store {
         self.journals_replaced_by(&head.header).into_iter().try_for_each(|journal| self.remove_journal(journal))
     }
 
-    fn has_room_after(&self, entry: &Entry) -> bool {
-        entry.end() < FILE_BYTES && !self.damaged_files.contains(&entry.file) && self.path(entry.file).exists()
+    fn has_room_after(&self, entry: &Entry, file_bytes: u64) -> bool {
+        entry.end() < file_bytes && !self.damaged_files.contains(&entry.file) && self.path(entry.file).exists()
     }
 
     fn write_at(&self, file: u64, offset: u64, block: &[u8]) -> io::Result<()> {
@@ -193,6 +204,7 @@ impl Store {
                 self.blocks.insert(entry.number, entry.number);
             }
         }
+        self.excerpts.lay_over(&mut self.blocks, self.ledger.deleted);
     }
 
     fn raise_last(&mut self, head: &Head, link: Link) {
@@ -245,29 +257,13 @@ impl Store {
         Ok(Block::parse(encoded).filter(is_intact))
     }
 
-    /// The files that may be deleted, each with its number, its length and the latest record time up to its end. The
-    /// last file is excluded, because the next block chains to it.
-    pub(crate) fn removable(&self) -> Vec<(u64, Removed)> {
-        let mut files: Vec<(u64, Removed)> = Vec::new();
-        for entry in &self.entries {
-            let latest = files.last().map_or(i64::MIN, |(_, previous)| previous.to);
-            let to = entry.times.map_or(latest, |(_, to)| to.max(latest));
-            // Keep one item per file: each block replaces the item of the previous block in its file.
-            files.pop_if(|(file, _)| *file == entry.file);
-            files.push((entry.file, Removed { to, bytes: entry.end(), is_early: false }));
-        }
-        files.pop();
-        files
-    }
-
-    /// Length of all blocks, in bytes.
+    /// Length of all blocks and excerpts, in bytes.
     pub(crate) fn bytes(&self) -> u64 {
-        self.entries.iter().map(Entry::bytes).sum()
+        self.entries.iter().map(Entry::bytes).sum::<u64>() + self.excerpts.bytes()
     }
 
-    /// Deletes the oldest file for good.
-    pub(crate) fn expire(&mut self, file: u64) -> io::Result<()> {
-        let last = self.entries.iter().rfind(|entry| entry.file == file).map_or(0, |entry| entry.number);
+    /// Deletes the blocks up to `last` for good.
+    pub(crate) fn expire(&mut self, last: u64) -> io::Result<()> {
         self.ledger.deleted = self.ledger.deleted.max(last);
 
         // The ledger comes first, so that a crash leaves no hole. On a full disk, the deletion has to make room for it.
@@ -277,7 +273,7 @@ impl Store {
                     && !crate::is_failed_sync(&cause) => {}
             saved => saved?,
         }
-        self.remove(file)?;
+        self.remove_unused_files(self.ledger.deleted)?;
         self.save_ledger()
     }
 
@@ -293,26 +289,6 @@ impl Store {
 
         while let Some(&number) = self.journals.range(..=self.ledger.deleted).next() {
             self.remove_journal(number)?;
-        }
-        Ok(())
-    }
-
-    fn remove(&mut self, file: u64) -> io::Result<()> {
-        remove_if_exists(&self.path(file))?;
-        self.entries.retain(|entry| entry.file != file);
-        self.damaged_files.remove(&file);
-        self.update_ranges();
-        Ok(())
-    }
-
-    /// Deletes the files before the last gap below block `number`.
-    pub(crate) fn remove_before_gap(&mut self, number: u64) -> io::Result<()> {
-        let entries = &self.entries[..self.entries.partition_point(|entry| entry.number <= number)];
-        let Some(gap) = entries.windows(2).rfind(|pair| pair[0].number + 1 < pair[1].number) else { return Ok(()) };
-
-        let first_kept = gap[1].file;
-        while self.entries[0].file < first_kept {
-            self.remove(self.entries[0].file)?;
         }
         Ok(())
     }
@@ -363,7 +339,8 @@ impl Store {
 
     /// True if a block here has the records of this journal.
     fn is_signed(&self, journal: u64) -> bool {
-        self.entry(journal).is_some() || (self.has_ended && journal > self.last.number)
+        let is_stored = self.entry(journal).is_some() || self.excerpts.at(journal).is_some();
+        is_stored || (self.has_ended && journal > self.last.number)
     }
 }
 

@@ -1,6 +1,7 @@
 //! Tests with complete trails: records are found on the node and in copies, and changes are detected.
 
 mod repair;
+mod shares;
 
 use crate::limits::FILE_BYTES;
 use crate::*;

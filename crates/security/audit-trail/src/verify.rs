@@ -1,24 +1,31 @@
 //! Offline verification of the audit trail.
 //!
 //! Signatures reveal altered blocks, and the hash chain reveals removed or reordered ones. Blocks also refer to the
-//! last blocks of other trails, which reveals a trail that was truncated before such a block.
+//! last blocks of other trails, which reveals a trail that was truncated before such a block. A signed excerpt
+//! stands for the blocks that it names.
 
-use crate::block::{Head, Links, decompress, read_block};
+use crate::block::{Head, Header, Links, decompress, read_block};
+use crate::excerpt::{Deletions, Notes, add_deletions};
 use crate::holes::describe_unreadable;
 use crate::journal::{self, whole_lines};
-use crate::store::{block_files, file_numbers, journal_path, trail_names};
+use crate::read_lock::lock_for_reading;
+use crate::store::{block_files, excerpt_files, file_numbers, journal_path, trail_names};
 use crate::{Ledger, Link, PublicKey, Ranges, TrailName, ledger_file};
 use std::collections::BTreeMap;
 use std::fs::{self, File};
 use std::io::{self, BufReader, Read as _};
 use std::path::{Path, PathBuf};
 
-/// Verifies blocks. The blocks of each trail must be passed in order.
+/// Verifies blocks. The blocks of each trail must be passed in order, after its excerpts.
 struct Verifier {
     keys: Vec<PublicKey>,
     /// The id of the cluster, from the first block with a valid signature.
     cluster: Option<String>,
     trails: BTreeMap<TrailName, Summary>,
+    /// The blocks of each trail that excerpts stand for.
+    excerpted: BTreeMap<TrailName, Ranges>,
+    /// `to` of the excerpts and of the last block with records, by trail and number.
+    record_times: BTreeMap<TrailName, BTreeMap<u64, String>>,
     /// The highest block of each trail that another block or the cluster's log refers to.
     highest_referenced: BTreeMap<TrailName, u64>,
     findings: Vec<String>,
@@ -42,6 +49,21 @@ pub struct Summary {
     pub interruptions: Vec<String>,
     /// A sentence for each block with records that were damaged before it was signed.
     pub unreadable: Vec<String>,
+    /// The records that its excerpts lack.
+    pub deleted: Deletions,
+}
+
+impl Summary {
+    fn add_records(&mut self, header: &Header) {
+        self.records += header.record_count();
+        let (earliest, latest) = &mut self.times;
+        if !header.from.is_empty() && (earliest.is_empty() || header.from < *earliest) {
+            earliest.clone_from(&header.from);
+        }
+        if header.to > *latest {
+            latest.clone_from(&header.to);
+        }
+    }
 }
 
 impl Verifier {
@@ -50,7 +72,15 @@ impl Verifier {
         let trails = BTreeMap::new();
         let highest_referenced = BTreeMap::new();
         let findings = Vec::new();
-        Self { keys, cluster: None, trails, highest_referenced, findings }
+        Self {
+            keys,
+            cluster: None,
+            trails,
+            excerpted: BTreeMap::new(),
+            record_times: BTreeMap::new(),
+            highest_referenced,
+            findings,
+        }
     }
 
     /// Checks the blocks in the first `length` bytes of a file. An unreadable block is not reported if
@@ -119,7 +149,52 @@ impl Verifier {
             *highest_referenced = link.number.max(*highest_referenced);
         }
 
-        self.check_chain(head);
+        if !header.to.is_empty() {
+            let record_times = self.record_times.entry(trail.clone()).or_default();
+            if header.excerpt.is_none() {
+                record_times.remove(&number.saturating_sub(1));
+            }
+            record_times.insert(number, header.to.clone());
+        }
+
+        if header.excerpt.is_some() {
+            self.add_excerpt(header, &lines);
+        } else {
+            self.check_chain(head);
+        }
+    }
+
+    /// Adds a signed excerpt to its trail's summary.
+    fn add_excerpt(&mut self, header: &Header, lines: &[u8]) {
+        let trail = &header.trail;
+        let Ok(notes) = Notes::read(lines) else {
+            return self
+                .findings
+                .push(format!("trail {trail}: the excerpt up to block {} is not readable", header.number));
+        };
+        self.excerpted.entry(trail.clone()).or_default().insert(header.first(), header.number);
+
+        let summary = self.trails.entry(trail.clone()).or_default();
+        summary.add_records(header);
+        summary.interruptions.extend(notes.interruptions);
+        summary.unreadable.extend(notes.unreadable.into_iter().map(|number| describe_unreadable(trail, number)));
+        add_deletions(&mut summary.deleted, notes.deleted);
+    }
+
+    /// Extends each summary by the excerpts before its first and after its last block, and reports the gaps there.
+    fn check_outer_excerpts(&mut self) {
+        for (trail, excerpted) in &self.excerpted {
+            let summary = self.trails.entry(trail.clone()).or_default();
+            let mut found = excerpted.clone();
+            found.insert(summary.first.max(1), summary.last.number);
+            summary.first = found.first_from(1).unwrap_or_default();
+            if summary.last.number < found.last() {
+                summary.last = Link { number: found.last(), ..Link::default() };
+            }
+
+            let gaps = Ranges::span(summary.first, found.last()).without(&found);
+            self.findings.extend(gaps.runs().map(|(first, last)| missing(trail, first, last)));
+        }
     }
 
     /// Checks that a signed block continues its trail's chain, and adds it to the trail's summary.
@@ -127,17 +202,16 @@ impl Verifier {
         let header = &head.header;
         let trail = &header.trail;
         let number = header.number;
-        let is_first = !self.trails.contains_key(trail);
         let summary = self.trails.entry(trail.clone()).or_default();
 
         // The end of a trail has no link if the block before it was lost then. That block can still turn up.
         let is_unlinked_end = header.lost && header.previous.is_empty();
-        let (earliest, latest) = &mut summary.times;
-        if is_first {
+        if summary.first == 0 {
             summary.first = number;
-            earliest.clone_from(&header.from);
         } else if number > summary.last.number + 1 {
-            self.findings.push(missing(trail, summary.last.number + 1, number - 1));
+            let excerpted = self.excerpted.get(trail).cloned().unwrap_or_default();
+            let gaps = Ranges::span(summary.last.number + 1, number - 1).without(&excerpted);
+            self.findings.extend(gaps.runs().map(|(first, last)| missing(trail, first, last)));
         } else if number <= summary.last.number {
             self.findings.push(format!("trail {trail}: block {number} is there twice, or not in its place"));
         } else if header.previous != summary.last.sha256 && !is_unlinked_end {
@@ -145,16 +219,16 @@ impl Verifier {
         }
 
         summary.last = head.link();
-        summary.records += header.records;
+        summary.add_records(header);
         summary.unreadable.extend(header.unreadable.then(|| describe_unreadable(trail, number)));
-        if !header.to.is_empty() {
-            latest.clone_from(&header.to);
-        }
 
         // A block without records keeps the previous time, which is listed only once.
-        let is_new = !latest.is_empty() && summary.interruptions.last() != Some(&*latest);
-        if (header.interrupted || header.lost) && is_new {
-            summary.interruptions.push(latest.clone());
+        let latest = self.record_times.get(trail).and_then(|times| times.range(..=number).next_back());
+        if let Some((_, time)) = latest
+            && (header.interrupted || header.lost)
+            && !summary.interruptions.contains(time)
+        {
+            summary.interruptions.push(time.clone());
         }
     }
 
@@ -206,9 +280,12 @@ pub fn verify(
 
     if !path.is_dir() {
         verifier.check_file(path, u64::MAX, None, |_| false)?;
+        verifier.check_outer_excerpts();
         verifier.highest_referenced.clear(); // an export may leave out blocks at both ends
         return Ok(verifier.finish());
     }
+
+    let _lock = lock_for_reading(path)?;
 
     // A ledger is not signed, so it only adds findings. Read before the files, it names no block that came after them.
     let mut ledgers = BTreeMap::new();
@@ -226,11 +303,18 @@ pub fn verify(
         }
     }
 
+    for (name, directory) in directories(path)? {
+        for file in excerpt_files(&directory)?.values() {
+            verifier.check_file(file, u64::MAX, Some(&name), |_| false)?;
+        }
+    }
+
     for (name, file, length) in &files {
         let directory = path.join(name.to_string());
         // A journal is deleted only after its block is complete.
         verifier.check_file(file, *length, Some(name), |number| journal_path(&directory, number).exists())?;
     }
+    verifier.check_outer_excerpts();
 
     for (name, directory) in directories(path)? {
         let summary = verifier.trails.entry(name).or_default();

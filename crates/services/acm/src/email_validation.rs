@@ -42,6 +42,7 @@ impl Acm {
         let command = self.decrypt_link(token)?;
         let account: AccountId = command.account.parse().expect("a command names an account");
         let view = self.host.read().await?;
+        access::check_active(&*view, &command.account)?;
         let record = tables::certificate(&*view, &account, &command.id);
         let record = record.filter(|record| awaits_approval(record, &command)).ok_or_else(invalid_link)?;
         let arn =

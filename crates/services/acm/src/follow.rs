@@ -10,7 +10,7 @@ use crate::tables::{self, CertificateRecord};
 use crate::{Acm, AcmError};
 use operation::{Call, Conditions};
 use proto::follow::v1::{FollowCertificateRequest, FollowCertificateResponse};
-use state_machine::{AccountId, Applied, Arn, Command, Refusal, Region, Timestamp, View, Writes, kind};
+use state_machine::{AccountId, Applied, Arn, Command, Purpose, Refusal, Region, Timestamp, View, Writes, kind};
 use std::sync::Arc;
 
 /// A response without a new version comes from this node's own view, because followers poll often.
@@ -104,6 +104,10 @@ impl CertificateRecord {
 impl Command for FollowCertificateCommand {
     const KIND: u32 = kind::ACM + 15;
     type Reply = ();
+
+    fn purpose(&self, _view: &dyn View) -> Purpose {
+        Purpose::Upkeep
+    }
 
     fn apply(self, at: Timestamp, view: &dyn View) -> Result<Applied, Refusal> {
         let account: AccountId = self.account.parse().expect("a command names an account");

@@ -5,6 +5,7 @@
 mod acme;
 mod certificate;
 mod chain;
+mod dependents;
 mod development_ca;
 mod domain_validation;
 mod email_validation;
@@ -38,6 +39,7 @@ mod tests;
 
 pub use self::acme::AcmeBackend;
 pub use self::public_issuer::{AcmeIssuer, Issuer, Mailer, Order, PublicCertificates, RenewalInformation};
+pub use dependents::add_dependents;
 pub use email_validation::Approval;
 use error::AcmError;
 pub use inventory::days_to_expiry;

@@ -30,6 +30,7 @@ impl ExpireCertificatesCommand {
         !index.is_complete()
             || !index.before(Queue::Valid, now.as_secs(), 1).is_empty()
             || !index.before(Queue::Expired, self.deletion_cutoff(view, now), 1).is_empty()
+            || !index.resumed(1).is_empty()
     }
 
     /// Certificates that expired before this second are deleted. It does not follow a jump of the clocks.
@@ -57,6 +58,9 @@ impl Command for ExpireCertificatesCommand {
         }
         for entry in index.before(Queue::Valid, at.as_secs(), EXPIRY_BATCH) {
             index.expire(&entry);
+        }
+        for entry in index.resumed(EXPIRY_BATCH) {
+            index.unpark(&entry);
         }
         Ok(index.into_writes().into())
     }

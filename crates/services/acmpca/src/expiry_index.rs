@@ -7,7 +7,9 @@ use crate::tables::state::{CertificateCountRecord, ExpiryProgressRecord};
 use crate::tables::{self, FORMAT, IssuedRecord};
 use pki::Certificate;
 use prost::Message as _;
-use state_machine::{AccountId, Key, KeyReader, Row, Table, Timestamp, View, Writes, feature_level, get_message};
+use state_machine::{
+    AccountId, Key, KeyReader, Row, Table, Timestamp, View, Writes, account, feature_level, get_message,
+};
 use std::collections::BTreeMap;
 
 /// The queue that a certificate is in. The numbers are in the keys of rows.
@@ -17,6 +19,8 @@ pub(crate) enum Queue {
     Valid = 1,
     /// It waits for its deletion.
     Expired = 2,
+    /// Its deletion waits until its account is active. The expiry in these rows is 0, so they are ordered by account.
+    Parked = 3,
 }
 
 impl Queue {
@@ -26,6 +30,7 @@ impl Queue {
 }
 
 /// A certificate in the index.
+#[derive(Clone)]
 pub(crate) struct Entry {
     /// Seconds since the Unix epoch. Never before the certificate was issued, so that its requester has time to read it.
     pub(crate) expires_at: u64,
@@ -128,6 +133,7 @@ impl<'a> ExpiryIndex<'a> {
         let from = match queue {
             Queue::Valid => self.progress.valid_from,
             Queue::Expired => self.progress.expired_from,
+            Queue::Parked => 0,
         };
         let rows = self.view.scan(queue.rows().as_bytes(), queue.rows().number(from).as_bytes(), limit);
         rows.iter().map(Entry::of_index_row).take_while(|entry| entry.expires_at < cutoff).collect()
@@ -171,8 +177,36 @@ impl<'a> ExpiryIndex<'a> {
     pub(crate) fn delete(&mut self, entry: &Entry) {
         self.writes.delete(entry.row(Queue::Expired));
         self.progress.expired_from = entry.expires_at;
+        if !account::is_active(self.view, entry.account.as_str()) {
+            self.push(Queue::Parked, &Entry { expires_at: 0, ..entry.clone() });
+            return;
+        }
+
         self.writes.delete(tables::issued_rows(&entry.account, &entry.authority_id).bytes(&entry.serial));
         self.note_deletion(&entry.account, &entry.authority_id, entry.expires_at);
+    }
+
+    /// Parked entries of an account that is active again. Reads one row for each account that is not.
+    pub(crate) fn resumed(&self, limit: usize) -> Vec<Entry> {
+        let mut from = Vec::new();
+        while let Some(row) = self.view.scan(Queue::Parked.rows().as_bytes(), &from, 1).pop() {
+            let owner = Entry::of_index_row(&row).account;
+            let rows = Queue::Parked.rows().number(0).text(owner.as_str());
+            if account::is_active(self.view, owner.as_str()) {
+                return self.view.scan(rows.as_bytes(), &[], limit).iter().map(Entry::of_index_row).collect();
+            }
+            from = rows.number(u64::MAX).into();
+        }
+        Vec::new()
+    }
+
+    /// Returns a parked entry to the expired ones, unless its authority has been deleted.
+    pub(crate) fn unpark(&mut self, entry: &Entry) {
+        self.writes.delete(entry.row(Queue::Parked));
+        let row = tables::issued_rows(&entry.account, &entry.authority_id).bytes(&entry.serial);
+        if let Some(issued) = get_message::<IssuedRecord>(self.view, row.as_bytes()) {
+            self.push(Queue::Expired, &Entry::new(&entry.account, &entry.authority_id, &entry.serial, &issued));
+        }
     }
 
     /// Records that an authority has deleted a certificate with this expiry.
@@ -194,6 +228,7 @@ impl<'a> ExpiryIndex<'a> {
         let from = match queue {
             Queue::Valid => &mut self.progress.valid_from,
             Queue::Expired => &mut self.progress.expired_from,
+            Queue::Parked => return,
         };
         *from = entry.expires_at.min(*from);
     }

@@ -9,6 +9,7 @@ mod audit_report;
 mod authority;
 mod authority_arn;
 mod authority_event;
+pub mod dependents;
 mod error;
 mod expiry;
 mod expiry_index;
@@ -17,6 +18,7 @@ mod inner_calls;
 mod limits;
 pub mod merge;
 mod operations;
+mod policy_reset;
 mod rates;
 mod replica_authority;
 mod replica_comparison;
@@ -36,6 +38,7 @@ mod validity;
 pub use audit_report::Buckets;
 pub use authority::{Authority, Revocation};
 pub use error::{NAMES_NOT_PERMITTED, PcaError};
+pub use policy_reset::reset_policy;
 pub use service::AcmPca;
 pub use sharing::is_shareable;
 
@@ -70,12 +73,9 @@ impl Service for AcmPca {
 
     fn jobs(self: &Arc<Self>, jobs: &mut Jobs) {
         jobs.mark_irreversible::<tables::state::RemoveAuthorityCommand>();
-        let authority = |command: SendReplicaCommand| (command.account, command.authority_id);
+        let authority = |command: SendReplicaCommand| command.authority_id;
         jobs.add_replication(self.clone(), authority, AcmPca::send_replica);
-        let authority = |command: ReportReplicaCommand| {
-            let note = command.note.unwrap_or_default();
-            (note.account, note.authority_id)
-        };
+        let authority = |command: ReportReplicaCommand| command.note.unwrap_or_default().authority_id;
         jobs.add_replication(self.clone(), authority, AcmPca::report_replica);
         jobs.accept(self.clone(), AcmPca::accept_examination);
         jobs.accept(self.clone(), AcmPca::accept_replica);

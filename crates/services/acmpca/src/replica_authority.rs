@@ -21,6 +21,7 @@ use proto::acmpca::v1::{
 };
 use state_machine::{
     AccountId, Applied, Command, Refusal, Region, Timestamp, View, Writes, cluster, due, feature_level, kind,
+    stored_bytes,
 };
 use std::sync::Arc;
 
@@ -141,11 +142,9 @@ impl Command for ExamineRegionCommand {
         let exists = tables::find_by_id_or_key_hash(view, self.authority_id.as_bytes()).is_some();
         let authority = tables::authority(view, &account, &self.authority_id);
         let has_level = feature_level::of(view) >= feature_level::COMPARED_REGIONS;
+        let is_full = tables::is_full(view, &account) || stored_bytes::is_full(view, &account);
         let status = authority.filter(|_| has_level).map(|authority| authority.status);
-        Ok(Applied {
-            writes: Writes::new(),
-            reply: ExamineRegionReply { exists, status, is_full: tables::is_full(view, &account) },
-        })
+        Ok(Applied { writes: Writes::new(), reply: ExamineRegionReply { exists, status, is_full } })
     }
 }
 

@@ -7,12 +7,12 @@ use crate::{Authority, PcaError, sharing, tables, template_arn};
 use access::policy::PolicyKind;
 use access::{CallerKind, Denied, ResourcePolicy};
 use audit_record::Recorder;
-use futures::lock::Mutex;
+use fair_share::Pool;
 use kms::Kms;
 use operation::{Call, Conditions, Host, Meter, Permit, Regions, Resource, one, tag};
 use pki::Unsigned;
 use proto::acmpca::v1::ActionType;
-use state_machine::{Command, Region, View};
+use state_machine::{AccountId, Command, Region, View};
 use std::sync::Arc;
 
 /// The name of the service in KMS's records and in ARNs.
@@ -30,7 +30,7 @@ pub struct AcmPca {
     /// See [`Self::with_retention_days`].
     pub(crate) retention_days: Arc<dyn Fn() -> Option<u64> + Send + Sync>,
     /// Locked while an audit report is in memory.
-    pub(crate) reporting: Arc<Mutex<()>>,
+    pub(crate) reporting: Pool<AccountId>,
     /// See [`Self::for_permitted_user`].
     is_user_permitted: bool,
 }
@@ -42,7 +42,7 @@ impl AcmPca {
         let buckets = Arc::new(NoBuckets);
         let meter = Arc::new(());
         let retention_days = Arc::new(|| None);
-        let reporting = Arc::default();
+        let reporting = Pool::new(1);
         Self { host, kms, recorder, regions, buckets, meter, retention_days, reporting, is_user_permitted: false }
     }
 

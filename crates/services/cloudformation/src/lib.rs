@@ -26,6 +26,7 @@ use error::StackError;
 pub use provision::{Protection, StoredVersion};
 pub use runtime::{Runtime, Work};
 pub use service::CloudFormation;
+pub use tables::erase_stack_record;
 
 use operation::{Handlers, Jobs, Operations, Rate, Region, SealedRecords, Service};
 use state_machine::Machine;

@@ -7,7 +7,7 @@ use provision::Protection;
 use state_machine::{AccountId, RequestId, Timestamp, View};
 use std::time::Duration;
 
-/// The kinds of work whose concurrency is limited per account.
+/// The kinds of work that have a pool of threads each.
 #[derive(Debug, Clone, Copy, PartialEq, Eq, PartialOrd, Ord)]
 pub enum Work {
     /// Evaluating the template of a call.

@@ -8,8 +8,8 @@ use prost::Message as _;
 use proto::Enumeration as _;
 use proto::cloudformation::v1::StackStatus;
 use state_machine::{
-    AccountId, Applied, Command, Key, KeyReader, Partition, Refusal, Region, RequestId, SealedRows, Table, Timestamp,
-    View, Writes, deduplication, due, feature_level, get_message, kind, scan_lazily,
+    AccountId, Applied, Command, Key, KeyReader, Partition, Purpose, Refusal, Region, RequestId, SealedRows, Table,
+    Timestamp, View, Writes, deduplication, due, feature_level, get_message, kind, scan_lazily,
 };
 
 /// The messages on disk.
@@ -116,6 +116,17 @@ impl Command for PutStackCommand {
     const LEVEL: u32 = feature_level::STACKS;
     type Reply = PutStackReply;
 
+    /// Deletions and rollbacks add events, of which a stack keeps a limited number.
+    fn purpose(&self, _view: &dyn View) -> Purpose {
+        let record = self.stack.as_ref().expect("a command has its stack");
+        let is_cancelled = record.operation.as_ref().is_some_and(|operation| !operation.cancellation.is_empty());
+        let undoes = matches!(
+            record.state(),
+            StackStatus::DeleteInProgress | StackStatus::RollbackInProgress | StackStatus::UpdateRollbackInProgress
+        );
+        Purpose::withdrawal_if(undoes || (is_cancelled && record.is_running()))
+    }
+
     fn apply(self, at: Timestamp, view: &dyn View) -> Result<Applied<PutStackReply>, Refusal> {
         let account = self.account.parse().expect("a command names an account");
         let mut record = self.stack.expect("a command has its stack");
@@ -209,6 +220,13 @@ impl Command for ForgetStackCommand {
         due::cancel(&mut writes, Timestamp::from_millis(self.due_at), &self);
         Ok(writes.into())
     }
+}
+
+/// Deletes the record of a closed account's stack, and lets the outcome of an interrupted step expire.
+pub fn erase_stack_record(view: &dyn View, writes: &mut Writes, at: Timestamp, row: &[u8]) {
+    let record: StackRecord = get_message(view, row).unwrap_or_default();
+    deduplication::move_pin(view, writes, at, record.step_id(), None);
+    writes.delete(row);
 }
 
 #[cfg(test)]

@@ -15,7 +15,7 @@ use audit_trail::{Backlog, FoundRecord, Signed, TrailName};
 use crypto::{KeyPairSpec, Message, Sha, SignatureScheme, sha256};
 use futures::FutureExt as _;
 use state_machine::{AccountId, Applied, Command, Refusal, Region, RequestId, Timestamp, View, Writes, cluster, kind};
-use std::collections::BTreeMap;
+use std::collections::{BTreeMap, BTreeSet};
 use std::fmt::Display;
 use std::panic::AssertUnwindSafe;
 
@@ -34,24 +34,31 @@ pub struct Undelivered {
 }
 
 impl CloudTrail {
-    /// Delivers every trail that is due. `clock` is the node's clock. The leader calls this about once per second.
-    pub async fn deliver(&self, region: &Region, clock: Timestamp) -> Vec<Undelivered> {
+    /// The accounts that have a trail to deliver. `clock` is the node's clock. The leader calls this about once per second.
+    pub fn accounts_to_deliver(&self, clock: Timestamp) -> BTreeSet<AccountId> {
+        let view = self.host.replica.local();
+        let now = cluster::time(&*view, clock).as_millis();
+        let trails = tables::all_trails(&*view).into_iter();
+        trails.filter(|(account, trail)| is_due(&*view, account, trail, now)).map(|(account, _)| account).collect()
+    }
+
+    /// Delivers the trails of an account that are due.
+    pub async fn deliver(&self, region: &Region, account: &AccountId, clock: Timestamp) -> Vec<Undelivered> {
         let (due, now) = {
             let view = self.host.replica.local();
             let now = cluster::time(&*view, clock).as_millis();
-            let is_due = |(account, trail): &(AccountId, TrailRecord)| {
-                due_at(trail, &tables::delivery(&*view, account, &trail.name)).is_some_and(|due| due <= now)
-            };
-            (tables::all_trails(&*view).into_iter().filter(is_due).collect::<Vec<_>>(), now)
+            let mut trails = tables::trails(&*view, account);
+            trails.retain(|trail| is_due(&*view, account, trail, now));
+            (trails, now)
         };
 
         let mut failed = Vec::new();
-        for (account, trail) in due {
-            let destination = Destination { account: &account, region, trail: &trail };
-            // A panic must not stop the trails of other accounts. The panic hook counts it and logs its location.
+        for trail in due {
+            let destination = Destination { account, region, trail: &trail };
+            // A panic must not stop the other trails. The panic hook counts it and logs its location.
             let delivered = AssertUnwindSafe(self.deliver_trail(&destination, now)).catch_unwind().await;
             if let Err(cause) = delivered.unwrap_or_else(|_| Err("it panicked".to_owned())) {
-                failed.push(Undelivered { account, trail: trail.name, cause });
+                failed.push(Undelivered { account: account.clone(), trail: trail.name, cause });
             }
         }
         failed
@@ -256,6 +263,10 @@ fn end_digest_chain(delivery: &mut DeliveryRecord) {
 
 fn error_message(cause: impl Display) -> String {
     cause.to_string()
+}
+
+fn is_due(view: &dyn View, account: &AccountId, trail: &TrailRecord, now: u64) -> bool {
+    due_at(trail, &tables::delivery(view, account, &trail.name)).is_some_and(|due| due <= now)
 }
 
 /// When a trail is delivered next, in the cluster's time; `None` if it is off and everything was delivered.

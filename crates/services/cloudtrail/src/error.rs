@@ -141,7 +141,7 @@ pub(crate) enum CloudTrailError {
     },
     /// The cluster did not commit the command.
     #[error(transparent)]
-    #[aws(transparent)]
+    #[aws(transparent, limit = "MaximumNumberOfTrailsExceededException")]
     NotProposed(#[from] ProposeError),
 }
 

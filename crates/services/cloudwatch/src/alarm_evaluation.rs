@@ -11,10 +11,12 @@ use crate::summary::Summary;
 use crate::tables::state::SetAlarmStateCommand;
 use crate::tables::{self, AlarmConfiguration, AlarmRecord};
 use access::quota::{self, Quota};
+use fair_share::Pool;
+use futures::future::try_join_all;
 use proto::Enumeration as _;
 use proto::cloudwatch::v1::{ComparisonOperator, StateValue, Statistic};
 use serde_json::json;
-use state_machine::{AccountId, MINUTE_MILLIS, RequestId, Timestamp, View};
+use state_machine::{AccountId, MINUTE_MILLIS, ProposeError, RequestId, Timestamp, View, account};
 use std::collections::BTreeMap;
 use std::future::poll_fn;
 use std::sync::{MutexGuard, PoisonError};
@@ -79,17 +81,41 @@ impl CloudWatch {
         let Some(round) = self.evaluated().begin(minute, configurations) else { return };
 
         let accounts = quota::uses(&*self.host.replica.local(), Quota::Alarms);
+        let turns = Pool::new(1);
+        let mut evaluations = Vec::new();
         for (account, _) in accounts {
-            for command in self.changes(&account, now, minute, round).await {
-                let id = RequestId(crypto::random_bytes());
-                if let Err(cause) = state_machine::propose(&*self.host.replica, id, vec![], command).await {
-                    tracing::warn!(%cause, "failed to change an alarm's state");
-                    // Forgets this round, so that the next run evaluates all alarms again.
-                    *self.evaluated() = EvaluationProgress::default();
-                    return;
-                }
-            }
+            evaluations.push(self.evaluate_account(&turns, account, now, minute, round));
         }
+        if let Err(cause) = try_join_all(evaluations).await {
+            tracing::warn!(%cause, "failed to change an alarm's state");
+            // Forgets this round, so that the next run evaluates all alarms again.
+            *self.evaluated() = EvaluationProgress::default();
+        }
+    }
+
+    /// Takes a turn for each change, because thousands of an account's alarms can change at once.
+    async fn evaluate_account(
+        &self,
+        turns: &Pool<AccountId>,
+        account: AccountId,
+        now: Timestamp,
+        minute: u64,
+        round: Round,
+    ) -> Result<(), ProposeError> {
+        let turn = turns.acquire(account.clone()).await;
+        if !account::is_active(&*self.host.replica.local(), account.as_str()) {
+            return Ok(());
+        }
+        let changes = self.changes(&account, now, minute, round).await;
+        drop(turn);
+
+        for command in changes {
+            let _turn = turns.acquire(account.clone()).await;
+            let id = RequestId(crypto::random_bytes());
+            // A rejection means that the alarm has been changed or deleted since.
+            let _ = state_machine::propose(&*self.host.replica, id, vec![], command).await?;
+        }
+        Ok(())
     }
 
     fn evaluated(&self) -> MutexGuard<'_, EvaluationProgress> {

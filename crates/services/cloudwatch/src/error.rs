@@ -88,7 +88,7 @@ pub(crate) enum CloudWatchError {
     },
     /// The cluster did not commit the command.
     #[error(transparent)]
-    #[aws(transparent)]
+    #[aws(transparent, limit = "LimitExceeded")]
     NotProposed(#[from] ProposeError),
 }
 

@@ -13,9 +13,10 @@ use crate::points;
 use crate::tables::state::{MetricPoints, Point, PutPointsCommand};
 use crate::tables::{self, FORMAT, HourRecord, MetricRecord};
 use prost::Message as _;
+use state_machine::account::{self, AccountState};
 use state_machine::{
     AccountId, Applied, Command, Key, MINUTE_MILLIS, Overlay, Refusal, Row, Timestamp, View, Write, Writes,
-    get_message, kind,
+    get_message, kind, stored_bytes,
 };
 use std::collections::BTreeMap;
 
@@ -27,6 +28,10 @@ impl Command for PutPointsCommand {
         // Groups the points by metric. Otherwise each of a call's thousand values would read and write its hour's row.
         let mut metrics: BTreeMap<(AccountId, Metric), Vec<Point>> = BTreeMap::new();
         for MetricPoints { account, metric, points } in self.metrics {
+            // Old sessions of a closed account can still make rejected calls.
+            if account::state(view, &account) == AccountState::Closed {
+                continue;
+            }
             let account = account.parse().expect("a command names an account");
             let metric = Metric::from_stored(&metric.expect("a command names its metrics"));
             metrics.entry((account, metric)).or_default().extend(points);
@@ -41,6 +46,12 @@ impl Command for PutPointsCommand {
 
         let mut bytes = 0;
         for ((account, metric), points) in metrics {
+            // Even a rejected call has a metric. An account without room keeps its metrics and their alarms, but gets no new one.
+            let is_full = self.is_measured && stored_bytes::is_full(view, &account);
+            if is_full && tables::metric(&tables, &account, &metric).is_none() {
+                continue;
+            }
+
             match add(&mut tables, at, &account, &metric, points) {
                 // A node's measurements are of many accounts. One that is at a limit must not fail the others.
                 Err(_) if self.is_measured => {}

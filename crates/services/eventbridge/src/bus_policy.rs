@@ -9,7 +9,9 @@ use crate::{EventBridge, EventsError, bus, tables};
 use access::policy::{PolicyKind, items};
 use operation::{AcceptedPolicy, Call, Conditions};
 use serde_json::{Value, json};
-use state_machine::{AccountId, Applied, Arn, Command, Refusal, Timestamp, View, Writes, access_version, kind};
+use state_machine::{
+    AccountId, Applied, Arn, Command, Purpose, Refusal, Timestamp, View, Writes, access_version, kind,
+};
 
 impl EventBridge {
     /// Returns the policy of a bus as it was given; `None` without one.
@@ -72,6 +74,10 @@ pub(crate) fn with_statements(policy: Option<String>, change: impl FnOnce(&mut V
 impl Command for SetBusPolicyCommand {
     const KIND: u32 = kind::EVENTBRIDGE + 14;
     type Reply = ();
+
+    fn purpose(&self, _view: &dyn View) -> Purpose {
+        Purpose::Withdrawal
+    }
 
     fn apply(self, _at: Timestamp, view: &dyn View) -> Result<Applied, Refusal> {
         let account: AccountId = self.account.parse().expect("a command names an account");

@@ -11,10 +11,12 @@ use crate::tables::state::{LogCallsCommand, NewEvent};
 use crate::tables::{self, CallsRecord, FORMAT};
 use crate::{EventBridge, bus, routing};
 use audit_trail::FoundRecord;
+use operation::AccountTask;
 use state_machine::event_log::EventRecord;
 use state_machine::{AccountId, Applied, Command, Refusal, Region, RequestId, Timestamp, View, Writes, cluster, kind};
 use std::collections::{BTreeMap, BTreeSet};
 use std::fmt::Display;
+use std::sync::Arc;
 use std::sync::atomic::Ordering;
 
 /// The detail type of calls.
@@ -27,11 +29,11 @@ pub(crate) fn is_read(record: &str) -> bool {
 }
 
 impl EventBridge {
-    /// Adds new calls that rules select to the event log. The leader calls it every second, and it scans once in
+    /// The tasks that add new calls to the event log, if rules select them. The leader asks every second, and gets them once in
     /// [`CALLS_SECONDS`].
-    pub(crate) async fn log_calls(&self) {
+    pub(crate) fn plan_call_events(self: &Arc<Self>) -> Vec<AccountTask> {
         if !self.seconds.fetch_add(1, Ordering::Relaxed).is_multiple_of(CALLS_SECONDS) {
-            return;
+            return Vec::new();
         }
 
         let (region, mut rules, accounts) = {
@@ -42,11 +44,17 @@ impl EventBridge {
             (cluster::region(&*view), rules, accounts)
         };
 
-        for account in accounts {
+        let task = |account: AccountId| {
             let rules = rules.remove(&account).unwrap_or_default();
-            if let Err(cause) = self.log_calls_of(&region, &account, &rules).await {
-                tracing::warn!(%account, cause, "failed to send API call events to rules");
-            }
+            let run = Box::pin(self.clone().log_calls(region.clone(), account.clone(), rules));
+            AccountTask { account, run }
+        };
+        accounts.into_iter().map(task).collect()
+    }
+
+    async fn log_calls(self: Arc<Self>, region: Region, account: AccountId, rules: Vec<RuleMatcher>) {
+        if let Err(cause) = self.log_calls_of(&region, &account, &rules).await {
+            tracing::warn!(%account, cause, "failed to send API call events to rules");
         }
     }
 

@@ -16,6 +16,7 @@ mod limits;
 mod listing;
 mod message;
 mod operations;
+mod policy_reset;
 mod routing;
 mod rule;
 mod schedule;
@@ -27,6 +28,7 @@ mod targets;
 #[cfg(test)]
 mod tests;
 
+pub use policy_reset::reset_policy;
 pub use service::EventBridge;
 pub use targets::{Message, Targets};
 
@@ -34,7 +36,7 @@ use error::EventsError;
 use operation::{Handlers, Jobs, Operations, Service};
 use state_machine::Machine;
 use std::sync::Arc;
-use tables::state::{DeliverEventsCommand, EmitScheduledEventCommand};
+use tables::state::EmitScheduledEventCommand;
 
 impl Service for EventBridge {
     const NAME: &'static str = "events";
@@ -52,10 +54,9 @@ impl Service for EventBridge {
     }
 
     fn jobs(self: &Arc<Self>, jobs: &mut Jobs) {
-        jobs.lead(self.clone(), |events| async move { events.log_calls().await });
+        jobs.lead_accounts(self.clone(), EventBridge::plan_call_events);
         jobs.lead(self.clone(), |events| async move { events.route().await });
-        let account = |command: DeliverEventsCommand| command.account;
-        jobs.add_delivery(self.clone(), account, EventBridge::deliver);
+        jobs.add_delivery(self.clone(), EventBridge::deliver);
         jobs.accept_without_replicas(self.clone(), EventBridge::accept_events);
         jobs.add_scheduled::<EmitScheduledEventCommand>();
     }

@@ -398,7 +398,7 @@ pub enum IamError {
     Crypto(#[from] CryptoError),
     /// The cluster did not commit the command.
     #[error(transparent)]
-    #[aws(transparent)]
+    #[aws(transparent, limit = "LimitExceeded")]
     Propose(#[from] ProposeError),
 }
 
@@ -414,6 +414,13 @@ impl IamError {
             Self::NoSuchPolicy { arn } => Self::NoSuchBoundary { arn },
             other => other,
         }
+    }
+}
+
+impl IamError {
+    /// The error for a caller who needs no permission, and is rejected nevertheless.
+    pub(crate) fn of_credential(denied: Denied) -> Self {
+        if denied == Denied::Credential { Self::CredentialGone } else { denied.into() }
     }
 }
 

@@ -9,7 +9,9 @@ use crate::user::{no_such_user, timestamp};
 use crate::{Iam, IamError, listing};
 use operation::{Call, Conditions, ResourceType};
 use proto::iam::v1::Group;
-use state_machine::{AccountId, Applied, Command, Refusal, Table, Timestamp, View, Writes, access_version, kind};
+use state_machine::{
+    AccountId, Applied, Command, Purpose, Refusal, Table, Timestamp, View, Writes, access_version, kind,
+};
 
 /// Whether a request adds or removes a member: a user of a group, or the role of an instance profile.
 #[derive(Clone, Copy, PartialEq, Eq)]
@@ -77,6 +79,11 @@ pub(crate) fn members<'a>(
 impl Command for SetMembershipCommand {
     const KIND: u32 = kind::IAM + 22;
     type Reply = ();
+
+    /// A group can have a Deny.
+    fn purpose(&self, _view: &dyn View) -> Purpose {
+        Purpose::Withdrawal
+    }
 
     fn apply(self, _at: Timestamp, view: &dyn View) -> Result<Applied, Refusal> {
         let account: AccountId = self.account.parse().expect("a command names an account");

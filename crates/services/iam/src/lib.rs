@@ -52,6 +52,7 @@ mod web_identity;
 
 pub use copy::{
     AccountAhead, AccountMerge, Copier, CopyError, CopyPosition, CopyProgress, LostIdentity, copies, held_accounts,
+    is_copied,
 };
 pub use error::IamError;
 pub use identities::Identities;
@@ -62,6 +63,7 @@ pub use operator::report_access_keys::ReportedAccessKey;
 pub use permission_rules::permits_more;
 pub use service::Iam;
 pub use tables::CredentialStatus;
+pub use tables::state::{MirrorAccountCommand, ResumeAccountCommand, SuspendAccountCommand};
 pub use unique_id::AccessKeyId;
 
 use operation::{Handlers, Jobs, Operations, SealedRecords, Service};

@@ -81,6 +81,9 @@ pub(crate) const MFA_WAIT_MILLIS: u64 = 30_000;
 /// The longest wait after a wrong code, in milliseconds. It allows about 35 guesses a day. There are a million codes.
 pub(crate) const MFA_WAIT_MILLIS_MAX: u64 = 60 * 60 * 1_000;
 
+/// Calls that wait for identity providers, which the accounts share: half of the unsigned calls that a node runs by default.
+pub(crate) const PROVIDER_CALLS_MAX: usize = 64;
+
 /// Default number of entries on a page.
 pub(crate) const PAGE_DEFAULT: usize = 100;
 

@@ -7,7 +7,9 @@ use crate::user::timestamp;
 use crate::{Iam, IamError, aws_managed, tags};
 use operation::{Call, Conditions, Permit, Resource, ResourceArn, ResourceType, tag};
 use proto::iam::v1::{self as api, PolicyUsageType};
-use state_machine::{AccountId, Applied, Arn, Command, Refusal, Table, Timestamp, View, Writes, access_version, kind};
+use state_machine::{
+    AccountId, Applied, Arn, Command, Purpose, Refusal, Table, Timestamp, View, Writes, access_version, kind,
+};
 use std::borrow::Cow;
 
 pub(crate) use crate::tables::state::change_policy_command::Change;
@@ -144,6 +146,10 @@ impl Iam {
 impl Command for ChangePolicyCommand {
     const KIND: u32 = kind::IAM + 52;
     type Reply = ();
+
+    fn purpose(&self, _view: &dyn View) -> Purpose {
+        Purpose::withdrawal_if(!matches!(self.change, Some(Change::Tag(_))))
+    }
 
     fn apply(self, _at: Timestamp, view: &dyn View) -> Result<Applied, Refusal> {
         let account: AccountId = self.account.parse().expect("a command names an account");

@@ -9,7 +9,8 @@ use crate::{Iam, IamError, mfa_device};
 use crypto::time_step;
 use operation::{Call, ServiceError as _};
 use state_machine::{
-    AccessVersion, AccountId, Applied, Command, Refusal, Timestamp, View, Writes, access_version, cluster, kind,
+    AccessVersion, AccountId, Applied, Command, Purpose, Refusal, Timestamp, View, Writes, access_version, cluster,
+    kind,
 };
 
 const INCOMPLETE: &str =
@@ -111,6 +112,10 @@ impl MfaUseRecord {
 impl Command for UseMfaCodeCommand {
     const KIND: u32 = kind::IAM + 35;
     type Reply = UsedMfaCode;
+
+    fn purpose(&self, _view: &dyn View) -> Purpose {
+        Purpose::Upkeep
+    }
 
     fn apply(self, at: Timestamp, view: &dyn View) -> Result<Applied<UsedMfaCode>, Refusal> {
         let account: AccountId = self.account.parse().expect("a command names an account");

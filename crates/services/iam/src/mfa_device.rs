@@ -12,7 +12,7 @@ use crypto::{RecordOwner, time_step};
 use operation::{Call, Conditions, Permit, Resource, ResourceArn, ResourceType, SealedRecords, tag};
 use prost::Message as _;
 use state_machine::{
-    AccountId, Applied, Command, Key, KeyReader, Refusal, Region, SealedRows, Table, Timestamp, View, Writes,
+    AccountId, Applied, Command, Key, KeyReader, Purpose, Refusal, Region, SealedRows, Table, Timestamp, View, Writes,
     get_message, kind, scan_all, table_size,
 };
 
@@ -184,6 +184,10 @@ fn drift(step: u64, now: u64) -> i32 {
 impl Command for SyncMfaDeviceCommand {
     const KIND: u32 = kind::IAM + 31;
     type Reply = ();
+
+    fn purpose(&self, _view: &dyn View) -> Purpose {
+        Purpose::Upkeep
+    }
 
     fn apply(self, at: Timestamp, view: &dyn View) -> Result<Applied, Refusal> {
         let account: AccountId = self.account.parse().expect("a command names an account");

@@ -7,6 +7,7 @@ use crate::limits::{CONTEXT_VALUE_COST, PAGE_DEFAULT, SIMULATED_BYTES_MAX, SIMUL
 use crate::listing::{Page, PageRequest};
 use crate::policy_source::entity_name;
 use crate::{Iam, IamError};
+use access::organization::{Organizations, Parties};
 use access::policy::{
     Decision, Denial, Effect, Keys, Layer, Policies, Policy, PolicyKind, Position, Principal, PrincipalKind, Request,
     StatementResult, explain,
@@ -58,6 +59,7 @@ pub(crate) struct SimulationInput {
     pub boundary: Option<Source>,
     /// Service control policies, one list per level of the organization.
     pub service_control: Vec<Vec<Source>>,
+    pub organizations: Organizations,
 }
 
 /// Parses the documents in a request's list. `member` is the list's name.
@@ -228,15 +230,19 @@ struct Simulation<'a> {
 /// The condition keys in the request.
 struct SimulatedKeys<'a> {
     simulation: &'a Simulation<'a>,
+    parties: Parties<'a>,
     /// Keys that a policy looked up, and that neither the request nor the principal has.
     missing: RefCell<BTreeSet<String>>,
 }
 
 impl Keys for SimulatedKeys<'_> {
-    /// The engine gets here only for a key that `replaced` has no value for, so the key is noted as missing.
+    /// The engine gets here only for a key that `replaced` has no value for. It is missing, unless it is about an organization.
     fn get(&self, key: &str) -> Option<Vec<String>> {
-        self.missing.borrow_mut().insert(key.to_owned());
-        None
+        let values = self.simulation.simulated.organizations.condition(self.parties, key);
+        if values.is_none() {
+            self.missing.borrow_mut().insert(key.to_owned());
+        }
+        values
     }
 
     /// The request's context entries, which override the values of the principal and the resource.
@@ -317,16 +323,13 @@ impl<'a> Simulation<'a> {
     }
 
     fn evaluate(&self, action: &str, resource: &str) -> Evaluation {
-        let keys = SimulatedKeys { simulation: self, missing: RefCell::default() };
         let arn: Option<Arn> = resource.parse().ok();
         let account = arn.as_ref().map(Arn::account).filter(|account| account.parse::<AccountId>().is_ok());
-        let request = Request {
-            principal: &self.simulated.actor.principal(),
-            action,
-            resource,
-            resource_account: account.unwrap_or(&self.owner),
-            keys: &keys,
-        };
+        let resource_account = account.unwrap_or(&self.owner);
+        let principal = self.simulated.actor.principal();
+        let parties = Parties { principal: Some(principal.account), resource: Some(resource_account), source: None };
+        let keys = SimulatedKeys { simulation: self, parties, missing: RefCell::default() };
+        let request = Request { principal: &principal, action, resource, resource_account, keys: &keys };
         let policies = Policies {
             identity: &self.identity,
             boundary: self.simulated.boundary.as_ref().map(|source| &*source.policy),

@@ -15,7 +15,7 @@ use crate::{IamError, Identities};
 use access::{Ancestor, Caller, CallerKind, Origin, Revocable, SignIn};
 use prost::Message as _;
 use state_machine::{
-    AccountId, Applied, Command, Key, Refusal, Table, Timestamp, View, Writes, access_version, feature_level,
+    AccountId, Applied, Command, Key, Purpose, Refusal, Table, Timestamp, View, Writes, access_version, feature_level,
     get_message, kind, scan_all,
 };
 
@@ -193,6 +193,10 @@ impl Command for RevokeSessionsCommand {
     const KIND: u32 = kind::IAM + 66;
     const LEVEL: u32 = feature_level::SINGLE_SIGN_ON;
     type Reply = ();
+
+    fn purpose(&self, _view: &dyn View) -> Purpose {
+        Purpose::Withdrawal
+    }
 
     fn apply(self, at: Timestamp, view: &dyn View) -> Result<Applied, Refusal> {
         let account: AccountId = self.account.parse().expect("a command names an account");

@@ -1,10 +1,12 @@
 //! The service and its dependencies.
 
 use crate::error::IamError;
+use crate::limits::PROVIDER_CALLS_MAX;
 use crate::{Identities, IdentityProviders};
 use access::credential_stands;
+use fair_share::{Place, Pool};
 use operation::{Call, Conditions, Host, Permit, Regions, Resource, ResourceArn};
-use state_machine::{Command, Region, View};
+use state_machine::{AccountId, Command, Region, View};
 use std::sync::{Arc, OnceLock};
 
 /// Accounts, identities and their policies, and temporary credentials.
@@ -13,6 +15,8 @@ pub struct Iam {
     /// The directory that `host` uses for authorization.
     pub(crate) identities: Arc<Identities>,
     pub(crate) identity_providers: Arc<dyn IdentityProviders>,
+    /// The calls that may wait for an identity provider, by the provider's account.
+    provider_calls: Pool<AccountId>,
     /// The Region of the home cluster, if this cluster has a copy of its identities.
     pub(crate) home: Option<Region>,
     /// Empty until the node's services run.
@@ -22,7 +26,14 @@ pub struct Iam {
 impl Iam {
     /// The service on `host`, with the callers in `identities`.
     pub fn new(host: Host, identities: Arc<Identities>, identity_providers: Arc<dyn IdentityProviders>) -> Self {
-        Self { host, identities, identity_providers, home: None, regions: OnceLock::new() }
+        let provider_calls = Pool::elastic(PROVIDER_CALLS_MAX);
+        Self { host, identities, identity_providers, provider_calls, home: None, regions: OnceLock::new() }
+    }
+
+    /// A place for a call to an identity provider of this account. It does not wait: unsigned calls of all accounts share their slots
+    /// in the gateway, which the callers of one provider that hangs must not fill.
+    pub(crate) fn provider_call(&self, account: &AccountId) -> Result<Place<AccountId>, IamError> {
+        self.provider_calls.try_acquire(account.clone()).ok_or(IamError::ProviderUnreachable)
     }
 
     /// The same service in a cluster that copies its identities from the Region `home`, if given. It rejects changes to them,
@@ -95,7 +106,7 @@ impl Iam {
     /// [`IamError::CredentialGone`], [`IamError::Propose`]
     pub async fn check_credential(&self, call: &Call) -> Result<(), IamError> {
         let view = self.host.read().await?;
-        credential_stands(&*self.identities, &*view, &call.caller).map_err(|_| IamError::CredentialGone)?;
+        credential_stands(&*self.identities, &*view, &call.caller).map_err(IamError::of_credential)?;
         Ok(())
     }
 

@@ -16,16 +16,17 @@ pub(crate) mod state {
 }
 
 pub(crate) use state::{
-    AccessKeyRecord, AccountRecord, ChangeEntityCommand, ChangePolicyCommand, CreateCredentialCommand,
-    CreateEntityCommand, CreatePolicyCommand, CreatePolicyVersionCommand, CreatedCredential, CreatedPolicyVersion,
-    CredentialKind, CredentialRecord, DeleteCredentialCommand, DeleteEntityCommand, DeletePolicyCommand, EntityRecord,
-    EntityRef, GroupRecord, InstanceProfileRecord, LastUse, LastUseRecord, MfaDeviceRecord, PolicyRecord, PolicySet,
+    AccessKeyRecord, ChangeEntityCommand, ChangePolicyCommand, CreateCredentialCommand, CreateEntityCommand,
+    CreatePolicyCommand, CreatePolicyVersionCommand, CreatedCredential, CreatedPolicyVersion, CredentialKind,
+    CredentialRecord, DeleteCredentialCommand, DeleteEntityCommand, DeletePolicyCommand, EntityRecord, EntityRef,
+    GroupRecord, InstanceProfileRecord, LastUse, LastUseRecord, MfaDeviceRecord, PolicyRecord, PolicySet,
     PolicyVersion, ProviderRecord, RecordUsesCommand, RenameUserCommand, RoleRecord, SessionClaims, SessionKind,
     SetCredentialStatusCommand, SetMembershipCommand, SetQuotaCommand, SetQuotaProfileCommand, TagKeyList, TagList,
     UserRecord,
 };
 
 pub(crate) use access::Tag;
+pub(crate) use state_machine::account::AccountRecord;
 
 pub use state::CredentialStatus;
 
@@ -299,7 +300,7 @@ mod tests {
 
     #[test]
     fn record_format_1_is_pinned() {
-        let account = AccountRecord { format: FORMAT, created_at: 1_700_000_000_000 };
+        let account = AccountRecord { format: FORMAT, created_at: 1_700_000_000_000, ..Default::default() };
         assert_eq!(hex::encode(account.encode_to_vec()), "08011080d095ffbc31");
         let key = AccessKeyRecord { format: FORMAT, account: "000000000000".to_owned() };
         assert_eq!(hex::encode(key.encode_to_vec()), "0801120c303030303030303030303030");

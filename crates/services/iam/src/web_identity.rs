@@ -148,6 +148,7 @@ impl WebUser<'_> {
 /// Gives every denial the same message, whichever action was denied.
 fn mask_denial(error: IamError) -> IamError {
     match error {
+        IamError::Denied(access::Denied::Suspended { .. }) => error,
         IamError::Denied(_) => {
             IamError::NotForCaller { reason: "Not authorized to perform sts:AssumeRoleWithWebIdentity" }
         }

@@ -20,14 +20,14 @@ pub(crate) fn register(kms: &Arc<Kms>, jobs: &mut Jobs) {
     jobs.mark_irreversible::<tables::state::ExpireKeyMaterialCommand>();
 
     // Changes of multi-Region keys that are sent to other Regions.
-    let key = |command: ReportReplicaDeletionCommand| (command.account, command.key_id);
+    let key = |command: ReportReplicaDeletionCommand| command.key_id;
     jobs.add_replication(kms.clone(), key, replica_deletion::prepare);
-    let key = |command: SynchronizeKeyCommand| (command.account, command.key_id);
+    let key = |command: SynchronizeKeyCommand| command.key_id;
     jobs.add_replication(kms.clone(), key, synchronization::prepare);
 
     // Both run once per second: the first on every node, the second on the leader.
     jobs.repeat(kms.clone(), |kms| async move { kms.record_uses().await });
-    jobs.lead(kms.clone(), store_health::check);
+    jobs.lead_accounts(kms.clone(), store_health::plan);
 
     // Commands from other Regions. Those with `Ok(command)` need no preparation.
     jobs.accept(kms.clone(), synchronization::accept);
@@ -36,7 +36,7 @@ pub(crate) fn register(kms: &Arc<Kms>, jobs: &mut Jobs) {
     jobs.count_unsent(synchronization::unsent);
 
     // After a Region has lost writes, related keys compare their material and exchange what is missing.
-    let key = |command: OfferMaterialCommand| (command.account, command.key_id);
+    let key = |command: OfferMaterialCommand| command.key_id;
     jobs.add_replication(kms.clone(), key, material_exchange::prepare);
     jobs.accept(kms.clone(), material_exchange::accept);
     jobs.accept(kms.clone(), material_exchange::accept_comparison);

@@ -64,6 +64,7 @@ impl Command for DeleteKeyCommand {
             let grants = record.grants - deleted;
             tables::put_key(&mut writes, &account, &KeyRecord { grants, ..record.clone() });
             access_version::raise(view, &mut writes, &account);
+            due::mark_begun(view, &mut writes, due_at, &self);
             return Ok(writes.into());
         }
 

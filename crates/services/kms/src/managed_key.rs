@@ -12,7 +12,9 @@ use crate::tables::state::{CreateManagedKeyCommand, CreateManagedKeyReply};
 use crate::tables::{self, AliasRecord, FORMAT, KeyRecord, KeyState, Rotation};
 use crate::{Kms, KmsError};
 use operation::{Call, Permit};
-use state_machine::{AccountId, Applied, Arn, Command, DAY_MILLIS, Refusal, Region, Timestamp, View, Writes, kind};
+use state_machine::{
+    AccountId, Applied, Arn, Command, DAY_MILLIS, Purpose, Refusal, Region, Timestamp, View, Writes, kind,
+};
 
 /// A service that has an AWS managed key. Services of AWS that Lockstep does not have are here, too, because programs look up their
 /// aliases.
@@ -158,6 +160,10 @@ impl Kms {
 impl Command for CreateManagedKeyCommand {
     const KIND: u32 = kind::KMS + 1;
     type Reply = CreateManagedKeyReply;
+
+    fn purpose(&self, _view: &dyn View) -> Purpose {
+        Purpose::Upkeep
+    }
 
     fn apply(self, at: Timestamp, view: &dyn View) -> Result<Applied<CreateManagedKeyReply>, Refusal> {
         let account = self.account.parse().expect("a command names an account");

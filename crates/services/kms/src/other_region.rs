@@ -7,7 +7,9 @@ use crate::tables::state::{ExamineReplicaCommand, ExamineReplicaReply};
 use crate::{Kms, KmsError, multi_region, tables};
 use access::quota::{self, Quota};
 use operation::{Call, NoRegion, RegionResponse, ServiceError as _, apply_in};
-use state_machine::{Applied, Command, Partition, Refusal, Region, Timestamp, Unavailable, View, Writes, kind};
+use state_machine::{
+    Applied, Command, Partition, Refusal, Region, Timestamp, Unavailable, View, Writes, kind, stored_bytes,
+};
 
 impl Kms {
     /// Applies a command in another Region.
@@ -72,7 +74,8 @@ impl Command for ExamineReplicaCommand {
                 .collect(),
             key: tables::key(view, &account, &self.key_id),
             aliases: tables::aliases_of(view, &account, &self.key_id),
-            is_full: quota::used(view, &account, Quota::KmsKeys) >= quota::limit(view, &account, Quota::KmsKeys),
+            is_full: quota::used(view, &account, Quota::KmsKeys) >= quota::limit(view, &account, Quota::KmsKeys)
+                || stored_bytes::is_full(view, &account),
         };
         Ok(Applied { writes: Writes::new(), reply })
     }

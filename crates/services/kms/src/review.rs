@@ -14,7 +14,7 @@ use state_machine::{View, scan_all};
 use std::collections::{BTreeMap, BTreeSet};
 
 /// The actions that reveal a plaintext or act in the key's name.
-const SECRET_USES: [&str; 6] =
+pub(crate) const SECRET_USES: [&str; 6] =
     ["kms:Decrypt", "kms:ReEncryptFrom", "kms:Sign", "kms:GenerateMac", "kms:DeriveSharedSecret", "kms:Decapsulate"];
 
 /// The condition keys that depend on the key alone.
@@ -50,7 +50,7 @@ impl Kms {
         let key = self.checked_key(view, call, "kms:DescribeKey", &KeyName::parse(key_id, call)?, Conditions::NONE)?;
         let actions =
             SECRET_USES.into_iter().filter(|action| usage_of(action.trim_start_matches("kms:")) == key.kind().usage);
-        let uses = actions.map(|action| self.review_use(view, call, &key, action, None)).collect();
+        let uses = actions.map(|action| Self::review_use(view, call, &key, action, None)).collect();
         Ok(Target::new(key.arn.clone(), uses))
     }
 
@@ -71,7 +71,7 @@ impl Kms {
             }
 
             let mut add = |action: &'static str, via: Option<String>| {
-                let mut check = self.review_use(view, call, &key, action, Some(&stored.context));
+                let mut check = Self::review_use(view, call, &key, action, Some(&stored.context));
                 check.is_main = via.is_some() && current.contains(key_id);
                 check.fix("aws:ViaAWSService", one(via.is_some()));
                 if !current.contains(key_id) {
@@ -91,8 +91,7 @@ impl Kms {
     }
 
     /// `context` is `None` if the caller chooses it.
-    fn review_use(
-        &self,
+    pub(crate) fn review_use(
         view: &dyn View,
         call: &Call,
         key: &Key,

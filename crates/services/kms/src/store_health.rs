@@ -6,40 +6,42 @@ use crate::key_stores::StoreRequest;
 use crate::limits::STORE_HEALTH_SECONDS;
 use crate::tables::{self, KeyStoreRecord, KeyStoreState};
 use futures::future::join_all;
-use operation::Call;
+use operation::{AccountTask, Call};
 use state_machine::{AccountId, View as _, cluster};
+use std::collections::BTreeMap;
 use std::sync::Arc;
 use std::sync::atomic::Ordering;
 
 /// Runs once per second on the leader.
-pub(crate) async fn check(kms: Arc<Kms>) {
+pub(crate) fn plan(kms: &Arc<Kms>) -> Vec<AccountTask> {
     // `seconds_as_leader` counts these calls, so that only one per interval polls.
     if !kms.seconds_as_leader.fetch_add(1, Ordering::Relaxed).is_multiple_of(STORE_HEALTH_SECONDS) {
-        return;
+        return Vec::new();
     }
 
-    let (region, now, stores) = {
-        let view = kms.host.replica.local();
-        let mut stores = tables::all_key_stores(&*view);
+    let mut by_account: BTreeMap<AccountId, Vec<KeyStoreRecord>> = BTreeMap::new();
+    for (account, store) in tables::all_key_stores(&*kms.host.replica.local()) {
         // Only external key stores have a proxy.
-        stores.retain(|(_, store)| store.proxy.is_some() && store.state() == KeyStoreState::Connected);
-        if stores.is_empty() {
-            return;
+        if store.proxy.is_some() && store.state() == KeyStoreState::Connected {
+            by_account.entry(account).or_default().push(store);
         }
-        (cluster::region(&*view), view.applied_at(), stores)
-    };
+    }
 
-    let kms = &kms;
-    let region = &region;
-    let poll = |(account, record): (AccountId, KeyStoreRecord)| async move {
-        kms.measure_credential(&account, &record, now);
-        let store = record.to_key_store(&account);
-        let call = Call::by_service("kms", region, account, now);
-        let request = StoreRequest { store: &store, call: &call, operation: "KmsHealthCheck", key: None };
-        // The client logs failures.
-        let _ = kms.stores.check(&request).await;
+    let task = |(account, stores): (AccountId, Vec<KeyStoreRecord>)| {
+        let polls = join_all(stores.into_iter().map(|store| poll(kms.clone(), account.clone(), store)));
+        AccountTask { account, run: Box::pin(async move { drop(polls.await) }) }
     };
+    by_account.into_iter().map(task).collect()
+}
 
-    // Poll concurrently, so that unresponsive proxies delay the leader's other work by only one timeout.
-    join_all(stores.into_iter().map(poll)).await;
+async fn poll(kms: Arc<Kms>, account: AccountId, record: KeyStoreRecord) {
+    let region = cluster::region(&*kms.host.replica.local());
+    let now = kms.host.replica.local().applied_at();
+    kms.measure_credential(&account, &record, now);
+
+    let store = record.to_key_store(&account);
+    let call = Call::by_service("kms", &region, account, now);
+    let request = StoreRequest { store: &store, call: &call, operation: "KmsHealthCheck", key: None };
+    // The client logs failures.
+    let _ = kms.stores.check(&request).await;
 }

@@ -70,7 +70,8 @@ mod tests {
             test.run(update_custom_key_store::run, change).expect("changed");
 
             // Exactly one of these calls polls the store and measures the age.
-            (0..STORE_HEALTH_SECONDS).for_each(|_| block_on(store_health::check(test.service())));
+            let tasks = (0..STORE_HEALTH_SECONDS).flat_map(|_| store_health::plan(&test.service()));
+            tasks.for_each(|task| block_on(task.run));
             assert_eq!(test.samples(), [format!("XksProxyCredentialAge CustomKeyStoreId={store} {age}")]);
         }
     }

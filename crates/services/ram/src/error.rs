@@ -127,7 +127,7 @@ pub(crate) enum RamError {
     },
     /// The cluster did not commit the command.
     #[error(transparent)]
-    #[aws(transparent)]
+    #[aws(transparent, limit = "ResourceShareLimitExceededException")]
     NotProposed(#[from] ProposeError),
 }
 

@@ -11,7 +11,7 @@ use access::{Denied, ResourcePolicy};
 use operation::{Call, Conditions, Permit, Resource, ResourceArn, ResourceType, one};
 use proto::ram::v1::{ResourceShareInvitation, ResourceShareInvitationStatus};
 use proto::timestamp;
-use state_machine::{AccountId, Applied, Arn, Command, Refusal, Region, Timestamp, View, Writes, due, kind};
+use state_machine::{AccountId, Applied, Arn, Command, Purpose, Refusal, Region, Timestamp, View, Writes, due, kind};
 
 /// What the invited account does with an invitation.
 #[derive(Clone, Copy, PartialEq, Eq)]
@@ -171,6 +171,10 @@ fn with_invitation_closed(
 impl Command for AnswerInvitationCommand {
     const KIND: u32 = kind::RAM + 4;
     type Reply = tables::state::ShareReply;
+
+    fn purpose(&self, _view: &dyn View) -> Purpose {
+        Purpose::Upkeep
+    }
 
     fn apply(self, at: Timestamp, view: &dyn View) -> Result<Applied<Self::Reply>, Refusal> {
         let (account, previous) = share::find(view, &self.account, &self.share_id)?;

@@ -39,7 +39,7 @@ pub(crate) enum TrustError {
     },
     /// The cluster did not commit the command.
     #[error(transparent)]
-    #[aws(transparent)]
+    #[aws(transparent, limit = "ValidationException")]
     NotProposed(#[from] ProposeError),
 }
 

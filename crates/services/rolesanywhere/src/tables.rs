@@ -5,7 +5,7 @@ use access::ResourceType;
 use acmpca::trust_anchors::anchored_key_rows;
 use prost::Message as _;
 use state_machine::{
-    AccountId, Applied, Command, Key, Refusal, Table, Timestamp, View, Writes, access_version, feature_level,
+    AccountId, Applied, Command, Key, Purpose, Refusal, Table, Timestamp, View, Writes, access_version, feature_level,
     get_message, kind, scan_lazily,
 };
 
@@ -108,6 +108,14 @@ impl Command for PutResourceCommand {
     const KIND: u32 = kind::ROLESANYWHERE;
     const LEVEL: u32 = feature_level::TRUST_ANCHORS;
     type Reply = ();
+
+    /// A new revocation list revokes, and so can any change but that of tags.
+    fn purpose(&self, view: &dyn View) -> Purpose {
+        let account = self.account.parse().expect("a command names an account");
+        let record = self.record.as_ref().expect("a command has its record");
+        let previous = record.kind().get(view, &account, &record.id);
+        Purpose::withdrawal_if(previous.map_or(record.crl.is_some(), |previous| previous.tags == record.tags))
+    }
 
     fn apply(self, _at: Timestamp, view: &dyn View) -> Result<Applied, Refusal> {
         let account = self.account.parse().expect("a command names an account");

@@ -104,6 +104,9 @@ impl SecretsManager {
     /// Adds the values that the replica lacks, or the reason why it cannot get them. The replica's account gets an audit record.
     async fn with_values(&self, command: CopyToAccountCommand) -> Result<CopyToAccountCommand, SecretsError> {
         let view = self.host.read().await?;
+        if let Some(account) = command.inactive_account(&*view) {
+            return Err(Denied::Suspended { account: account.to_string() }.into());
+        }
         let Some(LinkedSecrets { account, primary, link, replica_account, replica }) = command.linked_secrets(&*view)
         else {
             return Ok(command);
@@ -116,6 +119,7 @@ impl SecretsManager {
         // A lasting failure becomes the replica's status. A transient one is returned, and the copy is retried.
         let values = match sealed.clone() {
             Ok(versions) => CopiedValues { versions, kms_key_id, failure: String::new() },
+            Err(error @ SecretsError::Denied(Denied::Suspended { .. })) => return Err(error),
             Err(error @ SecretsError::Denied(_)) => {
                 CopiedValues { versions: Vec::new(), kms_key_id, failure: format!("{FAILED}{error}") }
             }
@@ -204,6 +208,13 @@ struct LinkedSecrets {
 }
 
 impl CopyToAccountCommand {
+    /// The account of either secret, if it is not active.
+    fn inactive_account(&self, view: &dyn View) -> Option<AccountId> {
+        let linked = self.linked_secrets(view)?;
+        let is_inactive = |account: &AccountId| !state_machine::account::is_active(view, account.as_str());
+        [linked.account, linked.replica_account].into_iter().find(is_inactive)
+    }
+
     /// `None` if the replica has this revision, if there is a later one, or if the association has ended.
     fn linked_secrets(&self, view: &dyn View) -> Option<LinkedSecrets> {
         let account: AccountId = self.account.parse().expect("a command names an account");

@@ -139,17 +139,22 @@ pub(crate) fn replica_of(
 
 /// Makes a replica an independent secret, as apply. Its primary secret shows it as detached.
 pub(crate) fn promote(at: Timestamp, view: &dyn View, account: &AccountId, record: &SecretRecord) -> Writes {
-    let arn = arn_of_record(&cluster::region(view), account, record);
     let mut writes = Writes::new();
-    if let Some((owner, primary)) = record.account_primary.as_ref().and_then(|primary| find(view, &primary.arn))
-        && let Some(replica) = primary.associated_replica().filter(|replica| replica.arn == arn.as_str())
-    {
-        let account_replica = Some(AccountReplica { is_detached: true, ..replica.clone() });
-        tables::put_secret(&mut writes, &owner, Some(&primary), &SecretRecord { account_replica, ..primary.clone() });
-    }
+    detach_primary(view, &mut writes, account, record);
 
     let promoted = SecretRecord { account_primary: None, changed_at: at.as_millis(), ..record.clone() };
     tables::put_secret(&mut writes, account, Some(record), &promoted);
     access_version::raise(view, &mut writes, account);
     writes
+}
+
+/// If `record` is an associated replica, makes its primary secret show it as detached.
+pub(crate) fn detach_primary(view: &dyn View, writes: &mut Writes, account: &AccountId, record: &SecretRecord) {
+    let arn = arn_of_record(&cluster::region(view), account, record);
+    if let Some((owner, primary)) = record.account_primary.as_ref().and_then(|primary| find(view, &primary.arn))
+        && let Some(replica) = primary.associated_replica().filter(|replica| replica.arn == arn.as_str())
+    {
+        let account_replica = Some(AccountReplica { is_detached: true, ..replica.clone() });
+        tables::put_secret(writes, &owner, Some(&primary), &SecretRecord { account_replica, ..primary.clone() });
+    }
 }

@@ -4,6 +4,7 @@
 //! Regions, and [`cross_account_replica`] those in other accounts.
 
 mod change_log;
+pub mod closure;
 mod cross_account_copy;
 mod cross_account_replica;
 mod decrypt_permit;
@@ -16,6 +17,7 @@ mod last_accessed;
 mod limits;
 mod listing;
 mod operations;
+mod policy_reset;
 mod precondition;
 mod protection;
 mod random_characters;
@@ -58,6 +60,7 @@ pub mod whole_value;
 
 pub use destroyed_versions::lost_destructions;
 use error::SecretsError;
+pub use policy_reset::{replica_statuses, reset_policy};
 pub use protection::protection;
 pub use saved_secret::without_deletion;
 pub use service::SecretsManager;
@@ -101,14 +104,11 @@ impl Service for SecretsManager {
         jobs.add(self.clone(), operations::delete_secret::prepare_removal);
         jobs.mark_irreversible::<tables::state::RemoveSecretCommand>();
 
-        let secret = |command: SynchronizeSecretCommand| (command.account, command.name);
+        let secret = |command: SynchronizeSecretCommand| command.name;
         jobs.add_replication(self.clone(), secret, SecretsManager::synchronize);
-        let secret = |command: SendUnlinkCommand| {
-            let unlink = command.unlink.unwrap_or_default();
-            (unlink.account, unlink.name)
-        };
+        let secret = |command: SendUnlinkCommand| command.unlink.unwrap_or_default().name;
         jobs.add_replication(self.clone(), secret, SecretsManager::send_unlink);
-        let secret = |command: CopyToAccountCommand| (command.account, command.name);
+        let secret = |command: CopyToAccountCommand| command.name;
         jobs.add_replication(self.clone(), secret, SecretsManager::copy_to_account);
 
         jobs.accept(self.clone(), SecretsManager::accept_replica);

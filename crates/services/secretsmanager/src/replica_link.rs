@@ -25,6 +25,31 @@ pub(crate) fn unlink(writes: &mut Writes, at: Timestamp, to: &str, unlink: &Unli
     }
 }
 
+/// Returns a replica as an independent secret, and schedules its removal from the primary secret. `None` if it is no replica.
+pub(crate) fn promote(
+    view: &dyn View,
+    writes: &mut Writes,
+    at: Timestamp,
+    account: &AccountId,
+    replica: &SecretRecord,
+) -> Option<SecretRecord> {
+    let mut origin = replica.origin.clone().filter(|_| replica.is_replica())?;
+    let removal = UnlinkReplicaCommand {
+        account: account.to_string(),
+        name: replica.name.clone(),
+        suffix: replica.suffix.clone(),
+        region: cluster::region(view).to_string(),
+        since: origin.since,
+        requester: None,
+    };
+    unlink(writes, at, &origin.primary_region, &removal);
+
+    // An empty Region marks it as promoted. `since` stays, so that late updates of the old link are recognized.
+    origin.primary_region.clear();
+    // The rotation function belongs to the primary secret's Region.
+    Some(SecretRecord { origin: Some(origin), rotation: None, changed_at: at.as_millis(), ..replica.clone() })
+}
+
 /// The messages about a secret's removed replicas that are due, and may not have arrived.
 pub(crate) fn unsent_removals(view: &dyn View, account: &AccountId, name: &str) -> Vec<SendUnlinkCommand> {
     let is_removal = |command: &SendUnlinkCommand| {

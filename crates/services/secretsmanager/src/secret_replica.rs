@@ -16,7 +16,8 @@ use access::quota::{self, Quota};
 use operation::{Call, Conditions, Fault, Region, Resource, ResourceArn};
 use proto::secretsmanager::v1::{DeleteSecretRequest, ReplicaRegionType, ReplicateSecretToRegionsRequest};
 use state_machine::{
-    AccountId, Applied, Command, Refusal, Timestamp, View, Writes, access_version, cluster, feature_level, kind,
+    AccountId, Applied, Command, ProposeError, Purpose, Refusal, Timestamp, View, Writes, access_version, cluster,
+    feature_level, kind, stored_bytes,
 };
 use std::sync::Arc;
 
@@ -308,6 +309,23 @@ impl Command for UpdateSecretReplicaCommand {
     const KIND: u32 = kind::SECRETSMANAGER + 18;
     type Reply = UpdateSecretReplicaReply;
 
+    /// A new policy takes effect only together with the values that precede it.
+    fn purpose(&self, view: &dyn View) -> Purpose {
+        let account: AccountId = self.account.parse().expect("a command names an account");
+        let secret = self.secret.as_ref().expect("a command carries its secret");
+        let is_outdated = |replica: SecretRecord| {
+            replica.policy != secret.policy || replica.destroyed_versions != secret.destroyed_versions
+        };
+
+        if tables::secret(view, &account, &secret.name).is_some_and(is_outdated) {
+            Purpose::Withdrawal
+        } else if self.versions.is_empty() {
+            Purpose::Upkeep
+        } else {
+            Purpose::Message
+        }
+    }
+
     fn apply(mut self, at: Timestamp, view: &dyn View) -> Result<Applied<UpdateSecretReplicaReply>, Refusal> {
         let account: AccountId = self.account.parse().expect("a command names an account");
         let secret = self.secret.take().expect("a command carries its secret");
@@ -344,6 +362,10 @@ impl Command for UpdateSecretReplicaCommand {
 
         match name_holder {
             NameHolder::Replica(_) => {}
+            _ if stored_bytes::is_full(view, &account) => {
+                let failure = format!("Replication failed: {}.", ProposeError::StorageQuota);
+                return response(writes, UpdateSecretReplicaReply { failure, ..Default::default() });
+            }
             NameHolder::Nothing => {
                 if quota::take(view, &mut writes, &account, Quota::Secrets).is_err() {
                     let failure = format!("Replication failed: {}", SecretsError::SecretQuota);

@@ -37,6 +37,12 @@ pub(crate) const FAILED: &str = "Replication failed: ";
 
 /// Marks a failure as one of another Region, so that the due queue continues with this Region's other commands.
 pub(crate) fn in_other_region(error: SecretsError) -> Fault {
+    // Such as the owner of the secret's key. No attempt can succeed before it is resumed.
+    if let SecretsError::Denied(Denied::Suspended { account }) = &error
+        && let Ok(account) = account.parse()
+    {
+        return Fault::until_active(&account);
+    }
     Fault { kind: FaultKind::State, ..error.into() }
 }
 
@@ -91,8 +97,14 @@ impl SecretsManager {
         for replica in record.outdated_replicas() {
             updates.push(self.update_replica(&region, &account, &record, replica));
         }
-        for updated in join_all(updates).await {
+        let updates = join_all(updates).await;
+        // A suspended account's changes are replicated. But a new replica needs its requester's permissions, so it has to wait.
+        let is_active = state_machine::account::is_active(&*self.host.replica.local(), account.as_str());
+        let mut must_wait = false;
+        for updated in updates {
             match updated {
+                Ok(result) if !is_active && !result.failure.is_empty() => must_wait = true,
+                Err(SecretsError::Denied(_)) if !is_active => must_wait = true,
                 Ok(result) => synchronized.push(result),
                 Err(error) => failure = Some(error),
             }
@@ -102,6 +114,7 @@ impl SecretsManager {
         match failure {
             // If none succeeded, there is nothing to record. A later attempt may succeed.
             Some(error) if synchronized.is_empty() => Err(in_other_region(error)),
+            None if synchronized.is_empty() && must_wait => Err(Fault::until_active(&account)),
             _ => Ok(SynchronizeSecretCommand { synchronized, ..command }),
         }
     }

@@ -36,6 +36,14 @@ impl Sns {
         // After the read barrier, a previous leader sees that the delivery is no longer due.
         let delivery = next_delivery(&*self.host.read().await.map_err(SnsError::from)?, &command, signer);
 
+        // The due queue has checked the account of the topic. The subscription can be another's.
+        if let Some((receiver, _)) = &delivery
+            && let Ok(owner) = receiver.record.owner.parse()
+            && !state_machine::account::is_active(&*self.host.replica.local(), &receiver.record.owner)
+        {
+            return Err(Fault::until_active(&owner));
+        }
+
         let outcome = match delivery {
             None => Outcome::default(),
             Some((receiver, Delivery::ConfirmationRequest(at))) => {

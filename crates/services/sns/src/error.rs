@@ -86,7 +86,7 @@ pub(crate) enum SnsError {
     },
     /// The cluster did not commit the command.
     #[error(transparent)]
-    #[aws(transparent)]
+    #[aws(transparent, limit = "TopicLimitExceeded")]
     NotProposed(#[from] ProposeError),
 }
 

@@ -13,6 +13,7 @@ mod links;
 mod listing;
 mod notification;
 mod operations;
+mod policy_reset;
 mod publishing;
 mod service;
 mod signer;
@@ -26,15 +27,16 @@ mod topic;
 
 pub use endpoints::{Endpoints, Outgoing};
 pub use links::{Action, Link};
+pub use policy_reset::reset_policy;
 pub use publishing::ServiceMessage;
 pub use service::Sns;
 pub use subscription::without_password;
+pub use tables::erase_subscription;
 
 use error::SnsError;
 use operation::{Handlers, Jobs, Operations, Rate, Region, SealedRecords, Service};
 use state_machine::Machine;
 use std::sync::Arc;
-use tables::state::DeliverNotificationsCommand;
 
 impl Service for Sns {
     const NAME: &'static str = "sns";
@@ -57,8 +59,7 @@ impl Service for Sns {
     }
 
     fn jobs(self: &Arc<Self>, jobs: &mut Jobs) {
-        let account = |command: DeliverNotificationsCommand| command.key.unwrap_or_default().account;
-        jobs.add_delivery(self.clone(), account, Sns::deliver);
+        jobs.add_delivery(self.clone(), Sns::deliver);
     }
 
     fn sealed() -> Vec<SealedRecords> {

@@ -81,6 +81,11 @@ impl Sns {
         let view = self.host.read().await?;
         let is_known = |record: &SubscriptionRecord| action == Action::Confirm || !record.is_pending();
         let record = key.get(&*view).filter(is_known).ok_or(SnsError::UnknownSubscription)?;
+        // A receiver can always withdraw its consent.
+        if action == Action::Confirm {
+            access::check_active(&*view, &key.account)?;
+            access::check_active(&*view, &record.owner)?;
+        }
 
         let topic = key.topic(&region).arn.to_string();
         let subscription = key.arn(&region);

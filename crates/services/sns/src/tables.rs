@@ -124,6 +124,12 @@ pub(crate) fn read_subscriber(row: &[u8]) -> SubscriptionKey {
     read().expect("a row of subscribers names a subscription")
 }
 
+/// Deletes the subscription that a row of subscribers names, because its owner or the topic's owner is closed.
+pub fn erase_subscription(view: &dyn View, writes: &mut Writes, subscriber_row: &[u8]) {
+    let key = read_subscriber(subscriber_row);
+    key.delete(writes, &key.get(view).expect("a row of subscribers belongs to a subscription"));
+}
+
 impl SubscriptionKey {
     /// The owner of the topic.
     pub(crate) fn account(&self) -> AccountId {

@@ -257,7 +257,7 @@ pub(crate) enum SsmError {
     Elsewhere(Fault),
     /// The cluster did not commit the command.
     #[error(transparent)]
-    #[aws(transparent)]
+    #[aws(transparent, limit = "ParameterLimitExceeded")]
     NotProposed(#[from] ProposeError),
 }
 

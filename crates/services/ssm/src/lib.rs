@@ -5,6 +5,7 @@
 mod catalogue;
 mod change_event;
 mod data_type;
+mod dependents;
 mod error;
 mod filter;
 mod history;
@@ -19,6 +20,7 @@ mod parameter_policy;
 mod parameter_recreation;
 mod path;
 mod policy_enforcement;
+mod policy_reset;
 mod protection;
 mod public_parameter;
 mod rates;
@@ -44,7 +46,9 @@ mod watch;
 mod whole_parameter;
 
 pub use catalogue::Catalogue;
+pub use dependents::add_dependents;
 use error::SsmError;
+pub use policy_reset::reset_policy;
 pub use protection::protection;
 pub use public_parameter::PublicParameters;
 pub use selector::parameter_arn;

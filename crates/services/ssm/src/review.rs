@@ -16,7 +16,7 @@ use state_machine::{View, scan_all, scan_lazily};
 use std::collections::BTreeMap;
 
 /// The first of each list is the main one.
-const READS: &[&str] = &["ssm:GetParameter", "ssm:GetParameters", "ssm:GetParameterHistory"];
+pub(crate) const READS: &[&str] = &["ssm:GetParameter", "ssm:GetParameters", "ssm:GetParameterHistory"];
 const WRITES: &[&str] =
     &["ssm:PutParameter", "ssm:LabelParameterVersion", "ssm:DeleteParameter", "ssm:DeleteParameters"];
 
@@ -143,7 +143,7 @@ fn calls_by_name(arn: &ResourceArn, purpose: Purpose) -> Vec<Check> {
 }
 
 /// Adds the tags, the policy and the shares of a stored parameter.
-fn add_attributes(view: &dyn View, call: &Call, parameter: &ParameterRecord, calls: &mut [Check]) {
+pub(crate) fn add_attributes(view: &dyn View, call: &Call, parameter: &ParameterRecord, calls: &mut [Check]) {
     let resource = sharing::resource(&call.caller.account, &parameter.name);
     let shared = resource.policy(view, |principal| principal.id.clone());
     let with_arns = resource.policy(view, |principal| principal.arn.to_string()).unwrap_or_default();

@@ -9,7 +9,7 @@ use crate::{Ssm, SsmError};
 use operation::{Call, Conditions, Resource, ResourceArn, ResourceType};
 use proto::ssm::v1::ServiceSetting;
 use proto::timestamp;
-use state_machine::{AccountId, Applied, Command, Refusal, Timestamp, View, Writes, cluster, kind};
+use state_machine::{AccountId, Applied, Command, Purpose, Refusal, Timestamp, View, Writes, cluster, kind};
 
 /// A service setting of this service.
 #[derive(Debug)]
@@ -108,6 +108,10 @@ impl Setting {
 impl Command for UpdateServiceSettingCommand {
     const KIND: u32 = kind::SSM + 7;
     type Reply = ();
+
+    fn purpose(&self, _view: &dyn View) -> Purpose {
+        Purpose::Upkeep
+    }
 
     fn apply(self, at: Timestamp, _view: &dyn View) -> Result<Applied, Refusal> {
         let account = self.account.parse().expect("a command names an account");

@@ -1,6 +1,6 @@
 //! The two sides of a fork: the cluster that takes the writes, and the one that has lost them.
 
-use anyhow::{Context as _, Result, bail};
+use anyhow::{Context as _, Result, bail, ensure};
 use serde_json::{Value, json};
 use std::io::Write as _;
 use std::net::{TcpListener, UdpSocket};
@@ -168,6 +168,13 @@ impl Node<'_> {
         let json =
             if is_silent { Value::Null } else { serde_json::from_slice(&output.stdout).context("it prints JSON")? };
         Ok(Output { json, has_finding })
+    }
+
+    /// Fails unless the bytes of every account equal a recount.
+    pub(super) fn check_bytes(self) -> Result<()> {
+        let recount = self.run_with_retries(&["operator", "quota", "recount"])?;
+        ensure!(!recount.has_finding, "the bytes differ from a recount: {}", recount.json);
+        Ok(())
     }
 
     /// Like [`Self::run`], until the command succeeds.

@@ -10,6 +10,7 @@ use crate::sweeps::caller::Caller;
 use crate::sweeps::fixture::Fixture;
 use crate::sweeps::plan::{Members, Plan, Request};
 use crate::sweeps::rules::{Patterns, Rules};
+use crate::sweeps::storage::QUOTA;
 use anyhow::{Context as _, Result, anyhow, ensure};
 use base64::Engine as _;
 use base64::prelude::BASE64_STANDARD;
@@ -152,9 +153,14 @@ impl Player<'_> {
 
 impl Call {
     async fn retry(&self, caller: &Caller, node: Node<'_>) -> Result<Value> {
-        let attempt = move || async move { self.succeed(caller, node).await.ok() };
+        let attempt = move || async move {
+            match self.succeed(caller, node).await {
+                Err(error) if !error.to_string().contains(QUOTA) => None,
+                result => Some(result),
+            }
+        };
         match until_async(&self.label, TIMEOUT, attempt).await {
-            Ok(response) => Ok(response),
+            Ok(result) => result,
             // The last attempt is for its error.
             Err(_) => self.succeed(caller, node).await,
         }

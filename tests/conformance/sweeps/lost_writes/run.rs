@@ -1,5 +1,7 @@
 //! Plays scripts side by side on one cluster. Each round is a fork that loses the next write of every script.
 
+mod without_room;
+
 use super::cases::{Cases, Script, Step, is_command};
 use super::histories::Histories;
 use super::player::{Operations, Played, Player};
@@ -72,11 +74,7 @@ impl<'a> Run<'a> {
         }
 
         // The scripts run after a fork, so that for `after_reads` all their writes are the cluster's newer decisions.
-        if self.players.iter().any(|player| player.script.has_other_region) {
-            self.histories.add_other_region()?;
-        }
-        let sections = self.players.iter().map(|player| player.fixture.expand_string(&player.script.configuration));
-        self.histories.restore_original(&start, &sections.collect::<String>())?;
+        self.restore_for_scripts(&start)?;
 
         for round in 0.. {
             let turns = self.turns(round);
@@ -88,7 +86,16 @@ impl<'a> Run<'a> {
 
         let lines = report::merge(self.histories.active(), &after_reads, &[])?;
         self.expect_no_lines("only the cluster has written", &lines);
-        Ok(())
+        self.histories.active().check_bytes()
+    }
+
+    /// Restores a file in place of the original cluster, with the configuration and the other Region that the scripts need.
+    fn restore_for_scripts(&mut self, file: &str) -> Result<()> {
+        if self.players.iter().any(|player| player.script.has_other_region) {
+            self.histories.add_other_region()?;
+        }
+        let sections = self.players.iter().map(|player| player.fixture.expand_string(&player.script.configuration));
+        self.histories.restore_original(file, &sections.collect::<String>())
     }
 
     /// Calls every operation of AWS that counts as read-only. Returns a file of the state after that.
@@ -164,6 +171,7 @@ impl<'a> Run<'a> {
         // One account's open revocation would make the values of all others `manual`, and so hide how they are merged.
         let options: &[&str] = if turns.len() > 1 { &["--ignore-revocations"] } else { &[] };
         let lines = report::merge(node, &file, options)?;
+        node.check_bytes()?;
 
         for (write, unmerged) in writes.iter().zip(before_merge) {
             let label = &write.step.call;

@@ -25,7 +25,7 @@ pub struct Limits {
     pub heartbeat_ms: u64,
     /// Whether accounts are held to their request rates.
     pub request_rates: bool,
-    /// With less free disk space than this, in bytes, the node rejects writes.
+    /// With less free disk space than this, in bytes, the node rejects new data.
     pub disk_reserve_bytes: u64,
     /// How long audit records are kept, in days.
     pub audit_days: u64,

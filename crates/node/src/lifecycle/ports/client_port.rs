@@ -314,6 +314,9 @@ impl ClientPort {
             while member.unready().is_some() || advance::follow(&member, home).await.is_err() {
                 trigger.next(limits::REGION_READY_INTERVAL, limits::RECONCILE_INTERVAL).await;
             }
+            while home.share_accounts_with(&member).await.is_err() {
+                trigger.next(limits::REGION_READY_INTERVAL, limits::RECONCILE_INTERVAL).await;
+            }
             if let Some(gateway) = gateway.upgrade() {
                 gateway.add_region(this.services(&member, served, home));
                 this.serve_member(member);

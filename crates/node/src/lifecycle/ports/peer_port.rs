@@ -15,6 +15,7 @@ use crate::base::messages::v1::{
     AwaitStandbyRequest, AwaitStandbyResponse, DescribeStandbyRequest, FoundRequest, FoundResponse, KnownSuccession,
     MemberAddresses, RemoveVoterRequest, RemoveVoterResponse, StandbyNode,
 };
+use crate::base::messages::v1::{CountRecentCallsRequest, CountRecentCallsResponse};
 use crate::base::messages::v1::{RateUse, ReportRateUsesRequest, ReportRateUsesResponse};
 use crate::base::messages::v1::{SearchAuditTrailsRequest, SearchAuditTrailsResponse};
 use crate::state::clone_check;
@@ -28,6 +29,7 @@ use crate::state::peers::dial::is_reachable;
 use crate::state::peers::join_token;
 use crate::state::peers::known_peers::KnownPeers;
 use crate::state::peers::{leadership, records};
+use crate::state::recent_calls::RecentCalls;
 use crate::state::recovery_claim::{RecoveryClaim, begun_by};
 use crate::tasks::cluster::membership::addresses::AddressBook;
 use crate::tasks::cluster::membership::voter_health;
@@ -73,6 +75,7 @@ pub(crate) struct PeerPort {
     pub(crate) ticket_refusal: Mutex<Option<String>>,
     pub(crate) recovery: Arc<RecoveryClaim>,
     pub(crate) rates: Arc<Rates>,
+    pub(crate) recent_calls: Arc<RecentCalls>,
     pub(crate) owner: Weak<Member>,
 }
 
@@ -293,6 +296,19 @@ impl PeerService for PeerPort {
             self.rates.add_use(access::RateUse { account, name, resource, calls }, now);
         }
         Ok(Response::new(ReportRateUsesResponse {}))
+    }
+
+    async fn count_recent_calls(
+        &self,
+        request: Request<CountRecentCallsRequest>,
+    ) -> Result<Response<CountRecentCallsResponse>, Status> {
+        self.authenticate(&request)?;
+        let account = match request.get_ref().account.as_str() {
+            "" => None,
+            id => Some(id.parse().map_err(|_| Status::invalid_argument("an account is twelve digits"))?),
+        };
+        let counts = self.recent_calls.count(account.as_ref(), self.clock.now());
+        Ok(Response::new(CountRecentCallsResponse { counts }))
     }
 
     async fn claim_recovery(
@@ -576,6 +592,7 @@ mod tests {
             ticket_refusal: Mutex::default(),
             recovery: Arc::default(),
             owner: Weak::new(),
+            recent_calls: Arc::default(),
             rates: Arc::new(Rates::new("us-east-1".parse().expect("a Region"), [])),
         }
     }
@@ -632,6 +649,8 @@ mod tests {
             assert_eq!(searched.expect_err("refused").code(), expected, "search, {peer:?}");
             let reported = peers.report_rate_uses(from(ReportRateUsesRequest::default(), peer)).await;
             assert_eq!(reported.is_ok(), expected == Code::Unavailable, "rates, {peer:?}");
+            let counted = peers.count_recent_calls(from(CountRecentCallsRequest::default(), peer)).await;
+            assert_eq!(counted.is_ok(), expected == Code::Unavailable, "calls, {peer:?}");
             let exchanged = peers.exchange_addresses(from(MemberAddresses::default(), peer)).await;
             assert_eq!(exchanged.expect_err("refused").code(), expected, "addresses, {peer:?}");
             let described = peers.describe_standby(from(DescribeStandbyRequest {}, peer)).await;

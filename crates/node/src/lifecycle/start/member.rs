@@ -110,6 +110,7 @@ pub(crate) async fn start(
         jobs: Arc::default(),
         rates: Arc::new(services::rates(config.region(), rate_uses.clone())),
         rate_uses,
+        recent_calls: Arc::default(),
         key_counts: Mutex::default(),
         rotating: tokio::sync::Mutex::new(()),
         engine,
@@ -121,6 +122,7 @@ pub(crate) async fn start(
         data_dir: config.data_dir.clone(),
         member_keys,
         saving: Arc::default(),
+        further_regions: tokio::sync::Mutex::default(),
         status: Arc::default(),
         stages: Stages::default(),
         problems: Problems::default(),
@@ -189,6 +191,7 @@ fn serve_peers(member: &Arc<Member>, listener: TcpListener) {
         ticket_refusal: Mutex::default(),
         recovery: member.recovery.clone(),
         rates: member.rates.clone(),
+        recent_calls: member.recent_calls.clone(),
         owner: Arc::downgrade(member),
     };
 

@@ -6,9 +6,9 @@ use crate::base::limits;
 use crate::base::messages::v1::ReloadResponse;
 use crate::lifecycle::host::Host;
 use crate::lifecycle::supervisor::Supervisor;
-use audit_record::{Event, NotRecorded, Record, Recorder as _};
+use audit_record::{Event, NotRecorded, Record, Recorder as _, Resource};
 use futures::future::BoxFuture;
-use operation::{Call, Details, Fault, FaultKind};
+use operation::{Call, Details, Fault, FaultKind, ResourceArn};
 use state_machine::{AccountId, Replica as _, cluster};
 use std::convert::Infallible;
 use std::sync::atomic::{AtomicBool, Ordering};
@@ -21,13 +21,15 @@ use tonic::{Code, Status};
 use tower::{Service, ServiceExt as _};
 
 /// The commands that change nothing and reveal no credential.
-const READ_ONLY: [&str; 19] = [
+const READ_ONLY: [&str; 22] = [
     "ExplainDenial",
     "FollowEvents",
     "FollowRegionRequests",
     "GetAuditTrails",
+    "GetClosure",
     "GetSupportBundle",
     "GetTime",
+    "ListAccountDetails",
     "ListAccounts",
     "ListBackups",
     "ListCredentials",
@@ -40,6 +42,7 @@ const READ_ONLY: [&str; 19] = [
     "ListSeals",
     "ListUndeliveredEvents",
     "ReportAccessKeys",
+    "ReportStoredBytes",
     "Status",
 ];
 
@@ -71,6 +74,14 @@ impl Entry {
     pub(super) fn account(&self, account: &AccountId) -> &Self {
         let _ = self.0.account.set(account.clone());
         self.set("account", account)
+    }
+
+    /// Names the resource that the command is about. Its owner gets the record, too.
+    pub(super) fn resource(&self, arn: &ResourceArn) {
+        self.0.details.add_resource(arn);
+        if let Some(owner) = arn.owner() {
+            self.account(&owner);
+        }
     }
 
     /// Names the options of a reload.
@@ -192,6 +203,7 @@ impl<S> Audited<S> {
         entry.set("node", &config.name);
         let error = failure.map(|status| Fault::new(FaultKind::State, "CommandFailed", status.message()));
         let other_account = entry.0.account.get().filter(|account| **account != default_account).cloned();
+        let used = entry.0.details.take_resources();
         for account in [default_account].into_iter().chain(other_account) {
             let service_call = Call::by_service("lockstep", &config.region(), account, self.supervisor.clock.now());
             let call = Call {
@@ -202,7 +214,7 @@ impl<S> Audited<S> {
             };
             let request = None;
             let response = None;
-            let resources = Vec::new();
+            let resources = Resource::list(&used);
             let event =
                 Event { service: "lockstep", operation: command, request, response, resources, error: error.as_ref() };
             recorder.record(&Record::of_operator(&call, operator, event))?;

@@ -5,6 +5,7 @@ use super::support_bundle;
 use crate::base::limits;
 use crate::base::messages::v1::admin_service_server::{AdminService, AdminServiceServer};
 use crate::base::messages::v1::{AcceptAuditLossRequest, AcceptAuditLossResponse};
+use crate::base::messages::v1::{AccountStateRequest, AccountStateResponse};
 use crate::base::messages::v1::{
     AddRegionRequest, AddRegionResponse, ChangeCredentialRequest, ChangeCredentialResponse, CreateJoinTokenRequest,
     CreateJoinTokenResponse, CreateRootCredentialRequest, CreateRootCredentialResponse, CreateUserRequest,
@@ -23,6 +24,7 @@ use crate::base::messages::v1::{
 };
 use crate::base::messages::v1::{ChangeRegionRequest, ListRegionsRequest, ListRegionsResponse, RegionReport};
 use crate::base::messages::v1::{ChangeTimeRequest, GetTimeRequest, GetTimeResponse};
+use crate::base::messages::v1::{CloseAccountRequest, ClosureReport};
 use crate::base::messages::v1::{
     ConnectCopy, ConnectCopyRequest, ConnectCopyResponse, LostWritesRequest, LostWritesResponse, RotateAuditKeyRequest,
     RotateAuditKeyResponse,
@@ -36,10 +38,15 @@ use crate::base::messages::v1::{
     GetSupportBundleRequest, GetSupportBundleResponse, restore_resources_request::Resource,
 };
 use crate::base::messages::v1::{
+    ListAccountDetailsRequest, ListAccountDetailsResponse, ResetPolicyRequest, ResetPolicyResponse, SetAccountRequest,
+    SetAccountResponse,
+};
+use crate::base::messages::v1::{
     ListRatesRequest, ListRatesResponse, ReloadRequest, ReloadResponse, SetRateRequest, SetRateResponse,
 };
 use crate::base::messages::v1::{ReconnectRequest, ReconnectResponse};
 use crate::base::messages::v1::{ReportAccessKeysRequest, ReportAccessKeysResponse};
+use crate::base::messages::v1::{ReportStoredBytesRequest, ReportStoredBytesResponse};
 use crate::lifecycle::host::Host;
 use crate::lifecycle::start::bootstrap::BootstrapOptions;
 use crate::lifecycle::start::restore::RestoreOptions;
@@ -236,6 +243,38 @@ impl AdminService for Admin {
         Ok(Response::new(self.member()?.list_accounts().await.map_err(command_failed)?))
     }
 
+    async fn list_account_details(
+        &self,
+        _request: Request<ListAccountDetailsRequest>,
+    ) -> Result<Response<ListAccountDetailsResponse>, Status> {
+        respond(self.member()?.list_account_details().await)
+    }
+
+    async fn set_account(&self, request: Request<SetAccountRequest>) -> Result<Response<SetAccountResponse>, Status> {
+        let (entry, SetAccountRequest { account, name, organization }) = Entry::split(request);
+        let account = parse_account(&account)?;
+        entry.account(&account);
+        if let Some(name) = &name {
+            entry.set("name", name);
+        }
+        if let Some(organization) = &organization {
+            entry.set("organization", organization);
+        }
+        respond(self.member()?.set_account(&account, name, organization).await)
+    }
+
+    async fn reset_policy(
+        &self,
+        request: Request<ResetPolicyRequest>,
+    ) -> Result<Response<ResetPolicyResponse>, Status> {
+        let (entry, ResetPolicyRequest { arn, force }) = Entry::split(request);
+        entry.set("arn", &arn).set("force", force);
+        let member = self.member()?;
+        let arn = member.resource_with_policy(&arn).map_err(|cause| Status::invalid_argument(cause.to_string()))?;
+        entry.resource(&arn);
+        respond(member.reset_policy(&arn, force).await)
+    }
+
     async fn list_credentials(
         &self,
         request: Request<ListCredentialsRequest>,
@@ -268,6 +307,40 @@ impl AdminService for Admin {
             |cause| Status::unavailable(format!("changed the key, but failed to check other Regions: {cause}"));
         let other_regions = other_regions::confirm(self.member()?, &account).await.map_err(unchecked)?;
         Ok(Response::new(ChangeCredentialResponse { account: account.to_string(), other_regions }))
+    }
+
+    async fn close_account(&self, request: Request<CloseAccountRequest>) -> Result<Response<ClosureReport>, Status> {
+        let (entry, CloseAccountRequest { account, force }) = Entry::split(request);
+        let account = parse_account(&account)?;
+        entry.account(&account).set("force", force);
+        let report = self.member()?.close_account(&account, force).await.map_err(command_failed)?;
+        entry.set("dependents", report.dependents.len()).set("rejected", report.is_rejected);
+        Ok(Response::new(report))
+    }
+
+    async fn get_closure(&self, request: Request<AccountStateRequest>) -> Result<Response<ClosureReport>, Status> {
+        let account = parse_account(&request.get_ref().account)?;
+        self.member()?.closure_report(&account).await.map(Response::new).map_err(command_failed)
+    }
+
+    async fn suspend_account(
+        &self,
+        request: Request<AccountStateRequest>,
+    ) -> Result<Response<AccountStateResponse>, Status> {
+        let (entry, AccountStateRequest { account }) = Entry::split(request);
+        let account = parse_account(&account)?;
+        entry.account(&account);
+        self.member()?.suspend_account(&account).await.map(Response::new).map_err(command_failed)
+    }
+
+    async fn resume_account(
+        &self,
+        request: Request<AccountStateRequest>,
+    ) -> Result<Response<AccountStateResponse>, Status> {
+        let (entry, AccountStateRequest { account }) = Entry::split(request);
+        let account = parse_account(&account)?;
+        entry.account(&account);
+        self.member()?.resume_account(&account).await.map(Response::new).map_err(command_failed)
     }
 
     async fn status(&self, _request: Request<StatusRequest>) -> Result<Response<StatusResponse>, Status> {
@@ -313,6 +386,13 @@ impl AdminService for Admin {
         let account = parse_account(&request.get_ref().account)?;
         let listed = self.member()?.list_quotas(&account).await.map_err(command_failed)?;
         Ok(Response::new(listed))
+    }
+
+    async fn report_stored_bytes(
+        &self,
+        _: Request<ReportStoredBytesRequest>,
+    ) -> Result<Response<ReportStoredBytesResponse>, Status> {
+        Ok(Response::new(self.member()?.report_stored_bytes().await.map_err(command_failed)?))
     }
 
     async fn list_keys(&self, request: Request<ListKeysRequest>) -> Result<Response<ListKeysResponse>, Status> {

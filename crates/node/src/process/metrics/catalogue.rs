@@ -27,6 +27,11 @@ const GROUPS: &[(&str, &[Metric])] = &[
         (Counter, "lockstep_client_certificate_reloads_total", "outcome", "Reloads of the TLS certificate for clients."),
         (Counter, "lockstep_nodes_unsealed_total", "", "Peers that this node has unsealed."),
     ]),
+    ("Accounts", &[
+        (Gauge, "lockstep_account_stored_bytes", "account", "Stored bytes of the ten largest accounts, and of all `other` ones. Absent until they are counted."),
+        (Gauge, "lockstep_account_recent_calls", "account", "Calls at this node in the last five minutes, of the ten busiest accounts and of all `other` ones."),
+        (Gauge, "lockstep_account_recent_throttled_calls", "account", "Those of the recent calls that were throttled, for ten accounts and all `other` ones."),
+    ]),
     ("Calls and connections", &[
         (Counter, "lockstep_requests_total", "service, operation, code", "Calls, by their error code."),
         (Histogram, "lockstep_request_seconds", "service, operation", "Duration of calls."),
@@ -107,7 +112,8 @@ const GROUPS: &[(&str, &[Metric])] = &[
     ("Disk and memory", &[
         (Gauge, "lockstep_disk_size_bytes", "", "Size of the file system with the data directory."),
         (Gauge, "lockstep_disk_free_bytes", "", "Free space on that file system."),
-        (Gauge, "lockstep_disk_full", "", "1 if the node takes no changes, because its disk is full."),
+        (Gauge, "lockstep_disk_capacity_bytes", "", "What the accounts may store before the largest are rejected."),
+        (Gauge, "lockstep_disk_full", "", "1 if the node takes no new data, because its disk is full."),
         (Gauge, "lockstep_audit_bytes", "", "Size of the signed audit records on this node."),
         (Gauge, "lockstep_audit_retention_seconds", "", "Age at which this node deletes audit records, at the rate of the last day."),
         (Gauge, "lockstep_audit_undelivered_ratio", "", "Share of its retention that the oldest undelivered audit record has used. From 1 on, it can be deleted."),

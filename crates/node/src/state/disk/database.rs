@@ -2,6 +2,7 @@
 //!
 //! A node without its log must not vote again under its old id. The database therefore names its owner.
 
+use super::space;
 use crate::base::limits;
 use crate::{Config, DataDirectory, NodeError, SealConfig};
 use std::sync::Arc;
@@ -58,6 +59,14 @@ pub(crate) fn preview(config: &Config, directory: &DataDirectory, row: &[u8]) ->
 }
 
 fn options(config: &Config) -> RocksOptions {
+    let mut options = options_for_memory(config);
+    if let Some((disk_bytes, _)) = space::size_and_free(&config.data_dir) {
+        options.memtables_bytes = options.memtables_bytes.min(space::memtables_bytes_max(disk_bytes) as usize);
+    }
+    options
+}
+
+fn options_for_memory(config: &Config) -> RocksOptions {
     if config.seal == SealConfig::Dev {
         return limits::DEV_ENGINE;
     }

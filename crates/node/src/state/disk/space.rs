@@ -1,7 +1,7 @@
 //! Free space on the disk of a data directory, and a reserve for a full disk.
 //!
 //! The reserve is an allocated file. The node deletes it when there is no space for its own files, and creates it again later.
-//! Its size never counts as free. A dev node has no reserve, since many share a machine.
+//! New data never gets its space. A dev node has no reserve, since many share a machine.
 
 use crate::base::{limits, pace};
 use crate::{Config, DataDirectory, NodeError, SealConfig};
@@ -12,6 +12,7 @@ use std::os::unix::fs::OpenOptionsExt as _;
 use std::path::{Path, PathBuf};
 use std::sync::Arc;
 use std::time::Duration;
+use store::rocks::RocksOptions;
 use tokio_util::sync::CancellationToken;
 
 /// The free space of one data directory.
@@ -21,6 +22,19 @@ pub(crate) struct Space {
     /// Required free space, and the size of the reserve, in bytes; 0 switches the check off.
     threshold: u64,
     has_reserve: bool,
+}
+
+/// The room on a disk, in bytes.
+#[derive(Debug, Clone, Copy)]
+pub(crate) struct Room {
+    /// The size to which the database can grow before the disk counts as full.
+    pub(crate) database: u64,
+    /// The same if the disk had no other files.
+    pub(crate) database_max: u64,
+    /// What a snapshot or a compaction may take for a moment in order to free space.
+    pub(crate) temporary: u64,
+    /// The time until the next measurement.
+    pub(crate) check_interval: Duration,
 }
 
 impl Space {
@@ -34,6 +48,7 @@ impl Space {
     /// flap.
     fn classify(&self, free: Option<u64>, previous: DiskSpace) -> DiskSpace {
         match free {
+            Some(free) if free + self.held_reserve_bytes() < self.threshold / 4 * 3 => DiskSpace::Critical,
             Some(free) => {
                 classify_with_hysteresis(free.saturating_sub(self.missing_reserve_bytes()), self.threshold, previous)
             }
@@ -48,7 +63,7 @@ impl Space {
         }
         match (room, free) {
             (DiskSpace::Enough, _) if self.missing_reserve_bytes() > 0 => self.create_reserve(),
-            (DiskSpace::Critical, Some(free)) if free < self.threshold / 4 => self.delete_reserve(),
+            (_, Some(free)) if free < self.threshold / 2 => self.delete_reserve(),
             _ => {}
         }
     }
@@ -75,8 +90,25 @@ impl Space {
 
     /// The part of the free space that belongs to a missing reserve.
     fn missing_reserve_bytes(&self) -> u64 {
-        let held = std::fs::metadata(DataDirectory::reserve_in(&self.root)).map_or(0, |file| file.len());
-        if self.has_reserve { self.threshold.saturating_sub(held) } else { 0 }
+        if self.has_reserve { self.threshold.saturating_sub(self.held_reserve_bytes()) } else { 0 }
+    }
+
+    fn held_reserve_bytes(&self) -> u64 {
+        std::fs::metadata(DataDirectory::reserve_in(&self.root)).map_or(0, |file| file.len())
+    }
+
+    /// Measures the room for a database that has `database_bytes` now. `None` if the check is off, or the disk is unknown.
+    pub(crate) fn room(&self, database_bytes: u64) -> Option<Room> {
+        let (size, free) = size_and_free(&self.root).filter(|_| self.threshold > 0)?;
+        let reserve = if self.has_reserve { self.threshold } else { 0 };
+        // Two write-ahead logs exist during a flush.
+        let unusable = self.threshold + 2 * memtables_bytes_max(size) + limits::MANIFEST_BYTES;
+        Some(Room {
+            database: (free + database_bytes).saturating_sub(unusable + self.missing_reserve_bytes()),
+            database_max: size.saturating_sub(unusable + reserve),
+            temporary: free.saturating_sub(self.threshold / 4),
+            check_interval: check_interval(Some(free), self.threshold),
+        })
     }
 }
 
@@ -85,11 +117,7 @@ fn classify_with_hysteresis(room: u64, threshold: u64, previous: DiskSpace) -> D
         DiskSpace::Enough => threshold,
         DiskSpace::Low | DiskSpace::Critical => threshold.saturating_add(threshold / 4),
     };
-    match room {
-        room if room >= enough => DiskSpace::Enough,
-        room if room >= threshold / 2 => DiskSpace::Low,
-        _ => DiskSpace::Critical,
-    }
+    if room >= enough { DiskSpace::Enough } else { DiskSpace::Low }
 }
 
 fn check_interval(free: Option<u64>, threshold: u64) -> Duration {
@@ -97,6 +125,12 @@ fn check_interval(free: Option<u64>, threshold: u64) -> Duration {
     let is_ample =
         free.is_some_and(|free| free.saturating_sub(threshold.saturating_mul(2)) >= limits::AMPLE_SPACE_BYTES);
     if is_ample { limits::AMPLE_SPACE_INTERVAL } else { limits::DISK_SPACE_INTERVAL }
+}
+
+/// The size of the memtables on a disk of this size.
+pub(crate) fn memtables_bytes_max(disk_bytes: u64) -> u64 {
+    let default = RocksOptions::default().memtables_bytes as u64;
+    (disk_bytes / limits::DISK_PER_MEMTABLES).clamp(limits::MEMTABLES_BYTES_MIN, default)
 }
 
 /// Size and free space of the disk that holds a directory, in bytes.
@@ -139,19 +173,21 @@ mod tests {
     #[test]
     fn free_space_is_judged_by_the_threshold_and_the_previous_state() {
         use DiskSpace::{Critical, Enough, Low};
+        let temp = tempfile::tempdir().expect("temp");
+        let space = Space { root: temp.path().to_owned(), threshold: 100, has_reserve: false };
         for (room, previous, expected) in [
             (100, Enough, Enough),
             (99, Enough, Low),
-            (50, Enough, Low),
-            (49, Enough, Critical),
+            (75, Enough, Low),
+            (74, Enough, Critical),
             (0, Low, Critical),
-            (50, Critical, Low),
+            (75, Critical, Low),
             (124, Low, Low),
             (124, Critical, Low),
             (125, Low, Enough),
             (125, Critical, Enough),
         ] {
-            assert_eq!(classify_with_hysteresis(room, 100, previous), expected, "{room} after {previous:?}");
+            assert_eq!(space.classify(Some(room), previous), expected, "{room} after {previous:?}");
         }
         assert_eq!(classify_with_hysteresis(0, 0, Low), Enough, "nothing is looked after");
     }
@@ -173,7 +209,9 @@ mod tests {
         assert!(!reserve.exists());
         space.maintain_reserve(None, DiskSpace::Enough);
         assert_eq!((std::fs::metadata(&reserve).expect("made").len(), space.missing_reserve_bytes()), (1 << 20, 0));
+        assert_eq!(space.classify(Some(0), DiskSpace::Enough), DiskSpace::Low);
         space.delete_reserve();
         assert!(!reserve.exists());
+        assert_eq!(space.classify(Some(1 << 20), DiskSpace::Low), DiskSpace::Low);
     }
 }

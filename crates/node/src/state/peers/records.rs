@@ -34,6 +34,10 @@ pub(crate) mod refusal {
     pub(crate) const THIRD_SITE: u32 = 12;
     /// The cluster has as many nodes without a vote as it may.
     pub(crate) const TOO_MANY_REPLICAS: u32 = 13;
+    /// Nothing is stored under this ARN.
+    pub(crate) const NO_SUCH_RESOURCE: u32 = 140;
+    /// The resource gets its policy from this Region.
+    pub(crate) const POLICY_OF_PRIMARY: u32 = 141;
 }
 
 /// The operator's message for a rejected command.
@@ -48,6 +52,11 @@ pub(crate) fn rejected(rejected: &Refusal) -> String {
         refusal::NAME_TAKEN => format!(
             "a node named {named} belongs to the cluster. Give this one another name and zone in its configuration, or take that \
              node's place with a token of `lockstep operator replace`"
+        ),
+        refusal::NO_SUCH_RESOURCE => format!("there is no resource with the complete ARN {named}"),
+        refusal::POLICY_OF_PRIMARY => format!(
+            "this replica has the policy of its primary secret. Reset that one in {named}. If that Region is lost or cannot \
+             update the replica, --force resets it and promotes it to an independent secret"
         ),
         refusal::NO_SUCH_NODE => format!("there is no node {named}"),
         refusal::PLACE_TAKEN => {

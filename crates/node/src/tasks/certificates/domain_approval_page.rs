@@ -12,6 +12,9 @@ use std::sync::Arc;
 /// The first part of its path.
 pub(crate) const PATH: &str = "certificate-approval";
 
+/// The page behind a link of a suspended account.
+pub(crate) const SUSPENDED: &str = "<h1>The account is suspended</h1>";
+
 /// The approvals of a Region.
 pub(crate) struct ApprovalSite(pub(crate) Arc<Acm>);
 
@@ -57,6 +60,7 @@ fn page(operation: &'static str, content: Result<String, Fault>) -> SiteResponse
             let text = "The certificate was issued or deleted, or the time for its approval is over.";
             (404, format!("<h1>This link is not valid any more</h1>\n<p>{text}</p>"), Some(fault))
         }
+        Err(fault) if fault.kind == FaultKind::Denied => (403, SUSPENDED.to_owned(), Some(fault)),
         Err(fault) => (503, "<h1>Please try again</h1>".to_owned(), Some(fault)),
     };
     html("Certificate approval", operation, status, error, &content)

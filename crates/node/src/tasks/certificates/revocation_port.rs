@@ -6,14 +6,13 @@ use acmpca::AcmPca;
 use async_trait::async_trait;
 use base64::Engine as _;
 use base64::prelude::BASE64_STANDARD;
+use fair_share::{Place, Pool};
 use gateway::{Site, SiteRequest, SiteResponse};
 use http::Method;
 use operation::{Fault, FaultKind, Host};
 use percent_encoding::percent_decode_str;
 use state_machine::{AccountId, Clock, Region, cluster};
-use std::collections::BTreeMap;
-use std::sync::{Arc, Mutex, PoisonError};
-use tokio::sync::{OwnedSemaphorePermit, Semaphore, SemaphorePermit};
+use std::sync::{Arc, LazyLock};
 
 /// CRLs and OCSP responses of a Region's private CAs.
 pub(crate) struct RevocationSite {
@@ -24,45 +23,15 @@ pub(crate) struct RevocationSite {
 }
 
 /// Revocation lists are built one after another. A list of a million revocations takes a core for seconds, and anybody can ask.
-static BUILDING: Semaphore = Semaphore::const_new(1);
+static BUILDING: LazyLock<Pool<AccountId>> = LazyLock::new(|| Pool::new(1));
 
-/// The requests for lists of each account.
-static ACCOUNTS: Mutex<BTreeMap<AccountId, Requests>> = Mutex::new(BTreeMap::new());
-
-/// The requests for lists of an account. Their number is limited, because each holds a slot that all unauthenticated callers share.
-#[derive(Clone)]
-struct Requests {
-    /// One permit for each request that runs or waits.
-    open: Arc<Semaphore>,
-    /// One permit, so that only one request of the account holds or waits for [`BUILDING`]. Another account then waits
-    /// for at most one list of this one.
-    next: Arc<Semaphore>,
-}
-
-impl Requests {
-    fn new() -> Self {
-        Self { open: Arc::new(Semaphore::new(limits::REVOCATION_LISTS_MAX)), next: Arc::new(Semaphore::new(1)) }
+/// Waits until a list of this account can be built. Returns a fault at once if too many requests for its lists run or wait, because
+/// each holds a slot that all unauthenticated callers share.
+async fn turn_of(owner: AccountId) -> Result<Place<AccountId>, Fault> {
+    if BUILDING.demand(&owner) >= limits::REVOCATION_LISTS_MAX {
+        return Err(Fault::new(FaultKind::Exhausted, "ThrottlingException", "Rate exceeded"));
     }
-}
-
-/// The permits of a request while it builds a list.
-struct Turn {
-    _open: OwnedSemaphorePermit,
-    _next: OwnedSemaphorePermit,
-    _building: SemaphorePermit<'static>,
-}
-
-/// Waits until a list of this account can be built. Returns a fault at once if too many requests for its lists run or wait.
-async fn turn_of(owner: AccountId) -> Result<Turn, Fault> {
-    const OPEN: &str = "the semaphores are never closed";
-    let requests = {
-        let mut accounts = ACCOUNTS.lock().unwrap_or_else(PoisonError::into_inner);
-        accounts.entry(owner).or_insert_with(Requests::new).clone()
-    };
-    let open = requests.open.try_acquire_owned();
-    let open = open.map_err(|_| Fault::new(FaultKind::Exhausted, "ThrottlingException", "Rate exceeded"))?;
-    let next = requests.next.acquire_owned().await.expect(OPEN);
-    Ok(Turn { _open: open, _next: next, _building: BUILDING.acquire().await.expect(OPEN) })
+    Ok(BUILDING.acquire(owner).await)
 }
 
 impl RevocationSite {

@@ -1,4 +1,6 @@
-//! DescribeCluster, ListQuotas and ListIdentityRegions: facts about the cluster for clients.
+//! DescribeCluster, DescribeAccount, ListQuotas and ListIdentityRegions: facts about the cluster for clients.
+
+mod describe_account;
 
 use crate::base::messages::v1::{Member as MemberRecord, StatusResponse};
 use crate::state::member::Member;
@@ -26,6 +28,7 @@ pub(crate) fn handlers(member: &Arc<Member>, home: &Arc<Member>) -> Handlers {
         list.add::<DescribeClusterRequest, _, _, _>(describe);
         list.add::<ListQuotasRequest, _, _, _>(quotas);
         list.add::<ListIdentityRegionsRequest, _, _, _>(identity_regions);
+        list.add(describe_account::run);
     })
 }
 
@@ -133,6 +136,8 @@ fn unreachable_node(record: MemberRecord, reason: String) -> ClusterNode {
 
 async fn quotas(api: Arc<ClusterApi>, call: Call, _: ListQuotasRequest) -> Result<ListQuotasResponse, Fault> {
     api.check(&call, "lockstep:ListQuotas").await?;
+    // The check may have seen a stale view. Unlike the status, quotas need a leader anyway.
+    api.home.upgrade().ok_or_else(stopping)?.iam.check_credential(&call).await?;
     let member = api.member.upgrade().ok_or_else(stopping)?;
     let listed = member.list_quotas(&call.caller.account).await.map_err(|cause| {
         tracing::warn!(%cause, "failed to read quotas");

@@ -72,7 +72,8 @@ impl ConfiguredTargets {
                 run(&command, message).await.map_err(|cause| retryable_failure(cause.to_string()))
             }
             Some(Target::Function(function)) => {
-                invoke(&function, message.body.clone().into_bytes()).await.map_err(retryable_failure)
+                let event = message.body.clone().into_bytes();
+                invoke(&function, message.sender.account(), event).await.map_err(retryable_failure)
             }
             Some(Target::Topic(account)) => {
                 let account = &account;

@@ -4,31 +4,31 @@
 
 use crate::base::config::RotationFunction;
 use crate::base::limits;
+use fair_share::Pool;
 use http::{Request, Response, header};
 use outbound::Call;
 use serde_json::Value;
 use std::collections::BTreeMap;
 use std::num::NonZeroU16;
-use std::sync::{Arc, Mutex, PoisonError};
-use tokio::sync::Semaphore;
+use std::sync::{Mutex, PoisonError};
 
-/// Semaphores that limit concurrent invocations, by URL and concurrency. All Regions of a process share them.
-static SEMAPHORES: Mutex<BTreeMap<(String, u16), Arc<Semaphore>>> = Mutex::new(BTreeMap::new());
+/// The concurrent invocations of functions, by URL and concurrency. All Regions of a process share them.
+static POOLS: Mutex<BTreeMap<(String, u16), Pool<String>>> = Mutex::new(BTreeMap::new());
 
 /// Longest name of an exception that is shown, in bytes.
 const ERROR_TYPE_BYTES_MAX: usize = 64;
 
-/// Invokes a function once it has room for another invocation, and waits for its end.
+/// Invokes a function once it has room for an invocation by this account, and waits for its end.
 ///
 /// # Errors
 /// Why it failed, without the message of an exception: that could contain a secret.
-pub(crate) async fn invoke(function: &RotationFunction, event: Vec<u8>) -> Result<(), String> {
+pub(crate) async fn invoke(function: &RotationFunction, account: &str, event: Vec<u8>) -> Result<(), String> {
     let request = Request::post(&function.url).header(header::CONTENT_TYPE, "application/json").body(event);
     let request = request.map_err(|cause| cause.to_string())?;
     let call =
         Call::new(limits::ROTATION_FUNCTION_TIMEOUT, limits::ROTATION_RESPONSE_BYTES_MAX).ca(function.ca.as_deref());
 
-    let permit = semaphore_of(function).acquire_owned().await.expect("it is never closed");
+    let permit = pool_of(function).acquire(account.to_owned()).await;
     // The function runs on if the caller gives up. So a separate task holds the permit until the response arrives.
     let running = tokio::spawn(async move {
         let response = call.ask(request).await;
@@ -38,12 +38,11 @@ pub(crate) async fn invoke(function: &RotationFunction, event: Vec<u8>) -> Resul
     outcome(&running.await.map_err(|_| "the node stops")??)
 }
 
-fn semaphore_of(function: &RotationFunction) -> Arc<Semaphore> {
+fn pool_of(function: &RotationFunction) -> Pool<String> {
     let concurrency = function.concurrency.map_or(1, NonZeroU16::get);
-    let mut semaphores = SEMAPHORES.lock().unwrap_or_else(PoisonError::into_inner);
-    semaphores.retain(|_, semaphore| Arc::strong_count(semaphore) > 1); // those with invocations
-    let free = || Arc::new(Semaphore::new(concurrency.into()));
-    semaphores.entry((function.url.clone(), concurrency)).or_insert_with(free).clone()
+    let mut pools = POOLS.lock().unwrap_or_else(PoisonError::into_inner);
+    pools.retain(|_, pool| !pool.is_unused());
+    pools.entry((function.url.clone(), concurrency)).or_insert_with(|| Pool::new(concurrency.into())).clone()
 }
 
 /// Lambda marks a failure with a header. AWS's emulator returns 200 without it, and only the body shows an exception or a timeout.

@@ -1,39 +1,15 @@
 //! Calls the functions that rotate secrets, inside of the node or elsewhere.
 
 use crate::base::config::{LiveConfig, RotationFunction, admits};
-use crate::base::limits;
 use crate::tasks::delivery::invoke::invoke;
 use async_trait::async_trait;
 use operation::{Functions, Logins, RotatedSecret};
 use rotators::{DatabaseRotator, WebhookRotator};
 use state_machine::{AccountId, Arn};
-use std::collections::BTreeMap;
-
-use std::sync::{Arc, Mutex, PoisonError};
-use tokio::sync::{OwnedSemaphorePermit, Semaphore};
 
 /// The functions of the configuration.
 pub(crate) struct ConfiguredFunctions {
     config: LiveConfig,
-    running: ConcurrencyLimits,
-}
-
-/// The functions that run, by the account of their secrets. An account can rotate 500,000 secrets at the same time, and a function
-/// that hangs keeps its connection for 15 minutes.
-#[derive(Default)]
-struct ConcurrencyLimits(Mutex<BTreeMap<String, Arc<Semaphore>>>);
-
-impl ConcurrencyLimits {
-    /// Waits while [`limits::ROTATIONS_PER_ACCOUNT`] functions run for the account.
-    async fn acquire(&self, account: &str) -> OwnedSemaphorePermit {
-        let semaphore = {
-            let mut accounts = self.0.lock().unwrap_or_else(PoisonError::into_inner);
-            accounts.retain(|_, semaphore| Arc::strong_count(semaphore) > 1); // those with running functions
-            let free = || Arc::new(Semaphore::new(limits::ROTATIONS_PER_ACCOUNT));
-            accounts.entry(account.to_owned()).or_insert_with(free).clone()
-        };
-        semaphore.acquire_owned().await.expect("it is never closed")
-    }
 }
 
 /// The account of the secret that a rotation event names.
@@ -60,7 +36,7 @@ impl BuiltIn {
 
 impl ConfiguredFunctions {
     pub(crate) fn new(config: LiveConfig) -> Self {
-        Self { config, running: ConcurrencyLimits::default() }
+        Self { config }
     }
 
     /// The entry of a function that runs elsewhere, if it serves the account.
@@ -103,13 +79,13 @@ impl Functions for ConfiguredFunctions {
 
     async fn invoke(&self, arn: &str, event: Vec<u8>, secret: &dyn RotatedSecret) -> Result<(), String> {
         let account = account_of(&event);
-        let _permit = self.running.acquire(&account).await;
         match self.built_in(arn) {
             Some(BuiltIn::Database(rotator)) => return rotator.run(&event, secret).await,
             Some(BuiltIn::Webhook(rotator)) => return rotator.run(&event, secret).await,
             None => {}
         }
-        invoke(&self.external(arn, &account).ok_or("the configuration does not have this function")?, event).await
+        let function = self.external(arn, &account).ok_or("the configuration does not have this function")?;
+        invoke(&function, &account, event).await
     }
 
     fn logins(&self, arn: &str) -> Result<Box<dyn Logins>, String> {
@@ -125,26 +101,6 @@ impl Functions for ConfiguredFunctions {
 mod tests {
     use super::*;
     use crate::Config;
-    use futures::FutureExt as _;
-
-    #[tokio::test]
-    async fn a_limited_number_of_functions_runs_for_an_account() {
-        let event =
-            |account: &str| format!(r#"{{"SecretId": "arn:aws:secretsmanager:us-east-1:{account}:secret:a-123456"}}"#);
-        let busy = event("111122223333");
-        let other = event("444455556666");
-        let running = ConcurrencyLimits::default();
-        let acquire = |event: &str| running.acquire(&account_of(event.as_bytes())).now_or_never();
-        let mut permits: Vec<_> =
-            (0..limits::ROTATIONS_PER_ACCOUNT).map(|_| acquire(&busy).expect("a free place")).collect();
-        assert!(acquire(&busy).is_none());
-        assert!(acquire(&other).is_some());
-        permits.pop();
-        assert!(acquire(&busy).is_some());
-        permits.clear();
-        assert!(acquire(&other).is_some());
-        assert_eq!(running.0.lock().expect("sound").len(), 1, "the other account needs no memory");
-    }
 
     #[test]
     fn a_function_elsewhere_is_for_its_own_account() {

@@ -4,7 +4,7 @@
 use crate::Config;
 use crate::base::config::{Notifications, admits};
 use crate::base::limits;
-use crate::tasks::certificates::domain_approval_page::{html, resource};
+use crate::tasks::certificates::domain_approval_page::{SUSPENDED, html, resource};
 use crate::tasks::delivery::invoke::invoke;
 use crate::tasks::delivery::rotation_functions::ConfiguredFunctions;
 use crate::tasks::delivery::sending::{check_status, in_order, permanent_failure, retryable_failure};
@@ -77,7 +77,7 @@ impl ConfiguredEndpoints {
                 let function = self.functions.external(&function, account);
                 let function =
                     function.ok_or_else(|| retryable_failure("the configuration does not have this function"))?;
-                invoke(&function, event.into_bytes()).await.map_err(retryable_failure)
+                invoke(&function, account, event.into_bytes()).await.map_err(retryable_failure)
             }
             Outgoing::Mail { to, subject, text } => {
                 check("email", &to)?;
@@ -163,6 +163,7 @@ fn rejected(operation: &'static str, fault: Fault) -> SiteResponse {
         FaultKind::NotFound => {
             (404, "<h1>This link is not valid any more</h1>\n<p>The subscription does not exist.</p>")
         }
+        FaultKind::Denied if fault.code == "AccessDeniedException" => (403, SUSPENDED),
         FaultKind::Denied => {
             (403, "<h1>This link is not enough</h1>\n<p>The subscription is ended by a signed call.</p>")
         }

@@ -9,7 +9,7 @@ use state_machine::{ProposeError, Replica as _, RequestId, Timestamp, Unavailabl
 
 /// Advances the time to `to`. On the way it stops at the time of each due command and runs it, so that a key which rotates every 90
 /// days rotates four times in a year. Schedules of rules run once at the end: in a year, one could have 500,000 events. On return,
-/// nothing is due but commands that failed.
+/// nothing is due but commands that failed, or that wait for a suspended account.
 pub(crate) async fn advance(member: &Member, to: Timestamp) -> Result<(), Fault> {
     // A command may have scheduled another one for the same time.
     while run_due(member, to).await? > 0 {}
@@ -29,6 +29,8 @@ pub(crate) async fn follow(member: &Member, home: &Member) -> Result<(), Fault> 
 /// times wait until the time is `to`.
 async fn run_due(member: &Member, to: Timestamp) -> Result<usize, Fault> {
     let jobs = member.jobs.get().ok_or(Unavailable::NoLeader)?;
+    while due_queue::unpark(&*member.node, member.time()).await {}
+
     // `last` is a cursor in the due queue, so that a failed or skipped command is not picked again.
     let mut last: Option<Due> = None;
     let mut succeeded = 0;
@@ -41,7 +43,8 @@ async fn run_due(member: &Member, to: Timestamp) -> Result<usize, Fault> {
             }
         };
         let Some(due) = next else { return Ok(succeeded) };
-        if jobs.catches_up(due.kind) && member.time() < to {
+        let must_wait = due.must_wait(&due.account_record(&*member.node.local()), member.time());
+        if must_wait || (jobs.catches_up(due.kind) && member.time() < to) {
             last = Some(due);
             continue;
         }
@@ -49,6 +52,7 @@ async fn run_due(member: &Member, to: Timestamp) -> Result<usize, Fault> {
         advance_clock(member, due.at).await?;
         match due_queue::propose(&*member.node, jobs, due.clone()).await {
             Ok(()) => succeeded += 1,
+            Err(JobError::Waits(_)) => {}
             Err(JobError::Failed(cause)) => tracing::warn!(kind = due.kind, cause, "failed to run a scheduled command"),
             Err(JobError::Unavailable(_)) => return Err(Unavailable::NoLeader.into()),
         }
@@ -70,6 +74,6 @@ async fn advance_clock(member: &Member, to: Timestamp) -> Result<(), Fault> {
             Err(Unavailable::Poison.into())
         }
         Err(ProposeError::Unavailable(cause)) => Err(cause.into()),
-        Err(ProposeError::Reauthorize) => Err(Unavailable::Unknown.into()),
+        Err(ProposeError::Reauthorize | ProposeError::StorageQuota) => Err(Unavailable::Unknown.into()),
     }
 }

@@ -22,7 +22,7 @@ pub(crate) async fn reset(member: &Member) -> Result<(), Fault> {
             // A retry has the same request id, so the reset takes effect once.
             Err(ProposeError::Unavailable(Unavailable::NoLeader | Unavailable::Unknown)) => {}
             Err(ProposeError::Unavailable(cause)) => return Err(cause.into()),
-            Err(ProposeError::Reauthorize) => return Err(Unavailable::Unknown.into()),
+            Err(ProposeError::Reauthorize | ProposeError::StorageQuota) => return Err(Unavailable::Unknown.into()),
         }
         tokio::time::sleep(limits::ADMISSION_RETRY).await;
         attempt.is_retry = true;

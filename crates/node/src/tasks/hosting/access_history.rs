@@ -7,20 +7,20 @@ use crate::base::limits::{HISTORY_BATCH_RECORDS, HISTORY_PAGE_RECORDS_MAX, HISTO
 use crate::tasks::security::audit_upkeep::search::Records;
 use access::Rates;
 use access_history::{AGE_SECONDS_MAX, Activity, History, Record, Search, Source, Stored, Term, ValueKind};
-use audit_trail::{Hole, Place, Prefilter, Query};
+use audit_trail::{Hole, Place, Prefilter, Query, describe_deletion};
 use cloudtrail::Trails as _;
+use fair_share::Pool;
 use iam::Iam;
 use operation::{Call, Details, Fault, FaultKind, Handlers, Operations as _, page};
 use proto::access_review::v1::{
     CreatedCredential, GetAccessHistoryRequest, GetAccessHistoryResponse, IssuedSession, KnownValue,
 };
 use serde::{Deserialize, Serialize};
-use state_machine::View;
+use state_machine::{AccountId, View};
 use std::collections::BTreeSet;
 use std::fmt::Display;
 use std::sync::Arc;
 use tokio::runtime::Handle;
-use tokio::sync::Mutex;
 use tokio::time::Instant;
 
 const ACTION: &str = "cloudtrail:LookupEvents";
@@ -36,7 +36,7 @@ struct Histories {
     region: Searched,
     iam: Arc<Iam>,
     /// One page is searched at a time, because it takes a core.
-    turn: Arc<Mutex<()>>,
+    turn: Pool<AccountId>,
 }
 
 /// The content of a page token.
@@ -47,13 +47,15 @@ struct Cursor {
     place: Option<Place>,
     /// The oldest record of the account that was seen, in seconds since 1970.
     oldest: i64,
+    /// As [`audit_trail::Page::deleted_until`], of all pages.
+    deleted_until: Option<i64>,
     is_complete: bool,
 }
 
 impl Searched {
     /// The operation for the gateway.
     pub(super) fn handlers(self, iam: Arc<Iam>) -> Handlers {
-        operation::handlers(Arc::new(Histories { region: self, iam, turn: Arc::default() }), |list| {
+        operation::handlers(Arc::new(Histories { region: self, iam, turn: Pool::new(1) }), |list| {
             list.add::<GetAccessHistoryRequest, _, _, _>(get_access_history);
         })
     }
@@ -68,7 +70,9 @@ async fn get_access_history(
     services.host.check_any(&*services.host.read().await?, &call, ACTION)?;
     rates.admit(&call.caller.account, "cloudtrail", "LookupEvents", call.received_at)?;
 
-    in_turn(histories.turn.clone(), move || Handle::current().block_on(histories.page(&call, &request))).await
+    let queue = histories.turn.clone();
+    let account = call.caller.account.clone();
+    in_turn(queue, account, move || Handle::current().block_on(histories.page(&call, &request))).await
 }
 
 impl Histories {
@@ -105,14 +109,24 @@ impl Histories {
                 .warnings
                 .insert(format!("several users have had the name {person}: {ids}. Search for an id to see one"));
         }
-        let since = jiff::Timestamp::from_second(cursor.oldest).map_err(internal)?;
+
+        // Some older records can outlast a deletion, such as an operator's.
+        let since = cursor.deleted_until.map_or(cursor.oldest, |until| cursor.oldest.max(until + 1));
+        history.warnings.extend(cursor.deleted_until.map(|until| describe_deletion(account, until)));
+        let since = jiff::Timestamp::from_second(since).map_err(internal)?;
         Ok(public_history(history).with_records_since(since.to_string()))
     }
 
     async fn begin(&self, call: &Call, name: &str) -> Result<Cursor, Fault> {
         let person = self.iam.person_in_records(&*self.iam.host().read().await?, call, name);
         let oldest = call.received_at.as_secs().cast_signed();
-        Ok(Cursor { search: Search::new(person, Source::Trails), place: None, oldest, is_complete: false })
+        Ok(Cursor {
+            search: Search::new(person, Source::Trails),
+            place: None,
+            oldest,
+            deleted_until: None,
+            is_complete: false,
+        })
     }
 
     fn resume(&self, scope: &[&str], token: &str) -> Result<Cursor, Fault> {
@@ -148,6 +162,7 @@ impl Histories {
             let times = batch.records.iter().map(|found| found.event_time).chain(batch.oldest);
             cursor.oldest = times.fold(cursor.oldest, i64::min);
             losses.extend(batch.losses);
+            cursor.deleted_until = cursor.deleted_until.max(batch.deleted_until);
             cursor.place = batch.next;
             cursor.is_complete = cursor.place.is_none() && !cursor.search.next_round();
 

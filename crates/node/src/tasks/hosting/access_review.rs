@@ -1,8 +1,12 @@
 //! ListReaders, PlanAccess and CheckPolicy. Joins a Region's resources with the home Region's identities for an
 //! [access review](access::review).
 
+use access::organization::Organizations;
 use access::policy::{Policy, PolicyKind, ineffective_statements};
-use access::review::{Access, FolderReader, Plan, Planner, Purpose, Reader, Scope, Target, TooLarge, Verdict};
+use access::review::{
+    Access, FolderReader, Identity, Plan, Planner, Purpose, Reader, Scope, Target, TooLarge, Verdict,
+};
+use fair_share::Pool;
 use iam::Iam;
 use kms::Kms;
 use operation::{Call, Fault, FaultKind, Handlers, Host, Operations as _};
@@ -12,11 +16,10 @@ use proto::access_review::v1::{
 };
 use secretsmanager::SecretsManager;
 use ssm::Ssm;
-use state_machine::View;
+use state_machine::{AccountId, View};
 use std::collections::BTreeSet;
 use std::sync::Arc;
 use tokio::runtime::Handle;
-use tokio::sync::Mutex;
 
 /// The services whose resources can be reviewed.
 #[derive(Clone)]
@@ -31,9 +34,9 @@ struct Reviews {
     services: Reviewed,
     iam: Arc<Iam>,
     /// One review runs at a time, because it takes a core and holds all policies of an account.
-    turn: Arc<Mutex<()>>,
+    turn: Pool<AccountId>,
     /// CheckPolicy has a queue of its own, because it needs no permission.
-    check_turn: Arc<Mutex<()>>,
+    check_turn: Pool<AccountId>,
 }
 
 /// The views of one review.
@@ -41,12 +44,13 @@ struct Reviews {
 struct Views<'a> {
     home: &'a dyn View,
     region: &'a dyn View,
+    organizations: &'a Arc<Organizations>,
 }
 
 impl Reviewed {
     /// The operations for the gateway.
     pub(super) fn handlers(self, iam: Arc<Iam>) -> Handlers {
-        let reviews = Arc::new(Reviews { services: self, iam, turn: Arc::default(), check_turn: Arc::default() });
+        let reviews = Arc::new(Reviews { services: self, iam, turn: Pool::new(1), check_turn: Pool::new(1) });
         operation::handlers(reviews, |list| {
             list.add::<CheckPolicyRequest, _, _, _>(check_policy);
             list.add::<ListReadersRequest, _, _, _>(list_readers);
@@ -88,7 +92,7 @@ async fn check_policy(
         _ => return Err(Fault::validation("Kind must be identity, key, trust or resource.")),
     };
     let check = move || Ok(ineffective_statements(request.policy(), kind, request.arn.as_deref()));
-    let warnings = in_turn(reviews.check_turn.clone(), check).await?;
+    let warnings = in_turn(reviews.check_turn.clone(), call.caller.account.clone(), check).await?;
     Ok(CheckPolicyResponse::default().with_warnings(warnings))
 }
 
@@ -99,7 +103,8 @@ async fn list_readers(
 ) -> Result<ListReadersResponse, Fault> {
     // Callers without the permission must not fill the queue.
     reviews.iam.check_review(&*reviews.iam.host().read().await?, &call)?;
-    with_views(reviews, move |reviews, views| reviews.list_readers(views, &call, &request)).await
+    let account = call.caller.account.clone();
+    with_views(reviews, account, move |reviews, views| reviews.list_readers(views, &call, &request)).await
 }
 
 async fn plan_access(
@@ -108,12 +113,14 @@ async fn plan_access(
     request: PlanAccessRequest,
 ) -> Result<PlanAccessResponse, Fault> {
     reviews.iam.check_plan(&*reviews.iam.host().read().await?, &call, request.principal())?;
-    with_views(reviews, move |reviews, views| reviews.plan_access(views, &call, &request)).await
+    let account = call.caller.account.clone();
+    with_views(reviews, account, move |reviews, views| reviews.plan_access(views, &call, &request)).await
 }
 
 /// Runs a review in its turn. The views borrow their replicas, so they are taken on its thread.
 async fn with_views<T: Send + 'static>(
     reviews: Arc<Reviews>,
+    account: AccountId,
     review: impl FnOnce(&Reviews, Views<'_>) -> Result<T, Fault> + Send + 'static,
 ) -> Result<T, Fault> {
     let queue = reviews.turn.clone();
@@ -121,17 +128,19 @@ async fn with_views<T: Send + 'static>(
         let runtime = Handle::current();
         let home = runtime.block_on(reviews.iam.host().read())?;
         let region = runtime.block_on(reviews.services.host.read())?;
-        review(&reviews, Views { home: &*home, region: &*region })
+        let organizations = Arc::new(Organizations::read(&*region));
+        review(&reviews, Views { home: &*home, region: &*region, organizations: &organizations })
     };
-    in_turn(queue, work).await
+    in_turn(queue, account, work).await
 }
 
 /// Runs `work` on a thread that may block. It keeps its turn until it ends, even if the caller has left.
 pub(super) async fn in_turn<T: Send + 'static>(
-    queue: Arc<Mutex<()>>,
+    queue: Pool<AccountId>,
+    account: AccountId,
     work: impl FnOnce() -> Result<T, Fault> + Send + 'static,
 ) -> Result<T, Fault> {
-    let turn = queue.lock_owned().await;
+    let turn = queue.acquire(account).await;
     let task = tokio::task::spawn_blocking(move || {
         let _turn = turn;
         work()
@@ -162,7 +171,8 @@ impl Reviews {
             return Err(Fault::validation("Only the account that owns a resource can list its readers."));
         }
 
-        let identities = self.iam.review_identities(views.home, &call.caller.account);
+        let target = target.within(views.organizations);
+        let identities = self.identities(views, call);
         let readers = access::review::readers(&identities, &target)
             .map_err(|TooLarge| too_large("The resource has too many readers and roles for a complete list."))?;
         Ok(ListReadersResponse::default()
@@ -174,8 +184,8 @@ impl Reviews {
     fn list_folder_readers(&self, views: Views<'_>, call: &Call, scope: &Scope) -> Result<ListReadersResponse, Fault> {
         self.services.secrets.check_scope_is_describable(views.region, call, scope)?;
         let [(_, parameters), (_, secrets)] = self.services.stored(views.region, call, scope, Purpose::Read);
-        let targets = parameters?.chain(secrets?);
-        let identities = self.iam.review_identities(views.home, &call.caller.account);
+        let targets = parameters?.chain(secrets?).map(|target| target.within(views.organizations));
+        let identities = self.identities(views, call);
         let folder = access::review::folder_readers(&identities, targets).map_err(|TooLarge| {
             too_large("The path has too many values and readers for a complete list. Review narrower paths.")
         })?;
@@ -187,6 +197,15 @@ impl Reviews {
             .with_readers(readers)
             .with_warnings(folder.warnings)
             .with_value_count(public_count(folder.value_count)))
+    }
+
+    /// The users and roles of the caller's account.
+    fn identities(&self, views: Views<'_>, call: &Call) -> Vec<Identity> {
+        let mut identities = self.iam.review_identities(views.home, &call.caller.account);
+        for trust in identities.iter_mut().filter_map(|identity| identity.trust.as_mut()) {
+            trust.organizations = Some(views.organizations.clone());
+        }
+        identities
     }
 
     fn plan_access(
@@ -226,7 +245,9 @@ impl Reviews {
 
             let mut patterns = Ssm::review_patterns(call, scope, purpose);
             patterns.extend(SecretsManager::review_patterns(call, scope, purpose));
-            let plan = planner.plan(&patterns, stored.into_iter().flatten()).map_err(|TooLarge| {
+            let within = |target: Target| target.within(views.organizations);
+            let patterns: Vec<Target> = patterns.into_iter().map(within).collect();
+            let plan = planner.plan(&patterns, stored.into_iter().flatten().map(within)).map_err(|TooLarge| {
                 too_large("The scopes have too many values for a complete plan. Name fewer or narrower paths.")
             })?;
             response.scopes.push(public_plan(plan).with_scope(scope.name()).with_unknown(unknown));

@@ -5,15 +5,15 @@
 use super::caller_api::CallerApi;
 use super::stack_runtime::LateGateway;
 use crate::base::limits::{IMPORT_EXCERPT_CHARS, IMPORT_MARKS_MAX, IMPORT_THREADS_MAX, IMPORT_TIME_MAX};
+use fair_share::Pool;
 use operation::{Call, Fault, FaultKind, Handlers, Operations as _, PreconditionError};
 use proto::import_values::VALUES_MAX;
 use proto::import_values::v1::{self, ImportValuesRequest, ImportValuesResponse};
 use serde::Serialize;
 use state_machine::{AccountId, Clock, Unavailable};
 use std::collections::{BTreeMap, BTreeSet};
-use std::sync::{Arc, Mutex, PoisonError, Weak};
+use std::sync::{Arc, Weak};
 use tokio::runtime::Handle;
-use tokio::sync::Semaphore;
 use tokio::time::Instant;
 use transfer::file::{self, EncryptedBySops, Setting};
 use transfer::place::{Layout, Place, ValueType};
@@ -29,8 +29,7 @@ pub(super) struct Imports {
     gateway: LateGateway,
     clock: Arc<dyn Clock>,
     /// An account runs one import at a time, so that it cannot take all threads.
-    turns: Mutex<BTreeMap<AccountId, Arc<Semaphore>>>,
-    threads: Arc<Semaphore>,
+    threads: Pool<AccountId>,
 }
 
 /// A job, with what only the parser knows.
@@ -48,8 +47,8 @@ struct Origin {
 
 /// The operation for the gateway.
 pub(super) fn handlers(gateway: LateGateway, clock: Arc<dyn Clock>) -> Handlers {
-    let threads = Arc::new(Semaphore::new(IMPORT_THREADS_MAX));
-    let imports = Arc::new(Imports { gateway, clock, turns: Mutex::default(), threads });
+    let threads = Pool::one_each(IMPORT_THREADS_MAX);
+    let imports = Arc::new(Imports { gateway, clock, threads });
     operation::handlers(imports, |list| list.add::<ImportValuesRequest, _, _, _>(import_values))
 }
 
@@ -58,10 +57,8 @@ async fn import_values(
     call: Call,
     request: ImportValuesRequest,
 ) -> Result<ImportValuesResponse, Fault> {
-    const OPEN: &str = "nothing closes the semaphore";
     let deadline = Instant::now() + IMPORT_TIME_MAX;
-    let turn = imports.turn_of(&call.caller.account).acquire_owned().await.expect(OPEN);
-    let thread = imports.threads.clone().acquire_owned().await.expect(OPEN);
+    let thread = imports.threads.acquire(call.caller.account.clone()).await;
 
     let gateway = imports.gateway.get().and_then(Weak::upgrade).ok_or(Unavailable::NoLeader)?;
     let is_retry = call.attempt.is_retry;
@@ -69,19 +66,11 @@ async fn import_values(
 
     // Parsing and planning take a core. On their own thread, the inner calls also get their records if this future is dropped.
     let running = tokio::task::spawn_blocking(move || {
-        let _permits = (turn, thread);
+        let _thread = thread;
         Handle::current().block_on(run(&api, &request, is_retry))
     });
     // The process's hook has logged a panic.
     running.await.map_err(|_| Unavailable::Poison)?
-}
-
-impl Imports {
-    fn turn_of(&self, account: &AccountId) -> Arc<Semaphore> {
-        let mut turns = self.turns.lock().unwrap_or_else(PoisonError::into_inner);
-        turns.retain(|_, turn| Arc::strong_count(turn) > 1); // those with work
-        turns.entry(account.clone()).or_insert_with(|| Arc::new(Semaphore::new(1))).clone()
-    }
 }
 
 async fn run(api: &CallerApi, request: &ImportValuesRequest, is_retry: bool) -> Result<ImportValuesResponse, Fault> {

@@ -3,6 +3,7 @@
 use crate::base::config::{LiveConfig, SealConfig};
 use crate::state::member::Member;
 use crate::state::peer_clusters::standing;
+use crate::state::recent_calls::CallCounter;
 use crate::tasks::certificates::acme::{self as acme_site, AcmeSite, ChallengeNetwork};
 use crate::tasks::certificates::domain_approval_page::{self, ApprovalSite};
 use crate::tasks::certificates::revocation_port::RevocationSite;
@@ -86,6 +87,8 @@ pub(crate) fn machine() -> Machine {
     machine.register::<crate::base::messages::v1::SetAuditKey>();
     machine.register::<crate::base::messages::v1::NameAuditBlock>();
     machine.register::<crate::base::messages::v1::SetRate>();
+    machine.register::<crate::base::messages::v1::SetAccount>();
+    machine.register::<crate::base::messages::v1::ResetPolicy>();
     machine.register::<crate::base::messages::v1::MoveNode>();
     machine.register::<crate::base::messages::v1::PromoteNode>();
     machine.register::<crate::base::messages::v1::SwitchSite>();
@@ -98,6 +101,10 @@ pub(crate) fn machine() -> Machine {
     machine.register::<crate::base::messages::v1::InheritBackups>();
     machine.register::<crate::base::messages::v1::JudgeInheritance>();
     machine.register::<crate::base::messages::v1::ExpireInheritedBackup>();
+    machine.register::<crate::base::messages::v1::OrderClosure>();
+    machine.register::<crate::base::messages::v1::AdvanceClosure>();
+    machine.register::<crate::base::messages::v1::EraseAccountRows>();
+    machine.register::<crate::base::messages::v1::FindDependents>();
     machine.register::<crate::base::messages::v1::MembershipKey>();
 
     // These hooks see the writes of every command.
@@ -253,7 +260,7 @@ pub(crate) fn start(
             approvals,
             notifications,
             acm,
-            meter: cloudwatch,
+            meter: Arc::new(CallCounter { recent: member.recent_calls.clone(), next: cloudwatch }),
             anchors,
             revocation,
             cloudtrail,

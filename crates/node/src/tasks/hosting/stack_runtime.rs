@@ -3,15 +3,15 @@
 use crate::base::limits;
 use crate::state::member::Member;
 use cloudformation::{Protection, Runtime, StoredVersion, Work};
+use fair_share::Pool;
 use futures::future::BoxFuture;
 use gateway::Gateway;
 use operation::{Call, Fault};
 use state_machine::{AccountId, Clock, Region, RequestId, Timestamp, Unavailable, View};
-use std::collections::BTreeMap;
-use std::sync::{Arc, Mutex, PoisonError, Weak};
+use std::sync::{Arc, Weak};
 use std::time::Duration;
 use tokio::runtime::Handle;
-use tokio::sync::{Semaphore, SetOnce};
+use tokio::sync::SetOnce;
 use tokio_util::sync::CancellationToken;
 use tokio_util::task::TaskTracker;
 
@@ -25,8 +25,8 @@ pub(crate) struct StackRuntime {
     clock: Arc<dyn Clock>,
     tasks: TaskTracker,
     stopping: CancellationToken,
-    /// Limits the threads of each account, for each kind of work.
-    thread_permits: Mutex<BTreeMap<(AccountId, Work), Arc<Semaphore>>>,
+    evaluation_threads: Pool<AccountId>,
+    run_threads: Pool<AccountId>,
 }
 
 impl StackRuntime {
@@ -34,7 +34,9 @@ impl StackRuntime {
         let clock = member.clock.clone();
         let tasks = member.tasks.clone();
         let stopping = member.stopping().clone();
-        Self { gateway, region, clock, tasks, stopping, thread_permits: Mutex::default() }
+        let evaluation_threads = Pool::elastic(limits::STACK_THREADS_MAX);
+        let run_threads = Pool::elastic(limits::STACK_THREADS_MAX);
+        Self { gateway, region, clock, tasks, stopping, evaluation_threads, run_threads }
     }
 
     fn gateway(&self) -> Result<Arc<Gateway>, Fault> {
@@ -90,17 +92,15 @@ impl Runtime for StackRuntime {
     }
 
     fn spawn(&self, account: &AccountId, work: Work, task: BoxFuture<'static, ()>) {
-        let thread_permits = {
-            let mut all = self.thread_permits.lock().unwrap_or_else(PoisonError::into_inner);
-            all.retain(|_, thread_permits| Arc::strong_count(thread_permits) > 1); // those with work
-            all.entry((account.clone(), work))
-                .or_insert_with(|| Arc::new(Semaphore::new(limits::STACK_THREADS_MAX)))
-                .clone()
+        let threads = match work {
+            Work::Evaluation => &self.evaluation_threads,
+            Work::Run => &self.run_threads,
         };
+        let thread = threads.acquire(account.clone());
 
         let stopping = self.stopping.clone();
         self.tasks.spawn(async move {
-            let Some(Ok(_permit)) = stopping.run_until_cancelled(thread_permits.acquire_owned()).await else { return };
+            let Some(_thread) = stopping.run_until_cancelled(thread).await else { return };
             // The process's hook has logged a panic.
             let _ = tokio::task::spawn_blocking(move || Handle::current().block_on(stopping.run_until_cancelled(task)))
                 .await;

@@ -3,4 +3,5 @@
 pub(crate) mod audit_upkeep;
 pub(crate) mod key_inventory;
 pub(crate) mod membership_key;
+pub(crate) mod policy_reset;
 pub(crate) mod rotation;

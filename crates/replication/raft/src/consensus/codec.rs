@@ -135,7 +135,7 @@ pub(super) fn append_response(clock: u64, result: &AppendResult<Types>) -> wire:
         Err(AppendError::Conflict { log_id: prev, hint: _ }) => R::Conflict(log_id(prev)),
         Err(AppendError::HigherVote(higher)) => R::HigherVote(vote(higher)),
     };
-    wire::AppendResponse { clock, result: Some(result), disk_full: false, receiving: false }
+    wire::AppendResponse { clock, result: Some(result), ..wire::AppendResponse::default() }
 }
 
 pub(super) fn read_append_response(response: wire::AppendResponse) -> Decoded<AppendResult<Types>> {

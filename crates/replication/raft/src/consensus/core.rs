@@ -88,6 +88,8 @@ pub(crate) enum WriteFailure {
     NotLeading,
     /// Less than a quorum has free disk space: nothing was appended.
     DiskFull,
+    /// An account takes more than its share of the disks: nothing was appended.
+    AboveShare,
     /// The entry may or may not be committed.
     Unknown,
 }

@@ -260,7 +260,7 @@ impl RaftStateMachine<Types> for StateMachine {
     async fn try_create_snapshot_builder(&mut self, force: bool) -> Option<Builder> {
         // The builder reports errors of the disk.
         let current_bytes = self.engine.current_snapshot().ok().flatten().map_or(0, |info| info.bytes);
-        if force || self.snapshot_pace.try_begin(current_bytes) {
+        if force || self.snapshot_pace.try_begin(current_bytes) || self.disk_spaces.is_purging() {
             Some(self.get_snapshot_builder().await)
         } else {
             None

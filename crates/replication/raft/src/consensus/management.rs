@@ -216,7 +216,7 @@ impl Consensus {
         let me = self.member.node_id;
         let silence = |id| if id == me { Some(Duration::ZERO) } else { self.connections.clocks.silence(id) };
         let spaces = &self.connections.disk_spaces;
-        let is_full = |id| if id == me { spaces.own() != DiskSpace::Enough } else { spaces.is_full(id) };
+        let is_full = |id| spaces.of(me, id).space != DiskSpace::Enough;
         (now.role == Role::Leader).then(|| Voters::check(&now.quorums, &now.members, silence, is_full))
     }
 

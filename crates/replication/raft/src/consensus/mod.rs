@@ -17,6 +17,7 @@ mod management;
 mod network;
 mod own_sync;
 mod protocol;
+mod purge;
 mod read_index;
 mod recent;
 mod recovery;

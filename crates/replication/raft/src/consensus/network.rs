@@ -263,7 +263,7 @@ impl RaftNetworkV2<Types> for Peer {
         };
 
         self.record_clock(response.clock, sent_at);
-        self.network.connections.disk_spaces.record(self.member.node_id, response.disk_full);
+        self.network.connections.disk_spaces.record(self.member.node_id, &response);
         let result = codec::read_append_response(response).map_err(decode_error)?;
         let context = AppendContext {
             peer: self.member.node_id,

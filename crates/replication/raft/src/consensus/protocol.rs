@@ -41,7 +41,7 @@ impl Consensus {
         let request = check_append_request(&self.connections, &self.log, request)?;
         let result = self.raft.append_entries(request).await.map_err(stopped)?;
         let response = codec::append_response(self.clock(), &result);
-        Ok(wire::AppendResponse { disk_full: self.connections.disk_spaces.own() != DiskSpace::Enough, ..response })
+        Ok(self.connections.disk_spaces.report_in(response))
     }
 
     /// Responds in the order of the requests. Ends after the first response that is not a success, and at the first invalid request.

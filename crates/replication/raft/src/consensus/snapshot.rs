@@ -49,13 +49,14 @@ impl RaftSnapshotBuilder<Types> for Builder {
         let id = format!("{:032x}", u128::from_be_bytes(rng::random_bytes()));
         let info = loop {
             // Wait for free disk space: a snapshot is as large as the tables, and not urgent.
-            self.disk_spaces.enough().await;
+            self.disk_spaces.room_for_snapshot().await;
             let id = id.clone();
             let built = run_blocking(&self.engine, move |engine| engine.build_snapshot(&id)).await;
             match built.map_err(io::Error::other)? {
                 Ok(info) => break info,
                 Err(StoreError::Full { .. }) => {
                     tracing::warn!("failed to build a snapshot: the disk is full; keeping the log");
+                    self.disk_spaces.end_purge();
                     sleep(SNAPSHOT_RETRY_PAUSE).await;
                 }
                 Err(error) => return Err(self.fatal.disk(&error)),

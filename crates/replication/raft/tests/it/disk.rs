@@ -1,6 +1,6 @@
 //! Disks that were rolled back, and full disks.
 
-use crate::kit::{Cluster, LEADER_WAIT, Put, propose, until, value};
+use crate::kit::{Cluster, LEADER_WAIT, Put, propose, propose_as_caller, until, value};
 use raft::{DiskSpace, Node, Role, StartError};
 use state_machine::{NodeId, Outcome, Replica as _, Unavailable};
 use std::time::Instant;
@@ -109,7 +109,7 @@ async fn a_cluster_without_room_reads_and_takes_changes_again_when_there_is_room
     let took = loop {
         let begun = Instant::now();
         let number = numbers.next().expect("without end");
-        let outcome = propose(&leader, number, Put { key: "x".to_owned(), value: String::new() }).await;
+        let outcome = propose_as_caller(&leader, number, Put { key: "x".to_owned(), value: String::new() }).await;
         if outcome == Err(Unavailable::DiskFull) {
             break begun.elapsed();
         }
@@ -120,13 +120,16 @@ async fn a_cluster_without_room_reads_and_takes_changes_again_when_there_is_room
         let view = node.read().await.expect("reads go on");
         assert_eq!(value(&*view, "k5").as_deref(), Some("5"));
     }
-    let forwarded = propose(&followers[1], 91, Put { key: "x".to_owned(), value: String::new() }).await;
+    let forwarded = propose_as_caller(&followers[1], 91, Put { key: "x".to_owned(), value: String::new() }).await;
     assert_eq!(forwarded, Err(Unavailable::DiskFull));
+
+    // The cluster's own commands use the reserve.
+    put(&followers[1], 50..52).await;
 
     // Space is freed. Writes succeed once the leader has heard of it.
     followers.iter().for_each(|node| node.set_disk_space(DiskSpace::Enough));
     until("changes are taken again", || !leader.status().peers.is_empty()).await;
-    while propose(&leader, 92, Put { key: "x".to_owned(), value: String::new() }).await.is_err() {}
+    while propose_as_caller(&leader, 92, Put { key: "x".to_owned(), value: String::new() }).await.is_err() {}
     put(&leader, 6..9).await;
     cluster.invariant_chains_are_equal().await;
 }

@@ -12,7 +12,7 @@ use crate::messages::LostWrite;
 use crate::messages::lost_write::State;
 use crate::restore::RestoreContext;
 use crate::restore::guard_comparison::{Difference, Guard};
-use crate::restore::resources::Restored;
+use crate::restore::resources::{Restored, check_not_closed};
 use crate::restore::values::{Comparison, PENDING};
 use acmpca::merge::LostAuthority;
 use operation::ApiCall;
@@ -169,6 +169,9 @@ impl Merge {
         name: &str,
         step: Step,
     ) -> Result<Outcome, RestoreError> {
+        if step.restores_row() || matches!(step, Step::Material(_) | Step::Authority(..)) {
+            check_not_closed(context.host, &context.account).await?;
+        }
         let should_write = !self.mode.is_dry_run;
         match step {
             Step::Revoke(call, change) => self.revoke(context, call, *change).await,

@@ -3,6 +3,7 @@
 //! `histories` tells which side has changed a row, `plan` lists what can be brought back, and `merge` does that. Then
 //! `remainder` compares again, and names every difference that is left. A retry finds what is still missing.
 
+mod accounts;
 mod change;
 mod histories;
 mod labels;

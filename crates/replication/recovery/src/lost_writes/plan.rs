@@ -7,7 +7,7 @@ use super::position::Position;
 use super::principals::LapsedPrincipals;
 use super::remainder::{self, Reported};
 use super::values::{self, LostValue};
-use super::{nodes, revocations, sessions};
+use super::{accounts, nodes, revocations, sessions};
 use crate::messages::{Inheritance, NoteMergedRows};
 use crate::restore::guard_comparison::{ALIASES, is_in_policies};
 use crate::tracked_tables::Meaning;
@@ -316,6 +316,9 @@ fn cancelled_deletion(change: &Change) -> Option<Step> {
 }
 
 fn revocations_in(histories: &Histories<'_>, principals: &LapsedPrincipals, change: &Change) -> Vec<Item> {
+    if change.table == Table::IamAccounts {
+        return accounts::lost_revocations(change);
+    }
     if change.table == Table::IamRevocations {
         return Vec::from_iter(sessions::lost_revocation(histories, change));
     }

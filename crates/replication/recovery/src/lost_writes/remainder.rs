@@ -6,10 +6,11 @@ use super::change::{Change, REVOCABLE};
 use super::histories::Histories;
 use super::plan::{Item, Step};
 use super::principals::LapsedPrincipals;
-use super::{labels, nodes, values};
+use super::{accounts, labels, nodes, values};
 use crate::fields::Fields;
 use crate::tracked_tables::{self, Meaning};
 use access::quota::Quota;
+use state_machine::account::AccountState;
 use state_machine::{Key, Table, View, scan_lazily};
 use std::collections::BTreeSet;
 
@@ -136,6 +137,8 @@ impl Remainder<'_> {
             (Table::KmsKeys | Table::Authorities, _) if would_change && is_of_deletion && lost.number(path) == 0 => {
                 true
             }
+            // It has a line among the revocations.
+            (Table::IamAccounts, "state") => accounts::is_suspension_lost(change),
             // What is created again gets another id. `principals` names the resources that have the lost one.
             (_, "id") => is_renewed,
             // A deletion that is scheduled again comes later.
@@ -177,6 +180,10 @@ fn explain(table: Table, path: &str, lost: &Fields) -> String {
         (Table::Settings, "newest_epoch") => "run `lockstep operator rotate-keyring`".to_owned(),
         (Table::Settings, "ca_certificate") => "its CA (`lockstep operator rotate-ca`)".to_owned(),
         (Table::KmsKeys, "state") if lost.number(path) == KEY_ENABLED => "it was enabled".to_owned(),
+        (Table::IamAccounts, "state") => {
+            let state = i32::try_from(lost.number(path)).ok().and_then(|number| AccountState::try_from(number).ok());
+            state.map_or_else(|| path.to_owned(), |state| format!("it was {state}"))
+        }
         (Table::Secrets, "suffix") => "ARN".to_owned(),
         _ => path.trim_start_matches("newest.").trim_end_matches(".empty").replace(['.', '_'], " "),
     }
@@ -204,6 +211,7 @@ fn has_key_at_risk(change: &Change) -> bool {
     match change.table {
         _ if change.past.is_none() => false,
         Table::KmsKeys => change.present.is_none() || is_deleted_earlier("deletion_at"),
+        Table::IamAccounts => accounts::is_closing_only_here(change),
         Table::Authorities => change.present.is_none() || is_deleted_earlier("deletion_due_at"),
         _ => false,
     }

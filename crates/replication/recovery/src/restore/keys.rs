@@ -1,6 +1,6 @@
 //! Copies KMS keys into the running cluster: from the tables of a backup or a snapshot file, or from another Region.
 
-use super::resources::{RestoreContext, UNCHANGED};
+use super::resources::{RestoreContext, UNCHANGED, check_not_closed};
 use crate::Host;
 use crate::RestoreError;
 use crate::limits;
@@ -121,6 +121,7 @@ pub async fn request_key(
     name: &str,
 ) -> Result<&'static str, RestoreError> {
     host.require_level(feature_level::FORKS)?;
+    check_not_closed(host, account).await?;
     let key_id = name.rsplit_once(":key/").map_or(name, |(_, key_id)| key_id);
     let exists = kms::saved_key(&*host.replica().local(), account, key_id).is_some();
 

@@ -12,6 +12,7 @@ use operation::{Body, Call, Fault, Handlers};
 use secretsmanager::WholeSecret;
 use serde_json::{Value, json};
 use ssm::WholeParameter;
+use state_machine::account::{self, AccountState};
 use state_machine::{AccountId, Region, Replica as _};
 
 /// Rows of a page when a whole account is restored.
@@ -68,6 +69,7 @@ pub async fn restore_resources(
     wanted: Wanted,
     ignores_guards: bool,
 ) -> Result<RestoreResourcesResponse, RestoreError> {
+    check_not_closed(context.host, &context.account).await?;
     let (kind, name, outcome) = match &wanted {
         Wanted::Key(id) => ("key", id, context.restore_key(id, true).await.map(Restored::from)),
         Wanted::Parameter(id) => ("parameter", id, context.restore_value::<WholeParameter>(id, ignores_guards).await),
@@ -84,6 +86,14 @@ pub async fn restore_resources(
         cause: Box::new(cause),
     })?;
     Ok(context.response(vec![restored(kind, name, Ok(outcome))]))
+}
+
+/// Rejects a closed account. Nobody could use or delete what comes back, and it would count as shredded.
+pub(crate) async fn check_not_closed(host: &dyn Host, account: &AccountId) -> Result<(), RestoreError> {
+    if account::state(&*host.replica().read().await?, account.as_str()) == AccountState::Closed {
+        return Err(RestoreError::ClosedAccount(account.clone()));
+    }
+    Ok(())
 }
 
 fn restored(kind: &str, name: &str, outcome: Result<Restored, RestoreError>) -> RestoredResource {

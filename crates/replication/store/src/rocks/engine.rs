@@ -13,8 +13,8 @@ use super::options::RocksOptions;
 use super::records::SyncedRecords;
 use super::snapshots::Snapshots;
 use super::tables::Tables;
-use super::{Db, records};
-use crate::{Change, Done, Engine, LogEntry, RestoredFiles, SnapshotInfo, StoreError, TableView};
+use super::{Db, records, space};
+use crate::{Change, DiskUsage, Done, Engine, LogEntry, RestoredFiles, SnapshotInfo, StoreError, TableView};
 
 /// Log, tables and snapshots in a directory.
 pub struct RocksEngine {
@@ -117,6 +117,24 @@ impl Engine for RocksEngine {
         restored.paths.extend(self.log.restore_mark()?);
         restored.paths.extend(self.synced_records.restore_mark()?);
         Ok(restored)
+    }
+
+    fn disk_usage(&self) -> Result<DiskUsage, StoreError> {
+        let directory = &self.snapshots.directory;
+        Ok(DiskUsage {
+            total: space::allocated_bytes(&directory.database())? + space::allocated_bytes(&directory.snapshots())?,
+            log: space::family_bytes(&self.db, &self.log.family())?,
+            tables: space::family_bytes(&self.db, &self.tables.current_family())?,
+        })
+    }
+
+    fn compact(&self) -> Result<(), StoreError> {
+        for family in [self.log.family(), self.tables.current_family()] {
+            space::compact(&self.db, &family);
+            // The guard holds the obsolete files open until its next check.
+            self.guard.confirm_sync()?;
+        }
+        Ok(())
     }
 
     fn put_record(&self, name: &'static str, value: &[u8], sync: bool) -> Result<(), StoreError> {

@@ -200,7 +200,7 @@ impl Log {
         lock(&self.bounds)
     }
 
-    fn family(&self) -> Arc<BoundColumnFamily<'_>> {
+    pub(super) fn family(&self) -> Arc<BoundColumnFamily<'_>> {
         log_family(&self.db)
     }
 }

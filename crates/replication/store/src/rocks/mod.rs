@@ -28,6 +28,7 @@ mod paced_file;
 mod preview;
 mod records;
 mod snapshots;
+mod space;
 mod tables;
 #[cfg(test)]
 mod tests;

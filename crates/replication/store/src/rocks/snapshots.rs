@@ -56,7 +56,11 @@ impl Snapshots {
     pub(super) fn build(&self, tables: &Tables, id: &str) -> Result<SnapshotInfo, StoreError> {
         let mut current = lock(&self.current);
         let next = Current { snapshot: current.snapshot + 1, ..*current };
-        self.write_view(tables, id)?;
+        if let Err(error) = self.write_view(tables, id) {
+            // The incomplete file may have taken the last free space.
+            files::remove(&self.directory.building())?;
+            return Err(error);
+        }
         faults::point("store.snapshot.synced");
         files::rename(&self.directory.building(), &self.directory.snapshot(next.snapshot))?;
         faults::point("store.snapshot.named");

@@ -45,6 +45,12 @@ impl Tables {
         RocksView { db: &self.db, tables: find(&self.db, &name), snapshot, options }
     }
 
+    /// The column family of the current generation.
+    pub(super) fn current_family(&self) -> Arc<BoundColumnFamily<'_>> {
+        let name = self.family.read().expect("no code panics while it holds this lock");
+        find(&self.db, &name)
+    }
+
     /// Reads all rows: their blocks have checksums.
     pub(super) fn check(&self, stop: &dyn Fn() -> bool) -> Result<(), StoreError> {
         let mut from = Vec::new();

@@ -28,6 +28,8 @@ pub(crate) enum Calls {
     OfStack,
     /// Those that arrive at a VPC endpoint.
     AtEndpoint,
+    /// Those that have the id of an organization under this key.
+    InOrganization(&'static str),
     /// The authorizations of this action.
     Of(&'static str),
 }
@@ -53,8 +55,8 @@ const KEYS: &[(&str, Availability)] = &[
     ("aws:PrincipalAccount", OfPrincipal),
     ("aws:PrincipalArn", OfPrincipal),
     ("aws:PrincipalIsAWSService", OfPrincipal),
-    ("aws:PrincipalOrgID", Absent),
-    ("aws:PrincipalOrgPaths", Absent),
+    ("aws:PrincipalOrgID", Supplied),
+    ("aws:PrincipalOrgPaths", Withheld(Calls::InOrganization("aws:PrincipalOrgID"))),
     ("aws:PrincipalServiceName", OfPrincipal),
     ("aws:PrincipalServiceNamesList", OfPrincipal),
     ("aws:PrincipalTag/", OfPrincipal),
@@ -62,16 +64,16 @@ const KEYS: &[(&str, Availability)] = &[
     ("aws:RequestTag/", Supplied),
     ("aws:RequestedRegion", Supplied),
     ("aws:ResourceAccount", Supplied),
-    ("aws:ResourceOrgID", Absent),
-    ("aws:ResourceOrgPaths", Absent),
+    ("aws:ResourceOrgID", Supplied),
+    ("aws:ResourceOrgPaths", Withheld(Calls::InOrganization("aws:ResourceOrgID"))),
     ("aws:ResourceTag/", Supplied),
     ("aws:SecureTransport", Supplied),
     ("aws:SourceAccount", Supplied),
     ("aws:SourceArn", Supplied),
     ("aws:SourceIdentity", Supplied),
     ("aws:SourceIp", Supplied),
-    ("aws:SourceOrgID", Absent),
-    ("aws:SourceOrgPaths", Absent),
+    ("aws:SourceOrgID", Supplied),
+    ("aws:SourceOrgPaths", Withheld(Calls::InOrganization("aws:SourceOrgID"))),
     ("aws:SourceOwner", Supplied),
     ("aws:SourceVpc", Supplied),
     ("aws:SourceVpcArn", Withheld(Calls::AtEndpoint)),
@@ -279,6 +281,7 @@ mod tests {
             OfPrincipal | Supplied => "supplied".to_owned(),
             Withheld(Calls::OfStack) => "withheld if a stack calls with its caller's permissions".into(),
             Withheld(Calls::AtEndpoint) => "withheld at a VPC endpoint".to_owned(),
+            Withheld(Calls::InOrganization(_)) => "withheld for an account in an organization".to_owned(),
             Withheld(Calls::Of(action)) => format!("withheld for `{action}`"),
             Absent => "absent".to_owned(),
         };

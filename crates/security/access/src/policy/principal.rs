@@ -66,7 +66,7 @@ impl Principal<'_> {
     }
 
     /// True if it belongs to an account.
-    pub(super) fn has_account(&self) -> bool {
+    pub(crate) fn has_account(&self) -> bool {
         !matches!(self.kind, PrincipalKind::Service | PrincipalKind::IdentityProvider)
     }
 

@@ -13,7 +13,7 @@ use super::request::Context;
 use super::{action, resource};
 
 /// The actions that repair a key policy, in lower case. Up to release 0.3.0 a Deny on a short ARN had no effect, and so passed the
-/// lockout check. If it applied to these, an upgrade could lock a key for good.
+/// lockout check. If it applied to these, an upgrade could lock its owner out of a key.
 const REPAIR_ACTIONS: [&str; 2] = ["kms:getkeypolicy", "kms:putkeypolicy"];
 
 /// The effect of a statement.

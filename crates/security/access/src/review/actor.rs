@@ -138,6 +138,7 @@ impl Actor {
         let is_federated = matches!(self.kind, CallerKind::FederatedUser { .. });
         match key {
             "aws:PrincipalAccount" | "kms:CallerAccount" => self.account == ANY,
+            "aws:PrincipalOrgID" | "aws:PrincipalOrgPaths" => self.account == ANY,
             "aws:PrincipalType" | "aws:username" => self.is_outsider,
             "aws:PrincipalArn" => self.is_outsider || (is_federated && self.arn.ends_with(ANY)),
             "aws:userid" => self.is_outsider || self.user_id.ends_with(ANY),

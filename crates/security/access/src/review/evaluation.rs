@@ -2,6 +2,7 @@
 
 use super::actor::{ALLOW_ALL, Actor};
 use super::{Check, Target};
+use crate::organization::Parties;
 use crate::policy::{self, Decision, Denial, Effect, Influence, Keys, Layer, Policies, Request, withheld};
 use crate::{CallerKind, ResourceArn, one, tag};
 use std::cell::RefCell;
@@ -235,6 +236,13 @@ impl Keys for KnownKeys<'_> {
         }
         if key == "kms:CallerAccount" && self.check.arn.service() == "kms" {
             return one(&self.actor.account);
+        }
+        let parties =
+            Parties { principal: Some(&self.actor.account), resource: Some(self.check.arn.account()), source: None };
+        if let Some(organizations) = &self.check.organizations
+            && parties.account(key).is_some()
+        {
+            return organizations.condition(parties, key);
         }
         self.check.facts.get(&key.to_ascii_lowercase()).cloned().unwrap_or_else(unknown)
     }

@@ -1,9 +1,11 @@
 //! The authorizations that a read or write of a resource needs.
 
 use crate::limits::{REVIEW_CHECKED_BYTES_PER_EVALUATION, REVIEW_PARSED_BYTES_PER_EVALUATION};
+use crate::organization::Organizations;
 use crate::policy::{Policy, PolicyKind, ineffective_statements};
 use crate::{ResourceArn, Tag};
 use std::collections::{BTreeMap, BTreeSet};
+use std::sync::Arc;
 
 /// A resource under review.
 pub struct Target {
@@ -45,6 +47,8 @@ pub struct Check {
     pub grants: BTreeMap<String, Grant>,
     /// The principals in its policies and grants. A unique id maps to the ARN that was given for it, any other name to itself.
     pub names: BTreeMap<String, String>,
+    /// Without them, the condition keys of organizations can have any value.
+    pub organizations: Option<Arc<Organizations>>,
     pub(super) policy: Option<Policy>,
     pub(super) shared: Option<Policy>,
     /// A stored policy that no longer parses allows nothing.
@@ -76,6 +80,15 @@ impl Target {
     /// A resource that needs no key.
     pub fn new(arn: ResourceArn, calls: Vec<Check>) -> Self {
         Self { arn, calls, needs_key: false, keys: Vec::new(), key_exceptions: BTreeMap::new() }
+    }
+
+    /// The same target, whose checks know the organizations of accounts.
+    #[must_use]
+    pub fn within(mut self, organizations: &Arc<Organizations>) -> Self {
+        for check in self.calls.iter_mut().chain(&mut self.keys) {
+            check.organizations = Some(organizations.clone());
+        }
+        self
     }
 
     /// Names the statements that can never apply, in its policy and in those of its keys. Skips the resources in `checked`, and
@@ -128,6 +141,7 @@ impl Check {
             condition: None,
             grants: BTreeMap::new(),
             names: BTreeMap::new(),
+            organizations: None,
             policy: None,
             shared: None,
             is_unparsable: false,

@@ -20,6 +20,7 @@ impl Store {
 
     /// Makes holes of the files that somebody has deleted.
     pub(crate) fn drop_deleted_files(&mut self) {
+        self.drop_deleted_excerpts();
         let mut files: Vec<u64> = self.entries.iter().map(|entry| entry.file).collect();
         files.dedup();
         for file in files {
@@ -45,7 +46,7 @@ impl Store {
             self.split(file)?;
             self.damaged_files.remove(&file);
         }
-        Ok(())
+        self.set_damaged_excerpts_aside()
     }
 
     /// Writes each run of a damaged file to a file of its own.
@@ -89,7 +90,7 @@ impl Store {
     }
 
     /// Saves the bytes of a file that belong to none of its intact blocks.
-    fn set_aside(&self, file: u64, content: &[u8], mut intact: Vec<Entry>) -> io::Result<()> {
+    pub(super) fn set_aside(&self, file: u64, content: &[u8], mut intact: Vec<Entry>) -> io::Result<()> {
         intact.sort_by_key(|entry| entry.offset);
         let mut damaged = Vec::new();
         let mut position = 0;

@@ -1,6 +1,6 @@
 //! Builds the index of a trail from its files, which may be torn or damaged.
 
-use super::{EXTENSION, Entry, Store, file_numbers};
+use super::{EXTENSION, Entry, Excerpts, Store, file_numbers};
 use crate::block::{HEADER_START, Head, Link};
 use crate::sync::replace;
 use crate::{Ledger, PublicKey, Ranges, TrailName, journal, ledger_file};
@@ -40,14 +40,17 @@ impl Store {
         let directory = root.join(name.to_string());
         let saved_ledger = ledger_file::read(root, name)?;
         let files = file_numbers(&directory, EXTENSION)?;
+        let excerpts = Excerpts::load(&directory, keys)?;
 
         // Releases up to 0.3.0 keep no ledger. Their retention has deleted what precedes the first file.
-        let deleted = files.first().map_or(0, |first| first.saturating_sub(1));
+        let first = files.first().copied().into_iter().chain(excerpts.first()).min();
+        let deleted = first.map_or(0, |first| first.saturating_sub(1));
         let mut store = Self {
             name: name.clone(),
             journals: file_numbers(&directory, journal::EXTENSION)?.into_iter().collect(),
             directory,
             entries: Vec::new(),
+            excerpts,
             blocks: Ranges::default(),
             last: Link::default(),
             cluster: None,
@@ -234,7 +237,7 @@ fn salvage_blocks(content: &[u8]) -> io::Result<Vec<LocatedBlock>> {
 }
 
 /// Returns `None` for an unreadable head. Fails for one of a later format, which must not be truncated as torn.
-fn try_read_head(input: &mut impl io::BufRead) -> io::Result<Option<Head>> {
+pub(super) fn try_read_head(input: &mut impl io::BufRead) -> io::Result<Option<Head>> {
     match Head::read(input) {
         Ok(head) => Ok(head),
         Err(cause) if cause.kind() == io::ErrorKind::Unsupported => Err(cause),

@@ -3,7 +3,7 @@
 use super::*;
 
 /// Copies what `from` has and `to` lacks, as a keeper does.
-fn exchange(from: &Archive, to: &Archive) {
+pub(super) fn exchange(from: &Archive, to: &Archive) {
     for trail in from.offered() {
         let theirs = from.holding(&trail).unwrap();
         for _ in 0..20 {

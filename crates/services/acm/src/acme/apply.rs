@@ -5,15 +5,28 @@
 use crate::acme::limits::{ACCOUNTS_MAX, ENDPOINTS_MAX, ORDERS_PER_ACCOUNT_MAX, PURGED_ROWS, RECORDS_PER_ENDPOINT_MAX};
 use crate::acme::tables::{self, Name};
 use crate::acme::{AcmeError, certificate, due_jobs};
+use crate::tables::state::acme_record::Content;
 use crate::tables::state::{
     AcmeKind, AcmePlace, AcmeRecord, AcmeRecordReply, AttendAcmeRecordCommand, DeleteAcmeRecordCommand,
     PurgeAcmeEndpointCommand, PutAcmeRecordCommand,
 };
-use state_machine::{Applied, Command, Refusal, Timestamp, View, Writes, due, kind, scan_lazily};
+use state_machine::{Applied, Command, Purpose, Refusal, Timestamp, View, Writes, due, kind, scan_lazily};
 
 impl Command for PutAcmeRecordCommand {
     const KIND: u32 = kind::ACM + 40;
     type Reply = AcmeRecordReply;
+
+    fn purpose(&self, _view: &dyn View) -> Purpose {
+        let record = self.record.as_ref().expect("a record");
+        match &record.content {
+            Some(Content::Binding(binding)) => Purpose::withdrawal_if(binding.revoked_at > 0),
+            Some(Content::Account(account)) => Purpose::withdrawal_if(account.status() != acme::AccountStatus::Valid),
+            Some(Content::Order(order)) if order.revoked_at > 0 => Purpose::Withdrawal,
+            // An order must learn of its certificate, or nobody could revoke that.
+            Some(Content::Order(_)) if record.revision > 1 => Purpose::Upkeep,
+            _ => Purpose::Storage,
+        }
+    }
 
     fn apply(self, at: Timestamp, view: &dyn View) -> Result<Applied<AcmeRecordReply>, Refusal> {
         let place = self.place.expect("a place");
@@ -145,6 +158,10 @@ fn delete(view: &dyn View, writes: &mut Writes, at: Timestamp, place: &AcmePlace
 impl Command for DeleteAcmeRecordCommand {
     const KIND: u32 = kind::ACM + 41;
     type Reply = ();
+
+    fn purpose(&self, _view: &dyn View) -> Purpose {
+        Purpose::Withdrawal
+    }
 
     fn apply(self, at: Timestamp, view: &dyn View) -> Result<Applied, Refusal> {
         let place = self.place.expect("a place");

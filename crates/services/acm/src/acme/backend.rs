@@ -33,6 +33,11 @@ fn unavailable(_: impl std::fmt::Debug) -> Problem {
     Problem::new(Kind::Unavailable, "The service is temporarily unavailable. Try again.")
 }
 
+/// Rejects a request to an endpoint of a suspended account.
+fn check_active(view: &dyn View, owner: &str) -> Result<(), Problem> {
+    access::check_active(view, owner).map_err(|denied| Problem::new(Kind::Unauthorized, denied.to_string()))
+}
+
 fn rejected(error: AcmeError) -> Problem {
     match &error {
         AcmeError::Quota { .. } => Problem::new(Kind::RateLimited, error.to_string()),
@@ -76,6 +81,7 @@ impl AcmeBackend {
                 let record = AcmeRecord { revision, ..decide(&*view, previous)? };
                 // The outcome counts for the owner of the endpoint.
                 let account = place.account();
+                check_active(&*view, account.as_str())?;
                 let access = vec![AccessVersion { version: access_version::read(&*view, &account), account }];
                 (access, PutAcmeRecordCommand { place: Some(place.clone()), record: Some(record) })
             };
@@ -84,6 +90,9 @@ impl AcmeBackend {
                 Ok(Ok(AcmeRecordReply { record, .. })) => return Ok(record.expect("a reply has its record")),
                 Ok(Err(refusal)) if !refusal.starts_over => return Err(rejected(AcmeError::of_refusal(&refusal))),
                 Ok(Err(_)) | Err(ProposeError::Reauthorize) => {}
+                Err(cause @ ProposeError::StorageQuota) => {
+                    return Err(Problem::new(Kind::RateLimited, cause.to_string()));
+                }
                 Err(cause) => return Err(unavailable(cause)),
             }
         }
@@ -162,6 +171,7 @@ impl Backend for AcmeBackend {
     async fn endpoint(&self, id: &str) -> Result<Option<Endpoint>, Problem> {
         let view = self.read().await?;
         let Some(owner) = tables::owner(&*view, id) else { return Ok(None) };
+        check_active(&*view, &owner)?;
         let record = tables::record(&*view, &AcmePlace::endpoint(&owner, id));
         Ok(record.and_then(|record| match record.content {
             Some(Content::Endpoint(endpoint)) => {

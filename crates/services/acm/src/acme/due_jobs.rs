@@ -3,19 +3,17 @@
 use crate::Acm;
 use crate::acme::limits::{
     CHALLENGE_ATTEMPTS_MAX, CHALLENGE_PAUSE_MILLIS, DOMAIN_INTERVAL_MILLIS, DOMAIN_MILLIS, DOMAIN_RECHECK_MILLIS,
-    KEPT_MILLIS, LOCKS_PER_GROUP, OWNER_GROUPS,
+    KEPT_MILLIS,
 };
 use crate::acme::responses::resource_record;
 use crate::acme::tables;
 use crate::tables::state::acme_record::Content;
 use crate::tables::state::{AcmeDomainContent, AcmeKind, AcmePlace, AcmeRecord, AttendAcmeRecordCommand};
 use acme::{AccountKey, AuthorizationStatus, Order};
-use crypto::sha256;
-use futures::lock::Mutex;
 use operation::Fault;
 use proto::acm::v1::{AcmeDomainValidationFailureReason, AcmeDomainValidationStatus};
 use state_machine::{Timestamp, View, Writes, due};
-use std::sync::{Arc, LazyLock};
+use std::sync::Arc;
 
 /// The row of a record in the due queue.
 fn due_command(place: &AcmePlace, record: &AcmeRecord) -> Option<AttendAcmeRecordCommand> {
@@ -43,18 +41,6 @@ pub(super) fn reschedule(
     }
 }
 
-/// The locks of orders whose challenges are checked. The client's servers can take minutes to respond, or never do.
-static ORDER_LOCKS: LazyLock<Vec<Mutex<()>>> =
-    LazyLock::new(|| (0..OWNER_GROUPS * LOCKS_PER_GROUP).map(|_| Mutex::new(())).collect());
-
-/// The lock of an order. The orders of one owner share a few locks, so that they delay few of the others.
-fn order_lock(owner: &str, order_id: &str) -> &'static Mutex<()> {
-    let hash = |text: &str| usize::from(sha256(text.as_bytes())[0]);
-    let group = hash(owner) % OWNER_GROUPS;
-    let slot = hash(order_id) % LOCKS_PER_GROUP;
-    &ORDER_LOCKS[group * LOCKS_PER_GROUP + slot]
-}
-
 impl Acm {
     /// Prepares the change of a due record. Runs on the leader. The next leader may retry it.
     pub(crate) async fn run_due_checks(
@@ -77,7 +63,6 @@ impl Acm {
                 true
             }
             (Some(Content::Order(order)), Some(key)) if order.is_processing() => {
-                let _locked = order_lock(&place.owner, &order.order_id).lock().await;
                 self.check_challenges(order, &key, now).await;
                 record.due_at = order_due_at(order, now);
                 true
@@ -151,19 +136,5 @@ pub(super) fn order_due_at(order: &Order, now: u64) -> u64 {
         true if has_failed => now + CHALLENGE_PAUSE_MILLIS,
         true => now,
         false => order.useful_until() + KEPT_MILLIS,
-    }
-}
-
-#[cfg(test)]
-mod tests {
-    use super::*;
-
-    #[test]
-    fn an_owner_delays_few_others() {
-        let guards: Vec<_> =
-            (0..1_000).filter_map(|order| order_lock("555566667777", &format!("o{order}")).try_lock()).collect();
-        assert_eq!(guards.len(), LOCKS_PER_GROUP);
-        let is_free = |owner: &u64| order_lock(&format!("{owner:012}"), "o").try_lock().is_some();
-        assert!((0..1_000).filter(is_free).count() > 900);
     }
 }

@@ -60,7 +60,7 @@ pub(crate) enum AcmeError {
     },
     /// The cluster did not commit the command.
     #[error(transparent)]
-    #[aws(transparent)]
+    #[aws(transparent, limit = "ServiceQuotaExceededException")]
     NotProposed(#[from] ProposeError),
 }
 

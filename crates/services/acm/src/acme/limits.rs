@@ -31,12 +31,6 @@ pub(crate) const CHALLENGE_ATTEMPTS_MAX: u32 = 3;
 /// See [`CHALLENGE_ATTEMPTS_MAX`].
 pub(crate) const CHALLENGE_PAUSE_MILLIS: u64 = 3_000;
 
-/// Number of groups into which the AWS accounts that own endpoints are hashed. Each group has its own locks for
-/// checking challenges, so slow challenges delay only orders of the same group.
-pub(crate) const OWNER_GROUPS: usize = 32;
-/// Orders of a group whose challenges are checked at a time. So the leader opens up to 128 connections for all groups.
-pub(crate) const LOCKS_PER_GROUP: usize = 4;
-
 /// How long an order is kept after it expired, or its certificate did, in milliseconds.
 pub(crate) const KEPT_MILLIS: u64 = 30 * 24 * 60 * 60 * 1000;
 

@@ -10,7 +10,7 @@ use crate::{Acm, AcmError, pem};
 use crypto::Secret;
 use operation::Call;
 use proto::acm::v1::{ExportCertificateRequest, ExportCertificateResponse};
-use state_machine::{AccountId, Applied, Command, Refusal, Timestamp, View, Writes, kind};
+use state_machine::{AccountId, Applied, Command, Purpose, Refusal, Timestamp, View, Writes, kind};
 use std::sync::Arc;
 
 /// Characters that are not allowed in a passphrase.
@@ -69,6 +69,10 @@ pub(crate) fn check_exportable(record: &CertificateRecord) -> Result<(), AcmErro
 impl Command for RecordExportCommand {
     const KIND: u32 = kind::ACM + 6;
     type Reply = ();
+
+    fn purpose(&self, _view: &dyn View) -> Purpose {
+        Purpose::Upkeep
+    }
 
     /// The export of a certificate that was renewed meanwhile does not count.
     fn apply(self, at: Timestamp, view: &dyn View) -> Result<Applied, Refusal> {

@@ -8,7 +8,7 @@ use crate::tables::{self, CertificateRecord};
 use crate::{Acm, AcmError, events, follow};
 use operation::{Call, Conditions};
 use proto::acm::v1::{CertificateStatus, CertificateType, RevokeCertificateRequest, RevokeCertificateResponse};
-use state_machine::{AccountId, Applied, Command, Refusal, Timestamp, View, Writes, kind};
+use state_machine::{AccountId, Applied, Command, Purpose, Refusal, Timestamp, View, Writes, kind};
 use std::sync::Arc;
 
 pub(crate) async fn run(
@@ -55,6 +55,10 @@ fn check(record: &CertificateRecord) -> Result<(), AcmError> {
 impl Command for RevokeCertificateCommand {
     const KIND: u32 = kind::ACM + 8;
     type Reply = ();
+
+    fn purpose(&self, _view: &dyn View) -> Purpose {
+        Purpose::Withdrawal
+    }
 
     /// A certificate that was renewed meanwhile is another one, and stays.
     fn apply(self, at: Timestamp, view: &dyn View) -> Result<Applied, Refusal> {

@@ -70,7 +70,9 @@ fn failed(region: String, error: &PcaError) -> FailedReplica {
     let reason = match error {
         PcaError::ReplicaExists { .. } => ReplicaFailureReason::Conflict,
         PcaError::InvalidTag(_) | PcaError::TooManyTags => ReplicaFailureReason::InvalidTag,
-        PcaError::Limit { .. } => ReplicaFailureReason::LimitExceeded,
+        PcaError::Limit { .. } | PcaError::NotProposed(ProposeError::StorageQuota) => {
+            ReplicaFailureReason::LimitExceeded
+        }
         PcaError::NotProposed(_) => ReplicaFailureReason::RequestTimedOut,
         _ => ReplicaFailureReason::Other,
     };

@@ -29,7 +29,7 @@ pub(crate) async fn run(
 
     // One report at a time, because each can need a gigabyte. A second call for the same authority waits here, and
     // then fails in `check_pause`.
-    let _only = pca.reporting.lock().await;
+    let _only = pca.reporting.acquire(call.caller.account.clone()).await;
     let (permit, report) = {
         let view = pca.host.read().await?;
         let (authority, permit) = pca.find(&*view, &call, ACTION, &name, Conditions::NONE)?;

@@ -12,7 +12,7 @@ use operation::{Call, Conditions};
 use proto::acmpca::v1::{
     CertificateAuthorityStatus as Status, DeleteCertificateAuthorityRequest, DeleteCertificateAuthorityResponse,
 };
-use state_machine::{AccountId, Applied, Command, DAY_MILLIS, Refusal, Timestamp, View, Writes, due, kind};
+use state_machine::{AccountId, Applied, Command, DAY_MILLIS, Purpose, Refusal, Timestamp, View, Writes, due, kind};
 use std::sync::Arc;
 
 pub(crate) async fn run(
@@ -35,6 +35,10 @@ pub(crate) async fn run(
 impl Command for DeleteAuthorityCommand {
     const KIND: u32 = kind::ACMPCA + 5;
     type Reply = ();
+
+    fn purpose(&self, _view: &dyn View) -> Purpose {
+        Purpose::Withdrawal
+    }
 
     fn apply(self, at: Timestamp, view: &dyn View) -> Result<Applied, Refusal> {
         let account: AccountId = self.account.parse().expect("a command names an account");
@@ -84,6 +88,7 @@ impl Command for RemoveAuthorityCommand {
         };
         if let Some(record) = tables::authority(view, &account, &self.authority_id).filter(is_still_due) {
             if remove_rows(view, &mut writes, &account, &self.authority_id) {
+                due::mark_begun(view, &mut writes, due_at, &self);
                 return Ok(writes.into());
             }
 

@@ -11,7 +11,7 @@ use access::policy::{Malformed, PolicyKind, PolicyText, items};
 use operation::{Call, Conditions};
 use proto::acmpca::v1::{PutPolicyRequest, PutPolicyResponse};
 use serde_json::Value;
-use state_machine::{Applied, Command, Refusal, Timestamp, View, access_version, kind};
+use state_machine::{Applied, Command, Purpose, Refusal, Timestamp, View, access_version, kind};
 use std::sync::Arc;
 
 /// The actions that a policy can permit.
@@ -88,6 +88,10 @@ fn check(document: &str, name: &AuthorityArn) -> Result<(), PcaError> {
 impl Command for PutPolicyCommand {
     const KIND: u32 = kind::ACMPCA + 12;
     type Reply = ();
+
+    fn purpose(&self, _view: &dyn View) -> Purpose {
+        Purpose::Withdrawal
+    }
 
     fn apply(self, _at: Timestamp, view: &dyn View) -> Result<Applied, Refusal> {
         let account = self.account.parse().expect("a command names an account");

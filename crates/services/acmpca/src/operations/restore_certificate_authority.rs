@@ -10,7 +10,7 @@ use operation::{Call, Conditions};
 use proto::acmpca::v1::{
     CertificateAuthorityStatus as Status, RestoreCertificateAuthorityRequest, RestoreCertificateAuthorityResponse,
 };
-use state_machine::{AccountId, Applied, Command, Refusal, Timestamp, View, due, kind};
+use state_machine::{AccountId, Applied, Command, Purpose, Refusal, Timestamp, View, due, kind};
 use std::sync::Arc;
 
 pub(crate) async fn run(
@@ -30,15 +30,21 @@ impl Command for RestoreAuthorityCommand {
     const KIND: u32 = kind::ACMPCA + 6;
     type Reply = ();
 
+    fn purpose(&self, _view: &dyn View) -> Purpose {
+        Purpose::Upkeep
+    }
+
     fn apply(self, at: Timestamp, view: &dyn View) -> Result<Applied, Refusal> {
         let account: AccountId = self.account.parse().expect("a command names an account");
         tables::change(view, &self.account, &self.authority_id, |record, writes| {
+            let due_at = Timestamp::from_millis(record.deletion_due_at);
+            let removal = removal_command(&account, record);
             // Once the deletion is due, it may already have removed some of the authority's rows.
-            if record.status != i32::from(Status::Deleted) || at.as_millis() >= record.deletion_due_at {
+            if record.status != i32::from(Status::Deleted) || !due::can_cancel(view, due_at, &removal, at) {
                 return Err(PcaError::InvalidState("is not in a valid state for restoration.".to_owned()));
             }
 
-            due::cancel(writes, Timestamp::from_millis(record.deletion_due_at), &removal_command(&account, record));
+            due::cancel(writes, due_at, &removal);
             // The status affects which client certificates are valid, so their callers must be checked again.
             crate::trust_anchors::reauthorize(view, writes, &account);
 

@@ -10,7 +10,7 @@ use crate::{AcmPca, Authority, PcaError, revocation_settings, trust_anchors};
 use operation::{Call, Conditions, Sample};
 use pki::Certificate;
 use proto::acmpca::v1::{CertificateAuthorityStatus as Status, RevokeCertificateRequest, RevokeCertificateResponse};
-use state_machine::{Applied, Command, Refusal, Timestamp, View, Writes, kind};
+use state_machine::{Applied, Command, Purpose, Refusal, Timestamp, View, Writes, kind};
 use std::sync::Arc;
 
 pub(crate) async fn run(
@@ -57,6 +57,10 @@ fn serial(text: &str) -> Option<Vec<u8>> {
 impl Command for RevokeCertificateCommand {
     const KIND: u32 = kind::ACMPCA + 3;
     type Reply = ();
+
+    fn purpose(&self, _view: &dyn View) -> Purpose {
+        Purpose::Withdrawal
+    }
 
     fn apply(self, at: Timestamp, view: &dyn View) -> Result<Applied, Refusal> {
         let (account, record) = tables::existing_authority(view, &self.account, &self.authority_id)?;

@@ -11,7 +11,7 @@ use prost::Message as _;
 use proto::acmpca::v1::{
     CertificateAuthorityStatus as Status, UpdateCertificateAuthorityRequest, UpdateCertificateAuthorityResponse,
 };
-use state_machine::{Applied, Command, Refusal, Timestamp, View, kind};
+use state_machine::{Applied, Command, Purpose, Refusal, Timestamp, View, kind};
 use std::sync::Arc;
 
 pub(crate) async fn run(
@@ -42,6 +42,10 @@ pub(crate) async fn run(
 impl Command for UpdateAuthorityCommand {
     const KIND: u32 = kind::ACMPCA + 4;
     type Reply = ();
+
+    fn purpose(&self, _view: &dyn View) -> Purpose {
+        Purpose::Withdrawal
+    }
 
     fn apply(self, at: Timestamp, view: &dyn View) -> Result<Applied, Refusal> {
         tables::change(view, &self.account, &self.authority_id, |record, _| {

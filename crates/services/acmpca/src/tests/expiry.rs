@@ -9,6 +9,7 @@ use access::CertificateRejection;
 use futures::executor::block_on;
 use pki::Certificate;
 use serde_json::json;
+use state_machine::account::AccountState;
 use state_machine::trusted_time::{ConfirmTime, ResetTime, TickTime};
 use state_machine::{Command, DAY_MILLIS, Table, cluster, scan_all};
 use std::sync::Arc;
@@ -76,6 +77,22 @@ impl Fixture {
         let path = [certificate, self.root.certificate().expect("active")];
         trust_anchors::check_path(&view, &cluster::region(&view), self.test.now(), &path).err()
     }
+}
+
+#[test]
+fn expired_certificates_of_a_suspended_account_are_deleted_after_it_has_resumed() {
+    let ca = Fixture::new();
+    ca.issue(1).expect("issued");
+    let stored = ca.rows(Table::IssuedCertificates);
+
+    ca.test.set_account_state(ACCOUNT, AccountState::Suspended);
+    ca.pass_days(100);
+    ca.run_job(Some(30));
+    assert_eq!((ca.valid(), ca.rows(Table::IssuedCertificates)), (1, stored));
+
+    ca.test.set_account_state(ACCOUNT, AccountState::Active);
+    ca.run_job(Some(30));
+    assert_eq!(ca.rows(Table::IssuedCertificates), stored - 1);
 }
 
 #[test]

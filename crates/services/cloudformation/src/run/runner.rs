@@ -110,6 +110,11 @@ impl Run {
 
     /// Proposes the changes of the draft.
     pub(super) async fn commit(&mut self) -> Result<(), StackError> {
+        // A step that a suspension has denied must not start a rollback. A later run repeats it, as after a crash.
+        if !state_machine::account::is_active(&*self.service.host.replica.local(), self.draft.account.as_str()) {
+            return Err(StackError::Contended);
+        }
+
         let command = self.draft.command(None);
         self.service.host.propose_without_call::<_, StackError>(command).await?;
         faults::point("cloudformation.run.committed");
@@ -132,11 +137,12 @@ impl Run {
         self.draft.record.step_id().is_some()
     }
 
-    /// Milliseconds since the step has begun.
+    /// Milliseconds since the step has begun, or since its account was resumed.
     /// 0 without a step.
     pub(super) fn step_age(&mut self) -> u64 {
         let began_at = self.draft.operation().step.as_ref().map_or(u64::MAX, |step| step.began_at);
-        self.refresh_time().as_millis().saturating_sub(began_at)
+        let account = state_machine::account::record(&*self.service.host.replica.local(), self.draft.account.as_str());
+        self.refresh_time().as_millis().saturating_sub(began_at.max(account.state_since))
     }
 
     /// Begins a step by committing the draft, which must already contain the step's intent.

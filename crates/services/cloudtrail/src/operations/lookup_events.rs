@@ -4,8 +4,8 @@
 //! at once, and on the others within a second.
 
 use crate::{CloudTrail, CloudTrailError};
-use audit_trail::{Attribute, FoundRecord, Hole, Query};
-use operation::{Call, page};
+use audit_trail::{Attribute, FoundRecord, Hole, Query, describe_deletion};
+use operation::{Call, Details, page};
 use proto::cloudtrail::v1::{
     Event, LookupAttribute, LookupAttributeKey, LookupEventsRequest, LookupEventsResponse, Resource as EventResource,
 };
@@ -16,8 +16,6 @@ use std::sync::Arc;
 const PAGE_MAX: usize = 50;
 /// Older records may still be there, but AWS finds none.
 const AGE_MAX_SECONDS: i64 = 90 * 24 * 3_600;
-/// AWS's response has no member for a warning. The gateway sends the value with this name as a header.
-const AUDIT_LOSS: &str = "auditLoss";
 /// Proxies and gRPC clients limit the size of headers.
 const NAMED_LOSSES_MAX: usize = 5;
 
@@ -49,8 +47,10 @@ pub(crate) async fn run(
 
     let limit = page::limit(request.max_results, PAGE_MAX, PAGE_MAX);
     let page = cloudtrail.trails.search(query, from, limit).await.map_err(|cause| search_failed(&cause))?;
-    if !page.losses.is_empty() {
-        call.details.set(AUDIT_LOSS, summarize(&page.losses));
+    let deletion = page.deleted_until.map(|until| describe_deletion(call.caller.account.as_str(), until));
+    let losses: Vec<String> = deletion.into_iter().chain(page.losses).collect();
+    if !losses.is_empty() {
+        call.details.set(Details::AUDIT_LOSS, summarize(&losses));
     }
 
     let next = page.next.map(|next| serde_json::to_vec(&next)).transpose().map_err(CloudTrailError::internal)?;

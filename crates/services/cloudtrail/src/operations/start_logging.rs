@@ -9,7 +9,7 @@ use crate::tables::{self, Period};
 use crate::{CloudTrail, CloudTrailError, trail_name};
 use operation::Call;
 use proto::cloudtrail::v1::{StartLoggingRequest, StartLoggingResponse};
-use state_machine::{AccountId, Applied, Command, Refusal, Timestamp, View, Writes, cluster, kind};
+use state_machine::{AccountId, Applied, Command, Purpose, Refusal, Timestamp, View, Writes, cluster, kind};
 use std::sync::Arc;
 
 pub(crate) async fn run(
@@ -40,6 +40,10 @@ pub(crate) async fn set(
 impl Command for SetLoggingCommand {
     const KIND: u32 = kind::CLOUDTRAIL + 3;
     type Reply = ();
+
+    fn purpose(&self, _view: &dyn View) -> Purpose {
+        Purpose::withdrawal_if(!self.is_on)
+    }
 
     fn apply(self, at: Timestamp, view: &dyn View) -> Result<Applied, Refusal> {
         let account: AccountId = self.account.parse().expect("a command names an account");

@@ -144,7 +144,9 @@ impl TestCloudTrail {
     /// Runs the leader's delivery job once. Returns the deliveries that failed.
     pub(super) fn deliver(&self) -> Vec<Undelivered> {
         let region = self.call(ACCOUNT).region;
-        block_on(self.service().deliver(&region, self.now()))
+        let service = self.service();
+        let accounts = service.accounts_to_deliver(self.now());
+        accounts.iter().flat_map(|account| block_on(service.deliver(&region, account, self.now()))).collect()
     }
 
     /// Calls an operation as the account's root user.

@@ -9,7 +9,7 @@ use access::quota::{self, Quota};
 use operation::Call;
 use proto::cloudwatch::v1::{DeleteAlarmsRequest, DeleteAlarmsResponse, HistoryItemType};
 use serde_json::json;
-use state_machine::{AccountId, Applied, Command, Refusal, Timestamp, View, Writes, kind};
+use state_machine::{AccountId, Applied, Command, Purpose, Refusal, Timestamp, View, Writes, kind};
 use std::collections::BTreeSet;
 use std::sync::Arc;
 
@@ -31,6 +31,10 @@ pub(crate) async fn run(
 impl Command for DeleteAlarmsCommand {
     const KIND: u32 = kind::CLOUDWATCH + 2;
     type Reply = ();
+
+    fn purpose(&self, _view: &dyn View) -> Purpose {
+        Purpose::Withdrawal
+    }
 
     fn apply(self, at: Timestamp, view: &dyn View) -> Result<Applied, Refusal> {
         let account: AccountId = self.account.parse().expect("a command names an account");

@@ -6,7 +6,7 @@ use crate::tables::state::EnableAlarmActionsCommand;
 use crate::{CloudWatch, CloudWatchError, tables};
 use operation::Call;
 use proto::cloudwatch::v1::{EnableAlarmActionsRequest, EnableAlarmActionsResponse};
-use state_machine::{AccountId, Applied, Command, Refusal, Timestamp, View, Writes, kind};
+use state_machine::{AccountId, Applied, Command, Purpose, Refusal, Timestamp, View, Writes, kind};
 use std::sync::Arc;
 
 pub(crate) async fn run(
@@ -40,6 +40,10 @@ impl CloudWatch {
 impl Command for EnableAlarmActionsCommand {
     const KIND: u32 = kind::CLOUDWATCH + 3;
     type Reply = ();
+
+    fn purpose(&self, _view: &dyn View) -> Purpose {
+        Purpose::Withdrawal
+    }
 
     fn apply(self, _at: Timestamp, view: &dyn View) -> Result<Applied, Refusal> {
         let account: AccountId = self.account.parse().expect("a command names an account");

@@ -7,7 +7,7 @@ use crate::tables::{self, RuleRecord};
 use crate::{EventBridge, EventsError, bus, rule, schedule};
 use operation::{Call, Conditions};
 use proto::events::v1::{EnableRuleRequest, EnableRuleResponse};
-use state_machine::{AccountId, Applied, Command, Refusal, Timestamp, View, Writes, kind};
+use state_machine::{AccountId, Applied, Command, Purpose, Refusal, Timestamp, View, Writes, kind};
 use std::sync::Arc;
 
 pub(crate) async fn run(
@@ -43,6 +43,10 @@ pub(crate) async fn set_state(
 impl Command for SetRuleStateCommand {
     const KIND: u32 = kind::EVENTBRIDGE + 4;
     type Reply = ();
+
+    fn purpose(&self, _view: &dyn View) -> Purpose {
+        Purpose::Withdrawal
+    }
 
     fn apply(self, at: Timestamp, view: &dyn View) -> Result<Applied, Refusal> {
         let account: AccountId = self.account.parse().expect("a command names an account");

@@ -9,7 +9,7 @@ use access::one;
 use operation::{Call, Conditions};
 use proto::events::v1::{PutEventsRequest, PutEventsRequestEntry, PutEventsResponse, PutEventsResultEntry};
 use state_machine::event_log::EventRecord;
-use state_machine::{AccountId, Applied, Command, Refusal, Timestamp, View, Writes, kind};
+use state_machine::{AccountId, Applied, Command, Purpose, Refusal, Timestamp, View, Writes, kind};
 use std::collections::BTreeMap;
 use std::sync::Arc;
 
@@ -163,6 +163,10 @@ fn parse_entry(entry: PutEventsRequestEntry, owner: &AccountId, bus: String) -> 
 impl Command for PutEventsCommand {
     const KIND: u32 = kind::EVENTBRIDGE + 7;
     type Reply = ();
+
+    fn purpose(&self, _view: &dyn View) -> Purpose {
+        Purpose::Message
+    }
 
     fn apply(self, at: Timestamp, view: &dyn View) -> Result<Applied, Refusal> {
         let account: AccountId = self.account.parse().expect("a command names an account");

@@ -60,7 +60,7 @@ struct Records(Arc<Mutex<Vec<FoundRecord>>>);
 #[async_trait]
 impl Trails for Records {
     async fn search(&self, _query: Query, _from: Option<Place>, _limit: usize) -> io::Result<Page> {
-        Ok(Page { records: Vec::new(), next: None, oldest: None, losses: Vec::new() })
+        Ok(Page { records: Vec::new(), next: None, oldest: None, losses: Vec::new(), deleted_until: None })
     }
 
     async fn signed(
@@ -215,7 +215,7 @@ impl TestEvents {
 fn run_leader_for_a_second(test: &TestEvents) {
     let now: Timestamp = test.now().plus_millis(1_000);
     test.set_time(now);
-    block_on(test.service().log_calls());
+    test.service().plan_call_events().into_iter().for_each(|task| block_on(task.run));
     block_on(test.service().route());
     test.run_due(now);
 }

@@ -33,6 +33,7 @@ pub use copier::{Copier, CopyError};
 pub use hold::held_accounts;
 pub use merge::{AccountAhead, AccountMerge};
 pub use reconcile::plan::LostIdentity;
+pub use rows::is_copied;
 
 pub(crate) use changes::{confirm, count};
 pub(crate) use versions::track;

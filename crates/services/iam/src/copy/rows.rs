@@ -43,6 +43,11 @@ pub(super) fn table(key: &[u8]) -> Option<Table> {
     TABLES.into_iter().find(|table| key.first() == Some(&(*table as u8)))
 }
 
+/// True for a table that a copy gets from its home, or derives from such a table.
+pub fn is_copied(table: Table) -> bool {
+    TABLES.contains(&table) || matches!(table, Table::AccessKeys | Table::AccountAliases)
+}
+
 /// True for a row that only repeats what the row of a user, group or role says.
 pub(super) fn is_index(key: &[u8]) -> bool {
     matches!(table(key), Some(Table::IamGroupMembers | Table::IamPolicyUses))

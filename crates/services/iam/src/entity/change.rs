@@ -12,7 +12,7 @@ use crate::{Iam, IamError, aws_managed, managed_policy, policy_document, tags};
 use access::tag;
 use operation::{Call, Conditions, one};
 use state_machine::{
-    AccountId, Applied, Command, Refusal, Timestamp, View, Writes, access_version, feature_level, kind,
+    AccountId, Applied, Command, Purpose, Refusal, Timestamp, View, Writes, access_version, feature_level, kind,
 };
 
 pub(crate) use crate::tables::state::change_entity_command::Change;
@@ -118,6 +118,10 @@ impl Change {
 impl Command for ChangeEntityCommand {
     const KIND: u32 = kind::IAM + 20;
     type Reply = ();
+
+    fn purpose(&self, _view: &dyn View) -> Purpose {
+        Purpose::withdrawal_if(!matches!(self.change, Some(Change::Tag(_) | Change::SetRole(_))))
+    }
 
     fn apply(self, _at: Timestamp, view: &dyn View) -> Result<Applied, Refusal> {
         let account: AccountId = self.account.parse().expect("a command names an account");

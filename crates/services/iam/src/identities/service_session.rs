@@ -3,6 +3,7 @@
 use super::Identities;
 use crate::tables::{self, SessionClaims, SessionKind, Tag};
 use crate::{IamError, revocation};
+use access::organization::Parties;
 use access::policy::{self, Decision, Policies, PolicyKind, Principal, PrincipalKind, Request};
 use access::{
     Caller, CallerKind, Conditions, Directory as _, IssueError, IssuedSession, Origin, ServiceSession, Session,
@@ -29,13 +30,14 @@ impl Identities {
         let policy = record.and_then(|role| self.parsed_policies.get(PolicyKind::Trust, &role.trust_policy));
 
         let principal = Principal { account: "", kind: PrincipalKind::Service, arn: service, user_id: service, tags };
+        let parties = Parties { resource: Some(role.account()), ..Parties::default() };
         actions.iter().all(|action| {
             let request = Request {
                 principal: &principal,
                 action,
                 resource: role.as_str(),
                 resource_account: role.account(),
-                keys: &|key: &str| conditions.get(key),
+                keys: &|key: &str| parties.condition(view, key).or_else(|| conditions.get(key)),
             };
             let policies = Policies { resource: policy.as_deref(), ..Policies::default() };
             policy::decide(&request, &policies) == Decision::Allowed

@@ -90,10 +90,11 @@ async fn identify(
         .map_err(|error| invalid(error.to_string()))?;
 
     // The issuer is not verified yet. It only selects among the providers that the role's account has registered.
-    let provider = {
+    let (provider, _place) = {
         let view = iam.host.read().await?;
         let role = named_role(iam, &*view, request.role_arn.clone())?;
-        trusted_provider(&*view, &role.account, token.issuer())?
+        access::check_active(&*view, role.account.as_str())?;
+        (trusted_provider(&*view, &role.account, token.issuer())?, iam.provider_call(&role.account)?)
     };
 
     let claims = web_identity::verify(iam, token, &provider, call.received_at, WEB_TOKEN_GRACE_MILLIS).await?;

@@ -9,7 +9,7 @@ use crate::user::timestamp;
 use crate::{Iam, IamError, policy_document};
 use operation::{Call, Conditions};
 use proto::iam::v1::{CreatePolicyVersionRequest, CreatePolicyVersionResponse, PolicyVersion};
-use state_machine::{AccountId, Applied, Command, Refusal, Timestamp, View, Writes, access_version, kind};
+use state_machine::{AccountId, Applied, Command, Purpose, Refusal, Timestamp, View, Writes, access_version, kind};
 use std::sync::Arc;
 
 pub(crate) async fn run(
@@ -41,6 +41,10 @@ pub(crate) async fn run(
 impl Command for CreatePolicyVersionCommand {
     const KIND: u32 = kind::IAM + 51;
     type Reply = CreatedPolicyVersion;
+
+    fn purpose(&self, _view: &dyn View) -> Purpose {
+        Purpose::withdrawal_if(self.is_default)
+    }
 
     fn apply(self, at: Timestamp, view: &dyn View) -> Result<Applied<CreatedPolicyVersion>, Refusal> {
         let account: AccountId = self.account.parse().expect("a command names an account");

@@ -7,7 +7,7 @@ use crate::user::{Subject, no_such_user};
 use crate::{Iam, IamError, mfa_device};
 use operation::Call;
 use proto::iam::v1::{DeactivateMfaDeviceRequest, DeactivateMfaDeviceResponse};
-use state_machine::{AccountId, Applied, Command, Refusal, Table, Timestamp, View, Writes, kind};
+use state_machine::{AccountId, Applied, Command, Purpose, Refusal, Table, Timestamp, View, Writes, kind};
 use std::sync::Arc;
 
 pub(crate) async fn run(
@@ -32,6 +32,10 @@ pub(crate) async fn run(
 impl Command for DeactivateMfaDeviceCommand {
     const KIND: u32 = kind::IAM + 32;
     type Reply = ();
+
+    fn purpose(&self, _view: &dyn View) -> Purpose {
+        Purpose::Withdrawal
+    }
 
     fn apply(self, _at: Timestamp, view: &dyn View) -> Result<Applied, Refusal> {
         let account: AccountId = self.account.parse().expect("a command names an account");

@@ -9,7 +9,7 @@ use crate::tables::state::{CredentialReportRecord, StoreCredentialReportCommand}
 use crate::{Iam, IamError};
 use operation::Call;
 use proto::iam::v1::{GenerateCredentialReportRequest, GenerateCredentialReportResponse, ReportStateType};
-use state_machine::{AccountId, Applied, Command, Refusal, Timestamp, View, Writes, kind};
+use state_machine::{AccountId, Applied, Command, Purpose, Refusal, Timestamp, View, Writes, kind};
 use std::sync::Arc;
 
 const ACTION: &str = "iam:GenerateCredentialReport";
@@ -49,6 +49,10 @@ pub(crate) async fn run(
 impl Command for StoreCredentialReportCommand {
     const KIND: u32 = kind::IAM + 95;
     type Reply = ();
+
+    fn purpose(&self, _view: &dyn View) -> Purpose {
+        Purpose::Upkeep
+    }
 
     /// Does nothing if another call has stored a current report meanwhile.
     fn apply(self, at: Timestamp, view: &dyn View) -> Result<Applied, Refusal> {

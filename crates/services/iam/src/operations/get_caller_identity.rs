@@ -17,7 +17,7 @@ pub(crate) async fn run(
     let view = iam.host.replica.read().await?;
     let caller = &*call.caller;
     // No authorization runs here, so check separately that the credential is still valid.
-    credential_stands(&*iam.identities, &*view, caller).map_err(|_| IamError::CredentialGone)?;
+    credential_stands(&*iam.identities, &*view, caller).map_err(IamError::of_credential)?;
 
     Ok(GetCallerIdentityResponse {
         user_id: Some(caller.user_id.clone()),

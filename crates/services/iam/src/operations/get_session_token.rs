@@ -30,7 +30,7 @@ pub(crate) async fn run(
 
     let respond = |view: &dyn View, mfa_at: Option<Timestamp>| {
         // No authorization follows, so this is the only check that the access key is still valid in this view.
-        credential_stands(&*iam.identities, view, caller).map_err(|_| IamError::CredentialGone)?;
+        credential_stands(&*iam.identities, view, caller).map_err(IamError::of_credential)?;
         let claims = SessionClaims {
             kind: kind.into(),
             account: caller.account.to_string(),

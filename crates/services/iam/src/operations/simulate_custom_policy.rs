@@ -4,6 +4,7 @@
 
 use crate::policy_simulation::{Actor, PLACEHOLDER_NAME, SimulationInput, invalid};
 use crate::{Iam, IamError, tables};
+use access::organization::Organizations;
 use operation::{Call, ResourceType};
 use proto::iam::v1::{SimulateCustomPolicyRequest, SimulateCustomPolicyResponse};
 use std::sync::Arc;
@@ -17,7 +18,8 @@ pub(crate) async fn run(
 ) -> Result<SimulateCustomPolicyResponse, IamError> {
     let partition = &iam.identities.partition;
     let account = &call.caller.account;
-    iam.check_account(&*iam.host.read().await?, &call, ACTION)?;
+    let view = iam.host.read().await?;
+    iam.check_account(&*view, &call, ACTION)?;
     if request.resource_policy.is_some() && request.caller_arn.is_none() {
         return Err(invalid("CallerArn", "a simulation with a ResourcePolicy needs the ARN of a user, group or role"));
     }
@@ -29,6 +31,7 @@ pub(crate) async fn run(
         identity: Vec::new(),
         boundary: None,
         service_control: Vec::new(),
+        organizations: Organizations::read(&*view),
     };
     let page = iam.simulate(&call, ACTION, simulated, request)?;
     Ok(SimulateCustomPolicyResponse {

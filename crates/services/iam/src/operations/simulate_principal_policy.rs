@@ -8,6 +8,7 @@ use crate::policy_simulation::{Actor, PLACEHOLDER_NAME, SimulationInput, Source,
 use crate::policy_source::{PolicyName, PolicySource, named_policies};
 use crate::{Iam, IamError, aws_managed, managed_policy};
 use access::Rights;
+use access::organization::Organizations;
 use access::policy::Policy;
 use operation::Call;
 use proto::Enumeration as _;
@@ -26,7 +27,8 @@ pub(crate) async fn run(
     request: SimulatePrincipalPolicyRequest,
 ) -> Result<SimulatePrincipalPolicyResponse, IamError> {
     let source = request.policy_source_arn.unwrap_or_default();
-    let PolicySource { arn, entity, rights } = iam.policy_source(&*iam.host.read().await?, &call, ACTION, &source)?;
+    let view = iam.host.read().await?;
+    let PolicySource { arn, entity, rights } = iam.policy_source(&*view, &call, ACTION, &source)?;
     let excluded = request.policy_exclusion_list;
     check_patterns(&excluded)?;
 
@@ -36,6 +38,7 @@ pub(crate) async fn run(
         identity: own_policies(&rights, &excluded),
         boundary: own_boundary(&entity, &rights, &excluded),
         service_control: Vec::new(),
+        organizations: Organizations::read(&*view),
     };
 
     let scenario = SimulateCustomPolicyRequest {

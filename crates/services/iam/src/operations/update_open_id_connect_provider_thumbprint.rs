@@ -6,7 +6,7 @@ use crate::tables::{self, state::UpdateThumbprintsCommand};
 use crate::{Iam, IamError, oidc_provider};
 use operation::{Call, Conditions};
 use proto::iam::v1::{UpdateOpenIdConnectProviderThumbprintRequest, UpdateOpenIdConnectProviderThumbprintResponse};
-use state_machine::{AccountId, Applied, Command, Refusal, Timestamp, View, Writes, kind};
+use state_machine::{AccountId, Applied, Command, Purpose, Refusal, Timestamp, View, Writes, kind};
 use std::sync::Arc;
 
 pub(crate) async fn run(
@@ -31,6 +31,10 @@ pub(crate) async fn run(
 impl Command for UpdateThumbprintsCommand {
     const KIND: u32 = kind::IAM + 61;
     type Reply = ();
+
+    fn purpose(&self, _view: &dyn View) -> Purpose {
+        Purpose::Withdrawal
+    }
 
     fn apply(self, _at: Timestamp, view: &dyn View) -> Result<Applied, Refusal> {
         let account: AccountId = self.account.parse().expect("a command names an account");

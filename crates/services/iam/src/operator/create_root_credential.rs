@@ -75,8 +75,7 @@ impl Command for CreateCredentialCommand {
             writes.put_message(named_key(Table::IamUsers, &account, &user.name), user);
         }
         if tables::account(view, &account).is_none() {
-            let record = AccountRecord { format: FORMAT, created_at: at.as_millis() };
-            writes.put_message(tables::account_key(&account), &record);
+            writes.put_message(tables::account_key(&account), &AccountRecord::new(at));
         }
 
         let owner = AccessKeyRecord { format: FORMAT, account: account.to_string() };

@@ -6,7 +6,7 @@ use super::kind;
 use crate::Iam;
 use crate::error::IamError;
 use crate::tables::{self, CredentialStatus, SetCredentialStatusCommand};
-use state_machine::{AccountId, Applied, Command, Refusal, Timestamp, View, Writes, access_version};
+use state_machine::{AccountId, Applied, Command, Purpose, Refusal, Timestamp, View, Writes, access_version};
 
 impl Iam {
     /// Sets the status of the account's access key. Once this returns, no node accepts a disabled key.
@@ -31,6 +31,10 @@ impl Iam {
 impl Command for SetCredentialStatusCommand {
     const KIND: u32 = kind::SET_CREDENTIAL_STATUS;
     type Reply = ();
+
+    fn purpose(&self, _view: &dyn View) -> Purpose {
+        Purpose::Withdrawal
+    }
 
     fn apply(self, _at: Timestamp, view: &dyn View) -> Result<Applied<Self::Reply>, Refusal> {
         let status = self.status();

@@ -8,7 +8,7 @@ use crate::Iam;
 use crate::error::IamError;
 use crate::tables::SetQuotaCommand;
 use access::quota::{self, Quota};
-use state_machine::{AccountId, Applied, Command, Refusal, Timestamp, View, Writes};
+use state_machine::{AccountId, Applied, Command, Refusal, Timestamp, View, Writes, feature_level};
 
 impl Iam {
     /// Sets the account's limit; `None` resets it to that of the profile. A limit below the current usage deletes nothing.
@@ -28,11 +28,15 @@ impl Command for SetQuotaCommand {
     const KIND: u32 = kind::SET_QUOTA;
     type Reply = ();
 
-    fn apply(self, _at: Timestamp, _view: &dyn View) -> Result<Applied<Self::Reply>, Refusal> {
+    fn apply(self, _at: Timestamp, view: &dyn View) -> Result<Applied<Self::Reply>, Refusal> {
         let account = self.account.parse::<AccountId>().ok();
         let (Some(account), Some(quota)) = (account, Quota::numbered(self.quota)) else {
             return Err(IamError::Malformed.into());
         };
+        // As an earlier release, which does not know this quota.
+        if quota == Quota::StorageBytes && !feature_level::is_reached(view, feature_level::STORED_BYTES) {
+            return Err(IamError::Malformed.into());
+        }
         if self.limit.is_some_and(|limit| quota.check_limit(limit).is_err()) {
             return Err(IamError::Malformed.into());
         }

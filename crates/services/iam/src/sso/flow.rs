@@ -40,6 +40,7 @@ pub(super) async fn start(
     let connected = {
         let view = iam.host.read().await?;
         let account = provider::account(&*view, request.account)?;
+        access::check_active(&*view, account.as_str())?;
         let url = parse_url(request.url)?;
         let reason = format!("The account {account} has no sign-in by https://{url}.");
         Connected::find(&*view, &account, &url).ok_or(IamError::Validation { reason })?
@@ -50,6 +51,7 @@ pub(super) async fn start(
     }
 
     let is_device = request.redirect_uri.is_none();
+    let _place = iam.provider_call(&connected.account)?;
     let started =
         iam.identity_providers.start(&connected.client(&iam, is_device)?, request.redirect_uri.as_deref()).await?;
 
@@ -97,6 +99,7 @@ pub(super) async fn finish(
     let (flow, connected, seen) = {
         let view = iam.host.read().await?;
         let flow = decrypt_flow(&iam, request.flow())?;
+        access::check_active(&*view, &flow.account)?;
         let connected = Connected::of_token(&*view, &flow.account, &flow.url, flow.provider_id);
         let connected = connected.ok_or_else(|| invalid("The provider was disconnected."))?;
         let seen = revocation::last(&*view, &connected.account);
@@ -108,6 +111,7 @@ pub(super) async fn finish(
     }
 
     let client = connected.client(&iam, flow.is_device)?;
+    let _place = iam.provider_call(&connected.account)?;
     let claims = match iam.identity_providers.finish(&client, &flow.client_state, request.callback()).await? {
         Progress::Pending { interval_seconds } => {
             return Ok(FinishSignInResponse { interval_seconds: Some(interval_seconds), ..Default::default() });

@@ -19,7 +19,7 @@ use proto::sign_in::v1::{
     SignInProvider,
 };
 use state_machine::{
-    AccountId, Applied, Command, Key, KeyReader, Refusal, Region, SealedRows, Table, Timestamp, View, Writes,
+    AccountId, Applied, Command, Key, KeyReader, Purpose, Refusal, Region, SealedRows, Table, Timestamp, View, Writes,
     access_version, cluster, feature_level, get_message, kind, scan_all, scan_lazily,
 };
 use std::sync::Arc;
@@ -266,6 +266,13 @@ impl Command for PutSignInProviderCommand {
     const KIND: u32 = kind::IAM + 64;
     const LEVEL: u32 = feature_level::SINGLE_SIGN_ON;
     type Reply = ();
+
+    /// New settings of an existing provider can shut people out.
+    fn purpose(&self, view: &dyn View) -> Purpose {
+        let account: AccountId = self.account.parse().expect("a command names an account");
+        let url = self.record.as_ref().map_or("", |record| &record.url);
+        Purpose::withdrawal_if(view.get(key(&account, url).as_bytes()).is_some())
+    }
 
     fn apply(self, _at: Timestamp, view: &dyn View) -> Result<Applied, Refusal> {
         let account: AccountId = self.account.parse().expect("a command names an account");

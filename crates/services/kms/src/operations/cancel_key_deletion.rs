@@ -5,12 +5,12 @@
 
 use crate::imported_key::ImportedKey;
 use crate::key::Key;
-use crate::tables::state::CancelKeyDeletionCommand;
+use crate::tables::state::{CancelKeyDeletionCommand, DeleteKeyCommand};
 use crate::tables::{KeyOrigin, KeyRecord, KeyState};
 use crate::{Kms, KmsError, key_due, key_state};
 use operation::{Call, Conditions};
 use proto::kms::v1::{CancelKeyDeletionRequest, CancelKeyDeletionResponse};
-use state_machine::{Applied, Command, Refusal, Timestamp, View, Writes, kind};
+use state_machine::{Applied, Command, Purpose, Refusal, Timestamp, View, Writes, due, kind};
 use std::sync::Arc;
 
 pub(crate) async fn run(
@@ -29,11 +29,18 @@ impl Command for CancelKeyDeletionCommand {
     const KIND: u32 = kind::KMS + 8;
     type Reply = ();
 
+    fn purpose(&self, _view: &dyn View) -> Purpose {
+        Purpose::Upkeep
+    }
+
     fn apply(self, at: Timestamp, view: &dyn View) -> Result<Applied, Refusal> {
         let (account, record) = key_state::key_pending_deletion(view, &self.account, &self.key_id)?;
 
         // After the waiting period, the deletion may have begun and removed grants, so it cannot be cancelled.
-        if record.state() == KeyState::PendingDeletion && at.as_millis() >= record.deletion_at {
+        let due_at = record.deletion_at;
+        let deletion = DeleteKeyCommand { account: self.account.clone(), key_id: self.key_id.clone(), due_at };
+        let is_in_time = due::can_cancel(view, Timestamp::from_millis(due_at), &deletion, at);
+        if record.state() == KeyState::PendingDeletion && !is_in_time {
             return Err(KmsError::KeyNotPendingDeletion { arn: key_state::arn(view, &account, &self.key_id) }.into());
         }
 

@@ -11,7 +11,7 @@ use crate::tables::{self, KeyStoreRecord, KeyStoreState};
 use crate::{Kms, KmsError, record_details};
 use operation::{Call, Permit};
 use proto::kms::v1::{ConnectCustomKeyStoreRequest, ConnectCustomKeyStoreResponse};
-use state_machine::{AccountId, Applied, Command, Refusal, Timestamp, View, Writes, kind};
+use state_machine::{AccountId, Applied, Command, Purpose, Refusal, Timestamp, View, Writes, kind};
 use std::sync::Arc;
 
 pub(crate) async fn run(
@@ -58,6 +58,10 @@ async fn connect(
 impl Command for ConnectCustomKeyStoreCommand {
     const KIND: u32 = kind::KMS + 41;
     type Reply = ();
+
+    fn purpose(&self, _view: &dyn View) -> Purpose {
+        Purpose::Upkeep
+    }
 
     fn apply(self, _at: Timestamp, view: &dyn View) -> Result<Applied, Refusal> {
         let account: AccountId = self.account.parse().expect("a command names an account");

@@ -11,7 +11,7 @@ use crate::tables::state::{DeleteImportedKeyMaterialCommand, DeleteImportedKeyMa
 use crate::{Kms, KmsError, key_state};
 use operation::{Call, Conditions};
 use proto::kms::v1::{DeleteImportedKeyMaterialRequest, DeleteImportedKeyMaterialResponse};
-use state_machine::{Applied, Command, Refusal, Timestamp, View, kind};
+use state_machine::{Applied, Command, Purpose, Refusal, Timestamp, View, kind};
 use std::sync::Arc;
 
 pub(crate) async fn run(
@@ -42,6 +42,10 @@ pub(crate) async fn run(
 impl Command for DeleteImportedKeyMaterialCommand {
     const KIND: u32 = kind::KMS + 23;
     type Reply = DeleteImportedKeyMaterialReply;
+
+    fn purpose(&self, _view: &dyn View) -> Purpose {
+        Purpose::Withdrawal
+    }
 
     fn apply(self, at: Timestamp, view: &dyn View) -> Result<Applied<DeleteImportedKeyMaterialReply>, Refusal> {
         let (account, record) = key_state::key_in_any_state(view, &self.account, &self.key_id)?;

@@ -9,7 +9,7 @@ use crate::tables::state::DisableKeyCommand;
 use crate::{Kms, KmsError};
 use operation::{Call, Conditions};
 use proto::kms::v1::{DisableKeyRequest, DisableKeyResponse};
-use state_machine::{Applied, Command, Refusal, Timestamp, View, kind};
+use state_machine::{Applied, Command, Purpose, Refusal, Timestamp, View, kind};
 use std::sync::Arc;
 
 pub(crate) async fn run(kms: Arc<Kms>, call: Call, request: DisableKeyRequest) -> Result<DisableKeyResponse, KmsError> {
@@ -24,6 +24,10 @@ pub(crate) async fn run(kms: Arc<Kms>, call: Call, request: DisableKeyRequest) -
 impl Command for DisableKeyCommand {
     const KIND: u32 = kind::KMS + 3;
     type Reply = ();
+
+    fn purpose(&self, _view: &dyn View) -> Purpose {
+        Purpose::Withdrawal
+    }
 
     fn apply(self, at: Timestamp, view: &dyn View) -> Result<Applied, Refusal> {
         Ok(key_state::switch(at, view, &self.account, &self.key_id, KeyState::Disabled)?.into())

@@ -10,7 +10,7 @@ use crate::tables::state::DisableKeyRotationCommand;
 use crate::{Kms, KmsError, key_due, key_state};
 use operation::{Call, Conditions};
 use proto::kms::v1::{DisableKeyRotationRequest, DisableKeyRotationResponse};
-use state_machine::{Applied, Command, Refusal, Timestamp, View, Writes, kind};
+use state_machine::{Applied, Command, Purpose, Refusal, Timestamp, View, Writes, kind};
 use std::sync::Arc;
 
 pub(crate) async fn run(
@@ -29,6 +29,10 @@ pub(crate) async fn run(
 impl Command for DisableKeyRotationCommand {
     const KIND: u32 = kind::KMS + 14;
     type Reply = ();
+
+    fn purpose(&self, _view: &dyn View) -> Purpose {
+        Purpose::Withdrawal
+    }
 
     fn apply(self, at: Timestamp, view: &dyn View) -> Result<Applied, Refusal> {
         let (account, record) = key_state::key_if_allowed(view, &self.account, &self.key_id, Needs::Use)?;

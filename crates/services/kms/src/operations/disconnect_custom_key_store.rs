@@ -7,7 +7,7 @@ use crate::tables::{self, KeyStoreRecord, KeyStoreState};
 use crate::{Kms, KmsError, custom_key_store};
 use operation::Call;
 use proto::kms::v1::{DisconnectCustomKeyStoreRequest, DisconnectCustomKeyStoreResponse};
-use state_machine::{AccountId, Applied, Command, Refusal, Timestamp, View, Writes, kind};
+use state_machine::{AccountId, Applied, Command, Purpose, Refusal, Timestamp, View, Writes, kind};
 use std::sync::Arc;
 
 pub(crate) async fn run(
@@ -27,6 +27,10 @@ pub(crate) async fn run(
 impl Command for DisconnectCustomKeyStoreCommand {
     const KIND: u32 = kind::KMS + 43;
     type Reply = ();
+
+    fn purpose(&self, _view: &dyn View) -> Purpose {
+        Purpose::Withdrawal
+    }
 
     fn apply(self, _at: Timestamp, view: &dyn View) -> Result<Applied, Refusal> {
         let account: AccountId = self.account.parse().expect("a command names an account");

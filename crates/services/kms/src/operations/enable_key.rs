@@ -9,7 +9,7 @@ use crate::tables::state::EnableKeyCommand;
 use crate::{Kms, KmsError};
 use operation::{Call, Conditions};
 use proto::kms::v1::{EnableKeyRequest, EnableKeyResponse};
-use state_machine::{Applied, Command, Refusal, Timestamp, View, kind};
+use state_machine::{Applied, Command, Purpose, Refusal, Timestamp, View, kind};
 use std::sync::Arc;
 
 pub(crate) async fn run(kms: Arc<Kms>, call: Call, request: EnableKeyRequest) -> Result<EnableKeyResponse, KmsError> {
@@ -21,6 +21,10 @@ pub(crate) async fn run(kms: Arc<Kms>, call: Call, request: EnableKeyRequest) ->
 impl Command for EnableKeyCommand {
     const KIND: u32 = kind::KMS + 2;
     type Reply = ();
+
+    fn purpose(&self, _view: &dyn View) -> Purpose {
+        Purpose::Upkeep
+    }
 
     fn apply(self, at: Timestamp, view: &dyn View) -> Result<Applied, Refusal> {
         Ok(key_state::switch(at, view, &self.account, &self.key_id, KeyState::Enabled)?.into())

@@ -12,7 +12,7 @@ use crate::tables::state::PutKeyPolicyCommand;
 use crate::{Kms, KmsError, key_policy, key_state, tables};
 use operation::{Call, Conditions, one};
 use proto::kms::v1::{PutKeyPolicyRequest, PutKeyPolicyResponse};
-use state_machine::{Applied, Command, Refusal, Timestamp, View, Writes, access_version, kind};
+use state_machine::{Applied, Command, Purpose, Refusal, Timestamp, View, Writes, access_version, kind};
 use std::sync::Arc;
 
 pub(crate) async fn run(
@@ -53,6 +53,10 @@ pub(crate) async fn run(
 impl Command for PutKeyPolicyCommand {
     const KIND: u32 = kind::KMS + 17;
     type Reply = ();
+
+    fn purpose(&self, _view: &dyn View) -> Purpose {
+        Purpose::Withdrawal
+    }
 
     fn apply(self, _at: Timestamp, view: &dyn View) -> Result<Applied, Refusal> {
         let (account, record) = key_state::key_in_any_state(view, &self.account, &self.key_id)?;

@@ -12,7 +12,7 @@ use crate::{Kms, KmsError, key_due, key_state, record_details};
 use operation::{Call, Conditions, one};
 use proto::kms::v1::{KeyState as PublicState, ScheduleKeyDeletionRequest, ScheduleKeyDeletionResponse};
 use proto::timestamp;
-use state_machine::{Applied, Command, DAY_MILLIS, Refusal, Timestamp, View, Writes, kind};
+use state_machine::{Applied, Command, DAY_MILLIS, Purpose, Refusal, Timestamp, View, Writes, kind};
 use std::sync::Arc;
 
 pub(crate) async fn run(
@@ -57,6 +57,10 @@ fn window_days(asked: Option<i32>) -> Result<u32, KmsError> {
 impl Command for ScheduleKeyDeletionCommand {
     const KIND: u32 = kind::KMS + 7;
     type Reply = ScheduleKeyDeletionReply;
+
+    fn purpose(&self, _view: &dyn View) -> Purpose {
+        Purpose::Withdrawal
+    }
 
     fn apply(self, at: Timestamp, view: &dyn View) -> Result<Applied<ScheduleKeyDeletionReply>, Refusal> {
         let (account, record) = key_state::key_if_allowed(view, &self.account, &self.key_id, Needs::Settled)?;

@@ -10,7 +10,7 @@ use crate::tables::{self, ExternalProxy, KeyStoreRecord, KeyStoreState, Security
 use crate::{Kms, KmsError, record_details};
 use operation::{Call, Permit};
 use proto::kms::v1::{UpdateCustomKeyStoreRequest, UpdateCustomKeyStoreResponse, XksProxyConnectivityType};
-use state_machine::{AccountId, Applied, Command, Refusal, Timestamp, View, Writes, kind};
+use state_machine::{AccountId, Applied, Command, Purpose, Refusal, Timestamp, View, Writes, kind};
 use std::sync::Arc;
 
 const OPERATION: &str = "UpdateCustomKeyStore";
@@ -167,6 +167,10 @@ fn changed_proxy(
 impl Command for UpdateCustomKeyStoreCommand {
     const KIND: u32 = kind::KMS + 42;
     type Reply = ();
+
+    fn purpose(&self, _view: &dyn View) -> Purpose {
+        Purpose::Upkeep
+    }
 
     fn apply(self, at: Timestamp, view: &dyn View) -> Result<Applied, Refusal> {
         let account: AccountId = self.account.parse().expect("a command names an account");

@@ -8,7 +8,7 @@ use crate::tables::state::{DeleteShareCommand, ForgetShareCommand};
 use crate::{Ram, RamError, share, tables};
 use operation::{Call, Conditions};
 use proto::ram::v1::{DeleteResourceShareRequest, DeleteResourceShareResponse};
-use state_machine::{AccountId, Applied, Command, Refusal, Timestamp, View, Writes, due, kind};
+use state_machine::{AccountId, Applied, Command, Purpose, Refusal, Timestamp, View, Writes, due, kind};
 use std::sync::Arc;
 
 pub(crate) async fn run(
@@ -29,6 +29,10 @@ pub(crate) async fn run(
 impl Command for DeleteShareCommand {
     const KIND: u32 = kind::RAM + 3;
     type Reply = ();
+
+    fn purpose(&self, _view: &dyn View) -> Purpose {
+        Purpose::Withdrawal
+    }
 
     fn apply(self, at: Timestamp, view: &dyn View) -> Result<Applied, Refusal> {
         let (account, record) = share::find(view, &self.account, &self.share_id)?;

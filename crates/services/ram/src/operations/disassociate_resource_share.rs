@@ -13,7 +13,7 @@ use operation::{Call, Conditions, Permit};
 use proto::ram::v1::{
     DisassociateResourceShareRequest, DisassociateResourceShareResponse, ResourceOwner, ResourceShareAssociationStatus,
 };
-use state_machine::{Applied, Arn, Command, Refusal, Timestamp, View, Writes, kind};
+use state_machine::{Applied, Arn, Command, Purpose, Refusal, Timestamp, View, Writes, kind};
 use std::sync::Arc;
 
 const ACTION: &str = "ram:DisassociateResourceShare";
@@ -94,6 +94,10 @@ fn id_of(record: &ShareRecord, name: &str) -> Result<String, RamError> {
 impl Command for DisassociateCommand {
     const KIND: u32 = kind::RAM + 2;
     type Reply = ShareReply;
+
+    fn purpose(&self, _view: &dyn View) -> Purpose {
+        Purpose::Withdrawal
+    }
 
     fn apply(self, at: Timestamp, view: &dyn View) -> Result<Applied<ShareReply>, Refusal> {
         let (account, previous) = share::find(view, &self.account, &self.share_id)?;

@@ -7,7 +7,7 @@ use crate::tables::state::{ShareReply, UpdateShareCommand};
 use crate::{Ram, RamError, tables};
 use operation::{Call, Conditions, one, tag};
 use proto::ram::v1::{UpdateResourceShareRequest, UpdateResourceShareResponse};
-use state_machine::{Applied, Command, Refusal, Timestamp, View, Writes, kind};
+use state_machine::{Applied, Command, Purpose, Refusal, Timestamp, View, Writes, kind};
 use std::sync::Arc;
 
 pub(crate) async fn run(
@@ -49,6 +49,10 @@ pub(crate) async fn run(
 impl Command for UpdateShareCommand {
     const KIND: u32 = kind::RAM + 6;
     type Reply = ShareReply;
+
+    fn purpose(&self, _view: &dyn View) -> Purpose {
+        Purpose::withdrawal_if(self.internal == Some(true))
+    }
 
     fn apply(self, at: Timestamp, view: &dyn View) -> Result<Applied<ShareReply>, Refusal> {
         let (account, previous) = share::find(view, &self.account, &self.share_id)?;

@@ -44,6 +44,7 @@ pub(crate) async fn run(
 
     let view = service.host.read().await?;
     check_certificate(&*view, &call, &anchor, &leaf, &signed.chain)?;
+    access::check_active(&*view, anchor.account())?;
     // Only the policy of a VPC endpoint can deny this.
     service.host.check(&*view, &call, "rolesanywhere:CreateSession", Resource::untagged(&anchor), Conditions::NONE)?;
 

@@ -11,6 +11,7 @@ use crate::service::Permitted;
 use crate::tables::state::{AccountReplica, AssociateReplicaCommand, Association};
 use crate::tables::{self, SecretRecord};
 use crate::{SecretsError, SecretsManager};
+use access::organization;
 use operation::{Call, Conditions, Permit, Resource, ResourceArn, ResourceType, one};
 use proto::secretsmanager::v1::{
     AssociateCrossAccountReplicaRequest, AssociateCrossAccountReplicaResponse, ReplicaRestrictionType,
@@ -72,11 +73,14 @@ fn find(
     }
 
     replica_of(view, primary.arn.as_str(), replica_arn)?;
-    permit = permit
-        .and(secrets.permitted(view, call, ACCEPT, &SecretId::parse(replica_arn, call)?, Conditions::NONE)?.permit);
+    let replica = SecretId::parse(replica_arn, call)?;
+    permit = permit.and(secrets.permitted(view, call, ACCEPT, &replica, Conditions::NONE)?.permit);
 
-    // No account here belongs to an organization.
-    if request.replica_restriction() != ReplicaRestrictionType::NoRestriction && !cluster::is_dev(view) {
+    let own_organization = organization::of(view, primary.arn.account());
+    let is_member =
+        own_organization.is_some() && own_organization == organization::of(view, replica.account().as_str());
+    let is_restricted = request.replica_restriction() != ReplicaRestrictionType::NoRestriction;
+    if is_restricted && !is_member && !cluster::is_dev(view) {
         let text = "The replica's account is not in your organization. Set ReplicaRestriction to NoRestriction.";
         return Err(SecretsError::InvalidRequest(text.to_owned()));
     }

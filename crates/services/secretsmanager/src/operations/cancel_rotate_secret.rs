@@ -10,7 +10,7 @@ use crate::tables::{self, SecretRecord};
 use crate::{SecretsError, SecretsManager, rotation};
 use operation::{Call, Conditions};
 use proto::secretsmanager::v1::{CancelRotateSecretRequest, CancelRotateSecretResponse};
-use state_machine::{AccountId, Applied, Command, Refusal, Timestamp, View, Writes, kind};
+use state_machine::{AccountId, Applied, Command, Purpose, Refusal, Timestamp, View, Writes, kind};
 use std::sync::Arc;
 
 pub(crate) async fn run(
@@ -35,6 +35,10 @@ pub(crate) async fn run(
 impl Command for CancelRotationCommand {
     const KIND: u32 = kind::SECRETSMANAGER + 12;
     type Reply = CancelRotationReply;
+
+    fn purpose(&self, _view: &dyn View) -> Purpose {
+        Purpose::Withdrawal
+    }
 
     fn apply(self, at: Timestamp, view: &dyn View) -> Result<Applied<CancelRotationReply>, Refusal> {
         let account: AccountId = self.account.parse().expect("a command names an account");

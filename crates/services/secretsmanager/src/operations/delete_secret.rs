@@ -13,7 +13,9 @@ use access::quota::{self, Quota};
 use operation::{Call, Conditions, Fault, one};
 use proto::maybe_timestamp;
 use proto::secretsmanager::v1::{DeleteSecretRequest, DeleteSecretResponse};
-use state_machine::{AccountId, Applied, Command, DAY_MILLIS, Refusal, Timestamp, View, Writes, cluster, due, kind};
+use state_machine::{
+    AccountId, Applied, Command, DAY_MILLIS, Purpose, Refusal, Timestamp, View, Writes, cluster, due, kind,
+};
 use std::sync::Arc;
 
 pub(crate) async fn run(
@@ -130,6 +132,10 @@ fn respond_to_unknown(at: Timestamp, id: &SecretId) -> DeleteSecretResponse {
 impl Command for DeleteSecretCommand {
     const KIND: u32 = kind::SECRETSMANAGER + 3;
     type Reply = DeleteSecretReply;
+
+    fn purpose(&self, _view: &dyn View) -> Purpose {
+        Purpose::Withdrawal
+    }
 
     fn apply(self, at: Timestamp, view: &dyn View) -> Result<Applied<DeleteSecretReply>, Refusal> {
         let account: AccountId = self.account.parse().expect("a command names an account");

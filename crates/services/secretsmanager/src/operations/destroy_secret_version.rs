@@ -13,7 +13,7 @@ use crate::{SecretsError, SecretsManager, replica_link, replication};
 use operation::replicated::{self, Agreement};
 use operation::{Call, Conditions, one};
 use proto::secret_versions::v1::{DestroySecretVersionRequest, DestroySecretVersionResponse};
-use state_machine::{AccountId, Applied, Command, Refusal, Timestamp, View, Writes, feature_level, kind};
+use state_machine::{AccountId, Applied, Command, Purpose, Refusal, Timestamp, View, Writes, feature_level, kind};
 use std::sync::Arc;
 
 pub(crate) async fn run(
@@ -111,6 +111,10 @@ impl Command for DestroySecretVersionCommand {
     const KIND: u32 = kind::SECRETSMANAGER + 25;
     const LEVEL: u32 = feature_level::DESTROYED_VERSIONS;
     type Reply = ();
+
+    fn purpose(&self, _view: &dyn View) -> Purpose {
+        Purpose::Withdrawal
+    }
 
     fn apply(self, at: Timestamp, view: &dyn View) -> Result<Applied, Refusal> {
         let account: AccountId = self.account.parse().expect("a command names an account");

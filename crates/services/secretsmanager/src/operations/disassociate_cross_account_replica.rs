@@ -9,7 +9,7 @@ use crate::tables::{self, SecretRecord};
 use crate::{SecretsError, SecretsManager, cross_account_replica};
 use operation::{Call, Conditions};
 use proto::secretsmanager::v1::{DisassociateCrossAccountReplicaRequest, DisassociateCrossAccountReplicaResponse};
-use state_machine::{AccountId, Applied, Command, Refusal, Timestamp, View, Writes, feature_level, kind};
+use state_machine::{AccountId, Applied, Command, Purpose, Refusal, Timestamp, View, Writes, feature_level, kind};
 use std::sync::Arc;
 
 pub(crate) async fn run(
@@ -47,6 +47,10 @@ impl Command for DisassociateReplicaCommand {
     const KIND: u32 = kind::SECRETSMANAGER + 23;
     const LEVEL: u32 = feature_level::CROSS_ACCOUNT_REPLICAS;
     type Reply = ();
+
+    fn purpose(&self, _view: &dyn View) -> Purpose {
+        Purpose::Withdrawal
+    }
 
     fn apply(self, at: Timestamp, view: &dyn View) -> Result<Applied, Refusal> {
         let account: AccountId = self.account.parse().expect("a command names an account");

@@ -13,7 +13,7 @@ use crate::tables::state::{KnownLogin, LoginEvidence, RecordLoginCommand};
 use crate::{SecretsError, SecretsManager, tables, version_validity};
 use operation::{Call, Conditions, Probed};
 use proto::secret_versions::v1::{ProbeSecretLoginRequest, ProbeSecretLoginResponse};
-use state_machine::{AccountId, Applied, Command, Refusal, Timestamp, View, Writes, feature_level, kind};
+use state_machine::{AccountId, Applied, Command, Purpose, Refusal, Timestamp, View, Writes, feature_level, kind};
 use std::sync::Arc;
 
 pub(crate) async fn run(
@@ -65,6 +65,10 @@ impl Command for RecordLoginCommand {
     const KIND: u32 = kind::SECRETSMANAGER + 27;
     const LEVEL: u32 = feature_level::KNOWN_LOGINS;
     type Reply = ();
+
+    fn purpose(&self, _view: &dyn View) -> Purpose {
+        Purpose::Upkeep
+    }
 
     fn apply(self, _at: Timestamp, view: &dyn View) -> Result<Applied, Refusal> {
         let account: AccountId = self.account.parse().expect("a command names an account");

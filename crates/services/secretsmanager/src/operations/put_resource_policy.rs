@@ -10,7 +10,7 @@ use crate::tables::{self, SecretRecord};
 use crate::{SecretsError, SecretsManager, secret_policy};
 use operation::{Call, Conditions, one};
 use proto::secretsmanager::v1::{PutResourcePolicyRequest, PutResourcePolicyResponse};
-use state_machine::{AccountId, Applied, Command, Refusal, Timestamp, View, Writes, access_version, kind};
+use state_machine::{AccountId, Applied, Command, Purpose, Refusal, Timestamp, View, Writes, access_version, kind};
 use std::sync::Arc;
 
 pub(crate) async fn run(
@@ -54,6 +54,10 @@ pub(crate) async fn run(
 impl Command for PutSecretPolicyCommand {
     const KIND: u32 = kind::SECRETSMANAGER + 10;
     type Reply = ();
+
+    fn purpose(&self, _view: &dyn View) -> Purpose {
+        Purpose::Withdrawal
+    }
 
     /// After apply, the previous policy permits nothing: reads have a read barrier, and changes that were authorized by
     /// it are rejected because of their access version.

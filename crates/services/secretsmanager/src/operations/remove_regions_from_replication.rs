@@ -9,7 +9,7 @@ use crate::tables::state::{RemoveReplicasCommand, Replica, ReplicationReply, Unl
 use crate::{SecretsError, SecretsManager, replica_link, replication, requester, tables};
 use operation::{Call, Conditions, Permit};
 use proto::secretsmanager::v1::{RemoveRegionsFromReplicationRequest, RemoveRegionsFromReplicationResponse};
-use state_machine::{AccountId, Applied, Command, Refusal, Timestamp, View, Writes, kind};
+use state_machine::{AccountId, Applied, Command, Purpose, Refusal, Timestamp, View, Writes, kind};
 use std::sync::Arc;
 
 pub(crate) async fn run(
@@ -86,6 +86,10 @@ impl RemoveReplicasCommand {
 impl Command for RemoveReplicasCommand {
     const KIND: u32 = kind::SECRETSMANAGER + 16;
     type Reply = ReplicationReply;
+
+    fn purpose(&self, _view: &dyn View) -> Purpose {
+        Purpose::Withdrawal
+    }
 
     fn apply(self, at: Timestamp, view: &dyn View) -> Result<Applied<ReplicationReply>, Refusal> {
         let account: AccountId = self.account.parse().expect("a command names an account");

@@ -11,7 +11,7 @@ use crate::tables::{self, SecretRecord};
 use crate::{SecretsError, SecretsManager, replication};
 use operation::{Call, Conditions};
 use proto::secretsmanager::v1::{RestoreSecretRequest, RestoreSecretResponse};
-use state_machine::{AccountId, Applied, Command, Refusal, Timestamp, View, Writes, kind};
+use state_machine::{AccountId, Applied, Command, Purpose, Refusal, Timestamp, View, Writes, kind};
 use std::sync::Arc;
 
 pub(crate) async fn run(
@@ -38,6 +38,10 @@ pub(crate) async fn run(
 impl Command for RestoreSecretCommand {
     const KIND: u32 = kind::SECRETSMANAGER + 4;
     type Reply = ();
+
+    fn purpose(&self, _view: &dyn View) -> Purpose {
+        Purpose::Upkeep
+    }
 
     fn apply(self, at: Timestamp, view: &dyn View) -> Result<Applied, Refusal> {
         let account: AccountId = self.account.parse().expect("a command names an account");

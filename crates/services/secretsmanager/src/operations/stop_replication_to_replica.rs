@@ -6,12 +6,12 @@
 use crate::secret_id::{SecretId, arn_of_record};
 use crate::service::{Changed, Permitted};
 use crate::tables::SecretRecord;
-use crate::tables::state::{PromoteReplicaCommand, ReplicaOrigin, UnlinkReplicaCommand};
+use crate::tables::state::{PromoteReplicaCommand, UnlinkReplicaCommand};
 use crate::{SecretsError, SecretsManager, cross_account_replica, replica_link, tables};
 use operation::{Call, Conditions, Region, RegionCommand};
 use prost::Message as _;
 use proto::secretsmanager::v1::{StopReplicationToReplicaRequest, StopReplicationToReplicaResponse};
-use state_machine::{AccountId, Applied, Command, Refusal, Timestamp, View, Writes, cluster, kind};
+use state_machine::{AccountId, Applied, Command, Purpose, Refusal, Timestamp, View, Writes, cluster, kind};
 use std::sync::Arc;
 
 pub(crate) async fn run(
@@ -67,6 +67,10 @@ impl Command for PromoteReplicaCommand {
     const KIND: u32 = kind::SECRETSMANAGER + 21;
     type Reply = ();
 
+    fn purpose(&self, _view: &dyn View) -> Purpose {
+        Purpose::Withdrawal
+    }
+
     fn apply(self, at: Timestamp, view: &dyn View) -> Result<Applied, Refusal> {
         let account: AccountId = self.account.parse().expect("a command names an account");
         let record = tables::same_secret(view, &account, &self.name, &self.suffix)?;
@@ -74,31 +78,10 @@ impl Command for PromoteReplicaCommand {
             return Ok(cross_account_replica::promote(at, view, &account, &record).into());
         }
 
-        let region = cluster::region(view);
-        let Some(origin) = record.origin.clone().filter(|_| record.is_replica()) else {
-            return Err(SecretsError::NotReplica { arn: arn_of_record(&region, &account, &record).to_string() }.into());
-        };
-
         let mut writes = Writes::new();
-        let since = origin.since;
-        let region = region.to_string();
-        let unlink = UnlinkReplicaCommand {
-            account: self.account,
-            name: self.name,
-            suffix: self.suffix,
-            region,
-            since,
-            requester: None,
-        };
-        replica_link::unlink(&mut writes, at, &origin.primary_region, &unlink);
-
-        let promoted = SecretRecord {
-            // An empty Region marks it as promoted. `since` stays, so that late updates of the old link are recognized.
-            origin: Some(ReplicaOrigin { primary_region: String::new(), ..origin }),
-            // The function belongs to the primary secret's Region.
-            rotation: None,
-            changed_at: at.as_millis(),
-            ..record.clone()
+        let Some(promoted) = replica_link::promote(view, &mut writes, at, &account, &record) else {
+            let arn = arn_of_record(&cluster::region(view), &account, &record).to_string();
+            return Err(SecretsError::NotReplica { arn }.into());
         };
         tables::put_secret(&mut writes, &account, Some(&record), &promoted);
         Ok(writes.into())

@@ -8,7 +8,7 @@ use crate::tables::state::UntagSecretCommand;
 use crate::{SecretsError, SecretsManager, tables, tags};
 use operation::{Call, Conditions, tag};
 use proto::secretsmanager::v1::{UntagResourceRequest, UntagResourceResponse};
-use state_machine::{AccountId, Applied, Command, Refusal, Timestamp, View, Writes, kind};
+use state_machine::{AccountId, Applied, Command, Purpose, Refusal, Timestamp, View, Writes, kind};
 use std::sync::Arc;
 
 pub(crate) async fn run(
@@ -43,6 +43,10 @@ pub(crate) async fn run(
 impl Command for UntagSecretCommand {
     const KIND: u32 = kind::SECRETSMANAGER + 8;
     type Reply = ();
+
+    fn purpose(&self, _view: &dyn View) -> Purpose {
+        Purpose::Withdrawal
+    }
 
     fn apply(self, at: Timestamp, view: &dyn View) -> Result<Applied, Refusal> {
         let account: AccountId = self.account.parse().expect("a command names an account");

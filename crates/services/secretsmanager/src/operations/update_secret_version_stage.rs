@@ -10,7 +10,7 @@ use crate::{SecretsError, SecretsManager, rotation, stages, tables, version_vali
 use access::quota::{self, Quota};
 use operation::{Call, Conditions, one};
 use proto::secretsmanager::v1::{UpdateSecretVersionStageRequest, UpdateSecretVersionStageResponse};
-use state_machine::{AccountId, Applied, Command, Refusal, Timestamp, View, Writes, kind};
+use state_machine::{AccountId, Applied, Command, Purpose, Refusal, Timestamp, View, Writes, kind};
 use std::sync::Arc;
 
 pub(crate) async fn run(
@@ -73,6 +73,11 @@ pub(crate) async fn run_for_rotation(
 impl Command for UpdateSecretVersionStageCommand {
     const KIND: u32 = kind::SECRETSMANAGER + 6;
     type Reply = ();
+
+    /// It retires a value. A rotation that has changed a password must be able to finish.
+    fn purpose(&self, _view: &dyn View) -> Purpose {
+        Purpose::Withdrawal
+    }
 
     fn apply(self, at: Timestamp, view: &dyn View) -> Result<Applied, Refusal> {
         let account: AccountId = self.account.parse().expect("a command names an account");

@@ -6,6 +6,7 @@ use crate::tables::state::{AccountPrimary, AccountReplica};
 use operation::Call;
 use prost::Message as _;
 use serde_json::{Value, json};
+use state_machine::account::AccountState;
 
 /// The response, or the error code.
 type Outcome = Result<Value, &'static str>;
@@ -92,6 +93,18 @@ impl Pair {
         let parts = [&here["ReplicationStatus"], &there["ReplicationStatus"], &value["SecretString"]];
         parts.map(|part| part.as_str().unwrap_or("-")).join(" ")
     }
+}
+
+#[test]
+fn a_copy_waits_while_the_account_of_the_replica_is_suspended() {
+    let pair = Pair::associated();
+    pair.test.set_account_state(OTHER_ACCOUNT, AccountState::Suspended);
+    pair.on_primary("PutSecretValue", json!({"SecretString": "2", "ClientRequestToken": TOKEN_2})).expect("stored");
+    assert_eq!(pair.test.run_due(pair.test.now().plus_millis(1_000)), 0);
+
+    pair.test.set_account_state(OTHER_ACCOUNT, AccountState::Active);
+    pair.test.pass_millis(1_000);
+    assert_eq!(pair.on_replica("GetSecretValue", json!({})).expect("copied")["SecretString"], "2");
 }
 
 #[test]

@@ -7,7 +7,7 @@ use crate::replication::{replica_record, synchronization};
 use crate::tables;
 use crate::tables::state::UpdateSecretReplicaCommand;
 use futures::executor::block_on;
-use operation::{Fault, Jobs, Sending, Service as _};
+use operation::{Fault, Jobs, Lane, Service as _};
 use serde_json::{Value, json};
 use state_machine::{AccountId, Command as _, due};
 use std::sync::Arc;
@@ -175,10 +175,10 @@ fn changes_for_other_regions_do_not_hold_up_the_due_queue() {
     let mut jobs = Jobs::new();
     two.us.service().jobs(&mut jobs);
     let due = due::until(&two.us.tables(), two.us.now().plus_millis(1_000), 9);
-    let sending = due.iter().map(|row| (jobs.is_slow(row.kind), jobs.sending(row.kind, &row.body)));
-    // The removal and the addition are both slow jobs (`true`), so the queue does not wait for them. They name the
+    let sending = due.iter().map(|row| (jobs.lane(row.kind), jobs.resource(row)));
+    // The removal and the addition are both slow jobs, so the queue does not wait for them. They name the
     // same resource, so one is sent after the other.
-    let change = (true, Some(Sending { account: ACCOUNT.into(), resource: Some("a".into()) }));
+    let change = (Lane::Changes, Some("a".to_owned()));
     assert_eq!(sending.collect::<Vec<_>>(), [change.clone(), change]);
 }
 

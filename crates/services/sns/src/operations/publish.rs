@@ -10,7 +10,7 @@ use crate::topic::TopicName;
 use crate::{Sns, SnsError, notification};
 use operation::Call;
 use proto::sns::v1::{PublishRequest, PublishResponse};
-use state_machine::{AccountId, Applied, Command, Refusal, Timestamp, View, Writes, cluster, event_log, kind};
+use state_machine::{AccountId, Applied, Command, Purpose, Refusal, Timestamp, View, Writes, cluster, event_log, kind};
 use std::sync::Arc;
 
 pub(crate) async fn run(sns: Arc<Sns>, call: Call, request: PublishRequest) -> Result<PublishResponse, SnsError> {
@@ -55,6 +55,10 @@ impl Sns {
 impl Command for PublishCommand {
     const KIND: u32 = kind::SNS + 8;
     type Reply = PublishReply;
+
+    fn purpose(&self, _view: &dyn View) -> Purpose {
+        Purpose::Message
+    }
 
     fn apply(self, at: Timestamp, view: &dyn View) -> Result<Applied<PublishReply>, Refusal> {
         let account: AccountId = self.account.parse().expect("a command names an account");

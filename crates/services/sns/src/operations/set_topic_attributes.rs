@@ -8,7 +8,7 @@ use crate::topic::TopicName;
 use crate::{Sns, SnsError, tables};
 use operation::{Call, Conditions};
 use proto::sns::v1::{SetTopicAttributesRequest, SetTopicAttributesResponse};
-use state_machine::{AccountId, Applied, Command, Refusal, Timestamp, View, Writes, access_version, kind};
+use state_machine::{AccountId, Applied, Command, Purpose, Refusal, Timestamp, View, Writes, access_version, kind};
 use std::sync::Arc;
 
 pub(crate) async fn run(
@@ -39,6 +39,10 @@ pub(crate) async fn run(
 impl Command for SetTopicAttributesCommand {
     const KIND: u32 = kind::SNS + 2;
     type Reply = ();
+
+    fn purpose(&self, _view: &dyn View) -> Purpose {
+        Purpose::withdrawal_if(self.attributes.as_ref().is_some_and(|attributes| attributes.policy.is_some()))
+    }
 
     fn apply(self, _at: Timestamp, view: &dyn View) -> Result<Applied, Refusal> {
         let account: AccountId = self.account.parse().expect("a command names an account");

@@ -10,7 +10,7 @@ use crate::{Ssm, SsmError};
 use crypto::random_bytes;
 use operation::Call;
 use proto::ssm::v1::{PutResourcePolicyRequest, PutResourcePolicyResponse};
-use state_machine::{AccountId, Applied, Command, Refusal, Timestamp, View, Writes, access_version, kind};
+use state_machine::{AccountId, Applied, Command, Purpose, Refusal, Timestamp, View, Writes, access_version, kind};
 use std::sync::Arc;
 
 pub(crate) async fn run(
@@ -45,6 +45,10 @@ pub(crate) async fn run(
 impl Command for PutParameterPolicyCommand {
     const KIND: u32 = kind::SSM + 6;
     type Reply = PutParameterPolicyReply;
+
+    fn purpose(&self, _view: &dyn View) -> Purpose {
+        Purpose::Withdrawal
+    }
 
     fn apply(self, _at: Timestamp, view: &dyn View) -> Result<Applied<PutParameterPolicyReply>, Refusal> {
         let account: AccountId = self.account.parse().expect("a command names an account");

@@ -22,7 +22,6 @@ use std::future::Future;
 use std::net::SocketAddr;
 use std::sync::Arc;
 use tokio::net::TcpStream;
-use tokio::sync::Semaphore;
 use tokio_rustls::TlsConnector;
 use tokio_rustls::client::TlsStream;
 
@@ -80,12 +79,8 @@ fn unreachable() -> OrderError {
     error("connection", "No server responds at the addresses of the name.")
 }
 
-/// Limits the connections to clients' servers. Each takes a file descriptor of the leader, and a server may never respond.
-static CONNECTIONS: Semaphore = Semaphore::const_new(128);
-
-/// Runs a check under the connection limit. The timeout begins once it has its permit.
-async fn with_limits<T>(running: impl Future<Output = Result<T, OrderError>>) -> Result<T, OrderError> {
-    let _permit = CONNECTIONS.acquire().await;
+/// Runs a check. The due queue limits how many run at a time.
+async fn with_timeout<T>(running: impl Future<Output = Result<T, OrderError>>) -> Result<T, OrderError> {
     let response = tokio::time::timeout(CHALLENGE_TIMEOUT, running).await;
     response.unwrap_or_else(|_| Err(error("connection", "The name's server did not respond in time.")))
 }
@@ -93,7 +88,7 @@ async fn with_limits<T>(running: impl Future<Output = Result<T, OrderError>>) ->
 #[async_trait]
 impl Network for ChallengeNetwork {
     async fn file(&self, name: &str, path: &str) -> Result<Vec<u8>, OrderError> {
-        with_limits(async {
+        with_timeout(async {
             for address in self.addresses(name, self.config.http_port).await? {
                 let url: Uri = format!("http://{address}").parse().expect("an address is a URL's host");
                 if let Ok(connection) = Connection::open(&url, None).await {
@@ -128,7 +123,7 @@ impl Network for ChallengeNetwork {
     async fn certificate(&self, name: &str) -> Result<Vec<u8>, OrderError> {
         let server =
             ServerName::try_from(name.to_owned()).map_err(|_| error("malformed", "This is not a DNS name."))?;
-        with_limits(async {
+        with_timeout(async {
             for address in self.addresses(name, self.config.tls_port).await? {
                 if let Ok(stream) = TcpStream::connect(address).await {
                     let stream = TlsConnector::from(self.tls.clone()).connect(server, stream).await;

@@ -7,6 +7,7 @@ use crate::base::messages::v1::{
     StatusResponse,
 };
 use crate::base::problems::{Found, Problem};
+use crate::state::closure;
 use crate::state::keys::keyring;
 use crate::state::member::Member;
 use crate::state::peer_clusters::heartbeat::Heard;
@@ -74,6 +75,7 @@ pub(crate) fn membership(member: &Member) -> Membership {
         incarnation: member.identity.incarnation.to_string(),
         keyring_oldest_epoch: member.oldest_epoch_stored().unwrap_or(0),
         keys_to_shred: shredding::waiting(&member.node.local(), limits::DELETED_KEYS_COUNTED).len() as u64,
+        closing_accounts: closure::closing_accounts(&*member.node.local()),
         account: default_account,
         kept_files: kept_files(member),
         is_isolated: member.is_isolated(),

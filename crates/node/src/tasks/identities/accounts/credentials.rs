@@ -6,6 +6,7 @@ use crate::base::messages::v1::{
 };
 use crate::state::member::Member;
 use iam::{CredentialStatus, IamError, RootCredential};
+use state_machine::account::{self, AccountState};
 use state_machine::{AccountId, ProposeError, Replica as _, access_version, cluster};
 use std::collections::BTreeSet;
 use std::error::Error as _;
@@ -20,8 +21,18 @@ const USER_NAME_CHARS_MAX: usize = 64;
 impl Member {
     /// Creates an access key for an account's root user.
     pub(crate) async fn root_credential(&self, account: &AccountId) -> Result<Credential, NodeError> {
+        self.check_not_closed(account).await?;
         let created = self.iam.create_root_credential(account).await.map_err(rejected)?;
         Ok(credential(account, &created))
+    }
+
+    /// The number of a closed account is never used again, because policies may still name it.
+    async fn check_not_closed(&self, account: &AccountId) -> Result<(), NodeError> {
+        let view = self.node.read().await.map_err(ProposeError::from)?;
+        match account::state(&*view, account.as_str()) {
+            AccountState::Closed => Err(NodeError::Refused(format!("account {account} is closed"))),
+            _ => Ok(()),
+        }
     }
 
     /// Returns an unused account id.
@@ -31,7 +42,8 @@ impl Member {
             // AWS's numbers have no leading zero.
             let number = ACCOUNTS.start + random % (ACCOUNTS.end - ACCOUNTS.start);
             let account = number.to_string().parse().expect("a number of twelve digits");
-            if self.iam.list_credentials(&account).await.map_err(rejected)?.is_empty() {
+            let view = self.node.read().await.map_err(ProposeError::from)?;
+            if access_version::read(&*view, &account) == 0 {
                 return Ok(account);
             }
         }
@@ -56,6 +68,7 @@ impl Member {
             return Err(NodeError::Refused(rule));
         }
 
+        self.check_not_closed(&account).await?;
         let created = self.iam.create_user(&account, name, *is_administrator).await.map_err(rejected)?;
         Ok(credential(&account, &created))
     }
@@ -112,7 +125,7 @@ fn credential(account: &AccountId, created: &RootCredential) -> Credential {
     }
 }
 
-fn rejected(error: IamError) -> NodeError {
+pub(super) fn rejected(error: IamError) -> NodeError {
     let cause = error.source().map(ToString::to_string);
     NodeError::Refused(cause.unwrap_or_else(|| error.to_string()))
 }

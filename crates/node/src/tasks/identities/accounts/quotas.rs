@@ -4,7 +4,7 @@ use crate::NodeError;
 use crate::base::messages::v1::{ListQuotasResponse, QuotaStanding};
 use crate::state::member::Member;
 use access::quota::{Profile, Quota, Usage};
-use state_machine::AccountId;
+use state_machine::{AccountId, feature_level};
 
 impl Member {
     /// An account's quotas and its use of them.
@@ -17,6 +17,9 @@ impl Member {
     /// Sets one quota of an account. `None` resets it to the default of the quota profile.
     pub(crate) async fn set_quota(&self, account: &AccountId, name: &str, limit: Option<u64>) -> Result<(), NodeError> {
         let quota: Quota = name.parse().map_err(rejected)?;
+        if quota == Quota::StorageBytes {
+            self.require_level(feature_level::STORED_BYTES)?;
+        }
         self.iam.set_quota(account, quota, limit).await.map_err(rejected)
     }
 

@@ -12,7 +12,7 @@ use state_machine::{
     AccountId, Applied, Command, Key, Refusal, Replica as _, Table, Timestamp, View, Writes, feature_level,
 };
 
-fn rows() -> Key {
+pub(super) fn rows() -> Key {
     Key::cluster(Table::QuotaLimits).text("rates")
 }
 

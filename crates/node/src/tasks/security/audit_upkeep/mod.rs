@@ -1,5 +1,6 @@
 //! Upkeep of the audit trails: a node signs blocks, copies its peers' trails, delivers records to buckets and deletes old ones.
 
+mod capacity;
 pub(crate) mod copy;
 pub(crate) mod deliver;
 pub(crate) mod fetch;
@@ -10,5 +11,6 @@ pub(crate) mod key;
 mod lost;
 pub(crate) mod search;
 pub(crate) mod serve;
+pub(crate) mod shares;
 pub(crate) mod sign;
 mod source;

@@ -1,6 +1,8 @@
 //! Signs the records of this node's trail, block by block, and deletes old ones.
 
+use super::capacity::capacity;
 use super::key::{key_row, named_blocks, publish, sign};
+use super::shares;
 use crate::NodeError;
 use crate::base::config::{Limits, LiveConfig};
 use crate::base::messages::v1::{AuditKeyRecord, AuditStatus};
@@ -155,8 +157,11 @@ impl Upkeep {
     }
 
     async fn measure_retention(&self) -> Result<(), NodeError> {
-        let Limits { audit_days, audit_bytes, .. } = self.config.get().limits;
-        let configured = RetentionLimits { seconds: audit_days * 24 * 3_600, bytes: audit_bytes };
+        let config = self.config.get();
+        let audit_days = config.limits.audit_days;
+        let bytes =
+            self.member.audit.run(move |archive| Ok(capacity(archive, &config.limits))).await.map_err(self.failed())?;
+        let configured = RetentionLimits { seconds: audit_days * 24 * 3_600, bytes };
         let now = i64::try_from(self.member.clock.now().as_secs()).unwrap_or(i64::MAX);
 
         // Records are delivered from the keepers' copies, whatever the other nodes delete.
@@ -178,7 +183,8 @@ impl Upkeep {
     }
 
     async fn retain(&self) -> Result<(), NodeError> {
-        let Limits { audit_days: days, audit_bytes: bytes, .. } = self.config.get().limits;
+        let Limits { audit_days: days, audit_bytes, .. } = self.config.get().limits;
+        let bytes = if shares::is_shared(&self.member) { u64::MAX } else { audit_bytes };
         // The settled time keeps a clock that has jumped ahead from deleting records early.
         let now = i64::try_from(self.member.clock.now().min(self.member.settled_time()).as_secs()).unwrap_or(i64::MAX);
         let oldest = now.saturating_sub(i64::try_from(days * 24 * 3_600).unwrap_or(i64::MAX));
@@ -206,7 +212,7 @@ impl Upkeep {
 }
 
 /// A time in ISO 8601, from seconds since 1970.
-fn time(seconds: i64) -> jiff::Timestamp {
+pub(super) fn time(seconds: i64) -> jiff::Timestamp {
     jiff::Timestamp::from_second(seconds).unwrap_or_default()
 }
 

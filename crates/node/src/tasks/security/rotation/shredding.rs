@@ -6,6 +6,7 @@
 use crate::NodeError;
 use crate::base::limits;
 use crate::base::messages::v1::ShredResponse;
+use crate::state::closure;
 use crate::state::member::Member;
 use crate::state::peers::records;
 use crate::tasks::cluster::membership::status;
@@ -56,9 +57,15 @@ async fn step(member: &Member) -> Result<(), NodeError> {
     };
 
     let Some(run) = last.filter(|run| run.ended_at == 0) else {
+        // Before the next run replaces the record of the last one.
+        let accounts = closure::unshredded(&*member.node.local());
+        for note in accounts.covered {
+            propose(member, note).await?;
+        }
+
         let now = member.time();
         let last = last.as_ref();
-        let is_due = (has_deleted_keys && is_due(last, now, limits::SHRED_INTERVAL))
+        let is_due = ((has_deleted_keys || accounts.needs_run) && is_due(last, now, limits::SHRED_INTERVAL))
             || (has_expired_backup && is_due(last, now, limits::BACKUP_SHRED_INTERVAL));
         if is_due {
             propose(member, BeginShred { at_once: false }).await?;

@@ -2,8 +2,8 @@
 
 use raft::Node;
 use state_machine::{
-    Applied, Command, Key, Machine, Outcome, Proposal, Refusal, Replica as _, RequestId, Table, Timestamp, Unavailable,
-    View, Writes,
+    AccessVersion, Applied, Command, Key, Machine, Outcome, Proposal, Refusal, Replica as _, RequestId, Table,
+    Timestamp, Unavailable, View, Writes,
 };
 
 /// Sets a row, and counts how often it was set.
@@ -116,6 +116,12 @@ pub async fn propose<C: Command>(node: &Node, id: u64, command: C) -> Result<Out
 /// Proposes `command` as a repeated attempt.
 pub async fn propose_again<C: Command>(node: &Node, id: u64, command: C) -> Result<Outcome, Unavailable> {
     node.propose(Proposal { is_retry: true, ..proposal(id, command) }).await
+}
+
+/// Proposes as a caller does. A full disk rejects its data, but not the cluster's own commands.
+pub async fn propose_as_caller<C: Command>(node: &Node, id: u64, command: C) -> Result<Outcome, Unavailable> {
+    let access = vec![AccessVersion { account: "111122223333".parse().expect("an account"), version: 0 }];
+    node.propose(Proposal { access, ..proposal(id, command) }).await
 }
 
 fn proposal<C: Command>(id: u64, command: C) -> Proposal {

@@ -4,7 +4,9 @@ mod command;
 mod far;
 mod tls;
 
-pub use command::{Boom, Claim, Put, PutReply, Release, has, machine, propose, propose_again, value};
+pub use command::{
+    Boom, Claim, Put, PutReply, Release, has, machine, propose, propose_again, propose_as_caller, value,
+};
 pub use tls::Authority;
 
 use far::Far;

@@ -2,7 +2,7 @@
 
 use super::parts::Part;
 use crate::tables::state::RowState;
-use crate::tables::{CredentialRecord, MfaDeviceRecord, ProviderRecord};
+use crate::tables::{AccountRecord, CredentialRecord, MfaDeviceRecord, ProviderRecord};
 use crate::{permits_more, row_permissions};
 use operation::Permission;
 use state_machine::{AccountId, Table, View};
@@ -21,7 +21,8 @@ impl Effect {
         let previous = RowState::read(view, &next.key);
         match next.table() {
             Table::IamRevocations => Self { grants: false, revokes: true },
-            Table::IamAccounts | Table::IamAccountAliases | Table::IamPasswordPolicies | Table::IamInstanceProfiles => {
+            Table::IamAccounts => of_account(&previous, next),
+            Table::IamAccountAliases | Table::IamPasswordPolicies | Table::IamInstanceProfiles => {
                 Self { grants: true, revokes: false }
             }
             _ => Self {
@@ -30,6 +31,15 @@ impl Effect {
             },
         }
     }
+}
+
+fn of_account(previous: &RowState, next: &RowState) -> Effect {
+    let previous: AccountRecord = previous.record().unwrap_or_default();
+    let next: AccountRecord = next.record().unwrap_or_default();
+    let suspends = !next.is_active() && next.state != previous.state;
+    // A policy can allow or deny by the organization.
+    let changes_organization = next.organization != previous.organization;
+    Effect { grants: !suspends, revokes: suspends || changes_organization }
 }
 
 /// True if `row` may permit something that `other` does not.

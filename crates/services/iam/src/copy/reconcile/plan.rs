@@ -8,6 +8,7 @@ use crate::revocation;
 use crate::tables::named_key;
 use crate::tables::state::{AccountVersion, AccountVersionRecord, RevocationRecord, RowState};
 use prost::Message as _;
+use state_machine::account::{self, AccountRecord, AccountState};
 use state_machine::{AccountId, Key, Overlay, Table, View, scan_lazily};
 use std::collections::{BTreeMap, BTreeSet};
 
@@ -15,6 +16,7 @@ const CONTESTED: &str = "this cluster has changed it, too";
 const SAME_NAME: &str = "this cluster has another one of this name: delete or rename that";
 const RENAMED: &str = "it was renamed from one that this cluster has changed or deleted: rename that here";
 const NO_BASE: &str = "nothing tells which side is newer. --ignore-revocations adds what only the copy has";
+const CLOSED: &str = "this cluster has closed the account";
 const WAITS: &str = "it waits until the revocations are repeated, or for --ignore-revocations";
 
 /// A change of identities that a copy has, and its home lacks.
@@ -178,12 +180,63 @@ impl Planner<'_> {
     fn compare(&mut self, wanted: &RowState) {
         let own = RowState::read(&self.draft, &wanted.key);
         match wanted.table() {
-            // It has only the time of its creation.
-            Table::IamAccounts if own.value.is_some() => {}
+            Table::IamAccounts => self.compare_account(&own, wanted),
             Table::IamRevocations => self.join_revocations(&own, wanted),
             _ if own.entity_id().is_some() && own.entity_id() == wanted.entity_id() => self.compare_parts(&own, wanted),
             _ => self.compare_whole(&own, wanted),
         }
+    }
+
+    /// The record of an account is never deleted. Its state, name and organization are compared one by one.
+    fn compare_account(&mut self, own: &RowState, wanted: &RowState) {
+        let Some(source) = wanted.record::<AccountRecord>() else { return };
+        let base: AccountRecord = self.sides.base_row(&wanted.key).record().unwrap_or_default();
+        let has_base = self.sides.base.is_some();
+        let row = |record: AccountRecord| RowState { key: wanted.key.clone(), value: Some(record.encode_to_vec()) };
+
+        // A closure arrives as a suspension: the operator may have restored the target in order to save the account.
+        let state = if source.is_active() { AccountState::Active } else { AccountState::Suspended };
+        let Some(target) = own.record::<AccountRecord>() else {
+            let since = source.state_since;
+            return self.compare_whole(own, &row(source.with_state(state, since)));
+        };
+
+        let is_decided = |side: &AccountRecord| (side.state, side.state_since) != (base.state, base.state_since);
+        let is_closing = |side: &AccountRecord| side.state() >= AccountState::Closing;
+        let undoes_closure = is_closing(&base) && is_closing(&target) && !is_closing(&source);
+        if (source.is_active() != target.is_active() || undoes_closure) && (!has_base || is_decided(&source)) {
+            self.consider(Change {
+                name: format!("{} of the account", if undoes_closure { "closure" } else { "suspension" }),
+                next: row(target.clone().with_state(state, source.state_since)),
+                is_created: target.is_active(),
+                is_deleted: !target.is_active(),
+                is_contested: is_decided(&target),
+            });
+        }
+
+        self.compare_account_field("name", wanted, |record| &mut record.name);
+        self.compare_account_field("organization", wanted, |record| &mut record.organization);
+    }
+
+    fn compare_account_field(&mut self, name: &str, wanted: &RowState, field: fn(&mut AccountRecord) -> &mut String) {
+        let own = RowState::read(&self.draft, &wanted.key);
+        let read = |row: &RowState| field(&mut row.record().unwrap_or_default()).clone();
+        let base = read(&self.sides.base_row(&wanted.key));
+        let target = read(&own);
+        let source = read(wanted);
+        if source == target || (self.sides.base.is_some() && source == base) {
+            return;
+        }
+
+        let mut next: AccountRecord = own.record().unwrap_or_default();
+        field(&mut next).clone_from(&source);
+        self.consider(Change {
+            name: format!("{name} of the account"),
+            next: RowState { key: own.key, value: Some(next.encode_to_vec()) },
+            is_created: target.is_empty(),
+            is_deleted: source.is_empty(),
+            is_contested: target != base,
+        });
     }
 
     fn compare_whole(&mut self, own: &RowState, wanted: &RowState) {
@@ -293,6 +346,11 @@ impl Planner<'_> {
 
     /// Why the target does not take a change.
     fn objection(&self, change: &Change, effect: Effect) -> Option<&'static str> {
+        let is_closed = account::state(self.sides.target, self.sides.account.as_str()) == AccountState::Closed;
+        if is_closed && self.mode != Mode::Hold {
+            return Some(CLOSED);
+        }
+
         if self.sides.base.is_none() {
             // What the source lacks may be new in the target, so nothing is deleted or replaced.
             let disables_key = change.next.table() == Table::IamCredentials && !change.is_deleted;

@@ -1,0 +1,67 @@
+//! The arithmetic of disk space. All numbers are bytes.
+//!
+//! The data is on disk up to three times: in the tables, in the snapshot, and in the next snapshot or a compaction. Without room for
+//! the third copy, no space can be freed. So the accounts share a quarter of the database's room, and stop at a third.
+
+use crate::base::limits::{DISK_SHARE_MIN, RECLAIM_BYTES_MIN};
+
+const COPIES: u64 = 3;
+
+/// What all accounts together may store in a database with this room.
+pub(super) fn capacity(room: u64) -> u64 {
+    room / (COPIES + 1)
+}
+
+/// True from three quarters of the capacity on, so that the alert precedes the first rejection.
+pub(super) fn is_low(capacity: u64, stored: u64) -> bool {
+    stored >= capacity.max(DISK_SHARE_MIN) / 4 * 3
+}
+
+/// The size to which each account may grow.
+pub(super) fn share(capacity: u64, accounts: &[u64]) -> u64 {
+    // Small accounts grow beyond the capacity, because a large one keeps what it has. That lowers the share, down to nothing when
+    // the copies fill the room.
+    let excess = accounts.iter().sum::<u64>().saturating_sub(capacity);
+    let shared = capacity.saturating_sub(excess * COPIES);
+    fair_share::share(shared, accounts.iter().copied()).max(DISK_SHARE_MIN)
+}
+
+/// The size at which the log is purged: an eighth of the room beside the copies. Overwritten rows take as much again, and writers
+/// are slowed only at twice this size.
+pub(super) fn log_max(room: u64, stored: u64) -> u64 {
+    let beside_copies = room.saturating_sub(stored * COPIES).max(capacity(room));
+    (beside_copies / 8).max(RECLAIM_BYTES_MIN)
+}
+
+/// The amount of deleted data at which the files are rewritten.
+pub(super) fn deleted_max(room: u64) -> u64 {
+    (capacity(room) / 8).max(RECLAIM_BYTES_MIN)
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+
+    const MIB: u64 = 1 << 20;
+
+    #[test]
+    fn the_largest_account_stops_first() {
+        for (accounts, expected) in [([80, 2], 88), ([88, 4], 80), ([88, 18], 24), ([88, 32], 1)] {
+            assert_eq!(share(90 * MIB, &accounts.map(|size| size * MIB)), expected * MIB, "{accounts:?}");
+        }
+    }
+
+    #[test]
+    fn one_runaway_after_another_leaves_room_for_the_copies() {
+        let room = 4_000 * MIB;
+        let mut accounts = [0; 20];
+        for runaway in 0..accounts.len() {
+            while accounts[runaway] + MIB <= share(capacity(room), &accounts) {
+                accounts[runaway] += MIB;
+            }
+            // The minimum share is granted in any case.
+            let stored = accounts.iter().filter(|bytes| **bytes > DISK_SHARE_MIN).sum();
+            assert!(is_low(capacity(room), stored) && stored * COPIES <= room, "{accounts:?}");
+        }
+    }
+}

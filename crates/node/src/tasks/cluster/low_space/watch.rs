@@ -1,0 +1,155 @@
+//! Compares the accounts' bytes with the disks. Raises the alert, and sets the limits that a leader enforces.
+
+use super::{budget, reclaim};
+use crate::base::problems::Problem;
+use crate::base::{limits, pace};
+use crate::state::disk::space::{Room, Space};
+use crate::state::member::Member;
+use raft::{DiskBudget, Shortage};
+use state_machine::event_log::{self, DropOldEvents};
+use state_machine::{AccountId, Replica as _, RequestId, View, stored_bytes};
+use std::collections::{BTreeMap, VecDeque};
+use std::sync::Arc;
+use std::sync::atomic::Ordering;
+use store::DiskUsage;
+use tokio::sync::watch;
+
+/// The database on its disk, in bytes.
+#[derive(Debug, Clone, Copy, Default)]
+pub(super) struct Measurement {
+    /// The size to which it can grow.
+    pub(super) room: u64,
+    pub(super) files: DiskUsage,
+    /// The bytes of all accounts, or those of the tables' files until they are counted.
+    pub(super) stored: u64,
+}
+
+/// The bytes of each account's rows and events.
+type Accounts = BTreeMap<AccountId, u64>;
+
+#[derive(Default)]
+struct Watch {
+    recent_rooms: VecDeque<u64>,
+    /// The bytes of all accounts; `None` until they are counted.
+    stored: Option<u64>,
+    /// The applied index at which `stored` was read.
+    read_at: Option<u64>,
+    /// Read only while space is low.
+    accounts: Option<Accounts>,
+    shortage: Shortage,
+}
+
+/// Runs until the node stops.
+pub(crate) async fn run(member: Arc<Member>, space: Space) {
+    let (sender, receiver) = watch::channel(Measurement::default());
+    tokio::join!(
+        member.stop.run_until_cancelled(keep_measuring(&member, &space, sender)),
+        reclaim::run(&member, &space, receiver),
+    );
+}
+
+async fn keep_measuring(member: &Member, space: &Space, measurements: watch::Sender<Measurement>) {
+    let mut watch = Watch::default();
+    loop {
+        // Without a measurement, the last limits stay.
+        let Some((files, room)) = measure(member, space) else {
+            pace::sleep(limits::AMPLE_SPACE_INTERVAL).await;
+            continue;
+        };
+        measurements.send_replace(watch.update(member, files, room));
+
+        if let Some(command) = watch.events_to_drop(member) {
+            let id = RequestId(crypto::random_bytes());
+            if let Err(cause) = state_machine::propose(&*member.node, id, Vec::new(), command).await {
+                tracing::debug!(%cause, "failed to drop old events");
+            }
+        }
+        pace::sleep(room.check_interval).await;
+    }
+}
+
+fn measure(member: &Member, space: &Space) -> Option<(DiskUsage, Room)> {
+    let files = member.engine.disk_usage();
+    let files = files.inspect_err(|cause| tracing::warn!(%cause, "failed to measure the database")).ok()?;
+    Some((files, space.room(files.total)?))
+}
+
+impl Watch {
+    fn update(&mut self, member: &Member, files: DiskUsage, measured: Room) -> Measurement {
+        self.recent_rooms.truncate(limits::ROOM_MEASUREMENTS - 1);
+        self.recent_rooms.push_front(measured.database);
+        let room = self.recent_rooms.iter().copied().fold(0, u64::max);
+
+        let applied = member.node.status().applied;
+        if self.read_at != applied {
+            self.stored = read_total(&*member.node.local());
+            self.read_at = applied;
+        }
+        let stored = self.stored.unwrap_or(files.tables);
+
+        // Unlike the files of other programs, the audit trails limit the cluster even if only this disk is too small for them.
+        let room_max = measured.database_max.saturating_sub(member.audit.measured_bytes.load(Ordering::Relaxed));
+        let own = DiskBudget {
+            capacity: budget::capacity(room),
+            capacity_max: budget::capacity(room_max),
+            is_log_long: files.log >= 2 * budget::log_max(room, stored),
+        };
+        let cluster = member.node.report_disk_budget(own);
+        let capacity = own.capacity.min(cluster.capacity);
+        metrics::gauge!("lockstep_disk_capacity_bytes").set(capacity as f64);
+        self.accounts = if budget::is_low(capacity, stored) { read_accounts(&*member.node.local()) } else { None };
+        member.problems.set(Problem::LowSpace, self.describe(stored, DiskBudget { capacity, ..cluster }));
+
+        let sizes: Option<Vec<u64>> = self.accounts.as_ref().map(|accounts| accounts.values().copied().collect());
+        let share = sizes.map(|sizes| budget::share(cluster.capacity, &sizes));
+        self.shortage = Shortage { share, is_log_long: cluster.is_log_long };
+        member.node.set_shortage(self.shortage);
+        Measurement { room, files, stored }
+    }
+
+    fn describe(&self, stored: u64, disk: DiskBudget) -> Option<String> {
+        const ADVICE: &str = "lockstep operator account list --details";
+        if !budget::is_low(disk.capacity, stored) {
+            return disk
+                .is_log_long
+                .then(|| format!("disk space is low: large writers wait for a purge of the log: {ADVICE}"));
+        }
+
+        let largest = match self.accounts.iter().flatten().max_by_key(|(_, bytes)| **bytes) {
+            Some((account, bytes)) => format!("The largest is {account}, with {} MiB", bytes >> 20),
+            None => "Their bytes are not counted yet, so none is limited".to_owned(),
+        };
+        Some(format!(
+            "disk space is low: the accounts store {} of {} MiB. {largest}: {ADVICE}",
+            stored >> 20,
+            disk.capacity >> 20
+        ))
+    }
+
+    /// No call deletes events. So the leader drops the old ones of an account if they take more than half of its share.
+    fn events_to_drop(&self, member: &Member) -> Option<DropOldEvents> {
+        let bytes_max = self.shortage.share? / 2;
+        if member.node.leader() != Some(member.node.id()) {
+            return None;
+        }
+
+        let view = member.node.local();
+        let large = self.accounts.iter().flatten().filter(|(_, bytes)| **bytes > bytes_max);
+        large
+            .map(|(account, _)| DropOldEvents { account: account.to_string(), bytes_max })
+            .find(|command| command.has_effect(member.time(), &*view))
+    }
+}
+
+fn read_total(view: &dyn View) -> Option<u64> {
+    let rows: u64 = stored_bytes::all(view)?.iter().map(|(_, bytes)| bytes).sum();
+    Some(rows + event_log::bytes(view))
+}
+
+fn read_accounts(view: &dyn View) -> Option<Accounts> {
+    let mut accounts: Accounts = stored_bytes::all(view)?.into_iter().collect();
+    for (account, bytes) in event_log::bytes_by_account(view) {
+        *accounts.entry(account).or_default() += bytes;
+    }
+    Some(accounts)
+}
