@@ -26,8 +26,8 @@ ENDLESS = ["dev", "server", "mirror", "certificate follow", "events --follow", "
 ELSEWHERE = [
     ("deploy/runbook.md", "", "tests/deploy/runbook.rs"),
     ("docs/access-control.md", "enable-mfa-device", "it needs the codes of a device. test_iam_mfa_devices.py has the same calls"),
-    ("docs/accounts.md", "account close", "tests/cluster/account_closure.rs"),
-    ("docs/accounts.md", "reset-policy", "tests/cluster/account_policies/reset.rs"),
+    ("docs/accounts.md", "account close", "it asks at a terminal. account_closure.rs has the same commands"),
+    ("docs/accounts.md", "reset-policy", "its ARN is an example. account_policies/reset.rs has the same command"),
     ("docs/audit.md", "create-trail", "tests/python/test_trail_delivery.py"),
     ("docs/audit.md", "validate-logs", "tests/python/test_trail_delivery.py"),
     ("docs/backup.md", "operator backup now", "tests/cluster/scheduled_backup.rs"),
