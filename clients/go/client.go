@@ -5,6 +5,7 @@ import (
 	"context"
 	"crypto/rand"
 	"encoding/hex"
+	"strings"
 	"sync/atomic"
 
 	"google.golang.org/grpc"
@@ -73,8 +74,16 @@ func (c *Client) Invoke(ctx context.Context, method string, request, response an
 	return c.transport.Invoke(authenticated, method, request, response, options...)
 }
 
-// NewStream begins a streaming call. If its credentials are rejected, the next call gets new ones.
+// NewStream begins a streaming call. After an error that a call would retry, a stream of Lockstep's API resumes after its last message.
 func (c *Client) NewStream(ctx context.Context, desc *grpc.StreamDesc, method string, options ...grpc.CallOption) (grpc.ClientStream, error) {
+	if desc.ClientStreams || !desc.ServerStreams || !strings.HasPrefix(method, "/lockstep.") {
+		return c.openStream(ctx, desc, method, options...)
+	}
+	return newResumedStream(ctx, c, desc, method, options)
+}
+
+// openStream makes one attempt. If its credentials are rejected, the next one gets new ones.
+func (c *Client) openStream(ctx context.Context, desc *grpc.StreamDesc, method string, options ...grpc.CallOption) (grpc.ClientStream, error) {
 	ctx, err := withInvocationID(ctx)
 	if err != nil {
 		return nil, err

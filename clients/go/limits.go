@@ -22,6 +22,11 @@ const (
 	connectTimeout    = 5 * time.Second
 	reconnectPauseMax = time.Second
 
+	// The service config's retry policy, for streams. The ceiling of the random pause doubles with each failure.
+	backoffMin         = 200 * time.Millisecond
+	backoffMax         = 2 * time.Second
+	streamRetryTimeout = 30 * time.Second
+
 	// Calls read the files of certificates at most this often.
 	reloadInterval = time.Second
 	// How often a call without a connection looks for failed handshakes.

@@ -15,7 +15,7 @@ const CONNECT_MILLIS_MAX = 4_000;
 /** A HealthCheckResponse with the status SERVING. */
 const SERVING = Buffer.from([0x08, 0x01]);
 /** How Node reports a failed handshake that waiting does not cure. */
-const TLS_FAILURE = /certificate|unknown ca|wrong version number/i;
+export const TLS_FAILURE = /certificate|unknown ca|wrong version number/i;
 
 /** The connection to one address. */
 class Node {

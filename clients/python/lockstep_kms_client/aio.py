@@ -17,7 +17,8 @@ from .credentials import Credentials
 from .errors import timed_out
 from .operations import Method, Request
 from .services import MODULES, AsyncServices, SecretValue
-from .transport import Call, Stream
+from .streams import ResumedStream
+from .transport import Call
 
 Result = TypeVar("Result")
 
@@ -57,9 +58,7 @@ class AsyncClient(AsyncServices):
             call.end()
 
     async def _stream(self, request: Request) -> AsyncGenerator[Any, None]:
-        call = self._blocking._transport.call(request)
-        await _in_thread(call.prepare)
-        stream = Stream[Any](call.send(), call)
+        stream = await _in_thread(lambda: ResumedStream[Any](self._blocking._transport, request))
         try:
             while (message := await _in_thread(lambda: next(stream, None))) is not None:
                 yield message

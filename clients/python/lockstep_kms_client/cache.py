@@ -5,17 +5,21 @@ import logging
 import math
 import threading
 import time
-from typing import Any
+from typing import Any, cast
 
-from .client import Client, Stream
-from .errors import Unavailable
+from .client import Client
+from .errors import LockstepError, Unavailable
 from .forks import ForkAware
+from .retries import jitter_seconds
 from .services import SecretValue
+from .streams import ResumedStream
 
 #: The secrets that one stream can watch.
 SECRETS_MAX = 100
-#: Pause after a stream has failed.
+#: Shortest pause after a stream has failed.
 PAUSE_SECONDS = 1
+#: After reads that took this long, further changes may have piled up.
+SLOW_READS_SECONDS = 0.5
 
 log = logging.getLogger(__name__)
 
@@ -87,7 +91,7 @@ class _Follower:
         self._changed = threading.Condition()
         self._stopped = threading.Event()
         self._wanted = wanted
-        self._stream: Stream[Any] | None = None
+        self._stream: ResumedStream[Any] | None = None
         # Only the thread writes these three, so no read can overtake a change.
         self._values: dict[str, SecretValue] = {}
         self._current_at = -math.inf
@@ -135,20 +139,20 @@ class _Follower:
                 return
             try:
                 self._follow(ids)
-            except Unavailable:
-                self._stopped.wait(PAUSE_SECONDS)
             except Exception as error:
                 if getattr(error, "status", "") == "CANCELLED" and (ids != self._wanted or self._stopped.is_set()):
                     continue
-                # Nothing is known of any secret now. Reads that succeed will add theirs again.
-                log.info("emptied the cache of secrets: %s", error)
-                with self._changed:
-                    self._values, self._wanted, self._position = {}, set(), None
-                self._stopped.wait(PAUSE_SECONDS)
+                # After an outage or throttling, the stream resumes at its position. Until then, the values age.
+                if not isinstance(error, Unavailable) and not _is_throttled(error):
+                    # Nothing is known of any secret now. Reads that succeed will add theirs again.
+                    log.info("emptied the cache of secrets: %s", error)
+                    with self._changed:
+                        self._values, self._wanted, self._position = {}, set(), None
+                self._stopped.wait(PAUSE_SECONDS + jitter_seconds(1))
 
     def _follow(self, ids: set[str]) -> None:
-        opened_at, first = time.monotonic(), None
-        stream = self._client.secret_watch.Watch(secret_ids=ids, from_position=self._position)
+        opened_at = first_checked_at = -math.inf
+        stream = cast("ResumedStream[Any]", self._client.secret_watch.Watch(secret_ids=ids, from_position=self._position))
         try:
             with self._changed:
                 self._stream = stream
@@ -158,14 +162,40 @@ class _Follower:
                 changed = {change.arn for change in message.changes}
                 self._values = {name: value for name, value in self._values.items() if value.arn not in changed}
                 self._position = message.position
+                received_at = time.monotonic()
                 for name in ids - self._values.keys():
-                    if self._stopped.is_set():
+                    if (value := self._read(name)) is None:
                         return
-                    self._values[name] = self._client.secrets_manager.GetSecretValue(secret_id=name)
+                    self._values[name] = value
+
                 # A message can have waited in a buffer. So its time counts from the request, by the difference on the node's clock.
+                # A resumed stream starts over, because it may be at a node with another clock.
                 checked_at = message.checked_at.ToMilliseconds() / 1000
-                first = checked_at if first is None else first
+                if opened_at != stream.opened_at:
+                    opened_at = stream.opened_at
+                    first_checked_at = checked_at
                 if not message.is_behind:
-                    self._current_at = min(opened_at + checked_at - first, time.monotonic())
+                    self._current_at = min(opened_at + checked_at - first_checked_at, time.monotonic())
+
+                # Each waiting message would cost another read. A new stream gets their changes together.
+                if time.monotonic() - received_at >= SLOW_READS_SECONDS:
+                    return
         finally:
             stream.cancel()
+
+    def _read(self, secret_id: str) -> "SecretValue | None":
+        """Waits while the read is throttled, because all followers of a secret read it at once. Returns None after `stop`."""
+        failures = 0
+        while not self._stopped.is_set():
+            try:
+                return self._client.secrets_manager.GetSecretValue(secret_id=secret_id)
+            except LockstepError as error:
+                if not _is_throttled(error):
+                    raise
+            failures += 1
+            self._stopped.wait(jitter_seconds(failures))
+        return None
+
+
+def _is_throttled(error: Exception) -> bool:
+    return isinstance(error, LockstepError) and error.code == "ThrottlingException"

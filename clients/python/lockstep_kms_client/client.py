@@ -9,6 +9,7 @@ from .credentials import Credentials
 from .operations import Metadata, Method, Request
 from .services import MODULES, Services
 from .settings import resolve
+from .streams import ResumedStream
 from .transport import Stream, Transport
 
 __all__ = ["Client", "Metadata", "Service", "Stream"]
@@ -55,11 +56,7 @@ class Service:
 
     def _send(self, request: Request) -> Any:
         if isinstance(self._channel, Transport):
-            call = self._channel.call(request)
-            if not request.method.is_stream:
-                return call.run()
-            call.prepare()
-            return Stream(call.send(), call)
+            return ResumedStream(self._channel, request) if request.method.is_stream else self._channel.call(request).run()
 
         try:
             response = request.send(self._channel, tuple(self._metadata()), request.timeout)

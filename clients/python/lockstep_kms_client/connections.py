@@ -60,15 +60,16 @@ class Connection:
                     continue
                 if error.code() == grpc.StatusCode.UNAVAILABLE:
                     cause = error.details() or cause
-                    if "failed to connect" in cause or "connections to all" in cause:
-                        _reject_tls_failure(error)
+                    reject_tls_failure(error)
                     time.sleep(min(PROBE_PAUSE_SECONDS, remaining))
                     continue
             self.is_proven = True
 
 
-def _reject_tls_failure(error: grpc.RpcError) -> None:
-    if TLS_FAILURE.search(error.details() or ""):
+def reject_tls_failure(error: grpc.RpcError) -> None:
+    """Raises an error if a connection has failed in a way that waiting does not cure."""
+    cause = error.details() or ""
+    if ("failed to connect" in cause or "connections to all" in cause) and TLS_FAILURE.search(cause):
         failure = typed(error)
         failure.args = (f"{failure}. Check the server's certificate against the endpoint and AWS_CA_BUNDLE",)
         raise failure from None

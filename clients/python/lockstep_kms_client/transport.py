@@ -10,7 +10,7 @@ import grpc
 
 from .connections import Connections
 from .credentials import AccessKey, Certificate, CertificateFiles, WebIdentity
-from .errors import Unauthenticated, Unavailable, typed
+from .errors import LockstepError, Unauthenticated, Unavailable, typed
 from .operations import Metadata, Method, Request
 from .profile import Profile, read_text
 from .retries import pause_seconds
@@ -80,7 +80,8 @@ class Call:
         self._tokens = tokens
         self._metadata = (*metadata, ("amz-sdk-invocation-id", str(uuid.uuid4())))
         self._token: Token | None = None
-        self._rejection: Unauthenticated | None = None
+        #: The error of the previous token, if a node has rejected it.
+        self.rejection: Unauthenticated | None = None
         self._failures = 0
         self._connection = connections.acquire(self)
 
@@ -113,7 +114,7 @@ class Call:
             if self._tokens and not self._token:
                 self._token = self._tokens.get(self.deadline)
         except Exception as error:
-            if not (rejection := self._rejection):
+            if not (rejection := self.rejection):
                 raise
             message = f"{rejection} Failed to refresh the credentials: {error}"
             raise Unauthenticated(message, rejection.code, rejection.status, rejection.request_id) from error
@@ -124,21 +125,25 @@ class Call:
         timeout = self._request.timeout if self._request.method.is_stream else self.deadline - time.monotonic()
         return self._request.send(self._connection.channel, self._metadata + authorization, timeout, as_future)
 
-    def retry_or_raise(self, cause: grpc.RpcError, may_retry: bool = True) -> float:
-        """Handles a failed attempt. Returns the pause before the next one, in seconds."""
+    def note_failure(self, cause: grpc.RpcError) -> LockstepError:
+        """Stops relying on the connection or the token of a failed attempt, and returns its error."""
         error = self._request.error(cause)
         if isinstance(error, Unavailable) and not error.code:
             self._connection.is_proven = False
-
         if isinstance(error, Unauthenticated) and self._tokens and self._token:
             self._tokens.drop(self._token)
-            if may_retry and not self._rejection and not self._failures:
-                self._rejection = error
-                self._token = None
-                return 0
+        return error
+
+    def retry_or_raise(self, cause: grpc.RpcError) -> float:
+        """Handles a failed attempt of a unary call. Returns the pause before the next one, in seconds."""
+        error = self.note_failure(cause)
+        if isinstance(error, Unauthenticated) and self._token and not self.rejection and not self._failures:
+            self.rejection = error
+            self._token = None
+            return 0
 
         self._failures += 1
-        pause = None if self._request.method.is_stream else pause_seconds(cause, self._failures)
+        pause = pause_seconds(cause, self._failures)
         if pause is None or time.monotonic() + pause >= self.deadline:
             raise error from None
         return pause
@@ -151,11 +156,8 @@ class Call:
 class Stream(Iterator[Response]):
     """The messages of a call."""
 
-    def __init__(self, messages: Any, call: Call | None = None) -> None:
+    def __init__(self, messages: Any) -> None:
         self._messages = messages
-        self._call = call
-        self._has_received = False
-        self._is_cancelled = False
 
     def __next__(self) -> Response:
         try:
@@ -166,24 +168,11 @@ class Stream(Iterator[Response]):
 
     def cancel(self) -> None:
         """Ends the stream, from any thread."""
-        self._is_cancelled = True
         self._messages.cancel()
-        if self._call:
-            self._call.end()
 
     def _receive(self) -> Response:
-        while True:
-            try:
-                message: Response = next(self._messages)
-                self._has_received = True
-                return message
-            except grpc.RpcError as error:
-                if not self._call:
-                    raise typed(error) from None
-                # A second stream would repeat the messages of the first.
-                self._call.retry_or_raise(error, may_retry=not self._has_received and not self._is_cancelled)
-
-            self._call.prepare()
-            self._messages = self._call.send()
-            if self._is_cancelled:
-                self._messages.cancel()
+        try:
+            message: Response = next(self._messages)
+        except grpc.RpcError as error:
+            raise typed(error) from None
+        return message

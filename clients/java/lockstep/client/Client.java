@@ -55,6 +55,9 @@ public final class Client extends Channel implements AutoCloseable {
 
   @Override
   public <Q, A> ClientCall<Q, A> newCall(MethodDescriptor<Q, A> method, CallOptions options) {
+    if (method.getType() == MethodDescriptor.MethodType.SERVER_STREAMING && method.getFullMethodName().startsWith("lockstep.")) {
+      return new ResumedCall<>(this, method, options);
+    }
     return new AuthenticatedCall<>(this, method, options);
   }
 
@@ -67,6 +70,10 @@ public final class Client extends Channel implements AutoCloseable {
   @Override
   public void close() {
     transport.close();
+  }
+
+  boolean isClosed() {
+    return transport.isClosed();
   }
 
   AuthenticatedCall.Identity identity(Deadline deadline) throws StatusException {

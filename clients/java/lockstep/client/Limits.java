@@ -30,6 +30,11 @@ final class Limits {
   static final Duration FIRST_CONNECT_TIMEOUT = Duration.ofSeconds(20);
   static final Duration RECONNECT_PAUSE_MAX = Duration.ofSeconds(1);
 
+  /** The service config's retry policy, for streams. The ceiling of the random pause doubles with each failure. */
+  static final Duration BACKOFF_MIN = Duration.ofMillis(200);
+  static final Duration BACKOFF_MAX = Duration.ofSeconds(2);
+  static final Duration STREAM_RETRY_TIMEOUT = Duration.ofSeconds(30);
+
   /** The pause before a health watch that has ended is started again. */
   static final Duration HEALTH_PAUSE = Duration.ofSeconds(1);
 

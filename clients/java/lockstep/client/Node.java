@@ -123,10 +123,15 @@ final class Node {
     return isFirstAttempt ? Limits.FIRST_CONNECT_TIMEOUT : Limits.CONNECT_TIMEOUT;
   }
 
+  /** True for a failure of a handshake that waiting does not cure. */
+  static boolean isUntrusted(Throwable cause) {
+    return cause instanceof CertificateException || cause instanceof NotSslRecordException;
+  }
+
   private void onFailure(Status failure) {
     // Other causes, such as a reset, belong to an outage.
     for (Throwable cause = failure.getCause(); cause != null; cause = cause.getCause()) {
-      if (cause instanceof CertificateException || cause instanceof NotSslRecordException) {
+      if (isUntrusted(cause)) {
         handshake = unavailable("failed to verify the server's certificate: " + cause.getMessage()).withCause(cause);
       }
     }

@@ -60,6 +60,10 @@ final class Transport {
     current.shutdown();
   }
 
+  synchronized boolean isClosed() {
+    return current.isShutdown();
+  }
+
   private void reload() throws IOException {
     readAtNanos = System.nanoTime();
     TlsFiles.Content read = files.read();
