@@ -29,7 +29,7 @@ x-node: &node
   ulimits:
     core: 0
     memlock: 16777216
-    nofile: 65536
+    nofile: 262144
   # Handing leadership over and answering what is under way.
   stop_grace_period: 90s
   command: [server, --config, /etc/lockstep/lockstep.toml]

@@ -3,7 +3,8 @@
 fn main() -> Result<(), Box<dyn std::error::Error>> {
     let include = "../../proto/state";
     println!("cargo::rerun-if-changed={include}/lockstep/node");
-    let files = ["admin", "backup", "peers", "records", "sites"].map(|name| format!("lockstep/node/v1/{name}.proto"));
+    let files =
+        ["admin", "backup", "peers", "records", "rekey", "sites"].map(|name| format!("lockstep/node/v1/{name}.proto"));
     let files = protox::compile(files, [include])?;
 
     // The crate `recovery` compiles its own messages.

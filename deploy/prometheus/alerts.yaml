@@ -301,6 +301,13 @@ groups:
           summary: "a key was deleted {{ $value | humanizeDuration }} ago, and copies of its material can still be opened"
           runbook: "https://lockstep.example:8443/console/deploy/runbook.md#deleted-keys-are-not-shredded"
 
+      - alert: LockstepValuesNotShredded
+        expr: max by (job) (lockstep_values_shred_oldest_seconds) > 4 * 86400
+        labels: { severity: warning }
+        annotations:
+          summary: "a parameter, secret or version was deleted {{ $value | humanizeDuration }} ago, and nodes can still decrypt copies of it"
+          runbook: "https://lockstep.example:8443/console/deploy/runbook.md#deleted-keys-are-not-shredded"
+
       - alert: LockstepBackupOld
         expr: max by (job) (lockstep_backup_age_seconds) > 86400
         # A new cluster has no backup for some minutes.
@@ -407,6 +414,28 @@ groups:
         annotations:
           summary: "a seal would not open {{ $labels.zone }} after a restart"
           runbook: "https://lockstep.example:8443/console/deploy/runbook.md#broken-seal"
+
+      - alert: LockstepRekeyStalled
+        expr: lockstep_problem{problem="disk_key"} == 1
+        for: 15m
+        labels: { severity: warning }
+        annotations:
+          summary: "{{ $labels.zone }} has not encrypted its database under a new disk key"
+          runbook: "https://lockstep.example:8443/console/deploy/runbook.md#stalled-rekey"
+
+      - alert: LockstepTablesDisputed
+        expr: lockstep_problem{problem="tables_disputed"} == 1
+        labels: { severity: critical }
+        annotations:
+          summary: "the tables of {{ $labels.zone }} differ from a peer's"
+          runbook: "https://lockstep.example:8443/console/deploy/runbook.md#tables-differ"
+
+      - alert: LockstepTablesUncompared
+        expr: lockstep_problem{problem="tables_uncompared"} == 1
+        labels: { severity: warning }
+        annotations:
+          summary: "{{ $labels.zone }} cannot compare its tables with its peers'"
+          runbook: "https://lockstep.example:8443/console/deploy/runbook.md#tables-differ"
 
       - alert: LockstepFilesDeleted
         expr: lockstep_problem{problem="deleted_files"} == 1

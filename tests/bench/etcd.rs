@@ -2,6 +2,7 @@
 //!
 //! The few messages of its API that are needed are defined here: <https://etcd.io/docs/v3.4/dev-guide/api_reference_v3/>
 
+use crate::connection::Call;
 use crate::cost::{Cost, Servers};
 use crate::generator::Load;
 use crate::h2load::Request;
@@ -187,8 +188,19 @@ impl Etcd {
 
     /// Returns linearizable gets of the first of those keys.
     pub(crate) fn gets(&self, member: usize) -> Result<Load> {
+        Ok(Load::new(vec![self.get_at(member)?]))
+    }
+
+    /// Returns one such get.
+    pub(crate) fn get_at(&self, member: usize) -> Result<Call> {
         let get = Request::grpc(self.endpoint(member), GET_PATH, &get_request(0));
-        Ok(Load::new(vec![get.into_call()?.expecting("/bench/0")]))
+        Ok(get.into_call()?.expecting("/bench/0"))
+    }
+
+    /// Puts a key at one member.
+    pub(crate) async fn put_key(&self, member: usize, key: String) -> Result<()> {
+        let request = PutRequest { key: key.into_bytes(), value: VALUE.to_vec() };
+        Put::plain(self.channel(member * CHANNELS_PER_MEMBER), PUT_PATH, request).send().await.map(drop)
     }
 
     /// Returns a member's URL for clients and metrics.

@@ -5,7 +5,6 @@
 mod audit;
 mod command;
 mod compare;
-mod connection;
 mod cost;
 mod credentials;
 mod decisions;
@@ -15,7 +14,7 @@ mod endurance;
 mod etcd;
 mod failover;
 mod flood;
-mod generator;
+mod floor;
 mod h2load;
 mod headline;
 mod idle;
@@ -42,15 +41,18 @@ mod shapes;
 mod signed;
 mod size;
 mod start;
+mod streams;
 mod training;
 mod who;
 mod zones;
 
 use anyhow::{Result, bail};
+use load_generator::{connection, generator};
 use options::Options;
 use origin::Origin;
 use report::Report;
 use std::path::Path;
+use streams::Watched;
 use tests::chaos::net;
 
 fn main() -> Result<()> {
@@ -102,12 +104,22 @@ async fn run(path: &Path, options: &Options<'_>) -> Result<()> {
 async fn measure(part: &str, report: &mut Report) -> Result<()> {
     match part {
         "headline" => headline::highest_rates(report).await,
+        "mix" => headline::steady_load(report).await,
         "latency" => shapes::callers(report).await,
         "accounts" => shapes::accounts(report).await,
         "zones" => zones::beside_etcd(report).await,
         "flood" => flood::quiet_account(report).await,
+        "watch-parameters" => streams::at_one_node(report, Watched::Parameters).await,
+        "watch-secrets" => streams::at_one_node(report, Watched::Secrets).await,
+        "watch-etcd" => streams::at_one_node(report, Watched::Etcd).await,
+        "resume-parameters" => streams::after_kill(report, Watched::Parameters).await,
+        "resume-secrets" => streams::after_kill(report, Watched::Secrets).await,
+        "resume-haproxy" => streams::after_kill_behind_haproxy(report, None).await,
+        "resume-haproxy-paced" => streams::after_kill_behind_haproxy(report, Some(500)).await,
+        "resume-etcd" => streams::after_kill(report, Watched::Etcd).await,
         "import" => import::beside_single_calls(report).await,
         "peers" => peers::all(report).await,
+        "floor" => floor::beside_etcd(report).await,
         "replicas" => replicas::reads_and_writes(report).await,
         "failover" => failover::leader_kill(report).await,
         "idle" => idle::three_nodes(report).await,

@@ -5,7 +5,7 @@ use anyhow::{Context as _, Result, bail, ensure};
 
 /// Parts without a section, which run only by name. `audit` measures another program, `lockstep-faulty`. `parameters` is
 /// the half of `peers` with etcd. `endurance` takes more than an hour.
-pub(crate) const ON_REQUEST: [&str; 5] = ["audit", "many-accounts", "counting", "parameters", "endurance"];
+pub(crate) const ON_REQUEST: [&str; 6] = ["mix", "audit", "many-accounts", "counting", "parameters", "endurance"];
 /// Selects all sections but the headline.
 const DETAILS: &str = "details";
 

@@ -23,6 +23,20 @@ pub(crate) const SECTIONS: &[Section] = &[
     Section { name: "shapes", heading: "Load shapes", parts: &["latency", "accounts"] },
     Section { name: "zones", heading: "Across zones", parts: &["zones"] },
     Section { name: "flood", heading: "Flood by one account", parts: &["flood"] },
+    Section {
+        name: "streams",
+        heading: "Streams",
+        parts: &[
+            "watch-parameters",
+            "watch-secrets",
+            "watch-etcd",
+            "resume-parameters",
+            "resume-secrets",
+            "resume-haproxy-paced",
+            "resume-haproxy",
+            "resume-etcd",
+        ],
+    },
     Section { name: "import", heading: "Atomic import", parts: &["import"] },
     Section { name: "peers", heading: "Throughput", parts: &["peers"] },
     Section {
@@ -31,6 +45,7 @@ pub(crate) const SECTIONS: &[Section] = &[
         parts: &["encrypt-1", "encrypt-3", "credentials", "sign", "issue", "create-key", "sealed"],
     },
     Section { name: "replicas", heading: "Read replicas", parts: &["replicas"] },
+    Section { name: "floor", heading: "The floor of a write", parts: &["floor"] },
     Section { name: "failures", heading: "Failover", parts: &["failover", "transfer", "follower-down"] },
     Section { name: "lifecycle", heading: "Cluster lifecycle", parts: &["lifecycle"] },
     Section { name: "scale", heading: "Memory and scale", parts: &["idle", "start", "regions", "size", "restore"] },

@@ -12,19 +12,19 @@ use serde_json::json;
 use std::time::Duration;
 use tests::Cluster;
 
-const ROUND: Duration = Duration::from_millis(1_500);
+pub(crate) const ROUND: Duration = Duration::from_millis(1_500);
 const QUICK_ROUND: Duration = Duration::from_millis(700);
 const QUICK_ROUNDS: usize = 3;
 /// The number of names that a load of writes cycles through.
-const NAMES: usize = 1_000;
-const SATURATING: Pace = Pace::Callers(64);
+pub(crate) const NAMES: usize = 1_000;
+pub(crate) const SATURATING: Pace = Pace::Callers(64);
 
 const ETCD_HEAD: &str = "| load at a follower | figure | Lockstep | etcd | ratio |\n| --- | --- | ---: | ---: | ---: |";
 const ACCOUNTS_HEAD: &str =
     "| 64 callers at the leader | figure | these accounts | one account | ratio |\n| --- | --- | ---: | ---: | ---: |";
 
 /// The rows of writers alone.
-const WRITERS: [(&str, Pace, Figure); 4] = [
+pub(crate) const WRITERS: [(&str, Pace, Figure); 4] = [
     ("one writer", Pace::Callers(1), Figure::P50),
     ("eight writers", Pace::Callers(8), Figure::P50),
     ("64 writers", SATURATING, Figure::Rate),
@@ -98,25 +98,38 @@ async fn compare(report: &mut Report, head: &str, what: &str, figure: Figure, si
     let ratios: Vec<f64> = figures[0].iter().zip(&figures[1]).map(|(ours, baseline)| ours / baseline).collect();
     progress(&format!("{what}, ratio in each round: {ratios:.2?}"));
     let [ours, baseline] = figures.map(median);
-    let cells = match figure {
-        Figure::Rate => format!("calls/s | {ours:.0} | {baseline:.0}"),
-        Figure::P50 => format!("p50, ms | {ours:.2} | {baseline:.2}"),
-        Figure::P99 => format!("p99, ms | {ours:.1} | {baseline:.1}"),
-    };
+    let decimals = figure.decimals();
+    let cells = format!("{} | {ours:.decimals$} | {baseline:.decimals$}", figure.unit());
     report.line(head, format!("| {what} | {cells} | {:.2} |", median(ratios)));
     Ok(())
 }
 
 /// What a row compares.
 #[derive(Clone, Copy)]
-enum Figure {
+pub(crate) enum Figure {
     Rate,
     P50,
     P99,
 }
 
 impl Figure {
-    fn of(self, measured: &Measured) -> f64 {
+    pub(crate) fn unit(self) -> &'static str {
+        match self {
+            Self::Rate => "calls/s",
+            Self::P50 => "p50, ms",
+            Self::P99 => "p99, ms",
+        }
+    }
+
+    pub(crate) fn decimals(self) -> usize {
+        match self {
+            Self::Rate => 0,
+            Self::P50 => 2,
+            Self::P99 => 1,
+        }
+    }
+
+    pub(crate) fn of(self, measured: &Measured) -> f64 {
         match self {
             Self::Rate => measured.rate,
             Self::P50 => measured.p50_ms,
@@ -179,7 +192,7 @@ impl Loads {
 }
 
 /// Returns PutParameter as AWS JSON, by the accounts in turn.
-fn puts(cluster: &Cluster, node: usize, accounts: &[Credentials]) -> Result<Load> {
+pub(crate) fn puts(cluster: &Cluster, node: usize, accounts: &[Credentials]) -> Result<Load> {
     let mut calls = Vec::new();
     for (n, account) in (0..NAMES).zip(accounts.iter().cycle()) {
         let body =

@@ -1,13 +1,15 @@
 //! What keeps `operator account close` from losing a key. `conformance/sweeps/closure.rs` tests the deletion itself.
 
+use crate::all_nodes;
 use anyhow::{Context as _, Result, ensure};
 use base64::Engine as _;
 use base64::engine::general_purpose::STANDARD as BASE64;
 use proto::ram::v1 as ram;
 use proto::rolesanywhere::v1::{CreateTrustAnchorRequest, Source, SourceData, TrustAnchorType};
 use serde_json::{Value, json};
+use std::process::Command;
 use tests::closure::{STAGE_TIMEOUT, SharedClock, close, rejection, wait_stage};
-use tests::{ACCOUNT, Cluster, Dev, Options, advance, lockstep, until};
+use tests::{ACCOUNT, Cluster, Dev, Options, advance, lockstep, program, until};
 
 const OWNER: &str = "444455556666";
 const GUEST: &str = "777788889999";
@@ -212,6 +214,47 @@ async fn a_restored_closure_deletes_nothing_until_it_is_repeated() -> Result<()>
     ensure!(restore(OWNER, &owner_key)?.to_string().contains("unchanged"));
     ensure!(rejection(restore(GUEST, &guest_key))?.contains("is closed"));
     Ok(())
+}
+
+#[tokio::test(flavor = "multi_thread")]
+async fn a_merge_brings_nothing_into_a_closed_account() -> Result<()> {
+    let (clock, mut cluster) = SharedClock::start(one_node(), 0)?;
+    let roots = [Root::of(&cluster, OWNER)?, Root::of(&cluster, GUEST)?];
+    let earlier = cluster.directory().join("earlier").display().to_string();
+    let later = cluster.directory().join("later").display().to_string();
+    cluster.operator(0, &["snapshot", "save", &earlier])?;
+    for root in &roots {
+        root.call("kms:CreateKey", json!({})).await?;
+        root.call("secretsmanager:CreateSecret", json!({"Name": "s", "SecretString": "v"})).await?;
+        root.call("ssm:PutParameter", json!({"Name": "p", "Value": "v", "Type": "String"})).await?;
+        root.create_ca("ROOT").await?;
+    }
+    cluster.operator(0, &["snapshot", "save", &later])?;
+
+    cluster.kill(0)?;
+    all_nodes::restore(&mut cluster, &earlier)?;
+    close(&cluster, OWNER, &[])?;
+    clock.advance(&cluster, 31)?;
+    wait_stage(&cluster, OWNER, &["deleted"])?;
+
+    let mut merge = Command::new(program());
+    merge.args(["operator", "lost-writes", "merge", "--from", &later, "--output", "json", "--node"]);
+    let output = merge.arg(&cluster.zones()[0].data).output()?;
+    ensure!(!output.status.success(), "{output:?}");
+    let report: Value = serde_json::from_slice(&output.stdout).with_context(|| format!("{output:?}"))?;
+    let writes = report["sources"][0]["writes"].as_array().with_context(|| report.to_string())?;
+    for kind in ["key", "secret", "parameter", "ca"] {
+        for (account, member, words) in [(OWNER, "detail", "is closed"), (GUEST, "state", "merged")] {
+            let lines: Vec<_> =
+                writes.iter().filter(|write| write["account"] == account && write["kind"] == kind).collect();
+            let is_expected = lines.iter().all(|line| line[member].to_string().contains(words));
+            ensure!(!lines.is_empty() && is_expected, "{kind} of {account}: {report}");
+        }
+    }
+
+    let inventory = cluster.operator(0, &["crypto-inventory"])?.to_string();
+    ensure!(inventory.contains(GUEST) && !inventory.contains(OWNER), "{inventory}");
+    cluster.operator(0, &["quota", "recount"]).map(drop)
 }
 
 #[tokio::test(flavor = "multi_thread")]

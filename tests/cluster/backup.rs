@@ -178,7 +178,19 @@ async fn a_file_is_rejected_with_another_seal_and_when_it_is_damaged() -> Result
     new.operator(0, &["snapshot", "restore", utf8(&file)?])?;
     new.wait_ready(0)?;
     get(&new.client(0), "/one").await?;
+    check_search_names_lost_trail(&new).await?;
     check_overwrite_needs_replace(&new, directory.path(), &file)
+}
+
+/// The warning must not depend on a signed block, which a cluster lacks in its first minute.
+async fn check_search_names_lost_trail(restored: &Cluster) -> Result<()> {
+    let page = restored.client(0).call("cloudtrail", "LookupEvents", &serde_json::json!({})).await?;
+    let loss = &page["AuditLoss"];
+    ensure!(
+        loss.as_str().is_some_and(|loss| loss.contains("node 1 is not in this cluster")),
+        "the search names {loss}"
+    );
+    Ok(())
 }
 
 /// Checks that a save needs `--replace` to overwrite a snapshot of another incarnation, or a file of another kind.

@@ -3,6 +3,7 @@
 
 mod memory;
 mod places;
+pub(crate) mod plain_values;
 
 use anyhow::{Context, Result, ensure};
 use base64::Engine as _;
@@ -86,6 +87,11 @@ async fn memory_forgets_values_and_keeps_keys_in_locked_pages() -> Result<()> {
     // A node locks 512 KiB for keys when it starts.
     ensure!(memory::locked_bytes(cluster.pids()[0])? >= 512 << 10, "the memory of keys is not locked");
     Ok(())
+}
+
+/// True for the file that reserves disk space. It has only zeros, and searching them is slow.
+pub(crate) fn is_reserve(path: &std::path::Path) -> bool {
+    path.ends_with("reserve")
 }
 
 /// Sends secrets through every operation that handles them, over AWS JSON and gRPC, including rejected calls.

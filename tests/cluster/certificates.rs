@@ -8,6 +8,8 @@ use std::path::Path;
 use std::process::Command;
 use std::time::Duration;
 use tests::{Authority, Cluster, Dev, Load, Options, metrics, series, until, until_async};
+use tokio::time::timeout;
+use tonic::Code;
 
 /// Timeout for each step, on a busy machine.
 const SOON: Duration = Duration::from_secs(60);
@@ -239,6 +241,42 @@ async fn a_follower_gets_a_renewal_after_a_failover() -> Result<()> {
     follower.kill()?;
     follower.wait()?;
     outcome
+}
+
+#[tokio::test(flavor = "multi_thread")]
+async fn a_follower_gets_no_renewal_after_it_has_lost_its_permission() -> Result<()> {
+    let cluster = Cluster::start_with(Options { nodes: 1, read_replicas: 1, ..Options::default() })?;
+    let root = cluster.client_at(0);
+    let arn = private_certificate(&root).await?;
+    let renew = || async {
+        // Only an exported certificate can be renewed. The passphrase is in Base64.
+        root.call("acm", "ExportCertificate", &json!({"CertificateArn": arn, "Passphrase": "cGFzc3dvcmQx"})).await?;
+        root.call("acm", "RenewCertificate", &json!({"CertificateArn": arn})).await
+    };
+    let policy = |effect: &str| {
+        let statement = json!({"Effect": effect, "Action": "acm:ExportCertificate", "Resource": "*"});
+        let document = json!({"Version": "2012-10-17", "Statement": [statement]});
+        json!({"UserName": "web", "PolicyName": "export", "PolicyDocument": document.to_string()})
+    };
+    root.call("iam", "CreateUser", &json!({"UserName": "web"})).await?;
+    root.call("iam", "PutUserPolicy", &policy("Allow")).await?;
+    let key = root.call("iam", "CreateAccessKey", &json!({"UserName": "web"})).await?;
+    let key_part = |name: &str| key["AccessKey"][name].as_str().context("an access key");
+    let user = cluster.client_of_key((key_part("AccessKeyId")?, key_part("SecretAccessKey")?), 1);
+
+    let mut of_root = cluster.client_at(1).follow_certificate(&arn, "proxy");
+    let mut of_user = user.follow_certificate(&arn, "web");
+    ensure!(of_root.next().await? == of_user.next().await?);
+    renew().await?;
+    let renewed = timeout(SOON, of_root.next()).await??;
+    ensure!(timeout(SOON, of_user.next()).await?? == renewed);
+
+    root.call("iam", "PutUserPolicy", &policy("Deny")).await?;
+    renew().await?;
+    ensure!(timeout(SOON, of_root.next()).await?? > renewed);
+    let next = timeout(SOON, of_user.next()).await?;
+    ensure!(next.as_ref().is_err_and(|status| status.code() == Code::PermissionDenied), "{next:?}");
+    Ok(())
 }
 
 /// The ARN of a certificate that a new private CA has issued.

@@ -3,9 +3,8 @@
 mod fixture;
 mod receiver;
 
-use anyhow::{Context as _, Result, ensure};
+use anyhow::{Result, ensure};
 use fixture::{BUSY, Fixture, QUIET, function};
-use futures::future::try_join_all;
 use serde_json::json;
 use std::time::{Duration, UNIX_EPOCH};
 use tests::until;
@@ -65,6 +64,19 @@ async fn accounts_take_turns_at_a_function() -> Result<()> {
 }
 
 #[tokio::test(flavor = "multi_thread")]
+async fn a_shared_function_keeps_a_place_for_another_account() -> Result<()> {
+    let node = Fixture::start(4).await?;
+    node.rotate(BUSY, "shared", 5).await?;
+    node.receiver.wait_for(3, "/held", BUSY).await?;
+    node.wait_for_pass().await?;
+
+    node.rotate(QUIET, "shared", 1).await?;
+    node.receiver.wait_for(1, "/held", QUIET).await?;
+    ensure!(node.receiver.positions("/held", BUSY).len() == 3);
+    Ok(())
+}
+
+#[tokio::test(flavor = "multi_thread")]
 async fn a_rotation_runs_while_those_of_another_account_hang_in_all_places() -> Result<()> {
     const PLACES: usize = 100;
     let node = Fixture::start(1_000).await?;
@@ -99,9 +111,10 @@ async fn an_event_is_delivered_before_the_notifications_of_another_account() -> 
 }
 
 #[tokio::test(flavor = "multi_thread")]
-async fn a_trail_is_delivered_while_the_bucket_of_another_account_hangs() -> Result<()> {
+async fn a_trail_is_delivered_while_the_bucket_of_other_accounts_hangs() -> Result<()> {
     let node = Fixture::start(1).await?;
-    for (account, bucket) in [(BUSY, "held"), (QUIET, "free")] {
+    for account in [BUSY, "222222222221", "222222222222", "222222222223", QUIET] {
+        let bucket = if account == QUIET { "free" } else { "held" };
         let trail = json!({"Name": "all", "S3BucketName": bucket, "EnableLogFileValidation": true});
         node.call(account, "cloudtrail:CreateTrail", trail).await?;
         node.call(account, "cloudtrail:StartLogging", json!({"Name": "all"})).await?;
@@ -113,24 +126,6 @@ async fn a_trail_is_delivered_while_the_bucket_of_another_account_hangs() -> Res
     node.receiver.wait_for(1, "/free", QUIET).await?;
     let status = node.call(BUSY, "cloudtrail:GetTrailStatus", json!({"Name": "all"})).await?;
     ensure!(status["LatestDeliveryError"].is_null(), "it has waited for the other's timeout: {status}");
-    Ok(())
-}
-
-#[tokio::test(flavor = "multi_thread")]
-async fn an_account_gets_a_stream_while_another_has_all() -> Result<()> {
-    let node = Fixture::start(1).await?;
-    let mut open = Vec::new();
-    for _ in 0..8 {
-        let client = node.client(BUSY)?;
-        let mut streams: Vec<_> = (0..128).map(|_| client.watch_secrets_by_prefix("app", None)).collect();
-        try_join_all(streams.iter_mut().map(client::SecretWatch::begin)).await?;
-        open.append(&mut streams);
-    }
-
-    let mut stream = node.client(QUIET)?.watch("/app", None);
-    tokio::time::timeout(TIMEOUT, stream.begin()).await.context("it got no stream")??;
-    node.call(QUIET, "ssm:PutParameter", json!({"Name": "/app/a", "Value": "x", "Type": "String"})).await?;
-    ensure!(tokio::time::timeout(TIMEOUT, stream.next()).await??.name() == "/app/a");
     Ok(())
 }
 

@@ -5,6 +5,7 @@ mod closure;
 mod disasters;
 mod policies;
 mod regions;
+mod replica_space;
 mod suspension;
 
 use anyhow::{Context, Result, ensure};

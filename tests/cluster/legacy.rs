@@ -181,13 +181,14 @@ async fn a_legacy_cluster_migrates_whole() -> Result<()> {
         data[..3].iter().all(|data| has_peer_keys(data)).then_some(())
     })?;
 
-    // A new node replays the log from the legacy bootstrap on.
+    // A new node replays the log from the legacy bootstrap on, unless the leader has purged it for its first rekey.
     cluster.make_leader(0)?;
     cluster.run(3)?;
     cluster.join(3, 0)?;
     exercise(&cluster, &recording).await?;
+    cluster.members().try_for_each(|number| cluster.wait_encrypted(number))?;
     ensure_equal_chains(&cluster)?;
-    Ok(())
+    crate::scrub::wait_equal_tables(&cluster)
 }
 
 /// Returns true if `peers.json` has two peers, each with a key.

@@ -14,6 +14,7 @@
 //!
 //! Other tests replay the log (`node`), compare the messages (`build`), and read the configuration (`tests/deploy/sample.rs`).
 
+use crate::canary::plain_values::Canaries;
 use anyhow::{Context as _, Result, anyhow, ensure};
 use base64::prelude::{BASE64_STANDARD, Engine as _};
 use serde::{Deserialize, Serialize};
@@ -163,12 +164,15 @@ async fn check_archive(archive: &Path) -> Result<()> {
     ensure!(recording.resources.is_some() || archive.ends_with("0.1.0.tar.gz"), "the recording has no resources");
 
     // Start on the recorded data directory, and restore one deleted secret from the recorded backup.
+    let canaries = Canaries::of_release(&cluster)?;
     start_at_recording_time(&mut cluster, &recording)?;
     cluster.wait_ready(0)?;
     let restored = cluster.operator(0, &["restore", "--secret", DELETED])?;
     let outcome = restored["resources"][0]["outcome"].as_str().unwrap_or_default();
     ensure!(outcome.starts_with("restored"), "{restored}");
     replay_resources(&mut cluster, &recording)?;
+    canaries.check_migrated(&cluster)?;
+    cluster.wait_encrypted(0)?;
     restart_today_and_replay(&mut cluster, &recording).await?;
     if ["0.1.0.tar.gz", "0.2.0.tar.gz", "0.3.0.tar.gz"].iter().any(|name| archive.ends_with(name)) {
         use_keys_with_incomplete_policies(&cluster, &recording).await?;
@@ -188,8 +192,10 @@ async fn check_archive(archive: &Path) -> Result<()> {
         unpack(archive, empty.directory(), &["buckets"])?;
         start_at_recording_time(&mut empty, &recording)?;
         empty.operator(0, restore)?;
+        ensure!(empty.document(0)?["disk_encrypted"] == true, "the restored database is not encrypted");
         empty.wait_ready(0)?;
         replay_resources(&mut empty, &recording).with_context(|| restore.join(" "))?;
+        canaries.check_migrated(&empty).with_context(|| restore.join(" "))?;
         restart_today_and_replay(&mut empty, &recording).await.with_context(|| restore.join(" "))?;
     }
     Ok(())

@@ -1,5 +1,8 @@
 //! The seals of nodes: shares and peers in a cluster, and each kind as `docs/seals.md` configures it.
 
+mod disasters;
+mod macs;
+
 use crate::failover::all_nodes_hold;
 use crate::theft::{steal, unready_reason};
 use anyhow::{Context, Result, ensure};
@@ -27,6 +30,33 @@ impl Shares {
         let shares = created["shares"].as_array().context("shares")?.iter().map(text).collect::<Result<_>>()?;
         Ok(Self { public_key: text(&created["public_key"])?, shares })
     }
+
+    /// Its section of a configuration.
+    fn section(&self, require_mac: bool) -> String {
+        let option = if require_mac { "require_mac = true\n" } else { "" };
+        format!("[[seal]]\nkind = \"shares\"\npublic_key = \"{}\"\n{option}", self.public_key)
+    }
+}
+
+/// Runs an operator command that must fail with these words.
+fn rejection(cluster: &Cluster, number: usize, command: &[&str], words: &str) -> Result<()> {
+    let error = cluster.operator(number, command).err().with_context(|| format!("{command:?} has succeeded"))?;
+    ensure!(format!("{error:#}").contains(words), "{error:#}");
+    Ok(())
+}
+
+/// Saves a snapshot file, and returns its path.
+fn save(cluster: &Cluster, number: usize, name: &str) -> Result<String> {
+    let file = cluster.directory().join(name).display().to_string();
+    cluster.operator(number, &["snapshot", "save", &file])?;
+    Ok(file)
+}
+
+/// Changes the seals of a running node.
+fn migrate(cluster: &Cluster, number: usize, seals: &str) -> Result<()> {
+    let config = &cluster.zones()[number].config;
+    configure(config, seals)?;
+    cluster.operator(number, &["seal", "migrate", "--config", &config.display().to_string()]).map(drop)
 }
 
 /// Runs `lockstep operator unseal` with these lines on standard input.
@@ -174,6 +204,32 @@ async fn after_the_runbooks_steps_a_lost_seal_key_no_longer_opens_the_node() -> 
     Ok(())
 }
 
+#[test]
+fn seal_status_shows_a_dropped_seal_beside_another_of_its_kind() -> Result<()> {
+    let mut cluster = Cluster::start_with(Options { nodes: 1, spares: 1, ..Options::default() })?;
+    let pair_of_seals = |number: usize| -> Result<String> {
+        let shares = Shares::make("2", "3")?.section(false);
+        Ok(format!("[[seal]]\nkind = \"file\"\npath = {:?}\n{shares}", cluster.zones()[number].seal))
+    };
+    let kept = pair_of_seals(0)?;
+    migrate(&cluster, 0, &(pair_of_seals(1)? + &kept))?;
+    ensure!(seal_status(&cluster, 0)?.0 == Some(0));
+
+    cluster.kill(0)?;
+    configure(&cluster.zones()[0].config, &kept)?;
+    cluster.run(0)?;
+    cluster.wait_ready(0)?;
+    let (code, status) = seal_status(&cluster, 0)?;
+    let seals = status["seals"].as_array().context("the seals")?;
+    let dropped: Vec<_> =
+        seals.iter().filter(|seal| seal["dropped"] == true).map(|seal| seal["kind"].clone()).collect();
+    ensure!(code == Some(3) && dropped == ["file", "shares"], "{code:?} {status}");
+
+    migrate(&cluster, 0, &kept)?;
+    ensure!(seal_status(&cluster, 0)?.0 == Some(0));
+    Ok(())
+}
+
 /// Replaces the seals in a configuration.
 fn configure(config: &Path, seals: &str) -> Result<()> {
     let mut in_seal = false;
@@ -276,6 +332,10 @@ async fn a_node_changes_to_each_documented_seal_without_a_stop() -> Result<()> {
     // tests/python/test_tpm_seal.py runs the section about the TPM.
     for block in blocks("toml")?.into_iter().filter(|block| !block.contains("/run/credentials")) {
         configure(&config, &with_test_paths(&block))?;
+        if block.contains("require_mac") {
+            rejection(&cluster, 0, &migrate, "0 of 3 shares were given")?;
+            unseal(&cluster, 0, &set.shares.join("\n"))?;
+        }
         let mut response = Value::Null;
         for command in commands.lines() {
             let words = with_test_paths(command.strip_prefix("lockstep operator ").context("an operator's command")?);
@@ -284,6 +344,11 @@ async fn a_node_changes_to_each_documented_seal_without_a_stop() -> Result<()> {
         let seals = response["seals"].as_array().context("the seals")?;
         ensure!(response["open"] == true && seals.iter().all(|seal| seal["opens"] == true), "{response}");
         kinds.extend(seals.iter().map(|seal| seal["kind"].as_str().unwrap_or_default().to_owned()));
+
+        // `root_keys` replaces the root key under the other kinds.
+        if block.contains("pkcs11") || block.contains("\"kms\"") {
+            assert_eq!(cluster.operator(0, &["shred"])?["root_keys_replaced"], true);
+        }
 
         // The new seal must also unseal the node after a restart.
         ensure!(cluster.terminate(0)?, "the node ends");

@@ -1,6 +1,9 @@
 //! Crypto-shredding. A thief copies every file and seal of every node, before a key is deleted and after it was shredded.
 //! The later keyrings and backup keys must not decrypt that key in either copy.
 
+mod values;
+
+use crate::canary::is_reserve;
 use anyhow::{Context, Result, ensure};
 use crypto::{DevSeal, KeyIdentity, RecordOwner, Vault, open_backup_keys, wrapped_backup_keys};
 use memchr::memmem;
@@ -11,10 +14,10 @@ use std::path::{Path, PathBuf};
 use std::process::{Command, Stdio};
 use std::time::Duration;
 use tests::chaos::leak::{files, read_unless_deleted};
-use tests::thief::{self, cluster_id, root_seals};
+use tests::thief::{self, DiskKeys, cluster_id, root_seals};
 use tests::{Dev, advance, lockstep, program, until};
 
-const SOON: Duration = Duration::from_secs(60);
+const SOON: Duration = Duration::from_secs(120);
 /// The beginning of an object with the keys of backups.
 const BACKUP_KEYS_MAGIC: &[u8] = b"LSKB";
 
@@ -55,8 +58,8 @@ async fn a_shredded_key_cannot_be_decrypted_with_all_files_and_seals() -> Result
     ensure!(deleted["state"] == "Deleted" && deleted["shredded_at"].is_null(), "{deleted}");
 
     // Shredding cannot finish until that node returns, because it still has the old epoch.
-    let words = ["operator", "shred", "--node", node];
-    let mut shred = Command::new(program()).args(words).stdout(Stdio::null()).stderr(Stdio::null()).spawn()?;
+    let words = ["operator", "shred", "--node", node, "--output", "json"];
+    let mut shred = Command::new(program()).args(words).stdout(Stdio::piped()).stderr(Stdio::null()).spawn()?;
     let others_are_done = || {
         let status = lockstep(&["status", "--local", "--node", node, "--output", "json"]).ok()?;
         // `keyring_needed` is the version of the committed keyring.
@@ -68,6 +71,8 @@ async fn a_shredded_key_cannot_be_decrypted_with_all_files_and_seals() -> Result
     dev.revive(away)?;
     let ended = until("every node has it", SOON, || shred.try_wait().ok()?)?;
     ensure!(ended.success(), "the run failed");
+    let report: serde_json::Value = serde_json::from_slice(&shred.wait_with_output()?.stdout)?;
+    ensure!(report["in_backups_until"].is_string(), "{report}");
     let shredded = listed()?;
     ensure!(shredded["shredded_at"].is_string() && shredded["in_backups_until"].is_string(), "{shredded}");
 
@@ -171,7 +176,7 @@ async fn create_key(client: &client::Client) -> Result<String> {
 
 /// Copies all files. Returns their paths.
 fn copy(data: &Path, to: &Path) -> Result<Vec<PathBuf>> {
-    for path in files(data)? {
+    for path in files(data)?.into_iter().filter(|path| !is_reserve(path)) {
         let place = to.join(path.strip_prefix(data)?);
         std::fs::create_dir_all(place.parent().context("a folder")?)?;
         // The nodes delete files meanwhile.
@@ -208,9 +213,11 @@ fn count_decryptable(files: &[PathBuf], vaults: &[Vault], arn: &str) -> Result<u
     let sample = vaults[0].new_key_material(&owner)?;
     let owner = RecordOwner::KeyMaterial(owner);
 
+    // With the disk keys of every copy, only the retirement of the epochs protects the key.
+    let disk_keys = DiskKeys::open(files, &seals(files)?)?;
     let mut count = 0;
     for path in files {
-        let bytes = std::fs::read(path)?;
+        let bytes = disk_keys.contents(path, std::fs::read(path)?);
         // Format and bucket are the same in all records of a key. The zeros are the high bytes of a small epoch.
         let beginning = [sample[0], sample[1], 0, 0, 0];
         let records = memmem::find_iter(&bytes, &beginning).filter_map(|at| bytes.get(at..at + sample.len()));

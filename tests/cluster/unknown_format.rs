@@ -36,14 +36,14 @@ fn a_later_format_is_named_and_changes_nothing() -> Result<()> {
     // Each row has a file, content in the unknown format 7, and the highest format that this version knows there.
     let json = b"{\"format\":7,\"other\":true}\n".as_slice();
     for (path, content, known) in [
-        (data.join("identity.json"), json, 1),
+        (data.join("identity.json"), json, 2),
         (data.join("peers.json"), json, 2),
         (data.join("quarantine.json"), json, 1),
         (trail.join("000000000099.blocks"), json, 1),
         (data.join("keyring"), b"LSKR\x07other", 1),
         // The file's own format is known. The 7 is that of the wrapped key, after a version (8 bytes) and a length (2).
         (data.join("keyring.next"), b"LSKR\x01versions\0\x01\x07", 2),
-        (data.join("db/snapshots/0000000000000009.snapshot"), b"LOCKSNP\x07other", 1),
+        (data.join("db/snapshots/0000000000000009.snapshot"), b"LOCKSNP\x07other", 2),
     ] {
         let original = fs::read(&path).ok();
         fs::write(&path, content)?;

@@ -2,6 +2,7 @@
 
 use crate::failover::{all_nodes_hold, without_refusals};
 use crate::revocation::{final_status, long_template};
+use crate::scrub::wait_equal_tables;
 use anyhow::{Context as _, Result, bail, ensure};
 use futures::future::try_join_all;
 use proto::ssm::v1::{ParameterType, PutParameterRequest};
@@ -60,6 +61,7 @@ async fn a_rolling_upgrade_loses_no_write() -> Result<()> {
 
     let acknowledged = without_refusals(load).await?;
     all_nodes_hold(&cluster, &acknowledged).await?;
+    wait_equal_tables(&cluster)?;
     eprintln!("all nodes have all {} acknowledged writes", acknowledged.len());
     Ok(())
 }
@@ -78,6 +80,10 @@ async fn either_version_leads_a_mixed_cluster() -> Result<()> {
 
     create_stack_with_policy_arns(&cluster).await?;
     check_atomic_calls_in_mixed_cluster(&cluster, NEW).await?;
+
+    // The release takes no part in a comparison of the tables.
+    let status = cluster.document(NEW)?;
+    ensure!(status["table_comparison"]["result"] == "unknown", "{status}");
 
     // An operator can go back until the last node is upgraded.
     crash_and_replace(&mut cluster, &load, &released_program()?).await.context("downgrade")?;

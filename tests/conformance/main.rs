@@ -4,6 +4,7 @@
 //!
 //! The assertions are in the scripts, mostly in `tests/python`. "Both wires" are AWS's protocol and gRPC.
 
+mod backup_vectors;
 mod credentials;
 mod cross_account;
 mod programs;
@@ -652,4 +653,18 @@ fn the_javascript_sdk_responses_match_aws() -> Result<()> {
         node_test(&cluster, script, &zone.endpoint)?;
     }
     Ok(())
+}
+
+#[test]
+fn open_backup_script_reads_this_version_and_each_release() -> Result<()> {
+    let cluster = Cluster::start_with(Options { nodes: 1, backups: true, ..Options::default() })?;
+    let (access_key_id, secret) = cluster.credential_of("222233334444")?;
+    let directory = cluster.directory().display().to_string();
+    let environment = [
+        ("LOCKSTEP_CLUSTER_DIRECTORY", directory.as_str()),
+        ("LOCKSTEP_OTHER_ACCESS_KEY_ID", &access_key_id),
+        ("LOCKSTEP_OTHER_SECRET_ACCESS_KEY", &secret),
+    ];
+    let endpoint = &cluster.zones()[0].endpoint;
+    pytest(&cluster, &Pytest { script: "test_open_backup.py", endpoint, arguments: &[], environment: &environment })
 }

@@ -48,6 +48,24 @@ fn people_use_the_console() -> Result<()> {
     pytest_in_dev("us-east-1", &run)
 }
 
+#[test]
+fn the_console_breaks_and_heals_zones() -> Result<()> {
+    with_zone_faults("test_console_zones.py")
+}
+
+#[test]
+fn generated_stubs_outlast_a_paused_node() -> Result<()> {
+    with_zone_faults("test_grpc_stubs.py")
+}
+
+/// Runs a script on three zones of its own, which it finds by their directory.
+fn with_zone_faults(script: &str) -> Result<()> {
+    let dev = Dev::start_with(&["--account", tests::ACCOUNT])?;
+    let directory = dev.directory().display().to_string();
+    let environment = [("LOCKSTEP_DEV_FOLDER", directory.as_str())];
+    pytest_in_dev("us-east-1", &Pytest { script, endpoint: dev.endpoint()?, arguments: &[], environment: &environment })
+}
+
 /// The last script restarts the node with a mail server.
 #[test]
 fn people_finish_daily_jobs_in_the_console() -> Result<()> {

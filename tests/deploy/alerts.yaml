@@ -365,6 +365,20 @@ tests:
           - { labels: '{alertname="LockstepIdentitiesDiffer", severity="critical"}', value: 1 }
       - { expr: 'count by (alertname) (ALERTS{alertstate="firing"})', eval_time: 25m, exp_samples: [] }
 
+  - name: tables are disputed or not compared until a majority takes part
+    interval: 1m
+    input_series:
+      - { series: 'up{job="lockstep",instance="a",zone="a"}', values: 1x30 }
+      - { series: 'lockstep_problem{job="lockstep",instance="a",zone="a",problem="tables_disputed"}', values: 0x5 1x14 0x10 }
+      - { series: 'lockstep_problem{job="lockstep",instance="a",zone="a",problem="tables_uncompared"}', values: 0x5 1x14 0x10 }
+    promql_expr_test:
+      - expr: count by (alertname, severity) (ALERTS{alertstate="firing"})
+        eval_time: 7m
+        exp_samples:
+          - { labels: '{alertname="LockstepTablesDisputed", severity="critical"}', value: 1 }
+          - { labels: '{alertname="LockstepTablesUncompared", severity="warning"}', value: 1 }
+      - { expr: 'count by (alertname) (ALERTS{alertstate="firing"})', eval_time: 25m, exp_samples: [] }
+
   - name: space is low until a runaway account is cleaned up
     interval: 1m
     input_series:

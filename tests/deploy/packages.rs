@@ -39,7 +39,7 @@ fn plugin_passes(environment: &Path) -> Result<()> {
     pytest.env("AWS_ENDPOINT_URL_SSM", "http://127.0.0.1:9").env("AWS_PROFILE", "production");
     let output = pytest.output()?;
     let printed = String::from_utf8_lossy(&output.stdout);
-    ensure!(output.status.success() && printed.contains("6 passed"), "{printed}");
+    ensure!(output.status.success() && printed.contains("7 passed"), "{printed}");
     Ok(())
 }
 
@@ -66,6 +66,7 @@ fn by_dpkg(package: &Path, directory: &Path) -> Result<PathBuf> {
         "deploy/runbook.md",
         "deploy/haproxy.cfg",
         "deploy/nginx.conf",
+        "deploy/open_backup.py",
         "deploy/systemd/tpm.conf",
         "deploy/public-parameters.json",
         "deploy/prometheus/alerts.yaml",

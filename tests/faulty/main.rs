@@ -2,10 +2,12 @@
 //! `cargo xtask chaos --crash-points` and `--planted`.
 
 mod callers;
+mod check;
 mod crashes;
 mod forks;
 mod guards;
 mod keyring;
+mod migration;
 mod planted;
 mod product;
 mod promotion;

@@ -18,4 +18,5 @@ mod runaway_account;
 mod seals;
 mod shutdown;
 mod sites;
+mod stream_limits;
 mod vault_tokens;

@@ -12,6 +12,15 @@ fn wrapped(words: &[&str]) -> NodeOptions {
     NodeOptions { wrapper: words.iter().map(|word| (*word).to_owned()).collect(), ..NodeOptions::default() }
 }
 
+/// A test may not create cgroups. So this node reads its limit from files in place of the kernel's.
+pub(crate) fn with_memory_limit(bytes: u64) -> NodeOptions {
+    let script = format!(
+        "mount -t tmpfs none /sys/fs/cgroup; mkdir /sys/fs/cgroup/memory\n\
+         echo {bytes} | tee /sys/fs/cgroup/memory.max >/sys/fs/cgroup/memory/memory.limit_in_bytes; exec \"$@\""
+    );
+    wrapped(&["unshare", "--map-root-user", "--mount", "sh", "-ec", &script, "sh"])
+}
+
 fn connect(cluster: &Cluster, count: usize) -> Result<Vec<TcpStream>> {
     raise_open_files()?;
     let address = cluster.zones()[0].endpoint.trim_start_matches("http://");
@@ -54,8 +63,7 @@ async fn a_low_soft_limit_of_files_is_raised() -> Result<()> {
     Ok(())
 }
 
-/// A test may not create cgroups. So the nodes read their limit from files in place of the kernel's, and the test compares their peak
-/// resident memory with it.
+/// Nothing enforces the limit, so the test compares the peak resident memory with it.
 #[tokio::test(flavor = "multi_thread")]
 async fn nodes_store_and_serve_more_data_than_their_256_mib() -> Result<()> {
     const LIMIT_KIB: u64 = 256 * 1_024;
@@ -63,12 +71,7 @@ async fn nodes_store_and_serve_more_data_than_their_256_mib() -> Result<()> {
     const PROGRAM_KIB_MAX: u64 = 80 * 1_024;
     // With 64,000 bytes each, they add up to 275 MiB.
     const SECRETS: usize = 4_500;
-    let script = format!(
-        "mount -t tmpfs none /sys/fs/cgroup; mkdir /sys/fs/cgroup/memory\n\
-         echo {} | tee /sys/fs/cgroup/memory.max >/sys/fs/cgroup/memory/memory.limit_in_bytes; exec \"$@\"",
-        LIMIT_KIB * 1_024
-    );
-    let each = vec![wrapped(&["unshare", "--map-root-user", "--mount", "sh", "-ec", &script, "sh"]); 3];
+    let each = vec![with_memory_limit(LIMIT_KIB * 1_024); 3];
     let cluster = Cluster::start_with(Options { each, ..Options::default() })?;
 
     let clients = [0, 1, 2].map(|number| client(&cluster, number));

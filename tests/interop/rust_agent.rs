@@ -4,7 +4,7 @@ use anyhow::{Context as _, Result};
 use client::proto::kms::v1::ListAliasesRequest;
 use client::proto::ssm::v1::{GetParameterRequest, GetParametersByPathRequest, ParameterType, PutParameterRequest};
 use client::proto::sts::v1::GetCallerIdentityRequest;
-use client::{Client, ClientCertificate, Condition, Settings};
+use client::{Client, ClientCertificate, Condition, Settings, Watch};
 use serde::Deserialize;
 use serde_json::{Value, json};
 use std::io::Write as _;
@@ -20,6 +20,8 @@ enum Command {
     Put { name: String, value: String, if_match: Option<String> },
     Parameters { path: String, page_size: i32 },
     Aliases { key_id: String, page_size: i32 },
+    Watch { path: String },
+    Changes,
 }
 
 #[derive(Deserialize)]
@@ -33,15 +35,16 @@ struct Connect {
 #[ignore = "the scenarios of the client packages start it"]
 async fn agent() -> Result<()> {
     let mut client = None;
+    let mut stream = None;
     let mut lines = BufReader::new(tokio::io::stdin()).lines();
     while let Some(line) = lines.next_line().await? {
-        let reply = execute(&mut client, &line).await.unwrap_or_else(|error| error_reply(&error));
+        let reply = execute(&mut client, &mut stream, &line).await.unwrap_or_else(|error| error_reply(&error));
         writeln!(std::io::stdout(), "{reply}")?;
     }
     Ok(())
 }
 
-async fn execute(connected: &mut Option<Client>, line: &str) -> Result<Value> {
+async fn execute(connected: &mut Option<Client>, stream: &mut Option<Watch>, line: &str) -> Result<Value> {
     let client = connected.clone().context("not connected");
     match serde_json::from_str(line)? {
         Command::Connect(options) => {
@@ -61,6 +64,14 @@ async fn execute(connected: &mut Option<Client>, line: &str) -> Result<Value> {
         Command::Put { name, value, if_match } => put(&client?, name, value, if_match).await,
         Command::Parameters { path, page_size } => parameters(&client?, path, page_size).await,
         Command::Aliases { key_id, page_size } => aliases(&client?, key_id, page_size).await,
+        Command::Watch { path } => {
+            stream.insert(client?.watch(path, None)).begin().await?;
+            Ok(json!({}))
+        }
+        Command::Changes => {
+            let change = stream.as_mut().context("no stream")?.next().await?;
+            Ok(json!({"names": [change.name]}))
+        }
     }
 }
 

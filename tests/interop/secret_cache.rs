@@ -73,3 +73,14 @@ fn the_python_cache_and_the_packages_for_python_and_node_work() -> Result<()> {
     let endpoint = dev.endpoint()?;
     pytest_in_dev("us-east-1", &Pytest { script, endpoint, arguments, environment: &environment })
 }
+
+#[test]
+fn the_python_cache_retries_throttled_reads() -> Result<()> {
+    let dev = Dev::start_with(&["--nodes", "1", "--request-rates"])?;
+    let package = crate::grpc_clients::installed()?.join("python");
+    let environment =
+        [("PYTHONPATH", &*package.to_string_lossy()), ("LOCKSTEP_DEV_FOLDER", &*dev.directory().to_string_lossy())];
+    let script = "test_secret_cache_throttling.py";
+    let endpoint = dev.endpoint()?;
+    pytest_in_dev("us-east-1", &Pytest { script, endpoint, arguments: &[], environment: &environment })
+}

@@ -42,7 +42,8 @@ def reads_during(change, read):
 
 def test_an_import_below_exec_follow_causes_one_restart(unique, tmp_path):
     names = [f"V_{number}" for number in range(150)]
-    import_all("parameter", f"/{unique}", names, "old")
+    # An import is split if the node needs three seconds to prepare it. A starved one needs that long for so many SecureStrings.
+    lockstep("parameter", "import", f"/{unique}", "-", "--type", "String", given=json.dumps(dict.fromkeys(names, "old")).encode())
     # One line for each start, with its distinct values and their numbers.
     script = "echo $(env | sed -n 's/^V_[0-9]*=//p' | sort | uniq -c) >> starts; exec sleep 600"
     command = [PROGRAM, "exec", "--follow", "--path", f"/{unique}", "--", "sh", "-c", script]

@@ -4,6 +4,7 @@ import concurrent.futures
 import contextlib
 import time
 
+import grpc
 import issuers
 from applications import in_every_language
 
@@ -158,3 +159,23 @@ def test_no_call_fails_when_a_renewed_certificate_expires(app):
     app.write_certificate(second, second_key)
     serial_numbers = [app.serial_number() for _ in repeat_for(50)]
     assert serial_numbers[-1] == second.serial_number
+
+
+@in_every_language
+def test_a_stream_reports_a_long_outage(app):
+    app.connect_with_profile()
+    app.call("watch", path="/outage")
+    for relay in app.relays:
+        relay.close()
+    with within(30 + 5, app):
+        assert app.error_of("changes").status == grpc.StatusCode.UNAVAILABLE.value[0]
+
+
+@in_every_language
+def test_a_stream_does_not_wait_for_an_untrusted_node(app):
+    app.connect_with_profile()
+    app.write("ca.pem", issuers.pem(issuers.Authority("another CA").certificate))
+    app.call("connect")
+    # The Rust client tries its endpoints for 15 seconds.
+    with within(20 if app.language == "rust" else 5, app):
+        assert "certificate" in app.error_of("watch", path="/untrusted").message.lower()

@@ -40,6 +40,8 @@ printf 'from before the TPM' | lockstep secret put kept -
 {documented("tpm.conf")}
 wait_until lockstep status --ready
 configure <seals.toml
+exits_with 1 lockstep operator seal migrate --config $config
+lockstep operator unseal
 {documented("seal status")}
 rm /run/first.key
 systemctl restart lockstep

@@ -26,7 +26,10 @@ STABLE, ISOLABLE = 1, 2
 
 
 class TlsCluster:
-    """`stable` is the address of a node that stays ready, and `isolable` that of a node which `isolated` cuts off."""
+    """`stable` is the address of a node that stays ready, and `isolable` that of a node which `isolated` cuts off.
+
+    Only the isolable node enforces request rates.
+    """
 
     def __init__(self, directory):
         hosts = [f"{address} {host} {NAME} {WRONG_NAME}\n" for host, address in HOSTS.items()]
@@ -45,6 +48,7 @@ class TlsCluster:
         listen = [tomllib.loads(config.read_text())["listen"] for config in configs]
         self.stable = listen[STABLE]["clients"]
         self.isolable = listen[ISOLABLE]["clients"]
+        self.isolable_data = FOLDER / "data" / tomllib.loads(configs[ISOLABLE].read_text())["data_dir"]
         self.metrics_url = f"http://{listen[ISOLABLE]['metrics']}"
 
         self.zones = Zones()
@@ -52,6 +56,7 @@ class TlsCluster:
             self.zones.kill(place)
             configs[place].write_text(configs[place].read_text() + tls)
 
+        configs[ISOLABLE].write_text(configs[ISOLABLE].read_text().replace("request_rates = false", "request_rates = true"))
         self.peer_relay = relay_peers(configs[ISOLABLE], listen[ISOLABLE]["peers"])
         for place in STABLE, ISOLABLE:
             self.zones.start(place)

@@ -416,6 +416,12 @@ impl Cluster {
         until("the node is ready", STARTUP_TIMEOUT, ready).with_context(|| self.zones[number].log_tail())
     }
 
+    /// Waits until a node has encrypted its database.
+    pub fn wait_encrypted(&self, number: usize) -> Result<()> {
+        let is_encrypted = || (self.document(number).ok()?["disk_encrypted"] == true).then_some(());
+        until("the database is encrypted", STARTUP_TIMEOUT, is_encrypted).with_context(|| self.zones[number].log_tail())
+    }
+
     /// Waits for a leader and returns its number.
     pub fn wait_leader(&self) -> Result<usize> {
         until("a leader", STARTUP_TIMEOUT, || self.leader())

@@ -104,9 +104,20 @@ impl Dev {
         self.restart()
     }
 
+    /// Restarts the command with another binary.
+    pub fn restart_with_program(&mut self, program: PathBuf) -> Result<()> {
+        self.program = program;
+        self.restart()
+    }
+
     /// Ends the command by SIGTERM. Returns true if it exited with success.
     pub fn end(&mut self) -> Result<bool> {
-        self.process.signal(Signal::TERM)?;
+        self.end_by(Signal::TERM)
+    }
+
+    /// Ends the command by a signal. Returns true if it exited with success.
+    pub fn end_by(&mut self, signal: Signal) -> Result<bool> {
+        self.process.signal(signal)?;
         let succeeded = self.process.wait()?;
         self.revived.clear();
         Ok(succeeded)

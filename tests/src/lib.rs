@@ -21,7 +21,9 @@ mod python;
 mod recordings;
 mod reset;
 mod revocation;
+pub mod rocks_file;
 mod seed;
+mod streams;
 pub mod thief;
 mod wait;
 

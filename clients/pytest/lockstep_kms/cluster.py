@@ -1,4 +1,4 @@
-"""Starts `lockstep dev` and controls its nodes and its clock."""
+"""Starts `lockstep dev` and controls its zones and its clock."""
 
 from __future__ import annotations
 
@@ -12,19 +12,20 @@ import json
 import os
 import pathlib
 import re
-import signal
 import subprocess
 import time
 from collections.abc import Callable, Sequence
-from typing import Any, TypeVar
+from typing import Any, Literal, TypeVar
 
-#: A cluster starts, elects and resets within seconds. The rest is for busy machines.
-TIMEOUT_SECONDS = 120
+#: A cluster starts, elects and resets within seconds. This outlasts the timeouts of `lockstep dev`, whose errors name the cause.
+TIMEOUT_SECONDS = 180
 POLL_SECONDS = 0.05
 #: Enough attempts for a call to outlast an election.
 ATTEMPTS_MAX = 10
 
 T = TypeVar("T")
+#: Which messages a fault affects, as seen from its zone.
+Direction = Literal["both", "in", "out"]
 
 
 @dataclasses.dataclass(frozen=True)
@@ -36,19 +37,22 @@ class Node:
 
 
 class Cluster:
-    """A development cluster with its data and log in `directory`. It ends with `close`, or with this process."""
+    """A development cluster with its data and log in `directory`. It ends with `close`, or with this process.
+
+    A fault takes the name of a zone, "leader" or "follower". It returns the zone's name when it holds, and lasts until `heal`.
+    """
 
     def __init__(self, directory: pathlib.Path, options: Sequence[str] = ()) -> None:
-        self._program, self._data, self._log = _program(), directory / "data", directory / "lockstep.log"
-        self._killed: list[Node] = []
-        self._paused: list[Node] = []
-        self._restarted: dict[int, subprocess.Popen[bytes]] = {}
+        self._data = directory / "data"
+        self._log = directory / "lockstep.log"
         #: True after `advance`. The clock never goes back, not even with `reset`.
         self.is_ahead = False
         ready_file = directory / "ready.json"
         # The cluster ends with its command, and `cat` ends when this process closes the pipe or dies.
-        self._process = self._spawn(
-            [self._program, "dev", "--port", "0", "--data", str(self._data), "--ready-file", str(ready_file), *options, "--", "cat"])
+        command = [_program(), "dev", "--port", "0", "--data", str(self._data), "--ready-file", str(ready_file), *options, "--", "cat"]
+        with self._log.open("ab") as log:
+            # In a session of its own, the cluster survives a ^C in the debugger.
+            self._process = subprocess.Popen(command, stdin=subprocess.PIPE, stdout=log, stderr=log, start_new_session=True)
         try:
             self._wait("the cluster to start", ready_file.exists)
         except BaseException:
@@ -58,13 +62,15 @@ class Cluster:
         self.endpoint: str = ready["endpoint"]
         self.region: str = ready["region"]
         self.account: str = ready["account"]
-        self._start_commands: dict[str, list[str]] = {node["name"]: node["start"] for node in ready["nodes"]}
+        #: The endpoint of each zone, by its name. Unlike `endpoint`, these do not hide a failed zone.
+        self.zones: dict[str, str] = {node["name"]: node["endpoint"] for node in ready["nodes"]}
 
     @property
     def environment(self) -> dict[str, str]:
         """The variables that point AWS's clients and `lockstep` at this cluster."""
         return {"AWS_ENDPOINT_URL": self.endpoint, "AWS_REGION": self.region, "AWS_DEFAULT_REGION": self.region,
-                "AWS_ACCESS_KEY_ID": "test", "AWS_SECRET_ACCESS_KEY": "test", "LOCKSTEP_NODE": str(self._data)}
+                "AWS_ACCESS_KEY_ID": "test", "AWS_SECRET_ACCESS_KEY": "test", "LOCKSTEP_NODE": str(self._data),
+                "LOCKSTEP_ZONE_ENDPOINTS": ",".join(self.zones.values())}
 
     def client(self, service: str, **options: Any) -> Any:
         """Returns a boto3 client of the account's root user that retries across a failover. `options` override its arguments."""
@@ -90,61 +96,53 @@ class Cluster:
 
     def leader(self) -> Node:
         """Waits until the first Region has a leader, and returns it."""
-        leaders = self._wait("a leader", lambda: [node for node in self._nodes() if node["role"] == "leader" and node["ready"]])
-        return Node(leaders[0]["name"], leaders[0]["pid"])
+        return self._wait("a leader", self._leaders)[0]
+
+    def partition(self, zone: str, *, direction: Direction = "both", peer: str | None = None) -> str:
+        """Cuts a zone's links with all other zones, or only with `peer`. Clients still reach it."""
+        return self._inject(action="partition", zone=zone, direction=direction, peer=peer)
+
+    def delay(self, zone: str, *, milliseconds: int, direction: Direction = "both", peer: str | None = None) -> str:
+        """Delays each message on a zone's links with all other zones, or only with `peer`."""
+        return self._inject(action="delay", zone=zone, delay_ms=milliseconds, direction=direction, peer=peer)
+
+    def kill(self, zone: str) -> str:
+        """Kills a zone's process with SIGKILL."""
+        return self._inject(action="kill", zone=zone)
+
+    def pause(self, zone: str) -> str:
+        """Stops a zone's process with SIGSTOP: its connections stay open and silent."""
+        return self._inject(action="pause", zone=zone)
 
     def kill_leader(self) -> Node:
-        """Kills the leader with SIGKILL. Does not wait for the next one."""
+        """Kills the leader, and returns its process. Does not wait for the next one."""
         node = self.leader()
-        os.kill(node.pid, signal.SIGKILL)
-        self._killed.append(node)
-        if node.pid in self._restarted:
-            self._restarted.pop(node.pid).wait()
-        self._wait(f"{node.name} to end", lambda: not os.path.exists(f"/proc/{node.pid}"))
+        self.kill(node.name)
         return node
 
     def pause_leader(self) -> Node:
-        """Stops the leader with SIGSTOP: its connections stay open and silent."""
+        """Pauses the leader, and returns its process."""
         node = self.leader()
-        os.kill(node.pid, signal.SIGSTOP)
-        self._paused.append(node)
+        self.pause(node.name)
         return node
 
     def heal(self) -> None:
-        """Resumes paused nodes, restarts killed ones, and waits until all are ready."""
-        self._resume()
-        while self._killed:
-            process = self._spawn(self._start_commands[self._killed.pop().name], {"LOCKSTEP_DEV_PARENT": str(os.getpid())})
-            self._restarted[process.pid] = process
-        self._wait("all nodes", lambda: sum(node["ready"] for node in self._nodes()) == len(self._start_commands))
+        """Ends all faults, and waits until all nodes are ready."""
+        self._request("POST", "zones", json.dumps({"action": "heal"}))
 
     def close(self) -> None:
         """Ends all processes."""
-        self._resume()
-        processes = [*self._restarted.values(), self._process]
-        for process in processes:
-            process.terminate()
-        for process in processes:
-            process.communicate(timeout=TIMEOUT_SECONDS)
+        self._process.terminate()
+        self._process.communicate(timeout=TIMEOUT_SECONDS)
 
-    def _resume(self) -> None:
-        while self._paused:
-            with contextlib.suppress(ProcessLookupError):
-                os.kill(self._paused.pop().pid, signal.SIGCONT)
+    def _inject(self, **fault: object) -> str:
+        return str(self._request("POST", "zones", json.dumps(fault))["zone"])
 
-    def _spawn(self, command: Sequence[str], variables: dict[str, str] | None = None) -> subprocess.Popen[bytes]:
-        # In a session of its own, the cluster survives a ^C in the debugger.
-        with self._log.open("ab") as log:
-            return subprocess.Popen(command, stdin=subprocess.PIPE, stdout=log, stderr=log, start_new_session=True,
-                                    env={**os.environ, **(variables or {})})
-
-    def _nodes(self) -> list[dict[str, Any]]:
-        command = [self._program, "status", "--output", "json", "--data", str(self._data)]
-        # The exit code is not 0 while a node is down.
-        status = subprocess.run(command, capture_output=True, text=True, check=False, timeout=TIMEOUT_SECONDS)
-        if not status.stdout:
-            raise RuntimeError(status.stderr)
-        return list(json.loads(status.stdout)["nodes"])
+    def _leaders(self) -> list[Node]:
+        network = self._request("GET", "zones")
+        claimants = [zone for zone in network["zones"] if zone["role"] == "leader" and zone["ready"]]
+        # A leader that was just cut off does not know it yet.
+        return [Node(zone["name"], zone["pid"]) for zone in claimants if _reaches_majority(zone["name"], network)]
 
     def _request(self, method: str, name: str, body: str | None = None) -> Any:
         # Unlike urllib, http.client ignores HTTP_PROXY.
@@ -163,6 +161,13 @@ class Cluster:
                 raise RuntimeError(f"failed to wait for {what}. The log ends with:\n{self._log.read_text(errors='replace')[-2000:]}")
             time.sleep(POLL_SECONDS)
         return found
+
+
+def _reaches_majority(name: str, network: dict[str, Any]) -> bool:
+    """Returns true if a zone can exchange messages with a majority, itself included."""
+    cut = [{link["from"], link["to"]} for link in network["links"] if link["cut"]]
+    reached = [zone for zone in network["zones"] if zone["process"] == "running" and {name, zone["name"]} not in cut]
+    return 2 * len(reached) > len(network["zones"])
 
 
 def _program() -> str:

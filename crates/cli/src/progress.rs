@@ -24,6 +24,11 @@ pub fn bytes(action: &'static str, total: Option<u64>) -> ProgressBar {
     start(action, total, template)
 }
 
+/// Shows a bar for a run of `total` seconds. The caller sets the position, and may replace the message.
+pub fn seconds(action: &'static str, total: u64) -> ProgressBar {
+    start(action, Some(total), "{bar:24} {pos} of {len} s  {wide_msg}")
+}
+
 /// Shows the elapsed time. The caller may replace the message.
 pub fn waiting(action: &'static str) -> ProgressBar {
     start(action, None, "{msg}: {elapsed}")

@@ -5,7 +5,7 @@ mod source;
 
 use crate::args::Render;
 use crate::files::KeptFile;
-use crate::follow::Changes;
+use crate::follow::{Changes, retry_while_throttled};
 use crate::{files, signals};
 use anyhow::{Context as _, Result, ensure};
 use client::{Client, Referenced};
@@ -37,7 +37,9 @@ pub async fn run(arguments: &Render) -> Result<()> {
     let changes = if arguments.follow { Some(watch(&client, template.referenced.clone()).await?) } else { None };
     let target =
         Target { file: KeptFile::new(out), command: arguments.exec.as_deref(), has_run_command: Cell::new(false) };
-    target.write(template.render(&client).await?)?;
+    let render = async || template.render(&client).await;
+    let text = if arguments.follow { retry_while_throttled(render).await } else { render().await };
+    target.write(text?)?;
     let Some(changes) = changes else { return target.run_command().await };
 
     // Run the first step without waiting for a change. It runs the command for the write above, with retries.

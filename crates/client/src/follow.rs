@@ -16,7 +16,7 @@ impl Client {
             follower: Some(follower.into()),
             ..FollowCertificateRequest::default()
         };
-        let stream = Resumed::new(StreamTransport(self.transport.0.clone()));
+        let stream = Resumed::new(&self.transport);
         Follow { client: self.clone(), stream, request }
     }
 }
@@ -32,8 +32,8 @@ impl Follow {
     /// Waits for another version than the last one.
     ///
     /// # Errors
-    /// AWS's error when the caller may not export the certificate; UNAVAILABLE when no node has responded for 15 seconds. A later call
-    /// goes on where this one ended.
+    /// AWS's error when the caller may not export the certificate; UNAVAILABLE when no node has responded for 15 seconds;
+    /// RESOURCE_EXHAUSTED after 30 seconds of throttling. A later call goes on where this one ended.
     pub async fn next(&mut self) -> Result<i64, Status> {
         loop {
             let request = &self.request;
@@ -55,7 +55,7 @@ impl Follow {
         drop(self.stream);
 
         let request = FollowCertificateRequest { stops: Some(true), ..self.request };
-        let mut stream = Resumed::new(StreamTransport(self.client.transport.0.clone()));
+        let mut stream = Resumed::new(&self.client.transport);
         stream.next(|transport| open(transport, request.clone())).await.map(drop)
     }
 }

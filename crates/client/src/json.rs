@@ -8,6 +8,7 @@ use crate::limits::{
 };
 use crate::node::Node;
 use crate::provider::Doubt;
+use crate::retry::random_up_to;
 use crate::signature::{Scope, Signing};
 use crate::transport::Shared;
 use crate::{Client, Credentials, tls};
@@ -113,7 +114,8 @@ impl Shared {
             match self.try_nodes(call, credentials.as_ref()).await {
                 Err(error) if error.is("Throttling") && throttled < THROTTLED_TIMES_MAX => {
                     throttled += 1;
-                    tokio::time::sleep(THROTTLED_PAUSE).await;
+                    // All followers of a value read it at the same moment, and must not retry together.
+                    tokio::time::sleep(THROTTLED_PAUSE / 2 + random_up_to(THROTTLED_PAUSE)).await;
                 }
                 outcome => return outcome,
             }

@@ -2,8 +2,12 @@
 
 use std::time::Duration;
 
-/// Time to connect to one node. A live node on the same continent needs far less.
+/// Time for the TCP connection to one node. A live node on the same continent needs far less.
 pub(crate) const CONNECT_TIME_MAX: Duration = Duration::from_millis(500);
+
+/// Time to connect to one node with TLS. When the clients of a failed node arrive together, their handshakes wait for each other, and
+/// each one that is given up costs the node another. A node queues one for up to 5 s. A call moves on after [`ATTEMPT_TIME_MAX`].
+pub(crate) const TLS_CONNECT_TIME_MAX: Duration = Duration::from_secs(10);
 
 /// A connection with open calls gets a keep-alive ping after this much silence. It is shorter than
 /// [`ATTEMPT_TIME_MAX`], so that the ping is sent before the attempt times out.
@@ -32,10 +36,22 @@ pub(crate) const ATTEMPTS_MAX: usize = 6;
 /// Pause after every node was tried once, so that an election can end. An election takes at most 0.7 s.
 pub(crate) const ROUND_PAUSE: Duration = Duration::from_millis(200);
 
+/// Time to open a stream. When thousands resume at once, a node queues each for up to 10 s.
+pub(crate) const STREAM_OPEN_TIME_MAX: Duration = Duration::from_secs(11);
+
 /// Longest silence of a stream of changes. A node sends something every 5 seconds.
 pub(crate) const STREAM_SILENCE_MAX: Duration = Duration::from_secs(15);
 
-/// Pause of a cache after its stream has failed.
+/// Ceiling of the random pause after a first failure. It doubles with each further one.
+pub(crate) const BACKOFF_MIN: Duration = Duration::from_millis(200);
+
+/// Highest ceiling of that pause. It bounds the delay after an outage.
+pub(crate) const BACKOFF_MAX: Duration = Duration::from_secs(2);
+
+/// How long a throttled stream, or a throttled read of a cache, is retried. The service config has this timeout for calls.
+pub(crate) const THROTTLED_TIME_MAX: Duration = Duration::from_secs(30);
+
+/// Shortest pause of a cache after it was emptied.
 pub(crate) const CACHE_PAUSE: Duration = Duration::from_secs(1);
 
 /// Largest request message, in bytes. The gateway has the same limit.
@@ -64,7 +80,7 @@ pub(crate) fn response_bytes_max(grpc_service: &str) -> usize {
 /// Maximum number of pages of a list that is read to its end. Ten parameters fit on one, so this is twice their default quotas.
 pub(crate) const LIST_PAGES_MAX: usize = 22_000;
 
-/// Pause after a throttled call. AWS's smallest rate is 5 a second.
+/// Average pause after a throttled call. AWS's smallest rate is 5 a second.
 pub(crate) const THROTTLED_PAUSE: Duration = Duration::from_millis(500);
 
 /// Maximum number of retries of a throttled call. With [`THROTTLED_PAUSE`], they take half a minute.

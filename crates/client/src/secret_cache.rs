@@ -1,7 +1,8 @@
 //! A cache of secrets that Watch keeps current.
 
 use crate::Client;
-use crate::limits::CACHE_PAUSE;
+use crate::limits::{CACHE_PAUSE, THROTTLED_TIME_MAX};
+use crate::retry::{Backoff, FailureKind, random_up_to};
 use crate::secret_watch::SecretWatch;
 use proto::secret_watch::SECRET_IDS_MAX;
 use proto::secretsmanager::v1::{GetSecretValueRequest, GetSecretValueResponse};
@@ -47,7 +48,7 @@ impl Client {
 
 impl SecretCache {
     /// Returns the version `AWSCURRENT` of a secret, by its name or ARN. Calls the cluster if the cache does not have it, or is too
-    /// far behind.
+    /// far behind. A throttled call is retried for 30 seconds.
     ///
     /// # Errors
     /// Those of GetSecretValue. No older value is returned in place of an error.
@@ -55,7 +56,7 @@ impl SecretCache {
         if let Some(value) = self.cached(secret_id) {
             return Ok(value);
         }
-        let value = read(&self.client, secret_id).await?;
+        let value = read(&self.client, secret_id, THROTTLED_TIME_MAX).await?;
         self.wanted.send_if_modified(|ids| ids.len() < SECRET_IDS_MAX && ids.insert(secret_id.to_owned()));
         Ok(value)
     }
@@ -90,7 +91,7 @@ impl Refresher {
             let _ = self.follow().await;
             *lock(&self.values) = Values::default();
             self.wanted.send_modify(BTreeSet::clear);
-            tokio::time::sleep(CACHE_PAUSE).await;
+            tokio::time::sleep(CACHE_PAUSE + random_up_to(CACHE_PAUSE)).await;
         }
     }
 
@@ -102,9 +103,15 @@ impl Refresher {
             let ids = wanted.wait_for(|ids| !ids.is_empty()).await.expect("this task has a sender").clone();
             let mut watch = self.client.watch_secrets(ids.iter().cloned(), position);
             loop {
-                tokio::select! {
+                let received = tokio::select! {
                     _ = wanted.changed() => break,
-                    received = watch.receive() => received?,
+                    received = watch.receive_all() => received,
+                };
+                match received {
+                    Ok(()) => {}
+                    Err(status) if FailureKind::of(&status) == FailureKind::Rejected => return Err(status),
+                    // The stream resumes at its position. Until then, nothing advances `current_at`.
+                    Err(_) => continue,
                 }
                 self.refresh(&ids, &mut watch).await?;
                 position = watch.position();
@@ -120,7 +127,8 @@ impl Refresher {
 
         let missing: Vec<_> = ids.iter().filter(|id| !lock(&self.values).by_id.contains_key(*id)).collect();
         for id in missing {
-            let value = read(&self.client, id).await?;
+            // Giving up would empty the cache, which causes more reads.
+            let value = read(&self.client, id, Duration::MAX).await?;
             lock(&self.values).by_id.insert(id.clone(), value);
         }
 
@@ -132,9 +140,21 @@ impl Refresher {
     }
 }
 
-async fn read(client: &Client, secret_id: &str) -> Result<GetSecretValueResponse, Status> {
+/// Reads a secret, and retries for `retry_time_max` while that is throttled.
+async fn read(client: &Client, secret_id: &str, retry_time_max: Duration) -> Result<GetSecretValueResponse, Status> {
     let request = GetSecretValueRequest { secret_id: Some(secret_id.to_owned()), ..GetSecretValueRequest::default() };
-    Ok(client.secrets_manager().get_secret_value(request).await?.into_inner())
+    let started_at = Instant::now();
+    let mut backoff = Backoff::new();
+    loop {
+        let status = match client.secrets_manager().get_secret_value(request.clone()).await {
+            Ok(response) => return Ok(response.into_inner()),
+            Err(status) => status,
+        };
+        if FailureKind::of(&status) != FailureKind::Throttled || started_at.elapsed() >= retry_time_max {
+            return Err(status);
+        }
+        tokio::time::sleep(backoff.pause_after(&status)).await;
+    }
 }
 
 fn lock(values: &Mutex<Values>) -> MutexGuard<'_, Values> {

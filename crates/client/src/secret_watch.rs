@@ -2,7 +2,6 @@
 
 use crate::Client;
 use crate::resumed::Resumed;
-use crate::transport::StreamTransport;
 use proto::secret_watch::v1::watch_service_client::WatchServiceClient;
 use proto::secret_watch::v1::{SecretChange, WatchRequest, WatchResponse};
 use std::collections::VecDeque;
@@ -53,7 +52,7 @@ struct StreamStart {
 
 impl SecretWatch {
     fn new(client: &Client, request: WatchRequest) -> Self {
-        let stream = Resumed::new(StreamTransport(client.transport.0.clone()));
+        let stream = Resumed::new(&client.transport);
         let position = request.from_position;
         Self { stream, request, ready: VecDeque::new(), position, stream_start: None, current_at: None }
     }
@@ -74,8 +73,8 @@ impl SecretWatch {
     /// Waits for the next change.
     ///
     /// # Errors
-    /// AWS's error if the caller lacks a permission, or the position is too old. UNAVAILABLE if no node has responded for 15 seconds. A
-    /// later call continues at the same position.
+    /// AWS's error if the caller lacks a permission, or the position is too old. UNAVAILABLE if no node has responded for 15 seconds,
+    /// and RESOURCE_EXHAUSTED after 30 seconds of throttling. A later call continues at the same position.
     pub async fn next(&mut self) -> Result<SecretChange, Status> {
         loop {
             match self.take() {
@@ -90,8 +89,17 @@ impl SecretWatch {
         self.ready.pop_front().inspect(|change| self.position = change.position)
     }
 
+    /// Waits for a message, and also takes those that are already behind it. So a backlog of changes costs a cache only one read.
+    pub(crate) async fn receive_all(&mut self) -> Result<(), Status> {
+        self.receive().await?;
+        while self.stream.has_message() {
+            self.receive().await?;
+        }
+        Ok(())
+    }
+
     /// Receives one message.
-    pub(crate) async fn receive(&mut self) -> Result<(), Status> {
+    async fn receive(&mut self) -> Result<(), Status> {
         let request = &self.request;
         let open = |transport| {
             let request = request.clone();
@@ -112,8 +120,10 @@ impl SecretWatch {
             _ => StreamStart { opened_at, first_checked_at: checked_at },
         };
         self.stream_start = Some(start);
-        if !message.is_behind() {
-            let elapsed_at_node = checked_at.duration_since(start.first_checked_at).unwrap_or_default();
+        // A change can carry a time from before the stream was opened. That confirms nothing new.
+        if !message.is_behind()
+            && let Ok(elapsed_at_node) = checked_at.duration_since(start.first_checked_at)
+        {
             self.current_at = Some(opened_at + elapsed_at_node.min(opened_at.elapsed()));
         }
 

@@ -1,6 +1,7 @@
 //! TLS to a node. Certificates are verified against the system's CAs, or against the caller's CAs.
 
 use crate::ConfigError;
+use crate::limits::{CONNECT_TIME_MAX, TLS_CONNECT_TIME_MAX};
 use http::Uri;
 use hyper_util::rt::TokioIo;
 use rustls::client::Resumption;
@@ -10,6 +11,7 @@ use rustls::sign::{CertifiedKey, SingleCertAndKey};
 use rustls::{ClientConfig, RootCertStore};
 use std::sync::Arc;
 use tokio::net::TcpStream;
+use tokio::time::timeout;
 use tokio_rustls::TlsConnector;
 use tonic::transport::{Channel, Endpoint};
 use tower::service_fn;
@@ -75,12 +77,14 @@ pub(crate) fn channel(endpoint: &Endpoint, tls: Arc<ClientConfig>) -> Option<Cha
     let name = ServerName::try_from(host.clone()).ok()?;
     let connector = TlsConnector::from(tls);
 
+    // tonic's timeout covers the whole connector, including the handshake.
+    let endpoint = endpoint.clone().connect_timeout(TLS_CONNECT_TIME_MAX);
     Some(endpoint.connect_with_connector_lazy(service_fn(move |_: Uri| {
         let connector = connector.clone();
         let host = host.clone();
         let name = name.clone();
         async move {
-            let stream = TcpStream::connect((host.as_str(), port)).await?;
+            let stream = timeout(CONNECT_TIME_MAX, TcpStream::connect((host.as_str(), port))).await??;
             stream.set_nodelay(true)?;
             Ok::<_, std::io::Error>(TokioIo::new(connector.connect(name, stream).await?))
         }

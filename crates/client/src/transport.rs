@@ -5,12 +5,13 @@
 
 use crate::condition::{IF_MATCH, SUFFIX};
 use crate::limits::{
-    ATTEMPT_TIME_MAX, ATTEMPTS_MAX, CALL_TIME_MAX, REQUEST_BYTES_MAX, ROUND_PAUSE, response_bytes_max,
+    ATTEMPT_TIME_MAX, ATTEMPTS_MAX, CALL_TIME_MAX, REQUEST_BYTES_MAX, ROUND_PAUSE, STREAM_OPEN_TIME_MAX,
+    response_bytes_max,
 };
 use crate::node::Node;
 use crate::provider::Doubt;
 use crate::signature::{Credentials, Scope, Signing, sign};
-use crate::{CredentialProvider, tls};
+use crate::{CredentialProvider, retry, tls};
 use bytes::Bytes;
 use http::{HeaderMap, HeaderValue, Request, Response};
 use http_body_util::{BodyExt, Full, LengthLimitError, Limited};
@@ -26,6 +27,15 @@ use tower::{Service, ServiceExt};
 
 /// Bytes in front of a gRPC message: a flag and a length.
 const FRAME_BYTES: usize = 5;
+
+/// The client adds this header to the response to a retry.
+const RETRIED: &str = "x-lockstep-retried";
+
+/// True if an attempt without a response came before this error. Then a call may have taken effect although it was throttled,
+/// or its credentials were rejected.
+pub fn was_retried(status: &Status) -> bool {
+    status.metadata().contains_key(RETRIED)
+}
 
 /// Sends calls to the nodes. Cheap to clone; clones share connections and the preferred node.
 #[derive(Clone)]
@@ -99,6 +109,13 @@ impl Shared {
         headers
     }
 
+    /// Prefers the node that is `distance` places after a failed one.
+    fn leave_node(&self, node_index: usize, distance: usize) {
+        let next = (node_index + distance) % self.nodes.len();
+        // Another call may already have found a node that responds. That node stays preferred.
+        let _ = self.preferred.compare_exchange(node_index, next, Ordering::Relaxed, Ordering::Relaxed);
+    }
+
     /// The credentials for the next call. UNAVAILABLE if their source fails, because a retry may succeed.
     async fn credentials(&self) -> Result<Option<Credentials>, Status> {
         let Some(provider) = &self.provider else { return Ok(None) };
@@ -149,8 +166,11 @@ impl Shared {
             request.headers_mut().insert("amz-sdk-request", attempt_header);
 
             match Self::attempt(request, &self.nodes[node_index], attempt_time_max).await {
-                Ok(response) => {
+                Ok(mut response) => {
                     failover_guard.succeeded();
+                    if call.doubt.is_raised() {
+                        response.headers_mut().insert(RETRIED, HeaderValue::from_static("true"));
+                    }
                     return Ok(response);
                 }
                 Err(_) if tls::is_untrusted(last_error.message()) => {}
@@ -176,9 +196,12 @@ impl Shared {
     }
 }
 
-/// Sends calls whose response is a stream. Each goes only to the preferred node. The caller opens a broken stream again.
+/// Sends calls whose response is a stream, to one node. The caller opens a broken stream again.
 #[derive(Clone)]
-pub(crate) struct StreamTransport(pub(crate) Arc<Shared>);
+pub(crate) struct StreamTransport {
+    shared: Arc<Shared>,
+    node_index: usize,
+}
 
 impl Service<Request<Body>> for StreamTransport {
     type Response = Response<Body>;
@@ -190,22 +213,26 @@ impl Service<Request<Body>> for StreamTransport {
     }
 
     fn call(&mut self, request: Request<Body>) -> Self::Future {
-        let shared = Arc::clone(&self.0);
+        let Self { shared, node_index } = self.clone();
         Box::pin(async move {
             let call = Outgoing::collect(request).await?;
             let credentials = shared.credentials().await?;
-            let response = shared.open_stream(credentials.as_ref(), &call).await?;
+            let response = shared.open_stream(node_index, credentials.as_ref(), &call).await?;
             if !shared.should_reauthenticate(credentials.as_ref(), &response) {
                 return Ok(response);
             }
-            shared.open_stream(shared.credentials().await?.as_ref(), &call).await
+            shared.open_stream(node_index, shared.credentials().await?.as_ref(), &call).await
         })
     }
 }
 
 impl Shared {
-    async fn open_stream(&self, credentials: Option<&Credentials>, call: &Outgoing) -> Result<Response<Body>, Status> {
-        let node_index = self.preferred.load(Ordering::Relaxed);
+    async fn open_stream(
+        &self,
+        node_index: usize,
+        credentials: Option<&Credentials>,
+        call: &Outgoing,
+    ) -> Result<Response<Body>, Status> {
         let node = &self.nodes[node_index];
         let failover_guard = FailoverGuard { shared: self, node_index };
         let request = call.signed(self, credentials, node);
@@ -216,7 +243,7 @@ impl Shared {
             channel.call(request).await.map_err(unreachable_node)
         };
         let timed_out = |_| Status::unavailable("the node did not respond in time");
-        let response = tokio::time::timeout(ATTEMPT_TIME_MAX, exchange).await.map_err(timed_out)??;
+        let response = tokio::time::timeout(STREAM_OPEN_TIME_MAX, exchange).await.map_err(timed_out)??;
 
         failover_guard.succeeded();
         Ok(response)
@@ -224,11 +251,24 @@ impl Shared {
 }
 
 impl StreamTransport {
-    /// Makes the next node the preferred one, after a stream broke.
+    pub(crate) fn new(transport: &Transport) -> Self {
+        Self { shared: Arc::clone(&transport.0), node_index: 0 }
+    }
+
+    /// Chooses the node of the next stream.
+    pub(crate) fn select_preferred(&mut self) {
+        self.node_index = self.shared.preferred.load(Ordering::Relaxed);
+    }
+
+    /// Moves on to the next node, after a stream has failed to open.
     pub(crate) fn prefer_next(&self) {
-        let node_index = self.0.preferred.load(Ordering::Relaxed);
-        // Dropping the guard counts as a failed attempt at this node.
-        drop(FailoverGuard { shared: &self.0, node_index });
+        self.shared.leave_node(self.node_index, 1);
+    }
+
+    /// Moves on to a random other node, so that the streams of a failed one spread over all of them.
+    pub(crate) fn prefer_any_other(&self) {
+        let others = self.shared.nodes.len() - 1;
+        self.shared.leave_node(self.node_index, 1 + usize::from(retry::random()) % others.max(1));
     }
 }
 
@@ -249,9 +289,7 @@ impl FailoverGuard<'_> {
 
 impl Drop for FailoverGuard<'_> {
     fn drop(&mut self) {
-        let next = (self.node_index + 1) % self.shared.nodes.len();
-        // Another call may already have found a node that responds. That node stays preferred.
-        let _ = self.shared.preferred.compare_exchange(self.node_index, next, Ordering::Relaxed, Ordering::Relaxed);
+        self.shared.leave_node(self.node_index, 1);
     }
 }
 

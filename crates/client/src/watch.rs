@@ -2,7 +2,6 @@
 
 use crate::Client;
 use crate::resumed::Resumed;
-use crate::transport::StreamTransport;
 use proto::watch::v1::watch_service_client::WatchServiceClient;
 use proto::watch::v1::{ParameterChange, WatchRequest, WatchResponse};
 use std::collections::VecDeque;
@@ -12,7 +11,7 @@ impl Client {
     /// Returns a stream of all changes of parameters below a path, at all levels. It begins after `from_position`, the
     /// [`Watch::position`] of an earlier stream. With `None` it begins with the next change.
     pub fn watch(&self, path: impl Into<String>, from_position: Option<i64>) -> Watch {
-        let stream = Resumed::new(StreamTransport(self.transport.0.clone()));
+        let stream = Resumed::new(&self.transport);
         let request = WatchRequest { path: Some(path.into()), recursive: Some(true), from_position };
         Watch { stream, request, ready: VecDeque::new(), position: from_position }
     }
@@ -53,7 +52,7 @@ impl Watch {
     ///
     /// # Errors
     /// AWS's error if the caller may not read the path, or the position is too old. UNAVAILABLE if no node has responded for 15
-    /// seconds. A later call continues at the same position.
+    /// seconds, and RESOURCE_EXHAUSTED after 30 seconds of throttling. A later call continues at the same position.
     pub async fn next(&mut self) -> Result<ParameterChange, Status> {
         loop {
             if let Some(change) = self.ready.pop_front() {

@@ -14,7 +14,7 @@ use std::io;
 use std::sync::Arc;
 use std::time::Duration;
 use tokio::io::{AsyncRead, AsyncReadExt as _, AsyncWrite};
-use tokio::net::TcpListener;
+use tokio::net::{TcpListener, TcpStream};
 use tokio::sync::mpsc::{UnboundedReceiver, UnboundedSender, unbounded_channel};
 use tokio_rustls::TlsAcceptor;
 use tonic::{Code, Status};
@@ -169,6 +169,17 @@ async fn watches_have_a_position_after_begin() {
 }
 
 #[tokio::test]
+async fn a_watch_reaches_the_second_of_two_nodes() {
+    let (untrusted, _calls) = node(Reply::WatchStart, Some(tls().0)).await;
+    let (healthy, _calls) = node(Reply::WatchStart, None).await;
+    let builder =
+        builder().endpoint(format!("https://127.0.0.1:{untrusted}")).endpoint(format!("http://127.0.0.1:{healthy}"));
+    let client = builder.authorities(tls().1).build().expect("complete");
+
+    client.watch("/", None).begin().await.expect("the second node responds");
+}
+
+#[tokio::test]
 async fn a_watch_is_reopened_when_its_credentials_expire() {
     let (port, mut calls) = node(Reply::WatchUntilExpiry, None).await;
     let client = builder().endpoint(format!("http://127.0.0.1:{port}")).build().expect("complete");
@@ -180,6 +191,41 @@ async fn a_watch_is_reopened_when_its_credentials_expire() {
         reopened = calls.recv() => assert!(reopened.is_some()),
         ended = watch.next() => panic!("the watch has ended: {ended:?}"),
     }
+}
+
+#[tokio::test]
+async fn a_cache_stays_at_a_node_that_ends_its_streams() {
+    let (first, mut first_calls) = node(Reply::Whole, None).await;
+    let (second, mut second_calls) = node(Reply::Whole, None).await;
+    let builder =
+        builder().endpoint(format!("http://127.0.0.1:{first}")).endpoint(format!("http://127.0.0.1:{second}"));
+    let cache = builder.build().expect("complete").secret_cache(LATE);
+    cache.get("db").await.expect("the node responds");
+
+    for _ in 0..10 {
+        tokio::select! {
+            _ = first_calls.recv() => {}
+            _ = second_calls.recv() => panic!("the client has left a healthy node"),
+        }
+    }
+}
+
+#[tokio::test]
+async fn a_tls_handshake_may_wait_at_a_busy_node() {
+    let (acceptor, node_ca) = tls();
+    let (port, _calls) = node(Reply::Whole, Some(acceptor)).await;
+    let relay = TcpListener::bind("127.0.0.1:0").await.expect("a free port");
+    let endpoint = format!("https://{}", relay.local_addr().expect("bound"));
+    tokio::spawn(async move {
+        let (mut from_client, _) = relay.accept().await?;
+        // Longer than a TCP connection may take.
+        tokio::time::sleep(Duration::from_millis(700)).await;
+        let mut to_node = TcpStream::connect(("127.0.0.1", port)).await?;
+        tokio::io::copy_bidirectional(&mut from_client, &mut to_node).await
+    });
+
+    let client = builder().endpoint(endpoint).authorities(node_ca).build().expect("complete");
+    list_keys(&client, LATE).await.expect("the first connection is not given up");
 }
 
 /// Returns a TLS acceptor with a self-signed certificate for 127.0.0.1, and the certificate in PEM.

@@ -29,7 +29,7 @@ const PATIENCE_MS = 15_000;
 export const session = {};
 /// Called with the command line of each call that a person made, and with true while no node answers. Each signed
 /// request waits for `signing`.
-export const listeners = { command() {}, waiting() {}, expired() {}, signing() {} };
+export const listeners = { command(_line) {}, waiting() {}, expired() {}, signing() {} };
 
 export class Refusal extends Error {
   constructor(code, message, { status = 0, service, operation, id } = {}) {

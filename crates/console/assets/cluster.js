@@ -1,6 +1,7 @@
 // The nodes of the cluster, live, and the usage and quotas of the account.
 
 import { usageSection } from './account_usage.js';
+import { cluster as served, refresh } from './app.js';
 import { call, Refusal, session } from './aws.js';
 import { bar, facts, h, head, notice, problem, section, state, table, time, wide } from './ui.js';
 
@@ -17,6 +18,8 @@ const isReplica = (node) => node.Role in REPLICAS;
 const roleLabel = (role) => REPLICAS[role]?.[0] ?? role[0].toUpperCase() + role.slice(1);
 
 export async function page() {
+  const faults = served.development && (await (await import('./zone_faults.js')).faultPanel());
+  if (faults && !faults.serves) return outagePage(faults);
   const asked = call('lockstep', 'ListQuotas', {}, { quiet: true }).then(({ Quotas = [] }) => quotaTable(Quotas), problem);
   const [first, used, usage] = await Promise.all([call('lockstep', 'DescribeCluster').catch(denied), asked, usageSection()]);
   const quotas = section('Quotas', 'What this account uses in this Region.', used);
@@ -39,7 +42,15 @@ export async function page() {
   };
   draw(first);
   follow(top, draw);
-  return [top, wide(zones, first.OtherRegions?.length > 0 && others), section('Live changes', undefined, changes), usage, quotas];
+  if (faults) faults.follow();
+  const nodes = wide(zones, first.OtherRegions?.length > 0 && others);
+  return [top, faults && faults.element, nodes, section('Live changes', undefined, changes), usage, quotas].filter(Boolean);
+}
+
+/// Without a majority, the page's calls would wait or fail, and hide the button that heals the cluster.
+function outagePage(faults) {
+  faults.follow(() => faults.serves && refresh());
+  return [head('Cluster', { crumbs: [[session.region]], below: 'No node is ready.' }), faults.element];
 }
 
 /// Returns a denial, because the page then still has the quotas. Other errors are thrown.
@@ -56,7 +67,7 @@ async function follow(element, draw) {
   let isSilent = false;
   for (;;) {
     await new Promise((done) => setTimeout(done, INTERVAL_MS));
-    if (!element.isConnected) return;
+    if (!element.isConnected) break;
     if (document.hidden) continue;
     try {
       draw(await call('lockstep', 'DescribeCluster', {}, { quiet: true, patient: false }));
@@ -67,6 +78,7 @@ async function follow(element, draw) {
       isSilent = true;
     }
   }
+  if (isSilent) notice('');
 }
 
 function summary({ Nodes, FailuresSurvivable }) {
@@ -92,7 +104,8 @@ function summary({ Nodes, FailuresSurvivable }) {
 
 /// What changed between two answers: pairs of a class and a text.
 function news(before, now) {
-  const leader = (cluster) => cluster.Nodes.filter((node) => node.Role === 'leader').sort((a, b) => b.Term - a.Term)[0];
+  // A leader that is cut off keeps its role, but is not ready.
+  const leader = (cluster) => cluster.Nodes.filter((node) => node.Role === 'leader' && node.Health === 'READY').sort((a, b) => b.Term - a.Term)[0];
   const [old, current] = [leader(before), leader(now)];
   const said = now.Nodes.flatMap((node) => {
     const earlier = before.Nodes.find((one) => one.NodeId === node.NodeId);
@@ -131,10 +144,10 @@ function zone(node) {
 }
 
 function disk({ DiskBytes, DiskFreeBytes, DiskFull }) {
-  if (!DiskBytes) return DiskFull && state('bad', 'Full, read-only');
+  if (!DiskBytes) return DiskFull && state('bad', 'Full, no new data');
   const gigabytes = (bytes) => (bytes / 1e9).toLocaleString('en', { maximumFractionDigits: bytes < 1e10 ? 1 : 0 });
   const used = 1 - DiskFreeBytes / DiskBytes;
-  const text = DiskFull ? state('bad', 'Full, read-only') : `${gigabytes(DiskFreeBytes)} of ${gigabytes(DiskBytes)} GB free`;
+  const text = DiskFull ? state('bad', 'Full, no new data') : `${gigabytes(DiskFreeBytes)} of ${gigabytes(DiskBytes)} GB free`;
   return [h('span', { class: 'number' }, text), bar(used, DiskFull ? 'bad' : used > 0.9 ? 'warn' : '')];
 }
 

@@ -10,7 +10,7 @@ guardTransfers((input, reason) => (input.form ? show(input.form, new InputError(
 document.addEventListener('keydown', submitOnEnter);
 
 const SVG = 'http://www.w3.org/2000/svg';
-const SVG_TAGS = new Set(['svg', 'path', 'circle', 'rect', 'line']);
+const SVG_TAGS = new Set(['svg', 'path', 'circle', 'rect', 'line', 'g', 'text']);
 
 /// An element with attributes, listeners (`onclick`) and children.
 export function h(tag, attributes, ...children) {

@@ -17,6 +17,7 @@ macro_rules! files {
 pub(crate) const FILES: &[(&str, &str, &str)] = files! {
     "console.css": STYLE,
     "document.css": STYLE,
+    "zone_faults.css": STYLE,
     "icon.svg": "image/svg+xml",
     "account_usage.js": SCRIPT,
     "app.js": SCRIPT,
@@ -96,6 +97,8 @@ pub(crate) const FILES: &[(&str, &str, &str)] = files! {
     "trail.js": SCRIPT,
     "value_dialog.js": SCRIPT,
     "value_write.js": SCRIPT,
+    "zone_faults.js": SCRIPT,
+    "zone_map.js": SCRIPT,
 };
 
 /// The hash of all files.

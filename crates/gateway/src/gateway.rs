@@ -5,15 +5,17 @@ use crate::health::{self, Introspection};
 use crate::overload::admission::Admission;
 use crate::overload::load_gauges;
 use crate::overload::network_limit::NetworkLimit;
+use crate::overload::outbox::Outbox;
 use crate::overload::rejection_rate::RejectionRate;
 use crate::overload::request_memory::RequestMemory;
 use crate::overload::stream_limit::StreamLimit;
 use crate::overload::throttle_delay::ThrottleDelay;
 use crate::regions::{Regions, StartRegion};
+use crate::server::handshake_queue::HandshakeQueue;
 use crate::server::listener;
 use crate::server::rejections::Rejections;
 use crate::wire::vault::CleartextTokens;
-use crate::{Development, Limits, Proxies, Readiness, Services, Site, limits, metrics};
+use crate::{Development, Limits, Proxies, Readiness, Services, Site, metrics};
 use access::VpcEndpoint;
 use audit_record::Recorder;
 use futures::future::BoxFuture;
@@ -50,6 +52,8 @@ pub struct Gateway {
     pub(crate) introspection: Introspection,
     /// Streams of changed parameters and renewed certificates.
     pub(crate) change_streams: StreamLimit,
+    pub(crate) outbox: Arc<Outbox>,
+    pub(crate) handshakes: HandshakeQueue,
     /// Only in a development cluster.
     pub(crate) development: Option<Arc<dyn Development>>,
     /// If set, this site handles every request, and no API is served.
@@ -95,9 +99,17 @@ impl Gateway {
         tls: Option<Arc<rustls::ServerConfig>>,
         shutdown: impl Future<Output = ()> + Send,
     ) -> io::Result<()> {
+        let shutdown = async {
+            shutdown.await;
+            // Streams would stay open for the whole drain time.
+            for services in self.regions.iter() {
+                services.feed.iter().for_each(|feed| feed.close());
+            }
+        };
         tokio::select! {
             served = listener::serve(&self, listener, tls, None, shutdown) => served,
             never = health::follow(&self) => match never {},
+            never = self.admission.review_slow_calls() => match never {},
             never = load_gauges::publish(&self.admission) => match never {},
         }
     }
@@ -119,6 +131,7 @@ impl Gateway {
     /// Sets the trusted proxies, the numbers of connections, and the idle and drain times. Open connections stay.
     pub fn reconfigure(&self, limits: &Limits, proxies: Proxies) {
         self.connections.set_bounds(limits.of_connections());
+        self.introspection.reconfigure(limits);
         *self.port.write().unwrap_or_else(PoisonError::into_inner) = Port::new(limits, proxies);
     }
 
@@ -254,7 +267,9 @@ impl Builder {
             request_memory: RequestMemory::new(self.limits.requests_bytes_max),
             connections: NetworkLimit::new("lockstep_connections", self.limits.of_connections()),
             introspection: Introspection::new(&self.limits),
-            change_streams: StreamLimit::new(self.limits.of_streams(limits::CHANGE_STREAMS_MAX)),
+            change_streams: StreamLimit::new(self.limits.streams_bytes_max),
+            outbox: Outbox::new(self.limits.outbox_bytes_max()),
+            handshakes: HandshakeQueue::new(),
             port: RwLock::new(Port::new(&self.limits, Proxies::default())),
             rejections: Rejections::new(),
             cleartext_tokens: CleartextTokens::default(),

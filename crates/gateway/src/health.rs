@@ -58,7 +58,7 @@ pub(crate) struct Introspection {
     health: Routes,
     /// Notified of each new watch.
     watched: Notify,
-    /// Streams without a timeout.
+    /// Streams without a timeout. They have the bounds of connections, because gRPC clients open one on each.
     watches: Arc<NetworkLimit>,
     /// Streams that last at most [`limits::REFLECTION_TIME`].
     reflections: Arc<NetworkLimit>,
@@ -79,9 +79,14 @@ impl Introspection {
             reported: Mutex::default(),
             health: Routes::new(health).prepare(),
             watched: Notify::new(),
-            watches: NetworkLimit::new("lockstep_health_watches", limits.of_streams(limits::WATCHES_MAX)),
+            watches: NetworkLimit::new("lockstep_health_watches", limits.of_connections()),
             reflections: NetworkLimit::new("lockstep_reflection_streams", reflections),
         }
+    }
+
+    /// Follows a change of the limits of connections.
+    pub fn reconfigure(&self, limits: &Limits) {
+        self.watches.set_bounds(limits.of_connections());
     }
 
     /// Handles a request to either service. A watch stays open and needs almost no memory, so it keeps its permit and
@@ -121,7 +126,7 @@ impl Introspection {
         };
 
         if is_watch {
-            guard.memory = None;
+            guard.release_memory();
             self.watched.notify_one();
         } else {
             guard.exchange.start_response_timeout();

@@ -26,6 +26,7 @@ pub use gateway::{Builder, Gateway};
 pub use health::Readiness;
 pub use limits::Limits;
 pub use regions::StartRegion;
+pub use server::origin_check::is_local_request;
 pub use server::{Proxies, Route, any_client_certificate};
 pub use services::Services;
 pub use site::{Site, SiteRequest, SiteResponse};

@@ -20,7 +20,9 @@ pub struct Limits {
     pub response_time: Duration,
     /// Maximum memory of unverified and running requests, in bytes: 128 of the longest, or thousands of usual ones.
     pub requests_bytes_max: usize,
-    /// Maximum number of running calls. A call runs until its response has been read.
+    /// Maximum memory of the streams of changes, in bytes.
+    pub streams_bytes_max: usize,
+    /// Maximum number of running calls. A call runs until its response has been read, or is counted as unread.
     pub calls_max: usize,
     /// Maximum number of running calls of one account, on a node that is not overloaded. Further ones wait.
     pub calls_per_account_max: usize,
@@ -42,6 +44,7 @@ impl Default for Limits {
             connection_age: Duration::from_secs(30 * 60),
             response_time: Duration::from_secs(2 * 60),
             requests_bytes_max: access::memory::fit(128 * 1024 * 1024),
+            streams_bytes_max: 256 * 1024 * 1024,
             calls_max: 1_024,
             // More calls at once made no node faster; see decision 17.
             calls_per_account_max: 128,
@@ -60,9 +63,9 @@ impl Limits {
         Bounds { total, per_network, loopback_exempt: self.loopback_exempt }
     }
 
-    /// Returns bounds of `total` streams. One network gets a quarter of them, and no more than it may have connections.
-    pub(crate) fn of_streams(&self, total: usize) -> Bounds {
-        Bounds { total, per_network: self.connections_per_network_max.min(total / 4), ..self.of_connections() }
+    /// Returns the memory for the unsent parts of the long messages of streams, in bytes.
+    pub(crate) fn outbox_bytes_max(&self) -> usize {
+        self.streams_bytes_max / 8
     }
 }
 
@@ -121,6 +124,11 @@ pub(crate) const QUIET_REVIEW_INTERVAL: Duration = Duration::from_millis(5);
 /// An account may run this many calls at once in spite of a lowered limit, so that a small burst does not wait.
 pub(crate) const EXEMPT_CALLS_MAX: usize = 8;
 
+/// A call is slow after this time. A read round or a commit takes a few milliseconds, so it probably waits for something else.
+pub(crate) const SLOW_CALL_TIME: Duration = Duration::from_millis(50);
+/// Interval at which a node with waiting calls looks for slow ones.
+pub(crate) const SLOW_CALL_REVIEW_INTERVAL: Duration = Duration::from_millis(10);
+
 /// Lowest limit on the running calls of one account. Two calls already delay each other, which would inflate the baseline.
 pub(crate) const TENANT_LIMIT_MIN: usize = 1;
 /// The factor by which a flood's running calls may be slower than at [`TENANT_LIMIT_MIN`]. A higher one gives the flood more
@@ -141,23 +149,22 @@ pub(crate) const NETWORK_MEMORY_FACTOR: usize = 3;
 /// and a short response.
 pub(crate) const REQUEST_BYTES_RESERVED: usize = 16 * 1024;
 
-/// Maximum number of health watches: one for each client that asks gRPC to check the node's health.
-pub(crate) const WATCHES_MAX: usize = 4_096;
+/// Maximum number of streams whose first call runs. It leaves half of an account's running calls to its other callers.
+pub(crate) const OPENING_STREAMS_MAX: usize = 64;
+/// The part of a stream's message that its connection gets at a time, in bytes. Most messages are shorter.
+pub(crate) const CHUNK_BYTES: usize = 4 * 1024;
+/// A connection with streams of changes batches its writes from this many open requests on.
+pub(crate) const BATCHING_REQUESTS_MIN: usize = 8;
 
-/// Maximum number of streams of changed parameters and renewed certificates. Each keeps [`REQUEST_BYTES_RESERVED`].
-pub(crate) const CHANGE_STREAMS_MAX: usize = 1_024;
-/// Maximum duration of such a stream. The next one needs a new signature, so that a disabled access key loses access.
-pub(crate) const CHANGE_STREAM_TIME: Duration = Duration::from_secs(5 * 60);
-/// Interval at which such a stream checks for changed parameters.
-pub(crate) const CHANGE_STREAM_INTERVAL: Duration = Duration::from_millis(100);
-/// Interval at which such a stream checks for a renewed certificate. Each check reads the certificate with up to 1,000 followers, which may
-/// all be on one node.
-pub(crate) const CERTIFICATE_STREAM_INTERVAL: Duration = Duration::from_secs(1);
-/// A stream is behind if its last check passed at least this many events. The event log is read in pieces of 32 events, so a check that
-/// passes fewer has reached its end, and the next one reads only new events.
-pub(crate) const CHANGE_STREAM_EVENTS_BEHIND: i64 = 32;
-/// Interval at which such a stream checks for changed secrets. Each check has a read barrier, and authorizes every named secret.
-pub(crate) const SECRET_STREAM_INTERVAL: Duration = Duration::from_secs(1);
+/// Memory that is counted for a stream of changed parameters, secrets or certificates, in bytes.
+pub(crate) const CHANGE_STREAM_BYTES: usize = 16 * 1024;
+/// Such a stream counts once more for each part of its request of this length, because it keeps copies of the names.
+pub(crate) const CHANGE_STREAM_REQUEST_BYTES: usize = 4 * 1024;
+/// A stream of changes ends with its first message after a random time up to this one, so within five minutes. The next stream needs a
+/// new signature, and has its own audit record.
+pub(crate) const CHANGE_STREAM_TIME_MAX: Duration = Duration::from_secs(295);
+/// The shortest such time.
+pub(crate) const CHANGE_STREAM_TIME_MIN: Duration = Duration::from_secs(150);
 
 /// Maximum size of a client's certificates, which its connection keeps. Five with RSA keys of 4096 bits take half of it.
 pub(crate) const CLIENT_CHAIN_BYTES_MAX: usize = 16 * 1024;
@@ -167,9 +174,6 @@ pub(crate) const TOKEN_ACCEPTED_MILLIS: u64 = 1_000;
 pub(crate) const CERTIFICATE_ACCEPTED_MILLIS: u64 = 60_000;
 /// How long a connection's certificate counts as rejected. It is short, because the certificate may become valid.
 pub(crate) const CERTIFICATE_REJECTED_MILLIS: u64 = 1_000;
-
-/// Heartbeat interval of a stream of changes, so that a client notices a node that is gone.
-pub(crate) const CHANGE_STREAM_SILENCE_MAX: Duration = Duration::from_secs(5);
 
 /// Maximum number of reflection streams, in total and from one network. A developer's tool opens one, and a response
 /// has up to 200 KiB.
@@ -222,7 +226,11 @@ pub(crate) const FIRST_REQUEST_TIME: Duration = Duration::from_secs(20);
 /// Time after which a connection is closed if its peer does not acknowledge sent data (TCP_USER_TIMEOUT).
 pub(crate) const UNREAD_TIME: Duration = Duration::from_secs(20);
 
-/// Timeout of a PROXY header, and of a TLS handshake.
+/// TLS handshakes that begin before the runtime's other tasks get their turn. The listener accepts up to 128 connections in a turn, and
+/// must be much faster, so that it reaches a health check behind thousands of clients.
+pub(crate) const HANDSHAKES_PER_TURN: usize = 8;
+
+/// Timeout of a PROXY header, of the wait for a TLS handshake, and of that handshake.
 pub(crate) const HANDSHAKE_TIME: Duration = Duration::from_secs(5);
 
 /// Maximum number of header lines of a request. SDKs send about 15.
@@ -268,6 +276,10 @@ pub(crate) const RETRY_PUSHBACK_MILLIS: i32 = 250;
 
 /// Interval at which grpc.health.v1 checks readiness while it has a watch.
 pub(crate) const HEALTH_INTERVAL: Duration = Duration::from_millis(250);
+
+/// Connections that wait to be accepted. The kernel lowers it to `net.core.somaxconn`. With tokio's 128, the clients of a failed
+/// node would crowd out a load balancer's health checks.
+pub(crate) const ACCEPT_BACKLOG: i32 = 65_535;
 
 /// Delay after the system failed to allocate a new file descriptor.
 pub(crate) const ACCEPT_RETRY_DELAY: Duration = Duration::from_millis(50);

@@ -5,6 +5,7 @@ use crate::call::certificate::Certificates;
 use crate::metrics::OperationMetrics;
 use crate::server::request::Target;
 use access::{Credentials, Rates, TrustAnchors, Verifier};
+use change_feed::Feed;
 use foldhash::fast::RandomState;
 use operation::{Handler, Handlers, Meter};
 use state_machine::{Region, Replica};
@@ -24,6 +25,8 @@ pub struct Services {
     pub(crate) rates: Option<Arc<Rates>>,
     /// Measures the calls of accounts, if set.
     pub(crate) meter: Option<Arc<dyn Meter>>,
+    /// Continues the streams of changes. `None` only if no operation has one.
+    pub(crate) feed: Option<Arc<Feed>>,
     operations: HashMap<(&'static str, &'static str), RegisteredOperation, RandomState>,
     /// By the first part of their paths.
     pub(crate) sites: HashMap<&'static str, Arc<dyn Site>>,
@@ -54,6 +57,7 @@ impl Services {
             certificates: None,
             rates: None,
             meter: None,
+            feed: None,
             operations: HashMap::default(),
             sites: HashMap::new(),
         }
@@ -80,6 +84,12 @@ impl Services {
     #[must_use]
     pub fn metered(self, meter: Arc<dyn Meter>) -> Self {
         Self { meter: Some(meter), ..self }
+    }
+
+    /// Sets the feed for the operations whose response is a stream.
+    #[must_use]
+    pub fn with_feed(self, feed: Arc<Feed>) -> Self {
+        Self { feed: Some(feed), ..self }
     }
 
     /// Serves a site under `/NAME/REGION/`.

@@ -9,9 +9,11 @@ mod inspect;
 mod operator;
 #[cfg(feature = "server")]
 mod server;
+#[cfg(feature = "server")]
+mod zone;
 
 #[cfg(feature = "server")]
-pub use self::{dev::*, inspect::*, operator::*, server::*};
+pub use self::{dev::*, inspect::*, operator::*, server::*, zone::*};
 pub use cli::args::*;
 pub use help::command;
 
@@ -50,6 +52,9 @@ pub enum Command {
     /// lockstep-kms has a pytest plugin: its fixture `lockstep` starts a cluster.
     #[cfg(feature = "server")]
     Dev(Dev),
+    /// Breaks and heals the zones of a development cluster. A command returns when its fault holds.
+    #[cfg(feature = "server")]
+    Zone(Zone),
     /// Runs one node.
     #[cfg(feature = "server")]
     Server(Server),
@@ -98,6 +103,11 @@ pub enum Command {
     /// Prints a token with which clients of Vault's transit API use the keys of the caller: sops, Terraform, and the automatic
     /// unsealing of Vault.
     VaultToken(VaultToken),
+    /// Checks that a cluster stays consistent while you break or upgrade it. Reads and writes its own parameters, secrets and keys,
+    /// and reports each outage. Exits with code 3 for a violation, and with 1 if it cannot decide.
+    Check(cli::args::Check),
+    /// Measures the throughput and latency of a cluster. Uses only its own resources.
+    Bench(cli::args::Bench),
     /// Explains why a request was denied, with the policy statements that caused it.
     #[cfg(feature = "server")]
     Explain(Explain),

@@ -75,9 +75,15 @@ fn verify(path: &Path, key: Option<&Path>) -> Result<ExitCode> {
     }
     let mut has_deletions = false;
     for (trail, summary) in &trails {
-        for (account, (_, until)) in &summary.deleted {
-            note(&format!("warning: trail {trail}: {}.", describe_deletion(account, *until)));
+        for (account, period) in &summary.deleted {
+            note(&format!("warning: trail {trail}: {}.", describe_deletion(account, period.to)));
             has_deletions = true;
+        }
+        for (first, last) in summary.unanchored.runs() {
+            note(&format!(
+                "warning: trail {trail}: only a replaced key vouches for the excerpts of blocks {first} to {last}. \
+                 If it was stolen, compare them with another keeper's."
+            ));
         }
     }
     for key in &keys {
@@ -90,7 +96,9 @@ fn verify(path: &Path, key: Option<&Path>) -> Result<ExitCode> {
 
     // Last, so that the trails that are here can still be checked.
     fetched?;
+    let has_unanchored = trails.values().any(|summary| !summary.unanchored.is_empty());
     note(match (findings.is_empty(), unreadable.is_empty()) {
+        (true, _) if has_unanchored => "No other record is changed or missing, unless a replaced key was misused.",
         (true, _) if has_deletions => "No other record is changed or missing.",
         (true, true) => "Nothing is changed or missing.",
         (true, false) => "No signed record is changed or missing.",
@@ -145,8 +153,8 @@ fn check_for_holes(trails: &Path, from: &str, to: &str) -> Result<()> {
     let times = (seconds(from, i64::MIN), seconds(to, i64::MAX));
     let deletions =
         audit_trail::deletions_in(trails, times).with_context(|| format!("cannot read {}", trails.display()))?;
-    for (account, (_, until)) in deletions {
-        note(&format!("warning: {}.", describe_deletion(&account, until)));
+    for (account, period) in deletions {
+        note(&format!("warning: {}.", describe_deletion(&account, period.to)));
     }
     if !trails.is_dir() {
         return Ok(());

@@ -2,7 +2,7 @@
 
 use crate::args::{self, Certificate, Cli, Command, SecretCommand};
 #[cfg(feature = "server")]
-use crate::{audit, dev, events, explain, operator, server, status};
+use crate::{audit, dev, events, explain, operator, server, status, zone};
 use anyhow::Context as _;
 use clap::FromArgMatches as _;
 use clap::error::ErrorKind;
@@ -68,6 +68,8 @@ pub fn main(commit: Option<&'static str>) -> ExitCode {
         #[cfg(feature = "server")]
         Command::Dev(arguments) => dev::run(arguments),
         #[cfg(feature = "server")]
+        Command::Zone(arguments) => run(zone::run(arguments)),
+        #[cfg(feature = "server")]
         Command::Server(arguments) => server::run(&arguments),
         #[cfg(feature = "server")]
         Command::Status(arguments) => status::run(&arguments),
@@ -87,6 +89,8 @@ pub fn main(commit: Option<&'static str>) -> ExitCode {
         Command::Sessions(arguments) => run_with_code(sign_in::sessions(arguments)),
         Command::Access(command) => run_with_code(cli::access::run(*command)),
         Command::Token(arguments) => token::bearer(&arguments),
+        Command::Check(arguments) => cli::check::run(&arguments),
+        Command::Bench(arguments) => cli::bench::run(&arguments),
         #[cfg(feature = "server")]
         Command::Explain(arguments) => explain::run(&arguments),
         #[cfg(feature = "server")]

@@ -29,5 +29,7 @@ mod setup;
 mod status;
 #[cfg(feature = "server")]
 mod systemd;
+#[cfg(feature = "server")]
+mod zone;
 
 pub use dispatch::main;

@@ -190,6 +190,7 @@ async fn run_on_node(socket: &Path, task: &Task) -> Result<Reply> {
             from,
             from_region,
             seal_key,
+            seal_config,
             ignore_guards,
         } => {
             let secret = secret.clone().map(Resource::Secret);
@@ -209,14 +210,15 @@ async fn run_on_node(socket: &Path, task: &Task) -> Result<Reply> {
                         file: String::new(),
                         region: from_region.clone().unwrap_or_default(),
                         seal_key: lost_writes::absolute(seal_key.as_deref())?,
+                        seal_config: lost_writes::absolute(seal_config.as_deref())?,
                         ignore_guards: *ignore_guards,
                     };
                     backup::restore(&mut node, request, from.as_deref()).await
                 }
             }
         }
-        Task::LostWrites { from, seal_key, task } => {
-            lost_writes::run(node, from.as_deref(), seal_key.as_deref(), task.as_ref()).await
+        Task::LostWrites { from, seal_key, seal_config, task } => {
+            lost_writes::run(node, from.as_deref(), seal_key.as_deref(), seal_config.as_deref(), task.as_ref()).await
         }
         Task::ConnectCopy { yes } => backup::connect_copy(&mut node, *yes).await,
         Task::AcceptAuditLoss { yes } => audit_loss::accept(&mut node, *yes).await,

@@ -15,7 +15,7 @@ Every command of the program, as `--help` describes it. Results go to standard o
 | 0 | success |
 | 1 | failure, or `audit verify` has found a fault |
 | 2 | wrong arguments |
-| 3 | a check has found something. `status`: a node is down, or not ready with `--ready`. `apply --check` and `import --dry-run`: there are differences. `operator` commands: see their descriptions |
+| 3 | a check has found something. `status`: a node is down, or not ready with `--ready`. `apply --check` and `import --dry-run`: there are differences. `check`: a violation. `bench`: no rate has held. `operator` commands: see their descriptions |
 
 `exec` and `dev` exit with the code of their command.
 ";

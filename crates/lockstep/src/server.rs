@@ -1,6 +1,6 @@
 //! `lockstep server`: runs one node until a signal stops it.
 
-use crate::{args, installation, setup, systemd};
+use crate::{args, dev, installation, setup, systemd};
 use anyhow::{Context as _, Result, bail};
 use cli::output;
 use std::process::ExitCode;
@@ -28,6 +28,10 @@ pub fn run(arguments: &args::Server) -> Result<ExitCode> {
         node::check(&config)?.iter().for_each(|warning| output::complain(warning));
         output::say(toml::to_string(&config)?.trim_end());
         return Ok(ExitCode::SUCCESS);
+    }
+    // A zone finds its relay without an option, so that one that is started by hand uses it too.
+    if config.seal == node::SealConfig::Dev {
+        node::relay::use_if_listening(dev::relay::socket_beside(&arguments.config));
     }
     serve(config, arguments, async { Ok(()) })
 }

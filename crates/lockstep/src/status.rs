@@ -1,11 +1,13 @@
 //! `lockstep status`: shows the status of nodes. A single node reports its whole cluster.
 
 mod audit;
+pub mod disk_encryption;
 mod mistakes;
 mod peers;
 mod replicas;
 mod spare;
 mod table;
+mod table_comparison;
 
 use crate::args;
 use crate::dev::{Layout, registry};
@@ -22,6 +24,7 @@ use std::path::{Path, PathBuf};
 use std::process::ExitCode;
 use std::time::Duration;
 pub use table::{as_table, summary};
+use table_comparison::TableComparison;
 
 /// The default data directory of a server.
 pub const DEFAULT_DATA: &str = "/var/lib/lockstep";
@@ -61,12 +64,16 @@ pub struct NodeStatus {
     pub applied: Option<u64>,
     pub lag: Option<u64>,
     pub chain: Option<String>,
+    /// The last comparison of its tables with those of its peers.
+    pub table_comparison: TableComparison,
     pub keyring_held: Option<u64>,
     pub keyring_needed: Option<u64>,
     /// Records that are still sealed under an older epoch of the keyring.
     pub records_to_reseal: Option<u64>,
     /// Deleted keys whose material can still be opened from a node's disk.
     pub keys_to_shred: Option<u64>,
+    /// When the oldest value was deleted that is not shredded yet, in milliseconds since the Unix epoch.
+    pub values_to_shred_since_ms: Option<u64>,
     /// The accounts that are being closed, and still have data.
     pub closing_accounts: Vec<String>,
     /// True in a copy that calls no other system.
@@ -91,8 +98,12 @@ pub struct NodeStatus {
     pub version: Option<String>,
     /// The commit that its program was built from, if it knows it.
     pub commit: Option<String>,
-    /// True if its disk is full. The node is then read-only.
+    /// True if its disk is full. The node then accepts no new data.
     pub disk_full: bool,
+    /// True if its database is encrypted. Versions up to 0.3.0 do not report it.
+    pub disk_encrypted: Option<bool>,
+    /// Why it has not finished encrypting its database, or replacing its disk key.
+    pub rekey_pending: Option<String>,
     /// True if it knows that it was removed from its cluster.
     pub removed: bool,
     /// True if it knows that a restore, a recovery or a promotion has replaced its cluster.
@@ -185,7 +196,8 @@ pub fn run(arguments: &args::Status) -> Result<ExitCode> {
         Output::Table => {
             say(&as_table(&nodes));
             // The lines contain strings from other nodes, whose control characters could erase a line on the terminal.
-            for line in table::versions(&nodes).into_iter().chain(audit::lines(&nodes)).chain(summary(&nodes)) {
+            let details = audit::lines(&nodes).into_iter().chain(disk_encryption::lines(&nodes));
+            for line in table::versions(&nodes).into_iter().chain(details).chain(summary(&nodes)) {
                 say(&line.replace(char::is_control, " "));
             }
         }
@@ -284,6 +296,8 @@ fn describe(response: StatusResponse) -> NodeStatus {
         version: Some(response.version),
         commit: Some(response.commit).filter(|commit| !commit.is_empty()),
         disk_full: response.disk_full,
+        disk_encrypted: response.disk_encryption.as_ref().map(|disk| disk.is_encrypted),
+        rekey_pending: response.disk_encryption.and_then(|disk| disk.pending),
         removed: response.removed,
         superseded: response.superseded,
         shared_options: response.shared_options.into_iter().collect(),
@@ -328,11 +342,13 @@ fn with_membership(status: NodeStatus, membership: Membership) -> NodeStatus {
         leader: Some(membership.leader_id).filter(|leader| *leader != 0),
         applied: Some(membership.applied),
         lag: Some(membership.lag),
+        table_comparison: membership.table_comparison.map(TableComparison::from).unwrap_or_default(),
         chain: Some(membership.chain),
         keyring_held: Some(membership.keyring_held),
         keyring_needed: Some(membership.keyring_needed),
         records_to_reseal: Some(membership.records_to_reseal),
         keys_to_shred: Some(membership.keys_to_shred),
+        values_to_shred_since_ms: membership.values_to_shred_since,
         closing_accounts: membership.closing_accounts,
         isolated: Some(membership.is_isolated),
         last_backup: membership.last_backup.map(|backup| LastBackup {
@@ -370,7 +386,7 @@ fn dev_cluster_nodes(data: &Path) -> Result<Vec<Named>> {
 
 /// Returns the development cluster that the shell's AWS clients use, so that all commands of a shell reach the same one. If there is
 /// none, returns the newest one.
-fn default_dev_cluster(server: &Path) -> Option<PathBuf> {
+pub fn default_dev_cluster(server: &Path) -> Option<PathBuf> {
     choose_dev_cluster(registry::read(), server, std::env::var("AWS_ENDPOINT_URL").ok().as_deref())
 }
 

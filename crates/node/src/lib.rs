@@ -22,6 +22,7 @@ pub use base::config::{
 };
 pub use base::error::NodeError;
 pub use base::messages::v1;
+pub use gateway::is_local_request;
 pub use process::admin;
 pub use process::config_check::check;
 pub use process::hardening::{die_with_parent, harden};
@@ -32,6 +33,7 @@ pub use rotators::DatabaseRotator;
 pub use state::disk::directory::DataDirectory;
 pub use state::keys::seal::make_seal_key;
 pub use state::peers::join_token::JoinToken;
+pub use state::peers::relay;
 pub use state::soft_policies::SoftDenial;
 pub use state_machine::feature_level::newest as newest_feature_level;
 pub use tasks::security::audit_upkeep::fetch::fetch_audit_trails;

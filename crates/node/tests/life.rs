@@ -360,7 +360,15 @@ async fn a_wiped_or_foreign_database_does_not_come_back() {
 
     // Without quarantine.json, the node checks again and finds the other cluster's database.
     std::fs::remove_file(&finding).expect("removed");
-    assert_quarantined(&one, "belongs to another node").await;
+    assert_quarantined(&one, "encrypted with another disk key").await;
+
+    // After a failed rebuild and the loss of its identity, it is not an empty node, whose database a join would remove.
+    let identity = one.data_dir.join("identity.json");
+    let identity_aside = temp.path().join("identity.json");
+    std::fs::rename(&identity, &identity_aside).expect("moved");
+    std::fs::write(one.data_dir.join("joining.key"), "").expect("written");
+    assert_quarantined(&one, "operator replace").await;
+    std::fs::rename(&identity_aside, &identity).expect("moved back");
 
     // With its own database back, it starts.
     std::fs::remove_dir_all(one.data_dir.join("db")).expect("removed");

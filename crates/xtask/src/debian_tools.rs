@@ -55,6 +55,7 @@ pub const BENCHMARK: &[Tool] = &[
     Tool { name: "vgdb", package: "valgrind", probe: "--help" },
     Tool { name: "h2load", package: "nghttp2-client", probe: "--version" },
     Tool { name: "etcd", package: "etcd-server", probe: "--version" },
+    Tool { name: "haproxy", package: "haproxy", probe: "-v" },
     Tool { name: "time", package: "time", probe: "--version" },
 ];
 

@@ -73,6 +73,9 @@ pub fn bench(arguments: &[String]) -> Result<()> {
         Build::Campaign.compile(&["lockstep-faulty"])?;
     }
 
+    // The benchmark finds this baseline in its own directory.
+    build("floor")?;
+
     let report = checkout().join("docs/benchmarks.md");
     let mut bench = Command::new(build("bench")?);
     bench.env("LOCKSTEP_TEST_PROGRAM", measured);

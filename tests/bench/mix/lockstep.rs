@@ -1,6 +1,6 @@
 //! The mix as AWS JSON. A tenant is an account, and calls with the session of a role.
 
-use super::{HEADLINE, Operation, Size, Step, plaintext, steps, value};
+use super::{HEADLINE, NODES};
 use crate::connection::{Call, trusting};
 use crate::generator::Load;
 use crate::h2load::Request;
@@ -8,7 +8,8 @@ use crate::signed::{access_key, assume_role};
 use anyhow::{Context as _, Result};
 use client::{Client, Credentials};
 use futures::{StreamExt as _, TryStreamExt as _};
-use serde_json::{Value, json};
+use load_generator::mix::{JsonRequest, Resources, Size, Step, plaintext, steps};
+use serde_json::json;
 use tests::{Cluster, Options};
 
 const CREATED_AT_ONCE: usize = 16;
@@ -24,8 +25,7 @@ pub(crate) struct LockstepMix {
 
 struct Tenant {
     session: Credentials,
-    key_arn: Value,
-    ciphertext: Value,
+    resources: Resources,
 }
 
 impl LockstepMix {
@@ -49,38 +49,15 @@ impl LockstepMix {
 
     /// Returns the load. Its signatures are valid for five minutes.
     pub(crate) fn load(&self) -> Result<Load> {
-        let calls = steps(self.size).into_iter().map(|step| self.call(step)).collect::<Result<_>>()?;
+        let calls = steps(self.size, NODES).into_iter().map(|step| self.call(step)).collect::<Result<_>>()?;
         Ok(Load::new(calls).over_tls(trusting(&self.certificates)?))
     }
 
-    fn call(&self, Step { operation, node, tenant, name }: Step) -> Result<Call> {
-        let Tenant { session, key_arn, ciphertext } = &self.tenants[tenant];
-        let signed = |service: &str, target: &str, body: Value| {
-            let request = Request::json(&self.cluster.zones()[node].endpoint, &body);
-            request.signed_by(session, &self.cluster, service, Some(target)).into_call()
-        };
-
-        Ok(match operation {
-            Operation::ReadSecret => {
-                let body = json!({"SecretId": format!("app/{name}")});
-                signed("secretsmanager", "secretsmanager.GetSecretValue", body)?.expecting(&value(tenant, name))
-            }
-            Operation::ReadParameter => {
-                let body = json!({"Name": format!("/app/{name}"), "WithDecryption": true});
-                signed("ssm", "AmazonSSM.GetParameter", body)?.expecting(&value(tenant, name))
-            }
-            Operation::WriteParameter => {
-                signed("ssm", "AmazonSSM.PutParameter", parameter(tenant, name))?.expecting("Version")
-            }
-            Operation::Encrypt => {
-                let body = json!({"KeyId": key_arn, "Plaintext": plaintext(tenant)});
-                signed("kms", "TrentService.Encrypt", body)?.expecting("CiphertextBlob")
-            }
-            Operation::Decrypt => {
-                let body = json!({"CiphertextBlob": ciphertext});
-                signed("kms", "TrentService.Decrypt", body)?.expecting(&plaintext(tenant))
-            }
-        })
+    fn call(&self, step: Step) -> Result<Call> {
+        let Tenant { session, resources } = &self.tenants[step.tenant];
+        let JsonRequest { service, target, body, expected } = resources.request(step);
+        let request = Request::json(&self.cluster.zones()[step.node].endpoint, &body);
+        Ok(request.signed_by(session, &self.cluster, service, Some(target)).into_call()?.expecting(&expected))
     }
 
     async fn create_tenant(&self, tenant: usize) -> Result<Tenant> {
@@ -94,24 +71,30 @@ impl LockstepMix {
             .access_key(access_key(&user)?)
             .build()?;
 
+        let key = admin.call("kms", "CreateKey", &json!({})).await?;
+        let key_arn = key["KeyMetadata"]["Arn"].as_str().context("a key's ARN")?;
+        let encrypted =
+            admin.call("kms", "Encrypt", &json!({"KeyId": key_arn, "Plaintext": plaintext(tenant)})).await?;
+        let resources = Resources {
+            tenant,
+            secret_prefix: "app".to_owned(),
+            parameter_path: "/app".to_owned(),
+            storage_key: None,
+            key_arn: key_arn.to_owned(),
+            ciphertext: encrypted["CiphertextBlob"].as_str().context("a ciphertext")?.to_owned(),
+        };
         for name in 0..self.size.names {
-            let token = format!("{name:032}");
-            let secret = json!({"Name": format!("app/{name}"), "SecretString": value(tenant, name), "ClientRequestToken": token});
-            admin.call("secretsmanager", "CreateSecret", &secret).await?;
-            admin.call("ssm", "PutParameter", &parameter(tenant, name)).await?;
+            admin.call("secretsmanager", "CreateSecret", &resources.create_secret(name)).await?;
+            admin.call("ssm", "PutParameter", &resources.put_parameter(name)).await?;
         }
 
-        let key_arn = admin.call("kms", "CreateKey", &json!({})).await?["KeyMetadata"]["Arn"].take();
-        let encryption = json!({"KeyId": key_arn, "Plaintext": plaintext(tenant)});
-        let ciphertext = admin.call("kms", "Encrypt", &encryption).await?["CiphertextBlob"].take();
-
-        let role_arn = create_role(&admin, account, &key_arn).await?;
-        Ok(Tenant { session: assume_role(&admin, &role_arn).await?, key_arn, ciphertext })
+        let role_arn = create_role(&admin, account, key_arn).await?;
+        Ok(Tenant { session: assume_role(&admin, &role_arn).await?, resources })
     }
 }
 
 /// Creates a role that may make only the calls of the mix. Returns its ARN.
-async fn create_role(admin: &Client, account: &str, key_arn: &Value) -> Result<String> {
+async fn create_role(admin: &Client, account: &str, key_arn: &str) -> Result<String> {
     let policy = |statements| json!({"Version": "2012-10-17", "Statement": statements}).to_string();
     let trust = policy(json!({"Effect": "Allow", "Principal": {"AWS": account}, "Action": "sts:AssumeRole"}));
     admin.call("iam", "CreateRole", &json!({"RoleName": "app", "AssumeRolePolicyDocument": trust})).await?;
@@ -124,8 +107,4 @@ async fn create_role(admin: &Client, account: &str, key_arn: &Value) -> Result<S
     let request = json!({"RoleName": "app", "PolicyName": "app", "PolicyDocument": permissions});
     admin.call("iam", "PutRolePolicy", &request).await?;
     Ok(format!("arn:aws:iam::{account}:role/app"))
-}
-
-fn parameter(tenant: usize, name: usize) -> Value {
-    json!({"Name": format!("/app/{name}"), "Value": value(tenant, name), "Type": "SecureString", "Overwrite": true})
 }

@@ -1,10 +1,11 @@
 //! The mix for OpenBao. A tenant is a token whose policy allows one transit key and one path of the KV engine.
 
-use super::{HEADLINE, NAMES, NODES, Operation, Step, TENANTS, plaintext, steps, value};
+use super::{HEADLINE, NODES, TENANTS};
 use crate::connection::Call;
 use crate::generator::Load;
 use crate::openbao::{OpenBao, START_TIMEOUT, get, post};
 use anyhow::Result;
+use load_generator::mix::{NAMES, Operation, Step, plaintext, steps, value};
 use serde_json::json;
 use tests::until_async;
 
@@ -35,7 +36,7 @@ impl OpenBaoMix {
     }
 
     pub(crate) fn load(&self) -> Result<Load> {
-        self.load_of(steps(HEADLINE))
+        self.load_of(steps(HEADLINE, NODES))
     }
 
     fn load_of(&self, steps: Vec<Step>) -> Result<Load> {

@@ -3,17 +3,21 @@
 use anyhow::{Result, ensure};
 use memchr::memmem;
 use tests::chaos::leak::{forms, read_each};
+use tests::thief::DiskKeys;
 use tests::{Cluster, metrics};
 
 /// A secret to search for: its name in failure messages, and its bytes.
 pub(super) type Secret = (&'static str, Vec<u8>);
 
 /// Returns the files and metrics that contain a secret: plain, in hexadecimal, in base64 at each offset, or as Debug
-/// prints it. LZ4 compresses the tables, but the first occurrence of a value in a block stays readable, so the search
-/// finds it. Each result is the name of a secret and the name of the place.
+/// prints it. The search has the disk keys, which must not suffice for a secret.
+/// Each result is the name of a secret and the name of the place.
 pub(super) async fn search(cluster: &Cluster, secrets: &[Secret]) -> Result<Vec<(&'static str, String)>> {
     let mut places: Vec<(String, Vec<u8>)> = Vec::new();
-    read_each(cluster.directory(), |path, content| places.push((path.display().to_string(), content)))?;
+    let keys = DiskKeys::of_cluster(cluster)?;
+    read_each(cluster.directory(), |path, bytes| {
+        places.push((path.display().to_string(), keys.contents(path, bytes)))
+    })?;
     for zone in cluster.zones() {
         places.push((format!("metrics of {}", zone.name), metrics(&zone.metrics).await?.into_bytes()));
     }

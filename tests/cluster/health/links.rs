@@ -3,6 +3,7 @@
 use super::deleted_files::check_clean_up;
 use crate::upgrade::released_program;
 use anyhow::{Context as _, Result, ensure};
+use futures::future::try_join_all;
 use serde_json::json;
 use std::io::{Read as _, Write as _};
 use std::net::{Ipv4Addr, TcpStream};
@@ -10,6 +11,7 @@ use std::process::Command;
 use std::time::Duration;
 use tests::chaos::proxy::Proxy;
 use tests::{Cluster, NodeOptions, Options, free_ports, metrics, program, series, until, until_async};
+use tokio::time::timeout;
 
 const TIMEOUT: Duration = Duration::from_secs(120);
 const LEADER: usize = 0;
@@ -32,6 +34,45 @@ async fn a_follower_that_cannot_call_the_leader_is_not_ready() -> Result<()> {
 
     pair.proxies[LEADER].cut(Vec::new());
     pair.wait_readyz("200", "ready")
+}
+
+#[tokio::test(flavor = "multi_thread")]
+async fn a_stream_gets_the_changes_that_reach_its_node_in_a_snapshot() -> Result<()> {
+    const INSTALLED: &str = "lockstep_raft_snapshots_installed_total";
+    const WRITERS: usize = 25;
+    let options = Options { nodes: 1, read_replicas: 1, snapshot_entries: SNAPSHOT_ENTRIES, ..Options::default() };
+    let pair = Pair::start(options)?;
+    let writer = &pair.cluster.client_at(LEADER);
+    let put = |number: usize| async move {
+        let parameter = json!({"Name": format!("/app/{number}"), "Value": "v", "Type": "String"});
+        writer.call("ssm", "PutParameter", &parameter).await
+    };
+    let mut stream = pair.cluster.client_at(SECOND).watch("/app", None);
+    stream.begin().await?;
+    let mut at_leader = writer.watch("/app", stream.position());
+
+    // The cut is short, so the stream stays open. On a very slow machine it resumes instead, with the same result.
+    pair.proxies[SECOND].cut(vec![Ipv4Addr::LOCALHOST.into()]);
+    pair.proxies[SECOND].break_all();
+    let behind = pair.cluster.status(LEADER)?.applied as f64;
+    let mut written = 0;
+    while pair.metric(LEADER, "lockstep_raft_purged_index").await? <= behind {
+        try_join_all((written..written + WRITERS).map(put)).await?;
+        written += WRITERS;
+        // The leader purges no entries that it is trying to send.
+        pair.proxies[SECOND].break_all();
+    }
+    pair.proxies[SECOND].cut(Vec::new());
+
+    let is_installed = || async { pair.metric(SECOND, INSTALLED).await.ok().filter(|count| *count > 0.0) };
+    until_async("the snapshot is installed", TIMEOUT, is_installed).await?;
+    put(written).await?;
+    for _ in 0..=written {
+        let expected = timeout(TIMEOUT, at_leader.next()).await??;
+        let change = timeout(TIMEOUT, stream.next()).await??;
+        ensure!(change == expected, "{change:?} instead of {expected:?}");
+    }
+    Ok(())
 }
 
 #[tokio::test(flavor = "multi_thread")]

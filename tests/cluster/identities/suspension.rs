@@ -1,13 +1,13 @@
 //! A suspension reaches other Regions as a revocation does, and survives the disasters of the home.
 
 use super::disasters::lines;
-use super::regions::{Regions, access, operator, root_key, wait_gauge};
-use super::{EU, TIMEOUT, US};
+use super::regions::{Regions, access, operator, other_region, root_key, wait_gauge};
+use super::{EU, TIMEOUT, US, client};
 use crate::all_nodes::{self, restart, upgrade};
 use crate::upgrade::released_program;
 use anyhow::{Result, ensure};
 use serde_json::json;
-use tests::{ACCOUNT, until};
+use tests::{ACCOUNT, until, until_async};
 
 const SUSPEND: [&str; 3] = ["account", "suspend", ACCOUNT];
 const RESUME: [&str; 3] = ["account", "resume", ACCOUNT];
@@ -40,6 +40,39 @@ async fn a_confirmed_suspension_holds_in_the_copy_and_revocations_continue() -> 
     assert_eq!(access(&regions.copy, [&regions.root, &ann]).await, ["allowed", "rejected"]);
     let replica = regions.at_copy().call("secretsmanager", "GetSecretValue", &json!({"SecretId": "s"})).await?;
     assert_eq!(replica["SecretString"], "new");
+    Ok(())
+}
+
+#[tokio::test(flavor = "multi_thread")]
+async fn a_replica_waits_without_retries_while_the_owner_of_its_key_is_suspended() -> Result<()> {
+    const OWNER: &str = "444455556666";
+    let regions = Regions::start(None).await?;
+    let owner = regions.home.credential_of(OWNER)?;
+    regions.wait_for(&owner, "allowed").await?;
+    let statement =
+        json!({"Effect": "Allow", "Principal": {"AWS": [OWNER, ACCOUNT]}, "Action": "kms:*", "Resource": "*"});
+    let policy = json!({"Version": "2012-10-17", "Statement": [statement]}).to_string();
+    let key = client(&regions.copy, &owner).call("kms", "CreateKey", &json!({"Policy": policy})).await?;
+
+    let id = json!({"SecretId": "s"});
+    let has_status = async |expected: &str| {
+        let secret = regions.at_home().call("secretsmanager", "DescribeSecret", &id).await.ok()?;
+        (secret["ReplicationStatus"][0]["Status"] == expected).then_some(())
+    };
+    let replica = json!({"Region": EU, "KmsKeyId": key["KeyMetadata"]["Arn"]});
+    let secret = json!({"Name": "s", "AddReplicaRegions": [replica]});
+    regions.at_home().call("secretsmanager", "CreateSecret", &secret).await?;
+    until_async("the replica", TIMEOUT, || has_status("InSync")).await?;
+
+    until("a confirmation", TIMEOUT, || operator(&regions.home, &["account", "suspend", OWNER], 0).ok())?;
+    let value = json!({"SecretId": "s", "SecretString": "new", "ClientRequestToken": "2".repeat(32)});
+    regions.at_home().call("secretsmanager", "PutSecretValue", &value).await?;
+    until("the change to be parked", TIMEOUT, || (other_region(&regions.home).ok()?["changes"] == 0).then_some(()))?;
+    ensure!(has_status("InProgress").await.is_some());
+
+    until("a confirmation", TIMEOUT, || operator(&regions.home, &["account", "resume", OWNER], 0).ok())?;
+    until_async("the new value", TIMEOUT, || has_status("InSync")).await?;
+    assert_eq!(regions.at_copy().call("secretsmanager", "GetSecretValue", &id).await?["SecretString"], "new");
     Ok(())
 }
 

@@ -1,9 +1,12 @@
 """The wheel's pytest plugin. Each test finds an empty, healthy cluster, whatever the previous one did."""
 
 import datetime
+import os
 
 import boto3
 import pytest
+from botocore.config import Config
+from botocore.exceptions import ClientError, EndpointConnectionError
 from lockstep_kms import Cluster
 
 
@@ -12,6 +15,30 @@ def fail_over(lockstep, fault):
     first = fault()
     assert ssm.get_parameter(Name="/taken")["Parameter"]["Value"] == "1"
     assert lockstep.leader().name != first.name
+
+
+def read_at(lockstep, zone):
+    once = Config(retries={"total_max_attempts": 1})
+    return lockstep.client("ssm", endpoint_url=lockstep.zones[zone], config=once).get_parameter(Name="/taken")
+
+
+def break_every_zone(lockstep):
+    assert os.environ["LOCKSTEP_ZONE_ENDPOINTS"].split(",") == list(lockstep.zones.values())
+    with pytest.raises(RuntimeError, match="nowhere"):
+        lockstep.kill("nowhere")
+
+    isolated = lockstep.partition("leader")
+    assert lockstep.leader().name != isolated
+    with pytest.raises(ClientError) as rejected:
+        read_at(lockstep, isolated)
+    assert rejected.value.response["ResponseMetadata"]["HTTPStatusCode"] == 503
+
+    second, third = (zone for zone in lockstep.zones if zone != isolated)
+    assert lockstep.delay(second, milliseconds=20, direction="out", peer=third) == second
+    assert lockstep.pause(second) == second
+    assert lockstep.kill(third) == third
+    with pytest.raises(EndpointConnectionError):
+        read_at(lockstep, third)
 
 
 def advance(lockstep):
@@ -26,6 +53,7 @@ def advance(lockstep):
 STEPS = {
     "kill": lambda lockstep: fail_over(lockstep, lockstep.kill_leader),
     "pause": lambda lockstep: fail_over(lockstep, lockstep.pause_leader),
+    "every zone": break_every_zone,
     "advance": advance,
     "last": lambda _: None,
 }

@@ -2,6 +2,7 @@
 //! snapshot must have the rows that were written.
 
 use crate::changes::changed;
+use crate::saved_files;
 use crypto::{GeneratedKeySeal, KeyringFile, Vault, sha256, stanzas};
 use std::io::Write as _;
 use std::sync::LazyLock;
@@ -18,19 +19,21 @@ static KEYRING: LazyLock<Keyring> = LazyLock::new(|| {
     let directory = tempfile::tempdir().expect("a folder");
     let file = keyring_file(directory.path().join("keyring"));
     let (seal, _) = GeneratedKeySeal::generate("fuzz");
-    Vault::locked().generate(&seal, &file).expect("a keyring");
+    let vault = Vault::locked();
+    vault.generate(&seal, &file).expect("a keyring");
     let bytes = std::fs::read(&file.path).expect("the file was written");
-    Keyring { directory, seal, bytes }
+    Keyring { directory, seal, bytes, vault }
 });
 
 struct Keyring {
     directory: TempDir,
     seal: GeneratedKeySeal,
     bytes: Vec<u8>,
+    vault: Vault,
 }
 
-/// The first byte selects what the rest is: changes of a keyring (`k`) or of a snapshot (`s`), a wrapped key (`w`), or
-/// the rows of a snapshot (`r`).
+/// The first byte selects what the rest is: changes of a keyring (`k`), a snapshot (`s`) or a saved file (`b`),
+/// a wrapped key (`w`), or the rows of a snapshot (`r`).
 pub(crate) fn run(input: &[u8]) {
     match input.split_first() {
         Some((b'k', changes)) => keyring(&changed(&KEYRING.bytes, changes)),
@@ -44,6 +47,7 @@ pub(crate) fn run(input: &[u8]) {
             let bytes = changed(&genuine, changes);
             assert_eq!(installed(&bytes).is_ok(), bytes == genuine, "a changed snapshot is installed");
         }
+        Some((b'b', changes)) => saved_files::check(&KEYRING.vault, changes),
         Some((b'r', payload)) => rows(payload),
         _ => {}
     }
@@ -51,7 +55,7 @@ pub(crate) fn run(input: &[u8]) {
 
 /// Checks that a keyring file decrypts if and only if it is unchanged.
 fn keyring(bytes: &[u8]) {
-    let Keyring { directory, seal, bytes: genuine } = &*KEYRING;
+    let Keyring { directory, seal, bytes: genuine, .. } = &*KEYRING;
     let mut copy = NamedTempFile::new_in(directory).expect("a file");
     copy.write_all(bytes).expect("there is space");
     let loaded = Vault::locked().load(seal, &keyring_file(copy.path().to_owned()));
@@ -130,6 +134,10 @@ pub(crate) fn seeds() -> Vec<Vec<u8>> {
         b"k".to_vec(),
         b"k\x00\x09\x01".to_vec(),
         b"k\x01\x00\x00".to_vec(),
+        b"b".to_vec(),
+        // Format 2 claims to be format 1, which has no proof.
+        b"b\x00\x07\x03".to_vec(),
+        b"b\x00\xaa\x01".to_vec(),
         b"s".to_vec(),
         b"s\x00\x0c\x80".to_vec(),
         b"r\x00\x00\x00\x01a\x00\x00\x00\x011\x00\x00\x00\x02aa\x00\x00\x00\x00".to_vec(),

@@ -11,6 +11,7 @@ mod messages;
 mod names;
 mod policies;
 mod query;
+mod saved_files;
 mod templates;
 mod tokens;
 mod wires;

@@ -7,6 +7,7 @@ import java.io.PrintStream;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Path;
 import java.util.ArrayList;
+import java.util.Iterator;
 import java.util.List;
 import java.util.Map;
 import lockstep.client.Client;
@@ -19,12 +20,16 @@ import lockstep.ssm.v1.Messages.GetParametersByPathRequest;
 import lockstep.ssm.v1.Messages.PutParameterRequest;
 import lockstep.ssm.v1.SsmServiceGrpc;
 import lockstep.ssm.v1.Types.ParameterType;
+import lockstep.ssm.watch.v1.Watch.WatchRequest;
+import lockstep.ssm.watch.v1.Watch.WatchResponse;
+import lockstep.ssm.watch.v1.WatchServiceGrpc;
 import lockstep.sts.v1.Messages.GetCallerIdentityRequest;
 import lockstep.sts.v1.StsServiceGrpc;
 
 /** The agent of the Java package. README.md has the protocol. */
 public final class Agent {
   private static Client client;
+  private static Iterator<WatchResponse> stream;
 
   public static void main(String[] arguments) throws IOException {
     var gson = new Gson();
@@ -51,6 +56,8 @@ public final class Agent {
       case "put" -> Map.of("version", put(command));
       case "parameters" -> Map.of("names", parameters(command));
       case "aliases" -> Map.of("names", aliases(command));
+      case "watch" -> watch(command);
+      case "changes" -> Map.of("names", changes());
       default -> throw new IllegalArgumentException("unknown op " + command.get("op"));
     };
   }
@@ -101,6 +108,20 @@ public final class Agent {
     var names = new ArrayList<String>();
     for (var page : Pages.of(KmsServiceGrpc.newBlockingStub(client)::listAliases, request.build())) {
       page.getAliasesList().forEach(alias -> names.add(alias.getAliasName()));
+    }
+    return names;
+  }
+
+  private static Map<String, ?> watch(JsonObject command) {
+    stream = WatchServiceGrpc.newBlockingStub(client).watch(WatchRequest.newBuilder().setPath(string(command, "path")).build());
+    stream.next();
+    return Map.of();
+  }
+
+  private static List<String> changes() {
+    var names = new ArrayList<String>();
+    while (names.isEmpty()) {
+      stream.next().getChangesList().forEach(change -> names.add(change.getName()));
     }
     return names;
   }

@@ -16,6 +16,7 @@ import (
 	kmsv1 "lockstep-kms-client/lockstep/kms/v1"
 	ssmv1 "lockstep-kms-client/lockstep/ssm/v1"
 	stsv1 "lockstep-kms-client/lockstep/sts/v1"
+	watchv1 "lockstep-kms-client/watch/v1"
 )
 
 type command struct {
@@ -31,6 +32,7 @@ type command struct {
 type reply map[string]any
 
 var client *lockstep.Client
+var stream watchv1.WatchService_WatchClient
 
 func main() {
 	for lines := bufio.NewScanner(os.Stdin); lines.Scan(); {
@@ -76,6 +78,10 @@ func run(ctx context.Context, line []byte) (reply, error) {
 		return parameters(ctx, c)
 	case "aliases":
 		return aliases(ctx, c)
+	case "watch":
+		return reply{}, watch(ctx, c)
+	case "changes":
+		return changes()
 	}
 	return nil, fmt.Errorf("unknown op %s", c.Op)
 }
@@ -130,4 +136,26 @@ func aliases(ctx context.Context, c command) (_ reply, failure error) {
 		return true
 	})
 	return reply{"names": names}, failure
+}
+
+func watch(ctx context.Context, c command) (err error) {
+	stream, err = watchv1.NewWatchServiceClient(client).Watch(ctx, &watchv1.WatchRequest{Path: &c.Path})
+	if err == nil {
+		_, err = stream.Recv()
+	}
+	return err
+}
+
+func changes() (reply, error) {
+	var names []string
+	for len(names) == 0 {
+		message, err := stream.Recv()
+		if err != nil {
+			return nil, err
+		}
+		for _, change := range message.GetChanges() {
+			names = append(names, change.GetName())
+		}
+	}
+	return reply{"names": names}, nil
 }

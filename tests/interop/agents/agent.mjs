@@ -6,8 +6,10 @@ import { KmsService } from "lockstep-kms-client/lockstep/kms/v1/service_pb.js";
 import { SsmService } from "lockstep-kms-client/lockstep/ssm/v1/service_pb.js";
 import { ParameterType } from "lockstep-kms-client/lockstep/ssm/v1/types_pb.js";
 import { StsService } from "lockstep-kms-client/lockstep/sts/v1/service_pb.js";
+import { WatchService } from "lockstep-kms-client/watch/v1/watch_pb.js";
 
 let client;
+let stream;
 
 const operations = {
   connect({ certificate_file: chainFile, key_file: keyFile }) {
@@ -46,6 +48,19 @@ const operations = {
       names.push(...page.aliases.map((alias) => alias.aliasName));
     }
     return { names };
+  },
+
+  async watch({ path }) {
+    stream = client.service(WatchService).watch({ path });
+    await stream.next();
+    return {};
+  },
+
+  async changes() {
+    for (;;) {
+      const { changes } = (await stream.next()).value;
+      if (changes.length > 0) return { names: changes.map((change) => change.name) };
+    }
   },
 };
 

@@ -36,6 +36,15 @@ class Agent:
         pages = self.client.kms.ListAliases.pages(key_id=key_id, limit=page_size)
         return {"names": [alias.alias_name for page in pages for alias in page.aliases]}
 
+    def watch(self, path):
+        self.stream = self.client.parameter_watch.Watch(path=path)
+        next(self.stream)
+        return {}
+
+    def changes(self):
+        changes = next(message.changes for message in self.stream if message.changes)
+        return {"names": [change.name for change in changes]}
+
 
 def main():
     agent = Agent()

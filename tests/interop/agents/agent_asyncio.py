@@ -37,6 +37,15 @@ class Agent:
         pages = self.client.kms.ListAliases.pages(key_id=key_id, limit=page_size)
         return {"names": [alias.alias_name async for page in pages for alias in page.aliases]}
 
+    async def watch(self, path):
+        self.stream = self.client.parameter_watch.Watch(path=path)
+        await anext(self.stream)
+        return {}
+
+    async def changes(self):
+        changes = await anext(message.changes async for message in self.stream if message.changes)
+        return {"names": [change.name for change in changes]}
+
 
 async def main():
     agent = Agent()

@@ -3,7 +3,7 @@
 //! A simulation runs on one thread, so a counter orders all events. If an operation completed before another one began, it has
 //! smaller numbers.
 
-use crate::registers::{Action, Operation};
+use consistency::checker::registers::{Action, Operation};
 use std::collections::BTreeMap;
 
 /// The history of a run.

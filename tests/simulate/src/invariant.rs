@@ -1,5 +1,6 @@
 //! The invariants that detect planted bugs. A run that fails in another way, such as by a timeout, shows no bug.
 
+use crate::streams::checker::Guarantee;
 use faults::Bug;
 
 /// An invariant that a planted bug must violate.
@@ -21,6 +22,8 @@ pub(crate) enum Invariant {
     Passwords,
     /// No read shows a part of an atomic write. Each takes effect once, and only if its condition holds.
     Atomic,
+    /// A guarantee of streams.
+    Stream(Guarantee),
 }
 
 impl Invariant {
@@ -43,6 +46,9 @@ impl Invariant {
             Bug::KeepAuthorization => Some(Self::Revoked),
             Bug::ForgetPrevious => Some(Self::Passwords),
             Bug::IgnoreChangedRows | Bug::CommitEarlierSteps | Bug::NewViewPerStep => Some(Self::Atomic),
+            Bug::SkipEventOnResume => Some(Self::Stream(Guarantee::Sequence)),
+            Bug::HeartbeatWithoutBarrier => Some(Self::Stream(Guarantee::Freshness)),
+            Bug::StreamKeepsPermission | Bug::StreamIgnoresTime => Some(Self::Stream(Guarantee::Revocation)),
             Bug::ReuseNonce
             | Bug::IgnoreContextInAad
             | Bug::LeakViaDebug

@@ -13,15 +13,17 @@ mod member;
 mod nemesis;
 mod network;
 mod panics;
-mod registers;
 mod remote_calls;
 mod run;
 mod services;
 mod shape;
 mod shared;
 mod stalls;
+#[path = "../../src/streams/mod.rs"]
+mod streams;
 mod switches;
 mod switchover;
+mod watchers;
 mod workload;
 
 use anyhow::{Context as _, bail, ensure};

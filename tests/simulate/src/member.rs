@@ -5,6 +5,7 @@ use crate::network::{PORT, SimulatedListener, SimulatedTransport};
 use crate::remote_calls;
 use crate::services::{Services, machine};
 use crate::shared::{Host, NodeStatus, Order, Reply, SharedState, lock};
+use crate::watchers;
 use crate::workload::Worker;
 use raft::{
     ClusterId, Config, Eviction, ExtraRoutes, Fatal, Member, Node, NodeSlot, Parts, Role, Status, serve_listener,
@@ -24,7 +25,7 @@ use turmoil::net::TcpListener;
 /// The id of every simulated cluster.
 pub(crate) const CLUSTER: ClusterId = ClusterId(*b"simulated lockst");
 /// Start of the simulation, in milliseconds since 1970.
-const BEGINNING_MILLIS: i64 = 1_700_000_000_000;
+const BEGINNING_MILLIS: u64 = 1_700_000_000_000;
 /// Maximum number of events that are read at the end. A run has some thousand.
 const EVENTS_MAX: usize = 100_000;
 /// Time for a learner to catch up.
@@ -35,11 +36,14 @@ pub(crate) struct SkewedClock(pub(crate) Arc<Host>);
 
 impl Clock for SkewedClock {
     fn now(&self) -> Timestamp {
-        let elapsed = turmoil::sim_elapsed().unwrap_or_default().as_millis();
-        let elapsed = i64::try_from(elapsed).expect("a run is short");
-        let now = BEGINNING_MILLIS + elapsed + self.0.skew_millis.load(Ordering::Relaxed);
-        Timestamp::from_millis(now.cast_unsigned())
+        let correct = correct_millis(turmoil::sim_elapsed().unwrap_or_default());
+        Timestamp::from_millis(correct.saturating_add_signed(self.0.skew_millis.load(Ordering::Relaxed)))
     }
+}
+
+/// Returns what a correct clock shows after this simulated time, in milliseconds since 1970.
+pub(crate) fn correct_millis(elapsed: Duration) -> u64 {
+    BEGINNING_MILLIS + u64::try_from(elapsed.as_millis()).expect("a run is short")
 }
 
 /// Returns the member at `host`.
@@ -112,6 +116,10 @@ pub(crate) async fn run_node(shared: Arc<SharedState>, host: Arc<Host>) -> turmo
         tokio::task::spawn_local(Worker::new(&shared, &host, &services, &clock, start_number, 95).race_for_folders());
     }
     tokio::task::spawn_local(Worker::new(&shared, &host, &services, &clock, start_number, 97).probe());
+    if shape.has_streams() {
+        let clients = watchers::run(Arc::clone(&shared), Arc::clone(&host), Arc::clone(&services), Arc::clone(&clock));
+        tokio::task::spawn_local(clients);
+    }
 
     let remote_calls =
         remote_calls::serve(Arc::clone(&shared), Arc::clone(&host), Arc::clone(&services), Arc::clone(&clock));

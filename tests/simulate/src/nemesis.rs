@@ -129,7 +129,7 @@ impl Nemesis {
         for host in cluster.hosts() {
             host.slow.store(false, Ordering::Relaxed);
             host.is_outdated.store(false, Ordering::Relaxed);
-            host.skew_millis.store(0, Ordering::Relaxed);
+            cluster.shared.skew_clock(host, 0);
             host.disk.cancel_planned_faults();
         }
     }
@@ -257,7 +257,7 @@ impl Nemesis {
             Kind::ClockJump => {
                 let millis = self.rng.random_range(2_500..20_000);
                 let skew = if self.rng.random_bool(0.5) { millis } else { -millis };
-                cluster.host(node).skew_millis.store(skew, Ordering::Relaxed);
+                cluster.shared.skew_clock(cluster.host(node), skew);
             }
         }
         true
@@ -476,7 +476,7 @@ impl Nemesis {
             }
             Kind::InboundBlocked => deposed::unblock_inbound(cluster, fault.leader.expect("it began at a leader")),
             Kind::CutOffWithReplica => deposed::reconnect(cluster, fault.leader.expect("it began at a leader"), node),
-            Kind::ClockJump => cluster.host(node).skew_millis.store(0, Ordering::Relaxed),
+            Kind::ClockJump => cluster.shared.skew_clock(cluster.host(node), 0),
         }
 
         if kind == Kind::CrashAll {

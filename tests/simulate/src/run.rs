@@ -4,10 +4,11 @@ use crate::cluster::Cluster;
 use crate::invariant::Invariant;
 use crate::member::member_at;
 use crate::nemesis::Nemesis;
-use crate::registers::invariant_linearizable;
 use crate::shape::Shape;
 use crate::shared::{Order, Reply, SharedState, WriteCounts, lock};
 use crate::switches::invariant_switch;
+use crate::watchers;
+use consistency::checker::registers::invariant_linearizable;
 use rand::rngs::StdRng;
 use rand::{Rng as _, SeedableRng as _};
 use serde_json::{Value, json};
@@ -136,6 +137,7 @@ fn simulate(seed: u64, replicas: Option<u64>, shown: bool) -> anyhow::Result<Rep
         shared.violation(reason);
     }
     check_histories(&shared);
+    watchers::check(&shared);
     Ok(report(seed, &cluster, &nemesis))
 }
 
@@ -178,6 +180,9 @@ fn run_phases(cluster: &mut Cluster<'_>, nemesis: &mut Nemesis) -> Result<(), St
     settle(cluster, "healing")?;
 
     shared.loading.store(false, Ordering::Relaxed);
+    if shared.shape.has_streams() {
+        watchers::finish(cluster)?;
+    }
     drain_operations(cluster)?;
     settle(cluster, "the end of the load")?;
     finalize(cluster)
@@ -235,7 +240,7 @@ fn wait_for_reply(cluster: &mut Cluster<'_>, response: &Reply, what: &str) -> Re
 }
 
 /// Runs the simulation for this time.
-fn run_for(cluster: &mut Cluster<'_>, time: Duration) -> Result<(), String> {
+pub(crate) fn run_for(cluster: &mut Cluster<'_>, time: Duration) -> Result<(), String> {
     let until = cluster.now() + time;
     while cluster.now() < until {
         cluster.step()?;

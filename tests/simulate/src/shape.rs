@@ -1,5 +1,7 @@
 //! The size of a simulated cluster, and of its load. Larger clusters get less load, so that seeds cost about the same.
 
+use crate::invariant::Invariant;
+use faults::Bug;
 use rand::Rng as _;
 use rand::rngs::StdRng;
 use std::ops::RangeInclusive;
@@ -39,6 +41,12 @@ impl Shape {
     /// True if the run is short, and the clients of the read replicas rarely write.
     pub(crate) fn is_large(self) -> bool {
         self.replicas > SMALL_REPLICAS_MAX
+    }
+
+    /// True if the nodes have clients of streams. They would only slow down the search for a planted bug of another invariant.
+    pub(crate) fn has_streams(self) -> bool {
+        let mut planted = Bug::ALL.iter().filter(|bug| faults::planted(**bug));
+        !self.is_large() && planted.all(|bug| matches!(Invariant::of(*bug), Some(Invariant::Stream(_))))
     }
 
     /// Returns the ids of the nodes that begin as read replicas.

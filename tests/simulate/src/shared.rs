@@ -6,7 +6,9 @@ use crate::keys::Keys;
 use crate::remote_calls::RemoteCall;
 use crate::shape::Shape;
 use crate::stalls::Stalls;
+use crate::streams::Workload;
 use crate::switchover::Plan;
+use crate::watchers;
 use crate::workload::Rotated;
 use raft::{Role, Status};
 use std::collections::{BTreeMap, BTreeSet, VecDeque};
@@ -165,6 +167,8 @@ pub(crate) struct SharedState {
     /// True while workers send calls.
     pub(crate) loading: AtomicBool,
     pub(crate) history: Mutex<History>,
+    /// The clients of streams, with a history of their own.
+    pub(crate) streams: Workload,
     pub(crate) resources: Mutex<Resources>,
     /// The end of the burst, in simulated milliseconds, and its kind.
     burst: Mutex<(u64, Burst)>,
@@ -260,6 +264,7 @@ impl SharedState {
             log_tail_kept,
             loading: AtomicBool::new(false),
             history: Mutex::default(),
+            streams: Workload::new(watchers::BEAT, u32::try_from(shape.voters + shape.replicas)?),
             resources: Mutex::default(),
             burst: Mutex::new((0, Burst::OneRegister)),
             busy: AtomicU64::new(0),
@@ -326,6 +331,12 @@ impl SharedState {
             );
             self.trace_event(&event);
         }
+    }
+
+    /// Sets the error of a node's clock.
+    pub(crate) fn skew_clock(&self, host: &Host, millis: i64) {
+        host.skew_millis.store(millis, Ordering::Relaxed);
+        self.streams.set_wrong_clock(host.id, millis != 0);
     }
 
     pub(crate) fn is_loading(&self) -> bool {

@@ -1,6 +1,6 @@
 //! Checks keys that one worker enables and disables while others use them. A disabled key must not work.
 
-use crate::registers::{Action, Operation};
+use consistency::checker::registers::{Action, Operation};
 
 /// State of an enabled key.
 pub(crate) const ON: u64 = 0;

@@ -129,3 +129,9 @@ fn stale_reads_of_a_deposed_leader_are_noticed() {
     check_noticed("confirm-any-vote", "0", 2);
     check_noticed("credit-late-ack", "0", 17);
 }
+
+/// The soak plants the other bugs of streams.
+#[test]
+fn a_stream_that_outlives_its_permission_is_noticed() {
+    check_noticed("stream-ignores-time", "0", 1);
+}

@@ -1,9 +1,9 @@
 //! Invariant I7: every response has a record in the audit trail of some node. An error's record has its code. A call
 //! that was sent twice may have two records.
 
-use super::history::{Outcome, Record, Reply};
 use crate::program;
 use anyhow::{Context as _, Result, ensure};
+use consistency::{Outcome, Record, Reply};
 use serde::Deserialize;
 use std::borrow::Cow;
 use std::collections::{BTreeMap, HashSet};
@@ -32,7 +32,9 @@ pub fn invariant_every_answer_is_in_a_trail(directories: &[&Path], history: &[Re
     let mut trails = Vec::new();
     for directory in directories {
         let printed = audit("print", directory)?;
-        let is_printed = printed.status.success() || lacks_other_trails(&printed);
+        let is_printed = printed.status.success()
+            || lacks_other_trails(&printed)
+            || lacks_only_final_blocks(&audit("verify", directory)?.stdout, directory)?;
         ensure!(is_printed, "audit print: {}", String::from_utf8_lossy(&printed.stderr));
         trails.push(String::from_utf8(printed.stdout).context("records are text")?);
     }
@@ -46,6 +48,9 @@ pub fn invariant_every_answer_is_in_a_trail(directories: &[&Path], history: &[Re
 pub fn invariant_trails_are_whole(directory: &Path) -> Result<Option<String>> {
     let verified = audit("verify", directory)?;
     if lacks_other_trails(&verified) && !has_own_finding(&verified, directory)? {
+        return Ok(None);
+    }
+    if lacks_only_final_blocks(&verified.stdout, directory)? {
         return Ok(None);
     }
 
@@ -84,6 +89,26 @@ fn has_own_finding(verified: &Output, directory: &Path) -> Result<bool> {
     let own = fs::read_to_string(directory.join("audit/own"))?;
     let text = String::from_utf8_lossy(&verified.stdout);
     Ok(text.contains(&format!("trail {own}:")) || text.contains(&format!("/{own}/")))
+}
+
+/// A node signs its final block as it stops. A keeper that is stopped next can hear of that block too late to fetch it, and has its
+/// records only in a journal. True if all findings of `lockstep audit verify` are of this kind.
+fn lacks_only_final_blocks(verified: &[u8], directory: &Path) -> Result<bool> {
+    // The lines of the overview are indented.
+    let text = String::from_utf8_lossy(verified);
+    let findings: Vec<&str> = text.lines().filter(|line| !line.is_empty() && !line.starts_with(' ')).collect();
+
+    for finding in &findings {
+        let subject = finding.strip_prefix("trail ").and_then(|rest| rest.strip_suffix(" is missing"));
+        let Some((trail, block)) = subject.and_then(|subject| subject.split_once(": block ")) else { return Ok(false) };
+        let is_own = trail == fs::read_to_string(directory.join("audit/own"))?;
+        let files = fs::read_dir(directory.join("audit").join(trail)).into_iter().flatten().flatten();
+        let last_file = files.map(|file| file.file_name()).max();
+        if is_own || last_file != Some(format!("{block:0>12}.journal").into()) {
+            return Ok(false);
+        }
+    }
+    Ok(!findings.is_empty())
 }
 
 fn missing(recorded: &Counts, history: &[Record]) -> Vec<String> {
@@ -135,6 +160,30 @@ mod tests {
             ended: Some(2),
             outcome: Some(Outcome::Answered(response)),
         }
+    }
+
+    #[test]
+    fn a_keeper_may_lack_only_the_final_block_of_a_peer() -> Result<()> {
+        let directory = crate::scratch();
+        let trails = directory.path().join("audit");
+        for trail in ["1-own", "2-peer"] {
+            fs::create_dir_all(trails.join(trail))?;
+            fs::write(trails.join(trail).join("000000000002.journal"), "")?;
+        }
+        fs::write(trails.join("own"), "1-own")?;
+
+        for (findings, is_tolerated) in [
+            ("trail 2-peer: block 2 is missing\n", true),
+            ("trail 2-peer: block 1 is missing\n", false),
+            ("trail 2-peer: block 3 is missing\n", false),
+            ("trail 1-own: block 2 is missing\n", false),
+            ("trail 2-peer: block 2 is missing\nanother finding\n", false),
+            ("", false),
+        ] {
+            let verified = format!(" trail  blocks\n{findings}");
+            assert_eq!(lacks_only_final_blocks(verified.as_bytes(), directory.path())?, is_tolerated, "{findings}");
+        }
+        Ok(())
     }
 
     #[test]

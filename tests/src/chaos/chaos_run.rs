@@ -2,13 +2,14 @@
 //!
 //! The scenario runs on its own thread and may block. The load has other threads, with low priority.
 
-use super::grpc_caller::GrpcCaller;
 use super::issuance::Issuance;
 use super::quota::Race;
 use super::report::Report;
+use super::watchers::Watchers;
 use super::{Call, History, Length, Load, LoadOptions, Outcome, Resource, Setup};
 use crate::{Cluster, until, until_more};
 use anyhow::{Context as _, Result, ensure};
+use consistency::workload::grpc_caller::GrpcCaller;
 use rand::Rng as _;
 use rand::rngs::StdRng;
 use rustix::process::Signal;
@@ -31,6 +32,7 @@ pub struct ChaosRun {
     /// Clients that compete for the quota of a second account.
     pub(super) race: Option<Race>,
     pub(super) issuance: Option<Issuance>,
+    pub(super) watchers: Watchers,
     /// Error codes that are not violations.
     pub(super) may_fail: Vec<&'static str>,
     length: Length,
@@ -53,6 +55,7 @@ impl ChaosRun {
     pub fn open(setup: Setup) -> Result<Self> {
         let cluster = Cluster::start_with(setup.options)?;
         let runtime = low_priority_runtime();
+        let watchers = Watchers::new(&cluster)?;
         let history = Arc::new(History::begin());
         let mut run = Self {
             cluster,
@@ -60,6 +63,7 @@ impl ChaosRun {
             load: None,
             race: None,
             issuance: None,
+            watchers,
             may_fail: setup.load.may_fail.clone(),
             length: setup.length,
             rng: setup.rng,
@@ -80,7 +84,7 @@ impl ChaosRun {
         self.load = Some(self.runtime.block_on(load)?);
         self.race = Some(Race::start(&self.cluster, seed, self.runtime)?);
         self.issuance = Some(Issuance::start(&self.cluster, self.runtime));
-        Ok(())
+        self.watchers.start(&self.cluster, self.runtime)
     }
 
     /// The cluster.
@@ -297,6 +301,7 @@ impl ChaosRun {
                 self.history.records().iter().filter_map(|record| serde_json::to_string(record).ok()).collect();
             // A history that cannot be saved must not hide the violations.
             let _ = std::fs::write(directory.join("history.jsonl"), lines.join("\n"));
+            let _ = std::fs::write(directory.join("streams.txt"), format!("{:#?}", self.watchers.workload.history()));
             report.directory = Some(directory.display().to_string());
         }
     }

@@ -1,9 +1,9 @@
 //! Invariant I13: the event log has no gap within an incarnation, and one event for each change of a parameter.
 
-use super::history::{Call, Outcome, Record, Reply, Resource};
-use super::names;
 use crate::program;
 use anyhow::{Context as _, Result, ensure};
+use consistency::workload::names;
+use consistency::{Call, Outcome, Record, Reply, Resource};
 use serde::Deserialize;
 use std::collections::BTreeMap;
 use std::path::Path;
@@ -116,9 +116,11 @@ fn possible_changes(history: &[Record]) -> BTreeMap<(String, Change), Bounds> {
 /// Returns the names of the parameters that a write changes if it succeeds.
 fn changed_parameters(record: &Record) -> Vec<String> {
     match (record.resource, &record.call) {
-        (Resource::Parameter(number), _) => vec![names::parameter(number)],
-        (Resource::Folder(number), Call::PutParameter { .. }) => names::folder_parameters(number)[1..].to_vec(),
-        (Resource::Folder(number), _) => names::folder_parameters(number).into(),
+        (Resource::Parameter(number), _) => vec![names::parameter(names::CHAOS_PREFIX, number)],
+        (Resource::Folder(number), Call::PutParameter { .. }) => {
+            names::folder_parameters(names::CHAOS_PREFIX, number)[1..].to_vec()
+        }
+        (Resource::Folder(number), _) => names::folder_parameters(names::CHAOS_PREFIX, number).into(),
         (Resource::Key(_) | Resource::Alias(_) | Resource::Secret(_), _) => Vec::new(),
     }
 }

@@ -2,14 +2,16 @@
 
 use super::audit::{are_trails_copied, invariant_every_answer_is_in_a_trail, invariant_trails_are_whole};
 use super::events::{invariant_each_change_has_an_event, read_events};
-use super::grpc_caller::GrpcCaller;
-use super::history::{Call, History, Outcome, Record, Reply, Resource};
-use super::invariants::{invariant_linearizable, invariant_no_ciphertext_twice, invariant_no_use_after_disable};
 use super::report::Report;
-use super::resource_pool::ResourcePool;
-use super::{ChaosRun, Invariant, leak};
+use super::{ChaosRun, Invariant, leak, watchers};
 use crate::{Cluster, NodeStatus, metrics, until};
 use anyhow::{Context as _, Result, bail};
+use consistency::checker::invariants::{
+    invariant_linearizable, invariant_no_ciphertext_twice, invariant_no_use_after_disable,
+};
+use consistency::workload::grpc_caller::GrpcCaller;
+use consistency::workload::resource_pool::{Ciphertext, ResourcePool};
+use consistency::{Call, History, Outcome, Record, Reply, Resource};
 use futures::{StreamExt as _, TryStreamExt as _};
 use rustix::process::Signal;
 use std::collections::BTreeSet;
@@ -41,9 +43,11 @@ impl ChaosRun {
     /// Ends the run and checks all invariants. They are numbered as in docs/reliability.md.
     pub fn settle(&mut self, report: &mut Report) -> Result<()> {
         self.restart_and_resume_all()?;
+        let healed_at = watchers::now_millis();
         self.wait_responses(RESPONSES_AFTER_RECOVERY).context("the cluster serves again")?;
         let load = self.load.take().context("the load runs until here")?;
         let pool = self.runtime.block_on(load.stop())?;
+        self.violations.extend(self.watchers.check(healed_at)?);
 
         let callers = self.callers();
         let history = Arc::clone(&self.history);
@@ -178,12 +182,13 @@ impl ChaosRun {
         }
 
         self.violations.extend(self.logged_panics()?);
-        let mut leaks = leak::search(self.cluster.directory(), &texts, marker)?;
+        let keys = crate::thief::DiskKeys::of_cluster(&self.cluster)?;
+        let mut leaks = leak::search(self.cluster.directory(), &keys, &texts, marker)?;
         // A scenario with faulty disks keeps the data in a directory of its own.
         for number in self.cluster.members() {
             let data = &self.cluster.zones()[number].data;
             if !data.starts_with(self.cluster.directory()) {
-                leaks.extend(leak::search(data, &[], marker)?);
+                leaks.extend(leak::search(data, &keys, &[], marker)?);
             }
         }
         self.violations.extend(leaks.into_iter().map(|place| format!("I6: a secret is in {place}")));
@@ -298,9 +303,9 @@ async fn decrypt_all(pool: &ResourcePool, history: &History, callers: &[(usize, 
         }
     }
 
-    let decrypt = |(number, text): (usize, super::resource_pool::Ciphertext)| async move {
+    let decrypt = |(number, text): (usize, Ciphertext)| async move {
         let (node, caller) = &callers[number % callers.len()];
-        match caller.decrypt(&text).await {
+        match caller.decrypt(pool, &text).await {
             Ok(Reply::Done) => None,
             Ok(other) => Some(format!("I4: a ciphertext under key {} at node {node}: {other:?}", text.key)),
             Err(status) => Some(format!("I4: a ciphertext under key {} at node {node}: {status:?}", text.key)),

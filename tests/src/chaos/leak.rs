@@ -1,5 +1,6 @@
 //! Invariant I6: no file and no metric contains the marker that is part of every secret value, in any encoding.
 
+use crate::thief::DiskKeys;
 use anyhow::{Context as _, Result, bail};
 use base64::Engine as _;
 use base64::engine::general_purpose::STANDARD;
@@ -12,18 +13,19 @@ use std::path::{Path, PathBuf};
 /// Maximum number of passes over a directory in which a running node deletes files.
 const PASSES_MAX: usize = 100;
 
-/// Returns the places that contain `marker`: files under `directory`, and the named strings.
+/// Returns the places that contain `marker`: files under `directory`, and the named strings. Secrets must be encrypted
+/// beneath the disk keys too, because nodes send each other entries and snapshots without those.
 ///
 /// # Errors
 /// If a file cannot be read, because it may contain the marker.
-pub fn search(directory: &Path, texts: &[(String, Vec<u8>)], marker: &str) -> Result<Vec<String>> {
+pub fn search(directory: &Path, keys: &DiskKeys, texts: &[(String, Vec<u8>)], marker: &str) -> Result<Vec<String>> {
     let forms = forms(marker.as_bytes());
     let finders: Vec<Finder<'_>> = forms.iter().map(Finder::new).collect();
     let contains_marker = |content: &[u8]| finders.iter().any(|finder| finder.find(content).is_some());
 
     let mut places = Vec::new();
     read_each(directory, |path, content| {
-        if contains_marker(&content) {
+        if contains_marker(&keys.contents(path, content)) {
             places.push(path.display().to_string());
         }
     })?;
@@ -151,7 +153,7 @@ mod tests {
         // Permissions do not stop root, but nobody can read a directory as a file.
         let outcome = read_disturbed(|path| fs::remove_file(path).and_then(|()| fs::create_dir(path)).expect("made"));
         assert!(outcome.expect_err("unreadable").to_string().starts_with("failed to read"));
-        assert!(search(&crate::scratch().path().join("missing"), &[], "marker").is_err());
+        assert!(search(&crate::scratch().path().join("missing"), &DiskKeys::default(), &[], "marker").is_err());
     }
 
     #[test]
@@ -174,7 +176,7 @@ mod tests {
             std::fs::write(temp.path().join(name).join("file"), content).expect("written");
         }
         let texts: Vec<_> = rows.iter().map(|(name, content)| ((*name).to_owned(), content.clone())).collect();
-        let found = search(temp.path(), &texts, marker).expect("searched");
+        let found = search(temp.path(), &DiskKeys::default(), &texts, marker).expect("searched");
         for (name, _) in &rows {
             let count = found.iter().filter(|place| place.contains(name)).count();
             assert_eq!(count, if *name == "none" { 0 } else { 2 }, "{name} in {found:?}");

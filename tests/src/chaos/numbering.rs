@@ -40,6 +40,12 @@ pub enum Invariant {
     Shredded = 20,
     /// A restore has every write that was acknowledged before the save.
     RestoreIsComplete = 21,
+    /// A stream has exactly the changes after its position, in commit order, at any node.
+    StreamSequence = 22,
+    /// `checked_at` is true, and a node that is cut off ends its streams.
+    StreamFreshness = 23,
+    /// No message of a stream follows a revocation.
+    StreamRevocation = 24,
 }
 
 impl Invariant {

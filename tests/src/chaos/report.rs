@@ -1,8 +1,8 @@
 //! The report of a run: one line of JSON, and a table over many runs.
 
-use super::history::{Outcome, Record};
-use super::invariants::worst_gap;
 use anyhow::Result;
+use consistency::checker::invariants::worst_gap;
+use consistency::{Outcome, Record};
 use serde::{Deserialize, Serialize};
 use std::collections::BTreeMap;
 use std::fmt::Write as _;

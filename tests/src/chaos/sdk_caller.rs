@@ -1,10 +1,13 @@
 //! Calls on parameters and folders, as an AWS SDK sends them. All attempts of a call have the same `amz-sdk-invocation-id`, and
 //! `amz-sdk-request` counts them. The returned versions show whether the cluster made a change only once.
 
-use super::history::{Call, Outcome, Reply, Resource};
-use super::resource_pool::ResourcePool;
-use super::{folder_calls, names};
 use crate::{Cluster, JsonClient, Refusal};
+use consistency::workload::resource_pool::{Kind, ResourcePool};
+use consistency::workload::worker::Caller;
+use consistency::workload::{folder_calls, names};
+use consistency::{Call, Outcome, Reply, Resource};
+use rand::Rng as _;
+use rand::rngs::StdRng;
 use serde_json::{Value, json};
 use std::time::{Duration, Instant};
 
@@ -22,6 +25,20 @@ pub struct SdkCaller {
     timeout: Duration,
 }
 
+impl Caller for SdkCaller {
+    const KINDS: &'static [Kind] = &[Kind::Parameter, Kind::Folder];
+
+    async fn send(&mut self, pool: &ResourcePool, resource: Resource, call: &Call, rng: &mut StdRng) -> Outcome {
+        let invocation = format!("{:032x}", rng.random::<u128>());
+        self.call(pool, resource, call, &invocation).await
+    }
+
+    /// An SDK leaves it to the next client.
+    async fn create(&mut self, _: &ResourcePool, _: Kind) -> Option<Resource> {
+        None
+    }
+}
+
 impl SdkCaller {
     /// Starts with node `first`.
     pub fn new(cluster: &Cluster, first: usize, timeout: Duration) -> Self {
@@ -30,7 +47,7 @@ impl SdkCaller {
     }
 
     /// Retries a call until there is a response or the timeout expires.
-    pub async fn call(&mut self, pool: &ResourcePool, resource: Resource, call: &Call, invocation: &str) -> Outcome {
+    async fn call(&mut self, pool: &ResourcePool, resource: Resource, call: &Call, invocation: &str) -> Outcome {
         let (service, operation, body) = match resource {
             Resource::Parameter(number) => {
                 let (operation, body) = request(pool, number, call);
@@ -40,7 +57,7 @@ impl SdkCaller {
             other => unreachable!("an SDK was given {other:?}"),
         };
         let read = |response: &Value| match resource {
-            Resource::Folder(number) => folder_calls::reply(number, call, response),
+            Resource::Folder(number) => folder_calls::reply(pool, number, call, response),
             _ => read(call, response),
         };
 
@@ -77,7 +94,7 @@ impl SdkCaller {
 }
 
 fn request(pool: &ResourcePool, number: u32, call: &Call) -> (&'static str, Value) {
-    let name = names::parameter(number);
+    let name = names::parameter(pool.prefix(), number);
     match call {
         Call::PutParameter { value, overwrite } => {
             let kind = if names::is_secure(number) { "SecureString" } else { "String" };

@@ -3,14 +3,20 @@
 
 mod access;
 mod api;
+mod bench;
 mod bulk;
+mod check;
 mod key;
+mod sandboxed;
 mod sign_in;
 mod values;
 
 pub use access::*;
 pub use api::*;
+pub use bench::*;
 pub use bulk::*;
+pub use check::*;
 pub use key::*;
+pub use sandboxed::*;
 pub use sign_in::*;
 pub use values::*;

@@ -4,11 +4,12 @@
 
 use super::files::{Bundle, Files};
 use crate::args::FollowCertificate;
+use crate::follow::{is_throttled, jittered};
 use crate::output::{complain, note};
 use anyhow::{Context as _, Result, bail, ensure};
 use base64::Engine as _;
 use base64::prelude::BASE64_STANDARD;
-use client::{CallError, Client, Follow};
+use client::{CallError, Client, FailureKind, Follow};
 use crypto::Secret;
 use serde_json::{Value, json};
 use std::process::ExitCode;
@@ -95,7 +96,7 @@ impl Follower<'_> {
             let attempt = async {
                 // After a failed update, retry it without waiting for another version.
                 if is_current {
-                    versions.next().await.map_err(to_call_error)?;
+                    wait_for_version(versions).await?;
                     is_current = false;
                 }
                 self.update().await
@@ -109,9 +110,7 @@ impl Follower<'_> {
                 Err(cause) if !has_succeeded_once && is_permanent(&cause) => return Err(cause),
                 Err(cause) => {
                     complain(&format!("{cause:#}; trying again in {} s", pause.as_secs()));
-                    // Jitter: wait 50 to 100% of the pause, so that machines that failed together do not retry together.
-                    let [random] = crypto::random_bytes();
-                    tokio::time::sleep(pause / 2 + pause * u32::from(random) / 512).await;
+                    tokio::time::sleep(jittered(pause)).await;
                     pause = (pause * 2).min(PAUSE_MAX);
                 }
             }
@@ -163,6 +162,17 @@ impl Follower<'_> {
     }
 }
 
+/// Waits through outages and throttling. The stream has short pauses of its own, so it is back before its lease ends.
+async fn wait_for_version(versions: &mut Follow) -> Result<(), CallError> {
+    while let Err(status) = versions.next().await {
+        if FailureKind::of(&status) == FailureKind::Rejected {
+            return Err(to_call_error(status));
+        }
+        complain(&format!("{}; trying again", status.message()));
+    }
+    Ok(())
+}
+
 #[cfg(target_os = "linux")]
 fn hostname() -> String {
     std::fs::read_to_string("/proc/sys/kernel/hostname").unwrap_or_default()
@@ -200,7 +210,7 @@ fn to_call_error(status: Status) -> CallError {
 /// Whether a retry would fail too: the caller or the certificate is rejected, or the directory is unusable.
 fn is_permanent(cause: &anyhow::Error) -> bool {
     let is_rejected = cause.downcast_ref::<CallError>().is_some_and(|cause| matches!(cause, CallError::Refused { .. }));
-    is_rejected || cause.downcast_ref::<std::io::Error>().is_some()
+    (is_rejected && !is_throttled(cause)) || cause.downcast_ref::<std::io::Error>().is_some()
 }
 
 #[cfg(test)]
@@ -216,6 +226,7 @@ mod tests {
             (status(Code::Unavailable), false),
             (status(Code::FailedPrecondition), false), // not issued yet
             (CallError::Refused { code: "AccessDeniedException".to_owned(), message: String::new() }.into(), true),
+            (CallError::Refused { code: "ThrottlingException".to_owned(), message: String::new() }.into(), false),
             (CallError::NoAnswer("none".to_owned()).into(), false),
         ] {
             assert_eq!(is_permanent(&cause), expected, "{cause:#}");

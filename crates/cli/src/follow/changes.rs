@@ -1,11 +1,13 @@
 //! Watches parameters and secrets, and signals when to read them again.
 
+use super::jittered;
 use crate::output;
 use anyhow::{Result, anyhow};
-use client::{Client, SecretWatch, Watch};
+use client::{Client, FailureKind, SecretWatch, Watch};
 use std::sync::Arc;
 use std::time::Duration;
 use tokio::sync::Notify;
+use tokio::time::{sleep, timeout};
 use tonic::{Code, Status};
 
 /// Values are read at least this often, because Watch misses changes of labels and of other accounts' parameters.
@@ -14,11 +16,15 @@ const READ_INTERVAL: Duration = Duration::from_secs(300);
 /// How often values are read if the caller may not watch them. Each read leaves an audit record.
 const POLL_INTERVAL: Duration = Duration::from_secs(10);
 
-/// The pause after a failed read or stream.
-const RETRY_PAUSE: Duration = Duration::from_secs(2);
+/// The longest pause after a failed read or a rejected stream.
+const RETRY_PAUSE: Duration = Duration::from_secs(3);
 
-/// The wait after a change, so that changes that are made together cause only one restart.
-const SETTLE_TIME: Duration = Duration::from_millis(250);
+/// Values are read once no change has arrived for this long. A node sends each change at once, and changes that are made together
+/// should cause only one restart.
+const SETTLE_TIME: Duration = Duration::from_millis(750);
+
+/// The longest wait for that, so that constant changes cannot hold back new values.
+const SETTLE_TIME_MAX: Duration = Duration::from_secs(3);
 
 /// The maximum number of secrets in one stream.
 const SECRETS_MAX: usize = 100;
@@ -33,35 +39,60 @@ enum Stream {
     Secrets(Box<SecretWatch>),
 }
 
-impl Source {
-    async fn open(&self, client: &Client) -> Result<Stream, Status> {
+impl Stream {
+    async fn begin(&mut self) -> Result<(), Status> {
         match self {
-            Self::Path(path) => {
-                let mut watch = Box::new(client.watch(path, None));
-                watch.begin().await.map(|()| Stream::Path(watch))
+            Self::Path(watch) => watch.begin().await,
+            Self::Secrets(watch) => watch.begin().await,
+        }
+    }
+
+    async fn next(&mut self) -> Result<(), Status> {
+        match self {
+            Self::Path(watch) => watch.next().await.map(drop),
+            Self::Secrets(watch) => watch.next().await.map(drop),
+        }
+    }
+}
+
+impl Source {
+    /// Opens a stream without a position. Waits for as long as that is throttled.
+    async fn open(&self, client: &Client) -> Result<Stream, Status> {
+        let mut stream = match self {
+            Self::Path(path) => Stream::Path(Box::new(client.watch(path, None))),
+            Self::Secrets(ids) => Stream::Secrets(Box::new(client.watch_secrets(ids.clone(), None))),
+        };
+        while let Err(status) = stream.begin().await {
+            if FailureKind::of(&status) != FailureKind::Throttled {
+                return Err(status);
             }
-            Self::Secrets(ids) => {
-                let mut watch = Box::new(client.watch_secrets(ids.clone(), None));
-                watch.begin().await.map(|()| Stream::Secrets(watch))
+            report_retry(&status);
+        }
+        Ok(stream)
+    }
+
+    /// Never ends.
+    async fn follow(self, client: Client, mut stream: Stream, changed: Arc<Notify>) {
+        loop {
+            match stream.next().await.inspect_err(report_retry) {
+                Ok(()) => changed.notify_one(),
+                Err(status) if FailureKind::of(&status) == FailureKind::Rejected => {
+                    stream = self.open_after_rejection(&client).await;
+                    // A change between the two streams would be missed.
+                    changed.notify_one();
+                }
+                // The stream pauses, and resumes at its position. No value has to be read again.
+                Err(_) => {}
             }
         }
     }
 
-    /// Never ends. A new stream counts as a change, because one may have been missed.
-    async fn follow(self, client: Client, mut stream: Stream, changed: Arc<Notify>) {
+    async fn open_after_rejection(&self, client: &Client) -> Stream {
         loop {
-            let mut next = match &mut stream {
-                Stream::Path(watch) => watch.next().await.map(drop),
-                Stream::Secrets(watch) => watch.next().await.map(drop),
-            };
-            if let Err(status) = &next {
-                output::complain(&format!("failed to watch for changes, trying again: {}", status.message()));
+            sleep(jittered(RETRY_PAUSE)).await;
+            if let Ok(stream) = self.open(client).await {
+                return stream;
             }
-            while next.is_err() {
-                tokio::time::sleep(RETRY_PAUSE).await;
-                next = self.open(&client).await.map(|new| stream = new);
-            }
-            changed.notify_one();
         }
     }
 }
@@ -115,8 +146,9 @@ impl Changes {
 
     /// Waits for a change, and then runs `step` until it succeeds. Meanwhile, the previous result stays in use.
     pub async fn run_after_change<T>(&self, mut step: impl AsyncFnMut() -> Result<T>) -> T {
-        let _ = tokio::time::timeout(READ_INTERVAL, self.0.notified()).await;
-        tokio::time::sleep(SETTLE_TIME).await;
+        let _ = timeout(jittered(READ_INTERVAL), self.0.notified()).await;
+        let settled = async { while timeout(SETTLE_TIME, self.0.notified()).await.is_ok() {} };
+        let _ = timeout(SETTLE_TIME_MAX, settled).await;
 
         let mut last_reported = String::new();
         loop {
@@ -128,11 +160,11 @@ impl Changes {
                     last_reported = cause;
                 }
             }
-            tokio::time::sleep(RETRY_PAUSE).await;
+            sleep(jittered(RETRY_PAUSE)).await;
         }
     }
 
-    /// Makes the next [`Self::run_after_change`] run at once.
+    /// Makes the next [`Self::run_after_change`] run without a change.
     pub fn trigger(&self) {
         self.0.notify_one();
     }
@@ -141,9 +173,13 @@ impl Changes {
 /// Never ends.
 async fn poll(changed: Arc<Notify>) {
     loop {
-        tokio::time::sleep(POLL_INTERVAL).await;
+        sleep(POLL_INTERVAL).await;
         changed.notify_one();
     }
+}
+
+fn report_retry(status: &Status) {
+    output::complain(&format!("failed to watch for changes, trying again: {}", status.message()));
 }
 
 fn cannot_follow(status: &Status) -> anyhow::Error {

@@ -1,7 +1,7 @@
 //! Runs a command as a child, and restarts or signals it when its variables change.
 
-use super::Changes;
 use super::job::Job;
+use super::{Changes, retry_while_throttled};
 use crate::output;
 use crate::signals::is_ignored;
 use anyhow::Result;
@@ -52,7 +52,7 @@ pub async fn supervise(
     on_change: Option<&str>,
 ) -> Result<ChildOutcome> {
     let on_change = SIGNALS.into_iter().find(|(name, _)| Some(*name) == on_change).map(|(_, signal)| signal);
-    let mut variables = read().await?;
+    let mut variables = retry_while_throttled(&read).await?;
     let mut signals = received()?;
     let mut children = signal(SignalKind::child())?;
     let mut ticks = tokio::time::interval(POLL_INTERVAL);

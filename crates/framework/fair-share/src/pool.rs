@@ -1,7 +1,7 @@
 //! Places for concurrent work, shared among accounts.
 //!
-//! One account alone may take all places. A place that becomes free goes to the waiting account that holds the fewest, and accounts with
-//! equally many take turns. The requests of one account are served in their order.
+//! One account alone may take all places that are not reserved. A place that becomes free goes to the waiting account that holds the
+//! fewest, and accounts with equally many take turns. The requests of one account are served in their order.
 
 use crate::share;
 use std::collections::BTreeMap;
@@ -25,8 +25,7 @@ pub struct Place<K: Ord + Clone> {
 /// See the constructors of [`Pool`].
 #[derive(Debug, Clone, Copy)]
 enum Bound {
-    Strict,
-    OneEach,
+    Strict { reserved: usize },
     Elastic,
 }
 
@@ -54,12 +53,17 @@ struct Account {
 impl<K: Ord + Clone> Pool<K> {
     /// A pool that never exceeds `capacity`. A newcomer to a full pool waits for the next free place.
     pub fn new(capacity: usize) -> Self {
-        Self::with_bound(capacity, Bound::Strict)
+        Self::with_reserve(capacity, 0)
+    }
+
+    /// As [`Self::new`], but the last `reserved` free places are only for accounts that hold none. For work that can hang.
+    pub fn with_reserve(capacity: usize, reserved: usize) -> Self {
+        Self::with_bound(capacity, Bound::Strict { reserved })
     }
 
     /// As [`Self::new`], but an account holds one place at most. For long work whose memory allows no excess.
     pub fn one_each(capacity: usize) -> Self {
-        Self::with_bound(capacity, Bound::OneEach)
+        Self::with_reserve(capacity, capacity)
     }
 
     /// A pool for work that can keep its place for minutes. A newcomer to a full pool gets its share at once, and at least one place.
@@ -187,8 +191,7 @@ impl<K: Ord + Clone> State<K> {
 
         let has_room = self.held < self.capacity;
         let is_allowed = match self.bound {
-            Bound::Strict => has_room,
-            Bound::OneEach => has_room && account.held == 0,
+            Bound::Strict { reserved } => has_room && (account.held == 0 || self.capacity - self.held > reserved),
             Bound::Elastic => has_room || account.held == 0 || (account.held as u64) < self.share_of(key),
         };
         is_allowed.then(|| key.clone())
@@ -277,7 +280,8 @@ mod tests {
     fn random_requests_and_releases_keep_the_invariants() {
         for seed in 0..150 {
             let mut random = StdRng::seed_from_u64(seed);
-            let bound = [Bound::Strict, Bound::OneEach, Bound::Elastic][seed as usize % 3];
+            let bound =
+                [Bound::Strict { reserved: 0 }, Bound::Strict { reserved: 4 }, Bound::Elastic][seed as usize % 3];
             let pool = Pool::with_bound(random.random_range(1..13), bound);
             let mut requests = Vec::new();
             for _ in 0..150 {
@@ -310,7 +314,7 @@ mod tests {
         let total: usize = held.values().sum();
         assert_eq!(total, pool.lock().held, "seed {seed}");
         let total_max = match bound {
-            Bound::Strict | Bound::OneEach => capacity,
+            Bound::Strict { .. } => capacity,
             Bound::Elastic => (1..=held.len()).map(|rank| (capacity / rank).max(1)).sum(),
         };
         assert!(total <= total_max, "seed {seed}: {held:?} exceed {capacity}");
@@ -319,8 +323,7 @@ mod tests {
         for (index, waiting) in requests.iter().enumerate().filter(|(_, request)| !is_granted(request)) {
             let own = held[&waiting.account];
             let may_wait = match bound {
-                Bound::Strict => total == capacity,
-                Bound::OneEach => total == capacity || own == 1,
+                Bound::Strict { reserved } => total == capacity || (own > 0 && total + reserved >= capacity),
                 Bound::Elastic => total >= capacity && own as u64 >= fair.max(1),
             };
             assert!(may_wait, "seed {seed}: {} waits beside {held:?}", waiting.account);

@@ -114,6 +114,14 @@ bugs! {
     CommitEarlierSteps = "commit-earlier-steps",
     /// An atomic read takes a new view for each step and page.
     NewViewPerStep = "new-view-per-step",
+    /// A stream that resumes at a position begins one event late.
+    SkipEventOnResume = "skip-event-on-resume",
+    /// Heartbeats of streams need neither a read barrier nor a ready node, so they continue at a node that is cut off.
+    HeartbeatWithoutBarrier = "heartbeat-without-barrier",
+    /// Only the first message of a stream is authorized.
+    StreamKeepsPermission = "stream-keeps-permission",
+    /// Later messages of a stream are authorized with the time of its first one.
+    StreamIgnoresTime = "stream-ignores-time",
 }
 
 impl fmt::Display for Bug {

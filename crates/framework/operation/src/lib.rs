@@ -32,6 +32,7 @@ mod service;
 pub mod share;
 pub mod tag;
 mod transaction;
+pub mod watch;
 
 pub use access::{Ancestor, Origin, ProviderClaims, SignInTerms};
 pub use access::{Conditions, Permit, Rate, Resource, ResourceArn, ResourceType, Tag, one};

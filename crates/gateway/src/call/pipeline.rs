@@ -17,10 +17,11 @@ use crate::wire::grpc;
 use crate::{Gateway, Services, limits, metrics};
 use audit_record::UnauthenticatedCall;
 use bytes::Bytes;
+use fair_share::Place;
 use futures::FutureExt as _;
 use operation::{Call, Details, Fault, FaultKind, Prepared};
 use proto::Encoded;
-use state_machine::RequestId;
+use state_machine::{AccountId, RequestId};
 use std::panic::AssertUnwindSafe;
 use std::pin::pin;
 use std::sync::Arc;
@@ -98,7 +99,7 @@ impl Gateway {
         if outcome.as_ref().is_err_and(Failure::is_client_error) {
             // The record of a call on many values has none of them.
             let recorded_bytes = if raw.target.is_on_many_values() { 0 } else { raw.message().len() };
-            let delay = self.rejection_rate.delay(audit.caller.rejection_key(), recorded_bytes)?;
+            let delay = self.rejection_rate.delay(audit.caller.rejection_key(&raw.target), recorded_bytes)?;
             if !delay.is_zero() {
                 drop(raw.guard.replace_slot(None)); // so that the account's other calls do not wait for it
                 tokio::time::sleep(delay).await;
@@ -181,11 +182,9 @@ impl Gateway {
         if let Some(rates) = &services.rates {
             rates.admit(&call.caller.account, service, operation, call.received_at)?;
         }
+        let is_stream = raw.form == Form::Protobuf && grpc::is_stream(&raw.target);
+        let _opening = if is_stream { Some(self.admit_stream(&call.caller.account, raw).await?) } else { None };
         self.enter(call, raw).await?;
-        if raw.form == Form::Protobuf && grpc::is_stream(&raw.target) {
-            let permit = self.change_streams.acquire(&call.caller.account, raw.peer.network());
-            raw.guard.replace_change_stream(Some(permit.ok_or_else(Failure::throttled)?));
-        }
 
         let members = raw.decompressed(members?)?;
         let certificate_retry = chain.map(|chain| (chain, members.clone()));
@@ -239,8 +238,15 @@ impl Gateway {
         Ok(audit.caller.unsigned_call(attempt, raw.peer.tls, audit.details.clone()))
     }
 
-    /// Waits for a slot among the running calls of the caller's account. The call keeps the slot until its response has
-    /// been read, so an account whose clients do not read uses only its own share of the node.
+    /// Reserves the memory of a stream, and waits until its first call may run.
+    async fn admit_stream(&self, account: &AccountId, raw: &RawRequest) -> Result<Place<AccountId>, Failure> {
+        let permit = self.change_streams.acquire(account, raw.message().len()).ok_or_else(Failure::throttled)?;
+        raw.guard.set_change_stream(permit);
+        self.change_streams.wait_to_open(account).await
+    }
+
+    /// Waits for a slot among the running calls of the caller's account. The call counts until its response has been
+    /// read, so an account whose clients do not read uses only its own share of the node.
     async fn enter(&self, call: &Call, raw: &RawRequest) -> Result<(), Failure> {
         let account = Tenant::Account(call.caller.account.clone());
         let slot = self.admission.enter(account.clone()).await.map_err(|_| {
@@ -294,8 +300,11 @@ impl Gateway {
 
 impl Caller {
     /// The account or network for which a rejection of the call counts.
-    fn rejection_key(&self) -> RejectedCaller {
+    fn rejection_key(&self, target: &Target) -> RejectedCaller {
         match self {
+            Caller::Authenticated(call) if grpc::is_stream(target) => {
+                RejectedCaller::Streams(call.caller.account.clone())
+            }
             Caller::Authenticated(call) => RejectedCaller::Account(call.caller.account.clone()),
             Caller::Unauthenticated(call) => RejectedCaller::Network(Network::of(call.source_ip)),
         }

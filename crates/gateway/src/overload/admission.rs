@@ -6,20 +6,27 @@
 //! waits behind one with many. If its account's queue is full, a call is throttled.
 //!
 //! Only a flood beside a quiet account ([`crate::overload::flood`]) lowers the limit ([`crate::overload::concurrency_limit`]).
-//! The flood then waits here, and not in the queues that the quiet account's calls pass, too. No call waits for a timer: the
-//! end of one call starts the next.
+//! The flood then waits here, and not in the queues that the quiet account's calls pass, too. The response of one call starts the next.
+//!
+//! A slow call does not count for a lowered limit. If it only waits for its client to read, it also gives up its slot.
 //!
 //! The bound by free slots is the dynamic threshold of shared buffers (Choudhury and Hahne, 1998).
+
+mod running_calls;
+mod unread_responses;
 
 use crate::limits::{self, Limits};
 use crate::overload::concurrency_limit::ConcurrencyLimit;
 use crate::overload::flood::FloodDetector;
 use foldhash::fast::RandomState;
+use running_calls::{RunningCalls, Ticket};
 use state_machine::AccountId;
 use std::collections::{HashMap, VecDeque};
+use std::convert::Infallible;
 use std::sync::{Arc, Mutex, MutexGuard, PoisonError};
 use tokio::sync::{Notify, oneshot};
 use tokio::time::Instant;
+use unread_responses::UnreadResponses;
 
 /// The callers that have one share of the slots, and one queue.
 #[derive(Debug, Clone, PartialEq, Eq, Hash)]
@@ -40,6 +47,8 @@ pub(crate) struct Admission {
     state: Mutex<State>,
     /// Notified of every call.
     called: Notify,
+    /// Notified of every call that has to wait.
+    queued: Notify,
 }
 
 /// The slot of a running call. Dropping it releases it.
@@ -47,12 +56,19 @@ pub(crate) struct Admission {
 pub(crate) struct Slot {
     admission: Arc<Admission>,
     tenant: Tenant,
-    started_at: Instant,
+    ticket: Ticket,
+}
+
+/// A slot for a waiting call, before it is sent.
+struct Grant {
+    receiver: oneshot::Sender<Slot>,
+    tenant: Tenant,
+    ticket: Ticket,
 }
 
 /// The state of a new call that was not throttled.
 enum Arrival {
-    Running,
+    Running(Ticket),
     Waiting(oneshot::Receiver<Slot>),
 }
 
@@ -74,6 +90,8 @@ struct State {
     next_review_at: Instant,
     running: usize,
     waiting: usize,
+    last_ticket: Ticket,
+    unread: UnreadResponses,
     /// Tenants with running or waiting calls.
     tenants: HashMap<Tenant, TenantCalls, RandomState>,
     /// Tenants with waiting calls, each once. The first one is next.
@@ -84,7 +102,7 @@ struct State {
 
 #[derive(Debug, Default)]
 struct TenantCalls {
-    running: usize,
+    running: RunningCalls,
     waiting: VecDeque<oneshot::Sender<Slot>>,
 }
 
@@ -102,11 +120,14 @@ impl Admission {
             next_review_at: now,
             running: 0,
             waiting: 0,
+            last_ticket: 0,
+            // Their requests keep memory, too. At least half of that stays free.
+            unread: UnreadResponses::new(limits.requests_bytes_max / 2),
             tenants: HashMap::default(),
             round_robin: VecDeque::new(),
             throttled: HashMap::new(),
         };
-        Arc::new(Self { state: Mutex::new(state), called: Notify::new() })
+        Arc::new(Self { state: Mutex::new(state), called: Notify::new(), queued: Notify::new() })
     }
 
     /// Waits for the next call. Returns at once if there was one since the last wait.
@@ -122,12 +143,26 @@ impl Admission {
         self.called.notify_one();
         let now = Instant::now();
         let arrival = self.lock().arrive(&tenant, now)?;
-        let Arrival::Waiting(slot) = arrival else {
-            return Ok(Slot { admission: self.clone(), tenant, started_at: now });
+        let slot = match arrival {
+            Arrival::Running(ticket) => return Ok(Slot { admission: self.clone(), tenant, ticket }),
+            Arrival::Waiting(slot) => slot,
         };
 
+        self.queued.notify_one();
         let slot = tokio::time::timeout(limits::WAIT_MAX, slot).await;
         slot.ok().and_then(Result::ok).ok_or(Throttled)
+    }
+
+    /// Starts the calls that wait behind slow ones, for as long as the gateway serves.
+    pub async fn review_slow_calls(self: &Arc<Self>) -> Infallible {
+        loop {
+            self.queued.notified().await;
+            while self.lock().waiting > 0 {
+                tokio::time::sleep(limits::SLOW_CALL_REVIEW_INTERVAL).await;
+                let granted = self.lock().pass_slow_calls(Instant::now());
+                self.hand_over(granted);
+            }
+        }
     }
 
     /// Remembers that the calls with this access key are throttled. Their signature was valid.
@@ -170,9 +205,9 @@ impl Admission {
 
     /// Sends slots to waiting calls. The lock must not be held: if a call has stopped waiting, its slot is dropped
     /// here, which takes the lock.
-    fn hand_over(self: &Arc<Self>, granted: Vec<(oneshot::Sender<Slot>, Tenant)>, now: Instant) {
-        for (receiver, tenant) in granted {
-            drop(receiver.send(Slot { admission: self.clone(), tenant, started_at: now }));
+    fn hand_over(self: &Arc<Self>, granted: Vec<Grant>) {
+        for Grant { receiver, tenant, ticket } in granted {
+            drop(receiver.send(Slot { admission: self.clone(), tenant, ticket }));
         }
     }
 
@@ -181,11 +216,20 @@ impl Admission {
     }
 }
 
+impl Slot {
+    /// Records that the call has a response of this length, and only waits for its client to read it. Call it once.
+    pub fn respond(&self, bytes: usize) {
+        let now = Instant::now();
+        let granted = self.admission.lock().respond(&self.tenant, self.ticket, bytes, now);
+        self.admission.hand_over(granted);
+    }
+}
+
 impl Drop for Slot {
     fn drop(&mut self) {
         let now = Instant::now();
-        let granted = self.admission.lock().end(&self.tenant, self.started_at, now);
-        self.admission.hand_over(granted, now);
+        let granted = self.admission.lock().end(&self.tenant, self.ticket, now);
+        self.admission.hand_over(granted);
     }
 }
 
@@ -194,7 +238,7 @@ impl State {
     fn arrive(&mut self, tenant: &Tenant, now: Instant) -> Result<Arrival, Throttled> {
         let earlier_calls = self.tenants.get(tenant).map_or(0, TenantCalls::count);
         self.flood.record_arrival(tenant, earlier_calls + 1, now);
-        // While calls wait, only `end` changes the limit, because it also starts them.
+        // While calls wait, the limit changes only where they are also started.
         if self.waiting == 0 {
             self.review_limit(now);
         }
@@ -202,8 +246,7 @@ impl State {
         if !self.may_run(tenant) {
             return self.wait(tenant.clone()).map(Arrival::Waiting);
         }
-        self.start(tenant);
-        Ok(Arrival::Running)
+        Ok(Arrival::Running(self.start(tenant, now)))
     }
 
     /// Lowers the limit during a flood beside a quiet account, and restores it afterwards.
@@ -241,9 +284,13 @@ impl State {
     /// Returns true if the tenant's share has a free slot for the next of `calls`.
     fn has_slot(&self, tenant: &Tenant, calls: Option<&TenantCalls>) -> bool {
         let free = self.running_max - self.running;
-        let is_limited = self.may_limit(tenant) && calls.is_some_and(TenantCalls::is_busy);
-        let limit = if is_limited { self.tenant_limit() } else { self.tenant_max };
-        calls.map_or(0, |calls| calls.running) < free.min(limit)
+        let running = calls.map_or(0, |calls| calls.running.count());
+        if running >= free.min(self.tenant_max) {
+            return false;
+        }
+
+        let Some(limit) = self.lowered_limit.as_ref().filter(|_| self.may_limit(tenant)) else { return true };
+        calls.is_none_or(|calls| !calls.is_busy() || calls.running.count_working() < limit.get())
     }
 
     /// Returns true if a new call may start at once. It never overtakes its tenant's waiting calls.
@@ -257,14 +304,11 @@ impl State {
         self.waiting_of(tenant) < self.waiting_max - self.waiting
     }
 
-    fn start(&mut self, tenant: &Tenant) {
+    fn start(&mut self, tenant: &Tenant, now: Instant) -> Ticket {
         self.running += 1;
-        match self.tenants.get_mut(tenant) {
-            Some(calls) => calls.running += 1,
-            None => {
-                self.tenants.insert(tenant.clone(), TenantCalls { running: 1, waiting: VecDeque::new() });
-            }
-        }
+        self.last_ticket += 1;
+        self.tenants.entry(tenant.clone()).or_default().running.add(self.last_ticket, now);
+        self.last_ticket
     }
 
     fn wait(&mut self, tenant: Tenant) -> Result<oneshot::Receiver<Slot>, Throttled> {
@@ -281,29 +325,68 @@ impl State {
         Ok(receiver)
     }
 
+    /// Records that a call has its response, and returns the waiting calls that may start now.
+    fn respond(&mut self, tenant: &Tenant, ticket: Ticket, bytes: usize, now: Instant) -> Vec<Grant> {
+        let call = self.calls_of(tenant).running.get_mut(ticket);
+        call.response_bytes = Some(limits::REQUEST_BYTES_RESERVED + bytes);
+        let started_at = call.started_at;
+        self.record_latency(tenant, started_at, now);
+        self.grant(now)
+    }
+
     /// Releases a slot, and returns the waiting calls that may start now.
-    fn end(&mut self, tenant: &Tenant, started_at: Instant, now: Instant) -> Vec<(oneshot::Sender<Slot>, Tenant)> {
-        self.running -= 1;
-        let may_limit = self.may_limit(tenant);
-        let calls = self.tenants.get_mut(tenant).expect("a tenant with a slot is counted");
-        calls.running -= 1;
-        if may_limit
-            && calls.is_busy()
-            && let Some(limit) = &mut self.lowered_limit
-        {
-            limit.record(started_at, now);
+    fn end(&mut self, tenant: &Tenant, ticket: Ticket, now: Instant) -> Vec<Grant> {
+        if self.unread.remove(tenant, ticket) {
+            return Vec::new(); // it has already given up its slot
         }
-        if calls.count() == 0 {
+
+        self.running -= 1;
+        let call = self.calls_of(tenant).running.remove(ticket);
+        if call.response_bytes.is_none() {
+            self.record_latency(tenant, call.started_at, now);
+        }
+        if self.calls_of(tenant).count() == 0 {
             self.tenants.remove(tenant);
         }
 
         self.flood.record_completion(self.running + self.waiting, now);
         self.review_limit(now);
-        self.grant()
+        self.grant(now)
+    }
+
+    fn record_latency(&mut self, tenant: &Tenant, started_at: Instant, now: Instant) {
+        if self.may_limit(tenant)
+            && let Some(limit) = &mut self.lowered_limit
+            && self.tenants[tenant].is_busy()
+        {
+            limit.record(started_at, now);
+        }
+    }
+
+    /// Finds the slow calls, and frees the slots of unread responses. Returns the waiting calls that may start now.
+    fn pass_slow_calls(&mut self, now: Instant) -> Vec<Grant> {
+        for (tenant, calls) in &mut self.tenants {
+            for call in calls.running.mark_slow(now) {
+                if let Some(bytes) = call.response_bytes
+                    && self.unread.try_add(tenant, call.ticket, bytes)
+                {
+                    calls.running.remove(call.ticket);
+                    self.running -= 1;
+                }
+            }
+        }
+        self.tenants.retain(|_, calls| calls.count() > 0);
+
+        self.review_limit(now);
+        self.grant(now)
+    }
+
+    fn calls_of(&mut self, tenant: &Tenant) -> &mut TenantCalls {
+        self.tenants.get_mut(tenant).expect("a tenant with running or waiting calls is counted")
     }
 
     /// Starts the waiting calls that may run now, tenant by tenant.
-    fn grant(&mut self) -> Vec<(oneshot::Sender<Slot>, Tenant)> {
+    fn grant(&mut self, now: Instant) -> Vec<Grant> {
         let mut granted = Vec::new();
         let mut passed_over = 0;
         // Stop after a full round in which no tenant had a slot.
@@ -315,20 +398,20 @@ impl State {
                 continue;
             }
 
-            let calls = self.tenants.get_mut(&tenant).expect("a tenant with waiting calls is counted");
+            let calls = self.calls_of(&tenant);
             let receiver = calls.waiting.pop_front().expect("a tenant in the queue has a waiting call");
             self.waiting -= 1;
             passed_over = 0;
             // A closed channel belongs to a call that has timed out or was cancelled.
             if !receiver.is_closed() {
-                self.running += 1;
-                calls.running += 1;
-                granted.push((receiver, tenant.clone()));
+                let ticket = self.start(&tenant, now);
+                granted.push(Grant { receiver, tenant: tenant.clone(), ticket });
             }
 
+            let calls = &self.tenants[&tenant];
             if !calls.waiting.is_empty() {
                 self.round_robin.push_back(tenant);
-            } else if calls.running == 0 {
+            } else if calls.count() == 0 {
                 self.tenants.remove(&tenant);
             }
         }
@@ -338,7 +421,7 @@ impl State {
 
 impl TenantCalls {
     fn count(&self) -> usize {
-        self.running + self.waiting.len()
+        self.running.count() + self.waiting.len()
     }
 
     /// Returns true if the tenant has too many calls to be exempt from a lowered limit.
@@ -443,6 +526,44 @@ mod tests {
         assert!(waiting.remove(0).now_or_never().expect("it is next").is_ok());
         assert_eq!(admission.counts(), (0, 0), "the slot was released");
         assert!(admission.lock().tenants.is_empty() && admission.lock().round_robin.is_empty());
+    }
+
+    #[tokio::test]
+    async fn a_lowered_limit_counts_neither_slow_calls_nor_responses() {
+        let admission = admission(64, 32, 64);
+        let now = Instant::now();
+        {
+            let mut state = admission.lock();
+            state.flood.record_arrival(&account(1), 2 * limits::FLOOD_CALLS, now);
+            state.flood.record_arrival(&account(2), 1, now);
+            // The flood lasts for longer than a slow machine needs for this test.
+            for step in 0..200 {
+                state.flood.record_completion(2 * limits::FLOOD_CALLS, now + limits::FLOOD_ONSET / 2 * step);
+            }
+        }
+        let Calls { running, mut waiting, .. } = enter(&admission, 1, 20);
+        assert_eq!(running.len(), limits::EXEMPT_CALLS_MAX);
+
+        let granted = admission.lock().pass_slow_calls(Instant::now() + limits::SLOW_CALL_TIME);
+        assert_eq!(granted.len(), limits::TENANT_LIMIT_MIN);
+        admission.hand_over(granted);
+
+        let unread = waiting.remove(0).now_or_never().expect("it is next").expect("a slot");
+        unread.respond(100);
+        assert_eq!(admission.counts().0, running.len() + 2);
+    }
+
+    #[tokio::test]
+    async fn unread_responses_give_up_their_slots_within_their_memory() {
+        let admission = admission(64, 8, 64);
+        for _ in 0..2 {
+            let Calls { running, .. } = enter(&admission, 1, 8);
+            // One account's unread responses get a quarter of that memory.
+            running.iter().for_each(|slot| slot.respond(Limits::default().requests_bytes_max / 16));
+            admission.lock().pass_slow_calls(Instant::now() + limits::SLOW_CALL_TIME);
+            assert_eq!(admission.counts(), (4, 0));
+        }
+        assert!(admission.lock().tenants.is_empty());
     }
 
     #[tokio::test]

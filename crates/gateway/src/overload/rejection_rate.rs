@@ -18,6 +18,8 @@ use tokio::time::Instant;
 pub(crate) enum RejectedCaller {
     /// The signature was valid.
     Account(AccountId),
+    /// The signature was valid, and the call asked for a stream. A fleet that reconnects must not delay the errors of other calls.
+    Streams(AccountId),
     /// The signature was invalid or not checked.
     Network(Network),
 }

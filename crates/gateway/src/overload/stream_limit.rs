@@ -1,58 +1,66 @@
-//! Shares the streams of changes among accounts: those of the node, and those of each network, because a proxy has many accounts
-//! behind one address.
+//! Shares the memory for streams of changes among accounts, and lets only a few streams open at once.
+//!
+//! When a node fails, all its streams arrive at the others together. They wait here, and not in the queues of
+//! [`crate::overload::admission`], which stay free for calls.
 
-use crate::overload::network::Network;
-use crate::overload::network_limit::Bounds;
+use crate::failure::Failure;
+use crate::limits;
 use fair_share::{Place, Pool};
+use operation::{Fault, FaultKind};
 use state_machine::AccountId;
-use std::collections::HashMap;
-use std::sync::{Mutex, PoisonError};
 
 const GAUGE: &str = "lockstep_change_streams";
 
-/// The open streams of a gateway.
+/// The streams of a gateway.
 #[derive(Debug)]
 pub(crate) struct StreamLimit {
-    bounds: Bounds,
-    node: Pool<AccountId>,
-    networks: Mutex<HashMap<Network, Pool<AccountId>>>,
+    /// A place for each [`limits::CHANGE_STREAM_BYTES`].
+    memory: Pool<AccountId>,
+    /// A place for each stream whose first call is running.
+    openings: Pool<AccountId>,
 }
 
-/// Permission for one open stream. Dropping it returns it.
+/// The memory of one stream. Dropping it returns it.
 #[derive(Debug)]
 pub(crate) struct StreamPermit {
-    in_node: Place<AccountId>,
-    /// `None` if the network is exempt.
-    in_network: Option<Place<AccountId>>,
+    pub account: AccountId,
+    /// Never empty.
+    places: Vec<Place<AccountId>>,
 }
 
 impl StreamLimit {
     /// Creates the limit. Nothing is open yet.
-    pub fn new(bounds: Bounds) -> Self {
+    pub fn new(bytes_max: usize) -> Self {
         metrics::gauge!(GAUGE).increment(0.0);
-        Self { bounds, node: Pool::elastic(bounds.total), networks: Mutex::default() }
+        Self {
+            memory: Pool::elastic(bytes_max / limits::CHANGE_STREAM_BYTES),
+            openings: Pool::elastic(limits::OPENING_STREAMS_MAX),
+        }
     }
 
-    /// `None` if the node or the network has no room, and the account has its share of it.
-    pub fn acquire(&self, account: &AccountId, network: Network) -> Option<StreamPermit> {
-        let is_exempt = self.bounds.loopback_exempt && network.is_loopback();
-        let in_network = if is_exempt { None } else { Some(self.pool_of(network).try_acquire(account.clone())?) };
-        let in_node = self.node.try_acquire(account.clone())?;
+    /// `None` if the node has no room, and the account has its share of it.
+    pub fn acquire(&self, account: &AccountId, request_bytes: usize) -> Option<StreamPermit> {
+        let count = 1 + request_bytes / limits::CHANGE_STREAM_REQUEST_BYTES;
+        let places = (0..count).map(|_| self.memory.try_acquire(account.clone())).collect::<Option<_>>()?;
         metrics::gauge!(GAUGE).increment(1.0);
-        Some(StreamPermit { in_node, in_network })
+        Some(StreamPermit { account: account.clone(), places })
     }
 
-    fn pool_of(&self, network: Network) -> Pool<AccountId> {
-        let mut networks = self.networks.lock().unwrap_or_else(PoisonError::into_inner);
-        networks.retain(|_, pool| !pool.is_unused());
-        networks.entry(network).or_insert_with(|| Pool::elastic(self.bounds.per_network)).clone()
+    /// Waits until the account may run the first call of a stream.
+    ///
+    /// # Errors
+    /// Unavailable after [`limits::WAIT_MAX`]. Clients of every release then try again, unlike after throttling.
+    pub async fn wait_to_open(&self, account: &AccountId) -> Result<Place<AccountId>, Failure> {
+        let place = tokio::time::timeout(limits::WAIT_MAX, self.openings.acquire(account.clone())).await;
+        let text = "Too many streams are being opened at this node. Try again.";
+        place.map_err(|_| Fault::new(FaultKind::Unavailable, "ServiceUnavailable", text).into())
     }
 }
 
 impl StreamPermit {
     /// True if the stream has to end, because another account has claimed its share.
     pub fn is_excess(&self) -> bool {
-        self.in_node.is_excess() || self.in_network.as_ref().is_some_and(Place::is_excess)
+        self.places[0].is_excess()
     }
 }
 
@@ -67,17 +75,15 @@ mod tests {
     use super::*;
 
     #[test]
-    fn accounts_behind_one_address_share_its_streams() {
-        let limit = StreamLimit::new(Bounds { total: 16, per_network: 4, loopback_exempt: true });
-        let open_all = |account: &str, address: &str| -> Vec<StreamPermit> {
-            let network = Network::of(address.parse().unwrap());
-            std::iter::from_fn(|| limit.acquire(&account.parse().unwrap(), network)).collect()
+    fn accounts_share_the_memory_and_long_requests_take_more() {
+        let limit = StreamLimit::new(16 * limits::CHANGE_STREAM_BYTES);
+        let open_all = |account: &str, request_bytes| -> Vec<StreamPermit> {
+            std::iter::from_fn(|| limit.acquire(&account.parse().unwrap(), request_bytes)).collect()
         };
 
-        let first = open_all("111122223333", "192.0.2.1");
-        let second = open_all("444455556666", "192.0.2.1");
-        assert_eq!((first.len(), second.len()), (4, 2));
+        let first = open_all("111122223333", 100);
+        let second = open_all("444455556666", limits::CHANGE_STREAM_REQUEST_BYTES);
+        assert_eq!((first.len(), second.len()), (16, 4));
         assert!(first[0].is_excess() && !second[0].is_excess());
-        assert_eq!(open_all("111122223333", "127.0.0.1").len(), 10);
     }
 }

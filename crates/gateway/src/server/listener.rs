@@ -5,7 +5,7 @@ use crate::overload::network_limit::{Full, NetworkPermit};
 use crate::server::rejections::Rejection;
 use crate::server::request::Peer;
 use crate::server::timeouts::{Activity, End};
-use crate::server::{header_case, proxy_protocol, router};
+use crate::server::{header_case, proxy_protocol, router, write_batching};
 use crate::{Gateway, limits};
 use access::VpcEndpoint;
 use futures::TryFutureExt as _;
@@ -34,6 +34,7 @@ pub(crate) async fn serve(
     endpoint: Option<Arc<VpcEndpoint>>,
     shutdown: impl Future<Output = ()> + Send,
 ) -> io::Result<()> {
+    rustix::net::listen(&listener, limits::ACCEPT_BACKLOG)?;
     let tls = tls.map(|config| TlsAcceptor::from(with_http_alpn(&config)));
     let (closing, receiver) = watch::channel(false); // each connection holds a receiver
     let mut shutdown = pin!(shutdown);
@@ -123,10 +124,16 @@ fn admit(
         match tls {
             None => serve_connection(gateway, stream, peer, permit, closing).await,
             Some(acceptor) => {
+                let is_client = !port.proxies.trusts(peer.ip);
+                // A PROXY header that names no client begins a health check.
+                if is_client || !port.proxies.proxy_protocol {
+                    let turn = gateway.handshakes.wait(&stream);
+                    let Some(()) = run_setup_step(&gateway, Rejection::Handshake, peer.ip, turn).await else { return };
+                }
+
                 let handshake = run_setup_step(&gateway, Rejection::Handshake, peer.ip, acceptor.accept(stream)).await;
                 let Some(stream) = handshake else { return };
                 // A proxy that ends TLS must not lend its own certificate to its clients.
-                let is_client = !port.proxies.trusts(peer.ip);
                 peer.certificates = stream.get_ref().1.peer_certificates().filter(|_| is_client).map(ClientChain::new);
                 serve_connection(gateway, stream, peer, permit, closing).await;
             }
@@ -191,7 +198,7 @@ async fn serve_connection<S>(
     loop {
         // The branches that do not return start a graceful shutdown.
         tokio::select! {
-            result = connection.as_mut() => {
+            result = write_batching::drive(connection.as_mut(), &activity) => {
                 if let Err(cause) = result {
                     tracing::debug!(%cause, "a connection ended early");
                 }

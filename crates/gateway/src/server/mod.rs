@@ -3,6 +3,7 @@
 mod body;
 mod forwarded;
 mod handshake;
+pub(crate) mod handshake_queue;
 mod header_case;
 pub(crate) mod listener;
 pub(crate) mod origin_check;
@@ -13,6 +14,7 @@ pub(crate) mod request;
 pub(crate) mod request_guard;
 mod router;
 mod timeouts;
+mod write_batching;
 
 pub use handshake::any_client_certificate;
 pub use proxies::Proxies;

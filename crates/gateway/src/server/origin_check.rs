@@ -24,6 +24,11 @@ pub(crate) fn rejection(head: &Parts, is_page: impl FnOnce() -> bool) -> Option<
     (by_foreign_page || may_be_dns_rebinding || by_other_origin()).then(Failure::foreign_page)
 }
 
+/// Returns true if a request names this machine, and no page of another origin can have sent it. A reset needs the same.
+pub fn is_local_request(head: &Parts) -> bool {
+    names_this_machine(head) && rejection(head, || false).is_none()
+}
+
 /// Returns true if the browser says that a page of another origin caused the request. Another port of this machine is
 /// another origin of the `same-site`. `none` is an address that a person typed. Programs do not send this header.
 ///

@@ -9,19 +9,19 @@ use bytes::Bytes;
 use http::Response;
 use http_body::{Frame, SizeHint};
 use std::pin::Pin;
-use std::sync::{Arc, Mutex, PoisonError};
+use std::sync::{Arc, Mutex, OnceLock, PoisonError};
 use std::task::{Context, Poll};
 use tonic::body::Body;
 
 /// The resources of one request.
 #[derive(Debug)]
 pub(crate) struct RequestGuard {
-    /// Its memory.
-    pub memory: Option<Reservation>,
+    /// Its memory, unless a permit covers that.
+    memory: Mutex<Option<Reservation>>,
     /// Its permit, if it is a stream that stays open.
     pub stream: Option<NetworkPermit>,
-    /// Its permit, if it asks for a stream of changes: from its authentication until the stream takes it over.
-    change_stream: Mutex<Option<StreamPermit>>,
+    /// Its permit, if it asks for a stream of changes and is authenticated.
+    change_stream: OnceLock<Arc<StreamPermit>>,
     /// Its slot among the running calls, while it has one.
     slot: Mutex<Option<Slot>>,
     /// Its entry in the connection's activity.
@@ -29,14 +29,34 @@ pub(crate) struct RequestGuard {
 }
 
 impl RequestGuard {
-    /// Creates the guard of a request that has only its entry in the connection's activity.
-    pub fn new(exchange: Exchange) -> Self {
-        Self { memory: None, stream: None, change_stream: Mutex::default(), slot: Mutex::default(), exchange }
+    /// Creates the guard of a request. It has no memory if it was rejected before its body was read.
+    pub fn new(exchange: Exchange, memory: Option<Reservation>) -> Self {
+        let memory = Mutex::new(memory);
+        Self { memory, stream: None, change_stream: OnceLock::new(), slot: Mutex::default(), exchange }
     }
 
-    /// Replaces the permit for a stream of changes, and returns the previous one.
-    pub fn replace_change_stream(&self, permit: Option<StreamPermit>) -> Option<StreamPermit> {
-        std::mem::replace(&mut *self.change_stream.lock().unwrap_or_else(PoisonError::into_inner), permit)
+    /// Returns the request's memory to the gateway.
+    pub fn release_memory(&self) {
+        *self.memory.lock().unwrap_or_else(PoisonError::into_inner) = None;
+    }
+
+    /// From now on, the request counts in the memory of streams.
+    pub fn set_change_stream(&self, permit: StreamPermit) {
+        self.change_stream.set(Arc::new(permit)).expect("a request opens one stream");
+        self.release_memory();
+    }
+
+    /// Returns the permit, if the request is a stream of changes.
+    pub fn change_stream(&self) -> Option<Arc<StreamPermit>> {
+        self.change_stream.get().cloned()
+    }
+
+    /// Records that a whole response of this length is being sent.
+    pub fn start_response(&self, bytes: usize) {
+        self.exchange.start_response_timeout();
+        if let Some(slot) = &*self.slot.lock().unwrap_or_else(PoisonError::into_inner) {
+            slot.respond(bytes);
+        }
     }
 
     /// Replaces the slot among the running calls, and returns the previous one.

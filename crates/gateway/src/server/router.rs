@@ -14,6 +14,7 @@ use crate::wire::{aws_json, aws_query, grpc, rest_json, rpc_cbor, vault};
 use crate::{Gateway, console, development, health, limits, metrics, site};
 use http::request::Parts;
 use http::{HeaderMap, HeaderValue, Request, Response, StatusCode, Version, header};
+use http_body::Body as _;
 use http_body_util::Full;
 use hyper::body::Incoming;
 use std::sync::Arc;
@@ -149,29 +150,33 @@ pub(crate) async fn respond(
     let route = Route::of(&gateway, &head, is_grpc);
     let is_chunked = head.headers.contains_key(header::TRANSFER_ENCODING);
     let target = route.target(&head);
-    let mut guard = RequestGuard::new(exchange);
+    let mut memory = None;
     let bytes_max = route.body_bytes_max(&target);
     let admitted = gateway.admit(&head, &target, &peer, incoming).await;
 
     // The request of reflection is a stream, so it cannot be read in advance.
     if route == Route::Reflection {
-        let body = admitted.map(|(memory, body)| {
-            guard.memory = Some(memory);
+        let body = admitted.map(|(reservation, body)| {
+            memory = Some(reservation);
             body::bounded(body, bytes_max, limits::REFLECTION_TIME)
         });
+        let guard = RequestGuard::new(exchange, memory);
         return Ok(Box::pin(gateway.introspection.respond(&*gateway.readiness, peer, head, body, guard)).await);
     }
 
     let body = match admitted {
-        Ok((memory, body)) => body::read(body, bytes_max, guard.memory.insert(memory)).await,
+        Ok((reservation, body)) => body::read(body, bytes_max, memory.insert(reservation)).await,
         Err(failure) => Err(failure),
     };
     if route == Route::Health {
         let body = body.map(|bytes| Body::new(Full::new(bytes)));
+        let guard = RequestGuard::new(exchange, memory);
         return Ok(Box::pin(gateway.introspection.respond(&*gateway.readiness, peer, head, body, guard)).await);
     }
 
-    let body = match (route, &guard.memory) {
+    let body = match (route, &memory) {
+        // While thousands of streams arrive, the delay can be this node's own. Clients retry throttling, but no invalid request.
+        _ if grpc::is_stream(&target) && body.as_ref().err() == Some(&Failure::too_slow()) => Err(Failure::throttled()),
         (Route::Grpc, Some(memory)) => {
             let gunzip = |packed: &[u8]| body::gunzip(packed, target.body_bytes_max(), memory);
             body.and_then(|body| grpc::unframed(body, text(&head.headers, "grpc-encoding"), gunzip))
@@ -179,8 +184,7 @@ pub(crate) async fn respond(
         _ => body,
     };
 
-    let guard = Arc::new(guard);
-    let is_stream = grpc::is_stream(&target);
+    let guard = Arc::new(RequestGuard::new(exchange, memory));
     let raw = |form, body| RawRequest::new(head, peer, form, target, body, guard.clone());
     let mut response = match route {
         Route::Grpc => grpc::respond(&gateway, raw(Form::Protobuf, body)).await?,
@@ -200,8 +204,13 @@ pub(crate) async fn respond(
         // another client (RFC 9112, 6.1).
         response.headers_mut().insert(header::CONNECTION, HeaderValue::from_static("close"));
     }
-    if !is_stream {
-        guard.exchange.start_response_timeout();
+
+    // The rejection of a stream has no body.
+    if let Some(permit) = guard.change_stream().filter(|_| !response.body().is_end_stream()) {
+        drop(guard.replace_slot(None));
+        response = response.map(|body| gateway.outbox.pace(permit.account.clone(), body));
+    } else {
+        guard.start_response(response.body().size_hint().lower() as usize);
     }
     Ok(request_guard::until_sent(guard, response))
 }

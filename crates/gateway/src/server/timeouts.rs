@@ -4,9 +4,11 @@
 //! no window could keep a connection, and every response on it, for ever.
 
 use crate::limits;
+use change_feed::ConnectionId;
 use foldhash::fast::RandomState;
 use std::collections::HashMap;
-use std::sync::{Arc, Mutex, MutexGuard, PoisonError};
+use std::sync::atomic::{AtomicU64, Ordering};
+use std::sync::{Arc, Mutex, MutexGuard, OnceLock, PoisonError};
 use std::time::Duration;
 use tokio::time::Instant;
 
@@ -15,6 +17,8 @@ use tokio::time::Instant;
 pub(crate) struct Activity {
     idle_time: Duration,
     response_time: Duration,
+    /// Assigned with its first stream of changes.
+    id: OnceLock<ConnectionId>,
     state: Mutex<State>,
 }
 
@@ -50,7 +54,7 @@ impl Activity {
     /// Creates the state of a connection that begins now.
     pub fn new(idle_time: Duration, response_time: Duration) -> Arc<Self> {
         let state = State { begun: 0, open: 0, idle_since: Instant::now(), responses: HashMap::default() };
-        Arc::new(Self { idle_time, response_time, state: Mutex::new(state) })
+        Arc::new(Self { idle_time, response_time, id: OnceLock::new(), state: Mutex::new(state) })
     }
 
     /// Counts a request that begins now.
@@ -59,6 +63,11 @@ impl Activity {
         state.begun += 1;
         state.open += 1;
         Exchange { activity: self.clone(), number: state.begun }
+    }
+
+    /// True if the connection is used for streams of changes, and has many open requests.
+    pub fn should_batch_writes(&self) -> bool {
+        self.id.get().is_some() && self.lock().open >= limits::BATCHING_REQUESTS_MIN
     }
 
     /// Waits until the connection should end.
@@ -101,6 +110,12 @@ impl Activity {
 }
 
 impl Exchange {
+    /// Records that the connection is used for streams of changes, and returns its id.
+    pub fn begin_change_stream(&self) -> ConnectionId {
+        static NEXT_ID: AtomicU64 = AtomicU64::new(0);
+        *self.activity.id.get_or_init(|| ConnectionId(NEXT_ID.fetch_add(1, Ordering::Relaxed)))
+    }
+
     /// Records that the response is being sent. From now on the peer has [`crate::Limits::response_time`] to read it.
     pub fn start_response_timeout(&self) {
         let until = Instant::now() + self.activity.response_time;

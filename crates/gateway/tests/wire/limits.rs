@@ -37,23 +37,20 @@ async fn one_call_too_many_is_throttled() {
 }
 
 #[tokio::test]
-async fn a_stream_of_changes_counts_as_a_call_only_while_it_is_behind() {
-    // The toy's log ends at position 1,000, so a stream from 0 is behind. It then takes the only slot.
-    for (from_position, is_behind) in [(None, false), (Some(0), true)] {
-        let world = World::with(Limits { calls_max: 1, waiting_max: 0, ..Limits::default() }, false).await;
-        let connection = Connection::open(&world).await;
-        let path = "/lockstep.ssm.watch.v1.WatchService/Watch";
-        let request = WatchRequest { path: Some("/".to_owned()), from_position, ..Default::default() };
-        let stream = connection.call(path, &request, Some(Signing { path, ..Signing::of("ssm") }));
+async fn an_open_stream_does_not_count_as_a_call() {
+    let world = World::with(Limits { calls_max: 1, waiting_max: 0, ..Limits::default() }, false).await;
+    let connection = Connection::open(&world).await;
+    let path = "/lockstep.ssm.watch.v1.WatchService/Watch";
+    let request = WatchRequest { path: Some("/".to_owned()), ..Default::default() };
+    let stream = connection.call(path, &request, Some(Signing { path, ..Signing::of("ssm") }));
 
-        let other = async {
-            until("the stream looks for changes", async || world.toy.waiting.load(Ordering::SeqCst) == 1).await;
-            world.send(world.json(DESCRIBE, BODY)).await.summary()
-        };
-        tokio::select! {
-            response = stream => panic!("the stream ended: {response:?}"),
-            response = other => assert_eq!(response.contains("ThrottlingException"), is_behind, "{response}"),
-        }
+    let other = async {
+        until("the stream is open", async || world.toy.waiting.load(Ordering::SeqCst) == 1).await;
+        world.send(world.json(DESCRIBE, BODY)).await.summary()
+    };
+    tokio::select! {
+        response = stream => panic!("the stream ended: {response:?}"),
+        response = other => assert!(response.contains("NotFoundException"), "{response}"),
     }
 }
 
@@ -66,10 +63,9 @@ async fn a_stream_ends_when_its_credentials_expire() {
     let signing = Signing { path, access_key_id: crate::world::TEMPORARY_KEY_ID, ..Signing::of("ssm") };
 
     let expire = async {
-        until("the stream looks for changes", async || world.toy.waiting.load(Ordering::SeqCst) == 1).await;
+        until("the stream is open", async || world.toy.waiting.load(Ordering::SeqCst) == 1).await;
         // The temporary key expires after one second.
         world.clock.ahead_millis.store(1_000, Ordering::SeqCst);
-        world.toy.gate.add_permits(1_000);
     };
 
     let stream = tokio::time::timeout(Duration::from_secs(60), connection.call(path, &request, Some(signing)));

@@ -1,8 +1,10 @@
 //! A service with an operation for each kind of result.
 
+use operation::watch::{Change, Progress, Source, Subscription, Watcher};
 use operation::{Call, Fault, FaultKind, Operations, Rate, Region, ResourceType};
 use proto::watch::v1::{WatchRequest, WatchResponse};
 use proto::{cloudwatch, iam, kms, ram, ssm, sts};
+use state_machine::event_log::EventRecord;
 use state_machine::{Applied, Command, Refusal, Replica, Timestamp, View, Writes, kind};
 use std::sync::Arc;
 use std::sync::atomic::{AtomicUsize, Ordering};
@@ -10,9 +12,9 @@ use tokio::sync::Semaphore;
 
 /// Implements some operations of several services.
 pub struct Toy {
-    /// Blocks calls until a test adds permits. Each EnableKey takes one, and so does each Watch from a position above 0.
+    /// Blocks calls until a test adds permits. Each EnableKey takes one, and so does each Watch with a position.
     pub gate: Semaphore,
-    /// The number of calls that have reached the gate. It never decreases.
+    /// The number of calls that have reached the gate, or have become streams. It never decreases.
     pub waiting: AtomicUsize,
     /// How many more times DisableKey reports that permissions changed.
     pub reauthorizations: AtomicUsize,
@@ -133,13 +135,40 @@ async fn enable_key(toy: Arc<Toy>, _: Call, _: kms::v1::EnableKeyRequest) -> Res
     Ok(kms::v1::EnableKeyResponse::default())
 }
 
-/// Finds no changes up to position 1,000. Waits at the gate if it begins after position 0.
+/// Finds no changes. Waits at the gate if it has a position.
 async fn watch(toy: Arc<Toy>, _: Call, request: WatchRequest) -> Result<WatchResponse, Fault> {
-    if request.from_position.is_some_and(|from| from > 0) {
+    if request.from_position.is_some() {
         toy.waiting.fetch_add(1, Ordering::SeqCst);
         toy.gate.acquire().await.unwrap().forget();
     }
-    Ok(WatchResponse { position: Some(1_000), changes: Vec::new() })
+    Ok(WatchResponse::default())
+}
+
+impl Source for Toy {
+    fn service(&self) -> &'static str {
+        "ssm"
+    }
+
+    fn change(&self, _: u64, _: &EventRecord) -> Option<Change> {
+        None
+    }
+
+    fn subscribe(self: Arc<Self>, _: &Call, _: &[u8], _: &[u8]) -> Result<Option<Subscription>, Fault> {
+        self.waiting.fetch_add(1, Ordering::SeqCst);
+        Ok(Some(Subscription { topics: Vec::new(), position: Some(0), watcher: Box::new(Heartbeats) }))
+    }
+}
+
+struct Heartbeats;
+
+impl Watcher for Heartbeats {
+    fn message(&mut self, _: &dyn View, _: &Call, progress: &Progress) -> Result<Option<Vec<u8>>, Fault> {
+        Ok(progress.is_heartbeat.then(Vec::new))
+    }
+
+    fn position_lost(&self, _: u64) -> Fault {
+        Fault::validation("The position is lost.")
+    }
 }
 
 /// Responds that its permissions changed, as often as `reauthorizations` says.

@@ -84,11 +84,21 @@ impl World {
         let ready = Arc::<FakeNode>::default();
         let replica = FakeReplica::bootstrapped(dev).await;
         let other_replica = FakeReplica::bootstrapped(dev).await;
+        let clock = Arc::<ManualClock>::default();
         let toy = Arc::new(Toy::new(replica.clone()));
 
         let services = |region: &str| {
             let own = if region == regions[0] { replica.clone() } else { other_replica.clone() };
+            let feed = change_feed::Feed::new(change_feed::Parts {
+                replica: own.clone(),
+                identities: None,
+                clock: clock.clone(),
+                sources: vec![toy.clone()],
+                next_apply: Box::new(|| Box::pin(std::future::pending())),
+                ready: Box::new(|| Ok(())),
+            });
             let mut services = Services::new(region.parse().unwrap(), own, replica.clone(), Arc::new(TestCredentials));
+            services = services.with_feed(feed);
             if is_rated {
                 let kms: (_, RateOf) = ("kms", toy::rate);
                 services = services.rated(Arc::new(Rates::new(region.parse().unwrap(), [kms])));
@@ -96,7 +106,6 @@ impl World {
             services.with(operation::handlers(toy.clone(), toy::operations)).with_site("toy", Arc::new(ToySite))
         };
 
-        let clock = Arc::<ManualClock>::default();
         let mut builder = Gateway::builder(clock.clone(), recorder.clone(), ready.clone()).limits(limits);
         for &region in regions {
             builder = builder.region(services(region));

@@ -62,8 +62,15 @@ pub struct Dev {
     /// Leaves out the template's resources of types that Lockstep does not have, and lists them.
     #[arg(long, requires = "seed")]
     pub skip_unknown_types: bool,
-    /// A command that needs the cluster, such as `pytest`, and its arguments. It gets the variables for AWS's clients. The cluster
-    /// ends with it, and `lockstep dev` returns its exit code.
+    /// Kills, pauses, partitions and delays one zone after another, and prints each fault and each outage. The same number gives the
+    /// same schedule.
+    #[arg(long, value_name = "SEED")]
+    pub chaos: Option<u64>,
+    /// Lets `--chaos` also break so many zones at once that no majority is left.
+    #[arg(long, requires = "chaos")]
+    pub lose_majority: bool,
+    /// A command that needs the cluster, such as `pytest`, and its arguments. It gets the variables for AWS's clients, and the zones'
+    /// own endpoints in LOCKSTEP_ZONE_ENDPOINTS. The cluster ends with it, and `lockstep dev` returns its exit code.
     #[arg(last = true)]
     pub command: Vec<OsString>,
 }

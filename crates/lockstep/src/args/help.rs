@@ -9,7 +9,8 @@ const GROUPS: &[(&str, &str)] = &[
     ("Access", "access login logout whoami credentials sso sessions explain"),
     ("Resources", "apply import mirror events"),
     #[cfg(feature = "server")]
-    ("Clusters", "dev server status operator audit"),
+    ("Clusters", "dev zone server status operator audit"),
+    ("Tests", "check bench"),
     ("Shell", "completions man"),
 ];
 

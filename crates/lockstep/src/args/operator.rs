@@ -161,8 +161,10 @@ pub enum Task {
     },
     /// Adds an epoch to the keyring. New records are then sealed under it.
     RotateKeyring,
-    /// Makes every copy of deleted keys unreadable, on the disks of all nodes. This also happens automatically within four days after
-    /// the deletion. Invalidates all temporary credentials, and clients must restart paginated listings.
+    /// Makes every copy of deleted keys, parameters, secrets and versions unreadable, on the disks of all nodes. Each node rewrites its
+    /// database. This also happens automatically within four days after the deletion.
+    /// Invalidates all temporary credentials, and clients must restart paginated listings.
+    /// The command also replaces the root keys, for which every seal must work.
     Shred,
     /// Renews the node's key and certificate for links to other nodes. The node also renews them automatically before they
     /// expire.
@@ -227,6 +229,9 @@ pub enum Task {
         /// The seal key of the node that saved the file or backup, if this node's seals cannot decrypt it.
         #[arg(long, value_name = "FILE", requires = "resource")]
         seal_key: Option<PathBuf>,
+        /// As --seal-key, for any kind of seal: a file with that node's seal sections, such as its configuration.
+        #[arg(long, value_name = "FILE", requires = "resource")]
+        seal_config: Option<PathBuf>,
         /// Restores a secret or parameter even if its policy, tags or key may now let more callers read the value.
         #[arg(long, requires = "resource", conflicts_with = "key")]
         ignore_guards: bool,
@@ -239,6 +244,9 @@ pub enum Task {
         /// The seal key of the node that saved it, if this node's seals cannot decrypt it.
         #[arg(long, global = true, value_name = "FILE")]
         seal_key: Option<PathBuf>,
+        /// As --seal-key, for any kind of seal: a file with that node's seal sections, such as its configuration.
+        #[arg(long, global = true, value_name = "FILE")]
+        seal_config: Option<PathBuf>,
         #[command(subcommand)]
         task: Option<LostWritesTask>,
     },
@@ -286,8 +294,8 @@ pub enum Task {
         #[command(subcommand)]
         task: SealTask,
     },
-    /// Gives a sealed node shares of its seal's key, from the terminal or standard input, one per line. The node starts when it has
-    /// enough.
+    /// Gives a node shares of a seal's key, from the terminal or standard input, one per line. A sealed node starts when it has
+    /// enough. Other nodes use them to open and authenticate snapshot files and backups.
     Unseal,
     /// Creates the key file of a node's seal. Keep it apart from the node's data, and keep a copy.
     SealKey {

@@ -1,6 +1,8 @@
 //! The command that `lockstep dev` runs with its cluster, such as a test suite. It inherits the umask of this process, so only the
 //! user can read its files.
 
+use super::guard::Guard;
+use super::layout::{Layout, Zone};
 use super::signals::EndSignals;
 use super::zones::signal;
 use anyhow::{Context as _, Result};
@@ -38,7 +40,7 @@ pub async fn run(
     program: &OsString,
     arguments: &[OsString],
     endpoint: &str,
-    region: &str,
+    layout: &Layout,
     data: &Path,
     signals: &mut EndSignals,
 ) -> Result<ExitCode> {
@@ -51,10 +53,14 @@ pub async fn run(
 
     // Without this, `lockstep status` may show another cluster, because the port can change with every start.
     command.env("LOCKSTEP_NODE", data);
+    let zone_endpoints: Vec<String> = layout.zones.iter().map(Zone::endpoint).collect();
+    command.env("LOCKSTEP_ZONE_ENDPOINTS", zone_endpoints.join(","));
+    let region = &layout.region;
     command.env("AWS_ENDPOINT_URL", endpoint).env("AWS_REGION", region).env("AWS_DEFAULT_REGION", region);
     command.env("AWS_ACCESS_KEY_ID", "test").env("AWS_SECRET_ACCESS_KEY", "test");
 
-    let mut child = command.spawn().with_context(|| program.display().to_string())?;
+    let mut child = command.kill_on_drop(true).spawn().with_context(|| program.display().to_string())?;
+    let _guard = child.id().map(Guard::start).transpose()?;
     let status = loop {
         tokio::select! {
             status = child.wait() => break status?,

@@ -2,7 +2,7 @@
 //! next start.
 
 use crate::args::{self, PolicyMode};
-use crate::dev::ports;
+use crate::dev::{limits, ports};
 use crate::status::Named;
 use anyhow::{Context as _, Result, bail};
 use node::{
@@ -12,6 +12,7 @@ use node::{
 use serde::{Deserialize, Serialize};
 use std::net::{Ipv4Addr, SocketAddr};
 use std::path::{Path, PathBuf};
+use std::sync::LazyLock;
 
 const FILE: &str = "dev.json";
 const NODES_DEFAULT: u8 = 3;
@@ -26,6 +27,9 @@ const PORTS_PER_ZONE: usize = 4;
 const LOCAL_HOSTS: [&str; 2] = ["localhost", "127.0.0.1"];
 /// The public parameters of a new cluster.
 const PUBLIC_PARAMETERS: &[u8] = include_bytes!("../../../../deploy/public-parameters.json");
+
+/// The path of this program when the first zone started. The system forgets it once a build or an upgrade replaces the file.
+static PROGRAM: LazyLock<Option<PathBuf>> = LazyLock::new(|| std::env::current_exe().ok());
 
 /// The layout.
 #[derive(Debug, Clone, PartialEq, Eq, Serialize, Deserialize)]
@@ -114,12 +118,14 @@ impl Layout {
         check(options)?;
         if !Self::is_at(data) {
             let layout = Self::new(data, options)?;
+            layout.check_chaos(options)?;
             layout.write(data)?;
             return Ok(layout);
         }
 
         let mut layout = Self::read(data)?;
         layout.check_compatible(data, options)?;
+        layout.check_chaos(options)?;
 
         let new: Vec<&String> = options.regions.iter().filter(|region| !layout.hosts(region)).collect();
         // The configuration may come from another directory, or from a version without request rates.
@@ -171,6 +177,15 @@ impl Layout {
         Ok(())
     }
 
+    /// Rejects `--chaos` if any fault would cost the majority, unless that is allowed.
+    fn check_chaos(&self, options: &args::Dev) -> Result<()> {
+        let zones_min = limits::CHAOS_ZONES_MIN;
+        if options.chaos.is_some() && !options.lose_majority && self.zones.len() < zones_min {
+            bail!("--chaos needs {zones_min} zones to keep a majority: use more, or add --lose-majority");
+        }
+        Ok(())
+    }
+
     /// Returns every Region. The cluster's first Region comes first.
     pub fn regions(&self) -> Vec<&str> {
         let further = self.zones.iter().take(1).flat_map(|zone| &zone.further);
@@ -200,6 +215,12 @@ impl Layout {
             own.into_iter().flatten().map(|address| address.port()).chain(further).collect::<Vec<_>>()
         };
         self.zones.iter().flat_map(ports_of_zone).collect()
+    }
+
+    /// Returns the index of the zone with this address for peers, in any Region.
+    pub fn zone_at(&self, peers: SocketAddr) -> Option<usize> {
+        let listens = |zone: &Zone| zone.peers == peers || zone.further.iter().any(|hosted| hosted.peers == peers);
+        self.zones.iter().position(listens)
     }
 
     fn hosts(&self, region: &str) -> bool {
@@ -335,6 +356,11 @@ impl Zone {
         }
     }
 
+    /// Returns the endpoint of this zone alone.
+    pub fn endpoint(&self) -> String {
+        format!("http://{}", self.clients)
+    }
+
     /// Returns the file with the public parameters of all zones. It may be edited.
     fn public_parameters(&self) -> PathBuf {
         self.config.with_file_name("public-parameters.json")
@@ -411,9 +437,9 @@ impl Zone {
     /// # Errors
     /// If a path is not UTF-8. The ready file cannot contain such a path.
     pub fn start_line(&self) -> Result<Vec<String>> {
-        let program = std::env::current_exe().context("failed to find the path of this program")?;
+        let program = PROGRAM.as_deref().context("failed to find the path of this program")?;
         let word = |path: &Path| path.to_str().map(str::to_owned).context("a path is not UTF-8");
-        Ok(vec![word(&program)?, "server".to_owned(), "--config".to_owned(), word(&self.config)?])
+        Ok(vec![word(program)?, "server".to_owned(), "--config".to_owned(), word(&self.config)?])
     }
 }
 

@@ -1,5 +1,6 @@
 //! Limits of the development cluster, each with its reason.
 
+use std::ops::Range;
 use std::time::Duration;
 
 /// Time for the cluster to become ready, on a slow machine that is busy with a build. If a zone's process ends, the start fails at once.
@@ -39,3 +40,41 @@ pub const ROTATION_FAILURES_MAX: usize = 100;
 pub const LOG_BYTES_SHOWN: u64 = 64 << 10;
 /// Number of its lines that are shown.
 pub const LOG_LINES_SHOWN: usize = 12;
+
+/// Time for a client's first byte. A node waits as long for the first request.
+pub const FIRST_BYTE_WITHIN: Duration = Duration::from_secs(20);
+/// Time for the rest of the first request's head. Clients send it in one piece.
+pub const HEAD_WITHIN: Duration = Duration::from_millis(500);
+/// The longest head that the proxy inspects, in bytes. A browser adds the cookies of all servers on localhost.
+pub const HEAD_BYTES_MAX: usize = 16 << 10;
+
+/// The longest request to the relay, in bytes: a DNS name and a port.
+pub const RELAY_REQUEST_BYTES_MAX: u64 = 512;
+/// The most bytes that a link reads at once: about one TLS record.
+pub const LINK_CHUNK_BYTES_MAX: usize = 16 << 10;
+/// Chunks of one connection that are on their way, before its sender has to wait. Most are far below the largest size.
+pub const LINK_CHUNKS_MAX: usize = 1_024;
+
+/// Pause between two looks at a process that got SIGSTOP or SIGKILL.
+pub const SIGNAL_POLL_INTERVAL: Duration = Duration::from_millis(5);
+/// How long a fault of the leader or a follower waits for an election, on a busy machine.
+pub const ROLE_FOUND_WITHIN: Duration = Duration::from_secs(30);
+/// Time for all nodes to serve after their faults have ended, on a busy machine.
+pub const HEALS_WITHIN: Duration = Duration::from_secs(2 * 60);
+/// Time for a read that probes a zone. It is longer than a node waits for a leader.
+pub const READ_PROBE_WITHIN: Duration = Duration::from_secs(4);
+/// Time for a call of the control interface. A heal may have to wait for another one.
+pub const CONTROL_CALL_WITHIN: Duration = Duration::from_secs(5 * 60);
+/// The longest body of such a call, in bytes. It has a few names.
+pub const CONTROL_BODY_BYTES_MAX: usize = 4 << 10;
+
+/// Zones that `--chaos` needs to keep a majority while one has a fault.
+pub const CHAOS_ZONES_MIN: usize = 3;
+/// Time before each fault of `--chaos`. It is short, so that a test run of a few seconds gets one.
+pub const CHAOS_CALM_MS: Range<u64> = 500..2_500;
+/// Length of such a fault: longer than an election, and mostly longer than the proxy needs to give up a zone.
+pub const CHAOS_FAULT_MS: Range<u64> = 1_500..5_000;
+/// Its delays: from a neighbouring Region to another continent.
+pub const CHAOS_DELAY_MS: Range<u64> = 20..150;
+/// The shortest gap between successful reads that counts as an outage: two reads in a row are missing.
+pub const OUTAGE_MIN: Duration = Duration::from_millis(300);

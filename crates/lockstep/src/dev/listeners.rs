@@ -1,9 +1,11 @@
-//! The sockets on which a development cluster accepts clients. Its zones listen on loopback only, behind the proxy.
+//! The sockets on which `lockstep dev` accepts connections. Its zones listen on loopback only, behind the proxy.
 
-use anyhow::Result;
+use super::limits;
+use anyhow::{Context as _, Result, ensure};
 use cli::output::complain;
 use std::net::{IpAddr, Ipv4Addr, SocketAddr};
-use tokio::net::TcpListener;
+use std::path::PathBuf;
+use tokio::net::{TcpListener, UnixListener, UnixStream};
 
 const LOOPBACK: IpAddr = IpAddr::V4(Ipv4Addr::LOCALHOST);
 
@@ -33,4 +35,45 @@ async fn bind_one(address: IpAddr, port: u16) -> Result<TcpListener> {
         anyhow::Error::new(cause)
             .context(format!("port {port} of {address} is not available; choose another with {hint}"))
     })
+}
+
+/// A Unix socket in the cluster's directory. Dropping it removes its file.
+pub struct SocketFile {
+    listener: UnixListener,
+    path: PathBuf,
+}
+
+impl SocketFile {
+    /// Listens at `path`. The caller has the directory's lock, so an existing file is that of a killed command. The umask of this
+    /// process keeps other users out.
+    ///
+    /// # Errors
+    /// If the path is too long, or the file cannot be created.
+    pub fn bind(path: PathBuf) -> Result<Self> {
+        let is_short_enough = std::os::unix::net::SocketAddr::from_pathname(&path).is_ok();
+        ensure!(is_short_enough, "{}: the path of a socket has at most 107 bytes", path.display());
+
+        // If the file stays, binding reports it.
+        let _ = std::fs::remove_file(&path);
+        let listener = UnixListener::bind(&path).with_context(|| format!("cannot listen on {}", path.display()))?;
+        Ok(Self { listener, path })
+    }
+
+    /// Waits for the next connection.
+    pub async fn accept(&self) -> UnixStream {
+        loop {
+            match self.listener.accept().await {
+                Ok((stream, _)) => return stream,
+                // There are no free descriptors until other connections end.
+                Err(_) => tokio::time::sleep(limits::HOLD_PAUSE).await,
+            }
+        }
+    }
+}
+
+impl Drop for SocketFile {
+    fn drop(&mut self) {
+        // The next start replaces a leftover file.
+        let _ = std::fs::remove_file(&self.path);
+    }
 }

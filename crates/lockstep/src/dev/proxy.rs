@@ -1,11 +1,15 @@
 //! A TCP proxy in front of all zones. It forwards each connection to a ready zone. If a zone fails and another one responds, its
-//! connections are closed, and new connections go to other zones. The proxy does not restart zones.
+//! connections are closed, and new connections go to other zones. Requests for the control interface reach no zone.
 
+use super::control::controller::Controller;
+use super::control::http;
+use super::first_request::FirstRequest;
 use super::health::{Health, Target, is_out_of_descriptors};
 use super::limits;
+use std::io::Cursor;
 use std::sync::Arc;
 use std::sync::atomic::{AtomicUsize, Ordering};
-use tokio::io::copy_bidirectional;
+use tokio::io::{AsyncReadExt as _, AsyncWriteExt as _, copy_bidirectional};
 use tokio::net::{TcpListener, TcpStream};
 use tokio::sync::{Semaphore, watch};
 use tokio::time::{Instant, sleep, timeout};
@@ -23,15 +27,16 @@ impl Proxy {
     }
 
     /// Forwards connections until the command ends.
-    pub async fn serve(self: Arc<Self>, listener: TcpListener) {
+    pub async fn serve(self: Arc<Self>, listener: TcpListener, controller: Arc<Controller>) {
         let permits = Arc::new(Semaphore::new(limits::CONNECTIONS_MAX));
         loop {
             let permit = permits.clone().acquire_owned().await.expect("nobody closes the semaphore");
             match listener.accept().await {
                 Ok((client, _)) => {
                     let proxy = self.clone();
+                    let controller = controller.clone();
                     tokio::spawn(async move {
-                        proxy.splice(client).await;
+                        proxy.route(client, controller).await;
                         drop(permit);
                     });
                 }
@@ -41,16 +46,38 @@ impl Proxy {
         }
     }
 
+    /// Passes a connection to the control interface or to a zone.
+    async fn route(&self, mut client: TcpStream, controller: Arc<Controller>) {
+        let Some(request) = FirstRequest::read(&mut client).await else { return };
+        if request.is_for_control() {
+            let (reader, writer) = client.into_split();
+            let reader = Cursor::new(request.into_bytes()).chain(reader);
+            // Boxed, because the future of every connection has room for its largest part.
+            Box::pin(http::serve(controller, tokio::io::join(reader, writer))).await;
+        } else {
+            self.splice(client, request.into_bytes()).await;
+        }
+    }
+
     /// Copies bytes between a client and a zone, until the connection ends or the zone is replaced.
-    async fn splice(&self, mut client: TcpStream) {
+    async fn splice(&self, mut client: TcpStream, first_bytes: Vec<u8>) {
         let Some((target, mut zone)) = self.connect().await else {
             return; // the client's connection is closed, because no zone accepts one
         };
-        let outages = target.outages();
+        let mut outages = target.outages();
+        if target.health() == Health::CutOff {
+            // No zone was better. This outage lasts until the user heals it, so the connection must not wait for the next one.
+            outages.mark_changed();
+        }
         let _ = client.set_nodelay(true);
         let _ = zone.set_nodelay(true);
+        let copy = async {
+            zone.write_all(&first_bytes).await?;
+            drop(first_bytes);
+            copy_bidirectional(&mut client, &mut zone).await
+        };
         tokio::select! {
-            _ = copy_bidirectional(&mut client, &mut zone) => {}
+            _ = copy => {}
             () = self.wait_for_failover(&target, outages) => {}
         }
     }
@@ -59,8 +86,8 @@ impl Proxy {
     async fn wait_for_failover(&self, target: &Target, mut outages: watch::Receiver<u64>) {
         while outages.changed().await.is_ok() {
             // `Health` is ordered from best to worst.
-            while target.health() >= Health::Silent {
-                if self.targets.iter().any(|other| other.health() <= Health::Unready) {
+            while target.health() >= Health::CutOff {
+                if self.targets.iter().any(|other| other.health().replaces(target.health())) {
                     return;
                 }
                 sleep(limits::HEALTH_EVERY).await;
@@ -102,7 +129,6 @@ mod tests {
     use super::*;
     use std::net::SocketAddr;
     use std::time::Duration;
-    use tokio::io::{AsyncReadExt as _, AsyncWriteExt as _};
     use tokio::task::JoinHandle;
 
     /// How late something may happen on a busy machine.
@@ -145,13 +171,21 @@ mod tests {
         }
     }
 
+    async fn splice_all(targets: Vec<Arc<Target>>, listener: TcpListener) {
+        let proxy = Proxy::new(targets);
+        while let Ok((client, _)) = listener.accept().await {
+            let proxy = proxy.clone();
+            tokio::spawn(async move { proxy.splice(client, Vec::new()).await });
+        }
+    }
+
     async fn start_proxy(targets: Vec<Arc<Target>>) -> SocketAddr {
         let listener = TcpListener::bind("127.0.0.1:0").await.expect("bound");
         let address = listener.local_addr().expect("bound");
         for target in &targets {
             tokio::spawn(target.clone().watch());
         }
-        tokio::spawn(Proxy::new(targets).serve(listener));
+        tokio::spawn(splice_all(targets, listener));
         address
     }
 
@@ -227,7 +261,7 @@ mod tests {
         let proxy_address = listener.local_addr().expect("bound");
         // The zones were not checked yet, so the first connection goes to the paused zone.
         let other = Target::new(alive.clients, alive.metrics);
-        tokio::spawn(Proxy::new(vec![paused.clone(), other.clone()]).serve(listener));
+        tokio::spawn(splice_all(vec![paused.clone(), other.clone()], listener));
         let mut caught = tokio::spawn(responding_zone(proxy_address));
         let _held = tokio::task::spawn_blocking(move || clients.accept()).await.expect("ran").expect("accepted");
         tokio::spawn(paused.clone().watch());
@@ -244,7 +278,7 @@ mod tests {
         dead.kill();
         let listener = TcpListener::bind("127.0.0.1:0").await.expect("bound");
         let proxy_address = listener.local_addr().expect("bound");
-        tokio::spawn(Proxy::new(vec![Target::new(dead.clients, dead.metrics)]).serve(listener));
+        tokio::spawn(splice_all(vec![Target::new(dead.clients, dead.metrics)], listener));
         assert_eq!(responding_zone(proxy_address).await, "");
     }
 }

@@ -49,7 +49,7 @@ impl<'a> Ready<'a> {
                 name: &zone.name,
                 zone: &zone.zone,
                 pid: status.pid,
-                endpoint: format!("http://{}", zone.clients),
+                endpoint: zone.endpoint(),
                 metrics: format!("http://{}", zone.metrics),
                 revocation: zone.revocation.map(|address| format!("http://{address}")),
                 role: status.role.as_deref(),

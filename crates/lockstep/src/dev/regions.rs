@@ -1,6 +1,7 @@
 //! Starts Regions at their first request. Each zone's process reports requests for Regions that it does not serve. This command
 //! then adds a node for the Region to every zone, and forms a cluster of these nodes. The callers wait meanwhile.
 
+use super::control::controller::Controller;
 use super::layout::{Layout, Zone};
 use super::limits;
 use crate::status::{NodeStatus, ask};
@@ -20,6 +21,7 @@ const TOKEN_SECONDS: u64 = 60;
 /// Starts Regions until the command ends.
 pub struct RegionStarter {
     data: PathBuf,
+    controller: Arc<Controller>,
     state: Mutex<State>,
     /// Gets one permit for each successful connection to a zone's reports.
     connected_zones: Semaphore,
@@ -31,14 +33,17 @@ struct State {
     starting: BTreeMap<String, bool>,
     /// Regions that have a cluster, even if all of its members are down. They must not get a second cluster.
     bootstrapped: BTreeSet<String>,
+    /// The zone that was asked to bootstrap each new Region.
+    bootstrap_zones: BTreeMap<String, String>,
 }
 
 impl RegionStarter {
     /// `layout` is that of a cluster whose Regions have all started.
-    pub fn new(data: PathBuf, layout: Layout) -> Arc<Self> {
+    pub fn new(data: PathBuf, layout: Layout, controller: Arc<Controller>) -> Arc<Self> {
         let bootstrapped = layout.regions().into_iter().map(str::to_owned).collect();
-        let state = Mutex::new(State { layout, starting: BTreeMap::new(), bootstrapped });
-        Arc::new(Self { data, state, connected_zones: Semaphore::new(0) })
+        let state =
+            Mutex::new(State { layout, starting: BTreeMap::new(), bootstrapped, bootstrap_zones: BTreeMap::new() });
+        Arc::new(Self { data, controller, state, connected_zones: Semaphore::new(0) })
     }
 
     /// Follows the reports of every zone. Returns when all zones can report new Regions, or after a timeout.
@@ -47,6 +52,7 @@ impl RegionStarter {
         for zone in 0..zones {
             tokio::spawn(self.clone().follow(zone));
         }
+        tokio::spawn(self.clone().follow_heals());
         let every_zone = self.connected_zones.acquire_many(u32::try_from(zones).expect("at most seven"));
         let _ = timeout(limits::ZONE_RESPONDS_WITHIN, every_zone).await;
     }
@@ -66,11 +72,7 @@ impl RegionStarter {
         let mut requests = admin.follow_region_requests(FollowRegionRequestsRequest {}).await?.into_inner();
         self.connected_zones.add_permits(1);
 
-        // The zone may have missed Regions while it was down. It always has the first one.
-        let further: Vec<String> = self.state().layout.regions().into_iter().skip(1).map(str::to_owned).collect();
-        for region in further {
-            tokio::spawn(self.clone().start(region));
-        }
+        self.start_missed_regions();
 
         while let Some(requested) = requests.message().await? {
             for region in requested.regions {
@@ -78,6 +80,21 @@ impl RegionStarter {
             }
         }
         Ok(())
+    }
+
+    async fn follow_heals(self: Arc<Self>) {
+        loop {
+            self.controller.healed.notified().await;
+            self.start_missed_regions();
+        }
+    }
+
+    /// A zone may have missed Regions while it was down, paused or cut off. It always has the first one.
+    fn start_missed_regions(self: &Arc<Self>) {
+        let further: Vec<String> = self.state().layout.regions().into_iter().skip(1).map(str::to_owned).collect();
+        for region in further {
+            tokio::spawn(self.clone().start(region));
+        }
     }
 
     /// Starts a Region. If another task is starting it, makes that task run once more instead.
@@ -113,7 +130,7 @@ impl RegionStarter {
         }
     }
 
-    /// Starts the Region in each running zone. The other zones follow when they are back.
+    /// Starts the Region in the running zones that reach each other. The other zones follow when they are back.
     async fn start_in_every_zone(&self, region: &str) -> Result<()> {
         let (region_index, zones, account, is_bootstrapped) = {
             let mut state = self.state();
@@ -122,14 +139,23 @@ impl RegionStarter {
             (region_index, state.layout.zones.clone(), state.layout.account.clone(), is_bootstrapped)
         };
 
+        let connected = self.controller.connected_zones().await;
+        let zones: Vec<Zone> = connected.into_iter().map(|index| zones[index].clone()).collect();
         let added = join_all(zones.iter().map(|zone| add_node(zone, region_index))).await;
-        let up: Vec<(&Zone, NodeStatus)> =
+        let mut up: Vec<(&Zone, NodeStatus)> =
             zones.iter().zip(added).filter_map(|(zone, status)| Some((zone, status?))).collect();
         // Empty nodes alone would bootstrap a second cluster for the Region.
         ensure!(
             !is_bootstrapped || up.iter().any(|(_, status)| is_member(status)),
             "every zone that has its data is down"
         );
+        if !up.iter().any(|(_, status)| is_member(status)) {
+            // Every attempt bootstraps in the same zone, because a fault may have hidden the success of the last one.
+            let first_up = up.first().context("no zone is up")?.0.name.clone();
+            let chosen = self.state().bootstrap_zones.entry(region.to_owned()).or_insert(first_up).clone();
+            let position = up.iter().position(|(zone, _)| zone.name == chosen);
+            up.swap(0, position.with_context(|| format!("zone {chosen} has begun the bootstrap, and is down"))?);
+        }
         form_cluster(&up, region_index, &account).await?;
         self.state().bootstrapped.insert(region.to_owned());
         Ok(())

@@ -1,14 +1,16 @@
 //! The command `lockstep dev`, from opening its directory to ending its zones.
 
+use super::control::controller::Controller;
+use super::control::{chaos, http};
 use super::directory::ClusterDirectory;
-use super::health::Target;
 use super::layout::Layout;
 use super::proxy::Proxy;
 use super::ready::Ready;
 use super::regions::RegionStarter;
+use super::relay::Relay;
 use super::rotation_failures::RotationFailures;
 use super::signals::EndSignals;
-use super::zones::{ZoneProcess, signal};
+use super::zones::signal;
 use super::{command, event_webhooks, limits, listeners, missing_rights, ports, registry, startup, welcome, zones};
 use crate::args::Dev;
 use crate::status::ask_all;
@@ -19,7 +21,9 @@ use rustix::process::{Resource, Rlimit, Signal, getrlimit, setrlimit};
 use std::collections::BTreeSet;
 use std::path::{Path, PathBuf};
 use std::process::ExitCode;
+use std::sync::Arc;
 use tokio::net::TcpListener;
+use tokio::runtime::{Builder, Handle};
 use tokio::time::{Instant, sleep};
 
 /// Runs a cluster until its command or a signal ends it.
@@ -31,19 +35,34 @@ pub fn run(arguments: Dev) -> Result<ExitCode> {
     let read = |path: &PathBuf| StackFile::read(path, &arguments.parameter, None, arguments.skip_unknown_types);
     let seed = arguments.seed.as_ref().map(read).transpose()?;
     let directory = ClusterDirectory::open(arguments.data.as_deref())?;
-
-    // The runtime must have a single thread. The system ends a zone when the thread that started it ends.
-    let runtime = tokio::runtime::Builder::new_current_thread().enable_all().build()?;
-    let outcome = runtime.block_on(cluster(&arguments, &directory, seed));
+    let outcome = run_locked(&arguments, &directory, seed);
     directory.close();
     outcome
 }
 
-async fn cluster(arguments: &Dev, directory: &ClusterDirectory, seed: Option<StackFile>) -> Result<ExitCode> {
-    reject_if_running(&directory.data).await?;
+fn run_locked(arguments: &Dev, directory: &ClusterDirectory, seed: Option<StackFile>) -> Result<ExitCode> {
+    // The runtime must have a single thread. The system ends a zone when the thread that started it ends.
+    let runtime = Builder::new_current_thread().enable_all().build()?;
+    runtime.block_on(reject_if_running(&directory.data))?;
     // A cluster that is still starting does not respond yet, but it has the lock.
     let _lock = directory.lock()?;
 
+    // The relay has its own thread, so that neither busy clients nor a blocked terminal delay heartbeats.
+    let relay_runtime = Builder::new_multi_thread().worker_threads(1).thread_name("relay").enable_all().build()?;
+    let outcome = runtime.block_on(cluster(arguments, directory, seed, relay_runtime.handle()));
+
+    // Their tasks remove the socket files, which must happen under the lock.
+    drop(runtime);
+    drop(relay_runtime);
+    outcome
+}
+
+async fn cluster(
+    arguments: &Dev,
+    directory: &ClusterDirectory,
+    seed: Option<StackFile>,
+    relay_runtime: &Handle,
+) -> Result<ExitCode> {
     let layout = Layout::open(&directory.data, arguments)?;
     event_webhooks::add(&layout, &arguments.event_webhook)?;
     // Errors in the template are reported before the cluster starts.
@@ -54,19 +73,21 @@ async fn cluster(arguments: &Dev, directory: &ClusterDirectory, seed: Option<Sta
     let endpoint = format!("http://127.0.0.1:{port}");
 
     missing_rights::clear(&layout);
-    let mut processes = Vec::new();
+    let relay = Relay::start(&directory.data, &layout, relay_runtime)?;
+    let controller = Controller::new(&directory.data, &layout, &endpoint, relay);
     let ready = arguments.ready_file.as_deref();
     remove_ready_file(ready)?; // left by a killed command
     let mut failures = RotationFailures::new(&layout);
 
     let outcome = tokio::select! {
-        outcome = serve(arguments, directory, &layout, listeners, &endpoint, &mut processes, seed.as_ref()) => outcome,
+        outcome = serve(arguments, directory, &layout, listeners, &endpoint, &controller, seed.as_ref()) => outcome,
         never = failures.follow() => match never {},
     };
 
-    remove_ready_file(ready)?;
-    futures::future::join_all(processes.into_iter().map(ZoneProcess::end)).await;
+    let removed = remove_ready_file(ready);
+    controller.end_zones().await;
     stop_restarted_zones(&layout).await;
+    removed?;
     failures.print();
     if layout.soft_policies {
         // More Regions may have started since.
@@ -82,29 +103,28 @@ async fn serve(
     layout: &Layout,
     listeners: Vec<TcpListener>,
     endpoint: &str,
-    processes: &mut Vec<ZoneProcess>,
+    controller: &Arc<Controller>,
     seed: Option<&StackFile>,
 ) -> Result<ExitCode> {
     let mut signals = EndSignals::receive()?;
+    let processes = controller.start_zones()?;
     for zone in &layout.zones {
-        processes.push(ZoneProcess::start(zone)?);
         tokio::spawn(zones::bound_log(zone.log.clone()));
     }
 
     let starting = async {
-        let nodes = startup::start(layout, processes).await?;
-        let targets: Vec<_> = layout.zones.iter().map(|zone| Target::new(zone.clients, zone.metrics)).collect();
-        for target in &targets {
+        let nodes = startup::start(layout, &processes).await?;
+        for target in &controller.targets {
             tokio::spawn(target.clone().watch());
         }
-        let proxy = Proxy::new(targets);
+        let proxy = Proxy::new(controller.targets.clone());
         for listener in listeners {
-            tokio::spawn(proxy.clone().serve(listener));
+            tokio::spawn(proxy.clone().serve(listener, controller.clone()));
         }
 
         // With --regions, the cluster serves only these Regions.
         if arguments.regions.is_empty() {
-            RegionStarter::new(directory.data.clone(), layout.clone()).follow_zones().await;
+            RegionStarter::new(directory.data.clone(), layout.clone(), controller.clone()).follow_zones().await;
         }
         if let Some(file) = seed {
             apply::seed(file, endpoint, &layout.region, &layout.account)
@@ -112,6 +132,7 @@ async fn serve(
                 .context("failed to apply the seed template")?;
         }
 
+        http::listen(&directory.data, controller.clone())?;
         if let Err(cause) = registry::write(&directory.data) {
             complain(&format!("`lockstep status` will need --data {}: {cause:#}", directory.data.display()));
         }
@@ -130,11 +151,17 @@ async fn serve(
         _ = signals.next() => return Ok(ExitCode::from(u8::from(!arguments.command.is_empty()))),
     }
 
-    if let Some((program, rest)) = arguments.command.split_first() {
-        return command::run(program, rest, endpoint, &layout.region, &directory.data, &mut signals).await;
+    let until_end = async {
+        if let Some((program, rest)) = arguments.command.split_first() {
+            return command::run(program, rest, endpoint, layout, &directory.data, &mut signals).await;
+        }
+        signals.next().await;
+        Ok(ExitCode::SUCCESS)
+    };
+    match arguments.chaos {
+        Some(chaos_seed) => chaos::run(controller, chaos_seed, arguments.lose_majority, until_end).await,
+        None => until_end.await,
     }
-    signals.next().await;
-    Ok(ExitCode::SUCCESS)
 }
 
 /// Rejects a cluster that is already running.

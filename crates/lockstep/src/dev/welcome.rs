@@ -22,7 +22,10 @@ pub fn text(endpoint: &str, layout: &Layout, nodes: &[NodeStatus], data: &Path, 
          \x20 export AWS_ACCESS_KEY_ID=test AWS_SECRET_ACCESS_KEY=test\n\
          \x20 aws kms create-key --description demo\n\
          \nOr open the console: {endpoint}/console/\n\
-         \nKill a zone, and start it again:\n{starts}\n\
+         \nBreak a zone (also: kill, pause, delay), and heal it:\n\
+         \x20 lockstep zone partition leader\n\
+         \x20 lockstep zone heal\n\
+         \nOr kill a zone by hand, and start it again:\n{starts}\n\
          \n`lockstep status` shows the nodes. The data is in {data}{kept}.\n\
          {path}{build}^C ends the cluster.\n",
         path = path_hint().unwrap_or_default(),

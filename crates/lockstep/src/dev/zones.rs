@@ -1,4 +1,4 @@
-//! The zones' processes. They end with the command. A dead zone is not restarted, but the screen shows the command line for it.
+//! The zones' processes. They end with the command. A dead zone is restarted only on request.
 
 use super::layout::Zone;
 use super::limits;
@@ -13,14 +13,13 @@ use std::process::Stdio;
 use std::sync::Arc;
 use std::sync::atomic::{AtomicBool, Ordering};
 use tokio::process::{Child, Command};
-use tokio::task::JoinHandle;
 use tokio_util::sync::CancellationToken;
 
 /// A running zone.
+#[derive(Clone)]
 pub struct ZoneProcess {
     pid: u32,
     ended: CancellationToken,
-    watch: JoinHandle<()>,
     /// True once this command ends the process, so that its exit is not reported.
     is_stopping: Arc<AtomicBool>,
 }
@@ -42,8 +41,8 @@ impl ZoneProcess {
 
         let ended = CancellationToken::new();
         let is_stopping = Arc::new(AtomicBool::new(false));
-        let watch = tokio::spawn(watch(child, zone.clone(), ended.clone(), is_stopping.clone()));
-        Ok(Self { pid, ended, watch, is_stopping })
+        tokio::spawn(watch(child, zone.clone(), ended.clone(), is_stopping.clone()));
+        Ok(Self { pid, ended, is_stopping })
     }
 
     /// Returns the process id.
@@ -65,10 +64,15 @@ impl ZoneProcess {
 
         signal(self.pid, Signal::TERM);
         if tokio::time::timeout(limits::ENDS_WITHIN, self.ended.cancelled()).await.is_err() {
-            // A paused process handles no other signal.
-            signal(self.pid, Signal::KILL);
+            self.kill().await;
         }
-        let _ = self.watch.await;
+    }
+
+    /// Ends the running process with SIGKILL.
+    pub async fn kill(self) {
+        self.is_stopping.store(true, Ordering::Release);
+        signal(self.pid, Signal::KILL);
+        self.ended.cancelled().await;
     }
 }
 
@@ -78,11 +82,14 @@ async fn watch(mut child: Child, zone: Zone, ended: CancellationToken, is_stoppi
     ended.cancel();
     if !is_stopping.load(Ordering::Acquire) {
         let line = zone.start_line().map(|line| super::welcome::quoted(&line)).unwrap_or_default();
-        complain(&format!("zone {} (pid {pid}) has ended: {how}. Start it again with: {line}", zone.zone));
+        complain(&format!(
+            "zone {} (pid {pid}) has ended: {how}. Start it again with `lockstep zone heal`, or: {line}",
+            zone.zone
+        ));
     }
 }
 
-/// Sends a signal to a process that this command started, or that responded to a status request.
+/// Sends a signal to a process that this command started, or that listens on a zone's admin socket.
 pub fn signal(pid: u32, signal: Signal) {
     if let Some(pid) = i32::try_from(pid).ok().and_then(Pid::from_raw) {
         // The process may have just ended.

@@ -72,7 +72,7 @@ pub(super) async fn restore_copy(node: &mut AdminClient, at: Option<u64>) -> Res
         stages::show(&RESTORE, node.clone(), node.restore_copy(request)).await.map_err(rejected)?.into_inner();
     let explanation = "This copy has all keys and credentials of the saved cluster: protect it like that one. It calls no other system. \
                        `lockstep server --init` writes its ca.pem.";
-    Ok(Reply::fields(snapshot::described_cluster(&cluster), explanation))
+    Ok(Reply::fields(snapshot::described_cluster(&cluster), explanation).with_warnings(&cluster.warnings))
 }
 
 /// Ends the isolation of a copy.
@@ -132,7 +132,7 @@ pub(super) async fn restore(
         explanation.push_str("\nNo restore changes these, and they may let more callers read the values than before:");
         explanation.extend(done.wider_access.iter().map(|name| format!("\n  {name}")));
     }
-    let response = Reply::value(document, text, explanation);
+    let response = Reply::value(document, text, explanation).with_warnings(&done.warnings);
     let has_failure = done.resources.iter().any(|resource| resource.failed);
     Ok(if has_failure { response.with_finding() } else { response })
 }

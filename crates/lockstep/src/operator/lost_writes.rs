@@ -21,6 +21,7 @@ pub(super) async fn run(
     node: AdminClient,
     from: Option<&str>,
     seal_key: Option<&Path>,
+    seal_config: Option<&Path>,
     task: Option<&LostWritesTask>,
 ) -> Result<Reply> {
     let mut node = node.max_decoding_message_size(usize::MAX);
@@ -33,6 +34,7 @@ pub(super) async fn run(
     let request = LostWritesRequest {
         sources,
         seal_key: absolute(seal_key)?,
+        seal_config: absolute(seal_config)?,
         ignore_revocations: matches!(task, Some(LostWritesTask::Merge { ignore_revocations: true, .. })),
         trust_names: matches!(task, Some(LostWritesTask::Merge { trust_names: true, .. })),
     };
@@ -107,7 +109,8 @@ fn response(response: &LostWritesResponse, advice: &str) -> Reply {
 
     let sources: Vec<_> = response.sources.iter().map(source_json).collect();
     let reply =
-        Reply::value(json!({ "sources": sources, "elsewhere": response.elsewhere }), text(response), lines.join("\n"));
+        Reply::value(json!({ "sources": sources, "elsewhere": response.elsewhere }), text(response), lines.join("\n"))
+            .with_warnings(&response.warnings);
     if has_unresolved || !response.elsewhere.is_empty() { reply.with_finding() } else { reply }
 }
 

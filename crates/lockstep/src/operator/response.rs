@@ -46,6 +46,18 @@ impl Reply {
         self
     }
 
+    /// Adds warnings, if there are any. They do not change the exit code.
+    pub(super) fn with_warnings(mut self, warnings: &[String]) -> Self {
+        if warnings.is_empty() {
+            return self;
+        }
+        let mut lines: Vec<String> = self.explanation.lines().map(str::to_owned).collect();
+        lines.extend(warnings.iter().map(|warning| format!("warning: {warning}")));
+        self.explanation = lines.join("\n");
+        self.document["warnings"] = json!(warnings);
+        self
+    }
+
     /// A change without a result.
     pub(super) fn done(document: Value, explanation: impl Into<String>) -> Self {
         Self::value(document, "", explanation)

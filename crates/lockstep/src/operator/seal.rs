@@ -18,10 +18,10 @@ pub(super) fn shares(needed: u8, total: u8) -> Result<Reply> {
     let shares = shares.iter().map(text).collect::<Result<Vec<String>>>()?;
     let text = [vec![format!("public_key = \"{key}\""), String::new()], shares.clone()].concat().join("\n");
     let explanation = format!(
-        "Give each share to another person; they are not shown again. Any {needed} of them unseal a node. The public key goes to \
-         [[seal]] in the configuration of each node, with kind = \"shares\"."
+        "Give each share to another person; they are not shown again. Any {needed} of them unseal a node. This goes to the \
+         configuration of each node:\n\n[[seal]]\nkind = \"shares\"\npublic_key = \"{key}\"\nrequire_mac = true"
     );
-    Ok(Reply::value(json!({ "public_key": key.to_string(), "shares": shares }), text, explanation))
+    Ok(Reply::value(json!({ "public_key": key.to_string(), "require_mac": true, "shares": shares }), text, explanation))
 }
 
 /// Runs a task at a node.
@@ -43,17 +43,24 @@ async fn status(node: &mut AdminClient) -> Result<Reply> {
     let listing = node.list_seals(ListSealsRequest {}).await.map_err(rejected)?.into_inner();
     let seals = listing.seals.iter();
     let rows = seals.clone().map(|seal| {
-        let state = if seal.opens { "opens" } else { "fails" };
+        let state = match (seal.is_dropped, seal.opens) {
+            (true, _) => "dropped",
+            (false, true) => "opens",
+            (false, false) => "fails",
+        };
         [seal.kind.clone(), state.to_owned(), seal.detail.clone()]
     });
     let text = table(&["SEAL", "STATE", "DETAIL"], rows);
 
-    let has_failure = seals.clone().any(|seal| !seal.opens);
-    let seals: Vec<Value> =
-        seals.map(|seal| json!({ "kind": seal.kind, "opens": seal.opens, "detail": seal.detail })).collect();
+    let has_failure = listing.lacks_required_mac || seals.clone().any(|seal| !seal.opens);
+    let seals: Vec<Value> = seals
+        .map(
+            |seal| json!({ "kind": seal.kind, "opens": seal.opens, "dropped": seal.is_dropped, "detail": seal.detail }),
+        )
+        .collect();
     let explanation = if listing.is_open { String::new() } else { listing.reason.clone() };
     let document = json!({ "open": listing.is_open, "reason": listing.reason, "seals": seals });
-    let response = Reply::value(document, text, explanation);
+    let response = Reply::value(document, text, explanation).with_warnings(&listing.warnings);
     Ok(if has_failure { response.with_finding() } else { response })
 }
 
@@ -88,9 +95,16 @@ pub(super) async fn unseal(node: &mut AdminClient) -> Result<Reply> {
 
     let Some(given) = response else { bail!("no share was given on standard input") };
     let explanation = match (given.is_open, given.given < given.needed) {
+        (true, _) if given.kept_seconds > 0 => format!(
+            "{} of {} shares were given. The node runs, and wipes them within {} minutes.",
+            given.given,
+            given.needed,
+            given.kept_seconds / 60
+        ),
         (true, _) => "The node is unsealed.".to_owned(),
         (false, true) => format!("{} of {} shares were given.", given.given, given.needed),
         (false, false) => "The node has enough shares. See lockstep status.".to_owned(),
     };
-    Ok(Reply::done(json!({ "given": given.given, "needed": given.needed, "open": given.is_open }), explanation))
+    let document = json!({ "given": given.given, "needed": given.needed, "open": given.is_open });
+    Ok(Reply::done(document, explanation).with_warnings(&given.warnings))
 }

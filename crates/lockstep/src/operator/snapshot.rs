@@ -140,7 +140,7 @@ pub(super) fn restored(response: &RestoreSnapshotResponse, has_kept_ca: bool) ->
         "The credentials of the saved cluster work here.{ca} Further nodes join by token. Keep clients away from the old nodes: without a \
          shared bucket, they would be a second cluster with the same keys. Their disks may have newer keys: keep them, and see docs/lost-data.md."
     );
-    Reply::fields(document, explanation)
+    Reply::fields(document, explanation).with_warnings(&response.warnings)
 }
 
 fn inspection_json(found: &Inspection) -> Value {

@@ -1,7 +1,7 @@
 //! `lockstep operator upgrade plan`: what prevents an upgrade, and the order of the nodes. Run it with the new program.
 
 use super::response::Reply;
-use crate::status::{Named, NodeStatus, ask_cluster};
+use crate::status::{Named, NodeStatus, ask_cluster, disk_encryption};
 use cli::output::table;
 use serde_json::json;
 use std::path::Path;
@@ -62,6 +62,7 @@ fn response(nodes: &[NodeStatus], new: Program<'_>) -> Reply {
         ),
         None => format!("This program has version {}, which knows feature level {}.\n", new.version, new.feature_level),
     };
+    disk_encryption::lines(nodes).iter().for_each(|line| explanation += &format!("{line}\n"));
     obstacles.iter().for_each(|obstacle| explanation += &format!("In the way: {obstacle}\n"));
     explanation += &match (obstacles.is_empty(), order.is_empty()) {
         (false, _) => "Solve this first.".to_owned(),
@@ -76,6 +77,7 @@ fn response(nodes: &[NodeStatus], new: Program<'_>) -> Reply {
             "commit": node.commit,
             "feature_level": node.known_feature_level,
             "role": node.role,
+            "disk_encrypted": node.disk_encrypted,
         })
     });
     let document = json!({

@@ -17,6 +17,8 @@ use tokio::time::{Instant, sleep};
 const STARTS_WITHIN: Duration = Duration::from_secs(60);
 /// Pause between two looks at the node.
 const POLL_INTERVAL: Duration = Duration::from_millis(100);
+/// Pause between two attempts to bootstrap, while people enter their shares.
+const SHARES_POLL_INTERVAL: Duration = Duration::from_secs(2);
 
 /// The node is a member, and did not become ready in time.
 #[derive(Debug)]
@@ -91,7 +93,7 @@ async fn init(node: &mut AdminClient, arguments: &Server, config: &Config) -> Re
             let advice = "this node is empty. To create a new cluster, name its account: --account 111122223333";
             let account = given.clone().context(advice)?;
             let request = InitRequest { account: account.clone(), without_credential: true, ..InitRequest::default() };
-            node.init(request).await.map_err(rejected)?;
+            bootstrap(node, request).await?;
             account
         }
         Some(Membership { account, .. }) => {
@@ -131,6 +133,22 @@ async fn init(node: &mut AdminClient, arguments: &Server, config: &Config) -> Re
         ca.display(),
     ));
     Ok(())
+}
+
+/// Waits for the shares if the seal has `require_mac`. An error would end a node that runs in this process, before people can give them.
+async fn bootstrap(node: &mut AdminClient, request: InitRequest) -> Result<()> {
+    let mut has_asked = false;
+    loop {
+        match node.init(request.clone()).await {
+            Err(status) if status.message().contains("require_mac needs the shares") => {}
+            outcome => return outcome.map(drop).map_err(rejected),
+        }
+        if !has_asked {
+            note("Waiting for the shares, which require_mac needs once. In another terminal: lockstep operator unseal");
+            has_asked = true;
+        }
+        sleep(SHARES_POLL_INTERVAL).await;
+    }
 }
 
 /// Creates a token for the missing voters. A complete cluster gets one for a further node.

@@ -14,7 +14,7 @@ pub fn as_table(nodes: &[NodeStatus]) -> String {
     let number = |number: Option<u64>| number.map_or_else(|| "-".to_owned(), |number| number.to_string());
     let text = |text: &Option<String>| text.clone().unwrap_or_else(|| "-".to_owned());
     let row = |node: &NodeStatus| {
-        let disk_full = node.disk_full.then_some("the disk is full, read-only");
+        let disk_full = node.disk_full.then_some("the disk is full, no new data");
         let health = match node.reason.as_deref().or(disk_full).or(node.warning.as_deref()) {
             Some(reason) => format!("{}: {reason}", node.health),
             None => node.health.clone(),
@@ -89,7 +89,7 @@ pub fn summary(nodes: &[NodeStatus]) -> Vec<String> {
                 )
             }
             Some(_) if !has_majority_without(dead + full) => {
-                format!("{cluster} accepts no writes. Free space on the full disks.")
+                format!("{cluster} accepts no new data. Deletions and revocations work while the reserve lasts. Free space on the full disks.")
             }
             None if !has_majority_without(silent) && reporter.role.as_deref() == Some("standby") => format!(
                 "{cluster} has no majority that this node reaches. If the active site is lost, see `lockstep operator site promote --help`."
@@ -245,7 +245,7 @@ mod tests {
         let advice = "n was removed. If `lockstep status` on another node shows a working cluster without it, merge any superseded.snapshot in its data directory there. Then stop it, and move its data aside as in the runbook.";
         assert_eq!(summary(&[removed]), [advice]);
         let full = NodeStatus { voters: Some(3), disk_full: true, ..node(1, Some(0), &[]) };
-        assert!(summary(&[full.clone(), full])[0].starts_with("The cluster accepts no writes"));
+        assert!(summary(&[full.clone(), full])[0].starts_with("The cluster accepts no new data"));
     }
 
     #[test]

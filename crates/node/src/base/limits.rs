@@ -6,12 +6,14 @@ use store::rocks::RocksOptions;
 /// Length of a node's name and of its zone, in bytes: a DNS label (RFC 1035).
 pub const LABEL_BYTES_MAX: usize = 63;
 
-/// Default number of client connections.
-pub const CONNECTIONS_DEFAULT: usize = 10_000;
+/// Default number of client connections. The limits of memory and open files usually lower it.
+pub const CONNECTIONS_DEFAULT: usize = CONNECTIONS_MAX;
+/// The connections that a node of the recommended size has room for. A node warns if it has fewer by default.
+pub const CONNECTIONS_EXPECTED: usize = 10_000;
 /// Highest number of client connections that may be configured: below the usual hard limit of open files.
 pub const CONNECTIONS_MAX: usize = 200_000;
-/// Default number of connections from one address: enough for a load balancer that is not listed as a trusted proxy.
-pub const CONNECTIONS_PER_ADDRESS_DEFAULT: usize = 4_096;
+/// Lowest default of the connections from one address. On a small node, a load balancer needs all that there are.
+pub const CONNECTIONS_PER_ADDRESS_DEFAULT_MIN: usize = 4_096;
 /// Default of `[limits] idle_timeout_ms`. Load balancers close idle connections after 60 s by default.
 pub const IDLE_MILLIS_DEFAULT: u64 = 300_000;
 /// Minimum of `[limits] idle_timeout_ms`.
@@ -100,6 +102,10 @@ pub const MEMTABLES_BYTES_MIN: u64 = 4 << 20;
 pub const MANIFEST_BYTES: u64 = 4 << 20;
 /// An account with at most this many bytes is never above its share of the disks.
 pub const DISK_SHARE_MIN: u64 = 1 << 20;
+/// The time between the count of an earlier release's rows and the first rejection, in which an operator can react to the alert.
+pub const SHARE_GRACE: Duration = Duration::from_secs(3_600);
+/// Growth by this fraction of the capacity ends that time early. It is about a tenth of the room that is kept for small accounts.
+pub const SHARE_GRACE_DIVISOR: u64 = 32;
 /// Fewer bytes than this are not worth a snapshot and a compaction.
 pub const RECLAIM_BYTES_MIN: u64 = 1 << 20;
 /// Least pause between two attempts to free space on a full disk, and before the first.
@@ -113,6 +119,10 @@ pub const DISK_FULL_RETRY: Duration = Duration::from_secs(1);
 
 /// A sealed node tries its seals again after this pause.
 pub const UNSEAL_RETRY: Duration = Duration::from_secs(2);
+/// A running node wipes shares this long after the last one. Several people have to enter theirs, and then one runs commands.
+pub const GIVEN_SHARES_LIFETIME: Duration = Duration::from_mins(30);
+/// Sets of shares that files or a new configuration have asked for. Files are not trusted, so only the last ones are kept.
+pub const ASKED_SETS_MAX: usize = 16;
 /// Time for a request to the KMS of a seal.
 pub const SEAL_TIMEOUT: Duration = Duration::from_secs(5);
 /// Longest response of that KMS, in bytes.
@@ -128,6 +138,24 @@ pub const TICKET_RENEWAL: Duration = Duration::from_secs(24 * 60 * 60);
 pub const SCRUB_DELAY: Duration = Duration::from_secs(5);
 /// Interval of further scrubs, which verify the checksums of all stored data. Bit rot is slow.
 pub const SCRUB_INTERVAL: Duration = Duration::from_secs(24 * 3_600);
+
+/// How far ahead successive attempts choose the index at which tables are compared. It must exceed the node's lag and a call's latency.
+pub const COMPARISON_LEADS: [Duration; 3] =
+    [Duration::from_millis(200), Duration::from_secs(1), Duration::from_secs(5)];
+/// The pause after a comparison without a majority grows by this step.
+pub const COMPARISON_RETRY_STEP: Duration = Duration::from_millis(500);
+/// The steps end here.
+pub const COMPARISON_RETRY_MAX: Duration = Duration::from_secs(60);
+/// The pause is at least this multiple of the scan's duration, so that retries take little of a processor.
+pub const COMPARISON_PAUSE_FACTOR: u32 = 10;
+/// A comparison without a result for this long is abandoned and reported. A rolling upgrade usually takes less.
+pub const COMPARISON_TIMEOUT: Duration = Duration::from_secs(3_600);
+/// How long a node waits for the index that a peer has asked for: well above the longest lead.
+pub const DIGEST_INDEX_TIMEOUT: Duration = Duration::from_secs(15);
+/// Concurrent scans for peers: enough for three nodes that start together. Further peers retry.
+pub const DIGESTS_FOR_PEERS_MAX: usize = 2;
+/// Rows that a scan for digests holds in memory.
+pub const DIGEST_PAGE_ROWS: usize = 128;
 /// Shortest pause between two updates of the file of known peers.
 pub const KNOWN_PEERS_INTERVAL: Duration = Duration::from_secs(1);
 /// Replaces [`KNOWN_PEERS_INTERVAL`] until the file names a peer.
@@ -276,6 +304,8 @@ pub const BACKUP_RETRY: Duration = Duration::from_secs(10);
 pub const BACKUP_REPORT_INTERVAL: Duration = Duration::from_secs(60 * 60);
 /// Objects of an expired backup are given up after this time. Without its key, they are useless.
 pub const BACKUP_DELETION_TIMEOUT: Duration = Duration::from_secs(60 * 60);
+/// The pause after a kept snapshot file could not be encrypted. Each attempt may read the whole file.
+pub const KEPT_FILE_RETRY: Duration = Duration::from_secs(600);
 /// The pause after an expired backup could not be deleted.
 pub const BACKUP_DELETION_RETRY: Duration = Duration::from_secs(60);
 /// An operator who asks for a backup waits this long for it and its drill (a test restore). The backup goes on anyway.
@@ -356,6 +386,15 @@ pub const REVOCATION_POLL_INTERVAL: Duration = Duration::from_millis(200);
 /// Interval at which a cluster polls its home cluster for changed identities. A revocation can arrive this much later.
 pub const COPY_INTERVAL: Duration = Duration::from_millis(500);
 
+/// The first pause after a failed rekey. It doubles with each failure.
+pub const REKEY_RETRY_MIN: Duration = Duration::from_millis(500);
+/// The longest such pause. Each attempt reads all rows, and adds two log entries.
+pub const REKEY_RETRY_MAX: Duration = Duration::from_secs(120);
+/// Attempts of the engine in one turn. A received snapshot interrupts one, and so does the view of a long backup.
+pub const REKEY_ATTEMPTS_MAX: u32 = 20;
+/// A rekey that has waited this long is a problem: the node whose turn it is may be down.
+pub const REKEY_OVERDUE: Duration = Duration::from_secs(3_600);
+
 /// Shortest pause between two runs of a task that follows the node's state.
 pub const RECONCILE_INTERVAL: Duration = Duration::from_millis(200);
 /// Longest pause between them. A change that only the clock or the disk shows is noticed this late.
@@ -388,6 +427,12 @@ pub const RETIREMENT_RETRY: Duration = Duration::from_secs(5);
 pub const SHRED_INTERVAL: Duration = Duration::from_secs(12 * 60 * 60);
 /// Timeout of `lockstep operator shred`. Re-encrypting 100,000 records takes half a minute.
 pub const SHRED_TIMEOUT: Duration = Duration::from_secs(120);
+/// Timeout of a shred run that only waits for the nodes to rewrite their disks, one after the other.
+pub const SHRED_REKEY_TIMEOUT: Duration = Duration::from_secs(60 * 60);
+/// Age at which a deleted value begins a shred run. That lasts for [`EPOCH_GRACE`], so the value is shredded within four days.
+pub const VALUE_SHRED_DELAY: Duration = Duration::from_secs(2 * 24 * 60 * 60);
+/// How long `lockstep operator shred` waits for the deletion of secrets whose recovery window has just ended.
+pub const DUE_SECRETS_TIMEOUT: Duration = Duration::from_secs(30);
 /// Deleted keys that `lockstep status` counts at most.
 pub const DELETED_KEYS_COUNTED: usize = 10_000;
 /// Rows read at once by the search for undeclared sealed records. A row has up to 64 KiB.
@@ -484,8 +529,12 @@ pub const DUE_PER_ACCOUNT_MAX: usize = 1_000;
 pub const SLOW_COMMANDS_MAX: usize = 100;
 /// The keys of an account's rows that one pass parks, in bytes: some thousand rows.
 pub const PARKED_BYTES_MAX: usize = 256 * 1024;
-/// Accounts for which one job of the leader runs at a time. The delivery of a trail holds a log file in memory.
+/// Accounts for which one job of the leader runs at a time, and that deliver trails to one bucket. Each holds records in memory.
 pub const ACCOUNT_TASKS_MAX: usize = 4;
+/// Threads that read audit records for trails, and those that read them for rules.
+pub const SIGNED_READS_MAX: usize = 4;
+/// Of this many places at a function's URL that accounts share, one is reserved for accounts without an invocation.
+pub const FUNCTION_PLACES_PER_RESERVED: u16 = 4;
 
 /// A call waits this long for its Region to start on first use: it takes seconds, and up to a minute on a machine that is
 /// busy building. SDKs wait a minute for a response.

@@ -13,6 +13,10 @@ pub(crate) enum Problem {
     ClusterTime,
     /// The cluster's CA is not valid at this node's time.
     ClusterCa,
+    /// This node's tables differ from a peer's, and no majority decides which are right.
+    TablesDisputed,
+    /// This node has long been unable to compare its tables with those of its peers.
+    TablesUncompared,
     /// Another cluster was restored or recovered from this one.
     Superseded,
     /// A file of this node, or a backup, has writes that the cluster lacks.
@@ -39,6 +43,8 @@ pub(crate) enum Problem {
     DeletedFiles,
     /// The accounts are near what the disks can hold.
     LowSpace,
+    /// The database is not encrypted yet, or its key is not replaced, because a rekey fails or is overdue.
+    DiskKey,
     /// Log lines are lost.
     Log,
     /// The configuration file is invalid, or needs a restart.
@@ -50,6 +56,8 @@ impl Problem {
         Self::ClockSkew,
         Self::ClusterTime,
         Self::ClusterCa,
+        Self::TablesDisputed,
+        Self::TablesUncompared,
         Self::Superseded,
         Self::LostWrites,
         Self::Identities,
@@ -63,6 +71,7 @@ impl Problem {
         Self::Connections,
         Self::DeletedFiles,
         Self::LowSpace,
+        Self::DiskKey,
         Self::Log,
         Self::Configuration,
     ];
@@ -73,6 +82,8 @@ impl Problem {
             Self::ClockSkew => "clock_skew",
             Self::ClusterTime => "cluster_time",
             Self::ClusterCa => "cluster_ca",
+            Self::TablesDisputed => "tables_disputed",
+            Self::TablesUncompared => "tables_uncompared",
             Self::Superseded => "superseded",
             Self::LostWrites => "lost_writes",
             Self::Identities => "identities",
@@ -86,6 +97,7 @@ impl Problem {
             Self::Connections => "connections",
             Self::DeletedFiles => "deleted_files",
             Self::LowSpace => "low_space",
+            Self::DiskKey => "disk_key",
             Self::Log => "log",
             Self::Configuration => "configuration",
         }

@@ -19,7 +19,26 @@ pub(crate) fn adapt() {
 
 /// The number of connections that clients may have, and how an operator gets more.
 pub(crate) fn connections(configured: usize) -> (usize, &'static str) {
-    connections_within(configured, getrlimit(Resource::Nofile).current, memory_limit())
+    connections_within(configured, getrlimit(Resource::Nofile).current, usable_memory())
+}
+
+/// The number of connections that clients may have beside a port for revocation lists. That port gets a quarter of the room beyond
+/// [`limits::CONNECTIONS_EXPECTED`].
+pub(crate) fn connections_beside_revocation(configured: usize) -> usize {
+    let (room, _) = connections(usize::MAX);
+    let reserved = room.saturating_sub(limits::CONNECTIONS_EXPECTED) / 4;
+    configured.min(room - reserved.min(limits::REVOCATION_CONNECTIONS_MAX))
+}
+
+/// The default number of connections from one address. It is high, because that may be a load balancer that is no trusted proxy.
+pub(crate) fn connections_per_address(total: usize) -> usize {
+    (total / 4 * 3).max(limits::CONNECTIONS_PER_ADDRESS_DEFAULT_MIN)
+}
+
+/// The memory for streams of changes, in bytes: a quarter of the node's.
+pub(crate) fn streams_bytes() -> usize {
+    let bytes = usable_memory().unwrap_or(limits::MEMORY_BYTES_FULL) / 4;
+    usize::try_from(bytes).unwrap_or(usize::MAX)
 }
 
 fn connections_within(configured: usize, files: Option<u64>, memory: Option<u64>) -> (usize, &'static str) {
@@ -29,9 +48,16 @@ fn connections_within(configured: usize, files: Option<u64>, memory: Option<u64>
     let bounds = [
         (configured, "raise [limits] connections"),
         (count(by_files), "raise the hard limit of open files (LimitNOFILE=, ulimit -Hn), and restart the node"),
-        (count(by_memory), "raise the memory limit, and restart the node"),
+        (count(by_memory), "add memory or raise the memory limit, and restart the node"),
     ];
     bounds.into_iter().min_by_key(|(bound, _)| *bound).expect("there are three")
+}
+
+/// The memory of the machine, or the limit of the cgroup if that is lower, in bytes.
+fn usable_memory() -> Option<u64> {
+    // The systemd unit hides /proc/meminfo.
+    let machine = nix::sys::sysinfo::sysinfo().ok().map(|info| info.ram_total());
+    [machine, memory_limit()].into_iter().flatten().min()
 }
 
 /// The memory limit of this process's cgroup at its start, in bytes.

@@ -7,16 +7,17 @@ mod empty_node;
 mod lost_writes;
 mod resources;
 mod restart;
+mod seals;
 mod start_failure;
 mod status;
 
 use crate::base::config::LiveConfig;
 use crate::base::limits;
-use crate::base::messages::v1::{GiveShareResponse, ListSealsResponse, RecoveryPlan};
+use crate::base::messages::v1::RecoveryPlan;
 use crate::lifecycle::ports;
 use crate::lifecycle::ports::client_port::{ClientPort, ReservedPort};
 use crate::lifecycle::start::{abandoned_rejoin, background, migration, recovery};
-use crate::state::keys::seal::{self, GivenShares};
+use crate::state::keys::seal::GivenShares;
 use crate::state::member::Member;
 use crate::state::{soft_policies, succession};
 use crate::tasks::cluster::sites::kept_history;
@@ -52,7 +53,7 @@ pub(crate) struct Supervisor {
     is_migrating: AtomicBool,
     /// Why the directory's member does not run.
     start_failure: std::sync::Mutex<Option<StartFailure>>,
-    /// The shares that people gave to unseal the node.
+    /// The shares that people gave to unseal the node, or to open files.
     pub(crate) shares: GivenShares,
     /// The progress of a restore to the empty node.
     stages: Stages,
@@ -147,37 +148,6 @@ impl Supervisor {
         self.start_failure().map_or_else(empty, |failure| failure.reason())
     }
 
-    /// Takes a share of the key of this node's seal. A sealed node tries to start with each one, so its status has the new number. An
-    /// empty one keeps them for a restore or a join.
-    ///
-    /// # Errors
-    /// When the share cannot be used.
-    pub(crate) async fn give_share(&self, share: &str) -> Result<GiveShareResponse, NodeError> {
-        if self.member().is_some() {
-            return Err(NodeError::Refused("this node is not sealed".to_owned()));
-        }
-
-        let progress = self.shares.give(&seal::shares_keys(&self.config(), &self.directory), share)?;
-        if matches!(self.start_failure(), Some(StartFailure::Sealed(_))) {
-            self.start_again().await?;
-        }
-        let given = progress.given as u32;
-        let needed = progress.needed as u32;
-        Ok(GiveShareResponse { given, needed, is_open: self.member().is_some() })
-    }
-
-    /// The seals of this node, and whether each decrypts its secrets now.
-    pub(crate) async fn seals(&self) -> ListSealsResponse {
-        let (seals, stanzas) = match self.member() {
-            Some(member) => (member.seals(), member.seal.stanzas()),
-            None => (self.config().seal.clone(), seal::stanzas_on_disk(&self.directory)),
-        };
-        let seals = seal::standing(&seals, &self.config().data_dir, &stanzas).await;
-        let is_open = self.member().is_some();
-        let reason = self.start_failure().map(|failure| failure.reason()).unwrap_or_default();
-        ListSealsResponse { is_open, reason, seals }
-    }
-
     /// Reports what a recovery on this node keeps and loses.
     pub(crate) async fn plan_recovery(&self) -> Result<(&Arc<Member>, RecoveryPlan), NodeError> {
         let member = self.member().ok_or_else(|| NodeError::Refused(self.without_member()))?;
@@ -243,6 +213,7 @@ impl Supervisor {
     /// Makes `member` this node's member, and connects its restart signal and its status.
     fn adopt(&self, member: &Arc<Member>) {
         assert!(self.member.set(member.clone()).is_ok(), "one start at a time makes one member");
+        member.store_mac_keys_later(member.given_mac_keys(&self.shares));
         self.shares.forget();
 
         let restart = member.restart.clone();

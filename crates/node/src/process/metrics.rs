@@ -17,6 +17,7 @@ use crate::process::{accept, hardening};
 use crate::state::peers::records;
 use crate::tasks::disaster_recovery::new_material;
 use crate::tasks::hosting::due_queue;
+use crate::tasks::security::deleted_values;
 use axum::Router;
 use axum::extract::State;
 use axum::http::{StatusCode, header};
@@ -197,6 +198,7 @@ fn measure_region(supervisor: &Supervisor, labels: Vec<Label>) {
         replicas::measure(member.own_voters().unwrap_or_default().replicas);
     }
 
+    gauge("lockstep_disk_encrypted", f64::from(u8::from(member.disk_encryption().is_encrypted)));
     gauge("lockstep_keyring_version", member.keyring.held().map_or(0, |held| held.version) as f64);
     let needed = crate::state::keys::keyring::committed(&member.node.local()).map_or(0, |needed| needed.status.version);
     gauge("lockstep_keyring_committed_version", needed as f64);
@@ -231,6 +233,8 @@ fn measure_region(supervisor: &Supervisor, labels: Vec<Label>) {
         "lockstep_kms_shred_oldest_seconds",
         oldest.map_or(0.0, |at| member.time().millis_since(at) as f64 / 1_000.0),
     );
+    let oldest_value = deleted_values::oldest(&*member.node.local());
+    gauge("lockstep_values_shred_oldest_seconds", oldest_value.map_or(0.0, age));
     member.measure_keys(&labels);
 }
 

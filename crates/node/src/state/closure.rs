@@ -41,6 +41,10 @@ impl Closure {
         Self { id: id.clone(), stage: stage(view, &account, &record, now), account, record }
     }
 
+    fn of_command(view: &dyn View, account: &str, at: Timestamp) -> Self {
+        Self::read(view, &account.parse().expect("a command names an account"), at)
+    }
+
     /// True once the closure cannot be undone.
     pub(crate) fn is_final(&self) -> bool {
         self.account.state() == AccountState::Closed
@@ -138,8 +142,7 @@ impl Command for OrderClosure {
     type Reply = ();
 
     fn apply(self, at: Timestamp, view: &dyn View) -> Result<Applied, Refusal> {
-        let id = self.account.parse().expect("a command names an account");
-        let closure = Closure::read(view, &id, at);
+        let closure = Closure::of_command(view, &self.account, at);
         let mut writes = Writes::new();
         let mut account = AccountRecord { is_close_forced: self.is_forced, ..closure.account.clone() };
 
@@ -149,9 +152,9 @@ impl Command for OrderClosure {
                 account.set_state(AccountState::Closing);
                 account.closes_at = at.plus_millis(CLOSURE_WAIT_MILLIS).as_millis();
             }
-            writes.put_message(row(&id), &ClosureRecord { is_ordered: true, ..new_wait(view, at, &account) });
+            writes.put_message(row(&closure.id), &ClosureRecord { is_ordered: true, ..new_wait(view, at, &account) });
         }
-        account::put(view, &mut writes, at, &id, account);
+        account::put(view, &mut writes, at, &closure.id, account);
         Ok(writes.into())
     }
 }
@@ -163,13 +166,12 @@ impl Command for AdvanceClosure {
 
     /// An outdated step changes nothing.
     fn apply(self, at: Timestamp, view: &dyn View) -> Result<Applied, Refusal> {
-        let id = self.account.parse().expect("a command names an account");
-        let closure = Closure::read(view, &id, at);
-        let mut writes = Writes::new();
+        let closure = Closure::of_command(view, &self.account, at);
         if closure.command(self.step()) != self {
-            return Ok(writes.into());
+            return Ok(Writes::new().into());
         }
 
+        let mut writes = Writes::new();
         let mut record = closure.record.clone();
         match (self.step(), closure.stage) {
             (ClosureStep::Follow, Stage::Unconfirmed) => record = new_wait(view, at, &closure.account),
@@ -177,7 +179,7 @@ impl Command for AdvanceClosure {
                 record.began_at = at.as_millis();
                 if !closure.is_final() {
                     let closed = AccountRecord { state: AccountState::Closed.into(), ..closure.account };
-                    account::put(view, &mut writes, at, &id, closed);
+                    account::put(view, &mut writes, at, &closure.id, closed);
                 }
             }
             (ClosureStep::EndDeletion, Stage::Deleting) => {
@@ -191,7 +193,7 @@ impl Command for AdvanceClosure {
             }
             _ => return Ok(writes.into()),
         }
-        writes.put_message(row(&id), &record);
+        writes.put_message(row(&closure.id), &record);
         Ok(writes.into())
     }
 }

@@ -3,9 +3,10 @@
 use crate::NodeError;
 use crate::base::config::Seals;
 use crate::base::limits;
-use crate::base::messages::v1::{NodeRecord, StatusResponse, Succession};
+use crate::base::messages::v1::{DiskEncryption, NodeRecord, StatusResponse, Succession, TableComparison};
 use crate::base::problems::Problems;
 use crate::state::audit::Audit;
+use crate::state::disk::checked_view::CheckedView;
 use crate::state::isolation;
 use crate::state::keys::identity::Identity;
 use crate::state::keys::keyring::Keyring;
@@ -68,6 +69,8 @@ pub(crate) struct Member {
     /// Ends the process when the disk fails.
     pub(crate) fatal: Fatal,
     pub(crate) audit: Arc<Audit>,
+    /// Kept current by the rekey task.
+    pub(crate) disk_encryption: Mutex<DiskEncryption>,
     pub(crate) own_identity: Arc<OwnIdentity>,
     pub(crate) seal: Arc<RootSeal>,
     /// The seals that can or may unseal this node.
@@ -82,6 +85,12 @@ pub(crate) struct Member {
     pub(crate) stages: Stages,
     /// What this member's tasks have found.
     pub(crate) problems: Problems,
+    /// Notified when the vault was emptied: by the installation of a snapshot, a reset, or the closure of an account.
+    pub(crate) all_evicted: Arc<Notify>,
+    /// The last comparison of the tables with those of peers. `None` while its result is unknown.
+    pub(crate) table_comparison: Mutex<Option<TableComparison>>,
+    /// Limits the scans of the tables that peers ask for.
+    pub(crate) digest_slots: tokio::sync::Semaphore,
     /// True while the configuration has `[backup]`.
     pub(crate) has_backup_schedule: AtomicBool,
     pub(crate) draining: AtomicBool,
@@ -153,6 +162,11 @@ impl Member {
         probe_failure.as_ref().filter(|_| status.role != Role::Leader).map(ToString::to_string)
     }
 
+    /// The stored tables, for work that survives a failed read. Damage still quarantines the node.
+    pub(crate) fn stored_tables(&self) -> Box<dyn store::TableView + '_> {
+        Box::new(CheckedView { tables: self.engine.view(), fatal: &self.fatal })
+    }
+
     /// The cluster's time, which apply compares with what is due.
     pub(crate) fn time(&self) -> Timestamp {
         cluster::time(&self.node.local(), self.clock.now())
@@ -166,6 +180,12 @@ impl Member {
     /// Irreversible work that was due until this time may run.
     pub(crate) fn settled_time(&self) -> Timestamp {
         trusted_time::settled(&self.node.local(), self.time())
+    }
+
+    /// Whether the database is encrypted, and why a rekey is not finished.
+    pub(crate) fn disk_encryption(&self) -> DiskEncryption {
+        let shown = self.disk_encryption.lock().unwrap_or_else(std::sync::PoisonError::into_inner).clone();
+        DiskEncryption { problem: self.problems.found().remove(&crate::base::problems::Problem::DiskKey), ..shown }
     }
 
     /// True in a copy that may call no other system.
@@ -229,8 +249,9 @@ impl Member {
     /// The oldest epoch on this node's disk; `None` if there may be previous copies of the keyring.
     pub(crate) fn oldest_epoch_stored(&self) -> Option<u32> {
         // Snapshot files of previous incarnations contain old keyrings, too.
-        let has_files =
-            !succession::kept_files(&self.data_dir).is_empty() || succession::rejoin_file(&self.data_dir).exists();
+        let has_files = !succession::kept_files(&self.data_dir).is_empty()
+            || succession::kept_file_copy(&self.data_dir).exists()
+            || succession::rejoin_file(&self.data_dir).exists();
         self.keyring.oldest_epoch_stored().filter(|_| !has_files)
     }
 

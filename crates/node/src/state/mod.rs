@@ -12,6 +12,7 @@ pub(crate) mod peer_clusters;
 pub(crate) mod peers;
 pub(crate) mod recent_calls;
 pub(crate) mod recovery_claim;
+pub(crate) mod root_keys;
 pub(crate) mod soft_policies;
 pub(crate) mod succession;
 pub(crate) mod threads;

@@ -169,6 +169,11 @@ pub(crate) fn next_kept_file(data_dir: &Path) -> PathBuf {
     names.map(|name| data_dir.join(name)).find(|path| !path.exists()).expect("the numbers do not end")
 }
 
+/// The copy of a kept file while it is being encrypted. Its name differs from theirs, so that no merge reads it.
+pub(crate) fn kept_file_copy(data_dir: &Path) -> PathBuf {
+    data_dir.join("encrypting.partial")
+}
+
 /// The snapshot file that a rejoining node keeps until it has caught up. The promoted site may be lost before that.
 pub(crate) fn rejoin_file(data_dir: &Path) -> PathBuf {
     data_dir.join("rejoin.snapshot")

@@ -2,6 +2,7 @@
 
 use crate::Node;
 use crate::consensus::{Observed, Progress};
+use futures::future::BoxFuture;
 use std::time::Duration;
 use tokio::sync::watch;
 use tokio::time::{Instant, sleep_until, timeout};
@@ -16,6 +17,21 @@ impl Node {
     /// Changes from now on.
     pub fn changes(&self) -> Changes {
         Changes { progress: self.consensus.progress(), observed: self.consensus.observed() }
+    }
+
+    /// Ends when this node has applied an entry or installed a snapshot after this call. At a stopped node, it never ends.
+    ///
+    /// While the future exists, this node asks its leader to announce commits without delay.
+    pub fn next_apply(&self) -> BoxFuture<'static, ()> {
+        let mut progress = self.consensus.progress();
+        progress.mark_unchanged();
+        let watcher = self.connections.watchers.enter();
+        Box::pin(async move {
+            let _watcher = watcher;
+            if progress.changed().await.is_err() {
+                std::future::pending::<()>().await;
+            }
+        })
     }
 }
 

@@ -1,7 +1,7 @@
 //! Connections to peers. They open on first use, stay open, and reopen after a pause when they break.
 
 use crate::clocks::Clocks;
-use crate::consensus::{CommitNotices, DiskHistory, Exposed, LateAcks};
+use crate::consensus::{CommitNotices, DiskHistory, Exposed, LateAcks, Watchers};
 use crate::disk_space::DiskSpaces;
 use crate::exchange::Streams;
 use crate::learners::CutOff;
@@ -63,6 +63,7 @@ pub(crate) struct PeerConnections {
     /// What this node has let others see of its log.
     pub(crate) exposed: Arc<Exposed>,
     pub(crate) commit_notices: CommitNotices,
+    pub(crate) watchers: Watchers,
     pub(crate) cut_off: CutOff,
     pub(crate) late_acks: LateAcks,
     pub(crate) streams: Streams,
@@ -93,6 +94,7 @@ impl PeerConnections {
             disk_spaces: Arc::default(),
             exposed: Arc::default(),
             commit_notices: CommitNotices::default(),
+            watchers: Watchers::default(),
             cut_off: CutOff::default(),
             late_acks: LateAcks::default(),
             streams: Streams::default(),

@@ -63,8 +63,15 @@ impl Fatal {
         panic!("{error}");
     }
 
-    /// Ends the node because its disk was rolled back.
-    pub(crate) fn rolled_back(&self, reason: impl fmt::Display) {
+    /// Ends the node if its disk is damaged. For work that may fail for other reasons.
+    pub fn if_damaged(&self, error: &StoreError) {
+        if matches!(error, StoreError::Damaged { .. }) {
+            self.distrust(error);
+        }
+    }
+
+    /// Ends the node because its disk does not hold what it has written.
+    pub fn distrust(&self, reason: impl fmt::Display) {
         let reason = reason.to_string();
         (self.distrust)(&reason);
         self.error(reason);

@@ -1,14 +1,17 @@
 //! Forwards proposals to the leader in batches. Proposals that arrive during a call go into the next one.
+//!
+//! Each batch costs every node messages and a sync. So a batch first takes in the requests that have already reached this node.
 
 use crate::Role;
+use crate::batching::let_others_join;
 use crate::connections::{ConnectionKind, PeerConnections, cause};
 use crate::consensus::Consensus;
-use crate::limits::{FORWARD_BYTES_MAX, FORWARD_PROPOSALS_MAX, FORWARDS_MAX, PROPOSE_TIME_MAX};
+use crate::limits::{FORWARD_BYTES_MAX, FORWARD_PROPOSALS_MAX, FORWARD_WAIT_MAX, FORWARDS_MAX, PROPOSE_TIME_MAX};
 use crate::wire::{self, exchange_request::Call, exchange_response::Reply, propose_result::Result as ForwardResult};
 use std::sync::{Arc, Mutex, MutexGuard, PoisonError};
 use tokio::runtime::Handle;
 use tokio::sync::oneshot;
-use tokio::time::timeout;
+use tokio::time::{Instant, timeout};
 
 /// Sends proposals of this node to the leader. Clones share one queue.
 #[derive(Clone)]
@@ -24,6 +27,8 @@ struct Queue {
     waiting: Vec<Forwarded>,
     /// The number of running tasks that send batches.
     senders: usize,
+    /// True while a [`Gathering`] exists.
+    is_gathering: bool,
 }
 
 /// An encoded envelope, and the channel for its result.
@@ -46,13 +51,14 @@ impl Forwarder {
         let needs_sender = {
             let mut queue = self.lock();
             queue.waiting.push(Forwarded { proposal, result });
-            let needs_sender = queue.senders < FORWARDS_MAX;
-            queue.senders += usize::from(needs_sender);
+            let needs_sender = queue.senders < FORWARDS_MAX && !queue.is_gathering;
+            queue.is_gathering |= needs_sender;
             needs_sender
         };
 
         if needs_sender {
-            self.runtime.spawn(self.clone().send_all());
+            // In the callers' runtime, whose tasks bring the other proposals.
+            tokio::spawn(Gathering(self.clone()).wait());
         }
         response.await.unwrap_or(ForwardResult::Unknown(true))
     }
@@ -149,6 +155,31 @@ impl Queue {
             count += 1;
         }
         self.waiting.drain(..count).collect()
+    }
+}
+
+/// The wait for further proposals. It starts a sender when it is dropped, so no proposal is left behind if its runtime stops.
+struct Gathering(Forwarder);
+
+impl Gathering {
+    async fn wait(self) {
+        let until = Instant::now() + FORWARD_WAIT_MAX;
+        let_others_join(until, || self.0.lock().waiting.len()).await;
+    }
+}
+
+impl Drop for Gathering {
+    fn drop(&mut self) {
+        let mut queue = self.0.lock();
+        queue.is_gathering = false;
+        // A sender whose call has ended may have taken the proposals.
+        if queue.waiting.is_empty() {
+            return;
+        }
+
+        queue.senders += 1;
+        drop(queue);
+        self.0.runtime.spawn(self.0.clone().send_all());
     }
 }
 

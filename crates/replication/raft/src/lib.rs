@@ -8,6 +8,7 @@
 mod admission;
 mod arrivals;
 mod authorize;
+mod batching;
 mod blocking;
 mod caller;
 mod changes;

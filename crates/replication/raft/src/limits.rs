@@ -7,8 +7,11 @@ use std::time::Duration;
 pub const PROPOSE_TIME_MAX: Duration = Duration::from_millis(4_500);
 
 /// Concurrent calls that forward proposals to the leader. A single proposal does not wait for another one's commit, and under
-/// load each call carries many.
-pub const FORWARDS_MAX: usize = 4;
+/// load each call carries many. The leader has as many groups on their way.
+pub const FORWARDS_MAX: usize = 2;
+
+/// Time that a forwarding call waits while further proposals keep arriving.
+pub const FORWARD_WAIT_MAX: Duration = Duration::from_millis(4);
 
 /// Proposals in one forwarding call.
 pub const FORWARD_PROPOSALS_MAX: usize = 256;
@@ -184,3 +187,6 @@ pub const UNAUTHENTICATED_BYTES_MAX: usize = 16 << 10;
 
 /// Size of the HTTP headers of a call.
 pub const HEADER_BYTES_MAX: u32 = 8 << 10;
+
+/// How long apply waits for a reader to take its view at a requested index. The reader's thread only has to wake up.
+pub const VIEW_WAIT_MAX: Duration = Duration::from_millis(20);

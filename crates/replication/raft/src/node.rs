@@ -247,6 +247,11 @@ impl Node {
         })
     }
 
+    /// Waits for the entry at `index`, and returns the stored tables exactly after it. `None` if apply has passed it.
+    pub fn view_at(&self, index: u64) -> BoxFuture<'_, Option<Box<dyn store::TableView + '_>>> {
+        Box::pin(self.consensus.view_at(index))
+    }
+
     /// Stops the node. Afterwards nothing is proposed, appended or applied, and the engine can be opened again.
     pub fn shutdown(&self) -> BoxFuture<'_, ()> {
         self.stop.cancel();

@@ -7,6 +7,7 @@
 //! On a busy node, the requests of further callers have arrived already. So the first caller of a round holds it back while its own thread
 //! finds more of them. A round never waits for callers whose requests have not arrived.
 
+use crate::batching::let_others_join;
 use crate::limits::ROUND_WAIT_MAX;
 use futures::future::BoxFuture;
 use std::sync::{Arc, Mutex, MutexGuard, PoisonError};
@@ -77,21 +78,9 @@ impl<T: Clone + Send + 'static> Rounds<T> {
 
         if let Some(until) = held_until {
             let _held = ReleaseOnDrop(self);
-            self.let_others_join(until).await;
+            let_others_join(until, || self.lock().next_callers.len()).await;
         }
         receiver.await.ok()
-    }
-
-    /// Lets the other tasks of this thread run until two turns bring no caller.
-    async fn let_others_join(&self, until: Instant) {
-        let mut callers = 1;
-        let mut quiet_turns = 0;
-        while quiet_turns < 2 && Instant::now() < until {
-            tokio::task::yield_now().await;
-            let callers_now = self.lock().next_callers.len();
-            quiet_turns = if callers_now == callers { quiet_turns + 1 } else { 0 };
-            callers = callers_now;
-        }
     }
 
     /// Starts the task that sends rounds, or notifies it if the next round is complete.

@@ -46,7 +46,7 @@ impl Past {
         stop: &CancellationToken,
     ) -> Result<Self, LoadError> {
         let head = reader.head.clone();
-        let chunks = std::iter::from_fn(|| reader.rows().map_err(LoadError::File).transpose());
+        let chunks = std::iter::from_fn(|| reader.rows(&vault).map_err(LoadError::File).transpose());
         let tables = Scratch::of_rows(&head.standing, chunks, place, stop)?;
         reader.verify(&vault)?;
         Ok(Self {

@@ -1,15 +1,16 @@
-//! A temporary database with the rows of a backup. It has no keyring on disk, so its files are as unreadable as the node's own
-//! without theirs.
+//! A temporary database with the rows of a backup. Its disk key exists only in memory, so nobody can decrypt the files that a killed
+//! process leaves.
 
 use crate::backup::{OpenBackup, ReadError};
 use crate::limits;
 use crate::progress::Counter;
 use crate::snapshot_file::BackupError;
+use crypto::DiskKey;
 use raft::{EngineView, Fatal};
 use state_machine::Writes;
 use std::io::{self, BufWriter, Write};
 use std::path::{Path, PathBuf};
-use store::rocks::RocksEngine;
+use store::rocks::{DiskKeys, RocksEngine};
 use store::{Change, Engine, SnapshotWriter, StoreError, TableView};
 use tokio::runtime::Handle;
 use tokio_util::sync::CancellationToken;
@@ -118,7 +119,8 @@ impl Scratch {
     ) -> Result<Self, LoadError> {
         let directory = place.directory.clone();
         remove_directory(&directory)?;
-        let engine = RocksEngine::open(&directory, &limits::SCRATCH_ENGINE)?;
+        let keys = DiskKeys { current: Some(DiskKey::generate()), next: None };
+        let engine = RocksEngine::open_with_keys(&directory, &limits::SCRATCH_ENGINE, &keys)?;
         // An error ends the call that reads, and not the node.
         let fatal = Fatal::hook(|reason| tracing::error!(reason, "failed to use a temporary database"));
         let scratch = Self { engine: Some(engine), directory, fatal };

@@ -167,6 +167,8 @@ fn rows_of(table: Table) -> Rows {
 
         // A fork ends the wait of a closure. The account's own record shows a lost one.
         AccountClosures => return Rows::Untracked,
+        // The shares yield the same key again, and `seal status` reports a missing one.
+        SharesMacKeys => return Rows::Untracked,
         // Each incarnation creates its own when it needs them.
         Backups | InheritedBackups | OriginalRows | MembershipKeys | AcmIssuers | SnsSigner => return Rows::Untracked,
     })
@@ -179,7 +181,11 @@ fn of_settings(label: &str) -> Option<Tracked> {
         // The time and the history of one incarnation.
         "applied_at" | "ahead" | "time" | "incarnation" | "forks" | "lost-writes" => None,
         // The progress of background work.
-        "backup" | "materials" | "sealed" | "shred" | "keys-compared" | "region-comparison" => None,
+        "backup" | "materials" | "rekey" | "sealed" | "shred" | "keys-compared" | "region-comparison" => None,
+        // The deletions themselves are named.
+        "deleted-values" => None,
+        // A lost replacement comes with a lost version of the keyring, which is named.
+        "root-keys" => None,
         _ => Some(opaque("setting")),
     }
 }

@@ -378,12 +378,6 @@ pub fn read(view: &(impl View + ?Sized), after: u64, limit: usize) -> Vec<(u64, 
     events
 }
 
-/// The events of one account among those of [`read`], without those that rules have sent there.
-pub fn of_account(events: Vec<(u64, EventRecord)>, account: &AccountId) -> Vec<(u64, EventRecord)> {
-    let is_own = |event: &EventRecord| event.account == account.as_str() && !event.is_forwarded();
-    events.into_iter().filter(|(_, event)| is_own(event)).collect()
-}
-
 /// The row of an event. Row 0 holds the next position.
 fn row(position: u64) -> Key {
     Key::cluster(Table::Events).number(position)

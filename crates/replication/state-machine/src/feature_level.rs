@@ -94,8 +94,12 @@ pub const AUDIT_EXCERPTS: u32 = 4;
 pub const ACCOUNT_STATES: u32 = 4;
 /// From this level on, the operator can reset the policy of a resource.
 pub const POLICY_RESETS: u32 = 4;
+/// The tables have the MAC keys of shares.
+pub const SHARES_MACS: u32 = 4;
 /// From this level on, apply counts the bytes of each account, and a quota can limit them.
 pub const STORED_BYTES: u32 = 4;
+/// From this level on, each node encrypts its database under a disk key.
+pub const DISK_KEYS: u32 = 4;
 /// The highest level that this version knows.
 const NEWEST: u32 = 4;
 

@@ -71,7 +71,7 @@ fn layout(table: Table) -> Layout {
         IdentityChanges | IdentityCopies | CopiedIdentities => Layout::Cluster,
         // The cluster's own state. A table that backups leave out must be here, or a restore would have wrong counts.
         Settings | Nodes | JoinTokens | AuditTrails | Backups | InheritedBackups | MembershipKeys | AcmIssuers
-        | TrailKeys | SnsSigner | AlarmConfigurations => Layout::Cluster,
+        | TrailKeys | SnsSigner | AlarmConfigurations | SharesMacKeys => Layout::Cluster,
     }
 }
 

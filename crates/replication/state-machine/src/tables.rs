@@ -264,4 +264,6 @@ IamPeople = 198,
     ParkedDue = 237,
     /// *Cluster*: account → how far this Region has got with its closure.
     AccountClosures = 240,
+    /// *Cluster*: public key of a set of shares → its MAC key, sealed.
+    SharesMacKeys = 248,
 }

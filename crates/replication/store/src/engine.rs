@@ -2,6 +2,8 @@
 
 use std::path::PathBuf;
 
+use crypto::DiskKey;
+
 use crate::StoreError;
 
 /// An entry of the log: its position and its bytes.
@@ -59,6 +61,22 @@ pub struct DiskUsage {
     pub tables: u64,
 }
 
+/// How a call of [`Engine::rekey`] has ended.
+#[derive(Debug, Clone, Copy, PartialEq, Eq)]
+pub enum RekeyOutcome {
+    /// Everything is under the new key, and no file has a value from before. The caller may forget the previous key.
+    Done,
+    /// It was stopped, gave way to the installation of a snapshot, or found old files still in use.
+    Interrupted,
+    /// The disk has too little free space.
+    NoRoom {
+        /// The free space that it needs, including the caller's reserve.
+        needed_bytes: u64,
+        /// The free space that it found.
+        free_bytes: u64,
+    },
+}
+
 /// The tables at one moment. Later commits and installations do not change it.
 pub trait TableView: Send + Sync {
     /// The row at `key`.
@@ -107,6 +125,16 @@ pub trait Engine: Send + Sync + 'static {
     /// Frees the space of purged entries, and of overwritten and deleted rows. Needs room for a copy of the remaining rows.
     fn compact(&self) -> Result<(), StoreError> {
         Ok(())
+    }
+
+    /// Encrypts log, tables, records and the current snapshot under `key` while the engine is in use, and removes all files with
+    /// earlier values. Leaves `reserve_bytes` of the disk free. An engine in memory has no files to encrypt.
+    ///
+    /// Until a call returns [`RekeyOutcome::Done`], the data may be under either key. The caller must keep both on disk, and retry
+    /// with the same `key`.
+    fn rekey(&self, key: &DiskKey, reserve_bytes: u64, stop: &dyn Fn() -> bool) -> Result<RekeyOutcome, StoreError> {
+        let _ = (key, reserve_bytes, stop);
+        Ok(RekeyOutcome::Done)
     }
 
     /// Writes a small named record, such as the vote. With `sync`, it is on disk on return. Without, a crash may lose it, but

@@ -11,6 +11,8 @@ mod snapshot;
 #[cfg(test)]
 mod suite;
 
-pub use engine::{Change, DiskUsage, Done, Engine, LogEntry, RestoredFiles, Row, SnapshotInfo, TableView};
+pub use engine::{
+    Change, DiskUsage, Done, Engine, LogEntry, RekeyOutcome, RestoredFiles, Row, SnapshotInfo, TableView,
+};
 pub use error::StoreError;
 pub use snapshot::SnapshotWriter;

@@ -23,8 +23,20 @@ pub(crate) const SNAPSHOT_PAUSE_MAX: Duration = Duration::from_millis(500);
 /// Size of the batches in which a scrub reads the log.
 pub(crate) const SCRUB_BYTES: usize = 1024 * 1024;
 
-/// Rows that a scrub reads between two checks of its stop condition.
-pub(crate) const SCRUB_ROWS: usize = 1_000;
+/// Rows that a scrub or a rekey reads at once. A commit waits for the write of one such page at most.
+pub(crate) const PAGE_ROWS: usize = 1_000;
+
+/// A page of large rows ends at this size.
+pub(crate) const PAGE_BYTES: usize = 256 * 1024;
+
+/// Longest pause of a rekey after a page. It notices no stop meanwhile.
+pub(crate) const REKEY_PAUSE_MAX: Duration = Duration::from_millis(50);
+
+/// A rekey waits this long for old files that are in use. Then it returns, so that its caller can report the delay.
+pub(crate) const OLD_FILES_WAIT_MAX: Duration = Duration::from_secs(30);
+
+/// How often it looks at them. Most views end within this time.
+pub(crate) const OLD_FILES_POLL_INTERVAL: Duration = Duration::from_millis(10);
 
 /// Default of [`crate::rocks::RocksOptions::block_cache_bytes`]: the hot rows of a key service are few and small.
 pub(crate) const BLOCK_CACHE_BYTES: usize = 32 * 1024 * 1024;

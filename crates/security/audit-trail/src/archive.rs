@@ -5,7 +5,7 @@
 use crate::block::{End, Head, Links, Place, Sign, encode};
 use crate::journal::Journal;
 use crate::limits::{FILE_BYTES, FILES_MIN, READ_BYTES};
-use crate::store::{Removed, Store, trail_names};
+use crate::store::{Removable, Removed, Store, oldest_parts, trail_names};
 use crate::sync::{replace, sync};
 use crate::{Link, TrailName, read_public_keys};
 use std::collections::{BTreeMap, BTreeSet};
@@ -326,24 +326,20 @@ impl Archive {
         }
 
         let mut bytes: u64 = trails.values().map(Store::bytes).sum();
-        let mut files = Vec::new();
-        for (name, store) in trails.iter() {
-            for (part, candidate) in store.removable() {
-                files.push((candidate, name.clone(), part.last));
-            }
-        }
-        files.sort_by_key(|(candidate, ..)| candidate.to);
-
         let mut removed = Vec::new();
-        for (candidate, name, last) in files {
-            let is_old = candidate.to < oldest;
-            if !is_old && bytes <= bytes_max {
+        for Removable { trail, part, latest } in oldest_parts(&trails) {
+            let is_early = latest >= oldest;
+            if is_early && bytes <= bytes_max {
                 break;
             }
 
-            trails.get_mut(&name).expect("it was just listed").expire(last)?;
-            bytes = bytes.saturating_sub(candidate.bytes);
-            removed.push(Removed { is_early: !is_old, ..candidate });
+            let store = trails.get_mut(&trail).expect("it was just listed");
+            if is_early {
+                store.ledger.evicted_until = store.ledger.evicted_until.max(Some(latest));
+            }
+            store.expire(part.last)?;
+            bytes = bytes.saturating_sub(part.bytes);
+            removed.push(Removed { to: latest, bytes: part.bytes, is_early });
         }
 
         trails.values_mut().try_for_each(|store| store.expire_losses(oldest))?;

@@ -3,10 +3,9 @@
 //! The counts come from the files, so a restart loses nothing. A node counts only once its trails are full.
 
 use crate::claim::{Claim, Payer};
-use crate::excerpt::Content;
 use crate::limits::SHARE_SLACK_DIVISOR;
+use crate::prices::Prices;
 use crate::store::Part;
-use crate::stored::Stored;
 use crate::{Archive, TrailName};
 use std::collections::BTreeMap;
 use std::io;
@@ -33,8 +32,14 @@ struct PartId {
 struct Count {
     /// The last block that was counted.
     last: u64,
-    /// The index of each claim, with its bytes.
-    bytes: Vec<(u32, u32)>,
+    charges: Vec<Charge>,
+}
+
+/// The bytes of one claim in one part.
+struct Charge {
+    /// An index into [`Census::claims`].
+    claim: u32,
+    bytes: u32,
 }
 
 /// The bytes of a claim beyond its share.
@@ -64,7 +69,7 @@ impl Census {
                     Some(count) if count.last < part.last && part.layer == 0 => {
                         self.count(archive, &trail, count, part.last)?
                     }
-                    _ => self.count(archive, &trail, Count { last: part.first - 1, bytes: Vec::new() }, part.last)?,
+                    _ => self.count(archive, &trail, Count { last: part.first - 1, charges: Vec::new() }, part.last)?,
                 };
                 self.parts.insert(id, count);
             }
@@ -78,15 +83,17 @@ impl Census {
         while count.last < last {
             let Some(stored) = archive.stored(trail, count.last + 1, &[])? else { break };
             let content = stored.decode()?;
-            let price = Price::of(&stored, &content);
-            for (_, record) in content.records() {
-                *usage.entry(Claim::of(record)).or_default() += price.of_record(record);
+            for (claim, bytes) in Prices::of(&stored, &content).of_claims() {
+                *usage.entry(claim).or_default() += bytes;
             }
             count.last = stored.last;
         }
 
-        let compact = |(claim, bytes): (Claim, u64)| (self.index(claim), u32::try_from(bytes).unwrap_or(u32::MAX));
-        Ok(Count { last: count.last, bytes: usage.into_iter().map(compact).collect() })
+        let mut charges = Vec::with_capacity(usage.len());
+        for (claim, bytes) in usage {
+            charges.push(Charge { claim: self.index(claim), bytes: u32::try_from(bytes).unwrap_or(u32::MAX) });
+        }
+        Ok(Count { last: count.last, charges })
     }
 
     fn index(&mut self, claim: Claim) -> u32 {
@@ -97,12 +104,12 @@ impl Census {
     }
 
     fn entries(&self, count: &Count) -> impl Iterator<Item = (Claim, u64)> {
-        count.bytes.iter().map(|(index, bytes)| (self.claims[*index as usize], u64::from(*bytes)))
+        count.charges.iter().map(|charge| (self.claims[charge.claim as usize], u64::from(charge.bytes)))
     }
 
     /// The bytes of all claims.
     pub(crate) fn bytes(&self) -> u64 {
-        self.parts.values().flat_map(|count| &count.bytes).map(|(_, bytes)| u64::from(*bytes)).sum()
+        self.parts.values().flat_map(|count| &count.charges).map(|charge| u64::from(charge.bytes)).sum()
     }
 
     /// The bytes of each claim in a part. Nothing if it has not been counted.
@@ -114,8 +121,8 @@ impl Census {
     /// not displace an owner's record of an earlier call by the same caller.
     pub(crate) fn excesses(&self, capacity: u64) -> BTreeMap<Claim, Excess> {
         let mut totals = vec![0; self.claims.len()];
-        for (index, bytes) in self.parts.values().flat_map(|count| &count.bytes) {
-            totals[*index as usize] += u64::from(*bytes);
+        for charge in self.parts.values().flat_map(|count| &count.charges) {
+            totals[charge.claim as usize] += u64::from(charge.bytes);
         }
         let mut payers: BTreeMap<Payer, Usage> = BTreeMap::new();
         for (claim, bytes) in self.claims.iter().zip(totals) {
@@ -131,22 +138,5 @@ impl Census {
             }
         }
         excesses
-    }
-}
-
-/// Divides the size of a block among its records, by their lengths.
-pub(crate) struct Price {
-    stored_bytes: u64,
-    record_bytes: u64,
-}
-
-impl Price {
-    pub(crate) fn of(stored: &Stored, content: &Content) -> Self {
-        let record_bytes = stored.block.head.header.excerpt.map_or(content.lines.len() as u64, |extent| extent.length);
-        Self { stored_bytes: stored.block.encoded.len() as u64, record_bytes }
-    }
-
-    pub(crate) fn of_record(&self, record: &[u8]) -> u64 {
-        (record.len() as u64 * self.stored_bytes).div_ceil(self.record_bytes.max(1))
     }
 }

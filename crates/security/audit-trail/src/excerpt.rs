@@ -3,13 +3,14 @@
 //! It is encoded and signed as a block is, under the number of the run's last block. Its first line is no record, but
 //! its [`Notes`]. So the signature also covers which blocks it replaces, and whose records it lacks.
 
-use crate::TrailName;
 use crate::block::{Block, End, Link, Links, Place, Sign, assemble, prepare};
 use crate::record::lines;
-use crate::search::Position;
+use crate::search::{Position, Query};
+use crate::{Period, Ranges, TrailName};
 use serde::{Deserialize, Serialize};
 use std::collections::{BTreeMap, BTreeSet};
 use std::io::{self, Read as _};
+use std::ops::RangeInclusive;
 
 /// What the header of an excerpt has beyond that of a block.
 #[derive(Debug, Clone, Copy, PartialEq, Eq, Serialize, Deserialize)]
@@ -20,9 +21,8 @@ pub struct Extent {
     pub length: u64,
 }
 
-/// The period in which records of each account were deleted early, in seconds since 1970. The records of no account have
-/// the empty key.
-pub type Deletions = BTreeMap<String, (i64, i64)>;
+/// The period in which records of each account were deleted early. The records of no account have the empty key.
+pub type Deletions = BTreeMap<String, Period>;
 
 /// The first line of an excerpt.
 #[derive(Default, Serialize, Deserialize)]
@@ -34,9 +34,18 @@ pub(crate) struct Notes {
     pub interruptions: BTreeSet<String>,
     /// The blocks with [`crate::Header::unreadable`].
     pub unreadable: BTreeSet<u64>,
+    /// As [`crate::Summary::unanchored`], so that a new signature proves no more than the previous one.
+    #[serde(default, skip_serializing_if = "Ranges::is_empty")]
+    pub unanchored: Ranges,
 }
 
 impl Notes {
+    /// The time up to which records that `query` might find were deleted.
+    pub(crate) fn deleted_until(&self, query: &Query) -> Option<i64> {
+        let period = self.deleted.get(&query.account)?;
+        period.overlaps(query.times.into()).then_some(period.to)
+    }
+
     /// Parses the first line of an excerpt's `content`.
     pub(crate) fn read(content: &[u8]) -> io::Result<Self> {
         Ok(serde_json::from_slice(lines(content).next().unwrap_or_default())?)
@@ -52,7 +61,7 @@ pub(crate) struct Content {
     pub lines: Vec<u8>,
     pub notes: Notes,
     /// The period of the blocks, with that of their deleted records.
-    pub times: Option<(i64, i64)>,
+    pub times: Option<Period>,
 }
 
 impl Content {
@@ -63,11 +72,11 @@ impl Content {
         Self { first: block, last: block, lines: text, notes: Notes { positions, ..Notes::default() }, times: None }
     }
 
-    /// Decodes a block, or what an excerpt has of the blocks from `first` to `last`.
-    pub(crate) fn decode(block: &Block, (first, last): (u64, u64)) -> io::Result<Self> {
+    /// Decodes a block, or what an excerpt has of `blocks`.
+    pub(crate) fn decode(block: &Block, blocks: RangeInclusive<u64>) -> io::Result<Self> {
         let header = &block.head.header;
         let text = block.lines()?;
-        let times = header.times();
+        let times = header.times().map(Period::from);
         if header.excerpt.is_none() {
             let mut content = Self { times, ..Self::of_lines(header.number, text) };
             content.notes.unreadable.extend(header.unreadable.then_some(header.number));
@@ -76,9 +85,10 @@ impl Content {
 
         let mut notes = Notes::read(&text)?;
         let positions = std::mem::take(&mut notes.positions);
-        let mut content = Self { first, last, lines: Vec::with_capacity(text.len()), notes, times };
+        let mut content =
+            Self { first: *blocks.start(), last: *blocks.end(), lines: Vec::with_capacity(text.len()), notes, times };
         for (position, record) in positions.into_iter().zip(lines(&text).skip(1)) {
-            if (first..=last).contains(&position.block) {
+            if blocks.contains(&position.block) {
                 content.push(position, record);
             }
         }
@@ -97,9 +107,10 @@ impl Content {
     /// Extends the run by the blocks of `next`, with all that is known of them except their records.
     pub(crate) fn extend_over(&mut self, next: &Self) {
         self.last = next.last;
-        self.times = self.times.into_iter().chain(next.times).reduce(spanning);
+        self.times = self.times.into_iter().chain(next.times).reduce(Period::spanning);
         self.notes.interruptions.extend(next.notes.interruptions.iter().cloned());
         self.notes.unreadable.extend(&next.notes.unreadable);
+        self.notes.unanchored.insert_all(&next.notes.unanchored);
         add_deletions(&mut self.notes.deleted, next.notes.deleted.clone());
     }
 
@@ -112,7 +123,7 @@ impl Content {
         let place = Place { cluster, trail, previous: &previous, end: End::Open, others: &Links::new() };
         let (mut header, records) = prepare(&place, notes.as_slice().chain(self.lines.as_slice()))?;
         header.excerpt = Some(Extent { first: self.first, length: self.lines.len() as u64 });
-        if let Some((from, to)) = self.times {
+        if let Some(Period { from, to }) = self.times {
             header.from = format_time(from);
             header.to = format_time(to);
         }
@@ -123,19 +134,10 @@ impl Content {
     }
 }
 
-pub(crate) fn add_deletions(deletions: &mut Deletions, more: impl IntoIterator<Item = (String, (i64, i64))>) {
+pub(crate) fn add_deletions(deletions: &mut Deletions, more: impl IntoIterator<Item = (String, Period)>) {
     for (account, period) in more {
-        deletions.entry(account).and_modify(|known| *known = spanning(*known, period)).or_insert(period);
+        deletions.entry(account).and_modify(|known| *known = known.spanning(period)).or_insert(period);
     }
-}
-
-/// The shortest period that contains both.
-pub(crate) fn spanning(one: (i64, i64), other: (i64, i64)) -> (i64, i64) {
-    (one.0.min(other.0), one.1.max(other.1))
-}
-
-pub(crate) fn overlaps(one: (i64, i64), other: (i64, i64)) -> bool {
-    one.0 <= other.1 && one.1 >= other.0
 }
 
 pub(crate) fn format_time(seconds: i64) -> String {

@@ -1,12 +1,14 @@
 //! Exports signed blocks into one file, or their records as JSON Lines.
 
 use crate::block::{Head, Header, decompress, read_block};
-use crate::excerpt::{Deletions, Notes, add_deletions, overlaps};
+use crate::excerpt::{Deletions, Notes, add_deletions};
 use crate::journal::{self, whole_lines};
 use crate::read_lock::lock_for_reading;
 use crate::record::{event_time, lines};
 use crate::store::{block_files, excerpt_files, file_numbers, is_damaged_at, journal_path};
 use crate::verify::directories;
+use crate::{Ranges, TrailName};
+use std::collections::BTreeMap;
 use std::fs::{self, File};
 use std::io::{self, BufReader, Write};
 use std::path::Path;
@@ -62,15 +64,18 @@ pub fn write_records(path: &Path, (from, to): (&str, &str), output: &mut impl Wr
         lines(records).filter(is_wanted).try_for_each(|line| output.write_all(line))
     };
 
+    let mut seen = Seen::default();
     if !path.is_dir() {
-        return each_block_of(path, Tail::Complete, |_, compressed| write(&decompress(compressed)?));
+        return each_block_of(path, Tail::Complete, |head, compressed| {
+            write(&seen.new_records(&head.header, compressed)?)
+        });
     }
 
     for trail in directories(path)?.values() {
         let mut last = 0;
         each_block(trail, |head, compressed| {
             last = last.max(head.header.number);
-            write(&decompress(compressed)?)
+            write(&seen.new_records(&head.header, compressed)?)
         })?;
 
         for number in file_numbers(trail, journal::EXTENSION)?.into_iter().filter(|number| *number > last) {
@@ -100,12 +105,40 @@ pub fn deletions_in(path: &Path, times: (i64, i64)) -> io::Result<Deletions> {
         each_block_of(&file, Tail::Complete, |head, compressed| {
             if head.header.excerpt.is_some() {
                 let deleted = Notes::read(&decompress(compressed)?)?.deleted;
-                add_deletions(&mut deletions, deleted.into_iter().filter(|(_, period)| overlaps(*period, times)));
+                add_deletions(&mut deletions, deleted.into_iter().filter(|(_, period)| period.overlaps(times.into())));
             }
             Ok(())
         })?;
     }
     Ok(deletions)
+}
+
+/// The records of the excerpts so far, by trail and block. An excerpt can overlap others, and the blocks that follow.
+#[derive(Default)]
+struct Seen(BTreeMap<TrailName, BTreeMap<u64, Ranges>>);
+
+impl Seen {
+    /// Decompresses the records that no earlier excerpt had.
+    fn new_records(&mut self, header: &Header, compressed: &[u8]) -> io::Result<Vec<u8>> {
+        let text = decompress(compressed)?;
+        let blocks = self.0.entry(header.trail.clone()).or_default();
+        if header.excerpt.is_none() {
+            let Some(seen) = blocks.get(&header.number) else { return Ok(text) };
+            let unseen = lines(&text).zip(0..).filter(|(_, number)| !seen.contains(*number));
+            return Ok(unseen.flat_map(|(record, _)| record).copied().collect());
+        }
+
+        let mut unseen = Vec::new();
+        for (position, record) in Notes::read(&text)?.positions.into_iter().zip(lines(&text).skip(1)) {
+            let seen = blocks.entry(position.block).or_default();
+            let number = position.record as u64;
+            if !seen.contains(number) {
+                seen.insert(number, number);
+                unseen.extend_from_slice(record);
+            }
+        }
+        Ok(unseen)
+    }
 }
 
 /// How a file of blocks may end.

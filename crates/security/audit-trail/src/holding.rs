@@ -20,6 +20,9 @@ pub struct Ledger {
     pub lost: Ranges,
     /// When an operator last did so, in seconds since 1970.
     pub lost_before: i64,
+    /// Up to this time, in seconds since 1970, this node or a peer has deleted whole files for lack of space.
+    #[serde(default, skip_serializing_if = "Option::is_none")]
+    pub evicted_until: Option<i64>,
 }
 
 impl Ledger {
@@ -49,9 +52,8 @@ impl Ledger {
 
         self.expired = self.expired.max(peer.ledger.expired).max(peer.ledger.deleted);
         self.lost_before = self.lost_before.max(peer.ledger.lost_before);
-        for (first, last) in peer.ledger.lost.runs() {
-            self.lost.insert(first, last);
-        }
+        self.evicted_until = self.evicted_until.max(peer.ledger.evicted_until);
+        self.lost.insert_all(&peer.ledger.lost);
     }
 }
 

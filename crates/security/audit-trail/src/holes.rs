@@ -1,5 +1,6 @@
 //! Finds the blocks that a node should have and lacks, so that no reader passes over them in silence.
 
+use crate::excerpt::format_time;
 use crate::limits::RECORD_DELAY_SECONDS_MAX;
 use crate::read_lock::lock_for_reading;
 use crate::store::{Store, trail_names};
@@ -166,6 +167,15 @@ impl Store {
         // Their times are unknown, as those of a hole are.
         let in_period = numbers.filter(|number| self.hole((*number, *number)).overlaps(times));
         in_period.map(|number| describe_unreadable(&self.name, number)).collect()
+    }
+
+    /// Describes the files above block `after` that were deleted for lack of space, if they reach the time `since`.
+    pub(crate) fn evicted_records(&self, after: u64, since: i64) -> Option<String> {
+        // This node may still have what a peer has deleted.
+        let lacks_blocks = self.ledger.excused(&self.blocks) > after;
+        let until = self.ledger.evicted_until.filter(|until| lacks_blocks && *until >= since)?;
+        let until = format_time(until);
+        Some(format!("all records of audit trail {} up to {until} were deleted early, for lack of space", self.name))
     }
 
     pub(crate) fn hole(&self, (first, last): (u64, u64)) -> Hole {

@@ -31,6 +31,13 @@ impl Ranges {
         self.0.insert(start, (first, last));
     }
 
+    /// Adds the numbers of `other`.
+    pub fn insert_all(&mut self, other: &Self) {
+        for (first, last) in other.runs() {
+            self.insert(first, last);
+        }
+    }
+
     /// The numbers that are not in `other`.
     pub fn without(&self, other: &Self) -> Self {
         let mut rest = Self::default();

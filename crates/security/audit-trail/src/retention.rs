@@ -4,7 +4,7 @@
 
 use crate::limits::{RATE_SECONDS_MAX, RATE_SECONDS_MIN};
 use crate::store::{Entry, Store};
-use crate::{Archive, TrailName};
+use crate::{Archive, Period, TrailName};
 use std::collections::BTreeMap;
 
 /// The limits beyond which records are deleted.
@@ -52,7 +52,7 @@ impl Archive {
         let undelivered_percent = oldest_undelivered.map_or(0, |oldest| {
             // Files of earlier records are deleted first, so their space is still available.
             let files = trails.values().flat_map(Store::removable);
-            let earlier_bytes: u64 = files.filter(|(_, file)| file.to < oldest).map(|(_, file)| file.bytes).sum();
+            let earlier_bytes: u64 = files.filter(|file| file.latest < oldest).map(|file| file.part.bytes).sum();
             let by_size = percent(bytes.saturating_sub(earlier_bytes), limits.bytes);
             let by_age = percent(seconds_between(oldest, now), limits.seconds);
             by_size.max(by_age)
@@ -71,9 +71,10 @@ impl Backlog {
     fn oldest_in(&self, trail: &TrailName, store: &Store) -> Option<i64> {
         let delivered = self.after.get(trail).copied().unwrap_or(0);
         let excerpts = store.excerpts.visible.iter().filter(|part| part.last > delivered).filter_map(|part| part.times);
-        let times = store.entries_above(delivered).iter().filter_map(|entry| entry.times).chain(excerpts);
-        let wanted = times.filter(|(first, last)| self.periods.iter().any(|(from, to)| first <= to && last >= from));
-        wanted.map(|(_, end)| end).min()
+        let times =
+            store.entries_above(delivered).iter().filter_map(|entry| entry.times).map(Period::from).chain(excerpts);
+        let wanted = times.filter(|period| self.periods.iter().any(|wanted| period.overlaps(Period::from(*wanted))));
+        wanted.map(|period| period.to).min()
     }
 }
 
@@ -81,7 +82,7 @@ fn kept_since(trails: &BTreeMap<TrailName, Store>) -> Option<i64> {
     // A quiet trail's only file is never deleted, so the oldest record says nothing about the other trails.
     let shortened = trails.values().filter(|store| store.entry(1).is_none());
     let excerpts = trails.values().flat_map(|store| &store.excerpts.visible);
-    let excerpted_until = excerpts.filter_map(|part| part.times).map(|(_, to)| to);
+    let excerpted_until = excerpts.filter_map(|part| part.times).map(|period| period.to);
     let complete_since = shortened.filter_map(first_time).chain(excerpted_until).max();
     complete_since.or_else(|| trails.values().filter_map(first_time).min())
 }

@@ -1,7 +1,7 @@
 //! Searches all trails and merges their records, newest first. A search over a hole fails.
 
 use crate::archive::read_or_empty;
-use crate::excerpt::{Content, overlaps};
+use crate::excerpt::{Content, describe_deletion};
 use crate::holes::describe_unreadable;
 use crate::journal::{is_damaged, whole_lines};
 use crate::limits::SEARCH_BYTES_MAX;
@@ -76,6 +76,8 @@ pub struct Signed {
     pub blocks: BTreeMap<TrailName, u64>,
     /// False if there are more blocks.
     pub is_all: bool,
+    /// The last early deletion that was passed over, as a sentence.
+    pub loss: Option<String>,
 }
 
 /// A search through one trail.
@@ -151,6 +153,7 @@ impl Archive {
         let mut losses = self.accepted_losses(query)?;
         losses.extend(self.trails().values().flat_map(|store| store.unreadable_records(query.times)));
         losses.extend(scans.iter().flat_map(|scan| scan.losses.iter().cloned()));
+        losses.extend(self.trails().values().filter_map(|store| store.evicted_records(0, query.times.0)));
         losses.sort();
         losses.dedup();
 
@@ -180,7 +183,7 @@ impl Archive {
         bytes_max: usize,
     ) -> io::Result<Signed> {
         let query = Query { account: account.to_owned(), times: (since, i64::MAX), attribute: None, prefilter: None };
-        let mut signed = Signed { records: Vec::new(), blocks: after, is_all: true };
+        let mut signed = Signed { records: Vec::new(), blocks: after, is_all: true, loss: None };
         let mut bytes_left = bytes_max;
         let mut has_advanced = false;
         let mut obstacle = None;
@@ -206,6 +209,10 @@ impl Archive {
                     signed.blocks.insert(trail.end_marker(), number);
                 }
                 let content = self.signed_content(&trail, number, query.times)?;
+                let evicted = self.trails()[&trail].evicted_records(last, since);
+                let deleted = content.notes.deleted_until(&query).map(|until| describe_deletion(account, until));
+                signed.loss = deleted.or(evicted).or(signed.loss);
+
                 let start = Position { block: number, record: 0 };
                 signed.records.extend(matches(&content, start.., &query).into_iter().map(|(_, record)| record));
                 bytes_left = bytes_left.saturating_sub(content.lines.len());
@@ -255,8 +262,7 @@ impl Archive {
         scan.oldest = first_time(lines, query).or(scan.oldest);
 
         scan.losses.extend(notes.unreadable.iter().map(|number| describe_unreadable(&scan.trail, *number)));
-        let deleted = notes.deleted.get(&query.account).filter(|period| overlaps(**period, query.times));
-        scan.deleted_until = scan.deleted_until.max(deleted.map(|(_, until)| *until));
+        scan.deleted_until = scan.deleted_until.max(notes.deleted_until(query));
 
         scan.found = matches(&content, ..scan.position, query);
         if scan.found.is_empty() {
@@ -299,7 +305,7 @@ impl Archive {
 
     fn signed_content(&self, trail: &TrailName, number: u64, times: (i64, i64)) -> io::Result<Content> {
         let part = self.trails()[trail].part_at(number);
-        if let Some(part) = part.filter(|part| !part.times.is_some_and(|period| overlaps(period, times))) {
+        if let Some(part) = part.filter(|part| !part.times.is_some_and(|period| period.overlaps(times.into()))) {
             return Ok(Content { first: part.first, last: part.last, ..Content::default() });
         }
 

@@ -2,16 +2,18 @@
 //! same blocks move to [excerpts](crate::excerpt).
 
 use crate::block::Sign;
-use crate::census::{Census, Excess, Price, Usage};
+use crate::census::{Census, Excess, Usage};
 use crate::claim::Claim;
 use crate::excerpt::{Content, Deletions, add_deletions, format_time};
 use crate::limits::{EXCERPT_BYTES, EXCERPT_SECONDS, SHARE_SLACK_DIVISOR};
+use crate::prices::Prices;
 use crate::record::{event_time, seconds};
-use crate::store::{Origin, Part, Store};
+use crate::store::{Origin, Part, Removable, Store, oldest_parts};
 use crate::stored::Stored;
 use crate::sync::replace;
-use crate::{Archive, PublicKey, Ranges, TrailName, read_public_keys};
+use crate::{Archive, Period, PublicKey, Ranges, TrailName, read_public_keys};
 use std::collections::BTreeMap;
+use std::ops::RangeInclusive;
 use std::{fs, io};
 
 /// The file with [`Archive::inherited_bytes`].
@@ -63,13 +65,14 @@ impl Archive {
         let mut excesses = census.excesses(capacity - overhead);
         let mut rewriter = Rewriter { archive: self, sign, deleted: Deletions::new() };
 
-        for (trail, part) in self.oldest_parts() {
+        let parts = oldest_parts(&self.trails());
+        for Removable { trail, part, .. } in parts {
             if excesses.is_empty() || is_cancelled() {
                 break;
             }
             let unwanted = take_excess(&mut excesses, census.usage(&trail, &part));
             if !unwanted.is_empty() {
-                rewriter.rewrite(&trail, (part.first, part.last), unwanted)?;
+                rewriter.rewrite(&trail, part.first..=part.last, unwanted)?;
             }
         }
 
@@ -81,16 +84,6 @@ impl Archive {
             }
         }
         Ok(rewriter.deleted)
-    }
-
-    /// The removable parts of all trails, the oldest first.
-    fn oldest_parts(&self) -> Vec<(TrailName, Part)> {
-        let mut parts = Vec::new();
-        for (trail, store) in self.trails().iter() {
-            parts.extend(store.removable().into_iter().map(|(part, removed)| (removed.to, trail.clone(), part)));
-        }
-        parts.sort_by_key(|(to, ..)| *to);
-        parts.into_iter().map(|(_, trail, part)| (trail, part)).collect()
     }
 }
 
@@ -107,6 +100,21 @@ fn take_excess(excesses: &mut BTreeMap<Claim, Excess>, usage: impl Iterator<Item
     unwanted
 }
 
+/// Returns the length of the records to delete from a block for each claim, and subtracts their price from `unwanted`.
+fn take_lengths(unwanted: &mut Usage, prices: &Prices) -> BTreeMap<Claim, u64> {
+    let mut lengths = BTreeMap::new();
+    for (claim, price) in prices.of_claims() {
+        let Some(bytes) = unwanted.get_mut(&claim) else { continue };
+        lengths.insert(claim, prices.length_for(claim, *bytes));
+        *bytes = bytes.saturating_sub(price);
+    }
+    lengths
+}
+
+fn has_current_signature(stored: &Stored, keys: &[PublicKey]) -> bool {
+    keys.iter().any(|key| key.valid_until.is_none() && stored.block.head.is_signed_by(key))
+}
+
 struct Rewriter<'a> {
     archive: &'a Archive,
     sign: Sign<'a>,
@@ -115,14 +123,17 @@ struct Rewriter<'a> {
 
 impl Rewriter<'_> {
     /// Replaces a run of blocks by excerpts that lack the first `unwanted` bytes of each claim. Stops at damage.
-    fn rewrite(&mut self, trail: &TrailName, (first, last): (u64, u64), mut unwanted: Usage) -> io::Result<()> {
+    fn rewrite(&mut self, trail: &TrailName, blocks: RangeInclusive<u64>, mut unwanted: Usage) -> io::Result<()> {
         let keys = read_public_keys(self.archive.directory())?;
-        let mut excerpt = Content { first, last: first - 1, ..Content::default() };
-        while excerpt.last < last {
+        let mut excerpt = Content { first: *blocks.start(), last: blocks.start() - 1, ..Content::default() };
+        while excerpt.last < *blocks.end() {
             let Some(stored) = self.verified(trail, excerpt.last + 1, &keys)? else { return Ok(()) };
             self.add(&mut excerpt, &stored, &mut unwanted)?;
+            if stored.block.head.header.excerpt.is_some() && !has_current_signature(&stored, &keys) {
+                excerpt.notes.unanchored.insert(stored.first, stored.last);
+            }
 
-            if excerpt.last >= last || excerpt.lines.len() as u64 >= EXCERPT_BYTES {
+            if excerpt.last >= *blocks.end() || excerpt.lines.len() as u64 >= EXCERPT_BYTES {
                 let block = excerpt.encode(&stored.block.head.header.cluster, trail, self.sign)?;
                 if !block.head.passes(&keys) {
                     return Err(io::Error::other("the public key for audit trails is not published yet"));
@@ -149,13 +160,13 @@ impl Rewriter<'_> {
 
     fn add(&mut self, excerpt: &mut Content, stored: &Stored, unwanted: &mut Usage) -> io::Result<()> {
         let content = stored.decode()?;
-        let price = Price::of(stored, &content);
+        let mut lengths = take_lengths(unwanted, &Prices::of(stored, &content));
         excerpt.extend_over(&content);
 
         let header = &stored.block.head.header;
         if header.interrupted || header.lost {
             let previous = self.archive.trails()[&header.trail].time_before(header.number);
-            let time = content.times.map(|(_, to)| to).or(previous);
+            let time = content.times.map(|period| period.to).or(previous);
             excerpt.notes.interruptions.extend(time.map(format_time));
         }
 
@@ -163,9 +174,9 @@ impl Rewriter<'_> {
         let mut deleted_until: BTreeMap<Claim, Option<&str>> = BTreeMap::new();
         for (position, record) in content.records() {
             let claim = Claim::of(record);
-            match unwanted.get_mut(&claim).filter(|bytes| **bytes > 0) {
+            match lengths.get_mut(&claim).filter(|bytes| **bytes > 0) {
                 Some(bytes) => {
-                    *bytes = bytes.saturating_sub(price.of_record(record));
+                    *bytes = bytes.saturating_sub(record.len() as u64);
                     let until = deleted_until.entry(claim).or_default();
                     *until = event_time(record).max(*until);
                 }
@@ -173,8 +184,8 @@ impl Rewriter<'_> {
             }
         }
 
-        let (from, to) = content.times.unwrap_or_default();
-        let period = |until: Option<&str>| (from, until.and_then(seconds).unwrap_or(to));
+        let whole = content.times.unwrap_or_default();
+        let period = |until: Option<&str>| Period { to: until.and_then(seconds).unwrap_or(whole.to), ..whole };
         let deleted = deleted_until.iter().map(|(claim, until)| (claim.recipient(), period(*until)));
         add_deletions(&mut excerpt.notes.deleted, deleted.clone());
         add_deletions(&mut self.deleted, deleted);
@@ -183,13 +194,13 @@ impl Rewriter<'_> {
 }
 
 impl Store {
-    /// The first and the last block of each run of small excerpts that should be joined.
-    fn small_excerpts(&self) -> Vec<(u64, u64)> {
+    /// The blocks of each run of small excerpts that should be joined.
+    fn small_excerpts(&self) -> Vec<RangeInclusive<u64>> {
         let is_small = |part: &&Part| self.excerpts.length(part.layer) < EXCERPT_BYTES;
         let small: Vec<&Part> = self.excerpts.visible.iter().filter(is_small).collect();
         // An excerpt expires as a whole, so it must not go on growing.
-        let day = |part: &Part| part.times.map(|(_, to)| to / EXCERPT_SECONDS);
+        let day = |part: &Part| part.times.map(|period| period.to / EXCERPT_SECONDS);
         let runs = small.chunk_by(|one, next| one.last + 1 == next.first && day(one) == day(next));
-        runs.filter(|run| run.len() > 1).map(|run| (run[0].first, run[run.len() - 1].last)).collect()
+        runs.filter(|run| run.len() > 1).map(|run| run[0].first..=run[run.len() - 1].last).collect()
     }
 }

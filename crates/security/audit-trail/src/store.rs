@@ -9,7 +9,7 @@ mod parts;
 
 pub(crate) use excerpts::{Origin, excerpt_files};
 pub(crate) use load::is_damaged_at;
-pub(crate) use parts::Part;
+pub(crate) use parts::{Part, Removable, oldest_parts};
 
 use crate::archive::remove_if_exists;
 use crate::block::{Block, Head, Header, Link};

@@ -16,7 +16,7 @@ pub(crate) struct Stored {
 
 impl Stored {
     pub(crate) fn decode(&self) -> io::Result<Content> {
-        Content::decode(&self.block, (self.first, self.last))
+        Content::decode(&self.block, self.first..=self.last)
     }
 }
 

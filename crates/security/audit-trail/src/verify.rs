@@ -2,7 +2,7 @@
 //!
 //! Signatures reveal altered blocks, and the hash chain reveals removed or reordered ones. Blocks also refer to the
 //! last blocks of other trails, which reveals a trail that was truncated before such a block. A signed excerpt
-//! stands for the blocks that it names.
+//! stands for the blocks that it names. No later block has its hash, so it proves less once its key is replaced.
 
 use crate::block::{Head, Header, Links, decompress, read_block};
 use crate::excerpt::{Deletions, Notes, add_deletions};
@@ -24,6 +24,8 @@ struct Verifier {
     trails: BTreeMap<TrailName, Summary>,
     /// The blocks of each trail that excerpts stand for.
     excerpted: BTreeMap<TrailName, Ranges>,
+    /// The last block of the excerpts under each replaced key, by trail and [`PublicKey::valid_until`].
+    replaced_key_reach: BTreeMap<TrailName, BTreeMap<String, u64>>,
     /// `to` of the excerpts and of the last block with records, by trail and number.
     record_times: BTreeMap<TrailName, BTreeMap<u64, String>>,
     /// The highest block of each trail that another block or the cluster's log refers to.
@@ -51,6 +53,8 @@ pub struct Summary {
     pub unreadable: Vec<String>,
     /// The records that its excerpts lack.
     pub deleted: Deletions,
+    /// The blocks for which only an excerpt under a replaced key stands. A thief of that key could have written it.
+    pub unanchored: Ranges,
 }
 
 impl Summary {
@@ -77,6 +81,7 @@ impl Verifier {
             cluster: None,
             trails,
             excerpted: BTreeMap::new(),
+            replaced_key_reach: BTreeMap::new(),
             record_times: BTreeMap::new(),
             highest_referenced,
             findings,
@@ -118,7 +123,8 @@ impl Verifier {
 
         let signer = self.keys.iter().find(|key| head.is_signed_by(key));
         let is_signed = signer.is_some();
-        if let Some(until) = signer.and_then(|key| key.valid_until.as_ref()).filter(|until| header.to > **until) {
+        let valid_until = signer.and_then(|key| key.valid_until.clone());
+        if let Some(until) = valid_until.as_ref().filter(|until| header.to > **until) {
             problems.push(format!("is signed with a key that was replaced before {until}, and has later records"));
         }
         if is_signed {
@@ -158,14 +164,15 @@ impl Verifier {
         }
 
         if header.excerpt.is_some() {
-            self.add_excerpt(header, &lines);
+            self.add_excerpt(header, &lines, valid_until);
         } else {
+            self.check_later_excerpts(header);
             self.check_chain(head);
         }
     }
 
-    /// Adds a signed excerpt to its trail's summary.
-    fn add_excerpt(&mut self, header: &Header, lines: &[u8]) {
+    /// Adds a signed excerpt to its trail's summary. `valid_until` is that of its key.
+    fn add_excerpt(&mut self, header: &Header, lines: &[u8], valid_until: Option<String>) {
         let trail = &header.trail;
         let Ok(notes) = Notes::read(lines) else {
             return self
@@ -179,6 +186,28 @@ impl Verifier {
         summary.interruptions.extend(notes.interruptions);
         summary.unreadable.extend(notes.unreadable.into_iter().map(|number| describe_unreadable(trail, number)));
         add_deletions(&mut summary.deleted, notes.deleted);
+
+        summary.unanchored.insert_all(&notes.unanchored);
+        if let Some(until) = valid_until {
+            summary.unanchored.insert(header.first(), header.number);
+            let reach = self.replaced_key_reach.entry(trail.clone()).or_default().entry(until).or_default();
+            *reach = header.number.max(*reach);
+        }
+    }
+
+    /// Reports excerpts that follow this block, although their key was replaced before it. Their own times can be forged.
+    fn check_later_excerpts(&mut self, header: &Header) {
+        let trail = &header.trail;
+        let Some(reach) = self.replaced_key_reach.get_mut(trail) else { return };
+        reach.retain(|until, last| {
+            let is_forged = *last >= header.number && header.from > *until;
+            if is_forged {
+                let problem =
+                    format!("is signed with a key that was replaced before {until}, and follows later records");
+                self.findings.push(format!("trail {trail}: the excerpt up to block {last} {problem}"));
+            }
+            !is_forged
+        });
     }
 
     /// Extends each summary by the excerpts before its first and after its last block, and reports the gaps there.

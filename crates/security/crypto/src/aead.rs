@@ -1,4 +1,4 @@
-//! AES-256-GCM with a 96-bit IV and a 128-bit tag, in place. Only `envelope` and `sdk_message` call it.
+//! AES-256-GCM with a 96-bit IV and a 128-bit tag, in place. Its callers ensure that no key sees an IV twice.
 
 use aes_gcm::{AeadInOut, Aes256Gcm, KeyInit};
 

@@ -86,7 +86,7 @@ pub struct ImportedMaterial {
 }
 
 impl Vault {
-    /// Generates a wrapping key, or takes it from the stock.
+    /// Generates a wrapping key.
     ///
     /// # Errors
     /// [`CryptoError::Locked`].

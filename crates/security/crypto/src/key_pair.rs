@@ -7,19 +7,20 @@ mod ec;
 mod ed25519;
 mod ml_dsa;
 mod ml_kem;
+mod queue;
 mod rsa;
 mod spec;
-mod stock;
 
 use crate::key_material::{cache_key, with_owner};
+use crate::random::reseed_aws_lc;
 use crate::{CryptoError, KeyIdentity, Secret, Vault};
 use aws_lc_rs::rsa::KeySize;
 use ec::Curve;
+pub(crate) use queue::KeyPairQueue;
 pub(crate) use rsa::PrivateKey as RsaPrivateKey;
 pub use spec::{KeyPairSpec, Message, Sha, SignatureScheme};
 use std::sync::Arc;
 use std::time::Instant;
-pub(crate) use stock::KeyPairStock;
 
 /// A new key pair, as the cluster stores it.
 #[derive(Debug, Clone, PartialEq, Eq)]
@@ -43,8 +44,7 @@ impl Vault {
         self.seal_key_pair(identity, generate_key_pair(spec)?)
     }
 
-    /// As [`Vault::new_key_pair`], for async callers such as CreateKey. RSA key pairs come from a stock that a separate thread
-    /// fills after the first use.
+    /// As [`Vault::new_key_pair`], for async callers such as CreateKey. A separate thread generates RSA key pairs.
     ///
     /// # Errors
     /// [`CryptoError::Locked`].
@@ -213,6 +213,7 @@ pub fn verify(
 /// # Errors
 /// [`CryptoError::Malformed`] if the plaintext is too long for the key, or the public key is not an RSA key.
 pub fn encrypt_oaep(public_key: &[u8], hash: Sha, plaintext: &[u8]) -> Result<Vec<u8>, CryptoError> {
+    reseed_aws_lc();
     rsa::encrypt(public_key, hash, plaintext).ok_or(CryptoError::Malformed)
 }
 
@@ -221,6 +222,7 @@ pub fn encrypt_oaep(public_key: &[u8], hash: Sha, plaintext: &[u8]) -> Result<Ve
 /// # Errors
 /// [`CryptoError::Malformed`] if the public key does not have this spec.
 pub fn encapsulate(spec: KeyPairSpec, public_key: &[u8]) -> Result<(Vec<u8>, Secret), CryptoError> {
+    reseed_aws_lc();
     ml_kem::encapsulate(spec, public_key).ok_or(CryptoError::Malformed)
 }
 
@@ -230,6 +232,7 @@ pub fn encapsulate(spec: KeyPairSpec, public_key: &[u8]) -> Result<(Vec<u8>, Sec
 /// # Errors
 /// [`CryptoError::Malformed`] if the library fails.
 pub fn generate_key_pair(spec: KeyPairSpec) -> Result<(Secret, Vec<u8>), CryptoError> {
+    reseed_aws_lc();
     PrivateKey::generate(spec).and_then(PrivateKey::encode).ok_or(CryptoError::Malformed)
 }
 

@@ -13,6 +13,7 @@ use crate::bound::Bound;
 use crate::envelope::{self, Nonce, Sealing};
 use crate::keyring::Keyring;
 use crate::purpose::Purpose;
+use crate::random::ephemeral_x25519_key;
 use crate::vault::{Keyrings, OpenKeyring, store_next};
 use crate::{CryptoError, KeyringFile, KeyringStatus, Seal, Secret, Vault};
 use aws_lc_rs::agreement::{PrivateKey, UnparsedPublicKey, X25519, agree};
@@ -37,7 +38,7 @@ impl TransferSecret {
     /// # Errors
     /// [`CryptoError::Malformed`] if the library fails.
     pub fn new() -> Result<(Self, Vec<u8>), CryptoError> {
-        let private = PrivateKey::generate(&X25519).map_err(|_| CryptoError::Malformed)?;
+        let private = ephemeral_x25519_key()?;
         let request = header(REQUEST_MAGIC, &private)?;
         Ok((Self { private, request: request.clone() }, request))
     }
@@ -51,7 +52,7 @@ impl Vault {
     /// [`CryptoError::Locked`], [`CryptoError::KeyringStale`] if this node does not have that version,
     /// [`CryptoError::Malformed`].
     pub fn transfer_reply(&self, request: &[u8], version: u64) -> Result<Vec<u8>, CryptoError> {
-        let private = PrivateKey::generate(&X25519).map_err(|_| CryptoError::Malformed)?;
+        let private = ephemeral_x25519_key()?;
         self.transfer_reply_with(&private, &Nonce::random(), request, version)
     }
 
@@ -135,7 +136,7 @@ impl Vault {
 
 /// The reply to a request, with a node's root key instead of a keyring.
 pub(crate) fn root_key_reply(request: &[u8], root: &[u8; 32]) -> Result<Vec<u8>, CryptoError> {
-    let private = PrivateKey::generate(&X25519).map_err(|_| CryptoError::Malformed)?;
+    let private = ephemeral_x25519_key()?;
     let mut reply = header(REPLY_MAGIC, &private)?;
     let peer_key = public_key(REQUEST_MAGIC, request).ok_or(CryptoError::Malformed)?;
     let key = shared_key(Purpose::Ticket, &private, peer_key, request, &reply).ok_or(CryptoError::Malformed)?;

@@ -15,6 +15,8 @@ mod cache;
 mod certificate_key;
 mod ciphertext_blob;
 mod cluster_ca;
+mod disk_file;
+mod disk_key;
 mod envelope;
 mod error;
 mod file;
@@ -47,6 +49,7 @@ mod seal;
 mod secret;
 mod session_token;
 mod snapshot_proof;
+mod snapshot_rows;
 #[cfg(test)]
 mod testing;
 mod ticket;
@@ -60,6 +63,8 @@ pub use backup_key::{BackupKey, open_backup_keys, seal_backup_keys, wrapped_back
 pub use certificate_key::{CertificateKey, certificate_request, decrypt_private_key, encrypt_private_key};
 pub use ciphertext_blob::{BlobHeader, KeyIdentity, MULTI_REGION_PREFIX, parse_blob};
 pub use cluster_ca::{CertificateAuthority, NodeKeyPair};
+pub use disk_file::{FileDecryptor, FileEncryptor};
+pub use disk_key::{DiskEncryptor, DiskKey, DiskValue};
 pub use error::CryptoError;
 pub use hash::{
     certificate_thumbprint, digest, hmac_sha256, is_equal, mongodb_password_digest, mysql_password_hash, sha256,
@@ -86,7 +91,8 @@ pub use reseal::RecordOwner;
 pub use scram::{ScramClient, ScramHash, ScramProof};
 pub use sdk_message::EncryptedDataKey;
 pub use seal::{
-    DevSeal, GeneratedKeySeal, KeyFileSeal, RootKey, RootSeal, Seal, Share, SharesKey, SharesSeal, Stanza, stanzas,
+    DevSeal, GeneratedKeySeal, KeyFileSeal, RootKey, RootSeal, Seal, Share, SharesKey, SharesMacKey, SharesSeal,
+    Stanza, stanzas,
 };
 pub use secret::Secret;
 pub use session_token::SessionToken;

@@ -31,10 +31,6 @@ pub(crate) const BUCKETS: u16 = 256;
 /// Maximum size of a keyring file: 1,400 epochs in every bucket. A larger file is not read, so that a wrong path costs no memory.
 pub(crate) const KEYRING_FILE_BYTES_MAX: u64 = 16 << 20;
 
-/// RSA key pairs that are generated in advance, for each size in use. So a CloudFormation template with two keys does
-/// not wait for the second.
-pub(crate) const KEY_PAIRS_IN_STOCK: usize = 2;
-
 /// Accounts that the fair queue for RSA key pairs remembers. The account that was served least recently goes first.
 pub(crate) const SERVED_ACCOUNTS_MAX: usize = 256;
 
@@ -52,3 +48,7 @@ pub(crate) const NODE_CERTIFICATE_LIFETIME: Duration = Duration::from_secs(365 *
 
 /// Lifetime of the cluster's certificate authority: longer than that of the hardware.
 pub(crate) const CA_CERTIFICATE_LIFETIME: Duration = Duration::from_secs(20 * 365 * 24 * 60 * 60);
+
+/// Messages after which a process takes the next subkey of its disk key. NIST SP 800-38D allows 2^32 with random nonces. The
+/// margin of 16 is for processes that happen to take the same one of the 65,536 subkeys.
+pub(crate) const DISK_SUBKEY_MESSAGES: u64 = 1 << 28;

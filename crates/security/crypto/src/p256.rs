@@ -1,5 +1,6 @@
 //! ECDSA P-256 key pairs with a private key that is wiped. rcgen's own type keeps a copy that is not wiped.
 
+use crate::random::reseed_aws_lc;
 use crate::{CryptoError, Secret};
 use aws_lc_rs::rand::SystemRandom;
 use aws_lc_rs::signature::{ECDSA_P256_SHA256_ASN1_SIGNING, EcdsaKeyPair, KeyPair};
@@ -21,6 +22,7 @@ pub(crate) struct P256Key {
 impl P256Key {
     /// Generates a key pair.
     pub(crate) fn generate() -> Result<Self, CryptoError> {
+        reseed_aws_lc();
         let document = EcdsaKeyPair::generate_pkcs8(&ECDSA_P256_SHA256_ASN1_SIGNING, &SystemRandom::new())
             .map_err(|_| CryptoError::Malformed)?;
         Self::from_pkcs8(Secret::new(document.as_ref().to_vec()))

@@ -27,8 +27,10 @@ pub(crate) enum Purpose {
     Transfer,
     /// The hash of a snapshot file, sealed under a domain key.
     Snapshot,
-    /// A private key in stock, in memory.
-    KeyPairStock,
+    /// The rows of a snapshot file, sealed under a domain key.
+    SnapshotRows,
+    /// A large file on a node's disk, under the node's disk key.
+    DiskFile,
     /// The key pair of a Region, derived from a domain key.
     RegionKey,
     /// Key material in a transfer to another Region.
@@ -41,8 +43,12 @@ pub(crate) enum Purpose {
     BackupKey,
     /// A secret on a node's disk under the node's root key.
     Root,
+    /// A value in a node's database under the node's disk key.
+    DiskValue,
     /// A root key that a number of shares decrypts.
     Shares,
+    /// The MAC key of a set of shares: its derivation, and its record under a domain key.
+    SharesMac,
     /// The root key of a node, sealed under a domain key, and in a transfer to that node.
     Ticket,
 }
@@ -63,14 +69,17 @@ impl Purpose {
             Self::Seal => "lockstep/seal/v1",
             Self::Transfer => "lockstep/transfer/v1",
             Self::Snapshot => "lockstep/snapshot/v1",
-            Self::KeyPairStock => "lockstep/key-pair-stock/v1",
+            Self::SnapshotRows => "lockstep/snapshot-rows/v1",
+            Self::DiskFile => "lockstep/disk-file/v1",
             Self::RegionKey => "lockstep/region-key/v1",
             Self::Parcel => "lockstep/parcel/v1",
             Self::ValueParcel => "lockstep/value-parcel/v1",
             Self::Backup => "lockstep/backup/v1",
             Self::BackupKey => "lockstep/backup-key/v1",
             Self::Root => "lockstep/root/v1",
+            Self::DiskValue => "lockstep/disk-value/v1",
             Self::Shares => "lockstep/shares/v1",
+            Self::SharesMac => "lockstep/shares-mac/v1",
             Self::Ticket => "lockstep/ticket/v1",
         }
     }

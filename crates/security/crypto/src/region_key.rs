@@ -19,6 +19,7 @@ use crate::key_material::with_owner;
 use crate::keyring::Keyring;
 use crate::keyring_transfer::{PUBLIC_KEY_BYTES, shared_key};
 use crate::purpose::Purpose;
+use crate::random::ephemeral_x25519_key;
 use crate::{CryptoError, KeyIdentity, Secret, Vault};
 use aws_lc_rs::agreement::{PrivateKey, X25519};
 
@@ -102,7 +103,7 @@ pub(crate) fn seal_parcel(
     secret: &Secret,
 ) -> Result<Vec<u8>, CryptoError> {
     let (epoch, peer_key) = parse(KEY_MAGIC, region_key).ok_or(CryptoError::Malformed)?;
-    let own = PrivateKey::generate(&X25519).map_err(|_| CryptoError::Malformed)?;
+    let own = ephemeral_x25519_key()?;
     let mut parcel = header(PARCEL_MAGIC, epoch, &own)?;
     let key = shared_key(purpose, &own, peer_key, region_key, &parcel).ok_or(CryptoError::Malformed)?;
 

@@ -32,6 +32,11 @@ pub enum RecordOwner {
         /// The backup's number.
         backup: u64,
     },
+    /// The MAC key of a set of shares.
+    SharesMacKey {
+        /// The set's public key, as text.
+        public_key: String,
+    },
 }
 
 impl Vault {
@@ -56,6 +61,9 @@ impl Vault {
             }
             RecordOwner::Authority { cluster_id } => reseal(&cluster_ca::owner(&[cluster_id.as_str()])),
             RecordOwner::BackupKey { backup } => backup_key::with_owner(*backup, reseal),
+            RecordOwner::SharesMacKey { public_key } => {
+                reseal(&Owner { purpose: Purpose::SharesMac, names: &[public_key.as_str()] })
+            }
         }
     }
 
@@ -85,8 +93,8 @@ impl Vault {
 fn is_record(keyring: &Keyring, value: &[u8], at: usize) -> bool {
     // The purposes of tokens are left out. A caller can store a token in a row, for example in an imported certificate,
     // and that must not keep its epoch from being retired.
-    const PURPOSES: [Purpose; 4] =
-        [Purpose::KeyMaterial, Purpose::AccessKey, Purpose::AuthorityKey, Purpose::BackupKey];
+    const PURPOSES: [Purpose; 5] =
+        [Purpose::KeyMaterial, Purpose::AccessKey, Purpose::AuthorityKey, Purpose::BackupKey, Purpose::SharesMac];
 
     let Some(epoch) = record_epoch(&value[at..]) else { return false };
     let bucket = value[at + 1];

@@ -9,7 +9,7 @@
 use crate::cache::Cache;
 use crate::envelope::Sealing;
 use crate::key_material::{self, Material};
-use crate::key_pair::{KeyPairStock, PrivateKey};
+use crate::key_pair::{KeyPairQueue, PrivateKey};
 use crate::keyring::Keyring;
 use crate::limits::{CACHE_AGE_MAX, CACHE_ENTRIES_MAX, PRIVATE_KEY_AGE_MAX, PRIVATE_KEYS_MAX};
 use crate::locked::LockedKey;
@@ -29,7 +29,7 @@ pub struct Vault {
     pub(crate) materials: Cache<Material>,
     pub(crate) signing_keys: Cache<LockedKey>,
     pub(crate) private_keys: Cache<PrivateKey>,
-    pub(crate) key_pairs: KeyPairStock,
+    pub(crate) key_pairs: KeyPairQueue,
 }
 
 /// The open keyrings of a node.
@@ -118,7 +118,7 @@ impl Vault {
             materials: Cache::new(CACHE_ENTRIES_MAX, CACHE_AGE_MAX),
             signing_keys: Cache::new(CACHE_ENTRIES_MAX, CACHE_AGE_MAX),
             private_keys: Cache::new(PRIVATE_KEYS_MAX, PRIVATE_KEY_AGE_MAX),
-            key_pairs: KeyPairStock::default(),
+            key_pairs: KeyPairQueue::default(),
         }
     }
 
@@ -226,20 +226,22 @@ impl Vault {
         open.versions().map(|stored| stored.keyring.oldest_epoch()).min()
     }
 
-    /// Writes the keyring, and the next version beside it, once more with `seal`. Durable on return.
+    /// Writes the keyring, and the next version beside it, once more with `seal`. A locked vault stays locked, and rewrites the files
+    /// that `seal` decrypts. Durable on return.
     ///
     /// # Errors
-    /// [`CryptoError::Locked`], and errors of the seal and the file.
+    /// Errors of the seal and the file.
     pub fn rewrite(&self, seal: &dyn Seal, file: &KeyringFile) -> Result<(), CryptoError> {
-        let rewritten = self.change(|open| {
-            let open = open.ok_or(CryptoError::Locked)?;
-            if let Some(next) = &open.next {
-                file.write_next(seal, &next.keyring)?;
-            }
-            file.replace(seal, &open.current.keyring)?;
-            Ok(open.clone())
-        });
-        rewritten.map(drop)
+        let _changing = self.changing.lock().unwrap_or_else(PoisonError::into_inner);
+        let keyrings = match self.keyrings().or_else(|_| read(None, seal, file).map(Arc::new)) {
+            Err(CryptoError::KeyringMissing | CryptoError::KeyringDamaged) => return Ok(()),
+            keyrings => keyrings?,
+        };
+
+        if let Some(next) = &keyrings.next {
+            file.write_next(seal, &next.keyring)?;
+        }
+        file.replace(seal, &keyrings.current.keyring)
     }
 
     /// The version and hash of the open keyring. `None` while locked.
@@ -250,6 +252,11 @@ impl Vault {
     /// The oldest epoch in the keyring. `None` while locked.
     pub fn oldest_epoch(&self) -> Option<u32> {
         self.keyrings().ok().map(|open| open.current.keyring.oldest_epoch())
+    }
+
+    /// The epoch of new records. `None` while locked.
+    pub fn newest_epoch(&self) -> Option<u32> {
+        self.keyrings().ok().map(|open| open.current.keyring.newest_epoch())
     }
 
     /// Wipes the decrypted form of a sealed record from memory: key material or an access key.

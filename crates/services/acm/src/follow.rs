@@ -1,10 +1,11 @@
 //! FollowCertificate: the version of a certificate, for a machine that keeps a copy of it. AWS has no such operation.
-//! Each run returns the current version. The gateway polls it and streams the responses.
+//! The call returns the current version, and [`crate::renewal_stream`] the later ones.
 //!
 //! A follower uses the certificate, as AWS's load balancers do: it is in `InUseBy` until its lease ends.
 
 use crate::limits::{FOLLOWERS_MAX, LEASE_MILLIS, LEASE_RENEWAL_MILLIS};
 use crate::operations::export_certificate::check_exportable;
+use crate::service::Permitted;
 use crate::tables::state::{FollowCertificateCommand, Follower};
 use crate::tables::{self, CertificateRecord};
 use crate::{Acm, AcmError};
@@ -13,37 +14,23 @@ use proto::follow::v1::{FollowCertificateRequest, FollowCertificateResponse};
 use state_machine::{AccountId, Applied, Arn, Command, Purpose, Refusal, Region, Timestamp, View, Writes, kind};
 use std::sync::Arc;
 
-/// A response without a new version comes from this node's own view, because followers poll often.
 pub(crate) async fn run(
     acm: Arc<Acm>,
     call: Call,
     request: FollowCertificateRequest,
 ) -> Result<FollowCertificateResponse, AcmError> {
-    let arn = request.certificate_arn.as_deref();
-    let follower = request.follower();
-    let find = |view: &dyn View| {
-        let found = acm.permitted(view, &call, "acm:ExportCertificate", arn, Conditions::NONE)?;
-        check_exportable(&found.record)?;
-        Ok::<_, AcmError>((found, call.time(view)))
-    };
-    // True if the lease needs no write: it lasts long enough, or the follower stops and has none.
-    let is_lease_up_to_date = |record: &CertificateRecord, now| {
-        if request.stops() { record.lease_end(follower, now).is_none() } else { record.has_fresh_lease(follower, now) }
-    };
-
-    // A stop needs the current view, because a node that lags may not have the lease yet.
-    let unchanged = find(&*acm.host.replica.local()).ok().filter(|(found, now)| {
-        !request.stops() && request.version == Some(found.record.version()) && is_lease_up_to_date(&found.record, *now)
-    });
-    if let Some((found, _)) = unchanged {
-        return Ok(FollowCertificateResponse { version: Some(found.record.version()) });
-    }
-
     let view = acm.host.read().await?;
-    let (found, now) = find(&*view)?;
+    let found = followable(&acm, &*view, &call, &request)?;
+    let now = call.time(&*view);
     drop(view);
+
+    let follower = request.follower();
+    let needs_write = match request.stops() {
+        true => found.record.lease_end(follower, now).is_some(),
+        false => !found.record.has_fresh_lease(follower, now),
+    };
     let version = Some(found.record.version());
-    if !is_lease_up_to_date(&found.record, now) {
+    if needs_write {
         let command = FollowCertificateCommand {
             account: call.caller.account.to_string(),
             id: found.record.id,
@@ -53,6 +40,19 @@ pub(crate) async fn run(
         acm.host.propose::<_, AcmError>(&call, found.permit, command).await?;
     }
     Ok(FollowCertificateResponse { version })
+}
+
+/// The certificate of a request, if the caller may export it.
+pub(crate) fn followable(
+    acm: &Acm,
+    view: &dyn View,
+    call: &Call,
+    request: &FollowCertificateRequest,
+) -> Result<Permitted, AcmError> {
+    let arn = request.certificate_arn.as_deref();
+    let found = acm.permitted(view, call, "acm:ExportCertificate", arn, Conditions::NONE)?;
+    check_exportable(&found.record)?;
+    Ok(found)
 }
 
 /// Rejects a certificate that is in use.
@@ -91,7 +91,7 @@ impl CertificateRecord {
     }
 
     /// When the follower's lease ends, in milliseconds since the Unix epoch. `None` if it has none at `now`.
-    fn lease_end(&self, name: &str, now: Timestamp) -> Option<u64> {
+    pub(crate) fn lease_end(&self, name: &str, now: Timestamp) -> Option<u64> {
         self.users(now).find(|follower| follower.name == name).map(|follower| follower.until)
     }
 

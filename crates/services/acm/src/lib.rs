@@ -30,6 +30,7 @@ mod quota;
 mod rates;
 mod record;
 mod renewal;
+mod renewal_stream;
 mod responses;
 mod service;
 mod tables;

@@ -31,7 +31,7 @@ pub(crate) fn rate(_region: &Region, operation: &'static str) -> Option<Rate> {
         | "ListAcmeEndpoints"
         | "ListAcmeExternalAccountBindings" => 30,
         // Every machine with a certificate calls it every five minutes, and all do so at once when a node is gone.
-        "FollowCertificate" => 100,
+        "FollowCertificate" => 1_000,
         _ => 5,
     };
     Some(Rate::per_second(operation, calls))

@@ -4,7 +4,6 @@
 
 use crate::Authority;
 use crate::authority::hex_with_colons;
-use crate::limits::REPORT_BYTES_MAX;
 use crate::tables::{self, IssuedRecord};
 use async_trait::async_trait;
 use pki::Certificate;
@@ -58,15 +57,15 @@ const COLUMNS: [&str; 11] = [
 /// Certificates that are read at a time.
 const ROWS_PIECE: usize = 500;
 
-/// The report on an authority as of `view`. `None` if it is longer than [`REPORT_BYTES_MAX`].
-pub(crate) fn write(view: &dyn View, authority: &Authority, format: Format) -> Option<Vec<u8>> {
+/// The report on an authority as of `view`. `None` if it is longer than `bytes_max`.
+pub(crate) fn write(view: &dyn View, authority: &Authority, format: Format, bytes_max: usize) -> Option<Vec<u8>> {
     const ARRAY: &str = "[";
     let prefix = tables::issued_rows(authority.account(), authority.id());
     let is_csv = format == Format::Csv;
     let mut text = if is_csv { COLUMNS.join(",") } else { ARRAY.to_owned() };
 
     let mut from = Vec::new();
-    while text.len() <= REPORT_BYTES_MAX {
+    while text.len() <= bytes_max {
         let rows = view.scan(prefix.as_bytes(), &from, ROWS_PIECE);
         let Some((last, _)) = rows.last() else {
             text.push_str(if is_csv { "\n" } else { "\n]\n" });

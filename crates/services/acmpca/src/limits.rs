@@ -31,6 +31,8 @@ pub(crate) const CERTIFICATE_BYTES_MAX: usize = 64 * 1024;
 pub(crate) const REPORT_PAUSE_MILLIS: u64 = 30 * 60 * 1_000;
 /// Size of an audit report, in bytes: two million certificates. The node has the whole report in memory.
 pub(crate) const REPORT_BYTES_MAX: usize = 1 << 30;
+/// Size of an audit report that does not wait for those of other accounts, in bytes.
+pub(crate) const SMALL_REPORT_BYTES_MAX: usize = 4 << 20;
 /// Entries on a page of a listing, at most and by default.
 pub(crate) const PAGE_MAX: usize = 100;
 /// Rows that one command takes away when an authority is deleted: 30 milliseconds of apply for the longest certificates.

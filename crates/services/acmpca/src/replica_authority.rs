@@ -142,9 +142,10 @@ impl Command for ExamineRegionCommand {
         let exists = tables::find_by_id_or_key_hash(view, self.authority_id.as_bytes()).is_some();
         let authority = tables::authority(view, &account, &self.authority_id);
         let has_level = feature_level::of(view) >= feature_level::COMPARED_REGIONS;
-        let is_full = tables::is_full(view, &account) || stored_bytes::is_full(view, &account);
+        let is_storage_full = stored_bytes::is_full(view, &account);
+        let is_full = tables::is_full(view, &account) || is_storage_full;
         let status = authority.filter(|_| has_level).map(|authority| authority.status);
-        Ok(Applied { writes: Writes::new(), reply: ExamineRegionReply { exists, status, is_full } })
+        Ok(Applied { writes: Writes::new(), reply: ExamineRegionReply { exists, status, is_full, is_storage_full } })
     }
 }
 

@@ -29,8 +29,10 @@ pub struct AcmPca {
     pub(crate) meter: Arc<dyn Meter>,
     /// See [`Self::with_retention_days`].
     pub(crate) retention_days: Arc<dyn Fn() -> Option<u64> + Send + Sync>,
-    /// Locked while an audit report is in memory.
-    pub(crate) reporting: Pool<AccountId>,
+    /// Each account creates one audit report at a time.
+    pub(crate) reports: Pool<AccountId>,
+    /// Held while a large audit report is in memory.
+    pub(crate) large_report: Pool<AccountId>,
     /// See [`Self::for_permitted_user`].
     is_user_permitted: bool,
 }
@@ -42,8 +44,20 @@ impl AcmPca {
         let buckets = Arc::new(NoBuckets);
         let meter = Arc::new(());
         let retention_days = Arc::new(|| None);
-        let reporting = Pool::new(1);
-        Self { host, kms, recorder, regions, buckets, meter, retention_days, reporting, is_user_permitted: false }
+        let reports = Pool::one_each(usize::MAX);
+        let large_report = Pool::new(1);
+        Self {
+            host,
+            kms,
+            recorder,
+            regions,
+            buckets,
+            meter,
+            retention_days,
+            reports,
+            large_report,
+            is_user_permitted: false,
+        }
     }
 
     /// Enables metrics.

@@ -21,6 +21,8 @@ use std::panic::AssertUnwindSafe;
 
 /// The error text in GetTrailStatus. Only operators see the cause.
 const FAILURE: &str = "The bucket could not be written to.";
+/// The beginning of that text after a delivery that has passed over deleted records.
+const INCOMPLETE: &str = "The delivery may be incomplete";
 
 /// A trail that could not be delivered.
 #[derive(Debug, Clone, PartialEq, Eq)]
@@ -33,22 +35,33 @@ pub struct Undelivered {
     pub cause: String,
 }
 
+/// Stands for the trails of one account that are due for one bucket.
+#[derive(Debug, Clone, PartialEq, Eq, PartialOrd, Ord)]
+pub struct DueTrails {
+    /// Their account.
+    pub account: AccountId,
+    /// The bucket's name.
+    pub bucket: String,
+}
+
 impl CloudTrail {
-    /// The accounts that have a trail to deliver. `clock` is the node's clock. The leader calls this about once per second.
-    pub fn accounts_to_deliver(&self, clock: Timestamp) -> BTreeSet<AccountId> {
+    /// What there is to deliver. `clock` is the node's clock. The leader calls this about once per second.
+    pub fn due_trails(&self, clock: Timestamp) -> BTreeSet<DueTrails> {
         let view = self.host.replica.local();
         let now = cluster::time(&*view, clock).as_millis();
         let trails = tables::all_trails(&*view).into_iter();
-        trails.filter(|(account, trail)| is_due(&*view, account, trail, now)).map(|(account, _)| account).collect()
+        let due = trails.filter(|(account, trail)| is_due(&*view, account, trail, now));
+        due.map(|(account, trail)| DueTrails { account, bucket: trail.bucket }).collect()
     }
 
-    /// Delivers the trails of an account that are due.
-    pub async fn deliver(&self, region: &Region, account: &AccountId, clock: Timestamp) -> Vec<Undelivered> {
+    /// Delivers those of the trails that are still due.
+    pub async fn deliver(&self, region: &Region, trails: &DueTrails, clock: Timestamp) -> Vec<Undelivered> {
+        let DueTrails { account, bucket } = trails;
         let (due, now) = {
             let view = self.host.replica.local();
             let now = cluster::time(&*view, clock).as_millis();
             let mut trails = tables::trails(&*view, account);
-            trails.retain(|trail| is_due(&*view, account, trail, now));
+            trails.retain(|trail| trail.bucket == *bucket && is_due(&*view, account, trail, now));
             (trails, now)
         };
 
@@ -68,6 +81,7 @@ impl CloudTrail {
     async fn deliver_trail(&self, destination: &Destination<'_>, now: u64) -> Result<(), String> {
         let account = destination.account;
         let name = &destination.trail.name;
+        let mut loss = None;
         loop {
             let (delivery, trail_exists) = {
                 let view = self.host.replica.local();
@@ -80,8 +94,8 @@ impl CloudTrail {
             // `attempted_at` is also the record's version: apply ignores the command if another attempt has committed since.
             let former_attempt = delivery.attempted_at;
             let mut next = DeliveryRecord { attempted_at: now.max(former_attempt + 1), ..delivery };
-            let outcome = self.write(destination, &mut next, former_attempt, now).await;
-            next.failure = if outcome.is_ok() { String::new() } else { FAILURE.to_owned() };
+            let outcome = self.write(destination, &mut next, &mut loss, former_attempt, now).await;
+            next.failure = if outcome.is_ok() { loss.clone().unwrap_or_default() } else { FAILURE.to_owned() };
 
             // Commit the progress even after a failure, so that the next attempt continues from there.
             let account = account.to_string();
@@ -89,17 +103,18 @@ impl CloudTrail {
             self.propose(DeliverCommand { account, name, former_attempt, delivery: Some(next) }).await?;
             let is_caught_up = outcome?;
             if is_caught_up {
-                return Ok(());
+                return loss.map_or(Ok(()), Err);
             }
         }
     }
 
     /// Writes the next log file, and a digest if one is due. Returns true if no signed records are left. After a failure, `next`
-    /// has the progress so far.
+    /// has the progress so far. Sets `loss` if records were deleted before their delivery.
     async fn write(
         &self,
         destination: &Destination<'_>,
         next: &mut DeliveryRecord,
+        loss: &mut Option<String>,
         former_attempt: u64,
         now: u64,
     ) -> Result<bool, String> {
@@ -116,12 +131,15 @@ impl CloudTrail {
         let after = delivered_blocks(next);
         let since = trail.periods.first().and_then(|period| i64::try_from(period.from).ok()).unwrap_or_default();
         let signed = self.trails.signed(destination.account.to_string(), after, since, FILE_BYTES).await;
-        let Signed { records, blocks, is_all } = signed.map_err(error_message)?;
+        let Signed { records, blocks, is_all, loss: deletion } = signed.map_err(error_message)?;
         let records: Vec<FoundRecord> = records.into_iter().filter(|record| selects_record(trail, record)).collect();
 
+        if let Some(deletion) = deletion {
+            *loss = Some(format!("{INCOMPLETE}: {deletion}."));
+        }
         if !records.is_empty() {
             match kind {
-                BucketKind::Objects => next.files.push(self.write_log(destination, &records, now).await?),
+                BucketKind::Objects => next.files.push(self.write_log(destination, records, now).await?),
                 BucketKind::Records => {
                     self.buckets.send(&trail.bucket, records.into_iter().map(|record| record.json).collect()).await?;
                 }
@@ -153,24 +171,29 @@ impl CloudTrail {
     async fn write_log(
         &self,
         destination: &Destination<'_>,
-        records: &[FoundRecord],
+        records: Vec<FoundRecord>,
         now: u64,
     ) -> Result<LogFile, String> {
         let trail = destination.trail;
-        let file = log_file(records);
+        let file = log_file(&records);
         let sha256 = sha256(file.as_bytes()).to_vec();
         // The key contains the hash, so that a concurrent leader cannot replace this file by one with other records.
         let key = destination.log_key(now / 1_000, &hex::encode_upper(&sha256[..8]));
-        self.buckets.put(&trail.bucket, &key, gzip(&file), &[]).await?;
 
         let times = || records.iter().filter_map(|record| u64::try_from(record.event_time).ok());
-        Ok(LogFile {
+        let entry = LogFile {
             bucket: trail.bucket.clone(),
             key,
             sha256,
             oldest: iso_time(times().min().unwrap_or_default()),
             newest: iso_time(times().max().unwrap_or_default()),
-        })
+        };
+
+        // Any number of buckets can hang, so only the compressed file stays in memory.
+        let body = gzip(&file);
+        drop((records, file));
+        self.buckets.put(&entry.bucket, &entry.key, body, &[]).await?;
+        Ok(entry)
     }
 
     /// Writes the digest of all files since the last one.
@@ -284,7 +307,7 @@ fn due_at(trail: &TrailRecord, delivery: &DeliveryRecord) -> Option<u64> {
     if delivery.attempted_at < last_delivery_at {
         return Some(last_delivery_at);
     }
-    let needs_retry = !delivery.failure.is_empty();
+    let needs_retry = !delivery.failure.is_empty() && !delivery.failure.starts_with(INCOMPLETE);
     needs_retry.then(|| delivery.attempted_at + DELIVERY_MILLIS)
 }
 

@@ -16,7 +16,7 @@ mod tables;
 mod tests;
 mod trail_name;
 
-pub use delivery::{Undelivered, backlogs};
+pub use delivery::{DueTrails, Undelivered, backlogs};
 use error::CloudTrailError;
 pub use service::{BucketKind, Buckets, CloudTrail, Trails};
 

@@ -102,8 +102,9 @@ impl CloudWatch {
         minute: u64,
         round: Round,
     ) -> Result<(), ProposeError> {
+        let is_active = || account::is_active(&*self.host.replica.local(), account.as_str());
         let turn = turns.acquire(account.clone()).await;
-        if !account::is_active(&*self.host.replica.local(), account.as_str()) {
+        if !is_active() {
             return Ok(());
         }
         let changes = self.changes(&account, now, minute, round).await;
@@ -111,6 +112,10 @@ impl CloudWatch {
 
         for command in changes {
             let _turn = turns.acquire(account.clone()).await;
+            if !is_active() {
+                break;
+            }
+
             let id = RequestId(crypto::random_bytes());
             // A rejection means that the alarm has been changed or deleted since.
             let _ = state_machine::propose(&*self.host.replica, id, vec![], command).await?;

@@ -186,7 +186,7 @@ fn sweep_metric(tables: &mut Overlay<'_>, (row, value): &Row, at: Timestamp) {
     let minutes_from = minutes_kept_from(at);
     let mut record = previous;
 
-    if record.first_hour < kept_from {
+    if record.first_hour < kept_from && account::is_active(&*tables, account.as_str()) {
         match delete_before(tables, &account, record.number, kept_from) {
             Some(first_hour) => record.first_hour = first_hour,
             None => {

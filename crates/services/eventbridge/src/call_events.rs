@@ -83,6 +83,10 @@ impl EventBridge {
             return Ok(());
         }
 
+        if let Some(cause) = signed.loss {
+            tracing::warn!(%account, cause, "rules may have missed API call events");
+        }
+
         let mut record = previous;
         let mut steps_left = ACCOUNT_STEPS_MAX;
         let selected = signed

@@ -67,6 +67,7 @@ impl Command for ExamineReplicaCommand {
     fn apply(self, _at: Timestamp, view: &dyn View) -> Result<Applied<ExamineReplicaReply>, Refusal> {
         let account = self.account.parse().expect("a command names an account");
         let materials = tables::materials(view, &account, &self.key_id).into_values();
+        let is_storage_full = stored_bytes::is_full(view, &account);
         let reply = ExamineReplicaReply {
             imported: materials
                 .filter(|material| !material.sealed.is_empty())
@@ -75,7 +76,8 @@ impl Command for ExamineReplicaCommand {
             key: tables::key(view, &account, &self.key_id),
             aliases: tables::aliases_of(view, &account, &self.key_id),
             is_full: quota::used(view, &account, Quota::KmsKeys) >= quota::limit(view, &account, Quota::KmsKeys)
-                || stored_bytes::is_full(view, &account),
+                || is_storage_full,
+            is_storage_full,
         };
         Ok(Applied { writes: Writes::new(), reply })
     }

@@ -60,6 +60,7 @@ pub mod whole_value;
 
 pub use destroyed_versions::lost_destructions;
 use error::SecretsError;
+pub use operations::delete_secret::overdue_deletions;
 pub use policy_reset::{replica_statuses, reset_policy};
 pub use protection::protection;
 pub use saved_secret::without_deletion;

@@ -72,8 +72,6 @@ pub(crate) const REPLICA_WAIT: Duration = Duration::from_secs(2);
 pub(crate) const UNSENT_MAX: usize = 1_000;
 /// The default length of a generated password, in characters.
 pub(crate) const PASSWORD_CHARS_DEFAULT: i64 = 32;
-/// Events that one call of Watch reads.
-pub(crate) const WATCHED_EVENTS_MAX: usize = 1_000;
 
 /// Length of the reason why a rotation failed, in characters: that of a tag's value.
 pub(crate) const ROTATION_FAILURE_CHARS_MAX: usize = 256;

@@ -28,7 +28,7 @@ use operation::{
 use prost::Message as _;
 use state_machine::due::{self, Due};
 use state_machine::{
-    AccountId, Applied, Command, Refusal, Timestamp, Unavailable, View, Writes, cluster, feature_level, kind,
+    AccountId, Applied, Arn, Command, Refusal, Timestamp, Unavailable, View, Writes, cluster, feature_level, kind,
 };
 use std::sync::Arc;
 
@@ -106,6 +106,8 @@ impl SecretsManager {
                 Ok(result) if !is_active && !result.failure.is_empty() => must_wait = true,
                 Err(SecretsError::Denied(_)) if !is_active => must_wait = true,
                 Ok(result) => synchronized.push(result),
+                // This error parks the command, which would end the retries for the other Regions.
+                Err(SecretsError::Denied(Denied::Suspended { .. })) if failure.is_some() => {}
                 Err(error) => failure = Some(error),
             }
         }
@@ -170,6 +172,9 @@ impl SecretsManager {
             }
         }
 
+        // The key that the next round uses in the other Region. Without new values, an existing replica needs none.
+        let mut needed_key = (!replica.created).then(|| replica.kms_key_id.clone());
+
         // Each reply lists the values that the replica lacks, and the next round sends at least one of them. So the
         // number of versions limits the rounds.
         for _ in 0..=record.versions.len() {
@@ -179,7 +184,7 @@ impl SecretsManager {
                     let kms_key_id = replica.kms_key_id.clone();
                     return Ok(outcome(record, replica, UpdateSecretReplicaReply { kms_key_id, ..Default::default() }));
                 }
-                Err(NoRegion::Unavailable) => return Err(Unavailable::NoLeader.into()),
+                Err(NoRegion::Unavailable) => return Err(self.cause_of_failed_round(needed_key.as_deref())),
                 Err(NoRegion::Unknown | NoRegion::Disabled) => {
                     return failed(format!("Replication failed: The Region {replica_region} is not enabled."));
                 }
@@ -193,8 +198,18 @@ impl SecretsManager {
                 Ok(versions) => command.versions = versions,
                 Err(error) => return failed(lasting_failure(error)?),
             }
+            needed_key = Some(reply.kms_key_id);
         }
         Err(SecretsError::Contended)
+    }
+
+    /// A Region does not say why it has not applied a command. If that needs the key of a suspended account, retries are useless.
+    fn cause_of_failed_round(&self, needed_key: Option<&str>) -> SecretsError {
+        let key_arn = needed_key.and_then(|key| key.parse::<Arn>().ok());
+        match key_arn.map(|arn| access::check_active(&*self.host.replica.local(), arn.account())) {
+            Some(Err(suspended)) => suspended.into(),
+            Some(Ok(())) | None => Unavailable::NoLeader.into(),
+        }
     }
 
     /// The values of these versions, sealed for another Region: at least one, and as many as fit into a message.

@@ -1,79 +1,184 @@
-//! Watch: the changes of secrets. AWS has no such operation. One call returns the changes after a position of the event log. The
-//! gateway repeats the call and streams the results.
+//! Watch: the changes of secrets. AWS has no such operation. The call returns the first message of a stream, and [`operation::watch`]
+//! says how it continues.
 
 use crate::change_log::SOURCE;
-use crate::limits::WATCHED_EVENTS_MAX;
 use crate::secret_id::SecretId;
 use crate::{SecretsError, SecretsManager};
-use operation::{Call, Conditions};
+use operation::watch::{Change, Progress, Reach, Source, Subscription, Topic, Watcher};
+use operation::{Call, Conditions, Fault, ResourceArn, Service};
+use prost::Message as _;
 use proto::secret_watch::v1::{SecretChange, WatchRequest, WatchResponse};
-use state_machine::View;
-use state_machine::event_log::{self, EventRecord, WATCH_BUS};
+use state_machine::event_log::{EventRecord, WATCH_BUS};
+use state_machine::{Timestamp, View};
 use std::sync::Arc;
 
-/// Each call has a read barrier, so that caches can rely on a response without changes.
 pub(crate) async fn run(
     secrets: Arc<SecretsManager>,
     call: Call,
     request: WatchRequest,
 ) -> Result<WatchResponse, SecretsError> {
-    if request.secret_ids.is_empty() == request.name_prefix.is_none() {
-        return Err(SecretsError::InvalidParameter("Specify either SecretIds or NamePrefix.".to_owned()));
-    }
-    let ids: Vec<_> = request.secret_ids.iter().map(|text| SecretId::parse(text, &call)).collect::<Result<_, _>>()?;
-
+    let watcher = SecretWatcher::new(secrets.clone(), &call, &request)?;
     let view = secrets.host.read().await?;
-    if ids.is_empty() {
-        secrets.check_any(&*view, &call, "secretsmanager:ListSecrets")?;
-    }
-    for id in &ids {
-        check_watchable(&secrets, &*view, &call, id)?;
+    let readable = watcher.authorize(&*view, &call)?;
+
+    let from = request.from_position.map(i64::cast_unsigned);
+    let progress = Progress::first(&*secrets, &*view, &call, &watcher.topics(&call), from);
+    let progress = progress.ok_or_else(|| position_lost(from.unwrap_or_default()))?;
+    Ok(watcher.response(&*view, &call, &readable, &progress))
+}
+
+impl Source for SecretsManager {
+    fn service(&self) -> &'static str {
+        <Self as Service>::NAME
     }
 
-    let last = event_log::next_position(&*view) - 1;
-    let from = request.from_position.map_or(last, i64::cast_unsigned);
-    let mut accounts = ids.iter().map(SecretId::account).chain(ids.is_empty().then_some(&call.caller.account));
-    // A position beyond the end of the log comes from another cluster, or from this one before a restore.
-    if from > last || accounts.any(|account| !event_log::can_resume(&*view, account, from)) {
-        return Err(SecretsError::InvalidParameter(format!(
-            "The changes after position {from} are not kept. Read the secrets again, and watch without a position."
-        )));
-    }
-
-    let events = event_log::read(&*view, from, WATCHED_EVENTS_MAX);
-    let position = events.last().map_or(last, |(position, _)| *position);
-    let is_wanted = |secret: &SecretId| match &request.name_prefix {
-        Some(prefix) => *secret.account() == call.caller.account && secret.name().starts_with(prefix),
-        // One id can name several secrets over time, or as a partial ARN.
-        None => ids.iter().any(|id| id.names(secret)) && check_watchable(&secrets, &*view, &call, secret).is_ok(),
-    };
-    let change = |(position, event): (u64, EventRecord)| {
+    fn change(&self, position: u64, event: &EventRecord) -> Option<Change> {
         let arn = event.resources.first().filter(|_| event.bus == WATCH_BUS && event.source == SOURCE)?;
-        let secret = SecretId::parse(arn, &call).ok().filter(is_wanted)?;
-        Some(SecretChange {
-            name: Some(secret.name().to_owned()),
+        let (_, resource) = arn.split_once(":secret:")?;
+        let (name, _suffix) = resource.rsplit_once('-')?;
+        Some(Change {
+            position,
+            at: Timestamp::from_millis(event.at),
+            account: event.account.clone(),
+            name: name.to_owned(),
             arn: Some(arn.clone()),
-            operation: Some(event.detail_type),
-            time: Some(proto::timestamp(event.at)),
-            position: Some(position.cast_signed()),
+            operation: event.detail_type.clone(),
         })
-    };
+    }
 
-    Ok(WatchResponse {
-        position: Some(position.cast_signed()),
-        changes: events.into_iter().filter_map(change).collect(),
-        checked_at: Some(proto::timestamp(call.received_at.as_millis())),
-        is_behind: Some(position < last),
-    })
-}
-
-/// Rejects a caller who may not read the secret. A secret that does not exist can be watched.
-fn check_watchable(secrets: &SecretsManager, view: &dyn View, call: &Call, id: &SecretId) -> Result<(), SecretsError> {
-    match secrets.readable(view, call, "secretsmanager:GetSecretValue", id, Conditions::NONE) {
-        Ok(_) | Err(SecretsError::SecretNotFound) => Ok(()),
-        Err(denied) => Err(denied),
+    fn subscribe(self: Arc<Self>, call: &Call, request: &[u8], response: &[u8]) -> Result<Option<Subscription>, Fault> {
+        let request = WatchRequest::decode(request).map_err(|cause| Fault::validation(cause.to_string()))?;
+        let response = WatchResponse::decode(response).expect("the operation's own response");
+        let watcher = SecretWatcher { was_behind: response.is_behind(), ..SecretWatcher::new(self, call, &request)? };
+        let position = Some(response.position().cast_unsigned());
+        Ok(Some(Subscription { topics: watcher.topics(call), position, watcher: Box::new(watcher) }))
     }
 }
+
+struct SecretWatcher {
+    secrets: Arc<SecretsManager>,
+    selection: Selection,
+    /// `is_behind` of the last message.
+    was_behind: bool,
+}
+
+enum Selection {
+    Ids(Vec<SecretId>),
+    Prefix(String),
+}
+
+impl SecretWatcher {
+    fn new(secrets: Arc<SecretsManager>, call: &Call, request: &WatchRequest) -> Result<Self, SecretsError> {
+        if request.secret_ids.is_empty() == request.name_prefix.is_none() {
+            return Err(SecretsError::InvalidParameter("Specify either SecretIds or NamePrefix.".to_owned()));
+        }
+
+        let ids = request.secret_ids.iter().map(|text| SecretId::parse(text, call));
+        let selection = match &request.name_prefix {
+            Some(prefix) => Selection::Prefix(prefix.clone()),
+            None => Selection::Ids(ids.collect::<Result<_, _>>()?),
+        };
+        Ok(Self { secrets, selection, was_behind: false })
+    }
+
+    /// Returns the existing secrets that it has found readable.
+    fn authorize(&self, view: &dyn View, call: &Call) -> Result<Vec<ResourceArn>, SecretsError> {
+        match &self.selection {
+            Selection::Ids(ids) => {
+                ids.iter().filter_map(|id| self.check_watchable(view, call, id).transpose()).collect()
+            }
+            Selection::Prefix(_) => {
+                self.secrets.check_any(view, call, "secretsmanager:ListSecrets")?;
+                Ok(Vec::new())
+            }
+        }
+    }
+
+    /// Rejects a caller who may not read the secret. A secret that does not exist can be watched, and has no ARN.
+    fn check_watchable(
+        &self,
+        view: &dyn View,
+        call: &Call,
+        id: &SecretId,
+    ) -> Result<Option<ResourceArn>, SecretsError> {
+        match self.secrets.readable(view, call, "secretsmanager:GetSecretValue", id, Conditions::NONE) {
+            Ok(secret) => Ok(Some(secret.arn)),
+            Err(SecretsError::SecretNotFound) => Ok(None),
+            Err(denied) => Err(denied),
+        }
+    }
+
+    fn topics(&self, call: &Call) -> Vec<Topic> {
+        let of_id =
+            |id: &SecretId| Topic { account: id.account().clone(), reach: Reach::Exact, name: id.name().to_owned() };
+        match &self.selection {
+            Selection::Ids(ids) => ids.iter().map(of_id).collect(),
+            Selection::Prefix(prefix) => {
+                vec![Topic { account: call.caller.account.clone(), reach: Reach::Prefix, name: prefix.clone() }]
+            }
+        }
+    }
+
+    fn is_wanted(&self, view: &dyn View, call: &Call, readable: &[ResourceArn], change: &Change) -> bool {
+        match &self.selection {
+            Selection::Prefix(prefix) => {
+                change.account == call.caller.account.as_str() && change.name.starts_with(prefix)
+            }
+            Selection::Ids(_) if readable.iter().any(|arn| change.arn.as_deref() == Some(arn.as_str())) => true,
+            Selection::Ids(ids) => {
+                let Some(Ok(secret)) = change.arn.as_deref().map(|arn| SecretId::parse(arn, call)) else {
+                    return false;
+                };
+                // One id can name several secrets over time, or as a partial ARN.
+                ids.iter().any(|id| id.names(&secret)) && self.check_watchable(view, call, &secret).is_ok()
+            }
+        }
+    }
+
+    /// `readable` is the result of [`Self::authorize`] for the same view and call.
+    fn response(&self, view: &dyn View, call: &Call, readable: &[ResourceArn], progress: &Progress) -> WatchResponse {
+        let wanted = progress.changes.iter().filter(|change| self.is_wanted(view, call, readable, change));
+        let changes = wanted.map(|change| SecretChange {
+            name: Some(change.name.clone()),
+            arn: change.arn.clone(),
+            operation: Some(change.operation.clone()),
+            time: Some(proto::timestamp(change.at.as_millis())),
+            position: Some(change.position.cast_signed()),
+        });
+        WatchResponse {
+            position: Some(progress.position.cast_signed()),
+            changes: changes.collect(),
+            checked_at: Some(proto::timestamp(progress.checked_at.as_millis())),
+            is_behind: Some(progress.is_behind),
+        }
+    }
+}
+
+impl Watcher for SecretWatcher {
+    fn message(&mut self, view: &dyn View, call: &Call, progress: &Progress) -> Result<Option<Vec<u8>>, Fault> {
+        let readable = self.authorize(view, call)?;
+        let response = self.response(view, call, &readable, progress);
+
+        // A cache serves its values again as soon as it hears this.
+        let has_caught_up = self.was_behind && !progress.is_behind;
+        if response.changes.is_empty() && !progress.is_heartbeat && !has_caught_up {
+            return Ok(None);
+        }
+        self.was_behind = progress.is_behind;
+        Ok(Some(response.encode_to_vec()))
+    }
+
+    fn position_lost(&self, position: u64) -> Fault {
+        position_lost(position).into()
+    }
+}
+
+fn position_lost(position: u64) -> SecretsError {
+    SecretsError::InvalidParameter(format!(
+        "The changes after position {position} are not kept. Read the secrets again, and watch without a position."
+    ))
+}
+
 #[cfg(test)]
 mod tests {
     use super::*;
@@ -103,7 +208,8 @@ mod tests {
             .expect("deleted");
         test.create("app/a", "3");
         let watched = |ids, prefix| {
-            let response = test.run(run, request(ids, prefix, begin)).expect("answered");
+            let call = Call { received_at: test.now(), ..test.call(testkit::ACCOUNT) };
+            let response = test.run_as(&call, run, request(ids, prefix, begin)).expect("answered");
             assert!(!response.is_behind());
             response.changes.iter().map(|change| change.operation()).collect::<Vec<_>>().join(" ")
         };

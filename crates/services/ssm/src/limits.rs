@@ -9,8 +9,6 @@ pub(crate) const ADVANCED_VALUE_BYTES_MAX: usize = 8_192;
 /// Longest value of any request, in characters. A longer one gets a generic validation error instead of that of its
 /// tier. AWS's model does not state this limit.
 pub(crate) const VALUE_CHARS_MAX: usize = 32_768;
-/// Events that one Watch call reads.
-pub(crate) const WATCHED_EVENTS_MAX: usize = 1_000;
 /// Levels of a hierarchical name.
 pub(crate) const LEVELS_MAX: usize = 15;
 /// Longest name, in characters, including the ARN before it.

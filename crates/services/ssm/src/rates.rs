@@ -10,8 +10,10 @@ pub(crate) fn rate(_region: &Region, operation: &'static str) -> Option<Rate> {
         "GetParameter" => Some(Rate::per_second(operation, 10_000)),
         "GetParameters" => Some(Rate::per_second(operation, 1_000)),
         "GetParametersByPath" => Some(Rate::per_second(operation, 100)),
-        // Unlike AWS, which allows 10 PutParameter calls per second and has no Watch.
-        "PutParameter" | "Watch" => Some(Rate::per_second(operation, 40)),
+        // Unlike AWS, which allows 10 PutParameter calls per second.
+        "PutParameter" => Some(Rate::per_second(operation, 40)),
+        // AWS has no Watch. All streams of a node call it at once when that node fails.
+        "Watch" => Some(Rate::per_second(operation, 10_000)),
         // AWS limits them, too, but does not document the rates. A small request can write a record of 50 KB at every node.
         "AddTagsToResource"
         | "DeleteParameter"

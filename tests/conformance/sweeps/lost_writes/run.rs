@@ -12,7 +12,7 @@ use crate::sweeps::fixture::Fixture;
 use crate::sweeps::plan::Plan;
 use crate::sweeps::rules::Rules;
 use crate::sweeps::subscriber::Subscriber;
-use anyhow::{Result, ensure};
+use anyhow::{Context as _, Result, ensure};
 
 /// A run in progress.
 pub(super) struct Run<'a> {
@@ -21,6 +21,8 @@ pub(super) struct Run<'a> {
     histories: Histories,
     subscriber: Subscriber,
     players: Vec<Player<'a>>,
+    /// What has become of each write that has no finding.
+    verdicts: Vec<String>,
     findings: Vec<String>,
 }
 
@@ -47,7 +49,7 @@ impl<'a> Run<'a> {
 
         let requests = plan.requests(&players[0].fixture.user).await?;
         let operations = Operations { plan, rules: Rules::read()?, requests };
-        Ok(Self { cases, operations, histories, subscriber, players, findings: Vec::new() })
+        Ok(Self { cases, operations, histories, subscriber, players, verdicts: Vec::new(), findings: Vec::new() })
     }
 
     pub(super) fn check_coverage(&mut self) -> Result<()> {
@@ -56,11 +58,15 @@ impl<'a> Run<'a> {
     }
 
     /// Plays the scripts to their ends, and fails if there are findings.
+    #[allow(clippy::print_stdout, reason = "with --nocapture, the test lists what becomes of each write")]
     pub(super) async fn play(mut self) -> Result<()> {
         if let Err(error) = self.play_rounds().await {
             self.findings.push(format!("ABORTED: {error:#}"));
         }
         ensure!(self.findings.is_empty(), "{} findings:\n{}", self.findings.len(), self.findings.join("\n"));
+
+        // Only after a success: CI keeps just the start of a failed test's output.
+        println!("{}", self.verdicts.join("\n"));
         Ok(())
     }
 
@@ -81,7 +87,7 @@ impl<'a> Run<'a> {
             if turns.is_empty() {
                 break;
             }
-            self.lose_writes(&turns).await?;
+            self.lose_writes(&turns).await.with_context(|| format!("round {round}"))?;
         }
 
         let lines = report::merge(self.histories.active(), &after_reads, &[])?;
@@ -180,8 +186,7 @@ impl<'a> Run<'a> {
             let survivor = Survivor { node, unmerged, lines: own_lines.collect() };
             let summary = report::summary(survivor.lines.iter().copied());
             match write.judge(&survivor, player, &self.cases.volatile).await {
-                #[allow(clippy::print_stdout, reason = "with --nocapture, the test lists what becomes of each write")]
-                Ok(verdict) => println!("{label}: {verdict:?}{summary}"),
+                Ok(verdict) => self.verdicts.push(format!("{label}: {verdict:?}{summary}")),
                 Err(finding) => self.findings.push(format!("{label}: {finding:#}{summary}")),
             }
         }

@@ -140,6 +140,7 @@ fn crash_and_restart(run: &mut ChaosRun, crash: Crash, turn: usize) -> Result<us
         Step::Retire => leading::retire(run, crash)?,
         Step::BackUp => return upkeep::lead_task(run, crash, &["backup", "now"]),
         Step::Shred => return upkeep::lead_task(run, crash, &["shred"]),
+        Step::Rekey => return upkeep::rekey(run, crash),
         Step::Migrate(passes) => return upkeep::migrate(run, crash, passes),
         Step::Deliver => return services::deliver(run, crash),
         Step::Replicate => return services::replicate(run, crash),

@@ -1,7 +1,7 @@
-//! Crashes of a leader that saves a backup or shreds deleted keys, and of a node that changes its seals.
+//! Crashes of a leader that saves a backup or shreds deleted keys, and of a node that changes its seals or its disk key.
 
 use super::arm::{Crash, STEP_TIMEOUT, recover, restart_armed};
-use super::leading::{make_leader, until_crashed};
+use super::leading::{make_leader, operate_until_crashed, until_crashed};
 use crate::chaos::ChaosRun;
 use crate::{lockstep, until};
 use anyhow::{Context as _, Result};
@@ -20,6 +20,17 @@ pub(super) fn lead_task(run: &mut ChaosRun, crash: Crash, task: &[&str]) -> Resu
     recover(run, node)?;
     // On a busy machine, an election may get in its way.
     until(&format!("{task:?} after a crash"), STEP_TIMEOUT, || run.cluster().operator(node, task).ok())?;
+    Ok(node)
+}
+
+/// A follower crashes in the rekey of a shred run. After its restart, a run succeeds, which needs every node's rekey.
+pub(super) fn rekey(run: &mut ChaosRun, crash: Crash) -> Result<usize> {
+    let node = run.follower()?;
+    restart_armed(run, node, crash.point, 0)?;
+    operate_until_crashed(run, node, crash, &["shred"])?;
+
+    recover(run, node)?;
+    until("a shred run after a crash", STEP_TIMEOUT, || run.cluster().operator(node, &["shred"]).ok())?;
     Ok(node)
 }
 

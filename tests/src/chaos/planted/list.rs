@@ -1,7 +1,7 @@
 //! The test that detects each planted bug, and the invariant by which it must do so.
 
 use super::{any_load, damage, other_region, power, receiver, revoked, shred, slow_node, stale_snapshot, vote};
-use crate::chaos::scenarios::{Backup, Make, ScheduledBackups, SiteEvent, TwoSites};
+use crate::chaos::scenarios::{Backup, Make, ScheduledBackups, SiteEvent, Stalls, TwoSites};
 use crate::chaos::{Invariant, Report, RunOptions, faulty, run};
 use anyhow::Result;
 use faults::Bug;
@@ -54,6 +54,9 @@ pub fn proof(bug: Bug) -> Proof {
         Bug::CountSerials | Bug::IssueWhenDisabled => lost_responses(Certificates),
         Bug::CountAsDelivered => scenario(Events, || Box::new(receiver::Receiver)),
         Bug::OneEventPerMillisecond => restarts(Events),
+        Bug::SkipEventOnResume => restarts(StreamSequence),
+        Bug::HeartbeatWithoutBarrier => scenario(StreamFreshness, || Box::new(Stalls::default())),
+        Bug::StreamKeepsPermission | Bug::StreamIgnoresTime => restarts(StreamRevocation),
         Bug::SkipAuditOnError => restarts(Audited),
         Bug::LoseRows => Proof::Scenarios(RestoreIsComplete, vec![|| Box::new(Backup), || Box::new(ScheduledBackups)]),
         Bug::PurgeWaitsForReplica => scenario(LogIsPurged, || Box::new(slow_node::SlowReplica)),

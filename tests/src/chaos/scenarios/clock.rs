@@ -56,6 +56,7 @@ impl WrongClock {
         let node = run.follower()?;
         let leader = run.cluster().wait_leader()?;
         let faults = self.disks.of(node)?;
+        run.set_wrong_clock(node, true);
         faults.shift_clock(millis);
 
         for response in responses_of(run, node)? {
@@ -80,6 +81,7 @@ impl WrongClock {
         let leader = run.cluster().wait_leader()?;
         let faults = self.disks.of(leader)?;
         let handed_over = run.counter(leader, "lockstep_raft_clock_handovers_total")?;
+        run.set_wrong_clock(leader, true);
         faults.shift_clock(millis);
         let successor = run.wait_leader_other_than(leader)?;
         let new_handovers = run.counter(leader, "lockstep_raft_clock_handovers_total")? - handed_over;
@@ -120,6 +122,7 @@ impl WrongClock {
         let leader = run.cluster().wait_leader()?;
         // A short run drifts by 50 percent instead of 5, so that it is off by enough after a few seconds.
         let millionths = run.length().choose(500_000, 50_000);
+        run.set_wrong_clock(leader, true);
         self.disks.of(leader)?.drift_clock(millionths);
         let other = || run.cluster().leader().filter(|other| *other != leader);
         let successor = until("a leader whose clock drifts hands over", Duration::from_secs(90), other)?;
@@ -139,6 +142,7 @@ impl WrongClock {
     fn responds_again(&self, run: &ChaosRun, node: usize) -> Result<()> {
         let well = || run.try_read_and_write(node).ok()?.iter().all(Result::is_ok).then_some(());
         until("a node whose clock is right again answers", RESPONSE_TIMEOUT, well)?;
+        run.set_wrong_clock(node, false);
         run.wait_all_ready()
     }
 }

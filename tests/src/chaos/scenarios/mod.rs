@@ -32,6 +32,7 @@ use read_replica::ReadReplica;
 pub(super) use read_replica::{add_replica, purges_past_replica};
 pub(super) use scheduled_backup::ScheduledBackups;
 pub(super) use sites::{SiteEvent, TwoSites};
+pub(super) use stalls::Stalls;
 pub(super) use writers::{delete_at, exists_at, write_at};
 
 /// Creates a scenario.
@@ -74,7 +75,7 @@ pub fn all() -> Vec<Make> {
         || Box::new(TwoSites::new(SiteEvent::Lag)),
         || Box::new(TwoSites::new(SiteEvent::Loss)),
         || Box::new(OnNetwork::<ReadReplica>::default()),
-        || Box::new(stalls::Stalls::default()),
+        || Box::new(Stalls::default()),
         || Box::new(kill::Kills),
     ]
 }

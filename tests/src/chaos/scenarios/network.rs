@@ -96,11 +96,13 @@ impl NetworkFault for LeaderCutOff {
         for _ in 0..run.length().choose(1, 5) {
             run.wait_responses(50)?;
             let (leader, others) = leader_and_others(run)?;
+            run.hold_streams(leader)?;
             let lost = network.lost()?;
             network.partition(&[&[leader], &others])?;
             let successor = run.wait_leader_other_than(leader)?;
             run.check_unavailable(leader).context("the minority")?;
             run.wait_responses(50).context("the majority")?;
+            run.wait_streams_ended();
             observe_loss(run, network, lost, &format!("{leader} cut off, {successor} leads"))?;
             network.heal()?;
             run.wait_all_ready()?;

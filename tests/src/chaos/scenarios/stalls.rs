@@ -80,12 +80,14 @@ impl Stalls {
         run.wait_responses(50)?;
         let leader = run.cluster().wait_leader()?;
         let nodes = run.running();
+        run.hold_streams(leader)?;
         nodes.iter().for_each(|peer| self.proxies.set_requests_stalled(leader, *peer, true));
         let successor = run.wait_leader_other_than(leader)?;
         run.wait_responses(50)?;
 
         let served = run.end_probe(run.probe(leader, PROBE_TIMEOUT)?)?;
         ensure!(served == 0, "node {leader} served {served} reads without a quorum");
+        run.wait_streams_ended();
         run.observe(format!("leader {leader} was partitioned, {successor} leads"));
         nodes.iter().for_each(|peer| self.proxies.set_requests_stalled(leader, *peer, false));
         run.wait_all_ready()

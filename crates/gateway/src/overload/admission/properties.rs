@@ -73,9 +73,9 @@ impl Model {
                 let present = state.tenants.get(tenant).map_or(0, TenantCalls::count);
                 for _ in present..callers[number] {
                     let arrival = state.arrive(tenant, now);
-                    outcome.delayed[number] += usize::from(is_measured && !matches!(arrival, Ok(Arrival::Running)));
+                    outcome.delayed[number] += usize::from(is_measured && !matches!(arrival, Ok(Arrival::Running(_))));
                     match arrival {
-                        Ok(Arrival::Running) => {}
+                        Ok(Arrival::Running(_)) => {}
                         Ok(Arrival::Waiting(receiver)) => receivers.push(receiver),
                         Err(Throttled) => break,
                     }
@@ -85,14 +85,15 @@ impl Model {
 
             let started_at = now;
             now += self.round_time + self.call_time * state.running as u32;
-            let running_of = |tenant: &Tenant| state.tenants.get(tenant).map_or(0, |calls| calls.running);
+            let running_of =
+                |tenant: &Tenant| state.tenants.get(tenant).map_or(Vec::new(), |calls| calls.running.tickets());
             let round: Vec<_> = tenants.iter().map(running_of).collect();
-            for (number, calls) in round.into_iter().enumerate() {
-                for _ in 0..calls {
-                    state.end(&tenants[number], started_at, now);
+            for (number, tickets) in round.into_iter().enumerate() {
+                for ticket in &tickets {
+                    state.end(&tenants[number], *ticket, now);
                 }
                 if is_measured {
-                    outcome.completed[number] += calls;
+                    outcome.completed[number] += tickets.len();
                     outcome.longest_round = outcome.longest_round.max(now - started_at);
                 }
             }
@@ -103,10 +104,10 @@ impl Model {
 
 fn check_invariants(state: &State) {
     assert!(state.running <= state.running_max && state.waiting <= state.waiting_max);
-    assert_eq!(state.running, state.tenants.values().map(|calls| calls.running).sum::<usize>());
+    assert_eq!(state.running, state.tenants.values().map(|calls| calls.running.count()).sum::<usize>());
     assert_eq!(state.waiting, state.round_robin.iter().map(|tenant| state.waiting_of(tenant)).sum::<usize>());
     for (tenant, calls) in &state.tenants {
-        assert!(calls.running <= state.tenant_max);
+        assert!(calls.running.count() <= state.tenant_max);
         assert!(calls.waiting.is_empty() || !state.has_slot(tenant, Some(calls)), "a call waits beside a free slot");
     }
 }

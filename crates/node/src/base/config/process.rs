@@ -9,10 +9,10 @@ use serde::{Deserialize, Serialize};
 #[derive(Debug, Clone, PartialEq, Eq, Serialize, Deserialize)]
 #[serde(deny_unknown_fields, default)]
 pub struct Limits {
-    /// Connections of clients at one time.
+    /// Connections of clients at one time. The node lowers it to fit its memory and its limit of open files.
     pub connections: usize,
-    /// Connections from one IPv4 address or one /64 of IPv6. Loopback and trusted proxies are exempt.
-    pub connections_per_address: usize,
+    /// Connections from one IPv4 address or /64 of IPv6, except loopback and trusted proxies. Without it, three quarters of all, or 4,096 if that is more.
+    pub connections_per_address: Option<usize>,
     /// How long an idle connection stays open, in milliseconds. Keep it above the idle timeout of a load balancer.
     pub idle_timeout_ms: u64,
     /// How long a stopping node waits for running calls, in milliseconds.
@@ -84,7 +84,7 @@ impl Default for Limits {
     fn default() -> Self {
         Self {
             connections: limits::CONNECTIONS_DEFAULT,
-            connections_per_address: limits::CONNECTIONS_PER_ADDRESS_DEFAULT,
+            connections_per_address: None,
             idle_timeout_ms: limits::IDLE_MILLIS_DEFAULT,
             drain_ms: limits::DRAIN_MILLIS_DEFAULT,
             snapshot_entries: raft::SNAPSHOT_EVERY,
@@ -112,8 +112,9 @@ impl Default for Log {
 impl Config {
     pub(super) fn validate_process(&self) -> Result<(), ConfigError> {
         require_range("limits.connections", self.limits.connections as u64, 1, limits::CONNECTIONS_MAX as u64)?;
-        let per_address = self.limits.connections_per_address as u64;
-        require_range("limits.connections_per_address", per_address, 1, limits::CONNECTIONS_MAX as u64)?;
+        if let Some(per_address) = self.limits.connections_per_address {
+            require_range("limits.connections_per_address", per_address as u64, 1, limits::CONNECTIONS_MAX as u64)?;
+        }
         require_range(
             "limits.idle_timeout_ms",
             self.limits.idle_timeout_ms,

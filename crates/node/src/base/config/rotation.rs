@@ -4,6 +4,8 @@ use super::value::{ConfigError, invalid_value, is_https_or_loopback, require_abs
 use super::{Config, SealConfig};
 use rotators::WebhookRotator;
 use serde::{Deserialize, Serialize};
+use state_machine::Arn;
+use std::collections::BTreeSet;
 use std::num::NonZeroU16;
 use std::path::PathBuf;
 
@@ -27,6 +29,19 @@ pub struct RotationFunction {
 }
 
 impl Config {
+    /// True if the entries for a URL let more than one account invoke it.
+    pub(crate) fn is_function_url_shared(&self, url: &str) -> bool {
+        let mut accounts = BTreeSet::new();
+        for function in self.rotation_functions.iter().filter(|function| function.url == url) {
+            match (function.arn.parse::<Arn>(), &function.accounts) {
+                (Ok(arn), _) => accounts.extend([arn.account().to_owned()]),
+                (Err(_), Some(listed)) => accounts.extend(listed.iter().cloned()),
+                (Err(_), None) => return true,
+            }
+        }
+        accounts.len() > 1
+    }
+
     pub(super) fn validate_rotators(&self) -> Result<(), ConfigError> {
         let databases = self.database_rotators.iter().map(|rotator| (&rotator.function, &rotator.role, &rotator.ca));
         let webhooks = self.webhook_rotators.iter().map(|rotator| (&rotator.function, &rotator.role, &rotator.ca));

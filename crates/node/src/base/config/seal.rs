@@ -8,7 +8,7 @@ use serde::de::value::{MapAccessDeserializer, SeqAccessDeserializer};
 use serde::de::{MapAccess, SeqAccess, Visitor};
 use serde::{Deserialize, Deserializer, Serialize, Serializer};
 use std::fmt;
-use std::path::PathBuf;
+use std::path::{Path, PathBuf};
 
 /// The seals of a node. Each of them decrypts its secrets.
 #[derive(Debug, Clone, PartialEq, Eq)]
@@ -29,6 +29,9 @@ pub enum SealConfig {
     Shares {
         /// The public key, as `lockstep operator seal shares` prints it.
         public_key: String,
+        /// Rejects snapshot files and backups that shares open, unless their MAC proves their origin.
+        #[serde(default, skip_serializing_if = "std::ops::Not::not")]
+        require_mac: bool,
     },
     /// The other nodes of the cluster. Only beside another seal.
     Peers,
@@ -59,6 +62,16 @@ impl Seals {
     /// The seals, in the order of the configuration.
     pub fn iter(&self) -> impl Iterator<Item = &SealConfig> {
         self.0.iter()
+    }
+
+    /// The sets of shares among them.
+    pub(crate) fn shares_keys(&self) -> Vec<SharesKey> {
+        self.iter().filter_map(SealConfig::shares_key).collect()
+    }
+
+    /// True if one of them has `require_mac`.
+    pub(crate) fn require_mac(&self) -> bool {
+        self.iter().any(|seal| matches!(seal, SealConfig::Shares { require_mac: true, .. }))
     }
 }
 
@@ -109,6 +122,25 @@ impl<'de> Deserialize<'de> for Seals {
 }
 
 impl Config {
+    /// This configuration with the seals of another file, whose other options are ignored.
+    pub(crate) fn with_seals_of(&self, path: &Path) -> Result<Self, ConfigError> {
+        #[derive(Deserialize)]
+        struct Sections {
+            seal: Seals,
+        }
+
+        let text =
+            textfile::read(path).map_err(|error| ConfigError::Unreadable { path: error.path, cause: error.cause })?;
+        let Sections { seal } = toml::from_str(&text).map_err(|mut cause| {
+            // The error would quote a line, and the operator may have named a file with a PIN or credentials by mistake.
+            cause.set_input(None);
+            ConfigError::Shape { path: path.to_owned(), cause: Box::new(cause) }
+        })?;
+        let config = Self { seal, ..self.clone() };
+        config.validate_seals()?;
+        Ok(config)
+    }
+
     pub(super) fn validate_seals(&self) -> Result<(), ConfigError> {
         let Seals(seals) = &self.seal;
         if seals.iter().all(|seal| *seal == SealConfig::Peers) {
@@ -128,7 +160,7 @@ impl Config {
         match seal {
             SealConfig::Dev | SealConfig::Peers => Ok(()),
             SealConfig::File { path } => require_absolute("seal.path", path),
-            SealConfig::Shares { public_key } => {
+            SealConfig::Shares { public_key, .. } => {
                 let rule = "the public key that `lockstep operator seal shares` prints";
                 public_key
                     .parse::<SharesKey>()
@@ -169,6 +201,12 @@ impl Config {
 }
 
 impl SealConfig {
+    /// The set of a seal with shares.
+    pub(crate) fn shares_key(&self) -> Option<SharesKey> {
+        let Self::Shares { public_key, .. } = self else { return None };
+        public_key.parse().ok()
+    }
+
     /// The kind, as in the configuration.
     pub(crate) fn kind(&self) -> &'static str {
         match self {

@@ -158,10 +158,17 @@ impl ClientPort {
     }
 
     fn limits(&self) -> gateway::Limits {
-        let configured = &self.config().limits;
+        let config = self.config();
+        let configured = &config.limits;
+        let connections_max = match config.listen.revocation {
+            Some(_) => resources::connections_beside_revocation(configured.connections),
+            None => resources::connections(configured.connections).0,
+        };
+        let per_address_default = resources::connections_per_address(connections_max);
         gateway::Limits {
-            connections_max: resources::connections(configured.connections).0,
-            connections_per_network_max: configured.connections_per_address,
+            connections_max,
+            connections_per_network_max: configured.connections_per_address.unwrap_or(per_address_default),
+            streams_bytes_max: resources::streams_bytes(),
             idle_time: Duration::from_millis(configured.idle_timeout_ms),
             drain_time: Duration::from_millis(configured.drain_ms),
             ..gateway::Limits::default()
@@ -176,7 +183,8 @@ impl ClientPort {
             found.insert(Problem::ClientCertificate, "the certificate for clients has expired".to_owned());
         }
         if self.gateway.get().and_then(Weak::upgrade).is_some_and(|gateway| gateway.is_saturated()) {
-            let (count, fix) = resources::connections(self.config().limits.connections);
+            let count = self.limits().connections_max;
+            let (_, fix) = resources::connections(self.config().limits.connections);
             found.insert(
                 Problem::Connections,
                 format!("clients were rejected at the limit of {count} connections: {fix}"),
@@ -240,8 +248,10 @@ impl ClientPort {
 
         self.configure_gateways();
         let configured = self.config().limits.connections;
+        let is_default = configured == limits::CONNECTIONS_DEFAULT;
+        let expected = if is_default { limits::CONNECTIONS_EXPECTED } else { configured };
         if let (count, fix) = resources::connections(configured)
-            && count < configured
+            && count < expected
         {
             tracing::warn!(count, configured, "lowered the limit of connections: {fix}");
         }
@@ -326,10 +336,24 @@ impl ClientPort {
         self.tasks.spawn(async move { stop.run_until_cancelled(served).await });
     }
 
-    fn services(&self, member: &Arc<Member>, served: Served, home: &Arc<Member>) -> Services {
+    fn services(self: &Arc<Self>, member: &Arc<Member>, served: Served, home: &Arc<Member>) -> Services {
         let region = member.identity.region.parse().expect("a member has a Region");
-        let services = services::served(region, member.node.clone(), served, &home.iam);
+        let feed = self.feed(member, &served, home);
+        let services = services::served(region, member.node.clone(), served, &home.iam).with_feed(feed);
         services.with(cluster_api::handlers(member, home)).rated(member.rates.clone())
+    }
+
+    fn feed(self: &Arc<Self>, member: &Arc<Member>, served: &Served, home: &Arc<Member>) -> Arc<change_feed::Feed> {
+        let node = member.node.clone();
+        let port = self.clone();
+        change_feed::Feed::new(change_feed::Parts {
+            replica: member.node.clone(),
+            identities: (!Arc::ptr_eq(member, home)).then(|| home.iam.host().replica.clone()),
+            clock: self.clock.clone(),
+            sources: served.sources.clone(),
+            next_apply: Box::new(move || node.next_apply()),
+            ready: Box::new(move || port.ready()),
+        })
     }
 
     fn serve_member(&self, member: Arc<Member>) {

@@ -9,13 +9,14 @@ use crate::base::messages::v1::{
     AdmitNode, AdmitRequest, AdmitResponse, ClaimRecoveryRequest, ClaimRecoveryResponse, CopyAuditTrailRequest,
     CopyAuditTrailResponse, FetchKeyringRequest, FetchKeyringResponse, HandOverRequest, HandOverResponse, MakeToken,
     NodeRecord, OpenTicketRequest, OpenTicketResponse, ReadmitRequest, ReportRequest, ReportResponse, StatusRequest,
-    StatusResponse, TakeKeyringRequest, TakeKeyringResponse,
+    StatusResponse, TakeKeyringRequest, TakeKeyringResponse, TrySealsRequest, TrySealsResponse,
 };
 use crate::base::messages::v1::{
     AwaitStandbyRequest, AwaitStandbyResponse, DescribeStandbyRequest, FoundRequest, FoundResponse, KnownSuccession,
     MemberAddresses, RemoveVoterRequest, RemoveVoterResponse, StandbyNode,
 };
 use crate::base::messages::v1::{CountRecentCallsRequest, CountRecentCallsResponse};
+use crate::base::messages::v1::{DigestTablesRequest, TableDigests};
 use crate::base::messages::v1::{RateUse, ReportRateUsesRequest, ReportRateUsesResponse};
 use crate::base::messages::v1::{SearchAuditTrailsRequest, SearchAuditTrailsResponse};
 use crate::state::clone_check;
@@ -31,13 +32,16 @@ use crate::state::peers::known_peers::KnownPeers;
 use crate::state::peers::{leadership, records};
 use crate::state::recent_calls::RecentCalls;
 use crate::state::recovery_claim::{RecoveryClaim, begun_by};
+use crate::state::root_keys;
 use crate::tasks::cluster::membership::addresses::AddressBook;
 use crate::tasks::cluster::membership::voter_health;
+use crate::tasks::cluster::table_comparison::digest;
 use crate::tasks::security::audit_upkeep::search::{self, Records};
 use crate::tasks::security::audit_upkeep::serve;
 use crate::tasks::security::rotation::{new_keyring, node_certificate};
 use access::Rates;
 use crypto::{CryptoError, KeyHash, KeyringStatus, Ticket, Vault, sha256};
+use futures::stream::{self, BoxStream};
 use raft::{Caller, CallerStatus, ExtraRoutes, NodeSlot, PeerName, SharedTls};
 use state_machine::{Clock, Command, NodeId, Refusal, Replica as _, RequestId, Timestamp, cluster, feature_level};
 use std::net::{IpAddr, SocketAddr};
@@ -226,12 +230,19 @@ impl PeerService for PeerPort {
         let TakeKeyringRequest { version, hash } = request.into_inner();
         let hash = hash.try_into().map_err(|_| Status::invalid_argument("a keyring's hash has 32 bytes"))?;
         let next = KeyringStatus { version, hash };
-        let tls = self.tls.get().client.clone();
-        new_keyring::take(&self.keyring, self.node()?, &from, next, &tls)
+        let member = self.owner()?;
+        new_keyring::take(&member, &from, next)
             .await
             .map_err(|cause| Status::failed_precondition(cause.to_string()))?;
-        self.owner()?.wait_for_voter_change().await;
+        member.wait_for_voter_change().await;
         Ok(Response::new(TakeKeyringResponse {}))
+    }
+
+    async fn try_seals(&self, request: Request<TrySealsRequest>) -> Result<Response<TrySealsResponse>, Status> {
+        self.member(&request)?;
+        let member = self.owner()?;
+        member.next_root_key().await.map_err(|cause| Status::failed_precondition(cause.to_string()))?;
+        Ok(Response::new(TrySealsResponse {}))
     }
 
     async fn hand_over(&self, request: Request<HandOverRequest>) -> Result<Response<HandOverResponse>, Status> {
@@ -365,6 +376,17 @@ impl PeerService for PeerPort {
         self.owner()?.await_standby(request.get_ref().index).await;
         Ok(Response::new(AwaitStandbyResponse {}))
     }
+
+    type DigestTablesStream = BoxStream<'static, Result<TableDigests, Status>>;
+
+    async fn digest_tables(
+        &self,
+        request: Request<DigestTablesRequest>,
+    ) -> Result<Response<Self::DigestTablesStream>, Status> {
+        self.member(&request)?;
+        let digests = digest::respond(self.owner()?, request.into_inner());
+        Ok(Response::new(Box::pin(stream::once(digests))))
+    }
 }
 
 impl PeerPort {
@@ -483,8 +505,10 @@ impl PeerPort {
             vouchers: vouchers.map_err(|cause: NodeError| Status::internal(cause.to_string()))?,
             members: members.known_members(),
             members_as_of: members.as_of,
+            feature_level: cluster.feature_level,
             last_node: members.last_node,
             now: self.clock.now().as_millis(),
+            needs_new_root_key: root_keys::under_way(&view).is_some(),
         })
     }
 
@@ -576,6 +600,7 @@ mod tests {
             certificate,
             vouchers: Vec::new(),
             key_wrapped: wrap_key(&*seal, &keys).expect("wrapped"),
+            disk_keys: Default::default(),
         };
         let member_keys = MemberKeys::without_tables(CLUSTER, &[], KnownPeers::default());
         let tls = Arc::new(SharedTls::new(peer_tls::member(&identity, &keys, &member_keys).expect("TLS")));
@@ -662,6 +687,8 @@ mod tests {
             );
             let waited = peers.await_standby(from(AwaitStandbyRequest::default(), peer)).await;
             assert_eq!(waited.expect_err("refused").code(), expected, "await standby, {peer:?}");
+            let digested = peers.digest_tables(from(DigestTablesRequest::default(), peer)).await;
+            assert_eq!(digested.map(drop).expect_err("refused").code(), expected, "digests, {peer:?}");
             let claimed = peers.claim_recovery(from(ClaimRecoveryRequest {}, peer)).await;
             assert_eq!(claimed.expect_err("refused").code(), expected, "claim, {peer:?}");
         }

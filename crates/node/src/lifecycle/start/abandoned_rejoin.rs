@@ -181,7 +181,8 @@ pub(crate) async fn load_file(
     };
     let own_row = (node_key(identity.node).into(), record.encode_to_vec());
     let standing = file.standing.clone();
-    let (engine, _) = load(database::open(config, directory)?, file, vault, standing, own, None, Some(own_row)).await?;
+    let engine = database::open(config, directory, &identity.open_disk_keys(&*seal)?)?;
+    let (engine, _) = load(engine, file, vault, standing, own, None, Some(own_row)).await?;
 
     let recovered = Identity { incarnation, ..identity };
     database::claim(&*engine, &recovered.mark())?;
@@ -215,7 +216,7 @@ async fn verify(config: &Config, directory: &DataDirectory, seal: &RootSeal) -> 
         let time_row = Key::cluster(Table::Settings).text("applied_at");
         let node_rows = Key::cluster(Table::Nodes);
         let mut verified = VerifiedFile { vault, last_change_at: 0, site: String::new() };
-        while let Some(rows) = file.rows()? {
+        while let Some(rows) = file.rows(&verified.vault)? {
             for (key, value) in rows {
                 if key == time_row.as_bytes() {
                     verified.last_change_at = value.try_into().map_or(0, u64::from_be_bytes);

@@ -7,8 +7,8 @@ use crate::state::keys::keyring;
 use crate::state::member::Member;
 use crate::state::peers::known_peers;
 use crate::tasks::cluster::membership::{addresses, feature_level, reconciler, removal};
-use crate::tasks::cluster::sites::fencing;
-use crate::tasks::cluster::{cluster_time, deleted_files, leader_probe, low_space, problem_watch};
+use crate::tasks::cluster::sites::{fencing, kept_encryption};
+use crate::tasks::cluster::{cluster_time, deleted_files, leader_probe, low_space, problem_watch, table_comparison};
 use crate::tasks::disaster_recovery::backup;
 use crate::tasks::disaster_recovery::new_material;
 use crate::tasks::hosting::due_queue;
@@ -17,7 +17,8 @@ use crate::tasks::identities::accounts::stored_bytes;
 use crate::tasks::regions::comparison;
 use crate::tasks::security::audit_upkeep::{copy, holes, shares, sign};
 use crate::tasks::security::key_inventory;
-use crate::tasks::security::rotation::{epoch_retirement, node_certificate, seals, shredding};
+use crate::tasks::security::rekey;
+use crate::tasks::security::rotation::{epoch_retirement, node_certificate, root_key, seals, shredding};
 use crate::{Config, DataDirectory};
 use operation::Jobs;
 use state_machine::Replica as _;
@@ -44,6 +45,7 @@ pub(crate) fn start(member: &Arc<Member>, live: &LiveConfig, jobs: Jobs) {
     // It asks one peer after the other, and a stop must not wait for the timeouts of those that are lost.
     spawn_until_stop(member, removal::learn_of_removal(member.clone()));
     member.tasks.spawn(fencing::run(member.clone()));
+    spawn_until_stop(member, kept_encryption::run(member.clone(), config.limits.disk_reserve_bytes));
     spawn_until_stop(member, new_material::watch(member.clone()));
     spawn_until_stop(member, comparison::run(member.clone()));
     spawn_until_stop(member, backup::sign_of_life::keep(member.clone(), live.clone()));
@@ -53,11 +55,14 @@ pub(crate) fn start(member: &Arc<Member>, live: &LiveConfig, jobs: Jobs) {
     member.tasks.spawn(cluster_time::tick(member.clone()));
     member.tasks.spawn(problem_watch::run(member.clone()));
     spawn_until_stop(member, leader_probe::run(member.clone()));
+    spawn_until_stop(member, table_comparison::schedule::run(member.clone()));
     member.tasks.spawn(deleted_files::run(member.clone()));
     member.tasks.spawn(low_space::run(member.clone(), Space::new(&config)));
+    spawn_until_stop(member, rekey::run(member.clone(), config.limits.disk_reserve_bytes));
     member.tasks.spawn(wipe_idle_keys(member.clone()));
     member.tasks.spawn(key_inventory::count_keys(member.clone()));
     member.tasks.spawn(node_certificate::keep_valid(member.clone()));
+    spawn_until_stop(member, root_key::run(member.clone()));
     member.tasks.spawn(seals::keep_ticket(member.clone()));
     member.tasks.spawn(seals::check(member.clone()));
     member.tasks.spawn(sign::run(member.clone(), live.clone()));
@@ -86,8 +91,9 @@ async fn keep_keyring_current(member: Arc<Member>) {
         let committed = keyring::committed(&member.node.local());
         let outcome = match committed {
             Some(committed) => {
-                let loaded =
-                    member.keyring.load_or_fetch(committed, &member.others_or_admitted(), &member.client_tls()).await;
+                let peers = member.others_or_admitted();
+                let before_fetch = member.replace_root_key_if_due();
+                let loaded = member.keyring.load_or_fetch(committed, &peers, &member.client_tls(), before_fetch).await;
                 loaded.and_then(|()| member.keyring.remove_leftovers(&committed))
             }
             None => member.keyring.open_own(),

@@ -9,10 +9,12 @@ use crate::lifecycle::start::local_state::{LocalState, require_loopback};
 use crate::lifecycle::start::member;
 use crate::lifecycle::start::new_cluster::{all_or_nothing, end_on_failure, propose_first};
 use crate::state::disk::database;
+use crate::state::keys::disk_keys::{self, WrappedDiskKeys};
 use crate::state::keys::identity::{Identity, wrap_key};
 use crate::state::keys::keyring::Keyring;
 use crate::state::keys::seal;
 use crate::state::member::Member;
+use crate::tasks::security::shares_mac;
 use crate::{Config, DataDirectory, NodeError};
 use crypto::{CertificateAuthority, KeyHash, NodeKeyPair, RootSeal, Seal, Vault};
 use raft::{ClusterId, Incarnation, PeerName};
@@ -31,6 +33,8 @@ pub(crate) struct BootstrapOptions {
     pub(crate) dev: bool,
     pub(crate) account: AccountId,
     pub(crate) without_credential: bool,
+    /// The MAC keys of shares, which the first backup needs.
+    pub(crate) mac_keys: Vec<crypto::SharesMacKey>,
 }
 
 /// The first member of a new cluster, not serving clients yet, and the credential to show once.
@@ -75,8 +79,11 @@ async fn create(
     let keys = NodeKeyPair::generate().map_err(NodeError::crypto("making the node's key"))?;
     let (record, identity) =
         certify(config, &keyring.vault(), &*seal, &keys, cluster, &options, clock.now().as_secs())?;
+    let identity = identity.with_disk_keys(&*seal, &disk_keys::generate())?;
 
-    let engine = database::open(config, directory)?;
+    // A failed join leaves an empty database under a key that was never stored.
+    DataDirectory::remove_directory(&directory.database())?;
+    let engine = database::open(config, directory, &identity.open_disk_keys(&*seal)?)?;
     // Record this node as the database's owner. This must precede the identity file.
     database::claim(&*engine, &identity.mark())?;
     faults::point("node.bootstrap.claimed");
@@ -114,6 +121,9 @@ async fn first_steps(
     faults::point("node.bootstrap.agreed");
 
     propose_first(&member, first_node(config, &member.identity.key_hash()?)).await?;
+    for key in &options.mac_keys {
+        propose_first(&member, shares_mac::record_of(&member.vault, key)?).await?;
+    }
     let root_credential = root_credential(&member, options).await?;
     faults::point("node.bootstrap.credential");
 
@@ -146,6 +156,7 @@ fn certify(
         certificate,
         vouchers: Vec::new(),
         key_wrapped: wrap_key(seal, keys)?,
+        disk_keys: WrappedDiskKeys::default(),
     };
     let record = ClusterRecord {
         cluster_id: cluster.0.to_vec(),

@@ -13,9 +13,9 @@ use serde_json::Value;
 use state_machine::cluster::{self, ClusterRecord};
 use state_machine::feature_level;
 use std::path::Path;
-use store::rocks::Preview;
+use store::rocks::{DiskKeys, Preview};
 
-/// Checks every format in the data directory. Ignores damage, which the start reports afterwards.
+/// Checks every format that can be read without a key. Ignores damage, which the start reports afterwards.
 ///
 /// # Errors
 /// [`NodeError::UnknownFormat`], [`NodeError::Store`], [`NodeError::File`] and [`NodeError::Refused`], each with the versions.
@@ -34,7 +34,19 @@ pub(crate) fn check(config: &Config, directory: &DataDirectory) -> Result<Previe
     let audit = DataDirectory::audit_in(directory.root());
     audit_trail::Archive::check_format(&audit).map_err(NodeError::file("cannot open the audit trail in", &audit))?;
 
-    let preview = database::preview(config, directory, cluster::record_row().as_bytes())?;
+    check_database(config, directory, &DiskKeys::default())
+}
+
+/// Checks the formats of the database, and of the values in it that `keys` decrypt.
+///
+/// # Errors
+/// As [`check`].
+pub(crate) fn check_database(
+    config: &Config,
+    directory: &DataDirectory,
+    keys: &DiskKeys,
+) -> Result<Preview, NodeError> {
+    let preview = database::preview(config, directory, cluster::record_row().as_bytes(), keys)?;
     let meta = preview.meta.as_deref().unwrap_or_default();
     let entry = preview.last_entry.as_deref().unwrap_or_default();
     for stored in raft::stored_formats(meta, entry) {

@@ -9,7 +9,8 @@ use crate::base::messages::v1::{AdmitRequest, AdmitResponse};
 use crate::lifecycle::start::local_state::LocalState;
 use crate::lifecycle::start::member;
 use crate::state::disk::database;
-use crate::state::keys::identity::{Identity, unwrap_key, wrap_key};
+use crate::state::keys::disk_keys::{self, WrappedDiskKeys};
+use crate::state::keys::identity::{Identity, unwrap_joining_key, wrap_key};
 use crate::state::keys::keyring::{Keyring, needed_to_join};
 use crate::state::keys::peer_tls;
 use crate::state::keys::seal::{self, GivenShares};
@@ -49,7 +50,11 @@ pub(crate) async fn join(
     let (address, admitted) = request_admission(config, &token, &keys, &*clock).await?;
     faults::point("node.join.admitted");
     let members = KnownPeers::of_admission(&admitted);
-    let (identity, needed_keyring) = identity(config, &token, admitted, wrap_key(&*seal, &keys)?)?;
+    let encrypts = admitted.feature_level >= feature_level::DISK_KEYS;
+    let (mut identity, needed_keyring) = identity(config, &token, admitted, wrap_key(&*seal, &keys)?)?;
+    if encrypts {
+        identity = identity.with_disk_keys(&*seal, &disk_keys::generate())?;
+    }
 
     let keyring = Arc::new(Keyring::new(config, directory, identity.cluster, identity.dev, seal.clone())?);
     let member_keys = MemberKeys::without_tables(identity.cluster, &identity.ca_certificate, members.clone());
@@ -60,7 +65,9 @@ pub(crate) async fn join(
     keyring.fetch_admitted(&needed_keyring, &named, &tls).await?;
     faults::point("node.join.keyring");
 
-    let engine = database::open(config, directory)?;
+    // An earlier attempt leaves an empty database under a key that was never stored.
+    DataDirectory::remove_directory(&directory.database())?;
+    let engine = database::open(config, directory, &identity.open_disk_keys(&*seal)?)?;
     database::claim(&*engine, &identity.mark())?;
     faults::point("node.join.claimed");
 
@@ -85,7 +92,7 @@ fn require_loopback_for_dev(config: &Config, dev: bool) -> Result<(), NodeError>
 /// The node's key. It is stored sealed, so that a retry joins as the same node.
 pub(crate) fn own_key(path: &Path, seal: &dyn Seal) -> Result<NodeKeyPair, NodeError> {
     if let Ok(wrapped) = std::fs::read(path) {
-        return unwrap_key(seal, &wrapped);
+        return unwrap_joining_key(seal, &wrapped);
     }
 
     let keys = NodeKeyPair::generate().map_err(NodeError::crypto("making the node's key"))?;
@@ -209,6 +216,7 @@ fn identity(
         certificate: admitted.certificate,
         vouchers: admitted.vouchers,
         key_wrapped,
+        disk_keys: WrappedDiskKeys::default(),
     };
     Ok((identity, needed))
 }

@@ -1,5 +1,6 @@
 //! The state on a member's own disk, opened before it runs.
 
+use super::formats;
 use crate::state::disk::database;
 use crate::state::keys::identity::Identity;
 use crate::state::keys::keyring::Keyring;
@@ -31,7 +32,7 @@ impl LocalState {
     ) -> Result<Self, NodeError> {
         reject_other_cluster(config, &identity)?;
         let seal = seal::open(config, directory, identity.dev, shares).await?;
-        let engine = database::open_owned(config, directory, &[identity.mark()])?;
+        let engine = open_database(config, directory, &identity, &seal, &[identity.mark()])?;
         Self::with_engine(config, directory, identity, seal, engine)
     }
 
@@ -49,6 +50,25 @@ impl LocalState {
         let keyring = Arc::new(Keyring::new(config, directory, identity.cluster, identity.dev, seal.clone())?);
         Ok(Self { identity, engine, seal, keyring })
     }
+}
+
+/// Opens a member's database with its disk keys.
+///
+/// # Errors
+/// As [`formats::check`] and [`database::open_owned`].
+pub(super) fn open_database(
+    config: &Config,
+    directory: &DataDirectory,
+    identity: &Identity,
+    seal: &RootSeal,
+    owners: &[Vec<u8>],
+) -> Result<Arc<dyn Engine>, NodeError> {
+    let keys = identity.open_disk_keys(seal)?;
+    // The check at the start could not read encrypted values.
+    if !identity.disk_keys.is_empty() {
+        formats::check_database(config, directory, &keys)?;
+    }
+    database::open_owned(config, directory, &keys, owners)
 }
 
 /// Rejects a configuration that does not fit the node's cluster.

@@ -4,12 +4,13 @@
 use super::local_state::LocalState;
 use super::{background, formats};
 use crate::base::config::PeerCluster;
+use crate::base::messages::v1::DiskEncryption;
 use crate::base::problems::Problems;
 use crate::lifecycle::ports::{self, peer_port, peer_port::PeerPort};
 use crate::state::audit::Audit;
 use crate::state::disk::quarantine;
 use crate::state::identity_providers::ProviderKeyCache;
-use crate::state::keys::identity::{Identity, unwrap_key};
+use crate::state::keys::identity::Identity;
 use crate::state::keys::own_identity::OwnIdentity;
 use crate::state::keys::{expiry, peer_tls};
 use crate::state::member::{Member, raft_member};
@@ -17,6 +18,7 @@ use crate::state::peer_clusters::PeerClusters;
 use crate::state::peer_clusters::port::RegionPort;
 use crate::state::peers::known_peers::KnownPeers;
 use crate::state::peers::member_keys::MemberKeys;
+use crate::state::peers::relay::PeerTransport;
 use crate::state::threads::Threads;
 use crate::state::{soft_policies, succession};
 use crate::tasks::hosting::services;
@@ -52,7 +54,7 @@ pub(crate) async fn start(
     formats::check_feature_level(level)?;
 
     let vault = keyring.vault();
-    let keys = unwrap_key(&*seal, &identity.key_wrapped)?;
+    let keys = identity.key_pair(&*seal)?;
     let own_identity = OwnIdentity::new(seal.clone(), DataDirectory::identity_in(&config.data_dir), identity.clone());
     let known_peers = KnownPeers::read(&DataDirectory::known_peers_in(&config.data_dir));
     let peer_cas = config.peer_clusters.iter().map(PeerCluster::ca_fingerprint).collect();
@@ -72,12 +74,14 @@ pub(crate) async fn start(
     keepers::keep_all_after_upgrade(&audit.archive, level)?;
 
     let eviction_vault = vault.clone();
+    let all_evicted = Arc::<tokio::sync::Notify>::default();
+    let eviction_notice = all_evicted.clone();
     let parts = Parts {
         engine: engine.clone(),
         machine: Arc::new(services::machine()),
         clock: clock.clone(),
-        transport: tls.clone(),
-        evict: Arc::new(move |eviction| evict(&eviction_vault, eviction)),
+        transport: Arc::new(PeerTransport(tls.clone())),
+        evict: Arc::new(move |eviction| evict(&eviction_vault, &eviction_notice, eviction)),
         fatal: fatal.clone(),
     };
 
@@ -98,6 +102,7 @@ pub(crate) async fn start(
     let iam = Arc::new(Iam::new(host, identities, identity_providers).copied_from(copied_from));
 
     let rate_uses = Arc::<tokio::sync::Notify>::default();
+    let disk_encryption = DiskEncryption { is_encrypted: identity.disk_keys.current.is_some(), ..Default::default() };
     let member = Arc::new(Member {
         identity,
         node,
@@ -116,6 +121,7 @@ pub(crate) async fn start(
         engine,
         fatal,
         audit,
+        disk_encryption: Mutex::new(disk_encryption),
         own_identity,
         seal,
         seals: Mutex::new(config.seal.clone()),
@@ -126,6 +132,9 @@ pub(crate) async fn start(
         status: Arc::default(),
         stages: Stages::default(),
         problems: Problems::default(),
+        all_evicted,
+        table_comparison: Mutex::default(),
+        digest_slots: tokio::sync::Semaphore::new(crate::base::limits::DIGESTS_FOR_PEERS_MAX),
         has_backup_schedule: AtomicBool::new(config.backup.is_some()),
         draining: AtomicBool::new(false),
         recovery: Arc::default(),
@@ -168,10 +177,13 @@ fn raft_config(config: &Config, identity: &Identity) -> raft::Config {
     }
 }
 
-fn evict(vault: &Vault, eviction: Eviction<'_>) {
+fn evict(vault: &Vault, all_evicted: &tokio::sync::Notify, eviction: Eviction<'_>) {
     match eviction {
         Eviction::One(sealed) => vault.evict(sealed),
-        Eviction::All => vault.evict_all(),
+        Eviction::All => {
+            vault.evict_all();
+            all_evicted.notify_one();
+        }
     }
 }
 

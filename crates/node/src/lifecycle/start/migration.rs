@@ -9,7 +9,6 @@
 use crate::base::limits;
 use crate::base::messages::v1::RenewNodeKey;
 use crate::state::disk::quarantine;
-use crate::state::keys::identity::{Identity, unwrap_key, wrap_key};
 use crate::state::member::Member;
 use crate::state::peers::records;
 use crate::{DataDirectory, NodeError};
@@ -83,8 +82,7 @@ async fn migrate(member: &Member) -> Result<(), NodeError> {
     member.keyring.migrate(keyring.version)?;
 
     let mut own = member.own_identity.lock().await;
-    let keys = unwrap_key(&*member.seal, &own.key_wrapped)?;
-    let migrated = Identity { key_wrapped: wrap_key(&*member.seal, &keys)?, ..own.clone() };
+    let migrated = own.rewrapped(&*member.seal)?;
     migrated.write(&member.own_identity.path)?;
     *own = migrated;
     Ok(())

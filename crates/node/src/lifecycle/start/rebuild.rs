@@ -11,10 +11,11 @@ use crate::lifecycle::start::local_state::LocalState;
 use crate::lifecycle::start::succession;
 use crate::state::disk::database;
 use crate::state::disk::quarantine::{self, Finding};
-use crate::state::keys::identity::{Identity, unwrap_key, wrap_key};
+use crate::state::keys::disk_keys::{self, WrappedDiskKeys};
+use crate::state::keys::identity::{Identity, wrap_key};
 use crate::state::keys::keyring::{Keyring, needed_to_join};
 use crate::state::keys::peer_tls;
-use crate::state::keys::seal::{self, GivenShares};
+use crate::state::keys::seal::{self, GivenShares, NextRootKey};
 use crate::state::peers::dial::dial;
 use crate::state::peers::known_peers::KnownPeers;
 use crate::state::peers::member_keys::MemberKeys;
@@ -38,7 +39,7 @@ pub(crate) async fn rebuild(
     finding: Finding,
     shares: &GivenShares,
 ) -> Result<LocalState, NodeError> {
-    let old = Identity::read(&directory.identity())?.ok_or_else(identity_lost)?;
+    let mut old = Identity::read(&directory.identity())?.ok_or_else(identity_lost)?;
     let peers = KnownPeers::read(&directory.known_peers());
     if peers.peers.is_empty() {
         return Err(NodeError::Refused("this node knows no peer's address any longer. ".to_owned() + REPLACE_INSTEAD));
@@ -46,7 +47,7 @@ pub(crate) async fn rebuild(
 
     // The node authenticates with its old key, and requests a certificate for a new one.
     let seal = seal::open(config, directory, old.dev, shares).await?;
-    let old_keys = unwrap_key(&*seal, &old.key_wrapped)?;
+    let old_keys = old.key_pair(&*seal)?;
     let old_member_keys = MemberKeys::without_tables(old.cluster, &old.ca_certificate, peers.clone());
     let old_tls = peer_tls::member(&old, &old_keys, &old_member_keys)?.client;
 
@@ -80,9 +81,19 @@ pub(crate) async fn rebuild(
         DataDirectory::remove(&directory.keyring())?;
     }
 
+    let keyring = Arc::new(Keyring::new(config, directory, old.cluster, old.dev, seal.clone())?);
+    if admitted.needs_new_root_key {
+        let next = NextRootKey::generate(&seal, &config.seal, directory.root()).await?;
+        next.install(&seal, &mut old, &keyring, directory.root())?;
+    }
+
     let members = KnownPeers::of_admission(&admitted);
-    let (identity, needed_keyring) = identity(&old, admitted, wrap_key(&*seal, &keys)?)?;
-    let keyring = Arc::new(Keyring::new(config, directory, identity.cluster, identity.dev, seal.clone())?);
+    let encrypts = !old.disk_keys.is_empty() || admitted.feature_level >= feature_level::DISK_KEYS;
+    let (mut identity, needed_keyring) = identity(&old, admitted, wrap_key(&*seal, &keys)?)?;
+    if encrypts {
+        identity = identity.with_disk_keys(&*seal, &disk_keys::generate())?;
+    }
+
     let member_keys = MemberKeys::without_tables(identity.cluster, &identity.ca_certificate, members.clone());
     let new_tls = peer_tls::member(&identity, &keys, &member_keys)?.client;
     keyring.fetch_admitted(&needed_keyring, &members.named(identity.cluster), &new_tls).await?;
@@ -112,7 +123,7 @@ pub(crate) fn finish(
     DataDirectory::remove_directory(&directory.database())?;
     faults::point("node.rebuild.emptied");
 
-    let engine = database::open(config, directory)?;
+    let engine = database::open(config, directory, &identity.open_disk_keys(&*seal)?)?;
     database::claim(&*engine, &identity.mark())?;
 
     DataDirectory::remove(&directory.quarantine())?;
@@ -196,6 +207,7 @@ fn identity(old: &Identity, admitted: AdmitResponse, key_wrapped: Vec<u8>) -> Re
         certificate: admitted.certificate,
         vouchers: admitted.vouchers,
         key_wrapped,
+        disk_keys: WrappedDiskKeys::default(),
         ..old.clone()
     };
     Ok((identity, needed))

@@ -9,7 +9,7 @@
 use crate::base::messages::v1::RecoverCluster;
 use crate::lifecycle::start::abandoned_rejoin;
 use crate::lifecycle::start::fork_position;
-use crate::lifecycle::start::local_state::{LocalState, reject_other_cluster};
+use crate::lifecycle::start::local_state::{LocalState, open_database, reject_other_cluster};
 use crate::lifecycle::start::new_cluster::propose_fork;
 use crate::state::disk::{database, quarantine};
 use crate::state::keys::identity::Identity;
@@ -103,7 +103,7 @@ pub(super) async fn change_incarnation(
 
     let recovered = Identity { incarnation, ..identity.clone() };
     // Accept both owners: a crash may have come between the new owner record and the new identity file.
-    let engine = database::open_owned(config, directory, &[identity.mark(), recovered.mark()])?;
+    let engine = open_database(config, directory, &identity, &seal, &[identity.mark(), recovered.mark()])?;
     prepare_database(&engine)?;
     faults::point("node.recovery.alone");
 

@@ -13,9 +13,10 @@ use crate::lifecycle::start::local_state::{LocalState, require_loopback};
 use crate::lifecycle::start::new_cluster::{all_or_nothing, end_on_failure, propose_first, propose_fork};
 use crate::lifecycle::start::{formats, member};
 use crate::state::disk::{database, quarantine};
+use crate::state::keys::disk_keys::{self, WrappedDiskKeys};
 use crate::state::keys::identity::{Identity, wrap_key};
 use crate::state::keys::keyring::Keyring;
-use crate::state::keys::seal::{self, GivenShares};
+use crate::state::keys::seal::{self, FileOpener, OpenError};
 use crate::state::member::{Member, raft_member};
 use crate::tasks::disaster_recovery::backup::sign_of_life;
 use crate::tasks::disaster_recovery::snapshot_file;
@@ -27,6 +28,7 @@ use recovery::snapshot_file::{BackupError, Reader};
 use state_machine::{Clock, NodeId, Replica as _, Timestamp, View};
 use std::io::{self, BufWriter, Read, Write};
 use std::sync::Arc;
+use store::rocks::DiskKeys;
 use store::{Engine, SnapshotWriter};
 use tokio::net::TcpListener;
 use tokio::sync::mpsc;
@@ -75,6 +77,12 @@ struct UnsealedKeyring {
     vault: Vault,
 }
 
+/// The database with the rows of the file, and its keys, which are not stored yet.
+struct LoadedDatabase {
+    engine: Arc<dyn Engine>,
+    disk_keys: DiskKeys,
+}
+
 /// Restores a snapshot file.
 ///
 /// # Errors
@@ -85,7 +93,7 @@ pub(crate) async fn restore(
     peers: TcpListener,
     clock: Arc<dyn Clock>,
     options: RestoreOptions,
-    shares: &GivenShares,
+    opener: &FileOpener<'_>,
     file: impl Read + Send + 'static,
 ) -> Result<Restored, NodeError> {
     let RestoreOptions { force, keep_ca, is_copy } = options;
@@ -98,10 +106,10 @@ pub(crate) async fn restore(
         keep_ca,
         copy: None,
     };
-    let opened = check_preconditions(config, directory, &header, shares).await?;
+    let unsealed = check_preconditions(config, &header, opener).await?;
 
     if is_copy {
-        let (copy, keyring) = CopyIdentity::generate(&opened.vault, &*opened.seal, &config.region)?;
+        let (copy, keyring) = CopyIdentity::generate(&unsealed.vault, &*unsealed.seal, &config.region)?;
         header.keyring = keyring;
         header.cluster = copy.cluster;
         header.copy = Some(copy);
@@ -110,15 +118,14 @@ pub(crate) async fn restore(
         sign_of_life::reject_if_alive(config, header.cluster).await?;
     }
 
-    all_or_nothing(directory, create(config, directory, peers, clock, header, opened, reader)).await
+    all_or_nothing(directory, create(config, directory, peers, clock, header, unsealed, reader)).await
 }
 
 /// Checks that this node can restore the file, before anything is written.
 async fn check_preconditions(
     config: &Config,
-    directory: &DataDirectory,
     header: &SnapshotHeader,
-    shares: &GivenShares,
+    opener: &FileOpener<'_>,
 ) -> Result<UnsealedKeyring, NodeError> {
     let head = &header.head;
     if head.region != config.region {
@@ -137,22 +144,24 @@ async fn check_preconditions(
     formats::check_keyring("the keyring in the snapshot file", &header.keyring)?;
     let seal = seal::new(config, head.dev).await?;
     let wrapped = KeyringFile::wrapped_key(&header.keyring).unwrap_or_default();
-    // A seal that stays closed is not an error yet. Its reason explains a failure to open the keyring below.
-    let reason = match seal::learn(config, shares, &seal, wrapped).await {
-        Err(NodeError::Sealed(reason)) => format!(" ({reason})"),
-        learned => learned.map(|()| String::new())?,
-    };
-
-    let vault = Keyring::open_saved(config, directory, header.cluster, seal.as_ref(), &header.keyring)?;
-    let vault = vault.ok_or_else(|| {
-        let text = format!(
-            "this node's seal does not open the keyring in the file: it was sealed by the seal of {}; give this node a \
-             seal with the same key{reason}",
-            head.saved_by
-        );
-        NodeError::Refused(text)
+    let cluster = header.cluster.to_string();
+    let decrypt = |seal: &RootSeal| Vault::of_sealed_keyring(seal, &config.region, &cluster, &header.keyring);
+    let keyring = opener.open(wrapped, decrypt).await.map_err(|cause| {
+        NodeError::Refused(match cause {
+            OpenError::Sealed(reason) => format!(
+                "this node's seal does not open the keyring in the file: it was sealed by the seal of {}; give this node a \
+                 seal with the same key ({reason})",
+                head.saved_by
+            ),
+            cause => format!("failed to open the file: {cause}"),
+        })
     })?;
-    Ok(UnsealedKeyring { seal, vault })
+    if !keyring.is_authenticated {
+        opener.warn_unauthenticated("the file");
+    }
+
+    seal.add_previous(keyring.seal.root());
+    Ok(UnsealedKeyring { seal, vault: keyring.value })
 }
 
 async fn create<R: Read + Send + 'static>(
@@ -170,12 +179,17 @@ async fn create<R: Read + Send + 'static>(
     let chain = header.standing.chain();
     let saved_at = header.head.saved_at;
 
-    let loading =
-        load(database::open(config, directory)?, reader, vault, header.standing.clone(), first_node, header.copy, None);
+    // A failed join leaves an empty database under a key that was never stored.
+    DataDirectory::remove_directory(&directory.database())?;
+    // The file's feature level does not matter: this node is the only member, so its upgrade is complete.
+    let disk_keys = disk_keys::generate();
+    let engine = database::open(config, directory, &disk_keys)?;
+    let loading = load(engine, reader, vault, header.standing.clone(), first_node, header.copy, None);
     let (engine, rows) = loading.await?;
     faults::point("node.restore.loaded");
 
-    let member = start_incarnation(config, directory, peers, clock, header, seal, engine).await?;
+    let member =
+        start_incarnation(config, directory, peers, clock, header, seal, LoadedDatabase { engine, disk_keys }).await?;
     Ok(Restored { member, rows, applied, chain, saved_at })
 }
 
@@ -198,7 +212,7 @@ pub(super) async fn load<R: Read + Send + 'static>(
         let mut writer =
             SnapshotWriter::begin(sink, &id, &standing.meta_for_new_cluster(&first_node)).map_err(failed)?;
 
-        while let Some(rows) = reader.rows()? {
+        while let Some(rows) = reader.rows(&vault)? {
             // Skip the row that counts sealed records per epoch. It includes the keys of backups, which a backup lacks,
             // so their epochs could never be retired.
             for (key, value) in rows.into_iter().filter(|(key, _)| !state_machine::sealed::is_counts(key)) {
@@ -237,7 +251,7 @@ async fn start_incarnation(
     clock: Arc<dyn Clock>,
     header: SnapshotHeader,
     seal: Arc<RootSeal>,
-    engine: Arc<dyn Engine>,
+    LoadedDatabase { engine, disk_keys }: LoadedDatabase,
 ) -> Result<Arc<Member>, NodeError> {
     let SnapshotHeader { head, cluster, keyring, keep_ca, copy, .. } = header;
     let node = NodeId(head.next_node);
@@ -270,7 +284,9 @@ async fn start_incarnation(
         certificate,
         vouchers: Vec::new(),
         key_wrapped: wrap_key(&*seal, &keys)?,
+        disk_keys: WrappedDiskKeys::default(),
     };
+    let identity = identity.with_disk_keys(&*seal, &disk_keys)?;
 
     database::claim(&*engine, &identity.mark())?;
     let member = member::start(config, LocalState { identity, engine, seal, keyring }, peers, clock).await?;

@@ -10,16 +10,22 @@ use crate::lifecycle::start::bootstrap::{BootstrapOptions, bootstrap};
 use crate::lifecycle::start::join::join;
 use crate::lifecycle::start::restore::{RestoreOptions, blocking_reader, restore};
 use crate::state::keys::identity::Identity;
+use crate::state::keys::seal::FileOpener;
 use crate::tasks::disaster_recovery::backup::{self, SnapshotFile};
+use crate::tasks::security::shares_mac;
+use crypto::{RootKey, RootSeal};
 use recovery::restore::RestoreLog;
 use state_machine::Replica as _;
 use std::io::{BufReader, Read};
+use std::sync::Arc;
 use tonic::Streaming;
 
 impl Supervisor {
     /// Makes a cluster of this empty node.
     pub(crate) async fn init(&self, options: BootstrapOptions) -> Result<InitResponse, NodeError> {
         let _claim = self.claim_empty_node().await?;
+        let mac_keys = shares_mac::required_keys(&self.config().seal, &self.shares)?;
+        let options = BootstrapOptions { mac_keys, ..options };
         let ports = self.take_ports().await?;
         let new_cluster = bootstrap(&self.config(), &self.directory, ports.peers, self.clock.clone(), options).await?;
         let response = InitResponse {
@@ -49,7 +55,7 @@ impl Supervisor {
         options: RestoreOptions,
         pieces: Streaming<RestoreSnapshotRequest>,
     ) -> Result<RestoreSnapshotResponse, NodeError> {
-        self.restore_file(options, blocking_reader(pieces)).await
+        self.restore_file(options, &self.file_opener(), blocking_reader(pieces)).await
     }
 
     /// Makes a cluster of this empty node from the last scheduled backup that was saved at `at` or before.
@@ -63,29 +69,41 @@ impl Supervisor {
             return Err(NodeError::Refused(format!("this node belongs to a cluster already: {advice}")));
         }
 
-        let (found, seal) = backup::find(&self.config(), &self.shares, at).await?;
-        let SnapshotFile { file, failure } = found.into_snapshot_file(&*seal, &self.stages)?;
-        self.restore_file(options, BufReader::new(file)).await.map_err(|cause| failure.explain(cause))
+        let opener = self.file_opener();
+        let found = backup::find(&self.config(), &opener, at).await?;
+
+        // The file exists only in a pipe of this process, so its root key needs no stanzas.
+        let seal = RootSeal::new(RootKey::generate(), &[], Vec::new()).map_err(NodeError::crypto("making the seal"))?;
+        let SnapshotFile { file, failure } = found.into_snapshot_file(&seal, &self.stages)?;
+        let opener = opener.with_roots(Arc::new(seal));
+        self.restore_file(options, &opener, BufReader::new(file)).await.map_err(|cause| failure.explain(cause))
     }
 
     /// The scheduled backups, as the bucket has them.
     pub(crate) async fn list_backups(&self) -> Result<ListBackupsResponse, NodeError> {
         match self.member() {
             Some(member) => member.list_backups(&self.config()).await,
-            None => backup::presence::list_bucket(&self.config(), &self.shares).await,
+            None => backup::presence::list_bucket(&self.config(), &self.file_opener()).await,
         }
     }
 
     async fn restore_file(
         &self,
         options: RestoreOptions,
+        opener: &FileOpener<'_>,
         file: impl Read + Send + 'static,
     ) -> Result<RestoreSnapshotResponse, NodeError> {
         let _claim = self.claim_empty_node().await?;
         let ports = self.take_ports().await?;
         let clock = self.clock.clone();
-        let restored =
-            restore(&self.config(), &self.directory, ports.peers, clock, options, &self.shares, file).await?;
+        let restored = restore(&self.config(), &self.directory, ports.peers, clock, options, opener, file).await?;
+
+        // The saved cluster may have had other shares, or none. That must not prevent a restore.
+        if shares_mac::required_keys(&self.config().seal, &self.shares).is_err()
+            && let Some(advice) = restored.member.missing_required_mac()
+        {
+            opener.warn(advice);
+        }
 
         let Identity { cluster, incarnation, node, region, .. } = restored.member.identity.clone();
         let account = state_machine::cluster::record(&restored.member.node.local()).unwrap_or_default().default_account;
@@ -109,6 +127,7 @@ impl Supervisor {
             applied: restored.applied,
             chain: hex::encode(restored.chain),
             saved_at: restored.saved_at,
+            warnings: opener.warnings(),
         })
     }
 

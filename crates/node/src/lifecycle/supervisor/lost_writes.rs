@@ -7,6 +7,7 @@ use super::Supervisor;
 use super::resources::{account_or_first, lock_scratch_database};
 use crate::base::messages::v1::lost_write::State;
 use crate::base::messages::v1::{BackupRecord, Inheritance, LostWritesRequest, LostWritesResponse, LostWritesSource};
+use crate::state::keys::seal::FileOpener;
 use crate::state::member::Member;
 use crate::state::succession;
 use crate::tasks::cluster::membership::status;
@@ -45,9 +46,10 @@ impl Supervisor {
             ignores_revocations: request.ignore_revocations,
             trusts_names: request.trust_names,
         };
-        let config = self.config_with_seal_key(member, &request.seal_key).await?;
+        let config = self.config();
+        let opener = self.file_opener_with(&request.seal_key, &request.seal_config)?;
         let mut response = LostWritesResponse::default();
-        let sources = find_sources(member, &config, request, &mut response).await?;
+        let sources = find_sources(member, &config, &opener, request, &mut response).await?;
 
         response.elsewhere = status::files_of_peers(&status::of_peers(member).await);
         let has_only_backups = !sources.is_empty() && sources.iter().all(|source| matches!(source, Source::Backup(_)));
@@ -73,8 +75,8 @@ impl Supervisor {
         // The newest source of each incarnation decides, because it knows what was deleted and revoked.
         let mut merged: Vec<Position> = Vec::new();
         let mut unfinished: Vec<Position> = Vec::new();
-        for source in newest_first(member, &config, sources, &mut response).await {
-            let past = source.open(member, &config).await?;
+        for source in newest_first(member, &config, &opener, sources, &mut response).await {
+            let past = source.open(member, &config, &opener).await?;
             let position = Position::of(&past);
             let settlement = position.settlement(&member.node.local());
             let has_newer_source = merged.iter().any(|newer| newer.includes(&position));
@@ -103,7 +105,7 @@ impl Supervisor {
             response.sources.push(LostWritesSource { writes, is_released, ..source.to_report() });
         }
 
-        Ok(response)
+        Ok(LostWritesResponse { warnings: opener.warnings(), ..response })
     }
 
     /// Gives up the lost writes in the sources that the request names.
@@ -114,8 +116,9 @@ impl Supervisor {
     ) -> Result<LostWritesResponse, NodeError> {
         let _claim = lock_scratch_database(member)?;
         let config = self.config();
+        let opener = self.file_opener_with(&request.seal_key, &request.seal_config)?;
         let mut response = LostWritesResponse::default();
-        let sources = find_sources(member, &config, request, &mut response).await?;
+        let sources = find_sources(member, &config, &opener, request, &mut response).await?;
         if request.sources.is_empty() || sources.iter().any(|source| matches!(source, Source::OperatorFile(_))) {
             return Err(NodeError::Refused(
                 "the node discards only what it lists by itself: delete a file of your own yourself".to_owned(),
@@ -125,14 +128,14 @@ impl Supervisor {
         response.sources.extend(lost_identities::sources(member, request, Task::Discard).await?);
         for source in sources {
             // An unreadable source is released too, but has no position to settle.
-            if let Ok(past) = source.open(member, &config).await {
+            if let Ok(past) = source.open(member, &config, &opener).await {
                 let settlement = Position::of(&past).settlement(&member.node.local());
                 member.propose(settlement).await?;
             }
             source.release(member).await?;
             response.sources.push(LostWritesSource { is_released: true, ..source.to_report() });
         }
-        Ok(response)
+        Ok(LostWritesResponse { warnings: opener.warnings(), ..response })
     }
 }
 
@@ -140,6 +143,7 @@ impl Supervisor {
 async fn find_sources(
     member: &Member,
     config: &Config,
+    opener: &FileOpener<'_>,
     request: &LostWritesRequest,
     response: &mut LostWritesResponse,
 ) -> Result<Vec<Source>, NodeError> {
@@ -152,7 +156,7 @@ async fn find_sources(
     drop(member.node.read().await.map_err(ProposeError::from)?);
     member.require_level(feature_level::FORKS)?;
     // Add the bucket's backups of other incarnations to the tables. A failure is listed like an unreadable source.
-    if let Err(failure) = member.inherit_backups(config).await
+    if let Err(failure) = member.inherit_backups(config, opener).await
         && request.sources.is_empty()
     {
         response.sources.push(LostWritesSource {
@@ -188,6 +192,7 @@ async fn find_sources(
 async fn newest_first(
     member: &Member,
     config: &Config,
+    opener: &FileOpener<'_>,
     sources: Vec<Source>,
     response: &mut LostWritesResponse,
 ) -> Vec<Source> {
@@ -200,7 +205,7 @@ async fn newest_first(
         if readable.iter().any(|(_, read)| read.includes(&source)) {
             continue;
         }
-        match source.open(member, config).await {
+        match source.open(member, config, opener).await {
             Ok(past) => {
                 let position = Position::of(&past);
                 let place = readable.iter().position(|(other, _)| position.is_merged_before(other));
@@ -229,9 +234,9 @@ impl Source {
         LostWritesSource { name, ..LostWritesSource::default() }
     }
 
-    async fn open(&self, member: &Member, config: &Config) -> Result<Arc<Past>, NodeError> {
+    async fn open(&self, member: &Member, config: &Config, opener: &FileOpener<'_>) -> Result<Arc<Past>, NodeError> {
         match self {
-            Self::NodeFile(path) | Self::OperatorFile(path) => backup::open_file(member, config, path).await,
+            Self::NodeFile(path) | Self::OperatorFile(path) => backup::open_file(member, config, opener, path).await,
             Self::Backup(backup) => backup::open_backup(member, config, backup).await,
         }
     }

@@ -1,15 +1,13 @@
 //! Restores single resources in a running cluster.
 
 use super::Supervisor;
-use crate::base::config::SealConfig;
+use crate::NodeError;
 use crate::base::messages::v1::restore_resources_request::Resource;
 use crate::base::messages::v1::{RestoreResourcesRequest, RestoreResourcesResponse, RestoredResource};
-use crate::state::keys::seal;
 use crate::state::member::Member;
 use crate::tasks::cluster::membership::feature_level;
 use crate::tasks::disaster_recovery::backup;
 use crate::tasks::hosting::services;
-use crate::{Config, NodeError};
 use access::{Authority, SoftPolicies};
 use audit_record::Recorder;
 use operation::{Handlers, Host, Service as _};
@@ -61,21 +59,27 @@ impl Supervisor {
             return self.restore_from_region(member, &request.region, &account, wanted).await;
         }
 
-        let config = self.config_with_seal_key(member, &request.seal_key).await?;
+        let config = self.config();
+        let opener = self.file_opener_with(&request.seal_key, &request.seal_config)?;
         let past = if request.file.is_empty() {
-            if !request.seal_key.is_empty() {
-                // The given key may open backups of other incarnations that this node could not read so far.
-                member.inherit_backups(&config).await?;
+            // Named seals and given shares may open backups of other incarnations that this node could not read so far.
+            let names_seal = !request.seal_key.is_empty() || !request.seal_config.is_empty();
+            let inherited = recovery::inherited_backups::all(&member.node.local());
+            let may_lack_key = request.at.is_some() && inherited.iter().any(|backup| backup.key_sealed.is_empty());
+            if names_seal || may_lack_key {
+                member.inherit_backups(&config, &opener).await?;
             }
             backup::open_past(member, &config, request.at).await?
         } else {
-            backup::open_file(member, &config, request.file.as_ref()).await?
+            backup::open_file(member, &config, &opener, request.file.as_ref()).await?
         };
 
         // A deleted value needs the newest level. The backup is chosen first, because a later one may lack that value.
         feature_level::wait_for_raises(member).await;
         let services = self.both_services(member, past);
-        Ok(restore::restore_resources(&services.context(member, account), wanted, request.ignore_guards).await?)
+        let restored =
+            restore::restore_resources(&services.context(member, account), wanted, request.ignore_guards).await?;
+        Ok(RestoreResourcesResponse { warnings: opener.warnings(), ..restored })
     }
 
     async fn restore_from_region(
@@ -92,18 +96,7 @@ impl Supervisor {
             restore::request_key(member, &*self.client_port.other_regions(), &source_region, account, &name).await;
         let outcome = outcome?.to_owned();
         let resources = vec![RestoredResource { kind: "key".to_owned(), name, outcome, ..RestoredResource::default() }];
-        Ok(RestoreResourcesResponse { saved_at: self.clock.now().as_millis(), resources, wider_access: Vec::new() })
-    }
-
-    /// The configuration, with the key in this file as its only seal unless the path is empty.
-    pub(super) async fn config_with_seal_key(&self, member: &Member, path: &str) -> Result<Config, NodeError> {
-        if path.is_empty() {
-            return Ok(Config { seal: member.seals(), ..(*self.config()).clone() });
-        }
-        let config = Config { seal: SealConfig::File { path: path.into() }.into(), ..(*self.config()).clone() };
-        // Fail early if the key file is unusable.
-        seal::new(&config, member.identity.dev).await?;
-        Ok(config)
+        Ok(RestoreResourcesResponse { saved_at: self.clock.now().as_millis(), resources, ..Default::default() })
     }
 
     pub(super) fn both_services(&self, member: &Member, past: Arc<Past>) -> BothServices {

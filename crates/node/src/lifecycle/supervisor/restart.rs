@@ -124,6 +124,11 @@ impl Supervisor {
         let previous_incarnation = identity.incarnation;
         let state = self.open_state(identity, pending_recovery, pending_promotion.as_ref()).await?;
 
+        // A crash at the end of a join leaves this file. With it, a node that lost its identity would look empty.
+        if pending_promotion.is_none() {
+            DataDirectory::remove(&self.directory.joining_key())?;
+        }
+
         let fatal = quarantine::fatal(self.directory.root());
         let no_clone_runs = clone_check::check(&state.identity, &EngineView::new(state.engine.view(), &fatal));
         no_clone_runs.await?;
@@ -206,9 +211,11 @@ impl Supervisor {
     /// The node's identity; `None` when the directory is empty, or a join was interrupted.
     fn identity(&self) -> Result<Option<Identity>, NodeError> {
         let damaged = |what: &str| NodeError::Quarantine(format!("{} {what}", self.directory.identity().display()));
+        // A rebuild leaves a joining key too, beside a database with data.
+        let is_joining = self.directory.joining_key().exists() && !self.directory.quarantine().exists();
         match Identity::read(&self.directory.identity()) {
             Err(NodeError::DataDirectory { .. }) => Err(damaged("is damaged")),
-            Ok(None) if self.directory.database().exists() && !self.directory.joining_key().exists() => {
+            Ok(None) if self.directory.database().exists() && !is_joining => {
                 Err(damaged("is gone, and the database is there"))
             }
             read => read,

@@ -62,6 +62,7 @@ impl Supervisor {
             other_regions: self.member().map_or_else(Vec::new, |member| status::other_regions(member)),
             disk_bytes,
             disk_free_bytes,
+            disk_encryption: self.member().map(|member| member.disk_encryption()),
             certificate_ends_at: self.member().map_or(0, |member| member.own_identity.certificate_ends_at()),
             feature_level: feature_level::newest(),
             warning: problems.join("; "),

@@ -112,7 +112,8 @@ pub(crate) fn serve(host: &Arc<Host>, supervisor: Arc<Supervisor>) -> Result<(),
 impl AdminService for Admin {
     async fn init(&self, request: Request<InitRequest>) -> Result<Response<InitResponse>, Status> {
         let (entry, InitRequest { dev, account, without_credential }) = Entry::split(request);
-        let options = BootstrapOptions { dev, account: parse_account(&account)?, without_credential };
+        let options =
+            BootstrapOptions { dev, account: parse_account(&account)?, without_credential, mac_keys: Vec::new() };
         let response = self.supervisor.init(options).await.map_err(command_failed)?;
         if let Some(credential) = &response.root_credential {
             entry.set("accessKeyId", &credential.access_key_id);
@@ -137,7 +138,7 @@ impl AdminService for Admin {
         request: Request<MigrateSealsRequest>,
     ) -> Result<Response<MigrateSealsResponse>, Status> {
         let (entry, MigrateSealsRequest { config }) = Entry::split(request);
-        let migrated = self.member()?.migrate_seals(config.as_ref()).await.map_err(command_failed)?;
+        let migrated = self.supervisor.migrate_seals(self.member()?, config.as_ref()).await.map_err(command_failed)?;
         entry.set("seals", migrated.kinds.join(" "));
         Ok(Response::new(migrated))
     }

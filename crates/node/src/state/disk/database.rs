@@ -7,7 +7,7 @@ use crate::base::limits;
 use crate::{Config, DataDirectory, NodeError, SealConfig};
 use std::sync::Arc;
 use store::Engine;
-use store::rocks::{LostEntries, Preview, RocksEngine, RocksOptions};
+use store::rocks::{DiskKeys, LostEntries, Preview, RocksEngine, RocksOptions};
 
 /// The record in the database that names its owner.
 const OWNER_RECORD: &str = "owner";
@@ -16,8 +16,8 @@ const OWNER_RECORD: &str = "owner";
 ///
 /// # Errors
 /// [`NodeError::Quarantine`] when synced log entries are missing, [`NodeError::Store`].
-pub(crate) fn open(config: &Config, directory: &DataDirectory) -> Result<Arc<dyn Engine>, NodeError> {
-    let engine = RocksEngine::open(&directory.database(), &options(config))?;
+pub(crate) fn open(config: &Config, directory: &DataDirectory, keys: &DiskKeys) -> Result<Arc<dyn Engine>, NodeError> {
+    let engine = RocksEngine::open_with_keys(&directory.database(), &options(config), keys)?;
     if let Some(LostEntries { synced, found }) = engine.lost_entries() {
         let found = found.map_or_else(|| "nothing".to_owned(), |found| format!("entry {found}"));
         return Err(distrusted(&format!("was synced up to entry {synced} and holds {found} now")));
@@ -32,12 +32,13 @@ pub(crate) fn open(config: &Config, directory: &DataDirectory) -> Result<Arc<dyn
 pub(crate) fn open_owned(
     config: &Config,
     directory: &DataDirectory,
+    keys: &DiskKeys,
     owners: &[Vec<u8>],
 ) -> Result<Arc<dyn Engine>, NodeError> {
     if !directory.database().exists() {
         return Err(distrusted("is gone"));
     }
-    let engine = open(config, directory)?;
+    let engine = open(config, directory, keys)?;
     if !engine.record(OWNER_RECORD)?.is_some_and(|owner| owners.contains(&owner)) {
         return Err(distrusted("belongs to another node, or lost its first records"));
     }
@@ -54,8 +55,13 @@ pub(crate) fn claim(engine: &dyn Engine, owner: &[u8]) -> Result<(), NodeError> 
 ///
 /// # Errors
 /// [`NodeError::Store`] for a database of a later format.
-pub(crate) fn preview(config: &Config, directory: &DataDirectory, row: &[u8]) -> Result<Preview, NodeError> {
-    Ok(store::rocks::preview(&directory.database(), &options(config), row)?)
+pub(crate) fn preview(
+    config: &Config,
+    directory: &DataDirectory,
+    row: &[u8],
+    keys: &DiskKeys,
+) -> Result<Preview, NodeError> {
+    Ok(store::rocks::preview(&directory.database(), &options(config), row, keys)?)
 }
 
 fn options(config: &Config) -> RocksOptions {

@@ -144,6 +144,11 @@ impl DataDirectory {
         root.join("peers.json")
     }
 
+    /// The previous root keys of the node with this data directory, under its current one.
+    pub(crate) fn previous_root_keys_in(root: &Path) -> PathBuf {
+        root.join("root.previous")
+    }
+
     /// The ticket of the node with this data directory.
     pub fn ticket_in(root: &Path) -> PathBuf {
         root.join("unseal.ticket")

@@ -10,6 +10,7 @@ use raft::Fatal;
 use serde::{Deserialize, Serialize};
 use state_machine::{Clock as _, NodeId};
 use std::path::Path;
+use std::sync::{Mutex, PoisonError};
 
 /// The format of the file.
 pub(crate) const FORMAT: u32 = 1;
@@ -74,6 +75,10 @@ pub(crate) fn write(root: &Path, finding: &Finding) -> Result<(), NodeError> {
 
 /// Writes a finding, unless there is an earlier one.
 pub(crate) fn note(root: &Path, what: &str) {
+    // Several scans can meet the same damage at once, and would share one temporary file.
+    static WRITING: Mutex<()> = Mutex::new(());
+    let _writing = WRITING.lock().unwrap_or_else(PoisonError::into_inner);
+
     tracing::error!(what, "quarantined the node: its data is damaged or outdated");
     if DataDirectory::quarantine_in(root).exists() {
         return;

@@ -33,6 +33,8 @@ pub(crate) struct Room {
     pub(crate) database_max: u64,
     /// What a snapshot or a compaction may take for a moment in order to free space.
     pub(crate) temporary: u64,
+    /// The size of the memtables, whose rows are in no table file yet.
+    pub(crate) memtables: u64,
     /// The time until the next measurement.
     pub(crate) check_interval: Duration,
 }
@@ -101,12 +103,14 @@ impl Space {
     pub(crate) fn room(&self, database_bytes: u64) -> Option<Room> {
         let (size, free) = size_and_free(&self.root).filter(|_| self.threshold > 0)?;
         let reserve = if self.has_reserve { self.threshold } else { 0 };
+        let memtables = memtables_bytes_max(size);
         // Two write-ahead logs exist during a flush.
-        let unusable = self.threshold + 2 * memtables_bytes_max(size) + limits::MANIFEST_BYTES;
+        let unusable = self.threshold + 2 * memtables + limits::MANIFEST_BYTES;
         Some(Room {
             database: (free + database_bytes).saturating_sub(unusable + self.missing_reserve_bytes()),
             database_max: size.saturating_sub(unusable + reserve),
             temporary: free.saturating_sub(self.threshold / 4),
+            memtables,
             check_interval: check_interval(Some(free), self.threshold),
         })
     }

@@ -1,7 +1,11 @@
 //! The identity of a node: cluster, node id, certificate, and the private key under the node's seal.
 //!
 //! It is one file, replaced atomically. Bootstrap and join write it last: the node is a member once it is on disk.
+//!
+//! It also has the disk keys. The wrapping of the private key authenticates them, so a node whose disk key was taken out does not
+//! start on a plaintext database.
 
+use crate::state::keys::disk_keys::WrappedDiskKeys;
 use crate::{DataDirectory, NodeError};
 use base64::prelude::{BASE64_STANDARD, Engine as _};
 use crypto::{KeyHash, NodeKeyPair, Seal, certified_key_hash};
@@ -9,9 +13,12 @@ use raft::{ClusterId, Incarnation, PeerName};
 use serde::{Deserialize, Serialize};
 use state_machine::NodeId;
 use std::path::Path;
+use store::rocks::DiskKeys;
 
 /// The format of the file.
-pub(crate) const FORMAT: u32 = 1;
+pub(crate) const FORMAT: u32 = 2;
+/// The format of a file without disk keys, which earlier releases can read.
+const FORMAT_WITHOUT_DISK_KEYS: u32 = 1;
 /// Context of the private key's wrapping.
 const KEY_PURPOSE: &[u8] = b"lockstep node key";
 
@@ -36,6 +43,8 @@ pub(crate) struct Identity {
     pub(crate) vouchers: Vec<Vec<u8>>,
     /// The key of that certificate, wrapped by the seal.
     pub(crate) key_wrapped: Vec<u8>,
+    /// Changes only together with `key_wrapped`: see [`Self::with_disk_keys`].
+    pub(crate) disk_keys: WrappedDiskKeys,
 }
 
 #[derive(Serialize, Deserialize)]
@@ -55,6 +64,10 @@ struct IdentityFile {
     #[serde(default, skip_serializing_if = "Vec::is_empty")]
     vouchers: Vec<String>,
     key_wrapped: String,
+    #[serde(default, skip_serializing_if = "Option::is_none")]
+    disk_key_wrapped: Option<String>,
+    #[serde(default, skip_serializing_if = "Option::is_none")]
+    next_disk_key_wrapped: Option<String>,
 }
 
 impl Identity {
@@ -72,6 +85,40 @@ impl Identity {
     pub(crate) fn key_hash(&self) -> Result<KeyHash, NodeError> {
         let unreadable = || NodeError::Refused("the node's certificate cannot be read".to_owned());
         certified_key_hash(&self.certificate).ok_or_else(unreadable)
+    }
+
+    /// Decrypts the node's key pair. Fails if the disk keys were changed.
+    pub(crate) fn key_pair(&self, seal: &dyn Seal) -> Result<NodeKeyPair, NodeError> {
+        unwrap_bound(seal, &self.key_wrapped, &self.disk_keys)
+    }
+
+    /// Decrypts the keys of the database.
+    pub(crate) fn open_disk_keys(&self, seal: &dyn Seal) -> Result<DiskKeys, NodeError> {
+        // Proves that none was taken out.
+        self.key_pair(seal)?;
+        self.disk_keys.open(seal)
+    }
+
+    /// This identity with another key pair.
+    pub(crate) fn with_key_pair(&self, seal: &dyn Seal, keys: &NodeKeyPair) -> Result<Self, NodeError> {
+        self.with_secrets(seal, keys, &self.open_disk_keys(seal)?)
+    }
+
+    /// This identity with other disk keys.
+    pub(crate) fn with_disk_keys(&self, seal: &dyn Seal, disk_keys: &DiskKeys) -> Result<Self, NodeError> {
+        self.with_secrets(seal, &self.key_pair(seal)?, disk_keys)
+    }
+
+    /// This identity under the seal's current root key.
+    pub(crate) fn rewrapped(&self, seal: &dyn Seal) -> Result<Self, NodeError> {
+        self.with_key_pair(seal, &self.key_pair(seal)?)
+    }
+
+    /// Wraps all secrets anew, because a start opens only the root key of `key_wrapped`.
+    fn with_secrets(&self, seal: &dyn Seal, keys: &NodeKeyPair, disk_keys: &DiskKeys) -> Result<Self, NodeError> {
+        let disk_keys = WrappedDiskKeys::wrap(seal, disk_keys)?;
+        let key_wrapped = wrap_bound(seal, keys, &disk_keys)?;
+        Ok(Self { key_wrapped, disk_keys, ..self.clone() })
     }
 
     /// Reads the file; `None` when there is none.
@@ -99,7 +146,10 @@ impl Identity {
 
     fn from_text(text: &str) -> Option<Self> {
         let file: IdentityFile = serde_json::from_str(text).ok()?;
-        if file.format != FORMAT {
+        let decode = |key: Option<String>| key.map(|key| BASE64_STANDARD.decode(key)).transpose().ok();
+        let disk_keys =
+            WrappedDiskKeys { current: decode(file.disk_key_wrapped)?, next: decode(file.next_disk_key_wrapped)? };
+        if file.format != format_for(&disk_keys) {
             return None;
         }
         Some(Self {
@@ -112,12 +162,13 @@ impl Identity {
             certificate: BASE64_STANDARD.decode(file.certificate).ok()?,
             vouchers: file.vouchers.iter().map(|der| BASE64_STANDARD.decode(der).ok()).collect::<Option<_>>()?,
             key_wrapped: BASE64_STANDARD.decode(file.key_wrapped).ok()?,
+            disk_keys,
         })
     }
 
     fn to_text(&self) -> String {
         let file = IdentityFile {
-            format: FORMAT,
+            format: format_for(&self.disk_keys),
             cluster_id: self.cluster.to_string(),
             node_id: self.node.0,
             incarnation: self.incarnation.to_string(),
@@ -127,19 +178,35 @@ impl Identity {
             certificate: BASE64_STANDARD.encode(&self.certificate),
             vouchers: self.vouchers.iter().map(|der| BASE64_STANDARD.encode(der)).collect(),
             key_wrapped: BASE64_STANDARD.encode(&self.key_wrapped),
+            disk_key_wrapped: self.disk_keys.current.as_ref().map(|key| BASE64_STANDARD.encode(key)),
+            next_disk_key_wrapped: self.disk_keys.next.as_ref().map(|key| BASE64_STANDARD.encode(key)),
         };
         serde_json::to_string_pretty(&file).expect("strings and numbers serialise")
     }
 }
 
-/// Wraps a key pair under the node's seal.
-pub(crate) fn wrap_key(seal: &dyn Seal, keys: &NodeKeyPair) -> Result<Vec<u8>, NodeError> {
-    seal.wrap(keys.private_key_pem().expose_secret(), KEY_PURPOSE).map_err(NodeError::crypto("sealing the node's key"))
+fn format_for(disk_keys: &WrappedDiskKeys) -> u32 {
+    if disk_keys.is_empty() { FORMAT_WITHOUT_DISK_KEYS } else { FORMAT }
 }
 
-/// Decrypts a key pair from [`wrap_key`].
-pub(crate) fn unwrap_key(seal: &dyn Seal, wrapped: &[u8]) -> Result<NodeKeyPair, NodeError> {
-    let pem = seal.unwrap(wrapped, KEY_PURPOSE).map_err(NodeError::crypto("opening the node's key"))?;
+/// Wraps the key pair of a node that has no disk key yet.
+pub(crate) fn wrap_key(seal: &dyn Seal, keys: &NodeKeyPair) -> Result<Vec<u8>, NodeError> {
+    wrap_bound(seal, keys, &WrappedDiskKeys::default())
+}
+
+/// Decrypts a key pair from [`wrap_key`]. For that of an identity, use [`Identity::key_pair`].
+pub(crate) fn unwrap_joining_key(seal: &dyn Seal, wrapped: &[u8]) -> Result<NodeKeyPair, NodeError> {
+    unwrap_bound(seal, wrapped, &WrappedDiskKeys::default())
+}
+
+fn wrap_bound(seal: &dyn Seal, keys: &NodeKeyPair, disk_keys: &WrappedDiskKeys) -> Result<Vec<u8>, NodeError> {
+    let context = [KEY_PURPOSE, &disk_keys.binding()].concat();
+    seal.wrap(keys.private_key_pem().expose_secret(), &context).map_err(NodeError::crypto("sealing the node's key"))
+}
+
+fn unwrap_bound(seal: &dyn Seal, wrapped: &[u8], disk_keys: &WrappedDiskKeys) -> Result<NodeKeyPair, NodeError> {
+    let context = [KEY_PURPOSE, &disk_keys.binding()].concat();
+    let pem = seal.unwrap(wrapped, &context).map_err(NodeError::crypto("opening the node's key"))?;
     NodeKeyPair::from_pem(&pem).map_err(NodeError::crypto("reading the node's key"))
 }
 
@@ -158,6 +225,7 @@ mod tests {
             certificate: vec![3],
             vouchers: Vec::new(),
             key_wrapped: vec![4, 5, 6],
+            disk_keys: WrappedDiskKeys::default(),
         }
     }
 
@@ -200,6 +268,30 @@ mod tests {
         let lines = "\"Aw==\",\n  \"vouchers\": [\n    \"AQI=\",\n    \"Aw==\"\n  ],";
         assert_eq!(renewed.to_text(), golden.replace("\"Aw==\",", lines));
         assert!(Identity::from_text(&renewed.to_text()) == Some(renewed));
+    }
+
+    #[test]
+    fn identity_format_2_is_pinned() {
+        let disk_keys = WrappedDiskKeys { current: Some(vec![1, 2]), next: Some(vec![3]) };
+        let encrypted = Identity { disk_keys, ..identity() };
+        let lines = "\"BAUG\",\n  \"disk_key_wrapped\": \"AQI=\",\n  \"next_disk_key_wrapped\": \"Aw==\"";
+        let golden = identity().to_text().replace("\"format\": 1", "\"format\": 2").replace("\"BAUG\"", lines);
+        assert_eq!(encrypted.to_text(), golden);
+        assert!(Identity::from_text(&golden) == Some(encrypted));
+    }
+
+    #[test]
+    fn a_disk_key_cannot_be_taken_out_or_moved() {
+        let seal = crypto::RootSeal::new(crypto::RootKey::generate(), &[], Vec::new()).expect("a seal");
+        let keys = NodeKeyPair::generate().expect("a key");
+        let disk_keys = crate::state::keys::disk_keys::generate();
+        let encrypted = identity().with_secrets(&seal, &keys, &disk_keys).expect("wrapped");
+        assert!(encrypted.open_disk_keys(&seal).is_ok());
+
+        for next in [None, encrypted.disk_keys.current.clone()] {
+            let edited = Identity { disk_keys: WrappedDiskKeys { current: None, next }, ..encrypted.clone() };
+            assert!(edited.open_disk_keys(&seal).is_err());
+        }
     }
 
     #[test]

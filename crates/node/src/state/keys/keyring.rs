@@ -6,7 +6,7 @@
 
 use crate::state::keys::seal;
 use crate::{Config, DataDirectory, NodeError};
-use crypto::{BackupKey, CryptoError, Expected, KeyringFile, KeyringStatus, NextKeyring, Seal, Vault};
+use crypto::{CryptoError, Expected, KeyringFile, KeyringStatus, NextKeyring, Seal, Vault};
 use raft::{ClusterId, Member};
 use recovery::snapshot_file::is_legacy_keyring;
 use rustls::ClientConfig;
@@ -34,7 +34,6 @@ pub(crate) struct Keyring {
 /// The bytes of a keyring file, and the vault that it unlocks.
 pub(crate) struct Sealed {
     pub(crate) bytes: Vec<u8>,
-    pub(crate) version: u64,
     pub(crate) vault: Vault,
 }
 
@@ -116,27 +115,15 @@ impl Keyring {
         Ok(())
     }
 
-    /// Reads this node's file if it has the version `needed`. A newer one may lack epochs that an older view still uses.
-    pub(crate) fn sealed(&self, needed: u64) -> Result<Sealed, NodeError> {
-        let bytes = self.read_file()?;
+    /// Decrypts this node's file if it has the version `needed`. A newer one may lack epochs that an older view still uses.
+    pub(crate) fn read_version(&self, needed: u64) -> Result<Vault, NodeError> {
         let vault = Vault::locked();
         let opened = vault.load(&*self.seal, &self.file);
         let version = opened.map_err(NodeError::crypto("opening the keyring"))?.version;
-
-        // `load` reads the file itself. The second read detects a replacement since `bytes` were read.
-        if version != needed || self.read_file()? != bytes {
+        if version != needed {
             return Err(NodeError::Refused("this node's keyring is changing; try again".to_owned()));
         }
-        Ok(Sealed { bytes, version, vault })
-    }
-
-    fn read_file(&self) -> Result<Vec<u8>, NodeError> {
-        std::fs::read(&self.file.path).map_err(NodeError::file("cannot read", &self.file.path))
-    }
-
-    /// Seals the keys of backups with this node's seal.
-    pub(crate) fn seal_backup_keys(&self, keys: &[(u64, BackupKey)]) -> Result<Vec<u8>, NodeError> {
-        crypto::seal_backup_keys(&*self.seal, keys).map_err(NodeError::crypto("sealing the keys of the backups"))
+        Ok(vault)
     }
 
     /// Creates the keyring of a new cluster.
@@ -204,7 +191,7 @@ impl Keyring {
         }
     }
 
-    /// Checks the file once: decrypts it if it holds `needed`, else replaces it by a peer's.
+    /// Checks the file once: decrypts it if it holds `needed`, else replaces it by a peer's, after `before_fetch`.
     ///
     /// # Errors
     /// When the keyring is still not the committed one.
@@ -213,6 +200,7 @@ impl Keyring {
         needed: Expected,
         peers: &[Member],
         tls: &Arc<ClientConfig>,
+        before_fetch: impl Future<Output = Result<(), NodeError>>,
     ) -> Result<(), NodeError> {
         let holds_needed = self.held().is_some_and(|held| held.suffices(&needed.status));
         if holds_needed && self.file_is_unchanged() {
@@ -220,6 +208,7 @@ impl Keyring {
         }
 
         if let Some(reason) = self.open_file(&needed)? {
+            before_fetch.await?;
             self.fetch(&needed, &reason, peers, tls).await?;
         }
         Ok(())

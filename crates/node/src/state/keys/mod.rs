@@ -2,6 +2,7 @@
 
 pub(crate) mod client_port_certificate;
 pub(crate) mod client_tls;
+pub(crate) mod disk_keys;
 pub(crate) mod expiry;
 pub(crate) mod identity;
 pub(crate) mod keyring;

@@ -2,7 +2,7 @@
 
 use crate::NodeError;
 use crate::state::keys::expiry;
-use crate::state::keys::identity::{Identity, unwrap_key};
+use crate::state::keys::identity::Identity;
 use crate::state::peers::member_keys::VOUCHERS_MAX;
 use crypto::{KeyHash, NamedKey, NodeKeyPair, Seal};
 use raft::PeerName;
@@ -51,7 +51,7 @@ impl OwnIdentity {
     /// Vouches for a node that is admitted. Returns the new voucher, followed by those for this node.
     pub(crate) async fn vouch_for(&self, node: PeerName, key: KeyHash) -> Result<Vec<Vec<u8>>, NodeError> {
         let own = self.lock().await;
-        vouch(&own, &unwrap_key(&*self.seal, &own.key_wrapped)?, node, key)
+        vouch(&own, &own.key_pair(&*self.seal)?, node, key)
     }
 }
 

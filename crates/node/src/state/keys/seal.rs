@@ -6,8 +6,7 @@
 //! A stanza is the root key as one seal has wrapped it. Each encrypted secret carries its stanzas.
 
 use crate::base::config::{SealConfig, Seals};
-use crate::base::messages::v1::SealStanding;
-use crate::state::keys::identity::{Identity, unwrap_key};
+use crate::state::keys::identity::Identity;
 use crate::{Config, DataDirectory, NodeError};
 use crypto::{
     CryptoError, DevSeal, GeneratedKeySeal, KeyFileSeal, KeyringFile, RootKey, RootSeal, Seal, SharesKey, Stanza,
@@ -17,10 +16,16 @@ use std::path::Path;
 use std::sync::Arc;
 
 mod kms;
+mod opener;
+mod replacement;
 mod shares;
+mod status;
 pub(crate) mod ticket;
 
+pub(crate) use opener::{FileOpener, OpenError};
+pub(crate) use replacement::NextRootKey;
 pub(crate) use shares::{GivenShares, Progress};
+pub(crate) use status::standing;
 
 /// The reason why a seal cannot unseal the node, if only its configuration has it.
 const NOT_MIGRATED: &str =
@@ -34,6 +39,8 @@ const SEALING_OFF: &str = "LOCKSTEP_TEST_SEALING_OFF";
 enum SealError {
     #[error("{}", NOT_MIGRATED)]
     NotMigrated,
+    #[error("it is not in the configuration")]
+    NotConfigured,
     #[error("the node's secrets were sealed with another key")]
     WrongKey,
     #[error("a node returned another key")]
@@ -130,6 +137,10 @@ pub(crate) async fn open(
     for (_, previous_root) in roots {
         seal.add_previous(previous_root);
     }
+    // The seals open the files under those keys too, so the node starts without them.
+    if let Err(cause) = replacement::load_previous_keys(&seal, config, shares).await {
+        tracing::warn!(%cause, "failed to decrypt the node's previous root keys");
+    }
     Ok(Arc::new(seal))
 }
 
@@ -158,32 +169,11 @@ pub(crate) async fn wrap_all(seals: &Seals, data_dir: &Path, root: &RootKey) -> 
     Ok(stanzas)
 }
 
-/// Adds the root key of another node's secret, such as the keyring in a snapshot file, so that `seal` decrypts it too.
-/// One of this node's seals must unwrap that root key.
-///
-/// # Errors
-/// [`NodeError::Sealed`]
-pub(crate) async fn learn(
-    config: &Config,
-    shares: &GivenShares,
-    seal: &RootSeal,
-    secret: &[u8],
-) -> Result<(), NodeError> {
-    if let Some(stanzas) = stanzas(secret) {
-        seal.add_previous(open_root(config, shares, &stanzas, None).await?);
-    }
-    Ok(())
-}
-
 /// The sets of shares that unseal this node: those on its disk, and those of its configuration.
 pub(crate) fn shares_keys(config: &Config, directory: &DataDirectory) -> Vec<SharesKey> {
     let identity = Identity::read(&directory.identity()).ok().flatten();
     let held = secrets(directory, identity.as_ref()).into_iter().filter_map(|secret| stanzas(&secret)).flatten();
-    let configured = config.seal.iter().filter_map(|seal| match seal {
-        SealConfig::Shares { public_key } => public_key.parse().ok(),
-        _ => None,
-    });
-    held.filter_map(|stanza| shares_key(&stanza)).chain(configured).collect()
+    held.filter_map(|stanza| shares_key(&stanza)).chain(config.seal.shares_keys()).collect()
 }
 
 /// The set of shares that a stanza is for.
@@ -259,12 +249,12 @@ async fn open_root(
     // Shares need no configuration: their stanza names the set.
     for stanza in stanzas {
         let Some(key) = shares_key(stanza) else {
-            if !is_configured(&config.seal, &stanza.kind) {
+            if !stanza.is_mac() && !is_configured(&config.seal, &stanza.kind) {
                 reasons.push(unconfigured(&stanza.kind));
             }
             continue;
         };
-        if let Some(root) = shares.seal().and_then(|seal| stanza.open(&*seal).ok()) {
+        if let Some(root) = shares.seal(&key).and_then(|seal| stanza.open(&*seal).ok()) {
             tracing::info!("unsealed the node with shares");
             return Ok(root);
         }
@@ -298,12 +288,12 @@ fn unconfigured(kind: &str) -> String {
 
 fn decrypts_identity(root: &RootKey, stanzas: &[Stanza], identity: &Identity) -> bool {
     let seal = RootSeal::new(root.clone(), stanzas, Vec::new());
-    seal.is_ok_and(|seal| unwrap_key(&seal, &identity.key_wrapped).is_ok())
+    seal.is_ok_and(|seal| identity.key_pair(&seal).is_ok())
 }
 
 async fn wrap(seal: &SealConfig, data_dir: &Path, root: &RootKey) -> Result<Stanza, SealError> {
     let (wrapping, detail): (Box<dyn Seal>, _) = match seal {
-        SealConfig::Shares { public_key } => {
+        SealConfig::Shares { public_key, .. } => {
             let key: SharesKey = public_key.parse()?;
             (Box::new(key.seal()), public_key.clone().into_bytes())
         }
@@ -355,38 +345,6 @@ pub(crate) fn stanzas_on_disk(directory: &DataDirectory) -> Vec<Stanza> {
     identity.and_then(|identity| stanzas(&identity.key_wrapped)).unwrap_or_default()
 }
 
-/// Reports for each seal whether it can unseal the node. Shares cannot be tried, so only their public key is compared.
-pub(crate) async fn standing(seals: &Seals, data_dir: &Path, stanzas: &[Stanza]) -> Vec<SealStanding> {
-    let mut standing = Vec::new();
-    for seal in seals.iter() {
-        let (opens, detail) = match seal {
-            SealConfig::Peers => ticket::describe(data_dir),
-            SealConfig::Shares { public_key } => describe_shares(public_key, stanzas),
-            seal => match unwrap(seal, data_dir, stanzas).await {
-                Ok(_) => (true, String::new()),
-                Err(cause) => (false, cause.to_string()),
-            },
-        };
-        standing.push(SealStanding { kind: seal.kind().to_owned(), opens, detail });
-    }
-
-    standing.extend(stanzas.iter().filter(|stanza| !is_configured(seals, &stanza.kind)).map(|stanza| SealStanding {
-        kind: stanza.kind.clone(),
-        opens: false,
-        detail: "it is not in the configuration: use lockstep operator seal migrate once the node runs".to_owned(),
-    }));
-    standing
-}
-
-/// Whether the shares with this public key unseal the node.
-fn describe_shares(public_key: &str, stanzas: &[Stanza]) -> (bool, String) {
-    let configured: Option<SharesKey> = public_key.parse().ok();
-    match configured.filter(|key| stanzas.iter().any(|stanza| shares_key(stanza) == Some(*key))) {
-        Some(SharesKey { needed, total, .. }) => (true, format!("with {needed} of {total} shares")),
-        None => (false, NOT_MIGRATED.to_owned()),
-    }
-}
-
 /// A locked vault. A test may switch sealing off in a dev cluster, to prove that its search for secrets finds one.
 pub(crate) fn vault(dev: bool) -> Result<Vault, NodeError> {
     if std::env::var_os(SEALING_OFF).is_none() {
@@ -426,6 +384,7 @@ mod tests {
             certificate: vec![2],
             vouchers: Vec::new(),
             key_wrapped: wrap_key(seal, &NodeKeyPair::generate().expect("a key")).expect("wrapped"),
+            disk_keys: Default::default(),
         }
     }
 
@@ -463,7 +422,7 @@ mod tests {
         // The second start finds a keyring with stanzas beside an identity without.
         for start in 1..=3 {
             let seal = open(&config, &directory, false, &GivenShares::default()).await.expect("open");
-            unwrap_key(&*seal, &identity.key_wrapped).unwrap_or_else(|cause| panic!("start {start}: {cause}"));
+            identity.key_pair(&*seal).unwrap_or_else(|cause| panic!("start {start}: {cause}"));
             let vault = Vault::locked();
             assert_eq!(vault.load(&*seal, &file), Ok(status), "start {start}");
             vault.rewrite(&*seal, &file).expect("written");
@@ -485,7 +444,7 @@ mod tests {
         // The first key file is lost.
         std::fs::remove_file(&keys[0]).expect("removed");
         let seal = open(&both, &directory, false, &shares).await.expect("the other file opens it");
-        unwrap_key(&*seal, &identity.key_wrapped).expect("the node's key");
+        identity.key_pair(&*seal).expect("the node's key");
         let standing = standing(&both.seal, &both.data_dir, &seal.stanzas()).await;
         assert_eq!(standing.iter().map(|seal| seal.opens).collect::<Vec<_>>(), [false, true], "{standing:?}");
 
@@ -515,10 +474,9 @@ mod tests {
         });
         let stanzas = new(&own, false).await.expect("new").stanzas();
         for (configured, opens, detail) in [(own, true, "with 2 of 3 shares"), (other, false, NOT_MIGRATED)] {
-            let [found] = &standing(&configured.seal, &configured.data_dir, &stanzas).await[..] else {
-                panic!("one seal")
-            };
-            assert_eq!((found.opens, found.detail.as_str()), (opens, detail));
+            let found = standing(&configured.seal, &configured.data_dir, &stanzas).await;
+            assert_eq!((found[0].opens, found[0].detail.as_str()), (opens, detail));
+            assert_eq!(found.iter().filter(|seal| seal.is_dropped).count(), usize::from(!opens));
         }
     }
 

@@ -6,7 +6,6 @@ use crate::base::config::PeerCluster;
 use crate::base::limits;
 use crate::base::messages::v1::region_service_client::RegionServiceClient;
 use crate::base::messages::v1::{ApplyInRegionRequest, ApplyInRegionResponse, CopyIdentitiesRequest};
-use crate::state::keys::identity::unwrap_key;
 use crate::state::keys::own_identity::OwnIdentity;
 use crate::state::keys::peer_tls;
 use crate::state::peers::dial::{ANY_MEMBER, channel};
@@ -243,7 +242,7 @@ impl Link {
     async fn connect(&self, own: &OwnIdentity, address: &str) -> Result<Client, NodeError> {
         let tls = {
             let identity = own.lock().await;
-            let keys = unwrap_key(&*own.seal, &identity.key_wrapped)?;
+            let keys = identity.key_pair(&*own.seal)?;
             peer_tls::to_cluster(&identity, &keys, self.cluster.ca_fingerprint())?
         };
         let client = RegionServiceClient::new(channel(address, ANY_MEMBER, Arc::new(tls)).await?);

@@ -1,10 +1,11 @@
 //! Connects to a peer for calls outside Raft: one connection for a few calls, over peer TLS.
 
+use super::relay;
 use crate::NodeError;
 use crate::base::limits;
 use crate::base::messages::v1::peer_service_client::PeerServiceClient;
 use hyper_util::rt::TokioIo;
-use raft::PeerName;
+use raft::{Connection, PeerName};
 use rustls::ClientConfig;
 use rustls::pki_types::ServerName;
 use std::net::IpAddr;
@@ -47,8 +48,17 @@ pub(crate) async fn is_reachable(address: &str, name: PeerName, tls: &Arc<Client
     channel(address, &name.to_string(), tls.clone()).await.is_ok()
 }
 
+async fn connect(source: Option<IpAddr>, address: &str) -> std::io::Result<Connection> {
+    if let Some(relayed) = relay::connect(address).await? {
+        return Ok(relayed);
+    }
+    let stream = connect_directly(source, address).await?;
+    stream.set_nodelay(true)?;
+    Ok(Box::new(stream))
+}
+
 /// Connects from `source` if possible, and otherwise from the address that the system chooses.
-async fn connect(source: Option<IpAddr>, address: &str) -> std::io::Result<TcpStream> {
+async fn connect_directly(source: Option<IpAddr>, address: &str) -> std::io::Result<TcpStream> {
     if let Some(source) = source {
         for target in tokio::net::lookup_host(address).await?.filter(|target| target.is_ipv4() == source.is_ipv4()) {
             let socket = if source.is_ipv4() { TcpSocket::new_v4() } else { TcpSocket::new_v6() }?;
@@ -81,7 +91,6 @@ async fn channel_from(
         let name = name.clone();
         async move {
             let stream = self::connect(source, &target).await?;
-            stream.set_nodelay(true)?;
             Ok::<_, std::io::Error>(TokioIo::new(connector.connect(name, stream).await?))
         }
     });

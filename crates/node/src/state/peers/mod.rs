@@ -7,4 +7,5 @@ pub(crate) mod known_peers;
 pub(crate) mod leadership;
 pub(crate) mod member_keys;
 pub(crate) mod records;
+pub mod relay;
 pub(crate) mod roles;

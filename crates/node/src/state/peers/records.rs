@@ -120,6 +120,18 @@ pub(crate) mod command {
     pub(crate) const CONNECT_COPY: u32 = kind::NODE + 18;
     /// [`crate::base::messages::v1::MembershipKey`]
     pub(crate) const MEMBERSHIP_KEY: u32 = kind::NODE + 48;
+    /// [`crate::base::messages::v1::ReplaceRootKeys`]
+    pub(crate) const REPLACE_ROOT_KEYS: u32 = 1564;
+    /// [`crate::base::messages::v1::NoteRootKey`]
+    pub(crate) const NOTE_ROOT_KEY: u32 = 1565;
+    /// [`crate::base::messages::v1::EndRootKeyReplacement`]
+    pub(crate) const END_ROOT_KEY_REPLACEMENT: u32 = 1566;
+    /// [`crate::base::messages::v1::SharesMacKeyRecord`]
+    pub(crate) const SHARES_MAC_KEY: u32 = 1570;
+    /// [`crate::base::messages::v1::BeginRekey`]
+    pub(crate) const BEGIN_REKEY: u32 = 1561;
+    /// [`crate::base::messages::v1::EndRekey`]
+    pub(crate) const END_REKEY: u32 = 1562;
 }
 
 /// The row of a node.

@@ -3,7 +3,6 @@
 
 use crate::base::problems::Problem;
 use crate::base::{limits, pace};
-use crate::state::keys::seal::ticket;
 use crate::state::member::Member;
 use crate::state::succession;
 use crate::{DataDirectory, NodeError, SealConfig};
@@ -139,10 +138,11 @@ impl Watch {
         let seals = member.seals();
         let ticket = DataDirectory::ticket_in(&member.data_dir);
         if seals.iter().any(|seal| *seal == SealConfig::Peers) && self.has_vanished(&ticket) {
-            let now = member.clock.now().as_secs();
             // If this fails, the next check tries again.
             self.seen.insert(ticket.clone());
-            ticket::renew(&seals, &member.data_dir, identity.name(), &member.vault, &member.seal, now)?;
+            // An empty file stays if the node withholds its ticket.
+            DataDirectory::replace(&ticket, &[])?;
+            member.renew_ticket(&identity)?;
             restored.push(ticket);
         }
         Ok(restored)

@@ -8,3 +8,4 @@ pub(crate) mod low_space;
 pub(crate) mod membership;
 pub(crate) mod problem_watch;
 pub(crate) mod sites;
+pub(crate) mod table_comparison;

@@ -1,7 +1,7 @@
 //! Sends events to the targets of rules: webhooks, functions that implement Lambda's Invoke, commands on the node, and topics of SNS.
 
-use crate::base::config::{EventCommand, EventWebhook, LiveConfig, RotationFunction, admits};
-use crate::tasks::delivery::invoke::invoke;
+use crate::base::config::{EventCommand, EventWebhook, LiveConfig, admits};
+use crate::tasks::delivery::invoke::{ExternalFunction, invoke};
 use crate::tasks::delivery::rotation_functions::ConfiguredFunctions;
 use crate::tasks::delivery::sending::{check_status, in_order, retryable_failure};
 use access::Denied;
@@ -28,7 +28,7 @@ pub(crate) struct ConfiguredTargets {
 enum Target {
     Webhook(EventWebhook),
     Command(EventCommand),
-    Function(RotationFunction),
+    Function(ExternalFunction),
     /// A topic, for the account that the rule belongs to.
     Topic(AccountId),
 }

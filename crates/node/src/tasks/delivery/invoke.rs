@@ -18,15 +18,22 @@ static POOLS: Mutex<BTreeMap<(String, u16), Pool<String>>> = Mutex::new(BTreeMap
 /// Longest name of an exception that is shown, in bytes.
 const ERROR_TYPE_BYTES_MAX: usize = 64;
 
+/// A function that runs elsewhere.
+pub(crate) struct ExternalFunction {
+    pub(crate) entry: RotationFunction,
+    /// True if several accounts can invoke its URL.
+    pub(crate) is_shared: bool,
+}
+
 /// Invokes a function once it has room for an invocation by this account, and waits for its end.
 ///
 /// # Errors
 /// Why it failed, without the message of an exception: that could contain a secret.
-pub(crate) async fn invoke(function: &RotationFunction, account: &str, event: Vec<u8>) -> Result<(), String> {
-    let request = Request::post(&function.url).header(header::CONTENT_TYPE, "application/json").body(event);
+pub(crate) async fn invoke(function: &ExternalFunction, account: &str, event: Vec<u8>) -> Result<(), String> {
+    let request = Request::post(&function.entry.url).header(header::CONTENT_TYPE, "application/json").body(event);
     let request = request.map_err(|cause| cause.to_string())?;
-    let call =
-        Call::new(limits::ROTATION_FUNCTION_TIMEOUT, limits::ROTATION_RESPONSE_BYTES_MAX).ca(function.ca.as_deref());
+    let call = Call::new(limits::ROTATION_FUNCTION_TIMEOUT, limits::ROTATION_RESPONSE_BYTES_MAX)
+        .ca(function.entry.ca.as_deref());
 
     let permit = pool_of(function).acquire(account.to_owned()).await;
     // The function runs on if the caller gives up. So a separate task holds the permit until the response arrives.
@@ -38,11 +45,15 @@ pub(crate) async fn invoke(function: &RotationFunction, account: &str, event: Ve
     outcome(&running.await.map_err(|_| "the node stops")??)
 }
 
-fn pool_of(function: &RotationFunction) -> Pool<String> {
-    let concurrency = function.concurrency.map_or(1, NonZeroU16::get);
+fn pool_of(function: &ExternalFunction) -> Pool<String> {
+    let concurrency = function.entry.concurrency.map_or(1, NonZeroU16::get);
+    // An invocation cannot be taken back, and the server takes no excess. So places must be free before another account needs them.
+    let reserved = if function.is_shared { concurrency.div_ceil(limits::FUNCTION_PLACES_PER_RESERVED) } else { 0 };
+    let create = || Pool::with_reserve(concurrency.into(), reserved.into());
+
     let mut pools = POOLS.lock().unwrap_or_else(PoisonError::into_inner);
     pools.retain(|_, pool| !pool.is_unused());
-    pools.entry((function.url.clone(), concurrency)).or_insert_with(|| Pool::new(concurrency.into())).clone()
+    pools.entry((function.entry.url.clone(), concurrency)).or_insert_with(create).clone()
 }
 
 /// Lambda marks a failure with a header. AWS's emulator returns 200 without it, and only the body shows an exception or a timeout.

@@ -1,7 +1,7 @@
 //! Calls the functions that rotate secrets, inside of the node or elsewhere.
 
-use crate::base::config::{LiveConfig, RotationFunction, admits};
-use crate::tasks::delivery::invoke::invoke;
+use crate::base::config::{LiveConfig, admits};
+use crate::tasks::delivery::invoke::{ExternalFunction, invoke};
 use async_trait::async_trait;
 use operation::{Functions, Logins, RotatedSecret};
 use rotators::{DatabaseRotator, WebhookRotator};
@@ -39,12 +39,13 @@ impl ConfiguredFunctions {
         Self { config }
     }
 
-    /// The entry of a function that runs elsewhere, if it serves the account.
-    pub(crate) fn external(&self, arn: &str, account: &str) -> Option<RotationFunction> {
+    /// A function that runs elsewhere, if it serves the account.
+    pub(crate) fn external(&self, arn: &str, account: &str) -> Option<ExternalFunction> {
         let config = self.config.get();
         let find = |name: &str| config.rotation_functions.iter().find(|function| function.arn == name);
         let function = find(arn).or_else(|| find("*"))?;
-        admits(function.accounts.as_deref(), account).then(|| function.clone())
+        let is_shared = config.is_function_url_shared(&function.url);
+        admits(function.accounts.as_deref(), account).then(|| ExternalFunction { entry: function.clone(), is_shared })
     }
 
     /// The function inside of the node that an ARN names, in any Region and account.
@@ -101,6 +102,7 @@ impl Functions for ConfiguredFunctions {
 mod tests {
     use super::*;
     use crate::Config;
+    use crate::base::config::RotationFunction;
 
     #[test]
     fn a_function_elsewhere_is_for_its_own_account() {

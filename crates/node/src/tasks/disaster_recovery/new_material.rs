@@ -83,7 +83,7 @@ pub(crate) async fn watch(member: Arc<Member>) {
 impl Member {
     /// The last entry in the tables. The status of the consensus can lag behind them.
     fn applied_index(&self) -> u64 {
-        let meta = self.engine.view().meta().ok().flatten();
+        let meta = self.stored_tables().meta().ok().flatten();
         meta.and_then(|meta| raft::SavedState::read(&meta)).map_or(0, |standing| standing.applied())
     }
 

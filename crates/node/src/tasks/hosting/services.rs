@@ -33,6 +33,7 @@ use gateway::Services;
 use iam::Iam;
 use keystore::Stores;
 use kms::Kms;
+use operation::watch::Source;
 use operation::{Declared, Handlers, Host, Jobs, Meter, Regions, Running, Service as _, Transactions};
 use ram::Ram;
 use recovery::backup_catalogue;
@@ -83,6 +84,7 @@ pub(crate) fn machine() -> Machine {
     machine.register::<crate::base::messages::v1::MakeToken>();
     machine.register::<crate::base::messages::v1::RenewNodeKey>();
     machine.register::<crate::base::messages::v1::SettleNodeKey>();
+    crate::tasks::security::rekey::register(&mut machine);
     machine.register::<crate::base::messages::v1::RotateCa>();
     machine.register::<crate::base::messages::v1::SetAuditKey>();
     machine.register::<crate::base::messages::v1::NameAuditBlock>();
@@ -95,6 +97,10 @@ pub(crate) fn machine() -> Machine {
     machine.register::<crate::base::messages::v1::TakeOver>();
     machine.register::<crate::base::messages::v1::ConfirmMaterials>();
     machine.register::<crate::base::messages::v1::RotateAuditKey>();
+    machine.register::<crate::base::messages::v1::ReplaceRootKeys>();
+    machine.register::<crate::base::messages::v1::NoteRootKey>();
+    machine.register::<crate::base::messages::v1::EndRootKeyReplacement>();
+    machine.register::<crate::base::messages::v1::ShredValues>();
     machine.register::<crate::base::messages::v1::SettleLostWrites>();
     machine.register::<crate::base::messages::v1::NoteMergedRows>();
     machine.register::<crate::base::messages::v1::ConnectCopy>();
@@ -106,10 +112,12 @@ pub(crate) fn machine() -> Machine {
     machine.register::<crate::base::messages::v1::EraseAccountRows>();
     machine.register::<crate::base::messages::v1::FindDependents>();
     machine.register::<crate::base::messages::v1::MembershipKey>();
+    machine.register::<crate::base::messages::v1::SharesMacKeyRecord>();
 
     // These hooks see the writes of every command.
     machine.follow(originals::keep);
     machine.follow(new_material::count);
+    machine.follow(crate::tasks::security::deleted_values::note);
 
     backup_catalogue::register(&mut machine);
     standing::register(&mut machine);
@@ -155,6 +163,8 @@ pub(crate) struct Served {
     notifications: NotificationSite,
     /// For the certificate of the clients' port.
     pub(crate) acm: Arc<Acm>,
+    /// The services with streams of changes.
+    pub(crate) sources: Vec<Arc<dyn Source>>,
     meter: Arc<dyn Meter>,
     anchors: Arc<RolesAnywhere>,
     /// For [`crate::base::config::Listen::revocation`].
@@ -248,6 +258,7 @@ pub(crate) fn start(
     standing::accept_requests(&mut jobs);
     assert_eq!(names, SERVICES.map(|service| service.name), "every service runs");
 
+    let sources: Vec<Arc<dyn Source>> = vec![ssm, secrets, acm.clone()];
     let approvals = ApprovalSite(acm.clone());
     let notifications = NotificationSite(sns);
     let revocation = Arc::new(revocation);
@@ -260,6 +271,7 @@ pub(crate) fn start(
             approvals,
             notifications,
             acm,
+            sources,
             meter: Arc::new(CallCounter { recent: member.recent_calls.clone(), next: cloudwatch }),
             anchors,
             revocation,

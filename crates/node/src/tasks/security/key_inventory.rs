@@ -20,9 +20,10 @@ impl Member {
         let deleted = Key::cluster(Table::DeletedKeys);
         if from.starts_with(deleted.as_bytes()) {
             let (keys, next) = shredding::deleted(&view, from, limits::INVENTORY_PAGE);
-            let keys = keys
-                .into_iter()
-                .map(|key| InventoryKey { in_backups_until: in_backups_until(&view, &key, time), ..deleted_key(key) });
+            let keys = keys.into_iter().map(|key| InventoryKey {
+                in_backups_until: in_backups_until(&view, key.shredded_at, time),
+                ..deleted_key(key)
+            });
             let keys = keys.collect();
             return Ok(ListKeysResponse { keys, next: next.unwrap_or_default(), time });
         }
@@ -73,10 +74,10 @@ fn deleted_key(key: DeletedKey) -> InventoryKey {
     }
 }
 
-/// Until when a scheduled backup can decrypt copies of a deleted key. A backup from before the key's shredding has a
+/// Until when a scheduled backup can decrypt copies of a deleted key or value. A backup from before the shredding has a
 /// keyring that decrypts them. That ends with the first shred run after the backup has expired.
-fn in_backups_until(view: &(impl View + ?Sized), key: &DeletedKey, now: u64) -> Option<u64> {
-    let is_before = |backup: &BackupRecord| key.shredded_at == 0 || backup.saved_at < key.shredded_at;
+pub(crate) fn in_backups_until(view: &(impl View + ?Sized), shredded_at: u64, now: u64) -> Option<u64> {
+    let is_before = |backup: &BackupRecord| shredded_at == 0 || backup.saved_at < shredded_at;
     // The last complete backup stays after its retention, until there is a later one.
     let backups = backup_catalogue::backups(view)
         .into_iter()

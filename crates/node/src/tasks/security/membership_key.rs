@@ -1,11 +1,13 @@
 //! A key that only present members have, and whoever can decrypt a recent backup. The keyring is no such secret: a removed node keeps
-//! it until the next rotation. The leader generates a new membership key after each removal.
+//! it until the next rotation. The leader generates a new membership key after each removal, and with new root keys: the
+//! old ones open the backups that contain it.
 
 use crate::NodeError;
 use crate::base::limits;
 use crate::base::messages::v1::MembershipKey;
 use crate::state::member::Member;
 use crate::state::peers::records::{self, command};
+use crate::state::root_keys;
 use crypto::{BackupKey, RecordOwner};
 use operation::SealedRecords;
 use prost::Message as _;
@@ -38,6 +40,11 @@ pub(crate) async fn renew(member: &Member) -> Result<(), NodeError> {
         return Ok(());
     }
 
+    // Under an epoch that a thief has, it would reveal the keys of all later backups.
+    if !member.keyring.is_current(&member.node.local()) {
+        return Ok(());
+    }
+
     let sealed = member
         .vault
         .seal_backup_key(number, &BackupKey::generate())
@@ -55,9 +62,10 @@ pub(crate) fn sealed() -> SealedRecords {
     SealedRecords { rows: SealedRows { prefix: rows(), epochs }, records }
 }
 
-/// A number that rises with every removal.
+/// A number that rises with every removal, and every replacement of the root keys.
 fn number(view: &(impl View + ?Sized)) -> u64 {
-    records::nodes(view).iter().map(|node| node.removed_at).sum()
+    let removals: u64 = records::nodes(view).iter().map(|node| node.removed_at).sum();
+    removals + root_keys::last_request_with_epoch(view)
 }
 
 fn open(member: &Member, key: &MembershipKey) -> Option<BackupKey> {

@@ -2,7 +2,8 @@
 //!
 //! After each commit, openraft sends every peer a request without entries, which the peer acknowledges. For a single
 //! write, these notices are four of ten messages. So a notice waits briefly, and the next request replaces it. It is
-//! sent at once if a caller at a peer waits for the commit, or if it commits a new leader or membership.
+//! sent at once if a caller at a peer waits for the commit, or if it commits a new leader or membership. A peer with
+//! watchers gets it at once unless later entries are on their way, whose commit brings the next notice.
 //!
 //! To a peer, this is a slow network. No read depends on when a notice arrives: it waits until its index is applied.
 
@@ -10,10 +11,27 @@ use super::types::{Payload, Types};
 use crate::limits::COMMIT_NOTICE_DELAY;
 use futures::{Stream, StreamExt as _};
 use openraft::raft::AppendEntriesRequest;
+use std::sync::Arc;
+use std::sync::atomic::{AtomicBool, Ordering};
 use tokio::sync::watch;
 use tokio::time::{Instant, sleep_until};
 
 type Request = AppendEntriesRequest<Types>;
+
+/// Counts the tasks of this node that wait for the next commit, whichever it is.
+#[derive(Default)]
+pub(crate) struct Watchers(Arc<()>);
+
+impl Watchers {
+    /// Counts a watcher until the result is dropped.
+    pub(crate) fn enter(&self) -> Arc<()> {
+        Arc::clone(&self.0)
+    }
+
+    pub(super) fn exist(&self) -> bool {
+        Arc::strong_count(&self.0) > 1
+    }
+}
 
 /// The highest index whose commit the peers must learn without delay. Clones share it.
 #[derive(Clone, Default)]
@@ -30,11 +48,15 @@ impl CommitNotices {
     }
 
     /// Returns the requests to one peer, without the notices that a later request has replaced.
-    pub(super) fn piggyback<S>(&self, requests: S) -> impl Stream<Item = Request> + use<S>
+    pub(super) fn piggyback<S>(
+        &self,
+        requests: S,
+        has_watchers: Arc<AtomicBool>,
+    ) -> impl Stream<Item = Request> + use<S>
     where
         S: Stream<Item = Request> + Unpin,
     {
-        let outgoing = Outgoing { requests: requests.fuse(), notices: self.clone(), announced: None };
+        let outgoing = Outgoing { requests: requests.fuse(), notices: self.clone(), has_watchers, announced: None };
         futures::stream::unfold(outgoing, |mut outgoing| async move { Some((outgoing.next().await?, outgoing)) })
     }
 }
@@ -43,6 +65,8 @@ impl CommitNotices {
 struct Outgoing<S> {
     requests: S,
     notices: CommitNotices,
+    /// What the peer has said in its last response.
+    has_watchers: Arc<AtomicBool>,
     /// The commit index in the last request that was sent.
     announced: Option<u64>,
 }
@@ -68,6 +92,8 @@ impl<S: Stream<Item = Request> + Unpin> Outgoing<S> {
         let announced = self.announced;
         let mut awaited = self.notices.0.subscribe();
         loop {
+            let commits_all = notice.leader_commit >= notice.prev_log_id;
+            let is_urgent = commits_all && self.has_watchers.load(Ordering::Relaxed);
             tokio::select! {
                 biased;
                 later = self.requests.next() => match later {
@@ -75,6 +101,7 @@ impl<S: Stream<Item = Request> + Unpin> Outgoing<S> {
                     Some(later) => return later,
                     None => return notice,
                 },
+                () = std::future::ready(()), if is_urgent => return notice,
                 _ = awaited.wait_for(|awaited| *awaited > announced) => return notice,
                 () = sleep_until(deadline) => return notice,
             }
@@ -100,6 +127,10 @@ mod tests {
         Commit,
         /// A peer asks for the read index.
         Read,
+        /// Commits every entry but the last.
+        CommitEarlier,
+        /// The peer reports watchers.
+        Watch,
     }
 
     /// A request, and its time in milliseconds.
@@ -120,7 +151,8 @@ mod tests {
         let begun = Instant::now();
         let notices = CommitNotices::default();
         let (requests, receiver) = futures::channel::mpsc::unbounded();
-        let sent = notices.piggyback(receiver).map(move |request| Sent {
+        let has_watchers = Arc::new(AtomicBool::new(false));
+        let sent = notices.piggyback(receiver, Arc::clone(&has_watchers)).map(move |request| Sent {
             at: u64::try_from(begun.elapsed().as_millis()).unwrap(),
             entry: request.entries.first().map(|entry| entry.log_id.index),
             committed: request.leader_commit.unwrap().index,
@@ -137,6 +169,14 @@ mod tests {
                 Step::Commit => {
                     committed = last;
                     None
+                }
+                Step::CommitEarlier => {
+                    committed = last - 1;
+                    None
+                }
+                Step::Watch => {
+                    has_watchers.store(true, Ordering::Relaxed);
+                    continue;
                 }
                 Step::Read => {
                     notices.expedite(committed);
@@ -160,6 +200,22 @@ mod tests {
     fn the_next_entry_replaces_a_notice() {
         let sent = run(&[(0, Step::Command), (1, Step::Commit), (1, Step::Command)]);
         assert_eq!(sent, [Sent { at: 0, entry: Some(1), committed: 0 }, Sent { at: 2, entry: Some(2), committed: 1 }]);
+    }
+
+    #[test]
+    fn a_peer_with_watchers_learns_at_once_that_the_last_entry_is_committed() {
+        let sent = run(&[
+            (0, Step::Watch),
+            (0, Step::Command),
+            (0, Step::Command),
+            (1, Step::CommitEarlier),
+            (1, Step::Commit),
+            (1, Step::Command),
+        ]);
+        assert_eq!(
+            sent[2..],
+            [Sent { at: 2, entry: None, committed: 2 }, Sent { at: 3, entry: Some(3), committed: 2 }]
+        );
     }
 
     proptest! {
@@ -186,6 +242,7 @@ mod tests {
                         prop_assert!(known_at(now + DELAY) >= committed);
                     }
                     Step::Read => prop_assert!(known_at(now) >= committed),
+                    Step::CommitEarlier | Step::Watch => unreachable!("not generated"),
                 }
             }
             prop_assert_eq!(entries.next(), None);

@@ -9,7 +9,9 @@ use super::machine::StateMachine;
 use super::network::Network;
 use super::rollback_check;
 use super::snapshot_receiver::PartialSnapshot;
+use super::snapshot_sender::SnapshotSource;
 use super::types::{LogId, Raft, Types};
+use super::view_requests::ViewRequests;
 use crate::connections::PeerConnections;
 use crate::hedge::Hedge;
 use crate::revisions::Revisions;
@@ -40,6 +42,7 @@ pub(crate) struct Consensus {
     writes: GroupCommit,
     syncs: Arc<Syncs>,
     revisions: Revisions,
+    pub(super) view_requests: Arc<ViewRequests>,
     /// Held from the first piece of a snapshot until it is installed: the engine receives one snapshot at a time.
     pub(super) receiving: Arc<Mutex<Option<PartialSnapshot>>>,
     pub(super) observed: watch::Receiver<Observed>,
@@ -104,6 +107,7 @@ impl Consensus {
         let (progress_sender, progress) = watch::channel(Progress::default());
         let machine = StateMachine::open(parts, &connections, progress_sender).map_err(distrusted)?;
         let revisions = machine.revisions.clone();
+        let view_requests = Arc::clone(&machine.view_requests);
         let log = Log::new(Arc::clone(&parts.engine), parts.fatal.clone(), Arc::clone(&connections.disk_history));
 
         // The check runs before Raft starts, because a node whose disk was rolled back must not vote.
@@ -115,7 +119,8 @@ impl Consensus {
 
         let own_log = log.clone();
         let syncs = Arc::clone(&log.syncs);
-        let network = Network { connections: Arc::clone(&connections), engine: Arc::clone(&parts.engine) };
+        let snapshots = SnapshotSource { engine: Arc::clone(&parts.engine), fatal: parts.fatal.clone() };
+        let network = Network { connections: Arc::clone(&connections), snapshots };
         let settings = Arc::new(settings(config).validate().map_err(start_failed)?);
         let id = config.member.node_id;
         let raft = Raft::new(id, settings, network, log, machine).await.map_err(start_failed)?;
@@ -138,6 +143,7 @@ impl Consensus {
             raft,
             syncs,
             revisions,
+            view_requests,
             member: config.member.clone(),
             connections,
             engine: Arc::clone(&parts.engine),
@@ -225,7 +231,7 @@ async fn finish_rollback_check(
         () = stopping.cancelled() => return,
     };
     if let Err(rolled_back) = result {
-        log.fatal.rolled_back(rolled_back);
+        log.fatal.distrust(rolled_back);
     }
 }
 
@@ -259,7 +265,8 @@ fn observe(raft: &Raft, fatal: Fatal, stopping: CancellationToken) -> watch::Rec
     let (sender, receiver) = watch::channel(observed(&server.borrow_watched(), None));
     tokio::spawn(async move {
         loop {
-            let current = observed(&server.borrow_and_update(), Some(&sender.borrow()));
+            let seen = RaftServerMetrics::clone(&server.borrow_and_update());
+            let current = observed(&seen, Some(&sender.borrow()));
             metrics::gauge!("lockstep_raft_term").set(current.term as f64);
             metrics::gauge!("lockstep_raft_is_leader").set(f64::from(u8::from(current.role == Role::Leader)));
             metrics::gauge!("lockstep_raft_members").set(current.members.len() as f64);
@@ -272,11 +279,11 @@ fn observe(raft: &Raft, fatal: Fatal, stopping: CancellationToken) -> watch::Rec
                 changed
             });
 
-            let changed = server.changed().await;
+            let is_running = wait_for_change(&mut server, seen).await;
             if faults::planted(faults::Bug::LaggingTerm) {
                 lag(&mut server).await;
             }
-            if changed.is_err() {
+            if !is_running {
                 // A stopped node knows no leader.
                 sender.send_modify(|last| last.leader = None);
                 if !stopping.is_cancelled() {
@@ -287,6 +294,22 @@ fn observe(raft: &Raft, fatal: Fatal, stopping: CancellationToken) -> watch::Rec
         }
     });
     receiver
+}
+
+/// Waits until the state differs from `seen`. Returns false if the consensus has stopped.
+async fn wait_for_change(
+    server: &mut WatchReceiverOf<Types, RaftServerMetrics<Types>>,
+    mut seen: RaftServerMetrics<Types>,
+) -> bool {
+    while server.changed().await.is_ok() {
+        let current = server.borrow_watched();
+        // Every message of the leader changes this time, which `Observed` does not contain.
+        seen.last_leader_contact = current.last_leader_contact;
+        if seen != *current {
+            return true;
+        }
+    }
+    false
 }
 
 /// Delays the observed state of a follower by two seconds, for [`faults::Bug::LaggingTerm`]. On a busy node, it lags briefly by

@@ -5,6 +5,7 @@ use super::exposed::Exposed;
 use super::snapshot::{Builder, Snapshot, SnapshotData, described};
 use super::snapshot_pace::SnapshotPace;
 use super::types::{EncodedOutcome, LogId, Payload, SnapshotMeta, StoredMembership, Types};
+use super::view_requests::ViewRequests;
 use crate::blocking::run_blocking;
 use crate::connections::PeerConnections;
 use crate::disk_space::DiskSpaces;
@@ -41,6 +42,7 @@ pub(crate) struct StateMachine {
     snapshot_pace: SnapshotPace,
     progress: watch::Sender<Progress>,
     pub(super) revisions: Revisions,
+    pub(super) view_requests: Arc<ViewRequests>,
 }
 
 /// The decoded command of a log entry.
@@ -83,6 +85,7 @@ impl StateMachine {
             snapshot_pace: SnapshotPace::default(),
             progress,
             revisions: Revisions::default(),
+            view_requests: Arc::default(),
         })
     }
 
@@ -248,13 +251,20 @@ impl RaftStateMachine<Types> for StateMachine {
     {
         // `chunks` would allocate room for a full batch each time. The allocator wipes it when it is freed.
         let mut batch = Vec::new();
-        while let Some(entry) = entries.try_next().await? {
-            batch.push(entry);
-            if batch.len() == BATCH_ENTRIES_MAX {
+        while let Some((entry, responder)) = entries.try_next().await? {
+            let is_view_requested = self.view_requests.contains(entry.log_id.index);
+            batch.push((entry, responder));
+            if is_view_requested || batch.len() == BATCH_ENTRIES_MAX {
                 self.apply_batch(std::mem::take(&mut batch))?;
+                self.view_requests.serve(self.state.progress().applied).await;
             }
         }
-        if batch.is_empty() { Ok(()) } else { self.apply_batch(batch) }
+
+        if !batch.is_empty() {
+            self.apply_batch(batch)?;
+            self.view_requests.serve(self.state.progress().applied).await;
+        }
+        Ok(())
     }
 
     async fn try_create_snapshot_builder(&mut self, force: bool) -> Option<Builder> {

@@ -29,9 +29,10 @@ mod snapshot_pace;
 mod snapshot_receiver;
 mod snapshot_sender;
 mod types;
+mod view_requests;
 
 pub(crate) use applied_state::Progress;
-pub(crate) use commit_notice::CommitNotices;
+pub(crate) use commit_notice::{CommitNotices, Watchers};
 pub(crate) use core::{Consensus, Observed, WriteFailure};
 pub(crate) use disk_history::DiskHistory;
 pub(crate) use exposed::Exposed;

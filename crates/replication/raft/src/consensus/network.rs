@@ -20,10 +20,9 @@ use openraft::raft::{
     TransferLeaderResponse, VoteRequest, VoteResponse,
 };
 use std::future::Future;
-use std::sync::atomic::{AtomicU64, Ordering};
+use std::sync::atomic::{AtomicBool, AtomicU64, Ordering};
 use std::sync::{Arc, Mutex, PoisonError};
 use std::time::Duration;
-use store::Engine;
 use tokio::time::{Instant, timeout};
 use tonic::Code;
 use tonic::metadata::MetadataValue;
@@ -32,7 +31,7 @@ use tonic::metadata::MetadataValue;
 #[derive(Clone)]
 pub(super) struct Network {
     pub(super) connections: Arc<PeerConnections>,
-    pub(super) engine: Arc<dyn Engine>,
+    pub(super) snapshots: snapshot_sender::SnapshotSource,
 }
 
 /// A client of one peer.
@@ -114,7 +113,9 @@ impl Peer {
     {
         let Some(first) = input.next().await else { return Ok(None) };
         let mut client = self.client(connection_for(&first));
-        let input = self.network.connections.commit_notices.piggyback(futures::stream::iter([first]).chain(input));
+        let input = futures::stream::iter([first]).chain(input);
+        let has_watchers = Arc::new(AtomicBool::new(false));
+        let input = self.network.connections.commit_notices.piggyback(input, Arc::clone(&has_watchers));
 
         let sent = Arc::new(SentRequests::default());
         let connections = Arc::clone(&self.network.connections);
@@ -132,7 +133,7 @@ impl Peer {
         let responses = self.call(STREAM_STALL_MAX, client.append_stream(requests)).await?;
         let connections = Arc::clone(&self.network.connections);
         let peer = self.member.node_id;
-        Ok(Some(Responses { responses, sent, received: 0, connections, peer }))
+        Ok(Some(Responses { responses, sent, received: 0, has_watchers, connections, peer }))
     }
 }
 
@@ -197,6 +198,7 @@ struct Responses {
     responses: tonic::Streaming<wire::AppendResponse>,
     sent: Arc<SentRequests>,
     received: u64,
+    has_watchers: Arc<AtomicBool>,
     connections: Arc<PeerConnections>,
     peer: u64,
 }
@@ -231,6 +233,7 @@ impl Responses {
         response: Result<wire::AppendResponse, tonic::Status>,
     ) -> Result<AppendResult<Types>, RPCError<Types>> {
         let response = response.map_err(stream_error)?;
+        self.has_watchers.store(response.has_watchers, Ordering::Relaxed);
         let result = codec::read_append_response(response).map_err(decode_error)?;
         if let Ok(matched) = &result {
             self.connections.late_acks.acknowledged(self.peer, *matched);
@@ -334,10 +337,10 @@ impl RaftNetworkV2<Types> for Peer {
         cancel: impl Future<Output = ReplicationClosed> + OptionalSend + 'static,
         _option: RPCOption,
     ) -> Result<SnapshotResponse<Types>, StreamingError<Types>> {
-        let Network { connections, engine } = &self.network;
+        let Network { connections, snapshots } = &self.network;
         let response = tokio::select! {
             closed = cancel => return Err(StreamingError::Closed(closed)),
-            response = snapshot_sender::send(engine, connections, &self.member, vote, snapshot) => response?,
+            response = snapshot_sender::send(snapshots, connections, &self.member, vote, snapshot) => response?,
         };
         let vote =
             codec::read_vote(response.vote).map_err(|error| StreamingError::Network(NetworkError::new(&error)))?;

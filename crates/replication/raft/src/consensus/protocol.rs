@@ -73,6 +73,8 @@ impl Consensus {
                 let clock = connections.clocks.now_millis();
                 faults::point("raft.append.answering");
                 let response = result.map(|result| codec::append_response(clock, &result)).map_err(stopped);
+                let has_watchers = connections.watchers.exist();
+                let response = response.map(|response| wire::AppendResponse { has_watchers, ..response });
                 if sender.send(response).await.is_err() {
                     return;
                 }
@@ -153,7 +155,7 @@ fn check_append_request(
     let rollback = connections.disk_history.detect_rollback(leader.node_id, remembered, || log.seen());
     if let Some(rolled_back) = rollback.map_err(|error| stopped(log.fatal.disk(&error)))? {
         let cause = rolled_back.to_string();
-        log.fatal.rolled_back(rolled_back);
+        log.fatal.distrust(rolled_back);
         return Err(stopped(cause));
     }
     Ok(request)

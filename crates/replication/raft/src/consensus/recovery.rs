@@ -40,7 +40,8 @@ impl From<LogEnd> for state_machine::forks::LogPosition {
 /// # Errors
 /// If the log cannot be read.
 pub fn log_end(engine: &Arc<dyn Engine>, fatal: &Fatal) -> Result<LogEnd, StoreError> {
-    let Some(last) = read_disk_state(engine, fatal)?.held else {
+    let disk = read_disk_state(engine, fatal).inspect_err(|error| fatal.if_damaged(error))?;
+    let Some(last) = disk.held else {
         return Ok(LogEnd::default());
     };
     Ok(LogEnd { term: last.leader_id.term, leader: last.leader_id.node_id, index: last.index })

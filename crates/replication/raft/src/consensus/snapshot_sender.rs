@@ -7,7 +7,7 @@ use crate::blocking::run_blocking;
 use crate::connections::{ConnectionKind, PeerClient, PeerConnections};
 use crate::limits::{SNAPSHOT_INSTALL_TIME_MAX, SNAPSHOT_PIECE_BYTES, STREAM_STALL_MAX};
 use crate::wire::snapshot_progress::Step;
-use crate::{Member, wire};
+use crate::{Fatal, Member, wire};
 use futures::{Stream, StreamExt as _};
 use openraft::errors::{NetworkError, ReplicationClosed, StreamingError, Unreachable};
 use std::sync::Arc;
@@ -18,9 +18,16 @@ use tokio_stream::wrappers::ReceiverStream;
 use tokio_util::sync::CancellationToken;
 use tonic::{Code, Status};
 
+/// The engine with the snapshot, and the reaction if that is damaged.
+#[derive(Clone)]
+pub(super) struct SnapshotSource {
+    pub(super) engine: Arc<dyn Engine>,
+    pub(super) fatal: Fatal,
+}
+
 /// Sends the current snapshot to a peer. Returns its response after it has installed the snapshot.
 pub(super) async fn send(
-    engine: &Arc<dyn Engine>,
+    source: &SnapshotSource,
     connections: &PeerConnections,
     peer: &Member,
     vote: Vote,
@@ -29,7 +36,7 @@ pub(super) async fn send(
     let SnapshotData::Current { id, bytes } = snapshot.snapshot else {
         return Err(StreamingError::Closed(ReplicationClosed::new("only a snapshot at rest is sent")));
     };
-    let info = engine.current_snapshot().ok().flatten();
+    let info = source.engine.current_snapshot().inspect_err(|error| source.fatal.if_damaged(error)).ok().flatten();
     let Some(info) = info.filter(|info| info.id == id) else {
         return Err(StreamingError::Network(NetworkError::from_string("the snapshot was replaced by a newer one")));
     };
@@ -44,10 +51,10 @@ pub(super) async fn send(
         ..Default::default()
     };
 
-    let response = match resume(connections.client(peer, ConnectionKind::Bulk), engine, first.clone()).await {
+    let response = match resume(connections.client(peer, ConnectionKind::Bulk), source, first.clone()).await {
         Err(status) if status.code() == Code::Unimplemented => {
             // Without reports, only the pings of this connection detect a dead peer.
-            send_whole(connections.client(peer, ConnectionKind::Log), engine, first).await
+            send_whole(connections.client(peer, ConnectionKind::Log), source, first).await
         }
         response => response,
     };
@@ -57,14 +64,14 @@ pub(super) async fn send(
 /// Sends the bytes that the peer does not have yet.
 async fn resume(
     mut client: PeerClient,
-    engine: &Arc<dyn Engine>,
+    source: &SnapshotSource,
     first: wire::SnapshotPiece,
 ) -> Result<wire::SnapshotResponse, Status> {
     // The connection's task polls the pieces. It has to stop with this call, or it would keep the peer from the next transfer.
     let ended = CancellationToken::new();
     let _end_on_drop = ended.clone().drop_guard();
     let (resume_at, offset) = mpsc::channel(1);
-    let stream = resumed_pieces(Arc::clone(engine), first, offset, ended);
+    let stream = resumed_pieces(source.clone(), first, offset, ended);
 
     let stalled = |_| Status::deadline_exceeded("the receiver of a snapshot fell silent");
     let mut reports = timeout(STREAM_STALL_MAX, client.transfer_snapshot(stream)).await.map_err(stalled)??.into_inner();
@@ -83,13 +90,13 @@ async fn resume(
 
 /// The first piece, and once the peer has named an offset, the bytes from there.
 fn resumed_pieces(
-    engine: Arc<dyn Engine>,
+    source: SnapshotSource,
     first: wire::SnapshotPiece,
     offset: mpsc::Receiver<u64>,
     ended: CancellationToken,
 ) -> impl Stream<Item = wire::SnapshotPiece> + Send + 'static {
     let id = first.id.clone();
-    let pieces_from = move |offset| pieces(Arc::clone(&engine), id.clone(), offset);
+    let pieces_from = move |offset| pieces(source.clone(), id.clone(), offset);
     let rest = ReceiverStream::new(offset).take(1).flat_map(pieces_from);
     futures::stream::iter([first]).chain(rest).take_until(ended.cancelled_owned())
 }
@@ -97,29 +104,25 @@ fn resumed_pieces(
 /// Sends all bytes to a peer whose version cannot resume.
 async fn send_whole(
     mut client: PeerClient,
-    engine: &Arc<dyn Engine>,
+    source: &SnapshotSource,
     first: wire::SnapshotPiece,
 ) -> Result<wire::SnapshotResponse, Status> {
-    let rest = pieces(Arc::clone(engine), first.id.clone(), 0);
+    let rest = pieces(source.clone(), first.id.clone(), 0);
     let stream = futures::stream::iter([first]).chain(rest);
     let sent = timeout(SNAPSHOT_INSTALL_TIME_MAX, client.install_snapshot(stream)).await;
     Ok(sent.map_err(|_| Status::deadline_exceeded("a snapshot took too long"))??.into_inner())
 }
 
 /// The bytes of a snapshot from `offset`. Ends early on a read error, and the receiver rejects the incomplete snapshot.
-fn pieces(
-    engine: Arc<dyn Engine>,
-    id: String,
-    offset: u64,
-) -> impl Stream<Item = wire::SnapshotPiece> + Send + 'static {
+fn pieces(source: SnapshotSource, id: String, offset: u64) -> impl Stream<Item = wire::SnapshotPiece> + Send + 'static {
     // The state is the next offset, or `None` after the empty piece that marks the end.
     futures::stream::unfold(Some(offset), move |offset| {
-        let engine = Arc::clone(&engine);
+        let SnapshotSource { engine, fatal } = source.clone();
         let id = id.clone();
         async move {
             let offset = offset?;
             let read = run_blocking(&engine, move |engine| engine.read_snapshot(&id, offset, SNAPSHOT_PIECE_BYTES));
-            let bytes = read.await.ok()?.ok()??;
+            let bytes = read.await.ok()?.inspect_err(|error| fatal.if_damaged(error)).ok()??;
             let next = (!bytes.is_empty()).then_some(offset + bytes.len() as u64);
             let piece = wire::SnapshotPiece { bytes: bytes.into(), last: next.is_none(), ..Default::default() };
             Some((piece, next))

@@ -154,7 +154,8 @@ impl RestoreContext<'_> {
         // The local view is current: the restore of a value has passed a read barrier.
         let wider_access =
             if has_value { wider_access(&*self.past.local(), &*self.host.replica().local()) } else { Vec::new() };
-        RestoreResourcesResponse { saved_at: self.past.saved_at.as_millis(), resources, wider_access }
+        let saved_at = self.past.saved_at.as_millis();
+        RestoreResourcesResponse { saved_at, resources, wider_access, warnings: Vec::new() }
     }
 
     /// Keeps an audit record, unless nothing had to be changed.

@@ -76,10 +76,11 @@ pub fn lineage(path: &Path) -> Result<Lineage, BackupError> {
 /// [`BackupError`]
 pub fn inspect(path: &Path) -> Result<Inspection, BackupError> {
     let mut reader = Reader::begin(BufReader::new(File::open(path)?))?;
-    // Rows by table. The first byte of a key is its table's number.
     let mut counts = [0_u64; 256];
-    while let Some(rows) = reader.rows()? {
-        rows.iter().filter_map(|(key, _)| key.first()).for_each(|table| counts[usize::from(*table)] += 1);
+    while let Some(tables) = reader.tables()? {
+        for table in tables {
+            counts[usize::from(table)] += 1;
+        }
     }
 
     let tables = (0..=u8::MAX).zip(counts).filter(|(_, count)| *count > 0);

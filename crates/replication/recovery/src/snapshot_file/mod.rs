@@ -1,5 +1,6 @@
-//! Snapshot files: the whole content of a cluster at one moment, sealed as it is on disk. `docs/backup.md` is for operators.
+//! Snapshot files: the whole content of a cluster at one moment, with its sealed keyring. `docs/backup.md` is for operators.
 
+mod encrypt;
 mod format;
 mod inspect;
 mod read;
@@ -7,7 +8,8 @@ mod read;
 mod tests;
 mod write;
 
+pub use encrypt::encrypt;
 pub use format::{FRAME_BYTES, HEAD_FORMAT};
 pub use inspect::{Inspection, Lineage, inspect, lineage};
 pub use read::{BackupError, Reader, is_legacy_keyring};
-pub use write::Writer;
+pub use write::{RowFormat, Writer};

@@ -1,6 +1,8 @@
 //! Reads a snapshot file as a stream. A frame is used only once its checksum is verified, and the file only once its tail is.
 
-use super::format::{CHECK_BYTES, FRAME_BYTES_MAX, FRAME_HEAD_BYTES, HEAD_FORMAT, LEGACY_MAGIC, MAGIC, kind};
+use super::format::{
+    CHECK_BYTES, FRAME_BYTES_MAX, FRAME_HEAD_BYTES, HEAD_FORMAT, LEGACY_MAGIC, MAGIC, PLAIN_MAGIC, kind, table_of,
+};
 use crate::UnknownFormat;
 use crate::messages::BackupHead;
 use crypto::{KeyringFile, Vault, sha256};
@@ -29,6 +31,9 @@ pub enum BackupError {
     /// It cannot be read.
     #[error("the snapshot file cannot be read: {0}")]
     Unreadable(#[from] std::io::Error),
+    /// Its copy cannot be written.
+    #[error("the snapshot file cannot be written: {0}")]
+    Unwritable(std::io::Error),
 }
 
 /// Reads a file frame by frame.
@@ -52,6 +57,15 @@ pub struct Reader<R> {
     proof: Option<Proof>,
     /// True for a file of the legacy release, which has no proof.
     is_legacy: bool,
+    is_encrypted: bool,
+}
+
+/// A frame of rows whose checksum is verified.
+struct RowsFrame {
+    kind: u8,
+    at: u64,
+    previous_check: [u8; CHECK_BYTES],
+    payload: Vec<u8>,
 }
 
 /// The content of the tail.
@@ -70,7 +84,7 @@ impl<R: Read> Reader<R> {
         let mut magic = [0; MAGIC.len()];
         read_exact(&mut source, &mut magic, 0)?;
         UnknownFormat::check_magic("the snapshot file", &magic, MAGIC)?;
-        ensure([MAGIC, LEGACY_MAGIC].contains(&&magic), 0, "it does not begin like a snapshot file")?;
+        ensure([MAGIC, PLAIN_MAGIC, LEGACY_MAGIC].contains(&&magic), 0, "it does not begin like a snapshot file")?;
 
         let mut frames = Frames { source, position: MAGIC.len() as u64, check: sha256(&magic) };
         let at = frames.position;
@@ -106,14 +120,49 @@ impl<R: Read> Reader<R> {
             keyring,
             proof: None,
             is_legacy,
+            is_encrypted: magic == *MAGIC,
         })
     }
 
-    /// The next rows, ascending; `None` after the tail was verified.
+    /// True if the rows are encrypted.
+    pub fn is_encrypted(&self) -> bool {
+        self.is_encrypted
+    }
+
+    /// The next rows, ascending; `None` after the tail was read. `vault` has the file's keyring.
     ///
     /// # Errors
     /// [`BackupError`]
-    pub fn rows(&mut self) -> Result<Option<Vec<Row>>, BackupError> {
+    pub fn rows(&mut self, vault: &Vault) -> Result<Option<Vec<Row>>, BackupError> {
+        let Some(RowsFrame { kind, at, previous_check, payload }) = self.next_frame()? else { return Ok(None) };
+        if kind == kind::ROWS {
+            return self.decode_rows(&payload, at).map(Some);
+        }
+
+        let mut record = payload.as_slice();
+        let tables = take_length_prefixed(&mut record, at)?;
+        let list = vault.open_snapshot_rows(&previous_check, record).map_err(|_| BackupError::Changed)?;
+        let rows = self.decode_rows(list.expose_secret(), at)?;
+        if tables_of(&rows) != tables {
+            return Err(BackupError::Changed);
+        }
+        Ok(Some(rows))
+    }
+
+    /// As [`Reader::rows`], but returns only the table of each row, which needs no key.
+    pub(super) fn tables(&mut self) -> Result<Option<Vec<u8>>, BackupError> {
+        let Some(RowsFrame { kind, at, payload, .. }) = self.next_frame()? else { return Ok(None) };
+        if kind == kind::ROWS {
+            return Ok(Some(tables_of(&self.decode_rows(&payload, at)?)));
+        }
+
+        let tables = take_length_prefixed(&mut payload.as_slice(), at)?;
+        self.rows += tables.len() as u64;
+        Ok(Some(tables))
+    }
+
+    /// The next frame of rows; `None` after the tail was read.
+    fn next_frame(&mut self) -> Result<Option<RowsFrame>, BackupError> {
         let at = self.position;
         let mut frames = Frames { source: &mut self.source, position: at, check: self.check };
         let (kind, payload) = frames.next()?;
@@ -121,7 +170,7 @@ impl<R: Read> Reader<R> {
         self.position = frames.position;
 
         match kind {
-            kind::ROWS => self.decode_rows(&payload, at).map(Some),
+            kind::ROWS | kind::ENCRYPTED_ROWS => Ok(Some(RowsFrame { kind, at, previous_check, payload })),
             kind::TAIL => {
                 let (rows, sealed) = payload.split_first_chunk().ok_or_else(|| damaged(at, "its tail is too short"))?;
                 ensure(*rows == self.rows.to_be_bytes(), at, "its number of rows is wrong")?;
@@ -219,6 +268,10 @@ impl<R: Read> Frames<R> {
         let (kind, payload) = self.next()?;
         ensure(kind == expected, at, "its first frames are not a head and a keyring").map(|()| payload)
     }
+}
+
+fn tables_of(rows: &[Row]) -> Vec<u8> {
+    rows.iter().map(|(key, _)| table_of(key)).collect()
 }
 
 fn read_exact(source: &mut impl Read, bytes: &mut [u8], at: u64) -> Result<(), BackupError> {

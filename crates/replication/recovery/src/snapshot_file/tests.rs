@@ -1,8 +1,8 @@
 //! Tests that a snapshot file round-trips, that its header is pinned, and that any corruption is detected and located.
 
 use super::format::FRAME_BYTES;
-use super::write::Writer;
-use super::{BackupError, Reader, inspect};
+use super::write::{RowFormat, Writer};
+use super::{BackupError, Inspection, Reader, encrypt, inspect};
 use crate::messages::BackupHead;
 use crypto::{KeyFileSeal, KeyringFile, Vault};
 use raft::SavedState;
@@ -35,7 +35,7 @@ fn encode_file(rows: &[Row]) -> Vec<u8> {
 }
 
 fn encode_file_with(head: &BackupHead, rows: &[Row], prove: impl FnOnce(&[u8; 32]) -> Vec<u8>) -> Vec<u8> {
-    let mut writer = Writer::begin(Vec::new(), head, b"sealed").expect("memory");
+    let mut writer = Writer::begin(Vec::new(), head, b"sealed", RowFormat::Plain).expect("memory");
     for (key, value) in rows {
         writer.row(key, value).expect("memory");
     }
@@ -48,7 +48,7 @@ fn encode_file_with(head: &BackupHead, rows: &[Row], prove: impl FnOnce(&[u8; 32
 fn read(bytes: &[u8]) -> Result<(BackupHead, Vec<u8>, Vec<Row>), BackupError> {
     let mut reader = Reader::begin(bytes)?;
     let mut rows = Vec::new();
-    while let Some(more) = reader.rows()? {
+    while let Some(more) = reader.rows(&Vault::locked())? {
         rows.extend(more);
     }
     assert_eq!((reader.bytes(), reader.rows_read()), (bytes.len() as u64, rows.len() as u64));
@@ -149,17 +149,22 @@ fn snapshot_format_2_is_pinned() {
     assert_eq!(hex::encode(encode_file(&[row("a", b"1")])), GOLDEN.concat());
 }
 
-#[test]
-fn tampering_with_recomputed_checksums_is_detected() {
+fn new_vault() -> Vault {
     let temp = tempfile::tempdir().expect("temp");
     let key = temp.path().join("seal.key");
     KeyFileSeal::make(&key).expect("made");
     let file = KeyringFile { path: temp.path().join("keyring"), region: "r".to_owned(), cluster_id: "c".to_owned() };
     let vault = Vault::locked();
     vault.generate(&KeyFileSeal::open(&key).expect("a seal"), &file).expect("a keyring");
+    vault
+}
+
+#[test]
+fn tampering_with_recomputed_checksums_is_detected() {
+    let vault = new_vault();
     let verified = |bytes: &[u8]| {
         let mut reader = Reader::begin(bytes).expect("a head");
-        while reader.rows().expect("every checksum fits").is_some() {}
+        while reader.rows(&vault).expect("every checksum fits").is_some() {}
         reader.verify(&vault)
     };
 
@@ -180,16 +185,52 @@ fn tampering_with_recomputed_checksums_is_detected() {
     ] {
         let changed = encode_file_with(head, rows, |_| proof.clone());
         assert!(matches!(verified(&changed), Err(BackupError::Changed)), "{what}");
+        assert!(matches!(encrypted(&changed, &vault), Err(BackupError::Changed)), "{what} gets a new proof");
     }
+}
+
+fn encrypted(plain: &[u8], vault: &Vault) -> Result<Vec<u8>, BackupError> {
+    let mut bytes = Vec::new();
+    encrypt(Reader::begin(plain)?, vault, &mut bytes)?;
+    Ok(bytes)
+}
+
+fn inspect_bytes(bytes: &[u8]) -> Inspection {
+    let file = tempfile::NamedTempFile::new().expect("temp");
+    std::fs::write(&file, bytes).expect("written");
+    inspect(file.path()).expect("whole")
+}
+
+#[test]
+fn format_3_hides_its_rows_and_is_inspected_like_format_2() {
+    let vault = new_vault();
+    // Three tables, over several frames.
+    let rows: Vec<Row> = (0..3_000).map(|n| row(&format!("{n:04} canary"), &b"canary".repeat(10))).collect();
+    let plain = encode_file_with(&head(), &rows, |hash| vault.prove_snapshot(hash).expect("open"));
+    let bytes = encrypted(&plain, &vault).expect("genuine");
+    assert!(bytes.starts_with(b"LOCKBAK\x03"));
+    assert!(!bytes.windows(6).any(|window| window == b"canary"));
+
+    let inspection = inspect_bytes(&bytes);
+    let sha256 = hex::encode(&bytes[bytes.len() - 32..]);
+    assert_eq!(inspection, Inspection { bytes: bytes.len() as u64, sha256, ..inspect_bytes(&plain) });
+
+    let mut reader = Reader::begin(bytes.as_slice()).expect("a head");
+    let decrypted: Vec<Row> = std::iter::from_fn(|| reader.rows(&vault).expect("whole")).flatten().collect();
+    assert!(decrypted == rows);
+    reader.verify(&vault).expect("as it was saved");
+
+    let mut reader = Reader::begin(bytes.as_slice()).expect("a head");
+    assert!(matches!(reader.rows(&new_vault()), Err(BackupError::Changed)), "another keyring");
 }
 
 #[test]
 fn a_later_format_is_named_and_not_called_damage() {
     let mut later = encode_file(&[]);
     // The last byte of the magic is the format's version.
-    later[7] = 3;
+    later[7] = 4;
     let later_head = encode_file_with(&BackupHead { format: 4, ..head() }, &[], |_| Vec::new());
-    for (file, found, known) in [(later, "has format 3", "up to 2"), (later_head, "has format 4", "up to 1")] {
+    for (file, found, known) in [(later, "has format 4", "up to 3"), (later_head, "has format 4", "up to 1")] {
         let message = read(&file).expect_err("rejected").to_string();
         assert!(message.contains(found) && message.contains(known) && !message.contains("damaged"), "{message}");
     }

@@ -3,30 +3,36 @@
 use std::path::Path;
 use std::sync::Arc;
 
-use rocksdb::Options;
+use crypto::DiskKey;
+use rocksdb::Cache;
 
+use super::encryption::DiskKeys;
 use super::file_guard::FileGuard;
 use super::install::InstallStep;
 use super::log::Log;
 use super::open::{self, Opened};
 use super::options::RocksOptions;
-use super::records::SyncedRecords;
+use super::records::Records;
+use super::rekey::{Rekey, Turns};
 use super::snapshots::Snapshots;
 use super::tables::Tables;
-use super::{Db, records, space};
-use crate::{Change, DiskUsage, Done, Engine, LogEntry, RestoredFiles, SnapshotInfo, StoreError, TableView};
+use super::{Db, space};
+use crate::{
+    Change, DiskUsage, Done, Engine, LogEntry, RekeyOutcome, RestoredFiles, SnapshotInfo, StoreError, TableView,
+};
 
 /// Log, tables and snapshots in a directory.
 pub struct RocksEngine {
     // Dropped first, so that the flusher ends before the database closes.
-    log: Log,
-    tables: Tables,
-    snapshots: Snapshots,
-    synced_records: SyncedRecords,
-    guard: Arc<FileGuard>,
-    db: Arc<Db>,
-    /// The options for the column family that the installation of a snapshot creates.
-    family: Options,
+    pub(super) log: Log,
+    pub(super) tables: Tables,
+    pub(super) snapshots: Snapshots,
+    pub(super) records: Records,
+    pub(super) guard: Arc<FileGuard>,
+    pub(super) db: Arc<Db>,
+    pub(super) turns: Turns,
+    pub(super) options: RocksOptions,
+    pub(super) cache: Cache,
     lost: Option<LostEntries>,
     #[cfg(test)]
     pub(super) observer: std::sync::Mutex<Option<Observer>>,
@@ -47,12 +53,23 @@ pub struct LostEntries {
 }
 
 impl RocksEngine {
+    /// As [`RocksEngine::open_with_keys`], for a database in plaintext.
+    pub fn open(directory: &Path, options: &RocksOptions) -> Result<RocksEngine, StoreError> {
+        RocksEngine::open_with_keys(directory, options, &DiskKeys::default())
+    }
+
     /// Opens a directory, and creates it if it is missing. Fails if another process has it open. Reads and checks the whole log and
     /// all records. That is fast because the log is short. [`Engine::scrub`] checks the tables and the snapshot.
-    pub fn open(directory: &Path, options: &RocksOptions) -> Result<RocksEngine, StoreError> {
-        let Opened { log, tables, snapshots, synced_records, guard, db, family } = open::open(directory, options)?;
+    ///
+    /// # Errors
+    /// [`StoreError::Damaged`] also if the database is under none of the `keys`.
+    pub fn open_with_keys(
+        directory: &Path,
+        options: &RocksOptions,
+        keys: &DiskKeys,
+    ) -> Result<RocksEngine, StoreError> {
+        let Opened { log, tables, snapshots, records, guard, db, cache } = open::open(directory, options, keys)?;
         log.check(&|| false)?;
-        records::check(&db)?;
 
         let lost = match log.ends() {
             _ if faults::planted(faults::Bug::TruncatingRecovery) => None,
@@ -62,17 +79,19 @@ impl RocksEngine {
 
         // If log entries are missing too, that report is more precise.
         if lost.is_none() {
-            synced_records.check(&db)?;
+            records.check_count()?;
         }
 
         Ok(RocksEngine {
             log,
             tables,
             snapshots,
-            synced_records,
+            records,
             guard,
             db,
-            family,
+            turns: Turns::default(),
+            options: options.clone(),
+            cache,
             lost,
             #[cfg(test)]
             observer: std::sync::Mutex::default(),
@@ -107,6 +126,7 @@ impl RocksEngine {
 
 impl Engine for RocksEngine {
     fn scrub(&self, stop: &dyn Fn() -> bool) -> Result<(), StoreError> {
+        self.records.check()?;
         self.log.check(stop)?;
         self.tables.check(stop)?;
         self.snapshots.check(stop)
@@ -115,7 +135,7 @@ impl Engine for RocksEngine {
     fn restore_files(&self) -> Result<RestoredFiles, StoreError> {
         let mut restored = self.guard.restore()?;
         restored.paths.extend(self.log.restore_mark()?);
-        restored.paths.extend(self.synced_records.restore_mark()?);
+        restored.paths.extend(self.records.restore_mark()?);
         Ok(restored)
     }
 
@@ -137,16 +157,21 @@ impl Engine for RocksEngine {
         Ok(())
     }
 
+    fn rekey(&self, key: &DiskKey, reserve_bytes: u64, stop: &dyn Fn() -> bool) -> Result<RekeyOutcome, StoreError> {
+        let reached = &|step| tracing::trace!(?step, "replacing the disk key");
+        Rekey { engine: self, key, reserve_bytes, stop, reached }.run()
+    }
+
     fn put_record(&self, name: &'static str, value: &[u8], sync: bool) -> Result<(), StoreError> {
         if !sync {
-            return records::put_unsynced(&self.db, name, value);
+            return self.records.put_unsynced(name, value);
         }
-        self.synced_records.put(&self.db, name, value)?;
+        self.records.put_synced(name, value)?;
         self.guard.confirm_sync()
     }
 
     fn record(&self, name: &'static str) -> Result<Option<Vec<u8>>, StoreError> {
-        records::record(&self.db, name)
+        self.records.get(name)
     }
 
     fn append(&self, entries: Vec<LogEntry>, done: Done) {
@@ -206,7 +231,9 @@ impl Engine for RocksEngine {
     }
 
     fn install_received(&self) -> Result<SnapshotInfo, StoreError> {
-        let info = self.snapshots.install(&self.tables, &self.family, |step| self.reached(step))?;
+        let family = self.options.tables_family(&self.cache);
+        let install = || self.snapshots.install(&self.tables, &family, &self.guard, |step| self.reached(step));
+        let info = self.turns.install(install)?;
         self.guard.confirm_sync()?;
         Ok(info)
     }

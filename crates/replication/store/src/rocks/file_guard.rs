@@ -17,10 +17,9 @@ use std::sync::{Arc, Mutex};
 use std::thread::sleep;
 use std::time::SystemTime;
 
-use rocksdb::FlushOptions;
-
-use super::held_file::{HeldFile, close_in_background, if_found};
-use super::layout::{Directory, family, own_key};
+use super::generation::flush_all;
+use super::held_file::{HeldFile, INCOMPLETE_COPY, close_in_background, if_found};
+use super::layout::Directory;
 use super::open::read_current;
 use super::snapshots::lock;
 use super::{Db, files};
@@ -68,6 +67,13 @@ impl FileGuard {
     pub(super) fn confirm_sync(&self) -> Result<(), StoreError> {
         let mut files = lock(&self.0);
         if files.are_unchanged()? { Ok(()) } else { files.restore() }
+    }
+
+    /// Closes the files that the engine has deleted, and removes a copy that a crash has left.
+    pub(super) fn release_obsolete(&self) -> Result<(), StoreError> {
+        let mut guarded = lock(&self.0);
+        guarded.restore()?;
+        files::remove(&guarded.directory.database().join(INCOMPLETE_COPY))
     }
 
     /// Checks every file. Returns those that were restored since the last call.
@@ -230,7 +236,7 @@ impl Files {
         sleep(RESTORE_PAUSE);
         // A flush that fails is final, and it would fail without its directory.
         self.restore_directories()?;
-        self.flush_memtables()?;
+        flush_all(&self.db, "save the content of a deleted write-ahead log")?;
         self.restored.push(self.directory.database().join(format!("{lost:06}.log")));
         Ok(())
     }
@@ -265,21 +271,6 @@ impl Files {
             }
         }
         Ok(None)
-    }
-
-    /// Makes every existing write-ahead log obsolete.
-    fn flush_memtables(&self) -> Result<(), StoreError> {
-        const ACTION: &str = "save the content of a deleted write-ahead log";
-        // RocksDB starts a new log only if the current one is not empty.
-        self.db.delete(own_key::ABSENT).map_err(StoreError::during(ACTION))?;
-
-        // During an installation, the previous or the next generation of the tables exists too.
-        let generation = read_current(&self.db)?.generation;
-        let tables = (generation.saturating_sub(1)..=generation + 1).map(family::tables);
-        let names = tables.chain([family::DEFAULT, family::LOG, family::RECORDS].map(str::to_owned));
-        let handles: Vec<_> = names.filter_map(|name| self.db.cf_handle(&name)).collect();
-        let families: Vec<_> = handles.iter().collect();
-        self.db.flush_cfs_opt(&families, &FlushOptions::default()).map_err(StoreError::during(ACTION))
     }
 }
 

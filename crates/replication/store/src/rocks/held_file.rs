@@ -8,6 +8,8 @@ use std::path::{Path, PathBuf};
 use super::files;
 use crate::StoreError;
 
+/// The name of a file while it is copied back.
+pub(super) const INCOMPLETE_COPY: &str = "restoring";
 const CHECK: &str = "check a file of the database";
 
 /// A file that is open for reading, and the path that it had then.
@@ -48,7 +50,7 @@ impl HeldFile {
     /// Writes a copy to the file's path, and returns its size. Atomic, and durable on return.
     pub(super) fn copy_back(&mut self) -> Result<u64, StoreError> {
         const ACTION: &str = "restore a deleted file";
-        let temporary = self.path.with_file_name("restoring");
+        let temporary = self.path.with_file_name(INCOMPLETE_COPY);
         let mut copy = files::create(&temporary)?;
         self.file.rewind().map_err(StoreError::during(ACTION))?;
         let bytes = io::copy(&mut self.file, &mut copy).map_err(StoreError::during(ACTION))?;

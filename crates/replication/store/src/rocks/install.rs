@@ -1,16 +1,18 @@
 //! Installs a received snapshot. Its rows are loaded into a new generation of the tables. One synced batch then makes that
 //! generation, its meta value and its snapshot current. A crash before the batch leaves the previous tables and some leftovers that
 //! the next open removes. A crash after it leaves the new tables.
+//!
+//! On a disk without room for both snapshots and both generations, the previous snapshot is deleted first.
 
-use std::fs::File;
-use std::io::BufReader;
-
+use crypto::DiskValue;
 use rocksdb::{IteratorMode, Options, WriteBatch};
 
+use super::file_guard::FileGuard;
+use super::generation::{Generation, drop_family};
 use super::layout::{Current, family, own_key};
 use super::snapshots::{Snapshots, lock};
 use super::tables::Tables;
-use super::{files, records};
+use super::{files, records, space};
 use crate::snapshot::SnapshotReader;
 use crate::{SnapshotInfo, StoreError};
 
@@ -35,15 +37,25 @@ impl Snapshots {
         &self,
         tables: &Tables,
         family: &Options,
+        guard: &FileGuard,
         reached: impl Fn(InstallStep),
     ) -> Result<SnapshotInfo, StoreError> {
         let mut current = lock(&self.current);
         let previous = *current;
         let next = Current { generation: previous.generation + 1, snapshot: previous.snapshot + 1 };
-        let id = self.end_receive()?;
+        let (id, bytes) = self.end_receive()?;
         faults::point("store.install.begun");
 
-        let meta = self.load(next.generation, &id, family).inspect_err(|_| self.clear(next.generation))?;
+        let has_older_snapshot = self.info().is_some_and(|info| info.id != id);
+        if has_older_snapshot && !space::has_room_to_load(&self.directory.received(), bytes)? {
+            self.discard(&mut current)?;
+            // The guard holds the file open until its next check.
+            guard.confirm_sync()?;
+            tracing::info!("deleted the previous snapshot to make room for the new tables");
+        }
+
+        let loaded = Generation::tables(next.generation, tables.codec());
+        let meta = self.load(tables, &loaded, &id, family).inspect_err(|_| self.clear(&loaded))?;
         reached(InstallStep::Loaded);
         faults::point("store.install.loaded");
 
@@ -54,8 +66,7 @@ impl Snapshots {
         // This batch is the commit point. The rows and the file that it names are already on disk.
         let mut batch = WriteBatch::default();
         records::put(&mut batch, own_key::CURRENT, &next.to_bytes());
-        records::put(&mut batch, own_key::META, &meta);
-        tables.switch(next.generation, batch)?;
+        tables.switch(loaded, Some(&meta), batch)?;
         reached(InstallStep::Switched);
         faults::point("store.install.switched");
 
@@ -63,7 +74,7 @@ impl Snapshots {
         reached(InstallStep::Adopted);
         faults::point("store.install.adopted");
 
-        self.drop_family(&family::tables(previous.generation))?;
+        drop_family(&self.db, &family::tables(previous.generation))?;
         reached(InstallStep::Dropped);
         faults::point("store.install.dropped");
         Ok(info)
@@ -71,30 +82,25 @@ impl Snapshots {
 
     /// Loads all rows into a generation that is not current yet, and flushes it to disk. Returns the meta value. The rows bypass
     /// the write-ahead log, which would otherwise contain the whole snapshot a second time.
-    fn load(&self, generation: u64, id: &str, family: &Options) -> Result<Vec<u8>, StoreError> {
-        let name = family::tables(generation);
-        if self.db.cf_handle(&name).is_some() {
-            self.drop_family(&name)?;
-        }
-        self.db.create_cf(&name, family).map_err(StoreError::during("make the new tables"))?;
-        let tables = self.db.cf_handle(&name).expect("it was made one line above");
+    fn load(&self, previous: &Tables, next: &Generation, id: &str, family: &Options) -> Result<Vec<u8>, StoreError> {
+        next.create(&self.db, family)?;
+        let tables = next.family(&self.db);
         if faults::planted(faults::Bug::DropTombstoneInSnapshot) {
-            let previous = self.db.cf_handle(&family::tables(generation - 1)).expect("the current tables are there");
-            for (key, value) in self.db.iterator_cf(&previous, IteratorMode::Start).flatten() {
+            for (key, value) in self.db.iterator_cf(&previous.current_family(), IteratorMode::Start).flatten() {
                 self.db.put_cf(&tables, key, value).map_err(StoreError::during("load the new tables"))?;
             }
         }
 
-        let file = File::open(self.directory.received()).map_err(StoreError::during("open the received snapshot"))?;
-        let mut reader = SnapshotReader::begin(BufReader::new(file))?;
+        let mut reader = SnapshotReader::begin(self.read_received()?)?;
         if reader.id != id {
             return Err(StoreError::Rejected { cause: "it bears another id" });
         }
 
         while let Some(rows) = reader.rows()? {
             let mut batch = WriteBatch::default();
-            for (key, value) in rows {
-                batch.put_cf(&tables, key, value);
+            let mut encoder = next.codec.encoder();
+            for (key, value) in &rows {
+                batch.put_cf(&tables, key, encoder.encode(DiskValue::Row, key, value));
             }
             self.db.write_without_wal(batch).map_err(StoreError::during("load the new tables"))?;
             faults::point("store.install.half_loaded");
@@ -105,15 +111,10 @@ impl Snapshots {
     }
 
     /// Removes the leftovers of a rejected snapshot. If that fails, the next installation or open does it.
-    fn clear(&self, generation: u64) {
-        let name = family::tables(generation);
-        let dropped = self.db.cf_handle(&name).map_or(Ok(()), |_| self.drop_family(&name));
+    fn clear(&self, loaded: &Generation) {
+        let dropped = drop_family(&self.db, &loaded.name);
         if let Err(error) = dropped.and(files::remove(&self.directory.received())) {
             tracing::warn!(%error, "failed to delete the files of a rejected snapshot");
         }
-    }
-
-    fn drop_family(&self, name: &str) -> Result<(), StoreError> {
-        self.db.drop_cf(name).map_err(StoreError::during("drop former tables"))
     }
 }

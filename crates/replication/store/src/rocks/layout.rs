@@ -4,6 +4,8 @@ use std::path::{Path, PathBuf};
 
 /// Version of all formats below, stored in the record [`own_key::FORM`].
 pub(super) const FORM: u64 = 1;
+/// The version of a database whose values are encrypted.
+pub(super) const FORM_ENCRYPTED: u64 = 2;
 /// The version of a database of commit 40f41c3 once a later program has opened it: it has both kinds of checksums. Its record keeps the
 /// legacy checksum, so that the legacy program rejects the database by this number, instead of reporting damage.
 pub(super) const FORM_MIXED: u64 = 0;
@@ -14,6 +16,16 @@ pub(super) mod family {
     pub(in crate::rocks) const LOG: &str = "log";
     pub(in crate::rocks) const RECORDS: &str = "records";
     const TABLES: &str = "tables-";
+
+    /// The column family of a generation of the log.
+    pub(in crate::rocks) fn log(generation: u64) -> String {
+        if generation == 0 { LOG.to_owned() } else { format!("{LOG}-{generation}") }
+    }
+
+    /// True if the family is a generation of the log.
+    pub(in crate::rocks) fn is_log(name: &str) -> bool {
+        name.starts_with(LOG)
+    }
 
     /// The column family of a generation of the tables.
     pub(in crate::rocks) fn tables(generation: u64) -> String {
@@ -30,6 +42,8 @@ pub(super) mod family {
 pub(super) mod own_key {
     /// Version of the formats: a number.
     pub(in crate::rocks) const FORM: &str = "form";
+    /// The id of the disk key, and the generation of the log. Only an encrypted database has it.
+    pub(in crate::rocks) const DISK_KEY: &str = "disk-key";
     /// The last purged index: a number.
     pub(in crate::rocks) const PURGED: &str = "purged";
     /// The meta value of the tables.

@@ -1,4 +1,4 @@
-//! The log: a column family with entries by index, each after its checksum.
+//! The log: a column family with entries by index.
 //!
 //! An append is readable at once, and acknowledged only after the flusher has synced it. The high-water mark rises after a sync and is
 //! lowered before a truncation. So a log that ends below its mark has lost synced entries.
@@ -6,14 +6,17 @@
 use std::path::PathBuf;
 use std::sync::{Arc, Mutex, MutexGuard};
 
+use crypto::DiskValue;
 use rocksdb::{BoundColumnFamily, ReadOptions, WriteBatch};
 
 use super::file_guard::FileGuard;
 use super::flusher::Flusher;
+use super::generation::Generation;
 use super::high_water::HighWater;
-use super::layout::{entry_place, family, number, own_key};
+use super::layout::{number, own_key};
+use super::rekey::{Cursors, Mirrored};
 use super::{Db, records};
-use crate::{Done, LogEntry, StoreError, checksum, limits};
+use crate::{Done, LogEntry, Row, StoreError, limits};
 
 /// The log.
 pub(super) struct Log {
@@ -22,8 +25,10 @@ pub(super) struct Log {
     bounds: Arc<Mutex<Bounds>>,
 }
 
-/// First and last index of the log.
+/// Where the log is stored, and its first and last index.
 struct Bounds {
+    current: Generation,
+    mirror: Option<Mirror>,
     /// The last purged index.
     purged: Option<u64>,
     /// First and last entry in the log. Invariant: both are larger than `purged`, and no entry between them is missing.
@@ -31,6 +36,13 @@ struct Bounds {
     /// Counts truncations. A sync that began before a truncation does not cover entries appended after it.
     truncations: u64,
     mark: HighWater,
+}
+
+/// The copy that a rekey makes.
+struct Mirror {
+    copy: Generation,
+    /// The lowest index that was truncated since the last page began, or `u64::MAX`.
+    truncated_from: u64,
 }
 
 /// The end of the log after an append.
@@ -44,14 +56,28 @@ impl Bounds {
     fn end(&self) -> Option<u64> {
         self.held.map(|(_, last)| last).or(self.purged)
     }
+
+    fn first_unpurged(&self) -> u64 {
+        self.purged.map_or(0, |purged| purged + 1)
+    }
+
+    /// The generations that each change goes to.
+    fn generations(&self) -> impl Iterator<Item = &Generation> {
+        std::iter::once(&self.current).chain(self.mirror.as_ref().map(|mirror| &mirror.copy))
+    }
 }
 
 impl Log {
     /// Reads the bounds and starts the flusher.
-    pub(super) fn open(db: Arc<Db>, mark: HighWater, guard: Arc<FileGuard>) -> Result<Log, StoreError> {
+    pub(super) fn open(
+        db: Arc<Db>,
+        current: Generation,
+        mark: HighWater,
+        guard: Arc<FileGuard>,
+    ) -> Result<Log, StoreError> {
         let purged = records::get_number(&db, own_key::PURGED)?;
-        let held = find_held(&db, purged)?;
-        let bounds = Arc::new(Mutex::new(Bounds { purged, held, truncations: 0, mark }));
+        let held = find_held(&db, &current, purged)?;
+        let bounds = Arc::new(Mutex::new(Bounds { current, mirror: None, purged, held, truncations: 0, mark }));
         let flusher = Flusher::start(sync_with(db.clone(), bounds.clone(), guard))?;
         Ok(Log { flusher, db, bounds })
     }
@@ -74,11 +100,18 @@ impl Log {
             assert_eq!(first.index, end + 1, "an append leaves no gap and covers nothing");
         }
 
+        for pair in entries.windows(2) {
+            assert_eq!(pair[1].index, pair[0].index + 1, "the entries of an append follow each other");
+        }
+
         let mut batch = records::batch_for(entries.iter().map(|entry| entry.bytes.len()));
-        let family = self.family();
-        for (entry, index) in entries.iter().zip(entries.first().map_or(0, |first| first.index)..) {
-            assert_eq!(entry.index, index, "the entries of an append follow each other");
-            batch.put_cf(&family, index.to_be_bytes(), checksum::seal(&entry_place(index), &entry.bytes));
+        for generation in bounds.generations() {
+            let family = generation.family(&self.db);
+            let mut encoder = generation.codec.encoder();
+            for entry in entries {
+                let key = entry.index.to_be_bytes();
+                batch.put_cf(&family, key, encoder.encode(DiskValue::Entry, &key, &entry.bytes));
+            }
         }
 
         faults::point("store.append.begun");
@@ -107,12 +140,17 @@ impl Log {
         bounds.mark.lower(index.checked_sub(1))?;
         faults::point("store.truncate.lowered");
         let mut batch = WriteBatch::default();
-        batch.delete_range_cf(&self.family(), index.to_be_bytes(), u64::MAX.to_be_bytes());
+        for generation in bounds.generations() {
+            batch.delete_range_cf(&generation.family(&self.db), index.to_be_bytes(), u64::MAX.to_be_bytes());
+        }
         self.db.write_opt(batch, &records::synced()).map_err(StoreError::during("truncate the log"))?;
         faults::point("store.truncate.done");
 
         bounds.held = index.checked_sub(1).filter(|last| *last >= first).map(|last| (first, last));
         bounds.truncations += 1;
+        if let Some(mirror) = &mut bounds.mirror {
+            mirror.truncated_from = mirror.truncated_from.min(index);
+        }
         Ok(())
     }
 
@@ -122,17 +160,22 @@ impl Log {
             return Ok(());
         }
 
-        let first = bounds.purged.map_or(0, |purged| purged + 1);
+        let first = bounds.first_unpurged();
         let mut batch = WriteBatch::default();
         faults::point("store.purge.begun");
         records::put(&mut batch, own_key::PURGED, &index.to_be_bytes());
-        batch.delete_range_cf(&self.family(), first.to_be_bytes(), (index + 1).to_be_bytes());
+        for generation in bounds.generations() {
+            batch.delete_range_cf(&generation.family(&self.db), first.to_be_bytes(), (index + 1).to_be_bytes());
+        }
         self.db.write_opt(batch, &records::synced()).map_err(StoreError::during("purge the log"))?;
         faults::point("store.purge.done");
 
         // Files that contain only purged entries are deleted at once, without a compaction. The range deletion hides the rest.
-        let dropped = self.db.delete_file_in_range_cf(&self.family(), first.to_be_bytes(), index.to_be_bytes());
-        dropped.map_err(StoreError::during("purge the log"))?;
+        for generation in bounds.generations() {
+            let family = generation.family(&self.db);
+            let dropped = self.db.delete_file_in_range_cf(&family, first.to_be_bytes(), index.to_be_bytes());
+            dropped.map_err(StoreError::during("purge the log"))?;
+        }
 
         bounds.purged = Some(index);
         bounds.held = bounds.held.filter(|(_, last)| *last > index).map(|(first, last)| (first.max(index + 1), last));
@@ -150,7 +193,9 @@ impl Log {
         }
 
         // The iterator reads a consistent view. It is created under the lock, so it matches the bounds.
-        let mut iterator = self.db.raw_iterator_cf_opt(&self.family(), options);
+        let family = bounds.current.family(&self.db);
+        let mut iterator = self.db.raw_iterator_cf_opt(&family, options);
+        let codec = bounds.current.codec.clone();
         drop(bounds);
 
         let end = end.min(last_held + 1);
@@ -162,7 +207,7 @@ impl Log {
             if number(key) != Some(index) {
                 break;
             }
-            let bytes = open_entry(index, sealed)?;
+            let bytes = codec.decode(DiskValue::Entry, key, sealed.to_vec())?;
             if !entries.is_empty() && bytes.len() > bytes_left {
                 return Ok(entries);
             }
@@ -180,9 +225,10 @@ impl Log {
     pub(super) fn last_entry(&self) -> Result<Option<LogEntry>, StoreError> {
         let bounds = self.bounds();
         let Some((_, index)) = bounds.held else { return Ok(None) };
-        let sealed = self.db.get_cf(&self.family(), index.to_be_bytes());
+        let key = index.to_be_bytes();
+        let sealed = self.db.get_cf(&bounds.current.family(&self.db), key);
         let sealed = sealed.map_err(StoreError::during("read the log"))?.ok_or_else(|| missing(index))?;
-        Ok(Some(LogEntry { index, bytes: open_entry(index, &sealed)? }))
+        Ok(Some(LogEntry { index, bytes: bounds.current.codec.decode(DiskValue::Entry, &key, sealed)? }))
     }
 
     /// Reads all entries.
@@ -196,12 +242,56 @@ impl Log {
         Ok(())
     }
 
+    /// Switches to the copy of a rekey once `write` has recorded that.
+    pub(super) fn switch_to_copy(&self, write: impl FnOnce() -> Result<(), StoreError>) -> Result<(), StoreError> {
+        let mut bounds = self.bounds();
+        write()?;
+        bounds.current = bounds.mirror.take().expect(IS_MIRRORED).copy;
+        Ok(())
+    }
+
     fn bounds(&self) -> MutexGuard<'_, Bounds> {
         lock(&self.bounds)
     }
 
     pub(super) fn family(&self) -> Arc<BoundColumnFamily<'_>> {
-        log_family(&self.db)
+        self.bounds().current.family(&self.db)
+    }
+}
+
+const IS_MIRRORED: &str = "a rekey mirrors the log first";
+
+impl Mirrored for Log {
+    fn mirror_to(&self, copy: Option<Generation>) {
+        self.bounds().mirror = copy.map(|copy| Mirror { copy, truncated_from: u64::MAX });
+    }
+
+    fn cursors(&self, from: &[u8]) -> Cursors<'_> {
+        let bounds = self.bounds();
+        // A purged entry can reappear when the file with its range deletion is deleted.
+        let first = bounds.first_unpurged().to_be_bytes();
+        let from = from.max(first.as_slice());
+        let copy = bounds.mirror.as_ref().map(|mirror| mirror.copy.cursor(&self.db, from));
+        Cursors { original: bounds.current.cursor(&self.db, from), copy }
+    }
+
+    fn begin_page(&self) {
+        self.bounds().mirror.as_mut().expect(IS_MIRRORED).truncated_from = u64::MAX;
+    }
+
+    fn end_page(&self, stored: &[Row]) -> Result<(), StoreError> {
+        let bounds = self.bounds();
+        let mirror = bounds.mirror.as_ref().expect(IS_MIRRORED);
+        let unchanged = bounds.first_unpurged()..mirror.truncated_from;
+
+        let family = mirror.copy.family(&self.db);
+        let mut batch = WriteBatch::default();
+        for (key, value) in stored {
+            if number(key).is_some_and(|index| unchanged.contains(&index)) {
+                batch.put_cf(&family, key, value);
+            }
+        }
+        self.db.write_without_wal(batch).map_err(StoreError::during("copy the log"))
     }
 }
 
@@ -227,10 +317,10 @@ fn sync_with(
 }
 
 /// Reads the first and the last index that the log holds.
-fn find_held(db: &Db, purged: Option<u64>) -> Result<Option<(u64, u64)>, StoreError> {
+fn find_held(db: &Db, log: &Generation, purged: Option<u64>) -> Result<Option<(u64, u64)>, StoreError> {
     let mut options = ReadOptions::default();
     options.set_iterate_lower_bound(purged.map_or(0, |purged| purged + 1).to_be_bytes());
-    let mut iterator = db.raw_iterator_cf_opt(&log_family(db), options);
+    let mut iterator = db.raw_iterator_cf_opt(&log.family(db), options);
     iterator.seek_to_first();
     let first = iterator.key().map(number);
     iterator.seek_to_last();
@@ -244,17 +334,8 @@ fn find_held(db: &Db, purged: Option<u64>) -> Result<Option<(u64, u64)>, StoreEr
     }
 }
 
-fn open_entry(index: u64, sealed: &[u8]) -> Result<Vec<u8>, StoreError> {
-    let bytes = checksum::open(&entry_place(index), sealed);
-    bytes.map(<[u8]>::to_vec).ok_or_else(|| StoreError::damaged(format!("log entry {index}")))
-}
-
 fn missing(index: u64) -> StoreError {
     StoreError::damaged(format!("the log, which lacks entry {index},"))
-}
-
-fn log_family(db: &Db) -> Arc<BoundColumnFamily<'_>> {
-    db.cf_handle(family::LOG).expect("the family is made when the database is opened")
 }
 
 fn lock(bounds: &Mutex<Bounds>) -> MutexGuard<'_, Bounds> {

@@ -5,14 +5,16 @@ use std::fs;
 use std::path::Path;
 use std::sync::Arc;
 
-use rocksdb::{Cache, ColumnFamilyDescriptor, Options};
+use rocksdb::{Cache, ColumnFamilyDescriptor, WriteBatch};
 
+use super::encryption::{DiskKeys, Encryption, log_generation};
 use super::file_guard::FileGuard;
+use super::generation::{Generation, drop_family};
 use super::high_water::HighWater;
 use super::layout::{self, Current, Directory, family, own_key};
 use super::log::Log;
 use super::options::RocksOptions;
-use super::records::SyncedRecords;
+use super::records::Records;
 use super::snapshots::Snapshots;
 use super::tables::Tables;
 use super::{Db, files, headers, preview, records};
@@ -23,38 +25,50 @@ pub(super) struct Opened {
     pub(super) log: Log,
     pub(super) tables: Tables,
     pub(super) snapshots: Snapshots,
-    pub(super) synced_records: SyncedRecords,
+    pub(super) records: Records,
     pub(super) guard: Arc<FileGuard>,
     pub(super) db: Arc<Db>,
-    pub(super) family: Options,
+    pub(super) cache: Cache,
 }
 
 /// Opens a directory.
-pub(super) fn open(root: &Path, options: &RocksOptions) -> Result<Opened, StoreError> {
+pub(super) fn open(root: &Path, options: &RocksOptions, keys: &DiskKeys) -> Result<Opened, StoreError> {
     let directory = Directory::new(root);
     files::create_directory(directory.root())?;
     files::create_directory(&directory.snapshots())?;
 
     let cache = options.cache();
     let (db, families) = open_database(&directory, options, &cache)?;
-    let family = options.tables_family(&cache);
     let db = Arc::new(db);
-    check_form(&db)?;
+    check_form(&db, keys)?;
+
+    // Nothing is removed before the records have shown that the key is the right one.
+    let codec = keys.codec(&db)?;
+    let records = Records::new(db.clone(), codec.clone(), HighWater::open(&directory.synced_records())?);
+    records.check()?;
 
     let current = read_current(&db)?;
-    drop_stale_tables(&db, &families, current, &family)?;
+    let tables = Generation::tables(current.generation, codec.clone());
+    let log = Generation::log(log_generation(&db)?, codec.clone());
+    for generation in [&log, &tables] {
+        if !families.contains(&generation.name) {
+            check_is_first(generation, &families)?;
+            generation.create(&db, &options.family(&generation.name, &cache))?;
+        }
+    }
+    drop_stale_generations(&db, &families, [&log.name, &tables.name])?;
     remove_stale_snapshots(&directory, current)?;
 
-    let snapshots = Snapshots::open(db.clone(), directory.clone(), current)?;
+    let snapshots = Snapshots::open(db.clone(), directory.clone(), current, codec.key)?;
     let guard = Arc::new(FileGuard::open(db.clone(), directory.clone())?);
     Ok(Opened {
-        log: Log::open(db.clone(), HighWater::open(&directory.high_water())?, guard.clone())?,
-        tables: Tables::open(db.clone(), current.generation),
-        synced_records: SyncedRecords::new(HighWater::open(&directory.synced_records())?),
+        log: Log::open(db.clone(), log, HighWater::open(&directory.high_water())?, guard.clone())?,
+        tables: Tables::open(db.clone(), tables),
+        records,
         snapshots,
         guard,
         db,
-        family,
+        cache,
     })
 }
 
@@ -67,7 +81,7 @@ fn open_database(
 ) -> Result<(Db, BTreeSet<String>), StoreError> {
     let path = directory.database();
     let database = options.database();
-    let mut names = BTreeSet::from([family::DEFAULT, family::LOG, family::RECORDS].map(str::to_owned));
+    let mut names = BTreeSet::from([family::DEFAULT, family::RECORDS].map(str::to_owned));
     // RocksDB writes this file last when it creates a database, and later replaces it atomically.
     if path.join("CURRENT").exists() {
         headers::check(&path)?;
@@ -90,20 +104,23 @@ fn open_error(cause: &rocksdb::Error) -> StoreError {
 }
 
 /// Rejects a later format. Writes the format record of a new database, and marks a legacy database as mixed.
-fn check_form(db: &Db) -> Result<(), StoreError> {
+fn check_form(db: &Db, keys: &DiskKeys) -> Result<(), StoreError> {
     let place = own_key::FORM.as_bytes();
     let stored = db.get(place).map_err(StoreError::during("read a record"))?.unwrap_or_default();
     preview::check_form(&stored)?;
 
-    let next = match records::get_number(db, own_key::FORM)? {
-        None => checksum::seal(place, &layout::FORM.to_be_bytes()),
-        Some(layout::FORM) if checksum::is_legacy(place, &stored) => {
+    let mut batch = WriteBatch::default();
+    match (records::get_number(db, own_key::FORM)?, &keys.current) {
+        (None, _) if Encryption::read(db)?.is_some() => return Err(StoreError::damaged("the record form")),
+        (None, None) => records::put(&mut batch, own_key::FORM, &layout::FORM.to_be_bytes()),
+        (None, Some(key)) => Encryption { key_id: key.id(), log_generation: 0 }.put(&mut batch),
+        (Some(layout::FORM), _) if checksum::is_legacy(place, &stored) => {
             let form = layout::FORM_MIXED.to_be_bytes();
-            [checksum::legacy(place, &form), form].concat()
+            batch.put(place, [checksum::legacy(place, &form), form].concat());
         }
-        Some(_) => return Ok(()),
-    };
-    db.put_opt(place, next, &records::synced()).map_err(StoreError::during("write a record"))
+        (Some(_), _) => return Ok(()),
+    }
+    db.write_opt(batch, &records::synced()).map_err(StoreError::during("write a record"))
 }
 
 pub(super) fn read_current(db: &Db) -> Result<Current, StoreError> {
@@ -111,25 +128,20 @@ pub(super) fn read_current(db: &Db) -> Result<Current, StoreError> {
     Current::from_bytes(&value).ok_or_else(|| StoreError::damaged("the record current"))
 }
 
-/// Drops all generations except the current one. The first open creates it.
-fn drop_stale_tables(
-    db: &Db,
-    families: &BTreeSet<String>,
-    current: Current,
-    family: &Options,
-) -> Result<(), StoreError> {
-    let kept = family::tables(current.generation);
-    for name in families.iter().filter(|name| family::is_tables(name) && **name != kept) {
-        db.drop_cf(name).map_err(StoreError::during("drop former tables"))?;
-    }
-
-    if db.cf_handle(&kept).is_some() {
+/// A current generation may be missing only in a new database, which has no tables yet.
+fn check_is_first(missing: &Generation, families: &BTreeSet<String>) -> Result<(), StoreError> {
+    let is_first = [family::log(0), family::tables(0)].contains(&missing.name);
+    if is_first && !families.iter().any(|name| family::is_tables(name)) {
         return Ok(());
     }
-    if current.generation > 0 {
-        return Err(StoreError::damaged("the database, which lacks its tables,"));
-    }
-    db.create_cf(&kept, family).map_err(StoreError::during("make the tables"))
+    let part = if family::is_log(&missing.name) { "log" } else { "tables" };
+    Err(StoreError::damaged(format!("the database, which lacks its {part},")))
+}
+
+/// Drops what an interrupted installation or rekey has left.
+fn drop_stale_generations(db: &Db, families: &BTreeSet<String>, current: [&String; 2]) -> Result<(), StoreError> {
+    let generations = families.iter().filter(|name| family::is_log(name) || family::is_tables(name));
+    generations.filter(|name| !current.contains(name)).try_for_each(|name| drop_family(db, name))
 }
 
 /// Removes all files except the current snapshot.

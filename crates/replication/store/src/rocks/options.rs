@@ -60,7 +60,7 @@ impl RocksOptions {
 
     /// Options of the column family `name`.
     pub(super) fn family(&self, name: &str, cache: &Cache) -> Options {
-        if name == family::LOG { self.log_family(cache) } else { self.tables_family(cache) }
+        if family::is_log(name) { self.log_family(cache) } else { self.tables_family(cache) }
     }
 
     /// The log is read by position and deleted soon, so filters and compression would cost more than they save.

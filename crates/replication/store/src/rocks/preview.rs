@@ -7,14 +7,18 @@ use std::fs::{self, File};
 use std::io::Read as _;
 use std::path::Path;
 
+use crypto::DiskValue;
 use rocksdb::ColumnFamilyDescriptor;
 
-use super::layout::{self, Current, Directory, family, number, own_key};
+use super::codec::Codec;
+use super::encryption::{DiskKeys, Encryption, log_generation};
+use super::layout::{self, Directory, family, own_key};
+use super::open::read_current;
 use super::options::RocksOptions;
-use super::{Db, headers, records};
+use super::{Db, headers};
 use crate::{StoreError, checksum, snapshot};
 
-/// The values in which the caller checks its own formats. Each is `None` if it is missing or unreadable.
+/// The values in which the caller checks its own formats. Each is `None` if it is missing, unreadable, or under another key.
 #[derive(Debug, Default)]
 pub struct Preview {
     /// The meta value of the tables.
@@ -25,13 +29,15 @@ pub struct Preview {
     pub row: Option<Vec<u8>>,
     /// True if commit 40f41c3 created the database.
     pub is_legacy: bool,
+    /// True if the database is under a disk key.
+    pub is_encrypted: bool,
 }
 
 /// Checks the engine's own formats, and reads the caller's values. Ignores damage, which [`super::RocksEngine::open`] reports.
 ///
 /// # Errors
 /// [`StoreError::UnknownFormat`]
-pub fn preview(root: &Path, options: &RocksOptions, row: &[u8]) -> Result<Preview, StoreError> {
+pub fn preview(root: &Path, options: &RocksOptions, row: &[u8], keys: &DiskKeys) -> Result<Preview, StoreError> {
     let directory = Directory::new(root);
     check_snapshots(&directory)?;
 
@@ -39,19 +45,24 @@ pub fn preview(root: &Path, options: &RocksOptions, row: &[u8]) -> Result<Previe
     let form = db.get(own_key::FORM).ok().flatten().unwrap_or_default();
     check_form(&form)?;
 
-    let own_record = |name| records::get(&db, name).ok().flatten();
-    let current = own_record(own_key::CURRENT).and_then(|value| Current::from_bytes(&value)).unwrap_or_default();
-    let tables = db.cf_handle(&family::tables(current.generation));
-    let row = tables.and_then(|tables| db.get_cf(&tables, row).ok().flatten());
-    let is_legacy = checksum::is_legacy(own_key::FORM.as_bytes(), &form);
-    Ok(Preview { meta: own_record(own_key::META), last_entry: last_entry(&db), row, is_legacy })
+    let mut preview = Preview {
+        is_legacy: checksum::is_legacy(own_key::FORM.as_bytes(), &form),
+        is_encrypted: matches!(Encryption::read(&db), Ok(Some(_))),
+        ..Preview::default()
+    };
+    if let Ok(codec) = keys.codec(&db) {
+        preview.meta = read_meta(&db, &codec);
+        preview.last_entry = read_last_entry(&db, &codec);
+        preview.row = read_row(&db, &codec, row);
+    }
+    Ok(preview)
 }
 
 /// Rejects the stored record of a later format. Its checksum is not verified, because that format may have another one.
 pub(super) fn check_form(stored: &[u8]) -> Result<(), StoreError> {
     match stored.last_chunk().map(|number| u64::from_be_bytes(*number)) {
-        Some(found) if found > layout::FORM => {
-            Err(StoreError::UnknownFormat { what: "the database", found, known: layout::FORM })
+        Some(found) if found > layout::FORM_ENCRYPTED => {
+            Err(StoreError::UnknownFormat { what: "the database", found, known: layout::FORM_ENCRYPTED })
         }
         _ => Ok(()),
     }
@@ -81,10 +92,21 @@ fn open_read_only(directory: &Directory, options: &RocksOptions) -> Option<Db> {
     Db::open_cf_descriptors_read_only(&database, &path, families, false).ok()
 }
 
-fn last_entry(db: &Db) -> Option<Vec<u8>> {
-    let log = db.cf_handle(family::LOG)?;
+fn read_meta(db: &Db, codec: &Codec) -> Option<Vec<u8>> {
+    let stored = db.get(own_key::META).ok()??;
+    codec.decode(DiskValue::Meta, own_key::META.as_bytes(), stored).ok()
+}
+
+fn read_last_entry(db: &Db, codec: &Codec) -> Option<Vec<u8>> {
+    let log = db.cf_handle(&family::log(log_generation(db).ok()?))?;
     let mut iterator = db.raw_iterator_cf(&log);
     iterator.seek_to_last();
-    let (key, sealed) = iterator.item()?;
-    checksum::open(&layout::entry_place(number(key)?), sealed).map(<[u8]>::to_vec)
+    let (key, stored) = iterator.item()?;
+    codec.decode(DiskValue::Entry, key, stored.to_vec()).ok()
+}
+
+fn read_row(db: &Db, codec: &Codec, key: &[u8]) -> Option<Vec<u8>> {
+    let tables = db.cf_handle(&family::tables(read_current(db).ok()?.generation))?;
+    let stored = db.get_cf(&tables, key).ok()??;
+    codec.decode(DiskValue::Row, key, stored).ok()
 }

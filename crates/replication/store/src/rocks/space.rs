@@ -23,6 +23,17 @@ pub(super) fn allocated_bytes(directory: &Path) -> Result<u64, StoreError> {
     Ok(blocks * BLOCK_BYTES)
 }
 
+/// True if the disk of a snapshot file has room for its rows as tables, and for their compaction. `bytes` is its uncompressed size.
+pub(super) fn has_room_to_load(snapshot: &Path, bytes: u64) -> Result<bool, StoreError> {
+    Ok(free_bytes(snapshot)? >= 2 * bytes)
+}
+
+/// The free space of the disk that holds `path`.
+pub(super) fn free_bytes(path: &Path) -> Result<u64, StoreError> {
+    let disk = rustix::fs::statvfs(path).map_err(StoreError::during("measure the free space"))?;
+    Ok(disk.f_bavail.saturating_mul(disk.f_frsize))
+}
+
 /// The size of the SST files of a column family.
 pub(super) fn family_bytes(db: &Db, family: &impl AsColumnFamilyRef) -> Result<u64, StoreError> {
     let bytes = db.property_int_value_cf(family, "rocksdb.live-sst-files-size");

@@ -19,6 +19,8 @@ pub use write::SnapshotWriter;
 
 /// First bytes of every snapshot. The last one is the version of the format.
 const MAGIC: &[u8; 8] = b"LOCKSNP\x01";
+/// First bytes of a file that contains an encrypted snapshot. It shares the versions of [`MAGIC`], and never goes to a peer.
+pub(crate) const ENCRYPTED_MAGIC: &[u8; 8] = b"LOCKSNP\x02";
 
 /// Kinds of frames. Append-only.
 mod kind {

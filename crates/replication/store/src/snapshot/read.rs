@@ -4,7 +4,7 @@ use std::io::{ErrorKind, Read};
 
 use aws_lc_rs::digest::{Context, SHA256};
 
-use super::{MAGIC, kind};
+use super::{ENCRYPTED_MAGIC, MAGIC, kind};
 use crate::limits::SNAPSHOT_FRAME_BYTES_MAX;
 use crate::{Row, SnapshotInfo, StoreError};
 
@@ -17,10 +17,10 @@ pub(crate) fn check<R: Read>(source: R, id: &str) -> Result<SnapshotInfo, StoreE
     Ok(SnapshotInfo { id: reader.id, meta: reader.meta, bytes })
 }
 
-/// Rejects the first bytes of a snapshot in a later format.
+/// Rejects the first bytes of a snapshot's file in a later format.
 pub(crate) fn check_format(magic: [u8; 8]) -> Result<(), StoreError> {
     let [name @ .., found] = magic;
-    let [expected @ .., known] = *MAGIC;
+    let [expected @ .., known] = *ENCRYPTED_MAGIC;
     if name == expected && found > known {
         let what = "the snapshot of the database";
         return Err(StoreError::UnknownFormat { what, found: found.into(), known: known.into() });
@@ -125,6 +125,7 @@ impl<R: Read> SnapshotReader<R> {
     fn take(&mut self, bytes: &mut [u8]) -> Result<(), StoreError> {
         self.source.read_exact(bytes).map_err(|error| match error.kind() {
             ErrorKind::UnexpectedEof => rejected("it ends early"),
+            ErrorKind::InvalidData => rejected("its file is damaged"),
             _ => StoreError::engine("read a snapshot", error),
         })?;
         self.hash.update(bytes);

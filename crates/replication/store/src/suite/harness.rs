@@ -5,11 +5,12 @@ use std::path::{Path, PathBuf};
 use std::sync::Arc;
 use std::sync::mpsc;
 
+use crypto::DiskKey;
 use tempfile::TempDir;
 
-use crate::rocks::{RocksEngine, RocksOptions};
+use crate::rocks::{DiskKeys, RocksEngine, RocksOptions};
 use crate::simulated::{SimulatedDisk, SimulatedEngine};
-use crate::{Change, Engine, LogEntry, Row, StoreError, TableView};
+use crate::{Change, Engine, LogEntry, RekeyOutcome, Row, StoreError, TableView};
 
 /// An engine under test.
 pub(crate) trait Harness {
@@ -22,6 +23,9 @@ pub(crate) trait Harness {
 
     /// Syncs appends, if the engine does not do it by itself.
     fn sync(&self) {}
+
+    /// Replaces the disk key, and forgets the previous one, if the engine has files.
+    fn rekey(&mut self) {}
 }
 
 /// A simulated disk.
@@ -56,6 +60,7 @@ impl Harness for SimulatedHarness {
 pub(crate) struct RocksHarness {
     pub(crate) directory: TempDir,
     pub(crate) engine: Arc<RocksEngine>,
+    pub(crate) keys: DiskKeys,
 }
 
 impl RocksHarness {
@@ -63,10 +68,29 @@ impl RocksHarness {
         RocksHarness::open(tempfile::tempdir().unwrap())
     }
 
+    pub(crate) fn encrypted() -> RocksHarness {
+        let keys = DiskKeys { current: Some(DiskKey::generate()), next: None };
+        RocksHarness::open_with_keys(tempfile::tempdir().unwrap(), keys)
+    }
+
     /// Opens the store in a directory.
     pub(crate) fn open(directory: TempDir) -> RocksHarness {
-        let engine = RocksEngine::open(directory.path(), &RocksOptions::default()).unwrap();
-        RocksHarness { engine: Arc::new(engine), directory }
+        RocksHarness::open_with_keys(directory, DiskKeys::default())
+    }
+
+    fn open_with_keys(directory: TempDir, keys: DiskKeys) -> RocksHarness {
+        let engine = RocksEngine::open_with_keys(directory.path(), &RocksOptions::default(), &keys).unwrap();
+        RocksHarness { engine: Arc::new(engine), directory, keys }
+    }
+
+    /// Opens what a crash at this moment would leave.
+    pub(crate) fn crashed_copy(&self) -> RocksHarness {
+        RocksHarness::open_with_keys(copy_directory(self.directory.path()), self.keys.clone())
+    }
+
+    /// The key of the rekey that is not done yet, or a new one.
+    pub(crate) fn next_key(&mut self) -> DiskKey {
+        self.keys.next.get_or_insert_with(DiskKey::generate).clone()
     }
 }
 
@@ -76,7 +100,13 @@ impl Harness for RocksHarness {
     }
 
     fn crash(&mut self, _kept: usize) {
-        *self = RocksHarness::open(copy_directory(self.directory.path()));
+        *self = self.crashed_copy();
+    }
+
+    fn rekey(&mut self) {
+        let key = self.next_key();
+        assert_eq!(self.engine.rekey(&key, 0, &|| false), Ok(RekeyOutcome::Done));
+        self.keys.current = self.keys.next.take();
     }
 }
 
@@ -98,7 +128,7 @@ pub(crate) fn copy_directory(from: &Path) -> TempDir {
 }
 
 /// Files with their lengths, without RocksDB's info log, which always grows.
-fn files_below(directory: &Path) -> Vec<(PathBuf, u64)> {
+pub(crate) fn files_below(directory: &Path) -> Vec<(PathBuf, u64)> {
     let mut files = Vec::new();
     for entry in fs::read_dir(directory).unwrap() {
         let path = entry.unwrap().path();

@@ -7,9 +7,11 @@ mod records;
 mod snapshots;
 mod tables;
 
-pub(crate) use harness::{Harness, RocksHarness, SimulatedHarness, append, copy_directory, put, receive_all, rows_of};
+pub(crate) use harness::{
+    Harness, RocksHarness, SimulatedHarness, append, append_all, copy_directory, files_below, put, receive_all, rows_of,
+};
 
-/// Creates one test per engine for each function.
+/// Creates one test per engine for each function. RocksDB runs with and without a disk key.
 macro_rules! on_both_engines {
     ($($behaviour:ident),* $(,)?) => {
         mod on_simulated {
@@ -17,6 +19,9 @@ macro_rules! on_both_engines {
         }
         mod on_rocks {
             $(#[test] fn $behaviour() { super::$behaviour(&mut $crate::suite::harness::RocksHarness::new()) })*
+        }
+        mod on_encrypted_rocks {
+            $(#[test] fn $behaviour() { super::$behaviour(&mut $crate::suite::harness::RocksHarness::encrypted()) })*
         }
     };
 }

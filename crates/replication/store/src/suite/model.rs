@@ -23,6 +23,7 @@ enum Step {
     Commit { changes: Vec<(u8, Option<u8>)>, meta: u8 },
     BuildSnapshot,
     InstallSnapshot,
+    Rekey,
     // `kept` is the percentage of unsynced writes that survive.
     Crash { kept: usize },
 }
@@ -38,6 +39,7 @@ fn step() -> impl Strategy<Value = Step> {
             .prop_map(|(changes, meta)| Step::Commit { changes, meta }),
         1 => Just(Step::BuildSnapshot),
         1 => Just(Step::InstallSnapshot),
+        1 => Just(Step::Rekey),
         2 => (0..=100_usize).prop_map(|kept| Step::Crash { kept }),
     ]
 }
@@ -138,6 +140,7 @@ fn run_step(harness: &mut dyn Harness, model: &mut Model, step: &Step) {
             model.sync();
         }
         Step::InstallSnapshot => run_install(&*engine, model),
+        Step::Rekey => harness.rekey(),
         Step::Crash { kept } => {
             drop(engine);
             harness.crash(*kept);

@@ -9,7 +9,7 @@ use super::{Store, is_damage, short_hash};
 use crate::archive::{read_or_empty, remove_if_exists};
 use crate::block::{Block, Head};
 use crate::sync::replace;
-use crate::{PublicKey, Ranges};
+use crate::{Period, PublicKey, Ranges};
 use std::collections::{BTreeMap, BTreeSet};
 use std::fs::{self, File};
 use std::io::{self, BufReader};
@@ -39,7 +39,8 @@ impl Excerpt {
         let header = &head.header;
         let extent = header.excerpt?;
         let bytes = head.length.saturating_add(header.bytes);
-        let whole = Part { layer, first: extent.first, last: header.number, bytes, times: header.times() };
+        let whole =
+            Part { layer, first: extent.first, last: header.number, bytes, times: header.times().map(Period::from) };
         Some(Self { whole, length: extent.length, hash: short_hash(&head.link().sha256) })
     }
 }

@@ -1,8 +1,8 @@
 //! A trail as a sequence of parts, which are the unit of deletion.
 
-use super::{Entry, Removed, Store};
-use crate::archive::remove_if_exists;
-use crate::excerpt::spanning;
+use super::{Entry, Store};
+use crate::archive::{Trails, remove_if_exists};
+use crate::{Period, TrailName};
 use std::collections::BTreeSet;
 use std::io;
 
@@ -15,7 +15,22 @@ pub(crate) struct Part {
     pub last: u64,
     pub bytes: u64,
     /// As [`Entry::times`].
-    pub times: Option<(i64, i64)>,
+    pub times: Option<Period>,
+}
+
+/// A part that may be deleted.
+pub(crate) struct Removable {
+    pub trail: TrailName,
+    pub part: Part,
+    /// The latest record time of the trail up to the part's end, in seconds since 1970.
+    pub latest: i64,
+}
+
+/// The removable parts of all trails, the oldest first.
+pub(crate) fn oldest_parts(trails: &Trails) -> Vec<Removable> {
+    let mut parts: Vec<Removable> = trails.values().flat_map(Store::removable).collect();
+    parts.sort_by_key(|removable| removable.latest);
+    parts
 }
 
 impl Part {
@@ -25,7 +40,7 @@ impl Part {
             first: run[0].number,
             last: run[run.len() - 1].number,
             bytes: run.iter().map(|entry| entry.bytes()).sum(),
-            times: run.iter().filter_map(|entry| entry.times).reduce(spanning),
+            times: run.iter().filter_map(|entry| entry.times).map(Period::from).reduce(Period::spanning),
         }
     }
 
@@ -44,15 +59,14 @@ impl Store {
         parts
     }
 
-    /// The parts that may be deleted, each with the latest record time up to its end. The last file of blocks is
-    /// excluded, because the next block chains to it.
-    pub(crate) fn removable(&self) -> Vec<(Part, Removed)> {
+    /// The last file of blocks is excluded, because the next block chains to it.
+    pub(crate) fn removable(&self) -> Vec<Removable> {
         let last_file = self.entries.last().map_or(0, |entry| entry.file);
         let mut latest = i64::MIN;
         let mut removable = Vec::new();
         for part in self.parts().into_iter().filter(|part| part.last < last_file) {
-            latest = part.times.map_or(latest, |(_, to)| to.max(latest));
-            removable.push((part, Removed { to: latest, bytes: part.bytes, is_early: false }));
+            latest = part.times.map_or(latest, |period| period.to.max(latest));
+            removable.push(Removable { trail: self.name.clone(), part, latest });
         }
         removable
     }
@@ -73,7 +87,7 @@ impl Store {
     pub(crate) fn time_before(&self, number: u64) -> Option<i64> {
         let of_block = self.entries_below(number).iter().rev().find_map(|entry| entry.times);
         let of_excerpt = self.excerpts.below(number).and_then(|below| self.excerpts.at(below)?.times);
-        of_block.into_iter().chain(of_excerpt).map(|(_, to)| to).max()
+        of_block.map(Period::from).into_iter().chain(of_excerpt).map(|period| period.to).max()
     }
 
     /// A time that no record of a block exceeds, judged by what follows it, in seconds since 1970.
@@ -81,7 +95,7 @@ impl Store {
         let of_block = self.entries_above(number).iter().find_map(|entry| entry.times);
         let of_excerpt = self.excerpts.first_from(number.saturating_add(1)).and_then(|part| part.times);
         // The period of an excerpt can begin before its visible part.
-        of_block.map(|(from, _)| from).into_iter().chain(of_excerpt.map(|(_, to)| to)).min()
+        of_block.map(|(from, _)| from).into_iter().chain(of_excerpt.map(|period| period.to)).min()
     }
 
     /// Deletes the files before the last gap below block `number`.

@@ -82,6 +82,10 @@ fn searches_and_deliveries_resume_within_an_excerpt() {
 
     let delivered = node.signed(ANN, [(node.own().clone(), 9)].into(), 0, usize::MAX).unwrap().records;
     assert_eq!(Vec::from_iter(delivered.into_iter().rev().map(|record| record.event_id)), ids_of_ann(9..BLOCKS));
+
+    let loss_of = |account| node.signed(account, [].into(), 0, usize::MAX).unwrap().loss;
+    assert_eq!(loss_of(ANN), None);
+    assert!(loss_of(BOB).is_some());
 }
 
 #[test]
@@ -99,6 +103,11 @@ fn a_keeper_fills_its_hole_with_an_excerpt_that_overlaps_its_blocks() {
     for _ in 0..2 {
         assert_eq!(search_ids(&keeper, &query(None), 3), ids_of_ann(0..BLOCKS));
         assert_eq!(cluster.verify(2), [""; 0]);
+
+        let mut printed = Vec::new();
+        write_records(keeper.directory(), ("", "9999"), &mut printed).unwrap();
+        let printed = String::from_utf8(printed).unwrap();
+        assert_eq!(printed.lines().filter(|record| record.contains(ANN)).count(), BLOCKS / 4);
         share(&cluster, &keeper, &mut Census::default());
     }
 }
@@ -159,4 +168,56 @@ fn an_export_has_the_excerpts_and_names_what_they_lack() {
     let printed = String::from_utf8(printed).unwrap();
     assert_eq!(printed.lines().count() as u64, exported);
     assert_eq!(printed.lines().filter(|record| record.contains(ANN)).count(), BLOCKS / 4);
+}
+
+#[test]
+fn ordinary_records_do_not_pay_for_random_bytes_in_their_blocks() {
+    let cluster = Cluster::new("c1");
+    let node = cluster.open(1);
+    for block in 0..12 {
+        for number in 0..20 {
+            node.append(line(20 * block + number, block, ANN).as_bytes()).unwrap();
+        }
+        let noise = hex::encode(crypto::random_bytes::<2_500>());
+        node.append(line(0, block, BOB).replace("Encrypt", &noise).as_bytes()).unwrap();
+        cluster.seal(&node);
+    }
+    assert_eq!(Vec::from_iter(share(&cluster, &node, &mut Census::default()).into_keys()), [BOB]);
+}
+
+#[test]
+fn searches_name_whole_files_that_were_deleted_early() {
+    let cluster = Cluster::new("c1");
+    let [writer, keeper, newcomer] = [1, 2, 3].map(|node| cluster.open(node));
+    flood(&cluster, &writer, 0..20);
+    exchange(&writer, &keeper);
+    let until = writer.retain(0, 0).unwrap().last().unwrap().to;
+    exchange(&writer, &keeper);
+    exchange(&writer, &newcomer);
+
+    for (node, since, losses) in [(&writer, until, 1), (&writer, until + 1, 0), (&keeper, 0, 0), (&newcomer, 0, 1)] {
+        let page = node.search(&Query { times: (since, i64::MAX), ..query(None) }, None, 9).unwrap();
+        assert_eq!(page.losses.len(), losses, "{} since {since}", node.own());
+    }
+}
+
+#[test]
+fn an_excerpt_under_a_replaced_key_hides_no_block_silently() {
+    let cluster = Cluster::new("c1");
+    let thief = Cluster::new("c1");
+    let node = cluster.open(1);
+    node.set_capacity(0);
+    flood(&cluster, &node, 10..13);
+
+    let empty = excerpt::Content { first: 2, last: 2, ..excerpt::Content::default() };
+    let forged = empty.encode("c1", node.own(), &|header| thief.sign(header)).unwrap();
+    node.trails_mut().get_mut(node.own()).unwrap().insert_excerpt(&forged, store::Origin::Own).unwrap();
+
+    for (until, faults) in [("2026-11-21T18:00:00Z", 1), ("2026-11-21T19:00:00Z", 0)] {
+        let replaced = PublicKey { der: thief.key.public_key.clone(), valid_until: Some(until.to_owned()) };
+        let keys = vec![PublicKey::new(cluster.key.public_key.clone()), replaced];
+        let (trails, findings) = verify(node.directory(), keys, &Links::new()).unwrap();
+        assert_eq!(findings.len(), faults, "{findings:?}");
+        assert_eq!(trails[node.own()].unanchored, Ranges::span(2, 2));
+    }
 }

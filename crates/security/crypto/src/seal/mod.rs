@@ -6,12 +6,14 @@ mod key_file;
 mod local_key;
 mod root;
 mod shares;
+mod shares_mac;
 
 pub use dev::DevSeal;
 pub use generated_key::GeneratedKeySeal;
 pub use key_file::KeyFileSeal;
 pub use root::{RootKey, RootSeal, Stanza, stanzas};
 pub use shares::{Share, SharesKey, SharesSeal};
+pub use shares_mac::SharesMacKey;
 
 use crate::{CryptoError, Secret};
 

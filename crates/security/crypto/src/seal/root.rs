@@ -20,6 +20,10 @@ use zeroize::Zeroizing;
 const FORMAT: u8 = 2;
 /// Context of a wrapped root key.
 const ROOT_KEY_AAD: &[u8] = b"lockstep root key";
+/// Context of the list of previous root keys.
+const PREVIOUS_KEYS_AAD: &[u8] = b"lockstep previous root keys";
+/// Maximum length of that list. A secret under an older key needs one of its seals.
+const PREVIOUS_KEYS_MAX: usize = 256;
 /// Maximum length of a header. The keyring's file has two bytes for the length of the whole secret.
 const HEADER_BYTES_MAX: usize = 32 * 1024;
 
@@ -34,7 +38,7 @@ pub struct Stanza {
     pub kind: String,
     /// What the seal needs to decrypt the stanza. Not secret.
     pub detail: Vec<u8>,
-    wrapped: Vec<u8>,
+    pub(super) wrapped: Vec<u8>,
 }
 
 impl RootKey {
@@ -122,6 +126,30 @@ impl RootSeal {
         self.keys.write().unwrap_or_else(PoisonError::into_inner).push(key);
     }
 
+    /// Wraps this seal's root keys by the seal that replaces it, newest first.
+    pub fn wrap_keys_by(&self, successor: &Self) -> Vec<u8> {
+        let mut list = Zeroizing::new(Vec::with_capacity(PREVIOUS_KEYS_MAX * 32));
+        for key in self.keys.read().unwrap_or_else(PoisonError::into_inner).iter().take(PREVIOUS_KEYS_MAX) {
+            list.extend_from_slice(key.root.as_bytes());
+        }
+        successor.wrap_with(&Nonce::random(), &list, PREVIOUS_KEYS_AAD)
+    }
+
+    /// Also decrypts secrets under the root keys of [`RootSeal::wrap_keys_by`].
+    ///
+    /// # Errors
+    /// [`CryptoError::Damaged`]
+    pub fn add_wrapped_keys(&self, wrapped: &[u8]) -> Result<(), CryptoError> {
+        let list = self.unwrap(wrapped, PREVIOUS_KEYS_AAD)?;
+        for bytes in list.expose_secret().as_chunks::<32>().0 {
+            let root = RootKey(LockedKey::new(bytes));
+            if !self.has(&root) {
+                self.add_previous(root);
+            }
+        }
+        Ok(())
+    }
+
     /// Wipes all root keys but the current one.
     pub fn forget_previous(&self) {
         self.keys.write().unwrap_or_else(PoisonError::into_inner).truncate(1);
@@ -130,6 +158,12 @@ impl RootSeal {
     /// The stanzas of the current root key.
     pub fn stanzas(&self) -> Vec<Stanza> {
         parse(&self.current().header).expect("this seal has built its header")
+    }
+
+    /// The current root key with its stanzas, also during a replacement.
+    pub fn root_and_stanzas(&self) -> (RootKey, Vec<Stanza>) {
+        let KeyWithHeader { root, header } = self.current();
+        (root, parse(&header).expect("this seal has built its header"))
     }
 
     /// The current root key.
@@ -285,6 +319,19 @@ mod tests {
         assert_eq!(seal.stanzas().len(), 1);
         seal.forget_previous();
         assert!(seal.unwrap(&previous, b"").is_err());
+    }
+
+    #[test]
+    fn a_successor_decrypts_the_secrets_of_all_previous_root_keys() {
+        let seals = [(); 3].map(|()| RootSeal::new(RootKey::generate(), &[], Vec::new()).unwrap());
+        let [first, second, third] = &seals;
+        second.add_wrapped_keys(&first.wrap_keys_by(second)).unwrap();
+        let list = second.wrap_keys_by(third);
+        assert_eq!(second.add_wrapped_keys(&list), Err(CryptoError::Damaged));
+
+        third.add_wrapped_keys(&list).unwrap();
+        assert!(third.unwrap(&first.wrap(b"old", b"").unwrap(), b"").is_ok());
+        assert!(second.unwrap(&third.wrap(b"new", b"").unwrap(), b"").is_err());
     }
 
     #[test]

@@ -13,8 +13,8 @@ use crate::bound::Bound;
 use crate::envelope::{self, Nonce, Sealing};
 use crate::keyring_transfer::{PUBLIC_KEY_BYTES, shared_key};
 use crate::purpose::Purpose;
-use crate::random::SystemRng;
-use crate::{CryptoError, Seal, Secret, sha256};
+use crate::random::{SystemRng, ephemeral_x25519_key};
+use crate::{CryptoError, Seal, Secret, SharesMacKey, sha256};
 use aws_lc_rs::agreement::{PrivateKey, X25519};
 use std::fmt;
 use std::str::FromStr;
@@ -79,8 +79,9 @@ impl SharesKey {
         if public_key(private)? != self.public {
             return Err(forged);
         }
+        let mac_key = SharesMacKey::derive(*self, private);
         let private = PrivateKey::from_private_key(&X25519, private).map_err(|_| forged)?;
-        Ok(SharesSeal { key: *self, private: Some(private) })
+        Ok(SharesSeal { key: *self, private: Some(private), mac_key: Some(mac_key) })
     }
 
     /// Checks that a share is of this set.
@@ -96,7 +97,7 @@ impl SharesKey {
 
     /// A seal that can wrap, but cannot unwrap.
     pub fn seal(&self) -> SharesSeal {
-        SharesSeal { key: *self, private: None }
+        SharesSeal { key: *self, private: None, mac_key: None }
     }
 
     fn fingerprint(&self) -> [u8; FINGERPRINT_BYTES] {
@@ -165,6 +166,7 @@ pub struct SharesSeal {
     key: SharesKey,
     /// Absent until enough shares were combined.
     private: Option<PrivateKey>,
+    mac_key: Option<SharesMacKey>,
 }
 
 impl Seal for SharesSeal {
@@ -173,7 +175,7 @@ impl Seal for SharesSeal {
     }
 
     fn wrap(&self, plaintext: &[u8], bound: &[u8]) -> Result<Vec<u8>, CryptoError> {
-        let ephemeral = PrivateKey::generate(&X25519).map_err(|_| CryptoError::Malformed)?;
+        let ephemeral = ephemeral_x25519_key()?;
         self.wrap_with(&ephemeral, &Nonce::random(), plaintext, bound)
     }
 
@@ -193,6 +195,11 @@ impl Seal for SharesSeal {
 }
 
 impl SharesSeal {
+    /// The key that authenticates files; `None` until enough shares were combined.
+    pub fn mac_key(&self) -> Option<&SharesMacKey> {
+        self.mac_key.as_ref()
+    }
+
     fn wrap_with(
         &self,
         ephemeral: &PrivateKey,

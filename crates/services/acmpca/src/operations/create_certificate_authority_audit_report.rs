@@ -5,7 +5,7 @@
 
 use crate::authority_arn::AuthorityArn;
 use crate::authority_event::AuthorityEvent;
-use crate::limits::REPORT_PAUSE_MILLIS;
+use crate::limits::{REPORT_BYTES_MAX, REPORT_PAUSE_MILLIS, SMALL_REPORT_BYTES_MAX};
 use crate::tables::state::CreateAuditReportCommand;
 use crate::tables::{self, AuditReportRecord, AuthorityRecord, FORMAT};
 use crate::{AcmPca, PcaError, audit_report};
@@ -27,10 +27,10 @@ pub(crate) async fn run(
     let format = request.audit_report_response_format();
     let bucket = request.s3_bucket_name().to_owned();
 
-    // One report at a time, because each can need a gigabyte. A second call for the same authority waits here, and
-    // then fails in `check_pause`.
-    let _only = pca.reporting.acquire(call.caller.account.clone()).await;
-    let (permit, report) = {
+    // A second call for the same authority waits here, and then fails in `check_pause`.
+    let _own_turn = pca.reports.acquire(call.caller.account.clone()).await;
+    let mut large_turn = None;
+    let (permit, report) = loop {
         let view = pca.host.read().await?;
         let (authority, permit) = pca.find(&*view, &call, ACTION, &name, Conditions::NONE)?;
         authority.record.check_not_deleted()?;
@@ -43,10 +43,18 @@ pub(crate) async fn run(
             return Err(PcaError::NotFound(format!("S3 bucket {bucket}.")));
         }
 
-        let report = audit_report::write(&*view, &authority, format);
-        let too_large =
-            "The audit report would be too large. The option limits.expired_certificate_days deletes old certificates.";
-        (permit, report.ok_or_else(|| PcaError::Failed(too_large.to_owned()))?)
+        let bytes_max = if large_turn.is_some() { REPORT_BYTES_MAX } else { SMALL_REPORT_BYTES_MAX };
+        if let Some(report) = audit_report::write(&*view, &authority, format, bytes_max) {
+            break (permit, report);
+        }
+        if large_turn.is_some() {
+            let too_large = "The audit report would be too large. The option limits.expired_certificate_days deletes old certificates.";
+            return Err(PcaError::Failed(too_large.to_owned()));
+        }
+
+        // One large report at a time, because each can need a gigabyte. The wait can be long, so everything is checked again.
+        drop(view);
+        large_turn = Some(pca.large_report.acquire(call.caller.account.clone()).await);
     };
 
     let report_id = operation::random_uuid().to_string();

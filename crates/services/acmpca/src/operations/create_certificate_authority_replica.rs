@@ -13,7 +13,9 @@ use proto::acmpca::v1::{
     CertificateAuthorityStatus as Status, CreateCertificateAuthorityReplicaRequest,
     CreateCertificateAuthorityReplicaResponse, GetCertificateAuthorityCertificateRequest, Replica,
 };
-use state_machine::{Applied, Command, Partition, Refusal, Region, Timestamp, View, Writes, due, feature_level, kind};
+use state_machine::{
+    Applied, Command, Partition, ProposeError, Refusal, Region, Timestamp, View, Writes, due, feature_level, kind,
+};
 use std::sync::Arc;
 
 pub(crate) async fn run(
@@ -96,6 +98,9 @@ pub(super) async fn create(
         let examined = pca.examine(&region, name).await?.outcome;
         if examined.exists {
             return Err(PcaError::ReplicaExists { region: requested.region });
+        }
+        if examined.is_storage_full {
+            return Err(ProposeError::StorageQuota.into());
         }
         if examined.is_full {
             return Err(PcaError::too_many_authorities());

@@ -240,3 +240,22 @@ fn a_trail_has_a_backlog_until_its_last_delivery() {
     assert_eq!(test.deliver(), []);
     assert!(backlogs().is_empty());
 }
+
+#[test]
+fn a_delivery_reports_records_that_were_deleted_before_it() {
+    let test = started(json!({}));
+    for id in ["1", "2"] {
+        test.record(id, &at(1, 0), ACCOUNT);
+        test.seal_and_evict();
+    }
+
+    test.pass_millis(DELIVERY_MILLIS);
+    let cause = test.deliver().remove(0).cause;
+    assert!(cause.contains("deleted early"), "{cause}");
+    assert_eq!(delivered(&test.buckets), "2");
+    let status = test.run_json("GetTrailStatus", json!({"Name": "t-1"})).expect("there");
+    assert_eq!(status["LatestDeliveryError"], cause);
+
+    test.pass_millis(DELIVERY_MILLIS);
+    assert_eq!(test.deliver(), []);
+}

@@ -141,12 +141,19 @@ impl TestCloudTrail {
         self.records.0.seal(&Links::new(), &|_| Ok(vec![1])).unwrap();
     }
 
+    /// Signs the records so far, and deletes all earlier blocks for lack of space.
+    pub(super) fn seal_and_evict(&self) {
+        self.records.0.set_capacity(0);
+        self.seal();
+        self.records.0.retain(0, 0).unwrap();
+    }
+
     /// Runs the leader's delivery job once. Returns the deliveries that failed.
     pub(super) fn deliver(&self) -> Vec<Undelivered> {
         let region = self.call(ACCOUNT).region;
         let service = self.service();
-        let accounts = service.accounts_to_deliver(self.now());
-        accounts.iter().flat_map(|account| block_on(service.deliver(&region, account, self.now()))).collect()
+        let due = service.due_trails(self.now());
+        due.iter().flat_map(|trails| block_on(service.deliver(&region, trails, self.now()))).collect()
     }
 
     /// Calls an operation as the account's root user.

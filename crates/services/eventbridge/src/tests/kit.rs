@@ -76,7 +76,7 @@ impl Trails for Records {
         let is_new = after.values().all(|known| *known < block);
         let records = records.iter().filter(|record| is_new && record.event_time >= since).cloned().collect();
         let name = "1-00000000".parse().map_err(|_| io::ErrorKind::InvalidData)?;
-        Ok(Signed { records, blocks: BTreeMap::from([(name, block)]), is_all: true })
+        Ok(Signed { records, blocks: BTreeMap::from([(name, block)]), is_all: true, loss: None })
     }
 }
 

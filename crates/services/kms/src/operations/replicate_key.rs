@@ -16,7 +16,7 @@ use crate::{Kms, KmsError, conditions, key_due, key_state, tags};
 use operation::{Call, Conditions, Permit, Resource, Tag, one, tag};
 use proto::Enumeration as _;
 use proto::kms::v1::{KeyMetadata, KeyState, MultiRegionKeyType, ReplicateKeyRequest, ReplicateKeyResponse};
-use state_machine::{Applied, Command, Refusal, Timestamp, View, Writes, kind};
+use state_machine::{Applied, Command, ProposeError, Refusal, Timestamp, View, Writes, kind};
 use std::sync::Arc;
 use std::sync::atomic::{AtomicBool, Ordering};
 
@@ -122,6 +122,9 @@ impl ValidRequest {
         let settings = self.settings(kms, &replica_call, &*kms.host.read().await?, &key)?;
         if examined.key.is_some() {
             return Err(KmsError::ReplicaExists { arn: arn_in(&self.region, &key.account, &key.record.key_id) });
+        }
+        if examined.is_storage_full {
+            return Err(ProposeError::StorageQuota.into());
         }
         if examined.is_full {
             return Err(KmsError::KeyQuota);

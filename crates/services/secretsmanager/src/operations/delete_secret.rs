@@ -211,6 +211,14 @@ impl Command for RemoveSecretCommand {
     }
 }
 
+/// The number of secrets whose recovery window is over at `now`, and whose deletion is still in the due queue.
+pub fn overdue_deletions(view: &dyn View, now: Timestamp) -> usize {
+    const PAGE: usize = 256;
+    let first_page = due::until(view, now, PAGE);
+    let pages = std::iter::successors(Some(first_page), |page| Some(due::behind(view, page.last()?, now, PAGE)));
+    pages.flatten().filter(|due| due.kind == RemoveSecretCommand::KIND).count()
+}
+
 /// Cancels the scheduled deletion of a secret, if there is one.
 pub(crate) fn cancel_removal(writes: &mut Writes, account: &AccountId, record: &SecretRecord) {
     if record.deletion_due_at != 0 {

@@ -1,8 +1,11 @@
-//! Collects the key shares that operators submit to a sealed node, until there are enough to unseal it.
+//! Collects the key shares that operators submit to a node, until there are enough to unseal it or to open a file.
 
 use crate::NodeError;
-use crypto::{RootSeal, Share, SharesKey, SharesSeal};
+use crate::base::limits;
+use crypto::{RootSeal, Share, SharesKey, SharesMacKey, SharesSeal};
 use std::sync::{Arc, Mutex, MutexGuard, PoisonError};
+use std::time::Duration;
+use tokio::time::Instant;
 
 /// The shares of one node. In memory only.
 #[derive(Default)]
@@ -10,13 +13,20 @@ pub(crate) struct GivenShares(Mutex<Given>);
 
 #[derive(Default)]
 struct Given {
-    /// The set that the shares are of.
-    key: Option<SharesKey>,
+    sets: Vec<GivenSet>,
+    /// The sets that commands have lacked, the last one first.
+    asked: Vec<SharesKey>,
+    /// The seal of the previous start in this process. It needs no shares, nor anything else.
+    open: Option<Arc<RootSeal>>,
+}
+
+/// The shares of one set.
+struct GivenSet {
+    key: SharesKey,
     shares: Vec<Share>,
     /// The seal's key, once enough shares are known.
     seal: Option<Arc<SharesSeal>>,
-    /// The seal of the previous start in this process. It needs no shares, nor anything else.
-    open: Option<Arc<RootSeal>>,
+    last_given_at: Instant,
 }
 
 /// How many shares a node has, and how many it needs to unseal.
@@ -33,48 +43,50 @@ impl Progress {
 }
 
 impl GivenShares {
-    /// Takes one more share. It must be of one of the sets `keys`. The same share counts once.
+    /// Takes one more share. It must be of one of the sets `keys`, or of one that was asked for. The same share counts once.
     ///
     /// # Errors
     /// When the share cannot be used. If enough shares do not fit together, all are dropped, since the wrong one cannot
     /// be found.
     pub(crate) fn give(&self, keys: &[SharesKey], text: &str) -> Result<Progress, NodeError> {
         let share = Share::parse(text).map_err(|cause| NodeError::Refused(cause.to_string()))?;
-        if keys.is_empty() {
+        let mut given = self.given();
+        if keys.is_empty() && given.asked.is_empty() {
             return Err(NodeError::Refused("this node has no seal with shares".to_owned()));
         }
-        let Some(key) = keys.iter().find(|key| key.check(&share).is_ok()) else {
+        let Some(&key) = keys.iter().chain(&given.asked).find(|key| key.check(&share).is_ok()) else {
             return Err(NodeError::Refused("no seal of this node has this share".to_owned()));
         };
 
-        // Shares of different sets do not combine, so a share of another set starts over.
-        let mut given = self.given();
-        if given.key != Some(*key) {
-            *given = Given { key: Some(*key), ..Given::default() };
+        if given.set(&key).is_none() {
+            given.sets.push(GivenSet { key, shares: Vec::new(), seal: None, last_given_at: Instant::now() });
         }
-        if given.seal.is_none() && given.shares.iter().all(|known| known.number() != share.number()) {
-            given.shares.push(share);
-        }
-
-        let progress = given.progress();
-        if progress.is_complete() && given.seal.is_none() {
-            let combined = key.combine(&std::mem::take(&mut given.shares));
-            let seal = combined
-                .map_err(|cause| NodeError::Refused(format!("{cause}. All were forgotten: give them again")))?;
-            given.seal = Some(Arc::new(seal));
-        }
-        Ok(progress)
+        given.sets.iter_mut().find(|set| set.key == key).expect("the set was added").take(share)
     }
 
-    /// The seal's key; `None` while there are too few shares.
-    pub(crate) fn seal(&self) -> Option<Arc<SharesSeal>> {
-        self.given().seal.clone()
+    /// Accepts the shares of this set from now on, also if no seal of the node has it.
+    pub(crate) fn ask_for(&self, key: SharesKey) -> Progress {
+        let progress = self.progress(&key);
+        let mut given = self.given();
+        given.asked.retain(|asked| *asked != key);
+        given.asked.insert(0, key);
+        given.asked.truncate(limits::ASKED_SETS_MAX);
+        progress
+    }
+
+    /// The seal of a set; `None` while there are too few shares.
+    pub(crate) fn seal(&self, key: &SharesKey) -> Option<Arc<SharesSeal>> {
+        self.given().set(key)?.seal.clone()
+    }
+
+    /// The MAC key of a set; `None` while there are too few shares.
+    pub(crate) fn mac_key(&self, key: &SharesKey) -> Option<SharesMacKey> {
+        self.seal(key)?.mac_key().cloned()
     }
 
     /// How many shares of a set the node has.
     pub(crate) fn progress(&self, key: &SharesKey) -> Progress {
-        let given = self.given();
-        if given.key == Some(*key) { given.progress() } else { Progress { given: 0, needed: key.needed.into() } }
+        self.given().set(key).map_or(Progress { given: 0, needed: key.needed.into() }, GivenSet::progress)
     }
 
     /// Keeps the node's seal open for its next start.
@@ -92,14 +104,44 @@ impl GivenShares {
         *self.given() = Given::default();
     }
 
+    /// Wipes the sets whose last share was given this long ago.
+    pub(crate) fn forget_older_than(&self, age: Duration) {
+        self.given().sets.retain(|set| set.last_given_at.elapsed() < age);
+    }
+
     fn given(&self) -> MutexGuard<'_, Given> {
         self.0.lock().unwrap_or_else(PoisonError::into_inner)
     }
 }
 
 impl Given {
+    fn set(&self, key: &SharesKey) -> Option<&GivenSet> {
+        self.sets.iter().find(|set| set.key == *key)
+    }
+}
+
+impl GivenSet {
+    fn take(&mut self, share: Share) -> Result<Progress, NodeError> {
+        // A share is not verified once the set is complete, so it must not prolong the life of the key.
+        if self.seal.is_some() {
+            return Ok(self.progress());
+        }
+        self.last_given_at = Instant::now();
+        if self.shares.iter().all(|known| known.number() != share.number()) {
+            self.shares.push(share);
+        }
+
+        if self.progress().is_complete() {
+            let combined = self.key.combine(&std::mem::take(&mut self.shares));
+            let seal = combined
+                .map_err(|cause| NodeError::Refused(format!("{cause}. All were forgotten: give them again")))?;
+            self.seal = Some(Arc::new(seal));
+        }
+        Ok(self.progress())
+    }
+
     fn progress(&self) -> Progress {
-        let needed = self.key.map_or(0, |key| key.needed.into());
+        let needed = self.key.needed.into();
         Progress { given: if self.seal.is_some() { needed } else { self.shares.len() }, needed }
     }
 }
@@ -122,13 +164,27 @@ mod tests {
         assert_eq!(given.progress(&key), progress(0, 2));
         for _ in 0..2 {
             assert_eq!(given.give(&[key], &texts[0]).expect("taken"), progress(1, 2));
-            assert!(given.seal().is_none());
+            assert!(given.seal(&key).is_none());
         }
         assert_eq!(given.give(&[key], &texts[2]).expect("taken"), progress(2, 2));
-        assert!(given.seal().is_some());
+        assert!(given.seal(&key).is_some());
         assert_eq!(given.give(&[key], &texts[1]).expect("one too many"), progress(2, 2));
         given.forget();
-        assert!(given.seal().is_none());
+        assert!(given.seal(&key).is_none());
+    }
+
+    #[test]
+    fn shares_that_were_asked_for_are_taken_and_expire() {
+        let (key, shares) = SharesKey::split(2, 2).expect("shares");
+        let given = GivenShares::default();
+        given.ask_for(key);
+        for text in texts(&shares) {
+            given.give(&[], &text).expect("taken");
+        }
+        given.forget_older_than(limits::GIVEN_SHARES_LIFETIME);
+        assert!(given.seal(&key).is_some());
+        given.forget_older_than(Duration::ZERO);
+        assert!(given.seal(&key).is_none());
     }
 
     #[test]

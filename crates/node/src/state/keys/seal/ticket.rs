@@ -40,7 +40,11 @@ pub(super) enum RedeemError {
 pub(super) async fn redeem(config: &Config, identity: &Identity) -> Result<RootKey, RedeemError> {
     let data_dir = &config.data_dir;
     let source = own_address(config).await;
-    let ticket = std::fs::read(DataDirectory::ticket_in(data_dir)).map_err(|_| RedeemError::NoTicket)?;
+    let ticket = std::fs::read(DataDirectory::ticket_in(data_dir)).unwrap_or_default();
+    if ticket.is_empty() {
+        return Err(RedeemError::NoTicket);
+    }
+
     let peers = KnownPeers::read(&DataDirectory::known_peers_in(data_dir));
     let addresses = peers.named(identity.cluster);
     let member_keys = MemberKeys::without_tables(identity.cluster, &identity.ca_certificate, peers);
@@ -95,9 +99,23 @@ pub(crate) fn renew(
     DataDirectory::replace(&path, &ticket.map_err(NodeError::crypto("making the node's ticket"))?)
 }
 
+/// Empties the ticket, if there is one. A missing file would be reported as deleted by another program.
+///
+/// # Errors
+/// [`NodeError::File`]
+pub(crate) fn withdraw(data_dir: &Path) -> Result<(), NodeError> {
+    let path = DataDirectory::ticket_in(data_dir);
+    if path.exists() { DataDirectory::replace(&path, &[]) } else { Ok(()) }
+}
+
 /// Whether the node has a ticket, and since when.
 pub(super) fn describe(data_dir: &Path) -> (bool, String) {
-    let written_at = std::fs::metadata(DataDirectory::ticket_in(data_dir)).and_then(|metadata| metadata.modified());
+    let metadata = std::fs::metadata(DataDirectory::ticket_in(data_dir));
+    if metadata.as_ref().is_ok_and(|metadata| metadata.len() == 0) {
+        return (false, "the node has a new root key, and no ticket until it has the new keyring".to_owned());
+    }
+
+    let written_at = metadata.and_then(|metadata| metadata.modified());
     match written_at.map(jiff::Timestamp::try_from) {
         Ok(Ok(written_at)) => (true, format!("with the ticket of {}", written_at.strftime("%F %H:%M UTC"))),
         _ => (false, "the node has no ticket".to_owned()),

@@ -1,6 +1,7 @@
 //! Keeps the accounts from filling the disk, and gives the space of deleted data back.
 
 mod budget;
+mod grace;
 mod reclaim;
 mod watch;
 

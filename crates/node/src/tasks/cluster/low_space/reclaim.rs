@@ -1,8 +1,9 @@
 //! Gives back the space of the log, and of rows that were overwritten or deleted. Each node does so by itself.
 
 use super::budget;
-use super::watch::Measurement;
+use super::watch::{Measurement, estimate_stored};
 use crate::base::limits::{RECLAIM_BYTES_MIN, RECLAIM_PAUSE, RECLAIM_PAUSE_FACTOR};
+use crate::state::disk::row_bytes;
 use crate::state::disk::space::Space;
 use crate::state::member::Member;
 use raft::DiskSpace;
@@ -11,11 +12,6 @@ use store::StoreError;
 use tokio::sync::watch;
 use tokio::task::{JoinError, spawn_blocking};
 use tokio::time::{Instant, sleep};
-
-/// The rows of one scan.
-const SCAN_ROWS: usize = 128;
-/// What a snapshot or an SST file adds to a row, in bytes.
-const ROW_OVERHEAD_BYTES: usize = 16;
 
 #[derive(Debug, thiserror::Error)]
 enum ReclaimError {
@@ -40,7 +36,7 @@ pub(super) async fn run(member: &Arc<Member>, space: &Space, mut measurements: w
 
     while measurements.changed().await.is_ok() {
         let Measurement { room, files, stored } = *measurements.borrow_and_update();
-        let peak = stored.max(stored_peak.unwrap_or_else(|| files.tables.max(snapshot_bytes(member))));
+        let peak = stored.max(stored_peak.unwrap_or_else(|| estimate_stored(member, files)));
         stored_peak = Some(peak);
 
         let has_waste = files.log >= budget::log_max(room, stored) || peak - stored >= budget::deleted_max(room);
@@ -73,38 +69,21 @@ pub(super) async fn run(member: &Arc<Member>, space: &Space, mut measurements: w
     }
 }
 
-/// 0 if it is unknown. Raft reports errors of the disk.
-fn snapshot_bytes(member: &Member) -> u64 {
-    member.engine.current_snapshot().ok().flatten().map_or(0, |snapshot| snapshot.bytes)
-}
-
 async fn reclaim(member: &Arc<Member>, space: &Space) -> Result<(), ReclaimError> {
     check_room(member, space).await?;
     let is_purged = member.stop.run_until_cancelled(member.node.purge_log()).await.ok_or(ReclaimError::Stopping)?;
 
     check_room(member, space).await?;
     let engine = member.engine.clone();
-    spawn_blocking(move || engine.compact()).await??;
+    spawn_blocking(move || engine.compact()).await?.inspect_err(|error| member.fatal.if_damaged(error))?;
     if is_purged { Ok(()) } else { Err(ReclaimError::NotPurged) }
 }
 
-/// Checks that a copy of all rows fits on the disk. It reads them, because the counts omit the cluster's own rows, and can be unknown.
+/// Checks that a copy of all rows fits on the disk.
 async fn check_room(member: &Arc<Member>, space: &Space) -> Result<(), ReclaimError> {
     let room = space.room(0).ok_or(ReclaimError::NoRoom)?.temporary;
-    let member = member.clone();
-    spawn_blocking(move || check_rows_fit(&member, room)).await?
-}
-
-fn check_rows_fit(member: &Member, mut room: u64) -> Result<(), ReclaimError> {
-    let mut from = Vec::new();
-    while !member.stop.is_cancelled() {
-        let mut rows = member.engine.view().scan(&[], &from, SCAN_ROWS)?;
-        let bytes: usize = rows.iter().map(|(key, value)| key.len() + value.len() + ROW_OVERHEAD_BYTES).sum();
-        room = room.checked_sub(bytes as u64).ok_or(ReclaimError::NoRoom)?;
-
-        let Some((last, _)) = rows.pop() else { return Ok(()) };
-        from = last;
-        from.push(0);
-    }
-    Err(ReclaimError::Stopping)
+    let owned = member.clone();
+    let measured = spawn_blocking(move || row_bytes::measure(&*owned.engine, &owned.stop)).await?;
+    let bytes = measured.inspect_err(|error| member.fatal.if_damaged(error))?.ok_or(ReclaimError::Stopping)?;
+    if bytes <= room { Ok(()) } else { Err(ReclaimError::NoRoom) }
 }

@@ -1,5 +1,6 @@
 //! Compares the accounts' bytes with the disks. Raises the alert, and sets the limits that a leader enforces.
 
+use super::grace::Grace;
 use super::{budget, reclaim};
 use crate::base::problems::Problem;
 use crate::base::{limits, pace};
@@ -13,14 +14,15 @@ use std::sync::Arc;
 use std::sync::atomic::Ordering;
 use store::DiskUsage;
 use tokio::sync::watch;
+use tokio::time::Instant;
 
 /// The database on its disk, in bytes.
 #[derive(Debug, Clone, Copy, Default)]
 pub(super) struct Measurement {
-    /// The size to which it can grow.
+    /// The size to which it can grow, plus what compression saves.
     pub(super) room: u64,
     pub(super) files: DiskUsage,
-    /// The bytes of all accounts, or those of the tables' files until they are counted.
+    /// The bytes of all accounts, or an estimate until they are counted.
     pub(super) stored: u64,
 }
 
@@ -36,6 +38,9 @@ struct Watch {
     read_at: Option<u64>,
     /// Read only while space is low.
     accounts: Option<Accounts>,
+    /// The least size of the log since the node started.
+    shortest_log: Option<u64>,
+    grace: Grace,
     shortage: Shortage,
 }
 
@@ -74,45 +79,67 @@ fn measure(member: &Member, space: &Space) -> Option<(DiskUsage, Room)> {
     Some((files, space.room(files.total)?))
 }
 
+/// The size of the rows, judged by the files. Unlike the tables, the snapshot reports its uncompressed size.
+pub(super) fn estimate_stored(member: &Member, files: DiskUsage) -> u64 {
+    // Raft reports errors of the disk.
+    let snapshot = member.engine.current_snapshot().ok().flatten();
+    files.tables.max(snapshot.map_or(0, |snapshot| snapshot.bytes))
+}
+
 impl Watch {
     fn update(&mut self, member: &Member, files: DiskUsage, measured: Room) -> Measurement {
-        self.recent_rooms.truncate(limits::ROOM_MEASUREMENTS - 1);
-        self.recent_rooms.push_front(measured.database);
-        let room = self.recent_rooms.iter().copied().fold(0, u64::max);
-
         let applied = member.node.status().applied;
         if self.read_at != applied {
             self.stored = read_total(&*member.node.local());
             self.read_at = applied;
         }
-        let stored = self.stored.unwrap_or(files.tables);
+        let stored = self.stored.unwrap_or_else(|| estimate_stored(member, files));
+        let saved = budget::saved_by_compression(stored, files.tables, measured.memtables);
+
+        self.recent_rooms.truncate(limits::ROOM_MEASUREMENTS - 1);
+        self.recent_rooms.push_front(measured.database);
+        let room = self.recent_rooms.iter().copied().fold(0, u64::max) + saved;
+        let log_max = budget::log_max(room, stored);
 
         // Unlike the files of other programs, the audit trails limit the cluster even if only this disk is too small for them.
         let room_max = measured.database_max.saturating_sub(member.audit.measured_bytes.load(Ordering::Relaxed));
         let own = DiskBudget {
             capacity: budget::capacity(room),
-            capacity_max: budget::capacity(room_max),
-            is_log_long: files.log >= 2 * budget::log_max(room, stored),
+            capacity_max: budget::capacity(room_max + saved),
+            is_log_long: budget::is_log_long(self.log_growth(files.log), log_max),
         };
         let cluster = member.node.report_disk_budget(own);
         let capacity = own.capacity.min(cluster.capacity);
         metrics::gauge!("lockstep_disk_capacity_bytes").set(capacity as f64);
         self.accounts = if budget::is_low(capacity, stored) { read_accounts(&*member.node.local()) } else { None };
-        member.problems.set(Problem::LowSpace, self.describe(stored, DiskBudget { capacity, ..cluster }));
+        self.grace = self.grace.next(self.stored, capacity, Instant::now());
 
-        let sizes: Option<Vec<u64>> = self.accounts.as_ref().map(|accounts| accounts.values().copied().collect());
-        let share = sizes.map(|sizes| budget::share(cluster.capacity, &sizes));
-        self.shortage = Shortage { share, is_log_long: cluster.is_log_long };
+        let is_purge_late = cluster.is_log_long || budget::is_purge_late(files.log, log_max);
+        member.problems.set(Problem::LowSpace, self.describe(stored, capacity, is_purge_late));
+
+        self.shortage = Shortage { share: self.share(cluster.capacity), is_log_long: cluster.is_log_long };
         member.node.set_shortage(self.shortage);
         Measurement { room, files, stored }
     }
 
-    fn describe(&self, stored: u64, disk: DiskBudget) -> Option<String> {
+    /// The log without what it had at the start. An earlier release leaves a long one, whose purge must not slow anybody.
+    fn log_growth(&mut self, log: u64) -> u64 {
+        let shortest = self.shortest_log.map_or(log, |shortest| shortest.min(log));
+        self.shortest_log = Some(shortest);
+        log - shortest
+    }
+
+    fn share(&self, capacity: u64) -> Option<u64> {
+        let accounts = self.accounts.as_ref().filter(|_| self.grace == Grace::Over)?;
+        let sizes: Vec<u64> = accounts.values().copied().collect();
+        Some(budget::share(capacity, &sizes))
+    }
+
+    fn describe(&self, stored: u64, capacity: u64, is_purge_late: bool) -> Option<String> {
         const ADVICE: &str = "lockstep operator account list --details";
-        if !budget::is_low(disk.capacity, stored) {
-            return disk
-                .is_log_long
-                .then(|| format!("disk space is low: large writers wait for a purge of the log: {ADVICE}"));
+        if !budget::is_low(capacity, stored) {
+            return is_purge_late
+                .then(|| format!("disk space is low: the log grows faster than it is purged: {ADVICE}"));
         }
 
         let largest = match self.accounts.iter().flatten().max_by_key(|(_, bytes)| **bytes) {
@@ -122,7 +149,7 @@ impl Watch {
         Some(format!(
             "disk space is low: the accounts store {} of {} MiB. {largest}: {ADVICE}",
             stored >> 20,
-            disk.capacity >> 20
+            capacity >> 20
         ))
     }
 

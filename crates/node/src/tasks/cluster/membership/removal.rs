@@ -239,7 +239,7 @@ mod tests {
     };
     use crate::lifecycle::start::local_state::LocalState;
     use crate::process::admin::AdminClient;
-    use crate::state::keys::identity::{self, Identity};
+    use crate::state::keys::identity::Identity;
     use crate::state::keys::peer_tls;
     use crate::state::keys::seal::GivenShares;
     use crate::state::peers::dial::channel;
@@ -345,7 +345,7 @@ mod tests {
             let disk = LocalState::from_disk(config, &directory, identity.clone(), &GivenShares::default())
                 .await
                 .expect("its disk");
-            let keys = identity::unwrap_key(&*disk.seal, &identity.key_wrapped).expect("its key");
+            let keys = identity.key_pair(&*disk.seal).expect("its key");
             disk.keyring.open_own().expect("its keyring");
             let fatal = raft::Fatal::abort();
             let view = raft::EngineView::new(disk.engine.view(), &fatal);

@@ -14,7 +14,7 @@ use crate::state::peer_clusters::heartbeat::Heard;
 use crate::state::peer_clusters::link::Link;
 use crate::state::peer_clusters::standing::Standing;
 use crate::state::peers::{dial::dial, records};
-use crate::tasks::cluster::problem_watch;
+use crate::tasks::cluster::{problem_watch, table_comparison};
 use crate::tasks::hosting::services::sealed;
 use crate::tasks::identities::other_regions::{lasting_doubt, missing_changes};
 use crypto::sha256;
@@ -64,6 +64,7 @@ pub(crate) fn membership(member: &Member) -> Membership {
         dev: member.identity.dev,
         members,
         admitted,
+        table_comparison: Some(table_comparison::schedule::status(member)),
         chain: hex::encode(status.chain),
         voters: None,
         records_to_reseal: sealed::records_left(&member.node.local()),
@@ -75,6 +76,7 @@ pub(crate) fn membership(member: &Member) -> Membership {
         incarnation: member.identity.incarnation.to_string(),
         keyring_oldest_epoch: member.oldest_epoch_stored().unwrap_or(0),
         keys_to_shred: shredding::waiting(&member.node.local(), limits::DELETED_KEYS_COUNTED).len() as u64,
+        values_to_shred_since: crate::tasks::security::deleted_values::oldest(&*member.node.local()),
         closing_accounts: closure::closing_accounts(&*member.node.local()),
         account: default_account,
         kept_files: kept_files(member),

@@ -2,6 +2,7 @@
 //! has the reasons.
 
 pub(crate) mod fencing;
+pub(crate) mod kept_encryption;
 pub(crate) mod kept_history;
 mod promotion;
 mod standby;

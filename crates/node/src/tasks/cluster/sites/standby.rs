@@ -43,8 +43,8 @@ impl Member {
             Ok(()) => {}
         }
 
-        // `sealed` decrypts the file again, so a keyring that is only in memory does not count.
-        let held = self.keyring.held().and_then(|held| self.keyring.sealed(held.version).ok());
+        // `read_version` decrypts the file again, so a keyring that is only in memory does not count.
+        let held = self.keyring.held().filter(|held| self.keyring.read_version(held.version).is_ok());
         let status = self.status.get().and_then(|status| status()).unwrap_or_default();
         let saves_backups = !backup_catalogue::backups(&self.node.local()).is_empty();
         Ok(StandbyNode {

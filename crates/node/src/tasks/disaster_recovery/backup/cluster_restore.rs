@@ -1,15 +1,15 @@
 //! Finds a backup for a node without any data, and turns it into a snapshot file for the restore.
 
 use crate::base::messages::v1::progress::Stage;
-use crate::state::keys::seal::{self, GivenShares};
+use crate::state::keys::seal::{self, FileOpener};
 use crate::{Config, NodeError};
-use crypto::{BackupKey, RootSeal, Seal, open_backup_keys, wrapped_backup_keys};
+use crypto::{BackupKey, Seal, open_backup_keys, wrapped_backup_keys};
 use recovery::backup::OpenBackup;
 use recovery::backup::objects::{Objects, keys_of, manifest_of};
 use recovery::progress::{Counter, Stages};
-use recovery::snapshot_file::Writer;
+use recovery::snapshot_file::{RowFormat, Writer};
 use recovery::time;
-use std::collections::BTreeMap;
+use std::collections::{BTreeMap, BTreeSet};
 use std::io::{self, BufWriter, ErrorKind, PipeReader, PipeWriter};
 use std::sync::{Arc, OnceLock};
 use tokio::runtime::Handle;
@@ -57,7 +57,8 @@ pub(super) struct Keys {
     undecrypted: Vec<String>,
     /// True if the keys of at least one node of the newest incarnation were decrypted.
     has_keys_of_newest: bool,
-    seal: Arc<RootSeal>,
+    /// The backups whose keys anybody could have written.
+    unauthenticated: BTreeSet<u64>,
 }
 
 impl Keys {
@@ -65,12 +66,12 @@ impl Keys {
     ///
     /// # Errors
     /// When the bucket cannot be read, or the seals decrypt no node's keys.
-    pub(super) async fn read(config: &Config, shares: &GivenShares) -> Result<Option<Self>, NodeError> {
+    pub(super) async fn read(config: &Config, opener: &FileOpener<'_>) -> Result<Option<Self>, NodeError> {
         let Some(objects) = config.backup_objects(String::new()) else {
             return Err(NodeError::Refused("this node has no [backup] configured".to_owned()));
         };
         let Some(index) = objects.index().await? else { return Ok(None) };
-        let seal = seal::new(config, index.dev).await?;
+        seal::reject_dev_seal(config, index.dev)?;
 
         let newest_directory = index.folder.clone();
         let mut directories = vec![(index.folder, index.nodes)];
@@ -83,7 +84,7 @@ impl Keys {
             directories: Vec::new(),
             undecrypted: Vec::new(),
             has_keys_of_newest: false,
-            seal,
+            unauthenticated: BTreeSet::new(),
         };
         let mut all_undecrypted = Vec::new();
         for (directory, nodes) in directories {
@@ -94,18 +95,14 @@ impl Keys {
                     continue;
                 };
                 let wrapped = wrapped_backup_keys(&sealed).unwrap_or_default();
-                // `learn` lets `keys.seal` decrypt that node's secrets, if a configured seal can.
-                let description = match seal::learn(config, shares, &keys.seal, wrapped).await {
-                    Ok(()) => node,
-                    Err(NodeError::Sealed(reason)) => format!("{node} ({reason})"),
-                    Err(cause) => return Err(cause),
+                let description = match opener.open(wrapped, |seal| open_backup_keys(seal, &sealed)).await {
+                    Ok(file) => {
+                        keys.has_keys_of_newest |= is_newest;
+                        keys.add(file.value, file.is_authenticated);
+                        continue;
+                    }
+                    Err(cause) => format!("{node} ({cause})"),
                 };
-
-                if let Ok(decrypted) = open_backup_keys(&*keys.seal, &sealed) {
-                    keys.has_keys_of_newest |= is_newest;
-                    keys.decrypted.extend(decrypted);
-                    continue;
-                }
                 if is_newest {
                     keys.undecrypted.push(description.clone());
                 }
@@ -121,6 +118,20 @@ impl Keys {
             )));
         }
         Ok(Some(keys))
+    }
+
+    /// Adds the keys of one node. One without a MAC never replaces another.
+    fn add(&mut self, keys: Vec<(u64, BackupKey)>, is_authenticated: bool) {
+        for (saved_at, key) in keys {
+            if is_authenticated {
+                self.unauthenticated.remove(&saved_at);
+            } else if self.decrypted.contains_key(&saved_at) {
+                continue;
+            } else {
+                self.unauthenticated.insert(saved_at);
+            }
+            self.decrypted.insert(saved_at, key);
+        }
     }
 
     /// Fails if the keys that were not decrypted may include a later backup's. A restore would silently lose its writes.
@@ -155,16 +166,16 @@ impl Keys {
     }
 }
 
-/// Finds the last backup that was saved at `at` or before. Returns the seal of this new node with it.
+/// Finds the last backup that was saved at `at` or before.
 ///
 /// # Errors
 /// When there is none, or the seals decrypt no node's keys.
 pub(crate) async fn find(
     config: &Config,
-    shares: &GivenShares,
+    opener: &FileOpener<'_>,
     at: Option<u64>,
-) -> Result<(RestorableBackup, Arc<RootSeal>), NodeError> {
-    let Some(mut keys) = Keys::read(config, shares).await? else {
+) -> Result<RestorableBackup, NodeError> {
+    let Some(mut keys) = Keys::read(config, opener).await? else {
         return Err(NodeError::Refused("the bucket has no backups of this Region".to_owned()));
     };
     if at.is_none() {
@@ -180,11 +191,14 @@ pub(crate) async fn find(
 
     let decrypted = OpenBackup::open(keys.directory_with(saved_at).await?, saved_at, key).await;
     let backup = decrypted.map_err(|cause| unusable(saved_at, &cause.to_string()))?;
-    Ok((RestorableBackup { backup, saved_at }, keys.seal))
+    if keys.unauthenticated.contains(&saved_at) {
+        opener.warn_unauthenticated(&format!("the backup of {}", time(saved_at)));
+    }
+    Ok(RestorableBackup { backup, saved_at })
 }
 
 impl RestorableBackup {
-    /// The backup as a snapshot file, whose keyring this node's seal decrypts.
+    /// The backup as a snapshot file, whose keyring `seal` decrypts.
     ///
     /// # Errors
     /// When the keyring cannot be sealed.
@@ -225,7 +239,8 @@ impl RestorableBackup {
         read: &Counter,
         runtime: &Handle,
     ) -> io::Result<()> {
-        let mut writer = Writer::begin(BufWriter::new(sink), &self.backup.head(), keyring)?;
+        // The pipe stays within this process, so the rows reach no disk.
+        let mut writer = Writer::begin(BufWriter::new(sink), &self.backup.head(), keyring, RowFormat::Plain)?;
         for chunk in &self.backup.manifest.chunks {
             read.add(chunk.bytes);
             let rows = runtime.block_on(self.backup.rows(chunk)).map_err(io::Error::other)?;

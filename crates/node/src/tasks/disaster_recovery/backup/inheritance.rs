@@ -3,9 +3,10 @@
 //!
 //! The nodes of two sites rarely share a seal. So each leader also leaves the keys of its backups under the membership key.
 
-use super::past_replica::{load_backup, seal_for};
+use super::past_replica::load_backup;
 use crate::base::limits;
 use crate::base::messages::v1::{BackupCatalogue, BackupRecord, ExpireInheritedBackup, InheritBackups, Inheritance};
+use crate::state::keys::seal::{FileOpener, OpenError};
 use crate::state::member::Member;
 use crate::tasks::security::membership_key;
 use crate::{Config, NodeError};
@@ -40,8 +41,8 @@ pub(super) async fn write_catalogue(
 }
 
 impl Member {
-    /// Records the backups of other incarnations in the bucket, with the keys that this node or the seals of `config` decrypt.
-    pub(crate) async fn inherit_backups(&self, config: &Config) -> Result<(), NodeError> {
+    /// Records the backups of other incarnations in the bucket, with the keys that this node or `opener` decrypts.
+    pub(crate) async fn inherit_backups(&self, config: &Config, opener: &FileOpener<'_>) -> Result<(), NodeError> {
         let Some(bucket) = config.backup_objects(String::new()) else { return Ok(()) };
         let index = bucket.index().await?.filter(|index| index.cluster_id == self.cluster().to_string());
         let Some(index) = index.filter(|_| self.require_level(feature_level::FORKS).is_ok()) else { return Ok(()) };
@@ -54,7 +55,7 @@ impl Member {
             if faults::planted(faults::Bug::DeletePreviousBackupKeys) {
                 super::schedule::delete_all_keys(&objects, &directory.nodes).await?;
             }
-            let listed = self.backups_in(config, &objects, &directory.nodes).await?;
+            let listed = self.backups_in(config, opener, &objects, &directory.nodes).await?;
             let known =
                 [backup_catalogue::backups(&self.node.local()), inherited_backups::all(&self.node.local())].concat();
             let has_key: BTreeMap<u64, bool> =
@@ -81,6 +82,7 @@ impl Member {
     async fn backups_in(
         &self,
         config: &Config,
+        opener: &FileOpener<'_>,
         objects: &Objects,
         nodes: &[String],
     ) -> Result<BTreeMap<u64, BackupRecord>, NodeError> {
@@ -98,14 +100,25 @@ impl Member {
         }
 
         // Second source: each node's object, under that node's seal.
+        let mut unauthenticated = BTreeMap::new();
         for node in nodes {
             let Some(sealed) = objects.find(&keys_of(node)).await? else { continue };
-            if let Ok(opened) = open_backup_keys(&*self.seal, &sealed) {
-                keys.extend(opened);
-            } else if let Ok(seal) = seal_for(self, config, wrapped_backup_keys(&sealed).unwrap_or_default()).await {
-                keys.extend(open_backup_keys(&*seal, &sealed).unwrap_or_default());
+            let wrapped = wrapped_backup_keys(&sealed).unwrap_or_default();
+            match opener.open(wrapped, |seal| open_backup_keys(seal, &sealed)).await {
+                Ok(file) if file.is_authenticated => keys.extend(file.value),
+                Ok(file) => unauthenticated.extend(file.value),
+                Err(cause @ OpenError::Unauthenticated) => {
+                    opener.warn(format!("{}/{} was ignored: {cause}", objects.folder, keys_of(node)));
+                }
+                // Its backups are recorded without a key, and name the remedy when they are opened.
+                Err(OpenError::Sealed(_) | OpenError::Crypto(_)) => {}
             }
         }
+        unauthenticated.retain(|saved_at, _| !keys.contains_key(saved_at));
+        if !unauthenticated.is_empty() {
+            opener.warn_unauthenticated(&format!("a backup in {}", objects.folder));
+        }
+        keys.extend(unauthenticated);
 
         // Add the backups that the catalogue lacks, and seal every key that was found under this cluster's keyring.
         let keep = config.backup.as_ref().map_or(0, |backup| backup.keep_days * DAY_MILLIS);

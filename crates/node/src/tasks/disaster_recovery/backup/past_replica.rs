@@ -1,7 +1,7 @@
 //! Finds a backup or a snapshot file, and opens it with the keys and seals of this node.
 
 use crate::base::messages::v1::{BackupRecord, progress::Stage};
-use crate::state::keys::seal::{self, GivenShares};
+use crate::state::keys::seal::{FileOpener, OpenError};
 use crate::state::member::Member;
 use crate::{Config, NodeError};
 use crypto::{KeyringFile, RootSeal, Vault};
@@ -15,6 +15,8 @@ use std::fs::File;
 use std::io::BufReader;
 use std::path::Path;
 use std::sync::Arc;
+
+const OTHER_SEALS: &str = "For a seal that this node lacks, use --seal-key or --seal-config";
 
 /// Opens the last backup that was saved at `at` or before. Only with `at` can it be one that this incarnation has inherited.
 ///
@@ -56,7 +58,9 @@ pub(super) async fn load_backup(
 ) -> Result<Arc<Past>, NodeError> {
     // An inherited backup has no key if this cluster could not decrypt it.
     if record.key_sealed.is_empty() {
-        return Err(needs_seal_of("a node of its incarnation"));
+        return Err(NodeError::Refused(format!(
+            "it needs the seal of a node of its incarnation. For shares, use lockstep operator unseal. {OTHER_SEALS}"
+        )));
     }
 
     let objects = config.backup_objects(record.folder.clone());
@@ -71,9 +75,13 @@ pub(super) async fn load_backup(
     load(move || Past::of_backup(&backup, saved_at, &place, &read, &stop)).await
 }
 
-/// Opens a snapshot file of this cluster, with this node's seal or those of `config`. The caller holds
-/// [`Member::saving`].
-pub(crate) async fn open_file(member: &Member, config: &Config, path: &Path) -> Result<Arc<Past>, NodeError> {
+/// Opens a snapshot file of this cluster. The caller holds [`Member::saving`].
+pub(crate) async fn open_file(
+    member: &Member,
+    config: &Config,
+    opener: &FileOpener<'_>,
+    path: &Path,
+) -> Result<Arc<Past>, NodeError> {
     if !path.metadata().map_err(NodeError::file("the node cannot read", path))?.is_file() {
         return Err(NodeError::Refused(format!("{} is not a regular file", path.display())));
     }
@@ -88,31 +96,22 @@ pub(crate) async fn open_file(member: &Member, config: &Config, path: &Path) -> 
 
     let head = reader.head.clone();
     let cluster = reader.cluster.to_string();
-    let vault = match Vault::of_sealed_keyring(&*member.seal, &head.region, &cluster, &reader.keyring) {
-        Ok(vault) => vault,
-        Err(_) => {
-            let seal = seal_for(member, config, KeyringFile::wrapped_key(&reader.keyring).unwrap_or_default()).await?;
-            Vault::of_sealed_keyring(&*seal, &head.region, &cluster, &reader.keyring)
-                .map_err(|_| needs_seal_of(&head.saved_by))?
-        }
-    };
+    let wrapped = KeyringFile::wrapped_key(&reader.keyring).unwrap_or_default();
+    let decrypt = |seal: &RootSeal| Vault::of_sealed_keyring(seal, &head.region, &cluster, &reader.keyring);
+    let keyring = opener.open(wrapped, decrypt).await.map_err(|cause| {
+        NodeError::Refused(match cause {
+            OpenError::Sealed(reason) => format!("it needs the seal of {} ({reason}). {OTHER_SEALS}", head.saved_by),
+            cause => format!("failed to open the file: {cause}"),
+        })
+    })?;
+    if !keyring.is_authenticated {
+        opener.warn_unauthenticated(&path.display().to_string());
+    }
+    let vault = keyring.value;
 
     let place = config.past_place();
     let stop = member.stopping().clone();
     load(move || Past::of_file(reader, vault, &place, &stop)).await
-}
-
-/// A seal that decrypts `wrapped`, if one of those in `config` can.
-pub(super) async fn seal_for(member: &Member, config: &Config, wrapped: &[u8]) -> Result<Arc<RootSeal>, NodeError> {
-    let seal = seal::new(config, member.identity.dev).await?;
-    match seal::learn(config, &GivenShares::default(), &seal, wrapped).await {
-        Ok(()) | Err(NodeError::Sealed(_)) => Ok(seal),
-        Err(cause) => Err(cause),
-    }
-}
-
-fn needs_seal_of(owner: &str) -> NodeError {
-    NodeError::Refused(format!("it needs the seal of {owner}: name that key's file with --seal-key"))
 }
 
 async fn load(read: impl FnOnce() -> Result<Past, LoadError> + Send + 'static) -> Result<Arc<Past>, NodeError> {

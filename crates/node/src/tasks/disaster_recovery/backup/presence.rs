@@ -5,7 +5,7 @@ use crate::base::config::LiveConfig;
 use crate::base::messages::v1::{Backup, BackupRecord, ListBackupsResponse};
 use crate::base::problems::Problem;
 use crate::base::{limits, pace};
-use crate::state::keys::seal::GivenShares;
+use crate::state::keys::seal::FileOpener;
 use crate::state::member::Member;
 use crate::tasks::cluster::membership::status;
 use crate::{Config, NodeError};
@@ -126,10 +126,10 @@ impl Member {
 ///
 /// # Errors
 /// If the bucket cannot be read, or the seal decrypts none of its keys.
-pub(crate) async fn list_bucket(config: &Config, shares: &GivenShares) -> Result<ListBackupsResponse, NodeError> {
+pub(crate) async fn list_bucket(config: &Config, opener: &FileOpener<'_>) -> Result<ListBackupsResponse, NodeError> {
     let mut backups = Vec::new();
     let mut present = BTreeSet::new();
-    if let Some(mut keys) = Keys::read(config, shares).await? {
+    if let Some(mut keys) = Keys::read(config, opener).await? {
         let keep = config.backup.as_ref().map_or(0, |backup| backup.keep_days * DAY_MILLIS);
         for (saved_at, key) in std::mem::take(&mut keys.decrypted) {
             let mut listed = Backup { saved_at, expires_at: saved_at + keep, missing: true, ..Backup::default() };

@@ -214,7 +214,7 @@ impl Schedule {
         };
         let keys = KeysState {
             backups: backups.iter().map(|backup| backup.saved_at).collect(),
-            seals: self.member.seal.stanzas(),
+            seals: self.member.file_seal()?.stanzas(),
             membership_key: self.membership_key(),
             inherited: inherited_backups::all(&self.member.node.local()),
             leads: self.member.leads(),
@@ -280,7 +280,8 @@ impl Schedule {
             .iter()
             .map(|backup| self.key_of(backup).map(|key| (backup.saved_at, key)))
             .collect::<Result<Vec<_>, _>>()?;
-        let sealed = self.member.keyring.seal_backup_keys(&keys)?;
+        let sealed = crypto::seal_backup_keys(&self.member.file_seal()?, &keys)
+            .map_err(NodeError::crypto("sealing the keys of the backups"))?;
         self.objects().put(&keys_of(&self.member.node.status().member.name), sealed).await?;
         if self.member.leads() {
             inheritance::write_catalogue(&self.member, &self.objects(), backups).await?;
@@ -344,6 +345,8 @@ impl Schedule {
     fn can_reuse_chunks(&self, backup: &BackupRecord, objects: &Objects) -> bool {
         backup.drill_failure.is_empty()
             && backup.folder == objects.folder
+            // A removed node, or the thief of a root key, has the keys of its chunks.
+            && backup.membership_key == self.membership_key()
             && !self.member.is_backup_missing(backup.saved_at)
     }
 
@@ -371,7 +374,7 @@ impl Schedule {
         let stored_index = self.own_index().await?;
         let mut nodes: Vec<String> = self.member.node.members().into_iter().map(|member| member.name).collect();
         nodes.sort();
-        self.member.inherit_backups(&self.config).await?;
+        self.member.inherit_backups(&self.config, &self.member.file_opener()).await?;
 
         let mut previous = Vec::new();
         if let Some(index) = &stored_index {

@@ -7,9 +7,9 @@ use crate::state::keys::keyring::Sealed;
 use crate::state::member::Member;
 use prost::Message;
 use recovery::backup_catalogue;
-use recovery::snapshot_file::{FRAME_BYTES, HEAD_FORMAT, Writer};
+use recovery::snapshot_file::{FRAME_BYTES, HEAD_FORMAT, RowFormat, Writer};
 use state_machine::cluster::{ClusterRecord, KeyringRecord};
-use state_machine::{Key, Replica as _, Table};
+use state_machine::{Key, Replica as _, Table, feature_level};
 use std::io::{self, BufWriter, Write};
 use std::sync::Arc;
 use std::time::Duration;
@@ -46,6 +46,10 @@ pub(crate) async fn save(member: Arc<Member>) -> Result<Pieces, NodeError> {
     if !has_ended {
         // Every view of this node from here on has what was acknowledged before this call.
         member.node.read().await.map_err(state_machine::ProposeError::from)?;
+        // Unlike a scheduled backup, a file cannot get its MAC later.
+        if let Some(advice) = member.missing_required_mac() {
+            return Err(NodeError::Refused(advice));
+        }
     }
 
     let (sender, receiver) = mpsc::channel(PIECES_WAITING_MAX);
@@ -79,8 +83,8 @@ pub(super) fn write(
     sink: impl Write,
 ) -> Result<(u64, u64), NodeError> {
     let failed = |cause: io::Error| NodeError::Refused(format!("the snapshot could not be sent: {cause}"));
-    let mut writer =
-        Writer::begin(BufWriter::with_capacity(PIECE_BYTES, sink), head, &keyring.bytes).map_err(failed)?;
+    let sink = BufWriter::with_capacity(PIECE_BYTES, sink);
+    let mut writer = Writer::begin(sink, head, &keyring.bytes, row_format(view, keyring)?).map_err(failed)?;
 
     let mut from = Vec::new();
     loop {
@@ -100,12 +104,19 @@ pub(super) fn write(
     Ok((rows, bytes))
 }
 
+/// Until an upgrade is complete, the operator may go back to a release that cannot read encrypted rows.
+fn row_format<'a>(view: &dyn TableView, keyring: &'a Sealed) -> Result<RowFormat<'a>, NodeError> {
+    let cluster: Option<ClusterRecord> = setting(view, "cluster")?;
+    let may_roll_back = cluster.is_some_and(|cluster| cluster.feature_level < feature_level::DISK_KEYS);
+    Ok(if may_roll_back { RowFormat::Plain } else { RowFormat::Encrypted(&keyring.vault) })
+}
+
 /// One view of the tables, with the head and the keyring. The tables and the keyring file may have different versions for a
 /// moment during a rotation.
 pub(crate) fn begin(member: &Member) -> Result<(Box<dyn TableView + '_>, BackupHead, Sealed), NodeError> {
     let mut tries = 0;
     loop {
-        let view = member.engine.view();
+        let view = member.stored_tables();
         match head(member, &*view, None) {
             Ok((head, keyring)) => return Ok((view, head, keyring)),
             Err(_) if tries < KEYRING_TRIES => tries += 1,
@@ -127,7 +138,11 @@ pub(super) fn head(
     let keyring: KeyringRecord = setting(view, "keyring")?.ok_or_else(missing)?;
     let incarnation: Option<IncarnationRecord> = setting(view, "incarnation")?;
     let standing = view.meta()?.ok_or_else(missing)?;
-    let sealed = member.keyring.sealed(held.unwrap_or(keyring.version))?;
+
+    // The keyring is read first, so that a new one is never sealed under a root key that has been replaced.
+    let keyring_held = held.unwrap_or(keyring.version);
+    let vault = member.keyring.read_version(keyring_held)?;
+    let bytes = vault.keyring_sealed_by(&member.file_seal()?).map_err(NodeError::crypto("sealing the keyring"))?;
 
     let head = BackupHead {
         format: HEAD_FORMAT,
@@ -141,11 +156,11 @@ pub(super) fn head(
         version: env!("CARGO_PKG_VERSION").to_owned(),
         log_end: raft::SavedState::read(&standing).map(|state| state.log_end().into()),
         standing,
-        keyring_held: sealed.version,
+        keyring_held,
         keyring_needed: keyring.version,
         next_node: next_node(view)?,
     };
-    Ok((head, sealed))
+    Ok((head, Sealed { bytes, vault }))
 }
 
 /// The id of the next node.

@@ -24,7 +24,7 @@ pub(crate) async fn save_to(member: Arc<Member>, path: PathBuf) -> Result<(), No
 
 /// Writes the tables with the rest of the log applied. Returns the numbers of rows and bytes.
 pub(super) fn write(member: &Member, sink: impl Write) -> Result<(u64, u64), NodeError> {
-    let tables = member.engine.view();
+    let tables = member.stored_tables();
     let meta = tables.meta()?;
     let applied = meta.as_deref().and_then(SavedState::read).map_or(0, |standing| standing.applied());
     let tables = EngineView::new(tables, &member.fatal);

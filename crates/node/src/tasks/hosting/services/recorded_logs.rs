@@ -5,6 +5,7 @@
 //! level: see `state_machine::feature_level`.
 
 use super::machine;
+use crate::state::keys::identity::Identity;
 use crypto::sha256;
 use state_machine::testing::Tables;
 use state_machine::{Envelope, Machine};
@@ -12,7 +13,7 @@ use std::collections::BTreeSet;
 use std::path::{Path, PathBuf};
 use std::process::Command;
 use store::Engine as _;
-use store::rocks::{RocksEngine, RocksOptions};
+use store::rocks::{DiskKeys, RocksEngine, RocksOptions};
 
 /// Fewer entries would prove little.
 const ENTRIES_MIN: usize = 500;
@@ -33,9 +34,15 @@ fn log_of(archive: &Path) -> (Vec<(u64, Vec<u8>)>, raft::SavedState) {
         .arg(archive)
         .arg("--directory")
         .arg(directory.path());
-    assert!(tar.arg("zone-a/db").status().expect("tar starts").success(), "{} has no database", archive.display());
+    assert!(
+        tar.args(["zone-a", "zone-a.seal"]).status().expect("tar starts").success(),
+        "{} has no database",
+        archive.display()
+    );
 
-    let engine = RocksEngine::open(&directory.path().join("zone-a/db"), &RocksOptions::default()).expect("readable");
+    let keys = disk_keys(directory.path());
+    let engine = RocksEngine::open_with_keys(&directory.path().join("zone-a/db"), &RocksOptions::default(), &keys)
+        .expect("readable");
     let meta = engine.view().meta().expect("readable").expect("the node has applied entries");
     let state = raft::SavedState::read(&meta).expect("an applied state");
 
@@ -51,6 +58,16 @@ fn log_of(archive: &Path) -> (Vec<(u64, Vec<u8>)>, raft::SavedState) {
             (entry.index, stored.command)
         }));
     }
+}
+
+/// The disk keys of an unpacked archive. Releases up to 0.3.0 have none.
+fn disk_keys(directory: &Path) -> DiskKeys {
+    let identity = Identity::read(&directory.join("zone-a/identity.json")).expect("readable").expect("an identity");
+    let Some(stanzas) = crypto::stanzas(&identity.key_wrapped) else { return DiskKeys::default() };
+    let key_file = crypto::KeyFileSeal::open(&directory.join("zone-a.seal")).expect("a key file");
+    let root = stanzas[0].open(&key_file).expect("the node's only seal");
+    let seal = crypto::RootSeal::new(root, &stanzas, Vec::new()).expect("a seal");
+    identity.open_disk_keys(&seal).expect("under the root key")
 }
 
 /// The chain hash after the log.

@@ -5,7 +5,7 @@
 use super::SERVICES;
 use crate::base::messages::v1::AuditKeyRecord;
 use crate::tasks::security::audit_upkeep::key;
-use crate::tasks::security::membership_key;
+use crate::tasks::security::{membership_key, shares_mac};
 use crypto::RecordOwner;
 use operation::SealedRecords;
 use prost::Message as _;
@@ -25,6 +25,7 @@ pub(crate) fn kinds() -> Vec<SealedRecords> {
         backup_catalogue::sealed(Table::Backups),
         backup_catalogue::sealed(Table::InheritedBackups),
         membership_key::sealed(),
+        shares_mac::sealed(),
     ]
     .into_iter()
     .chain(SERVICES.iter().flat_map(|service| (service.sealed)()))

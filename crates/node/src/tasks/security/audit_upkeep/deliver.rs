@@ -3,15 +3,17 @@
 use crate::base::{limits, pace};
 use crate::state::member::Member;
 use crate::tasks::hosting::account_tasks::AccountTasks;
-use cloudtrail::{CloudTrail, Undelivered};
+use cloudtrail::{CloudTrail, DueTrails, Undelivered};
 use operation::AccountTask;
-use state_machine::{AccountId, Region};
+use state_machine::Region;
+use std::collections::BTreeMap;
 use std::panic::{AssertUnwindSafe, catch_unwind};
 use std::sync::Arc;
 
 /// Runs until the node stops.
 pub(crate) async fn run(member: Arc<Member>, cloudtrail: Arc<CloudTrail>, region: Region) {
-    let tasks = AccountTasks::default();
+    // Each bucket has its own places, so that one that hangs delays only the trails that write to it.
+    let mut tasks_by_bucket: BTreeMap<String, AccountTasks> = BTreeMap::new();
     let delivering = async {
         loop {
             pace::sleep(limits::JOB_INTERVAL).await;
@@ -20,9 +22,11 @@ pub(crate) async fn run(member: Arc<Member>, cloudtrail: Arc<CloudTrail>, region
             }
 
             // A panic must not end this task. The process's panic hook counts and logs it.
-            let accounts = catch_unwind(AssertUnwindSafe(|| cloudtrail.accounts_to_deliver(member.clock.now())));
-            for account in accounts.unwrap_or_default() {
-                let run = Box::pin(deliver(member.clone(), cloudtrail.clone(), region.clone(), account.clone()));
+            let due = catch_unwind(AssertUnwindSafe(|| cloudtrail.due_trails(member.clock.now())));
+            for trails in due.unwrap_or_default() {
+                let tasks = tasks_by_bucket.entry(trails.bucket.clone()).or_default();
+                let account = trails.account.clone();
+                let run = Box::pin(deliver(member.clone(), cloudtrail.clone(), region.clone(), trails));
                 tasks.start(&member, AccountTask { account, run });
             }
         }
@@ -30,8 +34,8 @@ pub(crate) async fn run(member: Arc<Member>, cloudtrail: Arc<CloudTrail>, region
     member.stopping().run_until_cancelled(delivering).await;
 }
 
-async fn deliver(member: Arc<Member>, cloudtrail: Arc<CloudTrail>, region: Region, account: AccountId) {
-    for Undelivered { account, trail, cause } in cloudtrail.deliver(&region, &account, member.clock.now()).await {
+async fn deliver(member: Arc<Member>, cloudtrail: Arc<CloudTrail>, region: Region, trails: DueTrails) {
+    for Undelivered { account, trail, cause } in cloudtrail.deliver(&region, &trails, member.clock.now()).await {
         tracing::warn!(%account, trail, cause, "failed to deliver a trail");
     }
 }

@@ -5,7 +5,7 @@ use super::search::Records;
 use super::source::{Copied, Listing, Source};
 use crate::base::limits;
 use crate::state::audit::Audit;
-use crate::state::keys::identity::{Identity, unwrap_key};
+use crate::state::keys::identity::Identity;
 use crate::state::keys::peer_tls;
 use crate::state::keys::seal::{self, GivenShares};
 use crate::state::member::Member;
@@ -51,7 +51,7 @@ pub async fn fetch_audit_trails(data_dir: &Path, default_config: &Path) -> Resul
 
     let known = KnownPeers::read(&directory.known_peers());
     let member_keys = MemberKeys::without_tables(identity.cluster, &identity.ca_certificate, known.clone());
-    let tls = peer_tls::member(&identity, &unwrap_key(&*seal, &identity.key_wrapped)?, &member_keys)?.client;
+    let tls = peer_tls::member(&identity, &identity.key_pair(&*seal)?, &member_keys)?.client;
 
     let audit = Audit::open(data_dir, &identity.cluster.to_string(), identity.node.0, Fatal::abort())?;
     audit.run(Archive::close_unsigned).await.map_err(audit.failed())?;

@@ -14,6 +14,7 @@ use crate::state::peers::records;
 use async_trait::async_trait;
 use audit_trail::{Hole, Page, Place, Query, Search, Signed, TrailName, has_heard_enough};
 use cloudtrail::Trails;
+use fair_share::Pool;
 use futures::StreamExt as _;
 use futures::stream::FuturesUnordered;
 use raft::{ClusterId, Node, PeerName, SharedTls};
@@ -31,6 +32,8 @@ pub(crate) struct Records {
     id: NodeId,
     cluster: ClusterId,
     tls: Arc<SharedTls>,
+    /// By account. The trails of any number of buckets can be due at once.
+    signed_reads: Pool<String>,
 }
 
 #[async_trait]
@@ -71,6 +74,7 @@ impl Trails for Records {
         since: i64,
         bytes_max: usize,
     ) -> io::Result<Signed> {
+        let _place = self.signed_reads.acquire(account.clone()).await;
         // Only the leader reads these. It is a keeper, but may be a new one. Blocks that it gets later come with a later call.
         self.check_not_partial()?;
         self.audit.run(move |archive| archive.signed(&account, after, since, bytes_max)).await
@@ -85,6 +89,7 @@ impl Records {
             id: member.identity.node,
             cluster: member.cluster(),
             tls: member.tls.clone(),
+            signed_reads: Pool::new(limits::SIGNED_READS_MAX),
         }
     }
 
@@ -163,11 +168,18 @@ impl Records {
     fn absent_trails(&self, from: i64) -> Vec<String> {
         let view = self.node.local();
         let known = self.audit.archive.names();
+        let named = named_blocks(&*view);
+        let nodes = records::nodes(&*view);
+        let writers = nodes.iter().filter(|node| known.iter().any(|trail| trail.node() == node.node_id));
+        let known_since = writers.map(|node| node.admitted_at).min().unwrap_or(0);
+
         let mut losses = Vec::new();
-        for trail in named_blocks(&*view).into_keys().filter(|trail| !known.contains(trail)) {
-            let removed = records::node(&*view, NodeId(trail.node())).filter(|node| !node.belongs());
-            if removed.is_some_and(|node| (node.removed_at / 1_000).cast_signed() >= from) {
-                losses.push(format!("audit trail {trail} of a removed node is not in this cluster"));
+        for node in nodes.iter().filter(|node| !node.belongs() && (node.removed_at / 1_000).cast_signed() >= from) {
+            // A restore leaves all trails behind, also those of which the backup names no block.
+            let precedes_restore = node.removed_at <= known_since;
+            let lacks_named = named.keys().any(|trail| trail.node() == node.node_id && !known.contains(trail));
+            if precedes_restore || lacks_named {
+                losses.push(format!("the audit trail of the removed node {} is not in this cluster", node.node_id));
             }
         }
         losses

@@ -110,7 +110,7 @@ fn is_disk_full(error: &NodeError) -> bool {
 }
 
 fn log_deletions(deletions: &Deletions, capacity: u64) {
-    let Some(until) = deletions.values().map(|(_, until)| *until).max() else { return };
+    let Some(until) = deletions.values().map(|period| period.to).max() else { return };
     tracing::warn!(
         accounts = ?deletions.keys(),
         until = %time(until),

@@ -92,8 +92,8 @@ impl Upkeep {
         }
 
         if has_elapsed(self.retention_checked_at, limits::AUDIT_RETENTION_INTERVAL) {
-            self.retention_checked_at = Some(Instant::now());
-            self.retain().await?;
+            let is_first = self.retention_checked_at.replace(Instant::now()).is_none();
+            self.retain(is_first).await?;
         }
         self.checkpoint_last_block().await
     }
@@ -182,9 +182,10 @@ impl Upkeep {
         Ok(())
     }
 
-    async fn retain(&self) -> Result<(), NodeError> {
+    async fn retain(&self, is_first: bool) -> Result<(), NodeError> {
         let Limits { audit_days: days, audit_bytes, .. } = self.config.get().limits;
-        let bytes = if shares::is_shared(&self.member) { u64::MAX } else { audit_bytes };
+        // The start that completes an upgrade comes just before the shares apply, so it deletes nothing for its size.
+        let bytes = if is_first || shares::is_shared(&self.member) { u64::MAX } else { audit_bytes };
         // The settled time keeps a clock that has jumped ahead from deleting records early.
         let now = i64::try_from(self.member.clock.now().min(self.member.settled_time()).as_secs()).unwrap_or(i64::MAX);
         let oldest = now.saturating_sub(i64::try_from(days * 24 * 3_600).unwrap_or(i64::MAX));

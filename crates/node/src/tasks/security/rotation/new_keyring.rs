@@ -26,12 +26,15 @@ impl Member {
     pub(crate) async fn rotate_keyring(&self) -> Result<u64, NodeError> {
         let started_at = Instant::now();
         loop {
-            if self.has_room_for_epoch()
+            let root_keys = self.reject_unreplaced_root_keys().await;
+            if root_keys.is_ok()
+                && self.has_room_for_epoch()
                 && let Some(version) = self.change_keyring(true).await?
             {
                 return Ok(version);
             }
             if started_at.elapsed() >= limits::ROTATION_TIMEOUT {
+                root_keys?;
                 let text = "the keyring is being changed, or records of older epochs are still being sealed anew; see \
                             `lockstep status`, and try again";
                 return Err(NodeError::Refused(text.to_owned()));
@@ -90,6 +93,7 @@ impl Member {
 
         // This node may not have applied its own announcement yet.
         drop(self.node.read().await.map_err(state_machine::ProposeError::from)?);
+        self.replace_root_key_if_due().await?;
         if !self.keyring.keep_next(next, || is_announced(&self.node, &status))? {
             return Ok(None);
         }
@@ -188,13 +192,8 @@ impl Member {
 }
 
 /// Stores the next version of the keyring on behalf of the peer that made it, if the log announces that version.
-pub(crate) async fn take(
-    keyring: &keyring::Keyring,
-    node: &raft::Node,
-    from: &PeerName,
-    next: KeyringStatus,
-    tls: &std::sync::Arc<rustls::ClientConfig>,
-) -> Result<(), NodeError> {
+pub(crate) async fn take(member: &Member, from: &PeerName, next: KeyringStatus) -> Result<(), NodeError> {
+    let Member { keyring, node, .. } = member;
     let (peer, committed, announced) = {
         // This node may not have applied the announcement yet.
         let view = node.read().await.map_err(state_machine::ProposeError::from)?;
@@ -209,8 +208,9 @@ pub(crate) async fn take(
 
     // A stored next version may have been committed by now. Adopt it before the new one takes its place.
     keyring.adopt(&committed)?;
+    member.replace_root_key_if_due().await?;
     let name = from.to_string();
-    keyring.fetch_next(&announced, &peer.peer_address, &name, tls, || is_announced(node, &next)).await
+    keyring.fetch_next(&announced, &peer.peer_address, &name, &member.client_tls(), || is_announced(node, &next)).await
 }
 
 /// True if this node's tables announce this version of the keyring last.

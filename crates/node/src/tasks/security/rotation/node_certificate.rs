@@ -13,7 +13,7 @@
 use crate::NodeError;
 use crate::base::limits;
 use crate::base::messages::v1::{NodeRecord, RenewNodeKey, SettleNodeKey};
-use crate::state::keys::identity::{Identity, unwrap_key, wrap_key};
+use crate::state::keys::identity::Identity;
 use crate::state::keys::own_identity::vouch;
 use crate::state::keys::{expiry, peer_tls};
 use crate::state::member::Member;
@@ -67,13 +67,12 @@ impl Member {
         let request = keys.certificate_request().map_err(NodeError::crypto("asking for a certificate"))?;
         let view = self.node.read().await.map_err(state_machine::ProposeError::from)?;
         let certificate = sign(&*view, &self.vault, own.name(), &request, self.clock.now());
-        let held = unwrap_key(&*self.own_identity.seal, &own.key_wrapped)?;
+        let held = own.key_pair(&*self.own_identity.seal)?;
         Ok(Identity {
             certificate: certificate.map_err(NodeError::crypto("signing the node's certificate"))?,
             ca_certificate: cluster::record(&*view).map(|cluster| cluster.ca_certificate).unwrap_or_default(),
-            key_wrapped: wrap_key(&*self.own_identity.seal, keys)?,
             vouchers: vouch(own, &held, own.name(), keys.public_key_hash())?,
-            ..own.clone()
+            ..own.with_key_pair(&*self.own_identity.seal, keys)?
         })
     }
 

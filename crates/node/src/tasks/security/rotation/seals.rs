@@ -4,17 +4,20 @@
 //! 1. The new seals wrap the present root key, too. All files are written with these stanzas.
 //! 2. The new seals wrap another root key. All files are written under it. The previous seals decrypt none of them.
 
-use crate::base::config::Seals;
+use crate::base::config::{SealConfig, Seals};
 use crate::base::limits;
 use crate::base::messages::v1::{MigrateSealsResponse, SealStanding};
 use crate::base::problems::Problem;
-use crate::state::keys::identity::{Identity, unwrap_key, wrap_key};
+use crate::state::keys::identity::Identity;
 use crate::state::keys::seal::{self, ticket};
 use crate::state::member::Member;
-use crate::{Config, NodeError};
+use crate::state::root_keys;
+use crate::{Config, DataDirectory, NodeError};
 use crypto::{KeyringStatus, RootKey, Stanza};
+use state_machine::Replica as _;
 use std::path::Path;
 use std::sync::{Arc, PoisonError};
+use tokio::sync::MutexGuard;
 use tokio::time::Instant;
 
 impl Member {
@@ -56,7 +59,8 @@ impl Member {
         }
 
         *self.seals.lock().unwrap_or_else(PoisonError::into_inner) = config.seal.clone();
-        self.renew_ticket()?;
+        DataDirectory::remove(&DataDirectory::previous_root_keys_in(&self.data_dir))?;
+        self.renew_ticket(&identity)?;
         self.seal.forget_previous();
 
         let kinds: Vec<_> = config.seal.iter().map(|seal| seal.kind().to_owned()).collect();
@@ -66,8 +70,7 @@ impl Member {
 
     fn write_all_files(&self, identity: &mut Identity, root: RootKey, stanzas: &[Stanza]) -> Result<(), NodeError> {
         self.seal.replace(root, stanzas).map_err(NodeError::crypto("changing the seals"))?;
-        let keys = unwrap_key(&*self.seal, &identity.key_wrapped)?;
-        let resealed = Identity { key_wrapped: wrap_key(&*self.seal, &keys)?, ..identity.clone() };
+        let resealed = identity.rewrapped(&*self.seal)?;
         resealed.write(&self.own_identity.path)?;
         faults::point("node.seals.identity");
         *identity = resealed;
@@ -76,8 +79,12 @@ impl Member {
         Ok(())
     }
 
-    fn renew_ticket(&self) -> Result<(), NodeError> {
-        let name = self.identity.name();
+    /// Writes the ticket anew. The identity's lock keeps the root key from changing meanwhile.
+    pub(crate) fn renew_ticket(&self, identity: &MutexGuard<'_, Identity>) -> Result<(), NodeError> {
+        if self.withholds_ticket()? {
+            return ticket::withdraw(&self.data_dir);
+        }
+        let name = identity.name();
         let now = self.clock.now().as_secs();
         ticket::renew(&self.seals(), &self.data_dir, name, &self.vault, &self.seal, now)
     }
@@ -88,15 +95,35 @@ pub(crate) async fn check(member: Arc<Member>) {
     let rounds = async {
         loop {
             tokio::time::sleep(limits::SEAL_CHECK_INTERVAL).await;
-            let tried = seal::standing(&member.seals(), &member.data_dir, &member.seal.stanzas()).await;
-            member.problems.set(Problem::Seal, tried.into_iter().find(|seal| !seal.opens).map(describe_broken_seal));
+            let is_replacing = is_replacement_recent(&member);
+            let mut tried = seal::standing(&member.seals(), &member.data_dir, &member.seal.stanzas()).await;
+
+            // A replacement of the root key reports a seal that fails, and withdraws the ticket on purpose.
+            if member.due_root_key_request().is_ok_and(|request| request.is_some()) {
+                continue;
+            }
+            if is_replacing {
+                tried.retain(|seal| seal.kind != SealConfig::Peers.kind());
+            }
+            let broken = tried.into_iter().find(|seal| !seal.opens).map(describe_broken_seal);
+            member.problems.set(Problem::Seal, broken.or_else(|| member.missing_required_mac()));
         }
     };
     member.stopping().run_until_cancelled(rounds).await;
 }
 
+/// False also for a replacement of the root keys that is stuck: the operator must know that the node has no ticket.
+fn is_replacement_recent(member: &Member) -> bool {
+    let Some(replacement) = root_keys::under_way(&member.node.local()) else { return false };
+    let age = member.time().as_millis().abs_diff(replacement.requested_at);
+    u128::from(age) < limits::SHRED_TIMEOUT.as_millis()
+}
+
 fn describe_broken_seal(seal: SealStanding) -> String {
-    let SealStanding { kind, detail, .. } = seal;
+    let SealStanding { kind, detail, is_dropped, .. } = seal;
+    if is_dropped {
+        return format!("a seal {kind} was dropped: {detail}");
+    }
     format!("the seal {kind} would not open this node after a restart: {detail}. See lockstep operator seal status")
 }
 
@@ -116,7 +143,8 @@ pub(crate) async fn keep_ticket(member: Arc<Member>) {
         let is_current =
             renewed.as_ref().is_some_and(|last| last.keyring == keyring && last.at.elapsed() < limits::TICKET_RENEWAL);
         if keyring.is_some() && !is_current {
-            let failure = member.renew_ticket().err().map_or_else(String::new, |cause| cause.to_string());
+            let outcome = member.renew_ticket(&member.own_identity.lock().await);
+            let failure = outcome.err().map_or_else(String::new, |cause| cause.to_string());
             if failure.is_empty() {
                 renewed = Some(Renewal { keyring, at: Instant::now() });
             } else if failure != last_failure {

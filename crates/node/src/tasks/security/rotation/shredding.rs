@@ -1,23 +1,24 @@
-//! Shreds deleted keys: afterwards no copy of their material can be decrypted, in any log, snapshot or file.
+//! Shreds deleted keys and values: afterwards no copy of them can be decrypted, in any log, snapshot or file of a node.
 //!
-//! A run adds an epoch to the keyring, and retires all epochs before it (`epoch_retirement`). It ends when no node has them on its disk. The
-//! leader keeps no state between steps, so a new leader continues the run.
+//! A run adds an epoch to the keyring, and retires all epochs before it (`epoch_retirement`). When no node has them on its disk, it has
+//! the disk keys replaced (`deleted_values`). The leader keeps no state between steps, so a new leader continues the run.
 
 use crate::NodeError;
 use crate::base::limits;
-use crate::base::messages::v1::ShredResponse;
+use crate::base::messages::v1::{NodeRecord, ShredValues};
 use crate::state::closure;
 use crate::state::member::Member;
 use crate::state::peers::records;
 use crate::tasks::cluster::membership::status;
+use crate::tasks::security::deleted_values;
 use membership::keyring::{ShredStep, may_hold, shred_step};
 use recovery::backup_catalogue;
 use recovery::inherited_backups;
 use state_machine::shredding::{self, BeginShred, EndShred, ShredRun};
-use state_machine::{Command, Replica as _, RequestId, Timestamp, cluster};
+use state_machine::{Command, Replica as _, RequestId, Timestamp, cluster, trusted_time};
 use std::sync::Arc;
 use std::time::Duration;
-use tokio::time::{Instant, sleep};
+use tokio::time::sleep;
 
 /// Runs on every node until it stops, and acts on the leader.
 pub(crate) async fn shred_deleted_keys(member: Arc<Member>) {
@@ -65,7 +66,8 @@ async fn step(member: &Member) -> Result<(), NodeError> {
 
         let now = member.time();
         let last = last.as_ref();
-        let is_due = ((has_deleted_keys || accounts.needs_run) && is_due(last, now, limits::SHRED_INTERVAL))
+        let has_work = has_deleted_keys || accounts.needs_run || has_due_values(member);
+        let is_due = (has_work && is_due(last, now, limits::SHRED_INTERVAL))
             || (has_expired_backup && is_due(last, now, limits::BACKUP_SHRED_INTERVAL));
         if is_due {
             propose(member, BeginShred { at_once: false }).await?;
@@ -83,11 +85,32 @@ async fn step(member: &Member) -> Result<(), NodeError> {
     if !holders.is_empty() {
         return Err(still_held(&holders));
     }
+    // The new disk keys must not be stored under old root keys.
+    if !member.end_root_key_replacement().await? && !faults::planted(faults::Bug::ShredUnasked) {
+        return Ok(());
+    }
+
+    // The run does not wait for the rekey. Otherwise, a disk without room for it would keep all later keys from being shredded.
+    let needs_rekey = deleted_values::needs_rekey(&*member.node.local(), &run);
+    if needs_rekey {
+        propose(member, ShredValues { epoch: run.epoch }).await?;
+    }
     faults::point("node.shredding.gone");
 
     while propose(member, EndShred { began_at: run.began_at }).await?.more {}
     tracing::info!(epoch = run.epoch, "shredded deleted keys");
     Ok(())
+}
+
+/// Deletions of values are frequent, so they are collected for a while before they begin a run.
+fn has_due_values(member: &Member) -> bool {
+    let Some(deleted_at) = deleted_values::waiting_since(&*member.node.local()) else { return false };
+    // A deletion is in the future if the time was set back. It must not wait until then.
+    if trusted_time::is_future(&member.node.local(), deleted_at, member.time()) {
+        return true;
+    }
+    let age = member.settled_time().millis_since(Timestamp::from_millis(deleted_at));
+    u128::from(age) >= limits::VALUE_SHRED_DELAY.as_millis()
 }
 
 /// The first deletion begins a run, and later ones wait until the last run is old enough: every run seals all records anew.
@@ -97,7 +120,7 @@ fn is_due(last: Option<&ShredRun>, now: Timestamp, interval: Duration) -> bool {
 }
 
 /// The names of the nodes that may have this epoch, or an older one, on their disks, and of the copies that do not expire.
-async fn holders_of_epoch(member: &Member, epoch: u32) -> Result<Vec<String>, NodeError> {
+pub(super) async fn holders_of_epoch(member: &Member, epoch: u32) -> Result<Vec<String>, NodeError> {
     let responses = status::of_peers(member).await;
     let oldest_stored = |node_id: u64| {
         if node_id == member.identity.node.0 {
@@ -113,8 +136,7 @@ async fn holders_of_epoch(member: &Member, epoch: u32) -> Result<Vec<String>, No
     let nodes = records::nodes(&*view).into_iter().filter(|node| node.belongs());
     let assumed_oldest = faults::planted(faults::Bug::ShredUnasked).then_some(u32::MAX);
     let holders = nodes.filter(|node| may_hold(oldest_stored(node.node_id).or(assumed_oldest), epoch));
-    let mut names: Vec<_> =
-        holders.map(|node| format!("{} ({} {})", node.name, node.role().unwrap_or("node"), node.node_id)).collect();
+    let mut names: Vec<_> = holders.map(|node| node_name(&node)).collect();
 
     names.extend(status::kept_files(member));
     names.extend(status::files_of_peers(&responses));
@@ -124,7 +146,11 @@ async fn holders_of_epoch(member: &Member, epoch: u32) -> Result<Vec<String>, No
     Ok(names)
 }
 
-fn still_held(nodes: &[String]) -> NodeError {
+pub(super) fn node_name(node: &NodeRecord) -> String {
+    format!("{} ({} {})", node.name, node.role().unwrap_or("node"), node.node_id)
+}
+
+pub(super) fn still_held(nodes: &[String]) -> NodeError {
     let names = nodes.join(", ");
     NodeError::Refused(format!(
         "{names} may still have a keyring that decrypts deleted keys. If such a node is down, start or remove it. Merge or \
@@ -132,42 +158,9 @@ fn still_held(nodes: &[String]) -> NodeError {
     ))
 }
 
-async fn propose<C: Command>(member: &Member, command: C) -> Result<C::Reply, NodeError> {
+pub(super) async fn propose<C: Command>(member: &Member, command: C) -> Result<C::Reply, NodeError> {
     let reply = state_machine::propose(&*member.node, RequestId(crypto::random_bytes()), vec![], command).await?;
     reply.map_err(|_| NodeError::Refused("the run was extended meanwhile".to_owned()))
-}
-
-impl Member {
-    /// Shreds everything that was deleted until now, and waits for the end of the run.
-    ///
-    /// # Errors
-    /// When a node may still have a keyring that decrypts it. The run goes on.
-    pub(crate) async fn shred(&self) -> Result<ShredResponse, NodeError> {
-        let started_at = Instant::now();
-        let began_at = propose(self, BeginShred { at_once: true }).await?.began_at;
-        faults::point("node.shredding.begun");
-        loop {
-            let run = shredding::last_run(&self.node.local()).filter(|run| run.began_at >= began_at);
-            if let Some(run) = run.as_ref().filter(|run| run.ended_at > 0) {
-                return Ok(ShredResponse { shredded_at: run.ended_at });
-            }
-
-            if started_at.elapsed() >= limits::SHRED_TIMEOUT {
-                let oldest = cluster::keyring(&self.node.local()).unwrap_or_default().oldest_epoch;
-                let holders = match run {
-                    Some(run) if run.epoch < oldest => holders_of_epoch(self, run.epoch).await?,
-                    _ => Vec::new(), // every node still needs the old epochs
-                };
-                if !holders.is_empty() {
-                    return Err(still_held(&holders));
-                }
-                return Err(NodeError::Refused(
-                    "the run goes on; see `lockstep status` and the leader's log".to_owned(),
-                ));
-            }
-            sleep(limits::RECONCILE_INTERVAL).await;
-        }
-    }
 }
 
 #[cfg(test)]

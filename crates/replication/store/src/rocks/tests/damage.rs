@@ -63,7 +63,7 @@ fn a_database_that_was_rolled_back_is_reported() {
     append(&*harness.engine, 0..3).unwrap();
     let earlier = copy_directory(harness.directory.path());
     append(&*harness.engine, 3..6).unwrap();
-    let RocksHarness { directory, engine } = harness;
+    let RocksHarness { directory, engine, .. } = harness;
     assert_eq!(engine.lost_entries(), None);
     drop(engine);
 
@@ -220,7 +220,7 @@ fn a_lost_or_damaged_snapshot_fails_the_open() {
 fn a_directory_cannot_be_opened_twice() {
     let harness = RocksHarness::new();
     assert!(open(harness.directory.path()).is_err());
-    let RocksHarness { directory, engine } = harness;
+    let RocksHarness { directory, engine, .. } = harness;
     drop(engine);
     open(directory.path()).unwrap();
 }

@@ -5,7 +5,7 @@ use std::fs;
 use std::path::{Path, PathBuf};
 
 use crate::rocks::layout::{Directory, own_key};
-use crate::rocks::{RocksEngine, RocksOptions, preview};
+use crate::rocks::{DiskKeys, RocksEngine, RocksOptions, preview};
 use crate::suite::{append, put};
 use crate::{Engine, StoreError, checksum};
 
@@ -33,7 +33,7 @@ fn files(directory: &Path) -> BTreeMap<PathBuf, Vec<u8>> {
 fn a_preview_reads_values_and_changes_no_file() {
     let root = database(None);
     let before = files(root.path());
-    let found = preview(root.path(), &RocksOptions::default(), b"key").unwrap();
+    let found = preview(root.path(), &RocksOptions::default(), b"key", &DiskKeys::default()).unwrap();
     let values = [found.meta, found.last_entry, found.row].map(|value| String::from_utf8(value.unwrap()).unwrap());
     assert_eq!(values, ["meta", "entry 1", "value"]);
     assert!(!found.is_legacy && files(root.path()) == before);
@@ -41,13 +41,13 @@ fn a_preview_reads_values_and_changes_no_file() {
 
 #[test]
 fn a_later_format_is_rejected_whatever_its_checksum() {
-    let form = 2_u64.to_be_bytes();
-    // Format 2 with a valid checksum, and with an arbitrary one.
+    let form = 3_u64.to_be_bytes();
+    // Format 3 with a valid checksum, and with an arbitrary one.
     for stored in [checksum::seal(b"form", &form), [[7; 8], form].concat()] {
         let root = database(Some(&stored));
         let before = files(root.path());
-        let expected = Some(StoreError::UnknownFormat { what: "the database", found: 2, known: 1 });
-        assert_eq!(preview(root.path(), &RocksOptions::default(), b"key").err(), expected);
+        let expected = Some(StoreError::UnknownFormat { what: "the database", found: 3, known: 2 });
+        assert_eq!(preview(root.path(), &RocksOptions::default(), b"key", &DiskKeys::default()).err(), expected);
         assert!(files(root.path()) == before);
         assert_eq!(RocksEngine::open(root.path(), &RocksOptions::default()).err(), expected);
     }
@@ -56,9 +56,9 @@ fn a_later_format_is_rejected_whatever_its_checksum() {
 #[test]
 fn a_snapshot_of_a_later_format_is_rejected() {
     let root = database(None);
-    fs::write(Directory::new(root.path()).snapshot(1), b"LOCKSNP\x02").unwrap();
-    let error = preview(root.path(), &RocksOptions::default(), b"key").unwrap_err();
-    assert!(matches!(error, StoreError::UnknownFormat { found: 2, known: 1, .. }), "{error}");
+    fs::write(Directory::new(root.path()).snapshot(1), b"LOCKSNP\x03").unwrap();
+    let error = preview(root.path(), &RocksOptions::default(), b"key", &DiskKeys::default()).unwrap_err();
+    assert!(matches!(error, StoreError::UnknownFormat { found: 3, known: 2, .. }), "{error}");
 }
 
 #[test]
@@ -68,7 +68,7 @@ fn a_legacy_database_opens_and_is_closed_to_its_own_program() {
 
     // The first open changes the format from 1 to 0 (`FORM_MIXED`), which the legacy release rejects.
     for _ in 0..2 {
-        assert!(preview(root.path(), &RocksOptions::default(), b"key").unwrap().is_legacy);
+        assert!(preview(root.path(), &RocksOptions::default(), b"key", &DiskKeys::default()).unwrap().is_legacy);
         let engine = RocksEngine::open(root.path(), &RocksOptions::default()).unwrap();
         assert_eq!(engine.database().get(own_key::FORM).unwrap(), Some(stored(0)));
     }

@@ -1,0 +1,18 @@
+//! Tests a cluster's consistency from outside: a concurrent workload, its history, and the checkers of that history.
+//!
+//! [`run()`] is the core of `lockstep check`. The chaos tests and the simulation combine the parts themselves. Nothing here
+//! injects a fault.
+
+pub mod checker;
+mod display;
+mod history;
+mod limits;
+mod read_back;
+mod run;
+pub mod workload;
+
+pub use checker::incremental::{Findings, Verdict};
+pub use checker::violation::{Property, Violation};
+pub use history::{Call, Folder, History, Outcome, Pending, Record, Reply, Resource, Written};
+pub use limits::{CLIENTS, SECRETS};
+pub use run::{KEY_ACTIONS, Options, PARAMETER_ACTIONS, SECRET_ACTIONS, run, run_with};

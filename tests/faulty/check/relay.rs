@@ -1,0 +1,156 @@
+//! A reverse proxy in front of one node. It counts successful calls, so that tests wait for progress and not for a time.
+
+use anyhow::Result;
+use bytes::Bytes;
+use http_body_util::{BodyExt as _, Full};
+use hyper::body::Incoming;
+use hyper::client::conn::http2::SendRequest;
+use hyper::http::response::Parts;
+use hyper::service::service_fn;
+use hyper::{HeaderMap, Request, Response};
+use hyper_util::rt::{TokioExecutor, TokioIo};
+use std::collections::HashMap;
+use std::sync::Arc;
+use std::time::Duration;
+use tests::until_async;
+use tokio::net::{TcpListener, TcpStream};
+use tokio::sync::Mutex;
+use tonic::body::Body;
+
+/// For a busy machine.
+pub const TIMEOUT: Duration = Duration::from_secs(600);
+
+#[derive(Clone, Copy, PartialEq)]
+pub enum Mode {
+    Faithful,
+    /// Repeats its first response to each GetParameter.
+    Caching,
+    /// Forwards CreateKey, and never responds to it.
+    HidingNewKeys,
+    /// Lists parameters as written in 1970.
+    Backdating,
+}
+
+pub struct Relay {
+    pub endpoint: String,
+    target: String,
+    mode: Mode,
+    counts: Mutex<HashMap<String, usize>>,
+    cache: Mutex<HashMap<Bytes, Stored>>,
+}
+
+#[derive(Clone)]
+struct Stored {
+    head: Parts,
+    body: Bytes,
+    trailers: Option<HeaderMap>,
+}
+
+impl Relay {
+    /// The name under which all operations are counted together.
+    pub const ANY: &str = "any";
+    /// The name under which cached responses are counted that differ from the node's.
+    pub const STALE: &str = "stale";
+
+    pub async fn start(target: &str, mode: Mode) -> Result<Arc<Self>> {
+        let listener = TcpListener::bind("127.0.0.1:0").await?;
+        let endpoint = format!("http://{}", listener.local_addr()?);
+        let target = target.trim_start_matches("http://").to_owned();
+        let relay = Arc::new(Self { endpoint, target, mode, counts: Mutex::default(), cache: Mutex::default() });
+
+        let serving = Arc::clone(&relay);
+        tokio::spawn(async move {
+            while let Ok((stream, _)) = listener.accept().await {
+                tokio::spawn(Arc::clone(&serving).serve(stream));
+            }
+        });
+        Ok(relay)
+    }
+
+    /// Waits until `more` further calls of the operation have succeeded.
+    pub async fn wait_more(&self, operation: &str, more: usize) -> Result<()> {
+        self.wait_total(operation, self.count(operation).await + more).await
+    }
+
+    pub async fn wait_total(&self, operation: &str, total: usize) -> Result<()> {
+        until_async(operation, TIMEOUT, || async { (self.count(operation).await >= total).then_some(()) }).await
+    }
+
+    pub async fn count(&self, operation: &str) -> usize {
+        self.counts.lock().await.get(operation).copied().unwrap_or_default()
+    }
+
+    /// The client's connection ends with that to the node.
+    async fn serve(self: Arc<Self>, client: TcpStream) -> Result<()> {
+        let node = TcpStream::connect(&self.target).await?;
+        node.set_nodelay(true)?;
+        client.set_nodelay(true)?;
+
+        let (sender, to_node) = hyper::client::conn::http2::handshake(TokioExecutor::new(), TokioIo::new(node)).await?;
+        let to_node = tokio::spawn(to_node);
+        let service = service_fn(move |request| Arc::clone(&self).forward(SendRequest::clone(&sender), request));
+        let server = hyper::server::conn::http2::Builder::new(TokioExecutor::new());
+        let to_client = tokio::spawn(server.serve_connection(TokioIo::new(client), service));
+        let _ = to_node.await;
+        to_client.abort();
+        Ok(())
+    }
+
+    async fn forward(
+        self: Arc<Self>,
+        mut node: SendRequest<Full<Bytes>>,
+        request: Request<Incoming>,
+    ) -> Result<Response<Body>> {
+        let operation = operation_of(&request);
+        let (head, body) = request.into_parts();
+        let request_body = body.collect().await?.to_bytes();
+
+        let response = node.send_request(Request::from_parts(head, Full::new(request_body.clone()))).await?;
+        let (head, body) = response.into_parts();
+        let body = body.collect().await?;
+        let mut stored = Stored { head, trailers: body.trailers().cloned(), body: body.to_bytes() };
+        // An error of gRPC has no message.
+        if stored.head.status.is_success() && !stored.body.is_empty() {
+            self.increment(&operation).await;
+            self.increment(Self::ANY).await;
+        }
+
+        if self.mode == Mode::HidingNewKeys && operation == "CreateKey" {
+            std::future::pending::<()>().await;
+        }
+        if self.mode == Mode::Backdating && operation == "GetParametersByPath" {
+            backdate(&mut stored)?;
+        }
+        if self.mode == Mode::Caching && operation == "GetParameter" {
+            let cached = self.cache.lock().await.entry(request_body).or_insert_with(|| stored.clone()).clone();
+            if cached.body != stored.body {
+                self.increment(Self::STALE).await;
+            }
+            stored = cached;
+        }
+
+        let body = Full::new(stored.body).with_trailers(std::future::ready(stored.trailers.map(Ok)));
+        Ok(Response::from_parts(stored.head, Body::new(body)))
+    }
+
+    async fn increment(&self, name: &str) {
+        *self.counts.lock().await.entry(name.to_owned()).or_default() += 1;
+    }
+}
+
+fn backdate(response: &mut Stored) -> Result<()> {
+    let mut page: serde_json::Value = serde_json::from_slice(&response.body)?;
+    for parameter in page["Parameters"].as_array_mut().into_iter().flatten() {
+        parameter["LastModifiedDate"] = 0.into();
+    }
+    response.body = page.to_string().into();
+    response.head.headers.remove("content-length");
+    Ok(())
+}
+
+/// The operation of a request in AWS JSON or gRPC.
+fn operation_of(request: &Request<Incoming>) -> String {
+    let target = request.headers().get("x-amz-target").and_then(|target| target.to_str().ok());
+    let qualified = target.unwrap_or(request.uri().path());
+    qualified.rsplit(['.', '/']).next().unwrap_or_default().to_owned()
+}
