@@ -58,7 +58,7 @@ pub enum Sso {
     Connect(Connect),
     /// Lists the providers of the caller's account.
     List(Whoami),
-    /// Disables sign-in through a provider, and signs its users out. Their credentials work for up to an hour. The provider stays in IAM.
+    /// Disables sign-in through a provider, and ends its sign-ins with all their sessions at once. The provider stays in IAM.
     Disconnect {
         /// The issuer.
         url: String,
