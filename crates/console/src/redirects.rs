@@ -1,10 +1,14 @@
 //! Pages of the documentation that a release served under another path. Bookmarks and links to them keep working.
 
 /// The previous path of each page, and the page that has its subject now. Both are below [`crate::PATH`].
-pub(crate) const MOVED: [(&str, &str); 7] = [
+pub(crate) const MOVED: [(&str, &str); 11] = [
+    ("docs/access-review.md", "docs/onboarding.md"),
     ("docs/commands.md", "docs/reference.md"),
+    ("docs/credentials.md", "docs/command-line.md"),
     ("docs/operators.md", "docs/production.md"),
     ("docs/profiles.md", "docs/benchmarks.md"),
+    ("docs/recipes.md", "docs/start.md"),
+    ("docs/tags.md", "docs/operations.md"),
     (
         "docs/decisions/0006-join-tokens-are-sealed-claims.md",
         "docs/decisions/0030-the-cluster-records-the-tokens-it-makes.md",
