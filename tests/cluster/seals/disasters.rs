@@ -66,6 +66,20 @@ async fn disasters_with_a_kms() -> Result<()> {
     check(Seal { sections, ..Seal::default() }).await
 }
 
+#[tokio::test(flavor = "multi_thread")]
+async fn recover_needs_neither_shares_nor_the_lost_peers() -> Result<()> {
+    const SURVIVOR: usize = 0;
+
+    let seals = Shares::make("2", "3")?.section(false) + "[[seal]]\nkind = \"peers\"\n";
+    let mut cluster = Cluster::start_with(Options { seals: Some(seals), ..Options::default() })?;
+    let key = SavedKey::create(&cluster, "kept").await?;
+    cluster.kill(1)?;
+    cluster.kill(2)?;
+
+    cluster.operator(SURVIVOR, &["recover", "--yes"])?;
+    key.decrypt(&cluster, SURVIVOR).await
+}
+
 async fn check(seal: Seal) -> Result<()> {
     let options = Options { seals: Some(seal.sections.clone()), backups: true, ..Options::default() };
     let mut cluster = Cluster::prepare(&options)?;

@@ -109,11 +109,9 @@ async fn run(
 
         // The next start needs the options that were reloaded, and the seals that were migrated.
         *config = host.config();
-        // A cancelled `restart` token means that the member has asked for the restart.
+        // A restart within the process, such as that of a recovery, must not need the shares again.
         for supervisor in host.supervisors() {
-            if let Some(member) = supervisor.member()
-                && member.restart.is_cancelled()
-            {
+            if let Some(member) = supervisor.member() {
                 open_seals.insert(supervisor.directory.root().to_owned(), member.seal.clone());
             }
         }
