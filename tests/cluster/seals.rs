@@ -142,8 +142,10 @@ async fn operators_unseal_one_node_which_unseals_the_others() -> Result<()> {
     // Two shares unseal node 0, which then unseals the others.
     let first = unseal(&cluster, 0, &set.shares[2])?;
     ensure!(first["given"] == 1 && first["open"] == false, "{first}");
-    let (_, status) = seal_status(&cluster, 0)?;
+    let (code, status) = seal_status(&cluster, 0)?;
     ensure!(status["reason"].as_str().is_some_and(|reason| reason.contains("1 of 2 shares were given")), "{status}");
+    let peers = &status["seals"][1];
+    ensure!(code == Some(3) && peers["kind"] == "peers" && peers["opens"] == false, "{status}");
     // The first share is entered again together with another one, and counts only once.
     let second = unseal(&cluster, 0, &format!("{}\n{}\n", set.shares[2], set.shares[0]))?;
     ensure!(second["given"] == 2 && second["open"] == true, "{second}");

@@ -48,8 +48,18 @@ impl Supervisor {
             Some(member) => (member.seals(), member.seal.stanzas()),
             None => (self.config().seal.clone(), seal::stanzas_on_disk(&self.directory)),
         };
+        let mut standing = seal::standing(&seals, &self.config().data_dir, &stanzas).await;
+
+        // A ticket on the disk proves nothing if the node is sealed: it has offered the ticket to every peer.
+        if matches!(self.start_failure(), Some(StartFailure::Sealed(_))) {
+            for peers in standing.iter_mut().filter(|seal| seal.kind == SealConfig::Peers.kind() && seal.opens) {
+                peers.opens = false;
+                "no peer has opened the node's ticket".clone_into(&mut peers.detail);
+            }
+        }
+
         ListSealsResponse {
-            seals: seal::standing(&seals, &self.config().data_dir, &stanzas).await,
+            seals: standing,
             is_open: member.is_some(),
             reason: self.start_failure().map(|failure| failure.reason()).unwrap_or_default(),
             warnings: Vec::from_iter(member.and_then(|member| member.missing_mac())),
