@@ -186,3 +186,16 @@ async fn a_wrong_value_and_an_interruption_are_no_success() -> Result<()> {
     assert_eq!(report(bench, 1).await?["missed"]["limit"], json!({"kind": "interrupted"}));
     target.assert_cleaned_up().await
 }
+
+#[tokio::test]
+async fn a_password_in_an_endpoint_is_rejected_and_not_printed() -> Result<()> {
+    let target = Target::one_node()?;
+    let endpoint = target.cluster.zones()[0].endpoint.replace("//", "//user:s3cret@");
+    let bench = target.bench(&format!("--rate 1 --seconds 1 -o json --endpoint {endpoint}"))?;
+    let output = tokio::time::timeout(WAIT_MAX, bench.wait_with_output()).await??;
+
+    let printed = String::from_utf8([output.stdout, output.stderr].concat())?;
+    assert!(printed.contains("cannot have a user name or password") && !printed.contains("s3cret"), "{printed}");
+    assert_eq!(output.status.code(), Some(1));
+    target.assert_cleaned_up().await
+}

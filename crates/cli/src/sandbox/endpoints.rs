@@ -5,6 +5,7 @@ use crate::args::{Caller, Sandboxed};
 use crate::output;
 use anyhow::{Result, bail, ensure};
 use client::{CallError, Client, Settings};
+use load_generator::connection::authority;
 use serde_json::json;
 use tokio::time::{Instant, sleep, timeout_at};
 
@@ -22,6 +23,10 @@ impl Sandboxed {
         if urls.is_empty() {
             urls.push(self.settings()?.environment.cluster_endpoint().to_owned());
         }
+
+        // The client would ignore a password, but the results name each URL, and people pass them on.
+        let has_user = urls.iter().any(|url| authority(url).contains('@'));
+        ensure!(!has_user, "an endpoint cannot have a user name or password: use --profile or AWS_ACCESS_KEY_ID");
 
         let connect = |url: String| {
             let client = self.caller(Some(url.clone())).client()?;
