@@ -8,6 +8,15 @@ from test_console_access import Page
 from zone_command import zone
 
 A, B, C = (f"{REGION}{letter}" for letter in "abc")
+#: DescribeCluster lacks this member if the leader does not report it in time. It lasts until the page is loaded again.
+DROP_FAILURES_SURVIVABLE = """
+const send = window.fetch;
+window.fetch = async (url, options) => {
+  const response = await send(url, options);
+  if (!response.ok || options?.headers?.["x-amz-target"] !== "Lockstep.DescribeCluster") return response;
+  return Response.json({ ...(await response.json()), FailuresSurvivable: undefined });
+};
+"""
 
 
 @pytest.fixture(scope="module")
@@ -84,6 +93,11 @@ def test_a_cluster_without_a_running_node_is_healed(page):
     page.sees("No node is ready.")
     press(page, "Heal all")
     page.sees("3 of 3 nodes ready.")
+
+
+def test_a_slow_leader_is_not_shown_as_an_election(page):
+    page.run(DROP_FAILURES_SURVIVABLE)
+    page.sees("3 of 3 nodes ready. The leader responds slowly.")
 
 
 def test_an_invalid_fault_changes_nothing(page):

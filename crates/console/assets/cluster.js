@@ -90,7 +90,9 @@ function summary({ Nodes, FailuresSurvivable }) {
   const spare = Math.min(FailuresSurvivable ?? 0, voters.filter(isReady).length - majority);
   const future = () => {
     if (spare < 0) return 'They are no majority, so that nothing can change.';
-    if (FailuresSurvivable === undefined) return 'They are electing a leader.';
+    // The figure is also missing if the leader is too far away to report it in time.
+    const hasLeader = voters.some((node) => node.Role === 'leader' && isReady(node));
+    if (FailuresSurvivable === undefined) return hasLeader ? 'The leader responds slowly.' : 'They are electing a leader.';
     if ((hasReplicas ? voters : Nodes).length === 1) return 'If it fails, the cluster stops.';
     return ['If another one fails, the cluster stops.', 'If one fails, the others continue.'][spare] ?? `If ${spare} fail, the others continue.`;
   };
