@@ -216,7 +216,8 @@ fn the_key_of_a_node_that_was_down_is_rejected(lost: &Cluster, options: &Options
     // Appended bytes make the other nodes' keys undecryptable, until the last line undoes that.
     others.iter().try_for_each(|(path, content)| std::fs::write(path, [content.as_slice(), b"closed"].concat()))?;
     let error = restore_everything(lost, options, &[]).err().context("an older state is restored without a word")?;
-    ensure!(format!("{error:#}").contains("may open it: zone-b, zone-c."), "{error:#}");
+    let cause = "it was sealed with another key, or is damaged";
+    ensure!(format!("{error:#}").contains(&format!("may open it: zone-b ({cause}), zone-c ({cause}).")), "{error:#}");
     Ok(others.iter().try_for_each(|(path, content)| std::fs::write(path, content))?)
 }
 
