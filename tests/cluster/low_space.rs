@@ -22,9 +22,9 @@ const EVENT_BYTES: usize = 200_000;
 const TIMEOUT: Duration = Duration::from_secs(90);
 
 #[tokio::test(flavor = "multi_thread")]
-async fn compressible_data_grows_further_and_the_alert_comes_first() -> Result<()> {
+async fn the_alert_comes_before_the_first_rejection() -> Result<()> {
     if !net::is_inside() {
-        return net::inside("low_space::compressible_data_grows_further_and_the_alert_comes_first");
+        return net::inside("low_space::the_alert_comes_before_the_first_rejection");
     }
 
     net::raise_loopback()?;
@@ -33,9 +33,11 @@ async fn compressible_data_grows_further_and_the_alert_comes_first() -> Result<(
     let writer = Writer::new(&cluster, cluster.credentials());
     let empty_capacity = until_async("the capacity", TIMEOUT, || capacity(&cluster)).await?;
 
+    // Encrypted rows do not compress, so the capacity stays as it is. The alert begins at three quarters of it.
+    let bytes_above_alert = empty_capacity as usize / 5 * 4;
     let detail = json!({"text": "v".repeat(EVENT_BYTES)}).to_string();
     let event = json!({"Entries": [{"Source": "test", "DetailType": "test", "Detail": detail}]});
-    for _ in 0..empty_capacity as usize / EVENT_BYTES {
+    for _ in 0..bytes_above_alert / EVENT_BYTES {
         writer.write("events", "PutEvents", &event).await?;
     }
     wait_alert(&cluster)?;
