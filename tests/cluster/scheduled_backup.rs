@@ -201,6 +201,8 @@ async fn the_pages_commands_bring_back_a_secret_a_parameter_a_key_and_everything
     run(&restored, 0, &backup_now)?;
     // Nothing keeps the previous epochs of the keyring, so deleted keys can be shredded.
     restored.operator(0, &["shred"])?;
+    // The run has replaced the membership key. A later restore can stop this cluster only once a backup has the new one.
+    run(&restored, 0, &backup_now)?;
 
     // An operator who chose the wrong time can restore again: the backups from before the restore are still there.
     restored.kill(0)?;
