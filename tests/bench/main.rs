@@ -3,6 +3,7 @@
 //! Requests are signed once and sent many times, which AWS allows within five minutes. The servers verify each of them.
 
 mod audit;
+mod baseline;
 mod command;
 mod compare;
 mod cost;
@@ -105,6 +106,7 @@ async fn measure(part: &str, report: &mut Report) -> Result<()> {
     match part {
         "headline" => headline::highest_rates(report).await,
         "mix" => headline::steady_load(report).await,
+        "baseline" => baseline::beside_other_build(report).await,
         "latency" => shapes::callers(report).await,
         "accounts" => shapes::accounts(report).await,
         "zones" => zones::beside_etcd(report).await,

@@ -6,6 +6,7 @@ use crate::mix::{LockstepMix, Size};
 use crate::report::{Report, median, progress, worst};
 use anyhow::Result;
 use std::time::Duration;
+use tests::Options;
 
 const FEW: Size = Size { tenants: 4, names: 250 };
 const MANY: Size = Size { tenants: 1_000, names: 1 };
@@ -29,7 +30,7 @@ pub(crate) async fn against_four(report: &mut Report) -> Result<()> {
 /// Reports one size, and returns its rate.
 async fn measure(report: &mut Report, size: Size) -> Result<f64> {
     progress(&format!("creating {} accounts", size.tenants));
-    let mix = LockstepMix::start_with(size).await?;
+    let mix = LockstepMix::start_with(size, Options::default()).await?;
     let servers = Servers::of(&mix.cluster);
     let load = mix.load()?;
     load.run(SATURATING, WARM_UP).await?;

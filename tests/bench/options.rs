@@ -4,8 +4,9 @@ use crate::page::{SECTIONS, Section};
 use anyhow::{Context as _, Result, bail, ensure};
 
 /// Parts without a section, which run only by name. `audit` measures another program, `lockstep-faulty`. `parameters` is
-/// the half of `peers` with etcd. `endurance` takes more than an hour.
-pub(crate) const ON_REQUEST: [&str; 6] = ["mix", "audit", "many-accounts", "counting", "parameters", "endurance"];
+/// the half of `peers` with etcd. `baseline` needs a second program. `endurance` takes more than an hour.
+pub(crate) const ON_REQUEST: [&str; 7] =
+    ["mix", "baseline", "audit", "many-accounts", "counting", "parameters", "endurance"];
 /// Selects all sections but the headline.
 const DETAILS: &str = "details";
 

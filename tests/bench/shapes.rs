@@ -84,7 +84,13 @@ pub(crate) async fn accounts(report: &mut Report) -> Result<()> {
 }
 
 /// Measures a load and its baseline in paired rounds, and adds a row to the table with this `head`.
-async fn compare(report: &mut Report, head: &str, what: &str, figure: Figure, sides: [Side; 2]) -> Result<()> {
+pub(crate) async fn compare(
+    report: &mut Report,
+    head: &str,
+    what: &str,
+    figure: Figure,
+    sides: [Side; 2],
+) -> Result<()> {
     let (rounds, time) = if report.is_quick() { (QUICK_ROUNDS, QUICK_ROUND) } else { (report.rounds(), ROUND) };
     let mut figures = [Vec::new(), Vec::new()];
     for round in 0..rounds {
@@ -139,7 +145,7 @@ impl Figure {
 }
 
 /// One side of a comparison.
-struct Side {
+pub(crate) struct Side {
     load: Load,
     pace: Pace,
     /// Runs at the same time, and is not measured.
@@ -147,7 +153,7 @@ struct Side {
 }
 
 impl Side {
-    fn alone(load: Load, pace: Pace) -> Self {
+    pub(crate) fn alone(load: Load, pace: Pace) -> Self {
         Self { load, pace, background: None }
     }
 

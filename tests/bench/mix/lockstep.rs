@@ -30,11 +30,11 @@ struct Tenant {
 
 impl LockstepMix {
     pub(crate) async fn start() -> Result<Self> {
-        Self::start_with(HEADLINE).await
+        Self::start_with(HEADLINE, Options::default()).await
     }
 
-    pub(crate) async fn start_with(size: Size) -> Result<Self> {
-        let cluster = Cluster::start_with(Options { tls: true, ..Options::default() })?;
+    pub(crate) async fn start_with(size: Size, options: Options) -> Result<Self> {
+        let cluster = Cluster::start_with(Options { tls: true, ..options })?;
         let mut certificates = Vec::new();
         for zone in cluster.zones() {
             certificates.extend(std::fs::read(cluster.directory().join(format!("{}.pem", zone.name)))?);

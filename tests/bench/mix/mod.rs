@@ -12,4 +12,4 @@ use load_generator::mix::NAMES;
 
 const NODES: usize = 3;
 const TENANTS: usize = 4;
-const HEADLINE: Size = Size { tenants: TENANTS, names: NAMES };
+pub(crate) const HEADLINE: Size = Size { tenants: TENANTS, names: NAMES };
