@@ -24,6 +24,12 @@ pub(super) async fn run(store: &Store, arguments: &Put, parameter: PutParameter)
     let name = arguments.name.as_str();
     let value = read_value(arguments)?;
     ensure!(!value.is_empty(), "the value is empty");
+    if let Some(encoding) = foreign_encoding(&value) {
+        output::complain(&format!(
+            "warning: the value looks like text in {encoding}, which `exec` and `render` cannot use. \
+             `iconv -f {encoding} -t UTF-8` converts it"
+        ));
+    }
 
     let settings = Settings {
         description: arguments.description.clone(),
@@ -132,6 +138,28 @@ fn warn_of_mistakes(arguments: &Put, value: &[u8]) {
              sets one member, and `rollback NAME` brings back the previous value",
         );
     }
+}
+
+/// Names the encoding of a value that seems to be text, but not UTF-8. Keys and other binary values have control characters.
+fn foreign_encoding(value: &[u8]) -> Option<&'static str> {
+    let is_text = |character: char| !character.is_control() || character.is_ascii_whitespace();
+    let is_ascii_text = |byte: u8| byte.is_ascii() && is_text(byte.into());
+    if value.starts_with(b"\xff\xfe") || value.starts_with(b"\xfe\xff") {
+        return textfile::decode(value).is_ok_and(|text| text.chars().all(is_text)).then_some("UTF-16");
+    }
+
+    let (pairs, rest) = value.as_chunks::<2>();
+    for (encoding, low, high) in [("UTF-16LE", 0, 1), ("UTF-16BE", 1, 0)] {
+        if rest.is_empty() && pairs.iter().all(|pair| pair[high] == 0 && is_text(pair[low].into())) {
+            return Some(encoding);
+        }
+    }
+
+    // Western text is mostly ASCII.
+    let ascii_count = value.iter().filter(|byte| is_ascii_text(**byte)).count();
+    let is_western =
+        value.iter().all(|byte| !byte.is_ascii() || is_ascii_text(*byte)) && 3 * ascii_count >= 2 * value.len();
+    (is_western && std::str::from_utf8(value).is_err()).then_some("WINDOWS-1252")
 }
 
 /// Whether this looks like an argument of `vault kv put`. The padding of Base64 does not count.
