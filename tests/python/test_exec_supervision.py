@@ -207,7 +207,7 @@ def test_process_1_reaps_orphans(app):
     assert app.process.wait(SECONDS_MAX) == 3
 
 
-BROKEN_JSON = ['{"password": "hidden",}', '{"password": "hidden', "{password:hidden}", "{'password': 'hidden'}\n"]
+BROKEN_JSON = ['{"password": "hidden",}', '{"password": "hidden', "{'password': 'hidden'}\n"]
 
 
 @pytest.mark.parametrize("value, reason", [*((value, "not valid JSON") for value in BROKEN_JSON), ("{}", "no members")])
@@ -219,7 +219,7 @@ def test_require_rejects_a_secret_without_members(unique, value, reason):
     assert warned.returncode == 0 and reason in warned.stderr.decode()
 
 
-@pytest.mark.parametrize("value", ["{x7#q:Z!}", "{SSHA}a:b}", "{{resolve:ssm:a}}"])
+@pytest.mark.parametrize("value", ["{word:x}", "{x7#q:Z!}", "{SSHA}a:b}", "{{resolve:ssm:a}}"])
 def test_require_accepts_a_password_in_braces(unique, value):
     lockstep("secret", "put", unique, value)
     assert f"={value}\n".encode() in lockstep("exec", "--require", "--secret", unique, "--", "env")

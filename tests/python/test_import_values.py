@@ -64,6 +64,15 @@ def test_a_file_is_read_as_by_the_command(name, unique):
 
 
 @LAYOUTS
+def test_a_name_goes_to_the_one_that_is_the_same_variable(layout, unique):
+    _, path = place(layout, f"/{unique}")
+    store(layout, path, {"db/password": "old"})
+    request = confirmed(request_for(layout, f"/{unique}", Text="DB_PASSWORD=new", Overwrite=True))
+    assert [(row["Name"], row["Action"]) for row in call(request)["Rows"]] == [("db/password", "update")]
+    assert stored(layout, path) == {"db/password": "new"}
+
+
+@LAYOUTS
 @pytest.mark.parametrize("side", ["source", "destination"])
 def test_a_change_after_the_preview_stores_nothing(layout, side, unique):
     paths = {name: place(layout, f"/{unique}/{name}")[1] for name in ("source", "destination")}

@@ -2,13 +2,14 @@
 
 import json
 import pathlib
+import re
 import subprocess
 import tomllib
 
 import awkward_values as awkward
 import pytest
-from test_daily_commands import failure, lockstep
-from test_environments import LAYOUTS, parameters, place, store, stored
+from test_daily_commands import failure, lockstep, run
+from test_environments import LAYOUTS, parameters, place, secret, store, stored
 
 HERE = pathlib.Path(__file__).parent
 FILES = tomllib.loads((HERE / "settings_files.toml").read_text())
@@ -72,3 +73,105 @@ def test_a_folder_of_secrets_takes_all_their_names(content, unique):
     lockstep("secret", "import", f"{unique}/", "-", given=content)
     exported = json.loads(lockstep("secret", "export", f"{unique}/", "--format", "json"))
     assert exported == {"a+b@c": "1", "d=e": "2"}
+
+
+@LAYOUTS
+def test_a_name_goes_to_the_one_that_is_the_same_variable(layout, unique):
+    kind, path = place(layout, f"/{unique}/app")
+    _, source = place(layout, f"/{unique}/source")
+    store(layout, path, {"db/pass-word": "old"})
+    assert "--overwrite" in failure(kind, "import", path, "-", given=b"DB_PASS_WORD=new")
+    done = run(kind, "import", path, "-", "--overwrite", given=b"DB_PASS_WORD=new")
+    assert b"DB_PASS_WORD goes to db/pass-word" in done.stderr and stored(layout, path) == {"db/pass-word": "new"}
+
+    exported = lockstep(kind, "export", path)
+    assert exported == b"db_pass_word='new'\n"
+    lockstep(kind, "import", path, "-", "--overwrite", given=exported.replace(b"new", b"edited"))
+    assert stored(layout, path) == {"db/pass-word": "edited"}
+
+    store(layout, source, {"DB.PASS.WORD": "copied"})
+    lockstep(kind, "copy", source, path, "--overwrite")
+    assert stored(layout, path) == {"db/pass-word": "copied"}
+
+
+@LAYOUTS
+def test_a_second_name_for_a_variable_needs_exact_names(layout, unique):
+    kind, path = place(layout, f"/{unique}")
+    store(layout, path, {"proxy": "1"})
+    both = b"proxy=1\nPROXY=2\n"
+    assert "line 2: proxy and PROXY would be the same variable" in failure(kind, "import", path, "-", "--overwrite", given=both)
+    assert stored(layout, path) == {"proxy": "1"}
+    done = run(kind, "import", path, "-", "--exact-names", given=both)
+    assert b"warning: proxy and PROXY" in done.stderr and stored(layout, path) == {"proxy": "1", "PROXY": "2"}
+    assert "same variable" in failure(kind, "import", path, "-", "--overwrite", given=b"Proxy=3")
+
+
+def test_names_outside_ascii_are_never_matched(unique):
+    store("members", unique, {"é": "1"})
+    assert "same variable" in failure("secret", "import", unique, "-", "--overwrite", given="ü: 2".encode())
+
+
+def test_nested_yaml_goes_into_the_object_of_a_json_secret(unique):
+    lockstep("secret", "put", unique, '{"db": {"password": "old", "port": 1, "ids": [1], "kept": 1.10}}')
+    given = b"db:\n  password: new\n  port: 2\n  ids: [2, 3]\n  tls:\n    mode: full\n"
+    assert "--overwrite" in failure("secret", "import", unique, "-", given=given)
+    lockstep("secret", "import", unique, "-", "--overwrite", given=given)
+    expected = '{"db": {"password": "new", "port": 2, "ids": [2,3], "kept": 1.10,"tls":{"mode":"full"}}}'
+    assert secret(unique) == expected
+    assert b"unchanged" in lockstep("secret", "import", unique, "-", given=given)
+    assert "does not fit" in failure("secret", "import", unique, "-", "--overwrite", given=b"db:\n  port:\n    a: 1\n")
+    assert secret(unique) == expected
+
+
+def test_the_output_of_vault_keeps_its_types_in_a_json_secret(unique):
+    lockstep("secret", "import", unique, "-", given=FILES["vault_version_2"]["text"].replace('"sample"', "[1]").encode())
+    assert stored("members", unique) == {"VALUE": [1]}
+
+
+def test_many_small_objects_are_rejected_while_they_are_parsed(unique):
+    assert "keys and items" in failure("parameter", "import", f"/{unique}", "-", given=b'{"a":[' + b"{}," * 300_000 + b"{}]}")
+
+
+def test_a_warning_names_the_lines_that_dialects_read_differently(unique):
+    given = b"WORD=hunter2\nURL=db:${WORD}@db\nOWNER=`O'Neil`\nPLAIN='a b'"
+    warned = run("parameter", "import", f"/{unique}", "-", given=given).stderr.decode()
+    assert "line 2 (URL): read differently by sh, python, compose\n" in warned
+    assert "line 3 (OWNER): read differently by sh, node\n" in warned
+    assert "line 1" not in warned and "line 4" not in warned and "hunter2" not in warned
+    assert parameters(f"/{unique}") == {"WORD": "hunter2", "URL": "db:${WORD}@db", "OWNER": "`O'Neil`", "PLAIN": "a b"}
+
+
+@pytest.mark.parametrize(("dialect", "written", "value"), [
+    ("sh", "a\\ 'b'\"$WORD\"${NONE:-c}", "a bsamplec"),
+    ("node", "`{\"owner\": \"O'Neil\"}`", "{\"owner\": \"O'Neil\"}"),
+    ("python", "'${WORD} $WORD \\''", "sample $WORD '"),
+    ("compose", "$WORD $$ ${WORD} # comment", "sample $ sample"),
+    ("compose", '"\\$a \\t\\d"', "$a \t\\d"),
+    ("compose", "'$WORD\\''", "$WORD'"),
+    ("chamber", '"it\'s\\!"', "it's!"),
+])
+def test_a_dialect_gives_a_line_its_meaning(dialect, written, value, unique):
+    lockstep("parameter", "import", f"/{unique}", "-", "--dialect", dialect, given=f"WORD=sample\nVALUE={written}\n".encode())
+    assert parameters(f"/{unique}") == {"WORD": "sample", "VALUE": value}
+
+
+@pytest.mark.parametrize("dialect", ["sh", "python", "compose"])
+def test_the_own_environment_is_never_expanded(dialect, unique):
+    error = failure("parameter", "import", f"/{unique}", "-", "--dialect", dialect, given=b"A=${hunter2}", hunter2="x")
+    assert "line 1: the value refers to a variable" in error and "hunter2" not in error
+
+
+def test_an_export_names_what_a_reader_would_get_wrong(unique):
+    store("parameters", f"/{unique}", {"a": "it's!", "b": "'\"`#"})
+    done = run("parameter", "export", f"/{unique}")
+    assert done.stdout.startswith(b'a="it\'s!"\n') and b"warning: b: read differently by node" in done.stderr
+    assert "no way to quote the value of b" in failure("parameter", "export", f"/{unique}", "--dialect", "node")
+    store("parameters", f"/{unique}", {"2fa": "x"})
+    assert "2fa begins with a digit" in failure("parameter", "export", f"/{unique}")
+
+
+@pytest.mark.parametrize(("codec", "named"), [("utf-16", ["UTF-16"]), ("utf-16-le", ["UTF-16LE"]),
+                                              ("cp1252", ["WINDOWS-1252"]), ("utf-8", [])])
+def test_put_names_a_foreign_encoding(codec, named, unique):
+    done = run("secret", "put", unique, "-", given='{"name": "Jürgen"}'.encode(codec))
+    assert done.returncode == 0 and re.findall(r"iconv -f (\S+)", done.stderr.decode()) == named

@@ -13,6 +13,7 @@ use std::collections::BTreeMap;
 use std::io::ErrorKind;
 use std::os::unix::process::CommandExt as _;
 use std::process::{Command, ExitCode};
+use transfer::variable::{self, Case};
 
 /// Exit codes of shells for a command that cannot be run, and for a command that does not exist.
 const CANNOT_RUN: u8 = 126;
@@ -109,7 +110,10 @@ fn secret_variables(id: &str, result: Result<Value, CallError>, arguments: &Exec
     let response = result.map_err(|error| with_remedy(error, &json!({ "SecretId": id })))?;
     let found = VersionedValue::of_secret(&response)?;
     if let Some(cause) = values::json::error_in_object(&found.value) {
-        ensure!(!arguments.require, "the secret is not valid JSON: {cause}");
+        // If its first name has no quotes, it can as well be a password, such as `{word:x}`.
+        let text = String::from_utf8_lossy(&found.value);
+        let is_quoted = text.split(':').next().is_some_and(|name| name.contains(['"', '\'', '\u{201c}']));
+        ensure!(!arguments.require || !is_quoted, "the secret is not valid JSON: {cause}");
         complain(&format!("{id} is not valid JSON, so it becomes a single variable: {cause}"));
     }
 
@@ -148,8 +152,7 @@ fn by_variable_name(
     let mut variables: BTreeMap<String, (String, String)> = BTreeMap::new();
     for (name, value) in parameters {
         let inner = name.strip_prefix(path.trim_end_matches('/')).unwrap_or(&name).trim_start_matches('/');
-        let variable = inner.replace(|letter: char| !letter.is_ascii_alphanumeric(), "_");
-        let variable = if keep_case { variable } else { variable.to_ascii_uppercase() };
+        let variable = variable::of(inner, if keep_case { Case::Kept } else { Case::Upper });
         if let Some((other, _)) = variables.get(&variable) {
             bail!("{other} and {name} would both be the variable {variable}");
         }

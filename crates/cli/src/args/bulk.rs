@@ -1,15 +1,17 @@
 //! The arguments of the commands on many values: `import`, `export`, `compare` and `copy`.
 
 use super::{Caller, Shown};
+use clap::builder::{PossibleValuesParser, TypedValueParser};
 use clap::{Args, Subcommand, ValueEnum};
 use std::path::PathBuf;
+use transfer::file::env::Dialect;
 
 #[derive(Subcommand)]
 pub enum Bulk {
-    /// Stores the settings of a file: .env, JSON, YAML or a Kubernetes Secret.
+    /// Stores the settings of a file: .env, JSON, YAML, a Kubernetes Secret or ConfigMap, or an export of Vault or Infisical.
     ///
     /// The whole file is validated before the first write. Names keep their case, and nested names are joined by slashes.
-    /// A JSON file for one secret stays nested.
+    /// A JSON file for one secret stays nested. A name goes to the existing one that is the same variable: DB_HOST to db/host.
     ///
     /// Example: `lockstep parameter import /prod/shop .env`, then `lockstep exec --path /prod/shop -- ./server`
     ///
@@ -36,6 +38,10 @@ pub struct ImportValues {
     pub path: String,
     /// The file, or - for standard input. Its content determines the format.
     pub file: PathBuf,
+    /// Reads a .env file as this program does: a shell, npm's dotenv, python-dotenv, Docker Compose or chamber. Without it, nothing is
+    /// expanded, and a warning names the lines that they read differently.
+    #[arg(long, value_parser = dialect())]
+    pub dialect: Option<Dialect>,
     /// The type of new parameters. The default is SecureString. Those that exist keep their type.
     #[arg(long = "type", value_name = "TYPE", value_parser = ["String", "StringList", "SecureString"])]
     pub parameter_type: Option<String>,
@@ -53,6 +59,10 @@ pub struct ExportValues {
     /// The format of the file.
     #[arg(short = 'o', long, alias = "output", value_enum, default_value = "env")]
     pub format: ExportFormat,
+    /// Quotes a .env file for this program: a shell, npm's dotenv, python-dotenv, Docker Compose or chamber. Without it, the file is
+    /// for shells, and a warning names the lines that the others would misread.
+    #[arg(long, value_parser = dialect())]
+    pub dialect: Option<Dialect>,
     /// Replaces this file atomically, instead of printing. A new one has the mode 0600.
     #[arg(long, value_name = "FILE")]
     pub out: Option<PathBuf>,
@@ -62,7 +72,7 @@ pub struct ExportValues {
 
 #[derive(Clone, Copy, Debug, PartialEq, Eq, ValueEnum)]
 pub enum ExportFormat {
-    /// Lines of NAME='value', quoted for shells. The name db/host becomes db_host.
+    /// Lines of NAME='value', quoted for shells. The names db/host and db-host become db_host.
     Env,
     /// One object. The members of a JSON secret keep their types, and all other values are strings.
     Json,
@@ -123,10 +133,19 @@ pub struct BulkWrite {
     /// Stores only the names that are new.
     #[arg(long, conflicts_with = "overwrite")]
     pub skip_existing: bool,
+    /// Stores each name as it is, even if an existing one is the same variable, as db/host is for DB_HOST.
+    #[arg(long)]
+    pub exact_names: bool,
     /// Lists the changes without making them. Warns of those that a policy or a quota would reject.
     #[arg(long)]
     pub dry_run: bool,
     /// The KMS key of new secrets and SecureStrings. Those that exist keep their key.
     #[arg(long)]
     pub key: Option<String>,
+}
+
+fn dialect() -> impl TypedValueParser<Value = Dialect> {
+    let named = |name: String| Dialect::ALL.into_iter().find(|dialect| dialect.name() == name);
+    PossibleValuesParser::new(Dialect::ALL.map(Dialect::name))
+        .map(move |name| named(name).expect("clap has checked the name"))
 }

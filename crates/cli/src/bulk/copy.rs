@@ -9,7 +9,8 @@ use transfer::update::{self, Selection};
 
 pub async fn run(kind: Kind, arguments: &CopyValues) -> Result<()> {
     let servers = open::servers(&arguments.paths, &arguments.shown.caller)?;
-    let [from, to] = open::pair(kind, &arguments.paths, &servers)?;
+    let [from, mut to] = open::pair(kind, &arguments.paths, &servers)?;
+    to.has_exact_names = arguments.options.exact_names;
     let selection = Selection { only: arguments.only.iter().cloned().collect(), with_guards: arguments.with_guards };
     let options = report::options(&arguments.options);
 

@@ -6,6 +6,7 @@ use crate::server::Server;
 use crate::values::Kind;
 use crate::{files, output, progress};
 use anyhow::{Context as _, Result, bail};
+use transfer::file::env::Dialect;
 use transfer::file::{self, EncryptedBySops, Setting};
 use transfer::limits::FILE_BYTES_MAX;
 use transfer::place::{Layout, Place};
@@ -17,7 +18,8 @@ pub async fn run(kind: Kind, arguments: &ImportValues) -> Result<()> {
     options.check(kind.into())?;
 
     let server = Server::Cluster(arguments.shown.caller.client()?);
-    let place = Place::new(kind.into(), &arguments.path, &server)?;
+    let mut place = Place::new(kind.into(), &arguments.path, &server)?;
+    place.has_exact_names = arguments.options.exact_names;
     let file_name = files::name(&arguments.file).display().to_string();
     let mut inputs = Vec::new();
     for Setting { line, name, value, value_type } in read_settings(place.layout, arguments, &file_name)? {
@@ -38,11 +40,40 @@ pub async fn run(kind: Kind, arguments: &ImportValues) -> Result<()> {
 fn read_settings(layout: Layout, arguments: &ImportValues, file_name: &str) -> Result<Vec<Setting>> {
     let bytes = files::read(&arguments.file, FILE_BYTES_MAX)?;
     let text = textfile::decode(&bytes).with_context(|| file_name.to_owned())?;
-    match file::parse(&text, layout) {
-        Err(cause) if cause.is::<EncryptedBySops>() => {
-            let noun = if layout == Layout::Parameters { "parameter" } else { "secret" };
-            bail!("{file_name}: {cause}. Use a pipe: sops -d FILE | lockstep {noun} import {} -", arguments.path)
+    let cause = match file::parse(&text, layout, arguments.dialect) {
+        Ok(settings) => {
+            if arguments.dialect.is_none() {
+                warn_of_dialects(&text, file_name);
+            }
+            return Ok(settings);
         }
-        settings => settings.with_context(|| file_name.to_owned()),
+        Err(cause) => cause,
+    };
+
+    if cause.is::<EncryptedBySops>() {
+        let noun = if layout == Layout::Parameters { "parameter" } else { "secret" };
+        bail!("{file_name}: {cause}. Use a pipe: sops -d FILE | lockstep {noun} import {} -", arguments.path)
+    }
+    let can_read =
+        |dialect: &Dialect| arguments.dialect.is_none() && file::parse(&text, layout, Some(*dialect)).is_ok();
+    let readers: Vec<Dialect> = Dialect::ALL.into_iter().filter(can_read).collect();
+    if !readers.is_empty() {
+        bail!(
+            "{file_name}: {cause:#}. If the file is for one of these, name it with --dialect: {}",
+            Dialect::list(&readers)
+        );
+    }
+    Err(cause.context(file_name.to_owned()))
+}
+
+fn warn_of_dialects(text: &str, file_name: &str) {
+    let warnings = file::warnings(text);
+    for warning in &warnings {
+        output::note(&format!("warning: {file_name}: {warning}"));
+    }
+    if !warnings.is_empty() {
+        output::note(
+            "Before you delete the file, check these values, or name the program that reads it with --dialect.",
+        );
     }
 }

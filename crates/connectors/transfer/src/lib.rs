@@ -22,6 +22,7 @@ mod record;
 pub mod resource;
 pub mod route;
 pub mod update;
+pub mod variable;
 
 pub use api::{Api, CallError, Condition, Progress, Request};
 pub use error::{Error, ReadError, abridged};

@@ -4,6 +4,8 @@
 pub const FILE_BYTES_MAX: usize = 16 * 1024 * 1024;
 /// Settings in a file: the default quota of advanced parameters.
 pub const SETTINGS_MAX: usize = 100_000;
+/// Maps, lists and scalars of a JSON or YAML file. A map takes about 700 bytes, so this bounds the memory of its tree.
+pub const NODES_MAX: usize = 3 * SETTINGS_MAX;
 /// Levels of a parameter's name, and of nesting in a file.
 pub const LEVELS_MAX: usize = 15;
 /// Longest name in a file, and longest ARN of a parameter.

@@ -41,6 +41,22 @@ pub enum Note {
     SingleCalls,
     /// This value, such as `secret app/db`, cannot be in one atomic write with the others.
     Apart(String),
+    /// A name of the source stands for another one, which the destination has and which is the same variable.
+    Matched {
+        /// In the source.
+        name: String,
+        /// In the destination.
+        existing: String,
+    },
+    /// The destination has several names for one variable after the job.
+    SameVariable {
+        /// In upper case.
+        variable: String,
+        /// At least two.
+        names: Vec<String>,
+    },
+    /// The caller may not list the destination, so a new name may be the same variable as one that exists.
+    NamesUnseen,
 }
 
 /// Names a guard of one value.
@@ -112,6 +128,16 @@ impl fmt::Display for Note {
                 "The destination has no atomic writes, so this goes in single calls. If it stops, running it again resumes it."
             }
             Self::Apart(subject) => &format!("{subject} is written in several calls of its own, guards first."),
+            Self::Matched { name, existing } => {
+                &format!("{name} goes to {existing}, which exists and is the same variable.")
+            }
+            Self::SameVariable { variable, names } => &format!(
+                "warning: {} are the same variable, {variable}. `lockstep exec` rejects that.",
+                crate::abridged(names, " and ")
+            ),
+            Self::NamesUnseen => {
+                "You may not list the destination, so a new name may be the same variable as one that exists."
+            }
         };
         formatter.write_str(text)
     }

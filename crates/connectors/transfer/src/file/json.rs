@@ -1,7 +1,7 @@
 //! Parses a JSON file into a tree. Numbers stay as they are written.
 
 use super::Setting;
-use super::tree::{self, Content, Node};
+use super::tree::{self, Budget, Content, Node};
 use crate::object::{Member, Object, offset};
 use crate::place::ValueType;
 use anyhow::{Result, anyhow};
@@ -13,11 +13,16 @@ pub fn parse(text: &str) -> Result<Node> {
     let root: &RawValue =
         serde_json::from_str(text).map_err(|cause| anyhow!("line {}: this is not JSON: {cause}", cause.line()))?;
     let line_ends = text.match_indices('\n').map(|(position, _)| position).collect();
-    Document { text, line_ends }.node(root.get(), 0)
+    Document { text, line_ends, budget: Budget::default() }.node(root.get(), 0)
 }
 
-/// Returns the members of the object `text`, whose tree is `root`. All but strings stay JSON.
-pub fn members(text: &str, root: &Node) -> Result<Vec<Setting>> {
+/// Returns the members of the object at `path` in `text`. `root` is the tree of that object. All but strings stay JSON.
+pub fn members(mut text: &str, path: &[&str], root: &Node) -> Result<Vec<Setting>> {
+    for name in path {
+        let members = serde_json::from_str::<Object<'_>>(text)?.members;
+        text = members.iter().find(|member| member.name == *name).expect("the tree has the path").written;
+    }
+
     let mut settings = Vec::new();
     for Member { name, written } in serde_json::from_str::<Object<'_>>(text)?.members {
         let node = root.get(&name).expect("the tree has every member");
@@ -31,14 +36,15 @@ pub fn members(text: &str, root: &Node) -> Result<Vec<Setting>> {
 struct Document<'a> {
     text: &'a str,
     line_ends: Vec<usize>,
+    budget: Budget,
 }
 
 impl Document<'_> {
     /// `written` is a slice of the document, with valid syntax.
-    fn node(&self, written: &str, depth: usize) -> Result<Node> {
+    fn node(&mut self, written: &str, depth: usize) -> Result<Node> {
         let start = offset(self.text, written);
         let line = 1 + self.line_ends.partition_point(|end| *end < start);
-        tree::check_depth(line, depth)?;
+        self.budget.spend(line, depth)?;
 
         let unpaired = |_: serde_json::Error| anyhow!("line {line}: a string has half of a surrogate pair");
         let content = match written.chars().next() {

@@ -1,4 +1,4 @@
-//! The settings of a Kubernetes Secret: `data` in base64, overridden by `stringData`.
+//! The settings of a Kubernetes Secret or ConfigMap. Each has a section in base64 and one in plain text.
 
 use super::Setting;
 use super::env::LINE_ENDS;
@@ -7,31 +7,32 @@ use anyhow::{Context as _, Result, bail};
 use base64::prelude::{BASE64_STANDARD, Engine as _};
 use std::collections::BTreeMap;
 
-/// Returns `None` if the document is not the manifest of a Secret.
+/// Returns `None` if the document is not the manifest of either.
 pub fn settings(root: &Node, settings_max: usize) -> Result<Option<Vec<Setting>>> {
     // A flat export is never taken for a manifest, whatever its names are.
     let is_nested = |name: &str| root.get(name).is_some_and(|node| node.text().is_none());
-    let has_body = ["metadata", "data", "stringData", "items"].into_iter().any(is_nested);
+    let has_body = ["metadata", "data", "stringData", "binaryData", "items"].into_iter().any(is_nested);
     let Some(version) = root.get("apiVersion").filter(|_| has_body) else { return Ok(None) };
     let line = root.get("kind").unwrap_or(version).line;
     let resembles_secret =
         version.text() == Some("v1") && is_nested("metadata") && (is_nested("data") || is_nested("stringData"));
-    match root.get("kind").and_then(Node::text) {
-        Some("Secret") => {}
-        Some(other @ ("List" | "SecretList" | "SealedSecret")) => {
+    let [encoded, plain] = match root.get("kind").and_then(Node::text) {
+        Some("Secret") => ["data", "stringData"],
+        Some("ConfigMap") => ["binaryData", "data"],
+        Some(other @ ("List" | "SecretList" | "ConfigMapList" | "SealedSecret")) => {
             bail!("line {line}: this is a {other}. Import one Secret: kubectl get secret NAME -o yaml")
         }
-        kind if resembles_secret && kind != Some("ConfigMap") => {
+        _ if resembles_secret => {
             bail!("line {line}: this looks like a Kubernetes Secret, but lacks \"kind: Secret\"")
         }
         _ => return Ok(None),
-    }
+    };
 
     let mut settings = BTreeMap::new();
-    for section in ["data", "stringData"] {
+    for section in [encoded, plain] {
         let Some(node) = root.get(section) else { continue };
         for mut setting in node.settings(settings_max)? {
-            if section == "data" {
+            if section == encoded {
                 setting.value = decode(&setting)?;
             }
             settings.insert(setting.name.clone(), setting);

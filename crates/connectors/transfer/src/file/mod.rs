@@ -2,16 +2,22 @@
 //!
 //! `tests/python/settings_files.toml` has examples.
 
+mod encrypted;
 pub mod env;
+mod exports;
 mod json;
 mod kubernetes;
 mod surrogates;
 mod tree;
 mod yaml;
 
+pub use encrypted::EncryptedBySops;
+
 use crate::limits::SETTINGS_MAX;
 use crate::place::{Layout, ValueType};
 use anyhow::{Result, ensure};
+use env::Dialect;
+use std::borrow::Cow;
 use std::collections::BTreeSet;
 
 /// A name and its value. The levels of a nested name are joined by slashes, and `null` is an empty value.
@@ -26,78 +32,68 @@ pub struct Setting {
     pub value_type: Option<ValueType>,
 }
 
-/// Parses a file. Its first line with content determines the format.
+/// Parses a file. With a dialect it is a `.env` file. Otherwise its first line with content determines the format.
 ///
 /// A JSON file for one JSON secret keeps its types and nesting. All others become flat strings.
 ///
 /// # Errors
-/// If the file is invalid, ambiguous or empty, or has more than [`SETTINGS_MAX`] settings.
-pub fn parse(text: &str, layout: Layout) -> Result<Vec<Setting>> {
-    parse_up_to(text, layout, SETTINGS_MAX)
+/// If the file is invalid, encrypted or empty, or has more than [`SETTINGS_MAX`] settings.
+pub fn parse(text: &str, layout: Layout, dialect: Option<Dialect>) -> Result<Vec<Setting>> {
+    let Some(dialect) = dialect else { return parse_up_to(text, layout, SETTINGS_MAX) };
+    checked(env::parse(&with_line_ends(text), Some(dialect), SETTINGS_MAX)?, SETTINGS_MAX)
 }
 
-/// As [`parse`], with another limit. Each nested name repeats those around it, so the limit also bounds the memory.
+/// As [`parse`] without a dialect, with another limit. Each nested name repeats those around it, so the limit also bounds the memory.
 ///
 /// # Errors
 /// As [`parse`]
 pub fn parse_up_to(text: &str, layout: Layout, settings_max: usize) -> Result<Vec<Setting>> {
-    // In a file without any LF, CR ends the lines, also those of a quoted value.
-    if text.contains('\r') && !text.contains('\n') {
-        return parse_up_to(&text.replace('\r', "\n"), layout, settings_max);
+    let text = &*with_line_ends(text);
+    if is_env(text) {
+        return checked(env::parse(text, None, settings_max)?, settings_max);
     }
-    let Some(first) = text.split(env::LINE_ENDS).find(|line| !env::is_blank(line)) else {
-        anyhow::bail!("the file has no settings");
-    };
-    let settings = if first.trim_start().starts_with('{') {
-        let root = json::parse(text)?;
-        match manifest_settings(&root, settings_max)? {
-            Some(settings) => settings,
-            None if layout == Layout::Members => json::members(text, &root)?,
-            None => root.settings(settings_max)?,
-        }
-    } else if first.split_once('=').is_some_and(|(name, _)| !name.contains(':')) {
-        env::parse(text)?
-    } else {
-        let root = yaml::parse(text)?;
-        manifest_settings(&root, settings_max)?.map_or_else(|| root.settings(settings_max), Ok)?
-    };
+
+    let is_json = first_content(text).is_some_and(|first| first.trim_start().starts_with(['{', '[']));
+    let root = if is_json { json::parse(text)? } else { yaml::parse(text)? };
+    encrypted::check_document(&root)?;
+    if let Some(settings) = kubernetes::settings(&root, settings_max)?.or(exports::infisical(&root)?) {
+        return checked(settings, settings_max);
+    }
+
+    let path = exports::vault_path(&root)?;
+    let values = path.iter().fold(&root, |node, name| node.get(name).expect("the path was found in this tree"));
+    let keeps_types = is_json && layout == Layout::Members && matches!(values.content, tree::Content::Map(_));
+    let settings = if keeps_types { json::members(text, path, values)? } else { values.settings(settings_max)? };
+    checked(settings, settings_max)
+}
+
+/// Names the lines of a `.env` file that some dialect reads differently than [`parse`] does without one.
+pub fn warnings(text: &str) -> Vec<String> {
+    if is_env(text) { env::warnings(&with_line_ends(text), SETTINGS_MAX) } else { Vec::new() }
+}
+
+/// In a file without any LF, CR ends the lines, also those of a quoted value.
+fn with_line_ends(text: &str) -> Cow<'_, str> {
+    if text.contains('\n') { text.into() } else { text.replace('\r', "\n").into() }
+}
+
+fn first_content(text: &str) -> Option<&str> {
+    text.split(env::LINE_ENDS).find(|line| !env::is_blank(line))
+}
+
+/// Also true for a file without content.
+fn is_env(text: &str) -> bool {
+    first_content(text).is_none_or(|first| first.split_once('=').is_some_and(|(name, _)| !name.contains([':', '{'])))
+}
+
+fn checked(settings: Vec<Setting>, settings_max: usize) -> Result<Vec<Setting>> {
     ensure!(!settings.is_empty(), "the file has no settings");
     ensure!(settings.len() <= settings_max, "the file has more than {settings_max} settings");
 
     let mut names = BTreeSet::new();
-    for Setting { line, name, value, .. } in &settings {
+    for Setting { line, name, .. } in &settings {
         ensure!(names.insert(name), "line {line}: {name} is there twice");
-        if name == "sops_mac" {
-            reject_sops(*line, value)?;
-        }
     }
+    encrypted::check_settings(&settings)?;
     Ok(settings)
 }
-
-/// Returns the settings of a Kubernetes Secret, or `None` for another document. Rejects an encrypted one.
-fn manifest_settings(root: &tree::Node, settings_max: usize) -> Result<Option<Vec<Setting>>> {
-    if let Some(mac) = root.get("sops").and_then(|sops| sops.get("mac")) {
-        reject_sops(mac.line, mac.text().unwrap_or_default())?;
-    }
-    kubernetes::settings(root, settings_max)
-}
-
-/// sops adds an encrypted MAC to every file.
-fn reject_sops(line: usize, mac: &str) -> Result<()> {
-    ensure!(!mac.starts_with("ENC["), EncryptedBySops { line });
-    Ok(())
-}
-
-/// The error for a file that has to be decrypted first.
-#[derive(Debug)]
-pub struct EncryptedBySops {
-    line: usize,
-}
-
-impl std::fmt::Display for EncryptedBySops {
-    fn fmt(&self, formatter: &mut std::fmt::Formatter<'_>) -> std::fmt::Result {
-        write!(formatter, "line {}: the file is encrypted by sops", self.line)
-    }
-}
-
-impl std::error::Error for EncryptedBySops {}

@@ -1,7 +1,7 @@
 //! A JSON or YAML document with line numbers, and its conversion to flat settings.
 
 use super::Setting;
-use crate::limits::{LEVELS_MAX, NAME_BYTES_MAX};
+use crate::limits::{LEVELS_MAX, NAME_BYTES_MAX, NODES_MAX, SETTINGS_MAX};
 use anyhow::{Result, bail, ensure};
 use std::collections::BTreeMap;
 
@@ -25,10 +25,23 @@ pub fn insert(map: &mut BTreeMap<String, Node>, name: String, node: Node) -> Res
     Ok(())
 }
 
-/// Bounds the recursion of the parsers. The items of a list can be one level below the deepest name.
-pub fn check_depth(line: usize, depth: usize) -> Result<()> {
-    ensure!(depth <= LEVELS_MAX + 1, "line {line}: a name has more than {LEVELS_MAX} levels");
-    Ok(())
+/// Bounds the recursion and the memory of a parser.
+#[derive(Default)]
+pub struct Budget {
+    nodes: usize,
+}
+
+impl Budget {
+    /// Accounts for one more node. The items of a list can be one level below the deepest name.
+    pub fn spend(&mut self, line: usize, depth: usize) -> Result<()> {
+        ensure!(depth <= LEVELS_MAX + 1, "line {line}: a name has more than {LEVELS_MAX} levels");
+        self.nodes += 1;
+        ensure!(
+            self.nodes <= NODES_MAX,
+            "line {line}: the file has more than {SETTINGS_MAX} settings, or {NODES_MAX} keys and items"
+        );
+        Ok(())
+    }
 }
 
 impl Node {

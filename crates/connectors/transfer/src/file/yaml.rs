@@ -1,7 +1,7 @@
 //! Parses a YAML file into a tree. Scalars stay as they are written, so `007` and `no` are strings.
 
 use super::surrogates;
-use super::tree::{self, Content, Node};
+use super::tree::{self, Budget, Content, Node};
 use anyhow::{Context as _, Result, anyhow, bail, ensure};
 use saphyr_parser::{Event, Parser, ScalarStyle, ScanError, StrInput};
 use std::collections::BTreeMap;
@@ -10,7 +10,7 @@ const NULLS: [&str; 5] = ["", "~", "null", "Null", "NULL"];
 
 pub fn parse(text: &str) -> Result<Node> {
     let text = surrogates::join_pairs(text).map_err(|cause| syntax_error(&cause))?;
-    let mut reader = Reader { parser: Parser::new_from_str(&text), line: 1 };
+    let mut reader = Reader { parser: Parser::new_from_str(&text), line: 1, budget: Budget::default() };
     let mut root = None;
     let mut document_line = 1;
     loop {
@@ -38,6 +38,7 @@ struct Reader<'a> {
     parser: Parser<'a, StrInput<'a>>,
     /// The line of the last event.
     line: usize,
+    budget: Budget,
 }
 
 impl<'a> Reader<'a> {
@@ -50,7 +51,7 @@ impl<'a> Reader<'a> {
 
     fn node(&mut self, first: Event<'a>, depth: usize) -> Result<Node> {
         let line = self.line;
-        tree::check_depth(line, depth)?;
+        self.budget.spend(line, depth)?;
 
         // A password that begins with & or ! parses as an anchor or a tag, and would be lost. Anchor 0 means none.
         let content = match first {

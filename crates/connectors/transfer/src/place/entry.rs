@@ -61,6 +61,11 @@ pub(crate) struct Write<'a> {
 }
 
 impl Contents {
+    /// The names that exist, with or without a value.
+    pub(crate) fn names(&self) -> BTreeSet<String> {
+        self.entries.keys().chain(self.without_value.keys()).cloned().collect()
+    }
+
     pub(crate) fn insert(&mut self, name: &str, mut entry: Entry, keep: Keep) {
         if matches!(keep, Keep::Digest) {
             entry.value = BASE64_STANDARD.encode(digest(&SHA256, entry.value.as_bytes()));

@@ -1,7 +1,7 @@
 //! Where a place is, and how it is read.
 
 use super::{Contents, Keep, members, parameters, secrets};
-use crate::{Api, CallError, Error, Kind, Progress, Request};
+use crate::{Api, CallError, Error, Kind, Progress, ReadError, Request};
 use serde_json::Value;
 use std::collections::BTreeSet;
 
@@ -25,7 +25,9 @@ pub struct Place<'a> {
     /// The name of the JSON secret, or a prefix that ends with a slash.
     pub path: String,
     /// The names that are read. `None` for all.
-    pub(super) only: Option<BTreeSet<String>>,
+    pub(crate) only: Option<BTreeSet<String>>,
+    /// Whether a name that is written never stands for another one with the same variable.
+    pub has_exact_names: bool,
 }
 
 impl<'a> Place<'a> {
@@ -36,7 +38,7 @@ impl<'a> Place<'a> {
     pub fn new(kind: Kind, path: &str, api: &'a dyn Api) -> Result<Self, Error> {
         if kind == Kind::Secret {
             let layout = if path.ends_with('/') { Layout::Secrets } else { Layout::Members };
-            return Ok(Self { api, layout, path: path.to_owned(), only: None });
+            return Ok(Self { api, layout, path: path.to_owned(), only: None, has_exact_names: false });
         }
 
         let bare = path.strip_suffix('/').unwrap_or(path);
@@ -44,7 +46,7 @@ impl<'a> Place<'a> {
         if !is_valid {
             return Err(Error::InvalidPath(path.to_owned()));
         }
-        Ok(Self { api, layout: Layout::Parameters, path: format!("{bare}/"), only: None })
+        Ok(Self { api, layout: Layout::Parameters, path: format!("{bare}/"), only: None, has_exact_names: false })
     }
 
     /// Makes reads return only these parameters or secrets. They then need no permission to list, and none on other values.
@@ -95,6 +97,19 @@ impl<'a> Place<'a> {
             return Err(Error::EmptySource { path: self.path.clone(), hint });
         }
         Ok(contents)
+    }
+
+    /// Returns all its names, even if it is restricted, and reads no value. `None` if the caller may not list them.
+    pub(crate) async fn list_names(&self) -> Result<Option<BTreeSet<String>>, Error> {
+        let whole = Self { only: None, ..self.clone() };
+        let names = match self.kind() {
+            Kind::Parameter => parameters::names(&whole).await,
+            Kind::Secret => secrets::names(&whole).await,
+        };
+        match names {
+            Err(ReadError::Call(cause)) if cause.is("AccessDenied") => Ok(None),
+            names => names.map(Some).map_err(|cause| Error::Read { path: self.path.clone(), cause }),
+        }
     }
 
     pub(crate) fn full_name(&self, name: &str) -> String {

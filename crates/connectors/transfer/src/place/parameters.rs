@@ -58,6 +58,30 @@ pub async fn read(place: &Place<'_>, keep: Keep, progress: Progress<'_>) -> Resu
     Ok(reader.contents)
 }
 
+/// Lists the names within the place.
+pub async fn names(place: &Place<'_>) -> Result<BTreeSet<String>> {
+    let mut list = describe_all(place);
+
+    // GetValues returns all pages at once, and DescribeParameters has a low request rate.
+    let mut page = match view::read(place.api, std::slice::from_ref(&list)).await {
+        Ok(mut results) => parse(results.remove(0)?)?,
+        Err(NoView::Failed(error)) => return Err(error),
+        Err(NoView::Fallback(_)) => call(place, &list).await?,
+    };
+    let mut names = BTreeSet::new();
+    loop {
+        names.extend(page.parameters.iter().map(|parameter| place.relative_name(&parameter.name).to_owned()));
+        let Some(token) = page.next_token else { return Ok(names) };
+        list.request["NextToken"] = token.into();
+        page = call(place, &list).await?;
+    }
+}
+
+fn describe_all(place: &Place<'_>) -> Read {
+    let filters = json!([{"Key": "Path", "Option": "Recursive", "Values": [bare_path(place)]}]);
+    Read { operation: "DescribeParameters", request: json!({"ParameterFilters": filters, "MaxResults": DESCRIBED_MAX}) }
+}
+
 /// True if each level of a relative name is valid.
 pub fn is_valid_name(name: &str) -> bool {
     name.split('/').all(|level| !level.is_empty() && level.chars().all(is_name_character))
@@ -78,10 +102,7 @@ struct Reader<'a> {
 
 impl Reader<'_> {
     async fn read_described(&mut self) -> std::result::Result<(), Undescribed> {
-        let filters = json!([{"Key": "Path", "Option": "Recursive", "Values": [bare_path(self.place)]}]);
-        let request = json!({"ParameterFilters": filters, "MaxResults": DESCRIBED_MAX});
-        let list = Read { operation: "DescribeParameters", request };
-
+        let list = describe_all(self.place);
         match view::read_listed(self.place, &list, |listed| reads_of(&listed_names(listed))).await {
             Ok((listed, results)) => {
                 let described = parse(listed).map_err(Undescribed::List)?.parameters;

@@ -50,6 +50,12 @@ async fn read_listed(
     Ok(contents)
 }
 
+/// Lists the names within the place, without those that are scheduled for deletion.
+pub async fn names(place: &Place<'_>) -> Result<BTreeSet<String>, ReadError> {
+    let listed = list(place).await?;
+    Ok(readable(place, &listed).into_iter().map(|secret| place.relative_name(name_of(secret)).to_owned()).collect())
+}
+
 /// Returns `None` if the secret does not exist, or has no value.
 pub async fn get(place: &Place<'_>, full_name: &str) -> Result<Option<Entry>, ReadError> {
     match get_value(place, full_name).await {

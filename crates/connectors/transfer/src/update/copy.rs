@@ -3,8 +3,9 @@
 use super::draft::{self, Wanted};
 use super::guards::{self, Guards, Resources, resource_of};
 use super::job::Job;
+use super::names::Matching;
 use super::options::Options;
-use crate::place::{Contents, Keep, Layout, Place};
+use crate::place::{Contents, Entry, Keep, Layout, Place};
 use crate::plan::Home;
 use crate::resource::Guard;
 use crate::{Error, Note, Progress};
@@ -39,8 +40,12 @@ pub async fn copy<'a>(
     }
     source.entries.retain(|name, _| selection.only.is_empty() || selection.only.contains(name));
 
+    let matching = Matching::new(to, source.entries.keys().map(String::as_str), &current.names());
+
     // Guards are read after values, so that no value is newer than the guards that it is copied with.
-    let mut guards = Guards { sources: guards::read(from, resources(from, &source)).await?, ..Guards::none(to) };
+    let sources = guards::read(from, resources(from, &source)).await?;
+    let sources = sources.into_iter().map(|(name, resource)| (matching.destination_of(&name), resource)).collect();
+    let mut guards = Guards { sources, ..Guards::none(to) };
     for source in guards.sources.values_mut() {
         if !selection.with_guards {
             source.tags = source.tags.clone().not_carried();
@@ -60,9 +65,13 @@ pub async fn copy<'a>(
     if from.layout == Layout::Parameters && source.entries.values().any(|entry| entry.tier.is_none()) {
         guards.notes.push(Note::TiersUnseen);
     }
-    let wanted: Vec<Wanted> =
-        source.entries.into_iter().map(|(name, entry)| Wanted { name, entry, origin: from.path.clone() }).collect();
-    let mut job = draft::job(to, &current, &wanted, options, &guards).await?;
+    let wanted = |(name, entry): (String, Entry)| Wanted {
+        name: matching.destination_of(&name),
+        entry,
+        origin: from.path.clone(),
+    };
+    let wanted: Vec<Wanted> = source.entries.into_iter().map(wanted).collect();
+    let mut job = draft::job(to, &current, &wanted, options, &guards, &matching).await?;
     if job.values() > 0 {
         job.notes.extend([Note::IdentityPolicies, Note::Labels]);
     }

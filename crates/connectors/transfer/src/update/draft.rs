@@ -2,6 +2,7 @@
 
 use super::guards::{Guards, content_of, resource_of};
 use super::job::{Action, Job, Row};
+use super::names::Matching;
 use super::options::{Existing, Options};
 use super::{check, fingerprint};
 use crate::execute::Destination;
@@ -29,6 +30,7 @@ struct Draft<'a, 'd> {
     current: &'d Contents,
     options: &'d Options,
     guards: &'d Guards,
+    matching: &'d Matching,
     job: Job<'a>,
 }
 
@@ -39,8 +41,9 @@ pub(super) async fn job<'a>(
     wanted: &[Wanted],
     options: &Options,
     guards: &Guards,
+    matching: &Matching,
 ) -> Result<Job<'a>, Error> {
-    let notes = guards.notes.clone();
+    let notes = [guards.notes.as_slice(), &matching.notes].concat();
     let job = Job {
         rows: Vec::new(),
         notes,
@@ -50,7 +53,7 @@ pub(super) async fn job<'a>(
         plans: Vec::new(),
         if_exists: None,
     };
-    let mut draft = Draft { place, current, options, guards, job };
+    let mut draft = Draft { place, current, options, guards, matching, job };
     for value in wanted {
         draft.add_row(value);
     }
@@ -178,6 +181,9 @@ impl Draft<'_, '_> {
 
     fn problem(&self, write: &Write<'_>) -> Option<String> {
         let (place, name) = (self.place, write.name);
+        if let Some(problem) = self.matching.problems.get(name) {
+            return Some(problem.clone());
+        }
         if self.current.deleted.contains(name) {
             return Some(format!("{}{name} is scheduled for deletion. Restore it first", place.path));
         }

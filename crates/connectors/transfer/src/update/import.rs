@@ -3,10 +3,13 @@
 use super::draft::{self, Wanted};
 use super::guards::Guards;
 use super::job::Job;
+use super::names::Matching;
+use super::nested;
 use super::options::Options;
-use crate::place::{Entry, Keep, Place, ValueType};
-use crate::{Error, Kind, Progress};
+use crate::place::{Entry, Keep, Layout, Place, ValueType};
+use crate::{Error, Kind, Note, Progress};
 use serde::de::IgnoredAny;
+use std::collections::BTreeSet;
 
 /// A setting to store. It contains a value, so it has no Debug.
 pub struct Input {
@@ -33,19 +36,40 @@ pub async fn import<'a>(
     options.check(place.kind())?;
     let default_type = if place.kind() == Kind::Parameter { ValueType::SecureString } else { ValueType::String };
     let new_type = options.new_type.unwrap_or(default_type);
-    let current = place.read(Keep::Value, progress).await?;
+    let mut current = place.read(Keep::Value, progress).await?;
+    let inputs = if place.layout == Layout::Members { nested::gather(inputs, &current)? } else { inputs };
+
+    // A restricted read has found only the exact names. If one is missing, it may exist in another spelling.
+    let mut existing = current.names();
+    let is_partial = place.only.is_some() && place.layout != Layout::Members;
+    let mut is_unlisted = false;
+    if is_partial && inputs.iter().any(|input| !existing.contains(&input.name)) {
+        let listed = place.list_names().await?;
+        is_unlisted = listed.is_none();
+        existing.extend(listed.unwrap_or_default());
+    }
+    let mut matching = Matching::new(place, inputs.iter().map(|input| input.name.as_str()), &existing);
+    matching.notes.extend(is_unlisted.then_some(Note::NamesUnseen));
+
+    if let Some(only) = place.only.as_ref().filter(|_| is_partial) {
+        let matched: BTreeSet<String> = only.iter().map(|name| matching.destination_of(name)).collect();
+        if *only != matched {
+            current = place.clone().restricted_to(matched).read(Keep::Value, progress).await?;
+        }
+    }
 
     let mut wanted = Vec::new();
     for Input { name, value, value_type, origin } in inputs {
+        let name = matching.destination_of(&name);
         let kept = current.entries.get(&name).map(|previous| kept_type(previous, &value));
         let value_type = value_type.or(kept).unwrap_or(new_type);
         wanted.push(Wanted { name, entry: Entry { value, value_type, ..Entry::default() }, origin });
     }
-    draft::job(place, &current, &wanted, options, &Guards::none(place)).await
+    draft::job(place, &current, &wanted, options, &Guards::none(place), &matching).await
 }
 
 /// A value without a type keeps that of the one that it replaces, if it can.
-fn kept_type(previous: &Entry, value: &str) -> ValueType {
+pub(super) fn kept_type(previous: &Entry, value: &str) -> ValueType {
     match previous.value_type {
         ValueType::Json if json_kind(value) != json_kind(&previous.value) => ValueType::String,
         ValueType::Binary => ValueType::String,

@@ -9,6 +9,8 @@ mod fingerprint;
 mod guards;
 mod import;
 mod job;
+mod names;
+mod nested;
 mod options;
 mod unread;
 

@@ -1,0 +1,87 @@
+//! Matches the names of a source with those of its destination, and checks the result, by [`crate::variable`].
+//!
+//! `DB_PASSWORD` and `db/password` are one variable. If both existed, `exec` could not start, so the name that exists gets the value.
+
+use crate::Note;
+use crate::place::Place;
+use crate::variable::{self, Case};
+use std::collections::{BTreeMap, BTreeSet};
+
+/// Where the values of a source go.
+#[derive(Default)]
+pub(super) struct Matching {
+    /// The name in the destination, for each name of the source that has another one.
+    renamed: BTreeMap<String, String>,
+    /// By name in the source.
+    pub problems: BTreeMap<String, String>,
+    pub notes: Vec<Note>,
+}
+
+/// The names that have one variable.
+#[derive(Default)]
+struct Group<'a> {
+    existing: Vec<&'a str>,
+    /// Those of the source that the destination lacks.
+    new: Vec<&'a str>,
+    /// Whether the source also has one of those that exist.
+    names_existing: bool,
+}
+
+impl Matching {
+    pub fn new<'a>(place: &Place<'_>, source: impl Iterator<Item = &'a str>, existing: &'a BTreeSet<String>) -> Self {
+        let mut groups: BTreeMap<String, Group<'a>> = BTreeMap::new();
+        for name in source {
+            let group = groups.entry(variable::of(name, Case::Upper)).or_default();
+            if existing.contains(name) {
+                group.names_existing = true;
+            } else {
+                group.new.push(name);
+            }
+        }
+        for name in existing {
+            if let Some(group) = groups.get_mut(&variable::of(name, Case::Upper)) {
+                group.existing.push(name);
+            }
+        }
+
+        let mut matching = Self::default();
+        for (variable, group) in groups {
+            matching.add(place, &variable, &group);
+        }
+        matching
+    }
+
+    /// Returns the name in the destination.
+    pub fn destination_of(&self, name: &str) -> String {
+        self.renamed.get(name).map_or(name, String::as_str).to_owned()
+    }
+
+    fn add(&mut self, place: &Place<'_>, variable: &str, group: &Group<'_>) {
+        let all: Vec<String> = group.existing.iter().chain(&group.new).map(|name| (*name).to_owned()).collect();
+        if all.len() == 1 {
+            return;
+        }
+
+        // Here the names stay as one side already has them, which is right for programs that read them by the API.
+        if place.has_exact_names || group.new.is_empty() || group.existing.is_empty() {
+            self.notes.push(Note::SameVariable { variable: variable.to_owned(), names: all });
+            return;
+        }
+
+        // Letters outside ASCII all become underscores, so such names can have one variable and nothing else in common.
+        if let ([existing], [new], false) = (&group.existing[..], &group.new[..], group.names_existing)
+            && existing.is_ascii()
+            && new.is_ascii()
+        {
+            self.renamed.insert((*new).to_owned(), (*existing).to_owned());
+            self.notes.push(Note::Matched { name: (*new).to_owned(), existing: (*existing).to_owned() });
+            return;
+        }
+
+        let names = crate::abridged(&all, " and ");
+        for name in &group.new {
+            let problem = format!("{names} would be the same variable, {variable}. Use one name, or --exact-names");
+            self.problems.insert((*name).to_owned(), problem);
+        }
+    }
+}
