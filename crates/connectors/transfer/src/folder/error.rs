@@ -1,0 +1,45 @@
+//! The errors of a job on a folder. None of them quotes a value.
+
+use crate::{CallError, ReadError, abridged};
+use proto::values::WRITES_MAX;
+
+/// Why a job has failed. Nothing was written, except after [`Error::Unconfirmed`].
+#[derive(Debug, thiserror::Error)]
+pub enum Error {
+    /// The folder could not be listed or read.
+    #[error(transparent)]
+    Read(#[from] ReadError),
+    /// Some parameters could not be read. Each is named with its cause.
+    #[error("failed to read all of its parameters:\n{}", abridged(.0, "\n"))]
+    Unreadable(Vec<String>),
+    /// The folder has no parameters, so its path is probably mistyped.
+    #[error("there are no parameters below this path")]
+    Empty,
+    /// The server has no GetValues or no WriteValues.
+    #[error("the server has no atomic reads and writes. Upgrade all of its nodes")]
+    Unsupported,
+    /// The folder exceeds the limits of GetValues.
+    #[error("the parameters are too many or too large for one read. Choose a path further down")]
+    TooLarge,
+    /// Names were added or removed during every attempt to read.
+    #[error("parameters keep being created or deleted. Try again")]
+    Changing,
+    /// The history has no change with this id, or several.
+    #[error("{0:?} does not identify a change in its history")]
+    NoSuchChange(String),
+    /// An edited document cannot be stored.
+    #[error("the edited text is invalid:\n{}", abridged(.0, "\n"))]
+    InvalidDocument(Vec<String>),
+    /// The writes exceed one call of WriteValues.
+    #[error("nothing was changed: {0} writes exceed the {WRITES_MAX} of an atomic write. Choose a path further down")]
+    TooManyWrites(usize),
+    /// These parameters are no longer as they were read.
+    #[error("nothing was changed: someone else has changed {} meanwhile", abridged(.0, ", "))]
+    Conflict(Vec<String>),
+    /// The server has rejected writes. Each is named with its cause.
+    #[error("nothing was changed:\n{}", abridged(.0, "\n"))]
+    Rejected(Vec<String>),
+    /// The outcome of the commit is unknown.
+    #[error("failed to confirm the write. All of it has taken effect, or none: {0}")]
+    Unconfirmed(CallError),
+}

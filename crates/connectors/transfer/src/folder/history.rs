@@ -1,0 +1,145 @@
+//! Groups the versions of a folder's parameters into changes.
+//!
+//! All versions of one atomic write have the time of its log entry, and its caller as their author. So these two identify a change.
+//! Separate writes of one author in the same millisecond count as one. A deleted parameter has no versions, so no change has it.
+
+use super::Error;
+use super::listing::{self, Listing, Snapshot, Stamp, missing};
+use crate::api::sha256_hex;
+use crate::place::Place;
+use crate::place::view::Read;
+use serde_json::{Value, json};
+use std::collections::BTreeMap;
+
+/// Hexadecimal digits in the id of a change.
+const ID_DIGITS: usize = 10;
+
+/// The members of a version besides its value, each with its name for people.
+const SETTINGS: [(&str, &str); 7] = [
+    ("Type", "type"),
+    ("KeyId", "key"),
+    ("Tier", "tier"),
+    ("Description", "description"),
+    ("AllowedPattern", "pattern"),
+    ("DataType", "data type"),
+    ("Policies", "policies"),
+];
+
+/// The stored versions of all parameters below a path, without their values.
+pub struct History {
+    pub(super) listing: Listing,
+    /// By full name, the oldest first. No list is empty.
+    pub(super) versions: BTreeMap<String, Vec<Version>>,
+}
+
+/// The versions that one write has stored.
+#[derive(Debug, Clone, PartialEq, Eq)]
+pub struct Change {
+    /// Depends only on the time and the author, so later writes do not alter it.
+    pub id: String,
+    /// Since the Unix epoch.
+    pub written_at_ms: i64,
+    /// The caller's ARN, if the cluster has recorded it.
+    pub author: Option<String>,
+    /// Sorted by name.
+    pub parameters: Vec<Written>,
+}
+
+/// What a change has stored in one parameter.
+#[derive(Debug, Clone, PartialEq, Eq)]
+pub struct Written {
+    /// The full name.
+    pub name: String,
+    /// The version before the change. `None` if the change has created the parameter.
+    pub previous_version: Option<u64>,
+    /// The version after the change.
+    pub version: u64,
+}
+
+pub(super) struct Version {
+    pub stamp: Stamp,
+    pub is_encrypted: bool,
+    author: Option<String>,
+    /// In the order of [`SETTINGS`].
+    settings: [Value; SETTINGS.len()],
+}
+
+impl History {
+    /// Reads it from one view. It decrypts nothing.
+    ///
+    /// # Errors
+    /// If the folder is empty, or the history of any parameter cannot be read.
+    pub async fn read(place: &Place<'_>) -> Result<Self, Error> {
+        let read_of = |name: &str| Read { operation: "GetParameterHistory", request: json!({"Name": name}) };
+        let Snapshot { listing, responses } = listing::read_each(place, read_of).await?;
+        if listing.is_empty() {
+            return Err(Error::Empty);
+        }
+
+        let mut versions = BTreeMap::new();
+        for (name, response) in responses {
+            let entries = response["Parameters"].as_array().filter(|entries| !entries.is_empty());
+            let entries = entries.ok_or_else(|| missing("Parameters"))?;
+            let mut parsed = entries.iter().map(Version::parse).collect::<Result<Vec<_>, _>>()?;
+            parsed.sort_by_key(|version| version.stamp.number);
+            versions.insert(name, parsed);
+        }
+        Ok(Self { listing, versions })
+    }
+
+    /// Returns the changes, the newest last.
+    pub fn changes(&self) -> Vec<Change> {
+        let mut grouped: BTreeMap<(i64, Option<&str>), Vec<Written>> = BTreeMap::new();
+        for (name, versions) in &self.versions {
+            for Version { stamp, author, .. } in versions {
+                let parameters = grouped.entry((stamp.written_at_ms, author.as_deref())).or_default();
+                match parameters.last_mut().filter(|written| written.name == *name) {
+                    // One atomic write can store several versions of a parameter.
+                    Some(written) => written.version = stamp.number,
+                    None => {
+                        let previous_version = stamp.number.checked_sub(1).filter(|number| *number > 0);
+                        parameters.push(Written { name: name.clone(), previous_version, version: stamp.number });
+                    }
+                }
+            }
+        }
+
+        let mut changes = Vec::new();
+        for ((written_at_ms, author), parameters) in grouped {
+            let mut id = sha256_hex(&format!("{written_at_ms} {}", author.unwrap_or_default()));
+            id.truncate(ID_DIGITS);
+            changes.push(Change { id, written_at_ms, author: author.map(str::to_owned), parameters });
+        }
+        changes
+    }
+
+    /// Returns the parameters whose first versions are no longer stored, each with the time of its oldest version in milliseconds.
+    /// An earlier change may have written them, too.
+    pub fn truncated(&self) -> impl Iterator<Item = (&str, i64)> {
+        self.versions.iter().filter_map(|(name, versions)| {
+            let oldest = versions.first()?.stamp;
+            (oldest.number > 1).then_some((name.as_str(), oldest.written_at_ms))
+        })
+    }
+
+    pub(super) fn version(&self, name: &str, number: u64) -> Option<&Version> {
+        self.versions.get(name)?.iter().find(|version| version.stamp.number == number)
+    }
+}
+
+impl Version {
+    fn parse(entry: &Value) -> Result<Self, Error> {
+        Ok(Self {
+            stamp: Stamp::parse(entry)?,
+            is_encrypted: entry["Type"] == "SecureString",
+            author: entry["LastModifiedUser"].as_str().map(str::to_owned),
+            settings: SETTINGS.map(|(member, _)| entry[member].clone()),
+        })
+    }
+
+    /// Names the settings in which two versions differ.
+    pub fn differences(&self, other: &Self) -> Vec<&'static str> {
+        let indexes = (0..SETTINGS.len()).filter(|index| self.settings[*index] != other.settings[*index]);
+        indexes.map(|index| SETTINGS[index].1).collect()
+    }
+}

@@ -1,0 +1,207 @@
+//! The writes to a folder between their preview and their commit. Each is conditional on the version that was read.
+
+use super::Error;
+use super::listing::{self, Listing};
+use crate::limits::STANDARD_BYTES_MAX;
+use crate::place::Place;
+use crate::{CallError, Condition, Request};
+use proto::values::WRITES_MAX;
+use serde_json::{Value, json};
+use std::collections::BTreeSet;
+
+/// One atomic write. It contains values, so it has no Debug.
+pub struct Proposal {
+    pub(super) steps: Vec<Step>,
+    /// The folder from which the steps were derived.
+    pub(super) listing: Listing,
+    /// True if a new parameter is a conflict, because the folder is meant to end up empty.
+    covers_folder: bool,
+}
+
+/// The write to one parameter.
+pub struct Step {
+    /// The full name.
+    pub name: String,
+    /// What happens to it.
+    pub action: Action,
+}
+
+/// What a step does. An update keeps the parameter's type, tier, key and other settings.
+pub enum Action {
+    /// Creates a SecureString.
+    Create {
+        /// In plaintext.
+        value: String,
+    },
+    /// Stores a new version.
+    Update {
+        /// In plaintext.
+        value: String,
+        /// The earlier version that has this value, in a rollback.
+        restored_version: Option<u64>,
+    },
+    /// Deletes the parameter with all of its versions.
+    Delete,
+}
+
+impl Proposal {
+    pub(super) fn new(listing: Listing) -> Self {
+        Self { steps: Vec::new(), listing, covers_folder: false }
+    }
+
+    /// Proposes to delete all parameters below the path. It needs no permission to read them.
+    ///
+    /// # Errors
+    /// If the folder is empty, or cannot be listed.
+    pub async fn deletion(place: &Place<'_>) -> Result<Self, Error> {
+        let listing = listing::list(place).await?;
+        if listing.is_empty() {
+            return Err(Error::Empty);
+        }
+        let steps = listing.keys().map(|name| Step { name: name.clone(), action: Action::Delete }).collect();
+        Ok(Self { steps, listing, covers_folder: true })
+    }
+
+    /// At most one for each parameter.
+    pub fn steps(&self) -> &[Step] {
+        &self.steps
+    }
+
+    /// The version that a step replaces or deletes. `None` for a new parameter.
+    pub fn current_version(&self, step: &Step) -> Option<u64> {
+        self.listing.get(&step.name).map(|stamp| stamp.number)
+    }
+
+    /// Has the server try all writes, and changes nothing.
+    ///
+    /// # Errors
+    /// With every write that would fail.
+    pub async fn check(&self, place: &Place<'_>) -> Result<(), Error> {
+        if self.steps.len() > WRITES_MAX {
+            return Err(Error::TooManyWrites(self.steps.len()));
+        }
+        let results = self.send(place, true).await.map_err(rejection)?;
+
+        let mut failures = Vec::new();
+        for (step, result) in self.steps.iter().zip(&results).filter(|(_, result)| result["Error"].is_object()) {
+            let text = |member: &str| result["Error"][member].as_str().unwrap_or_default().to_owned();
+            failures.push((step, CallError::Rejected { code: text("Code"), message: text("Message") }));
+        }
+        if failures.is_empty() { Ok(()) } else { Err(failed_steps(&failures)) }
+    }
+
+    /// Makes all writes or none. Returns the new version for each step, which is `None` for a deletion.
+    ///
+    /// # Errors
+    /// [`Error::Conflict`] is not retried: that would overwrite a change that the user has not seen.
+    pub async fn commit(&self, place: &Place<'_>) -> Result<Vec<Option<u64>>, Error> {
+        self.check_still_current(place).await?;
+        match self.send(place, false).await {
+            Ok(results) => Ok(results.iter().map(|result| result["Version"].as_u64()).collect()),
+            Err(error) => Err(self.failed_commit(error)),
+        }
+    }
+
+    /// Finds what the conditions cannot: a parameter that was created again with the same version number, and a new name. A preview
+    /// can stay open for long. After this check, only a write in the moment before the commit goes unnoticed.
+    async fn check_still_current(&self, place: &Place<'_>) -> Result<(), Error> {
+        let current = listing::list(place).await?;
+        let mut names: BTreeSet<&String> = self.steps.iter().map(|step| &step.name).collect();
+        if self.covers_folder {
+            names.extend(current.keys());
+        }
+
+        names.retain(|name| current.get(*name) != self.listing.get(*name));
+        if names.is_empty() { Ok(()) } else { Err(Error::Conflict(names.into_iter().cloned().collect())) }
+    }
+
+    async fn send(&self, place: &Place<'_>, is_dry: bool) -> Result<Vec<Value>, CallError> {
+        let writes: Vec<Value> = self.steps.iter().map(|step| self.write(step)).collect();
+        let body = json!({"Writes": writes, "DryRun": is_dry});
+        let mut response = place.api.call(Request::new("lockstep", "WriteValues", &body)).await?;
+        match response["Results"].take() {
+            Value::Array(results) if results.len() == self.steps.len() => Ok(results),
+            _ => Err(CallError::NoResponse("the response of WriteValues lacks a result".to_owned())),
+        }
+    }
+
+    fn write(&self, step: &Step) -> Value {
+        let name = &step.name;
+        let mut write = match &step.action {
+            Action::Create { value } => json!({"PutParameter": {"Name": name, "Value": value, "Type": "SecureString"}}),
+            Action::Update { value, .. } => {
+                let mut request = json!({"Name": name, "Value": value, "Overwrite": true});
+                // Without a tier, the account's default applies, and could make the parameter advanced for good.
+                if value.len() <= STANDARD_BYTES_MAX {
+                    request["Tier"] = "Intelligent-Tiering".into();
+                }
+                json!({"PutParameter": request})
+            }
+            Action::Delete => json!({"DeleteParameter": {"Name": name}}),
+        };
+
+        let version = self.current_version(step).map(|number| Condition::Version(number.to_string()));
+        write["IfMatch"] = version.unwrap_or(Condition::Absent).token().into();
+        write
+    }
+
+    /// Says that nothing was written only after an error that proves it.
+    fn failed_commit(&self, error: CallError) -> Error {
+        if let CallError::Rejected { message, .. } = &error
+            && let Some((number, _)) = message.strip_prefix("Write ").and_then(|rest| rest.split_once(", "))
+            && let Some(step) = number.parse::<usize>().ok().and_then(|number| self.steps.get(number.checked_sub(1)?))
+        {
+            return failed_steps(&[(step, error)]);
+        }
+
+        let final_codes = ["RequestEntityTooLarge", "TooManyUpdates", "UnknownOperation", "UnsupportedOperation"];
+        if final_codes.iter().any(|code| error.is(code)) { rejection(error) } else { Error::Unconfirmed(error) }
+    }
+}
+
+/// The error for a call that has failed as a whole, and has written nothing.
+fn rejection(error: CallError) -> Error {
+    if error.is("UnknownOperation") { Error::Unsupported } else { Error::Rejected(vec![error.to_string()]) }
+}
+
+fn failed_steps(failures: &[(&Step, CallError)]) -> Error {
+    if failures.iter().all(|(_, cause)| cause.is("PreconditionFailed")) {
+        return Error::Conflict(failures.iter().map(|(step, _)| step.name.clone()).collect());
+    }
+    Error::Rejected(failures.iter().map(|(step, cause)| format!("{}: {cause}", step.name)).collect())
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+    use crate::folder::listing::Stamp;
+
+    fn deletion_of_one() -> Proposal {
+        let listing = Listing::from([("/app/a".to_owned(), Stamp { number: 7, written_at_ms: 1 })]);
+        Proposal { steps: vec![Step { name: "/app/a".to_owned(), action: Action::Delete }], ..Proposal::new(listing) }
+    }
+
+    #[test]
+    fn every_write_has_a_condition() {
+        let proposal = deletion_of_one();
+        let update = Action::Update { value: "v".to_owned(), restored_version: None };
+        let create = Action::Create { value: "v".to_owned() };
+        for (name, action, token) in
+            [("/app/a", Action::Delete, "7"), ("/app/a", update, "7"), ("/app/b", create, "none")]
+        {
+            assert_eq!(proposal.write(&Step { name: name.to_owned(), action })["IfMatch"], token);
+        }
+    }
+
+    #[test]
+    fn a_commit_without_a_final_error_is_unconfirmed() {
+        let proposal = deletion_of_one();
+        let failed = |code: &str, message: &str| {
+            proposal.failed_commit(CallError::Rejected { code: code.to_owned(), message: message.to_owned() })
+        };
+        assert!(matches!(failed("PreconditionFailedException", "Write 1, DeleteParameter: no"), Error::Conflict(_)));
+        assert!(matches!(failed("TooManyUpdates", ""), Error::Rejected(_)));
+        assert!(matches!(failed("ServiceUnavailable", ""), Error::Unconfirmed(_)));
+        assert!(matches!(proposal.failed_commit(CallError::NoResponse(String::new())), Error::Unconfirmed(_)));
+    }
+}
