@@ -11,6 +11,7 @@ mod caller;
 pub mod certificate;
 pub mod check;
 pub mod copy;
+mod denial;
 pub mod exec;
 pub mod files;
 mod follow;

@@ -122,12 +122,18 @@ pub fn print_list<const N: usize>(
 
 /// Prints an explanation on standard error.
 pub fn note(text: &str) {
-    let _ = write_line(std::io::stderr().lock(), text);
+    let _ = write_line(std::io::stderr().lock(), &with_short_denials(text));
 }
 
 /// Prints a line on standard error. Control characters become blanks, because the text may come from files and other machines.
 pub fn complain(line: &str) {
-    let _ = writeln!(std::io::stderr().lock(), "lockstep: {}", printable(line));
+    let _ = writeln!(std::io::stderr().lock(), "lockstep: {}", printable(&with_short_denials(line)));
+}
+
+/// Only a terminal gets the short form, because scripts pass the whole error to `explain`.
+fn with_short_denials(text: &str) -> String {
+    let shortened = if std::io::stderr().is_terminal() { crate::denial::shorten(text) } else { None };
+    shortened.unwrap_or_else(|| text.to_owned())
 }
 
 /// Replaces control characters other than line breaks, and removes the colon before an empty cause. Some errors of
