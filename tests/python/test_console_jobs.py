@@ -251,7 +251,7 @@ def test_json_keeps_the_names_and_types_of_members(user, unique, tmp_path):
 
 
 def test_an_export_that_would_lose_a_value_is_rejected(user, unique):
-    secrets.create_secret(Name=unique, SecretString='{"a/b": "1", "a_b": "2"}')
+    secrets.create_secret(Name=unique, SecretString='{"a-b": "1", "a_b": "2"}')
     secrets.create_secret(Name=f"{unique}/bytes", SecretBinary=b"\xff")
     for path, reason in [(unique, "would both be a_b"), (f"{unique}/", "bytes is binary"), (f"{unique}/none/", "has no secrets")]:
         user.job("secrets", "export", path)

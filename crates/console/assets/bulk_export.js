@@ -55,7 +55,7 @@ function serialize(settings, format) {
 const quote = (text) => JSON.stringify(text).replace(/[\p{Cc}\u2028\u2029\ufeff\ufffe\uffff]/gu, (character) => `\\u${character.charCodeAt(0).toString(16).padStart(4, '0')}`);
 
 /** @param {string} name */
-const variableOf = (name) => name.replace(/[^\w.-]/gu, '_');
+const variableOf = (name) => name.replace(/\W/gu, '_');
 
 /** @param {Setting[]} settings */
 function serializeEnv(settings) {
@@ -65,10 +65,12 @@ function serializeEnv(settings) {
     const variable = variableOf(name);
     if (!name) throw rejection('A name is empty. Use JSON.');
     if (value.includes('\0')) throw rejection(`${name} has a NUL, which no variable can hold. Use JSON.`);
+    // A shell would take the line for a command, and print it with its value.
+    if (/^\d/.test(variable)) throw rejection(`${name} begins with a digit, which no variable of a shell can. Use JSON.`);
     if (names.has(variable)) throw rejection(`${names.get(variable)} and ${name} would both be ${variable}. Use JSON.`);
     names.set(variable, name);
     // Few dotenv libraries know the shell's escape of an apostrophe, so prefer double quotes where nothing is special in them.
-    const isDouble = value.includes("'") && !/["\\$`!]/.test(value);
+    const isDouble = value.includes("'") && !/["\\$`]/.test(value);
     text += isDouble ? `${variable}="${value}"\n` : `${variable}='${value.replaceAll("'", "'\\''")}'\n`;
   }
   return text;
