@@ -112,6 +112,11 @@ fn editors_and_importers_keep_every_byte() -> Result<()> {
 }
 
 #[test]
+fn commands_change_a_folder_as_a_unit() -> Result<()> {
+    conform_in_dev("test_folders.py", &Dev::start_with(&["--nodes", "1", "--account", tests::ACCOUNT])?)
+}
+
+#[test]
 fn the_console_edits_conditionally_and_moves_many_values() -> Result<()> {
     let dev = Dev::start_with(&["--nodes", "1", "--account", tests::ACCOUNT])?;
     conform_in_dev("test_console_jobs.py", &dev)

@@ -32,9 +32,16 @@ pub enum SecretCommand {
     Rotate(RotateSecret),
 }
 
+/// Implemented by a store's further options of `put`. It names the store's options for folders, which only parameters have.
+pub trait StoreOptions: Args {
+    type Folder: Args + Into<Folder>;
+    type FolderEdit: Args + Into<FolderEdit>;
+    type FolderRollback: Args + Into<FolderRollback>;
+}
+
 /// `P` are the further options of `put`.
 #[derive(Subcommand)]
-pub enum Values<P: Args> {
+pub enum Values<P: StoreOptions> {
     /// Prints the value, byte for byte. On a terminal, control characters are escaped.
     Get(Get),
     /// Stores a new version, and creates the name if it is new. Without a value, asks for it.
@@ -60,6 +67,8 @@ pub enum Values<P: Args> {
         /// The name or ARN.
         name: String,
         #[command(flatten)]
+        folder: P::Folder,
+        #[command(flatten)]
         shown: Shown,
     },
     /// Prints the difference between two versions, with their values.
@@ -80,6 +89,8 @@ pub enum Values<P: Args> {
         /// The name.
         name: String,
         #[command(flatten)]
+        folder: P::FolderEdit,
+        #[command(flatten)]
         options: ChangeOptions,
     },
     /// Makes an earlier value the current one. A second rollback undoes the first.
@@ -87,7 +98,12 @@ pub enum Values<P: Args> {
     /// A secret's label AWSCURRENT moves to that version. A parameter gets a new version with that value.
     ///
     /// Example: lockstep secret rollback db
-    Rollback(Rollback),
+    Rollback {
+        #[command(flatten)]
+        rollback: Rollback,
+        #[command(flatten)]
+        folder: P::FolderRollback,
+    },
     /// Deletes all versions. A secret can be restored for 30 days, a parameter cannot.
     Delete {
         /// The name.
@@ -95,6 +111,8 @@ pub enum Values<P: Args> {
         /// Skips the confirmation prompt.
         #[arg(short, long)]
         yes: bool,
+        #[command(flatten)]
+        folder: P::Folder,
         #[command(flatten)]
         options: ChangeOptions,
     },
@@ -221,4 +239,68 @@ pub struct PutParameter {
     /// The tier. A value of more than 4,096 bytes needs Advanced.
     #[arg(long, value_parser = ["Standard", "Advanced", "Intelligent-Tiering"])]
     pub tier: Option<String>,
+}
+
+impl StoreOptions for PutSecret {
+    type Folder = NoFolder;
+    type FolderEdit = NoFolder;
+    type FolderRollback = NoFolder;
+}
+
+impl StoreOptions for PutParameter {
+    type Folder = Folder;
+    type FolderEdit = FolderEdit;
+    type FolderRollback = FolderRollback;
+}
+
+#[derive(Args, Default)]
+pub struct Folder {
+    /// Takes NAME as a path, and acts on all parameters below it at once.
+    #[arg(long)]
+    pub recursive: bool,
+}
+
+#[derive(Args, Default)]
+pub struct FolderEdit {
+    /// Takes NAME as a path, and opens all parameters below it as one JSON object. Stores all changes or none, after a preview.
+    #[arg(long)]
+    pub recursive: bool,
+    /// Skips the confirmation prompt.
+    #[arg(short, long, requires = "recursive")]
+    pub yes: bool,
+}
+
+#[derive(Args, Default)]
+pub struct FolderRollback {
+    /// Takes NAME as a path, and VERSION as a change from `history --recursive`, by default the newest. Undoes it in one write,
+    /// after a preview.
+    #[arg(long, conflicts_with = "if_version")]
+    pub recursive: bool,
+    /// Rolls back the other parameters if some cannot be rolled back.
+    #[arg(long, requires = "recursive")]
+    pub partial: bool,
+    /// Skips the confirmation prompt.
+    #[arg(short, long, requires = "recursive")]
+    pub yes: bool,
+}
+
+#[derive(Args)]
+pub struct NoFolder {}
+
+impl From<NoFolder> for Folder {
+    fn from(_: NoFolder) -> Self {
+        Self::default()
+    }
+}
+
+impl From<NoFolder> for FolderEdit {
+    fn from(_: NoFolder) -> Self {
+        Self::default()
+    }
+}
+
+impl From<NoFolder> for FolderRollback {
+    fn from(_: NoFolder) -> Self {
+        Self::default()
+    }
 }

@@ -3,7 +3,9 @@
 mod deletion;
 mod diff;
 mod edit;
+mod editor;
 mod field;
+mod folder;
 mod invalidate;
 pub(crate) mod json;
 mod logins;
@@ -20,7 +22,7 @@ pub use rotate::rotate_secret;
 pub use store::Kind;
 pub(crate) use store::{Store, VersionedValue, pages, with_remedy};
 
-use crate::args::{Caller, Get, PutParameter, Values};
+use crate::args::{Caller, Folder, FolderEdit, FolderRollback, Get, PutParameter, StoreOptions, Values};
 use crate::output::{self, Output};
 use anyhow::{Context as _, Result};
 use base64::prelude::{BASE64_STANDARD, Engine as _};
@@ -34,7 +36,7 @@ const VALUE_BYTES_MAX: usize = 65_536;
 ///
 /// # Errors
 /// If a call fails, or an input is invalid.
-pub async fn run<P: clap::Args>(kind: Kind, command: Values<P>, parameter: fn(P) -> PutParameter) -> Result<()> {
+pub async fn run<P: StoreOptions>(kind: Kind, command: Values<P>, parameter: fn(P) -> PutParameter) -> Result<()> {
     let store = |caller: &Caller| caller.client().map(|client| Store { kind, client });
     match command {
         Values::Get(arguments) => get(&store(&arguments.shown.caller)?, &arguments).await,
@@ -45,20 +47,36 @@ pub async fn run<P: clap::Args>(kind: Kind, command: Values<P>, parameter: fn(P)
             let rows = store(&shown.caller)?.list(prefix.as_deref().unwrap_or_default()).await?;
             Ok(output::print_list(shown.output, ["NAME", "CHANGED", "DESCRIPTION"], rows)?)
         }
-        Values::History { name, shown } => {
+        Values::History { name, folder, shown } => {
+            let Folder { recursive } = folder.into();
+            if recursive {
+                return folder::history(&name, &shown).await.context(name);
+            }
             let rows = store(&shown.caller)?.history(&name).await.context(name)?;
             Ok(output::print_list(shown.output, ["VERSION", "CREATED", "LABELS", "AUTHOR"], rows)?)
         }
         Values::Diff { name, from, to, shown } => {
             diff::run(&store(&shown.caller)?, &name, from, to, shown.output).await.context(name)
         }
-        Values::Edit { name, options } => {
+        Values::Edit { name, folder, options } => {
+            let FolderEdit { recursive, yes } = folder.into();
+            if recursive {
+                return folder::edit(&name, yes, &options).await.context(name);
+            }
             edit::run(&store(&options.shown.caller)?, &name, &options).await.context(name)
         }
-        Values::Rollback(arguments) => {
+        Values::Rollback { rollback: arguments, folder } => {
+            let folder: FolderRollback = folder.into();
+            if folder.recursive {
+                return folder::rollback(&arguments, &folder).await.context(arguments.name);
+            }
             rollback::run(&store(&arguments.options.shown.caller)?, &arguments).await.context(arguments.name)
         }
-        Values::Delete { name, yes, options } => {
+        Values::Delete { name, yes, folder, options } => {
+            let Folder { recursive } = folder.into();
+            if recursive {
+                return folder::delete(&name, yes, &options).await.context(name);
+            }
             deletion::delete(&store(&options.shown.caller)?, &name, yes, &options).await.context(name)
         }
         Values::Bulk(command) => crate::bulk::run(kind, command).await,

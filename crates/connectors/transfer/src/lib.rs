@@ -10,6 +10,7 @@ mod describe;
 mod error;
 mod execute;
 pub mod file;
+pub mod folder;
 #[cfg(test)]
 mod kit;
 pub mod limits;
