@@ -573,6 +573,11 @@ fn console_and_command_agree_on_settings_files() -> Result<()> {
 }
 
 #[test]
+fn real_programs_read_env_files_as_the_commands_do() -> Result<()> {
+    conform_in_dev("test_env_dialects.py", &Dev::start_with(&["--nodes", "1"])?)
+}
+
+#[test]
 fn commands_read_from_one_view() -> Result<()> {
     let dev = Dev::start()?;
     let reader = dev.zone_endpoint(2)?;
