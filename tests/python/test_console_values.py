@@ -415,7 +415,7 @@ def test_a_file_that_can_be_read_in_two_ways_is_rejected(user, tmp_path):
         (b"A=1\nA=2", "A is there twice"),
         (b'A="1\n2"\nB="open\nC=3', "line 3: a quote is not closed"),
         (b"A='it''s'", "after its closing quote"),
-        (rb'A="\$x"', "backslash"),
+        (b'A="x\\\ny"', "backslash"),
         (b"a: 1\n  b: 2", "line 2: this is not YAML"),
         (b"a:\n  b: 1\na:\n  c: 2", "a is there twice"),
         (b"a: 1\n---\nb: 2", "line 2: a second document"),
