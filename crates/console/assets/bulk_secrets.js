@@ -47,6 +47,14 @@ async function readPrefix(path) {
 /** @param {string} path */
 async function readMembers(path) {
   const [result] = await getValues([readOf(path)]);
+  return membersOf(path, result);
+}
+
+/**
+ * Returns the members in the result of a GetSecretValue. A secret that does not exist has none.
+ * @type {(path: string, result: Result) => Map<string, Entry>}
+ */
+export function membersOf(path, result) {
   const text = entryOf(path, result)?.value ?? '{}';
   if (!isObject(text.replace(/^\ufeff/, ''))) throw new InputError(`${path} is not a JSON object. For whole secrets, give a folder that ends with /`);
 

@@ -61,7 +61,7 @@ const byPath = (path) => (path === '/' ? [] : [{ Key: 'Path', Option: 'Recursive
  * Lists a folder, or with `prefixes` the names that begin with one of them.
  * @type {(path: string, prefixes?: string[], from?: string) => Reader}
  */
-const listing = (path, prefixes, from) => async () => {
+export const listing = (path, prefixes, from) => async () => {
   const filters = prefixes ? [{ Key: 'Name', Option: 'BeginsWith', Values: prefixes.slice(0, VALUES_MAX) }] : byPath(path);
   const { entries, token } = await request(filters, from, Boolean(from || prefixes));
   const rest = prefixes?.slice(VALUES_MAX);
