@@ -6,6 +6,7 @@ mod compose;
 mod container;
 mod dockerfile;
 mod files;
+mod install;
 mod metrics;
 mod node;
 mod packages;

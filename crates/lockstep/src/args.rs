@@ -158,6 +158,7 @@ mod tests {
             "lockstep server --init --join a",
             "lockstep server --init --check",
             "lockstep server --install --config a",
+            "lockstep server --allow-downgrade",
             "lockstep server --join a --account 111122223333",
             "lockstep server --init --nodes 8",
             "lockstep server --init --account 12",

@@ -23,6 +23,9 @@ pub struct Server {
     /// foreground.
     #[arg(long, conflicts_with = "config")]
     pub install: bool,
+    /// Lets `--install` replace a newer program. A running node keeps its program until it restarts.
+    #[arg(long, requires = "install", conflicts_with_all = ["check", "config"])]
+    pub allow_downgrade: bool,
     /// After SIGTERM or SIGINT, the node reports that it is not ready, and serves this much longer, so that load balancers can take it
     /// out. At most 60. LOCKSTEP_SHUTDOWN_DELAY sets it too.
     #[arg(long, value_name = "SECONDS", env = "LOCKSTEP_SHUTDOWN_DELAY", hide_env = true, conflicts_with = "install")]

@@ -8,6 +8,8 @@ mod begin;
 mod files;
 mod found;
 mod install;
+mod program;
 mod run;
+mod unit;
 
 pub use run::run;

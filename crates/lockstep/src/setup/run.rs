@@ -1,7 +1,7 @@
 //! The steps of `lockstep server --init`, `--join` and `--install`.
 
 use super::begin::{NotReady, advise, begin};
-use super::{files, install};
+use super::{files, install, program};
 use crate::args::{JOIN_TOKEN, Server};
 use crate::server;
 use anyhow::{Context as _, Result};
@@ -20,6 +20,10 @@ pub fn run(arguments: &Server) -> Result<ExitCode> {
     // A token that is not from the environment is in the arguments, where other users can read it.
     if let Some(token) = token.filter(|token| std::env::var_os(JOIN_TOKEN).is_none_or(|known| known != *token)) {
         return hide_token(token);
+    }
+
+    if arguments.install && !arguments.allow_downgrade {
+        program::reject_downgrade()?;
     }
 
     let parsed = token.map(JoinToken::parse).transpose()?;
