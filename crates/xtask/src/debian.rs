@@ -33,6 +33,17 @@ pub fn unpack_each(release: Option<&str>, packages: &[&str], root: &Path) -> Res
     extract(apt.fetch(packages)?, root)
 }
 
+/// Returns the address of the mirror of Debian in apt's sources.
+pub fn mirror() -> Result<String> {
+    Apt::new(&cache()?.join("debian"))?.mirror()
+}
+
+/// Returns the lines of apt's configuration that say how to reach mirrors, such as a proxy.
+pub fn download_settings() -> Result<Vec<String>> {
+    let settings = stdout_of(Command::new("apt-config").args(["dump", "--no-empty", "Acquire"]))?;
+    Ok(settings.lines().filter(|line| !line.contains("IndexTargets")).map(str::to_owned).collect())
+}
+
 fn extract(files: Vec<PathBuf>, root: &Path) -> Result<()> {
     if root.exists() {
         fs::remove_dir_all(root)?;
@@ -77,13 +88,16 @@ impl Apt {
         Ok(Self { options, archives, _lock: lock })
     }
 
-    /// Returns apt for another release, from the same mirror.
-    fn of_release(&self, release: &str, directory: &Path) -> Result<Self> {
+    fn mirror(&self) -> Result<String> {
         self.update()?; // only the lists tell which source is Debian's
         let arguments = ["indextargets", "--format", "$(REPO_URI)", "Created-By: Packages", "Label: Debian"];
         let mirrors = String::from_utf8(self.command("apt-get", &arguments).output()?.stdout)?;
-        let mirror = mirrors.lines().next().context("apt's sources have no mirror of Debian")?;
+        mirrors.lines().next().map(str::to_owned).context("apt's sources have no mirror of Debian")
+    }
 
+    /// Returns apt for another release, from the same mirror.
+    fn of_release(&self, release: &str, directory: &Path) -> Result<Self> {
+        let mirror = self.mirror()?;
         let mut apt = Self::new(directory)?;
         let sources = directory.join("sources.list");
         fs::write(&sources, format!("deb [signed-by={KEYRING}] {mirror} {release} main\n"))?;

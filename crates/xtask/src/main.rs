@@ -1,7 +1,9 @@
 //! The developer's commands: `cargo xtask <command>`. This program depends on no crate of the workspace and compiles in seconds.
 
+mod boot_test;
 mod browser;
 mod builds;
+mod cargo_deb;
 mod chaos;
 mod ci;
 mod client_packages;
@@ -77,6 +79,7 @@ cargo xtask <command>
   emulate [options]  cross-compiles for arm64, and runs three nodes and the golden archives under qemu-user
                      (--binary FILE: this program; --no-run: only compiles)
   install-test       cargo install of the last commit from a git URL, then a secret on three nodes (options go to cargo install)
+  boot-test          installs, reboots, upgrades and removes the Debian package under systemd in qemu (--binary FILE: this program)
   notices            prints the licences of the third-party code in the program
   advisories         checks the dependencies against RustSec's database, which it fetches
   env                prints the variables with which plain cargo shares our RocksDB: eval \"$(cargo xtask env)\"
@@ -123,6 +126,7 @@ fn run() -> Result<()> {
         Some("release") => release::release(&rest),
         Some("emulate") => emulation::emulate(&rest),
         Some("install-test") => install_test::from_git(&rest),
+        Some("boot-test") => boot_test::boot_test(&rest),
         Some("notices") => notices::print(),
         Some("advisories") => tasks::deny(&["advisories"]),
         Some("env") => tasks::env(&rest),

@@ -71,7 +71,7 @@ pub fn run_ignored(tests: &[&str], released: &Path) -> Result<()> {
 }
 
 /// Returns the cached program of a release. Builds it if it is missing.
-fn released_program(commit: &str) -> Result<PathBuf> {
+pub fn released_program(commit: &str) -> Result<PathBuf> {
     let directory = cache()?.join("releases").join(commit);
     let cached = directory.join("lockstep");
     if cached.exists() {

@@ -3,7 +3,7 @@
 use super::{generated, interop, models};
 use crate::builds::Build;
 use crate::environment::run;
-use crate::{chaos, fuzz, released_clients, releases, simulate, upgrade};
+use crate::{boot_test, chaos, fuzz, released_clients, releases, simulate, upgrade};
 use anyhow::{Context as _, Result, ensure};
 use std::process::{Command, Stdio};
 use std::time::Duration;
@@ -33,12 +33,13 @@ pub enum Campaign {
     Upgrades,
     ReleasedClients,
     Interop,
+    Boot,
     Fuzz,
     Endurance,
 }
 
 impl Campaign {
-    pub const ALL: [Self; 13] = [
+    pub const ALL: [Self; 14] = [
         Self::Seeds,
         Self::SimulatedBugs,
         Self::Chaos,
@@ -50,6 +51,7 @@ impl Campaign {
         Self::Upgrades,
         Self::ReleasedClients,
         Self::Interop,
+        Self::Boot,
         Self::Fuzz,
         Self::Endurance,
     ];
@@ -73,6 +75,7 @@ impl Campaign {
             Self::Upgrades => "upgrades",
             Self::ReleasedClients => "released-clients",
             Self::Interop => "interop",
+            Self::Boot => "boot",
             Self::Fuzz => "fuzz",
             Self::Endurance => "endurance",
         }
@@ -111,6 +114,10 @@ impl Campaign {
                 releases::earlier()?.into_iter().map(|release| release.version).collect()
             }
             Self::Interop => interop::tests()?,
+            Self::Boot => {
+                build.compile(&["lockstep"])?;
+                vec!["debian-12".to_owned()]
+            }
             Self::Fuzz => first_words(&mut fuzz::command(build)?)?,
             Self::Endurance => {
                 // Always optimized: the memory of an unoptimized program says little about the product's.
@@ -146,6 +153,7 @@ impl Campaign {
             Self::Upgrades => upgrade::test_from(item),
             Self::ReleasedClients => released_clients::test(item),
             Self::Interop => interop::run_test(item),
+            Self::Boot => boot_test::check(&build.path("lockstep")?),
             Self::Fuzz => fuzz::run_target(item, FUZZ_SECONDS, build),
             Self::Endurance => {
                 let mut bench = Command::new(Build::Campaign.path("bench")?);
