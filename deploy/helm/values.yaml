@@ -27,8 +27,9 @@ tls:
   # Without a Secret: clients speak in clear. Only where a service mesh encrypts.
   inClear: false
 
-# Further options of the configuration, as in deploy/lockstep.toml. Tables come last in TOML, so this is added at the end.
-config: ""
+# Further options of the configuration, as in deploy/lockstep.toml: a string of TOML, or a map such as { limits: { drain_ms: 1000 } }.
+# They are merged with the chart's own: "Configuration" in docs/kubernetes.md.
+config: null
 
 # For the node's container: variables such as HTTPS_PROXY, and volumes with the files that `config` names.
 extraEnv: []

@@ -1,11 +1,14 @@
 """The chart in deploy/helm: rendered by helm, checked against the schemas of Kubernetes, and its scripts run."""
 
+import json
 import os
 import re
 import shutil
 import signal
 import subprocess
+import tomllib
 
+import chart_pod
 import kubernetes_validate
 import pytest
 import yaml
@@ -243,30 +246,84 @@ def test_reused_values_get_the_defaults_of_newer_options(tmp_path):
     assert pod["terminationGracePeriodSeconds"] == 100
 
 
-@pytest.mark.parametrize("zone", ["eu-central-1b", ""])
-def test_a_node_takes_its_configuration(tmp_path, zone):
-    """Runs the first container of a pod, with the folders of the pod in another place."""
-    more = '[[seal]]\nkind = "peers"\n\n[limits]\ndrain_ms = 1000\n\n[notifications]\nca = "/ZONE/NAME.pem"'
+@pytest.mark.parametrize("label, zone", [
+    ("eu-central-1b", "eu-central-1b"), ("", "lockstep-1"), ("US-ASHBURN-AD-1", "us-ashburn-ad-1"), ("A_b.-9", "a-b--9"), ("0", "0"),
+    ("Z" * 63, "z" * 63),
+])
+def test_a_node_takes_its_configuration(tmp_path, label, zone):
+    more = '[[seal]]\nkind = "peers"\n\n[limits]\ndrain_ms = 1000\n\n[notifications]\nca = "/@ZONE@/@NAME@.pem"'
     values = ["sealSecret=seals", "tls.inClear=true", "revocation=true", "backup.everyMinutes=30", *BACKUP, f"config={more}"]
-    data = objects(*values)["ConfigMap", "lockstep"]["data"]
-    for folder in ("etc/lockstep", "run/lockstep", "seals", "var/lib/lockstep/node"):
-        (tmp_path / folder).mkdir(parents=True)
-    (tmp_path / "var/lib/lockstep/node").chmod(0o2770)  # as after fsGroup
-    placed = {name: re.sub(r'(?<=[ "])/(?=(etc|run|seals|var)/)', f"{tmp_path}/", text) for name, text in data.items()}
-    for name, text in placed.items():
-        (tmp_path / "etc/lockstep" / name).write_text(text)
-    subprocess.run([PROGRAM, "operator", "seal-key", tmp_path / "seals/lockstep-1"], check=True, capture_output=True)
-    (tmp_path / "seals/lockstep-1").chmod(0o440)
-    variables = {**os.environ, "NAME": "lockstep-1", "ZONE": zone}
-    subprocess.run(["sh", tmp_path / "etc/lockstep/prepare.sh"], env=variables, check=True)
-    config = tmp_path / "run/lockstep/lockstep.toml"
-    checked = subprocess.run([PROGRAM, "server", "--check", "--config", config], capture_output=True, text=True)
-    assert checked.returncode == 0, checked.stderr
-    assert (tmp_path / "var/lib/lockstep/node").stat().st_mode & 0o077 == 0
-    assert "/ZONE/NAME.pem" in config.read_text()
-    for line in ('name = "lockstep-1"', f'zone = "{zone or "lockstep-1"}"', "drain_ms = 1000", 'kind = "peers"', "every_minutes = 30",
-                 'peers_advertised = "lockstep-1.lockstep-peers.keys.svc:8444"'):
-        assert line in checked.stdout.splitlines(), checked.stdout
+    config = chart_pod.prepare(objects(*values)["ConfigMap", "lockstep"]["data"], tmp_path, "lockstep-1", label)
+
+    assert (tmp_path / chart_pod.DATA).stat().st_mode & 0o077 == 0
+    assert (config["name"], config["zone"]) == ("lockstep-1", zone)
+    assert config["listen"]["peers_advertised"] == "lockstep-1.lockstep-peers.keys.svc:8444"
+    assert [seal["kind"] for seal in config["seal"]] == ["file", "peers"]
+    assert (config["limits"]["drain_ms"], config["backup"]["every_minutes"]) == (1000, 30)
+    assert config["notifications"]["ca"] == "/@ZONE@/@NAME@.pem"
+
+
+def rendered_config(tmp_path, config, *values, code=0):
+    (tmp_path / "values.yaml").write_text(yaml.safe_dump({"config": config}))
+    command = [HELM, "template", CHART, "--values", tmp_path / "values.yaml", "--set", ",".join([*NEEDED, *values])]
+    ran = subprocess.run([*command, "--show-only", "templates/config.yaml"], capture_output=True, text=True, timeout=SECONDS_MAX)
+    assert ran.returncode == code and "warning" not in ran.stderr, ran.stderr
+    return ran.stderr if code else tomllib.loads(yaml.safe_load(ran.stdout)["data"]["lockstep.toml"])
+
+
+@pytest.mark.parametrize("form", [str, tomllib.loads], ids=["toml", "map"])
+def test_config_is_merged_with_the_tables_of_the_chart(tmp_path, form):
+    more = yaml.safe_load(block("kubernetes.md", "trusted_proxies", "yaml"))["config"] + r"""
+        [log]
+        format = "text"
+        audit = false
+        [limits]
+        audit_bytes = 1099511627776
+        disk_reserve_bytes = 0
+        [seal]
+        kind = "peers"
+        [[s3_buckets]]
+        name = "trail"
+        [[rotation_functions]]
+        concurrency = 1
+        accounts = []
+        url = "{{ .Values }} \"ä\" \\ \n"
+    """
+    expected = rendered_config(tmp_path, "", *BACKUP)
+    expected["key_store_proxies"] = ["xks.example.com"]
+    expected["listen"]["trusted_proxies"] = ["10.0.1.0/24"]
+    expected["tls"]["min_version"] = "1.2"
+    expected["log"] = {"format": "text", "audit": False}
+    expected["seal"].append({"kind": "peers"})
+    expected["s3_buckets"].append({"name": "trail"})
+    expected |= {table: tomllib.loads(more)[table] for table in ("limits", "rotation_functions")}
+
+    # Unlike `==`, JSON tells 1 from 1.0.
+    assert json.dumps(rendered_config(tmp_path, form(more), *BACKUP), sort_keys=True) == json.dumps(expected, sort_keys=True)
+
+
+def test_config_of_earlier_charts_still_continues_the_table_log(tmp_path):
+    config = rendered_config(tmp_path, 'filter = "warn"\naudit = false\n[limits]\ndrain_ms = 1')
+    assert config["log"] == {"format": "json", "filter": "warn", "audit": False}
+    assert not config.keys() & {"filter", "audit"}
+
+
+def test_config_keeps_the_largest_integer(tmp_path):
+    assert rendered_config(tmp_path, f"[limits]\naudit_bytes = {2**63 - 1}")["limits"] == {"audit_bytes": 2**63 - 1}
+
+
+def test_config_that_helm_cannot_read_is_left_to_the_node(tmp_path):
+    files = objects("sealSecret=seals", "tls.inClear=true", "config=[limits")["ConfigMap", "lockstep"]["data"]
+    with pytest.raises(AssertionError, match=r"\[limits"):
+        chart_pod.prepare(files, tmp_path, "lockstep-0", "a")
+
+
+@pytest.mark.parametrize("config, reason", [
+    (["a"], "config must be a string of TOML, or a map"),
+    ('data_dir = "/tmp"', "config must not have data_dir"), ({"name": "same"}, "config must not have name"),
+])
+def test_invalid_config_is_rejected(tmp_path, config, reason):
+    assert reason in rendered_config(tmp_path, config, code=1)
 
 
 def test_the_container_of_snapshots_ends_at_once(tmp_path):

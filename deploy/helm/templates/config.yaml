@@ -7,61 +7,17 @@ metadata:
   name: {{ include "lockstep.name" . }}
   labels: {{- include "lockstep.labels" . | nindent 4 }}
 data:
-  # Every option is explained in deploy/lockstep.toml. @NAME@ and @ZONE@ are those of the pod.
   lockstep.toml: |
-    name = "@NAME@"
-    zone = "@ZONE@"
-    region = {{ .Values.region | quote }}
-    data_dir = "/var/lib/lockstep/node"
-
-    [listen]
-    clients = "0.0.0.0:8443"
-    {{- if not .Values.tls.secret }}
-    clients_in_clear = true
-    {{- end }}
-    peers = "0.0.0.0:8444"
-    peers_advertised = "@NAME@.{{ include "lockstep.name" . }}-peers.{{ .Release.Namespace }}.svc:8444"
-    metrics = "0.0.0.0:9464"
-    {{- if .Values.revocation }}
-    revocation = "0.0.0.0:8080"
-    {{- end }}
-    {{- if .Values.tls.secret }}
-
-    [tls]
-    certificate = "/etc/lockstep/tls/tls.crt"
-    key = "/etc/lockstep/tls/tls.key"
-    {{- end }}
-
-    [[seal]]
-    kind = "file"
-    path = "/run/lockstep/seal.key"
-
-    [log]
-    format = "json"
-    {{- with .Values.backup }}
-    {{- if .bucket }}
-
-    [[s3_buckets]]
-    name = {{ .bucket | quote }}
-    url = {{ .url | quote }}
-    region = {{ .region | default $.Values.region | quote }}
-    credentials = "/etc/lockstep/backup/credentials"
-
-    [backup]
-    bucket = {{ .bucket | quote }}
-    every_minutes = {{ .everyMinutes }}
-    keep_days = {{ .keepDays }}
-    {{- end }}
-    {{- end }}
-  # The value `config`, which is added as it is.
-  extra.toml: {{ printf "\n%s\n" .Values.config | toJson }}
+    {{- include "lockstep.config" . | nindent 4 }}
   # Fills in the configuration, and copies the seal's key into memory, where only the node's user can read it. Kubernetes may have opened
   # the data directory to `fsGroup`, which the node rejects.
   prepare.sh: |
     set -eu
     umask 077
-    zone=${ZONE:-$NAME}
-    sed -e "s|@NAME@|$NAME|g" -e "s|@ZONE@|$zone|g" /etc/lockstep/lockstep.toml | cat - /etc/lockstep/extra.toml > /run/lockstep/lockstep.toml
+    # A label may have capitals, dots and underscores. The name of a zone may not.
+    zone=$(echo "${ZONE:-$NAME}" | tr '[:upper:]' '[:lower:]' | sed 's/[._]/-/g')
+    sed -e "s|^name = \"@NAME@\"|name = \"$NAME\"|" -e "s|^zone = \"@ZONE@\"|zone = \"$zone\"|" -e "/^ *peers_advertised = /s|@NAME@|$NAME|" \
+      /etc/lockstep/lockstep.toml > /run/lockstep/lockstep.toml
     if [ -d /var/lib/lockstep/node ]; then chmod -R go-rwx /var/lib/lockstep/node; fi
     cat "/seals/$NAME" > /run/lockstep/seal.key
   # Saves the cluster now and then. After a failure, and before the node has joined, it tries again in ten minutes.

@@ -5,7 +5,10 @@
 {{- if hasKey (.Values.podAnnotations | default dict) "checksum/config" }}
 {{- fail "podAnnotations must not have checksum/config: the chart sets it" }}
 {{- end }}
-{{- include "lockstep.statefulSet" (dict "root" . "isReplica" false) }}
+{{- $voters := include "lockstep.statefulSet" (dict "root" . "isReplica" false) | fromYaml }}
+{{- $checksum := dig "spec" "template" dict $voters | toJson | sha256sum }}
+{{- include "lockstep.checkUpdate" (dict "root" . "checksum" $checksum) }}
+{{- include "lockstep.statefulSet" (dict "root" . "isReplica" false "checksum" $checksum) }}
 {{- if gt (int .Values.readReplicas) 0 }}
 ---
 {{ include "lockstep.statefulSet" (dict "root" . "isReplica" true) }}
@@ -14,6 +17,7 @@
 {{- /* The voters, or the read replicas. A node's join token decides whether it votes, so both have the same configuration. */}}
 {{- define "lockstep.statefulSet" -}}
 {{- $isReplica := .isReplica -}}
+{{- $checksum := .checksum -}}
 {{- with .root -}}
 {{- $hasSnapshots := and .Values.snapshots.enabled (not $isReplica) -}}
 apiVersion: apps/v1
@@ -21,6 +25,11 @@ kind: StatefulSet
 metadata:
   name: {{ include (ternary "lockstep.replicaName" "lockstep.name" $isReplica) . }}
   labels: {{- include "lockstep.labels" . | nindent 4 }}
+  {{- with $checksum }}
+  annotations:
+    # Tells the next upgrade whether it replaces the pods.
+    checksum/pods: {{ quote . }}
+  {{- end }}
 spec:
   serviceName: {{ include "lockstep.name" . }}-peers
   replicas: {{ ternary .Values.readReplicas .Values.nodes $isReplica }}
