@@ -1,0 +1,111 @@
+// Finds the applications of an account by the names of its parameters and secrets. It reads no value.
+
+import { all, session } from './aws.js';
+
+/** @typedef {import('./application_address.js').Kind} Kind */
+/** @typedef {{ paths: string[], isComplete: boolean }} Found Folders of parameters, or names of secrets. */
+
+/** Usual names of environments, in the order of promotion. They can have a prefix or suffix, as in prod-eu. */
+const STAGES = ['local|sandbox', 'dev|develop|development', 'ci|test|testing', 'qa|int|integration', 'uat|stg|stage|staging', 'preprod|canary', 'prd|prod|production|live']
+  .map((words) => new RegExp(`(^|[-_.])(${words})\\d*($|[-_.])`, 'i'));
+/** A search of a large account ends after these requests for parameters, or these secrets. */
+const REQUESTS_MAX = 60;
+const SECRETS_MAX = 2000;
+/** A search serves the suggestions of later pages for this long. */
+const FRESH_MILLIS = 60_000;
+
+/** @type {Map<Kind, { owner: string, time: number, found: Promise<Found> }>} */
+const searches = new Map();
+
+/** @type {(kind: Kind) => Promise<Found>} */
+export function search(kind) {
+  const found = kind === 'Secret' ? findSecrets() : findFolders();
+  searches.set(kind, { owner: ownerNow(), time: Date.now(), found });
+  return found;
+}
+
+/** @type {(kind: Kind) => Promise<Found>} */
+export function recentSearch(kind) {
+  const last = searches.get(kind);
+  return last?.owner === ownerNow() && Date.now() - last.time < FRESH_MILLIS ? last.found : search(kind);
+}
+
+const ownerNow = () => `${session.arn} ${session.region}`;
+
+async function findSecrets() {
+  const secrets = await all('secretsmanager', 'ListSecrets', { MaxResults: 100 }, 'SecretList', { max: SECRETS_MAX, quiet: true });
+  return { paths: secrets.map(({ Name }) => Name).filter((name) => !name.endsWith('/')), isComplete: secrets.length < SECRETS_MAX };
+}
+
+async function findFolders() {
+  const { listing } = await import('./parameter_list.js');
+  /** @type {Set<string>} */
+  const folders = new Set();
+  /** @type {import('./name_list.js').Reader | undefined} */
+  let read = listing('/', ['/']);
+  for (let requests = 0; read && requests < REQUESTS_MAX; requests++) {
+    /** @type {Awaited<ReturnType<import('./name_list.js').Reader>>} */
+    const { entries, next, skip } = await read();
+    const parents = entries.map(({ path }) => foldersOf(path));
+    for (const folder of parents.flat()) folders.add(folder);
+
+    // The rest of an application that fills a whole page is skipped.
+    const filled = parents[0]?.findLast((folder) => parents.at(-1)?.includes(folder));
+    read = next && skip && filled && filled.lastIndexOf('/') > 0 && stageIndex(filled) >= 0 ? skip(`${filled}/`) : next;
+  }
+  return { paths: [...folders], isComplete: !read };
+}
+
+/** @param {string} name */
+const foldersOf = (name) => [...name.matchAll(/(?<!^)\//g)].map(({ index }) => name.slice(0, index));
+
+/** @param {string} part */
+const rankOf = (part) => STAGES.findIndex((stage) => stage.test(part));
+
+/** @param {string} path Returns which of its parts names an environment, or -1. */
+const stageIndex = (path) => path.split('/').findIndex((part) => rankOf(part) >= 0);
+
+/** @param {string} path Environments without a usual name come first. */
+export const stageOf = (path) => rankOf(path.split('/')[stageIndex(path)] ?? '');
+
+/**
+ * Returns what a path shares with its siblings: all but the environment. If no part has a usual name, the first one is taken for it.
+ * @param {string} path
+ */
+function patternOf(path) {
+  const parts = path.split('/');
+  const index = stageIndex(path) >= 0 ? stageIndex(path) : parts.findIndex(Boolean);
+  // Only /dev and /prod are siblings without a common part. Any two top folders would otherwise be.
+  if (stageIndex(path) < 0 && index === parts.length - 1) return path;
+  const stage = STAGES[rankOf(parts[index])];
+  const isAlone = parts.filter(Boolean).length === 1;
+  return parts.with(index, stage && isAlone ? parts[index].replace(stage, '$1*$3') : '*').join('/');
+}
+
+/** @type {(paths: string[]) => string[]} */
+const inOrder = (paths) => paths.toSorted((one, other) => stageOf(one) - stageOf(other) || one.localeCompare(other));
+
+/** @type {(chosen: string[], found: string[]) => string[]} */
+export function siblingsOf(chosen, found) {
+  const patterns = new Set(chosen.map(patternOf));
+  return inOrder(found.filter((path) => !chosen.includes(path) && patterns.has(patternOf(path))));
+}
+
+/**
+ * Returns the paths of each application, those with the most environments first.
+ * @type {(kind: Kind, found: string[]) => string[][]}
+ */
+export function applicationsIn(kind, found) {
+  const groups = [...Map.groupBy(found, patternOf)].filter(([, paths]) => paths.length > 1 || stageIndex(paths[0]) >= 0);
+  const patterns = groups.map(([pattern]) => pattern);
+  const known = new Set(patterns);
+
+  // A folder inside an application is none. /dev and /prod are one only if they have no applications inside.
+  /** @param {string} pattern */
+  const isApplication = (pattern) => {
+    if (pattern === '/*') return !patterns.some((other) => other.startsWith('/*/'));
+    return !foldersOf(pattern).some((above) => above !== '/*' && known.has(above));
+  };
+  const applications = groups.filter(([pattern]) => kind === 'Secret' || isApplication(pattern)).map(([, paths]) => inOrder(paths));
+  return applications.sort((one, other) => other.length - one.length);
+}
