@@ -1,45 +1,21 @@
 //! Tells whether a revocation has reached the other Regions that share the identities.
 
 use crate::output;
-use client::{CallError, Client};
-use serde::Serialize;
-use serde_json::{Value, json};
+use crate::server::Server;
+pub use access_grants::OtherRegion;
+use access_grants::ask_other_regions;
+use client::Client;
 use std::process::ExitCode;
 use std::time::Duration;
+use transfer::CallError;
 
 /// The exit code while another Region may lack a revocation.
 const UNCONFIRMED: u8 = 3;
 /// The longest that the question before a revocation delays it.
 const QUESTION_TIMEOUT: Duration = Duration::from_secs(2);
 
-/// Another Region that shares the identities.
-#[derive(Serialize)]
-pub struct OtherRegion {
-    /// Its name.
-    pub region: String,
-    /// Why it may lack the change.
-    pub doubt: Option<String>,
-}
-
-impl OtherRegion {
-    /// A line for people.
-    pub fn describe(&self) -> String {
-        let region = &self.region;
-        match &self.doubt {
-            None => format!("{region} has the change, too."),
-            Some(doubt) => format!("warning: not confirmed in {region}: {doubt}. Repeat a revocation there."),
-        }
-    }
-}
-
-/// Waits a few seconds for the Regions to get the changes of the caller's account.
-pub(crate) async fn ask(client: &Client) -> Result<Vec<OtherRegion>, CallError> {
-    let response = client.call("lockstep", "ListIdentityRegions", &json!({})).await?;
-    let read = |entry: &Value| OtherRegion {
-        region: entry["Region"].as_str().unwrap_or_default().to_owned(),
-        doubt: entry["Doubt"].as_str().map(str::to_owned),
-    };
-    Ok(response["Regions"].as_array().into_iter().flatten().map(read).collect())
+async fn ask(client: &Client) -> Result<Vec<OtherRegion>, CallError> {
+    ask_other_regions(&Server::Cluster(client.clone())).await
 }
 
 /// Reports a revocation. It begins before the change, because callers who revoke their own session cannot ask afterwards.

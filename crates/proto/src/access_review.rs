@@ -1,5 +1,6 @@
-//! ListReaders, PlanAccess, CheckPolicy and GetAccessHistory, which AWS does not have. Their messages are in `proto/api/access_review`.
+//! Reviews, grants and offboardings, which AWS does not have. Their messages are in `proto/api/access_review`.
 
+mod grants;
 mod history;
 
 use crate::constraints::{ANY_NUMBER, ANY_TEXT, Length, Text};
@@ -17,8 +18,13 @@ pub static SERVICE: ServiceInfo = ServiceInfo {
     operations: &[
         OperationInfo { name: v1::CheckPolicyRequest::NAME, has_output: true, http: None },
         OperationInfo { name: v1::GetAccessHistoryRequest::NAME, has_output: true, http: None },
+        OperationInfo { name: v1::GetOwnAccessRequest::NAME, has_output: true, http: None },
+        OperationInfo { name: v1::GrantAccessRequest::NAME, has_output: true, http: None },
+        OperationInfo { name: v1::ListAccessGrantsRequest::NAME, has_output: true, http: None },
         OperationInfo { name: v1::ListReadersRequest::NAME, has_output: true, http: None },
+        OperationInfo { name: v1::OffboardPersonRequest::NAME, has_output: true, http: None },
         OperationInfo { name: v1::PlanAccessRequest::NAME, has_output: true, http: None },
+        OperationInfo { name: v1::RevokeAccessRequest::NAME, has_output: true, http: None },
     ],
 };
 

@@ -1,7 +1,7 @@
 //! The file of `grant --credentials-out`. It is never replaced, because it may hold the only copy of another access key.
 
-use super::account::{Account, text};
 use crate::files::Replacement;
+use access_grants::{Account, text};
 use anyhow::{Context as _, Result, ensure};
 use serde_json::json;
 use std::io::Write as _;

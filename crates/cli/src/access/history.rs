@@ -1,23 +1,23 @@
 //! `lockstep access history`: what a person has read and written, and whether it is still in use. It reads no value itself.
 
-use super::account::Account;
+use super::connection::Connection;
 use super::trail;
 use crate::args::AccessHistory;
 use crate::output::{self, Output};
 use crate::progress;
+use access_grants::{search_history, warn_if_empty};
 use access_history::{History, Row};
-use anyhow::{Context as _, Result, ensure};
+use anyhow::{Result, ensure};
 use serde_json::json;
-
-/// The beginning of the warning about lost records. Nodes use the same one.
-pub(super) const LOST_RECORDS: &str = "the history may be incomplete";
+use transfer::CallError;
 
 pub(super) async fn run(arguments: &AccessHistory) -> Result<()> {
     let person = &arguments.person;
     ensure!(!person.is_empty(), "--person is empty");
-    let account = Account::of(&arguments.shown.caller).await?;
-    let region = account.client.region();
-    let history = of(&account, person).await?;
+    let connection = Connection::of(&arguments.shown.caller).await?;
+    let account = &connection.account;
+    let region = account.region();
+    let history = of(&connection, person).await?;
 
     if arguments.shown.output == Output::Json {
         output::print_json_line(&json!({
@@ -46,38 +46,22 @@ pub(super) async fn run(arguments: &AccessHistory) -> Result<()> {
 }
 
 /// The history of a person in the caller's account and Region.
-pub(super) async fn of(account: &Account, person: &str) -> Result<History> {
-    let mut history = match search_in_node(account, person).await? {
-        Some(history) => history,
-        None => trail::history(account, person).await?,
+pub(super) async fn of(connection: &Connection, person: &str) -> Result<History> {
+    let line = progress::waiting("searching the audit trail");
+    let progress = |calls: u64| line.set_message(format!("searching the audit trail, {calls} calls found"));
+    let searched = search_history(&connection.account, person, progress).await;
+    drop(line);
+
+    let history = match searched {
+        Err(error) if needs_lookup(&error) => trail::history(connection, person).await?,
+        searched => searched?,
     };
-    if history.calls == 0 {
-        history.warnings.insert(format!("no record names {person}. Check the spelling and its case"));
-    }
-    Ok(history)
+    Ok(warn_if_empty(history, person))
 }
 
-/// `None` if only LookupEvents can work: the node is older, or a bearer token is valid for too few services.
-async fn search_in_node(account: &Account, person: &str) -> Result<Option<History>> {
-    let line = progress::waiting("searching the audit trail");
-    let mut request = json!({"Person": person});
-    let mut pages = Vec::new();
-    let mut calls = 0;
-    loop {
-        let mut response = match account.client.call("lockstep", "GetAccessHistory", &request).await {
-            Err(error) if error.is("UnknownOperation") || error.is("AccessDenied") => return Ok(None),
-            response => response?,
-        };
-        request["NextToken"] = response["NextToken"].take();
-
-        let page: History = serde_json::from_value(response).context("failed to parse a page of the history")?;
-        calls += page.calls;
-        line.set_message(format!("searching the audit trail, {calls} calls found"));
-        pages.push(page);
-        if request["NextToken"].is_null() {
-            return Ok(Some(History::of_pages(pages)));
-        }
-    }
+/// True if only LookupEvents can work: the node is older, or a bearer token is valid for too few services.
+fn needs_lookup(error: &anyhow::Error) -> bool {
+    error.downcast_ref::<CallError>().is_some_and(|cause| cause.is("UnknownOperation") || cause.is("AccessDenied"))
 }
 
 pub(super) fn table(values: &[Row]) -> String {

@@ -1,17 +1,12 @@
-//! `lockstep access`: grants, revokes and reviews access to values, with ordinary IAM policies and the audit trail.
+//! `lockstep access`: grants, revokes and reviews access to values, by the crate `access-grants`.
 
-mod account;
+mod connection;
 mod credentials_file;
-mod findings;
 mod grant;
 mod history;
 mod list;
 mod offboard;
-mod plan;
-mod policy;
 mod revoke;
-mod scope;
-mod subject;
 mod trail;
 pub mod who;
 

@@ -1,10 +1,9 @@
 //! A person's history at a node without GetAccessHistory: by LookupEvents, and the lists of versions.
 
-use super::account::{Account, entries, text};
-use super::history::LOST_RECORDS;
-use super::scope::is_word;
+use super::connection::Connection;
 use crate::progress;
 use crate::values::pages;
+use access_grants::{LOST_RECORDS, entries, is_word, text};
 use access_history::{
     AGE_SECONDS_MAX, Activity, History, Person, Record, Search, Source, Stored, Term, ValueKind, Versions,
 };
@@ -21,12 +20,12 @@ const PRECISION_SECONDS: i64 = 60;
 /// The length of a source identity.
 const PERSON_CHARS_MAX: usize = 64;
 
-pub(super) async fn history(account: &Account, person: &str) -> Result<History> {
-    let client = &account.client;
+pub(super) async fn history(connection: &Connection, person: &str) -> Result<History> {
+    let Connection { client, account } = connection;
     let mut activity = Activity::new(person, &account.id);
     let losses = visit_calls(client, names_in_records(client, person).await, &mut activity).await?;
 
-    let stored = stored_values(account, &activity).await;
+    let stored = stored_values(connection, &activity).await;
     let mut history = History::of_pages([activity.into_history(|_, arn, _| stored[arn].clone())]);
     let known = time_of_a_record(client, None).await?.context("the account has no audit records")?;
     history.records_since = beginning(client, known).await?.to_string();
@@ -93,15 +92,15 @@ async fn visit_calls(client: &Client, names: BTreeSet<String>, activity: &mut Ac
 }
 
 /// The current version of each value, by its ARN. The API does not say which others are out of use.
-async fn stored_values(account: &Account, activity: &Activity) -> BTreeMap<String, Stored> {
+async fn stored_values(connection: &Connection, activity: &Activity) -> BTreeMap<String, Stored> {
     let has_parameters = activity.values().any(|(kind, _)| kind == ValueKind::Parameter);
-    let parameters = if has_parameters { stored_parameters(&account.client).await } else { Ok(BTreeMap::new()) };
+    let parameters = if has_parameters { stored_parameters(&connection.client).await } else { Ok(BTreeMap::new()) };
 
     let mut values = BTreeMap::new();
     for (kind, arn) in activity.values() {
         let stored = match (kind, &parameters) {
-            (ValueKind::Secret, _) => stored_secret(&account.client, arn).await,
-            (ValueKind::Parameter, _) if !account.owns(arn) => {
+            (ValueKind::Secret, _) => stored_secret(&connection.client, arn).await,
+            (ValueKind::Parameter, _) if !connection.account.owns(arn) => {
                 Stored::Unknown("a parameter belongs to another account".to_owned())
             }
             (ValueKind::Parameter, Ok(parameters)) => parameters.get(arn).cloned().unwrap_or(Stored::Missing),

@@ -1,9 +1,8 @@
 //! `lockstep access who`: everybody who can read a secret, a parameter or a folder, or use a key. The cluster computes the list.
 
-use super::account::short_name;
-use super::scope::Scope;
 use crate::args::Caller;
 use crate::output::{self, Output};
+use access_grants::{Scope, short_name};
 use anyhow::{Result, bail, ensure};
 use clap::{ArgGroup, Args};
 use proto::access_review::v1::{ListReadersRequest, Reader};
@@ -51,7 +50,7 @@ pub struct Who {
 /// If the resource does not exist, or the caller may not review it.
 pub async fn run(who: Who) -> Result<()> {
     if let Some(path) = &who.path {
-        Scope::parse(path, "path")?;
+        Scope::parse(path, "--path")?;
     }
     let client = who.caller.client()?;
     let name =

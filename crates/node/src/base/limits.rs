@@ -509,7 +509,14 @@ pub const HISTORY_PAGE_VALUES: usize = 2_000;
 /// Audit records of a batch: about those of a block, which each batch parses whole.
 pub const HISTORY_BATCH_RECORDS: usize = 1_000;
 
-/// Concurrent calls of ImportValues in a Region. Each takes a thread, and can hold some hundred MiB.
+/// Concurrent grants, revocations, offboardings and lists of grants in a Region. Each takes a thread, which mostly waits.
+pub const ACCESS_JOB_THREADS_MAX: usize = 4;
+/// After this time, such a job starts no further call. The gateway allows 10 seconds.
+pub const ACCESS_JOB_TIME_MAX: Duration = Duration::from_secs(8);
+/// After this time, an offboarding stops searching the audit trails, so that it can still read the keys and grants back.
+pub const OFFBOARD_SEARCH_TIME_MAX: Duration = Duration::from_secs(6);
+
+/// Concurrent calls of ImportValues and the other jobs on many values in a Region. Each takes a thread, and can hold some hundred MiB.
 pub const IMPORT_THREADS_MAX: usize = 2;
 /// After this time, ImportValues starts no further call. The gateway allows 10 seconds, which leaves time for the last one.
 pub const IMPORT_TIME_MAX: Duration = Duration::from_secs(7);

@@ -14,7 +14,7 @@ use crate::ResourceType;
 use crate::ResourceType::*;
 use Tokens::{Accepted, Rejected};
 use foldhash::fast::FixedState;
-use std::collections::HashMap;
+use std::collections::{BTreeSet, HashMap};
 use std::sync::LazyLock;
 
 /// Whether a bearer token may call an operation. None may get credentials that outlive it, or that are valid for more services. IAM and
@@ -32,8 +32,10 @@ const OTHER_OPERATIONS: &[(&str, Tokens, &str)] = &[
     ("acm", Accepted, "FollowCertificate"),
     ("acm-pca", Accepted, "BatchCreateCertificateAuthorityReplica"),
     ("kms", Accepted, "ReEncrypt"),
+    ("lockstep", Accepted, "ChangeValues ExportValues ListValueChanges RollBackValues"),
     ("lockstep", Accepted, "CheckPolicy GetAccessHistory GetValues ImportValues ListSignedInPeople WriteValues"),
     ("lockstep", Accepted, "ListIdentityRegions"),
+    ("lockstep", Rejected, "GetOwnAccess GrantAccess ListAccessGrants OffboardPerson RevokeAccess"),
     ("lockstep", Rejected, "DeleteSignInProvider ListReaders PlanAccess PutSignInDeviceClient PutSignInProvider"),
     ("secretsmanager", Accepted, "ListSecretLogins ListSecretVersionAuthors ProbeSecretLogin Watch"),
     ("SNS", Accepted, "PublishBatch"),
@@ -205,6 +207,12 @@ const ACTIONS: &[(&str, &[ResourceType], Tokens, &str)] = &[
 pub fn resource_types(action: &str) -> &'static [ResourceType] {
     static BY_ACTION: LazyLock<HashMap<String, &[ResourceType], FixedState>> = LazyLock::new(|| rows().collect());
     BY_ACTION.get(action).copied().unwrap_or_default()
+}
+
+/// The table's own string for an action such as `kms:Encrypt`. `None` for an unknown action.
+pub fn known_action(action: &str) -> Option<&'static str> {
+    static NAMES: LazyLock<BTreeSet<String>> = LazyLock::new(|| rows().map(|(name, _)| name).collect());
+    NAMES.get(action).map(String::as_str)
 }
 
 /// The rights of bearer tokens to an operation. `service` is the name in signatures. `None` if the table lacks the operation.

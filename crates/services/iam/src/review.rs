@@ -5,9 +5,9 @@ use crate::listing::rows;
 use crate::policy_source::{entity_name, named_policies};
 use crate::tables::{self, RoleRecord, UserRecord};
 use crate::{Iam, IamError};
-use access::Rights;
 use access::policy::{Policy, PolicyKind};
 use access::review::{Check, Identity};
+use access::{CallerKind, Rights};
 use operation::{Call, Conditions, ResourceArn, ResourceType};
 use prost::Message as _;
 use state_machine::{AccountId, Key, Table, View};
@@ -45,6 +45,27 @@ impl Iam {
             identities.push(identity(arn, Some(trust)));
         }
         identities
+    }
+
+    /// The caller's own user or role. `None` for other callers, and for a session whose policies keep it from some of the role's rights.
+    pub fn own_identity(&self, view: &dyn View, call: &Call) -> Option<Identity> {
+        let caller = &call.caller;
+        let is_limited = caller.session.as_ref().is_some_and(|session| session.policies.is_some());
+        let text = match &caller.kind {
+            _ if is_limited || caller.carried.is_some() => return None,
+            CallerKind::User => &caller.arn,
+            CallerKind::Role { role } => role,
+            _ => return None,
+        };
+
+        let (_, name) = entity_name(text).ok()?;
+        let EntityLookup { arn, entity } = self.resolve_entity(view, call, &name);
+        let rights = self.identities.policies_of(view, &caller.account, &arn)?;
+        let trust = match &entity {
+            Ok(Entity::Role(role)) => Some(trust(&arn, role)),
+            _ => None,
+        };
+        Some(Identity { arn, rights: Arc::new(rights), trust })
     }
 
     /// Rejects a caller who may not simulate the policies of this user or role.

@@ -1,4 +1,4 @@
-//! The calls that a node makes for the caller of ImportValues. Each is authorized, limited and recorded as that caller's own.
+//! The calls that a node makes for the caller of a job, such as ImportValues. Each is authorized, limited and recorded as that caller's own.
 
 use crate::base::limits::{IMPORT_READ_BYTES_MAX, IMPORT_THROTTLED_PAUSE};
 use gateway::Gateway;
@@ -17,9 +17,18 @@ pub(super) struct CallerApi {
     gateway: Arc<Gateway>,
     clock: Arc<dyn Clock>,
     outer: Call,
+    scope: Scope,
     /// No call starts after it.
     deadline: Instant,
     usage: Mutex<Usage>,
+}
+
+/// The operation of an outer call.
+pub(super) struct Scope {
+    /// Its name.
+    pub operation: &'static str,
+    /// The services that it may call. The gateway has checked a bearer token only for these.
+    pub services: &'static [&'static str],
 }
 
 #[derive(Default)]
@@ -30,8 +39,14 @@ struct Usage {
 }
 
 impl CallerApi {
-    pub(super) fn new(gateway: Arc<Gateway>, clock: Arc<dyn Clock>, outer: Call, deadline: Instant) -> Self {
-        Self { gateway, clock, outer, deadline, usage: Mutex::default() }
+    pub(super) fn new(
+        gateway: Arc<Gateway>,
+        clock: Arc<dyn Clock>,
+        outer: Call,
+        scope: Scope,
+        deadline: Instant,
+    ) -> Self {
+        Self { gateway, clock, outer, scope, deadline, usage: Mutex::default() }
     }
 
     /// Returns the outer call's error for that of an inner one.
@@ -48,15 +63,15 @@ impl CallerApi {
     }
 
     async fn call_until_deadline(&self, request: Request<'_>) -> Result<Value, Fault> {
-        // The gateway has checked a bearer token only for these.
-        if !["lockstep", "secretsmanager", "ssm"].contains(&request.service) {
-            let message = format!("ImportValues makes no calls to {}.", request.service);
+        let Scope { operation, services } = self.scope;
+        if !services.contains(&request.service) {
+            let message = format!("{operation} makes no calls to {}.", request.service);
             return Err(Fault::new(FaultKind::Denied, "AccessDeniedException", message));
         }
 
         while Instant::now() < self.deadline {
             if self.usage().response_bytes > IMPORT_READ_BYTES_MAX {
-                return Err(too_large());
+                return Err(too_large(operation));
             }
 
             let body = request.body.to_string().into_bytes();
@@ -70,7 +85,7 @@ impl CallerApi {
                 }
             }
         }
-        Err(Fault::new(FaultKind::Exhausted, THROTTLING, "The time for one call of ImportValues is used up."))
+        Err(Fault::new(FaultKind::Exhausted, THROTTLING, format!("The time for one call of {operation} is used up.")))
     }
 
     fn inner_call(&self, request: Request<'_>) -> Call {
@@ -106,8 +121,8 @@ impl Api for CallerApi {
     }
 }
 
-fn too_large() -> Fault {
-    let message = format!("ImportValues reads up to {} MiB. Use the lockstep command.", IMPORT_READ_BYTES_MAX >> 20);
+fn too_large(operation: &str) -> Fault {
+    let message = format!("{operation} reads up to {} MiB. Use the lockstep command.", IMPORT_READ_BYTES_MAX >> 20);
     Fault::new(FaultKind::Exhausted, "LimitExceededException", message)
 }
 

@@ -1,5 +1,6 @@
 //! Starts AWS's services on a node, and runs their jobs.
 
+mod access_grants;
 mod access_history;
 mod access_review;
 pub(crate) mod account_tasks;
@@ -7,6 +8,7 @@ mod caller_api;
 pub(crate) mod due_queue;
 mod import_values;
 mod isolation_gate;
+mod own_access;
 pub(crate) mod public_parameters;
 pub(crate) mod services;
 pub(crate) mod stack_runtime;

@@ -12,10 +12,12 @@ use crate::tasks::delivery::event_targets::ConfiguredTargets;
 use crate::tasks::delivery::rotation_functions::ConfiguredFunctions;
 use crate::tasks::delivery::sns_endpoints::{self, ConfiguredEndpoints, NotificationSite};
 use crate::tasks::disaster_recovery::new_material;
+use crate::tasks::hosting::access_grants;
 use crate::tasks::hosting::access_history::Searched;
 use crate::tasks::hosting::access_review::Reviewed;
 use crate::tasks::hosting::import_values;
 use crate::tasks::hosting::isolation_gate::IsolationGate;
+use crate::tasks::hosting::own_access;
 use crate::tasks::hosting::public_parameters::ConfiguredCatalogue;
 use crate::tasks::hosting::stack_runtime::{LateGateway, StackRuntime};
 use crate::tasks::security::audit_upkeep::search::Records;
@@ -240,6 +242,7 @@ pub(crate) fn start(
     let targets = gate.wrap(Arc::new(ConfiguredTargets::new(host.clone(), live.clone(), functions, sns.clone())));
     let events = Arc::new(EventBridge::new(host.clone(), regions, targets, Records::of(member)));
 
+    let access_jobs = access_grants::handlers(gateway.clone(), member.clock.clone());
     let imports = import_values::handlers(gateway.clone(), member.clock.clone());
     let anchors = Arc::new(RolesAnywhere::new(host.clone(), acmpca.clone()));
     let stacks =
@@ -252,6 +255,7 @@ pub(crate) fn start(
     let Running { mut names, mut handlers, mut jobs } = running.with(&anchors).with(&stacks).with(&tagging);
     handlers.extend(values.handlers());
     handlers.extend(imports);
+    handlers.extend(access_jobs);
     // IAM already runs as a part of the member.
     names.insert(0, Iam::NAME);
     member.iam.jobs(&mut jobs);
@@ -285,6 +289,7 @@ pub(crate) fn start(
 pub(crate) fn served(region: Region, replica: Arc<dyn Replica>, served: Served, home: &Arc<Iam>) -> Services {
     let services = Services::new(region, replica, home.host().replica.clone(), home.identities().clone());
     let services = services.with(served.handlers).with(home.handlers()).metered(served.meter).trusting(served.anchors);
+    let services = services.with(own_access::handlers(served.reviewed.clone(), home.clone()));
     let services = services.with(served.reviewed.handlers(home.clone())).with(served.searched.handlers(home.clone()));
     let services = services.with_site(acme_site::PATH, Arc::new(served.acme));
     let services = services.with_site(domain_approval_page::PATH, Arc::new(served.approvals));

@@ -97,6 +97,11 @@ impl Policy {
         self.statements.iter().flat_map(Statement::principals)
     }
 
+    /// True if a statement has the element NotResource.
+    pub(crate) fn has_not_resource(&self) -> bool {
+        self.statements.iter().any(Statement::has_not_resource)
+    }
+
     /// Every resource on which it can allow `action` starts with one of these strings.
     pub(crate) fn allowed_prefixes(&self, action: &str) -> Vec<&str> {
         let principal = Principal { account: "", kind: PrincipalKind::Root, arn: "", user_id: "", tags: &[] };

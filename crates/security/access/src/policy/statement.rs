@@ -180,6 +180,10 @@ impl Statement {
         }
     }
 
+    pub(super) fn has_not_resource(&self) -> bool {
+        self.resources.as_ref().is_some_and(|resources| resources.negated)
+    }
+
     /// The condition keys that its resources and conditions refer to.
     pub(super) fn context_keys(&self) -> impl Iterator<Item = &str> {
         let resources = self.resources.iter().flat_map(|resources| &resources.patterns);

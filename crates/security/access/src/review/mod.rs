@@ -7,6 +7,7 @@
 mod actor;
 mod evaluation;
 mod folder;
+mod own;
 mod plan;
 mod scope;
 mod search;
@@ -15,6 +16,7 @@ mod target;
 pub use actor::Identity;
 pub use evaluation::Route;
 pub use folder::{Folder, FolderReader, folder_readers};
+pub use own::Impossible;
 pub use plan::{Access, Plan, Planner, Verdict};
 pub use scope::{Purpose, Scope};
 pub use search::{Reader, TooLarge, readers};

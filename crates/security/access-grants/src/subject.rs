@@ -1,11 +1,9 @@
 //! Who gets a grant: an IAM user or role. A group, a service account or a repository has a role of its own.
 
-use super::account::{Account, all_entries, text};
-use super::policy::{IAM_PATH, Policy, decode, unique_name};
-use super::scope::is_word;
-use crate::args::Grantee;
-use anyhow::{Context as _, Result, anyhow, bail, ensure};
-use proto::sign_in::v1::ListSignInProvidersRequest;
+use crate::account::{Account, all_entries, entries, text};
+use crate::policy::{IAM_PATH, Policy, decode, unique_name};
+use crate::scope::is_word;
+use anyhow::{Context as _, Result, bail, ensure};
 use serde_json::{Value, json};
 use std::collections::BTreeSet;
 
@@ -14,12 +12,44 @@ const GITHUB_ISSUER: &str = "https://token.actions.githubusercontent.com";
 /// IAM's limit for users and roles.
 const NAME_BYTES_MAX: usize = 64;
 
-pub(super) struct Subject {
-    pub name: String,
-    pub kind: SubjectKind,
+/// A subject as people name it. At most one of the first five members is set.
+#[derive(Default)]
+pub struct Grantee {
+    /// The name of an IAM user.
+    pub user: Option<String>,
+    /// The name of an IAM role.
+    pub role: Option<String>,
+    /// A group of people, as their provider spells it.
+    pub sso_group: Option<String>,
+    /// `NAMESPACE/NAME` of a Kubernetes service account.
+    pub service_account: Option<String>,
+    /// `OWNER/REPOSITORY` of GitHub jobs.
+    pub github: Option<String>,
+    /// The issuer of the tokens of the last three.
+    pub provider: Option<String>,
+    /// The claim that lists a person's groups.
+    pub claim: Option<String>,
+    /// The branch of the GitHub jobs.
+    pub branch: Option<String>,
+    /// The environment of the GitHub jobs, instead of a branch.
+    pub environment: Option<String>,
 }
 
-pub(super) enum SubjectKind {
+impl Grantee {
+    /// True for those who never use the console.
+    pub fn is_workload(&self) -> bool {
+        self.service_account.is_some() || self.github.is_some()
+    }
+}
+
+/// The user or role of a grantee, which need not exist.
+pub struct Subject {
+    /// Its name in IAM.
+    pub name: String,
+    kind: SubjectKind,
+}
+
+enum SubjectKind {
     User,
     Role,
     /// A role for the tokens of an issuer, which is given without `https://`.
@@ -39,6 +69,7 @@ impl Subject {
         Self::parse(account, arguments).await.map(Some)
     }
 
+    /// Validates the names. Finds the provider of a group, if none is given.
     pub async fn parse(account: &Account, arguments: &Grantee) -> Result<Self> {
         if let Some(name) = arguments.user.as_ref().or(arguments.role.as_ref()) {
             ensure!(
@@ -74,7 +105,7 @@ impl Subject {
         Ok(Self { name, kind: SubjectKind::Federated { issuer, trust_policy } })
     }
 
-    pub fn is_user(&self) -> bool {
+    pub(crate) fn is_user(&self) -> bool {
         matches!(self.kind, SubjectKind::User)
     }
 
@@ -88,6 +119,7 @@ impl Subject {
         members
     }
 
+    /// That of the role of a group or workload.
     pub fn trust_policy(&self) -> Option<&Value> {
         match &self.kind {
             SubjectKind::Federated { trust_policy, .. } => Some(trust_policy),
@@ -96,13 +128,13 @@ impl Subject {
     }
 
     /// The user or role as IAM describes it, if it exists.
-    pub async fn find(&self, account: &Account) -> Result<Option<Value>> {
+    pub(crate) async fn find(&self, account: &Account) -> Result<Option<Value>> {
         let response = account.find(&format!("Get{}", self.entity()), self.request(json!({}))).await?;
         Ok(response.map(|mut response| response[self.entity()].take()))
     }
 
     /// The ARN, if the subject exists. Fails for a role that would pass the grant on to others than the subject.
-    pub async fn find_for_grant(&self, account: &Account) -> Result<Option<String>> {
+    pub(crate) async fn find_for_grant(&self, account: &Account) -> Result<Option<String>> {
         let Some(stored) = self.find(account).await? else { return Ok(None) };
         if let Some(expected) = self.trust_policy() {
             ensure!(
@@ -116,7 +148,7 @@ impl Subject {
     }
 
     /// The ARN that [`Self::create`] will give the subject. Fails if it cannot be created.
-    pub async fn planned_arn(&self, account: &Account) -> Result<String> {
+    pub(crate) async fn planned_arn(&self, account: &Account) -> Result<String> {
         let issuer = match &self.kind {
             SubjectKind::User => return Ok(account.arn("iam", &format!("user/{}", self.name))),
             SubjectKind::Role => bail!("the {self} does not exist"),
@@ -131,7 +163,7 @@ impl Subject {
         Ok(account.arn("iam", &format!("role{IAM_PATH}{}", self.name)))
     }
 
-    pub async fn create(&self, account: &Account) -> Result<()> {
+    pub(crate) async fn create(&self, account: &Account) -> Result<()> {
         let members = match self.trust_policy() {
             Some(policy) => json!({"Path": IAM_PATH, "AssumeRolePolicyDocument": policy.to_string()}),
             None => json!({}),
@@ -142,7 +174,7 @@ impl Subject {
     }
 
     /// The ARNs of the attached policies that are in the path of grants.
-    pub async fn grants(&self, account: &Account) -> Result<BTreeSet<String>> {
+    pub(crate) async fn grants(&self, account: &Account) -> Result<BTreeSet<String>> {
         self.attached(account, IAM_PATH).await
     }
 
@@ -153,7 +185,7 @@ impl Subject {
     }
 
     /// A user's groups and policies, for people, except the managed policies with these ARNs.
-    pub async fn other_rights(&self, account: &Account, except: &BTreeSet<String>) -> Result<Vec<String>> {
+    pub(crate) async fn other_rights(&self, account: &Account, except: &BTreeSet<String>) -> Result<Vec<String>> {
         let attached = self.attached(account, "/").await?;
         let inline = account.pages("ListUserPolicies", self.request(json!({}))).await?;
         let groups = account.pages("ListGroupsForUser", self.request(json!({}))).await?;
@@ -164,12 +196,12 @@ impl Subject {
         Ok(policies.map(|name| format!("the policy {name}")).chain(groups).collect())
     }
 
-    pub async fn attach(&self, account: &Account, policy: &Policy) -> Result<()> {
+    pub(crate) async fn attach(&self, account: &Account, policy: &Policy) -> Result<()> {
         account.iam(&format!("Attach{}Policy", self.entity()), self.request(json!({"PolicyArn": policy.arn}))).await?;
         Ok(())
     }
 
-    pub async fn detach(&self, account: &Account, policy: &Policy) -> Result<()> {
+    pub(crate) async fn detach(&self, account: &Account, policy: &Policy) -> Result<()> {
         account.iam(&format!("Detach{}Policy", self.entity()), self.request(json!({"PolicyArn": policy.arn}))).await?;
         Ok(())
     }
@@ -208,7 +240,7 @@ impl<'a> Claim<'a> {
             return Ok(Self { label: format!("k8s {account}"), operator: "StringEquals", name: "sub", value });
         }
 
-        let repository = arguments.github.as_deref().expect("the command line requires a subject");
+        let repository = arguments.github.as_deref().context("nobody is named")?;
         ensure!(is_pair(repository, "_.@-"), "--github {repository:?}: expected OWNER/REPOSITORY, without wildcards");
         let place = arguments.environment.as_deref().or(arguments.branch.as_deref()).unwrap_or("main");
         ensure!(
@@ -231,11 +263,9 @@ fn provider_arn(account: &Account, issuer: &str) -> String {
 }
 
 async fn only_sign_in_provider(account: &Account) -> Result<String> {
-    let request = ListSignInProvidersRequest { account: Some(account.id.clone()) };
-    let response = account.client.sign_in().list_sign_in_providers(request).await;
-    let providers = response.map_err(|status| anyhow!("{}", status.message()))?.into_inner().providers;
-    match providers.as_slice() {
-        [provider] => Ok(provider.url().to_owned()),
+    let response = account.call("lockstep", "ListSignInProviders", &json!({"Account": account.id})).await?;
+    match entries(&response["Providers"]) {
+        [provider] => Ok(text(&provider["Url"]).to_owned()),
         [] => bail!("the account has no single sign-on. Run `lockstep sso connect` first"),
         _ => bail!("the account has several providers. Choose one of `lockstep sso list` with --provider"),
     }

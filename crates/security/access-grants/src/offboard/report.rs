@@ -1,22 +1,15 @@
-//! What the command has seen, and the exit code that follows from it.
+//! What an offboarding has seen.
 
-use crate::access::account::{Account, text};
-use crate::access::history;
-use crate::args::Offboard;
-use crate::output::{self, Output};
+use super::steps::Offboarding;
+use crate::account::{Account, text};
 use access_history::{History, Row, State};
-use anyhow::Result;
 use serde::Serialize;
 use serde_json::json;
 use std::collections::BTreeSet;
 use std::fmt::Display;
-use std::process::ExitCode;
-
-/// The exit code while something is valid or unknown.
-const ACCESS_REMAINS: u8 = 3;
 
 const NOT_CHECKED: [&str; 7] = [
-    "other Regions: run `lockstep access history` there, and this command wherever identities are managed",
+    "other Regions: run `lockstep access history` there, and offboard the person wherever identities are managed",
     "other accounts: the person's identities there, and what their sessions read or created there",
     "calls before the oldest audit record, and sessions from release 0.3.0 or older that no record shows",
     "calls and sessions by credentials that the person created for others, or was given",
@@ -54,93 +47,105 @@ enum Validity {
 
 /// One way in which the person has or had access.
 #[derive(Serialize)]
-pub(super) struct Finding {
+pub struct Finding {
     kind: Kind,
-    id: String,
+    /// What the caller names to accept it.
+    pub id: String,
     state: Validity,
-    /// `--accept` names it. That never changes its state.
-    accepted: bool,
-    detail: String,
+    /// The caller has accepted it. That never changes its state.
+    pub accepted: bool,
+    /// How it ends or has ended, for people.
+    pub detail: String,
 }
 
 impl Finding {
-    pub fn valid(kind: Kind, id: &str, detail: impl Into<String>) -> Self {
+    pub(super) fn valid(kind: Kind, id: &str, detail: impl Into<String>) -> Self {
         Self { kind, id: id.to_owned(), state: Validity::Valid, accepted: false, detail: detail.into() }
     }
 
-    pub fn unknown(kind: Kind, id: &str, detail: impl Into<String>) -> Self {
+    pub(super) fn unknown(kind: Kind, id: &str, detail: impl Into<String>) -> Self {
         Self { state: Validity::Unknown, ..Self::valid(kind, id, detail) }
     }
 
-    pub fn ended(kind: Kind, id: &str, detail: impl Into<String>) -> Self {
+    pub(super) fn ended(kind: Kind, id: &str, detail: impl Into<String>) -> Self {
         Self { state: Validity::Ended, ..Self::valid(kind, id, detail) }
     }
 
-    /// What the command can end by itself cannot be accepted.
-    fn is_acceptable(&self) -> bool {
+    /// What an offboarding can end by itself cannot be accepted.
+    pub fn is_acceptable(&self) -> bool {
         self.state != Validity::Ended && !matches!(self.kind, Kind::AccessKey | Kind::Grant | Kind::Sessions)
     }
 
-    fn cells(&self) -> [String; 4] {
-        let state = word(self.state) + if self.accepted { ", accepted" } else { "" };
-        [word(self.kind), self.id.clone(), state, self.detail.clone()]
+    /// Such as `access-key`.
+    pub fn kind_name(&self) -> String {
+        word(self.kind)
+    }
+
+    /// `valid`, `unknown` or `ended`.
+    pub fn state_name(&self) -> String {
+        word(self.state)
     }
 }
 
 /// The result, as `--output json` prints it.
 #[derive(Default, Serialize)]
-pub(super) struct Report {
+pub struct Report {
     person: String,
     account: String,
     region: String,
-    pub dry_run: bool,
+    pub(super) dry_run: bool,
     /// The number of findings that have neither ended nor been accepted.
-    remaining: usize,
-    findings: Vec<Finding>,
-    /// `None` if the search failed.
-    values: Option<Vec<Row>>,
-    records_since: Option<String>,
-    not_checked: &'static [&'static str],
-    warnings: BTreeSet<String>,
-    errors: Vec<String>,
+    pub remaining: usize,
+    /// All of them, also those that have ended.
+    pub findings: Vec<Finding>,
+    /// What the person has read or written. `None` if the search failed.
+    pub values: Option<Vec<Row>>,
+    /// The time of the oldest audit record, in ISO 8601. `None` if the search failed.
+    pub records_since: Option<String>,
+    /// What no offboarding sees, for people.
+    pub not_checked: &'static [&'static str],
+    /// For people.
+    pub warnings: BTreeSet<String>,
+    /// The steps that failed. With one, the findings are incomplete.
+    pub errors: Vec<String>,
     #[serde(skip)]
     accepted_ids: BTreeSet<String>,
 }
 
 impl Report {
-    pub fn new(account: &Account, arguments: &Offboard) -> Self {
+    pub(super) fn new(account: &Account, arguments: &Offboarding<'_>) -> Self {
         Self {
-            person: arguments.person.clone(),
+            person: arguments.person.to_owned(),
             account: account.id.clone(),
-            region: account.client.region().to_owned(),
+            region: account.region().to_owned(),
             dry_run: arguments.dry_run,
             not_checked: &NOT_CHECKED,
-            accepted_ids: arguments.accept.iter().cloned().collect(),
+            accepted_ids: arguments.accepted.iter().cloned().collect(),
             ..Self::default()
         }
     }
 
     /// Notes a failed step. The other steps still run, so that as much access as possible ends.
-    pub fn check<T>(&mut self, action: &str, result: Result<T, impl Display>) -> Option<T> {
+    pub(super) fn check<T>(&mut self, action: &str, result: Result<T, impl Display>) -> Option<T> {
         result.map_err(|cause| self.errors.push(format!("failed to {action}: {cause:#}"))).ok()
     }
 
-    pub fn warn(&mut self, warning: String) {
+    pub(super) fn warn(&mut self, warning: String) {
         self.warnings.insert(warning);
     }
 
-    pub fn has(&self, kind: Kind, id: &str) -> bool {
+    pub(super) fn has(&self, kind: Kind, id: &str) -> bool {
         self.findings.iter().any(|finding| finding.kind == kind && finding.id == id)
     }
 
-    pub fn add(&mut self, mut finding: Finding) {
+    pub(super) fn add(&mut self, mut finding: Finding) {
         finding.accepted = finding.is_acceptable() && self.accepted_ids.contains(&finding.id);
         self.remaining += usize::from(finding.state != Validity::Ended && !finding.accepted);
         self.findings.push(finding);
     }
 
     /// Adds the values that the person knows, and the limits of that knowledge.
-    pub fn add_history(&mut self, history: History) {
+    pub(super) fn add_history(&mut self, history: History) {
         for value in &history.values {
             let id = format!("{}:{}", value.kind, value.name);
             match value.state {
@@ -160,51 +165,12 @@ impl Report {
         self.warnings.extend(history.warnings);
     }
 
-    pub fn finish(mut self, form: Output) -> Result<ExitCode> {
+    pub(super) fn warn_of_unmatched_ids(&mut self) {
         for id in &self.accepted_ids {
             if !self.findings.iter().any(|finding| finding.accepted && finding.id == *id) {
                 self.warnings.insert(format!("--accept {id} matches nothing that can be accepted"));
             }
         }
-
-        match form {
-            Output::Json => output::print_json_line(&self)?,
-            Output::Table => self.print_tables()?,
-        }
-        for warning in &self.warnings {
-            output::complain(&format!("warning: {warning}"));
-        }
-        for error in &self.errors {
-            output::complain(error);
-        }
-
-        if !self.errors.is_empty() {
-            return Ok(ExitCode::FAILURE);
-        }
-        if self.remaining > 0 {
-            output::note(&format!(
-                "Still valid or unknown: {}. End each and run the command again. For one that you have checked \
-                 yourself, add --accept ID.",
-                self.remaining
-            ));
-            return Ok(ACCESS_REMAINS.into());
-        }
-        let has_accepted = self.findings.iter().any(|finding| finding.accepted);
-        let exception = if has_accepted { ", except for what you have accepted" } else { "" };
-        output::note(&format!("No known access remains{exception}. Versions were compared, not passwords."));
-        Ok(ExitCode::SUCCESS)
-    }
-
-    fn print_tables(&self) -> std::io::Result<()> {
-        if let Some(values) = self.values.as_ref().filter(|values| !values.is_empty()) {
-            output::print(&format!("{}\n", history::table(values)))?;
-        }
-        output::print(&output::table(&["KIND", "ID", "STATE", "DETAIL"], self.findings.iter().map(Finding::cells)))?;
-        if let Some(since) = &self.records_since {
-            output::note(&format!("The records of account {} in {} go back to {since}.", self.account, self.region));
-        }
-        output::note(&format!("Not checked:\n  {}", self.not_checked.join("\n  ")));
-        Ok(())
     }
 }
 

@@ -2,10 +2,10 @@
 
 use super::person::access_keys;
 use super::report::{Finding, Kind, Report};
-use crate::access::account::{Account, entries, text};
+use crate::account::{Account, entries, text};
 use access_history::{Credential, CredentialKind};
-use client::CallError;
 use serde_json::json;
+use transfer::CallError;
 
 /// GetAccessKeyLastUsed has the same error code for an unknown key as for a denial.
 const NO_SUCH_KEY: &str = "The account has no access key with this id.";
@@ -38,7 +38,7 @@ async fn access_key(account: &Account, id: &str, is_own: bool) -> Result<Finding
     let kind = Kind::CreatedAccessKey;
     // The key is found by its id, because its user may have been renamed.
     match account.iam("GetAccessKeyLastUsed", json!({"AccessKeyId": id})).await {
-        Err(CallError::Refused { message, .. }) if message == NO_SUCH_KEY => {}
+        Err(CallError::Rejected { message, .. }) if message == NO_SUCH_KEY => {}
         response => {
             let last_use = response?;
             let user = text(&last_use["UserName"]);
@@ -62,7 +62,7 @@ async fn access_key(account: &Account, id: &str, is_own: bool) -> Result<Finding
 /// `None` if the audit records show that an access key was not used.
 async fn past_usage(account: &Account, id: &str) -> Result<Option<&'static str>, CallError> {
     let request = json!({"LookupAttributes": [{"AttributeKey": "AccessKeyId", "AttributeValue": id}], "MaxResults": 1});
-    let page = account.client.call("cloudtrail", "LookupEvents", &request).await?;
+    let page = account.call("cloudtrail", "LookupEvents", &request).await?;
     if !entries(&page["Events"]).is_empty() || !page["NextToken"].is_null() {
         return Ok(Some("was used"));
     }
@@ -71,7 +71,7 @@ async fn past_usage(account: &Account, id: &str) -> Result<Option<&'static str>,
 
 async fn key_grant(account: &Account, id: &str, key: &str) -> Result<Finding, CallError> {
     let kind = Kind::CreatedKeyGrant;
-    let listed = match account.client.call("kms", "ListGrants", &json!({"KeyId": key, "GrantId": id})).await {
+    let listed = match account.call("kms", "ListGrants", &json!({"KeyId": key, "GrantId": id})).await {
         Err(error) if error.is("NotFound") && key.starts_with(&account.arn("kms", "key/")) => {
             return Ok(Finding::ended(kind, id, "its key was deleted"));
         }

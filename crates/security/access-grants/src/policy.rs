@@ -3,14 +3,14 @@
 //! Its name and document follow from the grant. It is created once and never edited, so concurrent commands cannot undo each
 //! other's changes. Inline policies would not do: a user's 2,048 characters hold only one grant.
 
-use super::account::{Account, entries, text};
-use super::scope::{Grant, Permission, Scope};
+use crate::account::{Account, entries, text};
+use crate::scope::{Grant, Permission, Scope};
 use anyhow::{Context as _, Result, ensure};
 use serde::Serialize;
 use serde_json::{Value, json};
 
 /// The IAM path of the policies and roles that `grant` creates. IAM has a separate limit for attached policies in it.
-pub(super) const IAM_PATH: &str = "/lockstep-access/";
+pub(crate) const IAM_PATH: &str = "/lockstep-access/";
 
 /// With its hash, a name then fits into the 64 characters of a role's name.
 const LABEL_CHARS_MAX: usize = 50;
@@ -25,60 +25,81 @@ const FORCED_DELETION: &str = "secretsmanager:ForceDeleteWithoutRecovery";
 const NEW_KEY: &str = "secretsmanager:KmsKeyId";
 
 /// The condition keys that a request under a write grant must not have.
-pub(super) const EXCLUDED_KEYS: [&str; 3] = [PARAMETER_POLICIES, FORCED_DELETION, NEW_KEY];
+pub(crate) const EXCLUDED_KEYS: [&str; 3] = [PARAMETER_POLICIES, FORCED_DELETION, NEW_KEY];
 
 /// Who reads under a policy.
 #[derive(Clone, Copy, PartialEq, Eq)]
-pub(super) enum Reader {
+pub enum Reader {
+    /// Reads only the values whose names or paths it knows.
     Program,
     /// Also lists names and versions.
     Console,
 }
 
 /// What a stored policy grants.
-pub(super) struct Recognized {
+#[derive(Clone)]
+pub struct Recognized {
+    /// The scope and the permission.
     pub grant: Grant,
+    /// Whether it also lets the console list names.
     pub reader: Reader,
+    /// The Region of the values.
     pub region: String,
 }
 
+/// The managed policy of a grant, which need not exist.
 #[derive(Serialize)]
-pub(super) struct Policy {
+pub struct Policy {
+    /// Its name in IAM.
     pub name: String,
+    /// Its ARN.
     pub arn: String,
+    /// Its statements.
     pub document: Value,
 }
 
+/// Where the values of a grant are.
+struct Place<'a> {
+    partition: &'a str,
+    account: &'a str,
+    region: &'a str,
+}
+
 impl Policy {
-    pub fn new(account: &Account, grant: &Grant, reader: Reader) -> Self {
-        Self::in_region(account, account.client.region(), grant, reader)
+    pub(crate) fn new(account: &Account, grant: &Grant, reader: Reader) -> Self {
+        Self::at(
+            &Place { partition: &account.partition, account: &account.id, region: account.region() },
+            grant,
+            reader,
+        )
     }
 
-    fn in_region(account: &Account, region: &str, grant: &Grant, reader: Reader) -> Self {
+    fn at(place: &Place<'_>, grant: &Grant, reader: Reader) -> Self {
         let verb = match (grant.permission, reader) {
             (Permission::Read, Reader::Program) => "read",
             (Permission::Read, Reader::Console) => "browse",
             (Permission::Write, Reader::Program) => "write",
             (Permission::Write, Reader::Console) => "edit",
         };
-        let name = unique_name(&format!("{verb} {}", grant.scope.name()), region);
-        let arn = account.arn("iam", &format!("policy{IAM_PATH}{name}"));
-        Self { name, arn, document: document(account, region, grant, reader) }
+        let name = unique_name(&format!("{verb} {}", grant.scope.name()), place.region);
+        let arn = format!("arn:{}:iam::{}:policy{IAM_PATH}{name}", place.partition, place.account);
+        Self { name, arn, document: document(place, grant, reader) }
     }
 
     /// `None` unless `grant` would create exactly this policy.
-    pub fn recognize(account: &Account, arn: &str, document: &Value) -> Option<Recognized> {
+    pub fn recognize(arn: &str, document: &Value) -> Option<Recognized> {
         // The name has only a hash of the scope, but every document has the pattern of the secrets below it.
         let resources = entries(&document["Statement"]).iter().flat_map(|statement| entries(&statement["Resource"]));
         let (prefix, name) =
             resources.map(text).find_map(|pattern| pattern.strip_suffix("/*")?.split_once(":secret:"))?;
         let region = prefix.split(':').nth(3)?;
-        let scope = Scope::parse(name, "path").ok()?;
+        let place = Place { partition: arn.split(':').nth(1)?, account: arn.split(':').nth(4)?, region };
+        let scope = Scope::parse(name, "the policy").ok()?;
 
         for permission in [Permission::Read, Permission::Write] {
             for reader in [Reader::Program, Reader::Console] {
                 let grant = Grant { scope: scope.clone(), permission };
-                let policy = Self::in_region(account, region, &grant, reader);
+                let policy = Self::at(&place, &grant, reader);
                 if policy.arn == arn && policy.document == *document {
                     return Some(Recognized { grant, reader, region: region.to_owned() });
                 }
@@ -88,7 +109,7 @@ impl Policy {
     }
 
     /// Fails if the stored document differs. Attaching it could allow more, and detaching it could remove a Deny.
-    pub async fn exists(&self, account: &Account) -> Result<bool> {
+    pub(crate) async fn exists(&self, account: &Account) -> Result<bool> {
         let Some(stored) = account.find("GetPolicy", json!({"PolicyArn": self.arn})).await? else {
             return Ok(false);
         };
@@ -102,7 +123,7 @@ impl Policy {
         Ok(true)
     }
 
-    pub async fn create(&self, account: &Account) -> Result<()> {
+    pub(crate) async fn create(&self, account: &Account) -> Result<()> {
         let request = json!({"PolicyName": self.name, "Path": IAM_PATH, "PolicyDocument": self.document.to_string()});
         account.create("CreatePolicy", request).await?;
         ensure!(self.exists(account).await?, "somebody else has created a policy with the name {}", self.name);
@@ -111,10 +132,14 @@ impl Policy {
 }
 
 /// Stored policies are compared with this document. A release that changes it needs new names, and must still revoke the old.
-fn document(account: &Account, region: &str, grant: &Grant, reader: Reader) -> Value {
+fn document(place: &Place<'_>, grant: &Grant, reader: Reader) -> Value {
+    let Place { partition, account, region } = place;
     let mut statements = Vec::new();
     for service in services(grant).into_iter().filter(|service| !service.resources.is_empty()) {
-        let arns = service.resources.iter().map(|resource| account.arn_in(region, service.name, resource));
+        let arns = service
+            .resources
+            .iter()
+            .map(|resource| format!("arn:{partition}:{}:{region}:{account}:{resource}", service.name));
         let arns: Vec<String> = arns.collect();
         let mut actions = service.read_actions.to_vec();
         if reader == Reader::Console {
@@ -143,7 +168,7 @@ fn document(account: &Account, region: &str, grant: &Grant, reader: Reader) -> V
         statements.push(json!({
             "Effect": "Allow",
             "Action": key_actions,
-            "Resource": format!("arn:{}:kms:{region}:*:key/*", account.partition),
+            "Resource": format!("arn:{partition}:kms:{region}:*:key/*"),
             "Condition": {
                 "StringEquals": {"kms:ViaService": format!("{}.{region}.amazonaws.com", service.name)},
                 "StringLike": {(service.context_key): arns},
@@ -220,7 +245,7 @@ fn services(Grant { scope, permission }: &Grant) -> [Service; 2] {
 }
 
 /// A name for IAM, with the words of `label`. A hash of both arguments keeps `/a/b`, `/a-b` and `/A/b` apart.
-pub(super) fn unique_name(label: &str, qualifier: &str) -> String {
+pub(crate) fn unique_name(label: &str, qualifier: &str) -> String {
     let words = label.split(|letter: char| !letter.is_ascii_alphanumeric()).filter(|word| !word.is_empty());
     let mut name = words.collect::<Vec<_>>().join("-");
     name.truncate(LABEL_CHARS_MAX);
@@ -229,7 +254,7 @@ pub(super) fn unique_name(label: &str, qualifier: &str) -> String {
 }
 
 /// Parses a policy in a response of IAM, which is URL-encoded.
-pub(super) fn decode(member: &Value) -> Result<Value> {
+pub(crate) fn decode(member: &Value) -> Result<Value> {
     let bytes: Vec<u8> = percent_encoding::percent_decode_str(text(member)).collect();
     serde_json::from_slice(&bytes).context("failed to parse a stored policy")
 }

@@ -3,14 +3,14 @@
 //! The user stays, because a key policy may name nobody else. So do its groups and other policies, which may have a Deny.
 
 use super::report::{Finding, Kind, Report};
-use crate::access::account::{Account, all_entries, entries, text};
-use crate::access::{history, list};
-use anyhow::{Context as _, Result, anyhow, ensure};
-use client::CallError;
+use crate::account::{Account, all_entries, entries, text};
+use crate::list;
+use access_history::History;
+use anyhow::{Context as _, Result, ensure};
 use jiff::Timestamp;
-use proto::sign_in::v1::ListSignedInPeopleRequest;
 use serde_json::{Value, json};
 use std::collections::{BTreeMap, BTreeSet};
+use transfer::CallError;
 
 /// The users and managed policies of the account.
 pub(super) struct Identities {
@@ -23,7 +23,7 @@ impl Identities {
     pub async fn read(account: &Account) -> Result<Self> {
         let request = json!({"Filter": ["User", "LocalManagedPolicy"], "MaxItems": list::PAGE_MAX});
         let pages = account.pages("GetAccountAuthorizationDetails", request).await?;
-        let grants = list::recognize_all(account, &pages)?.into_keys().map(str::to_owned).collect();
+        let grants = list::recognize_all(&pages)?.into_keys().map(str::to_owned).collect();
         Ok(Self { pages, grants })
     }
 
@@ -73,31 +73,35 @@ pub(super) struct Person {
 
 impl Person {
     /// Fails for a name that nobody has or had, and for the caller, who could not finish without credentials.
-    pub async fn find(account: &Account, identities: &Identities, name: &str) -> Result<Self> {
+    pub async fn find(
+        account: &Account,
+        identities: &Identities,
+        name: &str,
+        search: &impl AsyncFn() -> Result<History>,
+    ) -> Result<Self> {
         let user = identities.user(name).or_else(|| identities.user_named(name)).map(|user| identities.describe(user));
         ensure!(
             user.is_some() || (name != account.id && !name.eq_ignore_ascii_case("root")),
             "the root user cannot be offboarded. Replace its keys with `lockstep operator credential`"
         );
 
-        let request = ListSignedInPeopleRequest::default().with_person(name);
-        let response = account.client.sign_in().list_signed_in_people(request).await;
-        let matched = response.map_err(|status| anyhow!("{}", status.message()))?.into_inner();
+        let matched = account.call("lockstep", "ListSignedInPeople", &json!({"Person": name})).await?;
         // An older node does not say who the caller is.
-        let caller = account.client.call("sts", "GetCallerIdentity", &json!({})).await?;
-        let is_caller = matched.is_caller() || user.as_ref().is_some_and(|user| caller["UserId"] == user.id);
+        let caller = account.call("sts", "GetCallerIdentity", &json!({})).await?;
+        let is_caller = matched["IsCaller"] == true || user.as_ref().is_some_and(|user| caller["UserId"] == user.id);
         ensure!(!is_caller, "your own credentials come from {name}. Use those of another administrator");
 
-        let is_signed_in = !matched.people.is_empty();
+        let is_signed_in = !entries(&matched["People"]).is_empty();
         if user.is_none() && !is_signed_in {
-            let history = history::of(account, name).await?;
+            let history = search().await?;
             ensure!(
                 history.calls > 0 || !history.user_ids.is_empty(),
                 "no IAM user, sign-in or audit record of this account and Region has the name {name}. Check its \
                  spelling. `lockstep sessions revoke` also takes names that only another cluster knows"
             );
         }
-        Ok(Self { name: name.to_owned(), is_signed_in, is_revocable_by_origin: matched.revokes_by_origin(), user })
+        let is_revocable_by_origin = matched["RevokesByOrigin"] == true;
+        Ok(Self { name: name.to_owned(), is_signed_in, is_revocable_by_origin, user })
     }
 
     pub fn user_id(&self) -> Option<&str> {
@@ -131,7 +135,7 @@ impl Person {
         let identities = Identities::read(account).await?;
         let user = identities.describe(identities.user(&before.id).context("somebody else has deleted the user")?);
 
-        let advice = if report.dry_run { "a run without --dry-run ends it" } else { "run the command again" };
+        let advice = if report.dry_run { "offboarding ends it" } else { "offboard the person again" };
         for (id, is_active) in access_keys(account, &user.name).await? {
             report.add(match is_active {
                 true => Finding::valid(Kind::AccessKey, &id, advice),

@@ -3,64 +3,81 @@
 use super::person::{Identities, Person};
 use super::report::{Finding, Kind, Report};
 use super::{created, sessions};
-use crate::access::account::{Account, text};
-use crate::access::history;
-use crate::args::Offboard;
-use crate::other_regions::{self, OtherRegion};
+use crate::account::{Account, text};
+use crate::history::LOST_RECORDS;
+use crate::regions::{OtherRegion, ask_other_regions};
 use access_history::History;
-use anyhow::{Context as _, Result, ensure};
+use anyhow::{Context as _, Result};
 use jiff::Timestamp;
 use std::collections::BTreeSet;
-use std::process::ExitCode;
 use std::time::Duration;
 
 /// The records of other nodes reach a search within a second.
 const RECORDS_DELAY: Duration = Duration::from_secs(2);
 
-pub(in crate::access) async fn run(arguments: &Offboard) -> Result<ExitCode> {
-    ensure!(!arguments.person.is_empty(), "--person is empty");
-    let account = Account::of(&arguments.shown.caller).await?;
-    let identities = Identities::read(&account).await.context("nothing was changed")?;
-    let person = Person::find(&account, &identities, &arguments.person).await.context("nothing was changed")?;
-    let mut report = Report::new(&account, arguments);
+/// Whom to offboard.
+pub struct Offboarding<'a> {
+    /// An address, or the name or unique id of an IAM user.
+    pub person: &'a str,
+    /// The ids of findings that the caller has ended elsewhere, or that may stay.
+    pub accepted: &'a [String],
+    /// Only reports the present state.
+    pub dry_run: bool,
+    /// The time by which sessions count as expired.
+    pub now: Timestamp,
+}
+
+/// Ends the person's keys, sessions and grants. `search` returns the person's history as it is at that moment.
+///
+/// # Errors
+/// Only before the first change. The report has the steps that fail later.
+pub async fn offboard(
+    account: &Account,
+    arguments: &Offboarding<'_>,
+    search: impl AsyncFn() -> Result<History>,
+) -> Result<Report> {
+    let identities = Identities::read(account).await.context("nothing was changed")?;
+    let person = Person::find(account, &identities, arguments.person, &search).await.context("nothing was changed")?;
+    let mut report = Report::new(account, arguments);
 
     // Keys end first, because they can start sessions. A key that a session creates meanwhile is found by the last step.
     let mut is_revoked = false;
     if !arguments.dry_run {
-        person.deactivate_keys(&account, &mut report).await;
-        is_revoked = sessions::revoke(&account, &person.name, &mut report).await;
-        person.detach_grants(&account, &mut report).await;
+        person.deactivate_keys(account, &mut report).await;
+        is_revoked = sessions::revoke(account, &person.name, &mut report).await;
+        person.detach_grants(account, &mut report).await;
         tokio::time::sleep(RECORDS_DELAY).await;
     }
 
-    let mut history = report.check("search the audit trail", history::of(&account, &person.name).await);
+    let mut history = report.check("search the audit trail", search().await);
     let deleted_users: Vec<_> =
         history.iter().flat_map(|history| &history.user_ids).filter(|id| identities.user(id).is_none()).collect();
     if !arguments.dry_run && !deleted_users.is_empty() {
         // Role sessions outlive their user, and could read until now.
         for id in deleted_users {
-            is_revoked &= sessions::revoke(&account, id, &mut report).await;
+            is_revoked &= sessions::revoke(account, id, &mut report).await;
         }
         tokio::time::sleep(RECORDS_DELAY).await;
-        history = report.check("search the audit trail", history::of(&account, &person.name).await);
+        history = report.check("search the audit trail", search().await);
     }
 
-    let read_back = person.read_back(&account, &mut report).await;
+    let read_back = person.read_back(account, &mut report).await;
     report.check("read the user's keys and grants", read_back);
-    sessions::review(&person, history.as_ref(), is_revoked, &mut report);
-    review_other_regions(&account, &mut report).await;
+    sessions::review(&person, history.as_ref(), is_revoked, arguments.now, &mut report);
+    review_other_regions(account, &mut report).await;
     if let Some(history) = history {
         review_other_identities(&person, &identities, &history, &mut report);
-        review_gaps(&account, &person, &history, &mut report);
-        created::review(&account, &person.name, &history.credentials, &mut report).await;
+        review_gaps(account, &person, &history, &mut report);
+        created::review(account, &person.name, &history.credentials, &mut report).await;
         report.add_history(history);
     }
-    report.finish(arguments.shown.output)
+    report.warn_of_unmatched_ids();
+    Ok(report)
 }
 
-/// Adds the Regions that share the identities, and may lack what the command has changed.
+/// Adds the Regions that share the identities, and may lack the changes.
 async fn review_other_regions(account: &Account, report: &mut Report) {
-    let regions = match other_regions::ask(&account.client).await {
+    let regions = match ask_other_regions(account.api()).await {
         Err(error) if error.is("UnknownOperation") => {
             return report.warn("an older node cannot tell whether other Regions have the changes".to_owned());
         }
@@ -68,7 +85,11 @@ async fn review_other_regions(account: &Account, report: &mut Report) {
     };
     for OtherRegion { region, doubt } in regions {
         if let Some(doubt) = doubt {
-            report.add(Finding::unknown(Kind::OtherRegion, &region, format!("{doubt}. Run this command there, too")));
+            report.add(Finding::unknown(
+                Kind::OtherRegion,
+                &region,
+                format!("{doubt}. Offboard the person there, too"),
+            ));
         }
     }
 }
@@ -87,13 +108,13 @@ fn review_gaps(account: &Account, person: &Person, history: &History, report: &m
     if let Some(created_at) = person.created_at().filter(|created_at| *created_at < since) {
         let advice = format!("the user dates from {created_at}, before the oldest record. Rotate what it could read");
         report.add(Finding::unknown(Kind::MissingRecords, "records", advice));
-    } else if history.warnings.iter().any(|warning| warning.starts_with(history::LOST_RECORDS)) {
+    } else if history.warnings.iter().any(|warning| warning.starts_with(LOST_RECORDS)) {
         let advice = "audit records are lost: see the warning. Rotate what the person could read then";
         report.add(Finding::unknown(Kind::MissingRecords, "records", advice));
     }
 }
 
-/// Adds the identities of that name which the command cannot end.
+/// Adds the identities of that name which cannot be ended here.
 fn review_other_identities(person: &Person, identities: &Identities, history: &History, report: &mut Report) {
     let other_ids = history.user_ids.iter().filter(|id| person.user_id() != Some(id.as_str()));
     for user in other_ids.filter_map(|id| identities.user(id)) {

@@ -1,0 +1,66 @@
+//! `lockstep access offboard`: prints the report of an offboarding, and exits with the code that follows from it.
+
+use super::connection::Connection;
+use super::history;
+use crate::args::Offboard;
+use crate::output::{self, Output};
+use access_grants::{Account, Finding, Offboarding, Report, offboard};
+use anyhow::{Result, ensure};
+use jiff::Timestamp;
+use std::process::ExitCode;
+
+/// The exit code while something is valid or unknown.
+const ACCESS_REMAINS: u8 = 3;
+
+pub(super) async fn run(arguments: &Offboard) -> Result<ExitCode> {
+    let person = arguments.person.as_str();
+    ensure!(!person.is_empty(), "--person is empty");
+    let connection = Connection::of(&arguments.shown.caller).await?;
+    let offboarding =
+        Offboarding { person, accepted: &arguments.accept, dry_run: arguments.dry_run, now: Timestamp::now() };
+    let report = offboard(&connection.account, &offboarding, async || history::of(&connection, person).await).await?;
+
+    match arguments.shown.output {
+        Output::Json => output::print_json_line(&report)?,
+        Output::Table => print_tables(&connection.account, &report)?,
+    }
+    for warning in &report.warnings {
+        output::complain(&format!("warning: {warning}"));
+    }
+    for error in &report.errors {
+        output::complain(error);
+    }
+
+    if !report.errors.is_empty() {
+        return Ok(ExitCode::FAILURE);
+    }
+    if report.remaining > 0 {
+        output::note(&format!(
+            "Still valid or unknown: {}. End each and run the command again. For one that you have checked \
+             yourself, add --accept ID.",
+            report.remaining
+        ));
+        return Ok(ACCESS_REMAINS.into());
+    }
+    let has_accepted = report.findings.iter().any(|finding| finding.accepted);
+    let exception = if has_accepted { ", except for what you have accepted" } else { "" };
+    output::note(&format!("No known access remains{exception}. Versions were compared, not passwords."));
+    Ok(ExitCode::SUCCESS)
+}
+
+fn print_tables(account: &Account, report: &Report) -> std::io::Result<()> {
+    if let Some(values) = report.values.as_ref().filter(|values| !values.is_empty()) {
+        output::print(&format!("{}\n", history::table(values)))?;
+    }
+    output::print(&output::table(&["KIND", "ID", "STATE", "DETAIL"], report.findings.iter().map(cells)))?;
+    if let Some(since) = &report.records_since {
+        output::note(&format!("The records of account {} in {} go back to {since}.", account.id, account.region()));
+    }
+    output::note(&format!("Not checked:\n  {}", report.not_checked.join("\n  ")));
+    Ok(())
+}
+
+fn cells(finding: &Finding) -> [String; 4] {
+    let state = finding.state_name() + if finding.accepted { ", accepted" } else { "" };
+    [finding.kind_name(), finding.id.clone(), state, finding.detail.clone()]
+}
