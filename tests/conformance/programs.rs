@@ -112,6 +112,11 @@ fn editors_and_importers_keep_every_byte() -> Result<()> {
 }
 
 #[test]
+fn real_programs_read_env_files_as_the_commands_do() -> Result<()> {
+    conform_in_dev("test_env_dialects.py", &Dev::start_with(&["--nodes", "1"])?)
+}
+
+#[test]
 fn commands_change_a_folder_as_a_unit() -> Result<()> {
     conform_in_dev("test_folders.py", &Dev::start_with(&["--nodes", "1", "--account", tests::ACCOUNT])?)
 }
@@ -120,6 +125,12 @@ fn commands_change_a_folder_as_a_unit() -> Result<()> {
 fn the_console_edits_conditionally_and_moves_many_values() -> Result<()> {
     let dev = Dev::start_with(&["--nodes", "1", "--account", tests::ACCOUNT])?;
     conform_in_dev("test_console_jobs.py", &dev)
+}
+
+#[test]
+fn the_console_shows_and_changes_an_application() -> Result<()> {
+    let dev = Dev::start_with(&["--nodes", "1", "--account", tests::ACCOUNT])?;
+    conform_in_dev("test_console_application.py", &dev)
 }
 
 #[test]
@@ -154,6 +165,16 @@ fn the_console_grants_and_reviews_access() -> Result<()> {
     let environment = [("LOCKSTEP_DEV_FOLDER", directory.as_str())];
     let script = "test_console_grants.py";
     pytest_in_dev("us-east-1", &Pytest { script, endpoint: dev.endpoint()?, arguments: &[], environment: &environment })
+}
+
+#[test]
+fn developers_and_administrators_see_their_access() -> Result<()> {
+    let dev = Dev::start_with(&["--nodes", "1", "--account", tests::ACCOUNT])?;
+    let directory = dev.directory().display().to_string();
+    let environment = [("LOCKSTEP_DEV_FOLDER", directory.as_str())];
+    let script = "test_console_people.py";
+    let arguments = &["test_access_operations.py"];
+    pytest_in_dev("us-east-1", &Pytest { script, endpoint: dev.endpoint()?, arguments, environment: &environment })
 }
 
 #[test]

@@ -382,7 +382,7 @@ def examples(unique):
         "certificates/authorities", "certificates/authorities/~new",
         "iam", "iam/groups", "iam/roles", "iam/policies", "iam/simulator", f"iam/users/example-{unique}",
         "iam/users/~new", "iam/groups/~new", "iam/roles/~new", "iam/policies/~new",
-        "iam/policies/arn%3Aaws%3Aiam%3A%3Aaws%3Apolicy%2FReadOnlyAccess", "trail", "cluster",
+        "iam/policies/arn%3Aaws%3Aiam%3A%3Aaws%3Apolicy%2FReadOnlyAccess", "access", "access/people", "trail", "cluster",
     ]
 
 

@@ -19,11 +19,11 @@ ISSUER = "https://issuer.example.com/id/A1"
 OUTCOME = "[data-outcome]"
 ROWS = "return [...arguments[0].querySelectorAll('tbody tr')].map((row) => [...row.cells].map((cell) => cell.innerText))"
 
-REPLACE_PLANS = """
+REPLACE_RESPONSES = """
 const [status, body] = arguments;
 window.realFetch = window.fetch;
-const isPlan = (request) => request?.headers?.['x-amz-target']?.endsWith('.PlanAccess');
-window.fetch = async (url, request) => (isPlan(request) ? new Response(body, { status }) : window.realFetch.call(window, url, request));
+const isChange = (request) => /[.](Grant|Revoke)Access$/.test(request?.headers?.['x-amz-target']);
+window.fetch = async (url, request) => (isChange(request) ? new Response(body, { status }) : window.realFetch.call(window, url, request));
 """
 
 #: The request is changed before it is signed.
@@ -34,25 +34,30 @@ JSON.stringify = (value, ...more) => stringify(value?.Person ? { ...value, MaxRe
 
 
 class AccessPage(Page):
+    def open(self, path):
+        self.run("document.querySelectorAll('dialog').forEach((dialog) => dialog.remove())")
+        super().open(path)
+
     def preview(self, job, path, kind, name, browse=True, **fields):
-        self.open("access" if job == "Grant" else "access/revoke")
+        self.open("access")
+        self.press("Grant access…" if job == "Grant" else "Revoke by name…")
         Select(self.one("[name=kind]")).select_by_value(kind)
         for field, text in {"path": path, "name": name, **fields}.items():
             self.enter(f"[name={field}]", text)
         if not browse and job == "Grant":
             self.run("document.querySelector('[name=browse]').click()")
         self.press("Preview")
-        return self.one(f"{OUTCOME} section, .problem").text
+        return self.one(f"{OUTCOME} section, dialog .problem").text
 
     def confirm(self, job):
         self.press(f"{job} access", OUTCOME)
-        self.wait_for(lambda: self.all(".problem") or not self.all(f"{OUTCOME} [aria-busy]"))
+        self.wait_for(lambda: self.all("dialog .problem") or not self.all(f"{OUTCOME} [aria-busy]"))
         return self.one(OUTCOME).text
 
     @contextlib.contextmanager
-    def plans_replaced(self, status, body):
-        """The page gets this response to each call of PlanAccess."""
-        self.run(REPLACE_PLANS, status, body)
+    def responses_replaced(self, status, body):
+        """The page gets this response to each call of GrantAccess and RevokeAccess."""
+        self.run(REPLACE_RESPONSES, status, body)
         try:
             yield
         finally:
@@ -114,7 +119,7 @@ def test_grants_equal_those_of_the_command(page, path, kind, name, fields):
 def test_bad_input_is_rejected_and_an_edit_discards_the_preview(page, unique):
     for path, kind, name, expected in [
         ("/prod/*", "user", unique, "no wildcard"),
-        ("/", "user", unique, "Enter a path"),
+        ("/", "user", unique, "expected a name"),
         ("/prod", "role", unique, "does not exist"),
         ("/prod", "sso-group", "${aws:username}", "must not"),
         ("/prod", "github", "example/*", "without wildcards"),
@@ -207,27 +212,24 @@ def test_a_grant_for_writing_is_not_reported_as_revoked(page, unique):
     access("grant", path, "--write", path, "--user", unique)
     assert "may still read" in page.preview("Revoke", path, "user", unique)
     assert "may still read" in page.confirm("Revoke")
-    assert "lockstep access revoke --write" in page.preview("Revoke", path, "user", unique)
+    assert "no grant of exactly" in page.preview("Revoke", path, "user", unique)
     assert can_read(signer(IAM, unique), f"{path}/db")
 
 
-def test_at_an_older_node_the_page_cannot_tell(page, unique):
-    path = f"/{unique}/shop"
-    with page.plans_replaced(400, '{"__type": "UnknownOperationException"}'):
+def test_at_an_older_node_the_page_names_the_command(page, unique):
+    with page.responses_replaced(400, '{"__type": "UnknownOperationException"}'):
         for job in ("Grant", "Revoke"):
-            for shown in (page.preview(job, path, "user", unique), page.confirm(job)):
-                assert "Cannot tell" in shown and "older release" in shown and "No other policy" not in shown
+            assert "use the lockstep command" in page.preview(job, f"/{unique}/shop", "user", unique)
 
 
-def test_a_plan_that_is_cut_short_stops_a_grant_but_no_revocation(page, unique):
+def test_a_response_that_is_cut_short_is_requested_again(page, unique):
     path = f"/{unique}/shop"
     access("grant", path, "--user", unique)
-    with page.plans_replaced(200, '{"Scopes": ['):
-        assert "incomplete" in page.preview("Grant", f"{path}2", "user", unique)
-        assert not page.all(f"{OUTCOME} button")
-        for shown in (page.preview("Revoke", path, "user", unique), page.confirm("Revoke")):
-            assert "Cannot tell" in shown and "No other policy" not in shown
-    assert not IAM.ListAttachedUserPolicies(UserName=unique).get("AttachedPolicies")
+    page.preview("Revoke", path, "user", unique)
+    with page.responses_replaced(200, '{"Changes": ['):
+        page.press("Revoke access", OUTCOME)
+        page.sees("No node answers yet")
+    page.sees("Done: detach")
 
 
 def test_without_a_permission_the_page_cannot_tell(unique):
@@ -279,7 +281,7 @@ def test_a_user_with_only_a_grant_browses_and_reads_the_path(page, unique, key):
             own.press(reveal)
             assert own.one(".secret").text == "v" and not own.all(".problem")
             own.press("Readers")
-            own.sees("Failed to list who has access")
+            own.sees("No policy allows you iam:GetAccountAuthorizationDetails")
             own.open(f"{room}/{quote(other, safe='')}")
             own.sees("not authorized")
     finally:
@@ -301,7 +303,7 @@ def test_a_reader_by_a_tag_is_listed_and_not_denied(page, unique, key):
         page.open(f"{kind}s/{name}")
         page.press("Readers")
         rows = page.rows("Who can")
-        [(why, conditions)] = [row[1:] for row in rows if row[0].strip() == f"user/{unique}"]
+        [(why, conditions)] = [row[1:] for row in rows if row[0].strip() == f"{unique} user"]
         assert "tagged" in why and not conditions
         assert len(rows) == len(json.loads(lockstep("access", "who", f"--{kind}", name, "-o", "json")))
     page.check_accessibility()
@@ -342,7 +344,7 @@ def test_the_history_follows_a_chain_of_roles_like_the_command(page, unique):
     rows = page.rows("Values read")
     shown = sorted((name, state.strip().lower().replace(" ", "-")) for name, state, *_ in rows)
     assert dict(shown) == {kept: "current", unique: "current", changed: "new-version", deleted: "not-found", hidden: "not-decrypted"}
-    assert {row[3].strip() for row in rows} == {"role/inner"}
+    assert {row[3].strip() for row in rows} == {"inner role"}
     page.check_accessibility()
     assert shown == sorted((value["name"], value["state"]) for value in history(unique)["values"])
 

@@ -1,13 +1,13 @@
-// The caller's account: its ARNs, and calls of its IAM.
+// What the pages about access share: the calls of the node, and links to the account's identities.
 
-import { all, call, Refusal, session } from './aws.js';
+import { InputError, listeners, quoted, Refusal, session } from './aws.js';
+import { callNewer } from './bulk.js';
+import { split, whyClosed } from './may.js';
+import { h, table, to } from './ui.js';
 
-/** @typedef {Record<string, any>} Json */
+/** @typedef {{ Principal: string, PolicyArn: string, Access: 'read' | 'write' | 'unknown', Path?: string, Region?: string, Console?: boolean }} Grant */
 
-export const partition = () => session.arn.split(':')[1];
-
-/** @type {(service: string, resource: string) => string} */
-export const arnOf = (service, resource) => `arn:${partition()}:${service}:${service === 'iam' ? '' : session.region}:${session.account}:${resource}`;
+export const ACCESS_TITLES = { read: 'Read', write: 'Read and write', unknown: 'Unknown' };
 
 /** @param {string} arn */
 export const isOwn = (arn) => arn.split(':')[4] === session.account;
@@ -18,36 +18,62 @@ export const isOwn = (arn) => arn.split(':')[4] === session.account;
  */
 export const shortName = (arn) => arn.split(':').slice(5).join(':') || arn;
 
-/** @type {(cause: any, code: string) => boolean} */
-export const hasCode = (cause, code) => cause.code === code || cause.code === `${code}Exception`;
-
-/** @type {(cause: unknown) => string} */
-export const messageOf = (cause) => (cause instanceof Error ? cause.message : String(cause));
+/**
+ * `user` and `ann` for that user's ARN, whatever its path.
+ * @param {string} arn
+ */
+export function entityOf(arn) {
+  const [kind, ...names] = shortName(arn).split('/');
+  return { kind, name: names.at(-1) ?? kind };
+}
 
 /**
- * The error for a change that the account's state does not permit.
+ * A link to the page of a user, group, role or policy, if the caller can open it.
+ * @type {(text: string, part: string, id: string) => Node | string}
+ */
+export const iamLink = (text, part, id) => (whyClosed('iam') ? text : h('a', { href: to('iam', part, id) }, text));
+
+/**
+ * The name of an identity, and its kind.
+ * @param {string} arn
+ */
+export function identityLink(arn) {
+  const { kind, name } = entityOf(arn);
+  if (!isOwn(arn)) return [arn];
+  if (kind === 'root') return ['Account root'];
+  if (!['user', 'group', 'role'].includes(kind)) return [shortName(arn)];
+  return [iamLink(name, `${kind}s`, name), ' ', h('span', { class: 'small muted' }, kind)];
+}
+
+/**
+ * A table whose rows become cards in a narrow window.
+ * @type {(name: string, columns: unknown[], rows: unknown[][]) => HTMLElement}
+ */
+export function cards(name, columns, rows) {
+  const element = table(name, columns, rows);
+  element.classList.add('cards');
+  return element;
+}
+
+/**
+ * The node words its messages for the command line. An option at the beginning has the name of a field.
  * @param {string} message
  */
-export const conflict = (message) => new Refusal('The change cannot be made', message);
+export const sentence = (message) => message.replace(/^--/, '').replace(/^[a-z]/, (first) => first.toUpperCase()).replace(/[^.?]$/, '$&.');
+
+/** @type {(message: string, kind?: 'warn' | 'bad') => HTMLElement} */
+export const warning = (message, kind = 'warn') => h('p', { class: `finding ${kind}` }, sentence(split(message)[0]));
 
 /**
- * A complete list. By default, `all` stops after 1,000 entries.
- * @type {(service: string, operation: string, input: Json, member: string) => Promise<Json[]>}
+ * Calls an operation of the access review. `command` has the words of `lockstep access` for the same job.
+ * @type {(operation: string, input: object, command?: string[]) => Promise<any>}
  */
-export const listAll = (service, operation, input, member) => all(service, operation, input, member, { max: Infinity, quiet: true });
-
-/**
- * Reads an entity of IAM, if it exists.
- * @type {(operation: string, input: Json) => Promise<Json | undefined>}
- */
-export const find = (operation, input) => call('iam', operation, input, { quiet: true }).catch((cause) => {
-  if (!hasCode(cause, 'NoSuchEntity')) throw cause;
-});
-
-/**
- * Creates an entity of IAM unless its name is taken. Read it afterwards: it may be somebody else's.
- * @type {(operation: string, input: Json) => Promise<unknown>}
- */
-export const create = (operation, input) => call('iam', operation, input).catch((cause) => {
-  if (!hasCode(cause, 'EntityAlreadyExists')) throw cause;
-});
+export async function callAccess(operation, input, command) {
+  if (command) listeners.command(['lockstep', 'access', ...command.map(quoted), '--region', session.region].join(' '));
+  try {
+    return await callNewer('LockstepAccessReview', operation, input);
+  } catch (/** @type {any} */ cause) {
+    if (cause.code === 'ValidationException') throw new InputError(sentence(cause.message));
+    throw cause.code === 'InvalidRequestException' ? new Refusal('This cannot be done', sentence(cause.message)) : cause;
+  }
+}

@@ -1,23 +1,23 @@
-// The forms that grant and revoke access. Each shows a preview first.
+// The dialogs that grant and revoke access. Each shows a preview first. The node plans, changes and judges, as `lockstep access` does.
 
-import { conflict, messageOf, shortName } from './access_account.js';
-import { GITHUB_ISSUER } from './access_subject.js';
-import { judgeGrant, remainingReads } from './access_verdict.js';
-import { split } from './may.js';
-import { button, check, copyable, field, form, h, section, table, to } from './ui.js';
+import { callAccess, cards, entityOf, iamLink, shortName, warning } from './access_account.js';
+import { refresh } from './app.js';
+import { Refusal } from './aws.js';
+import { button, check, copyable, field, form, h, section, show } from './ui.js';
 
 /** A wide policy allows every read in the scope. The table shows this many. */
 const ROWS_MAX = 20;
+/** The members of a grantee that only some kinds have. */
+const OPTIONS = ['provider', 'claim', 'branch', 'environment'];
 
-/** @typedef {import('./access_plan.js').Change} Change */
-/** @typedef {import('./access_plan.js').Plan} Plan */
+/** @typedef {Record<string, string>} Change The values of the form: `path`, `access`, `kind`, `name`, `browse` and the `OPTIONS`. */
+/** @typedef {Record<string, any>} Response */
 /**
  * @typedef {object} Job
- * @property {string} title
+ * @property {'Grant' | 'Revoke'} verb
  * @property {string} about
- * @property {(change: Change) => Promise<Plan>} plan
- * @property {(plan: Plan) => Promise<unknown>} preview What follows the steps in the preview.
- * @property {(plan: Plan, change: Change) => Promise<unknown>} result What follows them when they are done.
+ * @property {(response: Response, change: Change) => unknown} preview What follows the changes in the preview.
+ * @property {(response: Response, change: Change) => unknown} result What follows them when they are made.
  */
 
 /** @type {Record<string, { title: string, example: string, provider?: string, fields: string[] }>} */
@@ -26,72 +26,106 @@ const KINDS = {
   role: { title: 'Role', example: 'deploy', fields: ['browse'] },
   'sso-group': { title: 'Single sign-on group', example: 'developers', provider: 'The account’s only provider', fields: ['provider', 'claim', 'browse'] },
   'service-account': { title: 'Kubernetes service account', example: 'namespace/name', provider: 'k8s.example.com', fields: ['provider'] },
-  github: { title: 'GitHub repository', example: 'owner/repository', provider: GITHUB_ISSUER, fields: ['provider', 'branch', 'environment'] },
+  github: { title: 'GitHub repository', example: 'owner/repository', provider: 'token.actions.githubusercontent.com', fields: ['provider', 'branch', 'environment'] },
 };
-
-// The form appears without this module.
-const loadPlanner = () => import('./access_plan.js');
 
 /** @type {Job} */
 export const GRANT = {
-  title: 'Grant access',
-  about: 'Attaches an IAM policy that reads a path in this Region. A missing user is created. Groups and workloads get a role.',
-  plan: async (change) => (await loadPlanner()).planGrant(change),
-  preview: async ({ subject, policies, warnings = [] }) => [
-    warnings.map(warning),
-    subject.federation && shownDocument('Trust policy', subject.federation.trustPolicy),
-    policies.map(({ document }) => shownDocument('Policy', document)),
-  ],
-  result: async (plan, { kind }) => [await grantWarnings(plan), credentialsAdvice(plan, kind)],
+  verb: 'Grant',
+  about: 'Attaches an IAM policy for a path in this Region. A missing user is created. Groups and workloads get a role.',
+  preview: ({ TrustPolicy, Policies }) => [TrustPolicy && shownDocument('Trust policy', TrustPolicy), shownDocument('Policy', Policies[0])],
+  result: ({ Principal }, { kind }) => credentialsAdvice(Principal, kind),
 };
 
 /** @type {Job} */
 export const REVOKE = {
-  title: 'Revoke access',
-  about: 'Detaches the policy of a grant for reading. The user or role and its access keys stay.',
-  plan: async (change) => (await loadPlanner()).planRevocation(change),
-  preview: (plan) => remainingAccess(plan, plan.policies.map(({ arn }) => arn)),
-  // The result assumes no change, so that it shows the state that the node has.
-  result: (plan) => remainingAccess(plan, []),
+  verb: 'Revoke',
+  about: 'Detaches the policy of a grant. The user or role and its access keys stay.',
+  preview: remainingAccess,
+  result: remainingAccess,
 };
 
+/**
+ * Opens the form, with these values in it.
+ * @type {(job: Job, initial?: Change) => void}
+ */
+export function askToChange(job, initial = {}) {
+  const { place, preview, discard, open } = changeDialog(job);
+  const asked = form('Preview', (_, element) => preview(valuesOf(element)), fields(job, initial), { kind: '' });
+  asked.addEventListener('input', discard);
+  open(section(`${job.verb} access`, job.about, asked), place);
+}
+
+/**
+ * Opens the preview of the end of a listed grant.
+ * @param {import('./access_account.js').Grant} grant
+ */
+export async function askToRevoke({ Principal, Path = '', Access }) {
+  const { kind, name } = entityOf(Principal);
+  const { place, preview, open } = changeDialog(REVOKE);
+  open(section(`Revoke ${Access} access to ${Path} from ${name}?`, REVOKE.about), place);
+  await preview({ kind, name, path: Path, access: Access }).catch((cause) => show(place, cause));
+}
+
 /** @param {Job} job */
-export function changeForm(job) {
+function changeDialog(job) {
+  const title = `${job.verb} access`;
   const place = h('div', { 'data-outcome': true });
-  /** @type {(title: string, ...content: unknown[]) => void} */
-  const draw = (title, ...content) => {
-    place.replaceChildren(section(title, undefined, content));
+  let edits = 0;
+  let hasBegun = false;
+
+  /** @type {(heading: string, response: Response, prefix: string, ...content: unknown[]) => void} */
+  const draw = (heading, { Changes, Warnings, Principal }, prefix, ...content) => {
+    const { kind, name } = entityOf(Principal);
+    const changes = Changes.length ? h('ol', {}, Changes.map((/** @type {string} */ text) => h('li', {}, `${prefix} ${text}`))) : h('p', {}, `The ${kind} ${name} has this grant already.`);
+    place.replaceChildren(section(heading, undefined, changes, Warnings.map((/** @type {string} */ text) => warning(text)), content));
     place.querySelector('h2').focus();
   };
-  /** @type {(change: Change, previewed: Plan) => Promise<void>} */
+  /** @type {(change: Change, previewed: string[]) => Promise<void>} */
   const apply = async (change, previewed) => {
-    // A preview can stay open for long, so all of its checks run again.
-    const plan = await job.plan(change);
-    const isPreviewed = plan.steps.every((step) => previewed.steps.some(({ text }) => text === step.text));
-    if (!isPreviewed) throw conflict('The account has changed since the preview. Preview again.');
-    const { applyPlan } = await loadPlanner();
-    await applyPlan(plan);
-    draw('Result', stepList(plan, 'Done:'), await job.result(plan, change));
+    // A preview can stay open for long.
+    const { Changes } = await send(job, change, true);
+    if (!Changes.every((/** @type {string} */ text) => previewed.includes(text))) throw new Refusal('Not changed', 'The account has changed since the preview. Preview again.');
+    hasBegun = true;
+    const response = await send(job, change, false);
+    draw('Result', response, 'Done:', job.result(response, change));
+    if (!place.isConnected) await refresh();
   };
-
-  let edits = 0;
   /** @param {Change} change */
   const preview = async (change) => {
     const editsBefore = edits;
-    place.replaceChildren();
-    const plan = await job.plan(change);
-    const hasSteps = plan.steps.length > 0;
-    const details = await (hasSteps ? job.preview(plan) : job.result(plan, change));
+    place.replaceChildren(h('p', { class: 'muted', role: 'status' }, 'Checking…'));
+    const response = await send(job, change, true).finally(() => edits === editsBefore && place.replaceChildren());
     if (edits !== editsBefore) return;
-    const confirm = button(job.title, () => apply(change, plan), { kind: job === REVOKE ? 'danger' : 'primary', place });
-    draw('Preview', stepList(plan, 'Will'), details, hasSteps && h('div', {}, confirm));
+    const confirm = button(title, () => apply(change, response.Changes), { kind: job === REVOKE ? 'danger' : 'primary', place });
+    draw('Preview', response, 'Will', response.Changes.length ? [job.preview(response, change), h('div', {}, confirm)] : job.result(response, change));
   };
-  const asked = form('Preview', (_, element) => preview(valuesOf(element)), fields(job), { kind: '' });
-  asked.addEventListener('input', () => {
+  const discard = () => {
     edits++;
     place.replaceChildren();
-  });
-  return [section(job.title, job.about, asked), place];
+  };
+  /** @param {unknown[]} content */
+  const open = (...content) => {
+    const dialog = h('dialog', { class: 'large', 'aria-label': title }, content, button('Close', () => dialog.close()));
+    dialog.addEventListener('close', () => {
+      dialog.remove();
+      if (hasBegun) refresh();
+    });
+    document.body.append(dialog);
+    dialog.showModal();
+  };
+  return { place, preview, discard, open };
+}
+
+/** @type {(job: Job, change: Change, DryRun: boolean) => Promise<Response>} */
+function send(job, change, DryRun) {
+  const { kind, name, path, access, provider, claim, branch, environment } = change;
+  const Grantee = { Kind: kind, Name: name, Provider: provider, Claim: claim, Branch: branch, Environment: environment };
+  const NoConsole = (job === GRANT && KINDS[kind].fields.includes('browse') && !change.browse) || undefined;
+  const options = OPTIONS.filter((option) => change[option]).flatMap((option) => [`--${option}`, change[option]]);
+  const flags = [NoConsole ? ['--no-console'] : [], DryRun ? ['--dry-run'] : []].flat();
+  const command = [job.verb.toLowerCase(), `--${access}`, path, `--${kind}`, name, ...options, ...flags];
+  return callAccess(`${job.verb}Access`, { Grantee, Path: path, Access: access, DryRun, NoConsole }, command);
 }
 
 /**
@@ -100,12 +134,13 @@ export function changeForm(job) {
  */
 const valuesOf = (element) => Object.fromEntries([...new FormData(element)].filter(([, value]) => value));
 
-/** @param {Job} job */
-function fields(job) {
+/** @type {(job: Job, initial: Change) => unknown} */
+function fields(job, initial) {
   const hint = 'A name and everything below it. Without a leading slash, it covers only secrets.';
-  const path = field('Path', 'path', { required: true, class: 'mono', placeholder: '/prod/shop', hint });
+  const path = field('Path', 'path', { required: true, class: 'mono', placeholder: '/prod/shop', value: initial.path, hint });
+  const access = field('Access', 'access', { options: [['read', 'Read'], ['write', 'Read and write']] });
   const kind = field('Who', 'kind', { options: Object.entries(KINDS).map(([value, { title }]) => [value, title]) });
-  const name = field('Name', 'name', { required: true, class: 'mono' });
+  const name = field('Name', 'name', { required: true, class: 'mono', value: initial.name });
   const provider = field('Provider', 'provider', { class: 'mono', hint: 'The issuer of the tokens.' });
   const optional = [
     provider,
@@ -113,63 +148,51 @@ function fields(job) {
     field('Branch', 'branch', { class: 'mono', placeholder: 'main' }),
     field('Environment', 'environment', { class: 'mono', hint: 'Instead of a branch.' }),
   ];
-  if (job === GRANT) {
-    optional.push(check('Allow browsing in the console', 'browse', { checked: true, hint: 'Shows the names and metadata of all parameters and secrets in the Region.' }));
-  }
+  const browse = check('Allow browsing in the console', 'browse', { checked: true, hint: 'Shows the names and metadata of all parameters and secrets in the Region.' });
 
   const adapt = () => {
     const chosen = KINDS[kind.control.value];
     name.control.placeholder = chosen.example;
     provider.control.placeholder = chosen.provider ?? '';
-    for (const label of optional) label.hidden = label.control.disabled = !chosen.fields.includes(label.control.name);
+    for (const label of [...optional, browse]) label.hidden = label.control.disabled = !chosen.fields.includes(label.control.name);
   };
   kind.addEventListener('change', adapt);
   adapt();
-  return [path, kind, name, optional];
+  return [h('div', { class: 'columns' }, path, access, kind, name, optional), job === GRANT && browse];
 }
 
-/** @type {(plan: Plan, prefix: string) => Element} */
-function stepList({ steps, subject }, prefix) {
-  if (!steps.length) return h('p', {}, `The ${subject} has this grant already.`);
-  return h('ol', {}, steps.map(({ text }) => h('li', {}, `${prefix} ${text}`)));
-}
+/** @type {(title: string, document: string) => Element} */
+const shownDocument = (title, document) =>
+  h('details', {}, h('summary', {}, title), h('pre', { class: 'secret', tabindex: '0' }, JSON.stringify(JSON.parse(document), null, 2)));
 
-/** @type {(title: string, document: object) => Element[]} */
-const shownDocument = (title, document) => [h('h3', {}, title), h('pre', { class: 'secret', tabindex: '0' }, JSON.stringify(document, null, 2))];
-
-/** @param {string} text */
-const warning = (text) => h('p', { class: 'finding warn', role: 'alert' }, split(text)[0]);
-
-/**
- * Judges the stored policies, without the assumptions of the preview.
- * @param {Plan} plan
- */
-const grantWarnings = ({ arn, scope }) => judgeGrant(arn, scope).then(
-  ({ bypass, warnings }) => [bypass && warning(bypass), warnings.map(warning)],
-  (cause) => warning(`Cannot tell whether the reads work. ${messageOf(cause)}`),
-);
-
-/** @type {(plan: Plan, kind: string) => Element | undefined} */
-function credentialsAdvice({ subject, arn }, kind) {
+/** @type {(arn: string, kind: string) => Element | undefined} */
+function credentialsAdvice(arn, kind) {
+  const { name } = entityOf(arn);
   if (kind === 'role') return undefined;
-  if (kind === 'user') return h('p', {}, 'If the user needs an access key, create it on ', h('a', { href: to('iam', 'users', subject.name) }, 'the user’s page'), '.');
-  if (kind === 'sso-group') return h('p', {}, 'Members sign in to the console, or with ', copyable(`lockstep login --role ${subject.name}`, 'the command'));
+  if (kind === 'user') return h('p', { onclick: closeOnLink }, 'If the user needs an access key, create it on ', iamLink('the user’s page', 'users', name), '.');
+  if (kind === 'sso-group') return h('p', {}, 'Members sign in to the console, or with ', copyable(`lockstep login --role ${name}`, 'the command'));
   return h('p', {}, 'Give the workload the path of its token in AWS_WEB_IDENTITY_TOKEN_FILE, and ', copyable(`AWS_ROLE_ARN=${arn}`, 'the variable'));
 }
 
-/** @type {(plan: Plan, detached: string[]) => Promise<unknown>} */
-async function remainingAccess({ subject, arn, scope }, detached) {
-  const { reads, notChecked, doubt } = await remainingReads(arn, scope, { detached });
-  const limits = notChecked.length > 0 && h('p', { class: 'muted' }, `Not checked: ${notChecked.join(', ')}. The tab “Readers” of a value shows those.`);
-  if (!reads.length) return [doubt ? warning(doubt) : h('p', { class: 'finding' }, `No other policy lets the ${subject} read these values.`), limits];
+/** @param {MouseEvent} event */
+function closeOnLink({ target }) {
+  if (target instanceof HTMLAnchorElement) target.closest('dialog')?.close();
+}
 
-  const shown = reads.slice(0, ROWS_MAX);
-  const rows = shown.map(({ Resource, Action, Policies = [], DependsOn = [] }) => [shortName(Resource), Action, Policies.join(', '), DependsOn.join(', ')]);
+/** @type {(response: Response, change: Change) => unknown} */
+function remainingAccess({ Principal, Remaining, Doubts, NotChecked }, { access }) {
+  const { kind, name } = entityOf(Principal);
+  const doubts = Doubts.map((/** @type {string} */ text) => warning(text));
+  const limits = NotChecked.length > 0 && h('p', { class: 'muted' }, `Not checked: ${NotChecked.join(', ')}. The tab “Readers” of a value lists all who can read it.`);
+  if (!Remaining.length) return [doubts.length ? doubts : h('p', { class: 'finding' }, `No other policy lets the ${kind} ${name} ${access} these values.`), limits];
+
+  /** @param {Response} call */
+  const row = ({ Resource, Action, Policies, DependsOn }) => [shortName(Resource), Action, Policies.join(', '), DependsOn.join(', ')];
   return [
-    warning(`The ${subject} may still read values through other policies.`),
-    table('Remaining access', ['Resource', 'Action', 'Allowed by', 'Depends on'], rows),
-    reads.length > ROWS_MAX && h('p', {}, `and ${reads.length - ROWS_MAX} more`),
-    doubt && warning(doubt),
+    warning(`The ${kind} ${name} may still ${access} values through other policies.`),
+    cards('Remaining access', ['Resource', 'Action', 'Allowed by', 'Depends on'], Remaining.slice(0, ROWS_MAX).map(row)),
+    Remaining.length > ROWS_MAX && h('p', {}, `and ${Remaining.length - ROWS_MAX} more`),
+    doubts,
     limits,
   ];
 }

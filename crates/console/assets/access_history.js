@@ -1,6 +1,6 @@
 // What a person has read and written through any chain of roles, and which of those values are still in use. The node decides that.
 
-import { isOwn, shortName } from './access_account.js';
+import { identityLink, isOwn } from './access_account.js';
 import { Refusal, session } from './aws.js';
 import { callNewer } from './bulk.js';
 import { field, form, h, moment, state, table, to, wide } from './ui.js';
@@ -97,7 +97,7 @@ function tableOf(values) {
     linkTo(value),
     state(STATES[value.State].kind, STATES[value.State].text),
     value.Kind,
-    value.Through.toSorted().map((arn) => h('div', {}, shortName(arn))),
+    value.Through.toSorted().map((arn) => h('div', {}, identityLink(arn))),
     moment(value.LastRead),
     String(value.Reads),
     String(value.Writes),

@@ -1,14 +1,16 @@
 // Who can read a secret or parameter, or use a key, and why. The cluster computes the list.
 
-import { shortName } from './access_account.js';
+import { cards, entityOf, iamLink, identityLink } from './access_account.js';
 import { call } from './aws.js';
-import { h, problem, state, table, wide } from './ui.js';
+import { h, problem, state, wide } from './ui.js';
 
 /** @type {Record<string, string>} The member of ListReaders for the ARNs of each service. */
 const MEMBERS = { secretsmanager: 'SecretId', ssm: 'ParameterName', kms: 'KeyId' };
 const LIMITS = 'By the current policies, tags, grants and shares. A condition counts as possible. Those who could give themselves access are not listed.';
+/** The name of a policy in a reason or a condition: the ARN of a managed one, or the owner and name of an inline one. */
+const POLICY = /(arn:[\w-]+:iam::\w+:policy\/\S+|^(?:user|group|role)\/\S+\/\S+)(?= #|$)/;
 
-/** @typedef {{ Principal: string, Kind: string, Through?: string, Actions?: string[], Reasons?: string[], Conditions?: string[] }} Reader */
+/** @typedef {{ Principal: string, Kind: string, Through?: string, Actions?: string[], Reasons?: string[], Conditions?: string[], ValueCount?: number }} Reader */
 
 /**
  * A section with all readers of a resource, or with the error.
@@ -16,16 +18,21 @@ const LIMITS = 'By the current policies, tags, grants and shares. A condition co
  */
 export async function whoCanRead(arn) {
   const title = memberFor(arn) === 'KeyId' ? 'Who can decrypt or sign with this key?' : 'Who can read this?';
-  const content = await listReaders(arn).then(
-    ({ Readers = [], Warnings = [] }) => [
+  return wide(h('h2', {}, title), await readersView(title, { [memberFor(arn)]: arn }));
+}
+
+/**
+ * All readers of the resource or the folder in a request of ListReaders, or the error.
+ * @type {(title: string, request: Record<string, string>) => Promise<Element>}
+ */
+export const readersView = (title, request) =>
+  listReaders(request).then(
+    ({ Readers = [], Warnings = [], ValueCount }) => h('div', { class: 'stack' },
       Warnings.map((text) => h('p', { class: 'finding warn' }, text)),
-      Readers.length ? tableOf(title, Readers) : h('p', {}, 'Nobody.'),
-      h('p', { class: 'muted' }, LIMITS),
-    ],
+      Readers.length ? tableOf(title, Readers, ValueCount) : h('p', {}, ValueCount === 0 ? 'The path has no values.' : 'Nobody.'),
+      h('p', { class: 'muted' }, LIMITS)),
     (cause) => problem(cause, 'Failed to list who has access'),
   );
-  return wide(h('h2', {}, title), content);
-}
 
 /**
  * Corrects a denial of IAM's simulator, which knows no tags, grants or policies of the resource. Returns nothing unless the
@@ -33,7 +40,7 @@ export async function whoCanRead(arn) {
  * @type {(principal: string, action: string, arn: string) => Promise<Element | undefined>}
  */
 export async function correctDenial(principal, action, arn) {
-  const review = memberFor(arn) ? await listReaders(arn).catch(() => undefined) : undefined;
+  const review = memberFor(arn) ? await listReaders({ [memberFor(arn)]: arn }).catch(() => undefined) : undefined;
   const direct = review?.Readers?.find(({ Principal, Through }) => Principal === principal && !Through);
   if (!direct?.Actions?.some((name) => name.toLowerCase() === action.toLowerCase())) return undefined;
   const verdict = direct.Conditions?.length ? state('warn', 'This depends on conditions') : state('good', 'This identity has access');
@@ -43,23 +50,39 @@ export async function correctDenial(principal, action, arn) {
 /** @param {string} arn */
 const memberFor = (arn) => MEMBERS[arn.split(':')[2]];
 
-/** @type {(arn: string) => Promise<{ Readers?: Reader[], Warnings?: string[] }>} */
-const listReaders = (arn) => call('LockstepAccessReview', 'ListReaders', { [memberFor(arn)]: arn }, { quiet: true });
+/** @type {(request: Record<string, string>) => Promise<{ Readers?: Reader[], Warnings?: string[], ValueCount?: number }>} */
+const listReaders = (request) => call('LockstepAccessReview', 'ListReaders', request, { quiet: true });
 
-/** @type {(title: string, readers: Reader[]) => Element} */
-function tableOf(title, readers) {
+/** @type {(title: string, readers: Reader[], valueCount?: number) => Element} */
+function tableOf(title, readers, valueCount) {
   /** @param {string[]} texts */
-  const lines = (texts = []) => texts.map((text) => h('div', {}, text));
+  const lines = (texts = []) => texts.map((text) => h('div', {}, withPolicyLink(text)));
+  /** @param {unknown[]} content */
+  const note = (...content) => h('div', { class: 'small muted' }, content);
   const rows = readers.map((reader) => [
-    [h('div', { title: reader.Principal }, principalOf(reader)), reader.Through && h('div', { class: 'small muted' }, `through ${shortName(reader.Through)}`)],
-    [lines(reader.Reasons), h('div', { class: 'small muted' }, reader.Actions?.join(', '))],
+    [
+      h('div', { title: reader.Principal }, principalOf(reader)),
+      reader.Through && note('through ', identityLink(reader.Through)),
+      reader.ValueCount !== valueCount && note(`${reader.ValueCount} of ${valueCount} values`),
+    ],
+    [lines(reader.Reasons), note(reader.Actions?.join(', '))],
     lines(reader.Conditions),
   ]);
-  return table(title, ['Identity', 'Why', 'Conditions'], rows);
+  return cards(title, ['Identity', 'Why', 'Conditions'], rows);
 }
 
 /** @param {Reader} reader */
 function principalOf({ Kind, Principal }) {
-  if (Kind !== 'account') return shortName(Principal);
+  if (Kind !== 'account') return identityLink(Principal);
   return Principal === '*' ? 'any account' : `account ${Principal}`;
+}
+
+/** @param {string} text */
+function withPolicyLink(text) {
+  const match = POLICY.exec(text);
+  if (!match) return text;
+  const [policy] = match;
+  const [kind, owner, inline] = policy.split('/');
+  const shown = policy.startsWith('arn:') ? iamLink(entityOf(policy).name, 'policies', policy) : [`${inline} of `, iamLink(owner, `${kind}s`, owner)];
+  return [text.slice(0, match.index), shown, text.slice(match.index + policy.length)];
 }

@@ -10,6 +10,7 @@ export const cluster = JSON.parse(document.querySelector('meta[name=lockstep]').
 const MARK = 'M3 12.5 5 3.5M7 12.5 9 3.5M11 12.5 13 3.5';
 /// The pages: path, title, and icon. Each is a module with the name of its path, unless another name follows.
 const ROOMS = [
+  ['applications', 'Applications', 'M2.5 3h11v10h-11ZM2.5 6.5h11M6.5 3v10M10 3v10', 'application'],
   ['keys', 'Keys', 'M10 9.5a4 4 0 1 0-3.4-1.9L2 12.2V14h2.5v-1.8h1.8v-1.8L8.4 9.4A4 4 0 0 0 10 9.5ZM11 5.5v0'],
   ['secrets', 'Secrets', 'M3.5 7h9v6.5h-9ZM5.5 7V4.8a2.5 2.5 0 0 1 5 0V7M8 9.5v1.5'],
   ['parameters', 'Parameters', 'M2.5 4.5h6M11.5 4.5h2M2.5 11.5h2M7.5 11.5h6M10 3v3M6 10v3'],
@@ -82,17 +83,20 @@ async function render({ keepsPlace = false, againIfUsed } = {}) {
   if (!session.root) return showGate((gate) => (session.signIn ? gate.showRoles() : gate.showSignIn()));
   if (cluster.development) readClock();
   const { region, room, rest } = path();
-  if (!region || !room) {
-    history.replaceState(null, '', `/console/${region ?? session.region ?? cluster.regions[0]}/keys`);
-    return render();
-  }
-  session.region = to.region = region;
+  session.region = to.region = region ?? session.region ?? cluster.regions[0];
   const main = frame(room);
   const turn = ++shown;
   app.firstChild.classList.add('busy');
   let content;
   try {
-    const known = ROOMS.find(([name]) => name === room);
+    const isMarked = session.arn.endsWith(':root') || (region && room && main.dataset.region === region);
+    const first = isMarked ? 'keys' : await (await import('./rooms.js')).markRooms(main);
+    if (turn !== shown) return;
+    if (!region || !room) {
+      history.replaceState(null, '', to(first));
+      return render();
+    }
+    const known = [...ROOMS, ['start']].find(([name]) => name === room);
     content = known ? await (await import(`./${known[3] ?? room}.js`)).page(rest, new URLSearchParams(location.search)) : missing();
   } catch (cause) {
     content = h('div', { class: 'stack' }, h('h1', { tabindex: '-1' }, 'This page cannot be shown'), problem(cause), h('div', {}, button('Try again', refresh)));
@@ -118,7 +122,7 @@ function showCurrent(nav) {
   if (current) nav.scrollLeft = current.offsetLeft - nav.offsetLeft - 48;
 }
 
-const missing = () => [h('h1', { tabindex: '-1' }, 'There is no such page'), empty('The address may be incomplete', 'Choose a page from the menu.', link('Keys', to('keys')))];
+const missing = () => [h('h1', { tabindex: '-1' }, 'There is no such page'), empty('The address may be incomplete', 'Choose a page from the menu.', link('Start', to()))];
 
 /// The frame, made once for each caller. Returns the element for the page.
 function frame(room) {
@@ -329,7 +333,8 @@ document.addEventListener('click', (event) => {
   const link = event.target.closest?.('a[href^="/console/"]');
   if (!link || link.target || event.button || event.metaKey || event.ctrlKey || event.shiftKey || event.altKey) return;
   event.preventDefault();
-  follow(link.getAttribute('href'));
+  if (!link.ariaDisabled) follow(link.getAttribute('href'));
+  else import('./rooms.js').then(({ followIfOpened }) => followIfOpened(link, follow));
 });
 document.addEventListener('keydown', (event) => {
   lastUse = Date.now();

@@ -147,7 +147,9 @@ async function send(service, region, headers, body, invocation, attempt, signal)
     const all = SERVICES[service].isUnsigned ? { ...headers } : await signed(SERVICES[service].signedFor ?? service, region, headers, body);
     Object.assign(all, { 'amz-sdk-invocation-id': invocation, 'amz-sdk-request': `attempt=${attempt}` });
     const response = await fetch('/', { method: 'POST', headers: all, body, signal, credentials: 'omit', cache: 'no-store' });
-    const value = await response.json().catch(() => ({}));
+    // A response that was cut short must not pass for an empty one.
+    const received = await response.text();
+    const value = response.ok ? JSON.parse(received || '{}') : errorIn(received);
     const loss = response.headers.get('x-lockstep-audit-loss');
     if (loss) value.AuditLoss = loss;
     if (response.ok) return { response, value: unwrapped(value) };
@@ -157,6 +159,15 @@ async function send(service, region, headers, body, invocation, attempt, signal)
   } catch (cause) {
     if (cause.name === 'AbortError') throw cause;
     return { code: 'No answer', message: 'No node answers at this address.' };
+  }
+}
+
+/// The error of a proxy is not JSON.
+function errorIn(body) {
+  try {
+    return JSON.parse(body) ?? {};
+  } catch {
+    return {};
   }
 }
 
@@ -188,7 +199,7 @@ function form(input) {
 
 /// All pages of a list: `all('kms', 'ListAliases', {}, 'Aliases')`.
 /** @type {(service: string, operation: string, input: object, member: string, options?: { max?: number, quiet?: boolean, patient?: boolean }) => Promise<any[]>} */
-export async function all(service, operation, input, member, { max = 1000, ...options } = {}) {
+export async function all(service, operation, input, member, { max = Infinity, ...options } = {}) {
   const found = [];
   for (let next = {}; found.length < max; ) {
     const page = await call(service, operation, { ...input, ...next }, options);
@@ -200,6 +211,8 @@ export async function all(service, operation, input, member, { max = 1000, ...op
   }
   return found;
 }
+
+export const arnOf = (service, resource) => `arn:${session.arn.split(':')[1]}:${service}:${service === 'iam' ? '' : session.region}:${session.account}:${resource}`;
 
 const kebab = (name) => name.replace(/([a-z0-9])([A-Z])|([A-Z])([A-Z][a-z])/g, '$1$3-$2$4').toLowerCase();
 export const quoted = (word) => (/^[\w@%+=:,./-]+$/.test(word) ? word : `'${word.replaceAll("'", `'\\''`)}'`);

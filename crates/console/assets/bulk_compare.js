@@ -54,6 +54,7 @@ function comparison(source, destination) {
     state(pair.left ? 'warn' : '', differenceOf(pair)),
   ]);
   const list = table('Differences', ['Name', source.path, destination.path, ['Difference', 'tight']], rows);
+  list.classList.add('cards');
 
   const plan = h('div', { class: 'stack' });
   list.addEventListener('input', () => plan.replaceChildren());

@@ -6,7 +6,7 @@ import { askToExport, downloadButtons, pemFiles } from './certificate_download.j
 import { download } from './download.js';
 import { mailOptions, refreshOnChange, validationSection } from './certificate_validation.js';
 import { denials } from './may.js';
-import { arrow, ask, bar, box, button, check, copyable, copyButton, day, empty, eventsOf, facts, field, filter, form, h, head, link, notice, section, state, table, tabs, time, to, wide } from './ui.js';
+import { arrow, ask, bar, box, button, check, copyable, copyButton, day, empty, eventsOf, facts, field, filter, form, h, head, link, notice, section, state, table, tabs, time, to, unknown, wide } from './ui.js';
 
 const STATES = { ISSUED: ['good', 'Issued'], ACTIVE: ['good', 'Active'], PENDING_VALIDATION: ['warn', 'Pending validation'], PENDING_CERTIFICATE: ['warn', 'Pending certificate'], EXPIRED: ['bad', 'Expired'], REVOKED: ['bad', 'Revoked'], FAILED: ['bad', 'Failed'], VALIDATION_TIMED_OUT: ['bad', 'Validation timed out'], DISABLED: ['', 'Disabled'], DELETED: ['bad', 'Deleted'] };
 const TYPES = { AMAZON_ISSUED: 'Public', PRIVATE: 'Private', IMPORTED: 'Imported' };
@@ -54,11 +54,12 @@ async function list() {
   return [...top(importLink, request), wide(filter('Filter certificates', shown), shown)];
 }
 
-const activeAuthorities = async () => (await all('acm-pca', 'ListCertificateAuthorities', {}, 'CertificateAuthorities', { quiet: true }).catch(() => [])).filter((one) => one.Status === 'ACTIVE');
+const activeAuthorities = async () => (await all('acm-pca', 'ListCertificateAuthorities', {}, 'CertificateAuthorities', { quiet: true })).filter((one) => one.Status === 'ACTIVE');
 const nameOf = (authority) => authority.CertificateAuthorityConfiguration.Subject.CommonName ?? idOf(authority.Arn);
 
 async function create() {
-  const private_ = await activeAuthorities();
+  const private_ = await activeAuthorities().catch((cause) => cause);
+  const isUnknown = private_ instanceof Error;
   const work = async ({ name, more, authority, method, mailDomain, exportable }) => {
     const SubjectAlternativeNames = more?.split(/[\s,]+/).filter(Boolean);
     const ofPublic = () => ({
@@ -81,7 +82,7 @@ async function create() {
     form('Request certificate', work, [
       field('Domain name', 'name', { required: true, placeholder: 'www.example.com', hint: '*.example.com stands for every name directly below example.com.' }),
       field('More names', 'more', { lines: true, rows: 3, hint: 'One name on each line.' }),
-      field('Issuer', 'authority', { onchange: ({ target }) => (publicOptions.hidden = Boolean(target.value)), options: [['', 'A public authority'], ...private_.map((one) => [one.Arn, `${nameOf(one)}, private`])] }),
+      field('Issuer', 'authority', { onchange: ({ target }) => (publicOptions.hidden = Boolean(target.value)), options: [['', 'A public authority'], ...(isUnknown ? [] : private_).map((one) => [one.Arn, `${nameOf(one)}, private`])], hint: isUnknown && unknown(private_, 'The private authorities are unknown') }),
       publicOptions,
     ], { cancel: link('Cancel', to('certificates')) }),
   ];

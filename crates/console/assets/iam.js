@@ -1,10 +1,10 @@
 // Users, groups, roles and policies of IAM, and the question who may do what.
 
-import { all, call, session } from './aws.js';
+import { all, arnOf, call, session } from './aws.js';
 import { go, refresh } from './app.js';
 import { denials } from './may.js';
 import { indented, isJson } from './json_text.js';
-import { ask, button, check, copyable, copyButton, empty, eventsOf, facts, field, filter, form, h, head, link, notice, section, state, table, tabs, time, to, wide } from './ui.js';
+import { ask, button, check, copyable, copyButton, empty, eventsOf, facts, field, filter, form, h, head, link, notice, section, state, table, tabs, time, to, unknown, wide } from './ui.js';
 
 const KINDS = { users: 'User', groups: 'Group', roles: 'Role' };
 const SERVICE = [['Identity and Access Management (IAM)']];
@@ -45,7 +45,8 @@ const NAME = { required: true, pattern: '[\\w+=,.@\\-]+' };
 
 async function create(part) {
   const kind = KINDS[part];
-  const found = await managedPolicies().catch(() => []);
+  const found = await managedPolicies().catch((cause) => cause);
+  const isUnknown = found instanceof Error;
   const work = async ({ name, policy, key, trusted }) => {
     const trust = { Version: '2012-10-17', Statement: [{ Effect: 'Allow', Principal: { AWS: trusted }, Action: 'sts:AssumeRole' }] };
     await call('iam', `Create${kind}`, { [`${kind}Name`]: name, AssumeRolePolicyDocument: part === 'roles' ? JSON.stringify(trust) : undefined });
@@ -58,7 +59,7 @@ async function create(part) {
     form(`Create ${kind.toLowerCase()}`, work, [
       field('Name', 'name', { ...NAME, maxlength: 64 }),
       part === 'roles' && field('Who can assume it', 'trusted', { required: true, class: 'mono', value: `arn:aws:iam::${session.account}:root`, hint: 'The ARN of an account, user or role. An account stands for all its users with the permission sts:AssumeRole.' }),
-      field('Permissions', 'policy', { options: [['', 'None yet'], ...found.map((one) => [one.Arn, one.PolicyName])], hint: 'A managed policy. You can attach more later.' }),
+      field('Permissions', 'policy', { options: [['', 'None yet'], ...(isUnknown ? [] : found).map((one) => [one.Arn, one.PolicyName])], hint: isUnknown ? unknown(found, 'The policies are unknown') : 'A managed policy. You can attach more later.' }),
       part === 'users' && check('Create an access key', 'key', { checked: true, hint: 'You see its secret once, after this step.' }),
     ], { cancel: link('Cancel', to('iam', part)) }),
   ];
@@ -76,26 +77,28 @@ const decoded = (text) => (text.startsWith('%') ? decodeURIComponent(text) : tex
 /// The access keys of a user, with their last use.
 async function accessKeysOf(user) {
   const keys = await all('iam', 'ListAccessKeys', user, 'AccessKeyMetadata', quiet);
-  const lastUse = async ({ AccessKeyId }) => {
-    const { AccessKeyLastUsed: last } = await call('iam', 'GetAccessKeyLastUsed', { AccessKeyId }, quiet).catch(() => ({}));
-    return last?.LastUsedDate ? time(last.LastUsedDate) : h('span', { class: 'muted' }, 'Never');
-  };
+  const shown = ({ AccessKeyLastUsed: last }) => time(last.LastUsedDate) ?? h('span', { class: 'muted' }, 'Never');
+  const lastUse = ({ AccessKeyId }) => call('iam', 'GetAccessKeyLastUsed', { AccessKeyId }, quiet).then(shown, unknown);
   return Promise.all(keys.map(async (one) => ({ ...one, LastUsed: await lastUse(one) })));
 }
+
+const CHANGES = { users: ['CreateAccessKey', 'UpdateAccessKey', 'DeleteAccessKey', 'DeleteUser'], groups: ['RemoveUserFromGroup'], roles: ['UpdateAssumeRolePolicy', 'DeleteRole'] };
 
 async function detail(part, name) {
   const kind = KINDS[part];
   const key = { [`${kind}Name`]: name };
-  const answer = await call('iam', `Get${kind}`, key);
-  const entity = answer[kind];
+  const entity = (await call('iam', `Get${kind}`, key))[kind];
   const isUser = part === 'users';
-  const actions = [`iam:Attach${kind}Policy`, `iam:Detach${kind}Policy`, ...(isUser ? ['iam:CreateAccessKey', 'iam:UpdateAccessKey', 'iam:DeleteAccessKey', 'iam:AddUserToGroup', 'iam:DeleteUser'] : [])];
-  const [attached, inline, keys, groups, why] = await Promise.all([
+  const actions = [`iam:Attach${kind}Policy`, `iam:Detach${kind}Policy`, ...CHANGES[part].map((action) => `iam:${action}`)];
+  const [attached, inline, keys, groups, members, why, whyInGroups, { membershipList }] = await Promise.all([
     all('iam', `ListAttached${kind}Policies`, key, 'AttachedPolicies', quiet),
     all('iam', `List${kind}Policies`, key, 'PolicyNames', quiet),
     isUser ? accessKeysOf(key) : [],
     isUser ? all('iam', 'ListGroupsForUser', key, 'Groups', quiet) : [],
+    part === 'groups' ? all('iam', 'GetGroup', key, 'Users', quiet) : [],
     denials(actions, entity.Arn),
+    isUser ? denials(['iam:AddUserToGroup', 'iam:RemoveUserFromGroup'], arnOf('iam', 'group/*')) : {},
+    import('./iam_members.js'),
   ]);
   const change = (operation, input) => async () => {
     await call('iam', operation, { ...key, ...input });
@@ -123,19 +126,19 @@ async function detail(part, name) {
     const AccessKeyId = one.AccessKeyId;
     return [h('code', {}, AccessKeyId), state(isActive ? 'good' : '', one.Status), time(one.CreateDate), one.LastUsed, h('div', { class: 'row' }, button(isActive ? 'Deactivate' : 'Activate', change('UpdateAccessKey', { AccessKeyId, Status: isActive ? 'Inactive' : 'Active' }), { kind: 'slim', why: why['iam:UpdateAccessKey'] }), !isActive && button('Delete', change('DeleteAccessKey', { AccessKeyId }), { kind: 'slim danger', why: why['iam:DeleteAccessKey'] }))];
   });
-  const tags = (names, page, pageName) => h('div', { class: 'row' }, names.length ? names.map((one) => h('a', { class: 'tag', href: to('iam', page, one) }, one)) : h('span', { class: 'muted' }, `No ${pageName}.`));
-  const remove = async () => (await import('./iam_user_deletion.js')).askToDeleteUser(entity.UserName);
-  // The deletion would end with the caller's own access key.
-  const whyKept = why['iam:DeleteUser'] ?? (entity.Arn === session.arn && 'You are signed in as this user. Sign in as another one to delete it.');
+  const remove = async () => (await import('./iam_deletion.js')).askToDelete(kind, entity[`${kind}Name`]);
+  // The deletion would end with the caller's own credentials.
+  const isCaller = isUser ? entity.Arn === session.arn : session.arn.includes(`:assumed-role/${entity.RoleName}/`);
+  const whyKept = why[`iam:Delete${kind}`] ?? (isCaller && `You are signed in as this ${kind.toLowerCase()}. Sign in as another one to delete it.`);
   const simulate = link('Simulate', `${to('iam', 'simulator')}?who=${encodeURIComponent(entity.Arn)}`);
   return [
     head(name, { crumbs: [['Users and roles', to('iam')], ...(isUser ? [] : [[`${kind}s`, to('iam', part)]])], below: copyable(entity.Arn, 'the ARN'), actions: [part !== 'groups' && simulate, isUser ? eventsOf('Username', name) : eventsOf('ResourceName', entity.Arn)] }),
     section('Permissions', 'The policies decide what is allowed.', policyRows.length ? table('Policies', ['Policy', ['Type', 'tight'], ['', 'tight']], policyRows) : h('p', { class: 'muted' }, 'No policies. Without one, nothing is allowed.'), h('div', {}, button('Attach policy…', attach, { why: why[`iam:Attach${kind}Policy`] }))),
-    isUser && section('Access keys', 'Two at most, so that a new one can replace the old one.', accessKeys.length ? table('Access keys', ['Access key ID', ['Status', 'tight'], ['Created', 'tight wider'], ['Last used', 'tight wider'], ['', 'tight']], accessKeys) : h('p', { class: 'muted' }, 'No access keys.'), h('div', {}, button('Create access key', () => newKey(name), { why: why['iam:CreateAccessKey'] ?? (keys.length > 1 && 'Delete one of the two keys first.') }))),
-    isUser && section('Groups', undefined, tags(groups.map((one) => one.GroupName), 'groups', 'groups'), h('div', {}, button('Add to group…', join, { why: why['iam:AddUserToGroup'] }))),
-    part === 'groups' && section('Users', 'They have the policies of the group.', tags((answer.Users ?? []).map((one) => one.UserName), 'users', 'users')),
-    part === 'roles' && section('Trust policy', 'Decides who can assume the role.', shownDocument(entity.AssumeRolePolicyDocument)),
-    section('Details', undefined, facts([['Description', entity.Description], ['Created', time(entity.CreateDate)], ['ID', h('code', {}, entity[`${kind}Id`])]]), isUser && h('div', {}, button('Delete user…', remove, { kind: 'danger', why: whyKept }))),
+    isUser && section('Access keys', 'Two at most, so that a new one can replace the old one.', accessKeys.length ? table('Access keys', [['Access key ID', 'tight'], ['Status', 'tight'], ['Created', 'tight wider'], ['Last used', 'wider'], ['', 'tight']], accessKeys) : h('p', { class: 'muted' }, 'No access keys.'), h('div', {}, button('Create access key', () => newKey(name), { why: why['iam:CreateAccessKey'] ?? (keys.length > 1 && 'Delete one of the two keys first.') }))),
+    isUser && section('Groups', undefined, membershipList('groups', groups.map(({ GroupName }) => ({ ...key, GroupName })), whyInGroups['iam:RemoveUserFromGroup']), h('div', {}, button('Add to group…', join, { why: whyInGroups['iam:AddUserToGroup'] }))),
+    part === 'groups' && section('Users', 'They have the policies of the group.', membershipList('users', members.map(({ UserName }) => ({ ...key, UserName })), why['iam:RemoveUserFromGroup'])),
+    part === 'roles' && (await import('./iam_trust.js')).trustSection(entity, why['iam:UpdateAssumeRolePolicy']),
+    section('Details', undefined, facts([['Description', entity.Description], ['Created', time(entity.CreateDate)], ['ID', h('code', {}, entity[`${kind}Id`])]]), part !== 'groups' && h('div', {}, button(`Delete ${kind.toLowerCase()}…`, remove, { kind: 'danger', why: whyKept }))),
   ].filter(Boolean);
 }
 
@@ -170,9 +173,10 @@ async function newPolicy() {
 
 async function policy(PolicyArn) {
   const { Policy } = await call('iam', 'GetPolicy', { PolicyArn });
-  const [{ PolicyVersion }, users, { editor }, { askToDeletePolicy, baseOf, saveVersion }] = await Promise.all([
+  const [{ PolicyVersion }, users, why, { editor }, { askToDeletePolicy, baseOf, saveVersion }] = await Promise.all([
     call('iam', 'GetPolicyVersion', { PolicyArn, VersionId: Policy.DefaultVersionId }, quiet),
-    call('iam', 'ListEntitiesForPolicy', { PolicyArn }, quiet).catch(() => ({})),
+    call('iam', 'ListEntitiesForPolicy', { PolicyArn, MaxItems: 1000 }, quiet).catch((cause) => cause),
+    denials(['iam:CreatePolicyVersion', 'iam:DeletePolicy'], PolicyArn),
     import('./policy.js'),
     import('./iam_policy_versions.js'),
   ]);
@@ -183,9 +187,9 @@ async function policy(PolicyArn) {
   const attached = Object.entries(KINDS).flatMap(([part, kind]) => (users[`Policy${kind}s`] ?? []).map((one) => h('a', { class: 'tag', href: to('iam', part, one[`${kind}Name`]) }, one[`${kind}Name`])));
   return [
     head(Policy.PolicyName, { crumbs: [['Users and roles', to('iam')], ['Policies', to('iam', 'policies')]], below: copyable(PolicyArn, 'the ARN') }),
-    section('Policy', isOwn ? 'Saving creates a new version.' : 'AWS managed policies cannot be changed.', editor(decoded(PolicyVersion.Document), { save: isOwn && save })),
-    section('Attached to', undefined, h('div', { class: 'row' }, attached.length ? attached : h('span', { class: 'muted' }, 'No user, group or role.'))),
-    section('Details', undefined, facts([['Type', isOwn ? 'Customer managed' : 'AWS managed'], ['Description', Policy.Description], ['Version', Policy.DefaultVersionId], ['Last changed', time(Policy.UpdateDate)]]), isOwn && h('div', {}, button('Delete…', remove, { kind: 'danger' }))),
+    section('Policy', isOwn ? (why['iam:CreatePolicyVersion'] ?? 'Saving creates a new version.') : 'AWS managed policies cannot be changed.', editor(decoded(PolicyVersion.Document), { save: isOwn && !why['iam:CreatePolicyVersion'] && save })),
+    section('Attached to', undefined, h('div', { class: 'row' }, users instanceof Error ? unknown(users) : attached.length ? [attached, users.IsTruncated && 'and more'] : h('span', { class: 'muted' }, 'No user, group or role.'))),
+    section('Details', undefined, facts([['Type', isOwn ? 'Customer managed' : 'AWS managed'], ['Description', Policy.Description], ['Version', Policy.DefaultVersionId], ['Last changed', time(Policy.UpdateDate)]]), isOwn && h('div', {}, button('Delete…', remove, { kind: 'danger', why: why['iam:DeletePolicy'] }))),
   ];
 }
 
@@ -204,8 +208,8 @@ async function simulator(_, query) {
     const corrected = !isAllowed && (await (await import('./access_who.js')).correctDenial(who, action, resource));
     if (corrected) return place.replaceChildren(corrected);
     const isOpen = EvalDecision === 'implicitDeny' && MissingContextValues.length > 0;
-    const texts = MatchedStatements.length ? await documents() : new Map();
-    const reasons = MatchedStatements.map((one) => [h('p', {}, 'This statement of the policy ', h('strong', {}, one.SourcePolicyId.split('_').at(-1)), ' decides:'), statement(texts.get(one.SourcePolicyId), one)]);
+    const texts = MatchedStatements.length ? await documents().catch((cause) => cause) : new Map();
+    const reasons = MatchedStatements.map((one) => [h('p', {}, 'This statement of the policy ', h('strong', {}, one.SourcePolicyId.split('_').at(-1)), ' decides:'), texts instanceof Error ? unknown(texts) : statement(texts.get(one.SourcePolicyId), one)]);
     place.replaceChildren(h('div', { class: 'stack' }, h('h2', {}, isOpen ? state('warn', 'This depends on conditions') : state(isAllowed ? 'good' : 'bad', isAllowed ? 'Yes, this is allowed' : 'No, this is denied')), reasons.length ? reasons : !isOpen && h('p', {}, 'No policy allows it.'), MissingContextValues.length > 0 && h('p', { class: 'muted' }, `The answer may depend on ${MissingContextValues.join(', ')}.`), h('p', { class: 'small muted' }, 'Tags and policies of the resource itself, such as a key policy, are not part of this answer. Its tab “Readers” includes them.')));
   };
   const fields = [
@@ -224,7 +228,7 @@ async function simulator(_, query) {
 /// The texts of all policies by the ids that IAM gives them in an answer.
 async function documents() {
   const texts = new Map();
-  const details = await call('iam', 'GetAccountAuthorizationDetails', { MaxItems: 1000 }, quiet).catch(() => ({}));
+  const details = await call('iam', 'GetAccountAuthorizationDetails', { MaxItems: 1000 }, quiet);
   for (const kind of Object.values(KINDS)) {
     for (const entity of details[`${kind}DetailList`] ?? []) {
       for (const one of entity[`${kind}PolicyList`] ?? []) texts.set(`${kind.toLowerCase()}_${entity[`${kind}Name`]}_${one.PolicyName}`, decoded(one.PolicyDocument));

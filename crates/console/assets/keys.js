@@ -2,9 +2,9 @@
 
 import { all, call, fromBase64, Refusal, session, toBase64 } from './aws.js';
 import { go, refresh } from './app.js';
-import { denials } from './may.js';
+import { denials, whyClosed } from './may.js';
 import { setText, textOf } from './text_box.js';
-import { arrow, ask, box, button, callerOf, check, copyable, descriptionField, empty, eventsOf, facts, field, filter, form, h, head, InputError, link, nameOf, notice, problem, section, show, state, table, tabs, time, to, wide } from './ui.js';
+import { arrow, ask, box, button, callerOf, check, copyable, descriptionField, empty, eventsOf, facts, field, filter, form, h, head, InputError, link, nameOf, notice, problem, section, show, state, table, tabs, time, to, wide, unknown } from './ui.js';
 
 const USES = { ENCRYPT_DECRYPT: 'Encrypt and decrypt', SIGN_VERIFY: 'Sign and verify', GENERATE_VERIFY_MAC: 'Generate and verify MAC', KEY_AGREEMENT: 'Key agreement' };
 const STATES = {
@@ -38,7 +38,7 @@ async function list(ofServices) {
   const kinds = tabs([['Customer managed keys', to('keys')], ['AWS managed keys', to('keys', '~aws')]]);
   const top = (...actions) => [head('Keys', { crumbs: SERVICE, actions }), kinds];
   const names = Map.groupBy(aliases.filter((alias) => alias.TargetKeyId), (alias) => alias.TargetKeyId);
-  const described = await Promise.all(keys.map(({ KeyId }) => call('kms', 'DescribeKey', { KeyId }, quiet).then((answer) => answer.KeyMetadata, () => ({ KeyId, KeyState: 'Not visible to you' }))));
+  const described = await Promise.all(keys.map(({ KeyId }) => call('kms', 'DescribeKey', { KeyId }, quiet).then((answer) => answer.KeyMetadata, (cause) => ({ KeyId, KeyState: /^AccessDenied/.test(cause.code) ? 'Not visible to you' : `Unknown: ${cause.code}` }))));
   const rows = described
     .filter((key) => (key.KeyManager === 'AWS') === ofServices)
     .sort((a, b) => (b.CreationDate ?? 0) - (a.CreationDate ?? 0))
@@ -112,10 +112,10 @@ function create() {
 async function detail(id, part) {
   const { KeyMetadata: key } = await call('kms', 'DescribeKey', { KeyId: id });
   const KeyId = key.KeyId;
-  const asked = all('kms', 'ListAliases', { KeyId }, 'Aliases', quiet).catch(() => []);
+  const asked = all('kms', 'ListAliases', { KeyId }, 'Aliases', quiet).catch((cause) => cause);
   const [aliases, content] = await Promise.all([asked, { policy, grants, readers }[part]?.(key) ?? overview(key, asked)]);
   const title = aliases.length ? shortAlias(aliases[0].AliasName) : (key.Description ?? '').length > TITLE_LENGTH_MAX ? KeyId : key.Description || KeyId;
-  const parts = [['Key', to('keys', KeyId)], ['Readers', to('keys', KeyId, 'readers')], ['Key policy', to('keys', KeyId, 'policy')], ['Grants', to('keys', KeyId, 'grants')]];
+  const parts = [['Key', to('keys', KeyId)], ['Readers', to('keys', KeyId, 'readers'), whyClosed('access')], ['Key policy', to('keys', KeyId, 'policy')], ['Grants', to('keys', KeyId, 'grants')]];
   return [head(title, { crumbs: [['Keys', to('keys')]], below: copyable(key.Arn, 'the ARN'), actions: [eventsOf('ResourceName', key.Arn)] }), tabs(parts), content].flat();
 }
 
@@ -130,12 +130,12 @@ async function overview(key, asked) {
   const isSymmetric = key.KeySpec === 'SYMMETRIC_DEFAULT';
   const isOwn = key.KeyManager === 'CUSTOMER';
   // Imported material only rotates on demand. KMS has no status for it.
-  const status = async () => (key.Origin === 'EXTERNAL' ? {} : call('kms', 'GetKeyRotationStatus', { KeyId }, quiet).catch(() => undefined));
+  const status = async () => (key.Origin === 'EXTERNAL' ? {} : call('kms', 'GetKeyRotationStatus', { KeyId }, quiet).catch((cause) => cause));
   const [aliases, rotation, rotations, why] = await Promise.all([
     asked,
     isSymmetric && key.KeyState !== 'PendingImport' ? status() : undefined,
-    isSymmetric ? all('kms', 'ListKeyRotations', { KeyId, IncludeKeyMaterial: 'ALL_KEY_MATERIAL' }, 'Rotations', quiet).catch(() => []) : [],
-    call('kms', 'GetKeyPolicy', { KeyId }, quiet).then(({ Policy }) => denials(ACTIONS, key.Arn, Policy), () => denials(ACTIONS, key.Arn)),
+    isSymmetric ? all('kms', 'ListKeyRotations', { KeyId, IncludeKeyMaterial: 'ALL_KEY_MATERIAL' }, 'Rotations', quiet).catch((cause) => cause) : [],
+    denials(ACTIONS, key.Arn),
   ]);
   const last = lastUse(KeyId);
   const used = (operation) => last.replaceChildren(`just now by ${nameOf(session.arn)} · ${operation}`);
@@ -146,14 +146,14 @@ async function overview(key, asked) {
     isOwn && key.KeyState === 'Enabled' && KeyUsage !== 'KEY_AGREEMENT' && section(USES[KeyUsage], 'Use the key on a short text.', tryOut(key, why, used)),
     section('Details', undefined, facts([
       ['Description', key.Description],
-      ['Aliases', aliasList(key, aliases, isOwn, why)],
+      ['Aliases', aliases instanceof Error ? unknown(aliases) : aliasList(key, aliases, isOwn, why)],
       ['Last used', last],
       ['Created', time(key.CreationDate)],
       ['Key spec', h('code', {}, key.KeySpec)],
       ['Key material', ORIGINS[key.Origin]],
       ['Regions', key.MultiRegion ? `Multi-Region, ${key.MultiRegionConfiguration.MultiRegionKeyType.toLowerCase()}` : undefined],
     ])),
-    rotation && isOwn && section('Rotation', 'New data is encrypted with new key material. Older data stays readable.', rotationPart(key, rotation, rotations, why)),
+    rotation && isOwn && section('Rotation', 'New data is encrypted with new key material. Older data stays readable.', rotation instanceof Error ? unknown(rotation) : rotationPart(key, rotation, rotations, why)),
   ].filter(Boolean);
 }
 
@@ -165,9 +165,9 @@ function lastUse(KeyId) {
     if (!last.Timestamp) return ['Never'];
     const LookupAttributes = [{ AttributeKey: 'EventId', AttributeValue: last.CloudTrailEventId }];
     const { Events: [event] = [] } = await call('cloudtrail', 'LookupEvents', { LookupAttributes }, quiet).catch(() => ({}));
-    return [time(last.Timestamp), event ? ` by ${callerOf(event)}` : '', ` · ${last.Operation}`];
+    return [time(last.Timestamp), ` by ${event ? callerOf(event) : 'an unknown caller'}`, ` · ${last.Operation}`];
   };
-  look().then((found) => place.replaceChildren(...found), (cause) => place.replaceChildren(cause.code));
+  look().then((found) => place.replaceChildren(...found), (cause) => place.replaceChildren(unknown(cause)));
   return place;
 }
 
@@ -284,7 +284,7 @@ function rotationPart(key, rotation, rotations, why) {
       button('Rotate now', run('RotateKeyOnDemand'), { why: why['kms:RotateKeyOnDemand'] }),
       key.Origin === 'AWS_KMS' && (isOn ? button('Turn off', run('DisableKeyRotation'), { why: why['kms:DisableKeyRotation'] }) : button('Rotate every year', run('EnableKeyRotation', { RotationPeriodInDays: 365 }), { why: why['kms:EnableKeyRotation'] })),
     ]),
-    rotations.length > 0 && h('ol', { class: 'line' }, rotations.sort((a, b) => (b.RotationDate ?? 0) - (a.RotationDate ?? 0)).map(item)),
+    rotations instanceof Error ? unknown(rotations, 'Past rotations are unknown') : rotations.length > 0 && h('ol', { class: 'line' }, rotations.sort((a, b) => (b.RotationDate ?? 0) - (a.RotationDate ?? 0)).map(item)),
   ];
 }
 

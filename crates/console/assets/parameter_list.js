@@ -1,7 +1,7 @@
 // The list of parameters: folders and search.
 
-import { call } from './aws.js';
-import { bulkLink, bulkLinks } from './bulk_links.js';
+import { arnOf, call } from './aws.js';
+import { applicationLink, bulkLink, bulkLinks } from './bulk_links.js';
 import { denials } from './may.js';
 import { containsAll, nameList } from './name_list.js';
 import { above, folder } from './parameter_path.js';
@@ -33,7 +33,7 @@ const LAYOUT = {
 /** @param {string} path A folder, with its last slash. */
 export async function list(path) {
   const isTop = path === '/';
-  const [first, why] = await Promise.all([listing(path)(), denials(['ssm:PutParameter'], '*')]);
+  const [first, why] = await Promise.all([listing(path)(), denials(['ssm:PutParameter'], arnOf('ssm', `parameter${path}*`))]);
   /** @param {string} page */
   const at = (page) => `${to('parameters', page)}?path=${encodeURIComponent(path)}`;
   const create = link('Create parameter', at('~new'), 'primary', why['ssm:PutParameter']);
@@ -45,7 +45,7 @@ export async function list(path) {
     return [top([]), wide(empty(isTop ? 'Create your first parameter' : 'This folder is empty', about, h('div', { class: 'row' }, create, bulk)))];
   }
   const hint = `Names, descriptions and tags${isTop ? '' : ' in this folder'}`;
-  return [top([bulkLinks('parameters', path, why['ssm:PutParameter']), create]), wide(nameList(LAYOUT, { path, first, hint, matches, search: (terms) => search(path, terms) }))];
+  return [top([!isTop && applicationLink('parameters', path), bulkLinks('parameters', path, why['ssm:PutParameter']), create]), wide(nameList(LAYOUT, { path, first, hint, matches, search: (terms) => search(path, terms) }))];
 }
 
 /** @type {(filters: object[], NextToken?: string, quiet?: boolean) => Promise<{ entries: Entry[], token?: string }>} */

@@ -2,9 +2,9 @@
 
 import { all, call, Refusal } from './aws.js';
 import { go, refresh } from './app.js';
-import { denials } from './may.js';
+import { denials, whyClosed } from './may.js';
 import { above, folder } from './parameter_path.js';
-import { ask, button, byline, copyable, descriptionField, eventsOf, facts, field, form, h, head, link, notice, reveal, section, tabs, time, to } from './ui.js';
+import { ask, button, byline, copyable, descriptionField, eventsOf, facts, field, form, h, head, link, notice, reveal, section, tabs, time, to, unknown } from './ui.js';
 
 export async function page([name, part], query) {
   const path = (query.get('path') || '/').replace(/[^/]$/, '$&/');
@@ -15,7 +15,7 @@ export async function page([name, part], query) {
 }
 
 const TYPES = [['String', 'String', 'A text.'], ['StringList', 'StringList', 'Texts, separated by commas.'], ['SecureString', 'SecureString', 'A text that is stored encrypted.']];
-const typeChoice = () => h('fieldset', {}, h('legend', {}, 'Type'), h('div', { class: 'choices' }, TYPES.map(([value, name, about], index) => h('label', {}, h('input', { type: 'radio', name: 'type', value, checked: index === 0 }), h('span', {}, name, h('small', { class: 'hint' }, about))))));
+const typeChoice = () => h('fieldset', {}, h('legend', {}, 'Type'), h('div', { class: 'choices' }, TYPES.map(([value, name, about]) => h('label', {}, h('input', { type: 'radio', name: 'type', value, checked: value === 'SecureString' }), h('span', {}, name, h('small', { class: 'hint' }, about))))));
 
 async function create(path) {
   const [fields, value] = (await import('./secret_value.js')).valueFields('', { isSecret: false });
@@ -39,7 +39,7 @@ const folderOf = (name) => (name.startsWith('/') ? name.replace(/[^/]*$/, '') : 
 
 const top = (name, arn) => [
   head(name.split('/').at(-1), { crumbs: above(folderOf(name)), below: copyable(name, 'the name'), actions: [eventsOf('ResourceName', arn)] }),
-  tabs([['Parameter', to('parameters', name)], ['Readers', to('parameters', name, 'readers')]]),
+  tabs([['Parameter', to('parameters', name)], ['Readers', to('parameters', name, 'readers'), whyClosed('access')]]),
 ];
 
 async function readers(name) {
@@ -70,10 +70,11 @@ async function edit(name, Tier, version) {
 }
 
 async function detail(name) {
-  const history = await all('ssm', 'GetParameterHistory', { Name: name, WithDecryption: false, MaxResults: 50 }, 'Parameters');
-  const versions = history.sort((a, b) => b.Version - a.Version);
-  const current = versions[0];
+  // A grant for programs has no history.
+  const history = await all('ssm', 'GetParameterHistory', { Name: name, WithDecryption: false, MaxResults: 50 }, 'Parameters').catch((cause) => cause);
   const { Parameter } = await call('ssm', 'GetParameter', { Name: name }, { quiet: true });
+  const versions = history instanceof Error ? undefined : history.sort((a, b) => b.Version - a.Version);
+  const current = versions?.[0] ?? Parameter;
   const why = await denials(['ssm:GetParameter', 'ssm:PutParameter', 'ssm:DeleteParameter', 'ssm:LabelParameterVersion'], Parameter.ARN);
   const isSecret = current.Type === 'SecureString';
   const value = async () => (await call('ssm', 'GetParameter', { Name: name, WithDecryption: true })).Parameter.Value;
@@ -86,13 +87,13 @@ async function detail(name) {
   return [
     ...top(name, Parameter.ARN),
     section('Value', isSecret ? 'Stored encrypted with a KMS key.' : undefined, isSecret ? reveal(value, { label: 'Show decrypted value' }) : h('code', { class: 'secret', tabindex: '0' }, current.Value), h('div', {}, button('Edit…', change, { why: why['ssm:PutParameter'] }))),
-    section('History', 'The versions, and what changed in each.', await timeline(name, versions, isSecret, why)),
+    section('History', 'The versions, and what changed in each.', versions ? await timeline(name, versions, isSecret, why) : unknown(history)),
     section('Details', undefined, facts([
       ['Type', current.Type],
       ['Description', current.Description],
       ['Tier', current.Tier],
-      ['KMS key', isSecret && h('code', {}, current.KeyId)],
-      ['Last modified by', h('code', {}, current.LastModifiedUser)],
+      ['KMS key', isSecret && current.KeyId && h('code', {}, current.KeyId)],
+      ['Last modified by', current.LastModifiedUser && h('code', {}, current.LastModifiedUser)],
     ]), h('div', {}, button('Delete…', remove, { kind: 'danger', why: why['ssm:DeleteParameter'] }))),
   ];
 }

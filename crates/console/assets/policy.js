@@ -13,7 +13,7 @@ const list = (value) => (value === undefined ? [] : [value].flat());
 const isObject = (value) => typeof value === 'object' && value !== null && !Array.isArray(value);
 
 /// What is wrong or risky in a policy: pairs of `bad` or `warn`, and a sentence. A syntax error also has its offset.
-/// `service` is that of the resource with the policy; identities have policies without it. The cluster checks the policy again when it is saved.
+/// `service` is that of the resource with the policy; identities have policies without it, and trust policies have `sts`. The cluster checks the policy again when it is saved.
 export function findings(text, service) {
   const error = syntaxError(text);
   if (error) return [['bad', error.message, error.offset]];
@@ -46,7 +46,7 @@ export function findings(text, service) {
     if (!service && statement.Effect === 'Allow' && actions.includes('*') && list(statement.Resource).includes('*')) say('warn', 'everything is allowed.');
     if (statement.Effect === 'Allow' && principals.includes('*') && !statement.Condition) say('warn', 'every caller of every account may do this.');
     if (statement.Effect === 'Allow' && statement.NotPrincipal) say('warn', 'NotPrincipal with Allow includes everybody else.');
-    if (!list(statement.Resource ?? statement.NotResource).length) say('bad', `it names no Resource. "*" stands for ${service ? 'this resource' : 'every resource'}.`);
+    if (service !== 'sts' && !list(statement.Resource ?? statement.NotResource).length) say('bad', `it names no Resource. "*" stands for ${service ? 'this resource' : 'every resource'}.`);
   });
   if (service === 'kms') {
     const manages = (one) => one?.Effect === 'Allow' && list(one.Action).some((action) => ['*', 'kms:*', 'kms:Put*', 'kms:PutKeyPolicy'].includes(action));

@@ -4,6 +4,8 @@ import { call } from './aws.js';
 
 /** The pause in typing after which the text is sent. Each call has an audit record. */
 const PAUSE_MS = 500;
+/** @type {Record<string, string>} */
+const KINDS = { kms: 'key', sts: 'trust' };
 
 export class PolicyCheck {
   #latest = new AbortController();
@@ -13,7 +15,7 @@ export class PolicyCheck {
    * @param {string | undefined} arn The resource.
    */
   constructor(service, arn) {
-    const kind = service === 'kms' ? 'key' : 'resource';
+    const kind = (service && KINDS[service]) ?? 'resource';
     this.subject = { Kind: service ? kind : 'identity', Arn: arn };
   }
 

@@ -1,5 +1,6 @@
 // The tab "Readers" of a secret or parameter: who can read its value, and who has read it by the event history.
 
+import { entityOf, iamLink, isOwn, shortName } from './access_account.js';
 import { whoCanRead } from './access_who.js';
 import { lossWarning } from './audit_loss.js';
 import { call } from './aws.js';
@@ -9,7 +10,7 @@ import { button, callerOf, h, moment, problem, show, table, time, wide } from '.
 const STEP_REQUESTS_MAX = 20;
 
 /** @typedef {Record<string, any>} Json */
-/** @typedef {{ reads: number, denials: number, last?: Json }} Reader */
+/** @typedef {{ reads: number, denials: number, arn?: string, last?: Json }} Reader */
 
 /**
  * The two lists need different permissions, so each shows its own error.
@@ -88,7 +89,8 @@ const identityOf = (event, { userIdentity = {} }) => (userIdentity.type === 'AWS
 function count(readers, name, record) {
   const isDenied = record.errorCode?.startsWith('AccessDenied');
   if (record.errorCode && !isDenied) return;
-  const reader = readers.get(name) ?? { reads: 0, denials: 0 };
+  /** @type {Reader} */
+  const reader = readers.get(name) ?? { reads: 0, denials: 0, arn: record.userIdentity?.arn };
   readers.set(name, reader);
   reader[isDenied ? 'denials' : 'reads']++;
   if (!isDenied) reader.last ??= record;
@@ -97,12 +99,23 @@ function count(readers, name, record) {
 /** @param {Map<string, Reader>} readers */
 function tableOf(readers) {
   const sorted = [...readers].sort(([, a], [, b]) => (b.last?.eventTime ?? '').localeCompare(a.last?.eventTime ?? ''));
-  const rows = sorted.map(([name, { reads, denials, last }]) => [
-    [name, last && h('div', { class: 'small muted clip' }, [last.sourceIPAddress, clientOf(last.userAgent)].filter(Boolean).join(' · '))],
-    last ? time(last.eventTime, Date.now()) : 'Never',
+  const rows = sorted.map(([name, { reads, denials, arn, last }]) => [
+    [linked(name, arn), last && h('div', { class: 'small muted clip' }, [last.sourceIPAddress, clientOf(last.userAgent)].filter(Boolean).join(' · '))],
+    last ? time(last.eventTime, Date.now()) : 'None found',
     [h('div', {}, reads), denials > 0 && h('div', { class: 'small danger' }, `${denials} denied`)],
   ]);
   return table('Readers', ['Identity', ['Last read', 'tight'], ['Reads', 'tight end number']], rows);
+}
+
+/**
+ * Links the name of a user to its page, and that of a session to the page of its role.
+ * @type {(name: string, arn?: string) => Node | string}
+ */
+function linked(name, arn) {
+  if (!arn || !isOwn(arn)) return name;
+  const [kind, role] = shortName(arn).split('/');
+  if (kind === 'assumed-role') return iamLink(name, 'roles', role);
+  return kind === 'user' ? iamLink(name, 'users', entityOf(arn).name) : name;
 }
 
 const clientOf = (agent = '') => (agent.startsWith('Mozilla/') ? 'browser' : agent.split(' ')[0]);

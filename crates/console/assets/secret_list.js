@@ -1,6 +1,6 @@
 // The list of secrets: folders, search, and the state of each rotation.
 
-import { call } from './aws.js';
+import { arnOf, call } from './aws.js';
 import { bulkLink, bulkLinks, vaultHint } from './bulk_links.js';
 import { denials } from './may.js';
 import { containsAll, nameList } from './name_list.js';
@@ -11,6 +11,7 @@ import { empty, h, head, link, state, time, to, wide } from './ui.js';
 const FILTERS_MAX = 10;
 /** Entries of a list's first request. The page is drawn sooner with fewer rows. */
 const FIRST_PAGE = 50;
+const WRITES = ['secretsmanager:CreateSecret', 'secretsmanager:PutSecretValue'];
 
 /** @typedef {import('./name_list.js').Entry} Entry */
 /** @typedef {import('./name_list.js').Reader} Reader */
@@ -36,17 +37,18 @@ const LAYOUT = {
 
 /** @param {string} path Empty, or a folder with its last slash. */
 export async function list(path) {
-  const [first, why] = await Promise.all([listing(path, [])(), denials(['secretsmanager:CreateSecret'], '*')]);
+  const [first, why] = await Promise.all([listing(path, [])(), denials(WRITES, arnOf('secretsmanager', `secret:${path}*`))]);
+  const whyNoImport = why['secretsmanager:PutSecretValue'] && why['secretsmanager:CreateSecret'];
   const create = link('Store a new secret', `${to('secrets', '~new')}${path && `?path=${encodeURIComponent(path)}`}`, 'primary', why['secretsmanager:CreateSecret']);
   const crumbs = crumbsOf(path);
   /** @param {unknown[]} actions */
   const top = (actions) => head(crumbs[crumbs.length - 1][0], { crumbs: path ? crumbs.slice(0, -1) : [['Secrets Manager']], actions });
   if (!first.entries.length && !first.next) {
     const about = 'A secret is a password, a token or a key. Applications read it when they need it, so that you can change it without deploying them.';
-    return [top([]), wide(empty(path ? 'This folder is empty' : 'Store your first secret', about, h('div', { class: 'row' }, create, bulkLink('secrets', path, 'Import'))), vaultHint())];
+    return [top([]), wide(empty(path ? 'This folder is empty' : 'Store your first secret', about, h('div', { class: 'row' }, create, bulkLink('secrets', path, 'Import', whyNoImport))), vaultHint())];
   }
   const hint = `Names, descriptions and tags${path && ' in this folder'}`;
-  return [top([bulkLinks('secrets', path), create]), wide(nameList(LAYOUT, { path, first, hint, matches, search: (terms) => search(path, terms) }))];
+  return [top([bulkLinks('secrets', path, whyNoImport), create]), wide(nameList(LAYOUT, { path, first, hint, matches, search: (terms) => search(path, terms) }))];
 }
 
 /** @type {(Filters: object[], NextToken?: string, quiet?: boolean) => Promise<{ entries: Entry[], token?: string }>} */

@@ -2,16 +2,20 @@
 
 import { refresh, refreshLater } from './app.js';
 import { all, call, now } from './aws.js';
-import { bulkLinks } from './bulk_links.js';
-import { denials } from './may.js';
+import { applicationLink, bulkLinks } from './bulk_links.js';
+import { denials, whyClosed } from './may.js';
 import { rotation, runsOf } from './secret_rotation.js';
 import { crumbsOf, failureOf, isPending, lastRetrieved, tagsOf } from './secret_state.js';
 import { currentValue, timeline } from './secret_versions.js';
-import { ask, button, copyable, eventsOf, facts, field, h, head, notice, section, tabs, time, to } from './ui.js';
+import { ask, button, copyable, eventsOf, facts, field, h, head, notice, section, tabs, time, to, unknown } from './ui.js';
 
-const ACTIONS = ['GetSecretValue', 'PutSecretValue', 'RotateSecret', 'DeleteSecret', 'UpdateSecretVersionStage', 'DestroySecretVersion', 'TagResource'].map((action) => `secretsmanager:${action}`);
+const ACTIONS = [
+  'DeleteSecret', 'DestroySecretVersion', 'GetResourcePolicy', 'GetSecretValue', 'PutResourcePolicy', 'PutSecretValue', 'RestoreSecret', 'RotateSecret', 'TagResource',
+  'UpdateSecretVersionStage',
+].map((action) => `secretsmanager:${action}`);
 
 /** @typedef {import('./secret_state.js').Secret} Secret */
+/** @typedef {Record<string, string>} Denials */
 
 /**
  * @param {string} name
@@ -19,23 +23,28 @@ const ACTIONS = ['GetSecretValue', 'PutSecretValue', 'RotateSecret', 'DeleteSecr
  */
 export async function detail(name, part) {
   const secret = await call('secretsmanager', 'DescribeSecret', { SecretId: name });
-  const parts = [['Secret', to('secrets', name)], ['Readers', to('secrets', name, 'readers')], ['Resource permissions', to('secrets', name, 'policy')]];
+  const why = await denials(ACTIONS, secret.ARN);
+  const parts = [
+    ['Secret', to('secrets', name)],
+    ['Readers', to('secrets', name, 'readers'), whyClosed('access')],
+    ['Resource permissions', to('secrets', name, 'policy'), why['secretsmanager:GetResourcePolicy']],
+  ];
   const top = head(secret.Name, { crumbs: crumbsOf(secret.Name), below: copyable(secret.ARN, 'the ARN'), actions: [eventsOf('ResourceName', secret.ARN)] });
   if (failureOf(secret)) top.append(h('div', { class: 'problem' }, h('strong', {}, 'The rotation is failing'), h('p', {}, failureOf(secret))));
   const content = part === 'policy' ? policy : part === 'readers' ? readers : secret.DeletedDate ? deleted : overview;
-  return [top, tabs(parts), ...(await content(secret))];
+  return [top, tabs(parts), ...(await content(secret, why))];
 }
 
-/** @param {Secret} secret */
-async function overview(secret) {
+/** @type {(secret: Secret, why: Denials) => Promise<Element[]>} */
+async function overview(secret, why) {
   const SecretId = secret.ARN;
-  const [versions, { Authors = [] }, runs, why] = await Promise.all([
-    all('secretsmanager', 'ListSecretVersionIds', { SecretId, IncludeDeprecated: true }, 'Versions', { quiet: true }).catch(() => []),
-    call('LockstepSecretVersions', 'ListSecretVersionAuthors', { SecretId }).catch(() => ({})), // older nodes record none
-    secret.RotationEnabled ? runsOf(SecretId) : [],
-    call('secretsmanager', 'GetResourcePolicy', { SecretId }, { quiet: true }).then(({ ResourcePolicy }) => denials(ACTIONS, SecretId, ResourcePolicy), () => ({})),
+  const [versions, authored, runs] = await Promise.all([
+    all('secretsmanager', 'ListSecretVersionIds', { SecretId, IncludeDeprecated: true }, 'Versions', { quiet: true }).catch((cause) => cause),
+    call('LockstepSecretVersions', 'ListSecretVersionAuthors', { SecretId }).catch((cause) => cause),
+    secret.RotationEnabled ? runsOf(SecretId).catch((cause) => cause) : [],
   ]);
-  followRotation(secret, versions.find((one) => isPending(one.VersionStages)));
+  const hasVersions = Array.isArray(versions);
+  followRotation(secret, hasVersions ? versions.find((one) => isPending(one.VersionStages)) : undefined);
   const retrieved = h('span', {}, lastRetrieved(secret));
   /** @param {string} [VersionId] */
   const read = async (VersionId) => {
@@ -45,9 +54,11 @@ async function overview(secret) {
   };
   const access = { SecretId, read, why };
   const editTags = async () => (await import('./secret_tags.js')).editTags(secret);
+  const links = [applicationLink('secrets', secret.Name), ...bulkLinks('secrets', secret.Name, why['secretsmanager:PutSecretValue'])];
+  const history = hasVersions ? [timeline(access, versions, authored.Authors ?? []), authored instanceof Error && unknown(authored, 'The authors are unknown')] : unknown(versions);
   return [
-    section('Secret value', 'Every read is recorded, and listed under Readers.', currentValue(access, bulkLinks('secrets', secret.Name, why['secretsmanager:PutSecretValue']))),
-    section('Versions', 'Applications get the version with the staging label AWSCURRENT.', timeline(access, versions, Authors)),
+    section('Secret value', 'Every read is recorded, and listed under Readers.', currentValue(access, links)),
+    section('Versions', 'Applications get the version with the staging label AWSCURRENT.', history),
     section('Rotation', 'A function creates a new password, and sets it in the database too.', rotation(secret, runs, why['secretsmanager:RotateSecret'])),
     section('Tags', undefined, tags(secret), h('div', {}, button('Edit tags…', editTags, { why: why['secretsmanager:TagResource'] }))),
     section('Details', undefined, facts([
@@ -80,11 +91,11 @@ function tags(secret) {
   return links.length ? h('div', { class: 'row tags' }, links) : h('p', {}, 'This secret has no tags.');
 }
 
-/** @param {Secret} secret */
-function deleted(secret) {
+/** @type {(secret: Secret, why: Denials) => Element[]} */
+function deleted(secret, why) {
   const restore = () => call('secretsmanager', 'RestoreSecret', { SecretId: secret.ARN }).then(refresh);
   const about = h('p', {}, 'Applications cannot read this secret. It was scheduled for deletion ', time(secret.DeletedDate), '. Until the recovery window ends, you can restore it.');
-  return [section('Scheduled for deletion', undefined, about, h('div', {}, button('Restore', restore, { kind: 'primary' })))];
+  return [section('Scheduled for deletion', undefined, about, h('div', {}, button('Restore', restore, { kind: 'primary', why: why['secretsmanager:RestoreSecret'] })))];
 }
 
 /** @param {string} SecretId */
@@ -104,8 +115,8 @@ async function readers(secret) {
   return [await readersOf(secret.ARN, (record) => record.eventName === 'GetSecretValue')];
 }
 
-/** @param {Secret} secret */
-async function policy({ ARN: SecretId }) {
+/** @type {(secret: Secret, why: Denials) => Promise<Element[]>} */
+async function policy({ ARN: SecretId }, why) {
   const read = async () => (await call('secretsmanager', 'GetResourcePolicy', { SecretId })).ResourcePolicy ?? '';
   const [stored, { editor }, { PolicyBase }] = await Promise.all([read(), import('./policy.js'), import('./policy_base.js')]);
   const base = new PolicyBase('secretsmanager', stored, read);
@@ -119,5 +130,6 @@ async function policy({ ARN: SecretId }) {
   const reader = { Effect: 'Allow', Principal: { AWS: 'arn:aws:iam::111122223333:role/app' }, Action: 'secretsmanager:GetSecretValue', Resource: '*' };
   const example = { Version: '2012-10-17', Statement: [reader] };
   const about = 'Other accounts need this policy. It also adds to the IAM policies of this account.';
-  return [section('Resource permissions', about, editor(stored, { service: 'secretsmanager', arn: SecretId, save, example }))];
+  const denied = why['secretsmanager:PutResourcePolicy'];
+  return [section('Resource permissions', denied ?? about, editor(stored, { service: 'secretsmanager', arn: SecretId, save: !denied && save, example: !denied && example }))];
 }

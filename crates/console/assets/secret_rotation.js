@@ -3,7 +3,7 @@
 import { refresh } from './app.js';
 import { call } from './aws.js';
 import { failureOf, rotationState, scheduleOf } from './secret_state.js';
-import { ask, button, facts, h, notice, time } from './ui.js';
+import { ask, button, facts, h, notice, time, unknown } from './ui.js';
 
 const RUNS_MAX = 5;
 
@@ -17,7 +17,7 @@ const RUNS_MAX = 5;
 export async function runsOf(arn) {
   const found = ['RotationSucceeded', 'RotationFailed'].map(async (AttributeValue) => {
     const input = { LookupAttributes: [{ AttributeKey: 'EventName', AttributeValue }], MaxResults: 50 };
-    const { Events = [] } = await call('cloudtrail', 'LookupEvents', input, { quiet: true }).catch(() => ({}));
+    const { Events = [] } = await call('cloudtrail', 'LookupEvents', input, { quiet: true });
     return Events.filter((/** @type {TrailEvent} */ event) => event.Resources?.some((/** @type {TrailEvent} */ one) => one.ResourceName === arn));
   });
   return (await Promise.all(found)).flat().sort((a, b) => b.EventTime - a.EventTime).slice(0, RUNS_MAX);
@@ -25,7 +25,7 @@ export async function runsOf(arn) {
 
 /**
  * @param {import('./secret_state.js').Secret} secret
- * @param {TrailEvent[]} runs
+ * @param {TrailEvent[] | Error} runs
  * @param {string} [why] Why the caller may not rotate.
  */
 export function rotation(secret, runs, why) {
@@ -55,7 +55,7 @@ export function rotation(secret, runs, why) {
       ['Function', h('code', {}, secret.RotationLambdaARN)],
     ]),
     h('div', { class: 'row' }, button('Rotate now', rotateNow, { why }), button('Edit…', edit, { why }), button('Turn off', stop, { why })),
-    runs.length > 0 && h('div', { class: 'stack near' }, h('h3', { class: 'muted' }, 'Last runs'), h('ol', { class: 'line' }, runs.map(run))),
+    runs instanceof Error ? unknown(runs, 'The last runs are unknown') : runs.length > 0 && h('div', { class: 'stack near' }, h('h3', { class: 'muted' }, 'Last runs'), h('ol', { class: 'line' }, runs.map(run))),
   ];
 }
 

@@ -9,7 +9,7 @@ const KINDS = [['ReadOnly', 'Changes'], ['', 'Changes and reads'], ['Username', 
 const EXAMPLES = { Username: 'ada', EventName: 'Decrypt', ResourceName: 'arn:aws:kms:…', EventSource: 'kms.amazonaws.com', AccessKeyId: 'AKIA…' };
 const INTERVAL_MS = 2000;
 /// Calls with which the console draws its pages. None of them returns a value or uses a key.
-const METADATA = /^(Describe|List|LookupEvents$|SimulatePrincipalPolicy$|PlanAccess$|CheckPolicy$|Get(AccessHistory|CallerIdentity|\w*Policy(Version)?|KeyRotationStatus|KeyLastUsage|User|Group|Role|OpenIDConnectProvider)$)/;
+const METADATA = /^(Describe|List|LookupEvents$|SimulatePrincipalPolicy$|PlanAccess$|CheckPolicy$|Get(AccessHistory|AccountAuthorizationDetails|OwnAccess|CallerIdentity|\w*Policy(Version)?|KeyRotationStatus|KeyLastUsage|User|Group|Role|OpenIDConnectProvider)$)/;
 /// Pages that are read in a row to find events that are not hidden, and how many such events are enough.
 const PAGES_MAX = 10;
 const SHOWN_MIN = 20;

@@ -1,7 +1,7 @@
 // The parts that pages are made of. Texts become text nodes, so that no value can become markup.
 
 import { InputError, now, Refusal } from './aws.js';
-import { explain, split } from './may.js';
+import { split, whyClosed } from './may.js';
 import { guardTransfers, setText, submitOnEnter, textOf } from './text_box.js';
 
 export { InputError };
@@ -74,13 +74,17 @@ export function problem(cause, title) {
   const [message, encoded] = split(cause.message);
   const shown = h('div', { class: 'problem', role: 'alert' }, h('strong', {}, title ?? cause.code), message !== cause.code && h('p', {}, message), cause.remedy);
   const why = async () => {
-    const lines = await explain(encoded);
+    const lines = await (await import('./denial_reasons.js')).explain(encoded);
     shown.querySelector('button').replaceWith(h('ul', { class: 'small' }, lines.map((line) => h('li', {}, line))));
   };
   shown.append(h('p', { class: 'small muted' }, help, help && cause.id && ' ', cause.id && ['Request ', h('code', {}, cause.id)]));
   if (encoded) shown.append(h('div', {}, button('Which policy decides?', why, { kind: 'slim', place: shown })));
   return shown;
 }
+
+/// Stands for the result of a look-up that failed, which must not look like an empty one.
+export const unknown = (cause, what = 'Unknown') =>
+  h('span', { class: 'muted', title: split(cause.message)[0], 'data-unknown': true }, `${what}: ${/^AccessDenied/.test(cause.code) ? `you may not call ${cause.operation}` : (cause.code ?? cause.message)}.`);
 
 /// The head of a page. `crumbs` are pairs of a text and an address. On the first page of a service it is the name of the service.
 /** @type {(title: unknown, options?: { crumbs?: unknown[][], below?: unknown, actions?: unknown[] }) => HTMLElement} */
@@ -108,7 +112,7 @@ export const facts = (rows) =>
 export const state = (kind, text) => h('span', { class: `state ${kind}` }, text);
 
 export const tabs = (list) =>
-  h('nav', { class: 'tabs', 'aria-label': 'Parts' }, list.map(([text, href]) => h('a', { href, 'aria-current': decodeURI(href) === decodeURI(location.pathname) && 'page' }, text)));
+  h('nav', { class: 'tabs', 'aria-label': 'Parts' }, list.map(([text, href, why]) => h('a', { href, 'aria-current': decodeURI(href) === decodeURI(location.pathname) && 'page', 'aria-disabled': why && 'true', title: why }, text)));
 
 /// A bar for a part between 0 and 1. Its meaning is in the text beside it.
 export const bar = (part, kind = '') =>
@@ -124,7 +128,7 @@ export function table(name, columns, rows) {
   const kinds = columns.map((column) => (Array.isArray(column) ? column[1] : undefined));
   const heading = (text, index) => (text ? h('th', { scope: 'col', class: kinds[index] }, text) : h('td', { class: kinds[index] }));
   const headings = columns.map((column) => (Array.isArray(column) ? column[0] : column)).map(heading);
-  const line = (cells) => h('tr', {}, cells.map((cell, index) => h('td', { class: kinds[index] }, cell)));
+  const line = (cells) => h('tr', {}, cells.map((cell, index) => h('td', { class: kinds[index], 'data-label': headings[index]?.textContent }, cell)));
   return h('div', { class: 'scroll', tabindex: '0', role: 'region', 'aria-label': name }, h('table', {}, h('thead', {}, h('tr', {}, headings)), h('tbody', {}, rows.map(line))));
 }
 
@@ -145,7 +149,7 @@ export const empty = (title, text, action) =>
 export const wide = (...content) => h('section', { class: 'wide' }, h('div', { class: 'stack' }, content));
 
 /// A link to the events of a resource or user.
-export const eventsOf = (kind, value) => link('Event history', `${to('trail')}?${new URLSearchParams({ kind, value })}`);
+export const eventsOf = (kind, value) => link('Event history', `${to('trail')}?${new URLSearchParams({ kind, value })}`, '', whyClosed('trail'));
 
 /// The user, role session or `root` in an ARN.
 export const nameOf = (arn) => arn.split(':').pop().replace(/^(user|assumed-role)\//, '');
@@ -164,7 +168,7 @@ export function callerOf(event) {
 }
 
 /// A link to a page that does something. With the reason `why` it is not offered.
-export const link = (text, href, kind = '', why) => (why ? button(text, undefined, { why }) : h('a', { class: `button ${kind}`, href }, text));
+export const link = (text, href, kind = '', why) => (why ? button(text, undefined, { kind: kind === 'slim' && kind, why }) : h('a', { class: `button ${kind}`, href }, text));
 
 /// A button. While it works it cannot be pressed again. An error is shown below it, or in `place`.
 /** @type {(text: string, work?: () => unknown, options?: { kind?: string, place?: Element, why?: string }) => HTMLButtonElement} */
