@@ -63,6 +63,11 @@ def test_without_a_value_nothing_is_printed(path, reference, reason):
     assert reference in result.stderr and reason in result.stderr
 
 
+def test_a_json_secret_may_begin_with_a_byte_order_mark(path):
+    make_client("secretsmanager").create_secret(Name=f"{path}/marked", SecretString='\ufeff{"user": "ann"}')
+    assert render(f"{{{{resolve:secretsmanager:{path}/marked:SecretString:user}}}}") == "ann"
+
+
 def test_the_access_key_may_come_from_a_profile(path, tmp_path):
     (tmp_path / "credentials").write_text(
         f"[ops]\naws_access_key_id={os.environ['AWS_ACCESS_KEY_ID']}\n"

@@ -108,6 +108,9 @@ fn parse_secret(text: &str) -> Result<Reference, &'static str> {
 
 /// Returns the content of a string in a JSON object, and any other member as it is written. `Value` would round numbers.
 fn member(secret: &str, key: &str) -> Result<Zeroizing<String>, &'static str> {
+    // Editors on Windows begin a file with a byte order mark.
+    let secret = secret.strip_prefix('\u{feff}').unwrap_or(secret);
+
     // Invalid JSON is an error. Valid JSON that is not an object only has no keys.
     serde_json::from_str::<&RawValue>(secret).map_err(|_| "the secret is no JSON")?;
     let members: BTreeMap<String, &RawValue> = serde_json::from_str(secret).unwrap_or_default();
