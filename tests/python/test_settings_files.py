@@ -84,7 +84,7 @@ def test_a_name_goes_to_the_one_that_is_the_same_variable(layout, unique):
     done = run(kind, "import", path, "-", "--overwrite", given=b"DB_PASS_WORD=new")
     assert b"DB_PASS_WORD goes to db/pass-word" in done.stderr and stored(layout, path) == {"db/pass-word": "new"}
 
-    exported = lockstep(kind, "export", path)
+    exported = lockstep(kind, "export", path, "--dialect", "sh")
     assert exported == b"db_pass_word='new'\n"
     lockstep(kind, "import", path, "-", "--overwrite", given=exported.replace(b"new", b"edited"))
     assert stored(layout, path) == {"db/pass-word": "edited"}
@@ -98,17 +98,39 @@ def test_a_name_goes_to_the_one_that_is_the_same_variable(layout, unique):
 def test_a_second_name_for_a_variable_needs_exact_names(layout, unique):
     kind, path = place(layout, f"/{unique}")
     store(layout, path, {"proxy": "1"})
-    both = b"proxy=1\nPROXY=2\n"
-    assert "line 2: proxy and PROXY would be the same variable" in failure(kind, "import", path, "-", "--overwrite", given=both)
+    error = failure(kind, "import", path, "-", "--overwrite", given=b"Proxy=2\nPROXY=2\n")
+    assert "line 2: proxy and Proxy and PROXY would be the same variable" in error
     assert stored(layout, path) == {"proxy": "1"}
-    done = run(kind, "import", path, "-", "--exact-names", given=both)
+    done = run(kind, "import", path, "-", "--exact-names", given=b"PROXY=2\n")
     assert b"warning: proxy and PROXY" in done.stderr and stored(layout, path) == {"proxy": "1", "PROXY": "2"}
     assert "same variable" in failure(kind, "import", path, "-", "--overwrite", given=b"Proxy=3")
 
 
+def test_a_file_with_both_names_of_a_variable_is_stored_as_it_is(unique):
+    store("parameters", f"/{unique}", {"proxy": "1"})
+    done = run("parameter", "import", f"/{unique}", "-", given=b"proxy=1\nPROXY=2\n")
+    assert b"warning: proxy and PROXY" in done.stderr and parameters(f"/{unique}") == {"proxy": "1", "PROXY": "2"}
+
+
 def test_names_outside_ascii_are_never_matched(unique):
     store("members", unique, {"é": "1"})
-    assert "same variable" in failure("secret", "import", unique, "-", "--overwrite", given="ü: 2".encode())
+    done = run("secret", "import", unique, "-", "--overwrite", given="ü: 2".encode())
+    assert b"warning: " in done.stderr and stored("members", unique) == {"é": "1", "ü": "2"}
+
+
+@LAYOUTS
+def test_an_export_without_a_dialect_has_the_names_of_0_3_0(layout, unique):
+    values = {"2fa": "1", "db-host": "2", "db.host": "3", "db_host": "4", "server.port": "5"}
+    kind, source = place(layout, f"/{unique}/from")
+    _, destination = place(layout, f"/{unique}/to")
+    store(layout, source, values)
+
+    done = run(kind, "export", source)
+    assert done.stdout == b"2fa='1'\ndb-host='2'\ndb.host='3'\ndb_host='4'\nserver.port='5'\n"
+    assert b"warning: 2fa, db-host, db.host, server.port: a shell has no such variable" in done.stderr
+    for path in source, destination:
+        lockstep(kind, "import", path, "-", given=done.stdout)
+        assert stored(layout, path) == values
 
 
 def test_nested_yaml_goes_into_the_object_of_a_json_secret(unique):
@@ -167,7 +189,7 @@ def test_an_export_names_what_a_reader_would_get_wrong(unique):
     assert done.stdout.startswith(b'a="it\'s!"\n') and b"warning: b: read differently by node" in done.stderr
     assert "no way to quote the value of b" in failure("parameter", "export", f"/{unique}", "--dialect", "node")
     store("parameters", f"/{unique}", {"2fa": "x"})
-    assert "2fa begins with a digit" in failure("parameter", "export", f"/{unique}")
+    assert "2fa begins with a digit" in failure("parameter", "export", f"/{unique}", "--dialect", "sh")
 
 
 @pytest.mark.parametrize(("codec", "named"), [("utf-16", ["UTF-16"]), ("utf-16-le", ["UTF-16LE"]),

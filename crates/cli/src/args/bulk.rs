@@ -25,7 +25,7 @@ pub enum Bulk {
     ///
     /// Example: `lockstep parameter compare /staging/shop /prod/shop`
     Compare(CompareValues),
-    /// Copies current values to another path, with their types and tiers. Deletes nothing.
+    /// Copies current values to another path, with their types and tiers. Deletes nothing without --prune.
     ///
     /// Example: `lockstep parameter copy /staging/shop /prod/shop --overwrite --dry-run`
     Copy(CopyValues),
@@ -59,8 +59,8 @@ pub struct ExportValues {
     /// The format of the file.
     #[arg(short = 'o', long, alias = "output", value_enum, default_value = "env")]
     pub format: ExportFormat,
-    /// Quotes a .env file for this program: a shell, npm's dotenv, python-dotenv, Docker Compose or chamber. Without it, the file is
-    /// for shells, and a warning names the lines that the others would misread.
+    /// Quotes a .env file for this program: a shell, npm's dotenv, python-dotenv, Docker Compose or chamber. Without it, names keep
+    /// their dots and hyphens, and a warning names the lines that one of them would misread.
     #[arg(long, value_parser = dialect())]
     pub dialect: Option<Dialect>,
     /// Replaces this file atomically, instead of printing. A new one has the mode 0600.
@@ -72,7 +72,7 @@ pub struct ExportValues {
 
 #[derive(Clone, Copy, Debug, PartialEq, Eq, ValueEnum)]
 pub enum ExportFormat {
-    /// Lines of NAME='value', quoted for shells. The names db/host and db-host become db_host.
+    /// Lines of NAME='value', quoted for shells. The name db/host becomes db_host, and with --dialect so does db-host.
     Env,
     /// One object. The members of a JSON secret keep their types, and all other values are strings.
     Json,
@@ -99,7 +99,7 @@ pub struct CopyValues {
     #[command(flatten)]
     pub paths: PathPair,
     /// Copies only this name, as `compare` lists it. Can be repeated.
-    #[arg(long, value_name = "NAME")]
+    #[arg(long, value_name = "NAME", conflicts_with = "prune")]
     pub only: Vec<String>,
     /// Also copies tags, resource policies and KMS keys. Without this, each one that a copy does not get is named.
     #[arg(long)]
@@ -136,6 +136,12 @@ pub struct BulkWrite {
     /// Stores each name as it is, even if an existing one is the same variable, as db/host is for DB_HOST.
     #[arg(long)]
     pub exact_names: bool,
+    /// Also deletes the names that the source lacks, after a preview and a confirmation. All changes are one atomic write.
+    #[arg(long)]
+    pub prune: bool,
+    /// Skips the confirmation prompt.
+    #[arg(short, long, requires = "prune")]
+    pub yes: bool,
     /// Lists the changes without making them. Warns of those that a policy or a quota would reject.
     #[arg(long)]
     pub dry_run: bool,
@@ -145,7 +151,6 @@ pub struct BulkWrite {
 }
 
 fn dialect() -> impl TypedValueParser<Value = Dialect> {
-    let named = |name: String| Dialect::ALL.into_iter().find(|dialect| dialect.name() == name);
     PossibleValuesParser::new(Dialect::ALL.map(Dialect::name))
-        .map(move |name| named(name).expect("clap has checked the name"))
+        .map(|name: String| Dialect::named(&name).expect("clap has checked the name"))
 }

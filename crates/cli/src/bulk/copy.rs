@@ -1,11 +1,13 @@
 //! `copy`: stores the current values of one place in another.
 
+use super::prune::{self, Confirmation};
 use super::{open, report};
 use crate::args::CopyValues;
 use crate::progress;
 use crate::values::Kind;
 use anyhow::Result;
-use transfer::update::{self, Selection};
+use transfer::place::Place;
+use transfer::update::{self, Job, Options, Selection};
 
 pub async fn run(kind: Kind, arguments: &CopyValues) -> Result<()> {
     let servers = open::servers(&arguments.paths, &arguments.shown.caller)?;
@@ -14,8 +16,15 @@ pub async fn run(kind: Kind, arguments: &CopyValues) -> Result<()> {
     let selection = Selection { only: arguments.only.iter().cloned().collect(), with_guards: arguments.with_guards };
     let options = report::options(&arguments.options);
 
-    let reading = progress::count("Reading");
-    let job = update::copy(&from, &to, &selection, &options, &|count| reading.inc(count as u64)).await?;
-    drop(reading);
+    let job = plan(&from, &to, &selection, &options).await?;
+    report::announce(&job)?;
+    if prune::confirm(&job, &to, &arguments.options).await? == Confirmation::Asked {
+        prune::check_same(&job, &plan(&from, &to, &selection, &options).await?)?;
+    }
     report::run(&job, &arguments.options, arguments.shown.output).await
+}
+
+async fn plan<'a>(from: &Place<'_>, to: &Place<'a>, selection: &Selection, options: &Options) -> Result<Job<'a>> {
+    let reading = progress::count("Reading");
+    Ok(update::copy(from, to, selection, options, &|count| reading.inc(count as u64)).await?)
 }

@@ -1,5 +1,6 @@
 //! `import`: stores the settings of a file.
 
+use super::prune::{self, Confirmation};
 use super::report;
 use crate::args::ImportValues;
 use crate::server::Server;
@@ -8,9 +9,9 @@ use crate::{files, output, progress};
 use anyhow::{Context as _, Result, bail};
 use transfer::file::env::Dialect;
 use transfer::file::{self, EncryptedBySops, Setting};
-use transfer::limits::FILE_BYTES_MAX;
+use transfer::limits::{FILE_BYTES_MAX, SETTINGS_MAX};
 use transfer::place::{Layout, Place};
-use transfer::update::{self, Input, Options};
+use transfer::update::{self, Input, Job, Options};
 
 pub async fn run(kind: Kind, arguments: &ImportValues) -> Result<()> {
     let new_type = arguments.parameter_type.as_deref().map(|name| serde_json::from_value(name.into())).transpose()?;
@@ -26,15 +27,22 @@ pub async fn run(kind: Kind, arguments: &ImportValues) -> Result<()> {
         inputs.push(Input { name, value, value_type, origin: format!("{file_name}: line {line}") });
     }
 
-    let reading = progress::count("Reading");
-    let job = update::import(&place, inputs, &options, &|count| reading.inc(count as u64)).await?;
-    drop(reading);
+    let job = plan(&place, &inputs, &options).await?;
+    report::announce(&job)?;
+    if prune::confirm(&job, &place, &arguments.options).await? == Confirmation::Asked {
+        prune::check_same(&job, &plan(&place, &inputs, &options).await?)?;
+    }
     report::run(&job, &arguments.options, arguments.shown.output).await?;
 
     if place.layout != Layout::Secrets && job.rows.iter().any(|row| row.name.contains(char::is_lowercase)) {
         output::note("Some names have lowercase letters. `lockstep exec` keeps them only with --keep-case.");
     }
     Ok(())
+}
+
+async fn plan<'a>(place: &Place<'a>, inputs: &[Input], options: &Options) -> Result<Job<'a>> {
+    let reading = progress::count("Reading");
+    Ok(update::import(place, inputs.to_vec(), options, &|count| reading.inc(count as u64)).await?)
 }
 
 fn read_settings(layout: Layout, arguments: &ImportValues, file_name: &str) -> Result<Vec<Setting>> {
@@ -54,9 +62,7 @@ fn read_settings(layout: Layout, arguments: &ImportValues, file_name: &str) -> R
         let noun = if layout == Layout::Parameters { "parameter" } else { "secret" };
         bail!("{file_name}: {cause}. Use a pipe: sops -d FILE | lockstep {noun} import {} -", arguments.path)
     }
-    let can_read =
-        |dialect: &Dialect| arguments.dialect.is_none() && file::parse(&text, layout, Some(*dialect)).is_ok();
-    let readers: Vec<Dialect> = Dialect::ALL.into_iter().filter(can_read).collect();
+    let readers = if arguments.dialect.is_none() { file::readers(&text, layout, SETTINGS_MAX) } else { Vec::new() };
     if !readers.is_empty() {
         bail!(
             "{file_name}: {cause:#}. If the file is for one of these, name it with --dialect: {}",

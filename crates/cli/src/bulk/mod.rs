@@ -7,6 +7,7 @@ mod copy;
 mod export;
 mod import;
 mod open;
+mod prune;
 mod report;
 
 use crate::args::Bulk;

@@ -13,16 +13,19 @@ pub fn options(arguments: &BulkWrite) -> Options {
         (false, true) => Existing::Skip,
         (false, false) => Existing::Reject,
     };
-    Options { existing, key: arguments.key.clone(), new_type: None }
+    Options { existing, key: arguments.key.clone(), new_type: None, prunes: arguments.prune }
 }
 
-pub async fn run(job: &Job<'_>, arguments: &BulkWrite, form: Output) -> Result<()> {
+/// Prints the notes, unless the job has a problem. They come first: a job that stops halfway has already moved some values.
+pub fn announce(job: &Job<'_>) -> Result<()> {
     job.check()?;
-    // The notes come first: a job that stops halfway has already moved some values.
     for note in &job.notes {
         output::note(&note.to_string());
     }
+    Ok(())
+}
 
+pub async fn run(job: &Job<'_>, arguments: &BulkWrite, form: Output) -> Result<()> {
     if arguments.dry_run {
         warn_of_failures(job).await;
     } else {
@@ -39,8 +42,9 @@ pub async fn run(job: &Job<'_>, arguments: &BulkWrite, form: Output) -> Result<(
 
     let count = |wanted: Action| job.rows.iter().filter(|row| row.action == wanted).count();
     let prefix = if arguments.dry_run { "Dry run, nothing was stored: " } else { "" };
+    let deleted = if arguments.prune { format!(", {} deleted", count(Action::Delete)) } else { String::new() };
     output::note(&format!(
-        "{prefix}{} new, {} changed, {} unchanged, {} skipped.",
+        "{prefix}{} new, {} changed, {} unchanged, {} skipped{deleted}.",
         count(Action::Create),
         count(Action::Update),
         count(Action::Unchanged),

@@ -104,7 +104,7 @@ pub fn with_remedy(mut error: CallError, request: &Value) -> CallError {
             let name = text(&request["SecretId"]);
             *message = format!("{message}\n`lockstep secret restore {name}` cancels the deletion.");
         } else if message.starts_with("Standard tier parameters support a maximum") {
-            message.push_str("\n`lockstep parameter put --tier Advanced` stores up to 8,192 bytes.");
+            message.push_str("\n`lockstep parameter put --tier Advanced` stores up to 8,192 characters.");
         }
     }
     error

@@ -42,6 +42,17 @@ pub enum Error {
     /// The destination has rejected a dry run as a whole, or has not responded to it.
     #[error("failed to try the writes: {0}")]
     Destination(CallError),
+    /// The server has rejected a job that is one atomic write.
+    #[error("nothing was changed: {failure}")]
+    Rejected {
+        /// The cause, after the name of its value if it has one.
+        failure: String,
+        /// The error of the call.
+        cause: CallError,
+    },
+    /// The outcome of a job that is one atomic write is unknown.
+    #[error("failed to confirm the write. All of it has taken effect, or none: {0}")]
+    Unconfirmed(CallError),
     /// The server has rejected a write, or has not responded.
     #[error("{}\n{}", abridged(.failures, "\n"), stopped(*.stored, *.total, .cause))]
     Write {

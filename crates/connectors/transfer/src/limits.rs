@@ -7,17 +7,17 @@ pub const SETTINGS_MAX: usize = 100_000;
 /// Maps, lists and scalars of a JSON or YAML file. A map takes about 700 bytes, so this bounds the memory of its tree.
 pub const NODES_MAX: usize = 3 * SETTINGS_MAX;
 /// Levels of a parameter's name, and of nesting in a file.
-pub const LEVELS_MAX: usize = 15;
+pub const LEVELS_MAX: usize = 16;
 /// Longest name in a file, and longest ARN of a parameter.
 pub const NAME_BYTES_MAX: usize = 1_011;
 /// Longest name of a secret.
 pub const SECRET_NAME_BYTES_MAX: usize = 512;
 /// Longest value of a secret.
 pub const SECRET_BYTES_MAX: usize = 65_536;
-/// Longest value of a standard parameter.
+/// Longest value that a standard parameter of any type can have. Unless it is a SecureString, the limit counts characters.
 pub const STANDARD_BYTES_MAX: usize = 4_096;
 /// Longest value of an advanced parameter.
-pub const ADVANCED_BYTES_MAX: usize = 8_192;
+pub const ADVANCED_CHARS_MAX: usize = 8_192;
 /// Parameters on a page of DescribeParameters.
 pub const DESCRIBED_MAX: usize = 50;
 /// Names in a call of GetParameters.

@@ -37,7 +37,7 @@ pub(super) fn preview(proposal: &Proposal) {
             Action::Update { .. } => format!("from version {current}"),
             Action::Delete => "with all of its versions, for good".to_owned(),
         };
-        [verb(&step.action).to_owned(), step.name.clone(), detail]
+        [step.action.name().to_owned(), step.name.clone(), detail]
     };
     if !proposal.steps().is_empty() {
         output::note(&output::table(&[], proposal.steps().iter().map(row)));
@@ -71,7 +71,7 @@ pub(super) async fn commit(
     let entry = |(step, version): (&Step, Option<u64>)| {
         json!({
             "name": step.name,
-            "action": verb(&step.action),
+            "action": step.action.name(),
             "previous_version": proposal.current_version(step).map(|number| number.to_string()),
             "version": version.map(|number| number.to_string()),
         })
@@ -90,16 +90,8 @@ pub(super) fn parameters(count: usize) -> String {
 /// Such as `update 2 parameters and delete 1 parameter`.
 fn counts(steps: &[Step]) -> String {
     let phrase = |counted: &str| {
-        let count = steps.iter().filter(|step| verb(&step.action) == counted).count();
+        let count = steps.iter().filter(|step| step.action.name() == counted).count();
         (count > 0).then(|| format!("{counted} {}", parameters(count)))
     };
     ["create", "update", "delete"].into_iter().filter_map(phrase).collect::<Vec<_>>().join(" and ")
-}
-
-fn verb(action: &Action) -> &'static str {
-    match action {
-        Action::Create { .. } => "create",
-        Action::Update { .. } => "update",
-        Action::Delete => "delete",
-    }
 }

@@ -1,5 +1,6 @@
 //! The one executor: it sends plans as atomic batches of WriteValues, or as single calls to a server without that operation.
 
+mod atomic;
 mod batch;
 mod destination;
 mod outcome;

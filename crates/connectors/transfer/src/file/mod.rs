@@ -1,4 +1,4 @@
-//! Parses files of settings. Errors name a line, and never quote a value.
+//! Parses and writes files of settings. Errors name a line, and never quote a value.
 //!
 //! `tests/python/settings_files.toml` has examples.
 
@@ -9,9 +9,11 @@ mod json;
 mod kubernetes;
 mod surrogates;
 mod tree;
+mod writer;
 mod yaml;
 
 pub use encrypted::EncryptedBySops;
+pub use writer::{Format, Written, write};
 
 use crate::limits::SETTINGS_MAX;
 use crate::place::{Layout, ValueType};
@@ -39,18 +41,17 @@ pub struct Setting {
 /// # Errors
 /// If the file is invalid, encrypted or empty, or has more than [`SETTINGS_MAX`] settings.
 pub fn parse(text: &str, layout: Layout, dialect: Option<Dialect>) -> Result<Vec<Setting>> {
-    let Some(dialect) = dialect else { return parse_up_to(text, layout, SETTINGS_MAX) };
-    checked(env::parse(&with_line_ends(text), Some(dialect), SETTINGS_MAX)?, SETTINGS_MAX)
+    parse_up_to(text, layout, dialect, SETTINGS_MAX)
 }
 
-/// As [`parse`] without a dialect, with another limit. Each nested name repeats those around it, so the limit also bounds the memory.
+/// As [`parse`], with another limit. Each nested name repeats those around it, so the limit also bounds the memory.
 ///
 /// # Errors
 /// As [`parse`]
-pub fn parse_up_to(text: &str, layout: Layout, settings_max: usize) -> Result<Vec<Setting>> {
+pub fn parse_up_to(text: &str, layout: Layout, dialect: Option<Dialect>, settings_max: usize) -> Result<Vec<Setting>> {
     let text = &*with_line_ends(text);
-    if is_env(text) {
-        return checked(env::parse(text, None, settings_max)?, settings_max);
+    if dialect.is_some() || is_env(text) {
+        return checked(env::parse(text, dialect, settings_max)?, settings_max);
     }
 
     let is_json = first_content(text).is_some_and(|first| first.trim_start().starts_with(['{', '[']));
@@ -65,6 +66,12 @@ pub fn parse_up_to(text: &str, layout: Layout, settings_max: usize) -> Result<Ve
     let keeps_types = is_json && layout == Layout::Members && matches!(values.content, tree::Content::Map(_));
     let settings = if keeps_types { json::members(text, path, values)? } else { values.settings(settings_max)? };
     checked(settings, settings_max)
+}
+
+/// Returns the dialects that can read a file. They are a hint for one that [`parse_up_to`] has rejected without a dialect.
+pub fn readers(text: &str, layout: Layout, settings_max: usize) -> Vec<Dialect> {
+    let can_read = |dialect: &Dialect| parse_up_to(text, layout, Some(*dialect), settings_max).is_ok();
+    Dialect::ALL.into_iter().filter(can_read).collect()
 }
 
 /// Names the lines of a `.env` file that some dialect reads differently than [`parse`] does without one.

@@ -6,10 +6,10 @@ use crate::object::{Member, Object, quote};
 use crate::place::Place;
 use crate::place::parameters::is_valid_name;
 use crate::place::view::Read;
-use crate::variable::{self, Case};
+use crate::variable;
 use serde::de::IgnoredAny;
 use serde_json::json;
-use std::collections::BTreeMap;
+use std::collections::{BTreeMap, BTreeSet};
 
 /// The values of a folder at one moment. It has no Debug.
 pub struct Document {
@@ -78,18 +78,10 @@ impl Document {
 
     /// Rejects a new name that has the variable of another one, because `exec` would no longer start.
     fn check_variables(&self, values: &BTreeMap<String, String>) -> Result<(), Error> {
-        let mut names_by_variable: BTreeMap<String, Vec<&str>> = BTreeMap::new();
-        for name in values.keys() {
-            names_by_variable.entry(variable::of(name, Case::Upper)).or_default().push(name);
-        }
-
-        let mut problems = Vec::new();
-        for (variable, names) in names_by_variable {
-            if names.len() > 1 && names.iter().any(|name| !self.parameters.contains_key(*name)) {
-                problems.push(format!("{} would be the same variable, {variable}", names.join(" and ")));
-            }
-        }
-        if problems.is_empty() { Ok(()) } else { Err(Error::InvalidDocument(problems)) }
+        let mut clashes = variable::clashes(values.keys().map(String::as_str));
+        clashes.retain(|name, _| !self.parameters.contains_key(*name));
+        let problems: BTreeSet<String> = clashes.into_values().collect();
+        if problems.is_empty() { Ok(()) } else { Err(Error::InvalidDocument(problems.into_iter().collect())) }
     }
 }
 

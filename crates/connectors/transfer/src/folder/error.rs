@@ -9,9 +9,14 @@ pub enum Error {
     /// The folder could not be listed or read.
     #[error(transparent)]
     Read(#[from] ReadError),
-    /// Some parameters could not be read. Each is named with its cause.
-    #[error("failed to read all of its parameters:\n{}", abridged(.0, "\n"))]
-    Unreadable(Vec<String>),
+    /// Some parameters could not be read.
+    #[error("failed to read all of its parameters:\n{}", abridged(.failures, "\n"))]
+    Unreadable {
+        /// Each parameter with its cause.
+        failures: Vec<String>,
+        /// The first cause.
+        cause: CallError,
+    },
     /// The folder has no parameters, so its path is probably mistyped.
     #[error("there are no parameters below this path")]
     Empty,
@@ -36,9 +41,14 @@ pub enum Error {
     /// These parameters are no longer as they were read.
     #[error("nothing was changed: someone else has changed {} meanwhile", abridged(.0, ", "))]
     Conflict(Vec<String>),
-    /// The server has rejected writes. Each is named with its cause.
-    #[error("nothing was changed:\n{}", abridged(.0, "\n"))]
-    Rejected(Vec<String>),
+    /// The server has rejected writes.
+    #[error("nothing was changed:\n{}", abridged(.failures, "\n"))]
+    Rejected {
+        /// Each write with its cause.
+        failures: Vec<String>,
+        /// The first cause.
+        cause: CallError,
+    },
     /// The outcome of the commit is unknown.
     #[error("failed to confirm the write. All of it has taken effect, or none: {0}")]
     Unconfirmed(CallError),

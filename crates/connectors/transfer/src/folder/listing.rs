@@ -1,19 +1,18 @@
 //! Lists a folder, and reads each of its parameters from the same view.
 
 use super::Error;
-use crate::limits::{DESCRIBED_MAX, VIEW_ROUNDS_MAX};
+use crate::ReadError;
 use crate::place::view::{self, NoView, Read, Results};
-use crate::place::{Consistency, Place};
-use crate::{CallError, ReadError};
+use crate::place::{Consistency, Place, parameters};
 use serde_json::{Value, json};
 use std::collections::BTreeMap;
 
 /// The newest version of each parameter, by its full name.
-pub(super) type Listing = BTreeMap<String, Stamp>;
+pub(crate) type Listing = BTreeMap<String, Stamp>;
 
 /// Identifies a version. The number alone does not: a parameter that is deleted and created again counts from 1 again.
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]
-pub(super) struct Stamp {
+pub(crate) struct Stamp {
     pub number: u64,
     /// Since the Unix epoch.
     pub written_at_ms: i64,
@@ -35,34 +34,40 @@ impl Stamp {
 }
 
 /// Lists all parameters below the path, also those that the caller may not read.
-pub(super) async fn list(place: &Place<'_>) -> Result<Listing, Error> {
-    Ok(list_as_permitted(place).await?.1)
+pub(crate) async fn list(place: &Place<'_>) -> Result<Listing, Error> {
+    let (listed, _) = read_listed(place, |_| Vec::new()).await?;
+    parse(&listed)
 }
 
 /// Lists the folder, and runs `read_of` each name on the same view. Fails unless all of these reads succeed.
 pub(super) async fn read_each(place: &Place<'_>, read_of: fn(&str) -> Read) -> Result<Snapshot, Error> {
-    let (list, mut expected) = list_as_permitted(place).await?;
-    for _ in 0..VIEW_ROUNDS_MAX {
-        let mut reads = vec![list.clone()];
-        reads.extend(expected.keys().map(|name| read_of(name)));
-        let mut results = read(place, &reads).await?;
+    let reads_of =
+        |listed: &Value| -> Vec<Read> { parameters::listed_names(listed).into_iter().map(read_of).collect() };
+    let (listed, results) = read_listed(place, reads_of).await?;
 
-        let listing = parse(results.remove(0))?;
-        if listing.keys().eq(expected.keys()) {
-            return snapshot(listing, results);
+    let mut responses = BTreeMap::new();
+    let mut failures = Vec::new();
+    let mut first_cause = None;
+    for (name, result) in parameters::listed_names(&listed).into_iter().zip(results) {
+        match result {
+            Ok(response) => {
+                responses.insert(name.to_owned(), response);
+            }
+            Err(cause) => {
+                failures.push(format!("{name}: {cause}"));
+                first_cause.get_or_insert(cause);
+            }
         }
-        expected = listing;
     }
-    Err(Error::Changing)
+    match first_cause {
+        None => Ok(Snapshot { listing: parse(&listed)?, responses }),
+        Some(cause) => Err(Error::Unreadable { failures, cause }),
+    }
 }
 
 /// Runs the reads on one view.
 pub(super) async fn read(place: &Place<'_>, reads: &[Read]) -> Result<Results, Error> {
-    view::read(place.api, reads).await.map_err(|no_view| match no_view {
-        NoView::Failed(cause) => Error::Read(cause),
-        NoView::Fallback(Consistency::TooLarge) => Error::TooLarge,
-        NoView::Fallback(_) => Error::Unsupported,
-    })
+    view::read(place.api, reads).await.map_err(without_fallback)
 }
 
 /// The error for a response without a required member.
@@ -70,42 +75,32 @@ pub(super) fn missing(member: &str) -> Error {
     Error::Read(ReadError::Invalid(format!("a response lacks {member}")))
 }
 
-/// Returns the list operation that the caller may use, and its result. DescribeParameters comes first, because it reads no values.
-async fn list_as_permitted(place: &Place<'_>) -> Result<(Read, Listing), Error> {
-    // Policies name a path without a slash at its end.
-    let path = if place.path == "/" { "/" } else { place.path.trim_end_matches('/') };
-    let filters = json!([{"Key": "Path", "Option": "Recursive", "Values": [path]}]);
-    let request = json!({"ParameterFilters": filters, "MaxResults": DESCRIBED_MAX});
-    let mut list = Read { operation: "DescribeParameters", request };
-    let mut result = read(place, std::slice::from_ref(&list)).await?.remove(0);
-
-    if result.as_ref().is_err_and(|error| error.is("AccessDenied")) {
-        list = Read { operation: "GetParametersByPath", request: json!({"Path": path, "Recursive": true}) };
-        result = read(place, std::slice::from_ref(&list)).await?.remove(0);
+/// Uses the list operation that the caller may use. DescribeParameters comes first, because it reads no values.
+async fn read_listed(place: &Place<'_>, reads_of: impl Fn(&Value) -> Vec<Read>) -> Result<(Value, Results), Error> {
+    match view::read_listed(place, &parameters::describe_all(place), &reads_of).await {
+        Err(NoView::Failed(ReadError::Call(cause))) if cause.is("AccessDenied") => {}
+        described => return described.map_err(without_fallback),
     }
-    Ok((list, parse(result)?))
+
+    let request = json!({"Path": parameters::bare_path(place), "Recursive": true});
+    let list = Read { operation: "GetParametersByPath", request };
+    view::read_listed(place, &list, &reads_of).await.map_err(without_fallback)
 }
 
-fn parse(result: Result<Value, CallError>) -> Result<Listing, Error> {
-    let response = result.map_err(ReadError::from)?;
+fn without_fallback(no_view: NoView) -> Error {
+    match no_view {
+        NoView::Failed(cause) => Error::Read(cause),
+        NoView::Fallback(Consistency::TooLarge) => Error::TooLarge,
+        NoView::Fallback(Consistency::Changing) => Error::Changing,
+        NoView::Fallback(_) => Error::Unsupported,
+    }
+}
+
+fn parse(listed: &Value) -> Result<Listing, Error> {
     let mut listing = Listing::new();
-    for entry in response["Parameters"].as_array().into_iter().flatten() {
+    for entry in listed["Parameters"].as_array().into_iter().flatten() {
         let name = entry["Name"].as_str().ok_or_else(|| missing("Name"))?;
         listing.insert(name.to_owned(), Stamp::parse(entry)?);
     }
     Ok(listing)
-}
-
-fn snapshot(listing: Listing, results: Results) -> Result<Snapshot, Error> {
-    let mut responses = BTreeMap::new();
-    let mut failures = Vec::new();
-    for (name, result) in listing.keys().zip(results) {
-        match result {
-            Ok(response) => {
-                responses.insert(name.clone(), response);
-            }
-            Err(cause) => failures.push(format!("{name}: {cause}")),
-        }
-    }
-    if failures.is_empty() { Ok(Snapshot { listing, responses }) } else { Err(Error::Unreadable(failures)) }
 }

@@ -6,7 +6,7 @@
 mod edit;
 mod error;
 mod history;
-mod listing;
+pub(crate) mod listing;
 mod proposal;
 mod rollback;
 

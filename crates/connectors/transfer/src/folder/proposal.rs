@@ -2,6 +2,7 @@
 
 use super::Error;
 use super::listing::{self, Listing};
+use crate::api::sha256_hex;
 use crate::limits::STANDARD_BYTES_MAX;
 use crate::place::Place;
 use crate::{CallError, Condition, Request};
@@ -44,6 +45,17 @@ pub enum Action {
     Delete,
 }
 
+impl Action {
+    /// `create`, `update` or `delete`.
+    pub fn name(&self) -> &'static str {
+        match self {
+            Self::Create { .. } => "create",
+            Self::Update { .. } => "update",
+            Self::Delete => "delete",
+        }
+    }
+}
+
 impl Proposal {
     pub(super) fn new(listing: Listing) -> Self {
         Self { steps: Vec::new(), listing, covers_folder: false }
@@ -72,14 +84,21 @@ impl Proposal {
         self.listing.get(&step.name).map(|stamp| stamp.number)
     }
 
-    /// Has the server try all writes, and changes nothing.
+    /// Equal for two proposals with the same writes to the same versions. It is a digest of values, so it is only for those who may read them.
+    pub fn fingerprint(&self) -> String {
+        let describe = |step: &Step| {
+            let written_at_ms = self.listing.get(&step.name).map(|stamp| stamp.written_at_ms);
+            json!([self.write(step), written_at_ms])
+        };
+        sha256_hex(&self.steps.iter().map(describe).collect::<Value>().to_string())
+    }
+
+    /// Has the server try all writes, and changes nothing. Returns the error of each step that would fail.
     ///
     /// # Errors
-    /// With every write that would fail.
-    pub async fn check(&self, place: &Place<'_>) -> Result<(), Error> {
-        if self.steps.len() > WRITES_MAX {
-            return Err(Error::TooManyWrites(self.steps.len()));
-        }
+    /// If the call fails as a whole.
+    pub async fn dry_run(&self, place: &Place<'_>) -> Result<Vec<(&Step, CallError)>, Error> {
+        self.check_size()?;
         let results = self.send(place, true).await.map_err(rejection)?;
 
         let mut failures = Vec::new();
@@ -87,6 +106,15 @@ impl Proposal {
             let text = |member: &str| result["Error"][member].as_str().unwrap_or_default().to_owned();
             failures.push((step, CallError::Rejected { code: text("Code"), message: text("Message") }));
         }
+        Ok(failures)
+    }
+
+    /// As [`Self::dry_run`].
+    ///
+    /// # Errors
+    /// With every write that would fail.
+    pub async fn check(&self, place: &Place<'_>) -> Result<(), Error> {
+        let failures = self.dry_run(place).await?;
         if failures.is_empty() { Ok(()) } else { Err(failed_steps(&failures)) }
     }
 
@@ -95,11 +123,16 @@ impl Proposal {
     /// # Errors
     /// [`Error::Conflict`] is not retried: that would overwrite a change that the user has not seen.
     pub async fn commit(&self, place: &Place<'_>) -> Result<Vec<Option<u64>>, Error> {
+        self.check_size()?;
         self.check_still_current(place).await?;
         match self.send(place, false).await {
             Ok(results) => Ok(results.iter().map(|result| result["Version"].as_u64()).collect()),
             Err(error) => Err(self.failed_commit(error)),
         }
+    }
+
+    fn check_size(&self) -> Result<(), Error> {
+        if self.steps.len() > WRITES_MAX { Err(Error::TooManyWrites(self.steps.len())) } else { Ok(()) }
     }
 
     /// Finds what the conditions cannot: a parameter that was created again with the same version number, and a new name. A preview
@@ -161,14 +194,18 @@ impl Proposal {
 
 /// The error for a call that has failed as a whole, and has written nothing.
 fn rejection(error: CallError) -> Error {
-    if error.is("UnknownOperation") { Error::Unsupported } else { Error::Rejected(vec![error.to_string()]) }
+    if error.is("UnknownOperation") {
+        return Error::Unsupported;
+    }
+    Error::Rejected { failures: vec![error.to_string()], cause: error }
 }
 
 fn failed_steps(failures: &[(&Step, CallError)]) -> Error {
-    if failures.iter().all(|(_, cause)| cause.is("PreconditionFailed")) {
+    let Some((_, cause)) = failures.iter().find(|(_, cause)| !cause.is("PreconditionFailed")) else {
         return Error::Conflict(failures.iter().map(|(step, _)| step.name.clone()).collect());
-    }
-    Error::Rejected(failures.iter().map(|(step, cause)| format!("{}: {cause}", step.name)).collect())
+    };
+    let failures = failures.iter().map(|(step, cause)| format!("{}: {cause}", step.name)).collect();
+    Error::Rejected { failures, cause: cause.clone() }
 }
 
 #[cfg(test)]
@@ -200,7 +237,7 @@ mod tests {
             proposal.failed_commit(CallError::Rejected { code: code.to_owned(), message: message.to_owned() })
         };
         assert!(matches!(failed("PreconditionFailedException", "Write 1, DeleteParameter: no"), Error::Conflict(_)));
-        assert!(matches!(failed("TooManyUpdates", ""), Error::Rejected(_)));
+        assert!(matches!(failed("TooManyUpdates", ""), Error::Rejected { .. }));
         assert!(matches!(failed("ServiceUnavailable", ""), Error::Unconfirmed(_)));
         assert!(matches!(proposal.failed_commit(CallError::NoResponse(String::new())), Error::Unconfirmed(_)));
     }

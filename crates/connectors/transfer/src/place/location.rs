@@ -26,6 +26,8 @@ pub struct Place<'a> {
     pub path: String,
     /// The names that are read. `None` for all.
     pub(crate) only: Option<BTreeSet<String>>,
+    /// Whether a restricted read also lists the parameters, for their tiers, patterns, descriptions and keys.
+    pub(crate) is_described: bool,
     /// Whether a name that is written never stands for another one with the same variable.
     pub has_exact_names: bool,
 }
@@ -36,9 +38,10 @@ impl<'a> Place<'a> {
     /// # Errors
     /// [`Error::InvalidPath`]
     pub fn new(kind: Kind, path: &str, api: &'a dyn Api) -> Result<Self, Error> {
+        let place = |layout, path| Self { api, layout, path, only: None, is_described: false, has_exact_names: false };
         if kind == Kind::Secret {
             let layout = if path.ends_with('/') { Layout::Secrets } else { Layout::Members };
-            return Ok(Self { api, layout, path: path.to_owned(), only: None, has_exact_names: false });
+            return Ok(place(layout, path.to_owned()));
         }
 
         let bare = path.strip_suffix('/').unwrap_or(path);
@@ -46,7 +49,7 @@ impl<'a> Place<'a> {
         if !is_valid {
             return Err(Error::InvalidPath(path.to_owned()));
         }
-        Ok(Self { api, layout: Layout::Parameters, path: format!("{bare}/"), only: None, has_exact_names: false })
+        Ok(place(Layout::Parameters, format!("{bare}/")))
     }
 
     /// Makes reads return only these parameters or secrets. They then need no permission to list, and none on other values.
@@ -54,6 +57,11 @@ impl<'a> Place<'a> {
     #[must_use]
     pub fn restricted_to(self, names: BTreeSet<String>) -> Self {
         Self { only: Some(names), ..self }
+    }
+
+    /// As [`Self::restricted_to`], but parameters are also described if the caller may list them.
+    pub(crate) fn described_only(&self, names: BTreeSet<String>) -> Self {
+        Self { is_described: !names.is_empty(), only: Some(names), ..self.clone() }
     }
 
     /// The service that holds its values.
@@ -116,9 +124,15 @@ impl<'a> Place<'a> {
         format!("{}{name}", self.path)
     }
 
-    pub(super) fn relative_name<'n>(&self, full_name: &'n str) -> &'n str {
+    /// Returns the name within the place.
+    pub fn relative_name<'n>(&self, full_name: &'n str) -> &'n str {
         // A parameter directly below the root may lack its slash.
         full_name.strip_prefix(self.path.as_str()).unwrap_or(full_name)
+    }
+
+    /// True unless the place is restricted to other names.
+    pub(super) fn is_read(&self, full_name: &str) -> bool {
+        self.only.as_ref().is_none_or(|names| names.contains(self.relative_name(full_name)))
     }
 
     pub(crate) async fn call(&self, service: &str, operation: &str, body: &Value) -> Result<Value, CallError> {

@@ -3,7 +3,7 @@
 use super::{Contents, Entry, Keep, Place, ValueType, Write, secrets};
 use crate::ReadError;
 use crate::object::{Member, Object, offset, quote};
-use std::collections::BTreeMap;
+use std::collections::{BTreeMap, BTreeSet};
 
 pub(super) const PREFIX_HINT: &str = "For whole secrets, give a prefix that ends with /";
 
@@ -51,6 +51,29 @@ pub(crate) fn merge(secret: Option<&Entry>, writes: &[Write<'_>]) -> Entry {
     Entry { value: merged, ..Entry::default() }
 }
 
+/// Returns the secret without these members.
+pub(crate) fn without(secret: &Entry, names: &BTreeSet<&str>) -> Entry {
+    let text = secret.value.as_str();
+    let members = parse(text).expect("the secret was parsed when it was read");
+
+    let mut position = text.find('{').expect("an object has a brace") + 1;
+    let mut kept = text[..position].to_owned();
+    let mut has_member = false;
+    for member in &members {
+        // All that follows the previous value: a comma unless it is the first member, the name, and the value.
+        let end = offset(text, member.written) + member.written.len();
+        let written = &text[position..end];
+        position = end;
+        if !names.contains(member.name.as_str()) {
+            let without_comma = written.trim_start().strip_prefix(',').filter(|_| !has_member);
+            kept += without_comma.unwrap_or(written);
+            has_member = true;
+        }
+    }
+    kept += &text[position..];
+    Entry { value: kept, ..Entry::default() }
+}
+
 fn parse(text: &str) -> Result<Vec<Member<'_>>, ReadError> {
     let object = serde_json::from_str::<Object<'_>>(text.trim_start_matches(textfile::BYTE_ORDER_MARK)).ok();
     Ok(object.ok_or_else(|| ReadError::Invalid(format!("the secret is not a JSON object. {PREFIX_HINT}")))?.members)
@@ -76,6 +99,19 @@ mod tests {
         ] {
             let writes = [Write { name: "a", new: &new, previous: None }];
             assert_eq!(merge(Some(&entry(before)), &writes).value, after);
+        }
+    }
+
+    #[test]
+    fn without_keeps_the_rest_of_the_text() {
+        for (before, after) in [
+            (r#"{"a":1}"#, "{}"),
+            (r#"{"a":1,"b":2,"z,":1.10}"#, r#"{"z,":1.10}"#),
+            (r#"{"y": {"a": 1} , "a": [1, 2], "z": ","}"#, r#"{"y": {"a": 1}, "z": ","}"#),
+            ("\u{feff}{\n  \"a\": 1,\n  \"z\": 2,\n  \"b\": 3\n}\n", "\u{feff}{\n  \"z\": 2\n}\n"),
+        ] {
+            let secret = Entry { value: before.to_owned(), ..Entry::default() };
+            assert_eq!(without(&secret, &BTreeSet::from(["a", "b"])).value, after);
         }
     }
 }

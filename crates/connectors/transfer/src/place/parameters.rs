@@ -41,7 +41,7 @@ struct Parameter {
 
 pub async fn read(place: &Place<'_>, keep: Keep, progress: Progress<'_>) -> Result<Contents> {
     let mut reader = Reader { place, keep, progress, contents: Contents::default() };
-    if let Some(names) = &place.only {
+    if let Some(names) = place.only.as_ref().filter(|_| !place.is_described) {
         reader.read_named(names).await?;
         return Ok(reader.contents);
     }
@@ -52,7 +52,13 @@ pub async fn read(place: &Place<'_>, keep: Keep, progress: Progress<'_>) -> Resu
             return Err(error);
         }
         Err(Undescribed::List(error)) if !is_denied(&error) => return Err(error),
-        Err(_) => reader.read_by_path().await?,
+        Err(_) => {
+            reader.contents = Contents::default();
+            match &place.only {
+                Some(names) => reader.read_named(names).await?,
+                None => reader.read_by_path().await?,
+            }
+        }
         Ok(()) => {}
     }
     Ok(reader.contents)
@@ -77,7 +83,8 @@ pub async fn names(place: &Place<'_>) -> Result<BTreeSet<String>> {
     }
 }
 
-fn describe_all(place: &Place<'_>) -> Read {
+/// The read that lists all parameters of the place.
+pub fn describe_all(place: &Place<'_>) -> Read {
     let filters = json!([{"Key": "Path", "Option": "Recursive", "Values": [bare_path(place)]}]);
     Read { operation: "DescribeParameters", request: json!({"ParameterFilters": filters, "MaxResults": DESCRIBED_MAX}) }
 }
@@ -102,10 +109,17 @@ struct Reader<'a> {
 
 impl Reader<'_> {
     async fn read_described(&mut self) -> std::result::Result<(), Undescribed> {
-        let list = describe_all(self.place);
-        match view::read_listed(self.place, &list, |listed| reads_of(&listed_names(listed))).await {
+        let place = self.place;
+        let list = describe_all(place);
+        let reads_of_listed = |listed: &Value| {
+            let mut names = listed_names(listed);
+            names.retain(|name| place.is_read(name));
+            reads_of(&names)
+        };
+        match view::read_listed(place, &list, reads_of_listed).await {
             Ok((listed, results)) => {
-                let described = parse(listed).map_err(Undescribed::List)?.parameters;
+                let mut described = parse(listed).map_err(Undescribed::List)?.parameters;
+                described.retain(|parameter| place.is_read(&parameter.name));
                 for (described, result) in described.chunks(FETCHED_MAX).zip(results) {
                     let page = result.map_err(ReadError::from).and_then(parse);
                     page.and_then(|page| self.insert(page, described)).map_err(Undescribed::Values)?;
@@ -115,7 +129,7 @@ impl Reader<'_> {
             Err(NoView::Failed(error)) => Err(Undescribed::List(error)),
             Err(NoView::Fallback(consistency)) => {
                 self.contents.consistency = consistency;
-                let first = call(self.place, &list).await.map_err(Undescribed::List)?;
+                let first = call(place, &list).await.map_err(Undescribed::List)?;
                 self.read_pages(list, first).await.map_err(Undescribed::Values)
             }
         }
@@ -125,6 +139,7 @@ impl Reader<'_> {
     async fn read_pages(&mut self, mut list: Read, mut page: Page) -> Result<()> {
         let place = self.place;
         while !page.parameters.is_empty() || page.next_token.is_some() {
+            page.parameters.retain(|parameter| place.is_read(&parameter.name));
             let names: Vec<&str> = page.parameters.iter().map(|parameter| parameter.name.as_str()).collect();
             let reads = reads_of(&names);
             list.request["NextToken"] = json!(page.next_token);
@@ -142,7 +157,6 @@ impl Reader<'_> {
     }
 
     async fn read_by_path(&mut self) -> Result<()> {
-        self.contents = Contents::default();
         let request = json!({"Path": bare_path(self.place), "Recursive": true, "WithDecryption": true});
         self.read_all(vec![Read { operation: "GetParametersByPath", request }]).await
     }
@@ -196,7 +210,8 @@ impl Reader<'_> {
     }
 }
 
-fn listed_names(listed: &Value) -> Vec<&str> {
+/// The full names in a response of DescribeParameters or GetParametersByPath.
+pub fn listed_names(listed: &Value) -> Vec<&str> {
     let parameters = listed["Parameters"].as_array().into_iter().flatten();
     parameters.map(|parameter| parameter["Name"].as_str().unwrap_or_default()).collect()
 }
@@ -216,7 +231,7 @@ fn parse(response: Value) -> Result<Page> {
 }
 
 /// The path as policies name it: without a slash at its end.
-fn bare_path<'a>(place: &'a Place<'_>) -> &'a str {
+pub fn bare_path<'a>(place: &'a Place<'_>) -> &'a str {
     if place.path == "/" { "/" } else { place.path.trim_end_matches('/') }
 }
 

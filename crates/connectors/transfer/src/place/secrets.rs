@@ -107,8 +107,7 @@ fn as_listed(place: &Place<'_>, names: &BTreeSet<String>) -> Value {
 /// The server's filter ignores some characters, so this checks the prefix again.
 fn secrets_in<'a>(place: &Place<'_>, listed: &'a Value) -> impl Iterator<Item = &'a Value> {
     let secrets = listed["SecretList"].as_array().into_iter().flatten();
-    let is_read = |name: &str| place.only.as_ref().is_none_or(|names| names.contains(name));
-    secrets.filter(move |secret| name_of(secret).strip_prefix(place.path.as_str()).is_some_and(is_read))
+    secrets.filter(move |secret| name_of(secret).starts_with(place.path.as_str()) && place.is_read(name_of(secret)))
 }
 
 fn readable<'a>(place: &Place<'_>, listed: &'a Value) -> Vec<&'a Value> {

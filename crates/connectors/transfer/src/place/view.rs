@@ -44,7 +44,7 @@ impl<E: Into<ReadError>> From<E> for NoView {
 pub(crate) type Results = Vec<Result<Value, CallError>>;
 
 /// Returns the response of `list`, and the results of the reads that `reads_of` derives from that very response.
-pub(super) async fn read_listed(
+pub(crate) async fn read_listed(
     place: &Place<'_>,
     list: &Read,
     reads_of: impl Fn(&Value) -> Vec<Read>,

@@ -65,7 +65,8 @@ fn puts(planner: &Planner<'_>, new: &[Version], history: History, key: Option<&s
     let contents = new.iter().flat_map(|version| &version.content);
     for (content, previous_number) in contents.zip(newest.map_or(0, Version::number)..) {
         let Content { value, value_type, tier, data_type, allowed_pattern, description } = content;
-        is_advanced |= *tier == Some(Tier::Advanced) || value.len() > STANDARD_BYTES_MAX;
+        let size = if is_encrypted(content) { value.len() } else { value.chars().count() };
+        is_advanced |= *tier == Some(Tier::Advanced) || size > STANDARD_BYTES_MAX;
         let mut body = json!({"Name": planner.plan.name, "Value": value, "Type": value_type});
         body["KeyId"] = json!(key.filter(|_| is_encrypted(content)));
         body["Overwrite"] = json!(previous.map(|_| true));

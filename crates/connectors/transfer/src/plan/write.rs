@@ -59,6 +59,15 @@ impl Plan {
         Self { kind, name, notes: Vec::new(), record: None, tags: 0, writes: Vec::new(), delivery: Delivery::Any }
     }
 
+    /// Creates the plan that deletes a value, if its current version is still the expected one. A secret keeps its recovery window.
+    pub(crate) fn deletion(kind: Kind, name: &str, condition: Condition) -> Self {
+        let write = match kind {
+            Kind::Parameter => Write::new("deletion", "DeleteParameter", json!({"Name": name})),
+            Kind::Secret => Write::new("deletion", "DeleteSecret", json!({"SecretId": name})),
+        };
+        Self { writes: vec![write.when(Some(condition))], ..Self::new(kind, name) }
+    }
+
     /// True if the copy is up to date.
     pub fn is_empty(&self) -> bool {
         self.writes.is_empty()

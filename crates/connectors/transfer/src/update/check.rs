@@ -1,7 +1,7 @@
 //! The rules of PutParameter and CreateSecret that do not depend on policies, quotas or data types. They are repeated here, so that a
 //! job that takes several calls is validated before its first write.
 
-use crate::limits::{ADVANCED_BYTES_MAX, LEVELS_MAX, NAME_BYTES_MAX, SECRET_BYTES_MAX, SECRET_NAME_BYTES_MAX};
+use crate::limits::{ADVANCED_CHARS_MAX, LEVELS_MAX, NAME_BYTES_MAX, SECRET_BYTES_MAX, SECRET_NAME_BYTES_MAX};
 use crate::place::parameters::is_valid_name;
 use crate::place::{Place, ValueType, Write};
 use regex::Regex;
@@ -25,8 +25,8 @@ pub fn parameter(place: &Place<'_>, write: &Write<'_>) -> Option<String> {
     }
 
     let value = &write.new.value;
-    if value.len() > ADVANCED_BYTES_MAX {
-        return Some(format!("{name} has more than {ADVANCED_BYTES_MAX} bytes. Use a secret"));
+    if value.chars().count() > ADVANCED_CHARS_MAX {
+        return Some(format!("{name} has more than {ADVANCED_CHARS_MAX} characters. Use a secret"));
     }
     if value.split_once("{{").is_some_and(|(_, rest)| rest.contains("}}")) {
         return Some(format!("{name} has text in double braces, which a parameter cannot hold. Use a secret"));

@@ -5,16 +5,29 @@ use super::job::{Action, Job, Row};
 use super::names::Matching;
 use super::options::{Existing, Options};
 use super::{check, fingerprint};
-use crate::execute::Destination;
 use crate::limits::REPORTED_MAX;
 use crate::note::Fate;
 use crate::place::{Contents, Entry, Layout, Place, Write, members};
-use crate::plan::{Conflict, Delivery, Differences, Mode, Plan, plan};
+use crate::plan::{Conflict, Differences, Mode, Plan, plan};
 use crate::resource::{History, Resource, Version};
-use crate::{Error, Note, Records};
-use std::collections::BTreeMap;
+use crate::{Condition, Note, Records};
+use std::collections::{BTreeMap, BTreeSet};
 
 const REMEDIES: &str = "--overwrite replaces it, and --skip-existing keeps it";
+
+/// What becomes of the destination. All other names stay.
+#[derive(Default)]
+pub(super) struct Goal {
+    pub wanted: Vec<Wanted>,
+    pub removed: Vec<Removed>,
+}
+
+/// A value that the destination has, and should lose.
+pub(super) struct Removed {
+    pub name: String,
+    /// What its deletion expects. A member needs none, because its secret has one.
+    pub condition: Condition,
+}
 
 /// A value that the destination should have.
 pub(super) struct Wanted {
@@ -34,48 +47,32 @@ struct Draft<'a, 'd> {
     job: Job<'a>,
 }
 
-/// Plans the update of a place that has the contents `current`.
-pub(super) async fn job<'a>(
+/// Plans the update of a place that has the contents `current`. The job has to be connected before it can run.
+pub(super) fn job<'a>(
     place: &Place<'a>,
     current: &Contents,
-    wanted: &[Wanted],
+    goal: &Goal,
     options: &Options,
     guards: &Guards,
     matching: &Matching,
-) -> Result<Job<'a>, Error> {
+) -> Job<'a> {
     let notes = [guards.notes.as_slice(), &matching.notes].concat();
-    let job = Job {
-        rows: Vec::new(),
-        notes,
-        fingerprint: fingerprint::of(wanted, current),
-        problems: Vec::new(),
-        destination: None,
-        plans: Vec::new(),
-        if_exists: None,
-    };
+    let job = Job::new(notes, fingerprint::of(goal, current));
     let mut draft = Draft { place, current, options, guards, matching, job };
-    for value in wanted {
+    for value in &goal.wanted {
         draft.add_row(value);
     }
+    for value in &goal.removed {
+        draft.add_removal(value);
+    }
     if place.layout == Layout::Members && draft.job.problems.is_empty() {
-        draft.add_members(wanted);
+        draft.add_members(goal);
     }
 
     let mut job = draft.job;
     job.rows.sort_by(|one, other| one.name.cmp(&other.name));
     count_unseen(&mut job.notes, place);
-    if job.plans.is_empty() {
-        return Ok(job);
-    }
-
-    let destination = Destination::connect(place.api).await.map_err(Error::Destination)?;
-    for plan in job.plans.iter().filter(|plan| plan.delivery == Delivery::Atomic && !destination.has_batches()) {
-        let cause = "would be readable until its resource policy follows, because the destination has no atomic writes";
-        job.problems.push(format!("{} {cause}", plan.name));
-    }
-    job.notes.extend(destination.notes(&job.plans.iter().collect::<Vec<_>>()));
-    job.destination = Some(destination);
-    Ok(job)
+    job
 }
 
 impl Draft<'_, '_> {
@@ -100,8 +97,20 @@ impl Draft<'_, '_> {
         self.job.rows.push(Row { name: name.clone(), action, value_type: entry.value_type, tier: entry.tier, problem });
     }
 
+    fn add_removal(&mut self, Removed { name, condition }: &Removed) {
+        if self.place.layout != Layout::Members {
+            self.job.plans.push(Plan::deletion(self.place.kind(), &self.place.full_name(name), condition.clone()));
+            self.job.is_one_write = true;
+        }
+
+        let entry = self.current.entries.get(name);
+        let value_type = entry.map(|entry| entry.value_type).unwrap_or_default();
+        let tier = entry.and_then(|entry| entry.tier);
+        self.job.rows.push(Row { name: name.clone(), action: Action::Delete, value_type, tier, problem: None });
+    }
+
     /// All members change in one version of the secret, whose name is the place's own. The rows are still in the order of `wanted`.
-    fn add_members(&mut self, wanted: &[Wanted]) {
+    fn add_members(&mut self, Goal { wanted, removed }: &Goal) {
         let is_written = |(_, row): &(&Wanted, &Row)| matches!(row.action, Action::Create | Action::Update);
         let written = wanted.iter().zip(&self.job.rows).filter(is_written);
         let members: Vec<Write<'_>> =
@@ -111,12 +120,14 @@ impl Draft<'_, '_> {
             return;
         }
 
-        let merged = members::merge(previous, &members);
+        let removed: BTreeSet<&str> = removed.iter().map(|member| member.name.as_str()).collect();
+        let is_unchanged = members.is_empty() && removed.is_empty();
+        let merged = members::without(&members::merge(previous, &members), &removed);
         let write = Write { name: "", new: &merged, previous };
         self.job.problems.extend(check::secret(self.place, &write));
-        match self.add_plan(&write, if members.is_empty() { Action::Unchanged } else { Action::Update }) {
+        match self.add_plan(&write, if is_unchanged { Action::Unchanged } else { Action::Update }) {
             // Only the guards differ, and they are those of every member.
-            Ok(action) if members.is_empty() => {
+            Ok(action) if is_unchanged => {
                 let unchanged = self.job.rows.iter_mut().filter(|row| row.action == Action::Unchanged);
                 unchanged.for_each(|row| row.action = action);
             }

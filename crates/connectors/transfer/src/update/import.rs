@@ -1,17 +1,18 @@
 //! Settings as a source. They have values and perhaps types, and no guards.
 
-use super::draft::{self, Wanted};
+use super::draft::{self, Goal, Wanted};
 use super::guards::Guards;
 use super::job::Job;
 use super::names::Matching;
-use super::nested;
 use super::options::Options;
+use super::{nested, prune};
 use crate::place::{Entry, Keep, Layout, Place, ValueType};
 use crate::{Error, Kind, Note, Progress};
 use serde::de::IgnoredAny;
 use std::collections::BTreeSet;
 
 /// A setting to store. It contains a value, so it has no Debug.
+#[derive(Clone)]
 pub struct Input {
     /// The name within the place. No other input has it.
     pub name: String,
@@ -65,7 +66,16 @@ pub async fn import<'a>(
         let value_type = value_type.or(kept).unwrap_or(new_type);
         wanted.push(Wanted { name, entry: Entry { value, value_type, ..Entry::default() }, origin });
     }
-    draft::job(place, &current, &wanted, options, &Guards::none(place), &matching).await
+
+    let mut goal = Goal { wanted, removed: Vec::new() };
+    if options.prunes {
+        let kept = goal.wanted.iter().map(|value| value.name.clone()).collect();
+        goal.removed = prune::removed(place, &current, &goal.wanted, &kept)?;
+    }
+
+    let mut job = draft::job(place, &current, &goal, options, &Guards::none(place), &matching);
+    job.connect(place.api).await?;
+    Ok(job)
 }
 
 /// A value without a type keeps that of the one that it replaces, if it can.
@@ -78,7 +88,7 @@ pub(super) fn kept_type(previous: &Entry, value: &str) -> ValueType {
 }
 
 /// Returns the kind of a JSON value. `None` for a string, and for anything but exactly one value.
-fn json_kind(text: &str) -> Option<&'static str> {
+pub(super) fn json_kind(text: &str) -> Option<&'static str> {
     if text.trim() != text || serde_json::from_str::<IgnoredAny>(text).is_err() {
         return None;
     }

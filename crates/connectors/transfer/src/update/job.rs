@@ -1,14 +1,14 @@
 //! The planned update of a place: what happens to each name, and the writes.
 
 use crate::execute::{AfterFailure, Destination, Outcome};
-use crate::plan::Plan;
+use crate::plan::{Delivery, Plan};
 use crate::resource::{Tier, ValueType};
-use crate::{CallError, Error, Note, Progress};
+use crate::{Api, CallError, Error, Note, Progress};
 use serde::Serialize;
 
 /// A planned update. Each write is conditional on the version that was read.
 pub struct Job<'a> {
-    /// One for each name, sorted by name.
+    /// One for each name. Those of an import or a copy are sorted by name.
     pub rows: Vec<Row>,
     /// What the user should know before it runs, such as guards that are not carried.
     pub notes: Vec<Note>,
@@ -22,6 +22,8 @@ pub struct Job<'a> {
     pub(super) plans: Vec<Plan>,
     /// Replaces the creation of a JSON secret that exists without a value. Only another permission would show that in advance.
     pub(super) if_exists: Option<Plan>,
+    /// True if it must not fall back to batches or single calls.
+    pub(super) is_one_write: bool,
 }
 
 /// What happens to one name. It has no value.
@@ -53,6 +55,8 @@ pub enum Action {
     Skip,
     /// Left out, because only a member can be empty.
     Empty,
+    /// It exists, and is removed.
+    Delete,
 }
 
 /// A value that the server would not store.
@@ -64,7 +68,52 @@ pub struct Rejection {
     pub cause: CallError,
 }
 
-impl Job<'_> {
+impl<'a> Job<'a> {
+    /// Creates a job without rows and writes.
+    pub(super) fn new(notes: Vec<Note>, fingerprint: Vec<u8>) -> Self {
+        Self {
+            rows: Vec::new(),
+            notes,
+            fingerprint,
+            problems: Vec::new(),
+            destination: None,
+            plans: Vec::new(),
+            if_exists: None,
+            is_one_write: false,
+        }
+    }
+
+    /// Finds out how the server takes its writes, once they are all planned.
+    pub(super) async fn connect(&mut self, api: &'a dyn Api) -> Result<(), Error> {
+        if self.plans.is_empty() {
+            return Ok(());
+        }
+
+        let destination = Destination::connect(api).await.map_err(Error::Destination)?;
+        let plans: Vec<&Plan> = self.plans.iter().collect();
+        for plan in plans.iter().filter(|plan| plan.delivery == Delivery::Atomic && !destination.has_batches()) {
+            let cause =
+                "would be readable until its resource policy follows, because the destination has no atomic writes";
+            self.problems.push(format!("{} {cause}", plan.name));
+        }
+        if self.is_one_write {
+            self.problems.extend(destination.obstacle_to_one_write(&plans));
+        } else {
+            self.notes.extend(destination.notes(&plans));
+        }
+        self.destination = Some(destination);
+        Ok(())
+    }
+
+    /// Returns its plans for another job to take. A dry run decides between the creation of a JSON secret and its replacement.
+    pub(super) async fn into_plans(self, api: &dyn Api) -> Result<Vec<Plan>, Error> {
+        let Some(replacement) = self.if_exists.filter(|_| !self.plans.is_empty()) else { return Ok(self.plans) };
+        let destination = Destination::connect(api).await.map_err(Error::Destination)?;
+        let failures = destination.dry_run(&[&self.plans[0]]).await.map_err(Error::Destination)?;
+        let exists = failures.iter().flatten().any(|failure| failure.cause.is("ResourceExists"));
+        Ok(if exists { vec![replacement] } else { self.plans })
+    }
+
     /// How many parameters or secrets it writes.
     pub fn values(&self) -> usize {
         self.plans.len()
@@ -86,7 +135,9 @@ impl Job<'_> {
         self.check()?;
         let Some(destination) = &self.destination else { return Ok(Vec::new()) };
         let plans: Vec<&Plan> = self.plans.iter().collect();
-        let mut failures = destination.dry_run(&plans).await.map_err(Error::Destination)?;
+        let tried =
+            if self.is_one_write { destination.try_once(&plans).await } else { destination.dry_run(&plans).await };
+        let mut failures = tried.map_err(Error::Destination)?;
         if let Some(plan) = self.replacement(failures[0].as_ref().map(|failure| &failure.cause)) {
             failures = destination.dry_run(&[plan]).await.map_err(Error::Destination)?;
         }
@@ -99,11 +150,17 @@ impl Job<'_> {
     /// the values that are stored.
     ///
     /// # Errors
-    /// [`Error::Problems`], [`Error::Write`]
+    /// [`Error::Problems`], [`Error::Write`]. A job that has to be one write has [`Error::Rejected`] and [`Error::Unconfirmed`] instead.
     pub async fn run(&self, progress: Progress<'_>) -> Result<Vec<Note>, Error> {
         self.check()?;
         let Some(destination) = &self.destination else { return Ok(Vec::new()) };
         let plans: Vec<&Plan> = self.plans.iter().collect();
+        if self.is_one_write {
+            destination.write_once(&plans).await?;
+            progress(plans.len());
+            return Ok(Vec::new());
+        }
+
         let mut report = destination.write(&plans, AfterFailure::Stop, progress).await;
         if let Outcome::Failed(failure) = &report.outcomes[0]
             && let Some(plan) = self.replacement(Some(&failure.cause))

@@ -1,10 +1,13 @@
-//! Brings a place up to date: with the settings of a file by [`import`], or with another place by [`copy`].
+//! Brings a place up to date: with the settings of a file by [`import`], or with another place by [`copy`]. [`change`] edits single
+//! names of several places.
 //!
-//! Both only read, and return a [`Job`]. Its rows and notes are a preview, and [`Job::run`] makes the writes.
+//! They only read, and return a [`Job`]. Its rows and notes are a preview, and [`Job::run`] makes the writes.
 
+mod change;
 mod check;
 mod copy;
 mod draft;
+mod edit;
 mod fingerprint;
 mod guards;
 mod import;
@@ -12,9 +15,14 @@ mod job;
 mod names;
 mod nested;
 mod options;
+mod prune;
+mod seen;
 mod unread;
 
+pub use change::{Changes, change};
 pub use copy::{Selection, copy};
+pub use edit::{Edit, Operation};
 pub use import::{Input, import};
 pub use job::{Action, Job, Rejection, Row};
 pub use options::{Existing, Options};
+pub use seen::Seen;

@@ -23,8 +23,8 @@ struct Group<'a> {
     existing: Vec<&'a str>,
     /// Those of the source that the destination lacks.
     new: Vec<&'a str>,
-    /// Whether the source also has one of those that exist.
-    names_existing: bool,
+    /// How many of those that exist the source has, too.
+    named_existing: usize,
 }
 
 impl Matching {
@@ -33,7 +33,7 @@ impl Matching {
         for name in source {
             let group = groups.entry(variable::of(name, Case::Upper)).or_default();
             if existing.contains(name) {
-                group.names_existing = true;
+                group.named_existing += 1;
             } else {
                 group.new.push(name);
             }
@@ -63,16 +63,15 @@ impl Matching {
         }
 
         // Here the names stay as one side already has them, which is right for programs that read them by the API.
-        if place.has_exact_names || group.new.is_empty() || group.existing.is_empty() {
+        let has_all_in_source = group.named_existing == group.existing.len();
+        // Letters outside ASCII all become underscores, so such names can have one variable and nothing else in common.
+        let is_ascii = all.iter().all(|name| name.is_ascii());
+        if place.has_exact_names || group.new.is_empty() || has_all_in_source || !is_ascii {
             self.notes.push(Note::SameVariable { variable: variable.to_owned(), names: all });
             return;
         }
 
-        // Letters outside ASCII all become underscores, so such names can have one variable and nothing else in common.
-        if let ([existing], [new], false) = (&group.existing[..], &group.new[..], group.names_existing)
-            && existing.is_ascii()
-            && new.is_ascii()
-        {
+        if let ([existing], [new]) = (&group.existing[..], &group.new[..]) {
             self.renamed.insert((*new).to_owned(), (*existing).to_owned());
             self.notes.push(Note::Matched { name: (*new).to_owned(), existing: (*existing).to_owned() });
             return;

@@ -12,6 +12,8 @@ pub struct Options {
     pub key: Option<String>,
     /// The type of new parameters whose input has none. The default is SecureString.
     pub new_type: Option<ValueType>,
+    /// Whether the names that the source lacks are deleted, in one atomic write with all other changes.
+    pub prunes: bool,
 }
 
 /// What becomes of a value that exists, and differs.

@@ -38,6 +38,11 @@ impl Dialect {
         }
     }
 
+    /// Returns the dialect with this [`Self::name`].
+    pub fn named(name: &str) -> Option<Self> {
+        Self::ALL.into_iter().find(|dialect| dialect.name() == name)
+    }
+
     /// Joins the names for a message.
     pub fn list(dialects: &[Self]) -> String {
         dialects.iter().map(|dialect| dialect.name()).collect::<Vec<_>>().join(", ")

@@ -4,6 +4,9 @@ use super::dialect::{Dialect, disagreeing, reads_as};
 use super::plain::APOSTROPHE;
 use super::python::LITERAL_OPENING;
 
+/// A name that every dialect reads.
+const SAMPLE_VARIABLE: &str = "V";
+
 /// A written assignment. It contains a value, so it has no Debug.
 pub struct Line {
     /// With its line end.
@@ -14,23 +17,30 @@ pub struct Line {
 
 /// Returns `None` if the dialect cannot express the variable or the value.
 ///
-/// Without a dialect, the line is right for `import` and for shells, and for as many others as possible.
+/// Without a dialect, the value is quoted for `import` and for shells, and for as many others as possible. The variable is not checked.
 pub fn write(variable: &str, value: &str, dialect: Option<Dialect>) -> Option<Line> {
-    let candidates = quotings(value).into_iter().map(|quoted| format!("{variable}={quoted}\n"));
-    let mut correct = candidates.filter(|text| reads_as(dialect, text, value));
+    let line = |variable: &str, quoted: &str| format!("{variable}={quoted}\n");
     if dialect.is_some() {
-        return correct.next().map(|text| Line { text, misread_by: Vec::new() });
+        let mut candidates = quotings(value).into_iter().map(|quoted| line(variable, &quoted));
+        return candidates
+            .find(|text| reads_as(dialect, text, value))
+            .map(|text| Line { text, misread_by: Vec::new() });
     }
 
     let mut best: Option<Line> = None;
-    for text in correct {
-        let misread_by = disagreeing(&text, value);
-        if misread_by.is_empty() {
-            return Some(Line { text, misread_by });
+    for quoted in quotings(value) {
+        let sample = line(SAMPLE_VARIABLE, &quoted);
+        if !reads_as(None, &sample, value) {
+            continue;
         }
-        let is_better = best.as_ref().is_none_or(|best| misread_by.len() < best.misread_by.len());
-        if is_better && !misread_by.contains(&Dialect::Sh) {
-            best = Some(Line { text, misread_by });
+
+        let candidate = Line { text: line(variable, &quoted), misread_by: disagreeing(&sample, value) };
+        if candidate.misread_by.is_empty() {
+            return Some(candidate);
+        }
+        let is_better = best.as_ref().is_none_or(|best| candidate.misread_by.len() < best.misread_by.len());
+        if is_better && !candidate.misread_by.contains(&Dialect::Sh) {
+            best = Some(candidate);
         }
     }
     best

@@ -1,0 +1,70 @@
+//! Finds the values that a destination has and its source lacks. A source that may be incomplete deletes nothing.
+
+use super::draft::{Removed, Wanted};
+use crate::place::{Consistency, Contents, Layout, Place};
+use crate::{Condition, Error};
+use std::collections::BTreeSet;
+
+/// Returns the values of `current` that are not among `kept`.
+///
+/// # Errors
+/// [`Error::Problems`] if there are some, and the source has values that may be empty by accident.
+pub(super) fn removed(
+    place: &Place<'_>,
+    current: &Contents,
+    wanted: &[Wanted],
+    kept: &BTreeSet<String>,
+) -> Result<Vec<Removed>, Error> {
+    if place.only.is_some() {
+        return Err(Error::InvalidOptions("--prune needs all names of the destination"));
+    }
+
+    let mut names = current.names();
+    names.retain(|name| !kept.contains(name));
+    if !names.is_empty() {
+        check_values(place, wanted)?;
+    }
+
+    let removal = |name: String| {
+        let version = current.entries.get(&name).map(|entry| Condition::Version(entry.version.clone()));
+        Removed { name, condition: version.unwrap_or(Condition::Absent) }
+    };
+    Ok(names.into_iter().map(removal).collect())
+}
+
+/// Checks that a place can be the source of these deletions.
+///
+/// # Errors
+/// [`Error::InvalidOptions`], [`Error::Problems`]
+pub(super) fn check_source(source: &Contents, current: &Contents, removed: &[Removed]) -> Result<(), Error> {
+    // A list in several calls misses a name that moves to an earlier page.
+    if source.consistency != Consistency::OneView {
+        return Err(Error::InvalidOptions(
+            "--prune needs a source that can be read at one moment, and this one cannot",
+        ));
+    }
+
+    let sources = source.entries.values().chain(source.without_value.values());
+    let source_arns: BTreeSet<&String> = sources.filter_map(|entry| entry.arn.as_ref()).collect();
+    for Removed { name, .. } in removed {
+        let entry = current.entries.get(name).or(current.without_value.get(name));
+        if entry.and_then(|entry| entry.arn.as_ref()).is_some_and(|arn| source_arns.contains(arn)) {
+            return Err(Error::Problems(vec![format!("--prune would delete {name}, which is a part of the source")]));
+        }
+    }
+    Ok(())
+}
+
+/// A template whose variables were not set leaves empty values. One that is left out may be the new name of a value that would go.
+fn check_values(place: &Place<'_>, wanted: &[Wanted]) -> Result<(), Error> {
+    let empty: Vec<&Wanted> = wanted.iter().filter(|value| value.entry.value.is_empty()).collect();
+    let stores_them = place.layout == Layout::Members && empty.len() < wanted.len();
+    if empty.is_empty() || stores_them {
+        return Ok(());
+    }
+
+    let problem = |Wanted { name, origin, .. }: &Wanted| {
+        format!("{origin}: {name} is empty, so --prune deletes nothing. Give it a value, or remove it")
+    };
+    Err(Error::Problems(empty.into_iter().map(problem).collect()))
+}
