@@ -573,8 +573,13 @@ fn console_and_command_agree_on_settings_files() -> Result<()> {
 }
 
 #[test]
-fn real_programs_read_env_files_as_the_commands_do() -> Result<()> {
-    conform_in_dev("test_env_dialects.py", &Dev::start_with(&["--nodes", "1"])?)
+fn a_node_changes_exports_and_rolls_back_values() -> Result<()> {
+    conform_in_dev("test_change_values.py", &Dev::start_with(&["--nodes", "1"])?)
+}
+
+#[test]
+fn commands_prune_what_the_source_lacks() -> Result<()> {
+    conform_in_dev("test_prune.py", &Dev::start_with(&["--nodes", "1"])?)
 }
 
 #[test]

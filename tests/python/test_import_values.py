@@ -15,9 +15,9 @@ from waiting import wait_for
 ROOT = Credentials(os.environ["AWS_ACCESS_KEY_ID"], os.environ["AWS_SECRET_ACCESS_KEY"])
 
 
-def call(request, caller=ROOT, invocation=None, attempt=1):
+def call(request, caller=ROOT, invocation=None, attempt=1, operation="ImportValues"):
     headers = {
-        "x-amz-target": "LockstepImport.ImportValues",
+        "x-amz-target": f"LockstepImport.{operation}",
         "amz-sdk-invocation-id": invocation or str(uuid.uuid4()),
         "amz-sdk-request": f"attempt={attempt}",
     }
@@ -61,6 +61,13 @@ def test_a_file_is_read_as_by_the_command(name, unique):
         # The remedy for sops is a command.
         reason = case.get("error", "").partition(" FILE")[0]
         assert f"line {case['line']}: " in error and reason in error and "hunter2" not in json.dumps(plan)
+
+
+def test_a_dialect_replaces_the_warnings(unique):
+    request = request_for("parameters", f"/{unique}", Text="WORD=hunter2\nURL=db:${WORD}")
+    assert "warning: line 2 (URL): read differently by sh, python, compose" in preview(request)["Notes"]
+    assert call(confirmed(request | {"Dialect": "compose"}))["Notes"] == []
+    assert parameters(f"/{unique}") == {"WORD": "hunter2", "URL": "db:hunter2"}
 
 
 @LAYOUTS
@@ -163,7 +170,8 @@ def test_each_write_is_recorded_as_the_callers_own_and_without_its_value(unique)
     ({"Text": "".join(f"N{number}=1\n" for number in range(10_001))}, "more than 10000 settings"),
     ({"Text": "a: [[" + "," * 250_000}, "separators"),
     ({"Text": '{"a":' * 2_000 + "1" + "}" * 2_000}, "levels"),
-], ids=range(9))
+    ({"Dialect": "ruby"}, "Dialect must be"),
+], ids=range(10))
 def test_bad_input_is_rejected(members, reason, unique):
     assert reason in call(request_for("parameters", f"/{unique}", Text="a=1", DryRun=True) | members)["message"]
 

@@ -98,7 +98,9 @@ impl Target {
 
     /// Returns true if the operation is composed of those of Parameter Store and Secrets Manager.
     pub fn is_on_many_values(&self) -> bool {
-        matches!(self, Self::Known { service: "lockstep", operation: "GetValues" | "ImportValues" | "WriteValues" })
+        let Self::Known { service: "lockstep", operation } = self else { return false };
+        let mut jobs = proto::import_values::SERVICE.operations.iter();
+        ["GetValues", "WriteValues"].contains(operation) || jobs.any(|job| job.name == *operation)
     }
 
     /// Returns the length of the longest body that the operation accepts, in bytes.

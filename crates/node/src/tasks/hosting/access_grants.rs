@@ -2,7 +2,7 @@
 //!
 //! They have no permission of their own. A job reads and changes only by calls that the node makes as the caller.
 
-use super::caller_api::{CallerApi, Scope};
+use super::caller_api::{CallerApi, OuterOperation};
 use super::stack_runtime::LateGateway;
 use crate::base::limits::{ACCESS_JOB_THREADS_MAX, ACCESS_JOB_TIME_MAX, OFFBOARD_SEARCH_TIME_MAX};
 use access_grants::{
@@ -49,8 +49,8 @@ impl AccessJobs {
     /// An API that starts no call after `time` from now.
     fn api(&self, call: &Call, operation: &'static str, time: Duration) -> Result<Arc<CallerApi>, Fault> {
         let gateway = self.gateway.get().and_then(Weak::upgrade).ok_or(Unavailable::NoLeader)?;
-        let scope = Scope { operation, services: CALLED_SERVICES };
-        Ok(Arc::new(CallerApi::new(gateway, self.clock.clone(), call.clone(), scope, Instant::now() + time)))
+        let operation = OuterOperation { name: operation, services: CALLED_SERVICES };
+        Ok(Arc::new(CallerApi::new(gateway, self.clock.clone(), call.clone(), operation, Instant::now() + time)))
     }
 
     /// Runs a job on its own thread. So it is not cut short between two changes if the caller leaves.

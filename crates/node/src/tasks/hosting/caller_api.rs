@@ -17,16 +17,15 @@ pub(super) struct CallerApi {
     gateway: Arc<Gateway>,
     clock: Arc<dyn Clock>,
     outer: Call,
-    scope: Scope,
+    operation: OuterOperation,
     /// No call starts after it.
     deadline: Instant,
     usage: Mutex<Usage>,
 }
 
 /// The operation of an outer call.
-pub(super) struct Scope {
-    /// Its name.
-    pub operation: &'static str,
+pub(super) struct OuterOperation {
+    pub name: &'static str,
     /// The services that it may call. The gateway has checked a bearer token only for these.
     pub services: &'static [&'static str],
 }
@@ -43,10 +42,10 @@ impl CallerApi {
         gateway: Arc<Gateway>,
         clock: Arc<dyn Clock>,
         outer: Call,
-        scope: Scope,
+        operation: OuterOperation,
         deadline: Instant,
     ) -> Self {
-        Self { gateway, clock, outer, scope, deadline, usage: Mutex::default() }
+        Self { gateway, clock, outer, operation, deadline, usage: Mutex::default() }
     }
 
     /// Returns the outer call's error for that of an inner one.
@@ -63,7 +62,7 @@ impl CallerApi {
     }
 
     async fn call_until_deadline(&self, request: Request<'_>) -> Result<Value, Fault> {
-        let Scope { operation, services } = self.scope;
+        let OuterOperation { name: operation, services } = self.operation;
         if !services.contains(&request.service) {
             let message = format!("{operation} makes no calls to {}.", request.service);
             return Err(Fault::new(FaultKind::Denied, "AccessDeniedException", message));

@@ -1,36 +1,25 @@
-//! ImportValues: runs the parser and the planner of `import` and `copy` for the console.
-//!
-//! The node keeps no preview. The call that stores plans again, and the token of the dry run shows whether the plan is still the same.
+//! ImportValues: the parser and the planner of `import` and `copy`.
 
-use super::caller_api::CallerApi;
-use super::stack_runtime::LateGateway;
-use crate::base::limits::{IMPORT_EXCERPT_CHARS, IMPORT_MARKS_MAX, IMPORT_THREADS_MAX, IMPORT_TIME_MAX};
-use fair_share::Pool;
-use operation::{Call, Fault, FaultKind, Handlers, Operations as _, PreconditionError};
+use super::faults::{changed, fault};
+use super::members::{self, digest, name_of};
+use super::runner::Context;
+use crate::base::limits::{IMPORT_EXCERPT_CHARS, IMPORT_MARKS_MAX};
+use crate::tasks::hosting::caller_api::CallerApi;
+use operation::{Fault, FaultKind};
 use proto::import_values::VALUES_MAX;
 use proto::import_values::v1::{self, ImportValuesRequest, ImportValuesResponse};
-use serde::Serialize;
-use state_machine::{AccountId, Clock, Unavailable};
 use std::collections::{BTreeMap, BTreeSet};
-use std::sync::{Arc, Weak};
-use tokio::runtime::Handle;
-use tokio::time::Instant;
+use transfer::file::env::Dialect;
 use transfer::file::{self, EncryptedBySops, Setting};
 use transfer::place::{Layout, Place, ValueType};
 use transfer::update::{self, Action, Existing, Input, Job, Options, Selection};
-use transfer::{Error, Kind, ReadError};
+use transfer::{Error, ReadError};
 
 const UNREAD: &str =
     "You may not read these parameters, so the preview cannot show their types, or tell whether they change.";
 const UNCHECKED: &str = "Permissions and quotas could not be checked in advance";
-
-/// The imports of one Region.
-pub(super) struct Imports {
-    gateway: LateGateway,
-    clock: Arc<dyn Clock>,
-    /// An account runs one import at a time, so that it cannot take all threads.
-    threads: Pool<AccountId>,
-}
+const MISREAD: &str =
+    "Before you delete the file, check these values, or name the dialect of the program that reads it.";
 
 /// A job, with what only the parser knows.
 struct Plan<'a> {
@@ -45,50 +34,23 @@ struct Origin {
     excerpt: String,
 }
 
-/// The operation for the gateway.
-pub(super) fn handlers(gateway: LateGateway, clock: Arc<dyn Clock>) -> Handlers {
-    let threads = Pool::one_each(IMPORT_THREADS_MAX);
-    let imports = Arc::new(Imports { gateway, clock, threads });
-    operation::handlers(imports, |list| list.add::<ImportValuesRequest, _, _, _>(import_values))
-}
-
-async fn import_values(
-    imports: Arc<Imports>,
-    call: Call,
-    request: ImportValuesRequest,
-) -> Result<ImportValuesResponse, Fault> {
-    let deadline = Instant::now() + IMPORT_TIME_MAX;
-    let thread = imports.threads.acquire(call.caller.account.clone()).await;
-
-    let gateway = imports.gateway.get().and_then(Weak::upgrade).ok_or(Unavailable::NoLeader)?;
-    let is_retry = call.attempt.is_retry;
-    let api = CallerApi::new(gateway, imports.clock.clone(), call, deadline);
-
-    // Parsing and planning take a core. On their own thread, the inner calls also get their records if this future is dropped.
-    let running = tokio::task::spawn_blocking(move || {
-        let _thread = thread;
-        Handle::current().block_on(run(&api, &request, is_retry))
-    });
-    // The process's hook has logged a panic.
-    running.await.map_err(|_| Unavailable::Poison)?
-}
-
-async fn run(api: &CallerApi, request: &ImportValuesRequest, is_retry: bool) -> Result<ImportValuesResponse, Fault> {
-    if request.dry_run() == request.preview_token.is_some() {
-        return Err(Fault::validation("Specify either DryRun, or the PreviewToken that a dry run has returned."));
-    }
-    let kind = match request.kind() {
-        "Parameter" => Kind::Parameter,
-        "Secret" => Kind::Secret,
-        _ => return Err(Fault::validation("Kind must be Parameter or Secret.")),
-    };
-    let options = options(request)?;
-    let place = Place::new(kind, request.path(), api).map_err(|error| fault(api, &error))?;
+pub(super) async fn run(context: Context, request: ImportValuesRequest) -> Result<ImportValuesResponse, Fault> {
+    let api = &context.api;
+    members::check_step(request.dry_run(), request.preview_token.as_deref())?;
+    let options = options(&request)?;
+    let dialect = members::dialect(request.dialect.as_deref())?;
+    let place = Place::new(members::kind(request.kind())?, request.path(), api).map_err(|error| fault(api, &error))?;
 
     let plan = match (&request.text, &request.source_path) {
-        (Some(text), None) if request.names.is_empty() => plan_import(api, &place, text, &options).await?,
-        (None, Some(source)) if options.new_type.is_none() => plan_copy(api, &place, source, request, &options).await?,
-        _ => return Err(Fault::validation("Specify either Text with ParameterType, or SourcePath with Names.")),
+        (Some(text), None) if request.names.is_empty() => plan_import(api, &place, text, dialect, &options).await?,
+        (None, Some(source)) if options.new_type.is_none() && dialect.is_none() => {
+            plan_copy(api, &place, source, &request, &options).await?
+        }
+        _ => {
+            return Err(Fault::validation(
+                "Specify either Text with ParameterType and Dialect, or SourcePath with Names.",
+            ));
+        }
     };
     let mut response = describe(&plan, &options);
     let token = Token::of(&place, &plan.job, &options);
@@ -104,17 +66,12 @@ async fn run(api: &CallerApi, request: &ImportValuesRequest, is_retry: bool) -> 
         response.notes.extend(notes.iter().filter(|note| !plan.job.notes.contains(note)).map(ToString::to_string));
         return Ok(response);
     }
-    if !is_retry {
-        return Err(changed("The values have changed since the preview. Nothing was stored. Preview again."));
-    }
 
     // The change may be the work of an earlier attempt. That has succeeded if the place is as the preview has promised.
-    if previewed_outcome == token.outcome && plan.job.values() == 0 && plan.job.check().is_ok() {
+    if context.is_retry && previewed_outcome == token.outcome && plan.job.values() == 0 && plan.job.check().is_ok() {
         return Ok(response);
     }
-    Err(changed(
-        "The values have changed since the preview, maybe by an interrupted attempt to store it. Preview again.",
-    ))
+    Err(changed(context.is_retry))
 }
 
 fn options(request: &ImportValuesRequest) -> Result<Options, Fault> {
@@ -131,11 +88,18 @@ fn options(request: &ImportValuesRequest) -> Result<Options, Fault> {
         Some("SecureString") => Some(ValueType::SecureString),
         Some(_) => return Err(Fault::validation("ParameterType must be String, StringList or SecureString.")),
     };
-    Ok(Options { existing, key: request.key_id.clone(), new_type })
+    Ok(Options { existing, key: request.key_id.clone(), new_type, prunes: false })
 }
 
-async fn plan_import<'a>(api: &CallerApi, place: &Place<'a>, text: &str, options: &Options) -> Result<Plan<'a>, Fault> {
-    let settings = parse(text, place.layout)?;
+async fn plan_import<'a>(
+    api: &CallerApi,
+    place: &Place<'a>,
+    text: &str,
+    dialect: Option<Dialect>,
+    options: &Options,
+) -> Result<Plan<'a>, Fault> {
+    let text = text.trim_start_matches(textfile::BYTE_ORDER_MARK);
+    let settings = parse(text, place.layout, dialect)?;
     let plan = async |names: BTreeSet<String>| {
         let inputs = settings.iter().map(|Setting { line, name, value, value_type }| Input {
             name: name.clone(),
@@ -146,7 +110,7 @@ async fn plan_import<'a>(api: &CallerApi, place: &Place<'a>, text: &str, options
         update::import(&place.clone().restricted_to(names), inputs.collect(), options, &|_| {}).await
     };
 
-    let mut notes = Vec::new();
+    let mut notes = if dialect.is_none() { dialect_warnings(text) } else { Vec::new() };
     let job = match plan(settings.iter().map(|setting| setting.name.clone()).collect()).await {
         Err(Error::Read { cause: ReadError::Call(cause), .. })
             if place.layout == Layout::Parameters && cause.is("AccessDenied") =>
@@ -188,7 +152,7 @@ async fn plan_copy<'a>(
     Ok(Plan { job, origins: BTreeMap::new(), notes: Vec::new() })
 }
 
-fn parse(text: &str, layout: Layout) -> Result<Vec<Setting>, Fault> {
+fn parse(text: &str, layout: Layout, dialect: Option<Dialect>) -> Result<Vec<Setting>, Fault> {
     let invalid = |message: String| Fault::new(FaultKind::Invalid, "InvalidTextException", message);
 
     // The parsers need about 100 bytes for each token, and every token is next to one of these marks.
@@ -197,10 +161,30 @@ fn parse(text: &str, layout: Layout) -> Result<Vec<Setting>, Fault> {
             "the file has more than {IMPORT_MARKS_MAX} line ends, quotes and separators. Use the lockstep command"
         )));
     }
-    file::parse_up_to(text.trim_start_matches(textfile::BYTE_ORDER_MARK), layout, VALUES_MAX).map_err(|cause| {
-        let remedy = if cause.is::<EncryptedBySops>() { ". Decrypt it with sops -d" } else { "" };
-        invalid(format!("{cause:#}{remedy}"))
-    })
+    let cause = match file::parse_up_to(text, layout, dialect, VALUES_MAX) {
+        Ok(settings) => return Ok(settings),
+        Err(cause) => cause,
+    };
+
+    if cause.is::<EncryptedBySops>() {
+        return Err(invalid(format!("{cause:#}. Decrypt it with sops -d")));
+    }
+    let readers = if dialect.is_none() { file::readers(text, layout, VALUES_MAX) } else { Vec::new() };
+    if readers.is_empty() {
+        return Err(invalid(format!("{cause:#}")));
+    }
+    Err(invalid(format!(
+        "{cause:#}. If the file is for one of these, name it as the dialect: {}",
+        Dialect::list(&readers)
+    )))
+}
+
+fn dialect_warnings(text: &str) -> Vec<String> {
+    let mut notes: Vec<String> = file::warnings(text).iter().map(|warning| format!("warning: {warning}")).collect();
+    if !notes.is_empty() {
+        notes.push(MISREAD.to_owned());
+    }
+    notes
 }
 
 fn excerpt(value: &str) -> String {
@@ -262,39 +246,13 @@ struct Token {
 
 impl Token {
     fn of(place: &Place<'_>, job: &Job<'_>, options: &Options) -> Self {
-        let digest = |input: serde_json::Value| hex::encode(crypto::sha256(input.to_string().as_bytes()));
         let notes: Vec<String> = job.notes.iter().map(ToString::to_string).collect();
         let actions: Vec<_> = job.rows.iter().map(|row| (&row.name, row.action)).collect();
         let left_out: Vec<_> =
             job.rows.iter().map(|row| (&row.name, matches!(row.action, Action::Skip | Action::Empty))).collect();
         Self {
-            plan: digest(serde_json::json!([place.path, options.key, job.fingerprint, actions, notes])),
-            outcome: digest(serde_json::json!([place.path, left_out])),
+            plan: digest(&serde_json::json!([place.path, options.key, job.fingerprint, actions, notes])),
+            outcome: digest(&serde_json::json!([place.path, left_out])),
         }
-    }
-}
-
-/// The name that the commands print.
-fn name_of(variant: impl Serialize) -> String {
-    serde_json::to_value(variant)
-        .ok()
-        .and_then(|name| name.as_str().map(str::to_owned))
-        .expect("a variant without fields")
-}
-
-fn changed(message: &str) -> Fault {
-    Fault { message: message.to_owned(), ..PreconditionError::Mismatch.into() }
-}
-
-fn fault(api: &CallerApi, error: &Error) -> Fault {
-    match error {
-        Error::Read { cause: ReadError::Call(cause) | ReadError::Value { cause, .. }, .. }
-        | Error::Destination(cause) => api.fault(cause, error.to_string()),
-        // All values of a batch fail for the same reason, so the first one is enough.
-        Error::Write { failures, cause, stored, total } => {
-            let failure = failures.first().map_or("", String::as_str);
-            api.fault(cause, format!("Stopped after at least {stored} of {total} writes: {failure}"))
-        }
-        _ => Fault::validation(error.to_string()),
     }
 }
