@@ -34,7 +34,18 @@ def read_by_python(file, _names):
     return dotenv.dotenv_values(file)
 
 
-READERS = {"sh": read_by_sh, "node": read_by_node, "python": read_by_python}
+def read_by_compose(file, _names):
+    project = {"services": {"app": {"image": "app", "env_file": str(file)}}}
+    # `config` needs no daemon, and must not find the machine's own.
+    environment = {"DOCKER_CONFIG": str(file.parent), "DOCKER_HOST": "unix:///nonexistent"}
+    command = [os.environ["LOCKSTEP_TEST_COMPOSE"], "--project-name", "test", "--file", "-", "config", "--format", "json"]
+    printed = subprocess.check_output(command, input=json.dumps(project).encode(), env=environment, cwd=file.parent)
+
+    # It prints a Compose file, which has `$$` for `$`.
+    return {name: value.replace("$$", "$") for name, value in json.loads(printed)["services"]["app"]["environment"].items()}
+
+
+READERS = {"sh": read_by_sh, "node": read_by_node, "python": read_by_python, "compose": read_by_compose}
 DIALECTS = pytest.mark.parametrize("dialect", READERS)
 
 

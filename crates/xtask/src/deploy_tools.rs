@@ -1,5 +1,5 @@
 //! Programs that check the files in deploy/: promtool, systemd-analyze, helm and a TPM. They are this machine's own, or else those of Debian
-//! and conda-forge, unpacked into the cache directory.
+//! and conda-forge, unpacked into the cache directory. Docker Compose, which reads `.env` files, is always conda-forge's.
 
 mod tpm;
 
@@ -17,9 +17,14 @@ const PROMTOOL_VARIABLE: &str = "LOCKSTEP_TEST_PROMTOOL";
 const SYSTEMD_ANALYZE_VARIABLE: &str = "LOCKSTEP_TEST_SYSTEMD_ANALYZE";
 const HELM_VARIABLE: &str = "LOCKSTEP_TEST_HELM";
 const TPM_TOOLS_VARIABLE: &str = "LOCKSTEP_TEST_TPM_TOOLS";
+const COMPOSE_VARIABLE: &str = "LOCKSTEP_TEST_COMPOSE";
 
 /// conda-forge's package of Helm.
 pub const HELM: &str = "kubernetes-helm=4.2";
+/// A machine's own `docker-compose` can be version 1, which reads quotes differently.
+const COMPOSE: &str = "docker-compose=5.5";
+/// kubectl, and a Helm that cannot read TOML and applies changes on the client's side.
+const KUBERNETES_CLIENTS: [&str; 2] = ["kubernetes-client=1.34", "kubernetes-helm=3.14"];
 
 /// Fetches missing programs. Returns the variables that name them for the tests.
 pub fn fetch() -> Result<Vec<(&'static str, OsString)>> {
@@ -39,7 +44,20 @@ pub fn fetch() -> Result<Vec<(&'static str, OsString)>> {
             Err(cause) => note(&format!("no {name} ({variable} may name one): {cause:#}")),
         }
     }
+
+    if std::env::var_os(COMPOSE_VARIABLE).is_none() {
+        match conda::fetch("compose", &[COMPOSE]) {
+            Ok(programs) => variables.push((COMPOSE_VARIABLE, programs.join("docker-compose").into())),
+            Err(cause) => note(&format!("no docker-compose ({COMPOSE_VARIABLE} may name one): {cause:#}")),
+        }
+    }
     Ok(variables)
+}
+
+/// Fetches the further programs of the chart's test under Kubernetes. Returns the variables that name them.
+pub fn kubernetes_clients() -> Result<[(&'static str, PathBuf); 2]> {
+    let programs = conda::fetch("kubernetes-clients", &KUBERNETES_CLIENTS)?;
+    Ok([("LOCKSTEP_TEST_KUBECTL", programs.join("kubectl")), ("LOCKSTEP_TEST_HELM3", programs.join("helm"))])
 }
 
 fn runs(program: &Path) -> bool {
