@@ -1,5 +1,6 @@
 //! Records the optimization level, so that an unoptimized server can log a warning. On Linux, links RocksDB's C++ library
-//! statically, so that the program also loads on systems with an older one (decision 185).
+//! statically, so that the program also loads on systems with an older one (decision 185), and lets it allocate with mimalloc
+//! (decision 9).
 
 use std::env;
 use std::error::Error;
@@ -9,16 +10,17 @@ use std::process::Command;
 
 fn main() -> Result<(), Box<dyn Error>> {
     println!("cargo::rerun-if-changed=build.rs");
-    println!("cargo::rerun-if-changed=arc4random.c");
     println!("cargo::rustc-env=LOCKSTEP_OPT_LEVEL={}", env::var("OPT_LEVEL")?);
 
     let target = env::var("TARGET")?;
     let has_rocksdb = env::var_os("CARGO_FEATURE_SERVER").is_some();
-    if has_rocksdb
-        && target.ends_with("-linux-gnu")
-        && let Err(cause) = link_static_libstdcxx(&target)
-    {
-        println!("cargo::warning=libstdc++ is linked dynamically: {cause}");
+    if has_rocksdb && target.ends_with("-linux-gnu") {
+        // A shared libstdc++ or RocksDB could pass mimalloc's blocks to glibc's `free`.
+        match link_static_libstdcxx(&target) {
+            Ok(()) if is_rocksdb_static() => redirect_operator_new(&target)?,
+            Ok(()) => {}
+            Err(cause) => println!("cargo::warning=libstdc++ is linked dynamically: {cause}"),
+        }
     }
     Ok(())
 }
@@ -37,16 +39,40 @@ fn link_static_libstdcxx(target: &str) -> Result<(), Box<dyn Error>> {
     println!("cargo::rerun-if-changed={library}");
 
     let directory = PathBuf::from(env::var("OUT_DIR")?);
-    let object = directory.join("arc4random.o");
-    let status =
-        Command::new(&compiler).args(["-xc", "-O2", "-fPIC", "-c", "arc4random.c", "-o"]).arg(&object).status()?;
-    if !status.success() {
-        return Err(format!("failed to compile arc4random.c: {status}").into());
-    }
-
+    let object = compile(&compiler, "arc4random.c")?;
     fs::write(directory.join("libstdc++.a"), format!("INPUT(\"{}\" \"{library}\")\n", object.display()))?;
     println!("cargo::rustc-link-search=native={}", directory.display());
     Ok(())
+}
+
+/// Returns whether librocksdb-sys links RocksDB statically. It does so unless it is pointed to a shared library.
+fn is_rocksdb_static() -> bool {
+    println!("cargo::rerun-if-env-changed=ROCKSDB_LIB_DIR");
+    println!("cargo::rerun-if-env-changed=ROCKSDB_STATIC");
+
+    env::var_os("ROCKSDB_LIB_DIR").is_none() || env::var_os("ROCKSDB_STATIC").is_some()
+}
+
+/// Links `operator_new.c` into the binaries. Tests of the library have no mimalloc.
+fn redirect_operator_new(target: &str) -> Result<(), Box<dyn Error>> {
+    let object = compile(&compiler(target)?, "operator_new.c")?;
+    println!("cargo::rustc-link-arg-bins={}", object.display());
+    for symbol in ["_Znwm", "_Znam", "free", "malloc_usable_size"] {
+        println!("cargo::rustc-link-arg-bins=-Wl,--wrap={symbol}");
+    }
+    Ok(())
+}
+
+/// Compiles a C file of this crate, and returns the path of its object.
+fn compile(compiler: &str, source: &str) -> Result<PathBuf, Box<dyn Error>> {
+    println!("cargo::rerun-if-changed={source}");
+
+    let object = PathBuf::from(env::var("OUT_DIR")?).join(source).with_extension("o");
+    let status = Command::new(compiler).args(["-xc", "-O2", "-fPIC", "-c", source, "-o"]).arg(&object).status()?;
+    if !status.success() {
+        return Err(format!("failed to compile {source}: {status}").into());
+    }
+    Ok(object)
 }
 
 /// Returns the compiler of RocksDB, whose headers the library must match.

@@ -1,6 +1,7 @@
 //! The seals of nodes: shares and peers in a cluster, and each kind as `docs/seals.md` configures it.
 
 mod disasters;
+mod libraries;
 mod macs;
 
 use crate::failover::all_nodes_hold;

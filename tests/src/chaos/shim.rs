@@ -200,6 +200,12 @@ pub(super) fn connect_from(source: IpAddr) -> Result<[(String, String); 2]> {
     ])
 }
 
+/// Returns a library that uses libc's own allocator, to preload or to load as a PKCS#11 module.
+pub fn own_allocator() -> Result<PathBuf> {
+    let code = include_str!("../../shim/own_allocator.c");
+    compiled("own_allocator.c", code, "so", &["-shared", "-fPIC", "-ldl"])
+}
+
 #[cfg(test)]
 #[path = "shim_tests.rs"]
 mod tests;

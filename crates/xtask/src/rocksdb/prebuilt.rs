@@ -106,7 +106,7 @@ fn merge(work: &Path) -> Result<PathBuf> {
     fs::write(work.join("script"), script + "addmod snappy.o\nsave\nend\n")?;
     run(tool("ar").arg("-M").stdin(File::open(work.join("script"))?))?;
 
-    // mimalloc replaces the operators `new` and `delete`. The linker would meet these first, and then find them twice.
+    // The upgrade tests build 0.3.0, whose mimalloc defines the operators `new` and `delete`. The linker would find them twice.
     let members = output_of(tool("ar").args(["t", LIBRARY]))?;
     let operators = members.lines().filter(|member| member.starts_with("new_op") || member.starts_with("del_op"));
     run(tool("ar").args(["d", LIBRARY]).args(operators))?;
