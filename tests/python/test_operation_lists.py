@@ -23,6 +23,12 @@ def offered(wire, service, operation):
     return True
 
 
+def marked_as_not_built(service):
+    """Returns the RPCs whose comments say that they are not built: NOT_BUILT in crates/xtask/src/generate/rpc_comment.rs."""
+    text = (wires.API / wires.PACKAGES.get(service, service) / "v1" / "service.proto").read_text()
+    return set(re.findall(r"// Not built:.*\n(?: *//.*\n)* *rpc (\w+)", text))
+
+
 @pytest.mark.parametrize("service", wires.SERVICES)
 def test_both_wires_offer_the_same(service):
     # In an account of its own: some empty requests change something, such as the rules for passwords.
@@ -32,5 +38,6 @@ def test_both_wires_offer_the_same(service):
         known = wires.grpc_service(service).methods_by_name
         assert found == [name for name in wires.model(service).operation_names
                          if name in known and offered(grpc, service, name)]
+        assert marked_as_not_built(service) == (set(known) & set(wires.model(service).operation_names)) - set(found)
     for name in found:
         wires.note(service, name, "aws", "offered")

@@ -17,6 +17,7 @@ mod output;
 mod pattern;
 mod plan;
 mod protos;
+mod rpc_comment;
 mod services;
 
 pub use botocore::model_directory;
@@ -35,6 +36,7 @@ pub fn generate(botocore_data: &Path, check: bool) -> Result<()> {
     let mut packages = Vec::new();
     for known in services::SERVICES {
         let service = model::Service::read(botocore_data, known)?;
+        descriptions::check_complete(&service)?;
         let plan = plan::Plan::make(&service, &mut lock)?;
         protos::write(&plan, &lock, &mut files);
         operations::write(&plan, &mut files)?;
@@ -59,9 +61,13 @@ mod tests {
 
     fn model(members: Value) -> Value {
         json!({
-            "metadata": { "apiVersion": "2020-01-01" },
-            "operations": { "PutThing": { "input": { "shape": "PutThingInput" } } },
+            "metadata": { "apiVersion": "2020-01-01", "uid": "demo-2020-01-01" },
+            "operations": {
+                "PutThing": { "input": { "shape": "PutThingInput" }, "errors": [{ "shape": "Full" }, { "shape": "Busy" }] },
+            },
             "shapes": {
+                "Full": { "type": "structure", "exception": true, "error": { "code": "LimitExceeded" } },
+                "Busy": { "type": "structure", "exception": true },
                 "PutThingInput": { "type": "structure", "required": ["Name"], "members": members },
                 "NameType": { "type": "string", "min": 1, "max": 8, "pattern": "\\w+" },
                 "Secret": { "type": "blob", "sensitive": true },
@@ -110,6 +116,21 @@ mod tests {
                 "Member::map(\"Names\", 4, Kind::Text(&NAME_TYPE)).keyed(&NAME_TYPE, Length::any().max(3)),",
             ],
         );
+    }
+
+    #[test]
+    fn an_rpc_has_the_link_and_the_error_codes_of_its_operation() {
+        let text = written(json!({}), &mut lock::Lock::default()).unwrap();
+        let link = "// AWS's reference: <https://docs.aws.amazon.com/goto/WebAPI/demo-2020-01-01/PutThing>\n";
+        assert_has(&text, &[link, "// Errors in AWS's model: Busy, LimitExceeded.\n  rpc PutThing("]);
+    }
+
+    #[test]
+    fn a_new_operation_of_kms_needs_a_description() {
+        const KMS: services::Known = services::Known { id: "kms", ..KNOWN };
+        let service = model::Service::of(&KMS, &model(json!({}))).unwrap();
+        let cause = descriptions::check_complete(&service).unwrap_err();
+        assert!(cause.to_string().starts_with("kms PutThing needs a description"), "{cause}");
     }
 
     #[test]

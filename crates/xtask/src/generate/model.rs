@@ -40,6 +40,8 @@ pub struct Operation {
     pub path: String,
     /// The HTTP status of a success.
     pub status: u64,
+    /// The shapes of its errors.
+    pub errors: Vec<String>,
 }
 
 /// A shape of the model.
@@ -120,7 +122,9 @@ fn operation((name, value): (&String, &Value)) -> Operation {
     let method = http("method");
     let path = http("requestUri");
     let status = value["http"]["responseCode"].as_u64().unwrap_or(200);
-    Operation { name: name.clone(), input: shape("input"), output: shape("output"), method, path, status }
+    let errors = value["errors"].as_array().into_iter().flatten();
+    let errors = errors.filter_map(|error| error["shape"].as_str()).map(str::to_owned).collect();
+    Operation { name: name.clone(), input: shape("input"), output: shape("output"), method, path, status, errors }
 }
 
 impl<'a> Shape<'a> {

@@ -5,6 +5,7 @@ use super::model::Shape;
 use super::names::{screaming, snake};
 use super::output::{Files, MARK};
 use super::plan::{Enumeration, Field, Kind, Message, Plan};
+use super::rpc_comment;
 use std::fmt::Write as _;
 
 /// Adds the protos of a service.
@@ -51,17 +52,16 @@ fn header(id: &str, body: &str, import: Option<&str>) -> String {
 }
 
 fn service_text(plan: &Plan<'_>, name: &str) -> String {
-    let mut text = format!("// {}, version {}.\nservice {name} {{\n", name, plan.service.metadata("apiVersion"));
+    let mut rpcs = Vec::new();
     // Each chunk is a request and its response.
     for (operation, call) in plan.service.operations.iter().zip(plan.calls.chunks(2)) {
         let rpc = &operation.name;
-        let _ = match super::descriptions::of(plan.service.known.id, rpc) {
-            Some(description) => writeln!(text, "  // {description}"),
-            None => writeln!(text, "  // AWS's operation {rpc}."),
-        };
-        let _ = writeln!(text, "  rpc {rpc}({}) returns ({});", call[0].name, call[1].name);
+        let comment = rpc_comment::of(plan.service, operation);
+        rpcs.push(format!("{comment}  rpc {rpc}({}) returns ({});\n", call[0].name, call[1].name));
     }
-    text + "}\n"
+
+    let version = plan.service.metadata("apiVersion");
+    format!("// {name}, version {version}.\nservice {name} {{\n{}}}\n", rpcs.join("\n"))
 }
 
 fn message_text(plan: &Plan<'_>, message: &Message<'_>, lock: &Lock) -> String {
